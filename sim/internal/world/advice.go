@@ -49,6 +49,8 @@ type Advice struct {
 	// Service, or the selector Match, and Port are set if the requests went to an IP address of the cluster.
 	Service, Match string
 	Port           int
+	// Pods selects the pods that the requests went to, also by a DNS name or through a Service. It may be zero.
+	Pods story.Target `json:",omitzero"`
 	// Routes are the requests that went unanswered, for UnansweredHost.
 	Routes []Route
 	// Names are the webhooks for SkippedWebhooks, the replaced fake for IgnoredSetting, the process

@@ -93,8 +93,9 @@ func (a *applications) variables(in *instance, call *lockstep.HandlerCall, at st
 	if err := in.initialize(); err != nil {
 		return nil, err
 	}
-	pods, states := []any{}, map[string]any{}
+	pods, peers, states := []any{}, []any{}, map[string]any{}
 	if in.pod != nil {
+		owner := a.world.systems.topOwner(in.pod)
 		for _, pod := range a.world.state.List(standin.KindPod, in.pod.Ref().Namespace) {
 			if !selects(in.app.Match, pod.Content()) {
 				continue
@@ -104,11 +105,14 @@ func (a *applications) variables(in *instance, call *lockstep.HandlerCall, at st
 					return nil, err
 				}
 				pods, states[pod.Ref().Name] = append(pods, pod.Content()), peer.state
+				if a.world.systems.topOwner(pod) == owner {
+					peers = append(peers, pod.Content())
+				}
 			}
 		}
 	}
 	return map[string]any{
-		"state": in.state, "shared": in.app.shared, "states": states, "pod": in.podContent(), "pods": pods, "args": args, "now": now, "uptime": now.Sub(in.started),
+		"state": in.state, "shared": in.app.shared, "states": states, "pod": in.podContent(), "pods": pods, "peers": peers, "args": args, "now": now, "uptime": now.Sub(in.started),
 		"request": map[string]any{"method": call.Method, "path": at, "query": query, "body": decodedBody(call.Body)},
 	}, nil
 }

@@ -39,7 +39,7 @@ timeline:
   - {at: 5s, apply: {apiVersion: v1, kind: Pod, metadata: {name: b, namespace: default, labels: {app: db}}, spec: *spec}}
   %s
 until: 3m
-expect: [{name: few, never: 'pods().size() > 2'}]
+expect: [{name: few, never: 'pods().size() > 5'}]
 `
 
 // A call is a request that is sent at a given second, and the response that it should get.
@@ -162,6 +162,47 @@ func TestAdviceNamesServicesAndPods(t *testing.T) {
 	}
 	calls[0].want, calls[1].want, calls[2].want = "200 {}", "200 {}", "200"
 	runCalls(t, "systems: ["+strings.Join(got, ", ")+"]", "", nil, nil, calls)
+}
+
+// workloads has two sets of pods with one owner, and a third with another. ownedPods adds a pod to each.
+const workloads = `  - {apiVersion: v1, kind: ConfigMap, metadata: {name: top, namespace: default, uid: top}}
+    - apiVersion: apps/v1
+      kind: StatefulSet
+      metadata: {name: x, namespace: default, uid: x, ownerReferences: &top [{apiVersion: v1, kind: ConfigMap, name: top, uid: top}]}
+      spec: &set {selector: {matchLabels: {zoo/group: g}}, template: {metadata: {labels: {zoo/group: g, extra: e}}, spec: {containers: [{name: c, image: i}]}}}
+    - {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: w, namespace: default, uid: w, ownerReferences: *top}, spec: *set}
+    - {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: z, namespace: default, uid: z}, spec: *set}`
+
+func ownedPods() string {
+	var events []string
+	for i, set := range []string{"x", "w", "z"} {
+		events = append(events, fmt.Sprintf(`- {at: %ds, apply: {apiVersion: v1, kind: Pod, spec: *spec, metadata: {name: %[2]s-0, namespace: default,
+      labels: {zoo/group: g, extra: e, apps.kubernetes.io/pod-index: "0"}, ownerReferences: [{apiVersion: apps/v1, kind: StatefulSet, name: %[2]s, uid: %[2]s}]}}}`, 10+5*i, set))
+	}
+	return strings.Join(events, "\n  ")
+}
+
+const podX, podZ = "http://10.244.0.3:8080", "http://10.244.0.5:8080"
+
+func TestAdviceSelectsPodsByTheLabelsOfTheirTemplate(t *testing.T) {
+	r := runCalls(t, workloads, ownedPods(), nil, nil, []call{{30, "GET " + podX + "/y", "refused"}, {30, "GET http://db-1/y", "refused"}})
+	var got []string
+	for _, a := range r.Advice {
+		got = append(got, fmt.Sprint(a.Subject, ": ", a.Pods.Match, " ", a.Pods.Port))
+	}
+	if diff := cmp.Diff([]string{"db-1: app=db 8080", "port 8080 of the pods with zoo/group: zoo/group 8080"}, got); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestPeersHaveTheSameTopOwner(t *testing.T) {
+	const application = `
+  applications: [{name: zoo, match: zoo/group, routes: [{get: /, answer: "${peers.map(p, p.metadata.name)}"}]}]`
+	runCalls(t, workloads+application, ownedPods(), nil, nil, []call{
+		{14, "GET " + podX + "/", `200 ["x-0"]`},
+		{30, "GET " + podX + "/", `200 ["w-0","x-0"]`},
+		{30, "GET " + podZ + "/", `200 ["z-0"]`},
+	})
 }
 
 // withHandlers gives every application a Go handler, as a project file would.

@@ -26,17 +26,18 @@ type systemStubs struct {
 	history recordHistory
 	// unanswered holds the requests that no stub answered.
 	unanswered map[story.Target][]Route
+	behind     map[story.Target]story.Target  // the pods that these requests went to
 	peers      map[string]bool                // hosts that a process of this run serves
-	deleted    map[string][]*apiserver.Object // the deleted pods and Services, by kind
+	deleted    map[string][]*apiserver.Object // the deleted objects, by kind
 }
 
 func newSystemStubs(w *World) *systemStubs {
-	s := &systemStubs{world: w, history: recordHistory{}, unanswered: map[story.Target][]Route{}, peers: map[string]bool{}, deleted: map[string][]*apiserver.Object{}}
+	s := &systemStubs{world: w, history: recordHistory{}, unanswered: map[story.Target][]Route{}, behind: map[story.Target]story.Target{}, peers: map[string]bool{}, deleted: map[string][]*apiserver.Object{}}
 	w.API.Observe(func(c engine.Change) {
 		if c.Ref.Kind == recordKind {
 			s.history.add(c, w.Engine.Elapsed())
 		}
-		if last, ok := c.Before.(*apiserver.Object); ok && c.After == nil && (c.Ref.Kind == "Pod" || c.Ref.Kind == "Service") {
+		if last, ok := c.Before.(*apiserver.Object); ok && c.After == nil {
 			s.deleted[c.Ref.Kind] = append(s.deleted[c.Ref.Kind], last)
 		}
 	})
@@ -50,7 +51,8 @@ func (s *systemStubs) serve(r *engine.Request) *engine.Response {
 	if answer != nil {
 		return answer
 	}
-	ask, target := routeFor(r.Method, state.WithoutSuffixes(at)), to.target()
+	pods := s.podsAt(to)
+	ask, target := routeFor(r.Method, state.WithoutSuffixes(at)), to.target(pods)
 	if !known {
 		if answer := s.world.forwardToPeer(r); answer != nil {
 			s.peers[r.Host] = true
@@ -61,6 +63,7 @@ func (s *systemStubs) serve(r *engine.Request) *engine.Response {
 			return &engine.Response{Refused: true}
 		}
 	}
+	s.behind[target] = cmp.Or(s.behind[target], pods)
 	if general := (Route{ask.Keyword, podAddress.ReplaceAllString(ask.Target, "*")}); !slices.Contains(s.unanswered[target], general) {
 		s.unanswered[target] = append(s.unanswered[target], general)
 	}
@@ -205,7 +208,7 @@ func reply(status int, content any) *engine.Response {
 func (s *systemStubs) advice() (all []Advice) {
 	for target, routes := range s.unanswered {
 		a := adviceAbout(target)
-		a.Kind = UnsupportedProtocol
+		a.Kind, a.Pods = UnsupportedProtocol, s.behind[target]
 		if !slices.Contains(routes, Route{}) {
 			a.Kind, a.Routes = UnansweredHost, slices.SortedFunc(slices.Values(routes), func(a, b Route) int { return strings.Compare(a.String(), b.String()) })
 		}

@@ -2,7 +2,6 @@ package world
 
 import (
 	"cmp"
-	"maps"
 	"net"
 	"path"
 	"regexp"
@@ -177,29 +176,24 @@ func (w *World) containerOf(pod *corev1.Pod, name string) (status corev1.Contain
 var trailingOrdinal = regexp.MustCompile(`-\d+$`)
 
 // target returns the name by which a stub can match the destination in other runs too. An IP address may
-// differ between runs, so target replaces it with a Service or a pod selector.
-func (d *destination) target() story.Target {
+// differ between runs, so target replaces it with a Service or a pod selector. pods is the result of podsAt.
+func (d *destination) target(pods story.Target) story.Target {
 	switch {
 	case d.byIP && d.service != nil:
 		name := trailingOrdinal.ReplaceAllString(state.WithoutSuffixes(d.service.Name), "-*")
 		return story.Target{Service: name, Port: d.port}
-	case d.byIP && len(d.pods) > 0 && selectorFor(podOf(d.pods[0])) != "":
-		return story.Target{Match: selectorFor(podOf(d.pods[0])), Port: d.port}
+	case d.byIP && pods.Match != "":
+		return pods
 	}
 	return story.Target{Host: hostPattern(d.host)}
 }
 
-// selectorFor returns a selector for the pods that run the same application as this one, or "" if it has no
-// labels. Without a conventional label it requires only a label's key, since any value may be particular to
-// the pod.
-func selectorFor(pod *corev1.Pod) string {
-	for _, key := range []string{"app.kubernetes.io/name", "app", "app.kubernetes.io/component"} {
-		if value := pod.Labels[key]; value != "" {
-			return key + "=" + value
+// podsAt returns a target that selects the pods at a destination, or the zero Target if there is none.
+func (s *systemStubs) podsAt(d *destination) story.Target {
+	if len(d.pods) > 0 {
+		if match := s.selectorFor(d.pods[0]); match != "" {
+			return story.Target{Match: match, Port: d.podPort(podOf(d.pods[0]))}
 		}
 	}
-	if len(pod.Labels) == 0 {
-		return ""
-	}
-	return slices.Min(slices.Collect(maps.Keys(pod.Labels)))
+	return story.Target{}
 }

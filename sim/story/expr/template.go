@@ -18,7 +18,7 @@ import (
 // expression stands for its value, of any type. $${ stands for the text ${.
 
 // templateVariables are the names that the expressions of a template may use.
-var templateVariables = []string{"state", "shared", "states", "pod", "pods", "request", "args", "now", "uptime"}
+var templateVariables = []string{"state", "shared", "states", "pod", "pods", "peers", "request", "args", "now", "uptime"}
 
 // maxTemplateCost limits the work of one expression. CEL charges a tenth of a unit for each byte that it
 // concatenates, so this also limits memory.
