@@ -19,13 +19,19 @@ func newStoreRepository(t *testing.T) *repository {
 	return r
 }
 
-// Without an answer the Store never becomes ready. With an empty one, the operator promotes its pod for ever.
+// Without an answer the Store never becomes ready. With an empty one, the operator promotes its pod for ever. The
+// sample has one pod, so only a run with more shows that the others must follow the first.
 func TestTryDerivesAReply(t *testing.T) {
-	out := newStoreRepository(t).try("--budget 1 --kind Store", exitOK,
+	r := newStoreRepository(t)
+	out := r.try("--budget 1 --kind Store --write", exitOK,
 		"an answer to get: /health from port 8080 of the pods with app=store, with which the Store gets further",
-		`{"follows":"ok","role":"primary","synced":true}`, "from the type health (cmd/store.go:", "match: app=store")
+		`{"follows":"${peers[0].metadata.name}","role":"${pod.metadata.name == peers[0].metadata.name ? 'primary' : 'other'}","synced":true}`,
+		"from the type health (cmd/store.go:")
 	if strings.Contains(out, "10.244.") {
 		t.Errorf("want no pod address, got\n%s", out)
+	}
+	if out := r.try("--budget 1 --kind Store", exitOK, "became ready"); strings.Contains(out, "an answer to") {
+		t.Errorf("want the written replies to answer, got\n%s", out)
 	}
 }
 

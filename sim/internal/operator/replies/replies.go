@@ -1,6 +1,10 @@
 // Package replies proposes what a healthy application would answer to an operator's request. It reads the
 // operator's source: the type that the reply is decoded into, the text that the code looks for, and the
 // replies in its tests. It works on syntax alone, so it may be wrong; a run decides among the proposals.
+//
+// The pods of a replicated application do not all give the same reply. If the code compares the field State with
+// the constant LEADER, one proposal is therefore a template in which the first pod says LEADER and the others say
+// FOLLOWER, the next constant of that type.
 package replies
 
 import (
@@ -28,6 +32,8 @@ type Request struct {
 type Reply struct {
 	Answer any    // text, or decoded JSON
 	From   string // where it comes from, such as "the type Health (internal/client.go:20)"
+	// PerPod reports that Answer is a template for a route of an application, because it depends on the pods.
+	PerPod bool
 }
 
 // maxFromTests limits the replies that are taken from tests, which also hold many unhealthy ones.
@@ -55,35 +61,43 @@ func (s *Source) For(r Request) []Reply {
 			all = s.textReplies(near[:min(len(near), 1)])
 		}
 	}
-	var distinct []Reply
-	for _, reply := range all {
-		if !slices.ContainsFunc(distinct, func(known Reply) bool { return reflect.DeepEqual(known.Answer, reply.Answer) }) {
-			distinct = append(distinct, reply)
+	return distinct(all)
+}
+
+func distinct(replies []Reply) (all []Reply) {
+	for _, reply := range replies {
+		if !slices.ContainsFunc(all, func(known Reply) bool { return reflect.DeepEqual(known.Answer, reply.Answer) }) {
+			all = append(all, reply)
 		}
 	}
-	return distinct
+	return all
 }
 
 // decodedReplies returns values of the types that some code decodes JSON into, and the JSON in tests that fits
 // these types or stands beside the words of the request.
 func (s *Source) decodedReplies(near []site, words []string) []Reply {
-	types, wanted := s.decodedTypes(near), s.wantedTexts(near)
-	var derived []Reply
-	for _, f := range flavours {
-		var merged any
-		var names []string
-		for _, t := range types {
-			b := builder{source: s, flavour: f, wanted: wanted}
-			merged, names = merge(merged, b.value(t, "")), append(names, t.describe())
-		}
-		if merged != nil {
-			derived = append(derived, Reply{merged, "the type " + strings.Join(names, " and ")})
-		}
-	}
-	if len(derived) == 0 {
+	types, usageOf := s.decodedTypes(near), s.usages(near)
+	if len(types) == 0 {
 		return s.testReplies(words, nil)
 	}
-	return slices.Concat(derived[:1], s.testReplies(words, derived[0].Answer), derived[1:])
+	var names []string
+	for _, t := range types {
+		names = append(names, t.describe())
+	}
+	from := "the type " + strings.Join(names, " and ")
+	build := func(f flavour, pods *podBuilder) (merged any) {
+		for _, t := range types {
+			b := builder{source: s, flavour: f, usageOf: usageOf, pods: pods}
+			merged = merge(merged, b.value(t, ""))
+		}
+		return merged
+	}
+	var fixed []Reply
+	for _, f := range flavours {
+		fixed = append(fixed, Reply{Answer: build(f, nil), From: from})
+	}
+	perPod := podReplies(from, func(pods *podBuilder) any { return build(flavour{}, pods) })
+	return slices.Concat(fixed[:1], perPod, s.testReplies(words, fixed[0].Answer), fixed[1:])
 }
 
 // merge combines the values of two types that the replies to one path are decoded into.

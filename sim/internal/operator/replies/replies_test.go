@@ -3,6 +3,7 @@ package replies
 import (
 	"encoding/json"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -98,7 +99,7 @@ func TestFor(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var got []string
-			all := source.For(c.request)
+			all := slices.DeleteFunc(source.For(c.request), func(r Reply) bool { return r.PerPod })
 			for _, reply := range all {
 				text, _ := json.Marshal(reply.Answer)
 				got = append(got, string(text))

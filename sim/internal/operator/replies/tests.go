@@ -42,7 +42,7 @@ func (s *Source) testReplies(words []string, derived any) []Reply {
 		if beside {
 			common += 100
 		}
-		all = append(all, scored{Reply{value, "a reply in the tests (" + from + ")"}, common - 10*unhealthy(value)})
+		all = append(all, scored{Reply{Answer: value, From: "a reply in the tests (" + from + ")"}, common - 10*unhealthy(value)})
 	}
 	for _, f := range containing(s.tests, slices.Concat(words, slices.Sorted(maps.Keys(fields)))) {
 		for _, d := range f.Decls {
@@ -150,7 +150,7 @@ func (s *Source) testInfo() (all []Reply) {
 		for _, literal := range source.Nodes[*ast.BasicLit](f.File) {
 			text := source.StringOf(literal)
 			if len(all) < maxFromTests && len(text) <= maxTestReply && strings.Contains(text, "\n") && (strings.Contains(text, "role:master") || strings.Contains(text, "role:slave")) {
-				all = append(all, Reply{text, "a reply in the tests (" + s.place(literal) + ")"})
+				all = append(all, Reply{Answer: text, From: "a reply in the tests (" + s.place(literal) + ")"})
 			}
 		}
 	}

@@ -1,10 +1,10 @@
 package replies
 
 import (
+	"fmt"
 	"go/ast"
 	"go/token"
 	"maps"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -65,13 +65,21 @@ func tests(f site, visit func(test ast.Expr, good bool)) {
 		var values []ast.Expr
 		switch n := n.(type) {
 		case *ast.IfStmt:
-			walk(n.Cond, !givesUp(n.Body))
+			walk(n.Cond, !givesUp(n.Body.List))
 		case *ast.ReturnStmt:
 			values = n.Results
 		case *ast.AssignStmt:
 			values = n.Rhs
-		case *ast.CaseClause:
-			values = n.List
+		case *ast.SwitchStmt:
+			for _, statement := range n.Body.List {
+				clause := statement.(*ast.CaseClause)
+				for _, value := range clause.List {
+					if n.Tag != nil {
+						value = &ast.BinaryExpr{X: n.Tag, Op: token.EQL, Y: value}
+					}
+					walk(value, n.Tag == nil || !givesUp(clause.Body))
+				}
+			}
 		}
 		for _, value := range values {
 			walk(value, true)
@@ -80,11 +88,11 @@ func tests(f site, visit func(test ast.Expr, good bool)) {
 }
 
 // givesUp reports whether a block ends by skipping an item, or by returning false or an error.
-func givesUp(block *ast.BlockStmt) bool {
-	if len(block.List) == 0 {
+func givesUp(block []ast.Stmt) bool {
+	if len(block) == 0 {
 		return false
 	}
-	switch last := block.List[len(block.List)-1].(type) {
+	switch last := block[len(block)-1].(type) {
 	case *ast.BranchStmt:
 		return last.Tok == token.CONTINUE
 	case *ast.ReturnStmt:
@@ -166,12 +174,12 @@ func (s *Source) textReplies(near []site) (all []Reply) {
 	}
 	from := "the text that " + near[0].Name.Name + " looks for (" + s.place(near[0]) + ")"
 	if lines := searched(s, near); len(lines) > 0 {
-		all = append(all, Reply{strings.Join(lines, "\n") + "\n", from})
+		all = append(all, Reply{Answer: strings.Join(lines, "\n") + "\n", From: from})
 	}
 	compared := comparisons(s, near, outputName.MatchString)
 	for _, name := range slices.Sorted(maps.Keys(compared)) {
 		if text, ok := preferred(compared[name]); ok {
-			all = append(all, Reply{text, from})
+			all = append(all, Reply{Answer: text, From: from})
 		}
 	}
 	return all
@@ -180,9 +188,9 @@ func (s *Source) textReplies(near []site) (all []Reply) {
 // infoField matches the name of a field of Redis's INFO, with or without a value.
 var infoField = regexp.MustCompile(`^([a-z][a-z0-9_]+)(?::(\S*))?$`)
 
-// infoReplies returns outputs of Redis's INFO command with the fields that the source reads, as a master and as
-// a replica.
-func (s *Source) infoReplies() (all []Reply) {
+// infoReplies returns outputs of Redis's INFO command with the fields that the source reads, as a master, as
+// a master with replicas, and as a replica.
+func (s *Source) infoReplies() []Reply {
 	var near []site
 	for _, f := range functions(containing(s.code, []string{").Result()", ").Val()", `"INFO"`})...) {
 		if slices.ContainsFunc(source.Nodes[*ast.CallExpr](f.Body), asksForInfo) {
@@ -207,42 +215,25 @@ func (s *Source) infoReplies() (all []Reply) {
 			fields[strings.Trim(subject, "[]")] = value
 		}
 	}
-	for _, role := range []string{"master", "slave"} {
+	info := func(role string) string {
 		fields["role"] = role
 		var text strings.Builder
 		for _, name := range slices.Sorted(maps.Keys(fields)) {
 			text.WriteString(name + ":" + fields[name] + "\r\n")
 		}
-		all = append(all, Reply{text.String(), from})
+		return text.String()
 	}
-	return append(all, s.testInfo()...)
+	master, replica := Reply{Answer: info("master"), From: from}, Reply{Answer: info("slave"), From: from}
+	for name, value := range fields {
+		fields[name] = fmt.Sprint(template(value))
+	}
+	fields["master_host"], fields["connected_slaves"] = "${"+firstPod+addressField+"}", "${size(peers) - 1}"
+	group := Reply{Answer: info(fmt.Sprint(template(ifFirst("pod", "master", "slave")))), From: from, PerPod: true}
+	return append([]Reply{master, group, replica}, s.testInfo()...)
 }
 
 func isInfoKey(subject string) bool {
 	return strings.HasPrefix(subject, "[") && infoField.MatchString(strings.Trim(subject, "[]"))
-}
-
-// wantedTexts returns a function that gives the text which code wants in a field. It asks the functions near a
-// request first, and then the rest of their packages.
-func (s *Source) wantedTexts(near []site) func(field string) (string, bool) {
-	var dirs []string
-	var around []site
-	for _, f := range near {
-		if dir := filepath.Dir(f.file.Path); !slices.Contains(dirs, dir) {
-			dirs, around = append(dirs, dir), append(around, functions(s.packageIn(dir)...)...)
-		}
-	}
-	near, known := s.withCallees(near), map[string]string{}
-	return func(field string) (string, bool) {
-		if _, asked := known[field]; !asked {
-			isField := func(name string) bool { return name == field }
-			known[field], _ = preferred(comparisons(s, near, isField)[field])
-			if known[field] == "" {
-				known[field], _ = preferred(comparisons(s, around, isField)[field])
-			}
-		}
-		return known[field], known[field] != ""
-	}
 }
 
 // asksForInfo recognizes client.Info(ctx).Result() and conn.Do("INFO"), but not a logger's Info.

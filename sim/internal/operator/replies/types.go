@@ -1,6 +1,7 @@
 package replies
 
 import (
+	"cmp"
 	"go/ast"
 	"go/token"
 	"reflect"
@@ -29,7 +30,8 @@ func (t goType) describe() string {
 // interface leaves the type to its caller, so for outer frames the arguments of the call count too.
 func (s *Source) decodedTypes(near []site) (all []goType) {
 	add := func(f site, target ast.Expr) {
-		t := goType{f.file, typeOfVariable(f, target), s.place(target)}
+		t := s.typeOf(f, target)
+		t.place = s.place(target)
 		isKnown := func(known goType) bool {
 			return known.expr == t.expr || source.Name(t.expr) != "" && source.Name(known.expr) == source.Name(t.expr)
 		}
@@ -68,6 +70,27 @@ func (s *Source) holdsJSON(t goType) bool {
 		return true
 	}
 	return false
+}
+
+// typeOf is like typeOfVariable, and also finds the type of a field, as in &member.status.
+func (s *Source) typeOf(f site, e ast.Expr) goType {
+	if isAddress(e) {
+		e = e.(*ast.UnaryExpr).X
+	}
+	selector, isField := e.(*ast.SelectorExpr)
+	if !isField {
+		return goType{file: f.file, expr: typeOfVariable(f, e)}
+	}
+	outer := s.underlying(s.typeOf(f, selector.X))
+	if fields, ok := outer.expr.(*ast.StructType); ok {
+		for _, field := range fields.Fields.List {
+			if slices.ContainsFunc(field.Names, func(n *ast.Ident) bool { return n.Name == selector.Sel.Name }) ||
+				len(field.Names) == 0 && source.TypeName(field.Type) == selector.Sel.Name {
+				return goType{file: outer.file, expr: withoutPointer(field.Type)}
+			}
+		}
+	}
+	return goType{file: f.file}
 }
 
 // typeOfVariable returns the declared type of what an expression refers to, without pointers, or nil.
@@ -172,7 +195,8 @@ var flavours = []flavour{{}, {filled: true}, {idle: true}}
 type builder struct {
 	source  *Source
 	flavour flavour
-	wanted  func(field string) (string, bool)
+	usageOf func(field string) usage
+	pods    *podBuilder // nil for a reply that every pod gives
 	depth   int
 	size    int // the number of values so far
 }
@@ -197,6 +221,11 @@ func (b *builder) value(t goType, field string) any {
 	case *ast.ArrayType:
 		if source.Name(e.Elt) == "byte" {
 			return nil
+		}
+		if b.pods != nil {
+			if list := b.pods.members(b.usageOf(field), func() any { return b.value(goType{file: u.file, expr: e.Elt}, field) }); list != nil {
+				return list
+			}
 		}
 		if item := b.item(u, e.Elt, field); item != nil {
 			return []any{item}
@@ -272,12 +301,24 @@ func (b *builder) object(t goType, e *ast.StructType) any {
 
 // scalar returns a value of a basic type. t is the type as the field names it.
 func (b *builder) scalar(t goType, basic, field string) any {
+	constants := b.source.constantsOf(t)
+	fixed := b.fixed(basic, field, constants)
+	if b.pods != nil {
+		if e := b.pods.scalar(field, fixed, b.usageOf(field), constants); e != "" {
+			return e
+		}
+	}
+	return fixed
+}
+
+// fixed returns the value of a basic type that is the same in every pod. constants are those of the field's type.
+func (b *builder) fixed(basic, field string, constants []string) any {
 	isBad := state.NamesProblem(field)
 	switch {
 	case basic == "bool":
 		return !isBad && !b.flavour.idle
 	case basic == "string":
-		return b.word(t, field)
+		return b.word(field, constants)
 	case strings.HasPrefix(basic, "int"), strings.HasPrefix(basic, "uint"), strings.HasPrefix(basic, "float"):
 		if b.flavour.filled && !isBad && !strings.EqualFold(field, "status") && !strings.HasSuffix(field, "Code") { // 0 is the code of success
 			return 1
@@ -287,26 +328,33 @@ func (b *builder) scalar(t goType, basic, field string) any {
 	return nil
 }
 
+// anyText is the value of a string about which the source says nothing.
+const anyText = "ok"
+
 // word returns the text that the code wants in a field, or else the healthiest constant of the field's type.
-func (b *builder) word(t goType, field string) string {
-	if wanted, ok := b.wanted(field); ok {
+func (b *builder) word(field string, constants []string) string {
+	if wanted := b.usageOf(field).wanted; wanted != "" {
 		return wanted
 	}
-	var words []string
-	files, name := b.source.lookup(t.file, withoutPointer(t.expr))
+	switch i := slices.IndexFunc(constants, isGoodWord); {
+	case len(constants) > 0:
+		return cmp.Or(state.Healthiest(constants), constants[max(i, 0)])
+	case strings.HasSuffix(field, "Version"):
+		return "1.0.0"
+	}
+	return anyText
+}
+
+// constantsOf returns the values of the constants of a named type, in the order of their declaration.
+func (s *Source) constantsOf(t goType) (all []string) {
+	if t.file == nil {
+		return nil
+	}
+	files, name := s.lookup(t.file, withoutPointer(t.expr))
 	for _, spec := range constants(files) {
 		if name != "string" && source.Name(spec.Type) == name && len(spec.Values) > 0 {
-			words = append(words, source.StringOf(spec.Values[0]))
+			all = append(all, source.StringOf(spec.Values[0]))
 		}
 	}
-	if best := state.Healthiest(words); best != "" {
-		return best
-	}
-	if i := slices.IndexFunc(words, isGoodWord); i >= 0 {
-		return words[i]
-	}
-	if strings.HasSuffix(field, "Version") {
-		words = append(words, "1.0.0")
-	}
-	return append(words, "ok")[0]
+	return all
 }

@@ -53,6 +53,16 @@ func (l stubList) add(key string, entry map[string]any) {
 	}
 }
 
+func (l stubList) addAll(stubs discover.Stubs) {
+	for key, entries := range stubs {
+		for _, entry := range entries {
+			if fields, is := entry.(map[string]any); is {
+				l.add(key, fields)
+			}
+		}
+	}
+}
+
 // sameExcept reports whether two mappings are equal without some keys.
 func sameExcept(a, b any, keys ...string) bool {
 	without := func(value any) map[string]any {
@@ -95,13 +105,7 @@ func (s *Stubs) adviceText(a sim.Advice) string {
 // proposed returns the stubs that were guessed, and empty stubs for the requests that stayed unanswered.
 func (s *Stubs) proposed() stubList {
 	all := stubList{}
-	for key, entries := range s.Subject.Operator.Stubs {
-		for _, entry := range entries {
-			if fields, is := entry.(map[string]any); is {
-				all.add(key, fields)
-			}
-		}
-	}
+	all.addAll(s.Subject.Operator.Stubs)
 	for key, entries := range s.missing {
 		for _, entry := range entries {
 			all.add(key, entry)
@@ -150,7 +154,7 @@ func (s *Stubs) Report() error {
 	if !isNew {
 		where, existing = "add these entries to "+path, nil
 	}
-	block, failed := stubs.appendTo(existing)
+	block, failed := stubs.appendTo(existing, "")
 	s.Log.Notify(notice.Configure, where+" (try --write does), and fill in the answers", strings.Split(strings.TrimSpace(string(block)), "\n")...)
 	if s.Write && err != nil {
 		return fmt.Errorf("--write: %s: %w", path, err)
@@ -159,15 +163,15 @@ func (s *Stubs) Report() error {
 }
 
 func (l stubList) write(path string, existing []byte) error {
-	text, err := l.appendTo(existing)
+	text, err := l.appendTo(existing, "guessed by vmreplay; review it")
 	if err != nil {
 		return err
 	}
 	return wholefile.Replace(path, text)
 }
 
-// appendTo adds the entries to a YAML document, which may be empty, and keeps its comments.
-func (l stubList) appendTo(text []byte) ([]byte, error) {
+// appendTo adds the entries to a YAML document, which may be empty, and keeps its comments. Each entry gets the comment.
+func (l stubList) appendTo(text []byte, comment string) ([]byte, error) {
 	root := &yaml.Node{Kind: yaml.MappingNode}
 	doc := &yamledit.Document{Node: yaml.Node{Kind: yaml.DocumentNode, Content: []*yaml.Node{root}}, Root: root}
 	if len(text) > 0 {
@@ -181,6 +185,7 @@ func (l stubList) appendTo(text []byte) ([]byte, error) {
 		yamledit.Set(added, key, l[key], "")
 		for _, entry := range yamledit.Field(added, key).Content {
 			arrange(entry)
+			entry.HeadComment = comment
 		}
 		switch list := yamledit.Field(doc.Root, key); {
 		case list != nil && list.Kind == yaml.SequenceNode:
@@ -195,7 +200,7 @@ func (l stubList) appendTo(text []byte) ([]byte, error) {
 
 // arrange makes an entry easy to read: what it matches comes first, and each route has one line.
 func arrange(entry *yaml.Node) {
-	order := map[string]int{"port": 1, "routes": 2, "answer": 2, "stdout": 2, "text": 2}
+	order := map[string]int{"name": -1, "port": 1, "routes": 2, "answer": 2, "stdout": 2, "text": 2}
 	pairs := slices.Collect(slices.Chunk(entry.Content, 2))
 	slices.SortStableFunc(pairs, func(a, b []*yaml.Node) int { return order[a[0].Value] - order[b[0].Value] })
 	entry.Content = slices.Concat(pairs...)
@@ -203,7 +208,18 @@ func arrange(entry *yaml.Node) {
 		for _, route := range routes.Content {
 			route.Style = yaml.FlowStyle
 			arrange(route)
+			quoteExpressions(route)
 		}
+	}
+}
+
+// quoteExpressions writes the texts below a node that hold single quotes, as CEL does, in double quotes.
+func quoteExpressions(n *yaml.Node) {
+	if strings.Contains(n.Value, "'") {
+		n.Style = yaml.DoubleQuotedStyle
+	}
+	for _, child := range n.Content {
+		quoteExpressions(child)
 	}
 }
 

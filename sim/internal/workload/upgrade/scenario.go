@@ -129,7 +129,7 @@ func (d *document) retire(tree string) []any {
 
 // merge adds the stubs and the granted permissions of the new release. Roles are enforced only if both enforce them.
 func (d *document) merge(given map[string]any) {
-	for _, keyword := range []string{"systems", "exec", "logs"} {
+	for _, keyword := range []string{"systems", "applications", "exec", "logs"} {
 		unite(d.Given, given, keyword)
 	}
 	ours, enforced := d.Given["rbac"].(map[string]any)
