@@ -33,6 +33,7 @@ type group struct {
 	failedPulls int           // consecutive failed image pulls
 	missingEnv  string        // the last reported reason why environment variables cannot be resolved
 	passed      bool          // this init container no longer blocks the next container
+	held        bool          // a Behaviour keeps the running containers from ever becoming ready
 }
 
 func (g *group) role() role  { return g.containers[0].role }
@@ -93,6 +94,7 @@ func (g *group) started() {
 	g.runs, g.began = g.runs+1, w.k.Gate.Elapsed()
 	is := g.behaviour()
 	h := g.health(is)
+	g.held = is.Ready != nil && *is.Ready == Never && h.started != Never
 	if h.started == 0 && g.role() == sidecar {
 		g.unblockNext()
 	}

@@ -132,6 +132,20 @@ func (g *group) scheduleProbes(h health) {
 	}
 }
 
+// syncHeld lets containers that were never to be ready become ready, once the pod's labels select a Behaviour with a
+// time. This models a server that the operator starts inside a running container, and then records in a label.
+func (w *worker) syncHeld() {
+	for _, g := range w.groups {
+		if !g.held || g.stage != running {
+			continue
+		}
+		if after := g.behaviour().Ready; after != nil && *after != Never {
+			g.held = false
+			g.scheduleReadiness("ready", max(*after, time.Millisecond), true)
+		}
+	}
+}
+
 func (g *group) scheduleReadiness(what string, after time.Duration, ready bool) {
 	if after > 0 {
 		g.timer(what, after, func() { g.report(func(c map[string]any, _ time.Time) { c["ready"] = ready }) })

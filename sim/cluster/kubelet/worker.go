@@ -70,6 +70,7 @@ func (w *worker) update(pod *standin.Pod) {
 	case w.state == active:
 		w.syncImages()
 		w.syncResources()
+		w.syncHeld()
 		w.syncReady()
 		w.syncGeneration()
 	}
