@@ -69,6 +69,14 @@ setup() {
 
 @test "docs/guides/fakes.md" { run_page docs/guides/fakes.md; }
 
+@test "docs/guides/fake-functions.md" {
+  run_page docs/guides/fake-functions.md
+  run vmreplay fake --function member.call
+  assert_success
+  assert_output --partial "replaced   by the fakes in internal/controller/vmreplay_fakes.go, and so not tested: member.promote, member.call"
+  assert_output --partial "kept       the fake of controller.member.call"
+}
+
 # bats test_tags=night
 @test "docs/guides/sharding.md" { CGO_ENABLED=0 run_page docs/guides/sharding.md; }
 

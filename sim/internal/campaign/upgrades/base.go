@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/fakes"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
@@ -47,6 +48,7 @@ func OpenBase(p *pipeline.Pipeline, repository *revision.Repository, rev revisio
 func openCopy(p *pipeline.Pipeline, b *Base) (*pipeline.Pipeline, error) {
 	dir := b.Copy.Path(p.Subject.Operator.Dir)
 	shareProject(p, b.Copy)
+	shareFakes(p, b.Copy)
 	settings := *p.Options.Search
 	settings.Out, settings.Resume, settings.Reports.Files = "", false, nil
 	settings.Baseline, settings.Options.Baseline = "", nil
@@ -76,6 +78,20 @@ func shareProject(p *pipeline.Pipeline, files *revision.Copy) {
 	if _, err := plan.Project(filepath.Dir(path)); err != nil {
 		_ = os.Remove(path)
 		p.Log.Notify(notice.Warning, fmt.Sprintf("%s runs without the settings of %s, which do not fit it:", files.Revision, project.Name), files.Relative(err.Error()))
+	}
+}
+
+// shareFakes gives a copy the working tree's fakes of functions, for each package in which it has none. Otherwise the
+// comparison would show what the fakes unblock.
+func shareFakes(p *pipeline.Pipeline, files *revision.Copy) {
+	module := files.Path(p.Subject.Module())
+	if module == "" {
+		return
+	}
+	for _, file := range fakes.Find(p.Subject.Module()) {
+		if err := file.CopyTo(module); err != nil {
+			p.Log.Notify(notice.Warning, fmt.Sprintf("%s runs without the fakes in %s, which do not fit it:", files.Revision, file.Name), files.Relative(err.Error()))
+		}
 	}
 }
 

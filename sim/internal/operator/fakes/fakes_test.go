@@ -1,8 +1,11 @@
 package fakes
 
 import (
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 const header = "//go:build vmreplay\n\npackage db\n\n"
@@ -70,5 +73,29 @@ func TestApplyMovesNoLine(t *testing.T) {
 		if !strings.HasPrefix(got, want) {
 			t.Errorf("want a file that begins with\n%s\ngot\n%s", want, got)
 		}
+	}
+}
+
+func TestAnotherRevisionGetsTheFakesThatFit(t *testing.T) {
+	const ping = header + "//vmreplay:replace Ping\nfunc (c *Client) fakePing() error { return nil }\n"
+	head, base := map[string]string{"broken/vmreplay_fakes.go": "package db\n"}, map[string]string{"own/vmreplay_fakes.go": header}
+	for _, dir := range []string{"same", "changed", "own", "new"} {
+		head[dir+"/vmreplay_fakes.go"] = ping
+	}
+	base["same/db.go"], base["own/db.go"], base["changed/db.go"] = code, code, strings.Replace(code, "Ping()", "Ping(int)", 1)
+	root := testfiles.New(t, base)
+	var rejected, replaced []string
+	for _, file := range Find(testfiles.New(t, head)) {
+		if err := file.CopyTo(root); err != nil {
+			rejected = append(rejected, err.Error())
+		}
+	}
+	for _, file := range Find(root) {
+		for _, r := range file.Replacements {
+			replaced = append(replaced, r.At)
+		}
+	}
+	if len(rejected) != 1 || !strings.HasPrefix(rejected[0], "changed/vmreplay_fakes.go:6: expected the signature") || !slices.Equal(replaced, []string{"same/vmreplay_fakes.go:6"}) {
+		t.Errorf("want only the fake in same copied, and that in changed rejected, got %q and %q", replaced, rejected)
 	}
 }

@@ -96,11 +96,6 @@ func Parse(name string, text []byte) (*File, error) {
 // Package returns the name of the file's package.
 func (f *File) Package() string { return f.syntax.Name.Name }
 
-// HasPods reports whether a variable of the file receives the pods.
-func (f *File) HasPods() bool {
-	return slices.ContainsFunc(f.variables, func(v variable) bool { return v.holdsPods })
-}
-
 func (f *File) at(n ast.Node) string {
 	return fmt.Sprintf("%s:%d", f.Name, f.positions.PositionFor(n.Pos(), false).Line)
 }

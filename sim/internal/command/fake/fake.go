@@ -1,0 +1,126 @@
+// Package fake wires up "vmreplay fake", which writes fakes for the functions through which an operator talks to its
+// application. Package propose does the work.
+package fake
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/fakes/propose"
+	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
+)
+
+// Run writes a fake of each function that names lists. Without names, it runs the samples, and chooses the functions
+// whose calls nothing answers.
+func Run(ctx context.Context, o *pipeline.Options, names []string) error {
+	open := pipeline.OpenBest
+	if len(names) > 0 { // nothing has to be built
+		open = pipeline.Open
+	}
+	p, err := open(ctx, o, pipeline.Role{})
+	if err != nil {
+		return err
+	}
+	defer p.Close()
+	var calls []propose.Call
+	if len(names) == 0 {
+		if calls, err = unansweredCalls(p); err != nil {
+			return err
+		}
+		if len(calls) == 0 {
+			p.Log.Notify(notice.Done, "the samples leave no call unanswered; to replace a function anyway, name it with --function")
+			return nil
+		}
+	}
+	program, err := load(ctx, p)
+	if err != nil {
+		return err
+	}
+	functions, err := choose(program, names, calls, p.Log)
+	if err != nil {
+		return err
+	}
+	changes, err := program.Write(functions)
+	for _, change := range changes {
+		announce(p.Log, change)
+	}
+	if err == nil {
+		p.Log.Notify(notice.Next, "make the fakes answer as the application would, then run vmreplay try; see docs/guides/fake-functions.md")
+	}
+	return err
+}
+
+// unansweredCalls prepares each sample, and runs it once more without the replies that preparation has guessed.
+func unansweredCalls(p *pipeline.Pipeline) (calls []propose.Call, _ error) {
+	operator := p.Subject.Operator
+	for i := range operator.Samples {
+		if _, err := p.Chooser.ChooseSample(&operator.Samples[i]); err != nil {
+			return nil, err
+		}
+	}
+	for _, key := range []string{"systems", "applications", "exec", "logs"} {
+		delete(operator.Stubs, key)
+	}
+	for _, sc := range p.Subject.Creations() {
+		r, err := p.Runner.Inspect(sc)
+		if err != nil {
+			return nil, err
+		}
+		if r != nil && r.Detail != "" {
+			return nil, fmt.Errorf("%s: %s", sc.Name, r.Detail)
+		} else if r != nil {
+			calls = append(calls, propose.Unanswered(r.Trace, r.Advice)...)
+		}
+	}
+	if len(p.Subject.Creations()) == 0 {
+		return nil, errors.New("expected a sample that runs, found none: name the functions to replace with --function")
+	}
+	return propose.Blocking(calls, p.Subject.Code().Report(nil, nil).Files), p.Scope.Context().Err()
+}
+
+// load type-checks the operator and its companions.
+func load(ctx context.Context, p *pipeline.Pipeline) (*propose.Program, error) {
+	var folders []string
+	programs := p.Subject.Programs("")
+	for _, program := range programs {
+		folders = append(folders, filepath.Join(p.Subject.Operator.Dir, program.Package))
+	}
+	return propose.Load(ctx, p.Subject.Module(), programs[0].Flags, folders...)
+}
+
+func choose(program *propose.Program, names []string, calls []propose.Call, log *notice.Log) ([]*propose.Function, error) {
+	functions, left := program.Choose(calls)
+	for _, why := range left {
+		log.Notify(notice.Skipped, why)
+	}
+	for _, name := range names {
+		f, err := program.Named(name)
+		if err != nil {
+			return nil, fmt.Errorf("--function: %w", err)
+		}
+		functions = append(functions, f)
+	}
+	if len(functions) == 0 {
+		return nil, errors.New("expected a function that only talks to the application, found none: name one with --function, or see docs/guides/fakes.md")
+	}
+	return functions, nil
+}
+
+func announce(log *notice.Log, change propose.Change) {
+	path := workdir.Relative(change.Path)
+	var added []string
+	for _, f := range change.Added {
+		added = append(added, fmt.Sprintf("%s (%s)", f, f.Position()))
+	}
+	if len(added) > 0 {
+		log.Notify(notice.Wrote, fmt.Sprintf("%s in %s:", finding.Plural(len(added), "fake"), path), added...)
+	}
+	for _, f := range change.Kept {
+		log.Notifyf(notice.Kept, "the fake of %s in %s", f, path)
+	}
+}

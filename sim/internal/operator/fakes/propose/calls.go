@@ -1,0 +1,81 @@
+package propose
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
+)
+
+// A Call is a request to an application that nothing answered.
+type Call struct {
+	// From is the innermost frame in the operator's code. It is zero if a goroutine of a library made the request, as
+	// gRPC clients do.
+	From callstack.Frame
+	// After then holds the places that the operator passed just before, the latest first.
+	After []callstack.Frame
+}
+
+// Unanswered returns the calls of a run that nothing answered. The run must have recorded call stacks.
+func Unanswered(run *engine.Trace, advice []sim.Advice) (all []Call) {
+	dialed := map[string]bool{}
+	for i := range run.Steps {
+		step := &run.Steps[i]
+		if step.Exchange == nil || !slices.ContainsFunc(advice, func(a sim.Advice) bool { return lacksAnswer(step.Point, a) }) {
+			continue
+		}
+		if len(step.Exchange.Callers) > 0 {
+			from := callstack.Parse(step.Exchange.Callers[0])
+			if !slices.ContainsFunc(all, func(c Call) bool { return c.From == from }) {
+				all = append(all, Call{From: from})
+			}
+		} else if !dialed[step.Point.Kind] { // the library retries on a timer, while unrelated code may run
+			dialed[step.Point.Kind] = true
+			all = append(all, Call{After: placesBefore(run, i)})
+		}
+	}
+	return all
+}
+
+func lacksAnswer(p engine.Point, a sim.Advice) bool {
+	switch a.Kind {
+	case sim.UnansweredHost, sim.UnsupportedProtocol:
+		return a.Covers(p)
+	case sim.UnansweredExec:
+		return p.Kind == "Pod" && p.Detail == "exec"
+	case sim.UnansweredLog:
+		return p.Kind == "Pod" && p.Detail == "log"
+	}
+	return false
+}
+
+// placesBefore returns the code that ran last before the request of a step arrived, the latest first.
+func placesBefore(run *engine.Trace, step int) (places []callstack.Frame) {
+	for _, ran := range slices.Backward(run.Ran) {
+		if ran.After <= step && ran.At <= run.Steps[step].Raised {
+			for _, w := range slices.Backward(ran.Path) {
+				places = append(places, callstack.Frame{File: w.File, Line: w.Line})
+			}
+			break
+		}
+	}
+	return places
+}
+
+// Blocking returns the calls that reconcile code makes, unlike those that export telemetry, for example. It returns all
+// calls if there is none of that sort.
+func Blocking(calls []Call, code []coverage.File) []Call {
+	reconciles := func(f callstack.Frame) bool {
+		i := slices.IndexFunc(code, func(file coverage.File) bool { return file.Path == f.File })
+		return i >= 0 && slices.ContainsFunc(code[i].Blocks, func(b coverage.Block) bool {
+			return b.Reachable && b.StartLine <= f.Line && f.Line <= b.EndLine
+		})
+	}
+	blocking := slices.DeleteFunc(slices.Clone(calls), func(c Call) bool { return !reconciles(c.From) && !slices.ContainsFunc(c.After, reconciles) })
+	if len(blocking) == 0 {
+		return calls
+	}
+	return blocking
+}
