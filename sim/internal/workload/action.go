@@ -56,7 +56,8 @@ type Priority int
 // The priorities. The edits of fields, which package histories plans, come at Fields, MoreFields and
 // FieldDetails.
 const (
-	Deletions Priority = iota + 1
+	Dependencies Priority = iota + 1
+	Deletions
 	Children
 	Corrections
 	Fields

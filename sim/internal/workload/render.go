@@ -55,7 +55,7 @@ func (s *Scenario) given(script *Script) map[string]any {
 	}
 	var objects []any
 	for _, f := range s.Sample.Foreign {
-		if f.GetUID() != "" { // SetForeignOwners gives a UID only to the objects that it keeps
+		if f.GetUID() != "" && !script.withholds(f) { // SetForeignOwners gives a UID only to the objects that it keeps
 			objects = append(objects, f.Object)
 		}
 	}

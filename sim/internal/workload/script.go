@@ -32,6 +32,8 @@ type Target struct {
 	Processes []string
 	// References are the Secrets and ConfigMaps that the object refers to.
 	References []map[string]any
+	// Dependencies are all objects that accompany the object and that a history can withhold.
+	Dependencies []Dependency
 	// Created is the time at which the object is created. CreatedBy names the timeline event that creates
 	// it, or is "" if there is none.
 	Created   time.Duration
@@ -72,6 +74,7 @@ type Script struct {
 
 	target   *Target
 	current  map[string]any // the object's manifest, or nil if it is deleted
+	withheld map[string]any // the dependency that does not exist when the object is created, or nil
 	absolute bool           // events have fixed times
 	now      time.Duration  // the time of the last event
 	last     string         // the name of the last event

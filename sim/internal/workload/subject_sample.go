@@ -14,7 +14,7 @@ import (
 // target returns the scenario's sample as the target of its history.
 func (s *Scenario) target() *Target {
 	t := &Target{Manifest: s.initialSample(), Resource: s.crd.GetName(), Processes: []string{s.Sample.Process()}}
-	t.Settled = FirstAction
+	t.Settled, t.Dependencies = FirstAction, dependenciesOf(s.Sample)
 	if !s.preloaded() {
 		t.Created, _ = time.ParseDuration(s.times().sample)
 		t.CreatedBy = createdEvent

@@ -51,7 +51,7 @@ func (s *Scenario) initialSample() map[string]any {
 }
 
 func (s *Scenario) timeline(script *Script) []event {
-	timeline, dependents := s.relatedEvents()
+	timeline, dependents := s.relatedEvents(script)
 	if !s.preloaded() {
 		timeline = append(timeline, event{"name": createdEvent, "at": s.times().sample, "apply": script.Initial})
 	}
@@ -61,9 +61,12 @@ func (s *Scenario) timeline(script *Script) []event {
 // relatedEvents returns the timeline events that create the sample's related objects. dependents
 // create the objects that refer to the sample while the sample does not refer to them; others
 // create the rest.
-func (s *Scenario) relatedEvents() (others, dependents []event) {
+func (s *Scenario) relatedEvents(script *Script) (others, dependents []event) {
 	at := s.times()
 	for _, other := range s.Sample.Related {
+		if script.withholds(other) {
+			continue
+		}
 		namespace := other.NamespaceOrDefault()
 		e := event{"at": at.related, "apply": other.Manifest()}
 		if !other.Cluster && slices.ContainsFunc(s.Sample.Related, func(o discover.Object) bool { return o.CreatesNamespace(namespace) }) {

@@ -21,8 +21,12 @@ func (s *Subject) begin(ctx context.Context) error {
 		s.proposed[p.Script(&s.Target).Name] = true
 		s.propose(p)
 		for _, step := range p.Steps {
-			if _, isEdit := step.Action.(workload.Edit); !isEdit && len(p.Initial) == 0 {
-				s.actions = append(s.actions, step.Action)
+			switch step.Action.(type) {
+			case workload.Edit, workload.Withhold: // a chain draws its own edits, and begins with all dependencies in place
+			default:
+				if len(p.Initial) == 0 {
+					s.actions = append(s.actions, step.Action)
+				}
 			}
 		}
 	}
