@@ -39,6 +39,7 @@ type junitCase struct {
 	Properties []junitProperty `xml:"properties>property"`
 	Failure    *junitFault     `xml:"failure,omitempty"`
 	Error      *junitFault     `xml:"error,omitempty"`
+	Skipped    *junitFault     `xml:"skipped,omitempty"`
 	Out        string          `xml:"system-out,omitempty"`
 }
 
@@ -54,8 +55,8 @@ type junitFault struct {
 }
 
 // JUnit writes a test suite for each controller and a test case for each scenario and variant. An
-// unexpected verdict is a failure; a nondeterministic or hung run is an error. Names do not depend
-// on outcomes, so cases can be matched across reports.
+// unexpected verdict is a failure; a nondeterministic or hung run is an error; a doubtful finding is
+// a skipped case. Names do not depend on outcomes, so cases can be matched across reports.
 func JUnit(w io.Writer, rs []Result) error {
 	all := junitSuites{Name: "vmreplay"}
 	index := map[string]int{}
@@ -100,6 +101,9 @@ func newJUnitCase(r Result) junitCase {
 		},
 	}
 	if r.AsExpected() {
+		if len(r.Doubt) > 0 {
+			c.Skipped = &junitFault{Message: oneLine(strings.Join(r.Doubt, "; ")), Type: "doubtful", Body: junitBody(r)}
+		}
 		return c
 	}
 	fault := &junitFault{Message: outcome(r), Type: "verdict", Body: junitBody(r)}

@@ -25,7 +25,8 @@ func Markdown(w io.Writer, rs []Result) error {
 	const reserved = 1 << 10 // bytes kept free for the heading and the note on omissions
 	sections, room, omitted := markdownRuns(failed, maxMarkdown-reserved)
 	b.WriteString(strings.Join(sections, ""))
-	markdownBaseline(&baseline, rs)
+	markdownRemarks(&baseline, "Doubtful findings", rs, func(r *Result) []string { return r.Doubt })
+	markdownRemarks(&baseline, "Baseline", rs, func(r *Result) []string { return r.Baseline })
 	if err := MarkdownMatrix(&matrix, rs); err != nil {
 		return err
 	}
@@ -104,10 +105,11 @@ func markdownRun(r Result, details string) string {
 	return b.String()
 }
 
-func markdownBaseline(b *strings.Builder, rs []Result) {
-	heading := "\n### Baseline\n\n"
+// markdownRemarks writes a section that lists some remarks of each run, if there are any.
+func markdownRemarks(b *strings.Builder, title string, rs []Result, remarksOf func(*Result) []string) {
+	heading := "\n### " + title + "\n\n"
 	for _, r := range rs {
-		for _, line := range r.Baseline {
+		for _, line := range remarksOf(&r) {
 			fmt.Fprintf(b, "%s- %s: %s\n", heading, MarkdownText(r.Scenario), MarkdownText(line))
 			heading = ""
 		}

@@ -81,6 +81,8 @@ type Result struct {
 	// Baseline holds remarks from the search's baseline file of known findings: why a failure is
 	// expected, or which known causes were not found.
 	Baseline []string `json:"baseline,omitempty"`
+	// Doubt says, for the run of a doubtful finding, what the finding needs and how to settle the doubt.
+	Doubt []string `json:"doubt,omitempty"`
 }
 
 // Answers explains a finding: why the run fails, since when, and what to change.

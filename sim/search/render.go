@@ -103,7 +103,7 @@ func (r *Report) View(f *Finding) *finding.Finding {
 	}
 	a, m := &f.Account, r.mark(f)
 	view := &finding.Finding{
-		Number: a.Number, ID: f.ID, Title: f.Summary(), Rank: f.Rank, Known: f.Known != nil, Doubt: f.Doubt,
+		Number: a.Number, ID: f.ID, Title: f.Summary(), Rank: f.Rank, Known: f.Known != nil, Doubt: f.Doubt, Remedy: f.Remedy,
 		Trigger: f.trigger(), Effect: a.Effect, Cause: narrate.Cause(a, f.Cause, m), Source: a.Source, Notes: slices.Concat(f.Notes, f.Baseline()),
 		Elsewhere: r.portableReplay(f), Scenario: r.Scenario, Check: f.Cause.Check, Runs: f.Runs, Details: r.details(f),
 	}

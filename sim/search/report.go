@@ -150,9 +150,10 @@ type Finding struct {
 	Notes []string `json:"notes,omitempty"`
 	// Rank orders findings by their effect. A greater rank is worse.
 	Rank Rank `json:"rank,omitempty"`
-	// Doubt names the absent component that the finding depends on, or is empty. A doubtful finding
-	// does not count as new.
-	Doubt string `json:"doubt,omitempty"`
+	// Doubt names what the simulation lacks to prove the finding, such as an absent component or an answer. It is empty
+	// for a proven finding. A doubtful finding does not count as new, and Remedy says how to settle the doubt.
+	Doubt  string `json:"doubt,omitempty"`
+	Remedy string `json:"remedy,omitempty"`
 	// FormerIDs are the IDs that earlier releases gave to the failures of this finding. A baseline entry
 	// with one of them accepts the finding.
 	FormerIDs []string `json:"formerIDs,omitempty"`

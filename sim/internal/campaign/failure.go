@@ -72,7 +72,7 @@ func (ff *FaultFree) reportCheck(sc *workload.Scenario, c Case, v *triage.Violat
 		}
 	}
 	v.Processes, v.Trigger, v.Notes = []string{sc.Sample.Process()}, TriggerOf(sc), ff.Guesses.Notes(sc, v.Run)
-	v.Healing = ff.Runner.healingOf(c, v.Check.Name)
+	v.Healing, v.Reference = ff.Runner.healingOf(c, v.Check.Name), ff.reference(sc)
 	if len(v.Trigger) == 0 { // without a fault, the user's actions are the trigger
 		v.Trigger = append(v.Trigger, sc.Script().Sentences...)
 	}

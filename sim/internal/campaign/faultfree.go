@@ -68,6 +68,7 @@ type FaultFree struct {
 	Runner      *Runner
 	Coverage    *Coverage
 	Triage      *triage.Triage
+	Health      Health
 
 	// histories holds the generated histories of each sample. They need not report what a named scenario has shown.
 	histories map[*discover.Sample]*histories.Subject
@@ -128,6 +129,9 @@ func (ff *FaultFree) runSeries(sc *workload.Scenario, with Conditions) (result S
 		}
 		if with.reported {
 			ff.Coverage.addRun(sc, r)
+		}
+		if with.reported && i == 0 {
+			ff.assess(sc, c, r)
 		}
 		if r.Status == sim.Judged && !r.Red() {
 			ff.Subject.Started = true

@@ -48,7 +48,7 @@ func (k *SampleHistories) Found(failure *histories.Failure) error {
 	if len(failure.History.Steps)+len(failure.History.Initial) == 0 {
 		hs.Subject.Distrusted[sc.Sample] = true
 	}
-	return k.report(sc, c, &triage.Violation{About: about, Run: r, Check: failed, Class: failure})
+	return k.report(sc, c, &triage.Violation{About: about, Run: r, Check: failed, Class: failure, Reference: hs.FaultFree.reference(sc)})
 }
 
 // report completes and reports the violation of a history, whose run was that of the case c.
@@ -71,7 +71,10 @@ func (k *SampleHistories) report(sc *workload.Scenario, c Case, v *triage.Violat
 	if v.Check.Name == oracle.Repairs && v.Healing.Way == healing.AtRestart {
 		v.Why = "A restart restores it, so its events requeue nothing: a watch such as Owns is probably missing."
 	}
-	_, err := hs.Triage.Report(v)
+	f, err := hs.Triage.Report(v)
+	if err == nil && f.Doubt != "" && !hs.FaultFree.isUnhealthy(sc) { // all histories of an unhealthy sample have the same doubt
+		v.Class.Provisional = true
+	}
 	return err
 }
 

@@ -152,6 +152,9 @@ func (l *Learner) Learn(sc *workload.Scenario) (ok bool, err error) {
 	if sc.Like != nil {
 		sc.Checks = sc.Like.Checks
 	}
+	if !sc.OnlyCreates() && l.lacksHealth(sc) {
+		return l.runOnce(sc)
+	}
 	first, err := l.FaultFree.Run(sc, normal)
 	runs := first.Traces
 	if err != nil || runs == nil {
@@ -182,7 +185,7 @@ func (l *Learner) Learn(sc *workload.Scenario) (ok bool, err error) {
 	switch {
 	case sc.Period != 0: // the objects of a cron schedule come and go, so there is no stable final state
 		steady = check.Steady(process, runs, sc.Period)
-	case l.Subject.Distrusted[sc.Sample]:
+	case l.Subject.Distrusted[sc.Sample] || l.lacksHealth(sc):
 		sc.Checks.FinalState = nil
 	default:
 		sc.Checks.FinalState = oracle.WithoutWaived(state.FinalState(process, runs), l.Subject.Project.Ignore)
@@ -197,6 +200,23 @@ func (l *Learner) Learn(sc *workload.Scenario) (ok bool, err error) {
 		again, err := l.FaultFree.Run(sc, normal)
 		return again.Traces != nil, err
 	}
+	return true, nil
+}
+
+// lacksHealth reports whether a scenario needs no final state, because its sample is not healthy. init records the
+// state all the same, so that a later change of the operator shows.
+func (l *Learner) lacksHealth(sc *workload.Scenario) bool {
+	return !l.Subject.Installing && l.FaultFree.isUnhealthy(sc)
+}
+
+// runOnce replaces Learn for a scenario that is not going to be searched for faults.
+func (l *Learner) runOnce(sc *workload.Scenario) (ok bool, _ error) {
+	series, err := l.FaultFree.Run(sc, Once)
+	if series.Traces == nil {
+		return false, err
+	}
+	l.Log.Notifyf(notice.Ran, "%s: %d steps", sc.Name, len(series.Traces[0].Steps))
+	l.Triage.Passed(l.Triage.NewReport(sc), series.Last)
 	return true, nil
 }
 

@@ -35,6 +35,9 @@ func (ns *NovelSearcher) Search(limit int) error {
 
 // searchNext searches the history that next returns, if any.
 func (ns *NovelSearcher) searchNext(k *SampleHistories, next func(context.Context) (*histories.NovelHistory, error)) error {
+	if ns.Histories.FaultFree.isUnhealthy(k.creation) {
+		return nil
+	}
 	novel, err := next(ns.Scope.Context())
 	if novel == nil {
 		return err

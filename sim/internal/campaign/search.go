@@ -68,6 +68,10 @@ func (s *Searcher) Search(budget int, scenarios ...*workload.Scenario) error {
 		if s.Scope.Interrupted() || s.Subject.Installing || s.Folders.ReplacedByUser(sc) || s.Learner.outOfFocus[sc] {
 			continue
 		}
+		if !s.FaultFree.isSearchable(sc) {
+			s.announceUnhealthy(sc)
+			continue
+		}
 		if s.previewing {
 			s.Previewed = append(s.Previewed, sc)
 			if s.Division != nil { // a shard reports nothing, so it has no use for an early finding
@@ -121,6 +125,13 @@ func (s *Searcher) announceSearch(r *search.Report) {
 		text += "; skipped " + finding.Plural(n, "redundant fault")
 	}
 	s.Log.Notify(notice.Searched, text)
+}
+
+// announceUnhealthy says once why a scenario gets no search for faults. The summary names the unhealthy samples.
+func (s *Searcher) announceUnhealthy(sc *workload.Scenario) {
+	if !s.FaultFree.isUnhealthy(sc) && s.Log.FirstTime([2]string{sc.Name, "unhealthy"}) {
+		s.Log.Notify(notice.Skipped, sc.Name+": the search for faults, because "+s.FaultFree.Health.blocked[sc].Problem)
+	}
 }
 
 // DefaultBudget is the number of schedules per scenario.
@@ -185,6 +196,12 @@ func (one *faultSearch) repeats(c *search.Cause) bool {
 func (one *faultSearch) Save(running *search.Search, start *explore.Start, f *search.Finding) error {
 	s, sc := one.searcher, one.scenario
 	triage.Identify(f)
+	if sc != nil && s.FaultFree.changesHistory(sc, f) {
+		if s.Log.FirstTime([2]string{sc.Name, "timing"}) {
+			s.Log.Notify(notice.Skipped, sc.Name+": delays of the user's actions, because the end state depends on when the edit arrives")
+		}
+		return nil
+	}
 	if sc != nil && f.Diagnosis != nil {
 		if blamed, err := s.FaultFree.blameReference(sc, one.about, f.Cause, f.Diagnosis.Run); blamed || err != nil {
 			return err
@@ -194,7 +211,7 @@ func (one *faultSearch) Save(running *search.Search, start *explore.Start, f *se
 	if sc != nil && sc.Generated {
 		f.Story = append(TriggerOf(sc), f.Story...)
 	}
-	return s.Triage.ReportSearched(one.about, f, running, start)
+	return s.Triage.ReportSearched(one.about, f, s.FaultFree.reference(sc), running, start)
 }
 
 // searchFile searches the scenario at path.

@@ -77,7 +77,7 @@ func (ff *FaultFree) reportStuck(sc *workload.Scenario, checks oracle.Checks, fu
 	}
 	v := &triage.Violation{
 		About: ff.Triage.NewReport(&alone), Run: r, Check: histories.FailedCheck(r, checks.Only), Processes: []string{sc.Sample.Process()},
-		Passing: further, NoFormerID: further != nil,
+		Reference: ff.reference(sc), Passing: further, NoFormerID: further != nil,
 		Trigger: TriggerOf(sc), Notes: ff.Guesses.Notes(sc, r), Healing: heals,
 		Why: "The run without faults is stuck: a run with a fault or a restart gets further.",
 	}

@@ -23,6 +23,9 @@ const (
 func (r *Result) Overview() *overview.Search {
 	s := r.Summary
 	o := &overview.Search{Scenarios: s.Scenarios, Schedules: s.Schedules, Stopped: s.Stopped, Next: s.Next}
+	if s.Nothing != finding.NothingFound {
+		o.Nothing = s.Nothing
+	}
 	for _, f := range s.Findings {
 		o.Findings = append(o.Findings, r.overviewFinding(f))
 	}
@@ -41,7 +44,7 @@ func (r *Result) Overview() *overview.Search {
 		text := strings.Join(append([]string{section.Text}, section.Details...), "\n  ")
 		switch section.Label {
 		case finding.LabelCoverage, finding.LabelBlocked: // the page has the values behind these
-		case finding.LabelNotRun:
+		case finding.LabelNotRun, finding.LabelUnhealthy:
 			o.NotExercised = append(o.NotExercised, text)
 		case finding.LabelGuessed:
 			o.Guesses = append(o.Guesses, section.Details...)
@@ -55,7 +58,7 @@ func (r *Result) Overview() *overview.Search {
 func (r *Result) overviewFinding(f finding.Finding) overview.Finding {
 	out := overview.Finding{
 		Number: f.Number, ID: f.ID, Title: f.Title, Rank: f.Rank.String(), Severe: f.Rank >= healing.UntilRestart,
-		Doubt: f.Doubt, Known: f.Known, Inconclusive: f.Inconclusive, Check: f.Check,
+		Doubt: f.Doubt, Remedy: f.Remedy, Known: f.Known, Inconclusive: f.Inconclusive, Check: f.Check,
 		Trigger: f.Trigger, Effect: f.Effect, Cause: f.Cause, Notes: f.Notes, Replay: f.Replay, Also: f.Also, Details: f.Details,
 	}
 	if f.Source != nil {

@@ -63,6 +63,7 @@ func inconclusiveRuns(faultFree report.Result, found *search.Report) (all []page
 func (s *Session) Describe(r *report.Result, found *search.Report, f *search.Finding) {
 	r.Scenario += ", " + f.ID
 	r.Detail, r.Cause, r.Why, r.Baseline = f.Title(), f.ID, f.Why, f.Baseline()
+	r.Doubt = found.View(f).DoubtLines()
 	r.CodeFile, r.CodeLine = found.Line(f)
 	r.Replay = cmp.Or(found.ReplayCommand(f), found.View(f).Elsewhere)
 	r.Verdict, r.Expected, r.Unexpected = report.Fail, report.Pass, f.Summary()

@@ -31,8 +31,8 @@ type Finding struct {
 
 	// Known reports that the baseline file accepts the finding.
 	Known bool
-	// Doubt names the absent component that the finding depends on, or is empty.
-	Doubt string
+	// Doubt names what the simulation lacks to prove the finding, or is empty. Remedy says how to settle the doubt.
+	Doubt, Remedy string
 	// Inconclusive reports that this is not a bug, but a run that hung or was nondeterministic.
 	Inconclusive bool
 
@@ -98,10 +98,19 @@ func (f *Finding) standing() string {
 
 // notes returns the doubt and the notes.
 func (f *Finding) notes() []string {
+	return append(f.DoubtLines(), f.Notes...)
+}
+
+// DoubtLines says what a doubtful finding needs, and how to settle the doubt. It returns nil for a proven finding.
+func (f *Finding) DoubtLines() []string {
 	if f.Doubt == "" {
-		return f.Notes
+		return nil
 	}
-	return append([]string{"this depends on " + f.Doubt + ", which is absent here; it does not fail the search"}, f.Notes...)
+	lines := []string{"this is doubtful, and does not fail the search: it needs " + f.Doubt}
+	if f.Remedy != "" { // the report of an earlier release has none
+		lines = append(lines, "to settle it, "+f.Remedy)
+	}
+	return lines
 }
 
 // A Search is the result of searching one scenario.

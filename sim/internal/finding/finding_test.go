@@ -53,7 +53,7 @@ func TestText(t *testing.T) {
 func filledWith(text string) *Finding {
 	many := slices.Repeat([]string{text}, 40)
 	return &Finding{
-		Number: 1234, ID: "3f9a12c4", Title: text, Rank: healing.Violates, Known: true, Doubt: text, Scenario: text,
+		Number: 1234, ID: "3f9a12c4", Title: text, Rank: healing.Violates, Known: true, Doubt: text, Remedy: text, Scenario: text,
 		Trigger: many, Effect: many, Cause: many, Notes: many, Replay: "vmreplay run 3f9a12c4",
 		Source: &Excerpt{File: text, Line: 12345, Function: text, Lines: []SourceLine{{12344, text}, {12345, text}}},
 	}
@@ -189,7 +189,7 @@ func TestQuoteShowsNoWrongLine(t *testing.T) {
 func TestSummary(t *testing.T) {
 	s := Summarize([]Search{
 		{Schedules: 3, Findings: []Finding{
-			{Number: 1, ID: "a", Title: "Doubt", Rank: healing.DataLoss, Doubt: "a sidecar"},
+			{Number: 1, ID: "a", Title: "Doubt", Rank: healing.DataLoss, Doubt: "a sidecar", Remedy: "run it"},
 			{Number: 2, ID: "b", Title: "Mild", Rank: healing.Wasteful},
 			{ID: "c", Title: "Accepted", Rank: healing.DataLoss, Known: true},
 		}},
@@ -200,9 +200,10 @@ func TestSummary(t *testing.T) {
   3. Bad                                                      never recovers   d
   2. Mild                                                           wasteful   b
   4. Accepted                                               known, data loss   c
-doubtful   these depend on an absent component, and do not fail the search
+doubtful   these may be due to what the simulation lacks, and fail no gate
   1. Doubt                                                          doubtful   a
      needs a sidecar
+     to settle it, run it
 next       vmreplay show d prints every step of finding 3
            vmreplay debug d replays it under Delve
 `

@@ -81,7 +81,7 @@ func (s *Summary) WriteMarkdown(w io.Writer) error {
 		case f.Known:
 			known = append(known, f.item("known"))
 		case !f.Fails():
-			doubtful = append(doubtful, f.item("doubtful")+markdownf(": it needs %s, and does not fail the search", f.Doubt))
+			doubtful = append(doubtful, f.item("doubtful")+f.markdownDoubt())
 		default:
 			fresh = append(fresh, f.item("**new**"))
 			if len(full) < maxFullFindings {
@@ -141,6 +141,15 @@ func (s Section) markdown() string {
 func (f *Finding) item(state string) string {
 	rank := strings.TrimPrefix(f.Rank.String()+", ", ", ")
 	return "- " + state + markdownf(" in %s: %s (", f.Scenario, f.heading()) + rank + markdownf("`%s`)", f.ID)
+}
+
+// markdownDoubt continues the item of a doubtful finding.
+func (f *Finding) markdownDoubt() string {
+	text := markdownf(": it needs %s, and does not fail the search", f.Doubt)
+	if f.Remedy != "" {
+		text += markdownf("; to settle it, %s", f.Remedy)
+	}
+	return text
 }
 
 // markdownf formats a line in which every argument is plain text. The author of a pull request

@@ -70,13 +70,17 @@ func (f *Finding) result(s *Search) map[string]any {
 			"artifactLocation": map[string]any{"uri": uri.String()}, "region": map[string]any{"startLine": l.Line},
 		}})
 	}
-	return map[string]any{
+	result := map[string]any{
 		"ruleId": f.ID, "level": level, "baselineState": state,
 		"message":   message,
 		"locations": locations[:1], "relatedLocations": locations,
 		// GitHub matches alerts by primaryLocationLineHash only.
 		"partialFingerprints": map[string]any{"cause/v1": f.ID, "primaryLocationLineHash": f.ID + ":1"},
 	}
+	if f.Doubt != "" {
+		result["properties"] = map[string]any{"tags": []string{"doubtful"}, "doubt": f.Doubt, "remedy": f.Remedy}
+	}
+	return result
 }
 
 // sarifText returns a message. SARIF reads "[text](target)" as a link even in plain text.

@@ -27,6 +27,9 @@ type Summary struct {
 	Next []string
 }
 
+// NothingFound is the headline of a search that has no finding, and no gap to mention.
+const NothingFound = "nothing was found"
+
 // A Section is a labelled line with details.
 type Section struct {
 	Label, Text string
@@ -42,6 +45,7 @@ const (
 	LabelNotRun    = "not run"
 	LabelHistories = "histories"
 	LabelGuessed   = "guessed"
+	LabelUnhealthy = "unhealthy"
 )
 
 // sectionColumns is the width of the column that holds the label of a Section.
@@ -136,7 +140,7 @@ func (s *Summary) Counts() (fresh, known, doubtful int) {
 // Headline says in one line what was found, and in how many runs.
 func (s *Summary) Headline() string {
 	fresh, known, doubtful := s.Counts()
-	text := cmp.Or(s.Nothing, "nothing was found")
+	text := cmp.Or(s.Nothing, NothingFound)
 	if len(s.Findings) > 0 {
 		text = fmt.Sprintf("%s, %d known", Plural(fresh, "new finding"), known)
 	}
@@ -182,22 +186,28 @@ func (s *Summary) RenderAll(l Layout) string {
 func (s *Summary) Render(l Layout) string {
 	fit := func(s Section) string { return report.Fit(s.String(), l.Width) }
 	text := fit(Section{Label: "done", Text: s.Headline()})
+	indented := func(line string) string {
+		return "     " + strings.Join(wrap(line, l.columns()-5, "  "), "\n     ") + "\n"
+	}
 	apart := false
 	for i := range s.Findings {
 		f := &s.Findings[i]
 		if !f.Fails() && !f.Known && !apart {
-			text += fit(Section{Label: "doubtful", Text: "these depend on an absent component, and do not fail the search"})
+			text += fit(Section{Label: "doubtful", Text: "these may be due to what the simulation lacks, and fail no gate"})
 			apart = true
 		}
 		for _, line := range f.head(l.columns() - 2) {
 			text += "  " + line + "\n"
 		}
 		if !f.Fails() && !f.Known {
-			text += clip("     needs "+oneLine(f.Doubt), l.columns()) + "\n"
+			text += indented("needs " + oneLine(f.Doubt))
+			if f.Remedy != "" {
+				text += indented("to settle it, " + oneLine(f.Remedy))
+			}
 		}
 		if l.Verbose { // these ways may have been found after the finding was printed
 			for _, way := range f.Also {
-				text += "     " + strings.Join(wrap("also "+way, l.columns()-5, "  "), "\n     ") + "\n"
+				text += indented("also " + way)
 			}
 		}
 	}

@@ -131,7 +131,7 @@ func (j *judge) against(r *reference, l *state.Ledger) ([]state.Diff, Reason) {
 		}
 	}
 	if !r.state.Healthy() || r.complaints.persistent {
-		evident := state.Where(diffs, func(d state.Diff) bool { return j.isEvident(d, r) })
+		evident := state.Where(diffs, func(d state.Diff) bool { return j.isEvident(d, r) || isBesideWorkloads(d, diffs) })
 		if len(evident) < len(diffs) {
 			diffs, reason = evident, UnhealthyBaseline
 		}
@@ -243,6 +243,14 @@ func (j *judge) isEvident(d state.Diff, r *reference) bool {
 		}
 		return j.end.Objects[ref] != nil
 	})
+}
+
+// isBesideWorkloads reports whether one of the differences is in a field of a child, such as a Service, that an operator
+// has no reason to hold back until its application is healthy. While a number of replicas is held back, any child may
+// rightly follow that number.
+func isBesideWorkloads(d state.Diff, all []state.Diff) bool {
+	isScaling := slices.ContainsFunc(all, func(other state.Diff) bool { return other.Field == "spec.replicas" })
+	return d.Field != "" && !d.Derived() && !d.FoundObject.Custom && !state.NeedsHealth(d.Difference) && !isScaling
 }
 
 // hasStuckRollout reports whether a StatefulSet has the right template and a rolling update, and a pod

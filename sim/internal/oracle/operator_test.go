@@ -32,6 +32,7 @@ var resources = map[string]schema.GroupVersionResource{
 	"ConfigMap":             {Version: "v1", Resource: "configmaps"},
 	"Secret":                {Version: "v1", Resource: "secrets"},
 	"Pod":                   {Version: "v1", Resource: "pods"},
+	"Service":               {Version: "v1", Resource: "services"},
 	"Node":                  {Version: "v1", Resource: "nodes"},
 	"PersistentVolumeClaim": {Version: "v1", Resource: "persistentvolumeclaims"},
 	"Job":                   {Group: "batch", Version: "v1", Resource: "jobs"},
@@ -259,6 +260,11 @@ func (op *siteOperator) extras(ctx context.Context, site *unstructured.Unstructu
 			if fresh {
 				s.Object["stringData"] = object{"password": fmt.Sprint(time.Now().UnixMilli()%1e6, spec["size"])}
 			}
+		}))
+	}
+	if spec["exposed"] == true {
+		err = errors.Join(err, op.ensure(ctx, site, "Service", name, true, func(s *unstructured.Unstructured, _ bool) {
+			s.Object["spec"] = object{"ports": []any{object{"port": int64(80)}}, "selector": object{"size": spec["size"]}}
 		}))
 	}
 	if spec["volume"] == true {

@@ -24,6 +24,10 @@ func TestPathIndependent(t *testing.T) {
 		{name: "invalid input is skipped", quirks: "silent", events: invalid, exempt: oracle.InvalidInput},
 		{name: "a rollout stops at a bad spec", quirks: "keeps-pod", events: events(create("pod: zone-a"), edit("pod: nowhere")), exempt: oracle.InvalidInput},
 		{name: "updates wait for health", quirks: "never-ready gated", events: resized, exempt: oracle.UnhealthyBaseline},
+		{
+			name: "a Service need not wait for health", quirks: "never-ready gated", events: events(create("size: s, exposed: true"), edit("size: l")),
+			fails: "path-independent: changed Service spec.selector",
+		},
 		{name: "an unhealthy operator follows edits", quirks: "never-ready sticky", events: labels, fails: "path-independent: extra ConfigMap metadata.labels"},
 		{name: "invalid input beside a lasting error", quirks: "unanswered logs", events: events(create("size: s"), edit("size: bad")), exempt: oracle.InvalidInput},
 		{name: "a generated password", events: events(create("size: s, password: true"), edit("size: l"))},

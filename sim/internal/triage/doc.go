@@ -4,10 +4,10 @@
 // arrives here as a Violation. Later, a search for faults gets two pods after a lost response. For each failure, Triage
 //
 //  1. has package rootcause diagnose the failure, and derives an ID from the mistake in the code;
-//  2. marks the failure as doubtful if it may be due to a component that does not run;
+//  2. has package doubt decide whether the failure is proven, or may be due to what the simulation lacks;
 //  3. merges the failure into Findings, where the second one becomes another way to the first finding;
 //  4. applies the baseline, which accepts a finding if it lists any of the finding's failures;
-//  5. saves a new finding as a regression test, and announces it.
+//  5. saves a new finding as a regression test, unless it is doubtful, and announces it.
 //
 // The hazards of an upgrade and the failures of the project's own files are merged into the same Findings.
 package triage

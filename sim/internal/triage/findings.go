@@ -98,11 +98,11 @@ func (c *Findings) failedAsWritten(r *search.Report, f *search.Finding, runs []p
 }
 
 // Repeats reports whether a cause is already part of a finding that was first seen elsewhere. The
-// search then need not shrink it again.
+// search then need not shrink it again. A doubtful finding does not count, because this failure may prove it.
 func (c *Findings) Repeats(r *search.Report, cause search.Cause) bool {
 	id := cause.ID()
 	g := c.WithID(id)
-	if g == nil || cause == (search.Cause{Check: cause.Check}) || g.first == c.entry(r) && g.finding.Cause.ID() == id {
+	if g == nil || g.finding.Doubt != "" || cause == (search.Cause{Check: cause.Check}) || g.first == c.entry(r) && g.finding.Cause.ID() == id {
 		return false
 	}
 	c.join(g, member{g.finding.ID, r.Scenario})
@@ -110,9 +110,9 @@ func (c *Findings) Repeats(r *search.Report, cause search.Cause) bool {
 	return true
 }
 
-// HasFinding reports whether id is the current ID of a finding.
+// HasFinding reports whether id is the current ID of a finding that is not doubtful.
 func (c *Findings) HasFinding(id string) bool {
-	return slices.ContainsFunc(c.groups, func(g *Group) bool { return g.finding.ID == id })
+	return slices.ContainsFunc(c.groups, func(g *Group) bool { return g.finding.ID == id && g.finding.Doubt == "" })
 }
 
 // WithID returns the finding that has a failure with this current or former ID, or nil.
@@ -127,7 +127,8 @@ func (c *Findings) WithID(id string) *Group {
 
 // add records a failure as m, and returns its group and whether that group is new. A shared former ID does not merge
 // two failures, because unrelated mistakes may have had the same ID. The exception is a file that an earlier release
-// saved, which is known only by its former ID.
+// saved, which is known only by its former ID. A group also counts as new when the failure proves a doubtful finding, and
+// takes its place.
 func (c *Findings) add(r *search.Report, f *search.Finding, m member) (g *Group, isNew bool) {
 	e := c.entry(r)
 	i := slices.IndexFunc(c.groups, func(g *Group) bool {
@@ -142,7 +143,14 @@ func (c *Findings) add(r *search.Report, f *search.Finding, m member) (g *Group,
 		i, c.groups = len(c.groups), append(c.groups, &Group{first: e, finding: *f, ways: map[way]bool{wayOf(f): true}})
 	}
 	g = c.groups[i]
-	g.addWay(r, f)
+	switch {
+	case g.finding.Doubt != "" && f.Doubt == "":
+		known := g.finding.Known
+		*g, isNew = Group{first: e, finding: *f, members: g.members, ways: map[way]bool{wayOf(f): true}}, true
+		g.finding.Known = known
+	case g.finding.Doubt != "" || f.Doubt == "":
+		g.addWay(r, f)
+	}
 	c.join(g, m)
 	for _, id := range f.FormerIDs {
 		c.join(g, member{id, m.scenario})

@@ -87,3 +87,24 @@ func TestSavedFindingJoinsByItsFormerID(t *testing.T) {
 		t.Error("the file of an earlier release is a finding of its own")
 	}
 }
+
+// A doubtful finding must not hide a later failure that proves the same mistake.
+func TestProvenFailureReplacesADoubtfulFinding(t *testing.T) {
+	doubtful := func() *search.Finding {
+		f := failureOf("stale", "ensure")
+		f.Doubt = "an answer"
+		return f
+	}
+	var c Findings
+	first, second := &search.Report{Scenario: "a"}, &search.Report{Scenario: "b"}
+	f := doubtful()
+	c.addAll(first, f)
+	if c.reports(true)[0].New() != 0 || c.HasFinding(f.ID) || c.Repeats(second, f.Cause) {
+		t.Error("expected a doubtful finding that is not new, and that keeps no failure from being examined")
+	}
+	c.addAll(second, failureOf("lost", "ensure"))
+	c.addAll(first, doubtful())
+	if r := c.reports(true); len(r[0].Findings) != 0 || r[1].New() != 1 || r[1].Findings[0].ID != f.ID || len(r[1].Findings[0].Also) != 0 {
+		t.Errorf("expected only the proven finding, with the same ID, found %+v and %+v", r[0].Findings, r[1].Findings)
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/triage/doubt"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
@@ -21,37 +22,38 @@ func rename(f *search.Finding, id string) {
 	}
 }
 
-// collect ranks a failure, decides whether the failure is doubtful, and records it. All failures that wait for the same
-// absent component become one doubtful finding, with an ID of its own, so that they cannot hide a certain failure.
-func (t *Triage) collect(about *search.Report, f *search.Finding, draft workspace.Draft) error {
+// collect ranks a failure, decides whether the failure is doubtful, and records it. ref may be nil.
+func (t *Triage) collect(about *search.Report, f *search.Finding, ref *doubt.Reference, draft workspace.Draft) error {
 	if t.Selector != nil && !t.Selector.Selects(f) {
 		return nil
 	}
 	if d := f.Diagnosis; d != nil {
 		f.Rank = d.RankWith(f.Healing)
-		if healing.Applies(d.Run.Story, f.Cause.Check) {
-			f.Doubt = cmp.Or(t.Subject.AbsentComponent(d.Run), t.delayingSystem(f))
-		}
+		t.judge(f, ref)
 	}
-	if f.Doubt != "" {
-		rename(f, rootcause.Mistake{Class: "absent-component", Where: f.Doubt}.ID())
-	}
-	if t.mayBeKnown(f) {
+	if f.Doubt == "" && t.mayBeKnown(f) {
 		t.Findings.LeaveUnfinished(about.Scenario, f.Cause.Check)
 		return nil
 	}
 	return t.record(about, f, draft)
 }
 
-// delayingSystem names a system that does not answer the operator's reconciles, if a failure heals by itself.
-// The errors from that system have then probably lengthened the back-off. It returns "" otherwise.
-func (t *Triage) delayingSystem(f *search.Finding) string {
-	for _, a := range f.Diagnosis.Run.Advice {
-		if f.Healing.Way == healing.ByItself && diagnose.Called(diagnose.Processes(t.Subject.Operator), f.Diagnosis.Run.Trace, a) {
-			return a.Subject
-		}
+// judge sets the doubt of a diagnosed failure. A doubtful failure keeps the ID of its mistake, which thus stays the same
+// when the user settles the doubt. Only the deletions that wait for one absent program share an ID, because no
+// mistake of the operator is involved.
+func (t *Triage) judge(f *search.Finding, ref *doubt.Reference) {
+	run := f.Diagnosis.Run
+	if program := t.Subject.AbsentComponent(run); program != "" && healing.Applies(run.Story, f.Cause.Check) {
+		f.Doubt, f.Remedy = program, "run that program too, or add a neighbour that removes its finalizer"
+		rename(f, rootcause.Mistake{Class: "absent-component", Where: program}.ID())
+		return
 	}
-	return ""
+	failure := &doubt.Failure{Run: run, Check: f.Cause.Check, Faulted: len(f.Schedule) > 0, Mark: f.Diagnosis.Mark, Healing: f.Healing}
+	d := doubt.BackOff(diagnose.Processes(t.Subject.Operator), failure)
+	if ref != nil {
+		d = cmp.Or(d, ref.Judge(failure))
+	}
+	f.Doubt, f.Remedy = d.Needs, d.Remedy
 }
 
 // mayBeKnown reports whether a failure may be a finding that is known under another ID, because the search was stopped

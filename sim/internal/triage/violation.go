@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/triage/doubt"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -32,6 +33,8 @@ type Violation struct {
 	// the place where Run parts from them. Each may be nil.
 	Passing *sim.Result
 	Typical *engine.Trace
+	// Reference is the assessment of the sample's creation. Without it, hardly any failure is doubtful.
+	Reference *doubt.Reference
 	// Class, if set, is how the generated histories classify the failure. Its ID applies unless the diagnosis finds
 	// the mistake in the code.
 	Class *histories.Failure
@@ -63,7 +66,7 @@ func (t *Triage) Report(v *Violation) (*search.Finding, error) {
 	if v.NoFormerID {
 		f.FormerIDs = nil
 	}
-	if err := t.collect(v.About, f, writtenDraft{v}); err != nil {
+	if err := t.collect(v.About, f, v.Reference, writtenDraft{v}); err != nil {
 		return nil, err
 	}
 	t.Findings.failedAsWritten(v.About, f, t.pageRuns(v.Run))
@@ -138,6 +141,7 @@ func (d searchedDraft) Render(f *search.Finding, path string) ([]byte, error) {
 func (d searchedDraft) Verify(f *search.Finding) error { return d.running.Verify(f) }
 
 // ReportSearched records a failure that a search for faults has shrunk and diagnosed. It has been through Identify.
-func (t *Triage) ReportSearched(about *search.Report, f *search.Finding, running *search.Search, start *explore.Start) error {
-	return t.collect(about, f, searchedDraft{running, start})
+// ref is as in Violation.
+func (t *Triage) ReportSearched(about *search.Report, f *search.Finding, ref *doubt.Reference, running *search.Search, start *explore.Start) error {
+	return t.collect(about, f, ref, searchedDraft{running, start})
 }

@@ -62,19 +62,28 @@ func (s *Summary) shortfall() (verdict replay.Verdict, why string) {
 
 // verdictWithoutFindings returns the verdict of a search that has no finding.
 func (s *Summary) verdictWithoutFindings() string {
-	switch kinds := s.Coverage().NotExercised(); {
-	case s.triage.UnexplainedFailure():
+	if s.triage.UnexplainedFailure() {
 		return "no verdict: a failure was not analysed"
-	case !s.exercised():
-		return "no verdict: nothing was exercised"
-	case len(kinds) > 2:
-		return "nothing was found, but " + finding.Plural(len(kinds), "kind") + " were not exercised"
-	case len(kinds) == 2:
-		return "nothing was found, but " + strings.Join(kinds, " and ") + " were not exercised"
-	case len(kinds) == 1:
-		return "nothing was found, but " + kinds[0] + " was not exercised"
 	}
-	return "nothing was found"
+	if !s.exercised() {
+		return "no verdict: nothing was exercised"
+	}
+	var gaps []string
+	switch kinds := s.Coverage().NotExercised(); {
+	case len(kinds) > 2:
+		gaps = []string{finding.Plural(len(kinds), "kind") + " were not exercised"}
+	case len(kinds) == 2:
+		gaps = []string{strings.Join(kinds, " and ") + " were not exercised"}
+	case len(kinds) == 1:
+		gaps = []string{kinds[0] + " was not exercised"}
+	}
+	if step := failingStep(s.health.Samples, s.Coverage().Blockers); step != "" {
+		gaps = append(gaps, step)
+	}
+	if len(gaps) == 0 {
+		return finding.NothingFound
+	}
+	return finding.NothingFound + ", but " + strings.Join(gaps, ", and ")
 }
 
 // Coverage returns what the runs have exercised. The first call makes a few more runs, to explain what blocked the rest.
@@ -85,6 +94,7 @@ func (s *Summary) Coverage() *coverage.Report { return s.coverage.Report(s.histo
 func (s *Summary) CoverageSections(blockers bool) []finding.Section {
 	report := s.Coverage()
 	all := []finding.Section{notice.Section(notice.Coverage, report.Headline(), report.Lines()...)}
+	all = append(all, s.unhealthySections()...)
 	if blockers && len(report.Blockers) > 0 {
 		all = append(all, notice.Section(notice.Blocked, report.BlockerHeadline(), report.BlockerLines()...))
 	}

@@ -31,6 +31,7 @@ type Summary struct {
 	triage    *triage.Triage
 	coverage  *campaign.Coverage
 	histories *campaign.Histories
+	health    *campaign.Health
 }
 
 // New returns the summary of a pipeline.
@@ -38,7 +39,7 @@ func New(p *pipeline.Pipeline) *Summary {
 	return &Summary{
 		options: p.Options, log: p.Log, scope: p.Scope, clock: p.Clock, subject: p.Subject,
 		guesses: p.Guesses, stubs: p.Stubs, folders: p.Folders, triage: p.Triage, coverage: p.Coverage,
-		histories: p.Histories,
+		histories: p.Histories, health: &p.FaultFree.Health,
 	}
 }
 
@@ -108,7 +109,7 @@ func (s *Summary) suggestKeptTest(result *explore.Result) {
 }
 
 func hasUnkeptFinding(r *search.Report) bool {
-	return slices.ContainsFunc(r.Findings, func(f search.Finding) bool { return f.Known == nil && f.File == "" })
+	return slices.ContainsFunc(r.Findings, func(f search.Finding) bool { return f.Known == nil && f.Doubt == "" && f.File == "" })
 }
 
 // keptEntries names the baseline entries that were not found by a search which cannot call them gone.

@@ -7,6 +7,8 @@ type Search struct {
 	Scenarios, Schedules int
 	// Stopped says what ended the search early, such as "before the interrupt", or is empty.
 	Stopped string
+	// Nothing, if set, replaces the headline of a search without findings, and says what the search has missed.
+	Nothing string
 	// Findings are ordered by rank, the worst first.
 	Findings []Finding
 	// Coverage is nil if the statements of the code under test were not counted.
@@ -28,8 +30,8 @@ type Finding struct {
 	// Rank describes the effect in a few words. Severe reports that the effect does not end by itself.
 	Rank   string
 	Severe bool
-	// Doubt names the absent component that the finding depends on, or is empty.
-	Doubt               string
+	// Doubt names what the simulation lacks to prove the finding, or is empty. Remedy says how to settle the doubt.
+	Doubt, Remedy       string
 	Known, Inconclusive bool
 	// Check is the name of the check that fails.
 	Check                         string

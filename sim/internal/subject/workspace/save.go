@@ -27,16 +27,17 @@ type Draft interface {
 }
 
 // Store saves a new finding where the user will look for it, and lets commands find it by its ID. Without --keep and
-// --out, that place is the project's own file for the finding, or else the user's cache.
+// --out, that place is the project's own file for the finding, or else the user's cache. A doubtful finding always
+// goes to the cache, because a regression test would fail the project's gate.
 func (w *Folders) Store(about *search.Report, f *search.Finding, draft Draft) error {
 	own := filepath.Join(w.Subject.Project.Findings, about.SavedName(f)+".yaml")
-	switch {
-	case w.Found != "":
+	switch proven := f.Doubt == ""; {
+	case proven && w.Found != "":
 		if err := w.save(about, f, draft); err != nil {
 			return err
 		}
 		explore.Index(f, w.recordOf(f.File))
-	case slices.Contains(plan.SavedFindings(w.Subject.Project), own):
+	case proven && slices.Contains(plan.SavedFindings(w.Subject.Project), own):
 		w.Adopt(f, own)
 	default:
 		w.Cache(f, func(cached *Folders) error { return cached.save(about, f, draft) })

@@ -74,6 +74,8 @@ type Subject struct {
 
 	surveyor     surveyor
 	investigator investigator
+	// reopened counts the provisional failures whose mistakes may be reported again.
+	reopened int
 	// explained are the symptoms of the mistakes that were found.
 	explained []symptom
 }

@@ -24,6 +24,9 @@ type Failure struct {
 	// Fields are the fields of the child that the same mistake gets wrong in other histories.
 	Fields []string
 
+	// Provisional is set by Host.Found if another history may prove what this one has left doubtful.
+	Provisional bool
+
 	// leavesOld reports that an edit reaches the child, but what it replaces stays there too.
 	leavesOld bool
 	// reversals counts the removals that a test has attributed to this failure to apply edits.
@@ -38,6 +41,10 @@ const maxShrinkSteps = 150_000
 
 // maxInvestigations bounds the symptoms of one run that are shrunk.
 const maxInvestigations = 4
+
+// maxReopened bounds the provisional failures of a subject after which further symptoms of the same mistake are shrunk.
+// Without that, an edit that needs an unanswered call would hide every other edit that the same child misses.
+const maxReopened = 4
 
 // Reported tells the campaign that a check fails for the subject in a scenario that it did not generate.
 // It then reports that failure no more.
@@ -128,7 +135,12 @@ func (in *investigator) report(ctx context.Context, h workload.History, r *sim.R
 		f.History.Final = time.Second
 	}
 	s.campaign.mistakes[m], s.explained = f, append(append(s.explained, sym), all...) // what else the smallest history shows has the same cause
-	return s.host.Found(f)
+	err = s.host.Found(f)
+	if f.Provisional && s.reopened < maxReopened {
+		s.reopened++
+		delete(s.campaign.mistakes, m)
+	}
+	return err
 }
 
 // list adds the field of a further symptom to a known mistake.

@@ -1,0 +1,44 @@
+# fixtures/quorum is a correct operator that cannot work unless its pods answer. It has the module
+# versions of fixtures/webapp, so both share their compiled dependencies.
+
+setup() {
+  load helpers
+  load gate
+  cd "$checkout/fixtures/quorum"
+}
+
+search=(--budget 3 --histories 10 --jobs 1 --upgrade-from none)
+
+@test "quorum has the module versions of the webapp fixture" {
+  assert_equal "$(tail -n +2 go.mod)" "$(tail -n +2 ../webapp/go.mod)"
+}
+
+@test "quorum has no proven finding without its fake" {
+  vmreplay try "${search[@]}" --min-coverage 0 --format json
+  assert_exit 0
+  assert_equal "$(json 'd.flatMap(r => r.findings).filter(f => !f.doubt).length')" 0
+}
+
+@test "quorum is healthy with its fake, and has no finding" {
+  mkdir "$tree"
+  cp -R api cmd config internal go.mod go.sum "$tree"
+  sed '/^trees:/d; /^  - {name: .*package:/d' test/with-fake.yaml >"$tree/vmreplay.yaml"
+  vmreplay try "$tree" "${search[@]}"
+  assert_exit 0
+  assert_output --partial 'searched   quorum-created: 3 schedules, 0 failed'
+  assert_output --partial 'done       nothing was found'
+  refute_output --partial 'unhealthy'
+}
+
+@test "quorum's mistake fails its scenario with the fake" {
+  vmreplay run scenarios --trees test/with-fake.yaml --tree correct
+  assert_exit 0
+  vmreplay run scenarios/leader-first.yaml --trees test/with-fake.yaml --tree leader-first --repeat 2
+  assert_exit 1
+  assert_output --partial 'leader-is-not-deleted'
+}
+
+@test "quorum holds an edit back while its pods do not answer" {
+  vmreplay run test/no-answer.yaml --trees test/trees.yaml --tree correct
+  assert_exit 0
+}

@@ -1,0 +1,79 @@
+package main
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// newDialingRepository returns the fixture with a call that no stub can answer. The operator makes the call when the
+// parts exist, and ignores its error. With the mistake "insists", the operator needs the answer before it deletes them.
+func newDialingRepository(t *testing.T, mistake string) *repository {
+	r := newRepository(t, mistake)
+	r.sample("{size: 1}")
+	r.write("cmd/ledger.go", `package main
+
+import "net"
+
+func (o *operator) register() error {
+	conn, err := net.Dial("tcp", "ledger.example:7000")
+	if err != nil {
+		return err
+	}
+	return conn.Close()
+}
+`)
+	r.replace("cmd/widgets.go", "	o.made[key] = int(size)\n", "	o.made[key] = int(size)\n	_ = o.register()\n")
+	r.replace("cmd/widgets.go", "		if err := o.remove(w, parts); err != nil {\n",
+		"		if o.mistake == \"insists\" && o.register() != nil {\n			return nil\n		}\n		if err := o.remove(w, parts); err != nil {\n")
+	return r
+}
+
+func TestTryListsADoubtfulFindingApartAndFailsNoGate(t *testing.T) {
+	r, dir := newDialingRepository(t, "insists"), t.TempDir()
+	const needs, remedy = "an answer from ledger.example:7000", "vmreplay fake"
+	flags := "--budget 10 --format json --update-baseline --baseline " + filepath.Join(dir, "known.yaml") + " --keep " + dir
+	for _, format := range []string{"junit", "markdown", "html"} {
+		flags += " --report " + format + "=" + filepath.Join(dir, format)
+	}
+	reports, err := search.ReadReports([]byte(r.try(flags, exitOK)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var found []search.Finding
+	for _, report := range reports {
+		found = append(found, report.Findings...)
+		if report.Schedules.Total() > 1 {
+			t.Errorf("expected no search for faults in an unhealthy sample, found one in %s", report.Scenario)
+		}
+	}
+	if len(found) == 0 {
+		t.Fatal("expected a finding about the deletion")
+	}
+	for _, f := range found {
+		if f.Doubt != needs || !strings.Contains(f.Remedy, remedy) || f.Known != nil {
+			t.Errorf("expected a doubtful finding with its remedy, outside the baseline, found %+v", f)
+		}
+	}
+	for format, heading := range map[string]string{"junit": "<skipped ", "markdown": "### Doubtful findings", "html": `id="doubtful"`} {
+		if text := readFile(t, filepath.Join(dir, format)); !strings.Contains(text, heading) || !strings.Contains(text, remedy) {
+			t.Errorf("%s: expected %q and %q", format, heading, remedy)
+		}
+	}
+	if saved, _ := filepath.Glob(filepath.Join(dir, "found", "*")); len(saved) > 0 {
+		t.Errorf("expected no regression test, found %v", saved)
+	}
+	expect(t, []string{"run", found[0].ID, "--repeat", "2"}, exitFailed)
+}
+
+func TestTrySaysWhichStepAlwaysFailed(t *testing.T) {
+	out := newDialingRepository(t, "").try("--budget 1", exitOK)
+	out = strings.Join(strings.Fields(out), " ")
+	for _, text := range []string{"nothing was found, but the operator never got an answer from ledger.example:7000", "unhealthy Widget is not searched for faults"} {
+		if !strings.Contains(out, text) {
+			t.Errorf("expected %q, found\n%s", text, out)
+		}
+	}
+}

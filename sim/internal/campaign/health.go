@@ -1,0 +1,94 @@
+package campaign
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/triage/doubt"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// maxObservedSteps bounds the run that looks for a steady state. An operator that polls every second needs more.
+const maxObservedSteps = 10_000
+
+// Health holds what the runs without faults show about the health of the samples. See package doubt.
+type Health struct {
+	// Samples are in the order of their first runs.
+	Samples []*SampleHealth
+	// blocked holds the obstacles of the other scenarios of healthy samples.
+	blocked map[*workload.Scenario]*doubt.Obstacle
+}
+
+// SampleHealth is the assessment of a sample's latest creation.
+type SampleHealth struct {
+	Sample *discover.Sample
+	*doubt.Reference
+
+	// hash identifies the run that was assessed.
+	hash uint64
+}
+
+func (h *Health) of(sample *discover.Sample) *SampleHealth {
+	if i := slices.IndexFunc(h.Samples, func(s *SampleHealth) bool { return s.Sample == sample }); i >= 0 {
+		return h.Samples[i]
+	}
+	return nil
+}
+
+// assess records the health of r, the first run of a scenario's series, which c describes.
+func (ff *FaultFree) assess(sc *workload.Scenario, c Case, r *sim.Result) {
+	h := &ff.Health
+	known := h.of(sc.Sample)
+	switch {
+	case r.Status != sim.Judged || ff.Triage.Selector != nil:
+	case sc.OnlyCreates() && sc.Election == nil && known == nil:
+		h.Samples = append(h.Samples, ff.assessCreation(sc, c, r))
+	case sc.OnlyCreates() && sc.Election == nil:
+		if known.hash != r.Trace.Hash { // the inputs have changed
+			*known = *ff.assessCreation(sc, c, r)
+		}
+	case known != nil:
+		if h.blocked == nil {
+			h.blocked = map[*workload.Scenario]*doubt.Obstacle{}
+		}
+		h.blocked[sc] = known.Blocks(r)
+	}
+}
+
+// assessCreation assesses the run r of a creation, and continues the run if that is needed to see a steady state. A
+// sample with a cron schedule has no such state, and a hot loop is a finding of its own.
+func (ff *FaultFree) assessCreation(sc *workload.Scenario, c Case, r *sim.Result) *SampleHealth {
+	ref := doubt.Assess(doubt.Setting{Operator: ff.Subject.Operator, Sample: sc.Sample, Guesses: ff.Guesses}, r)
+	if sc.Period == 0 && !slices.Contains(r.Failed(), check.HotLoop) && ref.MayBeUnsteady(r) {
+		longer := ff.Runner.Run(Case{Scenario: c.Scenario, Seed: c.Seed, Extra: doubt.Observation, MaxSteps: maxObservedSteps, Recall: true})
+		if longer.Status == sim.Judged {
+			ref.Observe(longer)
+		}
+	}
+	return &SampleHealth{Sample: sc.Sample, Reference: ref, hash: r.Trace.Hash}
+}
+
+// reference returns the assessment by which Triage judges the failures of a scenario, or nil if there is none. sc is nil
+// if the user wrote the scenario. Neither such a scenario nor a bug report is doubted, because each states what is wrong.
+func (ff *FaultFree) reference(sc *workload.Scenario) *doubt.Reference {
+	if sc == nil || ff.Triage.Selector != nil {
+		return nil
+	}
+	if known := ff.Health.of(sc.Sample); known != nil {
+		return known.Reference
+	}
+	return nil
+}
+
+// isUnhealthy reports whether the creation of a scenario's sample has an obstacle.
+func (ff *FaultFree) isUnhealthy(sc *workload.Scenario) bool {
+	ref := ff.reference(sc)
+	return ref != nil && ref.Obstacle != nil
+}
+
+// isSearchable reports whether a scenario is healthy without faults, so that a run with faults can be compared with it.
+func (ff *FaultFree) isSearchable(sc *workload.Scenario) bool {
+	return ff.reference(sc) == nil || !ff.isUnhealthy(sc) && ff.Health.blocked[sc] == nil
+}

@@ -1,0 +1,184 @@
+package doubt_test
+
+import (
+	"cmp"
+	"strings"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/triage/doubt"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// The parts of the runs below.
+const (
+	created  = "at 30s | user Site one spec: {size: 1} | operator Service one spec: {port: 1}"
+	running  = "kubelet Pod one-0 status: {phase: Running, conditions: [{type: PodScheduled, status: 'True'}]} | sees Pod"
+	refused  = "scheduler Pod one-0 status: {phase: Pending, conditions: [{type: PodScheduled, status: 'False'}]} | sees Pod"
+	ready    = "operator Site one status: {ready: true}"
+	unready  = "operator Site one status: {ready: false}"
+	edited   = "at 2m | user Site one spec: {size: 2} | sees Site | enters Reconcile 10"
+	deleted  = "at 2m | user deletes Site one | sees Site | enters Reconcile 10"
+	syncs    = "enters syncChild 40 | returns syncChild 45"
+	resizing = "at 10m | operator StatefulSet one spec: {replicas: 3} | at 12m | operator StatefulSet one spec: {replicas: 1} |" +
+		"at 14m | operator StatefulSet one spec: {replicas: 3} | at 18m"
+)
+
+// assess returns the reference for a creation that goes on as later says.
+func assess(t *testing.T, creation, later string) *doubt.Reference {
+	t.Helper()
+	run := record(t, created, creation, "at 3m")
+	ref := doubt.Assess(setting(), run)
+	if ref.MayBeUnsteady(run) {
+		ref.Observe(record(t, created, creation, later))
+	}
+	return ref
+}
+
+func join(events ...string) string { return strings.Join(events, "|") }
+
+func TestHealthOfACreation(t *testing.T) {
+	const polls = "at 2m | operator Site one status: {polls: 1}"
+	for _, test := range []struct{ name, creation, later, problem, tolerated string }{
+		{name: "ready without calls", creation: ready},
+		{name: "never ready, but steady and without calls", creation: unready},
+		{name: "waits for an answer", creation: "GET db |" + unready, problem: "the operator never got an answer from db"},
+		{name: "has no status, and calls while it reconciles", creation: "GET db", problem: "the operator never got an answer from db"},
+		{name: "ready in spite of a call", creation: "GET db |" + ready, tolerated: "the operator never got an answer from db"},
+		{name: "says ready, but fails after each call", creation: ready + "| log main | error", problem: "the operator never got the log of the container main"},
+		{name: "ready with a guess", creation: "GET guessed |" + ready},
+		{name: "waits in spite of a guess", creation: "GET guessed |" + unready, problem: "the operator waits although vmreplay has guessed an answer from guessed"},
+		{name: "calls its pods only before they run", creation: join(refused, "GET one.default.svc", running, ready)},
+		{name: "has no place for its pod", creation: join(refused, unready), problem: "the Pod default/one-0 cannot be scheduled"},
+		{name: "records each poll", creation: join(ready, polls), later: "at 12m | operator Site one status: {polls: 2} | at 14m | operator Site one status: {polls: 3}"},
+		{name: "keeps resizing", creation: join(ready, polls), later: resizing, problem: "the operator keeps changing the StatefulSet default/one"},
+		{
+			name: "keeps replacing a pod", creation: join(running, ready, polls), problem: "the operator keeps changing the Pod default/one-0",
+			later: join("at 12m | operator deletes Pod one-0", running, "at 16m | operator deletes Pod one-0"),
+		},
+		{
+			name: "keeps removing finished work", creation: join(ready, polls),
+			later: "at 12m | operator Job one spec: {} | operator deletes Job one | operator Job one spec: {} | operator deletes Job one",
+		},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			ref := assess(t, test.creation, test.later)
+			if problem := cmp.Or(ref.Obstacle, &doubt.Obstacle{}).Problem; problem != test.problem || ref.Tolerated != test.tolerated {
+				t.Errorf("expected the problem %q and the tolerated call %q, found %q and %q", test.problem, test.tolerated, problem, ref.Tolerated)
+			}
+		})
+	}
+}
+
+func TestACommandWithoutAnAnswerBlocksAScenarioOfAHealthySample(t *testing.T) {
+	creation := "GET guessed |" + ready
+	ref := assess(t, creation, "")
+	if o := ref.Blocks(record(t, created, creation, edited, "GET guessed")); o != nil {
+		t.Errorf("expected no obstacle for the calls of the creation, found %+v", o)
+	}
+	if o := ref.Blocks(record(t, created, creation, edited, "POST db")); o == nil || !strings.Contains(o.Remedy, "vmreplay fake") {
+		t.Errorf("expected an obstacle that names its remedy, found %+v", o)
+	}
+}
+
+func wrong(kind, field string, change state.Change) state.Difference {
+	return state.Difference{Object: engine.Ref{Kind: kind, Namespace: "default", Name: "one"}, Field: field, Change: change}
+}
+
+func TestProvenOrDoubtful(t *testing.T) {
+	const (
+		noAnswer, noRealAnswer = "an answer from db", "an answer from guessed that is not guessed"
+		unsteady, unscheduled  = "a sample that comes to a steady state", "a cluster that can schedule the Pod default/one-0"
+		unanswered             = "GET db |" + unready
+		guessed                = "GET guessed |" + ready
+		delegates              = "operator Cluster one spec: {size: 1} | sees Cluster |" + ready
+		updatesCluster         = "at 119s | operator Cluster one spec: {size: 2} |" + edited
+	)
+	port, image := wrong("Service", "spec.port", state.Changed), wrong("StatefulSet", "spec.template", state.Changed)
+	for _, test := range []struct {
+		name string
+		// creation and later are as in assess. The failing run is the creation, followed by then.
+		creation, later, then string
+		// check is an oracle if the difference is set. The default is path-independent.
+		check      string
+		difference state.Difference
+		faulted    bool
+		heals      healing.Way
+		needs      string
+	}{
+		{name: "a healthy sample", creation: ready, then: edited, difference: image},
+
+		{name: "the code at fault runs before the call", creation: unanswered, then: join(edited, syncs, "GET db"), difference: port},
+		{name: "the code at fault runs after the call", creation: unanswered, then: join(edited, "GET db", syncs), difference: port, needs: noAnswer},
+		{name: "the code at fault is never reached", creation: unanswered, then: join(edited, "GET db"), difference: wrong("Secret", "", state.Missing), needs: noAnswer},
+		{
+			name: "only a reconcile of the old spec runs the code", creation: unanswered, difference: port, needs: noAnswer,
+			then: join("at 2m | user Site one spec: {size: 2}", syncs, "enters Reconcile 10 | GET db"),
+		},
+		{name: "a workload may wait for health", creation: unanswered, then: join(edited, syncs, "GET db"), difference: image, needs: noAnswer},
+		{name: "a pod is replaced for lack of an answer", creation: unanswered, then: "at 1m", check: oracle.NoMoreThanNeeded, faulted: true, needs: noAnswer},
+		{name: "a denied request", creation: unanswered, check: check.NoForbidden},
+		{name: "a panic after a call that fails", creation: unanswered, check: check.NoPanic},
+		{name: "a panic after a guessed answer", creation: "GET guessed |" + unready, check: check.NoPanic, needs: noRealAnswer},
+		{name: "a leftover", creation: unanswered, then: deleted, check: oracle.CleansUp, difference: wrong("Service", "", state.Extra)},
+		{name: "a leftover behind a call", creation: unanswered, then: deleted + "| POST db", check: oracle.CleansUp, difference: wrong("Service", "", state.Extra), needs: noAnswer},
+
+		{name: "a harmless call", creation: "GET db |" + ready, then: join(edited, "GET db", unready), difference: image},
+		{name: "a new command without an answer", creation: ready, then: edited + "| POST db", difference: image, needs: noAnswer},
+		{name: "the operator is content with a guess", creation: guessed, then: edited + "| GET guessed", difference: image},
+		{name: "the operator waits for a guess to change", creation: guessed, then: join(edited, "GET guessed", unready), difference: image, needs: noRealAnswer},
+		{name: "only a fault makes the operator wait", creation: guessed, then: unready, check: oracle.SameEnd, faulted: true},
+		{name: "no guess obeys a command", creation: guessed, then: join("POST guessed", unready), check: oracle.SameEnd, faulted: true, needs: noRealAnswer},
+
+		{name: "a guess drives a cycle", creation: guessed, later: resizing, check: "flapping-ends", needs: noRealAnswer},
+		{name: "a run ends at another point of the cycle", creation: guessed, later: resizing, check: oracle.SameEnd, faulted: true, needs: unsteady},
+		{name: "the operator's own cycle", creation: ready + "| at 2m |" + ready, later: resizing, check: "flapping-ends"},
+		{name: "a pod without a place is replaced", creation: ready, then: join(edited, refused, "operator deletes Pod one-0", refused), check: "flapping-ends", needs: unscheduled},
+		{name: "a pod without a place stays after a correction", creation: ready, then: join(refused, edited), check: oracle.Recovers, difference: wrong("Pod", "", state.Stuck)},
+
+		{name: "an absent controller would wake the operator", creation: delegates, then: updatesCluster, check: oracle.SameEnd, heals: healing.AtRestart, needs: "the controller of Cluster.example.com"},
+		{name: "no reconcile would help", creation: delegates, then: updatesCluster, check: oracle.SameEnd, heals: healing.Never},
+		{name: "the absent controller would long be done", creation: delegates, then: edited, check: oracle.SameEnd, heals: healing.AtRestart},
+		{name: "the controller runs", creation: delegates + "| other Cluster one status: {ready: true}", then: updatesCluster, check: oracle.SameEnd, heals: healing.AtRestart},
+
+		{name: "a sample that is never ready reaches the code", creation: unready, then: join(edited, syncs), difference: port},
+		{name: "a sample that is never ready holds an edit back", creation: unready, then: edited + "| returns Reconcile 12", difference: port, needs: "a Site that becomes ready"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			f := &doubt.Failure{
+				Run: record(t, created, test.creation, test.then), Check: cmp.Or(test.check, oracle.PathIndependent), Faulted: test.faulted,
+				Mark: rootcause.Mark{File: file, Function: "syncChild", Line: 50, Act: rootcause.Leaves}, Healing: healing.Healing{Way: test.heals},
+			}
+			if test.difference.Change != "" {
+				f.Run.Violations = []oracle.Violation{{Check: f.Check, Oracle: f.Check, Differences: []state.Difference{test.difference}}}
+			}
+			if d := assess(t, test.creation, test.later).Judge(f); d.Needs != test.needs || (d.Needs == "") != (d.Remedy == "") {
+				t.Errorf("expected the need %q with a remedy, found %+v", test.needs, d)
+			}
+		})
+	}
+}
+
+func TestAFailureBeforeTheFirstCallIsProven(t *testing.T) {
+	const creation = "at 1m | sees Pod | GET db |" + unready
+	run := record(t, created, creation)
+	run.Checks = []check.Result{{Name: oracle.NoMoreThanNeeded, At: run.Trace.Steps[0].At}}
+	if d := assess(t, creation, "").Judge(&doubt.Failure{Run: run, Check: oracle.NoMoreThanNeeded}); d.Needs != "" {
+		t.Errorf("expected no doubt, found %+v", d)
+	}
+}
+
+func TestAMissingAnswerExplainsALateRecovery(t *testing.T) {
+	needs := func(run *sim.Result, way healing.Way) string {
+		return doubt.BackOff([]string{"operator"}, &doubt.Failure{Run: run, Healing: healing.Healing{Way: way}}).Needs
+	}
+	calls := record(t, created, "GET db")
+	if needs(calls, healing.ByItself) == "" || needs(calls, healing.Never) != "" || needs(record(t, created), healing.ByItself) != "" {
+		t.Error("expected a doubt only for a run with a call that heals by itself")
+	}
+}

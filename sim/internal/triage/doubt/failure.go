@@ -1,0 +1,175 @@
+package doubt
+
+import (
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// A Failure is a check that fails in a run of a sample.
+type Failure struct {
+	// Run has the call stacks of its requests. Check is the name of the check.
+	Run   *sim.Result
+	Check string
+	// Faulted reports that the failure needs an injected fault.
+	Faulted bool
+	// Mark is the code at fault. Its File is empty if the code is not known.
+	Mark    rootcause.Mark
+	Healing healing.Healing
+}
+
+// An inquiry examines one failure.
+type inquiry struct {
+	*Failure
+	ref *Reference
+	run *run
+	// violation is nil unless the check is an oracle.
+	violation *oracle.Violation
+}
+
+// Judge returns the doubt about a failure of the reference's sample, or the zero value if the failure is proven.
+func (ref *Reference) Judge(f *Failure) Doubt {
+	q := &inquiry{Failure: f, ref: ref, run: ref.setting.run(f.Run)}
+	if i := slices.IndexFunc(f.Run.Violations, func(v oracle.Violation) bool { return v.Check == f.Check }); i >= 0 {
+		q.violation = &f.Run.Violations[i]
+	}
+	switch {
+	case f.Check == check.NoForbidden, q.is(oracle.CleansUp) && q.violation.Differences[0].Change == state.Recreated:
+		return Doubt{} // the operator has sent a wrong request, whatever it was told
+	case f.Check == check.NoPanic:
+		return q.guessBeforePanic()
+	}
+	for _, rule := range []func() Doubt{q.missingAnswer, q.unhealthyReference, q.unscheduledPod, q.missingWakeUp, q.waitsForReadiness} {
+		if d := rule(); d != (Doubt{}) {
+			return d
+		}
+	}
+	return Doubt{}
+}
+
+// BackOff returns the doubt about a failure that heals by itself while some system does not answer the operator's
+// reconciles. The errors from that system have then probably lengthened the back-off.
+func BackOff(processes []string, f *Failure) Doubt {
+	for _, a := range f.Run.Advice {
+		if f.Healing.Way == healing.ByItself && diagnose.Called(processes, f.Run.Trace, a) {
+			return (&target{advice: a}).obstacle().Doubt
+		}
+	}
+	return Doubt{}
+}
+
+// is reports whether the check is one of the named oracles.
+func (q *inquiry) is(oracles ...string) bool {
+	return q.violation != nil && slices.Contains(oracles, q.violation.Oracle)
+}
+
+// isUnrest reports whether the check objects to an operator that never stops writing.
+func (q *inquiry) isUnrest() bool {
+	return q.Check == check.HotLoop || slices.ContainsFunc(q.Run.Story.Expect, func(c check.Check) bool {
+		switch c.Demand.(type) {
+		case *check.FlappingEnds, *check.LoopsEnd, *check.GrowthEnds:
+			return c.Name == q.Check
+		}
+		return false
+	})
+}
+
+// isLeftOver reports whether an object stays after its owner has been deleted.
+func (q *inquiry) isLeftOver() bool {
+	return q.is(oracle.CleansUp) && q.violation.Differences[0].Change == state.Extra
+}
+
+// failedAt returns the time at which the check fails.
+func (q *inquiry) failedAt() time.Duration {
+	if i := slices.IndexFunc(q.Run.Checks, func(c check.Result) bool { return c.Name == q.Check && !c.OK }); i >= 0 {
+		return q.Run.Checks[i].At
+	}
+	return q.Run.Trace.End
+}
+
+// guessBeforePanic doubts a panic that directly follows a guessed answer, which may lack a field that real answers
+// always have. A call that nothing answers is no excuse, because real systems fail too.
+func (q *inquiry) guessBeforePanic() Doubt {
+	at := q.failedAt()
+	if recovered := q.Run.Trace.Recovered; len(recovered) > 0 {
+		at = recovered[0].At
+	}
+	for _, c := range q.run.calls() {
+		if c.guessed && c.At <= at && at-c.At < time.Second && !q.ref.harmless[c.request()] {
+			return c.obstacle().Doubt
+		}
+	}
+	return Doubt{}
+}
+
+// missingAnswer doubts a failure that follows a call without a real answer, unless the code at fault comes first.
+func (q *inquiry) missingAnswer() Doubt {
+	calls := q.ref.blockingCalls(q.run, q.Faulted)
+	if q.isUnrest() { // a sample may be ready at one point of a cycle that a guess drives
+		calls = q.run.calls()
+		calls = slices.DeleteFunc(calls, func(c call) bool { return !c.guessed && q.ref.harmless[c.request()] })
+	}
+	if len(calls) == 0 || q.failedAt() < calls[0].At {
+		return Doubt{}
+	}
+	if q.isLeftOver() && calls[len(calls)-1].index < q.run.lastAction() { // the clean-up has made no call
+		return Doubt{}
+	}
+	if q.violation != nil && !state.NeedsHealth(q.violation.Differences[0]) && q.run.ranBefore(q.Mark, calls) {
+		return Doubt{}
+	}
+	return calls[len(calls)-1].obstacle().Doubt
+}
+
+// unhealthyReference doubts a failure of a sample that does not come to rest even without faults. Two runs then differ
+// just because they end at different points of the cycle.
+func (q *inquiry) unhealthyReference() Doubt {
+	o := q.ref.Obstacle
+	if o == nil || o.isCall || q.isLeftOver() || o.isOwn && q.isUnrest() {
+		return Doubt{}
+	}
+	return o.Doubt
+}
+
+// unscheduledPod doubts that an operator should come to rest while the cluster has no place for its pods. Some
+// operators replace such pods on purpose.
+func (q *inquiry) unscheduledPod() Doubt {
+	if o := q.run.unschedulable(); o != nil && (q.isUnrest() || q.is(oracle.RestartChangesNothing)) {
+		return o.Doubt
+	}
+	return Doubt{}
+}
+
+// missingWakeUp doubts a failure that another reconcile may correct, if an absent controller would have caused one.
+func (q *inquiry) missingWakeUp() Doubt {
+	if q.Healing.Way == healing.Never || !healing.Applies(q.Run.Story, q.Check) {
+		return Doubt{}
+	}
+	kind := q.run.absentController()
+	if kind == "" {
+		return Doubt{}
+	}
+	return Doubt{
+		Needs:  "the controller of " + kind,
+		Remedy: "check whether a change of that kind's status starts a reconcile, which would correct the state",
+	}
+}
+
+// waitsForReadiness doubts that an edit is ignored if the sample never becomes ready, and the reconcile does not get as
+// far as the code at fault. The operator may rightly hold the edit back.
+func (q *inquiry) waitsForReadiness() Doubt {
+	if !q.ref.neverReady || !q.is(oracle.PathIndependent) || q.Healing.Way == healing.AtRestart || q.run.ranBefore(q.Mark, nil) {
+		return Doubt{}
+	}
+	return Doubt{
+		Needs:  "a " + q.run.Sample.GetKind() + " that becomes ready",
+		Remedy: "provide what the sample waits for, which the summary names under blocked",
+	}
+}

@@ -1,0 +1,79 @@
+package doubt
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+)
+
+// A Setting holds what all runs of one sample share.
+type Setting struct {
+	Operator *discover.Operator
+	Sample   *discover.Sample
+	// Guesses are the inputs that the repository does not state.
+	Guesses *prepare.Guesses
+}
+
+// A run is one run of a sample.
+type run struct {
+	*sim.Result
+	Setting
+	processes []string
+}
+
+func (s Setting) run(r *sim.Result) *run {
+	return &run{Result: r, Setting: s, processes: diagnose.Processes(s.Operator)}
+}
+
+func (r *run) byOperator(step *engine.Step) bool {
+	return slices.Contains(r.processes, step.Point.Process)
+}
+
+// firstAction returns the index of the user's first step, or -1.
+func (r *run) firstAction() int {
+	return slices.IndexFunc(r.Trace.Steps, func(step engine.Step) bool { return step.Point.Process == engine.User })
+}
+
+// lastAction returns the index of the user's last step, or 0.
+func (r *run) lastAction() int {
+	for i := range slices.Backward(r.Trace.Steps) {
+		if r.Trace.Steps[i].Point.Process == engine.User {
+			return i
+		}
+	}
+	return 0
+}
+
+// A progress is what the status of a sample says about the operator's work.
+type progress int
+
+const (
+	unreported progress = iota
+	waiting             // the sample is not ready, reports a problem, or is being deleted
+	done                // the sample is ready, or its deletion is complete
+)
+
+// progress returns the progress at the end of the run.
+func (r *run) progress() progress {
+	content := diagnose.LastSample(r.Sample, r.Trace)
+	if content == nil {
+		return done
+	}
+	metadata, _ := content["metadata"].(map[string]any)
+	switch readiness := state.ReadinessOf(content); {
+	case metadata["deletionTimestamp"] != nil:
+		return waiting
+	case r.Sample.Builtin: // Kubernetes writes this status, not the operator
+		return unreported
+	case readiness.Ready:
+		return done
+	case readiness.Evidence != "" || state.ProblemOf(content) != "":
+		return waiting
+	}
+	return unreported
+}
