@@ -18,8 +18,9 @@ func (a *app) initCommand() *cobra.Command {
 		Use:   "init [DIR] [-- ARGS]",
 		Short: "set up an operator's repository for CI: " + project.Name + ", scenarios and a baseline",
 		Long: `init discovers and builds the operator as try does, and runs each generated scenario
-without faults to learn its checks. It writes ` + project.Name + `, the scenarios and an empty
-baseline, and prints a GitHub workflow. After that, no command needs a flag in the repository.
+without faults to learn its checks. It writes ` + project.Name + `, the scenarios, an empty
+baseline and, for your review, vmreplay.guesses.yaml, and prints a GitHub workflow. After
+that, no command needs a flag in the repository.
 
 Run it again whenever the operator changes on purpose. It updates what it generated and
 keeps everything that you edited. Arguments after "--" are passed to the operator.

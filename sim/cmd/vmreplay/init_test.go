@@ -17,6 +17,7 @@ func TestInit(t *testing.T) {
 	expect(t, []string{"init", r.dir, "--", "-hooks=false"}, exitOK, "vmreplay try --baseline vmreplay/baseline.yaml", `go-version: "1.26"`)
 	for file, texts := range map[string][]string{
 		"vmreplay.yaml":                          {`hooks.widgets.svc:443: "9443"`, "buildFlags: [-tags=widgets]", "- -hooks=false\n", "crds: [config/crd]"},
+		"vmreplay.guesses.yaml":                  {"from: config/samples/widget.yaml", "guess: Secret default/label", "text: name"},
 		"vmreplay/scenarios/widget-created.yaml": {"name: no-more-than-needed", "name: same-end", "../../config/crd"},
 	} {
 		for _, text := range texts {

@@ -25,5 +25,5 @@ func coverageFlags(f *pflag.FlagSet, o *pipeline.Options) {
 		o.Cover.Minimum = &percent
 		return nil
 	})
-	f.BoolVar(&o.Write, "write", false, "add the stubs that the operator needs to vmreplay.yaml, instead of printing them")
+	f.BoolVar(&o.Write, "write", false, "add the stubs that the operator needs to vmreplay.yaml, and store the other guesses in vmreplay.guesses.yaml")
 }

@@ -28,8 +28,6 @@ type Conditions struct {
 	Seeds   uint64
 	// extra is how much longer than the scenario each run lasts.
 	extra time.Duration
-	// maxSteps bounds each run; 0 means the engine's limit.
-	maxSteps int
 	// reported makes a failing check a finding.
 	reported bool
 }
@@ -39,8 +37,6 @@ var (
 	normal = Conditions{Seeds: 3, reported: true}
 	// Once is the first run under those conditions.
 	Once = Conditions{Seeds: 1, reported: true}
-	// probe is one short run that shows how far a sample gets.
-	probe = Conditions{Seeds: 1, maxSteps: prepare.MaxProbeSteps}
 )
 
 // maxRepairs bounds how often the inputs of one series are extended. An operator that asks for
@@ -92,12 +88,6 @@ func (ff *FaultFree) Run(sc *workload.Scenario, with Conditions) (Series, error)
 	return Series{}, nil
 }
 
-// Probe implements prepare.Prober.
-func (ff *FaultFree) Probe(sc *workload.Scenario) (*sim.Result, error) {
-	series, err := ff.Run(sc, probe)
-	return series.Last, err
-}
-
 // runSeries is one attempt of Run. retry reports that the inputs or the scenario's checks have changed.
 func (ff *FaultFree) runSeries(sc *workload.Scenario, with Conditions) (result Series, retry bool, _ error) {
 	l, retry, err := ff.Runner.Load(sc)
@@ -124,7 +114,7 @@ func (ff *FaultFree) runSeries(sc *workload.Scenario, with Conditions) (result S
 			return result, granted, err
 		}
 		result.Last = r
-		if !sc.Generated && ff.Repairer.Repair(sc, r, c.Missing, with != probe) {
+		if !sc.Generated && ff.Repairer.Repair(sc, r, c.Missing) {
 			return result, true, nil
 		}
 		if with.reported {
@@ -152,7 +142,7 @@ func (ff *FaultFree) runSeries(sc *workload.Scenario, with Conditions) (result S
 func (ff *FaultFree) casesOf(l *Loaded, with Conditions) (all []Case) {
 	for seed := range with.Seeds {
 		all = append(all, Case{
-			Scenario: l, Seed: ff.Runner.Seed + seed, Latency: with.latency, Extra: with.extra, MaxSteps: with.maxSteps,
+			Scenario: l, Seed: ff.Runner.Seed + seed, Latency: with.latency, Extra: with.extra,
 			Confirm: true, Recall: true, ForReports: true,
 			Stacks: ff.Runner.NeedsStacks, Grants: ff.Permissions.ListUnused, Missing: l.missingCRDs(),
 		})

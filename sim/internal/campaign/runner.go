@@ -138,46 +138,70 @@ func (rn *Runner) LoadFile(selection plan.Selection, path string) (*Loaded, erro
 	return l, nil
 }
 
+// A loading is the outcome of loading a generated scenario. At most one field is set.
+type loading struct {
+	scenario *Loaded
+	// invalid says why the scenario cannot run.
+	invalid error
+	// retry reports that a companion does not compile, and has been dropped.
+	retry bool
+}
+
 // Load writes and loads a generated scenario. If the scenario cannot run, Load says why and returns nil. retry
 // reports that the reason was a companion which does not compile, and which has been dropped.
 func (rn *Runner) Load(sc *workload.Scenario) (_ *Loaded, retry bool, _ error) {
+	l, err := rn.load(sc)
+	if l.invalid != nil {
+		rn.Subject.Skip(sc, l.invalid.Error())
+	}
+	return l.scenario, l.retry, err
+}
+
+func (rn *Runner) load(sc *workload.Scenario) (loading, error) {
 	if stop.Aborted(rn.Scope.Context()) {
-		return nil, false, nil
+		return loading{}, nil
 	}
 	path, err := rn.Scratch.WriteScenario(sc)
 	if err != nil {
-		return nil, false, err
+		return loading{}, err
 	}
 	l, err := rn.LoadFile(rn.Scratch.Selection(), path)
 	build, isBuild := errors.AsType[*tree.BuildError](err)
 	switch {
 	case err == nil:
-		return l, false, nil
+		return loading{scenario: l}, nil
 	case rn.Scope.Interrupted(): // the signal has killed the build
-		return nil, false, nil
+		return loading{}, nil
 	case isBuild && rn.Subject.Operator.RemoveCompanion(build.Tree):
 		rn.Log.Notifyf(notice.Skipped, "%s, which does not compile: %v", build.Tree, err)
-		return nil, true, nil
+		return loading{retry: true}, nil
 	case isBuild || diskcache.IsFull(err): // every other scenario would fail the same way
-		return nil, false, err
+		return loading{}, err
 	}
-	rn.Subject.Skip(sc, err.Error())
-	return nil, false, nil
+	return loading{invalid: err}, nil
+}
+
+// loadCurrent loads a scenario with the subject's current inputs, and without the companions that do not compile. It
+// does not skip an invalid scenario, because preparation may find a valid one for the same sample.
+func (rn *Runner) loadCurrent(sc *workload.Scenario) (loading, error) {
+	for {
+		if err := rn.WriteInputs(); err != nil {
+			return loading{}, err
+		}
+		if l, err := rn.load(sc); !l.retry {
+			return l, err
+		}
+	}
 }
 
 // Build builds the operator and its companions, by loading the first sample that can run.
 func (rn *Runner) Build() error {
 	for _, sc := range rn.Subject.Creations() {
-		l, retry, err := rn.Load(sc)
-		for retry && err == nil {
-			if err = rn.WriteInputs(); err == nil {
-				l, retry, err = rn.Load(sc)
-			}
+		l, err := rn.loadCurrent(sc)
+		if l.scenario != nil {
+			l.scenario.Close()
 		}
-		if l != nil {
-			l.Close()
-		}
-		if l != nil || err != nil {
+		if l.scenario != nil || err != nil {
 			return err
 		}
 	}
@@ -220,11 +244,6 @@ func (rn *Runner) RunAdapted(sc *workload.Scenario, seed uint64) *sim.Result {
 
 // WriteInputs implements prepare.Runner.
 func (rn *Runner) WriteInputs() error { return rn.Scratch.WriteInputs() }
-
-// Glance implements prepare.Runner.
-func (rn *Runner) Glance(sc *workload.Scenario) (*sim.Result, error) {
-	return rn.runGenerated(sc, Case{Seed: 1, MaxSteps: prepare.MaxProbeSteps, ForReports: true})
-}
 
 // Inspect implements prepare.Runner.
 func (rn *Runner) Inspect(sc *workload.Scenario) (*sim.Result, error) {

@@ -60,18 +60,25 @@ func (p *Pipeline) WithBestInstallation(end time.Duration) (*Pipeline, error) {
 // betterInstallation returns a candidate that is a clear gain over the pipeline's installation, or nil. It looks
 // for one only if the first sample does not become ready, or needs an object that had to be guessed.
 func (p *Pipeline) betterInstallation() (better *candidate) {
+	if p.Subject.HasStoredChoices() {
+		return nil
+	}
 	best, ok := p.Chooser.InitialAttempt()
-	guessed := p.Chooser.GuessedObjects(&best)
+	guessed := p.Subject.GuessedObjects(&best)
 	if !ok || best.Ready() && len(guessed) == 0 {
 		return nil
 	}
 	shortfall := best.Shortfall()
 	if best.Ready() {
-		shortfall = []string{fmt.Sprintf("the operator reads the %s %s, which had to be guessed", guessed[0].Kind, guessed[0].Name)}
+		shortfall = []string{fmt.Sprintf("the operator reads the %s %s, which had to be guessed", guessed[0].GetKind(), guessed[0].GetName())}
 	}
+	// No installation answers a call, and the README's installation is what users have.
+	explained := best.Stage == prepare.Admitted && (best.Unanswered || p.Subject.Operator.Documented)
 	for _, c := range p.candidates() {
-		hasGuessed := slices.ContainsFunc(guessed, func(ref engine.Ref) bool { return slices.Contains(c.more, engine.Ref{Kind: ref.Kind, Name: ref.Name}) })
-		if p.Scope.Interrupted() || best.Ready() && !hasGuessed {
+		hasGuessed := slices.ContainsFunc(guessed, func(o discover.Object) bool {
+			return slices.Contains(c.more, engine.Ref{Kind: o.GetKind(), Name: o.GetName()})
+		})
+		if p.Scope.Interrupted() || !hasGuessed && (best.Ready() || explained && c.guess.Kind == prepare.GuessedInstallation) {
 			continue
 		}
 		a, itsGuesses := p.attemptInstallation(c.choice, &best.Sample)
@@ -108,10 +115,11 @@ func (p *Pipeline) candidates() (all []candidate) {
 
 // attemptInstallation runs the sample of a kind with another installation, in a pipeline that prints and saves
 // nothing. If that fails, the attempt has no steps.
-func (p *Pipeline) attemptInstallation(choice discover.Options, like *discover.Sample) (_ prepare.Attempt, guessed []engine.Ref) {
+func (p *Pipeline) attemptInstallation(choice discover.Options, like *discover.Sample) (_ prepare.Attempt, guessed []discover.Object) {
 	options, settings, role := *p.Options, *p.Options.Search, p.role
 	options.Choice, options.Search = choice, &settings
 	options.Keep, settings.Out, role.InitFolder = "", "", ""
+	options.Write = p.Subject.Storing // it must not start from the choices that this search replaces
 	options.OnNotice, options.OnFinding = nil, nil
 	trial, err := Open(p.Scope.Context(), &options, role)
 	if err != nil {
@@ -129,7 +137,7 @@ func (p *Pipeline) attemptInstallation(choice discover.Options, like *discover.S
 	if err != nil {
 		return prepare.Attempt{}, nil
 	}
-	return a, trial.Chooser.GuessedObjects(&a)
+	return a, trial.Subject.GuessedObjects(&a)
 }
 
 // OtherChoices returns the choices of discovery that WithBestInstallation may prefer.

@@ -96,6 +96,7 @@ func Open(ctx context.Context, o *Options, role Role) (*Pipeline, error) {
 	if role.guide != nil {
 		p.Follow(role.guide)
 	}
+	p.Chooser.Restore()
 	p.Subject.AddForeignKinds()
 	if err := p.Scratch.WriteInputs(); err != nil {
 		p.Close()
@@ -108,6 +109,7 @@ func Open(ctx context.Context, o *Options, role Role) (*Pipeline, error) {
 func (p *Pipeline) openSubject() error {
 	o, log, initFolder := p.Options, p.Log, p.role.InitFolder
 	subject := &prepare.Subject{Log: log, Scope: p.Scope, Progress: o.BuildProgress, Choice: o.Choice, Installing: initFolder != ""}
+	subject.Storing = subject.Installing || o.Write
 	p.Subject = subject
 	p.Guesses = &prepare.Guesses{Log: log, Subject: subject}
 	p.Stubs = &prepare.Stubs{Log: log, Subject: subject, Write: o.Write}
@@ -140,13 +142,16 @@ func (p *Pipeline) connect() {
 		T: settings.T, Log: log, Scope: scope, Subject: subject, Scratch: p.Scratch,
 		Reports: &settings.Reports, Seed: session.Seed, Jobs: session.Jobs,
 	}
-	repairer := &prepare.Repairer{Log: log, Scope: scope, Subject: subject, Guesses: p.Guesses, Stubs: p.Stubs, Runner: p.Runner}
+	repairer := &prepare.Repairer{Log: log, Subject: subject, Guesses: p.Guesses, Stubs: p.Stubs}
 	p.Coverage = &campaign.Coverage{Log: log, Scope: scope, Subject: subject, Runner: p.Runner}
 	p.FaultFree = &campaign.FaultFree{
 		Scope: scope, Subject: subject, Guesses: p.Guesses, Stubs: p.Stubs, Permissions: p.Permissions, Repairer: repairer,
 		Folders: p.Folders, Runner: p.Runner, Coverage: p.Coverage, Triage: p.Triage,
 	}
-	p.Chooser = &prepare.Chooser{Log: log, Scope: scope, Subject: subject, Guesses: p.Guesses, Runner: p.Runner, Prober: p.FaultFree}
+	p.Chooser = &prepare.Chooser{
+		Log: log, Scope: scope, Subject: subject, Guesses: p.Guesses, Repairer: repairer,
+		Runner: p.Runner, Prober: p.FaultFree, Jobs: session.Jobs,
+	}
 	p.Learner = &campaign.Learner{
 		Log: log, Scope: scope, Subject: subject, Chooser: p.Chooser, Folders: p.Folders,
 		FaultFree: p.FaultFree, Coverage: p.Coverage, Triage: p.Triage,

@@ -38,5 +38,5 @@ func Run(ctx context.Context, o *pipeline.Options, folder string) (*Setup, error
 		return nil, err
 	}
 	p.Log.Notifyf(notice.Wrote, "%s, the scenarios in %s, and %s", p.Subject.ProjectPath(), workspace.ScenariosIn(p.Folders.Keep), known)
-	return setupOf(p, known), errors.Join(p.Triage.Findings.Unsaved, p.Stubs.Report())
+	return setupOf(p, known), errors.Join(p.Triage.Findings.Unsaved, p.Chooser.Store(!o.Write), p.Stubs.Report())
 }

@@ -52,6 +52,9 @@ func Merge(ctx context.Context, o *pipeline.Options, shards *shard.Set) (*explor
 	result := sum.Result()
 	sum.AddCoverage(result)
 	result.Unsaved = errors.Join(result.Unsaved, p.CloseJournals(ctx.Err() == nil || o.Search.Out == ""))
+	if o.Write {
+		result.Unsaved = errors.Join(result.Unsaved, p.Chooser.Store(false))
+	}
 	reportMemory(p, "the shards")
 	p.Histories.Report()
 	sum.ReportWaivers()

@@ -17,13 +17,17 @@ import (
 // last Event about the sample if that is a warning, or "". A problem often means that the sample needs
 // something that is missing, so that most of the operator's code did not run.
 func StatusProblem(s *discover.Sample, run *engine.Trace) string {
+	return shorten(statusProblem(s, run))
+}
+
+func statusProblem(s *discover.Sample, run *engine.Trace) string {
 	var problem string
 	for ref, content := range state.Written(s.Process(), run) {
 		if isSample(s, ref) {
 			problem = cmp.Or(problem, state.ProblemOf(content))
 		}
 	}
-	return shorten(cmp.Or(problem, lastWarning(s, run)))
+	return cmp.Or(problem, lastWarning(s, run))
 }
 
 // lastWarning returns the reason and message of the last Event about the sample if that is a warning.

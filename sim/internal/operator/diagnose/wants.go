@@ -112,10 +112,16 @@ func (w *wantList) matched(kind, namespace, selector string) bool {
 }
 
 // addMisses adds the gets that found nothing, and the lists by label that were empty. A list of a kind that
-// gets created for the sample is a search for the sample's children.
+// gets created for the sample is a search for the sample's children. Any other empty list of workloads counts even
+// without a selector, because the operator acts on other people's applications.
 func (w *wantList) addMisses() {
+	applied := false
 	for i := range w.result.Trace.Steps {
 		step := &w.result.Trace.Steps[i]
+		applied = applied || step.Point.Process == engine.User
+		if p := step.Point; applied && p.Verb == "list" && w.isApplication(p.Kind) && slices.Contains(w.processes, p.Process) && !w.watches(p.Kind) {
+			w.add(p.Kind, p.Object, "", "")
+		}
 		if p := step.Point; p.Verb == "get" && p.Detail == "" && step.Status() == http.StatusNotFound && slices.Contains(w.processes, p.Process) {
 			if ref := engine.ParseKey(p.Kind, p.Object); ref.Name != "" {
 				w.add(ref.Kind, ref.Namespace, ref.Name, "")
@@ -123,10 +129,22 @@ func (w *wantList) addMisses() {
 		}
 	}
 	for _, read := range w.result.CacheReads {
-		if !read.Found && (read.Name != "" || read.Labels != "" && read.Fields == "" && !w.created[read.Kind]) {
+		if !read.Found && (read.Name != "" || read.Labels != "" && read.Fields == "" && !w.created[read.Kind] || w.isApplication(read.Kind)) {
 			w.add(qualifiedKind(read), read.Namespace, read.Name, read.Labels)
 		}
 	}
+}
+
+// isApplication reports whether a kind runs long-lived pods, and the operator creates no object of it.
+func (w *wantList) isApplication(kind string) bool {
+	return (kind == "Deployment" || kind == "StatefulSet") && !w.created[kind]
+}
+
+// watches reports whether the operator watches a kind. A list of such a kind only fills a cache.
+func (w *wantList) watches(kind string) bool {
+	return slices.ContainsFunc(w.result.Trace.Steps, func(step engine.Step) bool {
+		return step.Point.Verb == "watch" && step.Point.Kind == kind && slices.Contains(w.processes, step.Point.Process)
+	})
 }
 
 // qualifiedKind returns the kind of a read as discover.Operator.KindCalled takes it.

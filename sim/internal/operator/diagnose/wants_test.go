@@ -56,7 +56,9 @@ func TestWants(t *testing.T) {
 			steps: []engine.Step{child, sent("watch", "Secret", "", "200")}, reads: []lockstep.CacheRead{secretMiss},
 			log: `Secret "token" not found`, stuck: true, want: []string{"Secret ops/token"},
 		},
-		"a lister's error": {steps: []engine.Step{sent("watch", "Service", "", "200")}, log: `services "db" not found`, want: []string{"Service default/db"}},
+		"no application":     {steps: []engine.Step{sent("list", "Deployment", "default", "200")}, want: []string{"a Deployment"}},
+		"a list for a cache": {steps: []engine.Step{sent("list", "Deployment", "", "200"), sent("watch", "Deployment", "", "200")}},
+		"a lister's error":   {steps: []engine.Step{sent("watch", "Service", "", "200")}, log: `services "db" not found`, want: []string{"Service default/db"}},
 		"a search for children": {
 			steps: []engine.Step{child}, reads: []lockstep.CacheRead{{APIVersion: "v1", Kind: "Pod", Labels: "role=leader"}}, stuck: true,
 		},

@@ -17,6 +17,7 @@ type Object struct {
 	unstructured.Unstructured
 	From    string // the file or folder that the object comes from; "file:line" for a Markdown block
 	Cluster bool   // the object's kind is cluster-scoped
+	Guess   *Guess // nil unless the object was added because a run lacked it
 }
 
 // NamespaceOrDefault returns the namespace of the object, or "default" if it has none.

@@ -9,7 +9,12 @@ import (
 	"path"
 	"sync"
 	"time"
+
+	corev1 "k8s.io/api/core/v1"
 )
+
+// placeholderText is the value of a key whose name does not tell its format.
+const placeholderText = "name"
 
 // placeholderValue returns the dummy value of a key of a Secret or ConfigMap. A certificate and its private
 // key are valid, because operators parse them before they do anything else.
@@ -19,8 +24,10 @@ func placeholderValue(key string) string {
 		return certificate
 	case ".key":
 		return private
+	case corev1.DockerConfigJsonKey: // the API server validates it
+		return `{"auths":{}}`
 	}
-	return "name"
+	return placeholderText
 }
 
 // placeholderPair returns a self-signed CA certificate and its key in PEM form. The key is all zeros, and

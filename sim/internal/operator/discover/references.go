@@ -1,13 +1,10 @@
 package discover
 
 import (
-	"encoding/base64"
 	"maps"
 	"regexp"
 	"slices"
 	"strings"
-
-	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
@@ -27,11 +24,12 @@ var (
 // It returns the added objects.
 func (s *Sample) AddMissingReferences(specs []any, exists, notFound func(engine.Ref) bool) (added []Object) {
 	for _, o := range append(referencedObjects(specs, s.NamespaceOrDefault()), s.referencesNotFound(specs, notFound)...) {
-		if !exists(o.Ref()) && !containsObject(s.Related, &o) {
+		if !exists(o.Ref()) && !containsObject(s.Related, &o) && !containsObject(added, &o) && !s.omits(&o) {
+			o.Guess = &Guess{Text: o.Ref().String(), Why: "which the " + s.GetKind() + " refers to"}
 			added = append(added, o)
 		}
 	}
-	s.Related = append(s.Related, added...)
+	s.Related = slices.Concat(s.Related, added)
 	return added
 }
 
@@ -65,35 +63,44 @@ func (s *Sample) referencesNotFound(specs any, notFound func(engine.Ref) bool) (
 	return all
 }
 
-// referencedObjects returns placeholders for the Secrets and ConfigMaps that a value refers to,
-// with every key that it reads.
-func referencedObjects(value any, namespace string) (all []Object) {
-	add := func(o Object) {
-		i := slices.IndexFunc(all, func(known Object) bool { return known.Ref() == o.Ref() })
-		if i < 0 {
-			all = append(all, o)
-			return
-		}
-		data, _ := all[i].Object["data"].(map[string]any)
-		more, _ := o.Object["data"].(map[string]any)
-		maps.Copy(data, more)
-	}
+// A reference is a field that refers to a Secret or ConfigMap, such as tokenSecretRef: {name: token, key: value}.
+type reference struct {
+	field  string
+	fields map[string]any
+}
+
+// referencesIn returns the references at any depth of a value.
+func referencesIn(value any) (all []reference) {
 	switch v := value.(type) {
 	case map[string]any:
 		for _, key := range slices.Sorted(maps.Keys(v)) {
-			field, _ := v[key].(map[string]any)
-			if name, _ := field["name"].(string); name != "" && readsField.MatchString(key) && !writesField.MatchString(key) {
-				add(placeholderObject(key, name, namespace, field))
+			fields, _ := v[key].(map[string]any)
+			if name, _ := fields["name"].(string); name != "" && readsField.MatchString(key) && !writesField.MatchString(key) {
+				all = append(all, reference{key, fields})
 			}
-			for _, o := range referencedObjects(v[key], namespace) {
-				add(o)
-			}
+			all = append(all, referencesIn(v[key])...)
 		}
 	case []any:
 		for _, inner := range v {
-			for _, o := range referencedObjects(inner, namespace) {
-				add(o)
-			}
+			all = append(all, referencesIn(inner)...)
+		}
+	}
+	return all
+}
+
+func (r reference) placeholder(namespace string) Object {
+	return placeholderObject(r.field, r.fields["name"].(string), namespace, r.fields)
+}
+
+// referencedObjects returns placeholders for the Secrets and ConfigMaps that a value refers to,
+// with every key that it reads.
+func referencedObjects(value any, namespace string) (all []Object) {
+	for _, r := range referencesIn(value) {
+		o := r.placeholder(namespace)
+		if i := slices.IndexFunc(all, func(known Object) bool { return known.Ref() == o.Ref() }); i >= 0 {
+			all[i] = all[i].WithData(o.Data())
+		} else {
+			all = append(all, o)
 		}
 	}
 	return all
@@ -112,13 +119,7 @@ func placeholderObject(key, name, namespace string, field map[string]any) Object
 	if named := referencedKeys(field); len(named) > 0 {
 		keys = named
 	}
-	for _, key := range keys {
-		text := placeholderValue(key)
-		if o.GetKind() == "Secret" {
-			text = base64.StdEncoding.EncodeToString([]byte(text))
-		}
-		o.Object["data"].(map[string]any)[key] = text
-	}
+	o = o.WithKeys(keys...)
 	o.SetName(name)
 	o.SetNamespace(namespace)
 	if other, _ := field["namespace"].(string); other != "" {
@@ -134,7 +135,7 @@ var keyField = regexp.MustCompile(`^key(Path|Name)?$|[a-z]Key$`)
 // referencedKeys returns the valid keys that a reference names.
 func referencedKeys(reference map[string]any) (keys []string) {
 	for name, value := range reference {
-		if key, _ := value.(string); keyField.MatchString(name) && len(validation.IsConfigMapKey(key)) == 0 {
+		if key, _ := value.(string); keyField.MatchString(name) && IsDataKey(key) {
 			keys = append(keys, key)
 		}
 	}

@@ -1,6 +1,11 @@
 package discover
 
-import "cmp"
+import (
+	"cmp"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
 
 // A Sample is an object that a user might create, with the objects that accompany it.
 type Sample struct {
@@ -17,6 +22,12 @@ type Sample struct {
 	// Foreign are the objects in the sample's file whose kinds belong to other projects; see
 	// Operator.SetForeignOwners. It also holds the initial objects that Sample.Add supplies.
 	Foreign []Object
+	// Omitted are the kinds and names of the objects without which the sample gets further; see Omit.
+	Omitted []engine.Ref
+	// RenamedFrom is the name that the sample has in the repository, if ProposeNames has changed it. AddedLabels are
+	// the labels that it lacks there.
+	RenamedFrom string
+	AddedLabels map[string]string
 	// Previous is the spec that the sample had in the previous release, if that was different.
 	Previous *PreviousSpec
 	// Mode is the mode in which the sample's scenarios run the operator, or nil; see InMode.
@@ -46,6 +57,7 @@ func (s *Sample) Next() bool {
 // s.Foreign that share its namespace.
 func (s *Sample) MoveTo(namespace string) {
 	from := s.NamespaceOrDefault()
+	s.Related, s.Foreign = slices.Clone(s.Related), slices.Clone(s.Foreign) // copies of the sample share these lists
 	for _, all := range [][]Object{s.Related, s.Foreign} {
 		for i := range all {
 			all[i].moveTo(from, namespace)

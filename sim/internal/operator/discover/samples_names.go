@@ -1,6 +1,7 @@
 package discover
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -23,8 +24,7 @@ func (o *Operator) ProposeNames(s *Sample, complaint string, ignored bool) {
 		if name == s.GetName() || len(validation.IsDNS1123Subdomain(name)) > 0 {
 			continue
 		}
-		renamed := s.InMode(s.Mode)
-		renamed.SetName(name)
+		renamed := s.Renamed(name)
 		if !s.Builtin && validateCustom(o.CRDOf(s), renamed.Object) != nil {
 			continue
 		}
@@ -36,4 +36,12 @@ func (o *Operator) ProposeNames(s *Sample, complaint string, ignored bool) {
 	}
 	named = append(named, others...)
 	s.alternatives = slices.Concat(s.alternatives, named[:min(len(named), maxOtherNames)])
+}
+
+// Renamed returns a copy of the sample under another name.
+func (s *Sample) Renamed(name string) *Sample {
+	renamed := s.InMode(s.Mode)
+	renamed.RenamedFrom = cmp.Or(s.RenamedFrom, s.GetName())
+	renamed.SetName(name)
+	return renamed
 }

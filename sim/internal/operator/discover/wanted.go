@@ -75,6 +75,9 @@ func (w Want) String() string {
 	if w.Name != "" {
 		return engine.Ref{Kind: w.Kind.Kind, Namespace: w.Namespace, Name: w.Name}.String()
 	}
+	if w.Selector == "" {
+		return "a " + w.Kind.Kind
+	}
 	return fmt.Sprintf("a %s that matches %q", w.Kind.Kind, w.Selector)
 }
 
@@ -97,10 +100,26 @@ func (o *Operator) Supplies(s *Sample, w Want) (all []Supply, _ error) {
 		name = fmt.Sprintf("selected-%d", n)
 	}
 	maker := prototypes{crds: o.CRDs, manifests: o.manifests, repo: o.repo}
-	object, related, ok := maker.prototype(w.Kind, name, len(s.Foreign))
-	if !ok {
-		return nil, nil
+	var found []Object
+	if w.Kind.Kind != "Node" { // a node of a test has no usable address or capacity
+		found = o.Candidates(s, w)
 	}
+	usual, ok := maker.prototype(w.Kind, name, len(s.Foreign))
+	if ok && !slices.ContainsFunc(found, func(c Object) bool { return c.From == usual.From }) {
+		found = append(found, usual)
+	}
+	for _, object := range found {
+		supplies, err := suppliesOf(o, object, maker.referredTo(object), w, name)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, supplies...)
+	}
+	return all, nil
+}
+
+// suppliesOf returns the ways to satisfy a want with one object, which gets the given name.
+func suppliesOf(o *Operator, object Object, related []Object, w Want, name string) (all []Supply, _ error) {
 	object.Cluster = w.Kind.Cluster
 	for i := range related {
 		related[i].Cluster = isClusterScoped(o.CRDs, related[i])
@@ -110,7 +129,7 @@ func (o *Operator) Supplies(s *Sample, w Want) (all []Supply, _ error) {
 		object.SetNamespace(w.Namespace)
 	}
 	object.SetName(name)
-	if w.Name == "" {
+	if w.Selector != "" {
 		matching, err := matchingLabels(object.GetLabels(), w.Selector)
 		if err != nil {
 			return nil, err

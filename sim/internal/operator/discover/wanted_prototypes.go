@@ -22,10 +22,9 @@ type prototypes struct {
 	repo      *repository
 }
 
-// prototype returns a new object of a kind, with the objects that it needs. It prefers the repository's
-// object of that name, then the repository's sample of a custom kind, then the smallest valid object. n
-// tells several nodes apart.
-func (p prototypes) prototype(kind Kind, name string, n int) (object Object, related []Object, ok bool) {
+// prototype returns a new object of a kind. It prefers the repository's object of that name, then the repository's
+// sample of a custom kind, then the smallest valid object. n tells several nodes apart.
+func (p prototypes) prototype(kind Kind, name string, n int) (object Object, ok bool) {
 	d, custom := findCRD(p.crds, kind.GroupKind)
 	found := p.namesakes(kind, name)
 	if custom {
@@ -38,20 +37,21 @@ func (p prototypes) prototype(kind Kind, name string, n int) (object Object, rel
 	switch {
 	case kind.Kind == "Node" && !custom:
 		object.Object = kubenode.New(name, kubenode.Address(firstSuppliedNode+n), kubenode.DefaultCapacity, nil)
-		return object, nil, true
+		return object, true
 	case len(found) > 0:
-		object = Object{Unstructured: *found[0].DeepCopy(), From: found[0].From}
-		delete(object.Object, "status")
-		object.SetUID("")
-		object.SetResourceVersion("")
-		object.SetOwnerReferences(nil)
-		return object, slices.DeleteFunc(p.repo.relatedObjects(found[0], p.crds), func(other Object) bool { return !object.RefersTo(other) }), true
+		return asCreated(Object{Unstructured: found[0].Unstructured, From: found[0].From}, p.crds)
 	case custom:
-		object, ok = smallestCustom(d)
-	default:
-		object, ok = smallestBuiltin(kind, name)
+		return smallestCustom(d)
 	}
-	return object, nil, ok
+	return smallestBuiltin(kind, name)
+}
+
+// referredTo returns the objects beside an object of the repository that it refers to.
+func (p prototypes) referredTo(object Object) []Object {
+	if object.From == "" {
+		return nil
+	}
+	return slices.DeleteFunc(p.repo.relatedObjects(object, p.crds), func(other Object) bool { return !object.RefersTo(other) })
 }
 
 // namesakes returns the repository's valid objects of a kind with the given name. After them come the objects that

@@ -163,3 +163,18 @@ func TestFinalizerOfAnotherProject(t *testing.T) {
 		t.Errorf("want an owner only for their finalizer on their kind, got %v, %v, %v", theirs, oursOnTheirs, ours)
 	}
 }
+
+func TestSuppliesTakeBeforeTheyInvent(t *testing.T) {
+	o := findIn(t, gearsAndBoxes, map[string]string{
+		"config/samples/gear.yaml": gearOf("one", "secretName: mine"),
+		"tests/gear.yaml":          gearOf("a", "secretName: theirs") + manifestOf("v1", "Secret", "theirs", "stringData: {endpoint: a}"),
+	})
+	kind, _ := o.KindCalled("Secret")
+	supplies, err := o.Supplies(sampleOf(t, o, "Gear"), Want{Kind: kind, Namespace: "default", Name: "mine"})
+	if err != nil || len(supplies) != 4 || supplies[2].Object.From != "" {
+		t.Fatalf("want the test's Secret and then an invented one, each also as an initial object; got %v, %v", supplies, err)
+	}
+	if taken := supplies[0].Object; taken.GetName() != "mine" || taken.Data()["endpoint"] != "a" {
+		t.Errorf("want the test's Secret under the wanted name, got %v", taken)
+	}
+}

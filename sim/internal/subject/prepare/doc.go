@@ -1,16 +1,23 @@
 // Package prepare gets an operator running from nothing but its repository.
 //
 // The Subject starts with what package discover has found. Suppose that the repository has a sample of the kind
-// Backup, and that the operator exits unless it gets --bucket:
+// Backup, which refers to a Secret, and that the operator exits unless it gets --bucket. The Chooser runs the creation
+// of the sample, and gives the run a Score: admitted, no failed check, ready, statements reached. It then searches:
 //
-//  1. The Chooser runs the creation of the sample. The operator exits and names the flag, so the Chooser tries values
-//     until the operator starts.
-//  2. The next run shows that the operator looks for a Secret which the repository lacks. The Repairer tries the run
-//     with a synthesized Secret, and keeps the Secret because the Backup then gets further.
-//  3. The operator calls a storage service, which does not answer. The Chooser tries the replies that the operator's
+//  1. The proposer derives needs from the run. The operator exits and names the flag, so each value is a candidate.
+//  2. The search probes the candidates, and keeps the first with a better score. The operator now starts.
+//  3. The Repairer adds what is certain and needs no comparison: a placeholder for the Secret.
+//  4. A webhook rejects the Backup, and mentions a key that the operator's source looks up. The repository's own Secrets
+//     are the next candidates, and then the placeholder with that key. A candidate that only reveals another need, such
+//     as a URL as the key's value, begins a chain that must pay off as a whole.
+//  5. If nothing gets the Backup admitted, the next sample of the kind has its turn.
+//  6. The operator calls a storage service, which does not answer. The Chooser tries the replies that the operator's
 //     source suggests, and Stubs proposes a block of vmreplay.yaml to the user.
-//  4. Permissions has decided to enforce the installation's roles in all these runs.
 //
-// The flag, the Secret and the reply are recorded in Guesses, so that a finding can say which of them it depends on.
+// Each kind has a budget of steps, so the search ends, and ends in the same way on every machine. The flag, the Secret
+// and the reply are recorded in Guesses, so that a finding can say which of them it depends on. Chooser.Store writes
+// them to GuessesFile, from which later commands start. Permissions decides whether all these runs enforce the
+// installation's roles.
+//
 // This package makes no run itself: package campaign implements its Runner and its Prober.
 package prepare

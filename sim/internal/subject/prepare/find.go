@@ -58,11 +58,11 @@ func (s *Subject) Find(argument, initFolder string) error {
 		choice.Main = filepath.Clean(t.Tree.Package)
 	}
 	s.Log.Notify(notice.Repository, dir)
-	s.Operator, err = discover.FindContext(s.Scope.Context(), dir, choice)
+	err = s.discover(dir, choice)
 	if module := discover.ModuleOf(dir); err != nil && argument == "" && module != "" && module != dir { // the user is in a subfolder
 		dir = module
 		s.Log.Notify(notice.Repository, dir+", which has its go.mod")
-		s.Operator, err = discover.FindContext(s.Scope.Context(), dir, choice)
+		err = s.discover(dir, choice)
 	}
 	if err != nil {
 		return err

@@ -89,6 +89,17 @@ func (gs *Guesses) Add(g Guess) {
 	gs.Log.Notify(cmp.Or(g.Topic, notice.Assumed), text, g.Details...)
 }
 
+// addObjects records the guessed objects that come with a sample.
+func (gs *Guesses) addObjects(sample *discover.Sample) {
+	for _, o := range sample.Guessed() {
+		g := Guess{Kind: GuessedObject, Taken: o.From != "", Topic: notice.Added, Object: o.Ref(), Text: o.Guess.Text, Why: o.Guess.Why, Details: o.Guess.Details}
+		if g.Taken {
+			g.Details = slices.Concat([]string{"it is a copy of the one in " + o.From}, g.Details)
+		}
+		gs.Add(g)
+	}
+}
+
 // Sections lists the guesses for the summary.
 func (gs *Guesses) Sections() []finding.Section {
 	var lines []string

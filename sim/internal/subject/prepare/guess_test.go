@@ -9,7 +9,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
@@ -37,27 +36,5 @@ func TestGuessesAreListedAndAttributed(t *testing.T) {
 	got := s.Notes(&workload.Scenario{Sample: &discover.Sample{}}, &sim.Result{Trace: run})
 	if diff := cmp.Diff([]string{"the run uses something that vmreplay guessed: an answer from db"}, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
-	}
-}
-
-func TestAnAdditionMustPayOff(t *testing.T) {
-	base := advance{accepted: true, state: coverage.NeverReady, reached: 100}
-	for name, c := range map[string]struct {
-		change func(*advance)
-		want   bool
-	}{
-		"the same":                     {func(*advance) {}, false},
-		"one more statement":           {func(h *advance) { h.reached++ }, false},
-		"more code":                    {func(h *advance) { h.reached = 120 }, true},
-		"ready":                        {func(h *advance) { h.state = coverage.Ready }, true},
-		"ready because switched off":   {func(h *advance) { h.state, h.reached = coverage.Ready, 20 }, false},
-		"rejected":                     {func(h *advance) { h.accepted, h.reached = false, 120 }, false},
-		"a failure with a real object": {func(h *advance) { h.failed, h.reached = 1, 120 }, true},
-		"a failure with dummy content": {func(h *advance) { h.failed, h.reached, h.invented = 1, 120, true }, false},
-	} {
-		h := base
-		if c.change(&h); h.beats(&base) != c.want {
-			t.Errorf("%s: want %v", name, c.want)
-		}
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -22,6 +21,8 @@ const (
 	maxModeProbes = 6
 	// maxModes is how many modes are searched. Each takes about as long as the operator's default.
 	maxModes = 2
+	// modesBudget is the number of steps after which no further mode gets a run.
+	modesBudget = MaxProbeSteps
 )
 
 // A run reaches clearly other code than earlier runs if minNewBranches of its branches are new, and these are
@@ -39,19 +40,31 @@ type modeChoice struct {
 	scout *discover.Sample
 	// known holds the branches that each sample has reached by default and in the chosen modes.
 	known map[*discover.Sample]map[int]bool
+	// spent counts the steps of the runs in modes.
+	spent int
 }
 
 // ChooseModes returns a copy of each sample for each mode in which the operator runs clearly other code for it.
 // Only the first call returns any.
-func (ch *Chooser) ChooseModes(samples []*discover.Sample) (all []*discover.Sample, _ error) {
+func (ch *Chooser) ChooseModes(samples []*discover.Sample) (_ []*discover.Sample, err error) {
 	c := ch.newModeChoice(samples)
 	if ch.modesChosen || c.scout == nil {
 		return nil, nil
 	}
 	ch.modesChosen = true
-	modes, chosen := ch.Subject.Operator.Modes(), 0
+	if stored := ch.Subject.stored; stored != nil && stored.Modes != nil {
+		ch.inModes = ch.restoreModes(samples)
+	} else {
+		ch.inModes, err = c.choose()
+	}
+	return ch.inModes, err
+}
+
+func (c *modeChoice) choose() (all []*discover.Sample, _ error) {
+	ch := c.chooser
+	modes, chosen, cost := ch.Subject.Operator.Modes(), 0, ch.Attempts[c.scout].Steps
 	for i := range modes {
-		if i == maxModeProbes || chosen == maxModes {
+		if i == maxModeProbes || chosen == maxModes || c.spent+cost > modesBudget {
 			ch.notifyUntried(modes[i:])
 			break
 		}
@@ -128,7 +141,10 @@ func (c *modeChoice) samplesIn(m *discover.Mode) (all []*discover.Sample, _ erro
 }
 
 func (c *modeChoice) runIn(m *discover.Mode, sample *discover.Sample) (Attempt, error) {
-	return c.chooser.glance(workload.ForSample(c.chooser.Subject.Operator, sample.InMode(m)).Creation[0])
+	b := c.chooser.benchOf(sample.InMode(m))
+	a, err := b.run(b.current())
+	c.spent += a.Steps
+	return a, err
 }
 
 // differs reports whether a run in a mode does the work for a sample with clearly other code than earlier runs.

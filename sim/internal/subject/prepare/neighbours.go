@@ -1,10 +1,9 @@
 package prepare
 
 import (
-	"maps"
-	"reflect"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim"
@@ -15,42 +14,46 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/world/neighbours"
 )
 
-// neighboursKeyword is the field of a scenario's given section that lists its neighbours.
+// neighboursKeyword is the field of a scenario's given section that lists its neighbours: the simulated controllers
+// of other projects.
 const neighboursKeyword = "neighbours"
 
 // loadBalancerIP is an address that is reserved for documentation.
 const loadBalancerIP = "192.0.2.1"
 
-// addNeighbour adds an entry to the neighbours of all scenarios, and reports whether it is new.
-func (rp *Repairer) addNeighbour(entry map[string]any) bool {
-	if slices.ContainsFunc(rp.neighbours, func(known any) bool { return reflect.DeepEqual(known, entry) }) {
-		return false
-	}
-	return rp.setNeighbours(slices.Concat(rp.neighbours, []any{entry}))
+var serviceKind = schema.GroupKind{Kind: "Service"}
+
+// neighbourOf returns the entry of a neighbour that does one thing to the objects of a kind.
+func neighbourOf(kind schema.GroupVersionKind, field string, value any) map[string]any {
+	return map[string]any{"apiVersion": kind.GroupVersion().String(), "kind": kind.Kind, field: value}
 }
 
-// setNeighbours replaces the neighbours of all scenarios, and reports whether their number changes. It copies the map
-// of stubs before the change, because an inquiry keeps the previous map in order to restore it.
-func (rp *Repairer) setNeighbours(entries []any) bool {
-	rp.neighbours = entries
-	if len(rp.Subject.Operator.Stubs[neighboursKeyword]) == len(entries) {
-		return false
+// statusNeighbour returns a neighbour that makes the objects of a kind ready, or nil unless their schema shows how. For
+// Services it is the controller of a cloud provider.
+func statusNeighbour(o *discover.Operator, kind schema.GroupVersionKind) map[string]any {
+	if kind.GroupKind() == serviceKind {
+		return neighbourOf(kind, "status", map[string]any{"loadBalancer": map[string]any{"ingress": []any{map[string]any{"ip": loadBalancerIP}}}})
 	}
-	stubs := discover.Stubs{}
-	maps.Copy(stubs, rp.Subject.Operator.Stubs)
-	stubs[neighboursKeyword] = entries
-	if len(entries) == 0 {
-		delete(stubs, neighboursKeyword)
+	if status := o.ReadyStatus(kind.GroupKind()); status != nil {
+		return neighbourOf(kind, "status", status)
 	}
-	rp.Subject.Operator.Stubs = stubs
-	return true
+	return nil
 }
 
-// neighbourOf returns a neighbour, a simulated controller of another project, that does one thing to the objects of a
-// kind. It may set their status, for example, or remove a finalizer. deleting says whether the neighbour acts on
-// objects that are being deleted, or on the others. A run depends on the guess g if the neighbour writes such an object.
-func neighbourOf(kind schema.GroupVersionKind, field string, value any, deleting bool, g Guess) addition {
-	g.Kind = GuessedNeighbour
+// neighbourGuess describes the entry of a neighbour. A run depends on the guess if the neighbour writes an object.
+func (s *Subject) neighbourGuess(entry map[string]any) Guess {
+	kind := (&unstructured.Unstructured{Object: entry}).GroupVersionKind()
+	finalizer, deleting := entry["removesFinalizer"].(string)
+	g := Guess{Kind: GuessedNeighbour, Text: "a controller that makes each " + kind.Kind + " ready", Why: "because none runs"}
+	switch {
+	case deleting:
+		g.Text = "a controller that removes the finalizer " + finalizer
+		if owner := s.ownerOf(diagnose.Finalizer{Kind: kind, Name: finalizer}); owner != nil {
+			g.Why = "as " + owner.Name + " does, which does not run"
+		}
+	case kind.GroupKind() == serviceKind:
+		g.Text, g.Why = "a load balancer with the address "+loadBalancerIP, "for which a Service waits"
+	}
 	g.Used = func(r *sim.Result) bool {
 		return slices.ContainsFunc(r.Trace.Steps, func(step engine.Step) bool {
 			return step.Point.Process == neighbours.Process && slices.ContainsFunc(step.Changes, func(c engine.Change) bool {
@@ -60,51 +63,39 @@ func neighbourOf(kind schema.GroupVersionKind, field string, value any, deleting
 			})
 		})
 	}
-	return addition{neighbour: map[string]any{"apiVersion": kind.GroupVersion().String(), "kind": kind.Kind, field: value}, guess: g}
+	return g
 }
 
-// statusNeighbour returns a neighbour that makes the objects of a kind ready, if their schema shows how. For
-// Services it is the controller of a cloud provider.
-func (rp *Repairer) statusNeighbour(kind schema.GroupVersionKind) []addition {
-	if kind.GroupKind() == (schema.GroupKind{Kind: "Service"}) {
-		status := map[string]any{"loadBalancer": map[string]any{"ingress": []any{map[string]any{"ip": loadBalancerIP}}}}
-		return []addition{neighbourOf(kind, "status", status, false, Guess{Text: "a load balancer with the address " + loadBalancerIP, Why: "for which a Service waits"})}
-	}
-	status := rp.Subject.Operator.ReadyStatus(kind.GroupKind())
-	if status == nil {
-		return nil
-	}
-	return []addition{neighbourOf(kind, "status", status, false, Guess{Text: "a controller that makes each " + kind.Kind + " ready", Why: "because none runs"})}
-}
-
-// playFinalizerOwners looks at the finalizers that the operator adds in the probe r. If only an absent program removes
-// a finalizer, and a trial shows that the finalizer holds up the sample's deletion, a neighbour takes that program's
-// place. The result reports whether a trial has run.
-func (rp *Repairer) playFinalizerOwners(sc *workload.Scenario, r *sim.Result) bool {
-	processes := diagnose.Processes(rp.Subject.Operator)
-	added, _ := diagnose.Finalizers(processes, r.Trace)
+// playFinalizerOwners looks at the finalizers that the operator adds in the attempt a. If only an absent program
+// removes a finalizer, and a run shows that the finalizer holds up the sample's deletion, a neighbour takes that
+// program's place.
+func (b bench) playFinalizerOwners(a *Attempt) error {
+	processes := diagnose.Processes(b.Subject.Operator)
+	added, _ := diagnose.Finalizers(processes, a.trace)
 	added = slices.DeleteFunc(added, func(f diagnose.Finalizer) bool {
-		owner := rp.Subject.ownerOf(f)
-		return owner == nil || !owner.Removes || !rp.Log.FirstTime(needKey{sc.Sample.GetKind(), f})
+		owner := b.Subject.ownerOf(f)
+		return owner == nil || !owner.Removes || !b.Log.FirstTime([2]any{a.Sample.GetKind(), f})
 	})
-	if len(added) == 0 {
-		return false
-	}
-	deletion := *sc
+	deletion := *b.scenario
 	deletion.History = workload.Sequence(workload.Delete{})
-	for played := true; played; { // one finalizer may hide another
-		played = false
-		deleted := rp.trialRun(&deletion)
-		if deleted == nil {
-			break
+	for len(added) > 0 { // one finalizer may hide another
+		next := b.current()
+		deleted, err := bench{b.Chooser, &deletion}.run(next)
+		if err != nil || deleted.Stage == NoVerdict {
+			return err
 		}
-		_, holding := diagnose.Finalizers(processes, deleted.Trace)
+		_, holding := diagnose.Finalizers(processes, deleted.trace)
 		for _, f := range holding {
-			if slices.Contains(added, f) {
-				g := Guess{Text: "a controller that removes the finalizer " + f.Name, Why: "as " + rp.Subject.ownerOf(f).Name + " does, which does not run"}
-				played = rp.keepAdditions(sc.Sample, []addition{neighbourOf(f.Kind, "removesFinalizer", f.Name, true, g)}, nil) || played
+			if i := slices.Index(added, f); i >= 0 {
+				entry := neighbourOf(f.Kind, "removesFinalizer", f.Name)
+				next.neighbours, next.guesses = slices.Concat(next.neighbours, []any{entry}), append(next.guesses, b.Subject.neighbourGuess(entry))
+				added = slices.Delete(added, i, i+1)
 			}
 		}
+		if len(next.guesses) == 0 {
+			break
+		}
+		b.keep(next)
 	}
-	return true
+	return nil
 }

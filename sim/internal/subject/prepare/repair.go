@@ -11,49 +11,39 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
-// A Repairer adds what a run shows to be missing, such as a CRD, a Secret or a controller of another project, and
-// removes what keeps the operator from starting.
+// A Repairer adds what a run certainly lacks, such as a CRD or a Secret that the sample refers to, and removes what
+// keeps the operator from starting. It compares no runs: whatever might not help is left to the Chooser.
 type Repairer struct {
 	Log     *notice.Log
-	Scope   *stop.Scope
 	Subject *Subject
 	Guesses *Guesses
 	Stubs   *Stubs
-	Runner  Runner
-
-	// decided holds the additions that satisfy each need. The value is nil if no addition helped.
-	decided map[needKey][]addition
-	// trials counts the runs with additions, by the sample's kind.
-	trials map[string]int
-	// kept are the additions of objects. Each is announced once a sample that has the object is chosen.
-	kept []addition
-	// neighbours are the entries of given.neighbours.
-	neighbours []any
 }
 
-// Repair changes the inputs if the run r shows that the operator lacks something, and reports whether it did. If
-// advise is set, Repair also reports what only the user can provide. Otherwise r is a probe, and Repair tries out the
-// objects and neighbours that the operator looked for.
-func (rp *Repairer) Repair(sc *workload.Scenario, r *sim.Result, missing *MissingCRDs, advise bool) bool {
-	if diagnose.ExtendStubs(rp.Subject.Operator, r.Advice) || rp.setNeighbours(rp.neighbours) || advise && rp.adoptAdditions(sc.Sample, r) {
+// Repair changes the inputs if the run r of a chosen sample shows that the operator lacks something, and reports whether
+// it did. It also reports what only the user can provide.
+func (rp *Repairer) Repair(sc *workload.Scenario, r *sim.Result, missing *MissingCRDs) bool {
+	if base := sc.Sample.Base; base != nil && sc.Sample.Inherit(base) || diagnose.ExtendStubs(rp.Subject.Operator, r.Advice) {
 		return true
 	}
-	if advise {
-		rp.Stubs.Advise(r.Advice)
-	}
-	return rp.addObjects(sc, r) || rp.dropUnknownFlags(r) || rp.dropFailedCompanions(r) || rp.AddCRDs(r, missing) ||
-		!advise && rp.addMissing(sc, r)
+	rp.Stubs.Advise(r.Advice)
+	changed := rp.supply(sc, r, missing)
+	rp.Guesses.addObjects(sc.Sample)
+	return changed
+}
+
+// supply is Repair for a sample that may yet be replaced. It announces nothing about that sample.
+func (rp *Repairer) supply(sc *workload.Scenario, r *sim.Result, missing *MissingCRDs) bool {
+	return diagnose.ExtendStubs(rp.Subject.Operator, r.Advice) || rp.addObjects(sc, r) || rp.dropUnknownFlags(r) || rp.dropFailedCompanions(r) || rp.AddCRDs(r, missing)
 }
 
 func (rp *Repairer) addObjects(sc *workload.Scenario, r *sim.Result) bool {
 	added := diagnose.Supply(rp.Subject.Operator, sc.Sample, sc.Previous, r.Trace)
 	for _, a := range added {
-		if a.Reason == diagnose.Reference { // its content is synthesized
-			rp.Guesses.Add(Guess{Kind: GuessedObject, Topic: notice.Added, Text: a.Object.String(), Why: "which the " + a.SampleKind + " refers to", Object: a.Object})
-		} else if rp.Log.FirstTime([2]any{a.Reason, a.Object}) && rp.Log.FirstTime(a.String()) { // several objects may give the same line
+		isGuess := a.Reason == diagnose.Reference
+		if !isGuess && rp.Log.FirstTime([2]any{a.Reason, a.Object}) && rp.Log.FirstTime(a.String()) { // several objects may give the same line
 			rp.Log.Notify(notice.Added, a.String())
 		}
 	}

@@ -5,20 +5,36 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
 
+// MaxProbeSteps bounds each run of preparation.
+const MaxProbeSteps = 5000
+
 // A Runner runs a scenario once without faults. It changes no input and reports no finding. The result is nil if the
 // scenario cannot run.
 type Runner interface {
 	// WriteInputs makes later runs use the current installation, CRDs and arguments of the subject.
 	WriteInputs() error
-	// Glance makes a short run. Inspect also records the call stack of each request.
-	Glance(*workload.Scenario) (*sim.Result, error)
+	// Inspect makes a short run that records the call stack of each request.
 	Inspect(*workload.Scenario) (*sim.Result, error)
 	// Trial makes a short run with inputs that may be invalid. It is silent, and returns nil unless there is a verdict.
 	Trial(*workload.Scenario) *sim.Result
 }
 
-// A Prober makes a short run of a scenario, and repeats the run as long as the Repairer changes the inputs.
+// A Prober makes the short runs that compare guesses.
 type Prober interface {
-	// Probe returns the last run, or nil if the scenario cannot run.
-	Probe(*workload.Scenario) (*sim.Result, error)
+	// Plan loads a scenario with the current inputs of the subject, and returns the function that runs it. The
+	// caller must call that function once. It may first change the subject's samples and stubs, and plan other probes.
+	Plan(*workload.Scenario) (run func() Probe, _ error)
+	// Grant reports the first permission that the run r of a scenario lacked. It grants the permission in all later
+	// runs, and reports whether it did.
+	Grant(sc *workload.Scenario, r *sim.Result) (granted bool, _ error)
+}
+
+// A Probe is one short run without faults.
+type Probe struct {
+	// Result is nil if the scenario is invalid, or if the command is ending.
+	Result *sim.Result
+	// Missing holds the CRDs that the run lacked.
+	Missing *MissingCRDs
+	// Invalid says why the scenario does not load, or is nil.
+	Invalid error
 }

@@ -1,86 +1,73 @@
 package prepare
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// A Chooser finds the inputs with which the operator gets furthest: the sample of each kind, flags, answers from other
-// systems, and modes. It runs the creation of a sample with each candidate, and keeps the best.
+// A Chooser finds the inputs with which the operator gets furthest: the sample of each kind, the objects that come with
+// it, flags, answers from other systems, and modes. It runs the creation of a sample with each candidate, and keeps
+// those that improve the Score.
 type Chooser struct {
-	Log     *notice.Log
-	Scope   *stop.Scope
-	Subject *Subject
-	Guesses *Guesses
-	Runner  Runner
-	Prober  Prober
+	Log      *notice.Log
+	Scope    *stop.Scope
+	Subject  *Subject
+	Guesses  *Guesses
+	Repairer *Repairer
+	Runner   Runner
+	Prober   Prober
+	// Jobs is the number of runs that may overlap.
+	Jobs int
 
 	// Attempts holds the best run so far of each sample's creation.
 	Attempts map[*discover.Sample]Attempt
 	// Err is the error that ended a build or a first attempt. It is kept so that a failed build is not repeated.
 	Err error
 
-	modesChosen bool
+	ledgers map[schema.GroupKind]*ledger
+	// originals holds the attempt of the sample that discovery had ranked first, if another has replaced it.
+	originals map[*discover.Sample]Attempt
+	// restored holds the samples that are as the user's file of guesses has them.
+	restored map[*discover.Sample]bool
+	// chosen are the samples whose search has ended, and inModes their copies in the chosen modes.
+	chosen, inModes []*discover.Sample
+	modesChosen     bool
 }
 
-// MaxProbeSteps bounds the steps spent on choosing a sample of one kind. An operator that
-// hot-loops on one sample does so on the others too.
-const MaxProbeSteps = 5000
-
-// An Attempt records how far a sample got in one run.
-type Attempt struct {
-	Score
-	Sample  discover.Sample
-	trouble []string
-	Steps   int // 0 if the run has no verdict
-	advice  []sim.Advice
-	trace   *engine.Trace
-	Result  *sim.Result // nil if the scenario could not run
-}
-
-// ChooseSample replaces a sample that does not become ready with one that gets further: another of its kind,
-// or itself under another name. It returns the trace of the chosen sample's run, which may be nil.
+// ChooseSample ends the search for a kind. It replaces a sample that does not become ready with one that gets further:
+// another of its kind, or itself under another name. It returns the trace of the chosen sample's run, which may be nil.
 func (ch *Chooser) ChooseSample(sample *discover.Sample) (*engine.Trace, error) {
-	first, err := ch.FirstAttempt(sample)
+	best, err := ch.FirstAttempt(sample)
+	if err == nil && best.Stage == Admitted && best.Steps > 0 && !ch.restored[sample] && sample.Mode == nil {
+		b, first := ch.benchOf(sample), best.Result
+		best, err = b.tryOtherSamples(best, func(a *Attempt) bool { return a.Ready() && !a.Troubled })
+		if err == nil && best.Result != first {
+			best, err = ch.tryEmptyAnswers(b.scenario, best)
+		}
+	}
 	if err != nil {
 		return nil, err
 	}
-	if first.Steps > 0 && first.Progress() < fullProgress && sample.Mode == nil && diagnose.RequestsKind(sample, first.trace) {
-		complaint := slices.Concat(first.trouble, LastLogLines(first.trace, sample.Process()))
-		ch.Subject.Operator.ProposeNames(sample, strings.Join(complaint, "\n"), diagnose.Readiness(sample, first.trace).State == coverage.Idle)
-	}
-	created := workload.ForSample(ch.Subject.Operator, sample).Creation[0]
-	best, steps := first, first.Steps
-	for first.Steps > 0 && best.Progress() < fullProgress && steps < MaxProbeSteps && !ch.Scope.Interrupted() && sample.Next() {
-		next, err := ch.attempt(created)
-		if err != nil {
-			return nil, err
-		}
-		steps += next.Steps
-		if next.Replaces(best.Score) {
-			best = next
-		}
-	}
-	*sample = best.Sample
-	if best.Result == first.Result {
-		return first.trace, nil
-	}
-	ch.guessSample(sample, &first)
-	best, err = ch.tryEmptyAnswers(created, best)
 	ch.Attempts[sample] = best
-	return best.trace, err
+	if sample.Mode == nil && !slices.Contains(ch.chosen, sample) {
+		ch.chosen = append(ch.chosen, sample)
+		ch.announce(sample)
+		ch.reportDropped(&best)
+	}
+	return best.trace, nil
 }
 
 // InitialAttempt returns the first attempt of the first sample whose kind the operator reads. An error is not
@@ -100,141 +87,165 @@ func (ch *Chooser) InitialAttempt() (_ Attempt, ok bool) {
 	return a, err == nil && a.trace != nil
 }
 
-// GuessedObjects returns the guessed objects that an attempt depended on.
-func (ch *Chooser) GuessedObjects(a *Attempt) (all []engine.Ref) {
-	for _, g := range ch.Guesses.UsedBy(a.Result) {
-		if g.Object != (engine.Ref{}) {
-			all = append(all, g.Object)
-		}
-	}
-	return all
-}
-
-// Trouble describes why a sample makes no progress, or returns nil. Such a sample leaves most of
-// the operator's code unexercised.
-func Trouble(s *discover.Sample, run *engine.Trace) []string {
-	if diagnose.DeletedByOperator(s, run) {
-		return WithLog("the operator deletes the "+s.GetKind(), run, s.Process())
-	}
-	if status := diagnose.StatusProblem(s, run); status != "" {
-		return []string{fmt.Sprintf("the %s reports %s", s.GetKind(), status)}
-	}
-	if logged := diagnose.LoggedError(s, run); logged != "" {
-		return []string{fmt.Sprintf("the operator does nothing for the %s, and logs: %s", s.GetKind(), logged)}
-	}
-	if s.Builtin && !diagnose.Acts(s, run) {
-		return WithLog("the operator does nothing for the "+s.GetKind()+" alone", run, s.Process())
-	}
-	return nil
-}
-
-// guessSample records that a sample has replaced the one of the first attempt.
-func (ch *Chooser) guessSample(sample *discover.Sample, first *Attempt) {
-	g := Guess{Kind: GuessedSample, Why: "which gets further; with the first:", Details: first.Shortfall()}
-	if kind := sample.GetKind(); sample.From == first.Sample.From && sample.GetName() != first.Sample.GetName() {
-		g.Text, g.Object = fmt.Sprintf("the name %s for the %s %s", sample.GetName(), kind, first.Sample.GetName()), sample.Ref()
-	} else {
-		g.Topic, g.Text = notice.Replaced, fmt.Sprintf("the %s in %s with the one in %s", kind, first.Sample.From, sample.From)
-	}
-	ch.Guesses.Add(g)
-}
-
-// FirstAttempt runs the creation of a sample, with the flags and answers that the operator turns out to need.
-// Later calls for the same sample return the same result.
+// FirstAttempt runs the creation of a sample with the guesses that help it. If no guess gets the sample admitted, the
+// next sample of its kind takes its place. Later calls for the same sample return the same result.
 func (ch *Chooser) FirstAttempt(sample *discover.Sample) (Attempt, error) {
 	if a, done := ch.Attempts[sample]; done || ch.Err != nil {
 		return a, ch.Err
 	}
-	created := workload.ForSample(ch.Subject.Operator, sample).Creation[0]
-	a, err := ch.attempt(created)
-	if err == nil {
-		a, err = ch.addFlags(created, a)
-	}
-	if err == nil {
-		a, err = ch.tryEmptyAnswers(created, a)
-	}
-	if err == nil {
-		a, err = ch.rescueStart(created, a)
-	}
 	if ch.Attempts == nil {
-		ch.Attempts = map[*discover.Sample]Attempt{}
+		ch.Attempts, ch.originals, ch.restored = map[*discover.Sample]Attempt{}, map[*discover.Sample]Attempt{}, map[*discover.Sample]bool{}
 	}
-	ch.Attempts[sample], ch.Err = a, err
+	ch.Attempts[sample], ch.Err = ch.firstAttempt(sample)
+	return ch.Attempts[sample], ch.Err
+}
+
+func (ch *Chooser) firstAttempt(sample *discover.Sample) (Attempt, error) {
+	stored := ch.restoreSample(sample)
+	b := ch.benchOf(sample)
+	a, err := b.begin()
+	if err != nil {
+		return a, err
+	}
+	if stored != nil && stored.holds(&a) {
+		if ch.Subject.usesStoredReplies() {
+			return a, nil
+		}
+		return ch.tryEmptyAnswers(b.scenario, a)
+	}
+	if stored != nil && !ch.Scope.Interrupted() {
+		ch.Log.Notify(notice.Warning, fmt.Sprintf("the guesses in %s are not enough for the %s, so others are tried; vmreplay init stores them", ch.Subject.GuessesPath(), sample.GetKind()), a.Shortfall()...)
+	}
+	a, err = b.complete(a)
+	if err == nil && (a.Stage == Rejected || a.invalid != nil) && sample.Mode == nil {
+		a, err = b.tryOtherSamples(a, func(a *Attempt) bool { return a.Stage == Admitted })
+	}
+	if err == nil {
+		a, err = ch.tryEmptyAnswers(b.scenario, a)
+	}
+	if err == nil {
+		a, err = b.rescueStart(a)
+	}
 	return a, err
 }
 
-// attempt runs the creation of a sample, and lets the Repairer add what the operator lacks.
+func (ch *Chooser) benchOf(sample *discover.Sample) bench {
+	return bench{ch, workload.Creation(ch.Subject.Operator, sample)}
+}
+
+func (ch *Chooser) ledgerOf(sample *discover.Sample) *ledger {
+	kind := sample.GroupVersionKind().GroupKind()
+	if ch.ledgers == nil {
+		ch.ledgers = map[schema.GroupKind]*ledger{}
+	}
+	if ch.ledgers[kind] == nil {
+		ch.ledgers[kind] = newLedger(len(ch.Subject.Operator.Samples))
+	}
+	return ch.ledgers[kind]
+}
+
+// attempt runs the creation of a sample, and keeps the guesses that help it.
 func (ch *Chooser) attempt(sc *workload.Scenario) (Attempt, error) {
-	r, err := ch.Prober.Probe(sc)
-	ch.reportRunaway(sc.Sample, r)
-	return ch.attemptOf(sc.Sample, r), err
+	b := bench{ch, sc}
+	a, err := b.begin()
+	if err != nil {
+		return a, err
+	}
+	return b.complete(a)
 }
 
-// glance is like attempt, but it runs once, changes no input and reports no finding.
-func (ch *Chooser) glance(sc *workload.Scenario) (Attempt, error) {
-	r, err := ch.Runner.Glance(sc)
-	return ch.attemptOf(sc.Sample, r), err
+// begin runs the current setup with the repairs that it needs.
+func (b bench) begin() (Attempt, error) {
+	a, err := b.run(b.current())
+	if err != nil {
+		return a, err
+	}
+	return b.repair(a)
 }
 
-// reportRunaway says once for each kind that the creation of its sample was stopped at a limit, and in which loop. The
-// runs that choose a sample report no finding, and would otherwise take their time in silence. r may be nil.
-func (ch *Chooser) reportRunaway(sample *discover.Sample, r *sim.Result) {
-	if r == nil {
-		return
+// complete adds the guesses that help the attempt a of the current setup.
+func (b bench) complete(a Attempt) (Attempt, error) {
+	p := &proposer{log: b.Log, subject: b.Subject, chosen: b.chosen}
+	a, err := b.climb(a, p.needs)
+	if err == nil && a.Stage == Admitted {
+		err = b.playFinalizerOwners(&a)
 	}
-	if c := histories.FailedCheck(r, check.HotLoop); c != nil && ch.Log.FirstTime([2]string{check.HotLoop, sample.GetKind()}) {
-		ch.Log.Notify(notice.Warning, "a first run of the "+sample.GetKind()+" was stopped, because it does not converge:", strings.Split(c.Message, "\n")...)
-	}
+	return a, err
 }
 
-// attemptOf measures a run, which may be nil.
-func (ch *Chooser) attemptOf(sample *discover.Sample, r *sim.Result) Attempt {
-	a := Attempt{Sample: *sample, Result: r}
-	if r == nil {
-		return a
+// tryOtherSamples searches with the other samples of a kind until one is good enough, and keeps the best. Until a
+// sample is admitted, each gets a run whatever the budget.
+func (b bench) tryOtherSamples(first Attempt, enough func(*Attempt) bool) (Attempt, error) {
+	sample, l := b.scenario.Sample, b.ledgerOf(b.scenario.Sample)
+	if enough(&first) {
+		return first, nil
 	}
-	a.advice, a.trace = r.Advice, r.Trace
-	if r.Status != sim.Judged {
-		return a
+	if first.trace != nil && diagnose.RequestsKind(sample, first.trace) {
+		said := slices.Concat(first.trouble, []string{first.rejection}, LastLogLines(first.trace, sample.Process()))
+		b.Subject.Operator.ProposeNames(sample, strings.Join(said, "\n"), first.Stage == Admitted && first.State == coverage.Idle)
 	}
-	a.trouble, a.Steps = Trouble(sample, r.Trace), len(r.Trace.Steps)
-	a.Score = Score{Stage: Admitted, State: ch.Subject.Readiness(sample, r.Trace).State, Troubled: a.trouble != nil, Reached: ch.Subject.reached(r)}
-	for _, name := range r.Failed() {
-		switch name {
-		case check.TimelineHappens:
-			a.Stage = Rejected
-		case check.NoForbidden, check.Unserved: // the Repairer resolves these
-		default:
-			a.Failed++
+	best := first
+	for !enough(&best) && !b.Scope.Interrupted() && sample.Next() && (best.Stage != Admitted || l.affords(&best, 0)) {
+		next, err := b.attempt(b.scenario)
+		if err != nil {
+			return best, err
+		}
+		l.pay(&next)
+		if next.Replaces(best.Score) {
+			best = next
 		}
 	}
-	if a.exitsAtStart() {
-		a.Stage = Exits
+	*sample = best.Sample
+	if _, replaced := b.originals[sample]; !replaced && best.Result != first.Result {
+		b.originals[sample] = first
 	}
-	a.Unanswered = slices.ContainsFunc(r.Advice, func(lacking sim.Advice) bool {
-		return diagnose.Hindered(diagnose.Processes(ch.Subject.Operator), r.Trace, lacking)
-	})
-	return a
+	return best, b.Runner.WriteInputs()
 }
 
-// fullProgress is the progress of a sample that becomes ready and reports no problem.
-const fullProgress = 3
-
-// Progress ranks the outcome of an attempt. Readiness counts more than the absence of a problem.
-func (a *Attempt) Progress() (n int) {
-	if a.Ready() {
-		n += 2
+// announce records how a chosen sample differs from the one that discovery had ranked first.
+func (ch *Chooser) announce(sample *discover.Sample) {
+	kind := sample.GetKind()
+	g := Guess{Kind: GuessedSample, Why: "which gets further"}
+	if first, replaced := ch.originals[sample]; replaced {
+		g.Why, g.Details = g.Why+"; with the first:", first.Shortfall()
+		if first.Sample.From != sample.From || cmp.Or(sample.RenamedFrom, sample.GetName()) != first.Sample.GetName() {
+			other := g
+			other.Topic, other.Taken = notice.Replaced, true
+			other.Text = fmt.Sprintf("the %s in %s with the one in %s", kind, first.Sample.From, sample.From)
+			ch.Guesses.Add(other)
+		}
 	}
-	if a.trouble == nil {
-		n++
+	g.Object = sample.Ref()
+	if sample.RenamedFrom != "" {
+		g.Text = fmt.Sprintf("the name %s for the %s %s", sample.GetName(), kind, sample.RenamedFrom)
+		ch.Guesses.Add(g)
 	}
-	return n
+	if len(sample.AddedLabels) > 0 {
+		ch.Guesses.Add(Guess{Kind: GuessedSample, Object: sample.Ref(), Text: describeLabels(sample.AddedLabels) + " for the " + kind, Why: "which the operator asks for"})
+	}
+	for _, ref := range sample.Omitted {
+		ch.Log.Notifyf(notice.Skipped, "the %s %s, without which the %s gets further", ref.Kind, ref.Name, kind)
+	}
+	ch.Guesses.addObjects(sample)
 }
 
-// Shortfall describes why an attempt was not good enough.
-func (a *Attempt) Shortfall() []string {
-	if a.trouble != nil {
-		return a.trouble
+// maxDropped is how many of the guesses that did not help are named.
+const maxDropped = 6
+
+// reportDropped names the guesses that were tried in vain for a sample that is not ready. It is silent if the
+// search has run its course, and no guess has contradicted the others.
+func (ch *Chooser) reportDropped(best *Attempt) {
+	l := ch.ledgerOf(&best.Sample)
+	if best.Ready() || len(l.dropped) == 0 || !l.exhausted && !l.harmful && best.Stage == Admitted || ch.Scope.Interrupted() {
+		return
 	}
-	return []string{"the " + a.Sample.GetKind() + " does not become ready"}
+	text := fmt.Sprintf("guesses that get the %s no further, in %s", best.Sample.GetKind(), finding.Plural(l.probes, "run"))
+	if l.exhausted {
+		text += ", which is the limit"
+	}
+	lines := slices.Clone(l.dropped[:min(len(l.dropped), maxDropped)])
+	if more := len(l.dropped) - len(lines); more > 0 {
+		lines = append(lines, fmt.Sprintf("and %d more", more))
+	}
+	ch.Log.Notify(notice.Skipped, text, lines...)
 }

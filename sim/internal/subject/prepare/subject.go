@@ -33,6 +33,8 @@ type Subject struct {
 	Choice discover.Options
 	// Installing reports that the command is init, which searches nothing and writes the project file.
 	Installing bool
+	// Storing reports that the command writes GuessesFile, as init and --write do.
+	Storing bool
 
 	Operator *discover.Operator
 	// Project is the repository's vmreplay.yaml, which may be empty. Tree is its entry for the operator, or nil.
@@ -49,6 +51,10 @@ type Subject struct {
 	// holds those whose run without faults ends in a wrong state, which must not become the expected state.
 	Skipped, Idle, Distrusted map[*discover.Sample]bool
 
+	// earlier is the content of GuessesFile, or nil. stored is the same, or nil if the choices do not apply.
+	earlier, stored *choices
+	// installedAsStored reports that the stored installation or settings have been used.
+	installedAsStored bool
 	// overridden reports that Tree changes the pod that the installation gives the operator.
 	overridden bool
 	// code caches the source code of packages, the main packages of the operator and its companions.
@@ -65,7 +71,7 @@ const TreesFile = "trees.yaml"
 func (s *Subject) Creations() (all []*workload.Scenario) {
 	for i := range s.Operator.Samples {
 		if sample := &s.Operator.Samples[i]; !s.Skipped[sample] {
-			all = append(all, workload.ForSample(s.Operator, sample).Creation[0])
+			all = append(all, workload.Creation(s.Operator, sample))
 		}
 	}
 	return all
@@ -85,7 +91,7 @@ func (s *Subject) Skip(sc *workload.Scenario, why string) {
 	if s.Log.FirstTime([2]string{sc.Name, why}) {
 		s.Log.Notify(notice.Skipped, sc.Name+": "+why)
 	}
-	s.Skipped[sc.Sample] = s.Skipped[sc.Sample] || sc.Plain()
+	s.Skipped[sc.Sample] = s.Skipped[sc.Sample] || sc.OnlyCreates()
 }
 
 // LeftOut reports whether a scenario is not worth running, or cannot be run.

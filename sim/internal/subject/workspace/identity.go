@@ -76,7 +76,7 @@ func (s *Scratch) hashOfSource() (string, error) {
 	return fmt.Sprintf("%x", key[:8]), nil
 }
 
-// HashOfInputs returns a hash of what discovery has found, and of the project file.
+// HashOfInputs returns a hash of what discovery has found, of the project file, and of the stored guesses.
 func (s *Scratch) HashOfInputs() (string, error) {
 	generated, err := s.Key()
 	if err != nil {
@@ -92,6 +92,13 @@ func (s *Scratch) HashOfInputs() (string, error) {
 	}
 	if s.Subject.Project.Path != "" {
 		text, err := os.ReadFile(s.Subject.Project.Path)
+		if err != nil {
+			return "", err
+		}
+		inputs = append(inputs, text)
+	}
+	if s.Subject.HasStoredChoices() {
+		text, err := os.ReadFile(s.Subject.GuessesPath())
 		if err != nil {
 			return "", err
 		}

@@ -32,6 +32,8 @@ type Scratch struct {
 	source plan.SharedTree
 	// trees is the content of the trees file from which source was built.
 	trees []byte
+	// crds is the number of CRDs that have been written.
+	crds int
 }
 
 // An Amender adds to the text of a scenario, for example the check for the symptom of a bug report.
@@ -53,7 +55,7 @@ func (s *Scratch) Close() {
 
 // WriteInputs writes what every scenario needs into the temporary folder.
 func (s *Scratch) WriteInputs() error {
-	if err := errors.Join(workload.WriteInstallation(s.Dir, s.Subject.Operator), workload.WriteCRDs(s.Dir, s.Subject.Operator.CRDs)); err != nil {
+	if err := errors.Join(workload.WriteInstallation(s.Dir, s.Subject.Operator), s.writeCRDs()); err != nil {
 		return err
 	}
 	if s.Subject.Home != "" {
@@ -75,6 +77,19 @@ func (s *Scratch) WriteInputs() error {
 	}
 	s.trees = text
 	return wholefile.Replace(filepath.Join(s.Dir, prepare.TreesFile), text)
+}
+
+// writeCRDs writes the CRDs if there are new ones. A CRD never changes, and encoding a large one takes longer than a run.
+func (s *Scratch) writeCRDs() error {
+	crds := s.Subject.Operator.CRDs
+	if s.crds > 0 && s.crds == len(crds) {
+		return nil
+	}
+	err := workload.WriteCRDs(s.Dir, crds)
+	if err == nil {
+		s.crds = len(crds)
+	}
+	return err
 }
 
 // WriteScenario writes a scenario into the temporary folder.

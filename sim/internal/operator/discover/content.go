@@ -1,0 +1,122 @@
+package discover
+
+import (
+	"encoding/base64"
+	"maps"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
+)
+
+// secretTypes holds the keys of each built-in type of Secret that a user creates. ca.crt is optional in Kubernetes,
+// but certificate managers add it, and operators rely on that.
+var secretTypes = map[corev1.SecretType][]string{
+	corev1.SecretTypeTLS:              {corev1.TLSCertKey, corev1.TLSPrivateKeyKey, "ca.crt"},
+	corev1.SecretTypeBasicAuth:        {corev1.BasicAuthUsernameKey, corev1.BasicAuthPasswordKey},
+	corev1.SecretTypeSSHAuth:          {corev1.SSHAuthPrivateKey},
+	corev1.SecretTypeDockerConfigJson: {corev1.DockerConfigJsonKey},
+}
+
+// SecretTypeNamed returns the type of Secret that some words ask for, by its name or by its first key, and the keys
+// of that type. Every placeholder has a user name, so that key asks for no type.
+func SecretTypeNamed(words map[string]bool) (secretType string, keys []string) {
+	for _, name := range slices.Sorted(maps.Keys(secretTypes)) {
+		if keys := secretTypes[name]; words[string(name)] || words[keys[0]] && name != corev1.SecretTypeBasicAuth {
+			return string(name), keys
+		}
+	}
+	return "", nil
+}
+
+// OtherValues are the values to try if the operator rejects the placeholder of a key: a URL, a number and a document.
+var OtherValues = []string{"https://placeholder.example", "1", "{}"}
+
+// IsDataKey reports whether a Secret or ConfigMap can have a key.
+func IsDataKey(key string) bool { return len(validation.IsConfigMapKey(key)) == 0 }
+
+// HoldsData reports whether the object is a Secret or a ConfigMap.
+func (o *Object) HoldsData() bool { return holdsData(o.GetKind()) }
+
+// Data returns the decoded data of a Secret or ConfigMap.
+func (o *Object) Data() map[string]string {
+	all := map[string]string{}
+	data, _ := o.Manifest()["data"].(map[string]any)
+	for key, value := range data {
+		all[key], _ = value.(string)
+		if o.GetKind() == "Secret" {
+			decoded, _ := base64.StdEncoding.DecodeString(all[key]) // the API server reports invalid data
+			all[key] = string(decoded)
+		}
+	}
+	return all
+}
+
+// WithData returns a copy of a Secret or ConfigMap in which some keys have the given values.
+func (o Object) WithData(values map[string]string) Object {
+	o.Unstructured = *o.DeepCopy()
+	moveStringData(&o)
+	data, _ := o.Object["data"].(map[string]any)
+	if data == nil {
+		data = map[string]any{}
+	}
+	for key, value := range values {
+		if o.GetKind() == "Secret" {
+			value = base64.StdEncoding.EncodeToString([]byte(value))
+		}
+		data[key] = value
+	}
+	o.Object["data"] = data
+	return o
+}
+
+// WithKeys returns a copy of a Secret or ConfigMap with a placeholder for each of the keys that it lacks.
+func (o Object) WithKeys(keys ...string) Object {
+	present, added := o.Data(), map[string]string{}
+	for _, key := range keys {
+		if _, has := present[key]; !has {
+			added[key] = placeholderValue(key)
+		}
+	}
+	return o.WithData(added)
+}
+
+// HasPlaceholder reports whether a key of a Secret or ConfigMap has the value that stands for any text.
+func (o *Object) HasPlaceholder(key string) bool { return o.Data()[key] == placeholderText }
+
+// WithLabels returns a copy of the object with further labels.
+func (o Object) WithLabels(added map[string]string) Object {
+	all := map[string]string{}
+	maps.Copy(all, o.GetLabels())
+	maps.Copy(all, added)
+	o.Unstructured = *o.DeepCopy()
+	o.SetLabels(all)
+	return o
+}
+
+// WithReferencedKeys returns a Secret or ConfigMap with all the keys that the sample's references to it name. It
+// returns any other object as it is.
+func (s *Sample) WithReferencedKeys(o Object) Object {
+	for _, r := range referencesIn(s.Object.Object["spec"]) {
+		if placeholder := r.placeholder(o.NamespaceOrDefault()); placeholder.Ref() == o.Ref() && len(referencedKeys(r.fields)) > 0 {
+			o = o.WithKeys(referencedKeys(r.fields)...)
+		}
+	}
+	return o
+}
+
+// Substitutes returns the repository's Secrets or ConfigMaps that could take the place of a guessed one, under its
+// name. The likeliest comes first.
+func Substitutes(o *Operator, s *Sample, guessed Object) (all []Object) {
+	kind, _ := o.KindCalled(guessed.GetKind())
+	for _, c := range o.Candidates(s, Want{Kind: kind, Namespace: guessed.NamespaceOrDefault(), Name: guessed.GetName()}) {
+		c.SetName(guessed.GetName())
+		c.SetNamespace(guessed.NamespaceOrDefault())
+		c.SetUID(guessed.GetUID())
+		c.Guess = &Guess{Text: guessed.Guess.Text, Why: guessed.Guess.Why}
+		if c.From != guessed.From {
+			all = append(all, s.WithReferencedKeys(c.WithLabels(guessed.GetLabels())))
+		}
+	}
+	return all
+}

@@ -1,0 +1,132 @@
+package prepare
+
+import (
+	"maps"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/util/ahead"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// maxRepairs bounds how often a probe is repeated because the Repairer has changed the inputs.
+const maxRepairs = 200
+
+// A bench runs one scenario with different setups. It is the only place in which the search changes the subject.
+type bench struct {
+	*Chooser
+	scenario *workload.Scenario
+}
+
+// current returns the setup that the scenario has.
+func (b bench) current() setup {
+	o := b.Subject.Operator
+	return setup{sample: *b.scenario.Sample, args: o.Pod.Args, neighbours: o.Stubs[neighboursKeyword]}
+}
+
+// use gives the scenario a setup. It copies the map of stubs, because an inquiry keeps the previous map.
+func (b bench) use(s setup) {
+	o, stubs := b.Subject.Operator, discover.Stubs{}
+	maps.Copy(stubs, o.Stubs)
+	stubs[neighboursKeyword] = s.neighbours
+	if len(s.neighbours) == 0 {
+		delete(stubs, neighboursKeyword)
+	}
+	*b.scenario.Sample, o.Pod.Args, o.Stubs = s.sample, s.args, stubs
+}
+
+// keep gives the scenario a setup for good, and announces its flags and neighbours.
+func (b bench) keep(s setup) {
+	b.use(s)
+	for _, g := range s.guesses {
+		b.Guesses.Add(g)
+	}
+}
+
+// probe implements prober. The scenario keeps its setup.
+func (b bench) probe(setups []setup) (all []Attempt, err error) {
+	defer b.use(b.current())
+	var jobs []*ahead.Job
+	probes := make([]Probe, len(setups))
+	for i := 0; i < len(setups) && err == nil; i++ {
+		b.use(setups[i])
+		var run func() Probe
+		if run, err = b.Prober.Plan(b.scenario); err == nil {
+			jobs = append(jobs, ahead.NewJob(func() { probes[i] = run() }))
+		}
+	}
+	if len(jobs) > 1 {
+		ahead.Together(len(jobs), jobs)
+	}
+	for i, job := range jobs {
+		job.Finish()
+		a := b.attemptOf(&setups[i].sample, probes[i].Result)
+		a.invalid, a.missing = probes[i].Invalid, probes[i].Missing
+		all = append(all, a)
+	}
+	return all, err
+}
+
+// run runs the scenario once with a setup.
+func (b bench) run(s setup) (Attempt, error) {
+	all, err := b.probe([]setup{s})
+	if err != nil {
+		return Attempt{Sample: s.sample}, err
+	}
+	return all[0], nil
+}
+
+// repair adds what the attempt a of the current setup certainly lacks, such as a permission or a CRD, and repeats the
+// run until nothing is lacking.
+func (b bench) repair(a Attempt) (Attempt, error) {
+	for i := 0; i < maxRepairs && a.Result != nil && !b.Scope.Interrupted(); i++ {
+		changed, err := b.Prober.Grant(b.scenario, a.Result)
+		if err != nil {
+			return a, err
+		}
+		if !changed && !b.Repairer.supply(b.scenario, a.Result, a.missing) {
+			break
+		}
+		if a, err = b.run(b.current()); err != nil {
+			return a, err
+		}
+	}
+	a.Sample = *b.scenario.Sample // the Repairer may have found the process that handles the sample
+	b.Subject.Started = b.Subject.Started || a.Steps > 0 && !a.Result.Red()
+	b.reportRunaway(&a)
+	return a, nil
+}
+
+// climb keeps one helpful guess after another, beginning with the attempt a of the current setup. needs proposes them.
+func (b bench) climb(a Attempt, needs func(*trial) []need) (Attempt, error) {
+	l := b.ledgerOf(&a.Sample)
+	s := &search{prober: b, needs: needs, jobs: b.Jobs, ledger: l, reserve: l.left / 2}
+	for !b.Scope.Interrupted() {
+		next, err := s.improve(&trial{b.current(), a})
+		if err != nil {
+			return a, err
+		} else if next == nil {
+			break
+		}
+		b.keep(next.setup)
+		if a, err = b.repair(next.Attempt); err != nil {
+			return a, err
+		}
+	}
+	return a, b.Runner.WriteInputs()
+}
+
+// reportRunaway says once for each kind that the creation of its sample was stopped at a limit, and in which loop. The
+// runs that choose a sample report no finding, and would otherwise take their time in silence.
+func (b bench) reportRunaway(a *Attempt) {
+	if a.Result == nil {
+		return
+	}
+	kind := a.Sample.GetKind()
+	if c := histories.FailedCheck(a.Result, check.HotLoop); c != nil && b.Log.FirstTime([2]string{check.HotLoop, kind}) {
+		b.Log.Notify(notice.Warning, "a first run of the "+kind+" was stopped, because it does not converge:", strings.Split(c.Message, "\n")...)
+	}
+}

@@ -1,0 +1,223 @@
+package prepare
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+)
+
+// A complaint is what an operator says about a sample that is not healthy. It tells which content the guessed objects
+// lack. No wording is parsed: the operator's source says which keys and labels the code that ran has looked up, and the
+// complaint only has to mention one of them.
+type complaint struct {
+	subject *Subject
+	trial   *trial
+	words   map[string]bool
+	// guessed are the guessed objects that the complaint names, or else all that the operator has read.
+	guessed []discover.Object
+}
+
+func (p *proposer) complaintAbout(t *trial) *complaint {
+	c := &complaint{subject: p.subject, trial: t, words: diagnose.Complaints(&t.Sample, t.Result)}
+	for _, o := range t.Sample.Guessed() {
+		if c.words[o.GetName()] {
+			c.guessed = append(c.guessed, o)
+		}
+	}
+	if len(c.guessed) == 0 {
+		c.guessed = p.subject.GuessedObjects(&t.Attempt)
+	}
+	return c
+}
+
+// lookups returns the keys that the run has looked up in a field of any object.
+func (c *complaint) lookups(field string) []coverage.Lookup {
+	if len(c.trial.Result.Blocks) == 0 {
+		return nil
+	}
+	return c.subject.Code().Lookups(c.trial.Result.Blocks, field)
+}
+
+// keys returns the keys of Secrets and ConfigMaps that the run has looked up, and those of them that the complaint names.
+func (c *complaint) keys() (all, named []string) {
+	for _, lookup := range c.lookups("Data") {
+		all = append(all, lookup.Key)
+		if c.words[lookup.Key] {
+			named = append(named, lookup.Key)
+		}
+	}
+	return all, named
+}
+
+// namedContent returns the need for the type, keys or values that the complaint names. The repository's own Secrets
+// and ConfigMaps are tried before any of these is invented.
+func (c *complaint) namedContent() []need {
+	_, named := c.keys()
+	invented := slices.Concat(c.change(c.withType), c.change(withKeys(named)))
+	if len(invented) == 0 { // the objects have the named keys, so a value is wrong
+		for _, value := range discover.OtherValues {
+			invented = append(invented, c.change(withValue(named, value))...)
+		}
+	}
+	if len(invented) == 0 {
+		return nil
+	}
+	return []need{{key: invented[0].what, candidates: func() []candidate { return append(c.substitutes(), invented...) }}}
+}
+
+// unnamedContent returns the need for other content, for an operator whose complaint names none.
+func (c *complaint) unnamedContent() []need {
+	all, _ := c.keys()
+	return []need{{key: fmt.Sprint("content ", all), speculative: true, candidates: func() []candidate {
+		return append(c.substitutes(), c.change(withKeys(all))...)
+	}}}
+}
+
+// An edit changes a copy of a guessed object, and describes the change. The description is "" if nothing changes.
+type edit func(discover.Object) (_ discover.Object, description string)
+
+// change returns the candidate in which an edit is applied to the guessed objects, if it changes any.
+func (c *complaint) change(apply edit) []candidate {
+	next := c.trial.setup
+	var changes []string
+	for _, o := range c.guessed {
+		changed, description := apply(o)
+		if description == "" {
+			continue
+		}
+		changed.Guess = &discover.Guess{Text: o.Guess.Text, Why: o.Guess.Why, Details: slices.Concat(o.Guess.Details, []string{"with " + description})}
+		next.sample.Replace(changed)
+		changes = append(changes, description+" for "+o.Guess.Text)
+	}
+	if len(changes) == 0 {
+		return nil
+	}
+	next.invented = true
+	return []candidate{{what: strings.Join(changes, ", "), setup: next}}
+}
+
+func (c *complaint) withType(o discover.Object) (discover.Object, string) {
+	secretType, keys := discover.SecretTypeNamed(c.words)
+	if o.GetKind() != "Secret" || secretType == "" || o.Object["type"] == secretType {
+		return o, ""
+	}
+	o = o.WithKeys(keys...)
+	o.Object["type"] = secretType
+	return o, "the type " + secretType
+}
+
+func withKeys(keys []string) edit {
+	return func(o discover.Object) (discover.Object, string) {
+		present := o.Data()
+		lacking := slices.DeleteFunc(slices.Clone(keys), func(key string) bool {
+			_, has := present[key]
+			return has || !discover.IsDataKey(key)
+		})
+		if !o.HoldsData() || len(lacking) == 0 {
+			return o, ""
+		}
+		return o.WithKeys(lacking...), "the keys " + strings.Join(lacking, ", ")
+	}
+}
+
+// withValue gives a value to those of the keys that still have a placeholder.
+func withValue(keys []string, value string) edit {
+	return func(o discover.Object) (discover.Object, string) {
+		values := map[string]string{}
+		for _, key := range keys {
+			if o.HoldsData() && o.HasPlaceholder(key) {
+				values[key] = value
+			}
+		}
+		if len(values) == 0 {
+			return o, ""
+		}
+		return o.WithData(values), "the value " + value + " of " + strings.Join(slices.Sorted(maps.Keys(values)), ", ")
+	}
+}
+
+// substitutes returns the candidates in which the repository's objects replace the placeholders. A candidate replaces
+// all of them at once, because a client's and a server's certificate must fit together.
+func (c *complaint) substitutes() (all []candidate) {
+	for _, o := range c.guessed {
+		if !o.HoldsData() || o.From != "" || len(o.Guess.Details) > 0 { // they have been tried before the object got this content
+			continue
+		}
+		for i, other := range discover.Substitutes(c.subject.Operator, &c.trial.Sample, o) {
+			if i == len(all) {
+				all = append(all, candidate{what: fmt.Sprintf("the %s in %s for %s", o.GetKind(), other.From, o.Guess.Text), setup: c.trial.setup})
+				all[i].setup.invented = true // the object was written for another sample
+			}
+			all[i].setup.sample.Replace(other)
+		}
+	}
+	return all
+}
+
+// labels returns the need for the labels that the complaint names, on the guessed objects or else on the sample.
+func (c *complaint) labels() []need {
+	named := map[string]string{}
+	for _, lookup := range c.lookups("Labels") {
+		if c.words[lookup.Key] {
+			named[lookup.Key] = cmp.Or(lookup.Value, "true")
+		}
+	}
+	withLabels := func(o discover.Object) (discover.Object, string) {
+		if lacking := lackingLabels(&o, named); len(lacking) > 0 {
+			return o.WithLabels(lacking), describeLabels(lacking)
+		}
+		return o, ""
+	}
+	all := c.change(withLabels)
+	if next, lacking := c.trial.setup, lackingLabels(&c.trial.Sample.Object, named); len(lacking) > 0 {
+		next.sample.AddLabels(lacking)
+		next.invented = true
+		all = append(all, candidate{what: describeLabels(lacking) + " for the " + next.sample.GetKind(), setup: next})
+	}
+	if len(all) == 0 {
+		return nil
+	}
+	return []need{{key: describeLabels(named), candidates: func() []candidate { return all }}}
+}
+
+func lackingLabels(o *discover.Object, wanted map[string]string) map[string]string {
+	lacking := maps.Clone(wanted)
+	for key := range o.GetLabels() {
+		delete(lacking, key)
+	}
+	return lacking
+}
+
+func describeLabels(labels map[string]string) string {
+	var pairs []string
+	for _, key := range slices.Sorted(maps.Keys(labels)) {
+		pairs = append(pairs, key+"="+labels[key])
+	}
+	return "the label " + strings.Join(pairs, " and ")
+}
+
+// suspects returns the accompanying objects that may themselves be the reason for the complaint: the guessed ones and,
+// after a rejection, any object that the rejection names.
+func (c *complaint) suspects() []discover.Object {
+	if c.trial.Ready() {
+		return nil
+	}
+	all, rejection := slices.Clone(c.guessed), diagnose.Words(c.trial.rejection)
+	for _, o := range c.trial.Sample.Accompanying() {
+		if o.Guess == nil && rejection[o.GetName()] {
+			all = append(all, o)
+		}
+	}
+	if c.trial.Stage == Admitted { // every object but a placeholder was added because it helped
+		all = slices.DeleteFunc(all, func(o discover.Object) bool {
+			return !o.HoldsData() || o.From != "" || len(o.Guess.Details) > 0 || !c.trial.Sample.RefersTo(o)
+		})
+	}
+	return all
+}

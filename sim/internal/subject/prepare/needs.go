@@ -1,0 +1,174 @@
+package prepare
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+)
+
+const (
+	// maxOptional is how many objects are tried that an operator only looks for while its sample is healthy.
+	maxOptional = 3
+	// minOptionalGain is how many statements such an object must reach, because every later run pays for the object.
+	minOptionalGain = 10
+)
+
+// A proposer derives needs and their candidates from a run.
+type proposer struct {
+	log     *notice.Log
+	subject *Subject
+	// chosen are the samples whose search has ended.
+	chosen []*discover.Sample
+}
+
+// needs returns what a run lacked, the most certain first.
+func (p *proposer) needs(t *trial) []need {
+	if t.invalid != nil {
+		return []need{omissions(t, t.Sample.Accompanying())}
+	}
+	all := p.flags(t)
+	if t.Stage == NoVerdict {
+		return all
+	}
+	if t.Healthy() {
+		return slices.Concat(p.objects(t), p.neighbours(t), p.optionalObjects(t))
+	}
+	c := p.complaintAbout(t)
+	return slices.Concat(all, p.inherited(t), c.namedContent(), c.labels(), p.objects(t), p.neighbours(t), c.unnamedContent(), []need{omissions(t, c.suspects())})
+}
+
+// inherited returns the need for the guesses that another kind's sample has got, if that sample accompanies this one.
+// The Cluster of a Backup needs the same Secret as it does alone.
+func (p *proposer) inherited(t *trial) []need {
+	next, changed := t.setup, false
+	for _, other := range p.chosen {
+		if next.sample.Has(&other.Object) && next.sample.Inherit(other) {
+			changed = true
+		}
+	}
+	if !changed {
+		return nil
+	}
+	return []need{{key: "inherited", candidates: func() []candidate {
+		return []candidate{{what: "the objects that were guessed for the related kinds", setup: next}}
+	}}}
+}
+
+// objects returns the needs for the objects that the sample refers to, and for those that a stuck operator looked for.
+func (p *proposer) objects(t *trial) (all []need) {
+	for _, want := range diagnose.Wants(p.subject.Operator, &t.Sample, t.Result, !t.Healthy()) {
+		all = append(all, need{key: fmt.Sprint(want.Kind, want.Namespace, want), candidates: func() []candidate { return p.supplies(t, want, 0) }})
+	}
+	return all
+}
+
+// optionalObjects returns the needs for the objects that the operator looked for, although the sample is healthy without
+// them. Custom objects and workloads come first, because they usually switch on a whole feature.
+func (p *proposer) optionalObjects(t *trial) (all []need) {
+	required := diagnose.Wants(p.subject.Operator, &t.Sample, t.Result, false)
+	wants := slices.DeleteFunc(diagnose.Wants(p.subject.Operator, &t.Sample, t.Result, true), func(w discover.Want) bool { return slices.Contains(required, w) })
+	isFeature := func(w discover.Want) bool { return w.Kind.Custom || w.Name == "" && w.Selector == "" }
+	slices.SortStableFunc(wants, func(a, b discover.Want) int { return compareFlags(isFeature(b), isFeature(a)) })
+	for _, want := range wants[:min(len(wants), maxOptional)] {
+		all = append(all, need{key: fmt.Sprint(want.Kind, want.Namespace, want), speculative: true, candidates: func() []candidate {
+			found := p.supplies(t, want, minOptionalGain)
+			return found[:min(len(found), 1)]
+		}})
+	}
+	return all
+}
+
+// supplies returns the candidates that add an object for a want. It reports a selector that nothing can match.
+func (p *proposer) supplies(t *trial, want discover.Want, gain int) (all []candidate) {
+	supplies, err := p.subject.Operator.Supplies(&t.Sample, want)
+	if err != nil && p.log.FirstTime(want) {
+		p.log.Notifyf(notice.Missing, "%s for the %s, but nothing can match that selector: %v", want, t.Sample.GetKind(), err)
+	}
+	for _, supply := range supplies {
+		ref := supply.Object.Ref()
+		if supply.Initial && supply.Object.Object["status"] == nil && !want.Kind.Custom && t.Stage == Admitted {
+			continue // only the operator's start could tell this object from one that the user creates
+		}
+		next := t.setup
+		if !next.sample.Add(asGuess(supply, want), diagnose.Exists(t.trace)) {
+			continue
+		}
+		next.invented = next.invented || isInvented(supply)
+		all = append(all, candidate{what: want.String(), setup: next, gain: gain, usable: func(a *Attempt) bool {
+			return a.Stage != NoVerdict && diagnose.Exists(a.trace)(ref) && !diagnose.TookOver(diagnose.Processes(p.subject.Operator), a.trace, ref, want.Kind.Custom)
+		}})
+	}
+	return all
+}
+
+// asGuess returns a supply whose objects say why they were added.
+func asGuess(supply discover.Supply, want discover.Want) discover.Supply {
+	o := &supply.Object
+	o.Guess = &discover.Guess{Text: engine.Ref{Kind: o.GetKind(), Namespace: want.Namespace, Name: o.GetName()}.String(), Why: "which the operator looks for"}
+	if want.Selector != "" {
+		o.Guess.Why = "which matches the selector " + want.Selector
+	}
+	if want.Kind.Custom && o.Object["status"] != nil {
+		o.Guess.Text += " with a ready status"
+	}
+	supply.Related = slices.Clone(supply.Related)
+	for i := range supply.Related {
+		other := &supply.Related[i]
+		other.Guess = &discover.Guess{Text: other.Ref().String(), Why: "which the " + o.GetKind() + " refers to"}
+	}
+	return supply
+}
+
+// isInvented reports whether a supply has content that the operator might reasonably reject. A Node, a Namespace and
+// an unchanged object of the repository have no such content.
+func isInvented(supply discover.Supply) bool {
+	return slices.ContainsFunc(append([]discover.Object{supply.Object}, supply.Related...), func(o discover.Object) bool {
+		return o.GetKind() != "Node" && o.GetKind() != "Namespace" && (o.From == "" || o.Object["status"] != nil)
+	})
+}
+
+// neighbours returns the needs for controllers of other projects, which would set the status of the operator's objects.
+func (p *proposer) neighbours(t *trial) (all []need) {
+	if t.State == coverage.Ready {
+		return nil
+	}
+	for _, kind := range diagnose.Unattended(p.subject.Operator, &t.Sample, t.trace) {
+		all = append(all, need{key: "neighbour " + kind.String(), candidates: func() []candidate {
+			entry := statusNeighbour(p.subject.Operator, kind)
+			if entry == nil {
+				return nil
+			}
+			next, g := t.setup, p.subject.neighbourGuess(entry)
+			next.neighbours, next.guesses, next.invented = slices.Concat(next.neighbours, []any{entry}), slices.Concat(next.guesses, []Guess{g}), true
+			return []candidate{{what: g.Text, setup: next}}
+		}})
+	}
+	return all
+}
+
+// omissions returns the need to do without one of some accompanying objects, or without all of them. Leaving an object
+// out must get the sample admitted or ready, because it could otherwise just hide a failure.
+func omissions(t *trial, objects []discover.Object) need {
+	usable := func(a *Attempt) bool { return a.Stage > t.Stage || a.Ready() && !t.Ready() }
+	without := func(what string, objects ...discover.Object) candidate {
+		next := t.setup
+		for _, o := range objects {
+			next.sample.Omit(o.GetKind(), o.GetName())
+		}
+		return candidate{what: "leaving out " + what, setup: next, usable: usable}
+	}
+	return need{key: fmt.Sprint("omit ", len(t.Sample.Omitted)), speculative: true, candidates: func() (all []candidate) {
+		for _, o := range objects {
+			all = append(all, without(o.Ref().String(), o))
+		}
+		if len(objects) > 1 && t.Stage != Admitted {
+			all = append(all, without("all those objects", objects...))
+		}
+		return all
+	}}
+}

@@ -1,0 +1,118 @@
+package prepare
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
+	"github.com/vmreplay/vmreplay/sim/story"
+)
+
+// Store writes the choices to GuessesFile, unless the user has edited that file. withStubs is false if the replies and
+// neighbours go to vmreplay.yaml instead.
+func (ch *Chooser) Store(withStubs bool) error {
+	if len(ch.chosen) == 0 { // the operator did not run, so an earlier file knows more
+		return nil
+	}
+	text, err := ch.choices(withStubs).text()
+	if err != nil {
+		return err
+	}
+	path := ch.Subject.GuessesPath()
+	written, err := generated.Write(path, text)
+	if written && err == nil {
+		ch.Log.Notifyf(notice.Wrote, "what was chosen and guessed to %s; review it", path)
+	} else if err == nil {
+		ch.Log.Notify(notice.Kept, path+", which you edited; delete it to generate it again")
+	}
+	return err
+}
+
+// choices returns what the search has chosen. It keeps what an earlier file says about the kinds that were not searched.
+func (ch *Chooser) choices(withStubs bool) *choices {
+	c := &choices{APIVersion: story.APIVersion, Kind: guessesKind}
+	earlier := cmp.Or(ch.Subject.earlier, &choices{})
+	for _, g := range ch.Guesses.All {
+		about := storedGuess{Guess: g.Text, Why: g.Why, Details: g.Details}
+		switch value := (storedValue{Value: g.Value, storedGuess: about}); {
+		case g.Kind == GuessedInstallation:
+			c.Installation = &value
+		case g.Kind == GuessedSettings:
+			c.Settings = &value
+		case g.Kind == GuessedFlag:
+			c.Args = append(c.Args, value)
+		case g.Kind == GuessedReply && withStubs:
+			a := g.Stub
+			c.Replies = append(c.Replies, storedReply{storedGuess: about, Type: adviceTypes[a.Kind], Subject: a.Subject, Service: a.Service, Match: a.Match, Port: a.Port})
+		}
+	}
+	if withStubs {
+		c.Stubs = ch.Subject.Operator.Stubs
+	}
+	for _, sample := range ch.chosen {
+		if a := ch.Attempts[sample]; a.Stage == Admitted {
+			c.Samples = append(c.Samples, storeSample(sample, a.Ready()))
+		}
+	}
+	if ch.modesChosen && !ch.Scope.Interrupted() {
+		c.Modes = storeModes(ch.inModes)
+	}
+	if len(ch.Subject.Choice.Kinds) > 0 || ch.Scope.Interrupted() {
+		c.keepOtherKinds(earlier)
+	}
+	return c
+}
+
+// keepOtherKinds adds the samples of an earlier file whose kinds c lacks. Their replies and modes were found together
+// with those of c, and cannot be told apart from them, so the earlier ones stay.
+func (c *choices) keepOtherKinds(earlier *choices) {
+	others := slices.DeleteFunc(slices.Clone(earlier.Samples), func(s storedSample) bool { return c.sampleOf(s.Kind) != nil })
+	if len(others) == 0 {
+		return
+	}
+	c.Samples, c.Modes = append(c.Samples, others...), earlier.Modes
+	if len(earlier.Stubs) > 0 {
+		c.Stubs, c.Replies = earlier.Stubs, earlier.Replies
+	}
+}
+
+func qualifiedKind(s *discover.Sample) string { return s.GroupVersionKind().GroupKind().String() }
+
+func storeSample(s *discover.Sample, ready bool) storedSample {
+	stored := storedSample{Kind: qualifiedKind(s), From: s.From, Name: cmp.Or(s.RenamedFrom, s.GetName()), Labels: s.AddedLabels, Ready: ready}
+	if s.RenamedFrom != "" {
+		stored.Rename = s.GetName()
+	}
+	for _, ref := range s.Omitted {
+		stored.Without = append(stored.Without, ref.Kind+"/"+ref.Name)
+	}
+	created := createdFirst
+	for i := range s.Related {
+		if o := &s.Related[i]; o.Guess == nil {
+			created = createdLast
+		} else {
+			stored.Objects = append(stored.Objects, storeObject(o, created))
+		}
+	}
+	for i := range s.Foreign {
+		if o := &s.Foreign[i]; o.Guess != nil {
+			stored.Objects = append(stored.Objects, storeObject(o, createdGiven))
+		}
+	}
+	return stored
+}
+
+// storeModes lists the modes of some samples, which are sorted by mode.
+func storeModes(samples []*discover.Sample) *[]storedMode {
+	all := []storedMode{}
+	for _, s := range samples {
+		if len(all) == 0 || all[len(all)-1].Mode != s.Mode.String() {
+			all = append(all, storedMode{Mode: s.Mode.String()})
+		}
+		last := &all[len(all)-1]
+		last.Kinds = append(last.Kinds, qualifiedKind(s))
+	}
+	return &all
+}
