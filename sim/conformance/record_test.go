@@ -3,10 +3,12 @@ package conformance
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"io"
 	"net/http"
 	"strings"
 	"sync"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -82,7 +84,7 @@ type recording struct {
 
 // RoundTrip implements http.RoundTripper.
 func (r recording) RoundTrip(req *http.Request) (*http.Response, error) {
-	res, err := r.next.RoundTrip(req)
+	res, err := r.onceCached(req)
 	if err != nil || isDiscovery(req.URL.Path) {
 		return res, err
 	}
@@ -105,6 +107,31 @@ func (r recording) RoundTrip(req *http.Request) (*http.Response, error) {
 	e.Body = decoded(res.Header.Get("Content-Type"), body)
 	r.to.add(e)
 	return res, nil
+}
+
+// onceCached sends a request, and repeats a read for as long as the server's watch cache is not ready. A real server
+// starts the cache of a custom kind at the first request for the kind, and answers some reads with 429 until the
+// cache has caught up. Whether a case sees that depends on the load of the machine.
+func (r recording) onceCached(req *http.Request) (*http.Response, error) {
+	for {
+		res, err := r.next.RoundTrip(req)
+		if err != nil || req.Method != http.MethodGet || res.StatusCode != http.StatusTooManyRequests {
+			return res, err
+		}
+		body, err := io.ReadAll(res.Body)
+		if err := errors.Join(err, res.Body.Close()); err != nil {
+			return nil, err
+		}
+		if !bytes.Contains(body, []byte("storage is (re)initializing")) {
+			res.Body = io.NopCloser(bytes.NewReader(body))
+			return res, nil
+		}
+		select {
+		case <-req.Context().Done():
+			return nil, req.Context().Err()
+		case <-time.After(50 * time.Millisecond):
+		}
+	}
 }
 
 func streams(req *http.Request) bool {

@@ -41,7 +41,7 @@ func TestStateThatJSONWouldLoseIsRejected(t *testing.T) {
 	}
 	t.Cleanup(func() { stateVariables = nil })
 	for want, pointer := range map[string]any{
-		"f.go:3: expected exported fields in the state v, found learner": &map[string]member{},
+		"f.go:3: expected exported fields in the state v, found learner": &map[string]member{"a": {learner: true}},
 		"f.go:3: expected state that can be kept as JSON in v":           new(chan int),
 	} {
 		stateVariables = nil

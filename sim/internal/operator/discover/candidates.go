@@ -44,7 +44,7 @@ func (o *Operator) Candidates(s *Sample, w Want) (best []Object) {
 	for _, c := range found {
 		c, ok := asCreated(c, o.CRDs)
 		same := func(other Object) bool { return reflect.DeepEqual(shapeOf(other), shapeOf(c)) }
-		if ok && !slices.ContainsFunc(best, same) && !o.runsOperator(c) {
+		if ok && !slices.ContainsFunc(best, same) && !runsOperator(c, o.chosen) {
 			if best = append(best, c); len(best) == maxCandidates {
 				break
 			}
@@ -55,9 +55,9 @@ func (o *Operator) Candidates(s *Sample, w Want) (best []Object) {
 
 // runsOperator reports whether an object is a workload with an image of the installation. Such a workload is no
 // application for the operator to act on.
-func (o *Operator) runsOperator(object Object) bool {
+func runsOperator(object Object, installation []Object) bool {
 	return slices.ContainsFunc(workloads([]Object{object}), func(w *workload) bool {
-		return slices.ContainsFunc(workloads(o.chosen), func(own *workload) bool { return own.container.Image == w.container.Image })
+		return slices.ContainsFunc(workloads(installation), func(own *workload) bool { return own.container.Image == w.container.Image })
 	})
 }
 

@@ -34,7 +34,7 @@ func (repo *repository) addImageFiles(p *lockstep.Pod, program string) {
 	if _, err := os.Stat(filepath.Join(repo.dir, program, "kodata")); err == nil { // ko adds this folder without a Dockerfile
 		p.Image["/var/run/ko"], p.Env["KO_DATA_PATH"] = "kodata", "/var/run/ko"
 	}
-	d, s := repo.findImageStage(program)
+	d, s := findImageStage(repo, program)
 	if s == nil {
 		return
 	}
@@ -56,7 +56,7 @@ func (repo *repository) addImageFiles(p *lockstep.Pod, program string) {
 
 // findImageStage returns the Dockerfile and the stage that produce a program's image. It prefers a
 // Dockerfile that builds the program over one that only names it.
-func (repo *repository) findImageStage(program string) (file *dockerfile, best *stage) {
+func findImageStage(repo *repository, program string) (file *dockerfile, best *stage) {
 	name, module, most := filepath.Base(program), repo.module(), 0
 	if program == "." {
 		name = path.Base(module)

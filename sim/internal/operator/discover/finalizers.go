@@ -51,7 +51,7 @@ func (o *Operator) FinalizerOwner(finalizer string, kind apischema.GroupKind) (o
 		}
 	}
 	domain, _, _ := strings.Cut(finalizer, "/")
-	if _, custom := o.crdOfKind(kind); !ok && custom && project(domain) == project(kind.Group) && !isOwnProject(o.Samples, kind.Group) {
+	if _, custom := findCRD(o.CRDs, kind); !ok && custom && project(domain) == project(kind.Group) && !isOwnProject(o.Samples, kind.Group) {
 		return AbsentOwner{Name: "the controller of " + kind.String(), Removes: true}, true
 	}
 	return owner, ok

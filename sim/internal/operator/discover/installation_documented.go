@@ -12,7 +12,7 @@ const scoreMargin = 300
 // documentedInstallations returns the installations of the program that the README tells users to apply, in the
 // README's order. An installation without roles does not count: it is a base, or an application for the operator.
 func (s installationSearch) documentedInstallations() (all []*installation) {
-	instructions := s.repo.instructions()
+	instructions := manual{s.repo}.instructions()
 	if len(instructions) == 0 {
 		return nil
 	}
@@ -33,7 +33,7 @@ func (s installationSearch) documentedInstallations() (all []*installation) {
 	}
 	seen := map[string]bool{}
 	for _, instruction := range instructions {
-		for _, path := range slices.Concat(instruction.paths, s.repo.chartsCalled(instruction.chart)) {
+		for _, path := range slices.Concat(instruction.paths, s.chartsCalled(instruction.chart)) {
 			if path = filepath.FromSlash(path); seen[path] {
 				continue
 			}
@@ -47,12 +47,12 @@ func (s installationSearch) documentedInstallations() (all []*installation) {
 }
 
 // chartsCalled returns the folders of the charts that are published under a name.
-func (repo *repository) chartsCalled(name string) (folders []string) {
+func (s installationSearch) chartsCalled(name string) (folders []string) {
 	if name == "" {
 		return nil
 	}
-	for _, folder := range repo.charts {
-		if c, err := loadChart(filepath.Join(repo.dir, folder)); err == nil && c.Name() == name {
+	for _, folder := range s.repo.charts {
+		if c, err := loadChart(filepath.Join(s.repo.dir, folder)); err == nil && c.Name() == name {
 			folders = append(folders, folder)
 		}
 	}

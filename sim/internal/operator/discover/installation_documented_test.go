@@ -55,7 +55,7 @@ func TestDocumentedInstallation(t *testing.T) {
 		"make deploy":                 "config/prod",
 		"make nested":                 "config/prod",
 		"make deploy OVERLAY=default": "config/default",
-		"```\nSee [the guide](docs/install.md#first).\n```":              "config/prod",
+		"```\nSee [the guide](docs/install.md#1-first).\n```":            "config/prod",
 		"make deploy\nhelm install gears acme/gears-chart":               "helm",
 		"kubectl apply -k config/prod\nkubectl apply -k config/default":  "config/default",
 		"helm install gears acme/other\nkubectl apply -k config/prod":    "config/prod",

@@ -23,19 +23,22 @@ var (
 	installLink = regexp.MustCompile(`(?i)\]\(([^():#\s]*install[^():#\s]*\.md)[)#]`)
 )
 
+// A manual reads the commands that the README of a repository gives to its users.
+type manual struct{ repo *repository }
+
 // instructions returns the arguments of the installing commands in the README, and in the pages on installation that
 // the README links to. Commands that the pages spell out come before those that a Makefile target runs, because
 // such targets are mostly meant for developers.
-func (repo *repository) instructions() (all []instruction) {
-	lines := codeLines(repo.readme)
-	for _, link := range installLink.FindAllStringSubmatch(repo.readme, -1) {
+func (m manual) instructions() (all []instruction) {
+	lines := codeLines(m.repo.readme)
+	for _, link := range installLink.FindAllStringSubmatch(m.repo.readme, -1) {
 		if file := filepath.FromSlash(link[1]); filepath.IsLocal(file) {
-			text, _ := readText(filepath.Join(repo.dir, file)) // a broken link gives no instructions
+			text, _ := readText(filepath.Join(m.repo.dir, file)) // a broken link gives no instructions
 			lines = append(lines, codeLines(string(text))...)
 		}
 	}
-	for _, line := range slices.Concat(lines, parseMakefile(repo.makefile).commandsOf(lines)) {
-		all = append(all, repo.instructionsIn(line)...)
+	for _, line := range slices.Concat(lines, parseMakefile(m.repo.makefile).commandsOf(lines)) {
+		all = append(all, m.instructionsIn(line)...)
 	}
 	return all
 }
@@ -72,7 +75,7 @@ var (
 
 // instructionsIn returns the arguments of the installing commands in a line. It does not tell options from paths: an
 // argument that is no path selects no installation.
-func (repo *repository) instructionsIn(line string) (all []instruction) {
+func (m manual) instructionsIn(line string) (all []instruction) {
 	folder := "."
 	for _, args := range shellCommands(line) {
 		runs := func(tool string) bool { // a Makefile may call the tool as $(KUBECTL) or bin/kubectl
@@ -94,7 +97,7 @@ func (repo *repository) instructionsIn(line string) (all []instruction) {
 			if arg == "" || isKeyword && (at == 0 || !strings.HasPrefix(args[at-1], "-")) {
 				continue
 			}
-			i := instruction{paths: append([]string{path.Join(folder, arg)}, repo.pathsInURL(arg)...)}
+			i := instruction{paths: append([]string{path.Join(folder, arg)}, m.pathsInURL(arg)...)}
 			if runs("helm") && strings.Contains(arg, "/") {
 				i.chart, _, _ = strings.Cut(path.Base(arg), ":")
 			}
@@ -106,14 +109,14 @@ func (repo *repository) instructionsIn(line string) (all []instruction) {
 
 // pathsInURL returns the paths that an address of the repository itself may end in, the longest first. Hosts differ
 // in what they put between the repository's name and the path, such as "raw/main" or "refs/heads/main".
-func (repo *repository) pathsInURL(address string) (paths []string) {
+func (m manual) pathsInURL(address string) (paths []string) {
 	if !remoteAddress.MatchString(address) {
 		return nil
 	}
 	address, _, _ = strings.Cut(address, "?")
 	parts := strings.FieldsFunc(address, func(r rune) bool { return r == '/' })
 	name := slices.IndexFunc(parts, func(part string) bool {
-		return slices.ContainsFunc(repo.projectNames, func(own string) bool { return strings.EqualFold(own, strings.TrimSuffix(part, ".git")) })
+		return slices.ContainsFunc(m.repo.projectNames, func(own string) bool { return strings.EqualFold(own, strings.TrimSuffix(part, ".git")) })
 	})
 	if name < 0 {
 		return nil

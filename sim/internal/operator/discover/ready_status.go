@@ -14,8 +14,8 @@ import (
 )
 
 // storageVersion returns the stored version of a custom kind, or nil if there is none with a schema.
-func (o *Operator) storageVersion(kind apischema.GroupKind) *apiextensionsv1.CustomResourceDefinitionVersion {
-	d, custom := o.crdOfKind(kind)
+func storageVersion(crds []Object, kind apischema.GroupKind) *apiextensionsv1.CustomResourceDefinitionVersion {
+	d, custom := findCRD(crds, kind)
 	var typed apiextensionsv1.CustomResourceDefinition
 	if !custom || runtime.DefaultUnstructuredConverter.FromUnstructured(d.Object, &typed) != nil {
 		return nil
@@ -29,7 +29,7 @@ func (o *Operator) storageVersion(kind apischema.GroupKind) *apiextensionsv1.Cus
 
 // StatusEnum returns the strings to which the schema of a custom kind restricts a field of its status.
 func (o *Operator) StatusEnum(kind apischema.GroupKind, field string) []string {
-	version := o.storageVersion(kind)
+	version := storageVersion(o.CRDs, kind)
 	if version == nil {
 		return nil
 	}
@@ -50,7 +50,7 @@ func enumStrings(s *schema) (all []string) {
 // ReadyStatus returns a status that says that an object of a custom kind is ready, as far as the schema
 // shows how. It returns nil if the kind has no status.
 func (o *Operator) ReadyStatus(kind apischema.GroupKind) (status map[string]any) {
-	version := o.storageVersion(kind)
+	version := storageVersion(o.CRDs, kind)
 	if version == nil {
 		return nil
 	}

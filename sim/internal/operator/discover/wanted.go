@@ -49,9 +49,6 @@ func definedKind(d Object) apischema.GroupKind {
 	return apischema.GroupKind{Group: specText(d, "group"), Kind: specText(d, "names", "kind")}
 }
 
-// crdOfKind returns the CRD of a kind, or false if the kind is not custom.
-func (o *Operator) crdOfKind(kind apischema.GroupKind) (Object, bool) { return findCRD(o.CRDs, kind) }
-
 // findCRD returns the CRD that defines a kind, or false if there is none.
 func findCRD(crds []Object, kind apischema.GroupKind) (Object, bool) {
 	i := slices.IndexFunc(crds, func(d Object) bool { return definedKind(d) == kind })
@@ -141,7 +138,7 @@ func suppliesOf(o *Operator, object Object, related []Object, w Want, name strin
 			related = append(related, placeholder)
 		}
 	}
-	d, custom := o.crdOfKind(w.Kind.GroupKind)
+	d, custom := findCRD(o.CRDs, w.Kind.GroupKind)
 	if custom && validateCustom(d, object) != nil || validateBuiltin(object) != nil {
 		return nil, nil //nolint:nilerr // an object that the server would reject is no candidate
 	}

@@ -118,6 +118,7 @@ func (s *Subject) Introduce() {
 	for _, m := range o.Missing {
 		s.Log.Notify(notice.Missing, m)
 	}
+	s.announceFakes()
 }
 
 // announceRebuild tells the user if the operator is in a bundle of another version.
