@@ -14,6 +14,9 @@ type Readiness struct {
 	Ready bool
 	// Evidence quotes the status, as in "phase: Pending". It is "" if the status says nothing.
 	Evidence string
+	// Partial reports that the status speaks only of parts of the object. An operator may add the condition Ready only
+	// once that is true, and report Healthy or Valid long before.
+	Partial bool
 }
 
 // ReadinessOf reads the most explicit part of the status of a custom resource: the condition Ready or Available, the
@@ -25,7 +28,7 @@ func ReadinessOf(content map[string]any) Readiness {
 }
 
 func byCondition(name string, condition map[string]any) Readiness {
-	return Readiness{condition["status"] == "True", fmt.Sprintf("%s is %v", name, condition["status"])}
+	return Readiness{Ready: condition["status"] == "True", Evidence: fmt.Sprintf("%s is %v", name, condition["status"])}
 }
 
 func byReadyCondition(conditions map[string]map[string]any) Readiness {
@@ -39,7 +42,7 @@ func byReadyCondition(conditions map[string]map[string]any) Readiness {
 
 func byFlag(status map[string]any) Readiness {
 	if ready, is := status["ready"].(bool); is {
-		return Readiness{ready, fmt.Sprintf("ready: %t", ready)}
+		return Readiness{Ready: ready, Evidence: fmt.Sprintf("ready: %t", ready)}
 	}
 	return Readiness{}
 }
@@ -48,7 +51,7 @@ func byPhase(status map[string]any) Readiness {
 	for _, name := range PhaseFields {
 		phase := textAt(status, name)
 		if meaning := MeaningOf(phase); meaning != Silent {
-			return Readiness{meaning == Working, name + ": " + phase}
+			return Readiness{Ready: meaning == Working, Evidence: name + ": " + phase}
 		}
 	}
 	return Readiness{}
@@ -59,7 +62,7 @@ func byReplicas(content map[string]any) Readiness {
 	for _, name := range []string{"readyReplicas", "availableReplicas"} {
 		if valueAt(content, "status", name) != nil {
 			ready := numberAt(content, "status", name)
-			return Readiness{ready >= wanted, fmt.Sprintf("%s: %d of %d", name, ready, wanted)}
+			return Readiness{Ready: ready >= wanted, Evidence: fmt.Sprintf("%s: %d of %d", name, ready, wanted)}
 		}
 	}
 	return Readiness{}
@@ -72,6 +75,7 @@ func byParts(conditions map[string]map[string]any) (found Readiness) {
 			continue
 		}
 		found = byCondition(name, conditions[name])
+		found.Partial = true
 		if !found.Ready {
 			break
 		}

@@ -14,7 +14,7 @@ import (
 )
 
 // Readiness returns how far the operator got with a sample in one run. The sample's own status decides
-// if it reports readiness. Otherwise the workloads that the operator created do.
+// if it reports the readiness of the whole. Otherwise the workloads that the operator created do.
 func Readiness(s *discover.Sample, run *engine.Trace) coverage.Readiness {
 	var last state.Readiness
 	for _, step := range run.Steps {
@@ -24,7 +24,7 @@ func Readiness(s *discover.Sample, run *engine.Trace) coverage.Readiness {
 				continue
 			}
 			if now := state.ReadinessOf(c.After.Content()); now.Ready {
-				return coverage.Readiness{State: coverage.Ready, Evidence: shorten(now.Evidence)}
+				return checkedReadiness(s, run, now)
 			} else if now.Evidence != "" || state.HasAnyPhase(c.After.Content()) { // an unknown phase ends an earlier one such as Pending
 				last = now
 			}
@@ -38,6 +38,17 @@ func Readiness(s *discover.Sample, run *engine.Trace) coverage.Readiness {
 		return coverage.Readiness{State: coverage.NeverReady, Evidence: problem}
 	}
 	return childReadiness(s, run)
+}
+
+// checkedReadiness returns the readiness of a sample whose status says that it is ready. A status that speaks only of
+// parts is believed unless a workload contradicts it.
+func checkedReadiness(s *discover.Sample, run *engine.Trace, said state.Readiness) coverage.Readiness {
+	if said.Partial {
+		if children := childReadiness(s, run); children.State == coverage.NeverReady {
+			return children
+		}
+	}
+	return coverage.Readiness{State: coverage.Ready, Evidence: shorten(said.Evidence)}
 }
 
 // works reports whether the operator, after the user created the sample, changed an object or got an answer

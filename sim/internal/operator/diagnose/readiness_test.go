@@ -54,6 +54,8 @@ func TestReadiness(t *testing.T) {
 		{[]string{gearStatus(`conditions: [{type: DiskReady, status: "Unknown"}, {type: Synced, status: "True"}]`)}, never + "(DiskReady is Unknown)"},
 		{[]string{gearStatus("stage: Pending"), gearStatus("stage: Created"), web}, never + "(its Deployment web is not ready)"},
 		{[]string{gearStatus(`conditions: [{type: ReconcileSuccess, status: "True"}]`)}, "became ready (ReconcileSuccess is True)"},
+		{[]string{gearStatus(`conditions: [{type: Healthy, status: "True"}]`), web}, never + "(its Deployment web is not ready)"},
+		{[]string{gearStatus(`conditions: [{type: Ready, status: "True"}]`), web}, "became ready (Ready is True)"},
 		{[]string{gearStatus("error: no disk")}, never + "(error: no disk)"},
 		{[]string{"kind: ConfigMap, metadata: {name: c}"}, "no readiness reported (the operator acted on it)"},
 		{[]string{web}, never + "(its Deployment web is not ready)"},
