@@ -71,7 +71,7 @@ setup() {
 
 @test "docs/guides/fake-functions.md" {
   run_page docs/guides/fake-functions.md
-  run vmreplay fake --function member.call
+  vmreplay fake --function member.call
   assert_success
   assert_output --partial "replaced   by the fakes in internal/controller/vmreplay_fakes.go, and so not tested: member.promote, member.call"
   assert_output --partial "kept       the fake of controller.member.call"
