@@ -129,7 +129,7 @@ func (w *wantList) addMisses() {
 		}
 	}
 	for _, read := range w.result.CacheReads {
-		if !read.Found && (read.Name != "" || read.Labels != "" && read.Fields == "" && !w.created[read.Kind] || w.isApplication(read.Kind)) {
+		if !read.Found && (read.Name != "" || read.Labels != "" && read.Fields == "" && !w.created[read.Kind] || w.isApplication(read.Kind) || w.isPartner(read)) {
 			w.add(qualifiedKind(read), read.Namespace, read.Name, read.Labels)
 		}
 	}
@@ -138,6 +138,13 @@ func (w *wantList) addMisses() {
 // isApplication reports whether a kind runs long-lived pods, and the operator creates no object of it.
 func (w *wantList) isApplication(kind string) bool {
 	return (kind == "Deployment" || kind == "StatefulSet") && !w.created[kind]
+}
+
+// isPartner reports whether a read is for any object of a custom kind, by an operator that creates nothing for the
+// sample. The sample then probably configures such an object, as a route does a gateway.
+func (w *wantList) isPartner(read lockstep.CacheRead) bool {
+	kind, _ := w.operator.KindCalled(qualifiedKind(read))
+	return kind.Custom && read.Fields == "" && !w.writesOthers
 }
 
 // watches reports whether the operator watches a kind. A list of such a kind only fills a cache.

@@ -118,3 +118,16 @@ func TestTelemetryDoesNotHinder(t *testing.T) {
 		}
 	}
 }
+
+// An empty list of another custom kind is a want only if the operator creates nothing for the sample.
+func TestWantsAPartner(t *testing.T) {
+	o := &discover.Operator{CRDs: discover.ParseObjects("", []byte(`{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition,
+  metadata: {name: axles.a.example}, spec: {group: a.example, names: {kind: Axle, plural: axles}}}`))}
+	idle := []engine.Step{creation(engine.User, "Gear", "name: one, namespace: default"), sent("watch", "Axle", "", "200")}
+	for want, steps := range [][]engine.Step{append(idle[:2:2], creation(discover.ProgramName, "Service", "name: child")), idle} {
+		r := &sim.Result{Trace: &engine.Trace{Steps: steps}, CacheReads: []lockstep.CacheRead{{APIVersion: "a.example/v1", Kind: "Axle"}}}
+		if got := Wants(o, gear("spec: {}"), r, true); len(got) != want {
+			t.Errorf("want %d wants, got %v", want, got)
+		}
+	}
+}

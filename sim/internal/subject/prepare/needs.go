@@ -36,10 +36,10 @@ func (p *proposer) needs(t *trial) []need {
 		return all
 	}
 	if t.Healthy() {
-		return slices.Concat(p.objects(t), p.neighbours(t), p.optionalObjects(t))
+		return slices.Concat(p.nodes(t), p.objects(t), p.neighbours(t), p.optionalObjects(t))
 	}
 	c := p.complaintAbout(t)
-	return slices.Concat(all, p.inherited(t), c.namedContent(), c.labels(), p.objects(t), p.neighbours(t), c.unnamedContent(), []need{omissions(t, c.suspects())})
+	return slices.Concat(all, p.inherited(t), p.nodes(t), c.namedContent(), c.labels(), p.objects(t), p.neighbours(t), c.unnamedContent(), []need{omissions(t, c.suspects())})
 }
 
 // inherited returns the need for the guesses that another kind's sample has got, if that sample accompanies this one.

@@ -62,6 +62,8 @@ type scene struct {
 	sample *discover.Sample
 	// gets are the objects that the operator has asked for.
 	gets []engine.Ref
+	// creates are the objects that the operator has created.
+	creates []discover.Object
 }
 
 // get returns an object that comes with the sample, or nil.
@@ -133,6 +135,9 @@ func (s *scene) result(v verdict) *sim.Result {
 		return r
 	}
 	add(engine.User, "create", s.sample.Ref(), "201", s.sample.Manifest())
+	for _, o := range s.creates {
+		add(discover.ProgramName, "create", o.Ref(), "201", o.Object)
+	}
 	reconciled := s.sample.Manifest()
 	reconciled["status"] = map[string]any{"conditions": []any{
 		map[string]any{"type": "Ready", "status": map[bool]string{true: "True", false: "False"}[v.problem == ""], "message": v.problem},

@@ -1,0 +1,62 @@
+package diagnose
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
+
+// Crowding describes the pods that must keep apart from each other, and find no node at the end of a run. The replicas
+// of a database often have such a rule, which a cluster of one node cannot satisfy.
+type Crowding struct {
+	// Waiting counts those pods, and Placed the pods of any sort that have a node.
+	Waiting, Placed int
+	// TopologyKeys are the node labels in which the nodes of the waiting pods must differ.
+	TopologyKeys []string
+	// NodeSelector holds the labels that the waiting pods require of a node.
+	NodeSelector map[string]string
+}
+
+// CrowdingOf returns the crowding at the end of a run.
+func CrowdingOf(run *engine.Trace) Crowding {
+	pods := map[string]engine.Revision{}
+	eachChange(run, func(_ string, c *engine.Change) {
+		if c.Ref.Kind == "Pod" {
+			pods[c.Ref.Key()] = c.After
+		}
+	})
+	c := Crowding{NodeSelector: map[string]string{}}
+	for _, key := range slices.Sorted(maps.Keys(pods)) {
+		if pods[key] != nil {
+			c.add(pods[key].Content())
+		}
+	}
+	slices.Sort(c.TopologyKeys)
+	c.TopologyKeys = slices.Compact(c.TopologyKeys)
+	return c
+}
+
+func (c *Crowding) add(pod map[string]any) {
+	spec := standin.Map(pod, "spec")
+	if standin.String(spec, "nodeName") != "" {
+		c.Placed++
+		return
+	}
+	rules := slices.Concat(
+		standin.Items(spec, "affinity", "podAntiAffinity", "requiredDuringSchedulingIgnoredDuringExecution"),
+		standin.Items(spec, "topologySpreadConstraints"),
+	)
+	rules = slices.DeleteFunc(rules, func(rule map[string]any) bool { return rule["whenUnsatisfiable"] == "ScheduleAnyway" })
+	if len(rules) == 0 || standin.Condition(pod, "PodScheduled")["status"] != "False" {
+		return
+	}
+	c.Waiting++
+	for _, rule := range rules {
+		c.TopologyKeys = append(c.TopologyKeys, standin.String(rule, "topologyKey"))
+	}
+	for label := range standin.Map(spec, "nodeSelector") {
+		c.NodeSelector[label] = standin.String(spec, "nodeSelector", label)
+	}
+}
