@@ -126,8 +126,15 @@ func (g *group) plannedExit(is Behaviour) *Exit {
 		return exit
 	case g.role() == initial:
 		return &Exit{After: takes}
-	case g.role() == regular && standin.OwnerOf(g.w.pod.Content()).Kind == "Job":
+	case g.role() == regular && g.isTask():
 		return &Exit{After: g.w.k.o.JobLatency}
 	}
 	return nil
+}
+
+// isTask reports whether the pod's containers finish by themselves.
+func (g *group) isTask() bool {
+	pod := g.w.pod.Content()
+	policy := standin.String(pod, "spec", "restartPolicy")
+	return standin.OwnerOf(pod).Kind == "Job" || g.w.k.o.PodsFinish && (policy == "Never" || policy == "OnFailure")
 }

@@ -42,6 +42,7 @@ type Options struct {
 	// grace period.
 	StopLatency time.Duration `setting:"kubelet.stopLatency" about:"how long containers take to exit after SIGTERM"`
 	JobLatency  time.Duration `setting:"kubelet.jobLatency" about:"how long the containers of a Job's pod run before they succeed"`
+	PodsFinish  bool          `setting:"kubelet.podsFinish" about:"whether every pod whose restartPolicy is not Always succeeds like a Job's pod"`
 	// Network is what CNI ADD waits for; with nil it succeeds at once.
 	Network Network
 	// Pods describes what the containers of matching pods do. For each field, the first Behaviour

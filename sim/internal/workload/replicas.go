@@ -40,6 +40,9 @@ func (s *Scenario) settings() map[string]any {
 	if s.Slow {
 		settings["kube-apiserver.latency"] = "1s"
 	}
+	if s.Sample.PodsFinish {
+		settings["kubelet.podsFinish"] = true
+	}
 	return settings
 }
 

@@ -87,7 +87,7 @@ func (o *Operator) FlagValues(f Flag) (all []FlagValue) {
 			all = append(all, FlagValue{arg, from})
 		}
 	}
-	if hasWord(f.Name, "file", "path", "dir", "directory", "kubeconfig") {
+	if isPath(f) {
 		return nil
 	}
 	use := regexp.MustCompile(`(?m)^(.*[\s"'\x60\[,])?--?` + regexp.QuoteMeta(f.Name) + `[= ]["']?([\w:/@.=~-]+)(?:$|[\s"'\x60\],])`)
@@ -124,6 +124,8 @@ func typicalFlagValue(f Flag, namespace string) string {
 	}
 	return cmp.Or(typicalValue(f.Name), "example")
 }
+
+func isPath(f Flag) bool { return hasWord(f.Name, "file", "path", "dir", "directory", "kubeconfig") }
 
 func isAddress(f Flag) bool {
 	return hasWord(f.Name+" "+f.Usage, "address", "addr", "host", "hostname", "server") && !hasWord(f.Name, "image")

@@ -28,6 +28,8 @@ type Sample struct {
 	// the labels that it lacks there.
 	RenamedFrom string
 	AddedLabels map[string]string
+	// PodsFinish makes the pods that are not restarted always succeed, as those of a Job do.
+	PodsFinish bool
 	// Previous is the spec that the sample had in the previous release, if that was different.
 	Previous *PreviousSpec
 	// Mode is the mode in which the sample's scenarios run the operator, or nil; see InMode.

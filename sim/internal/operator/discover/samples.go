@@ -75,6 +75,10 @@ func (repo *repository) candidates(kind Object, foreign map[string][]Object) (be
 				o.Unstructured = *o.DeepCopy()
 				delete(o.Object, "status")
 			}
+			if name := strings.ToLower(o.GetName()); name != o.GetName() { // a page may use a name that no server accepts
+				o.Unstructured = *o.DeepCopy()
+				o.SetName(name)
+			}
 			found = append(found, o)
 		}
 	}

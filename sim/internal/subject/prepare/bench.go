@@ -24,7 +24,7 @@ type bench struct {
 // current returns the setup that the scenario has.
 func (b bench) current() setup {
 	o := b.Subject.Operator
-	return setup{sample: *b.scenario.Sample, args: o.Pod.Args, neighbours: o.Stubs[neighboursKeyword]}
+	return setup{sample: *b.scenario.Sample, args: o.Pod.Args, env: o.Pod.Env, neighbours: o.Stubs[neighboursKeyword]}
 }
 
 // use gives the scenario a setup. It copies the map of stubs, because an inquiry keeps the previous map.
@@ -35,7 +35,7 @@ func (b bench) use(s setup) {
 	if len(s.neighbours) == 0 {
 		delete(stubs, neighboursKeyword)
 	}
-	*b.scenario.Sample, o.Pod.Args, o.Stubs = s.sample, s.args, stubs
+	*b.scenario.Sample, o.Pod.Args, o.Pod.Env, o.Stubs = s.sample, s.args, s.env, stubs
 }
 
 // keep gives the scenario a setup for good, and announces its flags and neighbours.

@@ -22,8 +22,9 @@ const (
 	GuessedObject
 	GuessedNeighbour
 	GuessedFlag
+	GuessedVariable
 	GuessedMode
-	// GuessedSample is another sample of the kind, or another name or label for the sample.
+	// GuessedSample is another sample of the kind, another name or label for the sample, or the behaviour of its pods.
 	GuessedSample
 	GuessedInstallation
 	GuessedSettings
@@ -36,7 +37,8 @@ type Guess struct {
 	// Taken reports that the repository has the guessed content, as it has a Secret of its tests. Otherwise
 	// vmreplay has invented the content.
 	Taken bool
-	// Value is the argument of a GuessedFlag, and the path of a GuessedInstallation or of GuessedSettings.
+	// Value is the argument of a GuessedFlag, the assignment of a GuessedVariable, and the path of a
+	// GuessedInstallation or of GuessedSettings.
 	Value string
 
 	// Text is a noun phrase that says what was guessed, such as "an empty answer from db:5432". It

@@ -31,15 +31,15 @@ func (p *proposer) needs(t *trial) []need {
 	if t.invalid != nil {
 		return []need{omissions(t, t.Sample.Accompanying())}
 	}
-	all := p.flags(t)
+	all := slices.Concat(p.flags(t), p.variables(t))
 	if t.Stage == NoVerdict {
 		return all
 	}
 	if t.Healthy() {
-		return slices.Concat(p.nodes(t), p.objects(t), p.neighbours(t), p.optionalObjects(t))
+		return slices.Concat(p.nodes(t), p.tasks(t), p.objects(t), p.neighbours(t), p.optionalObjects(t))
 	}
 	c := p.complaintAbout(t)
-	return slices.Concat(all, p.inherited(t), p.nodes(t), c.namedContent(), c.labels(), p.objects(t), p.neighbours(t), c.unnamedContent(), []need{omissions(t, c.suspects())})
+	return slices.Concat(all, p.inherited(t), p.nodes(t), p.tasks(t), c.namedContent(), c.labels(), p.objects(t), p.neighbours(t), c.unnamedContent(), []need{omissions(t, c.suspects())})
 }
 
 // inherited returns the need for the guesses that another kind's sample has got, if that sample accompanies this one.

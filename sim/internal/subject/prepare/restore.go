@@ -80,6 +80,7 @@ func (ch *Chooser) Restore() {
 			ch.restoreGuess(Guess{Kind: GuessedFlag, Value: arg.Value, Always: true}, arg.storedGuess)
 		}
 	}
+	ch.restoreVariables()
 	if s.stored == nil {
 		return
 	}
@@ -191,6 +192,7 @@ func (s *storedSample) applyTo(sample discover.Sample) discover.Sample {
 	if len(s.Labels) > 0 {
 		sample.AddLabels(s.Labels)
 	}
+	sample.PodsFinish = s.PodsFinish
 	for _, omitted := range s.Without {
 		kind, name, _ := strings.Cut(omitted, "/")
 		sample.Omit(kind, name)

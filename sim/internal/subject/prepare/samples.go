@@ -223,6 +223,9 @@ func (ch *Chooser) announce(sample *discover.Sample) {
 	if len(sample.AddedLabels) > 0 {
 		ch.Guesses.Add(Guess{Kind: GuessedSample, Object: sample.Ref(), Text: describeLabels(sample.AddedLabels) + " for the " + kind, Why: "which the operator asks for"})
 	}
+	if sample.PodsFinish {
+		ch.Guesses.Add(ch.Subject.tasksGuess())
+	}
 	for _, ref := range sample.Omitted {
 		ch.Log.Notifyf(notice.Skipped, "the %s %s, without which the %s gets further", ref.Kind, ref.Name, kind)
 	}

@@ -2,6 +2,7 @@ package prepare
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
@@ -31,6 +32,7 @@ const (
 type setup struct {
 	sample     discover.Sample
 	args       []string
+	env        map[string]string
 	neighbours []any
 	// guesses are the flags and neighbours that have not been announced yet. The sample holds the guessed objects.
 	guesses []Guess
@@ -195,12 +197,15 @@ func (s *search) candidatesOf(needs []need) (all []candidate) {
 }
 
 // batch returns the setup of the first candidate, and that of the second if it can run beside the first. Two runs at
-// a time are enough, because a later result is rarely needed. Runs with different arguments need different processes.
+// a time are enough, because a later result is rarely needed. Runs with other arguments or variables need other processes.
 func (s *search) batch(from *trial, candidates []candidate) []setup {
-	if s.jobs > 1 && len(candidates) > 1 && from.cost() <= maxSpeculation && slices.Equal(candidates[0].setup.args, candidates[1].setup.args) {
-		return []setup{candidates[0].setup, candidates[1].setup}
+	first := candidates[0].setup
+	if s.jobs > 1 && len(candidates) > 1 && from.cost() <= maxSpeculation {
+		if second := candidates[1].setup; slices.Equal(first.args, second.args) && maps.Equal(first.env, second.env) {
+			return []setup{first, second}
+		}
 	}
-	return []setup{candidates[0].setup}
+	return []setup{first}
 }
 
 // judge returns next if its candidate helps, or the end of a chain that begins with it and helps, or nil. A guess may

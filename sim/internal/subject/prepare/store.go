@@ -43,6 +43,8 @@ func (ch *Chooser) choices(withStubs bool) *choices {
 			c.Settings = &value
 		case g.Kind == GuessedFlag:
 			c.Args = append(c.Args, value)
+		case g.Kind == GuessedVariable:
+			c.Env = append(c.Env, value)
 		case g.Kind == GuessedReply && withStubs:
 			a := g.Stub
 			c.Replies = append(c.Replies, storedReply{storedGuess: about, Type: adviceTypes[a.Kind], Subject: a.Subject, Service: a.Service, Match: a.Match, Port: a.Port})
@@ -81,7 +83,7 @@ func (c *choices) keepOtherKinds(earlier *choices) {
 func qualifiedKind(s *discover.Sample) string { return s.GroupVersionKind().GroupKind().String() }
 
 func storeSample(s *discover.Sample, ready bool) storedSample {
-	stored := storedSample{Kind: qualifiedKind(s), From: s.From, Name: cmp.Or(s.RenamedFrom, s.GetName()), Labels: s.AddedLabels, Ready: ready}
+	stored := storedSample{Kind: qualifiedKind(s), From: s.From, Name: cmp.Or(s.RenamedFrom, s.GetName()), Labels: s.AddedLabels, PodsFinish: s.PodsFinish, Ready: ready}
 	if s.RenamedFrom != "" {
 		stored.Rename = s.GetName()
 	}

@@ -38,6 +38,7 @@ type choices struct {
 	Installation *storedValue   `yaml:",omitempty"`
 	Settings     *storedValue   `yaml:",omitempty"`
 	Args         []storedValue  `yaml:",omitempty"`
+	Env          []storedValue  `yaml:",omitempty"`
 	Samples      []storedSample `yaml:",omitempty"`
 	// Modes is nil if the modes have not been probed.
 	Modes *[]storedMode `yaml:",omitempty"`
@@ -53,7 +54,7 @@ type storedGuess struct {
 	Details []string `yaml:",omitempty"`
 }
 
-// A storedValue is a guessed path or argument.
+// A storedValue is a guessed path, argument or variable.
 type storedValue struct {
 	Value       string
 	storedGuess `yaml:",inline"`
@@ -65,6 +66,7 @@ type storedSample struct {
 	Kind, From, Name string
 	Rename           string            `yaml:",omitempty"`
 	Labels           map[string]string `yaml:",omitempty"`
+	PodsFinish       bool              `yaml:"podsFinish,omitempty"`
 	// Ready reports that the sample became ready with these choices.
 	Ready bool
 	// Without holds the accompanying objects that are left out, as KIND/NAME.

@@ -78,3 +78,13 @@ func (r *run) ranBefore(mark rootcause.Mark, calls []call) bool {
 		return v.after <= end && v.function() == marked && (v.Line >= mark.Line || returns && !unfinished)
 	})
 }
+
+// writesOthers reports whether the marked line leads to a write of another object than the wrong one. That the line has
+// run then says nothing about the wrong object: a helper may create one Secret before a call, and another one after it.
+func (r *run) writesOthers(mark rootcause.Mark, wrong engine.Ref) bool {
+	return slices.ContainsFunc(r.Trace.Steps, func(step engine.Step) bool {
+		return step.Exchange != nil && r.byOperator(&step) &&
+			slices.ContainsFunc(step.Changes, func(c engine.Change) bool { return c.Ref.Name != wrong.Name }) &&
+			slices.ContainsFunc(callstack.ParseAll(step.Exchange.Callers), func(f callstack.Frame) bool { return f.File == mark.File && f.Line == mark.Line })
+	})
+}

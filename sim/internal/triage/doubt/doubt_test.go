@@ -164,6 +164,20 @@ func TestProvenOrDoubtful(t *testing.T) {
 	}
 }
 
+// The recorder attributes every write to line 15.
+func TestCodeThatRunsForAnotherObjectProvesNothing(t *testing.T) {
+	for written, proven := range map[string]bool{"one": true, "other": false} {
+		f := &doubt.Failure{
+			Run:   record(t, "user Site one spec: {} | GET db | enters Reconcile 10 | enters Reconcile 15 | operator Service "+written+" spec: {} | GET db"),
+			Check: oracle.PathIndependent, Mark: rootcause.Mark{File: file, Function: "Reconcile", Line: 15, Act: rootcause.Leaves},
+		}
+		f.Run.Violations = []oracle.Violation{{Check: f.Check, Oracle: f.Check, Differences: []state.Difference{wrong("Service", "spec.port", state.Changed)}}}
+		if d := assess(t, "GET db |"+unready, "").Judge(f); (d == doubt.Doubt{}) != proven {
+			t.Errorf("after a write of the Service %s, expected proven to be %t, found %+v", written, proven, d)
+		}
+	}
+}
+
 func TestAFailureBeforeTheFirstCallIsProven(t *testing.T) {
 	const creation = "at 1m | sees Pod | GET db |" + unready
 	run := record(t, created, creation)

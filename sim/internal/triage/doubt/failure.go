@@ -122,8 +122,10 @@ func (q *inquiry) missingAnswer() Doubt {
 	if q.isLeftOver() && calls[len(calls)-1].index < q.run.lastAction() { // the clean-up has made no call
 		return Doubt{}
 	}
-	if q.violation != nil && !state.NeedsHealth(q.violation.Differences[0]) && q.run.ranBefore(q.Mark, calls) {
-		return Doubt{}
+	if q.violation != nil {
+		if d := q.violation.Differences[0]; !state.NeedsHealth(d) && q.run.ranBefore(q.Mark, calls) && !q.run.writesOthers(q.Mark, d.Object) {
+			return Doubt{}
+		}
 	}
 	return calls[len(calls)-1].obstacle().Doubt
 }

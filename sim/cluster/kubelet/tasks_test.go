@@ -1,0 +1,26 @@
+package kubelet_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/cluster/kubelet"
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+)
+
+func TestPodsFinish(t *testing.T) {
+	for _, test := range []struct {
+		finish       bool
+		policy, want string
+	}{{true, "Never", "Succeeded"}, {true, "OnFailure", "Succeeded"}, {true, "Always", "Running"}, {false, "Never", "Running"}} {
+		for range 2 {
+			pod := strings.Replace(plainPod, "nodeName:", "restartPolicy: "+test.policy+", nodeName:", 1)
+			r := startWith(t, pod, kubelet.Options{JobLatency: time.Second, PodsFinish: test.finish})
+			r.Engine.Advance(time.Minute)
+			if got := standin.String(r.Object("Pod", "default/one"), "status", "phase"); got != test.want {
+				t.Errorf("%+v: got %s", test, got)
+			}
+		}
+	}
+}

@@ -1,0 +1,30 @@
+package discover
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+func TestMissingVariables(t *testing.T) {
+	o := &Operator{
+		Pod: lockstep.Pod{Env: map[string]string{"SITE_NAME": "", "POD_NAME": "a"}},
+		manifests: ParseObjects("dev.yaml", []byte(`{apiVersion: apps/v1, kind: Deployment, metadata: {name: a},
+  spec: {template: {spec: {containers: [{name: a, env: [{name: SITE_NAME, value: north}, {name: BROKER_URL, value: "amqp://broker.example:5672"}]}]}}}}`)),
+	}
+	var got []string
+	for _, name := range MissingVariables(o, []string{"ERROR in POD_NAME: $SITE_NAME, BROKER_URL and KEY_FILE must be set for some_reason"}) {
+		for _, v := range VariableValues(o, name) {
+			got = append(got, v.Arg+" "+v.From)
+		}
+	}
+	want := []string{
+		"BROKER_URL=amqp://amqp.default.svc:5672 as in dev.yaml", "BROKER_URL=http://broker-url.default.svc from its name",
+		"SITE_NAME=north as in dev.yaml", "SITE_NAME=example from its name",
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
