@@ -49,6 +49,6 @@ func (p *proposer) addNode(sample *discover.Sample, t *trial, crowding diagnose.
 		return false
 	}
 	node := supplies[0]
-	node.Object.Guess = &discover.Guess{Text: node.Object.Ref().String(), Why: "because the pods of the " + sample.GetKind() + " must not share a node"}
+	node.Object.Guess = &discover.Guess{Text: "Node " + node.Object.GetName(), Why: "because the pods of the " + sample.GetKind() + " must not share a node"}
 	return sample.Add(node, diagnose.Exists(t.trace))
 }
