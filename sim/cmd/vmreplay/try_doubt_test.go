@@ -77,3 +77,15 @@ func TestTrySaysWhichStepAlwaysFailed(t *testing.T) {
 		}
 	}
 }
+
+func TestInitAndTryAgreeAboutAnUnhealthySample(t *testing.T) {
+	r := newDialingRepository(t, "insists")
+	t.Chdir(r.dir)
+	expect(t, []string{"init"}, exitOK)
+	recorded := r.read("vmreplay/scenarios/widget-created.yaml")
+	expect(t, []string{"try", "--budget", "1", "--keep", "vmreplay"}, exitOK, "doubtful")
+	if now := r.read("vmreplay/scenarios/widget-created.yaml"); now != recorded || !strings.Contains(now, "same-end") {
+		t.Errorf("expected the final state that init recorded, found\n%s", now)
+	}
+	expect(t, []string{"run"}, exitOK)
+}

@@ -38,7 +38,7 @@ func (ff *FaultFree) reportFailure(sc *workload.Scenario, c Case, r *sim.Result)
 		return false, nil
 	}
 	var names []string
-	allKnown := true
+	allKnown, doubtful := true, false
 	for _, one := range triage.Primary(failed) {
 		if h := ff.histories[sc.Sample]; h != nil {
 			h.Reported(&one)
@@ -52,10 +52,14 @@ func (ff *FaultFree) reportFailure(sc *workload.Scenario, c Case, r *sim.Result)
 			return false, err
 		}
 		allKnown = allKnown && (f == nil || f.Known != nil)
+		doubtful = doubtful || f != nil && f.Doubt != ""
 	}
 	retry = sc.SkipChecks(names)
 	if !retry && !allKnown {
 		ff.Triage.Findings.Blocked = true
+	}
+	if !retry && doubtful {
+		ff.Health.doubted = append(ff.Health.doubted, sc)
 	}
 	return retry, nil
 }

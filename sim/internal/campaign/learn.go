@@ -132,10 +132,19 @@ func (l *Learner) LearnAndExport(sc *workload.Scenario) (ok bool, err error) {
 		return false, nil
 	}
 	ok, err = l.Learn(sc)
-	if err == nil && !l.Scope.Interrupted() && l.Triage.Findings.Has(sc.Name) {
+	if err == nil && !l.Scope.Interrupted() && l.Triage.Findings.Has(sc.Name) && l.isWorthSaving(sc) {
 		err = l.Folders.ExportScenario(sc)
 	}
 	return ok, err
+}
+
+// isWorthSaving reports whether a scenario that has run may be saved. A saved scenario fails the gate if it fails at
+// all, which a doubtful finding must not. A scenario without a final state must not replace one that init recorded.
+func (l *Learner) isWorthSaving(sc *workload.Scenario) bool {
+	if slices.Contains(l.FaultFree.Health.doubted, sc) {
+		return false
+	}
+	return !l.lacksHealth(sc) || !l.Folders.KeepScenario(sc)
 }
 
 var (

@@ -70,6 +70,7 @@ func (s *Searcher) Search(budget int, scenarios ...*workload.Scenario) error {
 		}
 		if !s.FaultFree.isSearchable(sc) {
 			s.announceUnhealthy(sc)
+			s.Triage.Findings.Blocked = true // an accepted bug that nobody looked for is not gone
 			continue
 		}
 		if s.previewing {

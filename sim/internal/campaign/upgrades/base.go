@@ -48,6 +48,7 @@ func OpenBase(p *pipeline.Pipeline, repository *revision.Repository, rev revisio
 func openCopy(p *pipeline.Pipeline, b *Base) (*pipeline.Pipeline, error) {
 	dir := b.Copy.Path(p.Subject.Operator.Dir)
 	shareProject(p, b.Copy)
+	shareGuesses(p, b.Copy)
 	shareFakes(p, b.Copy)
 	settings := *p.Options.Search
 	settings.Out, settings.Resume, settings.Reports.Files = "", false, nil
@@ -78,6 +79,18 @@ func shareProject(p *pipeline.Pipeline, files *revision.Copy) {
 	if _, err := plan.Project(filepath.Dir(path)); err != nil {
 		_ = os.Remove(path)
 		p.Log.Notify(notice.Warning, fmt.Sprintf("%s runs without the settings of %s, which do not fit it:", files.Revision, project.Name), files.Relative(err.Error()))
+	}
+}
+
+// shareGuesses gives a copy the working tree's stored choices if it has none. Otherwise the two revisions might run
+// with different installations or objects, and the comparison would blame the change for that.
+func shareGuesses(p *pipeline.Pipeline, files *revision.Copy) {
+	path := files.Path(workdir.Absolute(p.Subject.GuessesPath()))
+	if _, err := os.Lstat(path); !p.Subject.HasStoredChoices() || path == "" || err == nil {
+		return
+	}
+	if err := workspace.CopyFile(p.Subject.GuessesPath(), path); err != nil {
+		p.Log.Notify(notice.Warning, fmt.Sprintf("%s runs without the choices in %s:", files.Revision, p.Subject.GuessesPath()), files.Relative(err.Error()))
 	}
 }
 

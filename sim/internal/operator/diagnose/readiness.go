@@ -41,11 +41,14 @@ func Readiness(s *discover.Sample, run *engine.Trace) coverage.Readiness {
 }
 
 // checkedReadiness returns the readiness of a sample whose status says that it is ready. A status that speaks only of
-// parts is believed unless a workload contradicts it.
+// parts is believed unless a workload or the operator's log contradicts it.
 func checkedReadiness(s *discover.Sample, run *engine.Trace, said state.Readiness) coverage.Readiness {
 	if said.Partial {
 		if children := childReadiness(s, run); children.State == coverage.NeverReady {
 			return children
+		}
+		if repeated := repeatedError(s, run); repeated != "" {
+			return keepsLogging(repeated)
 		}
 	}
 	return coverage.Readiness{State: coverage.Ready, Evidence: shorten(said.Evidence)}
@@ -125,9 +128,13 @@ func childReadiness(s *discover.Sample, run *engine.Trace) coverage.Readiness {
 	}
 	if len(ready) == 0 {
 		if repeated := repeatedError(s, run); repeated != "" {
-			return coverage.Readiness{State: coverage.NeverReady, Evidence: "the operator keeps logging: " + repeated}
+			return keepsLogging(repeated)
 		}
 		return coverage.Readiness{State: coverage.Unreported, Evidence: "the operator acted on it"}
 	}
 	return coverage.Readiness{State: coverage.Unreported, Evidence: "its workloads became ready"}
+}
+
+func keepsLogging(message string) coverage.Readiness {
+	return coverage.Readiness{State: coverage.NeverReady, Evidence: "the operator keeps logging: " + message}
 }

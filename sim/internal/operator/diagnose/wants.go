@@ -140,11 +140,11 @@ func (w *wantList) isApplication(kind string) bool {
 	return (kind == "Deployment" || kind == "StatefulSet") && !w.created[kind]
 }
 
-// isPartner reports whether a read is for any object of a custom kind, by an operator that creates nothing for the
+// isPartner reports whether a read is for any object of a custom kind, by an operator that does nothing for the
 // sample. The sample then probably configures such an object, as a route does a gateway.
 func (w *wantList) isPartner(read lockstep.CacheRead) bool {
 	kind, _ := w.operator.KindCalled(qualifiedKind(read))
-	return kind.Custom && read.Fields == "" && !w.writesOthers
+	return kind.Custom && read.Fields == "" && !w.writesOthers && !works(w.sample, w.result.Trace)
 }
 
 // watches reports whether the operator watches a kind. A list of such a kind only fills a cache.

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // discover examines the repository in dir, with the installation and settings that its GuessesFile names. The user's
@@ -113,7 +114,12 @@ func (ch *Chooser) restoreGuess(g Guess, about storedGuess) {
 func (ch *Chooser) restoreStubs() {
 	s, stubs := ch.Subject, discover.Stubs{}
 	for keyword, entries := range s.stored.Stubs {
-		if keyword == neighboursKeyword && len(s.Project.Neighbours) == 0 || keyword != neighboursKeyword && s.usesStoredReplies() {
+		if keyword == neighboursKeyword {
+			entries = slices.DeleteFunc(slices.Clone(entries), func(entry any) bool { return replacesNeighbour(s.Project.Neighbours, entry) })
+		} else if !s.usesStoredReplies() {
+			continue
+		}
+		if len(entries) > 0 {
 			stubs[keyword] = entries
 		}
 	}
@@ -130,6 +136,15 @@ func (ch *Chooser) restoreStubs() {
 			}
 		}
 	}
+}
+
+// replacesNeighbour reports whether one of the user's neighbours does the job of a stored entry.
+func replacesNeighbour(own []story.Neighbour, entry any) bool {
+	fields, _ := entry.(map[string]any)
+	finalizer, _ := fields["removesFinalizer"].(string)
+	return slices.ContainsFunc(own, func(n story.Neighbour) bool {
+		return n.Kind == fields["kind"] && (finalizer == "" && n.Status != nil || finalizer != "" && n.RemovesFinalizer == finalizer)
+	})
 }
 
 // sampleOf returns the entry for a qualified kind, or nil.

@@ -58,7 +58,7 @@ func (ch *Chooser) choices(withStubs bool) *choices {
 			c.Samples = append(c.Samples, storeSample(sample, a.Ready()))
 		}
 	}
-	if ch.modesChosen && !ch.Scope.Interrupted() {
+	if ch.modesChosen && !ch.Scope.Interrupted() && len(ch.Subject.Choice.Kinds) == 0 { // stored modes apply to all kinds
 		c.Modes = storeModes(ch.inModes)
 	}
 	if len(ch.Subject.Choice.Kinds) > 0 || ch.Scope.Interrupted() {
@@ -67,16 +67,27 @@ func (ch *Chooser) choices(withStubs bool) *choices {
 	return c
 }
 
-// keepOtherKinds adds the samples of an earlier file whose kinds c lacks. Their replies and modes were found together
-// with those of c, and cannot be told apart from them, so the earlier ones stay.
+// keepOtherKinds adds the samples of an earlier file whose kinds c lacks. Their replies and modes cannot be told
+// apart from those of c's kinds, so all the earlier ones stay.
 func (c *choices) keepOtherKinds(earlier *choices) {
 	others := slices.DeleteFunc(slices.Clone(earlier.Samples), func(s storedSample) bool { return c.sampleOf(s.Kind) != nil })
 	if len(others) == 0 {
 		return
 	}
 	c.Samples, c.Modes = append(c.Samples, others...), earlier.Modes
-	if len(earlier.Stubs) > 0 {
-		c.Stubs, c.Replies = earlier.Stubs, earlier.Replies
+	merged := stubList{}
+	merged.addAll(c.Stubs)
+	merged.addAll(earlier.Stubs)
+	c.Stubs = map[string][]any{}
+	for keyword, entries := range merged {
+		for _, entry := range entries {
+			c.Stubs[keyword] = append(c.Stubs[keyword], entry)
+		}
+	}
+	for _, reply := range earlier.Replies {
+		if !slices.ContainsFunc(c.Replies, func(own storedReply) bool { return own.Guess == reply.Guess }) {
+			c.Replies = append(c.Replies, reply)
+		}
 	}
 }
 

@@ -133,6 +133,9 @@ func TestInvalidStoredChoicesAreExplained(t *testing.T) {
 		{"created: first", "created: soon", `object 1 of the sample Gear.gears.example: created: expected first, last or given, found "soon"`},
 		{"name: storage", "nome: storage", "expected an object with apiVersion, kind and metadata.name"},
 		{"samples:", "samples: [", "line "},
+		{"samples:", "---\nsamples:", "expected one YAML document, found a second"},
+		{"samples:", "env: [{value: X}]\nsamples:", `env: expected a value of the form NAME=VALUE, found "X"`},
+		{"kind: Gear.gears.example", "kind: ''", "expected a kind, such as Widget.example.com, found none"},
 	} {
 		r.write(GuessesFile, valid)
 		r.edit(wrong.old, wrong.replacement)
@@ -140,5 +143,29 @@ func TestInvalidStoredChoicesAreExplained(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), wrong.want) || !strings.Contains(err.Error(), GuessesFile) {
 			t.Errorf("%s: want an error that names the file and says %q, got %v", wrong.replacement, wrong.want, err)
 		}
+	}
+}
+
+func TestASearchOfOneKindKeepsTheRepliesOfTheOthers(t *testing.T) {
+	of := func(kind, host string) *choices {
+		return &choices{
+			Samples: []storedSample{{Kind: kind}}, Stubs: map[string][]any{"systems": {map[string]any{"host": "both"}, map[string]any{"host": host}}},
+			Replies: []storedReply{{storedGuess: storedGuess{Guess: "both"}}, {storedGuess: storedGuess{Guess: host}}},
+		}
+	}
+	c := of("Gear", "a")
+	c.keepOtherKinds(of("Belt", "b"))
+	if len(c.Samples) != 2 || len(c.Stubs["systems"]) != 3 || len(c.Replies) != 3 {
+		t.Errorf("want both samples, and each of the three hosts once, got %+v", c)
+	}
+}
+
+func TestTheUsersNeighbourReplacesOnlyTheOneWithItsJob(t *testing.T) {
+	r, _ := newStoredRepository(t)
+	r.edit("stubs:", "stubs:\n  neighbours: [{apiVersion: v1, kind: Service, status: {}}, {apiVersion: v1, kind: Service, removesFinalizer: a/b}]")
+	r.write("vmreplay.yaml", "apiVersion: vmreplay/v1alpha1\nkind: Project\nneighbours: [{kind: Service, status: {loadBalancer: {}}}]\n")
+	want := []any{map[string]any{"apiVersion": "v1", "kind": "Service", "removesFinalizer": "a/b"}}
+	if diff := cmp.Diff(want, prepareGears(t, r.dir, 1, false, needsStorage).Subject.Operator.Stubs[neighboursKeyword]); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
 	}
 }

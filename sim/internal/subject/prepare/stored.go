@@ -133,12 +133,23 @@ func parseChoices(text []byte) (*choices, error) {
 	c, decoder := &choices{}, yaml.NewDecoder(bytes.NewReader(text))
 	decoder.KnownFields(true)
 	if err := decoder.Decode(c); err != nil && !errors.Is(err, io.EOF) {
-		return nil, err
+		return nil, fmt.Errorf("expected the keys and types that vmreplay init writes: %w", err)
+	}
+	if more := (yaml.Node{}); decoder.Decode(&more) == nil {
+		return nil, fmt.Errorf("line %d: expected one YAML document, found a second", more.Line)
 	}
 	if c.APIVersion != story.APIVersion || c.Kind != guessesKind {
 		return nil, fmt.Errorf("expected apiVersion %s and kind %s, found %q and %q", story.APIVersion, guessesKind, c.APIVersion, c.Kind)
 	}
-	for _, sample := range c.Samples {
+	for _, v := range c.Env {
+		if name, _, assigns := strings.Cut(v.Value, "="); !assigns || name == "" {
+			return nil, fmt.Errorf("env: expected a value of the form NAME=VALUE, found %q", v.Value)
+		}
+	}
+	for n, sample := range c.Samples {
+		if sample.Kind == "" {
+			return nil, fmt.Errorf("sample %d: expected a kind, such as Widget.example.com, found none", n+1)
+		}
 		for i := range sample.Objects {
 			if err := sample.Objects[i].parse(); err != nil {
 				return nil, fmt.Errorf("object %d of the sample %s: %w", i+1, sample.Kind, err)

@@ -44,6 +44,8 @@ type Folders struct {
 	Keep, Found string
 	// Exported holds the paths of the scenarios that were saved in Keep, by their name.
 	Exported map[string]string
+	// kept are the saved scenarios that this command leaves as they are.
+	kept []string
 
 	// support receives the CRDs and the trees file that saved scenarios and findings need. It may be "".
 	support string
@@ -196,6 +198,19 @@ func (w *Folders) exportTrees() error {
 	return err
 }
 
+// KeepScenario protects the saved file of a scenario from RemoveOutdated if init has set up the folder, and reports
+// whether it did.
+func (w *Folders) KeepScenario(sc *workload.Scenario) bool {
+	path := filepath.Join(ScenariosIn(w.Keep), sc.Name+".yaml")
+	for _, needed := range []string{path, filepath.Join(w.Keep, prepare.InstalledFile)} {
+		if _, err := os.Stat(needed); err != nil || w.Keep == "" {
+			return false
+		}
+	}
+	w.kept = append(w.kept, path)
+	return true
+}
+
 // RemoveOutdated deletes the generated scenarios that were not generated again.
 func (w *Folders) RemoveOutdated() error {
 	if len(w.Exported) == 0 || len(w.Subject.Choice.Kinds) > 0 {
@@ -206,7 +221,7 @@ func (w *Folders) RemoveOutdated() error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	current := slices.Collect(maps.Values(w.Exported))
+	current := slices.Concat(slices.Collect(maps.Values(w.Exported)), w.kept)
 	for _, entry := range entries {
 		path := filepath.Join(dir, entry.Name())
 		if was, _ := generated.OriginOf(path); was == generated.Generated && !slices.Contains(current, path) {

@@ -251,7 +251,7 @@ func (p *Program) Named(name string) (*Function, error) {
 	case len(found) == 0 && nearest.Word(wanted, known) != "":
 		return nil, nearest.Unknown("the operator has no function", wanted, known)
 	case len(found) == 0:
-		return nil, fmt.Errorf("expected a function of the operator's own module, such as db.Client.Status, found %q", name)
+		return nil, fmt.Errorf("expected a function of the operator's own module, such as db.Client.Status, found %q: the module has none of that name", name)
 	}
 	if why := fakes.Unreplaceable(found[0].decl); why != "" {
 		return nil, fmt.Errorf("%s: %s cannot be replaced, because %s: name a function that calls it, or one that it calls", found[0].Position(), found[0], why)

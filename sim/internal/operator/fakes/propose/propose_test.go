@@ -183,7 +183,7 @@ func TestNamed(t *testing.T) {
 	for name, want := range map[string]string{
 		"Ping": "web.Client.Ping", "(*Client).Ping": "web.Client.Ping", "op.example/db.Status": "db.Status", "db.dial": "db.dial",
 		"db.Statsu":  `the operator has no function "db.Statsu" (did you mean "db.Status"?)`,
-		"net.Listen": `expected a function of the operator's own module, such as db.Client.Status, found "net.Listen"`,
+		"net.Listen": `expected a function of the operator's own module, such as db.Client.Status, found "net.Listen": the module has none of that name`,
 		"First":      "db/db.go:28: db.First cannot be replaced, because it is generic",
 	} {
 		if got := fmt.Sprint(p.Named(name)); !strings.Contains(got, want) {
