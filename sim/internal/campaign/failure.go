@@ -35,6 +35,7 @@ func (ff *FaultFree) reportFailure(sc *workload.Scenario, c Case, r *sim.Result)
 	mayBeRejected := workload.EndsWith[workload.Edit](sc) || sc.SampleFirst || len(r.Failed()) == 1
 	if i := named(check.TimelineHappens); i >= 0 && mayBeRejected { // the server or a webhook rejects the user's change
 		ff.Subject.Skip(sc, failed[i].Message)
+		ff.inconclusive = append(ff.inconclusive, sc)
 		return false, nil
 	}
 	var names []string
@@ -59,7 +60,7 @@ func (ff *FaultFree) reportFailure(sc *workload.Scenario, c Case, r *sim.Result)
 		ff.Triage.Findings.Blocked = true
 	}
 	if !retry && doubtful {
-		ff.Health.doubted = append(ff.Health.doubted, sc)
+		ff.inconclusive = append(ff.inconclusive, sc)
 	}
 	return retry, nil
 }

@@ -70,6 +70,9 @@ type FaultFree struct {
 	histories map[*discover.Sample]*histories.Subject
 	// stuck holds, for each scenario whose reference run was examined, the finding that blames that run, or nil.
 	stuck map[string]*triage.Group
+	// inconclusive holds the scenarios that fail without proving a bug: their finding is doubtful, or the user's
+	// actions cannot happen.
+	inconclusive []*workload.Scenario
 }
 
 // Run runs a scenario under several seeds. Whenever a run shows that the operator lacks something that the Repairer

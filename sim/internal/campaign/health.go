@@ -19,8 +19,6 @@ type Health struct {
 	Samples []*SampleHealth
 	// blocked holds the obstacles of the other scenarios of healthy samples.
 	blocked map[*workload.Scenario]*doubt.Obstacle
-	// doubted holds the scenarios that fail without faults, with a doubtful finding.
-	doubted []*workload.Scenario
 }
 
 // SampleHealth is the assessment of a sample's latest creation.

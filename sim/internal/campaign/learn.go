@@ -141,7 +141,7 @@ func (l *Learner) LearnAndExport(sc *workload.Scenario) (ok bool, err error) {
 // isWorthSaving reports whether a scenario that has run may be saved. A saved scenario fails the gate if it fails at
 // all, which a doubtful finding must not. A scenario without a final state must not replace one that init recorded.
 func (l *Learner) isWorthSaving(sc *workload.Scenario) bool {
-	if slices.Contains(l.FaultFree.Health.doubted, sc) {
+	if slices.Contains(l.FaultFree.inconclusive, sc) {
 		return false
 	}
 	return !l.lacksHealth(sc) || !l.Folders.KeepScenario(sc)
@@ -276,7 +276,10 @@ func (l *Learner) skipUnwatched(current *discover.Sample, run *engine.Trace) {
 
 // outcomeOf describes what a scenario always leads to without faults.
 func outcomeOf(sc *workload.Scenario) string {
-	if sc.Period == 0 {
+	switch {
+	case sc.Period == 0 && len(sc.Checks.FinalState) == 0 && sc.OnlyCreates():
+		return "no final state to compare"
+	case sc.Period == 0:
 		return finding.Plural(len(sc.Checks.FinalState), "object") + " in the final state"
 	}
 	var kinds []string

@@ -113,7 +113,7 @@ func (a Advice) Problem() string {
 	case UnansweredHost:
 		return "no stub answers requests to " + a.Subject
 	case UnsupportedProtocol:
-		return "requests to " + a.Subject + " cannot be stubbed: stubs support only HTTP, gRPC, SQL through database/sql, and Redis; for other protocols, write a Go handler (see: vmreplay explain applications)"
+		return "requests to " + a.Subject + " cannot be stubbed: stubs support only HTTP, gRPC, SQL through database/sql, and Redis; for other protocols, fake the function that makes the call (see: vmreplay fake --help)"
 	case BrokenApplication:
 		return fmt.Sprintf("the fake application %s failed, and refused connections from then on: %s", a.Subject, strings.Join(a.Names, "; "))
 	case UnansweredExec:
