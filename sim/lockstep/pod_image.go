@@ -122,16 +122,27 @@ func isBelow(name, folder string) bool {
 }
 
 // absolute makes a container path absolute. A relative path is resolved against the container's
-// working directory if a mount or image file is there, and otherwise against the process's.
+// working directory if a mount or image file is there, and otherwise against the process's. The
+// same holds after filepath.Abs has put the process's directory in front of such a path.
 func (m *mounts) absolute(name string) string {
+	at, _ := syscall.Getwd() // on failure the path resolves against /, where it will not be found
 	if filepath.IsAbs(name) {
-		return filepath.Clean(name)
+		name = filepath.Clean(name)
+		if relative, below := strings.CutPrefix(name, at+"/"); below && at != "" && syscall.Lstat(name, new(syscall.Stat_t)) != nil {
+			return cmp.Or(m.inWorkingDir(relative), name)
+		}
+		return name
 	}
+	return cmp.Or(m.inWorkingDir(name), filepath.Join("/", strings.TrimPrefix(at, m.copies()), name))
+}
+
+// inWorkingDir resolves a relative path against the container's working directory. The result is ""
+// unless a mount or image file is there.
+func (m *mounts) inWorkingDir(name string) string {
 	if there := filepath.Join("/", m.workingDir, name); resolveUnder(m.hostPaths, there)+resolveUnder(m.image, there) != "" {
 		return there
 	}
-	at, _ := syscall.Getwd() // on failure the path resolves against /, where it will not be found
-	return filepath.Join("/", strings.TrimPrefix(at, m.copies()), name)
+	return ""
 }
 
 // resolveUnder maps name to a host path if it is a key of places or lies below one. Otherwise it

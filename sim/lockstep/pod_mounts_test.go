@@ -67,6 +67,11 @@ func TestRepositoryInAnImage(t *testing.T) {
 	read("/app/templates/widget.yaml", "old")
 	read("templates/widget.yaml", "old")
 	read("settings/a", "1")
+	absolute, err := filepath.Abs("templates/widget.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	read(absolute, "old")
 	read("widget.yaml", "old") // exists only in the process's working directory
 	if err := os.WriteFile(m.path(useOpenWrite, "templates/widget.yaml"), []byte("new"), 0o600); err != nil {
 		t.Error(err)
