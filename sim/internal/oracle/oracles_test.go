@@ -26,7 +26,7 @@ func TestPathIndependent(t *testing.T) {
 		{name: "updates wait for health", quirks: "never-ready gated", events: resized, exempt: oracle.UnhealthyBaseline},
 		{
 			name: "a Service need not wait for health", quirks: "never-ready gated", events: events(create("size: s, exposed: true"), edit("size: l")),
-			fails: "path-independent: changed Service spec.selector",
+			fails: "path-independent: changed Service spec.selector.size",
 		},
 		{name: "an unhealthy operator follows edits", quirks: "never-ready sticky", events: labels, fails: "path-independent: extra ConfigMap metadata.labels"},
 		{name: "invalid input beside a lasting error", quirks: "unanswered logs", events: events(create("size: s"), edit("size: bad")), exempt: oracle.InvalidInput},
