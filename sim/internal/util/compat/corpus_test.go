@@ -37,6 +37,7 @@ func TestReleasedFiles(t *testing.T) {
 				for name, value := range vars {
 					env.Setenv(name, value)
 				}
+				env.Setenv("RELEASE", filepath.Base(filepath.Dir(listing)))
 				return nil
 			},
 			Cmds: map[string]func(*testscript.TestScript, bool, []string){
@@ -76,7 +77,7 @@ func cmdExits(ts *testscript.TestScript, _ bool, args []string) {
 func cmdExtends(ts *testscript.TestScript, _ bool, args []string) {
 	var current, released any
 	ts.Check(json.Unmarshal([]byte(ts.ReadFile(args[0])), &current))
-	ts.Check(json.Unmarshal([]byte(ts.ReadFile(args[1])), &released))
+	ts.Check(json.Unmarshal([]byte(withCorrections(ts.Getenv("RELEASE")+"/"+ts.Name(), ts.ReadFile(args[1]))), &released))
 	if problem := missing("", released, current); problem != "" {
 		ts.Fatalf("%s: %s", args[1], problem)
 	}
