@@ -37,11 +37,11 @@ type oracle struct {
 // oracles lists the oracles by their order.
 var oracles []oracle
 
-// register adds an oracle. It has a result only so that a file can call it in a declaration.
-func register(o oracle) (none struct{}) {
+// register adds an oracle. Its result lets a file call it in a declaration.
+func register(o oracle) oracle { //nolint:unparam // a declaration needs a result, and discards it
 	oracles = append(oracles, o)
 	slices.SortFunc(oracles, func(a, b oracle) int { return cmp.Compare(a.order, b.order) })
-	return none
+	return o
 }
 
 // Summary returns a sentence that says what a violation of the named oracle means, or "" if there is no such oracle.

@@ -93,28 +93,48 @@ func (a *applications) variables(in *instance, call *lockstep.HandlerCall, at st
 	if err := in.initialize(); err != nil {
 		return nil, err
 	}
-	pods, peers, states := []any{}, []any{}, map[string]any{}
-	if in.pod != nil {
-		owner := a.world.systems.topOwner(in.pod)
-		for _, pod := range a.world.state.List(standin.KindPod, in.pod.Ref().Namespace) {
-			if !selects(in.app.Match, pod.Content()) {
-				continue
-			}
-			if peer := a.instanceIn(in.app, pod); peer != nil {
-				if err := peer.initialize(); err != nil {
-					return nil, err
-				}
-				pods, states[pod.Ref().Name] = append(pods, pod.Content()), peer.state
-				if a.world.systems.topOwner(pod) == owner {
-					peers = append(peers, pod.Content())
-				}
-			}
-		}
+	group, err := a.groupOf(in)
+	if err != nil {
+		return nil, err
 	}
 	return map[string]any{
-		"state": in.state, "shared": in.app.shared, "states": states, "pod": in.podContent(), "pods": pods, "peers": peers, "args": args, "now": now, "uptime": now.Sub(in.started),
+		"state": in.state, "shared": in.app.shared, "states": group.states, "pod": in.podContent(), "pods": group.pods, "peers": group.peers, "args": args, "now": now, "uptime": now.Sub(in.started),
 		"request": map[string]any{"method": call.Method, "path": at, "query": query, "body": decodedBody(call.Body)},
 	}, nil
+}
+
+// An instanceGroup holds the running instances of an application in one namespace.
+type instanceGroup struct {
+	// peers are those of the pods that have the same top-level owner as the instance that answers.
+	pods, peers []any
+	// states holds the state of each instance, by the name of its pod.
+	states map[string]any
+}
+
+// groupOf returns the group of an instance, which is empty if the instance has no pod.
+func (a *applications) groupOf(in *instance) (instanceGroup, error) {
+	g := instanceGroup{pods: []any{}, peers: []any{}, states: map[string]any{}}
+	if in.pod == nil {
+		return g, nil
+	}
+	owner := a.world.systems.topOwner(in.pod)
+	for _, pod := range a.world.state.List(standin.KindPod, in.pod.Ref().Namespace) {
+		if !selects(in.app.Match, pod.Content()) {
+			continue
+		}
+		other := a.instanceIn(in.app, pod)
+		if other == nil {
+			continue
+		}
+		if err := other.initialize(); err != nil {
+			return g, err
+		}
+		g.pods, g.states[pod.Ref().Name] = append(g.pods, pod.Content()), other.state
+		if a.world.systems.topOwner(pod) == owner {
+			g.peers = append(g.peers, pod.Content())
+		}
+	}
+	return g, nil
 }
 
 func (in *instance) podContent() map[string]any {

@@ -254,7 +254,8 @@ func TestWrittenFakesAreHealthyAndCompile(t *testing.T) {
 		t.Fatal(err)
 	}
 	text := read(t, filepath.Join(dir, "db/vmreplay_fakes.go"))
-	if diff := cmp.Diff(wantedFakes, text[strings.Index(text, "package db"):]); diff != "" {
+	_, body, _ := strings.Cut(text, "package db")
+	if diff := cmp.Diff(wantedFakes, "package db"+body); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)
 	}
 	build := exec.CommandContext(t.Context(), "go", "build", "-tags=vmreplay", "./db", "./web")
