@@ -33,7 +33,7 @@ func Misses(processes []string, r *sim.Result) (all []coverage.Miss) {
 		}
 		var m coverage.Miss
 		ref := engine.ParseKey(step.Point.Kind, step.Point.Object)
-		if at := slices.IndexFunc(r.Advice, func(a sim.Advice) bool { return asks(step.Point, a) }); at >= 0 {
+		if at := slices.IndexFunc(r.Advice, func(a sim.Advice) bool { return Asks(step.Point, a) }); at >= 0 {
 			m.Need = coverage.Need{Type: coverage.NeedsAnswer, Name: r.Advice[at].Subject}
 		} else if step.Class() == engine.ClassRefused {
 			m.Need = coverage.Need{Type: coverage.NeedsAnswer, Name: step.Point.Kind}

@@ -11,7 +11,7 @@ import (
 // Requests returns the indexes of the steps in which one of the processes asks what a stub answers, or would answer.
 func Requests(processes []string, run *engine.Trace, stub sim.Advice) (steps []int) {
 	for i := range run.Steps {
-		if p := run.Steps[i].Point; slices.Contains(processes, p.Process) && asks(p, stub) {
+		if p := run.Steps[i].Point; slices.Contains(processes, p.Process) && Asks(p, stub) {
 			steps = append(steps, i)
 		}
 	}

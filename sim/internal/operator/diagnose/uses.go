@@ -136,9 +136,9 @@ func calls(processes []string, run *engine.Trace, stub sim.Advice) (reconciling,
 		step := &run.Steps[i]
 		switch p := step.Point; {
 		case !slices.Contains(processes, p.Process):
-		case asks(p, stub) && i < firstWork:
+		case Asks(p, stub) && i < firstWork:
 			background[p.Action()] = true
-		case asks(p, stub):
+		case Asks(p, stub):
 			reconciling = reconciling || !background[p.Action()] && step.Raised < busyUntil[p.Process]
 		case p.Verb == engine.VerbDeliver && isWork(engine.ParseKey(p.Kind, p.Object), step.Revision),
 			slices.ContainsFunc(step.Changes, func(c engine.Change) bool { return isWork(c.Ref, c.After) }):
@@ -153,9 +153,9 @@ func isWork(ref engine.Ref, revision engine.Revision) bool {
 	return revision == nil || !check.Heartbeat(ref, revision.Content())
 }
 
-// asks reports whether a request is for a stub. A trace does not show the command of an exec request or the
+// Asks reports whether a request is for a stub. A trace does not show the command of an exec request or the
 // container of a log, so any such request counts.
-func asks(p engine.Point, stub sim.Advice) bool {
+func Asks(p engine.Point, stub sim.Advice) bool {
 	switch stub.Kind {
 	case sim.UnansweredHost, sim.UnsupportedProtocol:
 		return stub.Covers(p)

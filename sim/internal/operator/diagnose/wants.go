@@ -128,8 +128,9 @@ func (w *wantList) addMisses() {
 			}
 		}
 	}
+	idle := !w.writesOthers && !works(w.sample, w.result.Trace)
 	for _, read := range w.result.CacheReads {
-		if !read.Found && (read.Name != "" || read.Labels != "" && read.Fields == "" && !w.created[read.Kind] || w.isApplication(read.Kind) || w.isPartner(read)) {
+		if !read.Found && (read.Name != "" || read.Labels != "" && read.Fields == "" && !w.created[read.Kind] || w.isApplication(read.Kind) || idle && w.isPartner(read)) {
 			w.add(qualifiedKind(read), read.Namespace, read.Name, read.Labels)
 		}
 	}
@@ -140,11 +141,11 @@ func (w *wantList) isApplication(kind string) bool {
 	return (kind == "Deployment" || kind == "StatefulSet") && !w.created[kind]
 }
 
-// isPartner reports whether a read is for any object of a custom kind, by an operator that does nothing for the
-// sample. The sample then probably configures such an object, as a route does a gateway.
+// isPartner reports whether a read is for any object of a custom kind. If the operator does nothing for the
+// sample, the sample probably configures such an object, as a route does a gateway.
 func (w *wantList) isPartner(read lockstep.CacheRead) bool {
 	kind, _ := w.operator.KindCalled(qualifiedKind(read))
-	return kind.Custom && read.Fields == "" && !w.writesOthers && !works(w.sample, w.result.Trace)
+	return kind.Custom && read.Fields == ""
 }
 
 // watches reports whether the operator watches a kind. A list of such a kind only fills a cache.

@@ -30,15 +30,21 @@ func (p *proposer) flags(t *trial) (all []need) {
 		all = append(all, need{key: "flag " + f.Name, candidates: func() (candidates []candidate) {
 			for _, v := range o.FlagValues(f) {
 				c := withArgument(t, v.Arg, Guess{Why: v.From + ", because the operator exits without this flag"})
-				c.sufficient, c.usable = true, func(a *Attempt) bool {
-					return (a.Steps > 0 || a.exit() != nil) && (!a.exitsAtStart() || !o.Complains(a.output(), f))
-				}
+				c.sufficient, c.usable = true, endsComplaint(func(output []string) bool { return o.Complains(output, f) })
 				candidates = append(candidates, c)
 			}
 			return candidates
 		}})
 	}
 	return all
+}
+
+// endsComplaint returns the test of a guess for an operator that exits at its start. The guess is usable if the operator
+// starts, or if its output no longer has the complaint.
+func endsComplaint(complains func(output []string) bool) func(*Attempt) bool {
+	return func(a *Attempt) bool {
+		return (a.Steps > 0 || a.exit() != nil) && (!a.exitsAtStart() || !complains(a.output()))
+	}
 }
 
 // switches returns the need for a boolean flag with which the operator starts and reads the sample's kind.

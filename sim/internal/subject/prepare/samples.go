@@ -235,7 +235,7 @@ func (ch *Chooser) announce(sample *discover.Sample) {
 // maxDropped is how many of the guesses that did not help are named.
 const maxDropped = 6
 
-// reportDropped names the guesses that were tried in vain for a sample that is not ready. It is silent if the
+// reportDropped names the guesses that did not help a sample that is not ready. It is silent if the
 // search has run its course, and no guess has contradicted the others.
 func (ch *Chooser) reportDropped(best *Attempt) {
 	l := ch.ledgerOf(&best.Sample)

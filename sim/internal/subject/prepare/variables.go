@@ -16,9 +16,7 @@ func (p *proposer) variables(t *trial) (all []need) {
 	}
 	o := p.subject.Operator
 	for _, name := range discover.MissingVariables(o, t.output()) {
-		usable := func(a *Attempt) bool {
-			return (a.Steps > 0 || a.exit() != nil) && (!a.exitsAtStart() || !slices.Contains(discover.MissingVariables(o, a.output()), name))
-		}
+		usable := endsComplaint(func(output []string) bool { return slices.Contains(discover.MissingVariables(o, output), name) })
 		all = append(all, need{key: "variable " + name, candidates: func() (candidates []candidate) {
 			for _, v := range discover.VariableValues(o, name) {
 				g := Guess{Kind: GuessedVariable, Value: v.Arg, Text: "the variable " + v.Arg, Why: v.From + ", because the operator exits without it", Always: true}

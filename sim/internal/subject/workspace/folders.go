@@ -201,9 +201,12 @@ func (w *Folders) exportTrees() error {
 // KeepScenario protects the saved file of a scenario from RemoveOutdated if init has set up the folder, and reports
 // whether it did.
 func (w *Folders) KeepScenario(sc *workload.Scenario) bool {
+	if w.Keep == "" {
+		return false
+	}
 	path := filepath.Join(ScenariosIn(w.Keep), sc.Name+".yaml")
 	for _, needed := range []string{path, filepath.Join(w.Keep, prepare.InstalledFile)} {
-		if _, err := os.Stat(needed); err != nil || w.Keep == "" {
+		if _, err := os.Stat(needed); err != nil {
 			return false
 		}
 	}

@@ -130,7 +130,7 @@ func (q *inquiry) missingAnswer() Doubt {
 	return calls[len(calls)-1].obstacle().Doubt
 }
 
-// unhealthyReference doubts a failure of a sample that does not come to rest even without faults. Two runs then differ
+// unhealthyReference doubts a failure of a sample that does not converge even without faults. Two runs then differ
 // just because they end at different points of the cycle.
 func (q *inquiry) unhealthyReference() Doubt {
 	o := q.ref.Obstacle
@@ -140,7 +140,7 @@ func (q *inquiry) unhealthyReference() Doubt {
 	return o.Doubt
 }
 
-// unscheduledPod doubts that an operator should come to rest while the cluster has no place for its pods. Some
+// unscheduledPod doubts that an operator should converge while the cluster has no place for its pods. Some
 // operators replace such pods on purpose.
 func (q *inquiry) unscheduledPod() Doubt {
 	if o := q.run.unschedulable(); o != nil && (q.isUnrest() || q.is(oracle.RestartChangesNothing)) {

@@ -6,6 +6,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 )
 
@@ -23,7 +24,8 @@ func Unanswered(run *engine.Trace, advice []sim.Advice) (all []Call) {
 	dialed := map[string]bool{}
 	for i := range run.Steps {
 		step := &run.Steps[i]
-		if step.Exchange == nil || !slices.ContainsFunc(advice, func(a sim.Advice) bool { return lacksAnswer(step.Point, a) }) {
+		lacksAnswer := func(a sim.Advice) bool { return a.Kind != sim.BrokenApplication && diagnose.Asks(step.Point, a) }
+		if step.Exchange == nil || !slices.ContainsFunc(advice, lacksAnswer) {
 			continue
 		}
 		if len(step.Exchange.Callers) > 0 {
@@ -37,18 +39,6 @@ func Unanswered(run *engine.Trace, advice []sim.Advice) (all []Call) {
 		}
 	}
 	return all
-}
-
-func lacksAnswer(p engine.Point, a sim.Advice) bool {
-	switch a.Kind {
-	case sim.UnansweredHost, sim.UnsupportedProtocol:
-		return a.Covers(p)
-	case sim.UnansweredExec:
-		return p.Kind == "Pod" && p.Detail == "exec"
-	case sim.UnansweredLog:
-		return p.Kind == "Pod" && p.Detail == "log"
-	}
-	return false
 }
 
 // placesBefore returns the code that ran last before the request of a step arrived, the latest first.
