@@ -1,6 +1,7 @@
 package lockstep
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"maps"
@@ -71,8 +72,12 @@ func serve(t *testing.T, w *wire, programs map[string]Program) error {
 		if f.Begin == nil {
 			return errors.New("lockstep: expected a frame that begins a run, found another")
 		}
-		report, err := runBubble(w, f.Begin, Options{T: t, Programs: programs})
+		finishProfile, err := profileRun()
 		if err != nil {
+			return err
+		}
+		report, err := runBubble(w, f.Begin, Options{T: t, Programs: programs})
+		if err := cmp.Or(err, finishProfile()); err != nil {
 			return err
 		}
 		report.Branches = takeBranches()

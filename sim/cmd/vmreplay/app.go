@@ -32,6 +32,7 @@ type app struct {
 	reportSpecs    []string // the values of --report
 	deprecations   plan.Deprecations
 	uses           isolation.Log
+	profiler       profiler
 
 	// stderr is the standard error of the process, which receives the progress of builds even in tests.
 	stderr  io.Writer
@@ -65,6 +66,9 @@ func (a *app) main(args []string) int {
 	root := a.root()
 	root.SetArgs(append([]string{}, args...)) // nil would mean the arguments of the process
 	err := root.Execute()
+	if unwritten := a.profiler.finish(); unwritten != nil {
+		fmt.Fprintln(a.err, "--profile:", unwritten)
+	}
 	a.pulse.stop()
 	a.deprecations.Flush()
 	a.reportUses()
@@ -107,6 +111,7 @@ func (a *app) root() *cobra.Command {
 	root.SetOut(a.out)
 	root.SetErr(a.err)
 	versionFlag(root)
+	a.profiler.addFlag(root.PersistentFlags())
 	addGroup(root, "Find bugs in an operator", a.tryCommand(), a.fakeCommand(), a.reproduceCommand())
 	addGroup(root, "Check a change before it is merged", a.diffCommand(), a.gateCommand(), a.compareCommand())
 	addGroup(root, "Keep bugs fixed", a.initCommand(), a.runCommand(), a.matrixCommand(), a.listCommand())

@@ -127,6 +127,9 @@ func (a *app) prepare(c *cobra.Command, args []string) error {
 	if _, err := diskcache.Limit(); err != nil {
 		return err
 	}
+	if err := a.profiler.start(); err != nil {
+		return err
+	}
 	switch name := c.Name(); {
 	case name == "serve" || c.Parent() != nil && c.Parent().Name() == "serve":
 		a.onSignal(leaveToCommand)
