@@ -3,7 +3,7 @@
 // Command trybench measures what `vmreplay try` costs, beside an earlier version. It observes both from
 // outside, through /proc, and prints Markdown tables. Run it from the repository's root:
 //
-//	go run ./hack/trybench [-before BINARY] [-parts mistakes,cost,growth]
+//	go run ./hack/trybench [-before BINARY] [-parts mistakes,cost,heavy,growth]
 //	go run ./hack/trybench [-before BINARY] -operator DIR -- FLAGS OF TRY
 //
 // docs/results.md has the latest figures.
@@ -21,26 +21,33 @@ import (
 )
 
 // reference is the commit with which the current version is compared by default.
-const reference = "31cb0ce9"
+const reference = "9a7be061"
+
+// noBinary is the value of -before that measures only the current version.
+const noBinary = "none"
 
 func main() {
 	now := flag.String("now", "bin/vmreplay", "the binary to measure")
-	before := flag.String("before", "", "the binary to compare it with; by default, commit "+reference+" is built")
-	parts := flag.String("parts", "mistakes,cost,growth", "the tables to print")
+	before := flag.String("before", "", "the binary to compare it with, or "+noBinary+"; by default, commit "+reference+" is built")
+	parts := flag.String("parts", "mistakes,cost,heavy,growth", "the tables to print")
 	operator := flag.String("operator", "", "measure only the cost of this operator, with the arguments as flags of try")
+	b := &benchmark{out: os.Stdout, starts: map[[2]string]time.Duration{}, whole: map[target][]measurement{}}
+	flag.StringVar(&b.generated, "keep", "", "the folder in which the generated operators stay, for example to profile them")
 	flag.Parse()
-	if err := run(*before, *now, strings.Split(*parts, ","), *operator, flag.Args()); err != nil {
+	if err := b.run(*before, *now, strings.Split(*parts, ","), *operator, flag.Args()); err != nil {
 		fmt.Fprintln(os.Stderr, "trybench:", err)
 		os.Exit(1)
 	}
 }
 
-func run(before, now string, parts []string, operator string, flags []string) (err error) {
-	b := &benchmark{out: os.Stdout, starts: map[[2]string]time.Duration{}, whole: map[target]pair{}}
-	tables := map[string]func() error{"mistakes": b.mistakes, "cost": func() error { return b.cost(sizes) }, "growth": b.growth}
+func (b *benchmark) run(before, now string, parts []string, operator string, flags []string) (err error) {
+	tables := map[string]func() error{
+		"mistakes": b.mistakes, "growth": b.growth,
+		"cost": func() error { return b.cost(sizes) }, "heavy": func() error { return b.cost(heavy) },
+	}
 	for _, part := range parts {
 		if tables[part] == nil {
-			return fmt.Errorf("-parts: expected mistakes, cost or growth, found %q", part)
+			return fmt.Errorf("-parts: expected mistakes, cost, heavy or growth, found %q", part)
 		}
 	}
 	if before == "" {
@@ -48,13 +55,21 @@ func run(before, now string, parts []string, operator string, flags []string) (e
 			return err
 		}
 	}
-	for i, binary := range []string{before, now} {
-		if b.binaries[i], err = filepath.Abs(binary); err != nil {
+	for _, binary := range []string{before, now} {
+		if path, err := filepath.Abs(binary); err != nil {
 			return err
+		} else if binary != noBinary {
+			b.binaries = append(b.binaries, path)
 		}
 	}
 	if operator != "" {
-		return b.cost([]target{{filepath.Base(operator), operator, strings.Join(flags, " ")}})
+		return b.cost([]target{{name: filepath.Base(operator), dir: operator, flags: strings.Join(flags, " ")}})
+	}
+	if b.generated == "" {
+		if b.generated, err = os.MkdirTemp("", "trybench"); err != nil {
+			return err
+		}
+		defer os.RemoveAll(b.generated)
 	}
 	for _, part := range parts {
 		err = errors.Join(err, tables[part]())

@@ -24,6 +24,8 @@ type usage struct {
 	binary    string // their executable
 	peak      int64  // the largest resident size of vmreplay's process, in bytes
 	found     bool   // it has printed a finding
+	// report and log are its standard output and standard error, if it ran to its end.
+	report, log []byte
 }
 
 func (u usage) total() time.Duration { return u.own + u.operator + u.tools }
@@ -43,8 +45,9 @@ const pollInterval = 10 * time.Millisecond
 // observe runs a command in dir, and interrupts it once the end is reached.
 func observe(dir string, args []string, until end) (usage, error) {
 	var out output
+	var report bytes.Buffer
 	cmd := exec.Command(args[0], args[1:]...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &out, &out
+	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &report, &out
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(variable string) bool { // measure vmreplay's own settings
 		name, _, _ := strings.Cut(variable, "=")
 		return name == "GOGC" || name == "GOMEMLIMIT" || name == "GOMAXPROCS"
@@ -63,14 +66,14 @@ func observe(dir string, args []string, until end) (usage, error) {
 		}
 	}
 	err := cmd.Wait()
-	if code := cmd.ProcessState.ExitCode(); code != 0 && code != 1 { // 1 means findings
+	if code := cmd.ProcessState.ExitCode(); code != 0 && code != 1 && code != 3 { // 1 means findings, and 3 no verdict, as when --for is too short
 		return usage{}, fmt.Errorf("%s: %s: %w\n%s", dir, strings.Join(args, " "), err, out.text)
 	}
-	w.found = out.hasFinding()
+	w.found, w.report, w.log = out.hasFinding(), report.Bytes(), out.text
 	return w.usage, nil
 }
 
-// output collects what a command prints.
+// output collects what a command prints to standard error.
 type output struct {
 	mu   sync.Mutex
 	text []byte

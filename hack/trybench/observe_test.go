@@ -30,7 +30,7 @@ func TestMain(m *testing.M) {
 		child("list")
 		child("-test.run=x")
 		child("-test.run=x")
-		fmt.Print("\n1. a finding\n")
+		fmt.Fprint(os.Stderr, "\n1. a finding\n")
 		child("list")
 	default:
 		os.Exit(m.Run())

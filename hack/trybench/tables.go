@@ -5,146 +5,139 @@ package main
 import (
 	"errors"
 	"fmt"
-	"io"
-	"os/exec"
 	"slices"
 	"strings"
-	"time"
 )
 
-// A benchmark measures two binaries of vmreplay: the earlier one, and the current one.
-type benchmark struct {
-	out      io.Writer
-	binaries [2]string
-	// starts holds the CPU time that an operator's process needs before it reaches main, by vmreplay's
-	// binary and the operator's folder.
-	starts map[[2]string]time.Duration
-	whole  map[target]pair // the invocations that have run to their end
-}
+func (b *benchmark) line(cells ...string) { fmt.Fprintf(b.out, "| %s |\n", strings.Join(cells, " | ")) }
 
-// A pair holds a measurement of each binary.
-type pair [2]usage
-
-// measure invokes both binaries on a target. The operator is built beforehand.
-func (b *benchmark) measure(t target, until end) (p pair, err error) {
-	if known, ok := b.whole[t]; ok && until == atExit {
-		return known, nil
-	}
-	for i, binary := range b.binaries {
-		args := slices.Concat([]string{binary, "try", "--jobs", "1", "--upgrade-from", "none"}, strings.Fields(t.flags))
-		key := [2]string{binary, t.dir}
-		if _, built := b.starts[key]; !built {
-			if b.starts[key], err = build(t.dir, args); err != nil {
-				return p, err
-			}
-		}
-		if p[i], err = observe(t.dir, args, until); err != nil {
-			return p, err
-		}
-		p[i].start = time.Duration(p[i].processes) * b.starts[key]
-	}
-	if until == atExit {
-		b.whole[t] = p
-	}
-	return p, nil
-}
-
-// build lets try build the operator, and measures the start of its process.
-func build(dir string, args []string) (time.Duration, error) {
-	u, err := observe(dir, args, atOperator)
-	if err != nil {
-		return 0, err
-	}
-	if u.binary == "" {
-		return 0, fmt.Errorf("%s: expected try to start the operator, found no such process", dir)
-	}
-	starts := make([]time.Duration, 9)
-	for i := range starts {
-		cmd := exec.Command(u.binary, "-test.run=^$")
-		if err := cmd.Run(); err != nil {
-			return 0, fmt.Errorf("%s: starting the operator without running main: %w", dir, err)
-		}
-		starts[i] = cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
-	}
-	slices.Sort(starts)
-	return starts[len(starts)/2], nil
-}
-
+// header begins a table with some columns, which those of row follow.
 func (b *benchmark) header(columns ...string) {
-	fmt.Fprintf(b.out, "\n| %s |\n|%s\n", strings.Join(columns, " | "), strings.Repeat("---|", len(columns)))
+	if len(b.binaries) == 1 {
+		columns = append(columns, "Now")
+	} else {
+		columns = append(columns, "Before", "Now", "Ratio")
+	}
+	fmt.Fprintln(b.out)
+	b.line(columns...)
+	fmt.Fprintf(b.out, "|%s\n", strings.Repeat("---|", len(columns)))
 }
 
-// row prints a figure of both binaries, and its ratio.
-func (b *benchmark) row(label, format string, before, now float64) {
-	fmt.Fprintf(b.out, "| %s | "+format+" | "+format+" | %.2f |\n", label, before, now, now/before)
+// row prints a figure of each binary, and the ratio if there are two.
+func (b *benchmark) row(label, format string, values []float64) {
+	cells := []string{label}
+	for _, v := range values {
+		cells = append(cells, fmt.Sprintf(format, v))
+	}
+	if len(values) == 2 && values[0] == 0 {
+		cells = append(cells, "")
+	} else if len(values) == 2 {
+		cells = append(cells, fmt.Sprintf("%.2f", values[1]/values[0]))
+	}
+	b.line(cells...)
+}
+
+// A figure is a row of a table.
+type figure struct {
+	name, format string
+	of           func(measurement) float64
+}
+
+func (f figure) values(measurements []measurement) (all []float64) {
+	for _, m := range measurements {
+		all = append(all, f.of(m))
+	}
+	return all
+}
+
+var (
+	totalCPU      = figure{"total CPU seconds", "%.1f", func(m measurement) float64 { return m.total().Seconds() }}
+	peakMemory    = figure{"peak memory, MB", "%.0f", func(m measurement) float64 { return float64(m.peak) / 1e6 }}
+	fieldsChanged = figure{"fields changed", "%.0f", func(m measurement) float64 { return float64(m.fieldsChanged) }}
+	historiesRun  = figure{"histories", "%.0f", func(m measurement) float64 { return float64(m.histories) }}
+)
+
+// costFigures are the rows that cost prints for each target.
+var costFigures = []figure{
+	fieldsChanged,
+	historiesRun,
+	{"histories per CPU minute", "%.1f", func(m measurement) float64 { return float64(m.histories) / m.total().Minutes() }},
+	totalCPU,
+	{"of these, the go command", "%.1f", func(m measurement) float64 { return m.tools.Seconds() }},
+	{"operator's processes", "%.0f", func(m measurement) float64 { return float64(m.processes) }},
+	{"total CPU / the operator's own", "%.2f", func(m measurement) float64 { return float64(m.total()) / float64(m.operator) }},
+	{"process start, % of total CPU", "%.0f", func(m measurement) float64 { return 100 * float64(m.start) / float64(m.total()) }},
+	peakMemory,
 }
 
 // mistakes prints the CPU time until the first finding for each planted mistake.
 func (b *benchmark) mistakes() error {
-	b.header("CPU seconds until it is found", "Before", "Now", "Ratio")
-	var sum [2]float64
+	b.header("CPU seconds until it is found")
+	sums := make([]float64, len(b.binaries))
 	var missed error
 	for _, t := range mistakes() {
-		p, err := b.measure(t, atFinding)
+		all, err := b.measure(t, atFinding)
 		if err != nil {
 			return err
 		}
-		if !p[0].found || !p[1].found {
-			missed = errors.Join(missed, fmt.Errorf("%s: expected a finding with %s; before: %t, now: %t", t.name, t.flags, p[0].found, p[1].found))
+		if i := slices.IndexFunc(all, func(m measurement) bool { return !m.found }); i >= 0 {
+			missed = errors.Join(missed, fmt.Errorf("%s: expected a finding with %s, but %s has none", t.name, t.flags, b.binaries[i]))
 			continue
 		}
-		before, now := p[0].total().Seconds(), p[1].total().Seconds()
-		b.row("`"+t.name+"`", "%.1f", before, now)
-		sum[0], sum[1] = sum[0]+before, sum[1]+now
+		b.row("`"+t.name+"`", totalCPU.format, totalCPU.values(all))
+		for i, m := range all {
+			sums[i] += totalCPU.of(m)
+		}
 	}
-	b.row("all", "%.1f", sum[0], sum[1])
+	b.row("all", totalCPU.format, sums)
 	return missed
 }
 
-// figures are the rows that cost prints for each target.
-var figures = []struct {
-	name, format string
-	of           func(usage) float64
-}{
-	{"total CPU seconds", "%.1f", func(u usage) float64 { return u.total().Seconds() }},
-	{"of these, the go command", "%.1f", func(u usage) float64 { return u.tools.Seconds() }},
-	{"operator's processes", "%.0f", func(u usage) float64 { return float64(u.processes) }},
-	{"total CPU / the operator's own", "%.2f", func(u usage) float64 { return float64(u.total()) / float64(u.operator) }},
-	{"process start, % of total CPU", "%.0f", func(u usage) float64 { return 100 * float64(u.start) / float64(u.total()) }},
-	{"peak memory, MB", "%.0f", func(u usage) float64 { return float64(u.peak) / 1e6 }},
-}
-
-// cost prints what whole invocations cost.
+// cost prints what whole invocations test, and what they cost.
 func (b *benchmark) cost(targets []target) error {
-	b.header("Operator", "Figure", "Before", "Now", "Ratio")
+	b.header("Operator", "Figure")
 	for _, t := range targets {
-		p, err := b.measure(t, atExit)
+		all, err := b.measure(t, atExit)
 		if err != nil {
 			return err
 		}
 		name := t.name
-		for _, f := range figures {
-			b.row(name+" | "+f.name, f.format, f.of(p[0]), f.of(p[1]))
+		for _, f := range costFigures {
+			b.row(name+" | "+f.name, f.format, f.values(all))
 			name = ""
 		}
 	}
 	return nil
 }
 
-// growth prints the cost of ten times the budget, and its ratio to that of the plain budget.
+// growth prints the figures of the plain operator, and the factors by which each tenfold target multiplies them. The
+// fields and histories show whether a small factor of the CPU time comes from less work.
 func (b *benchmark) growth() error {
-	once, err := b.measure(large, atExit)
+	once, err := b.measure(plain, atExit)
 	if err != nil {
 		return err
 	}
-	ten, err := b.measure(tenfold, atExit)
-	if err != nil {
-		return err
-	}
-	b.header("Ten times the budget", "Before", "Growth", "Now", "Growth")
+	b.header("Growth", "Figure")
+	figures := []figure{totalCPU, peakMemory, fieldsChanged, historiesRun}
+	name := plain.name
 	for _, f := range figures {
-		before, now := f.of(ten[0]), f.of(ten[1])
-		fmt.Fprintf(b.out, "| %s | "+f.format+" | %.2f | "+f.format+" | %.2f |\n", f.name, before, before/f.of(once[0]), now, now/f.of(once[1]))
+		b.row(name+" | "+f.name, f.format, f.values(once))
+		name = ""
+	}
+	for _, t := range tenfold {
+		ten, err := b.measure(t, atExit)
+		if err != nil {
+			return err
+		}
+		name := "ten times the " + t.name
+		for _, f := range figures {
+			factors := f.values(ten)
+			for i := range factors {
+				factors[i] /= f.of(once[i])
+			}
+			b.row(name+" | "+f.name, "× %.2f", factors)
+			name = ""
+		}
 	}
 	return nil
 }

@@ -98,7 +98,11 @@ func (cv *Coverage) Report(samples []*SampleHistories) *coverage.Report {
 	for _, k := range cv.kinds {
 		kind := coverage.Kind{Name: k.name, Readiness: k.Readiness}
 		for _, h := range samples {
-			if h.creation.Sample.GetKind() == k.name && h.Subject.FieldsTried() >= kind.FieldsTried {
+			if h.creation.Sample.GetKind() != k.name {
+				continue
+			}
+			kind.Histories += h.Subject.Tally.Histories
+			if h.Subject.FieldsTried() >= kind.FieldsTried {
 				kind.Fields, kind.FieldsTried = len(h.Subject.Fields), h.Subject.FieldsTried()
 			}
 		}

@@ -89,6 +89,8 @@ type Kind struct {
 	// Fields is the number of fields that histories can change, and FieldsTried how many they did.
 	Fields      int `json:"fields"`
 	FieldsTried int `json:"fieldsTried"`
+	// Histories counts the generated histories that ran without faults.
+	Histories int `json:"histories,omitempty"`
 }
 
 // Readiness is the State that an object reached, and what shows it.
