@@ -151,6 +151,9 @@ func (c *coordinator) step() error {
 	if c.turn.Done {
 		return nil
 	}
+	if err := c.applyPauses(); err != nil {
+		return err
+	}
 	return c.act()
 }
 

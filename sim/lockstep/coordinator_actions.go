@@ -40,6 +40,9 @@ func (c *coordinator) act() error {
 func (c *coordinator) distribute() (acting, leaving []*peer, _ error) {
 	for _, a := range c.turn.Actions {
 		s, err := c.route(&a)
+		if err == nil {
+			err = c.resume(s)
+		}
 		switch {
 		case err != nil:
 			return nil, nil, err

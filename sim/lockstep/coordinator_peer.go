@@ -25,6 +25,7 @@ type peer struct {
 	actions       []Action         // engine actions not yet sent to the peer
 	early         *Action          // the action that was sent ahead of time by dispatchEarly, or nil
 	awaitingReply bool             // a frame was sent and the reply has not been read
+	paused        bool             // the peer's timers do not fire; see pauser
 	closed        bool
 
 	priorLeaks, leaks string // the goroutines leaked by the child's previous run and by this run
@@ -50,7 +51,7 @@ func (s *peer) due() time.Duration {
 	switch {
 	case len(s.pending) > 0:
 		return s.pending[0].Now
-	case s.closed || s.next == unknownTimer:
+	case s.closed || s.paused || s.next == unknownTimer:
 		return never
 	}
 	return s.next
@@ -59,7 +60,7 @@ func (s *peer) due() time.Duration {
 // behind reports whether the peer must be advanced because one of its timers may fire by the time
 // at.
 func (s *peer) behind(at time.Duration) bool {
-	if s.closed || s.early != nil || len(s.pending) > 0 {
+	if s.closed || s.paused || s.early != nil || len(s.pending) > 0 {
 		return false
 	}
 	return s.next <= at && s.next != unknownTimer || s.next == unknownTimer && s.clock < at
@@ -68,7 +69,7 @@ func (s *peer) behind(at time.Duration) bool {
 // isIdle reports whether the peer has nothing to do or report up to the time at, unless it receives
 // an action.
 func (s *peer) isIdle(at time.Duration) bool {
-	return !s.closed && s.early == nil && len(s.pending) == 0 && s.clock <= at && !s.behind(at)
+	return !s.closed && !s.paused && s.early == nil && len(s.pending) == 0 && s.clock <= at && !s.behind(at)
 }
 
 // sendRequest sends a frame that expects a reply. It ignores EPIPE, because the following read

@@ -73,6 +73,7 @@ func (c *codec) frame(f *frame) {
 		sub(c, &f.Turn, func(t *Turn) {
 			list(c, &t.Actions, c.action)
 			number(c, &t.At)
+			c.flag(&t.Resume)
 			number(c, &t.Until)
 			number(c, &t.Lookahead)
 			c.flag(&t.Done)

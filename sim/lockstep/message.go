@@ -110,6 +110,9 @@ type Turn struct {
 	// do nothing before then. Engines leave it 0. Only the coordinator, which knows the programs'
 	// timers, sets it.
 	At time.Duration
+	// Resume says that the programs have been paused until At. Their timers that were due by then
+	// fire just after At. Only the coordinator sets it.
+	Resume bool
 	// Until is the time since the start of the run at which to call the engine again if nothing
 	// arrives earlier.
 	Until time.Duration

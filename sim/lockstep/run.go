@@ -240,6 +240,9 @@ func (r *run) loop() {
 		if !ok || turn.Done {
 			return
 		}
+		if turn.Resume {
+			postponeTimers(start.Add(turn.At + 1))
+		}
 		if r.failed = r.advanceTo(turn.At); r.failed != nil {
 			return
 		}

@@ -19,7 +19,11 @@ var timers struct {
 	// inTime is the offset of the runtime.timer behind a *time.Timer. The others are offsets of the
 	// runtime's fields of the same name.
 	inTime, ts, when, period, heap, timer uintptr
-	entry                                 uintptr // the size of a heap entry
+	// entryWhen is the offset of a heap entry's copy of when. earliest holds the offsets at which the heap caches
+	// the lowest when.
+	entryWhen uintptr
+	earliest  [2]uintptr
+	entry     uintptr // the size of a heap entry
 }
 
 // findTimers determines the offsets once per process, and verifies them by reading back a timer
@@ -38,6 +42,10 @@ func findTimers(t *testing.T) {
 		timers.ts, timers.when = field(timer.Type.Elem(), "ts").Offset, field(timer.Type.Elem(), "when").Offset
 		timers.period = field(timer.Type.Elem(), "period").Offset
 		timers.heap, timers.timer, timers.entry = heap.Offset, timer.Offset, heap.Type.Elem().Size()
+		timers.entryWhen = field(heap.Type.Elem(), "when").Offset
+		for i, name := range []string{"minWhenHeap", "minWhenModified"} {
+			timers.earliest[i] = field(field(bubble, "timers").Type, name).Offset
+		}
 		synctest.Test(t, func(*testing.T) {
 			due := time.Now().Add(3 * time.Second)
 			probe := newProbe()
@@ -90,4 +98,27 @@ func nextTimer(probe *time.Timer, silent time.Duration) int64 {
 		}
 	}
 	return next
+}
+
+// postponeTimers makes the synctest bubble's timers that are due before the given time fire at that time.
+// Like nextTimer, it needs all other goroutines to be blocked. Raising all earlier times to one value
+// keeps the order of the heap.
+func postponeTimers(to time.Time) {
+	probe := newProbe()
+	defer probe.Stop()
+	raise := func(base unsafe.Pointer, offset uintptr) {
+		if when := (*int64)(unsafe.Add(base, offset)); *when != 0 {
+			*when = max(*when, to.UnixNano())
+		}
+	}
+	ts := *(*unsafe.Pointer)(unsafe.Add(unsafe.Pointer(probe), timers.inTime+timers.ts))
+	heap := *(*[]struct{})(unsafe.Add(ts, timers.heap))
+	for i := range uintptr(len(heap)) {
+		entry := unsafe.Add(unsafe.Pointer(unsafe.SliceData(heap)), i*timers.entry)
+		raise(entry, timers.entryWhen)
+		raise(*(*unsafe.Pointer)(unsafe.Add(entry, timers.timer)), timers.when)
+	}
+	for _, offset := range timers.earliest {
+		raise(ts, offset)
+	}
 }

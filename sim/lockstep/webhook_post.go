@@ -135,6 +135,9 @@ func (c *coordinator) isDown() bool {
 }
 
 func (c *coordinator) postTo(s *peer, request Letter) (*Letter, error) {
+	if err := c.resume(s); err != nil {
+		return nil, err
+	}
 	if s.clock < c.now { // first advance the peer's clock to the time of the request
 		s.until = c.now
 		if err := c.exchangeAll([]*peer{s}, func(*peer) *frame { return &frame{Turn: &Turn{Until: c.now}} }); err != nil {

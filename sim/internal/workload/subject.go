@@ -38,6 +38,8 @@ type Subject struct {
 	Work []time.Duration
 	// IdleStepsPerHour is the operator's activity after convergence.
 	IdleStepsPerHour int
+	// Polls reports that the operator keeps making requests after convergence, which change nothing.
+	Polls bool
 }
 
 // A Pod stands for the pods of one workload.
@@ -88,7 +90,7 @@ func (s *Subject) Observe(run *engine.Trace) {
 	started := map[engine.Ref]time.Duration{}
 	var created []engine.Ref
 	var writes []time.Duration
-	idleSince := run.End - time.Minute
+	s.observeIdle(run)
 	for _, c := range run.Given {
 		if c.Ref.Kind == "Node" && !slices.Contains(s.Nodes, c.Ref.Name) {
 			s.Nodes = append(s.Nodes, c.Ref.Name)
@@ -98,9 +100,6 @@ func (s *Subject) Observe(run *engine.Trace) {
 		step := &run.Steps[i]
 		ours := slices.Contains(s.Processes, step.Point.Process)
 		s.ReadsNodes = s.ReadsNodes || ours && step.Point.Kind == "Node"
-		if step.At > idleSince {
-			s.IdleStepsPerHour += int(time.Hour / time.Minute)
-		}
 		for _, c := range step.Changes {
 			if delete(last, c.Ref); c.After == nil || step.At < s.Created || check.Heartbeat(c.Ref, c.After.Content()) {
 				continue

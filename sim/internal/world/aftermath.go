@@ -23,9 +23,15 @@ type Aftermath struct {
 // of the checks, then the restart probe.
 type ending struct {
 	options Options
+	at      time.Duration // when the run ends, unless it is extended
 	waited  bool
 	result  *Result // the result before the probe; nil until the probe begins
 	probe   oracle.Probe
+}
+
+func (e *ending) extend(run *engine.Engine, by time.Duration) {
+	e.at += by
+	run.Extend(by)
 }
 
 // startupRequests and startupTime bound the work of a controller that starts: its lists, and its first
@@ -44,7 +50,7 @@ func (w *World) proceed() bool {
 		return false
 	case o.Aftermath.Wait > 0 && !e.waited:
 		e.waited = true
-		w.Engine.Extend(o.Aftermath.Wait)
+		e.extend(w.Engine, o.Aftermath.Wait)
 		if o.Aftermath.Restart {
 			w.restartControllers()
 		}
@@ -59,7 +65,7 @@ func (w *World) proceed() bool {
 	default:
 		return false
 	}
-	w.Engine.Extend(w.restartTime())
+	e.extend(w.Engine, w.restartTime())
 	w.restartControllers()
 	return true
 }

@@ -106,7 +106,7 @@ func runOnce(t *testing.T, story *Story, variant string, o Options) *Result {
 		if broken != nil {
 			return finishedEngine{}
 		}
-		return w
+		return w.driver()
 	}, lockstep.Options{
 		T: t, Programs: programs(story, variant, o), Stuck: o.Stuck, Seed: o.Seed, Chances: fault.Chances(o.schedule(story, variant)),
 		Callers: o.Exchanges, MayStay: story.Given.Leaks, StreamedLists: story.streamsLists(), KubeControllers: kubeControllers(o.schedule(story, variant)),

@@ -106,7 +106,7 @@ func (s *Simulator) Subjects() []Subject {
 
 // Settings returns the settings that scenarios may set, sorted by key.
 func (s *Simulator) Settings() []standin.Setting {
-	all := append(slices.Concat(apiSettings, clientSettings), profileSetting)
+	all := append(slices.Concat(apiSettings, clientSettings, pollingSettings), profileSetting)
 	for _, d := range s.fakes {
 		all = append(all, d.Settings...)
 	}

@@ -19,8 +19,9 @@ type timeline struct {
 	waiting  []int  // indexes of the events whose condition has not been true yet
 	tried    []bool // whether each event has been attempted
 	failures []problem
-	done     []oracle.Event // the events that were carried out, in order
-	last     time.Duration  // the time of the last event
+	done     []oracle.Event  // the events that were carried out, in order
+	last     time.Duration   // the time of the last event
+	planned  []time.Duration // the times for which events have been scheduled
 	delays   []informerDelay
 	// queued holds, for each object, a rejected event that will be retried and the events waiting
 	// behind it.
@@ -74,6 +75,7 @@ const userRetry = 5 * time.Second
 // schedule runs event i at the given time.
 func (s *timeline) schedule(i int, at time.Duration) {
 	ev := &s.world.Story.Timeline[i]
+	s.planned = append(s.planned, at)
 	point := ev.Point()
 	object := engine.ParseKey(point.Kind, point.Object)
 	s.world.Engine.After(point, at-s.world.Engine.Elapsed(), func() engine.Outcome {

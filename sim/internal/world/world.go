@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/world/polling"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -37,6 +38,7 @@ type World struct {
 	post         lockstep.Post // calls a process's HTTP server; nil outside a lockstep run
 	missingStubs []Advice      // commands and logs that no stub answered
 	ending       ending
+	skipper      *polling.Skipper // nil unless polls are skipped
 }
 
 // engineClock gives the API server the engine's clock. The indirection is needed because the server
@@ -50,10 +52,11 @@ func (w *engineClock) Wall() time.Time        { return w.engine.Wall() }
 // the API server rejects one of the scenario's objects, or if a fake cannot be built.
 func NewWorld(story *Story, variant string, start time.Time, o Options) (*World, error) {
 	w := &World{Story: story, Variant: variant, bound: o.Bound, exitHistories: map[string]*exitHistory{}, running: map[string]bool{}, ending: ending{options: o}}
+	w.ending.at = cmp.Or(o.end, story.Until+extraTime(story, variant, o))
 	clock := &engineClock{}
 	w.API, w.state = o.server(clock, w)
 	w.Engine = engine.New(engine.Config{
-		Seed: o.Seed, Start: start, End: cmp.Or(o.end, story.Until+extraTime(story, variant, o)), Server: w.API,
+		Seed: o.Seed, Start: start, End: w.ending.at, Server: w.API,
 		Call: w.call, Systems: w.serveExternal, Local: w.local, Observe: w.observe,
 		Schedule: o.schedule(story, variant), Kill: w.kill, Steal: w.steal, Exited: w.exited,
 		Callee: w.callee, RestartCallee: w.restartCallee,
@@ -191,6 +194,9 @@ func (w *World) local(system, op string) bool {
 
 // observe is called after every step.
 func (w *World) observe(step *engine.Step) {
+	if w.skipper != nil {
+		w.skipper.Observe(step)
+	}
 	if w.ending.result != nil { // the restart probe is no part of the scenario
 		return
 	}

@@ -6,20 +6,13 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	clusterstate "github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // LoopsEnd requires that no process keeps writing the same object, even slowly, as when every
 // reconcile updates the status and so triggers the next. Its keyword is noWriteLoop.
 type LoopsEnd struct{ Within time.Duration }
-
-// The number of identical writes allowed per minute. No-op writes have a higher limit because they
-// trigger no reconcile: a controller that polls every few seconds may write the same status each
-// time.
-const (
-	maxWritesPerMinute     = 10
-	maxNoOpWritesPerMinute = 60
-)
 
 var _ = syntax.Add[LoopsEnd](Words, syntax.Word{
 	Name: "noWriteLoop",
@@ -47,9 +40,9 @@ func (l *LoopsEnd) evaluate(a *settledPeriod) Result {
 		if !engine.IsWrite(s.Point.Verb) || !noOp && !slices.ContainsFunc(s.Changes, isSignificant) {
 			continue
 		}
-		name, pace := s.Point.Name(), maxWritesPerMinute
+		name, pace := s.Point.Name(), clusterstate.MaxWritesPerMinute(noOp)
 		if noOp {
-			name, pace = name+" (no-op)", maxNoOpWritesPerMinute
+			name += " (no-op)"
 		}
 		recent[name] = append(recent[name], s.At)
 		for s.At-recent[name][0] >= time.Minute {

@@ -31,6 +31,8 @@ type observer struct {
 	log func(at time.Duration, line *lockstep.Arrival)
 
 	world  *world.World
+	engine lockstep.Engine // the world, as lockstep runs it
+	paused func() []string
 	visits []visit
 	dated  int // the number of visits whose time is set
 	done   bool
@@ -47,7 +49,7 @@ func (o *observer) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lock
 			o.log(now, a)
 		}
 	}
-	turn := o.world.Quiesced(now, arrivals)
+	turn := o.engine.Quiesced(now, arrivals)
 	turn.Lookahead, o.done = 0, turn.Done
 	has := func(kind lockstep.ActionKind) bool {
 		return slices.ContainsFunc(turn.Actions, func(a lockstep.Action) bool { return a.Kind == kind })
@@ -57,7 +59,14 @@ func (o *observer) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lock
 }
 
 // Connect implements lockstep.Caller.
-func (o *observer) Connect(post lockstep.Post) { o.world.Connect(post) }
+func (o *observer) Connect(post lockstep.Post) {
+	if caller, ok := o.engine.(lockstep.Caller); ok {
+		caller.Connect(post)
+	}
+}
+
+// Paused tells lockstep which processes the world has paused.
+func (o *observer) Paused() []string { return o.paused() }
 
 // Discover implements lockstep.Discoverer.
 func (o *observer) Discover(a *lockstep.Arrival) lockstep.Action {
@@ -101,9 +110,9 @@ func (r *Replay) observe(seen *observer) *sim.Result {
 			options.Stuck = forever
 		}
 		return r.traced.Cases[0].Isolated(func(start time.Time) lockstep.Engine {
-			e := newEngine(start)
-			if seen.world, _ = e.(*world.World); seen.world == nil { // the scenario's initial state is invalid
-				return e
+			seen.engine = newEngine(start)
+			if seen.world, seen.paused = world.Of(seen.engine); seen.world == nil {
+				return seen.engine
 			}
 			return seen
 		}, options)
