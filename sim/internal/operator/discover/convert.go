@@ -17,12 +17,14 @@ func toStorageVersion(kind, o Object) Object {
 		return o
 	}
 	o.Unstructured = *o.DeepCopy()
-	versions, _, _ := unstructured.NestedSlice(kind.Object, "spec", "versions")
+	listed, _, _ := unstructured.NestedFieldNoCopy(kind.Object, "spec", "versions") // the schemas can have megabytes
+	versions, _ := listed.([]any)
 	for _, v := range versions {
 		if version, _ := v.(map[string]any); version["storage"] == true {
 			name, _ := version["name"].(string)
 			o.SetAPIVersion(o.GroupVersionKind().Group + "/" + name)
-			schema, _, _ := unstructured.NestedMap(version, "schema", "openAPIV3Schema")
+			found, _, _ := unstructured.NestedFieldNoCopy(version, "schema", schemaKey)
+			schema, _ := found.(map[string]any)
 			convertReferences(o.Object, schema)
 		}
 	}

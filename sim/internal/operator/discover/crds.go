@@ -102,7 +102,9 @@ func (repo *repository) addKustomizeLabels(crds []Object) {
 		}
 		same := func(o Object) bool { return o.GetKind() == crdKind && o.GetName() == d.GetName() }
 		if at := slices.IndexFunc(built[folder], same); at >= 0 {
-			crds[i].Unstructured = *d.DeepCopy()
+			meta, _, _ := unstructured.NestedMap(d.Object, "metadata") // a copy
+			crds[i].Object = maps.Clone(d.Object)
+			crds[i].Object["metadata"] = meta
 			crds[i].SetLabels(built[folder][at].GetLabels())
 		}
 	}

@@ -75,17 +75,37 @@ func buildKustomization(dir, folder string) (all []Object, omitted []string, err
 	if err != nil {
 		return nil, nil, err
 	}
+	disk := &offlineFS{FileSystem: filesys.MakeFsOnDisk(), root: root.String()}
+	if all, ok := buildFolded(disk, root.Join(folder), folder); ok {
+		return all, disk.omitted, nil
+	}
+	text, err := runKustomize(disk, root.Join(folder))
+	return ParseObjects(folder, text), disk.omitted, err
+}
+
+// buildFolded builds the folder at path without showing kustomize the schemas of CRDs. It returns false if the result
+// could differ from that of a plain build.
+func buildFolded(disk filesys.FileSystem, path, folder string) ([]Object, bool) {
+	folding := &foldingFS{FileSystem: disk, patched: map[string]bool{}}
+	for known := -1; known < len(folding.patched); { // kustomize reads a patch after the CRD that it changes
+		known, folding.blocks = len(folding.patched), map[string][]byte{}
+		if text, err := runKustomize(folding, path); err == nil && known == len(folding.patched) {
+			return folding.unfold(folder, text)
+		}
+	}
+	return nil, false
+}
+
+func runKustomize(disk filesys.FileSystem, path string) ([]byte, error) {
 	defer func(kept *os.File) { os.Stderr = kept }(os.Stderr)
 	os.Stderr = nil // kustomize prints deprecation warnings there, which do not concern vmreplay's user
 	options := krusty.MakeDefaultOptions()
 	options.LoadRestrictions = types.LoadRestrictionsNone
-	disk := &offlineFS{FileSystem: filesys.MakeFsOnDisk(), root: root.String()}
-	made, err := krusty.MakeKustomizer(options).Run(disk, root.Join(folder))
+	made, err := krusty.MakeKustomizer(options).Run(disk, path)
 	if err != nil {
-		return nil, disk.omitted, err
+		return nil, err
 	}
-	text, err := made.AsYaml()
-	return ParseObjects(folder, text), disk.omitted, err
+	return made.AsYaml()
 }
 
 // checkResourcesExist returns an error that names the first missing resource of a kustomization,
