@@ -9,3 +9,23 @@ func TestGCPercentKeepsTheHeapNearItsTarget(t *testing.T) {
 		}
 	}
 }
+
+func TestCachesEvictByTheirGrowthAndStayBounded(t *testing.T) {
+	const added, collections = cacheGrowth / 10, 1000
+	for _, fixed := range []uint64{0, 5 * cacheLimit} { // what stays live beside the caches
+		var floor, young, old, evictions uint64
+		for range collections {
+			var evict bool
+			young += added
+			if floor, evict = nextFloor(floor, fixed+young+old); evict {
+				young, old, evictions = 0, young, evictions+1
+			}
+			if young+old > cacheLimit+cacheGrowth+2*added {
+				t.Fatalf("beside %d bytes, the caches grew to %d", fixed, young+old)
+			}
+		}
+		if evictions > collections/9 {
+			t.Errorf("beside %d bytes, %d of %d collections evicted", fixed, evictions, collections)
+		}
+	}
+}

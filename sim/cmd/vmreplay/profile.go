@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"runtime/pprof"
 
 	"github.com/spf13/pflag"
@@ -28,6 +29,7 @@ func (p *profiler) addFlag(f *pflag.FlagSet) {
 // start starts the CPU profile, if the flag is set.
 func (p *profiler) start() (err error) {
 	if p.folder == "" {
+		runtime.MemProfileRate = 0 // sampling allocations takes one percent of a search
 		return nil
 	}
 	if p.folder, err = filepath.Abs(p.folder); err == nil {
