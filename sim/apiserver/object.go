@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
@@ -52,6 +53,9 @@ var _ engine.Revision = (*Object)(nil)
 // newObject wraps content and sets its resourceVersion. The metadata must hold the object's name
 // and must not be shared yet.
 func newObject(res *resource, content map[string]any, version uint64) *Object {
+	if res.gk == crdKind {
+		frozen.Freeze(content)
+	}
 	meta := child(content, "metadata")
 	meta["resourceVersion"] = strconv.FormatUint(version, 10)
 	ref := engine.Ref{Kind: res.key, Namespace: text(meta, "namespace"), Name: text(meta, "name")}

@@ -3,11 +3,14 @@ package apiserver
 import (
 	"errors"
 	"net/http"
+	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/mergepatch"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/outline"
 )
 
 // applyStrategicPatch applies a strategic merge patch, which merges lists by the keys that the Go
@@ -18,7 +21,7 @@ func applyStrategicPatch(old *Object, data []byte) (map[string]any, error) {
 		return nil, err
 	}
 	// Pass a deep copy, because the strategicpatch library modifies its arguments.
-	merged, err := strategicpatch.StrategicMergeMapPatch(runtime.DeepCopyJSON(old.content), patch, old.res.New())
+	merged, err := strategicpatch.StrategicMergeMapPatch(copyForPatch(old), patch, old.res.New())
 	switch {
 	case err == nil:
 		return merged, nil
@@ -30,4 +33,14 @@ func applyStrategicPatch(old *Object, data []byte) (map[string]any, error) {
 		return nil, unprocessable(err)
 	}
 	return nil, apierrors.NewGenericServerResponse(http.StatusInternalServerError, "", old.res.gr, old.ref.Name, err.Error(), 0, false)
+}
+
+// copyForPatch returns a deep copy of an object's content. The copy of a CRD shares the entries of spec.versions,
+// which hold the schemas: that list has no merge key, so a patch can only replace it.
+func copyForPatch(o *Object) map[string]any {
+	if o.res.gk != crdKind {
+		return runtime.DeepCopyJSON(o.content)
+	}
+	rest := runtime.DeepCopyJSON(outline.WithVersions(o.content, nil))
+	return outline.WithVersions(rest, slices.Clone(outline.Versions(o.content)))
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/outline"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
 )
 
 // Update replaces an object, or the part that a subresource such as "status" covers. If content has
@@ -114,6 +115,9 @@ func (s *Server) update(old *Object, content map[string]any, w write) (*Object, 
 // applyRules defaults and validates an update.
 func (s *Server) applyRules(old *Object, next map[string]any, subresource string) (kind.Result, error) {
 	rules := old.res.Rules
+	if old.res.gk == crdKind {
+		frozen.Freeze(next) // other runs send the same request, and share its decoded body
+	}
 	if old.res.gk != crdKind || outline.SchemaKey(next) != outline.SchemaKey(old.content) {
 		return rules.Update(next, old.State(), subresource, s.allocated(old.res, old.ref))
 	}

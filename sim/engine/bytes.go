@@ -1,6 +1,10 @@
 package engine
 
-import "net/http"
+import (
+	"net/http"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
+)
 
 // defaultBytes is the default of Limits.Bytes. The trace keeps every revision, decoded and encoded, so the process
 // needs several times as much memory.
@@ -8,12 +12,13 @@ const defaultBytes = 64 << 20
 
 // sizeOf approximates the length of a decoded JSON value's encoding, at a fraction of the cost of encoding it.
 func sizeOf(value any) (bytes int) {
-	const punctuation, scalar = 4, 4
+	const scalar = 4
 	switch value := value.(type) {
 	case map[string]any:
-		for key, item := range value {
-			bytes += punctuation + len(key) + sizeOf(item)
+		if frozen.IsSchema(value) {
+			return int(frozen.Derive(value, sizeOfEntries))
 		}
+		return int(sizeOfEntries(value))
 	case []any:
 		for _, item := range value {
 			bytes += punctuation + sizeOf(item)
@@ -22,6 +27,19 @@ func sizeOf(value any) (bytes int) {
 		return len(value)
 	default:
 		return scalar
+	}
+	return bytes
+}
+
+// punctuation is what sizeOf counts for the quotes and separators of an entry or item.
+const punctuation = 4
+
+// A byteCount is a result of sizeOf.
+type byteCount int
+
+func sizeOfEntries(m map[string]any) (bytes byteCount) {
+	for key, item := range m {
+		bytes += byteCount(punctuation + len(key) + sizeOf(item))
 	}
 	return bytes
 }

@@ -5,6 +5,8 @@ import (
 	"hash/maphash"
 	"math"
 	"math/bits"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
 )
 
 // A Hash is a fingerprint of a byte string or of an object's content. Two different values collide
@@ -38,11 +40,10 @@ func Content(v any) Hash {
 		}
 		return mix(ofFraction, Hash(math.Float64bits(x)))
 	case map[string]any:
-		sum := Hash(len(x))
-		for key, value := range x {
-			sum += mix(ofString(key), Content(value))
+		if frozen.IsSchema(x) {
+			return frozen.Derive(x, ofEntries)
 		}
-		return mix(ofMap, sum)
+		return ofEntries(x)
 	case []any:
 		all := ofList
 		for _, value := range x {
@@ -51,6 +52,14 @@ func Content(v any) Hash {
 		return all
 	}
 	panic(fmt.Sprintf("recent: content holds a %T, which is not decoded JSON", v))
+}
+
+func ofEntries(m map[string]any) Hash {
+	sum := Hash(len(m))
+	for key, value := range m {
+		sum += mix(ofString(key), Content(value))
+	}
+	return mix(ofMap, sum)
 }
 
 // These tags keep the hashes of other JSON types distinct from those of strings.

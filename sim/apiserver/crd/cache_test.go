@@ -105,3 +105,21 @@ func BenchmarkLoad(b *testing.B) {
 		}
 	}
 }
+
+func TestLoadsOfOneFileShareItsKinds(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	file := filepath.Join(t.TempDir(), "crd.yaml")
+	load := func(name string) apiserver.Resource {
+		if err := os.WriteFile(file, long(name), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		kinds, err := crd.Load(file)
+		if err != nil || len(kinds) != 1 || kinds[0].Kind != name {
+			t.Fatalf("want the kind %s, got %v, %v", name, kinds, err)
+		}
+		return kinds[0]
+	}
+	if first, _, again := load("shared"), load("changed"), load("shared"); first.Rules != again.Rules {
+		t.Error("the second load of a text would compile its schema again")
+	}
+}

@@ -21,6 +21,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/outline"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
 )
 
 // crdRules returns the rules for CRD objects themselves. They reject non-structural schemas, and
@@ -102,6 +103,7 @@ func resourceOf(d *definition, whole func() (*definition, error)) (kind.Resource
 	var r kind.Resource
 	accepted := sync.OnceValue(func() map[string]any {
 		content := acceptedCRD(whole)
+		frozen.Freeze(content)
 		if content["spec"] != nil { // a client can now write the CRD back
 			(&validCRD{kind: r, brief: d, whole: whole}).remember(content)
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
+	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
 // Load returns the kinds of all CRDs in the given files, and in the .yaml, .yml and .json files
@@ -21,7 +22,7 @@ func Load(paths ...string) ([]kind.Resource, error) {
 	var l loader
 	for _, path := range paths {
 		before := l.seen()
-		err := manifest.Files(path, l.read)
+		err := manifest.Files(path, l.readFile)
 		if err != nil {
 			return nil, err
 		}
@@ -87,15 +88,40 @@ func (l *loader) result() ([]kind.Resource, error) {
 	return l.found, nil
 }
 
-func (l *loader) read(file string, text []byte) {
-	all, known := readCache(text)
-	if !known {
-		before := len(l.strictErrors) + len(l.problems) + len(l.patches)
-		all = l.parse(file, text)
-		if len(l.strictErrors)+len(l.problems)+len(l.patches) == before {
-			writeCache(text, all)
-		}
+// validFiles holds the CRDs of files by their text, because every scenario of a search loads the same files.
+var validFiles recent.Memo[recent.Hash, []loadedCRD]
+
+var errNotValid = errors.New("the text has problems or patches")
+
+// readFile is like read, but it decodes a valid text once, so that all loads share the compiled schemas.
+func (l *loader) readFile(file string, text []byte) {
+	all, err := validFiles.Get(recent.Text(text), func() ([]loadedCRD, error) { return new(loader).crdsOf(file, text) })
+	if err != nil {
+		all, _ = l.crdsOf(file, text) // l records the problems, under the name of this file
 	}
+	l.addAll(file, all)
+}
+
+func (l *loader) read(file string, text []byte) {
+	all, _ := l.crdsOf(file, text) // l records the problems
+	l.addAll(file, all)
+}
+
+// crdsOf returns the valid CRDs in a text, and errNotValid if it has recorded a problem or a patch.
+func (l *loader) crdsOf(file string, text []byte) ([]loadedCRD, error) {
+	if all, known := readCache(text); known {
+		return all, nil
+	}
+	before := len(l.strictErrors) + len(l.problems) + len(l.patches)
+	all := l.parse(file, text)
+	if len(l.strictErrors)+len(l.problems)+len(l.patches) > before {
+		return all, errNotValid
+	}
+	writeCache(text, all)
+	return all, nil
+}
+
+func (l *loader) addAll(file string, all []loadedCRD) {
 	for _, d := range all {
 		l.add(file, d)
 	}

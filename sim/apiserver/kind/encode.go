@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
 )
 
 // AppendJSON encodes decoded JSON (maps, slices, strings, booleans, int64, float64 and nil) and
@@ -28,6 +30,9 @@ func AppendJSON(dst []byte, v any) []byte {
 	case float64:
 		return append(dst, Marshal(x)...)
 	case map[string]any:
+		if frozen.IsSchema(x) {
+			return append(dst, frozen.Derive(x, func(m map[string]any) encoding { return appendMap(nil, m) })...)
+		}
 		return appendMap(dst, x)
 	case []any:
 		dst = append(dst, '[')
@@ -41,6 +46,9 @@ func AppendJSON(dst []byte, v any) []byte {
 	}
 	panic(fmt.Sprintf("kind: content holds a %T, which is not decoded JSON", v))
 }
+
+// An encoding is the JSON text of a frozen schema.
+type encoding []byte
 
 func appendMap(dst []byte, m map[string]any) []byte {
 	var few [16]string // avoids an allocation for the usual small maps

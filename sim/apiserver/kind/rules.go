@@ -19,6 +19,7 @@ import (
 	"k8s.io/apiserver/pkg/warning"
 	"k8s.io/klog/v2"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
@@ -261,6 +262,9 @@ func containsNow(content any) (found bool) {
 func eachTime(content any, do func(in map[string]any, key string)) {
 	switch x := content.(type) {
 	case map[string]any:
+		if frozen.IsSchema(x) && !bool(frozen.Derive(x, hasTimes)) {
+			return
+		}
 		for key, value := range x {
 			if _, isText := value.(string); isText && timeFields[key] {
 				do(x, key)
@@ -273,6 +277,16 @@ func eachTime(content any, do func(in map[string]any, key string)) {
 			eachTime(value, do)
 		}
 	}
+}
+
+// A timed is true for a schema with a timestamp, which only a default or an example can be.
+type timed bool
+
+func hasTimes(schema map[string]any) (found timed) {
+	for _, content := range schema {
+		eachTime(content, func(map[string]any, string) { found = true })
+	}
+	return found
 }
 
 // timeFields are the fields in which strategies write timestamps.

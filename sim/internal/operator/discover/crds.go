@@ -16,6 +16,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
+	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
 )
 
 // findCRDs returns the CRDs of the operator's kinds, and messages for Operator.Missing. installed are the objects
@@ -41,6 +42,7 @@ func (repo *repository) crds(installed []Object) (all []Object, rejected []strin
 		if o.GetKind() != crdKind || len(names) == 0 || slices.ContainsFunc(all, same) || repo.locateObject(o).isExample() {
 			continue
 		}
+		frozen.Freeze(o.Object) // crd.Define hashes the CRD for every object that is validated
 		if _, err := crd.Define(o.Object); err != nil {
 			problems[o.GetName()] = cmp.Or(problems[o.GetName()], fmt.Sprintf("the CRD %s, which the API server rejects: %v", o.GetName(), err))
 			continue
