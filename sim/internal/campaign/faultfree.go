@@ -28,6 +28,8 @@ type Conditions struct {
 	Seeds   uint64
 	// extra is how much longer than the scenario each run lasts.
 	extra time.Duration
+	// maxSteps bounds each run; 0 means the engine's limit.
+	maxSteps int
 	// reported makes a failing check a finding.
 	reported bool
 }
@@ -145,8 +147,8 @@ func (ff *FaultFree) runSeries(sc *workload.Scenario, with Conditions) (result S
 func (ff *FaultFree) casesOf(l *Loaded, with Conditions) (all []Case) {
 	for seed := range with.Seeds {
 		all = append(all, Case{
-			Scenario: l, Seed: ff.Runner.Seed + seed, Latency: with.latency, Extra: with.extra,
-			Confirm: true, Recall: true, ForReports: true,
+			Scenario: l, Seed: ff.Runner.Seed + seed, Latency: with.latency, Extra: with.extra, MaxSteps: with.maxSteps,
+			Confirm: with.reported, Recall: true, ForReports: true,
 			Stacks: ff.Runner.NeedsStacks, Grants: ff.Permissions.ListUnused, Missing: l.missingCRDs(),
 		})
 	}

@@ -124,13 +124,13 @@ func (hs *Histories) LimitFor(budget int) int {
 
 // Run runs the histories that a round with the given budget adds.
 func (hs *Histories) Run(budget int) error {
-	return hs.RunUpTo(hs.LimitFor(budget), budget)
+	return hs.RunBreadth(hs.LimitFor(budget), budget)
 }
 
-// RunUpTo is like Run, but stops when each kind has had n histories.
-func (hs *Histories) RunUpTo(n, budget int) error {
+// RunBreadth is like Run, but stops when each kind has had n histories, and each of its fields has been changed.
+func (hs *Histories) RunBreadth(n, budget int) error {
 	hs.Limit = hs.LimitFor(budget)
-	err := hs.Campaign.Run(hs.Scope.Context(), min(n, hs.Limit))
+	err := hs.Campaign.RunBreadth(hs.Scope.Context(), min(n, hs.Limit), hs.Limit)
 	hs.frozen, hs.Triage.Findings.Waived = n >= hs.Limit, hs.Campaign.Waived
 	return err
 }

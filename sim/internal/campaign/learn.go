@@ -182,7 +182,7 @@ func (l *Learner) Learn(sc *workload.Scenario) (ok bool, err error) {
 	bounds, tightened := check.Highest(process, runs, sc.Period), false
 	if !sc.Slow {
 		var others []*engine.Trace
-		if others, bounds, tightened, err = l.varyLatency(sc, bounds); err != nil {
+		if others, bounds, tightened, err = l.varyLatency(sc, bounds, len(runs[0].Steps)); err != nil {
 			return false, err
 		}
 		runs = append(runs, others...)
@@ -232,10 +232,11 @@ func (l *Learner) runOnce(sc *workload.Scenario) (ok bool, _ error) {
 // varyLatency runs a scenario with other latencies, for as long as the runs of a search last. A field that differs
 // between these runs must not become part of the expected state. varyLatency also lowers the bounds to the number of
 // objects that the operator needs with a fresh cache, because any further object is a duplicate. tightened reports
-// that a bound was lowered.
-func (l *Learner) varyLatency(sc *workload.Scenario, highest []check.Bound) (runs []*engine.Trace, bounds []check.Bound, tightened bool, err error) {
-	for _, seeds := range []uint64{1, 3} { // one run may need fewer objects by chance
-		fresh, err := l.FaultFree.Run(sc, Conditions{latency: freshCache, Seeds: seeds, extra: explore.OperatorBound})
+// that a bound was lowered. steps is the length of the normal run: a run that is many times longer is in a loop.
+func (l *Learner) varyLatency(sc *workload.Scenario, highest []check.Bound, steps int) (runs []*engine.Trace, bounds []check.Bound, tightened bool, err error) {
+	with := Conditions{latency: freshCache, extra: explore.OperatorBound, maxSteps: 1000 + 3*steps}
+	for _, with.Seeds = range []uint64{1, 3} { // one run may need fewer objects by chance
+		fresh, err := l.FaultFree.Run(sc, with)
 		if err != nil {
 			return nil, nil, false, err
 		}
@@ -246,7 +247,11 @@ func (l *Learner) varyLatency(sc *workload.Scenario, highest []check.Bound) (run
 			break
 		}
 	}
-	slow, err := l.FaultFree.Run(sc, Conditions{latency: slowServer, Seeds: 1, extra: explore.OperatorBound})
+	if sc.Period == 0 && l.lacksHealth(sc) { // it gets no final state
+		return runs, bounds, tightened, nil
+	}
+	with.latency, with.Seeds = slowServer, 1
+	slow, err := l.FaultFree.Run(sc, with)
 	return append(runs, slow.Traces...), bounds, tightened, err
 }
 

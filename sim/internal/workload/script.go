@@ -113,6 +113,9 @@ func (h *History) Script(t *Target) *Script {
 		} else {
 			step.Action.perform(s)
 		}
+		if s.absolute { // an impossible action must not move the later ones
+			s.now = max(s.now, s.Starts[i])
+		}
 	}
 	s.Until = (s.now + cmp.Or(h.Final, max(t.Settled-s.now, 0)+finalTime) + time.Second - 1).Truncate(time.Second)
 	s.Name = strings.Join(s.names, "-")

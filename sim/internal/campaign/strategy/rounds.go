@@ -104,7 +104,8 @@ func (rs *Rounds) searchInRounds() error {
 }
 
 // firstRound gives every scenario its runs without faults and a quick search. A long round, which has many histories,
-// begins with what finds most in each type of work: the previews of the searches, and the first histories.
+// begins with what finds most in each type of work: the first histories, which change every field, and then the
+// previews of the searches.
 func (rs *Rounds) firstRound() error {
 	budget := rs.searcher.Quick()
 	long := rs.histories.LimitFor(budget) > campaign.EarlyHistories
@@ -114,8 +115,8 @@ func (rs *Rounds) firstRound() error {
 	for _, step := range []func() error{
 		func() error { return rs.histories.Plan(rs.created) },
 		rs.runOnceEach,
+		func() error { return rs.histories.RunBreadth(campaign.EarlyHistories, budget) },
 		func() error { return onlyIf(long && !rs.outdated(), rs.previewCreations) },
-		func() error { return rs.histories.RunUpTo(campaign.EarlyHistories, budget) },
 		func() error { return onlyIf(long, func() error { return rs.searcher.Preview(searchEarlyNovel) }) },
 		rs.searchCreations,
 		rs.searcher.FinishPreviews,
@@ -158,6 +159,7 @@ func (rs *Rounds) outdated() bool { return rs.crds != len(rs.subject.Operator.CR
 // runOnceEach runs named scenarios before the generated histories, so that a failure which both show keeps
 // the ID that baselines know. It also tells the histories which code these scenarios cover.
 func (rs *Rounds) runOnceEach() error {
+	rs.histories.Campaign.Forecast(rs.histories.LimitFor(rs.searcher.Quick()))
 	for _, sc := range rs.created.Others {
 		k := rs.histories.Of(sc)
 		if k == nil || rs.subject.LeftOut(sc) || sc.Like != nil {

@@ -29,8 +29,9 @@ type batch struct {
 	edits   []edit
 }
 
-// maxBatch bounds the fields that one history changes.
-const maxBatch = 200
+// maxBatch bounds the fields that one history changes. maxMixedBatch is the bound for the edits of groups, of which
+// less is known.
+const maxBatch, maxMixedBatch = 200, 48
 
 // collect adds an edit to the batch of its effect.
 func (v *surveyor) collect(e edit, effect string) {
@@ -51,7 +52,11 @@ func (v *surveyor) queueBatches(priority workload.Priority) {
 			if b.removes != removals {
 				continue
 			}
-			for _, combined := range pack(b.edits, maxBatch) {
+			size := maxBatch
+			if b.effect == mixedEffects {
+				size = maxMixedBatch
+			}
+			for _, combined := range pack(b.edits, size) {
 				v.queueCombined(priority, combined.history())
 			}
 		}
@@ -69,8 +74,11 @@ func (v *surveyor) queueCombined(priority workload.Priority, h workload.History)
 func (v *surveyor) queueCombinedIn(shard Shard, priority workload.Priority, h workload.History) {
 	v.subject.tryLater(priority, shard, h, func(r *sim.Result) {
 		if paths := h.Paths(); len(paths) > 1 && (r == nil || inputWasInvalid(r) || hasFatalFailure(r)) {
-			v.queueCombinedIn(Shard{}, max(priority, workload.OtherSamples), h.Only(paths[:len(paths)/2]))
-			v.queueCombinedIn(Shard{}, max(priority, workload.OtherSamples), h.Only(paths[len(paths)/2:]))
+			if r != nil || !v.subject.queue.bounded { // otherwise the fields still lack their first pass
+				priority = max(priority, workload.OtherSamples)
+			}
+			v.queueCombinedIn(Shard{}, priority, h.Only(paths[:len(paths)/2]))
+			v.queueCombinedIn(Shard{}, priority, h.Only(paths[len(paths)/2:]))
 		}
 	})
 }
@@ -86,7 +94,7 @@ func pack(edits []edit, size int) (packed []edit) {
 		all := slices.Concat(e.from, e.to)
 		i := slices.IndexFunc(claims, func(c *claim) bool { return c.fields < size && c.allows(all) })
 		if i < 0 {
-			i, claims, packed = len(claims), append(claims, &claim{exact: map[string]*values.Change{}, above: map[string]bool{}}), append(packed, edit{})
+			i, claims, packed = len(claims), append(claims, newClaim()), append(packed, edit{})
 		}
 		claims[i].add(all, true)
 		claims[i].fields += max(len(e.from), len(e.to))
@@ -103,6 +111,8 @@ type claim struct {
 	above  map[string]bool
 	fields int
 }
+
+func newClaim() *claim { return &claim{exact: map[string]*values.Change{}, above: map[string]bool{}} }
 
 func (c *claim) add(changes []values.Change, own bool) {
 	for i, change := range changes {

@@ -64,7 +64,7 @@ type Subject struct {
 
 	host     Host
 	campaign *Campaign
-	queue    []task
+	queue    queue
 	spent    int // the cost of the tasks so far, in runs
 	random   *rand.Rand
 	// proposed holds the names of the proposals so far, and actions their actions, for chains.
@@ -79,19 +79,6 @@ type Subject struct {
 	// explained are the symptoms of the mistakes that were found.
 	explained []symptom
 }
-
-// A task is one history or survey, with what follows from its result.
-type task struct {
-	priority workload.Priority
-	do       func(context.Context) error
-	// history is the history that do runs first, or nil if that is not known yet.
-	history *workload.History
-	// foreign reports that another shard runs the history once the campaign is divided.
-	foreign bool
-}
-
-// urgent is the priority of a task that confirms a suspicion.
-const urgent workload.Priority = 0
 
 // runsPerChain is the ratio of all histories to chains. Chains never run out.
 const runsPerChain = 15
@@ -115,28 +102,61 @@ func (c *Campaign) Add(target *workload.Subject, host Host) *Subject {
 // Run runs histories, the most promising of all subjects first, until each subject has had about limit
 // runs or has none left, or until ctx ends. Runs that shrink a failure do not count.
 func (c *Campaign) Run(ctx context.Context, limit int) error {
+	return c.RunBreadth(ctx, limit, limit)
+}
+
+// RunBreadth is like Run, but stops a subject after early runs, or as soon as its fields have had their first pass.
+func (c *Campaign) RunBreadth(ctx context.Context, early, limit int) error {
 	for _, s := range c.Subjects {
-		s.later(workload.Chains, func(ctx context.Context) error { return s.chains(ctx, limit/runsPerChain) })
+		s.later(workload.Chains, func(ctx context.Context) error { return s.chains(ctx, early/runsPerChain) })
 	}
 	for ctx.Err() == nil {
-		var next *Subject
-		for _, s := range c.Subjects {
-			if len(s.queue) > 0 && s.spent < limit && s.Tally.Skipped[Inconclusive] < maxInconclusive && (next == nil || s.before(next)) {
-				next = s
-			}
-		}
+		next := c.next(early, limit)
 		if next == nil {
 			break
 		}
-		c.divided = c.divided || c.Shard.Count > 1 && next.spent >= c.Shard.Common
+		if c.Shard.Count > 1 && next.spent >= c.Shard.Common {
+			c.divide()
+		}
 		next.expect(next.upcoming(limit - next.spent))
-		t := next.queue[0]
-		next.queue = next.queue[1:]
-		if err := t.do(ctx); err != nil {
+		if err := next.queue.take(next.queue.next()).do(ctx); err != nil {
 			return err
 		}
 	}
+	return c.finishAnalyses(ctx)
+}
+
+// next returns the subject whose task is due, or nil.
+func (c *Campaign) next(early, limit int) (next *Subject) {
+	for _, s := range c.Subjects {
+		hasRunsLeft := s.spent < early || s.spent < limit && s.queue.hasBreadth()
+		if len(s.queue.tasks) > 0 && hasRunsLeft && s.Tally.Skipped[Inconclusive] < maxInconclusive && (next == nil || s.before(next)) {
+			next = s
+		}
+	}
+	return next
+}
+
+// finishAnalyses reports the failures that still wait for their share. After a time limit they are hardly shrunk.
+func (c *Campaign) finishAnalyses(ctx context.Context) error {
+	for _, s := range c.Subjects {
+		bounded := s.queue.bounded
+		s.queue.bounded = false
+		for len(s.queue.tasks) > 0 && s.queue.tasks[0].priority == analysis {
+			if err := s.queue.take(0).do(ctx); err != nil {
+				return err
+			}
+		}
+		s.queue.bounded = bounded
+	}
 	return nil
+}
+
+// Forecast lets the first subject's host begin its next histories, while the caller has other work.
+func (c *Campaign) Forecast(limit int) {
+	if s := c.next(limit, limit); s != nil {
+		s.expect(s.upcoming(limit - s.spent))
+	}
 }
 
 // maxInconclusive is the number of hung runs after which a subject gets no more. Each costs the time of
@@ -145,28 +165,26 @@ const maxInconclusive = 2
 
 // before reports whether s's next task precedes that of other. Subjects take turns within a priority.
 func (s *Subject) before(other *Subject) bool {
-	if a, b := s.queue[0].priority, other.queue[0].priority; a != b {
+	if a, b := s.queue.urgency(), other.queue.urgency(); a != b {
 		return a < b
 	}
 	return s.spent < other.spent
 }
 
 func (s *Subject) later(priority workload.Priority, do func(context.Context) error) {
-	s.enqueue(task{priority: priority, do: do})
+	s.queue.add(task{priority: priority, do: do})
 }
 
-// enqueue queues a task behind those of the same priority.
-func (s *Subject) enqueue(t task) {
-	i := slices.IndexFunc(s.queue, func(other task) bool { return other.priority > t.priority })
-	if i < 0 {
-		i = len(s.queue)
-	}
-	s.queue = slices.Insert(s.queue, i, t)
+// run runs a history on the host, and pays for it.
+func (s *Subject) run(h workload.History) (*sim.Result, error) {
+	r, err := s.host.Run(h)
+	s.queue.pay(h, r)
+	return r, err
 }
 
 // tryLater queues a history that the given shard runs, and passes the result of try to then, which may be nil.
 func (s *Subject) tryLater(priority workload.Priority, shard Shard, h workload.History, then func(*sim.Result)) {
-	s.enqueue(task{priority: priority, history: &h, foreign: !shard.owns(s, h), do: func(ctx context.Context) error {
+	s.queue.add(task{priority: priority, history: &h, foreign: !shard.owns(s, h), do: func(ctx context.Context) error {
 		if s.leaves(shard, h) {
 			return nil
 		}
@@ -180,5 +198,5 @@ func (s *Subject) tryLater(priority workload.Priority, shard Shard, h workload.H
 
 // Finished reports whether all histories of the subject have run, apart from further chains.
 func (s *Subject) Finished() bool {
-	return !slices.ContainsFunc(s.queue, func(t task) bool { return t.priority < workload.Chains })
+	return !slices.ContainsFunc(s.queue.tasks, func(t task) bool { return t.priority < workload.Chains })
 }

@@ -33,11 +33,12 @@ type Failure struct {
 	reversals int
 }
 
-// maxShrinkRuns bounds the runs that shrink one failure.
-const maxShrinkRuns = 60
-
-// maxShrinkSteps bounds the steps of those runs, if they are all as long as the first.
-const maxShrinkSteps = 150_000
+// The runs that shrink one failure are bounded by maxShrinkSteps, as if all were as long as the first, and their number
+// is between minShrinkRuns and maxShrinkRuns. The minimum suffices to find one field among maxMixedBatch.
+const (
+	minShrinkRuns, maxShrinkRuns = 20, 60
+	maxShrinkSteps               = 30_000
+)
 
 // maxInvestigations bounds the symptoms of one run that are shrunk.
 const maxInvestigations = 4
@@ -55,10 +56,11 @@ func (s *Subject) Reported(c *check.Result) {
 // An investigator finds the mistakes behind the failing histories of a subject.
 type investigator struct{ subject *Subject }
 
-// investigate attributes each symptom of a failing run to a mistake.
-func (in *investigator) investigate(ctx context.Context, h workload.History, r *sim.Result) error {
+// investigate attributes each symptom of a failing run to a mistake, and shrinks the history for up to left of them. If
+// shrinking has had its share of the cost, the rest becomes a task.
+func (in *investigator) investigate(ctx context.Context, h workload.History, r *sim.Result, left int) error {
 	s := in.subject
-	script, investigations := h.Script(&s.Target), 0
+	script := h.Script(&s.Target)
 	for _, sym := range s.symptomsOf(r) {
 		if slices.ContainsFunc(s.explained, func(known symptom) bool { return known.explains(sym) }) {
 			continue
@@ -72,10 +74,14 @@ func (in *investigator) investigate(ctx context.Context, h workload.History, r *
 			}
 			continue
 		}
-		investigations++
-		if investigations > maxInvestigations {
+		if left == 0 {
 			break
 		}
+		if s.queue.owesBreadth() {
+			s.later(analysis, func(ctx context.Context) error { return in.investigate(ctx, h, r, left) })
+			break
+		}
+		left, s.queue.inBreadth = left-1, false
 		if err := in.report(ctx, h, r, sym); err != nil {
 			return err
 		}
@@ -104,7 +110,7 @@ func (in *investigator) report(ctx context.Context, h workload.History, r *sim.R
 	s := in.subject
 	// A smaller first value turns a removal into an edit, which would be taken for another mistake.
 	removal := s.classify(sym, h.Script(&s.Target)).class == removalIgnored
-	h, r, err := s.shrink(ctx, h, r, min(maxShrinkRuns, maxShrinkSteps/len(r.Trace.Steps)), func(smaller workload.History, r *sim.Result) bool {
+	h, r, err := s.shrink(ctx, h, r, shrinkLimit(r), func(smaller workload.History, r *sim.Result) bool {
 		return slices.ContainsFunc(s.symptomsOf(r), sym.like) && (!removal || smaller.Script(&s.Target).Removal)
 	})
 	if err != nil {
@@ -141,6 +147,13 @@ func (in *investigator) report(ctx context.Context, h workload.History, r *sim.R
 		delete(s.campaign.mistakes, m)
 	}
 	return err
+}
+
+// shrinkLimit returns how many runs may shrink the history of a failing run. A run that takes many seconds gets fewer
+// than the minimum.
+func shrinkLimit(r *sim.Result) int {
+	affordable := maxShrinkSteps / len(r.Trace.Steps)
+	return min(max(affordable, minShrinkRuns), maxShrinkRuns, 5*maxShrinkSteps/len(r.Trace.Steps))
 }
 
 // list adds the field of a further symptom to a known mistake.

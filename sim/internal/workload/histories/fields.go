@@ -13,6 +13,9 @@ import (
 // which children each edit makes the operator write. Edits with the same effect are then combined in one
 // history, which the oracles evaluate. Combining other edits would hide bugs: a field that the operator
 // forgets to compare is still copied whenever another field makes it update the same child.
+//
+// If an edit for each field would cost too much, the first pass changes groups of fields instead, and splits the groups
+// that the operator does not accept. The fields then get their own edits in a later pass.
 
 // A probe is a walk through some values of a field, or of several fields at once. It starts and ends at
 // the sample.
@@ -24,6 +27,8 @@ type probe struct {
 	// sample has the field.
 	detail, present bool
 	effect          string
+	// members are the first probes of the fields in a group.
+	members []probe
 }
 
 // A surveyor plans the histories that test the fields of a subject.
@@ -31,6 +36,8 @@ type surveyor struct {
 	subject *Subject
 	// batches hold the edits that surveys have seen and that no history has evaluated yet.
 	batches []*batch
+	// alone holds the fields whose first probe has been evaluated.
+	alone map[*values.Field]bool
 	// details are the further probes of the fields that had an effect.
 	details []probe
 	// effects are the effects that some edit has had, and kinds the kinds that edits made the operator create.
@@ -42,55 +49,70 @@ type surveyor struct {
 }
 
 const (
-	// maxSingleFields is how many fields are surveyed one at a time. Further fields are surveyed in up to
-	// maxGroups groups.
+	// maxSingleFields is how many fields get edits of their own. Further fields are changed only in groups.
 	maxSingleFields = 240
-	maxGroups       = 60
-	// maxEarlyProbes is how many probes come before the actions of the cluster, which a large schema
-	// would otherwise crowd out.
-	maxEarlyProbes = 80
-	// maxSurveySteps bounds the edits of one survey, and editsPerRun is how many of them cost as much
-	// as one history.
-	maxSurveySteps = 40
-	editsPerRun    = 10
+	// breadthSteps is what the first pass over the fields of all subjects should cost, if each probe takes as many steps
+	// as the creation. The number of a subject's probes in that pass is between minProbes and maxProbes.
+	breadthSteps         = 24_000
+	minProbes, maxProbes = 24, 120
+	// cheapCreation is the length of a creation up to which a subject always gets maxProbes.
+	cheapCreation = 300
 )
 
 // planFields queues the surveys of all fields.
 func (v *surveyor) planFields() {
 	s := v.subject
-	v.effects, v.kinds, v.troubles = map[string]bool{}, map[string]bool{}, map[string]int{}
-	var probes []probe
-	var many, immutable []edit
-	seen := map[string]int{}
-	for i := range s.Fields {
-		f := &s.Fields[i]
-		switch {
-		case f.Immutable:
-			for _, c := range slices.Concat(f.Values[:min(len(f.Values), 1)], present(f.Minimal)) {
-				immutable = append(immutable, edit{from: []values.Change{c}})
+	v.effects, v.kinds, v.troubles, v.alone = map[string]bool{}, map[string]bool{}, map[string]int{}, map[*values.Field]bool{}
+	singles, affordable := v.singleProbes(), maxProbes
+	if s.creation.steps > cheapCreation {
+		affordable = max(breadthSteps/len(s.campaign.Subjects)/s.creation.steps, minProbes)
+	}
+	if len(singles) <= affordable && len(s.Fields) <= maxSingleFields {
+		v.start(workload.Fields, singles)
+		v.queueImmutable(workload.Environment)
+		return
+	}
+	s.queue.bounded = true
+	v.start(workload.Fields, v.groupProbes(affordable))
+	v.queueImmutable(workload.Fields)
+	s.later(workload.MoreFields, func(context.Context) error {
+		v.start(workload.MoreFields, slices.DeleteFunc(singles, func(p probe) bool { return v.alone[p.field] }))
+		return nil
+	})
+}
+
+// singleProbes returns the first probes of the mutable fields that get edits of their own.
+func (v *surveyor) singleProbes() (probes []probe) {
+	s, seen := v.subject, map[string]int{}
+	for i := range s.Fields[:min(len(s.Fields), maxSingleFields)] {
+		if s.Fields[i].Immutable {
+			continue
+		}
+		for _, p := range firstProbes(&s.Fields[i]) {
+			// A struct with one field and that field give the same object. The later probe is the narrower.
+			key := fmt.Sprint(values.MergePatch(s.Manifest, values.Apply(s.Manifest, p.states[0]...)))
+			if at, has := seen[key]; !has {
+				seen[key], probes = len(probes), append(probes, p)
+			} else if p.field != nil {
+				probes[at] = p
 			}
-		case i < maxSingleFields:
-			for _, p := range firstProbes(f) {
-				// A struct with one field and that field give the same object. The later probe is the narrower.
-				key := fmt.Sprint(values.MergePatch(s.Manifest, values.Apply(s.Manifest, p.states[0]...)))
-				if at, has := seen[key]; !has {
-					seen[key], probes = len(probes), append(probes, p)
-				} else if p.field != nil {
-					probes[at] = p
-				}
-			}
-		case len(f.Values) > 0:
-			many = append(many, edit{from: f.Values[:1]})
 		}
 	}
-	for _, group := range pack(many, len(many)/maxGroups+1) {
-		probes = append(probes, probe{states: [][]values.Change{group.from}})
+	return probes
+}
+
+// queueImmutable queues the creations that set the immutable fields.
+func (v *surveyor) queueImmutable(priority workload.Priority) {
+	var edits []edit
+	for _, f := range v.subject.Fields {
+		if f.Immutable {
+			for _, c := range slices.Concat(f.Values[:min(len(f.Values), 1)], present(f.Minimal)) {
+				edits = append(edits, edit{from: []values.Change{c}})
+			}
+		}
 	}
-	early := min(len(probes), maxEarlyProbes)
-	v.queueSurveys(workload.Fields, probes[:early])
-	v.queueSurveys(workload.MoreFields, probes[early:])
-	for _, group := range pack(immutable, maxImmutableBatch) {
-		v.queueCombined(workload.Environment, workload.History{Initial: group.from})
+	for _, group := range pack(edits, max(maxImmutableBatch, len(edits)/minProbes)) {
+		v.queueCombined(priority, workload.History{Initial: group.from})
 	}
 }
 
@@ -138,26 +160,4 @@ func present(c *values.Change) []values.Change {
 		return nil
 	}
 	return []values.Change{*c}
-}
-
-// queueSurveys queues as many surveys as the probes need, and then the histories for their edits.
-func (v *surveyor) queueSurveys(priority workload.Priority, probes []probe) {
-	if len(probes) == 0 {
-		return
-	}
-	v.subject.later(priority, func(ctx context.Context) error {
-		n, steps := 0, 0
-		for ; n < len(probes) && (n == 0 || steps+len(probes[n].states)+1 <= maxSurveySteps); n++ {
-			steps += len(probes[n].states) + 1
-		}
-		done, err := v.survey(ctx, probes[:n])
-		v.queueSurveys(priority, probes[done:])
-		if done == len(probes) {
-			v.queueBatches(priority)
-			details := v.details
-			v.details = nil
-			v.queueSurveys(workload.FieldDetails, details)
-		}
-		return err
-	})
 }

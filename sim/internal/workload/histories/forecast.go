@@ -22,7 +22,7 @@ func (s *Subject) expect(upcoming iter.Seq[workload.History]) {
 // upcoming yields the histories of the next n tasks, without those that will not run.
 func (s *Subject) upcoming(n int) iter.Seq[workload.History] {
 	return func(yield func(workload.History) bool) {
-		for _, t := range s.queue[:min(n, len(s.queue))] {
+		for _, t := range s.queue.likelyOrder()[:min(n, len(s.queue.tasks))] {
 			if t.history == nil || t.foreign && s.campaign.divided {
 				continue
 			}

@@ -99,7 +99,7 @@ func (s *Subject) try(ctx context.Context, h workload.History) (*sim.Result, err
 		return nil, nil
 	}
 	s.spent++
-	r, err := s.host.Run(h)
+	r, err := s.run(h)
 	if err != nil || ctx.Err() != nil {
 		return nil, err
 	}
@@ -116,7 +116,7 @@ func (s *Subject) try(ctx context.Context, h workload.History) (*sim.Result, err
 		return r, nil
 	}
 	s.Novel.followFailing(h, script, r)
-	return r, s.investigator.investigate(ctx, h, r)
+	return r, s.investigator.investigate(ctx, h, r, maxInvestigations)
 }
 
 // repeatsRecreation reports whether h would only show again, at the cost of a hot loop, that the operator

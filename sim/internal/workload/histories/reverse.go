@@ -22,7 +22,7 @@ func (in *investigator) ignoresEdits(h workload.History, sym symptom) (bool, err
 	if !ok || back.Script(&s.Target).Unusable {
 		return known, nil
 	}
-	r, err := s.host.Run(back)
+	r, err := s.run(back)
 	if err != nil {
 		return false, err
 	}

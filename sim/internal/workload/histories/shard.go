@@ -17,6 +17,14 @@ type Shard struct {
 	Common int
 }
 
+// divide ends the common runs. A shard does not know the cost of the others' runs, so no later order may depend on it.
+func (c *Campaign) divide() {
+	c.divided = true
+	for _, s := range c.Subjects {
+		s.queue.bounded = false
+	}
+}
+
 // owns reports whether a history of a subject belongs to the shard.
 func (shard Shard) owns(s *Subject, h workload.History) bool {
 	if shard.Count < 2 {

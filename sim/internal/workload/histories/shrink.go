@@ -101,7 +101,7 @@ func (t *hostTrial) Keeps(h workload.History) bool {
 		return false
 	}
 	var r *sim.Result
-	r, t.err = t.subject.host.Run(h)
+	r, t.err = t.subject.run(h)
 	if t.err != nil || !t.keeps(h, r) {
 		return false
 	}

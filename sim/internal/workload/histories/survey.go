@@ -11,9 +11,16 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
-// surveyInterval is the time between the edits of a survey. Within it, client-go retries a failing
-// reconcile 13 times.
-const surveyInterval = 45 * time.Second
+const (
+	// The time between the edits of a survey is between these bounds. The shorter lets a StatefulSet replace its pods
+	// one by one.
+	minInterval, maxInterval = 2 * time.Minute, 5 * time.Minute
+	// restlessInterval applies to an object that never comes to rest. Within it, client-go retries a failing reconcile
+	// 13 times.
+	restlessInterval = 45 * time.Second
+	// editsPerRun is how many edits of a survey count as one history.
+	editsPerRun = 10
+)
 
 // These bound the values that the operator does not accept and that get histories: in all, and with the
 // same error and effect.
@@ -22,44 +29,54 @@ const (
 	maxAlikeValues   = 2
 )
 
-// survey runs probes one after another in one run, and queues the histories that follow from them. It
-// reports nothing itself. It returns how many probes it has dealt with, which is at least one.
-func (v *surveyor) survey(ctx context.Context, probes []probe) (done int, _ error) {
-	s := v.subject
-	h := workload.History{Interval: surveyInterval}
+// surveyOf returns the history that makes the edits of some probes, one after another.
+func (v *surveyor) surveyOf(probes []probe) workload.History {
+	h := workload.History{Interval: v.subject.creation.interval}
 	for _, p := range probes {
 		for _, state := range p.states {
 			h.Steps = append(h.Steps, workload.Step{Action: workload.Edit{Changes: state}})
 		}
 		h.Steps = append(h.Steps, workload.Step{Action: workload.Revert{}})
 	}
+	return h
+}
+
+// survey runs probes one after another in one run, and queues the histories that follow from them. It reports nothing
+// itself. It returns the probes that need another survey: the halves of groups, and those that did not start from a
+// working object. The first probe is always dealt with.
+func (v *surveyor) survey(ctx context.Context, probes []probe) (again []probe, _ error) {
+	s, h := v.subject, v.surveyOf(probes)
 	s.spent += 1 + len(h.Steps)/editsPerRun
-	r, err := s.host.Run(h)
+	r, err := s.run(h)
 	if err != nil || ctx.Err() != nil {
-		return len(probes), err
+		return nil, err
 	}
 	s.Tally.Histories++
 	if why := skipReason(r); why == Unloadable || why == Inconclusive || len(r.Trace.Steps) == 0 {
 		if len(probes) == 1 || why == Inconclusive {
 			s.Tally.Skipped[why]++
-			return len(probes), nil
+			return nil, nil
 		}
-		return v.survey(ctx, probes[:len(probes)/2])
+		again, err = v.survey(ctx, probes[:len(probes)/2])
+		return append(again, probes[len(probes)/2:]...), err
 	}
 	before, windows := v.windowsOf(r, h.Script(&s.Target).Starts)
-	for _, p := range probes {
+	working, tooLarge := true, false
+	for i, p := range probes {
 		own := windows[:len(p.states)+1]
-		if done > 0 && !own[0].reached {
-			break
+		switch {
+		case i > 0 && (!own[0].reached || !working || tooLarge):
+			again = append(again, p)
+		case len(p.members) > 0 && own[0].refused():
+			again = append(again, v.halves(p)...)
+		default:
+			v.evaluate(p, before, own)
 		}
-		v.evaluate(p, before, own)
 		last := own[len(own)-1]
-		before, windows, done = last.state, windows[len(own):], done+1
-		if last.troubled || last.broke || slices.ContainsFunc(own, func(w window) bool { return w.tooLarge }) { // the later probes did not start from a working object
-			break
-		}
+		before, windows, working = last.state, windows[len(own):], !last.troubled && !last.broke
+		tooLarge = tooLarge || slices.ContainsFunc(own, func(w window) bool { return w.tooLarge })
 	}
-	return done, nil
+	return again, nil
 }
 
 // evaluate queues what follows from one probe. before is the state before it, and windows has one entry
@@ -69,6 +86,9 @@ func (v *surveyor) evaluate(p probe, before oracle.State, windows []window) {
 	states := slices.Concat([][]values.Change{nil}, p.states, [][]values.Change{nil})
 	ends := []oracle.State{before}
 	from, working, changes := states[0], true, 0
+	if p.field != nil {
+		v.alone[p.field] = true
+	}
 	for i, w := range windows {
 		e, evaluated := edit{from, states[i+1]}, true
 		ends = append(ends, w.state)
@@ -95,7 +115,7 @@ func (v *surveyor) evaluate(p probe, before oracle.State, windows []window) {
 		case earlier <= i || p.detail && i == 0 && !p.present: // a survey has shown what this edit does
 		case working && (!p.detail || changes == 0 || w.effect != p.effect):
 			changes++
-			v.collect(e, w.effect)
+			v.collect(e, p.batchOf(w.effect))
 			v.noteEffect(e, &w)
 			evaluated = false // it counts once its batch has run
 		}

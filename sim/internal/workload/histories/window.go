@@ -33,6 +33,9 @@ type window struct {
 	units []unit
 }
 
+// refused reports whether the object does not work with the window's edit, or does not get it.
+func (w *window) refused() bool { return !w.applied || w.tooLarge || w.broke || w.troubled }
+
 // A creationRun describes the run that only creates the object.
 type creationRun struct {
 	// kinds are the kinds that the operator creates.
@@ -43,11 +46,15 @@ type creationRun struct {
 	denied map[string]bool
 	// failed are the checks that fail even then.
 	failed []string
+	// steps is the length of the run, and interval the time that a survey gives each edit.
+	steps    int
+	interval time.Duration
 }
 
 func (s *Subject) creationOf(r *sim.Result) creationRun {
 	run := r.Trace
 	b := creationRun{failed: r.Failed(), kinds: map[string]bool{}, errors: map[string]bool{}, denied: map[string]bool{}}
+	b.steps, b.interval = len(run.Steps), s.intervalFor(run)
 	var whole window
 	s.observeSteps(&whole, run.Steps)
 	for _, kind := range whole.created {
@@ -66,6 +73,21 @@ func (s *Subject) creationOf(r *sim.Result) creationRun {
 	return b
 }
 
+// intervalFor returns how long an edit may take to converge: twice as long as the creation, because an edit may have
+// to stop the pods before it starts them. More time is of no use if the creation itself does not come to rest.
+func (s *Subject) intervalFor(creation *engine.Trace) time.Duration {
+	for i, step := range slices.Backward(creation.Steps) {
+		if !oracle.Wrote(creation.Steps[i:i+1], s.Processes) {
+			continue
+		}
+		if creation.End-step.At < restlessInterval {
+			return restlessInterval
+		}
+		return min(max(2*(step.At-s.Created).Round(time.Second), minInterval), maxInterval)
+	}
+	return minInterval
+}
+
 // loggedError returns the cause of an error that the operator logged, or "".
 func (s *Subject) loggedError(n *engine.Note) string {
 	if n.Source != lockstep.SourceLog || n.Op != "error" || !slices.Contains(s.Processes, n.Process) {
@@ -77,10 +99,10 @@ func (s *Subject) loggedError(n *engine.Note) string {
 // windowsOf splits a survey at the times of its edits. before is the state before the first.
 func (v *surveyor) windowsOf(r *sim.Result, starts []time.Duration) (before oracle.State, windows []window) {
 	s := v.subject
-	run := r.Trace
+	run, interval := r.Trace, s.creation.interval
 	ends := []time.Duration{starts[0] - 1}
 	for _, start := range starts {
-		ends = append(ends, start+surveyInterval-1)
+		ends = append(ends, start+interval-1)
 	}
 	states := state.StatesAt(run, s.Processes, ends)
 	windows = make([]window, len(starts))
@@ -88,21 +110,21 @@ func (v *surveyor) windowsOf(r *sim.Result, starts []time.Duration) (before orac
 		if t < starts[0] || t > ends[len(ends)-1] {
 			return &window{}
 		}
-		return &windows[(t-starts[0])/surveyInterval]
+		return &windows[(t-starts[0])/interval]
 	}
 	for i, start := range starts {
 		w := &windows[i]
 		w.reached, w.state = start <= run.End, states[i+1]
 		w.troubled = w.state.WorseThan(states[0])
-		steps := between(run.Steps, start, start+surveyInterval)
+		steps := between(run.Steps, start, start+interval)
 		s.observeSteps(w, steps)
 		w.tooLarge = remaining(steps) > maxObjects
-		w.units = s.unitsOf(r, "edit", start, start+surveyInterval)
+		w.units = s.unitsOf(r, "edit", start, start+interval)
 	}
 	for i := range run.Notes {
 		n := &run.Notes[i]
 		// An error that late in a window is no longer due to a conflict or a stale cache.
-		if text := s.loggedError(n); text != "" && !s.creation.errors[text] && (n.At-starts[0])%surveyInterval > surveyInterval/3 {
+		if text := s.loggedError(n); text != "" && !s.creation.errors[text] && (n.At-starts[0])%interval > interval/3 {
 			at(n.At).troubled = true
 			at(n.At).cause = text
 		}

@@ -1,0 +1,72 @@
+package histories
+
+import (
+	"context"
+
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+)
+
+// maxSurveySteps bounds the edits of one survey, and minSurveySteps is how many a survey gets before the rest is left
+// to another.
+const minSurveySteps, maxSurveySteps = 12, 40
+
+// A pass surveys some probes in waves. The surveys of a wave do not depend on each other, so they can run side by
+// side. The probes that a wave could not evaluate make up the next wave.
+type pass struct {
+	surveyor *surveyor
+	priority workload.Priority
+	// waves counts the waves that have ended, and running the surveys of the current wave that have not.
+	waves, running int
+	next           []probe
+}
+
+// start queues as many surveys as the probes need, and then the histories for their edits.
+func (v *surveyor) start(priority workload.Priority, probes []probe) {
+	if len(probes) > 0 {
+		(&pass{surveyor: v, priority: priority}).queueWave(probes)
+	}
+}
+
+func (p *pass) queueWave(probes []probe) {
+	size := maxSurveySteps
+	if p.surveyor.subject.queue.bounded { // several short surveys keep all cores busy, and lose less to a time limit
+		size = min(max(len(probes)/2, minSurveySteps), maxSurveySteps)
+	}
+	for len(probes) > 0 {
+		n, steps := 0, 0
+		for ; n < len(probes) && (n == 0 || steps+len(probes[n].states)+1 <= size); n++ {
+			steps += len(probes[n].states) + 1
+		}
+		p.queueSurvey(probes[:n])
+		probes = probes[n:]
+	}
+}
+
+func (p *pass) queueSurvey(probes []probe) {
+	v := p.surveyor
+	p.running++
+	v.subject.queue.add(task{priority: p.priority, history: new(v.surveyOf(probes)), do: func(ctx context.Context) error {
+		again, err := v.survey(ctx, probes)
+		p.next, p.running = append(p.next, again...), p.running-1
+		if p.running == 0 {
+			p.endWave()
+		}
+		return err
+	}})
+}
+
+// endWave queues the next wave, if there is one. Most edits are known after the first wave, so their histories need not
+// wait for the last.
+func (p *pass) endWave() {
+	v, next := p.surveyor, p.next
+	p.waves, p.next = p.waves+1, nil
+	if p.waves == 1 || len(next) == 0 {
+		v.queueBatches(p.priority)
+	}
+	p.queueWave(next)
+	if len(next) == 0 {
+		details := v.details
+		v.details = nil
+		v.start(workload.FieldDetails, details)
+	}
+}

@@ -1,0 +1,118 @@
+package histories
+
+import (
+	"context"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+)
+
+// A task is one history, survey or analysis, with what follows from its result.
+type task struct {
+	priority workload.Priority
+	do       func(context.Context) error
+	// history is the history that do runs first, or nil if that is not known yet.
+	history *workload.History
+	// foreign reports that another shard runs the history once the campaign is divided.
+	foreign bool
+}
+
+// isBreadth reports whether a task belongs to the first pass over the fields.
+func (t task) isBreadth() bool { return t.priority == workload.Fields }
+
+const (
+	// analysis is the priority of a task that shrinks and reports a failure, and urgent that of one that confirms a
+	// suspicion.
+	analysis workload.Priority = -1
+	urgent   workload.Priority = 0
+)
+
+// The cost of a run is counted in steps, so that the order of the tasks is the same on every machine.
+const (
+	// startCost stands for the start of the operator.
+	startCost = 100
+	// oracleRuns is how many runs of the same length a history takes with those of its oracles.
+	oracleRuns = 3
+	// breadthShare is how many times more the first pass over the fields may cost than all other tasks together.
+	breadthShare = 2
+)
+
+// A queue holds the tasks of a subject, ordered by their priorities.
+//
+// With a costly subject, that order alone would spend all the user's time on a few actions and on shrinking the first
+// failures. Until its fields have had their first pass, all other tasks therefore get a bounded share of the cost.
+type queue struct {
+	tasks []task
+	// bounded enables that share.
+	bounded bool
+	// breadthCost and otherCost are the costs so far. inBreadth says to which of them the current task adds.
+	breadthCost, otherCost int
+	inBreadth              bool
+}
+
+// add queues a task behind those of the same priority.
+func (q *queue) add(t task) {
+	i := slices.IndexFunc(q.tasks, func(other task) bool { return other.priority > t.priority })
+	if i < 0 {
+		i = len(q.tasks)
+	}
+	q.tasks = slices.Insert(q.tasks, i, t)
+}
+
+// hasBreadth reports whether the first pass over the fields is unfinished.
+func (q *queue) hasBreadth() bool { return slices.ContainsFunc(q.tasks, task.isBreadth) }
+
+// owesBreadth reports whether the other tasks have had their share, and must wait for the first pass over the fields.
+func (q *queue) owesBreadth() bool {
+	return q.bounded && q.breadthCost <= breadthShare*q.otherCost && q.hasBreadth()
+}
+
+// next returns the index of the task that is due. The queue must not be empty.
+func (q *queue) next() int {
+	if q.owesBreadth() {
+		return slices.IndexFunc(q.tasks, task.isBreadth)
+	}
+	return 0
+}
+
+// urgency returns the priority with which the task that is due competes with those of other subjects.
+func (q *queue) urgency() workload.Priority {
+	if q.owesBreadth() {
+		return urgent
+	}
+	return q.tasks[0].priority
+}
+
+// take removes and returns the task at an index.
+func (q *queue) take(i int) task {
+	t := q.tasks[i]
+	q.tasks, q.inBreadth = slices.Delete(q.tasks, i, i+1), t.isBreadth()
+	return t
+}
+
+// likelyOrder returns the tasks in the order in which they will probably be taken. It assumes that a task of the first
+// pass is followed by another.
+func (q *queue) likelyOrder() []task {
+	if !q.owesBreadth() {
+		return q.tasks
+	}
+	first := q.next()
+	return slices.Concat(q.tasks[first:], q.tasks[:first])
+}
+
+// pay adds the cost of a history's run, whose result may be nil.
+func (q *queue) pay(h workload.History, r *sim.Result) {
+	cost := startCost
+	if r != nil {
+		cost += len(r.Trace.Steps)
+	}
+	if h.Interval == 0 {
+		cost *= oracleRuns
+	}
+	if q.inBreadth {
+		q.breadthCost += cost
+	} else {
+		q.otherCost += cost
+	}
+}
