@@ -165,6 +165,9 @@ func (rs *Rounds) runOnceEach() error {
 		if k == nil || rs.subject.LeftOut(sc) || sc.Like != nil {
 			continue
 		}
+		if sc.Slow && k.Subject.IsCostly() { // a slow server is a fault, which can wait until the fields have been changed
+			continue
+		}
 		result, err := rs.faultFree.Run(sc, campaign.Once)
 		if err != nil {
 			return err

@@ -196,6 +196,9 @@ func (s *Subject) tryLater(priority workload.Priority, shard Shard, h workload.H
 	}})
 }
 
+// IsCostly reports whether the subject has too many fields, or too long runs, to give each field an edit of its own at first.
+func (s *Subject) IsCostly() bool { return s.queue.bounded }
+
 // Finished reports whether all histories of the subject have run, apart from further chains.
 func (s *Subject) Finished() bool {
 	return !slices.ContainsFunc(s.queue.tasks, func(t task) bool { return t.priority < workload.Chains })
