@@ -9,6 +9,10 @@ import (
 // mixedEffects stands for the effect of any group that has one.
 const mixedEffects = "*"
 
+// maxRejectedGroup is the size up to which a group that a webhook rejects is split into single fields at once. Halving
+// would save few edits, and take more waves.
+const maxRejectedGroup = 8
+
 // groupProbes returns about n probes that together change every mutable field. A field that has fields below it needs no
 // edit of its own.
 func (v *surveyor) groupProbes(n int) (all []probe) {

@@ -29,8 +29,8 @@ func (v *surveyor) start(priority workload.Priority, probes []probe) {
 
 func (p *pass) queueWave(probes []probe) {
 	size := maxSurveySteps
-	if p.surveyor.subject.queue.bounded { // several short surveys keep all cores busy, and lose less to a time limit
-		size = min(max(len(probes)/2, minSurveySteps), maxSurveySteps)
+	if p.surveyor.subject.queue.bounded { // a probe has two steps, so this gives a small wave a survey for each of two cores
+		size = min(max(len(probes)+1, minSurveySteps), maxSurveySteps)
 	}
 	for len(probes) > 0 {
 		n, steps := 0, 0

@@ -67,6 +67,8 @@ func (v *surveyor) survey(ctx context.Context, probes []probe) (again []probe, _
 		switch {
 		case i > 0 && (!own[0].reached || !working || tooLarge):
 			again = append(again, p)
+		case len(p.members) > 0 && own[0].rejected && len(p.members) <= maxRejectedGroup:
+			again = append(again, p.members...)
 		case len(p.members) > 0 && own[0].refused():
 			again = append(again, v.halves(p)...)
 		default:

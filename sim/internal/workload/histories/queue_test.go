@@ -1,0 +1,29 @@
+package histories
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+)
+
+func TestQueueBoundsTheShareOfOtherTasks(t *testing.T) {
+	const f, d = workload.Fields, workload.Deletions
+	for bounded, want := range map[bool][]workload.Priority{
+		false: {analysis, d, d, d, f, f, f, f, f},
+		true:  {f, analysis, f, f, d, f, f, d, d},
+	} {
+		q := queue{bounded: bounded}
+		for _, p := range []workload.Priority{f, d, f, d, f, analysis, f, d, f} {
+			q.add(task{priority: p})
+		}
+		var got []workload.Priority
+		for len(q.tasks) > 0 {
+			got = append(got, q.take(q.next()).priority)
+			q.pay(workload.History{}, nil)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("bounded is %v: got the order %v, want %v", bounded, got, want)
+		}
+	}
+}
