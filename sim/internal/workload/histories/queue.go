@@ -35,7 +35,7 @@ const (
 	// oracleRuns is how many runs of the same length a history takes with those of its oracles.
 	oracleRuns = 3
 	// breadthShare is how many times more the first pass over the fields may cost than all other tasks together.
-	breadthShare = 2
+	breadthShare = 3
 )
 
 // A queue holds the tasks of a subject, ordered by their priorities.
@@ -91,14 +91,22 @@ func (q *queue) take(i int) task {
 	return t
 }
 
-// likelyOrder returns the tasks in the order in which they will probably be taken. It assumes that a task of the first
-// pass is followed by another.
+// likelyOrder returns the tasks in the order in which they will probably be taken. It assumes that one task uses up the
+// share of the others.
 func (q *queue) likelyOrder() []task {
-	if !q.owesBreadth() {
+	first := slices.IndexFunc(q.tasks, task.isBreadth)
+	if !q.bounded || first <= 0 {
 		return q.tasks
 	}
-	first := q.next()
-	return slices.Concat(q.tasks[first:], q.tasks[:first])
+	end := first
+	for end < len(q.tasks) && q.tasks[end].isBreadth() {
+		end++
+	}
+	due := 1
+	if q.owesBreadth() {
+		due = 0
+	}
+	return slices.Concat(q.tasks[:due], q.tasks[first:end], q.tasks[due:first], q.tasks[end:])
 }
 
 // pay adds the cost of a history's run, whose result may be nil.

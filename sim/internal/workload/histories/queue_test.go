@@ -11,7 +11,7 @@ func TestQueueBoundsTheShareOfOtherTasks(t *testing.T) {
 	const f, d = workload.Fields, workload.Deletions
 	for bounded, want := range map[bool][]workload.Priority{
 		false: {analysis, d, d, d, f, f, f, f, f},
-		true:  {f, analysis, f, f, d, f, f, d, d},
+		true:  {f, analysis, f, f, f, d, f, d, d},
 	} {
 		q := queue{bounded: bounded}
 		for _, p := range []workload.Priority{f, d, f, d, f, analysis, f, d, f} {
