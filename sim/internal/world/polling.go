@@ -108,7 +108,8 @@ func (d deadlines) CountsWrites() (time.Duration, bool) {
 			allowed = loops.Within
 		}
 	}
-	return d.after(allowed), !e.waited && e.result == nil
+	isReference := len(d.world.Story.Expect) == 0
+	return d.after(allowed), !isReference && !e.waited && e.result == nil
 }
 
 // after returns the deadline of a check that allows the given time after the last timeline event.

@@ -14,6 +14,11 @@ type loop struct {
 	process string
 	// seen holds the latest time of each distinct request.
 	seen map[request]time.Duration
+	// counted holds the times of each write after countedFrom, which is when a check begins to count. provenLoop is
+	// true once they are more than that check allows.
+	counted     map[request][]time.Duration
+	countedFrom time.Duration
+	provenLoop  bool
 	// last is the time of the latest request.
 	last time.Duration
 	// period is the gap between two turns, and turns counts such gaps.
@@ -45,6 +50,12 @@ type request struct {
 	changes bool
 }
 
+func requestOf(step *engine.Step) request {
+	r := request{step.Point, step.Outcome, len(step.Changes) > 0}
+	r.point.N = 0
+	return r
+}
+
 const (
 	// minTurns is how many equal gaps make a polling loop. The gaps of an exponential backoff differ.
 	minTurns = 3
@@ -60,8 +71,7 @@ func (l *loop) forget() {
 
 // note adds a request that has changed nothing significant. number is its position in the trace.
 func (l *loop) note(step *engine.Step, number int) {
-	r := request{step.Point, step.Outcome, len(step.Changes) > 0}
-	r.point.N = 0
+	r := requestOf(step)
 	previous, repeated := l.seen[r]
 	if repeated && engine.IsWrite(r.point.Verb) {
 		limit := time.Duration(state.MaxWritesPerMinute(!r.changes))
@@ -84,6 +94,22 @@ func (l *loop) note(step *engine.Step, number int) {
 		l.began, l.firstStep = step.At, number
 	}
 	l.seen[r], l.last, l.turned, l.interrupted = step.At, step.At, true, false
+}
+
+// countWrite counts a write as the check noWriteLoop does from the given time on.
+func (l *loop) countWrite(step *engine.Step, from time.Duration) {
+	if from != l.countedFrom || l.counted == nil {
+		l.counted, l.countedFrom, l.provenLoop = map[request][]time.Duration{}, from, false
+	}
+	if step.At <= from || l.provenLoop {
+		return
+	}
+	r := requestOf(step)
+	times := append(l.counted[r], step.At)
+	for step.At-times[0] >= time.Minute {
+		times = times[1:]
+	}
+	l.counted[r], l.provenLoop = times, len(times) > state.MaxWritesPerMinute(!r.changes)
 }
 
 // noteLease notes a renewal of a Lease. A leader gives up after about two thirds of the Lease's duration.

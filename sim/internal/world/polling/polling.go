@@ -93,6 +93,9 @@ func (s *Skipper) Observe(step *engine.Step) {
 		}
 	case own != nil && isPoll(step.Point):
 		own.note(step, s.steps)
+		if from, counted := s.run.CountsWrites(); counted && engine.IsWrite(step.Point.Verb) {
+			own.countWrite(step, from)
+		}
 	}
 }
 
@@ -157,6 +160,13 @@ func (s *Skipper) isWaiting(l *loop) bool {
 	return false
 }
 
+// mayHideWriteLoop reports whether a check has to see more turns, up to a minute of them, to judge a loop's writes.
+func (s *Skipper) mayHideWriteLoop(l *loop, now time.Duration) bool {
+	from, counted := s.run.CountsWrites()
+	proven := l.provenLoop && l.countedFrom == from
+	return counted && l.writesOften && !proven && now >= from && now <= max(from, s.changed)+time.Minute+l.period
+}
+
 // A timer fires at most maxDelay late, or by 1/delayDivisor of the time since the last change if that
 // is more.
 const (
@@ -166,9 +176,8 @@ const (
 
 // pauseLength returns how long a process may be paused from now on.
 func (s *Skipper) pauseLength(l *loop, now time.Duration) time.Duration {
-	from, counted := s.run.CountsWrites()
-	if now < s.run.Healed() || counted && l.writesOften && now >= from && now <= max(from, s.changed)+time.Minute+l.period {
-		return 0 // the check must see a whole minute of the loop
+	if now < s.run.Healed() || s.mayHideWriteLoop(l, now) {
+		return 0
 	}
 	quiet := now - s.changed
 	length := min(quiet, max(maxDelay, quiet/delayDivisor), (s.run.NextDeadline(now)-now)*3/4)
