@@ -41,6 +41,22 @@ setup() {
   assert_line --regexp 'operator +create +ConfigMap'
 }
 
+@test "the search starts with the kind whose controller logs the line, or says that this controller does not run" {
+  printf '{"time":"2026-08-11T06:02:19Z","level":"DEBUG","msg":"syncing the children","generation":1}\n' >report.log
+  reproduce webapp report.log '' --budget 1 --verbose
+  assert_exit 0
+  assert_line --regexp '^skipped +NodeRule, which'
+  refute_line --regexp '^added +Node ' # the NodeRule was not even tried
+  assert_line 'lines      1 of 1 appear'
+  cp -r "$checkout/fixtures/webapp" webapp
+  sed -i.bak 's/^\(.\)\(must((&controller.WebApps.*\)/\1if *mistake != "" { \2 }/' webapp/cmd/main.go
+  vmreplay reproduce --dir webapp report.log
+  assert_exit 0
+  assert_line --regexp '^warning +the controller WebApps, which logs the line at report.log:1, does not run'
+  assert_line --regexp '^blocked +.*so nothing is searched'
+  assert_line --regexp '^result +not reached'
+}
+
 @test "--from-dump starts from the reported objects, and --symptom says what is wrong with the end" {
   local symptom='!configmaps().exists(c, c.metadata.name.startsWith("sprocket"))'
   sed '/^<details>/,/^<\/details>/{/DEBUG\|Internal Server/d}' "$checkout/fixtures/reports/half.md" >dump.md

@@ -14,6 +14,8 @@ type Guide struct {
 	// Search measures how near each run comes to the report, and chooses the schedules.
 	Search *reproduce.Search
 
+	// owners are the controllers that can log the report's lines.
+	owners []reproduce.Owners
 	// selected counts the failures that became findings, or parts of one.
 	selected int
 }
@@ -35,7 +37,9 @@ func NewGuide(p *pipeline.Pipeline, request *reproduce.Request) (*Guide, error) 
 			return nil, err
 		}
 	}
-	return &Guide{Search: reproduce.NewSearch(goal)}, nil
+	g := &Guide{Search: reproduce.NewSearch(goal), owners: goal.Owners()}
+	g.sortSamples(operator.Samples) // the first sample chooses the installation
+	return g, nil
 }
 
 // Amend adds the report's symptom and objects to a scenario.

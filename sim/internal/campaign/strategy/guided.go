@@ -3,7 +3,6 @@ package strategy
 import (
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
@@ -52,6 +51,7 @@ func NewGuided(p *pipeline.Pipeline, guide *Guide) *Guided {
 
 // Prepare creates the samples that come nearest to the report.
 func (gd *Guided) Prepare(end time.Duration) (err error) {
+	gd.guide.sortSamples(gd.subject.Operator.Samples) // another installation comes with its own samples
 	gd.cut = gd.clock.Until(gd.clock.CreationEnd(end), func() {
 		if err = gd.keepNearestSamples(); err == nil {
 			gd.created, err = gd.learner.CreateSamples()
@@ -66,6 +66,7 @@ func (gd *Guided) Search(end time.Duration) (err error) {
 	if g.Done() || gd.scope.Interrupted() || gd.cut {
 		return nil
 	}
+	canRun := gd.ownersCanRun()
 	if len(gd.created.Passing)+len(gd.created.Duplicating) == 0 {
 		return errors.New("no scenario could run, for the reasons above: expected an operator that reads its kinds, and a valid manifest of one in the report or the repository")
 	}
@@ -73,6 +74,9 @@ func (gd *Guided) Search(end time.Duration) (err error) {
 		if r := gd.chooser.Attempts[sc.Sample].Result; r != nil {
 			g.Observe(gd.startOf(sc, true), r)
 		}
+	}
+	if !canRun {
+		return nil
 	}
 	gd.histories.Campaign.Filter = gd.guide
 	gd.log.Notify(notice.Searching, "for a run that shows what the report does")
@@ -97,31 +101,6 @@ func (gd *Guided) Close() {
 	for _, release := range slices.Backward(gd.release) {
 		release()
 	}
-}
-
-// keepNearestSamples skips a sample if the creation of another sample comes nearer to the report, unless the report
-// names the first sample's kind.
-func (gd *Guided) keepNearestSamples() error {
-	samples := gd.subject.Operator.Samples
-	var runs []*sim.Result
-	var kinds, left []string
-	for i := range samples {
-		a, err := gd.chooser.FirstAttempt(&samples[i])
-		if err != nil || gd.scope.Interrupted() {
-			return err
-		}
-		runs, kinds = append(runs, a.Result), append(kinds, samples[i].GetKind())
-	}
-	for i, relevant := range gd.guide.Search.Goal.Relevant(kinds, runs) {
-		if !relevant {
-			gd.subject.Skipped[&samples[i]] = true
-			left = append(left, kinds[i])
-		}
-	}
-	if len(left) > 0 {
-		gd.log.Notifyf(notice.Skipped, "%s, which the report does not seem to be about; --kind selects other kinds", strings.Join(left, ", "))
-	}
-	return nil
 }
 
 // maxIdleRaises is how often the limit of the histories is raised without a run before they count as exhausted.

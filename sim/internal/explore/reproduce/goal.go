@@ -177,21 +177,23 @@ func (g *Goal) Wants(r *sim.Result) bool {
 	return r.Status == sim.Judged && g.Measure(r).Complete() && (g.Symptom == "" || slices.Contains(r.Failed(), symptomCheck))
 }
 
+// Names reports whether a followed line has the name of a kind as a word, or its plural.
+func (g *Goal) Names(kind string) bool {
+	return slices.ContainsFunc(g.followed, func(l *line) bool {
+		words := strings.FieldsFunc(l.Line.Text, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+		return slices.ContainsFunc(words, func(word string) bool { return strings.EqualFold(word, kind) || strings.EqualFold(word, kind+"s") })
+	})
+}
+
 // Relevant reports for each sample whether the report may be about it: it names the sample's kind, or no
 // other sample's creation comes nearer. runs holds the runs of those creations, which may be nil.
 func (g *Goal) Relevant(kinds []string, runs []*sim.Result) (relevant []bool) {
-	words := map[string]bool{}
-	for _, w := range g.followed {
-		for word := range strings.FieldsFuncSeq(strings.ToLower(w.Line.Text), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
-			words[word] = true
-		}
-	}
 	values, named := make([]float64, len(runs)), make([]bool, len(runs))
 	for i, r := range runs {
 		if r != nil {
 			values[i] = g.Measure(r).value()
 		}
-		named[i] = words[strings.ToLower(kinds[i])] || words[strings.ToLower(kinds[i])+"s"]
+		named[i] = g.Names(kinds[i])
 	}
 	for i := range runs {
 		best := values[i] == slices.Max(values)

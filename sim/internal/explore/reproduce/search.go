@@ -155,16 +155,7 @@ func (s *Search) Observe(start *Start, r *sim.Result) (nearer bool) {
 }
 
 // BlockingFields returns the fields, such as spec.tls, that keep the nearest run from its first missing followed line.
-func (s *Search) BlockingFields() (paths []string) {
-	if b := s.blocker(); b != nil {
-		for _, need := range b.Needs {
-			if need.Type == coverage.NeedsField {
-				paths = append(paths, need.Name)
-			}
-		}
-	}
-	return paths
-}
+func (s *Search) BlockingFields() []string { return coverage.BlockingFields(s.blocker()) }
 
 // blocker returns the condition that keeps the nearest run from its first missing followed line, or nil.
 func (s *Search) blocker() *coverage.Blocker {

@@ -28,6 +28,22 @@ func (p *Program) Functions(changed func(path string, first, last int) bool) (en
 	return entries, elsewhere
 }
 
+// Targets returns a target for each block with a changed line, or nil if there are more than limit. changed is as for
+// Functions.
+func (p *Program) Targets(changed func(path string, first, last int) bool, limit int) (all []*Target) {
+	callers := p.callers()
+	for _, n := range p.nodes {
+		if first, last := p.linesOf(n); first > last || !changed(n.file.Path, first, last) {
+			continue
+		}
+		if len(all) == limit {
+			return nil
+		}
+		all = append(all, p.targetOf(n, callers))
+	}
+	return all
+}
+
 // Extent returns the first and the last line of the declaration at a position, or zeros.
 func (p *Program) Extent(at Position) (first, last int) {
 	for _, f := range p.files {

@@ -26,20 +26,42 @@ func (p *Program) HasFile(path string) bool {
 
 // Target returns the target for a line, or nil if no statement is there.
 func (p *Program) Target(at Position) *Target {
-	t := &Target{program: p}
+	var innermost *node
+	for _, n := range p.nodes {
+		if n.file.Path != at.File {
+			continue
+		}
+		if first, last := p.linesOf(n); first <= at.Line && at.Line <= last && (innermost == nil || n.Start > innermost.Start) {
+			innermost = n
+		}
+	}
+	if innermost == nil {
+		return nil
+	}
+	return p.targetOf(innermost, p.callers())
+}
+
+// linesOf returns the first and the last line of a block's statements, or 0 and -1 if it has none.
+func (p *Program) linesOf(n *node) (first, last int) {
+	if len(n.Statements) == 0 {
+		return 0, -1
+	}
+	return p.position(n.Statements[0].Pos()).Line, p.position(n.End).Line
+}
+
+// callers returns the blocks that lead to the first block of each function.
+func (p *Program) callers() map[*node][]*node {
 	callers := map[*node][]*node{}
 	for _, n := range p.nodes {
 		for _, called := range slices.Concat(n.calls, n.builds) {
 			callers[called] = append(callers[called], n)
 		}
-		if n.file.Path == at.File && len(n.Statements) > 0 && p.position(n.Statements[0].Pos()).Line <= at.Line && at.Line <= p.position(n.End).Line &&
-			(t.block == nil || n.Start > t.block.Start) {
-			t.block = n
-		}
 	}
-	if t.block == nil {
-		return nil
-	}
+	return callers
+}
+
+func (p *Program) targetOf(block *node, callers map[*node][]*node) *Target {
+	t := &Target{program: p, block: block}
 	t.ways = map[uint64]way{t.block.id: {}}
 	for queue := []*node{t.block}; len(queue) > 0; queue = queue[1:] {
 		n := queue[0]
@@ -55,6 +77,9 @@ func (p *Program) Target(at Position) *Target {
 	}
 	return t
 }
+
+// Ran reports whether the blocks of a run include the target.
+func (t *Target) Ran(blocks []uint64) bool { return slices.Contains(blocks, t.block.id) }
 
 // nearest returns the block of a run from which the way to the target is shortest, or nil.
 func (t *Target) nearest(blocks []uint64) (best *node) {
@@ -106,6 +131,19 @@ func (t *Target) ReturnBlocker(blocks []uint64) *Blocker {
 	}
 	g, _ := guardOf(first, ran)
 	return t.program.blockerAt(g)
+}
+
+// BlockingFields returns the paths of the fields on which a blocker depends. b may be nil.
+func BlockingFields(b *Blocker) (paths []string) {
+	if b == nil {
+		return nil
+	}
+	for _, need := range b.Needs {
+		if need.Type == NeedsField {
+			paths = append(paths, need.Name)
+		}
+	}
+	return paths
 }
 
 // entry returns the first block of the declaration that n belongs to.

@@ -1,0 +1,103 @@
+package strategy
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+)
+
+// ownsLine reports whether the controller of a kind is the only one that can log some line of the report.
+func (g *Guide) ownsLine(kind string) bool {
+	return slices.ContainsFunc(g.owners, func(o reproduce.Owners) bool { return o.Kind() == kind })
+}
+
+// sortSamples moves the samples of the kinds that own a line to the front. The stages know a sample by its address, so
+// no sample may have run yet, unless they are in this order already.
+func (g *Guide) sortSamples(samples []discover.Sample) {
+	var first, rest []discover.Sample
+	for _, sample := range samples {
+		if g.ownsLine(sample.GetKind()) {
+			first = append(first, sample)
+		} else {
+			rest = append(rest, sample)
+		}
+	}
+	copy(samples, append(first, rest...))
+}
+
+// idleOwners returns the owners that have run in none of some runs.
+func (g *Guide) idleOwners(runs []*sim.Result) []reproduce.Owners {
+	return slices.DeleteFunc(slices.Clone(g.owners), func(o reproduce.Owners) bool { return o.RanIn(runs) })
+}
+
+// keepNearestSamples skips the samples that the report does not seem to be about. It keeps the kinds that own a line,
+// those that the report names, and those whose creation comes nearest. Getting a sample to run takes many runs, so if
+// the first two groups make all owners run, the other samples are not even tried.
+func (gd *Guided) keepNearestSamples() error {
+	samples, goal := gd.subject.Operator.Samples, gd.guide.Search.Goal
+	runs := make([]*sim.Result, len(samples))
+	var kinds, left []string
+	for i := range samples {
+		kind := samples[i].GetKind()
+		kinds = append(kinds, kind)
+		if gd.guide.ownsLine(kinds[0]) && len(gd.guide.idleOwners(runs)) == 0 && !gd.guide.ownsLine(kind) && !goal.Names(kind) {
+			continue
+		}
+		a, err := gd.chooser.FirstAttempt(&samples[i])
+		if err != nil || gd.scope.Interrupted() {
+			return err
+		}
+		runs[i] = a.Result
+		gd.warnOfIdleOwner(kind, runs, a.Shortfall())
+	}
+	for i, relevant := range goal.Relevant(kinds, runs) {
+		_, tried := gd.chooser.Attempts[&samples[i]]
+		if !tried || !relevant && !gd.guide.ownsLine(kinds[i]) {
+			gd.subject.Skipped[&samples[i]] = true
+			left = append(left, kinds[i])
+		}
+	}
+	if len(left) > 0 {
+		gd.log.Notifyf(notice.Skipped, "%s, which the report does not seem to be about; --kind selects other kinds", strings.Join(left, ", "))
+	}
+	return nil
+}
+
+// warnOfIdleOwner says at once if the controller that owns a line has not run for the sample of its own kind. why
+// describes the run of that sample.
+func (gd *Guided) warnOfIdleOwner(kind string, runs []*sim.Result, why []string) {
+	for _, o := range gd.guide.idleOwners(runs) {
+		if o.Kind() == kind && gd.log.FirstTime(o.Names()) {
+			gd.log.Notify(notice.Warning, o.Names()+", which logs the line at "+o.Line+", does not run for the sample "+kind, why...)
+		}
+	}
+}
+
+// ownersCanRun reports whether a search can reach the report's lines, after all samples and modes have been created.
+// It cannot if a controller that owns a line has not run, although a sample of its kind was tried. A controller
+// without a sample, such as one for Nodes, may still run in a later history.
+func (gd *Guided) ownersCanRun() bool {
+	var runs []*sim.Result
+	for _, a := range gd.chooser.Attempts {
+		runs = append(runs, a.Result)
+	}
+	can := true
+	for _, o := range gd.guide.idleOwners(runs) {
+		if !gd.log.FirstTime([2]string{"idle", o.Names()}) {
+			continue
+		}
+		text := "the line at " + o.Line + " needs " + o.Names() + ", which no sample makes run"
+		if slices.ContainsFunc(gd.subject.Operator.Samples, func(s discover.Sample) bool { return s.GetKind() == o.Kind() }) {
+			can = false
+			gd.log.Notify(notice.Blocked, text+", so nothing is searched",
+				"add a valid "+o.Kind()+" and the objects that it needs to the command, or pass the flag that enables the controller after --")
+		} else {
+			gd.log.Notify(notice.Warning, text, "unless a history does, add a manifest of its kind to the command, or check --kind")
+		}
+	}
+	return can
+}
