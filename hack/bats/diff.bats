@@ -155,6 +155,18 @@ Vmreplay-Accept: $id the label is worth it"
   assert_line --regexp '^fixed +WebApp shop '
 }
 
+@test "diff begins with the field that leads to a change, and a second diff reuses the runs of the base" {
+  edit "$code" '"web.example.com/issuer", tls.Issuer.Name' '"web.example.com/issuer", "issuer/"+tls.Issuer.Name'
+  local flags=("${small[@]}" --histories 2 --fail-on-behaviour --verbose --format json)
+  vmreplay diff "${flags[@]}"
+  assert_exit 1
+  assert_regex "$(json 'd.differences.map(e => e.after).join()')" '^issuer/'
+  local first=$output
+  vmreplay diff "${flags[@]}"
+  assert_output "$first"
+  assert_regex "$stderr" 'the base: [1-9][0-9]* runs taken from the cache, 0 made'
+}
+
 @test "diff says what to do if there is no usable base" {
   vmreplay diff
   assert_exit 0

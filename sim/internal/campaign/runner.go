@@ -38,7 +38,7 @@ type Runner struct {
 	// NeedsStacks makes the runs of scenarios and histories record call stacks. reproduce looks for requests from
 	// the functions that a bug report names.
 	NeedsStacks bool
-	// Memory is nil unless the search is sharded.
+	// Memory is nil unless the search is sharded, or is that of the base of diff.
 	Memory *Memory
 }
 
@@ -71,7 +71,7 @@ type Case struct {
 
 	// Confirm repeats a failing run in a fresh process, and calls it nondeterministic if the two runs differ.
 	Confirm bool
-	// Recall lets the shards of a search share the result through their journals.
+	// Recall takes the result from the Memory, or adds it there.
 	Recall bool
 	// References caches the reference runs of the oracles. It may be nil.
 	References *oracle.References
@@ -239,7 +239,7 @@ func (rn *Runner) runGenerated(sc *workload.Scenario, c Case) (_ *sim.Result, er
 // RunAdapted runs a scenario that may have been generated for another revision of the operator. It returns nil if
 // the CRDs of this revision reject the scenario's objects.
 func (rn *Runner) RunAdapted(sc *workload.Scenario, seed uint64) *sim.Result {
-	return rn.runQuietly(rn.Subject.Adapt(sc), Case{Seed: seed})
+	return rn.runQuietly(rn.Subject.Adapt(sc), Case{Seed: seed, Recall: true})
 }
 
 // WriteInputs implements prepare.Runner.

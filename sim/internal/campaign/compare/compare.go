@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/summary"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/upgrades"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
@@ -36,8 +37,10 @@ type Lines struct {
 // A Comparison tests the working tree and a base revision in the same way, and compares the results.
 type Comparison struct {
 	// head is the pipeline of the working tree.
-	head      *pipeline.Pipeline
-	base      *upgrades.Base
+	head *pipeline.Pipeline
+	base *upgrades.Base
+	// results is nil if the base's results cannot be stored.
+	results   *baseResults
 	behaviour behaviourState
 	// shared holds the IDs of the findings that the base has too.
 	shared map[string]bool
@@ -63,6 +66,9 @@ func (c *Comparison) Close() error {
 	err := c.head.CloseJournals(true)
 	c.head.Close()
 	c.base.Close()
+	if c.results != nil {
+		c.results.cache.Close()
+	}
 	return err
 }
 
@@ -72,10 +78,12 @@ type onBase struct {
 	comparison *Comparison
 }
 
-// onHead is the strategy for the working tree: the rounds of try, whose runs are compared with those of the base.
+// onHead is the strategy for the working tree: the rounds of try, steered towards the changed lines. Their runs are
+// compared with those of the base.
 type onHead struct {
 	pipeline.Strategy
 	comparison *Comparison
+	steering   *steering
 }
 
 // baseOf opens the revision of the operator that the options select in the working tree.
@@ -101,7 +109,15 @@ func adviseBase(err error) error {
 
 func (s onBase) Observe(sc *workload.Scenario, r *sim.Result) { s.comparison.remember(sc, r) }
 
-func (s onHead) Observe(sc *workload.Scenario, r *sim.Result) { s.comparison.compare(sc, r) }
+func (s *onHead) Search(end time.Duration) error {
+	s.steering = newSteering(s.comparison.head, s.comparison.head.Learner.Changed)
+	return s.Strategy.Search(end)
+}
+
+func (s *onHead) Observe(sc *workload.Scenario, r *sim.Result) {
+	s.steering.observe(sc, r)
+	s.comparison.compare(sc, r)
+}
 
 // focus directs the search of a pipeline at the changed lines.
 func focus(p *pipeline.Pipeline, changed revision.Lines) {
@@ -111,19 +127,13 @@ func focus(p *pipeline.Pipeline, changed revision.Lines) {
 // Search searches the base and then the working tree, whose histories it also compares with the base. Each revision
 // has the time of --for, but the working tree leaves a share of its time to the upgrade test.
 func (c *Comparison) Search() error {
-	limit := c.head.Clock.Limit
 	inBase, inHead, err := c.base.Copy.ChangedLines(c.head.Scope.Context())
 	if err != nil {
 		return err
 	}
 	c.head.Build()
-	if err := c.base.ChooseInstallation(limit); err != nil {
+	if err := c.searchBase(inBase); err != nil {
 		return adviseBase(err)
-	}
-	focus(c.base.Pipeline, inBase)
-	c.head.Log.Notify(notice.Searching, "the base")
-	if err := c.base.Run(onBase{strategy.NewRounds(c.base.Pipeline), c}, limit); err != nil {
-		return adviseBase(c.base.Explain(err))
 	}
 	if c.head.Scope.Interrupted() {
 		return nil
@@ -135,7 +145,32 @@ func (c *Comparison) Search() error {
 	}
 	c.head, c.behaviour.Waivers = best, best.Subject.Project.Ignore
 	focus(c.head, inHead)
-	return c.head.Run(onHead{strategy.NewRounds(c.head), c}, c.searchEnd())
+	return c.head.Run(&onHead{Strategy: strategy.NewRounds(c.head), comparison: c}, c.searchEnd())
+}
+
+// searchBase searches the base, with the results that earlier comparisons have stored.
+func (c *Comparison) searchBase(changed revision.Lines) error {
+	limit := c.head.Clock.Limit
+	// Without stored results the search is only slower. If the base does not build, its first run says so.
+	c.head.Clock.Pause(func() { c.results, _ = openResults(c.base) })
+	if err := c.base.ChooseInstallation(limit); err != nil {
+		return err
+	}
+	focus(c.base.Pipeline, changed)
+	c.head.Log.Notify(notice.Searching, "the base")
+	rounds := onBase{strategy.NewRounds(c.base.Pipeline), c}
+	err := c.base.Prepare(rounds, limit)
+	if err == nil {
+		err = c.results.search(c.base, rounds, limit)
+	}
+	if err != nil {
+		return c.base.Explain(err)
+	}
+	if c.results != nil {
+		recalled, made := c.results.memory.Counts()
+		c.head.Log.Notifyf(notice.Searched, "the base: %s taken from the cache, %d made", finding.Plural(recalled, "run"), made)
+	}
+	return nil
 }
 
 // searchEnd returns what the clock shows when the search of the working tree must end.

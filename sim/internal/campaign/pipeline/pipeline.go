@@ -55,8 +55,9 @@ type Role struct {
 	// Withholder, if set, keeps findings from being saved and announced.
 	Withholder triage.Withholder
 
-	// guide is set by Follow.
-	guide Guide
+	// guide is set by Follow, and memory by Remember.
+	guide  Guide
+	memory *campaign.Memory
 }
 
 // A Guide narrows a pipeline to one known failure. It adds the failure's symptom to every scenario, and selects the
@@ -140,7 +141,7 @@ func (p *Pipeline) connect() {
 	}
 	p.Runner = &campaign.Runner{
 		T: settings.T, Log: log, Scope: scope, Subject: subject, Scratch: p.Scratch,
-		Reports: &settings.Reports, Seed: session.Seed, Jobs: session.Jobs,
+		Reports: &settings.Reports, Seed: session.Seed, Jobs: session.Jobs, Memory: p.role.memory,
 	}
 	repairer := &prepare.Repairer{Log: log, Subject: subject, Guesses: p.Guesses, Stubs: p.Stubs}
 	p.Coverage = &campaign.Coverage{Log: log, Scope: scope, Subject: subject, Runner: p.Runner}
@@ -178,6 +179,9 @@ func (p *Pipeline) Follow(g Guide) {
 	p.role.guide = g
 	p.Scratch.Amender, p.Triage.Selector, p.Triage.Repeater, p.Runner.NeedsStacks = g, g, g, true
 }
+
+// Remember lets the pipeline take the results of runs from m. A pipeline with another installation inherits m.
+func (p *Pipeline) Remember(m *campaign.Memory) { p.role.memory, p.Runner.Memory = m, m }
 
 // OpenQuietly opens another pipeline with the same role, which prints no notices.
 func (p *Pipeline) OpenQuietly(dir string, choice discover.Options) (*Pipeline, error) {

@@ -17,6 +17,7 @@ const (
 	Programs   = "bin"
 	BuildFiles = "src"
 	Findings   = "findings"
+	Results    = "results"
 )
 
 // Root returns the folder of the user's cache. It need not exist.
@@ -49,7 +50,8 @@ func Open() (*Cache, error) {
 		return nil, err
 	}
 	c.Dir = root
-	c.parts = append(c.parts, part{"bundles", filepath.Join(root, "bundles")}, part{"parsed CRDs", filepath.Join(root, "crds")})
+	c.parts = append(c.parts, part{"bundles", filepath.Join(root, "bundles")}, part{"parsed CRDs", filepath.Join(root, "crds")},
+		part{"diff results", filepath.Join(root, Results)})
 	return c, nil
 }
 

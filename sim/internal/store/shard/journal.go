@@ -26,7 +26,7 @@ func Open(dir string, h *Header) (*Journal, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, err
 	}
-	f, err := os.OpenFile(filepath.Join(dir, fmt.Sprintf("%d-of-%d%s", h.Index, h.Count, Extension)), os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o666)
+	f, err := os.OpenFile(journalPath(dir, h), os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o666)
 	if err != nil {
 		return nil, err
 	}
@@ -37,10 +37,17 @@ func Open(dir string, h *Header) (*Journal, error) {
 	return j, nil
 }
 
+func journalPath(dir string, h *Header) string {
+	return filepath.Join(dir, fmt.Sprintf("%d-of-%d%s", h.Index, h.Count, Extension))
+}
+
+// errBusy means that another process has a journal open.
+var errBusy = errors.New("another process is running")
+
 func (j *Journal) resume(f *os.File, h *Header) (err error) {
 	// Other errors mean that the file system has no locks.
 	if errors.Is(syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB), syscall.EWOULDBLOCK) {
-		return fmt.Errorf("%s: another process is running shard %d/%d: give each its own number", f.Name(), h.Index, h.Count)
+		return fmt.Errorf("%s: %w shard %d/%d: give each its own number", f.Name(), errBusy, h.Index, h.Count)
 	}
 	if j.file, err = scan(f); err != nil {
 		return err
@@ -76,6 +83,13 @@ func (j *Journal) Get(key Key) []byte {
 	j.mutex.Lock()
 	defer j.mutex.Unlock()
 	return j.file.get(key)
+}
+
+// size returns the length of the journal's file.
+func (j *Journal) size() int64 {
+	j.mutex.Lock()
+	defer j.mutex.Unlock()
+	return j.file.whole
 }
 
 // Put appends a value. After an error it writes nothing more, and returns that error.

@@ -61,6 +61,8 @@ type Subject struct {
 	Samples [][]values.Change
 	Tally   Tally
 	Novel   NovelQueue
+	// Late makes the subject's tasks wait for those of other subjects. diff sets it for the kinds that are far from a change.
+	Late bool
 
 	host     Host
 	campaign *Campaign
@@ -165,6 +167,9 @@ const maxInconclusive = 2
 
 // before reports whether s's next task precedes that of other. Subjects take turns within a priority.
 func (s *Subject) before(other *Subject) bool {
+	if s.Late != other.Late {
+		return other.Late
+	}
 	if a, b := s.queue.urgency(), other.queue.urgency(); a != b {
 		return a < b
 	}

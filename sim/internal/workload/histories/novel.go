@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"reflect"
 	"slices"
 	"time"
 
@@ -104,6 +105,8 @@ type NovelQueue struct {
 	certain, provisional []*NovelHistory
 	// turns counts the turns that the subject has had. See Campaign.Turns.
 	turns int
+	// favoured are the histories that come first. See Favour.
+	favoured []workload.History
 }
 
 // Turns lets the subjects take turns at searching a novel history, until each has had limit turns or ctx ends. The turns
@@ -169,6 +172,9 @@ func (q *NovelQueue) addIfNovel(h workload.History, units []unit) {
 		}
 	}
 	if novel.score > 0 && len(h.Steps)+len(h.Initial) > 0 {
+		if slices.ContainsFunc(q.favoured, func(other workload.History) bool { return reflect.DeepEqual(other, h) }) {
+			novel.score += favouredScore
+		}
 		q.keep(novel)
 	}
 }

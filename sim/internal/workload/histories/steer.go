@@ -1,10 +1,12 @@
 package histories
 
 import (
+	"context"
 	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 // maxSteered bounds the fields, or the actions, for which one call queues histories.
@@ -15,7 +17,7 @@ func (s *Subject) EditFirst(path string) {
 	left := maxSteered
 	for i := range s.Fields {
 		f := &s.Fields[i]
-		if name := f.Path.String(); left == 0 || name != path && !strings.HasPrefix(name, path+".") {
+		if left == 0 || !isWithin(f, path) {
 			continue
 		}
 		left--
@@ -35,3 +37,43 @@ func (s *Subject) ContinueFirst(h workload.History) {
 		s.queueHistory(urgent, longer)
 	}
 }
+
+// EditBesides makes the next histories set and remove a field, and set the first fields below it. These histories do
+// not count towards the limit, so they displace no others.
+func (s *Subject) EditBesides(path string) {
+	var edits []edit
+	for i := range s.Fields {
+		f := &s.Fields[i]
+		if len(edits) > maxSteered || !isWithin(f, path) {
+			continue
+		}
+		if probes := firstProbes(f); len(probes) > 0 {
+			if edits = append(edits, edit{to: probes[0].states[0]}); len(edits) == 1 {
+				edits = append(edits, edit{from: probes[0].states[0]})
+			}
+		}
+	}
+	for _, e := range edits {
+		s.later(analysis, func(ctx context.Context) error { // a task of this priority also runs beyond the limit
+			if ctx.Err() != nil {
+				return nil
+			}
+			spent := s.spent
+			_, err := s.try(ctx, e.history())
+			s.spent = spent
+			return err
+		})
+	}
+}
+
+// isWithin reports whether a field is the one at a path, or below it.
+func isWithin(f *values.Field, path string) bool {
+	name := f.Path.String()
+	return name == path || strings.HasPrefix(name, path+".")
+}
+
+// favouredScore outweighs all that a history can reach.
+const favouredScore = 1 << 20
+
+// Favour puts the history that has just run before the other novel histories, if it turns out to be novel.
+func (q *NovelQueue) Favour(h workload.History) { q.favoured = append(q.favoured, h) }

@@ -1,0 +1,142 @@
+package compare
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"sync/atomic"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/upgrades"
+	"github.com/vmreplay/vmreplay/sim/internal/store/bundle"
+	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
+)
+
+// baseResults keeps the results of the base's runs on disk. A later comparison with the same base repeats the base's
+// search as the merge of shards does, and makes only the runs that it does not find. The stored results can therefore
+// save time, but cannot change a finding.
+type baseResults struct {
+	cache  *shard.Cache
+	memory campaign.Memory
+	// signal ends at Ctrl-C.
+	signal context.Context
+
+	// lookups counts the results that the search has asked for. It measures how far a search has come.
+	lookups atomic.Int64
+	// end, if set, ends the search.
+	end atomic.Pointer[lastLookup]
+}
+
+// A lastLookup ends a search after some number of lookups.
+type lastLookup struct {
+	number int64
+	cancel func()
+}
+
+// openResults opens the stored results of a base that has not run yet, and lets its pipeline use them.
+func openResults(b *upgrades.Base) (*baseResults, error) {
+	key, err := keyOfBase(b)
+	if err != nil {
+		return nil, err
+	}
+	r := &baseResults{signal: b.Scope.Context()}
+	if r.cache, err = shard.OpenCache(key); err != nil {
+		return nil, err
+	}
+	r.memory.Records, r.memory.Recorder = r, r
+	b.Remember(&r.memory)
+	return r, nil
+}
+
+// keyOfBase covers what the runs of a base depend on, apart from the scenario, CRDs, installation and options that the
+// key of each run covers. The commit would not be enough, because the copy gets settings and fakes from the working tree.
+func keyOfBase(b *upgrades.Base) (shard.Key, error) {
+	version, err := bundle.Version()
+	if err != nil {
+		return shard.Key{}, err
+	}
+	program, err := b.Scratch.OpenProgram(b.Subject.TreeName())
+	if err != nil {
+		return shard.Key{}, err
+	}
+	defer program.Close()
+	build, err := program.Fingerprint() // it covers the Go version, the build flags and the dependencies
+	if err != nil {
+		return shard.Key{}, err
+	}
+	files, err := hashOfFiles(b.Copy.Dir)
+	return shard.KeyOf(files, fmt.Appendln(nil, version, bundle.Platform, build, b.Scratch.Isolation.Policy(), b.Copy.Relative(b.Subject.Operator.Dir))), err
+}
+
+// hashOfFiles returns a hash of the names and contents of all files below dir. An operator may read any of them.
+func hashOfFiles(dir string) ([]byte, error) {
+	all, files := sha256.New(), os.DirFS(dir)
+	err := fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		if entry.Type() == fs.ModeSymlink {
+			target, err := fs.ReadLink(files, name)
+			fmt.Fprintf(all, "%q -> %q\n", name, target)
+			return err
+		}
+		f, err := files.Open(name)
+		if err != nil {
+			return err
+		}
+		defer f.Close()
+		size, err := io.Copy(all, f)
+		fmt.Fprintf(all, "%q %d\n", name, size)
+		return err
+	})
+	return all.Sum(nil), err
+}
+
+// Get implements campaign.Records.
+func (r *baseResults) Get(key shard.Key) []byte {
+	if n, end := r.lookups.Add(1), r.end.Load(); end != nil && n >= end.number {
+		end.cancel()
+	}
+	return r.cache.Get(key)
+}
+
+// Put implements campaign.Recorder.
+func (r *baseResults) Put(key shard.Key, value []byte) {
+	if r.signal.Err() == nil { // a signal may have disturbed the run
+		r.cache.Put(key, value)
+	}
+}
+
+// search searches the base until the clock shows limit. If that limit has ended an earlier search with the same
+// settings, this search ends as soon as it has come as far. The clock then shows the limit, so that the user saves the
+// rest of the time. r may be nil.
+func (r *baseResults) search(b *upgrades.Base, s pipeline.Strategy, limit time.Duration) error {
+	settings := b.Options.Settings()
+	encoded, err := shard.Encode(&settings, "")
+	if r == nil || limit == 0 || err != nil {
+		return s.Search(limit)
+	}
+	key := shard.KeyOf([]byte("lookups"), encoded, []byte(limit.String()))
+	earlier, size := binary.Varint(r.cache.Get(key))
+	if size <= 0 {
+		err := s.Search(limit)
+		if err == nil && b.Clock.Expired {
+			r.Put(key, binary.AppendVarint(nil, r.lookups.Load()))
+		}
+		return err
+	}
+	ctx, cancel := context.WithCancel(b.Scope.Context())
+	defer cancel()
+	defer b.Scope.Enter(ctx)()
+	r.end.Store(&lastLookup{earlier, cancel})
+	if err = s.Search(limit); ctx.Err() != nil {
+		b.Clock.AdvanceTo(limit)
+	}
+	return err
+}
