@@ -3,6 +3,7 @@ package diagnose
 import (
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
@@ -35,7 +36,10 @@ func UnknownFlag(run *engine.Trace) string {
 		return ""
 	}
 	for _, n := range slices.Backward(run.Notes) {
-		if found := unknownFlag.FindStringSubmatch(n.Text); n.Process == discover.ProgramName && found != nil {
+		if n.Process != discover.ProgramName || !strings.Contains(n.Text, "flag") { // the expression is far slower
+			continue
+		}
+		if found := unknownFlag.FindStringSubmatch(n.Text); found != nil {
 			return found[1]
 		}
 	}

@@ -145,6 +145,9 @@ func notFound(process string, run *engine.Trace) func(engine.Ref) bool {
 	}
 	all := map[[2]string]bool{}
 	scan := func(text string) {
+		if !strings.Contains(strings.ToLower(text), `" not found`) { // the expression is far slower, and a poll logs thousands of lines
+			return
+		}
 		for _, found := range notFoundError.FindAllStringSubmatch(text, -1) {
 			all[key(found[1], found[2])] = true
 		}
