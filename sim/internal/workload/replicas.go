@@ -37,7 +37,9 @@ func (s *Scenario) Replicated(lease string, kinds []string, known []expr.Kind) *
 // and answers in protobuf, and the operator's client-go decides whether to stream its lists.
 func (s *Scenario) settings() map[string]any {
 	settings := map[string]any{story.FrontEnds: 2, story.StreamedLists: true, world.ProtobufSetting: true}
-	if s.Election == nil && s.Period == 0 { // the checks of an election and of a cron schedule depend on punctual timers
+	if s.Election != nil || s.Period > 0 { // the checks of an election and of a cron schedule depend on punctual timers
+		settings[world.SkipPollsSetting] = false
+	} else if _, stated := s.Operator.ProjectSettings[world.SkipPollsSetting]; !stated {
 		settings[world.SkipPollsSetting] = true
 	}
 	if s.Slow {

@@ -45,6 +45,15 @@ func wantAll(t *testing.T, text string, parts ...string) {
 	}
 }
 
+func TestPollsAreSkippedUnlessTheProjectDecides(t *testing.T) {
+	o := findWidgets(t)
+	wantAll(t, render(t, o)["widget-created"], "controllers.skipPolls: true")
+	o.ProjectSettings = map[string]string{"controllers.skipPolls": "false"}
+	if text := render(t, o)["widget-created"]; strings.Contains(text, "skipPolls") {
+		t.Errorf("the scenario overrides the project's setting:\n%s", text)
+	}
+}
+
 func TestNamesAndDescriptions(t *testing.T) {
 	o := findWidgets(t)
 	var got []string

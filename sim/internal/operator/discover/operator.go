@@ -40,6 +40,8 @@ type Operator struct {
 	Missing []string
 	// Stubs answer the operator's requests to systems outside the API server.
 	Stubs Stubs
+	// ProjectSettings are the settings that vmreplay.yaml gives to all scenarios. Find leaves them nil.
+	ProjectSettings map[string]string
 	// RBAC is nil unless the scenarios enforce the installation's roles. Find leaves it nil.
 	RBAC *RBAC
 

@@ -31,6 +31,9 @@ func (s *Subject) discover(dir string, choice discover.Options) error {
 			s.stored, s.installedAsStored = nil, false
 		}
 	}
+	if err == nil && s.Project != nil {
+		o.ProjectSettings = s.Project.Settings
+	}
 	if s.Operator = o; err != nil || o.Dir == dir {
 		return err
 	}
