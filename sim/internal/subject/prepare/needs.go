@@ -16,6 +16,8 @@ const (
 	maxOptional = 3
 	// minOptionalGain is how many statements such an object must reach, because every later run pays for the object.
 	minOptionalGain = 10
+	// maxOptionalSteps is how many steps such an object may add to a run, or half the run if that is more.
+	maxOptionalSteps = 400
 )
 
 // A proposer derives needs and their candidates from a run.
@@ -100,6 +102,9 @@ func (p *proposer) supplies(t *trial, want discover.Want, gain int) (all []candi
 		}
 		next.invented = next.invented || isInvented(supply)
 		all = append(all, candidate{what: want.String(), setup: next, gain: gain, usable: func(a *Attempt) bool {
+			if gain > 0 && a.Steps-t.Steps > max(maxOptionalSteps, t.Steps/2) {
+				return false
+			}
 			return a.Stage != NoVerdict && diagnose.Exists(a.trace)(ref) && !diagnose.TookOver(diagnose.Processes(p.subject.Operator), a.trace, ref, want.Kind.Custom)
 		}})
 	}
