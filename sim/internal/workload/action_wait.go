@@ -34,7 +34,7 @@ var _ = register(func(s *Subject) (all []Proposal) {
 })
 
 // observeIdle fills in what the last minute of a run shows.
-func (s *Subject) observeIdle(run *engine.Trace) {
+func observeIdle(s *Subject, run *engine.Trace) {
 	asks, changes := false, false
 	for i := len(run.Steps) - 1; i >= 0 && run.Steps[i].At > run.End-time.Minute; i-- {
 		p := run.Steps[i].Point

@@ -90,7 +90,7 @@ func (s *Subject) Observe(run *engine.Trace) {
 	started := map[engine.Ref]time.Duration{}
 	var created []engine.Ref
 	var writes []time.Duration
-	s.observeIdle(run)
+	observeIdle(s, run)
 	for _, c := range run.Given {
 		if c.Ref.Kind == "Node" && !slices.Contains(s.Nodes, c.Ref.Name) {
 			s.Nodes = append(s.Nodes, c.Ref.Name)
