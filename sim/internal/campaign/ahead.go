@@ -155,7 +155,7 @@ func (k *SampleHistories) planHistory(sc *workload.Scenario) (*historyRun, error
 	}
 	run.Job = ahead.NewJob(func() {
 		run.result = hs.Runner.Run(c)
-		if c.MaxSteps > 0 && len(run.result.Trace.Steps) >= c.MaxSteps && !histories.Recreates(run.result) {
+		if c.MaxSteps > 0 && run.history.MaxSteps == 0 && len(run.result.Trace.Steps) >= c.MaxSteps && !histories.Recreates(run.result) {
 			c.MaxSteps = 0 // the short run has not shown what is wrong
 			run.result = hs.Runner.Run(c)
 		}

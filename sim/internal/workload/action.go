@@ -34,6 +34,8 @@ type History struct {
 	Interval time.Duration
 	// Final, if not 0, is how long the run goes on after the last action.
 	Final time.Duration
+	// MaxSteps, if not 0, cuts a longer run short. Such a run has no verdict.
+	MaxSteps int
 }
 
 // Sequence returns the history in which each action follows the convergence of the previous one.

@@ -7,6 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
+	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // An edit leads from one state of the object to another. nil stands for the sample.
@@ -29,19 +30,28 @@ type batch struct {
 	edits   []edit
 }
 
-// maxBatch bounds the fields that one history changes. maxMixedBatch is the bound for the edits of groups, of which
-// less is known.
-const maxBatch, maxMixedBatch = 200, 48
+const (
+	// maxBatch bounds the fields that one history changes.
+	maxBatch = 200
+	// Less is known about the fields of groups, so they are spread over up to mixedBatches histories of at least
+	// minMixedBatch fields.
+	mixedBatches, minMixedBatch = 6, 48
+)
 
 // collect adds an edit to the batch of its effect.
 func (v *surveyor) collect(e edit, effect string) {
 	h := e.history()
-	removes := h.Script(&v.subject.Target).Removal
+	b := v.batchFor(effect, h.Script(&v.subject.Target).Removal)
+	b.edits = append(b.edits, e)
+}
+
+// batchFor returns the batch of an effect, which may be new.
+func (v *surveyor) batchFor(effect string, removes bool) *batch {
 	i := slices.IndexFunc(v.batches, func(b *batch) bool { return b.effect == effect && b.removes == removes })
 	if i < 0 {
 		i, v.batches = len(v.batches), append(v.batches, &batch{effect: effect, removes: removes})
 	}
-	v.batches[i].edits = append(v.batches[i].edits, e)
+	return v.batches[i]
 }
 
 // queueBatches queues the histories for the collected edits. Removals come last: a field that the operator
@@ -54,7 +64,7 @@ func (v *surveyor) queueBatches(priority workload.Priority) {
 			}
 			size := maxBatch
 			if b.effect == mixedEffects {
-				size = maxMixedBatch
+				size = min(max(minMixedBatch, len(v.subject.Fields)/mixedBatches), maxBatch)
 			}
 			for _, combined := range pack(b.edits, size) {
 				v.queueCombined(priority, combined.history())
@@ -72,7 +82,15 @@ func (v *surveyor) queueCombined(priority workload.Priority, h workload.History)
 
 // queueCombinedIn is queueCombined for a shard. The shard that runs a history also runs its halves.
 func (v *surveyor) queueCombinedIn(shard Shard, priority workload.Priority, h workload.History) {
+	if v.subject.queue.bounded && len(h.Paths()) > 1 {
+		h.MaxSteps = loopSteps + loopFactor*v.subject.creation.steps
+	}
 	v.subject.tryLater(priority, shard, h, func(r *sim.Result) {
+		if isCutShort(h, r) { // the loop may need fields of both halves
+			whole := h
+			whole.MaxSteps = 0
+			v.subject.queueHistory(workload.Rare, whole)
+		}
 		if paths := h.Paths(); len(paths) > 1 && (r == nil || inputWasInvalid(r) || hasFatalFailure(r)) {
 			if r != nil || !v.subject.queue.bounded { // otherwise the fields still lack their first pass
 				priority = max(priority, workload.OtherSamples)
@@ -81,6 +99,15 @@ func (v *surveyor) queueCombinedIn(shard Shard, priority workload.Priority, h wo
 			v.queueCombinedIn(Shard{}, priority, h.Only(paths[len(paths)/2:]))
 		}
 	})
+}
+
+// A combined history of a costly subject is cut short after loopSteps, plus loopFactor times the steps of the creation.
+// The operator is then probably in a loop, and halving the fields finds the cause for less than one full run costs.
+const loopSteps, loopFactor = 1000, 4
+
+// isCutShort reports whether the run of a history, which may be nil, has ended at the history's own limit.
+func isCutShort(h workload.History, r *sim.Result) bool {
+	return h.MaxSteps > 0 && r != nil && len(r.Trace.Steps) >= h.MaxSteps && slices.Contains(r.Failed(), check.HotLoop)
 }
 
 func hasFatalFailure(r *sim.Result) bool {

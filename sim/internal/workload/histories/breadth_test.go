@@ -60,3 +60,13 @@ func TestFailuresThatWaitForTheirShareAreReported(t *testing.T) {
 		t.Errorf("got %d failures, want one that says %q", len(h.failures), editIgnored)
 	}
 }
+
+// The two fields are in different groups, so the loop begins only in the history that combines the groups.
+func TestLoopOfACombinedHistoryIsCutShort(t *testing.T) {
+	h := breadth(t, operator{spins: []string{"f0", "f11"}})
+	h.wantFailures()
+	longest := slices.MaxFunc(h.runs, func(a, b run) int { return a.steps - b.steps })
+	if longest.MaxSteps == 0 || longest.steps < longest.MaxSteps || longest.steps > 2*longest.MaxSteps {
+		t.Errorf("got a longest run of %d steps with the limit %d, want one that ends at its limit", longest.steps, longest.MaxSteps)
+	}
+}

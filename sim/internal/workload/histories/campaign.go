@@ -183,7 +183,7 @@ func (s *Subject) later(priority workload.Priority, do func(context.Context) err
 // run runs a history on the host, and pays for it.
 func (s *Subject) run(h workload.History) (*sim.Result, error) {
 	r, err := s.host.Run(h)
-	s.queue.pay(h, r)
+	s.queue.pay(costOf(h, r))
 	return r, err
 }
 

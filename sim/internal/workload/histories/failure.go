@@ -34,7 +34,7 @@ type Failure struct {
 }
 
 // The runs that shrink one failure are bounded by maxShrinkSteps, as if all were as long as the first, and their number
-// is between minShrinkRuns and maxShrinkRuns. The minimum suffices to find one field among maxMixedBatch.
+// is between minShrinkRuns and maxShrinkRuns. The minimum suffices to find one field in a batch.
 const (
 	minShrinkRuns, maxShrinkRuns = 20, 60
 	maxShrinkSteps               = 30_000
@@ -77,8 +77,8 @@ func (in *investigator) investigate(ctx context.Context, h workload.History, r *
 		if left == 0 {
 			break
 		}
-		if s.queue.owesBreadth() {
-			s.later(analysis, func(ctx context.Context) error { return in.investigate(ctx, h, r, left) })
+		if cost := shrinkLimit(r) * costOf(h, r) / 2; !s.queue.affords(cost) { // most shrinks end well before their limit
+			s.queue.add(task{priority: analysis, cost: cost, do: func(ctx context.Context) error { return in.investigate(ctx, h, r, left) }})
 			break
 		}
 		left, s.queue.inBreadth = left-1, false

@@ -74,11 +74,19 @@ func (v *surveyor) halves(group probe) []probe {
 	return slices.Concat(v.join(group.members[:n/2]), v.join(group.members[n/2:]))
 }
 
-// batchOf returns the effect under which an edit of the probe is batched. A group already mixes fields with different
-// effects, so telling the effects of groups apart would only cost histories.
-func (p probe) batchOf(effect string) string {
-	if len(p.members) > 0 && effect != "" {
-		return mixedEffects
+// collectProbe batches an edit of a probe. The fields of a group are batched one by one, so that a field which conflicts
+// with another batch does not take its whole group along. A group already mixes fields with different effects, so
+// telling the effects of groups apart would only cost histories.
+func (v *surveyor) collectProbe(p probe, e edit, effect string) {
+	if len(p.members) == 0 || e.from != nil {
+		v.collect(e, effect)
+		return
 	}
-	return effect
+	if effect != "" {
+		effect = mixedEffects
+	}
+	b := v.batchFor(effect, false)
+	for _, member := range p.members {
+		b.edits = append(b.edits, edit{to: member.states[0]})
+	}
 }

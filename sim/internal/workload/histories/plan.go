@@ -104,6 +104,11 @@ func (s *Subject) try(ctx context.Context, h workload.History) (*sim.Result, err
 		return nil, err
 	}
 	s.Tally.Histories++
+	if isCutShort(h, r) {
+		s.Tally.try(h.Changes())
+		return r, nil
+	}
+	h.MaxSteps = 0 // the histories that follow from this one get a verdict
 	symptoms := s.symptomsOf(r)
 	if why := skipReason(r); why != "" && len(symptoms) == 0 {
 		s.Tally.Skipped[why]++

@@ -16,6 +16,8 @@ type task struct {
 	history *workload.History
 	// foreign reports that another shard runs the history once the campaign is divided.
 	foreign bool
+	// cost is an estimate for a task that makes many runs, or 0.
+	cost int
 }
 
 // isBreadth reports whether a task belongs to the first pass over the fields.
@@ -63,10 +65,13 @@ func (q *queue) add(t task) {
 // hasBreadth reports whether the first pass over the fields is unfinished.
 func (q *queue) hasBreadth() bool { return slices.ContainsFunc(q.tasks, task.isBreadth) }
 
-// owesBreadth reports whether the other tasks have had their share, and must wait for the first pass over the fields.
-func (q *queue) owesBreadth() bool {
-	return q.bounded && q.breadthCost <= breadthShare*q.otherCost && q.hasBreadth()
+// affords reports whether work with the given cost fits into the share of the tasks outside the first pass.
+func (q *queue) affords(cost int) bool {
+	return !q.bounded || q.breadthCost > breadthShare*(q.otherCost+cost) || !q.hasBreadth()
 }
+
+// owesBreadth reports whether the first task must wait for the first pass over the fields.
+func (q *queue) owesBreadth() bool { return len(q.tasks) > 0 && !q.affords(q.tasks[0].cost) }
 
 // next returns the index of the task that is due. The queue must not be empty.
 func (q *queue) next() int {
@@ -109,8 +114,17 @@ func (q *queue) likelyOrder() []task {
 	return slices.Concat(q.tasks[:due], q.tasks[first:end], q.tasks[due:first], q.tasks[end:])
 }
 
-// pay adds the cost of a history's run, whose result may be nil.
-func (q *queue) pay(h workload.History, r *sim.Result) {
+// pay adds the cost of a run to the account of the current task.
+func (q *queue) pay(cost int) {
+	if q.inBreadth {
+		q.breadthCost += cost
+	} else {
+		q.otherCost += cost
+	}
+}
+
+// costOf returns the cost of a history's run, whose result may be nil.
+func costOf(h workload.History, r *sim.Result) int {
 	cost := startCost
 	if r != nil {
 		cost += len(r.Trace.Steps)
@@ -118,9 +132,5 @@ func (q *queue) pay(h workload.History, r *sim.Result) {
 	if h.Interval == 0 {
 		cost *= oracleRuns
 	}
-	if q.inBreadth {
-		q.breadthCost += cost
-	} else {
-		q.otherCost += cost
-	}
+	return cost
 }

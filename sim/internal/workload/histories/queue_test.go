@@ -20,10 +20,25 @@ func TestQueueBoundsTheShareOfOtherTasks(t *testing.T) {
 		var got []workload.Priority
 		for len(q.tasks) > 0 {
 			got = append(got, q.take(q.next()).priority)
-			q.pay(workload.History{}, nil)
+			q.pay(1)
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("bounded is %v: got the order %v, want %v", bounded, got, want)
 		}
+	}
+}
+
+func TestAnalysisWaitsUntilItsWholeCostFitsTheShare(t *testing.T) {
+	q := queue{bounded: true}
+	q.add(task{priority: analysis, cost: 2})
+	for range 10 {
+		q.add(task{priority: workload.Fields})
+	}
+	waited := 0
+	for ; q.take(q.next()).isBreadth(); waited++ {
+		q.pay(1)
+	}
+	if want := 2*breadthShare + 1; waited != want {
+		t.Errorf("the analysis waited for %d tasks, want %d", waited, want)
 	}
 }

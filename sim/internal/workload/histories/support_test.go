@@ -42,6 +42,8 @@ type operator struct {
 	metadata map[string]string
 	// fumbles is a field with which its updates of the ConfigMap are invalid.
 	fumbles string
+	// spins lists fields that together make it update the ConfigMap for ever.
+	spins []string
 	// unwatched makes it miss the events of ConfigMaps.
 	unwatched bool
 	// shards is how many more ConfigMaps it creates for a Shop with spec.replicas.
@@ -110,6 +112,9 @@ func (op operator) reconcile(ctx context.Context, env *lockstep.Env, client dyna
 		}
 	}
 	old, err := api.Get(ctx, name, metav1.GetOptions{})
+	if err == nil && op.spins != nil && !slices.ContainsFunc(op.spins, func(field string) bool { return spec[field] == nil }) {
+		data["version"] = old.GetResourceVersion()
+	}
 	switch {
 	case apierrors.IsNotFound(err):
 		_, err = api.Create(ctx, child, metav1.CreateOptions{})
@@ -172,7 +177,8 @@ func textFields(n int, op operator) setting {
 type run struct {
 	workload.History
 	// id holds the history's sentences and the hash of its run.
-	id string
+	id    string
+	steps int
 }
 
 // A host runs the histories of one Shop, and records them and their failures.
@@ -268,8 +274,10 @@ func (h *host) Run(history workload.History) (*sim.Result, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w\n%s", err, text)
 	}
-	r := sim.Run(h.t, loaded[0], "none", h.options)
-	h.runs = append(h.runs, run{history, fmt.Sprint(script.Sentences, r.Trace.Hash)})
+	options := h.options
+	options.Limits.Steps = history.MaxSteps
+	r := sim.Run(h.t, loaded[0], "none", options)
+	h.runs = append(h.runs, run{history, fmt.Sprint(script.Sentences, r.Trace.Hash), len(r.Trace.Steps)})
 	return r, nil
 }
 

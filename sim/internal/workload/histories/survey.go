@@ -117,7 +117,7 @@ func (v *surveyor) evaluate(p probe, before oracle.State, windows []window) {
 		case earlier <= i || p.detail && i == 0 && !p.present: // a survey has shown what this edit does
 		case working && (!p.detail || changes == 0 || w.effect != p.effect):
 			changes++
-			v.collect(e, p.batchOf(w.effect))
+			v.collectProbe(p, e, w.effect)
 			v.noteEffect(e, &w)
 			evaluated = false // it counts once its batch has run
 		}
