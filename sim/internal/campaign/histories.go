@@ -191,8 +191,8 @@ func (k *SampleHistories) runOnce(sc *workload.Scenario) (r *sim.Result, again b
 // expectedSteps returns a number of steps that a history exceeds only if something is wrong, or 0 for no limit. An
 // operator that recreates a child during a deletion, for example, shows that long before the engine's own limit.
 func (k *SampleHistories) expectedSteps(h *workload.History) int {
-	if h.MaxSteps > 0 {
-		return h.MaxSteps
+	if h.Limits.Steps > 0 {
+		return h.Limits.Steps
 	}
 	if k.creationSteps == 0 || !slices.ContainsFunc(h.Steps, func(step workload.Step) bool { _, is := step.Action.(workload.Delete); return is }) {
 		return 0

@@ -66,8 +66,8 @@ type Case struct {
 	Latency  engine.Latency
 	// Extra is how much longer than the scenario the run lasts.
 	Extra time.Duration
-	// MaxSteps bounds the run; 0 means the engine's limit.
-	MaxSteps int
+	// MaxSteps bounds the run, and MaxRepeats how often it repeats a request in one second; 0 means the engine's limit.
+	MaxSteps, MaxRepeats int
 
 	// Confirm repeats a failing run in a fresh process, and calls it nondeterministic if the two runs differ.
 	Confirm bool
@@ -99,6 +99,7 @@ func (rn *Runner) options(c Case) sim.Options {
 		o = rn.Reports.Options(o)
 	}
 	o.Latency, o.Bound, o.Limits.Steps, o.References = c.Latency, c.Extra, c.MaxSteps, c.References
+	o.Limits.PerKey = c.MaxRepeats
 	o.Exchanges, o.Grants = o.Exchanges || c.Stacks, c.Grants
 	if c.Missing != nil {
 		o.Definition = c.Missing.Definition

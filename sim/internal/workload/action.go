@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
@@ -34,8 +35,8 @@ type History struct {
 	Interval time.Duration
 	// Final, if not 0, is how long the run goes on after the last action.
 	Final time.Duration
-	// MaxSteps, if not 0, cuts a longer run short. Such a run has no verdict.
-	MaxSteps int
+	// Limits, if set, cut the run short earlier than the engine would. Such a run has no verdict.
+	Limits engine.Limits
 }
 
 // Sequence returns the history in which each action follows the convergence of the previous one.

@@ -21,6 +21,7 @@ type referenceSetting struct {
 	seed    uint64
 	latency engine.Latency
 	crds    string
+	repeats int // Limits.PerKey
 	// These fields distinguish the searches that share searchReferences.
 	story   *Story
 	subject *Subject
@@ -52,7 +53,7 @@ func (r *Result) consult(t *testing.T, checks []check.Check, o Options) {
 		}),
 		Rerunner: rerunner{t, r, o},
 	}
-	setting := referenceSetting{variant: r.Variant, seed: o.Seed, latency: o.latency(r.Story), crds: fmt.Sprint(r.Story.sim.crds)}
+	setting := referenceSetting{variant: r.Variant, seed: o.Seed, latency: o.latency(r.Story), crds: fmt.Sprint(r.Story.sim.crds), repeats: o.Limits.PerKey}
 	c.References = o.References
 	if c.References == nil {
 		c.References = oracle.NewReferences()

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // An edit leads from one state of the object to another. nil stands for the sample.
@@ -54,9 +54,10 @@ func (v *surveyor) batchFor(effect string, removes bool) *batch {
 	return v.batches[i]
 }
 
-// queueBatches queues the histories for the collected edits. Removals come last: a field that the operator
-// ignores altogether would otherwise be reported as one that it only fails to remove.
-func (v *surveyor) queueBatches(priority workload.Priority) {
+// queueBatches queues the histories for the collected edits. A history with fewer than least fields waits for more
+// edits. Removals come last: a field that the operator ignores altogether would otherwise be reported as one that it
+// only fails to remove.
+func (v *surveyor) queueBatches(priority workload.Priority, least int) {
 	for _, removals := range []bool{false, true} {
 		for _, b := range v.batches {
 			if b.removes != removals {
@@ -66,12 +67,18 @@ func (v *surveyor) queueBatches(priority workload.Priority) {
 			if b.effect == mixedEffects {
 				size = min(max(minMixedBatch, len(v.subject.Fields)/mixedBatches), maxBatch)
 			}
-			for _, combined := range pack(b.edits, size) {
-				v.queueCombined(priority, combined.history())
+			packed := pack(b.edits, size)
+			b.edits = nil
+			for _, combined := range packed {
+				if max(len(combined.from), len(combined.to)) < least {
+					b.edits = append(b.edits, combined)
+				} else {
+					v.queueCombined(priority, combined.history())
+				}
 			}
 		}
 	}
-	v.batches = nil
+	v.batches = slices.DeleteFunc(v.batches, func(b *batch) bool { return len(b.edits) == 0 })
 }
 
 // queueCombined queues a history that changes many fields. If the schema, a webhook or the operator
@@ -83,12 +90,12 @@ func (v *surveyor) queueCombined(priority workload.Priority, h workload.History)
 // queueCombinedIn is queueCombined for a shard. The shard that runs a history also runs its halves.
 func (v *surveyor) queueCombinedIn(shard Shard, priority workload.Priority, h workload.History) {
 	if v.subject.queue.bounded && len(h.Paths()) > 1 {
-		h.MaxSteps = loopSteps + loopFactor*v.subject.creation.steps
+		h.Limits = v.subject.creation.limits
 	}
 	v.subject.tryLater(priority, shard, h, func(r *sim.Result) {
 		if isCutShort(h, r) { // the loop may need fields of both halves
 			whole := h
-			whole.MaxSteps = 0
+			whole.Limits = engine.Limits{}
 			v.subject.queueHistory(workload.Rare, whole)
 		}
 		if paths := h.Paths(); len(paths) > 1 && (r == nil || inputWasInvalid(r) || hasFatalFailure(r)) {
@@ -99,15 +106,6 @@ func (v *surveyor) queueCombinedIn(shard Shard, priority workload.Priority, h wo
 			v.queueCombinedIn(Shard{}, priority, h.Only(paths[len(paths)/2:]))
 		}
 	})
-}
-
-// A combined history of a costly subject is cut short after loopSteps, plus loopFactor times the steps of the creation.
-// The operator is then probably in a loop, and halving the fields finds the cause for less than one full run costs.
-const loopSteps, loopFactor = 1000, 4
-
-// isCutShort reports whether the run of a history, which may be nil, has ended at the history's own limit.
-func isCutShort(h workload.History, r *sim.Result) bool {
-	return h.MaxSteps > 0 && r != nil && len(r.Trace.Steps) >= h.MaxSteps && slices.Contains(r.Failed(), check.HotLoop)
 }
 
 func hasFatalFailure(r *sim.Result) bool {

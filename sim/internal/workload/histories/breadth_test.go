@@ -65,8 +65,12 @@ func TestFailuresThatWaitForTheirShareAreReported(t *testing.T) {
 func TestLoopOfACombinedHistoryIsCutShort(t *testing.T) {
 	h := breadth(t, operator{spins: []string{"f0", "f11"}})
 	h.wantFailures()
-	longest := slices.MaxFunc(h.runs, func(a, b run) int { return a.steps - b.steps })
-	if longest.MaxSteps == 0 || longest.steps < longest.MaxSteps || longest.steps > 2*longest.MaxSteps {
-		t.Errorf("got a longest run of %d steps with the limit %d, want one that ends at its limit", longest.steps, longest.MaxSteps)
+	if !slices.ContainsFunc(h.runs, func(r run) bool { return r.loops }) {
+		t.Fatal("no history has met the loop")
+	}
+	for _, r := range h.runs {
+		if r.loops && r.steps > 500 {
+			t.Errorf("got a loop of %d steps, want it cut short after a few turns", r.steps)
+		}
 	}
 }

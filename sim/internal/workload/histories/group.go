@@ -2,6 +2,7 @@ package histories
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
@@ -33,6 +34,8 @@ func (v *surveyor) groupProbes(n int) (all []probe) {
 			members = append(members, firstProbes(f)[0])
 		}
 	}
+	// Fields that the operator does not accept tend to share a parent, so neighbours spoil the fewest groups.
+	slices.SortStableFunc(members, func(a, b probe) int { return strings.Compare(a.field.Path.String(), b.field.Path.String()) })
 	var claims []*claim
 	var groups [][]probe
 	for _, p := range members {

@@ -15,9 +15,9 @@ const minSurveySteps, maxSurveySteps = 12, 40
 type pass struct {
 	surveyor *surveyor
 	priority workload.Priority
-	// waves counts the waves that have ended, and running the surveys of the current wave that have not.
-	waves, running int
-	next           []probe
+	// running counts the surveys of the current wave that have not ended.
+	running int
+	next    []probe
 }
 
 // start queues as many surveys as the probes need, and then the histories for their edits.
@@ -55,18 +55,20 @@ func (p *pass) queueSurvey(probes []probe) {
 	}})
 }
 
-// endWave queues the next wave, if there is one. Most edits are known after the first wave, so their histories need not
-// wait for the last.
+// minEarlyBatch is the number of fields for which a history does not wait until the last wave has ended.
+const minEarlyBatch = 12
+
+// endWave queues the histories for the edits so far, and the next wave if there is one.
 func (p *pass) endWave() {
 	v, next := p.surveyor, p.next
-	p.waves, p.next = p.waves+1, nil
-	if p.waves == 1 || len(next) == 0 {
-		v.queueBatches(p.priority)
+	p.next = nil
+	if len(next) > 0 {
+		v.queueBatches(p.priority, minEarlyBatch)
+		p.queueWave(next)
+		return
 	}
-	p.queueWave(next)
-	if len(next) == 0 {
-		details := v.details
-		v.details = nil
-		v.start(workload.FieldDetails, details)
-	}
+	v.queueBatches(p.priority, 0)
+	details := v.details
+	v.details = nil
+	v.start(workload.FieldDetails, details)
 }

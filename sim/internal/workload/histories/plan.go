@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
@@ -108,7 +109,7 @@ func (s *Subject) try(ctx context.Context, h workload.History) (*sim.Result, err
 		s.Tally.try(h.Changes())
 		return r, nil
 	}
-	h.MaxSteps = 0 // the histories that follow from this one get a verdict
+	h.Limits = engine.Limits{} // the histories that follow from this one get a verdict
 	symptoms := s.symptomsOf(r)
 	if why := skipReason(r); why != "" && len(symptoms) == 0 {
 		s.Tally.Skipped[why]++

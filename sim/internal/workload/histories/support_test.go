@@ -26,6 +26,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -179,6 +180,7 @@ type run struct {
 	// id holds the history's sentences and the hash of its run.
 	id    string
 	steps int
+	loops bool
 }
 
 // A host runs the histories of one Shop, and records them and their failures.
@@ -275,9 +277,9 @@ func (h *host) Run(history workload.History) (*sim.Result, error) {
 		return nil, fmt.Errorf("%w\n%s", err, text)
 	}
 	options := h.options
-	options.Limits.Steps = history.MaxSteps
+	options.Limits = history.Limits
 	r := sim.Run(h.t, loaded[0], "none", options)
-	h.runs = append(h.runs, run{history, fmt.Sprint(script.Sentences, r.Trace.Hash), len(r.Trace.Steps)})
+	h.runs = append(h.runs, run{history, fmt.Sprint(script.Sentences, r.Trace.Hash), len(r.Trace.Steps), slices.Contains(r.Failed(), check.HotLoop)})
 	return r, nil
 }
 

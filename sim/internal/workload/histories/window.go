@@ -49,12 +49,14 @@ type creationRun struct {
 	// steps is the length of the run, and interval the time that a survey gives each edit.
 	steps    int
 	interval time.Duration
+	// limits cut the combined histories of a costly subject short.
+	limits engine.Limits
 }
 
 func (s *Subject) creationOf(r *sim.Result) creationRun {
 	run := r.Trace
 	b := creationRun{failed: r.Failed(), kinds: map[string]bool{}, errors: map[string]bool{}, denied: map[string]bool{}}
-	b.steps, b.interval = len(run.Steps), s.intervalFor(run)
+	b.steps, b.interval, b.limits = len(run.Steps), s.intervalFor(run), limitsFor(run)
 	var whole window
 	s.observeSteps(&whole, run.Steps)
 	for _, kind := range whole.created {
