@@ -43,9 +43,6 @@ func (c *Clock) Pause(work func()) {
 	c.began = c.began.Add(time.Since(from))
 }
 
-// AdvanceTo counts the time until the clock shows t as spent, because the work for that time is done.
-func (c *Clock) AdvanceTo(t time.Duration) { c.began = c.began.Add(-max(0, t-c.Elapsed())) }
-
 // CreationEnd returns when the creation of the samples must end, in a search that ends at end.
 func (c *Clock) CreationEnd(end time.Duration) time.Duration {
 	return max(end, end-c.Limit+MinCreationTime)

@@ -158,12 +158,7 @@ func (c *Comparison) searchBase(changed revision.Lines) error {
 	}
 	focus(c.base.Pipeline, changed)
 	c.head.Log.Notify(notice.Searching, "the base")
-	rounds := onBase{strategy.NewRounds(c.base.Pipeline), c}
-	err := c.base.Prepare(rounds, limit)
-	if err == nil {
-		err = c.results.search(c.base, rounds, limit)
-	}
-	if err != nil {
+	if err := c.base.Run(onBase{strategy.NewRounds(c.base.Pipeline), c}, limit); err != nil {
 		return c.base.Explain(err)
 	}
 	if c.results != nil {

@@ -3,16 +3,12 @@ package compare
 import (
 	"context"
 	"crypto/sha256"
-	"encoding/binary"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
-	"sync/atomic"
-	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/upgrades"
 	"github.com/vmreplay/vmreplay/sim/internal/store/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
@@ -26,17 +22,6 @@ type baseResults struct {
 	memory campaign.Memory
 	// signal ends at Ctrl-C.
 	signal context.Context
-
-	// lookups counts the results that the search has asked for. It measures how far a search has come.
-	lookups atomic.Int64
-	// end, if set, ends the search.
-	end atomic.Pointer[lastLookup]
-}
-
-// A lastLookup ends a search after some number of lookups.
-type lastLookup struct {
-	number int64
-	cancel func()
 }
 
 // openResults opens the stored results of a base that has not run yet, and lets its pipeline use them.
@@ -49,7 +34,7 @@ func openResults(b *upgrades.Base) (*baseResults, error) {
 	if r.cache, err = shard.OpenCache(key); err != nil {
 		return nil, err
 	}
-	r.memory.Records, r.memory.Recorder = r, r
+	r.memory.Records, r.memory.Recorder = r.cache, r
 	b.Remember(&r.memory)
 	return r, nil
 }
@@ -98,45 +83,9 @@ func hashOfFiles(dir string) ([]byte, error) {
 	return all.Sum(nil), err
 }
 
-// Get implements campaign.Records.
-func (r *baseResults) Get(key shard.Key) []byte {
-	if n, end := r.lookups.Add(1), r.end.Load(); end != nil && n >= end.number {
-		end.cancel()
-	}
-	return r.cache.Get(key)
-}
-
 // Put implements campaign.Recorder.
 func (r *baseResults) Put(key shard.Key, value []byte) {
 	if r.signal.Err() == nil { // a signal may have disturbed the run
 		r.cache.Put(key, value)
 	}
-}
-
-// search searches the base until the clock shows limit. If that limit has ended an earlier search with the same
-// settings, this search ends as soon as it has come as far. The clock then shows the limit, so that the user saves the
-// rest of the time. r may be nil.
-func (r *baseResults) search(b *upgrades.Base, s pipeline.Strategy, limit time.Duration) error {
-	settings := b.Options.Settings()
-	encoded, err := shard.Encode(&settings, "")
-	if r == nil || limit == 0 || err != nil {
-		return s.Search(limit)
-	}
-	key := shard.KeyOf([]byte("lookups"), encoded, []byte(limit.String()))
-	earlier, size := binary.Varint(r.cache.Get(key))
-	if size <= 0 {
-		err := s.Search(limit)
-		if err == nil && b.Clock.Expired {
-			r.Put(key, binary.AppendVarint(nil, r.lookups.Load()))
-		}
-		return err
-	}
-	ctx, cancel := context.WithCancel(b.Scope.Context())
-	defer cancel()
-	defer b.Scope.Enter(ctx)()
-	r.end.Store(&lastLookup{earlier, cancel})
-	if err = s.Search(limit); ctx.Err() != nil {
-		b.Clock.AdvanceTo(limit)
-	}
-	return err
 }
