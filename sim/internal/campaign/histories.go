@@ -155,7 +155,7 @@ func (k *SampleHistories) Run(h workload.History) (*sim.Result, error) {
 	sc := k.historyScenario(h)
 	for range maxRepairs {
 		r, again, err := k.runOnce(sc)
-		if !again && r != nil && k.all.Observer != nil {
+		if !again && r != nil && k.all.Observer != nil && !histories.IsCutShort(h, r) {
 			k.all.Observer.Observe(sc, r)
 		}
 		if !again || err != nil {

@@ -89,17 +89,17 @@ func (v *surveyor) queueCombined(priority workload.Priority, h workload.History)
 
 // queueCombinedIn is queueCombined for a shard. The shard that runs a history also runs its halves.
 func (v *surveyor) queueCombinedIn(shard Shard, priority workload.Priority, h workload.History) {
-	if v.subject.queue.bounded && len(h.Paths()) > 1 {
+	if v.costly && len(h.Paths()) > 1 {
 		h.Limits = v.subject.creation.limits
 	}
 	v.subject.tryLater(priority, shard, h, func(r *sim.Result) {
-		if isCutShort(h, r) { // the loop may need fields of both halves
+		if lacksVerdict(h, r) { // a loop may need fields of both halves
 			whole := h
 			whole.Limits = engine.Limits{}
 			v.subject.queueHistory(workload.Rare, whole)
 		}
 		if paths := h.Paths(); len(paths) > 1 && (r == nil || inputWasInvalid(r) || hasFatalFailure(r)) {
-			if r != nil || !v.subject.queue.bounded { // otherwise the fields still lack their first pass
+			if r != nil || !v.costly { // otherwise the fields still lack their first pass
 				priority = max(priority, workload.OtherSamples)
 			}
 			v.queueCombinedIn(Shard{}, priority, h.Only(paths[:len(paths)/2]))

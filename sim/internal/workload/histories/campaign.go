@@ -202,7 +202,7 @@ func (s *Subject) tryLater(priority workload.Priority, shard Shard, h workload.H
 }
 
 // IsCostly reports whether the subject has too many fields, or too long runs, to give each field an edit of its own at first.
-func (s *Subject) IsCostly() bool { return s.queue.bounded }
+func (s *Subject) IsCostly() bool { return s.surveyor.costly }
 
 // Finished reports whether all histories of the subject have run, apart from further chains.
 func (s *Subject) Finished() bool {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -37,7 +38,13 @@ func limitsFor(creation *engine.Trace) engine.Limits {
 	return engine.Limits{Steps: extraSteps + stepsFactor*len(creation.Steps), PerKey: max(2*most, minRepeats)}
 }
 
-// isCutShort reports whether the run of a history, which may be nil, has ended at the history's own limits.
-func isCutShort(h workload.History, r *sim.Result) bool {
+// IsCutShort reports whether the run of a history, which may be nil, has ended at the history's own limits.
+func IsCutShort(h workload.History, r *sim.Result) bool {
 	return h.Limits != engine.Limits{} && r != nil && slices.Contains(r.Failed(), check.HotLoop)
+}
+
+// lacksVerdict reports whether the limits of a history have ended its run, or a run that an oracle needed.
+func lacksVerdict(h workload.History, r *sim.Result) bool {
+	return IsCutShort(h, r) || h.Limits != engine.Limits{} && r != nil &&
+		slices.ContainsFunc(r.NotCompared, func(e oracle.Exemption) bool { return e.Reason == oracle.Unfinished })
 }

@@ -2,6 +2,7 @@ package histories
 
 import (
 	"context"
+	"math/bits"
 	"slices"
 	"strings"
 	"time"
@@ -77,7 +78,8 @@ func (in *investigator) investigate(ctx context.Context, h workload.History, r *
 		if left == 0 {
 			break
 		}
-		if cost := shrinkLimit(r) * costOf(h, r) / 2; !s.queue.affords(cost) { // most shrinks end well before their limit
+		// A denial cannot wait, because it hides the failures of other histories until the host grants the permission.
+		if cost := shrinkCost(h, r); sym.check != check.NoForbidden && !s.queue.affords(cost) {
 			s.queue.add(task{priority: analysis, cost: cost, do: func(ctx context.Context) error { return in.investigate(ctx, h, r, left) }})
 			break
 		}
@@ -154,6 +156,11 @@ func (in *investigator) report(ctx context.Context, h workload.History, r *sim.R
 func shrinkLimit(r *sim.Result) int {
 	affordable := maxShrinkSteps / len(r.Trace.Steps)
 	return min(max(affordable, minShrinkRuns), maxShrinkRuns, 5*maxShrinkSteps/len(r.Trace.Steps))
+}
+
+// shrinkCost estimates the cost of shrinking a history: a run for each action, and two for each halving of the fields.
+func shrinkCost(h workload.History, r *sim.Result) int {
+	return min(shrinkLimit(r), len(h.Steps)+2*bits.Len(uint(len(h.Paths())))) * costOf(h, r)
 }
 
 // list adds the field of a further symptom to a known mistake.

@@ -34,6 +34,8 @@ type probe struct {
 // A surveyor plans the histories that test the fields of a subject.
 type surveyor struct {
 	subject *Subject
+	// costly reports that the first pass changes the fields in groups.
+	costly bool
 	// batches hold the edits that surveys have seen and that no history has evaluated yet.
 	batches []*batch
 	// alone holds the fields whose first probe has been evaluated.
@@ -72,7 +74,7 @@ func (v *surveyor) planFields() {
 		v.queueImmutable(workload.Environment)
 		return
 	}
-	s.queue.bounded = true
+	v.costly, s.queue.bounded = true, !s.campaign.divided
 	v.start(workload.Fields, v.groupProbes(affordable))
 	v.queueImmutable(workload.Fields)
 	s.later(workload.MoreFields, func(context.Context) error {

@@ -29,7 +29,7 @@ func (v *surveyor) start(priority workload.Priority, probes []probe) {
 
 func (p *pass) queueWave(probes []probe) {
 	size := maxSurveySteps
-	if p.surveyor.subject.queue.bounded { // a probe has two steps, so this gives a small wave a survey for each of two cores
+	if p.surveyor.costly { // a probe has two steps, so this gives a small wave a survey for each of two cores
 		size = min(max(len(probes)+1, minSurveySteps), maxSurveySteps)
 	}
 	for len(probes) > 0 {

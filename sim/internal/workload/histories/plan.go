@@ -105,7 +105,7 @@ func (s *Subject) try(ctx context.Context, h workload.History) (*sim.Result, err
 		return nil, err
 	}
 	s.Tally.Histories++
-	if isCutShort(h, r) {
+	if IsCutShort(h, r) {
 		s.Tally.try(h.Changes())
 		return r, nil
 	}

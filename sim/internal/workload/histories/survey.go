@@ -53,6 +53,9 @@ func (v *surveyor) survey(ctx context.Context, probes []probe) (again []probe, _
 	}
 	s.Tally.Histories++
 	if why := skipReason(r); why == Unloadable || why == Inconclusive || len(r.Trace.Steps) == 0 {
+		if len(probes) == 1 && len(probes[0].members) > 0 && why != Inconclusive {
+			return v.halves(probes[0]), nil
+		}
 		if len(probes) == 1 || why == Inconclusive {
 			s.Tally.Skipped[why]++
 			return nil, nil
