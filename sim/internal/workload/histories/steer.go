@@ -54,13 +54,12 @@ func (s *Subject) EditBesides(path string) {
 		}
 	}
 	for _, e := range edits {
-		s.later(analysis, func(ctx context.Context) error { // a task of this priority also runs beyond the limit
-			if ctx.Err() != nil {
-				return nil
+		s.later(analysis, func(ctx context.Context) (err error) { // a task of this priority also runs beyond the limit
+			if ctx.Err() == nil {
+				spent := s.spent
+				_, err = s.try(ctx, e.history())
+				s.spent = spent
 			}
-			spent := s.spent
-			_, err := s.try(ctx, e.history())
-			s.spent = spent
 			return err
 		})
 	}

@@ -105,7 +105,8 @@ func (l *loop) countWrite(step *engine.Step, from time.Duration) {
 		return
 	}
 	r := requestOf(step)
-	times := append(l.counted[r], step.At)
+	times := l.counted[r]
+	times = append(times, step.At)
 	for step.At-times[0] >= time.Minute {
 		times = times[1:]
 	}
