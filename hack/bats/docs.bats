@@ -61,6 +61,10 @@ setup() {
   run_page docs/concepts/histories.md
 }
 
+@test "docs/guides/fields.md" {
+  run_page docs/guides/fields.md
+}
+
 @test "docs/guides/cache.md" {
   # The page trims, so it must not see the cache that the other tests share.
   HOME=$BATS_TEST_TMPDIR XDG_CACHE_HOME=$BATS_TEST_TMPDIR/cache GOCACHE=$BATS_TEST_TMPDIR/go-build run_page docs/guides/cache.md

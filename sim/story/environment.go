@@ -36,7 +36,7 @@ type Around struct {
 
 func (d *document) ignore(to *[]check.Waiver) syntax.Field {
 	return check.Waivers(d.Reader, to).Explained(
-		`The entries apply to the checks pathIndependent, recovers, repairs, cleansUp and restartChangesNothing, each of which also takes a list of its own. In vmreplay.yaml they also apply to the check same-end of vmreplay try.`,
+		`The entries apply to the oracles, such as pathIndependent, each of which also takes a list of its own. In vmreplay.yaml they also apply to the check same-end of vmreplay try.`,
 		`given:
   ignore:
     - {kind: Secret, field: data.password, reason: generated once}

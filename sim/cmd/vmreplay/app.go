@@ -112,7 +112,7 @@ func (a *app) root() *cobra.Command {
 	root.SetErr(a.err)
 	versionFlag(root)
 	a.profiler.addFlag(root.PersistentFlags())
-	addGroup(root, "Find bugs in an operator", a.tryCommand(), a.fakeCommand(), a.reproduceCommand())
+	addGroup(root, "Find bugs in an operator", a.tryCommand(), a.fieldsCommand(), a.fakeCommand(), a.reproduceCommand())
 	addGroup(root, "Check a change before it is merged", a.diffCommand(), a.gateCommand(), a.compareCommand())
 	addGroup(root, "Keep bugs fixed", a.initCommand(), a.runCommand(), a.matrixCommand(), a.listCommand())
 	addGroup(root, "Understand a failing run", a.showCommand(), a.debugCommand())

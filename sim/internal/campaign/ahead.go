@@ -85,7 +85,7 @@ func (a *aheadState) take(k *SampleHistories, h workload.History) *historyRun {
 // historyScenario returns the scenario in which a history runs without faults.
 func (k *SampleHistories) historyScenario(h workload.History) *workload.Scenario {
 	sc := k.creation.With(h)
-	sc.Name, sc.Checks.Oracles = sc.Prefix()+"-history", h.Interval == 0
+	sc.Name, sc.Checks.Oracles, sc.Checks.Only = sc.Prefix()+"-history", h.Interval == 0, h.Oracle
 	return sc
 }
 

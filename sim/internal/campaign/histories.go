@@ -65,6 +65,7 @@ type Histories struct {
 	// frozen reports that the first round has run its histories, so that no history may add a CRD any more.
 	frozen bool
 	ahead  aheadState
+	fields fieldIndex
 }
 
 // An Observer sees the run of each generated history. diff, for example, compares the run with that of its base.
@@ -211,5 +212,8 @@ func (hs *Histories) Report() {
 			line = "with " + mode.String() + ", " + line
 		}
 		hs.Log.Notify(notice.Histories, line, details...)
+		for _, remark := range k.Subject.Tally.Remarks(k.Subject.Kind()) {
+			hs.Log.Notify(notice.Remark, remark)
+		}
 	}
 }

@@ -45,7 +45,7 @@ func (k *SampleHistories) Found(failure *histories.Failure) error {
 		hs.Triage.Inconclusive(about, r)
 		return nil
 	}
-	if len(failure.History.Steps)+len(failure.History.Initial) == 0 {
+	if len(failure.History.Steps)+len(failure.History.Initial) == 0 && !oracle.IsContract(name) {
 		hs.Subject.Distrusted[sc.Sample] = true
 	}
 	return k.report(sc, c, &triage.Violation{About: about, Run: r, Check: failed, Class: failure, Reference: hs.FaultFree.reference(sc)})
@@ -55,8 +55,9 @@ func (k *SampleHistories) Found(failure *histories.Failure) error {
 func (k *SampleHistories) report(sc *workload.Scenario, c Case, v *triage.Violation) error {
 	hs, r := k.all, v.Run
 	v.Processes, v.Trigger, v.Notes = []string{sc.Sample.Process()}, TriggerOf(sc), prepare.SampleNotes(sc.Sample)
-	isState := !histories.Recreates(r) // creating an object again and again is an event, which cannot heal
-	if len(r.Violations) > 0 && isState {
+	isState := !histories.Recreates(r)                           // creating an object again and again is an event, which cannot heal
+	isState = isState && v.Check.Name != oracle.FieldsHaveEffect // nor can an edit that has changed nothing
+	if len(r.Violations) > 0 && isState && !oracle.IsContract(v.Check.Name) {
 		v.Typical = k.typicalRun()
 	}
 	if !v.Class.Evident {

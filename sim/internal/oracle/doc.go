@@ -14,6 +14,8 @@
 //
 // Had the operator reported that it declines the edit, the Verdict would hold an Exemption instead.
 //
+// The oracles of contracts need no difference between two runs: see contract.go.
+//
 // To add an oracle, call register in a new file, as recovers.go does, and add its keyword to the list in
 // story/check/oracles.go. Generated histories then include the oracle, and its findings get a title and an ID.
 //

@@ -24,6 +24,8 @@ const (
 	ImmutableField Reason = "immutable field"
 	// DeclinedEdit means that the operator reports that it does not apply an edit, or not yet.
 	DeclinedEdit Reason = "declined edit"
+	// RefusedInStatus means that the status says why the operator does not accept an object that the schema admits.
+	RefusedInStatus Reason = "refused in the status"
 	// FinishedWork means that an object stands for work that runs once, and has ended.
 	FinishedWork Reason = "finished work"
 	// KeptOnPurpose means that the user paused an object, or asked for its children to be kept.

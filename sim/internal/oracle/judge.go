@@ -57,6 +57,8 @@ type Rerunner interface {
 	Again(Repeat) Run
 	// Fresh runs a folded scenario without faults. The second reference run has another seed and other latencies.
 	Fresh(folded *story.Scenario, second bool) Run
+	// Recorded is like the first reference run, and also records the content of requests and calls.
+	Recorded(folded *story.Scenario) Run
 }
 
 // A Case is a run to evaluate, with the means to make further ones.
@@ -69,6 +71,8 @@ type Case struct {
 	Unanswered bool
 	// Impatient judges the state at the end of the run, without waiting whether it heals.
 	Impatient bool
+	// Definition returns the CRD of a kind, or nil. It may be nil itself.
+	Definition func(apiVersion, kind string) map[string]any
 	Rerunner
 	// References caches the results of Fresh. Setting is a comparable value that stands for the inputs
 	// of Fresh other than its arguments.
@@ -199,7 +203,11 @@ func (j *judge) unclaimed(diffs []state.Diff) []state.Diff {
 func (j *judge) message(o oracle, found []Difference) string {
 	lines := []string{o.fails}
 	for _, d := range found[:min(len(found), maxDifferences)] {
-		lines = append(lines, "  "+d.String())
+		if o.describe != nil {
+			lines = append(lines, "  "+o.describe(d).Effect)
+		} else {
+			lines = append(lines, "  "+d.String())
+		}
 	}
 	if more := len(found) - maxDifferences; more > 0 {
 		lines = append(lines, fmt.Sprintf("  and %d more", more))

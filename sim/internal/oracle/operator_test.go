@@ -50,6 +50,7 @@ type siteOperator struct {
 	quirks  []string
 	started time.Time
 	ignored int // the reconciles of a Site that is being deleted
+	target  any // spec.target of the latest export
 }
 
 func (op *siteOperator) has(quirk string) bool { return slices.Contains(op.quirks, quirk) }
@@ -131,6 +132,9 @@ func (op *siteOperator) reconcile(ctx context.Context, name string) error {
 			return err
 		}
 	}
+	if err := op.admit(ctx, site); err != nil {
+		return err
+	}
 	switch {
 	case spec["paused"] == true, spec["size"] == "bad" && op.has("silent"):
 		return nil
@@ -146,7 +150,7 @@ func (op *siteOperator) reconcile(ctx context.Context, name string) error {
 	case op.has("never-ready") && op.has("gated") && site.GetGeneration() > 1:
 		return op.report(ctx, site, "Waiting")
 	}
-	if err := errors.Join(op.config(ctx, site), op.extras(ctx, site), op.statefulSet(ctx, site)); err != nil && op.has("gives-up") {
+	if err := errors.Join(op.config(ctx, site), op.extras(ctx, site), op.statefulSet(ctx, site), op.settings(ctx, site), op.export(ctx, site)); err != nil && op.has("gives-up") {
 		return op.report(ctx, site, "Invalid")
 	} else if err != nil {
 		return err
@@ -189,6 +193,7 @@ func (op *siteOperator) report(ctx context.Context, site *unstructured.Unstructu
 		passes, _ := standin.Int(site.Object, "status", "passes")
 		status["seen"], status["passes"], status["lastSpec"] = time.Now().Format(time.RFC3339), passes+1, site.GetGeneration()
 	}
+	op.amend(status, site)
 	site.Object["status"] = status
 	_, err := op.api("Site").UpdateStatus(ctx, site, metav1.UpdateOptions{})
 	return ignoreNotFound(err)
@@ -227,6 +232,9 @@ func (op *siteOperator) config(ctx context.Context, site *unstructured.Unstructu
 			return err
 		}
 		data["token"] = standin.String(secret.Object, "data", "token")
+	}
+	if spec["cached"] != nil {
+		data["cached"] = fmt.Sprint(spec["cached"])
 	}
 	if op.has("stamps") {
 		data["key"] = fmt.Sprint("key of the process ", op.started.Unix()%1000)

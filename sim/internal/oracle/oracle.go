@@ -32,6 +32,11 @@ type oracle struct {
 	ifUnfinished func(*judge) []state.Diff
 	// suitsCron is true if the oracle also applies to a sample with a cron schedule, whose children come and go.
 	suitsCron bool
+	// describe is set if the oracle is that of a contract: see contract.go.
+	describe func(Difference) Breach
+	// onRequest keeps the oracle out of generated histories, except those that name it. Such an oracle needs a history
+	// whose values are known to be good.
+	onRequest bool
 }
 
 // oracles lists the oracles by their order.
@@ -46,13 +51,14 @@ func register(o oracle) oracle { //nolint:unparam // a declaration needs a resul
 
 // Summary returns a sentence that says what a violation of the named oracle means, or "" if there is no such oracle.
 // It is the title of a finding for which nothing more specific is known.
-func Summary(name string) string {
-	for _, o := range oracles {
-		if o.name == name {
-			return strings.TrimSuffix(o.fails, ":")
-		}
+func Summary(name string) string { return strings.TrimSuffix(named(name).fails, ":") }
+
+// named returns the oracle with a name, or the zero value.
+func named(name string) oracle {
+	if i := slices.IndexFunc(oracles, func(o oracle) bool { return o.name == name }); i >= 0 {
+		return oracles[i]
 	}
-	return ""
+	return oracle{}
 }
 
 // JudgesEdits reports whether the named oracle blames a difference on an edit of the user.

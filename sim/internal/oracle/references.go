@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
@@ -20,6 +21,9 @@ type reference struct {
 	state      State
 	complaints complaints
 	broken     bool // an event failed, or the run did not reach its end
+	// deleted are the objects that the operator has deleted, and jobs all Jobs that it has created.
+	deleted []engine.Ref
+	jobs    []*state.Object
 }
 
 // The times of reference runs. The first has a length that many histories share. The second, which
@@ -108,10 +112,13 @@ func (c *References) use(key referenceKey, fresh *reference) *reference {
 }
 
 // reference returns the outcome of the first or the second reference run.
-func (j *judge) reference(second bool) *reference {
-	s := j.history.folded(0)
+func (j *judge) reference(second bool) *reference { return j.referenceOf(j.history, second) }
+
+// referenceOf is like reference for a part of the history.
+func (j *judge) referenceOf(h *history, second bool) *reference {
+	s := h.folded(0)
 	if second {
-		s = j.history.folded(secondDelay)
+		s = h.folded(secondDelay)
 		s.Until = (max(s.Until, j.Trace.End) + patience + lengthUnit - 1).Truncate(lengthUnit)
 	} else {
 		s.Until += referenceTime
@@ -124,7 +131,10 @@ func (j *judge) reference(second bool) *reference {
 		if len(run.Events) > 0 {
 			from = run.Events[len(run.Events)-1].Step
 		}
-		return &reference{l.End(), complaintsIn(l, from, len(run.Trace.Steps)), run.Broken || failed}, len(run.Trace.Steps) > 0
+		return &reference{
+			state: l.End(), complaints: complaintsIn(l, from, len(run.Trace.Steps)), broken: run.Broken || failed,
+			deleted: deletedByOperator(l, 0), jobs: jobsOf(l),
+		}, len(run.Trace.Steps) > 0
 	})
 }
 

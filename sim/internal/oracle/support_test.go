@@ -131,11 +131,15 @@ func messagesOf(r *sim.Result) (text string) {
 	return text
 }
 
-// testHistories runs each history with all five checks.
-func testHistories(t *testing.T, all []history) {
+// testHistories runs each history with the five oracles that compare the operator with itself.
+func testHistories(t *testing.T, all []history) { testHistoriesWith(t, allChecks, all) }
+
+var seeded = sim.Options{Seed: 1}
+
+func testHistoriesWith(t *testing.T, checks string, all []history) {
 	for _, h := range all {
 		t.Run(h.name, func(t *testing.T) {
-			r := runTwice(t, load(t, scenarioText("", "", allChecks, h.events...)), h.quirks, sim.Options{Seed: 1})
+			r := runTwice(t, load(t, scenarioText("", "", checks, h.events...)), h.quirks, seeded)
 			others := slices.DeleteFunc(r.Failed(), func(name string) bool {
 				return strings.HasPrefix(h.fails, name+":") || name == "timeline" && h.exempt == oracle.RefusedEvent
 			})

@@ -209,6 +209,9 @@ func common(kind, path string, a, b any) (any, bool) {
 // commonItems returns the common parts of the items of two lists, or nil unless each item has some.
 func commonItems(kind, path string, a, b []any) (both []any) {
 	if conditions := Conditions(a); len(conditions) > 0 {
+		if len(conditions) < len(a) { // the last entry of a type that is listed twice tells only the order of the events
+			return nil
+		}
 		return commonConditions(conditions, Conditions(b))
 	}
 	if len(a) != len(b) || isLog(a) {

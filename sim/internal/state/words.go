@@ -117,6 +117,16 @@ var wordEnd = regexp.MustCompile(`([a-z\d])([A-Z])|[^A-Za-z\d]`)
 // wordsOf returns a name as words in lower case: "a.io/configHash" becomes "a io config hash".
 func wordsOf(name string) string { return strings.ToLower(wordEnd.ReplaceAllString(name, "$1 $2")) }
 
+// Words returns the words of a name or a path in lower case and without a plural s, and leaves out numbers.
+func Words(name string) (all []string) {
+	for word := range strings.FieldsSeq(wordsOf(name)) {
+		if !consistsOf(word, digits) {
+			all = append(all, strings.TrimSuffix(word, "s"))
+		}
+	}
+	return all
+}
+
 // PhaseFields are the fields of a status that may hold the phase of the whole object.
 var PhaseFields = []string{"phase", "state", "status", "stage", "health"}
 

@@ -62,6 +62,7 @@ func (t *Triage) Report(v *Violation) (*search.Finding, error) {
 	if v.Class != nil {
 		f.Cause = v.Class.Cause
 		identify(f, v.Class.ID)
+		addEvidence(f, v.Class)
 	}
 	if v.NoFormerID {
 		f.FormerIDs = nil
@@ -71,6 +72,19 @@ func (t *Triage) Report(v *Violation) (*search.Finding, error) {
 	}
 	t.Findings.failedAsWritten(v.About, f, t.pageRuns(v.Run))
 	return f, nil
+}
+
+// addEvidence adds what the histories know about a failure beyond its own run.
+func addEvidence(f *search.Finding, known *histories.Failure) {
+	if known.Title != "" {
+		f.Account.Title = strings.ToUpper(known.Title[:1]) + known.Title[1:]
+	}
+	if known.Conduct != "" {
+		f.Account.Conduct = []string{known.Conduct}
+	}
+	if known.Mark.File != "" {
+		f.Marked = known.Mark
+	}
 }
 
 // faultFreeFinding diagnoses a violation, and identifies it by its mistake.

@@ -37,6 +37,9 @@ type History struct {
 	Final time.Duration
 	// Limits, if set, cut the run short earlier than the engine would. Such a run has no verdict.
 	Limits engine.Limits
+	// Oracle, if set, names the one oracle that judges the history. The others would need further runs, or expect
+	// what the history rules out on purpose.
+	Oracle string
 }
 
 // Sequence returns the history in which each action follows the convergence of the previous one.
@@ -53,6 +56,12 @@ func (h History) From(initial ...values.Change) History {
 	return h
 }
 
+// JudgedBy returns h with only the named oracle.
+func (h History) JudgedBy(oracle string) History {
+	h.Oracle = oracle
+	return h
+}
+
 // A Priority orders histories: the lower it is, the likelier the history finds a bug for its cost.
 type Priority int
 
@@ -64,6 +73,7 @@ const (
 	Children
 	Corrections
 	Fields
+	Contracts
 	Environment
 	OtherSamples
 	MoreFields

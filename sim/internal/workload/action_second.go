@@ -18,16 +18,20 @@ type Second struct {
 const secondSuffix = "-2"
 
 var _ = register(func(s *Subject) []Proposal {
-	var taken []string
-	for _, child := range s.Children {
-		taken = append(taken, (&unstructured.Unstructured{Object: child}).GetName())
-	}
+	taken := childNames(s)
 	return []Proposal{
 		{History: Sequence(Second{Taken: taken, Deleted: true}), Priority: Environment},
 		{History: Sequence(Second{Taken: taken}, Delete{}), Priority: Environment},
 		{History: Sequence(Second{Taken: taken}), Priority: Timings, Racy: true},
 	}
 })
+
+func childNames(s *Subject) (names []string) {
+	for _, child := range s.Children {
+		names = append(names, (&unstructured.Unstructured{Object: child}).GetName())
+	}
+	return names
+}
 
 func (a Second) perform(s *Script) {
 	if slices.ContainsFunc(s.Events, func(e event) bool { return e["name"] == "second" }) {

@@ -51,7 +51,7 @@ func TestEveryActionHappens(t *testing.T) {
 		}
 		types[name] = true
 	}
-	want := strings.Fields("ChangeReference Delete DeleteChild DeleteReference DrainNode Edit EditChild EvictPod FailPod JoinNode LoseNode Recreate RelabelNode Restart Revert Second Wait")
+	want := strings.Fields("ChangeReference CreatePeer Delete DeleteChild DeletePeer DeleteReference DrainNode Edit EditChild EvictPod FailPod JoinNode LoseNode Outage Recreate RelabelNode Restart Revert Second Wait")
 	for _, name := range want {
 		if !types[name] {
 			t.Errorf("no history ends with %s, only with %v", name, slices.Sorted(maps.Keys(types)))
@@ -60,7 +60,7 @@ func TestEveryActionHappens(t *testing.T) {
 	for _, h := range histories {
 		script, last := h.Script(&s.Target), h.Steps[len(h.Steps)-1]
 		switch last.Action.(type) {
-		case DeleteChild, EditChild, EvictPod, FailPod:
+		case DeleteChild, EditChild, EvictPod, FailPod, Outage:
 			if last.After != 0 { // what it disturbs may not exist yet
 				continue
 			}
@@ -101,6 +101,8 @@ func TestActionsChangeTheirObjects(t *testing.T) {
 		{Sequence(Delete{}), "ConfigMap", "default/shop", "data.a", nil},
 		{Sequence(Delete{"Orphan"}), "ConfigMap", "default/shop", "data.a", "b"},
 		{Sequence(Second{}, Delete{}), "Shop", "default/shop-2", "spec.image", "shop:1"},
+		{Sequence(CreatePeer{}, EditPeer(motto)), "Shop", "default/shop-2", "spec.motto", "new"},
+		{Sequence(CreatePeer{Namesake: true, Changes: motto.Changes}), "Shop", peerNamespace + "/shop", "spec.motto", "new"},
 		{Sequence(ChangeReference{}), "Secret", "default/token", "data.token", "Y2hhbmdlZA=="},
 		{Sequence(DeleteReference{Restored: true}), "Secret", "default/token", "data.token", "YQ=="},
 		{Sequence(JoinNode{s.selectedLabels()}), "Node", newNode, "metadata.labels.pool", "web"},
@@ -152,6 +154,8 @@ func TestUnusableHistories(t *testing.T) {
 		"an invalid edit":              Sequence(editOf(setSpec("replicas", int64(10)))),
 		"an invalid creation":          Sequence().From(setSpec("replicas", int64(10))),
 		"two second objects":           Sequence(Second{}, Second{}),
+		"an edit without a peer":       Sequence(EditPeer(motto)),
+		"two deletions of the peer":    Sequence(CreatePeer{}, DeletePeer{}, DeletePeer{}),
 		"an unknown reference":         Sequence(ChangeReference{Index: 1}),
 		"a namespace after an edit":    Sequence(motto, DeleteNamespace{}),
 	} {

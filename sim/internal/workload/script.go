@@ -74,6 +74,7 @@ type Script struct {
 
 	target   *Target
 	current  map[string]any // the object's manifest, or nil if it is deleted
+	peer     map[string]any // the manifest of the object that CreatePeer has created, or nil
 	withheld map[string]any // the dependency that does not exist when the object is created, or nil
 	absolute bool           // events have fixed times
 	now      time.Duration  // the time of the last event

@@ -137,14 +137,19 @@ func (h History) mapChanges(f func(values.Change) []values.Change) History {
 		}
 		return all
 	}
-	mapped := History{Initial: each(h.Initial), Interval: h.Interval}
+	mapped := History{Initial: each(h.Initial), Interval: h.Interval, Oracle: h.Oracle}
 	for _, step := range h.Steps {
-		if edit, ok := step.Action.(Edit); ok {
-			edit.Changes = each(edit.Changes)
-			if len(edit.Changes) == 0 {
+		switch action := step.Action.(type) {
+		case Edit:
+			if action.Changes = each(action.Changes); len(action.Changes) == 0 {
 				continue
 			}
-			step.Action = edit
+			step.Action = action
+		case CreatePeer:
+			action.Changes = each(action.Changes)
+			step.Action = action
+		case EditPeer:
+			step.Action = EditPeer{each(action.Changes)}
 		}
 		mapped.Steps = append(mapped.Steps, step)
 	}

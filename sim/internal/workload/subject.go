@@ -30,8 +30,10 @@ type Subject struct {
 	// Children are objects that the operator created, in the order of their creation.
 	Children []map[string]any
 	// Pods has one pod of each workload.
-	Pods  []Pod
-	Nodes []string
+	Pods []Pod
+	// Running stands for all pods that run at the end, with one entry for those that have the same Selector.
+	Running []Pod
+	Nodes   []string
 	// ReadsNodes reports that the operator requests Nodes.
 	ReadsNodes bool
 	// Work holds times after the creation at which the operator is still working on the object.
@@ -123,14 +125,23 @@ func (s *Subject) Observe(run *engine.Trace) {
 		switch {
 		case last[ref] == nil || object.GetDeletionTimestamp() != nil:
 		case ref.Kind == "Pod" && started[ref] != 0 && creator[ref] != engine.User:
-			if owner := ownerOf(&object); !owners[owner] && len(s.Pods) < maxWorkloads {
-				owners[owner], s.Pods = true, append(s.Pods, podOf(&object, started[ref], ours))
-			}
+			addPod(s, podOf(&object, started[ref], ours), !owners[ownerOf(&object)])
+			owners[ownerOf(&object)] = true
 		case len(object.GetFinalizers()) > 0: // it is protected, so its deletion rightly waits
 		case ours && object.GetGenerateName() == "" && !slices.Contains(protectedKinds, object.GetKind()) && kinds[ref.Kind] < maxChildrenPerKind:
 			kinds[ref.Kind]++
 			s.Children = append(s.Children, last[ref])
 		}
+	}
+}
+
+// addPod records a pod that has started. isFirst reports that no other pod of its workload is recorded.
+func addPod(s *Subject, pod Pod, isFirst bool) {
+	if isFirst && len(s.Pods) < maxWorkloads {
+		s.Pods = append(s.Pods, pod)
+	}
+	if !pod.Finished && !slices.ContainsFunc(s.Running, func(other Pod) bool { return pod.Selector != "" && other.Selector == pod.Selector }) {
+		s.Running = append(s.Running, pod)
 	}
 }
 

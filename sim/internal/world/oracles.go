@@ -3,6 +3,7 @@ package world
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -51,7 +52,7 @@ func (r *Result) consult(t *testing.T, checks []check.Check, o Options) {
 		Unanswered: slices.ContainsFunc(r.Advice, func(a Advice) bool {
 			return slices.Contains([]AdviceKind{UnansweredHost, UnsupportedProtocol, UnansweredExec, UnansweredLog, BrokenApplication}, a.Kind)
 		}),
-		Rerunner: rerunner{t, r, o},
+		Rerunner: rerunner{t, r, o}, Definition: r.Story.definitionOf,
 	}
 	setting := referenceSetting{variant: r.Variant, seed: o.Seed, latency: o.latency(r.Story), crds: fmt.Sprint(r.Story.sim.crds), repeats: o.Limits.PerKey}
 	c.References = o.References
@@ -72,6 +73,17 @@ func (r *Result) consult(t *testing.T, checks []check.Check, o Options) {
 	for _, result := range v.Results {
 		r.Checks[slices.IndexFunc(r.Checks, func(c check.Result) bool { return c.Name == result.Name })] = result
 	}
+}
+
+// definitionOf returns the CRD of a kind, or nil.
+func (s *Story) definitionOf(apiVersion, kind string) map[string]any {
+	group, _, _ := strings.Cut(apiVersion, "/")
+	for i := range s.sim.resources {
+		if r := &s.sim.resources[i]; r.Kind == kind && r.Group == group && r.Definition != nil {
+			return r.Definition()
+		}
+	}
+	return nil
 }
 
 // A rerunner makes the further runs that the oracles need to judge a result. It implements oracle.Rerunner.
@@ -95,10 +107,17 @@ func (re rerunner) Again(how oracle.Repeat) oracle.Run {
 }
 
 func (re rerunner) Fresh(folded *story.Scenario, second bool) oracle.Run {
+	return re.fresh(folded, second, false)
+}
+
+func (re rerunner) Recorded(folded *story.Scenario) oracle.Run { return re.fresh(folded, false, true) }
+
+func (re rerunner) fresh(folded *story.Scenario, second, exchanges bool) oracle.Run {
 	r, o := re.result, re.options
 	s := *r.Story
 	s.Scenario, s.spec, s.whens = folded, &check.Spec{}, nil
 	fresh := Options{Seed: o.Seed, Stuck: o.Stuck, Subjects: o.Subjects, Runner: o.Runner, Latency: o.latency(&s), Limits: o.Limits, Server: o.Server}
+	fresh.Exchanges = exchanges
 	if second {
 		fresh.Seed++
 		fresh.Latency.Request += time.Millisecond

@@ -35,6 +35,17 @@ var _ = []syntax.Word{
 		"nothing that the controller created or changed for it may be left."),
 	addOracle(RestartChangesNothing, "restartChangesNothing", "When the run has ended and the other checks are evaluated, the controllers restart. "+
 		"That must not change the state. If it does, they had missed a wake-up."),
+	addOracle("input-stays", "inputStays", "An explicit false, 0 or empty text in a spec must survive webhooks and the controller's own writes."),
+	addOracle("leaves-others-alone", "leavesOthersAlone", "An object that the timeline only creates must end as it would without the "+
+		"other objects of its kind. The controller must not apply the unchanged spec of another client's object."),
+	addOracle("later-work-follows", "laterWorkFollows", "A Job that begins after an edit must be like that of a fresh object, a failed "+
+		"Job must not end a schedule, and a claim must grow if its class allows that."),
+	addOracle("status-is-true", "statusIsTrue", "Condition types must be unique, observedGeneration must catch up, and readiness and "+
+		"counts must agree with the pods."),
+	addOracle("admitted-works", "admittedWorks", "The controller must not fail for ever, unless a reference is missing or the status "+
+		"refuses the spec."),
+	addOracle("fields-have-effect", "fieldsHaveEffect", "The edits of a spec must change something, each value must land in its own "+
+		"place, and every item of a list must count."),
 }
 
 const ignoreExample = `ignore: # optional

@@ -205,7 +205,7 @@ type variedObject struct {
 func (o variedObject) Run(h workload.History) (*sim.Result, error) {
 	var expect []map[string]any
 	if h.Interval == 0 {
-		expect = (&oracle.Checks{Oracles: true}).Expect(oracle.Timing{})
+		expect = (&oracle.Checks{Oracles: true, Only: h.Oracle}).Expect(oracle.Timing{})
 	}
 	d := o.search.derivation
 	text, err := d.YAML("history", h.Script(&o.subject.Target), expect)

@@ -14,6 +14,9 @@ import (
 
 // violation describes a state that an oracle rejects.
 func (f *Failure) violation(v *oracle.Violation) finding.Account {
+	if oracle.IsContract(v.Oracle) {
+		return breach(v)
+	}
 	differences := v.Differences
 	if v.Oracle == oracle.RestartChangesNothing {
 		differences = untilRestart(differences)
@@ -56,6 +59,16 @@ func (f *Failure) violation(v *oracle.Violation) finding.Account {
 	}
 	if a.Remedy == "" {
 		a.Remedy = remedy
+	}
+	return a
+}
+
+// breach describes the violation of a contract, in the words of its oracle.
+func breach(v *oracle.Violation) finding.Account {
+	first := oracle.BreachOf(v.Oracle, v.Differences[0])
+	a := finding.Account{Title: first.Title, Remedy: first.Remedy}
+	for _, d := range v.Differences[:min(len(v.Differences), maxItems)] {
+		a.Effect = append(a.Effect, oracle.BreachOf(v.Oracle, d).Effect)
 	}
 	return a
 }

@@ -56,6 +56,7 @@ const (
 	Blocked  Topic = "blocked"
 	Short    Topic = "short"
 	Unused   Topic = "unused"
+	Remark   Topic = "remark"
 	Kept     Topic = "kept"
 	Wrote    Topic = "wrote"
 	Done     Topic = "done"

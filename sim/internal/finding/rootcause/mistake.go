@@ -7,6 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -135,7 +136,11 @@ func (q *inquiry) diagnose() Diagnosis {
 		return q.denial()
 	}
 	if v := q.violation(); v != nil {
-		d := q.wrongEnd(v)
+		diagnose := q.wrongEnd
+		if oracle.IsContract(v.Oracle) {
+			diagnose = q.breach
+		}
+		d := diagnose(v)
 		d.Affects = strings.TrimSpace(v.Differences[0].Object.Kind + " " + v.Differences[0].Path())
 		return d
 	}

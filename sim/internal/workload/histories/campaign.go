@@ -76,6 +76,9 @@ type Subject struct {
 
 	surveyor     surveyor
 	investigator investigator
+	contractor   contractor
+	catalogue    catalogue
+	admitter     *admitter // nil until the creation has run
 	// reopened counts the provisional failures whose mistakes may be reported again.
 	reopened int
 	// explained are the symptoms of the mistakes that were found.
@@ -96,6 +99,7 @@ func (c *Campaign) Add(target *workload.Subject, host Host) *Subject {
 		Tally:  Tally{Skipped: map[Reason]int{}, tried: map[string]bool{}},
 	}
 	s.Novel.subject, s.surveyor.subject, s.investigator.subject = s, s, s
+	s.contractor.subject, s.catalogue.subject = s, s
 	s.later(urgent, s.begin)
 	c.Subjects = append(c.Subjects, s)
 	return s

@@ -27,7 +27,12 @@ type Failure struct {
 
 	// Provisional is set by Host.Found if another history may prove what this one has left doubtful.
 	Provisional bool
+	// Title, Conduct and Mark, if set, are what further runs or the source code have shown about a breach of a contract.
+	Title, Conduct string
+	Mark           rootcause.Mark
 
+	// first is the field that the finding of a breach names.
+	first string
 	// leavesOld reports that an edit reaches the child, but what it replaces stays there too.
 	leavesOld bool
 	// reversals counts the removals that a test has attributed to this failure to apply edits.
@@ -103,6 +108,9 @@ func (in *investigator) noteWaived(script *workload.Script, r *sim.Result) {
 		}
 		for _, sym := range s.differencesOf(*e.Hidden) {
 			s.campaign.Waived[s.classify(sym, script).id()] = true
+		}
+		for _, b := range s.contractor.breachesOf(*e.Hidden) {
+			s.campaign.Waived[b.mistake.id()] = true
 		}
 	}
 }

@@ -129,7 +129,9 @@ func (c *Campaign) Turns(ctx context.Context, limit int) iter.Seq2[int, *Subject
 
 // follow queues a passing history if it reaches new code.
 func (q *NovelQueue) follow(h workload.History, script *workload.Script, r *sim.Result) {
-	q.addIfNovel(h, q.responseTo(h, script, r))
+	if h.Oracle == "" { // otherwise nothing has shown that the history has one right end
+		q.addIfNovel(h, q.responseTo(h, script, r))
+	}
 }
 
 // followFailing queues a history that fails only in its end state, if it makes a new type of write. The history's
@@ -208,7 +210,7 @@ func (q *NovelQueue) nextOf(ctx context.Context, all *[]*NovelHistory) (_ *Novel
 	if best.shrinks() {
 		needed := slices.MaxFunc(best.reached, func(a, b unit) int { return a.weight() - b.weight() })
 		best.History, _, err = s.shrink(ctx, best.History, nil, maxNovelShrinkRuns, func(h workload.History, r *sim.Result) bool {
-			return skipReason(r) == "" && !r.Red() && slices.Contains(q.responseTo(h, h.Script(&s.Target), r), needed)
+			return skipReason(r) == "" && onlyBreaches(r) && slices.Contains(q.responseTo(h, h.Script(&s.Target), r), needed)
 		})
 		if err != nil {
 			return nil, err

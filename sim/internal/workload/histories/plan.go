@@ -25,13 +25,14 @@ func (s *Subject) begin(ctx context.Context) error {
 			switch step.Action.(type) {
 			case workload.Edit, workload.Withhold: // a chain draws its own edits, and begins with all dependencies in place
 			default:
-				if len(p.Initial) == 0 {
+				if len(p.Initial) == 0 && p.Oracle == "" {
 					s.actions = append(s.actions, step.Action)
 				}
 			}
 		}
 	}
 	s.surveyor.planFields()
+	s.contractor.plan(r.Trace)
 	for _, sample := range s.Samples {
 		s.branch(sample, workload.OtherSamples)
 		s.queueHistory(workload.OtherSamples, workload.Sequence(workload.Edit{Changes: sample}))
@@ -42,6 +43,13 @@ func (s *Subject) begin(ctx context.Context) error {
 
 // propose queues a history and, if it is racy, its other timings.
 func (s *Subject) propose(p workload.Proposal) {
+	if p.Oracle != "" && s.campaign.Filter != nil {
+		return
+	}
+	if p.Priority == workload.Contracts { // a webhook may reject one of the history's changes
+		s.surveyor.queueCombined(p.Priority, p.History)
+		return
+	}
 	s.queueHistory(p.Priority, p.History)
 	if p.Racy {
 		for _, h := range s.OtherTimings(p.History) {
@@ -65,7 +73,7 @@ func (s *Subject) branch(initial []values.Change, priority workload.Priority) {
 		other.Manifest = values.Apply(s.Manifest, initial...)
 		other.Observe(r.Trace)
 		proposals := other.Proposals()
-		isNew := func(p workload.Proposal) bool { return !s.proposed[p.Script(&s.Target).Name] }
+		isNew := func(p workload.Proposal) bool { return p.Oracle == "" && !s.proposed[p.Script(&s.Target).Name] }
 		if !slices.ContainsFunc(proposals, isNew) {
 			return
 		}
@@ -117,6 +125,9 @@ func (s *Subject) try(ctx context.Context, h workload.History) (*sim.Result, err
 	}
 	s.Tally.try(h.Changes())
 	s.investigator.noteWaived(script, r)
+	if err := s.contractor.reportBreaches(ctx, h, r); err != nil {
+		return nil, err
+	}
 	if len(symptoms) == 0 {
 		s.Novel.follow(h, script, r)
 		return r, nil

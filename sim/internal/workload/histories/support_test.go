@@ -51,6 +51,8 @@ type operator struct {
 	shards int
 	// fetched, if set, makes it request spec.url, and receives the outcome.
 	fetched func(host string, err error)
+	// prepare, if set, may change the spec before the operator copies it, or fail the reconcile.
+	prepare func(spec map[string]any) error
 }
 
 func (op operator) run(ctx context.Context, env *lockstep.Env, _ string) error {
@@ -96,6 +98,11 @@ func (op operator) reconcile(ctx context.Context, env *lockstep.Env, client dyna
 	api, spec := client.Resource(configMaps).Namespace("default"), standin.Map(shop.Object, "spec")
 	if err := op.fetch(env, standin.String(spec, "url")); err != nil {
 		return err
+	}
+	if op.prepare != nil {
+		if err := op.prepare(spec); err != nil {
+			return err
+		}
 	}
 	for i := 0; spec["replicas"] != nil && i < op.shards; i++ {
 		if _, err := api.Create(ctx, childOf(shop, fmt.Sprint(name, "-shard-", i), nil), metav1.CreateOptions{}); err != nil && !apierrors.IsAlreadyExists(err) {
@@ -194,6 +201,8 @@ type host struct {
 	runs       []run
 	failures   []*histories.Failure
 	repeated   int
+	// unread are the fields that the operator's code is taken not to read.
+	unread []string
 }
 
 func (s setting) start(t *testing.T) *host {
@@ -266,7 +275,7 @@ func (h *host) Run(history workload.History) (*sim.Result, error) {
 	script := history.Script(&h.Target)
 	var expect []map[string]any
 	if history.Interval == 0 {
-		expect = (&oracle.Checks{Oracles: true}).Expect(oracle.Timing{})
+		expect = (&oracle.Checks{Oracles: true, Only: history.Oracle}).Expect(oracle.Timing{})
 	}
 	text, err := h.variations.YAML("history", script, expect)
 	if err = errors.Join(err, workload.WriteFile(h.variations.Dir, "history.yaml", text)); err != nil {

@@ -156,6 +156,7 @@ const maxUrgentSuspects = 12
 func (v *surveyor) invalid(e edit, w *window) {
 	s := v.subject
 	s.Tally.Skipped[Invalid]++
+	s.admitter.suspect(e.to, w.cause)
 	alike := w.cause + "\n" + w.effect
 	v.troubles[alike]++
 	if v.troubles[alike] > maxAlikeValues || v.invalids >= maxInvalidValues {

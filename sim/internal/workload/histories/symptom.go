@@ -73,6 +73,9 @@ func (s *Subject) symptomsOf(r *sim.Result) (all []symptom) {
 // differencesOf returns one symptom for each difference of the violations.
 func (s *Subject) differencesOf(violations ...oracle.Violation) (all []symptom) {
 	for _, v := range violations {
+		if oracle.IsContract(v.Oracle) {
+			continue
+		}
 		for _, d := range v.Differences {
 			all = append(all, symptom{
 				check: v.Check, oracle: v.Oracle, kind: d.Object.Kind, field: d.Path(), change: d.Change,

@@ -19,6 +19,8 @@ type Tally struct {
 	Histories int
 	// Skipped counts the histories and edits that could not be evaluated.
 	Skipped map[Reason]int
+	// Refused are the fields with a form that the schema admits, and that the operator refuses in the status.
+	Refused []string
 
 	tried  map[string]bool
 	chains int
@@ -98,6 +100,14 @@ func (s *Subject) FieldsTried() (n int) {
 		}
 	}
 	return n
+}
+
+// Remarks returns what is worth knowing about a subject of the given kind, but no mistake.
+func (t *Tally) Remarks(kind string) (all []string) {
+	for _, path := range slices.Compact(slices.Sorted(slices.Values(t.Refused))) {
+		all = append(all, fmt.Sprintf("the status of the %s refuses a form of %s that the schema admits; a validation rule would tell the user at once", kind, path))
+	}
+	return all
 }
 
 // Summary describes what the subject's histories exercised: in one line, and in one more for each reason

@@ -51,12 +51,15 @@ type creationRun struct {
 	interval time.Duration
 	// limits cut the combined histories of a costly subject short.
 	limits engine.Limits
+	// troubled reports that a pod or a status shows an error even then.
+	troubled bool
 }
 
 func (s *Subject) creationOf(r *sim.Result) creationRun {
 	run := r.Trace
 	b := creationRun{failed: r.Failed(), kinds: map[string]bool{}, errors: map[string]bool{}, denied: map[string]bool{}}
 	b.steps, b.interval, b.limits = len(run.Steps), s.intervalFor(run), limitsFor(run)
+	b.troubled = state.NewLedger(run, s.Processes).End().Failing()
 	var whole window
 	s.observeSteps(&whole, run.Steps)
 	for _, kind := range whole.created {

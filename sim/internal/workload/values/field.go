@@ -32,6 +32,11 @@ type Field struct {
 	Bad []Bad
 	// Source is where Values[0] comes from.
 	Source Source
+	// Embedded is set if the field is a part of one of Kubernetes' types, such as the resources of a claim's spec.
+	Embedded bool
+	// Default and Description are those of the schema.
+	Default     any
+	Description string
 }
 
 // A Source says where a value comes from.

@@ -83,7 +83,7 @@ func (s *site) skipReason() SkipReason {
 }
 
 func (g *generator) fieldAt(s *site) Field {
-	f := Field{Path: s.path, Present: s.present, Required: s.parent.node.isRequired(s.name)}
+	f := Field{Path: s.path, Present: s.present, Required: s.parent.node.isRequired(s.name), Default: s.node.def, Description: s.node.description}
 	for i, c := range g.choices(s) {
 		isDefault := reflect.DeepEqual(c.value, s.node.def) && len(s.node.enum) == 0
 		if len(f.Values) >= maxValues && len(s.node.enum) == 0 || len(f.Values) > 0 && isDefault {
@@ -106,6 +106,9 @@ func (g *generator) fieldAt(s *site) Field {
 	f.Minimal = g.change(s, g.minimalOf(s), false)
 	f.Grow, f.Shrink = g.resized(s, f.Values[0].Value)
 	f.Bad = g.bad(s)
+	for above := s.parent; above != nil; above = above.parent {
+		f.Embedded = f.Embedded || above.shape != nil
+	}
 	f.Immutable = g.validator.isImmutable(s, f.Values)
 	if s.present && !f.Required && s.hasAbove(func(n *node) bool { return n.complex }) {
 		f.Required = !g.validator.valid(apply(g.sample, Change{Path: s.path, Remove: true}), nil)

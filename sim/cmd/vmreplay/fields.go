@@ -1,0 +1,62 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/command/fields"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/fieldmap"
+	"github.com/vmreplay/vmreplay/sim/report"
+)
+
+const fieldsHelp = `fields runs the operator's samples as try does, and gives each field another value. It prints
+where that value goes, whether an edit is applied, whether it restarts pods, and whether
+taking it back is undone. Arguments after "--" are passed to the operator.
+See docs/guides/fields.md.`
+
+var fieldFormats = formats[*fieldmap.Map]{
+	"table": fieldmap.WriteTable, "markdown": fieldmap.WriteMarkdown, "html": fieldmap.WriteHTML,
+	"json": func(w io.Writer, m *fieldmap.Map) error { return report.WriteJSON(w, m) },
+}
+
+func (a *app) fieldsCommand() *cobra.Command {
+	o := a.tryOptions()
+	var format string
+	c := &cobra.Command{
+		Use:   "fields [DIR] [-- ARGS]",
+		Short: "print what each field of the operator's kinds does",
+		Long:  fieldsHelp,
+		Example: `  vmreplay fields
+  vmreplay fields ~/widget-operator --kind Widget --format markdown`,
+	}
+	takesOperator(c, o, &o.Dir, func() error {
+		write, err := writer(format, fieldFormats)
+		if err != nil {
+			return err
+		}
+		if o.Search.For < 0 {
+			return fmt.Errorf("--for: expected a duration of at least 0, found %s", o.Search.For)
+		}
+		o.Search.Histories, o.Search.Jobs = campaign.HistoriesByBudget, 1
+		a.logTo(a.err, o)
+		a.hideRuns(o)
+		ctx, stop := a.untilSignal()
+		defer stop()
+		m, err := fields.Run(ctx, o)
+		if err != nil {
+			return err
+		}
+		if err := write(a.out, m); err != nil || ctx.Err() == nil {
+			return err
+		}
+		return exit(exitInconclusive)
+	})
+	c.Flags().DurationVar(&o.Search.For, "for", 5*time.Minute, "stop after this time, not counting the build; 0 means no limit")
+	c.Flags().StringVar(&format, "format", "table", "table, markdown, html or json")
+	completeWords(c, "format", "table", "markdown", "html", "json")
+	return c
+}

@@ -1,0 +1,34 @@
+// Package fields wires up "vmreplay fields", which prints what each field of an operator's kinds does.
+package fields
+
+import (
+	"context"
+	"errors"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/strategy"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/fieldmap"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// Run creates the samples as try does, and traces their fields until all are done, the time is up or ctx ends.
+func Run(ctx context.Context, o *pipeline.Options) (*fieldmap.Map, error) {
+	p, err := pipeline.OpenBest(ctx, o, pipeline.Role{Withholder: noFindings{}})
+	if err != nil {
+		return nil, err
+	}
+	defer p.Close()
+	tracing := strategy.NewTracing(p)
+	if err := p.Run(tracing, p.Clock.Limit); err != nil && ctx.Err() == nil { // a signal may have killed a build
+		return nil, err
+	}
+	if len(tracing.Map().Kinds) == 0 && ctx.Err() == nil {
+		return nil, errors.New("no field could be traced: expected a sample that the operator creates without a failure; vmreplay try says what fails")
+	}
+	return tracing.Map(), nil
+}
+
+// noFindings leaves the findings to try.
+type noFindings struct{}
+
+func (noFindings) Withholds(*search.Finding, []byte) bool { return true }

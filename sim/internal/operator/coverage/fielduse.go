@@ -1,0 +1,252 @@
+package coverage
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+)
+
+// A FieldUse says how the code uses one field of a custom resource. The zero value means that this is unknown, as for
+// a field whose type a dependency declares.
+type FieldUse struct {
+	// Name is the field's name in Go, and Declared where it is declared.
+	Name     string
+	Declared Position
+	// Read is the first place that reads the field, and Function the function around that place.
+	Read     Position
+	Function string
+	// Unread reports that no code reads the field, although the code reads other fields of its struct by their names.
+	Unread bool
+	// DisabledBy is the condition that keeps every read from running. It depends only on how the operator is started.
+	DisabledBy string
+	// Indexed reports that the code picks an item of the field by a variable.
+	Indexed bool
+}
+
+// IsUnused reports whether the operator cannot depend on the field, whatever happens in the cluster.
+func (u FieldUse) IsUnused() bool { return u.Unread || u.DisabledBy != "" }
+
+// Position returns the line to show for the field.
+func (u FieldUse) Position() Position {
+	if u.Read.File != "" {
+		return u.Read
+	}
+	return u.Declared
+}
+
+// A Fields is an index of the places at which a program reads and sets the fields of its structs.
+type Fields struct {
+	program *Program
+	// reads holds the selectors of each field. A selector whose operand has the type of a dependency is held by its
+	// name, because it may stand for any field of that name.
+	reads map[any][]read
+	// setOutsideMain holds the fields that some package other than main sets.
+	setOutsideMain map[types.Object]bool
+	indexed        map[types.Object]bool
+	// quoted holds the string literals that may be templates.
+	quoted []string
+}
+
+// A read is a selector in a block.
+type read struct {
+	at       token.Pos
+	block    *node
+	function string
+}
+
+// IndexFields returns the index of a program's fields.
+func IndexFields(p *Program) *Fields {
+	x := &Fields{program: p, reads: map[any][]read{}, setOutsideMain: map[types.Object]bool{}, indexed: map[types.Object]bool{}}
+	for _, f := range p.files {
+		for _, decl := range f.syntax.Decls {
+			x.add(f, decl)
+		}
+	}
+	return x
+}
+
+func (x *Fields) add(f *file, decl ast.Decl) {
+	p, function := x.program, ""
+	if d, is := decl.(*ast.FuncDecl); is {
+		function = source.FunctionName(d)
+	}
+	assigned := map[ast.Expr]bool{}
+	set := func(e ast.Expr) {
+		assigned[e] = true
+		x.setOutsideMain[p.object(e)] = x.setOutsideMain[p.object(e)] || f.syntax.Name.Name != "main"
+	}
+	for n := range ast.Preorder(decl) {
+		switch n := n.(type) {
+		case *ast.AssignStmt:
+			for _, target := range n.Lhs {
+				set(target)
+			}
+		case *ast.KeyValueExpr:
+			set(n.Key)
+		case *ast.IndexExpr:
+			if _, isLiteral := n.Index.(*ast.BasicLit); !isLiteral {
+				x.indexed[p.object(n.X)] = true
+			}
+		case *ast.BasicLit:
+			if strings.Contains(n.Value, "{{") {
+				x.quoted = append(x.quoted, n.Value)
+			}
+		case *ast.SelectorExpr:
+			var key any = n.Sel.Name
+			if field := p.object(n); field != nil {
+				key = field
+			}
+			if !assigned[n] && !strings.Contains(function, "DeepCopy") {
+				x.reads[key] = append(x.reads[key], read{n.Pos(), blockAt(f, n.Pos()), function})
+			}
+		}
+	}
+}
+
+// blockAt returns the innermost block that begins before a position and does not end before it, or nil.
+func blockAt(f *file, at token.Pos) (found *node) {
+	for _, n := range f.nodes {
+		if n.Start <= at && at < n.End && (found == nil || n.Start >= found.Start) {
+			found = n
+		}
+	}
+	return found
+}
+
+// Use returns how the code uses the field of a kind that has the given keys in JSON. ran holds the blocks that have run.
+func (x *Fields) Use(kind string, keys []string, ran Set) (u FieldUse) {
+	fields, siblings := x.resolve(kind, keys)
+	if len(fields) == 0 {
+		return u
+	}
+	u.Name, u.Declared = fields[0].Name(), x.program.position(fields[0].Pos())
+	reads := slices.Clone(x.reads[u.Name])
+	for _, field := range fields {
+		reads, u.Indexed = append(slices.Clone(x.reads[field]), reads...), u.Indexed || x.indexed[field]
+	}
+	if slices.ContainsFunc(x.quoted, func(text string) bool { return strings.Contains(text, "."+u.Name) }) {
+		return u
+	}
+	if len(reads) == 0 { // a struct of which no field is read by name may be encoded or converted as a whole
+		u.Unread = slices.ContainsFunc(siblings, func(other *types.Var) bool { return len(x.reads[other]) > 0 })
+		return u
+	}
+	u.Read, u.Function = x.program.position(reads[0].at), reads[0].function
+	var guard *ast.IfStmt
+	for _, r := range slices.Backward(reads) {
+		if guard != nil && guard.Cond.Pos() <= r.at && r.at < guard.Cond.End() {
+			continue
+		}
+		if guard = x.disablingGuard(r.block, u.Name, ran); guard == nil {
+			return u
+		}
+		u.Read, u.Function = x.program.position(r.at), r.function
+	}
+	u.DisabledBy = types.ExprString(guard.Cond)
+	return u
+}
+
+// resolve returns the field with the given keys in each version of a kind, and all fields of the structs that have it.
+func (x *Fields) resolve(kind string, keys []string) (fields, siblings []*types.Var) {
+	for _, f := range x.program.files {
+		for _, decl := range f.syntax.Decls {
+			for _, spec := range source.Specs[*ast.TypeSpec](decl, token.TYPE) {
+				if root := x.program.info.Defs[spec.Name]; root != nil && spec.Name.Name == kind {
+					if field, beside := fieldAt(root.Type(), keys); field != nil {
+						fields, siblings = append(fields, field), append(siblings, beside...)
+					}
+				}
+			}
+		}
+	}
+	return fields, siblings
+}
+
+// fieldAt follows keys from a type, through pointers, lists and maps.
+func fieldAt(t types.Type, keys []string) (field *types.Var, siblings []*types.Var) {
+	switch u := t.Underlying().(type) {
+	case *types.Pointer:
+		return fieldAt(u.Elem(), keys)
+	case *types.Slice:
+		return fieldAt(u.Elem(), keys)
+	case *types.Map:
+		if len(keys) > 1 {
+			return fieldAt(u.Elem(), keys[1:])
+		}
+	case *types.Struct:
+		for i := range u.NumFields() {
+			name, _, _ := strings.Cut(reflect.StructTag(u.Tag(i)).Get("json"), ",")
+			switch {
+			case name == "" && u.Field(i).Embedded():
+				field, siblings = fieldAt(u.Field(i).Type(), keys)
+			case name == keys[0] && len(keys) > 1:
+				return fieldAt(u.Field(i).Type(), keys[1:])
+			case name == keys[0] && !u.Field(i).Embedded(): // the code reads an embedded struct without naming it
+				return u.Field(i), slices.Collect(u.Fields())
+			}
+			if field != nil {
+				break
+			}
+		}
+	}
+	return field, siblings
+}
+
+// disablingGuard returns the if statement by which the way that the operator is started switches a block off, or nil.
+// A feature that has to be switched on does not count, because its fields are meant to be idle until then.
+func (x *Fields) disablingGuard(n *node, field string, ran Set) *ast.IfStmt {
+	if n == nil || ran[n.id] {
+		return nil
+	}
+	for n.parent != nil && !ran[n.parent.id] {
+		n = n.parent
+	}
+	guard, isBranch := n.Owner.(*ast.IfStmt)
+	switch {
+	case n.parent == nil:
+		return nil
+	case isBranch && !n.Else:
+		optsOut := false
+		for _, part := range conjuncts(guard.Cond) {
+			if x.comparesSetting(part, token.NEQ) {
+				optsOut = true
+			} else if !slices.ContainsFunc(source.Nodes[*ast.Ident](part), func(id *ast.Ident) bool { return id.Name == field }) {
+				return nil
+			}
+		}
+		if optsOut {
+			return guard
+		}
+		return nil
+	case n.Owner == nil: // the block follows an early return
+		guard, _ = n.parent.last().(*ast.IfStmt)
+	}
+	if guard != nil && x.comparesSetting(guard.Cond, token.EQL) {
+		return guard
+	}
+	return nil
+}
+
+func conjuncts(e ast.Expr) []ast.Expr {
+	if both, is := ast.Unparen(e).(*ast.BinaryExpr); is && both.Op == token.LAND {
+		return append(conjuncts(both.X), conjuncts(both.Y)...)
+	}
+	return []ast.Expr{ast.Unparen(e)}
+}
+
+// comparesSetting reports whether an expression compares a text with a field that only the package main sets.
+func (x *Fields) comparesSetting(e ast.Expr, operator token.Token) bool {
+	comparison, is := ast.Unparen(e).(*ast.BinaryExpr)
+	if !is || comparison.Op != operator || x.program.constant(comparison.Y) == "" {
+		return false
+	}
+	setting := x.program.object(comparison.X)
+	elsewhere, isSet := x.setOutsideMain[setting]
+	variable, _ := setting.(*types.Var)
+	return variable != nil && variable.IsField() && isSet && !elsewhere
+}

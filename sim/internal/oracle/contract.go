@@ -1,0 +1,115 @@
+package oracle
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+)
+
+// The first five oracles compare the operator with itself, and so miss a mistake that every run has. The oracles of
+// contracts hold the operator against what its API and Kubernetes' conventions promise. This file has what they share.
+
+// The names of the oracles of contracts. They appear in the IDs of findings, and must not change.
+const (
+	InputStays        = "input-stays"
+	LeavesOthersAlone = "leaves-others-alone"
+	LaterWorkFollows  = "later-work-follows"
+	StatusIsTrue      = "status-is-true"
+	AdmittedWorks     = "admitted-works"
+	FieldsHaveEffect  = "fields-have-effect"
+)
+
+// A Breach describes one difference that the oracle of a contract has found.
+type Breach struct {
+	// Mistake tells the mistakes of one oracle and one kind apart. The IDs of findings digest it.
+	Mistake string
+	// Title names the mistake, Effect says what is wrong in the cluster, and Remedy how that is usually fixed.
+	Title, Effect, Remedy string
+	// Evident reports that the operator's requests prove the breach, whatever other systems would have answered.
+	Evident bool
+}
+
+// IsContract reports whether the named oracle is that of a contract.
+func IsContract(name string) bool { return named(name).describe != nil }
+
+// BreachOf describes a difference that the named oracle has found. The oracle must be that of a contract.
+func BreachOf(name string, d Difference) Breach { return named(name).describe(d) }
+
+// breach returns a difference in an object of the run.
+func breach(o *state.Object, field string, change Change, expected, found any) state.Diff {
+	return state.Diff{Difference: Difference{Object: o.Ref, Field: field, Change: change, Expected: expected, Found: found}, FoundObject: o}
+}
+
+// nameOf names an object in a title, without its group and its namespace.
+func nameOf(ref engine.Ref) string { return kindOf(ref) + " " + ref.Name }
+
+func kindOf(ref engine.Ref) string {
+	kind, _, _ := strings.Cut(ref.Kind, ".")
+	return kind
+}
+
+// lasting returns the diffs that find returns both at the end of the run and after more time.
+func (j *judge) lasting(find func(*state.Ledger) []state.Diff) ([]state.Diff, Reason) {
+	diffs := find(j.ledger)
+	if len(diffs) == 0 {
+		return nil, ""
+	}
+	if j.waited() == nil {
+		return nil, Unfinished
+	}
+	return alsoIn(diffs, find(j.waited())), ""
+}
+
+// alsoIn returns the diffs that others has too, with any values.
+func alsoIn(diffs, others []state.Diff) []state.Diff {
+	return state.Where(diffs, func(d state.Diff) bool {
+		return slices.ContainsFunc(others, func(other state.Diff) bool { return other.Key() == d.Key() })
+	})
+}
+
+// descendants returns the objects that an object owns, directly or through others, and the claims that their pods
+// mount. A StatefulSet's claims have no owner.
+func descendants(s State, root *state.Object) []*state.Object {
+	all, family := s.Sorted(), []*state.Object{root}
+	for i := 0; i < len(family); i++ {
+		for _, o := range all {
+			if (o.OwnedBy(family[i].UID()) || mounts(family[i], o)) && !slices.Contains(family, o) {
+				family = append(family, o)
+			}
+		}
+	}
+	return family[1:]
+}
+
+func mounts(pod, claim *state.Object) bool {
+	return pod.Ref.Kind == "Pod" && claim.Ref.Kind == "PersistentVolumeClaim" && claim.Ref.Namespace == pod.Ref.Namespace &&
+		claim.Creator() != state.ByUser && slices.ContainsFunc(standin.Items(pod.Content(), "spec", "volumes"), func(volume map[string]any) bool {
+		return standin.String(volume, "persistentVolumeClaim", "claimName") == claim.Ref.Name
+	})
+}
+
+// specs returns the manifests of the user's custom resources that exist at the end of the run, and that the user has
+// not paused.
+func (j *judge) specs() []*manifest {
+	return slices.DeleteFunc(j.history.live(), func(m *manifest) bool {
+		o := j.end.Objects[m.ref]
+		return o == nil || !o.IsSpec() || o.Terminating() || isPaused(m.final)
+	})
+}
+
+// schemaOf returns the schema of a manifest's kind and version, or nil.
+func (j *judge) schemaOf(manifest map[string]any) map[string]any {
+	if j.Definition == nil {
+		return nil
+	}
+	apiVersion := standin.String(manifest, "apiVersion")
+	for _, version := range standin.Items(j.Definition(apiVersion, standin.String(manifest, "kind")), "spec", "versions") {
+		if strings.HasSuffix(apiVersion, "/"+standin.String(version, "name")) {
+			return standin.Map(version, "schema", "openAPIV3Schema")
+		}
+	}
+	return nil
+}

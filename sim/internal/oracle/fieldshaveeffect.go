@@ -1,0 +1,258 @@
+package oracle
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/event"
+)
+
+var _ = register(oracle{
+	name:      FieldsHaveEffect,
+	order:     110,
+	holds:     "each edit has an effect, and each value lands in its own place",
+	fails:     "a field does not have its effect:",
+	suspects:  (*judge).lostFields,
+	describe:  describeLostField,
+	suitsCron: true,
+	onRequest: true,
+})
+
+// The ways in which a field lacks its effect.
+const (
+	// Ignored means that the field changes nothing, and Displaced that another field's value is in its place too.
+	Ignored   Change = "ignored"
+	Displaced Change = "displaced"
+	// Swapped means that two values are in each other's places.
+	Swapped Change = "swapped"
+	// OneItem means that only the first item of a list counts, or only the last.
+	OneItem Change = "one-item"
+)
+
+func (j *judge) lostFields() (all []state.Diff, _ Reason) {
+	if j.history.refused {
+		return nil, RefusedEvent
+	}
+	places := placesIn(j.end)
+	for _, m := range j.specs() {
+		if m.fixed {
+			continue
+		}
+		ignored, reason := j.ignoredFields(m, places)
+		if reason != "" {
+			return nil, reason
+		}
+		all = slices.Concat(all, ignored, j.swappedFields(m, places), j.shortenedLists(m, places))
+	}
+	return all, ""
+}
+
+// withManifest returns the history in which one object ends with another manifest.
+func (h *history) withManifest(m *manifest, final map[string]any) *history {
+	other, changed := *h, *m
+	changed.final = final
+	other.manifests, other.kept = maps.Clone(h.manifests), slices.Clone(h.kept)
+	other.manifests[m.ref] = &changed
+	for i := range other.kept {
+		if other.kept[i].object == m {
+			other.kept[i].object = &changed
+		}
+	}
+	return &other
+}
+
+// ignoredFields returns the fields that the user has edited, if the edits together change nothing: neither in the run,
+// nor in the whole life of an object that is created with the new values.
+func (j *judge) ignoredFields(m *manifest, places []Place) (all []state.Diff, _ Reason) {
+	if len(m.edits) == 0 {
+		return nil, ""
+	}
+	o, before := j.end.Objects[m.ref], j.ledger.Before(m.edits[0])
+	// The server drops a field that the CRD lacks, and fills in a default.
+	fields := editedFields("spec", before.Content(m.ref)["spec"], o.Content()["spec"])
+	if len(fields) == 0 || len(j.compare(&state.Comparison{Expected: before, Found: j.end, Later: true})) > 0 {
+		return nil, ""
+	}
+	var lives []Run
+	for _, manifest := range []map[string]any{m.initial, m.final} {
+		s := j.history.withManifest(m, manifest).folded(0)
+		deletion := max(s.Until+referenceTime, j.Trace.End)
+		s.Timeline = append(s.Timeline, story.Event{At: &deletion, Do: &event.Delete{Kind: m.ref.Kind, Name: m.ref.Key()}})
+		s.Until = deletion + lull
+		life := j.Recorded(s)
+		if life.Broken || slices.ContainsFunc(life.Events, func(e Event) bool { return e.Failed }) {
+			return nil, InvalidInput
+		}
+		lives = append(lives, life)
+	}
+	if PartingOf(lives[0].Trace, lives[1].Trace, m.ref) != nil {
+		return nil, ""
+	}
+	for _, f := range fields {
+		d := breach(o, f.field, Ignored, f.value, nil)
+		if usurper := displacing(f, m.final, places); usurper != "" {
+			d.Change, d.Found = Displaced, usurper
+		}
+		all = append(all, d)
+	}
+	return all, ""
+}
+
+// editedFields returns the outermost fields in which two values differ, with their new values.
+func editedFields(field string, from, to any) (all []leaf) {
+	old, wasMap := from.(map[string]any)
+	now, isMap := to.(map[string]any)
+	if !wasMap || !isMap {
+		if !standin.Equal(from, to) {
+			all = append(all, leaf{field, to})
+		}
+		return all
+	}
+	both := maps.Clone(old)
+	maps.Copy(both, now)
+	for _, key := range slices.Sorted(maps.Keys(both)) {
+		all = append(all, editedFields(field+"."+key, old[key], now[key])...)
+	}
+	return all
+}
+
+// Displacing returns the field of a manifest whose value is in the place of another field, or "". That other field has
+// the given value.
+func Displacing(field string, value any, manifest map[string]any, s State) string {
+	return displacing(leaf{field, value}, manifest, placesIn(s))
+}
+
+func displacing(ignored leaf, manifest map[string]any, places []Place) string {
+	for _, own := range leavesOf(ignored.field, ignored.value) {
+		landed := own.landings(places)
+		if len(landed) > 0 && len(fmt.Sprint(own.value)) >= shortestQuote {
+			return ""
+		}
+		for _, other := range recognisable(manifest) {
+			if strings.HasPrefix(other.field, ignored.field) || slices.ContainsFunc(landed, func(p Place) bool { return p.Suits(own.field, other.field) }) {
+				continue
+			}
+			if slices.ContainsFunc(other.landings(places), func(p Place) bool {
+				return p.Suits(own.field, other.field) && p.Suits(own.field[strings.LastIndex(own.field, ".")+1:], "")
+			}) {
+				return strings.TrimSuffix(other.field, strings.TrimPrefix(own.field, ignored.field))
+			}
+		}
+	}
+	return ""
+}
+
+// swappedFields returns the fields whose value lands only in places that are named after another field, while that
+// field's value lands only in places that are named after the first.
+func (j *judge) swappedFields(m *manifest, places []Place) (all []state.Diff) {
+	leaves := recognisable(m.final)
+	landings := make([][]Place, len(leaves))
+	for i, l := range leaves {
+		landings[i] = l.landings(places)
+	}
+	landsLike := func(value, name, other int) bool {
+		return slices.ContainsFunc(landings[value], func(p Place) bool { return p.Suits(leaves[name].field, leaves[other].field) })
+	}
+	for a := range leaves {
+		for b := a + 1; b < len(leaves); b++ {
+			if landsLike(a, b, a) && landsLike(b, a, b) && !landsLike(a, a, b) && !landsLike(b, b, a) {
+				all = append(all, breach(j.end.Objects[m.ref], leaves[a].field, Swapped, nil, leaves[b].field))
+			}
+		}
+	}
+	return all
+}
+
+// shortenedLists returns the lists of which only the first item lands anywhere, or only the last. The position must be
+// the reason, so a fresh object with the reversed list must show the item from the other end.
+func (j *judge) shortenedLists(m *manifest, places []Place) (all []state.Diff) {
+	for _, list := range listsOf("spec", m.final["spec"], func(spec any) any { return spec }) {
+		last := len(list.items) - 1
+		landed := landedItems(list.field, m.final, places)
+		if len(landed) != 1 || landed[0] != 0 && landed[0] != last {
+			continue
+		}
+		reversed, manifest := slices.Clone(list.items), maps.Clone(m.final)
+		slices.Reverse(reversed)
+		manifest["spec"] = list.replace(reversed)
+		fresh := j.referenceOf(j.history.withManifest(m, manifest), false)
+		if !fresh.broken && slices.Equal(landedItems(list.field, manifest, placesIn(fresh.state)), landed) {
+			all = append(all, breach(j.end.Objects[m.ref], list.field, OneItem, int64(len(list.items)), map[bool]string{true: "first", false: "last"}[landed[0] == 0]))
+		}
+	}
+	return all
+}
+
+// A list is a field with several items. replace returns the whole spec with other items in that field.
+type list struct {
+	field   string
+	items   []any
+	replace func(any) any
+}
+
+// listsOf returns the lists of several items at any depth of the value of a field. replace returns the whole spec with
+// another value in that field.
+func listsOf(field string, value any, replace func(any) any) (all []list) {
+	switch v := value.(type) {
+	case map[string]any:
+		for _, key := range slices.Sorted(maps.Keys(v)) {
+			all = append(all, listsOf(field+"."+key, v[key], func(inner any) any {
+				copied := maps.Clone(v)
+				copied[key] = inner
+				return replace(copied)
+			})...)
+		}
+	case []any:
+		if len(v) > 1 {
+			all = append(all, list{field, v, replace})
+		}
+		for i, item := range v {
+			all = append(all, listsOf(fmt.Sprintf("%s[%d]", field, i), item, func(inner any) any {
+				return replace(slices.Replace(slices.Clone(v), i, i+1, inner))
+			})...)
+		}
+	}
+	return all
+}
+
+// landedItems returns the indexes of the items of a list that have a recognisable value in some place.
+func landedItems(field string, manifest map[string]any, places []Place) (indexes []int) {
+	for _, l := range recognisable(manifest) {
+		var i int
+		rest, isItem := strings.CutPrefix(l.field, field)
+		if _, err := fmt.Sscanf(rest, "[%d]", &i); isItem && err == nil && len(fmt.Sprint(l.value)) >= shortestQuote &&
+			!slices.Contains(indexes, i) && len(l.landings(places)) > 0 {
+			indexes = append(indexes, i)
+		}
+	}
+	return indexes
+}
+
+func describeLostField(d Difference) Breach {
+	kind := kindOf(d.Object)
+	b := Breach{Mistake: "lacks its effect " + d.Field, Evident: true}
+	switch d.Change {
+	case Displaced:
+		b.Title = fmt.Sprintf("the value of %v is used in place of %s of the %s", d.Found, d.Field, kind)
+		b.Effect = fmt.Sprintf("%s changes nothing, and the place that is named after it has the value of %v", d.Field, d.Found)
+		b.Remedy = "take the value from " + d.Field
+	case Swapped:
+		b.Title = fmt.Sprintf("the values of %s and %v of the %s are swapped", d.Field, d.Found, kind)
+		b.Effect = fmt.Sprintf("the value of %s lands in the place that is named after %v, and the other way round", d.Field, d.Found)
+		b.Remedy = "exchange the two where the children are built"
+	case OneItem:
+		b.Title = fmt.Sprintf("only the %v item of %s of the %s counts", d.Found, d.Field, kind)
+		b.Effect = fmt.Sprintf("of %v items, only the %v reaches a child, in either order", d.Expected, d.Found)
+		b.Remedy = "use every item, or limit the list with maxItems"
+	default:
+		b.Title = fmt.Sprintf("the field %s of the %s has no effect", d.Field, kind)
+		b.Effect = fmt.Sprintf("the value %s changes no object, call or status: not at creation, in an edit or at deletion", state.AsJSON(d.Expected))
+		b.Remedy = "use the field, or say in its description that it has no effect"
+	}
+	return b
+}

@@ -1,0 +1,158 @@
+package oracle
+
+import (
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+)
+
+var _ = register(oracle{
+	name:      InputStays,
+	order:     60,
+	holds:     "each false, 0 and empty text of the user has stayed",
+	fails:     "a value that the user wrote is taken for a missing one:",
+	suspects:  func(j *judge) ([]state.Diff, Reason) { return j.lostInput(j.end), "" },
+	describe:  describeLostInput,
+	suitsCron: true,
+})
+
+// The ways in which a value is lost: in the user's own request, or in a later write of the operator.
+const (
+	LostAtAdmission Change = "lost-at-admission"
+	overwritten     Change = "overwritten"
+)
+
+// lostInput returns the explicit zero values of the user's manifests that have another value in a state. A Go field
+// without a pointer cannot tell such a value from a missing one, and omitempty drops it from every update.
+func (j *judge) lostInput(s State) (all []state.Diff) {
+	for _, m := range j.history.live() {
+		o := s.Objects[m.ref]
+		if o == nil || !o.IsSpec() {
+			continue
+		}
+		for _, z := range zerosOf(nil, m.final["spec"]) {
+			found := z.in(o.Content())
+			if found == nil || isZero(found) || z.value != false && !z.isMeant(j.schemaOf(m.final)) {
+				continue
+			}
+			last := len(o.Revisions) - 1
+			for last > 0 && standin.Equal(z.in(o.Revisions[last-1].Content), found) && o.Revisions[last].By != state.ByUser {
+				last--
+			}
+			if change := (map[state.Actor]Change{state.ByUser: LostAtAdmission, state.ByOperator: overwritten})[o.Revisions[last].By]; change != "" {
+				all = append(all, breach(o, z.field(), change, z.value, found))
+			}
+		}
+	}
+	return all
+}
+
+// A zero is a false, 0 or "" in a spec. Its path has keys and indexes, and length has the length of each list on the way.
+type zero struct {
+	path   []any
+	length []int
+	value  any
+}
+
+func isZero(value any) bool {
+	return value == false || value == int64(0) || value == 0.0 || value == ""
+}
+
+func zerosOf(above *zero, value any) (all []zero) {
+	if above == nil {
+		above = &zero{path: []any{"spec"}, length: []int{0}}
+	}
+	below := func(step any, length int) *zero {
+		return &zero{path: append(slices.Clip(above.path), step), length: append(slices.Clip(above.length), length)}
+	}
+	switch v := value.(type) {
+	case map[string]any:
+		for _, key := range slices.Sorted(maps.Keys(v)) {
+			all = append(all, zerosOf(below(key, 0), v[key])...)
+		}
+	case []any:
+		for i, item := range v {
+			all = append(all, zerosOf(below(i, len(v)), item)...)
+		}
+	default:
+		if isZero(v) {
+			all = append(all, zero{above.path, above.length, v})
+		}
+	}
+	return all
+}
+
+// in returns the value that an object has in the zero's place. It returns nil if a list on the way has another
+// length, because the index may then stand for another item.
+func (z zero) in(content map[string]any) any {
+	var value any = content
+	for i, step := range z.path {
+		fields, _ := value.(map[string]any)
+		items, _ := value.([]any)
+		if key, isKey := step.(string); isKey {
+			value = fields[key]
+		} else if value = nil; len(items) == z.length[i] {
+			value = items[step.(int)]
+		}
+	}
+	return value
+}
+
+func (z zero) field() (text string) {
+	for _, step := range z.path {
+		if _, isIndex := step.(int); isIndex {
+			text += fmt.Sprintf("[%d]", step)
+		} else {
+			text += fmt.Sprint(".", step)
+		}
+	}
+	return text[1:]
+}
+
+// namesZero matches a sentence that says what 0 or "" does, and namesFallback one by which it asks for another value.
+var (
+	namesZero     = regexp.MustCompile(`(?i)\b(0|zero|empty)\b.*\b(disabl|means|no\b|never|off\b|unlimited|forever)|\b(disabl|off\b).*\b(0|zero|empty)\b`)
+	namesFallback = regexp.MustCompile(`(?i)default`)
+)
+
+// isMeant reports whether a 0 or "" is a value of its own. In most fields, such as a port or an image, it only stands
+// for the default. It is meant as a number of replicas, as the schema's minimum, and if a sentence of the description
+// says what it does.
+func (z zero) isMeant(schema map[string]any) bool {
+	for _, step := range z.path {
+		key, isKey := step.(string)
+		switch {
+		case !isKey:
+			schema = standin.Map(schema, "items")
+		case standin.Map(schema, "properties", key) != nil:
+			schema = standin.Map(schema, "properties", key)
+		default:
+			schema = standin.Map(schema, "additionalProperties")
+		}
+	}
+	if z.value != "" && (state.AsJSON(schema["minimum"]) == "0" || strings.HasSuffix(strings.ToLower(z.field()), "replicas")) {
+		return true
+	}
+	return slices.ContainsFunc(strings.Split(standin.String(schema, "description"), "."), func(sentence string) bool {
+		return namesZero.MatchString(sentence) && !namesFallback.MatchString(sentence)
+	})
+}
+
+func describeLostInput(d Difference) Breach {
+	wrote, has, by := state.AsJSON(d.Expected), state.AsJSON(d.Found), "a write of the operator"
+	if d.Change == LostAtAdmission {
+		by = "a webhook"
+	}
+	return Breach{
+		Mistake: string(d.Change),
+		Title:   fmt.Sprintf("%s turns %s: %s of %s into %s", by, d.Field, wrote, nameOf(d.Object), has),
+		Effect:  fmt.Sprintf("the user wrote %s: %s, but %s has %s", d.Field, wrote, nameOf(d.Object), has),
+		Remedy:  "make the Go field a pointer, so that its zero value differs from a missing one",
+		Evident: true,
+	}
+}

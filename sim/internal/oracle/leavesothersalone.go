@@ -1,0 +1,260 @@
+package oracle
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+)
+
+var _ = register(oracle{
+	name:      LeavesOthersAlone,
+	order:     70,
+	holds:     "each object ends as it would alone",
+	fails:     "the operator does not leave other objects alone:",
+	suspects:  (*judge).disturbances,
+	describe:  describeDisturbance,
+	suitsCron: true,
+})
+
+// What disturbs an object: one with its name in another namespace, or any other of its kind.
+const (
+	byNamesake Change = "disturbed-by-namesake"
+	byPeer     Change = "disturbed-by-peer"
+)
+
+// disturbances compares each object that the user only creates with a run in which its peers do not exist.
+func (j *judge) disturbances() (all []state.Diff, reason Reason) {
+	h, all := j.history, j.takeovers()
+	for _, m := range j.specs() {
+		peers := h.peersOf(m)
+		switch {
+		case len(peers) == 0 || len(m.edits) > 0 || m.fixed || len(h.disturbances) > 0:
+			continue
+		case h.refused:
+			return all, RefusedEvent
+		case h.scripted:
+			return all, Scripted
+		}
+		diffs, why := (&company{j, m, peers}).harm()
+		if all = append(all, j.unclaimed(diffs)...); why != "" {
+			reason = why
+		}
+	}
+	return all, reason
+}
+
+// peersOf returns the other objects of a manifest's kind that the timeline creates. It returns none if one of the
+// objects names another, because they are then meant to work together.
+func (h *history) peersOf(m *manifest) (peers []*manifest) {
+	names := func(a, b *manifest) bool {
+		return a.ref.Name != b.ref.Name && state.Flatten(a.final).Names(b.ref.Name) && !state.Flatten(b.final).Names(b.ref.Name)
+	}
+	for _, e := range h.kept {
+		other := e.object
+		if other == nil || other == m || other.given || other.ref.Kind != m.ref.Kind {
+			continue
+		}
+		if names(m, other) || names(other, m) && !state.Flatten(other.final).Names(other.ref.Name) {
+			return nil
+		}
+		peers = append(peers, other)
+	}
+	return peers
+}
+
+// A company is an object with its peers.
+type company struct {
+	*judge
+	object *manifest
+	peers  []*manifest
+}
+
+// alone returns a reference run without the peers.
+func (c *company) alone(second bool) *reference {
+	h := *c.history
+	h.kept = slices.DeleteFunc(slices.Clone(h.kept), func(e keptEvent) bool { return slices.Contains(c.peers, e.object) })
+	return c.referenceOf(&h, second)
+}
+
+// harm returns what the peers have done to the object's belongings.
+func (c *company) harm() ([]state.Diff, Reason) {
+	first := c.alone(false)
+	if first.broken {
+		return nil, InvalidInput
+	}
+	diffs := c.differences(first, c.ledger)
+	if len(diffs) == 0 {
+		return nil, ""
+	}
+	if c.isTurnedDown(first) {
+		return nil, DeclinedEdit
+	}
+	second := c.alone(true)
+	if second.broken || c.waited() == nil {
+		return nil, Unfinished
+	}
+	// What two runs of the object alone disagree on is noise, such as a generated password.
+	noise := (&state.Comparison{Expected: first.state, Found: second.state}).Diffs()
+	diffs = alsoIn(diffs, c.differences(second, c.waited()))
+	diffs = state.Where(diffs, func(d state.Diff) bool {
+		return !slices.ContainsFunc(noise, func(n state.Diff) bool { return n.Key().Role == d.Key().Role && n.Field == d.Field })
+	})
+	by := byPeer
+	if c.peers[0].ref.Name == c.object.ref.Name {
+		by = byNamesake
+	}
+	for i := range diffs {
+		diffs[i].Change = by
+	}
+	return diffs, ""
+}
+
+// comesLater reports whether a peer is created before the object.
+func (c *company) comesLater() bool { return c.peers[0].step < c.object.step }
+
+// isTurnedDown reports whether the operator may rightly not serve the object beside its peers. Two objects may claim
+// the same host, for example, or a kind may allow only one. The status then says so, or the later object gets nothing.
+func (c *company) isTurnedDown(alone *reference) bool {
+	o := c.end.Objects[c.object.ref]
+	if state.ReadinessOf(o.Content()).Ready {
+		return false
+	}
+	complains := state.ProblemOf(o.Content()) != "" && state.ProblemOf(alone.state.Content(o.Ref)) == ""
+	lacksRoom := c.end.Failing() && !c.end.PodsHealthy()
+	return c.comesLater() && (complains || lacksRoom || len(descendants(c.end, o)) == 0)
+}
+
+// differences compares the object's belongings at the end of a run with those that it has alone.
+func (c *company) differences(alone *reference, l *state.Ledger) (all []state.Diff) {
+	root, end := alone.state.Objects[c.object.ref], l.End()
+	if root == nil {
+		return nil
+	}
+	own := descendants(alone.state, root)
+	for _, o := range alone.state.Children() { // such as the ClusterRole shop-reader of the Site shop
+		if len(o.Owners()) == 0 && state.HasWord(o.Ref.Name, root.Ref.Name, nil) && !slices.Contains(own, o) {
+			own = append(own, o)
+		}
+	}
+	own = slices.DeleteFunc(own, c.isSharedBySpec)
+	diffs := c.compare(&state.Comparison{Expected: alone.state, Found: end})
+	for _, o := range own {
+		diffs = append(diffs, foreignWrites(o, end.Objects[o.Ref])...)
+	}
+	for _, d := range diffs {
+		if slices.Contains(own, d.ExpectedObject) && !d.Derived() && !onlyAdds(d) && (!c.comesLater() || c.isMixedUp(d, end)) {
+			all = append(all, d)
+		}
+	}
+	return append(all, c.deletions(own, alone, l)...)
+}
+
+// foreignWrites returns what the operator has written into a claim that a StatefulSet has created. A Comparison leaves
+// out the objects of Kubernetes' controllers.
+func foreignWrites(alone, found *state.Object) (all []state.Diff) {
+	if found == nil || found.Creator() != state.ByCluster || found.Ref.Kind != "PersistentVolumeClaim" {
+		return nil
+	}
+	leaves := found.Last().Fields().Leaves
+	for _, field := range slices.Sorted(maps.Keys(leaves)) {
+		if by, _ := found.Writer(field); by == state.ByOperator && !state.Alike(alone.Last().Fields().Leaves[field], leaves[field], state.Blur) {
+			all = append(all, state.NewDiff(alone, found, field))
+		}
+	}
+	return slices.DeleteFunc(all, state.Diff.IsMasked)
+}
+
+// isSharedBySpec reports whether a child is named after a value that a peer's spec has too, such as the name of a
+// cluster that both objects join. The user has then asked for the two to share the child.
+func (c *company) isSharedBySpec(child *state.Object) bool {
+	return slices.ContainsFunc(textsOf(c.object.final["spec"]), func(text string) bool {
+		return state.HasWord(child.Ref.Name, text, nil) && slices.ContainsFunc(c.peers, func(peer *manifest) bool {
+			return (child.Ref.Namespace == "" || child.Ref.Namespace == peer.ref.Namespace) && slices.Contains(textsOf(peer.initial["spec"]), text)
+		})
+	})
+}
+
+// onlyAdds reports whether a field has all that it has in a run alone, and more. An operator may rightly tell the
+// objects of each other, or share a RoleBinding among them.
+func onlyAdds(d state.Diff) bool {
+	parts := func(value any) (all []string) {
+		if text, is := value.(string); is {
+			return strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" \n,;[]", r) })
+		}
+		items, _ := value.([]any)
+		for _, item := range items {
+			all = append(all, state.AsJSON(item))
+		}
+		return all
+	}
+	had, has := parts(d.Expected), parts(d.Found)
+	return d.Change == Extra || len(has) > len(had) && !slices.ContainsFunc(had, func(part string) bool { return !slices.Contains(has, part) })
+}
+
+// isMixedUp reports whether a difference of a later object is more than an allocation, such as the next free port:
+// the object lacks a child, shares one with a peer, or has a peer's value.
+func (c *company) isMixedUp(d state.Diff, end State) bool {
+	if d.FoundObject == nil || d.FoundObject.Created() < c.object.step {
+		return true
+	}
+	return d.Change == Changed && slices.ContainsFunc(end.Children(), func(o *state.Object) bool {
+		return o.Ref.Kind == d.Object.Kind && o.Created() < c.object.step && state.Equal(o.Last().Fields().Leaves[d.Field], d.Found)
+	})
+}
+
+// deletions returns the belongings that the operator deletes after an action on a peer, and never without the peers.
+// The end state need not show that, because the next reconcile of the object creates them again.
+func (c *company) deletions(own []*state.Object, alone *reference, l *state.Ledger) (all []state.Diff) {
+	for _, deleted := range deletedByOperator(l, max(c.peers[0].step, c.object.step)) {
+		i := slices.IndexFunc(own, func(o *state.Object) bool { return o.Ref == deleted && o.Ref.Kind != "Job" && !state.IsFinished(o) })
+		if i >= 0 && !slices.Contains(alone.deleted, deleted) && !c.comesLater() {
+			all = append(all, breach(own[i], "", Recreated, nil, "deleted"))
+		}
+	}
+	return all
+}
+
+// deletedByOperator returns the objects that the operator deletes from a step on.
+func deletedByOperator(l *state.Ledger, from int) (all []engine.Ref) {
+	steps := l.Trace.Steps
+	for i := max(from, 0); i < len(steps); i++ {
+		if p := steps[i].Point.Requested(); strings.HasPrefix(p.Verb, "delete") && l.ActorOf(p.Process) == state.ByOperator {
+			for _, change := range steps[i].Changes {
+				if !slices.Contains(all, change.Ref) {
+					all = append(all, change.Ref)
+				}
+			}
+		}
+	}
+	return all
+}
+
+func describeDisturbance(d Difference) Breach {
+	if d.Change == takenOver {
+		return describeTakeover(d)
+	}
+	b := Breach{Mistake: d.Object.Kind}
+	other, verb := "a second object of its owner's kind", "changed"
+	b.Remedy = "put the owner's name into the names and selectors of its children, and keep no state across objects"
+	if d.Change == byNamesake {
+		other = "its owner's namesake in another namespace"
+		b.Remedy = "limit each list to the owner's namespace, and put the namespace into cluster-wide names and keys"
+	}
+	switch {
+	case d.Field == "" && d.Found != nil:
+		verb, b.Effect = "deleted", fmt.Sprintf("the operator deletes %s, which it does not without the other object", d.Object)
+	case d.Field == "":
+		verb, b.Effect = "missing", fmt.Sprintf("%s exists only without the other object", d.Object)
+	default:
+		if d.Change = Changed; d.Found == nil {
+			d.Change = Missing
+		}
+		b.Effect = d.String()
+	}
+	b.Title = fmt.Sprintf("%s is %s because of %s", nameOf(d.Object), verb, other)
+	return b
+}

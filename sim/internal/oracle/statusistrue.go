@@ -1,0 +1,212 @@
+package oracle
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+)
+
+var _ = register(oracle{
+	name:      StatusIsTrue,
+	order:     90,
+	holds:     "each status agrees with the cluster",
+	fails:     "the status is not true:",
+	suspects:  (*judge).untrueStatuses,
+	describe:  describeStatus,
+	suitsCron: true,
+})
+
+// The ways in which a status is not true.
+const (
+	listedTwice  Change = "listed-twice"
+	behind       Change = "behind"
+	falselyReady Change = "falsely-ready"
+	miscounted   Change = "miscounted"
+)
+
+func (j *judge) untrueStatuses() ([]state.Diff, Reason) {
+	var twice []state.Diff
+	for _, o := range reporting(j.end) {
+		twice = append(twice, repeatedConditions(o)...)
+	}
+	switch {
+	case j.history.scripted:
+		return twice, Scripted
+	case len(j.claimed) > 0: // an operator that misses an event or an edit leaves its status behind too
+		return twice, ""
+	}
+	outdated, reason := j.lasting(j.outdatedStatuses)
+	return append(twice, outdated...), reason
+}
+
+// reporting returns the custom resources whose status the operator has written.
+func reporting(s State) []*state.Object {
+	return slices.DeleteFunc(s.Sorted(), func(o *state.Object) bool {
+		if !o.Custom || o.Terminating() {
+			return true
+		}
+		for i := len(o.Revisions) - 1; i > 0; i-- {
+			if !standin.Equal(o.Revisions[i].Content["status"], o.Revisions[i-1].Content["status"]) {
+				return o.Revisions[i].By != state.ByOperator
+			}
+		}
+		return true
+	})
+}
+
+// repeatedConditions returns the types that status.conditions has more than once. Entries that differ in a field of
+// the operator's own, such as the name of a member, are about different things.
+func repeatedConditions(o *state.Object) (all []state.Diff) {
+	entries := map[[2]string][]string{}
+	for _, c := range standin.Items(o.Content(), "status", "conditions") {
+		about := maps.Clone(c)
+		maps.DeleteFunc(about, func(name string, value any) bool {
+			text, isText := value.(string)
+			return !isText || text == "" || state.Blur(text) == "*" || slices.Contains([]string{"status", "reason", "message", "severity"}, name)
+		})
+		key := [2]string{standin.String(c, "type"), state.AsJSON(about)}
+		entries[key] = append(entries[key], strings.TrimSuffix(fmt.Sprintf("%v (%s)", c["status"], standin.String(c, "reason")), " ()"))
+	}
+	for key, found := range entries {
+		if key[0] != "" && len(found) > 1 {
+			all = append(all, breach(o, "status.conditions["+key[0]+"]", listedTwice, key[0], strings.Join(found, ", ")))
+		}
+	}
+	slices.SortFunc(all, func(a, b state.Diff) int { return strings.Compare(a.Field+a.Found.(string), b.Field+b.Found.(string)) })
+	return all
+}
+
+// outdatedStatuses returns what the statuses at the end of a run say although it is not so.
+func (j *judge) outdatedStatuses(l *state.Ledger) (all []state.Diff) {
+	end := l.End()
+	errors := complaintsIn(l, j.history.lastStep, len(l.Trace.Steps))
+	// A reconcile that fails, or that waits for an answer, may rightly end before it writes the status.
+	completes := !errors.persistent && !errors.unanswered && !errors.rejected && !j.Unanswered
+	for _, o := range reporting(end) {
+		if isPaused(o.Content()) || state.IsFinished(o) || state.HasFailed(o) {
+			continue
+		}
+		pods := podsOf(end, o)
+		if d, is := falseReadiness(l, o, pods); is {
+			all = append(all, d)
+		}
+		if completes {
+			all = append(all, wrongCounts(o, pods)...)
+		}
+		if completes && end.Healthy() {
+			all = append(all, oldGenerations(o)...)
+		}
+	}
+	return all
+}
+
+// A podCount sums up the workloads of an object that run until they are stopped.
+type podCount struct{ workloads, wanted, ready int64 }
+
+func podsOf(s State, owner *state.Object) (n podCount) {
+	for _, o := range descendants(s, owner) {
+		switch kind := o.Ref.Kind; {
+		case kind == "Pod" && standin.String(o.Content(), "spec", "restartPolicy") == "Always":
+			if standin.Condition(o.Content(), "Ready")["status"] == "True" {
+				n.ready++
+			}
+			if o.Creator() == state.ByOperator {
+				n.workloads, n.wanted = n.workloads+1, n.wanted+1
+			}
+		case kind == "Deployment" || kind == "StatefulSet":
+			replicas, _ := standin.Int(o.Content(), "spec", "replicas")
+			n.workloads, n.wanted = n.workloads+1, n.wanted+replicas
+		case kind == "DaemonSet":
+			nodes, _ := standin.Int(o.Content(), "status", "desiredNumberScheduled")
+			n.workloads, n.wanted = n.workloads+1, n.wanted+nodes
+		}
+	}
+	return n
+}
+
+// falseReadiness reports a status that says ready while none of the object's pods is. Some operators mean by Ready
+// only that they have applied the spec. The status therefore counts only if it has first waited for a ready pod.
+func falseReadiness(l *state.Ledger, o *state.Object, pods podCount) (state.Diff, bool) {
+	field, value := readyField(o.Last())
+	if field == "" || pods.wanted == 0 || pods.ready > 0 {
+		return state.Diff{}, false
+	}
+	first := o.Revisions[slices.IndexFunc(o.Revisions, func(r *state.Revision) bool { said, _ := readyField(r); return said == field })]
+	then := l.Before(first.Step)
+	if owner := then.Objects[o.Ref]; owner == nil || podsOf(then, owner).ready == 0 {
+		return state.Diff{}, false
+	}
+	return breach(o, field, falselyReady, pods.wanted, value), true
+}
+
+// readyField returns the field by which a revision says that the whole object is ready, or "". A phase such as Running
+// does not say that: a pod keeps that phase while it crashes.
+func readyField(r *state.Revision) (field string, value any) {
+	for _, name := range state.ReadyConditions {
+		if c := standin.Condition(r.Content, name); c != nil {
+			if c["status"] != "True" {
+				return "", nil
+			}
+			return "status.conditions[" + name + "].status", "True"
+		}
+	}
+	if standin.Bool(r.Content, "status", "ready") {
+		return "status.ready", true
+	}
+	for _, name := range state.PhaseFields {
+		if phase := standin.String(r.Content, "status", name); strings.EqualFold(phase, "ready") || strings.EqualFold(phase, "healthy") {
+			return "status." + name, phase
+		}
+	}
+	return "", nil
+}
+
+// wrongCounts compares the counts that Kubernetes' own workloads have too with the ready pods. With several workloads
+// a count may be about only one of them, so it is wrong only if it exceeds the sum.
+func wrongCounts(o *state.Object, pods podCount) (all []state.Diff) {
+	for _, name := range []string{"readyReplicas", "availableReplicas"} {
+		count, has := standin.Int(o.Content(), "status", name)
+		if has && pods.workloads > 0 && (count > pods.ready || count < pods.ready && pods.workloads == 1 && pods.ready == pods.wanted) {
+			all = append(all, breach(o, "status."+name, miscounted, pods.ready, count))
+		}
+	}
+	return all
+}
+
+// oldGenerations returns the fields that clients such as "kubectl wait" compare with metadata.generation, if they lag.
+func oldGenerations(o *state.Object) (all []state.Diff) {
+	generation, _ := standin.Int(o.Content(), "metadata", "generation")
+	for _, field := range []string{"status.observedGeneration", "status.conditions[Ready].observedGeneration"} {
+		if observed, _ := o.Last().Fields().Leaves[field].(int64); observed > 0 && observed < generation {
+			all = append(all, breach(o, field, behind, generation, observed))
+		}
+	}
+	return all
+}
+
+func describeStatus(d Difference) Breach {
+	b, object := Breach{Mistake: string(d.Change)}, nameOf(d.Object)
+	switch d.Change {
+	case listedTwice:
+		b.Title = fmt.Sprintf("%s lists the condition %v more than once", object, d.Expected)
+		b.Effect = fmt.Sprintf("status.conditions of %s has these entries of the type %v: %v", object, d.Expected, d.Found)
+		b.Remedy, b.Evident = "replace the entry that has the same type, as meta.SetStatusCondition does", true
+	case falselyReady:
+		b.Title = object + " stays ready although none of its pods is"
+		b.Effect = fmt.Sprintf("%s of %s is %s, but 0 of %v pods are ready", d.Field, object, state.AsJSON(d.Found), d.Expected)
+		b.Remedy = "derive readiness from the workload in every reconcile, also after the object has been ready"
+	case miscounted:
+		b.Title = object + " reports a wrong number of ready pods"
+		b.Effect = fmt.Sprintf("%s of %s is %v, but the number of its ready pods is %v", d.Field, object, d.Found, d.Expected)
+		b.Remedy = "compute the count anew in every reconcile, and write it also if it is 0"
+	default:
+		b.Title = "the observedGeneration of " + object + " never catches up"
+		b.Effect = fmt.Sprintf("%s of %s is %v, but metadata.generation is %v", d.Field, object, d.Found, d.Expected)
+		b.Remedy = "set it in every reconcile, and write the status also if nothing else in it has changed"
+	}
+	return b
+}

@@ -1,0 +1,64 @@
+// Package fieldmap holds what each field of a kind does, and renders that for "vmreplay fields". Package histories
+// finds it out.
+package fieldmap
+
+// A Map has the fields of all kinds.
+type Map struct {
+	Kinds []Kind `json:"kinds"`
+}
+
+// A Kind has the fields of one sample.
+type Kind struct {
+	Name   string  `json:"kind"`
+	Fields []Field `json:"fields"`
+}
+
+// A Field says what one value of a field did.
+type Field struct {
+	Path string `json:"path"`
+	// Value is the value that was tried, or nil if none was.
+	Value  any    `json:"value,omitempty"`
+	Effect Effect `json:"effect"`
+	// Places are what the value changes, if the effect is Objects.
+	Places []Place `json:"places,omitempty"`
+	// Edit says what becomes of an edit of an existing object. It is "" if the field has no known effect.
+	Edit Edit `json:"edit,omitempty"`
+	// RestartsPods and Undone are nil unless the edit is applied. Undone reports that the earlier state comes back when
+	// the edit is taken back, and is nil if the API server rejects that.
+	RestartsPods *bool `json:"restartsPods,omitempty"`
+	Undone       *bool `json:"undone,omitempty"`
+	// Note says why the effect is Unknown or None.
+	Note string `json:"note,omitempty"`
+}
+
+// A Place is a field of an object, or a whole object that exists only with the value or only without it.
+type Place struct {
+	Kind  string `json:"kind"`
+	Name  string `json:"name"`
+	Field string `json:"field,omitempty"`
+	// Line is the line of a text that the value changes.
+	Line string `json:"line,omitempty"`
+}
+
+// An Effect is the sort of thing that a field changes.
+type Effect string
+
+// The effects.
+const (
+	Objects  Effect = "objects"  // children, or the status
+	Calls    Effect = "calls"    // the calls to other systems
+	Deletion Effect = "deletion" // what happens when the object is deleted
+	Timing   Effect = "timing"   // the operator's timers
+	None     Effect = "none"
+	Unknown  Effect = "unknown"
+)
+
+// An Edit is what becomes of an edit.
+type Edit string
+
+// What can become of an edit.
+const (
+	Applied    Edit = "applied"
+	NotApplied Edit = "not-applied" // only a new object shows the effect
+	Rejected   Edit = "rejected"
+)

@@ -1,0 +1,28 @@
+package fieldmap
+
+import (
+	"io"
+	"strings"
+	"testing"
+)
+
+// The names and lines come from the operator, so they must not become markup or reach the terminal as commands.
+func TestTextStaysText(t *testing.T) {
+	m := &Map{Kinds: []Kind{{Name: "Shop", Fields: []Field{{
+		Path: "spec.motto", Effect: Objects, Edit: NotApplied, RestartsPods: new(true),
+		Places: []Place{{Kind: "ConfigMap", Name: "shop", Field: "data.conf", Line: "<b>a|b\n\x1b[2J"}},
+	}}}}}
+	for _, test := range []struct {
+		write        func(io.Writer, *Map) error
+		want, forbid string
+	}{
+		{WriteTable, "spec.motto  not applied  yes            -       ConfigMap shop data.conf (<b>a|b ", "\x1b"},
+		{WriteMarkdown, "| not applied | yes |", "a|b"},
+		{WriteHTML, "<td>not applied</td><td>yes</td>", "<b>"},
+	} {
+		var text strings.Builder
+		if err := test.write(&text, m); err != nil || !strings.Contains(text.String(), test.want) || strings.Contains(text.String(), test.forbid) {
+			t.Errorf("got the error %v and this text, want %q and no %q:\n%s", err, test.want, test.forbid, text.String())
+		}
+	}
+}

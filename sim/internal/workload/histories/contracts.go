@@ -1,0 +1,143 @@
+package histories
+
+import (
+	"context"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+)
+
+// A contractor plans the histories for the oracles of contracts, and reports their breaches.
+//
+// These oracles name the mistake themselves, and a breach of one explains no difference that another oracle sees. Their
+// violations are therefore handled apart from the symptoms.
+type contractor struct{ subject *Subject }
+
+// plan queues the histories that only the oracles of contracts need. A search for one known failure has no use
+// for them.
+func (k *contractor) plan(creation *engine.Trace) {
+	s := k.subject
+	if s.campaign.Filter != nil {
+		return
+	}
+	k.planZeros()
+	(&admitter{subject: s}).plan()
+	(&fieldAuditor{subject: s, declared: map[coverage.Position]*Failure{}}).plan()
+	k.planLaterWork()
+	k.planGrowth(creation)
+}
+
+// A breach is one difference that the oracle of a contract has found.
+type breach struct {
+	oracle.Difference
+	oracle.Breach
+	check   string
+	mistake mistake
+}
+
+// breachesOf returns the breaches among some violations.
+func (k *contractor) breachesOf(violations ...oracle.Violation) (all []breach) {
+	for _, v := range violations {
+		if !oracle.IsContract(v.Oracle) {
+			continue
+		}
+		for _, d := range v.Differences {
+			b := breach{Difference: d, Breach: oracle.BreachOf(v.Oracle, d), check: v.Check}
+			b.mistake = mistake{class: class(v.Oracle), subject: k.subject.Kind(), child: b.Mistake}
+			if v.Oracle == oracle.StatusIsTrue || v.Oracle == oracle.InputStays { // the object may only accompany the subject
+				b.mistake.subject = d.Object.Kind
+			}
+			all = append(all, b)
+		}
+	}
+	return all
+}
+
+// breachesIn returns the breaches of a run that happened as planned.
+func (k *contractor) breachesIn(r *sim.Result) []breach {
+	s := k.subject
+	if skipReason(r) != "" || hasFatalFailure(r) || s.campaign.Filter != nil && !s.campaign.Filter.Wants(r) {
+		return nil
+	}
+	return k.breachesOf(r.Violations...)
+}
+
+// onlyBreaches reports whether a run fails no check other than the oracles of contracts.
+func onlyBreaches(r *sim.Result) bool {
+	return !slices.ContainsFunc(r.Failed(), func(name string) bool { return !oracle.IsContract(name) })
+}
+
+// reportBreaches reports the new mistakes among the breaches of a run. It leaves out the oracles that need more evidence
+// than one run has: see admitter and fieldAuditor.
+func (k *contractor) reportBreaches(ctx context.Context, h workload.History, r *sim.Result) error {
+	s := k.subject
+	for _, b := range k.breachesIn(r) {
+		if b.check == oracle.AdmittedWorks || b.check == oracle.FieldsHaveEffect {
+			continue
+		}
+		if known := s.campaign.mistakes[b.mistake]; known != nil {
+			if b.check == oracle.InputStays && known.first != b.Field {
+				s.investigator.list(known, symptom{field: b.Field})
+			}
+			continue
+		}
+		if s.queue.owesBreadth() {
+			s.later(analysis, func(ctx context.Context) error { return k.reportBreaches(ctx, h, r) })
+			break
+		}
+		s.queue.inBreadth = false
+		smallest, shown, err := s.shrink(ctx, h, r, shrinkLimit(r), func(_ workload.History, r *sim.Result) bool {
+			return slices.ContainsFunc(k.breachesIn(r), func(other breach) bool { return other.mistake == b.mistake })
+		})
+		if err != nil {
+			return err
+		}
+		f := k.failureOf(smallest, b)
+		for i, other := range slices.DeleteFunc(k.breachesIn(shown), func(other breach) bool { return other.check != b.check }) {
+			if i == 0 {
+				f.first = other.Field
+			}
+			if s.campaign.mistakes[other.mistake] == nil { // what else the smallest history shows has the same cause
+				s.campaign.mistakes[other.mistake] = f
+			}
+		}
+		if err := s.host.Found(f); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// failureOf records the mistake of a breach, which a history shows.
+func (k *contractor) failureOf(h workload.History, b breach) *Failure {
+	f := &Failure{ID: b.mistake.id(), Cause: rootcause.Cause{Check: b.check, Why: b.Title}, History: h, Evident: b.Evident}
+	k.subject.campaign.mistakes[b.mistake] = f
+	return f
+}
+
+// tryThen queues a history, and passes the result of try to a function. Every shard runs the history, because later
+// histories depend on the result.
+func (k *contractor) tryThen(priority workload.Priority, h workload.History, then func(*sim.Result) error) {
+	k.subject.queue.add(task{priority: priority, history: &h, do: func(ctx context.Context) error {
+		r, err := k.subject.try(ctx, h)
+		if err != nil {
+			return err
+		}
+		return then(r)
+	}})
+}
+
+// followUp is like tryThen, but calls the function only if the history has happened as planned.
+func (k *contractor) followUp(priority workload.Priority, h workload.History, then func(*sim.Result) error) {
+	k.tryThen(priority, h, func(r *sim.Result) error {
+		if r == nil || hasFatalFailure(r) {
+			return nil
+		}
+		return then(r)
+	})
+}

@@ -1,0 +1,203 @@
+package histories
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"regexp"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
+)
+
+// A fieldAuditor looks for fields that do not have their effect.
+//
+// Many fields matter only in circumstances that no history has, such as a failover. That a field changes nothing is
+// therefore reported only with a second piece of evidence: the code never reads the field, or another field's value is
+// in its place.
+type fieldAuditor struct {
+	subject *Subject
+	// unread are the fields that have got a history because the code does not read them.
+	unread []values.Path
+	// declared holds the findings about such fields by their declarations. Several blocks may have the same Go type.
+	declared map[coverage.Position]*Failure
+}
+
+// These bound the histories of one subject: for unread fields, for fields with similar names, and for lists.
+const maxUnread, maxLookalikes, maxListCreations, listsPerCreation = 8, 24, 4, 8
+
+// earlyLookalikes is how many groups of similar fields come before the actions of the cluster.
+const earlyLookalikes = 4
+
+// documentedAsIdle matches a description by which a field may have no effect, and documentedAsOrdered one by which
+// the position in a list matters.
+var (
+	documentedAsIdle = regexp.MustCompile(`(?i)deprecated|obsolete|no effect|ignored|unused|reserved|future|informational|human.readable|todo|` +
+		`(not|no longer) (yet |currently |being )?(used|implemented|supported)|\.(description|displayName|comment|note)s? `)
+	documentedAsOrdered = regexp.MustCompile(`(?i)\b(first|last|only one|single|fallback|order)\b`)
+)
+
+func (a *fieldAuditor) plan() {
+	a.planUnread(workload.Contracts)
+	a.planLookalikes()
+	a.planLists()
+	// By then the runs have reached more of the code.
+	a.subject.later(workload.FieldDetails, func(context.Context) error { a.planUnread(workload.FieldDetails); return nil })
+}
+
+// planUnread queues an edit of each outermost field that the code does not read.
+func (a *fieldAuditor) planUnread(priority workload.Priority) {
+	s := a.subject
+	for i := range s.Fields {
+		f := &s.Fields[i]
+		if len(a.unread) == maxUnread || slices.ContainsFunc(a.unread, f.Path.HasPrefix) {
+			continue
+		}
+		if use := s.catalogue.useOf(f); use.IsUnused() && !s.catalogue.isIdleByDesign(f) {
+			a.unread = append(a.unread, f.Path)
+			a.confirm(priority, f, nil, f.Values[0])
+		}
+	}
+}
+
+// confirm queues the history that makes only one change, in an object that is created with some others.
+func (a *fieldAuditor) confirm(priority workload.Priority, f *values.Field, others []values.Change, c values.Change) {
+	s := a.subject
+	edit := values.Change{Path: c.Path, Value: c.Value, Objects: c.Objects}
+	h := workload.Sequence(workload.Edit{Changes: []values.Change{edit}}).From(slices.Concat(others, s.catalogue.isolated(f, c))...).JudgedBy(oracle.FieldsHaveEffect)
+	s.contractor.followUp(priority, h, func(r *sim.Result) error {
+		all := s.contractor.breachesIn(r)
+		if len(all) == 0 || all[0].Change != oracle.Displaced && (all[0].Change != oracle.Ignored || !s.catalogue.useOf(f).IsUnused()) {
+			return nil
+		}
+		return a.report(h, f, all[0])
+	})
+}
+
+// planLookalikes queues creations that give different values to fields whose names end in the same word, such as
+// resources and exporter.resources. Those are the fields that get mixed up.
+func (a *fieldAuditor) planLookalikes() {
+	s, queued := a.subject, 0
+	var words []string
+	byWord := map[string][]*values.Field{}
+	for _, f := range s.catalogue.leafFields() {
+		_, isBoolean := f.Values[0].Value.(bool)
+		if name := state.Words(f.Path[len(f.Path)-1].Key); len(name) > 0 && !isBoolean && f.Path[0].Key == "spec" && f.Source != values.Guessed {
+			word := name[len(name)-1]
+			if byWord[word] = append(byWord[word], f); len(byWord[word]) == 2 {
+				words = append(words, word)
+			}
+		}
+	}
+	// The first field of each word is the most general one, and so the likeliest to be taken for the others.
+	for round := 0; round < maxLookalikes && queued < maxLookalikes; round++ {
+		for _, word := range words {
+			if all := byWord[word]; 2*round+1 < len(all) && queued < maxLookalikes {
+				priority := workload.MoreFields
+				if queued++; queued <= earlyLookalikes {
+					priority = workload.Environment
+				}
+				a.compare(priority, append([]*values.Field{all[0]}, all[2*round+1:min(2*round+3, len(all))]...))
+			}
+		}
+	}
+}
+
+// compare queues the creation with a different value in each of some fields.
+func (a *fieldAuditor) compare(priority workload.Priority, fields []*values.Field) {
+	s := a.subject
+	var changes []values.Change
+	for _, f := range fields {
+		i := slices.IndexFunc(f.Values, func(c values.Change) bool {
+			return !slices.ContainsFunc(changes, func(other values.Change) bool {
+				return reflect.DeepEqual(c.Value, other.Value) || values.Conflict(c, other)
+			})
+		})
+		if i >= 0 {
+			changes = append(changes, f.Values[i])
+		}
+	}
+	h := workload.History{Initial: changes, Oracle: oracle.FieldsHaveEffect}
+	s.contractor.followUp(priority, h, func(r *sim.Result) error {
+		end, manifest := state.NewLedger(r.Trace, s.Processes).End(), values.Apply(s.Manifest, changes...)
+		for i, c := range changes {
+			f := s.catalogue.fieldAt(c.Path.String())
+			if oracle.Displacing(c.Path.String(), c.Value, manifest, end) != "" && !s.catalogue.isIdleByDesign(f) {
+				a.confirm(urgent, f, slices.Delete(slices.Clone(changes), i, i+1), c)
+			}
+		}
+		return a.reportMixUps(h, r)
+	})
+}
+
+// planLists queues creations in which lists have a second item.
+func (a *fieldAuditor) planLists() {
+	s := a.subject
+	var edits []edit
+	for _, f := range s.Fields {
+		if f.Grow != nil && f.Source != values.Guessed {
+			if _, isList := f.Grow.Value.([]any); isList {
+				edits = append(edits, edit{from: []values.Change{*f.Grow}})
+			}
+		}
+	}
+	groups := pack(edits, listsPerCreation)
+	for _, group := range groups[:min(len(groups), maxListCreations)] {
+		h := workload.History{Initial: group.from, Oracle: oracle.FieldsHaveEffect}
+		s.contractor.followUp(workload.MoreFields, h, func(r *sim.Result) error { return a.reportMixUps(h, r) })
+	}
+}
+
+// reportMixUps reports the swapped values and the shortened lists of a creation.
+func (a *fieldAuditor) reportMixUps(h workload.History, r *sim.Result) error {
+	s := a.subject
+	for _, b := range s.contractor.breachesIn(r) {
+		f := s.catalogue.fieldAt(b.Field)
+		// The code may pair the items with replicas, of which the sample has only one.
+		if f == nil || !s.isOwnKind(b.Object.Kind) || b.Change == oracle.OneItem && (documentedAsOrdered.MatchString(f.Description) || s.catalogue.useOf(f).Indexed) {
+			continue
+		}
+		paths := []string{f.Path.String()}
+		if other := s.catalogue.fieldAt(fmt.Sprint(b.Found)); other != nil {
+			paths = append(paths, other.Path.String())
+		}
+		b.mistake.child = oracle.BreachOf(oracle.FieldsHaveEffect, oracle.Difference{Field: f.Path.String()}).Mistake
+		if err := a.report(h.Only(paths), f, b); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// report passes a breach to the host, with the line of the source code that is about its field.
+func (a *fieldAuditor) report(h workload.History, f *values.Field, b breach) error {
+	s := a.subject
+	if s.campaign.mistakes[b.mistake] != nil {
+		return nil
+	}
+	use := s.catalogue.useOf(f)
+	if known := a.declared[use.Declared]; known != nil && use.IsUnused() {
+		s.investigator.list(known, symptom{field: b.Field})
+		return nil
+	}
+	failure := s.contractor.failureOf(h, b)
+	if use.IsUnused() && use.Declared.File != "" {
+		a.declared[use.Declared] = failure
+	}
+	if at := use.Position(); at.File != "" {
+		failure.Mark = rootcause.Mark{File: at.File, Line: at.Line, Function: use.Function, Act: rootcause.RunsLast}
+	}
+	switch {
+	case use.Unread:
+		failure.Conduct = "no code of the repository reads the marked field"
+	case use.DisabledBy != "":
+		failure.Conduct = "only the marked line reads the field, and the condition " + use.DisabledBy + " keeps it from running"
+	}
+	return s.host.Found(failure)
+}

@@ -1,0 +1,243 @@
+package histories
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/fieldmap"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
+)
+
+// A Tracer finds out what each field of a subject does. It first edits the fields one after another in surveys, and
+// compares the state before and after each edit. For a field whose edit changes nothing, it then compares the whole
+// lives of two objects, of which one is created with the value.
+type Tracer struct {
+	subject *Subject
+	// entries has one entry for each field, which says Unknown until the field is traced.
+	entries []fieldmap.Field
+	// unedited are the fields that wait for a survey, and inert those that wait for the comparison of two lives.
+	unedited, inert []traced
+	// plain is the life of the sample itself.
+	plain *sim.Result
+}
+
+// A traced is a field with its index in Tracer.entries.
+type traced struct {
+	*values.Field
+	index int
+}
+
+// tracesPerSurvey is how many fields one survey edits.
+const tracesPerSurvey = 8
+
+// NewTracer returns the tracer of a subject, or nil unless the subject's creation has run as planned.
+func NewTracer(s *Subject) *Tracer {
+	if s.creation.steps == 0 {
+		return nil
+	}
+	t := &Tracer{subject: s}
+	for i, f := range s.catalogue.leafFields() {
+		t.entries = append(t.entries, fieldmap.Field{Path: f.Path.String(), Effect: fieldmap.Unknown, Note: "it was not tried in time"})
+		t.unedited = append(t.unedited, traced{f, i})
+	}
+	for _, f := range s.Skipped {
+		t.entries = append(t.entries, fieldmap.Field{Path: cmp.Or(f.Path.String(), "spec"), Effect: fieldmap.Unknown, Note: string(f.Reason)})
+	}
+	return t
+}
+
+// Done reports whether all fields are traced.
+func (t *Tracer) Done() bool { return len(t.unedited)+len(t.inert) == 0 }
+
+// Step traces at least one more field. The tracer must not be done.
+func (t *Tracer) Step(ctx context.Context) error {
+	if len(t.unedited) > 0 {
+		return t.survey(ctx)
+	}
+	f := t.inert[0]
+	t.inert = t.inert[1:]
+	return t.compareLives(ctx, f)
+}
+
+// undo returns the changes that give the places of some changes their values in a manifest again.
+func undo(manifest map[string]any, changes ...values.Change) (all []values.Change) {
+	for _, c := range changes {
+		path := outermostAbsent(c.Path, manifest)
+		value, has := path.Get(manifest)
+		all = slices.Concat(all, undo(manifest, c.With...), []values.Change{{Path: path, Value: value, Remove: !has}})
+	}
+	return all
+}
+
+// outermostAbsent returns a field of a spec or, if a manifest lacks blocks around that field, the outermost of those.
+func outermostAbsent(path values.Path, manifest map[string]any) values.Path {
+	for ; len(path) > 2; path = path.Parent() {
+		if _, has := path.Parent().Get(manifest); has {
+			break
+		}
+	}
+	return path
+}
+
+// survey gives each of the next fields four edits: it enables the field, sets it, takes that back, and disables it.
+func (t *Tracer) survey(ctx context.Context) error {
+	s, fields := t.subject, t.unedited[:min(len(t.unedited), tracesPerSurvey)]
+	h := workload.History{Interval: s.creation.interval}
+	for _, f := range fields {
+		c, base := f.Values[0], s.catalogue.isolated(f.Field, f.Values[0])
+		set := values.Change{Path: c.Path, Value: c.Value, Objects: c.Objects}
+		for _, changes := range [][]values.Change{base, {set}, undo(values.Apply(s.Manifest, base...), set), undo(s.Manifest, base...)} {
+			h.Steps = append(h.Steps, workload.Step{Action: workload.Edit{Changes: changes}})
+		}
+	}
+	r, err := s.run(h)
+	if err != nil || ctx.Err() != nil {
+		return err
+	}
+	if why := skipReason(r); why == Unloadable || why == Inconclusive || len(r.Trace.Steps) == 0 {
+		t.entries[fields[0].index].Note, t.unedited = string(cmp.Or(why, Unloadable)), t.unedited[1:]
+		return nil
+	}
+	_, windows := s.surveyor.windowsOf(r, h.Script(&s.Target).Starts)
+	for i, f := range fields {
+		own := windows[4*i : 4*i+4]
+		t.unedited = t.unedited[1:]
+		t.noteEdit(f, own[0], own[1], own[2])
+		if last := own[3]; last.troubled || !last.reached || slices.ContainsFunc(own, func(w window) bool { return w.broke || w.tooLarge }) {
+			break // the next field would not start from a working object
+		}
+	}
+	return nil
+}
+
+// noteEdit records what a survey shows before an edit of a field, after it, and when it is taken back.
+func (t *Tracer) noteEdit(f traced, before, after, undone window) {
+	entry := &t.entries[f.index]
+	entry.Value = f.Values[0].Value
+	places := placesBetween(before.state, after.state)
+	switch {
+	case after.broke || after.tooLarge || after.troubled && len(places) == 0:
+		entry.Note = string(Invalid)
+	case !after.applied:
+		entry.Edit, t.inert = fieldmap.Rejected, append(t.inert, f)
+	case len(places) == 0:
+		t.inert = append(t.inert, f)
+	default:
+		entry.Effect, entry.Edit, entry.Places, entry.Note = fieldmap.Objects, fieldmap.Applied, places, ""
+		entry.RestartsPods = new(replacesPods(before.state, after.state))
+		if undone.applied {
+			entry.Undone = new(len(placesBetween(before.state, undone.state)) == 0)
+		}
+		if after.troubled {
+			entry.Note = "the object does not work with this value"
+		}
+	}
+}
+
+// placesBetween returns where two states differ. It names pods and the status only if nothing else differs.
+func placesBetween(before, after oracle.State) (all []fieldmap.Place) {
+	diffs := (&state.Comparison{Expected: before, Found: after}).Diffs()
+	diffs = state.Where(diffs, func(d state.Diff) bool { return d.Change != state.Stuck })
+	if direct := state.Where(diffs, func(d state.Diff) bool { return !d.Derived() }); len(direct) > 0 {
+		diffs = direct
+	}
+	for _, d := range state.Ranked(diffs) {
+		kind, _, _ := strings.Cut(d.Object.Kind, ".")
+		place, old := fieldmap.Place{Kind: kind, Name: d.Object.Name, Field: d.Field}, oracle.PlacesOf(d.Object, d.Field, d.Expected)
+		lines := slices.DeleteFunc(oracle.PlacesOf(d.Object, d.Field, d.Found), func(p oracle.Place) bool { return slices.Contains(old, p) })
+		if text, _ := d.Found.(string); len(lines) > 0 && strings.Contains(text, "\n") && kind != "Secret" {
+			place.Line = lines[0].Text
+		}
+		all = append(all, place)
+	}
+	return all
+}
+
+// replacesPods reports whether a running pod has made way for a new one.
+func replacesPods(before, after oracle.State) bool {
+	lacks := func(s, other oracle.State) bool {
+		return slices.ContainsFunc(other.Sorted(), func(o *state.Object) bool {
+			same := s.Objects[o.Ref]
+			return o.Ref.Kind == "Pod" && !state.IsFinished(o) && (same == nil || same.UID() != o.UID())
+		})
+	}
+	return lacks(after, before) && lacks(before, after)
+}
+
+// life runs the creation of the object with some changes, and then its deletion. The result is nil if that fails.
+func (t *Tracer) life(initial []values.Change) (*sim.Result, error) {
+	if len(initial) == 0 && t.plain != nil {
+		return t.plain, nil
+	}
+	r, err := t.subject.run(workload.Sequence(workload.Delete{}).From(initial...).JudgedBy(oracle.FieldsHaveEffect))
+	if skipReason(r) != "" || hasFatalFailure(r) {
+		return nil, err
+	}
+	if len(initial) == 0 {
+		t.plain = r
+	}
+	return r, err
+}
+
+// compareLives traces a field whose edit has changed nothing.
+func (t *Tracer) compareLives(ctx context.Context, f traced) error {
+	s, entry := t.subject, &t.entries[f.index]
+	base := s.catalogue.isolated(f.Field, f.Values[0])
+	if len(f.Values[0].Objects) > 0 { // both runs must start with the same objects
+		base = append(slices.Clone(base), values.Change{Objects: f.Values[0].Objects})
+	}
+	without, err := t.life(base)
+	if err != nil {
+		return err
+	}
+	with, err := t.life(append(slices.Clone(base), f.Values[0]))
+	if err != nil || ctx.Err() != nil {
+		return err
+	}
+	if without == nil || with == nil {
+		entry.Note = "the object cannot be created with the value, or without it"
+		return nil
+	}
+	entry.Note = ""
+	entry.Places = placesBetween(state.StateAt(without.Trace, s.Processes, s.Settled-1), state.StateAt(with.Trace, s.Processes, s.Settled-1))
+	switch parting := oracle.PartingOf(without.Trace, with.Trace, refIn(with.Trace)); {
+	case len(entry.Places) > 0:
+		entry.Effect, entry.Edit = fieldmap.Objects, cmp.Or(entry.Edit, fieldmap.NotApplied)
+	case parting == nil:
+		entry.Effect, entry.Note = s.catalogue.whyIdle(f.Field)
+	case parting.Step == nil:
+		entry.Effect = fieldmap.Timing
+	case parting.Step.At >= s.Settled:
+		entry.Effect = fieldmap.Deletion
+	case parting.Step.Point.Verb == engine.VerbCall:
+		entry.Effect = fieldmap.Calls
+	default:
+		entry.Note = "it changes only generated text such as a hash, or the order of the requests"
+	}
+	return nil
+}
+
+// refIn returns the name that the subject has in a trace, which may add the group to its kind.
+func refIn(t *engine.Trace) (ref engine.Ref) {
+	for i := range slices.Backward(t.Steps) {
+		if p := t.Steps[i].Point; p.Process == engine.User && p.Verb == "delete" && len(t.Steps[i].Changes) > 0 {
+			return t.Steps[i].Changes[0].Ref
+		}
+	}
+	return ref
+}
+
+// Sorted returns the entries of all fields by their paths, those of the spec first.
+func (t *Tracer) Sorted() []fieldmap.Field {
+	key := func(f fieldmap.Field) string { return strings.Replace(f.Path, "metadata.", "~", 1) }
+	all := append([]fieldmap.Field{}, t.entries...)
+	slices.SortStableFunc(all, func(a, b fieldmap.Field) int { return strings.Compare(key(a), key(b)) })
+	return all
+}
