@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
@@ -150,13 +151,13 @@ func (k *SampleHistories) planHistory(sc *workload.Scenario) (*historyRun, error
 	}
 	run.missing = l.missingCRDs()
 	c := Case{
-		Scenario: l, Seed: hs.Runner.Seed, MaxSteps: run.inputs.steps, MaxRepeats: sc.History.Limits.PerKey, Recall: true, References: hs.references,
+		Scenario: l, Seed: hs.Runner.Seed, Limits: engine.Limits{Steps: run.inputs.steps, PerKey: sc.History.Limits.PerKey}, Recall: true, References: hs.references,
 		Stacks: hs.Runner.NeedsStacks && sc.Checks.Oracles, Grants: hs.Permissions.ListUnused, Missing: run.missing,
 	}
 	run.Job = ahead.NewJob(func() {
 		run.result = hs.Runner.Run(c)
-		if c.MaxSteps > 0 && run.history.Limits.Steps == 0 && len(run.result.Trace.Steps) >= c.MaxSteps && !histories.Recreates(run.result) {
-			c.MaxSteps = 0 // the short run has not shown what is wrong
+		if c.Limits.Steps > 0 && run.history.Limits.Steps == 0 && len(run.result.Trace.Steps) >= c.Limits.Steps && !histories.Recreates(run.result) {
+			c.Limits.Steps = 0 // the short run has not shown what is wrong
 			run.result = hs.Runner.Run(c)
 		}
 	})

@@ -147,7 +147,7 @@ func (ff *FaultFree) runSeries(sc *workload.Scenario, with Conditions) (result S
 func (ff *FaultFree) casesOf(l *Loaded, with Conditions) (all []Case) {
 	for seed := range with.Seeds {
 		all = append(all, Case{
-			Scenario: l, Seed: ff.Runner.Seed + seed, Latency: with.latency, Extra: with.extra, MaxSteps: with.maxSteps,
+			Scenario: l, Seed: ff.Runner.Seed + seed, Latency: with.latency, Extra: with.extra, Limits: engine.Limits{Steps: with.maxSteps},
 			Confirm: with.reported, Recall: true, ForReports: true,
 			Stacks: ff.Runner.NeedsStacks, Grants: ff.Permissions.ListUnused, Missing: l.missingCRDs(),
 		})

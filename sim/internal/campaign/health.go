@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/triage/doubt"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
@@ -62,7 +63,7 @@ func (ff *FaultFree) assess(sc *workload.Scenario, c Case, r *sim.Result) {
 func (ff *FaultFree) assessCreation(sc *workload.Scenario, c Case, r *sim.Result) *SampleHealth {
 	ref := doubt.Assess(doubt.Setting{Operator: ff.Subject.Operator, Sample: sc.Sample, Guesses: ff.Guesses}, r)
 	if sc.Period == 0 && !slices.Contains(r.Failed(), check.HotLoop) && ref.MayBeUnsteady(r) {
-		longer := ff.Runner.Run(Case{Scenario: c.Scenario, Seed: c.Seed, Extra: doubt.Observation, MaxSteps: maxObservedSteps, Recall: true})
+		longer := ff.Runner.Run(Case{Scenario: c.Scenario, Seed: c.Seed, Extra: doubt.Observation, Limits: engine.Limits{Steps: maxObservedSteps}, Recall: true})
 		if longer.Status == sim.Judged {
 			ref.Observe(longer)
 		}

@@ -2,6 +2,7 @@ package campaign
 
 import (
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/world"
@@ -15,7 +16,7 @@ func (ff *FaultFree) Plan(sc *workload.Scenario) (run func() prepare.Probe, _ er
 		return func() prepare.Probe { return prepare.Probe{Invalid: loaded.invalid} }, err
 	}
 	l := loaded.scenario
-	c := Case{Scenario: l, Seed: rn.Seed, MaxSteps: prepare.MaxProbeSteps, Recall: true, ForReports: true, Stacks: rn.NeedsStacks, Missing: l.missingCRDs()}
+	c := Case{Scenario: l, Seed: rn.Seed, Limits: engine.Limits{Steps: prepare.MaxProbeSteps}, Recall: true, ForReports: true, Stacks: rn.NeedsStacks, Missing: l.missingCRDs()}
 	return func() prepare.Probe {
 		defer l.Close()
 		if r := rn.Run(c); r.Status != world.Aborted {

@@ -66,8 +66,8 @@ type Case struct {
 	Latency  engine.Latency
 	// Extra is how much longer than the scenario the run lasts.
 	Extra time.Duration
-	// MaxSteps bounds the run, and MaxRepeats how often it repeats a request in one second; 0 means the engine's limit.
-	MaxSteps, MaxRepeats int
+	// Limits bound the run; a zero field means the engine's limit.
+	Limits engine.Limits
 
 	// Confirm repeats a failing run in a fresh process, and calls it nondeterministic if the two runs differ.
 	Confirm bool
@@ -98,8 +98,7 @@ func (rn *Runner) options(c Case) sim.Options {
 	if c.ForReports {
 		o = rn.Reports.Options(o)
 	}
-	o.Latency, o.Bound, o.Limits.Steps, o.References = c.Latency, c.Extra, c.MaxSteps, c.References
-	o.Limits.PerKey = c.MaxRepeats
+	o.Latency, o.Bound, o.Limits, o.References = c.Latency, c.Extra, c.Limits, c.References
 	o.Exchanges, o.Grants = o.Exchanges || c.Stacks, c.Grants
 	if c.Missing != nil {
 		o.Definition = c.Missing.Definition
@@ -248,7 +247,7 @@ func (rn *Runner) WriteInputs() error { return rn.Scratch.WriteInputs() }
 
 // Inspect implements prepare.Runner.
 func (rn *Runner) Inspect(sc *workload.Scenario) (*sim.Result, error) {
-	return rn.runGenerated(sc, Case{Seed: 1, MaxSteps: prepare.MaxProbeSteps, Stacks: true})
+	return rn.runGenerated(sc, Case{Seed: 1, Limits: engine.Limits{Steps: prepare.MaxProbeSteps}, Stacks: true})
 }
 
 // Trial implements prepare.Runner.
@@ -256,7 +255,7 @@ func (rn *Runner) Trial(sc *workload.Scenario) *sim.Result {
 	if rn.WriteInputs() != nil {
 		return nil
 	}
-	r := rn.runQuietly(sc, Case{Seed: 1, MaxSteps: prepare.MaxProbeSteps})
+	r := rn.runQuietly(sc, Case{Seed: 1, Limits: engine.Limits{Steps: prepare.MaxProbeSteps}})
 	if r == nil || r.Status != sim.Judged {
 		return nil
 	}
