@@ -25,6 +25,8 @@ type Clock struct {
 	Limit time.Duration
 	// Expired reports that the limit has cut some work short.
 	Expired bool
+	// Preparation is the time that had counted when the samples were chosen and created.
+	Preparation time.Duration
 
 	// began is the start of the command, moved forward by the time that builds have taken.
 	began time.Time

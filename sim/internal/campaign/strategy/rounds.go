@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
@@ -42,6 +43,8 @@ type Rounds struct {
 	active, idle []*workload.Scenario
 	// crds is the number of CRDs that the cluster had when the checks of created.Passing were learned.
 	crds int
+	// planned reports that the histories have been planned, and passed that the fields have had their first pass.
+	planned, passed bool
 }
 
 // NewRounds returns the strategy for a pipeline.
@@ -56,7 +59,41 @@ func NewRounds(p *pipeline.Pipeline) *Rounds {
 // Prepare chooses and creates the samples.
 func (rs *Rounds) Prepare(end time.Duration) (err error) {
 	rs.clock.Until(rs.clock.CreationEnd(end), func() { rs.created, err = rs.learner.CreateSamples() }, rs.scope)
+	rs.clock.Preparation = rs.clock.Elapsed()
 	return err
+}
+
+// ChangeCostlyFields begins the first round with the first pass over the fields, if that pass is costly for some kind.
+// Other work that the caller does before Search can then not take the time of that pass.
+func (rs *Rounds) ChangeCostlyFields(end time.Duration) (err error) {
+	rs.clock.Until(end, func() {
+		if err = rs.plan(); err == nil && slices.ContainsFunc(rs.histories.Campaign.Subjects, (*histories.Subject).IsCostly) {
+			err = rs.firstPass()
+		}
+		rs.histories.Stop()
+	}, rs.scope)
+	return err
+}
+
+// plan plans the histories, unless that has been done.
+func (rs *Rounds) plan() error {
+	if rs.planned {
+		return nil
+	}
+	rs.planned, rs.crds = true, len(rs.subject.Operator.CRDs)
+	return rs.histories.Plan(rs.created)
+}
+
+// firstPass runs the named scenarios, and the histories that change every field, unless that has been done.
+func (rs *Rounds) firstPass() error {
+	if rs.passed {
+		return nil
+	}
+	rs.passed = true
+	if err := rs.runOnceEach(); err != nil || rs.scope.Interrupted() {
+		return err
+	}
+	return rs.histories.RunBreadth(campaign.EarlyHistories, rs.searcher.Quick())
 }
 
 // Search runs the rounds until the budget is spent.
@@ -111,11 +148,9 @@ func (rs *Rounds) firstRound() error {
 	long := rs.histories.LimitFor(budget) > campaign.EarlyHistories
 	searchEarlyNovel := func() error { return rs.novel.Search(earlyNovel) }
 	learnOthers := func() error { return rs.learnEach(rs.created.Others) }
-	rs.crds = len(rs.subject.Operator.CRDs)
 	for _, step := range []func() error{
-		func() error { return rs.histories.Plan(rs.created) },
-		rs.runOnceEach,
-		func() error { return rs.histories.RunBreadth(campaign.EarlyHistories, budget) },
+		rs.plan,
+		rs.firstPass,
 		func() error { return onlyIf(long && !rs.outdated(), rs.previewCreations) },
 		func() error { return onlyIf(long, func() error { return rs.searcher.Preview(searchEarlyNovel) }) },
 		rs.searchCreations,

@@ -63,12 +63,13 @@ func FromRelease(p *pipeline.Pipeline, repository *revision.Repository, release 
 	if repository == nil {
 		return
 	}
-	if p.Scope.Interrupted() {
+	// The release would take as long to choose its samples as the search has taken.
+	c := p.Clock
+	if p.Scope.Interrupted() || c.Limit > 0 && c.Preparation <= c.Limit/campaign.UpgradeShare && c.Elapsed()+c.Preparation > c.Limit {
 		p.Log.Notifyf(notice.Upgrades, "not tested from %s: the search ended before it", release)
 		return
 	}
-	// With a time limit, the search has so far only chosen its samples. The release would take as long for its own.
-	if c := p.Clock; c.Limit > 0 && c.Elapsed() > c.Limit/campaign.UpgradeShare {
+	if c.Limit > 0 && c.Preparation > c.Limit/campaign.UpgradeShare {
 		p.Log.Notifyf(notice.Upgrades, "not tested from %s: it would take more than its quarter of --for", release)
 		return
 	}
@@ -90,7 +91,7 @@ func FromRelease(p *pipeline.Pipeline, repository *revision.Repository, release 
 // takeOverFrom lets the pipeline's operator take over from a release. cut reports that the time limit ended the test.
 func takeOverFrom(p *pipeline.Pipeline, repository *revision.Repository, release revision.Revision) (takeovers int, cut bool, _ error) {
 	c := p.Clock
-	end := c.Elapsed() + c.Limit/campaign.UpgradeShare
+	end := min(c.Elapsed()+c.Limit/campaign.UpgradeShare, c.Limit)
 	b, err := OpenBase(p, repository, release)
 	if err != nil {
 		return 0, false, err

@@ -64,7 +64,7 @@ func Merge(ctx context.Context, o *pipeline.Options, shards *shard.Set) (*explor
 }
 
 // searchAndUpgrade runs the generated scenarios and the upgrade test. With a time limit the search may never finish, so
-// the upgrade test then comes as soon as the samples are chosen.
+// the upgrade test then comes as soon as the samples are chosen, or after the first pass over the fields of a costly kind.
 func searchAndUpgrade(p *pipeline.Pipeline, repository *revision.Repository, release revision.Revision) error {
 	rounds, limit := strategy.NewRounds(p), p.Clock.Limit
 	if limit == 0 {
@@ -79,6 +79,9 @@ func searchAndUpgrade(p *pipeline.Pipeline, repository *revision.Repository, rel
 		end -= limit / campaign.ProjectShare
 	}
 	if err := p.Prepare(rounds, end); err != nil {
+		return err
+	}
+	if err := rounds.ChangeCostlyFields(end); err != nil {
 		return err
 	}
 	upgrades.FromRelease(p, repository, release)
