@@ -88,7 +88,10 @@ func Of(run func(sim.Options) *sim.Result, o sim.Options, name string) Healing {
 	}
 	way, long := Never, min(cheapWait, affordable(short.Trace, cheapSteps))
 	if restartHeals {
-		way, long = AtRestart, affordable(short.Trace, resyncSteps)
+		way = AtRestart
+	}
+	if restartHeals && affordable(short.Trace, resyncSteps) == pastResync { // a wait that ends before the resync shows little
+		long = pastResync
 	}
 	if long > 2*wait {
 		r := s.run(sim.Aftermath{Wait: long})
