@@ -8,8 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Crowding describes the pods that must keep apart from each other, and find no node at the end of a run. The replicas
-// of a database often have such a rule, which a cluster of one node cannot satisfy.
+// Crowding describes the pods that find no node at the end of a run, and that must keep apart from each other or request
+// resources. The replicas of a database often have such a rule or such a size, which a cluster of one node cannot satisfy.
 type Crowding struct {
 	// Waiting counts those pods, and Placed the pods of any sort that have a node.
 	Waiting, Placed int
@@ -49,7 +49,10 @@ func (c *Crowding) add(pod map[string]any) {
 		standin.Items(spec, "topologySpreadConstraints"),
 	)
 	rules = slices.DeleteFunc(rules, func(rule map[string]any) bool { return rule["whenUnsatisfiable"] == "ScheduleAnyway" })
-	if len(rules) == 0 || standin.Condition(pod, "PodScheduled")["status"] != "False" {
+	requests := slices.ContainsFunc(standin.Items(spec, "containers"), func(container map[string]any) bool {
+		return len(standin.Map(container, "resources", "requests")) > 0
+	})
+	if len(rules) == 0 && !requests || standin.Condition(pod, "PodScheduled")["status"] != "False" {
 		return
 	}
 	c.Waiting++

@@ -17,9 +17,10 @@ func TestCrowding(t *testing.T) {
 		"kind: Pod, metadata: {name: b}, spec: {nodeSelector: {disk: ssd}, "+apart+"}"+refused,
 		"kind: Pod, metadata: {name: c}, spec: {topologySpreadConstraints: [{topologyKey: zone, whenUnsatisfiable: DoNotSchedule}]}"+refused,
 		"kind: Pod, metadata: {name: lenient}, spec: {topologySpreadConstraints: [{topologyKey: row, whenUnsatisfiable: ScheduleAnyway}]}"+refused,
+		"kind: Pod, metadata: {name: large}, spec: {containers: [{resources: {requests: {cpu: 10}}}]}"+refused,
 		"kind: Pod, metadata: {name: new}, spec: {"+apart+"}",
 	)
-	want := Crowding{Waiting: 2, Placed: 1, TopologyKeys: []string{"rack", "zone"}, NodeSelector: map[string]string{"disk": "ssd"}}
+	want := Crowding{Waiting: 3, Placed: 1, TopologyKeys: []string{"rack", "zone"}, NodeSelector: map[string]string{"disk": "ssd"}}
 	if diff := cmp.Diff(want, CrowdingOf(run)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

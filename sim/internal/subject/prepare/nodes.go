@@ -14,8 +14,8 @@ import (
 // A StatefulSet shows only its first waiting pod, and most have three, so nodes are added at least in pairs.
 const minAddedNodes, maxAddedNodes = 2, 8
 
-// nodes returns the need for more nodes, if pods that must keep apart cannot be scheduled. The nodes stay if more
-// pods are scheduled, even if the sample then waits for something else.
+// nodes returns the need for more nodes, if pods that must keep apart, or are large, cannot be scheduled. The nodes
+// stay if more pods are scheduled, even if the sample then waits for something else.
 func (p *proposer) nodes(t *trial) []need {
 	crowding := diagnose.CrowdingOf(t.trace)
 	if crowding.Waiting == 0 {
@@ -49,6 +49,10 @@ func (p *proposer) addNode(sample *discover.Sample, t *trial, crowding diagnose.
 		return false
 	}
 	node := supplies[0]
-	node.Object.Guess = &discover.Guess{Text: "Node " + node.Object.GetName(), Why: "because the pods of the " + sample.GetKind() + " must not share a node"}
+	problem := " must not share a node"
+	if len(crowding.TopologyKeys) == 0 {
+		problem = " do not fit on one node"
+	}
+	node.Object.Guess = &discover.Guess{Text: "Node " + node.Object.GetName(), Why: "because the pods of the " + sample.GetKind() + problem}
 	return sample.Add(node, diagnose.Exists(t.trace))
 }
