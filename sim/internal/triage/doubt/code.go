@@ -79,6 +79,15 @@ func (r *run) ranBefore(mark rootcause.Mark, calls []call) bool {
 	})
 }
 
+// onlyOthersCall reports whether the marked code is in a reconciler, and all the calls come from other reconcilers.
+func (r *run) onlyOthersCall(mark rootcause.Mark, calls []call) bool {
+	reconcilers, marked := r.reconcilers(), function{mark.File, mark.Function}
+	return reconcilers[marked] && !slices.ContainsFunc(calls, func(c call) bool {
+		stack := stackOf(c.Step)
+		return len(stack) == 0 || !reconcilers[stack[len(stack)-1]] || slices.Contains(stack, marked)
+	})
+}
+
 // writesOthers reports whether the marked line leads to a write of another object than the wrong one. That the line has
 // run then says nothing about the wrong object: a helper may create one Secret before a call, and another one after it.
 func (r *run) writesOthers(mark rootcause.Mark, wrong engine.Ref) bool {

@@ -178,6 +178,21 @@ func TestCodeThatRunsForAnotherObjectProvesNothing(t *testing.T) {
 	}
 }
 
+func TestOnlyACallOfTheMarkedReconcilerExcusesALostWakeUp(t *testing.T) {
+	for caller, proven := range map[string]bool{"ReconcileOther": true, "Reconcile": false} {
+		f := &doubt.Failure{
+			Run: record(t, "user Site one spec: {} | enters Reconcile 10 | operator Site one status: {ready: false}",
+				"from "+caller+" | operator Cluster one spec: {} | GET db | returns Reconcile 20"),
+			Check: oracle.RestartChangesNothing, Mark: rootcause.Mark{File: file, Function: "Reconcile", Line: 20, Act: rootcause.Skips},
+			Healing: healing.Healing{Way: healing.Never},
+		}
+		f.Run.Violations = []oracle.Violation{{Check: f.Check, Oracle: f.Check, Differences: []state.Difference{wrong("Site", "status.ready", state.Changed)}}}
+		if d := assess(t, "GET db |"+unready, "").Judge(f); (d == doubt.Doubt{}) != proven {
+			t.Errorf("after a call from %s, expected proven to be %t, found %+v", caller, proven, d)
+		}
+	}
+}
+
 func TestAFailureBeforeTheFirstCallIsProven(t *testing.T) {
 	const creation = "at 1m | sees Pod | GET db |" + unready
 	run := record(t, created, creation)

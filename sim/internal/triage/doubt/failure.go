@@ -124,6 +124,9 @@ func (q *inquiry) missingAnswer() Doubt {
 	if q.isLeftOver() && calls[len(calls)-1].index < q.run.lastAction() { // the clean-up has made no call
 		return Doubt{}
 	}
+	if q.is(oracle.RestartChangesNothing) && q.run.onlyOthersCall(q.Mark, calls) { // the restart has needed no answer to get further
+		return Doubt{}
+	}
 	if q.violation != nil {
 		if d := q.violation.Differences[0]; !state.NeedsHealth(d) && q.run.ranBefore(q.Mark, calls) && !q.run.writesOthers(q.Mark, d.Object) {
 			return Doubt{}

@@ -42,6 +42,7 @@ type recorder struct {
 	t       *testing.T
 	run     *sim.Result
 	objects map[engine.Ref]map[string]any
+	caller  string
 }
 
 // record returns the run that some events describe. They are separated by "|", and each is one of:
@@ -52,6 +53,7 @@ type recorder struct {
 //	sees KIND                  the operator gets a watch event
 //	GET HOST, POST HOST        the operator sends a call
 //	log CONTAINER              the operator reads a log that no stub provides
+//	from FUNCTION              the later requests come from another function than Reconcile
 //	error                      the operator logs an error
 //	enters FUNCTION LINE, returns FUNCTION LINE
 func record(t *testing.T, events ...string) *sim.Result {
@@ -60,7 +62,7 @@ func record(t *testing.T, events ...string) *sim.Result {
 		{Name: "flapping-ends", Demand: &check.FlappingEnds{}},
 		{Name: "same-end", Demand: &check.Ends{}},
 	}}
-	rec := &recorder{t, &sim.Result{Story: &sim.Story{Scenario: scenario}, Trace: &engine.Trace{}}, map[engine.Ref]map[string]any{}}
+	rec := &recorder{t, &sim.Result{Story: &sim.Story{Scenario: scenario}, Trace: &engine.Trace{}}, map[engine.Ref]map[string]any{}, "Reconcile"}
 	for event := range strings.SplitSeq(strings.Join(events, "|"), "|") {
 		rec.add(strings.SplitN(strings.TrimSpace(event), " ", 4))
 	}
@@ -77,6 +79,8 @@ func (rec *recorder) add(words []string) {
 			rec.t.Fatal(err)
 		}
 		trace.End = at
+	case "from":
+		rec.caller = words[1]
 	case "sees":
 		rec.step(engine.Point{Process: operator, Verb: engine.VerbDeliver, Kind: words[1]}, engine.OutcomeDelivered)
 	case "GET", "POST":
@@ -129,11 +133,11 @@ func (rec *recorder) write(words []string) {
 	rec.step(engine.Point{Process: words[0], Verb: verb, Kind: change.Ref.Kind}, "200", change)
 }
 
-// step adds a step, whose request comes from the function Reconcile.
+// step adds a step, whose request comes from the current caller.
 func (rec *recorder) step(p engine.Point, outcome string, changes ...engine.Change) {
 	trace := rec.run.Trace
 	trace.Steps = append(trace.Steps, engine.Step{
 		Point: p, Raised: trace.End, At: trace.End, Outcome: outcome, Changes: changes,
-		Exchange: &engine.Exchange{Callers: []string{file + ":15 Reconcile"}},
+		Exchange: &engine.Exchange{Callers: []string{file + ":15 " + rec.caller}},
 	})
 }
