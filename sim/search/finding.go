@@ -151,6 +151,9 @@ func (p *Player) diagnose(f *Finding, failing *sim.Result) {
 	if d.Mistake != (rootcause.Mistake{}) {
 		f.mistakeID = d.Mistake.ID()
 	}
+	if d.Former != (rootcause.Mistake{}) {
+		f.formerMistakeID = d.Former.ID()
+	}
 }
 
 // healing finds out how long the failure of a check under a schedule lasts.

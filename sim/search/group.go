@@ -7,7 +7,7 @@ const maxOtherWays = 6
 
 // hasID reports whether a baseline entry with the given ID is about the finding.
 func (f *Finding) hasID(id string) bool {
-	return id == f.ID || id == f.mistakeID || slices.Contains(f.FormerIDs, id)
+	return id == f.ID || id == f.mistakeID || id == f.formerMistakeID || slices.Contains(f.FormerIDs, id)
 }
 
 // sameCause reports whether two findings of one scenario stand for the same failing schedules.
@@ -21,6 +21,9 @@ func (s *Search) nameAfterMistake(f *Finding) (repeats bool) {
 		return false
 	}
 	f.ID, f.FormerIDs = f.mistakeID, []string{f.causeID}
+	if f.formerMistakeID != "" {
+		f.FormerIDs = append(f.FormerIDs, f.formerMistakeID)
+	}
 	return slices.ContainsFunc(s.report.Findings, func(earlier Finding) bool { return earlier.ID == f.ID })
 }
 
@@ -70,7 +73,7 @@ func (s *Search) hasNewFailure() bool {
 	accepted := map[string]bool{} // by the ID of the finding
 	for i := range s.report.Findings {
 		f := &s.report.Findings[i]
-		accepted[f.ID] = accepted[f.ID] || accepts(f.causeID) || accepts(f.mistakeID)
+		accepted[f.ID] = accepted[f.ID] || accepts(f.causeID) || accepts(f.mistakeID) || accepts(f.formerMistakeID)
 	}
 	for id := range s.failures {
 		if !accepts(id) && !slices.ContainsFunc(s.report.Findings, func(f Finding) bool { return f.causeID == id && accepted[f.ID] }) {

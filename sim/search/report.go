@@ -166,11 +166,13 @@ type Finding struct {
 	// Diagnosis is set while Options.Found is called, unless the search was interrupted.
 	Diagnosis *Diagnosis `json:"-"`
 
-	causeID    string     // the key of the finding in Search.failures
-	mistakeID  string     // the ID that "vmreplay try" gives the finding
-	difference Difference // how the failing run differs from the most similar passing run
-	reduced    reduction
-	hash       uint64
+	causeID   string // the key of the finding in Search.failures
+	mistakeID string // the ID that "vmreplay try" gives the finding
+	// formerMistakeID is the mistakeID of release 9a7be061 if that differs, or else "".
+	formerMistakeID string
+	difference      Difference // how the failing run differs from the most similar passing run
+	reduced         reduction
+	hash            uint64
 }
 
 // A Way is a further failure that has the same cause as a finding.

@@ -71,7 +71,12 @@ func (t *Triage) mayBeKnown(f *search.Finding) bool {
 // diagnosis shows no mistake.
 func identify(f *search.Finding, former string) {
 	f.ID, f.FormerIDs = former, nil
-	if f.Diagnosis != nil && f.Diagnosis.Mistake != (rootcause.Mistake{}) {
-		rename(f, f.Diagnosis.Mistake.ID())
+	if f.Diagnosis == nil {
+		return
+	}
+	for _, m := range []rootcause.Mistake{f.Diagnosis.Former, f.Diagnosis.Mistake} {
+		if m != (rootcause.Mistake{}) {
+			rename(f, m.ID())
+		}
 	}
 }

@@ -97,6 +97,22 @@ func TestDeparture(t *testing.T) {
 	}
 }
 
+// A block that is skipped in a helper is one mistake, whichever function has called the helper.
+func TestSkippedBlockOfAHelper(t *testing.T) {
+	p, job, status := layout(0).passing()
+	diagnose := func(write []frame, line int) Diagnosis {
+		d := Diagnosis{Mistake: Mistake{classDecides, "c", "if created"}}
+		d.nameWrite(write, p.site(write), layout(0).path(line)[0].Waypoint)
+		return d
+	}
+	if a, b := diagnose(job, 30), diagnose(status, 30); a.Mistake != b.Mistake || a.Former.What != "if created c createJobs" || a.Former == b.Former {
+		t.Errorf("got %+v and %+v, want one mistake, and former ones that name the callers", a, b)
+	}
+	if a, b := diagnose(job, 11), diagnose(status, 11); a.Mistake == b.Mistake || a.Former != (Mistake{}) {
+		t.Errorf("got %+v and %+v, want a mistake for each write of a block in the reconciler", a, b)
+	}
+}
+
 func TestFirstOwnFrame(t *testing.T) {
 	p, _, _ := layout(0).passing()
 	dump := "goroutine 1 [running]:\npanic()\n\truntime/panic.go:22 +0x1\nc.createJobs()\n\texample.com/op/c/c.go:22 +0x2f\n"

@@ -60,7 +60,9 @@ type Diagnosis struct {
 	Run *sim.Result
 	// Mistake is zero if the failure's Cause identifies it better, as for a panic.
 	Mistake Mistake
-	Mark    Mark
+	// Former, if not zero, is the mistake by which release 9a7be061 identifies the failure in baselines.
+	Former Mistake
+	Mark   Mark
 	// Affects names the permission, the kind or the field that the failure is about. It is set if one
 	// mistake can affect several of these.
 	Affects string

@@ -66,9 +66,20 @@ func (q *inquiry) unfinished(omitted *engine.Step) (Diagnosis, bool) {
 	if !dropped {
 		d = q.skipped(omitted)
 	}
-	d.Mistake = Mistake{classMissesEvent, reconciler.name(), missed.Point.Kind}
+	d.Mistake, d.Former = Mistake{classMissesEvent, reconciler.name(), missed.Point.Kind}, Mistake{}
 	d.Mark.Stale = kindsOf(map[engine.Ref]bool{{Kind: missed.Point.Kind}: missed.Point.Detail != engine.Added})
 	return d, true
+}
+
+// isOvertaken reports whether the failed request of a step cannot be why an oracle finds an object wrong: the request is
+// about another kind, and its reconciler has run again since.
+func (q *inquiry) isOvertaken(step int) bool {
+	s, v := &q.Run.Trace.Steps[step], q.violation()
+	if v == nil || v.Differences[0].Object.Kind == s.Point.Kind {
+		return false
+	}
+	again := lastReconcileOf(q.program.reconciler(q.program.stack(s)), q.path)
+	return again != nil && again[0].after > step
 }
 
 // blocked diagnoses a reconcile that never returns from the function that made its last request.
@@ -104,7 +115,7 @@ func (q *inquiry) newFailure(before int) *engine.Step {
 			ref := created(&later)
 			return ref != nil && ref.Kind == s.Point.Kind && ref.Key() == s.Point.Object && !q.program.processes[later.Point.Process]
 		})
-		isNew := q.isFaulted(s) || s.Status() == http.StatusConflict && s.Point.Verb != "create" && !eventuallySucceeds(steps[i:])
+		isNew := q.isFaulted(s) || s.Status() == http.StatusConflict && s.Point.Verb != "create" && !eventuallySucceeds(steps[i:]) && !q.isOvertaken(i)
 		if at, there := q.analyzer.reference.index[s.Point]; q.Passing != nil && s.Status() != http.StatusNotFound {
 			isNew = isNew || !there || !q.Passing.Trace.Steps[at].Failed()
 		}
@@ -228,7 +239,7 @@ func (q *inquiry) skipped(omitted *engine.Step) Diagnosis {
 	if at := q.program.departure(reconcile, stack); at != nil {
 		d.Mistake, d.Mark = at.mistake(), frameAt(at.at).mark(Skips)
 		if !isReturn(at.at) {
-			d.Mistake.What += " " + site.name() // a block may hold several writes, so the condition alone is ambiguous
+			d.nameWrite(stack, site, at.at)
 		}
 	}
 	d.Mark = d.Mark.about(omitted)
@@ -236,6 +247,18 @@ func (q *inquiry) skipped(omitted *engine.Step) Diagnosis {
 		d.Mark.Failed = requestName(failed)
 	}
 	return d
+}
+
+// nameWrite adds the site of a write to the mistake of a block that is skipped, because a block may hold several writes.
+// If the block is in a helper that the site calls, all callers of that helper have the same mistake.
+func (d *Diagnosis) nameWrite(stack []frame, site frame, block *engine.Waypoint) {
+	bySite := d.Mistake
+	bySite.What += " " + site.name()
+	if holder := slices.IndexFunc(stack, func(f frame) bool { return f.has(block) }); holder >= 0 && holder < slices.Index(stack, site) {
+		d.Mistake.What, d.Former = d.Mistake.What+" "+stack[holder].name(), bySite
+	} else {
+		d.Mistake = bySite
+	}
 }
 
 // rejectedIn returns the last write of a reconcile if it fails, or else nil.
