@@ -100,6 +100,9 @@ func messageOf(logged string) string { return logAttributes.ReplaceAllString(log
 // refusal matches the type or reason of a condition, or a phase, that blames the spec. Stalled is kstatus' word.
 var refusal = regexp.MustCompile(`(?i)invalid|validat|unsupported|not.?(supported|allowed|valid)|reject|refus|misconfig|stalled`)
 
+// demand matches a message that tells the user what the spec lacks.
+var demand = regexp.MustCompile(`(?i)\b(is required|must be (set|specified|provided))\b`)
+
 // refuses reports whether a status says that the operator does not accept the spec.
 func refuses(content map[string]any) bool {
 	if state.ReadinessOf(content).Ready || state.ProblemOf(content) == "" {
@@ -107,6 +110,9 @@ func refuses(content map[string]any) bool {
 	}
 	return slices.ContainsFunc(standin.Items(content, "status", "conditions"), func(c map[string]any) bool {
 		blames := c["status"] == "True" && state.NamesProblem(standin.String(c, "type")) && refusal.MatchString(standin.String(c, "type"))
+		// An error of the API server about a child uses the same words.
+		message := standin.String(c, "message")
+		blames = blames || demand.MatchString(message) && !strings.Contains(message, " is invalid: ")
 		return blames || refusal.MatchString(standin.String(c, "reason")) && state.NamesProblem(standin.String(c, "reason"))
 	}) || slices.ContainsFunc(state.PhaseFields, func(name string) bool { return refusal.MatchString(standin.String(content, "status", name)) })
 }

@@ -20,16 +20,16 @@ func only(name string) string {
 
 func TestStatusIsTrue(t *testing.T) {
 	running, edited := events(create("pod: zone-a")), events(create("size: s"), edit("size: l"))
-	outage := events(create("pod: zone-a"), "cordon: node-a", remove("Pod", ""))
+	podsLost := events(create("pod: zone-a"), "cordon: node-a", remove("Pod", ""))
 	testHistoriesWith(t, only(oracle.StatusIsTrue), []history{
-		{name: "a correct operator", quirks: "counts", events: append(events(outage[0], edit("size: l")), outage[1:]...)},
+		{name: "a correct operator", quirks: "counts", events: append(events(podsLost[0], edit("size: l")), podsLost[1:]...)},
 		{name: "a condition is listed twice", quirks: "twice", events: running, fails: "status-is-true: listed-twice Site status.conditions"},
 		{name: "each member has its condition", quirks: "members", events: running},
-		{name: "it stays ready", quirks: "stays-ready", events: outage, fails: "status-is-true: falsely-ready Site status.conditions.status"},
-		{name: "the pod comes back", quirks: "stays-ready", events: append(outage, "uncordon: node-a")},
-		{name: "Ready has never been about the pods", quirks: "always-ready", events: outage},
-		{name: "the next poll corrects it", quirks: "unwatched 2m", events: append(events(running[0], "name: a, mark: true"), outage[1:]...)},
-		{name: "the count stays", quirks: "keeps-count", events: outage, fails: "status-is-true: miscounted Site status.readyReplicas"},
+		{name: "it stays ready", quirks: "stays-ready", events: podsLost, fails: "status-is-true: falsely-ready Site status.conditions.status"},
+		{name: "the pod comes back", quirks: "stays-ready", events: append(podsLost, "uncordon: node-a")},
+		{name: "Ready has never been about the pods", quirks: "always-ready", events: podsLost},
+		{name: "the next poll corrects it", quirks: "unwatched 2m", events: append(events(running[0], "name: a, mark: true"), podsLost[1:]...)},
+		{name: "the count stays", quirks: "keeps-count", events: podsLost, fails: "status-is-true: miscounted Site status.readyReplicas"},
 		{name: "the generation stays", quirks: "first-generation", events: edited, fails: "status-is-true: behind Site status.observedGeneration"},
 		{name: "a paused object", quirks: "counts", events: events(edited[0], edit("paused: true"))},
 		{name: "a failing reconcile", quirks: "counts logs", events: events(edited[0], edit("size: bad"))},
@@ -48,11 +48,16 @@ func TestInputStays(t *testing.T) {
 	})
 }
 
-// An operator that loses a value at creation treats an edited object correctly. That is no mistake in the edit.
+// An operator that loses a value at creation treats an edited object correctly. That is no mistake in the edit, but a
+// scenario that does not check the input must keep failing.
 func TestLostInputIsNoReference(t *testing.T) {
-	testHistories(t, []history{{
-		name: "only the fresh object loses it", quirks: "defaults at-first", events: events(create(""), edit("cached: false")), exempt: oracle.InvalidInput,
-	}})
+	edited := events(create(""), edit("cached: false"))
+	testHistoriesWith(t, allChecks+"\n  - {name: input-stays, inputStays: true}", []history{
+		{name: "the input is checked", quirks: "defaults at-first", events: edited, exempt: oracle.InvalidInput},
+	})
+	testHistories(t, []history{
+		{name: "the input is not checked", quirks: "defaults at-first", events: edited, fails: "path-independent: changed ConfigMap data"},
+	})
 }
 
 func TestLeavesOthersAlone(t *testing.T) {

@@ -252,6 +252,7 @@ func describeLostField(d Difference) Breach {
 	default:
 		b.Title = fmt.Sprintf("the field %s of the %s has no effect", d.Field, kind)
 		b.Effect = fmt.Sprintf("the value %s changes no object, call or status: not at creation, in an edit or at deletion", state.AsJSON(d.Expected))
+		b.Evident = false // an answer might have led the operator to code that encodes the whole block
 		b.Remedy = "use the field, or say in its description that it has no effect"
 	}
 	return b

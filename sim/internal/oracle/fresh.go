@@ -106,7 +106,7 @@ func (j *judge) against(r *reference, l *state.Ledger) ([]state.Diff, Reason) {
 	if len(diffs) == 0 {
 		return nil, ""
 	}
-	if j.isInvalid(r, end) || len(j.lostInput(r.state)) > len(j.lostInput(end)) { // a fresh object has another spec
+	if j.isInvalid(r, end) || j.leavesToInputStays(r, end) {
 		return nil, InvalidInput
 	}
 	if hasStuckRollout(diffs, end) {

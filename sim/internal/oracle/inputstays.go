@@ -9,6 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 var _ = register(oracle{
@@ -50,6 +51,13 @@ func (j *judge) lostInput(s State) (all []state.Diff) {
 		}
 	}
 	return all
+}
+
+// leavesToInputStays reports whether a fresh object has lost a value of the user that the object at the end of the run still
+// has, in a scenario that checks this oracle too. The two objects then differ only as a consequence.
+func (j *judge) leavesToInputStays(fresh *reference, end State) bool {
+	checked := slices.ContainsFunc(j.Checks, func(c check.Check) bool { o, is := c.Demand.(*check.Oracle); return is && o.Name == InputStays })
+	return checked && len(j.lostInput(fresh.state)) > len(j.lostInput(end))
 }
 
 // A zero is a false, 0 or "" in a spec. Its path has keys and indexes, and length has the length of each list on the way.
@@ -122,7 +130,7 @@ var (
 
 // isMeant reports whether a 0 or "" is a value of its own. In most fields, such as a port or an image, it only stands
 // for the default. It is meant as a number of replicas, as the schema's minimum, and if a sentence of the description
-// says what it does.
+// says what it does, unless that sentence calls it the default.
 func (z zero) isMeant(schema map[string]any) bool {
 	for _, step := range z.path {
 		key, isKey := step.(string)
@@ -135,10 +143,16 @@ func (z zero) isMeant(schema map[string]any) bool {
 			schema = standin.Map(schema, "additionalProperties")
 		}
 	}
+	sentences := strings.Split(standin.String(schema, "description"), ".")
+	if slices.ContainsFunc(sentences, func(sentence string) bool {
+		return namesFallback.MatchString(sentence) && (state.HasWord(sentence, "0", nil) || slices.Contains(state.Words(sentence), "zero"))
+	}) {
+		return false
+	}
 	if z.value != "" && (state.AsJSON(schema["minimum"]) == "0" || strings.HasSuffix(strings.ToLower(z.field()), "replicas")) {
 		return true
 	}
-	return slices.ContainsFunc(strings.Split(standin.String(schema, "description"), "."), func(sentence string) bool {
+	return slices.ContainsFunc(sentences, func(sentence string) bool {
 		return namesZero.MatchString(sentence) && !namesFallback.MatchString(sentence)
 	})
 }
@@ -149,10 +163,10 @@ func describeLostInput(d Difference) Breach {
 		by = "a webhook"
 	}
 	return Breach{
-		Mistake: string(d.Change),
+		Mistake: string(d.Change) + " " + wrote, // booleans and numbers get their defaults in different ways
 		Title:   fmt.Sprintf("%s turns %s: %s of %s into %s", by, d.Field, wrote, nameOf(d.Object), has),
 		Effect:  fmt.Sprintf("the user wrote %s: %s, but %s has %s", d.Field, wrote, nameOf(d.Object), has),
-		Remedy:  "make the Go field a pointer, so that its zero value differs from a missing one",
+		Remedy:  "make the Go field a pointer, and give it a default only if it is nil",
 		Evident: true,
 	}
 }

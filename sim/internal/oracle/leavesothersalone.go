@@ -250,6 +250,8 @@ func describeDisturbance(d Difference) Breach {
 	case d.Field == "":
 		verb, b.Effect = "missing", fmt.Sprintf("%s exists only without the other object", d.Object)
 	default:
+		// An operator that waits for its application may be at another point of a rollout, but never in a claim.
+		b.Evident = d.Object.Kind == "PersistentVolumeClaim"
 		if d.Change = Changed; d.Found == nil {
 			d.Change = Missing
 		}
