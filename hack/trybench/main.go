@@ -33,6 +33,7 @@ func main() {
 	operator := flag.String("operator", "", "measure only the cost of this operator, with the arguments as flags of try")
 	b := &benchmark{out: os.Stdout, starts: map[[2]string]time.Duration{}, whole: map[target][]measurement{}}
 	flag.StringVar(&b.generated, "keep", "", "the folder in which the generated operators stay, for example to profile them")
+	flag.DurationVar(&b.patience, "interrupt-after", 0, "interrupt an invocation after this time, for an earlier version that overruns --for")
 	flag.Parse()
 	if err := b.run(*before, *now, strings.Split(*parts, ","), *operator, flag.Args()); err != nil {
 		fmt.Fprintln(os.Stderr, "trybench:", err)

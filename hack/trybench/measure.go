@@ -20,6 +20,8 @@ type benchmark struct {
 	binaries []string
 	// generated is the folder of the generated operators.
 	generated string
+	// patience is the time after which an invocation is interrupted, or 0.
+	patience time.Duration
 	// starts holds the CPU time that an operator's process needs before it reaches main, by vmreplay's
 	// binary and the operator's folder.
 	starts map[[2]string]time.Duration
@@ -50,7 +52,7 @@ func (b *benchmark) measure(t target, until end) (all []measurement, _ error) {
 			}
 		}
 		var m measurement
-		if m.usage, err = observe(dir, args, until); err == nil && until == atExit {
+		if m.usage, err = observe(dir, args, until, b.patience); err == nil && until == atExit {
 			m.work, err = workOf(m.report, m.log)
 		}
 		if err != nil {
@@ -80,7 +82,7 @@ func (b *benchmark) folderOf(t target) (string, error) {
 
 // build lets try build the operator, and measures the start of its process.
 func build(dir string, args []string) (time.Duration, error) {
-	u, err := observe(dir, args, atOperator)
+	u, err := observe(dir, args, atOperator, 0)
 	if err != nil {
 		return 0, err
 	}

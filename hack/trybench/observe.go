@@ -42,8 +42,9 @@ const (
 // pollInterval is shorter than the life of an operator's process.
 const pollInterval = 10 * time.Millisecond
 
-// observe runs a command in dir, and interrupts it once the end is reached.
-func observe(dir string, args []string, until end) (usage, error) {
+// observe runs a command in dir, and interrupts it once the end is reached. If patience is not 0, observe also interrupts
+// the command after that time, and counts what it has done until then.
+func observe(dir string, args []string, until end, patience time.Duration) (usage, error) {
 	var out output
 	var report bytes.Buffer
 	cmd := exec.Command(args[0], args[1:]...)
@@ -54,6 +55,9 @@ func observe(dir string, args []string, until end) (usage, error) {
 	})
 	if err := cmd.Start(); err != nil {
 		return usage{}, err
+	}
+	if patience > 0 {
+		defer time.AfterFunc(patience, func() { _ = cmd.Process.Signal(os.Interrupt) }).Stop() // fails if it has just exited
 	}
 	w := watcher{pid: cmd.Process.Pid, children: map[int]bool{}}
 	for running := true; running; time.Sleep(pollInterval) {

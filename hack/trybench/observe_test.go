@@ -42,7 +42,7 @@ const childTime = 200 * time.Millisecond
 func TestObserveSeparatesOperatorAndTools(t *testing.T) {
 	t.Setenv(envRole, "vmreplay")
 	for until, tools := range map[end]time.Duration{atExit: 2 * childTime, atFinding: childTime} {
-		u, err := observe(".", []string{os.Args[0], "try"}, until)
+		u, err := observe(".", []string{os.Args[0], "try"}, until, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
