@@ -6,7 +6,7 @@ setup() {
   cd "$checkout/fixtures/cache"
 }
 
-search=(--budget 30 --upgrade-from none)
+search=(--budget 10 --upgrade-from none)
 
 # finds_once MISTAKE TEXT expects exactly one finding, and the text in the output.
 finds_once() {
@@ -17,7 +17,7 @@ finds_once() {
 }
 
 @test "a search finds nothing in the correct cache" {
-  vmreplay try "${search[@]}"
+  vmreplay try --budget 30 --upgrade-from none
   assert_exit 0
 }
 
@@ -62,5 +62,5 @@ finds_once() {
 }
 
 @test "a search reports owner-lost once" {
-  finds_once owner-lost 'crashes'
+  finds_once owner-lost 'never gets its metadata.ownerReferences'
 }

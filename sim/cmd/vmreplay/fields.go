@@ -15,7 +15,7 @@ import (
 
 const fieldsHelp = `fields runs the operator's samples as try does, and gives each field another value. It prints
 where that value goes, whether an edit is applied, whether it restarts pods, and whether
-taking it back is undone. Arguments after "--" are passed to the operator.
+taking it back restores the earlier state. Arguments after "--" are passed to the operator.
 See docs/guides/fields.md.`
 
 var fieldFormats = formats[*fieldmap.Map]{

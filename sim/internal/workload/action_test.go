@@ -51,7 +51,7 @@ func TestEveryActionHappens(t *testing.T) {
 		}
 		types[name] = true
 	}
-	want := strings.Fields("ChangeReference CreatePeer Delete DeleteChild DeletePeer DeleteReference DrainNode Edit EditChild EvictPod FailPod JoinNode LoseNode Outage Recreate RelabelNode Restart Revert Second Wait")
+	want := strings.Fields("ChangeReference CreatePeer Delete DeleteChild DeletePeer DeleteReference DrainNode Edit EditChild EvictPod FailPod JoinNode LoseNode LosePods Recreate RelabelNode Restart Revert Second Wait")
 	for _, name := range want {
 		if !types[name] {
 			t.Errorf("no history ends with %s, only with %v", name, slices.Sorted(maps.Keys(types)))
@@ -60,7 +60,7 @@ func TestEveryActionHappens(t *testing.T) {
 	for _, h := range histories {
 		script, last := h.Script(&s.Target), h.Steps[len(h.Steps)-1]
 		switch last.Action.(type) {
-		case DeleteChild, EditChild, EvictPod, FailPod, Outage:
+		case DeleteChild, EditChild, EvictPod, FailPod, LosePods, EditUnready:
 			if last.After != 0 { // what it disturbs may not exist yet
 				continue
 			}

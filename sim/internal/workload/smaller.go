@@ -29,6 +29,11 @@ func (h History) fewerActions() (all []History) {
 		shorter := h
 		shorter.Steps = slices.Delete(slices.Clone(h.Steps), i, i+1)
 		all = append(all, shorter)
+		if unready, ok := h.Steps[i].Action.(EditUnready); ok { // the edit alone may be enough
+			plain := h
+			plain.Steps = slices.Replace(slices.Clone(h.Steps), i, i+1, Step{Action: Edit{unready.Changes}})
+			all = append(all, plain)
+		}
 		if i > 0 {
 			continue
 		}
@@ -148,6 +153,8 @@ func (h History) mapChanges(f func(values.Change) []values.Change) History {
 		case CreatePeer:
 			action.Changes = each(action.Changes)
 			step.Action = action
+		case EditUnready:
+			step.Action = EditUnready{action.Loss, each(action.Changes)}
 		case EditPeer:
 			step.Action = EditPeer{each(action.Changes)}
 		}

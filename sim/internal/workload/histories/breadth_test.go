@@ -1,7 +1,9 @@
 package histories_test
 
 import (
+	"errors"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -15,7 +17,12 @@ const costlyFields = 200
 // breadth runs the first pass over the fields of a costly subject.
 func breadth(t *testing.T, op operator) *host {
 	t.Helper()
-	h := textFields(costlyFields, op).start(t)
+	return breadthOf(t, textFields(costlyFields, op))
+}
+
+func breadthOf(t *testing.T, s setting) *host {
+	t.Helper()
+	h := s.start(t)
 	if err := h.campaign.RunBreadth(t.Context(), 1, 150); err != nil {
 		t.Fatal(err)
 	}
@@ -38,6 +45,43 @@ func TestGroupWithABadValueIsSplit(t *testing.T) {
 	if n := h.Tally.Skipped[histories.Invalid]; n != 1 {
 		t.Errorf("got %d values that the operator did not accept, want only that of spec.f17", n)
 	}
+}
+
+func TestFieldsThatAWebhookKeepsImmutableAreSetAtCreation(t *testing.T) {
+	s := textFields(costlyFields, operator{})
+	s.schema, s.given = "{type: object, properties: {restore: "+s.schema+"}}", refusing("UPDATE", "spec.restore: Forbidden: not editable")
+	h := breadthOf(t, s)
+	if len(h.runs) > costlyFields/8 {
+		t.Errorf("got %d runs, want at most %d, because the rejection names the whole block", len(h.runs), costlyFields/8)
+	}
+}
+
+// An error that is not retried would otherwise make the whole group pass for one without an effect.
+func TestGroupWithATerminalErrorIsSplit(t *testing.T) {
+	h := breadth(t, operator{givesUp: true, prepare: func(spec map[string]any) error {
+		if spec["f17"] != nil {
+			return errors.New("the spec is wrong")
+		}
+		return nil
+	}})
+	if n := h.Tally.Skipped[histories.Invalid]; n != 1 {
+		t.Errorf("got %d values that the operator did not accept, want only that of spec.f17", n)
+	}
+}
+
+func TestFirstPassUpdatesAChildThatTheSampleLacks(t *testing.T) {
+	s := textFields(costlyFields, operator{banner: true})
+	s.schema = strings.Replace(s.schema, "f0:", "banner: {type: string}, f0:", 1)
+	h := breadthOf(t, s)
+	isUpdate := func(r run) bool {
+		return len(r.Initial) > 0 && len(r.Steps) == 1 && len(r.Changes()) == len(r.Initial)+1 && slices.Contains(r.Paths(), "spec.banner")
+	}
+	if !slices.ContainsFunc(h.runs, isUpdate) {
+		t.Fatal("no history of the first pass creates the banner and then edits it")
+	}
+	h.until(func() bool {
+		return slices.ContainsFunc(h.failures, func(f *histories.Failure) bool { return f.Cause.Why == editIgnored })
+	})
 }
 
 // The operator copies the forgotten field when another field of its group changes.

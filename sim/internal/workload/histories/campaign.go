@@ -106,12 +106,14 @@ func (c *Campaign) Add(target *workload.Subject, host Host) *Subject {
 }
 
 // Run runs histories, the most promising of all subjects first, until each subject has had about limit
-// runs or has none left, or until ctx ends. Runs that shrink a failure do not count.
+// runs or has none left, or until ctx ends. Runs that shrink a failure do not count, nor do those for contracts,
+// which have their own bounds.
 func (c *Campaign) Run(ctx context.Context, limit int) error {
 	return c.RunBreadth(ctx, limit, limit)
 }
 
-// RunBreadth is like Run, but stops a subject after early runs, or as soon as its fields have had their first pass.
+// RunBreadth is like Run, but stops a subject after early runs, or later when its fields and contracts have had their
+// first pass.
 func (c *Campaign) RunBreadth(ctx context.Context, early, limit int) error {
 	for _, s := range c.Subjects {
 		s.later(workload.Chains, func(ctx context.Context) error { return s.chains(ctx, early/runsPerChain) })

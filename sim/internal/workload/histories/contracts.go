@@ -86,7 +86,7 @@ func (k *contractor) reportBreaches(ctx context.Context, h workload.History, r *
 			}
 			continue
 		}
-		if s.queue.owesBreadth() {
+		if !s.queue.affords(0) {
 			s.later(analysis, func(ctx context.Context) error { return k.reportBreaches(ctx, h, r) })
 			break
 		}

@@ -134,15 +134,15 @@ func (a *admitter) suspect(changes []values.Change, cause string) {
 	}
 	path := changes[0].Path
 	key := path[:min(len(path), 2)].String() + " " + cause
-	if f := a.subject.catalogue.fieldAt(path.String()); f != nil && !f.Embedded && !a.subject.catalogue.isReference(f) && !a.causes[key] {
+	if f := a.subject.catalogue.fieldAt(path.String()); f != nil && !f.Embedded && f.Source != values.Guessed && !a.subject.catalogue.isReference(f) && !a.causes[key] {
 		a.causes[key] = true
 		a.queue(workload.Contracts, []form{{changes: changes}})
 	}
 }
 
-// create queues a creation, unless the subject has had its share.
+// create queues a creation, unless the subject has had its share. A control always runs, because a finding waits for it.
 func (a *admitter) create(priority workload.Priority, changes []values.Change, then func(*sim.Result) error) {
-	if a.runs++; a.runs <= maxAdmissionRuns {
+	if a.runs++; a.runs <= maxAdmissionRuns || priority == urgent {
 		a.subject.contractor.tryThen(priority, workload.History{Initial: changes, Oracle: oracle.AdmittedWorks}, then)
 	}
 }

@@ -1,6 +1,7 @@
 package histories
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -16,7 +17,17 @@ import (
 const maxSchedules = 2
 
 // everyMinute are the ways to write a schedule that a short run can observe. Some libraries expect seconds first.
-var everyMinute = []string{"* * * * *", "*/1 * * * *", "0 * * * * *", "@every 1m"}
+var everyMinute = []string{"* * * * *", "*/1 * * * *", withSeconds, "@every 1m"}
+
+const withSeconds = "0 * * * * *"
+
+// spellingsLike returns everyMinute, beginning with the spelling that has seconds if a schedule has them.
+func spellingsLike(schedule any) []string {
+	if text, _ := schedule.(string); len(strings.Fields(text)) == len(strings.Fields(withSeconds)) {
+		return append([]string{withSeconds}, everyMinute...)
+	}
+	return everyMinute
+}
 
 // planLaterWork queues a creation for each field that holds a schedule, with a schedule of every minute.
 func (k *contractor) planLaterWork() {
@@ -28,7 +39,7 @@ func (k *contractor) planLaterWork() {
 		if left == 0 || !slices.ContainsFunc([]any{own, f.Default, f.Values[0].Value}, isSchedule) {
 			continue
 		}
-		for _, schedule := range everyMinute {
+		for _, schedule := range spellingsLike(cmp.Or(own, f.Default, f.Values[0].Value)) {
 			h := workload.History{Initial: []values.Change{f.Values[0]}, Oracle: oracle.LaterWorkFollows}
 			h.Initial[0].Value = schedule
 			if text, _ := own.(string); slices.Contains(everyMinute, text) {

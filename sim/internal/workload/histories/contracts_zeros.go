@@ -33,10 +33,17 @@ func (k *contractor) planZeros() {
 			others = append(others, e)
 		}
 	}
-	for priority, edits := range [...][]edit{workload.Contracts: defaulted, workload.Environment: others} {
-		groups := pack(edits, zerosPerCreation)
-		for _, group := range groups[:min(len(groups), maxZeroCreations)] {
-			s.surveyor.queueCombined(workload.Priority(priority), workload.History{Initial: group.from, Oracle: oracle.InputStays})
-		}
+	priority := workload.Contracts
+	if s.surveyor.costly { // one short run covers all defaults, so it need not wait for the long first pass
+		priority = workload.Dependencies
+	}
+	k.queueZeros(priority, defaulted)
+	k.queueZeros(workload.Environment, others)
+}
+
+func (k *contractor) queueZeros(priority workload.Priority, edits []edit) {
+	groups := pack(edits, zerosPerCreation)
+	for _, group := range groups[:min(len(groups), maxZeroCreations)] {
+		k.subject.surveyor.queueCombined(priority, workload.History{Initial: group.from, Oracle: oracle.InputStays})
 	}
 }

@@ -46,6 +46,9 @@ const (
 	maxShrinkSteps               = 30_000
 )
 
+// reportRuns stands for the runs in which the host confirms a failure, and finds out how long it lasts.
+const reportRuns = 5
+
 // maxInvestigations bounds the symptoms of one run that are shrunk.
 const maxInvestigations = 4
 
@@ -151,6 +154,7 @@ func (in *investigator) report(ctx context.Context, h workload.History, r *sim.R
 		f.History.Final = time.Second
 	}
 	s.campaign.mistakes[m], s.explained = f, append(append(s.explained, sym), all...) // what else the smallest history shows has the same cause
+	s.queue.pay(reportRuns * costOf(h, r))
 	err = s.host.Found(f)
 	if f.Provisional && s.reopened < maxReopened {
 		s.reopened++

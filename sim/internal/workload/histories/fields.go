@@ -29,6 +29,8 @@ type probe struct {
 	effect          string
 	// members are the first probes of the fields in a group.
 	members []probe
+	// endsSurvey reports that the probe was part of a group after which the object did not work any more.
+	endsSurvey bool
 }
 
 // A surveyor plans the histories that test the fields of a subject.
@@ -38,12 +40,15 @@ type surveyor struct {
 	costly bool
 	// batches hold the edits that surveys have seen and that no history has evaluated yet.
 	batches []*batch
+	// rejected holds the creations with the values whose edits were rejected, until the wave of surveys ends.
+	rejected []edit
 	// alone holds the fields whose first probe has been evaluated.
 	alone map[*values.Field]bool
 	// details are the further probes of the fields that had an effect.
 	details []probe
 	// effects are the effects that some edit has had, and kinds the kinds that edits made the operator create.
 	effects, kinds map[string]bool
+	optional       optionalChildren
 	// troubles counts the values that the operator did not accept, by error and effect.
 	troubles map[string]int
 	invalids int // the number of those values that got histories
@@ -65,6 +70,7 @@ const (
 func (v *surveyor) planFields() {
 	s := v.subject
 	v.effects, v.kinds, v.troubles, v.alone = map[string]bool{}, map[string]bool{}, map[string]int{}, map[*values.Field]bool{}
+	v.optional.subject = s
 	singles, affordable := v.singleProbes(), maxProbes
 	if s.creation.steps > cheapCreation {
 		affordable = max(breadthSteps/len(s.campaign.Subjects)/s.creation.steps, minProbes)
@@ -113,8 +119,27 @@ func (v *surveyor) queueImmutable(priority workload.Priority) {
 			}
 		}
 	}
-	for _, group := range pack(edits, max(maxImmutableBatch, len(edits)/minProbes)) {
+	v.queueCreations(priority, edits, max(maxImmutableBatch, len(edits)/minProbes))
+}
+
+// queueCreations queues creations that combine the first states of up to size edits each.
+func (v *surveyor) queueCreations(priority workload.Priority, edits []edit, size int) {
+	for _, group := range pack(edits, size) {
 		v.queueCombined(priority, workload.History{Initial: group.from})
+	}
+}
+
+// createInstead arranges for a creation with the values of a rejected edit, because a webhook may keep the fields immutable.
+func (v *surveyor) createInstead(changes []values.Change) {
+	// A required field of a block comes with every other field of that block, and needs no creation of its own.
+	hasField := func(e edit) bool {
+		return slices.ContainsFunc(e.from[0].With, func(with values.Change) bool { return changes[0].Path.HasPrefix(with.Path) })
+	}
+	switch {
+	case !v.costly || len(changes) == 0:
+		v.subject.queueHistory(workload.Rare, workload.History{Initial: changes})
+	case !slices.ContainsFunc(v.rejected, hasField):
+		v.rejected = append(v.rejected, edit{from: changes})
 	}
 }
 

@@ -10,10 +10,6 @@ import (
 // mixedEffects stands for the effect of any group that has one.
 const mixedEffects = "*"
 
-// maxRejectedGroup is the size up to which a group that a webhook rejects is split into single fields at once. Halving
-// would save few edits, and take more waves.
-const maxRejectedGroup = 8
-
 // groupProbes returns about n probes that together change every mutable field. A field that has fields below it needs no
 // edit of its own.
 func (v *surveyor) groupProbes(n int) (all []probe) {
@@ -38,8 +34,12 @@ func (v *surveyor) groupProbes(n int) (all []probe) {
 	slices.SortStableFunc(members, func(a, b probe) int { return strings.Compare(a.field.Path.String(), b.field.Path.String()) })
 	var claims []*claim
 	var groups [][]probe
-	for _, p := range members {
-		i := slices.IndexFunc(claims, func(c *claim) bool { return c.fields*n < len(members) && c.allows(p.states[0]) })
+	i := -1
+	for k, p := range members {
+		// A group may grow to twice its size in order to keep a block whole.
+		if k == 0 || !v.shareBlock(members[k-1], p) || claims[i].fields*n >= 2*len(members) || !claims[i].allows(p.states[0]) {
+			i = slices.IndexFunc(claims, func(c *claim) bool { return c.fields*n < len(members) && c.allows(p.states[0]) })
+		}
 		if i < 0 {
 			i, claims, groups = len(claims), append(claims, newClaim()), append(groups, nil)
 		}
@@ -68,14 +68,77 @@ func (v *surveyor) join(members []probe) []probe {
 	return []probe{group}
 }
 
-// halves splits a group. A group of three becomes its members, because one half would probably be split again.
-func (v *surveyor) halves(group probe) []probe {
-	n := len(group.members)
-	if n <= 3 {
-		return group.members
+// maxRejectedGroup is the number of parts up to which a group is split into all of them at once if its rejection names no field.
+// Halving would save few edits, and take more waves.
+const maxRejectedGroup = 8
+
+// splitRejected returns the probes that follow a rejected group. A rejection usually names the fields at fault, as in
+// "spec.restore: Forbidden", and the other members can then stay together.
+func (v *surveyor) splitRejected(group probe, rejection string) []probe {
+	var others []probe
+	for _, p := range group.members {
+		if isNamed(p.field.Path, rejection) {
+			v.subject.Tally.Skipped[Rejected]++
+			v.createInstead(p.states[0])
+		} else {
+			others = append(others, p)
+		}
 	}
-	return slices.Concat(v.join(group.members[:n/2]), v.join(group.members[n/2:]))
+	switch n := len(others); {
+	case n == 0:
+		return nil
+	case n < len(group.members):
+		return v.join(others)
+	}
+	return v.split(group, maxRejectedGroup)
 }
+
+// isNamed reports whether a rejection is about a field, or about a block of the spec around that field.
+func isNamed(path values.Path, rejection string) bool {
+	for ; len(path) > 1; path = path.Parent() {
+		if strings.Contains(rejection, path.String()+": ") {
+			return true
+		}
+	}
+	return false
+}
+
+// shareBlock reports whether the fields of two probes are in the same block, and the sample lacks that block. Such fields
+// often work only together, as a host and its port do.
+func (v *surveyor) shareBlock(a, b probe) bool {
+	block := a.field.Path.Parent()
+	_, present := block.Get(v.subject.Manifest)
+	return !present && block[0].Key == "spec" && slices.Equal(block, b.field.Path.Parent())
+}
+
+// parts divides the members of a group by their blocks or, if all are in one block, into single fields.
+func (v *surveyor) parts(members []probe) (all [][]probe) {
+	for i, p := range members {
+		if i == 0 || !v.shareBlock(members[i-1], p) {
+			all = append(all, nil)
+		}
+		all[len(all)-1] = append(all[len(all)-1], p)
+	}
+	if len(all) == 1 {
+		return slices.Collect(slices.Chunk(members, 1))
+	}
+	return all
+}
+
+// split divides a group into its parts if it has at most few of them, and otherwise into halves.
+func (v *surveyor) split(group probe, few int) (all []probe) {
+	parts := v.parts(group.members)
+	if n := len(parts); n > few {
+		parts = [][]probe{slices.Concat(parts[:n/2]...), slices.Concat(parts[n/2:]...)}
+	}
+	for _, part := range parts {
+		all = append(all, v.join(part)...)
+	}
+	return all
+}
+
+// halves splits a group. A group of three parts becomes those, because one half would probably be split again.
+func (v *surveyor) halves(group probe) []probe { return v.split(group, 3) }
 
 // collectProbe batches an edit of a probe. The fields of a group are batched one by one, so that a field which conflicts
 // with another batch does not take its whole group along. A group already mixes fields with different effects, so

@@ -45,14 +45,19 @@ func TestThousandsOfFields(t *testing.T) {
 	}
 }
 
+// refusing returns the given section of a scenario in which a webhook rejects some operations on Shops.
+func refusing(operations, message string) string {
+	return `webhooks: [{name: no.example.com, deny: "` + message + `"}], objects: [{
+  apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration, metadata: {name: hooks},
+  webhooks: [{name: no.example.com, clientConfig: {service: {name: hooks, namespace: system}}, sideEffects: None, admissionReviewVersions: [v1],
+    rules: [{apiGroups: [example.com], apiVersions: [v1], operations: [` + operations + `], resources: [shops]}]}]}]`
+}
+
 func TestWebhookThatRefusesEverything(t *testing.T) {
 	for _, operations := range []string{"UPDATE, DELETE", "'*'"} {
 		t.Run(operations, func(t *testing.T) {
 			s := textFields(3, operator{})
-			s.given = `webhooks: [{name: no.example.com, deny: never}], objects: [{
-  apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration, metadata: {name: hooks},
-  webhooks: [{name: no.example.com, clientConfig: {service: {name: hooks, namespace: system}}, sideEffects: None, admissionReviewVersions: [v1],
-    rules: [{apiGroups: [example.com], apiVersions: [v1], operations: [` + operations + `], resources: [shops]}]}]}]`
+			s.given = refusing(operations, "never")
 			h := s.start(t).finish()
 			h.wantFailures()
 			h.wantSummary(string(histories.Rejected))

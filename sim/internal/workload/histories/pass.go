@@ -2,6 +2,7 @@ package histories
 
 import (
 	"context"
+	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
@@ -62,9 +63,14 @@ const minEarlyBatch = 12
 func (p *pass) endWave() {
 	v, next := p.surveyor, p.next
 	p.next = nil
+	v.queueCreations(p.priority, v.rejected, minMixedBatch)
+	v.rejected = nil
 	if len(next) > 0 {
 		v.queueBatches(p.priority, minEarlyBatch)
-		p.queueWave(next)
+		// The probes behind one that ends its survey would have to wait for yet another wave.
+		endsSurvey := func(p probe) bool { return p.endsSurvey }
+		p.queueWave(slices.DeleteFunc(slices.Clone(next), endsSurvey))
+		p.queueWave(slices.DeleteFunc(next, func(p probe) bool { return !endsSurvey(p) }))
 		return
 	}
 	v.queueBatches(p.priority, 0)

@@ -23,7 +23,7 @@ func (s *Subject) begin(ctx context.Context) error {
 		s.propose(p)
 		for _, step := range p.Steps {
 			switch step.Action.(type) {
-			case workload.Edit, workload.Withhold: // a chain draws its own edits, and begins with all dependencies in place
+			case workload.Edit, workload.EditUnready, workload.Withhold: // a chain draws its own edits, and begins with all dependencies in place
 			default:
 				if len(p.Initial) == 0 && p.Oracle == "" {
 					s.actions = append(s.actions, step.Action)
@@ -107,7 +107,10 @@ func (s *Subject) try(ctx context.Context, h workload.History) (*sim.Result, err
 	if script.Unusable || s.repeatsRecreation(h) {
 		return nil, nil
 	}
-	s.spent++
+	// A baseline promises that its budget reaches a history, and released baselines know no histories for contracts.
+	if h.Oracle == "" && s.queue.current != workload.Contracts {
+		s.spent++
+	}
 	r, err := s.run(h)
 	if err != nil || ctx.Err() != nil {
 		return nil, err

@@ -20,8 +20,10 @@ type task struct {
 	cost int
 }
 
-// isBreadth reports whether a task belongs to the first pass over the fields.
-func (t task) isBreadth() bool { return t.priority == workload.Fields }
+// isBreadth reports whether a task belongs to the first pass over the fields, or to that over the contracts behind it.
+func (t task) isBreadth() bool { return t.isOverFields() || t.priority == workload.Contracts }
+
+func (t task) isOverFields() bool { return t.priority == workload.Fields }
 
 const (
 	// analysis is the priority of a task that shrinks and reports a failure, and urgent that of one that confirms a
@@ -43,7 +45,8 @@ const (
 // A queue holds the tasks of a subject, ordered by their priorities.
 //
 // With a costly subject, that order alone would spend all the user's time on a few actions and on shrinking the first
-// failures. Until its fields have had their first pass, all other tasks therefore get a bounded share of the cost.
+// failures. Until its fields have had their first pass, all other tasks therefore get a bounded share of the cost. For
+// tasks that do not analyse a failure, that also holds during the first pass over the contracts.
 type queue struct {
 	tasks []task
 	// bounded enables that share.
@@ -51,6 +54,8 @@ type queue struct {
 	// breadthCost and otherCost are the costs so far. inBreadth says to which of them the current task adds.
 	breadthCost, otherCost int
 	inBreadth              bool
+	// current is the priority of the current task.
+	current workload.Priority
 }
 
 // add queues a task behind those of the same priority.
@@ -62,16 +67,29 @@ func (q *queue) add(t task) {
 	q.tasks = slices.Insert(q.tasks, i, t)
 }
 
-// hasBreadth reports whether the first pass over the fields is unfinished.
+// hasBreadth reports whether the first pass is unfinished.
 func (q *queue) hasBreadth() bool { return slices.ContainsFunc(q.tasks, task.isBreadth) }
 
-// affords reports whether work with the given cost fits into the share of the tasks outside the first pass.
-func (q *queue) affords(cost int) bool {
-	return !q.bounded || q.breadthCost > breadthShare*(q.otherCost+cost) || !q.hasBreadth()
+// fits reports whether work with the given cost fits into the share of the tasks outside the first pass.
+func (q *queue) fits(cost int) bool {
+	return !q.bounded || q.breadthCost > breadthShare*(q.otherCost+cost)
 }
 
-// owesBreadth reports whether the first task must wait for the first pass over the fields.
-func (q *queue) owesBreadth() bool { return len(q.tasks) > 0 && !q.affords(q.tasks[0].cost) }
+// affords reports whether the analysis of a failure may begin, given its cost.
+func (q *queue) affords(cost int) bool {
+	return q.fits(cost) || !slices.ContainsFunc(q.tasks, task.isOverFields)
+}
+
+// owesBreadth reports whether the first task must wait for the first pass.
+func (q *queue) owesBreadth() bool {
+	switch {
+	case len(q.tasks) == 0:
+		return false
+	case q.tasks[0].priority <= urgent:
+		return !q.affords(q.tasks[0].cost)
+	}
+	return !q.fits(q.tasks[0].cost) && q.hasBreadth()
+}
 
 // next returns the index of the task that is due. The queue must not be empty.
 func (q *queue) next() int {
@@ -92,7 +110,7 @@ func (q *queue) urgency() workload.Priority {
 // take removes and returns the task at an index.
 func (q *queue) take(i int) task {
 	t := q.tasks[i]
-	q.tasks, q.inBreadth = slices.Delete(q.tasks, i, i+1), t.isBreadth()
+	q.tasks, q.inBreadth, q.current = slices.Delete(q.tasks, i, i+1), t.isBreadth(), t.priority
 	return t
 }
 

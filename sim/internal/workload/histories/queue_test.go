@@ -28,6 +28,21 @@ func TestQueueBoundsTheShareOfOtherTasks(t *testing.T) {
 	}
 }
 
+func TestOnlyAnAnalysisPrecedesTheContracts(t *testing.T) {
+	const c, d = workload.Contracts, workload.Deletions
+	q := queue{bounded: true, otherCost: 100}
+	for _, p := range []workload.Priority{d, c, analysis, workload.Fields, c} {
+		q.add(task{priority: p})
+	}
+	var got []workload.Priority
+	for len(q.tasks) > 0 {
+		got = append(got, q.take(q.next()).priority)
+	}
+	if want := []workload.Priority{workload.Fields, analysis, c, c, d}; !slices.Equal(got, want) {
+		t.Errorf("got the order %v, want %v", got, want)
+	}
+}
+
 func TestAnalysisWaitsUntilItsWholeCostFitsTheShare(t *testing.T) {
 	q := queue{bounded: true}
 	q.add(task{priority: analysis, cost: 2})

@@ -49,6 +49,10 @@ type operator struct {
 	unwatched bool
 	// shards is how many more ConfigMaps it creates for a Shop with spec.replicas.
 	shards int
+	// banner makes it create a further ConfigMap for spec.banner, which it never updates.
+	banner bool
+	// givesUp makes it retry no reconcile.
+	givesUp bool
 	// fetched, if set, makes it request spec.url, and receives the outcome.
 	fetched func(host string, err error)
 	// prepare, if set, may change the spec before the operator copies it, or fail the reconcile.
@@ -80,7 +84,9 @@ func (op operator) run(ctx context.Context, env *lockstep.Env, _ string) error {
 		}
 		if err := op.reconcile(ctx, env, client, name); err != nil {
 			sim.Logger(env).Error(err, "cannot reconcile")
-			queue.AddRateLimited(name)
+			if !op.givesUp {
+				queue.AddRateLimited(name)
+			}
 		} else {
 			queue.Forget(name)
 		}
@@ -106,6 +112,12 @@ func (op operator) reconcile(ctx context.Context, env *lockstep.Env, client dyna
 	}
 	for i := 0; spec["replicas"] != nil && i < op.shards; i++ {
 		if _, err := api.Create(ctx, childOf(shop, fmt.Sprint(name, "-shard-", i), nil), metav1.CreateOptions{}); err != nil && !apierrors.IsAlreadyExists(err) {
+			return err
+		}
+	}
+	if op.banner && spec["banner"] != nil {
+		banner := childOf(shop, name+"-banner", map[string]any{"text": fmt.Sprint(spec["banner"])})
+		if _, err := api.Create(ctx, banner, metav1.CreateOptions{}); err != nil && !apierrors.IsAlreadyExists(err) {
 			return err
 		}
 	}

@@ -15,9 +15,9 @@ const (
 	// The time between the edits of a survey is between these bounds. The shorter lets a StatefulSet replace its pods
 	// one by one.
 	minInterval, maxInterval = 2 * time.Minute, 5 * time.Minute
-	// restlessInterval applies to an object that never comes to rest. Within it, client-go retries a failing reconcile
+	// unconvergedInterval applies to an object that never converges. Within it, client-go retries a failing reconcile
 	// 13 times.
-	restlessInterval = 45 * time.Second
+	unconvergedInterval = 45 * time.Second
 	// editsPerRun is how many edits of a survey count as one history.
 	editsPerRun = 10
 )
@@ -67,17 +67,20 @@ func (v *surveyor) survey(ctx context.Context, probes []probe) (again []probe, _
 	working, tooLarge := true, false
 	for i, p := range probes {
 		own := windows[:len(p.states)+1]
+		last := own[len(own)-1]
 		switch {
 		case i > 0 && (!own[0].reached || !working || tooLarge):
 			again = append(again, p)
-		case len(p.members) > 0 && own[0].rejected && len(p.members) <= maxRejectedGroup:
-			again = append(again, p.members...)
+		case len(p.members) > 0 && own[0].rejected:
+			again = append(again, v.splitRejected(p, own[0].rejection)...)
 		case len(p.members) > 0 && own[0].refused():
-			again = append(again, v.halves(p)...)
+			for _, half := range v.halves(p) {
+				half.endsSurvey = own[0].broke || own[0].tooLarge || last.troubled
+				again = append(again, half)
+			}
 		default:
 			v.evaluate(p, before, own)
 		}
-		last := own[len(own)-1]
 		before, windows, working = last.state, windows[len(own):], !last.troubled && !last.broke
 		tooLarge = tooLarge || slices.ContainsFunc(own, func(w window) bool { return w.tooLarge })
 	}
@@ -103,8 +106,8 @@ func (v *surveyor) evaluate(p probe, before oracle.State, windows []window) {
 			continue
 		case w.rejected:
 			s.Tally.Skipped[Rejected]++
-			if i == 0 { // it may be immutable
-				s.queueHistory(workload.Rare, workload.History{Initial: e.to})
+			if i == 0 {
+				v.createInstead(e.to)
 			}
 			continue
 		case w.tooLarge:
@@ -185,6 +188,7 @@ func (v *surveyor) noteEffect(e edit, w *window) {
 			s.branch(e.to, workload.Environment)
 		}
 	}
+	v.optional.queueUpdate(e.to, w.children)
 	if v.effects[w.effect] {
 		return
 	}

@@ -149,7 +149,7 @@ func placesBetween(before, after oracle.State) (all []fieldmap.Place) {
 		diffs = direct
 	}
 	for _, d := range state.Ranked(diffs) {
-		kind, _, _ := strings.Cut(d.Object.Kind, ".")
+		kind := bareKind(d.Object.Kind)
 		place, old := fieldmap.Place{Kind: kind, Name: d.Object.Name, Field: d.Field}, oracle.PlacesOf(d.Object, d.Field, d.Expected)
 		lines := slices.DeleteFunc(oracle.PlacesOf(d.Object, d.Field, d.Found), func(p oracle.Place) bool { return slices.Contains(old, p) })
 		if text, _ := d.Found.(string); len(lines) > 0 && strings.Contains(text, "\n") && kind != "Secret" {

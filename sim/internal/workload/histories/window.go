@@ -18,9 +18,13 @@ import (
 type window struct {
 	// reached reports that the run lasted until the edit, and applied and rejected what became of it.
 	reached, applied, rejected bool
+	// rejection is the answer of the API server to a rejected edit.
+	rejection string
 	// effect names the children that the operator wrote, and created lists the kinds that it created.
 	effect  string
 	created []string
+	// children lists the objects that the operator created.
+	children []child
 	// broke reports a panic, an exit, a hot loop or a denied request.
 	broke bool
 	// tooLarge reports that the edit led to more than maxObjects objects.
@@ -40,6 +44,8 @@ func (w *window) refused() bool { return !w.applied || w.tooLarge || w.broke || 
 type creationRun struct {
 	// kinds are the kinds that the operator creates.
 	kinds map[string]bool
+	// children is as in a window.
+	children []child
 	// errors are the errors that the operator logs even then.
 	errors map[string]bool
 	// denied holds the verb and kind of the requests that RBAC denies even then.
@@ -62,6 +68,7 @@ func (s *Subject) creationOf(r *sim.Result) creationRun {
 	b.troubled = state.NewLedger(run, s.Processes).End().Failing()
 	var whole window
 	s.observeSteps(&whole, run.Steps)
+	b.children = whole.children
 	for _, kind := range whole.created {
 		b.kinds[kind] = true
 	}
@@ -79,14 +86,14 @@ func (s *Subject) creationOf(r *sim.Result) creationRun {
 }
 
 // intervalFor returns how long an edit may take to converge: twice as long as the creation, because an edit may have
-// to stop the pods before it starts them. More time is of no use if the creation itself does not come to rest.
+// to stop the pods before it starts them. More time is of no use if the creation itself does not converge.
 func (s *Subject) intervalFor(creation *engine.Trace) time.Duration {
 	for i, step := range slices.Backward(creation.Steps) {
 		if !oracle.Wrote(creation.Steps[i:i+1], s.Processes) {
 			continue
 		}
-		if creation.End-step.At < restlessInterval {
-			return restlessInterval
+		if creation.End-step.At < unconvergedInterval {
+			return unconvergedInterval
 		}
 		return min(max(2*(step.At-s.Created).Round(time.Second), minInterval), maxInterval)
 	}
@@ -126,12 +133,14 @@ func (v *surveyor) windowsOf(r *sim.Result, starts []time.Duration) (before orac
 		w.tooLarge = remaining(steps) > maxObjects
 		w.units = s.unitsOf(r, "edit", start, start+interval)
 	}
+	// An error counts if it comes so late in its window that it is not due to a conflict or a stale cache. It also counts if
+	// it is the operator's whole reaction: a terminal error is not retried, and a back-off may outlast the window.
 	for i := range run.Notes {
 		n := &run.Notes[i]
-		// An error that late in a window is no longer due to a conflict or a stale cache.
-		if text := s.loggedError(n); text != "" && !s.creation.errors[text] && (n.At-starts[0])%interval > interval/3 {
-			at(n.At).troubled = true
-			at(n.At).cause = text
+		if text, w := s.loggedError(n), at(n.At); text != "" && !s.creation.errors[text] {
+			if late := (n.At-starts[0])%interval > interval/3; late || w.effect == "" && !s.continuesAfter(run, i, interval/3) {
+				w.troubled, w.cause = true, text
+			}
 		}
 	}
 	for _, n := range run.Recovered {
@@ -142,6 +151,19 @@ func (v *surveyor) windowsOf(r *sim.Result, starts []time.Duration) (before orac
 	}
 	at(run.End).broke = true // a run that ends within a window was stopped
 	return states[0], windows
+}
+
+// continuesAfter reports whether the operator logs or writes anything within some time after a note, as a retry would.
+func (s *Subject) continuesAfter(run *engine.Trace, note int, within time.Duration) bool {
+	from := run.Notes[note].At
+	for _, n := range run.Notes[note+1:] {
+		if n.At >= from+within {
+			break
+		} else if n.At > from && slices.Contains(s.Processes, n.Process) {
+			return true
+		}
+	}
+	return oracle.Wrote(between(run.Steps, from+1, from+within), s.Processes)
 }
 
 // between returns the steps from one time up to another.
@@ -160,6 +182,9 @@ func (s *Subject) observeSteps(w *window, steps []engine.Step) {
 		step := &steps[i]
 		if step.Point.Process == engine.User {
 			w.applied, w.rejected = step.Class() == engine.ClassOK, step.Class() != engine.ClassOK
+			if w.rejected {
+				w.rejection = step.Outcome
+			}
 		}
 		if !slices.Contains(s.Processes, step.Point.Process) {
 			continue
@@ -169,7 +194,11 @@ func (s *Subject) observeSteps(w *window, steps []engine.Step) {
 			if s.isOwnKind(c.Ref.Kind) || c.After != nil && check.Heartbeat(c.Ref, c.After.Content()) {
 				continue
 			}
-			written[c.Ref.Kind+" "+state.Role(c.Ref.Key())] = true
+			object := child{c.Ref.Kind, state.Role(c.Ref.Key())}
+			written[object.kind+" "+object.role] = true
+			if c.Before == nil && !slices.Contains(w.children, object) {
+				w.children = append(w.children, object)
+			}
 			if c.Before == nil && !slices.Contains(w.created, c.Ref.Kind) {
 				w.created = append(w.created, c.Ref.Kind)
 			}
@@ -178,8 +207,11 @@ func (s *Subject) observeSteps(w *window, steps []engine.Step) {
 	w.effect = strings.Join(slices.Sorted(maps.Keys(written)), ", ")
 }
 
-// isOwnKind reports whether a kind in a trace, which may end in a group, is that of the subject.
-func (s *Subject) isOwnKind(kind string) bool {
+// isOwnKind reports whether a kind in a trace is that of the subject.
+func (s *Subject) isOwnKind(kind string) bool { return bareKind(kind) == s.Kind() }
+
+// bareKind returns a kind in a trace without the group in which it may end.
+func bareKind(kind string) string {
 	kind, _, _ = strings.Cut(kind, ".")
-	return kind == s.Kind()
+	return kind
 }
