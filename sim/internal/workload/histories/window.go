@@ -138,7 +138,7 @@ func (v *surveyor) windowsOf(r *sim.Result, starts []time.Duration) (before orac
 	for i := range run.Notes {
 		n := &run.Notes[i]
 		if text, w := s.loggedError(n), at(n.At); text != "" && !s.creation.errors[text] {
-			if late := (n.At-starts[0])%interval > interval/3; late || w.effect == "" && !s.continuesAfter(run, i, interval/3) {
+			if late := (n.At-starts[0])%interval > interval/3; late || w.effect == "" && !continuesAfter(run, s.Processes, i, interval/3) {
 				w.troubled, w.cause = true, text
 			}
 		}
@@ -154,16 +154,16 @@ func (v *surveyor) windowsOf(r *sim.Result, starts []time.Duration) (before orac
 }
 
 // continuesAfter reports whether the operator logs or writes anything within some time after a note, as a retry would.
-func (s *Subject) continuesAfter(run *engine.Trace, note int, within time.Duration) bool {
+func continuesAfter(run *engine.Trace, processes []string, note int, within time.Duration) bool {
 	from := run.Notes[note].At
 	for _, n := range run.Notes[note+1:] {
 		if n.At >= from+within {
 			break
-		} else if n.At > from && slices.Contains(s.Processes, n.Process) {
+		} else if n.At > from && slices.Contains(processes, n.Process) {
 			return true
 		}
 	}
-	return oracle.Wrote(between(run.Steps, from+1, from+within), s.Processes)
+	return oracle.Wrote(between(run.Steps, from+1, from+within), processes)
 }
 
 // between returns the steps from one time up to another.
