@@ -29,7 +29,7 @@ func TestExplainOfAFamily(t *testing.T) {
 		out, without string
 		err          string
 	}{
-		{"all", "", exitOK, "checks:\n  always\n", "apiVersion", ""},
+		{"all", "", exitOK, "checks:\n  admittedWorks\n  always\n", "apiVersion", ""},
 		{"plural", "faults", exitOK, "faults:\n  break\n  chance\n  clock\n", "settings:", ""},
 		{"singular", "fault", exitOK, "faults:\n  break\n  chance\n  clock\n", "settings:", ""},
 		{"of several", "check", exitOK, "built-in checks:\n  hot-loop\n", "faults:", ""},
