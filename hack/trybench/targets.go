@@ -38,17 +38,18 @@ const timeLimit = "--for 30s"
 
 // plain is the generated operator from which each of tenfold differs in one respect.
 var (
-	plain   = target{name: "60 fields, a poll every 50 s, a CRD of 100 kB", flags: smallBudget, shape: plainShape}
+	plain   = target{name: "60 fields, a poll every 50 s, a CRD of 100 kB", flags: everyField, shape: plainShape}
 	tenfold = []target{
-		{name: "fields", flags: smallBudget, shape: shape{fields: 10 * plainShape.fields, poll: plainShape.poll, crdBytes: plainShape.crdBytes}},
-		{name: "poll rate", flags: smallBudget, shape: shape{fields: plainShape.fields, poll: plainShape.poll / 10, crdBytes: plainShape.crdBytes}},
-		{name: "size of the CRD", flags: smallBudget, shape: shape{fields: plainShape.fields, poll: plainShape.poll, crdBytes: 10 * plainShape.crdBytes}},
-		{name: "budget", flags: "--budget 10 --histories 100", shape: plainShape},
+		{name: "fields", flags: "--budget 1 --histories 1000", shape: shape{fields: 10 * plainShape.fields, poll: plainShape.poll, crdBytes: plainShape.crdBytes}},
+		{name: "poll rate", flags: everyField, shape: shape{fields: plainShape.fields, poll: plainShape.poll / 10, crdBytes: plainShape.crdBytes}},
+		{name: "size of the CRD", flags: everyField, shape: shape{fields: plainShape.fields, poll: plainShape.poll, crdBytes: 10 * plainShape.crdBytes}},
+		{name: "budget", flags: "--budget 10 --histories 1000", shape: plainShape},
 	}
 	plainShape = shape{fields: 60, poll: 50 * time.Second, crdBytes: 1e5}
 )
 
-const smallBudget = "--budget 1 --histories 10"
+// everyField allows enough histories to change every field of plain. With fewer, the cost would not depend on the fields.
+const everyField = "--budget 1 --histories 100"
 
 // mistakes returns the planted mistakes. They are searched with the default budget.
 func mistakes() (all []target) {
