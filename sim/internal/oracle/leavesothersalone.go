@@ -32,7 +32,7 @@ func (j *judge) disturbances() (all []state.Diff, reason Reason) {
 	for _, m := range j.specs() {
 		peers := h.peersOf(m)
 		switch {
-		case len(peers) == 0 || len(m.edits) > 0 || m.fixed || len(h.disturbances) > 0:
+		case len(peers) == 0 || len(m.edits) > 0 || m.fixed || len(h.disturbances) > 0 || h.editsOtherKind(m):
 			continue
 		case h.refused:
 			return all, RefusedEvent
@@ -45,6 +45,14 @@ func (j *judge) disturbances() (all []state.Diff, reason Reason) {
 		}
 	}
 	return all, reason
+}
+
+// editsOtherKind reports whether the user edits an object of another kind, such as a Secret that the manifest refers to.
+// An operator that does not watch the Secret sees the edit at its next reconcile, which a peer may rightly bring about.
+func (h *history) editsOtherKind(m *manifest) bool {
+	return slices.ContainsFunc(h.kept, func(e keptEvent) bool {
+		return e.object != nil && e.object.ref.Kind != m.ref.Kind && len(e.object.edits) > 0
+	})
 }
 
 // peersOf returns the other objects of a manifest's kind that the timeline creates. It returns none if one of the
