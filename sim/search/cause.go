@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -32,8 +33,12 @@ type Mark = rootcause.Mark
 // A Diagnosis is what the path of the code in a failing run shows: the Mistake and its Mark.
 type Diagnosis = rootcause.Diagnosis
 
-// A Rank orders findings by their effect. A greater rank is worse, and its String method describes it.
+// A Rank orders findings by how long their effect lasts. A greater rank is worse, and its String method describes it.
 type Rank = healing.Rank
+
+// A Consequence is what a finding does to the users of the operator: minor, wrong-status, drift or outage, as its
+// String method says. A greater one is worse. People see it as the rank of the finding.
+type Consequence = consequence.Level
 
 // CodeAt returns the code to look at when there is no passing run to compare with: what the processes
 // did last before the given time.

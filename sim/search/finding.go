@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"iter"
 	"maps"
 	"slices"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -114,6 +116,7 @@ func (s *Search) addFinding(f *failure) {
 	}
 	if found.Diagnosis != nil {
 		found.Rank = found.Diagnosis.RankWith(found.Healing)
+		found.Consequence = consequence.Of(final, c.Check, found.Rank, found.Healing)
 	}
 	found.difference, _ = near.analyzer.Difference(final)
 	found.Why = near.analyzer.Explain(final, small, c, found.Code, !s.stopped())
@@ -182,6 +185,24 @@ func contains(schedule, few fault.Schedule) bool {
 			return has.Point == needed.Point && has.Effect == needed.Effect && has.Delay >= needed.Delay
 		})
 	})
+}
+
+// Graded returns the consequence of the finding. If none was observed, as in the report of an earlier release, Graded
+// estimates one from the check and the rank.
+func (f *Finding) Graded() Consequence {
+	return cmp.Or(f.Consequence, consequence.Estimate(f.Cause.Check, f.Rank))
+}
+
+// lasts says how long the effect lasts, or returns "" if that is unknown.
+func (f *Finding) lasts() string {
+	heals := f.Healing
+	if heals.Way == "" && f.Rank == healing.NeverRecovers {
+		heals.Way = healing.Never
+	}
+	if heals.Way == "" {
+		return ""
+	}
+	return "the state " + heals.String()
 }
 
 // builtInMessage returns the first line of a built-in check's message, since no scenario file

@@ -46,6 +46,7 @@ func (r *Report) groupFindings() {
 // absorb adds another finding of the same mistake to f.
 func (f *Finding) absorb(other *Finding, scenario string) {
 	f.Runs += other.Runs
+	f.Consequence = max(f.Consequence, other.Consequence)
 	f.FormerIDs = slices.Compact(slices.Sorted(slices.Values(slices.Concat(f.FormerIDs, other.FormerIDs))))
 	if other.Known != nil {
 		f.accept(other.Known)

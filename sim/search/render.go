@@ -105,6 +105,7 @@ func (r *Report) View(f *Finding) *finding.Finding {
 	view := &finding.Finding{
 		Number: a.Number, ID: f.ID, Title: f.Summary(), Rank: f.Rank, Known: f.Known != nil, Doubt: f.Doubt, Remedy: f.Remedy,
 		Trigger: f.trigger(), Effect: a.Effect, Cause: narrate.Cause(a, f.Cause, m), Source: a.Source, Notes: slices.Concat(f.Notes, f.Baseline()),
+		Consequence: f.Graded(), Lasts: f.lasts(),
 		Elsewhere: r.portableReplay(f), Scenario: r.Scenario, Check: f.Cause.Check, Runs: f.Runs, Details: r.details(f),
 	}
 	view.Replay = cmp.Or(r.ReplayCommand(f), view.Elsewhere)
@@ -116,6 +117,11 @@ func (r *Report) View(f *Finding) *finding.Finding {
 	}
 	for _, way := range f.Also {
 		view.Also = append(view.Also, way.text())
+		for _, field := range way.Fields {
+			if !slices.Contains(view.Affects, field) {
+				view.Affects = append(view.Affects, field)
+			}
+		}
 	}
 	if m.File != "" {
 		view.Locations = append(view.Locations, finding.Location{File: r.sourceFile(m.File), Line: m.Line})
@@ -134,9 +140,6 @@ func (r *Report) details(f *Finding) []string {
 	lines := narrate.Paragraphs(f.Message)
 	if f.Cause.Difference != nil || f.Cause.Key != "" {
 		lines = append(lines, rootcause.Describe(f.Cause)+".")
-	}
-	if outlook := f.Healing.String(); outlook != "" {
-		lines = append(lines, "The state "+outlook+".")
 	}
 	for _, fault := range rootcause.DescribeFaults(f.Schedule) {
 		lines = append(lines, "Fault: "+fault+".")

@@ -148,7 +148,9 @@ type Finding struct {
 	Replay string `json:"replay,omitempty"`
 	// Notes are assumptions that the finding depends on.
 	Notes []string `json:"notes,omitempty"`
-	// Rank orders findings by their effect. A greater rank is worse.
+	// Consequence is the worst that was observed of the finding's failures, or zero. Graded also works without it.
+	Consequence Consequence `json:"consequence,omitempty"`
+	// Rank orders the findings of one consequence by how long their effect lasts. A greater rank is worse.
 	Rank Rank `json:"rank,omitempty"`
 	// Doubt names what the simulation lacks to prove the finding, such as an absent component or an answer. It is empty
 	// for a proven finding. A doubtful finding does not count as new, and Remedy says how to settle the doubt.

@@ -39,7 +39,8 @@ For a tree with a binding, it runs the scenarios of --scenarios or vmreplay.yaml
 revisions, and reports which of them the change fixes or breaks. See docs/guides/diff.md.
 
 Exit codes: 0 no new finding, 1 a new finding or an upgrade hazard, 2 bad input or a
-revision that does not build, 3 no verdict.`
+revision that does not build, 3 no verdict. With --fail-on, a finding or hazard of a lower
+rank does not count.`
 
 // diffOptions are the flags of diff that try does not have.
 type diffOptions struct {
@@ -63,6 +64,7 @@ func (a *app) diffCommand() *cobra.Command {
 	}
 	takesOperator(c, o.Options, &o.Upgrade.From, func() error { return a.diff(c, o) })
 	a.searchFlags(c, o.Search, diff.DefaultBudget, &o.format)
+	failOnFlag(c, o.Search)
 	a.treeFlags(c, &o.Search.Selection)
 	f := c.Flags()
 	a.sourceFlags(f, &o.Search.Selection.Source)

@@ -52,6 +52,9 @@ func (a *app) exploreCommand() *cobra.Command {
 			if s.Histories > 0 && s.Options.Shards > 1 {
 				err = errors.Join(err, errors.New("--shard: the histories of --vary cannot be sharded: leave out one of the two"))
 			}
+			if s.Options.First && c.Flags().Changed("fail-on") {
+				err = errors.Join(err, errors.New("--first: the search would stop at a finding that --fail-on lets pass: leave out one of the two"))
+			}
 			if err := errors.Join(err, positive("--depth", s.Options.Depth)); err != nil {
 				return err
 			}
@@ -59,6 +62,7 @@ func (a *app) exploreCommand() *cobra.Command {
 		},
 	}
 	a.searchFlags(c, s, search.DefaultBudget, &format)
+	failOnFlag(c, s)
 	f := c.Flags()
 	f.StringVar(&s.Selection.Variant, "variant", "", oneVariantUsage)
 	f.BoolVar(&vary, "vary", false, "also generate other histories of the scenario's objects, and check every run with the oracles")

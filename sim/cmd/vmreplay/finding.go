@@ -6,6 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // resolveFindings replaces the ID of a finding with its saved file, and completes s for its replay. It warns
@@ -22,6 +23,15 @@ func (a *app) resolveFindings(s *plan.Selection, args []string) ([]string, error
 		fmt.Fprintln(a.err, "warning:", onOneLine(warning))
 	}
 	return []string{path}, err
+}
+
+// printSavedFinding prints the finding that a saved scenario describes at its top.
+func (a *app) printSavedFinding(path string) error {
+	text, err := saved.Heading(path)
+	if text != "" {
+		_, err = fmt.Fprintf(a.out, "\n%s\n", report.Printable(text))
+	}
+	return err
 }
 
 // planFindings is like Selection.Plan, but also accepts the ID of a finding.

@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/try"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
@@ -24,8 +25,8 @@ results that the shards have recorded, shrinks the failures, and ends as one try
 It needs the operator's checkout or bundle, and takes the flags of try that concern the result.
 For the shards of an earlier version of vmreplay, it makes all their runs again.
 
-For "vmreplay explore --shard i/n --format json", pass the reports. Only --format and
---verbose apply. See docs/guides/sharding.md.
+For "vmreplay explore --shard i/n --format json", pass the reports. Only --format,
+--fail-on and --verbose apply. See docs/guides/sharding.md.
 
 ` + searchExitCodes + coverageExitCodes
 
@@ -49,7 +50,7 @@ func (a *app) mergeCommand() *cobra.Command {
 					return fmt.Errorf("--%s: expected the folders of vmreplay try --shard with this flag, found %s", name, paths[0])
 				}
 			}
-			return a.mergeReports(paths, format)
+			return a.mergeReports(paths, format, o.Search.FailOn)
 		},
 	}
 	f := c.Flags()
@@ -86,7 +87,7 @@ func (a *app) mergeJournals(c *cobra.Command, o *pipeline.Options, paths []strin
 	})
 }
 
-func (a *app) mergeReports(files []string, format string) error {
+func (a *app) mergeReports(files []string, format string, gate search.Consequence) error {
 	write, err := a.searchWriter(format)
 	if err != nil {
 		return err
@@ -108,7 +109,11 @@ func (a *app) mergeReports(files []string, format string) error {
 	if err := write(a.out, result); err != nil {
 		return err
 	}
-	return exitFor(explore.VerdictOf(merged))
+	verdict := explore.VerdictOf(merged, gate)
+	if verdict == replay.Passed {
+		a.explainGate(result, gate)
+	}
+	return exitFor(verdict)
 }
 
 func readReports(file string) ([]*search.Report, error) {

@@ -130,6 +130,7 @@ func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) e
 	if err != nil {
 		return err
 	}
+	o.Search.Layout.FoldMinor = false // the user has asked for this finding
 	if err := o.chooseScenarios(c); err != nil {
 		return err
 	}
@@ -148,7 +149,7 @@ func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) e
 	}
 	for i := range result.Summary.Findings {
 		if len(o.scenarios) > 0 { // try has announced its finding
-			o.OnFinding(result.Summary.Findings[i].Render(a.layout()))
+			o.OnFinding(result.Summary.Findings[i].Render(o.Search.Layout))
 		}
 	}
 	fmt.Fprint(log, "\n"+result.Summary.Render(a.layout()))

@@ -18,9 +18,10 @@ import (
 )
 
 const searchExitCodes = `Exit codes: 0 no new finding, 1 a new finding, 2 bad input, 3 a run hung or was
-nondeterministic, or a signal stopped the search before it found anything.`
+nondeterministic, or a signal stopped the search before it found anything. With --fail-on,
+a finding of a lower rank does not count.`
 
-const verboseSearch = "also print call stacks, the analysis, the other ways to each bug, and statistics"
+const verboseSearch = "also print minor findings in full, call stacks, the analysis, the other ways to each bug, and statistics"
 
 const (
 	jobsUsage = "the number of parallel runs, at most four per core; it does not change the findings"
@@ -79,7 +80,7 @@ func (a *app) prepareSearch(c *cobra.Command, s *explore.Session) error {
 
 // layout returns how findings are shown in the terminal.
 func (a *app) layout() finding.Layout {
-	return finding.Layout{Width: a.tableOptions(false).Width, Verbose: a.verbose}
+	return finding.Layout{Width: a.tableOptions(false).Width, Verbose: a.verbose, FoldMinor: true}
 }
 
 // searchFormats are the values of --format for the result of searches. The first is the default.
@@ -93,7 +94,9 @@ var searchFormats = []struct {
 		return err
 	}},
 	{"json", "", func(w io.Writer, r *explore.Result, _ finding.Layout) error { return report.WriteJSON(w, r.Reports) }},
-	{"summary", " (Markdown for a pull request)", func(w io.Writer, r *explore.Result, _ finding.Layout) error { return r.Summary.WriteMarkdown(w) }},
+	{"summary", " (Markdown for a pull request)", func(w io.Writer, r *explore.Result, layout finding.Layout) error {
+		return r.Summary.WriteMarkdownAs(w, layout)
+	}},
 	{"sarif", "", func(w io.Writer, r *explore.Result, _ finding.Layout) error { return search.SARIF(w, r.Reports) }},
 }
 
@@ -110,9 +113,10 @@ func (a *app) searchWriter(format string) (func(io.Writer, *explore.Result) erro
 // the exit code.
 func (a *app) concludeSearch(s *explore.Session, result *explore.Result, interrupted bool, write func(io.Writer, *explore.Result) error) error {
 	a.onSignal(finish)
-	verdict, failure := explore.VerdictOf(result.Reports), result.Unsaved
+	verdict, failure := explore.VerdictOf(result.Reports, s.FailOn), result.Unsaved
 	if verdict == replay.Passed && !s.UpdateBaseline {
 		verdict = result.Shortfall
+		defer a.explainGate(result, s.FailOn)
 	}
 	var change baseline.Change
 	var notUpdated error

@@ -42,7 +42,7 @@ var resultFlags = []string{"baseline", "update-baseline", "keep", "report", "cov
 // tryShard runs one part of a search.
 func (a *app) tryShard(c *cobra.Command, o *pipeline.Options, shard string) error {
 	index, count, err := parseShard(shard)
-	for _, name := range append([]string{"format"}, resultFlags...) {
+	for _, name := range append([]string{"format", "fail-on"}, resultFlags...) {
 		if c.Flags().Changed(name) {
 			err = errors.Join(err, fmt.Errorf("--%s: a shard reports no findings: pass the flag to vmreplay merge", name))
 		}

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
@@ -21,7 +22,7 @@ func (a *app) showCommand() *cobra.Command {
 		Long: `show replays one scenario under one variant and prints every step in virtual time:
 requests and the fields that they changed, watch events and their delay, work queue
 operations and log lines. The verdict follows. An ID names a finding that try or explore
-has saved.`,
+has saved; show then ends with that finding in full.`,
 		Example: `  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, paths []string) error {
@@ -39,6 +40,9 @@ has saved.`,
 			if err == nil && !a.quiet {
 				fmt.Fprintln(a.out)
 				err = report.Table(a.out, results, a.tableOptions(true))
+			}
+			if err == nil && !a.quiet && saved.NamesFinding(paths[0]) {
+				err = a.printSavedFinding(p.Cases[0].Scenario.Pos.File)
 			}
 			if err != nil {
 				return err

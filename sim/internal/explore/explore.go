@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/baseline"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/report/page"
@@ -53,6 +54,8 @@ type Session struct {
 	// going to update it.
 	Baseline       string
 	UpdateBaseline bool
+	// FailOn is the mildest consequence for which a new finding fails the search. If it is zero, every one does.
+	FailOn consequence.Level
 	// Coverage is the folder for coverage counters, or "".
 	Coverage string
 	Reports  replay.Reports
@@ -270,17 +273,22 @@ func (s *Session) SeedOf(start *Start) uint64 {
 	return s.Seed
 }
 
-// VerdictOf returns the overall outcome of searches.
-func VerdictOf(reports []*search.Report) (v replay.Verdict) {
+// VerdictOf returns the overall outcome of searches. gate is as Session.FailOn.
+func VerdictOf(reports []*search.Report, gate consequence.Level) (v replay.Verdict) {
 	for _, r := range reports {
 		switch {
 		case len(r.NoVerdict) > 0:
 			return replay.Inconclusive
-		case r.New() > 0:
+		case slices.ContainsFunc(r.Findings, func(f search.Finding) bool { return fails(&f, gate) }):
 			v = replay.Failed
 		}
 	}
 	return v
+}
+
+// fails reports whether a finding is new, proven, and bad enough for a gate.
+func fails(f *search.Finding, gate consequence.Level) bool {
+	return f.Known == nil && f.Doubt == "" && f.Graded().Reaches(gate)
 }
 
 // StoppedBy says for a summary what has ended a search early, or returns "".

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/report/page"
@@ -57,9 +57,10 @@ func (r *Result) Overview() *overview.Search {
 
 func (r *Result) overviewFinding(f finding.Finding) overview.Finding {
 	out := overview.Finding{
-		Number: f.Number, ID: f.ID, Title: f.Title, Rank: f.Rank.String(), Severe: f.Rank >= healing.UntilRestart,
+		Number: f.Number, ID: f.ID, Title: f.Title,
+		Rank: f.Consequence.String(), Severe: f.Consequence >= consequence.Drift, Minor: f.Consequence == consequence.Minor,
 		Doubt: f.Doubt, Remedy: f.Remedy, Known: f.Known, Inconclusive: f.Inconclusive, Check: f.Check,
-		Trigger: f.Trigger, Effect: f.Effect, Cause: f.Cause, Notes: f.Notes, Replay: f.Replay, Also: f.Also, Details: f.Details,
+		Trigger: f.Trigger, Effect: f.EffectLines(), Cause: f.Cause, Notes: f.Notes, Replay: f.Replay, Also: f.Also, Details: f.Details,
 	}
 	if f.Source != nil {
 		out.Source = widen(f.Source)

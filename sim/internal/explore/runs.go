@@ -58,7 +58,7 @@ func inconclusiveRuns(faultFree report.Result, found *search.Report) (all []page
 	return all
 }
 
-// Describe adds the search's analysis to the run of a finding. A known or doubtful finding is
+// Describe adds the search's analysis to the run of a finding. A finding that does not fail the search is
 // marked as expected, so that the report files agree with the exit code.
 func (s *Session) Describe(r *report.Result, found *search.Report, f *search.Finding) {
 	r.Scenario += ", " + f.ID
@@ -67,7 +67,7 @@ func (s *Session) Describe(r *report.Result, found *search.Report, f *search.Fin
 	r.CodeFile, r.CodeLine = found.Line(f)
 	r.Replay = cmp.Or(found.ReplayCommand(f), found.View(f).Elsewhere)
 	r.Verdict, r.Expected, r.Unexpected = report.Fail, report.Pass, f.Summary()
-	if f.Known != nil || f.Doubt != "" {
+	if !fails(f, s.FailOn) {
 		r.Expected, r.Unexpected = report.Fail, ""
 	} else if s.Baseline != "" {
 		r.Unexpected = "new: " + r.Unexpected

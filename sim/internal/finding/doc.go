@@ -7,7 +7,8 @@
 //     (Source).
 //   - narrate writes an Account, which supplies the Title ("Widget a gets one Pod too many"), the Trigger
 //     ("the operator sees the new Pod a-x7k2p 5 s late"), the Effect and the Cause.
-//   - healing finds out whether a wrong state corrects itself, which decides the Rank.
+//   - healing finds out whether a wrong state corrects itself (Lasts), and consequence what the failure does
+//     to the users of the operator (Consequence).
 //   - baseline compares the findings with the file of accepted ones (Known), and saved indexes them, so
 //     that "vmreplay run ID" works (Replay).
 //

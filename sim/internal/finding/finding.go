@@ -2,8 +2,10 @@ package finding
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 )
 
@@ -16,11 +18,17 @@ type Finding struct {
 	ID string
 	// Title names the object and what goes wrong.
 	Title string
-	Rank  healing.Rank
+	// Consequence is the rank that people see. Rank orders the findings of one consequence by how long they last.
+	Consequence consequence.Level
+	Rank        healing.Rank
 	// Trigger lists the user's actions and the faults that the failure needs. It is empty if there is none.
 	Trigger []string
 	// Effect says what is wrong in the cluster, and Cause what the operator does to get there.
 	Effect, Cause []string
+	// Lasts says how long the effect lasts, or is empty.
+	Lasts string
+	// Affects lists the other fields, kinds or permissions that the mistake affects.
+	Affects []string
 	// Source is the line to look at, or nil.
 	Source *Excerpt
 	// Notes are assumptions that the finding depends on, and what the baseline file says about it.
@@ -89,11 +97,34 @@ func (f *Finding) standing() string {
 	case f.Inconclusive:
 		return "inconclusive"
 	case f.Known:
-		return strings.TrimSuffix("known, "+f.Rank.String(), ", ")
+		return strings.TrimSuffix("known, "+f.Consequence.String(), ", ")
 	case f.Doubt != "":
 		return "doubtful"
 	}
-	return f.Rank.String()
+	return f.Consequence.String()
+}
+
+// EffectLines returns the effect, followed by how long it lasts.
+func (f *Finding) EffectLines() []string {
+	if f.Lasts == "" {
+		return f.Effect
+	}
+	return append(slices.Clone(f.Effect), f.Lasts)
+}
+
+// affected names as many of the other affected fields as fit into width columns, and counts the rest. It returns ""
+// if there are none.
+func (f *Finding) affected(width int) (line string) {
+	for n := range f.Affects {
+		longer := oneLine("also affects " + strings.Join(f.Affects[:n+1], ", "))
+		if more := len(f.Affects) - n - 1; more > 0 {
+			longer += fmt.Sprintf(" and %d more", more)
+		}
+		if n == 0 || columns(longer) <= width {
+			line = longer
+		}
+	}
+	return clip(line, width)
 }
 
 // notes returns the doubt and the notes.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 )
 
@@ -27,14 +28,17 @@ func sourceFile(t *testing.T, text string) string {
 func TestText(t *testing.T) {
 	t.Chdir(filepath.Dir(sourceFile(t, createCode)))
 	f := Finding{
-		Number: 1, ID: "3f9a12c4", Title: `TestRun sample stays "initialized"`, Rank: healing.NeverRecovers,
+		Number: 1, ID: "3f9a12c4", Title: `TestRun sample stays "initialized"`, Consequence: consequence.Drift,
+		Lasts: "the state never recovers", Affects: []string{"Job spec.parallelism", "Job spec.suspend"},
 		Trigger: []string{"creating Job sample-4 fails once with 500"}, Effect: []string{"Job sample-4 is missing"},
 		Cause: []string{"the retry returns without an error"}, Source: Quote("create.go", 6, "(*R).create"),
 		Replay: "vmreplay run 3f9a12c4", Also: []string{"when it crashes"}, Details: []string{"a call stack"},
 	}
-	want := `1. TestRun sample stays "initialized"                                      never recovers   3f9a12c4
+	want := `1. TestRun sample stays "initialized"                                               drift   3f9a12c4
    Trigger  creating Job sample-4 fails once with 500
    Effect   Job sample-4 is missing
+            the state never recovers
+            also affects Job spec.parallelism, Job spec.suspend
    Cause    the retry returns without an error
             create.go:6 in (*R).create
               4 | if exists(job) {
@@ -49,11 +53,48 @@ func TestText(t *testing.T) {
 	}
 }
 
+func TestAffectedFieldsTakeOneLine(t *testing.T) {
+	f := Finding{ID: "a", Effect: []string{"it is old"}, Lasts: "it stays", Affects: []string{"spec.instances", "spec.resources", "spec.storage"}}
+	if text := f.Render(Layout{Width: 52}); !strings.Contains(text, " also affects spec.instances and 2 more\n") {
+		t.Errorf("want the fields that fit, and the number of the others:\n%s", text)
+	}
+	if text := f.Markdown(); !strings.Contains(text, "**Effect:** it is old; it stays; also affects spec.instances, spec.resources, spec.storage\n") {
+		t.Errorf("want all fields after the effect:\n%s", text)
+	}
+}
+
+func TestMinorFindingsTakeOneLine(t *testing.T) {
+	f := Finding{Number: 1, ID: "3f9a12c4", Title: "Service shop is left behind after the WebApp changes", Consequence: consequence.Minor}
+	if got, want := f.Render(Layout{Width: 50, FoldMinor: true}), "1. Service shop is left behind …  minor   3f9a12c4\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	for _, verbose := range []bool{false, true} {
+		l := Layout{FoldMinor: true, Verbose: verbose}
+		var markdown strings.Builder
+		if err := Summarize([]Search{{Findings: []Finding{f}}}).WriteMarkdownAs(&markdown, l); err != nil {
+			t.Fatal(err)
+		}
+		for _, text := range []string{f.Render(l), markdown.String()} {
+			if strings.Contains(text, "Trigger") != verbose || !strings.Contains(text, "minor") {
+				t.Errorf("verbose is %t, got\n%s", verbose, text)
+			}
+		}
+	}
+}
+
+func TestSARIFLevelFollowsTheConsequence(t *testing.T) {
+	for level, want := range map[consequence.Level]string{consequence.Minor: "note", consequence.WrongStatus: "warning", consequence.Drift: "error", consequence.Outage: "error"} {
+		if r := sarifResults(t, Finding{ID: "a", Consequence: consequence.Minor}, Finding{ID: "a", Consequence: level}); len(r) != 1 || r[0].Level != want {
+			t.Errorf("%s: got %+v, want one %s", level, r, want)
+		}
+	}
+}
+
 // filledWith returns a finding that has a text in every place that the code under test can reach.
 func filledWith(text string) *Finding {
 	many := slices.Repeat([]string{text}, 40)
 	return &Finding{
-		Number: 1234, ID: "3f9a12c4", Title: text, Rank: healing.Violates, Known: true, Doubt: text, Remedy: text, Scenario: text,
+		Number: 1234, ID: "3f9a12c4", Title: text, Consequence: consequence.WrongStatus, Lasts: text, Affects: many, Known: true, Doubt: text, Remedy: text, Scenario: text,
 		Trigger: many, Effect: many, Cause: many, Notes: many, Replay: "vmreplay run 3f9a12c4",
 		Source: &Excerpt{File: text, Line: 12345, Function: text, Lines: []SourceLine{{12344, text}, {12345, text}}},
 	}
@@ -189,17 +230,17 @@ func TestQuoteShowsNoWrongLine(t *testing.T) {
 func TestSummary(t *testing.T) {
 	s := Summarize([]Search{
 		{Schedules: 3, Findings: []Finding{
-			{Number: 1, ID: "a", Title: "Doubt", Rank: healing.DataLoss, Doubt: "a sidecar", Remedy: "run it"},
-			{Number: 2, ID: "b", Title: "Mild", Rank: healing.Wasteful},
-			{ID: "c", Title: "Accepted", Rank: healing.DataLoss, Known: true},
+			{Number: 1, ID: "a", Title: "Doubt", Consequence: consequence.Outage, Doubt: "a sidecar", Remedy: "run it"},
+			{Number: 2, ID: "b", Title: "Mild", Consequence: consequence.Minor, Rank: healing.NeverRecovers},
+			{ID: "c", Title: "Accepted", Consequence: consequence.Outage, Known: true},
 		}},
-		{Schedules: 4, Findings: []Finding{{ID: "b", Title: "Mild", Rank: healing.Wasteful, Known: true}, {ID: "d", Title: "Bad", Rank: healing.NeverRecovers, Replay: ReplayByID("d")}}},
+		{Schedules: 4, Findings: []Finding{{ID: "b", Title: "Mild", Consequence: consequence.Minor, Known: true}, {ID: "d", Title: "Bad", Consequence: consequence.Drift, Rank: healing.UntilResync, Replay: ReplayByID("d")}}},
 	})
 	s.SuggestReplay(true)
 	want := `done       2 new findings, 1 known, 1 doubtful (2 scenarios, 7 schedules)
-  3. Bad                                                      never recovers   d
-  2. Mild                                                           wasteful   b
-  4. Accepted                                               known, data loss   c
+  3. Bad                                                               drift   d
+  2. Mild                                                              minor   b
+  4. Accepted                                                  known, outage   c
 doubtful   these may be due to what the simulation lacks, and fail no gate
   1. Doubt                                                          doubtful   a
      needs a sidecar

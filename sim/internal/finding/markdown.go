@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -36,20 +37,22 @@ func (f *Finding) Markdown() string {
 	if f.ID != "" {
 		b.WriteString(strings.TrimPrefix(markdownf("%s, `%s`\n\n", f.standing(), f.ID), ", "))
 	}
-	section := func(label string, items []string) {
+	section := func(label string, items []string, always ...string) {
 		if len(items) > maxItems {
 			items = append(slices.Clone(items[:maxItems]), ellipsis)
 		}
 		var texts []string
-		for _, item := range items {
-			texts = append(texts, markdownf("%s", item))
+		for _, item := range slices.Concat(items, always) {
+			if item != "" {
+				texts = append(texts, markdownf("%s", item))
+			}
 		}
 		if len(texts) > 0 {
 			fmt.Fprintf(&b, "**%s:** %s\n\n", label, strings.Join(texts, "; "))
 		}
 	}
 	section("Trigger", f.trigger())
-	section("Effect", f.Effect)
+	section("Effect", f.Effect, f.Lasts, f.affected(maxItemColumns))
 	section("Cause", f.Cause)
 	if f.Source != nil {
 		b.WriteString(fenced("text", f.Source.lines(maxItemColumns)...) + "\n")
@@ -73,8 +76,11 @@ func fenced(language string, lines ...string) string {
 }
 
 // WriteMarkdown writes the summary for a pull request: at most ten lines on what is new, gone and known,
-// then the worst new findings in full, and the first line of each section.
-func (s *Summary) WriteMarkdown(w io.Writer) error {
+// then the worst new findings in full unless they are minor, and the first line of each section.
+func (s *Summary) WriteMarkdown(w io.Writer) error { return s.WriteMarkdownAs(w, Layout{}) }
+
+// WriteMarkdownAs is like WriteMarkdown. With a verbose layout, it also writes minor findings in full.
+func (s *Summary) WriteMarkdownAs(w io.Writer, l Layout) error {
 	var fresh, inconclusive, doubtful, known, gone, unevaluated, full []string
 	for i := range s.Findings {
 		switch f := &s.Findings[i]; {
@@ -84,7 +90,7 @@ func (s *Summary) WriteMarkdown(w io.Writer) error {
 			doubtful = append(doubtful, f.item("doubtful")+f.markdownDoubt())
 		default:
 			fresh = append(fresh, f.item("**new**"))
-			if len(full) < maxFullFindings {
+			if len(full) < maxFullFindings && (l.Verbose || f.Consequence != consequence.Minor) {
 				full = append(full, "\n"+f.Markdown())
 			}
 		}
@@ -139,7 +145,7 @@ func (s Section) markdown() string {
 
 // item returns the finding as an item of a list. state is Markdown.
 func (f *Finding) item(state string) string {
-	rank := strings.TrimPrefix(f.Rank.String()+", ", ", ")
+	rank := strings.TrimPrefix(f.Consequence.String()+", ", ", ")
 	return "- " + state + markdownf(" in %s: %s (", f.Scenario, f.heading()) + rank + markdownf("`%s`)", f.ID)
 }
 

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/util/repopath"
 )
 
@@ -17,17 +18,17 @@ import (
 // alert when its result is missing.
 func WriteSARIF(w io.Writer, searches []Search) error {
 	rules, results := []any{}, []map[string]any{}
-	index := map[string]int{}
+	index, shown := map[string]int{}, map[string]*Finding{}
 	for _, s := range searches {
 		for i := range s.Findings {
 			f := &s.Findings[i]
 			at, seen := index[f.ID]
 			switch {
 			case !seen:
-				index[f.ID] = len(results)
+				index[f.ID], shown[f.ID] = len(results), f
 				rules, results = append(rules, f.rule()), append(results, f.result(&s))
-			case f.Fails() && results[at]["level"] != "error":
-				results[at] = f.result(&s)
+			case f.Fails() && (!shown[f.ID].Fails() || f.Consequence > shown[f.ID].Consequence):
+				results[at], shown[f.ID] = f.result(&s), f
 			}
 		}
 	}
@@ -47,12 +48,21 @@ func (f *Finding) rule() any {
 	}
 }
 
+// level returns the SARIF level of the finding.
+func (f *Finding) level() string {
+	switch {
+	case !f.Fails() || f.Consequence == consequence.Minor:
+		return "note"
+	case f.Consequence == consequence.WrongStatus:
+		return "warning"
+	}
+	return "error"
+}
+
 func (f *Finding) result(s *Search) map[string]any {
-	level, state := "error", "new"
+	state := "new"
 	if f.Known {
-		level, state = "note", "unchanged"
-	} else if f.Doubt != "" {
-		level = "note"
+		state = "unchanged"
 	}
 	portable := *f
 	portable.Number, portable.Replay = 0, f.portableReplay()
@@ -71,7 +81,7 @@ func (f *Finding) result(s *Search) map[string]any {
 		}})
 	}
 	result := map[string]any{
-		"ruleId": f.ID, "level": level, "baselineState": state,
+		"ruleId": f.ID, "level": f.level(), "baselineState": state,
 		"message":   message,
 		"locations": locations[:1], "relatedLocations": locations,
 		// GitHub matches alerts by primaryLocationLineHash only.

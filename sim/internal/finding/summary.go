@@ -108,7 +108,7 @@ func compare(a, b *Finding) int {
 		}
 		return 2
 	}
-	return cmp.Or(cmp.Compare(class(a), class(b)), cmp.Compare(b.Rank, a.Rank), cmp.Compare(a.Number, b.Number))
+	return cmp.Or(cmp.Compare(class(a), class(b)), cmp.Compare(b.Consequence, a.Consequence), cmp.Compare(b.Rank, a.Rank), cmp.Compare(a.Number, b.Number))
 }
 
 // gaps describes what the search did not exercise.
@@ -209,6 +209,8 @@ func (s *Summary) Render(l Layout) string {
 			for _, way := range f.Also {
 				text += indented("also " + way)
 			}
+		} else if affected := f.affected(l.columns() - 5); affected != "" {
+			text += indented(affected)
 		}
 	}
 	for i := range s.Searches {

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -25,6 +26,7 @@ const (
 	minColumns      = 30
 	minTitleColumns = 40
 	maxTitleLines   = 2
+	maxLastsLines   = 2
 )
 
 // A Layout says how much of a finding a terminal shows.
@@ -33,6 +35,8 @@ type Layout struct {
 	Width int
 	// Verbose shows everything, in any number of lines.
 	Verbose bool
+	// FoldMinor shows only the first line of a minor finding, unless Verbose is set.
+	FoldMinor bool
 }
 
 func (l Layout) columns() int { return min(max(cmp.Or(l.Width, MaxColumns), minColumns), MaxColumns) }
@@ -50,6 +54,9 @@ func (f *Finding) Text() string { return f.Render(Layout{}) }
 
 // Render renders the finding for a terminal.
 func (f *Finding) Render(l Layout) string {
+	if l.FoldMinor && !l.Verbose && f.Consequence == consequence.Minor {
+		return f.line(l.columns()) + "\n"
+	}
 	width := l.columns() - labelColumns
 	prose := func(texts ...string) (lines []string) {
 		for _, text := range texts {
@@ -57,9 +64,13 @@ func (f *Finding) Render(l Layout) string {
 		}
 		return lines
 	}
+	extent := limit(prose(f.Lasts), maxLastsLines, width)
+	if affected := f.affected(width); affected != "" && !l.Verbose { // the section Also has all fields
+		extent = append(extent, affected)
+	}
 	sections := []section{
 		{label: "Trigger", prose: prose(f.trigger()...), weight: 3},
-		{label: "Effect", prose: prose(f.Effect...), weight: 3},
+		{label: "Effect", prose: prose(f.Effect...), fixed: extent, weight: 3},
 		{label: "Cause", prose: prose(f.Cause...), fixed: f.Source.lines(width), weight: 4},
 		{label: "Note", prose: prose(f.notes()...), weight: 2},
 	}
@@ -86,9 +97,21 @@ func (f *Finding) details() []string {
 	return append([]string{"scenario " + f.Scenario + ", check " + f.Check}, f.Details...)
 }
 
+// tail returns the rank and the ID.
+func (f *Finding) tail() string {
+	return strings.TrimSpace(f.standing() + "   " + clip(oneLine(f.ID), minColumns/2))
+}
+
+// line is like head, but cuts the title so that one line holds everything.
+func (f *Finding) line(width int) string {
+	room := max(width-columns(f.tail())-2, 1)
+	title := clip(oneLine(f.heading()), room)
+	return title + strings.Repeat(" ", max(room-columns(title), 0)+2) + f.tail()
+}
+
 // head returns the title, with the rank and the ID at the right margin.
 func (f *Finding) head(width int) []string {
-	tail := strings.TrimSpace(f.standing() + "   " + clip(oneLine(f.ID), minColumns/2))
+	tail := f.tail()
 	room := width - columns(tail) - 2
 	if room < minTitleColumns {
 		return append(limit(wrap(f.heading(), width, "   "), maxTitleLines, width), clip("   "+tail, width))

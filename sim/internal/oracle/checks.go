@@ -17,8 +17,16 @@ const (
 	SameEnd = "same-end"
 )
 
-// GrowthEnds is the name of the general check that the number of objects stops growing.
-const GrowthEnds = "growth-ends"
+// These are the names of general checks.
+const (
+	// GrowthEnds checks that the number of objects stops growing.
+	GrowthEnds = "growth-ends"
+	// LoopsEnd checks that the operator stops writing, and FlappingEnds that no object keeps returning to an earlier state.
+	LoopsEnd     = "loops-end"
+	FlappingEnds = "flapping-ends"
+	// ComplaintsEnd checks that no status keeps reporting an existing object as missing.
+	ComplaintsEnd = "complaints-end"
+)
 
 // Checks holds the expectations that were derived from a scenario's reference runs (its runs without
 // faults). The zero value yields only the general checks, which apply to any operator.
@@ -57,12 +65,12 @@ func (c *Checks) general(timing Timing) []map[string]any {
 	}
 	all := []map[string]any{
 		{"name": "deletions-end", "deletionsComplete": "2m"},
-		{"name": "complaints-end", "noStaleNotFound": "2m"},
+		{"name": ComplaintsEnd, "noStaleNotFound": "2m"},
 	}
 	if !timing.Periodic && !timing.Scheduled { // skip these checks for a cron schedule, which keeps causing new objects and writes
 		all = append(all,
-			map[string]any{"name": "flapping-ends", "noFlapping": "90s"},
-			map[string]any{"name": "loops-end", "noWriteLoop": "90s"},
+			map[string]any{"name": FlappingEnds, "noFlapping": "90s"},
+			map[string]any{"name": LoopsEnd, "noWriteLoop": "90s"},
 			map[string]any{"name": GrowthEnds, "noGrowth": growth},
 		)
 	}

@@ -29,7 +29,7 @@ type Hazard struct {
 func (t *Triage) ReportHazard(h *Hazard) {
 	about := t.FaultFreeReport(upgrade.Name, t.Subject.CRDFile(h.Object.Kind))
 	f := &search.Finding{
-		ID: h.ID(), Cause: search.Cause{Check: string(h.Type), Why: h.Field}, Rank: h.Rank, Runs: 1, Until: "0s",
+		ID: h.ID(), Cause: search.Cause{Check: string(h.Type), Why: h.Field}, Rank: h.Rank, Consequence: h.consequence(), Runs: 1, Until: "0s",
 		Story: h.Trigger, Message: strings.Join(h.Effect, "\n"), Schedule: fault.Schedule{}, Why: []string{}, Code: search.Code{},
 		Replay: h.Command, Account: finding.Account{Title: h.Title, Effect: h.Effect, Conduct: h.Cause},
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
@@ -54,6 +55,8 @@ func (t *Triage) ReportOwn(about *search.Report, r *sim.Result, recorded bool) {
 		f.Notes = []string{"this is a saved finding; if the operator's new behavior is intended, update or delete the file"}
 	} else if recorded {
 		f.Notes = []string{"the operator no longer behaves as init recorded in this file; if that is intended, run vmreplay init and commit the result"}
+	} else if f.Consequence <= consequence.Minor { // the user wrote the check
+		f.Consequence = consequence.Drift
 	}
 	g, isNew := t.Findings.add(about, f, m)
 	if isNew {

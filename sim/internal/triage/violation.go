@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
@@ -101,6 +102,7 @@ func faultFreeFinding(v *Violation) *search.Finding {
 	}
 	d := rootcause.Diagnose(failure)
 	f.Diagnosis, f.Marked, f.Rank = &d, d.Mark, d.Rank
+	f.Consequence = consequence.Of(r, c.Name, d.Rank, v.Healing)
 	identify(f, f.Cause.ID())
 	if c.Name == check.TimelineHappens { // the user's action failed, not the operator's code
 		return f

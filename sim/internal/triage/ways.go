@@ -29,8 +29,10 @@ func wayOf(f *search.Finding) way {
 	return w
 }
 
-// addWay records a failure that is merged into g, if its check, its type of fault or what it affects is new.
+// addWay records a failure that is merged into g, if its check, its type of fault or what it affects is new. The
+// finding takes the worst consequence of its failures.
 func (g *Group) addWay(r *search.Report, f *search.Finding) {
+	g.finding.Consequence = max(g.finding.Consequence, f.Consequence)
 	w := wayOf(f)
 	if g.ways[w] {
 		return

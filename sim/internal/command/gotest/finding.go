@@ -3,6 +3,8 @@ package gotest
 import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -26,6 +28,7 @@ func (t *Test) findings(r *sim.Result) (all []*finding.Finding) {
 		if failure.Check = c; failure.Run.Status == sim.Judged && failure.Run.Trace.Hash == r.Trace.Hash {
 			d := rootcause.Diagnose(failure)
 			f.Marked, f.Rank = d.Mark, d.Rank
+			f.Consequence = consequence.Of(r, c.Name, d.Rank, healing.Healing{})
 		}
 		f.Account.Number = len(all) + 1
 		all = append(all, about.View(&f))

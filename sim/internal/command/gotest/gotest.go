@@ -207,7 +207,7 @@ func (t *Test) search(s *sim.Story, source story.Source) (replay.Verdict, error)
 	for _, f := range slices.Concat(shown.Findings, shown.Inconclusive) {
 		fmt.Fprint(t.Log, f.Render(t.layout()))
 	}
-	return explore.VerdictOf([]*search.Report{found}), unsaved
+	return explore.VerdictOf([]*search.Report{found}, 0), unsaved
 }
 
 func (t *Test) layout() finding.Layout { return finding.Layout{Verbose: t.Verbose} }

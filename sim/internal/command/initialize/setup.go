@@ -20,6 +20,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
@@ -65,6 +66,7 @@ func setupOf(p *pipeline.Pipeline, baseline string) *Setup {
 	if p.Options.RBAC == prepare.RBACOn || p.Options.RBAC == prepare.RBACOff {
 		args = append(args, "--rbac", p.Options.RBAC)
 	}
+	args = append(args, "--fail-on", consequence.WrongStatus.String()) // every rank but minor
 	root, module := finding.RepositoryRoot(dir), discover.ModuleOf(filepath.Join(dir, p.Subject.Operator.Programs[0].Dir))
 	return &Setup{
 		Command: "vmreplay try" + plan.ShellArgs(args), Dir: sim.SeenFrom(root, dir),

@@ -27,9 +27,9 @@ type Finding struct {
 	Number int
 	// ID is the Cause of the run that shows the finding. It is empty for an inconclusive run.
 	ID, Title string
-	// Rank describes the effect in a few words. Severe reports that the effect does not end by itself.
-	Rank   string
-	Severe bool
+	// Rank names the consequence. Severe reports that it is an outage or drift, and Minor that it is minor.
+	Rank          string
+	Severe, Minor bool
 	// Doubt names what the simulation lacks to prove the finding, or is empty. Remedy says how to settle the doubt.
 	Doubt, Remedy       string
 	Known, Inconclusive bool

@@ -12,6 +12,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
@@ -37,6 +38,9 @@ const (
 func header(path string, body []byte) string {
 	return fmt.Sprintf("%s%s%.4x%s", commentStart(path), headerStart, sha256.Sum256(body), headerEnd)
 }
+
+// IsHeader reports whether a line is the comment that Write adds.
+func IsHeader(line string) bool { return strings.Contains(line, headerStart) }
 
 func commentStart(path string) string {
 	if filepath.Ext(path) == ".go" {

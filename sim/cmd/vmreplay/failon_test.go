@@ -1,0 +1,53 @@
+package main
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// reportWith writes the report of a search with one finding, and returns its path.
+func reportWith(t *testing.T, f search.Finding) string {
+	t.Helper()
+	f.ID, f.Cause.Check, f.Runs, f.Until = "3f9a12c4", "same-end", 1, "1m0s"
+	f.Schedule, f.Story, f.Why, f.Code = fault.Schedule{}, []string{}, []string{}, search.Code{}
+	r := explore.SingleRun("web", "web.yaml", "none", 1)
+	r.Findings = []search.Finding{f}
+	var text strings.Builder
+	if err := report.WriteJSON(&text, []*search.Report{r}); err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	write(t, dir, map[string]string{"report.json": text.String()})
+	return filepath.Join(dir, "report.json")
+}
+
+func TestFailOn(t *testing.T) {
+	minor := reportWith(t, search.Finding{Consequence: consequence.Minor, Rank: healing.NeverRecovers})
+	if out := expect(t, []string{"merge", minor}, exitFailed, "minor   3f9a12c4"); strings.Contains(out, "Trigger") {
+		t.Errorf("want one line for a minor finding, got\n%s", out)
+	}
+	expect(t, []string{"merge", minor, "--verbose"}, exitFailed, "Trigger", "the state never recovers")
+	expect(t, []string{"merge", minor, "--fail-on", "minor"}, exitFailed)
+	expect(t, []string{"merge", minor, "--fail-on", "wrong-status"}, exitOK, "lets 1 new finding of a lower rank pass")
+
+	earlier := reportWith(t, search.Finding{Rank: healing.UntilRestart})
+	expect(t, []string{"merge", earlier, "--fail-on", "drift"}, exitFailed, "drift   3f9a12c4")
+	expect(t, []string{"merge", earlier, "--fail-on", "outage"}, exitOK)
+	expect(t, []string{"merge", reportWith(t, search.Finding{}), "--fail-on", "outage"}, exitFailed)
+}
+
+func TestFailOnWithBadInput(t *testing.T) {
+	for _, command := range []string{"try", "diff", "merge", "explore"} {
+		expect(t, []string{command, "x", "--fail-on", "severe"}, exitBadInput, "--fail-on", `outage, drift, wrong-status or minor, found "severe"`)
+	}
+	expect(t, []string{"explore", "x", "--first", "--fail-on", "drift"}, exitBadInput, "leave out one of the two")
+	expect(t, []string{"try", "--shard", "1/2", "--fail-on", "drift"}, exitBadInput, "--fail-on: a shard reports no findings")
+}

@@ -1,0 +1,175 @@
+package consequence
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state/statetest"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+const (
+	ofSite  = "metadata: {ownerReferences: [{uid: site}]}"
+	ready   = "status: {phase: Running, conditions: [{type: Ready, status: 'True'}]}"
+	unready = "status: {phase: Pending, conditions: [{type: Ready, status: 'False'}]}"
+	// working is a Site with one ready pod behind a Service.
+	working = engine.User + " Site shop metadata: {uid: site}" +
+		"| operator Deployment shop metadata: {uid: web, ownerReferences: [{uid: site}]}, spec: {template: {}}" +
+		"| cluster ReplicaSet shop metadata: {uid: old, ownerReferences: [{uid: web}]}" +
+		"| cluster Pod shop metadata: {labels: {app: shop}, ownerReferences: [{uid: old}]}, " + ready +
+		"| operator Service shop " + ofSite + ", spec: {selector: {app: shop}}" +
+		"| operator ConfigMap shop " + ofSite
+	newPod = "| cluster ReplicaSet next metadata: {uid: new, ownerReferences: [{uid: web}]}" +
+		"| cluster Pod next metadata: {ownerReferences: [{uid: new}]}, " + unready
+)
+
+// runOf returns a run in which the Site works, and then some writes happen. The field gone deletes an object.
+func runOf(t *testing.T, writes string) *sim.Result {
+	t.Helper()
+	trace := statetest.Trace(t, working+writes)
+	for i := range trace.Steps {
+		s := &trace.Steps[i]
+		s.At, s.Point.Kind, s.Point.N = time.Duration(i)*time.Second, s.Changes[0].Ref.Kind, i
+		if s.Changes[0].After.Content()["gone"] == true {
+			s.Changes[0].After, s.Point.Verb = nil, "delete"
+		}
+	}
+	return &sim.Result{Trace: trace, Story: &sim.Story{Controllers: []story.Controller{{Name: "operator"}}}}
+}
+
+// differs returns a difference in the object "KIND NAME".
+func differs(object, field string, change oracle.Change) oracle.Difference {
+	kind, name, _ := strings.Cut(object, " ")
+	return oracle.Difference{Object: engine.Ref{Kind: kind, Name: name}, Field: field, Change: change}
+}
+
+func TestViolations(t *testing.T) {
+	type all = []oracle.Difference
+	const edits, deleted = oracle.PathIndependent, "| " + engine.User
+	relabelled := differs("Pod shop", "metadata.labels.app", oracle.Changed)
+	relabelled.Expected = "shop"
+	leftover, status := differs("Service shop", "", oracle.Extra), differs("Site shop", "status.phase", oracle.Changed)
+	config, recreated := differs("ConfigMap shop", "", oracle.Missing), differs("ConfigMap shop", "", oracle.Recreated)
+	for _, test := range []struct {
+		name, oracle, writes string
+		differences          all
+		heals                healing.Way
+		want                 Level
+	}{
+		{"a leftover that goes with its owner", edits, "", all{leftover}, healing.Never, Minor},
+		{"a public load balancer stays", edits, "| operator Service shop spec: {type: LoadBalancer}", all{leftover}, healing.Never, Drift},
+		{"a workload stays", edits, "", all{differs("Deployment shop", "", oracle.Extra)}, healing.Never, Drift},
+		{"an idle custom resource stays", edits, "| operator Site old " + ofSite, all{differs("Site old", "", oracle.Extra)}, healing.Never, Minor},
+		{"a route stays", edits, "| operator Site old spec: {parentRefs: [{name: public}]}, " + ofSite, all{differs("Site old", "", oracle.Extra)}, healing.Never, Drift},
+		{"a leftover outlives its owner", oracle.CleansUp, deleted + " Site shop gone: true", all{leftover}, healing.Never, Drift},
+		{"the worst difference counts", edits, "", all{leftover, status}, healing.Never, WrongStatus},
+		{"a field is not updated", edits, "", all{differs("Service shop", "spec.type", oracle.Changed)}, healing.Never, Drift},
+		{"a replica is not added", edits, "", all{differs("Pod second", "", oracle.Missing)}, healing.Never, Drift},
+		{"a selector still matches", edits, "", all{differs("Service shop", "spec.selector.tier", oracle.Missing)}, healing.Never, Drift},
+		{"a selector matches no pod", edits, "| operator Pod shop metadata: {labels: {app: other}}", all{differs("Service shop", "spec.selector.app", oracle.Changed)}, healing.Never, Outage},
+		{"a pod leaves its Service", edits, "| operator Pod shop metadata: {labels: {app: other}}", all{relabelled}, healing.Never, Outage},
+		{"a rollout is stuck beside a ready pod", oracle.Recovers, newPod, all{differs("Pod next", "", oracle.Stuck)}, healing.Never, Drift},
+		{"the only pod is stuck", oracle.Recovers, "| cluster Pod shop " + unready, all{differs("Pod shop", "", oracle.Stuck)}, healing.Never, Outage},
+		{"a claim is gone", edits, "| operator PersistentVolumeClaim data | operator PersistentVolumeClaim data gone: true", all{differs("PersistentVolumeClaim data", "", oracle.Missing)}, healing.Never, Outage},
+		{"a restart restores a child", oracle.Repairs, deleted + " ConfigMap shop gone: true", all{config}, healing.AtRestart, Minor},
+		{"nothing restores a child", oracle.Repairs, deleted + " ConfigMap shop gone: true", all{config}, healing.Never, Drift},
+		{"nobody has tried to restore a child", oracle.Repairs, deleted + " ConfigMap shop gone: true", all{config}, "", Unknown},
+		{"the Service is gone until a restart", oracle.Repairs, deleted + " Service shop gone: true", all{differs("Service shop", "", oracle.Missing)}, healing.AtRestart, Outage},
+		{"the workload is gone until a restart", oracle.Repairs, deleted + " Deployment shop gone: true", all{differs("Deployment shop", "", oracle.Missing)}, healing.AtRestart, Outage},
+		{"a lost wake-up after an edit", edits, "", all{differs("ConfigMap shop", "data.a", oracle.Changed)}, healing.AtRestart, Drift},
+		{"a restart has work left", oracle.RestartChangesNothing, "", all{leftover}, healing.AtRestart, Drift},
+		{"a child comes back during a deletion", oracle.CleansUp, deleted + " Site shop gone: true", all{recreated}, "", Minor},
+		{"a child keeps a deletion from ending", oracle.CleansUp, deleted + " Site shop metadata: {deletionTimestamp: now}", all{recreated}, "", Drift},
+		{"the status lies", oracle.StatusIsTrue, "| cluster Pod shop " + unready, all{status}, healing.Never, WrongStatus},
+		{"a fresh object never works", oracle.AdmittedWorks, "", all{differs("Site shop", "", "fails-for-ever")}, healing.Never, Outage},
+	} {
+		run := runOf(t, test.writes)
+		run.Violations = []oracle.Violation{{Check: test.oracle, Oracle: test.oracle, Differences: test.differences}, {Check: "mine", Oracle: test.oracle, Differences: test.differences}}
+		if got := Of(run, test.oracle, healing.Violates, healing.Healing{Way: test.heals}); got != test.want {
+			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
+		}
+		if got := Of(run, "mine", healing.Violates, healing.Healing{Way: test.heals}); got == Minor {
+			t.Errorf("%s: got %q for the check of a user", test.name, got)
+		}
+	}
+}
+
+func TestOtherChecks(t *testing.T) {
+	const second = "| operator ConfigMap second"
+	for _, test := range []struct {
+		check, writes string
+		want          Level
+	}{
+		{check.NoPanic, "", Outage},
+		{check.NoLeak, "", Minor},
+		{oracle.LoopsEnd, "", Minor},
+		{oracle.FlappingEnds, "", WrongStatus},
+		{oracle.LoopsEnd, "| operator Deployment shop metadata: {generation: 40}", Drift},
+		{check.HotLoop, "| cluster Pod shop " + unready, Drift},
+		{oracle.NoMoreThanNeeded, second, Drift},
+		{oracle.NoMoreThanNeeded, second + second + " gone: true", Minor},
+		{oracle.NoMoreThanNeeded, second + "| " + engine.User + " Site shop gone: true" + second + " gone: true", Drift},
+		{"my-write-loop", "", Drift},
+	} {
+		run := runOf(t, test.writes)
+		steps := run.Trace.Steps
+		run.Checks = []check.Result{{Name: test.check, After: steps[min(strings.Count(working, "|")+1, len(steps)-1)].Point}}
+		if got := Of(run, test.check, healing.Wasteful, healing.Healing{}); got != test.want {
+			t.Errorf("%s after %q: got %q, want %q", test.check, test.writes, got, test.want)
+		}
+	}
+	if got := Of(runOf(t, ""), "mine", healing.DataLoss, healing.Healing{}); got != Outage {
+		t.Errorf("got %q for lost data, want an outage", got)
+	}
+}
+
+func TestDenials(t *testing.T) {
+	for resource, want := range map[string]Level{"events": WrongStatus, "configmaps": Drift} {
+		run := runOf(t, "")
+		run.Denials = make([]sim.Denial, 1)
+		run.Denials[0].Permission.Resource = resource
+		if got := Of(run, check.NoForbidden, healing.Wasteful, healing.Healing{}); got != want {
+			t.Errorf("%s: got %q, want %q", resource, got, want)
+		}
+	}
+}
+
+func TestEstimate(t *testing.T) {
+	for _, test := range []struct {
+		check string
+		rank  healing.Rank
+		want  Level
+	}{
+		{oracle.SameEnd, healing.Unranked, Unknown},
+		{oracle.SameEnd, healing.UntilResync, Drift},
+		{oracle.SameEnd, healing.DataLoss, Outage},
+		{check.NoPanic, healing.Crashes, Outage},
+		{check.NoForbidden, healing.Wasteful, WrongStatus},
+		{oracle.LoopsEnd, healing.Wasteful, Minor},
+		{"mine", healing.Wasteful, Drift},
+	} {
+		if got := Estimate(test.check, test.rank); got != test.want {
+			t.Errorf("%s, %s: got %q, want %q", test.check, test.rank, got, test.want)
+		}
+	}
+}
+
+func TestGates(t *testing.T) {
+	for _, name := range Names() {
+		gate, err := Parse(name)
+		if err != nil || gate.String() != name || !strings.Contains(Choices, name) || !gate.Reaches(gate) || !gate.Reaches(0) || !Unknown.Reaches(gate) || gate.Reaches(gate+1) {
+			t.Errorf("%s: got %q and %v, want a gate that this level and an unknown one reach", name, gate, err)
+		}
+	}
+	for _, name := range []string{"", "never-recovers", "Outage"} {
+		if _, err := Parse(name); err == nil || !strings.Contains(err.Error(), Choices) {
+			t.Errorf("%q: got %v, want an error that lists the ranks", name, err)
+		}
+	}
+}

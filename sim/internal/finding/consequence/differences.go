@@ -1,0 +1,99 @@
+package consequence
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// ofViolation ranks the differences that an oracle has found.
+func (f *failure) ofViolation(v *oracle.Violation, heals healing.Healing) Level {
+	level := f.ofDifferences(v.Differences)
+	switch first := v.Differences[0]; {
+	case v.Oracle == oracle.AdmittedWorks:
+		return Outage
+	case v.Oracle == oracle.CleansUp && first.Change == oracle.Recreated:
+		level = Minor
+		if slices.Contains(f.run.Failed(), check.HotLoop) || slices.ContainsFunc(f.end.Specs(), (*state.Object).Terminating) {
+			level = Drift // the new children keep the deletion from ending
+		}
+	case v.Oracle == oracle.Repairs && level == Drift && first.Object.Kind != standin.KindPod:
+		// Somebody else has damaged a child. A restart also heals a lost wake-up, but that leaves the user's own
+		// change undone, and other oracles report it.
+		switch heals.Way {
+		case healing.AtRestart, healing.ByItself:
+			level = Minor
+		case "":
+			return Unknown
+		}
+	}
+	if level == Minor && (v.Check != v.Oracle || v.Oracle == oracle.RestartChangesNothing) { // the user has named the check, or work hangs
+		return Drift
+	}
+	return level
+}
+
+// ofFinalState ranks the ways in which a run ends unlike the listed objects.
+func (f *failure) ofFinalState(ends *check.Ends) Level {
+	var all []oracle.Difference
+	for _, m := range ends.Mismatches(func(kind, key string) map[string]any { return f.end.Content(engine.ParseKey(kind, key)) }) {
+		all = append(all, oracle.Difference{Object: m.Object, Field: m.Field, Change: oracle.Changed, Expected: m.Expected, Found: m.Found})
+	}
+	if len(all) == 0 {
+		return Drift
+	}
+	return f.ofDifferences(all)
+}
+
+// OfLeftover returns the consequence of an object that should not exist at the end of a run.
+func OfLeftover(run *sim.Result, object engine.Ref) Level {
+	return newFailure(run).ofDifferences([]oracle.Difference{{Object: object, Change: oracle.Extra}})
+}
+
+// ofDifferences returns the worst consequence of the ways in which the end of the run is wrong.
+func (f *failure) ofDifferences(all []oracle.Difference) (worst Level) {
+	for _, d := range all {
+		level := Drift
+		switch o := f.end.Objects[d.Object]; {
+		case f.isOutage(d):
+			level = Outage
+		case o == nil:
+		case o.Custom && state.IsStatus(d.Field):
+			level = WrongStatus
+		case d.Field == "" && d.Change == oracle.Extra && f.ownerOf(o) != nil && isInert(o):
+			level = Minor
+		}
+		worst = max(worst, level)
+	}
+	return worst
+}
+
+// ownerOf returns an owner of an object that exists at the end of the run, or nil.
+func (f *failure) ownerOf(o *state.Object) *state.Object {
+	for _, owner := range f.end.Sorted() {
+		if o.OwnedBy(owner.UID()) {
+			return owner
+		}
+	}
+	return nil
+}
+
+// isInert reports whether an object does nothing unless another one refers to it: it runs nothing, exposes nothing,
+// grants nothing and restricts nothing. Only the conventions of Kubernetes tell that of a custom resource.
+func isInert(o *state.Object) bool {
+	spec := standin.Map(o.Content(), "spec")
+	switch o.Ref.Kind {
+	case "ConfigMap", "Secret", "ServiceAccount", "Role", "ClusterRole":
+		return true
+	case "Service":
+		return spec["type"] != "LoadBalancer" && spec["type"] != "NodePort" && spec["externalIPs"] == nil
+	}
+	runs, scales, routes := spec["template"] != nil || spec["replicas"] != nil, spec["scaleTargetRef"] != nil, spec["parentRefs"] != nil
+	return o.Custom && !runs && !scales && !routes
+}
