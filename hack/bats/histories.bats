@@ -31,13 +31,13 @@ assert_one_finding() {
 }
 
 @test "try finds children that are created again during a deletion in the foreground" {
-  vmreplay try "${webapp[@]}" --histories 4 -- --mistake=foreground
+  vmreplay try "${webapp[@]}" --histories 4 --verbose -- --mistake=foreground
   assert_one_finding 'deletes the WebApp in the foreground' 'is created again while its owner is being deleted'
 }
 
 @test "try finds the child that a rename leaves behind" {
-  vmreplay try "${webapp[@]}" --histories 18 -- --mistake=renamed-child
-  assert_one_finding 'spec.service' 'is left behind after WebApp shop changes'
+  vmreplay try "${webapp[@]}" --histories 18 --verbose -- --mistake=renamed-child
+  assert_one_finding 'spec.service' 'is left behind after WebApp shop changes' ' minor   '
 }
 
 # bats test_tags=night
@@ -69,8 +69,8 @@ assert_one_finding() {
 
 @test "try finds the unwatched child once, and saves a regression test for it" {
   local keep=$BATS_TEST_TMPDIR/keep hash
-  vmreplay try "${webapp[@]}" --histories 8 --keep "$keep" -- --mistake=unwatched-child
-  assert_one_finding 'PodDisruptionBudget shop is not restored'
+  vmreplay try "${webapp[@]}" --histories 8 --verbose --keep "$keep" -- --mistake=unwatched-child
+  assert_one_finding 'PodDisruptionBudget shop is not restored' ' minor   '
 
   vmreplay run "$keep"/found/*.yaml --trees "$keep/trees.yaml" --format json
   assert_exit 1

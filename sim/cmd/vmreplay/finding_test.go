@@ -20,7 +20,7 @@ func TestAFindingIsReplayedByItsID(t *testing.T) {
 	id := lineAfter(t, out, replayLabel+"vmreplay run ")
 	expect(t, []string{"run", id, "--repeat", "2"}, exitFailed, "no-more-than-needed")
 	t.Chdir(r.path("config"))
-	expect(t, []string{"show", id}, exitFailed, "create")
+	expect(t, []string{"show", id}, exitFailed, "create", "   Trigger  ")
 
 	other := &repository{t, filepath.Join(t.TempDir(), "other checkout")}
 	if err := os.CopyFS(other.dir, os.DirFS(r.dir)); err != nil {

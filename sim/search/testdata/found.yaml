@@ -1,9 +1,10 @@
 # Found by
 #   vmreplay explore testdata/web.yaml --variant none --seed 1 --budget 30 --depth 1
 #
-# Pod a is not updated, so is-served fails                                   never recovers   8ba81570
+# Pod a is not updated, so is-served fails                                            drift   8ba81570
 #    Trigger  web-controller sees the new Pod a 500 ms late
 #    Effect   this does not hold in time: pod("default/a").?metadata.?labels.?page.orValue("") == "a"
+#             the state never recovers
 #    Cause    the last reconcile of a ends without a requeue; it logs: no pod in the cache page=a
 #
 # The verdicts expect this failure, so `vmreplay run` passes while the bug is there.

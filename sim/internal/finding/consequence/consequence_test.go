@@ -40,7 +40,8 @@ func runOf(t *testing.T, writes string) *sim.Result {
 			s.Changes[0].After, s.Point.Verb = nil, "delete"
 		}
 	}
-	return &sim.Result{Trace: trace, Story: &sim.Story{Controllers: []story.Controller{{Name: "operator"}}}}
+	scenario := &story.Scenario{Controllers: []story.Controller{{Name: "operator"}}}
+	return &sim.Result{Trace: trace, Story: &sim.Story{Scenario: scenario}}
 }
 
 // differs returns a difference in the object "KIND NAME".
