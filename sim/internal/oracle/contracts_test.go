@@ -62,7 +62,10 @@ func TestLostInputIsNoReference(t *testing.T) {
 
 func TestLeavesOthersAlone(t *testing.T) {
 	two := events(create("readHost: alpha, extra: true"), createNamed("second", "readHost: omega"))
+	rotation := patch("Secret", "shops/token", "data: {token: Yg==}")
 	testHistoriesWith(t, only(oracle.LeavesOthersAlone), []history{
+		{name: "its Secret is edited", events: events(token, create("secretName: token"), rotation, two[1]), exempt: oracle.EditedInput},
+		{name: "another Secret is edited", quirks: "one-name unwatched", events: events(token, two[0], rotation, two[1]), fails: "leaves-others-alone: disturbed-by-peer ConfigMap data"},
 		{name: "a correct operator", events: append(two, patch("Site", "shops/second", "spec: {size: l}"), "delete: {kind: Site, name: shops/second}")},
 		{name: "generated values and shared objects", events: events(create("password: true, role: true, store: true"), createNamed("second", "password: true, role: true, store: true"))},
 		{name: "both use one name", quirks: "one-name unwatched", events: two, fails: "leaves-others-alone: disturbed-by-peer ConfigMap data"},

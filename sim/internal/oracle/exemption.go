@@ -24,6 +24,8 @@ const (
 	ImmutableField Reason = "immutable field"
 	// DeclinedEdit means that the operator reports that it does not apply an edit, or not yet.
 	DeclinedEdit Reason = "declined edit"
+	// EditedInput means that the user edits an object that a spec names, so that any further reconcile may change a child.
+	EditedInput Reason = "edited input"
 	// RefusedInStatus means that the status says why the operator does not accept an object that the schema admits.
 	RefusedInStatus Reason = "refused in the status"
 	// FinishedWork means that an object stands for work that runs once, and has ended.

@@ -32,12 +32,15 @@ func (j *judge) disturbances() (all []state.Diff, reason Reason) {
 	for _, m := range j.specs() {
 		peers := h.peersOf(m)
 		switch {
-		case len(peers) == 0 || len(m.edits) > 0 || m.fixed || len(h.disturbances) > 0 || h.editsOtherKind(m):
+		case len(peers) == 0 || len(m.edits) > 0 || m.fixed || len(h.disturbances) > 0:
 			continue
 		case h.refused:
 			return all, RefusedEvent
 		case h.scripted:
 			return all, Scripted
+		case h.editsInputOf(m):
+			reason = EditedInput
+			continue
 		}
 		diffs, why := (&company{j, m, peers}).harm()
 		if all = append(all, j.unclaimed(diffs)...); why != "" {
@@ -47,12 +50,23 @@ func (j *judge) disturbances() (all []state.Diff, reason Reason) {
 	return all, reason
 }
 
-// editsOtherKind reports whether the user edits an object of another kind, such as a Secret that the manifest refers to.
-// An operator that does not watch the Secret sees the edit at its next reconcile, which a peer may rightly bring about.
-func (h *history) editsOtherKind(m *manifest) bool {
-	return slices.ContainsFunc(h.kept, func(e keptEvent) bool {
-		return e.object != nil && e.object.ref.Kind != m.ref.Kind && len(e.object.edits) > 0
-	})
+// editsInputOf reports whether the user edits an object of another kind that a manifest names, directly or through
+// other custom resources. An operator that does not watch a Secret, for example, sees its edit at the next reconcile,
+// which a peer may rightly bring about.
+func (h *history) editsInputOf(m *manifest) bool {
+	inputs, all := []*manifest{m}, h.live()
+	for i := 0; i < len(inputs); i++ {
+		if !state.IsCustom(inputs[i].final) {
+			continue
+		}
+		fields := state.Flatten(inputs[i].final)
+		for _, other := range all {
+			if other.ref.Kind != m.ref.Kind && !slices.Contains(inputs, other) && fields.Names(other.ref.Name) {
+				inputs = append(inputs, other)
+			}
+		}
+	}
+	return slices.ContainsFunc(inputs[1:], func(input *manifest) bool { return len(input.edits) > 0 })
 }
 
 // peersOf returns the other objects of a manifest's kind that the timeline creates. It returns none if one of the
