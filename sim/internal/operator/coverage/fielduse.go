@@ -45,9 +45,9 @@ type Fields struct {
 	// reads holds the selectors of each field. A selector whose operand has the type of a dependency is held by its
 	// name, because it may stand for any field of that name.
 	reads map[any][]read
-	// setOutsideMain holds the fields that some package other than main sets.
-	setOutsideMain map[types.Object]bool
-	indexed        map[types.Object]bool
+	// sources holds the expressions that give each variable or field its value.
+	sources map[types.Object][]ast.Expr
+	indexed map[types.Object]bool
 	// quoted holds the string literals that may be templates.
 	quoted []string
 }
@@ -61,7 +61,7 @@ type read struct {
 
 // IndexFields returns the index of a program's fields.
 func IndexFields(p *Program) *Fields {
-	x := &Fields{program: p, reads: map[any][]read{}, setOutsideMain: map[types.Object]bool{}, indexed: map[types.Object]bool{}}
+	x := &Fields{program: p, reads: map[any][]read{}, sources: map[types.Object][]ast.Expr{}, indexed: map[types.Object]bool{}}
 	for _, f := range p.files {
 		for _, decl := range f.syntax.Decls {
 			x.add(f, decl)
@@ -76,18 +76,27 @@ func (x *Fields) add(f *file, decl ast.Decl) {
 		function = source.FunctionName(d)
 	}
 	assigned := map[ast.Expr]bool{}
-	set := func(e ast.Expr) {
-		assigned[e] = true
-		x.setOutsideMain[p.object(e)] = x.setOutsideMain[p.object(e)] || f.syntax.Name.Name != "main"
-	}
+	set := func(target, value ast.Expr) { x.sources[p.object(target)] = append(x.sources[p.object(target)], value) }
 	for n := range ast.Preorder(decl) {
 		switch n := n.(type) {
 		case *ast.AssignStmt:
-			for _, target := range n.Lhs {
-				set(target)
+			for i, target := range n.Lhs {
+				assigned[target] = true
+				set(target, n.Rhs[min(i, len(n.Rhs)-1)])
+			}
+		case *ast.ValueSpec:
+			for i, value := range n.Values[:min(len(n.Values), len(n.Names))] {
+				set(n.Names[i], value)
 			}
 		case *ast.KeyValueExpr:
-			set(n.Key)
+			assigned[n.Key] = true
+			set(n.Key, n.Value)
+		case *ast.CallExpr:
+			for _, argument := range n.Args {
+				if address, is := argument.(*ast.UnaryExpr); is && address.Op == token.AND {
+					set(address.X, n)
+				}
+			}
 		case *ast.IndexExpr:
 			if _, isLiteral := n.Index.(*ast.BasicLit); !isLiteral {
 				x.indexed[p.object(n.X)] = true
@@ -239,14 +248,33 @@ func conjuncts(e ast.Expr) []ast.Expr {
 	return []ast.Expr{ast.Unparen(e)}
 }
 
-// comparesSetting reports whether an expression compares a text with a field that only the package main sets.
+// comparesSetting reports whether an expression compares a field that holds a flag with a text other than the flag's
+// default. A value that the program detects, assumes or has by default, such as its platform, switches nothing off.
 func (x *Fields) comparesSetting(e ast.Expr, operator token.Token) bool {
 	comparison, is := ast.Unparen(e).(*ast.BinaryExpr)
-	if !is || comparison.Op != operator || x.program.constant(comparison.Y) == "" {
+	if !is || comparison.Op != operator {
 		return false
 	}
-	setting := x.program.object(comparison.X)
-	elsewhere, isSet := x.setOutsideMain[setting]
-	variable, _ := setting.(*types.Var)
-	return variable != nil && variable.IsField() && isSet && !elsewhere
+	text := x.program.constant(comparison.Y)
+	setting, _ := x.program.object(comparison.X).(*types.Var)
+	if text == "" || setting == nil || !setting.IsField() {
+		return false
+	}
+	byDefault := x.flagDefault(setting)
+	return byDefault != nil && x.program.constant(byDefault) != text
+}
+
+// flagDefault returns the default of the flag that is the only source of a variable's value, or nil.
+func (x *Fields) flagDefault(variable types.Object) ast.Expr {
+	for seen := map[types.Object]bool{nil: true}; !seen[variable] && len(x.sources[variable]) == 1; {
+		seen[variable] = true
+		value := x.sources[variable][0]
+		if call, is := value.(*ast.CallExpr); is { // String(name, default, usage) or StringVar(&variable, name, default, usage)
+			if name, n := source.Name(call.Fun), len(call.Args); name == "String" && n == 3 || name == "StringVar" && n == 4 {
+				return call.Args[n-2]
+			}
+		}
+		variable = x.program.object(value)
+	}
+	return nil
 }

@@ -5,6 +5,7 @@ import "testing"
 func TestFieldUse(t *testing.T) {
 	p, ran := load(map[string]string{"main.go": `package main
 
+import "flag"
 import core "k8s.io/api/core/v1"
 
 type Shop struct {
@@ -13,6 +14,8 @@ type Shop struct {
 
 type Spec struct {
 	Common   ` + "`json:\",inline\"`" + `
+	Route int ` + "`json:\"route\"`" + `
+	Usual int ` + "`json:\"usual\"`" + `
 	Color    string      ` + "`json:\"color\"`" + `
 	Size     int         ` + "`json:\"size\"`" + `
 	Optional int         ` + "`json:\"optional\"`" + `
@@ -32,9 +35,15 @@ type Encoded struct {
 	Level int ` + "`json:\"level\"`" + `
 }
 
-type Reconciler struct{ Mode string }
+type Reconciler struct{ Mode, Platform, Flavour string }
 
-func main() { (&Reconciler{Mode: "small"}).apply(&Shop{}, 0) }
+func main() {
+	mode, platform, flavour := flag.String("mode", "", ""), flag.String("platform", "", ""), flag.String("flavour", "plain", "")
+	if *platform == "" {
+		*platform = detect()
+	}
+	(&Reconciler{Mode: *mode, Platform: *platform, Flavour: *flavour}).apply(&Shop{}, 0)
+}
 
 func (r *Reconciler) apply(shop *Shop, i int) { // ran
 	println(shop.Spec.Motto, shop.Spec.Zones[i], shop.Spec.Encoded, shop.Spec.Probe, "{{.Quoted}}")
@@ -44,6 +53,12 @@ func (r *Reconciler) apply(shop *Shop, i int) { // ran
 	}
 	if r.Mode == "large" { // ran
 		println(shop.Spec.Optional)
+	}
+	if r.Platform != "kubernetes" { // ran
+		println(shop.Spec.Route)
+	}
+	if r.Flavour != "plain" { // ran
+		println(shop.Spec.Usual)
 	}
 	if i > 0 { // ran
 		println(shop.Spec.Late)
@@ -59,7 +74,7 @@ func (r *Reconciler) apply(shop *Shop, i int) { // ran
 		{unread: true}:                    {{"color"}, {"slogan"}},
 		{disabledBy: `r.Mode != "small"`}: {{"size"}},
 		{indexed: true}:                   {{"zones"}},
-		{}:                                {{"motto"}, {"optional"}, {"late"}, {"quoted"}, {"encoded", "level"}, {"probe", "periodSeconds"}, {"absent"}},
+		{}:                                {{"motto"}, {"optional"}, {"late"}, {"route"}, {"usual"}, {"quoted"}, {"encoded", "level"}, {"probe", "periodSeconds"}, {"absent"}},
 	} {
 		for _, keys := range fields {
 			u := index.Use("Shop", append([]string{"spec"}, keys...), ran)
