@@ -14,18 +14,10 @@ const maxSteered = 4
 
 // EditFirst makes the next histories set and remove a field, such as spec.tls, and the first fields below it.
 func (s *Subject) EditFirst(path string) {
-	left := maxSteered
-	for i := range s.Fields {
-		f := &s.Fields[i]
-		if left == 0 || !isWithin(f, path) {
-			continue
-		}
-		left--
-		for _, p := range firstProbes(f) {
-			s.queueHistory(urgent, workload.History{Initial: p.states[0]})
-			s.queueHistory(urgent, edit{to: p.states[0]}.history())
-			s.queueHistory(urgent, edit{from: p.states[0]}.history())
-		}
+	for _, p := range slices.Concat(probesWithin(s.Fields, path)...) {
+		s.queueHistory(urgent, workload.History{Initial: p.states[0]})
+		s.queueHistory(urgent, edit{to: p.states[0]}.history())
+		s.queueHistory(urgent, edit{from: p.states[0]}.history())
 	}
 }
 
@@ -42,15 +34,9 @@ func (s *Subject) ContinueFirst(h workload.History) {
 // not count towards the limit, so they displace no others.
 func (s *Subject) EditBesides(path string) {
 	var edits []edit
-	for i := range s.Fields {
-		f := &s.Fields[i]
-		if len(edits) > maxSteered || !isWithin(f, path) {
-			continue
-		}
-		if probes := firstProbes(f); len(probes) > 0 {
-			if edits = append(edits, edit{to: probes[0].states[0]}); len(edits) == 1 {
-				edits = append(edits, edit{from: probes[0].states[0]})
-			}
+	for i, probes := range probesWithin(s.Fields, path) {
+		if edits = append(edits, edit{to: probes[0].states[0]}); i == 0 {
+			edits = append(edits, edit{from: probes[0].states[0]})
 		}
 	}
 	for _, e := range edits {
@@ -65,10 +51,14 @@ func (s *Subject) EditBesides(path string) {
 	}
 }
 
-// isWithin reports whether a field is the one at a path, or below it.
-func isWithin(f *values.Field, path string) bool {
-	name := f.Path.String()
-	return name == path || strings.HasPrefix(name, path+".")
+// probesWithin returns the first probes of the field at a path, and of each of the first fields below it.
+func probesWithin(fields []values.Field, path string) (all [][]probe) {
+	for i := 0; i < len(fields) && len(all) < maxSteered; i++ {
+		if probes := firstProbes(&fields[i]); len(probes) > 0 && strings.HasPrefix(fields[i].Path.String()+".", path+".") {
+			all = append(all, probes)
+		}
+	}
+	return all
 }
 
 // favouredScore outweighs all that a history can reach.
