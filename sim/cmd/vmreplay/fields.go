@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"runtime"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -41,7 +42,10 @@ func (a *app) fieldsCommand() *cobra.Command {
 		if o.Search.For < 0 {
 			return fmt.Errorf("--for: expected a duration of at least 0, found %s", o.Search.For)
 		}
-		o.Search.Histories, o.Search.Jobs = campaign.HistoriesByBudget, 1
+		if err := positive("--jobs", o.Search.Jobs); err != nil {
+			return err
+		}
+		o.Search.Histories, o.Search.Jobs = campaign.HistoriesByBudget, min(o.Search.Jobs, runtime.NumCPU())
 		a.logTo(a.err, o)
 		a.hideRuns(o)
 		ctx, stop := a.untilSignal()
@@ -56,6 +60,7 @@ func (a *app) fieldsCommand() *cobra.Command {
 		return exit(exitInconclusive)
 	})
 	c.Flags().DurationVar(&o.Search.For, "for", 5*time.Minute, "stop after this time, not counting the build; 0 means no limit")
+	c.Flags().IntVar(&o.Search.Jobs, "jobs", runtime.NumCPU(), "the number of parallel runs, at most one per core")
 	c.Flags().StringVar(&format, "format", "table", "table, markdown, html or json")
 	completeWords(c, "format", "table", "markdown", "html", "json")
 	return c

@@ -132,20 +132,24 @@ func (l leaf) landings(all []Place) (found []Place) {
 
 // A Parting is the first difference between two runs that differ only in the spec of one object.
 type Parting struct {
-	// Step is the step that differs, in the second run if that has one. It is nil if only the operator's timers differ.
+	// Step is the step that differs, in the run that takes it earlier. It is nil if only the operator's timers differ.
 	Step *engine.Step
+	// Early reports that the step ends a wait, which lasts longer in the other run.
+	Early bool
 }
 
-// PartingOf compares two runs that differ only in the spec of an object. It returns nil if that spec has changed
-// nothing at all. Runs are deterministic, so the comparison needs no mask. It sees the content of calls only if both runs
-// have recorded it.
-func PartingOf(a, b *engine.Trace, subject engine.Ref) *Parting {
+// PartingOf compares two runs that differ only in the spec of an object, or in the given blocks of its metadata. It
+// returns nil if that has changed nothing at all. Runs are deterministic, so the comparison needs no mask. It sees the
+// content of calls only if both runs have recorded it.
+func PartingOf(a, b *engine.Trace, subject engine.Ref, varied ...string) *Parting {
 	for i := range max(len(a.Steps), len(b.Steps)) {
 		switch {
-		case i >= len(b.Steps):
-			return &Parting{&a.Steps[i]}
-		case i >= len(a.Steps) || !isSameStep(&a.Steps[i], &b.Steps[i], subject):
-			return &Parting{&b.Steps[i]}
+		case i >= len(b.Steps) || i < len(a.Steps) && a.Steps[i].At < b.Steps[i].At:
+			return &Parting{&a.Steps[i], i == 0 || a.Steps[i].At > a.Steps[i-1].At}
+		case i >= len(a.Steps) || b.Steps[i].At < a.Steps[i].At:
+			return &Parting{&b.Steps[i], i == 0 || b.Steps[i].At > b.Steps[i-1].At}
+		case !isSameStep(&a.Steps[i], &b.Steps[i], subject, varied):
+			return &Parting{Step: &b.Steps[i]}
 		}
 	}
 	if !maps.Equal(timersOf(a), timersOf(b)) {
@@ -165,8 +169,8 @@ func timersOf(t *engine.Trace) map[string]bool {
 	return all
 }
 
-func isSameStep(a, b *engine.Step, subject engine.Ref) bool {
-	if a.Point != b.Point || a.At != b.At || a.Outcome != b.Outcome {
+func isSameStep(a, b *engine.Step, subject engine.Ref, varied []string) bool {
+	if a.Point != b.Point || a.Outcome != b.Outcome {
 		return false
 	}
 	// The path of a watch has a random timeout, which depends on the order in which the informers start.
@@ -182,7 +186,9 @@ func isSameStep(a, b *engine.Step, subject engine.Ref) bool {
 			return standin.Equal(x.After.Content(), y.After.Content())
 		}
 		outside := func(c engine.Change) map[string]any {
-			return state.Flatten(map[string]any{"metadata": c.After.Content()["metadata"], "status": c.After.Content()["status"]}).Leaves
+			metadata := maps.Clone(standin.Map(c.After.Content(), "metadata"))
+			maps.DeleteFunc(metadata, func(block string, _ any) bool { return slices.Contains(varied, block) })
+			return state.Flatten(map[string]any{"metadata": metadata, "status": c.After.Content()["status"]}).Leaves
 		}
 		return maps.EqualFunc(outside(x), outside(y), state.Equal)
 	})

@@ -53,6 +53,7 @@ func (t *Tracing) Search(end time.Duration) (err error) {
 				}
 			}
 		}
+		p.Histories.Stop()
 	}, p.Scope)
 	return err
 }
@@ -64,7 +65,7 @@ func (*Tracing) Observe(*workload.Scenario, *sim.Result) {}
 func (t *Tracing) Map() *fieldmap.Map {
 	m := &fieldmap.Map{Kinds: []fieldmap.Kind{}}
 	for i, tracer := range t.tracers {
-		m.Kinds = append(m.Kinds, fieldmap.Kind{Name: t.kinds[i], Fields: tracer.Sorted()})
+		m.Kinds = append(m.Kinds, fieldmap.Kind{Name: t.kinds[i], Fields: tracer.Sorted(), Untraced: tracer.Untraced()})
 	}
 	return m
 }

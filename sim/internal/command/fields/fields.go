@@ -23,6 +23,9 @@ func Run(ctx context.Context, o *pipeline.Options) (*fieldmap.Map, error) {
 		return nil, err
 	}
 	if len(tracing.Map().Kinds) == 0 && ctx.Err() == nil {
+		if p.Clock.Expired {
+			return nil, errors.New("no field could be traced: the time ran out before a sample was created; give a longer --for")
+		}
 		return nil, errors.New("no field could be traced: expected a sample that the operator creates without a failure; vmreplay try says what fails")
 	}
 	return tracing.Map(), nil

@@ -17,6 +17,8 @@ func CheckFolder(path string) error {
 	switch {
 	case err == nil && info.IsDir():
 		return nil
+	case err == nil:
+		return errors.New("found a file")
 	case errors.Is(err, syscall.ELOOP):
 		return errors.New("found a symbolic link that loops")
 	case errors.Is(err, fs.ErrPermission):

@@ -20,7 +20,7 @@ func TestFoldersBehindLinks(t *testing.T) {
 	}
 	for path, want := range map[string]string{
 		"loop": "found a symbolic link that loops", "loop/a": "found a symbolic link that loops",
-		"broken": "found a symbolic link to the missing gone", "gone": "found none", "link/a/b.go": "found none",
+		"broken": "found a symbolic link to the missing gone", "gone": "found none", "link/a/b.go": "found a file",
 	} {
 		if err := links.CheckFolder(path); err == nil || err.Error() != want {
 			t.Errorf("%s: got %v, want %q", path, err, want)

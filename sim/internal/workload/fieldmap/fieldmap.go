@@ -11,6 +11,8 @@ type Map struct {
 type Kind struct {
 	Name   string  `json:"kind"`
 	Fields []Field `json:"fields"`
+	// Untraced is the number of fields for which no time was left.
+	Untraced int `json:"untraced,omitempty"`
 }
 
 // A Field says what one value of a field did.
@@ -19,6 +21,8 @@ type Field struct {
 	// Value is the value that was tried, or nil if none was.
 	Value  any    `json:"value,omitempty"`
 	Effect Effect `json:"effect"`
+	// With are the other fields that had to change, because they enable this one or the schema requires them.
+	With []Sibling `json:"with,omitempty"`
 	// Places are what the value changes, if the effect is Objects.
 	Places []Place `json:"places,omitempty"`
 	// Edit says what becomes of an edit of an existing object. It is "" if the field has no known effect.
@@ -29,6 +33,12 @@ type Field struct {
 	Undone       *bool `json:"undone,omitempty"`
 	// Note says why the effect is Unknown or None.
 	Note string `json:"note,omitempty"`
+}
+
+// A Sibling is a field with the value that another field needs. The value is nil if the field must be absent.
+type Sibling struct {
+	Path  string `json:"path"`
+	Value any    `json:"value"`
 }
 
 // A Place is a field of an object, or a whole object that exists only with the value or only without it.

@@ -2,6 +2,7 @@ package fieldmap
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"html/template"
 	"io"
@@ -38,11 +39,24 @@ func (f *Field) Row() []string {
 	if f.Note != "" {
 		where += ": " + f.Note
 	}
+	separator := "; tried with "
+	for _, sibling := range f.With {
+		value, _ := json.Marshal(sibling.Value) // it was decoded from JSON
+		where, separator = fmt.Sprintf("%s%s%s: %.*s", where, separator, sibling.Path, maxLine, value), ", "
+	}
 	row := []string{f.Path, cmp.Or(strings.ReplaceAll(string(f.Edit), "-", " "), "-"), yesOrNo(f.RestartsPods), yesOrNo(f.Undone), where}
 	for i, cell := range row {
 		row[i] = strings.Join(strings.Fields(report.Printable(cell)), " ")
 	}
 	return row
+}
+
+// Shortfall returns a sentence about the fields for which no time was left, or "".
+func (k Kind) Shortfall() string {
+	if k.Untraced == 0 {
+		return ""
+	}
+	return fmt.Sprintf("The command stopped before %d of %d fields were traced: repeat it with a longer --for.", k.Untraced, len(k.Fields))
 }
 
 func yesOrNo(answer *bool) string {
@@ -66,6 +80,9 @@ func WriteTable(w io.Writer, m *Map) error {
 			fmt.Fprintln(table, strings.Join(k.Fields[i].Row(), "\t"))
 		}
 		_ = table.Flush() // a Builder does not fail
+		if k.Untraced > 0 {
+			fmt.Fprintln(&text, k.Shortfall())
+		}
 	}
 	_, err := io.WriteString(w, text.String())
 	return err
@@ -83,6 +100,9 @@ func WriteMarkdown(w io.Writer, m *Map) error {
 			text.WriteString("|\n")
 		}
 		text.WriteString("\n")
+		if k.Untraced > 0 {
+			text.WriteString(k.Shortfall() + "\n\n")
+		}
 	}
 	_, err := io.WriteString(w, text.String())
 	return err
@@ -104,7 +124,8 @@ td:first-child { font-family: ui-monospace, monospace }
 <tr>{{range $.Header}}<th>{{.}}</th>{{end}}</tr>
 {{range .Fields}}<tr>{{range .Row}}<td>{{.}}</td>{{end}}</tr>
 {{end}}</table>
-{{end}}</html>
+{{with .Shortfall}}<p>{{.}}</p>
+{{end}}{{end}}</html>
 `))
 
 // WriteHTML writes the map as a page that needs no other file.

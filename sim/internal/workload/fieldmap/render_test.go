@@ -26,3 +26,15 @@ func TestTextStaysText(t *testing.T) {
 		}
 	}
 }
+
+func TestEachFormatSaysThatTheTimeRanOut(t *testing.T) {
+	for _, write := range []func(io.Writer, *Map) error{WriteTable, WriteMarkdown, WriteHTML} {
+		for untraced := range 2 {
+			var text strings.Builder
+			err := write(&text, &Map{Kinds: []Kind{{Name: "Shop", Fields: make([]Field, 2), Untraced: untraced}}})
+			if err != nil || strings.Count(text.String(), "of 2 fields were traced") != untraced {
+				t.Errorf("got the error %v and this text for %d untraced fields:\n%s", err, untraced, text.String())
+			}
+		}
+	}
+}

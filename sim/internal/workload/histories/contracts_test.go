@@ -135,4 +135,21 @@ func TestTracer(t *testing.T) {
 	if diff := cmp.Diff(want, got[:min(len(got), len(want))]); diff != "" || !slices.Equal(got, trace()) {
 		t.Errorf("want the same map twice (-want +got):\n%s", diff)
 	}
+	for _, row := range got[min(len(got), len(want)):] { // the labels and annotations, which the operator ignores
+		if !strings.HasSuffix(row, "unknown: it changed nothing here") {
+			t.Errorf("got the row %q, want no effect", row)
+		}
+	}
+}
+
+func TestTracerNamesSiblings(t *testing.T) {
+	h := withSpec("tls: {type: object, properties: {enabled: {type: boolean}, motto: {type: string}}}", "", nil).start(t).upTo(1)
+	tracer := histories.NewTracer(h.Subject)
+	before := tracer.Untraced()
+	if err := tracer.Step(t.Context()); err != nil || tracer.Untraced() >= before {
+		t.Fatalf("got the error %v, and %d of %d fields left", err, tracer.Untraced(), before)
+	}
+	if row := tracer.Sorted()[1].Row(); !strings.HasSuffix(row[4], "; tried with spec.tls.enabled: true") {
+		t.Errorf("got the row %q, want it to name the switch", row)
+	}
 }

@@ -22,8 +22,10 @@ type Tracer struct {
 	subject *Subject
 	// entries has one entry for each field, which says Unknown until the field is traced.
 	entries []fieldmap.Field
-	// unedited are the fields that wait for a survey, and inert those that wait for the comparison of two lives.
-	unedited, inert []traced
+	// surveys hold the fields that wait for an edit, and inert those that wait for the comparison of two lives. The
+	// surveys are divided in advance, so that they can run ahead.
+	surveys [][]traced
+	inert   []traced
 	// plain is the life of the sample itself.
 	plain *sim.Result
 }
@@ -37,16 +39,21 @@ type traced struct {
 // tracesPerSurvey is how many fields one survey edits.
 const tracesPerSurvey = 8
 
+// untraced is the note of a field that waits for its runs.
+const untraced = "it was not tried in time"
+
 // NewTracer returns the tracer of a subject, or nil unless the subject's creation has run as planned.
 func NewTracer(s *Subject) *Tracer {
 	if s.creation.steps == 0 {
 		return nil
 	}
 	t := &Tracer{subject: s}
+	var fields []traced
 	for i, f := range s.catalogue.leafFields() {
-		t.entries = append(t.entries, fieldmap.Field{Path: f.Path.String(), Effect: fieldmap.Unknown, Note: "it was not tried in time"})
-		t.unedited = append(t.unedited, traced{f, i})
+		t.entries = append(t.entries, fieldmap.Field{Path: f.Path.String(), Effect: fieldmap.Unknown, Note: untraced})
+		fields = append(fields, traced{f, i})
 	}
+	t.surveys = slices.Collect(slices.Chunk(fields, tracesPerSurvey))
 	for _, f := range s.Skipped {
 		t.entries = append(t.entries, fieldmap.Field{Path: cmp.Or(f.Path.String(), "spec"), Effect: fieldmap.Unknown, Note: string(f.Reason)})
 	}
@@ -54,16 +61,36 @@ func NewTracer(s *Subject) *Tracer {
 }
 
 // Done reports whether all fields are traced.
-func (t *Tracer) Done() bool { return len(t.unedited)+len(t.inert) == 0 }
+func (t *Tracer) Done() bool { return len(t.surveys)+len(t.inert) == 0 }
+
+// Untraced returns the number of fields that wait for their runs.
+func (t *Tracer) Untraced() int { return len(slices.Concat(t.surveys...)) + len(t.inert) }
 
 // Step traces at least one more field. The tracer must not be done.
 func (t *Tracer) Step(ctx context.Context) error {
-	if len(t.unedited) > 0 {
+	t.subject.expect(t.upcoming)
+	if len(t.surveys) > 0 {
 		return t.survey(ctx)
 	}
-	f := t.inert[0]
+	if err := t.compareLives(ctx, t.inert[0]); err != nil || ctx.Err() != nil {
+		return err
+	}
 	t.inert = t.inert[1:]
-	return t.compareLives(ctx, f)
+	return nil
+}
+
+// upcoming yields the histories of the next steps.
+func (t *Tracer) upcoming(yield func(workload.History) bool) {
+	for _, fields := range t.surveys {
+		if !yield(t.surveyOf(fields)) {
+			return
+		}
+	}
+	for _, f := range t.inert {
+		if without, with := t.specsOf(f); len(without) > 0 && !yield(lifeOf(without)) || !yield(lifeOf(with)) {
+			return
+		}
+	}
 }
 
 // undo returns the changes that give the places of some changes their values in a manifest again.
@@ -86,9 +113,9 @@ func outermostAbsent(path values.Path, manifest map[string]any) values.Path {
 	return path
 }
 
-// survey gives each of the next fields four edits: it enables the field, sets it, takes that back, and disables it.
-func (t *Tracer) survey(ctx context.Context) error {
-	s, fields := t.subject, t.unedited[:min(len(t.unedited), tracesPerSurvey)]
+// surveyOf gives each field four edits: it enables the field, sets it, takes that back, and disables it.
+func (t *Tracer) surveyOf(fields []traced) workload.History {
+	s := t.subject
 	h := workload.History{Interval: s.creation.interval}
 	for _, f := range fields {
 		c, base := f.Values[0], s.catalogue.isolated(f.Field, f.Values[0])
@@ -97,18 +124,33 @@ func (t *Tracer) survey(ctx context.Context) error {
 			h.Steps = append(h.Steps, workload.Step{Action: workload.Edit{Changes: changes}})
 		}
 	}
+	return h
+}
+
+// drop removes the first field of the next survey.
+func (t *Tracer) drop() {
+	if t.surveys[0] = t.surveys[0][1:]; len(t.surveys[0]) == 0 {
+		t.surveys = t.surveys[1:]
+	}
+}
+
+// survey runs the next survey.
+func (t *Tracer) survey(ctx context.Context) error {
+	s, fields := t.subject, t.surveys[0]
+	h := t.surveyOf(fields)
 	r, err := s.run(h)
 	if err != nil || ctx.Err() != nil {
 		return err
 	}
 	if why := skipReason(r); why == Unloadable || why == Inconclusive || len(r.Trace.Steps) == 0 {
-		t.entries[fields[0].index].Note, t.unedited = string(cmp.Or(why, Unloadable)), t.unedited[1:]
+		t.entries[fields[0].index].Note = string(cmp.Or(why, Unloadable))
+		t.drop()
 		return nil
 	}
 	_, windows := s.surveyor.windowsOf(r, h.Script(&s.Target).Starts)
 	for i, f := range fields {
 		own := windows[4*i : 4*i+4]
-		t.unedited = t.unedited[1:]
+		t.drop()
 		t.noteEdit(f, own[0], own[1], own[2])
 		if last := own[3]; last.troubled || !last.reached || slices.ContainsFunc(own, func(w window) bool { return w.broke || w.tooLarge }) {
 			break // the next field would not start from a working object
@@ -121,6 +163,9 @@ func (t *Tracer) survey(ctx context.Context) error {
 func (t *Tracer) noteEdit(f traced, before, after, undone window) {
 	entry := &t.entries[f.index]
 	entry.Value = f.Values[0].Value
+	for _, sibling := range f.Values[0].With {
+		entry.With = append(entry.With, fieldmap.Sibling{Path: sibling.Path.String(), Value: sibling.Value})
+	}
 	places := placesBetween(before.state, after.state)
 	switch {
 	case after.broke || after.tooLarge || after.troubled && len(places) == 0:
@@ -171,12 +216,26 @@ func replacesPods(before, after oracle.State) bool {
 	return lacks(after, before) && lacks(before, after)
 }
 
-// life runs the creation of the object with some changes, and then its deletion. The result is nil if that fails.
+// lifeOf returns the history that creates the object with some changes, and then deletes it.
+func lifeOf(initial []values.Change) workload.History {
+	return workload.Sequence(workload.Delete{}).From(initial...).JudgedBy(oracle.FieldsHaveEffect)
+}
+
+// specsOf returns the changes for two objects that differ only in a field.
+func (t *Tracer) specsOf(f traced) (without, with []values.Change) {
+	without = t.subject.catalogue.isolated(f.Field, f.Values[0])
+	if len(f.Values[0].Objects) > 0 { // both runs must start with the same objects
+		without = append(slices.Clone(without), values.Change{Objects: f.Values[0].Objects})
+	}
+	return without, append(slices.Clone(without), f.Values[0])
+}
+
+// life runs the life of an object. The result is nil if that fails.
 func (t *Tracer) life(initial []values.Change) (*sim.Result, error) {
 	if len(initial) == 0 && t.plain != nil {
 		return t.plain, nil
 	}
-	r, err := t.subject.run(workload.Sequence(workload.Delete{}).From(initial...).JudgedBy(oracle.FieldsHaveEffect))
+	r, err := t.subject.run(lifeOf(initial))
 	if skipReason(r) != "" || hasFatalFailure(r) {
 		return nil, err
 	}
@@ -189,15 +248,12 @@ func (t *Tracer) life(initial []values.Change) (*sim.Result, error) {
 // compareLives traces a field whose edit has changed nothing.
 func (t *Tracer) compareLives(ctx context.Context, f traced) error {
 	s, entry := t.subject, &t.entries[f.index]
-	base := s.catalogue.isolated(f.Field, f.Values[0])
-	if len(f.Values[0].Objects) > 0 { // both runs must start with the same objects
-		base = append(slices.Clone(base), values.Change{Objects: f.Values[0].Objects})
-	}
+	base, changed := t.specsOf(f)
 	without, err := t.life(base)
 	if err != nil {
 		return err
 	}
-	with, err := t.life(append(slices.Clone(base), f.Values[0]))
+	with, err := t.life(changed)
 	if err != nil || ctx.Err() != nil {
 		return err
 	}
@@ -207,7 +263,11 @@ func (t *Tracer) compareLives(ctx context.Context, f traced) error {
 	}
 	entry.Note = ""
 	entry.Places = placesBetween(state.StateAt(without.Trace, s.Processes, s.Settled-1), state.StateAt(with.Trace, s.Processes, s.Settled-1))
-	switch parting := oracle.PartingOf(without.Trace, with.Trace, refIn(with.Trace)); {
+	var varied []string
+	if len(f.Path) > 1 && f.Path[0].Key == "metadata" {
+		varied = []string{f.Path[1].Key}
+	}
+	switch parting := oracle.PartingOf(without.Trace, with.Trace, refIn(with.Trace), varied...); {
 	case len(entry.Places) > 0:
 		entry.Effect, entry.Edit = fieldmap.Objects, cmp.Or(entry.Edit, fieldmap.NotApplied)
 	case parting == nil:
@@ -218,8 +278,11 @@ func (t *Tracer) compareLives(ctx context.Context, f traced) error {
 		entry.Effect = fieldmap.Deletion
 	case parting.Step.Point.Verb == engine.VerbCall:
 		entry.Effect = fieldmap.Calls
+	case parting.Early:
+		entry.Effect = fieldmap.Timing
 	default:
-		entry.Note = "it changes only generated text such as a hash, or the order of the requests"
+		p := parting.Step.Point
+		entry.Note = "no compared field changes, but the runs part at " + strings.Join([]string{p.Verb, bareKind(p.Kind), p.Object}, " ")
 	}
 	return nil
 }
