@@ -148,6 +148,7 @@ Vmreplay-Accept: $id the label is worth it"
   commit "Ignore most errors of the status"
   vmreplay diff "${small[@]}" --budget 3 --histories 1
   assert_findings 'WebApp shop '
+  read_details
   assert_line --regexp "^changed .*never did: $code:[0-9]+"
   git revert --no-edit HEAD
   vmreplay diff HEAD~1 "${small[@]}" --budget 3 --histories 1

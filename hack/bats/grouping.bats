@@ -49,6 +49,7 @@ small=(--budget 5 --histories 0)
   vmreplay try --jobs 1 --budget 1 --histories 0 -- -mistake=
   assert_exit 0
   assert_line --partial 'done       0 new findings, 0 known, 1 doubtful'
+  read_details
   assert_output --regexp $'\ndoubtful   these may be due to what the simulation lacks[^\n]*\n  1\\. The deletion of Widget example never finishes [^\n]*\n     needs sidecar\n'
 
   cd "$BATS_TEST_TMPDIR"

@@ -31,6 +31,16 @@ ovn_scenario() { echo "$checkout/scenarios/ovn/$1.yaml"; }
 # vmreplay runs the command and sets $status, $output (stdout only) and $stderr.
 vmreplay() { run --separate-stderr "$VMREPLAY" "$@"; }
 
+# read_details replaces $output with the log that the summary in it names, which has every line of the command.
+read_details() {
+  local path
+  path=$(sed -n 's/^details    //p' <<<"$output")
+  [[ -n $path ]] || fail "expected the path of a log in: $output" || return
+  output=$(<"${path/#\~/$HOME}")
+  # shellcheck disable=SC2034 # assert_line reads it
+  mapfile -t lines < <(grep . <<<"$output")
+}
+
 # json EXPRESSION evaluates JavaScript in which `d` is the parsed $output, and prints the result.
 # It prints a list as one item per line.
 json() {

@@ -24,9 +24,11 @@ assert_one_finding() {
 @test "try finds nothing in the histories of the correct webapp" {
   vmreplay try "${webapp[@]}" --histories 24
   assert_exit 0
+  read_details
   assert_line --regexp '^histories +WebApp: [0-9]+ runs without faults'
   vmreplay try "${noderule[@]}"
   assert_exit 0
+  read_details
   assert_line --regexp '^searched +noderule-.*node'
 }
 
@@ -96,5 +98,6 @@ ignore:
 END
   vmreplay try "${webapp[@]}" --histories 8 -- --mistake=unwatched-child
   assert_exit 0
+  read_details
   assert_line --regexp '^histories +WebApp: [0-9]+ runs without faults'
 }

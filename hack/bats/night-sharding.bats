@@ -59,6 +59,7 @@ timed() {
   run --separate-stderr env PATH= "$VMREPLAY" merge shards --operator widgets.bundle --baseline vmreplay/baseline.yaml
   assert_exit 0
   assert_output --partial "companion  hooks, built from hooks"
+  read_details
   refute_output --partial "skipped    hooks"
   assert_output --partial "searched   own: 4 schedules"
   assert_output --partial "still fails, as finding"

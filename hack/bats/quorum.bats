@@ -25,6 +25,7 @@ search=(--budget 3 --histories 10 --jobs 1 --upgrade-from none)
   sed '/^trees:/d; /^  - {name: .*package:/d' test/with-fake.yaml >"$tree/vmreplay.yaml"
   vmreplay try "$tree" "${search[@]}"
   assert_exit 0
+  read_details
   assert_output --partial 'searched   quorum-created: 3 schedules, 0 failed'
   assert_output --partial 'done       nothing was found'
   refute_output --partial 'unhealthy'

@@ -55,7 +55,7 @@ assert_refused() {
 
   cd "$BATS_TEST_TMPDIR"
   cp -P "$BATS_FILE_TMPDIR"/search/* .
-  ./vmreplay try operator.bundle --shard 2/4 --out shards --budget $budget >killed.log 2>&1 3>&- &
+  ./vmreplay try operator.bundle --shard 2/4 --out shards --budget $budget --verbose >killed.log 2>&1 3>&- &
   pid=$!
   until grep -q '^searched' killed.log || ! kill -0 $pid; do sleep 0.05; done
   kill -KILL $pid

@@ -56,6 +56,7 @@ setup() {
   vmreplay try --kind WebApp --budget 1 --keep vmreplay --unused-permissions
   assert_exit 1
   assert_line 'rbac       enforced for the ServiceAccount webapp-system/webapp-controller-manager'
+  read_details
   assert_line 'upgrade    not tested without --upgrade-from: the operator is not in a git repository'
   assert_output --regexp $'The operator lacks the permission to create[^\n]*\n +poddisruptionbudgets.policy'
   assert_line --regexp '^searched +webapp-deleted'
@@ -65,6 +66,7 @@ setup() {
   cp "$checkout/fixtures/webapp/config/rbac/role.yaml" config/rbac/role.yaml
   vmreplay try --budget 1
   assert_exit 0
+  read_details
   assert_line --regexp '^ran .*no-forbidden.*: as expected'
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/util/scratch"
@@ -37,6 +38,7 @@ type app struct {
 	// stderr is the standard error of the process, which receives the progress of builds even in tests.
 	stderr  io.Writer
 	pulse   *pulse
+	screen  *notice.Screen // nil unless the command takes an operator
 	scratch *scratch.Folder
 	signals signalState
 	// exiting is held by whichever goroutine ends the process.
@@ -82,6 +84,9 @@ func (a *app) main(args []string) int {
 	case a.signals.interrupted.Load() && !a.responds(finish): // the signal has killed git or a build
 		fmt.Fprintln(a.err, "interrupted")
 		return exitInconclusive
+	}
+	if a.screen != nil {
+		a.screen.Reveal()
 	}
 	a.fail(err)
 	return exitBadInput

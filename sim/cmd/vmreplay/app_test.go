@@ -25,8 +25,19 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// call runs a command line in this process.
+// call runs a command line. If the command has a calm screen, call returns the log that the screen names in place of
+// standard output, or before the other messages of standard error.
 func call(t *testing.T, args ...string) (code int, out, err string) {
+	t.Helper()
+	code, out, err = callCalmly(t, args...)
+	if log := savedLog(t, out); log != "" {
+		out = log
+	}
+	return code, out, savedLog(t, err) + err
+}
+
+// callCalmly runs a command line, and returns what it prints.
+func callCalmly(t *testing.T, args ...string) (code int, out, err string) {
 	t.Helper()
 	var o, e bytes.Buffer
 	code = (&app{t: t, out: &o, err: &e}).main(args)

@@ -79,7 +79,7 @@ func (a *app) diffCommand() *cobra.Command {
 	for _, name := range []string{"resume", "update-baseline", "real"} {
 		f.Lookup(name).Hidden = true
 	}
-	a.verbosityFlags(f, "do not print progress or the names of written files", verboseSearch)
+	a.verbosityFlags(f, "do not print progress or the names of written files", verboseOperator)
 	return c
 }
 
@@ -92,7 +92,7 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	if _, err := os.Stat(o.Search.Baseline); o.Search.Baseline != "" && err != nil {
 		return fmt.Errorf("--baseline: expected a baseline file, found none at %s: vmreplay try --update-baseline writes one, and --accept needs none", o.Search.Baseline)
 	}
-	write, log, err := a.prepareTry(c, o.Options, o.format)
+	write, err := a.prepareTry(c, o.Options, o.format)
 	if err != nil {
 		return err
 	}
@@ -109,7 +109,7 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 		return err
 	}
 	if repository.IsCheckedOut(ctx, rev) {
-		fmt.Fprintf(log, "nothing to compare: the working tree is %s. vmreplay diff HEAD~1 shows what its last commit does\n", onOneLine(rev.String()))
+		fmt.Fprintf(a.screen.Out, "nothing to compare: the working tree is %s. vmreplay diff HEAD~1 shows what its last commit does\n", onOneLine(rev.String()))
 		empty := &explore.Result{Reports: []*search.Report{}, Summary: search.Summarize(nil)}
 		return o.writer(write, behaviour.NewComparison(rev.Commit))(a.out, empty)
 	}
@@ -131,10 +131,9 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 			o.OnFinding(result.Summary.Findings[i].Render(a.layout()))
 		}
 	}
-	fmt.Fprint(log, "\n"+result.Summary.Render(a.layout()))
 	defer a.annotateNeverRan(result.NeverRan, result.Runs)
 	o.Search.Reports.Files = o.Search.Reports.Files.WithMarkdown(result.Summary.WriteMarkdown)
-	return a.concludeSearch(o.Search, result.Result, ctx.Err() != nil, o.writer(write, result.Comparison))
+	return a.concludeOnScreen(o.Search, result.Result, ctx.Err() != nil, o.writer(write, result.Comparison))
 }
 
 // writer returns the writer of the result. It is write, unless the format is JSON, which has the comparison too.

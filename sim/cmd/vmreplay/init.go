@@ -35,7 +35,7 @@ See docs/guides/ci.md.`,
 		if err := positive("--budget", o.Search.Options.Budget); err != nil {
 			return err
 		}
-		a.logTo(a.out, o)
+		a.calmScreen(c.Name(), a.out, o)
 		ctx, stop := a.untilSignal()
 		defer stop()
 		setup, err := initialize.Run(ctx, o, folder)
@@ -46,10 +46,11 @@ See docs/guides/ci.md.`,
 		if err != nil {
 			return err
 		}
-		_, err = fmt.Fprintf(a.out, "\n%s", setup.Instructions())
-		return err
+		a.screen.Close("\n" + setup.Instructions())
+		return nil
 	})
 	c.Flags().StringVar(&folder, "folder", "vmreplay", "the folder of the repository for scenarios, findings and the baseline")
 	c.Flags().IntVar(&o.Search.Options.Budget, "budget", campaign.DefaultBudget, "the number of schedules per scenario in the printed workflow")
+	c.Flags().BoolVarP(&a.verbose, "verbose", "v", false, "also print each scenario and every guess")
 	return c
 }

@@ -61,7 +61,7 @@ func (a *app) mergeCommand() *cobra.Command {
 	tryResultFlags(c, o)
 	searchFormatFlag(c, &format)
 	a.reportFlag(c)
-	a.verbosityFlags(f, "do not print progress or the names of written files", verboseSearch)
+	a.verbosityFlags(f, "do not print progress or the names of written files", verboseOperator)
 	return c
 }
 

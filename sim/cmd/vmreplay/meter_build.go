@@ -17,6 +17,8 @@ type buildMeter struct {
 	w     io.Writer
 	width int  // of the terminal; 0 if w is none
 	drawn bool // whether the terminal shows the bar
+	// report, if set, receives the count instead of a log.
+	report func(text string)
 }
 
 func newBuildMeter(w io.Writer) *buildMeter {
@@ -48,7 +50,14 @@ func (m *buildMeter) MeterBuild() (every time.Duration, show func(done, total in
 		every = 2 * onTerminal
 	}
 	began := time.Now()
-	return every, func(done, total int) { m.show(done, total, time.Since(began)) }, func() { _, _ = m.Write(nil) }
+	return every, func(done, total int) { m.show(done, total, time.Since(began)) }, m.end
+}
+
+func (m *buildMeter) end() {
+	_, _ = m.Write(nil)
+	if m.report != nil {
+		m.report("starting the operator")
+	}
 }
 
 func (m *buildMeter) show(done, total int, took time.Duration) {
@@ -58,7 +67,12 @@ func (m *buildMeter) show(done, total int, took time.Duration) {
 	if done == total {
 		count += ", linking"
 	}
-	if m.width == 0 {
+	switch {
+	case m.width > 0:
+	case m.report != nil:
+		m.report("building, " + count)
+		return
+	default:
 		fmt.Fprintln(m.w, "building:", count)
 		return
 	}

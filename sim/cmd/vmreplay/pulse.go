@@ -4,14 +4,24 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 	"sync"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 )
 
 // How long a command may be silent before the pulse speaks, on a terminal and in a log.
 const (
 	silenceOnTerminal = 4 * time.Second
 	silenceInLog      = 9 * time.Second
+)
+
+// A pulse that reports progress speaks sooner on a terminal. In a log, it waits for as long as the command has run,
+// within the limits of silenceInLog and maxSilenceInLog.
+const (
+	progressOnTerminal = time.Second
+	maxSilenceInLog    = 2 * time.Minute
 )
 
 // A pulse shows that a silent command is still working: in one line that is redrawn on a terminal, or in a new line now
@@ -24,6 +34,7 @@ type pulse struct {
 	heard    time.Time
 	drawn    bool // whether the terminal shows the pulse's line
 	stopped  bool
+	progress string // what the command is doing, if it reports that
 }
 
 // startPulse watches the output of the command. Without a terminal, it does so only if inLog is set.
@@ -52,16 +63,39 @@ func (a *app) startPulse(inLog bool) {
 func (p *pulse) beat(now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	line := fmt.Sprintf("still working after %s; Ctrl-C stops", now.Sub(p.began).Round(time.Second))
+	took := now.Sub(p.began).Round(time.Second)
+	line, redrawAfter, repeatAfter := fmt.Sprintf("still working after %s; Ctrl-C stops", took), silenceOnTerminal, silenceInLog
+	if p.progress != "" {
+		line = p.progressLine(took)
+		redrawAfter, repeatAfter = progressOnTerminal, min(max(p.heard.Sub(p.began), silenceInLog), maxSilenceInLog)
+	}
 	switch silent := now.Sub(p.heard); {
 	case p.stopped:
-	case p.terminal && silent >= silenceOnTerminal:
+	case p.terminal && silent >= redrawAfter:
 		fmt.Fprintf(p.w, "\r%s\x1b[K", line)
 		p.drawn = true
-	case !p.terminal && silent >= silenceInLog:
+	case !p.terminal && silent >= repeatAfter:
 		fmt.Fprintln(p.w, line)
 		p.heard = now
 	}
+}
+
+// report makes the pulse the command's one progress line, and sets its text. p may be nil.
+func (p *pulse) report(progress string) {
+	if p != nil {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.progress = progress
+	}
+}
+
+// progressLine leaves the last column of a terminal free, because a line that has wrapped cannot be redrawn.
+func (p *pulse) progressLine(took time.Duration) string {
+	var layout finding.Layout
+	if f := terminal(p.w); f != nil {
+		layout.Width = width(f) - 1
+	}
+	return strings.TrimSpace(finding.Section{Label: "working", Text: took.String() + ": " + p.progress}.Shortened(layout, 1))
 }
 
 // stop erases the pulse's line for good. p may be nil.

@@ -90,7 +90,7 @@ func (a *app) reproduceCommand() *cobra.Command {
 	for _, name := range notForReproduce {
 		f.Lookup(name).Hidden = true
 	}
-	a.verbosityFlags(f, "do not print progress or the names of written files", verboseSearch)
+	a.verbosityFlags(f, "do not print progress or the names of written files", verboseOperator)
 	completeVariants(c)
 	return c
 }
@@ -126,7 +126,7 @@ func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) e
 	if !o.allowPrograms {
 		o.Search.Selection.Trees.Isolation.Programs = isolation.Refused
 	}
-	write, log, err := a.prepareTry(c, o.Options, o.format)
+	write, err := a.prepareTry(c, o.Options, o.format)
 	if err != nil {
 		return err
 	}
@@ -138,7 +138,7 @@ func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) e
 		return err
 	}
 	a.hideRuns(o.Options)
-	o.OnSection = func(s finding.Section) { fmt.Fprint(log, report.Fit(report.Printable(s.String()), a.layout().Width)) }
+	o.OnSection = func(s finding.Section) { a.screen.Print(report.Fit(report.Printable(s.String()), a.layout().Width)) }
 	done := o.meterFromFirstRun()
 	ctx, stop := a.untilSignal()
 	defer stop()
@@ -152,7 +152,6 @@ func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) e
 			o.OnFinding(result.Summary.Findings[i].Render(o.Search.Layout))
 		}
 	}
-	fmt.Fprint(log, "\n"+result.Summary.Render(a.layout()))
 	if o.format == "json" {
 		write = func(w io.Writer, r *explore.Result) error {
 			return report.WriteJSON(w, struct {
@@ -161,7 +160,7 @@ func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) e
 			}{result.Outcome, r.Reports})
 		}
 	}
-	return a.concludeSearch(o.Search, result.Result, ctx.Err() != nil, write)
+	return a.concludeOnScreen(o.Search, result.Result, ctx.Err() != nil, write)
 }
 
 // chooseScenarios decides between written scenarios and the samples. A project whose trees all have bindings has

@@ -23,6 +23,8 @@ a finding of a lower rank does not count.`
 
 const verboseSearch = "also print minor findings in full, call stacks, the analysis, the other ways to each bug, and statistics"
 
+const verboseOperator = "also print each scenario, every guess, the full summary, minor findings in full, and the analysis of each finding"
+
 const (
 	jobsUsage = "the number of parallel runs, at most four per core; it does not change the findings"
 	outUsage  = "keep each finding in this folder instead of the cache, as a scenario that fails until the bug is fixed"

@@ -61,7 +61,7 @@ func (a *app) tryShard(c *cobra.Command, o *pipeline.Options, shard string) erro
 		return err
 	}
 	defer release()
-	if _, _, err := a.prepareTry(c, o, "table"); err != nil {
+	if _, err := a.prepareTry(c, o, "table"); err != nil {
 		return err
 	}
 	ctx, stop := a.untilSignal()

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"strings"
 
@@ -13,10 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/try"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
-	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 const tryHelp = `try finds bugs in an operator without any configuration. It discovers the program, its
@@ -59,7 +56,7 @@ func (a *app) tryCommand() *cobra.Command {
 	c.Flags().IntVar(&o.Search.Histories, "histories", 0, historiesUsage)
 	c.Flags().Uint64Var(&o.Search.Seed, "seed", 1, "the seed of all randomness in the search and its runs; 0 counts as 1")
 	c.Flags().Lookup("for").Usage = "stop after this time, not counting the build; without --budget, search until then"
-	a.verbosityFlags(c.Flags(), "do not print progress or the names of written files", verboseSearch)
+	a.verbosityFlags(c.Flags(), "do not print progress or the names of written files", verboseOperator)
 	return c
 }
 
@@ -106,41 +103,24 @@ func discoveryFlags(f *pflag.FlagSet, o *pipeline.Options) {
 	f.StringVar(&o.Choice.Deployment, "deployment", "", "the name of the Deployment or StatefulSet that runs the operator, if the guess is wrong")
 }
 
-// logTo makes try print its progress and findings to w.
-func (a *app) logTo(w io.Writer, o *pipeline.Options) {
-	o.BuildProgress = a.buildProgress()
-	o.OnNotice = func(n notice.Notice) { fmt.Fprint(w, report.Printable(n.String())) }
-	o.OnFinding = func(text string) { fmt.Fprintf(w, "\n%s\n", text) }
-}
-
-// hideRuns drops the notices of single runs and searches, unless --verbose is set.
-func (a *app) hideRuns(o *pipeline.Options) {
-	if show := o.OnNotice; !a.verbose {
-		o.OnNotice = func(n notice.Notice) {
-			if n.Topic != notice.Ran && n.Topic != notice.Searched && n.Topic != notice.Histories {
-				show(n)
-			}
-		}
-	}
-}
-
-// prepareTry validates the flags of a command that searches an operator. It returns the writer of the result, and
-// that of the progress and the summary.
-func (a *app) prepareTry(c *cobra.Command, o *pipeline.Options, format string) (write func(io.Writer, *explore.Result) error, log io.Writer, err error) {
+// prepareTry validates the flags of a command that searches an operator. It opens the screen, and returns the
+// writer of the result.
+func (a *app) prepareTry(c *cobra.Command, o *pipeline.Options, format string) (write func(io.Writer, *explore.Result) error, err error) {
 	if write, err = a.searchWriter(format); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if err := a.prepareSearch(c, o.Search); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if f := c.Flags().Lookup("histories"); f != nil && !f.Changed { // merge takes the number from the shards
 		o.Search.Histories = campaign.HistoriesByBudget
 	}
-	if log = a.err; format == "table" { // findings are printed as they are found, and the summary follows them
+	log := a.err
+	if format == "table" { // findings are printed as they are found, and the summary follows them
 		log, write = a.out, func(io.Writer, *explore.Result) error { return nil }
 	}
-	a.logTo(log, o)
-	return write, log, nil
+	a.calmScreen(c.Name(), log, o)
+	return write, nil
 }
 
 // searchOperator searches a checkout or a bundle with run, and prints the result.
@@ -150,7 +130,7 @@ func (a *app) searchOperator(c *cobra.Command, o *pipeline.Options, format strin
 		return err
 	}
 	defer release()
-	write, log, err := a.prepareTry(c, o, format)
+	write, err := a.prepareTry(c, o, format)
 	if err != nil {
 		return err
 	}
@@ -160,6 +140,5 @@ func (a *app) searchOperator(c *cobra.Command, o *pipeline.Options, format strin
 	if err != nil {
 		return a.searchError(err)
 	}
-	fmt.Fprint(log, "\n"+result.Summary.Render(a.layout()))
-	return a.concludeSearch(o.Search, result, ctx.Err() != nil, write)
+	return a.concludeOnScreen(o.Search, result, ctx.Err() != nil, write)
 }

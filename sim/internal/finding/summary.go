@@ -23,6 +23,8 @@ type Summary struct {
 	Stopped string
 	// Sections describe the coverage, what was not exercised, and the guesses.
 	Sections []Section
+	// Condensed are further sections of the brief summary. They stand for details that it leaves out.
+	Condensed []Section
 	// Next lists what the user can do now, the most useful first.
 	Next []string
 }
@@ -36,6 +38,9 @@ type Section struct {
 	Details     []string
 	// Listing, if set, is the language of a code block in which Markdown shows Details.
 	Listing string
+	// Brief, if set, replaces Text where Details are left out.
+	Brief string
+	Role  Role
 }
 
 // The labels of the sections that this package and explore add. Those of try are the topics of its notices.

@@ -51,7 +51,7 @@ func (c *Comparison) result(takeovers int, fixed []*search.Finding) *Result {
 	if n := len(c.shared); n > 0 {
 		sections = append(sections, finding.Section{Label: labelUnchanged, Text: finding.Plural(n, "finding") + " that the base has too; vmreplay try shows them"})
 	}
-	sections = slices.Concat(sections, c.behaviour.sections(), c.behaviour.effortSections())
+	sections = finding.WithRole(finding.Outcome, slices.Concat(sections, c.behaviour.sections(), c.behaviour.effortSections()))
 	sections = append(sections, finding.Section{Label: string(notice.Upgrades), Text: finding.Plural(takeovers, "takeover") + " from " + c.base.Copy.Revision.String()})
 	ran, never := upgrades.ChangedLines(sum.Coverage(), c.head.Subject.Module(), c.head.Learner.Changed)
 	for _, span := range never {
@@ -67,8 +67,21 @@ func (c *Comparison) result(takeovers int, fixed []*search.Finding) *Result {
 			r.Summary.SuggestReplay(true)
 		}
 		r.Summary.Next = append(r.Summary.Next, fmt.Sprintf("to accept what you intend, end a commit message with \"%s: ID\", or pass --accept ID", baseline.AcceptTrailer))
+	} else {
+		r.Summary.Next = []string{cmp.Or(sum.Unblock(), r.stepWithoutNewFindings())}
 	}
 	return r
+}
+
+// stepWithoutNewFindings returns the most useful step after a comparison that has neither a new finding nor a gap.
+func (r *Result) stepWithoutNewFindings() string {
+	switch {
+	case len(r.Differences) > 0:
+		return "check that you intend the differences in behaviour above"
+	case len(r.NeverRan) > 0:
+		return "raise --histories, or add a sample, to reach the changed lines that never ran"
+	}
+	return "vmreplay try also searches the code that the change does not touch"
 }
 
 // sections describes the differences in the resulting objects.

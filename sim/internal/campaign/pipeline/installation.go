@@ -44,7 +44,7 @@ func (p *Pipeline) WithBestInstallation(end time.Duration) (*Pipeline, error) {
 	options.Choice = c.choice
 	options.OnNotice = func(n notice.Notice) {
 		if n.Topic != notice.Repository && n.Topic != notice.Program { // those have not changed
-			p.Log.Notify(n.Topic, n.Text, n.Details...)
+			p.Log.Send(n)
 		}
 	}
 	better, err := Open(p.Scope.Context(), &options, p.role)

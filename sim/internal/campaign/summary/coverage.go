@@ -86,6 +86,20 @@ func (s *Summary) verdictWithoutFindings() string {
 	return finding.NothingFound + ", but " + strings.Join(gaps, ", and ")
 }
 
+// gaps returns what a brief summary says in place of the details of the coverage: the kinds that were not exercised, and
+// the step that failed in every run. The headline of a search without findings names that step itself.
+func (s *Summary) gaps(hasFindings bool) (all []finding.Section) {
+	report := s.Coverage()
+	if kinds := report.NotExercised(); len(kinds) > 0 {
+		all = append(all, finding.Section{Label: "untested", Text: "not exercised: " + Listed(kinds)})
+	}
+	inHeadline := !hasFindings && s.exercised() && !s.triage.UnexplainedFailure()
+	if step := failingStep(s.health.Samples, report.Blockers); step != "" && !inHeadline && len(s.unhealthySections()) == 0 {
+		all = append(all, finding.Section{Label: "failed", Text: step})
+	}
+	return all
+}
+
 // Coverage returns what the runs have exercised. The first call makes a few more runs, to explain what blocked the rest.
 func (s *Summary) Coverage() *coverage.Report { return s.coverage.Report(s.histories.Samples) }
 
@@ -96,7 +110,9 @@ func (s *Summary) CoverageSections(blockers bool) []finding.Section {
 	all := []finding.Section{notice.Section(notice.Coverage, report.Headline(), report.Lines()...)}
 	all = append(all, s.unhealthySections()...)
 	if blockers && len(report.Blockers) > 0 {
-		all = append(all, notice.Section(notice.Blocked, report.BlockerHeadline(), report.BlockerLines()...))
+		blocked := notice.Section(notice.Blocked, report.BlockerHeadline(), report.BlockerLines()...)
+		blocked.Role = finding.Background
+		all = append(all, blocked)
 	}
 	if _, why := s.shortfall(); why != "" {
 		all = append(all, notice.Section(notice.Short, why))

@@ -62,7 +62,9 @@ func (s *Summary) Summarize(result *explore.Result) {
 	summary.Sections = slices.Concat(s.Unfinished(), s.CoverageSections(true), s.guesses.Sections(), s.keptEntries(), s.exported())
 	summary.Nothing = s.verdictWithoutFindings()
 	result.Shortfall, _ = s.shortfall()
+	summary.Condensed = s.gaps(len(summary.Findings) > 0)
 	if fresh, _, _ := summary.Counts(); fresh == 0 || s.options.Search.UpdateBaseline {
+		summary.Next = []string{s.stepWithoutNewFindings(summary)}
 		return
 	}
 	summary.SuggestReplay(true)
@@ -70,7 +72,7 @@ func (s *Summary) Summarize(result *explore.Result) {
 	if s.options.Search.Baseline != "" {
 		summary.Next = append(summary.Next, "fix the new findings, or accept them with --update-baseline")
 	} else if s.subject.Tree == nil {
-		summary.Next = append(summary.Next, "vmreplay init sets up a CI check for pull requests")
+		summary.Next = append(summary.Next, suggestInit)
 	}
 }
 
@@ -133,7 +135,9 @@ func (s *Summary) exported() []finding.Section {
 		return nil
 	}
 	dir := workspace.ScenariosIn(s.folders.Keep)
-	return []finding.Section{notice.Section(notice.Wrote, "the scenarios to "+dir+"; to run them:", s.folders.ReplayCommand(dir))}
+	section := notice.Section(notice.Wrote, "the scenarios to "+dir+"; to run them:", s.folders.ReplayCommand(dir))
+	section.Brief, section.Role = "the scenarios to "+dir, finding.Background
+	return []finding.Section{section}
 }
 
 // Unfinished lists the failures whose analysis a signal or the time limit has ended.

@@ -104,7 +104,7 @@ func (u *upgrader) test(sc *workload.Scenario, t upgrade.Takeover, converged boo
 	if err == nil && !t.Apart && upgrade.HotLoop(trial.Result) != nil && trial.Result.Trace.End < trial.From+upgrade.Overlap {
 		// The engine has stopped the run, but in a cluster the loop ends with the old pod.
 		if u.head.Log.FirstTime(notice.Upgrades) {
-			u.head.Log.Notify(notice.Upgrades, "while both versions run, they overwrite each other's writes; leader election would prevent that")
+			u.head.Log.Notify(notice.Remark, "while both versions of an upgrade run, they overwrite each other's writes; leader election would prevent that")
 		}
 		t.Apart = true
 		trial, err = u.change.run(sc, t, converged)

@@ -84,7 +84,7 @@ func (s *Search) Conclude(ctx context.Context, reports *explore.Result, expired 
 	summary := search.Summarize(reports.Reports)
 	summary.Scenarios, summary.Schedules, summary.Stopped = s.histories, o.Runs, explore.StoppedBy(ctx.Err() != nil, expired)
 	summary.Nothing = "the report was not reproduced"
-	summary.Sections = slices.Concat(s.sections(&o, shown), sections)
+	summary.Sections = slices.Concat(finding.WithRole(finding.Outcome, s.sections(&o, shown)), sections)
 	if summary.SuggestReplay(s.Goal.source.Dir != ""); o.Nearest != nil {
 		if o.Nearest.ID != "" {
 			summary.Next = append(summary.Next, fmt.Sprintf("vmreplay show %s prints every step of the nearest run", o.Nearest.ID))

@@ -167,5 +167,5 @@ func (c *comparison) summarize(base *revision.Copy) {
 	add("fixed", ", with the checks that failed on the base", c.fixed)
 	add("failing", " on both revisions", c.failing)
 	c.Summary.Sections = append(c.Summary.Sections, finding.Section{Label: "passing", Text: finding.Plural(len(c.passing), "scenario") + " on both revisions"})
-	c.Summary.Sections = append(c.Summary.Sections, c.differences...)
+	c.Summary.Sections = finding.WithRole(finding.Outcome, append(c.Summary.Sections, c.differences...))
 }

@@ -4,7 +4,8 @@
 //
 //	log.Notify(notice.Skipped, "gear-created: the API server rejects the sample")
 //
-// and the command decides where the line goes. A trial of another installation gets a Log that drops everything.
+// and the command's Screen decides whether the line is shown.
+// A trial of another installation gets a Log that drops everything.
 package notice
 
 import (
@@ -68,6 +69,12 @@ type Notice struct {
 	Topic   Topic
 	Text    string
 	Details []string
+	// Brief, if set, replaces Text on a calm screen.
+	Brief string
+}
+
+func (n Notice) section() finding.Section {
+	return finding.Section{Label: string(n.Topic), Text: n.Text, Brief: n.Brief}
 }
 
 // String renders the notice as lines for a terminal.
@@ -95,8 +102,13 @@ type Log struct {
 
 // Notify reports one step.
 func (l *Log) Notify(topic Topic, text string, details ...string) {
+	l.Send(Notice{Topic: topic, Text: text, Details: details})
+}
+
+// Send is Notify for a whole notice.
+func (l *Log) Send(n Notice) {
 	if l.OnNotice != nil {
-		l.OnNotice(Notice{topic, text, details})
+		l.OnNotice(n)
 	}
 }
 

@@ -17,6 +17,7 @@ const (
 	Programs   = "bin"
 	BuildFiles = "src"
 	Findings   = "findings"
+	Logs       = "logs"
 	Results    = "results"
 )
 

@@ -110,11 +110,16 @@ func (s *Subject) Introduce() {
 	for _, p := range o.Companions {
 		s.Log.Notifyf(notice.Companion, "%s, built from %s: %s", p.Name, p.Program, args(p.Pod.Args))
 	}
-	var kinds []string
+	var kinds, names []string
 	for _, sample := range o.Samples {
+		names = append(names, sample.GetKind())
 		kinds = append(kinds, fmt.Sprintf("%s (%s)", sample.GetKind(), cmp.Or(sample.From, "synthesized")))
 	}
-	s.Log.Notify(notice.Samples, cmp.Or(strings.Join(kinds, ", "), "none"))
+	samples := notice.Notice{Topic: notice.Samples, Text: cmp.Or(strings.Join(kinds, ", "), "none")}
+	if len(kinds) > 2 { // their files would not fit on the screen
+		samples.Brief = fmt.Sprintf("%d kinds: %s", len(kinds), strings.Join(names, ", "))
+	}
+	s.Log.Send(samples)
 	for _, m := range o.Missing {
 		s.Log.Notify(notice.Missing, m)
 	}

@@ -111,7 +111,9 @@ func (gs *Guesses) Sections() []finding.Section {
 	if len(lines) == 0 {
 		return nil
 	}
-	return []finding.Section{notice.Section(notice.Guessed, finding.Plural(len(lines), "input")+" that the repository does not state", lines...)}
+	section := notice.Section(notice.Guessed, finding.Plural(len(lines), "input")+" that the repository does not state", lines...)
+	section.Role = finding.Background
+	return []finding.Section{section}
 }
 
 // UsedBy returns the guesses that a run depended on, in the order in which they were made.

@@ -155,7 +155,10 @@ func (s *Stubs) Report() error {
 		where, existing = "add these entries to "+path, nil
 	}
 	block, failed := stubs.appendTo(existing, "")
-	s.Log.Notify(notice.Configure, where+" (try --write does), and fill in the answers", strings.Split(strings.TrimSpace(string(block)), "\n")...)
+	s.Log.Send(notice.Notice{
+		Topic: notice.Configure, Text: where + " (try --write does), and fill in the answers", Details: strings.Split(strings.TrimSpace(string(block)), "\n"),
+		Brief: "try --write adds the proposed stubs to " + path,
+	})
 	if s.Write && err != nil {
 		return fmt.Errorf("--write: %s: %w", path, err)
 	}

@@ -1,0 +1,78 @@
+package main
+
+import (
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// logTo makes a command that takes an operator print all its notices and findings to w.
+func (a *app) logTo(w io.Writer, o *pipeline.Options) {
+	a.screen = &notice.Screen{Out: w, Layout: a.layout()}
+	if f := terminal(w); f != nil { // w may be standard error, while standard output goes to a file
+		a.screen.Layout.Width = width(f)
+	}
+	o.BuildProgress, o.OnNotice = a.buildProgress(), a.screen.Notify
+	o.OnFinding = func(text string) { a.screen.Print("\n" + text + "\n") }
+}
+
+// calmScreen is logTo for the commands that are calm without --verbose. They show all progress in the pulse's line, and
+// save their full output in the cache.
+func (a *app) calmScreen(command string, w io.Writer, o *pipeline.Options) {
+	a.logTo(w, o)
+	if a.verbose {
+		return
+	}
+	a.screen.Calm, a.screen.OnProgress = true, a.pulse.report
+	a.screen.Save = func(log string) (string, error) {
+		path, err := diskcache.SaveLog(command, log)
+		return fromHome(path), err
+	}
+	a.pulse.report("starting the operator")
+	if m, ok := o.BuildProgress.(*buildMeter); ok {
+		m.report = a.pulse.report
+	}
+	o.Search.Meter = func(name string, _ time.Duration) (func(search.Progress), func()) {
+		show := func(p search.Progress) { a.pulse.report(name + ", " + finding.Plural(p.Done, "schedule")) }
+		return show, func() { a.pulse.report("searching") }
+	}
+}
+
+// fromHome shortens a path in the home folder with "~", as a shell reads it.
+func fromHome(path string) string {
+	home, _ := os.UserHomeDir() // without one, Rel fails
+	if relative, err := filepath.Rel(home, path); err == nil && filepath.IsLocal(relative) {
+		return filepath.Join("~", relative)
+	}
+	return path
+}
+
+// hideRuns drops the notices of single runs and searches, unless --verbose is set.
+func (a *app) hideRuns(o *pipeline.Options) {
+	if show := o.OnNotice; !a.verbose {
+		o.OnNotice = func(n notice.Notice) {
+			if n.Topic != notice.Ran && n.Topic != notice.Searched && n.Topic != notice.Histories {
+				show(n)
+			}
+		}
+	}
+}
+
+// concludeOnScreen is concludeSearch for a command with a screen. The summary follows all other messages, so that the
+// next step is the last line.
+func (a *app) concludeOnScreen(s *explore.Session, result *explore.Result, interrupted bool, write func(io.Writer, *explore.Result) error) error {
+	a.pulse.stop()
+	err := a.concludeSearch(s, result, interrupted, write)
+	a.deprecations.Flush()
+	a.reportUses()
+	a.screen.Conclude(result.Summary)
+	return err
+}
