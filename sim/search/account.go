@@ -12,17 +12,13 @@ import (
 type Account = finding.Account
 
 // account describes a failing run, which it compares with the player's reference run.
-func (p *Player) account(failing *sim.Result, schedule fault.Schedule) Account {
-	failure := narrate.Failure{Run: failing, Check: p.analyzer.FirstFailed(failing), Faults: schedule, Cause: p.analyzer.Cause(failing)}
+func (p *Player) account(failing *sim.Result, schedule fault.Schedule, mark Mark) Account {
+	failure := narrate.Failure{Run: failing, Check: p.analyzer.FirstFailed(failing), Faults: schedule, Cause: p.analyzer.Cause(failing), Mark: mark}
 	failure.Write, failure.Omitted = p.analyzer.DifferingWrite(failing)
 	return failure.Account()
 }
 
 // AccountOf describes a check that fails in a scenario as it is written.
 func AccountOf(r *sim.Result, failed *check.Result) Account {
-	failure := narrate.Failure{Run: r, Check: failed}
-	for _, injected := range r.Story.Schedule {
-		failure.Faults = append(failure.Faults, injected.Fault)
-	}
-	return failure.Account()
+	return narrate.AsWritten(r, failed, Mark{})
 }

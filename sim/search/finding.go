@@ -120,7 +120,7 @@ func (s *Search) addFinding(f *failure) {
 	}
 	found.difference, _ = near.analyzer.Difference(final)
 	found.Why = near.analyzer.Explain(final, small, c, found.Code, !s.stopped())
-	found.Account = near.account(final, small)
+	found.Account = near.account(final, small, found.Marked)
 	if s.o.Found != nil && !repeats {
 		s.o.Found(&found)
 	}
@@ -142,7 +142,7 @@ func (s *Search) abandon(c Cause) bool {
 func (p *Player) diagnose(f *Finding, failing *sim.Result) {
 	detailed := p.replay(f.Schedule, true)
 	f.Code = p.analyzer.Locate(failing, detailed.Trace, func() *engine.Trace { return p.detailedReference().Trace }, f.Schedule, f.Cause)
-	failure := rootcause.Failure{Run: detailed, Check: p.analyzer.FirstFailed(detailed), Faults: f.Schedule}
+	failure := rootcause.Failure{Run: detailed, Check: p.analyzer.FirstFailed(detailed), Faults: f.Schedule, Source: rootcause.SourceIn(p.module())}
 	if detailed.Status != sim.Judged || failure.Check == nil {
 		return
 	}

@@ -1,6 +1,8 @@
 package campaign
 
 import (
+	"cmp"
+
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
@@ -45,6 +47,7 @@ func (k *SampleHistories) Found(failure *histories.Failure) error {
 		hs.Triage.Inconclusive(about, r)
 		return nil
 	}
+	putFirst(r, failure.Wrong)
 	if len(failure.History.Steps)+len(failure.History.Initial) == 0 && !oracle.IsContract(name) {
 		hs.Subject.Distrusted[sc.Sample] = true
 	}
@@ -57,7 +60,7 @@ func (k *SampleHistories) report(sc *workload.Scenario, c Case, v *triage.Violat
 	v.Processes, v.Trigger, v.Notes = []string{sc.Sample.Process()}, TriggerOf(sc), prepare.SampleNotes(sc.Sample)
 	isState := !histories.Recreates(r)                           // creating an object again and again is an event, which cannot heal
 	isState = isState && v.Check.Name != oracle.FieldsHaveEffect // nor can an edit that has changed nothing
-	if len(r.Violations) > 0 && isState && !oracle.IsContract(v.Check.Name) {
+	if len(r.Violations) > 0 && isState && (!oracle.IsContract(v.Check.Name) || v.Check.Name == oracle.AdmittedWorks) {
 		v.Typical = k.typicalRun()
 	}
 	if !v.Class.Evident {
@@ -73,6 +76,9 @@ func (k *SampleHistories) report(sc *workload.Scenario, c Case, v *triage.Violat
 		v.Why = "A restart restores it, so its events requeue nothing: a watch such as Owns is probably missing."
 	}
 	f, err := hs.Triage.Report(v)
+	if err == nil && f.ID != v.Class.ID {
+		v.Class.Place = f.ID
+	}
 	if err == nil && f.Doubt != "" && !hs.FaultFree.isUnhealthy(sc) { // all histories of an unhealthy sample have the same doubt
 		v.Class.Provisional = true
 	}
@@ -91,7 +97,7 @@ func (k *SampleHistories) typicalRun() *engine.Trace {
 
 // Repeated implements histories.Host.
 func (k *SampleHistories) Repeated(failure *histories.Failure) {
-	if g := k.all.Triage.Findings.WithID(failure.ID); g != nil {
+	if g := k.all.Triage.Findings.WithID(cmp.Or(failure.Place, failure.ID)); g != nil {
 		g.AddFields(failure.Fields...)
 	}
 }

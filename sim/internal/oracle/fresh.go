@@ -271,3 +271,14 @@ func hasStuckRollout(diffs []state.Diff, end State) bool {
 		})
 	})
 }
+
+// freshPath repeats the first reference run with call stacks, so that a diagnosis can compare the paths through the code.
+// It returns nil if the named oracle uses no reference run, or if the judged run has no path.
+func (j *judge) freshPath(name string) *engine.Trace {
+	if !JudgesEdits(name) && name != Repairs || !slices.ContainsFunc(j.Trace.Ran, func(r engine.Ran) bool { return len(r.Path) > 0 }) {
+		return nil
+	}
+	s := j.history.folded(0)
+	s.Until += referenceTime
+	return j.Recorded(s).Trace
+}

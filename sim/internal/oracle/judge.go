@@ -21,6 +21,9 @@ type Violation struct {
 	Differences []Difference
 	// Probe is the restart that corrects the differences, if the oracle is RestartChangesNothing.
 	Probe *Probe
+	// Fresh is the reference run that the differences are measured against, with call stacks. It is set only if the
+	// judged run has them too.
+	Fresh *engine.Trace
 }
 
 // An Event is a timeline event that was carried out.
@@ -136,7 +139,7 @@ func Evaluate(c *Case) (v Verdict) {
 			waivers := slices.Concat(c.Scenario.Given.Ignore, listed.Demand.(*check.Oracle).Ignore)
 			if found := state.Ranked(unwaived(diffs, waivers)); len(found) > 0 {
 				r.OK, r.Message, r.Symptom = false, j.message(o, found), found[0].Symptom()
-				v.Violations = append(v.Violations, Violation{Check: listed.Name, Oracle: o.name, Differences: found, Probe: j.correction})
+				v.Violations = append(v.Violations, Violation{Check: listed.Name, Oracle: o.name, Differences: found, Probe: j.correction, Fresh: j.freshPath(o.name)})
 			} else if reason != "" {
 				r.Message, r.Vacuous = "not compared: "+string(reason), true
 			}

@@ -48,7 +48,7 @@ func (t *Triage) judge(f *search.Finding, ref *doubt.Reference) {
 		rename(f, rootcause.Mistake{Class: "absent-component", Where: program}.ID())
 		return
 	}
-	failure := &doubt.Failure{Run: run, Check: f.Cause.Check, Faulted: len(f.Schedule) > 0, Mark: f.Diagnosis.Mark, Healing: f.Healing}
+	failure := &doubt.Failure{Run: run, Check: f.Cause.Check, Faulted: len(f.Schedule) > 0, Mark: f.Diagnosis.Writer, Healing: f.Healing}
 	d := doubt.BackOff(diagnose.Processes(t.Subject.Operator), failure)
 	if ref != nil {
 		d = cmp.Or(d, ref.Judge(failure))

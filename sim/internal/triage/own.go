@@ -39,7 +39,7 @@ func (t *Triage) ReportOwn(about *search.Report, r *sim.Result, recorded bool) {
 	for _, c := range r.Story.Controllers {
 		processes = append(processes, c.Name)
 	}
-	f := faultFreeFinding(&Violation{Run: r, Check: &failed[0], Processes: processes})
+	f := t.faultFreeFinding(&Violation{Run: r, Check: &failed[0], Processes: processes})
 	for _, injected := range r.Story.Schedule {
 		f.Story = append(f.Story, rootcause.DescribeFault(injected.Fault))
 		f.Schedule = append(f.Schedule, injected.Fault)

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
@@ -54,7 +55,7 @@ type Violation struct {
 
 // Report records a violation, and returns the failure as it was identified.
 func (t *Triage) Report(v *Violation) (*search.Finding, error) {
-	f := faultFreeFinding(v)
+	f := t.faultFreeFinding(v)
 	f.Story, f.Notes, f.Healing = v.Trigger, v.Notes, v.Healing
 	f.Message = cmp.Or(v.Message, f.Message)
 	if v.Why != "" {
@@ -89,19 +90,14 @@ func addEvidence(f *search.Finding, known *histories.Failure) {
 }
 
 // faultFreeFinding diagnoses a violation, and identifies it by its mistake.
-func faultFreeFinding(v *Violation) *search.Finding {
+func (t *Triage) faultFreeFinding(v *Violation) *search.Finding {
 	r, c := v.Run, v.Check
 	f := &search.Finding{
 		Cause: search.FaultFreeCause(c), Runs: 1, Message: prepare.WithoutHarness(c.Message), Until: r.Story.Until.String(),
 		Schedule: fault.Schedule{}, Story: []string{}, Why: []string{}, Code: search.Code{},
-		Account: search.AccountOf(r, c),
 	}
-	failure := rootcause.Failure{Run: r, Check: c, Passing: v.Passing, Typical: v.Typical}
-	for _, injected := range r.Story.Schedule {
-		failure.Faults = append(failure.Faults, injected.Fault)
-	}
-	d := rootcause.Diagnose(failure)
-	f.Diagnosis, f.Marked, f.Rank = &d, d.Mark, d.Rank
+	d := t.Diagnose(v)
+	f.Diagnosis, f.Marked, f.Rank, f.Account = &d, d.Mark, d.Rank, narrate.AsWritten(r, c, d.Mark)
 	f.Consequence = consequence.Of(r, c.Name, d.Rank, v.Healing)
 	identify(f, f.Cause.ID())
 	if c.Name == check.TimelineHappens { // the user's action failed, not the operator's code
@@ -117,6 +113,15 @@ func faultFreeFinding(v *Violation) *search.Finding {
 	}
 	f.Why = append(f.Why, f.Code.Tell()...)
 	return f
+}
+
+// Diagnose finds the mistake behind a violation, without recording anything.
+func (t *Triage) Diagnose(v *Violation) rootcause.Diagnosis {
+	failure := rootcause.Failure{Run: v.Run, Check: v.Check, Passing: v.Passing, Typical: v.Typical, Source: rootcause.SourceIn(t.Subject.Module())}
+	for _, injected := range v.Run.Story.Schedule {
+		failure.Faults = append(failure.Faults, injected.Fault)
+	}
+	return rootcause.Diagnose(failure)
 }
 
 // A writtenDraft is the scenario of a violation, which fails as it is written.

@@ -5,6 +5,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -15,6 +16,7 @@ import (
 // stacks, to find the source lines.
 func (t *Test) findings(r *sim.Result) (all []*finding.Finding) {
 	failure := rootcause.Failure{Run: sim.Run(t.T, r.Story, tree.None, sim.Options{Seed: r.Seed, Runner: t.ensemble().Run, Exchanges: true})}
+	failure.Source = rootcause.SourceIn(moduleFolder())
 	for _, injected := range r.Story.Schedule {
 		failure.Faults = append(failure.Faults, injected.Fault)
 	}
@@ -24,12 +26,13 @@ func (t *Test) findings(r *sim.Result) (all []*finding.Finding) {
 		if c.OK {
 			continue
 		}
-		f := search.Finding{Cause: search.FaultFreeCause(c), Message: c.Message, Account: search.AccountOf(r, c), Replay: t.replayCommand(r.Story.Pos.File)}
+		f := search.Finding{Cause: search.FaultFreeCause(c), Message: c.Message, Replay: t.replayCommand(r.Story.Pos.File)}
 		if failure.Check = c; failure.Run.Status == sim.Judged && failure.Run.Trace.Hash == r.Trace.Hash {
 			d := rootcause.Diagnose(failure)
 			f.Marked, f.Rank = d.Mark, d.Rank
 			f.Consequence = consequence.Of(r, c.Name, d.Rank, healing.Healing{})
 		}
+		f.Account = narrate.AsWritten(r, c, f.Marked)
 		f.Account.Number = len(all) + 1
 		all = append(all, about.View(&f))
 	}

@@ -76,6 +76,7 @@ func (f *Failure) duplicate() finding.Account {
 	slices.Sort(names)
 	kind := kindOf(made.Ref.Kind)
 	a := finding.Account{Title: actor(f.Check.After.Process) + " creates one " + kind + " too many"}
+	a.Effect = []string{fmt.Sprintf("%s is created as number %d of its kind", nameOf(made.Ref), len(names))}
 	if owner != "" {
 		a.Title = owner + " gets one " + kind + " too many"
 		a.Effect = []string{fmt.Sprintf("%s owns %s at once: %s", owner, finding.Plural(len(names), kind+" object"), enumerate(names))}
@@ -153,6 +154,7 @@ func (f *Failure) growth() (a finding.Account) {
 	}); i >= 0 {
 		s := &f.Run.Trace.Steps[i]
 		a.Title = actor(s.Point.Process) + " never stops creating " + kindOf(s.Changes[0].Ref.Kind) + " objects"
+		a.Effect = []string{"the objects pile up until the run ends; the last one is " + nameOf(s.Changes[0].Ref)}
 	}
 	return a
 }
@@ -161,6 +163,7 @@ func (f *Failure) growth() (a finding.Account) {
 func (f *Failure) writeLoop() (a finding.Account) {
 	if s := f.mostFrequent(changes); s != nil {
 		a.Title = actor(s.Point.Process) + " never stops " + action(s)
+		a.Effect = []string{nameOf(s.Changes[0].Ref) + " keeps changing until the run ends, although the user changes nothing"}
 		if fields := changedFields(s.Changes[0]); len(fields) > 0 {
 			a.Conduct = []string{"each of these writes changes " + enumerate(fields) + ", which starts another reconcile"}
 			a.Remedy = "write only if the value differs, and compute it the same way each time"
@@ -186,6 +189,9 @@ func (f *Failure) hotLoop() finding.Account {
 	}
 	return a
 }
+
+// minRetries is how often a request must repeat to count as a loop.
+const minRetries = 3
 
 // recentSteps is how many of the last steps show what a loop repeats.
 const recentSteps = 200

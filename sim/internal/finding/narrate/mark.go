@@ -9,29 +9,58 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// Cause returns what the operator does wrong, what it does at the marked line, and how that is usually fixed.
+// Cause returns what the operator was seen to do wrong, what it does at the marked line, and the fix if that follows.
 func Cause(a *finding.Account, c rootcause.Cause, m rootcause.Mark) []string {
 	lines := slices.Clone(a.Conduct)
 	fix := cmp.Or(remedyOfAct[m.Act], a.Remedy, remedy(c))
 	if a.Partial != "" && m.Act != rootcause.DropsError {
 		lines = append(lines, "just before the failure, it had succeeded in "+a.Partial)
 	}
-	if m.Act == rootcause.Skips && m.Failed != "" {
+	switch {
+	case m.Act == rootcause.Skips && m.Failed != "":
 		fix = completeOnRetry
+	case m.Act == rootcause.LacksWrite:
+		fix = "add code to " + m.Request
+	case m.Act == rootcause.Repeats && m.Failed != "":
+		fix = ""
 	}
 	if text := mark(m, len(lines) > 0); text != "" {
 		lines = append(lines, text)
 	} else if len(lines) == 0 && (c.Difference != nil || c.Key != "") {
 		lines = append(lines, rootcause.Describe(c))
 	}
+	if m.Values != "" {
+		lines = append(lines, "in the end, "+m.Values)
+	}
+	if m.Logged != "" {
+		lines = append(lines, "unlike a passing run, the reconcile logs: "+m.Logged)
+	}
 	if fix != "" {
-		lines = append(lines, "usual fix: "+fix)
+		lines = append(lines, "suggested fix: "+fix)
 	}
 	return lines
 }
 
-// mark says what the operator does at a marked line, or returns "" if the line is only a place to start.
-// explained reports that the sentence before it gives the reason.
+// isSelfContained reports whether the sentence about a mark also says that a reconcile follows the change.
+func isSelfContained(m rootcause.Mark) bool {
+	return slices.Contains([]rootcause.Act{
+		rootcause.Skips, rootcause.SkipsField, rootcause.OmitsField, rootcause.MergesOnly, rootcause.FindsNoChange, rootcause.LacksWrite,
+	}, m.Act)
+}
+
+// branch says which way the reconcile goes at the condition of a mark.
+func branch(m rootcause.Mark) string {
+	switch {
+	case m.Condition == "":
+		return "the reconcile returns or branches off at the marked line"
+	case m.Entered:
+		return "the reconcile returns under `" + m.Condition + "`"
+	}
+	return "the reconcile skips the marked block, `" + m.Condition + "`"
+}
+
+// mark says what the operator does at a marked line, or returns "" if there is none. explained reports that the
+// sentence before it gives the reason.
 func mark(m rootcause.Mark, explained bool) string {
 	request, because := cmp.Or(m.Request, "write"), ""
 	switch {
@@ -43,7 +72,28 @@ func mark(m rootcause.Mark, explained bool) string {
 	}
 	switch m.Act {
 	case rootcause.Skips:
-		return "the reconcile returns or branches off at the marked line, and so does not " + request + because
+		return branch(m) + ", and so does not " + request + because
+	case rootcause.SkipsField:
+		return branch(m) + ", and so does not set the field"
+	case rootcause.SetsField:
+		return "the marked line is the last to set the field before the object is written"
+	case rootcause.OmitsField:
+		return "the reconcile sends the marked request to " + request + " after the change, but with the field as it was"
+	case rootcause.MergesOnly:
+		return "the marked request is a merge patch of the desired object, which keeps each field that the object leaves out"
+	case rootcause.FindsNoChange:
+		return "the reconcile gets to the marked call after the change, but leaves the field as it is, and so sends no request"
+	case rootcause.LacksWrite:
+		if m.Condition != "" {
+			return branch(m) + ", which leads to the object's creation, and has no code to " + request
+		}
+		return "the marked line creates the object, and the reconcile has no code to " + request
+	case rootcause.Fails:
+		return "the first error of the reconcile is returned under `" + m.Condition + "`"
+	case rootcause.RunsLast:
+		if !explained {
+			return "no place was seen where the runs part; the marked line is the last that is known to have run"
+		}
 	case rootcause.DropsError:
 		return "the error of the request to " + cmp.Or(m.Failed, request) + " ends at the marked line"
 	case rootcause.Writes:
@@ -54,15 +104,12 @@ func mark(m rootcause.Mark, explained bool) string {
 		}
 		return "the marked line sends the request to " + request + " again and again"
 	case rootcause.Leaves:
-		if explained {
-			return "the operator last wrote that object in the call at the marked line"
-		}
-		return "the marked line writes the object, and no later reconcile corrects it"
+		return "no place was seen where the runs part; as a last resort, the marked line is a write of the object"
 	case rootcause.IgnoresEvent:
 		if explained {
-			return "the marked function sets up the watches"
+			return "the marked function belongs to the controller that should have run"
 		}
-		return "no watch that the marked function sets up enqueues the key for that event"
+		return "no reconcile of the controller with the marked function follows that event"
 	case rootcause.Blocks:
 		return "the reconcile never returns from the marked function after its request to " + request
 	case rootcause.Panics:
@@ -76,6 +123,7 @@ func mark(m rootcause.Mark, explained bool) string {
 // remedyOfAct holds the fixes that follow from the marked line alone.
 var remedyOfAct = map[rootcause.Act]string{
 	rootcause.DropsError: "return the error, so that the key is requeued",
+	rootcause.MergesOnly: "update the object, or compute the patch from the existing one",
 	rootcause.Blocks:     "do not wait inside a reconcile: return, and let an event or a requeue continue",
 }
 

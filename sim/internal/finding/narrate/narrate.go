@@ -4,6 +4,7 @@
 package narrate
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -27,6 +28,17 @@ type Failure struct {
 	Omitted bool
 	// Cause is the cause that a search found, if there was one.
 	Cause rootcause.Cause
+	// Mark is the result of the diagnosis, if there was one.
+	Mark rootcause.Mark
+}
+
+// AsWritten describes a check that fails in a scenario as it is written. mark may be zero.
+func AsWritten(r *sim.Result, failed *check.Result, mark rootcause.Mark) finding.Account {
+	failure := Failure{Run: r, Check: failed, Mark: mark}
+	for _, injected := range r.Story.Schedule {
+		failure.Faults = append(failure.Faults, injected.Fault)
+	}
+	return failure.Account()
 }
 
 // Account describes the failure.
@@ -35,7 +47,7 @@ func (f *Failure) Account() finding.Account {
 	if len(a.Effect) == 0 {
 		a.Effect = Paragraphs(f.Check.Message)
 	}
-	if len(a.Conduct) == 0 {
+	if len(a.Conduct) == 0 && f.Mark.Act != rootcause.Repeats {
 		f.retry(&a)
 	}
 	if len(a.Conduct) == 0 && f.Cause.Key != "" {
@@ -83,9 +95,30 @@ func (f *Failure) describe() finding.Account {
 		a.Title, a.Remedy = "a replica writes although it is not the leader", "stop all work when the lease is lost"
 	}
 	if a.Title == "" {
-		a.Title = f.writtenCheck()
+		a.Title = cmp.Or(f.generalTitle(), f.writtenCheck())
 	}
 	return a
+}
+
+// generalTitle returns the title for a failure whose run shows no object to name, or "" if only the author of the
+// scenario knows what the check is for.
+func (f *Failure) generalTitle() string {
+	switch f.demand().(type) {
+	case *check.Ends:
+		return "the cluster ends in the wrong state"
+	case *check.DeletionsEnd:
+		return "a deletion does not finish in time"
+	case *check.GrowthEnds:
+		return f.operator() + " never stops creating objects"
+	case *check.LoopsEnd:
+		return f.operator() + " never stops writing"
+	case *check.FlappingEnds:
+		return "the state keeps changing back and forth"
+	}
+	return map[string]string{
+		check.NoPanic: f.operator() + " panics", check.NoExit: f.operator() + " exits", check.NoForbidden: f.operator() + " lacks a permission",
+		check.TimelineHappens: "an action of the scenario cannot be carried out",
+	}[f.Check.Name]
 }
 
 // writtenCheck returns the title for a check that the scenario's author wrote. The purpose of such a check

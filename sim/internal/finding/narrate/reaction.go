@@ -12,28 +12,32 @@ import (
 )
 
 // reaction says what the operator does about a wrong object after the scenario's last change, and suggests
-// a fix if the behaviour points to one. For a run with faults, the comparison with a passing run explains
-// more, so reaction then reports only an error that the operator keeps logging.
+// a fix if the behaviour implies one. For a run with faults, the comparison with a passing run explains more.
 func (f *Failure) reaction(d oracle.Difference) (conduct []string, remedy string) {
 	wrong := d.Object
 	from := f.lastUserStep()
 	who := f.operator()
-	steps := f.Run.Trace.Steps
-	if failure := f.lastingError(from); failure != "" {
-		return []string{failure}, ""
-	}
 	if from < 0 || len(f.Faults) > 0 {
 		return nil, ""
 	}
-	changed := steps[from].Changes[0].Ref
-	if !f.reconcilesAfter(from) {
-		remedy = "add Owns or Watches for this kind, with no predicate that drops the event"
+	changed := f.Run.Trace.Steps[from].Changes[0].Ref
+	if lost := f.lastStep(func(s *engine.Step) bool {
+		return !f.isTested(s.Point.Process) && slices.ContainsFunc(s.Changes, func(c engine.Change) bool { return c.Ref == wrong && c.After == nil })
+	}); lost >= from { // a drain, for example, changes a Node, but the operator has to notice the lost pod
+		from, changed = lost, wrong
+	}
+	reconciles, isSeen := f.reconcilesAfter(from)
+	switch {
+	case f.Mark.Act == rootcause.IgnoresEvent || isSeen && !reconciles:
 		if f.lastStep(func(s *engine.Step) bool {
 			return f.isTested(s.Point.Process) && s.Point.Verb == "watch" && s.Point.Kind == changed.Kind
 		}) < 0 {
-			return []string{fmt.Sprintf("%s does not watch %s objects, so no reconcile follows", who, kindOf(changed.Kind))}, remedy
+			return []string{fmt.Sprintf("%s does not watch %s objects, so no reconcile follows", who, kindOf(changed.Kind))}, "add Owns or Watches for this kind"
 		}
-		return []string{fmt.Sprintf("%s receives the event for %s, but no reconcile follows", who, nameOf(changed))}, remedy
+		return []string{fmt.Sprintf("%s receives the event for %s, but no reconcile follows", who, nameOf(changed))},
+			"add Owns or Watches for this kind, with no predicate that drops the event"
+	case !reconciles || isSelfContained(f.Mark):
+		return nil, ""
 	}
 	if rejection := f.rejectedWrite(wrong, from); rejection != "" {
 		return []string{rejection}, ""
@@ -71,35 +75,15 @@ func (f *Failure) rejectedWrite(object engine.Ref, after int) string {
 	return action(&f.Run.Trace.Steps[i]) + " fails with 422 Invalid"
 }
 
-// reconcilesAfter reports whether the operator takes a key from a queue or sends a request after a step.
-func (f *Failure) reconcilesAfter(step int) bool {
+// reconcilesAfter reports whether the operator takes a key from a queue or sends a request after a step. A reconcile
+// may send no request, so only a traced queue shows that there is none: isSeen reports that the queue is traced.
+func (f *Failure) reconcilesAfter(step int) (reconciles, isSeen bool) {
 	for _, n := range f.Run.Trace.Notes {
-		if n.After > step && n.Op == lockstep.QueueGet && f.isTested(n.Process) {
-			return true
+		if n.Op == lockstep.QueueGet && f.isTested(n.Process) {
+			reconciles, isSeen = reconciles || n.After > step, true
 		}
 	}
-	return step < f.lastStep(func(s *engine.Step) bool {
+	return reconciles || step < f.lastStep(func(s *engine.Step) bool {
 		return f.isTested(s.Point.Process) && s.Point.Kind != "Lease" && s.Point.Verb != "watch" && gerunds[s.Point.Verb] != ""
-	})
-}
-
-// minRetries is how often an error must repeat to count as lasting.
-const minRetries = 3
-
-// lastingError describes an error that the operator keeps logging after its last write and after a step, or
-// returns "".
-func (f *Failure) lastingError(after int) string {
-	after = max(after, f.lastStep(func(s *engine.Step) bool { return f.isTested(s.Point.Process) && changes(s) }))
-	var last *engine.Note
-	counts := map[string]int{}
-	for i := range f.Run.Trace.Notes {
-		if n := &f.Run.Trace.Notes[i]; n.After > after && n.Source == lockstep.SourceLog && n.Op == "error" && f.isTested(n.Process) {
-			last = n
-			counts[rootcause.Normalize(n.Text)]++
-		}
-	}
-	if last == nil || counts[rootcause.Normalize(last.Text)] < minRetries {
-		return ""
-	}
-	return actor(last.Process) + " keeps logging the error: " + last.Text
+	}), isSeen
 }

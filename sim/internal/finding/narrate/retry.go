@@ -65,12 +65,17 @@ func (f *Failure) earlierWrite(step int) string {
 
 // keyFate describes the last reconcile of the queue key that the failure is blamed on.
 func (f *Failure) keyFate() []string {
+	// With several controllers, the key may be another one's. The path of the code, where it is traced, knows better.
+	hasPath := f.Mark.Condition != "" || slices.ContainsFunc(f.Run.Trace.Ran, func(r engine.Ran) bool { return len(r.Path) > 0 })
+	if hasPath && f.Mark.Act != "" && f.Mark.Act != rootcause.RunsLast {
+		return nil
+	}
 	for _, k := range check.Keys(f.Run.Trace, f.Check.At, check.Limiters(f.Run.Story.Expect)...) {
 		if k.Process != f.Cause.Process || k.Queue != f.Cause.Queue || k.Name != f.Cause.Key {
 			continue
 		}
 		logged := ""
-		if logs := k.Logs(); len(logs) > 0 {
+		if logs := k.Logs(); len(logs) > 0 && !hasPath && f.Cause.Why != "" { // Why is a line in which the reference run differs
 			logged = "; it logs: " + logs[len(logs)-1].Text
 		}
 		switch k.State() {

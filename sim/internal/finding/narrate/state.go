@@ -33,9 +33,11 @@ func (f *Failure) violation(v *oracle.Violation) finding.Account {
 		remedy = "create nothing once the owner has a deletionTimestamp"
 	case v.Oracle == oracle.CleansUp && d.Change == oracle.Stuck:
 		a.Title = "the deletion of " + object + " never finishes"
-		remedy = "remove the finalizer on every path, also if what it cleans up is already gone"
 	case v.Oracle == oracle.CleansUp:
-		a.Title, remedy = object+" is left behind after "+event, "give it an owner reference, or delete it in a finalizer"
+		a.Title = object + " is left behind after " + event
+		if left := f.objects(len(f.Run.Trace.Steps))[d.Object]; left != nil && ownerOf(left) == "" {
+			a.Conduct, remedy = []string{object + " has no owner reference, and " + f.operator() + " does not delete it"}, "give it an owner reference, or delete it in a finalizer"
+		}
 	case v.Oracle == oracle.RestartChangesNothing:
 		a.Title = "only a restart of " + f.operator() + " brings " + object + " up to date"
 	case v.Oracle == oracle.Repairs && d.Field == "" && d.Change == oracle.Missing:
@@ -45,17 +47,17 @@ func (f *Failure) violation(v *oracle.Violation) finding.Account {
 	case !oracle.JudgesEdits(v.Oracle):
 		a.Title = object + ": " + oracle.Summary(v.Oracle)
 	case d.Change == oracle.Stuck:
-		a.Title, remedy = object+" stays stuck after "+event, "apply the new spec without waiting for the old pods to become ready"
+		a.Title = object + " stays stuck after " + event
 	case strings.HasPrefix(d.Field, "status"):
-		a.Title, remedy = "the status of "+object+" is outdated after "+event, "compute the whole status anew in every reconcile"
+		a.Title = "the status of " + object + " is outdated after " + event
 	case d.Field == "" && d.Change == oracle.Extra:
-		a.Title, remedy = object+" is left behind after "+event, "delete the objects that the current spec no longer asks for"
+		a.Title = object + " is left behind after " + event
 	case d.Field == "":
 		a.Title = object + " is not created after " + event
 	case d.Change == oracle.Extra:
-		a.Title, remedy = object+" keeps an old value after "+event, "also remove what the current spec no longer has, instead of only adding"
+		a.Title = object + " keeps an old value after " + event
 	default:
-		a.Title, remedy = object+" is not updated after "+event, "compare and set this field in every reconcile, not only at creation"
+		a.Title = object + " is not updated after " + event
 	}
 	if a.Remedy == "" {
 		a.Remedy = remedy

@@ -30,6 +30,27 @@ func (d *departure) mistake() Mistake {
 	return m
 }
 
+// mark marks the line of a departure, with its condition.
+func (d *departure) mark(act Act) Mark {
+	m := frameAt(d.at).mark(act)
+	if d.guard != nil {
+		m.Condition, m.Entered = d.guard.Condition, d.at != d.guard
+	}
+	return m
+}
+
+// departureAt returns the departure of a turn in a reconcile.
+func (p *program) departureAt(reconcile []visit, t *turn) *departure {
+	if t.block != nil {
+		return &departure{at: t.block, guard: t.block}
+	}
+	d := &departure{at: reconcile[t.last].Waypoint}
+	if guard := p.guardOf(reconcile, t.last); guard >= 0 {
+		d.guard = reconcile[guard].Waypoint
+	}
+	return d
+}
+
 // doesNothing reports whether the departure is a short block that only returns without an error. A longer
 // block does not count, because it may do the same work in another way.
 func (d *departure) doesNothing() bool {
@@ -61,7 +82,7 @@ func (p *program) departure(reconcile []visit, write []frame) *departure {
 			return p.origin(reconcile, last)
 		}
 		for _, block := range p.places[f.File] { // outer blocks ran first
-			if f.has(block) && encloses(block, f.Line) && !slices.ContainsFunc(reconcile, func(v visit) bool { return *v.Waypoint == *block }) {
+			if f.has(block) && encloses(block, f.Line) && !passes(reconcile, block) {
 				return &departure{at: block, guard: block}
 			}
 		}

@@ -1,6 +1,7 @@
 package rootcause
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -43,6 +44,9 @@ const (
 	classUsurps       = "usurps"
 	classEndsWrong    = "ends-wrong"
 	classComplains    = "complains"
+	classKeepsField   = "keeps-field"
+	classBuildsWrong  = "builds-wrong"
+	classLacksWrite   = "lacks-write"
 )
 
 // The classes that package histories also uses.
@@ -63,6 +67,8 @@ type Diagnosis struct {
 	// Former, if not zero, is the mistake by which release 9a7be061 identifies the failure in baselines.
 	Former Mistake
 	Mark   Mark
+	// Writer marks the code that has to write the object of an oracle's violation. For other failures, it equals Mark.
+	Writer Mark
 	// Affects names the permission, the kind or the field that the failure is about. It is set if one
 	// mistake can affect several of these.
 	Affects string
@@ -89,12 +95,15 @@ type Failure struct {
 	Passing *sim.Result
 	// Typical is another run with call stacks, or nil. It shows where the code makes writes that Run lacks.
 	Typical *engine.Trace
+	// Source may be nil. Without it, a diagnosis knows only the code that some run has reached.
+	Source Source
 }
 
 // An inquiry is the state of one diagnosis.
 type inquiry struct {
 	Failure
 	program  *program
+	listing  *listing
 	analyzer *Analyzer // its reference is Passing, or else Run
 	// steps and path end when the check fails.
 	steps []engine.Step
@@ -111,8 +120,11 @@ func Diagnose(f Failure) Diagnosis {
 	traces := []*engine.Trace{f.Run.Trace, passing, f.Typical}
 	if v := q.violation(); v != nil && v.Probe != nil {
 		traces = append(traces, v.Probe.Trace)
+	} else if v != nil {
+		traces = append(traces, v.Fresh)
 	}
 	q.program = newProgram(q.analyzer.underTest, traces...)
+	q.listing = newListing(q.program, f.Source)
 	q.steps = f.Run.Trace.Steps
 	if late := slices.IndexFunc(q.steps, func(s engine.Step) bool { return s.At > f.Check.At }); late >= 0 {
 		q.steps = q.steps[:late]
@@ -123,6 +135,8 @@ func Diagnose(f Failure) Diagnosis {
 	if d.Mark.File == "" && f.Check.Name != check.TimelineHappens && f.Check.Name != check.NoForbidden { // a library may have made the denied request
 		d.Mark = q.lastPosition()
 	}
+	d.Writer = cmp.Or(d.Writer, d.Mark)
+	q.addEvidence(&d.Mark)
 	return d
 }
 
@@ -251,10 +265,15 @@ func (q *inquiry) lastPosition() Mark {
 	if i < 0 {
 		return Mark{}
 	}
+	return q.endOfReconcile(i)
+}
+
+// endOfReconcile is like lastPosition for the reconciler that makes the request of step i.
+func (q *inquiry) endOfReconcile(i int) Mark {
 	reconciler := q.program.reconciler(q.program.stack(&q.steps[i]))
 	reconcile := lastReconcileOf(reconciler, q.path)
 	if last := lastIndex(reconcile, func(v visit) bool { return reconciler.has(v.Waypoint) && isReturn(v.Waypoint) }); last >= 0 {
-		return frameAt(q.program.origin(reconcile, last).at).mark(RunsLast)
+		return q.program.origin(reconcile, last).mark(RunsLast)
 	}
 	return q.program.markRequest(&q.steps[i], RunsLast)
 }

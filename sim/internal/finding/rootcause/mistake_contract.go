@@ -1,13 +1,13 @@
 package rootcause
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
 // breach diagnoses the violation of a contract. The oracle has named the mistake, so only the line is left to find.
@@ -16,23 +16,29 @@ func (q *inquiry) breach(v *oracle.Violation) Diagnosis {
 	touches := func(s *engine.Step) bool {
 		return q.program.isWrite(s) && slices.ContainsFunc(s.Changes, func(c engine.Change) bool { return c.Ref == wrong.Object })
 	}
-	changesField := func(c engine.Change) bool {
-		return c.Ref == wrong.Object && c.Before != nil && c.After != nil &&
-			!state.Equal(state.Flatten(c.Before.Content()).Leaves[wrong.Field], state.Flatten(c.After.Content()).Leaves[wrong.Field])
-	}
+	changesIt := func(c engine.Change) bool { return c.Ref == wrong.Object && changesField(c, wrong.Field) }
 	last := lastIndex(q.steps, func(s engine.Step) bool { return touches(&s) })
 	act := Leaves
 	switch v.Oracle {
-	case oracle.AdmittedWorks, oracle.FieldsHaveEffect:
+	case oracle.FieldsHaveEffect:
+		return d
+	case oracle.AdmittedWorks:
+		d.Mark = q.firstError()
+		return d
+	case oracle.StatusIsTrue:
+		if last >= 0 {
+			d.Writer = q.program.markRequest(&q.steps[last], act)
+			d.Mark = cmp.Or(q.setter(q.program.reconcileOf(q.Run.Trace, last), wrong), d.Writer)
+		}
 		return d
 	case oracle.InputStays:
 		if wrong.Change == oracle.LostAtAdmission {
-			d.Mark = q.defaulter()
+			d.Mark = cmp.Or(q.setter(q.path, wrong), q.defaulter())
 			return d
 		}
 		last, act = lastIndex(q.steps, func(s engine.Step) bool { return touches(&s) && s.Point.Detail != "status" }), Writes
 	case oracle.LeavesOthersAlone:
-		if i := lastIndex(q.steps, func(s engine.Step) bool { return touches(&s) && slices.ContainsFunc(s.Changes, changesField) }); i >= 0 {
+		if i := lastIndex(q.steps, func(s engine.Step) bool { return touches(&s) && slices.ContainsFunc(s.Changes, changesIt) }); i >= 0 {
 			last = i
 		}
 		act = Writes
@@ -59,4 +65,30 @@ func (q *inquiry) defaulter() Mark {
 		return Mark{}
 	}
 	return frameAt(q.path[i].Waypoint).mark(RunsLast)
+}
+
+// setter marks the last place at which a path sets the wrong field, if there is one.
+func (q *inquiry) setter(path []visit, wrong oracle.Difference) Mark {
+	a, _ := q.listing.lastAssignment(path, wrong)
+	return a.mark(SetsField)
+}
+
+// firstError marks where the error arises with which the last reconcile fails: the first statement that returns an
+// error under a condition, among those that the sample's creation never passes.
+func (q *inquiry) firstError() Mark {
+	i := lastIndex(q.steps, func(s engine.Step) bool { return q.program.isRequest(&s) })
+	if i < 0 {
+		return Mark{}
+	}
+	var usual []visit
+	if q.Typical != nil {
+		usual = q.program.visits(q.Typical, q.Typical.End)
+	}
+	reconcile := lastReconcileOf(q.program.reconciler(q.program.stack(&q.steps[i])), q.path)
+	for i, v := range reconcile {
+		if q.listing.failsAt(v.Waypoint) && !passes(usual, v.Waypoint) && q.program.guardOf(reconcile, i) >= 0 {
+			return q.program.departureAt(reconcile, &turn{last: i}).mark(Fails)
+		}
+	}
+	return Mark{}
 }

@@ -51,6 +51,11 @@ func (q *inquiry) unfinished(omitted *engine.Step) (Diagnosis, bool) {
 	if dropped {
 		d = q.droppedError(failed)
 	}
+	if dropped && q.failsInEveryRetry(failed) {
+		rejected := q.rejection(failed)
+		rejected.Former = d.Mistake
+		return rejected, true
+	}
 	request := omitted
 	if dropped {
 		request = failed
@@ -148,6 +153,16 @@ func (q *inquiry) isRetried(failed *engine.Step) bool {
 	})
 }
 
+// failsInEveryRetry reports whether a request has failed several times in a row, and the check fails before the next
+// retry is due.
+func (q *inquiry) failsInEveryRetry(failed *engine.Step) bool {
+	const times = 3
+	same := slices.DeleteFunc(slices.Clone(q.steps), func(s engine.Step) bool { return !sameName(s.Point, failed.Point) })
+	same = same[max(0, len(same)-times):]
+	return len(same) == times && !slices.ContainsFunc(same, func(s engine.Step) bool { return !s.Failed() || !q.program.isWrite(&s) }) &&
+		q.Check.At-failed.At <= same[1].At-same[0].At
+}
+
 // isRetriedLate reports whether the reconciler of a failed request waits for a back-off: it has failed so
 // often that the intervals between its reconciles have doubled many times.
 func (q *inquiry) isRetriedLate(failed *engine.Step) bool {
@@ -237,7 +252,7 @@ func (q *inquiry) skipped(omitted *engine.Step) Diagnosis {
 	}
 	d := Diagnosis{Mistake: Mistake{classSkips, site.name(), requestName(omitted)}, Mark: site.mark(Skips)}
 	if at := q.program.departure(reconcile, stack); at != nil {
-		d.Mistake, d.Mark = at.mistake(), frameAt(at.at).mark(Skips)
+		d.Mistake, d.Mark = at.mistake(), at.mark(Skips)
 		if !isReturn(at.at) {
 			d.nameWrite(stack, site, at.at)
 		}

@@ -21,9 +21,8 @@ func (f *Failure) violation() *oracle.Violation {
 	return nil
 }
 
-// wrongEnd diagnoses a wrong final state that an oracle found. Usually the type of the difference and the
-// kinds involved identify the bug, and the result has no Mistake. The result has a Mistake if the code path
-// shows a single statement that can cause other differences too, such as an early return.
+// wrongEnd diagnoses a wrong final state that an oracle found. The result has no Mistake if the paths show no place at
+// which the runs part. The type of the difference and the kinds involved then identify the bug.
 func (q *inquiry) wrongEnd(v *oracle.Violation) Diagnosis {
 	wrong := v.Differences[0]
 	write := q.writeOf(v)
@@ -32,40 +31,75 @@ func (q *inquiry) wrongEnd(v *oracle.Violation) Diagnosis {
 	}
 	d, found := q.unfinished(nil)
 	d.Rank = healing.Violates
-	if found || write == nil {
+	if found {
 		return d
 	}
-	if i := q.duplicateOf(write); i >= 0 { // the operator created the object twice, and updates only one copy
-		return q.duplicate(i)
+	if v.Oracle == oracle.CleansUp && wrong.Change == oracle.Stuck {
+		d.Mistake, d.Mark = q.keptFinalizer(wrong.Object)
+		return d
 	}
-	stack := q.program.stack(write)
-	reconciler := q.program.reconciler(stack)
-	reconcile := lastReconcileOf(reconciler, q.path)
-	d.Mark = q.program.markRequest(write, Leaves)
-	acted := lastIndex(q.steps, func(s engine.Step) bool { return s.Point.Process == engine.User })
-	at := q.program.departure(reconcile, stack)
-	waits := v.Probe != nil && at != nil && isReturn(at.at) && reconciler.has(at.at)
-	switch {
-	case reconcile != nil && reconcile[0].after <= acted && !waits:
-		d = unwatched(d, v, q.program.setup(reconciler))
-	case wrong.Field == "" && wrong.Change == oracle.Extra && v.Probe == nil: // the path to a deletion is unknown
-	case at != nil && isReturn(at.at) && (v.Probe != nil || at.doesNothing()):
-		d.Mistake, d.Mark = at.mistake(), frameAt(at.at).mark(Skips).about(write)
-	case strings.HasPrefix(wrong.Field, "metadata.") && q.program.isHelper(stack[0]): // the same code merges the metadata of every kind
-		d.Mistake, d.Mark = Mistake{classSharedWriter, stack[0].name(), string(wrong.Change)}, stack[0].mark(Leaves).about(write)
+	if write != nil {
+		if i := q.duplicateOf(write); i >= 0 { // the operator created the object twice, and updates only one copy
+			return q.duplicate(i)
+		}
+		d = q.byWrite(d, v, write)
+	}
+	if d.Mistake != (Mistake{}) || d.Mark.Act == IgnoresEvent || v.Oracle == oracle.CleansUp && q.content(q.ownerOf(wrong.Object)) != nil {
+		return d
+	}
+	if parted, ok := q.part(v); ok {
+		d.Mistake, d.Mark, d.Writer = parted.Mistake, parted.Mark, d.Mark
 	}
 	return d
 }
 
-// unwatched adjusts the diagnosis of a change that starts no reconcile: the mark moves to setup, the
-// function that sets up the watches, if that function is known. All kinds of children that setup fails to
-// watch count as one mistake.
-func unwatched(d Diagnosis, v *oracle.Violation, setup frame) Diagnosis {
-	if setup.File == "" {
-		return d
+// byWrite completes the diagnosis of a wrong object from the call stack of one of its writes: no reconcile follows the
+// change, the reconcile returns before that write, or a helper for all kinds makes the write.
+func (q *inquiry) byWrite(d Diagnosis, v *oracle.Violation, write *engine.Step) Diagnosis {
+	wrong, stack := v.Differences[0], q.program.stack(write)
+	reconciler := q.program.reconciler(stack)
+	reconcile := lastReconcileOf(reconciler, q.path)
+	d.Mark = q.program.markRequest(write, Leaves)
+	at := q.program.departure(reconcile, stack)
+	waits := v.Probe != nil && at != nil && isReturn(at.at) && reconciler.has(at.at)
+	switch {
+	case reconcile != nil && reconcile[0].after <= q.changeOf(wrong) && !waits:
+		d = unwatched(d, v, q.program.setup(reconciler), reconciler)
+	case wrong.Field == "" && wrong.Change == oracle.Extra && v.Probe == nil: // the path to a deletion is unknown
+	case at != nil && isReturn(at.at) && (v.Probe != nil || at.doesNothing()):
+		d.Mistake, d.Mark = at.mistake(), at.mark(Skips).about(write)
+	case strings.HasPrefix(wrong.Field, "metadata.") && q.program.isHelper(stack[0]): // the same code merges the metadata of every kind
+		d.Mistake = Mistake{classSharedWriter, stack[0].name(), string(wrong.Change)}
+		d.Writer = stack[0].mark(Leaves).about(write)
+		parted, _ := q.part(v)
+		d.Mark = cmp.Or(parted.Mark, d.Writer)
 	}
-	d.Mark.File, d.Mark.Line, d.Mark.Function, d.Mark.Act = setup.File, setup.Line, setup.Function, IgnoresEvent
-	if v.Oracle == oracle.Repairs {
+	return d
+}
+
+// keptFinalizer diagnoses an object whose deletion does not end. It marks the end of the last reconcile of the
+// reconciler that has added the finalizer, because that reconciler has to remove it.
+func (q *inquiry) keptFinalizer(object engine.Ref) (Mistake, Mark) {
+	added := q.program.lastSetting(q.Run.Trace, object, "metadata.finalizers")
+	if added < 0 {
+		return Mistake{}, Mark{}
+	}
+	m := q.endOfReconcile(added)
+	if !m.Entered {
+		return Mistake{}, m
+	}
+	m.Act, m.Request = Skips, "remove the finalizer"
+	return Mistake{classDecides, frame{Frame: callstack.Frame{File: m.File, Function: m.Function}}.name(), m.Condition}, m
+}
+
+// unwatched adjusts the diagnosis of a change that starts no reconcile: the mark moves to setup, the
+// function that sets up the watches, or else to the reconciler. All kinds of children that setup fails to
+// watch count as one mistake.
+func unwatched(d Diagnosis, v *oracle.Violation, setup, reconciler frame) Diagnosis {
+	reconciler.Line = reconciler.start
+	marked := cmp.Or(setup, reconciler)
+	d.Mark.File, d.Mark.Line, d.Mark.Function, d.Mark.Act = marked.File, marked.Line, marked.Function, IgnoresEvent
+	if v.Oracle == oracle.Repairs && setup.File != "" {
 		d.Mistake = Mistake{Class: classUnwatched, Where: setup.name()}
 	}
 	return d
@@ -157,6 +191,7 @@ func (q *inquiry) recreation(object engine.Ref) Diagnosis {
 // by what is wrong, and keeps a failure that needs faults apart from one that does not.
 func (q *inquiry) byEffect() (d Diagnosis) {
 	end := map[engine.Ref]engine.Revision{}
+	var place Mistake        // where the runs part, if that is known
 	var deleted []engine.Ref // in the order in which their deletions began
 	for _, s := range slices.Concat([]engine.Step{{Changes: q.Run.Trace.Given}}, q.steps) {
 		for _, c := range s.Changes {
@@ -170,6 +205,7 @@ func (q *inquiry) byEffect() (d Diagnosis) {
 	case *check.DeletionsEnd:
 		if i := slices.IndexFunc(deleted, func(ref engine.Ref) bool { return end[ref] != nil && isTerminating(end[ref]) }); i >= 0 {
 			d.Mistake = Mistake{Class: DeletionHangs, Where: deleted[i].Kind}
+			place, d.Mark = q.keptFinalizer(deleted[i])
 		}
 	case *check.ComplaintsEnd:
 		d.Mark = q.lastPosition()
@@ -188,14 +224,18 @@ func (q *inquiry) byEffect() (d Diagnosis) {
 		first := all[max(0, slices.IndexFunc(all, func(m check.Mismatch) bool { return !strings.HasPrefix(m.Field, "status") }))]
 		wrong := oracle.Difference{Object: first.Object, Field: first.Field, Change: oracle.Changed}
 		d = q.wrongEnd(&oracle.Violation{Differences: []oracle.Difference{wrong}})
-		if d.Mistake != (Mistake{}) {
+		if d.Mistake != (Mistake{}) && (d.Writer == Mark{} || d.Mistake.Class == classSharedWriter) {
 			return d
 		}
+		place = d.Mistake
 		part, _, _ := strings.Cut(wrong.Field, ".")
 		d.Mistake = Mistake{classEndsWrong, wrong.Object.Kind, part}
 	}
 	if len(q.Faults) > 0 && d.Mistake != (Mistake{}) {
 		d.Mistake.What += " after a fault"
+	}
+	if place != (Mistake{}) {
+		d.Mistake, d.Former = place, d.Mistake
 	}
 	return d
 }

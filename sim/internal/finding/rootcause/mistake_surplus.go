@@ -82,8 +82,13 @@ func (q *inquiry) duplicate(i int) Diagnosis {
 	}
 	lacksObject := slices.Contains(slices.Collect(maps.Values(stale)), false)
 	interrupted := slices.ContainsFunc(q.Faults, func(f engine.Fault) bool { return f.Effect != nil })
-	if interrupted && !lacksObject && q.createsInTwoSteps(site, s.Point.Kind) {
-		d.Mistake.Class = classAbandons
+	if interrupted && !lacksObject && created(s) != nil && q.createsInTwoSteps(site, s.Point.Kind) {
+		abandons := Mistake{classAbandons, d.Mistake.Where, d.Mistake.What}
+		if s.Point.Object != created(s).Key() { // a fixed name would correct both this failure and that of a stale cache
+			d.Former = abandons
+		} else {
+			d.Mistake = abandons
+		}
 	}
 	return d
 }

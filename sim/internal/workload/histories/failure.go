@@ -25,6 +25,11 @@ type Failure struct {
 	// Fields are the fields of the child that the same mistake gets wrong in other histories.
 	Fields []string
 
+	// Wrong, if set, is the difference that the finding is about, although the run may have others.
+	Wrong Wrong
+
+	// Place is set by Host.Found to the ID of the place in the code at which the runs part, if that is seen.
+	Place string
 	// Provisional is set by Host.Found if another history may prove what this one has left doubtful.
 	Provisional bool
 	// Title, Conduct and Mark, if set, are what further runs or the source code have shown about a breach of a contract.
@@ -63,14 +68,25 @@ func (s *Subject) Reported(c *check.Result) {
 }
 
 // An investigator finds the mistakes behind the failing histories of a subject.
-type investigator struct{ subject *Subject }
+type investigator struct {
+	subject *Subject
+	locator locator
+}
 
 // investigate attributes each symptom of a failing run to a mistake, and shrinks the history for up to left of them. If
 // shrinking has had its share of the cost, the rest becomes a task.
 func (in *investigator) investigate(ctx context.Context, h workload.History, r *sim.Result, left int) error {
 	s := in.subject
 	script := h.Script(&s.Target)
-	for _, sym := range s.symptomsOf(r) {
+	symptoms := s.symptomsOf(r)
+	places := in.newPlaces(h, script, symptoms)
+	for _, sym := range symptoms {
+		if place := places[sym.wrong()]; place != "" && s.campaign.known(s.classify(sym, script), sym.change) != nil {
+			if err := in.reportPlace(ctx, h, r, sym, place); err != nil {
+				return err
+			}
+			continue
+		}
 		if slices.ContainsFunc(s.explained, func(known symptom) bool { return known.explains(sym) }) {
 			continue
 		}
@@ -156,6 +172,8 @@ func (in *investigator) report(ctx context.Context, h workload.History, r *sim.R
 	s.campaign.mistakes[m], s.explained = f, append(append(s.explained, sym), all...) // what else the smallest history shows has the same cause
 	s.queue.pay(reportRuns * costOf(h, r))
 	err = s.host.Found(f)
+	in.locator.see(shown)
+	in.locator.note(f.Place, f)
 	if f.Provisional && s.reopened < maxReopened {
 		s.reopened++
 		delete(s.campaign.mistakes, m)

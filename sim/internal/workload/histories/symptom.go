@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -18,6 +19,7 @@ type symptom struct {
 	// oracle is "" unless the other fields describe a difference. field has no indexes, item names or free keys.
 	oracle, kind, field string
 	change              oracle.Change
+	object              engine.Ref
 	// derived reports that the difference usually follows from another, as a status does.
 	derived bool
 }
@@ -78,7 +80,7 @@ func (s *Subject) differencesOf(violations ...oracle.Violation) (all []symptom) 
 		}
 		for _, d := range v.Differences {
 			all = append(all, symptom{
-				check: v.Check, oracle: v.Oracle, kind: d.Object.Kind, field: d.Path(), change: d.Change,
+				check: v.Check, oracle: v.Oracle, kind: d.Object.Kind, field: d.Path(), change: d.Change, object: d.Object,
 				derived: d.Change == oracle.Stuck || slices.Contains(derivedKinds, d.Object.Kind) || s.isOwnKind(d.Object.Kind) && d.Field != "" || strings.HasPrefix(d.Field, "status"),
 			})
 		}

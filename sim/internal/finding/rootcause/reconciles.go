@@ -1,0 +1,65 @@
+package rootcause
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+)
+
+// changeOf returns the step of the change to which the operator should have reacted, or -1. That is the user's last
+// action or, if the action makes Kubernetes delete the wrong object, as a drain does, that deletion.
+func (q *inquiry) changeOf(wrong oracle.Difference) int {
+	return lastIndex(q.steps, func(s engine.Step) bool {
+		return s.Point.Process == engine.User && len(s.Changes) > 0 || wrong.Field == "" && !q.program.processes[s.Point.Process] &&
+			slices.ContainsFunc(s.Changes, func(c engine.Change) bool { return c.Ref == wrong.Object && c.After == nil })
+	})
+}
+
+// reconcilesAfter returns the path of each call of a reconciler that begins after a step.
+func (q *inquiry) reconcilesAfter(step int, reconciler frame) (all [][]visit) {
+	for _, v := range q.path {
+		if v.after > step && v.Kind == engine.EntersFunction && reconciler.has(v.Waypoint) {
+			all = append(all, nil)
+		}
+		if last := len(all) - 1; last >= 0 {
+			all[last] = append(all[last], v)
+		}
+	}
+	return all
+}
+
+// fullest returns the last of the reconciles that pass the most waypoints, or nil. The very last reconcile may only find
+// that an earlier one has recorded the work as done.
+func fullest(reconciles [][]visit) (path []visit) {
+	most := 0
+	for _, r := range reconciles {
+		passed := map[engine.Waypoint]bool{}
+		for _, v := range r {
+			passed[*v.Waypoint] = true
+		}
+		if len(passed) >= most {
+			path, most = r, len(passed)
+		}
+	}
+	return path
+}
+
+// content returns an object as it last was in the failing run, or nil.
+func (q *inquiry) content(ref engine.Ref) map[string]any {
+	for _, s := range slices.Backward(slices.Concat([]engine.Step{{Changes: q.Run.Trace.Given}}, q.steps)) {
+		for _, c := range s.Changes {
+			if c.Ref == ref && c.After != nil {
+				return c.After.Content()
+			}
+		}
+	}
+	return nil
+}
+
+// ownerOf returns the controlling owner of an object, or the zero value.
+func (q *inquiry) ownerOf(ref engine.Ref) engine.Ref {
+	owner := standin.OwnerOf(q.content(ref))
+	return engine.Ref{Kind: owner.Kind, Namespace: ref.Namespace, Name: owner.Name}
+}
