@@ -60,7 +60,7 @@ func (k *SampleHistories) report(sc *workload.Scenario, c Case, v *triage.Violat
 	v.Processes, v.Trigger, v.Notes = []string{sc.Sample.Process()}, TriggerOf(sc), prepare.SampleNotes(sc.Sample)
 	isState := !histories.Recreates(r)                           // creating an object again and again is an event, which cannot heal
 	isState = isState && v.Check.Name != oracle.FieldsHaveEffect // nor can an edit that has changed nothing
-	if len(r.Violations) > 0 && isState && (!oracle.IsContract(v.Check.Name) || v.Check.Name == oracle.AdmittedWorks) {
+	if len(r.Violations) > 0 && isState && !oracle.IsContract(v.Check.Name) {
 		v.Typical = k.typicalRun()
 	}
 	if !v.Class.Evident {

@@ -89,7 +89,7 @@ func mark(m rootcause.Mark, explained bool) string {
 		}
 		return "the marked line creates the object, and the reconcile has no code to " + request
 	case rootcause.Fails:
-		return "the first error of the reconcile is returned under `" + m.Condition + "`"
+		return "the error with which the reconcile fails arises at the marked line"
 	case rootcause.RunsLast:
 		if !explained {
 			return "no place was seen where the runs part; the marked line is the last that is known to have run"

@@ -76,12 +76,17 @@ func TestFaults(t *testing.T) {
 func TestAChangeOfANode(t *testing.T) {
 	wrong := oracle.Difference{Object: engine.ParseKey("Deployment", "default/shop"), Field: "spec.replicas", Change: oracle.Changed, Expected: 3, Found: 2}
 	trace := &engine.Trace{Steps: []engine.Step{update(engine.User, "Node", "node-a")}}
-	got := failure(trace, oracle.Violation{Check: "c", Oracle: oracle.PathIndependent, Differences: []oracle.Difference{wrong}}).Account()
+	violation := oracle.Violation{Check: "c", Oracle: oracle.PathIndependent, Differences: []oracle.Difference{wrong}}
+	if got := failure(trace, violation).Account(); got.Conduct != nil || got.Remedy != "" {
+		t.Errorf("a reconcile may send no request, so nothing is known without a traced queue; got %q and %q", got.Conduct, got.Remedy)
+	}
+	trace.Notes = []engine.Note{{Process: "operator", Source: "queue", Op: lockstep.QueueGet}}
+	got := failure(trace, violation).Account()
 	want := finding.Account{
 		Title:   "Deployment shop is not updated after Node node-a changes",
 		Effect:  []string{"spec.replicas of Deployment shop is 2, but should be 3"},
 		Conduct: []string{"the operator does not watch Node objects, so no reconcile follows"},
-		Remedy:  "add Owns or Watches for this kind, with no predicate that drops the event",
+		Remedy:  "add Owns or Watches for this kind",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

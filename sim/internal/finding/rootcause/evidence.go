@@ -14,7 +14,7 @@ import (
 
 // addEvidence completes a mark with the values that its condition reads, and with a log line that tells the failing run apart.
 func (q *inquiry) addEvidence(m *Mark) {
-	if m.File == "" || m.Act == IgnoresEvent || m.Act == Panics || m.Act == IsDenied {
+	if m.File == "" || m.Act == IgnoresEvent || m.Act == Panics || m.Act == IsDenied || m.Act == Fails {
 		return
 	}
 	m.Values = q.valuesOf(m.Condition)

@@ -23,7 +23,7 @@ func (q *inquiry) breach(v *oracle.Violation) Diagnosis {
 	case oracle.FieldsHaveEffect:
 		return d
 	case oracle.AdmittedWorks:
-		d.Mark = q.firstError()
+		d.Mark = q.errorOrigin()
 		return d
 	case oracle.StatusIsTrue:
 		if last >= 0 {
@@ -73,22 +73,24 @@ func (q *inquiry) setter(path []visit, wrong oracle.Difference) Mark {
 	return a.mark(SetsField)
 }
 
-// firstError marks where the error arises with which the last reconcile fails: the first statement that returns an
-// error under a condition, among those that the sample's creation never passes.
-func (q *inquiry) firstError() Mark {
-	i := lastIndex(q.steps, func(s engine.Step) bool { return q.program.isRequest(&s) })
-	if i < 0 {
+// errorOrigin marks where the error arises with which the last reconcile fails. It follows the error back from the
+// reconciler through the functions that only pass it on.
+func (q *inquiry) errorOrigin() Mark {
+	last := lastIndex(q.steps, func(s engine.Step) bool { return q.program.isRequest(&s) })
+	if last < 0 {
 		return Mark{}
 	}
-	var usual []visit
-	if q.Typical != nil {
-		usual = q.program.visits(q.Typical, q.Typical.End)
+	reconciler := q.program.reconciler(q.program.stack(&q.steps[last]))
+	reconcile := lastReconcileOf(reconciler, q.path)
+	i := lastIndex(reconcile, func(v visit) bool { return reconciler.has(v.Waypoint) })
+	if i < 0 || !q.listing.failsAt(reconcile[i].Waypoint) {
+		return Mark{}
 	}
-	reconcile := lastReconcileOf(q.program.reconciler(q.program.stack(&q.steps[i])), q.path)
-	for i, v := range reconcile {
-		if q.listing.failsAt(v.Waypoint) && !passes(usual, v.Waypoint) && q.program.guardOf(reconcile, i) >= 0 {
+	for {
+		callee := q.program.guardOf(reconcile, i) - 1
+		if callee < 0 || !q.listing.failsAt(reconcile[callee].Waypoint) {
 			return q.program.departureAt(reconcile, &turn{last: i}).mark(Fails)
 		}
+		i = callee
 	}
-	return Mark{}
 }

@@ -2,6 +2,7 @@ package rootcause
 
 import (
 	"bytes"
+	"cmp"
 	"go/ast"
 	"slices"
 	"strings"
@@ -203,15 +204,19 @@ func (p *parting) turnsAway(verb string, methods []string) Diagnosis {
 	w := p.listing.writersOf(p.wrong.Object.Kind, methods)
 	request := verb + " " + w.kind
 	fromModel := p.program.departure(p.reconcile, p.stack)
-	at := p.turnFrom(w.sends, true)
-	if at == nil {
-		at = p.turnFrom(w.leadsTo, false)
+	var at *departure
+	if verb == "update" && created(&p.right.Steps[p.model]) == nil { // the passing run shows the very update that is missing
+		at = fromModel
 	}
-	if at == nil && fromModel != nil && verb != "delete" && (isReturn(fromModel.at) || verb == "create" || created(&p.right.Steps[p.model]) == nil) {
+	at = cmp.Or(at, p.turnFrom(w.sends, true), p.turnFrom(w.leadsTo, false))
+	if at == nil && fromModel != nil && verb != "delete" && (isReturn(fromModel.at) || verb == "create") {
 		at = fromModel
 	}
 	site := p.program.site(p.stack)
 	d := Diagnosis{Mistake: Mistake{classLacksWrite, site.name(), request}, Mark: site.mark(LacksWrite)}
+	if verb == "delete" { // one piece of code can delete the objects of a kind, whichever function has created them
+		d.Mistake.Where = p.program.reconciler(p.stack).name()
+	}
 	switch {
 	case at != nil:
 		d.Mistake, d.Mark = at.mistake(), at.mark(Skips)

@@ -1,7 +1,7 @@
 package rootcause_test
 
-// These tests diagnose recorded runs of fixtures/operator, so they build and run no operator. For each planted
-// mistake, testdata/recorded holds three files:
+// These tests diagnose recorded runs of fixtures/operator and fixtures/pairs, so they build and run no operator. For
+// each planted mistake, testdata/recorded holds three files:
 //
 //	NAME.yaml     the scenario that "vmreplay try --out DIR -- -mistake=NAME" saves, renamed to NAME
 //	NAME.json.gz  the failing run of that scenario, and the passing run that the diagnosis compares it with
@@ -21,6 +21,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -49,6 +50,10 @@ type plantedMistake struct {
 	args []string
 	// like names the scenario of the passing run, if that is not the failing scenario with one fault less.
 	like string
+	// scenario is set for a mistake of fixtures/pairs, and names the scenario that it shares with its twin.
+	scenario string
+	// formerly is the ID by which release 9a7be061 knows the finding, if the diagnosis has to supply that.
+	formerly string
 }
 
 var plantedMistakes = []plantedMistake{
@@ -56,8 +61,7 @@ var plantedMistakes = []plantedMistake{
 	{name: "forgets", id: "3317e466"},
 	{name: "half", id: "b53beed1", like: "in-order"},
 	{name: "hasty", id: "90ccaf8c"}, // fixed names for the parts correct both hasty and stale, so they share an ID
-	// The fixture does retry in jams, but the diagnosis takes its failing retries for a dropped error, as in forgets.
-	{name: "jams", id: "3317e466"},
+	{name: "jams", id: "00000000", formerly: "3317e466"},
 	{name: "order", id: "c38d7988"},
 	{name: "spins", id: "3854a1fb"},
 	{name: "stale", id: "90ccaf8c"},
@@ -65,6 +69,16 @@ var plantedMistakes = []plantedMistake{
 	{name: "travels", id: "78f6b12d", args: []string{"-cached-lists"}},
 	{name: "trusts", id: "ca94ded9"},
 	{name: "usurps", id: "90eb650f", args: []string{"-leader-elect"}},
+
+	{name: "skips-unexposed", id: "00000000", scenario: "unexposed"},
+	{name: "wants-label", id: "00000000", scenario: "unexposed"},
+	{name: "waits-for-ready", id: "00000000", scenario: "corrected"},
+	{name: "creates-only", id: "00000000", scenario: "corrected"},
+	{name: "image-once", id: "00000000", scenario: "edited"},
+	{name: "placement-once", id: "00000000", scenario: "edited"},
+	{name: "merges", id: "00000000", scenario: "unplaced"},
+	{name: "agent-once", id: "00000000", scenario: "drained"},
+	{name: "keeps-finalizer", id: "00000000", scenario: "deleted"},
 }
 
 var recordedDir = filepath.Join("testdata", "recorded")
@@ -73,12 +87,30 @@ func (m plantedMistake) file(extension string) string {
 	return filepath.Join(recordedDir, m.name+extension)
 }
 
+func (m plantedMistake) scenarioName() string {
+	if m.scenario != "" {
+		return m.scenario
+	}
+	return m.name
+}
+
+// Accepting one mistake in a baseline must not hide another that fails the same scenario.
+func TestMistakesWithOneSymptomHaveTwoIDs(t *testing.T) {
+	for i, a := range plantedMistakes {
+		for _, b := range plantedMistakes[:i] {
+			if a.scenario != "" && a.id == b.id {
+				t.Errorf("%s and %s have the same ID, %s", a.name, b.name, a.id)
+			}
+		}
+	}
+}
+
 func TestRecordedMistakes(t *testing.T) {
 	var paths []string
 	for _, m := range plantedMistakes {
-		paths = append(paths, m.file(".yaml"))
+		paths = append(paths, filepath.Join(recordedDir, m.scenarioName()+".yaml"))
 	}
-	loaded, err := new(plan.Source).Load(paths)
+	loaded, err := new(plan.Source).Load(slices.Compact(paths))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -91,13 +123,16 @@ func TestRecordedMistakes(t *testing.T) {
 			if *record {
 				recordRuns(t, m)
 			}
-			runs := readRuns(t, m.file(".json.gz"), scenarios[m.name])
+			runs := readRuns(t, m.file(".json.gz"), scenarios[m.scenarioName()])
 			if got := runs.id(); got != m.id {
 				t.Errorf("the ID is %s, want %s: the baseline files of users would no longer accept this finding", got, m.id)
 			}
+			if got := runs.diagnose().Former.ID(); m.formerly != "" && got != m.formerly {
+				t.Errorf("the former ID is %s, want %s: released baseline files would no longer accept this finding", got, m.formerly)
+			}
 			compareWithGolden(t, m.file(".golden"), runs.describe())
 
-			moved := readRuns(t, m.file(".json.gz"), scenarios[m.name])
+			moved := readRuns(t, m.file(".json.gz"), scenarios[m.scenarioName()])
 			moved.moveLines(100)
 			if got := moved.id(); got != m.id {
 				t.Errorf("after all source lines have moved, the ID is %s, want %s", got, m.id)
@@ -131,6 +166,8 @@ type runs struct {
 	// passing is nil if there is no run to compare with. passingFaults are the faults of the passing run.
 	passing       *sim.Result
 	passingFaults fault.Schedule
+	// sources holds the text of the operator's files by their names.
+	sources map[string]string
 }
 
 // faultsOf returns the faults that a scenario injects.
@@ -150,7 +187,8 @@ func (r *runs) analyzer() *rootcause.Analyzer {
 
 func (r *runs) diagnose() rootcause.Diagnosis {
 	failed := r.analyzer().FirstFailed(r.failing)
-	return rootcause.Diagnose(rootcause.Failure{Run: r.failing, Check: failed, Faults: faultsOf(r.failing.Story), Passing: r.passing})
+	source := func(file string) []byte { return []byte(r.sources[file]) }
+	return rootcause.Diagnose(rootcause.Failure{Run: r.failing, Check: failed, Faults: faultsOf(r.failing.Story), Passing: r.passing, Source: source})
 }
 
 // id returns the ID of the finding: that of the mistake or, as for a panic, that of the cause.
@@ -177,7 +215,7 @@ func (r *runs) describe() string {
 	section("rank", d.Rank.String())
 	section("cause", cause.ID(), cause.String())
 
-	failure := narrate.Failure{Run: r.failing, Check: analyzer.FirstFailed(r.failing), Faults: faults, Cause: cause}
+	failure := narrate.Failure{Run: r.failing, Check: analyzer.FirstFailed(r.failing), Faults: faults, Cause: cause, Mark: d.Mark}
 	failure.Write, failure.Omitted = analyzer.DifferingWrite(r.failing)
 	account := failure.Account()
 	section("title", account.Title)
@@ -201,6 +239,9 @@ func (r *runs) moveLines(n int) {
 			stack[i] = frame.String()
 		}
 	}
+	for name, text := range r.sources {
+		r.sources[name] = strings.Repeat("\n", n) + text
+	}
 	for i := range r.failing.Exits {
 		exit := &r.failing.Exits[i]
 		exit.Stack = dumpLine.ReplaceAllStringFunc(exit.Stack, func(position string) string {
@@ -214,6 +255,9 @@ func (r *runs) moveLines(n int) {
 			if step.Exchange != nil {
 				move(step.Exchange.Callers)
 			}
+		}
+		for _, note := range trace.Notes {
+			move(note.Callers)
 		}
 		for _, ran := range trace.Ran {
 			for _, w := range ran.Path { // a recording shares no waypoint, so each moves once
@@ -231,6 +275,9 @@ func (r *runs) traces() []*engine.Trace {
 	for _, v := range r.failing.Violations {
 		if v.Probe != nil {
 			all = append(all, v.Probe.Trace)
+		}
+		if v.Fresh != nil {
+			all = append(all, v.Fresh)
 		}
 	}
 	return all

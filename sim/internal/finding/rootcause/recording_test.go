@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -20,6 +21,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/util/repopath"
@@ -41,6 +43,13 @@ trees:
       services: {"hooks.widgets.svc:443": "9443"}
 `
 
+// pairsProject is like fixtureProject for fixtures/pairs.
+const pairsProject = `apiVersion: vmreplay/v1alpha1
+kind: Project
+trees:
+  - {name: operator, dir: %q, package: ./cmd, main: {namespace: system, args: [%s]}}
+`
+
 // recordRuns runs the scenario of a mistake on the fixture, and writes the recording.
 func recordRuns(t *testing.T, m plantedMistake) {
 	here, err := os.Getwd()
@@ -49,7 +58,11 @@ func recordRuns(t *testing.T, m plantedMistake) {
 	}
 	root := repopath.Root(here)
 	args := strings.Join(append([]string{"-mistake=" + m.name}, m.args...), ", ")
-	dir := testfiles.New(t, map[string]string{"trees.yaml": fmt.Sprintf(fixtureProject, filepath.Join(root, "fixtures", "operator"), args)})
+	project, fixture := fixtureProject, filepath.Join(root, "fixtures", "operator")
+	if m.scenario != "" {
+		project, fixture, args = pairsProject, filepath.Join(root, "fixtures", "pairs"), strconv.Quote("-mistake=noisy,"+m.name)
+	}
+	dir := testfiles.New(t, map[string]string{"trees.yaml": fmt.Sprintf(project, fixture, args)})
 	selection := plan.Selection{Source: plan.Source{Trees: plan.Trees{File: filepath.Join(dir, "trees.yaml"), Dir: "operator"}}}
 	caseOf := func(name string) *plan.Case {
 		p, err := selection.Plan([]string{filepath.Join(recordedDir, name+".yaml")})
@@ -60,7 +73,13 @@ func recordRuns(t *testing.T, m plantedMistake) {
 		return &p.Cases[0]
 	}
 
-	live := runCase(t, caseOf(m.name))
+	live := runCase(t, caseOf(m.scenarioName()))
+	live.sources = map[string]string{}
+	for _, ran := range live.failing.Trace.Ran {
+		for _, w := range ran.Path {
+			live.sources[w.File] = string(rootcause.SourceIn(fixture)(w.File))
+		}
+	}
 	if m.like != "" {
 		like := caseOf(m.like)
 		live.passing = sim.Run(t, like.Scenario, like.Variant, withCallStacks(like))
@@ -121,6 +140,8 @@ type recording struct {
 	PassingFaults []int
 	// Revisions holds each revision of an object once. A trace refers to a revision by its index plus 1.
 	Revisions []*revision
+	// Sources holds the fixture's files as they were built.
+	Sources map[string]string
 
 	numbers map[engine.Revision]int // the inverse of Revisions, while the recording is made
 }
@@ -138,6 +159,7 @@ type (
 	recordedViolation struct {
 		oracle.Violation
 		Probe *recordedProbe
+		Fresh *recordedTrace
 	}
 	recordedProbe struct {
 		oracle.Probe
@@ -171,7 +193,7 @@ func (r *revision) Version() uint64         { return r.ResourceVersion }
 func (r *revision) Content() map[string]any { return r.Fields }
 
 func newRecording(r *runs) *recording {
-	rec := &recording{numbers: map[engine.Revision]int{}}
+	rec := &recording{Sources: r.sources, numbers: map[engine.Revision]int{}}
 	rec.Failing, rec.Passing = rec.addRun(r.failing), rec.addRun(r.passing)
 	for i, f := range faultsOf(r.failing.Story) {
 		if slices.Contains(r.passingFaults, f) {
@@ -191,6 +213,9 @@ func (rec *recording) addRun(r *sim.Result) *recordedRun {
 		if v.Probe != nil {
 			recorded.Probe = &recordedProbe{*v.Probe, rec.addTrace(v.Probe.Trace)}
 		}
+		if v.Fresh != nil {
+			recorded.Fresh = new(rec.addTrace(v.Fresh))
+		}
 		run.Violations = append(run.Violations, recorded)
 	}
 	return run
@@ -199,7 +224,7 @@ func (rec *recording) addRun(r *sim.Result) *recordedRun {
 func (rec *recording) addTrace(t *engine.Trace) recordedTrace {
 	trace := recordedTrace{Trace: *t, Given: rec.addChanges(t.Given)}
 	for _, s := range t.Steps {
-		if s.Exchange != nil && !s.Failed() { // the revisions hold what the bodies say
+		if s.Exchange != nil && !s.Failed() && s.Point.Verb != "patch" { // the revisions hold what the other bodies say
 			s.Exchange = &engine.Exchange{Method: s.Exchange.Method, Path: s.Exchange.Path, Callers: s.Exchange.Callers}
 		}
 		trace.Steps = append(trace.Steps, recordedStep{s, rec.addChanges(s.Changes), rec.addRevision(s.Revision)})
@@ -241,7 +266,7 @@ func readRuns(t *testing.T, path string, scenario *sim.Story) *runs {
 	if err := kubejson.Unmarshal(text, &rec); err != nil { // unlike encoding/json, it keeps integers as int64
 		t.Fatalf("%s: %v: run the test with -record", path, err)
 	}
-	r := &runs{failing: rec.run(rec.Failing, scenario), passing: rec.run(rec.Passing, scenario)}
+	r := &runs{failing: rec.run(rec.Failing, scenario), passing: rec.run(rec.Passing, scenario), sources: rec.Sources}
 	for _, i := range rec.PassingFaults {
 		r.passingFaults = append(r.passingFaults, scenario.Schedule[i].Fault)
 	}
@@ -256,6 +281,9 @@ func (rec *recording) run(run *recordedRun, scenario *sim.Story) *sim.Result {
 	for _, v := range run.Violations {
 		if v.Probe != nil {
 			v.Violation.Probe = &oracle.Probe{Trace: rec.trace(v.Probe.Trace), First: v.Probe.First, Second: v.Probe.Second}
+		}
+		if v.Fresh != nil {
+			v.Violation.Fresh = rec.trace(*v.Fresh)
 		}
 		r.Violations = append(r.Violations, v.Violation)
 	}

@@ -24,8 +24,7 @@ type assignment struct {
 // assignments returns the places at which a path sets the field of a difference, or else the nearest field above it.
 // They are in the order in which the path enters their routines.
 func (l *listing) assignments(path []visit, d oracle.Difference) []assignment {
-	names := strings.Split(d.Path(), ".")
-	for _, name := range slices.Backward(names[min(1, len(names)-1):]) { // every field is below spec or status
+	for _, name := range slices.Backward(strings.Split(d.Path(), ".")) {
 		var all []assignment
 		for _, r := range l.entered(path) {
 			all = append(all, slices.DeleteFunc(r.assignmentsOf(name), func(a assignment) bool { return r.turnBefore(path, a.Line) != nil })...)

@@ -58,12 +58,12 @@ func takesAnyObject(r *routine) bool {
 const maxDefinitions = 3
 
 // names reports whether an expression, or the definition of a variable in it, names the kind: as a type, as a list, as
-// the accessor of a typed client, or at the end of the name of a function such as newService.
+// the accessor of a typed client, or as the result of one of the operator's functions.
 func (w *writers) names(r *routine, e ast.Node, depth int) bool {
 	var operands []ast.Expr
 	switch e := e.(type) {
 	case *ast.CallExpr:
-		if name := source.Name(e.Fun); name == w.kind+"s" || strings.HasSuffix(name, w.kind) && len(w.byName[name]) > 0 && depth < maxDefinitions {
+		if source.Name(e.Fun) == w.kind+"s" || depth < maxDefinitions && slices.ContainsFunc(w.byName[source.Name(e.Fun)], w.returnsKind) {
 			return true
 		}
 		if method, ok := e.Fun.(*ast.SelectorExpr); ok {
@@ -88,6 +88,11 @@ func (w *writers) names(r *routine, e ast.Node, depth int) bool {
 		return w.isType(e.Name) || depth > 0 && slices.ContainsFunc(definitionsOf(r.declaration, e.Name), func(d ast.Expr) bool { return w.names(r, d, depth-1) })
 	}
 	return slices.ContainsFunc(operands, func(operand ast.Expr) bool { return w.names(r, operand, depth) })
+}
+
+func (w *writers) returnsKind(r *routine) bool {
+	results := r.declaration.Type.Results
+	return results.NumFields() > 0 && w.names(r, results.List[0].Type, 0)
 }
 
 func (w *writers) isType(name string) bool { return name == w.kind || name == w.kind+"List" }
