@@ -21,9 +21,7 @@ func (f *Failure) reaction(d oracle.Difference) (conduct []string, remedy string
 		return nil, ""
 	}
 	changed := f.Run.Trace.Steps[from].Changes[0].Ref
-	if lost := f.lastStep(func(s *engine.Step) bool {
-		return !f.isTested(s.Point.Process) && slices.ContainsFunc(s.Changes, func(c engine.Change) bool { return c.Ref == wrong && c.After == nil })
-	}); lost >= from { // a drain, for example, changes a Node, but the operator has to notice the lost pod
+	if lost := rootcause.LossOf(f.Run.Trace.Steps, d, f.isTested); lost >= 0 { // a drain changes a Node, but the operator has to notice the lost pod
 		from, changed = lost, wrong
 	}
 	reconciles, isSeen := f.reconcilesAfter(from)

@@ -39,14 +39,21 @@ func (d *departure) mark(act Act) Mark {
 	return m
 }
 
-// departureAt returns the departure of a turn in a reconcile.
-func (p *program) departureAt(reconcile []visit, t *turn) *departure {
+// in returns the departure of a turn that a reconcile takes.
+func (t *turn) in(reconcile []visit) *departure {
 	if t.block != nil {
 		return &departure{at: t.block, guard: t.block}
 	}
-	d := &departure{at: reconcile[t.last].Waypoint}
-	if guard := p.guardOf(reconcile, t.last); guard >= 0 {
-		d.guard = reconcile[guard].Waypoint
+	return returnAt(reconcile[:t.last], reconcile[t.last].Waypoint)
+}
+
+// returnAt returns the departure of a return statement that follows a path. Its guard is the innermost block around it.
+func returnAt(path []visit, statement *engine.Waypoint) *departure {
+	d := &departure{at: statement}
+	for _, v := range path {
+		if frameAt(statement).has(v.Waypoint) && encloses(v.Waypoint, statement.Line) && (d.guard == nil || v.Line > d.guard.Line) {
+			d.guard = v.Waypoint
+		}
 	}
 	return d
 }

@@ -273,7 +273,7 @@ func (q *inquiry) endOfReconcile(i int) Mark {
 	reconciler := q.program.reconciler(q.program.stack(&q.steps[i]))
 	reconcile := lastReconcileOf(reconciler, q.path)
 	if last := lastIndex(reconcile, func(v visit) bool { return reconciler.has(v.Waypoint) && isReturn(v.Waypoint) }); last >= 0 {
-		return q.program.origin(reconcile, last).mark(RunsLast)
+		return returnAt(reconcile, q.program.origin(reconcile, last).at).mark(RunsLast)
 	}
 	return q.program.markRequest(&q.steps[i], RunsLast)
 }

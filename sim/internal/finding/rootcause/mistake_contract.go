@@ -89,7 +89,7 @@ func (q *inquiry) errorOrigin() Mark {
 	for {
 		callee := q.program.guardOf(reconcile, i) - 1
 		if callee < 0 || !q.listing.failsAt(reconcile[callee].Waypoint) {
-			return q.program.departureAt(reconcile, &turn{last: i}).mark(Fails)
+			return returnAt(reconcile[:i], reconcile[i].Waypoint).mark(Fails)
 		}
 		i = callee
 	}

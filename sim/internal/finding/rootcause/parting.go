@@ -251,10 +251,10 @@ func (p *parting) turnFrom(is func(*routine, *ast.CallExpr) bool, first bool) (f
 			continue
 		}
 		if first {
-			return p.program.departureAt(p.reconcile, last)
+			return last.in(p.reconcile)
 		}
 		if end := lastIndex(p.reconcile, func(v visit) bool { return r.has(v.Waypoint) }); end > position {
-			found, position = p.program.departureAt(p.reconcile, last), end
+			found, position = last.in(p.reconcile), end
 		}
 	}
 	return found

@@ -8,13 +8,27 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 )
 
-// changeOf returns the step of the change to which the operator should have reacted, or -1. That is the user's last
-// action or, if the action makes Kubernetes delete the wrong object, as a drain does, that deletion.
+// changeOf returns the step of the change to which the operator should have reacted, or -1. That is the loss of the wrong
+// object, as in a drain, or else the user's last action.
 func (q *inquiry) changeOf(wrong oracle.Difference) int {
-	return lastIndex(q.steps, func(s engine.Step) bool {
-		return s.Point.Process == engine.User && len(s.Changes) > 0 || wrong.Field == "" && !q.program.processes[s.Point.Process] &&
-			slices.ContainsFunc(s.Changes, func(c engine.Change) bool { return c.Ref == wrong.Object && c.After == nil })
-	})
+	if lost := LossOf(q.steps, wrong, func(process string) bool { return q.program.processes[process] }); lost >= 0 {
+		return lost
+	}
+	return lastIndex(q.steps, func(s engine.Step) bool { return s.Point.Process == engine.User && len(s.Changes) > 0 })
+}
+
+// LossOf returns the step at which another process than the operator deletes the object of a difference, if that is the
+// last that happens to the object. Otherwise it returns -1.
+func LossOf(steps []engine.Step, wrong oracle.Difference, isOperator func(process string) bool) int {
+	for i, s := range slices.Backward(steps) {
+		if at := lastIndex(s.Changes, func(c engine.Change) bool { return c.Ref == wrong.Object }); at >= 0 {
+			if s.Changes[at].After == nil && !isOperator(s.Point.Process) {
+				return i
+			}
+			break
+		}
+	}
+	return -1
 }
 
 // reconcilesAfter returns the path of each call of a reconciler that begins after a step.

@@ -52,6 +52,8 @@ type plantedMistake struct {
 	like string
 	// scenario is set for a mistake of fixtures/pairs, and names the scenario that it shares with its twin.
 	scenario string
+	// beside is a further value for that fixture's flag, such as noisy.
+	beside string
 	// formerly is the ID by which release 9a7be061 knows the finding, if the diagnosis has to supply that.
 	formerly string
 }
@@ -61,7 +63,7 @@ var plantedMistakes = []plantedMistake{
 	{name: "forgets", id: "3317e466"},
 	{name: "half", id: "b53beed1", like: "in-order"},
 	{name: "hasty", id: "90ccaf8c"}, // fixed names for the parts correct both hasty and stale, so they share an ID
-	{name: "jams", id: "00000000", formerly: "3317e466"},
+	{name: "jams", id: "1d490d24", formerly: "3317e466"},
 	{name: "order", id: "c38d7988"},
 	{name: "spins", id: "3854a1fb"},
 	{name: "stale", id: "90ccaf8c"},
@@ -70,15 +72,18 @@ var plantedMistakes = []plantedMistake{
 	{name: "trusts", id: "ca94ded9"},
 	{name: "usurps", id: "90eb650f", args: []string{"-leader-elect"}},
 
-	{name: "skips-unexposed", id: "00000000", scenario: "unexposed"},
-	{name: "wants-label", id: "00000000", scenario: "unexposed"},
-	{name: "waits-for-ready", id: "00000000", scenario: "corrected"},
-	{name: "creates-only", id: "00000000", scenario: "corrected"},
-	{name: "image-once", id: "00000000", scenario: "edited"},
-	{name: "placement-once", id: "00000000", scenario: "edited"},
-	{name: "merges", id: "00000000", scenario: "unplaced"},
-	{name: "agent-once", id: "00000000", scenario: "drained"},
-	{name: "keeps-finalizer", id: "00000000", scenario: "deleted"},
+	{name: "skips-unexposed", id: "23c79aec", scenario: "unexposed"},
+	{name: "wants-label", id: "3fbc2ee5", scenario: "unexposed"},
+	{name: "waits-for-ready", id: "7700fdcb", beside: "noisy", scenario: "corrected"},
+	{name: "creates-only", id: "a6e7272f", beside: "noisy", scenario: "corrected"},
+	{name: "image-once", id: "5f44d7b6", beside: "noisy", scenario: "edited"},
+	{name: "placement-once", id: "1802e56c", beside: "noisy", scenario: "edited"},
+	{name: "merges", id: "f29d9ad3", scenario: "unplaced"},
+	{name: "agent-once", id: "4052ad3c", scenario: "drained"},
+	{name: "keeps-finalizer", id: "5129c04b", beside: "noisy", scenario: "deleted"},
+	// One mistake with two triggers.
+	{name: "generates-name", id: "3f89df43", scenario: "lagging"},
+	{name: "generates-name-crash", id: "3f89df43", beside: "generates-name", scenario: "crashed", formerly: "69cf3393"},
 }
 
 var recordedDir = filepath.Join("testdata", "recorded")
@@ -98,7 +103,7 @@ func (m plantedMistake) scenarioName() string {
 func TestMistakesWithOneSymptomHaveTwoIDs(t *testing.T) {
 	for i, a := range plantedMistakes {
 		for _, b := range plantedMistakes[:i] {
-			if a.scenario != "" && a.id == b.id {
+			if a.scenario != "" && a.scenario == b.scenario && a.id == b.id {
 				t.Errorf("%s and %s have the same ID, %s", a.name, b.name, a.id)
 			}
 		}

@@ -60,7 +60,7 @@ func recordRuns(t *testing.T, m plantedMistake) {
 	args := strings.Join(append([]string{"-mistake=" + m.name}, m.args...), ", ")
 	project, fixture := fixtureProject, filepath.Join(root, "fixtures", "operator")
 	if m.scenario != "" {
-		project, fixture, args = pairsProject, filepath.Join(root, "fixtures", "pairs"), strconv.Quote("-mistake=noisy,"+m.name)
+		project, fixture, args = pairsProject, filepath.Join(root, "fixtures", "pairs"), strconv.Quote("-mistake="+m.name+","+m.beside)
 	}
 	dir := testfiles.New(t, map[string]string{"trees.yaml": fmt.Sprintf(project, fixture, args)})
 	selection := plan.Selection{Source: plan.Source{Trees: plan.Trees{File: filepath.Join(dir, "trees.yaml"), Dir: "operator"}}}

@@ -98,7 +98,7 @@ func (q *inquiry) skippedAssignment(reconcile []visit, all []assignment, write [
 		if !slices.ContainsFunc(write, func(f frame) bool {
 			return a.in.start == f.start && a.File == f.File && a.in.turnBefore(reconcile, f.Line) != nil
 		}) {
-			return q.program.departureAt(reconcile, t)
+			return t.in(reconcile)
 		}
 	}
 	return nil
