@@ -66,7 +66,7 @@ func TestTrySearchesAMode(t *testing.T) {
 		"the argument --shop=https://shop.default.svc:8443/parts, as in README.md",
 		"skipped    the mode --explain: operator ended by itself",
 		"the mode --inspect, in which the operator runs other code for Widget",
-		"searched   widget-created: 6 schedules, 0 failed", "widget-inspect-created", "vmreplay guessed: the mode --inspect")
+		"searched   widget-created: 6 schedules, 0 failed", "widget-inspect-created", "; the mode --inspect")
 	if strings.Contains(out, "preview") || strings.Contains(out, "cached-lists") {
 		t.Errorf("want no other mode, got\n%s", out)
 	}

@@ -71,7 +71,7 @@ func TestTryFindsMistakes(t *testing.T) {
 		want                         []string
 	}{
 		{"a duplicate without any fault", "hasty", "", "--budget 1", exitFailed, []string{duplicate, "Trigger  no fault is injected"}},
-		{"a reference that comes later", "deaf", "", "--budget 1", exitFailed, []string{"1. ConfigMap example-0 is never created", "does not watch Secret objects", "the Widget is created before the objects that it refers to"}},
+		{"a reference that comes later", "deaf", "", "--budget 1", exitFailed, []string{"1. ConfigMap example-0 is never created", "the error of the request to get Secret ends at the marked line", "the Widget is created before the objects that it refers to"}},
 		{"a reference that the sample lacks", "deaf", "{size: 1}", "--budget 1", exitFailed, []string{"1. ConfigMap example-0 is never created", "a sample with spec.labelSecretRef added"}},
 		{"a cron job that stops", "jams", cron, "--budget 10", exitFailed, []string{"1. The operator stops creating its periodic ConfigMap"}},
 		{"a duplicate does not stop the histories", "hasty", "", "--budget 1 --histories 3", exitFailed, []string{duplicate, "histories  Widget: 3 runs"}},

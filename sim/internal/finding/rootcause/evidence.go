@@ -12,8 +12,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
+// evidence is the part of an inquiry that looks for facts which support a mark.
+type evidence struct{ *inquiry }
+
 // addEvidence completes a mark with the values that its condition reads, and with a log line that tells the failing run apart.
-func (q *inquiry) addEvidence(m *Mark) {
+func (q evidence) addEvidence(m *Mark) {
 	if m.File == "" || m.Act == IgnoresEvent || m.Act == Panics || m.Act == IsDenied || m.Act == Fails {
 		return
 	}
@@ -25,7 +28,7 @@ func (q *inquiry) addEvidence(m *Mark) {
 
 // unusualLine returns the last error that the reconciler with the marked code logs after the user's last action, and that
 // no passing run has, or "".
-func (q *inquiry) unusualLine(m Mark) string {
+func (q evidence) unusualLine(m Mark) string {
 	usual := map[string]bool{}
 	for _, t := range q.passingRuns() {
 		for i := range t.Notes {
@@ -58,7 +61,7 @@ func (q *inquiry) unusualLine(m Mark) string {
 
 // onlyReturns reports whether one reconciler, and no other, returns a value just before a log line. A library that
 // logs the error of a reconcile leaves none of the operator's functions on the call stack.
-func (q *inquiry) onlyReturns(own string, reconcilers map[string]bool, n *engine.Note) (returns bool) {
+func (q evidence) onlyReturns(own string, reconcilers map[string]bool, n *engine.Note) (returns bool) {
 	for _, v := range q.path {
 		if name := frameAt(v.Waypoint).name(); v.after == n.After && v.at == n.At && reconcilers[name] {
 			if name != own {
@@ -71,7 +74,7 @@ func (q *inquiry) onlyReturns(own string, reconcilers map[string]bool, n *engine
 }
 
 // reconcilers returns the names of the functions with which the reconciles begin that make a request.
-func (q *inquiry) reconcilers() map[string]bool {
+func (q evidence) reconcilers() map[string]bool {
 	all := map[string]bool{}
 	for i := range q.steps {
 		if s := &q.steps[i]; q.program.isRequest(s) {
@@ -82,7 +85,7 @@ func (q *inquiry) reconcilers() map[string]bool {
 }
 
 // passingRuns returns the runs with which the failing run is compared.
-func (q *inquiry) passingRuns() (all []*engine.Trace) {
+func (q evidence) passingRuns() (all []*engine.Trace) {
 	if q.Passing != nil {
 		all = append(all, q.Passing.Trace)
 	}
@@ -94,7 +97,7 @@ func (q *inquiry) passingRuns() (all []*engine.Trace) {
 
 // valuesOf describes the fields of the user's object that a condition reads, such as "spec.size is 3" for
 // "if n == c.Spec.Size". The source has no types, so it leaves out a field that another object of the run has too.
-func (q *inquiry) valuesOf(condition string) string {
+func (q evidence) valuesOf(condition string) string {
 	var values []string
 	for _, path := range selectedPaths(condition) {
 		var found []string
@@ -113,7 +116,7 @@ func (q *inquiry) valuesOf(condition string) string {
 }
 
 // finalFields returns the fields of each object when the check fails.
-func (q *inquiry) finalFields() map[engine.Ref]map[string]any {
+func (q evidence) finalFields() map[engine.Ref]map[string]any {
 	last := map[engine.Ref]engine.Revision{}
 	for _, s := range slices.Concat([]engine.Step{{Changes: q.Run.Trace.Given}}, q.steps) {
 		for _, c := range s.Changes {

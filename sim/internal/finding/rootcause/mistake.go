@@ -136,7 +136,7 @@ func Diagnose(f Failure) Diagnosis {
 		d.Mark = q.lastPosition()
 	}
 	d.Writer = cmp.Or(d.Writer, d.Mark)
-	q.addEvidence(&d.Mark)
+	evidence{q}.addEvidence(&d.Mark)
 	return d
 }
 
@@ -152,9 +152,9 @@ func (q *inquiry) diagnose() Diagnosis {
 		return q.denial()
 	}
 	if v := q.violation(); v != nil {
-		diagnose := q.wrongEnd
+		diagnose := stateInquiry{q}.wrongEnd
 		if oracle.IsContract(v.Oracle) {
-			diagnose = q.breach
+			diagnose = contractInquiry{q}.breach
 		}
 		d := diagnose(v)
 		d.Affects = strings.TrimSpace(v.Differences[0].Object.Kind + " " + v.Differences[0].Path())
@@ -178,7 +178,7 @@ func (q *inquiry) diagnose() Diagnosis {
 	if q.Check.Name == check.HotLoop {
 		return q.loop()
 	}
-	return q.wrongState(broke)
+	return omissionInquiry{q}.wrongState(broke)
 }
 
 func (q *inquiry) demand(name string) check.Demand {

@@ -10,8 +10,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 )
 
+// A contractInquiry looks for the line that violates a contract, such as that the status is true.
+type contractInquiry struct{ *inquiry }
+
 // breach diagnoses the violation of a contract. The oracle has named the mistake, so only the line is left to find.
-func (q *inquiry) breach(v *oracle.Violation) Diagnosis {
+func (q contractInquiry) breach(v *oracle.Violation) Diagnosis {
 	d, wrong := Diagnosis{Rank: healing.Violates}, v.Differences[0]
 	touches := func(s *engine.Step) bool {
 		return q.program.isWrite(s) && slices.ContainsFunc(s.Changes, func(c engine.Change) bool { return c.Ref == wrong.Object })
@@ -45,7 +48,7 @@ func (q *inquiry) breach(v *oracle.Violation) Diagnosis {
 	case oracle.LaterWorkFollows: // the last reconcile shows why it does not get to the creation
 		last, act = lastIndex(q.steps, func(s engine.Step) bool { return touches(&s) && created(&s) != nil }), RunsLast
 		if last >= 0 && wrong.Field == "" {
-			d.Mark = q.skipped(&q.steps[last]).Mark
+			d.Mark = omissionInquiry(q).skipped(&q.steps[last]).Mark
 			d.Mark.Failed = "" // a request that has failed on the way is not the reason
 			return d
 		}
@@ -57,7 +60,7 @@ func (q *inquiry) breach(v *oracle.Violation) Diagnosis {
 }
 
 // defaulter marks the last mutating webhook that has run. By controller-runtime's convention, that is a method Default.
-func (q *inquiry) defaulter() Mark {
+func (q contractInquiry) defaulter() Mark {
 	i := lastIndex(q.path, func(v visit) bool {
 		return v.Kind == engine.EntersFunction && strings.HasSuffix(v.Function, ".Default")
 	})
@@ -68,14 +71,14 @@ func (q *inquiry) defaulter() Mark {
 }
 
 // setter marks the last place at which a path sets the wrong field, if there is one.
-func (q *inquiry) setter(path []visit, wrong oracle.Difference) Mark {
-	a, _ := q.listing.lastAssignment(path, wrong)
+func (q contractInquiry) setter(path []visit, wrong oracle.Difference) Mark {
+	a, _ := q.listing.lastAssignment(path, wrong, false)
 	return a.mark(SetsField)
 }
 
 // errorOrigin marks where the error arises with which the last reconcile fails. It follows the error back from the
 // reconciler through the functions that only pass it on.
-func (q *inquiry) errorOrigin() Mark {
+func (q contractInquiry) errorOrigin() Mark {
 	last := lastIndex(q.steps, func(s engine.Step) bool { return q.program.isRequest(&s) })
 	if last < 0 {
 		return Mark{}

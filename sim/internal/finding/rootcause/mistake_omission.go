@@ -9,9 +9,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 )
 
+// An omissionInquiry looks for the reason why a write is missing, such as an error that is dropped.
+type omissionInquiry struct{ *inquiry }
+
 // wrongState diagnoses a failed check of the cluster's state. broke is the index of the step at which a
 // request of the operator violates the check, or -1.
-func (q *inquiry) wrongState(broke int) Diagnosis {
+func (q omissionInquiry) wrongState(broke int) Diagnosis {
 	var omitted *engine.Step
 	if q.Passing != nil {
 		switch d, at, differs := q.analyzer.compareWrites(q.Run, withoutSharedDeletions); {
@@ -30,7 +33,7 @@ func (q *inquiry) wrongState(broke int) Diagnosis {
 	case omitted != nil && len(q.program.stack(omitted)) > 0:
 		d = q.skipped(omitted)
 	default:
-		d = q.byEffect()
+		d = stateInquiry(q).byEffect()
 	}
 	d.Rank = healing.Violates
 	return d
@@ -38,7 +41,7 @@ func (q *inquiry) wrongState(broke int) Diagnosis {
 
 // unfinished diagnoses a reconcile that stops and is not run again: it blocks, drops an error, or acts on a
 // stale cache whose update then enqueues nothing. omitted is the write that is missing, or nil.
-func (q *inquiry) unfinished(omitted *engine.Step) (Diagnosis, bool) {
+func (q omissionInquiry) unfinished(omitted *engine.Step) (Diagnosis, bool) {
 	if d, ok := q.blocked(); ok {
 		return d, true
 	}
@@ -78,7 +81,7 @@ func (q *inquiry) unfinished(omitted *engine.Step) (Diagnosis, bool) {
 
 // isOvertaken reports whether the failed request of a step cannot be why an oracle finds an object wrong: the request is
 // about another kind, and its reconciler has run again since.
-func (q *inquiry) isOvertaken(step int) bool {
+func (q omissionInquiry) isOvertaken(step int) bool {
 	s, v := &q.Run.Trace.Steps[step], q.violation()
 	if v == nil || v.Differences[0].Object.Kind == s.Point.Kind {
 		return false
@@ -88,7 +91,7 @@ func (q *inquiry) isOvertaken(step int) bool {
 }
 
 // blocked diagnoses a reconcile that never returns from the function that made its last request.
-func (q *inquiry) blocked() (Diagnosis, bool) {
+func (q omissionInquiry) blocked() (Diagnosis, bool) {
 	const patience = time.Minute
 	i := lastIndex(q.steps, func(s engine.Step) bool { return q.program.isWrite(&s) })
 	if i < 0 || q.Check.At-q.steps[i].At < patience {
@@ -109,7 +112,7 @@ func (q *inquiry) blocked() (Diagnosis, bool) {
 // requests fail routinely, so only these count: a request with an injected fault, a request that does not
 // fail in the passing run, a conflict that is never resolved, and a read of an object that another client
 // creates later.
-func (q *inquiry) newFailure(before int) *engine.Step {
+func (q omissionInquiry) newFailure(before int) *engine.Step {
 	steps := q.Run.Trace.Steps
 	for i := before - 1; i >= 0; i-- {
 		s := &steps[i]
@@ -137,7 +140,7 @@ func (q *inquiry) isFaulted(s *engine.Step) bool {
 
 // isRetried reports whether the reconciler of a failed request runs again, either soon or on a timer. A
 // reconcile that a later watch event starts does not count, because it is probably about another object.
-func (q *inquiry) isRetried(failed *engine.Step) bool {
+func (q omissionInquiry) isRetried(failed *engine.Step) bool {
 	const soon = 2 * time.Second
 	reconciler, i := q.program.reconciler(q.program.stack(failed)), stepOf(q.steps, failed.Point)
 	if reconciler.start == 0 { // without a path, only the requests show a retry
@@ -155,7 +158,7 @@ func (q *inquiry) isRetried(failed *engine.Step) bool {
 
 // failsInEveryRetry reports whether a request has failed several times in a row, and the check fails before the next
 // retry is due.
-func (q *inquiry) failsInEveryRetry(failed *engine.Step) bool {
+func (q omissionInquiry) failsInEveryRetry(failed *engine.Step) bool {
 	const times = 3
 	same := slices.DeleteFunc(slices.Clone(q.steps), func(s engine.Step) bool { return !sameName(s.Point, failed.Point) })
 	same = same[max(0, len(same)-times):]
@@ -165,7 +168,7 @@ func (q *inquiry) failsInEveryRetry(failed *engine.Step) bool {
 
 // isRetriedLate reports whether the reconciler of a failed request waits for a back-off: it has failed so
 // often that the intervals between its reconciles have doubled many times.
-func (q *inquiry) isRetriedLate(failed *engine.Step) bool {
+func (q omissionInquiry) isRetriedLate(failed *engine.Step) bool {
 	reconciler := q.program.reconciler(q.program.stack(failed))
 	var starts []time.Duration
 	for _, v := range q.path {
@@ -184,14 +187,14 @@ func (q *inquiry) isRetriedLate(failed *engine.Step) bool {
 }
 
 // lateRetry diagnoses a failed request whose retry comes after the check's deadline.
-func (q *inquiry) lateRetry(failed *engine.Step) Diagnosis {
+func (q omissionInquiry) lateRetry(failed *engine.Step) Diagnosis {
 	d := Diagnosis{Mistake: Mistake{Class: classBacksOff, Where: q.program.reconciler(q.program.stack(failed)).name()}, Mark: q.program.markRequest(failed, RunsLast)}
 	d.Mark.Failed = d.Mark.Request
 	return d
 }
 
 // droppedError diagnoses a failed request that is not retried.
-func (q *inquiry) droppedError(failed *engine.Step) Diagnosis {
+func (q omissionInquiry) droppedError(failed *engine.Step) Diagnosis {
 	stack, i := q.program.stack(failed), stepOf(q.steps, failed.Point)
 	reconciler := q.program.reconciler(stack)
 	var after []visit
@@ -213,7 +216,7 @@ func (q *inquiry) droppedError(failed *engine.Step) Diagnosis {
 }
 
 // followsResponse reports whether a visit is the reaction of a reconciler to a response.
-func (q *inquiry) followsResponse(v visit, reconciler frame) bool {
+func (q omissionInquiry) followsResponse(v visit, reconciler frame) bool {
 	s := &q.Run.Trace.Steps[v.after-1]
 	return s.At == v.at && q.program.isRequest(s) && q.program.reconciler(q.program.stack(s)).name() == reconciler.name()
 }
@@ -222,7 +225,7 @@ func (q *inquiry) followsResponse(v visit, reconciler frame) bool {
 // reconcile, or nil. request is the write that the reconcile omits or, if failed is true, the request that
 // fails. For example, an update fails with a conflict, and the event with the newer version then enqueues
 // nothing.
-func (q *inquiry) missedEvent(request *engine.Step, failed bool) *engine.Step {
+func (q omissionInquiry) missedEvent(request *engine.Step, failed bool) *engine.Step {
 	reconcile := lastReconcileOf(q.program.reconciler(q.program.stack(request)), q.path)
 	if reconcile == nil || failed && request.Status() != http.StatusConflict {
 		return nil
@@ -243,7 +246,7 @@ func (q *inquiry) missedEvent(request *engine.Step, failed bool) *engine.Step {
 }
 
 // skipped diagnoses a write that the last reconcile does not make.
-func (q *inquiry) skipped(omitted *engine.Step) Diagnosis {
+func (q omissionInquiry) skipped(omitted *engine.Step) Diagnosis {
 	stack := q.program.stack(omitted)
 	site, reconciler := q.program.site(stack), q.program.reconciler(stack)
 	reconcile := lastReconcileOf(reconciler, q.path)
@@ -277,7 +280,7 @@ func (d *Diagnosis) nameWrite(stack []frame, site frame, block *engine.Waypoint)
 }
 
 // rejectedIn returns the last write of a reconcile if it fails, or else nil.
-func (q *inquiry) rejectedIn(reconcile []visit, reconciler frame) *engine.Step {
+func (q omissionInquiry) rejectedIn(reconcile []visit, reconciler frame) *engine.Step {
 	i := lastIndex(q.steps, func(s engine.Step) bool {
 		return q.program.isWrite(&s) && q.program.reconciler(q.program.stack(&s)).name() == reconciler.name()
 	})

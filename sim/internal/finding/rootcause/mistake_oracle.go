@@ -21,15 +21,18 @@ func (f *Failure) violation() *oracle.Violation {
 	return nil
 }
 
+// A stateInquiry looks for the code that is responsible for a wrong final state.
+type stateInquiry struct{ *inquiry }
+
 // wrongEnd diagnoses a wrong final state that an oracle found. The result has no Mistake if the paths show no place at
 // which the runs part. The type of the difference and the kinds involved then identify the bug.
-func (q *inquiry) wrongEnd(v *oracle.Violation) Diagnosis {
+func (q stateInquiry) wrongEnd(v *oracle.Violation) Diagnosis {
 	wrong := v.Differences[0]
 	write := q.writeOf(v)
 	if wrong.Change == oracle.Recreated {
 		return q.recreation(wrong.Object)
 	}
-	d, found := q.unfinished(nil)
+	d, found := omissionInquiry(q).unfinished(nil)
 	d.Rank = healing.Violates
 	if found {
 		return d
@@ -55,7 +58,7 @@ func (q *inquiry) wrongEnd(v *oracle.Violation) Diagnosis {
 
 // byWrite completes the diagnosis of a wrong object from the call stack of one of its writes: no reconcile follows the
 // change, the reconcile returns before that write, or a helper for all kinds makes the write.
-func (q *inquiry) byWrite(d Diagnosis, v *oracle.Violation, write *engine.Step) Diagnosis {
+func (q stateInquiry) byWrite(d Diagnosis, v *oracle.Violation, write *engine.Step) Diagnosis {
 	wrong, stack := v.Differences[0], q.program.stack(write)
 	reconciler := q.program.reconciler(stack)
 	reconcile := lastReconcileOf(reconciler, q.path)
@@ -79,7 +82,7 @@ func (q *inquiry) byWrite(d Diagnosis, v *oracle.Violation, write *engine.Step) 
 
 // keptFinalizer diagnoses an object whose deletion does not end. It marks the end of the last reconcile of the
 // reconciler that has added the finalizer, because that reconciler has to remove it.
-func (q *inquiry) keptFinalizer(object engine.Ref) (Mistake, Mark) {
+func (q stateInquiry) keptFinalizer(object engine.Ref) (Mistake, Mark) {
 	added := q.program.lastSetting(q.Run.Trace, object, "metadata.finalizers")
 	if added < 0 {
 		return Mistake{}, Mark{}
@@ -108,7 +111,7 @@ func unwatched(d Diagnosis, v *oracle.Violation, setup, reconciler frame) Diagno
 // writeOf returns a write of the operator whose call stack shows which code is responsible for the first
 // wrong object of a violation, or nil. If a restart corrects the object, that is the correcting write.
 // Otherwise it is the first write of the object.
-func (q *inquiry) writeOf(v *oracle.Violation) *engine.Step {
+func (q stateInquiry) writeOf(v *oracle.Violation) *engine.Step {
 	wrong := v.Differences[0]
 	steps := q.steps
 	if v.Probe != nil {
@@ -133,7 +136,7 @@ func (q *inquiry) writeOf(v *oracle.Violation) *engine.Step {
 
 // duplicateOf returns the step at which a later reconcile repeats a creation with a generated name, while
 // its cache still lacks the first object. It returns -1 if there is none.
-func (q *inquiry) duplicateOf(write *engine.Step) int {
+func (q stateInquiry) duplicateOf(write *engine.Step) int {
 	if ref := created(write); ref == nil || write.Point.Object == ref.Key() {
 		return -1
 	}
@@ -158,7 +161,7 @@ func (q *inquiry) duplicateOf(write *engine.Step) int {
 // hasSeen reports whether the process that made a creation has the new object in its cache after the given
 // number of steps. The result is also true if the process does not watch the kind, and so has no cache that
 // could lag.
-func (q *inquiry) hasSeen(steps int, creation *engine.Step) bool {
+func (q stateInquiry) hasSeen(steps int, creation *engine.Step) bool {
 	isStale, unknown := staleObjects(q.steps[:steps], creation.Point.Process)[*created(creation)]
 	return isStale || !unknown
 }
@@ -173,7 +176,7 @@ func sameOwner(a, b *engine.Step) bool {
 }
 
 // recreation marks the reconciler that creates an object again while its owner is being deleted.
-func (q *inquiry) recreation(object engine.Ref) Diagnosis {
+func (q stateInquiry) recreation(object engine.Ref) Diagnosis {
 	d := Diagnosis{Rank: healing.Wasteful}
 	if slices.Contains(q.Run.Failed(), check.HotLoop) { // the deletion does not end
 		d.Rank = healing.NeverRecovers
@@ -189,7 +192,7 @@ func (q *inquiry) recreation(object engine.Ref) Diagnosis {
 
 // byEffect diagnoses a wrong state for which no passing run shows a missing write. It identifies the mistake
 // by what is wrong, and keeps a failure that needs faults apart from one that does not.
-func (q *inquiry) byEffect() (d Diagnosis) {
+func (q stateInquiry) byEffect() (d Diagnosis) {
 	end := map[engine.Ref]engine.Revision{}
 	var place Mistake        // where the runs part, if that is known
 	var deleted []engine.Ref // in the order in which their deletions began

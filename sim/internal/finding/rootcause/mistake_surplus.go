@@ -74,7 +74,7 @@ func (q *inquiry) duplicate(i int) Diagnosis {
 	}
 	d.Mistake = Mistake{classDuplicates, site.name(), s.Point.Kind}
 	stale := staleObjects(steps[:i], s.Point.Process)
-	failed := q.newFailure(i)
+	failed := omissionInquiry{q}.newFailure(i)
 	if failed != nil {
 		d.Mark.Failed = requestName(failed)
 	} else {

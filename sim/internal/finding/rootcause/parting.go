@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"go/ast"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -133,13 +134,18 @@ func (p *parting) wrongField() Diagnosis {
 			return d
 		}
 	}
-	if old := p.program.lastSetting(p.Run.Trace, p.wrong.Object, p.wrong.Field); old >= 0 && old < p.changed {
-		if at := p.skippedAssignment(p.reconcile, p.listing.assignments(p.program.buildOf(p.Run.Trace, old), p.wrong), stack); at != nil {
+	set := p.program.lastSetting(p.Run.Trace, p.wrong.Object, p.wrong.Field)
+	if set >= 0 && set < p.changed {
+		if at := p.skippedAssignment(p.reconcile, p.listing.assignments(p.program.buildOf(p.Run.Trace, set), p.wrong), stack); at != nil {
 			d.Mark = at.mark(SkipsField) // an operator that never clears a field has such a condition for each field, so the mistake stays
 			return d
 		}
 	}
-	if a, ok := p.listing.lastAssignment(p.near(site), p.wrong); ok {
+	a, ok := p.listing.lastAssignment(p.near(site), p.wrong, false)
+	if set > p.changed && created(&p.Run.Trace.Steps[set]) != nil { // the object is created again, with the wrong value
+		a, ok = p.listing.lastAssignment(p.program.buildOf(p.Run.Trace, set), p.wrong, true)
+	}
+	if ok {
 		d.Mistake, d.Mark = Mistake{classBuildsWrong, a.name(), p.wrong.Object.Kind + " " + a.field}, a.mark(SetsField)
 	}
 	return d
@@ -172,7 +178,7 @@ func (p *parting) writeAfterChange() *engine.Step {
 	i := lastIndex(p.steps, func(s engine.Step) bool {
 		verb := s.Point.Requested().Verb
 		return p.program.isWrite(&s) && (verb == "update" || verb == "patch") && engine.ParseKey(s.Point.Kind, s.Point.Object) == p.wrong.Object &&
-			(s.Point.Detail == "status") == (p.right.Steps[p.model].Point.Detail == "status") && (!s.Failed() || s.Status() == 422)
+			(s.Point.Detail == "status") == (p.right.Steps[p.model].Point.Detail == "status") && (!s.Failed() || s.Status() == http.StatusUnprocessableEntity)
 	})
 	if i <= p.changed {
 		return nil

@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
 // An assignment is a place in the operator's source that sets a field.
@@ -104,11 +105,24 @@ func (q *inquiry) skippedAssignment(reconcile []visit, all []assignment, write [
 	return nil
 }
 
-// lastAssignment returns the last place at which a path changes the field of a difference in an existing value.
-func (l *listing) lastAssignment(path []visit, d oracle.Difference) (_ assignment, ok bool) {
-	all := l.assignments(path, d)
-	if i := lastIndex(all, func(a assignment) bool { return !a.isLiteral }); i >= 0 {
-		return all[i], true
+// lastAssignment returns the last place at which a path sets the field of a difference. Unless the object is new, that
+// place has to change an existing value.
+func (l *listing) lastAssignment(path []visit, d oracle.Difference, isNew bool) (_ assignment, ok bool) {
+	all := slices.DeleteFunc(l.assignments(path, d), func(a assignment) bool { return a.isLiteral && !isNew })
+	// One loop may build objects of several kinds, which have fields of the same name.
+	if slices.ContainsFunc(all, func(a assignment) bool { return a.in != all[0].in }) && !state.IsStatus(d.Field) {
+		kind, _, _ := strings.Cut(d.Object.Kind, ".")
+		if own := slices.DeleteFunc(slices.Clone(all), func(a assignment) bool { return !a.in.mentions(kind) }); len(own) > 0 {
+			all = own
+		}
 	}
-	return assignment{}, false
+	if len(all) == 0 {
+		return assignment{}, false
+	}
+	return all[len(all)-1], true
+}
+
+// mentions reports whether the declaration that holds the routine uses a name.
+func (r *routine) mentions(name string) bool {
+	return slices.ContainsFunc(source.Nodes[*ast.Ident](r.declaration), func(id *ast.Ident) bool { return id.Name == name })
 }

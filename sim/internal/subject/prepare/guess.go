@@ -3,6 +3,7 @@ package prepare
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -136,8 +137,12 @@ func (gs *Guesses) UsedBy(r *sim.Result) (used []Guess) {
 // and the systems that the operator needed and that did not answer.
 func (gs *Guesses) Notes(sc *workload.Scenario, r *sim.Result) []string {
 	notes := SampleNotes(sc.Sample)
+	var names []string
 	for _, g := range gs.UsedBy(r) {
-		notes = append(notes, "the run uses something that vmreplay guessed: "+g.name())
+		names = append(names, g.name())
+	}
+	if len(names) > 0 { // one note for all, because a terminal shows only the first lines of the notes
+		notes = append(notes, "the run uses what vmreplay guessed: "+strings.Join(names, "; "))
 	}
 	if r == nil || r.Trace == nil {
 		return notes

@@ -34,7 +34,7 @@ func TestGuessesAreListedAndAttributed(t *testing.T) {
 		{Point: engine.Point{Process: discover.ProgramName, Verb: engine.VerbCall, Kind: "db:5432"}},
 	}}
 	got := s.Notes(&workload.Scenario{Sample: &discover.Sample{}}, &sim.Result{Trace: run})
-	if diff := cmp.Diff([]string{"the run uses something that vmreplay guessed: an answer from db"}, got); diff != "" {
+	if diff := cmp.Diff([]string{"the run uses what vmreplay guessed: an answer from db"}, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
