@@ -64,14 +64,16 @@ func clipStart(text string, width int) string {
 	return ellipsis + rest
 }
 
-// wrap breaks a text into lines of at most width columns, at spaces where it can. All lines but the first
-// start with hanging.
+// wrap breaks a text into lines of at most width columns, at spaces where it can, or else between the
+// parts of a path or of JSON. All lines but the first start with hanging.
 func wrap(text string, width int, hanging string) (lines []string) {
 	indent := ""
 	for text = oneLine(text); text != ""; indent = hanging {
 		line, rest := split(text, width-len(indent))
 		if space := strings.LastIndexByte(line, ' '); rest != "" && rest[0] != ' ' && space > 0 {
 			line, rest = line[:space], text[space:]
+		} else if mark := strings.LastIndexAny(line, ".,"); rest != "" && rest[0] != ' ' && mark > len(line)/2 {
+			line, rest = line[:mark+1], text[mark+1:]
 		}
 		lines = append(lines, indent+line)
 		text = strings.TrimPrefix(rest, " ")

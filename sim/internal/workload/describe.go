@@ -78,7 +78,25 @@ func describeInitial(sample, object map[string]any) string {
 	})
 }
 
+// narrow replaces each change inside a long list with the changes of its items. Otherwise the abbreviation of a list
+// of containers, for example, would end before the field that differs.
+func narrow(changes []fieldChange) (all []fieldChange) {
+	for _, c := range changes {
+		before, _ := c.from.([]any)
+		after, _ := c.to.([]any)
+		if len(before) == 0 || len(before) != len(after) || max(len(brief(before)), len(brief(after))) <= maxValue {
+			all = append(all, c)
+			continue
+		}
+		for i := range before {
+			all = append(all, narrow(changedFields(fmt.Sprintf("%s[%d]", c.path, i), before[i], after[i]))...)
+		}
+	}
+	return all
+}
+
 func list(changes []fieldChange, describe func(fieldChange) string) string {
+	changes = narrow(changes)
 	var parts []string
 	for _, c := range changes[:min(len(changes), maxListed)] {
 		parts = append(parts, describe(c))

@@ -74,7 +74,7 @@ func mark(m rootcause.Mark, explained bool) string {
 	case rootcause.Skips:
 		return branch(m) + ", and so does not " + request + because
 	case rootcause.SkipsField:
-		return branch(m) + ", and so does not set the field"
+		return branch(m) + ", and so does not set the new value"
 	case rootcause.SetsField:
 		return "the marked line is the last to set the field before the object is written"
 	case rootcause.OmitsField:

@@ -74,6 +74,19 @@ type Screen struct {
 	shown map[Topic][]string
 	// held are the notices that were not printed, except those of the progress.
 	held []Notice
+	// afterBlank is true if the last line on the screen is empty.
+	afterBlank bool
+}
+
+// write prints a text. Each finding comes between empty lines, so two in a row share one.
+func (s *Screen) write(text string) {
+	if s.afterBlank {
+		text = strings.TrimPrefix(text, "\n")
+	}
+	if text != "" {
+		fmt.Fprint(s.Out, text)
+		s.afterBlank = strings.HasSuffix(text, "\n\n")
+	}
 }
 
 // Notify shows a notice, or holds it back.
@@ -84,9 +97,9 @@ func (s *Screen) Notify(n Notice) {
 	s.log.WriteString(full)
 	switch shown := s.shown[n.Topic]; {
 	case !s.Calm:
-		fmt.Fprint(s.Out, full)
+		s.write(full)
 	case t.whole:
-		fmt.Fprint(s.Out, report.Fit(full, s.Layout.Width))
+		s.write(report.Fit(full, s.Layout.Width))
 	case t.progress:
 		s.OnProgress(string(n.Topic) + " " + n.Text)
 	case slices.Contains(shown, n.Text):
@@ -95,7 +108,7 @@ func (s *Screen) Notify(n Notice) {
 			s.shown = map[Topic][]string{}
 		}
 		s.shown[n.Topic] = append(shown, n.Text)
-		fmt.Fprint(s.Out, n.section().Shortened(s.Layout, noticeLines))
+		s.write(n.section().Shortened(s.Layout, noticeLines))
 	default:
 		s.held = append(s.held, n)
 	}
@@ -106,7 +119,7 @@ func (s *Screen) Print(text string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.log.WriteString(text)
-	fmt.Fprint(s.Out, text)
+	s.write(text)
 }
 
 // Conclude shows the summary of a search.
@@ -141,7 +154,7 @@ func (s *Screen) end(full string, brief func(gaps []finding.Section, details str
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.Calm {
-		fmt.Fprint(s.Out, full)
+		s.write(full)
 		return
 	}
 	var gaps []finding.Section
@@ -155,7 +168,7 @@ func (s *Screen) end(full string, brief func(gaps []finding.Section, details str
 	if err != nil { // the verdict does not depend on the log
 		details = "--verbose prints them; the cache cannot be written"
 	}
-	fmt.Fprint(s.Out, brief(finding.WithRole(finding.Background, gaps), details))
+	s.write(brief(finding.WithRole(finding.Background, gaps), details))
 }
 
 // Reveal prints the notices that were held back. A command calls it before an error, which they may explain.
@@ -163,7 +176,7 @@ func (s *Screen) Reveal() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, n := range s.held {
-		fmt.Fprint(s.Out, report.Fit(n.String(), s.Layout.Width))
+		s.write(report.Fit(n.String(), s.Layout.Width))
 	}
 	s.held = nil
 }
