@@ -58,7 +58,7 @@ setup() {
   assert_line 'rbac       enforced for the ServiceAccount webapp-system/webapp-controller-manager'
   read_details
   assert_line 'upgrade    not tested without --upgrade-from: the operator is not in a git repository'
-  assert_output --regexp $'The operator lacks the permission to create[^\n]*\n +poddisruptionbudgets.policy'
+  assert_output --partial 'The operator lacks the permission to create poddisruptionbudgets.policy'
   assert_line --regexp '^searched +webapp-deleted'
   assert_line '  ClusterRole webapp-manager-role: nodes: patch'
   assert_output --partial '1 new finding'

@@ -21,6 +21,8 @@ type Event struct {
 	After time.Duration
 	Do    event.Action
 	Pos   Pos
+	// MayBeRejected lets the run pass if the API server or a webhook rejects the action.
+	MayBeRejected bool `json:",omitempty"`
 }
 
 // Point returns the decision point at which the event happens.
@@ -58,6 +60,7 @@ func (d *document) event(e *Event) syntax.Mapping {
 		}),
 		d.Event("once", "the event happens once the named event has happened", &e.Once),
 		d.Span("after", "a delay added to when or once", &e.After, 0),
+		d.Bool("mayBeRejected", "the run does not fail if the schema or a webhook rejects the action; the events that wait for it do not happen", &e.MayBeRejected),
 	}
 	return syntax.Mapping{What: "the event", At: &e.Pos, Fields: append(times, choice.Fields...), Rules: append(choice.Rules,
 		syntax.ExactlyOne("when it happens", "at", "when", "once"),

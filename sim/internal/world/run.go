@@ -143,6 +143,7 @@ func (w *World) result(r *Result, o *Options) {
 	for _, a := range r.Advice {
 		r.Remarks = append(r.Remarks, a.String())
 	}
+	r.Remarks = append(r.Remarks, w.timeline.rejected...)
 }
 
 // addReport adds to a result what is known only when the processes have ended.

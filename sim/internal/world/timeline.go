@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -19,6 +21,7 @@ type timeline struct {
 	waiting  []int  // indexes of the events whose condition has not been true yet
 	tried    []bool // whether each event has been attempted
 	failures []problem
+	rejected []string        // a remark for each event that was rejected and may be
 	done     []oracle.Event  // the events that were carried out, in order
 	last     time.Duration   // the time of the last event
 	planned  []time.Duration // the times for which events have been scheduled
@@ -108,6 +111,8 @@ func (s *timeline) schedule(i int, at time.Duration) {
 		case again:
 			// A fault repeated the event. The repetition may fail, for example if the object is
 			// already deleted, and does not trigger dependent events again.
+		case ev.MayBeRejected && (apierrors.IsInvalid(err) || apierrors.IsForbidden(err) || apierrors.IsBadRequest(err)):
+			s.rejected = append(s.rejected, fmt.Sprintf("%s is rejected, which the scenario allows: %v", describeEvent(ev), err))
 		case err != nil:
 			s.failures = append(s.failures, problem{ev.Pos, fmt.Sprintf("%s at %v: %v", describeEvent(ev), s.world.Engine.Elapsed(), err)})
 		default:
@@ -159,6 +164,9 @@ func (s *timeline) checkConditions(changes []engine.Change) {
 // problems returns the events and informer delays that did not happen as written. They fail the
 // run, because it did not test what the scenario describes.
 func (s *timeline) problems() (timeline []problem, informers []string) {
+	if len(s.rejected) > 0 { // the rest of the scenario is about an object that does not exist in that form
+		return nil, nil
+	}
 	timeline = slices.Clone(s.failures)
 	for _, text := range slices.Concat(s.world.unusedPodRules(), s.world.laterKindProblems()) {
 		timeline = append(timeline, problem{s.world.Story.Pos, text})

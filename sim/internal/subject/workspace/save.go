@@ -86,6 +86,9 @@ func (w *Folders) save(about *search.Report, f *search.Finding, draft Draft) err
 		return err
 	}
 	keepCheck(doc.Root, f.Cause.Check)
+	if len(f.Schedule) == 0 { // a finding with faults tolerates every event that fails
+		allowRejection(doc.Root, w.Subject.Operator.CRDs, f.Cause.Check)
+	}
 	if f.Cause.Check != check.NoForbidden && !w.Permissions.Observable && !w.Subject.Project.RBAC.Enforced() { // the file's copy of the roles would become outdated
 		yamledit.Delete(yamledit.Field(doc.Root, "given"), "rbac")
 	}

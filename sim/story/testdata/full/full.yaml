@@ -54,7 +54,7 @@ controllers:
   - {name: older, type: toy, variant: none}
   - {name: elsewhere, tree: widgets, program: controller, args: [-v, -v], env: {GEARS: "true"}}
 timeline:
-  - {name: a, at: 1s, cordon: node-a}
+  - {name: a, at: 1s, cordon: node-a, mayBeRejected: true}
   - {once: a, after: 2s, uncordon: node-a}
   - name: b
     when: pod("default/target").?spec.?nodeName.orValue("") != ""
