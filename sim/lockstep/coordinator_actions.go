@@ -82,7 +82,7 @@ func (c *coordinator) route(a *Action) (*peer, error) {
 			if role.Lease != "" {
 				a.Args = append(slices.Clip(a.Args), leaseArg+role.Lease)
 			}
-			c.peerOf[a.Process], err = c.peerFor(role)
+			err = c.assignPeer(a.Process, role)
 		}
 		return c.peerOf[a.Process], err
 	}
@@ -91,12 +91,13 @@ func (c *coordinator) route(a *Action) (*peer, error) {
 	return s, nil
 }
 
-// peerFor returns the peer that hosts the programs of a role's Remote, or the one in this process
+// assignPeer gives a process the peer that hosts the programs of a role's Remote, or the one in this process
 // if it has none. It starts the peer on first use. With Remote.Once, every process gets a new peer.
-func (c *coordinator) peerFor(role Role) (*peer, error) {
+func (c *coordinator) assignPeer(process string, role Role) error {
 	r := role.Remote
 	if s := c.existingPeer(r); s != nil {
-		return s, nil
+		c.peerOf[process] = s
+		return nil
 	}
 	s := &peer{number: uint64(len(c.peers)), remote: r, clock: c.now}
 	if r == nil {
@@ -104,14 +105,15 @@ func (c *coordinator) peerFor(role Role) (*peer, error) {
 	} else {
 		var err error
 		if s.child, err = c.take(r, launchOf(role, &c.options)); err != nil {
-			return nil, fmt.Errorf("the controller's process did not start: %w", err)
+			return fmt.Errorf("the controller's process did not start: %w", err)
 		}
 		s.link, s.priorLeaks = s.child.wire, s.child.leaks
 	}
-	c.peers = append(c.peers, s)
+	// The child may exit before it answers, and handleExit then needs the name of the process.
+	c.peers, c.peerOf[process] = append(c.peers, s), s
 	// Each peer gets its own seed; otherwise their backoff jitter would be identical.
 	b := &begin{At: c.now, Stuck: c.options.Stuck, Seed: c.options.Seed + s.number<<32, Chances: c.options.Chances, Callers: c.options.Callers}
-	return s, c.exchangeAll([]*peer{s}, func(*peer) *frame { return &frame{Begin: b} })
+	return c.exchangeAll([]*peer{s}, func(*peer) *frame { return &frame{Begin: b} })
 }
 
 // existingPeer returns the running peer that would host a new process of r, or nil.

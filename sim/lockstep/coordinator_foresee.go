@@ -32,7 +32,7 @@ func (c *coordinator) dispatchEarly(acting []*peer) error {
 		}
 		a := foreseen
 		s, err := c.route(&a)
-		if err != nil {
+		if err != nil || s.closed { // the engine learns of an exit when it is called next
 			return err
 		}
 		s.early = &foreseen

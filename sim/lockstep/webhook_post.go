@@ -144,6 +144,9 @@ func (c *coordinator) postTo(s *peer, request Letter) (*Letter, error) {
 			return nil, err
 		}
 	}
+	if s.closed { // the child has exited while its clock advanced
+		return nil, ErrDown
+	}
 	if err := s.send(&frame{Post: &request}); err != nil {
 		return nil, err
 	}

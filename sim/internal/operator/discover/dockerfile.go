@@ -26,6 +26,27 @@ type stage struct {
 	name, workingDir string
 	copies           map[string]string // maps paths in the image to paths in the repository
 	programs         []string          // the base names of the copied files and of the entry point
+	// entrypoint and cmd are the words of ENTRYPOINT and CMD.
+	entrypoint, cmd []string
+}
+
+// commandLine returns what a container without a command executes, given its arguments.
+func (s *stage) commandLine(args []string) []string {
+	if len(args) == 0 {
+		args = s.cmd
+	} else if len(s.entrypoint) == 0 { // a base image has the entry point
+		return nil
+	}
+	return withoutInit(slices.Concat(s.entrypoint, args))
+}
+
+// commandWords returns the words of an ENTRYPOINT or CMD instruction, which has a JSON list or a line for the shell.
+func commandWords(line string) (words []string) {
+	text := strings.TrimSpace(strings.TrimPrefix(strings.TrimSpace(line), strings.Fields(line)[0]))
+	if json.Unmarshal([]byte(text), &words) != nil {
+		return strings.Fields(text)
+	}
+	return words
 }
 
 // addImageFiles adds the files of a program's image to its pod.
@@ -107,6 +128,11 @@ func (d *dockerfile) parse(repo *repository) {
 			d.copy(repo, s, args)
 		case "ENTRYPOINT", "CMD":
 			s.programs = append(s.programs, path.Base(strings.Trim(args[0], `[]",`)))
+			if strings.EqualFold(words[0], "CMD") {
+				s.cmd = commandWords(line)
+			} else {
+				s.entrypoint = commandWords(line)
+			}
 		case "RUN":
 			if len(args) == 4 && args[0] == "ln" && strings.HasPrefix(args[1], "-s") && !path.IsAbs(args[2]) {
 				d.links = append(d.links, args[2])
@@ -123,6 +149,7 @@ func newStage(all []*stage, args []string) *stage {
 	for _, other := range all {
 		if len(args) > 0 && other.name == args[0] {
 			s.workingDir, s.copies = other.workingDir, maps.Clone(other.copies)
+			s.entrypoint, s.cmd = other.entrypoint, other.cmd
 		}
 	}
 	if len(args) > 2 { // FROM image AS name

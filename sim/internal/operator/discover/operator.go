@@ -84,14 +84,7 @@ func FindContext(ctx context.Context, dir string, options Options) (*Operator, e
 	if err != nil {
 		return nil, err
 	}
-	o.Pod.Env, o.Pod.Args = withPodEnv(o.Pod.Env, o.Pod.Namespace), withUserArgs(o.Pod.Args, options.Args)
-	if elects, set := electionFlag(options.Args); set && !elects {
-		o.ElectionTurnedOff = false
-	}
-	repo.addImageFiles(&o.Pod, o.Programs[0].Dir)
-	for i := range o.Companions {
-		repo.addImageFiles(&o.Companions[i].Pod, o.Companions[i].Program)
-	}
+	o.completePods(options.Args)
 	crds, missingCRDs := repo.findCRDs(installed)
 	own, crds := repo.separateForeignCRDs(crds, installed)
 	accepted, rejected, incomplete := dropRejected(o.Installed, crds)
@@ -108,6 +101,20 @@ func FindContext(ctx context.Context, dir string, options Options) (*Operator, e
 	}
 	o.Missing = withoutDuplicates(o.Missing)
 	return o, nil
+}
+
+// completePods adds what the manifests leave to the images. args are the user's arguments for the operator.
+func (o *Operator) completePods(args []string) {
+	o.Pod.Env = withPodEnv(o.Pod.Env, o.Pod.Namespace)
+	own := o.repo.completePod(&o.Pod, o.Programs[0].Dir)
+	o.Pod.Args, o.Missing = withUserArgs(o.Pod.Args, args), append(o.Missing, own.missing...)
+	o.ElectionTurnedOff = o.ElectionTurnedOff || own.elects
+	if elects, set := electionFlag(args); set && !elects {
+		o.ElectionTurnedOff = false
+	}
+	for i := range o.Companions {
+		o.Missing = append(o.Missing, o.repo.completePod(&o.Companions[i].Pod, o.Companions[i].Program).missing...)
+	}
 }
 
 // selectProgram puts the program in the folder main first, if main is set. It fails if there is no

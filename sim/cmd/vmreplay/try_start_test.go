@@ -1,0 +1,45 @@
+package main
+
+import "testing"
+
+// newScriptedRepository returns the fixture as a program that chooses its role by its name. Its pod has an optional
+// Secret, which is requested before main runs.
+func newScriptedRepository(t *testing.T) *repository {
+	r := newRepository(t, "")
+	r.write("cmd/name.go", `package main
+
+import (
+	"log"
+	"os"
+	"path/filepath"
+)
+
+func checkName() {
+	if name := filepath.Base(os.Args[0]); name != "widget-operator" {
+		log.Fatal(name, " is an unknown command")
+	}
+}
+`)
+	r.replace("cmd/main.go", "func main() {", "func main() {\n\tcheckName()")
+	r.replace(managerFile, "volumes: [", "volumes: [{name: own, secret: {secretName: own, optional: true}}, ")
+	r.replace(managerFile, "volumeMounts: [", "volumeMounts: [{name: own, mountPath: /own}, ")
+	return r
+}
+
+func TestTryReportsAnExitWithARequestPending(t *testing.T) {
+	newScriptedRepository(t).try("--budget 1", exitBadInput, "the operator does not start: operator ended by itself", "operator is an unknown command")
+}
+
+func TestTryNamesTheProgramAsItsImageDoes(t *testing.T) {
+	r := newScriptedRepository(t)
+	r.write("Dockerfile", "FROM golang\nRUN go build -o /widget-operator ./cmd\nENTRYPOINT [\"/widget-operator\"]\n")
+	r.try("--budget 1", exitOK, "ran        widget-created:")
+}
+
+func TestTryFollowsAStartScript(t *testing.T) {
+	r := newScriptedRepository(t)
+	r.write("Dockerfile", "FROM golang\nRUN go build -o /widget-operator ./cmd\nCOPY start.sh /\nENTRYPOINT [\"/start.sh\"]\n")
+	r.write("start.sh", "#!/bin/sh\nexec /widget-operator \"$@\" -mistake=${MISTAKE:-stale}\n")
+	out := r.try("--budget 10", exitFailed, "-mistake= -mistake=stale", "one ConfigMap too many")
+	shell(t, lineAfter(t, out, replayLabel)+" --repeat 2", exitFailed)
+}
