@@ -8,9 +8,11 @@ import (
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/scenarios"
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn"
+	"github.com/vmreplay/vmreplay/sim/packs/ovn/checkout"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -22,6 +24,18 @@ func All() []sim.Pack {
 		ovn.Pack(),
 	}
 }
+
+// ProfileOf returns what a pack knows about the module in dir, or nil. It is for vmreplay's own commands.
+func ProfileOf(dir string) *profile.Profile {
+	for _, p := range profiles() {
+		if p.Fits(dir) {
+			return p
+		}
+	}
+	return nil
+}
+
+var profiles = sync.OnceValue(func() []*profile.Profile { return []*profile.Profile{checkout.Profile()} })
 
 // Simulator returns the shared simulator with all built-in packs, scenarios and fixtures.
 var Simulator = sync.OnceValue(func() *sim.Simulator {

@@ -47,6 +47,9 @@ func TestVMReplay(t *testing.T) {
 
 // loadBinding reads the binding file, or generates a binding if c.Main is set.
 func (c *Config) loadBinding() (*binding, error) {
+	if c.Main != nil && c.MainBinding != nil {
+		return parseBinding("main_test.go", c.MainBinding)
+	}
 	if c.Main != nil {
 		return parseBinding("main_test.go", fmt.Appendf(nil, defaultMainBinding, lockstepPath, discover.ProgramName))
 	}

@@ -108,6 +108,8 @@ type faultSearch struct {
 	about    *search.Report
 	scenario *workload.Scenario
 	budget   int
+	// windows are the parts of the run that get faults, or nil for all of it.
+	windows []search.Window
 	// guided, if set, replaces the search with one given schedule.
 	guided *search.Guided
 }
@@ -168,7 +170,7 @@ func (s *Searcher) searchGenerated(sc *workload.Scenario, one *faultSearch) erro
 	if err != nil {
 		return err
 	}
-	one.scenario, one.about = sc, s.Triage.NewReport(sc)
+	one.scenario, one.about, one.windows = sc, s.Triage.NewReport(sc), WindowsOf(sc)
 	return s.searchFile(s.Scratch.Selection(), path, one)
 }
 
@@ -177,7 +179,7 @@ func (one *faultSearch) query() *explore.Query {
 	s := one.searcher
 	q := &explore.Query{Options: s.Session.Options, Saver: one}
 	o, reused := &q.Options, s.Learner.reuseFor(one.scenario)
-	o.Budget, o.Windows, o.BatchesOnly, o.Guided = one.budget, WindowsOf(one.scenario), s.previewing, one.guided
+	o.Budget, o.Windows, o.BatchesOnly, o.Guided = one.budget, one.windows, s.previewing, one.guided
 	o.Shared, o.Carryover, o.Suspects = reused.shared, reused.failures, s.Learner.suspects[one.about.Scenario]
 	o.Known, o.KnownMistake, o.Ran = one.repeats, s.Triage.Findings.HasFinding, s.Coverage.AddBlocks
 	if one.guided != nil {

@@ -44,6 +44,9 @@ type System struct {
 	Name string
 	// Call executes an operation. A read returns JSON, and a write returns no data.
 	Call func(api standin.API, op string, args []string) ([]byte, error)
+	// Start, if set, returns the function that takes the place of Call for one run. It is for a system with further
+	// state, which scenarios do not see.
+	Start func(api standin.API) func(op string, args []string) ([]byte, error)
 	// IsRead reports whether a real client answers the operation from its local cache. Such a call
 	// takes no virtual time.
 	IsRead func(op string) bool

@@ -29,6 +29,7 @@ type World struct {
 	systems       *systemStubs
 	applications  *applications
 	functions     *replacedFunctions
+	started       map[string]func(op string, args []string) ([]byte, error) // the results of System.Start, by name
 	monitor       *check.Monitor
 	timeline      *timeline
 	bound         time.Duration // time allowed to converge (Options.Bound); 0 outside a search
@@ -183,6 +184,15 @@ func (w *World) Objects(kind string) []map[string]any {
 }
 
 func (w *World) call(_, system, op string, args []string) ([]byte, error) {
+	if start := w.Story.sim.systems[system].Start; start != nil && w.started[system] == nil {
+		if w.started == nil {
+			w.started = map[string]func(string, []string) ([]byte, error){}
+		}
+		w.started[system] = start(w.API)
+	}
+	if call := w.started[system]; call != nil {
+		return call(op, args)
+	}
 	return w.Story.sim.call(w.API, system, op, args)
 }
 

@@ -39,6 +39,12 @@ func Pack() sim.Pack {
 			Call: func(api standin.API, op string, args []string) ([]byte, error) {
 				return northbound.NewDB(api).Call(op, args)
 			},
+		}, {
+			Name:   northbound.StoreSystem,
+			IsRead: northbound.IsStoreRead,
+			Start: func(api standin.API) func(op string, args []string) ([]byte, error) {
+				return northbound.NewStore(api).Call
+			},
 		}},
 		Controllers: []sim.Subject{subject()},
 		Bindings:    map[string]string{"kube-ovn": binding},

@@ -93,6 +93,9 @@ func (p *Pipeline) betterInstallation() (better *candidate) {
 
 // candidates returns the other settings and, unless the user has chosen one, the other installations.
 func (p *Pipeline) candidates() (all []candidate) {
+	if p.Subject.Operator.Profile != nil { // the pack is made for the usual installation
+		return nil
+	}
 	for _, folder := range p.Subject.Operator.OtherSettings() {
 		c := candidate{choice: p.Subject.Choice, guess: prepare.Guess{Kind: prepare.GuessedSettings, Value: folder, Text: "the settings in " + folder, Why: "with which the operator gets further; with the first:"}}
 		c.choice.Settings = folder

@@ -42,6 +42,7 @@ type Pipeline struct {
 	Histories    *campaign.Histories
 	Novel        *campaign.NovelSearcher
 	ProjectFiles *campaign.ProjectFiles
+	Pack         *campaign.PackScenarios
 
 	role Role
 }
@@ -168,6 +169,10 @@ func (p *Pipeline) connect() {
 		Count: settings.Histories, Names: workload.Names{},
 	}
 	p.Novel = &campaign.NovelSearcher{Scope: scope, Histories: p.Histories, Learner: p.Learner, Searcher: p.Searcher}
+	p.Pack = &campaign.PackScenarios{
+		Log: log, Scope: scope, Subject: subject, Scratch: p.Scratch, Folders: p.Folders,
+		Runner: p.Runner, Searcher: p.Searcher, Triage: p.Triage,
+	}
 	p.ProjectFiles = &campaign.ProjectFiles{
 		Log: log, Scope: scope, Clock: p.Clock, Subject: subject, Scratch: p.Scratch, Folders: p.Folders,
 		Runner: p.Runner, Searcher: p.Searcher, Triage: p.Triage,

@@ -36,6 +36,7 @@ type Rounds struct {
 	searcher  *campaign.Searcher
 	histories *campaign.Histories
 	novel     *campaign.NovelSearcher
+	pack      *campaign.PackScenarios
 
 	created campaign.Created
 	// active are the scenarios that pass without faults, in the order in which they are searched. idle are those for
@@ -52,7 +53,7 @@ func NewRounds(p *pipeline.Pipeline) *Rounds {
 	return &Rounds{
 		log: p.Log, scope: p.Scope, clock: p.Clock, subject: p.Subject, folders: p.Folders,
 		triage: p.Triage, faultFree: p.FaultFree, learner: p.Learner, searcher: p.Searcher, histories: p.Histories,
-		novel: p.Novel,
+		novel: p.Novel, pack: p.Pack,
 	}
 }
 
@@ -84,12 +85,18 @@ func (rs *Rounds) plan() error {
 	return rs.histories.Plan(rs.created)
 }
 
-// firstPass runs the named scenarios, and the histories that change every field, unless that has been done.
+// firstPass searches a pack's scenarios, which are known to matter. It then runs the named scenarios, and the histories that change every field, unless that has been done.
 func (rs *Rounds) firstPass() error {
 	if rs.passed {
 		return nil
 	}
 	rs.passed = true
+	if err := rs.pack.Run(); err != nil {
+		return err
+	}
+	if err := rs.pack.Search(rs.searcher.Quick()); err != nil {
+		return err
+	}
 	if err := rs.runOnceEach(); err != nil || rs.scope.Interrupted() {
 		return err
 	}
@@ -127,6 +134,9 @@ func (rs *Rounds) searchInRounds() error {
 	}
 	rs.log.Notify(notice.Searching, "every scenario has had a quick pass; the full search follows. Ctrl-C stops it and keeps the findings")
 	for budget := min(full, campaign.DefaultBudget); !rs.scope.Interrupted(); budget = min(full, 2*budget) {
+		if err := rs.pack.Search(budget); err != nil {
+			return err
+		}
 		if err := rs.histories.Run(budget); err != nil {
 			return err
 		}

@@ -45,7 +45,8 @@ func (w *workload) value(from *corev1.EnvVarSource, all []Object) (value string,
 	case from.FieldRef != nil:
 		namespace := w.namespace()
 		fields := map[string]string{"metadata.namespace": namespace, "metadata.name": podName, "spec.nodeName": nodeName, "status.podIP": "127.0.0.1",
-			"status.hostIP": "127.0.0.1", "spec.serviceAccountName": w.deployment.Spec.Template.Spec.ServiceAccountName}
+			"status.podIPs": "127.0.0.1", "status.hostIP": "127.0.0.1", "status.hostIPs": "127.0.0.1",
+			"spec.serviceAccountName": w.deployment.Spec.Template.Spec.ServiceAccountName}
 		return fields[from.FieldRef.FieldPath], true
 	case from.ConfigMapKeyRef != nil:
 		value, known = dataOf("ConfigMap", from.ConfigMapKeyRef.Name, all)[from.ConfigMapKeyRef.Key]

@@ -30,12 +30,27 @@ type launch struct {
 
 	// elects reports that a script turns leader election on, which the pod then has off.
 	elects bool
-	// missing has the messages for Operator.Missing.
-	missing []string
+	// lastScript names the last script that was read. unknown are the arguments whose values only running the scripts
+	// would tell, and err says why the last script does not tell the program.
+	lastScript string
+	unknown    []string
+	err        error
+}
+
+// missing returns the messages for Operator.Missing.
+func (l *launch) missing() []string {
+	switch {
+	case l.err != nil:
+		return []string{fmt.Sprintf("what %s passes to the program: %v. Pass such arguments after \"--\"", l.lastScript, l.err)}
+	case len(l.unknown) > 0:
+		return []string{fmt.Sprintf("the values that %s computes, because scripts do not run: the program starts without %s. Pass them after \"--\"",
+			l.lastScript, strings.Join(l.unknown, " "))}
+	}
+	return nil
 }
 
 // completePod gives a pod the files of its image, and the command line that its program finally gets.
-func (repo *repository) completePod(p *lockstep.Pod, program string) *launch {
+func completePod(repo *repository, p *lockstep.Pod, program string) *launch {
 	repo.addImageFiles(p, program)
 	l := &launch{repo: repo, program: program, pod: p}
 	line, scripted := l.commandLine(), false
@@ -81,14 +96,10 @@ func (l *launch) follow(line []string) (next []string, isScript bool) {
 		return nil, false
 	}
 	started, err := startscript.Read(text, args, l.pod.Env)
-	if err != nil {
-		l.missing = append(l.missing, fmt.Sprintf("what %s passes to the program: %v. Pass such arguments after \"--\"", name, err))
+	if l.lastScript, l.err = name, err; err != nil {
 		return slices.Concat([]string{""}, args), true
 	}
-	if len(started.Unknown) > 0 {
-		l.missing = append(l.missing, fmt.Sprintf("the values that %s computes, because scripts do not run: the program starts without %s. Pass them after \"--\"",
-			name, strings.Join(started.Unknown, " ")))
-	}
+	l.unknown = append(l.unknown, started.Unknown...)
 	maps.Copy(l.pod.Env, started.Exported)
 	l.elects = simplifyPod(l.pod) || l.elects
 	return started.Line, true

@@ -9,6 +9,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
+func TestPodKnowsItsAddresses(t *testing.T) {
+	variable := "image: operator, env: [{name: IPS, valueFrom: {fieldRef: {fieldPath: status.podIPs}}}]"
+	all := concreteObjects("operator.yaml", []byte(strings.Replace(operatorDeployment, "image: operator", variable, 1)))
+	if got := workloads(all)[0].env(all)["IPS"]; got != "127.0.0.1" {
+		t.Errorf("want the pod's address, got %q", got)
+	}
+}
+
 func TestCommandLineOfTheProgram(t *testing.T) {
 	const (
 		image   = "FROM golang\nRUN go build -o gears ./cmd\n"

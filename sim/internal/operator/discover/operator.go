@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -44,6 +45,8 @@ type Operator struct {
 	ProjectSettings map[string]string
 	// RBAC is nil unless the scenarios enforce the installation's roles. Find leaves it nil.
 	RBAC *RBAC
+	// Profile is Options.Profile if the operator is its program, or else nil.
+	Profile *profile.Profile
 
 	chart       *installedChart // nil unless the installation is a chart
 	plain       bool            // the installation consists of plain manifests
@@ -77,6 +80,7 @@ func FindContext(ctx context.Context, dir string, options Options) (*Operator, e
 		return nil, err
 	}
 	o := &Operator{Dir: repo.dir, Programs: repo.rankPrograms(), repo: repo, manifests: repo.objects, gitAnswers: map[string][]byte{}}
+	o.Profile = options.adoptProfile()
 	if err := selectProgram(o.Programs, dir, options.Main, len(repo.charts) > 0); err != nil {
 		return nil, err
 	}
@@ -84,7 +88,7 @@ func FindContext(ctx context.Context, dir string, options Options) (*Operator, e
 	if err != nil {
 		return nil, err
 	}
-	o.completePods(options.Args)
+	completePods(o, options.Args)
 	crds, missingCRDs := repo.findCRDs(installed)
 	own, crds := repo.separateForeignCRDs(crds, installed)
 	accepted, rejected, incomplete := dropRejected(o.Installed, crds)
@@ -104,16 +108,17 @@ func FindContext(ctx context.Context, dir string, options Options) (*Operator, e
 }
 
 // completePods adds what the manifests leave to the images. args are the user's arguments for the operator.
-func (o *Operator) completePods(args []string) {
+func completePods(o *Operator, args []string) {
 	o.Pod.Env = withPodEnv(o.Pod.Env, o.Pod.Namespace)
-	own := o.repo.completePod(&o.Pod, o.Programs[0].Dir)
-	o.Pod.Args, o.Missing = withUserArgs(o.Pod.Args, args), append(o.Missing, own.missing...)
+	own := completePod(o.repo, &o.Pod, o.Programs[0].Dir)
+	own.applyProfile(o.Profile)
+	o.Pod.Args, o.Missing = withUserArgs(o.Pod.Args, args), append(o.Missing, own.missing()...)
 	o.ElectionTurnedOff = o.ElectionTurnedOff || own.elects
 	if elects, set := electionFlag(args); set && !elects {
 		o.ElectionTurnedOff = false
 	}
 	for i := range o.Companions {
-		o.Missing = append(o.Missing, o.repo.completePod(&o.Companions[i].Pod, o.Companions[i].Program).missing...)
+		o.Missing = append(o.Missing, completePod(o.repo, &o.Companions[i].Pod, o.Companions[i].Program).missing()...)
 	}
 }
 
@@ -138,7 +143,7 @@ func selectProgram(programs []Program, dir, main string, hasChart bool) error {
 
 // findSamples sets Samples, restricted to the chosen kinds if there are any. own are the CRDs of the operator's own kinds.
 func (o *Operator) findSamples(ctx context.Context, own, installed []Object, options Options) error {
-	repo, kinds := o.repo, options.Kinds
+	repo, kinds := o.repo, useProfileSamples(o.repo, o.Profile, options.Kinds)
 	repo.addChartSamples(own, installed)
 	repo.rbacGroups = rbacGroups(slices.Concat(installed, repo.objects))
 	var withoutSample []string

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
@@ -24,6 +25,8 @@ type Options struct {
 	Settings string
 	// Reported are the objects of a bug report, which take the place of the repository's samples.
 	Reported []Object
+	// Profile is what a pack knows about the repository, or nil.
+	Profile *profile.Profile
 }
 
 // Resolve returns the folder to pass to Find. If folder holds a main package below the root of its

@@ -123,6 +123,7 @@ func (s *Subject) Introduce() {
 	for _, m := range o.Missing {
 		s.Log.Notify(notice.Missing, m)
 	}
+	announceProfile(s.Log, o.Profile)
 	s.announceFakes()
 }
 

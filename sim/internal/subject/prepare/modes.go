@@ -48,7 +48,7 @@ type modeChoice struct {
 // Only the first call returns any.
 func (ch *Chooser) ChooseModes(samples []*discover.Sample) (_ []*discover.Sample, err error) {
 	c := ch.newModeChoice(samples)
-	if ch.modesChosen || c.scout == nil {
+	if ch.modesChosen || c.scout == nil || len(ch.Subject.PackScenarios()) > 0 { // the time goes to the scenarios of a pack
 		return nil, nil
 	}
 	ch.modesChosen = true

@@ -90,12 +90,15 @@ func (w *Folders) Choose(keep, out, initFolder string) error {
 
 // ReplacedByUser reports whether the project has an edited version of a generated scenario. That version runs instead
 // of the generated one.
-func (w *Folders) ReplacedByUser(sc *workload.Scenario) bool {
+func (w *Folders) ReplacedByUser(sc *workload.Scenario) bool { return w.EditedByUser(sc.Name) }
+
+// EditedByUser is ReplacedByUser for the name of a scenario.
+func (w *Folders) EditedByUser(name string) bool {
 	if w.Subject.Tree == nil || w.Subject.Installing {
 		return false
 	}
 	return slices.ContainsFunc(w.Subject.Project.Scenarios, func(dir string) bool {
-		was, _ := generated.OriginOf(filepath.Join(dir, sc.Name+".yaml"))
+		was, _ := generated.OriginOf(filepath.Join(dir, name+".yaml"))
 		return was == generated.Edited
 	})
 }
@@ -126,7 +129,20 @@ func (w *Folders) ExportScenario(sc *workload.Scenario) error {
 	if err != nil {
 		return err
 	}
-	path := filepath.Join(ScenariosIn(w.Keep), sc.Name+".yaml")
+	return w.exportText(sc.Name, text)
+}
+
+// ExportFile is ExportScenario for a file in the temporary folder.
+func (w *Folders) ExportFile(name, path string) error {
+	text, err := os.ReadFile(path)
+	if err != nil || w.Keep == "" {
+		return err
+	}
+	return w.exportText(name, text)
+}
+
+func (w *Folders) exportText(name string, text []byte) error {
+	path := filepath.Join(ScenariosIn(w.Keep), name+".yaml")
 	doc, err := w.Relocate(text, path)
 	if err != nil {
 		return err
@@ -149,7 +165,7 @@ func (w *Folders) ExportScenario(sc *workload.Scenario) error {
 		// The link fails if the former folder exists, or if the file system has no links.
 		_ = os.Symlink(prepare.ScenariosFolder, filepath.Join(w.Keep, prepare.FormerScenariosFolder))
 	}
-	w.Exported[sc.Name] = path
+	w.Exported[name] = path
 	return nil
 }
 
@@ -186,7 +202,8 @@ func (w *Folders) exportTrees() error {
 	if err != nil {
 		return err
 	}
-	if _, err := w.Export(filepath.Join(w.support, prepare.TreesFile), text); err != nil || w.Keep == "" || w.Subject.Tree != nil {
+	needsBinding := w.Keep != "" && w.Subject.Tree == nil && w.Subject.Operator.Profile == nil // a plain binding would lack the pack's fakes
+	if _, err := w.Export(filepath.Join(w.support, prepare.TreesFile), text); err != nil || !needsBinding {
 		return err
 	}
 	binding, err := tree.Bind(w.Subject.SourceTree(), "main", w.Subject.Operator.Pod)

@@ -98,14 +98,34 @@ func (s *Scratch) WriteScenario(sc *workload.Scenario) (path string, err error) 
 	if err != nil {
 		return "", err
 	}
-	name := prepare.ScenariosFolder + "/" + sc.Name + ".yaml"
+	return s.write(sc.Name, text)
+}
+
+// WriteText is WriteScenario for a scenario that a pack has written.
+func (s *Scratch) WriteText(name string, text []byte) (path string, err error) {
+	if text, err = s.adapt(text); err != nil {
+		return "", err
+	}
+	return s.write(name, text)
+}
+
+func (s *Scratch) write(scenario string, text []byte) (path string, err error) {
+	name := prepare.ScenariosFolder + "/" + scenario + ".yaml"
 	return filepath.Join(s.Dir, name), workload.WriteFile(s.Dir, name, text)
 }
 
 // ScenarioText renders a scenario for a folder beside crds and fixtures.
 func (s *Scratch) ScenarioText(sc *workload.Scenario) ([]byte, error) {
 	text, err := sc.YAML()
-	if err == nil && s.Amender != nil {
+	if err != nil {
+		return nil, err
+	}
+	return s.adapt(text)
+}
+
+// adapt applies the Amender to a scenario, and selects the operator's tree.
+func (s *Scratch) adapt(text []byte) (_ []byte, err error) {
+	if s.Amender != nil {
 		text, err = s.Amender.Amend(text)
 	}
 	if err != nil || s.Subject.TreeName() == plan.OperatorTree || len(s.Subject.Project.Trees) == 1 {
