@@ -180,9 +180,9 @@ func (c *Comparison) Conclude() *Result {
 	var fixed []*search.Finding
 	end := max(2*c.head.Clock.Limit, c.searchEnd()+campaign.MinCreationTime)
 	c.head.Clock.Until(end, func() {
+		fixed = c.fixed() // first, because a few replays are cheap, and a slow operator may leave no time after the rest
 		c.compareCreations()
 		takeovers = upgrades.FindHazards(c.head, c.base, c.distinctInputs())
-		fixed = c.fixed()
 		summary.New(c.head).Coverage() // its runs count towards the time limit
 	}, c.head.Scope, c.base.Scope)
 	return c.result(takeovers, fixed)
