@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 )
 
 // An omissionInquiry looks for the reason why a write is missing, such as an error that is dropped.
@@ -80,11 +81,14 @@ func (q omissionInquiry) unfinished(omitted *engine.Step) (Diagnosis, bool) {
 }
 
 // isOvertaken reports whether the failed request of a step cannot be why an oracle finds an object wrong: the request is
-// about another kind, and its reconciler has run again since.
+// about another kind, and either writes a status that is right in the end, or its reconciler has run again since.
 func (q omissionInquiry) isOvertaken(step int) bool {
 	s, v := &q.Run.Trace.Steps[step], q.violation()
 	if v == nil || v.Differences[0].Object.Kind == s.Point.Kind {
 		return false
+	}
+	if s.Point.Detail == "status" && !slices.ContainsFunc(v.Differences, func(d oracle.Difference) bool { return d.Object.Kind == s.Point.Kind }) {
+		return true
 	}
 	again := lastReconcileOf(q.program.reconciler(q.program.stack(s)), q.path)
 	return again != nil && again[0].after > step
