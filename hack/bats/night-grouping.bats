@@ -34,11 +34,11 @@ once() {
 @test "spins" { once operator .reconcile 3854a1fb '1:0 5:10' -- -mistake=spins; }
 @test "deaf" { once operator .reconcile f2e7497b '1:0 5:10' -- -mistake=deaf; }
 @test "usurps" { once operator .remove 90eb650f '5:0 7:0' -- -mistake=usurps -leader-elect; }
-@test "sticky-field" { once webapp .deployment 903369f8 '1:18 2:24' --kind WebApp -- --mistake=sticky-field; }
-@test "ignored-update" { once webapp .deployment 313ca3f2 '1:18 2:24' --kind WebApp -- --mistake=ignored-update; }
+@test "sticky-field" { once webapp .deployment d29dfd51 '1:18 2:24' --kind WebApp -- --mistake=sticky-field; }
+@test "ignored-update" { once webapp .deployment b9e35aa5 '1:18 2:24' --kind WebApp -- --mistake=ignored-update; }
 @test "foreground" { once webapp .Reconcile 29bb9366 '1:4 2:10' --kind WebApp -- --mistake=foreground; }
 @test "unwatched-child" { once webapp .SetupWithManager ab41d785 '1:10 2:20' --kind WebApp -- --mistake=unwatched-child; }
-@test "renamed-child" { once webapp .service b958fd38 '1:18 2:24' --kind WebApp -- --mistake=renamed-child; }
+@test "renamed-child" { once webapp .service e2b8f701 '1:18 2:24' --kind WebApp -- --mistake=renamed-child; }
 @test "nil-field" { once webapp .service de5ebfbf '1:12 2:24' --kind WebApp -- --mistake=nil-field; }
 @test "missing-verb" { once webapp .prune 09f9de39 '1:18 2:24' --kind WebApp -- --mistake=missing-verb; }
 @test "node-error-dropped" { once webapp .Reconcile 0d5552fd '5:25 10:50' --kind NodeRule -- --mistake=node-error-dropped; }
@@ -48,7 +48,7 @@ once() {
   copy_fixture webapp
   plant sticky-field
   findings --kind WebApp --budget 1 --histories 24 -- --mistake=ignored-update
-  assert_equal "$found" $'313ca3f2 (*WebApps).deployment\n903369f8 (*WebApps).deployment'
+  assert_equal "$found" $'b9e35aa5 (*WebApps).deployment\nd29dfd51 (*WebApps).deployment'
 }
 
 @test "two early returns of one function give two findings" {
