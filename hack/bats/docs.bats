@@ -24,6 +24,7 @@ setup() {
   cd fixtures/operator
   page_block README.md 'vmreplay init' >"$BATS_TEST_TMPDIR/block.sh"
   run_block "$BATS_TEST_TMPDIR/block.sh"
+  read_details
   assert_output --partial "still fails, as finding"
 }
 

@@ -38,7 +38,7 @@ once() {
 @test "ignored-update" { once webapp .deployment b9e35aa5 '1:18 2:24' --kind WebApp -- --mistake=ignored-update; }
 @test "foreground" { once webapp .Reconcile 29bb9366 '1:4 2:10' --kind WebApp -- --mistake=foreground; }
 @test "unwatched-child" { once webapp .SetupWithManager ab41d785 '1:10 2:20' --kind WebApp -- --mistake=unwatched-child; }
-@test "renamed-child" { once webapp .service e2b8f701 '1:18 2:24' --kind WebApp -- --mistake=renamed-child; }
+@test "renamed-child" { once webapp .service 9fa4b4b8 '1:18 2:24' --kind WebApp -- --mistake=renamed-child; }
 @test "nil-field" { once webapp .service de5ebfbf '1:12 2:24' --kind WebApp -- --mistake=nil-field; }
 @test "missing-verb" { once webapp .prune 09f9de39 '1:18 2:24' --kind WebApp -- --mistake=missing-verb; }
 @test "node-error-dropped" { once webapp .Reconcile 0d5552fd '5:25 10:50' --kind NodeRule -- --mistake=node-error-dropped; }
