@@ -10,9 +10,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse"
+	"github.com/vmreplay/vmreplay/sim/packs/internal/ovncheckout"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn"
-	"github.com/vmreplay/vmreplay/sim/packs/ovn/checkout"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -35,7 +35,7 @@ func ProfileOf(dir string) *profile.Profile {
 	return nil
 }
 
-var profiles = sync.OnceValue(func() []*profile.Profile { return []*profile.Profile{checkout.Profile()} })
+var profiles = sync.OnceValue(func() []*profile.Profile { return []*profile.Profile{ovncheckout.Profile()} })
 
 // Simulator returns the shared simulator with all built-in packs, scenarios and fixtures.
 var Simulator = sync.OnceValue(func() *sim.Simulator {

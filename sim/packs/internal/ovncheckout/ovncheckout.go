@@ -1,6 +1,6 @@
-// Package checkout lets vmreplay run Kube-OVN's whole controller from a checkout, with nothing written. It contains no
+// Package ovncheckout lets vmreplay run Kube-OVN's whole controller from a checkout, with nothing written. It contains no
 // Kube-OVN code.
-package checkout
+package ovncheckout
 
 import (
 	"embed"
