@@ -45,7 +45,7 @@ func (ff *FaultFree) reportFailure(sc *workload.Scenario, c Case, r *sim.Result)
 			h.Reported(&one)
 		}
 		names = append(names, one.Name)
-		if ff.Folders.ReplacedByUser(sc) {
+		if ff.Folders.ReplacedByUser(sc.Name) {
 			continue
 		}
 		f, err := ff.reportCheck(sc, c, &triage.Violation{About: about, Run: r, Check: &one})

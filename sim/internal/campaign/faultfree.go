@@ -201,7 +201,7 @@ func (ff *FaultFree) grantDenied(sc *workload.Scenario, c Case, r *sim.Result) (
 	if d == nil || !ff.Permissions.Allow(d) {
 		return false, nil
 	}
-	if ff.Permissions.Excuses(d) || ff.Folders.ReplacedByUser(sc) {
+	if ff.Permissions.Excuses(d) || ff.Folders.ReplacedByUser(sc.Name) {
 		return true, nil
 	}
 	failed := r.Checks[slices.IndexFunc(r.Checks, func(c check.Result) bool { return c.Name == check.NoForbidden })]

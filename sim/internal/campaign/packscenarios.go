@@ -41,7 +41,7 @@ type packScenario struct {
 // Run runs each scenario without faults, and saves it in the folder of --keep.
 func (ps *PackScenarios) Run() error {
 	for _, sc := range ps.Subject.PackScenarios() {
-		if ps.Scope.Interrupted() || ps.Folders.EditedByUser(sc.Name) {
+		if ps.Scope.Interrupted() || ps.Folders.ReplacedByUser(sc.Name) {
 			continue
 		}
 		path, err := ps.Scratch.WriteText(sc.Name, sc.Text)

@@ -35,7 +35,7 @@ func (l *Learner) noteReference(sc *workload.Scenario, run *engine.Trace) {
 	l.reuses[sc] = &reuse{failures: &search.Carryover{}}
 	prefix := hashBefore(run, workload.FirstAction)
 	switch creation, searched := l.creations[sc.Sample]; {
-	case sc.OnlyCreates() && (l.outOfFocus[sc] || l.Folders.ReplacedByUser(sc)):
+	case sc.OnlyCreates() && (l.outOfFocus[sc] || l.Folders.ReplacedByUser(sc.Name)):
 		delete(l.creations, sc.Sample)
 	case sc.OnlyCreates():
 		l.creations[sc.Sample] = prefix

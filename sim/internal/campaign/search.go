@@ -65,7 +65,7 @@ func (s *Searcher) Quick() int { return min(s.Budget, QuickBudget) }
 // Search searches generated scenarios with a budget each. A second search with a larger budget continues the first.
 func (s *Searcher) Search(budget int, scenarios ...*workload.Scenario) error {
 	for _, sc := range scenarios {
-		if s.Scope.Interrupted() || s.Subject.Installing || s.Folders.ReplacedByUser(sc) || s.Learner.outOfFocus[sc] {
+		if s.Scope.Interrupted() || s.Subject.Installing || s.Folders.ReplacedByUser(sc.Name) || s.Learner.outOfFocus[sc] {
 			continue
 		}
 		if !s.FaultFree.isSearchable(sc) {

@@ -85,7 +85,8 @@ func (rs *Rounds) plan() error {
 	return rs.histories.Plan(rs.created)
 }
 
-// firstPass searches a pack's scenarios, which are known to matter. It then runs the named scenarios, and the histories that change every field, unless that has been done.
+// firstPass searches a pack's scenarios, which are known to matter. It then runs the named scenarios, and the
+// histories that change every field, unless that has been done.
 func (rs *Rounds) firstPass() error {
 	if rs.passed {
 		return nil

@@ -141,11 +141,11 @@ func (p *parting) wrongField() Diagnosis {
 			return d
 		}
 	}
-	a, ok := p.listing.lastAssignment(p.near(site), p.wrong, false)
-	if set > p.changed && created(&p.Run.Trace.Steps[set]) != nil { // the object is created again, with the wrong value
-		a, ok = p.listing.lastAssignment(p.program.buildOf(p.Run.Trace, set), p.wrong, true)
+	path, recreated := p.near(site), set > p.changed && created(&p.Run.Trace.Steps[set]) != nil
+	if recreated {
+		path = p.program.buildOf(p.Run.Trace, set)
 	}
-	if ok {
+	if a, ok := p.listing.lastAssignment(path, p.wrong, recreated); ok {
 		d.Mistake, d.Mark = Mistake{classBuildsWrong, a.name(), p.wrong.Object.Kind + " " + a.field}, a.mark(SetsField)
 	}
 	return d

@@ -90,10 +90,7 @@ func (w *Folders) Choose(keep, out, initFolder string) error {
 
 // ReplacedByUser reports whether the project has an edited version of a generated scenario. That version runs instead
 // of the generated one.
-func (w *Folders) ReplacedByUser(sc *workload.Scenario) bool { return w.EditedByUser(sc.Name) }
-
-// EditedByUser is ReplacedByUser for the name of a scenario.
-func (w *Folders) EditedByUser(name string) bool {
+func (w *Folders) ReplacedByUser(name string) bool {
 	if w.Subject.Tree == nil || w.Subject.Installing {
 		return false
 	}
