@@ -37,9 +37,21 @@ assert_one_finding() {
   assert_one_finding 'deletes the WebApp in the foreground' 'is created again while its owner is being deleted'
 }
 
-@test "try finds the child that a rename leaves behind" {
-  vmreplay try "${webapp[@]}" --histories 18 --verbose -- --mistake=renamed-child
+@test "try finds the child that a rename leaves behind, and export and the page give its steps" {
+  local id page=$BATS_TEST_TMPDIR/page.html script=$BATS_TEST_TMPDIR/repro.sh
+  vmreplay try "${webapp[@]}" --histories 18 --verbose --report "html=$page" -- --mistake=renamed-child
   assert_one_finding 'spec.service' 'is left behind after WebApp shop changes' ' minor   '
+  id=$(sed -n 's/^   Replay .* \([0-9a-f]\{8\}\)$/\1/p' <<<"$output")
+  vmreplay export "$id" --out "$script"
+  assert_exit 0
+  bash -n "$script"
+  grep -qF "$(grep '^# Expected: Service .* is deleted' "$script" || echo 'no claim')" "$page"
+  grep -qF '**Steps with kubectl:**' "$page"
+  vmreplay export "$id" --format ginkgo
+  assert_exit 0
+  assert_line --regexp '^var _ = It\("Service .* is deleted"'
+  vmreplay export "$id" --out "$script"
+  assert_exit 2
 }
 
 # bats test_tags=night

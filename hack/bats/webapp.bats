@@ -24,6 +24,21 @@ setup() {
   assert_output --partial "at internal/controller/webapp.go:$(grep -n 'tls.Issuer.Name' internal/controller/webapp.go | cut -d: -f1) "
 }
 
+@test "export says why it cannot write a panic, a run that passes, or a spec without a suite" {
+  vmreplay export scenarios/nil-field.yaml --trees test/trees.yaml --tree nil-field
+  assert_exit 2
+  assert_stderr --partial "the check no-panic is about the operator's process"
+  vmreplay export scenarios/nil-field.yaml --trees test/trees.yaml --tree correct
+  assert_exit 2
+  assert_stderr --partial 'expected a run that fails, found that it passes'
+  vmreplay export scenarios/nil-field.yaml --format ginkgo --out internal/controller/tls_test.go
+  assert_exit 2
+  assert_stderr --partial 'expected an envtest suite in internal/controller'
+  vmreplay export scenarios/nil-field.yaml --format ginko
+  assert_exit 2
+  assert_stderr --partial 'ginkgo'
+}
+
 @test "a request that the role denies fails no-forbidden, with its line and the rule to add" {
   vmreplay run scenarios/missing-verb.yaml --trees test/trees.yaml --tree missing-verb
   assert_exit 1

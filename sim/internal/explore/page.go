@@ -70,8 +70,23 @@ func (r *Result) overviewFinding(f finding.Finding) overview.Finding {
 		out.Debug = "vmreplay debug " + f.ID
 	}
 	f.Number = 0 // it means nothing in an issue
-	out.Markdown = f.Markdown()
+	out.Markdown = f.Markdown() + finding.MarkdownSteps(r.scriptOf(&f))
 	return out
+}
+
+// scriptOf returns the script that shows a finding with kubectl, or "".
+func (r *Result) scriptOf(f *finding.Finding) string {
+	for _, run := range r.Runs {
+		if f.ID == "" || run.Cause != f.ID || run.Evidence == nil {
+			continue
+		}
+		for _, failure := range run.Evidence.Failures {
+			if failure.Check == f.Check {
+				return failure.Script
+			}
+		}
+	}
+	return ""
 }
 
 // widen adds the lines around an excerpt, within the same declaration. It returns no lines if the file does

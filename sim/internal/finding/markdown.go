@@ -64,6 +64,18 @@ func (f *Finding) Markdown() string {
 	return strings.TrimRight(b.String(), "\n") + "\n"
 }
 
+// maxScriptBytes keeps an issue within GitHub's limit of 65,536 characters.
+const maxScriptBytes = 48 << 10
+
+// MarkdownSteps continues Finding.Markdown with a script that shows the finding. It returns "" if there is no script,
+// or if an issue cannot hold it.
+func MarkdownSteps(script string) string {
+	if script == "" || len(script) > maxScriptBytes {
+		return ""
+	}
+	return "\n**Steps with kubectl:** save this as `repro.sh`, and run `bash repro.sh`.\n\n" + fenced("bash", strings.TrimSuffix(script, "\n"))
+}
+
 func (f *Finding) portableReplay() string { return cmp.Or(f.Elsewhere, f.Replay) }
 
 // fenced returns a code block whose fence is longer than any run of backticks in it.

@@ -24,6 +24,8 @@ type Violation struct {
 	// Fresh is the reference run that the differences are measured against, with call stacks. It is set only if the
 	// judged run has them too.
 	Fresh *engine.Trace
+	// Expected holds the objects of the differences as they are in the expected state, if that has them.
+	Expected map[engine.Ref]map[string]any
 }
 
 // An Event is a timeline event that was carried out.
@@ -139,7 +141,9 @@ func Evaluate(c *Case) (v Verdict) {
 			waivers := slices.Concat(c.Scenario.Given.Ignore, listed.Demand.(*check.Oracle).Ignore)
 			if found := state.Ranked(unwaived(diffs, waivers)); len(found) > 0 {
 				r.OK, r.Message, r.Symptom = false, j.message(o, found), found[0].Symptom()
-				v.Violations = append(v.Violations, Violation{Check: listed.Name, Oracle: o.name, Differences: found, Probe: j.correction, Fresh: j.freshPath(o.name)})
+				v.Violations = append(v.Violations, Violation{
+					Check: listed.Name, Oracle: o.name, Differences: found, Probe: j.correction, Fresh: j.freshPath(o.name), Expected: expectedObjects(diffs),
+				})
 			} else if reason != "" {
 				r.Message, r.Vacuous = "not compared: "+string(reason), true
 			}
@@ -150,6 +154,16 @@ func Evaluate(c *Case) (v Verdict) {
 		}
 	}
 	return v
+}
+
+func expectedObjects(diffs []state.Diff) map[engine.Ref]map[string]any {
+	all := map[engine.Ref]map[string]any{}
+	for _, d := range diffs {
+		if d.ExpectedObject != nil {
+			all[d.Object] = d.ExpectedObject.Content()
+		}
+	}
+	return all
 }
 
 func newJudge(c *Case) *judge {

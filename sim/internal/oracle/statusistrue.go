@@ -22,10 +22,10 @@ var _ = register(oracle{
 
 // The ways in which a status is not true.
 const (
-	listedTwice  Change = "listed-twice"
+	ListedTwice  Change = "listed-twice"
 	behind       Change = "behind"
-	falselyReady Change = "falsely-ready"
-	miscounted   Change = "miscounted"
+	FalselyReady Change = "falsely-ready"
+	Miscounted   Change = "miscounted"
 )
 
 func (j *judge) untrueStatuses() ([]state.Diff, Reason) {
@@ -73,7 +73,7 @@ func repeatedConditions(o *state.Object) (all []state.Diff) {
 	}
 	for key, found := range entries {
 		if key[0] != "" && len(found) > 1 {
-			all = append(all, breach(o, "status.conditions["+key[0]+"]", listedTwice, key[0], strings.Join(found, ", ")))
+			all = append(all, breach(o, "status.conditions["+key[0]+"]", ListedTwice, key[0], strings.Join(found, ", ")))
 		}
 	}
 	slices.SortFunc(all, func(a, b state.Diff) int { return strings.Compare(a.Field+a.Found.(string), b.Field+b.Found.(string)) })
@@ -140,7 +140,7 @@ func falseReadiness(l *state.Ledger, o *state.Object, pods podCount) (state.Diff
 	if owner := then.Objects[o.Ref]; owner == nil || podsOf(then, owner).ready == 0 {
 		return state.Diff{}, false
 	}
-	return breach(o, field, falselyReady, pods.wanted, value), true
+	return breach(o, field, FalselyReady, pods.wanted, value), true
 }
 
 // readyField returns the field by which a revision says that the whole object is ready, or "". A phase such as Running
@@ -171,7 +171,7 @@ func wrongCounts(o *state.Object, pods podCount) (all []state.Diff) {
 	for _, name := range []string{"readyReplicas", "availableReplicas"} {
 		count, has := standin.Int(o.Content(), "status", name)
 		if has && pods.workloads > 0 && (count > pods.ready || count < pods.ready && pods.workloads == 1 && pods.ready == pods.wanted) {
-			all = append(all, breach(o, "status."+name, miscounted, pods.ready, count))
+			all = append(all, breach(o, "status."+name, Miscounted, pods.ready, count))
 		}
 	}
 	return all
@@ -191,15 +191,15 @@ func oldGenerations(o *state.Object) (all []state.Diff) {
 func describeStatus(d Difference) Breach {
 	b, object := Breach{Mistake: string(d.Change)}, nameOf(d.Object)
 	switch d.Change {
-	case listedTwice:
+	case ListedTwice:
 		b.Title = fmt.Sprintf("%s lists the condition %v more than once", object, d.Expected)
 		b.Effect = fmt.Sprintf("status.conditions of %s has these entries of the type %v: %v", object, d.Expected, d.Found)
 		b.Remedy, b.Evident = "replace the entry that has the same type, as meta.SetStatusCondition does", true
-	case falselyReady:
+	case FalselyReady:
 		b.Title = object + " stays ready although none of its pods is"
 		b.Effect = fmt.Sprintf("%s of %s is %s, but 0 of %v pods are ready", d.Field, object, state.AsJSON(d.Found), d.Expected)
 		b.Remedy = "derive readiness from the workload in every reconcile, also after the object has been ready"
-	case miscounted:
+	case Miscounted:
 		b.Title = object + " reports a wrong number of ready pods"
 		b.Effect = fmt.Sprintf("%s of %s is %v, but the number of its ready pods is %v", d.Field, object, d.Found, d.Expected)
 		b.Remedy = "compute the count anew in every reconcile, and write it also if it is 0"

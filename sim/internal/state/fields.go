@@ -11,8 +11,8 @@ import (
 var (
 	// comparedMetadata are the fields of the metadata that are compared.
 	comparedMetadata = []string{"labels", "annotations", "ownerReferences", "finalizers"}
-	// itemKeys are the fields that name the items of a list, in order of preference.
-	itemKeys = []string{"mountPath", "name", "type", "key", "port", "containerPort"}
+	// ItemKeys are the fields that name the items of a list, in order of preference.
+	ItemKeys = []string{"mountPath", "name", "type", "key", "port", "containerPort"}
 )
 
 // A Flat is an object's content by path, such as spec.containers[web].image. Empty maps and lists
@@ -64,7 +64,7 @@ func (f *Flat) add(path string, value any) {
 
 // ItemNames returns a distinct name for each item of a list, or nil if they have none.
 func ItemNames(path string, list []any) []string {
-	for _, key := range itemKeys {
+	for _, key := range ItemKeys {
 		names, seen := make([]string, 0, len(list)), map[string]bool{}
 		for _, item := range list {
 			id := item

@@ -64,8 +64,12 @@ type Result struct {
 	Violations  []oracle.Violation
 	NotCompared []oracle.Exemption
 
-	run oracle.Run // the run as the oracles see it, until they are evaluated
+	run oracle.Run // the run as the oracles see it, until they are evaluated; then only its events
 }
+
+// EventsOf returns the timeline events that a run has carried out, in order. It is no method, because package sim
+// exports the type.
+func EventsOf(r *Result) []oracle.Event { return r.run.Events }
 
 // Failed returns the sorted names of the checks that failed.
 func (r *Result) Failed() []string {

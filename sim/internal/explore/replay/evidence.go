@@ -6,13 +6,15 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/export"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // evidenceOf returns the failed checks of a run with the objects that they object to, or nil if no check fails.
-func evidenceOf(r *sim.Result) *overview.Evidence {
+// injected reports that the run has faults besides those of its scenario.
+func evidenceOf(r *sim.Result, injected bool) *overview.Evidence {
 	if !r.Red() {
 		return nil
 	}
@@ -23,7 +25,11 @@ func evidenceOf(r *sim.Result) *overview.Evidence {
 	}
 	for _, c := range r.Checks {
 		if !c.OK {
-			e.Failures = append(e.Failures, overview.Failure{Check: c.Name, After: c.After, Differences: differencesOf(r, c.Name)})
+			failure := overview.Failure{Check: c.Name, After: c.After, Differences: differencesOf(r, c.Name)}
+			if !injected {
+				failure.Script = export.ScriptOf(r, c.Name)
+			}
+			e.Failures = append(e.Failures, failure)
 		}
 	}
 	return &e

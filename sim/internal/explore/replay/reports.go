@@ -43,7 +43,7 @@ func (o *Reports) Run(r *sim.Result, schedule ...engine.Fault) page.Run {
 		out.Schedule = append(out.Schedule, rootcause.DescribeFault(f))
 	}
 	if o.Files.NeedsRecords() && len(r.Trace.Steps) > 0 {
-		out.Record, out.Evidence = recordOf(r, schedule), evidenceOf(r)
+		out.Record, out.Evidence = recordOf(r, schedule), evidenceOf(r, len(schedule) > 0)
 	}
 	return out
 }

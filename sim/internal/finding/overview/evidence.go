@@ -17,6 +17,8 @@ type Failure struct {
 	// After is the step that violated the check. It is zero unless the check is evaluated after each step.
 	After       engine.Point
 	Differences []Difference
+	// Script shows the failure with kubectl. It is empty if no script can.
+	Script string
 }
 
 // A Difference is an object or a field that is not as expected.

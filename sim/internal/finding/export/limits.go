@@ -1,0 +1,48 @@
+package export
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/story"
+)
+
+// findLimits records what the steps need of a cluster. A rehearsal finds out whether envtest shows the bug, but not
+// whether a fix would pass there. That takes these rules.
+func (p *planner) findLimits() {
+	lacks := func(what, why string) {
+		p.noSpec = cmp.Or(p.noSpec, fmt.Errorf("envtest has no %s, and %s: export a script instead", what, why))
+	}
+	for _, s := range p.steps {
+		switch {
+		case s.verb == create && s.ref.Namespace == "":
+			p.noScript = fmt.Errorf("a script works only in a namespace of its own, and %s is cluster-scoped: export a spec with --format ginkgo instead", s.object)
+		case s.verb == create && s.kind == "Secret":
+			p.notes = append(p.notes, fmt.Sprintf("This file holds the data of %s: read it before you publish it.", s.object))
+		case s.verb != remove:
+		case s.selector != "":
+			lacks("workload controllers", "the finding deletes objects by their labels")
+		case s.kind == "Namespace":
+			lacks("namespace controller", "the finding deletes a namespace")
+		case s.propagation == "Foreground" || s.propagation == "Orphan":
+			lacks("garbage collector", "the finding has a deletion with the policy "+s.propagation)
+		case p.difference.Change == state.Extra && p.difference.Field == "":
+			lacks("garbage collector", fmt.Sprintf("a fix may leave it to that to delete %s", p.want.object))
+		}
+	}
+	isStuckPod := func(d state.Difference) bool { return d.Change == state.Stuck && d.Field == "" }
+	isStatus := state.IsStatus(p.difference.Field) && p.violation.Oracle != oracle.StatusIsTrue
+	switch {
+	case slices.ContainsFunc(p.violation.Differences, isStuckPod), p.difference.Change == oracle.FalselyReady, p.difference.Change == oracle.Miscounted:
+		lacks("scheduler, kubelet or workload controllers", "the finding is about the state of pods")
+	case isStatus && slices.ContainsFunc(p.ledger.Objects, func(o *state.Object) bool { return o.Ref.Kind == "Pod" }):
+		lacks("scheduler, kubelet or workload controllers", "the expected status is that of an object whose pods run")
+	}
+	if slices.ContainsFunc(p.Story.Given.Objects, func(o story.Object) bool { return standin.Field(o.Content, "webhooks") != nil }) {
+		p.notes = append(p.notes, "The simulation ran the operator with its webhooks.")
+	}
+}

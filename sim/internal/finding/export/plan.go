@@ -1,0 +1,173 @@
+package export
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// The times of a plan.
+const (
+	// settle is the unit of pauses, and the least time for which the final check must hold.
+	settle = 5 * time.Second
+	// patience is how long a check waits, in addition to the time that the simulation needed.
+	patience = time.Minute
+	// longestWait is the longest time between two events that is worth spending in real time.
+	longestWait = 15 * time.Minute
+)
+
+// A Plan is a finding as steps on a real cluster, and a check that fails until the bug is fixed.
+type Plan struct {
+	about string
+	// namespaces are created before the steps, and deleted after them.
+	namespaces []string
+	steps      []step
+	expectation
+	// release removes the finalizers that would keep a namespace.
+	release []step
+	// timeout is how long a check waits.
+	timeout time.Duration
+	// notes say what else the cluster needs.
+	notes []string
+	// noScript and noSpec say why that form cannot show the finding. Each may be nil.
+	noScript, noSpec error
+}
+
+// An object is the target of a step or a check.
+type object struct {
+	// ref has the namespace of the plan, and origin that of the finding.
+	ref, origin      engine.Ref
+	apiVersion, kind string
+	// resource is the name of the kind for kubectl, such as deployments.apps.
+	resource string
+}
+
+func (o object) String() string { return o.kind + " " + o.ref.Name }
+
+// A probe compares a value of an object with a text.
+type probe struct {
+	object
+	// path is a JSONPath template, as kubectl takes it.
+	path  string
+	value string
+	not   bool
+}
+
+// absent is the value of every path of an object that does not exist.
+const absent = "(no object)"
+
+func (p probe) accepts(value string) bool { return (value == p.value) != p.not }
+
+// A verb is what a step does.
+type verb int
+
+const (
+	create verb = iota
+	mergePatch
+	jsonPatch
+	remove
+	await
+	sleep
+)
+
+// A step is one action of a plan.
+type step struct {
+	verb verb
+	// probe is the condition of await. The other verbs use only its object.
+	probe
+	// body is a manifest or a patch.
+	body any
+	// selector, propagation and grace are options of remove.
+	selector, propagation string
+	grace                 *time.Duration
+	pause                 time.Duration
+	// mayBeRejected reports that to reject this write is a way to fix the bug.
+	mayBeRejected bool
+	// comment explains a step that the finding does not have.
+	comment string
+}
+
+// A recording is a run with the means to look up its objects.
+type recording struct {
+	*sim.Result
+	ledger *state.Ledger
+}
+
+func record(r *sim.Result) recording {
+	var processes []string
+	for _, c := range r.Story.Controllers {
+		processes = append(processes, c.Name)
+	}
+	return recording{r, state.NewLedger(r.Trace, processes)}
+}
+
+// locate returns an object of the run, still in its namespace. It returns false if kubectl cannot name the object,
+// because that is a record of a fake, or because its name is generated.
+func (r recording) locate(ref engine.Ref) (object, bool) {
+	resources := r.Story.Simulator().Resources()
+	i := slices.IndexFunc(resources, func(k apiserver.Resource) bool {
+		return k.Key == ref.Kind || k.Key == "" && k.Kind == ref.Kind || k.Kind+"."+k.Group == ref.Kind
+	})
+	isGenerated := slices.ContainsFunc(r.ledger.Objects, func(o *state.Object) bool { return o.Ref == ref && o.Creator() != state.ByUser }) &&
+		state.Role(ref.Name) != ref.Name
+	if i < 0 || resources[i].Internal || isGenerated {
+		return object{}, false
+	}
+	k := &resources[i]
+	o := object{ref: ref, origin: ref, apiVersion: k.GVK().GroupVersion().String(), kind: k.Kind, resource: strings.TrimSuffix(k.Plural+"."+k.Group, ".")}
+	if len(k.Views) > 0 { // kubectl would choose a version, whose fields may differ
+		o.resource = k.Plural + "." + k.Version + "." + k.Group
+	}
+	return o, true
+}
+
+// planOf returns the plan for the named check of a run, or for the first failed one if name is "". With move, the
+// steps work in namespaces of their own.
+func planOf(r *sim.Result, name string, move bool) (*Plan, error) {
+	switch {
+	case r.Status != sim.Judged:
+		return nil, fmt.Errorf("expected a run with a verdict, found one that is %s", r.Status)
+	case !r.Red():
+		return nil, errors.New("expected a run that fails, found that it passes: export the finding from the code that still has the bug")
+	case len(r.Story.Schedule)+len(r.Story.Informers) > 0:
+		return nil, errors.New("the finding needs an injected fault, which neither kubectl nor envtest can cause")
+	}
+	i := slices.IndexFunc(r.Violations, func(v oracle.Violation) bool { return name == "" || v.Check == name })
+	if i < 0 {
+		return nil, whyNoObject(r)
+	}
+	p := &planner{recording: record(r), violation: &r.Violations[i]}
+	return p.plan(move)
+}
+
+// whyNoObject explains that the failed checks of a run are not those of oracles.
+func whyNoObject(r *sim.Result) error {
+	failed := r.Failed()
+	if i := slices.IndexFunc(failed, func(name string) bool { return slices.Contains(check.Owed.Names(), name) }); i >= 0 {
+		return fmt.Errorf("the check %s is about the operator's process and its requests, and an exported test sees only objects", failed[i])
+	}
+	return fmt.Errorf("expected a failed oracle, such as path-independent, found the check %s, which has no equivalent in kubectl or Gomega", failed[0])
+}
+
+// ScriptOf returns the script for a failed check of a run, or "" if there is none. It makes no further run, and so
+// leaves out a run with fakes, which only Rehearse can prove needless.
+func ScriptOf(r *sim.Result, name string) string {
+	p, err := planOf(r, name, true)
+	if err != nil || len(fakesOf(r.Story.Given)) > 0 {
+		return ""
+	}
+	script, _ := p.Script() // vmreplay export tells the reason
+	return script
+}
+
+// roundUp returns the first multiple of settle above d.
+func roundUp(d time.Duration) time.Duration { return max(d, 0).Truncate(settle) + settle }

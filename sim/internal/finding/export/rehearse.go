@@ -1,0 +1,181 @@
+package export
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/cluster"
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/event"
+)
+
+// A Runner runs a scenario with the code of a finding.
+type Runner func(*sim.Story) *sim.Result
+
+// Rehearse returns the plan of a failing run, after further runs have shown that the plan fails in the same way.
+func Rehearse(r *sim.Result, run Runner) (*Plan, error) {
+	p, err := planOf(r, "", true)
+	if err != nil {
+		return nil, err
+	}
+	given, rehearsed := withoutFakes(r.Story.Given), p
+	whole, err := p.showsBug(r, given, run)
+	if err != nil {
+		// The operator may watch only the namespace of its sample.
+		inPlace, _ := planOf(r, "", false) // it has succeeded before
+		var again error
+		if whole, again = inPlace.showsBug(r, given, run); again != nil {
+			if fakes := fakesOf(r.Story.Given); len(fakes) > 0 {
+				return nil, fmt.Errorf("the finding needs a fake: without the scenario's %s, %w", strings.Join(fakes, " and "), again)
+			}
+			return nil, fmt.Errorf("the finding needs the timing or the initial objects of its scenario: in a simulated run of the exported steps, %w", again)
+		}
+		rehearsed = inPlace
+		p.notes = append(p.notes, fmt.Sprintf("As it was installed in the simulation, the operator shows this in the namespace %s only. Have it watch %s too.",
+			strings.Join(inPlace.namespaces, " and "), strings.Join(p.namespaces, " and ")))
+	}
+	if p.noSpec != nil {
+		return p, nil
+	}
+	given.StandIns, given.Pods = nil, nil
+	bare, err := rehearsed.showsBug(r, given, run)
+	for _, role := range whole.children() {
+		if err == nil && !slices.Contains(bare.children(), role) {
+			err = fmt.Errorf("the operator does not get as far as to create %s %s", role.Kind, role.Name)
+		}
+	}
+	if err != nil {
+		p.noSpec = fmt.Errorf("envtest has no scheduler, kubelet or controllers of Kubernetes, and in a simulated run without them, %w: export a script instead", err)
+	}
+	return p, nil
+}
+
+// fakesOf returns the keywords under given that fake more than what every cluster has.
+func fakesOf(g story.Given) []string {
+	plain := withoutFakes(g)
+	has := map[string]bool{
+		"applications": len(g.Applications) > 0, "exec": len(g.Exec) > 0, "logs": len(g.Logs) > 0, "neighbours": len(g.Neighbours) > 0,
+		"stages": len(g.Stages) > 0, "systems": len(g.Systems) > 0, "webhooks": len(g.Webhooks) > 0,
+		"pods": len(g.Pods) > len(plain.Pods), "fakes": len(g.StandIns) > len(plain.StandIns),
+	}
+	maps.DeleteFunc(has, func(_ string, is bool) bool { return !is })
+	return slices.Sorted(maps.Keys(has))
+}
+
+func withoutFakes(g story.Given) story.Given {
+	g.Around = story.Around{Leaks: g.Leaks, RBAC: g.RBAC, Pods: slices.DeleteFunc(slices.Clone(g.Pods), func(p story.Pods) bool {
+		// startWithout stands for the rest of the installation, which a cluster has.
+		return !reflect.DeepEqual(p, story.Pods{Match: p.Match, Image: p.Image, StartWithout: p.StartWithout, Pos: p.Pos})
+	})}
+	g.StandIns = slices.DeleteFunc(slices.Clone(g.StandIns), func(name string) bool {
+		return !slices.ContainsFunc(cluster.StandIns(), func(d standin.Definition) bool { return d.Name == name })
+	})
+	return g
+}
+
+// showsBug rehearses the plan, and fails unless the expectation ends with the value that it has in the failing run.
+func (p *Plan) showsBug(failing *sim.Result, given story.Given, run Runner) (recording, error) {
+	r, err := p.rehearse(failing, given, run)
+	if err != nil {
+		return r, err
+	}
+	if p.passesIn(r) {
+		return r, errors.New("the bug does not show")
+	}
+	if found := p.want.in(r.ledger.End().Content(p.want.ref)); state.Blur(found) != state.Blur(p.found) {
+		return r, fmt.Errorf("%s of %s is %q, not %q", p.want.path, p.want.object, found, p.found)
+	}
+	return r, nil
+}
+
+// passesIn reports whether the expectation holds at the end of a rehearsal.
+func (p *Plan) passesIn(r recording) bool {
+	holds := func(c *probe) bool { return c != nil && c.accepts(c.in(r.ledger.End().Content(c.ref))) }
+	return holds(&p.want) || holds(p.otherwise)
+}
+
+// commandTime is the time that a rehearsal gives to each write.
+const commandTime = 100 * time.Millisecond
+
+// rehearse runs the steps in the cluster of a failing run, with other initial state. It fails if a write is rejected, or
+// if a wait would not end.
+func (p *Plan) rehearse(failing *sim.Result, given story.Given, run Runner) (recording, error) {
+	s := *failing.Story.Scenario
+	s.Given, s.Timeline, s.Expect, s.Verdicts, s.Grace = given, nil, nil, story.Verdicts{}, 0
+	now := failing.Trace.Steps[world.EventsOf(failing)[0].Step].At
+	add := func(do event.Action) {
+		s.Timeline, now = append(s.Timeline, story.Event{At: new(now), Do: do}), now+commandTime
+	}
+	for _, name := range p.namespaces {
+		add(&event.Apply{Object: &story.Object{Kind: "Namespace", Content: namespaceOf(name)}})
+	}
+	waits := map[int][]probe{} // by the index of the event that follows
+	for _, step := range p.steps {
+		switch body, _ := step.body.(map[string]any); step.verb {
+		case create:
+			add(&event.Apply{Object: &story.Object{Kind: step.ref.Kind, Content: body}})
+		case mergePatch:
+			add(&event.Patch{Kind: step.ref.Kind, Name: step.ref.Key(), Merge: body})
+		case remove:
+			do := &event.Delete{Kind: step.ref.Kind, Selector: step.selector, GracePeriod: step.grace, Propagation: step.propagation}
+			if step.selector == "" {
+				do.Name = step.ref.Key()
+			}
+			add(do)
+		case await:
+			waits[len(s.Timeline)] = append(waits[len(s.Timeline)], step.probe)
+		case sleep:
+			now += step.pause
+		}
+	}
+	s.Until = now + p.hold + p.timeout
+	compiled, err := failing.Story.Simulator().Compile(&s)
+	if err != nil {
+		return recording{}, err
+	}
+	r := record(run(compiled))
+	if r.Status != sim.Judged {
+		return r, fmt.Errorf("the run is %s", r.Status)
+	}
+	for i, e := range append(slices.Clone(world.EventsOf(r.Result)), oracle.Event{Index: len(s.Timeline), Step: len(r.Trace.Steps)}) {
+		for _, wait := range waits[e.Index] {
+			if found := wait.in(r.ledger.Before(e.Step).Content(wait.ref)); !wait.accepts(found) {
+				return r, fmt.Errorf("%s of %s stays %q", wait.path, wait.object, found)
+			}
+		}
+		if e.Index != i {
+			return r, errors.New("the run ends before its last step")
+		} else if e.Failed && r.Trace.Steps[e.Step].Point.Verb != "delete" { // as with --ignore-not-found
+			return r, fmt.Errorf("a write fails: %s", r.Trace.Steps[e.Step].Outcome)
+		}
+	}
+	return r, nil
+}
+
+func namespaceOf(name string) map[string]any {
+	return map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": name}}
+}
+
+// children returns the roles of the objects that the operator has created for the user's.
+func (r recording) children() (roles []engine.Ref) {
+	if r.ledger == nil {
+		return nil
+	}
+	for _, o := range r.ledger.Objects {
+		if o.Creator() == state.ByOperator && !o.Startup {
+			roles = append(roles, state.RoleOf(o))
+		}
+	}
+	return roles
+}

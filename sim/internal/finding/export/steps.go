@@ -1,0 +1,346 @@
+package export
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	patches "gopkg.in/evanphx/json-patch.v4"
+	kjson "k8s.io/apimachinery/pkg/util/json"
+
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/event"
+)
+
+// A planner turns the timeline of a failing run into a Plan.
+type planner struct {
+	recording
+	violation *oracle.Violation
+	Plan
+	// manifests holds what the user has written so far, for each object that exists.
+	manifests map[engine.Ref]map[string]any
+	// awaited is the latest value of the expectation that a step waits for.
+	awaited string
+	// sawOperator reports that a step waits for something that only the operator does.
+	sawOperator bool
+}
+
+// An action is an event of the timeline, and the step of the trace in which it happened.
+type action struct {
+	*story.Event
+	step   int
+	target engine.Ref
+}
+
+func (p *planner) plan(move bool) (_ *Plan, err error) {
+	actions, err := p.actions()
+	if err != nil {
+		return nil, err
+	}
+	if p.expectation, err = p.expectationOf(p.violation); err != nil {
+		return nil, err
+	}
+	p.about, p.manifests, p.awaited, p.timeout = p.Story.Description, map[engine.Ref]map[string]any{}, absent, patience
+	p.carryGiven(actions)
+	for i, a := range actions {
+		if i > 0 {
+			p.converge(actions[i-1], a)
+		}
+		if err := p.add(a, i == len(actions)-1); err != nil {
+			return nil, fmt.Errorf("line %d: %w", a.Pos.Line, err)
+		}
+	}
+	if err := p.conclude(actions[len(actions)-1]); err != nil {
+		return nil, err
+	}
+	p.findLimits()
+	p.relocate(move)
+	return &p.Plan, nil
+}
+
+// actions returns the events that changed the cluster.
+func (p *planner) actions() (all []action, _ error) {
+	for _, e := range world.EventsOf(p.Result) {
+		a := action{Event: &p.Story.Timeline[e.Index], step: e.Step}
+		point := a.Point()
+		a.target = engine.ParseKey(point.Kind, point.Object)
+		switch a.Do.(type) {
+		case *event.Mark:
+			continue
+		case *event.Apply, *event.Patch, *event.Delete:
+		default:
+			return nil, fmt.Errorf("line %d: the finding needs a fault: expected only apply, patch and delete in the timeline, found %s", a.Pos.Line, point.Verb)
+		}
+		if e.Failed {
+			continue
+		}
+		if len(all) > 0 && p.at(a.step)-p.at(all[len(all)-1].step) > longestWait {
+			return nil, tooLong(p.at(a.step) - p.at(all[len(all)-1].step))
+		}
+		all = append(all, a)
+	}
+	if len(all) == 0 {
+		return nil, errors.New("expected a timeline that creates an object, found none")
+	}
+	return all, nil
+}
+
+func tooLong(wait time.Duration) error {
+	return fmt.Errorf("the finding needs virtual time: expected waits of at most %v, found one of %v", longestWait, wait.Round(time.Second))
+}
+
+func (p *planner) at(step int) time.Duration { return p.Trace.Steps[step].At }
+
+// carryGiven creates the initial objects that the actions change or name, and the custom resources beside them. The
+// other initial objects belong to the installation, which the cluster has.
+func (p *planner) carryGiven(actions []action) {
+	for _, given := range p.Story.Given.Objects {
+		ref := engine.ParseKey(given.Kind, given.Key())
+		var isBeside, isNamed, isTarget bool
+		for _, a := range actions {
+			isBeside, isTarget = isBeside || a.target.Namespace == ref.Namespace, isTarget || a.target == ref
+			if o := p.ledger.Before(a.step + 1).Objects[a.target]; o != nil {
+				isNamed = isNamed || o.Last().Fields().Names(ref.Name)
+			}
+		}
+		o, ok := p.locate(ref)
+		switch {
+		case ok && isBeside && ref.Namespace != "" && (isNamed || isTarget || state.IsCustom(given.Content)):
+			p.manifests[ref], p.steps = given.Content, append(p.steps, step{verb: create, probe: probe{object: o}, body: given.Content})
+		case ok && isNamed && ref.Namespace == "" && ref.Kind != "Namespace" && (state.IsCustom(given.Content) || ref.Kind == "StorageClass"):
+			p.notes = append(p.notes, fmt.Sprintf("The simulated cluster also had the %s.", o))
+		}
+	}
+}
+
+// add appends the steps of an action.
+func (p *planner) add(a action, isLast bool) error {
+	o, ok := p.locate(a.target)
+	if !ok {
+		return fmt.Errorf("expected an object with a fixed name, found %s: select it by its labels", a.target)
+	}
+	s, before := step{probe: probe{object: o}}, p.manifests[a.target]
+	switch e := a.Do.(type) {
+	case *event.Apply:
+		if len(standin.Map(e.Object.Content, "status")) > 0 {
+			return needsStatus(o)
+		}
+		p.manifests[a.target] = e.Object.Content
+		s.verb, s.body = create, e.Object.Content
+		if o.kind == "Namespace" { // the plan creates its namespaces first
+			before = namespaceOf(o.ref.Name)
+		} else if before == nil && p.ledger.Find(a.target, a.step) != nil {
+			return fmt.Errorf("expected a patch of %s, which the timeline has not created, found apply", o)
+		}
+		if before != nil {
+			patch, err := difference(before, e.Object.Content)
+			if err != nil || len(patch) == 0 {
+				return err
+			}
+			s.verb, s.body = mergePatch, patch
+		}
+	case *event.Patch:
+		if e.Subresource != "" {
+			return needsStatus(o)
+		}
+		if s.verb, s.body = mergePatch, e.Merge; before != nil {
+			p.manifests[a.target] = mergepatch.Apply(before, e.Merge)
+		}
+	case *event.Delete:
+		s.verb, s.selector, s.propagation, s.grace = remove, e.Selector, e.Propagation, e.GracePeriod
+		if changes := p.Trace.Steps[a.step].Changes; e.Selector != "" && len(changes) > 0 {
+			s.ref.Namespace = changes[0].Ref.Namespace
+		}
+		delete(p.manifests, a.target)
+	}
+	if s.verb != create && before == nil && s.ref.Namespace == "" && o.kind != "Namespace" {
+		return fmt.Errorf("the finding changes the %s, and an exported test changes only what is its own", o)
+	}
+	s.mayBeRejected = s.verb != remove && (a.MayBeRejected || state.IsCustom(p.manifests[a.target]) && p.rejectionFixes(s.verb, isLast))
+	p.steps = append(p.steps, s)
+	return nil
+}
+
+func needsStatus(o object) error {
+	return fmt.Errorf("the finding needs a fake: the timeline writes the status of %s in place of its controller", o)
+}
+
+// rejectionFixes reports whether the violation is fixed if a schema or a webhook rejects a write of a custom resource.
+func (p *planner) rejectionFixes(v verb, isLast bool) bool {
+	switch p.violation.Oracle {
+	case oracle.Recovers:
+		return !isLast // the last write corrects the spec
+	case oracle.PathIndependent:
+		return v == mergePatch // the field becomes immutable
+	}
+	return p.violation.Oracle == oracle.AdmittedWorks
+}
+
+// difference returns the merge patch from one manifest to another. Like kubectl apply, it keeps what others have added.
+func difference(from, to map[string]any) (patch map[string]any, _ error) {
+	old, err := json.Marshal(from)
+	if err != nil {
+		return nil, err
+	}
+	text, err := patches.CreateMergePatch(old, []byte(state.AsJSON(to)))
+	if err != nil {
+		return nil, err
+	}
+	return patch, kjson.Unmarshal(text, &patch)
+}
+
+// converge waits between two actions for what the operator did in the failing run, and then for as long as the
+// simulated cluster kept changing.
+func (p *planner) converge(last, next action) {
+	then := p.ledger.Before(next.step)
+	if o := then.Objects[p.want.origin]; o != nil && o.Creator() != state.ByUser || p.awaited != absent {
+		// A value that has not changed since the previous wait may be the bug itself.
+		if value := p.want.in(then.Content(p.want.origin)); value != p.awaited && state.Blur(value) == value {
+			p.await(probe{object: p.want.object, path: p.want.path, value: value})
+			p.awaited, p.sawOperator = value, true
+		}
+	}
+	target, ok := p.locate(next.target)
+	switch o := then.Objects[next.target]; {
+	case ok && o != nil && o.Creator() != state.ByUser && next.target != p.want.origin:
+		p.await(exists(target))
+		p.sawOperator = true
+	case ok && o == nil && slices.ContainsFunc(p.steps, func(s step) bool { return s.verb == remove && s.origin == next.target }):
+		p.await(isGone(target))
+	}
+	p.awaitOperator(last.step, next.step)
+	if busy, has := p.lastChange(last.step, next.step); has {
+		p.pause(min(roundUp(busy-p.at(last.step)), (p.at(next.step) - p.at(last.step)).Round(time.Second)))
+	}
+}
+
+func (p *planner) await(until probe) { p.steps = append(p.steps, step{verb: await, probe: until}) }
+
+func (p *planner) pause(d time.Duration) {
+	if d > 0 {
+		p.steps, p.timeout = append(p.steps, step{verb: sleep, pause: d}), max(p.timeout, patience+d)
+	}
+}
+
+// lastChange returns the time of the last write between two steps of the trace, if the operator has made any of them.
+func (p *planner) lastChange(from, to int) (at time.Duration, byOperator bool) {
+	for _, o := range p.ledger.Objects {
+		for _, r := range o.Revisions {
+			if r.Step > from && r.Step < to {
+				at, byOperator = max(at, p.at(r.Step)), byOperator || r.By == state.ByOperator
+			}
+		}
+	}
+	return at, byOperator
+}
+
+// awaitOperator waits for the first child or status that the operator wrote between two steps of the trace, unless an
+// earlier wait has shown that the operator runs. A fix of admitted-works may write neither.
+func (p *planner) awaitOperator(from, to int) {
+	if p.sawOperator || p.violation.Oracle == oracle.AdmittedWorks {
+		return
+	}
+	then := p.ledger.Before(to)
+	isDisputed := func(ref engine.Ref) bool {
+		return slices.ContainsFunc(p.violation.Differences, func(d state.Difference) bool { return d.Object == ref && d.Field == "" })
+	}
+	var signs []probe
+	for _, o := range p.ledger.Objects {
+		if child, ok := p.locate(o.Ref); ok && o.Creator() == state.ByOperator && o.Created() > from && o.Created() < to && o.Deleted >= to && !isDisputed(o.Ref) {
+			signs = append(signs, exists(child))
+		}
+	}
+	for _, o := range then.Specs() {
+		spec, ok := p.locate(o.Ref)
+		written := probe{object: spec, path: "{.status}{.metadata.finalizers}", not: true}
+		if written.value = written.in(o.Revisions[0].Content); ok && p.manifests[o.Ref] != nil && written.accepts(written.in(o.Content())) {
+			signs = append(signs, written)
+		}
+	}
+	if p.sawOperator = len(signs) > 0; p.sawOperator {
+		p.await(signs[0])
+	}
+}
+
+// conclude adds what follows the last action, and finds how long the expectation must hold.
+func (p *planner) conclude(last action) error {
+	if p.difference.Change == state.Recreated {
+		return p.holdOwner()
+	}
+	p.awaitOperator(last.step, len(p.Trace.Steps))
+	if !p.sawOperator && p.want.accepts(p.want.in(p.manifests[p.want.origin])) {
+		return fmt.Errorf("the operator writes nothing to wait for, so a cluster without it would pass the check that %s", p.claim)
+	}
+	if p.otherwise != nil && p.otherwise.value != "" { // without an operator, the status differs too
+		p.await(probe{object: p.otherwise.object, path: p.otherwise.path, not: true})
+	}
+	// The bug may take its time, so the expectation must hold for as long as it did in the failing run.
+	var wrongSince time.Duration
+	for _, o := range p.ledger.Objects {
+		if o.Ref != p.want.origin {
+			continue
+		}
+		held := p.want.accepts(absent)
+		for _, r := range o.Revisions {
+			if held && r.Step > last.step {
+				wrongSince = max(wrongSince, p.at(r.Step)-p.at(last.step))
+			}
+			held = p.want.accepts(p.want.in(r.Content))
+		}
+		if held && o.Deleted != state.Never {
+			wrongSince = max(wrongSince, p.at(o.Deleted)-p.at(last.step))
+		}
+	}
+	if p.hold = roundUp(wrongSince); wrongSince > longestWait {
+		return tooLong(wrongSince)
+	}
+	if p.difference.Change == state.Stuck && p.difference.Field != "" {
+		p.release = append(p.release, step{verb: mergePatch, probe: p.want, body: map[string]any{"metadata": map[string]any{"finalizers": nil}}})
+	}
+	return nil
+}
+
+// holdFinalizer keeps an owner while the plan deletes its children.
+const holdFinalizer = "example.com/hold"
+
+// holdOwner takes the race out of a child that is created again. The garbage collector and the operator would take
+// turns until the owner goes, and leave nothing to see. The plan keeps the owner, and deletes the children itself.
+func (p *planner) holdOwner() error {
+	isOwner := func(s step, of *state.Object) bool {
+		return slices.ContainsFunc(p.ledger.Objects, func(o *state.Object) bool { return o.Ref == s.origin && of.OwnedBy(o.UID()) })
+	}
+	child := p.ledger.Objects[slices.IndexFunc(p.ledger.Objects, func(o *state.Object) bool { return o.Ref == p.want.origin })]
+	deletion := slices.IndexFunc(p.steps, func(s step) bool { return s.verb == remove && isOwner(s, child) })
+	creation := slices.IndexFunc(p.steps, func(s step) bool { return s.verb == create && isOwner(s, child) })
+	if creation < 0 || deletion < creation {
+		return fmt.Errorf("expected a timeline that creates and deletes the owner of %s, found none", p.want.object)
+	}
+	owner := &p.steps[creation]
+	finalizers, _ := standin.Field(owner.body.(map[string]any), "metadata", "finalizers").([]any)
+	owner.body = mergepatch.Apply(owner.body.(map[string]any), map[string]any{"metadata": map[string]any{"finalizers": append([]any{holdFinalizer}, finalizers...)}})
+	p.release = append(p.release, step{verb: jsonPatch, probe: owner.probe, body: []any{
+		map[string]any{"op": "test", "path": "/metadata/finalizers/0", "value": holdFinalizer}, map[string]any{"op": "remove", "path": "/metadata/finalizers/0"},
+	}})
+	p.steps, p.hold = p.steps[:deletion+1], settle
+	p.steps[deletion].propagation = ""
+	p.steps[deletion].comment = "The finalizer " + holdFinalizer + " keeps the owner, as a foreground deletion does. The next steps delete its children, as the garbage collector does."
+	owned := p.steps[deletion]
+	p.pause(settle)
+	for _, o := range p.ledger.Objects {
+		sibling, ok := p.locate(o.Ref)
+		if ok && isOwner(owned, o) && o.Ref.Namespace == cmp.Or(owned.ref.Namespace, o.Ref.Namespace) &&
+			!slices.ContainsFunc(p.steps[deletion:], func(s step) bool { return s.origin == o.Ref }) {
+			p.steps = append(p.steps, step{verb: remove, probe: probe{object: sibling}})
+		}
+	}
+	return nil
+}

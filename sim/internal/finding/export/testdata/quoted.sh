@@ -1,0 +1,50 @@
+#!/usr/bin/env bash
+# it's "$(touch pwned)" `touch pwned` \ %s EOF */ \x1b[31m\u202e
+# Expected: ConfigMap shop has the expected data.motd.
+#
+# Run this on a test cluster in which the operator watches all namespaces.
+# Exit codes: 0 the bug is fixed, 1 it is there, 2 a step failed or the operator did not react.
+set -u
+trap 'exit 2' ERR
+context=$(kubectl config current-context)
+echo "Using the context $context, and a new namespace: repro-e3fae1"
+[[ ! -t 0 ]] || read -rp 'Press Enter to start, or Ctrl-C to stop. '
+k() { kubectl --context "$context" "$@"; }
+
+# holds SECONDS NAMESPACE OBJECT JSONPATH =|!= VALUE waits until the comparison has been true for that long.
+holds() {
+  local found since=$SECONDS end=$((SECONDS + $1 + ${TIMEOUT:-65}))
+  while :; do
+    found=$(k -n "$2" get "$3" --ignore-not-found -o "jsonpath=:$4") || exit 2
+    [[ $found ]] || found=':(no object)'
+    if ! test "$found" "$5" ":$6"; then since=$SECONDS; elif ((SECONDS - since >= $1)); then return; fi
+    ((SECONDS < end)) || { printf '%s %s: expected %s "%s", found "%s"\n' "$3" "$4" "$5" "$6" "${found#:}"; return 1; }
+    sleep 1
+  done
+}
+
+# To reject the input is a fix too.
+or_rejected() {
+  local out
+  out=$("$@" 2>&1) && echo "$out" && return
+  echo "$out"
+  [[ $out == *' is invalid'* || $out == *'denied the request'* ]] && echo 'PASS: the input is rejected' && exit 0
+  exit 2
+}
+
+cleanup() {
+  k delete namespace "$@" --ignore-not-found --timeout=2m || echo "Not cleaned up: $*"
+}
+k create namespace repro-e3fae1
+trap 'cleanup repro-e3fae1' EXIT
+
+k create -f - <<'EOF'
+{"apiVersion":"example.com/v1","kind":"Site","metadata":{"name":"shop","namespace":"repro-e3fae1"},"spec":{"data":{"motd":"it's \"$(touch pwned)\" `touch pwned` \\ %s\nEOF\n*/ \u001b[31m\u202e\n"}}}
+EOF
+holds 0 repro-e3fae1 configmaps/shop '{.data.motd}' = $'it\'s "$(touch pwned)" `touch pwned` \\ %s\nEOF\n*/ \x1b[31m\xe2\x80\xae'
+sleep 5
+or_rejected k -n repro-e3fae1 patch sites.example.com/shop --type merge -p '{"spec":{"data":{"motd":"$(touch pwned)\nEOF\n'\''"}}}'
+
+holds 5 repro-e3fae1 configmaps/shop '{.data.motd}' = $'$(touch pwned)\nEOF\n\'' ||
+  { echo 'FAIL: the bug is there'; exit 1; }
+echo 'PASS: the bug is fixed'
