@@ -25,15 +25,7 @@ func All() []sim.Pack {
 	}
 }
 
-// ProfileOf returns what a pack knows about the module in dir, or nil. It is for vmreplay's own commands.
-func ProfileOf(dir string) *profile.Profile {
-	for _, p := range profiles() {
-		if p.Fits(dir) {
-			return p
-		}
-	}
-	return nil
-}
+func init() { profile.Register(profiles) }
 
 var profiles = sync.OnceValue(func() []*profile.Profile { return []*profile.Profile{ovncheckout.Profile()} })
 

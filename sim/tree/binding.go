@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 )
 
 // A binding is a test file that builds a controller from a lockstep.Env.
@@ -47,10 +48,10 @@ func TestVMReplay(t *testing.T) {
 
 // loadBinding reads the binding file, or generates a binding if c.Main is set.
 func (c *Config) loadBinding() (*binding, error) {
-	if c.Main != nil && c.MainBinding != nil {
-		return parseBinding("main_test.go", c.MainBinding)
-	}
 	if c.Main != nil {
+		if p := profile.Of(c.Tree.Dir); p != nil && p.Runs(c.Tree.Package) { // the pack adds its fakes
+			return parseBinding("main_test.go", p.BindingFor(c.Tree.Dir))
+		}
 		return parseBinding("main_test.go", fmt.Appendf(nil, defaultMainBinding, lockstepPath, discover.ProgramName))
 	}
 	text, err := os.ReadFile(c.Binding)

@@ -18,11 +18,9 @@ type Config struct {
 	Binding string // path of the test file that builds the controller
 	// Main, if not nil, is the pod in which the package's own main function runs. No binding is
 	// needed then.
-	Main *lockstep.Pod
-	// MainBinding, if set, replaces the generated binding that runs Main. A pack adds its fakes in this way.
-	MainBinding []byte
-	Patches     string   // glob pattern of the patch files; empty means none
-	Kinds       []string // kinds of patch sets; empty means all
+	Main    *lockstep.Pod
+	Patches string   // glob pattern of the patch files; empty means none
+	Kinds   []string // kinds of patch sets; empty means all
 	// Isolate gives each run its own process.
 	Isolate bool
 	// PlainGo builds without the patched runtime, so runs may be nondeterministic.

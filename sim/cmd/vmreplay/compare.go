@@ -50,6 +50,6 @@ hung or was nondeterministic.`,
 	a.allTreesFlags(c, &s, plan.All)
 	a.verbosityFlags(c.Flags(), "print only the runs that differ", "")
 	completeSelection(c)
-	takesScenarios(c, false)
+	a.takesScenarios(c, nil, false)
 	return c
 }

@@ -97,27 +97,22 @@ func (a *app) treeFlags(c *cobra.Command, s *plan.Selection) {
 	f.StringArrayVar(&t.As, "as", nil, "SET=VARIANT: also run a built-in controller's scenarios on the tree, and expect that variant's verdicts for this patch set; may be repeated")
 }
 
-// takesScenarios makes a command use the project's scenarios when it is given no path. With
-// findings, it also uses the project's saved findings.
-func takesScenarios(c *cobra.Command, findings bool) {
+// takesScenarios makes a command run the scenarios of scenariosOf. s is nil if a pack's scenarios do not apply.
+func (a *app) takesScenarios(c *cobra.Command, s *plan.Selection, findings bool) {
 	validate, run := c.Args, c.RunE
 	c.Args = cobra.ArbitraryArgs // validated below, once the defaults are filled in
 	c.RunE = func(c *cobra.Command, paths []string) error {
-		if len(paths) == 0 {
-			p, err := plan.Project(".")
-			if err != nil {
-				return err
-			}
-			if paths = p.Scenarios; findings {
-				paths = slices.Concat(paths, plan.SavedFindings(p))
-			}
+		chosen, err := a.scenariosOf(c, s, paths, findings)
+		if err != nil {
+			return err
 		}
+		defer chosen.Close()
 		if validate != nil {
-			if err := validate(c, paths); err != nil {
+			if err := validate(c, chosen.Paths); err != nil {
 				return err
 			}
 		}
-		return run(c, paths)
+		return run(c, chosen.Paths)
 	}
 	c.ValidArgsFunction = completeScenarios
 }

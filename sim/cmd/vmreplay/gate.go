@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -24,7 +23,9 @@ scenario fails, or if a verdict is not the expected one.
 The tree is only read. The first build takes minutes; later ones are cached.
 
 A scenario's verdicts name patch sets: all, none, only-X and without-X, where X is a
-patch's file name without its number and extension. See docs/guides/patches.md.
+patch's file name without its number and extension. In a checkout that a pack knows,
+gate needs only --patches: it runs the pack's scenarios, and a scenario may fail if it
+fails without patches too. See docs/guides/patches.md.
 
 Exit codes: 0 the gate passes, 1 it fails, 2 bad input (also a patch that does not apply
 or a tree that does not compile), 3 a run hung or was nondeterministic.`
@@ -42,8 +43,13 @@ func (a *app) gateCommand() *cobra.Command {
     --patches 'patches/*.diff' --scenarios scenarios --allow-inert name-the-phase
   vmreplay gate --trees trees.yaml --real all --tree ours --scenarios scenarios/together`,
 		Args: cobra.NoArgs,
-		RunE: func(*cobra.Command, []string) error {
-			g.Source = s.Source
+		RunE: func(c *cobra.Command, _ []string) error {
+			chosen, err := a.scenariosOf(c, &s, g.Scenarios, true)
+			if err != nil {
+				return err
+			}
+			defer chosen.Close()
+			g.Source, g.Scenarios, g.Unrated = s.Source, chosen.Paths, chosen.Unrated
 			return a.gate(r, &g, format, output)
 		},
 	}
@@ -75,13 +81,6 @@ func (a *app) gate(r *replay.Runner, g *replay.Gate, format, output string) erro
 	}
 	if err := positive("--jobs", r.Jobs); err != nil {
 		return err
-	}
-	if len(g.Scenarios) == 0 {
-		p, err := plan.Project(".")
-		if err != nil {
-			return err
-		}
-		g.Scenarios = slices.Concat(p.Scenarios, plan.SavedFindings(p))
 	}
 	if len(g.Scenarios) == 0 {
 		return errors.New("--scenarios: expected the scenarios of the tree, found none: the built-in ones are for the built-in controllers")

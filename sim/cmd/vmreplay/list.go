@@ -44,7 +44,7 @@ func (a *app) listCommand() *cobra.Command {
 	a.filterFlags(c.Flags(), &s)
 	c.Flags().BoolVar(&variants, "variants", false, "list the variants of the controllers instead")
 	completeSelection(c)
-	takesScenarios(c, true)
+	a.takesScenarios(c, &s, true)
 	return c
 }
 

@@ -53,7 +53,7 @@ A failing run is repeated. If the two runs differ, it is reported as nondetermin
 	a.verbosityFlags(c.Flags(), quietRuns, verboseRuns)
 	completeSelection(c)
 	completeWords(c, "format", "table", "json", "junit")
-	takesScenarios(c, true)
+	a.takesScenarios(c, &s, true)
 	return c
 }
 

@@ -60,6 +60,6 @@ has saved; show then ends with that finding in full.`,
 	c.Flags().BoolVar(&steps, "steps", false, "number the steps, for vmreplay debug --at")
 	a.verbosityFlags(c.Flags(), "print the timeline without the verdict", "")
 	completeSelection(c)
-	takesScenarios(c, false)
+	a.takesScenarios(c, &s, false)
 	return c
 }

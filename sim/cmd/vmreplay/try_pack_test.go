@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -18,23 +19,35 @@ func newSwitchesRepository(t *testing.T) *repository {
 	return r
 }
 
+// switchesPatches holds the two patches that correct the fixture.
+var switchesPatches, _ = filepath.Abs("../../../fixtures/switches-patches")
+
+func (r *repository) applyPatch(name string) {
+	r.t.Helper()
+	if out, err := exec.Command("git", "-C", r.dir, "apply", filepath.Join(switchesPatches, name)).CombinedOutput(); err != nil {
+		r.t.Fatalf("%v: %s", err, out)
+	}
+}
+
 func TestTrySearchesTheScenariosOfAPack(t *testing.T) {
 	r := newSwitchesRepository(t)
-	out := r.try("--budget 30", exitFailed, "from the pack for Kube-OVN", "ran        vm-target-pod-lost:", "port-is-set-up fails", "sees the new Pod virt-launcher-vm-",
+	r.applyPatch("01-retry-unknown-node.diff")
+	out := r.try("--budget 30", exitFailed, "from the pack for Kube-OVN", "ran        target-pod-evicted:", "is-set-up fails", "sees the new Pod virt-launcher-vm-",
 		"pkg/controller/kubevirt.go:")
 	if strings.Contains(out, "start.sh") {
 		t.Errorf("want no complaint about the address that the pack supplies, got\n%s", out)
 	}
 	shell(t, lineAfter(t, out, replayLabel)+" --repeat 2", exitFailed)
 
-	_, out, _ = call(t, "try", r.dir, "--jobs", "1", "--histories", "0", "--budget", "30", "--", "--wait-for-pod")
-	if !strings.Contains(out, "searched   vm-migrated: 30 schedules, 0 failed") {
+	r.applyPatch("02-retry-missing-pod.diff")
+	_, out, _ = call(t, "try", r.dir, "--jobs", "1", "--histories", "0", "--budget", "30")
+	if !strings.Contains(out, "searched   live-migration: 30 schedules, 0 failed") {
 		t.Errorf("want no failure with the guard, got\n%s", out)
 	}
 }
 
 func TestTryWithAKindLeavesOutTheScenariosOfAPack(t *testing.T) {
-	if _, out, _ := call(t, "try", newSwitchesRepository(t).dir, "--histories", "0", "--budget", "1", "--kind", "Subnet"); strings.Contains(out, "vm-migrated") || !strings.Contains(out, "subnet-created") {
+	if _, out, _ := call(t, "try", newSwitchesRepository(t).dir, "--histories", "0", "--budget", "1", "--kind", "Subnet"); strings.Contains(out, "live-migration") || !strings.Contains(out, "subnet-created") {
 		t.Errorf("want only the scenarios of the Subnet, got\n%s", out)
 	}
 }
@@ -43,8 +56,6 @@ func TestTryWithAKindLeavesOutTheScenariosOfAPack(t *testing.T) {
 func TestDatabaseOfAPackSurvivesFaults(t *testing.T) {
 	r := newSwitchesRepository(t)
 	t.Chdir(r.dir)
-	expect(t, []string{"init", "--budget", "1"}, exitOK)
-	expect(t, []string{"run", "vmreplay/scenarios/vm-migrated.yaml", "--repeat", "2"}, exitOK)
 	for _, c := range []struct {
 		name, more string
 		creations  int
@@ -65,5 +76,69 @@ expect: [{name: created, eventually: 'port("vm.default").externalIDs.pod == "def
 		if got := strings.Count(out, "creating the port"); got != c.creations {
 			t.Errorf("after %s: want %d attempts to create the port, got %d\n%s", c.name, c.creations, got, out)
 		}
+	}
+}
+
+func TestInitSavesTheSearchedScenariosOfAPack(t *testing.T) {
+	t.Chdir(newSwitchesRepository(t).dir)
+	expect(t, []string{"init", "--budget", "1"}, exitOK)
+	if out := expect(t, []string{"run", "--repeat", "2"}, exitOK); !strings.Contains(out, "live-migration") || strings.Contains(out, "target-pod-not-created") {
+		t.Errorf("want the project's scenarios, got\n%s", out)
+	}
+}
+
+func TestRunInTheCheckoutOfAPack(t *testing.T) {
+	r := newSwitchesRepository(t)
+	t.Chdir(r.path("pkg"))
+	if out := expect(t, []string{"list"}, exitOK); strings.Count(out, " tree ") < 40 || strings.Contains(out, "deckhouse") {
+		t.Errorf("want the scenarios of the pack's model for the tree, got\n%s", out)
+	}
+	expect(t, []string{"run", "already-scheduled", "--repeat", "2"}, exitOK)
+	out := expect(t, []string{"run", "target-pod-not-created"}, exitFailed)
+	if !strings.Contains(out, `set-up: not true within 10s of event "target-pod-created" at 31s`) {
+		t.Errorf("want the event 20 s later than in the model's scenario, got\n%s", out)
+	}
+	if replayed := shell(t, "vmreplay show "+lineAfter(t, out, "vmreplay show "), exitFailed); !strings.Contains(replayed, "target-pod-created") {
+		t.Errorf("want the printed command to replay the run, got\n%s", replayed)
+	}
+	expect(t, []string{"run", "target-pod-not-created", "--as", "none=none"}, exitOK)
+	expect(t, []string{"run", "target-pod-not-created", "--as", "none=both"}, exitFailed)
+	if out := expect(t, []string{"run", "scenarios/ovn/target-pod-not-created.yaml"}, exitOK); !strings.Contains(out, "wake") {
+		t.Errorf("want a built-in scenario to run the model, got\n%s", out)
+	}
+	if _, err := os.Stat(r.path("vmreplay.yaml")); err == nil {
+		t.Error("want nothing written into the checkout")
+	}
+}
+
+func TestGateInTheCheckoutOfAPack(t *testing.T) {
+	r := newSwitchesRepository(t)
+	gate := []string{"gate", "--tree", r.dir, "--scenarios", "target-pod-not-created", "--scenarios", "target-node-unknown", "--scenarios", "already-scheduled"}
+	out := expect(t, append(gate, "--patches", filepath.Join(switchesPatches, "*.diff")), exitOK)
+	for _, want := range []string{"retry-unknown-node  target-node-unknown\n", "retry-missing-pod   target-pod-not-created\n"} {
+		if !strings.Contains(out, want) {
+			t.Errorf("want %q, got\n%s", want, out)
+		}
+	}
+
+	// The reverse of a fix breaks a scenario that passes without patches.
+	r.applyPatch("01-retry-unknown-node.diff")
+	fix, err := os.ReadFile(filepath.Join(switchesPatches, "01-retry-unknown-node.diff"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.write("undo.diff", strings.NewReplacer("\n-\t", "\n+\t", "\n+\t", "\n-\t").Replace(string(fix)))
+	out = expect(t, append(gate, "--patches", r.path("undo.diff")), exitFailed)
+	if !strings.Contains(out, "verdict: target-node-unknown, patch set all") || strings.Contains(out, "verdict: target-pod-not-created") {
+		t.Errorf("want only the broken scenario reported, got\n%s", out)
+	}
+}
+
+func TestReproduceStartsFromTheScenariosOfAPack(t *testing.T) {
+	r := newSwitchesRepository(t)
+	r.write("report.log", "2026/08/22 10:00:00 the target pod of migration is on the node \"\"\n")
+	t.Chdir(r.dir)
+	if out := expect(t, []string{"reproduce", "report.log", "--jobs", "1", "--budget", "60"}, exitFailed); !strings.Contains(out, "is-set-up fails") {
+		t.Errorf("want a migration that is never set up, got\n%s", out)
 	}
 }

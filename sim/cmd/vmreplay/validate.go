@@ -34,7 +34,7 @@ func (a *app) validateCommand() *cobra.Command {
 	a.sourceFlags(c.Flags(), &source)
 	treesFileFlag(c.Flags(), &source.Trees)
 	a.verbosityFlags(c.Flags(), "print only errors", "also name each scenario that is valid")
-	takesScenarios(c, true)
+	a.takesScenarios(c, nil, true)
 	return c
 }
 

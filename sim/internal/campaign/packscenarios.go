@@ -28,43 +28,53 @@ type PackScenarios struct {
 	Triage   *triage.Triage
 
 	// passing are the scenarios that pass without faults.
-	passing []packScenario
+	passing []*PackScenario
 }
 
-// A packScenario is a scenario of a pack in the temporary folder.
-type packScenario struct {
+// A PackScenario is a scenario of a pack in the temporary folder.
+type PackScenario struct {
 	profile.Scenario
-	path  string
+	Path  string
 	about *search.Report
 }
 
-// Run runs each scenario without faults, and saves it in the folder of --keep.
+// Windows returns the part of the scenario that a search injects faults into.
+func (sc *PackScenario) Windows() []search.Window { return []search.Window{{From: sc.SearchFrom}} }
+
+// Run calls RunOne for each scenario.
 func (ps *PackScenarios) Run() error {
 	for _, sc := range ps.Subject.PackScenarios() {
-		if ps.Scope.Interrupted() || ps.Folders.ReplacedByUser(sc.Name) {
-			continue
-		}
-		path, err := ps.Scratch.WriteText(sc.Name, sc.Text)
-		if err == nil {
-			err = ps.Folders.ExportFile(sc.Name, path)
-		}
-		if err == nil {
-			shown := filepath.Join(workspace.ScenariosIn(ps.Folders.Keep), sc.Name+".yaml")
-			err = ps.runOnce(packScenario{sc, path, ps.Triage.FaultFreeReport(sc.Name, shown)})
-		}
-		if err != nil {
+		if _, _, err := ps.RunOne(sc); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (ps *PackScenarios) runOnce(sc packScenario) error {
-	l, err := ps.Runner.LoadFile(ps.Scratch.Selection(), sc.path)
+// Write writes a scenario into the temporary folder, and saves it in the folder of --keep.
+func (ps *PackScenarios) Write(sc profile.Scenario) (path string, err error) {
+	if path, err = ps.Scratch.WriteText(sc.Name, sc.Text); err != nil {
+		return "", err
+	}
+	return path, ps.Folders.ExportFile(sc.Name, path)
+}
+
+// RunOne writes a scenario, runs it without faults, and reports a failure. The result is nil if it has not run.
+func (ps *PackScenarios) RunOne(of profile.Scenario) (*PackScenario, *sim.Result, error) {
+	if ps.Scope.Interrupted() || ps.Folders.ReplacedByUser(of.Name) {
+		return nil, nil, nil
+	}
+	path, err := ps.Write(of)
 	if err != nil {
-		return err
+		return nil, nil, err
+	}
+	l, err := ps.Runner.LoadFile(ps.Scratch.Selection(), path)
+	if err != nil {
+		return nil, nil, err
 	}
 	defer l.Close()
+	shown := filepath.Join(workspace.ScenariosIn(ps.Folders.Keep), of.Name+".yaml")
+	sc := &PackScenario{of, path, ps.Triage.FaultFreeReport(of.Name, shown)}
 	r := ps.Runner.Run(Case{Scenario: l, Seed: ps.Runner.Seed, Confirm: true, Stacks: true})
 	switch {
 	case r.Status != sim.Judged:
@@ -79,7 +89,7 @@ func (ps *PackScenarios) runOnce(sc packScenario) error {
 		ps.Log.Notifyf(notice.Ran, "%s: %d steps", sc.Name, len(r.Trace.Steps))
 		ps.passing = append(ps.passing, sc)
 	}
-	return err
+	return sc, r, err
 }
 
 // Search searches the passing scenarios with a budget each. A second search with a larger budget continues the first.
@@ -88,10 +98,19 @@ func (ps *PackScenarios) Search(budget int) error {
 		return nil
 	}
 	for _, sc := range ps.passing {
-		one := &faultSearch{about: sc.about, budget: budget, windows: []search.Window{{From: sc.SearchFrom}}}
-		if err := ps.Searcher.searchFile(ps.Scratch.Selection(), sc.path, one); err != nil {
+		if err := ps.search(sc, &faultSearch{budget: budget}); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// Confirm is Searcher.Confirm for a scenario of a pack.
+func (ps *PackScenarios) Confirm(sc *PackScenario, g *search.Guided) error {
+	return ps.search(sc, &faultSearch{budget: 1, guided: g})
+}
+
+func (ps *PackScenarios) search(sc *PackScenario, one *faultSearch) error {
+	one.about, one.windows = sc.about, sc.Windows()
+	return ps.Searcher.searchFile(ps.Scratch.Selection(), sc.Path, one)
 }

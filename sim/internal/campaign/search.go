@@ -149,13 +149,9 @@ func (s *Searcher) Confirm(sc *workload.Scenario, g *search.Guided) error {
 	return s.searchGenerated(sc, &faultSearch{budget: 1, guided: g})
 }
 
-// Player returns the player of a generated scenario, for a caller that chooses the schedules itself. The caller
+// Player returns the player of the scenario at path, for a caller that chooses the schedules itself. The caller
 // must call done unless that is nil.
-func (s *Searcher) Player(sc *workload.Scenario) (_ *search.Player, done func(), _ error) {
-	path, err := s.Scratch.WriteScenario(sc)
-	if err != nil {
-		return nil, nil, err
-	}
+func (s *Searcher) Player(path string) (_ *search.Player, done func(), _ error) {
 	s.Session.Selection = s.Scratch.Selection()
 	starts, done, err := s.Session.Starts([]string{path})
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/codec"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/packs/internal/ovsdbstore"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/migration"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
 )
@@ -40,10 +41,10 @@ func Pack() sim.Pack {
 				return northbound.NewDB(api).Call(op, args)
 			},
 		}, {
-			Name:   northbound.StoreSystem,
-			IsRead: northbound.IsStoreRead,
+			Name:   ovsdbstore.System,
+			IsRead: ovsdbstore.IsRead,
 			Start: func(api standin.API) func(op string, args []string) ([]byte, error) {
-				return northbound.NewStore(api).Call
+				return ovsdbstore.New(api).Call
 			},
 		}},
 		Controllers: []sim.Subject{subject()},

@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
@@ -29,10 +30,13 @@ type Guided struct {
 	learner   *campaign.Learner
 	searcher  *campaign.Searcher
 	histories *campaign.Histories
+	pack      *campaign.PackScenarios
 
 	guide *Guide
 	// created holds the named scenarios that have not been used yet.
 	created campaign.Created
+	// ofPack holds the pack's scenarios that have not been used yet.
+	ofPack []profile.Scenario
 	// cut reports that the time limit has ended Prepare.
 	cut bool
 	// release closes the scenarios that the search has opened.
@@ -44,8 +48,8 @@ func NewGuided(p *pipeline.Pipeline, guide *Guide) *Guided {
 	return &Guided{
 		log: p.Log, scope: p.Scope, clock: p.Clock, subject: p.Subject, chooser: p.Chooser,
 		scratch: p.Scratch, folders: p.Folders, faultFree: p.FaultFree, learner: p.Learner, searcher: p.Searcher,
-		histories: p.Histories,
-		guide:     guide,
+		histories: p.Histories, pack: p.Pack,
+		guide: guide, ofPack: p.Subject.PackScenarios(),
 	}
 }
 
@@ -67,7 +71,7 @@ func (gd *Guided) Search(end time.Duration) (err error) {
 		return nil
 	}
 	canRun := gd.ownersCanRun()
-	if len(gd.created.Passing)+len(gd.created.Duplicating) == 0 {
+	if len(gd.created.Passing)+len(gd.created.Duplicating)+len(gd.ofPack) == 0 {
 		return errors.New("no scenario could run, for the reasons above: expected an operator that reads its kinds, and a valid manifest of one in the report or the repository")
 	}
 	for _, sc := range gd.created.Passing {
@@ -106,9 +110,15 @@ func (gd *Guided) Close() {
 // maxIdleRaises is how often the limit of the histories is raised without a run before they count as exhausted.
 const maxIdleRaises = 200
 
-// RunMore implements reproduce.Histories. It runs the next named scenario, or else the next generated histories.
+// RunMore implements reproduce.Histories. It runs the next scenario of the pack, or else the next named one, or else
+// the next generated histories.
 func (gd *Guided) RunMore() (bool, error) {
 	g, hs := gd.guide.Search, gd.histories
+	if len(gd.ofPack) > 0 {
+		sc := gd.ofPack[0]
+		gd.ofPack = gd.ofPack[1:]
+		return true, gd.runPackScenario(sc)
+	}
 	for len(gd.created.Others) > 0 {
 		sc := gd.created.Others[0]
 		gd.created.Others = gd.created.Others[1:]

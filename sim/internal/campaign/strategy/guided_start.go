@@ -2,6 +2,7 @@ package strategy
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
@@ -52,7 +53,16 @@ func (s guidedScenario) Open() (*search.Player, error) {
 		}
 		campaign.RelaxAfterDeletedReference(sc)
 	}
-	player, done, err := gd.searcher.Player(sc)
+	path, err := gd.scratch.WriteScenario(sc)
+	if err != nil {
+		return nil, err
+	}
+	return gd.playerOf(path)
+}
+
+// playerOf returns the player of a scenario in the temporary folder.
+func (gd *Guided) playerOf(path string) (*search.Player, error) {
+	player, done, err := gd.searcher.Player(path)
 	if done != nil {
 		gd.release = append(gd.release, done)
 	}
@@ -67,10 +77,18 @@ func (s guidedScenario) Confirm(g *search.Guided) (bool, error) {
 }
 
 func (s guidedScenario) Keep(schedule fault.Schedule) string {
-	gd, sc := s.strategy, s.scenario
+	path, err := s.strategy.scratch.WriteScenario(s.scenario)
+	if err != nil {
+		return ""
+	}
+	return s.strategy.keep(path, schedule)
+}
+
+// keep implements reproduce.Scenario's Keep for a scenario in the temporary folder.
+func (gd *Guided) keep(path string, schedule fault.Schedule) string {
 	entry := gd.guide.Search.Goal.NearestRecord()
 	gd.folders.Cache(entry, func(cached *workspace.Folders) error {
-		text, err := gd.scratch.ScenarioText(sc)
+		text, err := os.ReadFile(path)
 		if err != nil {
 			return err
 		}
@@ -79,7 +97,7 @@ func (s guidedScenario) Keep(schedule fault.Schedule) string {
 		if err != nil {
 			return err
 		}
-		loaded, err := gd.scratch.Load(sc)
+		loaded, err := gd.scratch.LoadFile(path)
 		if err != nil {
 			return err
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
@@ -16,6 +17,9 @@ type Gate struct {
 	Sets []string
 	// AllowInert names the patches that need not change any verdict.
 	AllowInert []string
+	// Unrated reports that the scenarios have no expected verdicts. A patch set may then fail the checks that the tree
+	// fails without patches.
+	Unrated bool
 }
 
 // A GateResult says which patch fixes which scenario.
@@ -36,6 +40,9 @@ func (r *Runner) Gate(g *Gate) (*GateResult, error) {
 	for i, set := range sets {
 		runs[i].Variant = set
 	}
+	if g.Unrated {
+		expectUnpatchedFailures(runs)
+	}
 	ownership, err := p.Subject.Judge(page.Results(runs), controls(p.Cases), g.AllowInert)
 	if err != nil {
 		return nil, err
@@ -44,6 +51,24 @@ func (r *Runner) Gate(g *Gate) (*GateResult, error) {
 		runs = append(runs, page.Run{Result: result})
 	}
 	return &GateResult{Ownership: ownership, Runs: runs, Verdict: verdict(ownership.Results, ownership.OK())}, nil
+}
+
+// expectUnpatchedFailures marks the runs as expected that fail no other checks than the unpatched tree does.
+func expectUnpatchedFailures(runs []page.Run) {
+	known := map[[2]string]bool{} // by scenario and check
+	for _, run := range runs {
+		for _, c := range run.Checks {
+			if run.Variant == tree.None && !c.OK {
+				known[[2]string{run.Scenario, c.Name}] = true
+			}
+		}
+	}
+	for i := range runs {
+		run := &runs[i]
+		if run.Status == "" && !slices.ContainsFunc(run.Checks, func(c report.Check) bool { return !c.OK && !known[[2]string{run.Scenario, c.Name}] }) {
+			run.Expected, run.Unexpected = run.Verdict, ""
+		}
+	}
 }
 
 // controls returns the names of the control scenarios, which must pass under every patch set.

@@ -11,7 +11,7 @@ import (
 )
 
 // ProgramName is the name of the operator's process in scenarios and traces.
-const ProgramName = "operator"
+const ProgramName = profile.Process
 
 // An Operator describes how to run the operator of a repository.
 type Operator struct {

@@ -106,9 +106,10 @@ func (t *Trees) build(subject *tree.Subject, sets []tree.Set, scenarios []*sim.S
 		return nil, err
 	}
 	var errs []error
+	elects := subject.Elects() || c.Main != nil
 	replacesModel := slices.ContainsFunc(sets, func(s tree.Set) bool { return as[s.Name] != "" })
 	for _, sc := range scenarios {
-		if sc.Type() == sim.TypeTree || replacesModel && (len(sc.Replicas()) == 0 || subject.Elects()) {
+		if sc.Type() == sim.TypeTree || replacesModel && (len(sc.Replicas()) == 0 || elects) {
 			errs = append(errs, subject.Serves(sc.Scenario))
 		}
 	}
@@ -121,18 +122,18 @@ func (t *Trees) build(subject *tree.Subject, sets []tree.Set, scenarios []*sim.S
 	if err := subject.BuildOthers(); err != nil {
 		return nil, err
 	}
-	return t.cases(subject, sets, as, scenarios)
+	return t.cases(subject, sets, as, scenarios, c.Main != nil)
 }
 
-func (t *Trees) cases(subject *tree.Subject, sets []tree.Set, as map[string]string, scenarios []*sim.Story) (cases []Case, _ error) {
+func (t *Trees) cases(subject *tree.Subject, sets []tree.Set, as map[string]string, scenarios []*sim.Story, runsMain bool) (cases []Case, _ error) {
 	var errs []error
 	skipped := map[string]int{} // number of scenarios, by patch set
 	for _, sc := range scenarios {
-		if len(sc.Replicas()) > 0 && sc.Type() != sim.TypeTree && !subject.Elects() {
+		if len(sc.Replicas()) > 0 && sc.Type() != sim.TypeTree && !subject.Elects() && !runsMain {
 			t.warn("%s is skipped: its controllers elect a leader, and the binding has neither election.Of(program) nor env.Lease()", sc.Pos.File)
 			continue
 		}
-		adapted, expected, err := adapt(sc, subject, sets, as)
+		adapted, expected, err := adapt(sc, subject, sets, as, runsMain)
 		for _, set := range sets {
 			if err == nil && !slices.ContainsFunc(expected, func(s tree.Set) bool { return s.Name == set.Name }) {
 				skipped[set.Name]++
@@ -168,7 +169,7 @@ func (t *Trees) cases(subject *tree.Subject, sets []tree.Set, as map[string]stri
 
 // adapt makes the source tree run the scenario's controllers. It also returns the patch sets for
 // which the adapted scenario has verdicts.
-func adapt(original *sim.Story, subject *tree.Subject, sets []tree.Set, as map[string]string) (*sim.Story, []tree.Set, error) {
+func adapt(original *sim.Story, subject *tree.Subject, sets []tree.Set, as map[string]string, runsMain bool) (*sim.Story, []tree.Set, error) {
 	var sc *story.Scenario
 	var err error
 	switch {
@@ -176,6 +177,9 @@ func adapt(original *sim.Story, subject *tree.Subject, sets []tree.Set, as map[s
 		sc, err = tree.Expect(original.Scenario, subject.Patches, sets)
 	case len(as) > 0 && original.Type() != "":
 		sc, sets, err = tree.As(original.Scenario, as, sets, original.Variants())
+		if err == nil && runsMain {
+			leaveElectionToProgram(sc)
+		}
 	default:
 		return original, nil, nil
 	}
@@ -184,4 +188,14 @@ func adapt(original *sim.Story, subject *tree.Subject, sets []tree.Set, as map[s
 	}
 	adapted, err := original.Simulator().Compile(sc)
 	return adapted, sets, err
+}
+
+// leaveElectionToProgram makes the replicas of a model compete for their Lease in the code of a main function.
+func leaveElectionToProgram(sc *story.Scenario) {
+	sc.Controllers = slices.Clone(sc.Controllers)
+	for i, c := range sc.Controllers {
+		if c.Lease != "" && c.Variant == "" {
+			sc.Controllers[i].Type = sim.TypeTree
+		}
+	}
 }

@@ -117,9 +117,6 @@ func (t *Trees) Config() (*project.Tree, error) {
 	if t.Binding != "" {
 		c.Binding, c.Main = t.Binding, nil
 	}
-	if p := packs.ProfileOf(c.Tree.Dir); p != nil && p.Runs(c.Tree.Package) {
-		c.MainBinding = p.BindingFor(c.Tree.Dir)
-	}
 	if len(t.BuildFlags) > 0 {
 		c.Tree.Flags = t.BuildFlags
 	}

@@ -7,11 +7,31 @@ package profile
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
+
+// Process is the name of the program's process in scenarios and traces.
+const Process = "operator"
+
+// known returns the profiles of the packs that are linked into the program.
+var known = func() []*Profile { return nil }
+
+// Register is for the list of packs, which calls it once, at the start of the program.
+func Register(all func() []*Profile) { known = all }
+
+// Of returns what a pack knows about the module in dir, or nil.
+func Of(dir string) *Profile {
+	for _, p := range known() {
+		if p.Fits(dir) {
+			return p
+		}
+	}
+	return nil
+}
 
 // A Profile applies to every checkout that has its Marks, so it also fits a fork under another module path.
 type Profile struct {
@@ -39,6 +59,16 @@ type Scenario struct {
 	Text []byte
 	// SearchFrom is the time at which the program has started. A search injects no faults before it.
 	SearchFrom time.Duration
+	// Unsearched reports that only run, gate and the like use the scenario, and try, diff and reproduce do not.
+	Unsearched bool
+	// WithVerdicts is Text with the controller type and the verdicts of the pack's model, for --as. It is nil unless
+	// the scenario comes from a Model.
+	WithVerdicts []byte
+}
+
+// Searched returns the scenarios from which a search starts.
+func (p *Profile) Searched() []Scenario {
+	return slices.DeleteFunc(slices.Clone(p.Scenarios), func(sc Scenario) bool { return sc.Unsearched })
 }
 
 // Fits reports whether the module in dir is a checkout of the product.

@@ -16,6 +16,7 @@ const (
 	Builds     = "gate"
 	Programs   = "bin"
 	BuildFiles = "src"
+	Checkouts  = "checkouts"
 	Findings   = "findings"
 	Logs       = "logs"
 	Results    = "results"
@@ -52,7 +53,7 @@ func Open() (*Cache, error) {
 	}
 	c.Dir = root
 	c.parts = append(c.parts, part{"bundles", filepath.Join(root, "bundles")}, part{"parsed CRDs", filepath.Join(root, "crds")},
-		part{"diff results", filepath.Join(root, Results)})
+		part{"diff results", filepath.Join(root, Results)}, part{"pack scenarios", filepath.Join(root, Checkouts)})
 	return c, nil
 }
 

@@ -5,17 +5,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 )
 
-// PackScenarios returns the scenarios that a pack has for the repository, unless the user has chosen kinds.
+// PackScenarios returns the scenarios of a pack from which a search starts, unless the user has chosen kinds.
 func (s *Subject) PackScenarios() []profile.Scenario {
 	if s.Operator.Profile == nil || len(s.Choice.Kinds) > 0 {
 		return nil
 	}
-	return s.Operator.Profile.Scenarios
+	return s.Operator.Profile.Searched()
 }
 
 // announceProfile says what a pack supplies, because the repository does not state it.
 func announceProfile(log *notice.Log, p *profile.Profile) {
 	if p != nil {
-		log.Notifyf(notice.Added, "from the pack for %s: fakes of %s, samples, and %d scenarios. --kind tests any other kind of the repository", p.Product, p.Fakes, len(p.Scenarios))
+		log.Notifyf(notice.Added, "from the pack for %s: fakes of %s, samples, and %d scenarios. --kind tests any other kind of the repository", p.Product, p.Fakes, len(p.Searched()))
 	}
 }

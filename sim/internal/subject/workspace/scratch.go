@@ -182,6 +182,11 @@ func (s *Scratch) Load(sc *workload.Scenario) (*sim.Story, error) {
 	if err != nil {
 		return nil, err
 	}
+	return s.LoadFile(path)
+}
+
+// LoadFile is Load for a scenario that has been written.
+func (s *Scratch) LoadFile(path string) (*sim.Story, error) {
 	selection := s.Selection()
 	loaded, err := selection.Load([]string{path})
 	if err != nil {

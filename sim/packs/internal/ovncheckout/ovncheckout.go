@@ -5,9 +5,9 @@ package ovncheckout
 import (
 	"embed"
 	"io/fs"
-	"strings"
 	"time"
 
+	"github.com/vmreplay/vmreplay/scenarios"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 )
 
@@ -16,12 +16,9 @@ var (
 	binding string
 	//go:embed samples.yaml.txt
 	samples string
-	//go:embed scenarios
-	scenarios embed.FS
+	//go:embed additions
+	additions embed.FS
 )
-
-// started is the time of the first event in every scenario. The controller looks for KubeVirt 10 s after its start.
-const started = 20 * time.Second
 
 // Profile returns what the pack knows about a checkout of Kube-OVN.
 func Profile() *profile.Profile {
@@ -33,10 +30,20 @@ func Profile() *profile.Profile {
 		Binding: binding, Module: "github.com/kubeovn/kube-ovn", Fakes: "the OVN databases and KubeVirt",
 		Samples: samples,
 	}
-	files, _ := fs.ReadDir(scenarios, "scenarios") // the folder is embedded, so reading cannot fail
-	for _, file := range files {
-		text, _ := fs.ReadFile(scenarios, "scenarios/"+file.Name())
-		p.Scenarios = append(p.Scenarios, profile.Scenario{Name: strings.TrimSuffix(file.Name(), ".yaml"), Text: text, SearchFrom: started})
+	var err error
+	if p.Scenarios, err = model().Scenarios(); err != nil {
+		panic("ovncheckout: " + err.Error()) // the files are embedded
 	}
 	return p
+}
+
+func model() *profile.Model {
+	added, _ := fs.Sub(additions, "additions") // the name is valid
+	return &profile.Model{
+		Files: scenarios.FS, Dir: "ovn", Additions: added,
+		StartUp:      20 * time.Second, // the controller looks for KubeVirt 10 s after its start
+		Searched:     []string{"live-migration", "cancel-in-running", "target-pod-evicted"},
+		Omitted:      []string{"stolen-lease"},                       // it fails with every variant, to show what the check leaderOnly detects
+		Replacements: []string{`"kube-ovn-controller-2"`, `"pod-2"`}, // the identity of the second replica
+	}
 }

@@ -1,4 +1,5 @@
-package northbound
+// Package ovsdbstore keeps the rows of the OVSDB server that package ovncheckout runs beside the real controller.
+package ovsdbstore
 
 import (
 	"cmp"
@@ -8,13 +9,15 @@ import (
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
 )
 
-// StoreSystem is the name by which an OVSDB server in a controller's process addresses the Store in Env.Call.
-const StoreSystem = "ovsdb"
+// System is the name by which an OVSDB server in a controller's process addresses the Store in Env.Call.
+const System = "ovsdb"
 
 // Operations of the Store.
 const (
@@ -28,8 +31,8 @@ const (
 
 const databaseName, portTable = "OVN_Northbound", "Logical_Switch_Port"
 
-// A StoredRow is a row of any table. Its columns are in the notation of RFC 7047.
-type StoredRow struct {
+// A Row is a row of any table. Its columns are in the notation of RFC 7047.
+type Row struct {
 	Database, Table, UUID string
 	Columns               map[string]json.RawMessage `json:",omitempty"`
 	Deleted               bool                       `json:",omitempty"`
@@ -38,24 +41,24 @@ type StoredRow struct {
 // A Store is the disk of the OVSDB server that runs beside the real controller, for one run. It copies the logical
 // switch ports to the API server, where checks and the fake ovn-controllers see them. Nothing is copied back.
 type Store struct {
-	db     *DB
-	rows   map[string]StoredRow // by UUID
-	stored map[string]bool      // the IDs of the transactions
+	api    standin.API
+	rows   map[string]Row  // by UUID
+	stored map[string]bool // the IDs of the transactions
 }
 
-// NewStore returns an empty store.
-func NewStore(api standin.API) *Store {
-	return &Store{db: NewDB(api), rows: map[string]StoredRow{}, stored: map[string]bool{}}
+// New returns an empty store.
+func New(api standin.API) *Store {
+	return &Store{api: api, rows: map[string]Row{}, stored: map[string]bool{}}
 }
 
-// IsStoreRead reports whether an operation of the Store changes nothing.
-func IsStoreRead(op string) bool { return op != opTransact }
+// IsRead reports whether an operation of the Store changes nothing.
+func IsRead(op string) bool { return op != opTransact }
 
 // Call executes one operation.
 func (s *Store) Call(op string, args []string) ([]byte, error) {
 	if len(s.rows) == 0 {
 		if err := s.addInitialRows(); err != nil {
-			return nil, fmt.Errorf("%s: %w", StoreSystem, err)
+			return nil, fmt.Errorf("%s: %w", System, err)
 		}
 	}
 	switch {
@@ -64,18 +67,18 @@ func (s *Store) Call(op string, args []string) ([]byte, error) {
 	case op == opStored && len(args) == 1:
 		return json.Marshal(s.stored[args[0]])
 	case op == opRows && len(args) == 0:
-		return json.Marshal(slices.SortedFunc(maps.Values(s.rows), func(a, b StoredRow) int { return cmp.Compare(a.UUID, b.UUID) }))
+		return json.Marshal(slices.SortedFunc(maps.Values(s.rows), func(a, b Row) int { return cmp.Compare(a.UUID, b.UUID) }))
 	}
-	return nil, fmt.Errorf("%s: expected %s NAME ID ROWS, %s ID or %s, found %s with %d arguments", StoreSystem, opTransact, opStored, opRows, op, len(args))
+	return nil, fmt.Errorf("%s: expected %s NAME ID ROWS, %s ID or %s, found %s with %d arguments", System, opTransact, opStored, opRows, op, len(args))
 }
 
 func (s *Store) transact(id, text string) error {
-	var changed []StoredRow
+	var changed []Row
 	if err := json.Unmarshal([]byte(text), &changed); err != nil {
-		return fmt.Errorf("%s %s: expected a list of rows: %w", StoreSystem, opTransact, err)
+		return fmt.Errorf("%s %s: expected a list of rows: %w", System, opTransact, err)
 	}
 	if err := s.copyPorts(changed); err != nil {
-		return fmt.Errorf("%s %s: %w", StoreSystem, opTransact, err)
+		return fmt.Errorf("%s %s: %w", System, opTransact, err)
 	}
 	for _, row := range changed {
 		if s.rows[row.UUID] = row; row.Deleted {
@@ -88,8 +91,8 @@ func (s *Store) transact(id, text string) error {
 
 // copyPorts writes the changed ports in the order of their names. One transaction may replace a port with another of
 // the same name.
-func (s *Store) copyPorts(changed []StoredRow) error {
-	ports := map[string]*StoredRow{}
+func (s *Store) copyPorts(changed []Row) error {
+	ports := map[string]*Row{}
 	for i, row := range changed {
 		if row.Database != databaseName || row.Table != portTable {
 			continue
@@ -111,12 +114,15 @@ func (s *Store) copyPorts(changed []StoredRow) error {
 }
 
 // copyPort keeps the chassis of an existing object, which the fake ovn-controllers own.
-func (s *Store) copyPort(name string, row *StoredRow) error {
+func (s *Store) copyPort(name string, row *Row) error {
 	if row.Deleted {
-		return s.db.drop(Kind, name)
+		if err := s.api.Delete(engine.Ref{Kind: northbound.Kind, Name: name}, metav1.DeleteOptions{}); !apierrors.IsNotFound(err) {
+			return err
+		}
+		return nil
 	}
-	content := map[string]any{"apiVersion": APIVersion, "kind": Kind, "metadata": map[string]any{"name": name}}
-	old, absent := s.db.api.Get(engine.Ref{Kind: Kind, Name: name})
+	content := map[string]any{"apiVersion": northbound.APIVersion, "kind": northbound.Kind, "metadata": map[string]any{"name": name}}
+	old, absent := s.api.Get(engine.Ref{Kind: northbound.Kind, Name: name})
 	if absent == nil {
 		content = standin.Edit(old.Content())
 	} else if !apierrors.IsNotFound(absent) {
@@ -133,9 +139,9 @@ func (s *Store) copyPort(name string, row *StoredRow) error {
 	}
 	var err error
 	if absent == nil {
-		_, err = s.db.api.Update(content, "")
+		_, err = s.api.Update(content, "")
 	} else {
-		_, err = s.db.api.Create(content)
+		_, err = s.api.Create(content)
 	}
 	return err
 }

@@ -1,4 +1,4 @@
-package northbound_test
+package ovsdbstore_test
 
 import (
 	"strings"
@@ -9,8 +9,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/packs/internal/ovsdbstore"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
 )
+
+const twoPorts = `
+{apiVersion: ovn.vmreplay/v1, kind: LogicalSwitchPort, metadata: {name: vm.default}, externalIDs: {pod: default/vm}, chassis: node-a}
+---
+{apiVersion: ovn.vmreplay/v1, kind: LogicalSwitchPort, metadata: {name: other.default}, options: {requested-chassis: node-c}}
+`
 
 func portRow(uuid, name, more string) string {
 	return `{"Database":"OVN_Northbound","Table":"Logical_Switch_Port","UUID":"` + uuid + `","Columns":{"name":"` + name + `"` + more + `}`
@@ -18,8 +25,7 @@ func portRow(uuid, name, more string) string {
 
 func TestStoreKeepsRowsAndCopiesPorts(t *testing.T) {
 	s := clustertest.New(t, []apiserver.Resource{northbound.Resource()})
-	s.Load(twoPorts)
-	store := northbound.NewStore(s.API)
+	store := ovsdbstore.New(s.API)
 	call := func(op string, args ...string) string {
 		t.Helper()
 		answer, err := store.Call(op, args)
@@ -28,6 +34,8 @@ func TestStoreKeepsRowsAndCopiesPorts(t *testing.T) {
 		}
 		return string(answer)
 	}
+	call("rows")
+	s.Load(twoPorts)
 	call("transact", "vm.default", "first", "["+portRow("a", "vm.default", "")+"},"+portRow("b", "new.default", "")+"}]")
 	replaced := portRow("c", "vm.default", `,"options":["map",[["requested-chassis","node-b"]]]`) + "}"
 	call("transact", "vm.default", "second", "["+replaced+","+portRow("a", "vm.default", "")+`,"Deleted":true},`+portRow("b", "new.default", "")+`,"Deleted":true}]`)
@@ -47,10 +55,25 @@ func TestStoreKeepsRowsAndCopiesPorts(t *testing.T) {
 	}
 }
 
+func TestStoreStartsWithTheGivenPorts(t *testing.T) {
+	s := clustertest.New(t, []apiserver.Resource{northbound.Resource()})
+	s.Load(twoPorts)
+	rows, err := ovsdbstore.New(s.API).Call("rows", nil)
+	for _, want := range []string{
+		`"external_ids":["map",[["ls","ovn-default"],["pod","default/vm"],["vendor","kube-ovn"]]],"name":"vm.default"`,
+		`"name":"other.default","options":["map",[["requested-chassis","node-c"]]]`,
+		`"name":"ovn-default","ports":["set",[["uuid","00000000-0000-4000-8000-000000000002"],["uuid","00000000-0000-4000-8000-000000000003"]]]`,
+	} {
+		if err != nil || !strings.Contains(string(rows), want) {
+			t.Errorf("want %s, found %s, %v", want, rows, err)
+		}
+	}
+}
+
 func TestStoreRegistersTheNodesThatExistAtFirst(t *testing.T) {
 	s := clustertest.New(t, []apiserver.Resource{northbound.Resource()})
 	s.Load("{apiVersion: v1, kind: Node, metadata: {name: early}}")
-	store := northbound.NewStore(s.API)
+	store := ovsdbstore.New(s.API)
 	first, err := store.Call("rows", nil)
 	if err != nil || !strings.Contains(string(first), `"hostname":"early"`) || standin.String(s.Object("Node", "early"), "metadata", "annotations", "ovn.kubernetes.io/chassis") != "early" {
 		t.Fatalf("want a chassis that the node names, found %s, %v", first, err)
@@ -62,7 +85,7 @@ func TestStoreRegistersTheNodesThatExistAtFirst(t *testing.T) {
 }
 
 func TestStoreRejectsBadCalls(t *testing.T) {
-	store := northbound.NewStore(clustertest.New(t, []apiserver.Resource{northbound.Resource()}).API)
+	store := ovsdbstore.New(clustertest.New(t, []apiserver.Resource{northbound.Resource()}).API)
 	for want, args := range map[string][]string{
 		"found transact with 1 arguments":      {"vm"},
 		"expected a list of rows":              {"vm", "id", "{"},

@@ -1,0 +1,46 @@
+package strategy
+
+import (
+	"github.com/vmreplay/vmreplay/sim/internal/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
+	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// runPackScenario runs a scenario of a pack without faults, and offers it to the guided search as a start.
+func (gd *Guided) runPackScenario(of profile.Scenario) error {
+	sc, r, err := gd.pack.RunOne(of)
+	if r != nil {
+		start := &reproduce.Start{Action: sc.Name, Trigger: []string{r.Story.Description}, Scenario: guidedPackScenario{gd, sc, !r.Red()}}
+		start.Limits = search.Options{Windows: sc.Windows(), Longest: campaign.MaxDelay}
+		gd.guide.Search.Observe(start, r)
+	}
+	return err
+}
+
+// A guidedPackScenario is a scenario of a pack that the guided search may inject faults into. It implements
+// reproduce.Scenario.
+type guidedPackScenario struct {
+	strategy *Guided
+	scenario *campaign.PackScenario
+	passes   bool
+}
+
+func (s guidedPackScenario) Open() (*search.Player, error) {
+	if !s.passes {
+		return nil, nil
+	}
+	return s.strategy.playerOf(s.scenario.Path)
+}
+
+func (s guidedPackScenario) Confirm(g *search.Guided) (bool, error) {
+	gd := s.strategy
+	before := gd.guide.selected
+	err := gd.pack.Confirm(s.scenario, g)
+	return gd.guide.selected > before, err
+}
+
+func (s guidedPackScenario) Keep(schedule fault.Schedule) string {
+	return s.strategy.keep(s.scenario.Path, schedule)
+}

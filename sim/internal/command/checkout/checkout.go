@@ -1,0 +1,154 @@
+// Package checkout lets run, gate and the other commands that take scenarios work in a checkout that a pack knows,
+// without a project file. It writes the files that init would into the user's cache, and builds nothing.
+package checkout
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
+	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/triage"
+	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
+	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/packs"
+)
+
+// A Checkout is what a command runs. The caller must close it.
+type Checkout struct {
+	// Paths are the scenario files and folders.
+	Paths []string
+	// Unrated reports that some scenarios are the pack's, which do not say what this revision is expected to fail.
+	Unrated bool
+	held    io.Closer
+}
+
+// Close lets the cache remove the files.
+func (c *Checkout) Close() {
+	if c.held != nil {
+		c.held.Close()
+	}
+}
+
+// Open makes s run the program of the checkout that contains the working directory, or that --tree names. args are the
+// user's paths, or names of the pack's scenarios; none means all of those. Open changes nothing if no pack knows the
+// checkout, if the user has described a tree, or if args need none. o holds the settings of try.
+func Open(ctx context.Context, o *pipeline.Options, s *plan.Selection, args []string) (*Checkout, error) {
+	c := &Checkout{Paths: args}
+	dir, known := find(s)
+	if known == nil {
+		return c, nil
+	}
+	ofPack := func(arg string) bool {
+		_, err := os.Stat(arg)
+		return err != nil && slices.ContainsFunc(known.Scenarios, func(sc profile.Scenario) bool { return sc.Name == arg })
+	}
+	usesPack := len(args) == 0 || slices.ContainsFunc(args, ofPack)
+	if !usesPack && !slices.ContainsFunc(args, needsTree) {
+		return c, nil
+	}
+	withVerdicts := len(s.Trees.As) > 0
+	folder, err := c.hold(dir, withVerdicts)
+	if err != nil {
+		return nil, err
+	}
+	o.Dir, o.Keep = dir, folder
+	if err := export(ctx, o, known, withVerdicts); err != nil {
+		c.Close()
+		return nil, err
+	}
+	s.Trees.Dir, s.Trees.File = plan.OperatorTree, filepath.Join(folder, prepare.TreesFile)
+	c.Paths, c.Unrated = nil, usesPack && !withVerdicts
+	for _, arg := range args {
+		if ofPack(arg) {
+			arg = filepath.Join(workspace.ScenariosIn(folder), arg+".yaml")
+		} else if len(s.CRDs) == 0 {
+			s.CRDs = []string{filepath.Join(folder, workload.CRDFile)}
+		}
+		c.Paths = append(c.Paths, arg)
+	}
+	if len(args) == 0 {
+		c.Paths = []string{workspace.ScenariosIn(folder)}
+	}
+	return c, nil
+}
+
+// find returns the checkout and its profile, or nil if the flags or a project file say what to run.
+func find(s *plan.Selection) (dir string, _ *profile.Profile) {
+	t := &s.Trees
+	if t.File+t.Binding+t.Package != "" || len(t.Real) > 0 || s.Controller != "" && s.Controller != sim.TypeTree {
+		return "", nil
+	}
+	if p, err := plan.Project("."); err != nil || len(p.Trees) > 0 { // the command reports the error
+		return "", nil
+	}
+	if t.Dir != "" {
+		return t.Dir, profile.Of(t.Dir)
+	}
+	for dir = workdir.Absolute("."); profile.Of(dir) == nil && dir != filepath.Dir(dir); {
+		dir = filepath.Dir(dir)
+	}
+	return dir, profile.Of(dir)
+}
+
+// needsTree reports whether a path has a scenario that runs a source tree. A saved finding comes with its own.
+func needsTree(path string) bool {
+	sources, _ := packs.Simulator().Sources(path) // loading reports every error
+	for _, source := range sources {
+		text, _ := os.ReadFile(source.Path())
+		doc, err := yamledit.Parse(text)
+		if err != nil || triage.IsSaved(strings.TrimSuffix(filepath.Base(source.Name), ".yaml")) {
+			continue
+		}
+		if all := yamledit.Field(doc.Root, "controllers"); all != nil && len(all.Content) > 0 && yamledit.Text(all.Content[0], "type") == sim.TypeTree {
+			return true
+		}
+	}
+	return false
+}
+
+// hold returns the folder of a checkout in the cache. It outlasts the command, whose replay commands name it.
+func (c *Checkout) hold(dir string, withVerdicts bool) (string, error) {
+	root, err := diskcache.Root()
+	if err != nil {
+		return "", err
+	}
+	folder := filepath.Join(root, diskcache.Checkouts, fmt.Sprintf("%.4x", sha256.Sum256(fmt.Append(nil, workdir.Absolute(dir), withVerdicts))))
+	if err = os.MkdirAll(folder, 0o700); err == nil { // an installation may hold Secrets
+		c.held, err = diskcache.Hold(folder)
+	}
+	if err != nil {
+		return "", fmt.Errorf("expected a writable cache for the scenarios of the pack: %w: set XDG_CACHE_HOME, or run vmreplay init", err)
+	}
+	return folder, nil
+}
+
+// export discovers the program, and saves the pack's scenarios with their CRDs and trees in the folder o.Keep.
+func export(ctx context.Context, o *pipeline.Options, known *profile.Profile, withVerdicts bool) error {
+	p, err := pipeline.Open(ctx, o, pipeline.Role{})
+	if err != nil {
+		return err
+	}
+	defer p.Close()
+	for _, sc := range known.Scenarios {
+		if withVerdicts && sc.WithVerdicts != nil {
+			sc.Text = sc.WithVerdicts
+		}
+		if _, err := p.Pack.Write(sc); err != nil {
+			return err
+		}
+	}
+	return p.Folders.RemoveOutdated()
+}
