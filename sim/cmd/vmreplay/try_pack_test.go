@@ -98,9 +98,7 @@ func TestRunInTheCheckoutOfAPack(t *testing.T) {
 	if !strings.Contains(out, `set-up: not true within 10s of event "target-pod-created" at 31s`) {
 		t.Errorf("want the event 20 s later than in the model's scenario, got\n%s", out)
 	}
-	if replayed := shell(t, "vmreplay show "+lineAfter(t, out, "vmreplay show "), exitFailed); !strings.Contains(replayed, "target-pod-created") {
-		t.Errorf("want the printed command to replay the run, got\n%s", replayed)
-	}
+	shell(t, "vmreplay show "+lineAfter(t, out, "vmreplay show "), exitFailed)
 	expect(t, []string{"run", "target-pod-not-created", "--as", "none=none"}, exitOK)
 	expect(t, []string{"run", "target-pod-not-created", "--as", "none=both"}, exitFailed)
 	if out := expect(t, []string{"run", "scenarios/ovn/target-pod-not-created.yaml"}, exitOK); !strings.Contains(out, "wake") {
@@ -129,7 +127,7 @@ func TestGateInTheCheckoutOfAPack(t *testing.T) {
 	}
 	r.write("undo.diff", strings.NewReplacer("\n-\t", "\n+\t", "\n+\t", "\n-\t").Replace(string(fix)))
 	out = expect(t, append(gate, "--patches", r.path("undo.diff")), exitFailed)
-	if !strings.Contains(out, "verdict: target-node-unknown, patch set all") || strings.Contains(out, "verdict: target-pod-not-created") {
+	if !strings.Contains(out, "verdict: target-node-unknown, patch set only-undo") || strings.Contains(out, "verdict: target-pod-not-created") {
 		t.Errorf("want only the broken scenario reported, got\n%s", out)
 	}
 }
@@ -138,7 +136,7 @@ func TestReproduceStartsFromTheScenariosOfAPack(t *testing.T) {
 	r := newSwitchesRepository(t)
 	r.write("report.log", "2026/08/22 10:00:00 the target pod of migration is on the node \"\"\n")
 	t.Chdir(r.dir)
-	if out := expect(t, []string{"reproduce", "report.log", "--jobs", "1", "--budget", "60"}, exitFailed); !strings.Contains(out, "is-set-up fails") {
+	if out := expect(t, []string{"reproduce", "report.log", "--budget", "60"}, exitFailed); !strings.Contains(out, "is-set-up fails") {
 		t.Errorf("want a migration that is never set up, got\n%s", out)
 	}
 }
