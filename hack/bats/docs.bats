@@ -87,7 +87,10 @@ setup() {
 
 @test "docs/guides/search.md" { run_page docs/guides/search.md; }
 
+# bats test_tags=night
 @test "docs/guides/patches.md" { run_page docs/guides/patches.md; }
+
+@test "docs/guides/bindings.md" { run_page docs/guides/bindings.md; }
 
 @test "docs/guides/troubleshooting.md" { run_page docs/guides/troubleshooting.md; }
 

@@ -32,6 +32,9 @@ type binding struct {
 	runsMain bool
 }
 
+// mainBindingName is the name in messages of a binding for a main function that the user has not written.
+const mainBindingName = "main_test.go"
+
 // defaultMainBinding runs a program's own main function in a pod that it reads at startup.
 const defaultMainBinding = `package main
 
@@ -50,9 +53,9 @@ func TestVMReplay(t *testing.T) {
 func (c *Config) loadBinding() (*binding, error) {
 	if c.Main != nil {
 		if p := profile.Of(c.Tree.Dir); p != nil && p.Runs(c.Tree.Package) { // the pack adds its fakes
-			return parseBinding("main_test.go", p.BindingFor(c.Tree.Dir))
+			return parseBinding(mainBindingName, p.BindingFor(c.Tree.Dir))
 		}
-		return parseBinding("main_test.go", fmt.Appendf(nil, defaultMainBinding, lockstepPath, discover.ProgramName))
+		return parseBinding(mainBindingName, fmt.Appendf(nil, defaultMainBinding, lockstepPath, discover.ProgramName))
 	}
 	text, err := os.ReadFile(c.Binding)
 	if err == nil && bytes.Contains(text, []byte("\n{{- if has ")) { // a built-in binding template, which supports several releases

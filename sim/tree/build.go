@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
 )
 
@@ -49,9 +50,19 @@ func (b *builder) build(set Set, series []Patch) (binary string, made bool, err 
 		return "", false, err
 	}
 	if err != nil {
-		return "", false, &BuildError{err: fmt.Errorf("patch set %s: %w", set.Name, err)}
+		return "", false, &BuildError{err: fmt.Errorf("patch set %s: %w", set.Name, b.explainPackBinding(err))}
 	}
 	return binary, made, nil
+}
+
+// explainPackBinding adds to compiler messages about a binding that a pack has supplied, which the user has never seen.
+func (b *builder) explainPackBinding(err error) error {
+	p := profile.Of(b.tree.Dir)
+	if p == nil || b.binding.path != mainBindingName || !strings.Contains(err.Error(), mainBindingName+":") {
+		return err
+	}
+	return fmt.Errorf("%w\n%s is the binding of the pack for %s, which expects packages or functions that this revision lacks: "+
+		"check out a revision that docs/packs lists, or pass your own binding with --package and --binding", err, mainBindingName, p.Product)
 }
 
 // A BuildError means that a source tree does not compile. Tree is its name if the run has several

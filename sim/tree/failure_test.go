@@ -2,6 +2,7 @@ package tree
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -59,6 +60,14 @@ func TestFailures(t *testing.T) {
 				t.Fatal(err)
 			}
 		}, []string{"go.mod file not found"}},
+		{"a patch that the tree already has", func(t *testing.T, c *Config) {
+			patches, _ := filepath.Glob(c.Patches)
+			cmd := exec.Command("git", "apply", patches[0])
+			cmd.Dir, cmd.Env = c.Tree.Dir, gitEnv(filepath.Dir(c.Tree.Dir))
+			if out, err := cmd.CombinedOutput(); err != nil {
+				t.Fatalf("%v: %s", err, out)
+			}
+		}, []string{"the series does not apply", "the tree already has the changes of 0001-", "drop the patch"}},
 		{"a patch that does not apply", func(t *testing.T, c *Config) {
 			testfiles.Write(t, filepath.Join(filepath.Dir(c.Patches), "0002-say-second.diff"), strings.ReplaceAll(secondPatch, "Second", "Other"))
 		}, []string{"the series does not apply", "0002-say-second.diff", "error: patch failed: ctl/ctl.go:7"}},

@@ -50,6 +50,9 @@ func checkSeries(tree string, patches []Patch) error {
 	defer os.RemoveAll(sandbox.dir)
 	for _, file := range sandbox.files {
 		if err := sandbox.git("apply", "--check", "--whitespace=error", "--", file); err != nil {
+			if sandbox.git("apply", "--check", "--reverse", "--", file) == nil {
+				return fmt.Errorf("%w\nthe tree already has the changes of %s: drop the patch", err, filepath.Base(file))
+			}
 			return err
 		}
 		if err := sandbox.git("apply", "--", file); err != nil {

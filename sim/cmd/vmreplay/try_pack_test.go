@@ -24,7 +24,12 @@ var switchesPatches, _ = filepath.Abs("../../../fixtures/switches-patches")
 
 func (r *repository) applyPatch(name string) {
 	r.t.Helper()
-	if out, err := exec.Command("git", "-C", r.dir, "apply", filepath.Join(switchesPatches, name)).CombinedOutput(); err != nil {
+	r.runGit("apply", filepath.Join(switchesPatches, name))
+}
+
+func (r *repository) runGit(args ...string) {
+	r.t.Helper()
+	if out, err := exec.Command("git", append([]string{"-C", r.dir}, args...)...).CombinedOutput(); err != nil {
 		r.t.Fatalf("%v: %s", err, out)
 	}
 }
@@ -139,4 +144,33 @@ func TestReproduceStartsFromTheScenariosOfAPack(t *testing.T) {
 	if out := expect(t, []string{"reproduce", "report.log", "--budget", "60"}, exitFailed); !strings.Contains(out, "is-set-up fails") {
 		t.Errorf("want a migration that is never set up, got\n%s", out)
 	}
+}
+
+func TestCheckoutThatDoesNotFitAPack(t *testing.T) {
+	const model = "pkg/ovsdb/ovnnb/model.go"
+	t.Run("another schema", func(t *testing.T) {
+		r := newSwitchesRepository(t)
+		r.write(model, strings.ReplaceAll(r.read(model), `"options"`, `"settings"`))
+		const cause = "expected the column options in the table Logical_Switch_Port of OVN_Northbound, found none: update vmreplay"
+		r.try("--budget 1", exitBadInput, "the operator does not start in the scenario live-migration", cause)
+		if out := expect(t, []string{"run", "already-scheduled", "--tree", r.dir}, exitFailed); !strings.Contains(out, cause) {
+			t.Errorf("want the program's last words, got\n%s", out)
+		}
+	})
+	t.Run("a fork with other packages", func(t *testing.T) {
+		r := newSwitchesRepository(t)
+		r.replace(model, "func Schema(", "func DatabaseSchema(")
+		r.try("--budget 1", exitBadInput, "undefined: ovnnb.Schema", "main_test.go is the binding of the pack for Kube-OVN", "--binding")
+	})
+}
+
+func TestDiffInTheCheckoutOfAPack(t *testing.T) {
+	r := newSwitchesRepository(t)
+	r.applyPatch("01-retry-unknown-node.diff")
+	for _, args := range [][]string{{"init"}, {"add", "."}, {"-c", "user.name=me", "-c", "user.email=me@example.com", "commit", "-m", "first"}} {
+		r.runGit(args...)
+	}
+	r.applyPatch("02-retry-missing-pod.diff")
+	t.Chdir(r.dir)
+	expect(t, []string{"diff", "HEAD", "--jobs", "1", "--budget", "20", "--verbose"}, exitOK, "fixed      ", "is-set-up", "only the pack's scenarios run the changed functions")
 }

@@ -1,13 +1,16 @@
 package campaign
 
 import (
+	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
+	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
@@ -26,7 +29,12 @@ type PackScenarios struct {
 	Runner   *Runner
 	Searcher *Searcher
 	Triage   *triage.Triage
+	Coverage *Coverage
+	// Changed holds the changed lines of a comparison in which nothing but Go code differs. Otherwise it is nil.
+	Changed revision.Lines
 
+	// ran holds the blocks of the runs without faults.
+	ran []uint64
 	// passing are the scenarios that pass without faults.
 	passing []*PackScenario
 }
@@ -76,9 +84,14 @@ func (ps *PackScenarios) RunOne(of profile.Scenario) (*PackScenario, *sim.Result
 	shown := filepath.Join(workspace.ScenariosIn(ps.Folders.Keep), of.Name+".yaml")
 	sc := &PackScenario{of, path, ps.Triage.FaultFreeReport(of.Name, shown)}
 	r := ps.Runner.Run(Case{Scenario: l, Seed: ps.Runner.Seed, Confirm: true, Stacks: true})
+	ps.ran = append(ps.ran, r.Blocks...)
+	exit := slices.IndexFunc(r.Exits, func(e sim.Exit) bool { return e.Process == profile.Process && !e.Panicked && e.At < sc.SearchFrom })
 	switch {
 	case r.Status != sim.Judged:
 		ps.Triage.Inconclusive(sc.about, r)
+	case exit >= 0: // every check fails then, but none shows a bug
+		return nil, nil, fmt.Errorf("the operator does not start in the scenario %s of the pack for %s: %s", sc.Name, ps.Subject.Operator.Profile.Product,
+			strings.Join(prepare.WithLog(r.Exits[exit].Summary(), r.Trace, profile.Process), "\n"))
 	case r.Red():
 		failed := slices.DeleteFunc(slices.Clone(r.Checks), func(c check.Result) bool { return c.OK })
 		_, err = ps.Triage.Report(&triage.Violation{
@@ -90,6 +103,21 @@ func (ps *PackScenarios) RunOne(of profile.Scenario) (*PackScenario, *sim.Result
 		ps.passing = append(ps.passing, sc)
 	}
 	return sc, r, err
+}
+
+// Suffice reports whether the scenarios enter every changed function, and the creations of the samples enter none. The
+// caller has run both, and has not searched yet.
+func (ps *PackScenarios) Suffice() bool {
+	if len(ps.Changed) == 0 || len(ps.ran) == 0 {
+		return false
+	}
+	functions, elsewhere := changedFunctions(ps.Subject, ps.Changed)
+	for id := range functions {
+		if ps.Coverage.ran[id] || !slices.Contains(ps.ran, id) {
+			return false
+		}
+	}
+	return len(functions) > 0 && !elsewhere
 }
 
 // Search searches the passing scenarios with a budget each. A second search with a larger budget continues the first.

@@ -9,7 +9,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -93,10 +96,7 @@ func (l *Learner) noteFocus(sc *workload.Scenario, r *sim.Result) {
 	if len(l.Changed) == 0 {
 		return
 	}
-	module := l.Subject.Module()
-	functions, elsewhere := l.Subject.Code().Functions(func(path string, first, last int) bool {
-		return l.Changed.Touches(filepath.Join(module, path), first, last)
-	})
+	functions, elsewhere := changedFunctions(l.Subject, l.Changed)
 	for id := range functions {
 		elsewhere = elsewhere || !l.Coverage.ran[id]
 	}
@@ -104,4 +104,12 @@ func (l *Learner) noteFocus(sc *workload.Scenario, r *sim.Result) {
 		l.outOfFocus = map[*workload.Scenario]bool{}
 	}
 	l.outOfFocus[sc] = len(functions) > 0 && !elsewhere && !slices.ContainsFunc(r.Blocks, func(id uint64) bool { return functions[id] })
+}
+
+// changedFunctions is coverage.Program.Functions for the lines of a change.
+func changedFunctions(s *prepare.Subject, changed revision.Lines) (entries coverage.Set, elsewhere bool) {
+	module := s.Module()
+	return s.Code().Functions(func(path string, first, last int) bool {
+		return changed.Touches(filepath.Join(module, path), first, last)
+	})
 }

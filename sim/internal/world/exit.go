@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // An Exit describes a process that panicked, or that exited on its own and did not recover.
@@ -29,6 +30,8 @@ type Exit struct {
 	// Count is the number of consecutive exits, and Last is the time of the last one.
 	Count int
 	Last  time.Duration
+	// LastWords is the last line that the process logged before its first exit, or "".
+	LastWords string
 }
 
 // Summary returns the first line of the failed check's message.
@@ -47,6 +50,9 @@ func (e Exit) message() string {
 	if e.Count >= crashLoopExits {
 		text += fmt.Sprintf("\nit exited again after every restart: %d more times, the last at %v", e.Count-1, e.Last)
 	}
+	if e.LastWords != "" {
+		text += "\nits last log line: " + e.LastWords
+	}
 	return text
 }
 
@@ -59,6 +65,16 @@ func exitMessages(exits []Exit, panicked bool) string {
 		}
 	}
 	return strings.Join(messages, "\n")
+}
+
+// lastWords returns the last line that a process has logged so far, or "".
+func (w *World) lastWords(process string) string {
+	for _, n := range slices.Backward(w.Engine.Trace().Notes) {
+		if n.Process == process && n.Source == lockstep.SourceLog {
+			return n.Text
+		}
+	}
+	return ""
 }
 
 // These match the Go runtime's crash output.

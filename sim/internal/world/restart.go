@@ -31,7 +31,7 @@ func (w *World) exited(process, text string) {
 	now := w.Engine.Elapsed()
 	e := w.exitHistories[process]
 	if e == nil || now-e.last-e.restartDelay >= backoffReset {
-		e = &exitHistory{first: Exit{Process: process, At: now, Reason: text}}
+		e = &exitHistory{first: Exit{Process: process, At: now, Reason: text, LastWords: w.lastWords(process)}}
 		w.exitHistories[process] = e
 	}
 	after := firstRestart

@@ -3,6 +3,8 @@ package compare
 import (
 	"context"
 	"fmt"
+	"reflect"
+	"slices"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
@@ -15,6 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -44,6 +47,8 @@ type Comparison struct {
 	behaviour behaviourState
 	// shared holds the IDs of the findings that the base has too.
 	shared map[string]bool
+	// sameInstallation reports that both revisions have the same CRDs and arguments.
+	sameInstallation bool
 }
 
 // Open discovers the operator in the working tree and in a revision. The caller must close the comparison.
@@ -58,6 +63,8 @@ func Open(ctx context.Context, o *pipeline.Options, repository *revision.Reposit
 		b.Close()
 		return nil, err
 	}
+	old, now := b.Subject.Operator, c.head.Subject.Operator
+	c.sameInstallation = slices.Equal(old.Pod.Args, now.Pod.Args) && reflect.DeepEqual(prepare.Contents(old.CRDs), prepare.Contents(now.CRDs))
 	return c, nil
 }
 
@@ -120,8 +127,11 @@ func (s *onHead) Observe(sc *workload.Scenario, r *sim.Result) {
 }
 
 // focus directs the search of a pipeline at the changed lines.
-func focus(p *pipeline.Pipeline, changed revision.Lines) {
+func (c *Comparison) focus(p *pipeline.Pipeline, changed revision.Lines) {
 	p.Learner.Changed, p.Searcher.Session.Options.LastWrites = changed, true
+	if c.sameInstallation {
+		p.Pack.Changed = changed
+	}
 }
 
 // Search searches the base and then the working tree, whose histories it also compares with the base. Each revision
@@ -144,7 +154,7 @@ func (c *Comparison) Search() error {
 		return err
 	}
 	c.head, c.behaviour.Waivers = best, best.Subject.Project.Ignore
-	focus(c.head, inHead)
+	c.focus(c.head, inHead)
 	return c.head.Run(&onHead{Strategy: strategy.NewRounds(c.head), comparison: c}, c.searchEnd())
 }
 
@@ -156,7 +166,7 @@ func (c *Comparison) searchBase(changed revision.Lines) error {
 	if err := c.base.ChooseInstallation(limit); err != nil {
 		return err
 	}
-	focus(c.base.Pipeline, changed)
+	c.focus(c.base.Pipeline, changed)
 	c.head.Log.Notify(notice.Searching, "the base")
 	if err := c.base.Run(onBase{strategy.NewRounds(c.base.Pipeline), c}, limit); err != nil {
 		return c.base.Explain(err)

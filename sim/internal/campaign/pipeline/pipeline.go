@@ -171,7 +171,7 @@ func (p *Pipeline) connect() {
 	p.Novel = &campaign.NovelSearcher{Scope: scope, Histories: p.Histories, Learner: p.Learner, Searcher: p.Searcher}
 	p.Pack = &campaign.PackScenarios{
 		Log: log, Scope: scope, Subject: subject, Scratch: p.Scratch, Folders: p.Folders,
-		Runner: p.Runner, Searcher: p.Searcher, Triage: p.Triage,
+		Runner: p.Runner, Searcher: p.Searcher, Triage: p.Triage, Coverage: p.Coverage,
 	}
 	p.ProjectFiles = &campaign.ProjectFiles{
 		Log: log, Scope: scope, Clock: p.Clock, Subject: subject, Scratch: p.Scratch, Folders: p.Folders,

@@ -46,6 +46,8 @@ type Rounds struct {
 	crds int
 	// planned reports that the histories have been planned, and passed that the fields have had their first pass.
 	planned, passed bool
+	// packSearched reports that a pack's scenarios have had their quick search, and onlyPack that nothing else is searched.
+	packSearched, onlyPack bool
 }
 
 // NewRounds returns the strategy for a pipeline.
@@ -85,17 +87,28 @@ func (rs *Rounds) plan() error {
 	return rs.histories.Plan(rs.created)
 }
 
-// firstPass searches a pack's scenarios, which are known to matter. It then runs the named scenarios, and the
-// histories that change every field, unless that has been done.
+// searchPack gives a pack's scenarios, which are known to matter, their quick search, unless that has been done.
+func (rs *Rounds) searchPack() error {
+	if rs.packSearched {
+		return nil
+	}
+	rs.packSearched = true
+	if err := rs.pack.Run(); err != nil {
+		return err
+	}
+	if rs.onlyPack = rs.pack.Suffice(); rs.onlyPack {
+		rs.log.Notify(notice.Skipped, "the histories of the samples, because only the pack's scenarios run the changed functions; --kind selects samples instead")
+	}
+	return rs.pack.Search(rs.searcher.Quick())
+}
+
+// firstPass runs the named scenarios, and the histories that change every field, unless that has been done.
 func (rs *Rounds) firstPass() error {
 	if rs.passed {
 		return nil
 	}
 	rs.passed = true
-	if err := rs.pack.Run(); err != nil {
-		return err
-	}
-	if err := rs.pack.Search(rs.searcher.Quick()); err != nil {
+	if err := rs.searchPack(); err != nil {
 		return err
 	}
 	if err := rs.runOnceEach(); err != nil || rs.scope.Interrupted() {
@@ -118,6 +131,12 @@ func (*Rounds) Observe(*workload.Scenario, *sim.Result) {}
 
 // searchInRounds runs the first round, and then the later rounds with a budget that doubles.
 func (rs *Rounds) searchInRounds() error {
+	if err := rs.searchPack(); err != nil {
+		return err
+	}
+	if rs.onlyPack {
+		return onlyIf(rs.searcher.Budget > campaign.QuickBudget, func() error { return rs.pack.Search(rs.searcher.Budget) })
+	}
 	if err := rs.firstRound(); err != nil || rs.scope.Interrupted() {
 		return err
 	}

@@ -135,9 +135,11 @@ func (p *program) isRequest(s *engine.Step) bool {
 	return p.processes[s.Point.Process] && s.Exchange != nil && len(s.Exchange.Callers) > 0 && s.Point.Verb != "watch" && !isHeartbeatStep(s)
 }
 
-// isWrite reports whether a step satisfies isRequest, and asks to change an object.
+// isWrite reports whether a step satisfies isRequest, and asks to change an object. A call to an external system
+// counts if it has changed one.
 func (p *program) isWrite(s *engine.Step) bool {
-	return p.isRequest(s) && slices.Contains([]string{"create", "update", "patch", "delete", "deletecollection"}, s.Point.Requested().Verb)
+	verb := s.Point.Requested().Verb
+	return p.isRequest(s) && (verb == engine.VerbCall && len(s.Changes) > 0 || slices.Contains([]string{"create", "update", "patch", "delete", "deletecollection"}, verb))
 }
 
 // stack returns the call stack of a step, innermost first. If some of it is instrumented, it leaves out
