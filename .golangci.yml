@@ -134,8 +134,8 @@ linters:
       - path-except: ^sim/(engine|apiserver|cluster|story|search|report|internal/(state|oracle|world|workload|finding|operator/diagnose))/
         linters: [forbidigo]
         text: engine's clock
-      # vmreplay serve runs a cluster in real time, and time limits and saved findings follow the wall clock.
-      - path: ^sim/internal/(world/(live\.go$|envtest/|stop/)|finding/saved/)
+      # serve and confirm run a cluster in real time, and time limits and saved findings follow the wall clock.
+      - path: ^sim/internal/(world/(live\.go$|envtest/|stop/|realserver/|realtime/)|finding/saved/)
         linters: [forbidigo]
         text: engine's clock
       - path: ^(hack|sim/cmd)/

@@ -12,6 +12,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/world/realserver"
 )
 
 // managerControllers are the kube-controller-manager controllers that the simulated cluster has
@@ -104,8 +105,8 @@ func onRealServer(t *testing.T, all []workload, grace time.Duration) map[string]
 }
 
 // workloadKinds returns all built-in kinds except Events and Leases.
-func workloadKinds() kinds {
-	all := kinds{}
+func workloadKinds() realserver.Kinds {
+	all := realserver.Kinds{}
 	for _, r := range apiserver.Builtin() {
 		if key := cmp.Or(r.Key, r.Kind); r.Kind != "Event" && r.Kind != "Lease" {
 			all[key] = r

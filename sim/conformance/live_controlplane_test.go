@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/world/realserver"
 )
 
 // A controlPlane is a real kube-apiserver with its etcd. It serves one run at a time.
@@ -25,7 +26,7 @@ type controlPlane struct {
 	transport http.RoundTripper
 	client    *http.Client
 	etcd      *clientv3.Client
-	kinds     kinds // the kinds that runs may use
+	kinds     realserver.Kinds // the kinds that runs may use
 }
 
 // newControlPlane starts a control plane that stops when the test ends.
@@ -35,7 +36,7 @@ func newControlPlane(tb testing.TB) *controlPlane {
 	return p
 }
 
-func newControlPlaneFor(tb testing.TB, k kinds, plugins ...string) (*controlPlane, *envtest.Environment) {
+func newControlPlaneFor(tb testing.TB, k realserver.Kinds, plugins ...string) (*controlPlane, *envtest.Environment) {
 	tb.Helper()
 	env, config := start(tb, func(env *envtest.Environment) {
 		env.CRDDirectoryPaths = append(env.CRDDirectoryPaths, "../../fixtures/deckhouse/crds")
@@ -63,15 +64,15 @@ func newControlPlaneFor(tb testing.TB, k kinds, plugins ...string) (*controlPlan
 func (p *controlPlane) clear(ctx context.Context) (int64, error) {
 	k := scenarioKinds()
 	var from int64
-	for _, kind := range k.served() {
-		gone, err := p.etcd.Delete(ctx, k.prefix(kind), clientv3.WithPrefix())
+	for _, kind := range served(k) {
+		gone, err := p.etcd.Delete(ctx, prefixOf(k, kind), clientv3.WithPrefix())
 		if err != nil {
 			return 0, err
 		}
 		from = max(from, gone.Header.Revision+1)
 	}
-	for _, kind := range k.served() {
-		if err := p.waitEmpty(ctx, k.path(engine.Ref{Kind: kind}, "")); err != nil {
+	for _, kind := range served(k) {
+		if err := p.waitEmpty(ctx, k.Path(engine.Ref{Kind: kind}, "")); err != nil {
 			return 0, err
 		}
 	}

@@ -106,7 +106,7 @@ func (t liveTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 		return nil, err
 	}
 	out.Host, out.Body = "", io.NopCloser(bytes.NewReader(body))
-	resp, err := t.p.host.api.plane.transport.RoundTrip(out)
+	resp, err := t.p.host.api.Plane.Transport.RoundTrip(out)
 	if err != nil {
 		cancel()
 		return nil, err
@@ -116,7 +116,7 @@ func (t liveTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 }
 
 func (t liveTransport) target(from *url.URL) (*url.URL, error) {
-	to, err := url.Parse(t.p.host.api.plane.config.Host)
+	to, err := url.Parse(t.p.host.api.Plane.URL)
 	if err != nil {
 		return nil, err
 	}
@@ -160,7 +160,7 @@ func (t liveTransport) record(req *http.Request, body []byte, resp *http.Respons
 	asked := &engine.Request{Process: t.p.name, Method: req.Method, Path: req.URL.RequestURI(), Body: body,
 		Header: map[string]string{"Content-Type": req.Header.Get("Content-Type")}}
 	if !t.p.dead.Load() {
-		t.p.host.post(func() { t.p.host.recordRequest(asked, text) })
+		t.p.host.Post(func() { t.p.host.recordRequest(asked, text) })
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/world/realserver"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -49,13 +50,13 @@ func runLive(ctx context.Context, p *controlPlane, scenario *sim.Story, variant 
 	start := time.Now()
 	h.world, err = sim.NewWorld(scenario, variant, start, sim.Options{Server: func(clock engine.Clock) (sim.API, sim.State) {
 		h.api = newLiveAPI(ctx, p, h, clock, start)
-		return h.api, h.api.state()
+		return h.api, realserver.State{API: h.api.API}
 	}})
 	if err != nil {
 		return nil, err
 	}
 	defer h.close()
-	go h.api.follow(from)
+	h.api.Follow(from)
 	if err := h.loop(ctx, start, length); err != nil {
 		return nil, err
 	}
@@ -115,7 +116,7 @@ func (h *liveHost) do(a lockstep.Action) {
 		h.answers[a.ID] <- a
 		delete(h.answers, a.ID)
 	default:
-		h.fail(fmt.Errorf("the action %s is not supported in a real run", a.Kind))
+		h.Fail(fmt.Errorf("the action %s is not supported in a real run", a.Kind))
 	}
 }
 
@@ -129,8 +130,11 @@ func (h *liveHost) collect() ([]func(), []lockstep.Arrival, error) {
 	return arrived, arrivals, h.failed
 }
 
-// post schedules f on the run's goroutine.
-func (h *liveHost) post(f func()) {
+// Step implements realserver.Host.
+func (h *liveHost) Step(p engine.Point, f func() engine.Outcome) { h.world.Engine.After(p, 0, f) }
+
+// Post schedules f on the run's goroutine.
+func (h *liveHost) Post(f func()) {
 	h.put(func() { h.arrived = append(h.arrived, f) })
 }
 
@@ -143,7 +147,7 @@ func (h *liveHost) deliver(a lockstep.Arrival) {
 // call delivers a call to an external system and returns the channel for its response.
 func (h *liveHost) call(a lockstep.Arrival) <-chan lockstep.Action {
 	answer := make(chan lockstep.Action, 1)
-	h.post(func() {
+	h.Post(func() {
 		h.exchanges++
 		a.ID = h.exchanges
 		h.answers[a.ID] = answer
@@ -165,8 +169,8 @@ func (h *liveHost) put(add func()) {
 	}
 }
 
-// fail ends the run with an error of the test harness, as opposed to a failed check.
-func (h *liveHost) fail(err error) { h.put(func() { h.failed = err }) }
+// Fail ends the run with an error of the test harness, as opposed to a failed check.
+func (h *liveHost) Fail(err error) { h.put(func() { h.failed = err }) }
 
 func (h *liveHost) failure() error {
 	h.mu.Lock()

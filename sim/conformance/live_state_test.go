@@ -3,193 +3,59 @@
 package conformance
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
-	clientv3 "go.etcd.io/etcd/client/v3"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/world/realserver"
 	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
-// liveAPI connects a scenario run (sim.World) to a real API server. The kinds of external systems,
-// which no API server serves, stay in memory.
-type liveAPI struct {
-	ctx    context.Context //nolint:containedctx // it lives as long as the run
-	plane  *controlPlane
-	host   *liveHost
-	kinds  kinds
-	memory *apiserver.Server
-	clock  engine.Clock
-	start  time.Time
+const jsonType = "application/json"
 
-	// objects is the state according to etcd's history. Unlike API watches, that history orders the
-	// writes of all kinds.
-	objects   map[engine.Ref]*apiserver.Object
-	version   uint64
-	observers []func(engine.Change)
-	loads     uint64
+// liveAPI connects a scenario run (sim.World) to a real API server. It differs from the API that
+// confirm uses in how it stores the scenario's objects.
+type liveAPI struct {
+	*realserver.API
+	ctx   context.Context //nolint:containedctx // it lives as long as the run
+	start time.Time
+	loads uint64
 }
 
 func newLiveAPI(ctx context.Context, p *controlPlane, host *liveHost, clock engine.Clock, start time.Time) *liveAPI {
-	return &liveAPI{ctx: ctx, plane: p, host: host, kinds: p.kinds, clock: clock, start: start,
-		memory:  apiserver.New(apiserver.Options{Clock: clock, Seed: 1, Resources: packs.Simulator().Resources()}),
-		objects: map[engine.Ref]*apiserver.Object{}}
+	return &liveAPI{ctx: ctx, start: start, API: realserver.New(ctx, realserver.Config{
+		Plane: &realserver.Plane{URL: p.config.Host, Transport: p.transport, Etcd: p.etcd}, Host: host, Clock: clock, Kinds: p.kinds,
+		Memory: apiserver.New(apiserver.Options{Clock: clock, Seed: 1, Resources: packs.Simulator().Resources()}),
+	})}
 }
 
-// Describe implements engine.Server.
-func (a *liveAPI) Describe(r *engine.Request) engine.RequestInfo { return a.memory.Describe(r) }
-
-// JSON implements engine.Server.
-func (a *liveAPI) JSON(r *engine.Request) ([]byte, error) { return a.memory.JSON(r) }
-
-// Serve implements engine.Server. It is never called, because real requests bypass the engine.
-func (a *liveAPI) Serve(*engine.Request) *engine.Response {
-	panic("conformance: a request of a real run reached the engine")
-}
-
-// Version implements sim.API.
-func (a *liveAPI) Version() uint64 { return a.version }
-
-// Observe implements sim.API.
-func (a *liveAPI) Observe(f func(engine.Change)) {
-	a.memory.Observe(f)
-	a.observers = append(a.observers, f)
-}
-
-// List implements standin.API.
-func (a *liveAPI) List(kind, namespace string) []*apiserver.Object {
-	return a.state().List(kind, namespace)
-}
-
-func (a *liveAPI) state() liveState { return liveState{a} }
-
-// liveState is the state according to the part of etcd's history read so far.
-type liveState struct{ api *liveAPI }
-
-// Get implements sim.State.
-func (s liveState) Get(ref engine.Ref) (*apiserver.Object, error) {
-	if s.api.kinds.internal(ref.Kind) {
-		return s.api.memory.Get(ref)
-	}
-	if o := s.api.objects[ref]; o != nil {
-		return o, nil
-	}
-	return nil, apierrors.NewNotFound(schema.GroupResource{Resource: s.api.kinds[ref.Kind].Plural}, ref.Name)
-}
-
-// List implements sim.State.
-func (s liveState) List(kind, namespace string) []*apiserver.Object {
-	if s.api.kinds.internal(kind) {
-		return s.api.memory.List(kind, namespace)
-	}
-	var all []*apiserver.Object
-	for ref, o := range s.api.objects {
-		if ref.Kind == kind && (namespace == "" || ref.Namespace == namespace) {
-			all = append(all, o)
-		}
-	}
-	slices.SortFunc(all, func(x, y *apiserver.Object) int { return strings.Compare(x.Ref().Key(), y.Ref().Key()) })
-	return all
-}
-
-// follow reads etcd's history, starting at a revision.
-func (a *liveAPI) follow(from int64) {
-	for answer := range a.plane.etcd.Watch(a.ctx, "/registry/", clientv3.WithPrefix(), clientv3.WithPrevKV(), clientv3.WithRev(from)) {
-		if err := answer.Err(); err != nil {
-			a.host.fail(fmt.Errorf("watching etcd: %w", err))
-			return
-		}
-		for _, ev := range answer.Events {
-			a.host.post(func() { a.committed(ev) })
-		}
-	}
-}
-
-// committed adds one write of etcd's history to the run.
-func (a *liveAPI) committed(ev *clientv3.Event) {
-	value := ev.Kv.Value
-	if ev.Type == clientv3.EventTypeDelete && ev.PrevKv != nil {
-		value = ev.PrevKv.Value
-	}
-	content := map[string]any{}
-	if utiljson.Unmarshal(value, &content) != nil {
-		return // the etcd value is not a JSON object
-	}
-	if content["kind"] == standin.KindClaim && phaseOf(content) == "" {
-		standin.Set(content, "Pending", "status", "phase") // etcd stores a new claim without a phase; the server defaults it on read
-	}
-	o := a.adopt(content, ev.Kv.ModRevision)
-	if o == nil {
-		return
-	}
-	p := engine.Point{Process: "etcd", Verb: "commit", Kind: o.Ref().Kind, Object: o.Ref().Key()}
-	a.host.world.Engine.After(p, 0, func() engine.Outcome {
-		a.publish(o, ev.Type == clientv3.EventTypeDelete)
-		return engine.Outcome{Text: "ok", Version: o.Version()}
-	})
-}
-
-// adopt converts a stored object. It returns nil for kinds that scenarios do not use.
-func (a *liveAPI) adopt(content map[string]any, revision int64) *apiserver.Object {
-	meta, ok := content["metadata"].(map[string]any)
-	if !ok || a.kinds.refOf(content).Kind == "" {
-		return nil
-	}
-	meta["resourceVersion"] = strconv.FormatInt(revision, 10)
-	o, err := a.memory.Adopt(content)
-	if err != nil {
-		a.host.fail(err)
-		return nil
-	}
+// known returns an object as the run has last seen it, or nil.
+func (a *liveAPI) known(ref engine.Ref) *apiserver.Object {
+	o, _ := realserver.State{API: a.API}.Get(ref)
 	return o
-}
-
-// publish notifies the observers of a write, unless they have already seen it.
-func (a *liveAPI) publish(o *apiserver.Object, gone bool) {
-	before := a.objects[o.Ref()]
-	if before != nil && before.Version() >= o.Version() {
-		return
-	}
-	a.version = max(a.version, o.Version())
-	change := engine.Change{Type: engine.Added, Ref: o.Ref()}
-	if before != nil {
-		change.Type, change.Before = engine.Modified, before
-	}
-	if gone {
-		change.Type = engine.Deleted
-		delete(a.objects, o.Ref())
-	} else {
-		change.After, a.objects[o.Ref()] = o, o
-	}
-	for _, f := range a.observers {
-		f(change)
-	}
 }
 
 // Load implements sim.API. It writes directly to etcd, because a scenario sets UIDs, status and
 // timestamps that a client cannot set.
 func (a *liveAPI) Load(content map[string]any) (*apiserver.Object, error) {
-	ref := a.kinds.refOf(content)
+	ref := a.Kinds.RefOf(content)
 	switch {
 	case ref.Kind == "":
 		return nil, fmt.Errorf("objects of kind %v are not deleted after a run: add the kind to scenarioKinds", content["kind"])
-	case a.kinds.internal(ref.Kind):
-		return a.memory.Load(content)
+	case a.Kinds.Internal(ref.Kind):
+		return a.Memory.Load(content)
 	}
-	whole, err := a.complete(content, a.objects[ref])
+	whole, err := a.complete(content, a.known(ref))
 	if err != nil {
 		return nil, err
 	}
@@ -197,19 +63,19 @@ func (a *liveAPI) Load(content map[string]any) (*apiserver.Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	put, err := a.plane.etcd.Put(a.ctx, a.kinds.prefix(ref.Kind)+ref.Key(), string(data))
+	put, err := a.Plane.Etcd.Put(a.ctx, prefixOf(a.Kinds, ref.Kind)+ref.Key(), string(data))
 	if err != nil {
 		return nil, err
 	}
-	o := a.adopt(whole, put.Header.Revision)
-	a.publish(o, false)
+	o := a.Adopt(whole, put.Header.Revision)
+	a.Publish(o, false)
 	return o, nil
 }
 
 // Apply implements sim.API. A new object without a status or a UID is created through the API
 // server; all others go through Load.
 func (a *liveAPI) Apply(content map[string]any) (*apiserver.Object, error) {
-	before := a.objects[a.kinds.refOf(content)]
+	before := a.known(a.Kinds.RefOf(content))
 	meta, _ := content["metadata"].(map[string]any)
 	if before != nil || content["status"] != nil || meta["uid"] != nil {
 		return a.Load(content)
@@ -224,7 +90,7 @@ func (a *liveAPI) Apply(content map[string]any) (*apiserver.Object, error) {
 // complete fills in the fields that the simulated server would set.
 func (a *liveAPI) complete(content map[string]any, before *apiserver.Object) (map[string]any, error) {
 	a.loads++
-	s := apiserver.New(apiserver.Options{Clock: a.clock, Seed: a.loads, Resources: packs.Simulator().Resources()})
+	s := apiserver.New(apiserver.Options{Clock: a.Clock, Seed: a.loads, Resources: packs.Simulator().Resources()})
 	if before != nil {
 		if _, err := s.Load(maps.Clone(before.Content())); err != nil {
 			return nil, err
@@ -265,4 +131,34 @@ func (a *liveAPI) shiftTimes(content map[string]any) (map[string]any, error) {
 	})
 	out := map[string]any{}
 	return out, utiljson.Unmarshal(data, &out)
+}
+
+// scenarioKinds returns the kinds whose objects are deleted between scenarios. Of other kinds, the
+// API server has objects of its own.
+func scenarioKinds() realserver.Kinds {
+	k := realserver.Kinds{}
+	for _, r := range packs.Simulator().Resources() {
+		builtin := r.Kind == "Pod" || r.Kind == "Node" || r.Kind == "ControllerRevision" || r.Kind == "PodDisruptionBudget"
+		if builtin || r.Internal || strings.Contains(r.Group, ".") && !strings.HasSuffix(r.Group, ".k8s.io") {
+			k[cmp.Or(r.Key, r.Kind)] = r
+		}
+	}
+	return k
+}
+
+// served returns the sorted kinds that the real API server serves.
+func served(k realserver.Kinds) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(k)), k.Internal)
+}
+
+// prefixOf returns the etcd key prefix of a kind. Nodes are stored under their former name.
+func prefixOf(k realserver.Kinds, kind string) string {
+	r := k[kind]
+	switch {
+	case kind == "Node":
+		return "/registry/minions/"
+	case !strings.Contains(r.Group, ".") || strings.HasSuffix(r.Group, ".k8s.io"):
+		return "/registry/" + r.Plural + "/"
+	}
+	return "/registry/" + r.Group + "/" + r.Plural + "/"
 }

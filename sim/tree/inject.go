@@ -64,7 +64,7 @@ func (t *Tree) injectedFiles(b *binding) (map[string][]byte, error) {
 	}
 	files := map[string][]byte{}
 	for _, e := range entries {
-		if isTest(e.Name()) || e.Name() == "source.go" {
+		if isTest(e.Name()) || e.Name() == "source.go" || e.Name() == "ordinary.go" {
 			continue
 		}
 		if files["lockstep/"+e.Name()], err = lockstep.Source.ReadFile(e.Name()); err != nil {

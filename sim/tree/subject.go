@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -45,7 +46,8 @@ type Subject struct {
 	Warning string
 
 	isolate     bool
-	pod         string // path of the file with Config.Main
+	pod         string        // path of the file with Config.Main
+	main        *lockstep.Pod // Config.Main, unless a pack's binding runs it
 	builder     *builder
 	environment environment
 	remotes     map[string]*lockstep.Remote // the child processes of each patch set
@@ -96,6 +98,9 @@ func Open(c Config) (*Subject, error) {
 		if s.pod, err = stored.file("pod.json", text); err != nil {
 			return nil, err
 		}
+	}
+	if p := profile.Of(c.Tree.Dir); p == nil || !p.Runs(c.Tree.Package) {
+		s.main = c.Main
 	}
 	env, err := tree.environment()
 	if err != nil {

@@ -121,7 +121,7 @@ func (a *app) root() *cobra.Command {
 	addGroup(root, "Check a change before it is merged", a.diffCommand(), a.gateCommand(), a.compareCommand())
 	addGroup(root, "Keep bugs fixed", a.initCommand(), a.runCommand(), a.matrixCommand(), a.listCommand())
 	addGroup(root, "Understand a failing run", a.showCommand(), a.debugCommand())
-	addGroup(root, "Convince a maintainer", a.exportCommand())
+	addGroup(root, "Convince a maintainer", a.confirmCommand(), a.exportCommand())
 	addGroup(root, "Write and search your own scenarios",
 		a.newCommand(), a.bindCommand(), a.explainCommand(), a.schemaCommand(), a.validateCommand(), a.watchCommand(), a.exploreCommand())
 	addGroup(root, "Search on several machines", a.bundleCommand(), a.mergeCommand())

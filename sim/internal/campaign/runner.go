@@ -54,6 +54,9 @@ type Loaded struct {
 // Close releases the scenario's programs.
 func (l *Loaded) Close() { l.plan.Close() }
 
+// Plan returns the scenario's only case, and its source trees.
+func (l *Loaded) Plan() *plan.Plan { return l.plan }
+
 // missingCRDs returns an empty list for the CRDs that one run of the scenario lacks.
 func (l *Loaded) missingCRDs() *prepare.MissingCRDs {
 	return &prepare.MissingCRDs{Source: &l.plan.Cases[0]}

@@ -48,6 +48,9 @@ func (w *World) proceed() bool {
 	switch {
 	case w.Engine.Stopped().Cause != "":
 		return false
+	case o.inRealTime() && o.end == 0 && o.busy():
+		e.extend(w.Engine, time.Second)
+		return true
 	case o.Aftermath.Wait > 0 && !e.waited:
 		e.waited = true
 		e.extend(w.Engine, o.Aftermath.Wait)

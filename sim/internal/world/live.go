@@ -141,3 +141,8 @@ func (v liveAPI) Serve(r *engine.Request) (response *engine.Response) {
 	}
 	return response
 }
+
+// machineGate is an engine whose time of day is the machine's.
+type machineGate struct{ *engine.Engine }
+
+func (machineGate) Wall() time.Time { return time.Now() }

@@ -48,7 +48,7 @@ func needsProbe(c check.Check) bool {
 func (r *Result) consult(t *testing.T, checks []check.Check, o Options) {
 	o.Value, o.Grants = nil, false
 	c := &oracle.Case{
-		Run: r.run, Scenario: r.Story.Scenario, Checks: checks, Impatient: o.Aftermath.Wait > 0,
+		Run: r.run, Scenario: r.Story.Scenario, Checks: checks, Impatient: o.Aftermath.Wait > 0 || o.inRealTime(),
 		Unanswered: slices.ContainsFunc(r.Advice, func(a Advice) bool {
 			return slices.Contains([]AdviceKind{UnansweredHost, UnsupportedProtocol, UnansweredExec, UnansweredLog, BrokenApplication}, a.Kind)
 		}),
@@ -116,7 +116,7 @@ func (re rerunner) fresh(folded *story.Scenario, second, exchanges bool) oracle.
 	r, o := re.result, re.options
 	s := *r.Story
 	s.Scenario, s.spec, s.whens = folded, &check.Spec{}, nil
-	fresh := Options{Seed: o.Seed, Stuck: o.Stuck, Subjects: o.Subjects, Runner: o.Runner, Latency: o.latency(&s), Limits: o.Limits, Server: o.Server}
+	fresh := Options{Seed: o.Seed, Stuck: o.Stuck, Subjects: o.Subjects, Runner: o.Runner, Latency: o.latency(&s), Limits: o.Limits, Server: o.Server, busy: o.busy}
 	fresh.Exchanges = exchanges
 	if second {
 		fresh.Seed++

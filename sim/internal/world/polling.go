@@ -29,7 +29,7 @@ func (s *Story) skipsPolls() bool {
 
 // driver returns the engine that lockstep runs.
 func (w *World) driver() lockstep.Engine {
-	if !w.Story.skipsPolls() {
+	if !w.Story.skipsPolls() || w.ending.options.inRealTime() {
 		return w
 	}
 	w.skipper = polling.NewSkipper(deadlines{w}, w.controllers())

@@ -67,7 +67,20 @@ type Options struct {
 	end   time.Duration // if not 0, the run ends at this time
 	probe bool          // the controllers restart after the checks are evaluated
 	live  bool          // the cluster serves external clients in real time
+	// busy is set for a run in real time: see InRealTime.
+	busy func() bool
 }
+
+// InRealTime returns options for a Runner whose processes and Server use the machine's clock. That runner may move
+// the engine's clock ahead while nothing happens, so the fakes read the time of day from the machine. No poll is
+// skipped, and the oracles do not wait minutes for a difference to heal. Real requests take longer, so a run goes on
+// beyond its end while busy returns true.
+func InRealTime(o Options, busy func() bool) Options {
+	o.busy = busy
+	return o
+}
+
+func (o *Options) inRealTime() bool { return o.busy != nil }
 
 // A Runner executes one run in virtual time (a testing/synctest bubble), in this process or in
 // another.

@@ -3,7 +3,7 @@ package world
 import "time"
 
 // Now returns the virtual wall-clock time.
-func (u user) Now() time.Time { return u.Engine.Wall() }
+func (u user) Now() time.Time { return u.gate().Wall() }
 
 // SetConnected cuts or restores a node's connection to the API server.
 func (u user) SetConnected(node string, connected bool) { u.cluster.SetConnected(node, connected) }

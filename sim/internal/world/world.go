@@ -49,6 +49,14 @@ type engineClock struct{ engine *engine.Engine }
 func (w *engineClock) Elapsed() time.Duration { return w.engine.Elapsed() }
 func (w *engineClock) Wall() time.Time        { return w.engine.Wall() }
 
+// gate returns the engine as the fakes and the timeline use it.
+func (w *World) gate() engine.Gate {
+	if w.ending.options.inRealTime() {
+		return machineGate{w.Engine}
+	}
+	return w.Engine
+}
+
 // NewWorld builds the initial state of a scenario, with the processes' clocks at start. It fails if
 // the API server rejects one of the scenario's objects, or if a fake cannot be built.
 func NewWorld(story *Story, variant string, start time.Time, o Options) (*World, error) {
@@ -75,7 +83,7 @@ func NewWorld(story *Story, variant string, start time.Time, o Options) (*World,
 		}
 	}
 	var err error
-	host := standin.Host{Gate: w.Engine, API: w.API}
+	host := standin.Host{Gate: w.gate(), API: w.API}
 	if w.cluster, err = cluster.New(host, story.fakes, story.activeFakes, story.settings()); err != nil {
 		return nil, fmt.Errorf("%s: %w", story.Metadata.Name, err)
 	}

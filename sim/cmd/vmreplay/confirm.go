@@ -1,0 +1,174 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/command/confirm"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/world/realserver"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/report/timeline"
+)
+
+const confirmHelp = `confirm replays a finding in real time, on a kube-apiserver and an etcd that it starts on
+127.0.0.1 and removes again. The operator is an ordinary Go build. The verdict is "confirmed"
+(exit code 1), "not confirmed" (0) or "cannot be tried" (3). Your kubeconfig is never read.
+
+With --samples, confirm creates each sample in the simulation and on the real servers, and
+lists the differences (exit code 1 if there are any).
+
+The servers come from KUBEBUILDER_ASSETS, or from the store of setup-envtest.
+See docs/guides/confirm.md.`
+
+func (a *app) confirmCommand() *cobra.Command {
+	var (
+		s              plan.Selection
+		samples, steps bool
+		argument       string
+	)
+	o, discovery := &confirm.Options{T: a.t}, a.tryOptions()
+	c := &cobra.Command{
+		Use:   "confirm ID | PATH | --samples [DIR]",
+		Short: "replay a finding on a real kube-apiserver",
+		Long:  confirmHelp,
+		Example: `  vmreplay confirm 29bb9366
+  vmreplay confirm --samples ~/widget-operator`,
+	}
+	var ofSamples []string
+	takesOperator(c, discovery, &argument, func() (err error) {
+		if err := checkConfirmFlags(c, o, samples, ofSamples, argument); err != nil {
+			return err
+		}
+		if o.Assets, err = realserver.FindAssets(); err != nil {
+			return err
+		}
+		a.logTo(a.err, discovery)
+		a.hideRuns(discovery)
+		o.Notify = discovery.OnNotice
+		if samples {
+			discovery.Dir = argument
+			return a.confirmSamples(o, discovery)
+		}
+		s.Source.Deprecations, s.DefaultVariant = &a.deprecations, !c.Flags().Changed("variant")
+		s.Trees.Warnings, s.Trees.Progress, s.Trees.Isolation.Log = a.err, a.buildProgress(), &a.uses
+		return a.confirmFinding(o, &s, argument, steps)
+	})
+	c.Flags().VisitAll(func(f *pflag.Flag) { ofSamples = append(ofSamples, f.Name) })
+	c.Flags().BoolVar(&samples, "samples", false, "compare what the samples of the operator in DIR become in the simulation and on real servers")
+	c.Flags().BoolVar(&steps, "timeline", false, "print every step of the real run")
+	c.Flags().DurationVar(&o.Limit, "for", 10*time.Minute, "give up a finding or a sample after this time, not counting the build")
+	c.Flags().DurationVar(&o.Quiet, "settle", 3*time.Second, "how long nothing must change until the cluster counts as converged; raise it on a busy machine")
+	treesFileFlag(c.Flags(), &s.Trees)
+	c.Flags().StringVar(&s.Trees.Dir, "tree", "", "the source tree of a scenario: a name from the project file")
+	c.Flags().StringVar(&s.Variant, "variant", "", oneVariantUsage)
+	return c
+}
+
+func checkConfirmFlags(c *cobra.Command, o *confirm.Options, samples bool, ofSamples []string, argument string) error {
+	if o.Limit <= 0 || o.Quiet <= 0 {
+		return fmt.Errorf("--for and --settle: expected durations above 0, found %s and %s", o.Limit, o.Quiet)
+	}
+	misplaced, purpose := ofSamples, "--samples"
+	if samples {
+		misplaced, purpose = []string{"timeline", "trees", "tree", "variant"}, "a finding"
+	}
+	for _, name := range misplaced {
+		if c.Flags().Changed(name) {
+			return fmt.Errorf("--%s applies only to %s: remove it", name, purpose)
+		}
+	}
+	switch {
+	case !samples && c.ArgsLenAtDash() >= 0:
+		return errors.New("arguments for the operator apply only to --samples, because a finding has saved its own: remove them")
+	case !samples && argument == "":
+		return errors.New("expected the ID of a finding, the path of a scenario, or --samples, found none: vmreplay try prints the IDs")
+	}
+	return nil
+}
+
+func (a *app) confirmFinding(o *confirm.Options, s *plan.Selection, argument string, steps bool) error {
+	p, err := a.planFindings(s, []string{argument})
+	if err != nil {
+		return err
+	}
+	defer p.Close()
+	if len(p.Cases) != 1 {
+		return fmt.Errorf("%s: confirm takes one scenario and one variant, found %d runs: name a file, or give --variant", argument, len(p.Cases))
+	}
+	setMaxProcs(runtime.NumCPU())
+	outcome, err := confirm.Finding(context.Background(), o, p) // a signal ends the process, which takes its children and files with it
+	if err != nil {
+		return err
+	}
+	if steps && outcome.Trace != nil {
+		if err := timeline.Print(a.out, outcome.Trace, timeline.Options{Notes: true, Fields: true, Width: a.tableOptions(false).Width}); err != nil {
+			return err
+		}
+	}
+	heading := string(outcome.Verdict)
+	if outcome.Server != "" {
+		heading += " on kube-apiserver " + outcome.Server
+	}
+	if outcome.Quiet > 0 {
+		heading += fmt.Sprintf("; each wait ended after %v without a change", outcome.Quiet)
+	}
+	a.printIndented(heading, outcome.Evidence)
+	switch outcome.Verdict {
+	case confirm.Confirmed:
+		return exit(exitFailed)
+	case confirm.Untried:
+		return exit(exitInconclusive)
+	default:
+		return nil
+	}
+}
+
+func (a *app) confirmSamples(o *confirm.Options, discovery *pipeline.Options) error {
+	discovery.Search.Jobs = runtime.NumCPU()
+	discovery.OnNotice = func(n notice.Notice) {
+		if a.verbose || n.Topic == notice.Program || n.Topic == notice.Samples || n.Topic == notice.Skipped || n.Topic == notice.Warning {
+			o.Notify(n)
+		}
+	}
+	var status error
+	err := confirm.Samples(context.Background(), o, discovery, func(s *confirm.Sample) {
+		switch {
+		case s.Untried != "":
+			a.printIndented(s.Name+": "+string(confirm.Untried), []string{s.Untried})
+			if status == nil {
+				status = exit(exitInconclusive)
+			}
+		case len(s.Differences) == 0:
+			a.printIndented(fmt.Sprintf("%s: no difference in %s", s.Name, finding.Plural(s.Objects, "object")), nil)
+		default:
+			lines := s.Differences
+			if len(s.Fakes) > 0 {
+				lines = append(lines, "only the simulation has fakes for "+strings.Join(s.Fakes, ", ")+", which may explain this")
+			}
+			a.printIndented(fmt.Sprintf("%s: %s in %s", s.Name, finding.Plural(len(s.Differences), "difference"), finding.Plural(s.Objects, "object")), lines)
+			status = exit(exitFailed)
+		}
+	})
+	if err != nil {
+		return err
+	}
+	return status
+}
+
+func (a *app) printIndented(heading string, lines []string) {
+	fmt.Fprintf(a.out, "\n%s\n", onOneLine(heading))
+	for _, text := range lines {
+		fmt.Fprintln(a.out, "  "+strings.ReplaceAll(report.Printable(strings.TrimSpace(text)), "\n", "\n  "))
+	}
+}

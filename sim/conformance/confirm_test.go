@@ -1,0 +1,49 @@
+//go:build conformance
+
+package conformance
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/command/confirm"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/world/realserver"
+)
+
+// TestConfirm is a quick sample of night-confirm.bats: each scenario is confirmed with its mistake, and not without.
+func TestConfirm(t *testing.T) {
+	assets, err := realserver.FindAssets()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		scenario, tree string
+		want           confirm.Verdict
+		evidence       string
+	}{
+		{"node-error-dropped", "node-error-dropped", confirm.Confirmed, "the proxy applied the fault at operator: patch Node node-b #1"},
+		{"node-error-dropped", "correct", confirm.NotConfirmed, "node-is-tainted passes"},
+		{"missing-verb", "missing-verb", confirm.Confirmed, "lacks the RBAC permission to deletecollection configmaps"},
+	} {
+		t.Run(c.scenario+"/"+c.tree, func(t *testing.T) {
+			s := plan.Selection{DefaultVariant: true}
+			s.Trees.File, s.Trees.Dir = "../../fixtures/webapp/test/trees.yaml", c.tree
+			p, err := s.Plan([]string{"../../fixtures/webapp/scenarios/" + c.scenario + ".yaml"})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer p.Close()
+			o := &confirm.Options{T: t, Assets: assets, Quiet: 8 * time.Second, Limit: 10 * time.Minute, Notify: func(n notice.Notice) { t.Log(n.Text) }}
+			got, err := confirm.Finding(t.Context(), o, p)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got.Verdict != c.want || !strings.Contains(strings.Join(got.Evidence, "\n"), c.evidence) {
+				t.Errorf("want %q with %q, found %q with %q", c.want, c.evidence, got.Verdict, got.Evidence)
+			}
+		})
+	}
+}

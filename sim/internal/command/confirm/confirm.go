@@ -1,0 +1,163 @@
+package confirm
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/internal/world/realserver"
+	"github.com/vmreplay/vmreplay/sim/internal/world/realtime"
+	"github.com/vmreplay/vmreplay/sim/internal/world/sandbox"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/tree"
+)
+
+// Options configure a confirmation.
+type Options struct {
+	// T is needed only to create synctest bubbles.
+	T      *testing.T
+	Assets realserver.Assets
+	// Quiet is how long nothing must happen, beyond the operator's own timers, until the cluster counts as converged.
+	Quiet time.Duration
+	// Limit bounds the real time of one finding or sample, without the build.
+	Limit time.Duration
+	// Notify receives the progress.
+	Notify func(notice.Notice)
+}
+
+// The topics of the progress.
+const (
+	topicSimulated notice.Topic = "simulated"
+	topicReal      notice.Topic = "real"
+)
+
+func (o *Options) notifyf(topic notice.Topic, format string, args ...any) {
+	o.Notify(notice.Notice{Topic: topic, Text: fmt.Sprintf(format, args...)})
+}
+
+// An untriableError says why a run cannot be made on real servers.
+type untriableError struct{ error }
+
+// Finding replays the only case of a plan on real servers. The error is about the input or the machine, not about the
+// finding.
+func Finding(ctx context.Context, o *Options, p *plan.Plan) (*Outcome, error) {
+	c := &p.Cases[0]
+	simulated := world.Run(o.T, c.Scenario, c.Variant, c.Options(1))
+	if simulated.Status != world.Judged {
+		return untried("the simulated run is " + string(simulated.Status) + ": " + simulated.Detail), nil
+	}
+	o.notifyf(topicSimulated, "%s", summaryOf(simulated))
+	var outcome *Outcome
+	err := o.onRealServers(ctx, p, simulated, func(r *replayer) (err error) {
+		outcome, err = r.replay()
+		return err
+	})
+	if why, is := errors.AsType[untriableError](err); is {
+		return untried(why.Error()), nil
+	}
+	return outcome, err
+}
+
+// onRealServers builds the programs of a simulated run, and calls use with the means to repeat that run.
+func (o *Options) onRealServers(ctx context.Context, p *plan.Plan, simulated *world.Result, use func(*replayer) error) error {
+	r := &replayer{Options: o, simulated: simulated}
+	config := realtime.Config{Assets: o.Assets, Story: simulated.Story, Kinds: kindsOf(simulated), Started: r.started, Stepped: r.stepped}
+	var points []string
+	for _, f := range simulated.Story.Schedule {
+		points = append(points, f.Point)
+	}
+	config.Aliases = realserver.AliasesFor(simulated.Trace, points)
+	for _, a := range simulated.Advice {
+		if a.Kind == world.SkippedWebhooks {
+			config.WithoutWebhooks = a.Names
+			o.notifyf(notice.Skipped, "the webhooks that no program serves, as in the simulation: %v", a.Names)
+		}
+	}
+	var err error
+	if config.Pace, err = o.paceOf(simulated); err != nil {
+		return err
+	}
+	if config.Programs, err = build(p); err != nil {
+		return err
+	}
+	limited, cancel := context.WithTimeoutCause(ctx, o.Limit, untriableError{fmt.Errorf("the real runs did not end within %v: give a longer --for", o.Limit)})
+	if r.cluster, err = realtime.Open(limited, config); err != nil {
+		cancel()
+		return err
+	}
+	r.deadline, _ = limited.Deadline()
+	defer r.cluster.Close()
+	defer cancel()
+	switch err := use(r); {
+	case err != nil && limited.Err() != nil:
+		return context.Cause(limited)
+	case errors.Is(err, sandbox.ErrUnavailable):
+		return untriableError{err}
+	default:
+		return err
+	}
+}
+
+// build builds the operators of a plan as ordinary programs.
+func build(p *plan.Plan) (map[string]*realtime.Program, error) {
+	c, programs, replicas := &p.Cases[0], map[string]*realtime.Program{}, map[string]int{}
+	if p.Subject == nil || p.Cast != nil {
+		return nil, untriableError{fmt.Errorf("%w, found a built-in model", tree.ErrNoMain)}
+	}
+	for _, controller := range c.Scenario.Controllers {
+		built, err := p.Subject.BuildOrdinary(controller, c.Variant)
+		if errors.Is(err, tree.ErrNoMain) {
+			return nil, untriableError{err}
+		} else if err != nil {
+			return nil, err
+		}
+		var mode lockstep.Mode
+		if controller.Mode != nil {
+			mode = lockstep.Mode(*controller.Mode)
+		}
+		if controller.ElectsItself() {
+			replicas[controller.Lease]++
+		}
+		programs[controller.Name] = &realtime.Program{Binary: built.Binary, Dir: built.Dir, Pod: built.Pod.As(mode, replicas[controller.Lease])}
+	}
+	return programs, nil
+}
+
+// paceOf returns how long a real run waits, or why that would take too long.
+func (o *Options) paceOf(simulated *world.Result) (realtime.Pace, error) {
+	timer := realtime.LongestTimer(simulated.Trace)
+	pace := realtime.Pace{Quiet: o.Quiet + timer.Length.Round(time.Second)}
+	// A check of a loop or a deadline needs all of its time. The oracles compare only end states.
+	if len(simulated.Violations) > 0 || !simulated.Red() {
+		pace.Patience = max(30*time.Second, 3*pace.Quiet)
+	}
+	if needed := min(simulated.Trace.End, time.Duration(len(simulated.Story.Timeline)+1)*pace.Quiet); needed > o.Limit {
+		return pace, untriableError{fmt.Errorf("%s waits %v for a timer of its own, which cannot be shortened, so a real run needs at least %v; --for allows %v",
+			timer.Process, timer.Length.Round(time.Second), needed.Round(time.Second), o.Limit)}
+	}
+	return pace, nil
+}
+
+// kindsOf returns the custom kinds of a run: those of the user's CRDs, and those of packs that the run uses.
+func kindsOf(simulated *world.Result) (kinds []string) {
+	used := map[string]bool{}
+	for _, c := range simulated.Trace.Given {
+		used[c.Ref.Kind] = true
+	}
+	for i := range simulated.Trace.Steps {
+		used[simulated.Trace.Steps[i].Point.Kind] = true
+	}
+	for key, r := range realserver.KindsOf(simulated.Story.Simulator().Resources()) {
+		if ofPack := r.New != nil; r.Definition != nil && (!ofPack || used[key]) {
+			kinds = append(kinds, key)
+		}
+	}
+	slices.Sort(kinds)
+	return kinds
+}

@@ -1,0 +1,7 @@
+// Package confirm wires up "vmreplay confirm", which replays a finding on a real kube-apiserver, or compares what the
+// samples become there with the simulation.
+//
+// The simulated run comes first. It tells which checks fail, which kinds and fakes are used, and how long the operator
+// sleeps. Package realtime then makes the same run with an ordinary build of the operator, and judge compares the two
+// results.
+package confirm

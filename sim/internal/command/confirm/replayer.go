@@ -1,0 +1,100 @@
+package confirm
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/internal/world/realtime"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// A replayer makes real runs of one scenario.
+type replayer struct {
+	*Options
+	cluster   *realtime.Cluster
+	simulated *world.Result
+	deadline  time.Time
+	version   string
+	// runs counts the real runs, and first is the number of the first one of the current attempt. The others are
+	// reference runs.
+	runs, first int
+	unhurried   bool
+}
+
+// retargets bounds how often the faults of a finding get other targets.
+const retargets = 2
+
+// replay tries to make the failure of the simulated run happen. It gives up only after a run with all its waits,
+// because some failures are about time: an error that keeps being logged, for example.
+func (r *replayer) replay() (*Outcome, error) {
+	original := r.simulated.Story.Schedule
+	schedule, tried := original, map[string]bool{}
+	for attempt := 0; ; attempt++ {
+		actual, err := r.run(schedule)
+		if err != nil {
+			return nil, err
+		}
+		outcome := judge(r.simulated, actual)
+		outcome.Server, outcome.Quiet = r.version, r.cluster.Pace.Quiet
+		if r.unhurried {
+			outcome.Quiet = 0
+		}
+		if outcome.Verdict == Confirmed || !r.simulated.Red() || r.unhurried {
+			return outcome, nil
+		}
+		if other := retarget(original, schedule, r.simulated.Trace, actual.Trace, tried); other != nil && attempt < retargets {
+			schedule = other
+			r.notifyf(topicReal, "again, with the faults at other occurrences of their requests")
+			continue
+		}
+		length := r.simulated.Trace.End.Round(time.Second)
+		switch {
+		case outcome.Verdict == Untried:
+			return outcome, nil
+		case length > time.Until(r.deadline):
+			outcome.Verdict = Untried
+			outcome.Evidence = append(outcome.Evidence, fmt.Sprintf("that run had shortened waits; one with all of them takes %v: give a longer --for", length))
+			return outcome, nil
+		}
+		schedule, r.unhurried = original, true
+		r.notifyf(topicReal, "again, without shortened waits, which takes up to %v", length)
+	}
+}
+
+// realRepeats replaces Limits.PerKey. A real round trip takes so long that no loop reaches the simulation's limit.
+const realRepeats = 40
+
+// run makes a real run with a schedule, and the reference runs of its oracles.
+func (r *replayer) run(schedule []story.Fault) (*world.Result, error) {
+	s, scenario := *r.simulated.Story, *r.simulated.Story.Scenario
+	s.Scenario, scenario.Schedule = &scenario, schedule
+	o := r.cluster.Options()
+	if slices.Contains(r.simulated.Failed(), check.HotLoop) {
+		o.Limits.PerKey = realRepeats
+	}
+	r.first = r.runs + 1
+	result := world.Run(r.T, &s, r.simulated.Variant, o)
+	return result, r.cluster.Err()
+}
+
+func (r *replayer) started(version string) {
+	r.version, r.runs = version, r.runs+1
+	isReference, what := r.runs > r.first, "the scenario"
+	if isReference {
+		what = "a run to compare with"
+	}
+	r.cluster.Pace.Unhurried = r.unhurried && !isReference
+	r.notifyf(topicReal, "run %d, on a new kube-apiserver %s: %s", r.runs, version, what)
+	if r.runs < r.first+2 && slices.ContainsFunc(r.simulated.Violations, func(v oracle.Violation) bool { return oracle.JudgesEdits(v.Oracle) }) {
+		r.cluster.Prefetch() // such an oracle makes two reference runs
+	}
+}
+
+func (r *replayer) stepped(s *engine.Step) {
+	r.notifyf(topicReal, "  %s: %s", s.Point.Action(), s.Outcome)
+}

@@ -1,0 +1,111 @@
+package realtime
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"maps"
+	"net/http"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// writeFiles fills the root directory of a pod: first its image, then its mounts.
+func (c *Cluster) writeFiles(root *os.Root, program *Program) error {
+	pod, certificate, key := &program.Pod, string(c.certificate), string(c.key)
+	for name, source := range pod.Image {
+		if !filepath.IsAbs(source) {
+			source = filepath.Join(program.Dir, source)
+		}
+		if err := copyInto(root, name, source); err != nil {
+			return err
+		}
+	}
+	const account = "/var/run/secrets/kubernetes.io/serviceaccount/"
+	files := map[string]string{
+		account + "token": lockstep.Token, account + "namespace": orDefault(pod.Namespace), account + "ca.crt": certificate,
+		"/etc/ssl/certs/ca-certificates.crt": certificate, "/tmp/": "", "/home/nonroot/": "", pod.WorkingDir + "/": "",
+		"/etc/hosts":  "127.0.0.1 localhost\n127.0.0.2 " + apiHost + " " + apiHost + ".cluster.local\n",
+		"/etc/passwd": "nonroot:x:65532:65532::/home/nonroot:/sbin/nologin\n",
+	}
+	for _, dir := range append([]string{"/tmp/k8s-webhook-server/serving-certs"}, pod.Certificates...) { // the first is controller-runtime's default
+		maps.Copy(files, map[string]string{dir + "/tls.crt": certificate, dir + "/tls.key": key, dir + "/ca.crt": certificate, dir + "/ca.key": key})
+	}
+	for _, dir := range pod.Secrets {
+		files[dir+"/"] = ""
+	}
+	maps.Copy(files, pod.Files)
+	var errs []error
+	for name, content := range files {
+		errs = append(errs, writeFile(root, name, []byte(content), 0o644))
+	}
+	return errors.Join(errs...)
+}
+
+// writeFile writes a file of a pod, or creates a directory if the name ends with a slash.
+func writeFile(root *os.Root, name string, content []byte, mode fs.FileMode) error {
+	local := path.Join(".", path.Clean("/"+name))
+	if strings.HasSuffix(name, "/") {
+		return root.MkdirAll(local, 0o755)
+	}
+	if err := root.MkdirAll(path.Dir(local), 0o755); err != nil {
+		return err
+	}
+	return root.WriteFile(local, content, mode)
+}
+
+// copyInto copies a file or a directory of the repository, so that the operator cannot change the original.
+func copyInto(root *os.Root, name, source string) error {
+	return filepath.WalkDir(source, func(file string, _ fs.DirEntry, err error) error {
+		info, missing := os.Stat(file)
+		if err != nil || missing != nil || !info.Mode().IsRegular() { // the image may copy what only its build generates
+			return nil //nolint:nilerr // as in the simulation, the program finds the file missing
+		}
+		content, err := os.ReadFile(file)
+		if err != nil {
+			return err
+		}
+		return writeFile(root, name+strings.TrimPrefix(file, source), content, info.Mode().Perm()|0o600)
+	})
+}
+
+// syncSecrets keeps the files of mounted Secrets up to date, as a kubelet does.
+func (p *process) syncSecrets(root *os.Root, pod *lockstep.Pod) (stop func()) {
+	ctx, cancel := context.WithCancel(p.ctx)
+	versions := map[string]string{}
+	sync := func() {
+		for name, dir := range pod.Secrets {
+			resp, err := p.run.plane.Do(ctx, http.MethodGet, path.Join("/api/v1/namespaces", orDefault(pod.Namespace), "secrets", name), nil, nil)
+			if err != nil {
+				return
+			}
+			var secret struct {
+				Metadata struct{ ResourceVersion string }
+				Data     map[string][]byte
+			}
+			if json.NewDecoder(resp.Body).Decode(&secret) == nil && secret.Metadata.ResourceVersion != versions[name] {
+				versions[name] = secret.Metadata.ResourceVersion
+				for file, content := range secret.Data {
+					_ = writeFile(root, path.Join(dir, file), content, 0o644) // on failure the program finds the file missing
+				}
+			}
+			resp.Body.Close()
+		}
+	}
+	sync()
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		for len(pod.Secrets) > 0 && ctx.Err() == nil {
+			time.Sleep(250 * time.Millisecond)
+			sync()
+		}
+	}()
+	return func() { cancel(); <-done }
+}
