@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse"
+	"github.com/vmreplay/vmreplay/sim/packs/internal/deckhousecheckout"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovncheckout"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn"
@@ -27,7 +28,9 @@ func All() []sim.Pack {
 
 func init() { profile.Register(profiles) }
 
-var profiles = sync.OnceValue(func() []*profile.Profile { return []*profile.Profile{ovncheckout.Profile()} })
+var profiles = sync.OnceValue(func() []*profile.Profile {
+	return []*profile.Profile{deckhousecheckout.Profile(), ovncheckout.Profile()}
+})
 
 // Simulator returns the shared simulator with all built-in packs, scenarios and fixtures.
 var Simulator = sync.OnceValue(func() *sim.Simulator {

@@ -58,7 +58,7 @@ func (b *builder) build(set Set, series []Patch) (binary string, made bool, err 
 // explainPackBinding adds to compiler messages about a binding that a pack has supplied, which the user has never seen.
 func (b *builder) explainPackBinding(err error) error {
 	p := profile.Of(b.tree.Dir)
-	if p == nil || b.binding.path != mainBindingName || !strings.Contains(err.Error(), mainBindingName+":") {
+	if p == nil || p.Binding == "" || b.binding.path != mainBindingName || !strings.Contains(err.Error(), mainBindingName+":") {
 		return err
 	}
 	return fmt.Errorf("%w\n%s is the binding of the pack for %s, which expects packages or functions that this revision lacks: "+

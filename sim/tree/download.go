@@ -21,7 +21,10 @@ import (
 // can take a minute to answer for a large module that it has not cached.
 const defaultStallTimeout = 2 * time.Minute
 
-var errDownloadStalled = errors.New("the download made no progress")
+var (
+	errDownloadStalled = errors.New("the download made no progress")
+	errNotDownloaded   = errors.New("a module cannot be downloaded")
+)
 
 // needsDownload matches the output of an offline go command that lacks a module, a module's go.mod
 // or a toolchain. The group is the name and version of the download, if the output has them.
@@ -50,8 +53,11 @@ func (t *Tree) retryOnline(args []string, offline goResult) goResult {
 	if errors.Is(r.err, errDownloadStalled) {
 		t.stalled = r.err
 	}
-	if r.err == nil && compiles {
+	switch {
+	case r.err == nil && compiles:
 		return t.runOffline(args...)
+	case r.err != nil && t.stalled == nil && needsDownload.Match(t.runOffline(load...).stderr):
+		r.err = errNotDownloaded
 	}
 	return r
 }

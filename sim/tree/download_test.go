@@ -99,6 +99,7 @@ func TestDownloadFailures(t *testing.T) {
 	}{
 		{"the proxy never answers", "no progress for 200ms: check the network", func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }, 200 * time.Millisecond},
 		{"the proxy lacks the module", "404 Not Found", http.NotFound, 0},
+		{"the proxy refuses the module", "a module cannot be downloaded: make `go mod download` pass in", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) }, 0},
 		{"downloads are disabled", "GOPROXY=off", nil, 0},
 	}
 	for _, test := range tests {

@@ -93,5 +93,10 @@ func (t *Tree) run(args ...string) ([]byte, error) {
 		t.experiment = "jsonv2" // the project's own build must be setting this GOEXPERIMENT too
 		return t.run(args...)
 	}
-	return nil, fmt.Errorf("go %s in %s:\n%s", args[0], t.packageDir(), firstLines(string(r.stderr), r.err))
+	err := fmt.Errorf("go %s in %s:\n%s", args[0], t.packageDir(), firstLines(string(r.stderr), r.err))
+	if errors.Is(r.err, errNotDownloaded) {
+		err = fmt.Errorf("%w\n%w: make `go mod download` pass in %s. A private module needs GOPRIVATE and access to its repository. "+
+			"Otherwise, replace it with a copy that you have, or check out a revision that does not need it", err, r.err, t.moduleDir())
+	}
+	return nil, err
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -48,6 +49,16 @@ type PackScenario struct {
 
 // Windows returns the part of the scenario that a search injects faults into.
 func (sc *PackScenario) Windows() []search.Window { return []search.Window{{From: sc.SearchFrom}} }
+
+// bugShownBy returns the bug that a check shows if it fails without faults, or nil if the pack names none.
+func (sc *PackScenario) bugShownBy(failed *check.Result) *histories.Failure {
+	title := sc.Titles[failed.Name]
+	if title == "" {
+		return nil
+	}
+	cause := search.Cause{Check: failed.Name, Why: sc.Name}
+	return &histories.Failure{ID: cause.ID(), Cause: cause, Title: title}
+}
 
 // Run calls RunOne for each scenario.
 func (ps *PackScenarios) Run() error {
@@ -94,9 +105,10 @@ func (ps *PackScenarios) RunOne(of profile.Scenario) (*PackScenario, *sim.Result
 			strings.Join(prepare.WithLog(r.Exits[exit].Summary(), r.Trace, profile.Process), "\n"))
 	case r.Red():
 		failed := slices.DeleteFunc(slices.Clone(r.Checks), func(c check.Result) bool { return c.OK })
+		primary := &triage.Primary(failed)[0]
 		_, err = ps.Triage.Report(&triage.Violation{
-			About: sc.about, Run: r, Check: &triage.Primary(failed)[0], Processes: diagnose.Processes(ps.Subject.Operator),
-			Trigger: []string{r.Story.Description},
+			About: sc.about, Run: r, Check: primary, Processes: diagnose.Processes(ps.Subject.Operator),
+			Trigger: []string{r.Story.Description}, Class: sc.bugShownBy(primary),
 		})
 	default:
 		ps.Log.Notifyf(notice.Ran, "%s: %d steps", sc.Name, len(r.Trace.Steps))

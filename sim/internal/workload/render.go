@@ -50,6 +50,9 @@ func (s *Scenario) given(script *Script) map[string]any {
 		// does not run here.
 		"pods": []any{map[string]any{"startWithout": []any{"*"}}},
 	}
+	if p := s.Operator.Profile; p != nil && len(p.StandIns) > 0 {
+		given["fakes"] = append([]string{"cluster"}, p.StandIns...)
+	}
 	if s.Project == "" && len(s.Operator.CRDs) > 0 {
 		given["crds"] = []any{"../crds"}
 	}

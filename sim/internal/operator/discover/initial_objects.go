@@ -36,7 +36,10 @@ func (o *Operator) InitialObjects() (all []Object) {
 		all = append(all, object)
 	}
 	node := kubenode.New(nodeName, kubenode.Address(1), kubenode.Capacity{CPU: "16", Memory: "64Gi", Pods: "110"}, nil)
-	return append(all, Object{Unstructured: unstructured.Unstructured{Object: node}})
+	if own := (Object{Unstructured: unstructured.Unstructured{Object: node}}); !containsObject(all, &own) {
+		all = append(all, own)
+	}
+	return all
 }
 
 // namespaces returns the Namespaces that the pod, the samples and the installation use. It omits

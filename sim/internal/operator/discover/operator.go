@@ -45,7 +45,7 @@ type Operator struct {
 	ProjectSettings map[string]string
 	// RBAC is nil unless the scenarios enforce the installation's roles. Find leaves it nil.
 	RBAC *RBAC
-	// Profile is Options.Profile if the operator is its program, or else nil.
+	// Profile is what a pack knows about the repository if the operator is its program, or else nil.
 	Profile *profile.Profile
 
 	chart       *installedChart // nil unless the installation is a chart
@@ -80,7 +80,7 @@ func FindContext(ctx context.Context, dir string, options Options) (*Operator, e
 		return nil, err
 	}
 	o := &Operator{Dir: repo.dir, Programs: repo.rankPrograms(), repo: repo, manifests: repo.objects, gitAnswers: map[string][]byte{}}
-	o.Profile = options.adoptProfile()
+	o.Profile = options.adoptProfile(repo.dir)
 	if err := selectProgram(o.Programs, dir, options.Main, len(repo.charts) > 0); err != nil {
 		return nil, err
 	}
@@ -93,6 +93,7 @@ func FindContext(ctx context.Context, dir string, options Options) (*Operator, e
 	own, crds := repo.separateForeignCRDs(crds, installed)
 	accepted, rejected, incomplete := dropRejected(o.Installed, crds)
 	o.CRDs, o.Installed = crds, accepted
+	o.addProfileCluster()
 	o.Missing = slices.Concat(o.Missing, missingCRDs, rejected)
 	o.incomplete = append(o.incomplete, incomplete...)
 	o.settings, o.classes = repo.settings(options.Settings), repo.storageClasses()
@@ -111,7 +112,7 @@ func FindContext(ctx context.Context, dir string, options Options) (*Operator, e
 func completePods(o *Operator, args []string) {
 	o.Pod.Env = withPodEnv(o.Pod.Env, o.Pod.Namespace)
 	own := completePod(o.repo, &o.Pod, o.Programs[0].Dir)
-	own.applyProfile(o.Profile)
+	o.applyProfile(own)
 	o.Pod.Args, o.Missing = withUserArgs(o.Pod.Args, args), append(o.Missing, own.missing()...)
 	o.ElectionTurnedOff = o.ElectionTurnedOff || own.elects
 	if elects, set := electionFlag(args); set && !elects {

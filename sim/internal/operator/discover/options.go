@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
@@ -25,8 +24,6 @@ type Options struct {
 	Settings string
 	// Reported are the objects of a bug report, which take the place of the repository's samples.
 	Reported []Object
-	// Profile is what a pack knows about the repository, or nil.
-	Profile *profile.Profile
 }
 
 // Resolve returns the folder to pass to Find. If folder holds a main package below the root of its

@@ -2,15 +2,16 @@ package discover
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 )
 
-// adoptProfile selects the profile's program. It drops the profile if the user has selected another program.
-func (opts *Options) adoptProfile() *profile.Profile {
-	p := opts.Profile
+// adoptProfile selects the program of the profile that fits dir. It returns nil if the user has selected another program.
+func (opts *Options) adoptProfile(dir string) *profile.Profile {
+	p := profile.Of(dir)
 	if p == nil || opts.Main != "" && !p.Runs(opts.Main) {
 		return nil
 	}
@@ -19,12 +20,42 @@ func (opts *Options) adoptProfile() *profile.Profile {
 }
 
 // applyProfile completes the operator's command line, and settles what a start script has left unknown.
-func (l *launch) applyProfile(p *profile.Profile) {
-	if p != nil {
-		l.pod.Command, l.pod.Args = cmp.Or(l.pod.Command, p.Command), slices.Concat(l.pod.Args, p.Args)
-		l.unknown = slices.DeleteFunc(l.unknown, func(arg string) bool { return setsFlag(p.Args, flagName(arg)) })
+func (o *Operator) applyProfile(l *launch) {
+	p := o.Profile
+	if p == nil {
+		return
+	}
+	l.pod.Command = cmp.Or(l.pod.Command, p.Command)
+	for _, arg := range p.Args {
+		if slices.ContainsFunc(o.declared().flags, func(f Flag) bool { return f.Name == flagName(arg) }) {
+			l.pod.Args = append(slices.Clip(l.pod.Args), arg)
+		} else {
+			o.Missing = append(o.Missing, fmt.Sprintf("the flag --%s in this revision of %s: the program starts without %s, which %s would pass. "+
+				"If the flag has another name here, pass it after \"--\"", flagName(arg), p.Program, arg, profileSource(p)))
+		}
+	}
+	l.unknown = slices.DeleteFunc(l.unknown, func(arg string) bool { return setsFlag(p.Args, flagName(arg)) })
+	if p.Alone {
+		o.Companions = nil
 	}
 }
+
+// addProfileCluster adds the CRDs and objects that the profile's platform provides.
+func (o *Operator) addProfileCluster() {
+	if o.Profile == nil {
+		return
+	}
+	for _, object := range concreteObjects(profileSource(o.Profile), []byte(o.Profile.Cluster)) {
+		if object.GetKind() == crdKind {
+			o.CRDs, _ = appendCRDs(o.CRDs, []Object{object})
+			continue
+		}
+		o.Installed = append(slices.DeleteFunc(o.Installed, func(other Object) bool { return other.Ref() == object.Ref() }), object)
+	}
+}
+
+// profileSource takes the place of a file name in messages.
+func profileSource(p *profile.Profile) string { return "the pack for " + p.Product }
 
 // useProfileSamples replaces the repository's objects of some kinds with the profile's samples. It returns the kinds to
 // test: the chosen ones, or else those of the samples.
@@ -32,7 +63,7 @@ func useProfileSamples(repo *repository, p *profile.Profile, chosen []string) (k
 	if p == nil {
 		return chosen
 	}
-	samples := concreteObjects("the pack for "+p.Product, []byte(p.Samples))
+	samples := concreteObjects(profileSource(p), []byte(p.Samples))
 	for _, s := range samples {
 		repo.objects = slices.DeleteFunc(slices.Clone(repo.objects), func(other Object) bool {
 			return other.GroupVersionKind().GroupKind() == s.GroupVersionKind().GroupKind()

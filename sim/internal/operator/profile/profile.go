@@ -42,13 +42,20 @@ type Profile struct {
 	// Program is the folder of the main package, and Args are arguments in addition to those of the installation.
 	Program string
 	Args    []string
+	// Alone reports that the other programs of the installation do not run.
+	Alone bool
 	// Command is the program's name in os.Args[0], for a checkout whose installation does not tell.
 	Command string
 	// Binding is the test file that runs the program's main function. It imports the packages of the checkout under
-	// the path Module. Fakes says in a few words what it simulates.
+	// the path Module. It is empty if the generated one will do. Fakes says in a few words what is simulated.
 	Binding, Module, Fakes string
 	// Samples is a manifest with the objects that take the place of the repository's samples.
 	Samples string
+	// Cluster is a manifest with what the product's platform provides, such as nodes and the CRDs of other projects. Its
+	// objects replace those of the installation that have the same name.
+	Cluster string
+	// StandIns name the fakes that generated scenarios need, in addition to those of a working cluster.
+	StandIns []string
 	// Scenarios have the user's actions that no schema suggests.
 	Scenarios []Scenario
 }
@@ -59,6 +66,9 @@ type Scenario struct {
 	Text []byte
 	// SearchFrom is the time at which the program has started. A search injects no faults before it.
 	SearchFrom time.Duration
+	// Titles names, by check, the bug that a failure without faults shows. Such a failure is a finding of its own, even if
+	// another scenario fails a check of the same name.
+	Titles map[string]string
 	// Unsearched reports that only run, gate and the like use the scenario, and try, diff and reproduce do not.
 	Unsearched bool
 	// WithVerdicts is Text with the controller type and the verdicts of the pack's model, for --as. It is nil unless
@@ -71,7 +81,7 @@ func (p *Profile) Searched() []Scenario {
 	return slices.DeleteFunc(slices.Clone(p.Scenarios), func(sc Scenario) bool { return sc.Unsearched })
 }
 
-// Fits reports whether the module in dir is a checkout of the product.
+// Fits reports whether dir is a checkout of the product.
 func (p *Profile) Fits(dir string) bool {
 	for _, mark := range p.Marks {
 		if _, err := os.Stat(filepath.Join(dir, filepath.FromSlash(mark))); err != nil {

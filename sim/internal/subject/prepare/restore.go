@@ -10,7 +10,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -20,7 +19,6 @@ func (s *Subject) discover(dir string, choice discover.Options) error {
 	if err := s.readGuesses(dir); err != nil {
 		return err
 	}
-	choice.Profile = profile.Of(dir)
 	guessed := choice
 	if c := s.stored; c != nil && choice.Installation == "" && choice.Deployment == "" && choice.Settings == "" {
 		guessed.Installation, guessed.Settings = cmp.Or(c.Installation, &storedValue{}).Value, cmp.Or(c.Settings, &storedValue{}).Value

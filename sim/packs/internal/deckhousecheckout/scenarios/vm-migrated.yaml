@@ -1,0 +1,49 @@
+apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: vm-migrated}
+description: The user moves a running VM to another node with a VirtualMachineOperation.
+given:
+  fixtures: [deckhouse/cluster]
+  fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
+controllers:
+  - {name: operator, type: tree}
+timeline:
+  - name: created
+    at: 1s
+    apply:
+      apiVersion: virtualization.deckhouse.io/v1alpha2
+      kind: VirtualMachine
+      metadata: {name: vm, namespace: default, uid: vm-1}
+      spec:
+        runPolicy: AlwaysOn
+        virtualMachineClassName: generic
+        cpu: {cores: 1}
+        memory: {size: 1Gi}
+        blockDeviceRefs: [{kind: VirtualDisk, name: vm}]
+  - name: evicted
+    at: 61s
+    apply:
+      apiVersion: virtualization.deckhouse.io/v1alpha2
+      kind: VirtualMachineOperation
+      metadata: {name: move, namespace: default}
+      spec: {type: Evict, virtualMachineName: vm}
+until: 300s
+expect:
+  - name: moves
+    skipInSearch: true
+    eventually: |
+      object("VirtualMachineOperation", "default/move").status.phase == "Completed" &&
+      pods().exists(p, p.status.phase == "Succeeded" && p.spec.nodeName != dvm("default/vm").status.nodeName)
+    within: 60s
+    of: evicted
+  - name: operation-ends
+    eventually: object("VirtualMachineOperation", "default/move").status.phase in ["Completed", "Failed"]
+    within: 120s
+    of: evicted
+  - name: keeps-running
+    eventually: dvm("default/vm").status.phase == "Running" && dvm("default/vm").status.nodeName == vmi("default/vm").status.nodeName
+    lasting: true
+    within: 120s
+    of: evicted
+  - name: settles
+    quiet: {process: operator, from: 200s}
