@@ -46,6 +46,13 @@ func TestPlansPassAfterAFix(t *testing.T) {
 			bug:   bug{name: "left behind", quirks: "keeps-extra", check: "pathIndependent", events: []string{site("extra: true, secret: token"), edit("extra: false")}, given: secret},
 			claim: "ConfigMap shop-extra is deleted", has: "holds the data of Secret token", lacks: "other",
 		},
+		{
+			bug: bug{
+				name: "initial object", quirks: "sticky", check: "pathIndependent", events: []string{edit("annotations: null")},
+				given: "objects: [" + strings.TrimPrefix(site("annotations: {a: b}"), "apply: ") + "]",
+			},
+			claim: "ConfigMap shop has no metadata.annotations.a", has: "'{.metadata.annotations.a}' = b\n",
+		},
 		{bug: bug{name: "not repaired", quirks: "unwatched", check: "repairs", events: []string{site(""), deletion("ConfigMap", "")}}, claim: "ConfigMap shop exists"},
 		{
 			bug:   bug{name: "missed wake-up", quirks: "unwatched", check: "restartChangesNothing", events: []string{site("data: {a: b}"), "patch: {kind: ConfigMap, name: default/shop, merge: {data: {a: c}}}"}},
@@ -138,9 +145,13 @@ func TestRefusals(t *testing.T) {
 		},
 		"expected waits of at most 15m0s, found one of 3h0m0s": {events: []string{sticky.events[0], "at: 3h10s, " + sticky.events[1]}, more: "until: 3h2m"},
 		"changes the Node node-a":                              {events: edited("patch: {kind: Node, name: node-a, merge: {metadata: {labels: {a: b}}}}")},
-		"cluster-scoped":                                       {events: edited("apply: {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: reader}}")},
-		"found the check check, which has no equivalent":       {events: edited(), check: `never: 'site("default/shop").spec.?annotations.hasValue()'`},
-		"only the operator's authors know":                     {events: []string{site("size: 1"), edit("size: 2")}, check: "fieldsHaveEffect"},
+		"changes the ConfigMap settings": {
+			events: edited("patch: {kind: ConfigMap, name: system/settings, merge: {data: {a: b}}}"),
+			given:  "objects: [{apiVersion: v1, kind: ConfigMap, metadata: {name: settings, namespace: system}}]",
+		},
+		"cluster-scoped": {events: edited("apply: {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: reader}}")},
+		"found the check check, which has no equivalent": {events: edited(), check: `never: 'site("default/shop").spec.?annotations.hasValue()'`},
+		"only the operator's authors know":               {events: []string{site("size: 1"), edit("size: 2")}, check: "fieldsHaveEffect"},
 	} {
 		t.Run(want, func(t *testing.T) {
 			if b.quirks == "" {

@@ -41,24 +41,33 @@ func Rehearse(r *sim.Result, run Runner) (*Plan, error) {
 			}
 			return nil, fmt.Errorf("the finding needs the timing or the initial objects of its scenario: in a simulated run of the exported steps, %w", again)
 		}
-		rehearsed = inPlace
-		p.notes = append(p.notes, fmt.Sprintf("As it was installed in the simulation, the operator shows this in the namespace %s only. Have it watch %s too.",
-			strings.Join(inPlace.namespaces, " and "), strings.Join(p.namespaces, " and ")))
-	}
-	if p.noSpec != nil {
-		return p, nil
-	}
-	given.StandIns, given.Pods = nil, nil
-	bare, err := rehearsed.showsBug(r, given, run)
-	for _, role := range whole.children() {
-		if err == nil && !slices.Contains(bare.children(), role) {
-			err = fmt.Errorf("the operator does not get as far as to create %s %s", role.Kind, role.Name)
+		if rehearsed = inPlace; len(p.namespaces) != 1 { // one of them is likely to be the operator's
+			return nil, fmt.Errorf("the finding needs the namespaces %s, and an exported test works in its own, where %w", strings.Join(inPlace.namespaces, " and "), err)
 		}
+		p.notes = append(p.notes, fmt.Sprintf("As it was installed in the simulation, the operator shows this in the namespace %s only. Have it watch %s too.",
+			inPlace.namespaces[0], p.namespaces[0]))
 	}
-	if err != nil {
-		p.noSpec = fmt.Errorf("envtest has no scheduler, kubelet or controllers of Kubernetes, and in a simulated run without them, %w: export a script instead", err)
+	if p.noSpec == nil {
+		p.noSpec = rehearsed.whyNotInEnvtest(r, whole, run)
 	}
 	return p, nil
+}
+
+// whyNotInEnvtest rehearses the plan with only an API server. whole is its rehearsal in a whole cluster.
+func (p *Plan) whyNotInEnvtest(failing *sim.Result, whole recording, run Runner) error {
+	const lacks = "envtest has no scheduler, kubelet or controllers of Kubernetes, and in a simulated run without them, "
+	given := whole.Story.Given
+	given.StandIns, given.Pods = nil, nil
+	bare, err := p.showsBug(failing, given, run)
+	if err != nil {
+		return fmt.Errorf(lacks+"%w: export a script instead", err)
+	}
+	for _, role := range whole.children() {
+		if !slices.Contains(bare.children(), role) {
+			return fmt.Errorf(lacks+"the operator does not create %s %s: export a script instead", role.Kind, role.Name)
+		}
+	}
+	return nil
 }
 
 // fakesOf returns the keywords under given that fake more than what every cluster has.
@@ -169,9 +178,6 @@ func namespaceOf(name string) map[string]any {
 
 // children returns the roles of the objects that the operator has created for the user's.
 func (r recording) children() (roles []engine.Ref) {
-	if r.ledger == nil {
-		return nil
-	}
 	for _, o := range r.ledger.Objects {
 		if o.Creator() == state.ByOperator && !o.Startup {
 			roles = append(roles, state.RoleOf(o))

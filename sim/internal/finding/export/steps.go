@@ -54,6 +54,8 @@ func (p *planner) plan(move bool) (_ *Plan, err error) {
 	for i, a := range actions {
 		if i > 0 {
 			p.converge(actions[i-1], a)
+		} else if slices.ContainsFunc(p.steps, func(s step) bool { return state.IsCustom(p.manifests[s.origin]) }) {
+			p.converge(action{}, a) // the operator has worked on the initial objects since the first step
 		}
 		if err := p.add(a, i == len(actions)-1); err != nil {
 			return nil, fmt.Errorf("line %d: %w", a.Pos.Line, err)
@@ -80,7 +82,7 @@ func (p *planner) actions() (all []action, _ error) {
 		default:
 			return nil, fmt.Errorf("line %d: the finding needs a fault: expected only apply, patch and delete in the timeline, found %s", a.Pos.Line, point.Verb)
 		}
-		if e.Failed {
+		if e.Failed || e.Step >= len(p.Trace.Steps) {
 			continue
 		}
 		if len(all) > 0 && p.at(a.step)-p.at(all[len(all)-1].step) > longestWait {
@@ -103,15 +105,17 @@ func (p *planner) at(step int) time.Duration { return p.Trace.Steps[step].At }
 // carryGiven creates the initial objects that the actions change or name, and the custom resources beside them. The
 // other initial objects belong to the installation, which the cluster has.
 func (p *planner) carryGiven(actions []action) {
+	// The user's objects are the custom resources that the actions are about, and what the actions create.
+	own := slices.DeleteFunc(slices.Clone(p.ledger.Objects), func(o *state.Object) bool {
+		return !slices.ContainsFunc(actions, func(a action) bool { return o.Created() == a.step || o.IsSpec() && o.Ref == a.target })
+	})
 	for _, given := range p.Story.Given.Objects {
 		ref := engine.ParseKey(given.Kind, given.Key())
-		var isBeside, isNamed, isTarget bool
-		for _, a := range actions {
-			isBeside, isTarget = isBeside || a.target.Namespace == ref.Namespace, isTarget || a.target == ref
-			if o := p.ledger.Before(a.step + 1).Objects[a.target]; o != nil {
-				isNamed = isNamed || o.Last().Fields().Names(ref.Name)
-			}
-		}
+		isTarget := slices.ContainsFunc(actions, func(a action) bool { return a.target == ref })
+		isBeside := slices.ContainsFunc(own, func(o *state.Object) bool { return o.Ref.Namespace == ref.Namespace })
+		isNamed := slices.ContainsFunc(own, func(o *state.Object) bool {
+			return slices.ContainsFunc(o.Revisions, func(r *state.Revision) bool { return r.By == state.ByUser && r.Fields().Names(ref.Name) })
+		})
 		o, ok := p.locate(ref)
 		switch {
 		case ok && isBeside && ref.Namespace != "" && (isNamed || isTarget || state.IsCustom(given.Content)):
@@ -162,7 +166,8 @@ func (p *planner) add(a action, isLast bool) error {
 		}
 		delete(p.manifests, a.target)
 	}
-	if s.verb != create && before == nil && s.ref.Namespace == "" && o.kind != "Namespace" {
+	isOwn := s.ref.Namespace != "" && slices.ContainsFunc(p.steps, func(c step) bool { return c.verb == create && c.ref.Namespace == s.ref.Namespace })
+	if s.verb != create && before == nil && !isOwn && o.kind != "Namespace" {
 		return fmt.Errorf("the finding changes the %s, and an exported test changes only what is its own", o)
 	}
 	s.mayBeRejected = s.verb != remove && (a.MayBeRejected || state.IsCustom(p.manifests[a.target]) && p.rejectionFixes(s.verb, isLast))
