@@ -36,10 +36,7 @@ func Rehearse(r *sim.Result, run Runner) (*Plan, error) {
 		inPlace, _ := planOf(r, "", false) // it has succeeded before
 		var again error
 		if whole, again = inPlace.showsBug(r, given, run); again != nil {
-			if fakes := fakesOf(r.Story.Given); len(fakes) > 0 {
-				return nil, fmt.Errorf("the finding needs a fake: without the scenario's %s, %w", strings.Join(fakes, " and "), again)
-			}
-			return nil, fmt.Errorf("the finding needs the timing or the initial objects of its scenario: in a simulated run of the exported steps, %w", again)
+			return nil, inPlace.explain(again, r, run)
 		}
 		if rehearsed = inPlace; len(p.namespaces) != 1 { // one of them is likely to be the operator's
 			return nil, fmt.Errorf("the finding needs the namespaces %s, and an exported test works in its own, where %w", strings.Join(inPlace.namespaces, " and "), err)
@@ -51,6 +48,18 @@ func Rehearse(r *sim.Result, run Runner) (*Plan, error) {
 		p.noSpec = rehearsed.whyNotInEnvtest(r, whole, run)
 	}
 	return p, nil
+}
+
+// explain says what a rehearsal without fakes has lacked.
+func (p *Plan) explain(failure error, failing *sim.Result, run Runner) error {
+	if fakes := fakesOf(failing.Story.Given); len(fakes) > 0 {
+		_, err := p.showsBug(failing, failing.Story.Given, run)
+		if err == nil {
+			return fmt.Errorf("the finding needs a fake: without the scenario's %s, %w", strings.Join(fakes, " and "), failure)
+		}
+		failure = err
+	}
+	return fmt.Errorf("the finding needs the timing or the initial objects of its scenario: in a simulated run of the exported steps, %w", failure)
 }
 
 // whyNotInEnvtest rehearses the plan with only an API server. whole is its rehearsal in a whole cluster.
