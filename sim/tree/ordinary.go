@@ -41,7 +41,7 @@ func (s *Subject) BuildOrdinary(c story.Controller, setName string) (*Ordinary, 
 	if err != nil {
 		return nil, err
 	}
-	binary, _, err := b.cache.binary(key+"-ordinary", b.tree.packageDir(), " with the ordinary Go runtime", func(out string) error { return b.buildOrdinary(patches, out) })
+	binary, _, err := b.cache.binary(key+"-ordinary", b.tree.packageDir()+" with the ordinary Go runtime", "", func(out string) error { return b.buildOrdinary(patches, out) })
 	return &Ordinary{Binary: binary, Pod: *from.main, Dir: b.tree.packageDir()}, err
 }
 

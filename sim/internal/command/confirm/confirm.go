@@ -129,9 +129,25 @@ func build(p *plan.Plan) (map[string]*realtime.Program, error) {
 	return programs, nil
 }
 
+// longestOracleWait bounds the timers that the first attempt at an oracle's finding waits for. The reference runs skip
+// the same timers, and the simulation has shown that the difference outlasts them.
+const longestOracleWait = 15 * time.Second
+
 // paceOf returns how long a real run waits, or why that would take too long.
 func (o *Options) paceOf(simulated *world.Result) (realtime.Pace, error) {
-	timer := realtime.LongestTimer(simulated.Trace)
+	until, limit := simulated.Trace.End, simulated.Trace.End
+	if simulated.Red() {
+		until = 0 // what the operator does after the failure does not matter
+		for _, c := range simulated.Checks {
+			if !c.OK {
+				until = max(until, c.At)
+			}
+		}
+	}
+	if len(simulated.Violations) > 0 {
+		limit = longestOracleWait
+	}
+	timer := realtime.LongestTimer(simulated.Trace, until, limit)
 	pace := realtime.Pace{Quiet: o.Quiet + timer.Length.Round(time.Second)}
 	// A check of a loop or a deadline needs all of its time. The oracles compare only end states.
 	if len(simulated.Violations) > 0 || !simulated.Red() {
@@ -140,6 +156,9 @@ func (o *Options) paceOf(simulated *world.Result) (realtime.Pace, error) {
 	if needed := min(simulated.Trace.End, time.Duration(len(simulated.Story.Timeline)+1)*pace.Quiet); needed > o.Limit {
 		return pace, untriableError{fmt.Errorf("%s waits %v for a timer of its own, which cannot be shortened, so a real run needs at least %v; --for allows %v",
 			timer.Process, timer.Length.Round(time.Second), needed.Round(time.Second), o.Limit)}
+	}
+	if pace.Quiet > o.Quiet {
+		o.notifyf(topicSimulated, "%s acts after sleeping for %v, so each wait lasts at least %v", timer.Process, pace.Quiet-o.Quiet, pace.Quiet)
 	}
 	return pace, nil
 }

@@ -97,7 +97,11 @@ func symptoms(name string, r *world.Result) (all []string) {
 func faultsOf(r *world.Result) (lines []string) {
 	for _, f := range r.Story.Schedule {
 		if !slices.Contains(r.Unapplied, f.Point) {
-			lines = append(lines, "the proxy applied the fault at "+f.Point)
+			line := "the proxy applied the fault at " + f.Point
+			if f.Delay > 0 {
+				line += fmt.Sprintf(", with a delay of %v", f.Delay)
+			}
+			lines = append(lines, line)
 		}
 	}
 	return lines

@@ -32,7 +32,7 @@ const retargets = 2
 // replay tries to make the failure of the simulated run happen. It gives up only after a run with all its waits,
 // because some failures are about time: an error that keeps being logged, for example.
 func (r *replayer) replay() (*Outcome, error) {
-	original := r.simulated.Story.Schedule
+	original := stretched(r.simulated.Story.Schedule)
 	schedule, tried := original, map[string]bool{}
 	for attempt := 0; ; attempt++ {
 		actual, err := r.run(schedule)
@@ -64,6 +64,21 @@ func (r *replayer) replay() (*Outcome, error) {
 		schedule, r.unhurried = original, true
 		r.notifyf(topicReal, "again, without shortened waits, which takes up to %v", length)
 	}
+}
+
+// shortestDelay is the least delay of a request or a watch event in a real run. A delay of 5 ms lets several simulated
+// requests overtake an event, but hardly one real request.
+const shortestDelay = time.Second
+
+// stretched returns a schedule whose delays suit a real server.
+func stretched(schedule []story.Fault) []story.Fault {
+	schedule = slices.Clone(schedule)
+	for i := range schedule {
+		if f := &schedule[i]; f.Delay > 0 && f.Process() != engine.User {
+			f.Delay = max(f.Delay, shortestDelay)
+		}
+	}
+	return schedule
 }
 
 // realRepeats replaces Limits.PerKey. A real round trip takes so long that no loop reaches the simulation's limit.

@@ -128,7 +128,8 @@ func contentOf(ev *clientv3.Event) map[string]any {
 		value = ev.PrevKv.Value
 	}
 	content := map[string]any{}
-	if utiljson.Unmarshal(value, &content) != nil {
+	// The server renews its own address every ten seconds, in values that look like Endpoints without a name.
+	if utiljson.Unmarshal(value, &content) != nil || standin.String(content, "metadata", "name") == "" {
 		return nil
 	}
 	if content["kind"] == standin.KindClaim && standin.String(content, "status", "phase") == "" {

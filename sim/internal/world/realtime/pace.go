@@ -63,8 +63,9 @@ type Timer struct {
 }
 
 // LongestTimer returns the longest time for which a process of a simulated run did nothing, and then made progress on
-// its own. A real run must stay quiet for longer before it counts as converged.
-func LongestTimer(t *engine.Trace) (longest Timer) {
+// its own. A real run must stay quiet for longer before it counts as converged. Timers that fire after until are left
+// out, and so are those longer than limit.
+func LongestTimer(t *engine.Trace, until, limit time.Duration) (longest Timer) {
 	var p progress
 	last, slept := map[string]time.Duration{}, map[string]time.Duration{}
 	var latest time.Duration // of any progress
@@ -87,7 +88,7 @@ func LongestTimer(t *engine.Trace) (longest Timer) {
 		}
 		if made {
 			latest = s.At
-			if slept[process] > longest.Length && isRequest(s) {
+			if slept[process] > longest.Length && slept[process] <= limit && s.At <= until && isRequest(s) {
 				longest = Timer{process, slept[process]}
 			}
 		}

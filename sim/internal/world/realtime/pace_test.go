@@ -33,6 +33,8 @@ func TestLongestTimer(t *testing.T) {
 		"a reaction to an event":      {[]engine.Step{step(90*s, "op", engine.VerbDeliver, "Site"), step(90*s+ms, "op", "update", "Site")}, 0},
 		"a poll that changes nothing": {[]engine.Step{step(30*s, "op", "get", "Pod"), step(60*s, "op", "get", "Pod")}, 0},
 		"a poll that ends in a write": {[]engine.Step{step(30*s, "op", "get", "Pod"), step(60*s, "op", "get", "Pod"), step(60*s+ms, "op", "update", "Site")}, 60 * s},
+		"a timer above the limit":     {[]engine.Step{step(100*s, "op", "update", "Site")}, 0},
+		"a timer that fires late":     {[]engine.Step{step(100*s, "op", engine.VerbDeliver, "Site"), step(130*s, "op", "update", "Site")}, 0},
 		"the timer of a fake":         {[]engine.Step{step(40*s, "kubelet", "update", "Pod")}, 0},
 		"a poll just after a fake's write": {
 			[]engine.Step{step(9*s, "kubelet", "update", "Pod"), step(10*s, "op", "update", "Site")}, 10 * s,
@@ -42,7 +44,7 @@ func TestLongestTimer(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := LongestTimer(&engine.Trace{Steps: append(start[:3:3], c.then...)})
+			got := LongestTimer(&engine.Trace{Steps: append(start[:3:3], c.then...)}, 2*time.Minute, 90*s)
 			if got.Length.Round(s) != c.want {
 				t.Errorf("want %v, found %+v", c.want, got)
 			}
