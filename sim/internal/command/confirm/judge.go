@@ -61,6 +61,10 @@ func judge(simulated, actual *world.Result) *Outcome {
 		o.Verdict, o.Evidence = Untried, append(o.Evidence, others...)
 		return o
 	}
+	if !simulated.Red() && len(others) > 0 { // a fix that holds only in the simulation is no fix
+		o.Verdict, o.Evidence = Confirmed, append(others, "the simulated run passes, so the simulation or a short --settle is at fault")
+		return o
+	}
 	o.Evidence = passing
 	for _, name := range simulated.Failed() {
 		if !slices.ContainsFunc(actual.Checks, func(c check.Result) bool { return c.Name == name }) { // a built-in check has a result only if it fails

@@ -42,16 +42,17 @@ func TestJudge(t *testing.T) {
 		want              Verdict
 		evidence          string
 	}{
-		"the same difference":    {recorded("spec.ports"), recorded("spec.ports"), Confirmed, "repairs fails: about spec.ports"},
-		"another difference":     {recorded("spec.ports"), recorded("spec.type"), NotConfirmed, "repairs fails, but not as in the simulation"},
-		"no difference":          {recorded("spec.ports"), recorded(""), NotConfirmed, "repairs passes"},
-		"a fixed operator":       {recorded(""), recorded(""), NotConfirmed, "the simulated run passes too"},
-		"a panic in both":        {recorded("", failing(check.NoPanic)), recorded("", failing(check.NoPanic)), Confirmed, "why no-panic"},
-		"a simulated panic":      {recorded("", failing(check.NoPanic)), recorded(""), NotConfirmed, "no-panic passes"},
-		"an operator that exits": {recorded("spec.ports"), recorded("", failing(check.NoExit)), Untried, "why no-exit"},
-		"a fake that answered":   {recorded("spec.ports", answered), recorded(""), Untried, "fakes, which a real run lacks: db"},
-		"a fake without effect":  {recorded("spec.ports", answered), recorded("spec.ports"), Confirmed, "repairs fails"},
-		"a call without answer":  {recorded("spec.ports", refused), recorded(""), NotConfirmed, "repairs passes"},
+		"the same difference":       {recorded("spec.ports"), recorded("spec.ports"), Confirmed, "repairs fails: about spec.ports"},
+		"another difference":        {recorded("spec.ports"), recorded("spec.type"), NotConfirmed, "repairs fails, but not as in the simulation"},
+		"no difference":             {recorded("spec.ports"), recorded(""), NotConfirmed, "repairs passes"},
+		"a fixed operator":          {recorded(""), recorded(""), NotConfirmed, "the simulated run passes too"},
+		"a fix that fails for real": {recorded(""), recorded("spec.ports"), Confirmed, "the simulated run passes, so"},
+		"a panic in both":           {recorded("", failing(check.NoPanic)), recorded("", failing(check.NoPanic)), Confirmed, "why no-panic"},
+		"a simulated panic":         {recorded("", failing(check.NoPanic)), recorded(""), NotConfirmed, "no-panic passes"},
+		"an operator that exits":    {recorded("spec.ports"), recorded("", failing(check.NoExit)), Untried, "why no-exit"},
+		"a fake that answered":      {recorded("spec.ports", answered), recorded(""), Untried, "fakes, which a real run lacks: db"},
+		"a fake without effect":     {recorded("spec.ports", answered), recorded("spec.ports"), Confirmed, "repairs fails"},
+		"a call without answer":     {recorded("spec.ports", refused), recorded(""), NotConfirmed, "repairs passes"},
 		"an unapplied fault": {
 			recorded("spec.ports"), recorded("", func(r *world.Result) { r.Unapplied = []string{"op: get Pod #2"} }), Untried, "never came to the fault at op: get Pod #2",
 		},
