@@ -25,7 +25,7 @@ type Violation struct {
 	// judged run has them too.
 	Fresh *engine.Trace
 	// Expected holds the objects of the differences as they are in the expected state, if that has them.
-	Expected map[engine.Ref]map[string]any
+	Expected map[engine.Ref]map[string]any `json:"-"` // JSON has no such keys
 }
 
 // An Event is a timeline event that was carried out.
