@@ -93,7 +93,7 @@ func FindContext(ctx context.Context, dir string, options Options) (*Operator, e
 	own, crds := repo.separateForeignCRDs(crds, installed)
 	accepted, rejected, incomplete := dropRejected(o.Installed, crds)
 	o.CRDs, o.Installed = crds, accepted
-	o.addProfileCluster()
+	addProfileCluster(o)
 	o.Missing = slices.Concat(o.Missing, missingCRDs, rejected)
 	o.incomplete = append(o.incomplete, incomplete...)
 	o.settings, o.classes = repo.settings(options.Settings), repo.storageClasses()
@@ -112,7 +112,7 @@ func FindContext(ctx context.Context, dir string, options Options) (*Operator, e
 func completePods(o *Operator, args []string) {
 	o.Pod.Env = withPodEnv(o.Pod.Env, o.Pod.Namespace)
 	own := completePod(o.repo, &o.Pod, o.Programs[0].Dir)
-	o.applyProfile(own)
+	applyProfile(o, own)
 	o.Pod.Args, o.Missing = withUserArgs(o.Pod.Args, args), append(o.Missing, own.missing()...)
 	o.ElectionTurnedOff = o.ElectionTurnedOff || own.elects
 	if elects, set := electionFlag(args); set && !elects {

@@ -20,7 +20,7 @@ func (opts *Options) adoptProfile(dir string) *profile.Profile {
 }
 
 // applyProfile completes the operator's command line, and settles what a start script has left unknown.
-func (o *Operator) applyProfile(l *launch) {
+func applyProfile(o *Operator, l *launch) {
 	p := o.Profile
 	if p == nil {
 		return
@@ -41,7 +41,7 @@ func (o *Operator) applyProfile(l *launch) {
 }
 
 // addProfileCluster adds the CRDs and objects that the profile's platform provides.
-func (o *Operator) addProfileCluster() {
+func addProfileCluster(o *Operator) {
 	if o.Profile == nil {
 		return
 	}
