@@ -1,17 +1,13 @@
 package realtime
 
 import (
-	"context"
-	"encoding/json"
 	"errors"
 	"io/fs"
 	"maps"
-	"net/http"
 	"os"
 	"path"
 	"path/filepath"
 	"strings"
-	"time"
 
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
@@ -73,39 +69,4 @@ func copyInto(root *os.Root, name, source string) error {
 		}
 		return writeFile(root, name+strings.TrimPrefix(file, source), content, info.Mode().Perm()|0o600)
 	})
-}
-
-// syncSecrets keeps the files of mounted Secrets up to date, as a kubelet does.
-func (p *process) syncSecrets(root *os.Root, pod *lockstep.Pod) (stop func()) {
-	ctx, cancel := context.WithCancel(p.ctx)
-	versions := map[string]string{}
-	sync := func() {
-		for name, dir := range pod.Secrets {
-			resp, err := p.run.plane.Do(ctx, http.MethodGet, path.Join("/api/v1/namespaces", orDefault(pod.Namespace), "secrets", name), nil, nil)
-			if err != nil {
-				return
-			}
-			var secret struct {
-				Metadata struct{ ResourceVersion string }
-				Data     map[string][]byte
-			}
-			if json.NewDecoder(resp.Body).Decode(&secret) == nil && secret.Metadata.ResourceVersion != versions[name] {
-				versions[name] = secret.Metadata.ResourceVersion
-				for file, content := range secret.Data {
-					_ = writeFile(root, path.Join(dir, file), content, 0o644) // on failure the program finds the file missing
-				}
-			}
-			resp.Body.Close()
-		}
-	}
-	sync()
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		for len(pod.Secrets) > 0 && ctx.Err() == nil {
-			time.Sleep(250 * time.Millisecond)
-			sync()
-		}
-	}()
-	return func() { cancel(); <-done }
 }
