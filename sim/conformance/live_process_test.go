@@ -106,7 +106,7 @@ func (t liveTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 		return nil, err
 	}
 	out.Host, out.Body = "", io.NopCloser(bytes.NewReader(body))
-	resp, err := t.p.host.api.Plane.Transport.RoundTrip(out)
+	resp, err := t.p.host.api.plane.transport.RoundTrip(out)
 	if err != nil {
 		cancel()
 		return nil, err

@@ -28,13 +28,14 @@ const jsonType = "application/json"
 type liveAPI struct {
 	*realserver.API
 	ctx   context.Context //nolint:containedctx // it lives as long as the run
+	plane *controlPlane
 	start time.Time
 	loads uint64
 }
 
 func newLiveAPI(ctx context.Context, p *controlPlane, host *liveHost, clock engine.Clock, start time.Time) *liveAPI {
-	return &liveAPI{ctx: ctx, start: start, API: realserver.New(ctx, realserver.Config{
-		Plane: &realserver.Plane{URL: p.config.Host, Transport: p.transport, Etcd: p.etcd}, Host: host, Clock: clock, Kinds: p.kinds,
+	return &liveAPI{ctx: ctx, plane: p, start: start, API: realserver.New(ctx, realserver.Config{
+		Plane: &realserver.Plane{URL: p.config.Host, Transport: p.client.Transport, Etcd: p.etcd}, Host: host, Clock: clock, Kinds: p.kinds,
 		Memory: apiserver.New(apiserver.Options{Clock: clock, Seed: 1, Resources: packs.Simulator().Resources()}),
 	})}
 }
