@@ -24,8 +24,9 @@ type Violation struct {
 	// Fresh is the reference run that the differences are measured against, with call stacks. It is set only if the
 	// judged run has them too.
 	Fresh *engine.Trace
-	// Expected holds the objects of the differences as they are in the expected state, if that has them.
-	Expected map[engine.Ref]map[string]any `json:"-"` // JSON has no such keys
+	// Expected holds the objects of the differences as they are in the expected state, if that has them. The keys are
+	// from engine.Ref.String, because JSON and the journals of shards take only text as keys.
+	Expected map[string]map[string]any
 }
 
 // An Event is a timeline event that was carried out.
@@ -156,11 +157,11 @@ func Evaluate(c *Case) (v Verdict) {
 	return v
 }
 
-func expectedObjects(diffs []state.Diff) map[engine.Ref]map[string]any {
-	all := map[engine.Ref]map[string]any{}
+func expectedObjects(diffs []state.Diff) map[string]map[string]any {
+	all := map[string]map[string]any{}
 	for _, d := range diffs {
 		if d.ExpectedObject != nil {
-			all[d.Object] = d.ExpectedObject.Content()
+			all[d.Object.String()] = d.ExpectedObject.Content()
 		}
 	}
 	return all

@@ -64,12 +64,11 @@ type Result struct {
 	Violations  []oracle.Violation
 	NotCompared []oracle.Exemption
 
-	run oracle.Run // the run as the oracles see it, until they are evaluated; then only its events
-}
+	// Events are the timeline events that the run has carried out, in order.
+	Events []oracle.Event
 
-// EventsOf returns the timeline events that a run has carried out, in order. It is no method, because package sim
-// exports the type.
-func EventsOf(r *Result) []oracle.Event { return r.run.Events }
+	run oracle.Run // the run as the oracles see it, until they are evaluated; a result that has it cannot be recorded
+}
 
 // Failed returns the sorted names of the checks that failed.
 func (r *Result) Failed() []string {

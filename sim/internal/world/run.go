@@ -102,7 +102,7 @@ func Run(t *testing.T, story *Story, variant string, o Options) *Result {
 	if len(oracles) > 0 && len(r.Trace.Steps) > 0 {
 		r.consult(t, oracles, o)
 	}
-	r.run = oracle.Run{Events: r.run.Events}
+	r.Events, r.run = r.run.Events, oracle.Run{}
 	if r.Status == Aborted {
 		r.Checks, r.Violations = nil, nil
 	}

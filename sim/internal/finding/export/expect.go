@@ -50,7 +50,7 @@ func (r recording) expectationOf(v *oracle.Violation) (expectation, error) {
 	}
 	end := r.ledger.End()
 	for _, d := range v.Differences {
-		right := v.Expected[d.Object]
+		right := v.Expected[d.Object.String()]
 		if v.Oracle == oracle.RestartChangesNothing {
 			d, right = reversed(d), state.NewLedger(v.Probe.Trace, r.ledger.Processes).Before(v.Probe.Second).Content(d.Object)
 		}

@@ -15,7 +15,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 )
@@ -131,7 +130,7 @@ const commandTime = 100 * time.Millisecond
 func (p *Plan) rehearse(failing *sim.Result, given story.Given, run Runner) (recording, error) {
 	s := *failing.Story.Scenario
 	s.Given, s.Timeline, s.Expect, s.Verdicts, s.Grace = given, nil, nil, story.Verdicts{}, 0
-	now := failing.Trace.Steps[world.EventsOf(failing)[0].Step].At
+	now := failing.Trace.Steps[failing.Events[0].Step].At
 	add := func(do event.Action) {
 		s.Timeline, now = append(s.Timeline, story.Event{At: new(now), Do: do}), now+commandTime
 	}
@@ -166,7 +165,7 @@ func (p *Plan) rehearse(failing *sim.Result, given story.Given, run Runner) (rec
 	if r.Status != sim.Judged {
 		return r, fmt.Errorf("the run is %s", r.Status)
 	}
-	for i, e := range append(slices.Clone(world.EventsOf(r.Result)), oracle.Event{Index: len(s.Timeline), Step: len(r.Trace.Steps)}) {
+	for i, e := range append(slices.Clone(r.Result.Events), oracle.Event{Index: len(s.Timeline), Step: len(r.Trace.Steps)}) {
 		for _, wait := range waits[e.Index] {
 			if found := wait.in(r.ledger.Before(e.Step).Content(wait.ref)); !wait.accepts(found) {
 				return r, fmt.Errorf("%s of %s stays %q", wait.path, wait.object, found)

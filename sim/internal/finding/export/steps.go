@@ -16,7 +16,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 )
@@ -71,7 +70,7 @@ func (p *planner) plan(move bool) (_ *Plan, err error) {
 
 // actions returns the events that changed the cluster.
 func (p *planner) actions() (all []action, _ error) {
-	for _, e := range world.EventsOf(p.Result) {
+	for _, e := range p.Result.Events {
 		a := action{Event: &p.Story.Timeline[e.Index], step: e.Step}
 		point := a.Point()
 		a.target = engine.ParseKey(point.Kind, point.Object)
