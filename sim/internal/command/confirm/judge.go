@@ -62,7 +62,7 @@ func judge(simulated, actual *world.Result) *Outcome {
 		return o
 	}
 	if !simulated.Red() && len(others) > 0 { // a fix that holds only in the simulation is no fix
-		o.Verdict, o.Evidence = Confirmed, append(others, "the simulated run passes, so the simulation or a short --settle is at fault")
+		o.Verdict, o.Evidence = Confirmed, slices.Concat(others, []string{"the simulated run passes, so the simulation or a short --settle is at fault"})
 		return o
 	}
 	o.Evidence = passing

@@ -165,7 +165,7 @@ func (p *Plan) rehearse(failing *sim.Result, given story.Given, run Runner) (rec
 	if r.Status != sim.Judged {
 		return r, fmt.Errorf("the run is %s", r.Status)
 	}
-	for i, e := range append(slices.Clone(r.Result.Events), oracle.Event{Index: len(s.Timeline), Step: len(r.Trace.Steps)}) {
+	for i, e := range append(slices.Clone(r.Events), oracle.Event{Index: len(s.Timeline), Step: len(r.Trace.Steps)}) {
 		for _, wait := range waits[e.Index] {
 			if found := wait.in(r.ledger.Before(e.Step).Content(wait.ref)); !wait.accepts(found) {
 				return r, fmt.Errorf("%s of %s stays %q", wait.path, wait.object, found)

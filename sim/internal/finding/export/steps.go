@@ -70,7 +70,7 @@ func (p *planner) plan(move bool) (_ *Plan, err error) {
 
 // actions returns the events that changed the cluster.
 func (p *planner) actions() (all []action, _ error) {
-	for _, e := range p.Result.Events {
+	for _, e := range p.Events {
 		a := action{Event: &p.Story.Timeline[e.Index], step: e.Step}
 		point := a.Point()
 		a.target = engine.ParseKey(point.Kind, point.Object)
