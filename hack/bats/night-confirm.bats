@@ -83,9 +83,12 @@ confirm_found() {
   [[ $(wc -w <<<"$children") -ge 3 ]] || fail "expected etcd, kube-apiserver and the operator, found: $children"
   kill -INT "$pid"
   wait "$pid" || true
-  sleep 1
+  local deadline=$((SECONDS + 30))
   for child in $children; do
-    [[ $(ps -o stat= -p "$child") != [RSD]* ]] || fail "process $child is left"
+    while [[ $(ps -o stat= -p "$child") == [RSD]* ]]; do
+      ((SECONDS < deadline)) || fail "process $child is left"
+      sleep 0.1
+    done
   done
   assert_equal "$(ls -A "$BATS_TEST_TMPDIR/tmp")" ''
 }

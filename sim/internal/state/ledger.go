@@ -124,7 +124,7 @@ func NewLedger(t *engine.Trace, processes []string) *Ledger {
 
 func readLedger(t *engine.Trace, processes []string, scope Scope) *Ledger {
 	l := &Ledger{Trace: t, Processes: processes, scope: scope}
-	l.FirstUser = max(0, slices.IndexFunc(t.Steps, func(s engine.Step) bool { return isEvent(&s) }))
+	l.FirstUser = max(0, slices.IndexFunc(t.Steps, func(s engine.Step) bool { return IsUserAction(&s) }))
 	alive := map[engine.Ref]*Object{}
 	for _, c := range t.Given {
 		l.add(alive, c, ByUser, BeforeStart)
@@ -137,8 +137,8 @@ func readLedger(t *engine.Trace, processes []string, scope Scope) *Ledger {
 	return l
 }
 
-// isEvent reports whether a step is an action of the user, as opposed to one that a fault makes.
-func isEvent(s *engine.Step) bool {
+// IsUserAction reports whether a step is an action of the user, as opposed to one that a fault makes.
+func IsUserAction(s *engine.Step) bool {
 	return s.Point.Process == engine.User && s.Point.Verb != engine.VerbTouch && s.Point.Verb != engine.VerbSteal
 }
 

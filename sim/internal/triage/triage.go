@@ -49,6 +49,12 @@ type Withholder interface {
 	Withholds(f *search.Finding, scenario []byte) bool
 }
 
+// WithholdAll is the Withholder of a command that reports no findings. A shard leaves them to the merge, for example.
+type WithholdAll struct{}
+
+// Withholds returns true.
+func (WithholdAll) Withholds(*search.Finding, []byte) bool { return true }
+
 // record adds a failure to the findings. If the finding is new, record saves and announces it.
 func (t *Triage) record(about *search.Report, f *search.Finding, draft workspace.Draft) error {
 	g, isNew := t.Findings.add(about, f, member{f.ID, about.Scenario})

@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -129,7 +130,7 @@ func obstacles(simulated, actual *world.Result) (all []string) {
 	accepted := map[engine.Point]bool{}
 	for i := range simulated.Trace.Steps {
 		s := &simulated.Trace.Steps[i]
-		accepted[s.Point] = startsPhase(s) && s.Class() == engine.ClassOK
+		accepted[s.Point] = state.IsUserAction(s) && s.Class() == engine.ClassOK
 	}
 	for i := range actual.Trace.Steps {
 		if s := &actual.Trace.Steps[i]; accepted[s.Point] && s.Class() != engine.ClassOK {

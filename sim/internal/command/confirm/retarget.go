@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -37,7 +38,7 @@ func counterparts(point string, simulated, actual *engine.Trace) []string {
 	}
 	name, phase := simulated.Steps[at].Point.Name(), 0
 	for i := range simulated.Steps[:at] {
-		if startsPhase(&simulated.Steps[i]) {
+		if state.IsUserAction(&simulated.Steps[i]) {
 			phase++
 		}
 	}
@@ -50,10 +51,6 @@ func counterparts(point string, simulated, actual *engine.Trace) []string {
 	return []string{theirs[fromEnd], theirs[min(index, last)], theirs[max(0, fromEnd-1)]}
 }
 
-func startsPhase(s *engine.Step) bool {
-	return s.Point.Process == engine.User && s.Point.Verb != engine.VerbTouch && s.Point.Verb != engine.VerbSteal
-}
-
 // occurrences returns the points with a name that follow the given number of steps of the timeline.
 func occurrences(t *engine.Trace, name string, phase int) (points []string) {
 	for i := range t.Steps {
@@ -61,7 +58,7 @@ func occurrences(t *engine.Trace, name string, phase int) (points []string) {
 		if phase == 0 && s.Point.Name() == name {
 			points = append(points, s.Point.String())
 		}
-		if startsPhase(s) {
+		if state.IsUserAction(s) {
 			phase--
 		}
 	}

@@ -11,9 +11,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/world"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // A Sample is the result of creating one sample in the simulation and on real servers.
@@ -30,7 +30,7 @@ type Sample struct {
 
 // Samples creates each sample as try does, then again on real servers, and passes the comparison to report.
 func Samples(ctx context.Context, o *Options, discovery *pipeline.Options, report func(*Sample)) error {
-	p, err := pipeline.OpenBest(ctx, discovery, pipeline.Role{Withholder: noFindings{}})
+	p, err := pipeline.OpenBest(ctx, discovery, pipeline.Role{Withholder: triage.WithholdAll{}})
 	if err != nil {
 		return err
 	}
@@ -67,11 +67,6 @@ func Samples(ctx context.Context, o *Options, discovery *pipeline.Options, repor
 	}
 	return ctx.Err()
 }
-
-// noFindings leaves the findings to try.
-type noFindings struct{}
-
-func (noFindings) Withholds(*search.Finding, []byte) bool { return true }
 
 func (o *Options) compare(ctx context.Context, runner *campaign.Runner, loaded *campaign.Loaded, result *Sample) error {
 	simulated, reseeded := runner.Run(campaign.Case{Scenario: loaded, Seed: 1}), runner.Run(campaign.Case{Scenario: loaded, Seed: 2})
@@ -133,7 +128,7 @@ func troubles(r *world.Result, processes []string) (all []string) {
 	for i := range r.Trace.Steps {
 		s := &r.Trace.Steps[i]
 		switch status := s.Status(); {
-		case startsPhase(s) && s.Class() != engine.ClassOK:
+		case state.IsUserAction(s) && s.Class() != engine.ClassOK:
 			all = append(all, "the step "+s.Point.Action()+" is rejected")
 		case status < http.StatusBadRequest || s.Point.Verb == engine.VerbCall || !slices.Contains(processes, s.Point.Process):
 		case status != http.StatusNotFound && status != http.StatusConflict && status != http.StatusTooManyRequests:

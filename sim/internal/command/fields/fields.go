@@ -7,13 +7,13 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/strategy"
+	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/fieldmap"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // Run creates the samples as try does, and traces their fields until all are done, the time is up or ctx ends.
 func Run(ctx context.Context, o *pipeline.Options) (*fieldmap.Map, error) {
-	p, err := pipeline.OpenBest(ctx, o, pipeline.Role{Withholder: noFindings{}})
+	p, err := pipeline.OpenBest(ctx, o, pipeline.Role{Withholder: triage.WithholdAll{}})
 	if err != nil {
 		return nil, err
 	}
@@ -30,8 +30,3 @@ func Run(ctx context.Context, o *pipeline.Options) (*fieldmap.Map, error) {
 	}
 	return tracing.Map(), nil
 }
-
-// noFindings leaves the findings to try.
-type noFindings struct{}
-
-func (noFindings) Withholds(*search.Finding, []byte) bool { return true }

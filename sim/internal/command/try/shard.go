@@ -15,9 +15,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/store/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // RunShard runs the index-th of count parts of a search, and records the results in a journal in Search.Out. It
@@ -29,7 +29,7 @@ func RunShard(ctx context.Context, o *pipeline.Options, index, count int) (finis
 	own, settings := *o, *o.Search
 	settings.Out, settings.Resume = "", false
 	own.Search, own.OnFinding = &settings, nil
-	p, err := pipeline.OpenBest(ctx, &own, pipeline.Role{Withholder: withholdAll{}})
+	p, err := pipeline.OpenBest(ctx, &own, pipeline.Role{Withholder: triage.WithholdAll{}})
 	if err != nil {
 		return false, err
 	}
@@ -58,11 +58,6 @@ func RunShard(ctx context.Context, o *pipeline.Options, index, count int) (finis
 	p.Log.Notifyf(notice.Next, "when all shards are, vmreplay merge %s reports the findings", report.Quote(o.Search.Out))
 	return true, nil
 }
-
-// withholdAll leaves all findings to the merge.
-type withholdAll struct{}
-
-func (withholdAll) Withholds(*search.Finding, []byte) bool { return true }
 
 // A recorder writes the results of a shard to its journal. It calls stop if the journal cannot be written.
 type recorder struct {
