@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -76,6 +77,18 @@ func TestScheduleMustApply(t *testing.T) {
 	s := loadScenario(t, "ovn/already-scheduled.yaml")
 	r := sim.Run(t, s, "none", sim.Options{Schedule: []engine.Fault{{Point: "kube-ovn-controller: get Pod default/ghost #1", Effect: fault.Reset(true)}}})
 	wantLines(t, checkResult(t, r, check.ScheduleApplies).Message, "these faults of the schedule had no effect:", "get Pod default/ghost #1")
+}
+
+func TestAnOptionalFaultNeedNotApply(t *testing.T) {
+	loaded := loadScenario(t, "ovn/already-scheduled.yaml")
+	s, scenario := *loaded, *loaded.Scenario
+	s.Scenario = &scenario
+	scenario.Schedule = []story.Fault{{Fault: engine.Fault{Point: "kube-ovn-controller: get Pod default/ghost #1", Effect: fault.Reset(true)}, Optional: true}}
+	for range 2 {
+		if r := sim.Run(t, &s, "none", sim.Options{}); r.Red() || len(r.Unapplied) != 1 {
+			t.Errorf("expected a run that passes with one unapplied fault, found %q and %s", r.Unapplied, summary(r))
+		}
+	}
 }
 
 // TestCrashByPoint checks that a crash restarts a controller or fake component with an empty cache.

@@ -14,13 +14,15 @@ type Fault struct {
 	// Variants restricts the fault to these variants; empty means all. It is needed for a decision
 	// point that only some variants reach.
 	Variants []string
+	// Optional lets the run pass if the fault has no effect.
+	Optional bool
 	Pos      Pos
 }
 
 func (d *document) schedule(to *[]Fault) syntax.Field {
 	f := syntax.List(d.Reader, "schedule", "the faults to inject, each at one decision point", to, d.fault)
 	f = f.Explained(
-		`Every request, watch event and step of a fake is a named decision point. vmreplay show --points prints the names; "#2" means the second occurrence. A fault that never takes effect fails the run, and the report says why.`,
+		`Every request, watch event and step of a fake is a named decision point. vmreplay show --points prints the names; "#2" means the second occurrence. A fault that never takes effect fails the run unless it is optional, and the report says why.`,
 		`schedule:
   - point: "web-controller: deliver Pod default/web ADDED #1"
     delay: 1s
@@ -39,6 +41,7 @@ seed: 7`)
 func (d *document) fault(f *Fault) syntax.Mapping {
 	m := fault.Entry(d.Reader, &f.Fault)
 	m.At = &f.Pos
-	m.Fields = append(m.Fields, d.OnlyFor("restricts the fault to these variants", &f.Variants))
+	m.Fields = append(m.Fields, d.OnlyFor("restricts the fault to these variants", &f.Variants),
+		d.Bool("optional", "the run does not fail if the fault has no effect, as when only a patched controller makes the request", &f.Optional))
 	return m
 }

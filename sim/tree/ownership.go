@@ -22,14 +22,16 @@ type Owner struct {
 	Name, Path string
 	// Owns lists the scenarios that pass with all patches and fail with all but this one.
 	Owns []string
-	// Helps lists the other scenarios whose verdict changes when only this patch is applied.
+	// Helps lists the other scenarios that fail without patches and pass with only this one.
 	Helps []string
+	// Breaks lists the scenarios that pass without this patch and fail with it, in either of these comparisons.
+	Breaks []string
 	// Judged is true if some pair of patch sets that ran differs by exactly this patch.
 	Judged bool
 }
 
 // Inert reports whether the patch makes no difference to any scenario's verdict.
-func (o Owner) Inert() bool { return o.Judged && len(o.Owns) == 0 && len(o.Helps) == 0 }
+func (o Owner) Inert() bool { return o.Judged && len(o.Owns)+len(o.Helps)+len(o.Breaks) == 0 }
 
 // A Finding is a reason why `vmreplay gate` rejects a patch series.
 type Finding struct {
@@ -69,7 +71,7 @@ func (s *Subject) Judge(results []report.Result, controls, inert []string) (*Own
 		case owner.Inert() && !allowed:
 			o.addInert(p, "%s changes no verdict: every scenario has the same result with and without it. Add a scenario that it fixes, or allow it with --allow-inert %s", p.Path, p.Name)
 		case !owner.Inert() && owner.Judged && allowed:
-			o.addInert(p, "%s is listed under --allow-inert, but changes the verdict of %s", p.Path, strings.Join(append(owner.Owns, owner.Helps...), ", "))
+			o.addInert(p, "%s is listed under --allow-inert, but changes the verdict of %s", p.Path, strings.Join(slices.Concat(owner.Owns, owner.Helps, owner.Breaks), ", "))
 		}
 	}
 	return o, nil
@@ -115,13 +117,17 @@ func failures(r report.Result) string {
 // owner compares the runs with and without one patch.
 func (s *Subject) owner(i int, results []report.Result) Owner {
 	o := Owner{Name: s.Patches[i].Name, Path: s.Patches[i].Path}
-	compare := func(from, to string, list *[]string, known []string) {
+	compare := func(from, to string, fixes *[]string, known []string) {
 		before, after := s.verdicts(from, results), s.verdicts(to, results)
 		for _, r := range results {
 			b, okB := before[r.Scenario]
 			a, okA := after[r.Scenario]
 			o.Judged = o.Judged || okB && okA
-			if okB && okA && a != b && !slices.Contains(*list, r.Scenario) && !slices.Contains(known, r.Scenario) {
+			list := fixes
+			if b {
+				list = &o.Breaks
+			}
+			if okB && okA && a != b && !slices.Contains(*list, r.Scenario) && (b || !slices.Contains(known, r.Scenario)) {
 				*list = append(*list, r.Scenario)
 			}
 		}

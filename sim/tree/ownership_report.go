@@ -20,10 +20,17 @@ func (p Owner) summary() string {
 		return "not tested: no two patch sets differ by only this patch"
 	case p.Inert():
 		return "nothing: inert"
-	case len(p.Owns) == 0:
-		return "alone: " + strings.Join(p.Helps, ", ")
 	}
-	return strings.Join(p.Owns, ", ")
+	var parts []string
+	if len(p.Owns) > 0 {
+		parts = append(parts, strings.Join(p.Owns, ", "))
+	} else if len(p.Helps) > 0 {
+		parts = append(parts, "alone: "+strings.Join(p.Helps, ", "))
+	}
+	if len(p.Breaks) > 0 {
+		parts = append(parts, "breaks: "+strings.Join(p.Breaks, ", "))
+	}
+	return strings.Join(parts, "; ")
 }
 
 // Table writes the verdict matrix, the scenarios that each patch fixes, and the findings.
@@ -67,11 +74,12 @@ func (o *Ownership) JSON(w io.Writer) error {
 		Hash       string `json:"hash"`
 	}
 	type owner struct {
-		Patch string   `json:"patch"`
-		Path  string   `json:"path"`
-		Owns  []string `json:"owns"`
-		Helps []string `json:"helps,omitempty"`
-		Inert bool     `json:"inert"`
+		Patch  string   `json:"patch"`
+		Path   string   `json:"path"`
+		Owns   []string `json:"owns"`
+		Helps  []string `json:"helps,omitempty"`
+		Breaks []string `json:"breaks,omitempty"`
+		Inert  bool     `json:"inert"`
 	}
 	type finding struct {
 		Check string `json:"check"`
@@ -88,7 +96,7 @@ func (o *Ownership) JSON(w io.Writer) error {
 		out.Runs = append(out.Runs, run{r.Scenario, r.Variant, r.Green(), r.Unexpected, r.Status, fmt.Sprintf("%016x", r.Hash)})
 	}
 	for _, p := range o.Patches {
-		out.Patches = append(out.Patches, owner{p.Name, p.Path, append([]string{}, p.Owns...), p.Helps, p.Inert()})
+		out.Patches = append(out.Patches, owner{p.Name, p.Path, append([]string{}, p.Owns...), p.Helps, p.Breaks, p.Inert()})
 	}
 	for _, f := range o.Findings {
 		out.Findings = append(out.Findings, finding{f.Check, f.Text})

@@ -224,3 +224,14 @@ func TestWriters(t *testing.T) {
 		t.Errorf("error %v, JSON %s", err, text.String())
 	}
 }
+
+func TestAPatchDoesNotOwnWhatItBreaks(t *testing.T) {
+	s, rs := results(t, map[string][]string{"case-a": owned["case-a"], "calm": {"only-a", "without-b", "without-c", "all"}})
+	o, err := s.Judge(rs, nil, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := o.Patches[0].summary(), "case-a; breaks: calm"; got != want {
+		t.Errorf("want %q, found %q", want, got)
+	}
+}

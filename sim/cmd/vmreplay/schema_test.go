@@ -51,7 +51,7 @@ func TestFullResultsMatchTheirSchema(t *testing.T) {
 	}
 	gate := &tree.Ownership{
 		Results: results, Findings: []tree.Finding{{Check: "run", Text: "t"}},
-		Patches: []tree.Owner{{Name: "a", Path: "a.diff", Owns: []string{"full"}, Helps: []string{"bare"}, Judged: true}, {Name: "b", Path: "b.diff"}},
+		Patches: []tree.Owner{{Name: "a", Path: "a.diff", Owns: []string{"full"}, Helps: []string{"bare"}, Breaks: []string{"calm"}, Judged: true}, {Name: "b", Path: "b.diff"}},
 	}
 	for schema, write := range map[string]func(io.Writer) error{
 		"results": func(w io.Writer) error { return report.JSON(w, results) },

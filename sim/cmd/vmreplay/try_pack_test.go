@@ -135,6 +135,9 @@ func TestGateInTheCheckoutOfAPack(t *testing.T) {
 	if !strings.Contains(out, "verdict: target-node-unknown, patch set only-undo") || strings.Contains(out, "verdict: target-pod-not-created") {
 		t.Errorf("want only the broken scenario reported, got\n%s", out)
 	}
+	if !strings.Contains(out, "undo   breaks: target-node-unknown\n") {
+		t.Errorf("want the patch to own nothing, got\n%s", out)
+	}
 }
 
 func TestReproduceStartsFromTheScenariosOfAPack(t *testing.T) {

@@ -55,10 +55,12 @@ func (w *World) evaluate(find func(schema.GroupResource) string) []check.Result 
 	return results
 }
 
-// addUnapplied adds a failed check if any injected fault had no effect. The result points at the
-// first such fault in the file.
+// addUnapplied adds a failed check if a fault that is not optional had no effect. The result points
+// at the first such fault in the file.
 func (w *World) addUnapplied(results []check.Result) []check.Result {
-	left := w.Engine.Unapplied()
+	left := slices.DeleteFunc(slices.Clone(w.Engine.Unapplied()), func(point string) bool {
+		return slices.ContainsFunc(w.Story.Schedule, func(f story.Fault) bool { return f.Point == point && f.Optional })
+	})
 	if len(left) == 0 || w.Engine.Stopped().Cause != "" || w.Story.Grace > 0 {
 		return results
 	}

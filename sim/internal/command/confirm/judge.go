@@ -36,19 +36,22 @@ type Outcome struct {
 
 func untried(why string) *Outcome { return &Outcome{Verdict: Untried, Evidence: []string{why}} }
 
-// aboutTheRun are the checks that fail if a run is not the one that the scenario describes. They are no findings.
-var aboutTheRun = []string{check.ScheduleApplies, check.TimelineHappens, check.InformersApply, check.Unserved}
+// failures returns the checks that a run fails, without those that only say that the run differs from its scenario.
+func failures(r *world.Result) []string {
+	return slices.DeleteFunc(r.Failed(), func(name string) bool { return slices.Contains(check.Told.Names(), name) })
+}
 
 // judge compares a real run with the simulated one.
 func judge(simulated, actual *world.Result) *Outcome {
 	o := &Outcome{Verdict: NotConfirmed, Trace: actual.Trace}
+	expected, found := failures(simulated), failures(actual)
 	var passing, others []string
 	for _, c := range actual.Checks {
 		switch {
-		case c.OK && (!simulated.Red() || slices.Contains(simulated.Failed(), c.Name)):
+		case c.OK && (len(expected) == 0 || slices.Contains(expected, c.Name)):
 			passing = append(passing, c.Name+" passes: "+c.Message)
-		case c.OK || slices.Contains(aboutTheRun, c.Name):
-		case isSameFailure(c.Name, simulated, actual):
+		case c.OK || !slices.Contains(found, c.Name):
+		case isSameFailure(&c, simulated, actual):
 			o.Verdict, o.Evidence = Confirmed, append(o.Evidence, c.Name+" fails: "+c.Message)
 		default:
 			others = append(others, c.Name+" fails, but not as in the simulation: "+c.Message)
@@ -62,30 +65,32 @@ func judge(simulated, actual *world.Result) *Outcome {
 		o.Verdict, o.Evidence = Untried, append(o.Evidence, others...)
 		return o
 	}
-	if !simulated.Red() && len(others) > 0 { // a fix that holds only in the simulation is no fix
+	if len(expected) == 0 && len(others) > 0 { // a fix that holds only in the simulation is no fix
 		o.Verdict, o.Evidence = Confirmed, slices.Concat(others, []string{"the simulated run passes, so the simulation or a short --settle is at fault"})
 		return o
 	}
 	o.Evidence = passing
-	for _, name := range simulated.Failed() {
+	for _, name := range expected {
 		if !slices.ContainsFunc(actual.Checks, func(c check.Result) bool { return c.Name == name }) { // a built-in check has a result only if it fails
 			o.Evidence = append(o.Evidence, name+" passes")
 		}
 	}
-	if o.Evidence = slices.Concat(o.Evidence, others, faultsOf(actual)); !simulated.Red() {
+	if o.Evidence = slices.Concat(o.Evidence, others, faultsOf(actual)); len(expected) == 0 {
 		o.Evidence = append(o.Evidence, "the simulated run passes too")
 	}
 	return o
 }
 
-// isSameFailure reports whether a check that fails on real servers fails in the simulation too, and for an oracle,
-// whether a difference is the same in both.
-func isSameFailure(name string, simulated, actual *world.Result) bool {
-	if !slices.Contains(simulated.Failed(), name) {
+// isSameFailure reports whether a check that fails on real servers fails in the same way in the simulation.
+func isSameFailure(c *check.Result, simulated, actual *world.Result) bool {
+	if !slices.ContainsFunc(simulated.Checks, func(s check.Result) bool { return s.Name == c.Name && !s.OK && s.Vacuous == c.Vacuous }) {
 		return false
 	}
-	ours, theirs := symptoms(name, simulated), symptoms(name, actual)
-	return len(ours) == 0 || slices.Contains(theirs, ours[0])
+	if ours := symptoms(c.Name, simulated); len(ours) > 0 {
+		return slices.Contains(symptoms(c.Name, actual), ours[0])
+	}
+	// A scenario's own check, such as "the Site becomes ready", fails whenever the operator cannot work.
+	return slices.Contains(check.Owed.Names(), c.Name) || len(breakdowns(simulated, actual)) == 0
 }
 
 // symptoms returns those of an oracle's differences, the most telling first.
@@ -122,8 +127,26 @@ func obstacles(simulated, actual *world.Result) (all []string) {
 			all = append(all, "the real run never came to the fault at "+point)
 		}
 	}
+	for _, e := range simulated.Events {
+		if !slices.ContainsFunc(actual.Events, func(other oracle.Event) bool { return other.Index == e.Index }) {
+			all = append(all, "the real run never came to the step "+simulated.Trace.Steps[e.Step].Point.Action())
+		}
+	}
 	for _, c := range actual.Checks {
-		if !c.OK && c.Name != check.ScheduleApplies && !slices.Contains(simulated.Failed(), c.Name) && (slices.Contains(aboutTheRun, c.Name) || c.Name == check.NoExit) {
+		switch failsInSimulation := slices.Contains(simulated.Failed(), c.Name); {
+		case c.OK && c.Vacuous && failsInSimulation:
+			all = append(all, c.Name+" has no result on the real servers: "+c.Message)
+		case !c.OK && !failsInSimulation && (c.Name == check.TimelineHappens || c.Name == check.InformersApply):
+			all = append(all, c.Message)
+		}
+	}
+	return append(all, breakdowns(simulated, actual)...)
+}
+
+// breakdowns returns what has kept the operator from doing its work in the real run only.
+func breakdowns(simulated, actual *world.Result) (all []string) {
+	for _, c := range actual.Checks {
+		if !c.OK && (c.Name == check.NoExit || c.Name == check.Unserved) && !slices.Contains(simulated.Failed(), c.Name) {
 			all = append(all, c.Message)
 		}
 	}

@@ -42,17 +42,27 @@ func TestJudge(t *testing.T) {
 		want              Verdict
 		evidence          string
 	}{
-		"the same difference":       {recorded("spec.ports"), recorded("spec.ports"), Confirmed, "repairs fails: about spec.ports"},
-		"another difference":        {recorded("spec.ports"), recorded("spec.type"), NotConfirmed, "repairs fails, but not as in the simulation"},
-		"no difference":             {recorded("spec.ports"), recorded(""), NotConfirmed, "repairs passes"},
-		"a fixed operator":          {recorded(""), recorded(""), NotConfirmed, "the simulated run passes too"},
-		"a fix that fails for real": {recorded(""), recorded("spec.ports"), Confirmed, "the simulated run passes, so"},
-		"a panic in both":           {recorded("", failing(check.NoPanic)), recorded("", failing(check.NoPanic)), Confirmed, "why no-panic"},
-		"a simulated panic":         {recorded("", failing(check.NoPanic)), recorded(""), NotConfirmed, "no-panic passes"},
-		"an operator that exits":    {recorded("spec.ports"), recorded("", failing(check.NoExit)), Untried, "why no-exit"},
-		"a fake that answered":      {recorded("spec.ports", answered), recorded(""), Untried, "fakes, which a real run lacks: db"},
-		"a fake without effect":     {recorded("spec.ports", answered), recorded("spec.ports"), Confirmed, "repairs fails"},
-		"a call without answer":     {recorded("spec.ports", refused), recorded(""), NotConfirmed, "repairs passes"},
+		"the same difference":         {recorded("spec.ports"), recorded("spec.ports"), Confirmed, "repairs fails: about spec.ports"},
+		"another difference":          {recorded("spec.ports"), recorded("spec.type"), NotConfirmed, "repairs fails, but not as in the simulation"},
+		"no difference":               {recorded("spec.ports"), recorded(""), NotConfirmed, "repairs passes"},
+		"a fixed operator":            {recorded(""), recorded(""), NotConfirmed, "the simulated run passes too"},
+		"a fix that fails for real":   {recorded(""), recorded("spec.ports"), Confirmed, "the simulated run passes, so"},
+		"a panic in both":             {recorded("", failing(check.NoPanic)), recorded("", failing(check.NoPanic)), Confirmed, "why no-panic"},
+		"a simulated panic":           {recorded("", failing(check.NoPanic)), recorded(""), NotConfirmed, "no-panic passes"},
+		"an operator that exits":      {recorded("spec.ports"), recorded("", failing(check.NoExit)), Untried, "why no-exit"},
+		"a fake that answered":        {recorded("spec.ports", answered), recorded(""), Untried, "fakes, which a real run lacks: db"},
+		"a fake without effect":       {recorded("spec.ports", answered), recorded("spec.ports"), Confirmed, "repairs fails"},
+		"a call without answer":       {recorded("spec.ports", refused), recorded(""), NotConfirmed, "repairs passes"},
+		"a kind that neither serves":  {recorded("", failing(check.Unserved)), recorded("", failing(check.Unserved)), Confirmed, "why unserved"},
+		"an own check in both":        {recorded("", failing("ready")), recorded("", failing("ready")), Confirmed, "why ready"},
+		"an own check after an exit":  {recorded("", failing("ready")), recorded("", failing("ready"), failing(check.NoExit)), Untried, "why no-exit"},
+		"a fix that avoids the fault": {recorded("", failing(check.ScheduleApplies)), recorded("spec.ports"), Confirmed, "the simulated run passes, so"},
+		"an oracle without an end state": {
+			recorded("spec.ports"), recorded("", func(r *world.Result) { r.Checks[0].Vacuous = true }), Untried, "repairs has no result on the real servers",
+		},
+		"a step that never happens": {
+			recorded("spec.ports", withStep(engine.User, "patch", "Site", "ok"), func(r *world.Result) { r.Events = []oracle.Event{{}} }), recorded(""), Untried, "never came to the step patch Site",
+		},
 		"an unapplied fault": {
 			recorded("spec.ports"), recorded("", func(r *world.Result) { r.Unapplied = []string{"op: get Pod #2"} }), Untried, "never came to the fault at op: get Pod #2",
 		},

@@ -44,7 +44,7 @@ func (r *replayer) replay() (*Outcome, error) {
 		if r.unhurried {
 			outcome.Quiet = 0
 		}
-		if outcome.Verdict == Confirmed || !r.simulated.Red() || r.unhurried {
+		if outcome.Verdict == Confirmed || len(failures(r.simulated)) == 0 || r.unhurried {
 			return outcome, nil
 		}
 		if other := retarget(original, schedule, r.simulated.Trace, actual.Trace, tried); other != nil && attempt < retargets {

@@ -40,10 +40,12 @@ func (r *Runner) Gate(g *Gate) (*GateResult, error) {
 	for i, set := range sets {
 		runs[i].Variant = set
 	}
+	mustPass := controls(p.Cases)
 	if g.Unrated {
 		expectUnpatchedFailures(runs)
+		mustPass = passingUnpatched(mustPass, runs)
 	}
-	ownership, err := p.Subject.Judge(page.Results(runs), controls(p.Cases), g.AllowInert)
+	ownership, err := p.Subject.Judge(page.Results(runs), mustPass, g.AllowInert)
 	if err != nil {
 		return nil, err
 	}
@@ -69,6 +71,14 @@ func expectUnpatchedFailures(runs []page.Run) {
 			run.Expected, run.Unexpected = run.Verdict, ""
 		}
 	}
+}
+
+// passingUnpatched removes the scenarios that fail without patches. A control of a pack's model may show a bug of the real
+// program, which is not the fault of a patch.
+func passingUnpatched(scenarios []string, runs []page.Run) []string {
+	return slices.DeleteFunc(scenarios, func(name string) bool {
+		return slices.ContainsFunc(runs, func(run page.Run) bool { return run.Scenario == name && run.Variant == tree.None && !run.Green() })
+	})
 }
 
 // controls returns the names of the control scenarios, which must pass under every patch set.

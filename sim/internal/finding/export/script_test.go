@@ -58,17 +58,18 @@ func TestExitCodesAndCleanUp(t *testing.T) {
 		says    string
 		cleanUp bool
 	}{
-		"fixed":            {[]string{"BEFORE=:gold", "AFTER=:"}, 0, "PASS", true},
-		"bug":              {[]string{"BEFORE=:gold", "AFTER=:gold"}, 1, `expected = "", found "gold"`, true},
-		"child is gone":    {[]string{"BEFORE=:gold"}, 1, `found "(no object)"`, true},
-		"no operator":      {nil, 2, `expected = "gold", found "(no object)"`, true},
-		"no CRD":           {[]string{"REFUSES=-f", "REFUSAL=no matches for kind"}, 2, "no matches for kind", true},
-		"cannot read":      {[]string{"REFUSES=get", "REFUSAL=forbidden"}, 2, "forbidden", true},
-		"immutable":        {[]string{"BEFORE=:gold", "REFUSES=patch", `REFUSAL=The Site "shop" is invalid: immutable`}, 0, "PASS: the input is rejected", true},
-		"webhook is down":  {[]string{"BEFORE=:gold", "REFUSES=patch", "REFUSAL=failed calling webhook"}, 2, "failed calling webhook", true},
-		"cannot clean up":  {[]string{"BEFORE=:gold", "AFTER=:gold", "REFUSES=delete", "REFUSAL=timed out"}, 1, "Not cleaned up: repro-", true},
-		"namespace exists": {[]string{"REFUSES=namespace", "REFUSAL=already exists"}, 2, "already exists", false},
-		"no context":       {[]string{"REFUSES=current-context", "REFUSAL=not set"}, 2, "not set", false},
+		"fixed":              {[]string{"BEFORE=:gold", "AFTER=:"}, 0, "PASS", true},
+		"bug":                {[]string{"BEFORE=:gold", "AFTER=:gold"}, 1, `expected = "", found "gold"`, true},
+		"child is gone":      {[]string{"BEFORE=:gold"}, 1, `found "(no object)"`, true},
+		"no operator":        {nil, 2, `expected = "gold", found "(no object)"`, true},
+		"no CRD":             {[]string{"REFUSES=-f", "REFUSAL=no matches for kind"}, 2, "no matches for kind", true},
+		"cannot read":        {[]string{"REFUSES=get", "REFUSAL=forbidden"}, 2, "forbidden", true},
+		"immutable":          {[]string{"BEFORE=:gold", "REFUSES=patch", `REFUSAL=The Site "shop" is invalid: immutable`}, 0, "PASS: the input is rejected", true},
+		"webhook is down":    {[]string{"BEFORE=:gold", "REFUSES=patch", "REFUSAL=failed calling webhook"}, 2, "failed calling webhook", true},
+		"cannot clean up":    {[]string{"BEFORE=:gold", "AFTER=:gold", "REFUSES=delete", "REFUSAL=timed out"}, 1, "Not cleaned up: repro-", true},
+		"namespace exists":   {[]string{"REFUSES=namespace", "REFUSAL=already exists"}, 2, "already exists", false},
+		"timeout in minutes": {[]string{"BEFORE=:gold", "AFTER=:gold", "TIMEOUT=5m"}, 2, "expected a number of seconds, found 5m", false},
+		"no context":         {[]string{"REFUSES=current-context", "REFUSAL=not set"}, 2, "not set", false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			code, out, read := runScript(t, script, c.env...)

@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -176,6 +177,10 @@ func (f *Failure) writeLoop() (a finding.Account) {
 func (f *Failure) hotLoop() finding.Account {
 	a := f.writeLoop()
 	s := cmp.Or(f.mostFrequent(changes), f.mostFrequent(func(s *engine.Step) bool { return gerunds[s.Point.Verb] != "" }))
+	// A loop may repeat several requests. The account is about the one whose line is marked.
+	if marked := f.mostFrequent(f.Mark.IsAbout); marked != nil && f.Mark.Act == rootcause.Repeats && (s == nil || !f.Mark.IsAbout(s)) {
+		a, s = finding.Account{}, marked
+	}
 	a.Title = f.operator() + " is in a hot loop"
 	if s != nil {
 		a.Title += ", " + action(s)

@@ -3,6 +3,7 @@ package narrate
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -21,6 +22,11 @@ func Faults(t *engine.Trace, faults []engine.Fault) (sentences []string) {
 	lags := map[[2]string]*lag{}
 	for _, f := range faults {
 		i := slices.IndexFunc(t.Steps, func(s engine.Step) bool { return s.Point.String() == f.Point })
+		if i < 0 && f.Effect == nil { // a hot loop may stop the run while the event is on its way
+			i = slices.IndexFunc(t.Steps, func(s engine.Step) bool {
+				return s.Point.Verb == engine.VerbDeliver && strings.HasPrefix(f.Point, s.Point.Name()+" #")
+			})
+		}
 		if i < 0 {
 			sentences = append(sentences, rootcause.DescribeFault(f))
 			continue

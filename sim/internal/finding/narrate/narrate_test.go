@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -48,6 +49,7 @@ func TestFaults(t *testing.T) {
 		step("operator", engine.VerbDeliver, "Pod", "default/b", engine.Deleted),
 		step("operator", "update", "Widget", "default/one", "status"),
 		step("operator", "create", "Ingress", "default", ""),
+		step("operator", engine.VerbDeliver, "Widget", "default/one", engine.Modified),
 	}}
 	at := func(i int) string { return trace.Steps[i].Point.String() }
 	got := Faults(trace, []engine.Fault{
@@ -58,6 +60,7 @@ func TestFaults(t *testing.T) {
 		{Point: at(4), Effect: fault.Crash{When: fault.After}},
 		{Point: at(5), Effect: fault.Twice(true)},
 		{Point: "operator: start #2", Delay: time.Second},
+		{Point: trace.Steps[6].Point.Name() + " #2", Delay: time.Second},
 	})
 	want := []string{
 		"creating Job sample-4 fails once with 500",
@@ -66,6 +69,7 @@ func TestFaults(t *testing.T) {
 		"the operator crashes just after updating the status of Widget one, and restarts",
 		"creating an Ingress is executed twice",
 		"operator: start #2 comes 1s late",
+		"the operator sees a change of Widget one 1 s late",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
@@ -141,5 +145,17 @@ func TestRejectedWrite(t *testing.T) {
 		if got := failure(&engine.Trace{Steps: test.steps}).rejectedWrite(written.Changes[0].Ref, test.after); got != test.want {
 			t.Errorf("want %q, got %q", test.want, got)
 		}
+	}
+}
+
+func TestAHotLoopIsToldAboutTheMarkedRequest(t *testing.T) {
+	trace := &engine.Trace{}
+	for range 4 {
+		trace.Steps = append(trace.Steps, step("operator", "update", "Deployment.apps", "default/web", ""), update("operator", "Widget", "default/one"))
+	}
+	f := failure(trace)
+	f.Check, f.Mark = &check.Result{Name: check.HotLoop}, rootcause.Mark{Act: rootcause.Repeats, Request: "update Deployment.apps"}
+	if a := f.Account(); a.Title != "The operator is in a hot loop, updating Deployment web" || len(a.Conduct) > 0 {
+		t.Errorf("expected only the updates of the Deployment, found %+v", a)
 	}
 }

@@ -251,6 +251,9 @@ func (m Mark) about(s *engine.Step) Mark {
 	return m
 }
 
+// IsAbout reports whether a step makes the mark's Request.
+func (m Mark) IsAbout(s *engine.Step) bool { return m.Request == requestName(s) }
+
 // requestName describes the request of a step without the name of its object, as in "update Pod status".
 func requestName(s *engine.Step) string {
 	p := s.Point.Requested()

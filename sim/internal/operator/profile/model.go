@@ -86,7 +86,12 @@ func (m *Model) scenario(name string) (Scenario, error) {
 	yamledit.Set(controller, "type", story.TypeTree, "")
 	yamledit.Delete(root, "verdicts")
 	remove(root, "expect", "variants")
-	remove(root, "schedule", "variants")
+	for _, fault := range items(root, "schedule") {
+		if yamledit.Field(fault, "variants") != nil { // whether the program makes the request depends on its revision
+			yamledit.Delete(fault, "variants")
+			yamledit.Set(fault, "optional", true, "")
+		}
+	}
 	sc.Text, err = doc.Bytes()
 	return sc, err
 }

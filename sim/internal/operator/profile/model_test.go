@@ -32,7 +32,7 @@ given: {objects: [{kind: Node}, {kind: Namespace}], crds: [../crds]}
 controllers: [{name: operator, type: tree, leaderElection: default/toy}]
 informerDelays: [{process: operator, hold: {from: 20.5s, until: heard}}]
 timeline: [{at: 21s, restart: operator}, {name: heard, once: other, after: 2s}]
-schedule: [{point: "operator: call disk #1"}]
+schedule: [{point: "operator: call disk #1"}, {point: "operator: get Pod #1", optional: true}]
 until: 1m
 expect:
   - {name: later, eventually: ready, within: 1s, of: heard}

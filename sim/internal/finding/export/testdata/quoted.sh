@@ -8,6 +8,7 @@ set -u
 trap 'exit 2' ERR
 context=$(kubectl config current-context)
 echo "Using the context $context, and a new namespace: repro-e3fae1"
+[[ ${TIMEOUT:-0} =~ ^(0|[1-9][0-9]*)$ ]] || { echo "TIMEOUT: expected a number of seconds, found $TIMEOUT"; exit 2; }
 [[ ! -t 0 ]] || read -rp 'Press Enter to start, or Ctrl-C to stop. '
 k() { kubectl --context "$context" "$@"; }
 
