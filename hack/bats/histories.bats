@@ -52,6 +52,9 @@ assert_one_finding() {
   assert_line --regexp '^var _ = It\("Service .* is deleted"'
   vmreplay export "$id" --out "$script"
   assert_exit 2
+  vmreplay export "$id" --out "$BATS_TEST_TMPDIR/repro_test.go"
+  assert_exit 2
+  assert_output --partial 'add --format ginkgo'
 }
 
 # bats test_tags=night

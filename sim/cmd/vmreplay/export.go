@@ -79,6 +79,8 @@ no object shows it, export writes nothing, says why, and exits with code 2.`,
 func (a *app) exportFormat(format, output string) (render func(*export.Plan) (string, error), err error) {
 	suite := export.Scaffold
 	switch {
+	case format == "script" && strings.HasSuffix(output, ".go"):
+		return nil, fmt.Errorf("--out: expected the name of a bash script, found %q: add --format ginkgo for a spec", output)
 	case format == "script":
 		return (*export.Plan).Script, nil
 	case format != "ginkgo":

@@ -42,13 +42,21 @@ func (a *app) gateCommand() *cobra.Command {
 		Example: `  vmreplay gate --tree ~/portmover --package ./migration --binding binding_test.go \
     --patches 'patches/*.diff' --scenarios scenarios --allow-inert name-the-phase
   vmreplay gate --trees trees.yaml --real all --tree ours --scenarios scenarios/together`,
-		Args: cobra.NoArgs,
+		Args: func(c *cobra.Command, args []string) error {
+			if len(args) > 0 && c.Flags().Changed("patches") {
+				return fmt.Errorf("expected only flags, found %q: put the glob of --patches in quotes, so that the shell does not expand it", args[0])
+			}
+			return cobra.NoArgs(c, args)
+		},
 		RunE: func(c *cobra.Command, _ []string) error {
 			chosen, err := a.scenariosOf(c, &s, g.Scenarios, true)
 			if err != nil {
 				return err
 			}
 			defer chosen.Close()
+			if chosen.Unrated && s.Trees.Patches == "" { // every failure would count as one of the unpatched tree
+				return errors.New("--patches: expected the patches to check, found none; vmreplay run runs the pack's scenarios on the checkout as it is")
+			}
 			g.Source, g.Scenarios, g.Unrated = s.Source, chosen.Paths, chosen.Unrated
 			return a.gate(r, &g, format, output)
 		},

@@ -124,6 +124,10 @@ func TestGateInTheCheckoutOfAPack(t *testing.T) {
 		}
 	}
 
+	expect(t, gate, exitBadInput, "--patches: expected the patches to check, found none")
+	expect(t, append(gate, "--patches", "a.diff", "b.diff"), exitBadInput, "put the glob of --patches in quotes")
+	expect(t, append(gate, "--patches", "a.diff", "--scenarios", "same-nod"), exitBadInput, `(did you mean "same-node"?)`)
+
 	// The reverse of a fix breaks a scenario that passes without patches.
 	r.applyPatch("01-retry-unknown-node.diff")
 	fix, err := os.ReadFile(filepath.Join(switchesPatches, "01-retry-unknown-node.diff"))
@@ -183,5 +187,8 @@ func TestDiffInTheCheckoutOfAPack(t *testing.T) {
 	}
 	r.applyPatch("02-retry-missing-pod.diff")
 	t.Chdir(r.dir)
-	expect(t, []string{"diff", "HEAD", "--jobs", "1", "--budget", "20", "--verbose"}, exitOK, "fixed      ", "is-set-up", "only the pack's scenarios run the changed functions")
+	out := expect(t, []string{"diff", "HEAD", "--jobs", "1", "--budget", "20", "--verbose"}, exitOK, "fixed      ", "is-set-up", "only the pack's scenarios run the changed functions")
+	if strings.Contains(out, "not exercised") {
+		t.Errorf("want no complaint about the samples that were left out, got\n%s", out)
+	}
 }

@@ -31,6 +31,8 @@ type Coverage struct {
 	Runner  *Runner
 	// Own reports that a scenario which the user wrote was searched.
 	Own bool
+	// WithoutSamples reports that the search has left out the samples on purpose, so their kinds are no gap.
+	WithoutSamples bool
 
 	// ran holds the blocks of the runs whose failure would have been a finding.
 	ran    coverage.Set
@@ -96,6 +98,9 @@ func (cv *Coverage) Report(samples []*SampleHistories) *coverage.Report {
 	}
 	cv.report = cv.Subject.Code().Report(cv.ran, misses)
 	for _, k := range cv.kinds {
+		if cv.WithoutSamples && !k.State.Exercised() {
+			continue
+		}
 		kind := coverage.Kind{Name: k.name, Readiness: k.Readiness}
 		for _, h := range samples {
 			if h.creation.Sample.GetKind() != k.name {

@@ -97,6 +97,7 @@ func (rs *Rounds) searchPack() error {
 		return err
 	}
 	if rs.onlyPack = rs.pack.Suffice(); rs.onlyPack {
+		rs.searcher.Coverage.WithoutSamples = true
 		rs.log.Notify(notice.Skipped, "the histories of the samples, because only the pack's scenarios run the changed functions; --kind selects samples instead")
 	}
 	return rs.pack.Search(rs.searcher.Quick())

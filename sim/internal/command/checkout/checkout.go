@@ -24,6 +24,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/packs"
+	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
 // A Checkout is what a command runs. The caller must close it.
@@ -51,9 +52,19 @@ func Open(ctx context.Context, o *pipeline.Options, s *plan.Selection, args []st
 	if known == nil {
 		return c, nil
 	}
-	ofPack := func(arg string) bool {
+	var names []string
+	for _, sc := range known.Scenarios {
+		names = append(names, sc.Name)
+	}
+	isFile := func(arg string) bool {
 		_, err := os.Stat(arg)
-		return err != nil && slices.ContainsFunc(known.Scenarios, func(sc profile.Scenario) bool { return sc.Name == arg })
+		return err == nil
+	}
+	ofPack := func(arg string) bool { return !isFile(arg) && slices.Contains(names, arg) }
+	for _, arg := range args {
+		if near := nearest.Word(arg, names); near != "" && near != arg && !isFile(arg) && filepath.Base(arg) == arg {
+			return nil, nearest.Unknown("unknown scenario", arg, names)
+		}
 	}
 	usesPack := len(args) == 0 || slices.ContainsFunc(args, ofPack)
 	if !usesPack && !slices.ContainsFunc(args, needsTree) {

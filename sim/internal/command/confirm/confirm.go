@@ -10,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/internal/world/realserver"
 	"github.com/vmreplay/vmreplay/sim/internal/world/realtime"
@@ -53,15 +54,29 @@ func Finding(ctx context.Context, o *Options, p *plan.Plan) (*Outcome, error) {
 		return untried("the simulated run is " + string(simulated.Status) + ": " + simulated.Detail), nil
 	}
 	o.notifyf(topicSimulated, "%s", summaryOf(simulated))
+	if needsExactRuns(simulated) {
+		return untried("a field without effect is proven by two runs that are the same in every step, which real runs never are"), nil
+	}
 	var outcome *Outcome
 	err := o.onRealServers(ctx, p, simulated, func(r *replayer) (err error) {
 		outcome, err = r.replay()
 		return err
 	})
 	if why, is := errors.AsType[untriableError](err); is {
-		return untried(why.Error()), nil
+		cutOff := untried(why.Error())
+		if outcome != nil {
+			cutOff.Evidence = slices.Concat(cutOff.Evidence, []string{"the last run that ended had shortened waits:"}, outcome.Evidence)
+		}
+		return cutOff, nil
 	}
 	return outcome, err
+}
+
+// needsExactRuns reports whether a run fails only because a field changes nothing. See oracle.PartingOf.
+func needsExactRuns(r *world.Result) bool {
+	return len(failures(r)) == 1 && slices.ContainsFunc(r.Violations, func(v oracle.Violation) bool {
+		return v.Oracle == oracle.FieldsHaveEffect && (v.Differences[0].Change == oracle.Ignored || v.Differences[0].Change == oracle.Displaced)
+	})
 }
 
 // onRealServers builds the programs of a simulated run, and calls use with the means to repeat that run.
@@ -154,8 +169,11 @@ func (o *Options) paceOf(simulated *world.Result) (realtime.Pace, error) {
 		pace.Patience = max(30*time.Second, 3*pace.Quiet)
 	}
 	if needed := min(simulated.Trace.End, time.Duration(len(simulated.Story.Timeline)+1)*pace.Quiet); needed > o.Limit {
-		return pace, untriableError{fmt.Errorf("%s waits %v for a timer of its own, which cannot be shortened, so a real run needs at least %v; --for allows %v",
-			timer.Process, timer.Length.Round(time.Second), needed.Round(time.Second), o.Limit)}
+		why := fmt.Sprintf("each step waits %v for the cluster to converge", o.Quiet)
+		if pace.Quiet > o.Quiet {
+			why = fmt.Sprintf("%s waits %v for a timer of its own, which cannot be shortened", timer.Process, pace.Quiet-o.Quiet)
+		}
+		return pace, untriableError{fmt.Errorf("%s, so a real run needs at least %v; --for allows %v", why, needed.Round(time.Second), o.Limit)}
 	}
 	if pace.Quiet > o.Quiet {
 		o.notifyf(topicSimulated, "%s acts after sleeping for %v, so each wait lasts at least %v", timer.Process, pace.Quiet-o.Quiet, pace.Quiet)

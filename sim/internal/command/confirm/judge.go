@@ -135,7 +135,7 @@ func obstacles(simulated, actual *world.Result) (all []string) {
 	for _, c := range actual.Checks {
 		switch failsInSimulation := slices.Contains(simulated.Failed(), c.Name); {
 		case c.OK && c.Vacuous && failsInSimulation:
-			all = append(all, c.Name+" has no result on the real servers: "+c.Message)
+			all = append(all, c.Name+" has no result on the real servers ("+c.Message+"); on a busy machine, raise --settle")
 		case !c.OK && !failsInSimulation && (c.Name == check.TimelineHappens || c.Name == check.InformersApply):
 			all = append(all, c.Message)
 		}

@@ -119,3 +119,13 @@ func TestDifferencesNameRejectionsOfOneSide(t *testing.T) {
 		t.Errorf("want %q, found %q", want, got)
 	}
 }
+
+func TestOnlyAnIgnoredFieldNeedsExactRuns(t *testing.T) {
+	for change, want := range map[oracle.Change]bool{oracle.Ignored: true, oracle.Swapped: false} {
+		r := recorded("spec.size")
+		r.Violations[0].Oracle, r.Violations[0].Differences[0].Change = oracle.FieldsHaveEffect, change
+		if got := needsExactRuns(r); got != want {
+			t.Errorf("%s: want %v, found %v", change, want, got)
+		}
+	}
+}

@@ -30,16 +30,17 @@ type replayer struct {
 const retargets = 2
 
 // replay tries to make the failure of the simulated run happen. It gives up only after a run with all its waits,
-// because some failures are about time: an error that keeps being logged, for example.
-func (r *replayer) replay() (*Outcome, error) {
+// because some failures are about time: an error that keeps being logged, for example. With an error, it returns the
+// outcome of the last run that has ended, or nil.
+func (r *replayer) replay() (outcome *Outcome, _ error) {
 	original := stretched(r.simulated.Story.Schedule)
 	schedule, tried := original, map[string]bool{}
 	for attempt := 0; ; attempt++ {
 		actual, err := r.run(schedule)
 		if err != nil {
-			return nil, err
+			return outcome, err
 		}
-		outcome := judge(r.simulated, actual)
+		outcome = judge(r.simulated, actual)
 		outcome.Server, outcome.Quiet = r.version, r.cluster.Pace.Quiet
 		if r.unhurried {
 			outcome.Quiet = 0

@@ -30,7 +30,10 @@ func (r *Report) Headline() string {
 		code = strings.Replace(r.Count.String(), " statement", " reconcile statement", 1) + " ran"
 	}
 	kinds := "kinds"
-	if len(r.Kinds) == 1 {
+	switch len(r.Kinds) {
+	case 0:
+		return code
+	case 1:
 		kinds = "kind"
 	}
 	return fmt.Sprintf("%s; %d of %d %s exercised", code, len(r.Kinds)-len(r.NotExercised()), len(r.Kinds), kinds)

@@ -15,7 +15,7 @@ import (
 // Assets is a directory with the programs kube-apiserver and etcd.
 type Assets string
 
-const howToGetServers = "to get them, run: go run sigs.k8s.io/controller-runtime/tools/setup-envtest@latest use"
+const howToGetServers = "to get the servers, leave KUBEBUILDER_ASSETS unset, and run: go run sigs.k8s.io/controller-runtime/tools/setup-envtest@latest use"
 
 // FindAssets returns the directory that KUBEBUILDER_ASSETS names, or else the newest one in setup-envtest's store.
 func FindAssets() (Assets, error) {

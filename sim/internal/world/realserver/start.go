@@ -1,6 +1,7 @@
 package realserver
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -105,7 +106,7 @@ func (a Assets) start(ctx context.Context, p *Plane, o *StartOptions) error {
 		return err
 	}
 	if v, err := version.ParseGeneric(p.Version); err == nil && v.Major() > 0 && v.LessThan(version.MustParseGeneric(oldestServer)) {
-		return fmt.Errorf("expected kube-apiserver %s or later, found %s in %s; for a newer one, unset KUBEBUILDER_ASSETS, and %s", oldestServer, p.Version, a, strings.TrimPrefix(howToGetServers, "to get them, "))
+		return fmt.Errorf("expected kube-apiserver %s or later, found %s in %s; %s", oldestServer, p.Version, a, howToGetServers)
 	}
 	if p.Etcd, err = clientv3.New(clientv3.Config{Endpoints: []string{etcd}, Logger: zap.NewNop()}); err == nil {
 		p.stops = append(p.stops, func() { p.Etcd.Close() })
@@ -131,10 +132,10 @@ func (a Assets) run(p *Plane, dir string, exited chan<- error, name string, args
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		status := cmd.Wait()
+		_ = cmd.Wait()                       // ProcessState also describes an exit with status 0
 		output, _ := os.ReadFile(log.Name()) // the status is reported even without output
 		lines := strings.Split(strings.TrimSpace(string(output)), "\n")
-		exited <- fmt.Errorf("%s %w (%w): %s", cmd.Path, errExited, status, lines[len(lines)-1])
+		exited <- fmt.Errorf("%s %w (%s): %s\nIf the program is at fault: %s", cmd.Path, errExited, cmd.ProcessState, cmp.Or(lines[len(lines)-1], "it printed nothing"), howToGetServers)
 	}()
 	p.stops = append(p.stops, func() {
 		_ = cmd.Process.Kill() // fails if the server has exited

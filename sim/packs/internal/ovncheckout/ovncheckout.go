@@ -16,8 +16,8 @@ var (
 	binding string
 	//go:embed samples.yaml.txt
 	samples string
-	//go:embed additions
-	additions embed.FS
+	//go:embed additions scenarios
+	files embed.FS
 )
 
 // Profile returns what the pack knows about a checkout of Kube-OVN.
@@ -30,20 +30,26 @@ func Profile() *profile.Profile {
 		Binding: binding, Module: "github.com/kubeovn/kube-ovn", Fakes: "the OVN databases and KubeVirt",
 		Samples: samples,
 	}
-	var err error
-	if p.Scenarios, err = model().Scenarios(); err != nil {
-		panic("ovncheckout: " + err.Error()) // the files are embedded
+	for _, m := range models() {
+		all, err := m.Scenarios()
+		if err != nil {
+			panic("ovncheckout: " + err.Error()) // the files are embedded
+		}
+		p.Scenarios = append(p.Scenarios, all...)
 	}
 	return p
 }
 
-func model() *profile.Model {
-	added, _ := fs.Sub(additions, "additions") // the name is valid
-	return &profile.Model{
-		Files: scenarios.FS, Dir: "ovn", Additions: added,
-		StartUp:      20 * time.Second, // the controller looks for KubeVirt 10 s after its start
+// models returns the scenarios of the pack's model, and those that need a part of the controller which the model lacks.
+func models() []profile.Model {
+	const startUp = 20 * time.Second           // the controller looks for KubeVirt 10 s after its start
+	additions, _ := fs.Sub(files, "additions") // the name is valid
+	return []profile.Model{{
+		Files: scenarios.FS, Dir: "ovn", Additions: additions, StartUp: startUp,
 		Searched:     []string{"live-migration", "cancel-in-running", "target-pod-evicted"},
 		Omitted:      []string{"stolen-lease"},                       // it fails with every variant, to show what the check leaderOnly detects
 		Replacements: []string{`"kube-ovn-controller-2"`, `"pod-2"`}, // the identity of the second replica
-	}
+	}, {
+		Files: files, Dir: "scenarios", Additions: additions, StartUp: startUp,
+	}}
 }

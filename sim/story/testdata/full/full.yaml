@@ -81,7 +81,7 @@ schedule:
   - {point: 'ctl: deliver Pod default/target ADDED #1', delay: 1s}
   - {point: 'ctl: deliver Pod default/target MODIFIED #1', break: gone}
   - {point: 'ctl: get Pod default/target #1', status: 503, variants: [wake]}
-  - {point: 'ctl: get Pod default/target #2', reset: true}
+  - {point: 'ctl: get Pod default/target #2', reset: true, optional: true}
   - {point: 'ctl: update Pod default/target #1', lost: true}
   - {point: 'ctl: update Pod default/target #2', crash: after, restart: 5s}
   - {point: 'user: evict Pod #1', repeat: 2s}
