@@ -173,7 +173,7 @@ func (to *route) respondList(p page) (_ *engine.Response, err error) {
 func (to *route) render(r *engine.Response, body func(*responseFormat) ([]byte, error)) (_ *engine.Response, err error) {
 	r.Header = to.format.header
 	if json := to.format.json; json != nil {
-		r.FromJSON = transcode
+		r.FromJSON = transcoder.FromJSON
 		r.JSON = func() []byte {
 			text, _ := body(json) // content can always be encoded as JSON
 			return text
@@ -203,7 +203,7 @@ func (to *route) eventFrame(f *responseFormat, eventType string, o *Object) []by
 func (f *responseFormat) errorFrame(err error) []byte {
 	status := kind.Marshal(statusOf(err))
 	if f.json != nil {
-		status = transcode(status)
+		status = transcoder.FromJSON(status)
 	}
 	return f.frame(engine.Error, status)
 }

@@ -2,20 +2,18 @@ package apiserver
 
 import (
 	"encoding/binary"
-	"fmt"
 	"maps"
 	"strconv"
 
 	"google.golang.org/protobuf/encoding/protowire"
-	metainternal "k8s.io/apimachinery/pkg/apis/meta/internalversion/scheme"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/protobuf"
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
@@ -34,36 +32,17 @@ var (
 	partialKind          = metav1.SchemeGroupVersion.WithKind("PartialObjectMetadata")
 )
 
-// A marshaler is a Go type with a generated protobuf encoding.
-type marshaler interface{ Marshal() ([]byte, error) }
-
-func marshalMessage(object runtime.Object) ([]byte, error) {
-	m, ok := object.(marshaler)
-	if !ok {
-		return nil, fmt.Errorf("%T has no protobuf encoding", object)
-	}
-	return m.Marshal()
-}
-
 // newProtobufFormat returns the protobuf counterpart of a JSON format. The function "message" encodes
 // an object without its envelope, and the function "as" returns the kind that the envelope names.
 func newProtobufFormat(json *responseFormat, as func(*route) schema.GroupVersionKind, message func(*Object) ([]byte, error)) *responseFormat {
 	return &responseFormat{
-		header: protobufHeader, frame: protobufFrame, json: json,
+		header: protobufHeader, frame: protobuf.Frame, json: json,
 		list: func(to *route, p page) ([]byte, error) { return protobufList(as(to), p, message) },
 		object: func(to *route, o *Object) ([]byte, error) {
 			raw, err := message(o)
-			return envelop(as(to), raw), err
+			return protobuf.Envelop(as(to), raw), err
 		},
 	}
-}
-
-// envelop wraps a message in the envelope that names its kind.
-func envelop(gvk schema.GroupVersionKind, message []byte) []byte {
-	envelope := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: gvk.GroupVersion().String(), Kind: gvk.Kind}, Raw: message}
-	body := make([]byte, len(protobufMagic)+envelope.Size())
-	_, _ = envelope.MarshalTo(body[copy(body, protobufMagic):]) // strings and bytes can always be encoded
-	return body
 }
 
 func appendField(to []byte, field protowire.Number, message []byte) []byte {
@@ -83,13 +62,13 @@ func (o *Object) message() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	meta, err := typed.(metav1.ObjectMetaAccessor).GetObjectMeta().(marshaler).Marshal()
+	meta, err := protobuf.Marshal(typed.(metav1.ObjectMetaAccessor).GetObjectMeta())
 	if err != nil {
 		return nil, err
 	}
 	rest, err := afterMetadata.Get(o.State().ID, func() ([]byte, error) {
 		// Encoding a Quantity modifies it, and concurrent runs share the typed object.
-		whole, err := marshalMessage(typed.DeepCopyObject())
+		whole, err := protobuf.Marshal(typed.DeepCopyObject())
 		if err != nil {
 			return nil, err
 		}
@@ -109,7 +88,7 @@ func (o *Object) metadataMessage() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return marshalMessage(partial)
+	return protobuf.Marshal(partial)
 }
 
 func protobufList(gvk schema.GroupVersionKind, p page, message func(*Object) ([]byte, error)) ([]byte, error) {
@@ -130,48 +109,11 @@ func protobufList(gvk schema.GroupVersionKind, p page, message func(*Object) ([]
 		list = appendField(list, itemsField, item)
 	}
 	gvk.Kind += "List"
-	return envelop(gvk, list), nil
+	return protobuf.Envelop(gvk, list), nil
 }
 
-// protobufFrame encodes a length-prefixed watch event.
-func protobufFrame(eventType string, object []byte) []byte {
-	event := metav1.WatchEvent{Type: eventType, Object: runtime.RawExtension{Raw: object}}
-	size := event.Size()
-	frame := binary.BigEndian.AppendUint32(make([]byte, 0, 4+size), uint32(size))[:4+size]
-	_, _ = event.MarshalTo(frame[4:]) // strings and bytes can always be encoded
-	return frame
-}
-
-// transcode converts a built-in object, a list or a Status from JSON to protobuf. It returns nil for
-// any other text. It is much slower than Object.message.
-func transcode(text []byte) []byte {
-	var about metav1.TypeMeta
-	if utiljson.Unmarshal(text, &about) != nil {
-		return nil
-	}
-	gvk, kinds := about.GroupVersionKind(), builtin.Scheme
-	if gvk.Group == metav1.GroupName {
-		kinds = metainternal.Scheme
-	}
-	object, err := kinds.New(gvk)
-	if err != nil || utiljson.Unmarshal(text, object) != nil {
-		return nil
-	}
-	message, err := marshalMessage(object)
-	if err != nil {
-		return nil
-	}
-	return envelop(gvk, message)
-}
-
-// transcodeFrame is transcode for a watch event.
-func transcodeFrame(text []byte) []byte {
-	var event metav1.WatchEvent
-	if utiljson.Unmarshal(text, &event) != nil {
-		return nil
-	}
-	return protobufFrame(event.Type, transcode(event.Object.Raw))
-}
+// transcoder converts what is no stored object. It is much slower than Object.message.
+var transcoder = protobuf.Transcoder{Scheme: builtin.Scheme}
 
 // transcodeResponse converts a JSON response that holds no stored object to protobuf: a Status, a
 // Scale or a TokenRequest. It leaves other responses unchanged, such as a container's log.
@@ -180,9 +122,9 @@ func transcodeResponse(r *engine.Response) {
 		return
 	}
 	text := r.Body
-	if body := transcode(text); body != nil {
+	if body := transcoder.FromJSON(text); body != nil {
 		r.Header = maps.Clone(r.Header) // the header map is shared
 		r.Header["Content-Type"] = runtime.ContentTypeProtobuf
-		r.Body, r.JSON, r.FromJSON = body, func() []byte { return text }, transcode
+		r.Body, r.JSON, r.FromJSON = body, func() []byte { return text }, transcoder.FromJSON
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/protobuf"
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
@@ -115,15 +116,12 @@ func (s *Server) Describe(r *engine.Request) engine.RequestInfo {
 	return info
 }
 
-// protobufMagic is the prefix of every Kubernetes protobuf body.
-var protobufMagic = []byte("k8s\x00")
-
 // nameIn returns metadata.name from a request body, or "". Errors are reported later, when the
 // whole body is decoded.
 func nameIn(body []byte) string {
 	var envelope runtime.Unknown
 	var typed metav1.PartialObjectMetadata
-	if inside, ok := bytes.CutPrefix(body, protobufMagic); ok && envelope.Unmarshal(inside) == nil && typed.Unmarshal(envelope.Raw) == nil {
+	if inside, ok := bytes.CutPrefix(body, []byte(protobuf.Magic)); ok && envelope.Unmarshal(inside) == nil && typed.Unmarshal(envelope.Raw) == nil {
 		return typed.Name
 	}
 	var object struct{ Metadata struct{ Name string } }

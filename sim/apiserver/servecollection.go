@@ -40,7 +40,7 @@ func (s *Server) serveWatch(to *route, q *query) (*engine.Response, error) {
 	}
 	response := &engine.Response{Status: http.StatusOK, Header: to.format.header, Watch: w}
 	if to.format.json != nil {
-		response.Header, response.FromJSON = protobufStreamHeader, transcodeFrame
+		response.Header, response.FromJSON = protobufStreamHeader, transcoder.FrameFromJSON
 	}
 	return response, nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/confirm"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
@@ -58,7 +59,7 @@ func (a *app) confirmCommand() *cobra.Command {
 		o.Notify = discovery.OnNotice
 		if samples {
 			discovery.Dir = argument
-			return a.confirmSamples(o, discovery)
+			return a.confirmSamples(o, discovery, steps)
 		}
 		s.Source.Deprecations, s.DefaultVariant = &a.deprecations, !c.Flags().Changed("variant")
 		s.Trees.Warnings, s.Trees.Progress, s.Trees.Isolation.Log = a.err, a.buildProgress(), &a.uses
@@ -81,7 +82,7 @@ func checkConfirmFlags(c *cobra.Command, o *confirm.Options, samples bool, ofSam
 	}
 	misplaced, purpose := ofSamples, "--samples"
 	if samples {
-		misplaced, purpose = []string{"timeline", "trees", "tree", "variant"}, "a finding"
+		misplaced, purpose = []string{"trees", "tree", "variant"}, "a finding"
 	}
 	for _, name := range misplaced {
 		if c.Flags().Changed(name) {
@@ -111,10 +112,8 @@ func (a *app) confirmFinding(o *confirm.Options, s *plan.Selection, argument str
 	if err != nil {
 		return err
 	}
-	if steps && outcome.Trace != nil {
-		if err := timeline.Print(a.out, outcome.Trace, timeline.Options{Notes: true, Fields: true, Width: a.tableOptions(false).Width}); err != nil {
-			return err
-		}
+	if steps {
+		a.printRealRun(outcome.Trace)
 	}
 	heading := string(outcome.Verdict)
 	if outcome.Server != "" {
@@ -134,7 +133,7 @@ func (a *app) confirmFinding(o *confirm.Options, s *plan.Selection, argument str
 	}
 }
 
-func (a *app) confirmSamples(o *confirm.Options, discovery *pipeline.Options) error {
+func (a *app) confirmSamples(o *confirm.Options, discovery *pipeline.Options, steps bool) error {
 	discovery.Search.Jobs = runtime.NumCPU()
 	discovery.OnNotice = func(n notice.Notice) {
 		if a.verbose || n.Topic == notice.Program || n.Topic == notice.Samples || n.Topic == notice.Skipped || n.Topic == notice.Warning {
@@ -143,6 +142,9 @@ func (a *app) confirmSamples(o *confirm.Options, discovery *pipeline.Options) er
 	}
 	var status error
 	err := confirm.Samples(context.Background(), o, discovery, func(s *confirm.Sample) {
+		if steps {
+			a.printRealRun(s.Trace)
+		}
 		switch {
 		case s.Untried != "":
 			a.printIndented(s.Name+": "+string(confirm.Untried), []string{s.Untried})
@@ -164,6 +166,13 @@ func (a *app) confirmSamples(o *confirm.Options, discovery *pipeline.Options) er
 		return err
 	}
 	return status
+}
+
+// printRealRun prints the steps of a real run, if there was one.
+func (a *app) printRealRun(t *engine.Trace) {
+	if t != nil {
+		_ = timeline.Print(a.out, t, timeline.Options{Notes: true, Fields: true, Width: a.tableOptions(false).Width}) // fails only if the output is closed
+	}
 }
 
 func (a *app) printIndented(heading string, lines []string) {

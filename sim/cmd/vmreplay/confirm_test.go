@@ -15,7 +15,7 @@ func TestConfirmWithoutRealServers(t *testing.T) {
 		"":                       "expected the ID of a finding, the path of a scenario, or --samples",
 		"12345678 --kind Site":   "--kind applies only to --samples",
 		"12345678 -- --zap":      "arguments for the operator apply only to --samples",
-		"--samples --timeline":   "--timeline applies only to a finding",
+		"--samples --tree a":     "--tree applies only to a finding",
 		"12345678 --settle 0s":   "expected durations above 0",
 		"12345678":               "setup-envtest@latest use",
 		"--samples no-such-path": "setup-envtest@latest use",

@@ -26,6 +26,8 @@ type Sample struct {
 	Differences []string
 	// Fakes answered the operator in the simulation only, which may explain the differences.
 	Fakes []string
+	// Trace is the real run, or nil.
+	Trace *engine.Trace
 }
 
 // Samples creates each sample as try does, then again on real servers, and passes the comparison to report.
@@ -77,7 +79,7 @@ func (o *Options) compare(ctx context.Context, runner *campaign.Runner, loaded *
 		actual, err := r.run(nil)
 		if err == nil {
 			result.Objects, result.Differences = differences(simulated, reseeded, actual)
-			result.Fakes = answeredCalls(simulated.Trace)
+			result.Fakes, result.Trace = answeredCalls(simulated.Trace), actual.Trace
 		}
 		return err
 	})

@@ -1,7 +1,6 @@
 package realserver
 
 import (
-	"context"
 	"encoding/json"
 	"io"
 	"maps"
@@ -9,13 +8,13 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
-	"time"
 
-	authorizationv1 "k8s.io/api/authorization/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/protobuf"
 )
 
 // Impersonate is the header field that names the user of a request.
@@ -31,11 +30,14 @@ func (a *API) Describe(r *engine.Request) engine.RequestInfo {
 // JSON implements engine.Server.
 func (a *API) JSON(r *engine.Request) ([]byte, error) { return a.Memory.JSON(r) }
 
-// Serve implements engine.Server: it forwards a request of a process. The response is always in JSON, which every
-// client accepts, so that the events of a watch can be told apart.
+// transcoder reads the responses that a client has asked for in protobuf.
+var transcoder = protobuf.Transcoder{Scheme: builtin.Scheme}
+
+// Serve implements engine.Server: it forwards a request of a process. The client gets the encoding that it prefers,
+// because protobuf does not carry the same object as JSON. Only the kinds that transcoder cannot read come in JSON.
 func (a *API) Serve(r *engine.Request) *engine.Response {
 	header, info := maps.Clone(r.Header), a.Memory.Describe(r)
-	if accept := header["Accept"]; accept != "" {
+	if accept := header["Accept"]; accept != "" && (info.Kind == "" || !builtin.Scheme.IsGroupRegistered(a.Kinds[info.Kind].Group)) {
 		header["Accept"] = strings.ReplaceAll(accept, runtime.ContentTypeProtobuf, jsonType)
 	}
 	path, stale := a.stalePath(r)
@@ -50,8 +52,12 @@ func (a *API) Serve(r *engine.Request) *engine.Response {
 			out.Header[name] = value
 		}
 	}
+	isProtobuf := strings.HasPrefix(out.Header["Content-Type"], runtime.ContentTypeProtobuf)
 	if resp.StatusCode == http.StatusOK && (info.Verb == "watch" || strings.Contains(path, "watch=true")) {
-		out.Watch = a.forward(info.Kind, resp.Body)
+		out.Watch = a.forward(info.Kind, resp.Body, isProtobuf)
+		if isProtobuf {
+			out.FromJSON = transcoder.FrameFromJSON
+		}
 		return out
 	}
 	defer resp.Body.Close()
@@ -61,15 +67,19 @@ func (a *API) Serve(r *engine.Request) *engine.Response {
 	if out.Status < http.StatusBadRequest {
 		a.awaitWrite(r.Method)
 	}
+	text := out.Body
+	if converted := transcoder.ToJSON(text); isProtobuf && converted != nil {
+		text, out.JSON, out.FromJSON = converted, func() []byte { return converted }, transcoder.FromJSON
+	}
 	var content map[string]any
-	if info.Kind != "" && json.Unmarshal(out.Body, &content) == nil {
+	if info.Kind != "" && json.Unmarshal(text, &content) == nil {
 		out.Version = seen{content: content}.Version()
 	}
 	if out.Status >= http.StatusBadRequest {
 		out.Reason = standin.String(content, "reason")
 	}
 	if out.Status == http.StatusForbidden {
-		out.Denial = a.denial(header[Impersonate], info, standin.String(content, "message"))
+		out.Denial = a.denial(r, standin.String(content, "message"))
 	}
 	return out
 }
@@ -90,30 +100,4 @@ func (a *API) stalePath(r *engine.Request) (path string, stale bool) {
 	query.Del("limit")
 	address.RawQuery = query.Encode()
 	return address.String(), true
-}
-
-// denial asks the server whether a 403 came from RBAC, as opposed to admission. It returns nil if not.
-func (a *API) denial(user string, info engine.RequestInfo, message string) *engine.Denial {
-	r := a.Kinds[info.Kind]
-	if user == "" || info.Kind == "" {
-		return nil
-	}
-	review := authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: &authorizationv1.ResourceAttributes{
-		Verb: info.Verb, Group: r.Group, Resource: r.Plural, Subresource: info.Subresource, Namespace: info.Namespace, Name: info.Name,
-	}}}
-	body, _ := json.Marshal(review) // cannot fail: the type holds only strings
-	ctx, cancel := context.WithTimeout(a.ctx, time.Minute)
-	defer cancel()
-	resp, err := a.Plane.Do(ctx, http.MethodPost, "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", map[string]string{Impersonate: user, "Content-Type": jsonType}, body)
-	if err != nil {
-		return nil
-	}
-	defer resp.Body.Close()
-	if json.NewDecoder(resp.Body).Decode(&review) != nil || review.Status.Allowed {
-		return nil
-	}
-	return &engine.Denial{
-		Permission: engine.Permission{Verb: info.Verb, Group: r.Group, Resource: strings.TrimSuffix(r.Plural+"/"+info.Subresource, "/")},
-		User:       user, Namespace: info.Namespace, Message: message, Harmless: info.Verb == "get" || info.Verb == "list",
-	}
 }

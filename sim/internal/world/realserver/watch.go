@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/protobuf"
 )
 
 // A watch passes the events of a real watch to the engine.
@@ -23,6 +24,8 @@ type watch struct {
 	open   func() (io.ReadCloser, error)
 	ctx    context.Context //nolint:containedctx // it lives as long as the watch
 	cancel context.CancelFunc
+	// isProtobuf is set if the events are not in JSON.
+	isProtobuf bool
 	// revision converts the object of an event.
 	revision func(content map[string]any) (engine.Revision, error)
 	// ended is called if the server ends the watch.
@@ -59,8 +62,8 @@ func (a *API) Watch(kind string, o apiserver.WatchOptions) (engine.Watch, error)
 
 // forward returns the watch of a process, whose response has arrived. If the server ends it, the process gets an
 // error event and starts another watch.
-func (a *API) forward(kind string, body io.ReadCloser) engine.Watch {
-	w := &watch{api: a, open: func() (io.ReadCloser, error) { return body, nil }}
+func (a *API) forward(kind string, body io.ReadCloser, isProtobuf bool) engine.Watch {
+	w := &watch{api: a, isProtobuf: isProtobuf, open: func() (io.ReadCloser, error) { return body, nil }}
 	w.ctx, w.cancel = context.WithCancel(a.ctx)
 	context.AfterFunc(w.ctx, func() { body.Close() })
 	w.revision = func(content map[string]any) (engine.Revision, error) {
@@ -94,22 +97,41 @@ func (w *watch) read(sink func(engine.Event)) error {
 		return err
 	}
 	defer body.Close()
-	for frames := json.NewDecoder(body); ; {
-		var frame json.RawMessage
-		if err := frames.Decode(&frame); err != nil {
+	for next := w.frames(body); ; {
+		frame, text, err := next()
+		if err != nil {
 			return err
 		}
 		decoded := map[string]any{}
-		if err := utiljson.Unmarshal(frame, &decoded); err != nil {
+		if err := utiljson.Unmarshal(text, &decoded); err != nil {
 			return err
 		}
-		event := engine.Event{Frame: func() []byte { return append(frame, '\n') }}
+		event := engine.Event{Frame: func() []byte { return frame }}
+		if w.isProtobuf {
+			event.JSON = func() []byte { return text }
+		}
 		event.Type, _ = decoded["type"].(string)
 		content, isObject := decoded["object"].(map[string]any)
 		if !isObject {
-			return fmt.Errorf("expected an event, found %s", frame)
+			return fmt.Errorf("expected an event, found %s", text)
 		}
 		w.api.Host.Post(func() { w.emit(sink, event, content) })
+	}
+}
+
+// frames returns a function that reads the next event of a stream, both as it was sent and in JSON.
+func (w *watch) frames(body io.Reader) func() (frame, text []byte, _ error) {
+	if w.isProtobuf {
+		return func() ([]byte, []byte, error) {
+			frame, err := protobuf.ReadFrame(body)
+			return frame, transcoder.FrameToJSON(frame), err
+		}
+	}
+	decoder := json.NewDecoder(body)
+	return func() ([]byte, []byte, error) {
+		var text json.RawMessage
+		err := decoder.Decode(&text)
+		return append(text, '\n'), text, err
 	}
 }
 

@@ -22,17 +22,36 @@ type clock struct {
 	// progressed and acted are the real times of the last progress and of the last step of the timeline.
 	progressed, acted time.Time
 	begun             bool // the timeline has had a step
+
+	// cpuTime returns the processor time of all operators. It was used at the real time sampled.
+	cpuTime func() time.Duration
+	used    time.Duration
+	sampled time.Time
 }
 
-func newClock(p Pace, t *engine.Trace, stepped func(*engine.Step)) *clock {
+func newClock(p Pace, t *engine.Trace, stepped func(*engine.Step), cpuTime func() time.Duration) *clock {
 	now := time.Now()
-	return &clock{Pace: p, trace: t, stepped: stepped, zero: now, progressed: now, acted: now}
+	return &clock{Pace: p, trace: t, stepped: stepped, zero: now, progressed: now, acted: now, cpuTime: cpuTime, sampled: now}
 }
 
 func (c *clock) now() time.Duration { return time.Since(c.zero) }
 
-// observe reads the new steps of the trace.
+// An operator is computing if it uses more than a part of a core between two samples. It makes no request while it
+// generates RSA keys, for example, but has not converged.
+const (
+	sampleInterval = 500 * time.Millisecond
+	computingShare = 0.2
+)
+
+// observe reads the new steps of the trace, and the load of the operators.
 func (c *clock) observe() {
+	if interval := time.Since(c.sampled); interval >= sampleInterval {
+		used := c.cpuTime()
+		if now := time.Now(); float64(used-c.used) > computingShare*float64(interval) && now.After(c.progressed) {
+			c.progressed = now
+		}
+		c.used, c.sampled = used, time.Now()
+	}
 	for ; c.seen < len(c.trace.Steps); c.seen++ {
 		s := &c.trace.Steps[c.seen]
 		if c.madeIn(s) {

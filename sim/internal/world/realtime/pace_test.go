@@ -79,7 +79,7 @@ func TestTheClockJumpsOnlyWhenTheClusterHasConverged(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				trace := &engine.Trace{Steps: []engine.Step{step(0, "op", engine.VerbStart, "")}}
-				took := follow(newClock(c.pace, trace, nil), time.Hour, func() { trace.Steps = append(trace.Steps, step(0, "op", c.verb, c.kind)) })
+				took := follow(newClock(c.pace, trace, nil, idle), time.Hour, func() { trace.Steps = append(trace.Steps, step(0, "op", c.verb, c.kind)) })
 				if took != c.want {
 					t.Errorf("want an hour of the engine to take %v, found %v", c.want, took)
 				}
@@ -88,10 +88,24 @@ func TestTheClockJumpsOnlyWhenTheClusterHasConverged(t *testing.T) {
 	}
 }
 
+func idle() time.Duration { return 0 }
+
+func TestTheClockWaitsForAnOperatorThatComputes(t *testing.T) {
+	for share, want := range map[time.Duration]time.Duration{2: 13 * time.Second, 50: 3 * time.Second} {
+		synctest.Test(t, func(t *testing.T) {
+			began := time.Now()
+			c := newClock(Pace{Quiet: 3 * time.Second}, &engine.Trace{}, nil, func() time.Duration { return min(time.Since(began), 10*time.Second) / share })
+			if took := follow(c, time.Hour, func() {}); took != want {
+				t.Errorf("with 1/%d of a core for 10s: want an hour of the engine to take %v, found %v", share, want, took)
+			}
+		})
+	}
+}
+
 func TestAnUnhurriedClockJumpsOnlyBeforeTheTimeline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		trace := &engine.Trace{}
-		c := newClock(Pace{Quiet: time.Second, Unhurried: true}, trace, nil)
+		c := newClock(Pace{Quiet: time.Second, Unhurried: true}, trace, nil, idle)
 		before := follow(c, time.Minute, func() {})
 		trace.Steps = append(trace.Steps, step(time.Minute, engine.User, "patch", "Site"))
 		if !c.isBusy() {
@@ -105,7 +119,7 @@ func TestAnUnhurriedClockJumpsOnlyBeforeTheTimeline(t *testing.T) {
 
 func TestTheClockStandsStillWhileAProcessStarts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newClock(Pace{Quiet: time.Second}, &engine.Trace{}, nil)
+		c := newClock(Pace{Quiet: time.Second}, &engine.Trace{}, nil, idle)
 		c.standStill(func() { time.Sleep(20 * time.Second) })
 		if wait := c.waitFor(time.Minute); c.now() != 0 || wait != time.Second {
 			t.Errorf("want the time 0 and a wait of 1s, found %v and %v", c.now(), wait)

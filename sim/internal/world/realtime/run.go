@@ -91,7 +91,7 @@ func (r *run) takePosted() (posted []func()) {
 
 // loop drives the engine until the scenario has ended.
 func (r *run) loop() error {
-	r.clock = newClock(r.cluster.Pace, r.world.Engine.Trace(), r.cluster.Stepped)
+	r.clock = newClock(r.cluster.Pace, r.world.Engine.Trace(), r.cluster.Stepped, r.cpuTime)
 	for r.failure() == nil {
 		turn := r.turn()
 		if turn.Done {
@@ -106,7 +106,7 @@ func (r *run) loop() error {
 		}
 		select {
 		case <-r.wake:
-		case <-time.After(r.clock.waitFor(turn.Until)):
+		case <-time.After(min(r.clock.waitFor(turn.Until), sampleInterval)):
 		case <-r.ctx.Done():
 		}
 	}
@@ -143,6 +143,18 @@ func (r *run) process(name string) *process {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.processes[name]
+}
+
+// cpuTime returns the processor time of the operators that run.
+func (r *run) cpuTime() (used time.Duration) {
+	for name := range r.cluster.Programs {
+		if p := r.process(name); p != nil {
+			if s := p.sandbox.Load(); s != nil {
+				used += s.CPUTime()
+			}
+		}
+	}
+	return used
 }
 
 // allow grants the permissions that the scenario adds to those of every process.

@@ -7,8 +7,10 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"strings"
 	"sync"
 	"syscall"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -20,11 +22,12 @@ type Process struct {
 	control *net.UnixConn
 }
 
-// The requests to the supervisor. It answers each with an error text, or with accepted.
+// The requests to the supervisor. It answers each with an error text, or with accepted and the result, if any.
 const (
 	requestSocket = 's'
 	requestStart  = 'r'
-	accepted      = "ok"
+	requestCPU    = 'c'
+	accepted      = "ok:"
 )
 
 // nonRoot is the user and group of the program, as in distroless images.
@@ -64,7 +67,7 @@ func Create(s *Spec) (*Process, error) {
 		control.Close()
 		return nil, fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}
-	if _, err := p.answer(); err != nil {
+	if _, _, err := p.answer(); err != nil {
 		p.Kill()
 		_ = p.Wait() // the supervisor has already said what failed
 		return nil, fmt.Errorf("%w: %w", ErrUnavailable, err)
@@ -74,7 +77,7 @@ func Create(s *Spec) (*Process, error) {
 
 // Start starts the program.
 func (p *Process) Start() error {
-	_, err := p.ask(requestStart)
+	_, _, err := p.ask(requestStart)
 	return err
 }
 
@@ -89,7 +92,7 @@ func (p *Process) Kill() { _ = p.cmd.Process.Kill() } // fails if the program ha
 
 // Listen listens on a loopback address inside the sandbox.
 func (p *Process) Listen(address [4]byte, port int) (net.Listener, error) {
-	socket, err := p.ask(requestSocket)
+	_, socket, err := p.ask(requestSocket)
 	if err != nil {
 		return nil, err
 	}
@@ -103,7 +106,7 @@ func (p *Process) Listen(address [4]byte, port int) (net.Listener, error) {
 
 // Dial connects to a port of the program.
 func (p *Process) Dial(port int) (net.Conn, error) {
-	socket, err := p.ask(requestSocket)
+	_, socket, err := p.ask(requestSocket)
 	if err != nil {
 		return nil, err
 	}
@@ -114,29 +117,37 @@ func (p *Process) Dial(port int) (net.Conn, error) {
 	return net.FileConn(socket)
 }
 
-func (p *Process) ask(request byte) (*os.File, error) {
+// CPUTime returns the processor time that the program has used, or 0 if it does not run.
+func (p *Process) CPUTime() time.Duration {
+	result, _, _ := p.ask(requestCPU) // the result is empty after an error
+	used, _ := time.ParseDuration(result)
+	return used
+}
+
+func (p *Process) ask(request byte) (result string, socket *os.File, _ error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if _, err := p.control.Write([]byte{request}); err != nil {
-		return nil, err
+		return "", nil, err
 	}
 	return p.answer()
 }
 
 // answer reads an answer of the supervisor, and the socket that comes with it, if any.
-func (p *Process) answer() (socket *os.File, _ error) {
+func (p *Process) answer() (result string, socket *os.File, _ error) {
 	text, rights := make([]byte, 4096), make([]byte, unix.CmsgSpace(4))
 	n, m, _, _, err := p.control.ReadMsgUnix(text, rights)
 	if err != nil {
-		return nil, err
+		return "", nil, err
 	}
-	if string(text[:n]) != accepted {
-		return nil, errors.New(string(text[:n]))
+	result, ok := strings.CutPrefix(string(text[:n]), accepted)
+	if !ok {
+		return "", nil, errors.New(result)
 	}
 	if messages, _ := unix.ParseSocketControlMessage(rights[:m]); len(messages) == 1 {
 		if fds, _ := unix.ParseUnixRights(&messages[0]); len(fds) == 1 {
 			socket = os.NewFile(uintptr(fds[0]), "socket")
 		}
 	}
-	return socket, nil
+	return result, socket, nil
 }

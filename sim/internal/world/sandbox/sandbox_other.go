@@ -2,7 +2,10 @@
 
 package sandbox
 
-import "net"
+import (
+	"net"
+	"time"
+)
 
 // A Process is a sandbox. This system has none.
 type Process struct{}
@@ -18,6 +21,9 @@ func (*Process) Wait() error { return ErrUnavailable }
 
 // Kill does nothing.
 func (*Process) Kill() {}
+
+// CPUTime returns 0.
+func (*Process) CPUTime() time.Duration { return 0 }
 
 // Listen fails with ErrUnavailable.
 func (*Process) Listen([4]byte, int) (net.Listener, error) { return nil, ErrUnavailable }

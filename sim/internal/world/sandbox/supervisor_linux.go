@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -37,9 +38,10 @@ func supervise(spec string) {
 	if err == nil {
 		err = s.enter()
 	}
-	if reply(err); err != nil {
+	if reply("", err); err != nil {
 		return
 	}
+	var pid int
 	for request := make([]byte, 1); ; {
 		n, err := unix.Read(controlFD, request)
 		switch {
@@ -47,17 +49,26 @@ func supervise(spec string) {
 		case n != 1:
 			return
 		case request[0] == requestStart:
-			reply(s.start())
+			pid, err = s.start()
+			reply("", err)
+		case request[0] == requestCPU:
+			reply(cpuTime(pid))
 		default:
 			fd, err := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
-			reply(err, fd)
+			reply("", err, fd)
 			unix.Close(fd)
 		}
 	}
 }
 
-func reply(err error, fds ...int) {
-	text, rights := accepted, []byte(nil)
+func cpuTime(pid int) (string, error) {
+	var used unix.Timespec
+	err := unix.ClockGettime(int32(^pid<<3|2), &used) // the clock that clock_getcpuclockid(3) returns
+	return time.Duration(used.Nano()).String(), err
+}
+
+func reply(result string, err error, fds ...int) {
+	text, rights := accepted+result, []byte(nil)
 	if err != nil {
 		text = err.Error()
 	} else if len(fds) > 0 {
@@ -123,13 +134,13 @@ func raiseLoopback() error {
 }
 
 // start starts the program without capabilities, so that it cannot undo the mounts or leave its root.
-func (s *Spec) start() error {
+func (s *Spec) start() (pid int, _ error) {
 	if err := errors.Join(unix.Prctl(unix.PR_CAP_AMBIENT, unix.PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0), unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0)); err != nil {
-		return err
+		return 0, err
 	}
 	pid, err := syscall.ForkExec(programPath, s.Args, &syscall.ProcAttr{Dir: s.WorkingDir, Env: s.Env, Files: []uintptr{0, 1, 2}})
 	if err != nil {
-		return fmt.Errorf("starting %s: %w", s.Program, err)
+		return 0, fmt.Errorf("starting %s: %w", s.Program, err)
 	}
 	go func() {
 		for {
@@ -143,5 +154,5 @@ func (s *Spec) start() error {
 			os.Exit(status.ExitStatus())
 		}
 	}()
-	return nil
+	return pid, nil
 }
