@@ -12,7 +12,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/util/protobuf"
+	wire "github.com/vmreplay/vmreplay/sim/internal/util/protobuf"
 )
 
 // These are the Accept headers of controller-runtime's typed client and of client-go's metadata client.
@@ -58,7 +58,7 @@ func TestProtobufNegotiation(t *testing.T) {
 				continue
 			}
 			var envelope runtime.Unknown
-			err := envelope.Unmarshal(bytes.TrimPrefix(r.Body, []byte(protobuf.Magic)))
+			err := envelope.Unmarshal(bytes.TrimPrefix(r.Body, []byte(wire.Magic)))
 			if err != nil || envelope.Kind != c.kind || r.Header["Content-Type"] != runtime.ContentTypeProtobuf {
 				t.Fatalf("%v: got a %q with %v, error %v", c, envelope.Kind, r.Header, err)
 			}
@@ -102,7 +102,7 @@ func TestProtobufEqualsKubernetesEncoding(t *testing.T) {
 					t.Fatal(err)
 				}
 				message, err := o.message()
-				if diff := cmp.Diff(want, protobuf.Envelop(res.GVK(), message)); err != nil || diff != "" {
+				if diff := cmp.Diff(want, wire.Envelop(res.GVK(), message)); err != nil || diff != "" {
 					t.Errorf("%s: error %v, -want +got:\n%s", o.ref, err, diff)
 				}
 			}

@@ -10,6 +10,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/onsi/gomega"
 
 	"github.com/vmreplay/vmreplay/sim/internal/world/sandbox"
 )
@@ -60,4 +63,18 @@ func TestSandbox(t *testing.T) {
 	if own, _ := os.ReadFile(filepath.Join(root, "file")); string(own) != "own\n" {
 		t.Errorf("want the program's file in its root, found %q", own)
 	}
+}
+
+func TestTheSandboxReportsTheCPUTimeOfItsProgram(t *testing.T) {
+	box, err := sandbox.Create(&sandbox.Spec{Root: t.TempDir(), Program: "/bin/bash", Args: []string{"bash", "-c", "while :; do :; done"}, Hostname: "pod", Output: io.Discard})
+	if err != nil {
+		t.Fatal(err)
+	}
+	g := gomega.NewWithT(t)
+	g.Expect(box.Start()).To(gomega.Succeed())
+	before := box.CPUTime()
+	g.Eventually(box.CPUTime, time.Minute, 200*time.Millisecond).Should(gomega.BeNumerically(">", before+300*time.Millisecond))
+	box.Kill()
+	g.Expect(box.Wait()).To(gomega.HaveOccurred())
+	g.Expect(box.CPUTime()).To(gomega.BeZero())
 }

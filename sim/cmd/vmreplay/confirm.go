@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/confirm"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
@@ -112,8 +111,10 @@ func (a *app) confirmFinding(o *confirm.Options, s *plan.Selection, argument str
 	if err != nil {
 		return err
 	}
-	if steps {
-		a.printRealRun(outcome.Trace)
+	if steps && outcome.Trace != nil {
+		if err := timeline.Print(a.out, outcome.Trace, a.realTimeline()); err != nil {
+			return err
+		}
 	}
 	heading := string(outcome.Verdict)
 	if outcome.Server != "" {
@@ -142,8 +143,8 @@ func (a *app) confirmSamples(o *confirm.Options, discovery *pipeline.Options, st
 	}
 	var status error
 	err := confirm.Samples(context.Background(), o, discovery, func(s *confirm.Sample) {
-		if steps {
-			a.printRealRun(s.Trace)
+		if steps && s.Trace != nil {
+			_ = timeline.Print(a.out, s.Trace, a.realTimeline()) // fails only if the output is closed
 		}
 		switch {
 		case s.Untried != "":
@@ -168,11 +169,8 @@ func (a *app) confirmSamples(o *confirm.Options, discovery *pipeline.Options, st
 	return status
 }
 
-// printRealRun prints the steps of a real run, if there was one.
-func (a *app) printRealRun(t *engine.Trace) {
-	if t != nil {
-		_ = timeline.Print(a.out, t, timeline.Options{Notes: true, Fields: true, Width: a.tableOptions(false).Width}) // fails only if the output is closed
-	}
+func (a *app) realTimeline() timeline.Options {
+	return timeline.Options{Notes: true, Fields: true, Width: a.tableOptions(false).Width}
 }
 
 func (a *app) printIndented(heading string, lines []string) {
