@@ -47,6 +47,8 @@ func TestPathIndependent(t *testing.T) {
 		{name: "the operator stays down", events: events(create("size: s"), "crash: operator", edit("size: l")), exempt: oracle.Unfinished},
 		{name: "a Secret is read once", quirks: "creates-only", events: rotated},
 		{name: "a Secret is read once by an object that is created again", quirks: "creates-only", events: events(token, rotated[1], remove("Site", ""), rotated[1], rotated[2])},
+		{name: "a Secret is read once after an edit", quirks: "creates-only", events: events(token, create("secretName: token, labels: {a: b}"), edit("labels: {a: c}"), rotated[2])},
+		{name: "a Secret is not watched after an edit", events: events(token, rotated[1], edit("size: l"), rotated[2]), fails: "path-independent: changed ConfigMap data"},
 		{name: "an edit is ignored beside a Secret", quirks: "creates-only", events: events(token, rotated[1], edit("size: l"), rotated[2]), fails: "path-independent: changed ConfigMap data"},
 		{name: "a Secret is not watched", events: rotated, fails: "path-independent: changed ConfigMap data"},
 	})

@@ -2,7 +2,6 @@ package oracle
 
 import (
 	"cmp"
-	"reflect"
 	"regexp"
 	"slices"
 
@@ -27,11 +26,11 @@ func (j *judge) pathDependence() ([]state.Diff, Reason) {
 	if !j.wasBad(fresh.reference) && j.declines(fresh.reference) {
 		return nil, DeclinedEdit
 	}
-	if j.history.onlyDataChanged() {
-		// A password or a seed file may be read once on purpose.
-		diffs = state.Where(diffs, j.restartChanges)
-	}
-	return diffs, fresh.reason
+	// A password or a seed file may be read once on purpose.
+	onlyData, replaced := j.history.onlyDataChanged(), j.history.replacedData()
+	return state.Where(diffs, func(d state.Diff) bool {
+		return !onlyData && !isCopyOfAny(d, replaced) || j.restartChanges(d)
+	}), fresh.reason
 }
 
 // withoutIntended drops the differences from the reference that the history explains without a mistake
@@ -93,24 +92,6 @@ func (j *judge) declines(r *reference) bool {
 		}
 	}
 	return false
-}
-
-// onlyDataChanged reports whether all edits are of Secrets and ConfigMaps that another object refers to.
-// Creating another object again as it was is no edit.
-func (h *history) onlyDataChanged() bool {
-	live := h.live()
-	edited := slices.DeleteFunc(slices.Clone(live), func(m *manifest) bool { return len(m.edits) == 0 || !isData(m) && h.onlyRecreates(m) })
-	return len(edited) > 0 && !slices.ContainsFunc(edited, func(data *manifest) bool {
-		return !isData(data) || !slices.ContainsFunc(live, func(m *manifest) bool { return m.refersTo(data) })
-	})
-}
-
-func isData(m *manifest) bool { return m.ref.Kind == "Secret" || m.ref.Kind == "ConfigMap" }
-
-// onlyRecreates reports whether the user only deletes an object and creates it again with its first manifest.
-func (h *history) onlyRecreates(m *manifest) bool {
-	deletions := slices.DeleteFunc(slices.Clone(h.deletions), func(d deletion) bool { return d.object.Ref != m.ref })
-	return len(deletions) == len(m.edits) && reflect.DeepEqual(m.initial, m.final)
 }
 
 // deferral matches the type or reason of a condition by which an operator says that an edit awaits a step of the user.

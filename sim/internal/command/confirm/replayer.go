@@ -29,9 +29,9 @@ type replayer struct {
 // retargets bounds how often the faults of a finding get other targets.
 const retargets = 2
 
-// replay tries to make the failure of the simulated run happen. It gives up only after a run with all its waits,
-// because some failures are about time: an error that keeps being logged, for example. With an error, it returns the
-// outcome of the last run that has ended, or nil.
+// replay tries to repeat the simulated run. Only a run with all its waits may contradict that run, because some checks
+// are about time. An error may have to be logged for minutes, and a shortened wait may skip the Job that meets a
+// deadline. With an error, replay returns the outcome of the last run that has ended, or nil.
 func (r *replayer) replay() (outcome *Outcome, _ error) {
 	original := stretched(r.simulated.Story.Schedule)
 	schedule, tried := original, map[string]bool{}
@@ -45,10 +45,11 @@ func (r *replayer) replay() (outcome *Outcome, _ error) {
 		if r.unhurried {
 			outcome.Quiet = 0
 		}
-		if outcome.Verdict == Confirmed || len(failures(r.simulated)) == 0 || r.unhurried {
+		fails := len(failures(r.simulated)) > 0
+		if agree := fails == (outcome.Verdict == Confirmed); agree || r.unhurried {
 			return outcome, nil
 		}
-		if other := retarget(original, schedule, r.simulated.Trace, actual.Trace, tried); other != nil && attempt < retargets {
+		if other := retarget(original, schedule, r.simulated.Trace, actual.Trace, tried); fails && other != nil && attempt < retargets {
 			schedule = other
 			r.notifyf(topicReal, "again, with the faults at other occurrences of their requests")
 			continue
