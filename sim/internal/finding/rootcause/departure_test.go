@@ -119,4 +119,8 @@ func TestFirstOwnFrame(t *testing.T) {
 	if f := p.firstOwnFrame(dump); f.File != "c/c.go" || f.Line != 22 || f.Function != "createJobs" {
 		t.Errorf("got %+v", f)
 	}
+	unreported := "lib.Get(0x0)\n\texample.com/op/vendor/lib/lib.go:3\nexample.com/op/d.(*T).last(0x1, {0x2})\n\texample.com/op/d/d.go:7 +0x2\n"
+	if f := p.firstOwnFrame(unreported + dump); f.File != "d/d.go" || f.Line != 7 || f.Function != "(*T).last" {
+		t.Errorf("want the function that was entered just before the panic, got %+v", f)
+	}
 }

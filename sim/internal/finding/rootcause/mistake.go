@@ -9,7 +9,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -41,6 +40,7 @@ const (
 	classRepeatsNoOp  = "repeats-no-op"
 	classDenied       = "denied"
 	classSharedWriter = "shared-writer"
+	classPanics       = "panics"
 	classUsurps       = "usurps"
 	classEndsWrong    = "ends-wrong"
 	classComplains    = "complains"
@@ -62,7 +62,7 @@ func (m Mistake) ID() string { return Cause{Check: m.Class, Why: m.Where + " " +
 type Diagnosis struct {
 	// Run is the failing run.
 	Run *sim.Result
-	// Mistake is zero if the failure's Cause identifies it better, as for a panic.
+	// Mistake is zero if the failure's Cause identifies it better, as for a recovered panic.
 	Mistake Mistake
 	// Former, if not zero, is the mistake by which release 9a7be061 identifies the failure in baselines.
 	Former Mistake
@@ -183,32 +183,6 @@ func (q *inquiry) diagnose() Diagnosis {
 
 func (q *inquiry) demand(name string) check.Demand {
 	return (&Analyzer{scenario: q.Run.Story}).demand(name)
-}
-
-// crash marks the statement that panics.
-func (q *inquiry) crash() Diagnosis {
-	d := Diagnosis{Rank: healing.Crashes}
-	if all := q.Run.Trace.Recovered; len(all) > 0 && len(all[0].Callers) > 0 {
-		d.Mark = q.program.resolve(all[0].Callers)[0].mark(Panics)
-	} else if len(q.Run.Exits) > 0 {
-		d.Mark = q.program.firstOwnFrame(q.Run.Exits[0].Stack).mark(Panics)
-	}
-	return d
-}
-
-// firstOwnFrame returns the first position of a goroutine dump that is in a function of the program.
-func (p *program) firstOwnFrame(dump string) frame {
-	for line := range strings.Lines(dump) {
-		at, isPosition := strings.CutPrefix(line, "\t")
-		at, _, _ = strings.Cut(strings.TrimSpace(at), " +0x")
-		for isPosition && at != "" { // the dump's paths begin with a folder or a module
-			if f := p.locate(callstack.Parse(at)); f.start > 0 {
-				return f
-			}
-			_, at, _ = strings.Cut(at, "/")
-		}
-	}
-	return frame{}
 }
 
 // denial identifies a missing permission by its resource, because one rule of a role grants all verbs.

@@ -69,7 +69,7 @@ var plantedMistakes = []plantedMistake{
 	{name: "stale", id: "90ccaf8c"},
 	{name: "stuck", id: "3d9d3f9a"},
 	{name: "travels", id: "78f6b12d", args: []string{"-cached-lists"}},
-	{name: "trusts", id: "ca94ded9"},
+	{name: "trusts", id: "98030414"}, // earlier baselines have the ID of the cause, which the golden file pins
 	{name: "usurps", id: "90eb650f", args: []string{"-leader-elect"}},
 
 	{name: "skips-unexposed", id: "23c79aec", scenario: "unexposed"},
