@@ -1,6 +1,9 @@
 package search
 
-import "github.com/vmreplay/vmreplay/sim/story/fault"
+import (
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
 
 // A failure tracks one cause that the search has seen.
 type failure struct {
@@ -21,6 +24,10 @@ func (s *Search) recordFailure(number int, schedule fault.Schedule, o *Outcome) 
 			return
 		}
 		schedule, o = s.narrow(schedule, o)
+		if known := s.simplerFailure(schedule, &o.Cause); known != nil {
+			known.runs++
+			return
+		}
 	}
 	id := o.Cause.ID()
 	f := s.failures[id]
@@ -49,6 +56,20 @@ func (s *Search) reportLostRun(number, told int) {
 func (s *Search) subsumingFailure(schedule fault.Schedule) (known *failure) {
 	for _, f := range s.failures {
 		if f.cause.Difference != nil && contains(schedule, f.schedule) && (known == nil || f.first < known.first) {
+			known = f
+		}
+	}
+	return known
+}
+
+// simplerFailure returns the earliest known failure that has fewer faults than a new cause, and that the new one only
+// widens, or nil. An outage, for example, leaves more kinds stale than the race needs.
+func (s *Search) simplerFailure(schedule fault.Schedule, c *Cause) (known *failure) {
+	if s.failures[c.ID()] != nil {
+		return nil
+	}
+	for _, f := range s.failures {
+		if len(f.schedule) < len(schedule) && rootcause.Widens(c.Difference, f.cause.Difference) && (known == nil || f.first < known.first) {
 			known = f
 		}
 	}

@@ -213,7 +213,7 @@ func kindsOf(unknown map[engine.Ref]bool) string {
 			kinds["a "+ref.Kind] = true
 		}
 	}
-	return strings.Join(slices.Sorted(maps.Keys(kinds)), " and ")
+	return strings.Join(slices.Sorted(maps.Keys(kinds)), kindSeparator)
 }
 
 // firstFailure names the request or call of a process that best explains a failing run. In order of

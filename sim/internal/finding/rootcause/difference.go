@@ -220,6 +220,19 @@ func (d Difference) String() string {
 	return text
 }
 
+// Widens reports whether wide is narrow with further kinds that were stale or missing. Either may be nil.
+func Widens(wide, narrow *Difference) bool {
+	if wide == nil || narrow == nil || narrow.Unknown == "" {
+		return false
+	}
+	same, kinds := *wide, strings.Split(wide.Unknown, kindSeparator)
+	same.Unknown = narrow.Unknown
+	return same == *narrow && !slices.ContainsFunc(strings.Split(narrow.Unknown, kindSeparator), func(k string) bool { return !slices.Contains(kinds, k) })
+}
+
+// kindSeparator joins the entries of Difference.Unknown, which is a released field and therefore no list.
+const kindSeparator = " and "
+
 // IsHeartbeat reports whether a write is routine noise, such as an Event or a Lease renewal.
 func IsHeartbeat(c engine.Change) bool {
 	r := cmp.Or(c.After, c.Before)
