@@ -159,7 +159,8 @@ func (o *Options) paceOf(simulated *world.Result) (realtime.Pace, error) {
 			}
 		}
 	}
-	if len(simulated.Violations) > 0 {
+	// A reference run that skipped the timer of a schedule would have no Job to compare.
+	if len(simulated.Violations) > 0 && !slices.ContainsFunc(simulated.Violations, func(v oracle.Violation) bool { return v.Oracle == oracle.LaterWorkFollows }) {
 		limit = longestOracleWait
 	}
 	timer := realtime.LongestTimer(simulated.Trace, until, limit)
