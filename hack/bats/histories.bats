@@ -54,7 +54,7 @@ assert_one_finding() {
   assert_exit 2
   vmreplay export "$id" --out "$BATS_TEST_TMPDIR/repro_test.go"
   assert_exit 2
-  assert_output --partial 'add --format ginkgo'
+  assert_stderr --partial 'add --format ginkgo'
 }
 
 # bats test_tags=night
