@@ -95,8 +95,22 @@ type setEvents struct{ corev1.EventInterface }
 
 // CreateWithEventNamespace is what client-go's recorder calls.
 func (e setEvents) CreateWithEventNamespace(event *core.Event) (*core.Event, error) {
-	if strings.Contains(event.Message, " Claim ") {
+	if inMapOrder(event) {
 		return event, nil
 	}
 	return e.CreateWithEventNamespaceWithContext(context.Background(), event)
+}
+
+// PatchWithEventNamespace is what the recorder calls for a message that it has sent before.
+func (e setEvents) PatchWithEventNamespace(event *core.Event, patch []byte) (*core.Event, error) {
+	if inMapOrder(event) {
+		return event, nil
+	}
+	return e.PatchWithEventNamespaceWithContext(context.Background(), event, patch)
+}
+
+// inMapOrder reports whether an Event is about one claim of a pod, or lists the errors of several, as in
+// "failed error: [pvc data-db-0 is being deleted, pvc logs-db-0 is being deleted]".
+func inMapOrder(event *core.Event) bool {
+	return strings.Contains(event.Message, " Claim ") || strings.Contains(event.Message, "error: [")
 }

@@ -240,6 +240,22 @@ func BenchmarkRollingUpdate(b *testing.B) {
 
 // The StatefulSet controller creates claims in map order, but every run must have the same order.
 func TestStatefulSetClaimOrder(t *testing.T) {
+	for name, more := range map[string]string{
+		"new claims": "",
+		// The controller cannot create the pod again while its claims terminate, and lists them in its Events.
+		"deleted claims": `
+  - {at: 30s, patch: {kind: PersistentVolumeClaim, name: default/data-db-1, merge: {metadata: {finalizers: [example.com/hold]}}}}
+  - {at: 30s, patch: {kind: PersistentVolumeClaim, name: default/logs-db-1, merge: {metadata: {finalizers: [example.com/hold]}}}}
+  - {at: 31s, delete: {kind: PersistentVolumeClaim, name: default/data-db-1}}
+  - {at: 31s, delete: {kind: PersistentVolumeClaim, name: default/logs-db-1}}
+  - {at: 32s, delete: {kind: Pod, name: default/db-1}}`,
+	} {
+		t.Run(name, func(t *testing.T) { testClaimOrder(t, more) })
+	}
+}
+
+func testClaimOrder(t *testing.T, moreEvents string) {
+	t.Helper()
 	scenario := load(t, `
 timeline:
   - at: 1s
@@ -256,7 +272,7 @@ timeline:
           - {metadata: {name: data}, spec: &disk {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
           - {metadata: {name: conf}, spec: *disk}
           - {metadata: {name: logs}, spec: *disk}
-          - {metadata: {name: temp}, spec: *disk}
+          - {metadata: {name: temp}, spec: *disk}`+moreEvents+`
 expect:
   - {name: ready, eventually: 'statefulset("default/db").status.?readyReplicas.orValue(0) == 2 && persistentvolumeclaims().size() == 8', within: 2m}
   - {name: comes-to-rest, settles: 30s}
