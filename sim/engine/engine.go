@@ -4,7 +4,6 @@ import (
 	"hash"
 	"hash/fnv"
 	"math/rand/v2"
-	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/lockstep"
@@ -45,6 +44,7 @@ type Engine struct {
 
 	// bytesWritten and bytesRead are compared with Limits.Bytes.
 	bytesWritten, bytesRead int
+	churn                   churn
 
 	waypoints map[string]*Waypoint // caches decodeWaypoint
 }
@@ -177,62 +177,6 @@ func (e *Engine) grant(it *item) {
 	}
 }
 
-// A run with many objects has many steps, but few with the same Point.Name. Each distinct name
-// therefore raises the step limit by stepsPerName, up to maxLimitFactor times Limits.Steps.
-const (
-	stepsPerName   = 3
-	maxLimitFactor = 10
-	// readFactor multiplies Limits.PerKey for gets. Some controllers fetch their configuration
-	// object once for each setting, hundreds of times at startup.
-	readFactor = 3
-)
-
-// withinLimits reports whether the decision may be executed under Config.Limits. If not, it stops
-// the run, so that a hot loop ends as a failure instead of running forever.
-func (e *Engine) withinLimits(it *item) bool {
-	if len(e.trace.Steps) >= min(e.cfg.Limits.Steps+stepsPerName*len(e.counters), maxLimitFactor*e.cfg.Limits.Steps) {
-		e.end(Stop{Cause: StopBudget, Point: it.point})
-		return false
-	}
-	if e.bytesWritten > e.cfg.Limits.Bytes {
-		e.end(Stop{Cause: StopBudget, Point: it.point, Bytes: e.cfg.Limits.Bytes})
-		return false
-	}
-	name := it.point
-	name.N = 0
-	most := e.cfg.Limits.PerKey
-	switch {
-	case name.Verb == "get":
-		most *= readFactor
-	case name.Verb == "create" && !strings.Contains(name.Object, "/"): // with generateName, each create is a different object
-		most *= maxLimitFactor
-	}
-	if often := e.counterOf(name).increment(e.now); often > most && name.Verb != VerbDeliver && name.Process != User {
-		e.end(Stop{Cause: StopHotLoop, Point: it.point})
-		return false
-	}
-	return true
-}
-
-// counterOf returns the counter for a name, which is a Point with N set to 0.
-func (e *Engine) counterOf(name Point) *counter {
-	t := e.counters[name]
-	if t == nil {
-		t = &counter{second: -1}
-		e.counters[name] = t
-	}
-	return t
-}
-
-// increment counts one more occurrence, and returns the count for the current second.
-func (t *counter) increment(now time.Duration) int {
-	if second := int64(now / time.Second); second != t.second {
-		t.second, t.inSecond = second, 0
-	}
-	t.inSecond++
-	return t.inSecond
-}
-
 func (e *Engine) end(s Stop) {
 	if !e.ended {
 		e.ended, e.stop = true, s
@@ -252,6 +196,7 @@ func (e *Engine) Committed(c Change) {
 	if c.After != nil {
 		e.bytesWritten += sizeOf(c.After.Content())
 	}
+	e.churn.observe(c, e.now)
 	e.step.Changes = append(e.step.Changes, c)
 }
 
