@@ -54,7 +54,8 @@ func (r *replayer) replay() (outcome *Outcome, _ error) {
 			r.notifyf(topicReal, "again, with the faults at other occurrences of their requests")
 			continue
 		}
-		length := r.simulated.Trace.End.Round(time.Second)
+		// A hot loop or a panic ends the simulated run early, but not a real run that lacks it.
+		length := max(r.simulated.Trace.End, r.simulated.Story.Until).Round(time.Second)
 		switch {
 		case outcome.Verdict == Untried:
 			return outcome, nil
