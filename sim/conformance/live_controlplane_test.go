@@ -42,6 +42,8 @@ func newControlPlaneFor(tb testing.TB, k realserver.Kinds, plugins ...string) (*
 		env.CRDDirectoryPaths = append(env.CRDDirectoryPaths, "../../fixtures/deckhouse/crds")
 		// Runs write objects to etcd and read them from its history, which is simplest in JSON.
 		args := env.ControlPlane.APIServer.Configure().Append("storage-media-type", jsonType)
+		// The server must hold no Lease of its own, because runs compare and delete all Leases.
+		args.Append("feature-gates", "APIServerIdentity=false,UnknownVersionInteroperabilityProxy=false")
 		args.Set("disable-admission-plugins", slices.DeleteFunc(slices.Clone(controllerBackedPlugins), func(p string) bool { return slices.Contains(plugins, p) })...)
 	})
 	p := &controlPlane{config: rest.CopyConfig(config), kinds: k}

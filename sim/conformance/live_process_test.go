@@ -10,8 +10,10 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"sync/atomic"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -30,12 +32,27 @@ type liveProcess struct {
 	done   chan struct{}
 }
 
+// headStart is how much earlier a replica starts than the next one. The first replica wins the
+// first election of a simulated run, whereas real replicas that start together race for the Lease.
+const headStart = 500 * time.Millisecond
+
 func startLive(h *liveHost, name string, args []string) *liveProcess {
 	restarted := h.processes[name] != nil
 	p := &liveProcess{host: h, name: name, done: make(chan struct{})}
 	p.ctx, p.cancel = context.WithCancel(h.api.ctx)
+	var wait time.Duration
+	for _, replicas := range h.world.Story.Replicas() {
+		if i := slices.Index(replicas, name); i > 0 && !restarted {
+			wait = time.Duration(i) * headStart
+		}
+	}
 	go func() {
 		defer close(p.done)
+		select {
+		case <-time.After(wait):
+		case <-p.ctx.Done():
+			return
+		}
 		err := h.programs[name](p.ctx, lockstep.NewEnv(name, args, restarted, p))
 		exit := lockstep.Arrival{Kind: lockstep.Exit}
 		if err != nil {

@@ -139,7 +139,7 @@ func (a *liveAPI) shiftTimes(content map[string]any) (map[string]any, error) {
 func scenarioKinds() realserver.Kinds {
 	k := realserver.Kinds{}
 	for _, r := range packs.Simulator().Resources() {
-		builtin := r.Kind == "Pod" || r.Kind == "Node" || r.Kind == "ControllerRevision" || r.Kind == "PodDisruptionBudget"
+		builtin := slices.Contains([]string{"Pod", "Node", "ControllerRevision", "PodDisruptionBudget", "Lease"}, r.Kind)
 		if builtin || r.Internal || strings.Contains(r.Group, ".") && !strings.HasSuffix(r.Group, ".k8s.io") {
 			k[cmp.Or(r.Key, r.Kind)] = r
 		}
