@@ -128,22 +128,27 @@ func Folder(path string) error {
 }
 
 // CheckFolder verifies that a directory exists or can be created, and that it is writable. It
-// removes whatever it creates.
+// leaves nothing behind. A missing directory is tried under a private name, because several
+// processes, such as shards, may check and use the same path at once.
 func CheckFolder(path string) error {
-	var made []string // the missing directories, deepest first
-	for at := filepath.Clean(path); ; at = filepath.Dir(at) {
-		if _, err := os.Lstat(at); !errors.Is(err, fs.ErrNotExist) {
+	existing, missing := filepath.Clean(path), ""
+	for {
+		if _, err := os.Lstat(existing); !errors.Is(err, fs.ErrNotExist) {
 			break
 		}
-		made = append(made, at)
+		existing, missing = filepath.Dir(existing), filepath.Join(filepath.Base(existing), missing)
 	}
-	err := tryFolder(path)
-	for _, folder := range made {
-		if e := os.Remove(folder); e != nil && !errors.Is(e, fs.ErrNotExist) {
-			err = errors.Join(err, e)
-		}
+	if missing == "" {
+		return tryFolder(path)
 	}
-	return err
+	private, err := os.MkdirTemp(existing, ".*")
+	if err == nil {
+		err = errors.Join(os.MkdirAll(filepath.Join(private, missing), 0o755), os.RemoveAll(private))
+	}
+	if err != nil {
+		return fmt.Errorf("the folder %s cannot be created: %w", path, reason(err))
+	}
+	return nil
 }
 
 func tryFolder(path string) error {
