@@ -55,6 +55,10 @@ func TestPlansPassAfterAFix(t *testing.T) {
 		},
 		{bug: bug{name: "not repaired", quirks: "unwatched", check: "repairs", events: []string{site(""), deletion("ConfigMap", "")}}, claim: "ConfigMap shop exists"},
 		{
+			bug:   bug{name: "pending requeue", quirks: "unwatched looks-again", check: "repairs", events: []string{site(""), deletion("ConfigMap", "")}},
+			claim: "ConfigMap shop exists", has: "sleep 90\n",
+		},
+		{
 			bug:   bug{name: "missed wake-up", quirks: "unwatched", check: "restartChangesNothing", events: []string{site("data: {a: b}"), "patch: {kind: ConfigMap, name: default/shop, merge: {data: {a: c}}}"}},
 			claim: "ConfigMap shop has the expected data.a",
 		},

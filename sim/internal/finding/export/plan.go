@@ -130,9 +130,18 @@ func (r recording) locate(ref engine.Ref) (object, bool) {
 	return o, true
 }
 
-// planOf returns the plan for the named check of a run, or for the first failed one if name is "". With move, the
-// steps work in namespaces of their own.
-func planOf(r *sim.Result, name string, move bool) (*Plan, error) {
+// options select one of the plans for a run.
+type options struct {
+	// check is the name of a failed check, or "" for the first one.
+	check string
+	// inPlace keeps the namespaces of the finding. Otherwise the steps work in namespaces of their own.
+	inPlace bool
+	// wholePauses keeps the time between the events of the timeline. Otherwise a pause ends with the last change.
+	wholePauses bool
+}
+
+// planOf returns the plan for a failed check of a run.
+func planOf(r *sim.Result, o options) (*Plan, error) {
 	switch {
 	case r.Status != sim.Judged:
 		return nil, fmt.Errorf("expected a run with a verdict, found one that is %s", r.Status)
@@ -141,12 +150,12 @@ func planOf(r *sim.Result, name string, move bool) (*Plan, error) {
 	case len(r.Story.Schedule)+len(r.Story.Informers) > 0:
 		return nil, errors.New("the finding needs an injected fault, which neither kubectl nor envtest can cause")
 	}
-	i := slices.IndexFunc(r.Violations, func(v oracle.Violation) bool { return name == "" || v.Check == name })
+	i := slices.IndexFunc(r.Violations, func(v oracle.Violation) bool { return o.check == "" || v.Check == o.check })
 	if i < 0 {
 		return nil, whyNoObject(r)
 	}
-	p := &planner{recording: record(r), violation: &r.Violations[i]}
-	return p.plan(move)
+	p := &planner{recording: record(r), options: o, violation: &r.Violations[i]}
+	return p.plan()
 }
 
 // whyNoObject explains that the failed checks of a run are not those of oracles.
@@ -161,7 +170,7 @@ func whyNoObject(r *sim.Result) error {
 // ScriptOf returns the script for a failed check of a run, or "" if there is none. It makes no further run, and so
 // leaves out a run with fakes, which only Rehearse can prove needless.
 func ScriptOf(r *sim.Result, name string) string {
-	p, err := planOf(r, name, true)
+	p, err := planOf(r, options{check: name})
 	if err != nil || len(fakesOf(r.Story.Given)) > 0 {
 		return ""
 	}

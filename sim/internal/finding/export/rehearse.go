@@ -24,7 +24,17 @@ type Runner func(*sim.Story) *sim.Result
 
 // Rehearse returns the plan of a failing run, after further runs have shown that the plan fails in the same way.
 func Rehearse(r *sim.Result, run Runner) (*Plan, error) {
-	p, err := planOf(r, "", true)
+	p, err := rehearseWith(r, run, options{})
+	if errors.Is(err, errTiming) { // a requeue that is still pending after a short pause may repair the damage
+		return rehearseWith(r, run, options{wholePauses: true})
+	}
+	return p, err
+}
+
+var errTiming = errors.New("the finding needs the timing or the initial objects of its scenario")
+
+func rehearseWith(r *sim.Result, run Runner, o options) (*Plan, error) {
+	p, err := planOf(r, o)
 	if err != nil {
 		return nil, err
 	}
@@ -32,7 +42,8 @@ func Rehearse(r *sim.Result, run Runner) (*Plan, error) {
 	whole, err := p.showsBug(r, given, run)
 	if err != nil {
 		// The operator may watch only the namespace of its sample.
-		inPlace, _ := planOf(r, "", false) // it has succeeded before
+		o.inPlace = true
+		inPlace, _ := planOf(r, o) // it has succeeded before
 		var again error
 		if whole, again = inPlace.showsBug(r, given, run); again != nil {
 			return nil, inPlace.explain(again, r, run)
@@ -58,7 +69,7 @@ func (p *Plan) explain(failure error, failing *sim.Result, run Runner) error {
 		}
 		failure = err
 	}
-	return fmt.Errorf("the finding needs the timing or the initial objects of its scenario: in a simulated run of the exported steps, %w", failure)
+	return fmt.Errorf("%w: in a simulated run of the exported steps, %w", errTiming, failure)
 }
 
 // whyNotInEnvtest rehearses the plan with only an API server. whole is its rehearsal in a whole cluster.

@@ -23,6 +23,7 @@ import (
 // A planner turns the timeline of a failing run into a Plan.
 type planner struct {
 	recording
+	options   options
 	violation *oracle.Violation
 	Plan
 	// manifests holds what the user has written so far, for each object that exists.
@@ -40,7 +41,7 @@ type action struct {
 	target engine.Ref
 }
 
-func (p *planner) plan(move bool) (_ *Plan, err error) {
+func (p *planner) plan() (_ *Plan, err error) {
 	actions, err := p.actions()
 	if err != nil {
 		return nil, err
@@ -64,7 +65,7 @@ func (p *planner) plan(move bool) (_ *Plan, err error) {
 		return nil, err
 	}
 	p.findLimits()
-	p.relocate(move)
+	p.relocate(!p.options.inPlace)
 	return &p.Plan, nil
 }
 
@@ -222,8 +223,11 @@ func (p *planner) converge(last, next action) {
 		p.await(isGone(target))
 	}
 	p.awaitOperator(last.step, next.step)
-	if busy, has := p.lastChange(last.step, next.step); has {
-		p.pause(min(roundUp(busy-p.at(last.step)), (p.at(next.step) - p.at(last.step)).Round(time.Second)))
+	whole := (p.at(next.step) - p.at(last.step)).Round(time.Second)
+	if p.options.wholePauses {
+		p.pause(whole)
+	} else if busy, has := p.lastChange(last.step, next.step); has {
+		p.pause(min(roundUp(busy-p.at(last.step)), whole))
 	}
 }
 

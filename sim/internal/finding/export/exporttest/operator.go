@@ -7,6 +7,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/go-logr/logr"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -71,10 +72,15 @@ func Run(ctx context.Context, config *rest.Config, log logr.Logger, quirks ...st
 	}
 	factory.Start(ctx.Done())
 	defer factory.Shutdown()
+	seen := map[cache.ObjectName]bool{}
 	for {
 		name, down := queue.Get()
 		if down {
 			return nil
+		}
+		if op.has("looks-again") && !seen[name] {
+			seen[name] = true
+			queue.AddAfter(name, 30*time.Second)
 		}
 		if err := op.reconcile(ctx, name); err != nil {
 			log.Error(err, "cannot reconcile "+name.Name)
