@@ -54,8 +54,7 @@ func (r *replayer) replay() (outcome *Outcome, _ error) {
 			r.notifyf(topicReal, "again, with the faults at other occurrences of their requests")
 			continue
 		}
-		// A hot loop or a panic ends the simulated run early, but not a real run that lacks it.
-		length := max(r.simulated.Trace.End, r.simulated.Story.Until).Round(time.Second)
+		length := fullLength(r.simulated)
 		switch {
 		case outcome.Verdict == Untried:
 			return outcome, nil
@@ -67,6 +66,12 @@ func (r *replayer) replay() (outcome *Outcome, _ error) {
 		schedule, r.unhurried = original, true
 		r.notifyf(topicReal, "again, without shortened waits, which takes up to %v", length)
 	}
+}
+
+// fullLength returns how long a real run with all its waits may take. A hot loop or a panic ends the simulated run
+// early, but not a real run that lacks it.
+func fullLength(simulated *world.Result) time.Duration {
+	return max(simulated.Trace.End, simulated.Story.Until).Round(time.Second)
 }
 
 // shortestDelay is the least delay of a request or a watch event in a real run. A delay of 5 ms lets several simulated
