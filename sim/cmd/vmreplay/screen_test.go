@@ -34,7 +34,7 @@ func TestTryHasACalmScreen(t *testing.T) {
 	}{
 		{"a finding", "hasty", "", exitFailed, "guessed    1 input", "vmreplay show "},
 		{"no finding", "", "", exitOK, "1 of 1 kind exercised", "vmreplay init "},
-		{"nothing exercised", "", "{size: 1, color: blue}", exitInconclusive, "untested   not exercised: Widget", "put a Widget that works"},
+		{"nothing exercised", "", "{size: 1, color: blue}", exitInconclusive, "untested   not exercised: Widget", "put a working Widget"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			r := newRepository(t, test.mistake)

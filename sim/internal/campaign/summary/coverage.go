@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
@@ -50,7 +51,7 @@ func (s *Summary) shortfall() (verdict replay.Verdict, why string) {
 	case s.scope.Interrupted(): // the command says that its results are incomplete
 	case s.triage.UnexplainedFailure():
 		return replay.Inconclusive, "a run has failed, so this is not a pass; give --for more time"
-	case least == nil && !s.exercised() && s.clock.Expired:
+	case least == nil && !s.exercised() && s.clock.Expired && lacksTime(s.Coverage().Kinds):
 		return replay.Inconclusive, "no kind was exercised within the time limit, so this is not a pass; give --for more time"
 	case least != nil && percent < *least:
 		return replay.Failed, fmt.Sprintf("--min-coverage: expected at least %v%% of the reconcile statements to run, found %v%%", *least, math.Floor(10*percent)/10)
@@ -58,6 +59,12 @@ func (s *Summary) shortfall() (verdict replay.Verdict, why string) {
 		return replay.Inconclusive, "no kind was exercised, so this is not a pass; --min-coverage sets a threshold instead"
 	}
 	return replay.Passed, ""
+}
+
+// lacksTime reports whether a longer search might exercise a kind. More time does not help a sample that has run and
+// waits for something that the simulation lacks.
+func lacksTime(kinds []coverage.Kind) bool {
+	return len(kinds) == 0 || slices.ContainsFunc(kinds, func(k coverage.Kind) bool { return k.State == coverage.NotRun })
 }
 
 // verdictWithoutFindings returns the verdict of a search that has no finding.

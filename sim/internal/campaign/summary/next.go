@@ -51,12 +51,12 @@ func (s *Summary) Unblock() string {
 		case k.State == coverage.NotRun && s.clock.Expired:
 			return s.searchLonger()
 		case k.State == coverage.NotRun:
-			return "put a " + k.Name + " that works in config/samples; the details say why its sample did not run"
+			return "put a working " + k.Name + " in config/samples; the details say why its sample did not run"
 		default:
 			if i := slices.IndexFunc(covered.Blockers, waitsForInput); i >= 0 && !s.exercised() {
 				return passBlocker(&covered.Blockers[i])
 			}
-			return "put a " + k.Name + " that works in config/samples, with the objects that it needs"
+			return "put a working " + k.Name + " in config/samples, with the objects that it needs"
 		}
 	}
 	if verdict, _ := s.shortfall(); verdict == replay.Passed {
