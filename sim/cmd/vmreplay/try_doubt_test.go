@@ -78,6 +78,29 @@ func TestTrySaysWhichStepAlwaysFailed(t *testing.T) {
 	}
 }
 
+// The operator stamps a part anew until its cache shows the latest stamp, which a cache that always lags never does.
+func TestTryDoubtsAHotLoopThatNeedsConstantLag(t *testing.T) {
+	r := newRepository(t, "")
+	r.sample("{size: 1}")
+	r.write("cmd/stamp.go", "package main\n\nvar stamp int\n")
+	r.replace("cmd/widgets.go", "	label, err := label(w)\n", `	if len(parts) > 0 && parts[0].Data["stamp"] != strconv.Itoa(stamp) {
+		stamp++
+		part := parts[0]
+		part.APIVersion, part.Kind, part.Metadata.ResourceVersion, part.Data = "v1", "ConfigMap", "", maps.Clone(part.Data)
+		part.Data["stamp"] = strconv.Itoa(stamp)
+		o.queue <- key
+		return ask(http.MethodPut, "/api/v1/namespaces/"+w.Metadata.Namespace+"/configmaps/"+part.Metadata.Name, part, nil)
+	}
+	label, err := label(w)
+`)
+	out := strings.Join(strings.Fields(r.try("--budget 1 --histories 0 --min-coverage 0", exitOK)), " ")
+	for _, text := range []string{"is in a hot loop", "needs a cache that lags behind every write", "vmreplay confirm"} {
+		if !strings.Contains(out, text) {
+			t.Errorf("expected %q, found\n%s", text, out)
+		}
+	}
+}
+
 func TestInitAndTryAgreeAboutAnUnhealthySample(t *testing.T) {
 	r := newDialingRepository(t, "insists")
 	t.Chdir(r.dir)

@@ -53,7 +53,9 @@ func (t *Triage) judge(f *search.Finding, ref *doubt.Reference) {
 	if ref != nil {
 		d = cmp.Or(d, ref.Judge(failure))
 	}
-	f.Doubt, f.Remedy = d.Needs, d.Remedy
+	if d != (doubt.Doubt{}) {
+		f.Doubt, f.Remedy = d.Needs, d.Remedy
+	}
 }
 
 // mayBeKnown reports whether a failure may be a finding that is known under another ID, because the search was stopped

@@ -37,6 +37,8 @@ type Violation struct {
 	Typical *engine.Trace
 	// Reference is the assessment of the sample's creation. Without it, hardly any failure is doubtful.
 	Reference *doubt.Reference
+	// Doubt, if set, is what a further run has shown. It applies unless the Reference has a doubt of its own.
+	Doubt doubt.Doubt
 	// Class, if set, is how the generated histories classify the failure. Its ID applies unless the diagnosis finds
 	// the mistake in the code.
 	Class *histories.Failure
@@ -58,6 +60,7 @@ func (t *Triage) Report(v *Violation) (*search.Finding, error) {
 	f := t.faultFreeFinding(v)
 	f.Story, f.Notes, f.Healing = v.Trigger, v.Notes, v.Healing
 	f.Message = cmp.Or(v.Message, f.Message)
+	f.Doubt, f.Remedy = v.Doubt.Needs, v.Doubt.Remedy
 	if v.Why != "" {
 		f.Why = append([]string{v.Why}, f.Why...)
 	}

@@ -72,12 +72,14 @@ func (q *inquiry) is(oracles ...string) bool {
 	return q.violation != nil && slices.Contains(oracles, q.violation.Oracle)
 }
 
-// isUnrest reports whether the check objects to an operator that never stops writing.
-func (q *inquiry) isUnrest() bool {
-	return q.Check == check.HotLoop || slices.ContainsFunc(q.Run.Story.Expect, func(c check.Check) bool {
+func (q *inquiry) isUnrest() bool { return IsUnrest(q.Run.Story, q.Check) }
+
+// IsUnrest reports whether the named check of a scenario objects to an operator that never stops writing.
+func IsUnrest(s *sim.Story, name string) bool {
+	return name == check.HotLoop || slices.ContainsFunc(s.Expect, func(c check.Check) bool {
 		switch c.Demand.(type) {
 		case *check.FlappingEnds, *check.LoopsEnd, *check.GrowthEnds:
-			return c.Name == q.Check
+			return c.Name == name
 		}
 		return false
 	})
