@@ -46,7 +46,7 @@ type Report struct {
 	Unapplied    int      `json:"unapplied"`
 	NeverApplied []string `json:"neverApplied"`
 	// Unplayed is the number of runs whose only problem was a timeline event that failed or never
-	// happened.
+	// happened, or a loop that only a late event of an owner's deletion sustained.
 	Unplayed int `json:"unplayed"`
 
 	Coverage Coverage  `json:"coverage"`

@@ -10,7 +10,11 @@ import (
 // Violations returns the names of the checks that fail because of the code under test.
 func (a *Analyzer) Violations(r *sim.Result) []string {
 	failed := slices.DeleteFunc(r.Failed(), IsAboutScenario)
-	if slices.Contains(r.Failed(), check.TimelineHappens) { // a timeline event did not happen, so checks of the final state prove nothing
+	incomplete := slices.Contains(r.Failed(), check.TimelineHappens)
+	if i := slices.Index(failed, check.HotLoop); i >= 0 && servesDeletedOwner(r.Trace) {
+		failed, incomplete = slices.Delete(failed, i, i+1), true
+	}
+	if incomplete { // the scenario has not run to its end, so checks of the final state prove nothing
 		return slices.DeleteFunc(failed, a.checksFinalState)
 	}
 	return failed
