@@ -9,6 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/util/ownerref"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -206,10 +207,8 @@ func (all owners) orphans(s *engine.Step) bool {
 func watchedOwners(steps []engine.Step) owners {
 	all := owners{}
 	for i := range steps {
-		references, _ := deliveredMeta(&steps[i])["ownerReferences"].([]any)
-		for _, r := range references {
-			reference, _ := r.(map[string]any)
-			if uid, ok := reference["uid"].(string); ok {
+		if delivered := steps[i].Revision; delivered != nil {
+			for _, uid := range ownerref.UIDs(delivered.Content()) {
 				all[owner{steps[i].Point.Process, uid}] = true
 			}
 		}

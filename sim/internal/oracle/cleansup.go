@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/ownerref"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -180,8 +181,7 @@ func (j *judge) recreationsAfter(d deletion) (all []state.Diff) {
 	had := map[engine.Ref]bool{}
 	for _, o := range j.ledger.Objects {
 		switch role := state.RoleOf(o); {
-		case o.Creator() != state.ByOperator || !slices.ContainsFunc(standin.Items(o.Revisions[0].Content, "metadata", "ownerReferences"),
-			func(owner map[string]any) bool { return owner["uid"] == d.object.UID() }):
+		case o.Creator() != state.ByOperator || !slices.Contains(ownerref.UIDs(o.Revisions[0].Content), d.object.UID()):
 		case o.Created() < d.step:
 			had[role] = had[role] || o.Deleted > d.step && o.Ref.Kind != "Job"
 		case had[role] && j.Trace.Steps[o.Created()].Point.Verb != engine.VerbCommit && knows(j.Trace, d, o.Created()):

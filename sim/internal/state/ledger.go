@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/ownerref"
 )
 
 // An Actor is the author of a write.
@@ -80,7 +81,7 @@ func (o *Object) Owners() []map[string]any {
 
 // OwnedBy reports whether the object has an owner with the given UID.
 func (o *Object) OwnedBy(uid string) bool {
-	return slices.ContainsFunc(o.Owners(), func(owner map[string]any) bool { return owner["uid"] == uid })
+	return slices.Contains(ownerref.UIDs(o.Content()), uid)
 }
 
 // IsSpec reports whether the object is a custom resource of the user, whose status is the

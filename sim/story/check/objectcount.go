@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/ownerref"
 )
 
 // An objectGroup identifies objects of one kind that are counted together: those with the same
@@ -76,10 +77,7 @@ func (c *objectCounter) groupsOf(ref engine.Ref, r engine.Revision) (all []objec
 	if maker := c.makers[ref]; maker != "" {
 		all = append(all, objectGroup{kind: ref.Kind, by: maker})
 	}
-	owners, _ := metadataOf(r)["ownerReferences"].([]any)
-	for _, o := range owners {
-		reference, _ := o.(map[string]any)
-		uid, _ := reference["uid"].(string)
+	for _, uid := range ownerref.UIDs(r.Content()) {
 		if owner, known := c.uids[uid]; known {
 			all = append(all, objectGroup{kind: ref.Kind, owner: owner})
 		}

@@ -2,8 +2,10 @@ package check
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/ownerref"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -44,7 +46,7 @@ func (r *Recreated) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 				delete(made, change.Ref)
 				empty[at] = empty[at] || at.process == s.Point.Process
 			case change.Type == engine.Added && isSignificant(change):
-				at = place{s.Point.Process, change.Ref.Kind, ownersOf(change.After)}
+				at = place{s.Point.Process, change.Ref.Kind, strings.Join(ownerref.UIDs(change.After.Content()), " ")}
 				if made[change.Ref] = at; empty[at] {
 					empty[at] = false
 					again[at]++
@@ -57,14 +59,4 @@ func (r *Recreated) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 		}
 	}
 	return c.holds(t.End, fmt.Sprintf("no object was recreated more than %d times", r.AtMost))
-}
-
-// ownersOf returns the UIDs of an object's owners as one string.
-func ownersOf(r engine.Revision) (uids string) {
-	owners, _ := metadataOf(r)["ownerReferences"].([]any)
-	for _, o := range owners {
-		reference, _ := o.(map[string]any)
-		uids += fmt.Sprint(reference["uid"], " ")
-	}
-	return uids
 }

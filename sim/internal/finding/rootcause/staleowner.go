@@ -6,6 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/ownerref"
 )
 
 // A watcher is a process, and a kind that it watches.
@@ -60,7 +61,5 @@ func uidOf(r engine.Revision) string {
 }
 
 func isOwnedByAny(r engine.Revision, uids []string) bool {
-	return slices.ContainsFunc(standin.Items(r.Content(), "metadata", "ownerReferences"), func(reference map[string]any) bool {
-		return slices.Contains(uids, standin.String(reference, "uid"))
-	})
+	return slices.ContainsFunc(ownerref.UIDs(r.Content()), func(uid string) bool { return slices.Contains(uids, uid) })
 }
