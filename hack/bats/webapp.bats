@@ -63,13 +63,6 @@ setup() {
   assert_output --partial "races with another client's write of the same object"
 }
 
-# bats test_tags=night
-@test "an edit of an unwatched child that only a restart repairs marks the missing watch" {
-  vmreplay explore "$BATS_TEST_DIRNAME/testdata/edited-before-a-restart.yaml" --trees test/trees.yaml --tree unwatched-child --budget 200
-  assert_exit 1
-  assert_output --partial 'in (*WebApps).SetupWithManager'
-}
-
 @test "try reports a missing verb once, goes on, and sees the fix" {
   cp -r . "$BATS_TEST_TMPDIR/webapp"
   cd "$BATS_TEST_TMPDIR/webapp"

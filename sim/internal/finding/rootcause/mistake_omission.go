@@ -1,7 +1,6 @@
 package rootcause
 
 import (
-	"cmp"
 	"net/http"
 	"slices"
 	"time"
@@ -270,30 +269,6 @@ func (q omissionInquiry) skipped(omitted *engine.Step) Diagnosis {
 		d.Mark.Failed = requestName(failed)
 	}
 	return d
-}
-
-// unnoticed corrects the diagnosis d of an omitted write if the user has changed that child, and no reconcile has begun
-// since. The passing run then repairs the child only by chance, for example at a restart, and the mistake is the missing
-// watch that the oracle repairs finds without any fault.
-func (q omissionInquiry) unnoticed(omitted *engine.Step, d Diagnosis) Diagnosis {
-	reconciler := q.program.reconciler(q.program.stack(omitted))
-	setup, reconcile := q.program.setup(reconciler), lastReconcileOf(reconciler, q.path)
-	if len(omitted.Changes) == 0 || setup.File == "" || reconcile == nil {
-		return d
-	}
-	child := omitted.Changes[0].Ref
-	isChild := slices.ContainsFunc(q.steps, func(s engine.Step) bool {
-		ref := created(&s)
-		return ref != nil && *ref == child && q.program.isWrite(&s)
-	})
-	isTouchedSince := slices.ContainsFunc(q.steps[min(reconcile[0].after, len(q.steps)):], func(s engine.Step) bool {
-		return s.Point.Process == engine.User && slices.ContainsFunc(s.Changes, func(c engine.Change) bool { return c.Ref == child })
-	})
-	if !isChild || !isTouchedSince {
-		return d
-	}
-	ignored := Diagnosis{Mark: q.program.markRequest(omitted, Leaves), Former: cmp.Or(d.Former, d.Mistake)}
-	return unwatched(ignored, &oracle.Violation{Oracle: oracle.Repairs}, setup, reconciler)
 }
 
 // nameWrite adds the site of a write to the mistake of a block that is skipped, because a block may hold several writes.

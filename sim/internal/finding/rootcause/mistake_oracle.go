@@ -66,8 +66,11 @@ func (q stateInquiry) byWrite(d Diagnosis, v *oracle.Violation, write *engine.St
 	at := q.program.departure(reconcile, stack)
 	waits := v.Probe != nil && at != nil && isReturn(at.at) && reconciler.has(at.at)
 	switch {
-	case reconcile != nil && reconcile[0].after <= q.changeOf(wrong) && !waits:
-		d = unwatched(d, v, q.program.setup(reconciler), reconciler)
+	case startsNoReconcile(q.changeOf(wrong), reconcile) && !waits:
+		d.Mark = q.ignoredEvent(d.Mark, reconciler)
+		if mistake, ok := q.missingWatch(reconciler); ok && v.Oracle == oracle.Repairs {
+			d.Mistake = mistake
+		}
 	case wrong.Field == "" && wrong.Change == oracle.Extra && v.Probe == nil: // the path to a deletion is unknown
 	case at != nil && isReturn(at.at) && (v.Probe != nil || at.doesNothing()):
 		d.Mistake, d.Mark = at.mistake(), at.mark(Skips).about(write)
@@ -93,19 +96,6 @@ func (q stateInquiry) keptFinalizer(object engine.Ref) (Mistake, Mark) {
 	}
 	m.Act, m.Request = Skips, "remove the finalizer"
 	return Mistake{classDecides, frame{Frame: callstack.Frame{File: m.File, Function: m.Function}}.name(), m.Condition}, m
-}
-
-// unwatched adjusts the diagnosis of a change that starts no reconcile: the mark moves to setup, the
-// function that sets up the watches, or else to the reconciler. All kinds of children that setup fails to
-// watch count as one mistake.
-func unwatched(d Diagnosis, v *oracle.Violation, setup, reconciler frame) Diagnosis {
-	reconciler.Line = reconciler.start
-	marked := cmp.Or(setup, reconciler)
-	d.Mark.File, d.Mark.Line, d.Mark.Function, d.Mark.Act = marked.File, marked.Line, marked.Function, IgnoresEvent
-	if v.Oracle == oracle.Repairs && setup.File != "" {
-		d.Mistake = Mistake{Class: classUnwatched, Where: setup.name()}
-	}
-	return d
 }
 
 // writeOf returns a write of the operator whose call stack shows which code is responsible for the first

@@ -1,6 +1,6 @@
 package rootcause_test
 
-// These tests diagnose recorded runs of fixtures/operator and fixtures/pairs, so they build and run no operator. For
+// These tests diagnose recorded runs of the operators in fixtures, so they build and run no operator. For
 // each planted mistake, testdata/recorded holds three files:
 //
 //	NAME.yaml     the scenario that "vmreplay try --out DIR -- -mistake=NAME" saves, renamed to NAME
@@ -52,6 +52,8 @@ type plantedMistake struct {
 	like string
 	// scenario is set for a mistake of fixtures/pairs, and names the scenario that it shares with its twin.
 	scenario string
+	// inWebApp is set for a mistake of fixtures/webapp, which has a scenario too.
+	inWebApp bool
 	// beside is a further value for that fixture's flag, such as noisy.
 	beside string
 	// formerly is the ID by which release 9a7be061 knows the finding, if the diagnosis has to supply that.
@@ -84,6 +86,9 @@ var plantedMistakes = []plantedMistake{
 	// One mistake with two triggers.
 	{name: "generates-name", id: "3f89df43", scenario: "lagging"},
 	{name: "generates-name-crash", id: "3f89df43", beside: "generates-name", scenario: "crashed", formerly: "69cf3393"},
+
+	// Only the restart repairs the child in the passing run.
+	{name: "unwatched-child", id: "ab41d785", inWebApp: true, scenario: "edited-before-a-restart", formerly: "f16bcf7b"},
 }
 
 var recordedDir = filepath.Join("testdata", "recorded")

@@ -43,7 +43,7 @@ trees:
       services: {"hooks.widgets.svc:443": "9443"}
 `
 
-// pairsProject is like fixtureProject for fixtures/pairs.
+// pairsProject is like fixtureProject for fixtures/pairs and fixtures/webapp.
 const pairsProject = `apiVersion: vmreplay/v1alpha1
 kind: Project
 trees:
@@ -59,7 +59,10 @@ func recordRuns(t *testing.T, m plantedMistake) {
 	root := repopath.Root(here)
 	args := strings.Join(append([]string{"-mistake=" + m.name}, m.args...), ", ")
 	project, fixture := fixtureProject, filepath.Join(root, "fixtures", "operator")
-	if m.scenario != "" {
+	switch {
+	case m.inWebApp:
+		project, fixture = pairsProject, filepath.Join(root, "fixtures", "webapp")
+	case m.scenario != "":
 		project, fixture, args = pairsProject, filepath.Join(root, "fixtures", "pairs"), strconv.Quote("-mistake="+m.name+","+m.beside)
 	}
 	dir := testfiles.New(t, map[string]string{"trees.yaml": fmt.Sprintf(project, fixture, args)})

@@ -3,7 +3,7 @@ kind: Scenario
 metadata: {name: edited-before-a-restart}
 description: The PodDisruptionBudget of a WebApp is edited, and the operator restarts. The budget must be right again.
 given:
-  crds: [../../../fixtures/webapp/config/crd]
+  crds: [../../../../../../fixtures/webapp/config/crd]
   fakes: cluster
 controllers: [{name: operator, type: tree}]
 timeline:
@@ -18,6 +18,9 @@ timeline:
     patch: {kind: PodDisruptionBudget, name: default/shop, merge: {spec: {maxUnavailable: 2}}}
   - at: 60100ms
     restart: operator
+schedule:
+  - {point: "user: patch PodDisruptionBudget default/shop #1", delay: 500ms}
+seed: 1
 until: 3m
 expect:
   - name: budget-is-right
