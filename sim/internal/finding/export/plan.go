@@ -167,10 +167,10 @@ func whyNoObject(r *sim.Result) error {
 	return fmt.Errorf("expected a failed oracle, such as path-independent, found the check %s, which has no equivalent in kubectl or Gomega", failed[0])
 }
 
-// ScriptOf returns the script for a failed check of a run, or "" if there is none. It makes no further run, and so
-// leaves out a run with fakes, which only Rehearse can prove needless.
+// ScriptOf returns the script for a failed check of a run, or "" if there is none. It makes no further run. So it
+// keeps the pauses of the scenario, and leaves out a run with fakes: only Rehearse can prove either needless.
 func ScriptOf(r *sim.Result, name string) string {
-	p, err := planOf(r, options{check: name})
+	p, err := planOf(r, options{check: name, wholePauses: true})
 	if err != nil || len(fakesOf(r.Story.Given)) > 0 {
 		return ""
 	}
