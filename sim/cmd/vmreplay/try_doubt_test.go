@@ -78,26 +78,44 @@ func TestTrySaysWhichStepAlwaysFailed(t *testing.T) {
 	}
 }
 
-// The operator stamps a part anew until its cache shows the latest stamp, which a cache that always lags never does.
-func TestTryDoubtsAHotLoopThatNeedsConstantLag(t *testing.T) {
+// newStampingRepository returns the fixture with a loop that runs while a condition holds. The operator stamps a part
+// anew until its cache shows the latest stamp, which a cache that always lags never does. It then runs a statement.
+func newStampingRepository(t *testing.T, condition, statement string) *repository {
 	r := newRepository(t, "")
 	r.sample("{size: 1}")
 	r.write("cmd/stamp.go", "package main\n\nvar stamp int\n")
-	r.replace("cmd/widgets.go", "	label, err := label(w)\n", `	if len(parts) > 0 && parts[0].Data["stamp"] != strconv.Itoa(stamp) {
-		stamp++
-		part := parts[0]
-		part.APIVersion, part.Kind, part.Metadata.ResourceVersion, part.Data = "v1", "ConfigMap", "", maps.Clone(part.Data)
-		part.Data["stamp"] = strconv.Itoa(stamp)
-		o.queue <- key
-		return ask(http.MethodPut, "/api/v1/namespaces/"+w.Metadata.Namespace+"/configmaps/"+part.Metadata.Name, part, nil)
+	r.replace("cmd/widgets.go", "	label, err := label(w)\n", `	if len(parts) > 0 && `+condition+` {
+		if part := parts[0]; part.Data["stamp"] != strconv.Itoa(stamp) {
+			stamp++
+			part.APIVersion, part.Kind, part.Metadata.ResourceVersion, part.Data = "v1", "ConfigMap", "", maps.Clone(part.Data)
+			part.Data["stamp"] = strconv.Itoa(stamp)
+			o.queue <- key
+			return ask(http.MethodPut, "/api/v1/namespaces/"+w.Metadata.Namespace+"/configmaps/"+part.Metadata.Name, part, nil)
+		}
+		`+statement+`
 	}
 	label, err := label(w)
 `)
-	out := strings.Join(strings.Fields(r.try("--budget 1 --histories 0 --min-coverage 0", exitOK)), " ")
-	for _, text := range []string{"is in a hot loop", "needs a cache that lags behind every write", "vmreplay confirm"} {
-		if !strings.Contains(out, text) {
-			t.Errorf("expected %q, found\n%s", text, out)
-		}
+	return r
+}
+
+func TestTryDoubtsAHotLoopThatNeedsConstantLag(t *testing.T) {
+	for name, c := range map[string]struct {
+		condition, statement, flags string
+		exit                        int
+	}{
+		"in the sample":             {condition: "size > 0", flags: "--histories 0", exit: exitOK},
+		"in a history":              {condition: "size > 2", flags: "--histories 60", exit: exitOK},
+		"not if it ends in a panic": {condition: "size > 0", statement: `panic("stamped")`, flags: "--histories 0", exit: exitFailed},
+	} {
+		t.Run(name, func(t *testing.T) {
+			out := newStampingRepository(t, c.condition, c.statement).try("--budget 1 --min-coverage 0 "+c.flags, c.exit)
+			out = strings.Join(strings.Fields(out), " ")
+			doubted := strings.Contains(out, "needs a cache that lags behind every write") && strings.Contains(out, "vmreplay confirm")
+			if !strings.Contains(out, "is in a hot loop") || doubted != (c.exit == exitOK) {
+				t.Errorf("expected a hot loop, which is doubtful only if it fails no gate, found\n%s", out)
+			}
+		})
 	}
 }
 

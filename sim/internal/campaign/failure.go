@@ -8,7 +8,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
-	"github.com/vmreplay/vmreplay/sim/internal/triage/doubt"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -85,18 +84,8 @@ func (ff *FaultFree) reportCheck(sc *workload.Scenario, c Case, v *triage.Violat
 	if v.Check.Name == oracle.NoMoreThanNeeded {
 		v.Why = "With a cache that never lags behind its own writes, the operator stays within this bound."
 	}
-	if v.Reference != nil && doubt.IsUnrest(v.Run.Story, v.Check.Name) && ff.convergesWithFreshCache(c) {
-		v.Doubt = doubt.ConstantLag
-	}
+	v.NeedsLag = ff.Runner.needsLag(c, v.Check.Name)
 	return ff.Triage.Report(v)
-}
-
-// convergesWithFreshCache reports whether a case has no endless loop if the operator's cache keeps up with its writes.
-func (ff *FaultFree) convergesWithFreshCache(c Case) bool {
-	latency := freshCache
-	latency.Request = c.Latency.Request
-	r := ff.Runner.Run(Case{Scenario: c.Scenario, Seed: c.Seed, Latency: latency, Extra: c.Extra, Limits: c.Limits})
-	return r.Status == sim.Judged && !slices.ContainsFunc(r.Failed(), func(name string) bool { return doubt.IsUnrest(r.Story, name) })
 }
 
 // TriggerOf describes what is special about a generated scenario.

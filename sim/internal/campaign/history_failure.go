@@ -75,6 +75,7 @@ func (k *SampleHistories) report(sc *workload.Scenario, c Case, v *triage.Violat
 	if v.Check.Name == oracle.Repairs && v.Healing.Way == healing.AtRestart {
 		v.Why = "A restart restores it, so its events requeue nothing: a watch such as Owns is probably missing."
 	}
+	v.NeedsLag = hs.Runner.needsLag(c, v.Check.Name)
 	f, err := hs.Triage.Report(v)
 	if err == nil && f.ID != v.Class.ID {
 		v.Class.Place = f.ID

@@ -22,14 +22,20 @@ func rename(f *search.Finding, id string) {
 	}
 }
 
-// collect ranks a failure, decides whether the failure is doubtful, and records it. ref may be nil.
-func (t *Triage) collect(about *search.Report, f *search.Finding, ref *doubt.Reference, draft workspace.Draft) error {
+// grounds are what other runs than the failing one contribute to a doubt. The fields are as in Violation.
+type grounds struct {
+	reference *doubt.Reference
+	needsLag  bool
+}
+
+// collect ranks a failure, decides whether the failure is doubtful, and records it.
+func (t *Triage) collect(about *search.Report, f *search.Finding, g grounds, draft workspace.Draft) error {
 	if t.Selector != nil && !t.Selector.Selects(f) {
 		return nil
 	}
 	if d := f.Diagnosis; d != nil {
 		f.Rank = d.RankWith(f.Healing)
-		t.judge(f, ref)
+		t.judge(f, g)
 	}
 	if f.Doubt == "" && t.mayBeKnown(f) {
 		t.Findings.LeaveUnfinished(about.Scenario, f.Cause.Check)
@@ -41,21 +47,19 @@ func (t *Triage) collect(about *search.Report, f *search.Finding, ref *doubt.Ref
 // judge sets the doubt of a diagnosed failure. A doubtful failure keeps the ID of its mistake, which thus stays the same
 // when the user settles the doubt. Only the deletions that wait for one absent program share an ID, because no
 // mistake of the operator is involved.
-func (t *Triage) judge(f *search.Finding, ref *doubt.Reference) {
+func (t *Triage) judge(f *search.Finding, g grounds) {
 	run := f.Diagnosis.Run
 	if program := t.Subject.AbsentComponent(run); program != "" && healing.Applies(run.Story, f.Cause.Check) {
 		f.Doubt, f.Remedy = program, "run that program too, or add a neighbour that removes its finalizer"
 		rename(f, rootcause.Mistake{Class: "absent-component", Where: program}.ID())
 		return
 	}
-	failure := &doubt.Failure{Run: run, Check: f.Cause.Check, Faulted: len(f.Schedule) > 0, Mark: f.Diagnosis.Writer, Healing: f.Healing}
+	failure := &doubt.Failure{Run: run, Check: f.Cause.Check, Faulted: len(f.Schedule) > 0, Mark: f.Diagnosis.Writer, Healing: f.Healing, NeedsLag: g.needsLag}
 	d := doubt.BackOff(diagnose.Processes(t.Subject.Operator), failure)
-	if ref != nil {
-		d = cmp.Or(d, ref.Judge(failure))
+	if g.reference != nil {
+		d = cmp.Or(d, g.reference.Judge(failure))
 	}
-	if d != (doubt.Doubt{}) {
-		f.Doubt, f.Remedy = d.Needs, d.Remedy
-	}
+	f.Doubt, f.Remedy = d.Needs, d.Remedy
 }
 
 // mayBeKnown reports whether a failure may be a finding that is known under another ID, because the search was stopped

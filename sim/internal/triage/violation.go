@@ -37,8 +37,8 @@ type Violation struct {
 	Typical *engine.Trace
 	// Reference is the assessment of the sample's creation. Without it, hardly any failure is doubtful.
 	Reference *doubt.Reference
-	// Doubt, if set, is what a further run has shown. It applies unless the Reference has a doubt of its own.
-	Doubt doubt.Doubt
+	// NeedsLag is as in doubt.Failure.
+	NeedsLag bool
 	// Class, if set, is how the generated histories classify the failure. Its ID applies unless the diagnosis finds
 	// the mistake in the code.
 	Class *histories.Failure
@@ -60,7 +60,6 @@ func (t *Triage) Report(v *Violation) (*search.Finding, error) {
 	f := t.faultFreeFinding(v)
 	f.Story, f.Notes, f.Healing = v.Trigger, v.Notes, v.Healing
 	f.Message = cmp.Or(v.Message, f.Message)
-	f.Doubt, f.Remedy = v.Doubt.Needs, v.Doubt.Remedy
 	if v.Why != "" {
 		f.Why = append([]string{v.Why}, f.Why...)
 	}
@@ -72,7 +71,7 @@ func (t *Triage) Report(v *Violation) (*search.Finding, error) {
 	if v.NoFormerID {
 		f.FormerIDs = nil
 	}
-	if err := t.collect(v.About, f, v.Reference, writtenDraft{v}); err != nil {
+	if err := t.collect(v.About, f, grounds{v.Reference, v.NeedsLag}, writtenDraft{v}); err != nil {
 		return nil, err
 	}
 	t.Findings.failedAsWritten(v.About, f, t.pageRuns(v.Run))
@@ -167,5 +166,5 @@ func (d searchedDraft) Verify(f *search.Finding) error { return d.running.Verify
 // ReportSearched records a failure that a search for faults has shrunk and diagnosed. It has been through Identify.
 // ref is as in Violation.
 func (t *Triage) ReportSearched(about *search.Report, f *search.Finding, ref *doubt.Reference, running *search.Search, start *explore.Start) error {
-	return t.collect(about, f, ref, searchedDraft{running, start})
+	return t.collect(about, f, grounds{reference: ref}, searchedDraft{running, start})
 }

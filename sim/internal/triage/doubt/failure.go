@@ -23,6 +23,8 @@ type Failure struct {
 	// Mark is the code at fault. Its File is empty if the code is not known.
 	Mark    rootcause.Mark
 	Healing healing.Healing
+	// NeedsLag reports that an endless loop ends as soon as the operator's cache keeps up with its writes.
+	NeedsLag bool
 }
 
 // An inquiry examines one failure.
@@ -48,7 +50,7 @@ func (ref *Reference) Judge(f *Failure) Doubt {
 	case f.Check == check.NoPanic:
 		return q.guessBeforePanic()
 	}
-	for _, rule := range []func() Doubt{q.missingAnswer, q.unhealthyReference, q.unscheduledPod, q.missingWakeUp, q.waitsForReadiness} {
+	for _, rule := range []func() Doubt{q.missingAnswer, q.unhealthyReference, q.unscheduledPod, q.missingWakeUp, q.waitsForReadiness, q.constantLag} {
 		if d := rule(); d != (Doubt{}) {
 			return d
 		}
@@ -180,5 +182,17 @@ func (q *inquiry) waitsForReadiness() Doubt {
 	return Doubt{
 		Needs:  "a " + q.run.Sample.GetKind() + " that becomes ready",
 		Remedy: "provide what the sample waits for, which the summary names under blocked",
+	}
+}
+
+// constantLag doubts an endless loop that needs a stale cache in every turn. A simulated watch event always takes longer
+// than a request, but a real one does not.
+func (q *inquiry) constantLag() Doubt {
+	if !q.NeedsLag {
+		return Doubt{}
+	}
+	return Doubt{
+		Needs:  "a cache that lags behind every write of the operator",
+		Remedy: "replay it on real servers with vmreplay confirm",
 	}
 }

@@ -16,13 +16,6 @@ type Doubt struct {
 	Remedy string
 }
 
-// ConstantLag is the doubt about an endless loop that ends as soon as the operator's cache keeps up with its writes. A
-// simulated watch event always takes longer than a request, but a real one does not.
-var ConstantLag = Doubt{
-	Needs:  "a cache that lags behind every write of the operator",
-	Remedy: "replay it on real servers with vmreplay confirm",
-}
-
 // An Obstacle is what keeps a run from being healthy.
 type Obstacle struct {
 	// Doubt applies to the failures that depend on the obstacle.
