@@ -122,6 +122,7 @@ func (a *app) confirmFinding(o *confirm.Options, s *plan.Selection, argument str
 	}
 	if outcome.Quiet > 0 {
 		heading += fmt.Sprintf("; each wait ended after %v without a change", outcome.Quiet)
+		outcome.Evidence = append(outcome.Evidence, "times are those of the scenario's clock, which skips the rest of each wait")
 	}
 	a.printIndented(heading, outcome.Evidence)
 	switch outcome.Verdict {
