@@ -290,7 +290,7 @@ rejects() {
   [[ $stderr == *"$word"* ]] || fail "expected \"$word\" in: $stderr"
 }
 
-@test "no path" { rejects "requires at least 1 arg" -- --variant none; }
+@test "no path" { rejects "expected the path of a scenario" -- --variant none; }
 @test "no variant" { rejects '"variant" not set' -- "$scenario"; }
 @test "a misspelled variant" { rejects 'did you mean "both"?' -- "$scenario" --variant bth; }
 @test "a shard out of range" { rejects "--shard: expected i/n with i from 1 to n" -- "$scenario" --variant none --shard 5/4; }

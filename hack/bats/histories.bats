@@ -47,7 +47,7 @@ assert_one_finding() {
   bash -n "$script"
   grep -qF "$(grep '^# Expected: Service .* is deleted' "$script" || echo 'no claim')" "$page"
   grep -qF '**Steps with kubectl:**' "$page"
-  vmreplay export "$id" --format ginkgo
+  vmreplay export "$id" --format ginkgo --out -
   assert_exit 0
   assert_line --regexp '^var _ = It\("Service .* is deleted"'
   vmreplay export "$id" --out "$script"

@@ -25,7 +25,7 @@ same hash as without a debugger; if not, debug says so and exits with code 3.`,
   vmreplay debug 3f9a12c4 --at 57
   vmreplay debug 3f9a12c4 --at 'operator: create Job default/sample-4 #1'
   vmreplay debug 3f9a12c4 --listen 127.0.0.1:2345`,
-		Args:              cobra.ExactArgs(1),
+		Args:              exactlyOne(aFinding),
 		ValidArgsFunction: completeScenarios,
 		RunE: func(_ *cobra.Command, args []string) error {
 			paths, err := a.resolveFindings(&o.Selection, args)

@@ -39,7 +39,7 @@ func (a *app) exploreCommand() *cobra.Command {
   vmreplay explore scenarios/ovn --variant wake --shard 1/4 --format json > 1.json
   vmreplay explore scenarios --variant all --tree ~/portmover --package ./migration \
     --binding binding_test.go --patches 'patches/*.diff' --out found`,
-		Args: cobra.MinimumNArgs(1),
+		Args: atLeastOne(aScenario),
 		RunE: func(c *cobra.Command, paths []string) (err error) {
 			s.Options.Regression = !expectRed
 			s.Options.Shard, s.Options.Shards, err = parseShard(shard)

@@ -29,9 +29,12 @@ export first runs the exported steps in the simulation. If they do not show the 
 no object shows it, export writes nothing, says why, and exits with code 2.`,
 		Example: `  vmreplay export 3f9a12c4 --out repro.sh
   vmreplay export 3f9a12c4 --format ginkgo --out internal/controller/labels_test.go`,
-		Args:              cobra.ExactArgs(1),
+		Args:              exactlyOne(aFinding),
 		ValidArgsFunction: completeScenarios,
 		RunE: func(_ *cobra.Command, args []string) error {
+			if output == "-" {
+				output = ""
+			}
 			render, err := a.exportFormat(format, output)
 			if err != nil {
 				return err

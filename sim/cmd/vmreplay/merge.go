@@ -40,7 +40,7 @@ func (a *app) mergeCommand() *cobra.Command {
 		Example: `  vmreplay merge shards --baseline vmreplay/baseline.yaml --out found
   vmreplay merge shards --operator operator.bundle
   vmreplay merge shard-*.json`,
-		Args: cobra.MinimumNArgs(1),
+		Args: atLeastOne("the folders or JSON reports of the shards"),
 		RunE: func(c *cobra.Command, paths []string) error {
 			if slices.ContainsFunc(paths, holdsJournals) {
 				return a.mergeJournals(c, o, paths, format)

@@ -24,7 +24,7 @@ requests and the fields that they changed, watch events and their delay, work qu
 operations and log lines. The verdict follows. An ID names a finding that try or explore
 has saved; show then ends with that finding in full.`,
 		Example: `  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none`,
-		Args:    cobra.ExactArgs(1),
+		Args:    exactlyOne(aFinding),
 		RunE: func(_ *cobra.Command, paths []string) error {
 			p, err := a.planFindings(&s, paths)
 			if err != nil {

@@ -18,7 +18,7 @@ func (a *app) validateCommand() *cobra.Command {
 		Use:     "validate PATH...",
 		Short:   "check scenario files without running them",
 		Example: `  vmreplay validate scenarios/ovn`,
-		Args:    cobra.MinimumNArgs(1),
+		Args:    atLeastOne(aScenario),
 		RunE: func(_ *cobra.Command, paths []string) error {
 			scenarios, err := source.Load(paths)
 			if err == nil {

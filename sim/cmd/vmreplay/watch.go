@@ -31,7 +31,7 @@ page reloads. An invalid or missing file is reported in the terminal and on the 
 until it is fixed. Ctrl-C stops it with exit code 0.`,
 		Example: `  vmreplay watch scenarios/ovn
   vmreplay watch scenarios/ovn/same-node.yaml --variant none --listen 127.0.0.1:8080`,
-		Args: cobra.MinimumNArgs(1),
+		Args: atLeastOne(aScenario),
 		RunE: func(_ *cobra.Command, paths []string) error {
 			l, err := listenLocal(listen)
 			if err != nil {

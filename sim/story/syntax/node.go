@@ -3,6 +3,7 @@ package syntax
 import (
 	"fmt"
 	"slices"
+	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -35,9 +36,14 @@ func Describe(n *yaml.Node) string {
 		return "the number " + n.Value
 	case n.ShortTag() == "!!bool":
 		return n.Value
+	case utf8.RuneCountInString(n.Value) > longestQuote:
+		return fmt.Sprintf("the text %.*q...", longestQuote, n.Value)
 	}
 	return fmt.Sprintf("the text %q", n.Value)
 }
+
+// longestQuote is how many characters of a text an error shows. A whole file that is not YAML often parses as one text.
+const longestQuote = 80
 
 // A Pair is one field of a mapping.
 type Pair struct{ Key, Value *yaml.Node }

@@ -78,6 +78,9 @@ func (s *Source) crdTree(p *project.File) *tree.Tree {
 
 // Load reads and compiles the scenarios in paths.
 func (s *Source) Load(paths []string) ([]*sim.Story, error) {
+	if slices.Contains(paths, "") {
+		return nil, errors.New("expected the path of a scenario, found an empty argument: check the variable that should hold it")
+	}
 	m, err := s.Simulator()
 	if err != nil {
 		return nil, err
