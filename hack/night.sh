@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Searches for a schedule that breaks the fixed variants wake and level. With the default budget,
 # each scenario runs under more than 20,000 schedules with at most two faults and more than
-# 20,000 random ones. Findings are saved in out/night, and make the exit code 1.
+# 20,000 random ones. Findings are saved in out/night, and make the exit code 1 unless
+# hack/night-baseline.yaml accepts them.
 # usage: hack/night.sh [BUDGET [SEED]]
 # The seed defaults to the date.
 set -euo pipefail
@@ -15,7 +16,7 @@ failed=0
 # KubeVirt backs off during a delay, so its next retry can be as far away as the longest delay,
 # 400 s. --bound gives the cluster that much time to converge.
 search() {
-  bin/vmreplay explore "$@" --bound 7m --budget "$budget" --seed "$seed" --out out/night || failed=1
+  bin/vmreplay explore "$@" --bound 7m --budget "$budget" --seed "$seed" --baseline hack/night-baseline.yaml --out out/night || failed=1
 }
 
 for scenario in live-migration two-migrations network-without-readiness-gate; do

@@ -90,6 +90,7 @@ expect:
     ofWhen: |
       vmim("default/second").status.phase == "Scheduling" && pods().exists(p,
         p.metadata.?labels[?"kubevirt.io/migrationJobUID"].orValue("") == "migration-2" && p.spec.?nodeName.orValue("") != "")
+  # The exception: after a failed migration, a slow reset removes the options for a moment.
   - name: options-hold
     stays: |
       vmim("default/second").status.phase in ["Succeeded", "Failed"] || pods().exists(p,

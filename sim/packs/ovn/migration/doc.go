@@ -30,10 +30,12 @@
 //   - Until the VMI names the target, the handler chooses among several target pods by preferring
 //     one with a node, then the oldest.
 //
-// Variant wake has two limits. It does not watch VMIs, so it does not notice immediately when the
+// Variant wake has three limits. It does not watch VMIs, so it does not notice immediately when the
 // VM's own node becomes known. It also does not set up migrations in phase Pending, so a migration
 // with hot-plugged volumes still hangs: its attachment pod waits for the target pod, which waits
-// for its network.
+// for its network. And it cannot recall a write: if the reset after a failed migration is slow, and
+// the next migration to the same node has begun meanwhile, the port lacks its options until the
+// handler has run again.
 //
 // The package imports no other package of this module.
 package migration
