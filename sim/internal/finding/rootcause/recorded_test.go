@@ -33,6 +33,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -112,6 +113,24 @@ func TestMistakesWithOneSymptomHaveTwoIDs(t *testing.T) {
 				t.Errorf("%s and %s have the same ID, %s", a.name, b.name, a.id)
 			}
 		}
+	}
+}
+
+// The run of "forgets" lacks a retry. If its queue shows a requeue, the retry is only late.
+func TestARequeuedErrorIsNotDropped(t *testing.T) {
+	loaded, err := new(plan.Source).Load([]string{filepath.Join(recordedDir, "forgets.yaml")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	runs := readRuns(t, filepath.Join(recordedDir, "forgets.json.gz"), loaded[0])
+	dropped, trace := runs.diagnose(), runs.failing.Trace
+	for i, s := range trace.Steps {
+		if s.Failed() {
+			trace.Notes = append(trace.Notes, engine.Note{At: s.At, Process: s.Point.Process, Op: lockstep.QueueRateLimited, After: i + 1})
+		}
+	}
+	if late := runs.diagnose(); dropped.Mark.Act != rootcause.DropsError || late.Mark.Act != rootcause.RunsLast || late.Former != dropped.Mistake {
+		t.Errorf("expected a late retry that formerly was %+v, found %+v at %+v, formerly %+v", dropped.Mistake, late.Mistake, late.Mark, late.Former)
 	}
 }
 
