@@ -38,7 +38,7 @@ type Options struct {
 	// Logger receives the controller's logs, and controller-runtime's at verbosity 3 and above.
 	Logger logr.Logger
 	// NewQueue creates the work queue. If nil, the controller uses controller-runtime's priority
-	// queue. The limiter is Deckhouse's: 5 ms doubling up to 1000 s per VM.
+	// queue. The limiter is Deckhouse's: 5 ms doubling up to 1000 s per VM, except in variant Level.
 	NewQueue func(name string, limiter Limiter) Queue
 }
 
@@ -48,6 +48,15 @@ const (
 	lastRetry        = 1000 * time.Second
 	cacheSyncTimeout = 10 * time.Minute
 )
+
+// longestRetry returns the limit of a variant's back-off. Variant Level also backs off after conflicts, so a stale cache
+// soon takes it to the limit, and one more error then costs that whole time.
+func longestRetry(v Variant) time.Duration {
+	if v.level() {
+		return 330 * time.Second
+	}
+	return lastRetry
+}
 
 // A Controller is one process of the controller. It can be run only once.
 type Controller struct{ manager manager.Manager }
@@ -72,7 +81,7 @@ func New(cfg *rest.Config, o Options) (*Controller, error) {
 		NeedLeaderElection:      ptr.To(false),
 		// One OS process may run several controllers with this name.
 		SkipNameValidation: ptr.To(true),
-		RateLimiter:        workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](firstRetry, lastRetry),
+		RateLimiter:        workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](firstRetry, longestRetry(variant)),
 		NewQueue:           o.NewQueue,
 		LogConstructor:     logsFor(o.Logger),
 	})

@@ -31,11 +31,13 @@
 //     the pod at the resourceVersion it read, and asks KubeVirt to replace the KVVMI. It can crash
 //     after any step and resume. A pod that was bound in the meantime is kept.
 //   - Every error, including a conflict, is retried with back-off until the pod matches, is bound
-//     or is being deleted.
+//     or is being deleted. The back-off grows to at most 330 s.
 //   - A KVVMI that failed before its pod had a node is replaced under every run policy except
 //     AlwaysOff. The recorded UID distinguishes it from a KVVMI that the user stopped.
 //   - While KubeVirt is about to create the KVVMI, changes that need a restart are deferred.
 //   - When a VM is switched off, any pending start request is withdrawn.
+//   - The restart of a KVVMI that has ended overwrites a lone start request, which a stale cache
+//     may have caused. KubeVirt neither acts on that request nor removes it.
 //
 // Variant level has two limits. It cannot detect the removal of a default priority class or of one
 // of KubeVirt's own labels, because every pod has those. It also does not restart a VM whose KVVMI

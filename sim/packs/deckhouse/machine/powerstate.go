@@ -196,7 +196,7 @@ func (h *powerState) do(ctx context.Context, x situation, decision powerAction) 
 		return h.interrupt(ctx, x, decision)
 	case decision == start:
 		err = requestStart(ctx, h.client, x.kvvm)
-	case decision == replace:
+	case decision == replace, decision == restart && h.variant.level() && x.kvvmi.IsFinal():
 		err = requestReplacement(ctx, h.client, x.kvvm, x.kvvmi)
 	case decision == restart:
 		err = requestRestart(ctx, h.client, x.kvvm, x.kvvmi)

@@ -55,6 +55,23 @@ func TestScenarios(t *testing.T) {
 	}
 }
 
+// TestLevelUnderFaults replays schedules of faults that only a long search finds, with the fakes of the cluster.
+func TestLevelUnderFaults(t *testing.T) {
+	all, err := packs.Simulator().Load("testdata/level")
+	if err != nil || len(all) == 0 {
+		t.Fatalf("no scenarios in testdata/level: %v", err)
+	}
+	for _, s := range all {
+		t.Run(s.Metadata.Name, func(t *testing.T) {
+			o := sim.Options{Seed: *s.Seed}
+			r := sim.Confirm(sim.Run(t, s, "level", o), sim.Run(t, s, "level", o))
+			if r.Status != sim.Judged || r.Red() {
+				t.Errorf("expected a pass, found the status %s %s and the failed checks %v", r.Status, r.Detail, r.Failed())
+			}
+		})
+	}
+}
+
 // BenchmarkOneMinute measures one virtual minute of a VM whose pod is replaced, with a new
 // simulator and manager in each iteration.
 func BenchmarkOneMinute(b *testing.B) {
