@@ -25,6 +25,12 @@ inputs:
   summary:
     description: Whether to write the job summary. It gets the results of "run", and the output of any command with --format summary or markdown.
     default: "true"
+  allow-user-namespaces:
+    description: >-
+      Whether to lift Ubuntu's restriction of user namespaces, which isolate the programs that the operator starts.
+      This changes a kernel setting of the whole machine. "auto" does so only on GitHub-hosted runners, "true" also on
+      self-hosted ones, and "false" never.
+    default: auto
 runs:
   using: composite
   steps:
@@ -35,6 +41,10 @@ runs:
         ACTION_REF: ${{ github.action_ref }}
         RELEASES: ${{ github.server_url }}/${{ github.action_repository || 'vmreplay/vmreplay' }}/releases/download
       run: '"$GITHUB_ACTION_PATH/settings.sh"'
+    - shell: bash
+      env:
+        ALLOW: ${{ inputs.allow-user-namespaces }}
+      run: '"$GITHUB_ACTION_PATH/namespaces.sh"'
     # The key's end is known only after the installation, so this restores the latest build of the ref.
     - if: inputs.cache != 'false'
       uses: actions/cache/restore@v6

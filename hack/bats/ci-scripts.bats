@@ -1,4 +1,5 @@
-# The scripts of the GitHub action and of the Kubernetes example, with fakes of the programs that they call.
+# The scripts of the GitHub action, of the workflow that init prints and of the Kubernetes example, with fakes of the
+# programs that they call.
 # release.bats and docs.bats run the action with the real vmreplay.
 
 setup() {
@@ -76,6 +77,79 @@ step() {
   assert_equal "$(cat output)" id=first
   install_at second
   assert_equal "$(cat output)" $'id=second\nbuilt=true'
+}
+
+# fake_kernel VALUE fakes a runner whose restriction of user namespaces has that value, or is absent if VALUE is empty.
+# The file "setting" holds the value, and "sudo" records the calls of sudo. The folder fakes is the whole PATH of the
+# scripts under test, so they cannot reach the real sudo and sysctl.
+fake_kernel() {
+  ln -sf "$BASH" fakes/bash
+  echo "$1" >setting
+  : >sudo
+  fake sudo 'echo "$*" >>sudo; [ "$1" = -n ] && shift && AS_ROOT=true "$@"'
+  fake sysctl 'key=kernel.apparmor_restrict_unprivileged_userns; read -r value <setting
+    [ -n "$value" ] || { echo "sysctl: unknown oid" >&2; exit 1; }
+    case "$* $AS_ROOT" in "-n $key "*) echo "$value" ;; "-w $key=0 true") [ -n "$READ_ONLY" ] || echo 0 >setting ;; *) exit 1 ;; esac'
+}
+
+action_namespaces() { step namespaces.sh PATH="$PWD/fakes" "$@"; }
+
+# workflow_namespaces runs the step of the printed workflow with sh, as a job in a container does.
+workflow_namespaces() {
+  local script
+  script=$(sed -n '/- name: Allow user namespaces/,/- uses:/p' "$checkout/sim/internal/command/initialize/setup.txt" | sed '1,/run: |/d;$d')
+  run --separate-stderr env PATH="$PWD/fakes" "$@" /bin/sh -ec "$script"
+}
+
+# assert_kernel VALUE [NOTICE] checks that the step succeeded, the setting's value, and the step's only output.
+assert_kernel() {
+  assert_exit 0
+  assert_equal "$(<setting)" "$1"
+  if [[ -n ${2:-} ]]; then assert_output --regexp "^::notice[^:]*::[^:]*$2"; else assert_output ''; fi
+}
+
+@test "the action and the printed workflow allow user namespaces where they can, and otherwise go on with a notice" {
+  local allow
+  for allow in 'action_namespaces RUNNER_ENVIRONMENT=github-hosted' 'workflow_namespaces ALLOW=true'; do
+    fake_kernel 1 && $allow
+    assert_kernel 0
+    fake_kernel 0 && $allow
+    assert_kernel 0
+    assert [ ! -s sudo ]
+
+    fake_kernel '' && $allow # macOS, or a Linux without the setting
+    assert_kernel '' 'nothing was changed'
+    assert [ ! -s sudo ]
+    fake_kernel 1 && rm fakes/sysctl && $allow
+    assert_kernel 1 'nothing was changed'
+
+    fake_kernel 1 && fake sudo 'echo "sudo: a password is required" >&2; exit 1' && $allow
+    assert_kernel 1 '.*may not be isolated'
+    fake_kernel 1 && rm fakes/sudo && $allow
+    assert_kernel 1 '.*may not be isolated'
+    fake_kernel 1 && $allow READ_ONLY=true # a container
+    assert_kernel 1 '.*may not be isolated'
+  done
+}
+
+@test "the kernel of a self-hosted runner changes only on request" {
+  fake_kernel 1
+  action_namespaces RUNNER_ENVIRONMENT=self-hosted ALLOW=auto
+  assert_kernel 1 "set the input 'allow-user-namespaces' to true"
+  action_namespaces RUNNER_ENVIRONMENT= ALLOW=auto
+  assert_kernel 1 'stays on'
+  action_namespaces RUNNER_ENVIRONMENT=github-hosted ALLOW=false
+  assert_kernel 1 'stays on'
+  action_namespaces RUNNER_ENVIRONMENT=github-hosted ALLOW=no
+  assert_exit 2
+  assert_regex "$stderr" "expected auto, true or false, found 'no'"
+  assert grep -qF "ALLOW: \${{ runner.environment == 'github-hosted' }}" "$checkout/sim/internal/command/initialize/setup.txt"
+  workflow_namespaces ALLOW=false
+  assert_kernel 1 'stays on'
+  assert [ ! -s sudo ]
+
+  action_namespaces RUNNER_ENVIRONMENT=self-hosted ALLOW=true
+  assert_kernel 0 'for the whole machine, until it restarts'
 }
 
 @test "the Kubernetes example ends when a Job completes, fails or is deleted" {

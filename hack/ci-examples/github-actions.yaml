@@ -4,6 +4,9 @@
 #
 # A shard whose process dies is continued at once. After a timeout, "Re-run failed jobs" continues it.
 # See docs/guides/sharding.md.
+#
+# Each job lifts Ubuntu's restriction of user namespaces, which isolate the programs that the operator starts. On
+# self-hosted runners that is left to their owner. See docs/concepts/isolation.md.
 name: search
 on:
   schedule:
@@ -45,6 +48,8 @@ jobs:
           key: search-go-${{ runner.arch }}-${{ env.GO }}-${{ env.VMREPLAY_PACKAGE }}-${{ hashFiles('**/go.mod') }}
       - if: steps.builds.outputs.cache-hit == 'true' # or Go deletes the restored entries when they are five days old
         run: date +%s > ~/.cache/go-build/trim.txt
+      - if: runner.environment == 'github-hosted'
+        run: sudo -n sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 || echo "::notice::Programs that the operator starts may not be isolated."
       - name: bundle
         run: |
           "$RUNNER_TEMP/search/vmreplay" bundle --out "$RUNNER_TEMP/search/operator.bundle"
@@ -68,6 +73,8 @@ jobs:
           path: shards
           key: shard-${{ github.run_id }}-${{ matrix.shard }}-${{ github.run_attempt }}
           restore-keys: shard-${{ github.run_id }}-${{ matrix.shard }}-
+      - if: runner.environment == 'github-hosted'
+        run: sudo -n sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 || echo "::notice::Programs that the operator starts may not be isolated."
       - name: shard
         timeout-minutes: 340 # less than the job's limit, so that the journal is saved
         run: |
@@ -102,6 +109,8 @@ jobs:
         run: date +%s > ~/.cache/go-build/trim.txt
       - uses: actions/download-artifact@v8
         with: {path: "${{ runner.temp }}/artifacts"}
+      - if: runner.environment == 'github-hosted'
+        run: sudo -n sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 || echo "::notice::Programs that the operator starts may not be isolated."
       - name: merge
         run: |
           chmod +x "$RUNNER_TEMP/artifacts/search/vmreplay"
