@@ -108,6 +108,33 @@ func allowsNamespaces() bool {
 	return cmd.Run() == nil
 }
 
+// envMountOn makes the test binary mount a file system on the folder that it names, and exit.
+const envMountOn = "TEST_MOUNT_ON"
+
+func init() {
+	if dir := os.Getenv(envMountOn); dir != "" {
+		if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, ""); err != nil {
+			fmt.Print(err)
+			os.Exit(1)
+		}
+		os.Exit(0)
+	}
+}
+
+// allowsMounts reports whether a process can mount in namespaces of its own. On Ubuntu 24.04, AppArmor lets a
+// user create the namespaces, and then denies every privilege in them.
+func allowsMounts(t *testing.T) bool {
+	t.Helper()
+	cmd := exec.Command("/proc/self/exe")
+	cmd.Env, cmd.SysProcAttr = append(os.Environ(), envMountOn+"="+t.TempDir()), asRootOfNamespace()
+	cmd.SysProcAttr.Cloneflags |= syscall.CLONE_NEWNS
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Logf("cannot mount in a user namespace on this machine: %v: %s", err, out)
+	}
+	return err == nil
+}
+
 // TestIsolation builds testdata/reaching once, for all its cases.
 func TestIsolation(t *testing.T) {
 	files := map[string]string{"go.mod": "module reaching.example\n\ngo 1.25\n"}
@@ -119,7 +146,7 @@ func TestIsolation(t *testing.T) {
 		}
 		files[filepath.Base(path)] = string(text)
 	}
-	m, log := newMachine(t), &isolation.Log{}
+	m, log, mounts := newMachine(t), &isolation.Log{}, allowsMounts(t)
 	keepGoSettings(t)
 	for name, value := range map[string]string{
 		"HOME": m.dir + "/home", "KUBECONFIG": m.dir + "/kubeconfig",
@@ -141,7 +168,7 @@ func TestIsolation(t *testing.T) {
 
 	t.Run("nothing is touched", func(t *testing.T) {
 		policies := []isolation.Programs{isolation.Refused}
-		if allowsNamespaces() { // otherwise the case "no namespaces" describes this machine
+		if mounts { // otherwise the case "no namespaces" describes this machine
 			policies = append(policies, isolation.Isolated)
 		}
 		before := m.state(t)
@@ -177,7 +204,7 @@ func TestIsolation(t *testing.T) {
 
 	t.Run("no namespaces", func(t *testing.T) {
 		s := operator(t, isolation.Isolated, map[string]string{"SCRIPT": "exit 7"})
-		if remote := s.remotes[None]; allowsNamespaces() {
+		if remote := s.remotes[None]; mounts {
 			remote.Close()
 			plain := remote.Command
 			remote.Command = func() *exec.Cmd {
@@ -188,7 +215,11 @@ func TestIsolation(t *testing.T) {
 			}
 		}
 		got, uses := logOf(t, s, ""), log.Close()
-		if got[0] != "info : exit status 7" || !strings.Contains(uses.OpenNetwork, "sysctl") || len(uses.Warnings()) != 1 {
+		namesCause := strings.Contains(uses.OpenNetwork, "sysctl")
+		if !mounts && allowsNamespaces() { // the program has no network, but the host's files
+			namesCause = strings.Contains(uses.OpenFiles, "mount")
+		}
+		if got[0] != "info : exit status 7" || !namesCause || len(uses.Warnings()) != 1 {
 			t.Errorf("want the program to run, and a warning with the cause, got %q and %+v", got, uses)
 		}
 	})
