@@ -12,7 +12,7 @@ permissions:
 jobs:
   check:
     name: ${{ matrix.target }}
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     strategy:
       fail-fast: false
@@ -35,7 +35,7 @@ jobs:
             .cache/results/
 
   report:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
@@ -56,6 +56,6 @@ jobs:
   gate:
     needs: [check, report]
     if: always()
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     steps:
       - run: test "${{ needs.check.result }} ${{ needs.report.result }}" = "success success"
