@@ -23,6 +23,9 @@ var (
 
 var checkout = os.DirFS("..")
 
+// index is the page that lists all other pages.
+const index = "docs/README.md"
+
 // pages returns the Markdown files under docs.
 func pages(t *testing.T) (all []string) {
 	t.Helper()
@@ -111,16 +114,47 @@ func TestBrokenLinksAreDetected(t *testing.T) {
 	}
 }
 
-func TestReadmeListsEveryPage(t *testing.T) {
-	text, err := prose(checkout, "README.md")
+// linkedPages returns the Markdown files that a page links to, sorted and each once.
+func linkedPages(t *testing.T, files fs.FS, page string) (linked []string) {
+	t.Helper()
+	text, err := prose(files, page)
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, table, _ := strings.Cut(text, "\n## Documentation\n")
-	listed := relativeLinks(table)
-	for _, page := range pages(t) {
-		if !slices.Contains(listed, page) {
-			t.Errorf("expected a link to %s in the table under Documentation in README.md, found none", page)
+	for _, link := range relativeLinks(text) {
+		if file, _, _ := strings.Cut(link, "#"); path.Ext(file) == ".md" {
+			linked = append(linked, path.Join(path.Dir(page), file))
 		}
+	}
+	slices.Sort(linked)
+	return slices.Compact(linked)
+}
+
+func TestLinkedPagesCountOnce(t *testing.T) {
+	files := fstest.MapFS{"a/page.md": {Data: []byte("[1](c.md#top) [2](../b.md) [3](c.md) [4](#top) [5](LICENSE) [6](https://example.com/d.md)\n")}}
+	want := []string{"a/c.md", "b.md"}
+	if got := linkedPages(t, files, "a/page.md"); !slices.Equal(got, want) {
+		t.Errorf("expected the pages %q, found %q", want, got)
+	}
+}
+
+func TestIndexListsEveryPage(t *testing.T) {
+	listed := linkedPages(t, checkout, index)
+	for _, page := range pages(t) {
+		if page != index && !slices.Contains(listed, page) {
+			t.Errorf("expected a link to %s in %s, found none", page, index)
+		}
+	}
+}
+
+// The README is a newcomer's first page, so it leaves most of the manual to the index.
+func TestReadmeLinksFewPages(t *testing.T) {
+	const atMost = 15
+	linked := linkedPages(t, checkout, "README.md")
+	if len(linked) > atMost {
+		t.Errorf("expected links to at most %d pages in README.md, found %d: %q", atMost, len(linked), linked)
+	}
+	if !slices.Contains(linked, index) {
+		t.Errorf("expected a link to %s in README.md, found none", index)
 	}
 }

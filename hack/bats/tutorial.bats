@@ -1,0 +1,34 @@
+# The commands of docs/start/tutorial.md run, and print what the page shows.
+
+setup() {
+  load helpers
+  load gate
+  load docs
+  mkdir -p "$BATS_TEST_TMPDIR/vmreplay/fixtures" "$BATS_TEST_TMPDIR/path"
+  ln -s "$(realpath "$VMREPLAY")" "$BATS_TEST_TMPDIR/path/vmreplay"
+  PATH=$BATS_TEST_TMPDIR/path:$PATH
+  cd "$BATS_TEST_TMPDIR/vmreplay"
+  cp -r "$checkout/fixtures/operator" fixtures/
+  # The test reads the logs in the cache, so it shares only the builds with other tests.
+  export XDG_CACHE_HOME=$BATS_TEST_TMPDIR/cache
+  mkdir -p "$XDG_CACHE_HOME/vmreplay"
+  ln -s "$SHARED_BUILDS" "$XDG_CACHE_HOME/vmreplay/gate"
+  # The page commits, which must not depend on the user's git settings.
+  export GIT_CONFIG_GLOBAL=$BATS_TEST_TMPDIR/gitconfig GIT_CONFIG_NOSYSTEM=1
+  git config --global user.name test
+  git config --global user.email test@example.com
+}
+
+@test "the tutorial leads from a first try to a green pull request" {
+  local page=docs/start/tutorial.md check
+  run_page "$page"
+  # The red check replayed the finding that --keep had saved.
+  assert grep -rq "still fails, as finding" "$XDG_CACHE_HOME/vmreplay/logs"
+  # The commits hold every file that the check read, so CI would see the same repository.
+  assert_equal "$(git status --porcelain)" ""
+
+  # The red check and the green check are the command of the workflow that init printed.
+  check=$(sed -n 's/^ *\(vmreplay try .*\) >> "$GITHUB_STEP_SUMMARY"$/\1/p' "$checkout/$page")
+  assert [ -n "$check" ]
+  assert_equal "$(grep -cF "\$ $check" "$checkout/$page")" 2
+}
