@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Records the corpus and the run hashes of a release for the compatibility tests. All files are
-# written by the release's own binary or copied from its checkout. docs/contributing/compatibility.md has the
-# whole procedure. Needs git, jq and unzip.
+# Records a release for the compatibility tests: its files, run hashes, Go API and commands. The release's
+# own code writes all results, and runs every step of a test script as it is recorded.
+# docs/contributing/releases.md has the whole procedure. Needs git, jq and unzip.
 # usage: hack/record-release.sh BINARY CHECKOUT OUT [PART...]
-# A PART is the NAME of a function record_NAME below. The default is all of them.
+# A PART is the NAME of a function record_NAME below. The default is all of them, but a release
+# needs only the scripts whose formats it has added or changed.
 set -euo pipefail
 if [[ $# -lt 3 ]]; then
   echo "usage: record-release.sh BINARY CHECKOUT OUT [PART...]" >&2
@@ -15,7 +16,7 @@ out=$(realpath "$3")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 GOCACHE=$(go env GOCACHE) # it must not follow XDG_CACHE_HOME
-export GOCACHE
+export GOCACHE XDG_CACHE_HOME=$work/user-cache # the user's saved findings must not affect the record
 
 vmreplay() { "$binary" "$@"; }
 
@@ -77,10 +78,29 @@ baseline() {
     "  - {id: \(.id), scenario: \($r.scenario), budget: \($r.budget), reason: known bug, owner: maintainers}"' "$1"
 }
 
+# enter DIR and leave change into a new directory and back, now and in the test script.
+enter() {
+  line "mkdir $1"
+  line "cd $1"
+  mkdir "$1"
+  cd "$1"
+}
+
+leave() {
+  line "cd .."
+  cd ..
+}
+
 # operator copies fixtures/operator into the directory, now and in the test script.
 operator() {
   cp -r "$checkout/fixtures/operator/." .
   line "checkout fixtures/operator"
+}
+
+# store copies fixtures/store into the directory, now and in the test script.
+store() {
+  cp -r "$checkout/fixtures/store/." .
+  line "checkout fixtures/store"
 }
 
 # repository makes the directory a git repository with one commit, now and in the test script. The
@@ -126,11 +146,16 @@ record_scenarios() {
   report run.json
   step 0 matrix scenarios/ovn/bind-after-ten-minutes.yaml --format json
   report matrix.json
-  line "# Every keyword is still known."
-  for word in $(vmreplay explain | sed -nE 's/^  ([A-Za-z.-]+)$/\1/p'); do
-    step 0 explain "$word"
-  done
   finish .
+}
+
+record_keywords() {
+  local word
+  begin keywords
+  line "# Every keyword that no other release has recorded is still known."
+  for word in $(vmreplay explain | sed -nE 's/^  ([A-Za-z.-]+)$/\1/p'); do
+    grep -qsxF "exits 0 vmreplay explain $word" "$out"/../*/*.txtar || step 0 explain "$word"
+  done
 }
 
 record_search() {
@@ -210,10 +235,7 @@ record_cache() {
   begin cache
   line "# A finding in the user's cache replays by its ID."
   line "usecache .cache"
-  line "mkdir widgets"
-  line "cd widgets"
-  mkdir widgets
-  cd widgets
+  enter widgets
   operator
   export XDG_CACHE_HOME=$work/cache/.cache
   exits 1 vmreplay try "${small[@]}" --format json >"$work/found.json"
@@ -228,10 +250,7 @@ record_cache() {
 record_diff() {
   begin diff
   line "# diff reports a new bug under the same ID, and its JSON keeps its fields."
-  line "mkdir widgets"
-  line "cd widgets"
-  mkdir widgets
-  cd widgets
+  enter widgets
   operator
   line "cp config/manager/manager.yaml ../changed.yaml"
   line "cp ../base.yaml config/manager/manager.yaml"
@@ -304,6 +323,121 @@ record_bundle() {
   finish packed shards/*.base64 found.json
 }
 
+record_guesses() {
+  begin guesses
+  enter widgets
+  operator
+  vmreplay init >/dev/null
+  find vmreplay -type f ! -name widget-created.yaml ! -name installation.yaml -delete # the others have the same settings
+  line "# A scenario that init wrote gives its verdict."
+  step 0 run
+  line "# Commands start from the objects that init guessed. The JSON of fields keeps its fields."
+  step 0 fields --jobs 1 --format json
+  report ../widgets.json '.kinds[].fields |= map(select(.with) | del(.places))' # the places have generated names
+  line "says stored-choices"
+  cp -r . "$work/initialized"
+
+  line "# The user's edits of the guesses apply, and stay."
+  sed 's/text: name$/text: edited/' vmreplay.guesses.yaml >../edited.yaml
+  printf '%s\n' 'installation: {value: config/manager}' 'args: [{value: -log-level=debug}]' 'env: [{value: REGION=north}]' >>../edited.yaml
+  both cp ../edited.yaml vmreplay.guesses.yaml
+  both rm vmreplay.yaml
+  step 0 init
+  both cmp ../edited.yaml vmreplay.guesses.yaml
+  both grep -q -e -log-level=debug vmreplay.yaml
+  both grep -q north vmreplay.yaml
+  both grep -rqE -e ZWRpdGVk -e text:.edited vmreplay/scenarios # with or without base64
+  leave
+  rm -r widgets
+  mv "$work/initialized" widgets
+
+  enter store
+  store
+  vmreplay init >/dev/null
+  rm -r vmreplay vmreplay.yaml
+  line "# The Store gets a second pod only with the reply that init guessed."
+  step 0 fields --kind Store --jobs 1 --format json
+  report ../store.json
+  line "says stored-choices"
+  leave
+  finish widgets/vmreplay* store/vmreplay* edited.yaml ./*.json
+}
+
+record_functions() {
+  begin functions
+  line "# Fakes of functions see the pods and keep their state, and faults apply to their calls."
+  store
+  vmreplay init >/dev/null
+  rm -r vmreplay/scenarios/*
+  vmreplay fake --function follow >/dev/null
+  cat >>cmd/vmreplay_fakes.go <<'END'
+
+//vmreplay:pods
+var pods []struct{ Metadata struct{ Name string } }
+
+var checked = map[string]bool{}
+
+//vmreplay:replace check
+func (m *member) fakeCheck() error {
+	name, primary := m.Metadata.Name, pods[0].Metadata.Name
+	m.Synced = true
+	if name == primary {
+		m.Role = "primary"
+	} else if checked[name] {
+		m.Follows = primary
+	}
+	checked[name] = true
+	return nil
+}
+END
+  cat >vmreplay/scenarios/ready.yaml <<'END'
+apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: ready}
+description: A Store with two pods becomes ready.
+given: {fakes: cluster, crds: [../../config/crd]}
+controllers: [{name: operator, type: tree}]
+timeline:
+  - at: 1s
+    apply: {apiVersion: store.example/v1, kind: Store, metadata: {name: db, namespace: default}, spec: {replicas: 2, image: "store:1"}}
+schedule:
+  - {point: "operator: call main.member.check func #2", delay: 2s}
+  - {point: "operator: call main.follow func #1", status: 500}
+until: 1m
+expect:
+  - name: ready
+    finalState: [{apiVersion: store.example/v1, kind: Store, metadata: {name: db, namespace: default}, status: {phase: Ready}}]
+END
+  step 0 run
+  finish vmreplay.yaml vmreplay/scenarios cmd/vmreplay_fakes.go
+}
+
+# One search serves three formats, because the search is what a test run pays for. The script holds
+# the operator's sources, because the journal has their hash.
+record_places() {
+  local search=(--budget 1 --histories 0 --jobs 1)
+  begin places
+  cp -r "$checkout/fixtures/operator/." .
+  # The only mistake is a condition that keeps the finalizer. It shows without faults.
+  sed -i 's/value: stale/value: ""/' config/manager/manager.yaml
+  sed -i 's/o.remove(w, parts); err != nil {/o.remove(w, parts); err != nil || w.Status["size"] != nil {/' cmd/widgets.go
+  exits 1 vmreplay try "${search[@]}" --out _found >/dev/null
+  vmreplay try "${search[@]}" --baseline baseline.yaml --update-baseline >/dev/null
+  vmreplay try "${search[@]}" --shard 1/1 --out _shards >/dev/null
+  excerpt _shards/1-of-1.shard | base64 >shard.base64
+  line "unbase64 shard.base64 1-of-1.shard"
+  line "# A shard's journal identifies the operator without git. The mistake keeps the ID of its place in the code."
+  line "exits 0 vmreplay merge 1-of-1.shard --baseline baseline.yaml --jobs 1 --format json"
+  vmreplay merge _shards --baseline baseline.yaml --jobs 1 --format json >"$work/stdout"
+  report merged.json "$with_findings"
+  line "says repeated same-source"
+  line "# The saved finding gives its verdict."
+  step 1 run _found --trees _found/_operator/trees.yaml --format json
+  report found.json
+  rm -r _shards
+  finish .
+}
+
 # One line for each built-in scenario, with the hash of each variant.
 record_hashes() {
   cd "$work"
@@ -316,8 +450,16 @@ record_hashes() {
 END
 }
 
+record_api() {
+  go -C "$checkout" run -ldflags='-s -w' ./sim/internal/util/compat/listapi >"$out/api.txt"
+}
+
+record_commands() {
+  go -C "$checkout" test -vet=off -ldflags='-s -w' ./sim/cmd/vmreplay -run '^TestReleasedCommands$' -record-commands "$out/commands.txt" >&2
+}
+
 parts=("${@:4}")
-((${#parts[@]} > 0)) || parts=(scenarios search init try cache diff reproduce bundle hashes)
+((${#parts[@]} > 0)) || parts=(scenarios keywords search init try cache diff reproduce bundle guesses functions places hashes api commands)
 for part in "${parts[@]}"; do
   ("record_$part")
 done

@@ -15,7 +15,7 @@ import (
 // type only: they hold prose, source positions, or counts that a better search changes.
 var fixedFields = []string{
 	"ok", "scenario", "variant", "controller", "verdict", "expected", "status", "name",
-	"id", "check", "state", "seed", "budget", "depth", "bound", "of", "interrupted",
+	"id", "check", "state", "seed", "budget", "depth", "bound", "of", "interrupted", "edit",
 }
 
 // secondSecret is an optional field that only a mistake of release 9a7be061 filled. Its generated scenario created the
@@ -42,6 +42,9 @@ func missing(at string, released, current any) string {
 	}
 	switch released := released.(type) {
 	case map[string]any:
+		if problem := changedEffect(at, released, current.(map[string]any)); problem != "" {
+			return problem
+		}
 		for _, key := range slices.Sorted(maps.Keys(released)) {
 			if problem := missing(at+"/"+key, released[key], current.(map[string]any)[key]); problem != "" {
 				return problem
@@ -65,6 +68,35 @@ func missing(at string, released, current any) string {
 		}
 	}
 	return ""
+}
+
+// changedEffect describes how an entry in the report of the command fields differs from the released one, or
+// returns "". The entry keeps its path, and its effect if that was known. These keys are not in fixedFields,
+// because other reports use them for files and for prose.
+func changedEffect(at string, released, current map[string]any) string {
+	effect, isField := released["effect"].(string) // the effect of a finding is a list
+	if isField && (released["path"] != current["path"] || effect != "unknown" && effect != current["effect"]) {
+		return fmt.Sprintf("%s: expected %v with the effect %v, found %v with %v", at, released["path"], effect, current["path"], current["effect"])
+	}
+	return ""
+}
+
+func TestFieldsKeepKnownEffects(t *testing.T) {
+	field := func(path string, effect any) any { return map[string]any{"path": path, "effect": effect} }
+	for _, test := range []struct {
+		released, current any
+		compatible        bool
+	}{
+		{field("spec.size", "objects"), field("spec.size", "objects"), true},
+		{field("spec.size", "unknown"), field("spec.size", "objects"), true},
+		{field("spec.size", "objects"), field("spec.size", "unknown"), false},
+		{field("spec.size", "objects"), field("/spec/size", "objects"), false},
+		{field("a.yaml", []any{"a finding's prose"}), field("b.yaml", []any{"other prose"}), true},
+	} {
+		if got := missing("", test.released, test.current); (got == "") != test.compatible {
+			t.Errorf("%v after %v: expected compatible to be %v, found %q", test.current, test.released, test.compatible, got)
+		}
+	}
 }
 
 func TestJSONChanges(t *testing.T) {

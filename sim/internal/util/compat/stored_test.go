@@ -81,14 +81,16 @@ func filesBelow(ts *testscript.TestScript, dir string) (names []string) {
 // messages holds the current wording of the messages that scripts name. The scripts of a release
 // are never edited, but messages may be reworded.
 var messages = map[string]string{
-	"rebuilt":       `from a bundle of vmreplay v\S+, whose programs are built again`,
-	"upgraded":      `from v1\.0\.0 .*: [1-9]\d* takeover`,
-	"needs-go":      `finds no go command in PATH: install Go, or run vmreplay bundle`,
-	"repeated":      `repeating all runs here`,
-	"same-commit":   `they and this operator have the commit [0-9a-f]{12}`,
-	"same-code":     `they and this operator have .*source code`,
-	"other-commit":  `expected the commit [0-9a-f]{40}, found [0-9a-f]{40}`,
-	"missing-shard": `missing 2/2`,
+	"rebuilt":        `from a bundle of vmreplay v\S+, whose programs are built again`,
+	"upgraded":       `from v1\.0\.0 .*: [1-9]\d* takeover`,
+	"needs-go":       `finds no go command in PATH: install Go, or run vmreplay bundle`,
+	"repeated":       `repeating all runs here`,
+	"same-commit":    `they and this operator have the commit [0-9a-f]{12}`,
+	"same-code":      `they and this operator have .*source code`,
+	"same-source":    `they and this operator have .*Go files with the hash`,
+	"stored-choices": `the choices in vmreplay\.guesses\.yaml, without a new search`,
+	"other-commit":   `expected the commit [0-9a-f]{40}, found [0-9a-f]{40}`,
+	"missing-shard":  `missing 2/2`,
 }
 
 // cmdSays implements "says MESSAGE...": the last command has written these messages to standard error.
