@@ -141,6 +141,10 @@ linters:
       - path: ^(hack|sim/cmd)/
         linters: [forbidigo]
         text: io.Writer
+      # Some released names were never meant for users. Their notice is for other modules, and
+      # every other deprecation is still reported.
+      - linters: [staticcheck]
+        text: "^SA1019: .* is deprecated: Only vmreplay itself is meant to use this name"
 
 formatters:
   enable: [gofmt]

@@ -112,6 +112,8 @@ type Turn struct {
 	At time.Duration
 	// Resume says that the programs have been paused until At. Their timers that were due by then
 	// fire just after At. Only the coordinator sets it.
+	//
+	// Deprecated: Only vmreplay itself is meant to use this name.
 	Resume bool
 	// Until is the time since the start of the run at which to call the engine again if nothing
 	// arrives earlier.

@@ -41,6 +41,8 @@ type Options struct {
 	// exclude each other.
 	KubeControllers []string
 	// Abort, when it is closed, abandons the run of an Ensemble and kills its child processes. It may be nil.
+	//
+	// Deprecated: Only vmreplay itself is meant to use this name.
 	Abort <-chan struct{}
 
 	// kubeOnly is true if the programs of this bubble are all in KubeControllers.
@@ -71,6 +73,8 @@ type Report struct {
 	// made the run impossible. Their goroutines are then abandoned.
 	Hung string
 	// Aborted reports that Options.Abort has ended the run. Hung is then set too.
+	//
+	// Deprecated: Only vmreplay itself is meant to use this name.
 	Aborted bool
 	// Leaks describes the goroutines that outlived their process.
 	Leaks []string
