@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"go/types"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -52,13 +53,33 @@ func (a *API) Listing() Listing {
 // Breaks returns the items of a released listing that the API no longer satisfies. A type is
 // identified by its released name, so it may move to another package if an alias remains.
 func (a *API) Breaks(released Listing) []Break {
-	defined := func(name string, _ *types.TypeName) bool { return strings.HasPrefix(released[name], "type") }
-	return breaks(released, a.list(defined, false), func(released, current string) bool {
+	return breaks(released, a.list(released.definesType, false), func(released, current string) bool {
 		// The new form is compatible if all code that compiled against the released form still
 		// compiles.
 		return current == released || "promoted "+current == released || "pointer "+current == released ||
 			current == "var "+released
 	})
+}
+
+// Additions returns the exported names that a released listing lacks, sorted. They include the
+// fields and methods of internal types that users reach through an alias or a signature.
+func (a *API) Additions(released Listing) (names []string) {
+	for name := range a.list(released.definesType, true) {
+		if _, known := released[name]; !known && !nameless.MatchString(name) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// nameless matches the items of a listing that are not Go names: a property, such as "T ==" or
+// "T.Field json", and the placeholder of a type without an exported name, such as "F._1".
+var nameless = regexp.MustCompile(` |\._\d+$`)
+
+// definesType reports whether the listing has the fields and methods of a type under this name.
+func (l Listing) definesType(name string, _ *types.TypeName) bool {
+	return strings.HasPrefix(l[name], "type")
 }
 
 // list describes the API. Signatures refer to a type of this module by the exported name for

@@ -27,6 +27,7 @@ func TestReleasedAPI(t *testing.T) {
 			t.Log("keep a released name as an alias or a forwarding function in deprecated.go; see docs/contributing/compatibility.md")
 		}
 	})
+	t.Run("additions", func(t *testing.T) { checkAdditions(t, api) })
 }
 
 func loadAPI(t *testing.T, dir string) *API {

@@ -10,14 +10,20 @@ import (
 // checkout is the root of the module.
 var checkout, _ = filepath.Abs("../../../..")
 
-// eachRelease runs test for every file of a release that matches pattern.
-func eachRelease(t *testing.T, pattern string, test func(t *testing.T, path string)) {
+// releaseFiles returns the files of all releases that match pattern.
+func releaseFiles(t *testing.T, pattern string) []string {
 	t.Helper()
 	paths, err := filepath.Glob(filepath.Join(checkout, "fixtures/releases/*", pattern))
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("expected a release with %s in fixtures/releases, found none: %v", pattern, err)
 	}
-	for _, path := range paths {
+	return paths
+}
+
+// eachRelease runs test for every file of a release that matches pattern.
+func eachRelease(t *testing.T, pattern string, test func(t *testing.T, path string)) {
+	t.Helper()
+	for _, path := range releaseFiles(t, pattern) {
 		t.Run(filepath.Base(filepath.Dir(path)), func(t *testing.T) { test(t, path) })
 	}
 }
