@@ -53,7 +53,7 @@ func Open(ctx context.Context, o *pipeline.Options, s *plan.Selection, args []st
 		return c, nil
 	}
 	var names []string
-	for _, sc := range known.Scenarios {
+	for _, sc := range known.Scenarios() {
 		names = append(names, sc.Name)
 	}
 	isFile := func(arg string) bool {
@@ -153,7 +153,7 @@ func export(ctx context.Context, o *pipeline.Options, known *profile.Profile, wi
 		return err
 	}
 	defer p.Close()
-	for _, sc := range known.Scenarios {
+	for _, sc := range known.Scenarios() {
 		if withVerdicts && sc.WithVerdicts != nil {
 			sc.Text = sc.WithVerdicts
 		}

@@ -56,8 +56,9 @@ type Profile struct {
 	Cluster string
 	// StandIns name the fakes that generated scenarios need, in addition to those of a working cluster.
 	StandIns []string
-	// Scenarios have the user's actions that no schema suggests.
-	Scenarios []Scenario
+	// Scenarios returns the scenarios with the user's actions that no schema suggests. It is a function because
+	// converting them takes 0.2 s, which a command in any other repository should not pay.
+	Scenarios func() []Scenario
 }
 
 // A Scenario is a scenario file that runs the tree of the checkout, and finds the checkout's CRDs in ../crds.
@@ -78,7 +79,7 @@ type Scenario struct {
 
 // Searched returns the scenarios from which a search starts.
 func (p *Profile) Searched() []Scenario {
-	return slices.DeleteFunc(slices.Clone(p.Scenarios), func(sc Scenario) bool { return sc.Unsearched })
+	return slices.DeleteFunc(slices.Clone(p.Scenarios()), func(sc Scenario) bool { return sc.Unsearched })
 }
 
 // Fits reports whether dir is a checkout of the product.

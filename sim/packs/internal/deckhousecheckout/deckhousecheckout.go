@@ -5,6 +5,7 @@ package deckhousecheckout
 import (
 	"embed"
 	"io/fs"
+	"sync"
 	"time"
 
 	"github.com/vmreplay/vmreplay/scenarios"
@@ -32,15 +33,19 @@ var titles = map[string]map[string]string{
 
 // Profile returns what the pack knows about a checkout of Deckhouse Virtualization.
 func Profile() *profile.Profile {
-	p := &profile.Profile{
+	return &profile.Profile{
 		Product: "Deckhouse Virtualization",
 		Marks:   []string{module + "cmd/virtualization-controller/main.go", module + "pkg/controller/vm/vm_controller.go"},
 		Program: module + "cmd/virtualization-controller",
 		Args:    []string{"--leader-election=false"},
 		Alone:   true, // the others import and store images
 		Fakes:   "KubeVirt", StandIns: []string{"virt-controller", "virt-handler"},
-		Cluster: cluster, Samples: samples,
+		Cluster: cluster, Samples: samples, Scenarios: sync.OnceValue(realScenarios),
 	}
+}
+
+// realScenarios converts the scenarios of the models for the real controller.
+func realScenarios() (converted []profile.Scenario) {
 	for _, m := range models() {
 		all, err := m.Scenarios()
 		if err != nil {
@@ -48,10 +53,10 @@ func Profile() *profile.Profile {
 		}
 		for _, sc := range all {
 			sc.Titles = titles[sc.Name]
-			p.Scenarios = append(p.Scenarios, sc)
+			converted = append(converted, sc)
 		}
 	}
-	return p
+	return converted
 }
 
 // models returns the scenarios of the pack's model, and those that need a part of the controller which the model lacks.

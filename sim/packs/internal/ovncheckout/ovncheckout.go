@@ -5,6 +5,7 @@ package ovncheckout
 import (
 	"embed"
 	"io/fs"
+	"sync"
 	"time"
 
 	"github.com/vmreplay/vmreplay/scenarios"
@@ -22,22 +23,26 @@ var (
 
 // Profile returns what the pack knows about a checkout of Kube-OVN.
 func Profile() *profile.Profile {
-	p := &profile.Profile{
+	return &profile.Profile{
 		Product: "Kube-OVN",
 		Marks:   []string{"cmd/controller/controller.go", "pkg/controller/kubevirt.go", "pkg/ovsdb/ovnnb/model.go", "pkg/ovsdb/ovnsb/model.go"},
 		Program: "cmd/controller", Command: "kube-ovn-controller",
 		Args:    []string{"--ovn-nb-addr=tcp:127.0.0.1:6641", "--ovn-sb-addr=tcp:127.0.0.1:6641"},
 		Binding: binding, Module: "github.com/kubeovn/kube-ovn", Fakes: "the OVN databases and KubeVirt",
-		Samples: samples,
+		Samples: samples, Scenarios: sync.OnceValue(realScenarios),
 	}
+}
+
+// realScenarios converts the scenarios of the models for the real controller.
+func realScenarios() (converted []profile.Scenario) {
 	for _, m := range models() {
 		all, err := m.Scenarios()
 		if err != nil {
 			panic("ovncheckout: " + err.Error()) // the files are embedded
 		}
-		p.Scenarios = append(p.Scenarios, all...)
+		converted = append(converted, all...)
 	}
-	return p
+	return converted
 }
 
 // models returns the scenarios of the pack's model, and those that need a part of the controller which the model lacks.
