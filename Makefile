@@ -1,5 +1,8 @@
-# Every target installs or builds the tools that it needs. The machine must have Go, make, git,
-# node and npm, and a C compiler for the race detector.
+# The checks have three tiers; see docs/contributing/testing.md:
+#   make test    the Go tests and the bats tests
+#   .ci/run      make test, the linter, the race detector and the conformance tests
+#   make night   everything else, in parts
+# Every target builds the Go tools that it needs. hack/programs.sh installs or names other missing programs.
 
 SHELL := bash
 .SHELLFLAGS := -eu -o pipefail -c
@@ -36,6 +39,7 @@ BENCH ?= .
 BENCH_TIME ?= 1s
 # STORY_TIME is the former name.
 SCENARIO_TIME ?= $(STORY_TIME)
+SCENARIO_PART ?= 1/1
 
 CACHE := .cache
 RESULTS := $(CACHE)/results
@@ -45,7 +49,8 @@ BATS := hack/bats/node_modules/.package-lock.json
 BROWSER := hack/browser/node_modules/.package-lock.json
 
 # The race detector needs a C compiler, and makes tests three times slower.
-RACE ?= $(if $(shell command -v $$($(GO) env CC) 2>/dev/null),-race)
+RACE ?= -race
+C_COMPILER = $(firstword $(shell $(GO) env CC)):build-essential
 RACE_PACKAGES ?= $(shell hack/race-packages.sh)
 
 # `vmreplay version` prints the commit if git can read the checkout.
@@ -56,13 +61,15 @@ STAMP := $(shell git status >/dev/null 2>&1 && echo true || echo false)
 LINT_KEY := $(shell { $(GO) version; cat hack/lint/go.sum; } | git hash-object --stdin | cut -c1-16)
 LINT := $(CACHE)/bin/golangci-lint-$(LINT_KEY)
 
-# `make test` runs its parts in parallel. They wait for `build`, or each would compile the shared
-# dependencies itself. nice gives the CPU first to the conformance tests, which run in real time,
-# then to bats, which is serial, and last to work without deadlines.
+# `make test` runs its parts in parallel, and so the lint and test-race that .ci/run names with it. The parts wait for
+# `build`, or each would compile the shared dependencies itself, and `build` waits for the check of the programs. nice
+# gives the CPU first to the conformance tests, which run in real time, then to bats, which is serial, and last to
+# work without deadlines.
 ifeq ($(filter test clean,$(MAKECMDGOALS)),test)
 JOBS ?= 3
 MAKEFLAGS += --jobs=$(JOBS)
 lint test-race: | build
+build $(GOTESTSUM) $(DELVE): | programs
 else
 .NOTPARALLEL:
 endif
@@ -119,7 +126,7 @@ check: build $(LINT) ## two-minute check before a push: format, vet, lint of cha
 	@hack/check.sh $(LINT)
 
 .PHONY: test
-test: test-bats test-go lint test-race ## lint, Go tests, race detector and bats, in parallel (JOBS=1 for one at a time)
+test: test-bats test-go ## the Go tests and the bats tests, in parallel (JOBS=1 for one at a time)
 
 .PHONY: test-go
 test-go: build $(GOTESTSUM) $(DELVE) ## Go tests and Ginkgo suites (PACKAGES=./sim/... for all tests of some packages)
@@ -127,7 +134,7 @@ test-go: build $(GOTESTSUM) $(DELVE) ## Go tests and Ginkgo suites (PACKAGES=./s
 
 .PHONY: test-race
 test-race: $(GOTESTSUM) $(DELVE) ## race detector on the small packages that start goroutines (RACE_PACKAGES=./... for all)
-	@$(if $(RACE),,echo "no C compiler found: the tests run WITHOUT the race detector")
+	@hack/programs.sh $(C_COMPILER)
 	$(call go-test,race,$(RACE) $(RACE_PACKAGES),$(NICE_GO))
 
 .PHONY: times
@@ -146,11 +153,11 @@ servers:
 
 .PHONY: conformance
 conformance: $(GOTESTSUM) servers ## compare the simulation with real Kubernetes and OVN servers (SCENARIO_TIME=10m for more scenarios than the sample, 0 for all)
-	$(call go-test,conformance,$(CONFORMANCE) $(if $(SCENARIO_TIME),-timeout=0 -all-scenarios -scenario-time=$(SCENARIO_TIME)),$(SERVERS) CONFORMANCE_SUMMARY=$(CURDIR)/$(RESULTS)/agreement.txt)
+	$(call go-test,conformance,$(CONFORMANCE) $(if $(SCENARIO_TIME),-timeout=0 -all-scenarios -scenario-time=$(SCENARIO_TIME) -part=$(SCENARIO_PART)),$(SERVERS) CONFORMANCE_SUMMARY=$(CURDIR)/$(RESULTS)/agreement.txt)
 	@cat $(RESULTS)/agreement.txt
 
 .PHONY: test-bats
-test-bats: build $(BATS) $(BROWSER) programs ## bats tests of the command line and of the HTML report in a browser (BATS_FILES=hack/bats/cli.bats for all tests of a file)
+test-bats: programs build $(BATS) $(BROWSER) ## bats tests of the command line and of the HTML report in a browser (BATS_FILES=hack/bats/cli.bats for all tests of a file)
 	@mkdir -p $(RESULTS)
 	@status=0; VMREPLAY=$(CURDIR)/bin/vmreplay $(NICE_BATS) $(MEASURE)bats hack/bats/run.sh $(BATS_FILTER) $(BATS_FILES) | tee $(RESULTS)/bats.tap || status=$$?; \
 	awk '/^ok /{ok++} /^not ok /{bad++} END{printf "bats: %d passed, %d failed\n", ok, bad}' $(RESULTS)/bats.tap | tee $(RESULTS)/bats.txt; exit $$status
@@ -159,16 +166,18 @@ test-bats: build $(BATS) $(BROWSER) programs ## bats tests of the command line a
 
 .PHONY: programs
 programs:
-	@hack/browser/programs.sh
+	@hack/programs.sh
 
 # prepare does what `make test` and `make conformance` cannot do at the same time: build the
 # programs that both use, and call apt-get.
 .PHONY: prepare
-prepare: build $(GOTESTSUM) $(DELVE) programs
+prepare:
+	@hack/programs.sh $(C_COMPILER)
 	hack/envtest/ovn.sh >/dev/null
+	$(MAKE) build $(GOTESTSUM) $(DELVE)
 
 .PHONY: picture
-picture: build $(BROWSER) programs ## regenerate the screenshot of a timeline
+picture: programs build $(BROWSER) ## regenerate the screenshot of a timeline
 	bin/vmreplay run scenarios/ovn/target-pod-not-created.yaml --variant none --quiet --report html=$(CACHE)/picture.html
 	node hack/picture/picture.mjs $(CACHE)/picture.html hack/picture/timeline.png
 
@@ -196,30 +205,49 @@ bench-conformance: servers ## measure how much faster a scenario runs in the sim
 fuzz: ## run every fuzz target briefly (FUZZ_TIME=10s)
 	hack/fuzz.sh $(FUZZ_TIME)
 
-# .github/workflows/night.yaml runs each part as a separate job.
-.PHONY: night night-race night-bats night-conformance night-mutants night-repeat night-search
-night: night-race night-bats night-conformance night-mutants night-repeat night-search ## the slow checks below; takes hours
+# Each part of `make night` is sized to end within an hour on two cores. .github/workflows/night.yaml runs each part
+# that `make night-parts` prints as a separate job. The number at the end of a name says which share a part takes.
+NIGHT_RACE := $(addprefix night-race-,$(shell seq 6))
+NIGHT_BATS := $(addprefix night-bats-,$(shell seq 12))
+NIGHT_CONFORMANCE := $(addprefix night-conformance-,$(shell seq 6))
+NIGHT_SEARCH := $(addprefix night-search-,$(shell seq 4))
+NIGHT_PARTS := $(NIGHT_RACE) $(NIGHT_BATS) $(NIGHT_CONFORMANCE) night-mutants night-mistakes night-repeat night-replays $(NIGHT_SEARCH)
 
-night-race: ## all Go tests, including those of hack/night-tests.txt, with the race detector
-	$(MAKE) test-race RACE_PACKAGES=./...
+.PHONY: night night-parts night-race night-bats night-conformance night-search $(NIGHT_PARTS)
+night: $(NIGHT_PARTS) ## the slow checks below; takes hours
 
-night-bats: ## all bats tests, including night-*.bats and those with the tag night
-	$(MAKE) test-bats BATS_FILES='$(wildcard hack/bats/*.bats)'
+night-parts: ## print the parts of make night, each of which is a target
+	@printf '%s\n' $(NIGHT_PARTS)
 
-night-conformance: ## all eligible scenarios on real servers, in real time
-	$(MAKE) conformance SCENARIO_TIME=0
+night-race: $(NIGHT_RACE) ## all Go tests, including those of hack/night-tests.txt, with the race detector
+$(NIGHT_RACE): night-race-%: build $(GOTESTSUM) $(DELVE)
+	@hack/programs.sh $(C_COMPILER)
+	$(call go-test,race,$(RACE) -run "$$(hack/night-go.sh $* $(words $(NIGHT_RACE)))" ./...,$(TEST_ENV) $(NICE_GO))
 
-night-mutants: build $(GOTESTSUM) ## search for every planted bug in the built-in controllers and in fixtures/operator
+night-bats: $(NIGHT_BATS) ## the bats tests in night-*.bats, and those with the tag night
+$(NIGHT_BATS): night-bats-%: programs build $(BATS) $(BROWSER)
+	hack/night-bats.sh $* $(words $(NIGHT_BATS))
+
+night-conformance: $(NIGHT_CONFORMANCE) ## all eligible scenarios on real servers, in real time
+$(NIGHT_CONFORMANCE): night-conformance-%:
+	$(MAKE) conformance SCENARIO_TIME=0 SCENARIO_PART=$*/$(words $(NIGHT_CONFORMANCE))
+
+night-mutants: build $(GOTESTSUM) ## search for every planted bug in the built-in controllers
 	$(call go-test,mutants,./sim/packs/mutants -all-mutants)
+
+night-mistakes: build ## search for every planted bug in fixtures/operator
 	hack/mistakes.sh
 
-night-repeat: build $(GOTESTSUM) ## check that results repeat: the causes of 50 searches, 1,000 pairs of runs, replays of findings
+night-repeat: build $(GOTESTSUM) ## check that results repeat: the causes of 50 searches, and 1,000 pairs of runs
 	$(call go-test,searches,./sim/search -run 'TestTwoRaces|TestOneRace' -searches 50)
 	hack/seeds.sh
+
+night-replays: build ## check that every finding of nine searches replays 100 times
 	hack/replays.sh
 
-night-search: build ## search for a schedule that breaks the fixed variants wake and level (NIGHT="BUDGET SEED")
-	hack/night.sh $(NIGHT)
+night-search: $(NIGHT_SEARCH) ## search for a schedule that breaks the fixed variants wake and level (NIGHT="BUDGET SEED")
+$(NIGHT_SEARCH): night-search-%: build
+	PART=$*/$(words $(NIGHT_SEARCH)) hack/night.sh $(NIGHT)
 
 .PHONY: release
 release: ## build the release artifacts of a tagged commit into out/release (VERSION=v1.2.3 SYSTEMS="linux/amd64 darwin/arm64")
@@ -241,10 +269,10 @@ $(LINT): hack/lint/go.mod hack/lint/go.sum
 	cd hack/lint && $(NICE_GO) $(GO) build -ldflags='-s -w' -o $(CURDIR)/$@ github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 	@touch $@
 
-$(BATS): hack/bats/package.json hack/bats/package-lock.json
+$(BATS): hack/bats/package.json hack/bats/package-lock.json | programs
 	cd hack/bats && npm ci --no-audit --no-fund
 	@touch $@
 
-$(BROWSER): hack/browser/package.json hack/browser/package-lock.json
+$(BROWSER): hack/browser/package.json hack/browser/package-lock.json | programs
 	cd hack/browser && npm ci --no-audit --no-fund
 	@touch $@

@@ -4,7 +4,7 @@
 # 20,000 random ones. Findings are saved in out/night, and make the exit code 1 unless
 # hack/night-baseline.yaml accepts them.
 # usage: hack/night.sh [BUDGET [SEED]]
-# The seed defaults to the date.
+# The seed defaults to the date. With PART=2/4 in the environment, only the second of every four searches runs.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -12,10 +12,12 @@ budget=${1:-60000}
 seed=${2:-$(date -u +%Y%m%d)}
 echo "hack/night.sh $budget $seed"
 
-failed=0
+part=${PART:-1/1}
+failed=0 searches=0
 # KubeVirt backs off during a delay, so its next retry can be as far away as the longest delay,
 # 400 s. --bound gives the cluster that much time to converge.
 search() {
+  ((searches++ % ${part#*/} == ${part%/*} - 1)) || return 0
   bin/vmreplay explore "$@" --bound 7m --budget "$budget" --seed "$seed" --baseline hack/night-baseline.yaml --out out/night || failed=1
 }
 

@@ -9,14 +9,25 @@ permissions:
   contents: read
 
 jobs:
+  parts:
+    runs-on: ubuntu-24.04
+    outputs:
+      targets: ${{ steps.list.outputs.targets }}
+    steps:
+      - uses: actions/checkout@v7
+      - id: list
+        run: echo "targets=$(make night-parts | jq --raw-input --null-input --compact-output '[inputs]')" >>"$GITHUB_OUTPUT"
+
   night:
     name: ${{ matrix.target }}
+    needs: parts
     runs-on: ubuntu-24.04
-    timeout-minutes: 360
+    # A part is sized for an hour. The rest is for setting up the runner and for an empty cache.
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
-        target: [night-race, night-bats, night-conformance, night-mutants, night-repeat, night-search]
+        target: ${{ fromJSON(needs.parts.outputs.targets) }}
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup

@@ -36,8 +36,13 @@ runs:
         go-version: ${{ steps.release.outputs.go }}
         check-latest: true
         cache: false
-    # Each target compiles different variants of the dependencies, so each has its own cache. It
-    # includes the real servers of the conformance tests, which take minutes to build.
+    # Each target compiles different variants of the dependencies, so each has its own cache. The numbered parts of a
+    # nightly target share one. It includes the real servers of the conformance tests, which take minutes to build.
+    - id: group
+      shell: bash
+      env:
+        TARGET: ${{ inputs.target }}
+      run: echo "name=${TARGET%-[0-9]*}" >>"$GITHUB_OUTPUT"
     - id: cache
       uses: actions/cache@v6
       with:
@@ -46,8 +51,8 @@ runs:
           ~/.cache/go-build
           ~/.cache/golangci-lint
           ~/.cache/vmreplay/envtest
-        key: ${{ inputs.target }}-${{ steps.go.outputs.go-version }}-${{ hashFiles('**/go.sum', 'hack/envtest/build.sh') }}
-        restore-keys: ${{ inputs.target }}-${{ steps.go.outputs.go-version }}-
+        key: ${{ steps.group.outputs.name }}-${{ steps.go.outputs.go-version }}-${{ hashFiles('**/go.sum', 'hack/envtest/build.sh') }}
+        restore-keys: ${{ steps.group.outputs.name }}-${{ steps.go.outputs.go-version }}-
     # Otherwise the first go command deletes the restored entries when they are five days old.
     - if: steps.cache.outputs.cache-hit == 'true'
       shell: bash
