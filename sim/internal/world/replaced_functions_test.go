@@ -1,6 +1,7 @@
-package tree
+package world_test
 
 import (
+	"io/fs"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // joiningMain adds the member that its argument names, every 10 seconds.
@@ -113,23 +115,59 @@ until: 25s
 expect: [{name: has-its-pod, always: "pods().size() == 1"}]
 `
 
-func joining(t *testing.T) Config {
+func joining(t *testing.T) tree.Config {
 	t.Helper()
 	dir := testfiles.New(t, map[string]string{
 		"go.mod": "module joining.example\n\ngo 1.21\n", "main.go": joiningMain, "joining.yaml": joiningScenario,
 		"db/db.go": joiningDB, "db/vmreplay_fakes.go": joiningFakes, "limits/limits.go": "package limits\n\nconst Members = 3\n",
 	})
-	return Config{Tree: Tree{Dir: dir, Package: "."}, Main: &lockstep.Pod{}, Cache: t.TempDir()}
+	return tree.Config{Tree: tree.Tree{Dir: dir, Package: "."}, Main: &lockstep.Pod{}, Cache: t.TempDir()}
 }
 
-// runJoining runs the program twice with an argument, and requires equal runs.
-func runJoining(t *testing.T, c Config, member string, schedule ...engine.Fault) *sim.Result {
+func openTree(t *testing.T, c tree.Config) *tree.Subject {
+	t.Helper()
+	s, err := tree.Open(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(s.Close)
+	return s
+}
+
+// modificationTimes returns the modification time of every file and directory below dir.
+func modificationTimes(t *testing.T, dir string) map[string]time.Time {
+	t.Helper()
+	all := map[string]time.Time{}
+	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		info, err := d.Info()
+		if err == nil {
+			all[path] = info.ModTime()
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return all
+}
+
+// buildJoining builds the program, which gets the member as its argument.
+func buildJoining(t *testing.T, c tree.Config, member string) *tree.Subject {
 	t.Helper()
 	c.Main = &lockstep.Pod{Args: []string{member}}
-	s := open(t, c)
+	s := openTree(t, c)
 	if err := s.Build(s.Sets); err != nil {
 		t.Fatal(err)
 	}
+	return s
+}
+
+// runJoining runs the program twice, and requires equal runs.
+func runJoining(t *testing.T, c tree.Config, s *tree.Subject, schedule ...engine.Fault) *sim.Result {
+	t.Helper()
 	simulator, err := sim.New()
 	if err != nil {
 		t.Fatal(err)
@@ -138,8 +176,8 @@ func runJoining(t *testing.T, c Config, member string, schedule ...engine.Fault)
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := sim.Options{Runner: s.Runner(None, stories[0].Controllers...), Schedule: schedule, Exchanges: true}
-	first, second := sim.Run(t, stories[0], None, o), sim.Run(t, stories[0], None, o)
+	o := sim.Options{Runner: s.Runner(tree.None, stories[0].Controllers...), Schedule: schedule, Exchanges: true}
+	first, second := sim.Run(t, stories[0], tree.None, o), sim.Run(t, stories[0], tree.None, o)
 	if first.Trace.Hash != second.Trace.Hash || first.Detail != second.Detail || len(first.Unapplied) > 0 {
 		t.Errorf("want two equal runs with all faults, got %q and %q, without %q", first.Detail, second.Detail, first.Unapplied)
 	}
@@ -148,7 +186,8 @@ func runJoining(t *testing.T, c Config, member string, schedule ...engine.Fault)
 
 func TestReplacedFunctions(t *testing.T) {
 	c := joining(t)
-	before := state(t, c.Tree.Dir)
+	before := modificationTimes(t, c.Tree.Dir)
+	addsA := buildJoining(t, c, "a")
 	const add, describe = "operator: call db.Client.Add a func #1", "operator: call db.Describe size func-no-error #1"
 	const one, two, full = "[founder a@db-0] <nil> size[1 2] 2", "[founder a@db-0 a@db-0] <nil> size[1 2] 3", "[] full size[1 2] 3"
 	for name, test := range map[string]struct {
@@ -163,7 +202,7 @@ func TestReplacedFunctions(t *testing.T) {
 		"no error, no failure":        {[]engine.Fault{{Point: describe, Effect: fault.Reset(true)}}, []string{one, two, full}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := runJoining(t, c, "a", test.schedule...)
+			r := runJoining(t, c, addsA, test.schedule...)
 			var printed []string
 			for _, note := range r.Trace.Notes {
 				if note.Source == lockstep.SourceLog {
@@ -176,7 +215,7 @@ func TestReplacedFunctions(t *testing.T) {
 		})
 	}
 	t.Run("the trace and the coverage", func(t *testing.T) {
-		r := runJoining(t, c, "a")
+		r := runJoining(t, c, addsA)
 		step := r.Trace.Steps[slices.IndexFunc(r.Trace.Steps, func(s engine.Step) bool { return s.Point.String() == add })]
 		got := []string{string(step.Exchange.Body), string(step.Exchange.Answer), step.Exchange.Callers[0]}
 		want := []string{`(*db.Client, *context.timerCtx, "a")`, `(["founder", "a@db-0"], nil)`, "main.go:15 main"}
@@ -193,23 +232,23 @@ func TestReplacedFunctions(t *testing.T) {
 		"recurses": "a fake cannot call the function that it replaces",
 	} {
 		t.Run("a fake that "+member+" gives no verdict", func(t *testing.T) {
-			r := runJoining(t, c, member)
+			r := runJoining(t, c, buildJoining(t, c, member))
 			if r.Status != sim.Hung || r.Red() || !strings.Contains(r.Detail, "db/vmreplay_fakes.go:22: ") || !strings.Contains(r.Detail, want) {
 				t.Errorf("want no verdict, the line of the fake and %q, got %q: %s", want, r.Status, r.Detail)
 			}
 		})
 	}
-	if diff := cmp.Diff(before, state(t, c.Tree.Dir)); diff != "" {
+	if diff := cmp.Diff(before, modificationTimes(t, c.Tree.Dir)); diff != "" {
 		t.Errorf("the tree has changed (-before +after)\n%s", diff)
 	}
 }
 
 func TestTheKeyCoversFakesAndTheirImports(t *testing.T) {
 	c := joining(t)
-	keys := []string{open(t, c).Source()}
+	keys := []string{openTree(t, c).Source()}
 	for path, text := range map[string]string{"db/vmreplay_fakes.go": joiningFakes + "\nvar more int\n", "limits/limits.go": "package limits\n\nconst Members = 5\n"} {
 		testfiles.Write(t, filepath.Join(c.Tree.Dir, path), text)
-		key := open(t, c).Source()
+		key := openTree(t, c).Source()
 		if slices.Contains(keys, key) {
 			t.Errorf("want another key after an edit of %s, got the same", path)
 		}
@@ -220,7 +259,7 @@ func TestTheKeyCoversFakesAndTheirImports(t *testing.T) {
 func TestAChangedSignatureIsNamed(t *testing.T) {
 	c := joining(t)
 	testfiles.Write(t, filepath.Join(c.Tree.Dir, "db/db.go"), strings.Replace(joiningDB, "...int", "...int64", 1))
-	s := open(t, c)
+	s := openTree(t, c)
 	err := s.Build(s.Sets)
 	for _, want := range []string{
 		"db/vmreplay_fakes.go:38: expected the signature of Describe, which is func(string, ...int64) (string), found func(string, ...int) (string)",

@@ -1,4 +1,4 @@
-package controllers_test
+package cluster_test
 
 import (
 	"os"
@@ -23,25 +23,17 @@ func loadIn(t testing.TB, standIns, text string) *sim.Story {
 	if err := os.WriteFile(file, []byte(header+text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	simulator, err := sim.New()
+	scenario, err := loadScenario(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	scenarios, err := simulator.Load(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return scenarios[0]
+	return scenario
 }
 
-// runTwice runs a scenario twice. Both runs must take the same steps, and all checks must pass.
-func runTwice(t *testing.T, text string) *sim.Result {
+// passTwice runs a scenario twice. Both runs must take the same steps, and all checks must pass.
+func passTwice(t *testing.T, text string) *sim.Result {
 	t.Helper()
-	scenario := load(t, text)
-	first, second := sim.Run(t, scenario, "none", sim.Options{Seed: 7}), sim.Run(t, scenario, "none", sim.Options{Seed: 7})
-	if r := sim.Confirm(first, second); r.Status != sim.Judged {
-		t.Fatal(r.Status, r.Detail)
-	}
+	first := runTwice(t, load(t, text))
 	for _, c := range first.Checks {
 		if !c.OK {
 			t.Errorf("%s: %s", c.Name, c.Message)
@@ -91,7 +83,7 @@ expect:
 
 // A rolling update starts the Deployment and ReplicaSet controllers and no others.
 func TestRollingUpdate(t *testing.T) {
-	if got := strings.Join(started(runTwice(t, web)), " "); got != "deployment-controller replicaset-controller" {
+	if got := strings.Join(started(passTwice(t, web)), " "); got != "deployment-controller replicaset-controller" {
 		t.Errorf("want two controllers started, got %s", got)
 	}
 }
@@ -99,7 +91,7 @@ func TestRollingUpdate(t *testing.T) {
 // TestStatefulSetDaemonSetAndEndpoints covers a StatefulSet with claims, a DaemonSet, and the
 // endpoints of ready pods.
 func TestStatefulSetDaemonSetAndEndpoints(t *testing.T) {
-	runTwice(t, `
+	passTwice(t, `
 timeline:
   - at: 1s
     apply: {apiVersion: v1, kind: Service, metadata: {namespace: default, name: db}, spec: {clusterIP: None, selector: {app: db}, ports: [{port: 5432}]}}
@@ -150,7 +142,7 @@ func TestServicesOfOnePod(t *testing.T) {
 // TestFailingWorkloads checks that Jobs complete, retry and finally fail, that slow and crashing
 // pods report their state, and that a pod without a volume waits without a hot loop.
 func TestFailingWorkloads(t *testing.T) {
-	runTwice(t, `
+	passTwice(t, `
   pods:
     - {match: app=broken, fails: {exitCode: 3, after: 1s}}
     - {match: app=shaky, fails: {after: 5s, times: 2}}
@@ -188,7 +180,7 @@ expect:
 
 // A PodDisruptionBudget allows one eviction at a time, once enough other pods are ready.
 func TestEvictionsRespectBudget(t *testing.T) {
-	runTwice(t, `
+	passTwice(t, `
 timeline:
   - at: 1s
     apply:
@@ -219,7 +211,7 @@ func TestExcludedController(t *testing.T) {
 
 // A scenario with a single pod starts no controller.
 func TestSinglePodStartsNoController(t *testing.T) {
-	r := runTwice(t, `
+	r := passTwice(t, `
 timeline:
   - at: 1s
     apply: {apiVersion: v1, kind: Pod, metadata: {namespace: default, name: web}, spec: {containers: [{name: web, image: web}]}}

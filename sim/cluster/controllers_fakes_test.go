@@ -1,4 +1,4 @@
-package controllers_test
+package cluster_test
 
 import (
 	"strings"
@@ -74,6 +74,6 @@ schedule:
   - {point: "kube-scheduler: deliver Node node-a MODIFIED #1", delay: 60s}
 `},
 	} {
-		t.Run(test.name, func(t *testing.T) { runTwice(t, test.scenario) })
+		t.Run(test.name, func(t *testing.T) { passTwice(t, test.scenario) })
 	}
 }

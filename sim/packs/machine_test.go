@@ -1,4 +1,4 @@
-package machine_test
+package packs_test
 
 import (
 	"os"
@@ -11,13 +11,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// scenarios loads the scripted scenarios in testdata. They run the controller in the simulator
+// machineScenarios loads the scripted scenarios in testdata/machine. They run Deckhouse's VM controller
 // without any fake components.
-func scenarios(tb testing.TB) []*sim.Story {
+func machineScenarios(tb testing.TB) []*sim.Story {
 	tb.Helper()
-	names, err := filepath.Glob("testdata/*.yaml")
+	names, err := filepath.Glob("testdata/machine/*.yaml")
 	if err != nil || len(names) == 0 {
-		tb.Fatalf("no scenarios in testdata: %v", err)
+		tb.Fatalf("no scenarios in testdata/machine: %v", err)
 	}
 	var all []*sim.Story
 	for _, name := range names {
@@ -34,10 +34,10 @@ func scenarios(tb testing.TB) []*sim.Story {
 	return all
 }
 
-// TestScenarios checks that every scenario gives its expected verdict under every variant, and that
+// TestScriptedMachines checks that every scenario gives its expected verdict under every variant, and that
 // a second run takes the same steps.
-func TestScenarios(t *testing.T) {
-	for _, s := range scenarios(t) {
+func TestScriptedMachines(t *testing.T) {
+	for _, s := range machineScenarios(t) {
 		for _, variant := range s.Variants() {
 			t.Run(s.Metadata.Name+"/"+variant, func(t *testing.T) {
 				first := sim.Run(t, s, variant, sim.Options{Seed: 1})
@@ -57,9 +57,9 @@ func TestScenarios(t *testing.T) {
 
 // TestLevelUnderFaults replays schedules of faults that only a long search finds, with the fakes of the cluster.
 func TestLevelUnderFaults(t *testing.T) {
-	all, err := packs.Simulator().Load("testdata/level")
+	all, err := packs.Simulator().Load("testdata/machine/level")
 	if err != nil || len(all) == 0 {
-		t.Fatalf("no scenarios in testdata/level: %v", err)
+		t.Fatalf("no scenarios in testdata/machine/level: %v", err)
 	}
 	for _, s := range all {
 		t.Run(s.Metadata.Name, func(t *testing.T) {
@@ -72,10 +72,10 @@ func TestLevelUnderFaults(t *testing.T) {
 	}
 }
 
-// BenchmarkOneMinute measures one virtual minute of a VM whose pod is replaced, with a new
+// BenchmarkOneMinuteOfAMachine measures one virtual minute of a VM whose pod is replaced, with a new
 // simulator and manager in each iteration.
-func BenchmarkOneMinute(b *testing.B) {
-	s := scenarios(b)[1]
+func BenchmarkOneMinuteOfAMachine(b *testing.B) {
+	s := machineScenarios(b)[1]
 	b.ReportAllocs()
 	steps := 0
 	body := func(t *testing.T) {

@@ -1,4 +1,4 @@
-package controllers_test
+package cluster_test
 
 import (
 	"fmt"
@@ -41,7 +41,7 @@ expect:
 // A deleted claim remains while a pod uses it. With reclaimPolicy Retain, its volume remains
 // afterwards.
 func TestVolumeInUse(t *testing.T) {
-	runTwice(t, expandObjects(`
+	passTwice(t, expandObjects(`
   objects: [{CLASS, provisioner: disks.example, reclaimPolicy: Retain}, {CLAIM}, {POD}]
 timeline:
   - {at: 10s, delete: {kind: PersistentVolumeClaim, name: default/data}}
@@ -55,7 +55,7 @@ expect:
 }
 
 func TestVolumeGrows(t *testing.T) {
-	runTwice(t, expandObjects(`
+	passTwice(t, expandObjects(`
   objects: [{CLAIM}]
 timeline:
   - {at: 10s, name: asked, GROW}
@@ -75,7 +75,7 @@ expect:
 
 // A volume is provisioned in the zone of its first pod, and later pods must be scheduled there.
 func TestVolumeWaitsForItsPod(t *testing.T) {
-	runTwice(t, expandObjects(`
+	passTwice(t, expandObjects(`
   objects: [{CLASS, provisioner: disks.example, volumeBindingMode: WaitForFirstConsumer}, {CLAIM}]
 timeline:
   - {at: 1s, cordon: node-a}
@@ -103,7 +103,7 @@ func TestStaticVolumeChoiceIsDeterministic(t *testing.T) {
 `, i)
 		}
 		for range 5 {
-			runTwice(t, expandObjects(text+`timeline: [{at: 1s, apply: {CLAIM}}, {at: 1s, apply: {POD}}]
+			passTwice(t, expandObjects(text+`timeline: [{at: 1s, apply: {CLAIM}}, {at: 1s, apply: {POD}}]
 expect: [{name: beside-it, eventually: 'pod("default/db").spec.nodeName == "node-c" && DATA.spec.volumeName.startsWith("disk-")', within: 5s}]
 `))
 		}
@@ -118,7 +118,7 @@ func TestBinderIsDeterministic(t *testing.T) {
 		text += strings.Replace(expandObjects("    - {CLAIM}\n"), "name: data", fmt.Sprint("name: data-", i), 1)
 	}
 	for range 10 {
-		runTwice(t, text+`timeline:
+		passTwice(t, text+`timeline:
   - {at: 19s, crash: persistentvolume-binder-controller}
   - {at: 25s, restart: persistentvolume-binder-controller}
 expect: [{name: bound, eventually: 'persistentvolumeclaims().all(c, c.status.phase == "Bound")', within: 30s}]
@@ -135,13 +135,13 @@ func TestClaimsAreEdited(t *testing.T) {
 		{"allowVolumeExpansion: true", "{at: 10s, " + claim + "{spec: {resources: {requests: {storage: 5Gi}}}}}}, {at: 15s, GROW}", `DATA.status.capacity.storage == "5Gi"`},
 		{"allowedTopologies: [{matchLabelExpressions: [{key: topology.kubernetes.io/zone, values: [zone-b]}]}]", "{at: 1s, cordon: node-c}", `pod("default/db").spec.nodeName == "node-b"`},
 	} {
-		runTwice(t, expandObjects(fmt.Sprintf("\n  objects: [{CLASS, provisioner: example.com/my_disks, %s}, {CLAIM}, {POD}]\ntimeline: [%s]\nexpect: [{name: ends, eventually: '%s', within: 30s}]\n",
+		passTwice(t, expandObjects(fmt.Sprintf("\n  objects: [{CLASS, provisioner: example.com/my_disks, %s}, {CLAIM}, {POD}]\ntimeline: [%s]\nexpect: [{name: ends, eventually: '%s', within: 30s}]\n",
 			c.class, c.timeline, c.end)))
 	}
 }
 
 func TestEphemeralClaimWithOtherOwner(t *testing.T) {
-	runTwice(t, strings.Replace(expandObjects(`
+	passTwice(t, strings.Replace(expandObjects(`
   objects:
     - {CLAIM}
     - {apiVersion: v1, kind: Pod, metadata: {namespace: default, name: db}, spec: {containers: [{name: c, image: c}],
@@ -151,7 +151,7 @@ expect: [{name: waits, eventually: 'pod("default/db").status.conditions[0].messa
 }
 
 func TestEphemeralVolume(t *testing.T) {
-	runTwice(t, `
+	passTwice(t, `
   objects:
     - {apiVersion: v1, kind: Pod, metadata: {namespace: default, name: db}, spec: {containers: [{name: c, image: c}],
        volumes: [{name: tmp, ephemeral: {volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}}]}}
@@ -169,7 +169,7 @@ func TestLatencies(t *testing.T) {
 	for settings, want := range map[string]string{
 		"latencies: fast": "904ms", "latencies: usual": "2.011s", "latencies: loaded": "5.18s", "latencies: loaded, kubelet.startLatency: 0s": "880ms",
 	} {
-		r := runTwice(t, "\n  settings: {"+settings+`}
+		r := passTwice(t, "\n  settings: {"+settings+`}
 timeline: [{at: 5s, apply: {apiVersion: v1, kind: Pod, metadata: {namespace: default, name: web}, spec: {containers: [{name: web, image: web}]}}}]
 `)
 		if got := firstInPhase(r, "Running") - 5*time.Second; got.String() != want {
@@ -192,7 +192,7 @@ func firstInPhase(r *sim.Result, phase string) time.Duration {
 
 // The second pod of a ReadWriteOncePod claim waits until the first is gone.
 func TestVolumeForOnePod(t *testing.T) {
-	runTwice(t, strings.NewReplacer("ReadWriteOnce", "ReadWriteOncePod", "NEXT", strings.Replace(expandObjects("POD"), "name: db", "name: next", 1)).Replace(expandObjects(`
+	passTwice(t, strings.NewReplacer("ReadWriteOnce", "ReadWriteOncePod", "NEXT", strings.Replace(expandObjects("POD"), "name: db", "name: next", 1)).Replace(expandObjects(`
   objects: [{CLAIM}, {POD}, {NEXT}]
 timeline:
   - {at: 10s, apply: {apiVersion: v1, kind: Node, metadata: {name: node-d}}}

@@ -1,4 +1,4 @@
-package controllers_test
+package cluster_test
 
 import (
 	"encoding/base64"
@@ -13,7 +13,7 @@ import (
 // A namespace's default objects are restored, even if they were deleted while their controller was
 // down.
 func TestNamespaceDefaultsAreRestored(t *testing.T) {
-	runTwice(t, `
+	passTwice(t, `
 timeline:
   - {at: 1s, delete: {kind: ServiceAccount, name: kube-public/default}}
   - {at: 1s, name: deleted, delete: {kind: ServiceAccount, name: default/default}}
@@ -31,7 +31,7 @@ expect:
 // A pod waits for a token Secret. The API server accepts the token, and the Secret is deleted with
 // its ServiceAccount.
 func TestTokenInSecret(t *testing.T) {
-	r := runTwice(t, `
+	r := passTwice(t, `
   objects:
     - {apiVersion: v1, kind: Secret, metadata: {namespace: default, name: given}, stringData: {key: text}}
     - apiVersion: v1
@@ -66,7 +66,7 @@ expect:
 }
 
 func TestNamespacesStartNoController(t *testing.T) {
-	r := runTwice(t, `
+	r := passTwice(t, `
   objects:
     - {apiVersion: v1, kind: Namespace, metadata: {name: given}}
     - {apiVersion: v1, kind: Secret, metadata: {namespace: implied, name: plain}}

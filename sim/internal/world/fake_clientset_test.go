@@ -1,4 +1,4 @@
-package fake_test
+package world_test
 
 import (
 	"context"
@@ -105,7 +105,7 @@ func labeller(clientOf func(*lockstep.Env) (kubernetes.Interface, error)) sim.Su
 				factory.Shutdown()
 				return nil
 			}
-			if label(ctx, client, name) != nil {
+			if labelPod(ctx, client, name) != nil {
 				queue.AddRateLimited(name)
 			}
 			queue.Done(name)
@@ -113,7 +113,7 @@ func labeller(clientOf func(*lockstep.Env) (kubernetes.Interface, error)) sim.Su
 	}}
 }
 
-func label(ctx context.Context, client kubernetes.Interface, name string) error {
+func labelPod(ctx context.Context, client kubernetes.Interface, name string) error {
 	pod, err := client.CoreV1().Pods("default").Get(ctx, name, metav1.GetOptions{})
 	if err != nil {
 		return err
@@ -123,7 +123,7 @@ func label(ctx context.Context, client kubernetes.Interface, name string) error 
 	return err
 }
 
-func run(t *testing.T, clientOf func(*lockstep.Env) (kubernetes.Interface, error), schedule ...engine.Fault) *sim.Result {
+func runLabeller(t *testing.T, clientOf func(*lockstep.Env) (kubernetes.Interface, error), schedule ...engine.Fault) *sim.Result {
 	t.Helper()
 	return sim.Run(t, labelledScenario(t), "none", sim.Options{Seed: 1, Schedule: schedule, Subjects: []sim.Subject{labeller(clientOf)}})
 }
@@ -138,9 +138,9 @@ func pointsOf(r *sim.Result) []string {
 	return all
 }
 
-// TestReplayInABubble checks that a controller built on a fake clientset is scheduled and replayed
+// TestFakeClientsetReplays checks that a controller built on a fake clientset is scheduled and replayed
 // exactly like one built on a rest.Config.
-func TestReplayInABubble(t *testing.T) {
+func TestFakeClientsetReplays(t *testing.T) {
 	failure := engine.Fault{Point: "labeller: update Pod default/b #1", Effect: fault.Status(500)}
 	for _, c := range []struct {
 		name     string
@@ -151,7 +151,7 @@ func TestReplayInABubble(t *testing.T) {
 		{"an update fails", []engine.Fault{failure}, 2},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			one, two := run(t, routedClient, c.schedule...), run(t, routedClient, c.schedule...)
+			one, two := runLabeller(t, routedClient, c.schedule...), runLabeller(t, routedClient, c.schedule...)
 			if one.Red() || len(one.Unapplied) > 0 {
 				t.Fatalf("want all checks to pass and all faults applied, found %v and %v", one.Checks, one.Unapplied)
 			}
@@ -167,7 +167,7 @@ func TestReplayInABubble(t *testing.T) {
 			if n != c.updates {
 				t.Errorf("want %d updates of b, found %d in %v", c.updates, n, pointsOf(one))
 			}
-			if diff := cmp.Diff(pointsOf(run(t, configClient, c.schedule...)), pointsOf(one)); diff != "" {
+			if diff := cmp.Diff(pointsOf(runLabeller(t, configClient, c.schedule...)), pointsOf(one)); diff != "" {
 				t.Errorf("steps with a rest.Config (-) and with a routed fake (+):\n%s", diff)
 			}
 			if !slices.ContainsFunc(pointsOf(one), func(p string) bool { return strings.Contains(p, "deliver Pod default/b ADDED #1") }) {
