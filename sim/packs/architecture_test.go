@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/packs"
@@ -111,11 +112,15 @@ func dirOf(importPath string) (string, bool) {
 	return path.Clean(rest), ok
 }
 
+var goList = sync.OnceValues(func() ([]byte, error) {
+	return exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "../...").Output()
+})
+
 // listImports maps the directory of each package within sim to the paths that its non-test files
 // import.
 func listImports(t *testing.T) map[string][]string {
 	t.Helper()
-	out, err := exec.CommandContext(t.Context(), "go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "../...").Output()
+	out, err := goList()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -48,24 +48,47 @@ var corrections = map[string]correction{
 
 // TestVerdictsOfOldRelease runs every variant of the 110 scenarios of the built-in controllers.
 // hack/bats/upgrade.bats runs those that need a source tree.
-func TestVerdictsOfOldRelease(t *testing.T) {
+func TestVerdictsOfOldRelease(t *testing.T) { checkOldRelease(t, false) }
+
+// TestSampledVerdictsOfOldRelease loads all of those scenarios with both sets of fixtures, and runs each at least once.
+func TestSampledVerdictsOfOldRelease(t *testing.T) { checkOldRelease(t, true) }
+
+// sampledVariants returns the variants under which the sample runs the scenario with an index. The scenarios take the
+// two sets of fixtures in turn, and also the variants. A corrected scenario runs with both sets under a changed variant.
+func sampledVariants(s *sim.Story, index int, oldFixtures bool) []string {
+	variants := s.Variants()
+	if c, corrected := corrections[s.Metadata.Name]; corrected {
+		if c.variants != nil {
+			variants = c.variants
+		}
+	} else if oldFixtures != (index%2 == 0) {
+		return nil
+	}
+	return []string{variants[index/2%len(variants)]}
+}
+
+func checkOldRelease(t *testing.T, sample bool) {
 	inPlace, elsewhere := filepath.Join(oldRelease, "scenarios"), t.TempDir()
 	if err := os.CopyFS(elsewhere, os.DirFS(inPlace)); err != nil {
 		t.Fatal(err)
 	}
-	t.Run("with its own fixtures", func(t *testing.T) { checkOldVerdicts(t, inPlace, true) })
-	t.Run("with the built-in fixtures", func(t *testing.T) { checkOldVerdicts(t, elsewhere, false) })
+	t.Run("with its own fixtures", func(t *testing.T) { checkOldVerdicts(t, inPlace, true, sample) })
+	t.Run("with the built-in fixtures", func(t *testing.T) { checkOldVerdicts(t, elsewhere, false, sample) })
 }
 
-func checkOldVerdicts(t *testing.T, dir string, oldFixtures bool) {
+func checkOldVerdicts(t *testing.T, dir string, oldFixtures, sample bool) {
 	all, err := packs.Simulator().Load(dir)
 	if err != nil || len(all) != 110 {
 		t.Fatalf("loaded %d scenarios, want 110: %v", len(all), err)
 	}
-	for _, s := range all {
+	for i, s := range all {
 		c, corrected := corrections[s.Metadata.Name]
 		corrected = corrected && (oldFixtures || !c.oldFixtures)
-		for _, variant := range s.Variants() {
+		variants := s.Variants()
+		if sample {
+			variants = sampledVariants(s, i, oldFixtures)
+		}
+		for _, variant := range variants {
 			want := s.Expected(variant)
 			if corrected && (c.variants == nil || slices.Contains(c.variants, variant)) {
 				if slices.Equal(want, c.failed) {

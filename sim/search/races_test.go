@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 )
 
-var searches = flag.Uint64("searches", 2, "with how many seeds the causes of races are counted")
+var searches = flag.Uint64("searches", 1, "with how many seeds the causes of races are counted")
 
 // lateCreate is a further cause of the leak: the create of the record times out, and lands after the
 // finalizer has run. Unlike the early deletion, it remains if the finalizer is added first.

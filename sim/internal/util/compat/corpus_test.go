@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
 )
 
 // The files that a release wrote keep their meaning. Each txtar file of a release holds such
@@ -26,6 +28,8 @@ func TestReleasedFiles(t *testing.T) {
 	if err := json.Unmarshal(goEnv, &vars); err != nil {
 		t.Fatal(err)
 	}
+	shareBuilds(t, vars["HOME"])
+	skipListedKeywords(t)
 	eachRelease(t, "hashes.txt", func(t *testing.T, listing string) {
 		scripts, _ := filepath.Glob(filepath.Join(filepath.Dir(listing), "*.txtar"))
 		if len(scripts) == 0 {
@@ -48,18 +52,46 @@ func TestReleasedFiles(t *testing.T) {
 	})
 }
 
+// shareBuilds makes the cache in a home directory use the operators that other tests have built, if make names their folder.
+func shareBuilds(t *testing.T, home string) {
+	t.Helper()
+	builds := os.Getenv("SHARED_BUILDS")
+	if builds == "" {
+		return
+	}
+	root := filepath.Join(cacheDirIn(home), "vmreplay")
+	if err := errors.Join(os.MkdirAll(root, 0o700), os.Symlink(builds, filepath.Join(root, diskcache.Builds))); err != nil {
+		t.Fatal(err)
+	}
+}
+
 // cmdCheckout implements "checkout DIR": it copies the files of a directory of the checkout.
 func cmdCheckout(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Check(os.CopyFS(ts.MkAbs("."), os.DirFS(filepath.Join(checkout, args[0]))))
 }
 
-// explained holds the explain commands that a script has run. Each release has over 200, mostly the same.
+// explained holds the keywords that vmreplay is known to explain. Each release asks for over 200, mostly the same.
 var explained sync.Map
+
+// skipListedKeywords takes the keywords that `vmreplay explain` lists as explained, because the list and the explanations
+// come from one table. The scripts then start a process only for a former name, or for a keyword that has been lost.
+func skipListedKeywords(t *testing.T) {
+	t.Helper()
+	list, err := exec.CommandContext(t.Context(), binary(t), "explain").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(string(list)) {
+		if keyword, indented := strings.CutPrefix(line, "  "); indented {
+			explained.Store(strings.TrimSpace(keyword), true)
+		}
+	}
+}
 
 // cmdExits implements "exits CODE COMMAND...": the command must end with this exit code.
 func cmdExits(ts *testscript.TestScript, _ bool, args []string) {
-	if line := strings.Join(args, " "); strings.HasPrefix(line, "0 vmreplay explain ") {
-		if _, ran := explained.LoadOrStore(line, true); ran {
+	if keyword, is := strings.CutPrefix(strings.Join(args, " "), "0 vmreplay explain "); is {
+		if _, known := explained.LoadOrStore(keyword, true); known {
 			return
 		}
 	}

@@ -16,23 +16,43 @@ import (
 
 // Every built-in scenario of a release gives the released trace hash with every controller variant,
 // unless corrections.txt lists the new hash and the correction to the simulation that changed it.
-func TestReleasedHashes(t *testing.T) {
-	current := currentHashes(t)
+// The suite in scenarios compares the same hashes in its own process.
+func TestReleasedHashes(t *testing.T) { compareHashes(t) }
+
+// The command gives the released hashes for every fiftieth scenario.
+func TestSampleOfReleasedHashes(t *testing.T) {
+	var sample []string
+	for paths := range slices.Chunk(slices.Sorted(maps.Keys(readListing(t, releaseFiles(t, "hashes.txt")[0]))), 50) {
+		sample = append(sample, paths[0])
+	}
+	compareHashes(t, sample...)
+}
+
+// compareHashes compares the hashes of the sample's scenarios with those of each release. An empty sample stands for all.
+func compareHashes(t *testing.T, sample ...string) {
+	current := currentHashes(t, sample)
+	// A problem with a run starts with the path of its scenario. A malformed correction is reported in any sample.
+	unsampled := func(problem string) bool {
+		path, _, _ := strings.Cut(problem, " ")
+		return len(sample) > 0 && strings.HasPrefix(path, "scenarios/") && !slices.Contains(sample, path)
+	}
 	eachRelease(t, "hashes.txt", func(t *testing.T, path string) {
 		corrections, err := ReadListing(filepath.Join(filepath.Dir(path), "corrections.txt"))
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, problem := range hashProblems(readListing(t, path), corrections, current) {
-			t.Error(problem)
+			if !unsampled(problem) {
+				t.Error(problem)
+			}
 		}
 	})
 }
 
-// currentHashes runs all built-in scenarios and returns the hashes by "PATH VARIANT".
-func currentHashes(t *testing.T) Listing {
+// currentHashes runs the given built-in scenarios, or else all, and returns the hashes by "PATH VARIANT".
+func currentHashes(t *testing.T, scenarios []string) Listing {
 	var stderr bytes.Buffer
-	cmd := exec.CommandContext(t.Context(), binary(t), "run", "--format", "json")
+	cmd := exec.CommandContext(t.Context(), binary(t), append([]string{"run", "--format", "json"}, scenarios...)...)
 	cmd.Dir, cmd.Stderr = t.TempDir(), &stderr
 	out, runErr := cmd.Output() // only the hashes matter here; other tests check which runs pass
 	var report struct {

@@ -8,8 +8,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 )
 
-func TestOperatorThatCreatesTenThousandObjects(t *testing.T) {
-	h := setting{schema: "{type: object, properties: {replicas: {type: integer}}}", operator: operator{shards: 10_000}}.start(t)
+// A run with more than 2,000 objects is too large.
+func TestOperatorThatCreatesTooManyObjects(t *testing.T) { checkTooLarge(t, 2_050) }
+
+func TestOperatorThatCreatesTenThousandObjects(t *testing.T) { checkTooLarge(t, 10_000) }
+
+func checkTooLarge(t *testing.T, objects int) {
+	h := setting{schema: "{type: object, properties: {replicas: {type: integer}}}", operator: operator{shards: objects}}.start(t)
 	h.finish().wantFailures()
 	h.wantSummary(string(histories.TooLarge))
 	large := slices.DeleteFunc(slices.Clone(h.runs), func(r run) bool { return !slices.Contains(r.Paths(), "spec.replicas") })

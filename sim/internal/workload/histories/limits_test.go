@@ -34,13 +34,17 @@ func TestPreservedUnknownFields(t *testing.T) {
 	h.wantSummary("such as spec.opaque: " + string(values.NoSchema))
 }
 
-func TestThousandsOfFields(t *testing.T) {
-	h := textFields(*manyFields, operator{}).start(t)
+func TestHundredsOfFields(t *testing.T) { checkManyFields(t, 400) }
+
+func TestThousandsOfFields(t *testing.T) { checkManyFields(t, *manyFields) }
+
+func checkManyFields(t *testing.T, fields int) {
+	h := textFields(fields, operator{}).start(t)
 	h.until(func() bool { return h.FieldsTried() == len(h.Fields) }).wantFailures()
-	if len(h.Fields) < 2000 || len(h.Fields)+len(h.Skipped) < *manyFields || len(h.runs) > len(h.Fields)/20 {
-		t.Errorf("got %d runs for %d fields, and %d skipped fields; want at least 20 fields in a run, and %d in all", len(h.runs), len(h.Fields), len(h.Skipped), *manyFields)
+	if len(h.Fields) < min(fields, 2000) || len(h.Fields)+len(h.Skipped) < fields || len(h.runs) > len(h.Fields)/20 {
+		t.Errorf("got %d runs for %d fields, and %d skipped fields; want at least 20 fields in a run, and %d in all", len(h.runs), len(h.Fields), len(h.Skipped), fields)
 	}
-	if len(h.Fields) < *manyFields {
+	if len(h.Fields) < fields {
 		h.wantSummary(string(values.TooMany))
 	}
 }
