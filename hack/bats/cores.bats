@@ -3,16 +3,28 @@
 setup() {
   load helpers
   load gate
-  cd "$checkout/fixtures/webapp"
+}
+
+# assert_same_report ARGUMENT... expects that a search gives the same findings with one job and with three.
+assert_same_report() {
+  local one flags=(--upgrade-from none --quiet --format json)
+  vmreplay try "${flags[@]}" --jobs 1 "$@"
+  assert_exit 1
+  one=$output
+  vmreplay try "${flags[@]}" --jobs 3 "$@"
+  assert_exit 1
+  assert_equal "$output" "$one"
+}
+
+@test "--jobs does not change the report of try" {
+  cd "$checkout/fixtures/operator"
+  assert_same_report --budget 1 --histories 6 -- -mistake=order
 }
 
 # The Deployment involves Kubernetes' own controllers, whose runs then overlap.
-@test "--jobs does not change the report of try" {
-  local one flags=(--kind WebApp --budget 3 --histories 8 --upgrade-from none --quiet --format json)
-  vmreplay try "${flags[@]}" --jobs 1 -- --mistake=unwatched-child
-  assert_exit 1
-  one=$output
-  vmreplay try "${flags[@]}" --jobs 3 -- --mistake=unwatched-child
-  assert_exit 1
-  assert_equal "$output" "$one"
+# In make test: the test above, and histories.bats, which searches webapp with several jobs.
+# bats test_tags=night
+@test "--jobs does not change the report of try for an operator with a Deployment" {
+  cd "$checkout/fixtures/webapp"
+  assert_same_report --kind WebApp --budget 3 --histories 8 -- --mistake=unwatched-child
 }

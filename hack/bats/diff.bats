@@ -1,4 +1,5 @@
-# diff on a repository of fixtures/webapp, whose commits each do one thing.
+# diff on git repositories of the fixtures. A search of fixtures/webapp is expensive, so `make test` compares it once,
+# with several changes, and has the other cases on fixtures/operator. The nightly tests make one change each.
 
 setup() {
   load helpers
@@ -6,8 +7,12 @@ setup() {
   export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_SYSTEM=/dev/null
   export GIT_AUTHOR_NAME=test GIT_AUTHOR_EMAIL=test@example.com GIT_COMMITTER_NAME=test GIT_COMMITTER_EMAIL=test@example.com
   unset GITHUB_BASE_REF
-  cp -r "$checkout/fixtures/webapp" "$BATS_TEST_TMPDIR/webapp"
-  cd "$BATS_TEST_TMPDIR/webapp"
+}
+
+# repository FIXTURE enters a new repository with a copy of the fixture, on a branch for the change.
+repository() {
+  cp -r "$checkout/fixtures/$1" "$BATS_TEST_TMPDIR/$1"
+  cd "$BATS_TEST_TMPDIR/$1"
   git init --quiet --initial-branch=main
   commit "Add the operator"
   git switch --quiet --create topic
@@ -15,6 +20,8 @@ setup() {
 
 code=internal/controller/webapp.go
 small=(--kind WebApp --budget 1 --histories 4 --jobs 1)
+# These arguments run fixtures/operator without its mistake.
+correct=(--budget 1 --histories 1 --jobs 1 -- -mistake=)
 
 commit() {
   git add --all
@@ -43,7 +50,105 @@ add_pod_label() {
   edit "$code" 't.Labels, t.Annotations = selector(app), annotations' 't.Labels, t.Annotations = labels.Merge(selector(app), labels.Set{"tier": "web"}), annotations'
 }
 
+# rename_parts gives the ConfigMaps of fixtures/operator other names.
+rename_parts() { edit cmd/widgets.go '"%s-%d", w.Metadata.Name' '"%s-part%d", w.Metadata.Name'; }
+
+@test "one diff reports each of several changes, and begins with the field that leads to one of them" {
+  repository webapp
+  add_pod_label
+  edit "$code" 'svc.Spec.Ports = ' 'svc.Spec.ClusterIP = "None"; svc.Spec.Ports = '
+  edit "$code" '"web.example.com/issuer", tls.Issuer.Name' '"web.example.com/issuer", "issuer/"+tls.Issuer.Name'
+  commit "Change the children"
+  cd internal
+  vmreplay diff "${small[@]}" --histories 2 --format json --accept deadbeef
+  assert_exit 1
+  assert_equal "$(json 'd.reports.flatMap(r => r.findings).map(f => `${f.cause.check} ${f.cause.why}`).sort()')" \
+    $'pods-restart spec.template.metadata.labels\nwrite-refused spec.clusterIPs[0]'
+  assert_equal "$(json 'd.differences.find(e => e.field == "spec.template.metadata.labels.tier").after')" web
+  assert_regex "$(json 'd.differences.map(e => e.after).join()')" '(^|,)issuer/'
+  [[ $stderr == *'deadbeef is accepted, but no new finding'* ]] || fail "$stderr"
+}
+
+@test "a refactoring of a small operator makes no difference, and diff leaves the repository alone" {
+  repository operator
+  edit cmd/widgets.go 'o.visit(' 'o.askShop('
+  edit cmd/widgets.go 'operator) visit(' 'operator) askShop('
+  commit "Rename a method"
+  echo '// stashed' >>cmd/widgets.go
+  git stash --quiet
+  edit cmd/widgets.go '{"widget": w.Metadata.Name}' '{partLabel: w.Metadata.Name}'
+  printf 'package main\n\nconst partLabel = "widget"\n' >cmd/labels.go
+  state() { git --no-optional-locks status --porcelain --ignored && git stash list && git worktree list && cksum .git/index cmd/widgets.go; }
+  local before
+  before=$(state)
+  vmreplay diff --fail-on-behaviour "${correct[@]}"
+  assert_findings
+  assert_line --regexp '^base +the merge base with main'
+  assert_line --regexp '^behaviour +no difference in [1-9]'
+  assert_line --regexp '^upgrade +[1-9] takeovers'
+  refute_line --regexp '^(requests|fixed) '
+  assert_equal "$(state)" "$before"
+}
+
+@test "a commit accepts a finding, and a second diff reuses the runs of the base" {
+  repository operator
+  rename_parts
+  commit "Rename the parts"
+  mkdir -p scenarios/own
+  printf 'apiVersion: vmreplay/v1alpha1\nkind: Project\nscenarios: [scenarios/own]\n' >vmreplay.yaml # the base lacks both
+  # The checkout and the temporary files are behind symbolic links.
+  mkdir "$BATS_TEST_TMPDIR/links"
+  ln -s "$PWD" "$BATS_TEST_TMPDIR/links/checkout"
+  ln -s "$BATS_TEST_TMPDIR" "$BATS_TEST_TMPDIR/links/tmp"
+  cd "$BATS_TEST_TMPDIR/links/checkout"
+  TMPDIR=$BATS_TEST_TMPDIR/links/tmp vmreplay diff --verbose --rollback --report github "${correct[@]}"
+  refute_line --regexp '^warning'
+  assert_findings 'The upgrade leaves ConfigMap example-0 behind' 'The rollback leaves ConfigMap example-part0 behind'
+  assert_line --regexp '^  - ConfigMap default/example-0$'
+  [[ $stderr == *" file=cmd/widgets.go,line="* ]] || fail "expected an annotation in: $stderr"
+
+  local id
+  id=$(grep -m1 '^[0-9]\. The upgrade' <<<"$output" | grep -oE '[0-9a-f]{8}$')
+  commit "Accept the leftover
+
+Vmreplay-Accept: $id the name is worth it"
+  vmreplay diff --verbose --format summary --report "markdown=$BATS_TEST_TMPDIR/diff.md" "${correct[@]}"
+  assert_exit 0
+  assert_output "$(<"$BATS_TEST_TMPDIR/diff.md")"
+  assert_line --regexp "^- known .*leaves ConfigMap example-0 behind.*$id"
+  assert_line '```diff'
+  assert_regex "$stderr" 'the base: [1-9][0-9]* runs taken from the cache, 0 made'
+}
+
+@test "try reports a hazard of the upgrade from the last release" {
+  repository operator
+  git tag v1.0.0
+  edit config/crd/widgets.yaml $'spec:\n              type: object' $'spec:\n              type: object\n              required: [schedule]'
+  edit config/samples/widget.yaml 'size: 1,' 'size: 1, schedule: "0 * * * *",'
+  commit "Require the schedule"
+  vmreplay try --budget 1 --histories 0 --jobs 1 -- -mistake=
+  assert_findings 'The new CRD rejects Widget objects'
+  assert_output --partial 'spec.schedule is now required'
+  assert_line --regexp '^   Replay +vmreplay diff v1.0.0'
+}
+
+@test "one diff reports a new mistake, one that is fixed, and the lines that never ran" {
+  repository operator
+  edit config/manager/manager.yaml 'value: stale' 'value: spins'
+  commit "Reset the status"
+  edit config/manager/manager.yaml 'value: spins' 'value: forgets'
+  edit cmd/widgets.go '"leaving the parts as they are"' '"keeping the parts"'
+  vmreplay diff HEAD --budget 1 --histories 0 --jobs 1
+  assert_findings '.* 3317e466$' # the ID of forgets
+  assert_line --regexp '^fixed +[A-Z]'
+  read_details
+  assert_line --regexp '^changed .*never did: cmd/widgets.go:[0-9]+'
+}
+
+# In make test: "a refactoring of a small operator...".
+# bats test_tags=night
 @test "diff reports no difference for a refactoring, and leaves the repository alone" {
+  repository webapp
   edit "$code" 'r.budget(ctx, app)' 'r.ensureBudget(ctx, app)'
   edit "$code" 'WebApps) budget(' 'WebApps) ensureBudget('
   commit "Rename a method"
@@ -63,7 +168,10 @@ add_pod_label() {
   assert_equal "$(state)" "$before"
 }
 
+# In make test: "one diff reports each of several changes..." and "a commit accepts a finding...".
+# bats test_tags=night
 @test "diff reports that a new pod label restarts the pods, unless a commit accepts that" {
+  repository webapp
   add_pod_label
   commit "Label the pods"
   vmreplay diff "${small[@]}" --report github
@@ -91,7 +199,10 @@ Vmreplay-Accept: $id the label is worth it"
   assert_line '```diff'
 }
 
+# In make test: "try reports a hazard of the upgrade from the last release".
+# bats test_tags=night
 @test "try tests the upgrade from the last release" {
+  repository webapp
   git tag v1.0.0
   add_pod_label
   commit "Label the pods"
@@ -100,7 +211,10 @@ Vmreplay-Accept: $id the label is worth it"
   assert_line --regexp '^   Replay +vmreplay diff v1.0.0 --kind WebApp$'
 }
 
+# In make test: "one diff reports each of several changes...".
+# bats test_tags=night
 @test "diff reports that a changed selector is refused" {
+  repository webapp
   edit "$code" '"web.example.com/app": app.Name' '"web.example.com/name": app.Name'
   commit "Rename the label"
   cd internal
@@ -111,7 +225,10 @@ Vmreplay-Accept: $id the label is worth it"
   [[ $stderr == *'deadbeef is accepted, but no new finding'* ]] || fail "$stderr"
 }
 
+# In make test: "a commit accepts a finding...".
+# bats test_tags=night
 @test "diff reports that a renamed child is left behind, also by a rollback" {
+  repository webapp
   edit "$code" 'r.ensure(ctx, app, app.Name, pdb,' 'r.ensure(ctx, app, app.Name+"-budget", pdb,'
   commit "Rename the budget"
   mkdir scenarios/own
@@ -122,7 +239,10 @@ Vmreplay-Accept: $id the label is worth it"
   assert_line --regexp '^  - PodDisruptionBudget default/shop$'
 }
 
+# In make test: "one diff reports each of several changes...".
+# bats test_tags=night
 @test "diff reports that a new required field rejects stored objects" {
+  repository webapp
   edit config/crd/webapps.yaml 'required: [image]' 'required: [image, replicas]'
   edit config/samples/webapp.yaml 'spec:' $'spec:\n  replicas: 1'
   commit "Require the replicas"
@@ -131,8 +251,10 @@ Vmreplay-Accept: $id the label is worth it"
   assert_output --partial 'spec.replicas is now required'
 }
 
+# In make test: "one diff reports a new mistake...", and the denied requests of webapp.bats.
 # bats test_tags=night
 @test "diff reports a missing permission" {
+  repository webapp
   edit config/rbac/role.yaml '[poddisruptionbudgets], verbs: [list, watch, create, update]' '[poddisruptionbudgets], verbs: [list, watch, update]'
   commit "Narrow the role"
   vmreplay diff "${small[@]}"
@@ -140,7 +262,10 @@ Vmreplay-Accept: $id the label is worth it"
   assert_output --partial 'resources: [poddisruptionbudgets]'
 }
 
+# In make test: "one diff reports a new mistake...".
+# bats test_tags=night
 @test "diff reports a new race and the lines that never ran, and later its fix" {
+  repository webapp
   edit "$code" 'return r.result(client.IgnoreNotFound(r.Status().Update(ctx, app)))' 'if err := r.Status().Update(ctx, app); apierrors.IsGone(err) {
 		return ctrl.Result{}, err
 	}
@@ -156,7 +281,10 @@ Vmreplay-Accept: $id the label is worth it"
   assert_line --regexp '^fixed +WebApp shop '
 }
 
+# In make test: "one diff reports each of several changes..." and "a commit accepts a finding...".
+# bats test_tags=night
 @test "diff begins with the field that leads to a change, and a second diff reuses the runs of the base" {
+  repository webapp
   edit "$code" '"web.example.com/issuer", tls.Issuer.Name' '"web.example.com/issuer", "issuer/"+tls.Issuer.Name'
   local flags=("${small[@]}" --histories 2 --fail-on-behaviour --verbose --format json)
   vmreplay diff "${flags[@]}"
@@ -169,6 +297,7 @@ Vmreplay-Accept: $id the label is worth it"
 }
 
 @test "diff says what to do if there is no usable base" {
+  repository operator
   vmreplay diff
   assert_exit 0
   assert_output --partial 'nothing to compare'
@@ -181,12 +310,12 @@ Vmreplay-Accept: $id the label is worth it"
   vmreplay diff HEAD~1
   assert_exit 2
   [[ $stderr == *'found no main function'*'Name a base'* && $stderr != *vmreplay-base* ]] || fail "$stderr"
-  echo 'func {' >>"$code"
+  echo 'func {' >>cmd/widgets.go
   commit "Break the build"
   git revert --no-edit HEAD
-  vmreplay diff HEAD~1 "${small[@]}"
+  vmreplay diff HEAD~1 "${correct[@]}"
   assert_exit 2
-  [[ $stderr == *"$code"*'Name a base'* ]] || fail "$stderr"
+  [[ $stderr == *'in cmd:'*widgets.go*'Name a base'* ]] || fail "$stderr"
 }
 
 @test "diff says which scenarios of a tree with a binding a change fixes and breaks" {

@@ -13,6 +13,26 @@ setup() {
   cp -r "$checkout/scenarios" "$checkout/fixtures" .
 }
 
+@test "the README's examples, and the targets that it tells to make" {
+  local first='$ vmreplay try fixtures/webapp'
+  page_block README.md "$first" >"$BATS_TEST_TMPDIR/block.console"
+  run_block "$BATS_TEST_TMPDIR/block.console"
+  assert_line --regexp '^done +1 new finding,' # no oracle objects to the rest of the operator
+  run_page README.md 'make run' "$first" 'vmreplay init'
+
+  cd "$checkout"
+  page_block README.md 'make run' | sed 's/^make run/make --dry-run run/' >"$BATS_TEST_TMPDIR/block.sh"
+  run_block "$BATS_TEST_TMPDIR/block.sh"
+  run make --dry-run run
+  assert_line 'bin/vmreplay run --label tour'
+  assert_line --partial '--report html=out/report.html'
+  vmreplay run --label tour
+  assert_exit 0
+}
+
+# In make test: "the README's examples...". The Ginkgo suite in scenarios has the runs of `make run`, and page.bats
+# its page.
+# bats test_tags=night
 @test "the README's commands for a checkout" {
   cd "$checkout"
   rm -f out/report.html
@@ -20,6 +40,8 @@ setup() {
   assert [ -s out/report.html ]
 }
 
+# In make test: tutorial.bats, which runs these commands with a smaller budget.
+# bats test_tags=night
 @test "the README's commands for an operator's repository" {
   cd fixtures/operator
   page_block README.md 'vmreplay init' >"$BATS_TEST_TMPDIR/block.sh"
@@ -48,6 +70,8 @@ setup() {
   [[ $stderr == *'::error file=internal/controller/webapp.go,'* ]] || fail "expected an annotation in: $stderr"
 }
 
+# In make test: tutorial.bats has init, the check, the reports and the action; grouping.bats has --update-baseline.
+# bats test_tags=night
 @test "docs/guides/ci.md, and the command of its workflow for the action" {
   run_page docs/guides/ci.md
   assert_equal "$(ls out)" "$(printf '%s\n' junit.xml report.html summary.md)"

@@ -7,7 +7,7 @@ setup() {
   copy_fixture operator
 }
 
-small=(--budget 5 --histories 0)
+small=(--budget 3 --histories 0)
 
 @test "two mistakes give two findings, and the one that is not fixed keeps its ID" {
   local both

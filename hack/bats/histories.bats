@@ -21,6 +21,27 @@ assert_one_finding() {
   done
 }
 
+# assert_exports CLAIM PAGE expects that export and the page give the steps of the finding in $output, and what they show.
+assert_exports() {
+  local id script=$BATS_TEST_TMPDIR/repro.sh
+  id=$(sed -n 's/^   Replay .* \([0-9a-f]\{8\}\)$/\1/p' <<<"$output")
+  vmreplay export "$id" --out "$script"
+  assert_exit 0
+  bash -n "$script"
+  grep -qF "$(grep "^# Expected: $1" "$script" || echo 'no claim')" "$2"
+  grep -qF '**Steps with kubectl:**' "$2"
+  vmreplay export "$id" --format ginkgo --out -
+  assert_exit 0
+  assert_line --regexp "^var _ = It\(\"$1\""
+  vmreplay export "$id" --out "$script"
+  assert_exit 2
+  vmreplay export "$id" --out "$BATS_TEST_TMPDIR/repro_test.go"
+  assert_exit 2
+  assert_stderr --partial 'add --format ginkgo'
+}
+
+# In make test: "an ignore entry..." finds nothing, and the README's search in docs.bats nothing but its mistake.
+# bats test_tags=night
 @test "try finds nothing in the histories of the correct webapp" {
   vmreplay try "${webapp[@]}" --histories 24
   assert_exit 0
@@ -32,47 +53,44 @@ assert_one_finding() {
   assert_line --regexp '^searched +noderule-.*node'
 }
 
+# In make test: webapp.bats has the scenario of the mistake, and the README's search in docs.bats runs the histories.
+# bats test_tags=night
 @test "try finds children that are created again during a deletion in the foreground" {
   vmreplay try "${webapp[@]}" --histories 4 --verbose -- --mistake=foreground
   assert_one_finding 'deletes the WebApp in the foreground' 'is created again while its owner is being deleted'
 }
 
+# In make test: webapp.bats has the scenario of the mistake, and "try finds the unwatched child..." has export.
+# bats test_tags=night
 @test "try finds the child that a rename leaves behind, and export and the page give its steps" {
-  local id page=$BATS_TEST_TMPDIR/page.html script=$BATS_TEST_TMPDIR/repro.sh
+  local page=$BATS_TEST_TMPDIR/page.html
   vmreplay try "${webapp[@]}" --histories 18 --verbose --report "html=$page" -- --mistake=renamed-child
   assert_one_finding 'spec.service' 'is left behind after WebApp shop changes' ' minor   '
-  id=$(sed -n 's/^   Replay .* \([0-9a-f]\{8\}\)$/\1/p' <<<"$output")
-  vmreplay export "$id" --out "$script"
-  assert_exit 0
-  bash -n "$script"
-  grep -qF "$(grep '^# Expected: Service .* is deleted' "$script" || echo 'no claim')" "$page"
-  grep -qF '**Steps with kubectl:**' "$page"
-  vmreplay export "$id" --format ginkgo --out -
-  assert_exit 0
-  assert_line --regexp '^var _ = It\("Service .* is deleted"'
-  vmreplay export "$id" --out "$script"
-  assert_exit 2
-  vmreplay export "$id" --out "$BATS_TEST_TMPDIR/repro_test.go"
-  assert_exit 2
-  assert_stderr --partial 'add --format ginkgo'
+  assert_exports 'Service .* is deleted' "$page"
 }
 
+# In make test: the README's search in docs.bats.
 # bats test_tags=night
 @test "try finds the field that is never removed" {
   vmreplay try "${webapp[@]}" --histories 18 -- --mistake=sticky-field
   assert_one_finding 'spec.podAnnotations' 'Deployment shop keeps an old value'
 }
 
+# In make test: webapp.bats has the scenario of the mistake, and the README's search in docs.bats runs the histories.
+# bats test_tags=night
 @test "try finds the field whose update is ignored" {
   vmreplay try "${webapp[@]}" --histories 18 -- --mistake=ignored-update
   assert_one_finding 'spec.tolerations' 'Deployment shop is not updated after the WebApp changes'
 }
 
+# In make test: webapp.bats has the scenario of the mistake, and the README's search in docs.bats runs the histories.
+# bats test_tags=night
 @test "try finds the panic for an optional field" {
   vmreplay try "${webapp[@]}" --histories 12 -- --mistake=nil-field
   assert_one_finding 'spec.tls' 'nil pointer dereference'
 }
 
+# In make test: webapp.bats has the scenario of the mistake, and the README's search in docs.bats runs the histories.
 # bats test_tags=night
 @test "try finds the verb that only the removal of a field needs" {
   vmreplay try "${webapp[@]}" --histories 18 -- --mistake=missing-verb
@@ -84,10 +102,11 @@ assert_one_finding() {
   assert_one_finding 'pool=gpu' 'patching Node node-new fails once'
 }
 
-@test "try finds the unwatched child once, and saves a regression test for it" {
-  local keep=$BATS_TEST_TMPDIR/keep hash
-  vmreplay try "${webapp[@]}" --histories 8 --verbose --keep "$keep" -- --mistake=unwatched-child
+@test "try finds the unwatched child once, export gives its steps, and --keep saves a regression test" {
+  local keep=$BATS_TEST_TMPDIR/keep page=$BATS_TEST_TMPDIR/page.html hash
+  vmreplay try "${webapp[@]}" --histories 8 --jobs 3 --verbose --keep "$keep" --report "html=$page" -- --mistake=unwatched-child
   assert_one_finding 'PodDisruptionBudget shop is not restored' ' minor   '
+  assert_exports 'PodDisruptionBudget shop .*' "$page"
 
   vmreplay run "$keep"/found/*.yaml --trees "$keep/trees.yaml" --format json
   assert_exit 1

@@ -19,6 +19,18 @@ install_vmreplay() {
   echo "$bin/vmreplay"
 }
 
+# planned_build_info prints the build information that `go install` at $release_version would put into the binary. The
+# dry run finds every package and embedded file in the module's zip file, but compiles nothing. It runs once per bats run.
+planned_build_info() {
+  local plan=$BATS_SUITE_TMPDIR/install/plan
+  once plan write_install_plan "$plan" || { cat "$plan" >&2 && return 1; }
+  sed -n '/^modinfo /{s/\\n/\n/g; s/\\t/\t/g; p}' "$plan"
+}
+
+write_install_plan() {
+  with_module_proxy env GOBIN="$1.bin" go install -n "$vmreplay_module/sim/cmd/vmreplay@$release_version" >"$1" 2>&1
+}
+
 # with_module_proxy COMMAND... runs a command whose go commands get vmreplay from the local
 # proxy and all other modules from the module cache. They do not use the network.
 with_module_proxy() {

@@ -25,6 +25,18 @@ setup() {
   assert_same_runs "$binary" 1
 }
 
+@test "a dry run of go install at a tag has that version, and the GODEBUG defaults and build tags of make build" {
+  local info
+  info=$(planned_build_info)
+  assert_regex "$info" $'\nmod\t'"$vmreplay_module"$'\t'"$release_version"$'\t'
+  settings() { grep -oE '(DefaultGODEBUG|-tags)=.*'; }
+  run settings <<<"$info"
+  assert_output --partial randseednop=0
+  assert_output "$(go version -m "$VMREPLAY" | settings)"
+}
+
+# In make test: the dry run above. The installation compiles all of sim again.
+# bats test_tags=night
 @test "go install at a tag gives that version, and the hashes of make build for a scenario with random jitter" {
   local binary expected arguments=(run scenarios/ovn/leader-election.yaml --format json)
   binary=$(install_vmreplay)
@@ -39,6 +51,8 @@ setup() {
   assert_equal "$(json 'd.results.map(r => r.hash)')" "$expected"
 }
 
+# In make test: the dry run above.
+# bats test_tags=night
 @test "go install sets the GODEBUG defaults and build tags of make build" {
   settings() { go version -m "$1" | grep -E 'DefaultGODEBUG=|-tags='; }
   run settings "$(install_vmreplay)"
@@ -49,7 +63,7 @@ setup() {
 @test "installing leaves vmreplay out of the real module cache, and the checkout untagged" {
   local cache
   cache=$(go env GOMODCACHE)
-  install_vmreplay
+  planned_build_info >/dev/null
   assert [ -d "$BATS_SUITE_TMPDIR/install/modules/$vmreplay_module@$release_version" ]
   refute [ -e "$cache/$vmreplay_module@$release_version" ]
   refute [ -e "$cache/cache/download/$vmreplay_module/@v/$release_version.zip" ]

@@ -7,12 +7,19 @@ setup() {
   elected_webapp
 }
 
-@test "a manager that exits when it loses the Lease gives no finding" {
-  vmreplay try --kind WebApp --histories 0 --budget 7 --keep kept
+# assert_no_finding BUDGET searches the replicas, and repeats a run of their scenario.
+assert_no_finding() {
+  vmreplay try --kind WebApp --histories 0 --budget "$1" --keep kept
   assert_exit 0
   read_details
   assert_output --partial 'two replicas compete for the Lease webapp-system/webapp'
-  assert_line --regexp '^searched +webapp-.*-replicated: 7 schedules, 0 failed'
+  assert_line --regexp "^searched +webapp-.*-replicated: $1 schedules?, 0 failed"
   vmreplay run kept/scenarios/*-replicated.yaml --trees kept/trees.yaml --repeat 2
   assert_exit 0
 }
+
+@test "a manager with leader election runs as two replicas, and gives no finding" { assert_no_finding 1; }
+
+# In make test: the test above, and the takeover in gate-manager.bats.
+# bats test_tags=night
+@test "a manager that exits when it loses the Lease gives no finding" { assert_no_finding 7; }

@@ -31,7 +31,10 @@ ids() {
 }
 
 @test "an accepted mistake does not hide a new one beside it with the same symptom" {
-  assert_apart image-once image-once,placement-once
+  # The recorded runs of rootcause pin this ID for image-once.
+  printf 'apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses: [{id: "5f44d7b6", reason: known}]\n' >"$baseline"
+  vmreplay try "${search[@]}" --baseline "$baseline" -- --mistake=image-once,placement-once
+  assert_exit 1
   assert_line --regexp '^done +1 new finding, 1 known'
   assert_output --partial 'setPlacement'
 }

@@ -1,12 +1,9 @@
-# The whole way from a finding to a red pull request, with a binary that `go install` built, in a
-# repository outside the checkout.
+# The whole way from a finding to a red pull request, in a repository outside the checkout.
 
 setup() {
   load helpers
   load gate
   load install
-  PATH=$(dirname "$(install_vmreplay)"):$PATH
-  VMREPLAY=$(type -P vmreplay)
   cp -r "$checkout/fixtures/operator" "$BATS_TEST_TMPDIR/operator"
   cd "$BATS_TEST_TMPDIR/operator"
   sed -i 's/^go .*/go 1.24.0/' go.mod
@@ -35,7 +32,13 @@ pull_request() {
   assert_output --partial "$2"
 }
 
+# This test uses a binary that `go install` built.
+# In make test: tutorial.bats has a red and a green check, grouping.bats a known finding, and sharding.bats one that
+# is gone.
+# bats test_tags=night
 @test "a finding turns a pull request red until it is accepted or fixed" {
+  PATH=$(dirname "$(install_vmreplay)"):$PATH
+  VMREPLAY=$(type -P vmreplay)
   vmreplay try --budget 3 --keep vmreplay
   assert_exit 1
   local id step accept

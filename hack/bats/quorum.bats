@@ -13,23 +13,32 @@ search=(--budget 3 --histories 10 --jobs 1 --upgrade-from none)
   assert_equal "$(tail -n +2 go.mod)" "$(tail -n +2 ../webapp/go.mod)"
 }
 
+# In make test: grouping.bats has a doubtful finding, and tutorial.bats an operator that lacks an answer.
+# bats test_tags=night
 @test "quorum has no proven finding without its fake" {
   vmreplay try "${search[@]}" --min-coverage 0 --format json
   assert_exit 0
   assert_equal "$(json 'd.flatMap(r => r.findings).filter(f => !f.doubt).length')" 0
 }
 
-@test "quorum is healthy with its fake, and has no finding" {
+# assert_healthy BUDGET HISTORIES searches quorum with its fake.
+assert_healthy() {
   mkdir "$tree"
   cp -R api cmd config internal go.mod go.sum "$tree"
   sed '/^trees:/d; /^  - {name: .*package:/d' test/with-fake.yaml >"$tree/vmreplay.yaml"
-  vmreplay try "$tree" "${search[@]}"
+  vmreplay try "$tree" "${search[@]}" --budget "$1" --histories "$2"
   assert_exit 0
   read_details
-  assert_output --partial 'searched   quorum-created: 3 schedules, 0 failed'
+  assert_output --regexp "searched   quorum-created: $1 schedules?, 0 failed"
   assert_output --partial 'done       nothing was found'
   refute_output --partial 'unhealthy'
 }
+
+@test "quorum is healthy with its fake, and has no finding" { assert_healthy 1 0; }
+
+# In make test: the test above.
+# bats test_tags=night
+@test "quorum has no finding with its fake in a search with histories" { assert_healthy 3 10; }
 
 @test "quorum's mistake fails its scenario with the fake" {
   vmreplay run scenarios --trees test/with-fake.yaml --tree correct

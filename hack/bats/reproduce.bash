@@ -8,15 +8,15 @@ reproduce() {
   vmreplay reproduce --dir "$checkout/fixtures/$program" "$report" "$@" -- "--mistake=$mistake"
 }
 
-# only_with_mistake PROGRAM MISTAKE expects that the report of a mistake is reproduced, that its finding replays, and that
-# the program without the mistake passes the same search.
+# only_with_mistake PROGRAM MISTAKE [BUDGET] expects that the report of a mistake is reproduced, that its finding replays,
+# and that the program without the mistake passes the same search.
 only_with_mistake() {
-  reproduce "$1" "$2" "$2" --budget 100 --format json
+  reproduce "$1" "$2" "$2" --budget "${3:-100}" --format json
   assert_exit 1
   assert_equal "$(json '[d.verdict, d.reports.flatMap(r => r.findings).length, d.lines.filter(l => l.use == "waypoint" && !l.logged).length].join()')" reproduced,1,0
   vmreplay run "$(json 'd.reports[0].findings[0].id')"
   assert_exit 1
-  reproduce "$1" "$2" '' --budget 100 --format json
+  reproduce "$1" "$2" '' --budget "${3:-100}" --format json
   assert_exit 0
   assert_regex "$(json d.verdict)" '^(recovers|not-reached)$'
 }

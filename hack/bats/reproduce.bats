@@ -7,7 +7,11 @@ setup() {
   cd "$BATS_TEST_TMPDIR"
 }
 
-@test "a report with a log and a dump is reproduced only with its mistake" { only_with_mistake operator half; }
+@test "a report with a log and a dump is reproduced only with its mistake" { only_with_mistake operator half 10; }
+
+# In make test: the test above.
+# bats test_tags=night
+@test "a larger search does not reproduce that report without its mistake" { only_with_mistake operator half; }
 
 @test "the same search gives the same result" {
   reproduce operator forgets forgets --format json

@@ -6,7 +6,10 @@ setup_file() {
   cd "$BATS_FILE_TMPDIR"
   export XDG_CACHE_HOME=$BATS_FILE_TMPDIR/cache GOCACHE=$(go env GOCACHE)
   export GIT_AUTHOR_NAME=test GIT_AUTHOR_EMAIL=test@example.com GIT_COMMITTER_NAME=test GIT_COMMITTER_EMAIL=test@example.com
-  export CGO_ENABLED=0
+  # bundle turns cgo off unless the variable is set, and would then compile part of the standard library again.
+  export CGO_ENABLED=$(go env CGO_ENABLED)
+  mkdir -p "$XDG_CACHE_HOME/vmreplay"
+  ln -s "$SHARED_BUILDS" "$XDG_CACHE_HOME/vmreplay/gate"
   cp -r "$checkout/fixtures/operator" widgets
   cd widgets
   echo .env >.gitignore
@@ -42,10 +45,12 @@ assert_refused() {
   [[ $stderr == *"$1"* ]] || fail "expected \"$1\" in: $stderr"
 }
 
-@test "four shards of the workflow, one of them killed, merge into the result of one run" {
+# assert_shards_merge N BUDGET runs N shards of the workflow, kills the second and continues it, and expects that the
+# merge gives the result of one run.
+assert_shards_merge() {
   cd "$widgets"
   printf 'apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses: [{id: "00000000", reason: fixed, budget: 1}]\n' >"$BATS_TEST_TMPDIR/baseline.yaml"
-  local flags=(--jobs 1 --out found --format json --baseline "$BATS_TEST_TMPDIR/baseline.yaml") budget=4 one pid i
+  local flags=(--jobs 1 --out found --format json --baseline "$BATS_TEST_TMPDIR/baseline.yaml") n=$1 budget=$2 one pid i
   vmreplay try --budget $budget "${flags[@]}"
   assert_exit 1
   assert_regex "$stderr" 'upgrade +from v1.0.0'
@@ -55,15 +60,15 @@ assert_refused() {
 
   cd "$BATS_TEST_TMPDIR"
   cp -P "$BATS_FILE_TMPDIR"/search/* .
-  ./vmreplay try operator.bundle --shard 2/4 --out shards --budget $budget --verbose >killed.log 2>&1 3>&- &
+  ./vmreplay try operator.bundle --shard "2/$n" --out shards --budget $budget --verbose >killed.log 2>&1 3>&- &
   pid=$!
   until grep -q '^searched' killed.log || ! kill -0 $pid; do sleep 0.05; done
   kill -KILL $pid
   wait $pid || true
-  for i in 1 3 4; do SHARD=$i/4 BUDGET=$budget SEED=1 workflow_step shard; done
+  for i in 1 $(seq 3 "$n"); do SHARD=$i/$n BUDGET=$budget SEED=1 workflow_step shard; done
   vmreplay merge shards --operator "$widgets"
-  assert_refused "shard 2/4 has not finished"
-  SHARD=2/4 BUDGET=$budget SEED=1 run workflow_step shard
+  assert_refused "shard 2/$n has not finished"
+  SHARD=2/$n BUDGET=$budget SEED=1 run workflow_step shard
   assert_success
   assert_line --regexp '^shards +[1-9][0-9]+ runs taken from the journal'
 
@@ -80,6 +85,29 @@ assert_refused() {
   rm -r found
 }
 
+@test "two shards of the workflow, one of them killed, merge into the result of one run" {
+  assert_shards_merge 2 3
+
+  # With the bundle, a merge and a replay need neither Go nor git.
+  cd "$BATS_TEST_TMPDIR"
+  run --separate-stderr env PATH= "$VMREPLAY" merge shards --operator "$bundle" --out found --report html=report.html
+  assert_exit 1
+  assert_output --partial "1. Widget example gets one ConfigMap too many"
+  assert_output --partial "if err := ask(http.MethodPost"
+  assert_line --regexp '^upgrade +from v1.0.0 .*: [1-9] takeovers'
+  assert_line --regexp '^coverage +[1-9][0-9]% '
+  assert [ -s report.html ]
+  assert_equal "$(find . "$XDG_CACHE_HOME/vmreplay/bundles" -name .env)" ""
+  run --separate-stderr env PATH= "$VMREPLAY" run found/*.yaml --trees found/_operator/trees.yaml
+  assert_exit 1
+}
+
+# In make test: the test above.
+# bats test_tags=night
+@test "four shards of the workflow, one of them killed, merge into the result of one run" { assert_shards_merge 4 4; }
+
+# In make test: "two shards..." and "a full disk..." run these commands without Go, and release.bats has the image.
+# bats test_tags=night
 @test "the Jobs' commands run from the files of the release image, without Go" {
   # build.sh makes the image, with the vmreplay under test in place of a new build.
   mkdir -p release/hack fakes root/search
@@ -91,7 +119,7 @@ assert_refused() {
   chmod +x fakes/*
   PATH=$PWD/fakes:$PATH release/hack/release/build.sh v1.2.3 "$PWD/dist" "linux/$(go env GOHOSTARCH)"
   tar -xf dist/vmreplay-v1.2.3-image.tar
-  cp "$bundle" root/search/
+  (unset CGO_ENABLED && cd "$widgets" && "$VMREPLAY" bundle --out "$BATS_TEST_TMPDIR/root/search/operator.bundle")
 
   # pod COMMAND [VARIABLE=VALUE] runs a container of the manifest, with its absolute paths below root.
   pod() {
@@ -132,7 +160,7 @@ assert_refused() {
   assert_refused "its journal cannot be written"
   vmreplay merge shards --operator "$bundle"
   assert_refused "shard 1/1 has not finished"
-  shard 1/1
+  JOB_COMPLETION_INDEX=0 shard job/1
   assert_exit 0
   assert_line --regexp '^shards +[1-9][0-9]* runs taken from the journal'
 

@@ -31,4 +31,14 @@ setup() {
   check=$(sed -n 's/^ *\(vmreplay try .*\) >> "$GITHUB_STEP_SUMMARY"$/\1/p' "$checkout/$page")
   assert [ -n "$check" ]
   assert_equal "$(grep -cF "\$ $check" "$checkout/$page")" 2
+
+  # The files that vmreplay wrote do not disturb the user's own tools.
+  assert_equal "$(go list ./...)" "$(go list ./cmd)"
+  GOPROXY=off go mod tidy -diff
+
+  # The action runs the saved scenarios, and adds their result to the job's summary.
+  RUN='run --quiet --report junit=out/junit.xml' GITHUB_STEP_SUMMARY=$BATS_TEST_TMPDIR/summary.md run --separate-stderr "$checkout/hack/action/run.sh"
+  assert_exit 0
+  assert [ -s out/junit.xml ]
+  assert grep -q ' as expected' "$BATS_TEST_TMPDIR/summary.md"
 }

@@ -13,6 +13,13 @@ setup() {
 }
 
 @test "webapp passes all of its scenarios without a mistake" {
+  vmreplay run scenarios --trees test/trees.yaml --tree correct
+  assert_exit 0
+}
+
+# In make test: the test above; histories.bats and quorum.bats repeat a run on controller-runtime.
+# bats test_tags=night
+@test "each scenario of webapp gives the same run twice" {
   vmreplay run scenarios --trees test/trees.yaml --tree correct --repeat 2
   assert_exit 0
 }
@@ -55,6 +62,13 @@ setup() {
   done
 }
 
+@test "returning nil on a conflict passes the scenario that fails if a predicate drops the event" {
+  vmreplay run scenarios/conflict-event-dropped.yaml --trees test/trees.yaml --tree conflict-returns-nil
+  assert_exit 0
+}
+
+# In make test: the test above, and "explore reports one mistake once..." in grouping.bats.
+# bats test_tags=night
 @test "returning nil on a conflict is a finding only if a predicate drops the event" {
   vmreplay explore scenarios/conflict-returns-nil.yaml --trees test/trees.yaml --tree conflict-returns-nil --budget 30
   assert_exit 0
@@ -63,6 +77,63 @@ setup() {
   assert_output --partial "races with another client's write of the same object"
 }
 
+# The webapp is expensive to search, so this test gives fixtures/operator a role. That operator gets a ConfigMap only
+# after it has failed to create one.
+@test "try reports a denied request and sees the fix, and explore finds a verb that only an error path needs" {
+  cp -r "$checkout/fixtures/operator" "$BATS_TEST_TMPDIR/operator"
+  cd "$BATS_TEST_TMPDIR/operator"
+  local manager=config/manager/manager.yaml
+  sed -i 's/^      volumes:/      serviceAccountName: manager\n&/; s/value: stale/value: ""/' $manager
+  cat >>$manager <<'END'
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata: {name: manager, namespace: widgets}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: manager}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: manager}
+subjects: [{kind: ServiceAccount, name: manager, namespace: widgets}]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: manager}
+rules:
+  - {apiGroups: [operator.example], resources: [widgets, widgets/status], verbs: [list, watch, update]}
+  - {apiGroups: [""], resources: [configmaps], verbs: [list, watch, create, update, delete]}
+  - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, update]}
+  - {apiGroups: [""], resources: [namespaces, secrets], verbs: [get]}
+  - {apiGroups: [""], resources: [nodes], verbs: [patch]}
+END
+  vmreplay init --budget 1
+  vmreplay try --budget 1 --histories 0 --jobs 1 --keep vmreplay --unused-permissions
+  assert_exit 1
+  assert_line 'rbac       enforced for the ServiceAccount widgets/manager'
+  read_details
+  assert_line 'upgrade    not tested without --upgrade-from: the operator is not in a git repository'
+  assert_output --partial 'The operator lacks the permission to create leases.coordination.k8s.io'
+  assert_line --regexp '^searched +widget-deleted'
+  assert_line '  ClusterRole manager: nodes: patch'
+  assert_output --partial '1 new finding'
+
+  sed -i 's/\[get, update/&, create/' $manager
+  vmreplay try --budget 1 --histories 0 --jobs 1 --keep kept
+  assert_exit 0
+  read_details
+  assert_line --regexp '^ran .*no-forbidden.*: as expected'
+
+  vmreplay explore kept/scenarios/widget-created.yaml --trees kept/trees.yaml --budget 20 --jobs 1 --out found/deep
+  assert_exit 1
+  assert_output --partial 'The operator lacks the permission to get configmaps'
+  assert_output --regexp 'cmd/widgets.go:[0-9]+ in \(\*operator\).has'
+  vmreplay run found/deep/*no-forbidden*.yaml --trees kept/trees.yaml
+  assert_exit 1
+  assert_output --partial 'no-forbidden: operator lacks'
+}
+
+# In make test: "try reports a denied request...".
+# bats test_tags=night
 @test "try reports a missing verb once, goes on, and sees the fix" {
   cp -r . "$BATS_TEST_TMPDIR/webapp"
   cd "$BATS_TEST_TMPDIR/webapp"
@@ -85,6 +156,8 @@ setup() {
   assert_line --regexp '^ran .*no-forbidden.*: as expected'
 }
 
+# In make test: "try reports a denied request...".
+# bats test_tags=night
 @test "a search finds a verb that only an error path needs, and saves a finding that replays" {
   cp -r . "$BATS_TEST_TMPDIR/webapp"
   cd "$BATS_TEST_TMPDIR/webapp"
