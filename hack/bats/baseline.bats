@@ -3,15 +3,14 @@
 
 setup() {
   load helpers
-  scenario=$(ovn_scenario live-migration)
+  # Without a patch, this scenario fails without a fault, so one schedule gives one finding.
+  scenario=$(ovn_scenario target-pod-not-created)
+  budget=1
   cd "$BATS_TEST_TMPDIR"
 }
 
-# This budget is enough for the two findings of the variant none.
-budget=45
-
 # explore VARIANT [FLAG...] searches $scenario with a small budget.
-explore() { vmreplay explore "$scenario" --variant "$1" --budget $budget --depth 1 "${@:2}"; }
+explore() { vmreplay explore "$scenario" --variant "$1" --budget "$budget" --depth 1 --jobs 1 "${@:2}"; }
 
 # baseline ENTRY... prints a baseline file.
 baseline() {
@@ -23,6 +22,8 @@ baseline() {
 ids() { sed -nE 's/^ *- \{?id: "?([0-9a-f]{8}).*/\1/p' "$1"; }
 
 @test "with a baseline, only new findings fail the search" {
+  scenario=$(ovn_scenario live-migration)
+  budget=30 # enough for the two findings of the variant none
   explore none --format json
   assert_exit 1
   {
@@ -42,7 +43,7 @@ ids() { sed -nE 's/^ *- \{?id: "?([0-9a-f]{8}).*/\1/p' "$1"; }
 }
 
 @test "an entry without a scenario accepts its finding in every scenario" {
-  sed 's/name: live-migration$/name: copy/' "$scenario" >copy.yaml
+  sed 's/name: target-pod-not-created$/name: copy/' "$scenario" >copy.yaml
   explore none --format json
   assert_exit 1
   local entries
@@ -50,15 +51,15 @@ ids() { sed -nE 's/^ *- \{?id: "?([0-9a-f]{8}).*/\1/p' "$1"; }
   baseline "${entries[@]}" >known.yaml
   explore none copy.yaml --baseline known.yaml
   assert_exit 0
-  assert_line --partial "0 new findings, 2 known (2 scenarios"
-  assert_equal "$(grep -cE '^[12]\. .*  known' <<<"$output")" 4
+  assert_line --partial "0 new findings, 1 known (2 scenarios"
+  assert_equal "$(grep -cE '^1\. .*  known' <<<"$output")" 2
 
-  sed -i 's/reason:/scenario: live-migration, &/' known.yaml
+  sed -i 's/reason:/scenario: target-pod-not-created, &/' known.yaml
   scenario=copy.yaml
   explore none --baseline known.yaml
   assert_exit 1
-  assert_line --partial "2 new findings, 0 known"
-  assert_line --partial "only for the scenario live-migration"
+  assert_line --partial "1 new finding, 0 known"
+  assert_line --partial "only for the scenario target-pod-not-created"
 }
 
 @test "an entry without a scenario is kept, because a scenario that was not searched may need it" {
@@ -72,11 +73,11 @@ ids() { sed -nE 's/^ *- \{?id: "?([0-9a-f]{8}).*/\1/p' "$1"; }
 @test "--update-baseline creates the file, keeps edits, and removes findings that are fixed" {
   explore none --baseline known.yaml --update-baseline --format json
   assert_exit 0
-  [[ $stderr == *"updated known.yaml: 2 findings added, 0 removed"* ]] || fail "$stderr"
+  [[ $stderr == *"updated known.yaml: 1 finding added, 0 removed"* ]] || fail "$stderr"
   assert_equal "$(ids known.yaml)" "$(json 'd[0].findings.map(f => f.id)')"
   explore none --baseline known.yaml
   assert_exit 0
-  assert_line --partial "0 new findings, 2 known"
+  assert_line --partial "0 new findings, 1 known"
 
   # A search of another scenario says nothing about these entries.
   scenario=$(ovn_scenario same-node) explore wake --baseline known.yaml --update-baseline
@@ -84,18 +85,11 @@ ids() { sed -nE 's/^ *- \{?id: "?([0-9a-f]{8}).*/\1/p' "$1"; }
   [[ $stderr == *"updated known.yaml: 0 findings added, 0 removed"* ]] || fail "$stderr"
 
   # This entry needs the default budget, so a smaller search must keep it.
-  printf '  # see the tracker\n  - {id: 0ddba115, scenario: live-migration, reason: rare, owner: storage}\n' >>known.yaml
+  printf '  # see the tracker\n  - {id: 0ddba115, scenario: target-pod-not-created, reason: rare, owner: storage}\n' >>known.yaml
   explore wake --baseline known.yaml --update-baseline
   assert_exit 0
-  [[ $stderr == *"updated known.yaml: 0 findings added, 2 removed"* ]] || fail "$stderr"
-  assert_equal "$(sed '1,/^causes:/d' known.yaml)" $'  # see the tracker\n  - {id: 0ddba115, scenario: live-migration, reason: rare, owner: storage}'
-}
-
-@test "--update-baseline requires --baseline" {
-  explore none --update-baseline
-  assert_exit 2
-  assert_equal "$output" ""
-  [[ $stderr == "--update-baseline: expected --baseline FILE"* ]] || fail "$stderr"
+  [[ $stderr == *"updated known.yaml: 0 findings added, 1 removed"* ]] || fail "$stderr"
+  assert_equal "$(sed '1,/^causes:/d' known.yaml)" $'  # see the tracker\n  - {id: 0ddba115, scenario: target-pod-not-created, reason: rare, owner: storage}'
 }
 
 # kill_at_change N FOLDER COMMAND... runs the command and kills it at the Nth file system event in

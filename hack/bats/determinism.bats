@@ -26,46 +26,41 @@ all_hashes() {
 }
 
 @test "target pod not created: 20 runs, one hash" { is_deterministic target-pod-not-created; }
+
+# In make test: "target pod not created: 20 runs, one hash".
+# bats test_tags=night
 @test "source node unknown: 20 runs, one hash" { is_deterministic source-node-unknown; }
+
+# In make test: "target pod not created: 20 runs, one hash".
+# bats test_tags=night
 @test "target node unknown: 20 runs, one hash" { is_deterministic target-node-unknown; }
+
+# In make test: "target pod not created: 20 runs, one hash".
+# bats test_tags=night
 @test "both nodes unknown: 20 runs, one hash" { is_deterministic both-nodes-unknown; }
+
+# In make test: "target pod not created: 20 runs, one hash".
+# bats test_tags=night
 @test "already scheduled: 20 runs, one hash" { is_deterministic already-scheduled; }
+
+# In make test: "target pod not created: 20 runs, one hash".
+# bats test_tags=night
 @test "same node: 20 runs, one hash" { is_deterministic same-node; }
 
-@test "GOMAXPROCS does not change a hash" {
-  local all one
-  all=$(all_hashes)
-  one=$(GOMAXPROCS=1 all_hashes)
-  assert_equal "$one" "$all"
+@test "neither GOMAXPROCS, the number of jobs nor the other scenarios change a hash" {
+  local all
+  all=$(all_hashes --jobs 4)
   assert_equal "$(wc -l <<<"$all")" 30
-}
-
-@test "the number of jobs does not change a hash" {
-  local four one
-  four=$(all_hashes --jobs 4)
-  one=$(all_hashes --jobs 1)
-  assert_equal "$four" "$one"
-}
-
-@test "a scenario has the same hash alone as among others" {
-  local among
-  among=$(all_hashes | grep '^same-node ')
+  assert_equal "$(GOMAXPROCS=1 all_hashes --jobs 4)" "$all"
+  assert_equal "$(all_hashes --jobs 1)" "$all"
   vmreplay run "$(ovn_scenario same-node)" --variant all --format json
   assert_exit 0
-  assert_equal "$(hashes)" "$among"
+  assert_equal "$(hashes)" "$(grep '^same-node ' <<<"$all")"
 }
 
-@test "two invocations print identical JSON" {
-  vmreplay run "$(ovn_scenario target-pod-not-created)" --variant all --format json
-  assert_exit 0
+@test "two invocations with the same seed print identical JSON" {
+  all_hashes --seed 7 >/dev/null
   local first=$output
-  vmreplay run "$(ovn_scenario target-pod-not-created)" --variant all --format json
+  all_hashes --seed 7 >/dev/null
   assert_equal "$output" "$first"
-}
-
-@test "the same seed gives the same hashes" {
-  local first second
-  first=$(all_hashes --seed 7)
-  second=$(all_hashes --seed 7)
-  assert_equal "$second" "$first"
 }

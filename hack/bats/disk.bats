@@ -56,9 +56,11 @@ END
 }
 
 @test "a full disk leaves no partial report" {
+  # Unexpected verdicts make even the Markdown summary larger than the limit.
   local format
+  impossible_check >>"$file"
   for format in html junit trace markdown json; do
-    on_full_disk run "$checkout/scenarios/ovn" --variant wake --quiet --report "$format=$out/report"
+    on_full_disk run "$(ovn_scenario same-node)" "$file" --quiet --report "$format=$out/report"
     assert_not_written "$out/report"
     assert_no_files
   done
@@ -81,7 +83,7 @@ END
 }
 
 @test "a full disk leaves no partial finding, and the results are still printed" {
-  on_full_disk explore "$(ovn_scenario live-migration)" --variant scheduling-retry --budget 200 --jobs 1 --out "$out/found"
+  on_full_disk explore "$(ovn_scenario live-migration)" --variant scheduling-retry --budget 5 --jobs 1 --out "$out/found"
   assert_not_written "$out/found/"
   assert_output --partial 'live-migration, variant scheduling-retry: '
   refute_line --regexp 'Replay +vmreplay run '

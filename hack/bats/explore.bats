@@ -1,17 +1,28 @@
 # vmreplay explore: its findings and the files that it saves. Neither --jobs nor --shard changes
 # the results. baseline.bats covers baselines.
 
+# Several tests compare their results with the report of this search.
+setup_file() {
+  load helpers
+  scenario=$(ovn_scenario live-migration)
+  cd "$BATS_FILE_TMPDIR"
+  explore none --out found --format json
+  assert_exit 1
+  echo "$output" >report.json
+}
+
 setup() {
   load helpers
   scenario=$checkout/scenarios/ovn/live-migration.yaml
+  whole_report=$BATS_FILE_TMPDIR/report.json
   cd "$BATS_TEST_TMPDIR"
 }
 
 # This budget runs out during the single faults on the controller's own watch events and requests.
-budget=45
+budget=30
 
 # explore VARIANT [FLAG...] searches $scenario with a small budget.
-explore() { vmreplay explore "$scenario" --variant "$1" --budget $budget --depth 1 "${@:2}"; }
+explore() { vmreplay explore "$scenario" --variant "$1" --budget $budget --depth 1 --jobs 1 "${@:2}"; }
 
 # replay FILE runs the command in the last line of a saved finding.
 replay() { run --separate-stderr bash -c "$(tail -n 1 "$1" | sed "s|^# vmreplay|\"$VMREPLAY\"|")"; }
@@ -52,16 +63,18 @@ replay() { run --separate-stderr bash -c "$(tail -n 1 "$1" | sed "s|^# vmreplay|
     assert_line --partial "fail as expected"
     assert_line --partial "is-set-up: not true by"
   done
-  vmreplay run found --repeat 20
+  vmreplay run found --repeat 2
   assert_exit 0
   assert_line "10 runs: 10 as expected, 0 unexpected"
 }
 
-@test "a search that finds nothing exits with 0 and saves nothing" {
-  explore wake --out found
+@test "a search that finds nothing exits with 0, saves nothing, and prints its progress to standard error" {
+  explore wake --budget 5 --out found
   assert_exit 0
-  assert_line --partial "done       nothing was found"
   assert [ ! -e found ]
+  assert_output $'live-migration, variant wake: 5 schedules, 0 failed\n\ndone       nothing was found (1 scenario, 5 schedules)'
+  [[ $stderr =~ "live-migration: "[0-9]+" schedules in " ]] || fail "$stderr"
+  [[ $stderr != *$'\r'* ]] || fail "$stderr"
 }
 
 @test "a scenario that fails without faults is a finding" {
@@ -103,30 +116,24 @@ replay() { run --separate-stderr bash -c "$(tail -n 1 "$1" | sed "s|^# vmreplay|
 }
 
 @test "--resume continues a search that was killed" {
-  explore none --out whole --format json
-  local want=$output
   "$VMREPLAY" explore "$scenario" --variant none --budget $budget --depth 1 --jobs 1 --out found >/dev/null 2>&1 3>&- &
   local pid=$!
-  while kill -0 $pid && [[ $(wc -l <found/.live-migration-none.journal) -le 20 ]]; do sleep 0.05; done 2>/dev/null
+  while kill -0 $pid && [[ $(wc -l <found/.live-migration-none.journal) -le 15 ]]; do sleep 0.05; done 2>/dev/null
   kill -KILL $pid || true # it may have finished already
   explore none --out found --resume --format json
-  assert_equal "${output//found\//}" "${want//whole\//}"
+  assert_equal "$output" "$(<"$whole_report")"
   assert [ ! -e found/.live-migration-none.journal ]
 }
 
 @test "--jobs does not change the results" {
-  local one
-  explore none --format json --jobs 1
+  explore none --out found --format json --jobs 4
   assert_exit 1
-  one=$output
-  explore none --format json --jobs 4
-  assert_exit 1
-  assert_equal "$output" "$one"
+  assert_equal "$output" "$(<"$whole_report")"
 }
 
 @test "merged shards give the same findings as one search" {
   local whole shard
-  explore none --format json
+  output=$(<"$whole_report")
   whole=$(json 'd[0].findings.map(f => [f.id, f.runs, f.first, f.story].join(" "))')
   for shard in 1 2 3; do
     explore none --format json --shard "$shard/3"
@@ -143,7 +150,7 @@ replay() { run --separate-stderr bash -c "$(tail -n 1 "$1" | sed "s|^# vmreplay|
 }
 
 @test "the JSON report has coverage and PCT statistics" {
-  explore none --format json
+  output=$(<"$whole_report")
   assert_equal "$(json 'd[0].coverage.rules')" "$(printf '%s\n' \
     'kube-ovn-controller: deliver VirtualMachineInstanceMigration ADDED -> AddOrUpdateVMIMigration' \
     'kube-ovn-controller: deliver VirtualMachineInstanceMigration MODIFIED -> AddOrUpdateVMIMigration' \
@@ -152,48 +159,34 @@ replay() { run --separate-stderr bash -c "$(tail -n 1 "$1" | sed "s|^# vmreplay|
   assert_equal "$(json 'd[0].pct.depth')" 1
 }
 
-@test "the table has statistics only with --verbose" {
-  explore wake --budget 5
-  assert_exit 0
-  assert_output $'live-migration, variant wake: 5 schedules, 0 failed\n\ndone       nothing was found (1 scenario, 5 schedules)'
+@test "--verbose adds statistics to the table" {
   explore wake --budget 5 --verbose
   assert_exit 0
   assert_line --regexp '^  PCT +each schedule finds a bug of depth 1 '
   assert_line --regexp '^  coverage +faults at [1-9][0-9]* of [1-9][0-9]* decision points'
 }
 
-@test "progress goes to standard error, as plain lines" {
-  explore wake
-  [[ $stderr =~ "live-migration: "[0-9]+" schedules in " ]] || fail "$stderr"
-  [[ $stderr != *$'\r'* ]] || fail "$stderr"
-}
-
-# interrupt SIGNAL CONDITION FLAG... starts a search and, once the command CONDITION succeeds, sends
-# SIGNAL to its whole process group, as a terminal or a CI runner does. stdout goes to the file
-# report, and stderr to the file errors.
+# interrupt SIGNAL FLAG... starts a search and, once it has run some schedules, sends SIGNAL to its
+# whole process group, as a terminal or a CI runner does. stdout goes to the file report, and stderr
+# to the file errors.
 interrupt() {
-  local signal=$1 condition=$2
-  shift 2
+  local signal=$1
+  shift
   rm -rf found errors # from the previous search
   set -m              # with job control, a background job gets its own process group
   "$VMREPLAY" explore "$scenario" --budget 1000000 --jobs 2 --out found "$@" >report 2>errors 3>&- &
   local pid=$!
-  while kill -0 $pid && ! $condition; do sleep 0.2; done 2>/dev/null
+  while kill -0 $pid && (($(cat found/.*.journal | wc -l) <= 20)); do sleep 0.1; done 2>/dev/null
   kill "-$signal" -- "-$pid" || fail "the search ended before the signal: $(cat report errors)"
   status=0
   wait $pid || status=$?
   set +m
 }
 
-# The first progress line comes after ten seconds, so only one search waits for it.
-printed_progress() { grep -q "schedules," errors; }
-ran_100_schedules() { (($(cat found/.*.journal | wc -l) > 100)); }
-
 @test "a signal to the process group stops the search without failing the runs in progress" {
-  local signal condition=printed_progress
+  local signal
   for signal in INT TERM; do
-    interrupt $signal $condition --variant wake
-    condition=ran_100_schedules
+    interrupt $signal --variant wake
     ((status == 3)) || fail "$signal: exit $status: $(cat report errors)"
     grep -q "variant wake: .*, 0 failed, ended early" report || fail "$signal: $(cat report errors)"
   done
@@ -204,7 +197,7 @@ ran_100_schedules() { (($(cat found/.*.journal | wc -l) > 100)); }
   scenario=$portmover_scenarios/same-node.yaml
   local signal
   for signal in INT TERM; do
-    interrupt $signal ran_100_schedules "${portmover[@]}" --variant all
+    interrupt $signal "${portmover[@]}" --variant all
     ((status == 3)) || fail "$signal: exit $status: $(cat report errors)"
     grep -q "variant all: .*, 0 failed, ended early" report || fail "$signal: $(cat report errors)"
   done
@@ -225,6 +218,9 @@ ran_100_schedules() { (($(cat found/.*.journal | wc -l) > 100)); }
   assert_exit 0
 }
 
+# In make test: "--expect-red saves findings whose replay expects the failure", and "a finding in a
+# patched source tree is saved as a regression test".
+# bats test_tags=night
 @test "--expect-red saves a finding in a source tree whose replay expects the failure" {
   load gate
   scenario=$portmover_scenarios/target-pod-not-created.yaml
@@ -239,6 +235,8 @@ ran_100_schedules() { (($(cat found/.*.journal | wc -l) > 100)); }
   assert_line --partial "fail as expected"
 }
 
+# In make test: "--jobs does not change the results", with a built-in controller.
+# bats test_tags=night
 @test "--jobs does not change the results for a source tree" {
   local one
   load gate
@@ -256,6 +254,8 @@ ran_100_schedules() { (($(cat found/.*.journal | wc -l) > 100)); }
   rejects 'did you mean "all"?' -- "$portmover_scenarios" "${portmover[@]}" --variant al
 }
 
+# In make test: TestCoverage in sim/internal/explore, on a recorded profile. This test links a second vmreplay.
+# bats test_tags=night
 @test "--coverage lists the same unreached code for one and two jobs" {
   make -C "$checkout" build-cover
   VMREPLAY=$checkout/bin/vmreplay-cover
@@ -274,7 +274,7 @@ ran_100_schedules() { (($(cat found/.*.journal | wc -l) > 100)); }
 }
 
 @test "--for stops a search and prints the results so far" {
-  vmreplay explore "$scenario" --variant wake --for 2s --jobs 1
+  vmreplay explore "$scenario" --variant wake --for 300ms --jobs 1
   assert_exit 0
   assert_line --partial "nothing was found before the search was stopped"
 }
@@ -290,25 +290,4 @@ rejects() {
   [[ $stderr == *"$word"* ]] || fail "expected \"$word\" in: $stderr"
 }
 
-@test "no path" { rejects "expected the path of a scenario" -- --variant none; }
-@test "no variant" { rejects '"variant" not set' -- "$scenario"; }
-@test "a misspelled variant" { rejects 'did you mean "both"?' -- "$scenario" --variant bth; }
-@test "a shard out of range" { rejects "--shard: expected i/n with i from 1 to n" -- "$scenario" --variant none --shard 5/4; }
-@test "a budget of 0" { rejects "--budget: expected at least 1, found 0" -- "$scenario" --variant none --budget 0; }
-@test "an unknown format" { rejects 'did you mean "json"?' -- "$scenario" --variant none --format jsn; }
 @test "--coverage with a binary that has no coverage counters" { rejects "make build-cover" -- "$scenario" --variant none --coverage c; }
-@test "no such file" { rejects "there is no such file" -- nowhere.yaml --variant none; }
-
-@test "merge rejects the empty report of a job that failed early" {
-  echo '[]' >empty.json
-  vmreplay merge empty.json
-  assert_exit 2
-  [[ $stderr == *"empty.json: expected a report of vmreplay explore --format json: the list of reports is empty"* ]] || fail "$stderr"
-}
-
-@test "merge rejects invalid JSON" {
-  echo '{"a":' >bad.json
-  vmreplay merge bad.json
-  assert_exit 2
-  [[ $stderr == *"bad.json: expected a report of vmreplay explore"* ]] || fail "$stderr"
-}

@@ -12,6 +12,8 @@ setup() {
 @test "controller-runtime 0.22" { check_manager; }
 @test "controller-runtime 0.25" { check_manager --modfile go-0.37.mod --plain-go; }
 
+# In make test: "controller-runtime 0.22", with two of these five patch sets, and gate.bats.
+# bats test_tags=night
 @test "two patches of the manager each own a scenario, and the third is an inert refactoring" {
   gate "${manager[@]}" --binding "$binding" --patches "$series" --scenarios "$scenarios" --variants none,each-out,all
   assert_exit 1

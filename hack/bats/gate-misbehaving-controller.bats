@@ -7,10 +7,9 @@ setup() {
   small_tree
 }
 
-# run_controller BODY FLAG... runs a controller that executes the Go code BODY and then waits for
-# its context to end.
+# run_controller NAME FLAG... runs one of the controllers below. They share a binding, so that it is built once.
 run_controller() {
-  cat >"$work/binding_test.go" <<END
+  cat >"$work/binding_test.go" <<'END'
 package ctl
 
 import (
@@ -23,24 +22,56 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-var (
-	_ = net.Listen
-	_ sync.Mutex
-	_ = time.Sleep
-
-	outside = make(chan int)
-)
+var outside = make(chan int)
 
 func TestSmall(t *testing.T) {
-	lockstep.Serve(t, map[string]lockstep.Program{"small": run})
+	lockstep.Serve(t, map[string]lockstep.Program{
+		"locks": locks, "receives": receives, "listens": listens, "panics": panics, "leaks": leaks, "exits": exits,
+	})
 }
 
-func run(ctx context.Context, env *lockstep.Env) error {
-	$1
+func idle(ctx context.Context) error {
 	<-ctx.Done()
 	return nil
 }
+
+func locks(ctx context.Context, _ *lockstep.Env) error {
+	var mu sync.Mutex
+	mu.Lock()
+	go func() { mu.Lock(); mu.Unlock() }()
+	time.Sleep(time.Second)
+	mu.Unlock()
+	return idle(ctx)
+}
+
+func receives(ctx context.Context, _ *lockstep.Env) error {
+	<-outside
+	return idle(ctx)
+}
+
+func listens(ctx context.Context, _ *lockstep.Env) error {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return err
+	}
+	l.Accept()
+	return idle(ctx)
+}
+
+func panics(ctx context.Context, _ *lockstep.Env) error {
+	go func() { panic("boom") }()
+	time.Sleep(time.Second)
+	return idle(ctx)
+}
+
+func leaks(ctx context.Context, _ *lockstep.Env) error {
+	go func() { select {} }()
+	return idle(ctx)
+}
+
+func exits(context.Context, *lockstep.Env) error { return context.Canceled }
 END
+  sed -i "s/name: [a-z]*, type/name: $1, type/" "$work/scenarios/source.yaml"
   vmreplay run --tree "$work/tree" --package ./ctl --binding "$work/binding_test.go" "$work/scenarios/source.yaml" --verbose "${@:2}"
 }
 
@@ -52,38 +83,37 @@ assert_hung() {
 }
 
 @test "sleeping with a contended lock held blocks virtual time only with --plain-go" {
-  local held='var mu sync.Mutex; mu.Lock(); go func() { mu.Lock(); mu.Unlock() }(); time.Sleep(time.Second); mu.Unlock()'
-  run_controller "$held"
+  run_controller locks
   assert_exit 0
-  run_controller "$held" --plain-go
+  run_controller locks --plain-go
   assert_hung 'waits for a lock' 'whose holder sleeps' small.example/ctl
 }
 
 @test "waiting on a channel created outside the bubble blocks virtual time with --plain-go" {
-  run_controller '<-outside' --plain-go
-  assert_hung 'a channel that was created outside the simulated run' small.example/ctl.run
+  run_controller receives --plain-go
+  assert_hung 'a channel that was created outside the simulated run' small.example/ctl.receives
 }
 
 @test "waiting on a real socket blocks virtual time" {
-  run_controller 'l, err := net.Listen("tcp", "127.0.0.1:0"); if err != nil { return err }; l.Accept()'
-  assert_hung 'small.example/ctl.run waits for the network'
+  run_controller listens
+  assert_hung 'small.example/ctl.listens waits for the network'
 }
 
 @test "a panic in a background goroutine fails the run and is quoted" {
-  run_controller 'go func() { panic("boom") }(); time.Sleep(time.Second)'
+  run_controller panics
   assert_exit 1
   assert_output --partial 'no-panic'
   assert_output --partial 'panic: boom'
 }
 
 @test "a goroutine that never returns is reported as a leak" {
-  run_controller 'go func() { select {} }()'
+  run_controller leaks
   assert_exit 1
   assert_output --partial 'no-leak'
 }
 
 @test "a process that exits fails the run" {
-  run_controller 'return context.Canceled'
+  run_controller exits
   assert_exit 1
   assert_output --partial 'ended by itself'
 }

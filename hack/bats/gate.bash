@@ -2,7 +2,7 @@
 # builds in a second.
 
 # Keep the Go build cache where it is, because filling a new one takes minutes.
-GOCACHE=$(go env GOCACHE)
+GOCACHE=${GOCACHE:-$(go env GOCACHE)}
 export GOCACHE
 # All tests of a bats run share one cache, separate from the user's. It starts without findings, but
 # with the binaries of earlier runs. A test that needs a build to happen must use its own cache.

@@ -12,6 +12,9 @@ cells() { json 'd.runs.map(r => `${r.scenario} ${r.set} ${r.green ? "green" : "r
 # red_sets SCENARIO prints, on one line, the patch sets with which the scenario fails.
 red_sets() { cells | awk -v s="$1" '$1 == s && $3 == "red" { print $2 }' | xargs; }
 
+# In make test: "464d807: gate prints the verdicts in its README" in upgrade.bats, with five of these
+# eight patch sets, and the tests of the small tree below.
+# bats test_tags=night
 @test "the fixture tree has the same ownership matrix as the built-in Kube-OVN scenarios" {
   gate "${portmover[@]}" --scenarios "$portmover_scenarios" --allow-inert name-the-phase --format json
   assert_exit 0
@@ -28,28 +31,25 @@ retry-missing-pod: target-pod-not-created
 name-the-phase: '
 }
 
+# In make test: the next test, with the small tree.
+# bats test_tags=night
 @test "a refactoring is inert, and fails the gate unless --allow-inert lists it" {
   gate "${portmover[@]}" --scenarios "$portmover_scenarios/same-node.yaml" --scenarios "$portmover_scenarios/source-node-unknown.yaml" \
     --scenarios "$portmover_scenarios/target-pod-not-created.yaml"
   assert_exit 1
   assert_line --regexp '^name-the-phase +nothing: inert$'
   assert_line --regexp '^inert-patch: .*0003-name-the-phase.diff changes no verdict'
-  vmreplay run "$portmover_scenarios/same-node.yaml"
-  assert_exit 2
-  assert_equal "$stderr" "--tree: expected the folder of a controller's source, found nothing, and no vmreplay.yaml that names one: vmreplay init writes it"
 }
 
-@test "the gate passes when each patch owns a scenario" {
-  small_gate
-  assert_exit 0
-  assert_line --regexp '^source +source$'
-  assert_line --regexp '^target +target$'
-}
-
-@test "a patch in --allow-inert that changes a verdict fails the gate" {
-  small_gate --allow-inert source
+@test "a patch without a scenario is inert, and fails the gate unless --allow-inert lists it" {
+  gate "${small_flags[@]}" --scenarios "$work/scenarios/source.yaml"
   assert_exit 1
-  assert_line --partial 'listed under --allow-inert, but changes the verdict of source'
+  assert_line --regexp '^target +nothing: inert$'
+  assert_line --regexp '^inert-patch: .*0002-target.diff changes no verdict'
+  gate "${small_flags[@]}" --scenarios "$work/scenarios/source.yaml" --allow-inert target --format json
+  assert_exit 0
+  assert_equal "$(red_sets source)" 'none only-target'
+  assert_equal "$(json 'd.patches.map(p => p.patch + ": " + p.owns.join(" "))')" $'source: source\ntarget: '
 }
 
 @test "a control scenario that turns red fails the gate" {
@@ -107,9 +107,11 @@ name-the-phase: '
   grep -q -- '--tree' "$work/gate.json"
 }
 
-@test "a failing gate writes its reports too" {
-  small_gate --allow-inert source --report "junit=$work/gate.xml,html=$work/gate.html"
+@test "a patch in --allow-inert that changes a verdict fails the gate, which still writes its reports" {
+  run --separate-stderr "$checkout/hack/gate.sh" "${small_flags[@]}" --scenarios "$work/scenarios" \
+    --allow-inert source --report "junit=$work/gate.xml,html=$work/gate.html"
   assert_exit 1
+  assert_line --partial 'listed under --allow-inert, but changes the verdict of source'
   [[ -s $work/gate.html && -s $work/gate.xml ]]
   grep -q '<testsuites [^>]*failures="1"' "$work/gate.xml"
   grep -q 'listed under --allow-inert' "$work/gate.xml"
@@ -122,14 +124,14 @@ name-the-phase: '
   # Other tests build the same tree, so start from an empty cache.
   export XDG_CACHE_HOME=$BATS_TEST_TMPDIR/cache
   count_builds
-  small_gate
+  small_gate --variants none,all
   assert_exit 0
   local first=$output
-  assert_equal "$(wc -l <"$builds")" 4
-  small_gate
+  assert_equal "$(wc -l <"$builds")" 2
+  small_gate --variants none,all
   assert_exit 0
   assert_equal "$output" "$first"
-  assert_equal "$(wc -l <"$builds")" 4
+  assert_equal "$(wc -l <"$builds")" 2
 }
 
 @test "--isolate and --jobs do not change the results" {
@@ -141,27 +143,20 @@ name-the-phase: '
   assert_equal "$output" "$first"
 }
 
-@test "the gate leaves the source tree untouched" {
+@test "the gate passes when each patch owns a scenario, and leaves a read-only tree with relative paths untouched" {
   (cd "$work/tree" && git init -q && git add . && git -c user.name=x -c user.email=x@example.org commit -qm x)
-  local before
-  before=$(snapshot "$work/tree")
-  small_gate
-  assert_exit 0
-  assert_equal "$(snapshot "$work/tree")" "$before"
-  assert_equal "$(git -C "$work/tree" status --porcelain)" ""
-}
-
-@test "the gate accepts a read-only source tree" {
   chmod -R a-w "$work/tree"
-  small_gate
+  local before after
+  before=$(snapshot "$work/tree")
+  cd "$work/scenarios"
+  run --separate-stderr "$checkout/hack/gate.sh" --tree ../tree --package ctl --binding ../binding_test.go --patches '../patches/*.diff' --scenarios .
+  after=$(snapshot "$work/tree")
   chmod -R u+w "$work/tree"
   assert_exit 0
-}
-
-@test "the gate accepts paths relative to another folder" {
-  cd "$work/scenarios"
-  gate --tree ../tree --package ctl --binding ../binding_test.go --patches '../patches/*.diff' --scenarios .
-  assert_exit 0
+  assert_line --regexp '^source +source$'
+  assert_line --regexp '^target +target$'
+  assert_equal "$after" "$before"
+  assert_equal "$(git -C "$work/tree" status --porcelain)" ""
 }
 
 @test "the gate writes only to --out and the caches" {
@@ -174,13 +169,6 @@ name-the-phase: '
   assert_equal "$(snapshot "$work")" "$before"
   assert_equal "$(ls -A "$BATS_TEST_TMPDIR/tmp")" ""
   grep -q '| source |' "$BATS_TEST_TMPDIR/report.md"
-}
-
-@test "hack/gate.sh forwards flags and exit codes" {
-  run "$checkout/hack/gate.sh" "${small_flags[@]}" --scenarios "$work/scenarios"
-  assert_success
-  run "$checkout/hack/gate.sh" "${small_flags[@]}" --scenarios "$work/scenarios" --allow-inert source
-  assert_failure 1
 }
 
 @test "run accepts a source tree and one patch set" {
@@ -205,9 +193,12 @@ name-the-phase: '
   assert_line --partial 'set-migrate-options'
 }
 
-@test "validate checks a scenario for a source tree without the tree" {
+@test "validate checks a scenario for a source tree without the tree, but run needs it" {
   vmreplay validate "$work/scenarios"
   assert_exit 0
+  vmreplay run "$work/scenarios"
+  assert_exit 2
+  assert_equal "$stderr" "--tree: expected the folder of a controller's source, found nothing, and no vmreplay.yaml that names one: vmreplay init writes it"
 }
 
 @test "bind writes a binding and never overwrites a file" {

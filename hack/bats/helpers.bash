@@ -1,19 +1,25 @@
 # Helpers for all suites: they run the command under test and inspect its output.
 
 bats_require_minimum_version 1.5.0
-load node_modules/bats-support/load
-load node_modules/bats-assert/load
 
-checkout=$(cd "$BATS_TEST_DIRNAME/../.." && pwd)
+# Every test loads this file, so it starts no process. The libraries' own load.bash start one for each of their files.
+checkout=${BATS_TEST_DIRNAME%/hack/bats}
+for library in "$BATS_TEST_DIRNAME"/node_modules/bats-{support,assert}/src/*.bash; do
+  # shellcheck disable=SC1090
+  source "$library"
+done
+unset library
 
 # The hooks record the CPU time of each test and file for `make times`, unless the file has its own.
 load ../times/record
-if ! grep -q '^teardown()' "$BATS_TEST_FILENAME"; then
+IFS= read -rd '' suite_text <"$BATS_TEST_FILENAME" || true
+if [[ $suite_text != *$'\nteardown()'* ]]; then
   teardown() { record_cpu_time test "${BATS_TEST_FILENAME##*/}: $BATS_TEST_DESCRIPTION"; }
 fi
-if ! grep -q '^teardown_file()' "$BATS_TEST_FILENAME"; then
+if [[ $suite_text != *$'\nteardown_file()'* ]]; then
   teardown_file() { record_cpu_time file "${BATS_TEST_FILENAME##*/}"; }
 fi
+unset suite_text
 
 # The scenarios for the two Kube-OVN patches, in the order of the ownership matrix.
 patch_scenarios=(
@@ -42,9 +48,9 @@ read_details() {
 }
 
 # json EXPRESSION evaluates JavaScript in which `d` is the parsed $output, and prints the result.
-# It prints a list as one item per line.
+# It prints a list as one item per line. Without extra certificates, node starts twice as fast.
 json() {
-  node -e '
+  NODE_EXTRA_CA_CERTS='' node -e '
     const d = JSON.parse(require("fs").readFileSync(0, "utf8"));
     const v = eval(process.argv[1]);
     for (const line of Array.isArray(v) ? v : [v]) {

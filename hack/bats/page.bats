@@ -8,15 +8,14 @@ setup_file() {
   pages=$BATS_FILE_TMPDIR/pages
   export OUTCOMES=$BATS_FILE_TMPDIR/outcomes
   mkdir -p "$pages"
-  "$VMREPLAY" run --quiet --jobs 2 --report "html=$pages/pack.html" 2>"$BATS_FILE_TMPDIR/stderr"
-  "$VMREPLAY" explore scenarios/ovn/live-migration.yaml --variant scheduling-retry --budget 40 --quiet --report "html=$pages/found.html" >"$BATS_FILE_TMPDIR/found.out" || [[ $? == 1 ]]
+  "$VMREPLAY" run scenarios/deckhouse/wrong-affinity.yaml scenarios/ovn/{target-pod-not-created,stolen-lease}.yaml \
+    --quiet --report "html=$pages/pack.html" 2>"$BATS_FILE_TMPDIR/stderr"
+  "$VMREPLAY" explore scenarios/ovn/live-migration.yaml --variant scheduling-retry --budget 5 --jobs 1 --quiet --report "html=$pages/found.html" >"$BATS_FILE_TMPDIR/found.out" || [[ $? == 1 ]]
   tried_page "$BATS_FILE_TMPDIR" "$pages/tried.html"
   differs_page "$BATS_FILE_TMPDIR" "$pages/differs.html"
   hostile_page "$BATS_FILE_TMPDIR" "$pages/hostile.html"
   large_page "$BATS_FILE_TMPDIR" "$pages/large.html"
   node "$browser/run.mjs" "$pages" "$OUTCOMES" "$BATS_TEST_DIRNAME/../../.cache/screenshots"
-  export PAGE_SIZE
-  PAGE_SIZE=$(stat -c %s "$pages/pack.html")
 }
 
 # scenario NAME EVENTS EXPECT prints a scenario with one migration.
@@ -97,7 +96,19 @@ passed() {
   [[ ! -s $OUTCOMES/$1 ]] || { cat "$OUTCOMES/$1"; return 1; }
 }
 
-@test "the page of all built-in scenarios is below 5 MB" { ((PAGE_SIZE < 5000000)); }
+@test "the page of three scenarios is below 400 kB" { (($(stat -c %s "$BATS_FILE_TMPDIR/pages/pack.html") < 400000)); }
+
+# In make test: the test above, and the same checks of the page of three scenarios below.
+# bats test_tags=night
+@test "the page of all built-in scenarios is below 5 MB, opens, fits a narrow screen and is accessible" {
+  local checks=(opens opens-a-run-from-the-matrix keyboard narrow accessible) name browser=$BATS_TEST_DIRNAME/../browser
+  cd "$BATS_TEST_TMPDIR"
+  "$VMREPLAY" run --quiet --jobs 2 --report html=pack.html
+  (($(stat -c %s pack.html) < 5000000))
+  node "$browser/run.mjs" . outcomes screenshots "${checks[@]}"
+  for name in "${checks[@]}"; do OUTCOMES=outcomes passed "$name"; done
+}
+
 @test "the page opens with summary, matrix and a timeline" { passed opens; }
 @test "a cell of the matrix opens its run" { passed opens-a-run-from-the-matrix; }
 @test "every process, informer and queue has its lane" { passed lanes; }

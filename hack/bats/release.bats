@@ -2,6 +2,12 @@
 # a one-line program, because building vmreplay takes minutes for each platform.
 # night-install.bats releases the real one.
 
+# release FOLDER builds the release. Even Go's runtime takes ten seconds to compile for another platform, so a fake go
+# command writes the name of such a platform in place of its binary.
+release() {
+  PATH=$BATS_FILE_TMPDIR/cross:$PATH "$BATS_FILE_TMPDIR/checkout/hack/release/build.sh" v1.2.3 "$1"
+}
+
 setup_file() {
   load helpers
   cd "$BATS_FILE_TMPDIR"
@@ -18,7 +24,15 @@ setup_file() {
   git add .
   git commit --quiet --message release
   git tag v1.2.3
-  hack/release/build.sh v1.2.3 "$BATS_FILE_TMPDIR/releases/v1.2.3"
+  mkdir ../cross
+  cat >../cross/go <<END
+#!/bin/sh
+[ "\$GOOS-\$GOARCH" != $(go env GOHOSTOS)-$(go env GOHOSTARCH) ] || exec '$(command -v go)' "\$@"
+while [ "\$1" != -o ]; do shift; done
+echo "GOOS=\$GOOS GOARCH=\$GOARCH" >"\$2"
+END
+  chmod +x ../cross/go
+  release "$BATS_FILE_TMPDIR/releases/v1.2.3"
 }
 
 setup() {
@@ -33,6 +47,9 @@ setup() {
     run tar -tzf "vmreplay-v1.2.3-$system.tar.gz"
     assert_line ./vmreplay
     assert_line ./LICENSE
+    tar -C "$BATS_TEST_TMPDIR" -xzf "vmreplay-v1.2.3-$system.tar.gz" ./vmreplay
+    assert grep -q "GOOS=${system%-*}" "$BATS_TEST_TMPDIR/vmreplay"
+    assert grep -q "GOARCH=${system#*-}" "$BATS_TEST_TMPDIR/vmreplay"
     assert_equal "$(grep -c "v1.2.3/vmreplay-v1.2.3-$system.tar.gz\"" vmreplay.rb)" 1
   done
   run grep -o 'sha256 "[0-9a-f]\{64\}"' vmreplay.rb
@@ -40,8 +57,24 @@ setup() {
 }
 
 @test "a release is reproducible" {
-  "$BATS_FILE_TMPDIR/checkout/hack/release/build.sh" v1.2.3 "$BATS_TEST_TMPDIR"
+  release "$BATS_TEST_TMPDIR"
   diff SHA256SUMS "$BATS_TEST_TMPDIR/SHA256SUMS"
+}
+
+# In make test: the two tests above, which compile only for this machine.
+# bats test_tags=night
+@test "the binaries of all four platforms compile, reproducibly" {
+  cd "$BATS_TEST_TMPDIR"
+  "$BATS_FILE_TMPDIR/checkout/hack/release/build.sh" v1.2.3 first
+  "$BATS_FILE_TMPDIR/checkout/hack/release/build.sh" v1.2.3 second
+  diff first/SHA256SUMS second/SHA256SUMS
+  local system
+  for system in linux-amd64 linux-arm64 darwin-amd64 darwin-arm64; do
+    tar -xzf "first/vmreplay-v1.2.3-$system.tar.gz" ./vmreplay
+    run go version -m vmreplay
+    assert_line --partial "GOOS=${system%-*}"
+    assert_line --partial "GOARCH=${system#*-}"
+  done
 }
 
 @test "the image is a valid OCI layout, and its binary runs" {
@@ -165,7 +198,7 @@ action_run() {
 
 @test "the action writes the job summary and keeps the exit code" {
   cd "$BATS_TEST_TMPDIR"
-  action_run "explore scenarios/ovn/live-migration.yaml --variant scheduling-retry --budget 40 --format summary"
+  action_run "explore scenarios/ovn/live-migration.yaml --variant scheduling-retry --budget 5 --jobs 1 --format summary"
   assert_exit 1
   assert [ -s summary.md ]
   assert_equal "$(cat summary.md)" "$output"

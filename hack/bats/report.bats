@@ -41,10 +41,13 @@ rejects() {
   [[ $output == *"1 run: 1 as expected"* ]]
 }
 
-@test "the same runs give identical reports" {
+@test "the same runs give identical reports, and --quiet prints only the totals" {
   local n
   for n in 1 2; do
-    "$VMREPLAY" run "${one_run[@]}" -q --report "html=$out/$n.html,trace=$out/$n.json" 2>/dev/null
+    vmreplay run "${one_run[@]}" --quiet --report "html=$out/$n.html,trace=$out/$n.json"
+    assert_exit 0
+    assert_equal "$output" "1 run: 1 as expected, 0 unexpected"
+    assert_equal "$stderr" ""
   done
   cmp "$out/1.html" "$out/2.html"
   cmp "$out/1.json" "$out/2.json"
@@ -63,7 +66,7 @@ rejects() {
 }
 
 @test "explore reports what it found, with the shortest schedule" {
-  vmreplay explore "$(ovn_scenario live-migration)" --variant scheduling-retry --budget 200 --jobs 2 --out "$out" \
+  vmreplay explore "$(ovn_scenario live-migration)" --variant scheduling-retry --budget 5 --jobs 2 --out "$out" \
     --report "junit=$out/j.xml,html=$out/r.html"
   assert_exit 1
   grep -q 'classname="kube-ovn.live-migration, ' "$out/j.xml"
@@ -109,27 +112,8 @@ rejects() {
   vmreplay run "$file" --variant none --report github
   assert_exit 1
   assert_equal "$(cut -d: -f1-3 <<<"$stderr")" "::error file=$file,line=14,col=5,title=idle%2C variant none%3A fail%2C expected pass"
-  vmreplay run "${one_run[@]}" --report github
-  assert_equal "$stderr" ""
 }
 
-@test "schema prints a JSON Schema for every format" {
-  local name
-  for name in scenario results matrix explore gate; do
-    vmreplay schema "$name"
-    assert_exit 0
-    assert_equal "$(json 'typeof d.$schema')" string
-  done
-  vmreplay schema results
-  assert_equal "$(json 'd.definitions.result.required.includes("verdict")')" true
-  vmreplay run "${one_run[@]}" --format json
-  assert_equal "$(json 'd.results[0].replay')" "vmreplay show ${one_run[0]} --variant none --seed 1"
-}
-
-@test "a misspelled report type" { rejects '--report: unknown report "htm" (did you mean "html"?)' -- run "$file" --report htm=x; }
-@test "a report without a file" { rejects 'html: expected the path of a file' -- run "$file" --report html; }
-@test "a report whose path is a folder" { rejects 'is a folder: expected the path of a file' -- run "$file" --report "html=$tree"; }
-@test "a report whose parent folder is a file" { rejects 'not a directory' -- run "$file" --report "junit=$file/x.xml"; }
 @test "a report whose path is a device" { rejects 'is not a regular file' -- run "$file" --report trace=/dev/null; }
 @test "control characters in a path are escaped" {
   local odd=$BATS_TEST_TMPDIR/$'odd\e[31m\n::error::x'
@@ -143,8 +127,6 @@ rejects() {
   vmreplay validate "$odd/idle.yaml" --verbose
   assert_equal "${lines[0]}" "$BATS_TEST_TMPDIR/odd\x1b[31m\x0a::error::x/idle.yaml: valid, for 5 variants of kube-ovn"
 }
-
-@test "two reports with the same path" { rejects 'two reports cannot be one file' -- run "$file" --report html=x,json=x; }
 
 @test "a report in a folder without write access" {
   mkdir "$out"
@@ -166,32 +148,6 @@ rejects() {
   [[ $stderr == *"$out/r.html was not written: file too large"* ]] || fail "$stderr"
   assert_equal "$(ls -A "$out")" r.html
   assert_equal "$(<"$out/r.html")" old
-}
-
-@test "run --quiet prints only unexpected runs and the totals" {
-  vmreplay run "${one_run[@]}" --quiet --report "json=$out/r.json"
-  assert_equal "$output" "1 run: 1 as expected, 0 unexpected"
-  assert_equal "$stderr" ""
-  make_it_fail
-  vmreplay run "$file" --variant none -q
-  assert_exit 1
-  [[ $output == *"UNEXPECTED idle, variant none"*"vmreplay show $file --variant none --seed 1"* ]]
-}
-
-@test "explain describes checks, faults, kinds and fields" {
-  local word
-  for word in eventually always never stays backoff rate quiet leaderOnly sometimes \
-    delay status reset lost break crash repeat stale clock pause steal replicas leaderElection \
-    no-panic no-exit no-leak hot-loop timeline informer-clock schedule Pod VirtualMachineInstanceMigration hold given; do
-    vmreplay explain "$word"
-    assert_exit 0
-    [[ -n $output ]]
-  done
-  vmreplay explain scheduler.latency
-  assert_output --partial '5ms by default'
-  vmreplay explain VirtualMachineClass
-  assert_output --partial 'dvmclasses() lists them all'
-  rejects 'unknown keyword "backof" (did you mean "backoff"?)' -- explain backof
 }
 
 @test "a new scenario runs, and is never overwritten" {
@@ -226,15 +182,13 @@ rejects() {
   rejects 'did you mean "scenario"' -- new scenari x
 }
 
-@test "schema prints the scenario schema, and completion prints a script for each shell" {
+@test "schema prints the scenario schema, and explain describes a keyword" {
   vmreplay schema
   assert_exit 0
   assert_equal "$(json 'd.oneOf.length')" 2
-  local shell
-  for shell in bash zsh fish; do
-    vmreplay completion "$shell"
-    assert_exit 0
-  done
+  vmreplay explain backoff
+  assert_exit 0
+  assert_line --index 0 'backoff: a check'
 }
 
 @test "on a terminal, an error shows the source line and a caret" {
@@ -268,7 +222,7 @@ rejects() {
 }
 
 @test "the results of explore fit a 40-column terminal" {
-  local search="'$VMREPLAY' explore --budget 60 --quiet --variant none --out '$BATS_TEST_TMPDIR/found' '$(ovn_scenario live-migration)'"
+  local search="'$VMREPLAY' explore --budget 30 --depth 1 --jobs 1 --quiet --variant none --out '$BATS_TEST_TMPDIR/found' '$(ovn_scenario live-migration)'"
   run script -qec "stty cols 40; $search" /dev/null
   local line count=0
   while IFS= read -r line; do

@@ -2,11 +2,13 @@
 # root module, so they use its controller-runtime and its build cache.
 
 suites=./hack/bats/testdata/envtest
+# go test does not link a binary again if the one in this folder is current.
+binaries=$BATS_TEST_DIRNAME/../../.cache/envtest-suites/
 
 setup_file() {
   load helpers
   cd "$checkout"
-  go test -vet=off -ldflags='-s -w' -c -o "$BATS_FILE_TMPDIR/controller.test" "$suites/controller"
+  go test -vet=off -ldflags='-s -w' -c -o "$binaries" "$suites/controller" "$suites/webhook"
 }
 
 setup() {
@@ -21,11 +23,11 @@ setup() {
 
 # controller_suite TEST [FLAG...] runs one test of the controller suite from a shell under serve.
 controller_suite() {
-  vmreplay serve "${@:2}" -- sh -c 'cd "$1" && "$2" -test.v -test.run "$3"' sh "$suites/controller" "$BATS_FILE_TMPDIR/controller.test" "$1"
+  vmreplay serve "${@:2}" -- sh -c 'cd "$1" && "$2" -test.v -test.run "$3"' sh "$suites/controller" "$binaries/controller.test" "$1"
 }
 
 @test "two envtest suites with the same object names, one with a webhook, pass in parallel" {
-  vmreplay serve --bare -- go test -vet=off -ldflags='-s -w' -count=1 -p 2 -run Parallel "$suites/controller" "$suites/webhook"
+  vmreplay serve --bare -- go test -vet=off -ldflags='-s -w' -o "$binaries" -count=1 -p 2 -run Parallel "$suites/controller" "$suites/webhook"
   assert_exit 0
   assert_line --regexp '^ok .*/controller[[:space:]]+[0-9.]+s$'
   assert_line --regexp '^ok .*/webhook[[:space:]]+[0-9.]+s$'
@@ -60,6 +62,6 @@ controller_suite() {
   vmreplay serve --bare --isolate --for 5m -- sh -c '
     cd "$1" && ! "$2" -test.run Crash && test -s "$ADDRESS_FILE" || exit 9
     while curl --silent --insecure --noproxy "*" --output /dev/null "$(cat "$ADDRESS_FILE")healthz"; do sleep 0.1; done
-  ' sh "$suites/controller" "$BATS_FILE_TMPDIR/controller.test"
+  ' sh "$suites/controller" "$binaries/controller.test"
   assert_exit 0
 }

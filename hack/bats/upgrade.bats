@@ -69,7 +69,7 @@ assert_note() {
 }
 
 @test "464d807: one note on stderr gives the new names" {
-  vmreplay run "$old/scenarios/kvvm" --variant level --quiet
+  vmreplay run "$old/scenarios/kvvm/case-03-vm-affinity.yaml" --variant level --quiet
   assert_note 'controller type "kvvm" is now "deckhouse"'
   assert_note 'kind "DeckhouseVirtualMachine" is now "VirtualMachine.virtualization.deckhouse.io"'
   vmreplay run scenarios/vmim/same-node.yaml --jobs 2 --format json
@@ -80,7 +80,7 @@ assert_note() {
 }
 
 @test "464d807: --controller and explain take the old names" {
-  vmreplay run --controller vmim --variant wake
+  vmreplay run --controller vmim --variant wake --label tour
   assert_exit 0
   assert_note 'controller type "vmim" is now "kube-ovn"'
   vmreplay new scenario mine --controller vmim
@@ -94,7 +94,7 @@ assert_note() {
 
 @test "464d807: explore finds schedules that replay" {
   cp -r "$old/scenarios" .
-  old_command 'vmreplay explore scenarios/vmim/' 1 '--budget 60'
+  old_command 'vmreplay explore scenarios/vmim/' 1 '--budget 5 --jobs 1'
   vmreplay run found --variant scheduling-retry --verbose
   assert_output --partial "is-set-up"
 }
@@ -114,7 +114,7 @@ assert_note() {
 }
 
 @test "464d807: the CI step writes its reports" {
-  old_command 'bin/vmreplay run --jobs 2 ' 0 '--variant wake'
+  old_command 'bin/vmreplay run --jobs 2 ' 0 '--variant wake --label tour'
   assert_equal "$(ls out)" "$(printf '%s\n' junit.xml report.html summary.md)"
 }
 
@@ -123,7 +123,7 @@ assert_note() {
   old_command 'vmreplay bind ' 0
   cp fixtures/bindings/portmover_test.go.txt binding_test.go
   old_command 'vmreplay run --tree ' 0
-  old_command 'vmreplay explore scenarios/ --tree ' 1 '--budget 60'
+  old_command 'vmreplay explore scenarios/ --tree ' 1 '--budget 20 --jobs 1'
 }
 
 @test "464d807: gate prints the verdicts in its README" {
@@ -131,7 +131,7 @@ assert_note() {
   assert_rows 'hack/gate.sh --tree fixtures/tree ' 6
   cp -r fixtures/tree/scenarios fixtures/patches "$HOME/portmover" .
   cp fixtures/bindings/portmover_test.go.txt binding_test.go
-  old_command 'hack/gate.sh --tree portmover ' 0 '--allow-inert name-the-phase'
+  old_command 'hack/gate.sh --tree portmover ' 0 '--allow-inert name-the-phase --variants none,each-out,all'
   grep -q retry-missing-pod gate.md
 }
 

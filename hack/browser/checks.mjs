@@ -14,11 +14,12 @@ const runOf = (page, scenario, variant) => page.evaluate(([s, v]) => {
   throw new Error(`there is no scenario ${s}`);
 }, [scenario, variant]);
 
+const anchors = {}; // of the runs of target-pod-not-created, by variant
+
 async function openRun(open, variant, other, options) {
-  const first = await open('pack');
-  const a = await runOf(first, 'target-pod-not-created', variant);
-  const b = other && (await runOf(first, 'target-pod-not-created', other));
-  return open('pack', { ...options, hash: `#${a}${other ? `+${b}` : ''}` });
+  const variants = other ? [variant, other] : [variant];
+  for (const v of variants) anchors[v] ??= await runOf(await open('pack'), 'target-pod-not-created', v);
+  return open('pack', { ...options, hash: `#${variants.map((v) => anchors[v]).join('+')}` });
 }
 
 const marks = (page) => page.locator('.chart svg [data-sort]').count();
@@ -178,7 +179,7 @@ export const checks = {
     await settled(page);
     assert.match((await page.locator('svg text.bad').allTextContents()).join('\n'), /✕ .+, \d+(\.\d+)? (s|min)/, 'the time of the violation is labelled');
     assert.match(await page.textContent('.details'), /executed at/, 'the step of the violation is selected');
-    const other = await open('pack', { hash: `#${await runOf(await open('pack'), 'target-pod-not-created', 'none')}` });
+    const other = await openRun(open, 'none');
     await other.click('#violation');
     const read = await other.locator('.vals tbody th').allTextContents();
     assert.ok(read.length > 0 && !read.includes('set-up-at-once'), `a check of another variant is read: ${read}`);

@@ -54,18 +54,18 @@ export async function measured(page) {
   };
   await page.locator('#events').scrollIntoViewIfNeeded();
   await over('#events');
-  await during('scroll the list', times(30, () => page.mouse.wheel(0, 400)));
+  await during('scroll the list', times(6, () => page.mouse.wheel(0, 2000)));
   await page.locator('.surface').scrollIntoViewIfNeeded();
   await over('.surface');
   await page.keyboard.down('Control');
   await during('zoom in', times(20, () => page.mouse.wheel(0, -100)));
   await during('zoom out', times(20, () => page.mouse.wheel(0, 100)));
   await page.keyboard.up('Control');
-  await during('pan', times(20, () => page.mouse.wheel(60, 0)));
+  await during('pan', times(5, () => page.mouse.wheel(240, 0)));
   await page.focus('#object');
   await during('type into the filter', () => page.keyboard.type('migration'));
   await page.fill('#object', '');
   await page.focus('#events');
-  await during('go from event to event', times(20, () => page.keyboard.press('ArrowDown')));
+  await during('go from event to event', times(5, () => page.keyboard.press('ArrowDown')));
   return found;
 }

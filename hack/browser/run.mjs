@@ -1,6 +1,6 @@
 // Runs the checks of checks.mjs and search.mjs in one browser. It writes a file named after each check,
 // which is empty if the check passed and holds the error otherwise.
-// usage: node run.mjs PAGES OUTCOMES SCREENSHOTS
+// usage: node run.mjs PAGES OUTCOMES SCREENSHOTS [CHECK...]
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -8,23 +8,37 @@ import { launch } from './browser.mjs';
 import { checks } from './checks.mjs';
 import { searchChecks } from './search.mjs';
 
-const [pages, outcomes, screenshots] = process.argv.slice(2).map((p) => resolve(p));
+const [pages, outcomes, screenshots] = process.argv.slice(2, 5).map((p) => resolve(p));
+const chosen = process.argv.slice(5);
 for (const folder of [outcomes, screenshots]) mkdirSync(folder, { recursive: true });
 
 const { context, close } = await launch();
 const problemsSeen = []; // console errors, exceptions, dialogs and network requests
 
-// open opens the named page in a new tab.
+// A new tab starts a process, so the checks reuse the tabs.
+const tabs = [];
+let used = 0; // by the current check
+
+async function nextTab() {
+  if (used === tabs.length) {
+    const page = await context.newPage();
+    page.on('console', (m) => { if (m.type() === 'error' || m.type() === 'warning') problemsSeen.push(`console: ${m.text()}`); });
+    page.on('pageerror', (e) => problemsSeen.push(`exception: ${e.stack}`));
+    page.on('dialog', (d) => { problemsSeen.push(`dialog: ${d.message()}`); d.dismiss(); });
+    page.on('request', (r) => { if (r.url().split('#')[0] !== page.own && !/^(data|blob):/.test(r.url())) problemsSeen.push(`request: ${r.url()}`); });
+    tabs.push(page);
+  }
+  await tabs[used].bringToFront();
+  return tabs[used++];
+}
+
+// open opens the named page in an empty tab.
 async function open(name, { hash = '', width = 1440, height = 1100, scheme = 'light', wait = 'body[data-ready]' } = {}) {
-  const page = await context.newPage();
+  const page = await nextTab();
   await page.setViewportSize({ width, height });
   await page.emulateMedia({ colorScheme: scheme });
-  page.on('console', (m) => { if (m.type() === 'error' || m.type() === 'warning') problemsSeen.push(`console: ${m.text()}`); });
-  page.on('pageerror', (e) => problemsSeen.push(`exception: ${e.stack}`));
-  page.on('dialog', (d) => { problemsSeen.push(`dialog: ${d.message()}`); d.dismiss(); });
-  const own = pathToFileURL(join(pages, `${name}.html`)).href;
-  page.on('request', (r) => { if (r.url().split('#')[0] !== own && !/^(data|blob):/.test(r.url())) problemsSeen.push(`request: ${r.url()}`); });
-  await page.goto(own + hash);
+  page.own = pathToFileURL(join(pages, `${name}.html`)).href;
+  await page.goto(page.own + hash);
   await page.waitForSelector(wait);
   await settled(page);
   return page;
@@ -34,6 +48,7 @@ async function open(name, { hash = '', width = 1440, height = 1100, scheme = 'li
 const settled = (page) => page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
 
 for (const [name, check] of Object.entries({ ...checks, ...searchChecks })) {
+  if (chosen.length && !chosen.includes(name)) continue;
   const before = problemsSeen.length;
   let wrong = '';
   try {
@@ -44,6 +59,7 @@ for (const [name, check] of Object.entries({ ...checks, ...searchChecks })) {
   }
   wrong = [wrong, ...problemsSeen.slice(before)].filter(Boolean).join('\n');
   writeFileSync(join(outcomes, name), wrong);
-  for (const page of context.pages().slice(1)) await page.close();
+  for (const page of tabs.slice(0, used)) await page.goto('about:blank');
+  used = 0;
 }
 await close();

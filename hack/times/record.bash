@@ -4,8 +4,8 @@ record_cpu_time() {
   [[ -n ${CPU_TIMES:-} ]] || return 0
   local spent=$CPU_TIMES.$$
   times >"$spent" # in a pipe, times would describe a new subshell
-  tr , . <"$spent" | LABEL=$1$'\t'$2 LC_ALL=C awk -F '[ms ]+' '
-    { seconds += 60 * ($1 + $3) + $2 + $4 }
-    END { printf "%.1f\t%s\n", seconds, ENVIRON["LABEL"] }' >>"$CPU_TIMES"
+  LABEL=$1$'\t'$2 LC_ALL=C awk -F '[ms ]+' '
+    { gsub(/,/, "."); seconds += 60 * ($1 + $3) + $2 + $4 }
+    END { printf "%.1f\t%s\n", seconds, ENVIRON["LABEL"] }' "$spent" >>"$CPU_TIMES"
   rm "$spent"
 }
