@@ -118,16 +118,16 @@ END
   assert_output --partial '1 new finding'
 
   sed -i 's/\[get, update/&, create/' $manager
-  vmreplay try --budget 1 --histories 0 --jobs 1 --keep kept
+  vmreplay try --budget 1 --histories 0 --jobs 1 --keep vmreplay
   assert_exit 0
   read_details
   assert_line --regexp '^ran .*no-forbidden.*: as expected'
 
-  vmreplay explore kept/scenarios/widget-created.yaml --trees kept/trees.yaml --budget 20 --jobs 1 --out found/deep
+  vmreplay explore vmreplay/scenarios/widget-created.yaml --budget 60 --jobs 1 --out found/deep
   assert_exit 1
   assert_output --partial 'The operator lacks the permission to get configmaps'
   assert_output --regexp 'cmd/widgets.go:[0-9]+ in \(\*operator\).has'
-  vmreplay run found/deep/*no-forbidden*.yaml --trees kept/trees.yaml
+  vmreplay run found/deep/*no-forbidden*.yaml
   assert_exit 1
   assert_output --partial 'no-forbidden: operator lacks'
 }
