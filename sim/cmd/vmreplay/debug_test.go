@@ -22,6 +22,9 @@ import (
 // pinnedDelve is where the Makefile builds the version of hack/delve.
 const pinnedDelve = ".cache/bin/dlv"
 
+// delvePath is absolute, because tests change the working directory.
+var delvePath, _ = filepath.Abs("../../../" + pinnedDelve)
+
 // useDelve puts a dlv on the PATH that runs a shell command.
 func useDelve(t *testing.T, command string) {
 	t.Helper()
@@ -35,11 +38,10 @@ func useDelve(t *testing.T, command string) {
 // usePinnedDelve puts the real Delve on the PATH, with a configuration and a history of its own.
 func usePinnedDelve(t *testing.T) {
 	t.Helper()
-	path, err := filepath.Abs("../../../" + pinnedDelve)
-	if _, missing := os.Stat(path); err != nil || missing != nil {
-		t.Fatalf("expected Delve at %s, found none: run make %s", path, pinnedDelve)
+	if _, err := os.Stat(delvePath); err != nil {
+		t.Fatalf("expected Delve at %s, found none: run make %s", delvePath, pinnedDelve)
 	}
-	useDelve(t, fmt.Sprintf(`XDG_CONFIG_HOME='%s' TERM=dumb exec '%s' "$@"`, t.TempDir(), path))
+	useDelve(t, fmt.Sprintf(`XDG_CONFIG_HOME='%s' TERM=dumb exec '%s' "$@"`, t.TempDir(), delvePath))
 }
 
 const (
@@ -153,31 +155,26 @@ func TestDebugMainFunction(t *testing.T) {
 		t.Fatalf("want a numbered %q in\n%s", failedCreate, timeline)
 	}
 
-	t.Run("stops in the retry, which finds the status and no parts", func(t *testing.T) {
-		const commands = "print key\nnext\nnext\nprint len(parts) == 0 && len(w.Status) == 1\ncontinue\nquit\n"
-		for _, pause := range []time.Duration{0, 9 * time.Second} { // longer than the watchdogs of child and parent wait
+	// The retry finds the status and no parts. The pause is longer than the watchdogs of child and parent wait.
+	for name, pause := range map[string]time.Duration{"stops in the retry": 0, "waits in the retry": 9 * time.Second} {
+		t.Run(name, func(t *testing.T) {
+			const commands = "print key\nnext\nnext\nprint len(parts) == 0 && len(w.Status) == 1\ncontinue\nquit\n"
 			d := startDebugger(t, "lost-create.yaml")
 			d.await("func (o *operator) reconcile(key string) error {")
 			time.Sleep(pause)
 			d.finish(commands, exitOK, "the first reconcile after step "+number[1], "./cmd/widgets.go:", `(dlv) "default/example"`, "(dlv) true",
 				"operator logs info: ", sameHash)
-		}
-	})
-	t.Run("stops where a step returns", func(t *testing.T) {
-		for _, at := range []string{number[1], failedCreate} {
+		})
+	}
+	for name, at := range map[string]string{"stops where a numbered step returns": number[1], "stops where a named step returns": failedCreate} {
+		t.Run(name, func(t *testing.T) {
 			startDebugger(t, "lost-create.yaml", "--at", at).finish("print method + path\nquit\nn\n", exitOK,
 				"Stopping where step "+number[1], `"POST/api/v1/namespaces/default/configmaps"`, sameHash)
-		}
-	})
+		})
+	}
 	t.Run("reports a run that the user changes", func(t *testing.T) {
 		startDebugger(t, "lost-create.yaml").finish("set o.mistake = \"\"\ncontinue\nquit\n", exitInconclusive, "and without a debugger with")
 	})
-	t.Run("quitting ends the controller", func(t *testing.T) {
-		out := startDebugger(t, "lost-create.yaml").finish("target list\nquit\ny\n", exitOK, "The session ended before the run did.")
-		pid, _ := strconv.Atoi(strings.Fields(lineAfter(t, out, "(dlv) * "))[0])
-		assertGone(t, pid)
-	})
-
 	t.Run("stops in the process that follows a crash", func(t *testing.T) {
 		r.write("crash.yaml", strings.NewReplacer("lost-create", "crash", "status: 500", "crash: before").Replace(lostCreate))
 		// The killed process has a key in its queue, which it reconciles at once.
@@ -186,10 +183,13 @@ func TestDebugMainFunction(t *testing.T) {
 			t.Errorf("want a stop after the new process has waited for its caches, got one at %s", at)
 		}
 	})
-	t.Run("stops in a first reconcile that panics", func(t *testing.T) {
+	t.Run("stops in a first reconcile that panics, and quitting ends the controller", func(t *testing.T) {
 		r.replace("vmreplay.yaml", "-mistake=half", "-mistake=trusts")
 		defer r.replace("vmreplay.yaml", "-mistake=trusts", "-mistake=half")
-		startDebugger(t, "lost-create.yaml").finish("print key\nquit\ny\n", exitOK, "before the check no-panic fails", `(dlv) "default/example"`)
+		out := startDebugger(t, "lost-create.yaml").finish("print key\ntarget list\nquit\ny\n", exitOK,
+			"before the check no-panic fails", `(dlv) "default/example"`, "The session ended before the run did.")
+		pid, _ := strconv.Atoi(strings.Fields(lineAfter(t, out, "(dlv) * "))[0])
+		assertGone(t, pid)
 	})
 
 	t.Run("bad input", func(t *testing.T) {
@@ -220,10 +220,17 @@ func TestDebugMainFunction(t *testing.T) {
 }
 
 func TestDebugFindingByID(t *testing.T) {
-	usePinnedDelve(t)
 	r := newRepository(t, "spins")
 	t.Chdir(r.dir)
-	id := strings.Fields(lineAfter(t, r.try("--budget 1", exitFailed), "vmreplay debug "))[0]
+	debugAfterAnEdit(r, r.try("--budget 1", exitFailed))
+}
+
+// debugAfterAnEdit moves every line of the operator, and then debugs the first finding in the output of try.
+func debugAfterAnEdit(r *repository, out string) {
+	t := r.t
+	t.Helper()
+	usePinnedDelve(t)
+	id := strings.Fields(lineAfter(t, out, "vmreplay debug "))[0]
 	for name, text := range r.files() {
 		if strings.HasSuffix(name, ".go") {
 			r.write(name, "// This comment moves every line.\n\n"+text)

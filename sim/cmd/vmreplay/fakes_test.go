@@ -30,9 +30,11 @@ func TestTryDerivesAReply(t *testing.T) {
 	if strings.Contains(out, "10.244.") {
 		t.Errorf("want no pod address, got\n%s", out)
 	}
-	if out := r.try("--budget 1 --kind Store", exitOK, "became ready"); strings.Contains(out, "an answer to") {
-		t.Errorf("want the written replies to answer, got\n%s", out)
-	}
+	t.Run("a second search", func(t *testing.T) {
+		if out := (&repository{t, r.dir}).try("--budget 1 --kind Store", exitOK, "became ready"); strings.Contains(out, "an answer to") {
+			t.Errorf("want the written replies to answer, got\n%s", out)
+		}
+	})
 }
 
 // faultyHandler fakes the store, unless its image names a mistake.
@@ -102,6 +104,12 @@ applications: [{name: store, match: app=store, handler: fakes/store.go}]
 		"blocks": "the handler did not return",
 		"floods": "expected a reply of at most 8 MiB",
 	} {
+		t.Run(image+" in a run", func(t *testing.T) {
+			r.write("faulty/restart.yaml", strings.Replace(restartScenario, "image: store", "image: "+image, 1))
+			if code, out, err := call(t, "run", "faulty", "--tree", "operator"); code == exitOK || !strings.Contains(out+err, want) {
+				t.Errorf("want %q, got %d\n%s%s", want, code, out, err)
+			}
+		})
 		t.Run(image, func(t *testing.T) {
 			r.write("config/samples/store.yaml", "{apiVersion: store.example/v1, kind: Store, metadata: {name: db}, spec: {replicas: 1, image: "+image+"}}")
 			code, out, _ := call(t, "try", "--jobs", "1", "--histories", "0", "--budget", "1")

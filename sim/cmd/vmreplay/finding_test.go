@@ -11,9 +11,14 @@ import (
 
 // Without --keep and --out, try leaves the repository alone, and its finding can still be replayed.
 func TestAFindingIsReplayedByItsID(t *testing.T) {
-	r := newRepository(t, "hasty")
+	r := newRepository(t, "hasty").withoutEdits().withoutWebhook()
 	before := r.files()
-	out := r.try("--budget 1", exitFailed, duplicate)
+	out := r.tryCalmly("--budget 1 --histories 3", exitFailed, "guessed    1 input", "vmreplay show ")
+	for _, text := range []string{duplicate, "Trigger  no fault is injected", "histories  Widget: 3 runs"} { // the finding does not stop the histories
+		if !strings.Contains(out, text) {
+			t.Errorf("want %q in\n%s", text, out)
+		}
+	}
 	if diff := cmp.Diff(before, r.files()); diff != "" || strings.Contains(out, "vmreplay-try") {
 		t.Errorf("try changed the repository, or cites a temporary file:\n%s%s", diff, out)
 	}
@@ -31,8 +36,7 @@ func TestAFindingIsReplayedByItsID(t *testing.T) {
 	expect(t, []string{"run", id}, exitBadInput, "undefined: onlyHere")
 	t.Chdir(r.path("config"))
 
-	r.replace("cmd/widgets.go", "package main\n", "package main\n\n\n")
-	r.replace("cmd/client.go", "package main\n", "package main\n\n\n")
+	debugAfterAnEdit(r, out)
 	r.write("cmd/broken.go", "package main\n\nvar _ = missing\n")
 	expect(t, []string{"run", id}, exitBadInput, "has changed since finding "+id, "undefined: missing", "finding "+id+" cannot be replayed")
 }

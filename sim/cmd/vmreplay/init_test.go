@@ -11,7 +11,7 @@ import (
 
 // After init, commands need no flags in any folder of the repository. A second init changes nothing.
 func TestInit(t *testing.T) {
-	r := newRepository(t, "")
+	r := newRepository(t, "").withoutEdits()
 	r.write("Makefile", "build:\n\tgo build -tags=widgets ./cmd\n")
 	r.replace("go.mod", "go 1.25", "go 1.24.0")
 	expect(t, []string{"init", r.dir, "--", "-hooks=false"}, exitOK, "vmreplay try --baseline vmreplay/baseline.yaml", `go-version: "1.26"`)
@@ -29,10 +29,15 @@ func TestInit(t *testing.T) {
 	first := r.files()
 	t.Chdir(r.path("cmd"))
 	expect(t, []string{"list"}, exitOK, "widget-created")
-	expect(t, []string{"run"}, exitOK)
-	expect(t, []string{"init"}, exitOK)
+	run := func(jobs string) string {
+		return expect(t, []string{"run", "--format", "json", "--jobs", jobs}, exitOK)
+	}
+	if diff := cmp.Diff(run("1"), run("3")); diff != "" {
+		t.Errorf("the results differ (-1 job +3 jobs):\n%s", diff)
+	}
+	t.Run("again without arguments", func(t *testing.T) { expect(t, []string{"init"}, exitOK) })
 	expect(t, []string{"init", "..", "--", "-hooks=false"}, exitOK)
-	expect(t, []string{"try", "--budget", "1", "--keep", "../vmreplay"}, exitOK)
+	expect(t, []string{"try", "--jobs", "1", "--histories", "0", "--budget", "1", "--keep", "../vmreplay"}, exitOK)
 	if diff := cmp.Diff(first, r.files()); diff != "" {
 		t.Errorf("repeating init and try changed files:\n%s", diff)
 	}
@@ -40,19 +45,27 @@ func TestInit(t *testing.T) {
 
 // In either order, try --keep and init leave a repository in which run replays the finding.
 func TestInitAndKeepInAnyOrder(t *testing.T) {
-	keep, setup := []string{"try", "--budget", "3", "--jobs", "1", "--keep", "vmreplay"}, []string{"init"}
-	for name, steps := range map[string][][]string{"keep first": {keep, setup}, "init first": {setup, keep}} {
+	for _, name := range []string{"keep first", "init first"} {
 		t.Run(name, func(t *testing.T) {
-			r := newRepository(t, "stale")
+			r := newSmallRepository(t, "stale")
 			t.Chdir(r.dir)
-			for _, step := range steps {
-				expect(t, step, map[string]int{"try": exitFailed, "init": exitOK}[step[0]])
+			const keep = "--budget 3 --keep vmreplay"
+			if name == "keep first" {
+				r.try(keep+" -- -hooks=false", exitFailed)
+				expect(t, []string{"init"}, exitOK, "the arguments of an earlier try --keep")
+				if text := r.read("vmreplay.yaml"); strings.Count(text, "-hooks=false") != 1 {
+					t.Errorf("want the argument once, got\n%s", text)
+				}
+			} else {
+				expect(t, []string{"init"}, exitOK)
+				r.try(keep, exitFailed)
 			}
-			shell(t, "go vet ./... && go test ./... && GOFLAGS=-mod=mod GOPROXY=off go mod tidy -diff", exitOK)
+			shell(t, "go test -vet=off ./... && GOFLAGS=-mod=mod GOPROXY=off go mod tidy -diff", exitOK)
+			t.Run("vet", func(t *testing.T) { shell(t, "go vet ./...", exitOK) })
 			expect(t, []string{"run"}, exitFailed, "no-more-than-needed")
-			expect(t, []string{"explore", "vmreplay/scenarios/widget-created.yaml", "--budget", "10"}, exitFailed, duplicate)
+			expect(t, []string{"explore", "vmreplay/scenarios/widget-created.yaml", "--jobs", "1", "--budget", "4"}, exitFailed, duplicate)
 			// A budget of 1 searches nothing, so only the saved finding can fail this.
-			expect(t, []string{"try", "--budget", "1"}, exitFailed, "this is a saved finding")
+			r.try("--budget 1", exitFailed, "this is a saved finding")
 			saved, _ := filepath.Glob("vmreplay/found/*.yaml")
 			if len(saved) != 1 || !strings.Contains(r.read(saved[0]), "../../config/crd") {
 				t.Fatalf("want one finding that uses the repository's CRDs, got %q", saved)
@@ -62,7 +75,7 @@ func TestInitAndKeepInAnyOrder(t *testing.T) {
 
 			// A saved finding that no longer loads costs no other result.
 			r.replace(saved[0], "size: 1", "sise: 1")
-			expect(t, []string{"try", "--budget", "1", "--jobs", "1", "--format", "summary"}, exitBadInput, "0 new, 0 known", "correct or delete it")
+			r.try("--budget 1 --format summary", exitBadInput, "0 new, 0 known", "correct or delete it")
 		})
 	}
 }
@@ -70,7 +83,7 @@ func TestInitAndKeepInAnyOrder(t *testing.T) {
 // The user's edits survive init and try --keep, and try uses them together with later changes of
 // the installation.
 func TestInitKeepsEdits(t *testing.T) {
-	r := newRepository(t, "")
+	r := newSmallRepository(t, "")
 	t.Chdir(r.dir)
 	r.write("vmreplay.yml", "# Ours.\napiVersion: vmreplay/v1alpha1\nkind: Project\nsystems: [{host: shop.example, routes: [{get: /parts}]}] # the shop\n")
 	expect(t, []string{"init"}, exitOK)
@@ -79,7 +92,7 @@ func TestInitKeepsEdits(t *testing.T) {
 	r.replace(scenario, "expect:\n", "expect:\n  - {name: no-widget, never: 'widget(\"default/example\") != null'}\n")
 	edited := r.read(scenario)
 	r.replace(managerFile, "args: [", "args: [-hooks=false, ")
-	expect(t, []string{"try", "--budget", "1", "--keep", "vmreplay"}, exitFailed,
+	expect(t, []string{"try", "--jobs", "1", "--histories", "0", "--budget", "1", "--keep", "vmreplay"}, exitFailed,
 		"1. The check no-widget fails", "kept       "+scenario, "the installation has changed since init", "with changes from vmreplay.yml")
 	expect(t, []string{"init"}, exitOK, "kept       "+scenario)
 	if got := r.read(scenario); got != edited {
@@ -102,16 +115,27 @@ func TestInitKeepsEdits(t *testing.T) {
 
 // try relearns its checks from the current code, so it also has to apply those that init recorded.
 func TestTryAppliesTheRecordedChecks(t *testing.T) {
-	r := newRepository(t, "")
+	r := newSmallRepository(t, "")
 	t.Chdir(r.dir)
 	expect(t, []string{"init"}, exitOK)
+	t.Run("init keeps them if the build fails", func(t *testing.T) {
+		r.write("cmd/broken.go", "package main\n\nvar _ = missing\n")
+		defer os.Remove(r.path("cmd/broken.go"))
+		before := r.files()
+		expect(t, []string{"init", r.dir}, exitOK, "the operator did not run", "undefined: missing")
+		if diff := cmp.Diff(before, r.files()); diff != "" {
+			t.Errorf("files changed:\n%s", diff)
+		}
+	})
 	r.replace("cmd/widgets.go", "for i := range size {", "for i := range size - 1 {")
 	r.try("--budget 1", exitFailed, "ConfigMap example-0 is never created", "the operator no longer behaves as init recorded")
-	if err := os.RemoveAll("vmreplay"); err != nil {
-		t.Fatal(err)
-	}
-	expect(t, []string{"init"}, exitOK)
-	r.try("--budget 1", exitOK)
+	t.Run("until init records others", func(t *testing.T) {
+		if err := os.RemoveAll("vmreplay"); err != nil {
+			t.Fatal(err)
+		}
+		expect(t, []string{"init"}, exitOK)
+		(&repository{t, r.dir}).try("--budget 1", exitOK)
+	})
 }
 
 // A second tree would change which one the user's scenarios run by default.
@@ -120,18 +144,6 @@ func TestInitLeavesAProjectWithOtherTreesAlone(t *testing.T) {
 	r.write("vmreplay.yaml", "apiVersion: vmreplay/v1alpha1\nkind: Project\ntrees: [{name: mine, binding: cmd/main.go}]\n")
 	before := r.files()
 	expect(t, []string{"init", r.dir}, exitBadInput, "expected a tree that runs the main function of ./cmd")
-	if diff := cmp.Diff(before, r.files()); diff != "" {
-		t.Errorf("files changed:\n%s", diff)
-	}
-}
-
-// An operator that does not build costs no learned check.
-func TestInitKeepsLearnedChecksIfTheBuildFails(t *testing.T) {
-	r := newRepository(t, "")
-	expect(t, []string{"init", r.dir}, exitOK)
-	r.write("cmd/broken.go", "package main\n\nvar _ = missing\n")
-	before := r.files()
-	expect(t, []string{"init", r.dir}, exitOK, "the operator did not run", "undefined: missing")
 	if diff := cmp.Diff(before, r.files()); diff != "" {
 		t.Errorf("files changed:\n%s", diff)
 	}

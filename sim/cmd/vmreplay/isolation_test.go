@@ -29,7 +29,7 @@ const paintReport = "```\n2026/01/01 10:00:00 painting has ended with something\
 
 // Neither reproduce nor the replay of its finding starts a program, unless the user allows that.
 func TestReproduceStartsNoProgram(t *testing.T) {
-	r := newRepository(t, "")
+	r := newSmallRepository(t, "")
 	r.write("cmd/paint.go", painter)
 	r.replace("cmd/widgets.go", "	size, _ := w.Spec", "	paint(w.Spec[\"color\"])\n	size, _ := w.Spec")
 	r.write("issue.md", paintReport)

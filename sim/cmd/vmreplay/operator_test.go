@@ -36,7 +36,10 @@ type repository struct {
 	dir string
 }
 
-const managerFile = "config/manager/manager.yaml"
+const (
+	managerFile = "config/manager/manager.yaml"
+	crdFile     = "config/crd/widgets.yaml"
+)
 
 // newRepository copies the fixture, with one of its mistakes or "" for none. The folder's name has
 // a space, which every printed command must quote.
@@ -48,6 +51,41 @@ func newRepository(t *testing.T, mistake string) *repository {
 		t.Fatal(err)
 	}
 	r.replace(managerFile, "value: stale", "value: "+strconv.Quote(mistake))
+	return r
+}
+
+// newSmallRepository is newRepository with five scenarios instead of nine, and shorter runs. A search costs half as much.
+func newSmallRepository(t *testing.T, mistake string) *repository {
+	t.Helper()
+	return newRepository(t, mistake).withoutEdits().withoutReference().withoutWebhook()
+}
+
+// withoutEdits leaves try no other size or color to change the sample to.
+func (r *repository) withoutEdits() *repository {
+	r.t.Helper()
+	r.replace(crdFile, "maximum: 5", "maximum: 1")
+	r.replace(crdFile, ", enum: [grey, red, blue]", "")
+	return r
+}
+
+// withoutReference removes the Widget's reference to a Secret from the CRD and the sample.
+func (r *repository) withoutReference() *repository {
+	r.t.Helper()
+	r.replace(crdFile, `                labelSecretRef:
+                  type: object
+                  required: [name, key]
+                  properties: {name: {type: string}, key: {type: string}}
+`, "")
+	r.sample("{size: 1}")
+	return r
+}
+
+func (r *repository) withoutWebhook() *repository {
+	r.t.Helper()
+	if err := os.Remove(r.path("config/manager/webhook.yaml")); err != nil {
+		r.t.Fatal(err)
+	}
+	r.write("config/manager/kustomization.yaml", "resources: [manager.yaml]\n")
 	return r
 }
 

@@ -52,9 +52,11 @@ func TestReproduceOnAModel(t *testing.T) {
 			if err := json.Unmarshal([]byte(out), &got); err != nil || code != test.code || got.Verdict != test.want {
 				t.Fatalf("exit code %d, verdict %q, %v:\n%s", code, got.Verdict, err, log)
 			}
-			if _, again, _ := call(t, args...); again != out {
-				t.Errorf("a second search gives\n%s\nand the first\n%s", again, out)
-			}
+			t.Run("again", func(t *testing.T) {
+				if _, again, _ := call(t, args...); again != out {
+					t.Errorf("a second search gives\n%s\nand the first\n%s", again, out)
+				}
+			})
 			var id string
 			if got.Nearest != nil {
 				id = got.Nearest.ID

@@ -26,36 +26,33 @@ func savedLog(t *testing.T, screen string) string {
 	return readFile(t, match[1])
 }
 
-func TestTryHasACalmScreen(t *testing.T) {
-	for _, test := range []struct {
-		name, mistake, sample string
-		code                  int
-		gap, next             string
-	}{
-		{"a finding", "hasty", "", exitFailed, "guessed    1 input", "vmreplay show "},
-		{"no finding", "", "", exitOK, "1 of 1 kind exercised", "vmreplay init "},
-		{"nothing exercised", "", "{size: 1, color: blue}", exitInconclusive, "untested   not exercised: Widget", "put a working Widget"},
-	} {
-		t.Run(test.name, func(t *testing.T) {
-			r := newRepository(t, test.mistake)
-			if test.sample != "" {
-				r.sample(test.sample)
-			}
-			code, out, _ := callCalmly(t, "try", r.dir, "--jobs", "1", "--histories", "0", "--budget", "1")
-			head, _, _ := strings.Cut(out, "\n\n")
-			_, summary, _ := strings.Cut(out, "\ndone       ")
-			_, next, _ := strings.Cut(summary, "\nnext       ")
-			if code != test.code || strings.Count(head, "\n") > 7 || strings.Count(summary, "\n") > finding.MaxSummaryLines || !strings.Contains(summary, test.gap) {
-				t.Errorf("want exit code %d, a few lines, and a brief summary with %q, got %d\n%s", test.code, test.gap, code, out)
-			}
-			if next == "" || !strings.HasPrefix(next, test.next) || strings.Count(next, "\n") != 1+strings.Count(next, "\n           ") {
-				t.Errorf("want one last step that starts with %q, got %q", test.next, next)
-			}
-			if ran := "ran        widget-created"; strings.Contains(out, ran) || !strings.Contains(savedLog(t, out), ran) {
-				t.Errorf("want %q only in the log", ran)
-			}
-		})
+// tryCalmly is try for a search whose screen must be brief, with gap in its summary and one last step that starts with
+// step. It returns the log that the screen names.
+func (r *repository) tryCalmly(flags string, want int, gap, step string) string {
+	t := r.t
+	t.Helper()
+	code, out, _ := callCalmly(t, append([]string{"try", r.dir, "--jobs", "1", "--histories", "0"}, strings.Fields(flags)...)...)
+	head, _, _ := strings.Cut(out, "\n\n")
+	_, summary, _ := strings.Cut(out, "\ndone       ")
+	_, next, _ := strings.Cut(summary, "\nnext       ")
+	if code != want || strings.Count(head, "\n") > 7 || strings.Count(summary, "\n") > finding.MaxSummaryLines || !strings.Contains(summary, gap) {
+		t.Errorf("want exit code %d, a few lines, and a brief summary with %q, got %d\n%s", want, gap, code, out)
 	}
+	if next == "" || !strings.HasPrefix(next, step) || strings.Count(next, "\n") != 1+strings.Count(next, "\n           ") {
+		t.Errorf("want one last step that starts with %q, got %q", step, next)
+	}
+	log := savedLog(t, out)
+	if ran := "ran        widget-created"; strings.Contains(out, ran) || !strings.Contains(log, ran) {
+		t.Errorf("want %q only in the log", ran)
+	}
+	return log
+}
+
+// TestAFindingIsReplayedByItsID checks the screen with a finding, and TestTryGivesEveryScenarioAQuickPassFirst without.
+func TestTryHasACalmScreenIfNothingIsExercised(t *testing.T) {
+	r := newSmallRepository(t, "")
+	r.sample("{size: 1, color: blue}")
+	r.tryCalmly("--budget 1", exitInconclusive, "untested   not exercised: Widget", "put a working Widget")
 }
 
 func TestProgressIsSparseInALog(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 //   - --inspect runs other code, which trusts a stale cache. --preview runs other code, and writes nothing.
 //   - --explain prints the help and exits.
 func newChoosyRepository(t *testing.T, mistake string) *repository {
-	r := newRepository(t, mistake)
+	r := newSmallRepository(t, mistake)
 	steps := strings.Repeat("\tif w.Metadata.Name != w.Kind {\n\t\tinspected++\n\t}\n", 45)
 	r.write("cmd/modes.go", `package main
 
@@ -107,15 +107,5 @@ patches:
 	initialize("", "replaced   the installation config/manager with config/full")
 	if text := r.read("vmreplay/scenarios/widget-created.yaml"); !strings.Contains(text, "name: example-0") {
 		t.Errorf("want the parts of the sample under its own name, got\n%s", text)
-	}
-}
-
-func TestInitKeepsTheArgumentsOfTry(t *testing.T) {
-	r := newRepository(t, "")
-	r.sample("{size: 1}")
-	expect(t, []string{"try", r.dir, "--jobs", "1", "--histories", "0", "--budget", "1", "--keep", r.path("vmreplay"), "--", "--cached-lists"}, exitOK)
-	expect(t, []string{"init", r.dir}, exitOK, "the arguments of an earlier try --keep")
-	if text := r.read("vmreplay.yaml"); strings.Count(text, "--cached-lists") != 1 {
-		t.Errorf("want the argument once, got\n%s", text)
 	}
 }

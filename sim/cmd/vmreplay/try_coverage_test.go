@@ -11,7 +11,7 @@ import (
 )
 
 func TestTryDoesNotPassAnOperatorThatDoesNothing(t *testing.T) {
-	r := newRepository(t, "")
+	r := newSmallRepository(t, "")
 	r.replace("cmd/widgets.go", "	case !ok:\n", "	case !ok || size > 0:\n")
 	out := r.try("--budget 1", exitInconclusive, "nothing was exercised", "not exercised: the operator did nothing for it", "case !ok || size > 0:")
 	if strings.Contains(out, "nothing was found") {
@@ -22,7 +22,7 @@ func TestTryDoesNotPassAnOperatorThatDoesNothing(t *testing.T) {
 
 // Faults reach error handling, in whichever process they run, and Go's tool reads the profile.
 func TestTryMeasuresCoverage(t *testing.T) {
-	r := newRepository(t, "")
+	r := newSmallRepository(t, "")
 	profile := filepath.Join(t.TempDir(), "cover.out")
 	measure := func(flags string, code int, texts ...string) *coverage.Report {
 		reports, err := search.ReadReports([]byte(r.try("--format json "+flags, code, texts...)))

@@ -11,8 +11,7 @@ import (
 // newDialingRepository returns the fixture with a call that no stub can answer. The operator makes the call when the
 // parts exist, and ignores its error. With the mistake "insists", the operator needs the answer before it deletes them.
 func newDialingRepository(t *testing.T, mistake string) *repository {
-	r := newRepository(t, mistake)
-	r.sample("{size: 1}")
+	r := newSmallRepository(t, mistake)
 	r.write("cmd/ledger.go", `package main
 
 import "net"
@@ -103,13 +102,19 @@ func TestTryDoubtsAHotLoopThatNeedsConstantLag(t *testing.T) {
 	for name, c := range map[string]struct {
 		condition, statement, flags string
 		exit                        int
+		small                       bool
 	}{
+		"after an edit":             {condition: "size > 1", flags: "--histories 0", exit: exitOK, small: true},
 		"in the sample":             {condition: "size > 0", flags: "--histories 0", exit: exitOK},
 		"in a history":              {condition: "size > 2", flags: "--histories 60", exit: exitOK},
 		"not if it ends in a panic": {condition: "size > 0", statement: `panic("stamped")`, flags: "--histories 0", exit: exitFailed},
 	} {
 		t.Run(name, func(t *testing.T) {
-			out := newStampingRepository(t, c.condition, c.statement).try("--budget 1 --min-coverage 0 "+c.flags, c.exit)
+			r := newStampingRepository(t, c.condition, c.statement)
+			if c.small {
+				r.withoutReference().withoutWebhook().replace(crdFile, ", enum: [grey, red, blue]", "")
+			}
+			out := r.try("--budget 1 --min-coverage 0 "+c.flags, c.exit)
 			out = strings.Join(strings.Fields(out), " ")
 			doubted := strings.Contains(out, "needs a cache that lags behind every write") && strings.Contains(out, "vmreplay confirm")
 			if !strings.Contains(out, "is in a hot loop") || doubted != (c.exit == exitOK) {
@@ -124,7 +129,7 @@ func TestInitAndTryAgreeAboutAnUnhealthySample(t *testing.T) {
 	t.Chdir(r.dir)
 	expect(t, []string{"init"}, exitOK)
 	recorded := r.read("vmreplay/scenarios/widget-created.yaml")
-	expect(t, []string{"try", "--budget", "1", "--keep", "vmreplay"}, exitOK, "doubtful")
+	expect(t, []string{"try", "--jobs", "1", "--histories", "0", "--budget", "1", "--keep", "vmreplay"}, exitOK, "doubtful")
 	if now := r.read("vmreplay/scenarios/widget-created.yaml"); now != recorded || !strings.Contains(now, "same-end") {
 		t.Errorf("expected the final state that init recorded, found\n%s", now)
 	}

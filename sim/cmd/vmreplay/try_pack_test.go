@@ -37,15 +37,19 @@ func (r *repository) runGit(args ...string) {
 func TestTrySearchesTheScenariosOfAPack(t *testing.T) {
 	r := newSwitchesRepository(t)
 	r.applyPatch("01-retry-unknown-node.diff")
-	out := r.try("--budget 30", exitFailed, "from the pack for Kube-OVN", "ran        target-pod-evicted:", "is-set-up fails", "sees the new Pod virt-launcher-vm-",
+	out := r.try("--budget 20", exitFailed, "from the pack for Kube-OVN", "ran        target-pod-evicted:", "is-set-up fails", "sees the new Pod virt-launcher-vm-",
 		"pkg/controller/kubevirt.go:")
 	if strings.Contains(out, "start.sh") {
 		t.Errorf("want no complaint about the address that the pack supplies, got\n%s", out)
 	}
 	shell(t, lineAfter(t, out, replayLabel)+" --repeat 2", exitFailed)
+}
 
+func TestTryFindsNothingInAPackWithBothFixes(t *testing.T) {
+	r := newSwitchesRepository(t)
+	r.applyPatch("01-retry-unknown-node.diff")
 	r.applyPatch("02-retry-missing-pod.diff")
-	_, out, _ = call(t, "try", r.dir, "--jobs", "1", "--histories", "0", "--budget", "30")
+	_, out, _ := call(t, "try", r.dir, "--jobs", "1", "--histories", "0", "--budget", "30")
 	if !strings.Contains(out, "searched   live-migration: 30 schedules, 0 failed") {
 		t.Errorf("want no failure with the guard, got\n%s", out)
 	}

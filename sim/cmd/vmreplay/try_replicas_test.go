@@ -20,22 +20,31 @@ func replays(t *testing.T, out string) {
 }
 
 func TestTryRestartsOnStaleState(t *testing.T) {
-	r := newRepository(t, "travels").withFlag("-cached-lists")
+	r := newSmallRepository(t, "travels").withFlag("-cached-lists")
 	replays(t, r.try("--budget 4 --keep "+t.TempDir(), 1, "1. ConfigMap example-0", "crashes just after", "1 new finding"))
+}
 
-	// The same mistake is harmless if the first list is a consistent read.
+// The same mistake is harmless if the first list is a consistent read.
+func TestTryAcceptsARestartWithAConsistentList(t *testing.T) {
 	newRepository(t, "travels").try("--budget 4", 0, "nothing was found")
 }
 
 func TestTryFindsALeaderThatDoesNotStop(t *testing.T) {
-	r := newRepository(t, "usurps").withFlag("-leader-elect")
+	r := newSmallRepository(t, "usurps").withFlag("-leader-elect")
 	replays(t, r.try("--budget 8 --verbose --keep "+t.TempDir(), 1,
 		"two replicas compete for the Lease widgets/widgets", "1. A replica writes although it is not the leader", "(*operator).remove", "1 new finding"))
 }
 
 // A correct operator has writes in flight when it loses the Lease, and exits. Neither is a finding.
 func TestTryAcceptsFailoverAndStaleLists(t *testing.T) {
-	r, keep := newRepository(t, "").withFlag("-leader-elect").withFlag("-cached-lists"), t.TempDir()
+	t.Run("small", func(t *testing.T) { acceptsFailover(t, newSmallRepository(t, "")) })
+	t.Run("whole", func(t *testing.T) { acceptsFailover(t, newRepository(t, "")) })
+}
+
+func acceptsFailover(t *testing.T, r *repository) {
+	t.Helper()
+	r.withFlag("-leader-elect").withFlag("-cached-lists")
+	keep := t.TempDir()
 	r.try("--budget 10 --keep "+keep, 0, "searched   widget-recreated-replicated: 10 schedules, 0 failed", "nothing was found")
 
 	const name = "scenarios/widget-recreated-replicated.yaml"

@@ -1,11 +1,14 @@
 package main
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 // newScriptedRepository returns the fixture as a program that chooses its role by its name. Its pod has an optional
 // Secret, which is requested before main runs.
 func newScriptedRepository(t *testing.T) *repository {
-	r := newRepository(t, "")
+	r := newSmallRepository(t, "")
 	r.write("cmd/name.go", `package main
 
 import (
@@ -36,10 +39,25 @@ func TestTryNamesTheProgramAsItsImageDoes(t *testing.T) {
 	r.try("--budget 1", exitOK, "ran        widget-created:")
 }
 
-func TestTryFollowsAStartScript(t *testing.T) {
-	r := newScriptedRepository(t)
+// withStartScript makes the image start the program through a script, which adds the mistake "stale".
+func (r *repository) withStartScript() *repository {
 	r.write("Dockerfile", "FROM golang\nRUN go build -o /widget-operator ./cmd\nCOPY start.sh /\nENTRYPOINT [\"/start.sh\"]\n")
 	r.write("start.sh", "#!/bin/sh\nexec /widget-operator \"$@\" -mistake=${MISTAKE:-stale}\n")
-	out := r.try("--budget 10", exitFailed, "-mistake= -mistake=stale", "one ConfigMap too many")
+	return r
+}
+
+// The operator starts only under the name that the script gives it, and needs an answer from a shop.
+func TestTryReadsAStartScriptAndAssumesEmptyAnswers(t *testing.T) {
+	r := newScriptedRepository(t).withStartScript()
+	r.sample("{size: 1, shop: 'http://shop.example/parts'}")
+	const assumed = "assumed    an empty answer to get: /parts from shop.example, with which the Widget gets further"
+	out := r.try("--budget 1", exitOK, "-mistake= -mistake=stale", "ran        widget-created:")
+	if strings.Count(out, assumed) != 1 || strings.Contains(out, "missing    ") {
+		t.Errorf("want %q once, got\n%s", assumed, out)
+	}
+}
+
+func TestTryFollowsAStartScript(t *testing.T) {
+	out := newScriptedRepository(t).withStartScript().try("--budget 10", exitFailed, "-mistake= -mistake=stale", "one ConfigMap too many")
 	shell(t, lineAfter(t, out, replayLabel)+" --repeat 2", exitFailed)
 }

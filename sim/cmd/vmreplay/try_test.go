@@ -21,10 +21,10 @@ const duplicate = "1. Widget example gets one ConfigMap too many  "
 // An operator that trusts its stale cache is found without configuration, and reported once. The
 // saved finding fails while the bug is there, and passes once it is fixed.
 func TestTrySavesARegressionTest(t *testing.T) {
-	r := newRepository(t, "stale")
+	r := newRepository(t, "stale").withoutEdits().withoutReference()
 	before := r.files()
 	kept, page := filepath.Join(t.TempDir(), "kept files"), filepath.Join(t.TempDir(), "found.html")
-	out := expect(t, []string{"try", r.dir, "--budget", "10", "--keep", kept, "--verbose", "--report", "html=" + page}, exitFailed, duplicate, "     also when ", "1 new finding, 0 known")
+	out := expect(t, []string{"try", r.dir, "--histories", "0", "--budget", "10", "--keep", kept, "--verbose", "--report", "html=" + page}, exitFailed, duplicate, "     also when ", "1 new finding, 0 known")
 	if diff := cmp.Diff(before, r.files()); diff != "" {
 		t.Errorf("try changed the repository:\n%s", diff)
 	}
@@ -70,15 +70,16 @@ func TestTryFindsMistakes(t *testing.T) {
 		code                         int
 		want                         []string
 	}{
-		{"a duplicate without any fault", "hasty", "", "--budget 1", exitFailed, []string{duplicate, "Trigger  no fault is injected"}},
 		{"a reference that comes later", "deaf", "", "--budget 1", exitFailed, []string{"1. ConfigMap example-0 is never created", "the error of the request to get Secret ends at the marked line", "the Widget is created before the objects that it refers to"}},
-		{"a reference that the sample lacks", "deaf", "{size: 1}", "--budget 1", exitFailed, []string{"1. ConfigMap example-0 is never created", "a sample with spec.labelSecretRef added"}},
+		{"a reference that the sample lacks", "deaf", "{size: 1}", "--budget 1", exitFailed, []string{"1. ConfigMap example-0 is never created", "the error of the request to get Secret ends at the marked line", "a sample with spec.labelSecretRef added"}},
 		{"a cron job that stops", "jams", cron, "--budget 10", exitFailed, []string{"1. The operator stops creating its periodic ConfigMap"}},
-		{"a duplicate does not stop the histories", "hasty", "", "--budget 1 --histories 3", exitFailed, []string{duplicate, "histories  Widget: 3 runs"}},
 		{"a correct cron job", "", cron, "--budget 1", exitOK, []string{"nothing was found"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			r := newRepository(t, test.mistake)
+			r := newRepository(t, test.mistake).withoutEdits().withoutWebhook()
+			if test.sample == cron {
+				r.withoutReference()
+			}
 			if test.sample != "" {
 				r.sample(test.sample)
 			}
@@ -91,47 +92,74 @@ func TestTryFindsMistakes(t *testing.T) {
 }
 
 func TestTryGivesEveryScenarioAQuickPassFirst(t *testing.T) {
-	out := newRepository(t, "").try("--budget 31", exitOK)
-	quick, full, _ := strings.Cut(out, "the full search follows")
-	if strings.Count(quick, ": 30 schedules, 0 failed") != 8 || strings.Count(full, ": 31 schedules, 0 failed") != 8 {
-		t.Errorf("want two passes over eight scenarios, got\n%s", out)
+	search := func(t *testing.T, r *repository, scenarios int) {
+		t.Helper()
+		out := r.tryCalmly("--budget 31", exitOK, "1 of 1 kind exercised", "vmreplay init ")
+		quick, full, _ := strings.Cut(out, "the full search follows")
+		if strings.Count(quick, ": 30 schedules, 0 failed") != scenarios || strings.Count(full, ": 31 schedules, 0 failed") != scenarios || !strings.Contains(full, "nothing was found") {
+			t.Errorf("want two passes over %d scenarios, and no finding, got\n%s", scenarios, out)
+		}
 	}
+	// The mistake "travels" is harmless, because the first list is a consistent read.
+	t.Run("small", func(t *testing.T) { search(t, newSmallRepository(t, "travels"), 4) })
+	t.Run("whole", func(t *testing.T) { search(t, newRepository(t, ""), 8) })
 }
 
 func TestTryFindsNoHistoryThatBreaksACorrectOperator(t *testing.T) {
 	newRepository(t, "").try("--budget 1 --histories 100", exitOK, "9 of 9 fields changed\n", "nothing was found")
 }
 
-// With a second for each request, 200 parts take longer to create than growth-ends allows.
-func TestTryTakesASlowStartForNoGrowth(t *testing.T) {
-	r := newRepository(t, "")
-	r.replace("config/crd/widgets.yaml", "maximum: 5", "maximum: 200")
-	r.sample("{size: 200}")
-	out := expect(t, []string{"init", r.dir}, exitOK)
-	if strings.Contains(out, replayLabel) || strings.Contains(r.read("vmreplay/scenarios/widget-created-slowly.yaml"), "growth-ends") {
-		t.Errorf("want no finding, and the check left out of that scenario, got\n%s", out)
-	}
-}
+// throttle makes a request, and then waits twenty times as long as the request took.
+const throttle = `package main
 
-func TestTryAssumesEmptyAnswers(t *testing.T) {
-	r := newRepository(t, "")
-	r.sample("{size: 1, shop: 'http://shop.example/parts'}")
-	const assumed = "assumed    an empty answer to get: /parts from shop.example, with which the Widget gets further"
-	if out := r.try("--budget 1", exitOK); strings.Count(out, assumed) != 1 || strings.Contains(out, "missing    ") {
-		t.Errorf("want %q once, got\n%s", assumed, out)
+import "time"
+
+func throttled(method, path string, in, out any) error {
+	defer func(began time.Time) { time.Sleep(20 * time.Since(began)) }(time.Now())
+	return ask(method, path, in, out)
+}
+`
+
+// With a second for each request, the parts take longer to create than growth-ends allows.
+func TestTryTakesASlowStartForNoGrowth(t *testing.T) {
+	initialize := func(t *testing.T, r *repository) {
+		t.Helper()
+		out := expect(t, []string{"init", r.dir}, exitOK)
+		if strings.Contains(out, replayLabel) || strings.Contains(r.read("vmreplay/scenarios/widget-created-slowly.yaml"), "growth-ends") {
+			t.Errorf("want no finding, and the check left out of that scenario, got\n%s", out)
+		}
+		if text := r.read("vmreplay/scenarios/widget-created.yaml"); !strings.Contains(text, "growth-ends") {
+			t.Errorf("want the check at the normal speed, got\n%s", text)
+		}
 	}
+	t.Run("a throttled client", func(t *testing.T) {
+		r := newSmallRepository(t, "")
+		r.replace(crdFile, "minimum: 1, maximum: 1", "minimum: 12, maximum: 12")
+		r.sample("{size: 12}")
+		r.write("cmd/throttle.go", throttle)
+		r.replace("cmd/widgets.go", "ask(http.MethodPost, folder", "throttled(http.MethodPost, folder")
+		initialize(t, r)
+	})
+	t.Run("200 parts", func(t *testing.T) {
+		r := newRepository(t, "")
+		r.replace(crdFile, "maximum: 5", "maximum: 200")
+		r.sample("{size: 200}")
+		initialize(t, r)
+	})
 }
 
 // With another format than table, standard output has only that format, and two searches agree.
 func TestTryFormats(t *testing.T) {
-	r := newRepository(t, "stale")
+	r := newSmallRepository(t, "stale")
 	out := r.try("--budget 4 --format json", exitFailed, duplicate)
 	if err := fitsSchema(schemas["explore"](), []byte(out)); err != nil {
 		t.Error(err)
 	}
-	if diff := cmp.Diff(out, r.try("--budget 4 --format json --jobs 2", exitFailed)); diff != "" {
-		t.Errorf("two searches differ:\n%s", diff)
-	}
+	t.Run("two jobs", func(t *testing.T) {
+		if diff := cmp.Diff(out, (&repository{t, r.dir}).try("--budget 4 --format json --jobs 2", exitFailed)); diff != "" {
+			t.Errorf("two searches differ:\n%s", diff)
+		}
+	})
 	reports, err := search.ReadReports([]byte(out))
 	if err != nil || len(reports[0].Findings) != 1 {
 		t.Fatalf("want one finding in the first scenario: %v\n%s", err, out)
@@ -140,13 +168,13 @@ func TestTryFormats(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Chdir(r.path("config"))
-	r.try("--budget 4 --format sarif", exitFailed, `"ruleId": "`+reports[0].Findings[0].ID+`"`, `"uri": "cmd/widgets.go"`)
+	r.try("--budget 4 --jobs 2 --format sarif", exitFailed, `"ruleId": "`+reports[0].Findings[0].ID+`"`, `"uri": "cmd/widgets.go"`)
 }
 
 // A companion that the installation starts runs too: here one serves the webhooks. Another one
 // never starts, which is reported and does not stop the search.
 func TestTryWithCompanions(t *testing.T) {
-	r := newRepository(t, "")
+	r := newRepository(t, "").withoutEdits().withoutReference()
 	r.replace("config/manager/webhook.yaml", "{app: manager}", "{app: hooks}")
 	manager := r.read(managerFile)
 	companion := func(name, flag string) string {
@@ -193,9 +221,9 @@ func TestTryExplainsWhyTheOperatorDoesNotStart(t *testing.T) {
 }
 
 // A signal ends the search but not its report, and --resume completes it with the same result as
-// an uninterrupted search.
+// an uninterrupted search with two jobs.
 func TestTryInterruptedAndResumed(t *testing.T) {
-	r := newRepository(t, "")
+	r := newSmallRepository(t, "")
 	out, page := t.TempDir(), filepath.Join(t.TempDir(), "found.html")
 	journal := filepath.Join(out, ".widget-created-none.journal")
 	go func() {
@@ -207,14 +235,14 @@ func TestTryInterruptedAndResumed(t *testing.T) {
 			time.Sleep(time.Millisecond)
 		}
 	}()
-	flags := "--budget 8 --format json --out " + out
+	flags := "--budget 6 --format json --out " + out
 	r.try(flags+" --report html="+page, exitInconclusive, "interrupted: the results are incomplete")
 	for _, path := range []string{page, journal} {
 		if _, err := os.Stat(path); err != nil {
 			t.Error(err)
 		}
 	}
-	if diff := cmp.Diff(r.try(flags+" --resume", exitOK), r.try(flags, exitOK)); diff != "" {
+	if diff := cmp.Diff(r.try(flags+" --resume", exitOK), r.try(flags+" --jobs 2", exitOK)); diff != "" {
 		t.Errorf("the resumed search differs:\n%s", diff)
 	}
 	if _, err := os.Stat(journal); err == nil {
@@ -228,7 +256,7 @@ func TestTryWithATimeLimit(t *testing.T) {
 
 // An object from the last release lacks the default that only the current webhook sets.
 func TestTryUpgrade(t *testing.T) {
-	r := newRepository(t, "trusts")
+	r := newRepository(t, "trusts").withoutReference()
 	history := exec.Command("bash", "-ec", `
 git() { command git -c user.name=a -c user.email=a@example.org -c commit.gpgsign=false -c tag.gpgsign=false "$@"; }
 mv config/manager/webhook.yaml webhook
@@ -249,9 +277,9 @@ git commit --quiet --all --message=today`)
 
 // A sample that the operator rejects is replaced by another, and an unknown flag is dropped.
 func TestTryReplacesASample(t *testing.T) {
-	r := newRepository(t, "")
+	r := newSmallRepository(t, "")
 	r.sample("{size: 1, color: blue}")
-	r.write("docs/widget.yaml", "{apiVersion: operator.example/v1, kind: Widget, metadata: {name: example}, spec: {size: 2, color: red}}")
+	r.write("docs/widget.yaml", "{apiVersion: operator.example/v1, kind: Widget, metadata: {name: example}, spec: {size: 1, color: red}}")
 	r.replace(managerFile, "args: [", "args: [--speed=high, ")
 	out := r.try("--budget 1", exitOK, "skipped    --speed=high: the program does not know this flag.",
 		"replaced   the Widget in config/samples/widget.yaml with the one in docs/widget.yaml, which gets further; with the first:\n  the Widget reports error: there is no blue\n")
