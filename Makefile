@@ -37,7 +37,7 @@ BATS_FILES ?= $(filter-out hack/bats/night-%,$(wildcard hack/bats/*.bats))
 FUZZ_TIME ?= 10s
 BENCH ?= .
 BENCH_TIME ?= 1s
-# STORY_TIME is the former name.
+# STORY_TIME is an alias.
 SCENARIO_TIME ?= $(STORY_TIME)
 SCENARIO_PART ?= 1/1
 
@@ -61,7 +61,7 @@ STAMP := $(shell git status >/dev/null 2>&1 && echo true || echo false)
 LINT_KEY := $(shell { $(GO) version; cat hack/lint/go.sum; } | git hash-object --stdin | cut -c1-16)
 LINT := $(CACHE)/bin/golangci-lint-$(LINT_KEY)
 
-# `make test` runs its parts in parallel, and so the lint and test-race that .ci/run names with it. The parts wait for
+# `make test` runs its parts in parallel, including lint and test-race if they are named with it. The parts wait for
 # `build`, or each would compile the shared dependencies itself, and `build` waits for the check of the programs. nice
 # gives the CPU first to the conformance tests, which run in real time, then to bats, which is serial, and last to
 # work without deadlines.
@@ -148,8 +148,8 @@ CONFORMANCE := -tags $(TAGS),conformance ./sim/conformance
 
 .PHONY: servers
 servers:
-	$(NICE_GO) hack/envtest/build.sh >/dev/null
 	hack/envtest/ovn.sh >/dev/null
+	$(NICE_GO) hack/envtest/build.sh >/dev/null
 
 .PHONY: conformance
 conformance: $(GOTESTSUM) servers ## compare the simulation with real Kubernetes and OVN servers (SCENARIO_TIME=10m for more scenarios than the sample, 0 for all)
@@ -166,13 +166,13 @@ test-bats: programs build $(BATS) $(BROWSER) ## bats tests of the command line a
 
 .PHONY: programs
 programs:
-	@hack/programs.sh
+	@hack/programs.sh tests
 
 # prepare does what `make test` and `make conformance` cannot do at the same time: build the
 # programs that both use, and call apt-get.
 .PHONY: prepare
 prepare:
-	@hack/programs.sh $(C_COMPILER)
+	@hack/programs.sh tests $(C_COMPILER) ovsdb-tool:openvswitch-common
 	hack/envtest/ovn.sh >/dev/null
 	$(MAKE) build $(GOTESTSUM) $(DELVE)
 
@@ -214,7 +214,7 @@ NIGHT_SEARCH := $(addprefix night-search-,$(shell seq 4))
 NIGHT_PARTS := $(NIGHT_RACE) $(NIGHT_BATS) $(NIGHT_CONFORMANCE) night-mutants night-mistakes night-repeat night-replays $(NIGHT_SEARCH)
 
 .PHONY: night night-parts night-race night-bats night-conformance night-search $(NIGHT_PARTS)
-night: $(NIGHT_PARTS) ## the slow checks below; takes hours
+night: $(NIGHT_PARTS) ## the slow checks below; takes hours (make -k goes on after a failure)
 
 night-parts: ## print the parts of make night, each of which is a target
 	@printf '%s\n' $(NIGHT_PARTS)
@@ -226,7 +226,8 @@ $(NIGHT_RACE): night-race-%: build $(GOTESTSUM) $(DELVE)
 
 night-bats: $(NIGHT_BATS) ## the bats tests in night-*.bats, and those with the tag night
 $(NIGHT_BATS): night-bats-%: programs build $(BATS) $(BROWSER)
-	hack/night-bats.sh $* $(words $(NIGHT_BATS))
+	@mkdir -p $(RESULTS)
+	VMREPLAY=$(CURDIR)/bin/vmreplay hack/night-bats.sh $* $(words $(NIGHT_BATS)) | tee $(RESULTS)/$@.tap
 
 night-conformance: $(NIGHT_CONFORMANCE) ## all eligible scenarios on real servers, in real time
 $(NIGHT_CONFORMANCE): night-conformance-%:

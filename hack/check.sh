@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the quick checks before a push; `make check` calls it. With warm caches it takes two
-# minutes on two cores. It ends with a list of what only `make test` checks.
+# minutes on two cores. It ends with a list of what only `.ci/run` checks.
 # usage: hack/check.sh LINTER
 set -euo pipefail
 linter=$(realpath "$1")
@@ -46,6 +46,6 @@ for pack in scenarios/*/; do
 done
 bin/vmreplay run --quiet "${scenarios[@]}"
 
-step "checked by make test only"
-echo "the race detector, lint of unchanged packages, the command line and the HTML report (bats), and the tests of:"
+step "checked by .ci/run only"
+echo "conformance, the race detector, lint of unchanged packages, the command line and the HTML report (bats), and the tests of:"
 go list ./... | grep -E "$slow" | sed 's|^[^/]*/[^/]*/[^/]*/|  |'

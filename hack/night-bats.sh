@@ -8,7 +8,11 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 list=false
 if [[ ${1:-} == --list ]]; then list=true && shift; fi
-part=$1 parts=$2
+part=${1:-0} parts=${2:-0}
+if ! ((part >= 1 && part <= parts)); then
+  echo "usage: hack/night-bats.sh [--list] PART PARTS, with PART from 1 to PARTS" >&2
+  exit 2
+fi
 
 tests=$(awk -v part="$part" -v parts="$parts" '
   /^@test "/ && (tagged || FILENAME ~ /\/night-/) && n++ % parts == part - 1 {

@@ -5,6 +5,12 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
+part=${1:-0} parts=${2:-0}
+if ! ((part >= 1 && part <= parts)); then
+  echo "usage: hack/night-go.sh PART PARTS, with PART from 1 to PARTS" >&2
+  exit 2
+fi
+
 names=$(find . -name '*_test.go' -not -path '*/node_modules/*' -exec sed -nE 's/^func ((Test|Example|Fuzz)[[:alnum:]_]*)\(.*/\1/p' {} + |
-  LC_ALL=C sort -u | awk -v part="$1" -v parts="$2" '(NR - 1) % parts == part - 1' | paste -sd'|' -)
+  LC_ALL=C sort -u | awk -v part="$part" -v parts="$parts" '(NR - 1) % parts == part - 1' | paste -sd'|' -)
 echo "^($names)\$"

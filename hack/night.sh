@@ -12,12 +12,17 @@ budget=${1:-60000}
 seed=${2:-$(date -u +%Y%m%d)}
 echo "hack/night.sh $budget $seed"
 
-part=${PART:-1/1}
+IFS=/ read -r part parts <<<"${PART:-1/1}"
+if ! ((part >= 1 && part <= parts)); then
+  echo "PART: expected i/n with i from 1 to n, found $PART" >&2
+  exit 2
+fi
+
 failed=0 searches=0
 # KubeVirt backs off during a delay, so its next retry can be as far away as the longest delay,
 # 400 s. --bound gives the cluster that much time to converge.
 search() {
-  ((searches++ % ${part#*/} == ${part%/*} - 1)) || return 0
+  ((searches++ % parts == part - 1)) || return 0
   bin/vmreplay explore "$@" --bound 7m --budget "$budget" --seed "$seed" --baseline hack/night-baseline.yaml --out out/night || failed=1
 }
 

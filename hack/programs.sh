@@ -1,23 +1,35 @@
 #!/usr/bin/env bash
 # Checks that the programs which the tests call are installed, so that a missing one does not show only after minutes
 # of compiling. As root on Debian, it installs the missing ones. Otherwise it names them all, and exits with 1.
-# usage: hack/programs.sh [PROGRAM:PACKAGE...]
-# The arguments name further programs, each with its Debian package.
+# usage: hack/programs.sh [tests] [PROGRAM:PACKAGE...]
+# "tests" stands for the programs of `make test`. Each other argument names a program and its Debian package.
 set -euo pipefail
 
-needed=(
-  git:git node:nodejs npm:npm curl:curl gzip:gzip tar:tar xmllint:libxml2-utils
-  flock:util-linux setpriv:util-linux script:bsdutils chromium:chromium "$@"
-)
+needed=("$@")
+if [[ ${1:-} == tests ]]; then
+  needed=(
+    git:git node:nodejs npm:npm curl:curl gzip:gzip tar:tar xmllint:libxml2-utils
+    flock:util-linux setpriv:util-linux script:bsdutils pgrep:procps chromium:chromium "${@:2}"
+  )
+fi
 
-# has PROGRAM reports whether a program is installed. The browser may have any of the names in hack/browser/browser.mjs.
+# has PROGRAM reports whether a program is installed. It looks for the browser as hack/browser/browser.mjs does.
 has() {
-  [[ $1 == chromium ]] || { command -v "$1" >/dev/null; return; }
-  local name
-  for name in "${CHROMIUM:-}" chromium chromium-browser google-chrome; do
-    if command -v "$name" >/dev/null; then return; fi
-  done
-  return 1
+  case $1 in
+  chromium) [[ -x ${CHROMIUM:-} ]] || type -P chromium || type -P chromium-browser || type -P google-chrome ;;
+  *) type -P "$1" ;;
+  esac >/dev/null
+}
+
+# check_node fails if the tests need node, and it is too old for the package that drives the browser.
+check_node() {
+  [[ " ${needed[*]} " == *" node:"* ]] || return 0
+  local version
+  version=$(node --version)
+  if [[ $version =~ ^v([0-9]+) ]] && ((BASH_REMATCH[1] < 20)); then
+    echo "expected node 20 or later, found $version: install a newer one, for example from nodejs.org" >&2
+    return 1
+  fi
 }
 
 if ! has go; then
@@ -31,15 +43,19 @@ for entry in "${needed[@]}"; do
   programs+=("${entry%:*}") packages+=("${entry#*:}")
   if [[ $entry == chromium:* ]]; then packages+=(fonts-dejavu-core); fi
 done
-((${#programs[@]})) || exit 0
+if ((${#programs[@]} == 0)); then
+  check_node
+  exit
+fi
 
 if [[ $(id -u) != 0 ]] || ! has apt-get; then
   echo "the tests need programs that are not on the PATH: ${programs[*]}" >&2
   echo "install the Debian packages ${packages[*]}, or their equivalents" >&2
-  if [[ " ${programs[*]} " == *" chromium "* ]]; then echo "if Chromium or Chrome is installed elsewhere, set CHROMIUM to its path" >&2; fi
+  if [[ " ${programs[*]} " == *" chromium "* ]]; then echo "if Chromium or Chrome is installed elsewhere, set CHROMIUM to its full path${CHROMIUM:+; $CHROMIUM is not a program}" >&2; fi
   exit 1
 fi
 echo "installing ${packages[*]}, which the tests need" >&2
 export DEBIAN_FRONTEND=noninteractive
 apt-get update -q
 apt-get install -y -q --no-install-recommends "${packages[@]}"
+check_node

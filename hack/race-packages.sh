@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the packages that `make test` runs with the race detector: those whose code or tests start
+# Prints the packages that `make test-race` runs with the race detector: those whose code or tests start
 # a goroutine. It leaves out those that import the API server or Kubernetes' controllers, which
 # would take a quarter of an hour to compile again. `make night-race` covers all packages.
 set -euo pipefail

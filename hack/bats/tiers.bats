@@ -17,9 +17,9 @@ machine() {
   find path -type f -exec chmod +x {} +
 }
 
-programs() { run --separate-stderr env -u CHROMIUM PATH="$PWD/path" "$checkout/hack/programs.sh" "$@"; }
+programs() { run --separate-stderr env -u CHROMIUM PATH="$PWD/path" "$checkout/hack/programs.sh" tests "$@"; }
 
-usual=(go git npm curl gzip tar xmllint flock setpriv script)
+usual=(go git npm curl gzip tar xmllint flock setpriv script pgrep)
 
 @test "all missing programs are named at once, with their packages" {
   machine 1000 "${usual[@]}" apt-get
@@ -32,23 +32,28 @@ usual=(go git npm curl gzip tar xmllint flock setpriv script)
   programs
   assert_exit 1
   assert_stderr --partial 'expected the go command'
+  machine 1000 "${usual[@]}" chromium node
+  echo 'echo v18.19.0' >>path/node
+  programs
+  assert_exit 1
+  assert_stderr --partial 'expected node 20 or later, found v18.19.0'
 }
 
 @test "root installs the missing programs, and nothing if none is missing" {
-  machine 0 "${usual[@]}" google-chrome apt-get
+  machine 0 "${usual[@]}" node apt-get
   programs
   assert_exit 0
-  assert_equal "$(tail -n 1 calls)" 'apt-get install -y -q --no-install-recommends nodejs'
+  assert_equal "$(grep install calls)" 'apt-get install -y -q --no-install-recommends chromium fonts-dejavu-core'
   machine 0 "${usual[@]}" google-chrome node apt-get
   programs
   assert_exit 0
-  assert_equal "$(<calls)" ''
+  refute grep apt-get calls
 }
 
 @test "make test checks the programs before it compiles anything" {
   run make --no-print-directory -C "$checkout" --dry-run --always-make test JOBS=1
   assert_success
-  assert_line --index 0 hack/programs.sh
+  assert_line --index 0 'hack/programs.sh tests'
 }
 
 @test "every nightly bats test is in exactly one part" {
@@ -67,4 +72,10 @@ usual=(go git npm curl gzip tar xmllint flock setpriv script)
   for name in TestScenarios Example $(sed -n 's|^\(Test[^/]*\).*|\1|p' "$checkout/hack/night-tests.txt"); do
     assert grep -qx "$name" dealt
   done
+}
+
+@test "a part that does not exist is an error, not an empty pass" {
+  run -2 "$checkout/hack/night-bats.sh" 4 3
+  run -2 "$checkout/hack/night-go.sh"
+  PART=5/4 run -2 "$checkout/hack/night.sh"
 }

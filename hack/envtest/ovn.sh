@@ -5,7 +5,7 @@
 set -euo pipefail
 schema=/usr/share/ovn/ovn-nb.ovsschema
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/vmreplay/ovn
-has_server() { PATH=$PATH:/usr/sbin command -v ovsdb-server ovsdb-tool >/dev/null; }
+has_server() { PATH=$PATH:/usr/sbin type -P ovsdb-server ovsdb-tool >/dev/null; }
 
 if has_server; then
   for file in "$schema" "$cache/ovn-nb.ovsschema"; do
