@@ -79,6 +79,12 @@ func replayOn(p *pipeline.Pipeline, text []byte, f *search.Finding) replayOutcom
 		}
 		return replayPasses
 	}
+	return judgeReplay(f, run)
+}
+
+// judgeReplay returns what the replay of a finding shows. run runs its scenario, with or without the faults. A finding
+// that needs faults is confirmed only if its check fails with them and not without them.
+func judgeReplay(f *search.Finding, run func(faults bool) replayOutcome) replayOutcome {
 	outcome := run(true)
 	if outcome == replayFails && len(f.Schedule) > 0 && run(false) == replayFails {
 		return replayUnfit // the check expects the behaviour of the other revision

@@ -154,6 +154,12 @@ func (rs *Rounds) searchInRounds() error {
 		return nil
 	}
 	rs.log.Notify(notice.Searching, "every scenario has had a quick pass; the full search follows. Ctrl-C stops it and keeps the findings")
+	return rs.laterRounds(searchable)
+}
+
+// laterRounds runs the rounds that follow the first. Their budget doubles until it is the user's.
+func (rs *Rounds) laterRounds(searchable []*workload.Scenario) error {
+	full := rs.searcher.Budget
 	for budget := min(full, campaign.DefaultBudget); !rs.scope.Interrupted(); budget = min(full, 2*budget) {
 		if err := rs.pack.Search(budget); err != nil {
 			return err
