@@ -16,6 +16,8 @@ setup() {
   assert_exit 0
 }
 
+# In make test: the test below, with four of the mistakes, and the same test of webapp.bats.
+# bats test_tags=night
 @test "each mistake of cache fails its own scenario" {
   local file mistake
   for file in scenarios/*.yaml; do

@@ -17,7 +17,9 @@ assert_same_report() {
 }
 
 @test "--jobs does not change the report of try" {
-  cd "$checkout/fixtures/operator"
+  cp -r "$checkout/fixtures/operator" "$tree"
+  cd "$tree"
+  shrink_operator .
   assert_same_report --budget 1 --histories 6 -- -mistake=order
 }
 

@@ -9,10 +9,11 @@ setup() {
   unset GITHUB_BASE_REF
 }
 
-# repository FIXTURE enters a new repository with a copy of the fixture, on a branch for the change.
+# repository FIXTURE [small] enters a new repository with a copy of the fixture, on a branch for the change.
 repository() {
   cp -r "$checkout/fixtures/$1" "$BATS_TEST_TMPDIR/$1"
   cd "$BATS_TEST_TMPDIR/$1"
+  if [[ ${2:-} == small ]]; then shrink_operator .; fi
   git init --quiet --initial-branch=main
   commit "Add the operator"
   git switch --quiet --create topic
@@ -70,7 +71,7 @@ rename_parts() { edit cmd/widgets.go '"%s-%d", w.Metadata.Name' '"%s-part%d", w.
 }
 
 @test "a refactoring of a small operator makes no difference, and diff leaves the repository alone" {
-  repository operator
+  repository operator small
   edit cmd/widgets.go 'o.visit(' 'o.askShop('
   edit cmd/widgets.go 'operator) visit(' 'operator) askShop('
   commit "Rename a method"
@@ -91,7 +92,7 @@ rename_parts() { edit cmd/widgets.go '"%s-%d", w.Metadata.Name' '"%s-part%d", w.
 }
 
 @test "a commit accepts a finding, and a second diff reuses the runs of the base" {
-  repository operator
+  repository operator small
   rename_parts
   commit "Rename the parts"
   mkdir -p scenarios/own
@@ -121,10 +122,10 @@ Vmreplay-Accept: $id the name is worth it"
 }
 
 @test "try reports a hazard of the upgrade from the last release" {
-  repository operator
+  repository operator small
   git tag v1.0.0
   edit config/crd/widgets.yaml $'spec:\n              type: object' $'spec:\n              type: object\n              required: [schedule]'
-  edit config/samples/widget.yaml 'size: 1,' 'size: 1, schedule: "0 * * * *",'
+  edit config/samples/widget.yaml 'size: 1' 'size: 1, schedule: "0 * * * *"'
   commit "Require the schedule"
   vmreplay try --budget 1 --histories 0 --jobs 1 -- -mistake=
   assert_findings 'The new CRD rejects Widget objects'

@@ -24,6 +24,7 @@ small=(--budget 3 --histories 0)
 }
 
 @test "a baseline entry with a former ID accepts the finding, and an update replaces the ID" {
+  shrink_operator .
   printf 'apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses:\n  # ticket 7\n  - {id: d3e04b25, reason: known, owner: storage}\n' >known.yaml
   findings "${small[@]}" --baseline known.yaml --update-baseline
   assert_exit 0
@@ -32,6 +33,7 @@ small=(--budget 3 --histories 0)
 }
 
 @test "an operator that waits for an event which overtook the response is found" {
+  shrink_operator .
   vmreplay try --jobs 1 --budget 3 --histories 0 -- -mistake=stuck
   assert_exit 1
   assert_output --partial 'deleting ConfigMap example-0 succeeds, but the response is 5 ms late'
@@ -42,6 +44,7 @@ small=(--budget 3 --histories 0)
 }
 
 @test "a deletion that waits for an absent sidecar is listed apart, and neither fails the gate nor hides a mistake" {
+  shrink_operator .
   mkdir sidecar
   printf 'package main\n\nimport "k8s.io/client-go/util/workqueue"\n\nfunc main() { workqueue.New().Add("operator.example/backup") }\n' >sidecar/main.go
   sed -i 's|{finalizer}|{finalizer, "operator.example/backup"}|; s|Finalizers = nil|Finalizers = w.Metadata.Finalizers[1:]|

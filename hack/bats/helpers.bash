@@ -113,3 +113,10 @@ expect:
     within: 5s
 END
 }
+
+# shrink_operator DIR removes the optional reference and the other sizes and colors from a copy of fixtures/operator.
+# try then generates five scenarios instead of nine.
+shrink_operator() {
+  sed -i '/labelSecretRef:/,+3d; s/maximum: 5/maximum: 1/; s/, enum: .*]//' "$1/config/crd/widgets.yaml"
+  sed -i 's/, labelSecretRef: .*}}/}/' "$1/config/samples/widget.yaml"
+}

@@ -66,6 +66,7 @@ markup='</textarea></script><img src=x onerror=window.broken=1>'
 # tried_page FOLDER PAGE writes the report of try for an operator whose comments contain HTML.
 tried_page() {
   cp -r "$checkout/fixtures/operator" "$1/operator"
+  shrink_operator "$1/operator"
   sed -i "s|{\$|{ // $markup|" "$1"/operator/cmd/*.go
   mkdir "$1/temporary"
   (cd "$1/operator" && TMPDIR=$1/temporary "$VMREPLAY" try --budget 10 --histories 0 --jobs 1 --report "html=$2" >"$1/tried.out" 2>&1) || [[ $? == 1 ]]

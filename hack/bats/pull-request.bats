@@ -70,6 +70,7 @@ pull_request() {
 
 @test "a read-only repository can be searched, and init says that it cannot write" {
   local as=()
+  shrink_operator .
   chmod -R a-w .
   if [[ $(id -u) == 0 ]]; then # root ignores permissions unless it drops this capability
     as=(setpriv --bounding-set=-dac_override --inh-caps=-dac_override)

@@ -82,6 +82,7 @@ setup() {
 @test "a scenario of init is a start, and its finding is kept as a test" {
   cp -r "$checkout/fixtures/operator" operator
   cd operator
+  shrink_operator .
   sed -i 's/-mistake=stale/-mistake=forgets/' config/manager/*.yaml
   vmreplay init --budget 1
   assert_exit 0

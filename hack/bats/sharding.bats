@@ -12,13 +12,14 @@ setup_file() {
   ln -s "$SHARED_BUILDS" "$XDG_CACHE_HOME/vmreplay/gate"
   cp -r "$checkout/fixtures/operator" widgets
   cd widgets
+  shrink_operator .
   echo .env >.gitignore
   echo TOKEN=private >.env
   git init --quiet
   git add .
   git commit --quiet --message first
   git tag v1.0.0
-  sed -i 's/key: text/key: name/' config/samples/widget.yaml
+  sed -i 's/size: 1/size: 1, color: red/' config/samples/widget.yaml
   git commit --quiet --all --message second
   RUNNER_TEMP=$BATS_FILE_TMPDIR
   mkdir "$RUNNER_TEMP/search"

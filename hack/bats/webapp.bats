@@ -82,6 +82,7 @@ setup() {
 @test "try reports a denied request and sees the fix, and explore finds a verb that only an error path needs" {
   cp -r "$checkout/fixtures/operator" "$BATS_TEST_TMPDIR/operator"
   cd "$BATS_TEST_TMPDIR/operator"
+  shrink_operator .
   local manager=config/manager/manager.yaml
   sed -i 's/^      volumes:/      serviceAccountName: manager\n&/; s/value: stale/value: ""/' $manager
   cat >>$manager <<'END'
@@ -103,7 +104,7 @@ rules:
   - {apiGroups: [operator.example], resources: [widgets, widgets/status], verbs: [list, watch, update]}
   - {apiGroups: [""], resources: [configmaps], verbs: [list, watch, create, update, delete]}
   - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, update]}
-  - {apiGroups: [""], resources: [namespaces, secrets], verbs: [get]}
+  - {apiGroups: [""], resources: [namespaces], verbs: [get]}
   - {apiGroups: [""], resources: [nodes], verbs: [patch]}
 END
   vmreplay init --budget 1

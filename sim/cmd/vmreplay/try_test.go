@@ -21,7 +21,7 @@ const duplicate = "1. Widget example gets one ConfigMap too many  "
 // An operator that trusts its stale cache is found without configuration, and reported once. The
 // saved finding fails while the bug is there, and passes once it is fixed.
 func TestTrySavesARegressionTest(t *testing.T) {
-	r := newRepository(t, "stale").withoutEdits().withoutReference()
+	r := newRepository(t, "stale").withoutEdits()
 	before := r.files()
 	kept, page := filepath.Join(t.TempDir(), "kept files"), filepath.Join(t.TempDir(), "found.html")
 	out := expect(t, []string{"try", r.dir, "--histories", "0", "--budget", "10", "--keep", kept, "--verbose", "--report", "html=" + page}, exitFailed, duplicate, "     also when ", "1 new finding, 0 known")
