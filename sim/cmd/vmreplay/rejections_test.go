@@ -104,7 +104,7 @@ func TestBadScenariosAreRejected(t *testing.T) {
 		{"a file of 10 MB", idleScenario + strings.Repeat("#", 10_000_000), "1:1", []string{"bytes"}},
 
 		{"an unknown field", idleScenario + "timelines: []\n", "13:1", []string{"timelines", `"timeline"`}},
-		{"an unknown field of a check", editedCheck("within", "withing"), "16:5", []string{"withing", `"within"`}},
+		{"an unknown field of a check", editedCheck("within", "withinn"), "16:5", []string{"withinn", `"within"`}},
 		{"an unknown kind of file", edited("kind: Scenario", "kind: Scenery"), "2:7", []string{"Scenery", "Scenario"}},
 		{"an unknown apiVersion", edited("v1alpha1", "v9"), "1:13", []string{"v9", "vmreplay/v1alpha1"}},
 		{"a name that differs from the file name", edited("name: idle", "name: idel"), "4:9", []string{"idle", "idel"}},
@@ -113,7 +113,7 @@ func TestBadScenariosAreRejected(t *testing.T) {
 		{"a variant missing from the verdicts", edited(", wake", ""), "12:3", []string{"wake"}},
 		{"an unknown process", idleScenario + "timeline:\n  - at: 1s\n    restart: kube-ovn-kontroller\n", "15:14", []string{"kube-ovn-kontroller", `"kube-ovn-controller"`}},
 		{"an unknown kind of object", idleScenario + "informerDelays:\n  - process: kube-ovn-controller\n    kind: Podd\n    lag: 1s\n", "15:11", []string{"Podd", `"Pod"`}},
-		{"an unknown check in the verdicts", editedCheck("  control: true\n", "", "green: [none, ", "red: {none: [impossibel]}\n  green: ["), "11:16", []string{"impossibel", `"impossible"`}},
+		{"an unknown check in the verdicts", editedCheck("  control: true\n", "", "green: [none, ", "red: {none: [impossiblle]}\n  green: ["), "11:16", []string{"impossiblle", `"impossible"`}},
 		{"an unknown event", idleScenario + "timeline:\n  - {name: boom, at: 1s, mark: true}\n  - {once: bom, restart: kube-ovn-controller}\n", "15:12", []string{"bom", `"boom"`}},
 
 		{"a negative duration", edited("10s", "-10s"), "10:8", []string{"-10s", "negative"}},
@@ -148,10 +148,10 @@ func TestAMachineMayOmitFieldsWithDefaults(t *testing.T) {
 func TestBadFixturesAreRejected(t *testing.T) {
 	const fixture = "apiVersion: vmreplay/v1alpha1\nkind: Fixture\n"
 	for name, words := range map[string][]string{
-		"ovn/lonly": {idleFile + ":14:14: ", "ovn/lonly", `"ovn/lonely"`},
-		"ovn/hen":   {"egg.yaml:3:11: ", "ovn/hen -> ovn/egg -> ovn/hen"},
-		"../secret": {idleFile + ":14:14: ", `\.\./secret`},
-		"ovn/link":  {idleFile + ":14:14: ", "ovn/link", "outside"},
+		"ovn/lonelyy": {idleFile + ":14:14: ", "ovn/lonelyy", `"ovn/lonely"`},
+		"ovn/hen":     {"egg.yaml:3:11: ", "ovn/hen -> ovn/egg -> ovn/hen"},
+		"../secret":   {idleFile + ":14:14: ", `\.\./secret`},
+		"ovn/link":    {idleFile + ":14:14: ", "ovn/link", "outside"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			enterIdleTree(t, idleScenario+"given:\n  fixtures: ["+name+"]\n")
