@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
@@ -19,11 +20,11 @@ type Options = world.Options
 
 // An Aftermath continues a run for the time Wait, after a Restart of the controllers if that is set, to
 // learn whether a failure heals.
-type Aftermath = world.Aftermath
+type Aftermath = simrun.Aftermath
 
 // A Runner executes one run in virtual time (a testing/synctest bubble), in this process or in
 // another. The default is lockstep.Run.
-type Runner = world.Runner
+type Runner = simrun.Runner
 
 // Run runs a scenario once with the given variant of its controllers. It uses t only to create the
 // synctest bubble, and reports failures in the result.

@@ -1,6 +1,9 @@
 package sim
 
-import "github.com/vmreplay/vmreplay/sim/internal/world"
+import (
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
+)
 
 // A Simulator loads scenarios for a cluster that has the kinds, fakes and controllers of its packs.
 // It is immutable, so concurrent runs may share it.
@@ -11,7 +14,7 @@ import "github.com/vmreplay/vmreplay/sim/internal/world"
 //     WithReal one in which a real program replaces a fake component.
 //   - Catalog, Resources, Subjects, Settings, CRDs and NamedCRDs describe what scenarios can refer
 //     to.
-type Simulator = world.Simulator
+type Simulator = simrun.Simulator
 
 // New returns a simulator for Kubernetes and the given packs. It fails if two packs define the same name,
 // or if a pack is incomplete.
@@ -20,7 +23,7 @@ func New(packs ...Pack) (*Simulator, error) { return world.New(packs...) }
 // A Story is a compiled scenario. It is immutable, so concurrent runs may share it. It embeds the parsed
 // *story.Scenario. Its Variants method lists the variants that it can run, Expected the checks that a
 // variant is expected to fail, and Simulator returns the simulator that compiled it.
-type Story = world.Story
+type Story = simrun.Story
 
 // A Pack is everything that one product adds to the simulation: Kinds, fakes (StandIns), external Systems,
 // Controllers, Bindings, a Library of scenarios, and admission hooks (Protects, Refuses).
@@ -32,13 +35,13 @@ type System = world.System
 
 // A Subject is a controller that scenarios can run. Type is its name in scenarios, Variants are its sets
 // of patches, and Run runs one process of it.
-type Subject = world.Subject
+type Subject = simrun.Subject
 
 // A Skeleton is the template from which `vmreplay new` writes a scenario for a Subject.
-type Skeleton = world.Skeleton
+type Skeleton = simrun.Skeleton
 
 // TypeTree is the type of a controller that package tree builds from its own source tree.
-const TypeTree = world.TypeTree
+const TypeTree = simrun.TypeTree
 
 // SeenFrom returns the path by which a scenario in dir refers to file: relative, with forward slashes.
-func SeenFrom(dir, file string) string { return world.SeenFrom(dir, file) }
+func SeenFrom(dir, file string) string { return simrun.SeenFrom(dir, file) }

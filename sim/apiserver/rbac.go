@@ -15,6 +15,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun/grant"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -31,15 +32,9 @@ type RBAC struct {
 	OwnerReferences bool
 }
 
-// A Grant is a permission that a role gives to a ServiceAccount.
-type Grant struct {
-	User       string
-	Role       string // "ClusterRole manager" or "Role system/leader-election"
-	Permission engine.Permission
-	// Used reports that the permission allowed a request, or that the user granted it to others by
-	// writing a role or binding.
-	Used bool
-}
+// A Grant is a Permission that a Role gives to a ServiceAccount, which is the User. Used reports that the permission
+// allowed a request, or that the user granted it to others by writing a role or binding.
+type Grant = grant.Grant
 
 // An enforcer holds the authorization state of a server.
 type enforcer struct {
@@ -161,7 +156,7 @@ func (s *Server) Grants() (all []Grant) {
 			}
 		}
 		for _, g := range s.currentRoles().Grants(namespace, name, requests) {
-			all = append(all, Grant{user, g.Role, permissionOf(g.Request), g.Used})
+			all = append(all, Grant{User: user, Role: g.Role, Permission: permissionOf(g.Request), Used: g.Used})
 		}
 	}
 	return all

@@ -28,7 +28,10 @@ var layers = []struct {
 	components []string
 }{
 	{"scheduling", []string{"lockstep", "election", "engine"}},
-	{"simulation", []string{".", "apiserver", "cluster", "story", "internal/state", "internal/oracle", "internal/world"}},
+	{"simulation", []string{
+		".", "apiserver", "cluster", "story", "internal/state", "internal/simrun", "internal/history", "internal/history/delta",
+		"internal/oracle", "internal/world",
+	}},
 	{"analysis", []string{
 		"project", "report", "search", "tree", "internal/bugreport", "internal/finding", "internal/workload",
 		"internal/operator/coverage", "internal/operator/diagnose", "internal/operator/discover", "internal/operator/logmatch", "internal/operator/replies",
@@ -196,4 +199,54 @@ func TestRestrictedImports(t *testing.T) {
 			}
 		}
 	}
+}
+
+// lightPackages lists the directories of sim that plan or judge runs without making any. They depend on none of
+// heavyModules, so a test binary that needs only these packages links several times faster.
+var lightPackages = []string{
+	"internal/util/jsonobj", "internal/simrun", "internal/simrun/grant", "internal/simrun/setting",
+	"internal/history", "internal/history/delta", "internal/oracle", "internal/world/stop", "internal/operator/source",
+	"internal/finding", "internal/finding/consequence", "internal/finding/healing", "internal/finding/narrate",
+	"internal/finding/notice", "internal/finding/rootcause",
+	"internal/workload/behaviour", "internal/workload/histories", "internal/workload/upgrade",
+}
+
+// heavyModules are the beginnings of the import paths that take longest to compile and link.
+var heavyModules = []string{"k8s.io/kubernetes/", "helm.sh/", "sigs.k8s.io/kustomize/"}
+
+func TestLightPackagesStayLight(t *testing.T) {
+	out, err := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Deps " "}}`, "../...").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	heavy := map[string]string{} // the first heavy dependency of each directory, or ""
+	for line := range strings.Lines(string(out)) {
+		fields := strings.Fields(line)
+		dir, _ := dirOf(fields[0])
+		heavy[dir] = firstHeavy(fields[1:])
+	}
+	if heavy["apiserver"] == "" {
+		t.Fatalf("want apiserver to depend on one of %v: have the module paths changed?", heavyModules)
+	}
+	for _, dir := range lightPackages {
+		if found, exists := heavy[dir]; !exists {
+			t.Errorf("sim/%s is no package: correct lightPackages", dir)
+		} else if found != "" {
+			through := slices.DeleteFunc(listImports(t)[dir], func(imported string) bool {
+				to, inSim := dirOf(imported)
+				return inSim && heavy[to] == "" || !inSim && firstHeavy([]string{imported}) == ""
+			})
+			t.Errorf("sim/%s depends on %s through %v: use the types of simrun and history, or pass the value in", dir, found, through)
+		}
+	}
+}
+
+// firstHeavy returns the first of the import paths that is in heavyModules, or "".
+func firstHeavy(paths []string) string {
+	for _, imported := range paths {
+		if slices.ContainsFunc(heavyModules, func(module string) bool { return strings.HasPrefix(imported, module) }) {
+			return imported
+		}
+	}
+	return ""
 }

@@ -12,7 +12,7 @@ import (
 
 // folders lists the folders of sim/internal from the bottom up. docs/contributing/architecture.md says what each holds.
 var folders = []string{
-	"util", "store", "state", "oracle", "world", "bugreport", "operator", "finding", "workload",
+	"util", "store", "state", "simrun", "history", "oracle", "world", "bugreport", "operator", "finding", "workload",
 	"explore", "subject", "triage", "campaign", "command",
 }
 

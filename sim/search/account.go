@@ -4,6 +4,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -12,7 +13,7 @@ import (
 type Account = finding.Account
 
 // account describes a failing run, which it compares with the player's reference run.
-func (p *Player) account(failing *sim.Result, schedule fault.Schedule, mark Mark) Account {
+func (p *Player) account(failing *simrun.Result, schedule fault.Schedule, mark Mark) Account {
 	failure := narrate.Failure{Run: failing, Check: p.analyzer.FirstFailed(failing), Faults: schedule, Cause: p.analyzer.Cause(failing), Mark: mark}
 	failure.Write, failure.Omitted = p.analyzer.DifferingWrite(failing)
 	return failure.Account()

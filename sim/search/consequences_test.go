@@ -17,6 +17,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -27,8 +28,8 @@ const ticketsScenario = "testdata/tickets.yaml"
 type script func(ctx context.Context, maps corev1client.ConfigMapInterface, variant string)
 
 // subject returns a controller that runs the script whenever it starts.
-func (s script) subject() sim.Subject {
-	return sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
+func (s script) subject() simrun.Subject {
+	return simrun.Subject{Type: simrun.TypeTree, Variants: []string{"none", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
 		client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 		if err == nil {
 			s(ctx, client.CoreV1().ConfigMaps("default"), variant)
@@ -39,10 +40,10 @@ func (s script) subject() sim.Subject {
 }
 
 // replayed runs a schedule twice, and requires that its faults apply and that both runs are equal.
-func replayed(t *testing.T, p *Player, s ...engine.Fault) *sim.Result {
+func replayed(t *testing.T, p *Player, s ...engine.Fault) *simrun.Result {
 	t.Helper()
 	first, second := p.run(s), p.run(s)
-	if first.Status != sim.Judged || first.Trace.Hash != second.Trace.Hash || len(first.Unapplied) > 0 {
+	if first.Status != simrun.Judged || first.Trace.Hash != second.Trace.Hash || len(first.Unapplied) > 0 {
 		t.Fatalf("status %q, hashes %x and %x, unapplied %q", first.Status, first.Trace.Hash, second.Trace.Hash, first.Unapplied)
 	}
 	return first

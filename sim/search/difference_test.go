@@ -12,8 +12,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -73,7 +73,7 @@ func TestOneRaceFourChecks(t *testing.T) {
 	}
 	for _, c := range []struct {
 		path, variant, late string
-		subject             sim.Subject
+		subject             simrun.Subject
 		checks              []string
 	}{
 		{"testdata/children.yaml", "none", "set-controller: deliver Pod default/a-47gv8 ADDED #1", children, twins},

@@ -14,8 +14,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -121,7 +121,7 @@ func (s *Search) setFilePaths(root *yaml.Node, dir string) {
 
 func seenFrom(dir string, paths []string) (seen []string) {
 	for _, path := range paths {
-		seen = append(seen, sim.SeenFrom(dir, path))
+		seen = append(seen, simrun.SeenFrom(dir, path))
 	}
 	return seen
 }
@@ -187,7 +187,7 @@ func (s *Search) verdicts(f *Finding) (*savedVerdicts, error) {
 		})
 		failed := slices.DeleteFunc(r.Failed(), rootcause.IsAboutScenario)
 		switch {
-		case r.Status != sim.Judged:
+		case r.Status != simrun.Judged:
 			return nil, fmt.Errorf("with variant %s the run is %s: %s", variant, r.Status, r.Detail)
 		case len(failed) > 0:
 			v.Red[variant] = failed
@@ -255,7 +255,7 @@ func (s *Search) Verify(f *Finding) error {
 		return fmt.Errorf("the saved scenario does not load: %w", err)
 	}
 	r := sim.Run(s.player.t, written[0], s.report.Variant, sim.Options{Subjects: s.player.Subjects, Runner: s.player.runner})
-	if r.Status == world.Aborted { // the file is saved, and the user is waiting
+	if r.Status == simrun.Aborted { // the file is saved, and the user is waiting
 		return nil
 	}
 	surprise := r.Surprise()
@@ -265,7 +265,7 @@ func (s *Search) Verify(f *Finding) error {
 			surprise = "every check passes"
 		}
 	}
-	if r.Status != sim.Judged || r.Trace.Hash != f.hash || surprise != "" {
+	if r.Status != simrun.Judged || r.Trace.Hash != f.hash || surprise != "" {
 		return fmt.Errorf("%s: the saved scenario does not reproduce the failure: hash %016x, expected %016x; %s",
 			f.File, r.Trace.Hash, f.hash, surprise)
 	}

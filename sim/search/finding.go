@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -63,7 +64,7 @@ func (s *Search) addFinding(f *failure) {
 	if s.abandon(c) {
 		return
 	}
-	if failed.Status != sim.Judged || failed.Trace.Hash != f.hash {
+	if failed.Status != simrun.Judged || failed.Trace.Hash != f.hash {
 		s.report.NoVerdict = append(s.report.NoVerdict, s.unconfirmed(f, failed))
 		return
 	}
@@ -139,11 +140,11 @@ func (s *Search) abandon(c Cause) bool {
 }
 
 // diagnose repeats the failing run of a finding with call stacks, and fills in what they show.
-func (p *Player) diagnose(f *Finding, failing *sim.Result) {
+func (p *Player) diagnose(f *Finding, failing *simrun.Result) {
 	detailed := p.replay(f.Schedule, true)
 	f.Code = p.analyzer.Locate(failing, detailed.Trace, func() *engine.Trace { return p.detailedReference().Trace }, f.Schedule, f.Cause)
 	failure := rootcause.Failure{Run: detailed, Check: p.analyzer.FirstFailed(detailed), Faults: f.Schedule, Source: rootcause.SourceIn(p.module())}
-	if detailed.Status != sim.Judged || failure.Check == nil {
+	if detailed.Status != simrun.Judged || failure.Check == nil {
 		return
 	}
 	if len(f.Schedule) > 0 && !p.analyzer.FailsAnyway(failure.Check.Name) && p.detailedReference().Trace.Hash == p.reference.outcome.Hash {
@@ -164,15 +165,18 @@ func (p *Player) healing(s fault.Schedule, name string) healing.Healing {
 	if !healing.Applies(p.Story, name) {
 		return healing.Healing{}
 	}
-	run := func(o sim.Options) *sim.Result { return sim.Run(p.t, p.Story, p.Variant, o) }
-	return healing.Of(run, sim.Options{Seed: p.Seed, Schedule: s, Bound: p.Bound, Subjects: p.Subjects, Runner: p.runner}, name)
+	o := sim.Options{Seed: p.Seed, Schedule: s, Bound: p.Bound, Subjects: p.Subjects, Runner: p.runner}
+	return healing.Of(func(a simrun.Aftermath) *simrun.Result {
+		o.Aftermath = a
+		return sim.Run(p.t, p.Story, p.Variant, o)
+	}, name)
 }
 
 // unconfirmed describes a failing schedule whose second run differs from the first.
-func (s *Search) unconfirmed(f *failure, again *sim.Result) NoVerdict {
-	r := sim.Confirm(again, s.player.run(f.schedule))
-	if r.Status == sim.Judged {
-		r.Status, r.Detail = sim.Nondeterministic, "the same schedule gives a different run hash in another process"
+func (s *Search) unconfirmed(f *failure, again *simrun.Result) NoVerdict {
+	r := simrun.Confirm(again, s.player.run(f.schedule))
+	if r.Status == simrun.Judged {
+		r.Status, r.Detail = simrun.Nondeterministic, "the same schedule gives a different run hash in another process"
 	}
 	return NoVerdict{Number: f.first, Status: string(r.Status), Detail: r.Detail, Schedule: f.schedule}
 }

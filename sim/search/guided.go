@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -19,7 +20,7 @@ type Guided struct {
 // test fails a check.
 func (p *Player) Probe(s fault.Schedule, detailed bool) (r *sim.Result, cause string) {
 	r = p.replay(s, detailed)
-	if r.Status != sim.Judged || len(p.analyzer.Violations(r)) == 0 {
+	if r.Status != simrun.Judged || len(p.analyzer.Violations(r)) == 0 {
 		return r, ""
 	}
 	return r, p.analyzer.Cause(r).ID()

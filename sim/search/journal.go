@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"sync"
 
-	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -113,7 +113,7 @@ func (j *Journal) Runner(r Runner) Runner {
 				return o, nil
 			}
 			o, err := play(s)
-			if err == nil && o.Status != string(world.Aborted) {
+			if err == nil && o.Status != string(simrun.Aborted) {
 				j.mutex.Lock()
 				defer j.mutex.Unlock()
 				j.add(entry{id, o})

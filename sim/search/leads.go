@@ -4,8 +4,8 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -26,7 +26,7 @@ type Ground struct {
 }
 
 // ground yields each unit of coverage of a run, paired with the next step of the code under test.
-func (p *Player) ground(r *sim.Result) iter.Seq2[Ground, *engine.Step] {
+func (p *Player) ground(r *simrun.Result) iter.Seq2[Ground, *engine.Step] {
 	return func(yield func(Ground, *engine.Step) bool) {
 		var reached []Ground
 		branches := r.Branches
@@ -57,7 +57,7 @@ func (p *Player) ground(r *sim.Result) iter.Seq2[Ground, *engine.Step] {
 // runWarm runs a schedule, and repeats it if the code took a branch that it may take only once per
 // process, for example to fill a cache. A run's coverage must not depend on which runs this process
 // executed before.
-func (p *Player) runWarm(s fault.Schedule) *sim.Result {
+func (p *Player) runWarm(s fault.Schedule) *simrun.Result {
 	r := p.run(s)
 	if !r.Shared || len(s) > 0 && r.Red() || !slices.ContainsFunc(r.Branches, func(b lockstep.Branch) bool { return !p.recurring[b.Number] }) {
 		return r
@@ -78,7 +78,7 @@ func (p *Player) isControllerWork(s *engine.Step) bool {
 
 // leads returns the coverage of a run that the run without faults lacks, grouped by the decision
 // point at which a second fault could test it.
-func (p *Player) leads(r *sim.Result) (all []Lead) {
+func (p *Player) leads(r *simrun.Result) (all []Lead) {
 	met := map[Ground]bool{}
 	var last *engine.Step
 	for g, s := range p.ground(r) {

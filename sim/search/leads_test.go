@@ -16,12 +16,13 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // rollback creates a Secret and then a ConfigMap. If the second create fails, it deletes the Secret
 // and ignores any error that the API server returns.
-var rollback = sim.Subject{Type: sim.TypeTree, Variants: []string{"none", "all"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+var rollback = simrun.Subject{Type: simrun.TypeTree, Variants: []string{"none", "all"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 	client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 	if err != nil {
 		return err

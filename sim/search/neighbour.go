@@ -3,8 +3,8 @@ package search
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -15,7 +15,7 @@ import (
 //
 // Only the explanation of a finding uses this similar run. Causes are always identified against the
 // run without faults, because one race has many similar passing runs and needs a single ID.
-func (p *Player) neighbour(failing *sim.Result, schedule fault.Schedule) *Player {
+func (p *Player) neighbour(failing *simrun.Result, schedule fault.Schedule) *Player {
 	if len(schedule) < 2 {
 		return p
 	}
@@ -23,7 +23,7 @@ func (p *Player) neighbour(failing *sim.Result, schedule fault.Schedule) *Player
 	for i := range schedule {
 		less := slices.Concat(schedule[:i], schedule[i+1:])
 		r := p.run(less)
-		if r.Status != sim.Judged || r.Red() {
+		if r.Status != simrun.Judged || r.Red() {
 			continue
 		}
 		other := *p

@@ -6,15 +6,15 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // Trying faults in priority order finds a duplicate Pod and a missed reconcile either immediately,
 // or in at most half of the schedules that chronological order needs.
 func TestPriorityOrderFindsBugsSooner(t *testing.T) {
-	for path, subject := range map[string]sim.Subject{"testdata/children.yaml": children, webScenario: web} {
+	for path, subject := range map[string]simrun.Subject{"testdata/children.yaml": children, webScenario: web} {
 		p := playerFor(t, path, "none", subject)
 		ours := p.singleFaults(nil)
 		plain := slices.Clone(ours)

@@ -3,9 +3,9 @@ package search
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -59,7 +59,7 @@ func (o *Outcome) shows(c Cause) bool {
 
 // reach returns the coverage of a run that no earlier run of this player had. The union over all
 // runs does not depend on which player ran which.
-func (p *Player) reach(r *sim.Result) Reach {
+func (p *Player) reach(r *simrun.Result) Reach {
 	var reach Reach
 	fresh := func(list *[]string, sort, text string) {
 		if id := sort + text; !p.seen[id] {

@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -33,7 +33,7 @@ type Setting struct {
 	// Tree is set if the controllers are built from a source tree.
 	Tree *Tree
 
-	keeps func(*sim.Result) bool // see Guided
+	keeps func(*simrun.Result) bool // see Guided
 }
 
 // A Tree describes controllers that are built from a source tree. Their variants are patch sets.
@@ -58,7 +58,7 @@ type Tree struct {
 type Player struct {
 	t *testing.T
 	Setting
-	runner    sim.Runner      // runs the controllers in child processes; nil if they run in this process
+	runner    simrun.Runner   // runs the controllers in child processes; nil if they run in this process
 	underTest map[string]bool // the processes under test
 	elects    map[string]bool // the processes that use leader election
 	reference referenceRun
@@ -82,7 +82,7 @@ type referenceRun struct {
 	index    map[string]int // the index of the step at each decision point
 	ground   map[Ground]bool
 	lastUser time.Duration   // the time of the last timeline event
-	detailed *sim.Result     // the same run with call stacks, recorded on demand
+	detailed *simrun.Result  // the same run with call stacks, recorded on demand
 	cached   map[string]bool // see cachedKinds; computed on demand
 }
 
@@ -103,7 +103,7 @@ func newPlayer(t *testing.T, s Setting, lost *NoVerdict) (*Player, error) {
 		return nil, err
 	}
 	r := p.runWarm(nil)
-	if r.Status != sim.Judged {
+	if r.Status != simrun.Judged {
 		return nil, fmt.Errorf("%s, variant %s: the baseline run is %s: %s", s.Story.Metadata.Name, s.Variant, r.Status, r.Detail)
 	}
 	p.setReference(r, nil)
@@ -111,7 +111,7 @@ func newPlayer(t *testing.T, s Setting, lost *NoVerdict) (*Player, error) {
 }
 
 // setReference makes r, which ran with the given faults, the reference run.
-func (p *Player) setReference(r *sim.Result, faults fault.Schedule) {
+func (p *Player) setReference(r *simrun.Result, faults fault.Schedule) {
 	w := referenceRun{faults: faults, steps: r.Trace.Steps, notes: r.Trace.Notes, index: map[string]int{}, ground: map[Ground]bool{}}
 	for i := range w.steps {
 		st := &w.steps[i]
@@ -132,34 +132,34 @@ func (p *Player) setReference(r *sim.Result, faults fault.Schedule) {
 func (p *Player) PlayOne(s fault.Schedule) *Outcome {
 	r := p.runWarm(s)
 	o := p.outcome(r)
-	if len(s) == 1 && r.Status == sim.Judged && !o.Red { // only single faults that pass are later combined into pairs
+	if len(s) == 1 && r.Status == simrun.Judged && !o.Red { // only single faults that pass are later combined into pairs
 		o.Lacks = p.missingSteps(r.Trace)
 	}
 	return o
 }
 
-func (p *Player) run(s fault.Schedule) *sim.Result { return p.replay(s, false) }
+func (p *Player) run(s fault.Schedule) *simrun.Result { return p.replay(s, false) }
 
-func (p *Player) replay(s fault.Schedule, exchanges bool) *sim.Result {
+func (p *Player) replay(s fault.Schedule, exchanges bool) *simrun.Result {
 	r := p.ahead.take(s, exchanges)
 	if r == nil {
 		r = p.execute(s, exchanges)
 	}
-	if r.Status != sim.Judged && r.Status != world.Aborted {
+	if r.Status != simrun.Judged && r.Status != simrun.Aborted {
 		*p.lost = NoVerdict{Status: string(r.Status), Detail: r.Detail, Schedule: s}
 	}
 	return r
 }
 
 // execute makes a run. It may be called concurrently.
-func (p *Player) execute(s fault.Schedule, exchanges bool) *sim.Result {
+func (p *Player) execute(s fault.Schedule, exchanges bool) *simrun.Result {
 	return sim.Run(p.t, p.Story, p.Variant, sim.Options{
 		Seed: p.Seed, Schedule: s, Bound: p.Bound, Subjects: p.Subjects, Runner: p.runner, Exchanges: exchanges,
 	})
 }
 
 // detailedReference returns the reference run with its requests and call stacks.
-func (p *Player) detailedReference() *sim.Result {
+func (p *Player) detailedReference() *simrun.Result {
 	if p.reference.detailed == nil {
 		p.reference.detailed = p.replay(p.reference.faults, true)
 	}
@@ -167,7 +167,7 @@ func (p *Player) detailedReference() *sim.Result {
 }
 
 // runnerOf returns the runner for a variant, or nil if its controllers run in this process.
-func (s *Setting) runnerOf(variant string) (sim.Runner, error) {
+func (s *Setting) runnerOf(variant string) (simrun.Runner, error) {
 	if s.Tree == nil {
 		return nil, nil
 	}
@@ -199,9 +199,9 @@ func (s *Setting) test(path string) string {
 }
 
 // outcome extracts what a search needs from the result of a run.
-func (p *Player) outcome(r *sim.Result) *Outcome {
+func (p *Player) outcome(r *simrun.Result) *Outcome {
 	o := &Outcome{Status: string(r.Status), Detail: r.Detail, Hash: r.Trace.Hash}
-	if r.Status != sim.Judged {
+	if r.Status != simrun.Judged {
 		return o
 	}
 	var m []uint64

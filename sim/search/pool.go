@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -132,7 +133,7 @@ func (p *Pool) Finish() error {
 // that run's goroutines.
 func (p *Pool) play(i int, s fault.Schedule) (*Outcome, error) {
 	o, err := p.workers[i].play(s)
-	if err != nil || o.Status != string(sim.Hung) {
+	if err != nil || o.Status != string(simrun.Hung) {
 		return o, err
 	}
 	p.workers[i].end()

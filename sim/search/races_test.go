@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 var searches = flag.Uint64("searches", 1, "with how many seeds the causes of races are counted")
@@ -46,7 +46,7 @@ func countCausesWith(t *testing.T, seed uint64, path string, want ...string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := NewPlayer(t, Setting{Story: story, Variant: "none", Seed: seed, Subjects: []sim.Subject{host}})
+	p, err := NewPlayer(t, Setting{Story: story, Variant: "none", Seed: seed, Subjects: []simrun.Subject{host}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,21 +6,21 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // A reduction is a scenario without the parts that a finding does not need.
 type reduction struct {
-	story   *sim.Story
+	story   *simrun.Story
 	player  *Player
-	failing *sim.Result // the run of the finding's schedule
-	events  []int       // the indexes of the removed timeline events
-	clocks  []int       // the indexes of the removed informer delays
-	checks  []int       // the indexes of the removed checks
-	dropped []string    // the names of the removed events
+	failing *simrun.Result // the run of the finding's schedule
+	events  []int          // the indexes of the removed timeline events
+	clocks  []int          // the indexes of the removed informer delays
+	checks  []int          // the indexes of the removed checks
+	dropped []string       // the names of the removed events
 }
 
 // reduce removes timeline events, last first, as long as the schedule still fails for the same

@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -66,7 +66,7 @@ func (b *sketch) queue(ms int, op string) {
 // reasons ranks faults, and returns the redundancy of each in the given order.
 func (b *sketch) reasons(faults fault.Schedule, shared time.Duration) (all []redundancy) {
 	p := &Player{
-		Setting: Setting{Story: &sim.Story{Scenario: &story.Scenario{Until: 5 * time.Minute}}}, underTest: map[string]bool{"ctl": true},
+		Setting: Setting{Story: &simrun.Story{Scenario: &story.Scenario{Until: 5 * time.Minute}}}, underTest: map[string]bool{"ctl": true},
 		reference: referenceRun{steps: b.steps, notes: b.notes, index: map[string]int{}},
 	}
 	for i := range b.steps {

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -36,7 +36,7 @@ type Played struct {
 
 // abandoned reports whether the run was aborted, or its worker killed, because ctx has ended.
 func (p *Played) abandoned(ctx context.Context) bool {
-	return ctx.Err() != nil && (p.Err != nil || p.Outcome.Status == string(world.Aborted))
+	return ctx.Err() != nil && (p.Err != nil || p.Outcome.Status == string(simrun.Aborted))
 }
 
 // runAhead is how many outcomes each worker may produce before the caller has consumed them.

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -362,7 +362,7 @@ func (s *Search) recordSingle(i int, o *Outcome) {
 // record adds the outcome of one of this shard's schedules to the report.
 func (s *Search) record(number int, schedule fault.Schedule, o *Outcome) {
 	r := s.report
-	if o.Status != string(sim.Judged) {
+	if o.Status != string(simrun.Judged) {
 		r.NoVerdict = append(r.NoVerdict, NoVerdict{Number: number, Status: o.Status, Detail: o.Detail, Schedule: schedule})
 		return
 	}

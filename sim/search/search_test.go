@@ -17,6 +17,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -117,7 +118,7 @@ func TestWrittenScenario(t *testing.T) {
 	}
 	source.FS = fstest.MapFS{source.Name: {Data: text}}
 	t.Chdir(t.TempDir())
-	p, err := NewPlayer(t, Setting{Story: s, Variant: "none", Seed: 1, Subjects: []sim.Subject{web}})
+	p, err := NewPlayer(t, Setting{Story: s, Variant: "none", Seed: 1, Subjects: []simrun.Subject{web}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -151,7 +152,7 @@ func TestWrittenScenario(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i := range 100 {
-		if o := sim.Run(t, replayed, "none", sim.Options{Seed: uint64(i), Subjects: []sim.Subject{web}}); o.Trace.Hash != f.hash || o.Surprise() != "" {
+		if o := sim.Run(t, replayed, "none", sim.Options{Seed: uint64(i), Subjects: []simrun.Subject{web}}); o.Trace.Hash != f.hash || o.Surprise() != "" {
 			t.Fatalf("replay %d: hash %016x, want %016x; %s", i, o.Trace.Hash, f.hash, o.Surprise())
 		}
 	}

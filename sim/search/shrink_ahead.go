@@ -1,7 +1,7 @@
 package search
 
 import (
-	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/ahead"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -15,11 +15,11 @@ type earlyRuns map[string]*earlyRun
 
 type earlyRun struct {
 	*ahead.Job
-	result *sim.Result
+	result *simrun.Result
 }
 
 // take returns the result of a schedule, or nil if its run was not planned.
-func (e earlyRuns) take(s fault.Schedule, exchanges bool) *sim.Result {
+func (e earlyRuns) take(s fault.Schedule, exchanges bool) *simrun.Result {
 	if len(e) == 0 || exchanges {
 		return nil
 	}

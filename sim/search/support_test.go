@@ -8,13 +8,14 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 const webScenario = "testdata/web.yaml"
 
 // open loads the scenario that these tests search.
-func open(t *testing.T) (*sim.Story, story.Source) {
+func open(t *testing.T) (*simrun.Story, story.Source) {
 	t.Helper()
 	s, source, err := read(webScenario)
 	if err != nil {
@@ -23,7 +24,7 @@ func open(t *testing.T) (*sim.Story, story.Source) {
 	return s, source
 }
 
-func read(path string) (*sim.Story, story.Source, error) {
+func read(path string) (*simrun.Story, story.Source, error) {
 	simulator, err := sim.New()
 	if err != nil {
 		return nil, story.Source{}, err
@@ -41,13 +42,13 @@ func read(path string) (*sim.Story, story.Source, error) {
 
 func player(t *testing.T, variant string) *Player { return playerFor(t, webScenario, variant, web) }
 
-func playerFor(t *testing.T, path, variant string, subject sim.Subject) *Player {
+func playerFor(t *testing.T, path, variant string, subject simrun.Subject) *Player {
 	t.Helper()
 	s, _, err := read(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := NewPlayer(t, Setting{Story: s, Variant: variant, Seed: 1, Subjects: []sim.Subject{subject}})
+	p, err := NewPlayer(t, Setting{Story: s, Variant: variant, Seed: 1, Subjects: []simrun.Subject{subject}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,7 +84,7 @@ func TestServe(t *testing.T) {
 	if os.Getenv(workerVariable) == "" {
 		return
 	}
-	err := Serve(t, os.Stdin, os.Stdout, func(task *Task) (*sim.Story, *Tree, error) {
+	err := Serve(t, os.Stdin, os.Stdout, func(task *Task) (*simrun.Story, *Tree, error) {
 		s, _, err := read(task.Path)
 		if os.Getenv(childVariable) != "" {
 			return s, childTree(t), err

@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -34,7 +34,7 @@ func TestServeController(t *testing.T) {
 func childTree(t *testing.T) *Tree {
 	t.Helper()
 	remotes := map[string]*lockstep.Remote{}
-	return &Tree{Flags: " --tree here", Runner: func(set string) (sim.Runner, error) {
+	return &Tree{Flags: " --tree here", Runner: func(set string) (simrun.Runner, error) {
 		if set == "broken" {
 			return nil, fmt.Errorf("patch set %s does not compile", set)
 		}

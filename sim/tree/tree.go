@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/store/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/util/links"
 )
@@ -77,7 +77,7 @@ func (t *Tree) packageDir() string { return filepath.Join(t.Dir, t.Package) }
 
 // moduleDir returns the directory of the package's module, or the package's own if it has no
 // module.
-func (t *Tree) moduleDir() string { return cmp.Or(discover.ModuleOf(t.packageDir()), t.packageDir()) }
+func (t *Tree) moduleDir() string { return cmp.Or(source.ModuleOf(t.packageDir()), t.packageDir()) }
 
 // check checks that the tree and its package exist, makes the paths absolute and selects the
 // toolchain.

@@ -1,15 +1,14 @@
 package standin
 
-import "time"
+import (
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+)
 
 // Condition returns the entry of status.conditions with the given type, or nil.
 func Condition(content map[string]any, kind string) map[string]any {
-	for _, c := range Items(content, "status", "conditions") {
-		if String(c, "type") == kind {
-			return c
-		}
-	}
-	return nil
+	return jsonobj.Condition(content, kind)
 }
 
 // SetCondition sets a condition in an object copied with Edit, replacing any condition of the same

@@ -2,74 +2,38 @@ package standin
 
 import (
 	"maps"
-	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // The functions below read decoded JSON. A missing field, or one of another type, reads as the zero
 // value, since the API server has validated what it stores.
 
 // Field returns the value at a path, or nil.
-func Field(content map[string]any, path ...string) any {
-	var v any = content
-	for _, name := range path {
-		m, ok := v.(map[string]any)
-		if !ok {
-			return nil
-		}
-		v = m[name]
-	}
-	return v
-}
+func Field(content map[string]any, path ...string) any { return jsonobj.Field(content, path...) }
 
 // String returns the string at a path.
-func String(content map[string]any, path ...string) string {
-	s, _ := Field(content, path...).(string)
-	return s
-}
+func String(content map[string]any, path ...string) string { return jsonobj.String(content, path...) }
 
 // Bool returns the boolean at a path.
-func Bool(content map[string]any, path ...string) bool {
-	b, _ := Field(content, path...).(bool)
-	return b
-}
+func Bool(content map[string]any, path ...string) bool { return jsonobj.Bool(content, path...) }
 
 // Map returns the object at a path.
-func Map(content map[string]any, path ...string) map[string]any {
-	m, _ := Field(content, path...).(map[string]any)
-	return m
-}
+func Map(content map[string]any, path ...string) map[string]any { return jsonobj.Map(content, path...) }
 
 // Items returns the objects in the list at a path.
 func Items(content map[string]any, path ...string) []map[string]any {
-	list, _ := Field(content, path...).([]any)
-	items := make([]map[string]any, 0, len(list))
-	for _, v := range list {
-		if m, ok := v.(map[string]any); ok {
-			items = append(items, m)
-		}
-	}
-	return items
+	return jsonobj.Items(content, path...)
 }
 
 // Int returns the integer at a path, and whether there is one.
-func Int(content map[string]any, path ...string) (int64, bool) {
-	switch n := Field(content, path...).(type) {
-	case int64:
-		return n, true
-	case float64:
-		return int64(n), true
-	}
-	return 0, false
-}
+func Int(content map[string]any, path ...string) (int64, bool) { return jsonobj.Int(content, path...) }
 
 // Time returns the timestamp at a path, or the zero time.
-func Time(content map[string]any, path ...string) time.Time {
-	t, _ := time.Parse(time.RFC3339, String(content, path...))
-	return t
-}
+func Time(content map[string]any, path ...string) time.Time { return jsonobj.Time(content, path...) }
 
 // Timestamp formats a time as API objects do: in UTC, with whole seconds.
 func Timestamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
@@ -124,18 +88,4 @@ func copyChild(m map[string]any, name string) map[string]any {
 }
 
 // Equal compares decoded JSON.
-func Equal(a, b any) bool {
-	switch x := a.(type) {
-	case map[string]any:
-		y, ok := b.(map[string]any)
-		return ok && maps.EqualFunc(x, y, Equal)
-	case []any:
-		y, ok := b.([]any)
-		return ok && slices.EqualFunc(x, y, Equal)
-	}
-	switch b.(type) {
-	case map[string]any, []any:
-		return false
-	}
-	return a == b
-}
+func Equal(a, b any) bool { return jsonobj.Equal(a, b) }

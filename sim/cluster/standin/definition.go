@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"k8s.io/client-go/rest"
+
+	"github.com/vmreplay/vmreplay/sim/internal/simrun/setting"
 )
 
 // A Definition describes a fake (a simulated cluster component) that scenarios can name. Use Define
@@ -75,17 +77,9 @@ func Offered[T any](s *Site) T {
 	return none
 }
 
-// A Setting is a cluster parameter that a scenario can set.
-type Setting struct {
-	Key     string // "scheduler.latency"
-	Default string // in scenario syntax: "5ms"
-	About   string // one-line description for the scenario reference
-	// Pace is set if the setting is the fake's processing time per event. A real program that
-	// replaces the fake gets the same latency.
-	Pace bool
-	// Check returns an error if a value is invalid.
-	Check func(value string) error
-}
+// A Setting is a cluster parameter that a scenario can set. It has a Key, a Default, a line About it, and a function to
+// Check a value. Pace is set if the setting is the fake's processing time per event.
+type Setting = setting.Setting
 
 // Settings derives settings and their defaults from the tagged fields of a struct. The tag
 // "setting" holds the key, and "about" the description. A bool can name its false and true values,

@@ -3,79 +3,30 @@ package standin
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
-// Meta holds the metadata that fakes read from any object.
-type Meta struct {
-	Revision engine.Revision
-	Ref      engine.Ref
-	UID      string
-	// Deleting is true if deletionTimestamp is set.
-	Deleting bool
-	Created  time.Time
-}
+// Meta holds the metadata that fakes read from any object: its Revision, Ref and UID, whether it is Deleting, and
+// when it was Created. Its methods read the Content, the Key, a Label, an Annotation and the Finalizers.
+type Meta = jsonobj.Meta
 
 // MetaOf extracts the Meta of a revision. Fakes call it once per revision instead of decoding typed
 // objects, which would take most of a run's time.
-func MetaOf(r engine.Revision) Meta {
-	c := r.Content()
-	return Meta{
-		Revision: r,
-		Ref:      r.Ref(),
-		UID:      String(c, "metadata", "uid"),
-		Deleting: String(c, "metadata", "deletionTimestamp") != "",
-		Created:  Time(c, "metadata", "creationTimestamp"),
-	}
-}
-
-// Content returns the object as decoded JSON. It must not be modified.
-func (m *Meta) Content() map[string]any { return m.Revision.Content() }
-
-// Key returns "namespace/name" or "name".
-func (m *Meta) Key() string { return m.Ref.Key() }
-
-// Label returns the value of a label, or "".
-func (m *Meta) Label(name string) string {
-	return String(m.Content(), "metadata", "labels", name)
-}
+func MetaOf(r engine.Revision) Meta { return jsonobj.MetaOf(r) }
 
 // LabelsOf returns an object's labels for use with selectors.
-func LabelsOf(content map[string]any) labels.Set {
-	all := labels.Set{}
-	for name, value := range Map(content, "metadata", "labels") {
-		all[name], _ = value.(string)
-	}
-	return all
-}
+func LabelsOf(content map[string]any) labels.Set { return jsonobj.LabelsOf(content) }
 
-// Annotation returns the value of an annotation, or "".
-func (m *Meta) Annotation(name string) string {
-	return String(m.Content(), "metadata", "annotations", name)
-}
-
-// HasFinalizer reports whether the object has the finalizer.
-func (m *Meta) HasFinalizer(name string) bool {
-	return slices.Contains(m.Finalizers(), any(name))
-}
-
-// An Owner is an object's controlling owner. It is the zero value if there is none.
-type Owner struct{ Kind, Name, UID string }
+// An Owner is the Kind, Name and UID of an object's controlling owner. It is the zero value if there is none.
+type Owner = jsonobj.Owner
 
 // OwnerOf returns the controller among an object's ownerReferences.
-func OwnerOf(content map[string]any) Owner {
-	for _, o := range Items(content, "metadata", "ownerReferences") {
-		if Bool(o, "controller") {
-			return Owner{String(o, "kind"), String(o, "name"), String(o, "uid")}
-		}
-	}
-	return Owner{}
-}
+func OwnerOf(content map[string]any) Owner { return jsonobj.OwnerOf(content) }
 
 // ControllerRef returns an ownerReference that names owner as the controller.
 func ControllerRef(apiVersion string, owner *Meta) map[string]any {
@@ -85,31 +36,15 @@ func ControllerRef(apiVersion string, owner *Meta) map[string]any {
 	}
 }
 
-// Finalizers returns the object's finalizers as decoded JSON, or nil.
-func (m *Meta) Finalizers() []any {
-	list, _ := Field(m.Content(), "metadata", "finalizers").([]any)
-	return list
-}
-
-// WithoutFinalizer returns a copy of the finalizers without the named one.
-func (m *Meta) WithoutFinalizer(name string) []any {
-	return slices.DeleteFunc(slices.Clone(m.Finalizers()), func(f any) bool { return f == name })
-}
-
 // DropFinalizer removes a finalizer from an object copied with Edit.
 func DropFinalizer(content map[string]any, name string) {
 	list, _ := Field(content, "metadata", "finalizers").([]any)
 	SetList(content, slices.DeleteFunc(slices.Clone(list), func(f any) bool { return f == name }), "metadata", "finalizers")
 }
 
-// Sibling returns the key of another object in the same namespace.
-func (m *Meta) Sibling(name string) string {
-	return engine.Ref{Namespace: m.Ref.Namespace, Name: name}.Key()
-}
-
 // These are the kinds that nearly every fake watches.
 const (
-	KindPod  = "Pod"
+	KindPod  = jsonobj.KindPod
 	KindNode = "Node"
 )
 

@@ -7,9 +7,10 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/util/ahead"
@@ -25,11 +26,11 @@ const maxAhead = 16
 type historyRun struct {
 	*ahead.Job
 	of      *SampleHistories
-	history workload.History
+	history history.History
 	inputs  runInputs
 
 	// These are valid once the job is done.
-	result  *sim.Result
+	result  *simrun.Result
 	missing *prepare.MissingCRDs
 }
 
@@ -49,7 +50,7 @@ type aheadState struct {
 }
 
 // Expect implements histories.Forecaster.
-func (k *SampleHistories) Expect(upcoming iter.Seq[workload.History]) {
+func (k *SampleHistories) Expect(upcoming iter.Seq[history.History]) {
 	if k.all.Runner.Jobs < 2 {
 		return
 	}
@@ -73,7 +74,7 @@ func (k *SampleHistories) Expect(upcoming iter.Seq[workload.History]) {
 }
 
 // take removes and returns the run of a history that was announced, or nil.
-func (a *aheadState) take(k *SampleHistories, h workload.History) *historyRun {
+func (a *aheadState) take(k *SampleHistories, h history.History) *historyRun {
 	i := slices.IndexFunc(a.runs, func(r *historyRun) bool { return r.of == k && reflect.DeepEqual(r.history, h) })
 	if i < 0 {
 		return nil
@@ -84,7 +85,7 @@ func (a *aheadState) take(k *SampleHistories, h workload.History) *historyRun {
 }
 
 // historyScenario returns the scenario in which a history runs without faults.
-func (k *SampleHistories) historyScenario(h workload.History) *workload.Scenario {
+func (k *SampleHistories) historyScenario(h history.History) *workload.Scenario {
 	sc := k.creation.With(h)
 	sc.Name, sc.Checks.Oracles, sc.Checks.Only = sc.Prefix()+"-history", h.Interval == 0, h.Oracle
 	return sc

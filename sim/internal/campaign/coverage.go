@@ -3,10 +3,10 @@ package campaign
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
@@ -50,9 +50,9 @@ func (cv *Coverage) AddBlocks(blocks []uint64) {
 
 // addRun adds a run without faults to the coverage. Only the bare creation of a sample decides about its
 // readiness: an object that is scaled to zero or deleted is ready without any work.
-func (cv *Coverage) addRun(sc *workload.Scenario, r *sim.Result) {
+func (cv *Coverage) addRun(sc *workload.Scenario, r *simrun.Result) {
 	cv.AddBlocks(r.Blocks)
-	if r.Status != sim.Judged {
+	if r.Status != simrun.Judged {
 		return
 	}
 	k := cv.progressOf(sc.Sample.GetKind())

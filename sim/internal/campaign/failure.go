@@ -3,10 +3,11 @@ package campaign
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -16,9 +17,9 @@ import (
 // reportFailure handles a generated scenario that fails without any fault, in the run r of the case c. retry reports
 // that the failing checks were removed, so that the scenario can be searched with the others. It returns an
 // error if the operator does not even start.
-func (ff *FaultFree) reportFailure(sc *workload.Scenario, c Case, r *sim.Result) (retry bool, _ error) {
+func (ff *FaultFree) reportFailure(sc *workload.Scenario, c Case, r *simrun.Result) (retry bool, _ error) {
 	about := ff.Triage.NewReport(sc)
-	if r.Status != sim.Judged {
+	if r.Status != simrun.Judged {
 		ff.Triage.Inconclusive(about, r)
 		if sc.OnlyCreates() { // the sample's other scenarios would hang too
 			ff.Subject.Skipped[sc.Sample] = true
@@ -32,7 +33,7 @@ func (ff *FaultFree) reportFailure(sc *workload.Scenario, c Case, r *sim.Result)
 	if i := named(check.NoPanic, check.NoExit); i >= 0 && !diagnose.RequestsKind(sc.Sample, r.Trace) {
 		return false, ff.Stubs.StartError(failed[i].Message, r.Trace)
 	}
-	mayBeRejected := workload.EndsWith[workload.Edit](sc) || sc.SampleFirst || len(r.Failed()) == 1
+	mayBeRejected := workload.EndsWith[history.Edit](sc) || sc.SampleFirst || len(r.Failed()) == 1
 	if i := named(check.TimelineHappens); i >= 0 && mayBeRejected { // the server or a webhook rejects the user's change
 		ff.Subject.Skip(sc, failed[i].Message)
 		ff.inconclusive = append(ff.inconclusive, sc)

@@ -7,17 +7,16 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/util/ahead"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -50,7 +49,7 @@ type Series struct {
 	// Traces are the runs, one per seed. It is nil unless all passed.
 	Traces []*engine.Trace
 	// Last is the last run, or nil if the scenario could not run.
-	Last *sim.Result
+	Last *simrun.Result
 }
 
 // FaultFree runs scenarios without faults. It has the Repairer add what a run lacks, and passes the checks that
@@ -101,7 +100,7 @@ func (ff *FaultFree) runSeries(sc *workload.Scenario, with Conditions) (result S
 	}
 	defer l.Close()
 	var traces []*engine.Trace
-	cases, results := ff.casesOf(l, with), make([]*sim.Result, with.Seeds)
+	cases, results := ff.casesOf(l, with), make([]*simrun.Result, with.Seeds)
 	var jobs []*ahead.Job
 	for i, c := range cases {
 		jobs = append(jobs, ahead.NewJob(func() { results[i] = ff.Runner.Run(c) }))
@@ -112,7 +111,7 @@ func (ff *FaultFree) runSeries(sc *workload.Scenario, with Conditions) (result S
 		}
 		jobs[i].Finish()
 		r := results[i]
-		if r.Status == world.Aborted {
+		if r.Status == simrun.Aborted {
 			return Series{}, false, nil
 		}
 		if granted, err := ff.grantDenied(sc, c, r); granted || err != nil {
@@ -128,7 +127,7 @@ func (ff *FaultFree) runSeries(sc *workload.Scenario, with Conditions) (result S
 		if with.reported && i == 0 {
 			ff.assess(sc, c, r)
 		}
-		if r.Status == sim.Judged && !r.Red() {
+		if r.Status == simrun.Judged && !r.Red() {
 			ff.Subject.Started = true
 			traces = append(traces, r.Trace)
 			continue
@@ -157,14 +156,14 @@ func (ff *FaultFree) casesOf(l *Loaded, with Conditions) (all []Case) {
 
 // confirm repeats the failing run r of a case with call stacks, and reports the failure. retry reports that the
 // failing checks were removed from the scenario.
-func (ff *FaultFree) confirm(sc *workload.Scenario, c Case, r *sim.Result) (retry bool, _ error) {
+func (ff *FaultFree) confirm(sc *workload.Scenario, c Case, r *simrun.Result) (retry bool, _ error) {
 	c.Recall = false
 	if sc.Slow && ff.isOnlySlow(c, r) {
 		return sc.SkipChecks(r.Failed()), nil
 	}
 	c.Stacks = true
 	confirmed := ff.Runner.Run(c)
-	if confirmed.Status == world.Aborted {
+	if confirmed.Status == simrun.Aborted {
 		ff.Triage.Findings.LeaveUnfinished(sc.Name, cmp.Or(strings.Join(r.Failed(), ", "), string(r.Status)))
 		return false, nil
 	}
@@ -176,18 +175,18 @@ const slowStart = 10 * time.Minute
 
 // isOnlySlow reports whether the run r of a case fails only because the operator is still creating its children, and
 // passes when the operator gets more time.
-func (ff *FaultFree) isOnlySlow(c Case, r *sim.Result) bool {
-	if r.Status != sim.Judged || !slices.Equal(r.Failed(), []string{oracle.GrowthEnds}) {
+func (ff *FaultFree) isOnlySlow(c Case, r *simrun.Result) bool {
+	if r.Status != simrun.Judged || !slices.Equal(r.Failed(), []string{oracle.GrowthEnds}) {
 		return false
 	}
 	c.Extra, c.Confirm = slowStart, false
 	longer := ff.Runner.Run(c)
-	return longer.Status == sim.Judged && !longer.Red()
+	return longer.Status == simrun.Judged && !longer.Red()
 }
 
 // grantDenied reports the first permission that the run r of a case lacked. It grants the permission in all
 // later runs, so that the denial hides no other bug, and reports whether it did.
-func (ff *FaultFree) grantDenied(sc *workload.Scenario, c Case, r *sim.Result) (granted bool, _ error) {
+func (ff *FaultFree) grantDenied(sc *workload.Scenario, c Case, r *simrun.Result) (granted bool, _ error) {
 	if ff.Subject.Operator.RBAC == nil {
 		return false, nil
 	}

@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 // fieldIndex tells how the repository uses the fields of its kinds. Each part is computed on demand.
@@ -19,7 +19,7 @@ type fieldIndex struct {
 }
 
 // UseOf implements histories.SourceReader.
-func (k *SampleHistories) UseOf(path values.Path) coverage.FieldUse {
+func (k *SampleHistories) UseOf(path delta.Path) coverage.FieldUse {
 	hs := k.all
 	if hs.fields.program == nil {
 		hs.fields.program = coverage.IndexFields(hs.Subject.Code())

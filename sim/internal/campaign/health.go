@@ -3,9 +3,9 @@ package campaign
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/triage/doubt"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -39,11 +39,11 @@ func (h *Health) of(sample *discover.Sample) *SampleHealth {
 }
 
 // assess records the health of r, the first run of a scenario's series, which c describes.
-func (ff *FaultFree) assess(sc *workload.Scenario, c Case, r *sim.Result) {
+func (ff *FaultFree) assess(sc *workload.Scenario, c Case, r *simrun.Result) {
 	h := &ff.Health
 	known := h.of(sc.Sample)
 	switch {
-	case r.Status != sim.Judged || ff.Triage.Selector != nil:
+	case r.Status != simrun.Judged || ff.Triage.Selector != nil:
 	case sc.OnlyCreates() && sc.Election == nil && known == nil:
 		h.Samples = append(h.Samples, ff.assessCreation(sc, c, r))
 	case sc.OnlyCreates() && sc.Election == nil:
@@ -60,11 +60,11 @@ func (ff *FaultFree) assess(sc *workload.Scenario, c Case, r *sim.Result) {
 
 // assessCreation assesses the run r of a creation, and continues the run if that is needed to see a steady state. A
 // sample with a cron schedule has no such state, and a hot loop is a finding of its own.
-func (ff *FaultFree) assessCreation(sc *workload.Scenario, c Case, r *sim.Result) *SampleHealth {
+func (ff *FaultFree) assessCreation(sc *workload.Scenario, c Case, r *simrun.Result) *SampleHealth {
 	ref := doubt.Assess(doubt.Setting{Operator: ff.Subject.Operator, Sample: sc.Sample, Guesses: ff.Guesses}, r)
 	if sc.Period == 0 && !slices.Contains(r.Failed(), check.HotLoop) && ref.MayBeUnsteady(r) {
 		longer := ff.Runner.Run(Case{Scenario: c.Scenario, Seed: c.Seed, Extra: doubt.Observation, Limits: engine.Limits{Steps: maxObservedSteps}, Recall: true})
-		if longer.Status == sim.Judged {
+		if longer.Status == simrun.Judged {
 			ref.Observe(longer)
 		}
 	}

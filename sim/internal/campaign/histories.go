@@ -7,11 +7,12 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
@@ -57,7 +58,7 @@ type Histories struct {
 	Campaign histories.Campaign
 	Samples  []*SampleHistories
 	// Names holds the names that the scenarios of histories have been given.
-	Names workload.Names
+	Names history.Names
 	// Limit is the number of histories per kind in the current round.
 	Limit int
 
@@ -70,7 +71,7 @@ type Histories struct {
 
 // An Observer sees the run of each generated history. diff, for example, compares the run with that of its base.
 type Observer interface {
-	Observe(*workload.Scenario, *sim.Result)
+	Observe(*workload.Scenario, *simrun.Result)
 }
 
 // SampleHistories runs the histories of one sample. It implements histories.Host.
@@ -145,14 +146,14 @@ func (hs *Histories) Of(sc *workload.Scenario) *SampleHistories {
 }
 
 // scenario returns a scenario with a new name for a history.
-func (k *SampleHistories) scenario(h workload.History) *workload.Scenario {
+func (k *SampleHistories) scenario(h history.History) *workload.Scenario {
 	sc := k.creation.With(h)
 	sc.Name = k.all.Names.New(sc.Prefix(), sc.Script())
 	return sc
 }
 
 // Run implements histories.Host.
-func (k *SampleHistories) Run(h workload.History) (*sim.Result, error) {
+func (k *SampleHistories) Run(h history.History) (*simrun.Result, error) {
 	sc := k.historyScenario(h)
 	for range maxRepairs {
 		r, again, err := k.runOnce(sc)
@@ -167,14 +168,14 @@ func (k *SampleHistories) Run(h workload.History) (*sim.Result, error) {
 }
 
 // runOnce runs a history. again reports that it lacked a CRD or a permission, which later runs get.
-func (k *SampleHistories) runOnce(sc *workload.Scenario) (r *sim.Result, again bool, _ error) {
+func (k *SampleHistories) runOnce(sc *workload.Scenario) (r *simrun.Result, again bool, _ error) {
 	run, err := k.runHistory(sc)
 	if run == nil {
 		return nil, false, err
 	}
 	r = run.result
 	k.creationSteps = cmp.Or(k.creationSteps, len(r.Trace.Steps))
-	if r.Status != sim.Judged {
+	if r.Status != simrun.Judged {
 		k.all.Triage.Inconclusive(k.all.Triage.NewReport(k.scenario(sc.History)), r)
 		return r, false, nil
 	}
@@ -191,14 +192,14 @@ func (k *SampleHistories) runOnce(sc *workload.Scenario) (r *sim.Result, again b
 
 // expectedSteps returns a number of steps that a history exceeds only if something is wrong, or 0 for no limit. An
 // operator that recreates a child during a deletion, for example, shows that long before the engine's own limit.
-func (k *SampleHistories) expectedSteps(h *workload.History) int {
+func (k *SampleHistories) expectedSteps(h *history.History) int {
 	if h.Limits.Steps > 0 {
 		return h.Limits.Steps
 	}
-	if k.creationSteps == 0 || !slices.ContainsFunc(h.Steps, func(step workload.Step) bool { _, is := step.Action.(workload.Delete); return is }) {
+	if k.creationSteps == 0 || !slices.ContainsFunc(h.Steps, func(step history.Step) bool { _, is := step.Action.(history.Delete); return is }) {
 		return 0
 	}
-	if len(h.Steps) == 1 && h.Steps[0].Action == (workload.Delete{Propagation: metav1.DeletePropagationForeground}) { // most operators loop here
+	if len(h.Steps) == 1 && h.Steps[0].Action == (history.Delete{Propagation: metav1.DeletePropagationForeground}) { // most operators loop here
 		return 500 + 2*k.creationSteps
 	}
 	return 1000 + 5*k.creationSteps*(len(h.Steps)+1)

@@ -3,15 +3,14 @@ package campaign
 import (
 	"cmp"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
@@ -35,14 +34,14 @@ func (k *SampleHistories) Found(failure *histories.Failure) error {
 	c := hs.Runner.forFinding(l)
 	c.References = hs.references
 	r := hs.Runner.Run(c)
-	if r.Status == world.Aborted {
+	if r.Status == simrun.Aborted {
 		hs.Triage.Findings.LeaveUnfinished(sc.Name, name)
 		return nil
 	}
 	failed := histories.FailedCheck(r, name)
 	if failed == nil {
-		if r.Status == sim.Judged {
-			r.Status, r.Detail = sim.Nondeterministic, "the check "+name+" failed in one run, and passes in the next"
+		if r.Status == simrun.Judged {
+			r.Status, r.Detail = simrun.Nondeterministic, "the check "+name+" failed in one run, and passes in the next"
 		}
 		hs.Triage.Inconclusive(about, r)
 		return nil

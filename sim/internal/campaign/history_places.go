@@ -3,11 +3,11 @@ package campaign
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 )
 
@@ -15,7 +15,7 @@ import (
 const maxPlaces = 8
 
 // Locate implements histories.Locator.
-func (k *SampleHistories) Locate(h workload.History) map[histories.Wrong]string {
+func (k *SampleHistories) Locate(h history.History) map[histories.Wrong]string {
 	sc := k.scenario(h)
 	sc.Checks.Oracles = true
 	l, _, _ := k.all.Runner.Load(sc) // the history has run before, so only a signal keeps it from running
@@ -41,7 +41,7 @@ func (k *SampleHistories) Locate(h workload.History) map[histories.Wrong]string 
 }
 
 // putFirst moves a difference to the front of its violation, where the diagnosis and the title look for it.
-func putFirst(r *sim.Result, wrong histories.Wrong) {
+func putFirst(r *simrun.Result, wrong histories.Wrong) {
 	for _, v := range r.Violations {
 		if i := slices.IndexFunc(v.Differences, func(d oracle.Difference) bool { return histories.WrongOf(d) == wrong }); i > 0 {
 			v.Differences[0], v.Differences[i] = v.Differences[i], v.Differences[0]

@@ -3,7 +3,7 @@ package campaign
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/triage/doubt"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -17,7 +17,7 @@ func (rn *Runner) needsLag(c Case, failed string) bool {
 	latency := freshCache
 	latency.Request = c.Latency.Request
 	r := rn.Run(Case{Scenario: c.Scenario, Seed: c.Seed, Latency: latency, Extra: c.Extra, Limits: c.Limits})
-	return r.Status == sim.Judged && !slices.ContainsFunc(r.Failed(), func(name string) bool {
+	return r.Status == simrun.Judged && !slices.ContainsFunc(r.Failed(), func(name string) bool {
 		return doubt.IsUnrest(r.Story, name) || name == check.NoPanic || name == check.NoExit
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -52,7 +53,7 @@ func (m *Memory) outcome(key shard.Key, play func() (*search.Outcome, error)) (*
 	}
 	m.made.Add(1)
 	o, err := play()
-	if m.Recorder != nil && err == nil && o.Status == string(sim.Judged) { // a run may hang only because its machine is failing
+	if m.Recorder != nil && err == nil && o.Status == string(simrun.Judged) { // a run may hang only because its machine is failing
 		if data, err := json.Marshal(o); err == nil {
 			m.Recorder.Put(key, data)
 		}
@@ -64,13 +65,13 @@ func (m *Memory) outcome(key shard.Key, play func() (*search.Outcome, error)) (*
 func (m *Memory) Counts() (recalled, made int) { return int(m.recalled.Load()), int(m.made.Load()) }
 
 // recall returns the recorded result of a case. If there is none, it runs the case and records the result.
-func (rn *Runner) recall(c Case, o sim.Options) *sim.Result {
+func (rn *Runner) recall(c Case, o sim.Options) *simrun.Result {
 	m, temp := rn.Memory, filepath.Base(rn.Scratch.Dir)
 	key, ok := keyOfRun(*c.Scenario.key, c.Scenario.plan.Cases[0].Variant, o)
 	if !ok {
 		return rn.simulate(c, o)
 	}
-	r := &sim.Result{}
+	r := &simrun.Result{}
 	if data := m.Records.Get(key); data != nil && shard.Decode(data, r, temp) == nil {
 		m.recalled.Add(1)
 		r.Story = c.Scenario.Story
@@ -86,7 +87,7 @@ func (rn *Runner) recall(c Case, o sim.Options) *sim.Result {
 		}
 	}
 	r = rn.simulate(c, o)
-	if m.Recorder != nil && r.Status == sim.Judged && !lacksKind.Load() {
+	if m.Recorder != nil && r.Status == simrun.Judged && !lacksKind.Load() {
 		recorded := *r
 		recorded.Story = nil
 		if data, err := shard.Encode(&recorded, temp); err == nil { // otherwise the merge makes the run

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
@@ -73,9 +74,9 @@ const CommonHistories = historiesPerSchedule * QuickBudget
 
 // endDependsOnTiming reports whether a history deletes a referenced object for good. The operator may rightly
 // stop there, so the final state depends on how far it had come.
-func endDependsOnTiming(h workload.History) bool {
-	return slices.ContainsFunc(h.Steps, func(step workload.Step) bool {
-		deletion, is := step.Action.(workload.DeleteReference)
+func endDependsOnTiming(h history.History) bool {
+	return slices.ContainsFunc(h.Steps, func(step history.Step) bool {
+		deletion, is := step.Action.(history.DeleteReference)
 		return is && !deletion.Restored
 	})
 }

@@ -3,18 +3,18 @@ package campaign
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 )
 
 func TestEndDependsOnTimingOnlyIfAReferenceStaysDeleted(t *testing.T) {
 	for name, test := range map[string]struct {
-		h    workload.History
+		h    history.History
 		want bool
 	}{
-		"deleted":                {workload.Sequence(workload.DeleteReference{}), true},
-		"deleted before another": {workload.Sequence(workload.Recreate{}, workload.DeleteReference{}, workload.Restart{}), true},
-		"restored":               {workload.Sequence(workload.DeleteReference{Restored: true}), false},
-		"the object is deleted":  {workload.Sequence(workload.Delete{}), false},
+		"deleted":                {history.Sequence(history.DeleteReference{}), true},
+		"deleted before another": {history.Sequence(history.Recreate{}, history.DeleteReference{}, history.Restart{}), true},
+		"restored":               {history.Sequence(history.DeleteReference{Restored: true}), false},
+		"the object is deleted":  {history.Sequence(history.Delete{}), false},
 	} {
 		if got := endDependsOnTiming(test.h); got != test.want {
 			t.Errorf("%s: got %t", name, got)

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
@@ -79,7 +79,7 @@ func (ps *PackScenarios) Write(sc profile.Scenario) (path string, err error) {
 }
 
 // RunOne writes a scenario, runs it without faults, and reports a failure. The result is nil if it has not run.
-func (ps *PackScenarios) RunOne(of profile.Scenario) (*PackScenario, *sim.Result, error) {
+func (ps *PackScenarios) RunOne(of profile.Scenario) (*PackScenario, *simrun.Result, error) {
 	if ps.Scope.Interrupted() || ps.Folders.ReplacedByUser(of.Name) {
 		return nil, nil, nil
 	}
@@ -96,9 +96,9 @@ func (ps *PackScenarios) RunOne(of profile.Scenario) (*PackScenario, *sim.Result
 	sc := &PackScenario{of, path, ps.Triage.FaultFreeReport(of.Name, shown)}
 	r := ps.Runner.Run(Case{Scenario: l, Seed: ps.Runner.Seed, Confirm: true, Stacks: true})
 	ps.ran = append(ps.ran, r.Blocks...)
-	exit := slices.IndexFunc(r.Exits, func(e sim.Exit) bool { return e.Process == profile.Process && !e.Panicked && e.At < sc.SearchFrom })
+	exit := slices.IndexFunc(r.Exits, func(e simrun.Exit) bool { return e.Process == profile.Process && !e.Panicked && e.At < sc.SearchFrom })
 	switch {
-	case r.Status != sim.Judged:
+	case r.Status != simrun.Judged:
 		ps.Triage.Inconclusive(sc.about, r)
 	case exit >= 0: // every check fails then, but none shows a bug
 		return nil, nil, fmt.Errorf("the operator does not start in the scenario %s of the pack for %s: %s", sc.Name, ps.Subject.Operator.Profile.Product,

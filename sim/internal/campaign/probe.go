@@ -1,11 +1,10 @@
 package campaign
 
 import (
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
 )
 
 // Plan implements prepare.Prober.
@@ -19,7 +18,7 @@ func (ff *FaultFree) Plan(sc *workload.Scenario) (run func() prepare.Probe, _ er
 	c := Case{Scenario: l, Seed: rn.Seed, Limits: engine.Limits{Steps: prepare.MaxProbeSteps}, Recall: true, ForReports: true, Stacks: rn.NeedsStacks, Missing: l.missingCRDs()}
 	return func() prepare.Probe {
 		defer l.Close()
-		if r := rn.Run(c); r.Status != world.Aborted {
+		if r := rn.Run(c); r.Status != simrun.Aborted {
 			return prepare.Probe{Result: r, Missing: c.Missing}
 		}
 		return prepare.Probe{}
@@ -27,7 +26,7 @@ func (ff *FaultFree) Plan(sc *workload.Scenario) (run func() prepare.Probe, _ er
 }
 
 // Grant implements prepare.Prober.
-func (ff *FaultFree) Grant(sc *workload.Scenario, r *sim.Result) (granted bool, _ error) {
+func (ff *FaultFree) Grant(sc *workload.Scenario, r *simrun.Result) (granted bool, _ error) {
 	if ff.Subject.Operator.RBAC == nil || prepare.FirstDenial(r) == nil {
 		return false, nil
 	}

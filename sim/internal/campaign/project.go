@@ -4,10 +4,10 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
@@ -98,7 +98,7 @@ func (pf *ProjectFiles) runOwn(selection plan.Selection, path string) error {
 	r := pf.Runner.Run(Case{Scenario: l, Seed: 1, Confirm: true, Stacks: true})
 	about := pf.Triage.FaultFreeReport(name, path)
 	switch {
-	case r.Status != sim.Judged:
+	case r.Status != simrun.Judged:
 		pf.Triage.Inconclusive(about, r)
 	case r.Surprise() != "":
 		pf.Triage.ReportOwn(about, r, recorded)

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
@@ -69,8 +69,8 @@ func hashBefore(run *engine.Trace, limit time.Duration) uint64 {
 // suspectLateReplies examines the run of a scenario with the latency freshCache. If that run fails, the operator
 // relies on getting the response to a write before the write's watch event. The search of the scenario then begins
 // with a schedule that has the same order, which the search can shrink, explain and save. r may be nil.
-func (l *Learner) suspectLateReplies(scenario string, r *sim.Result) {
-	if r == nil || r.Status != sim.Judged || !r.Red() {
+func (l *Learner) suspectLateReplies(scenario string, r *simrun.Result) {
+	if r == nil || r.Status != simrun.Judged || !r.Red() {
 		return
 	}
 	var late fault.Schedule
@@ -92,7 +92,7 @@ func (l *Learner) suspectLateReplies(scenario string, r *sim.Result) {
 
 // noteFocus records whether the run r of a scenario enters none of the changed functions. No scenario is left out while
 // some changed function has never run, because a fault in any scenario may lead to that function.
-func (l *Learner) noteFocus(sc *workload.Scenario, r *sim.Result) {
+func (l *Learner) noteFocus(sc *workload.Scenario, r *simrun.Result) {
 	if len(l.Changed) == 0 {
 		return
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
 	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
@@ -44,7 +45,7 @@ type Runner struct {
 
 // A Loaded is a scenario whose file has been read and whose programs are built. The caller must close it.
 type Loaded struct {
-	Story *sim.Story
+	Story *simrun.Story
 
 	plan *plan.Plan
 	// key identifies the scenario's files for the Memory, or is nil.
@@ -88,7 +89,7 @@ type Case struct {
 }
 
 // Run runs a case. Several goroutines may call it at once.
-func (rn *Runner) Run(c Case) *sim.Result {
+func (rn *Runner) Run(c Case) *simrun.Result {
 	o := rn.options(c)
 	if c.Recall && c.Scenario.key != nil {
 		return rn.recall(c, o)
@@ -109,7 +110,7 @@ func (rn *Runner) options(c Case) sim.Options {
 	return o
 }
 
-func (rn *Runner) simulate(c Case, o sim.Options) *sim.Result {
+func (rn *Runner) simulate(c Case, o sim.Options) *simrun.Result {
 	run := sim.Run
 	if c.Confirm {
 		run = sim.Judge
@@ -123,7 +124,12 @@ func (rn *Runner) healingOf(c Case, check string) healing.Healing {
 		return healing.Healing{}
 	}
 	c.Confirm = false
-	return healing.Of(func(o sim.Options) *sim.Result { return rn.simulate(c, o) }, rn.options(c), check)
+	o := rn.options(c)
+	o.Exchanges = false
+	return healing.Of(func(a simrun.Aftermath) *simrun.Result {
+		o.Aftermath = a
+		return rn.simulate(c, o)
+	}, check)
 }
 
 // LoadFile loads the scenario at path. Its files may be replaced as soon as LoadFile returns.
@@ -212,7 +218,7 @@ func (rn *Runner) Build() error {
 }
 
 // RunFile loads the scenario at path, and runs it as c says.
-func (rn *Runner) RunFile(selection plan.Selection, path string, c Case) (_ *sim.Result, err error) {
+func (rn *Runner) RunFile(selection plan.Selection, path string, c Case) (_ *simrun.Result, err error) {
 	if c.Scenario, err = rn.LoadFile(selection, path); err != nil {
 		return nil, err
 	}
@@ -221,7 +227,7 @@ func (rn *Runner) RunFile(selection plan.Selection, path string, c Case) (_ *sim
 }
 
 // runQuietly runs a generated scenario as c says. It returns nil, without a notice, if the scenario does not load.
-func (rn *Runner) runQuietly(sc *workload.Scenario, c Case) *sim.Result {
+func (rn *Runner) runQuietly(sc *workload.Scenario, c Case) *simrun.Result {
 	path, err := rn.Scratch.WriteScenario(sc)
 	if err != nil {
 		return nil
@@ -231,7 +237,7 @@ func (rn *Runner) runQuietly(sc *workload.Scenario, c Case) *sim.Result {
 }
 
 // runGenerated runs a generated scenario as c says. The result is nil if the scenario cannot run.
-func (rn *Runner) runGenerated(sc *workload.Scenario, c Case) (_ *sim.Result, err error) {
+func (rn *Runner) runGenerated(sc *workload.Scenario, c Case) (_ *simrun.Result, err error) {
 	if c.Scenario, _, err = rn.Load(sc); c.Scenario == nil {
 		return nil, err
 	}
@@ -241,7 +247,7 @@ func (rn *Runner) runGenerated(sc *workload.Scenario, c Case) (_ *sim.Result, er
 
 // RunAdapted runs a scenario that may have been generated for another revision of the operator. It returns nil if
 // the CRDs of this revision reject the scenario's objects.
-func (rn *Runner) RunAdapted(sc *workload.Scenario, seed uint64) *sim.Result {
+func (rn *Runner) RunAdapted(sc *workload.Scenario, seed uint64) *simrun.Result {
 	return rn.runQuietly(rn.Subject.Adapt(sc), Case{Seed: seed, Recall: true})
 }
 
@@ -249,17 +255,17 @@ func (rn *Runner) RunAdapted(sc *workload.Scenario, seed uint64) *sim.Result {
 func (rn *Runner) WriteInputs() error { return rn.Scratch.WriteInputs() }
 
 // Inspect implements prepare.Runner.
-func (rn *Runner) Inspect(sc *workload.Scenario) (*sim.Result, error) {
+func (rn *Runner) Inspect(sc *workload.Scenario) (*simrun.Result, error) {
 	return rn.runGenerated(sc, Case{Seed: 1, Limits: engine.Limits{Steps: prepare.MaxProbeSteps}, Stacks: true})
 }
 
 // Trial implements prepare.Runner.
-func (rn *Runner) Trial(sc *workload.Scenario) *sim.Result {
+func (rn *Runner) Trial(sc *workload.Scenario) *simrun.Result {
 	if rn.WriteInputs() != nil {
 		return nil
 	}
 	r := rn.runQuietly(sc, Case{Seed: 1, Limits: engine.Limits{Steps: prepare.MaxProbeSteps}})
-	if r == nil || r.Status != sim.Judged {
+	if r == nil || r.Status != simrun.Judged {
 		return nil
 	}
 	return r
@@ -272,7 +278,7 @@ func (rn *Runner) forFinding(l *Loaded) Case {
 
 // runDetailed runs a scenario without faults and with call stacks. The result is nil if the scenario cannot run or is
 // inconclusive. If the scenario has only one check and that check fails, heals says how long the failure lasts.
-func (rn *Runner) runDetailed(sc *workload.Scenario) (r *sim.Result, heals healing.Healing) {
+func (rn *Runner) runDetailed(sc *workload.Scenario) (r *simrun.Result, heals healing.Healing) {
 	copied := *sc
 	if sc.Checks.Only == "" {
 		copied.Name += "-detailed" // a search may be reading the scenario's own file
@@ -284,7 +290,7 @@ func (rn *Runner) runDetailed(sc *workload.Scenario) (r *sim.Result, heals heali
 	defer l.Close()
 	c := rn.forFinding(l)
 	r = rn.Run(c)
-	if r.Status != sim.Judged {
+	if r.Status != simrun.Judged {
 		return nil, heals
 	}
 	if histories.FailedCheck(r, sc.Checks.Only) != nil {

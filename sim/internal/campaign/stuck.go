@@ -3,8 +3,8 @@ package campaign
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
@@ -15,7 +15,7 @@ import (
 // blameReference examines a run that ends differently from the reference run of sc, which is the run without faults.
 // Sometimes the reference run is the one at fault: the operator gets stuck, and a restart frees it. blameReference
 // then reports the reference run, attributes the failure to that finding, and returns true. sc and run may be nil.
-func (ff *FaultFree) blameReference(sc *workload.Scenario, about *search.Report, cause search.Cause, run *sim.Result) (blamed bool, err error) {
+func (ff *FaultFree) blameReference(sc *workload.Scenario, about *search.Report, cause search.Cause, run *simrun.Result) (blamed bool, err error) {
 	if sc == nil || cause.Check != oracle.SameEnd || run == nil || ff.Scope.Interrupted() {
 		return false, nil
 	}
@@ -40,7 +40,7 @@ func (ff *FaultFree) blameReference(sc *workload.Scenario, about *search.Report,
 }
 
 // getsFurther reports whether the sample becomes ready in a run, but not in the reference run of sc.
-func (ff *FaultFree) getsFurther(sc *workload.Scenario, r *sim.Result) bool {
+func (ff *FaultFree) getsFurther(sc *workload.Scenario, r *simrun.Result) bool {
 	if len(sc.History.Steps) > 0 || !ff.Subject.Ready(sc.Sample, r.Trace) {
 		return false
 	}
@@ -49,7 +49,7 @@ func (ff *FaultFree) getsFurther(sc *workload.Scenario, r *sim.Result) bool {
 }
 
 // reachedBy returns the phase and the conditions that the sample has at the end of a run, as a final state.
-func reachedBy(sc *workload.Scenario, r *sim.Result) (objects []map[string]any) {
+func reachedBy(sc *workload.Scenario, r *simrun.Result) (objects []map[string]any) {
 	for ref, o := range state.Written(sc.Sample.Process(), r.Trace) {
 		if o["kind"] != sc.Sample.GetKind() || ref.Name != sc.Sample.GetName() {
 			continue
@@ -68,7 +68,7 @@ func reachedBy(sc *workload.Scenario, r *sim.Result) (objects []map[string]any) 
 
 // reportStuck runs sc without faults and with other checks, of which one is enabled. If that check fails, it
 // reports the violation and returns its finding. further is the run that gets further, or nil.
-func (ff *FaultFree) reportStuck(sc *workload.Scenario, checks oracle.Checks, further *sim.Result) (*triage.Group, error) {
+func (ff *FaultFree) reportStuck(sc *workload.Scenario, checks oracle.Checks, further *simrun.Result) (*triage.Group, error) {
 	alone := *sc
 	alone.Name, alone.Checks = sc.Name+"-without-faults", checks
 	r, heals := ff.Runner.runDetailed(&alone)
@@ -82,7 +82,7 @@ func (ff *FaultFree) reportStuck(sc *workload.Scenario, checks oracle.Checks, fu
 		Why: "The run without faults is stuck: a run with a fault or a restart gets further.",
 	}
 	v.About.Budget = max(ff.Triage.Budget, 1) // a smaller search may not examine the reference run
-	i := slices.IndexFunc(r.Violations, func(other oracle.Violation) bool { return other.Check == v.Check.Name })
+	i := slices.IndexFunc(r.Violations, func(other simrun.Violation) bool { return other.Check == v.Check.Name })
 	if further == nil && i >= 0 {
 		v.Class = histories.MissedWork(sc.Sample.GetKind(), r.Violations[i].Differences[0].Object.Kind)
 	}

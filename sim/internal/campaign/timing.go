@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
@@ -21,7 +22,7 @@ import (
 // If it does not, the histories without faults decide whether that is a mistake.
 func (ff *FaultFree) changesHistory(sc *workload.Scenario, f *search.Finding) bool {
 	movesUser := slices.ContainsFunc(f.Schedule, func(fault engine.Fault) bool { return fault.Process() == engine.User })
-	edits := slices.ContainsFunc(sc.History.Steps, func(step workload.Step) bool { _, is := step.Action.(workload.Edit); return is })
+	edits := slices.ContainsFunc(sc.History.Steps, func(step history.Step) bool { _, is := step.Action.(history.Edit); return is })
 	if f.Cause.Check != oracle.SameEnd || !movesUser || !edits && sc.Previous == nil {
 		return false
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -26,10 +26,10 @@ func (s *Session) Runs(start *Start, found *search.Report) []page.Run {
 		}
 	}
 	// The scenario's verdicts apply to its own time limits, which a search replaces.
-	run := func() *sim.Result {
+	run := func() *simrun.Result {
 		r := sim.Run(s.T, start.Scenario, start.Variant, o)
-		if r.Status == world.Aborted { // the report still lists the run, without its timeline
-			r.Status = sim.Judged
+		if r.Status == simrun.Aborted { // the report still lists the run, without its timeline
+			r.Status = simrun.Judged
 		}
 		return r
 	}

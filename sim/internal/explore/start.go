@@ -5,8 +5,8 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -16,7 +16,7 @@ import (
 
 // A Start is a scenario to search from.
 type Start struct {
-	Scenario *sim.Story
+	Scenario *simrun.Story
 	Source   story.Source
 	Variant  string
 	Tree     *search.Tree // nil for built-in controllers
@@ -26,7 +26,7 @@ type Start struct {
 func (s Start) stoppedBy(ctx context.Context) *Start {
 	if original := s.Tree; original != nil {
 		s.Tree = new(*original)
-		s.Tree.Runner = func(set string) (sim.Runner, error) {
+		s.Tree.Runner = func(set string) (simrun.Runner, error) {
 			run, err := original.Runner(set)
 			return stop.Runner(ctx, run), err
 		}
@@ -58,7 +58,7 @@ func (s *Session) Starts(paths []string) (starts []Start, done func(), err error
 		switch {
 		case p.Cast != nil:
 			start.Tree = s.castTree(p.Cast, c)
-		case c.Runner != nil && s.Out != "" && c.Scenario.Type() != sim.TypeTree: // the project has an "as" key
+		case c.Runner != nil && s.Out != "" && c.Scenario.Type() != simrun.TypeTree: // the project has an "as" key
 			p.Close()
 			return nil, nil, errOutAs
 		case c.Runner != nil:
@@ -75,14 +75,14 @@ func (s *Session) Starts(paths []string) (starts []Start, done func(), err error
 
 // subjectTree builds patch sets on demand. Sets other than the searched one are needed only for
 // the verdicts of a saved finding.
-func (s *Session) subjectTree(subject *tree.Subject, scenario *sim.Story) *search.Tree {
+func (s *Session) subjectTree(subject *tree.Subject, scenario *simrun.Story) *search.Tree {
 	sets, trees := map[string]tree.Set{}, s.Selection.Trees
-	t := &search.Tree{Flags: s.Selection.Trees.Flags(), Module: sim.SeenFrom(".", subject.Module())}
+	t := &search.Tree{Flags: s.Selection.Trees.Flags(), Module: simrun.SeenFrom(".", subject.Module())}
 	for _, set := range subject.Sets {
 		sets[set.Name] = set
 		t.Sets = append(t.Sets, set.Name)
 	}
-	t.Runner = func(name string) (sim.Runner, error) {
+	t.Runner = func(name string) (simrun.Runner, error) {
 		if err := subject.Build([]tree.Set{sets[name]}); err != nil {
 			return nil, err
 		}
@@ -98,8 +98,8 @@ func (s *Session) castTree(cast tree.Cast, c plan.Case) *search.Tree {
 		return ok
 	})
 	return &search.Tree{
-		Models: models, Flags: s.Selection.Trees.Flags(), Module: sim.SeenFrom(".", c.Actors(cast)[0].Module()), Sets: c.Scenario.Variants(),
-		Runner: func(variant string) (sim.Runner, error) {
+		Models: models, Flags: s.Selection.Trees.Flags(), Module: simrun.SeenFrom(".", c.Actors(cast)[0].Module()), Sets: c.Scenario.Variants(),
+		Runner: func(variant string) (simrun.Runner, error) {
 			e, err := cast.Ensemble(c.Scenario.Controllers, variant)
 			return s.Selection.Trees.Stoppable(e.Run), err
 		},

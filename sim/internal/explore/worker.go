@@ -7,7 +7,7 @@ import (
 	"os"
 	"os/exec"
 
-	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/ahead"
 	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
@@ -20,7 +20,7 @@ const WorkerCommand = "explore-worker"
 
 // Serve runs the schedules that the parent process requests on in, until in is closed.
 func (s *Session) Serve(in io.Reader, out io.Writer) error {
-	return search.Serve(s.T, in, out, func(task *search.Task) (*sim.Story, *search.Tree, error) {
+	return search.Serve(s.T, in, out, func(task *search.Task) (*simrun.Story, *search.Tree, error) {
 		s.Selection.Variant = task.Variant
 		starts, _, err := s.Starts([]string{task.Path})
 		if err != nil {

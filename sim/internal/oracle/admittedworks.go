@@ -8,9 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -29,7 +30,7 @@ var _ = register(oracle{
 const failsForEver Change = "fails-for-ever"
 
 // endlessFailures returns the errors that the operator keeps logging although nothing is missing in the cluster.
-func (j *judge) endlessFailures() (all []state.Diff, reason Reason) {
+func (j *judge) endlessFailures() (all []state.Diff, reason simrun.Reason) {
 	for _, m := range j.specs() {
 		diffs, why := j.endlessFailure(m)
 		all, reason = append(all, diffs...), cmp.Or(reason, why)
@@ -37,7 +38,7 @@ func (j *judge) endlessFailures() (all []state.Diff, reason Reason) {
 	return all, reason
 }
 
-func (j *judge) endlessFailure(m *manifest) ([]state.Diff, Reason) {
+func (j *judge) endlessFailure(m *manifest) ([]state.Diff, simrun.Reason) {
 	logged := ErrorsAbout(m.ref.Name, j.Trace, j.ledger.Processes, j.Trace.Steps[max(j.history.lastStep, 0)].At+state.Transient)
 	switch {
 	case refuses(j.end.Content(m.ref)) || len(logged) == 0 && j.end.Failing() && j.end.PodsHealthy():
@@ -108,13 +109,13 @@ func refuses(content map[string]any) bool {
 	if state.ReadinessOf(content).Ready || state.ProblemOf(content) == "" {
 		return false
 	}
-	return slices.ContainsFunc(standin.Items(content, "status", "conditions"), func(c map[string]any) bool {
-		blames := c["status"] == "True" && state.NamesProblem(standin.String(c, "type")) && refusal.MatchString(standin.String(c, "type"))
+	return slices.ContainsFunc(jsonobj.Items(content, "status", "conditions"), func(c map[string]any) bool {
+		blames := c["status"] == "True" && state.NamesProblem(jsonobj.String(c, "type")) && refusal.MatchString(jsonobj.String(c, "type"))
 		// An error of the API server about a child uses the same words.
-		message := standin.String(c, "message")
+		message := jsonobj.String(c, "message")
 		blames = blames || demand.MatchString(message) && !strings.Contains(message, " is invalid: ")
-		return blames || refusal.MatchString(standin.String(c, "reason")) && state.NamesProblem(standin.String(c, "reason"))
-	}) || slices.ContainsFunc(state.PhaseFields, func(name string) bool { return refusal.MatchString(standin.String(content, "status", name)) })
+		return blames || refusal.MatchString(jsonobj.String(c, "reason")) && state.NamesProblem(jsonobj.String(c, "reason"))
+	}) || slices.ContainsFunc(state.PhaseFields, func(name string) bool { return refusal.MatchString(jsonobj.String(content, "status", name)) })
 }
 
 // shortestQuote is the length from which a value in an error is no coincidence.

@@ -5,9 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/util/ownerref"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
@@ -25,7 +26,7 @@ var _ = register(oracle{
 
 // uncleaned returns what a deletion has left undone. It looks for three mistakes and stops at the first, because each
 // causes the symptoms of the next: children that are created again, a finalizer that stays, and leftovers.
-func (j *judge) uncleaned() (diffs []state.Diff, reason Reason) {
+func (j *judge) uncleaned() (diffs []state.Diff, reason simrun.Reason) {
 	if len(j.history.deletions) == 0 {
 		return nil, ""
 	}
@@ -45,7 +46,7 @@ func (j *judge) uncleaned() (diffs []state.Diff, reason Reason) {
 
 // stuckDeletions returns the deleted objects, and their children, that a finalizer of the operator
 // keeps for good.
-func (j *judge) stuckDeletions() (stuck []state.Diff, reason Reason) {
+func (j *judge) stuckDeletions() (stuck []state.Diff, reason simrun.Reason) {
 	for _, d := range j.history.deletions {
 		for _, o := range j.end.Sorted() {
 			finalizers := operatorsFinalizers(o)
@@ -72,7 +73,7 @@ func (j *judge) stuckDeletions() (stuck []state.Diff, reason Reason) {
 // operatorsFinalizers returns the finalizers that the operator added and must remove. Kubernetes removes its own,
 // such as foregroundDeletion and kubernetes.io/pvc-protection, whoever added them.
 func operatorsFinalizers(o *state.Object) (names []string) {
-	finalizers, _ := standin.Field(o.Content(), "metadata", "finalizers").([]any)
+	finalizers, _ := jsonobj.Field(o.Content(), "metadata", "finalizers").([]any)
 	for _, finalizer := range finalizers {
 		name := fmt.Sprint(finalizer)
 		if by, _ := o.Writer("metadata.finalizers[" + state.Role(name) + "]"); by == state.ByOperator && strings.ContainsAny(name, "./") && !strings.HasPrefix(name, "kubernetes.io/") {
@@ -103,7 +104,7 @@ func (j *judge) leftBy(o *state.Object) *deletion {
 	return nil
 }
 
-func (h *history) liveNames() (names []string) {
+func (h *userHistory) liveNames() (names []string) {
 	for _, m := range h.live() {
 		names = append(names, m.ref.Name)
 	}

@@ -4,9 +4,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // The first five oracles compare the operator with itself, and so miss a mistake that every run has. The oracles of
@@ -52,7 +53,7 @@ func kindOf(ref engine.Ref) string {
 }
 
 // lasting returns the diffs that find returns both at the end of the run and after more time.
-func (j *judge) lasting(find func(*state.Ledger) []state.Diff) ([]state.Diff, Reason) {
+func (j *judge) lasting(find func(*state.Ledger) []state.Diff) ([]state.Diff, simrun.Reason) {
 	diffs := find(j.ledger)
 	if len(diffs) == 0 {
 		return nil, ""
@@ -86,8 +87,8 @@ func descendants(s State, root *state.Object) []*state.Object {
 
 func mounts(pod, claim *state.Object) bool {
 	return pod.Ref.Kind == "Pod" && claim.Ref.Kind == "PersistentVolumeClaim" && claim.Ref.Namespace == pod.Ref.Namespace &&
-		claim.Creator() != state.ByUser && slices.ContainsFunc(standin.Items(pod.Content(), "spec", "volumes"), func(volume map[string]any) bool {
-		return standin.String(volume, "persistentVolumeClaim", "claimName") == claim.Ref.Name
+		claim.Creator() != state.ByUser && slices.ContainsFunc(jsonobj.Items(pod.Content(), "spec", "volumes"), func(volume map[string]any) bool {
+		return jsonobj.String(volume, "persistentVolumeClaim", "claimName") == claim.Ref.Name
 	})
 }
 
@@ -105,10 +106,10 @@ func (j *judge) schemaOf(manifest map[string]any) map[string]any {
 	if j.Definition == nil {
 		return nil
 	}
-	apiVersion := standin.String(manifest, "apiVersion")
-	for _, version := range standin.Items(j.Definition(apiVersion, standin.String(manifest, "kind")), "spec", "versions") {
-		if strings.HasSuffix(apiVersion, "/"+standin.String(version, "name")) {
-			return standin.Map(version, "schema", "openAPIV3Schema")
+	apiVersion := jsonobj.String(manifest, "apiVersion")
+	for _, version := range jsonobj.Items(j.Definition(apiVersion, jsonobj.String(manifest, "kind")), "spec", "versions") {
+		if strings.HasSuffix(apiVersion, "/"+jsonobj.String(version, "name")) {
+			return jsonobj.Map(version, "schema", "openAPIV3Schema")
 		}
 	}
 	return nil

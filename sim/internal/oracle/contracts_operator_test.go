@@ -11,14 +11,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // This file has the parts of the siteOperator that the oracles of contracts are about.
 
 // admit fills in missing values, and rejects a spec that cannot work.
 func (op *siteOperator) admit(ctx context.Context, site *unstructured.Unstructured) error {
-	spec := standin.Map(site.Object, "spec")
+	spec := jsonobj.Map(site.Object, "spec")
 	applies := op.has("defaults") && (!op.has("at-first") || site.GetGeneration() == 1)
 	if applies && (spec["cached"] == false || slices.Contains([]any{spec["limit"], spec["ttl"], spec["port"]}, any(int64(0)))) {
 		spec["cached"], spec["limit"], spec["ttl"], spec["port"] = true, int64(7), int64(60), int64(80)
@@ -28,7 +28,7 @@ func (op *siteOperator) admit(ctx context.Context, site *unstructured.Unstructur
 	if op.has("applies") || op.has("applies-all") {
 		marked := &unstructured.Unstructured{Object: object{"apiVersion": site.GetAPIVersion(), "kind": "Site", "spec": object{"seen": true}}}
 		if marked.SetName(site.GetName()); op.has("applies-all") {
-			maps.Copy(standin.Map(marked.Object, "spec"), spec)
+			maps.Copy(jsonobj.Map(marked.Object, "spec"), spec)
 		}
 		applied, err := op.api("Site").Apply(ctx, site.GetName(), marked, metav1.ApplyOptions{FieldManager: "sites"})
 		if err != nil {
@@ -44,7 +44,7 @@ func (op *siteOperator) admit(ctx context.Context, site *unstructured.Unstructur
 
 // settings copies some fields into a ConfigMap, and acts on the children of other Sites if a quirk says so.
 func (op *siteOperator) settings(ctx context.Context, site *unstructured.Unstructured) error {
-	spec, name := standin.Map(site.Object, "spec"), site.GetName()
+	spec, name := jsonobj.Map(site.Object, "spec"), site.GetName()
 	if name != "shop" && op.has("sweeps") {
 		if err := op.remove(ctx, "ConfigMap", "shop-extra"); err != nil {
 			return err
@@ -82,12 +82,12 @@ func (op *siteOperator) settings(ctx context.Context, site *unstructured.Unstruc
 
 // export creates a Job in each minute.
 func (op *siteOperator) export(ctx context.Context, site *unstructured.Unstructured) error {
-	spec := standin.Map(site.Object, "spec")
+	spec := jsonobj.Map(site.Object, "spec")
 	if spec["exports"] == nil {
 		return nil
 	}
 	jobs, err := op.api("Job").List(ctx, metav1.ListOptions{})
-	if err != nil || op.has("stalls") && slices.ContainsFunc(jobs.Items, func(job unstructured.Unstructured) bool { return standin.Condition(job.Object, "Failed") != nil }) {
+	if err != nil || op.has("stalls") && slices.ContainsFunc(jobs.Items, func(job unstructured.Unstructured) bool { return jsonobj.Condition(job.Object, "Failed") != nil }) {
 		return err
 	}
 	if op.target == nil || !op.has("remembers") {
@@ -97,7 +97,7 @@ func (op *siteOperator) export(ctx context.Context, site *unstructured.Unstructu
 	return op.ensure(ctx, site, "Job", name, true, func(job *unstructured.Unstructured, fresh bool) {
 		if fresh {
 			pod := podSpec("zone-a")
-			pod["restartPolicy"], standin.Items(pod, "containers")[0]["args"] = "Never", []any{fmt.Sprint(op.target), fmt.Sprint("after ", len(jobs.Items))}
+			pod["restartPolicy"], jsonobj.Items(pod, "containers")[0]["args"] = "Never", []any{fmt.Sprint(op.target), fmt.Sprint("after ", len(jobs.Items))}
 			job.Object["spec"] = object{"template": object{"spec": pod}}
 		}
 	})
@@ -105,7 +105,7 @@ func (op *siteOperator) export(ctx context.Context, site *unstructured.Unstructu
 
 // amend adds to a new status what the quirks make of the old one.
 func (op *siteOperator) amend(status object, site *unstructured.Unstructured) {
-	old, now := standin.Condition(site.Object, "Ready"), standin.Items(status, "conditions")[0]
+	old, now := jsonobj.Condition(site.Object, "Ready"), jsonobj.Items(status, "conditions")[0]
 	ready := map[bool]int64{true: 1}[now["status"] == "True"]
 	switch {
 	case op.has("twice") && now["status"] == "True":
@@ -117,7 +117,7 @@ func (op *siteOperator) amend(status object, site *unstructured.Unstructured) {
 	case op.has("counts"):
 		status["readyReplicas"], status["observedGeneration"] = ready, site.GetGeneration()
 	case op.has("keeps-count"):
-		earlier, _ := standin.Int(site.Object, "status", "readyReplicas")
+		earlier, _ := jsonobj.Int(site.Object, "status", "readyReplicas")
 		status["readyReplicas"] = max(ready, earlier)
 	case op.has("first-generation"):
 		status["observedGeneration"] = int64(1)

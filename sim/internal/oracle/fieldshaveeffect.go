@@ -6,8 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 )
@@ -34,7 +35,7 @@ const (
 	OneItem Change = "one-item"
 )
 
-func (j *judge) lostFields() (all []state.Diff, _ Reason) {
+func (j *judge) lostFields() (all []state.Diff, _ simrun.Reason) {
 	if j.history.refused {
 		return nil, RefusedEvent
 	}
@@ -53,7 +54,7 @@ func (j *judge) lostFields() (all []state.Diff, _ Reason) {
 }
 
 // withManifest returns the history in which one object ends with another manifest.
-func (h *history) withManifest(m *manifest, final map[string]any) *history {
+func (h *userHistory) withManifest(m *manifest, final map[string]any) *userHistory {
 	other, changed := *h, *m
 	changed.final = final
 	other.manifests, other.kept = maps.Clone(h.manifests), slices.Clone(h.kept)
@@ -68,7 +69,7 @@ func (h *history) withManifest(m *manifest, final map[string]any) *history {
 
 // ignoredFields returns the fields that the user has edited, if the edits together change nothing: neither in the run,
 // nor in the whole life of an object that is created with the new values.
-func (j *judge) ignoredFields(m *manifest, places []Place) (all []state.Diff, _ Reason) {
+func (j *judge) ignoredFields(m *manifest, places []Place) (all []state.Diff, _ simrun.Reason) {
 	if len(m.edits) == 0 {
 		return nil, ""
 	}
@@ -85,7 +86,7 @@ func (j *judge) ignoredFields(m *manifest, places []Place) (all []state.Diff, _ 
 		s.Timeline = append(s.Timeline, story.Event{At: &deletion, Do: &event.Delete{Kind: m.ref.Kind, Name: m.ref.Key()}})
 		s.Until = deletion + lull
 		life := j.Recorded(s)
-		if life.Broken || slices.ContainsFunc(life.Events, func(e Event) bool { return e.Failed }) {
+		if life.Broken || slices.ContainsFunc(life.Events, func(e simrun.Event) bool { return e.Failed }) {
 			return nil, InvalidInput
 		}
 		lives = append(lives, life)
@@ -108,7 +109,7 @@ func editedFields(field string, from, to any) (all []leaf) {
 	old, wasMap := from.(map[string]any)
 	now, isMap := to.(map[string]any)
 	if !wasMap || !isMap {
-		if !standin.Equal(from, to) {
+		if !jsonobj.Equal(from, to) {
 			all = append(all, leaf{field, to})
 		}
 		return all

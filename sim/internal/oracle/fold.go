@@ -6,9 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
@@ -50,8 +51,8 @@ type keptEvent struct {
 	object *manifest // the object that the event creates or changes, or nil
 }
 
-// A history is what the user did in a run.
-type history struct {
+// A userHistory is what the user did in a run.
+type userHistory struct {
 	scenario     *story.Scenario
 	ledger       *state.Ledger
 	manifests    map[engine.Ref]*manifest
@@ -68,8 +69,8 @@ type history struct {
 }
 
 // fold sorts the events of a run into manifests, deletions and disturbances.
-func fold(s *story.Scenario, events []Event, l *state.Ledger) *history {
-	h := &history{scenario: s, ledger: l, manifests: map[engine.Ref]*manifest{}, lastStep: state.BeforeStart}
+func fold(s *story.Scenario, events []simrun.Event, l *state.Ledger) *userHistory {
+	h := &userHistory{scenario: s, ledger: l, manifests: map[engine.Ref]*manifest{}, lastStep: state.BeforeStart}
 	h.addGiven()
 	times := map[string]time.Duration{}
 	var at time.Duration
@@ -100,24 +101,24 @@ func fold(s *story.Scenario, events []Event, l *state.Ledger) *history {
 	return h
 }
 
-func (h *history) addGiven() {
+func (h *userHistory) addGiven() {
 	owners := map[string]bool{}
 	for _, o := range h.scenario.Given.Objects {
-		for _, owner := range standin.Items(o.Content, "metadata", "ownerReferences") {
-			owners[standin.String(owner, "name")] = true
+		for _, owner := range jsonobj.Items(o.Content, "metadata", "ownerReferences") {
+			owners[jsonobj.String(owner, "name")] = true
 		}
 	}
 	for _, o := range h.scenario.Given.Objects {
 		ref := engine.ParseKey(o.Kind, o.Key())
-		if standin.Field(o.Content, "metadata", "ownerReferences") == nil {
-			fixed := len(standin.Map(o.Content, "status")) > 0 || owners[ref.Name] || ref.Kind == "Node" || ref.Kind == "Pod"
+		if jsonobj.Field(o.Content, "metadata", "ownerReferences") == nil {
+			fixed := len(jsonobj.Map(o.Content, "status")) > 0 || owners[ref.Name] || ref.Kind == "Node" || ref.Kind == "Pod"
 			h.manifests[ref] = &manifest{ref: ref, initial: o.Content, final: o.Content, given: true, fixed: fixed, step: state.BeforeStart}
 		}
 	}
 }
 
 // add classifies an event that succeeded.
-func (h *history) add(do event.Action, at time.Duration, step int) {
+func (h *userHistory) add(do event.Action, at time.Duration, step int) {
 	point := do.Point("")
 	ref := engine.ParseKey(point.Kind, point.Object)
 	keep := keptEvent{at: at, do: do, object: h.manifests[ref]}
@@ -156,11 +157,11 @@ func (h *history) add(do event.Action, at time.Duration, step int) {
 	}
 }
 
-func (h *history) disturb(ref engine.Ref, step int, edit bool) {
+func (h *userHistory) disturb(ref engine.Ref, step int, edit bool) {
 	h.disturbances, h.differs = append(h.disturbances, disturbance{ref, step, edit}), true
 }
 
-func (h *history) interrupt(e keptEvent, process string) {
+func (h *userHistory) interrupt(e keptEvent, process string) {
 	if h.ledger.ActorOf(process) == state.ByOperator {
 		h.differs = true
 	} else {
@@ -168,7 +169,7 @@ func (h *history) interrupt(e keptEvent, process string) {
 	}
 }
 
-func (h *history) edit(e keptEvent, ref engine.Ref, step int, change func(map[string]any) map[string]any) {
+func (h *userHistory) edit(e keptEvent, ref engine.Ref, step int, change func(map[string]any) map[string]any) {
 	m := e.object
 	if m == nil {
 		if o := h.ledger.Find(ref, step); o == nil || ref.Kind == "Node" || ref.Kind == "Namespace" {
@@ -189,7 +190,7 @@ func (h *history) edit(e keptEvent, ref engine.Ref, step int, change func(map[st
 	}
 }
 
-func (h *history) delete(e *event.Delete, at time.Duration, step int) {
+func (h *userHistory) delete(e *event.Delete, at time.Duration, step int) {
 	refs := []engine.Ref{engine.ParseKey(e.Kind, e.Name)}
 	if e.Selector != "" {
 		refs = nil
@@ -214,7 +215,7 @@ func (h *history) delete(e *event.Delete, at time.Duration, step int) {
 	}
 }
 
-func (h *history) deleteManifest(m *manifest, e *event.Delete, at time.Duration, step int) {
+func (h *userHistory) deleteManifest(m *manifest, e *event.Delete, at time.Duration, step int) {
 	if o := h.ledger.Find(m.ref, step); o != nil {
 		h.deletions = append(h.deletions, deletion{o, step, e.Propagation == "Orphan"})
 	}
@@ -225,7 +226,7 @@ func (h *history) deleteManifest(m *manifest, e *event.Delete, at time.Duration,
 	}
 }
 
-func (h *history) deleteNamespace(namespace engine.Ref, at time.Duration, step int) {
+func (h *userHistory) deleteNamespace(namespace engine.Ref, at time.Duration, step int) {
 	h.namespaces = append(h.namespaces, namespace.Name)
 	for _, ref := range slices.SortedFunc(maps.Keys(h.manifests), state.CompareRefs) {
 		o := h.ledger.Find(ref, step)
@@ -250,7 +251,7 @@ func outage(do event.Action) (node string, lost bool) {
 
 // restoreNode handles an event that returns a node to service. The event and the outage before it cancel out, so the
 // reference run has neither.
-func (h *history) restoreNode(e keptEvent, ref engine.Ref, step int) {
+func (h *userHistory) restoreNode(e keptEvent, ref engine.Ref, step int) {
 	_, recovers := e.do.(*event.RecoverNode)
 	before := len(h.kept)
 	h.kept = slices.DeleteFunc(h.kept, func(k keptEvent) bool {
@@ -266,7 +267,7 @@ func (h *history) restoreNode(e keptEvent, ref engine.Ref, step int) {
 
 // cancelOut drops the edits of a fixed object that ends as it began, such as a label that is added to a Node and
 // removed again. It also notes whether a node stays out of service.
-func (h *history) cancelOut() {
+func (h *userHistory) cancelOut() {
 	h.kept = slices.DeleteFunc(h.kept, func(e keptEvent) bool {
 		if node, _ := outage(e.do); node != "" {
 			h.nodesOut = true
@@ -286,7 +287,7 @@ func (m *manifest) refersTo(other *manifest) bool {
 
 // createReferencedFirst moves the creation of an object before that of the first object that refers to it. A user who
 // creates a missing Secret later has corrected a mistake, so that step counts as an edit.
-func (h *history) createReferencedFirst() {
+func (h *userHistory) createReferencedFirst() {
 	creates := func(e keptEvent) bool { return e.object != nil && !e.object.given && !e.object.deleted }
 	for i, e := range h.kept {
 		if !creates(e) {
@@ -306,7 +307,7 @@ func (h *history) createReferencedFirst() {
 
 // folded returns the scenario in which each object is created as it ends up. Its events are late by
 // the given delay. It has no faults, no checks and no end yet.
-func (h *history) folded(late time.Duration) *story.Scenario {
+func (h *userHistory) folded(late time.Duration) *story.Scenario {
 	s := *h.scenario
 	s.Timeline, s.Informers, s.Schedule, s.Expect, s.Seed, s.Grace, s.Until, s.Given.Objects = nil, nil, nil, nil, nil, 0, 0, nil
 	for _, o := range h.scenario.Given.Objects {
@@ -333,7 +334,7 @@ func (h *history) folded(late time.Duration) *story.Scenario {
 
 // lastEdit returns the last step in which the user changed an existing object, or else the user's
 // last step.
-func (h *history) lastEdit() int {
+func (h *userHistory) lastEdit() int {
 	if len(h.edits) == 0 {
 		return h.lastStep
 	}
@@ -341,7 +342,7 @@ func (h *history) lastEdit() int {
 }
 
 // live returns the manifests that are not deleted in the end.
-func (h *history) live() []*manifest {
+func (h *userHistory) live() []*manifest {
 	all := slices.SortedFunc(maps.Values(h.manifests), func(a, b *manifest) int { return cmp.Or(a.step-b.step, state.CompareRefs(a.ref, b.ref)) })
 	return slices.DeleteFunc(all, func(m *manifest) bool { return m.deleted })
 }

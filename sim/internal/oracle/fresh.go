@@ -4,9 +4,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // A freshResult is the comparison of a run with its reference runs.
@@ -15,7 +16,7 @@ type freshResult struct {
 	// diffs are the differences that last, and on which both references agree.
 	diffs []state.Diff
 	// reason says why differences were dropped, if any were.
-	reason Reason
+	reason simrun.Reason
 }
 
 // compareWithFresh compares the end of the run with the end of the folded scenario. Most runs show no difference, so
@@ -41,7 +42,7 @@ func (j *judge) compareWithFresh() *freshResult {
 }
 
 // incomparable returns why no reference run can tell how the run should end, or "".
-func (h *history) incomparable() Reason {
+func (h *userHistory) incomparable() simrun.Reason {
 	switch {
 	case h.refused:
 		return RefusedEvent
@@ -67,14 +68,14 @@ func (h *history) incomparable() Reason {
 
 // isInUse reports whether a remaining object of the user still names a deleted one, as a Site names its Secret. The
 // operator may then rightly hold up the deletion.
-func (h *history) isInUse(d deletion) bool {
+func (h *userHistory) isInUse(d deletion) bool {
 	deleted := h.manifests[d.object.Ref]
 	return deleted.deleted && slices.ContainsFunc(h.live(), func(m *manifest) bool { return m.refersTo(deleted) })
 }
 
 // confirm returns the diffs that the end of a run also has against the second reference run. The two reference runs
 // differ in seed, start time and latency, so whatever they disagree on is noise, such as a random password.
-func (j *judge) confirm(diffs []state.Diff, first, second *reference, l *state.Ledger) ([]state.Diff, Reason) {
+func (j *judge) confirm(diffs []state.Diff, first, second *reference, l *state.Ledger) ([]state.Diff, simrun.Reason) {
 	again, reason := j.against(second, l)
 	confirmed := map[state.DiffKey][]state.Diff{}
 	for _, d := range again {
@@ -94,7 +95,7 @@ func (j *judge) confirm(diffs []state.Diff, first, second *reference, l *state.L
 
 // against compares the end of a run with a reference run. It drops the differences that a correct operator could have
 // too, and returns the reason if it dropped any.
-func (j *judge) against(r *reference, l *state.Ledger) ([]state.Diff, Reason) {
+func (j *judge) against(r *reference, l *state.Ledger) ([]state.Diff, simrun.Reason) {
 	if r.broken {
 		return nil, InvalidInput
 	}
@@ -112,15 +113,15 @@ func (j *judge) against(r *reference, l *state.Ledger) ([]state.Diff, Reason) {
 	if hasStuckRollout(diffs, end) {
 		return nil, StuckRollout
 	}
-	var reason Reason
+	var reason simrun.Reason
 	errors := complaintsIn(l, j.history.lastEdit(), len(l.Trace.Steps))
-	if immutable := state.Where(diffs, func(d state.Diff) bool { return isImmutable(d, end) }); len(immutable) > 0 {
+	if immutable := state.Where(diffs, func(d state.Diff) bool { return j.isImmutable(d, end) }); len(immutable) > 0 {
 		// A rejected update also holds back its other fields, and the objects that the reconcile would write next.
 		if errors.invalid || errors.outlasts(r.complaints) || waitsForVolume(immutable, end) {
 			return nil, ImmutableField
 		}
 		diffs, reason = state.Where(diffs, func(d state.Diff) bool {
-			return !isImmutable(d, end) && (!state.IsStatus(d.Field) || j.wasBad(r)) && !mirrorsImmutable(d, immutable)
+			return !j.isImmutable(d, end) && (!state.IsStatus(d.Field) || j.wasBad(r)) && !mirrorsImmutable(d, immutable)
 		}), ImmutableField
 	}
 	if j.Unanswered && errors.unanswered && !r.complaints.unanswered && len(j.history.edits) > 0 {
@@ -156,7 +157,7 @@ func isVolumeSpec(d state.Diff) bool {
 // Operators leave it to the user to delete a claim.
 func waitsForVolume(immutable []state.Diff, end State) bool {
 	return slices.ContainsFunc(immutable, isVolumeSpec) && slices.ContainsFunc(end.Sorted(), func(o *state.Object) bool {
-		return o.Ref.Kind == "PersistentVolumeClaim" && standin.String(o.Content(), "status", "phase") != "Bound"
+		return o.Ref.Kind == "PersistentVolumeClaim" && jsonobj.String(o.Content(), "status", "phase") != "Bound"
 	})
 }
 
@@ -260,12 +261,12 @@ func hasStuckRollout(diffs []state.Diff, end State) bool {
 		if d.Change != Stuck {
 			return false
 		}
-		owner := standin.OwnerOf(d.FoundObject.Content())
+		owner := jsonobj.OwnerOf(d.FoundObject.Content())
 		set := end.Objects[engine.Ref{Kind: "StatefulSet", Namespace: d.Object.Namespace, Name: owner.Name}]
-		if set == nil || !d.FoundObject.OwnedBy(set.UID()) || standin.String(set.Content(), "spec", "updateStrategy", "type") == "OnDelete" {
+		if set == nil || !d.FoundObject.OwnedBy(set.UID()) || jsonobj.String(set.Content(), "spec", "updateStrategy", "type") == "OnDelete" {
 			return false
 		}
-		isOld := standin.String(d.FoundObject.Content(), "metadata", "labels", "controller-revision-hash") != standin.String(set.Content(), "status", "updateRevision")
+		isOld := jsonobj.String(d.FoundObject.Content(), "metadata", "labels", "controller-revision-hash") != jsonobj.String(set.Content(), "status", "updateRevision")
 		return isOld && !slices.ContainsFunc(diffs, func(other state.Diff) bool {
 			return other.Object == set.Ref && strings.HasPrefix(other.Field, "spec.template")
 		})

@@ -8,33 +8,32 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // isImmutable reports whether Kubernetes forbids the update that would remove a difference from the state end.
-func isImmutable(d state.Diff, end State) bool {
-	if d.Field == "" || !isRestricted(d.Object.Kind, d.Field) && !standin.Bool(d.FoundObject.Content(), "immutable") {
+func (c *Case) isImmutable(d state.Diff, end State) bool {
+	if d.Field == "" || !isRestricted(d.Object.Kind, d.Field) && !jsonobj.Bool(d.FoundObject.Content(), "immutable") {
 		return false
 	}
 	if d.Object.Kind == "PersistentVolumeClaim" && d.Field == "spec.resources.requests.storage" && !isExpandable(d.FoundObject.Content(), end) {
 		return true
 	}
-	return !passesValidation(d)
+	return !passesValidation(d, c.Builtin())
 }
 
 // isExpandable reports whether the class of a claim lets it grow. An admission plugin checks that, not the validation.
 func isExpandable(claim map[string]any, s State) bool {
-	class := cmp.Or(standin.String(claim, "metadata", "annotations", corev1.BetaStorageClassAnnotation), standin.String(claim, "spec", "storageClassName"))
-	return standin.Bool(s.Content(engine.Ref{Kind: "StorageClass", Name: class}), "allowVolumeExpansion")
+	class := cmp.Or(jsonobj.String(claim, "metadata", "annotations", corev1.BetaStorageClassAnnotation), jsonobj.String(claim, "spec", "storageClassName"))
+	return jsonobj.Bool(s.Content(engine.Ref{Kind: "StorageClass", Name: class}), "allowVolumeExpansion")
 }
 
 // passesValidation reports whether the API server accepts an update that gives one field its expected value.
-func passesValidation(d state.Diff) bool {
-	old, resources := d.FoundObject.Content(), builtin.Resources()
+func passesValidation(d state.Diff, resources []kind.Resource) bool {
+	old := d.FoundObject.Content()
 	i := slices.IndexFunc(resources, func(r kind.Resource) bool {
 		return r.Kind == old["kind"] && r.GVK().GroupVersion().String() == old["apiVersion"]
 	})

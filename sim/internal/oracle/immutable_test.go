@@ -42,6 +42,7 @@ func TestImmutableFields(t *testing.T) {
 		volume   = "spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /a}}"
 		binding  = "roleRef: {kind: ClusterRole, name: a}"
 	)
+	c := &Case{Builtin: builtin.Resources}
 	classes := state.StateAt(statetest.Trace(t, "user StorageClass elastic allowVolumeExpansion: true | user StorageClass rigid"), nil, 0)
 	for _, test := range []struct {
 		kind, found, edit string
@@ -90,7 +91,7 @@ func TestImmutableFields(t *testing.T) {
 				if state.Equal(d.Expected, d.Found) {
 					continue
 				}
-				if differences++; isImmutable(d, classes) != test.immutable {
+				if differences++; c.isImmutable(d, classes) != test.immutable {
 					t.Errorf("%s with %s: want %s immutable: %v", test.kind, test.edit, field, test.immutable)
 				}
 			}

@@ -7,8 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -17,7 +18,7 @@ var _ = register(oracle{
 	order:     60,
 	holds:     "each false, 0 and empty text of the user has stayed",
 	fails:     "a value that the user wrote is taken for a missing one:",
-	suspects:  func(j *judge) ([]state.Diff, Reason) { return j.lostInput(j.end), "" },
+	suspects:  func(j *judge) ([]state.Diff, simrun.Reason) { return j.lostInput(j.end), "" },
 	describe:  describeLostInput,
 	suitsCron: true,
 })
@@ -42,7 +43,7 @@ func (j *judge) lostInput(s State) (all []state.Diff) {
 				continue
 			}
 			last := len(o.Revisions) - 1
-			for last > 0 && standin.Equal(z.in(o.Revisions[last-1].Content), found) && o.Revisions[last].By != state.ByUser {
+			for last > 0 && jsonobj.Equal(z.in(o.Revisions[last-1].Content), found) && o.Revisions[last].By != state.ByUser {
 				last--
 			}
 			if change := (map[state.Actor]Change{state.ByUser: LostAtAdmission, state.ByOperator: overwritten})[o.Revisions[last].By]; change != "" {
@@ -136,14 +137,14 @@ func (z zero) isMeant(schema map[string]any) bool {
 		key, isKey := step.(string)
 		switch {
 		case !isKey:
-			schema = standin.Map(schema, "items")
-		case standin.Map(schema, "properties", key) != nil:
-			schema = standin.Map(schema, "properties", key)
+			schema = jsonobj.Map(schema, "items")
+		case jsonobj.Map(schema, "properties", key) != nil:
+			schema = jsonobj.Map(schema, "properties", key)
 		default:
-			schema = standin.Map(schema, "additionalProperties")
+			schema = jsonobj.Map(schema, "additionalProperties")
 		}
 	}
-	sentences := strings.Split(standin.String(schema, "description"), ".")
+	sentences := strings.Split(jsonobj.String(schema, "description"), ".")
 	if slices.ContainsFunc(sentences, func(sentence string) bool {
 		return namesFallback.MatchString(sentence) && (state.HasWord(sentence, "0", nil) || slices.Contains(state.Words(sentence), "zero"))
 	}) {

@@ -6,47 +6,26 @@ import (
 	"sync"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 )
 
-// A Violation is the failure of an oracle.
-type Violation struct {
-	// Check is the name of the check in the scenario, and Oracle that of the oracle.
-	Check, Oracle string
-	// Differences are ordered with the most telling first.
-	Differences []Difference
-	// Probe is the restart that corrects the differences, if the oracle is RestartChangesNothing.
-	Probe *Probe
-	// Fresh is the reference run that the differences are measured against, with call stacks. It is set only if the
-	// judged run has them too.
-	Fresh *engine.Trace
-	// Expected holds the objects of the differences as they are in the expected state, if that has them. The keys are
-	// from engine.Ref.String, because JSON and the journals of shards take only text as keys.
-	Expected map[string]map[string]any
-}
-
-// An Event is a timeline event that was carried out.
-type Event struct {
-	Index  int // in the scenario's timeline
-	Step   int // in the trace
-	Failed bool
-}
-
 // A Run is what the oracles need to know of a run.
 type Run struct {
 	Trace  *engine.Trace
-	Events []Event
+	Events []simrun.Event
 	// Broken is true if the run has no end state: it hung or ended early, or a process keeps exiting or
 	// is in a loop.
 	Broken bool
 	// Probed is true if the controllers were restarted after the run. Probe is what followed, or nil if
 	// that has no end state.
 	Probed bool
-	Probe  *Probe
+	Probe  *simrun.Probe
 }
 
 // A Repeat says how a run ends when it is repeated.
@@ -79,6 +58,8 @@ type Case struct {
 	Impatient bool
 	// Definition returns the CRD of a kind, or nil. It may be nil itself.
 	Definition func(apiVersion, kind string) map[string]any
+	// Builtin returns the kinds of Kubernetes, whose validation decides whether a field is immutable.
+	Builtin func() []kind.Resource
 	Rerunner
 	// References caches the results of Fresh. Setting is a comparable value that stands for the inputs
 	// of Fresh other than its arguments.
@@ -89,8 +70,8 @@ type Case struct {
 // A Verdict is the result of all oracles for one run.
 type Verdict struct {
 	Results     []check.Result
-	Violations  []Violation
-	NotCompared []Exemption
+	Violations  []simrun.Violation
+	NotCompared []simrun.Exemption
 }
 
 // patience is how long after the end of a run a difference must last. That covers a periodic reconcile
@@ -104,14 +85,14 @@ const maxDifferences = 5
 type judge struct {
 	*Case
 	ledger     *state.Ledger
-	history    *history
+	history    *userHistory
 	end        State
 	claimed    []state.Diff         // what the more specific oracles have found, even if it is waived
 	fresh      func() *freshResult  // the comparison with the reference runs
 	waited     func() *state.Ledger // the run, continued for patience; nil if that fails
-	probed     func() *Probe        // the restart after the run; nil if that fails
+	probed     func() *simrun.Probe // the restart after the run; nil if that fails
 	wrote      []string             // the writes of a restart, for the message
-	correction *Probe               // the restart that made those writes
+	correction *simrun.Probe        // the restart that made those writes
 }
 
 // Evaluate holds a run against the oracles among its checks.
@@ -135,21 +116,22 @@ func Evaluate(c *Case) (v Verdict) {
 		}
 		j.claimed = append(j.claimed, diffs...)
 		if reason != "" {
-			v.NotCompared = append(v.NotCompared, Exemption{Oracle: o.name, Reason: reason})
+			v.NotCompared = append(v.NotCompared, simrun.Exemption{Oracle: o.name, Reason: reason})
 		}
 		for _, listed := range checks {
 			r := check.Result{Name: listed.Name, OK: true, Message: o.holds, At: c.Trace.End, Pos: listed.Pos}
 			waivers := slices.Concat(c.Scenario.Given.Ignore, listed.Demand.(*check.Oracle).Ignore)
 			if found := state.Ranked(unwaived(diffs, waivers)); len(found) > 0 {
 				r.OK, r.Message, r.Symptom = false, j.message(o, found), found[0].Symptom()
-				v.Violations = append(v.Violations, Violation{
+				v.Violations = append(v.Violations, simrun.Violation{
 					Check: listed.Name, Oracle: o.name, Differences: found, Probe: j.correction, Fresh: j.freshPath(o.name), Expected: expectedObjects(diffs),
 				})
 			} else if reason != "" {
 				r.Message, r.Vacuous = "not compared: "+string(reason), true
 			}
 			if r.OK && len(diffs) > 0 {
-				v.NotCompared = append(v.NotCompared, Exemption{o.name, Waived, &Violation{Check: listed.Name, Oracle: o.name, Differences: state.Ranked(diffs)}})
+				hidden := &simrun.Violation{Check: listed.Name, Oracle: o.name, Differences: state.Ranked(diffs)}
+				v.NotCompared = append(v.NotCompared, simrun.Exemption{Oracle: o.name, Reason: Waived, Hidden: hidden})
 			}
 			v.Results = append(v.Results, r)
 		}
@@ -184,7 +166,7 @@ func newJudge(c *Case) *judge {
 		}
 		return nil
 	})
-	j.probed = sync.OnceValue(func() *Probe {
+	j.probed = sync.OnceValue(func() *simrun.Probe {
 		if c.Probed {
 			return c.Probe
 		}
@@ -202,7 +184,7 @@ func (j *judge) compare(c *state.Comparison) []state.Diff {
 
 // isDown reports whether the timeline has crashed a controller for good.
 func (j *judge) isDown() bool {
-	return slices.ContainsFunc(j.Events, func(e Event) bool {
+	return slices.ContainsFunc(j.Events, func(e simrun.Event) bool {
 		crash, ok := j.Scenario.Timeline[e.Index].Do.(*event.Crash)
 		return ok && j.ledger.ActorOf(crash.Process) == state.ByOperator && !slices.ContainsFunc(j.Trace.Steps[e.Step:], func(s engine.Step) bool {
 			return s.Point.Process == crash.Process && s.Point.Verb == engine.VerbStart

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -183,10 +183,10 @@ func isSameStep(a, b *engine.Step, subject engine.Ref, varied []string) bool {
 		case x.Ref != y.Ref || x.After == nil || y.After == nil:
 			return x.Ref == y.Ref && x.After == nil && y.After == nil
 		case x.Ref != subject:
-			return standin.Equal(x.After.Content(), y.After.Content())
+			return jsonobj.Equal(x.After.Content(), y.After.Content())
 		}
 		outside := func(c engine.Change) map[string]any {
-			metadata := maps.Clone(standin.Map(c.After.Content(), "metadata"))
+			metadata := maps.Clone(jsonobj.Map(c.After.Content(), "metadata"))
 			maps.DeleteFunc(metadata, func(block string, _ any) bool { return slices.Contains(varied, block) })
 			return state.Flatten(map[string]any{"metadata": metadata, "status": c.After.Content()["status"]}).Leaves
 		}

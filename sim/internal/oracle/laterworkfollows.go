@@ -8,8 +8,9 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 var _ = register(oracle{
@@ -29,7 +30,7 @@ const (
 	smallClaim   Change = "small-claim"
 )
 
-func (j *judge) laterWork() ([]state.Diff, Reason) {
+func (j *judge) laterWork() ([]state.Diff, simrun.Reason) {
 	if len(j.specs()) == 0 || j.history.incomparable() != "" || !j.history.differs {
 		return nil, ""
 	}
@@ -53,7 +54,7 @@ func (j *judge) smallClaims(l *state.Ledger) (all []state.Diff) {
 	end := l.End()
 	for _, o := range end.Sorted() {
 		if o.Ref.Kind != "PersistentVolumeClaim" || o.Creator() != state.ByCluster || o.Terminating() || !isExpandable(o.Content(), end) ||
-			standin.String(o.Content(), "status", "phase") != "Bound" || j.reference(false).state.Objects[o.Ref] == nil {
+			jsonobj.String(o.Content(), "status", "phase") != "Bound" || j.reference(false).state.Objects[o.Ref] == nil {
 			continue
 		}
 		want, has := j.reference(false).state.Objects[o.Ref].Last().Fields().Leaves[claimSize], o.Last().Fields().Leaves[claimSize]
@@ -87,14 +88,14 @@ const missedJobs = 3
 
 // endedSchedules returns the failed Jobs after which no other follows, although Jobs keep coming in a run without the
 // failure.
-func (j *judge) endedSchedules() ([]state.Diff, Reason) {
+func (j *judge) endedSchedules() ([]state.Diff, simrun.Reason) {
 	if !slices.ContainsFunc(j.specs(), func(m *manifest) bool { return state.HasSchedule(m.final) }) {
 		return nil, ""
 	}
 	diffs, reason := j.lasting(func(l *state.Ledger) (all []state.Diff) {
 		jobs := jobsOf(l)
 		for _, job := range jobs {
-			if series := seriesOf(job, jobs); job == series[len(series)-1] && standin.Condition(job.Content(), "Failed")["status"] == "True" {
+			if series := seriesOf(job, jobs); job == series[len(series)-1] && jsonobj.Condition(job.Content(), "Failed")["status"] == "True" {
 				all = append(all, breach(job, "", endsSchedule, nil, job.Ref.Name))
 			}
 		}

@@ -6,7 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
@@ -18,7 +22,30 @@ var _ = register(oracle{
 	suspects:  (*judge).disturbances,
 	describe:  describeDisturbance,
 	suitsCron: true,
+	proposals: historiesWithPeers,
 })
+
+// historiesWithPeers returns the histories in which the user creates a peer, and may then edit and delete the peer.
+func historiesWithPeers(s *history.Subject) (all []history.Proposal) {
+	object := unstructured.Unstructured{Object: s.Manifest}
+	peers := []history.CreatePeer{{Taken: history.ChildNames(s)}}
+	if object.GetNamespace() != "" && s.Movable && len(object.GetOwnerReferences()) == 0 {
+		peers = slices.Insert(peers, 0, history.CreatePeer{Namesake: true})
+	}
+	changes := history.OrdinaryChanges(s)
+	for _, peer := range peers {
+		edited := history.Sequence(peer, history.EditPeer{Changes: changes}, history.DeletePeer{})
+		if len(changes) == 0 {
+			edited = history.Sequence(peer, history.DeletePeer{})
+		}
+		peer.Changes = changes
+		all = append(all,
+			history.Proposal{History: edited.JudgedBy(LeavesOthersAlone), Priority: history.Contracts},
+			history.Proposal{History: history.Sequence(peer).JudgedBy(LeavesOthersAlone), Priority: history.Environment},
+		)
+	}
+	return all
+}
 
 // What disturbs an object: one with its name in another namespace, or any other of its kind.
 const (
@@ -27,7 +54,7 @@ const (
 )
 
 // disturbances compares each object that the user only creates with a run in which its peers do not exist.
-func (j *judge) disturbances() (all []state.Diff, reason Reason) {
+func (j *judge) disturbances() (all []state.Diff, reason simrun.Reason) {
 	h, all := j.history, j.takeovers()
 	for _, m := range j.specs() {
 		peers := h.peersOf(m)
@@ -53,7 +80,7 @@ func (j *judge) disturbances() (all []state.Diff, reason Reason) {
 // editsInputOf reports whether the user edits an object of another kind that a manifest names, directly or through
 // other custom resources. An operator that does not watch a Secret, for example, sees its edit at the next reconcile,
 // which a peer may rightly bring about.
-func (h *history) editsInputOf(m *manifest) bool {
+func (h *userHistory) editsInputOf(m *manifest) bool {
 	inputs, all := []*manifest{m}, h.live()
 	for i := 0; i < len(inputs); i++ {
 		if !state.IsCustom(inputs[i].final) {
@@ -71,7 +98,7 @@ func (h *history) editsInputOf(m *manifest) bool {
 
 // peersOf returns the other objects of a manifest's kind that the timeline creates. It returns none if one of the
 // objects names another, because they are then meant to work together.
-func (h *history) peersOf(m *manifest) (peers []*manifest) {
+func (h *userHistory) peersOf(m *manifest) (peers []*manifest) {
 	names := func(a, b *manifest) bool {
 		return a.ref.Name != b.ref.Name && state.Flatten(a.final).Names(b.ref.Name) && !state.Flatten(b.final).Names(b.ref.Name)
 	}
@@ -103,7 +130,7 @@ func (c *company) alone(second bool) *reference {
 }
 
 // harm returns what the peers have done to the object's belongings.
-func (c *company) harm() ([]state.Diff, Reason) {
+func (c *company) harm() ([]state.Diff, simrun.Reason) {
 	first := c.alone(false)
 	if first.broken {
 		return nil, InvalidInput

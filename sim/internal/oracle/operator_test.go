@@ -21,7 +21,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -120,7 +120,7 @@ func (op *siteOperator) reconcile(ctx context.Context, name string) error {
 	if err != nil {
 		return ignoreNotFound(err)
 	}
-	spec := standin.Map(site.Object, "spec")
+	spec := jsonobj.Map(site.Object, "spec")
 	if site.GetDeletionTimestamp() != nil {
 		if op.ignored++; !op.has("loops") && (!op.has("ignores-deletion") || op.ignored > 4) {
 			return op.finalize(ctx, site)
@@ -140,12 +140,12 @@ func (op *siteOperator) reconcile(ctx context.Context, name string) error {
 		return nil
 	case spec["size"] == "bad" && op.has("logs"):
 		return errors.New("bad size")
-	case spec["size"] == "bad", op.has("latches") && standin.Condition(site.Object, "Ready")["reason"] == "Invalid",
+	case spec["size"] == "bad", op.has("latches") && jsonobj.Condition(site.Object, "Ready")["reason"] == "Invalid",
 		op.has("declines") && site.GetGeneration() > 1:
 		return op.report(ctx, site, "Invalid")
 	case op.has("backs-off") && time.Now().Before(site.GetCreationTimestamp().Add(100*time.Second)):
 		return errors.New("too early")
-	case op.has("run-once") && standin.String(site.Object, "status", "phase") != "":
+	case op.has("run-once") && jsonobj.String(site.Object, "status", "phase") != "":
 		return nil
 	case op.has("never-ready") && op.has("gated") && site.GetGeneration() > 1:
 		return op.report(ctx, site, "Waiting")
@@ -190,7 +190,7 @@ func (op *siteOperator) report(ctx context.Context, site *unstructured.Unstructu
 		status["phase"] = "Succeeded"
 	}
 	if op.has("stamps") {
-		passes, _ := standin.Int(site.Object, "status", "passes")
+		passes, _ := jsonobj.Int(site.Object, "status", "passes")
 		status["seen"], status["passes"], status["lastSpec"] = time.Now().Format(time.RFC3339), passes+1, site.GetGeneration()
 	}
 	op.amend(status, site)
@@ -224,14 +224,14 @@ func (op *siteOperator) remove(ctx context.Context, kind, name string) error {
 }
 
 func (op *siteOperator) config(ctx context.Context, site *unstructured.Unstructured) error {
-	spec := standin.Map(site.Object, "spec")
+	spec := jsonobj.Map(site.Object, "spec")
 	data := object{"size": fmt.Sprint(spec["size"])}
-	if name := standin.String(spec, "secretName"); name != "" {
+	if name := jsonobj.String(spec, "secretName"); name != "" {
 		secret, err := op.api("Secret").Get(ctx, name, metav1.GetOptions{})
 		if err != nil {
 			return err
 		}
-		data["token"] = standin.String(secret.Object, "data", "token")
+		data["token"] = jsonobj.String(secret.Object, "data", "token")
 	}
 	if spec["cached"] != nil {
 		data["cached"] = fmt.Sprint(spec["cached"])
@@ -240,7 +240,7 @@ func (op *siteOperator) config(ctx context.Context, site *unstructured.Unstructu
 		data["key"] = fmt.Sprint("key of the process ", op.started.Unix()%1000)
 	}
 	return op.ensure(ctx, site, "ConfigMap", site.GetName(), true, func(c *unstructured.Unstructured, fresh bool) {
-		edited := standin.String(c.Object, "data", "size") == "edited"
+		edited := jsonobj.String(c.Object, "data", "size") == "edited"
 		if fresh || !op.has("creates-only") && !(edited && op.has("reverts-once") && c.GetAnnotations()["undone"] != "") {
 			if c.Object["data"] = data; edited && op.has("reverts-once") {
 				c.SetAnnotations(map[string]string{"undone": "yes"})
@@ -248,15 +248,15 @@ func (op *siteOperator) config(ctx context.Context, site *unstructured.Unstructu
 		}
 		labels := object{"site": site.GetName()}
 		if op.has("sticky") {
-			maps.Copy(labels, standin.Map(c.Object, "metadata", "labels"))
+			maps.Copy(labels, jsonobj.Map(c.Object, "metadata", "labels"))
 		}
-		maps.Copy(labels, standin.Map(spec, "labels"))
+		maps.Copy(labels, jsonobj.Map(spec, "labels"))
 		unstructured.SetNestedMap(c.Object, labels, "metadata", "labels")
 	})
 }
 
 func (op *siteOperator) extras(ctx context.Context, site *unstructured.Unstructured) (err error) {
-	spec, name := standin.Map(site.Object, "spec"), site.GetName()
+	spec, name := jsonobj.Map(site.Object, "spec"), site.GetName()
 	nothing := func(*unstructured.Unstructured, bool) {}
 	if spec["extra"] == true {
 		err = op.ensure(ctx, site, "ConfigMap", name+"-extra", true, nothing)
@@ -278,12 +278,12 @@ func (op *siteOperator) extras(ctx context.Context, site *unstructured.Unstructu
 	if spec["volume"] == true {
 		err = errors.Join(err, op.ensure(ctx, site, "PersistentVolumeClaim", name, false, func(c *unstructured.Unstructured, fresh bool) {
 			if fresh {
-				c.Object["spec"] = object{"accessModes": []any{"ReadWriteOnce"}, "resources": object{"requests": object{"storage": cmp.Or(standin.String(spec, "size"), "1Gi")}}}
+				c.Object["spec"] = object{"accessModes": []any{"ReadWriteOnce"}, "resources": object{"requests": object{"storage": cmp.Or(jsonobj.String(spec, "size"), "1Gi")}}}
 				if class := spec["class"]; class != nil {
-					standin.Map(c.Object, "spec")["storageClassName"] = class
+					jsonobj.Map(c.Object, "spec")["storageClassName"] = class
 				}
 			} else if op.has("grows-claim") {
-				standin.Map(c.Object, "spec", "resources", "requests")["storage"] = spec["size"]
+				jsonobj.Map(c.Object, "spec", "resources", "requests")["storage"] = spec["size"]
 			}
 		}))
 	}
@@ -337,7 +337,7 @@ func (op *siteOperator) finalize(ctx context.Context, site *unstructured.Unstruc
 	if op.has("keeps-finalizer") || !slices.Contains(site.GetFinalizers(), finalizer) {
 		return nil
 	}
-	if !op.has("untidy") && !standin.Bool(site.Object, "spec", "keepRole") {
+	if !op.has("untidy") && !jsonobj.Bool(site.Object, "spec", "keepRole") {
 		if err := errors.Join(op.remove(ctx, "ClusterRole", "reader-"+site.GetName()), op.taint(ctx, nil)); err != nil {
 			return err
 		}
@@ -353,7 +353,7 @@ func podSpec(zone string) object {
 
 // pod keeps a pod in the zone spec.pod, and reports whether it is ready.
 func (op *siteOperator) pod(ctx context.Context, site *unstructured.Unstructured) (ready bool, err error) {
-	zone := standin.String(site.Object, "spec", "pod")
+	zone := jsonobj.String(site.Object, "spec", "pod")
 	if zone == "" {
 		return true, nil
 	}
@@ -361,12 +361,12 @@ func (op *siteOperator) pod(ctx context.Context, site *unstructured.Unstructured
 	err = op.ensure(ctx, site, "Pod", site.GetName(), true, func(p *unstructured.Unstructured, fresh bool) {
 		if fresh {
 			p.Object["spec"] = podSpec(zone)
-			if standin.Bool(site.Object, "spec", "mounted") {
-				standin.Map(p.Object, "spec")["volumes"] = []any{object{"name": "data", "persistentVolumeClaim": object{"claimName": site.GetName()}}}
+			if jsonobj.Bool(site.Object, "spec", "mounted") {
+				jsonobj.Map(p.Object, "spec")["volumes"] = []any{object{"name": "data", "persistentVolumeClaim": object{"claimName": site.GetName()}}}
 			}
 		}
-		ready = standin.Condition(p.Object, "Ready")["status"] == "True"
-		replace = standin.String(p.Object, "spec", "nodeSelector", "topology.kubernetes.io/zone") != zone || standin.String(p.Object, "status", "phase") == "Failed"
+		ready = jsonobj.Condition(p.Object, "Ready")["status"] == "True"
+		replace = jsonobj.String(p.Object, "spec", "nodeSelector", "topology.kubernetes.io/zone") != zone || jsonobj.String(p.Object, "status", "phase") == "Failed"
 	})
 	if replace && !op.has("keeps-pod") {
 		return false, op.remove(ctx, "Pod", site.GetName())
@@ -376,14 +376,14 @@ func (op *siteOperator) pod(ctx context.Context, site *unstructured.Unstructured
 
 // statefulSet keeps a StatefulSet in the zone spec.set.
 func (op *siteOperator) statefulSet(ctx context.Context, site *unstructured.Unstructured) error {
-	zone := standin.String(site.Object, "spec", "set")
+	zone := jsonobj.String(site.Object, "spec", "set")
 	if zone == "" {
 		return nil
 	}
 	return op.ensure(ctx, site, "StatefulSet", site.GetName(), true, func(s *unstructured.Unstructured, _ bool) {
 		labels := object{"app": site.GetName()}
 		s.Object["spec"] = runtime.DeepCopyJSON(object{
-			"selector": object{"matchLabels": labels}, "serviceName": cmp.Or(standin.String(site.Object, "spec", "service"), "web"),
+			"selector": object{"matchLabels": labels}, "serviceName": cmp.Or(jsonobj.String(site.Object, "spec", "service"), "web"),
 			"updateStrategy": object{"type": map[bool]string{true: "OnDelete", false: "RollingUpdate"}[op.has("on-delete")]},
 			"template":       object{"metadata": object{"labels": labels}, "spec": podSpec(zone)},
 		})

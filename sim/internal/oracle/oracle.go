@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -27,7 +29,7 @@ type oracle struct {
 	holds, fails string
 	// suspects returns the differences that the oracle objects to, or why it cannot tell. It passes them through
 	// judge.unclaimed, to skip those of the more specific oracles.
-	suspects func(*judge) ([]state.Diff, Reason)
+	suspects func(*judge) ([]state.Diff, simrun.Reason)
 	// ifUnfinished, if set, replaces suspects for a run that has no end state.
 	ifUnfinished func(*judge) []state.Diff
 	// suitsCron is true if the oracle also applies to a sample with a cron schedule, whose children come and go.
@@ -37,6 +39,8 @@ type oracle struct {
 	// onRequest keeps the oracle out of generated histories, except those that name it. Such an oracle needs a history
 	// whose values are known to be good.
 	onRequest bool
+	// proposals, if set, returns the histories that only this oracle judges.
+	proposals func(*history.Subject) []history.Proposal
 }
 
 // oracles lists the oracles by their order.
@@ -47,6 +51,16 @@ func register(o oracle) oracle { //nolint:unparam // a declaration needs a resul
 	oracles = append(oracles, o)
 	slices.SortFunc(oracles, func(a, b oracle) int { return cmp.Compare(a.order, b.order) })
 	return o
+}
+
+// Proposals returns the histories for s that exist for the sake of one oracle, those of the most general oracle first.
+func Proposals(s *history.Subject) (all []history.Proposal) {
+	for _, o := range slices.Backward(oracles) {
+		if o.proposals != nil {
+			all = append(all, o.proposals(s)...)
+		}
+	}
+	return all
 }
 
 // Summary returns a sentence that says what a violation of the named oracle means, or "" if there is no such oracle.

@@ -14,7 +14,7 @@ func TestPathIndependent(t *testing.T) {
 	grown := events(create("volume: true, size: 1Gi"), edit("size: 2Gi"))
 	disabled := events(create("extra: true"), edit("extra: false"))
 	rotated := events(token, create("secretName: token"), patch("Secret", "shops/token", "data: {token: Yg==}"))
-	testHistories(t, []history{
+	testHistories(t, []historyCase{
 		{name: "a correct operator", events: events(create("size: s, extra: true, labels: {a: b}, pod: zone-a"), edit("size: l, extra: null, labels: null, pod: zone-b"), "restart: operator")},
 		{name: "a removed label stays", quirks: "sticky", events: labels, fails: "path-independent: extra ConfigMap metadata.labels"},
 		{name: "an edit is ignored", quirks: "creates-only", events: resized, fails: "path-independent: changed ConfigMap data"},
@@ -57,7 +57,7 @@ func TestPathIndependent(t *testing.T) {
 func TestRecovers(t *testing.T) {
 	placed, corrected := events(create("pod: nowhere"), edit("pod: zone-a")), events(create("size: bad"), edit("size: s"))
 	set := events(create("set: nowhere"), edit("set: zone-a"))
-	testHistories(t, []history{
+	testHistories(t, []historyCase{
 		{name: "the pod is replaced", events: placed},
 		{name: "the pod stays Pending", quirks: "keeps-pod", events: placed, fails: "recovers: stuck Pod"},
 		{name: "the pod of an operator that is never ready", quirks: "keeps-pod never-ready", events: placed, fails: "recovers: stuck Pod"},
@@ -76,7 +76,7 @@ func TestRepairs(t *testing.T) {
 	drift := patch("ConfigMap", "shops/shop", "data: {size: edited}")
 	deleted, edited := events(create("size: s"), remove("ConfigMap", "")), events(create("size: s"), drift)
 	secret := events(create("password: true"), remove("Secret", ""))
-	testHistories(t, []history{
+	testHistories(t, []historyCase{
 		{name: "a child comes back", events: deleted},
 		{name: "a child stays away", quirks: "unwatched", events: deleted, fails: "repairs: missing ConfigMap"},
 		{name: "a child takes its own child along", quirks: "unwatched", events: events(create("store: true"), edit("size: s"), "delete: {kind: Secret, name: shops/store}"), fails: "repairs: missing Secret"},
@@ -99,7 +99,7 @@ func TestCleansUp(t *testing.T) {
 	deleted := func(spec, how string) []string { return events(create(spec), remove("Site", how)) }
 	const all = "role: true, taint: true, volume: true, pod: zone-a"
 	namespace := events(create("role: true"), "delete: {kind: Namespace, name: shops}")
-	testHistories(t, []history{
+	testHistories(t, []historyCase{
 		{name: "only the volume and the shared role stay", events: deleted(all, "")},
 		{name: "in the foreground", events: deleted(all, "propagation: Foreground")},
 		{name: "a shared object keeps its own child", events: events(create("store: true"), edit("size: s"), remove("Site", ""))},
@@ -120,7 +120,7 @@ func TestCleansUp(t *testing.T) {
 }
 
 func TestRestartChangesNothing(t *testing.T) {
-	testHistories(t, []history{
+	testHistories(t, []historyCase{
 		{name: "a correct operator", events: events(create("pod: zone-a, password: true"))},
 		{name: "the operator misses that its pod is ready", quirks: "unwatched", events: events(create("pod: zone-a")),
 			fails: "restart-changes-nothing: changed Site status.conditions.status"},

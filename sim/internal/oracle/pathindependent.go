@@ -5,8 +5,9 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 var _ = register(oracle{
@@ -17,7 +18,7 @@ var _ = register(oracle{
 	suspects: (*judge).pathDependence,
 })
 
-func (j *judge) pathDependence() ([]state.Diff, Reason) {
+func (j *judge) pathDependence() ([]state.Diff, simrun.Reason) {
 	fresh := j.fresh()
 	diffs, reason := j.withoutIntended(j.unclaimed(fresh.diffs))
 	if len(diffs) == 0 {
@@ -35,7 +36,7 @@ func (j *judge) pathDependence() ([]state.Diff, Reason) {
 
 // withoutIntended drops the differences from the reference that the history explains without a mistake
 // of the operator.
-func (j *judge) withoutIntended(diffs []state.Diff) ([]state.Diff, Reason) {
+func (j *judge) withoutIntended(diffs []state.Diff) ([]state.Diff, simrun.Reason) {
 	if len(diffs) == 0 {
 		return nil, ""
 	}
@@ -83,10 +84,10 @@ func (j *judge) declines(r *reference) bool {
 		return true
 	}
 	for _, o := range j.end.Specs() {
-		for _, c := range standin.Items(o.Content(), "status", "conditions") {
-			name := standin.String(c, "type")
-			fresh := standin.Condition(r.state.Content(o.Ref), name)
-			if deferral.MatchString(name+" "+standin.String(c, "reason")) && c["status"] != fresh["status"] {
+		for _, c := range jsonobj.Items(o.Content(), "status", "conditions") {
+			name := jsonobj.String(c, "type")
+			fresh := jsonobj.Condition(r.state.Content(o.Ref), name)
+			if deferral.MatchString(name+" "+jsonobj.String(c, "reason")) && c["status"] != fresh["status"] {
 				return true
 			}
 		}

@@ -5,13 +5,13 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // onlyDataChanged reports whether all edits are of Secrets and ConfigMaps that another object refers to.
 // Creating another object again as it was is no edit.
-func (h *history) onlyDataChanged() bool {
+func (h *userHistory) onlyDataChanged() bool {
 	live := h.live()
 	edited := slices.DeleteFunc(slices.Clone(live), func(m *manifest) bool { return len(m.edits) == 0 || !isData(m) && h.onlyRecreates(m) })
 	return len(edited) > 0 && !slices.ContainsFunc(edited, func(data *manifest) bool {
@@ -22,23 +22,23 @@ func (h *history) onlyDataChanged() bool {
 func isData(m *manifest) bool { return m.ref.Kind == "Secret" || m.ref.Kind == "ConfigMap" }
 
 // onlyRecreates reports whether the user only deletes an object and creates it again with its first manifest.
-func (h *history) onlyRecreates(m *manifest) bool {
+func (h *userHistory) onlyRecreates(m *manifest) bool {
 	deletions := slices.DeleteFunc(slices.Clone(h.deletions), func(d deletion) bool { return d.object.Ref != m.ref })
 	return len(deletions) == len(m.edits) && reflect.DeepEqual(m.initial, m.final)
 }
 
 // replacedData returns the values that Secrets and ConfigMaps had before the user edited them, if another object refers
 // to them. A value of a Secret is there both encoded and decoded.
-func (h *history) replacedData() (all []string) {
+func (h *userHistory) replacedData() (all []string) {
 	live := h.live()
 	for _, data := range live {
 		if !isData(data) || !slices.ContainsFunc(live, func(m *manifest) bool { return m.refersTo(data) }) {
 			continue
 		}
 		for _, field := range []string{"data", "stringData"} {
-			for key, value := range standin.Map(data.initial, field) {
+			for key, value := range jsonobj.Map(data.initial, field) {
 				text, _ := value.(string)
-				if text == "" || standin.String(data.final, field, key) == text {
+				if text == "" || jsonobj.String(data.final, field, key) == text {
 					continue
 				}
 				all = append(all, text)

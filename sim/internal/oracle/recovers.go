@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
@@ -15,7 +16,7 @@ var _ = register(oracle{
 	suspects: (*judge).unrecovered,
 })
 
-func (j *judge) unrecovered() ([]state.Diff, Reason) {
+func (j *judge) unrecovered() ([]state.Diff, simrun.Reason) {
 	if len(j.history.edits) == 0 {
 		return nil, ""
 	}

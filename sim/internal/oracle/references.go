@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
@@ -115,7 +116,7 @@ func (c *References) use(key referenceKey, fresh *reference) *reference {
 func (j *judge) reference(second bool) *reference { return j.referenceOf(j.history, second) }
 
 // referenceOf is like reference for a part of the history.
-func (j *judge) referenceOf(h *history, second bool) *reference {
+func (j *judge) referenceOf(h *userHistory, second bool) *reference {
 	s := h.folded(0)
 	if second {
 		s = h.folded(secondDelay)
@@ -126,7 +127,7 @@ func (j *judge) referenceOf(h *history, second bool) *reference {
 	return j.References.get(referenceKey{j.Setting, digest(s, second)}, func() (*reference, bool) {
 		run := j.Fresh(s, second)
 		l := state.NewLedger(run.Trace, j.ledger.Processes)
-		failed := len(run.Events) < len(s.Timeline) || slices.ContainsFunc(run.Events, func(e Event) bool { return e.Failed })
+		failed := len(run.Events) < len(s.Timeline) || slices.ContainsFunc(run.Events, func(e simrun.Event) bool { return e.Failed })
 		from := 0
 		if len(run.Events) > 0 {
 			from = run.Events[len(run.Events)-1].Step

@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
@@ -17,7 +18,7 @@ var _ = register(oracle{
 	suspects: (*judge).unrepaired,
 })
 
-func (j *judge) unrepaired() ([]state.Diff, Reason) {
+func (j *judge) unrepaired() ([]state.Diff, simrun.Reason) {
 	h := j.history
 	if len(h.disturbances) == 0 {
 		return nil, ""

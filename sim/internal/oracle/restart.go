@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 var _ = register(oracle{
@@ -17,26 +17,6 @@ var _ = register(oracle{
 	suspects: (*judge).missedWork,
 })
 
-// A Probe is the continuation of a run in which the controllers restart.
-type Probe struct {
-	// Trace holds the steps of the run, followed by those of the probe.
-	Trace *engine.Trace
-	// First is the step of the first restart. Second is that of the second, which follows only if
-	// the first one wrote anything, or else the length of the trace.
-	First, Second int
-}
-
-// Wrote reports whether one of the processes changes an object, other than a heartbeat, in the steps.
-func Wrote(steps []engine.Step, processes []string) bool {
-	return slices.ContainsFunc(steps, func(s engine.Step) bool { return slices.Contains(processes, s.Point.Process) && isSignificant(&s) })
-}
-
-func isSignificant(s *engine.Step) bool {
-	return slices.ContainsFunc(s.Changes, func(c engine.Change) bool {
-		return c.After == nil && c.Ref.Kind != "Event" || c.After != nil && !check.Heartbeat(c.Ref, c.After.Content())
-	})
-}
-
 // The times that tell a missed wake-up from slow work. longestBackoff is above the longest delay of a
 // work queue's default rate limiter. After a lull, a change that the operator did not make is a timeout.
 const (
@@ -44,7 +24,7 @@ const (
 	lull           = 2 * time.Minute
 )
 
-func (j *judge) missedWork() ([]state.Diff, Reason) {
+func (j *judge) missedWork() ([]state.Diff, simrun.Reason) {
 	probe := j.probed()
 	if probe == nil {
 		return nil, Unfinished
@@ -69,7 +49,7 @@ func (j *judge) beforeTimeout() time.Duration {
 	var last time.Duration
 	for i := max(0, j.history.lastStep); i < len(steps); i++ {
 		s := &steps[i]
-		if i > j.history.lastStep && !isSignificant(s) {
+		if i > j.history.lastStep && !simrun.IsSignificant(s) {
 			continue
 		}
 		if i > j.history.lastStep && s.At-last > lull && j.ledger.ActorOf(s.Point.Process) == state.ByCluster && j.changesSpec(s) {
@@ -91,8 +71,8 @@ func (j *judge) changesSpec(from *engine.Step) bool {
 
 // restartDiffs returns what the first restart changes, and the second restart does not change again. A field that
 // changes at every restart is no missed work: it holds a start time, or a key that each process generates.
-func (j *judge) restartDiffs(p *Probe) []state.Diff {
-	if !Wrote(p.Trace.Steps[p.First:p.Second], j.ledger.Processes) {
+func (j *judge) restartDiffs(p *simrun.Probe) []state.Diff {
+	if !simrun.Wrote(p.Trace.Steps[p.First:p.Second], j.ledger.Processes) {
 		return nil
 	}
 	l := state.NewLedger(p.Trace, j.ledger.Processes)
@@ -113,7 +93,7 @@ func (j *judge) restartChanges(d state.Diff) bool {
 
 // changedByRestart returns what a restart changes that would not have changed without it. end is the
 // time of the restart, or 0 for the end of the run.
-func (j *judge) changedByRestart(p *Probe, end time.Duration) ([]state.Diff, Reason) {
+func (j *judge) changedByRestart(p *simrun.Probe, end time.Duration) ([]state.Diff, simrun.Reason) {
 	diffs := state.Where(j.unclaimed(j.restartDiffs(p)), func(d state.Diff) bool { return !j.isSetUp(d) })
 	if !anyByOperator(diffs) {
 		return nil, ""
@@ -181,7 +161,7 @@ func happensAnyway(d state.Diff, l *state.Ledger, from int) bool {
 const maxWrites = 3
 
 // describeWrites lists the requests of the first restart that changed the objects of diffs.
-func (j *judge) describeWrites(p *Probe, diffs []state.Diff) []string {
+func (j *judge) describeWrites(p *simrun.Probe, diffs []state.Diff) []string {
 	lines := []string{"after the restart:"}
 	for i := p.First; i < p.Second && len(lines) <= maxWrites; i++ {
 		s := &p.Trace.Steps[i]

@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
@@ -24,7 +25,7 @@ const (
 )
 
 // counting returns a Runner that counts its runs.
-func counting(runs *int) sim.Runner {
+func counting(runs *int) simrun.Runner {
 	return func(newEngine func(time.Time) lockstep.Engine, o lockstep.Options) lockstep.Report {
 		*runs++
 		return lockstep.Run(newEngine, o)
@@ -38,7 +39,7 @@ func TestProbeLeavesTheRunAlone(t *testing.T) {
 	with := runTwice(t, load(t, scenarioText("", "", onlyRestart, create("pod: zone-a"))), "unwatched", o)
 	without := runTwice(t, load(t, scenarioText("", "", onlyPath, create("pod: zone-a"))), "unwatched", o)
 	if with.Trace.Hash != without.Trace.Hash || len(with.Trace.Steps) != len(without.Trace.Steps) || with.Trace.End != without.Trace.End {
-		t.Error(sim.Difference(with.Trace, without.Trace))
+		t.Error(simrun.Difference(with.Trace, without.Trace))
 	}
 	if !slices.Equal(with.Unapplied, []string{late.Point}) {
 		t.Errorf("got the unapplied faults %v", with.Unapplied)
@@ -69,12 +70,12 @@ func TestStaleCacheExcusesARecreation(t *testing.T) {
 }
 
 func TestFurtherRunsAreLazyAndCached(t *testing.T) {
-	history := func(events ...string) *sim.Story { return load(t, scenarioText("", "", onlyPath, events...)) }
+	history := func(events ...string) *simrun.Story { return load(t, scenarioText("", "", onlyPath, events...)) }
 	removed := history(create("labels: {a: b}"), edit("labels: null"))
 	shared := oracle.NewReferences()
 	for _, step := range []struct {
 		what, quirks string
-		story        *sim.Story
+		story        *simrun.Story
 		o            sim.Options
 		runs         int
 	}{
@@ -171,11 +172,11 @@ func TestHealing(t *testing.T) {
 		{"", others, "none", deleted, ""},
 	} {
 		s := load(t, scenarioText("", "", test.expect, test.events...))
-		run := func(o sim.Options) *sim.Result { return sim.Run(t, s, test.quirks, o) }
-		if r := run(sim.Options{}); !slices.Contains(r.Failed(), test.check) {
+		run := func(a simrun.Aftermath) *simrun.Result { return sim.Run(t, s, test.quirks, sim.Options{Aftermath: a}) }
+		if r := run(simrun.Aftermath{}); !slices.Contains(r.Failed(), test.check) {
 			t.Fatalf("%s: want %s to fail:\n%s", test.quirks, test.check, messagesOf(r))
 		}
-		if got := healing.Of(run, sim.Options{}, test.check).String(); got != test.want {
+		if got := healing.Of(run, test.check).String(); got != test.want {
 			t.Errorf("%s, %s: got %q, want %q", test.quirks, test.check, got, test.want)
 		}
 	}

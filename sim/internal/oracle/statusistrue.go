@@ -6,8 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 var _ = register(oracle{
@@ -18,7 +20,16 @@ var _ = register(oracle{
 	suspects:  (*judge).untrueStatuses,
 	describe:  describeStatus,
 	suitsCron: true,
+	proposals: historiesWithoutPods,
 })
+
+// historiesWithoutPods returns the history that ends without a ready pod, which the status must then admit.
+func historiesWithoutPods(s *history.Subject) []history.Proposal {
+	if loss, possible := history.LossOfPods(s); possible {
+		return []history.Proposal{{History: history.Sequence(loss).JudgedBy(StatusIsTrue), Priority: history.Contracts}}
+	}
+	return nil
+}
 
 // The ways in which a status is not true.
 const (
@@ -28,7 +39,7 @@ const (
 	Miscounted   Change = "miscounted"
 )
 
-func (j *judge) untrueStatuses() ([]state.Diff, Reason) {
+func (j *judge) untrueStatuses() ([]state.Diff, simrun.Reason) {
 	var twice []state.Diff
 	for _, o := range reporting(j.end) {
 		twice = append(twice, repeatedConditions(o)...)
@@ -50,7 +61,7 @@ func reporting(s State) []*state.Object {
 			return true
 		}
 		for i := len(o.Revisions) - 1; i > 0; i-- {
-			if !standin.Equal(o.Revisions[i].Content["status"], o.Revisions[i-1].Content["status"]) {
+			if !jsonobj.Equal(o.Revisions[i].Content["status"], o.Revisions[i-1].Content["status"]) {
 				return o.Revisions[i].By != state.ByOperator
 			}
 		}
@@ -62,14 +73,14 @@ func reporting(s State) []*state.Object {
 // the operator's own, such as the name of a member, are about different things.
 func repeatedConditions(o *state.Object) (all []state.Diff) {
 	entries := map[[2]string][]string{}
-	for _, c := range standin.Items(o.Content(), "status", "conditions") {
+	for _, c := range jsonobj.Items(o.Content(), "status", "conditions") {
 		about := maps.Clone(c)
 		maps.DeleteFunc(about, func(name string, value any) bool {
 			text, isText := value.(string)
 			return !isText || text == "" || state.Blur(text) == "*" || slices.Contains([]string{"status", "reason", "message", "severity"}, name)
 		})
-		key := [2]string{standin.String(c, "type"), state.AsJSON(about)}
-		entries[key] = append(entries[key], strings.TrimSuffix(fmt.Sprintf("%v (%s)", c["status"], standin.String(c, "reason")), " ()"))
+		key := [2]string{jsonobj.String(c, "type"), state.AsJSON(about)}
+		entries[key] = append(entries[key], strings.TrimSuffix(fmt.Sprintf("%v (%s)", c["status"], jsonobj.String(c, "reason")), " ()"))
 	}
 	for key, found := range entries {
 		if key[0] != "" && len(found) > 1 {
@@ -110,18 +121,18 @@ type podCount struct{ workloads, wanted, ready int64 }
 func podsOf(s State, owner *state.Object) (n podCount) {
 	for _, o := range descendants(s, owner) {
 		switch kind := o.Ref.Kind; {
-		case kind == "Pod" && standin.String(o.Content(), "spec", "restartPolicy") == "Always":
-			if standin.Condition(o.Content(), "Ready")["status"] == "True" {
+		case kind == "Pod" && jsonobj.String(o.Content(), "spec", "restartPolicy") == "Always":
+			if jsonobj.Condition(o.Content(), "Ready")["status"] == "True" {
 				n.ready++
 			}
 			if o.Creator() == state.ByOperator {
 				n.workloads, n.wanted = n.workloads+1, n.wanted+1
 			}
 		case kind == "Deployment" || kind == "StatefulSet":
-			replicas, _ := standin.Int(o.Content(), "spec", "replicas")
+			replicas, _ := jsonobj.Int(o.Content(), "spec", "replicas")
 			n.workloads, n.wanted = n.workloads+1, n.wanted+replicas
 		case kind == "DaemonSet":
-			nodes, _ := standin.Int(o.Content(), "status", "desiredNumberScheduled")
+			nodes, _ := jsonobj.Int(o.Content(), "status", "desiredNumberScheduled")
 			n.workloads, n.wanted = n.workloads+1, n.wanted+nodes
 		}
 	}
@@ -147,18 +158,18 @@ func falseReadiness(l *state.Ledger, o *state.Object, pods podCount) (state.Diff
 // does not say that: a pod keeps that phase while it crashes.
 func readyField(r *state.Revision) (field string, value any) {
 	for _, name := range state.ReadyConditions {
-		if c := standin.Condition(r.Content, name); c != nil {
+		if c := jsonobj.Condition(r.Content, name); c != nil {
 			if c["status"] != "True" {
 				return "", nil
 			}
 			return "status.conditions[" + name + "].status", "True"
 		}
 	}
-	if standin.Bool(r.Content, "status", "ready") {
+	if jsonobj.Bool(r.Content, "status", "ready") {
 		return "status.ready", true
 	}
 	for _, name := range state.PhaseFields {
-		if phase := standin.String(r.Content, "status", name); strings.EqualFold(phase, "ready") || strings.EqualFold(phase, "healthy") {
+		if phase := jsonobj.String(r.Content, "status", name); strings.EqualFold(phase, "ready") || strings.EqualFold(phase, "healthy") {
 			return "status." + name, phase
 		}
 	}
@@ -169,7 +180,7 @@ func readyField(r *state.Revision) (field string, value any) {
 // a count may be about only one of them, so it is wrong only if it exceeds the sum.
 func wrongCounts(o *state.Object, pods podCount) (all []state.Diff) {
 	for _, name := range []string{"readyReplicas", "availableReplicas"} {
-		count, has := standin.Int(o.Content(), "status", name)
+		count, has := jsonobj.Int(o.Content(), "status", name)
 		if has && pods.workloads > 0 && (count > pods.ready || count < pods.ready && pods.workloads == 1 && pods.ready == pods.wanted) {
 			all = append(all, breach(o, "status."+name, Miscounted, pods.ready, count))
 		}
@@ -179,7 +190,7 @@ func wrongCounts(o *state.Object, pods podCount) (all []state.Diff) {
 
 // oldGenerations returns the fields that clients such as "kubectl wait" compare with metadata.generation, if they lag.
 func oldGenerations(o *state.Object) (all []state.Diff) {
-	generation, _ := standin.Int(o.Content(), "metadata", "generation")
+	generation, _ := jsonobj.Int(o.Content(), "metadata", "generation")
 	for _, field := range []string{"status.observedGeneration", "status.conditions[Ready].observedGeneration"} {
 		if observed, _ := o.Last().Fields().Leaves[field].(int64); observed > 0 && observed < generation {
 			all = append(all, breach(o, field, behind, generation, observed))

@@ -13,10 +13,11 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
-var simulator = sync.OnceValues(func() (*sim.Simulator, error) {
-	s, err := sim.New(sim.Pack{Name: "sites", Controllers: []sim.Subject{{Type: "sites", Variants: []string{"none"}, Run: runSiteOperator}}})
+var simulator = sync.OnceValues(func() (*simrun.Simulator, error) {
+	s, err := sim.New(sim.Pack{Name: "sites", Controllers: []simrun.Subject{{Type: "sites", Variants: []string{"none"}, Run: runSiteOperator}}})
 	if err != nil {
 		return nil, err
 	}
@@ -49,7 +50,7 @@ timeline:
 	return text
 }
 
-func parse(t *testing.T, text string) (*sim.Story, error) {
+func parse(t *testing.T, text string) (*simrun.Story, error) {
 	t.Helper()
 	s, err := simulator()
 	if err != nil {
@@ -66,7 +67,7 @@ func parse(t *testing.T, text string) (*sim.Story, error) {
 	return all[0], nil
 }
 
-func load(t *testing.T, text string) *sim.Story {
+func load(t *testing.T, text string) *simrun.Story {
 	t.Helper()
 	s, err := parse(t, text)
 	if err != nil {
@@ -76,10 +77,10 @@ func load(t *testing.T, text string) *sim.Story {
 }
 
 // runTwice fails the test unless both runs have the same hash and the same results.
-func runTwice(t *testing.T, s *sim.Story, quirks string, o sim.Options) *sim.Result {
+func runTwice(t *testing.T, s *simrun.Story, quirks string, o sim.Options) *simrun.Result {
 	t.Helper()
 	first, second := sim.Run(t, s, quirks, o), sim.Run(t, s, quirks, o)
-	if r := sim.Confirm(first, second); r.Status != sim.Judged {
+	if r := simrun.Confirm(first, second); r.Status != simrun.Judged {
 		t.Fatal(r.Status, r.Detail)
 	}
 	if diff := cmp.Diff(first.Checks, second.Checks); diff != "" {
@@ -104,19 +105,19 @@ func remove(kind, more string) string {
 	return fmt.Sprintf("delete: {kind: %s, name: shops/shop, %s}", kind, more)
 }
 
-// A history is a test case: an operator with some quirks, what happens to it, and the verdict.
-type history struct {
+// A historyCase is an operator with some quirks, what happens to it, and the verdict.
+type historyCase struct {
 	name, quirks string
 	events       []string
 	// fails is the oracle that fails, followed by the symptom of its first difference.
 	fails string
 	// exempt is a reason that some oracle must give.
-	exempt oracle.Reason
+	exempt simrun.Reason
 }
 
 func events(all ...string) []string { return all }
 
-func verdictOf(r *sim.Result) string {
+func verdictOf(r *simrun.Result) string {
 	var all []string
 	for _, v := range r.Violations {
 		all = append(all, v.Oracle+": "+v.Differences[0].Symptom())
@@ -124,7 +125,7 @@ func verdictOf(r *sim.Result) string {
 	return strings.Join(all, "; ")
 }
 
-func messagesOf(r *sim.Result) (text string) {
+func messagesOf(r *simrun.Result) (text string) {
 	for _, c := range r.Checks {
 		text += c.Name + ": " + c.Message + "\n"
 	}
@@ -132,11 +133,11 @@ func messagesOf(r *sim.Result) (text string) {
 }
 
 // testHistories runs each history with the five oracles that compare the operator with itself.
-func testHistories(t *testing.T, all []history) { testHistoriesWith(t, allChecks, all) }
+func testHistories(t *testing.T, all []historyCase) { testHistoriesWith(t, allChecks, all) }
 
 var seeded = sim.Options{Seed: 1}
 
-func testHistoriesWith(t *testing.T, checks string, all []history) {
+func testHistoriesWith(t *testing.T, checks string, all []historyCase) {
 	for _, h := range all {
 		t.Run(h.name, func(t *testing.T) {
 			r := runTwice(t, load(t, scenarioText("", "", checks, h.events...)), h.quirks, seeded)
@@ -146,7 +147,7 @@ func testHistoriesWith(t *testing.T, checks string, all []history) {
 			if got := verdictOf(r); got != h.fails || len(others) > 0 {
 				t.Errorf("got %q, want %q\n%s", got, h.fails, messagesOf(r))
 			}
-			if h.exempt != "" && !slices.ContainsFunc(r.NotCompared, func(e oracle.Exemption) bool { return e.Reason == h.exempt }) {
+			if h.exempt != "" && !slices.ContainsFunc(r.NotCompared, func(e simrun.Exemption) bool { return e.Reason == h.exempt }) {
 				t.Errorf("got the exemptions %v, want %q", r.NotCompared, h.exempt)
 			}
 		})

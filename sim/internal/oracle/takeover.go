@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // This file has the part of leaves-others-alone that is about the objects of other clients.
@@ -29,11 +29,11 @@ func (j *judge) takeovers() (all []state.Diff) {
 		i := slices.IndexFunc(o.Revisions, func(r *state.Revision) bool {
 			return r.By == state.ByOperator && r.Step > j.ledger.FirstUser && appliesAll(r) != ""
 		})
-		if i < 1 || appliesAll(o.Revisions[i-1]) != "" || len(o.Owners()) > len(standin.Items(o.Revisions[0].Content, "metadata", "ownerReferences")) {
+		if i < 1 || appliesAll(o.Revisions[i-1]) != "" || len(o.Owners()) > len(jsonobj.Items(o.Revisions[0].Content, "metadata", "ownerReferences")) {
 			continue
 		}
-		before, after := standin.Map(o.Revisions[i-1].Content, "spec"), standin.Map(o.Revisions[i].Content, "spec")
-		unchanged := slices.DeleteFunc(slices.Sorted(maps.Keys(before)), func(key string) bool { return !standin.Equal(before[key], after[key]) })
+		before, after := jsonobj.Map(o.Revisions[i-1].Content, "spec"), jsonobj.Map(o.Revisions[i].Content, "spec")
+		unchanged := slices.DeleteFunc(slices.Sorted(maps.Keys(before)), func(key string) bool { return !jsonobj.Equal(before[key], after[key]) })
 		if len(unchanged) >= minTakenOver && appliesAll(o.Last()) != "" {
 			all = append(all, breach(o, "spec", takenOver, appliesAll(o.Last()), strings.Join(unchanged, ", ")))
 		}
@@ -43,11 +43,11 @@ func (j *judge) takeovers() (all []state.Diff) {
 
 // appliesAll returns the field manager that has applied every field of a revision's spec, or "".
 func appliesAll(r *state.Revision) string {
-	keys := slices.Collect(maps.Keys(standin.Map(r.Content, "spec")))
-	for _, entry := range standin.Items(r.Content, "metadata", "managedFields") {
-		owned := standin.Map(entry, "fieldsV1", "f:spec")
+	keys := slices.Collect(maps.Keys(jsonobj.Map(r.Content, "spec")))
+	for _, entry := range jsonobj.Items(r.Content, "metadata", "managedFields") {
+		owned := jsonobj.Map(entry, "fieldsV1", "f:spec")
 		if entry["operation"] == "Apply" && len(owned) > 0 && !slices.ContainsFunc(keys, func(key string) bool { return owned["f:"+key] == nil }) {
-			return standin.String(entry, "manager")
+			return jsonobj.String(entry, "manager")
 		}
 	}
 	return ""

@@ -3,8 +3,8 @@ package oracle
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -25,7 +25,7 @@ var identity = []string{"apiVersion", "kind", "metadata", "metadata.name", "meta
 // WithoutWaived returns the objects of a final state without the objects and fields that are waived.
 func WithoutWaived(objects []map[string]any, waivers []Waiver) (all []map[string]any) {
 	for _, o := range objects {
-		kind := standin.String(o, "kind")
+		kind := jsonobj.String(o, "kind")
 		if isWaived(waivers, kind, "") {
 			continue
 		}

@@ -5,8 +5,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/internal/state/statetest"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 func TestWaiverCovers(t *testing.T) {
@@ -27,7 +27,7 @@ func TestWithoutWaived(t *testing.T) {
 		{Kind: "Job"}, {Field: "metadata"}, {Kind: "Secret", Field: "data.password"}, {Field: "env[*].value"}, {Field: "status.conditions[A]"},
 	})
 	want := statetest.Decode(t, "kind: Secret, metadata: {name: s}, data: {user: b}, env: [{name: a}], status: {conditions: [{type: B, status: 'True'}]}")
-	if diff := cmp.Diff([]map[string]any{want}, got); diff != "" || standin.Field(secret, "data", "password") == nil {
+	if diff := cmp.Diff([]map[string]any{want}, got); diff != "" || jsonobj.Field(secret, "data", "password") == nil {
 		t.Errorf("want the argument unchanged, and (-want +got):\n%s", diff)
 	}
 }

@@ -3,8 +3,8 @@ package triage
 import (
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/upgrade"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
@@ -18,7 +18,7 @@ type Hazard struct {
 	// Trigger describes the upgrade, one step per line.
 	Trigger []string
 	// Run shows the hazard. It is nil if a comparison of the CRDs alone does.
-	Run *sim.Result
+	Run *simrun.Result
 	// Code is the source position that makes the difference, or "".
 	Code string
 	// Command repeats the upgrade.

@@ -7,11 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -29,7 +28,7 @@ func savedAs(name string) (m member, ok bool) {
 
 // ReportOwn records a file of the project that does not go as it expects. recorded reports that
 // vmreplay generated the file.
-func (t *Triage) ReportOwn(about *search.Report, r *sim.Result, recorded bool) {
+func (t *Triage) ReportOwn(about *search.Report, r *simrun.Result, recorded bool) {
 	expected := r.Story.Expected(r.Variant)
 	failed := Primary(slices.DeleteFunc(slices.Clone(r.Checks), func(c check.Result) bool { return c.OK || slices.Contains(expected, c.Name) }))
 	if len(failed) == 0 {
@@ -49,7 +48,7 @@ func (t *Triage) ReportOwn(about *search.Report, r *sim.Result, recorded bool) {
 		if strings.HasSuffix(about.Scenario, "-"+f.Cause.Check+"-"+saved.id) { // otherwise this is another bug
 			m, f.ID = saved, saved.id
 		}
-		if len(f.Story) == 0 && slices.ContainsFunc(r.Violations, func(v oracle.Violation) bool { return v.Check == f.Cause.Check }) {
+		if len(f.Story) == 0 && slices.ContainsFunc(r.Violations, func(v simrun.Violation) bool { return v.Check == f.Cause.Check }) {
 			f.Story = []string{strings.TrimSpace(r.Story.Description)}
 		}
 		f.Notes = []string{"this is a saved finding; if the operator's new behavior is intended, update or delete the file"}

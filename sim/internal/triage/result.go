@@ -6,14 +6,13 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -50,7 +49,7 @@ func (t *Triage) Result(complete, stopped bool) *explore.Result {
 }
 
 // Passed records a scenario that behaves as expected without faults. r is its run for the report files, or nil.
-func (t *Triage) Passed(about *search.Report, r *sim.Result) {
+func (t *Triage) Passed(about *search.Report, r *simrun.Result) {
 	e := t.Findings.entry(about)
 	e.runs = nil
 	if r != nil {
@@ -72,8 +71,8 @@ func (t *Triage) Searched(r *search.Report, session *explore.Session, start *exp
 }
 
 // Inconclusive records a run without faults that hung or was nondeterministic. It ignores one that was aborted.
-func (t *Triage) Inconclusive(about *search.Report, r *sim.Result) {
-	if r.Status == world.Aborted {
+func (t *Triage) Inconclusive(about *search.Report, r *simrun.Result) {
+	if r.Status == simrun.Aborted {
 		return
 	}
 	e := t.Findings.entry(about)
@@ -103,12 +102,12 @@ func (t *Triage) NewReport(sc *workload.Scenario) *search.Report {
 // FaultFreeReport returns the report of a search that consists of the run without faults.
 func (t *Triage) FaultFreeReport(name, path string) *search.Report {
 	r := explore.SingleRun(name, path, tree.None, max(t.Settings.Seed, 1))
-	r.Module = sim.SeenFrom(".", cmp.Or(t.Subject.Module(), t.Subject.Operator.Dir))
+	r.Module = simrun.SeenFrom(".", cmp.Or(t.Subject.Module(), t.Subject.Operator.Dir))
 	return r
 }
 
 // pageRuns converts a run for the report files, if any were requested.
-func (t *Triage) pageRuns(r *sim.Result) []page.Run {
+func (t *Triage) pageRuns(r *simrun.Result) []page.Run {
 	if len(t.Settings.Reports.Files) == 0 {
 		return nil
 	}

@@ -5,13 +5,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage/doubt"
@@ -26,14 +26,14 @@ type Violation struct {
 	// About is the report of the scenario.
 	About *search.Report
 	// Run has the call stacks of its requests. Check is the one of its checks that fails.
-	Run   *sim.Result
+	Run   *simrun.Result
 	Check *check.Result
 	// Processes are the programs whose code may be at fault.
 	Processes []string
 
 	// Passing is a similar run that passes the check, and Typical the creation of the sample. The diagnosis looks for
 	// the place where Run parts from them. Each may be nil.
-	Passing *sim.Result
+	Passing *simrun.Result
 	Typical *engine.Trace
 	// Reference is the assessment of the sample's creation. Without it, hardly any failure is doubtful.
 	Reference *doubt.Reference

@@ -12,7 +12,7 @@ import (
 )
 
 func (s *Scenario) timing() oracle.Timing {
-	return oracle.Timing{Slow: s.Slow, Periodic: s.Period != 0, Scheduled: s.Generated && state.HasSchedule(s.Script().current)}
+	return oracle.Timing{Slow: s.Slow, Periodic: s.Period != 0, Scheduled: s.Generated && state.HasSchedule(s.Script().Final())}
 }
 
 // SkipChecks leaves out the named general checks, which fail even without faults, and reports whether it

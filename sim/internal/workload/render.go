@@ -7,7 +7,9 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vmreplay/vmreplay/sim/cluster"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -42,7 +44,7 @@ func (s *Scenario) YAML() ([]byte, error) {
 	return text, nil
 }
 
-func (s *Scenario) given(script *Script) map[string]any {
+func (s *Scenario) given(script *history.Script) map[string]any {
 	given := map[string]any{
 		"fixtures": []any{"installation"},
 		"fakes":    "cluster",
@@ -58,7 +60,7 @@ func (s *Scenario) given(script *Script) map[string]any {
 	}
 	var objects []any
 	for _, f := range s.Sample.Foreign {
-		if f.GetUID() != "" && !script.withholds(f) { // SetForeignOwners gives a UID only to the objects that it keeps
+		if f.GetUID() != "" && !script.Withholds(f.Manifest()) { // SetForeignOwners gives a UID only to the objects that it keeps
 			objects = append(objects, f.Object)
 		}
 	}
@@ -102,9 +104,9 @@ func (s *Scenario) given(script *Script) map[string]any {
 func displacedDefaults(added []map[string]any, installed func() []discover.Object) []map[string]any {
 	_, defaults := cluster.Working()
 	return slices.DeleteFunc(defaults, func(d map[string]any) bool {
-		return !slices.ContainsFunc(added, func(o map[string]any) bool { return kindOf(o) == kindOf(d) }) ||
-			slices.ContainsFunc(added, func(o map[string]any) bool { return sameObject(o, d) }) ||
-			slices.ContainsFunc(installed(), func(o discover.Object) bool { return o.GetKind() == kindOf(d) })
+		return !slices.ContainsFunc(added, func(o map[string]any) bool { return jsonobj.KindOf(o) == jsonobj.KindOf(d) }) ||
+			slices.ContainsFunc(added, func(o map[string]any) bool { return jsonobj.SameObject(o, d) }) ||
+			slices.ContainsFunc(installed(), func(o discover.Object) bool { return o.GetKind() == jsonobj.KindOf(d) })
 	})
 }
 

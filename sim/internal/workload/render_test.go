@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 func TestAddedStorageClassKeepsTheDefault(t *testing.T) {
@@ -11,7 +12,7 @@ func TestAddedStorageClassKeepsTheDefault(t *testing.T) {
 	own.SetKind("StorageClass")
 	own.SetName("fast")
 	added, none := []map[string]any{own.Object}, func() []discover.Object { return nil }
-	if got := displacedDefaults(added, none); len(got) != 1 || keyOf(got[0]) != "standard" {
+	if got := displacedDefaults(added, none); len(got) != 1 || jsonobj.KeyOf(got[0]) != "standard" {
 		t.Errorf("got %v, want the default StorageClass", got)
 	}
 	if got := displacedDefaults(nil, none); len(got) > 0 {

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
@@ -16,7 +18,7 @@ type Scenario struct {
 	Name     string
 	Operator *discover.Operator
 	Sample   *discover.Sample
-	History  History
+	History  history.History
 	// Generated reports that the history is not one of the named ones that ForSample returns.
 	Generated bool
 	// SearchFrom is the time up to which the scenario runs like another scenario. A search can skip the
@@ -76,7 +78,7 @@ func All(o *discover.Operator) []*Scenario {
 // schedule to every minute, because a run lasts only minutes.
 func Creation(o *discover.Operator, sample *discover.Sample) *Scenario {
 	return &Scenario{
-		Name: namePrefix(o, sample) + "-created", Operator: o, Sample: sample, History: History{Interval: settleTime},
+		Name: namePrefix(o, sample) + "-created", Operator: o, Sample: sample, History: history.History{Interval: history.SettleTime},
 		Period: speedUpSchedule(sample), crd: o.CRDOf(sample),
 	}
 }
@@ -85,31 +87,31 @@ func Creation(o *discover.Operator, sample *discover.Sample) *Scenario {
 // names must not change, because projects keep them in scenario files and baseline files.
 func ForSample(o *discover.Operator, sample *discover.Sample) (all Scenarios) {
 	created := Creation(o, sample)
-	add := func(to *[]*Scenario, suffix, then string, actions ...Action) *Scenario {
+	add := func(to *[]*Scenario, suffix, then string, actions ...history.Action) *Scenario {
 		s := *created
-		s.Name, s.History.Steps, s.then = created.Prefix()+"-"+suffix, Sequence(actions...).Steps, then
+		s.Name, s.History.Steps, s.then = created.Prefix()+"-"+suffix, history.Sequence(actions...).Steps, then
 		*to = append(*to, &s)
 		return &s
 	}
 	all.Creation = []*Scenario{created}
 	add(&all.Creation, "created-slowly", "").Slow = true
-	add(&all.Lifecycle, "restarted", ", then the operator restarts", Restart{}).Like = created
+	add(&all.Lifecycle, "restarted", ", then the operator restarts", history.Restart{}).Like = created
 	first := add(&all.Lifecycle, "created-first", "")
 	first.SampleFirst, first.Like = true, created
 	// The change is timed from the creation of the sample, which a fault may delay.
-	add(&all.Lifecycle, "reference-changed", ", then changes a Secret or ConfigMap that it refers to", ChangeReference{}).History.Interval = 0
-	add(&all.Lifecycle, "deleted", ", then deletes it", Delete{})
-	add(&all.Lifecycle, "recreated", ", deletes it, and creates it again as soon as it is gone", Recreate{})
+	add(&all.Lifecycle, "reference-changed", ", then changes a Secret or ConfigMap that it refers to", history.ChangeReference{}).History.Interval = 0
+	add(&all.Lifecycle, "deleted", ", then deletes it", history.Delete{})
+	add(&all.Lifecycle, "recreated", ", deletes it, and creates it again as soon as it is gone", history.Recreate{})
 	if previous := sample.Previous; previous != nil {
 		then := " of release " + previous.Release + ", then applies the current sample over it"
-		add(&all.Lifecycle, "upgraded", then, upgrade{previous.Patch}).Previous = previous
+		add(&all.Lifecycle, "upgraded", then, history.Upgrade{Patch: previous.Patch}).Previous = previous
 	}
 	for _, change := range created.usualEdits() {
 		name, place := change.Path[len(change.Path)-1].Key, change.Path[:2].String()
 		if len(change.Path) > 2 {
 			place = name + " under " + place
 		}
-		add(&all.Lifecycle, strings.ToLower(name)+"-changed", ", then changes "+place, Edit{[]values.Change{change}})
+		add(&all.Lifecycle, strings.ToLower(name)+"-changed", ", then changes "+place, history.Edit{Changes: []delta.Change{change}})
 	}
 	for _, variant := range sample.ReferenceVariants(created.crd) {
 		field := strings.ToLower(variant.ReferenceField[strings.LastIndex(variant.ReferenceField, ".")+1:])
@@ -121,7 +123,7 @@ func ForSample(o *discover.Operator, sample *discover.Sample) (all Scenarios) {
 }
 
 // usualEdits returns the edits of the sample that get a named scenario. A kind without a CRD has none.
-func (s *Scenario) usualEdits() []values.Change {
+func (s *Scenario) usualEdits() []delta.Change {
 	kind, err := values.NewKind(s.crd.Object, s.Sample.GroupVersionKind().Version)
 	if err != nil {
 		return nil
@@ -130,7 +132,7 @@ func (s *Scenario) usualEdits() []values.Change {
 }
 
 // EndsWith reports whether the last action of a scenario has the type A.
-func EndsWith[A Action](s *Scenario) (is bool) {
+func EndsWith[A history.Action](s *Scenario) (is bool) {
 	if steps := s.History.Steps; len(steps) > 0 {
 		_, is = steps[len(steps)-1].Action.(A)
 	}

@@ -6,14 +6,16 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 // target returns the scenario's sample as the target of its history.
-func (s *Scenario) target() *Target {
-	t := &Target{Manifest: s.initialSample(), Resource: s.crd.GetName(), Processes: []string{s.Sample.Process()}}
+func (s *Scenario) target() *history.Target {
+	t := &history.Target{Manifest: s.initialSample(), Resource: s.crd.GetName(), Processes: []string{s.Sample.Process()}}
 	t.Settled, t.Dependencies = FirstAction, dependenciesOf(s.Sample)
 	if !s.preloaded() {
 		t.Created, _ = time.ParseDuration(s.times().sample)
@@ -28,11 +30,11 @@ func (s *Scenario) target() *Target {
 }
 
 // Script returns the script of the scenario's history.
-func (s *Scenario) Script() *Script { return s.History.Script(s.target()) }
+func (s *Scenario) Script() *history.Script { return s.History.Script(s.target()) }
 
 // Subject returns the scenario's sample with its fields, for which it takes values from corpus.
-func (s *Scenario) Subject(corpus *values.Corpus) *Subject {
-	subject := &Subject{Target: *s.target(), Movable: true}
+func (s *Scenario) Subject(corpus *values.Corpus) *history.Subject {
+	subject := &history.Subject{Target: *s.target(), Movable: true}
 	kind, err := values.NewKind(s.crd.Object, s.Sample.GroupVersionKind().Version)
 	if err != nil || s.Sample.Builtin {
 		kind = values.KindOf(subject.Manifest)
@@ -44,7 +46,7 @@ func (s *Scenario) Subject(corpus *values.Corpus) *Subject {
 
 // With returns a copy of the scenario that has the generated history h, and no learned checks. The scenario
 // must be one that only creates the sample: see OnlyCreates.
-func (s *Scenario) With(h History) *Scenario {
+func (s *Scenario) With(h history.History) *Scenario {
 	other := *s
 	other.History = h
 	other.Generated = true
@@ -57,7 +59,7 @@ func (s *Scenario) Prefix() string { return namePrefix(s.Operator, s.Sample) }
 
 // ChangesTo returns the changes that give the scenario's sample the spec of another, one for each field
 // of the spec.
-func (s *Scenario) ChangesTo(other *discover.Sample) (all []values.Change) {
+func (s *Scenario) ChangesTo(other *discover.Sample) (all []delta.Change) {
 	var objects []map[string]any
 	for _, related := range other.Related {
 		if other.RefersTo(related) && !slices.ContainsFunc(s.Sample.Related, func(own discover.Object) bool { return own.Ref() == related.Ref() }) {
@@ -70,7 +72,7 @@ func (s *Scenario) ChangesTo(other *discover.Sample) (all []values.Change) {
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
 		if value, has := theirs[name]; !reflect.DeepEqual(own[name], value) {
-			all = append(all, values.Change{Path: values.PathOf("spec", name), Value: value, Remove: !has, Objects: objects})
+			all = append(all, delta.Change{Path: delta.PathOf("spec", name), Value: value, Remove: !has, Objects: objects})
 		}
 	}
 	return all

@@ -16,7 +16,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -99,13 +101,13 @@ func runIdle(ctx context.Context, _ *lockstep.Env, _ string) error {
 	return nil
 }
 
-var shopSimulator = sync.OnceValues(func() (*sim.Simulator, error) {
-	return sim.New(sim.Pack{Name: "shops", Controllers: []sim.Subject{
+var shopSimulator = sync.OnceValues(func() (*simrun.Simulator, error) {
+	return sim.New(sim.Pack{Name: "shops", Controllers: []simrun.Subject{
 		{Type: "shops", Variants: []string{"none"}, Run: runShops}, {Type: "idle", Variants: []string{"none"}, Run: runIdle},
 	}})
 })
 
-func loadFile(t *testing.T, file string) *sim.Story {
+func loadFile(t *testing.T, file string) *simrun.Story {
 	t.Helper()
 	simulator, err := shopSimulator()
 	if err != nil {
@@ -119,10 +121,10 @@ func loadFile(t *testing.T, file string) *sim.Story {
 }
 
 // runTwice fails the test unless both runs have the same hash, and all events happen and all checks pass.
-func runTwice(t *testing.T, s *sim.Story) *sim.Result {
+func runTwice(t *testing.T, s *simrun.Story) *simrun.Result {
 	t.Helper()
-	r := sim.Confirm(sim.Run(t, s, "none", sim.Options{Seed: 1}), sim.Run(t, s, "none", sim.Options{Seed: 1}))
-	if r.Status != sim.Judged {
+	r := simrun.Confirm(sim.Run(t, s, "none", sim.Options{Seed: 1}), sim.Run(t, s, "none", sim.Options{Seed: 1}))
+	if r.Status != simrun.Judged {
 		t.Fatal(r.Status, r.Detail)
 	}
 	for _, c := range r.Checks {
@@ -134,7 +136,7 @@ func runTwice(t *testing.T, s *sim.Story) *sim.Result {
 }
 
 // vary loads a scenario next to the CRD of Shops and further files, and returns its observed subjects.
-func vary(t *testing.T, text string, files map[string]string) (*Variations, []*Subject) {
+func vary(t *testing.T, text string, files map[string]string) (*Variations, []*history.Subject) {
 	t.Helper()
 	dir := testfiles.New(t, map[string]string{"scenarios/shop.yaml": text, "crds/shops.yaml": shopCRD})
 	for name, content := range files {
@@ -150,7 +152,7 @@ func vary(t *testing.T, text string, files map[string]string) (*Variations, []*S
 }
 
 // derive returns the scenario of a history.
-func derive(t *testing.T, v *Variations, s *Subject, h History) *sim.Story {
+func derive(t *testing.T, v *Variations, s *history.Subject, h history.History) *simrun.Story {
 	t.Helper()
 	text, err := v.YAML("derived", h.Script(&s.Target), nil)
 	if err != nil {
@@ -159,7 +161,7 @@ func derive(t *testing.T, v *Variations, s *Subject, h History) *sim.Story {
 	return loadText(t, v.Dir, "derived", text)
 }
 
-func loadText(t *testing.T, dir, name string, text []byte) *sim.Story {
+func loadText(t *testing.T, dir, name string, text []byte) *simrun.Story {
 	t.Helper()
 	if err := WriteFile(dir, name+".yaml", text); err != nil {
 		t.Fatal(err)
@@ -183,8 +185,8 @@ func lastOf(run *engine.Trace, kind, key string) (last map[string]any) {
 	return last
 }
 
-func setSpec(field string, value any) values.Change {
-	return values.Change{Path: values.PathOf("spec", field), Value: value}
+func setSpec(field string, value any) delta.Change {
+	return delta.Change{Path: delta.PathOf("spec", field), Value: value}
 }
 
-func editOf(changes ...values.Change) Edit { return Edit{Changes: changes} }
+func editOf(changes ...delta.Change) history.Edit { return history.Edit{Changes: changes} }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
@@ -50,7 +51,7 @@ func (s *Scenario) initialSample() map[string]any {
 	return sample
 }
 
-func (s *Scenario) timeline(script *Script) []event {
+func (s *Scenario) timeline(script *history.Script) []event {
 	timeline, dependents := s.relatedEvents(script)
 	if !s.preloaded() {
 		timeline = append(timeline, event{"name": createdEvent, "at": s.times().sample, "apply": script.Initial})
@@ -61,10 +62,10 @@ func (s *Scenario) timeline(script *Script) []event {
 // relatedEvents returns the timeline events that create the sample's related objects. dependents
 // create the objects that refer to the sample while the sample does not refer to them; others
 // create the rest.
-func (s *Scenario) relatedEvents(script *Script) (others, dependents []event) {
+func (s *Scenario) relatedEvents(script *history.Script) (others, dependents []event) {
 	at := s.times()
 	for _, other := range s.Sample.Related {
-		if script.withholds(other) {
+		if script.Withholds(other.Manifest()) {
 			continue
 		}
 		namespace := other.NamespaceOrDefault()

@@ -7,8 +7,10 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	events "github.com/vmreplay/vmreplay/sim/story/event"
@@ -17,7 +19,7 @@ import (
 
 // Variations derives scenarios from one that a user wrote.
 type Variations struct {
-	Scenario *sim.Story
+	Scenario *simrun.Story
 	// Text is the content of the scenario's file, and Dir the folder for the derived files.
 	Text []byte
 	Dir  string
@@ -40,7 +42,7 @@ func (v *Variations) Probed() ([]byte, error) {
 
 // YAML returns the scenario with the actions of a script after its own timeline. Its checks, faults and
 // verdicts describe the original history, so expect replaces them.
-func (v *Variations) YAML(name string, script *Script, expect []map[string]any) ([]byte, error) {
+func (v *Variations) YAML(name string, script *history.Script, expect []map[string]any) ([]byte, error) {
 	doc, err := v.standalone(script)
 	if err != nil {
 		return nil, err
@@ -57,7 +59,7 @@ func (v *Variations) YAML(name string, script *Script, expect []map[string]any) 
 		yamledit.Set(given, "fakes", append(slices.Clone(fakes), garbageCollector), "")
 	}
 	for i, e := range v.Scenario.Timeline {
-		if apply, ok := e.Do.(*events.Apply); ok && sameObject(apply.Object.Content, script.Initial) {
+		if apply, ok := e.Do.(*events.Apply); ok && jsonobj.SameObject(apply.Object.Content, script.Initial) {
 			yamledit.Set(yamledit.Field(root, "timeline").Content[i], "apply", script.Initial, "")
 			break
 		}
@@ -70,7 +72,7 @@ func (v *Variations) YAML(name string, script *Script, expect []map[string]any) 
 
 // standalone returns the scenario in a form that can be saved in Dir: the objects of its fixtures are
 // inlined, and its paths are relative to Dir. script may be nil.
-func (v *Variations) standalone(script *Script) (*yamledit.Document, error) {
+func (v *Variations) standalone(script *history.Script) (*yamledit.Document, error) {
 	doc, err := yamledit.Parse(v.Text)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", v.Scenario.Pos.File, err)
@@ -83,7 +85,7 @@ func (v *Variations) standalone(script *Script) (*yamledit.Document, error) {
 	var objects []map[string]any
 	for _, o := range v.Scenario.Given.Objects {
 		objects = append(objects, o.Content)
-		if script != nil && sameObject(o.Content, script.Initial) {
+		if script != nil && jsonobj.SameObject(o.Content, script.Initial) {
 			objects[len(objects)-1] = script.Initial
 		}
 	}
@@ -108,9 +110,7 @@ func (v *Variations) setPaths(section *yaml.Node, field string, files []string) 
 	}
 	var paths []string
 	for _, file := range files {
-		paths = append(paths, sim.SeenFrom(v.Dir, file))
+		paths = append(paths, simrun.SeenFrom(v.Dir, file))
 	}
 	yamledit.Set(section, field, paths, "")
 }
-
-func sameObject(a, b map[string]any) bool { return kindOf(a) == kindOf(b) && keyOf(a) == keyOf(b) }

@@ -9,6 +9,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 	events "github.com/vmreplay/vmreplay/sim/story/event"
 )
@@ -19,9 +21,9 @@ const maxSubjects = 3
 // Subjects returns the objects whose histories are worth varying: objects that the user creates, that last
 // until the end of run, and whose kinds the controllers request. If some are custom resources, Subjects
 // returns only those. Objects that the timeline creates come first.
-func (v *Variations) Subjects(run *engine.Trace) (all []*Subject) {
+func (v *Variations) Subjects(run *engine.Trace) (all []*history.Subject) {
 	var manifests []map[string]any
-	common := Target{Settled: v.Scenario.Until}
+	common := history.Target{Settled: v.Scenario.Until}
 	for _, e := range v.Scenario.Timeline {
 		if apply, ok := e.Do.(*events.Apply); ok {
 			manifests = append(manifests, apply.Object.Content)
@@ -40,12 +42,12 @@ func (v *Variations) Subjects(run *engine.Trace) (all []*Subject) {
 		i := slices.IndexFunc(resources, func(r apiserver.Resource) bool {
 			return r.Kind == object.GetKind() && r.Group == object.GroupVersionKind().Group && !r.Internal
 		})
-		if i < 0 || len(object.GetOwnerReferences()) > 0 || slices.ContainsFunc(all, func(s *Subject) bool { return s.Kind() == object.GetKind() }) {
+		if i < 0 || len(object.GetOwnerReferences()) > 0 || slices.ContainsFunc(all, func(s *history.Subject) bool { return s.Kind() == object.GetKind() }) {
 			continue
 		}
-		s := &Subject{Target: common}
+		s := &history.Subject{Target: common}
 		created, lasts := lifeOf(manifest, run)
-		if !lasts || !s.requests(object.GetKind(), run) {
+		if !lasts || !requests(&s.Target, object.GetKind(), run) {
 			continue
 		}
 		kind := values.KindOf(manifest, resources...)
@@ -54,7 +56,7 @@ func (v *Variations) Subjects(run *engine.Trace) (all []*Subject) {
 		s.Fields, s.Skipped = kind.Fields(manifest, corpus)
 		all = append(all, s)
 	}
-	builtin := func(s *Subject) bool {
+	builtin := func(s *history.Subject) bool {
 		group := (&unstructured.Unstructured{Object: s.Manifest}).GroupVersionKind().Group
 		return !strings.Contains(group, ".") || strings.HasSuffix(group, ".k8s.io")
 	}
@@ -68,7 +70,7 @@ func (v *Variations) Subjects(run *engine.Trace) (all []*Subject) {
 func lifeOf(manifest map[string]any, run *engine.Trace) (created time.Duration, lasts bool) {
 	for i := range run.Steps {
 		for _, c := range run.Steps[i].Changes {
-			if kind, _, _ := strings.Cut(c.Ref.Kind, "."); kind != kindOf(manifest) || c.Ref.Key() != keyOf(manifest) {
+			if kind, _, _ := strings.Cut(c.Ref.Kind, "."); kind != jsonobj.KindOf(manifest) || c.Ref.Key() != jsonobj.KeyOf(manifest) {
 				continue
 			}
 			if c.After == nil {
@@ -83,7 +85,7 @@ func lifeOf(manifest map[string]any, run *engine.Trace) (created time.Duration, 
 }
 
 // requests reports whether one of the target's processes requests a kind.
-func (t *Target) requests(kind string, run *engine.Trace) bool {
+func requests(t *history.Target, kind string, run *engine.Trace) bool {
 	return slices.ContainsFunc(run.Steps, func(step engine.Step) bool {
 		requested, _, _ := strings.Cut(step.Point.Kind, ".")
 		return requested == kind && slices.Contains(t.Processes, step.Point.Process)

@@ -7,8 +7,9 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 // elaborateScenario has a fixture, anchors, a path, a check, and the names that generated events would get.
@@ -42,7 +43,7 @@ func TestVariationStandsAlone(t *testing.T) {
 	if len(subjects) != 1 || subjects[0].Kind() != "Shop" {
 		t.Fatalf("got %d subjects, want only the custom resource", len(subjects))
 	}
-	derived := derive(t, v, subjects[0], Sequence(editOf(setSpec("motto", "b")), Delete{}).From(setSpec("motto", "a")))
+	derived := derive(t, v, subjects[0], history.Sequence(editOf(setSpec("motto", "b")), history.Delete{}).From(setSpec("motto", "a")))
 	if got := len(derived.Timeline); got != 5 || len(derived.Expect) > 0 {
 		t.Errorf("got %d events and %d checks, want five events and no check", got, len(derived.Expect))
 	}
@@ -80,7 +81,7 @@ func TestObjectOfAFixtureIsVaried(t *testing.T) {
 given: {crds: [../crds], fixtures: [shop]}, controllers: [{name: operator, type: shops}], until: 30s}`
 	v, subjects := vary(t, text, map[string]string{"fixtures/shop.yaml": `{apiVersion: vmreplay/v1alpha1, kind: Fixture,
 objects: [{apiVersion: example.com/v1, kind: Shop, metadata: {name: shop, namespace: default}, spec: {}}]}`})
-	h := Sequence(editOf(setSpec("replicas", int64(2)))).From(setSpec("motto", "a"))
+	h := history.Sequence(editOf(setSpec("replicas", int64(2)))).From(setSpec("motto", "a"))
 	spec, _ := lastOf(runTwice(t, derive(t, v, subjects[0], h)).Trace, "Shop", "default/shop")["spec"].(map[string]any)
 	if spec["motto"] != "a" || spec["replicas"] != int64(2) {
 		t.Errorf("got the spec %v, want the initial value and the edit", spec)
@@ -92,7 +93,7 @@ func TestObjectsThatAreNotVaried(t *testing.T) {
 		"deleted":       strings.Replace(shopScenario, "until:", "  - {at: 9s, delete: {kind: Shop, name: default/shop}}\nuntil:", 1),
 		"not requested": strings.Replace(shopScenario, "controllers: [{name: operator, type: shops}]\n", "", 1),
 	} {
-		if _, subjects := vary(t, text, nil); slices.ContainsFunc(subjects, func(s *Subject) bool { return s.Kind() == "Shop" }) {
+		if _, subjects := vary(t, text, nil); slices.ContainsFunc(subjects, func(s *history.Subject) bool { return s.Kind() == "Shop" }) {
 			t.Errorf("%s: the Shop is a subject", name)
 		}
 	}
@@ -103,8 +104,8 @@ func TestUserTextStaysText(t *testing.T) {
 	for _, text := range []string{
 		"\"a\" 'b' \\n\nuntil: 1s\n- {x: *y} # %s %d $(true) {{.}}\n", "  indented\n\ttab\r\n", "null", "no", "010", "2030-01-01", "<<", strings.Repeat("é", 100),
 	} {
-		key := values.Change{Path: values.PathOf("spec", "nodeSelector", text), Value: text}
-		h := Sequence(editOf(setSpec("motto", text), key)).From(setSpec("image", text))
+		key := delta.Change{Path: delta.PathOf("spec", "nodeSelector", text), Value: text}
+		h := history.Sequence(editOf(setSpec("motto", text), key)).From(setSpec("image", text))
 		script, derived := h.Script(&s.Target), derive(t, v, s, h)
 		shop := lastOf(runTwice(t, derived).Trace, "Shop", "default/shop")
 		for _, c := range h.Changes() {
@@ -121,9 +122,9 @@ func TestUserTextStaysText(t *testing.T) {
 }
 
 func TestNamesAreUniqueAndPlain(t *testing.T) {
-	names, seen := Names{}, map[string]bool{}
+	names, seen := history.Names{}, map[string]bool{}
 	for _, text := range []string{"", "", "edit-a", "edit-a", "edit-a-2", "../\"Up\"\n", "é", strings.Repeat("long-", 100)} {
-		name := names.New("shop", &Script{Name: text})
+		name := names.New("shop", &history.Script{Name: text})
 		if seen[name] || len(name) > 80 || !regexp.MustCompile(`^shop(-[a-z0-9]+)+$`).MatchString(name) {
 			t.Errorf("got %q for %q, want a new and short name of words", name, text)
 		}

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -21,9 +22,9 @@ func TestAdviceNamesUnansweredRequests(t *testing.T) {
 		do(0, "GET", "http://bank.example/rates", "")
 		do(0, "CONNECT", "http://queue.example:5672/", "")
 	})
-	want := []sim.Advice{
-		{Kind: sim.UnansweredHost, Subject: "bank.example", Routes: []sim.Route{{Keyword: "get", Target: "/rates"}, {Keyword: "post", Target: "/pay"}}},
-		{Kind: sim.UnsupportedProtocol, Subject: "queue.example:5672"},
+	want := []simrun.Advice{
+		{Kind: simrun.UnansweredHost, Subject: "bank.example", Routes: []simrun.Route{{Keyword: "get", Target: "/rates"}, {Keyword: "post", Target: "/pay"}}},
+		{Kind: simrun.UnsupportedProtocol, Subject: "queue.example:5672"},
 	}
 	if diff := cmp.Diff(want, r.Advice); diff != "" {
 		t.Errorf("advice (-want +got):\n%s", diff)
@@ -36,12 +37,12 @@ func TestAdviceNamesUnansweredRequests(t *testing.T) {
 // The YAML snippet that a user copies must parse to the stub that `vmreplay try` adds, whatever the
 // request contains.
 func TestSnippetParsesToStub(t *testing.T) {
-	for _, a := range []sim.Advice{
-		{Kind: sim.UnansweredHost, Subject: "*.example:80", Routes: []sim.Route{
+	for _, a := range []simrun.Advice{
+		{Kind: simrun.UnansweredHost, Subject: "*.example:80", Routes: []simrun.Route{
 			{Keyword: "get", Target: "/v1/*"}, {Keyword: "get", Target: "/a,b/{c}: #d"}, {Keyword: "sql", Target: `SELECT "a", 'b'`},
 		}},
-		{Kind: sim.UnansweredExec, Subject: "sh -c 'echo \"a\"\nls'"},
-		{Kind: sim.UnansweredLog, Subject: "no"},
+		{Kind: simrun.UnansweredExec, Subject: "sh -c 'echo \"a\"\nls'"},
+		{Kind: simrun.UnansweredLog, Subject: "no"},
 	} {
 		var got map[string][]map[string]any
 		if err := yaml.Unmarshal([]byte(a.Snippet()), &got); err != nil {
@@ -56,8 +57,8 @@ func TestSnippetParsesToStub(t *testing.T) {
 
 func TestExitsDescribePanicsAndErrors(t *testing.T) {
 	r := runProgram(t, sim.Options{Seed: 1}, func(context.Context, *lockstep.Env) error { return errors.New("no oil") })
-	want := []sim.Exit{{Process: "toy-controller", Reason: "no oil", Count: 3, Last: 11 * time.Second}}
-	if diff := cmp.Diff(want, r.Exits); diff != "" || r.Status != sim.Judged {
+	want := []simrun.Exit{{Process: "toy-controller", Reason: "no oil", Count: 3, Last: 11 * time.Second}}
+	if diff := cmp.Diff(want, r.Exits); diff != "" || r.Status != simrun.Judged {
 		t.Fatalf("status %q, exits (-want +got):\n%s", r.Status, diff)
 	}
 	// This line is hashed into the IDs of findings.

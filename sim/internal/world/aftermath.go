@@ -7,17 +7,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
-
-// An Aftermath continues a run beyond its end, without further faults, to learn whether a failure
-// heals. The checks are evaluated after it, and their deadlines last until then.
-type Aftermath struct {
-	// Wait is how long the run continues. If it is 0, there is no aftermath.
-	Wait time.Duration
-	// Restart restarts the controllers at the beginning of the wait.
-	Restart bool
-}
 
 // An ending is the state of what follows the regular end of a run: the aftermath, then the evaluation
 // of the checks, then the restart probe.
@@ -25,8 +17,8 @@ type ending struct {
 	options Options
 	at      time.Duration // when the run ends, unless it is extended
 	waited  bool
-	result  *Result // the result before the probe; nil until the probe begins
-	probe   oracle.Probe
+	result  *simrun.Result // the result before the probe; nil until the probe begins
+	probe   simrun.Probe
 }
 
 func (e *ending) extend(run *engine.Engine, by time.Duration) {
@@ -61,9 +53,9 @@ func (w *World) proceed() bool {
 	case !o.probe || w.isBroken():
 		return false
 	case e.result == nil:
-		e.result, e.probe.First = &Result{}, len(steps)
+		e.result, e.probe.First = &simrun.Result{}, len(steps)
 		w.result(e.result, o)
-	case e.probe.Second == 0 && oracle.Wrote(steps[e.probe.First:], w.controllers()):
+	case e.probe.Second == 0 && simrun.Wrote(steps[e.probe.First:], w.controllers()):
 		e.probe.Second = len(steps)
 	default:
 		return false
@@ -99,7 +91,7 @@ func (w *World) restartTime() time.Duration {
 			lease = max(lease, min(seconds, 600))
 		}
 	}
-	return startupTime + time.Duration(lease)*time.Second + startupRequests*w.ending.options.latency(w.Story).Request
+	return startupTime + time.Duration(lease)*time.Second + startupRequests*w.ending.options.latency(w.compiled).Request
 }
 
 // isBroken reports whether the run has no end state: it has ended early, a process keeps exiting, or a
@@ -127,16 +119,16 @@ func (w *World) isLooping() bool {
 }
 
 // finish fills in the result of a run that has ended.
-func (w *World) finish(r *Result) {
+func (w *World) finish(r *outcome) {
 	e := &w.ending
 	if e.result == nil {
-		w.result(r, &e.options)
+		w.result(r.Result, &e.options)
 		r.run = oracle.Run{Trace: r.Trace, Events: w.timeline.done, Broken: w.isBroken()}
 		return
 	}
 	e.result.Story, e.result.Variant, e.result.Seed = r.Story, r.Variant, r.Seed
-	*r = *e.result
-	events := slices.DeleteFunc(slices.Clone(w.timeline.done), func(ev oracle.Event) bool { return ev.Step >= e.probe.First })
+	*r.Result = *e.result
+	events := slices.DeleteFunc(slices.Clone(w.timeline.done), func(ev simrun.Event) bool { return ev.Step >= e.probe.First })
 	r.run = oracle.Run{Trace: r.Trace, Events: events, Probed: true}
 	e.probe.Trace = w.Engine.Trace()
 	if e.probe.Second == 0 {

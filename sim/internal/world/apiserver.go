@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // API is the interface through which the engine, the fakes and the timeline use a World's API
@@ -40,8 +41,8 @@ func (o *Options) server(clock engine.Clock, w *World) (API, State) {
 	if o.Server != nil {
 		return o.Server(clock)
 	}
-	s := apiserver.New(apiserver.Options{Clock: clock, Seed: o.Seed, Cluster: true, Resources: w.Story.sim.resources, Webhooks: w.webhook, Exec: w.exec, Log: w.log,
-		ServiceAccounts: w.Story.Given.Settings["kube-apiserver.serviceAccounts"] == "true", RBAC: w.Story.rbacOptions(), Protobuf: o.servesProtobuf(w.Story)})
+	s := apiserver.New(apiserver.Options{Clock: clock, Seed: o.Seed, Cluster: true, Resources: w.compiled.sim.resources, Webhooks: w.webhook, Exec: w.exec, Log: w.log,
+		ServiceAccounts: w.Story.Given.Settings["kube-apiserver.serviceAccounts"] == "true", RBAC: w.compiled.rbacOptions(), Protobuf: o.servesProtobuf(w.compiled)})
 	return s, s
 }
 
@@ -50,7 +51,7 @@ const ProtobufSetting = "kube-apiserver.protobuf"
 
 // servesProtobuf reports whether clients that prefer protobuf get it. Without the setting they do so only
 // from a live cluster, which has no run hash to keep.
-func (o *Options) servesProtobuf(s *Story) bool {
+func (o *Options) servesProtobuf(s *compiled) bool {
 	if on, err := strconv.ParseBool(s.Given.Settings[ProtobufSetting]); err == nil {
 		return on
 	}
@@ -59,9 +60,9 @@ func (o *Options) servesProtobuf(s *Story) bool {
 
 // Conclude evaluates the checks of a run that was not driven by Run. The world's engine must have
 // seen all of its steps, whose times may be off by up to jitter.
-func (w *World) Conclude(jitter time.Duration) *Result {
+func (w *World) Conclude(jitter time.Duration) *simrun.Result {
 	w.monitor.Jitter(jitter)
-	r := &Result{Story: w.Story, Variant: w.Variant}
+	r := &simrun.Result{Story: w.Story, Variant: w.Variant}
 	w.result(r, &Options{})
 	return r
 }

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
@@ -28,7 +29,7 @@ func (w *World) evaluate(find func(schema.GroupResource) string) []check.Result 
 	timeline, informers := w.timeline.problems()
 	switch stop := w.Engine.Stopped(); stop.Cause {
 	case engine.StopPanic:
-		add(check.NoPanic, exitMessages(w.exits(), true))
+		add(check.NoPanic, simrun.ExitMessages(w.exits(), true))
 		timeline, informers = nil, nil // the run ended early, so later events could not happen
 	case engine.StopHotLoop, engine.StopBudget:
 		add(check.HotLoop, check.WhyStopped(w.Engine.Trace(), stop))
@@ -50,7 +51,7 @@ func (w *World) evaluate(find func(schema.GroupResource) string) []check.Result 
 		results[len(results)-1].Pos = timeline[0].pos
 	}
 	add(check.InformersApply, strings.Join(informers, "\n"))
-	add(check.NoExit, exitMessages(w.exits(), false))
+	add(check.NoExit, simrun.ExitMessages(w.exits(), false))
 	add(check.Unserved, w.unserved(find))
 	return results
 }

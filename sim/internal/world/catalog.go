@@ -9,17 +9,18 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-func (s *Simulator) newCatalog() story.Catalog {
+func (s *simulator) newCatalog() story.Catalog {
 	c := story.Catalog{
-		With:        catalogFunc(func(crds []string) (*Simulator, error) { return s.With(crds...) }),
-		Expecting:   catalogFunc(func(k syntax.Later) (*Simulator, error) { return s.withLaterKinds(k) }),
+		With:        catalogFunc(s.withCRDs),
+		Expecting:   catalogFunc(func(k syntax.Later) (*simulator, error) { return s.withLaterKinds(k) }),
 		Usual:       s.defaults,
-		Controllers: map[string][]string{TypeTree: nil},
+		Controllers: map[string][]string{simrun.TypeTree: nil},
 		Settings:    map[string]func(string) error{},
 		Processes:   map[string]string{},
 		Brings:      map[string][]string{},
@@ -81,7 +82,7 @@ func (p *Pack) funcOf(r apiserver.Resource) string {
 
 // unambiguousFuncs maps each kind's key to its lower-case name, if no other kind or CEL function
 // uses that name or its plural.
-func (s *Simulator) unambiguousFuncs() map[string]string {
+func (s *simulator) unambiguousFuncs() map[string]string {
 	claimed := map[string]int{}
 	claim := func(name string) {
 		claimed[name]++

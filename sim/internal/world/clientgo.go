@@ -27,7 +27,7 @@ var clientSettings = standin.Settings(struct {
 }{})
 
 // streamsLists reports whether the scenario lets controllers from source trees use streamed lists.
-func (s *Story) streamsLists() bool {
+func (s *compiled) streamsLists() bool {
 	on, _ := strconv.ParseBool(s.Given.Settings[story.StreamedLists]) // false if unset
 	return on
 }

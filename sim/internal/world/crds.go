@@ -7,12 +7,16 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// With returns a simulator that also has the CRDs in the given files and directories, which it
-// searches recursively. A CRD replaces a pack's definition of the same kind.
-func (s *Simulator) With(crds ...string) (*Simulator, error) {
+// With implements the method of simrun.Simulator.
+func (s *simulator) With(crds ...string) (*simrun.Simulator, error) {
+	return publicOf(s.withCRDs(crds))
+}
+
+func (s *simulator) withCRDs(crds []string) (*simulator, error) {
 	if len(crds) == 0 && s.without == nil {
 		return s, nil
 	}
@@ -28,47 +32,44 @@ func (s *Simulator) With(crds ...string) (*Simulator, error) {
 	return more.build()
 }
 
-// ByDefault is like With, but the CRDs apply only to scenarios that name none themselves. Call it
-// after Usually.
-func (s *Simulator) ByDefault(crds ...string) (*Simulator, error) {
-	more, err := s.With(crds...)
+// ByDefault implements the method of simrun.Simulator.
+func (s *simulator) ByDefault(crds ...string) (*simrun.Simulator, error) {
+	more, err := s.withCRDs(crds)
 	if err == nil && more != s {
 		more.without = s
 	}
-	return more, err
+	return publicOf(more, err)
 }
 
-// Usually returns a simulator with default settings, stubs and pod behaviour. Those that a scenario
-// defines itself take precedence.
-func (s *Simulator) Usually(settings map[string]string, around story.Around) (*Simulator, error) {
+// Usually implements the method of simrun.Simulator.
+func (s *simulator) Usually(settings map[string]string, around story.Around) (*simrun.Simulator, error) {
 	more := s.clone()
 	more.defaults, more.around = settings, around
-	return more.build()
+	return publicOf(more.build())
 }
 
 // clone copies the simulator's inputs. The caller modifies the copy and then calls build.
-func (s *Simulator) clone() *Simulator {
-	return &Simulator{packs: slices.Clone(s.packs), custom: slices.Clone(s.custom), crds: slices.Clone(s.crds), without: s.without, defaults: s.defaults, around: s.around, real: s.real}
+func (s *simulator) clone() *simulator {
+	return &simulator{packs: slices.Clone(s.packs), custom: slices.Clone(s.custom), crds: slices.Clone(s.crds), without: s.without, defaults: s.defaults, around: s.around, real: s.real}
 }
 
-// CRDs returns the files and directories from which the simulator loaded CRDs.
-func (s *Simulator) CRDs() []string { return s.crds }
+// CRDs implements the method of simrun.Simulator.
+func (s *simulator) CRDs() []string { return s.crds }
 
-// NamedCRDs is like CRDs, but leaves out those added by ByDefault. A path that both the project and the
-// scenario name is listed once.
-func (s *Simulator) NamedCRDs() (paths []string) {
+// NamedCRDs implements the method of simrun.Simulator.
+func (s *simulator) NamedCRDs() (paths []string) {
 	for _, path := range cmp.Or(s.without, s).crds {
-		if !slices.ContainsFunc(paths, func(other string) bool { return SeenFrom(".", other) == SeenFrom(".", path) }) {
+		if !slices.ContainsFunc(paths, func(other string) bool { return simrun.SeenFrom(".", other) == simrun.SeenFrom(".", path) }) {
 			paths = append(paths, path)
 		}
 	}
 	return paths
 }
 
-// cachedWith returns a memoized With, because most scenarios in a directory use the same CRDs.
-func (s *Simulator) cachedWith() func(crds []string) (*Simulator, error) {
-	known := map[string]*Simulator{}
-	return func(crds []string) (*Simulator, error) {
+// cachedWith returns a memoized withCRDs, because most scenarios in a directory use the same CRDs.
+func (s *simulator) cachedWith() func(crds []string) (*simulator, error) {
+	known := map[string]*simulator{}
+	return func(crds []string) (*simulator, error) {
 		if crds == nil {
 			return s, nil
 		}
@@ -76,7 +77,7 @@ func (s *Simulator) cachedWith() func(crds []string) (*Simulator, error) {
 		if m, ok := known[id]; ok {
 			return m, nil
 		}
-		m, err := s.With(crds...)
+		m, err := s.withCRDs(crds)
 		if err == nil {
 			known[id] = m
 		}
@@ -86,7 +87,7 @@ func (s *Simulator) cachedWith() func(crds []string) (*Simulator, error) {
 
 // catalogFunc adapts a function that extends a simulator into one that returns the extended
 // catalog.
-func catalogFunc[T any](with func(T) (*Simulator, error)) func(T) (story.Catalog, error) {
+func catalogFunc[T any](with func(T) (*simulator, error)) func(T) (story.Catalog, error) {
 	return func(more T) (story.Catalog, error) {
 		m, err := with(more)
 		if err != nil {
@@ -97,7 +98,7 @@ func catalogFunc[T any](with func(T) (*Simulator, error)) func(T) (story.Catalog
 }
 
 // define adds a kind, or replaces its existing definition.
-func (s *Simulator) define(r apiserver.Resource) {
+func (s *simulator) define(r apiserver.Resource) {
 	same := func(o apiserver.Resource) bool { return o.Group == r.Group && o.Kind == r.Kind }
 	for i, p := range s.packs {
 		if at := slices.IndexFunc(p.Kinds, same); at >= 0 {
@@ -122,7 +123,7 @@ func (s *Simulator) define(r apiserver.Resource) {
 }
 
 // kinds returns the custom kinds and those of the packs.
-func (s *Simulator) kinds() []apiserver.Resource {
+func (s *simulator) kinds() []apiserver.Resource {
 	all := slices.Clone(s.custom)
 	for _, p := range s.packs {
 		all = append(all, p.Kinds...)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -63,7 +64,7 @@ until: 5s
 verdicts: {green: [none]}
 `
 
-func toySimulator(t *testing.T) *sim.Simulator {
+func toySimulator(t *testing.T) *simrun.Simulator {
 	t.Helper()
 	m, err := sim.New(toy())
 	if err != nil {
@@ -83,14 +84,14 @@ func TestCustomKinds(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, m := range map[string]*sim.Simulator{"gadget.yaml": given, "own.yaml": toySimulator(t)} {
+	for name, m := range map[string]*simrun.Simulator{"gadget.yaml": given, "own.yaml": toySimulator(t)} {
 		t.Run(name, func(t *testing.T) {
 			scenarios, err := m.Load(filepath.Join(dir, name))
 			if err != nil {
 				t.Fatal(err)
 			}
 			r := sim.Judge(t, scenarios[0], "none", sim.Options{Seed: 1})
-			if failed := strings.Join(r.Failed(), ","); r.Status != sim.Judged || failed != check.TimelineHappens {
+			if failed := strings.Join(r.Failed(), ","); r.Status != simrun.Judged || failed != check.TimelineHappens {
 				t.Fatalf("want only the invalid edit to fail the run, got %s %s: %+v", r.Status, failed, r.Checks)
 			}
 			const want = `Gadget.toys.example "g" is invalid: spec: Invalid value: the colour stays`
@@ -101,7 +102,7 @@ func TestCustomKinds(t *testing.T) {
 	}
 }
 
-func messageOf(r *sim.Result, check string) string {
+func messageOf(r *simrun.Result, check string) string {
 	for _, c := range r.Checks {
 		if c.Name == check {
 			return c.Message

@@ -4,7 +4,7 @@
 // For example, to run a scenario in which the user creates a Widget after 10 s, Run calls NewWorld, which
 // stores the initial objects in an API server, and schedules the timeline event. The controllers then run in
 // virtual time, and each of their requests becomes a step of the engine. At the end, the World evaluates the
-// checks, and Run makes the further runs that the oracles need. The Result holds the trace and the checks.
+// checks, and Run makes the further runs that the oracles need. The simrun.Result holds the trace and the checks.
 //
 // Package sim re-exports this package's API. Every exported type, field and method here is therefore
 // public, and must stay compatible with earlier releases.

@@ -19,6 +19,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/apiserver/fake"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -51,10 +52,10 @@ verdicts:
   green: [none]
 `
 
-func labelledScenario(t *testing.T) *sim.Story {
+func labelledScenario(t *testing.T) *simrun.Story {
 	t.Helper()
 	files := fstest.MapFS{"labelled.yaml": {Data: []byte(labelled)}}
-	simulator, err := sim.New(sim.Pack{Name: "toy", Controllers: []sim.Subject{labeller(configClient)}})
+	simulator, err := sim.New(sim.Pack{Name: "toy", Controllers: []simrun.Subject{labeller(configClient)}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -80,8 +81,8 @@ func configClient(env *lockstep.Env) (kubernetes.Interface, error) {
 }
 
 // labeller returns a controller that labels pods and retries on failure.
-func labeller(clientOf func(*lockstep.Env) (kubernetes.Interface, error)) sim.Subject {
-	return sim.Subject{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+func labeller(clientOf func(*lockstep.Env) (kubernetes.Interface, error)) simrun.Subject {
+	return simrun.Subject{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 		client, err := clientOf(env)
 		if err != nil {
 			return err
@@ -123,12 +124,12 @@ func labelPod(ctx context.Context, client kubernetes.Interface, name string) err
 	return err
 }
 
-func runLabeller(t *testing.T, clientOf func(*lockstep.Env) (kubernetes.Interface, error), schedule ...engine.Fault) *sim.Result {
+func runLabeller(t *testing.T, clientOf func(*lockstep.Env) (kubernetes.Interface, error), schedule ...engine.Fault) *simrun.Result {
 	t.Helper()
-	return sim.Run(t, labelledScenario(t), "none", sim.Options{Seed: 1, Schedule: schedule, Subjects: []sim.Subject{labeller(clientOf)}})
+	return sim.Run(t, labelledScenario(t), "none", sim.Options{Seed: 1, Schedule: schedule, Subjects: []simrun.Subject{labeller(clientOf)}})
 }
 
-func pointsOf(r *sim.Result) []string {
+func pointsOf(r *simrun.Result) []string {
 	var all []string
 	for _, s := range r.Trace.Steps {
 		if p := s.Point.String(); !strings.Contains(p, "BOOKMARK") {
@@ -156,7 +157,7 @@ func TestFakeClientsetReplays(t *testing.T) {
 				t.Fatalf("want all checks to pass and all faults applied, found %v and %v", one.Checks, one.Unapplied)
 			}
 			if one.Trace.Hash != two.Trace.Hash {
-				t.Error(sim.Difference(one.Trace, two.Trace))
+				t.Error(simrun.Difference(one.Trace, two.Trace))
 			}
 			n := 0
 			for _, p := range pointsOf(one) {

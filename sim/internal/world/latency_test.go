@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -41,7 +42,7 @@ expect: [{name: rests, settles: 1s}]
 		<-ctx.Done()
 		return answer.Body.Close()
 	}
-	r := sim.Run(t, scenarios[0], "none", sim.Options{Subjects: []sim.Subject{{Type: "toy", Variants: []string{"none"}, Run: asks}}})
+	r := sim.Run(t, scenarios[0], "none", sim.Options{Subjects: []simrun.Subject{{Type: "toy", Variants: []string{"none"}, Run: asks}}})
 	if r.Red() || took != 2*time.Second {
 		t.Errorf("want an answer after 2s, got it after %v: %+v", took, r.Checks)
 	}

@@ -22,7 +22,7 @@ import (
 // withLaterKinds returns a simulator whose scenarios may refer to kinds that are served only once
 // their CRD is created during the run. A kind that is already known from a CRD file keeps its names
 // and versions.
-func (s *Simulator) withLaterKinds(kinds ...syntax.Later) (*Simulator, error) {
+func (s *simulator) withLaterKinds(kinds ...syntax.Later) (*simulator, error) {
 	if len(kinds) == 0 {
 		return s, nil
 	}
@@ -39,7 +39,7 @@ func (s *Simulator) withLaterKinds(kinds ...syntax.Later) (*Simulator, error) {
 
 // undefinedKind returns a placeholder resource for a kind whose CRD is created during the run. It
 // has no verbs, like a kind whose CRD was deleted.
-func (s *Simulator) undefinedKind(k syntax.Later) (apiserver.Resource, error) {
+func (s *simulator) undefinedKind(k syntax.Later) (apiserver.Resource, error) {
 	gvk := schema.FromAPIVersionAndKind(k.APIVersion, k.Kind)
 	plural, singular := meta.UnsafeGuessKindToResource(gvk)
 	r := apiserver.Resource{Group: gvk.Group, Version: gvk.Version, Kind: k.Kind, Plural: cmp.Or(k.Plural, plural.Resource), Singular: singular.Resource, Namespaced: !k.Cluster, Verbs: metav1.Verbs{}}
@@ -74,7 +74,7 @@ func awaitsCRD(server State, kinds []apiserver.Resource, object map[string]any) 
 // laterKindProblems describes the kinds whose CRD should have been created during the run but never
 // was, or was created with another scope. Checks on their objects would pass vacuously.
 func (w *World) laterKindProblems() (all []string) {
-	for _, r := range w.Story.sim.custom {
+	for _, r := range w.compiled.sim.custom {
 		if !r.Undefined() {
 			continue
 		}

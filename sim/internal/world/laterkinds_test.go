@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -44,7 +45,7 @@ spec:
   next: {patches: [{template: "color: blue"}]}
 `
 
-func loadLater(t *testing.T, edits ...string) ([]*sim.Story, error) {
+func loadLater(t *testing.T, edits ...string) ([]*simrun.Story, error) {
 	t.Helper()
 	dir := testfiles.New(t, map[string]string{"later.yaml": strings.NewReplacer(edits...).Replace(definedLater), "gadgets.yml": gadgets, "stage.yaml": paints})
 	return toySimulator(t).Load(filepath.Join(dir, "later.yaml"))
@@ -56,17 +57,17 @@ func TestKindThatComesLater(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	play := func(o sim.Options) *sim.Result {
-		return sim.Confirm(sim.Run(t, scenarios[0], "none", o), sim.Run(t, scenarios[0], "none", o))
+	play := func(o sim.Options) *simrun.Result {
+		return simrun.Confirm(sim.Run(t, scenarios[0], "none", o), sim.Run(t, scenarios[0], "none", o))
 	}
-	if r := play(sim.Options{}); r.Status != sim.Judged || r.Red() {
+	if r := play(sim.Options{}); r.Status != simrun.Judged || r.Red() {
 		t.Errorf("want a green run, got %s %+v", r.Status, r.Checks)
 	}
 	late := []engine.Fault{{Point: "user: apply CustomResourceDefinition gadgeten.toys.example #1", Delay: 2 * time.Second}}
 	if text := messageOf(play(sim.Options{Schedule: late}), check.TimelineHappens); !strings.Contains(text, "nobody has defined the kind Gadget yet") {
 		t.Errorf("before its definition: want the object refused, got %q", text)
 	}
-	if r := play(sim.Options{Schedule: late, Bound: time.Minute}); r.Status != sim.Judged || r.Red() {
+	if r := play(sim.Options{Schedule: late, Bound: time.Minute}); r.Status != simrun.Judged || r.Red() {
 		t.Errorf("in a search: want the user to try again, and to patch after that, got %s %+v", r.Status, r.Checks)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
@@ -16,16 +17,16 @@ import (
 // A goroutine that outlives its process fails the run, unless the scenario has the line that the
 // message suggests.
 func TestAllowedLeaks(t *testing.T) {
-	leaky := sim.Subject{Type: "leaky", Variants: []string{"none"}, Run: func(ctx context.Context, _ *lockstep.Env, _ string) error {
+	leaky := simrun.Subject{Type: "leaky", Variants: []string{"none"}, Run: func(ctx context.Context, _ *lockstep.Env, _ string) error {
 		go func() { select {} }()
 		<-ctx.Done()
 		return nil
 	}}
-	m, err := sim.New(sim.Pack{Name: "leaky", Controllers: []sim.Subject{leaky}})
+	m, err := sim.New(sim.Pack{Name: "leaky", Controllers: []simrun.Subject{leaky}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	play := func(given string) *sim.Result {
+	play := func(given string) *simrun.Result {
 		text := "apiVersion: vmreplay/v1alpha1\nkind: Scenario\nmetadata: {name: leaks}\ncontrollers: [{name: leaky, type: leaky}]\n" + given + "until: 1s\n"
 		scenarios, err := m.Load(filepath.Join(testfiles.New(t, map[string]string{"leaks.yaml": text}), "leaks.yaml"))
 		if err != nil {

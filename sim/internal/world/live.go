@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/apiserver/httpapi"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -32,7 +33,7 @@ type Live struct {
 }
 
 // NewLive builds the cluster of a scenario as it is at the given time.
-func NewLive(story *Story, at time.Duration, o Options) (*Live, error) {
+func NewLive(story *simrun.Story, at time.Duration, o Options) (*Live, error) {
 	overrideGlobals()
 	// An interactive session may last for hours and repeat a request any number of times.
 	o.Limits = engine.Limits{Steps: math.MaxInt32, PerKey: math.MaxInt32, Notes: math.MaxInt32}
@@ -96,7 +97,7 @@ func (l *Live) post(ask lockstep.Letter) (*lockstep.Letter, error) {
 // clients.
 func (l *Live) programs() map[string]func(context.Context) {
 	all := map[string]func(context.Context){}
-	for _, d := range l.Story.sim.fakes {
+	for _, d := range l.compiled.sim.fakes {
 		if d.Run != nil {
 			all[d.Process] = func(ctx context.Context) {
 				if err := d.Run(ctx, configOf(d.Process, l.Handler), 1); err != nil && ctx.Err() == nil {

@@ -15,13 +15,14 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 // keeper is a controller-runtime manager that creates a Secret for each ConfigMap and recreates it
 // if it is deleted. It watches both kinds through unmodified caches.
-var keeper = sim.Subject{Type: "keeper", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+var keeper = simrun.Subject{Type: "keeper", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 	mgr, err := ctrl.NewManager(sim.RESTConfig(env), ctrl.Options{
 		Metrics:    metricsserver.Options{BindAddress: "0"},
 		Controller: config.Controller{SkipNameValidation: ptr.To(true)},
@@ -65,7 +66,7 @@ until: 20s
 
 // A manager that watches two kinds runs in this process, without the patched runtime.
 func TestManagerOfTwoKinds(t *testing.T) {
-	m, err := sim.New(sim.Pack{Name: "keeper", Controllers: []sim.Subject{keeper}})
+	m, err := sim.New(sim.Pack{Name: "keeper", Controllers: []simrun.Subject{keeper}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,7 +75,7 @@ func TestManagerOfTwoKinds(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := sim.Run(t, scenarios[0], "none", sim.Options{Seed: 1})
-	if r.Status != sim.Judged || r.Red() {
+	if r.Status != simrun.Judged || r.Red() {
 		t.Fatalf("%s %s: %+v", r.Status, r.Detail, r.Checks)
 	}
 }

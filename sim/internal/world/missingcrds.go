@@ -1,7 +1,6 @@
 package world
 
 import (
-	"errors"
 	"fmt"
 	"net/http"
 	"path"
@@ -14,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/crlog"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
@@ -84,19 +84,7 @@ func (w *World) missing(of schema.GroupVersionResource, find func(schema.GroupRe
 	if file == "" {
 		return fmt.Sprintf("%s\n  crds: [FILE] # with the CustomResourceDefinition %s", text, name)
 	}
-	return fmt.Sprintf("%s\n  crds: [%s]", text, SeenFrom(filepath.Dir(w.Story.Pos.File), file))
-}
-
-// SeenFrom returns the path by which a scenario in dir refers to file: relative, with forward
-// slashes.
-func SeenFrom(dir, file string) string {
-	from, err1 := filepath.Abs(dir)
-	to, err2 := filepath.Abs(file)
-	relative, err3 := filepath.Rel(from, to)
-	if errors.Join(err1, err2, err3) != nil {
-		relative = file
-	}
-	return filepath.ToSlash(relative)
+	return fmt.Sprintf("%s\n  crds: [%s]", text, simrun.SeenFrom(filepath.Dir(w.Story.Pos.File), file))
 }
 
 // neverSynced describes the informers that listed or watched more than once and were rejected every

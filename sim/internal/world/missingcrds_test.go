@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/dynamic/dynamicinformer"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
@@ -30,13 +31,13 @@ until: 30s
 var gadget = schema.GroupVersionResource{Group: "toys.example", Version: "v1", Resource: "gadgets"}
 
 // runProgram runs a scenario with one controller, in a cluster without the Gadget CRD.
-func runProgram(t *testing.T, o sim.Options, program func(ctx context.Context, env *lockstep.Env) error) *sim.Result {
+func runProgram(t *testing.T, o sim.Options, program func(ctx context.Context, env *lockstep.Env) error) *simrun.Result {
 	t.Helper()
 	scenarios, err := toySimulator(t).Load(filepath.Join(testfiles.New(t, map[string]string{"waiting.yaml": waitingScenario}), "waiting.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	o.Subjects = []sim.Subject{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+	o.Subjects = []simrun.Subject{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 		if err := program(ctx, env); err != nil {
 			return err
 		}

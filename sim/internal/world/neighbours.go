@@ -11,7 +11,7 @@ import (
 )
 
 // addNeighbours adds the fake that plays the scenario's neighbours.
-func (s *Story) addNeighbours() error {
+func (s *compiled) addNeighbours() error {
 	var all []neighbours.Neighbour
 	for _, n := range s.Given.Neighbours {
 		group := schema.FromAPIVersionAndKind(n.APIVersion, n.Kind).Group

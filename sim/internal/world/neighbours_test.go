@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -37,7 +38,7 @@ func TestNeighboursOfAScenario(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	load := func(kind string) ([]*sim.Story, error) {
+	load := func(kind string) ([]*simrun.Story, error) {
 		dir := testfiles.New(t, map[string]string{"neighbours.yaml": strings.Replace(withNeighbours, "KIND", kind, 1)})
 		return simulator.Load(filepath.Join(dir, "neighbours.yaml"))
 	}
@@ -79,7 +80,7 @@ func TestLoadBalancerNeighbour(t *testing.T) {
 		t.Fatal(err)
 	}
 	first, second := sim.Run(t, scenarios[0], "none", sim.Options{Seed: 3}), sim.Run(t, scenarios[0], "none", sim.Options{Seed: 3})
-	if first.Status != sim.Judged || first.Red() || first.Trace.Hash != second.Trace.Hash {
+	if first.Status != simrun.Judged || first.Red() || first.Trace.Hash != second.Trace.Hash {
 		t.Errorf("want the same green run twice, found %+v with the hashes %x and %x", first.Checks, first.Trace.Hash, second.Trace.Hash)
 	}
 }

@@ -7,8 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -24,13 +26,13 @@ type referenceSetting struct {
 	crds    string
 	repeats int // Limits.PerKey
 	// These fields distinguish the searches that share searchReferences.
-	story   *Story
-	subject *Subject
+	story   *simrun.Story
+	subject *simrun.Subject
 	remote  bool
 }
 
 // oracles returns the checks of oracles that apply to a run.
-func (o *Options) oracles(s *Story, variant string) []check.Check {
+func (o *Options) oracles(s *simrun.Story, variant string) []check.Check {
 	var all []check.Check
 	for _, c := range s.Expect {
 		if _, is := c.Demand.(*check.Oracle); is && c.MadeFor(variant) && (o.Bound == 0 && o.Aftermath.Wait == 0 || c.Searchable()) {
@@ -45,16 +47,17 @@ func needsProbe(c check.Check) bool {
 }
 
 // consult evaluates the oracles, which may take further runs, and puts their verdict into the result.
-func (r *Result) consult(t *testing.T, checks []check.Check, o Options) {
+func (r *outcome) consult(t *testing.T, checks []check.Check, o Options) {
 	o.Value, o.Grants = nil, false
+	s := compiledOf(r.Story)
 	c := &oracle.Case{
 		Run: r.run, Scenario: r.Story.Scenario, Checks: checks, Impatient: o.Aftermath.Wait > 0 || o.inRealTime(),
-		Unanswered: slices.ContainsFunc(r.Advice, func(a Advice) bool {
-			return slices.Contains([]AdviceKind{UnansweredHost, UnsupportedProtocol, UnansweredExec, UnansweredLog, BrokenApplication}, a.Kind)
+		Unanswered: slices.ContainsFunc(r.Advice, func(a simrun.Advice) bool {
+			return slices.Contains([]simrun.AdviceKind{simrun.UnansweredHost, simrun.UnsupportedProtocol, simrun.UnansweredExec, simrun.UnansweredLog, simrun.BrokenApplication}, a.Kind)
 		}),
-		Rerunner: rerunner{t, r, o}, Definition: r.Story.definitionOf,
+		Rerunner: rerunner{t, r, o}, Definition: s.definitionOf, Builtin: builtin.Resources,
 	}
-	setting := referenceSetting{variant: r.Variant, seed: o.Seed, latency: o.latency(r.Story), crds: fmt.Sprint(r.Story.sim.crds), repeats: o.Limits.PerKey}
+	setting := referenceSetting{variant: r.Variant, seed: o.Seed, latency: o.latency(s), crds: fmt.Sprint(s.sim.crds), repeats: o.Limits.PerKey}
 	c.References = o.References
 	if c.References == nil {
 		c.References = oracle.NewReferences()
@@ -76,7 +79,7 @@ func (r *Result) consult(t *testing.T, checks []check.Check, o Options) {
 }
 
 // definitionOf returns the CRD of a kind, or nil.
-func (s *Story) definitionOf(apiVersion, kind string) map[string]any {
+func (s *compiled) definitionOf(apiVersion, kind string) map[string]any {
 	group, _, _ := strings.Cut(apiVersion, "/")
 	for i := range s.sim.resources {
 		if r := &s.sim.resources[i]; r.Kind == kind && r.Group == group && r.Definition != nil {
@@ -89,7 +92,7 @@ func (s *Story) definitionOf(apiVersion, kind string) map[string]any {
 // A rerunner makes the further runs that the oracles need to judge a result. It implements oracle.Rerunner.
 type rerunner struct {
 	t       *testing.T
-	result  *Result
+	result  *outcome
 	options Options
 }
 
@@ -98,12 +101,12 @@ func (re rerunner) Again(how oracle.Repeat) oracle.Run {
 	again := o
 	again.end, again.probe, again.Exchanges = how.End, how.Probe, o.Exchanges && how.Probe
 	if how.End > 0 && how.End < r.Trace.End-o.Aftermath.Wait {
-		again.Aftermath = Aftermath{}
+		again.Aftermath = simrun.Aftermath{}
 	} else if how.End > 0 {
 		again.end, again.Aftermath.Wait = 0, o.Aftermath.Wait-(r.Trace.End-how.End)
 	}
 	again.Aftermath.Wait += how.Wait
-	return r.further(runOnce(re.t, r.Story, r.Variant, again))
+	return r.further(runOnce(re.t, compiledOf(r.Story), r.Variant, again))
 }
 
 func (re rerunner) Fresh(folded *story.Scenario, second bool) oracle.Run {
@@ -114,22 +117,22 @@ func (re rerunner) Recorded(folded *story.Scenario) oracle.Run { return re.fresh
 
 func (re rerunner) fresh(folded *story.Scenario, second, exchanges bool) oracle.Run {
 	r, o := re.result, re.options
-	s := *r.Story
-	s.Scenario, s.spec, s.whens = folded, &check.Spec{}, nil
-	fresh := Options{Seed: o.Seed, Stuck: o.Stuck, Subjects: o.Subjects, Runner: o.Runner, Latency: o.latency(&s), Limits: o.Limits, Server: o.Server, busy: o.busy}
+	s := compiledOf(r.Story)
+	s.Story, s.spec, s.whens = simrun.NewStory(folded, s.Simulator(), s), &check.Spec{}, nil
+	fresh := Options{Seed: o.Seed, Stuck: o.Stuck, Subjects: o.Subjects, Runner: o.Runner, Latency: o.latency(s), Limits: o.Limits, Server: o.Server, busy: o.busy}
 	fresh.Exchanges = exchanges
 	if second {
 		fresh.Seed++
 		fresh.Latency.Request += time.Millisecond
 		fresh.Latency.Deliver += 3 * time.Millisecond
 	}
-	return r.further(runOnce(re.t, &s, r.Variant, fresh))
+	return r.further(runOnce(re.t, s, r.Variant, fresh))
 }
 
 // further returns a run that an oracle has asked for. If that run was aborted, the oracle's verdict is void.
-func (r *Result) further(other *Result) oracle.Run {
-	if other.Status == Aborted {
-		r.Status, r.Detail = Aborted, other.Detail
+func (r *outcome) further(other *outcome) oracle.Run {
+	if other.Status == simrun.Aborted {
+		r.Status, r.Detail = simrun.Aborted, other.Detail
 	}
 	return other.run
 }

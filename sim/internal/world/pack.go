@@ -1,13 +1,12 @@
 package world
 
 import (
-	"context"
 	"errors"
 	"fmt"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -24,7 +23,7 @@ type Pack struct {
 	StandIns []standin.Definition
 	Systems  []System
 	// Controllers are the programs that scenarios can run.
-	Controllers []Subject
+	Controllers []simrun.Subject
 	// Bindings holds, by name, the source of the test files that run the product's real controllers
 	// from a user's source tree.
 	Bindings map[string]string
@@ -50,28 +49,6 @@ type System struct {
 	// IsRead reports whether a real client answers the operation from its local cache. Such a call
 	// takes no virtual time.
 	IsRead func(op string) bool
-}
-
-// A Subject is a controller that scenarios can run.
-type Subject struct {
-	// Type is the controller's name in scenarios.
-	Type string
-	// Variants names the sets of patches that the controller can run with. The first is unpatched.
-	Variants []string
-	// About holds a short description of each variant.
-	About map[string]string
-	// Skeleton is the template for a new scenario. If it is nil, the template uses built-in kinds.
-	Skeleton *Skeleton
-	// Run runs one process of the controller until ctx is cancelled.
-	Run func(ctx context.Context, env *lockstep.Env, variant string) error
-}
-
-// A Skeleton is a minimal scenario for a controller: one event, and one check of its effect.
-type Skeleton struct {
-	Process  string // the controller's process name
-	Fixtures []string
-	Event    string // one timeline event, as lines of YAML
-	Seen     string // an expression that becomes true soon after the event
 }
 
 // validate reports names that two packs both define, and kinds that lack a schema.

@@ -18,6 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -59,7 +60,7 @@ func toy() sim.Pack {
 		Name:     "toy",
 		Kinds:    []apiserver.Resource{toyKind("Widget"), toyKind("Box")},
 		StandIns: []standin.Definition{painter},
-		Controllers: []sim.Subject{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+		Controllers: []simrun.Subject{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 			client, err := dynamic.NewForConfig(sim.RESTConfig(env))
 			if err != nil {
 				return err

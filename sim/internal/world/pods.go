@@ -14,7 +14,7 @@ import (
 )
 
 // addPods configures the fake kubelet with the pod behaviour under given.pods.
-func (s *Story) addPods() error {
+func (s *compiled) addPods() error {
 	given := s.Given.Pods
 	if len(given) == 0 {
 		return nil

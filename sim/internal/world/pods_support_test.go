@@ -10,10 +10,11 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // runPods runs a pod scenario twice, and fails the test if the runs differ.
-func runPods(t *testing.T, standIns, pods string, events ...string) *sim.Result {
+func runPods(t *testing.T, standIns, pods string, events ...string) *simrun.Result {
 	t.Helper()
 	text := fmt.Sprintf(`apiVersion: vmreplay/v1alpha1
 kind: Scenario
@@ -36,7 +37,7 @@ expect: [{name: few, never: 'pods().size() > 2'}]
 		t.Fatal(err)
 	}
 	first, second := sim.Run(t, scenarios[0], "none", sim.Options{Seed: 7}), sim.Run(t, scenarios[0], "none", sim.Options{Seed: 7})
-	if r := sim.Confirm(first, second); r.Status != sim.Judged {
+	if r := simrun.Confirm(first, second); r.Status != simrun.Judged {
 		t.Fatal(r.Status, r.Detail)
 	}
 	return first
@@ -56,7 +57,7 @@ func podDeletedAt(at string) string {
 
 // podStatuses returns one line for each pod status that the kubelet wrote, starting with the time
 // in seconds.
-func podStatuses(r *sim.Result) (lines string) {
+func podStatuses(r *simrun.Result) (lines string) {
 	for _, s := range r.Trace.Steps {
 		for _, c := range s.Changes {
 			if s.Point.Process == "kubelet" && s.Point.Verb == "patch" && c.After != nil {

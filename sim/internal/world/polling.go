@@ -19,7 +19,7 @@ var pollingSettings = standin.Settings(struct {
 }{})
 
 // skipsPolls reports whether the scenario asks to skip polls, and has no check that needs every turn.
-func (s *Story) skipsPolls() bool {
+func (s *compiled) skipsPolls() bool {
 	on, _ := strconv.ParseBool(s.Given.Settings[SkipPollsSetting]) // false if unset
 	return on && !slices.ContainsFunc(s.Expect, func(c check.Check) bool {
 		_, countsRejections := c.Demand.(*check.Refused)
@@ -29,7 +29,7 @@ func (s *Story) skipsPolls() bool {
 
 // driver returns the engine that lockstep runs.
 func (w *World) driver() lockstep.Engine {
-	if !w.Story.skipsPolls() || w.ending.options.inRealTime() {
+	if !w.compiled.skipsPolls() || w.ending.options.inRealTime() {
 		return w
 	}
 	w.skipper = polling.NewSkipper(deadlines{w}, w.controllers())

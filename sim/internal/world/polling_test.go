@@ -15,6 +15,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -51,14 +52,14 @@ func (p poller) write(value string) {
 const noWriteLoop = "expect: [{name: loops-end, noWriteLoop: 90s}]\n"
 
 // runPoller runs a controller twice, in a scenario that ends with the given text.
-func runPoller(t *testing.T, skip bool, scenario string, program func(poller)) *sim.Result {
+func runPoller(t *testing.T, skip bool, scenario string, program func(poller)) *simrun.Result {
 	t.Helper()
 	run := func(ctx context.Context, env *lockstep.Env, _ string) error {
 		program(poller{ctx, kubernetes.NewForConfigOrDie(sim.RESTConfig(env))})
 		<-ctx.Done()
 		return nil
 	}
-	simulator, err := sim.New(sim.Pack{Name: "poller", Controllers: []sim.Subject{{Type: "poller", Variants: []string{"none"}, Run: run}}})
+	simulator, err := sim.New(sim.Pack{Name: "poller", Controllers: []simrun.Subject{{Type: "poller", Variants: []string{"none"}, Run: run}}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -76,14 +77,14 @@ controllers: [{name: poller, type: poller}]
 	}
 	o := sim.Options{Runner: (&lockstep.Ensemble{}).Run, Limits: engine.Limits{Steps: 2000}}
 	first, second := sim.Run(t, scenarios[0], "none", o), sim.Run(t, scenarios[0], "none", o)
-	if first.Status != sim.Judged || first.Trace.Hash != second.Trace.Hash {
+	if first.Status != simrun.Judged || first.Trace.Hash != second.Trace.Hash {
 		t.Fatalf("want the same run twice, got the hashes %x and %x, and %q", first.Trace.Hash, second.Trace.Hash, first.Detail)
 	}
 	return first
 }
 
 // timesOf returns the times of the controller's requests with a verb.
-func timesOf(r *sim.Result, verb string) (all []time.Duration) {
+func timesOf(r *simrun.Result, verb string) (all []time.Duration) {
 	for _, s := range r.Trace.Steps {
 		if s.Point.Process == "poller" && s.Point.Verb == verb {
 			all = append(all, s.At)

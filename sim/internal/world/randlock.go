@@ -6,7 +6,6 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -16,7 +15,7 @@ import (
 var globalRandLock sync.RWMutex
 
 // lockGlobalRand blocks until the run may start, and returns the function to call when it ends.
-func (s *Story) lockGlobalRand(schedule []engine.Fault) (end func()) {
+func (s *compiled) lockGlobalRand(schedule []engine.Fault) (end func()) {
 	if (len(s.Replicas()) > 0 || slices.ContainsFunc(schedule, causesRelist)) && (!s.CanOverlap() || kubeControllers(schedule) == nil) {
 		globalRandLock.Lock()
 		return globalRandLock.Unlock
@@ -33,11 +32,8 @@ func causesRelist(f engine.Fault) bool {
 	return f.Effect == fault.Gone || outage || f.Effect != nil && asks
 }
 
-// CanOverlap reports whether all of the scenario's controllers are built from source trees. Most of its
-// runs can then proceed concurrently in one process.
-func (s *Story) CanOverlap() bool {
-	return jitterRand != nil && !slices.ContainsFunc(s.Controllers, func(c story.Controller) bool { return c.Type != story.TypeTree })
-}
+// SharesJitter implements simrun.Compiled.
+func (*compiled) SharesJitter() bool { return jitterRand == nil }
 
 // kubeControllers returns the value of lockstep.Options.KubeControllers. It is nil if a fault may break
 // their connections, because client-go then draws further numbers from the global source.

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -17,7 +18,7 @@ var rbacKinds = map[string]bool{"ServiceAccount": true, "Role": true, "RoleBindi
 
 // addRBAC installs the objects of given.rbac.manifests. Like an overlay of kustomize, it puts objects
 // without a namespace into that of the ServiceAccount.
-func (s *Story) addRBAC() error {
+func (s *compiled) addRBAC() error {
 	if !s.Given.RBAC.Enforced() {
 		return nil
 	}
@@ -54,7 +55,7 @@ func (s *Story) addRBAC() error {
 }
 
 // rbacOptions returns the API server's RBAC configuration, or nil if the scenario does not enforce RBAC.
-func (s *Story) rbacOptions() *apiserver.RBAC {
+func (s *compiled) rbacOptions() *apiserver.RBAC {
 	r := s.Given.RBAC
 	if !r.Enforced() {
 		return nil
@@ -70,17 +71,17 @@ func (s *Story) rbacOptions() *apiserver.RBAC {
 
 // rbacAdvice reports the denials that the processes tolerated, and a configuration that applied to no
 // request.
-func (w *World) rbacAdvice() (all []Advice) {
+func (w *World) rbacAdvice() (all []simrun.Advice) {
 	server, simulated := w.API.(*apiserver.Server)
 	if !simulated || !w.Story.Given.RBAC.Enforced() {
 		return nil
 	}
 	if len(server.AuthorizedUsers()) == 0 {
-		return []Advice{{Kind: UnusedRBAC}}
+		return []simrun.Advice{{Kind: simrun.UnusedRBAC}}
 	}
 	for _, d := range w.denials() {
 		if d.Tolerated && !slices.Contains(w.Story.Given.RBAC.Tolerate, d.Permission) {
-			all = append(all, Advice{Kind: ToleratedDenial, Subject: d.Permission.String(), Names: []string{d.Process}})
+			all = append(all, simrun.Advice{Kind: simrun.ToleratedDenial, Subject: d.Permission.String(), Names: []string{d.Process}})
 		}
 	}
 	return all

@@ -13,6 +13,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
@@ -53,16 +54,16 @@ func (c webClient) delete(namespace string) error {
 	return nil
 }
 
-func loadRBAC(t *testing.T, rbac string, program func(webClient) error) ([]*sim.Story, error) {
+func loadRBAC(t *testing.T, rbac string, program func(webClient) error) ([]*simrun.Story, error) {
 	t.Helper()
-	web := sim.Subject{Type: "web", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+	web := simrun.Subject{Type: "web", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 		if err := program(webClient{kubernetes.NewForConfigOrDie(sim.RESTConfig(env)), ctx, logr.FromSlogHandler(env.LogHandler())}); err != nil {
 			return err
 		}
 		<-ctx.Done()
 		return nil
 	}}
-	m, err := sim.New(sim.Pack{Name: "web", Controllers: []sim.Subject{web}})
+	m, err := sim.New(sim.Pack{Name: "web", Controllers: []simrun.Subject{web}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -101,13 +102,13 @@ add this rule to a role that is bound in namespace default or cluster-wide: {api
 			if err != nil {
 				t.Fatal(err)
 			}
-			r := sim.Confirm(sim.Run(t, scenarios[0], "none", sim.Options{Seed: 1}), sim.Run(t, scenarios[0], "none", sim.Options{Seed: 1}))
+			r := simrun.Confirm(sim.Run(t, scenarios[0], "none", sim.Options{Seed: 1}), sim.Run(t, scenarios[0], "none", sim.Options{Seed: 1}))
 			message := ""
 			if i := slices.IndexFunc(r.Checks, func(c check.Result) bool { return c.Name == check.NoForbidden }); i >= 0 {
 				message = r.Checks[i].Message
 			}
 			matches := func(got, want string) bool { return (got == "") == (want == "") && strings.Contains(got, want) }
-			if r.Status != sim.Judged || !matches(message, test.message) || !matches(strings.Join(r.Remarks, "\n"), test.remark) {
+			if r.Status != simrun.Judged || !matches(message, test.message) || !matches(strings.Join(r.Remarks, "\n"), test.remark) {
 				t.Errorf("status %q, message %q, remarks %q; want the message %q and the remark %q", r.Status, message, r.Remarks, test.message, test.remark)
 			}
 		})

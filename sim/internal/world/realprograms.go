@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -26,17 +27,16 @@ type pace struct {
 	latency time.Duration
 }
 
-// WithReal returns a simulator in which a real program replaces the named fake or controller type.
-// The objects in the manifests are installed with it. A replaced fake's process becomes one of the
-// scenario's controllers, and Options.Runner must run it.
-func (s *Simulator) WithReal(part string, manifests ...string) (*Simulator, error) {
+// WithReal implements the method of simrun.Simulator.
+func (s *simulator) WithReal(part string, manifests ...string) (*simrun.Simulator, error) {
 	objects, err := objectsOf(manifests)
 	if err == nil {
 		err = dryRunObjects(&story.Scenario{Given: story.Given{Objects: objects}}, s.resources)
 	}
 	more := *s
 	more.real = append(slices.Clip(s.real), realProgram{part, objects})
-	return &more, err
+	more.public = simrun.NewSimulator(&more)
+	return more.public, err
 }
 
 func objectsOf(paths []string) (all []story.Object, _ error) {
@@ -61,7 +61,7 @@ func objectsOf(paths []string) (all []story.Object, _ error) {
 }
 
 // addReal substitutes the real programs for the fakes and controllers that the scenario uses.
-func (s *Story) addReal() {
+func (s *compiled) addReal() {
 	for _, r := range s.sim.real {
 		if slices.Contains(s.activeFakes, r.name) {
 			s.replaceFake(r.name)
@@ -74,7 +74,7 @@ func (s *Story) addReal() {
 
 // replaceFake removes a fake cluster component from the scenario and adds a controller in its
 // place, whose type is the fake's name.
-func (s *Story) replaceFake(name string) {
+func (s *compiled) replaceFake(name string) {
 	s.activeFakes = slices.DeleteFunc(slices.Clone(s.activeFakes), func(other string) bool { return other == name })
 	c := story.Controller{Name: s.sim.catalog.Processes[name], Type: name, Variant: story.Alone, Pos: s.Pos}
 	if !slices.Contains(s.Controllers, c) { // already present when a search recompiles the scenario
@@ -90,7 +90,7 @@ func (s *Story) replaceFake(name string) {
 				think, _ := time.ParseDuration(cmp.Or(s.settings()[setting.Key], setting.Default)) // the setting and its default are already validated
 				s.paces = append(s.paces, pace{c.Name, think})
 			case set:
-				s.ignoredSettings = append(s.ignoredSettings, Advice{Kind: IgnoredSetting, Subject: setting.Key, Names: []string{name}})
+				s.ignoredSettings = append(s.ignoredSettings, simrun.Advice{Kind: simrun.IgnoredSetting, Subject: setting.Key, Names: []string{name}})
 			}
 		}
 	}

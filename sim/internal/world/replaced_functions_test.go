@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage/block"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
@@ -166,7 +167,7 @@ func buildJoining(t *testing.T, c tree.Config, member string) *tree.Subject {
 }
 
 // runJoining runs the program twice, and requires equal runs.
-func runJoining(t *testing.T, c tree.Config, s *tree.Subject, schedule ...engine.Fault) *sim.Result {
+func runJoining(t *testing.T, c tree.Config, s *tree.Subject, schedule ...engine.Fault) *simrun.Result {
 	t.Helper()
 	simulator, err := sim.New()
 	if err != nil {
@@ -209,7 +210,7 @@ func TestReplacedFunctions(t *testing.T) {
 					printed = append(printed, note.Text)
 				}
 			}
-			if diff := cmp.Diff(test.want, printed); diff != "" || r.Status != sim.Judged || r.Red() {
+			if diff := cmp.Diff(test.want, printed); diff != "" || r.Status != simrun.Judged || r.Red() {
 				t.Errorf("want a green run, got %q %q, and (-want +got)\n%s", r.Detail, r.Failed(), diff)
 			}
 		})
@@ -233,7 +234,7 @@ func TestReplacedFunctions(t *testing.T) {
 	} {
 		t.Run("a fake that "+member+" gives no verdict", func(t *testing.T) {
 			r := runJoining(t, c, buildJoining(t, c, member))
-			if r.Status != sim.Hung || r.Red() || !strings.Contains(r.Detail, "db/vmreplay_fakes.go:22: ") || !strings.Contains(r.Detail, want) {
+			if r.Status != simrun.Hung || r.Red() || !strings.Contains(r.Detail, "db/vmreplay_fakes.go:22: ") || !strings.Contains(r.Detail, want) {
 				t.Errorf("want no verdict, the line of the fake and %q, got %q: %s", want, r.Status, r.Detail)
 			}
 		})

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/election"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // These constants model the kubelet's crash-loop back-off. The first restart is almost immediate, later
@@ -15,13 +16,10 @@ const (
 	backoffReset  = 10 * time.Minute
 )
 
-// crashLoopExits is the number of consecutive exits that counts as a crash loop.
-const crashLoopExits = 3
-
 // An exitHistory tracks the consecutive exits of one process.
 type exitHistory struct {
 	count        int
-	first        Exit          // the first of the consecutive exits
+	first        simrun.Exit   // the first of the consecutive exits
 	last         time.Duration // the time of the last exit
 	restartDelay time.Duration // the delay before the restart; 0 if there is none
 }
@@ -31,7 +29,7 @@ func (w *World) exited(process, text string) {
 	now := w.Engine.Elapsed()
 	e := w.exitHistories[process]
 	if e == nil || now-e.last-e.restartDelay >= backoffReset {
-		e = &exitHistory{first: Exit{Process: process, At: now, Reason: text, LastWords: w.lastWords(process)}}
+		e = &exitHistory{first: simrun.Exit{Process: process, At: now, Reason: text, LastWords: w.lastWords(process)}}
 		w.exitHistories[process] = e
 	}
 	after := firstRestart

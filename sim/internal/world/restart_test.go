@@ -9,6 +9,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -23,7 +24,7 @@ func TestRestartOvertakesThatOfACrash(t *testing.T) {
 		<-ctx.Done()
 		return nil
 	}
-	simulator, err := sim.New(sim.Pack{Name: "reader", Controllers: []sim.Subject{{Type: "reader", Variants: []string{"none"}, Run: run}}})
+	simulator, err := sim.New(sim.Pack{Name: "reader", Controllers: []simrun.Subject{{Type: "reader", Variants: []string{"none"}, Run: run}}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -41,7 +42,7 @@ expect: [{name: empty, never: 'configmap("default/a") != null'}]
 		t.Fatal(err)
 	}
 	first, second := sim.Run(t, scenarios[0], "none", sim.Options{}), sim.Run(t, scenarios[0], "none", sim.Options{})
-	if first.Status != sim.Judged || first.Red() || len(first.Unapplied) > 0 || first.Trace.Hash != second.Trace.Hash || starts != 4 {
+	if first.Status != simrun.Judged || first.Red() || len(first.Unapplied) > 0 || first.Trace.Hash != second.Trace.Hash || starts != 4 {
 		t.Errorf("want the same green run twice with two starts each, found %d starts, %q, %+v, and the unapplied faults %q", starts, first.Detail, first.Checks, first.Unapplied)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/election"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
@@ -42,13 +43,13 @@ type Options struct {
 	// Grants fills in Result.Grants.
 	Grants bool
 	// Subjects replaces the controllers of the packs.
-	Subjects []Subject
+	Subjects []simrun.Subject
 	// Runner replaces lockstep.Run. A lockstep.Remote or Ensemble runs controllers in child
 	// processes. Programs that those children lack run in this process.
-	Runner Runner
+	Runner simrun.Runner
 	// Second, if set, replaces Runner for the run with which Judge confirms a failure. It should
 	// use a fresh process.
-	Second Runner
+	Second simrun.Runner
 	// Latency sets how long requests, watch events and calls take. The zero value means the
 	// defaults.
 	Latency engine.Latency
@@ -62,7 +63,7 @@ type Options struct {
 	// their oracles.
 	References *oracle.References
 	// Aftermath continues the run beyond its end.
-	Aftermath Aftermath
+	Aftermath simrun.Aftermath
 
 	end   time.Duration // if not 0, the run ends at this time
 	probe bool          // the controllers restart after the checks are evaluated
@@ -82,13 +83,9 @@ func InRealTime(o Options, busy func() bool) Options {
 
 func (o *Options) inRealTime() bool { return o.busy != nil }
 
-// A Runner executes one run in virtual time (a testing/synctest bubble), in this process or in
-// another.
-type Runner func(newEngine func(start time.Time) lockstep.Engine, o lockstep.Options) lockstep.Report
-
 // Run runs a scenario once with the given variant, and makes the further runs that its oracles need.
 // It uses t only to create synctest bubbles.
-func Run(t *testing.T, story *Story, variant string, o Options) *Result {
+func Run(t *testing.T, story *simrun.Story, variant string, o Options) *simrun.Result {
 	overrideGlobals()
 	if story.Seed != nil {
 		o.Seed = *story.Seed
@@ -98,24 +95,52 @@ func Run(t *testing.T, story *Story, variant string, o Options) *Result {
 	}
 	oracles := o.oracles(story, variant)
 	o.probe = slices.ContainsFunc(oracles, needsProbe)
-	r := runOnce(t, story, variant, o)
+	r := runOnce(t, compiledOf(story), variant, o)
 	if len(oracles) > 0 && len(r.Trace.Steps) > 0 {
 		r.consult(t, oracles, o)
 	}
-	r.Events, r.run = r.run.Events, oracle.Run{}
-	if r.Status == Aborted {
+	r.Events = r.run.Events
+	if r.Status == simrun.Aborted {
 		r.Checks, r.Violations = nil, nil
+	}
+	return r.Result
+}
+
+// Judge is like Run, but repeats a failing run. If the two runs differ, the result's status is
+// Nondeterministic.
+func Judge(t *testing.T, story *simrun.Story, variant string, o Options) *simrun.Result {
+	first := Run(t, story, variant, o)
+	if first.Status != simrun.Judged || !first.Red() {
+		return first
+	}
+	if o.Second != nil {
+		o.Runner = o.Second
+	}
+	o.Exchanges = o.Exchanges || slices.Contains(first.Failed(), check.NoForbidden)
+	second := Run(t, story, variant, o)
+	r := simrun.Confirm(first, second)
+	if r.Status == simrun.Judged {
+		addSourceLines(r, second)
+	}
+	if r.Status == simrun.Nondeterministic && o.Second != nil {
+		r.Detail += "\nanother possible cause is state that an earlier run left in a package variable: the second run used a fresh process, and --isolate gives every run one"
 	}
 	return r
 }
 
-func runOnce(t *testing.T, story *Story, variant string, o Options) *Result {
-	r := &Result{Story: story, Variant: variant, Seed: o.Seed, run: oracle.Run{Trace: &engine.Trace{}, Broken: true}}
+// An outcome is the result of one run before its oracles are evaluated, with the run as the oracles see it.
+type outcome struct {
+	*simrun.Result
+	run oracle.Run
+}
+
+func runOnce(t *testing.T, story *compiled, variant string, o Options) *outcome {
+	r := &outcome{Result: &simrun.Result{Story: story.Story, Variant: variant, Seed: o.Seed}, run: oracle.Run{Trace: &engine.Trace{}, Broken: true}}
 	defer story.lockGlobalRand(o.schedule(story, variant))()
 	var w *World
 	var broken error
 	report := o.runner()(func(start time.Time) lockstep.Engine {
-		w, broken = NewWorld(story, variant, start, o)
+		w, broken = NewWorld(story.Story, variant, start, o)
 		if broken != nil {
 			return finishedEngine{}
 		}
@@ -129,20 +154,20 @@ func runOnce(t *testing.T, story *Story, variant string, o Options) *Result {
 		r.Checks = []check.Result{{Name: check.TimelineHappens, Message: broken.Error(), Pos: story.Pos}}
 		r.Trace = &engine.Trace{}
 	case report.Aborted:
-		r.Status, r.Detail, r.Trace = Aborted, report.Hung, &engine.Trace{}
+		r.Status, r.Detail, r.Trace = simrun.Aborted, report.Hung, &engine.Trace{}
 	case w != nil && w.functions.failure != "": // any verdict would be about the fake
-		r.Status, r.Detail, r.Trace = Hung, w.functions.failure, &engine.Trace{}
+		r.Status, r.Detail, r.Trace = simrun.Hung, w.functions.failure, &engine.Trace{}
 	case report.Hung != "":
-		r.Status, r.Detail, r.Trace = Hung, report.Hung, &engine.Trace{}
+		r.Status, r.Detail, r.Trace = simrun.Hung, report.Hung, &engine.Trace{}
 	default:
 		w.finish(r)
-		w.addReport(r, report)
+		w.addReport(r.Result, report)
 	}
 	return r
 }
 
 // result fills in the result of the run so far. Later steps do not change it.
-func (w *World) result(r *Result, o *Options) {
+func (w *World) result(r *simrun.Result, o *Options) {
 	r.Trace = new(*w.Engine.Trace())
 	r.Checks = w.evaluate(o.Definition)
 	r.Value = w.value(o.Value)
@@ -160,7 +185,7 @@ func (w *World) result(r *Result, o *Options) {
 }
 
 // addReport adds to a result what is known only when the processes have ended.
-func (w *World) addReport(r *Result, report lockstep.Report) {
+func (w *World) addReport(r *simrun.Result, report lockstep.Report) {
 	r.Branches, r.Shared, r.Blocks = report.Branches, report.Shared, report.Blocks
 	r.CacheReads = report.CacheReads
 	if w.ending.result != nil {
@@ -175,7 +200,7 @@ func (w *World) addReport(r *Result, report lockstep.Report) {
 	}
 }
 
-func (o *Options) runner() Runner {
+func (o *Options) runner() simrun.Runner {
 	if o.Runner != nil {
 		return o.Runner
 	}
@@ -184,7 +209,7 @@ func (o *Options) runner() Runner {
 
 // schedule returns all faults of a run. A fault.Chance, which reseeds one kind of randomness, works
 // only in a child process. Without a Runner it loses its effect, and is reported as unapplied.
-func (o *Options) schedule(story *Story, variant string) []engine.Fault {
+func (o *Options) schedule(story *compiled, variant string) []engine.Fault {
 	all := slices.Concat(story.schedule(variant), o.Schedule)
 	for i, f := range all {
 		if _, chance := f.Effect.(fault.Chance); chance && o.Runner == nil {
@@ -195,7 +220,7 @@ func (o *Options) schedule(story *Story, variant string) []engine.Fault {
 }
 
 // latency returns the latencies of a run. The options override the scenario's settings.
-func (o *Options) latency(story *Story) engine.Latency {
+func (o *Options) latency(story *compiled) engine.Latency {
 	all, settings := o.Latency, story.settings()
 	request, _ := time.ParseDuration(settings[apiLatency]) // 0 if unset
 	deliver, _ := time.ParseDuration(settings[watchLatency])
@@ -205,7 +230,7 @@ func (o *Options) latency(story *Story) engine.Latency {
 
 // extraTime returns how far a search run extends beyond the scenario's end: Options.Bound plus the
 // duration of its faults.
-func extraTime(story *Story, variant string, o Options) time.Duration {
+func extraTime(story *compiled, variant string, o Options) time.Duration {
 	if o.Bound == 0 {
 		return 0
 	}
@@ -224,14 +249,14 @@ func (finishedEngine) Quiesced(time.Duration, []lockstep.Arrival) lockstep.Turn 
 }
 
 // Programs returns the program of each process of a scenario, by process name.
-func Programs(story *Story, variant string) map[string]lockstep.Program {
+func Programs(story *simrun.Story, variant string) map[string]lockstep.Program {
 	overrideGlobals()
-	return programs(story, variant, Options{})
+	return programs(compiledOf(story), variant, Options{})
 }
 
 // programs returns the programs of the scenario's controllers and of the cluster components that
 // run real code.
-func programs(story *Story, variant string, o Options) map[string]lockstep.Program {
+func programs(story *compiled, variant string, o Options) map[string]lockstep.Program {
 	subjects := o.Subjects
 	if subjects == nil {
 		subjects = story.sim.Subjects()

@@ -8,16 +8,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/stages"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A Story is a compiled scenario. It is immutable, so concurrent runs may share it.
-type Story struct {
-	*story.Scenario
-	sim   *Simulator
+// A compiled is a Story with the parts that only this package reads. It implements simrun.Compiled.
+type compiled struct {
+	*simrun.Story
+	sim   *simulator
 	spec  *check.Spec
 	whens map[int]*expr.Program // the conditions of timeline events, by index
 	// fakes are all the available fake cluster components, and activeFakes names those that the
@@ -27,12 +28,20 @@ type Story struct {
 	// installed holds the objects that real programs and RBAC need in addition to the given ones.
 	// ignoredSettings holds the scenario's settings for fakes that real programs have replaced.
 	installed       []story.Object
-	ignoredSettings []Advice
+	ignoredSettings []simrun.Advice
 	paces           []pace // the watch delay of each real program that replaces a fake component
 }
 
-// Compile validates a parsed scenario and prepares it to run.
-func (m *Simulator) Compile(s *story.Scenario) (*Story, error) {
+// compiledOf returns a copy of the parts of a Story. The copy refers to s, because a caller may have copied the Story
+// that Compile returned in order to replace its Scenario.
+func compiledOf(s *simrun.Story) *compiled {
+	c := *simrun.CompiledOf(s).(*compiled)
+	c.Story = s
+	return &c
+}
+
+// Compile implements the method of simrun.Simulator.
+func (m *simulator) Compile(s *story.Scenario) (*simrun.Story, error) {
 	spec, err := check.Compile(s.Expect, s.Replicas(), m.catalog.Env)
 	if err != nil {
 		return nil, err
@@ -40,7 +49,8 @@ func (m *Simulator) Compile(s *story.Scenario) (*Story, error) {
 	if err := dryRunObjects(s, m.resources); err != nil {
 		return nil, err
 	}
-	story := &Story{Scenario: s, sim: m, spec: spec, whens: map[int]*expr.Program{}, fakes: m.fakes, activeFakes: s.Given.StandIns}
+	story := &compiled{sim: m, spec: spec, whens: map[int]*expr.Program{}, fakes: m.fakes, activeFakes: s.Given.StandIns}
+	story.Story = simrun.NewStory(s, m.public, story)
 	story.addReal()
 	if err := story.addStages(); err != nil {
 		return nil, err
@@ -62,11 +72,11 @@ func (m *Simulator) Compile(s *story.Scenario) (*Story, error) {
 			return nil, fmt.Errorf("%s:%d:%d: %w", ev.When.Pos.File, ev.When.Pos.Line, ev.When.Pos.Column, err)
 		}
 	}
-	return story, nil
+	return story.Story, nil
 }
 
 // addStages loads the KWOK stages that the scenario names, and adds the fake that runs them.
-func (s *Story) addStages() error {
+func (s *compiled) addStages() error {
 	if len(s.Given.Stages) == 0 {
 		return nil
 	}
@@ -84,26 +94,12 @@ func (s *Story) addStages() error {
 	return nil
 }
 
-// TypeTree is the type of a controller that package tree builds from its own source tree.
-const TypeTree = story.TypeTree
-
-// Simulator returns the simulator that compiled the scenario.
-func (s *Story) Simulator() *Simulator { return s.sim }
-
-// Variants returns the variants of the scenario's controllers. The first is unpatched.
-func (s *Story) Variants() []string {
-	if s.Type() == "" {
-		return []string{story.Alone}
-	}
-	return s.sim.catalog.Controllers[s.Type()]
-}
-
 // settings returns the scenario's settings, with unset latencies filled in from its latency
 // profile.
-func (s *Story) settings() map[string]string { return latency.Complete(s.Given.Settings) }
+func (s *compiled) settings() map[string]string { return latency.Complete(s.Given.Settings) }
 
 // schedule returns the scenario's own faults that apply to a variant.
-func (s *Story) schedule(variant string) []engine.Fault {
+func (s *compiled) schedule(variant string) []engine.Fault {
 	var all []engine.Fault
 	for _, p := range s.Schedule {
 		if len(p.Variants) == 0 || slices.Contains(p.Variants, variant) {
@@ -111,14 +107,4 @@ func (s *Story) schedule(variant string) []engine.Fault {
 		}
 	}
 	return all
-}
-
-// Expected returns the sorted names of the checks that a variant is expected to fail.
-func (s *Story) Expected(variant string) []string {
-	for _, r := range s.Verdicts.Red {
-		if r.Variant == variant {
-			return slices.Sorted(slices.Values(r.Checks))
-		}
-	}
-	return nil
 }

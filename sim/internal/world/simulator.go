@@ -13,17 +13,18 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/kubelet"
 	"github.com/vmreplay/vmreplay/sim/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
-// A Simulator loads scenarios for a cluster that has the kinds, fakes and controllers of its packs.
-// It is immutable, so concurrent runs may share it.
-type Simulator struct {
-	packs     []Pack   // the first pack is Kubernetes itself
-	crds      []string // the files and directories that define the custom kinds
+// A simulator implements simrun.Simulator. It is immutable, so concurrent runs may share it.
+type simulator struct {
+	public    *simrun.Simulator // the Simulator that has the methods of this one
+	packs     []Pack            // the first pack is Kubernetes itself
+	crds      []string          // the files and directories that define the custom kinds
 	custom    []apiserver.Resource
-	without   *Simulator        // the simulator without the default CRDs; nil if there are none
+	without   *simulator        // the simulator without the default CRDs; nil if there are none
 	defaults  map[string]string // default settings
 	around    story.Around      // stubs and pod behaviour added to every loaded scenario
 	real      []realProgram
@@ -59,18 +60,26 @@ const apiLatency, watchLatency = "kube-apiserver.latency", "kube-apiserver.watch
 
 // New returns a simulator for Kubernetes and the given packs. It fails if two packs define the same
 // name, or if a pack is incomplete.
-func New(packs ...Pack) (*Simulator, error) {
-	s := &Simulator{packs: append([]Pack{kubernetesPack()}, packs...)}
+func New(packs ...Pack) (*simrun.Simulator, error) {
+	s := &simulator{packs: append([]Pack{kubernetesPack()}, packs...)}
 	if err := validate(s.packs); err != nil {
 		return nil, err
 	}
-	return s.build()
+	return publicOf(s.build())
+}
+
+// publicOf converts the results of a function that builds a simulator.
+func publicOf(s *simulator, err error) (*simrun.Simulator, error) {
+	if err != nil {
+		return nil, err
+	}
+	return s.public, nil
 }
 
 // build derives the simulator's resources, fakes, systems and catalog from its packs and custom
 // kinds.
-func (s *Simulator) build() (*Simulator, error) {
-	s.systems = map[string]System{}
+func (s *simulator) build() (*simulator, error) {
+	s.public, s.systems = simrun.NewSimulator(s), map[string]System{}
 	for _, p := range s.packs {
 		s.resources = append(s.resources, p.Kinds...)
 		s.fakes = append(s.fakes, p.StandIns...)
@@ -88,24 +97,24 @@ func (s *Simulator) build() (*Simulator, error) {
 	return s, nil
 }
 
-// Catalog returns the controllers, kinds, fakes and settings that scenarios may refer to.
-func (s *Simulator) Catalog() story.Catalog { return s.catalog }
+// Catalog implements the method of simrun.Simulator.
+func (s *simulator) Catalog() story.Catalog { return s.catalog }
 
-// Resources returns the kinds that the simulated API server knows.
-func (s *Simulator) Resources() []apiserver.Resource { return s.resources }
+// Resources implements the method of simrun.Simulator.
+func (s *simulator) Resources() []apiserver.Resource { return s.resources }
 
-// Subjects returns the controllers that scenarios can run, sorted by type.
-func (s *Simulator) Subjects() []Subject {
-	var all []Subject
+// Subjects implements the method of simrun.Simulator.
+func (s *simulator) Subjects() []simrun.Subject {
+	var all []simrun.Subject
 	for _, p := range s.packs {
 		all = append(all, p.Controllers...)
 	}
-	slices.SortFunc(all, func(a, b Subject) int { return cmp.Compare(a.Type, b.Type) })
+	slices.SortFunc(all, func(a, b simrun.Subject) int { return cmp.Compare(a.Type, b.Type) })
 	return all
 }
 
-// Settings returns the settings that scenarios may set, sorted by key.
-func (s *Simulator) Settings() []standin.Setting {
+// Settings implements the method of simrun.Simulator.
+func (s *simulator) Settings() []standin.Setting {
 	all := append(slices.Concat(apiSettings, clientSettings, pollingSettings), profileSetting)
 	for _, d := range s.fakes {
 		all = append(all, d.Settings...)
@@ -114,8 +123,8 @@ func (s *Simulator) Settings() []standin.Setting {
 	return all
 }
 
-// Sources returns the files that Load would read for the given paths.
-func (s *Simulator) Sources(paths ...string) ([]story.Source, error) {
+// Sources implements the method of simrun.Simulator.
+func (s *simulator) Sources(paths ...string) ([]story.Source, error) {
 	var library story.Library
 	for _, p := range s.packs {
 		library = cmp.Or(p.Library, library)
@@ -123,9 +132,8 @@ func (s *Simulator) Sources(paths ...string) ([]story.Source, error) {
 	return library.Open(paths)
 }
 
-// Load reads and compiles scenarios. Each path is a file or a directory. With no paths, it loads
-// the built-in scenarios. An error in any file fails the whole call.
-func (s *Simulator) Load(paths ...string) ([]*Story, error) {
+// Load implements the method of simrun.Simulator.
+func (s *simulator) Load(paths ...string) ([]*simrun.Story, error) {
 	sources, err := s.Sources(paths...)
 	if err != nil {
 		return nil, err
@@ -137,7 +145,7 @@ func (s *Simulator) Load(paths ...string) ([]*Story, error) {
 	if err != nil {
 		return nil, err
 	}
-	stories := make([]*Story, len(scenarios))
+	stories := make([]*simrun.Story, len(scenarios))
 	for i, scenario := range scenarios {
 		m, err := with(scenario.Given.CRDs)
 		if err == nil {
@@ -160,7 +168,7 @@ func (s *Simulator) Load(paths ...string) ([]*Story, error) {
 
 // call executes a controller's call to a pack's external system. Its error becomes a step outcome, which is
 // hashed, so the text must not change.
-func (s *Simulator) call(api API, system, op string, args []string) ([]byte, error) {
+func (s *simulator) call(api API, system, op string, args []string) ([]byte, error) {
 	found, ok := s.systems[system]
 	if !ok {
 		return nil, fmt.Errorf("no system %q: there are %s", system, cmp.Or(strings.Join(slices.Sorted(maps.Keys(s.systems)), ", "), "none"))

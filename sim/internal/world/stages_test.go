@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 const balanced = `apiVersion: vmreplay/v1alpha1
@@ -31,7 +32,7 @@ func TestStagesOfAScenario(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	load := func(stages string) ([]*sim.Story, error) {
+	load := func(stages string) ([]*simrun.Story, error) {
 		file := filepath.Join(t.TempDir(), "balanced.yaml")
 		if err := os.WriteFile(file, []byte(strings.Replace(balanced, "STAGES", stages, 1)), 0o600); err != nil {
 			t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -216,10 +217,10 @@ func (a *applications) handle(in *instance, call *lockstep.HandlerCall) (*engine
 }
 
 // advice returns one Advice for each fake that failed.
-func (a *applications) advice() (all []Advice) {
+func (a *applications) advice() (all []simrun.Advice) {
 	for _, app := range a.all {
 		if app.failure != "" {
-			all = append(all, Advice{Kind: BrokenApplication, Subject: app.Name, Names: []string{app.failure}})
+			all = append(all, simrun.Advice{Kind: simrun.BrokenApplication, Subject: app.Name, Names: []string{app.failure}})
 		}
 	}
 	return all

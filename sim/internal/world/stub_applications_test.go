@@ -18,6 +18,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
@@ -49,7 +50,7 @@ type call struct {
 }
 
 // runCalls runs podsScenario twice and checks the responses and the hashes. edit changes the loaded scenario.
-func runCalls(t *testing.T, given, events string, edit func(*sim.Story), schedule []engine.Fault, calls []call) *sim.Result {
+func runCalls(t *testing.T, given, events string, edit func(*simrun.Story), schedule []engine.Fault, calls []call) *simrun.Result {
 	t.Helper()
 	scenarios, err := toySimulator(t).Load(filepath.Join(testfiles.New(t, map[string]string{"pods.yaml": fmt.Sprintf(podsScenario, given, events)}), "pods.yaml"))
 	if err != nil {
@@ -59,7 +60,7 @@ func runCalls(t *testing.T, given, events string, edit func(*sim.Story), schedul
 		edit(scenarios[0])
 	}
 	var got []call
-	o := sim.Options{Seed: 1, Schedule: schedule, Subjects: []sim.Subject{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+	o := sim.Options{Seed: 1, Schedule: schedule, Subjects: []simrun.Subject{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 		start := time.Now()
 		got = slices.Clone(calls)
 		for i := range got {
@@ -70,7 +71,7 @@ func runCalls(t *testing.T, given, events string, edit func(*sim.Story), schedul
 		return nil
 	}}}}
 	first := sim.Run(t, scenarios[0], "none", o)
-	if r := sim.Confirm(first, sim.Run(t, scenarios[0], "none", o)); r.Status != sim.Judged || r.Red() || len(r.Unapplied) > 0 {
+	if r := simrun.Confirm(first, sim.Run(t, scenarios[0], "none", o)); r.Status != simrun.Judged || r.Red() || len(r.Unapplied) > 0 {
 		t.Fatalf("%v %s, failed %v, not applied %v", r.Status, r.Detail, r.Failed(), r.Unapplied)
 	}
 	if diff := cmp.Diff(calls, got, cmp.AllowUnexported(call{})); diff != "" {
@@ -206,7 +207,7 @@ func TestPeersHaveTheSameTopOwner(t *testing.T) {
 }
 
 // withHandlers gives every application a Go handler, as a project file would.
-func withHandlers(s *sim.Story) {
+func withHandlers(s *simrun.Story) {
 	for i := range s.Given.Applications {
 		s.Given.Applications[i].Handler = "registered.go"
 	}
@@ -262,7 +263,7 @@ func TestBrokenApplications(t *testing.T) {
 			}
 			given := fmt.Sprintf("applications: [{name: %-9s, host: bad, routes: [%s]}, {name: good, host: good, routes: [{get: /x}]}]", name, c.route)
 			r := runCalls(t, given, "", withHandlers, nil, []call{{1, "GET http://bad/x", "refused"}, {1, "GET http://bad/x", "refused"}, {1, "GET http://good/x", "200"}})
-			if len(r.Advice) != 1 || r.Advice[0].Kind != sim.BrokenApplication || r.Advice[0].Subject != name || !strings.Contains(r.Remarks[0], c.want) {
+			if len(r.Advice) != 1 || r.Advice[0].Kind != simrun.BrokenApplication || r.Advice[0].Subject != name || !strings.Contains(r.Remarks[0], c.want) {
 				t.Errorf("want one remark with %q, found %q", c.want, r.Remarks)
 			}
 		})

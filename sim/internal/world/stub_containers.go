@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
@@ -26,15 +27,15 @@ func (w *World) exec(pod map[string]any, command []string) any {
 	if r := []rune(text); len(r) > 60 { // shorten a long command, such as a script, to a prefix pattern
 		text = string(r[:50]) + "*"
 	}
-	w.recordMissingStub(UnansweredExec, text)
+	w.recordMissingStub(simrun.UnansweredExec, text)
 	return nil
 }
 
 // recordMissingStub adds advice about an exec or log request that no stub answered, once for each
 // command or container.
-func (w *World) recordMissingStub(kind AdviceKind, subject string) {
-	if !slices.ContainsFunc(w.missingStubs, func(a Advice) bool { return a.Kind == kind && a.Subject == subject }) {
-		w.missingStubs = append(w.missingStubs, Advice{Kind: kind, Subject: subject})
+func (w *World) recordMissingStub(kind simrun.AdviceKind, subject string) {
+	if !slices.ContainsFunc(w.missingStubs, func(a simrun.Advice) bool { return a.Kind == kind && a.Subject == subject }) {
+		w.missingStubs = append(w.missingStubs, simrun.Advice{Kind: kind, Subject: subject})
 	}
 }
 
@@ -46,7 +47,7 @@ func (w *World) log(pod map[string]any, container string) string {
 			return l.Text
 		}
 	}
-	w.recordMissingStub(UnansweredLog, container)
+	w.recordMissingStub(simrun.UnansweredLog, container)
 	return ""
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/kubelet"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -25,14 +26,14 @@ type systemStubs struct {
 	world   *World
 	history recordHistory
 	// unanswered holds the requests that no stub answered.
-	unanswered map[story.Target][]Route
+	unanswered map[story.Target][]simrun.Route
 	behind     map[story.Target]story.Target  // the pods that these requests went to
 	peers      map[string]bool                // hosts that a process of this run serves
 	deleted    map[string][]*apiserver.Object // the deleted objects, by kind
 }
 
 func newSystemStubs(w *World) *systemStubs {
-	s := &systemStubs{world: w, history: recordHistory{}, unanswered: map[story.Target][]Route{}, behind: map[story.Target]story.Target{}, peers: map[string]bool{}, deleted: map[string][]*apiserver.Object{}}
+	s := &systemStubs{world: w, history: recordHistory{}, unanswered: map[story.Target][]simrun.Route{}, behind: map[story.Target]story.Target{}, peers: map[string]bool{}, deleted: map[string][]*apiserver.Object{}}
 	w.API.Observe(func(c engine.Change) {
 		if c.Ref.Kind == recordKind {
 			s.history.add(c, w.Engine.Elapsed())
@@ -64,7 +65,7 @@ func (s *systemStubs) serve(r *engine.Request) *engine.Response {
 		}
 	}
 	s.behind[target] = cmp.Or(s.behind[target], pods)
-	if general := (Route{ask.Keyword, podAddress.ReplaceAllString(ask.Target, "*")}); !slices.Contains(s.unanswered[target], general) {
+	if general := (simrun.Route{Keyword: ask.Keyword, Target: podAddress.ReplaceAllString(ask.Target, "*")}); !slices.Contains(s.unanswered[target], general) {
 		s.unanswered[target] = append(s.unanswered[target], general)
 	}
 	if !known {
@@ -74,7 +75,7 @@ func (s *systemStubs) serve(r *engine.Request) *engine.Response {
 	if r.Method == lockstep.MethodRPC {
 		status = http.StatusNotImplemented
 	}
-	return reply(status, "no route of the scenario answers "+ask.inResponse(r.Method))
+	return reply(status, "no route of the scenario answers "+inResponse(ask, r.Method))
 }
 
 // stubbed returns the answer of an application or a stub, or nil. known reports whether one of them is at
@@ -105,21 +106,21 @@ func (s *systemStubs) stubbed(r *engine.Request, to *destination) (answer *engin
 
 // routeFor returns the route that would answer a request, or the zero Route if none can. A client
 // that only connects has not sent a request yet, so its route is a wildcard.
-func routeFor(method, at string) Route {
+func routeFor(method, at string) simrun.Route {
 	switch {
 	case method == lockstep.ToConnect && at == "/":
-		return Route{}
+		return simrun.Route{}
 	case method == lockstep.ToConnect && at == "/grpc":
-		return Route{"grpc", "/*/*"}
+		return simrun.Route{Keyword: "grpc", Target: "/*/*"}
 	case method == lockstep.ToConnect:
-		return Route{strings.TrimPrefix(at, "/"), "*"}
+		return simrun.Route{Keyword: strings.TrimPrefix(at, "/"), Target: "*"}
 	}
-	return Route{strings.ToLower(method), at}
+	return simrun.Route{Keyword: strings.ToLower(method), Target: at}
 }
 
 // inResponse formats a route for the body of an error response. Controllers log that body and logs
 // are hashed into the IDs of findings, so the format must not change.
-func (r Route) inResponse(method string) string {
+func inResponse(r simrun.Route, method string) string {
 	if lockstep.IsText(method) {
 		return r.Keyword + ": " + strconv.Quote(r.Target)
 	}
@@ -136,16 +137,6 @@ var (
 // hostPattern replaces the parts of a host that vary between pods and runs with wildcards.
 func hostPattern(host string) string {
 	return podAddress.ReplaceAllString(ordinal.ReplaceAllString(state.WithoutSuffixes(host), "-*."), kubelet.PodNetwork+"*")
-}
-
-// matchesHost reports whether a request's host matches a scenario's pattern. A pattern without a
-// port matches any port.
-func matchesHost(pattern, host string) bool {
-	if !strings.Contains(pattern, ":") {
-		host, _, _ = strings.Cut(host, ":")
-	}
-	same, err := path.Match(pattern, host)
-	return same && err == nil
 }
 
 func (s *systemStubs) answer(system *story.System, r *engine.Request, at string) *engine.Response {
@@ -205,16 +196,16 @@ func reply(status int, content any) *engine.Response {
 }
 
 // advice returns one Advice for each host that left requests unanswered.
-func (s *systemStubs) advice() (all []Advice) {
+func (s *systemStubs) advice() (all []simrun.Advice) {
 	for target, routes := range s.unanswered {
 		a := adviceAbout(target)
-		a.Kind, a.Pods = UnsupportedProtocol, s.behind[target]
-		if !slices.Contains(routes, Route{}) {
-			a.Kind, a.Routes = UnansweredHost, slices.SortedFunc(slices.Values(routes), func(a, b Route) int { return strings.Compare(a.String(), b.String()) })
+		a.Kind, a.Pods = simrun.UnsupportedProtocol, s.behind[target]
+		if !slices.Contains(routes, simrun.Route{}) {
+			a.Kind, a.Routes = simrun.UnansweredHost, slices.SortedFunc(slices.Values(routes), func(a, b simrun.Route) int { return strings.Compare(a.String(), b.String()) })
 		}
 		all = append(all, a)
 	}
-	slices.SortFunc(all, func(a, b Advice) int { return strings.Compare(a.Subject, b.Subject) })
+	slices.SortFunc(all, func(a, b simrun.Advice) int { return strings.Compare(a.Subject, b.Subject) })
 	return all
 }
 

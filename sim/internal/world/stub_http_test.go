@@ -15,6 +15,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
@@ -42,14 +43,14 @@ expect:
 
 // runRequests runs a scenario whose controller sends the given requests, and returns one line for
 // each response.
-func runRequests(t *testing.T, text string, o sim.Options, requests func(do func(wait time.Duration, method, url, body string))) (*sim.Result, []string) {
+func runRequests(t *testing.T, text string, o sim.Options, requests func(do func(wait time.Duration, method, url, body string))) (*simrun.Result, []string) {
 	t.Helper()
 	scenarios, err := toySimulator(t).Load(filepath.Join(testfiles.New(t, map[string]string{"cloud.yaml": text}), "cloud.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	var answers []string
-	o.Subjects = []sim.Subject{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+	o.Subjects = []simrun.Subject{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 		client := http.Client{Transport: env.Systems()}
 		requests(func(wait time.Duration, method, url, body string) {
 			time.Sleep(wait)

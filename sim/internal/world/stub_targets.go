@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -130,7 +131,7 @@ func (d *destination) podPort(pod *corev1.Pod) int {
 func (w *World) reach(t story.Target, container string, d *destination) (pods []*apiserver.Object, matches bool) {
 	switch {
 	case t.Host != "":
-		return nil, matchesHost(t.Host, d.host)
+		return nil, simrun.MatchesHost(t.Host, d.host)
 	case t.Service != "":
 		if d.service == nil || t.Port != 0 && t.Port != d.port {
 			return nil, false

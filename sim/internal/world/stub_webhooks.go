@@ -20,6 +20,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -109,10 +110,10 @@ func convert(body []byte) ([]byte, error) {
 
 // skippedWebhooks returns advice about the webhooks that the API server skipped because nothing
 // serves them.
-func (w *World) skippedWebhooks() []Advice {
+func (w *World) skippedWebhooks() []simrun.Advice {
 	server, ok := w.API.(interface{ Skipped() []string })
 	if !ok || len(server.Skipped()) == 0 {
 		return nil
 	}
-	return []Advice{{Kind: SkippedWebhooks, Names: server.Skipped()}}
+	return []simrun.Advice{{Kind: simrun.SkippedWebhooks, Names: server.Skipped()}}
 }

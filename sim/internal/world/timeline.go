@@ -11,7 +11,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -22,7 +22,7 @@ type timeline struct {
 	tried    []bool // whether each event has been attempted
 	failures []problem
 	rejected []string        // a remark for each event that was rejected and may be
-	done     []oracle.Event  // the events that were carried out, in order
+	done     []simrun.Event  // the events that were carried out, in order
 	last     time.Duration   // the time of the last event
 	planned  []time.Duration // the times for which events have been scheduled
 	delays   []informerDelay
@@ -105,7 +105,7 @@ func (s *timeline) schedule(i int, at time.Duration) {
 			out.Text = err.Error()
 		}
 		if err == nil || !again {
-			s.done = append(s.done, oracle.Event{Index: i, Step: len(s.world.Engine.Trace().Steps), Failed: err != nil})
+			s.done = append(s.done, simrun.Event{Index: i, Step: len(s.world.Engine.Trace().Steps), Failed: err != nil})
 		}
 		switch {
 		case again:
@@ -149,7 +149,7 @@ func (s *timeline) observe(step *engine.Step) {
 
 func (s *timeline) checkConditions(changes []engine.Change) {
 	s.waiting = slices.DeleteFunc(s.waiting, func(i int) bool {
-		p := s.world.Story.whens[i]
+		p := s.world.compiled.whens[i]
 		if changes != nil && !slices.ContainsFunc(changes, func(c engine.Change) bool { return p.Reads(c.Ref.Kind, c.Ref.Key()) }) {
 			return false
 		}

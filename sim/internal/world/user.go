@@ -33,10 +33,10 @@ func (w *World) perform(ev *story.Event) (engine.Outcome, error) {
 var errRefused = errors.New("400 BadRequest")
 
 func (u user) Apply(object map[string]any) error {
-	if awaitsCRD(u.state, u.Story.sim.custom, object) {
+	if awaitsCRD(u.state, u.compiled.sim.custom, object) {
 		return fmt.Errorf("%w: nobody has defined the kind %s yet", errRefused, object["kind"])
 	}
-	for _, p := range u.Story.sim.packs {
+	for _, p := range u.compiled.sim.packs {
 		if p.Refuses == nil {
 			continue
 		}
@@ -68,7 +68,7 @@ func (u user) Evict(pod engine.Ref) error {
 	if err != nil {
 		return err
 	}
-	for _, p := range u.Story.sim.packs {
+	for _, p := range u.compiled.sim.packs {
 		if p.Protects == nil {
 			continue
 		}

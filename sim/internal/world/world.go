@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/polling"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -19,11 +20,12 @@ import (
 // A World is the simulated cluster of one run. The engine drives it, and it does not depend on the
 // synctest bubble.
 type World struct {
-	Story   *Story
+	Story   *simrun.Story
 	Variant string
 	API     API
 	Engine  *engine.Engine
 
+	compiled      *compiled // the parts of Story
 	state         State
 	cluster       *cluster.Cluster
 	systems       *systemStubs
@@ -36,8 +38,8 @@ type World struct {
 	exitHistories map[string]*exitHistory
 	// running holds the controllers that have been started and not stopped since.
 	running      map[string]bool
-	post         lockstep.Post // calls a process's HTTP server; nil outside a lockstep run
-	missingStubs []Advice      // commands and logs that no stub answered
+	post         lockstep.Post   // calls a process's HTTP server; nil outside a lockstep run
+	missingStubs []simrun.Advice // commands and logs that no stub answered
 	ending       ending
 	skipper      *polling.Skipper // nil unless polls are skipped
 }
@@ -59,8 +61,9 @@ func (w *World) gate() engine.Gate {
 
 // NewWorld builds the initial state of a scenario, with the processes' clocks at start. It fails if
 // the API server rejects one of the scenario's objects, or if a fake cannot be built.
-func NewWorld(story *Story, variant string, start time.Time, o Options) (*World, error) {
-	w := &World{Story: story, Variant: variant, bound: o.Bound, exitHistories: map[string]*exitHistory{}, running: map[string]bool{}, ending: ending{options: o}}
+func NewWorld(s *simrun.Story, variant string, start time.Time, o Options) (*World, error) {
+	story := compiledOf(s)
+	w := &World{Story: s, Variant: variant, compiled: story, bound: o.Bound, exitHistories: map[string]*exitHistory{}, running: map[string]bool{}, ending: ending{options: o}}
 	w.ending.at = cmp.Or(o.end, story.Until+extraTime(story, variant, o))
 	clock := &engineClock{}
 	w.API, w.state = o.server(clock, w)
@@ -192,7 +195,7 @@ func (w *World) Objects(kind string) []map[string]any {
 }
 
 func (w *World) call(_, system, op string, args []string) ([]byte, error) {
-	if start := w.Story.sim.systems[system].Start; start != nil && w.started[system] == nil {
+	if start := w.compiled.sim.systems[system].Start; start != nil && w.started[system] == nil {
 		if w.started == nil {
 			w.started = map[string]func(string, []string) ([]byte, error){}
 		}
@@ -201,12 +204,12 @@ func (w *World) call(_, system, op string, args []string) ([]byte, error) {
 	if call := w.started[system]; call != nil {
 		return call(op, args)
 	}
-	return w.Story.sim.call(w.API, system, op, args)
+	return w.compiled.sim.call(w.API, system, op, args)
 }
 
 // local reports whether a call is answered from the client's cache, and so takes no virtual time.
 func (w *World) local(system, op string) bool {
-	s, ok := w.Story.sim.systems[system]
+	s, ok := w.compiled.sim.systems[system]
 	return ok && s.IsRead(op)
 }
 

@@ -17,8 +17,10 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
@@ -244,8 +246,8 @@ func (o *Operator) Lives(sample *Sample) (made, lived, referring []*Story) {
 				samples[s.Sample] = (&Sample{Of: sample}).set(s.Sample)
 			}
 			stories[s] = &Story{
-				Name: s.Name, Sample: samples[s.Sample], Edit: workload.EndsWith[workload.Edit](s), Slow: s.Slow, First: s.SampleFirst,
-				Changed: workload.EndsWith[workload.ChangeReference](s), Older: s.Previous, Like: stories[s.Like], Every: s.Period, state: *s, of: o,
+				Name: s.Name, Sample: samples[s.Sample], Edit: workload.EndsWith[history.Edit](s), Slow: s.Slow, First: s.SampleFirst,
+				Changed: workload.EndsWith[history.ChangeReference](s), Older: s.Previous, Like: stories[s.Like], Every: s.Period, state: *s, of: o,
 			}
 			all = append(all, stories[s])
 		}
@@ -354,7 +356,7 @@ func (s *Story) Bind(needed []check.Bound, steady []check.KeepsMaking, known []e
 }
 
 // ModuleOf returns the nearest folder at or above folder that has a go.mod, or "".
-func ModuleOf(folder string) string { return discover.ModuleOf(folder) }
+func ModuleOf(folder string) string { return source.ModuleOf(folder) }
 
 // Declared synthesizes a CRD from the Go types in folders, or returns nil.
 func Declared(folders []string, of apischema.GroupResource) map[string]any {

@@ -4,7 +4,8 @@ import (
 	"crypto/sha256"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 )
@@ -42,9 +43,9 @@ type pair struct {
 	creation   *workload.Scenario
 }
 
-func (p pair) Script(h workload.History) *workload.Script { return p.creation.With(h).Script() }
+func (p pair) Script(h history.History) *history.Script { return p.creation.With(h).Script() }
 
-func (p pair) Run(h workload.History, seed uint64) (base, head *behaviour.Run) {
+func (p pair) Run(h history.History, seed uint64) (base, head *behaviour.Run) {
 	sc := p.creation.With(h)
 	return behaviour.Of(p.comparison.base.Runner.RunAdapted(sc, seed)), behaviour.Of(p.comparison.head.Runner.RunAdapted(sc, seed))
 }
@@ -56,7 +57,7 @@ func (c *Comparison) digest(sc *workload.Scenario) [sha256.Size]byte {
 }
 
 // remember keeps the run of one of the base's histories, because the working tree mostly has the same.
-func (c *Comparison) remember(sc *workload.Scenario, r *sim.Result) {
+func (c *Comparison) remember(sc *workload.Scenario, r *simrun.Result) {
 	if c.behaviour.remembered == nil {
 		c.behaviour.remembered = map[[sha256.Size]byte]*behaviour.Run{}
 	}
@@ -66,7 +67,7 @@ func (c *Comparison) remember(sc *workload.Scenario, r *sim.Result) {
 }
 
 // compare compares the run of one of the working tree's histories with that on the base.
-func (c *Comparison) compare(sc *workload.Scenario, r *sim.Result) {
+func (c *Comparison) compare(sc *workload.Scenario, r *simrun.Result) {
 	b := &c.behaviour
 	before, after := b.remembered[c.digest(sc)], behaviour.Of(r)
 	if after == nil || sc.Period != 0 || c.head.Scope.Interrupted() { // a cron schedule has no end state
@@ -95,12 +96,12 @@ func (c *Comparison) compare(sc *workload.Scenario, r *sim.Result) {
 func (c *Comparison) compareCreations() {
 	for _, sc := range c.head.Subject.Creations() {
 		if c.head.Histories.Of(sc) == nil {
-			creation := sc.With(workload.History{})
+			creation := sc.With(history.History{})
 			c.compare(creation, c.head.Runner.RunAdapted(creation, c.head.Runner.Seed))
 		}
 		var before, after []*behaviour.Run
 		for seed := uint64(1); seed <= effortSeeds && sc.Period == 0 && !c.head.Scope.Interrupted(); seed++ {
-			if old, now := (pair{c, sc}).Run(workload.History{}, seed); old != nil && now != nil {
+			if old, now := (pair{c, sc}).Run(history.History{}, seed); old != nil && now != nil {
 				before, after = append(before, old), append(after, now)
 			}
 		}
@@ -116,7 +117,7 @@ func (c *Comparison) compareCreations() {
 func (c *Comparison) distinctInputs() (all []*workload.Scenario) {
 	for _, change := range c.behaviour.Changes {
 		h := change.History
-		onlyEdits := !slices.ContainsFunc(h.Steps, func(step workload.Step) bool { _, is := step.Action.(workload.Edit); return !is })
+		onlyEdits := !slices.ContainsFunc(h.Steps, func(step history.Step) bool { _, is := step.Action.(history.Edit); return !is })
 		if onlyEdits && len(h.Initial)+len(h.Steps) > 0 && len(all) < maxUpgradeInputs {
 			all = append(all, change.Subject.(pair).creation.With(h))
 		}

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/strategy"
@@ -16,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
@@ -114,14 +114,14 @@ func adviseBase(err error) error {
 	return fmt.Errorf("%w\nName a base that has this operator and builds; vmreplay try tests the working tree alone", err)
 }
 
-func (s onBase) Observe(sc *workload.Scenario, r *sim.Result) { s.comparison.remember(sc, r) }
+func (s onBase) Observe(sc *workload.Scenario, r *simrun.Result) { s.comparison.remember(sc, r) }
 
 func (s *onHead) Search(end time.Duration) error {
 	s.steering = newSteering(s.comparison.head, s.comparison.head.Learner.Changed)
 	return s.Strategy.Search(end)
 }
 
-func (s *onHead) Observe(sc *workload.Scenario, r *sim.Result) {
+func (s *onHead) Observe(sc *workload.Scenario, r *simrun.Result) {
 	s.steering.observe(sc, r)
 	s.comparison.compare(sc, r)
 }

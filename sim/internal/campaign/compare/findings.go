@@ -4,9 +4,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
@@ -72,7 +72,7 @@ func replayOn(p *pipeline.Pipeline, text []byte, f *search.Finding) replayOutcom
 			l.Story.Schedule = nil
 		}
 		switch r := p.Runner.Run(campaign.Case{Scenario: l, Seed: p.Runner.Seed}); {
-		case r.Status != sim.Judged:
+		case r.Status != simrun.Judged:
 			return replayUnfit
 		case slices.Contains(r.Failed(), f.Cause.Check):
 			return replayFails

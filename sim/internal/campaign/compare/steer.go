@@ -4,10 +4,10 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
@@ -53,14 +53,14 @@ func newSteering(p *pipeline.Pipeline, changed revision.Lines) *steering {
 }
 
 // reach takes note of a run, and reports whether it is the first to reach some changed block.
-func (s *steering) reach(r *sim.Result) bool {
+func (s *steering) reach(r *simrun.Result) bool {
 	before := len(s.missed)
 	s.missed = slices.DeleteFunc(s.missed, func(t *coverage.Target) bool { return t.Ran(r.Blocks) })
 	return len(s.missed) < before
 }
 
 // observe chooses the next histories after the run r of a history.
-func (s *steering) observe(sc *workload.Scenario, r *sim.Result) {
+func (s *steering) observe(sc *workload.Scenario, r *simrun.Result) {
 	histories := s.pipeline.Histories.Of(sc)
 	if histories == nil || !sc.Checks.Oracles { // a survey of fields is not searched for faults
 		return
@@ -83,7 +83,7 @@ func (s *steering) observe(sc *workload.Scenario, r *sim.Result) {
 }
 
 // comesNearest reports whether a run comes as near to a target as the creation of any sample does.
-func (s *steering) comesNearest(t *coverage.Target, r *sim.Result) bool {
+func (s *steering) comesNearest(t *coverage.Target, r *simrun.Result) bool {
 	own, leads := t.Distance(r.Blocks)
 	for _, a := range s.pipeline.Chooser.Attempts {
 		if a.Result == nil {

@@ -7,15 +7,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
 
 // webappRun returns a function that runs the creation of the web application fixture. Without instrumented,
 // every file is marked as generated, so that the build adds nothing to it.
-func webappRun(t *testing.T, instrumented bool) func() *sim.Result {
+func webappRun(t *testing.T, instrumented bool) func() *simrun.Result {
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS("../../../../fixtures/webapp")); err != nil {
 		t.Fatal(err)
@@ -43,14 +43,14 @@ func webappRun(t *testing.T, instrumented bool) func() *sim.Result {
 		t.Fatalf("the scenario cannot run: %v", err)
 	}
 	t.Cleanup(l.Close)
-	return func() *sim.Result { return s.Runner.Run(campaign.Case{Scenario: l, Seed: 1}) }
+	return func() *simrun.Result { return s.Runner.Run(campaign.Case{Scenario: l, Seed: 1}) }
 }
 
 // BenchmarkCoverageCost reports the time of runs with all instrumentation, of which counting statements is a
 // part, as a multiple of the time without any. The two programs take turns.
 func BenchmarkCoverageCost(b *testing.B) {
 	body := func(t *testing.T) {
-		runs := [2]func() *sim.Result{webappRun(t, false), webappRun(t, true)}
+		runs := [2]func() *simrun.Result{webappRun(t, false), webappRun(t, true)}
 		if plain, counted := runs[0](), runs[1](); plain.Trace.Hash != counted.Trace.Hash || len(plain.Blocks) > 0 || len(counted.Blocks) == 0 {
 			t.Fatalf("want equal hashes and blocks only when counted, got %x with %d blocks and %x with %d", plain.Trace.Hash, len(plain.Blocks), counted.Trace.Hash, len(counted.Blocks))
 		}

@@ -1,7 +1,7 @@
 // Package pipeline connects the stages that try, diff, reproduce and init share.
 //
 //	repository -> prepare.Subject
-//	Strategy -> campaign.Case -> campaign.Runner -> sim.Result -> triage.Violation -> triage.Triage -> finding
+//	Strategy -> campaign.Case -> campaign.Runner -> simrun.Result -> triage.Violation -> triage.Triage -> finding
 //
 // A command opens a pipeline, runs a strategy on it, and summarizes the result:
 //

@@ -6,11 +6,11 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
@@ -166,7 +166,7 @@ func (p *Pipeline) connect() {
 	p.Histories = &campaign.Histories{
 		Log: log, Scope: scope, Subject: subject, Guesses: p.Guesses, Permissions: p.Permissions, Repairer: repairer,
 		Scratch: p.Scratch, Runner: p.Runner, Coverage: p.Coverage, FaultFree: p.FaultFree, Triage: p.Triage,
-		Count: settings.Histories, Names: workload.Names{},
+		Count: settings.Histories, Names: history.Names{},
 	}
 	p.Novel = &campaign.NovelSearcher{Scope: scope, Histories: p.Histories, Learner: p.Learner, Searcher: p.Searcher}
 	p.Pack = &campaign.PackScenarios{

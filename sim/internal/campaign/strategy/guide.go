@@ -1,9 +1,9 @@
 package strategy
 
 import (
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -59,4 +59,4 @@ func (g *Guide) Selects(f *search.Finding) bool {
 }
 
 // Wants implements histories.Filter.
-func (g *Guide) Wants(r *sim.Result) bool { return !g.Search.Done() && g.Search.Goal.Wants(r) }
+func (g *Guide) Wants(r *simrun.Result) bool { return !g.Search.Done() && g.Search.Goal.Wants(r) }

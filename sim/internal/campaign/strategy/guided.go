@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
@@ -94,7 +94,7 @@ func (gd *Guided) Search(end time.Duration) (err error) {
 }
 
 // Observe continues a history first if its run comes nearer to the report than earlier runs.
-func (gd *Guided) Observe(sc *workload.Scenario, r *sim.Result) {
+func (gd *Guided) Observe(sc *workload.Scenario, r *simrun.Result) {
 	if sc.Checks.Oracles && gd.guide.Search.Observe(gd.startOf(sc, false), r) { // a survey of fields has no checks
 		gd.histories.Of(sc).Subject.ContinueFirst(sc.History)
 	}

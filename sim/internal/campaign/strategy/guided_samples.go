@@ -4,10 +4,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // ownsLine reports whether the controller of a kind is the only one that can log some line of the report.
@@ -30,7 +30,7 @@ func (g *Guide) sortSamples(samples []discover.Sample) {
 }
 
 // idleOwners returns the owners that have run in none of some runs.
-func (g *Guide) idleOwners(runs []*sim.Result) []reproduce.Owners {
+func (g *Guide) idleOwners(runs []*simrun.Result) []reproduce.Owners {
 	return slices.DeleteFunc(slices.Clone(g.owners), func(o reproduce.Owners) bool { return o.RanIn(runs) })
 }
 
@@ -39,7 +39,7 @@ func (g *Guide) idleOwners(runs []*sim.Result) []reproduce.Owners {
 // the first two groups make all owners run, the other samples are not even tried.
 func (gd *Guided) keepNearestSamples() error {
 	samples, goal := gd.subject.Operator.Samples, gd.guide.Search.Goal
-	runs := make([]*sim.Result, len(samples))
+	runs := make([]*simrun.Result, len(samples))
 	var kinds, left []string
 	for i := range samples {
 		kind := samples[i].GetKind()
@@ -69,7 +69,7 @@ func (gd *Guided) keepNearestSamples() error {
 
 // warnOfIdleOwner says at once if the controller that owns a line has not run for the sample of its own kind. why
 // describes the run of that sample.
-func (gd *Guided) warnOfIdleOwner(kind string, runs []*sim.Result, why []string) {
+func (gd *Guided) warnOfIdleOwner(kind string, runs []*simrun.Result, why []string) {
 	for _, o := range gd.guide.idleOwners(runs) {
 		if o.Kind() == kind && gd.log.FirstTime(o.Names()) {
 			gd.log.Notify(notice.Warning, o.Names()+", which logs the line at "+o.Line+", does not run for the sample "+kind, why...)
@@ -81,7 +81,7 @@ func (gd *Guided) warnOfIdleOwner(kind string, runs []*sim.Result, why []string)
 // It cannot if a controller that owns a line has not run, although a sample of its kind was tried. A controller
 // without a sample, such as one for Nodes, may still run in a later history.
 func (gd *Guided) ownersCanRun() bool {
-	var runs []*sim.Result
+	var runs []*simrun.Result
 	for _, a := range gd.chooser.Attempts {
 		runs = append(runs, a.Result)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/world/lease"
@@ -47,7 +48,7 @@ func (rs *Rounds) searchReplicas(passing []*workload.Scenario) error {
 // busiest returns a scenario that gives the operator work twice, such as a creation and then a deletion, or nil. A
 // leader can then lose its Lease during the first piece of work, and the second shows whether the leader has stopped.
 func (rs *Rounds) busiest(passing []*workload.Scenario) *workload.Scenario {
-	preferred := []func(*workload.Scenario) bool{workload.EndsWith[workload.Recreate], workload.EndsWith[workload.Delete], workload.EndsWith[workload.Edit]}
+	preferred := []func(*workload.Scenario) bool{workload.EndsWith[history.Recreate], workload.EndsWith[history.Delete], workload.EndsWith[history.Edit]}
 	for _, worksTwice := range preferred {
 		for _, sc := range passing {
 			if worksTwice(sc) && !rs.subject.Idle[sc.Sample] && sc.Sample.Process() == discover.ProgramName {

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
@@ -128,7 +128,7 @@ func (rs *Rounds) Search(end time.Duration) (err error) {
 }
 
 // Observe does nothing, because the order of the rounds is fixed.
-func (*Rounds) Observe(*workload.Scenario, *sim.Result) {}
+func (*Rounds) Observe(*workload.Scenario, *simrun.Result) {}
 
 // searchInRounds runs the first round, and then the later rounds with a budget that doubles.
 func (rs *Rounds) searchInRounds() error {

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/fieldmap"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
@@ -59,7 +59,7 @@ func (t *Tracing) Search(end time.Duration) (err error) {
 }
 
 // Observe does nothing, because each tracer reads its own runs.
-func (*Tracing) Observe(*workload.Scenario, *sim.Result) {}
+func (*Tracing) Observe(*workload.Scenario, *simrun.Result) {}
 
 // Map returns what has been traced so far.
 func (t *Tracing) Map() *fieldmap.Map {

@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -43,10 +43,10 @@ type variedSearch struct {
 
 	runner campaign.Runner
 	// programs run the controllers, or are nil for built-in ones.
-	programs   sim.Runner
+	programs   simrun.Runner
 	references *oracle.References
 	campaign   histories.Campaign
-	names      workload.Names
+	names      history.Names
 	findings   triage.Findings
 	// foundFirst reports that the search is to end at its first new finding, and has one.
 	foundFirst bool
@@ -64,7 +64,7 @@ func (vd Varied) Search(ctx context.Context, start *explore.Start, result *explo
 	}
 	defer os.RemoveAll(dir)
 	v := &variedSearch{
-		session: s, result: result, runner: campaign.Runner{T: s.T}, references: oracle.NewReferences(), names: workload.Names{},
+		session: s, result: result, runner: campaign.Runner{T: s.T}, references: oracle.NewReferences(), names: history.Names{},
 		campaign: histories.Campaign{Seed: s.SeedOf(start), Waivers: start.Scenario.Given.Ignore},
 		findings: triage.Findings{Baseline: s.Options.Baseline},
 	}
@@ -110,7 +110,7 @@ func (vd Varied) command(start *explore.Start) string {
 }
 
 // run runs the scenario or one of its variations without faults.
-func (v *variedSearch) run(start *explore.Start) *sim.Result {
+func (v *variedSearch) run(start *explore.Start) *simrun.Result {
 	return v.runner.Run(campaign.Case{Scenario: campaign.LoadedOf(start, v.programs), Seed: v.campaign.Seed, References: v.references})
 }
 
@@ -160,7 +160,7 @@ func (v *variedSearch) searchNovel() error {
 }
 
 // searchHistory searches the variation with a script and with the given checks. failure may be nil.
-func (v *variedSearch) searchHistory(script *workload.Script, expect []map[string]any, o search.Options, failure *histories.Failure) error {
+func (v *variedSearch) searchHistory(script *history.Script, expect []map[string]any, o search.Options, failure *histories.Failure) error {
 	name := v.names.New(v.derivation.Scenario.Metadata.Name, script)
 	text, err := v.derivation.YAML(name, script, expect)
 	if err != nil {
@@ -199,10 +199,10 @@ func (v *variedSearch) search(name string, text []byte, o search.Options, added 
 // A variedObject runs the histories of one object of a scenario. It implements histories.Host.
 type variedObject struct {
 	search  *variedSearch
-	subject *workload.Subject
+	subject *history.Subject
 }
 
-func (o variedObject) Run(h workload.History) (*sim.Result, error) {
+func (o variedObject) Run(h history.History) (*simrun.Result, error) {
 	var expect []map[string]any
 	if h.Interval == 0 {
 		expect = (&oracle.Checks{Oracles: true, Only: h.Oracle}).Expect(oracle.Timing{})

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
@@ -27,7 +27,7 @@ func (s *Summary) ReportWaivers() {
 		kinds = append(kinds, k.Kind)
 	}
 	for _, crd := range s.subject.Operator.CRDs {
-		kinds = append(kinds, standin.String(crd.Object, "spec", "names", "kind"))
+		kinds = append(kinds, jsonobj.String(crd.Object, "spec", "names", "kind"))
 	}
 	for _, w := range s.subject.Project.Ignore {
 		if hint, unknown := unknownKind(w, kinds); unknown {

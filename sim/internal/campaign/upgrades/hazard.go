@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/upgrade"
@@ -14,7 +14,7 @@ import (
 )
 
 // record passes a hazard to Triage. r is the run that shows the hazard, or nil if the CRDs alone do.
-func (u *upgrader) record(h *upgrade.Hazard, trigger []string, r *sim.Result) {
+func (u *upgrader) record(h *upgrade.Hazard, trigger []string, r *simrun.Result) {
 	hazard := &triage.Hazard{Hazard: h, Trigger: trigger, Run: r, Command: u.upgradeCommand()}
 	if r != nil {
 		hazard.Code = u.blame(h, r)
@@ -43,7 +43,7 @@ const (
 
 // blame returns the likely cause of a hazard as a frame of a call stack, or "". That is a changed line that ran, or
 // else the line that made the request.
-func (u *upgrader) blame(h *upgrade.Hazard, r *sim.Result) string {
+func (u *upgrader) blame(h *upgrade.Hazard, r *simrun.Result) string {
 	_, added, err := u.base.Copy.ChangedLines(u.head.Scope.Context())
 	if err != nil || h.Rollback { // the old code is not in the working tree
 		return ""

@@ -13,11 +13,11 @@ import (
 	"runtime"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/upgrades"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/store/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -84,7 +84,7 @@ func (b *bundler) addRepository() error {
 		return err
 	}
 	b.root = cmp.Or(repository, b.head.Subject.Operator.Dir)
-	if repository == "" && b.head.Subject.Tree != nil && filepath.IsLocal(sim.SeenFrom(filepath.Dir(b.head.Subject.Project.Path), b.root)) {
+	if repository == "" && b.head.Subject.Tree != nil && filepath.IsLocal(simrun.SeenFrom(filepath.Dir(b.head.Subject.Project.Path), b.root)) {
 		b.root = workdir.Absolute(filepath.Dir(b.head.Subject.Project.Path))
 	}
 	listed, err := bundle.Unignored(b.head.Scope.Context(), b.root, filepath.Join(b.head.Scratch.Dir, "empty.git"))

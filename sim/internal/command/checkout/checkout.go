@@ -12,10 +12,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
@@ -99,7 +99,7 @@ func Open(ctx context.Context, o *pipeline.Options, s *plan.Selection, args []st
 // find returns the checkout and its profile, or nil if the flags or a project file say what to run.
 func find(s *plan.Selection) (dir string, _ *profile.Profile) {
 	t := &s.Trees
-	if t.File+t.Binding+t.Package != "" || len(t.Real) > 0 || s.Controller != "" && s.Controller != sim.TypeTree {
+	if t.File+t.Binding+t.Package != "" || len(t.Real) > 0 || s.Controller != "" && s.Controller != simrun.TypeTree {
 		return "", nil
 	}
 	if p, err := plan.Project("."); err != nil || len(p.Trees) > 0 { // the command reports the error
@@ -123,7 +123,7 @@ func needsTree(path string) bool {
 		if err != nil || triage.IsSaved(strings.TrimSuffix(filepath.Base(source.Name), ".yaml")) {
 			continue
 		}
-		if all := yamledit.Field(doc.Root, "controllers"); all != nil && len(all.Content) > 0 && yamledit.Text(all.Content[0], "type") == sim.TypeTree {
+		if all := yamledit.Field(doc.Root, "controllers"); all != nil && len(all.Content) > 0 && yamledit.Text(all.Content[0], "type") == simrun.TypeTree {
 			return true
 		}
 	}

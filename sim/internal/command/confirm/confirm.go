@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/internal/world/realserver"
 	"github.com/vmreplay/vmreplay/sim/internal/world/realtime"
@@ -50,7 +51,7 @@ type untriableError struct{ error }
 func Finding(ctx context.Context, o *Options, p *plan.Plan) (*Outcome, error) {
 	c := &p.Cases[0]
 	simulated := world.Run(o.T, c.Scenario, c.Variant, c.Options(1))
-	if simulated.Status != world.Judged {
+	if simulated.Status != simrun.Judged {
 		return untried("the simulated run is " + string(simulated.Status) + ": " + simulated.Detail), nil
 	}
 	o.notifyf(topicSimulated, "%s", summaryOf(simulated))
@@ -73,14 +74,14 @@ func Finding(ctx context.Context, o *Options, p *plan.Plan) (*Outcome, error) {
 }
 
 // needsExactRuns reports whether a run fails only because a field changes nothing. See oracle.PartingOf.
-func needsExactRuns(r *world.Result) bool {
-	return len(failures(r)) == 1 && slices.ContainsFunc(r.Violations, func(v oracle.Violation) bool {
+func needsExactRuns(r *simrun.Result) bool {
+	return len(failures(r)) == 1 && slices.ContainsFunc(r.Violations, func(v simrun.Violation) bool {
 		return v.Oracle == oracle.FieldsHaveEffect && (v.Differences[0].Change == oracle.Ignored || v.Differences[0].Change == oracle.Displaced)
 	})
 }
 
 // onRealServers builds the programs of a simulated run, and calls use with the means to repeat that run.
-func (o *Options) onRealServers(ctx context.Context, p *plan.Plan, simulated *world.Result, use func(*replayer) error) error {
+func (o *Options) onRealServers(ctx context.Context, p *plan.Plan, simulated *simrun.Result, use func(*replayer) error) error {
 	r := &replayer{Options: o, simulated: simulated}
 	config := realtime.Config{Assets: o.Assets, Story: simulated.Story, Kinds: kindsOf(simulated), Started: r.started, Stepped: r.stepped}
 	var points []string
@@ -89,7 +90,7 @@ func (o *Options) onRealServers(ctx context.Context, p *plan.Plan, simulated *wo
 	}
 	config.Aliases = realserver.AliasesFor(simulated.Trace, points)
 	for _, a := range simulated.Advice {
-		if a.Kind == world.SkippedWebhooks {
+		if a.Kind == simrun.SkippedWebhooks {
 			config.WithoutWebhooks = a.Names
 			o.notifyf(notice.Skipped, "the webhooks that no program serves, as in the simulation: %v", a.Names)
 		}
@@ -149,7 +150,7 @@ func build(p *plan.Plan) (map[string]*realtime.Program, error) {
 const longestOracleWait = 15 * time.Second
 
 // paceOf returns how long a real run waits, or why that would take too long.
-func (o *Options) paceOf(simulated *world.Result) (realtime.Pace, error) {
+func (o *Options) paceOf(simulated *simrun.Result) (realtime.Pace, error) {
 	until, limit := simulated.Trace.End, simulated.Trace.End
 	if simulated.Red() {
 		until = 0 // what the operator does after the failure does not matter
@@ -160,7 +161,7 @@ func (o *Options) paceOf(simulated *world.Result) (realtime.Pace, error) {
 		}
 	}
 	// A reference run that skipped the timer of a schedule would have no Job to compare.
-	if len(simulated.Violations) > 0 && !slices.ContainsFunc(simulated.Violations, func(v oracle.Violation) bool { return v.Oracle == oracle.LaterWorkFollows }) {
+	if len(simulated.Violations) > 0 && !slices.ContainsFunc(simulated.Violations, func(v simrun.Violation) bool { return v.Oracle == oracle.LaterWorkFollows }) {
 		limit = longestOracleWait
 	}
 	timer := realtime.LongestTimer(simulated.Trace, until, limit)
@@ -183,7 +184,7 @@ func (o *Options) paceOf(simulated *world.Result) (realtime.Pace, error) {
 }
 
 // kindsOf returns the custom kinds of a run: those of the user's CRDs, and those of packs that the run uses.
-func kindsOf(simulated *world.Result) (kinds []string) {
+func kindsOf(simulated *simrun.Result) (kinds []string) {
 	used := map[string]bool{}
 	for _, c := range simulated.Trace.Given {
 		used[c.Ref.Kind] = true

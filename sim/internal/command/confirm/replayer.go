@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/internal/world/realtime"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -17,7 +18,7 @@ import (
 type replayer struct {
 	*Options
 	cluster   *realtime.Cluster
-	simulated *world.Result
+	simulated *simrun.Result
 	deadline  time.Time
 	version   string
 	// runs counts the real runs, and first is the number of the first one of the current attempt. The others are
@@ -70,7 +71,7 @@ func (r *replayer) replay() (outcome *Outcome, _ error) {
 
 // fullLength returns how long a real run with all its waits may take. A hot loop or a panic ends the simulated run
 // early, but not a real run that lacks it.
-func fullLength(simulated *world.Result) time.Duration {
+func fullLength(simulated *simrun.Result) time.Duration {
 	return max(simulated.Trace.End, simulated.Story.Until).Round(time.Second)
 }
 
@@ -93,7 +94,7 @@ func stretched(schedule []story.Fault) []story.Fault {
 const realRepeats = 40
 
 // run makes a real run with a schedule, and the reference runs of its oracles.
-func (r *replayer) run(schedule []story.Fault) (*world.Result, error) {
+func (r *replayer) run(schedule []story.Fault) (*simrun.Result, error) {
 	s, scenario := *r.simulated.Story, *r.simulated.Story.Scenario
 	s.Scenario, scenario.Schedule = &scenario, schedule
 	o := r.cluster.Options()
@@ -113,7 +114,7 @@ func (r *replayer) started(version string) {
 	}
 	r.cluster.Pace.Unhurried = r.unhurried && !isReference
 	r.notifyf(topicReal, "run %d, on a new kube-apiserver %s: %s", r.runs, version, what)
-	if r.runs < r.first+2 && slices.ContainsFunc(r.simulated.Violations, func(v oracle.Violation) bool { return oracle.JudgesEdits(v.Oracle) }) {
+	if r.runs < r.first+2 && slices.ContainsFunc(r.simulated.Violations, func(v simrun.Violation) bool { return oracle.JudgesEdits(v.Oracle) }) {
 		r.cluster.Prefetch() // such an oracle makes two reference runs
 	}
 }

@@ -10,10 +10,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
 )
 
 // A Sample is the result of creating one sample in the simulation and on real servers.
@@ -72,7 +72,7 @@ func Samples(ctx context.Context, o *Options, discovery *pipeline.Options, repor
 
 func (o *Options) compare(ctx context.Context, runner *campaign.Runner, loaded *campaign.Loaded, result *Sample) error {
 	simulated, reseeded := runner.Run(campaign.Case{Scenario: loaded, Seed: 1}), runner.Run(campaign.Case{Scenario: loaded, Seed: 2})
-	if simulated.Status != world.Judged {
+	if simulated.Status != simrun.Judged {
 		return untriableError{fmt.Errorf("the simulated run is %s", simulated.Status)}
 	}
 	return o.onRealServers(ctx, loaded.Plan(), simulated, func(r *replayer) error {
@@ -87,12 +87,12 @@ func (o *Options) compare(ctx context.Context, runner *campaign.Runner, loaded *
 
 // differences compares the end states, the failing checks and the rejected requests of two runs. reseeded is another
 // simulated run, which shows what is random, such as a generated password.
-func differences(simulated, reseeded, actual *world.Result) (objects int, all []string) {
+func differences(simulated, reseeded, actual *simrun.Result) (objects int, all []string) {
 	var processes []string
 	for _, c := range simulated.Story.Controllers {
 		processes = append(processes, c.Name)
 	}
-	end := func(r *world.Result) state.Snapshot { return state.NewLedger(r.Trace, processes).End() }
+	end := func(r *simrun.Result) state.Snapshot { return state.NewLedger(r.Trace, processes).End() }
 	expected, random := end(simulated), map[state.DiffKey]bool{}
 	for _, d := range (&state.Comparison{Expected: expected, Found: end(reseeded)}).Diffs() {
 		random[d.Key()] = true
@@ -123,7 +123,7 @@ func differences(simulated, reseeded, actual *world.Result) (objects int, all []
 
 // troubles returns the failing checks of a run, and its rejected requests. It leaves out the rejections that depend on
 // timing: a conflict, a missing object, and a server that is not ready.
-func troubles(r *world.Result, processes []string) (all []string) {
+func troubles(r *simrun.Result, processes []string) (all []string) {
 	for _, name := range r.Failed() {
 		all = append(all, "the check "+name+" fails")
 	}

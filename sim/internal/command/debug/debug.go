@@ -16,7 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -113,7 +113,7 @@ func (r *Replay) plan(s plan.Selection) (*plan.Plan, error) {
 }
 
 // run runs a scenario with the normal build, in fresh processes and with call stacks.
-func (r *Replay) run(scenario *sim.Story) *sim.Result {
+func (r *Replay) run(scenario *simrun.Story) *simrun.Result {
 	c := &r.normal.Cases[0]
 	o := c.Options(r.options.Seed)
 	o.Runner, o.Exchanges = c.Isolated, true
@@ -122,10 +122,10 @@ func (r *Replay) run(scenario *sim.Story) *sim.Result {
 
 // check returns an error if a run has nothing to stop at. step is the index of the step that
 // Options.At names.
-func (r *Replay) check(run *sim.Result) (step int, _ error) {
+func (r *Replay) check(run *simrun.Result) (step int, _ error) {
 	path := r.options.Path
 	switch {
-	case run.Status != sim.Judged:
+	case run.Status != simrun.Judged:
 		return 0, fmt.Errorf("%s: expected a run that ends, found one that is %s, so it has no steps to stop at: %s", path, run.Status, run.Detail)
 	case r.options.At != "":
 		return findStep(run.Trace.Steps, r.options.At)
@@ -140,12 +140,12 @@ func (r *Replay) check(run *sim.Result) (step int, _ error) {
 }
 
 // rehearse runs the build for the debugger without one, and chooses the stop among its visits.
-func (r *Replay) rehearse(normal *sim.Result, code *codeMap, step int) (err error) {
+func (r *Replay) rehearse(normal *simrun.Result, code *codeMap, step int) (err error) {
 	seen := &observer{watched: r.watched, adopts: r.options.At == "" && len(r.watched) == 0}
 	run := r.observe(seen)
 	r.visits = seen.visits
-	if run.Status != sim.Judged || run.Trace.Hash != r.Hash {
-		r.Drift = world.Difference(normal.Trace, run.Trace)
+	if run.Status != simrun.Judged || run.Trace.Hash != r.Hash {
+		r.Drift = simrun.Difference(normal.Trace, run.Trace)
 		if step, err = r.check(run); err != nil {
 			return fmt.Errorf("the controller behaves differently when it is built for a debugger: %w", err)
 		}

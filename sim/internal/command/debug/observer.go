@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
@@ -95,7 +96,7 @@ const forever = 1000 * 24 * time.Hour
 
 // observe runs the scenario with the build for the debugger. The further runs that its oracles need
 // use the normal build.
-func (r *Replay) observe(seen *observer) *sim.Result {
+func (r *Replay) observe(seen *observer) *simrun.Result {
 	c := &r.normal.Cases[0]
 	o := c.Options(r.options.Seed)
 	var first sync.Once

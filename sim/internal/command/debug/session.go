@@ -15,7 +15,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
@@ -67,8 +67,8 @@ type session struct {
 	Console
 	at      visit
 	resume  func()
-	ended   chan struct{} // closed when the run has ended
-	result  *sim.Result   // valid once ended is closed
+	ended   chan struct{}  // closed when the run has ended
+	result  *simrun.Result // valid once ended is closed
 	server  *server
 	dir     string      // holds the sockets and the client's first command
 	talking atomic.Bool // the terminal client is running
@@ -87,7 +87,7 @@ func (r *Replay) Debug(c Console) (_ Outcome, err error) {
 		err = nil
 	}
 	s.end()
-	return Outcome{Finished: s.result.Status == sim.Judged && ctx.Err() == nil && err == nil, Hash: s.result.Trace.Hash}, err
+	return Outcome{Finished: s.result.Status == simrun.Judged && ctx.Err() == nil && err == nil, Hash: s.result.Trace.Hash}, err
 }
 
 // untilSignal returns a context that a signal cancels.

@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
@@ -68,7 +68,7 @@ func suggestion(name string, names []string) string {
 
 // A chooser selects one visit of a run.
 type chooser struct {
-	run    *sim.Result
+	run    *simrun.Result
 	code   *codeMap
 	visits []visit
 }
@@ -119,7 +119,7 @@ var errNoReconcile = errors.New("expected a reconcile before the failure, found 
 
 // wrongReconcile returns the start of the reconcile that went wrong. reference is the run of the same
 // scenario without faults.
-func (c *chooser) wrongReconcile(reference *sim.Result) (Stop, error) {
+func (c *chooser) wrongReconcile(reference *simrun.Result) (Stop, error) {
 	analyzer := rootcause.New(reference, nil)
 	failed, t := analyzer.FirstFailed(c.run), c.run.Trace
 	if failed == nil {

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/fixtures"
-	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -60,7 +60,7 @@ func Names(all []story.Topic) []string {
 
 // Topics returns everything that can be explained: the keywords of the scenario language, then
 // the things that a scenario can refer to.
-func Topics(m *sim.Simulator) []story.Topic {
+func Topics(m *simrun.Simulator) []story.Topic {
 	all := story.Topics(m.Catalog())
 	for _, more := range [][]story.Topic{controllers(), fakes(), settings(), kinds(m.Catalog().Kinds), fixtureFiles()} {
 		all = append(all, more...)
@@ -74,7 +74,7 @@ func controllers() []story.Topic {
 		all = append(all, story.Topic{Name: s.Type, Family: "type of controller", Text: "Its variants are " + strings.Join(s.Variants, ", ") + "."})
 	}
 	return append(all, story.Topic{
-		Name: sim.TypeTree, Family: "type of controller",
+		Name: simrun.TypeTree, Family: "type of controller",
 		Text: "Your own code, built from its source tree. Its variants are patch sets: all, none, and only-X and without-X for each patch X.",
 	})
 }

@@ -7,14 +7,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // findings describes each check that fails in a scenario as it is written. It repeats the run with call
 // stacks, to find the source lines.
-func (t *Test) findings(r *sim.Result) (all []*finding.Finding) {
+func (t *Test) findings(r *simrun.Result) (all []*finding.Finding) {
 	failure := rootcause.Failure{Run: sim.Run(t.T, r.Story, tree.None, sim.Options{Seed: r.Seed, Runner: t.ensemble().Run, Exchanges: true})}
 	failure.Source = rootcause.SourceIn(moduleFolder())
 	for _, injected := range r.Story.Schedule {
@@ -27,7 +28,7 @@ func (t *Test) findings(r *sim.Result) (all []*finding.Finding) {
 			continue
 		}
 		f := search.Finding{Cause: search.FaultFreeCause(c), Message: c.Message, Replay: t.replayCommand(r.Story.Pos.File)}
-		if failure.Check = c; failure.Run.Status == sim.Judged && failure.Run.Trace.Hash == r.Trace.Hash {
+		if failure.Check = c; failure.Run.Status == simrun.Judged && failure.Run.Trace.Hash == r.Trace.Hash {
 			d := rootcause.Diagnose(failure)
 			f.Marked, f.Rank = d.Mark, d.Rank
 			f.Consequence = consequence.Of(r, c.Name, d.Rank, healing.Healing{})
@@ -40,4 +41,4 @@ func (t *Test) findings(r *sim.Result) (all []*finding.Finding) {
 }
 
 // moduleFolder returns the folder that source positions are relative to, as seen from the test's package.
-func moduleFolder() string { return sim.SeenFrom(".", discover.ModuleOf(".")) }
+func moduleFolder() string { return simrun.SeenFrom(".", source.ModuleOf(".")) }

@@ -19,6 +19,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -83,7 +84,7 @@ func (t *Test) Run(path string) (replay.Verdict, error) {
 	}
 	r := sim.Judge(t.T, s, tree.None, o)
 	printed.printTo(t.Log)
-	if r.Status != sim.Judged || r.Red() {
+	if r.Status != simrun.Judged || r.Red() {
 		return t.explain(r)
 	}
 	if t.Verbose {
@@ -98,14 +99,14 @@ func (t *Test) Run(path string) (replay.Verdict, error) {
 
 // Serve runs the schedules that the parent process requests on in, until in is closed.
 func (t *Test) Serve(in io.Reader, out io.Writer) error {
-	return search.Serve(t.T, in, out, func(task *search.Task) (*sim.Story, *search.Tree, error) {
+	return search.Serve(t.T, in, out, func(task *search.Task) (*simrun.Story, *search.Tree, error) {
 		s, err := t.open(task.Path)
 		return s, t.tree(), err
 	})
 }
 
 // open loads a scenario and assigns its controllers of type tree to the test binary.
-func (t *Test) open(path string) (*sim.Story, error) {
+func (t *Test) open(path string) (*simrun.Story, error) {
 	scenarios, err := new(plan.Source).Load([]string{path})
 	if err != nil {
 		return nil, err
@@ -118,18 +119,18 @@ func (t *Test) open(path string) (*sim.Story, error) {
 	}
 	t.roles = map[string]lockstep.Role{}
 	for _, c := range s.Controllers {
-		if c.Type == sim.TypeTree {
+		if c.Type == simrun.TypeTree {
 			t.roles[c.Name] = lockstep.Role{Remote: t.remote, Program: programs[0]}
 		}
 	}
 	if len(t.roles) == 0 {
-		return nil, fmt.Errorf("%s: expected a controller that the test runs, found none: add\n  controllers: [{name: operator, type: %s}]", s.Pos.File, sim.TypeTree)
+		return nil, fmt.Errorf("%s: expected a controller that the test runs, found none: add\n  controllers: [{name: operator, type: %s}]", s.Pos.File, simrun.TypeTree)
 	}
 	return s, nil
 }
 
 // listInputs writes the files, other than the scenario, that a run depends on.
-func (t *Test) listInputs(s *sim.Story, source story.Source) error {
+func (t *Test) listInputs(s *simrun.Story, source story.Source) error {
 	p, err := plan.Project(".")
 	if err != nil {
 		return err
@@ -143,7 +144,7 @@ func (t *Test) listInputs(s *sim.Story, source story.Source) error {
 }
 
 func (t *Test) tree() *search.Tree {
-	return &search.Tree{Runner: func(string) (sim.Runner, error) { return t.ensemble().Run, nil }, Test: t.replayCommand}
+	return &search.Tree{Runner: func(string) (simrun.Runner, error) { return t.ensemble().Run, nil }, Test: t.replayCommand}
 }
 
 func (t *Test) ensemble() *lockstep.Ensemble {
@@ -151,14 +152,14 @@ func (t *Test) ensemble() *lockstep.Ensemble {
 }
 
 // explain prints why a scenario fails as it is written.
-func (t *Test) explain(r *sim.Result) (replay.Verdict, error) {
+func (t *Test) explain(r *simrun.Result) (replay.Verdict, error) {
 	if t.Verbose {
 		if err := timeline.Print(t.Log, r.Trace, timeline.Options{Notes: true, Fields: true}); err != nil {
 			return replay.Failed, err
 		}
 	}
 	scenario := r.Story.Metadata.Name
-	if r.Status != sim.Judged {
+	if r.Status != simrun.Judged {
 		f := finding.Inconclusive(scenario, string(r.Status), r.Detail, search.AccountOf(r, &check.Result{}).Faults)
 		f.Replay = t.replayCommand(r.Story.Pos.File)
 		fmt.Fprint(t.Log, f.Render(t.layout()))
@@ -171,7 +172,7 @@ func (t *Test) explain(r *sim.Result) (replay.Verdict, error) {
 }
 
 // search runs schedules until one fails, and saves that one beside the scenario.
-func (t *Test) search(s *sim.Story, source story.Source) (replay.Verdict, error) {
+func (t *Test) search(s *simrun.Story, source story.Source) (replay.Verdict, error) {
 	setting := search.Setting{Story: s, Variant: tree.None, Seed: 1, Bound: explore.OperatorBound, Tree: t.tree()}
 	if s.Seed != nil {
 		setting.Seed = *s.Seed

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
@@ -47,7 +47,7 @@ func (o *output) printTo(w io.Writer) {
 
 // recording returns a runner whose first run has a process of its own, which writes to out. The later
 // runs, such as those of oracles, would only repeat that output.
-func (t *Test) recording(out *output) sim.Runner {
+func (t *Test) recording(out *output) simrun.Runner {
 	remote := &lockstep.Remote{Command: t.remote.Command, Output: out}
 	next := &lockstep.Ensemble{Roles: map[string]lockstep.Role{}, Alone: true}
 	for process, role := range t.roles {

@@ -16,13 +16,13 @@ import (
 	"golang.org/x/mod/modfile"
 	"golang.org/x/mod/semver"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
@@ -53,7 +53,7 @@ type Setup struct {
 
 func setupOf(p *pipeline.Pipeline, baseline string) *Setup {
 	dir := p.Subject.Operator.Dir
-	args := []string{"--baseline", sim.SeenFrom(dir, baseline)}
+	args := []string{"--baseline", simrun.SeenFrom(dir, baseline)}
 	if p.Searcher.Budget != campaign.DefaultBudget {
 		args = append(args, "--budget", strconv.Itoa(p.Searcher.Budget))
 	}
@@ -67,12 +67,12 @@ func setupOf(p *pipeline.Pipeline, baseline string) *Setup {
 		args = append(args, "--rbac", p.Options.RBAC)
 	}
 	args = append(args, "--fail-on", consequence.WrongStatus.String()) // every rank but minor
-	root, module := finding.RepositoryRoot(dir), discover.ModuleOf(filepath.Join(dir, p.Subject.Operator.Programs[0].Dir))
+	root, module := finding.RepositoryRoot(dir), source.ModuleOf(filepath.Join(dir, p.Subject.Operator.Programs[0].Dir))
 	return &Setup{
-		Command: "vmreplay try" + plan.ShellArgs(args), Dir: sim.SeenFrom(root, dir),
-		Scenarios: report.Quote(sim.SeenFrom(dir, workspace.ScenariosIn(p.Folders.Keep))),
+		Command: "vmreplay try" + plan.ShellArgs(args), Dir: simrun.SeenFrom(root, dir),
+		Scenarios: report.Quote(simrun.SeenFrom(dir, workspace.ScenariosIn(p.Folders.Keep))),
 		Go:        goRelease(module), Version: ownVersion(),
-		GoMod: sim.SeenFrom(root, filepath.Join(module, "go.mod")), Branches: defaultBranches(p.Scope.Context(), dir),
+		GoMod: simrun.SeenFrom(root, filepath.Join(module, "go.mod")), Branches: defaultBranches(p.Scope.Context(), dir),
 	}
 }
 

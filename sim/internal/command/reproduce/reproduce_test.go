@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
@@ -18,6 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
@@ -59,7 +59,7 @@ type countedRounds struct {
 	histories int
 }
 
-func (c *countedRounds) Observe(*workload.Scenario, *sim.Result) { c.histories++ }
+func (c *countedRounds) Observe(*workload.Scenario, *simrun.Result) { c.histories++ }
 
 // unguidedRuns returns how many histories and schedules try runs until its first finding.
 func unguidedRuns(t *testing.T, program, mistake string) int {

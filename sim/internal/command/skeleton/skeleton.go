@@ -12,7 +12,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -51,13 +51,13 @@ func scalar(text string) string {
 }
 
 // contentFor returns the example that a controller's pack provides, or one that creates a Pod.
-func contentFor(controller string) sim.Skeleton {
+func contentFor(controller string) simrun.Skeleton {
 	for _, s := range packs.Simulator().Subjects() {
 		if s.Type == controller && s.Skeleton != nil {
 			return *s.Skeleton
 		}
 	}
-	return sim.Skeleton{Process: "controller", Seen: `pod("default/web").status.phase == "Running"`, Event: `apply:
+	return simrun.Skeleton{Process: "controller", Seen: `pod("default/web").status.phase == "Running"`, Event: `apply:
   apiVersion: v1
   kind: Pod
   metadata: {namespace: default, name: web}

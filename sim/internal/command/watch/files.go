@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/links"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
@@ -86,7 +86,7 @@ func stamp(name string) string {
 }
 
 // fingerprint hashes a scenario's file, the objects of its fixtures, and its CRDs.
-func fingerprint(sc *sim.Story) string {
+func fingerprint(sc *simrun.Story) string {
 	h := sha256.New()
 	if text, err := os.ReadFile(sc.Pos.File); err == nil {
 		h.Write(text)

@@ -8,9 +8,9 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/report/files"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
@@ -34,7 +34,7 @@ type Watcher struct {
 
 	cache     map[string]cached // by scenario file
 	broken    bool              // the page shows an error
-	scenarios []*sim.Story
+	scenarios []*simrun.Story
 	board     board
 }
 
@@ -90,7 +90,7 @@ func (w *Watcher) replay(ctx context.Context) error {
 	}
 	defer p.Close()
 	cache := map[string]cached{}
-	var scenarios []*sim.Story
+	var scenarios []*simrun.Story
 	var all []page.Run
 	fresh := 0
 	for cases := range p.ByScenario() {

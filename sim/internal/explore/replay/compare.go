@@ -3,8 +3,8 @@ package replay
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
@@ -23,7 +23,7 @@ func (r *Runner) Compare(s *plan.Selection, paths []string) ([]report.Pair, Verd
 	}
 	var cases []plan.Case
 	for _, c := range p.Cases {
-		i := slices.IndexFunc(models, func(sc *sim.Story) bool { return sc.Pos == c.Scenario.Pos })
+		i := slices.IndexFunc(models, func(sc *simrun.Story) bool { return sc.Pos == c.Scenario.Pos })
 		c.Cast = "" // the table names the trees
 		cases = append(cases, plan.Case{Scenario: models[i], Variant: c.Variant, Flags: s.ModelFlags()}, c)
 	}

@@ -4,24 +4,24 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/export"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // evidenceOf returns the failed checks of a run with the objects that they object to, or nil if no check fails.
 // injected reports that the run has faults besides those of its scenario.
-func evidenceOf(r *sim.Result, injected bool) *overview.Evidence {
+func evidenceOf(r *simrun.Result, injected bool) *overview.Evidence {
 	if !r.Red() {
 		return nil
 	}
 	var e overview.Evidence
 	for _, c := range r.Story.Controllers {
 		e.Operators = append(e.Operators, c.Name)
-		e.FromSource = e.FromSource || c.Type == sim.TypeTree
+		e.FromSource = e.FromSource || c.Type == simrun.TypeTree
 	}
 	for _, c := range r.Checks {
 		if !c.OK {
@@ -36,7 +36,7 @@ func evidenceOf(r *sim.Result, injected bool) *overview.Evidence {
 }
 
 // differencesOf returns the differences that the named check found, if it is an oracle or a finalState check.
-func differencesOf(r *sim.Result, name string) (all []overview.Difference) {
+func differencesOf(r *simrun.Result, name string) (all []overview.Difference) {
 	for _, v := range r.Violations {
 		if v.Check == name {
 			for _, d := range v.Differences {

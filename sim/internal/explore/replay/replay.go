@@ -10,7 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
@@ -65,21 +65,21 @@ func (r *Runner) RunUntil(ctx context.Context, cases []plan.Case) (finished []pa
 }
 
 // evaluate runs a case as often as Repeat says. It returns nil if ctx ends first.
-func (r *Runner) evaluate(ctx context.Context, c *plan.Case, o sim.Options) *sim.Result {
+func (r *Runner) evaluate(ctx context.Context, c *plan.Case, o sim.Options) *simrun.Result {
 	result := sim.Judge(r.T, c.Scenario, c.Variant, o)
-	for i := 1; i < r.Repeat && result.Status == sim.Judged; i++ {
+	for i := 1; i < r.Repeat && result.Status == simrun.Judged; i++ {
 		if ctx.Err() != nil {
 			return nil
 		}
-		result = sim.Confirm(result, sim.Run(r.T, c.Scenario, c.Variant, o))
+		result = simrun.Confirm(result, sim.Run(r.T, c.Scenario, c.Variant, o))
 	}
-	if result.Status == world.Aborted {
+	if result.Status == simrun.Aborted {
 		return nil
 	}
 	return result
 }
 
-func (r *Runner) report(c *plan.Case, result *sim.Result) page.Run {
+func (r *Runner) report(c *plan.Case, result *simrun.Result) page.Run {
 	run := r.Reports.Run(result)
 	run.Replay += c.Flags
 	run.Cast = c.Cast

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/files"
@@ -37,7 +38,7 @@ func (o *Reports) Options(run sim.Options) sim.Options {
 
 // Run converts a result for the reports. schedule lists the faults that were injected in addition
 // to the scenario's own.
-func (o *Reports) Run(r *sim.Result, schedule ...engine.Fault) page.Run {
+func (o *Reports) Run(r *simrun.Result, schedule ...engine.Fault) page.Run {
 	out := page.Run{Result: toReport(r)}
 	for _, f := range schedule {
 		out.Schedule = append(out.Schedule, rootcause.DescribeFault(f))
@@ -48,7 +49,7 @@ func (o *Reports) Run(r *sim.Result, schedule ...engine.Fault) page.Run {
 	return out
 }
 
-func recordOf(r *sim.Result, schedule []engine.Fault) *record.Record {
+func recordOf(r *simrun.Result, schedule []engine.Fault) *record.Record {
 	s := record.Source{Trace: r.Trace, Checks: r.Checks, Limiters: check.Limiters(r.Story.Expect), Schedule: schedule}
 	for _, f := range r.Story.Schedule {
 		s.Schedule = append(s.Schedule, f.Fault)
@@ -73,17 +74,17 @@ func recordOf(r *sim.Result, schedule []engine.Fault) *record.Record {
 	return record.Of(s)
 }
 
-func failed(r *sim.Result, name string) bool {
+func failed(r *simrun.Result, name string) bool {
 	return slices.ContainsFunc(r.Checks, func(c check.Result) bool { return c.Name == name && !c.OK })
 }
 
 // toReport converts a result to the type of package report.
-func toReport(r *sim.Result) report.Result {
+func toReport(r *simrun.Result) report.Result {
 	out := report.Result{
 		Scenario: r.Story.Metadata.Name, Path: r.Story.Pos.File,
 		Controller: cmp.Or(r.Story.Tree(), r.Story.Type()), Variant: r.Variant,
 		Description: r.Story.Description, About: describeVariant(r.Story.Type(), r.Variant),
-		Verdict: passOrFail(r.Red() || r.Status != sim.Judged), Expected: passOrFail(len(r.Story.Expected(r.Variant)) > 0),
+		Verdict: passOrFail(r.Red() || r.Status != simrun.Judged), Expected: passOrFail(len(r.Story.Expected(r.Variant)) > 0),
 		Unexpected: r.Surprise(), Value: r.Value, Remark: strings.Join(slices.Concat(r.Remarks, UnappliedRemark(r)), "\n"),
 		Hash: r.Trace.Hash, VirtualSeconds: r.Trace.End.Seconds(), Steps: len(r.Trace.Steps),
 		Status: string(r.Status), Detail: r.Detail,
@@ -100,8 +101,8 @@ func toReport(r *sim.Result) report.Result {
 
 // UnappliedRemark warns if a saved finding of a source tree passes although one of its faults was
 // never injected. That is normal after a fix, but it also happens if an object is merely renamed.
-func UnappliedRemark(r *sim.Result) []string {
-	if r.Status != sim.Judged || r.Red() || len(r.Unapplied) == 0 || r.Story.Type() != sim.TypeTree || len(r.Story.Verdicts.Red) > 0 {
+func UnappliedRemark(r *simrun.Result) []string {
+	if r.Status != simrun.Judged || r.Red() || len(r.Unapplied) == 0 || r.Story.Type() != simrun.TypeTree || len(r.Story.Verdicts.Red) > 0 {
 		return nil
 	}
 	return []string{"no fault was injected at " + strings.Join(r.Unapplied, ", ") + ", because the run never gets there; search again to confirm that the bug is fixed"}

@@ -8,9 +8,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
@@ -76,7 +76,7 @@ func (e *endState) differences(content map[string]any) (all []string) {
 }
 
 // compareEnds fills in how the end of a run differs from each end state.
-func (g *Goal) compareEnds(r *sim.Result, p *Progress) {
+func (g *Goal) compareEnds(r *simrun.Result, p *Progress) {
 	if len(g.ends) == 0 {
 		return
 	}

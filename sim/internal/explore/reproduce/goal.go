@@ -9,12 +9,12 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/logmatch"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // maxFollowed bounds the lines that one run has to pass. A long log covers more than one run does.
@@ -61,7 +61,7 @@ type Goal struct {
 	ends     []endState
 
 	// measured is the last run that was measured, and progress the result.
-	measured *sim.Result
+	measured *simrun.Result
 	progress *Progress
 }
 
@@ -110,11 +110,11 @@ func (g *Goal) useOf(l *line) Use {
 
 // isBuiltIn reports whether a site may be part of the program. The files of other modules are not known.
 func (g *Goal) isBuiltIn(site logmatch.Site) bool {
-	return g.source.Program.HasFile(g.position(site).File) || discover.ModuleOf(filepath.Dir(site.File)) != g.source.Module
+	return g.source.Program.HasFile(g.position(site).File) || source.ModuleOf(filepath.Dir(site.File)) != g.source.Module
 }
 
 func (g *Goal) position(site logmatch.Site) coverage.Position {
-	return coverage.Position{File: filepath.ToSlash(sim.SeenFrom(g.source.Module, site.File)), Line: site.Line}
+	return coverage.Position{File: filepath.ToSlash(simrun.SeenFrom(g.source.Module, site.File)), Line: site.Line}
 }
 
 // chooseFollowed keeps the last warnings and errors, and then the last of the other lines.
@@ -173,8 +173,8 @@ func (g *Goal) check() error {
 }
 
 // Wants reports whether a run passes all followed lines, and ends as reported.
-func (g *Goal) Wants(r *sim.Result) bool {
-	return r.Status == sim.Judged && g.Measure(r).Complete() && (g.Symptom == "" || slices.Contains(r.Failed(), symptomCheck))
+func (g *Goal) Wants(r *simrun.Result) bool {
+	return r.Status == simrun.Judged && g.Measure(r).Complete() && (g.Symptom == "" || slices.Contains(r.Failed(), symptomCheck))
 }
 
 // Names reports whether a followed line has the name of a kind as a word, or its plural.
@@ -187,7 +187,7 @@ func (g *Goal) Names(kind string) bool {
 
 // Relevant reports for each sample whether the report may be about it: it names the sample's kind, or no
 // other sample's creation comes nearer. runs holds the runs of those creations, which may be nil.
-func (g *Goal) Relevant(kinds []string, runs []*sim.Result) (relevant []bool) {
+func (g *Goal) Relevant(kinds []string, runs []*simrun.Result) (relevant []bool) {
 	values, named := make([]float64, len(runs)), make([]bool, len(runs))
 	for i, r := range runs {
 		if r != nil {

@@ -9,11 +9,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -64,8 +64,8 @@ func mustGoal(t *testing.T, lines ...string) *Goal {
 	return g
 }
 
-func logging(lines ...string) *sim.Result {
-	r := &sim.Result{Trace: &engine.Trace{}}
+func logging(lines ...string) *simrun.Result {
+	r := &simrun.Result{Trace: &engine.Trace{}}
 	for _, text := range lines {
 		r.Trace.Notes = append(r.Trace.Notes, engine.Note{Source: lockstep.SourceLog, Text: text})
 	}

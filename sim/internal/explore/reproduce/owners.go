@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // Owners are the controllers that can log one followed line. A run passes the line only if one of them runs.
@@ -63,8 +63,8 @@ func (o Owners) Names() string {
 }
 
 // RanIn reports whether one of the controllers has run in one of some runs, which may be nil.
-func (o Owners) RanIn(runs []*sim.Result) bool {
-	return slices.ContainsFunc(runs, func(r *sim.Result) bool {
+func (o Owners) RanIn(runs []*simrun.Result) bool {
+	return slices.ContainsFunc(runs, func(r *simrun.Result) bool {
 		return r != nil && slices.ContainsFunc(o.Controllers, func(c coverage.Owner) bool { return c.Ran(r.Blocks) })
 	})
 }

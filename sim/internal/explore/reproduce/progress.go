@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/logmatch"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -64,7 +64,7 @@ func (p *Progress) firstMissing() int {
 }
 
 // Measure returns the progress of a run.
-func (g *Goal) Measure(r *sim.Result) *Progress {
+func (g *Goal) Measure(r *simrun.Result) *Progress {
 	if r == g.measured {
 		return g.progress
 	}
@@ -114,7 +114,7 @@ func (g *Goal) matching(logged sighting) (indexes []int) {
 }
 
 // logOf returns the log lines of a run, the errors of its reconciles, and its panics.
-func logOf(r *sim.Result) (all []sighting) {
+func logOf(r *simrun.Result) (all []sighting) {
 	for _, n := range r.Trace.Notes {
 		if n.Text != "" && (n.Source == lockstep.SourceLog || n.Op != lockstep.QueueAddAfter) {
 			all = append(all, sighting{text: n.Text, at: n.At})

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -129,7 +129,7 @@ func (g *Goal) hints(n *node) []*line {
 }
 
 // estimateOf guesses the points of a node's best candidate from the steps of its run.
-func (g *Goal) estimateOf(n *node, r *sim.Result, from time.Duration) (points float64) {
+func (g *Goal) estimateOf(n *node, r *simrun.Result, from time.Duration) (points float64) {
 	hints := g.hints(n)
 	for i := range r.Trace.Steps {
 		if step := &r.Trace.Steps[i]; step.At >= from && step.Point.Process != engine.User {
@@ -153,7 +153,7 @@ func (g *Goal) endFit(n *node, f engine.Fault, step *engine.Step) float64 {
 
 // rate turns the schedules that can be added to a node's run into candidates. They are in the order of the
 // unguided search, which breaks ties.
-func (g *Goal) rate(n *node, r *sim.Result, schedules []fault.Schedule) {
+func (g *Goal) rate(n *node, r *simrun.Result, schedules []fault.Schedule) {
 	steps, last := map[string]*engine.Step{}, map[string]int{}
 	for i := range r.Trace.Steps {
 		step := &r.Trace.Steps[i]

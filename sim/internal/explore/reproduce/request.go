@@ -11,9 +11,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
@@ -113,7 +113,7 @@ func (r *Request) withDump(objects []map[string]any) []map[string]any {
 }
 
 // CheckSymptom fails if the symptom is not a valid condition on the kinds of a scenario.
-func (r *Request) CheckSymptom(scenario *sim.Story) error {
+func (r *Request) CheckSymptom(scenario *simrun.Story) error {
 	if r.Symptom == "" {
 		return nil
 	}

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -110,7 +110,7 @@ func (s *Search) describeNearest(ctx context.Context) *Nearest {
 				return false
 			}
 			r, cause := a.start.player.Probe(t, false)
-			return r.Status == sim.Judged && s.Goal.Measure(r).value() >= a.progress.value() && (a.failed || cause == "")
+			return r.Status == simrun.Judged && s.Goal.Measure(r).value() >= a.progress.value() && (a.failed || cause == "")
 		})
 		r, _ := a.start.player.Probe(a.schedule, false)
 		a.progress, trigger = s.Goal.Measure(r), append(trigger, narrate.Faults(r.Trace, a.schedule)...)

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/logmatch"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -124,7 +124,7 @@ func (s *Search) Done() bool { return s.found != nil && !s.Goal.All }
 func (s *Search) Runs() int { return s.histories + s.schedules }
 
 // Accept takes note of a failing run that the goal wants, and that becomes a finding.
-func (s *Search) Accept(r *sim.Result) {
+func (s *Search) Accept(r *simrun.Result) {
 	if s.found == nil {
 		s.found = s.Goal.Measure(r)
 	}
@@ -132,9 +132,9 @@ func (s *Search) Accept(r *sim.Result) {
 
 // Observe takes note of a start's run without faults. The start is searched if its run is unlike the earlier ones.
 // nearer reports that it passes more followed lines than any run before it, but not all.
-func (s *Search) Observe(start *Start, r *sim.Result) (nearer bool) {
+func (s *Search) Observe(start *Start, r *simrun.Result) (nearer bool) {
 	s.histories++
-	if s.announce("histories"); r.Status != sim.Judged {
+	if s.announce("histories"); r.Status != simrun.Judged {
 		return false
 	}
 	p := s.Goal.Measure(r)
@@ -167,7 +167,7 @@ func (s *Search) blocker() *coverage.Blocker {
 }
 
 // writesOf returns the distinct verbs and kinds with which controllers change objects from some time on.
-func writesOf(r *sim.Result, w search.Window) (all []string) {
+func writesOf(r *simrun.Result, w search.Window) (all []string) {
 	for i := range r.Trace.Steps {
 		if step := &r.Trace.Steps[i]; step.At >= w.From && len(step.Changes) > 0 && step.Point.Process != engine.User {
 			all = append(all, step.Point.Verb+" "+step.Point.Kind)
@@ -188,7 +188,7 @@ func (s *Search) note(a attempt) {
 	s.reachedFromAny = max(s.reachedFromAny, a.progress.value())
 }
 
-func (s *Search) noteSymptom(r *sim.Result) {
+func (s *Search) noteSymptom(r *simrun.Result) {
 	for _, c := range r.Checks {
 		if c.Name == symptomCheck && c.Vacuous {
 			s.symptomGap = cmp.Or(s.symptomGap, c.Message)
@@ -244,7 +244,7 @@ func (s *Search) open(ctx context.Context, n *node) (err error) {
 		}
 	}
 	r, cause := s.probe(n.start, n.schedule, true)
-	if r.Status != sim.Judged {
+	if r.Status != simrun.Judged {
 		return nil
 	}
 	s.Goal.rate(n, r, n.start.player.Next(r, n.schedule, n.start.Limits))
@@ -254,7 +254,7 @@ func (s *Search) open(ctx context.Context, n *node) (err error) {
 	return nil
 }
 
-func (s *Search) probe(start *Start, schedule fault.Schedule, detailed bool) (r *sim.Result, cause string) {
+func (s *Search) probe(start *Start, schedule fault.Schedule, detailed bool) (r *simrun.Result, cause string) {
 	s.schedules++
 	s.announce("faults")
 	return start.player.Probe(schedule, detailed)
@@ -265,7 +265,7 @@ func (s *Search) extend(ctx context.Context, n *node) error {
 	c := n.take(&s.experience)
 	schedule := slices.Concat(n.schedule, c.faults)
 	r, cause := s.probe(n.start, schedule, false)
-	if r.Status != sim.Judged {
+	if r.Status != simrun.Judged {
 		return nil
 	}
 	p := s.Goal.Measure(r)
@@ -291,7 +291,7 @@ func (s *Search) extend(ctx context.Context, n *node) error {
 // failure comes no nearer than the run without faults: one fault then logs the lines, and another fails.
 func (s *Search) examine(ctx context.Context, n *node, schedule fault.Schedule, cause string) error {
 	player := n.start.player
-	shrink := func(keeps func(r *sim.Result, cause string) bool) (fault.Schedule, *sim.Result) {
+	shrink := func(keeps func(r *simrun.Result, cause string) bool) (fault.Schedule, *simrun.Result) {
 		smallest := search.Shrink(schedule, func(t fault.Schedule) bool {
 			if ctx.Err() != nil {
 				return false
@@ -302,7 +302,7 @@ func (s *Search) examine(ctx context.Context, n *node, schedule fault.Schedule, 
 		r, _ := player.Probe(smallest, false)
 		return smallest, r
 	}
-	smallest, r := shrink(func(_ *sim.Result, its string) bool { return its == cause })
+	smallest, r := shrink(func(_ *simrun.Result, its string) bool { return its == cause })
 	var incidental []int
 	if alone := s.Goal.Measure(r); !s.Goal.Wants(r) {
 		if alone.passed <= n.root.passed && n.root.passed < len(s.Goal.followed) {
@@ -317,7 +317,7 @@ func (s *Search) examine(ctx context.Context, n *node, schedule fault.Schedule, 
 		smallest = schedule
 	}
 	schedule = smallest // a fault may only change how the failure looks
-	smallest, r = shrink(func(r *sim.Result, _ string) bool { return s.Goal.Wants(r) })
+	smallest, r = shrink(func(r *simrun.Result, _ string) bool { return s.Goal.Wants(r) })
 	first := s.found == nil
 	confirmed, err := n.start.Confirm(&search.Guided{Schedule: smallest, Keeps: s.Goal.Wants})
 	if s.confirmed[cause] = confirmed; !confirmed {

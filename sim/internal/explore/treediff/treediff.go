@@ -14,9 +14,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -82,13 +82,13 @@ func planBase(selection plan.Selection, paths []string, files *revision.Copy) (*
 	return selection.Plan(paths)
 }
 
-func (c *comparison) run(of *plan.Case, seed uint64) *sim.Result {
+func (c *comparison) run(of *plan.Case, seed uint64) *simrun.Result {
 	return sim.Judge(c.session.T, of.Scenario, of.Variant, c.session.Reports.Options(of.Options(seed)))
 }
 
 func (c *comparison) compare(base, head *plan.Case) {
 	before, after := c.run(base, c.session.Seed), c.run(head, c.session.Seed)
-	if before.Status == world.Aborted || after.Status == world.Aborted {
+	if before.Status == simrun.Aborted || after.Status == simrun.Aborted {
 		return
 	}
 	name := head.Scenario.Metadata.Name
@@ -97,8 +97,8 @@ func (c *comparison) compare(base, head *plan.Case) {
 	c.Reports = append(c.Reports, about)
 	broken := slices.IndexFunc(after.Checks, func(k check.Result) bool { return !k.OK && !slices.Contains(before.Failed(), k.Name) })
 	switch {
-	case before.Status != sim.Judged || after.Status != sim.Judged:
-		r := map[bool]*sim.Result{true: before, false: after}[after.Status == sim.Judged]
+	case before.Status != simrun.Judged || after.Status != simrun.Judged:
+		r := map[bool]*simrun.Result{true: before, false: after}[after.Status == simrun.Judged]
 		about.NoVerdict = append(about.NoVerdict, search.NoVerdict{Status: string(r.Status), Detail: r.Detail, Schedule: fault.Schedule{}})
 	case broken >= 0:
 		c.broke(about, head, after, &after.Checks[broken])
@@ -114,7 +114,7 @@ func (c *comparison) compare(base, head *plan.Case) {
 }
 
 // broke records a check that passes on the base and fails on the working tree.
-func (c *comparison) broke(about *search.Report, head *plan.Case, r *sim.Result, failed *check.Result) {
+func (c *comparison) broke(about *search.Report, head *plan.Case, r *simrun.Result, failed *check.Result) {
 	f := search.Finding{
 		Cause: search.Cause{Check: failed.Name, Why: about.Scenario}, Runs: 1, Message: failed.Message, Until: r.Story.Until.String(),
 		Schedule: fault.Schedule{}, Story: []string{"the scenario runs as it is written"}, Why: []string{}, Code: search.Code{},
@@ -132,7 +132,7 @@ func (c *comparison) broke(about *search.Report, head *plan.Case, r *sim.Result,
 }
 
 // compareEnds records the differences in the final state that no earlier scenario has shown.
-func (c *comparison) compareEnds(base, head *plan.Case, before, after *sim.Result) {
+func (c *comparison) compareEnds(base, head *plan.Case, before, after *simrun.Result) {
 	isReported := func(d oracle.Difference) bool { return c.reported[behaviour.KeyOf(d)] }
 	old, now := behaviour.Of(before), behaviour.Of(after)
 	if old == nil || now == nil || len(slices.DeleteFunc(behaviour.Differences(old.End(), now.End(), nil), isReported)) == 0 {

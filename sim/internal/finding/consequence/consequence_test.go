@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state/statetest"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -30,7 +30,7 @@ const (
 )
 
 // runOf returns a run in which the Site works, and then some writes happen. The field gone deletes an object.
-func runOf(t *testing.T, writes string) *sim.Result {
+func runOf(t *testing.T, writes string) *simrun.Result {
 	t.Helper()
 	trace := statetest.Trace(t, working+writes)
 	for i := range trace.Steps {
@@ -41,7 +41,7 @@ func runOf(t *testing.T, writes string) *sim.Result {
 		}
 	}
 	scenario := &story.Scenario{Controllers: []story.Controller{{Name: "operator"}}}
-	return &sim.Result{Trace: trace, Story: &sim.Story{Scenario: scenario}}
+	return &simrun.Result{Trace: trace, Story: &simrun.Story{Scenario: scenario}}
 }
 
 // differs returns a difference in the object "KIND NAME".
@@ -91,7 +91,7 @@ func TestViolations(t *testing.T) {
 		{"a fresh object never works", oracle.AdmittedWorks, "", all{differs("Site shop", "", "fails-for-ever")}, healing.Never, Outage},
 	} {
 		run := runOf(t, test.writes)
-		run.Violations = []oracle.Violation{{Check: test.oracle, Oracle: test.oracle, Differences: test.differences}, {Check: "mine", Oracle: test.oracle, Differences: test.differences}}
+		run.Violations = []simrun.Violation{{Check: test.oracle, Oracle: test.oracle, Differences: test.differences}, {Check: "mine", Oracle: test.oracle, Differences: test.differences}}
 		if got := Of(run, test.oracle, healing.Violates, healing.Healing{Way: test.heals}); got != test.want {
 			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
 		}
@@ -133,7 +133,7 @@ func TestOtherChecks(t *testing.T) {
 func TestDenials(t *testing.T) {
 	for resource, want := range map[string]Level{"events": WrongStatus, "configmaps": Drift} {
 		run := runOf(t, "")
-		run.Denials = make([]sim.Denial, 1)
+		run.Denials = make([]simrun.Denial, 1)
 		run.Denials[0].Permission.Resource = resource
 		if got := Of(run, check.NoForbidden, healing.Wasteful, healing.Healing{}); got != want {
 			t.Errorf("%s: got %q, want %q", resource, got, want)

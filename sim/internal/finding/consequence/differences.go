@@ -3,17 +3,17 @@ package consequence
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // ofViolation ranks the differences that an oracle has found.
-func (f *failure) ofViolation(v *oracle.Violation, heals healing.Healing) Level {
+func (f *failure) ofViolation(v *simrun.Violation, heals healing.Healing) Level {
 	level := f.ofDifferences(v.Differences)
 	switch first := v.Differences[0]; {
 	case v.Oracle == oracle.AdmittedWorks:
@@ -23,7 +23,7 @@ func (f *failure) ofViolation(v *oracle.Violation, heals healing.Healing) Level 
 		if slices.Contains(f.run.Failed(), check.HotLoop) || slices.ContainsFunc(f.end.Specs(), (*state.Object).Terminating) {
 			level = Drift // the new children keep the deletion from ending
 		}
-	case v.Oracle == oracle.Repairs && level == Drift && first.Object.Kind != standin.KindPod:
+	case v.Oracle == oracle.Repairs && level == Drift && first.Object.Kind != jsonobj.KindPod:
 		// Somebody else has damaged a child. A restart also heals a lost wake-up, but that leaves the user's own
 		// change undone, and other oracles report it.
 		switch heals.Way {
@@ -52,7 +52,7 @@ func (f *failure) ofFinalState(ends *check.Ends) Level {
 }
 
 // OfLeftover returns the consequence of an object that should not exist at the end of a run.
-func OfLeftover(run *sim.Result, object engine.Ref) Level {
+func OfLeftover(run *simrun.Result, object engine.Ref) Level {
 	return newFailure(run).ofDifferences([]oracle.Difference{{Object: object, Change: oracle.Extra}})
 }
 
@@ -87,7 +87,7 @@ func (f *failure) ownerOf(o *state.Object) *state.Object {
 // isInert reports whether an object does nothing unless another one refers to it: it runs nothing, exposes nothing,
 // grants nothing and restricts nothing. Only the conventions of Kubernetes tell that of a custom resource.
 func isInert(o *state.Object) bool {
-	spec := standin.Map(o.Content(), "spec")
+	spec := jsonobj.Map(o.Content(), "spec")
 	switch o.Ref.Kind {
 	case "ConfigMap", "Secret", "ServiceAccount", "Role", "ClusterRole":
 		return true

@@ -4,23 +4,23 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // A failure is a run that fails a check.
 type failure struct {
-	run    *sim.Result
+	run    *simrun.Result
 	ledger *state.Ledger
 	end    state.Snapshot
 }
 
-func newFailure(run *sim.Result) *failure {
+func newFailure(run *simrun.Result) *failure {
 	var processes []string
 	for _, c := range run.Story.Controllers {
 		processes = append(processes, c.Name)
@@ -31,12 +31,12 @@ func newFailure(run *sim.Result) *failure {
 
 // Of returns the consequence of the named check's failure in a run. rank is that of the diagnosis, and heals may be
 // zero. Only built-in and generated checks can be Minor, because nobody writes a check for what does not matter.
-func Of(run *sim.Result, name string, rank healing.Rank, heals healing.Healing) Level {
+func Of(run *simrun.Result, name string, rank healing.Rank, heals healing.Healing) Level {
 	if rank == healing.DataLoss {
 		return Outage
 	}
 	f := newFailure(run)
-	if i := slices.IndexFunc(run.Violations, func(v oracle.Violation) bool { return v.Check == name }); i >= 0 {
+	if i := slices.IndexFunc(run.Violations, func(v simrun.Violation) bool { return v.Check == name }); i >= 0 {
 		return f.ofViolation(&run.Violations[i], heals)
 	}
 	switch name {
@@ -83,7 +83,7 @@ func Estimate(name string, rank healing.Rank) Level {
 // ofDenials ranks missing permissions. No object depends on Events, but without them the user misses what the operator
 // reports.
 func (f *failure) ofDenials() Level {
-	if slices.ContainsFunc(f.run.Denials, func(d sim.Denial) bool { return !d.Tolerated && d.Permission.Resource != "events" }) {
+	if slices.ContainsFunc(f.run.Denials, func(d simrun.Denial) bool { return !d.Tolerated && d.Permission.Resource != "events" }) {
 		return Drift
 	}
 	return WrongStatus
@@ -100,7 +100,7 @@ func (f *failure) ofLoop(harmless Level) Level {
 		if o.Deleted != state.Never {
 			deleted[o.Ref.Kind]++
 		}
-		if generation, _ := standin.Int(o.Content(), "metadata", "generation"); generation > churnLimit || deleted[o.Ref.Kind] > churnLimit {
+		if generation, _ := jsonobj.Int(o.Content(), "metadata", "generation"); generation > churnLimit || deleted[o.Ref.Kind] > churnLimit {
 			return Drift
 		}
 	}

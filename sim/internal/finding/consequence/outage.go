@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // isOutage reports whether a difference means that data is lost, that a workload has no ready pod, or that a Service
@@ -25,7 +25,7 @@ func (f *failure) isOutage(d oracle.Difference) bool {
 		return !state.IsFinished(o) && !slices.ContainsFunc(ready, func(pod *state.Object) bool { return f.workloadOf(pod) == workload })
 	case d.Object.Kind == "Service" && strings.HasPrefix(d.Field, "spec.selector"):
 		return len(ready) > 0 && !leadsTo(o, ready)
-	case d.Object.Kind == standin.KindPod && isLabel:
+	case d.Object.Kind == jsonobj.KindPod && isLabel:
 		expected := map[string]any{}
 		maps.Copy(expected, labelsOf(o))
 		expected[label] = d.Expected
@@ -44,13 +44,13 @@ func (f *failure) isLoss(d oracle.Difference, ready []*state.Object) bool {
 // readyPods returns the running pods that are ready at the end of the run, without those that the scenario supplies.
 func (f *failure) readyPods() []*state.Object {
 	return slices.DeleteFunc(f.end.Sorted(), func(o *state.Object) bool {
-		return o.Ref.Kind != standin.KindPod || o.Creator() == state.ByUser || o.Terminating() || state.IsFinished(o) || !state.WorkloadKinds[standin.KindPod](o.Content())
+		return o.Ref.Kind != jsonobj.KindPod || o.Creator() == state.ByUser || o.Terminating() || state.IsFinished(o) || !state.WorkloadKinds[jsonobj.KindPod](o.Content())
 	})
 }
 
 // workloadOf returns the object whose pods can stand in for each other, such as the Deployment of a pod.
 func (f *failure) workloadOf(o *state.Object) *state.Object {
-	for _, kind := range []string{standin.KindPod, "ReplicaSet"} {
+	for _, kind := range []string{jsonobj.KindPod, "ReplicaSet"} {
 		if owner := f.ownerOf(o); o.Ref.Kind == kind && owner != nil {
 			o = owner
 		}
@@ -68,7 +68,7 @@ func selects(service, pod *state.Object, labels map[string]any) bool {
 	if service.Ref.Kind != "Service" || service.Ref.Namespace != pod.Ref.Namespace {
 		return false
 	}
-	selector := standin.Map(service.Content(), "spec", "selector")
+	selector := jsonobj.Map(service.Content(), "spec", "selector")
 	for key, value := range selector {
 		if labels[key] != value {
 			return false
@@ -77,4 +77,4 @@ func selects(service, pod *state.Object, labels map[string]any) bool {
 	return len(selector) > 0
 }
 
-func labelsOf(o *state.Object) map[string]any { return standin.Map(o.Content(), "metadata", "labels") }
+func labelsOf(o *state.Object) map[string]any { return jsonobj.Map(o.Content(), "metadata", "labels") }

@@ -8,10 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // An expectation is what holds after the steps, once the bug is fixed.
@@ -41,7 +42,7 @@ func exists(o object) probe { return probe{object: o, path: namePath, value: o.r
 func isGone(o object) probe { return probe{object: o, path: namePath, value: absent} }
 
 // expectationOf states the most telling difference of a violation that a real cluster can show too.
-func (r recording) expectationOf(v *oracle.Violation) (expectation, error) {
+func (r recording) expectationOf(v *simrun.Violation) (expectation, error) {
 	switch v.Oracle {
 	case oracle.FieldsHaveEffect:
 		return expectation{}, fmt.Errorf("the check %s says that a field lacks its effect, but only the operator's authors know which value to expect where", v.Check)
@@ -92,7 +93,7 @@ func (r recording) state(d state.Difference, oracleName string, wrong, right map
 		return expectation{claim: o.String() + " is not created again", want: isGone(o)}, oracleName == oracle.CleansUp
 	case d.Change == state.Stuck && d.Field == "":
 		condition := "Ready"
-		if standin.Condition(wrong, "PodScheduled")["status"] == "False" {
+		if jsonobj.Condition(wrong, "PodScheduled")["status"] == "False" {
 			condition = "PodScheduled" // this needs no image
 		}
 		path := fmt.Sprintf("{.status.conditions[?(@.type==%q)].status}", condition)

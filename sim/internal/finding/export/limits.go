@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -42,7 +42,7 @@ func (p *planner) findLimits() {
 	case isStatus && slices.ContainsFunc(p.ledger.Objects, func(o *state.Object) bool { return o.Ref.Kind == "Pod" }):
 		lacks("scheduler, kubelet or workload controllers", "the expected status is that of an object whose pods run")
 	}
-	if slices.ContainsFunc(p.Story.Given.Objects, func(o story.Object) bool { return standin.Field(o.Content, "webhooks") != nil }) {
+	if slices.ContainsFunc(p.Story.Given.Objects, func(o story.Object) bool { return jsonobj.Field(o.Content, "webhooks") != nil }) {
 		p.notes = append(p.notes, "The simulation ran the operator with its webhooks.")
 	}
 }

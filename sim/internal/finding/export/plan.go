@@ -7,10 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -98,11 +97,11 @@ type step struct {
 
 // A recording is a run with the means to look up its objects.
 type recording struct {
-	*sim.Result
+	*simrun.Result
 	ledger *state.Ledger
 }
 
-func record(r *sim.Result) recording {
+func record(r *simrun.Result) recording {
 	var processes []string
 	for _, c := range r.Story.Controllers {
 		processes = append(processes, c.Name)
@@ -141,16 +140,16 @@ type options struct {
 }
 
 // planOf returns the plan for a failed check of a run.
-func planOf(r *sim.Result, o options) (*Plan, error) {
+func planOf(r *simrun.Result, o options) (*Plan, error) {
 	switch {
-	case r.Status != sim.Judged:
+	case r.Status != simrun.Judged:
 		return nil, fmt.Errorf("expected a run with a verdict, found one that is %s", r.Status)
 	case !r.Red():
 		return nil, errors.New("expected a run that fails, found that it passes: export the finding from the code that still has the bug")
 	case len(r.Story.Schedule)+len(r.Story.Informers) > 0:
 		return nil, errors.New("the finding needs an injected fault, which neither kubectl nor envtest can cause")
 	}
-	i := slices.IndexFunc(r.Violations, func(v oracle.Violation) bool { return o.check == "" || v.Check == o.check })
+	i := slices.IndexFunc(r.Violations, func(v simrun.Violation) bool { return o.check == "" || v.Check == o.check })
 	if i < 0 {
 		return nil, whyNoObject(r)
 	}
@@ -159,7 +158,7 @@ func planOf(r *sim.Result, o options) (*Plan, error) {
 }
 
 // whyNoObject explains that the failed checks of a run are not those of oracles.
-func whyNoObject(r *sim.Result) error {
+func whyNoObject(r *simrun.Result) error {
 	failed := r.Failed()
 	if i := slices.IndexFunc(failed, func(name string) bool { return slices.Contains(check.Owed.Names(), name) }); i >= 0 {
 		return fmt.Errorf("the check %s is about the operator's process and its requests, and an exported test sees only objects", failed[i])
@@ -169,7 +168,7 @@ func whyNoObject(r *sim.Result) error {
 
 // ScriptOf returns the script for a failed check of a run, or "" if there is none. It makes no further run. So it
 // keeps the pauses of the scenario, and leaves out a run with fakes: only Rehearse can prove either needless.
-func ScriptOf(r *sim.Result, name string) string {
+func ScriptOf(r *simrun.Result, name string) string {
 	p, err := planOf(r, options{check: name, wholePauses: true})
 	if err != nil || len(fakesOf(r.Story.Given)) > 0 {
 		return ""

@@ -9,21 +9,20 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/cluster"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 )
 
 // A Runner runs a scenario with the code of a finding.
-type Runner func(*sim.Story) *sim.Result
+type Runner func(*simrun.Story) *simrun.Result
 
 // Rehearse returns the plan of a failing run, after further runs have shown that the plan fails in the same way.
-func Rehearse(r *sim.Result, run Runner) (*Plan, error) {
+func Rehearse(r *simrun.Result, run Runner) (*Plan, error) {
 	p, err := rehearseWith(r, run, options{})
 	if errors.Is(err, errTiming) { // a requeue that is still pending after a short pause may repair the damage
 		return rehearseWith(r, run, options{wholePauses: true})
@@ -33,7 +32,7 @@ func Rehearse(r *sim.Result, run Runner) (*Plan, error) {
 
 var errTiming = errors.New("the finding needs the timing or the initial objects of its scenario")
 
-func rehearseWith(r *sim.Result, run Runner, o options) (*Plan, error) {
+func rehearseWith(r *simrun.Result, run Runner, o options) (*Plan, error) {
 	p, err := planOf(r, o)
 	if err != nil {
 		return nil, err
@@ -61,7 +60,7 @@ func rehearseWith(r *sim.Result, run Runner, o options) (*Plan, error) {
 }
 
 // explain says what a rehearsal without fakes has lacked.
-func (p *Plan) explain(failure error, failing *sim.Result, run Runner) error {
+func (p *Plan) explain(failure error, failing *simrun.Result, run Runner) error {
 	if fakes := fakesOf(failing.Story.Given); len(fakes) > 0 {
 		_, err := p.showsBug(failing, failing.Story.Given, run)
 		if err == nil {
@@ -73,7 +72,7 @@ func (p *Plan) explain(failure error, failing *sim.Result, run Runner) error {
 }
 
 // whyNotInEnvtest rehearses the plan with only an API server. whole is its rehearsal in a whole cluster.
-func (p *Plan) whyNotInEnvtest(failing *sim.Result, whole recording, run Runner) error {
+func (p *Plan) whyNotInEnvtest(failing *simrun.Result, whole recording, run Runner) error {
 	const lacks = "envtest has no scheduler, kubelet or controllers of Kubernetes, and in a simulated run without them, "
 	given := whole.Story.Given
 	given.StandIns, given.Pods = nil, nil
@@ -113,7 +112,7 @@ func withoutFakes(g story.Given) story.Given {
 }
 
 // showsBug rehearses the plan, and fails unless the expectation ends with the value that it has in the failing run.
-func (p *Plan) showsBug(failing *sim.Result, given story.Given, run Runner) (recording, error) {
+func (p *Plan) showsBug(failing *simrun.Result, given story.Given, run Runner) (recording, error) {
 	r, err := p.rehearse(failing, given, run)
 	if err != nil {
 		return r, err
@@ -138,7 +137,7 @@ const commandTime = 100 * time.Millisecond
 
 // rehearse runs the steps in the cluster of a failing run, with other initial state. It fails if a write is rejected, or
 // if a wait would not end.
-func (p *Plan) rehearse(failing *sim.Result, given story.Given, run Runner) (recording, error) {
+func (p *Plan) rehearse(failing *simrun.Result, given story.Given, run Runner) (recording, error) {
 	s := *failing.Story.Scenario
 	s.Given, s.Timeline, s.Expect, s.Verdicts, s.Grace = given, nil, nil, story.Verdicts{}, 0
 	now := failing.Trace.Steps[failing.Events[0].Step].At
@@ -173,10 +172,10 @@ func (p *Plan) rehearse(failing *sim.Result, given story.Given, run Runner) (rec
 		return recording{}, err
 	}
 	r := record(run(compiled))
-	if r.Status != sim.Judged {
+	if r.Status != simrun.Judged {
 		return r, fmt.Errorf("the run is %s", r.Status)
 	}
-	for i, e := range append(slices.Clone(r.Events), oracle.Event{Index: len(s.Timeline), Step: len(r.Trace.Steps)}) {
+	for i, e := range append(slices.Clone(r.Events), simrun.Event{Index: len(s.Timeline), Step: len(r.Trace.Steps)}) {
 		for _, wait := range waits[e.Index] {
 			if found := wait.in(r.ledger.Before(e.Step).Content(wait.ref)); !wait.accepts(found) {
 				return r, fmt.Errorf("%s of %s stays %q", wait.path, wait.object, found)

@@ -10,8 +10,8 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -100,7 +100,7 @@ func TestTextStaysText(t *testing.T) {
 	}
 	for file, want := range map[string]string{"manifest": text, "patch": second} {
 		var content map[string]any
-		if err := yaml.Unmarshal([]byte(read(file)), &content); err != nil || standin.String(content, "spec", "data", "motd") != want {
+		if err := yaml.Unmarshal([]byte(read(file)), &content); err != nil || jsonobj.String(content, "spec", "data", "motd") != want {
 			t.Errorf("%s: expected %q, found %v and %s", file, want, err, read(file))
 		}
 	}

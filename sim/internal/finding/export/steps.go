@@ -11,10 +11,11 @@ import (
 	patches "gopkg.in/evanphx/json-patch.v4"
 	kjson "k8s.io/apimachinery/pkg/util/json"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
@@ -24,7 +25,7 @@ import (
 type planner struct {
 	recording
 	options   options
-	violation *oracle.Violation
+	violation *simrun.Violation
 	Plan
 	// manifests holds what the user has written so far, for each object that exists.
 	manifests map[engine.Ref]map[string]any
@@ -135,7 +136,7 @@ func (p *planner) add(a action, isLast bool) error {
 	s, before := step{probe: probe{object: o}}, p.manifests[a.target]
 	switch e := a.Do.(type) {
 	case *event.Apply:
-		if len(standin.Map(e.Object.Content, "status")) > 0 {
+		if len(jsonobj.Map(e.Object.Content, "status")) > 0 {
 			return needsStatus(o)
 		}
 		p.manifests[a.target] = e.Object.Content
@@ -333,7 +334,7 @@ func (p *planner) holdOwner() error {
 		return fmt.Errorf("expected a timeline that creates and deletes the owner of %s, found none", p.want.object)
 	}
 	owner := &p.steps[creation]
-	finalizers, _ := standin.Field(owner.body.(map[string]any), "metadata", "finalizers").([]any)
+	finalizers, _ := jsonobj.Field(owner.body.(map[string]any), "metadata", "finalizers").([]any)
 	owner.body = mergepatch.Apply(owner.body.(map[string]any), map[string]any{"metadata": map[string]any{"finalizers": append([]any{holdFinalizer}, finalizers...)}})
 	p.release = append(p.release, step{verb: jsonPatch, probe: owner.probe, body: []any{
 		map[string]any{"op": "test", "path": "/metadata/finalizers/0", "value": holdFinalizer}, map[string]any{"op": "remove", "path": "/metadata/finalizers/0"},

@@ -14,16 +14,17 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/export/exporttest"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-var simulator = sync.OnceValues(func() (*sim.Simulator, error) {
+var simulator = sync.OnceValues(func() (*simrun.Simulator, error) {
 	run := func(ctx context.Context, env *lockstep.Env, quirks string) error {
 		return exporttest.Run(ctx, sim.RESTConfig(env), sim.Logger(env), strings.Fields(quirks)...)
 	}
-	s, err := sim.New(sim.Pack{Name: "sites", Controllers: []sim.Subject{{Type: "sites", Variants: []string{"none"}, Run: run}}})
+	s, err := sim.New(sim.Pack{Name: "sites", Controllers: []simrun.Subject{{Type: "sites", Variants: []string{"none"}, Run: run}}})
 	if err != nil {
 		return nil, err
 	}
@@ -52,7 +53,7 @@ func deletion(kind, more string) string {
 	return "delete: {kind: " + kind + ", name: default/shop, " + more + "}"
 }
 
-func (b bug) story(t *testing.T) *sim.Story {
+func (b bug) story(t *testing.T) *simrun.Story {
 	t.Helper()
 	check := b.check
 	if !strings.Contains(check, ":") {
@@ -85,10 +86,10 @@ func (b bug) story(t *testing.T) *sim.Story {
 }
 
 func runner(t *testing.T, quirks string) Runner {
-	return func(s *sim.Story) *sim.Result { return sim.Run(t, s, quirks, sim.Options{Seed: 1}) }
+	return func(s *simrun.Story) *simrun.Result { return sim.Run(t, s, quirks, sim.Options{Seed: 1}) }
 }
 
-func (b bug) export(t *testing.T) (*sim.Result, *Plan, error) {
+func (b bug) export(t *testing.T) (*simrun.Result, *Plan, error) {
 	t.Helper()
 	run := runner(t, b.quirks)
 	r := run(b.story(t))
@@ -96,7 +97,7 @@ func (b bug) export(t *testing.T) (*sim.Result, *Plan, error) {
 	return r, p, err
 }
 
-func (b bug) plan(t *testing.T) (*sim.Result, *Plan) {
+func (b bug) plan(t *testing.T) (*simrun.Result, *Plan) {
 	t.Helper()
 	r, p, err := b.export(t)
 	if err != nil {

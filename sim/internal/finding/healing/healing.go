@@ -1,6 +1,6 @@
 // Package healing finds out how long a failure lasts: whether the state heals by itself, only when the
 // operator restarts, or never. It repeats the failing run several times and continues each beyond its end
-// (see sim.Aftermath). That is expensive, so it is meant for confirmed findings.
+// (see simrun.Aftermath). That is expensive, so it is meant for confirmed findings.
 package healing
 
 import (
@@ -9,9 +9,9 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
@@ -67,22 +67,19 @@ const (
 	maxProbes = 4
 )
 
-// Of returns the healing of a check that fails in run(o).
-func Of(run func(sim.Options) *sim.Result, o sim.Options, name string) Healing {
-	o.Exchanges = false
-	s := &study{name: name, run: func(a sim.Aftermath) *sim.Result {
-		o.Aftermath = a
-		return run(o)
-	}}
+// Of returns the healing of the named check. run repeats the failing run with an aftermath, and need not record
+// exchanges.
+func Of(run func(simrun.Aftermath) *simrun.Result, name string) Healing {
+	s := &study{name: name, run: run}
 	wait := pastBackoff
-	short := s.run(sim.Aftermath{Wait: wait})
+	short := s.run(simrun.Aftermath{Wait: wait})
 	switch healed, known := s.outcome(short); {
 	case !known:
 		return Healing{}
 	case healed:
 		return s.byItself(short, wait)
 	}
-	restartHeals, known := s.outcome(s.run(sim.Aftermath{Wait: afterRestart, Restart: true}))
+	restartHeals, known := s.outcome(s.run(simrun.Aftermath{Wait: afterRestart, Restart: true}))
 	if !known {
 		return Healing{}
 	}
@@ -94,7 +91,7 @@ func Of(run func(sim.Options) *sim.Result, o sim.Options, name string) Healing {
 		long = pastResync
 	}
 	if long > 2*wait {
-		r := s.run(sim.Aftermath{Wait: long})
+		r := s.run(simrun.Aftermath{Wait: long})
 		if healed, known := s.outcome(r); healed {
 			return s.byItself(r, long)
 		} else if known {
@@ -106,7 +103,7 @@ func Of(run func(sim.Options) *sim.Result, o sim.Options, name string) Healing {
 
 // Applies reports whether a check of a scenario is about a state that may heal, as opposed to something
 // that happened, such as a panic.
-func Applies(s *sim.Story, name string) bool {
+func Applies(s *simrun.Story, name string) bool {
 	for _, c := range s.Expect {
 		switch c.Demand.(type) {
 		case *check.Oracle, *check.Ends, *check.Eventually, *check.NotAtEnd, *check.DeletionsEnd:
@@ -121,14 +118,14 @@ func Applies(s *sim.Story, name string) bool {
 // A study repeats one failing run.
 type study struct {
 	name string
-	run  func(sim.Aftermath) *sim.Result
+	run  func(simrun.Aftermath) *simrun.Result
 }
 
 // outcome reports whether the check holds after an aftermath, and whether the run can tell.
-func (s *study) outcome(r *sim.Result) (healed, known bool) {
+func (s *study) outcome(r *simrun.Result) (healed, known bool) {
 	i := slices.IndexFunc(r.Checks, func(c check.Result) bool { return c.Name == s.name })
-	if r.Status != sim.Judged || i < 0 || !Applies(r.Story, s.name) || r.Checks[i].Vacuous ||
-		slices.Contains(r.Failed(), check.HotLoop) || slices.ContainsFunc(r.Exits, func(e sim.Exit) bool { return e.Panicked }) {
+	if r.Status != simrun.Judged || i < 0 || !Applies(r.Story, s.name) || r.Checks[i].Vacuous ||
+		slices.Contains(r.Failed(), check.HotLoop) || slices.ContainsFunc(r.Exits, func(e simrun.Exit) bool { return e.Panicked }) {
 		return false, false
 	}
 	for _, v := range r.Violations {
@@ -151,7 +148,7 @@ func affordable(t *engine.Trace, budget int) time.Duration {
 }
 
 // byItself finds when the state healed in r, whose aftermath had the given length.
-func (s *study) byItself(r *sim.Result, wait time.Duration) Healing {
+func (s *study) byItself(r *simrun.Result, wait time.Duration) Healing {
 	end := r.Trace.End - wait
 	var last time.Duration
 	var bursts []time.Duration // when each burst of changes in the aftermath ends
@@ -160,7 +157,7 @@ func (s *study) byItself(r *sim.Result, wait time.Duration) Healing {
 		switch {
 		case step.Point.Process == engine.User:
 			last = step.At
-		case step.At <= end || !oracle.Wrote(r.Trace.Steps[i:i+1], []string{step.Point.Process}):
+		case step.At <= end || !simrun.Wrote(r.Trace.Steps[i:i+1], []string{step.Point.Process}):
 		case len(bursts) > 0 && step.At-bursts[len(bursts)-1] < time.Second:
 			bursts[len(bursts)-1] = step.At
 		default:
@@ -186,7 +183,7 @@ func (s *study) firstHealed(end time.Duration, bursts []time.Duration) time.Dura
 			break
 		}
 		middle := (len(bursts) - 1) / 2
-		if healed, _ := s.outcome(s.run(sim.Aftermath{Wait: bursts[middle] - end + time.Second/2})); healed {
+		if healed, _ := s.outcome(s.run(simrun.Aftermath{Wait: bursts[middle] - end + time.Second/2})); healed {
 			bursts = bursts[:middle+1]
 		} else {
 			bursts = bursts[middle+1:]

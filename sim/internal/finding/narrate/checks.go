@@ -8,18 +8,18 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // crash describes a panic or an exit.
 func (f *Failure) crash() (a finding.Account) {
 	panicked := f.Check.Name == check.NoPanic
-	if i := slices.IndexFunc(f.Run.Exits, func(e sim.Exit) bool { return e.Panicked == panicked }); i >= 0 {
+	if i := slices.IndexFunc(f.Run.Exits, func(e simrun.Exit) bool { return e.Panicked == panicked }); i >= 0 {
 		e := f.Run.Exits[i]
 		if e.Value == "" {
 			return finding.Account{Title: actor(e.Process) + " exits" + f.after()}
@@ -43,7 +43,7 @@ func (f *Failure) after() string {
 
 // denial describes the first request that RBAC denies.
 func (f *Failure) denial() finding.Account {
-	i := slices.IndexFunc(f.Run.Denials, func(d sim.Denial) bool { return !d.Tolerated })
+	i := slices.IndexFunc(f.Run.Denials, func(d simrun.Denial) bool { return !d.Tolerated })
 	if i < 0 {
 		return finding.Account{}
 	}

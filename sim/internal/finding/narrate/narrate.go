@@ -8,17 +8,16 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // A Failure is a run with one of its failed checks.
 type Failure struct {
-	Run   *sim.Result
+	Run   *simrun.Result
 	Check *check.Result
 	// Faults are the faults to describe.
 	Faults []engine.Fault
@@ -33,7 +32,7 @@ type Failure struct {
 }
 
 // AsWritten describes a check that fails in a scenario as it is written. mark may be zero.
-func AsWritten(r *sim.Result, failed *check.Result, mark rootcause.Mark) finding.Account {
+func AsWritten(r *simrun.Result, failed *check.Result, mark rootcause.Mark) finding.Account {
 	failure := Failure{Run: r, Check: failed, Mark: mark}
 	for _, injected := range r.Story.Schedule {
 		failure.Faults = append(failure.Faults, injected.Fault)
@@ -60,7 +59,7 @@ func (f *Failure) Account() finding.Account {
 
 // describe returns what is specific to the type of the check.
 func (f *Failure) describe() finding.Account {
-	if i := slices.IndexFunc(f.Run.Violations, func(v oracle.Violation) bool { return v.Check == f.Check.Name && len(v.Differences) > 0 }); i >= 0 {
+	if i := slices.IndexFunc(f.Run.Violations, func(v simrun.Violation) bool { return v.Check == f.Check.Name && len(v.Differences) > 0 }); i >= 0 {
 		return f.violation(&f.Run.Violations[i])
 	}
 	var a finding.Account

@@ -9,11 +9,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // violation describes a state that an oracle rejects.
-func (f *Failure) violation(v *oracle.Violation) finding.Account {
+func (f *Failure) violation(v *simrun.Violation) finding.Account {
 	if oracle.IsContract(v.Oracle) {
 		return breach(v)
 	}
@@ -66,7 +67,7 @@ func (f *Failure) violation(v *oracle.Violation) finding.Account {
 }
 
 // breach describes the violation of a contract, in the words of its oracle.
-func breach(v *oracle.Violation) finding.Account {
+func breach(v *simrun.Violation) finding.Account {
 	first := oracle.BreachOf(v.Oracle, v.Differences[0])
 	a := finding.Account{Title: first.Title, Remedy: first.Remedy}
 	for _, d := range v.Differences[:min(len(v.Differences), maxItems)] {

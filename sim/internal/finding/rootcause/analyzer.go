@@ -1,15 +1,15 @@
 package rootcause
 
 import (
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // An Analyzer compares failing runs with one reference run. It is not safe for concurrent use: see
 // Clone.
 type Analyzer struct {
-	scenario  *sim.Story
+	scenario  *simrun.Story
 	underTest map[string]bool // the process names of the scenario's controllers
 	reference reference
 }
@@ -34,7 +34,7 @@ type keyHistory struct {
 
 // New returns an analyzer whose reference is the run r, which had the given faults in addition to
 // those of its scenario.
-func New(r *sim.Result, faults fault.Schedule) *Analyzer {
+func New(r *simrun.Result, faults fault.Schedule) *Analyzer {
 	a := &Analyzer{scenario: r.Story, underTest: map[string]bool{}}
 	for _, c := range r.Story.Controllers {
 		a.underTest[c.Name] = true
@@ -61,7 +61,7 @@ func (a *Analyzer) Clone() *Analyzer {
 
 // Difference returns the first write in which a failing run differs from the reference run. ok is
 // false if there is none, or if the reference run fails too.
-func (a *Analyzer) Difference(failing *sim.Result) (d Difference, ok bool) {
+func (a *Analyzer) Difference(failing *simrun.Result) (d Difference, ok bool) {
 	d, _, ok = a.compare(failing)
 	return d, ok
 }

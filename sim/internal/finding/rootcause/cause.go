@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -67,7 +67,7 @@ func (c Cause) String() string {
 //     failure, and is ignored.
 //   - If a write of the controller violated the check, the difference counts only if it may have
 //     led to that write.
-func (a *Analyzer) Cause(r *sim.Result) Cause {
+func (a *Analyzer) Cause(r *simrun.Result) Cause {
 	failed := a.FirstFailed(r)
 	if IsBuiltIn(failed.Name) || a.FailsAnyway(failed.Name) { // the cause does not depend on the injected faults
 		return FaultFreeCause(failed)

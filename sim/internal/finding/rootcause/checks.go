@@ -3,12 +3,12 @@ package rootcause
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // Violations returns the names of the checks that fail because of the code under test.
-func (a *Analyzer) Violations(r *sim.Result) []string {
+func (a *Analyzer) Violations(r *simrun.Result) []string {
 	failed := slices.DeleteFunc(r.Failed(), IsAboutScenario)
 	incomplete := slices.Contains(r.Failed(), check.TimelineHappens)
 	if i := slices.Index(failed, check.HotLoop); i >= 0 && servesDeletedOwner(r.Trace) {
@@ -35,7 +35,7 @@ func IsAboutScenario(name string) bool {
 // FirstFailed returns the failed check to report. A panic, hot loop or denied request comes first,
 // because it explains later failures. Otherwise the order is that of the scenario file, then the built-in
 // checks, and last those that also fail in the reference run.
-func (a *Analyzer) FirstFailed(r *sim.Result) *check.Result {
+func (a *Analyzer) FirstFailed(r *simrun.Result) *check.Result {
 	var first *check.Result
 	violations := a.Violations(r)
 	for i := range r.Checks {

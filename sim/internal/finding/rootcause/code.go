@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -57,7 +57,7 @@ func (c *Code) add(what string, at []string, limit int) {
 // Locate returns the code to look at for a failing run. detailed is the trace of the same run with
 // call stacks, and reference returns such a trace of the reference run. Recording call stacks is
 // slow, so the caller repeats the runs only for this.
-func (a *Analyzer) Locate(failing *sim.Result, detailed *engine.Trace, reference func() *engine.Trace, schedule fault.Schedule, cause Cause) Code {
+func (a *Analyzer) Locate(failing *simrun.Result, detailed *engine.Trace, reference func() *engine.Trace, schedule fault.Schedule, cause Cause) Code {
 	c := a.places(failing, detailed, reference, schedule)
 	if !cause.isLogged() || cause.State == check.KeyWaits { // for a retried key the log line is no help: the error is logged far from where it arises
 		return c
@@ -73,7 +73,7 @@ func (a *Analyzer) Locate(failing *sim.Result, detailed *engine.Trace, reference
 }
 
 // places returns the code around the write in which a failing run differs from the reference run.
-func (a *Analyzer) places(failing *sim.Result, detailed *engine.Trace, reference func() *engine.Trace, schedule fault.Schedule) (c Code) {
+func (a *Analyzer) places(failing *simrun.Result, detailed *engine.Trace, reference func() *engine.Trace, schedule fault.Schedule) (c Code) {
 	until := a.FirstFailed(failing).At
 	if written := CodeOfViolation(detailed, failing.Violations, a.FirstFailed(failing).Name, a.underTest); written != nil && len(schedule) == 0 {
 		return written

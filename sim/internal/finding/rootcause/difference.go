@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -137,7 +137,7 @@ func firstUnmatched(all, others []write) *write {
 
 // compare finds the difference between a failing run and the reference run. ok is false if the
 // reference run fails too, or if both make the same writes and differ only in timing.
-func (a *Analyzer) compare(failing *sim.Result) (d Difference, at decision, ok bool) {
+func (a *Analyzer) compare(failing *simrun.Result) (d Difference, at decision, ok bool) {
 	return a.compareWrites(failing, func(ours, _ []write) []write { return ours })
 }
 
@@ -162,7 +162,7 @@ func withoutSharedDeletions(ours, theirs []write) []write {
 }
 
 // compareWrites is like compare. suspects selects the writes of one run that the other may lack.
-func (a *Analyzer) compareWrites(failing *sim.Result, suspects func(ours, theirs []write) []write) (d Difference, at decision, ok bool) {
+func (a *Analyzer) compareWrites(failing *simrun.Result, suspects func(ours, theirs []write) []write) (d Difference, at decision, ok bool) {
 	if !a.reference.passes || a.outlivesLease(failing) {
 		return d, at, false
 	}

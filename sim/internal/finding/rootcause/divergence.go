@@ -1,6 +1,6 @@
 package rootcause
 
-import "github.com/vmreplay/vmreplay/sim"
+import "github.com/vmreplay/vmreplay/sim/internal/simrun"
 
 // A Divergence is a Difference with its position in the two runs.
 type Divergence struct {
@@ -13,7 +13,7 @@ type Divergence struct {
 }
 
 // Divergence is like Difference, and also says at which steps the runs differ.
-func (a *Analyzer) Divergence(failing *sim.Result) (_ Divergence, ok bool) {
+func (a *Analyzer) Divergence(failing *simrun.Result) (_ Divergence, ok bool) {
 	d, at, ok := a.compare(failing)
 	return Divergence{Difference: d, Step: at.step, ReferenceStep: at.write}, ok
 }

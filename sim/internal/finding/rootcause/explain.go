@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
@@ -19,7 +19,7 @@ const maxUnknown = 3
 
 // Explain describes in sentences why a run fails, compared with the reference run. minimal is true
 // if shrinking has shown that no smaller schedule fails for the same cause.
-func (a *Analyzer) Explain(failing *sim.Result, schedule fault.Schedule, cause Cause, code Code, minimal bool) []string {
+func (a *Analyzer) Explain(failing *simrun.Result, schedule fault.Schedule, cause Cause, code Code, minimal bool) []string {
 	lines := slices.Concat(a.explainDifference(failing, cause), a.explainBackoff(failing, cause), code.Tell())
 	for _, one := range schedule {
 		if less := fault.Shorter(one); less > 0 && minimal {
@@ -33,7 +33,7 @@ func (a *Analyzer) Explain(failing *sim.Result, schedule fault.Schedule, cause C
 // explainDifference describes the write that differs, and what was stale or missing in the
 // process's cache then. For a hot loop without such a write, it describes the cache at the end of
 // the run.
-func (a *Analyzer) explainDifference(failing *sim.Result, cause Cause) (lines []string) {
+func (a *Analyzer) explainDifference(failing *simrun.Result, cause Cause) (lines []string) {
 	say := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
 	steps := failing.Trace.Steps
 	d, at, ok := a.compare(failing)
@@ -76,7 +76,7 @@ func explainUnknown(steps []engine.Step, at decision) (lines []string) {
 }
 
 // explainBackoff describes a key that is requeued, but with a back-off that ends too late.
-func (a *Analyzer) explainBackoff(failing *sim.Result, c Cause) []string {
+func (a *Analyzer) explainBackoff(failing *simrun.Result, c Cause) []string {
 	if c.State != check.KeyWaits {
 		return nil
 	}

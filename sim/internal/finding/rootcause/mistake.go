@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -61,7 +61,7 @@ func (m Mistake) ID() string { return Cause{Check: m.Class, Why: m.Where + " " +
 // A Diagnosis is what the code's path in a failing run shows.
 type Diagnosis struct {
 	// Run is the failing run.
-	Run *sim.Result
+	Run *simrun.Result
 	// Mistake is zero if the failure's Cause identifies it better, as for a recovered panic.
 	Mistake Mistake
 	// Former, if not zero, is the mistake by which release 9a7be061 identifies the failure in baselines.
@@ -91,12 +91,12 @@ func (d *Diagnosis) RankWith(h healing.Healing) healing.Rank {
 
 // A Failure is a failed check of a run that has call stacks.
 type Failure struct {
-	Run   *sim.Result
+	Run   *simrun.Result
 	Check *check.Result
 	// Faults are the faults that the failure needs.
 	Faults fault.Schedule
 	// Passing is a run with call stacks that reaches the expected state, or nil.
-	Passing *sim.Result
+	Passing *simrun.Result
 	// Typical is another run with call stacks, or nil. It shows where the code makes writes that Run lacks.
 	Typical *engine.Trace
 	// Source may be nil. Without it, a diagnosis knows only the code that some run has reached.
@@ -191,7 +191,7 @@ func (q *inquiry) demand(name string) check.Demand {
 
 // denial identifies a missing permission by its resource, because one rule of a role grants all verbs.
 func (q *inquiry) denial() Diagnosis {
-	i := slices.IndexFunc(q.Run.Denials, func(d sim.Denial) bool { return !d.Tolerated })
+	i := slices.IndexFunc(q.Run.Denials, func(d simrun.Denial) bool { return !d.Tolerated })
 	if i < 0 {
 		return Diagnosis{Rank: healing.NeverRecovers}
 	}

@@ -8,13 +8,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // A contractInquiry looks for the line that violates a contract, such as that the status is true.
 type contractInquiry struct{ *inquiry }
 
 // breach diagnoses the violation of a contract. The oracle has named the mistake, so only the line is left to find.
-func (q contractInquiry) breach(v *oracle.Violation) Diagnosis {
+func (q contractInquiry) breach(v *simrun.Violation) Diagnosis {
 	d, wrong := Diagnosis{Rank: healing.Violates}, v.Differences[0]
 	touches := func(s *engine.Step) bool {
 		return q.program.isWrite(s) && slices.ContainsFunc(s.Changes, func(c engine.Change) bool { return c.Ref == wrong.Object })

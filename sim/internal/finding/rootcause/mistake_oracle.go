@@ -9,13 +9,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // violation returns the differences that the failed check found, or nil if it is no oracle.
-func (f *Failure) violation() *oracle.Violation {
-	if i := slices.IndexFunc(f.Run.Violations, func(v oracle.Violation) bool { return v.Check == f.Check.Name }); i >= 0 {
+func (f *Failure) violation() *simrun.Violation {
+	if i := slices.IndexFunc(f.Run.Violations, func(v simrun.Violation) bool { return v.Check == f.Check.Name }); i >= 0 {
 		return &f.Run.Violations[i]
 	}
 	return nil
@@ -26,7 +27,7 @@ type stateInquiry struct{ *inquiry }
 
 // wrongEnd diagnoses a wrong final state that an oracle found. The result has no Mistake if the paths show no place at
 // which the runs part. The type of the difference and the kinds involved then identify the bug.
-func (q stateInquiry) wrongEnd(v *oracle.Violation) Diagnosis {
+func (q stateInquiry) wrongEnd(v *simrun.Violation) Diagnosis {
 	wrong := v.Differences[0]
 	write := q.writeOf(v)
 	if wrong.Change == oracle.Recreated {
@@ -58,7 +59,7 @@ func (q stateInquiry) wrongEnd(v *oracle.Violation) Diagnosis {
 
 // byWrite completes the diagnosis of a wrong object from the call stack of one of its writes: no reconcile follows the
 // change, the reconcile returns before that write, or a helper for all kinds makes the write.
-func (q stateInquiry) byWrite(d Diagnosis, v *oracle.Violation, write *engine.Step) Diagnosis {
+func (q stateInquiry) byWrite(d Diagnosis, v *simrun.Violation, write *engine.Step) Diagnosis {
 	wrong, stack := v.Differences[0], q.program.stack(write)
 	reconciler := q.program.reconciler(stack)
 	reconcile := lastReconcileOf(reconciler, q.path)
@@ -101,7 +102,7 @@ func (q stateInquiry) keptFinalizer(object engine.Ref) (Mistake, Mark) {
 // writeOf returns a write of the operator whose call stack shows which code is responsible for the first
 // wrong object of a violation, or nil. If a restart corrects the object, that is the correcting write.
 // Otherwise it is the first write of the object.
-func (q stateInquiry) writeOf(v *oracle.Violation) *engine.Step {
+func (q stateInquiry) writeOf(v *simrun.Violation) *engine.Step {
 	wrong := v.Differences[0]
 	steps := q.steps
 	if v.Probe != nil {
@@ -216,7 +217,7 @@ func (q stateInquiry) byEffect() (d Diagnosis) {
 		}
 		first := all[max(0, slices.IndexFunc(all, func(m check.Mismatch) bool { return !strings.HasPrefix(m.Field, "status") }))]
 		wrong := oracle.Difference{Object: first.Object, Field: first.Field, Change: oracle.Changed}
-		d = q.wrongEnd(&oracle.Violation{Differences: []oracle.Difference{wrong}})
+		d = q.wrongEnd(&simrun.Violation{Differences: []oracle.Difference{wrong}})
 		if d.Mistake != (Mistake{}) && (d.Writer == Mark{} || d.Mistake.Class == classSharedWriter) {
 			return d
 		}

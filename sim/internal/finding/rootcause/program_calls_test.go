@@ -5,6 +5,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // A restart removes an object through a call to a database. The code that is responsible is that of the removal.
@@ -18,7 +19,7 @@ func TestCallThatChangesAnObjectIsAWrite(t *testing.T) {
 	if q.program.isWrite(&trace.Steps[0]) {
 		t.Error("want a call without changes to be no write")
 	}
-	v := &oracle.Violation{Differences: []oracle.Difference{{Object: port}}, Probe: &oracle.Probe{Trace: trace, Second: 2}}
+	v := &simrun.Violation{Differences: []oracle.Difference{{Object: port}}, Probe: &simrun.Probe{Trace: trace, Second: 2}}
 	if got := q.writeOf(v); got != &trace.Steps[1] {
 		t.Errorf("want the call that has changed the port, got %+v", got)
 	}

@@ -3,9 +3,9 @@ package rootcause
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // changeOf returns the step of the change to which the operator should have reacted, or -1. That is the loss of the wrong
@@ -74,6 +74,6 @@ func (q *inquiry) content(ref engine.Ref) map[string]any {
 
 // ownerOf returns the controlling owner of an object, or the zero value.
 func (q *inquiry) ownerOf(ref engine.Ref) engine.Ref {
-	owner := standin.OwnerOf(q.content(ref))
+	owner := jsonobj.OwnerOf(q.content(ref))
 	return engine.Ref{Kind: owner.Kind, Namespace: ref.Namespace, Name: owner.Name}
 }

@@ -27,11 +27,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -143,7 +143,7 @@ func TestRecordedMistakes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	scenarios := map[string]*sim.Story{}
+	scenarios := map[string]*simrun.Story{}
 	for _, scenario := range loaded {
 		scenarios[scenario.Metadata.Name] = scenario
 	}
@@ -191,16 +191,16 @@ func compareWithGolden(t *testing.T, path, got string) {
 
 // runs are the input of a diagnosis. Both runs have call stacks.
 type runs struct {
-	failing *sim.Result
+	failing *simrun.Result
 	// passing is nil if there is no run to compare with. passingFaults are the faults of the passing run.
-	passing       *sim.Result
+	passing       *simrun.Result
 	passingFaults fault.Schedule
 	// sources holds the text of the operator's files by their names.
 	sources map[string]string
 }
 
 // faultsOf returns the faults that a scenario injects.
-func faultsOf(scenario *sim.Story) (all fault.Schedule) {
+func faultsOf(scenario *simrun.Story) (all fault.Schedule) {
 	for _, injected := range scenario.Schedule {
 		all = append(all, injected.Fault)
 	}

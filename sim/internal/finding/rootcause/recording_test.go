@@ -1,7 +1,7 @@
 package rootcause_test
 
 // This file makes, writes and reads the recordings of recorded_test.go. A recording is compressed JSON with the
-// field names of sim.Result, so "zcat NAME.json.gz" shows it, and a new field of a run leaves it readable.
+// field names of simrun.Result, so "zcat NAME.json.gz" shows it, and a new field of a run leaves it readable.
 
 import (
 	"bytes"
@@ -23,7 +23,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/repopath"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
@@ -118,7 +118,7 @@ func withCallStacks(c *plan.Case) sim.Options {
 func runCase(t *testing.T, c *plan.Case) *runs {
 	o := withCallStacks(c)
 	r := &runs{failing: sim.Judge(t, c.Scenario, c.Variant, o)}
-	if r.failing.Status != sim.Judged || !r.failing.Red() {
+	if r.failing.Status != simrun.Judged || !r.failing.Red() {
 		t.Fatalf("expected a failed check, found none; the run's status is %q %s", r.failing.Status, r.failing.Detail)
 	}
 	for i := range slices.Backward(c.Scenario.Schedule) {
@@ -128,7 +128,7 @@ func runCase(t *testing.T, c *plan.Case) *runs {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if result := sim.Run(t, fewer, c.Variant, o); result.Status == sim.Judged && !result.Red() {
+		if result := sim.Run(t, fewer, c.Variant, o); result.Status == simrun.Judged && !result.Red() {
 			r.passing, r.passingFaults = result, faultsOf(fewer)
 			break
 		}
@@ -151,8 +151,8 @@ type recording struct {
 
 type recordedRun struct {
 	Checks     []check.Result
-	Exits      []sim.Exit
-	Denials    []sim.Denial
+	Exits      []simrun.Exit
+	Denials    []simrun.Denial
 	Violations []recordedViolation
 	Trace      recordedTrace
 }
@@ -160,12 +160,12 @@ type recordedRun struct {
 // These types embed the type of a run, and shadow those of its fields that JSON cannot hold.
 type (
 	recordedViolation struct {
-		oracle.Violation
+		simrun.Violation
 		Probe *recordedProbe
 		Fresh *recordedTrace
 	}
 	recordedProbe struct {
-		oracle.Probe
+		simrun.Probe
 		Trace recordedTrace
 	}
 	recordedTrace struct {
@@ -206,7 +206,7 @@ func newRecording(r *runs) *recording {
 	return rec
 }
 
-func (rec *recording) addRun(r *sim.Result) *recordedRun {
+func (rec *recording) addRun(r *simrun.Result) *recordedRun {
 	if r == nil {
 		return nil
 	}
@@ -251,7 +251,7 @@ func (rec *recording) addRevision(r engine.Revision) int {
 }
 
 // readRuns reads the recorded runs of a scenario.
-func readRuns(t *testing.T, path string, scenario *sim.Story) *runs {
+func readRuns(t *testing.T, path string, scenario *simrun.Story) *runs {
 	t.Helper()
 	compressed, err := os.ReadFile(path)
 	if err != nil {
@@ -276,14 +276,14 @@ func readRuns(t *testing.T, path string, scenario *sim.Story) *runs {
 	return r
 }
 
-func (rec *recording) run(run *recordedRun, scenario *sim.Story) *sim.Result {
+func (rec *recording) run(run *recordedRun, scenario *simrun.Story) *simrun.Result {
 	if run == nil {
 		return nil
 	}
-	r := &sim.Result{Story: scenario, Status: sim.Judged, Checks: run.Checks, Exits: run.Exits, Denials: run.Denials, Trace: rec.trace(run.Trace)}
+	r := &simrun.Result{Story: scenario, Status: simrun.Judged, Checks: run.Checks, Exits: run.Exits, Denials: run.Denials, Trace: rec.trace(run.Trace)}
 	for _, v := range run.Violations {
 		if v.Probe != nil {
-			v.Violation.Probe = &oracle.Probe{Trace: rec.trace(v.Probe.Trace), First: v.Probe.First, Second: v.Probe.Second}
+			v.Violation.Probe = &simrun.Probe{Trace: rec.trace(v.Probe.Trace), First: v.Probe.First, Second: v.Probe.Second}
 		}
 		if v.Fresh != nil {
 			v.Violation.Fresh = rec.trace(*v.Fresh)

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/util/ownerref"
 )
 
@@ -57,7 +57,7 @@ func uidOf(r engine.Revision) string {
 	if r == nil {
 		return ""
 	}
-	return standin.String(r.Content(), "metadata", "uid")
+	return jsonobj.String(r.Content(), "metadata", "uid")
 }
 
 func isOwnedByAny(r engine.Revision, uids []string) bool {

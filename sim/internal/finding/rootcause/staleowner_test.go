@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -43,8 +43,8 @@ func TestLoopForADeletedOwnerIsNoViolation(t *testing.T) {
 		"something else is looping": {[]engine.Step{watch, deletion}, loop("a", 2), []string{check.HotLoop}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := &sim.Result{
-				Story:  &sim.Story{Scenario: &story.Scenario{}},
+			r := &simrun.Result{
+				Story:  &simrun.Story{Scenario: &story.Scenario{}},
 				Trace:  &engine.Trace{Steps: slices.Concat(c.before, c.loop), End: time.Millisecond},
 				Checks: []check.Result{{Name: check.HotLoop}},
 			}

@@ -4,14 +4,14 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // CodeOfViolation returns the code that last wrote the object that the named check finds wrong. The result
 // is nil if the check is not a violated oracle, or if none of the processes wrote the object. The trace t
 // must have call stacks.
-func CodeOfViolation(t *engine.Trace, violations []oracle.Violation, check string, processes map[string]bool) (c Code) {
-	at := slices.IndexFunc(violations, func(v oracle.Violation) bool { return v.Check == check })
+func CodeOfViolation(t *engine.Trace, violations []simrun.Violation, check string, processes map[string]bool) (c Code) {
+	at := slices.IndexFunc(violations, func(v simrun.Violation) bool { return v.Check == check })
 	if at < 0 {
 		return nil
 	}

@@ -5,11 +5,10 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/project"
 )
@@ -29,7 +28,7 @@ func rootOf(dir string) string {
 	if exists(filepath.Join(root, ".git")) {
 		return root
 	}
-	return cmp.Or(discover.ModuleOf(root), root)
+	return cmp.Or(source.ModuleOf(root), root)
 }
 
 // checkout returns r.Checkout, or else reads it from the disk. It is nil if the code is not in a module.
@@ -42,9 +41,9 @@ func (r *Record) checkout() *Checkout {
 		dirs = append(dirs, filepath.Dir(r.Source.File))
 	}
 	for _, dir := range dirs {
-		dir = discover.ModuleOf(dir)
-		if dir != "" && filepath.IsLocal(sim.SeenFrom(root, dir)) && source.ModulePath(dir) != "" {
-			return &Checkout{root, source.ModulePath(dir), sim.SeenFrom(root, dir)}
+		dir = source.ModuleOf(dir)
+		if dir != "" && filepath.IsLocal(simrun.SeenFrom(root, dir)) && source.ModulePath(dir) != "" {
+			return &Checkout{root, source.ModulePath(dir), simrun.SeenFrom(root, dir)}
 		}
 	}
 	return nil

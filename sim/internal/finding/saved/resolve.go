@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 )
 
@@ -58,7 +58,7 @@ func Resolve(s *plan.Selection, arg string) (path string, _ *Record, _ error) {
 func savedHere(all []*Record) *Record {
 	here := workdir.Absolute(".")
 	i := slices.IndexFunc(all, func(r *Record) bool {
-		return filepath.IsLocal(sim.SeenFrom(r.Repository, here)) && !r.hasOtherCheckoutHere() // one checkout may contain another
+		return filepath.IsLocal(simrun.SeenFrom(r.Repository, here)) && !r.hasOtherCheckoutHere() // one checkout may contain another
 	})
 	if i < 0 {
 		i = slices.IndexFunc(all, func(r *Record) bool { return r.Dir == here })
@@ -169,5 +169,5 @@ func (r *Record) Warning() string {
 		return ""
 	}
 	return fmt.Sprintf("%s has changed since finding %s was saved: line %d is no longer the marked one, and the replay runs the current code",
-		sim.SeenFrom(".", r.Source.File), r.ID, r.Source.Line)
+		simrun.SeenFrom(".", r.Source.File), r.ID, r.Source.Line)
 }

@@ -4,14 +4,14 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // Rejection returns the message with which the API server or a webhook refused one of the user's objects, or "".
-func Rejection(r *sim.Result) string {
+func Rejection(r *simrun.Result) string {
 	for _, c := range r.Checks {
 		if c.Name == check.TimelineHappens && !c.OK {
 			return c.Message
@@ -23,7 +23,7 @@ func Rejection(r *sim.Result) string {
 // Complaints returns the words of everything that went wrong with a sample in a run: a rejection or a panic, the
 // errors that the operator logged or returned, and the problem in the sample's status. A caller looks for names that it
 // knows among them, such as the keys that the operator's source reads, and so depends on no wording.
-func Complaints(s *discover.Sample, r *sim.Result) map[string]bool {
+func Complaints(s *discover.Sample, r *simrun.Result) map[string]bool {
 	texts := map[string]bool{Rejection(r): true, statusProblem(s, r.Trace): true}
 	for _, exit := range r.Exits {
 		texts[exit.Value] = true

@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // Crowding describes the pods that find no node at the end of a run, and that must keep apart from each other or request
@@ -39,27 +39,27 @@ func CrowdingOf(run *engine.Trace) Crowding {
 }
 
 func (c *Crowding) add(pod map[string]any) {
-	spec := standin.Map(pod, "spec")
-	if standin.String(spec, "nodeName") != "" {
+	spec := jsonobj.Map(pod, "spec")
+	if jsonobj.String(spec, "nodeName") != "" {
 		c.Placed++
 		return
 	}
 	rules := slices.Concat(
-		standin.Items(spec, "affinity", "podAntiAffinity", "requiredDuringSchedulingIgnoredDuringExecution"),
-		standin.Items(spec, "topologySpreadConstraints"),
+		jsonobj.Items(spec, "affinity", "podAntiAffinity", "requiredDuringSchedulingIgnoredDuringExecution"),
+		jsonobj.Items(spec, "topologySpreadConstraints"),
 	)
 	rules = slices.DeleteFunc(rules, func(rule map[string]any) bool { return rule["whenUnsatisfiable"] == "ScheduleAnyway" })
-	requests := slices.ContainsFunc(standin.Items(spec, "containers"), func(container map[string]any) bool {
-		return len(standin.Map(container, "resources", "requests")) > 0
+	requests := slices.ContainsFunc(jsonobj.Items(spec, "containers"), func(container map[string]any) bool {
+		return len(jsonobj.Map(container, "resources", "requests")) > 0
 	})
-	if len(rules) == 0 && !requests || standin.Condition(pod, "PodScheduled")["status"] != "False" {
+	if len(rules) == 0 && !requests || jsonobj.Condition(pod, "PodScheduled")["status"] != "False" {
 		return
 	}
 	c.Waiting++
 	for _, rule := range rules {
-		c.TopologyKeys = append(c.TopologyKeys, standin.String(rule, "topologyKey"))
+		c.TopologyKeys = append(c.TopologyKeys, jsonobj.String(rule, "topologyKey"))
 	}
-	for label := range standin.Map(spec, "nodeSelector") {
-		c.NodeSelector[label] = standin.String(spec, "nodeSelector", label)
+	for label := range jsonobj.Map(spec, "nodeSelector") {
+		c.NodeSelector[label] = jsonobj.String(spec, "nodeSelector", label)
 	}
 }

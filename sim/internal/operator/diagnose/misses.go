@@ -6,15 +6,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 )
 
 // Misses returns the unmet requests of some processes: systems that did not answer, and objects that never
 // existed. Requests have call stacks if the run recorded exchanges.
-func Misses(processes []string, r *sim.Result) (all []coverage.Miss) {
+func Misses(processes []string, r *simrun.Result) (all []coverage.Miss) {
 	created := map[engine.Ref]bool{}
 	note := func(changes []engine.Change) {
 		for _, c := range changes {
@@ -33,7 +33,7 @@ func Misses(processes []string, r *sim.Result) (all []coverage.Miss) {
 		}
 		var m coverage.Miss
 		ref := engine.ParseKey(step.Point.Kind, step.Point.Object)
-		if at := slices.IndexFunc(r.Advice, func(a sim.Advice) bool { return Asks(step.Point, a) }); at >= 0 {
+		if at := slices.IndexFunc(r.Advice, func(a simrun.Advice) bool { return Asks(step.Point, a) }); at >= 0 {
 			m.Need = coverage.Need{Type: coverage.NeedsAnswer, Name: r.Advice[at].Subject}
 		} else if step.Class() == engine.ClassRefused {
 			m.Need = coverage.Need{Type: coverage.NeedsAnswer, Name: step.Point.Kind}

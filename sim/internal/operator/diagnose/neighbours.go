@@ -6,9 +6,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/world/neighbours"
 )
 
@@ -27,7 +27,7 @@ func Unattended(o *discover.Operator, s *discover.Sample, run *engine.Trace) (al
 		kind := kindOfRevision(c.After)
 		exposed[kind] = exposed[kind] || slices.Contains(processes, process) && neighbours.IsLoadBalancer(c.After.Content())
 		if c.Before != nil {
-			attended[kind] = attended[kind] || !standin.Equal(c.Before.Content()["status"], c.After.Content()["status"])
+			attended[kind] = attended[kind] || !jsonobj.Equal(c.Before.Content()["status"], c.After.Content()["status"])
 		} else if slices.Contains(processes, process) && !slices.Contains(all, kind) {
 			all = append(all, kind)
 		}
@@ -51,7 +51,7 @@ func Finalizers(processes []string, run *engine.Trace) (added, holding []Finaliz
 		if r == nil {
 			return nil
 		}
-		names, _ := standin.Field(r.Content(), "metadata", "finalizers").([]any)
+		names, _ := jsonobj.Field(r.Content(), "metadata", "finalizers").([]any)
 		for _, name := range names {
 			if text, ok := name.(string); ok {
 				all = append(all, Finalizer{kindOfRevision(r), text})
@@ -73,7 +73,7 @@ func Finalizers(processes []string, run *engine.Trace) (added, holding []Finaliz
 	held := map[Finalizer]bool{}
 	for _, r := range last {
 		for _, f := range of(r) {
-			held[f] = held[f] || standin.MetaOf(r).Deleting
+			held[f] = held[f] || jsonobj.MetaOf(r).Deleting
 		}
 	}
 	return added, slices.DeleteFunc(slices.Clone(added), func(f Finalizer) bool { return !held[f] })

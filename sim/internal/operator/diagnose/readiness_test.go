@@ -6,10 +6,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
@@ -100,7 +100,7 @@ func TestUnreachedPhase(t *testing.T) {
 
 // An object that the operator reads and then creates is not missing.
 func TestMisses(t *testing.T) {
-	r := &sim.Result{Trace: afterCreation("kind: Secret, metadata: {name: made}")}
+	r := &simrun.Result{Trace: afterCreation("kind: Secret, metadata: {name: made}")}
 	for _, name := range []string{"made", "absent"} {
 		r.Trace.Steps = append(r.Trace.Steps, request(discover.ProgramName, "get", "Secret", name, "404 Not Found").Steps...)
 		r.CacheReads = append(r.CacheReads, lockstep.CacheRead{Kind: "Secret", Name: name})

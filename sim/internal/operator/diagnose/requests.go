@@ -3,13 +3,13 @@ package diagnose
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // Requests returns the indexes of the steps in which one of the processes asks what a stub answers, or would answer.
-func Requests(processes []string, run *engine.Trace, stub sim.Advice) (steps []int) {
+func Requests(processes []string, run *engine.Trace, stub simrun.Advice) (steps []int) {
 	for i := range run.Steps {
 		if p := run.Steps[i].Point; slices.Contains(processes, p.Process) && Asks(p, stub) {
 			steps = append(steps, i)

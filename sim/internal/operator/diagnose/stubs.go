@@ -4,14 +4,14 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // AddStubs adds a stub with an empty response to o.Stubs for each external request that had no
 // stub, and returns the entries of advice that it applied. It replaces o.Stubs with a new map, so
 // the caller can restore the previous one.
-func AddStubs(o *discover.Operator, advice []sim.Advice) (followed []sim.Advice) {
+func AddStubs(o *discover.Operator, advice []simrun.Advice) (followed []simrun.Advice) {
 	all := discover.Stubs{}
 	maps.Copy(all, o.Stubs)
 	for _, a := range advice {
@@ -29,10 +29,10 @@ const MaxHostStubs = 100
 
 // ExtendStubs is like AddStubs, but only for further requests to hosts that have a stub already. It
 // reports whether it added any.
-func ExtendStubs(o *discover.Operator, advice []sim.Advice) bool {
+func ExtendStubs(o *discover.Operator, advice []simrun.Advice) bool {
 	stubs := o.Stubs["systems"]
-	return len(stubs) <= MaxHostStubs && len(AddStubs(o, slices.DeleteFunc(slices.Clone(advice), func(a sim.Advice) bool {
-		return a.Kind != sim.UnansweredHost || !slices.ContainsFunc(stubs, func(stub any) bool {
+	return len(stubs) <= MaxHostStubs && len(AddStubs(o, slices.DeleteFunc(slices.Clone(advice), func(a simrun.Advice) bool {
+		return a.Kind != simrun.UnansweredHost || !slices.ContainsFunc(stubs, func(stub any) bool {
 			fields, _ := stub.(map[string]any)
 			for name, value := range a.Target() {
 				if fields[name] != value {

@@ -5,25 +5,25 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // ExtendStubs answers further requests to a host that has a stub, and leaves other hosts unanswered.
 func TestStubs(t *testing.T) {
-	request := func(host, path string) sim.Advice {
-		return sim.Advice{Kind: sim.UnansweredHost, Subject: host, Routes: []sim.Route{{Keyword: "get", Target: path}}}
+	request := func(host, path string) simrun.Advice {
+		return simrun.Advice{Kind: simrun.UnansweredHost, Subject: host, Routes: []simrun.Route{{Keyword: "get", Target: path}}}
 	}
-	mail, webhooks := request("mail", "/"), sim.Advice{Kind: sim.SkippedWebhooks}
+	mail, webhooks := request("mail", "/"), simrun.Advice{Kind: simrun.SkippedWebhooks}
 	o := &discover.Operator{}
-	if ExtendStubs(o, []sim.Advice{request("bank", "/a"), mail, webhooks}) || len(o.Stubs) != 0 {
+	if ExtendStubs(o, []simrun.Advice{request("bank", "/a"), mail, webhooks}) || len(o.Stubs) != 0 {
 		t.Errorf("want no stub before AddStubs, got %v", o.Stubs)
 	}
-	if followed := AddStubs(o, []sim.Advice{request("bank", "/a"), webhooks}); len(followed) != 1 {
+	if followed := AddStubs(o, []simrun.Advice{request("bank", "/a"), webhooks}); len(followed) != 1 {
 		t.Errorf("want only the advice about the bank, got %v", followed)
 	}
 	before := o.Stubs
-	if !ExtendStubs(o, []sim.Advice{request("bank", "/b"), mail}) || len(before["systems"]) != 1 {
+	if !ExtendStubs(o, []simrun.Advice{request("bank", "/b"), mail}) || len(before["systems"]) != 1 {
 		t.Errorf("want another stub for the bank, in a new map; the old map is %v", before)
 	}
 	stub := func(path string) any {

@@ -3,8 +3,8 @@ package diagnose
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // CreatesTasks reports whether one of the processes creates a pod that is not restarted when it succeeds. Such a pod
@@ -12,7 +12,7 @@ import (
 func CreatesTasks(processes []string, run *engine.Trace) (creates bool) {
 	eachChange(run, func(process string, c *engine.Change) {
 		if c.Ref.Kind == "Pod" && c.Before == nil && c.After != nil && slices.Contains(processes, process) {
-			policy := standin.String(c.After.Content(), "spec", "restartPolicy")
+			policy := jsonobj.String(c.After.Content(), "spec", "restartPolicy")
 			creates = creates || policy == "Never" || policy == "OnFailure"
 		}
 	})

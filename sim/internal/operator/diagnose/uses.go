@@ -9,9 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -65,7 +65,7 @@ func eachChange(run *engine.Trace, visit func(process string, c *engine.Change))
 
 // Read reports whether one of the processes read or wrote an object in a run. Of a program whose cache
 // reads are not recorded, it assumes that it reads whatever it lists.
-func Read(processes []string, r *sim.Result, object engine.Ref) bool {
+func Read(processes []string, r *simrun.Result, object engine.Ref) bool {
 	content := lastContent(r.Trace, object)
 	if content == nil {
 		return false
@@ -99,14 +99,14 @@ const reactionTime = time.Second
 
 // Called reports whether one of the processes sent a request to what a stub answers while it reconciled. A
 // request that it also sends before the user does anything, or only on a timer, does not count.
-func Called(processes []string, run *engine.Trace, stub sim.Advice) bool {
+func Called(processes []string, run *engine.Trace, stub simrun.Advice) bool {
 	reconciling, _ := calls(processes, run, stub)
 	return reconciling
 }
 
 // Hindered reports whether the lack of a stub may have kept the processes from their work. A host that they
 // also call before the user does anything is taken for telemetry, unless a status or an Event names it.
-func Hindered(processes []string, run *engine.Trace, lacking sim.Advice) (hindered bool) {
+func Hindered(processes []string, run *engine.Trace, lacking simrun.Advice) (hindered bool) {
 	reconciling, atStart := calls(processes, run, lacking)
 	if !atStart {
 		return reconciling
@@ -124,7 +124,7 @@ func Hindered(processes []string, run *engine.Trace, lacking sim.Advice) (hinder
 
 // calls reports whether the processes asked a stub while they reconciled, and whether they did before they
 // had anything to reconcile.
-func calls(processes []string, run *engine.Trace, stub sim.Advice) (reconciling, atStart bool) {
+func calls(processes []string, run *engine.Trace, stub simrun.Advice) (reconciling, atStart bool) {
 	firstWork := slices.IndexFunc(run.Steps, func(s engine.Step) bool { return s.Point.Process == engine.User })
 	if slices.ContainsFunc(run.Steps[:max(firstWork, 0)], func(s engine.Step) bool {
 		return slices.Contains(processes, s.Point.Process) && s.Point.Detail == "status"
@@ -155,15 +155,15 @@ func isWork(ref engine.Ref, revision engine.Revision) bool {
 
 // Asks reports whether a request is for a stub. A trace does not show the command of an exec request or the
 // container of a log, so any such request counts.
-func Asks(p engine.Point, stub sim.Advice) bool {
+func Asks(p engine.Point, stub simrun.Advice) bool {
 	switch stub.Kind {
-	case sim.UnansweredHost, sim.UnsupportedProtocol:
+	case simrun.UnansweredHost, simrun.UnsupportedProtocol:
 		return stub.Covers(p)
-	case sim.BrokenApplication:
+	case simrun.BrokenApplication:
 		return p.Verb == engine.VerbCall && p.Kind == engine.PodCallee(stub.Subject, p.Address())
-	case sim.UnansweredExec:
+	case simrun.UnansweredExec:
 		return p.Kind == "Pod" && p.Detail == "exec"
-	case sim.UnansweredLog:
+	case simrun.UnansweredLog:
 		return p.Kind == "Pod" && p.Detail == "log"
 	}
 	return false

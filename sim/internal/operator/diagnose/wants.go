@@ -11,18 +11,18 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // Wants returns the objects that a run lacked and that the operator does not create, the most certain
 // first. Those that the sample refers to or selects always count. Those that the operator only looked for
 // count if stuck is set or if it wrote nothing but the sample: otherwise they are optional.
-func Wants(o *discover.Operator, s *discover.Sample, r *sim.Result, stuck bool) []discover.Want {
+func Wants(o *discover.Operator, s *discover.Sample, r *simrun.Result, stuck bool) []discover.Want {
 	w := newWantList(o, s, r)
 	w.visitSpec("", s.Object.Object["spec"])
 	if stuck || !w.writesOthers {
@@ -39,7 +39,7 @@ func Wants(o *discover.Operator, s *discover.Sample, r *sim.Result, stuck bool) 
 type wantList struct {
 	operator  *discover.Operator
 	sample    *discover.Sample
-	result    *sim.Result
+	result    *simrun.Result
 	processes []string
 	all       []discover.Want
 
@@ -50,7 +50,7 @@ type wantList struct {
 	writesOthers bool
 }
 
-func newWantList(o *discover.Operator, s *discover.Sample, r *sim.Result) *wantList {
+func newWantList(o *discover.Operator, s *discover.Sample, r *simrun.Result) *wantList {
 	w := &wantList{
 		operator: o, sample: s, result: r, processes: Processes(o),
 		objects: map[engine.Ref]engine.Revision{}, requested: map[string]bool{}, created: map[string]bool{}, attempted: map[engine.Ref]bool{},
@@ -104,7 +104,7 @@ func (w *wantList) add(kindName, namespace, name, selector string) {
 func (w *wantList) matched(kind, namespace, selector string) bool {
 	parsed, err := labels.Parse(selector)
 	for ref, revision := range w.objects {
-		if err == nil && (kind == "" || ref.Kind == kind) && (namespace == "" || ref.Namespace == namespace) && parsed.Matches(standin.LabelsOf(revision.Content())) {
+		if err == nil && (kind == "" || ref.Kind == kind) && (namespace == "" || ref.Namespace == namespace) && parsed.Matches(jsonobj.LabelsOf(revision.Content())) {
 			return true
 		}
 	}
@@ -226,8 +226,8 @@ func TookOver(processes []string, run *engine.Trace, object engine.Ref, custom b
 		if !sameObject(c.Ref, object) || !slices.Contains(processes, process) {
 			return
 		}
-		took = took || c.After == nil || standin.MetaOf(c.After).Deleting ||
-			!custom && slices.ContainsFunc(standin.Items(c.After.Content(), "metadata", "ownerReferences"), func(owner map[string]any) bool { return owner["controller"] == true })
+		took = took || c.After == nil || jsonobj.MetaOf(c.After).Deleting ||
+			!custom && slices.ContainsFunc(jsonobj.Items(c.After.Content(), "metadata", "ownerReferences"), func(owner map[string]any) bool { return owner["controller"] == true })
 	})
 	return took
 }

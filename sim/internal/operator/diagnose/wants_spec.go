@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -26,11 +26,11 @@ func (w *wantList) visitSpec(field string, value any) {
 			w.visitSpec(field, item)
 		}
 	case map[string]any:
-		if kind, name := standin.String(v, "kind"), standin.String(v, "name"); kind != "" && name != "" {
-			if group := cmp.Or(standin.String(v, "apiGroup"), standin.String(v, "group"), schema.FromAPIVersionAndKind(standin.String(v, "apiVersion"), kind).Group); group != "" {
+		if kind, name := jsonobj.String(v, "kind"), jsonobj.String(v, "name"); kind != "" && name != "" {
+			if group := cmp.Or(jsonobj.String(v, "apiGroup"), jsonobj.String(v, "group"), schema.FromAPIVersionAndKind(jsonobj.String(v, "apiVersion"), kind).Group); group != "" {
 				kind += "." + group
 			}
-			w.add(kind, standin.String(v, "namespace"), name, "")
+			w.add(kind, jsonobj.String(v, "namespace"), name, "")
 			return
 		}
 		if subject, _, isSelector := strings.Cut(strings.ToLower(field), "selector"); isSelector {
@@ -86,7 +86,7 @@ func narrows(selector, other string) bool {
 // selectorText returns a label selector, or a map of labels, in the syntax of kubectl's --selector. It
 // returns "" for an empty selector and for any other value.
 func selectorText(v map[string]any) string {
-	equal, expressions := standin.Map(v, "matchLabels"), standin.Items(v, "matchExpressions")
+	equal, expressions := jsonobj.Map(v, "matchLabels"), jsonobj.Items(v, "matchExpressions")
 	if len(equal)+len(expressions) == 0 {
 		equal = v
 	}
@@ -104,11 +104,11 @@ func selectorText(v map[string]any) string {
 		for _, value := range list {
 			values = append(values, fmt.Sprint(value))
 		}
-		format, known := selectorFormats[standin.String(e, "operator")]
+		format, known := selectorFormats[jsonobj.String(e, "operator")]
 		if !known {
 			return ""
 		}
-		terms = append(terms, strings.NewReplacer("KEY", standin.String(e, "key"), "VALUES", strings.Join(values, ",")).Replace(format))
+		terms = append(terms, strings.NewReplacer("KEY", jsonobj.String(e, "key"), "VALUES", strings.Join(values, ",")).Replace(format))
 	}
 	return strings.Join(terms, ",")
 }

@@ -6,9 +6,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -75,7 +75,7 @@ func TestWants(t *testing.T) {
 	} {
 		run := &engine.Trace{Steps: append([]engine.Step{creation(engine.User, "Gear", "name: one, namespace: default")}, c.steps...), Notes: []engine.Note{{Text: c.log}}}
 		var got []string
-		for _, w := range Wants(&discover.Operator{}, gear("spec: {"+c.spec+"}"), &sim.Result{Trace: run, CacheReads: c.reads}, c.stuck) {
+		for _, w := range Wants(&discover.Operator{}, gear("spec: {"+c.spec+"}"), &simrun.Result{Trace: run, CacheReads: c.reads}, c.stuck) {
 			got = append(got, w.String())
 		}
 		if diff := cmp.Diff(c.want, got); diff != "" {
@@ -92,7 +92,7 @@ func TestRead(t *testing.T) {
 		false: {{{Kind: "Secret", Namespace: "x", Name: "b", Found: true}}, {{Kind: "Secret", Labels: "role=lock", Found: true}}, {{Kind: "Pod", Found: true}}},
 	} {
 		for _, reads := range all {
-			if got := Read([]string{discover.ProgramName}, &sim.Result{Trace: run, CacheReads: reads}, engine.Ref{Kind: "Secret", Namespace: "x", Name: "a"}); got != want {
+			if got := Read([]string{discover.ProgramName}, &simrun.Result{Trace: run, CacheReads: reads}, engine.Ref{Kind: "Secret", Namespace: "x", Name: "a"}); got != want {
 				t.Errorf("%+v: got %v", reads, got)
 			}
 		}
@@ -113,7 +113,7 @@ func TestTelemetryDoesNotHinder(t *testing.T) {
 		at(30, call("stats.example", "/created")), at(30, call("db-0.shop:5432", "/")), at(30, event), at(60, call("updates.example", "/")),
 	}}
 	for host, want := range map[string]bool{"stats.example": false, "updates.example": false, "other": false, "db-*.shop:5432": true, "queue:4222": true} {
-		if got := Hindered([]string{discover.ProgramName}, run, sim.Advice{Kind: sim.UnansweredHost, Subject: host}); got != want {
+		if got := Hindered([]string{discover.ProgramName}, run, simrun.Advice{Kind: simrun.UnansweredHost, Subject: host}); got != want {
 			t.Errorf("%s: got %v, want %v", host, got, want)
 		}
 	}
@@ -125,7 +125,7 @@ func TestWantsAPartner(t *testing.T) {
   metadata: {name: axles.a.example}, spec: {group: a.example, names: {kind: Axle, plural: axles}}}`))}
 	idle := []engine.Step{creation(engine.User, "Gear", "name: one, namespace: default"), sent("watch", "Axle", "", "200")}
 	for want, steps := range [][]engine.Step{append(idle[:2:2], creation(discover.ProgramName, "Service", "name: child")), idle} {
-		r := &sim.Result{Trace: &engine.Trace{Steps: steps}, CacheReads: []lockstep.CacheRead{{APIVersion: "a.example/v1", Kind: "Axle"}}}
+		r := &simrun.Result{Trace: &engine.Trace{Steps: steps}, CacheReads: []lockstep.CacheRead{{APIVersion: "a.example/v1", Kind: "Axle"}}}
 		if got := Wants(o, gear("spec: {}"), r, true); len(got) != want {
 			t.Errorf("want %d wants, got %v", want, got)
 		}

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"go/build"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
@@ -33,24 +33,13 @@ func (opts *Options) Resolve(folder string) string {
 	if err != nil || p.Name != "main" || opts.Main != "" {
 		return folder
 	}
-	root := ModuleOf(folder)
+	root := source.ModuleOf(folder)
 	here, err := filepath.Abs(folder)
 	if err != nil || root == "" || root == here {
 		return folder
 	}
 	opts.Main, _ = filepath.Rel(root, here) // cannot fail: root is an ancestor
 	return root
-}
-
-// ModuleOf returns the nearest folder at or above folder that has a go.mod, or "".
-func ModuleOf(folder string) string {
-	start, err := filepath.Abs(folder)
-	for dir := start; err == nil && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-			return dir
-		}
-	}
-	return ""
 }
 
 // scan reads a folder. If the folder is a module without CRDs, charts or kustomizations, inside a
@@ -65,7 +54,7 @@ func (opts *Options) scan(ctx context.Context, folder string) (*repository, erro
 	module := filepath.Dir(filepath.FromSlash(strings.TrimSpace(string(file))))
 	here, err := filepath.Abs(folder)
 	root := strings.TrimSuffix(here, string(filepath.Separator)+module)
-	if err != nil || module == "." || ModuleOf(root) != "" {
+	if err != nil || module == "." || source.ModuleOf(root) != "" {
 		return repo, err
 	}
 	opts.Main = filepath.Join(module, cmp.Or(opts.Main, repo.rankPrograms()[0].Dir))

@@ -7,14 +7,14 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // open validates the source tree under test, with its binding and patches, and every other tree
 // that the scenarios run beside it.
-func (t *Trees) open(setKinds []string, scenarios []*sim.Story) (*tree.Subject, error) {
+func (t *Trees) open(setKinds []string, scenarios []*simrun.Story) (*tree.Subject, error) {
 	if err := cmp.Or(t.checkDir(), t.adoptNamedTree(scenarios)); err != nil {
 		return nil, err
 	}
@@ -36,7 +36,7 @@ func (t *Trees) open(setKinds []string, scenarios []*sim.Story) (*tree.Subject, 
 
 // handlersOf returns the Go handlers of the scenarios' applications. Every tree is built with them, so that
 // they can answer whichever process is running.
-func handlersOf(scenarios []*sim.Story) (all []tree.Handler) {
+func handlersOf(scenarios []*simrun.Story) (all []tree.Handler) {
 	for _, s := range scenarios {
 		for _, a := range s.Given.Applications {
 			if a.Handler != "" && !slices.ContainsFunc(all, func(h tree.Handler) bool { return h.Application == a.Name }) {
@@ -48,10 +48,10 @@ func handlersOf(scenarios []*sim.Story) (all []tree.Handler) {
 }
 
 // joinCompanions opens the trees that the scenarios run with a fixed patch set.
-func (t *Trees) joinCompanions(subject *tree.Subject, scenarios []*sim.Story) error {
+func (t *Trees) joinCompanions(subject *tree.Subject, scenarios []*simrun.Story) error {
 	for _, s := range scenarios {
 		for _, c := range s.Controllers {
-			if c.Type != sim.TypeTree || c.Variant == "" || subject.Joined(c.Tree, c.Variant) {
+			if c.Type != simrun.TypeTree || c.Variant == "" || subject.Joined(c.Tree, c.Variant) {
 				continue
 			}
 			if err := t.join(subject, c.Tree, c.Variant, handlersOf(scenarios)); err != nil {
@@ -71,7 +71,7 @@ func (t *Trees) join(subject *tree.Subject, name, set string, handlers []tree.Ha
 }
 
 // OpenAlone opens the selected tree or one of its companions, as the scenarios would run it. It builds nothing.
-func (t *Trees) OpenAlone(name string, scenarios []*sim.Story) (*tree.Subject, error) {
+func (t *Trees) OpenAlone(name string, scenarios []*simrun.Story) (*tree.Subject, error) {
 	if name == t.Dir {
 		name = ""
 	}
@@ -96,7 +96,7 @@ func (t *Trees) openOther(name string, handlers []tree.Handler) (*tree.Subject, 
 }
 
 // build compiles the patch sets and returns the cases of the scenarios under them.
-func (t *Trees) build(subject *tree.Subject, sets []tree.Set, scenarios []*sim.Story) ([]Case, error) {
+func (t *Trees) build(subject *tree.Subject, sets []tree.Set, scenarios []*simrun.Story) ([]Case, error) {
 	c, err := t.Config()
 	if err != nil {
 		return nil, err
@@ -109,7 +109,7 @@ func (t *Trees) build(subject *tree.Subject, sets []tree.Set, scenarios []*sim.S
 	elects := subject.Elects() || c.Main != nil
 	replacesModel := slices.ContainsFunc(sets, func(s tree.Set) bool { return as[s.Name] != "" })
 	for _, sc := range scenarios {
-		if sc.Type() == sim.TypeTree || replacesModel && (len(sc.Replicas()) == 0 || elects) {
+		if sc.Type() == simrun.TypeTree || replacesModel && (len(sc.Replicas()) == 0 || elects) {
 			errs = append(errs, subject.Serves(sc.Scenario))
 		}
 	}
@@ -125,11 +125,11 @@ func (t *Trees) build(subject *tree.Subject, sets []tree.Set, scenarios []*sim.S
 	return t.cases(subject, sets, as, scenarios, c.Main != nil)
 }
 
-func (t *Trees) cases(subject *tree.Subject, sets []tree.Set, as map[string]string, scenarios []*sim.Story, runsMain bool) (cases []Case, _ error) {
+func (t *Trees) cases(subject *tree.Subject, sets []tree.Set, as map[string]string, scenarios []*simrun.Story, runsMain bool) (cases []Case, _ error) {
 	var errs []error
 	skipped := map[string]int{} // number of scenarios, by patch set
 	for _, sc := range scenarios {
-		if len(sc.Replicas()) > 0 && sc.Type() != sim.TypeTree && !subject.Elects() && !runsMain {
+		if len(sc.Replicas()) > 0 && sc.Type() != simrun.TypeTree && !subject.Elects() && !runsMain {
 			t.warn("%s is skipped: its controllers elect a leader, and the binding has neither election.Of(program) nor env.Lease()", sc.Pos.File)
 			continue
 		}
@@ -162,18 +162,18 @@ func (t *Trees) cases(subject *tree.Subject, sets []tree.Set, as map[string]stri
 		t.warn("%d scenarios of built-in controllers are skipped for the patch set %s: name the variant that it behaves like with --as %s=VARIANT", skipped[set], set, set)
 	}
 	if len(cases) == 0 {
-		return nil, fmt.Errorf("none of the scenarios is of a controller of type %q, or of a variant that --as names", sim.TypeTree)
+		return nil, fmt.Errorf("none of the scenarios is of a controller of type %q, or of a variant that --as names", simrun.TypeTree)
 	}
 	return cases, nil
 }
 
 // adapt makes the source tree run the scenario's controllers. It also returns the patch sets for
 // which the adapted scenario has verdicts.
-func adapt(original *sim.Story, subject *tree.Subject, sets []tree.Set, as map[string]string, runsMain bool) (*sim.Story, []tree.Set, error) {
+func adapt(original *simrun.Story, subject *tree.Subject, sets []tree.Set, as map[string]string, runsMain bool) (*simrun.Story, []tree.Set, error) {
 	var sc *story.Scenario
 	var err error
 	switch {
-	case original.Type() == sim.TypeTree:
+	case original.Type() == simrun.TypeTree:
 		sc, err = tree.Expect(original.Scenario, subject.Patches, sets)
 	case len(as) > 0 && original.Type() != "":
 		sc, sets, err = tree.As(original.Scenario, as, sets, original.Variants())
@@ -195,7 +195,7 @@ func leaveElectionToProgram(sc *story.Scenario) {
 	sc.Controllers = slices.Clone(sc.Controllers)
 	for i, c := range sc.Controllers {
 		if c.Lease != "" && c.Variant == "" {
-			sc.Controllers[i].Type = sim.TypeTree
+			sc.Controllers[i].Type = simrun.TypeTree
 		}
 	}
 }

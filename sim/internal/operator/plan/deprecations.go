@@ -5,7 +5,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
@@ -31,7 +31,7 @@ func (d *Deprecations) ControllerType(name string) string {
 
 // Load loads the scenarios in paths and prints the note for the old names recorded so far,
 // including theirs. d may be nil.
-func (d *Deprecations) Load(m *sim.Simulator, paths ...string) ([]*sim.Story, error) {
+func (d *Deprecations) Load(m *simrun.Simulator, paths ...string) ([]*simrun.Story, error) {
 	scenarios, err := m.Load(paths...)
 	if d != nil {
 		for _, s := range scenarios {

@@ -8,16 +8,17 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // A Case is one scenario under one variant, with the programs that run it.
 type Case struct {
-	Scenario *sim.Story
+	Scenario *simrun.Story
 	Variant  string
 	// Runner is nil for built-in controllers. Isolated is the same runner with a fresh process
 	// for every run.
-	Runner, Isolated sim.Runner
+	Runner, Isolated simrun.Runner
 	// Flags are the extra flags of the command that replays the case, quoted for a shell.
 	Flags string
 	// Definition finds the CRD file of a missing kind, and Declared derives a CRD from the kind's

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
@@ -115,7 +115,7 @@ func (s *Selection) selectReal(paths []string) (_ *Plan, err error) {
 }
 
 // openCast opens the trees of --real and returns a simulator without the fakes that they replace.
-func (s *Selection) openCast(cast *tree.Cast) (*sim.Simulator, error) {
+func (s *Selection) openCast(cast *tree.Cast) (*simrun.Simulator, error) {
 	trees, err := s.Trees.realTrees()
 	if err != nil {
 		return nil, err
@@ -146,10 +146,10 @@ const namesOwnTrees = "skipped, because the scenario names its own trees"
 
 // castCases returns the cases that the source trees of --real can run. It warns about skipped
 // cases, and about controllers that remain models.
-func (s *Selection) castCases(cast tree.Cast, scenarios []*sim.Story) (cases []Case, _ error) {
+func (s *Selection) castCases(cast tree.Cast, scenarios []*simrun.Story) (cases []Case, _ error) {
 	warnings := map[string]int{} // number of runs, by warning
 	for _, sc := range scenarios {
-		if sc.Type() == sim.TypeTree {
+		if sc.Type() == simrun.TypeTree {
 			warnings[namesOwnTrees]++
 		}
 		for _, c := range s.modelCases(sc) {
@@ -187,7 +187,7 @@ func (c *Case) RunsOn(cast tree.Cast) (warning string, ok bool) {
 		switch {
 		case actor != nil:
 			ok = true
-		case process.Type == sim.TypeTree:
+		case process.Type == simrun.TypeTree:
 			return namesOwnTrees, false
 		case cast.Variants(process.Type) != nil && process.Variant == "":
 			return fmt.Sprintf("skipped, because no tree replaces their variant of %s; the trees' \"as\" keys name %s", process.Type, strings.Join(cast.Variants(process.Type), ", ")), false

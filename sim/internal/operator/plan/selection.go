@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -62,15 +62,15 @@ func (s *Selection) Validate() error {
 }
 
 // validateFor is like Validate, but needs no variant if every scenario has only one.
-func (s *Selection) validateFor(scenarios []*sim.Story) error {
-	if s.Variant == "" && !slices.ContainsFunc(scenarios, func(sc *sim.Story) bool { return len(sc.Variants()) > 1 }) {
+func (s *Selection) validateFor(scenarios []*simrun.Story) error {
+	if s.Variant == "" && !slices.ContainsFunc(scenarios, func(sc *simrun.Story) bool { return len(sc.Variants()) > 1 }) {
 		s.Variant = All
 	}
 	return s.Validate()
 }
 
 func (s *Selection) validateController() error {
-	if known := append(ControllerTypes(), sim.TypeTree); s.Controller != "" && !slices.Contains(known, s.Controller) {
+	if known := append(ControllerTypes(), simrun.TypeTree); s.Controller != "" && !slices.Contains(known, s.Controller) {
 		return Unknown("--controller", "type of controller", s.Controller, known)
 	}
 	return nil
@@ -94,7 +94,7 @@ func (s *Selection) Plan(paths []string) (*Plan, error) {
 		return s.planTree(scenarios)
 	}
 	p := &Plan{}
-	if slices.ContainsFunc(scenarios, func(sc *sim.Story) bool { return sc.Type() == sim.TypeTree }) {
+	if slices.ContainsFunc(scenarios, func(sc *simrun.Story) bool { return sc.Type() == simrun.TypeTree }) {
 		p, err = s.planTree(scenarios)
 	} else if err = s.validateFor(scenarios); err == nil && s.Trees.File != "" {
 		s.Trees.warn("only models run, and no source tree of %s: add --real all to run the trees instead", s.Trees.File)
@@ -111,7 +111,7 @@ func (s *Selection) Plan(paths []string) (*Plan, error) {
 	return p, nil
 }
 
-func (s *Selection) planTree(scenarios []*sim.Story) (p *Plan, err error) {
+func (s *Selection) planTree(scenarios []*simrun.Story) (p *Plan, err error) {
 	subject, err := s.Trees.open(nil, scenarios)
 	if err != nil {
 		return nil, err
@@ -144,8 +144,8 @@ func (s *Selection) planTree(scenarios []*sim.Story) (p *Plan, err error) {
 }
 
 // Filter returns the scenarios that match Controller and Label. It fails if none does.
-func (s *Selection) Filter(loaded []*sim.Story) ([]*sim.Story, error) {
-	matching := slices.DeleteFunc(slices.Clone(loaded), func(sc *sim.Story) bool { return !s.matches(sc) })
+func (s *Selection) Filter(loaded []*simrun.Story) ([]*simrun.Story, error) {
+	matching := slices.DeleteFunc(slices.Clone(loaded), func(sc *simrun.Story) bool { return !s.matches(sc) })
 	if len(matching) == 0 {
 		return nil, s.noMatch(loaded)
 	}
@@ -153,7 +153,7 @@ func (s *Selection) Filter(loaded []*sim.Story) ([]*sim.Story, error) {
 }
 
 // noMatch explains why the selection is empty.
-func (s *Selection) noMatch(loaded []*sim.Story) error {
+func (s *Selection) noMatch(loaded []*simrun.Story) error {
 	if err := s.validateController(); err != nil {
 		return err
 	}
@@ -170,7 +170,7 @@ func (s *Selection) noMatch(loaded []*sim.Story) error {
 }
 
 // labels returns the sorted labels of the scenarios.
-func labels(scenarios []*sim.Story) []string {
+func labels(scenarios []*simrun.Story) []string {
 	var known []string
 	for _, sc := range scenarios {
 		known = append(known, sc.Metadata.Labels...)
@@ -179,12 +179,12 @@ func labels(scenarios []*sim.Story) []string {
 	return slices.Compact(known)
 }
 
-func (s *Selection) matches(sc *sim.Story) bool {
+func (s *Selection) matches(sc *simrun.Story) bool {
 	return (s.Controller == "" || s.Controller == sc.Type()) && (s.Label == "" || slices.Contains(sc.Metadata.Labels, s.Label))
 }
 
 // modelCases returns the selected cases of a scenario for a built-in controller.
-func (s *Selection) modelCases(sc *sim.Story) (cases []Case) {
+func (s *Selection) modelCases(sc *simrun.Story) (cases []Case) {
 	if !s.matches(sc) {
 		return nil
 	}

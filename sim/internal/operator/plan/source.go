@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/links"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
@@ -35,7 +35,7 @@ func Project(dir string) (*project.File, error) {
 
 // Simulator returns the simulator with all packs, the project's settings, and the CRDs of the
 // project and the flags. If neither names a CRD, it takes those of the source tree.
-func (s *Source) Simulator() (*sim.Simulator, error) {
+func (s *Source) Simulator() (*simrun.Simulator, error) {
 	p, err := Project(s.ProjectDir)
 	if err != nil {
 		return nil, err
@@ -77,7 +77,7 @@ func (s *Source) crdTree(p *project.File) *tree.Tree {
 }
 
 // Load reads and compiles the scenarios in paths.
-func (s *Source) Load(paths []string) ([]*sim.Story, error) {
+func (s *Source) Load(paths []string) ([]*simrun.Story, error) {
 	if slices.Contains(paths, "") {
 		return nil, errors.New("expected the path of a scenario, found an empty argument: check the variable that should hold it")
 	}

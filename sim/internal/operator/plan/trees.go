@@ -9,8 +9,8 @@ import (
 	"os"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
@@ -47,7 +47,7 @@ type Trees struct {
 }
 
 // Stoppable returns a runner whose runs Context can abandon.
-func (t *Trees) Stoppable(run sim.Runner) sim.Runner {
+func (t *Trees) Stoppable(run simrun.Runner) simrun.Runner {
 	if t.Context == nil {
 		return run
 	}
@@ -142,7 +142,7 @@ func (t *Trees) project() (*project.File, error) {
 }
 
 // adoptNamedTree selects the tree that the scenarios name, unless the flags select one.
-func (t *Trees) adoptNamedTree(scenarios []*sim.Story) error {
+func (t *Trees) adoptNamedTree(scenarios []*simrun.Story) error {
 	for _, s := range scenarios {
 		name := s.Tree()
 		if name == "" || name == t.Dir {
@@ -172,7 +172,7 @@ func (t *Trees) checkDir() error {
 }
 
 // CheckNames fails if a scenario names a tree that the project lacks.
-func (t *Trees) CheckNames(scenarios []*sim.Story) error {
+func (t *Trees) CheckNames(scenarios []*simrun.Story) error {
 	p, err := t.project()
 	if err != nil {
 		return err

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/replies"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -30,8 +30,8 @@ const applicationsKeyword, derivedApplication = "applications", "derived"
 
 // A question is a request that nothing answered, and the replies to choose from.
 type question struct {
-	advice  sim.Advice // without its routes
-	route   sim.Route  // zero for a command in a pod and for a log
+	advice  simrun.Advice // without its routes
+	route   simrun.Route  // zero for a command in a pod and for a log
 	replies []replies.Reply
 	chosen  int
 	tried   map[int]bool // the replies that have had a run
@@ -42,9 +42,9 @@ func (one *question) reply() replies.Reply { return one.replies[one.chosen] }
 // String names the request.
 func (one *question) String() string {
 	switch one.advice.Kind {
-	case sim.UnansweredExec:
+	case simrun.UnansweredExec:
 		return fmt.Sprintf("the command %q", one.advice.Subject)
-	case sim.UnansweredLog:
+	case simrun.UnansweredLog:
 		return "requests for the log of container " + one.advice.Subject
 	}
 	return fmt.Sprintf("%s from %s", one.route, one.advice.Subject)
@@ -65,12 +65,12 @@ type inquiry struct {
 // that the operator's source suggests, or else empty ones. The subject keeps the answers with which the sample gets
 // furthest. A sample for which one of the user's fakes fails is skipped.
 func (ch *Chooser) tryEmptyAnswers(sc *workload.Scenario, first Attempt) (Attempt, error) {
-	if i := slices.IndexFunc(first.advice, func(a sim.Advice) bool { return a.Kind == sim.BrokenApplication }); i >= 0 {
+	if i := slices.IndexFunc(first.advice, func(a simrun.Advice) bool { return a.Kind == simrun.BrokenApplication }); i >= 0 {
 		ch.Subject.Skip(sc, first.advice[i].Problem()) // any finding would be about the fake
 		first.Steps = 0
 		return first, nil
 	}
-	if !slices.ContainsFunc(first.advice, func(a sim.Advice) bool { return ch.worthAnswering(a, &first) }) {
+	if !slices.ContainsFunc(first.advice, func(a simrun.Advice) bool { return ch.worthAnswering(a, &first) }) {
 		return first, nil
 	}
 	tree := ch.Subject.SourceTree()
@@ -99,7 +99,7 @@ func (ch *Chooser) tryEmptyAnswers(sc *workload.Scenario, first Attempt) (Attemp
 
 // worthAnswering reports whether a stub can answer a request, and whether the missing answer may hold a sample back.
 // A request that only sends telemetry, for example, holds nothing back.
-func (ch *Chooser) worthAnswering(a sim.Advice, run *Attempt) bool {
+func (ch *Chooser) worthAnswering(a simrun.Advice, run *Attempt) bool {
 	key, _ := a.Stub()
 	return key != "" && (!run.Healthy() || diagnose.Called(diagnose.Processes(ch.Subject.Operator), run.trace, a))
 }
@@ -147,13 +147,15 @@ func (q *inquiry) trial(sc *workload.Scenario) Attempt {
 }
 
 // measure counts a run, which may be nil. A run in which a derived reply could not be evaluated gets nowhere.
-func (q *inquiry) measure(r *sim.Result) Attempt {
+func (q *inquiry) measure(r *simrun.Result) Attempt {
 	for _, one := range q.questions {
 		one.tried[one.chosen] = true
 	}
 	a := q.chooser.attemptOf(q.scenario.Sample, r)
 	q.runs, q.steps = q.runs+1, q.steps+a.Steps
-	if i := slices.IndexFunc(a.advice, func(a sim.Advice) bool { return a.Kind == sim.BrokenApplication && a.Subject == derivedApplication }); i >= 0 {
+	if i := slices.IndexFunc(a.advice, func(a simrun.Advice) bool {
+		return a.Kind == simrun.BrokenApplication && a.Subject == derivedApplication
+	}); i >= 0 {
 		q.failures = append(q.failures, a.advice[i].Problem())
 		return q.chooser.attemptOf(q.scenario.Sample, nil)
 	}
@@ -161,14 +163,14 @@ func (q *inquiry) measure(r *sim.Result) Attempt {
 }
 
 // ask adds a question for each request of some advice.
-func (q *inquiry) ask(a sim.Advice, run *engine.Trace) {
+func (q *inquiry) ask(a simrun.Advice, run *engine.Trace) {
 	routes := a.Routes
 	a.Routes = nil
 	if routes == nil {
-		routes = []sim.Route{{}}
+		routes = []simrun.Route{{}}
 	}
-	if slices.Contains(routes, sim.Route{Keyword: replies.Redis, Target: "*"}) { // the client has only tried to connect
-		routes = slices.Insert(slices.Clone(routes), 0, sim.Route{Keyword: replies.Redis, Target: "INFO*"})
+	if slices.Contains(routes, simrun.Route{Keyword: replies.Redis, Target: "*"}) { // the client has only tried to connect
+		routes = slices.Insert(slices.Clone(routes), 0, simrun.Route{Keyword: replies.Redis, Target: "INFO*"})
 	}
 	for _, route := range routes {
 		one := &question{advice: a, route: route, tried: map[int]bool{}}
@@ -176,9 +178,9 @@ func (q *inquiry) ask(a sim.Advice, run *engine.Trace) {
 		case slices.ContainsFunc(q.questions, func(o *question) bool { return o.advice.Subject == a.Subject && o.route == route }):
 			continue
 		case len(q.questions) >= maxQuestions:
-		case a.Kind == sim.UnansweredHost:
+		case a.Kind == simrun.UnansweredHost:
 			one.replies = q.source.For(replies.Request{Keyword: route.Keyword, Target: route.Target, Stacks: stacksOf(run, a, route)})
-		case a.Kind == sim.UnansweredExec:
+		case a.Kind == simrun.UnansweredExec:
 			one.replies = q.source.For(replies.Request{Keyword: replies.Exec, Target: a.Subject})
 		}
 		if !q.mayFake(a.Pods) {
@@ -198,7 +200,7 @@ func (q *inquiry) mayFake(pods story.Target) bool {
 }
 
 // stacksOf returns the distinct call stacks of the requests for a route.
-func stacksOf(run *engine.Trace, a sim.Advice, route sim.Route) (stacks [][]string) {
+func stacksOf(run *engine.Trace, a simrun.Advice, route simrun.Route) (stacks [][]string) {
 	prefix, _, _ := strings.Cut(route.Target, "*")
 	for i := range run.Steps {
 		step := &run.Steps[i]
@@ -239,8 +241,8 @@ func (q *inquiry) apply() {
 // stub returns the entry of a scenario that gives the chosen reply, and the key of its list.
 func (one *question) stub() (key string, entry map[string]any) {
 	a, answer := one.advice, one.reply().Answer
-	if a.Kind == sim.UnansweredHost {
-		a.Routes = []sim.Route{one.route}
+	if a.Kind == simrun.UnansweredHost {
+		a.Routes = []simrun.Route{one.route}
 	}
 	key, entry = a.Stub()
 	if one.reply().PerPod {
@@ -248,7 +250,7 @@ func (one *question) stub() (key string, entry map[string]any) {
 	}
 	switch text, isText := answer.(string); {
 	case answer == nil:
-	case a.Kind == sim.UnansweredHost:
+	case a.Kind == simrun.UnansweredHost:
 		entry["routes"] = []any{map[string]any{one.route.Keyword: one.route.Target, "answer": answer}}
 	case isText:
 		entry["stdout"] = text

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -16,11 +16,11 @@ import (
 type Attempt struct {
 	Score
 	Sample discover.Sample
-	Steps  int         // 0 if the run has no verdict
-	Result *sim.Result // nil if the scenario could not run
+	Steps  int            // 0 if the run has no verdict
+	Result *simrun.Result // nil if the scenario could not run
 
 	trace     *engine.Trace
-	advice    []sim.Advice
+	advice    []simrun.Advice
 	trouble   []string
 	rejection string       // see diagnose.Rejection
 	invalid   error        // see Probe.Invalid
@@ -28,13 +28,13 @@ type Attempt struct {
 }
 
 // attemptOf measures a run, which may be nil.
-func (ch *Chooser) attemptOf(sample *discover.Sample, r *sim.Result) Attempt {
+func (ch *Chooser) attemptOf(sample *discover.Sample, r *simrun.Result) Attempt {
 	a := Attempt{Sample: *sample, Result: r}
 	if r == nil {
 		return a
 	}
 	a.advice, a.trace = r.Advice, r.Trace
-	if r.Status != sim.Judged {
+	if r.Status != simrun.Judged {
 		return a
 	}
 	a.trouble, a.Steps = Trouble(sample, r.Trace), len(r.Trace.Steps)
@@ -51,7 +51,7 @@ func (ch *Chooser) attemptOf(sample *discover.Sample, r *sim.Result) Attempt {
 	if a.exitsAtStart() {
 		a.Stage = Exits
 	}
-	a.Unanswered = slices.ContainsFunc(r.Advice, func(lacking sim.Advice) bool {
+	a.Unanswered = slices.ContainsFunc(r.Advice, func(lacking simrun.Advice) bool {
 		return diagnose.Hindered(diagnose.Processes(ch.Subject.Operator), r.Trace, lacking)
 	})
 	return a
@@ -79,11 +79,11 @@ func (a *Attempt) Shortfall() []string {
 }
 
 // exit returns how the operator's process ended by itself, or nil.
-func (a *Attempt) exit() *sim.Exit {
+func (a *Attempt) exit() *simrun.Exit {
 	if a.Result == nil {
 		return nil
 	}
-	i := slices.IndexFunc(a.Result.Exits, func(e sim.Exit) bool { return e.Process == discover.ProgramName })
+	i := slices.IndexFunc(a.Result.Exits, func(e simrun.Exit) bool { return e.Process == discover.ProgramName })
 	if i < 0 {
 		return nil
 	}

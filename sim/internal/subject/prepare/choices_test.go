@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -22,7 +22,7 @@ func TestIsOtherCode(t *testing.T) {
 		{"a small share", 0, 100, 20, false},
 		{"a large feature of a large operator", 0, 500, 40, true},
 	} {
-		r := &sim.Result{Trace: &engine.Trace{Steps: []engine.Step{{}, {At: userActs, Point: engine.Point{Process: engine.User}}}}}
+		r := &simrun.Result{Trace: &engine.Trace{Steps: []engine.Step{{}, {At: userActs, Point: engine.Point{Process: engine.User}}}}}
 		known := map[int]bool{}
 		for i := range test.startup + test.old + test.fresh {
 			b := lockstep.Branch{Number: i}

@@ -3,18 +3,18 @@ package prepare
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // reached returns how many statements of the operator's reconcile code a run executed. r may be nil.
-func (s *Subject) reached(r *sim.Result) int {
+func (s *Subject) reached(r *simrun.Result) int {
 	if r == nil || len(r.Blocks) == 0 {
 		return 0
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/store/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/util/links"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
@@ -59,7 +60,7 @@ func (s *Subject) Find(argument, initFolder string) error {
 	}
 	s.Log.Notify(notice.Repository, dir)
 	err = s.discover(dir, choice)
-	if module := discover.ModuleOf(dir); err != nil && argument == "" && module != "" && module != dir { // the user is in a subfolder
+	if module := source.ModuleOf(dir); err != nil && argument == "" && module != "" && module != dir { // the user is in a subfolder
 		dir = module
 		s.Log.Notify(notice.Repository, dir+", which has its go.mod")
 		err = s.discover(dir, choice)

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
 
@@ -56,11 +56,11 @@ type Guess struct {
 	Object engine.Ref
 	// Stub names the guessed stub by its Kind and Subject. A run depends on it if the operator calls it
 	// while it reconciles.
-	Stub sim.Advice
+	Stub simrun.Advice
 	// Always marks a guess on which every run depends, such as a flag.
 	Always bool
 	// Used reports whether a run depends on any other kind of guess.
-	Used func(*sim.Result) bool
+	Used func(*simrun.Result) bool
 }
 
 // Guesses records the inputs that vmreplay chose, so that a finding can name those that it depends on.
@@ -118,7 +118,7 @@ func (gs *Guesses) Sections() []finding.Section {
 }
 
 // UsedBy returns the guesses that a run depended on, in the order in which they were made.
-func (gs *Guesses) UsedBy(r *sim.Result) (used []Guess) {
+func (gs *Guesses) UsedBy(r *simrun.Result) (used []Guess) {
 	if r == nil || r.Trace == nil {
 		return nil
 	}
@@ -135,7 +135,7 @@ func (gs *Guesses) UsedBy(r *sim.Result) (used []Guess) {
 
 // Notes returns the notes of a finding whose failing run is r: the guesses that the run depended on,
 // and the systems that the operator needed and that did not answer.
-func (gs *Guesses) Notes(sc *workload.Scenario, r *sim.Result) []string {
+func (gs *Guesses) Notes(sc *workload.Scenario, r *simrun.Result) []string {
 	notes := SampleNotes(sc.Sample)
 	var names []string
 	for _, g := range gs.UsedBy(r) {

@@ -6,10 +6,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
 
@@ -19,7 +19,7 @@ func TestGuessesAreListedAndAttributed(t *testing.T) {
 	subject := loggedSubject(t, &out)
 	s := &Guesses{Log: subject.Log, Subject: subject}
 	for _, host := range []string{"db", "queue", "db"} {
-		s.Add(Guess{Text: "an answer from " + host, Why: "because none came", Stub: sim.Advice{Kind: sim.UnansweredHost, Subject: host}})
+		s.Add(Guess{Text: "an answer from " + host, Why: "because none came", Stub: simrun.Advice{Kind: simrun.UnansweredHost, Subject: host}})
 	}
 	for _, section := range s.Sections() {
 		subject.Log.Notify(notice.Topic(section.Label), section.Text, section.Details...)
@@ -33,7 +33,7 @@ func TestGuessesAreListedAndAttributed(t *testing.T) {
 		{Point: engine.Point{Process: discover.ProgramName, Verb: engine.VerbDeliver, Kind: "Gear", Object: "a/b"}},
 		{Point: engine.Point{Process: discover.ProgramName, Verb: engine.VerbCall, Kind: "db:5432"}},
 	}}
-	got := s.Notes(&workload.Scenario{Sample: &discover.Sample{}}, &sim.Result{Trace: run})
+	got := s.Notes(&workload.Scenario{Sample: &discover.Sample{}}, &simrun.Result{Trace: run})
 	if diff := cmp.Diff([]string{"the run uses what vmreplay guessed: an answer from db"}, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -179,7 +179,7 @@ func firstUserStep(run *engine.Trace) int {
 
 // isOtherCode reports whether a run with steps takes clearly other branches than the known ones. Branches that
 // it takes before the user's first action are the program's startup, and do not count.
-func isOtherCode(r *sim.Result, known map[int]bool) bool {
+func isOtherCode(r *simrun.Result, known map[int]bool) bool {
 	from, seen := r.Trace.Steps[firstUserStep(r.Trace)].At, map[int]bool{}
 	all, fresh := 0, 0
 	for _, b := range r.Branches {
@@ -201,7 +201,7 @@ func (ch *Chooser) guessMode(m *discover.Mode, samples []*discover.Sample) {
 	}
 	ch.Guesses.Add(Guess{
 		Kind: GuessedMode, Topic: notice.Added, Text: "the mode " + m.String(), Why: "in which the operator runs other code for " + strings.Join(kinds, ", "),
-		Used: func(r *sim.Result) bool {
+		Used: func(r *simrun.Result) bool {
 			return slices.ContainsFunc(r.Story.Controllers, func(c story.Controller) bool {
 				return c.Mode != nil && (&discover.Mode{Args: c.Mode.Args, Env: c.Mode.Env}).String() == m.String()
 			})

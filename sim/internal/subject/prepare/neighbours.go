@@ -6,11 +6,11 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/neighbours"
 )
 
@@ -54,7 +54,7 @@ func (s *Subject) neighbourGuess(entry map[string]any) Guess {
 	case kind.GroupKind() == serviceKind:
 		g.Text, g.Why = "a load balancer with the address "+loadBalancerIP, "for which a Service waits"
 	}
-	g.Used = func(r *sim.Result) bool {
+	g.Used = func(r *simrun.Result) bool {
 		return slices.ContainsFunc(r.Trace.Steps, func(step engine.Step) bool {
 			return step.Point.Process == neighbours.Process && slices.ContainsFunc(step.Changes, func(c engine.Change) bool {
 				content := c.Before.Content()
@@ -77,7 +77,7 @@ func (b bench) playFinalizerOwners(a *Attempt) error {
 		return owner == nil || !owner.Removes || !b.Log.FirstTime([2]any{a.Sample.GetKind(), f})
 	})
 	deletion := *b.scenario
-	deletion.History = workload.Sequence(workload.Delete{})
+	deletion.History = history.Sequence(history.Delete{})
 	for len(added) > 0 { // one finalizer may hide another
 		next := b.current()
 		deleted, err := bench{b.Chooser, &deletion}.run(next)

@@ -13,9 +13,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs"
@@ -30,7 +30,7 @@ const InstalledFile = "installed.yaml"
 // that discovery found. The operator thus follows both its manifests and the user's edits.
 func (s *Subject) ApplyProject(keep string) error {
 	o := s.Operator
-	s.Installed = s.Programs(sim.SeenFrom(s.Home, o.Dir))
+	s.Installed = s.Programs(simrun.SeenFrom(s.Home, o.Dir))
 	if s.Tree != nil {
 		original, err := s.installedAtInit()
 		if err != nil {

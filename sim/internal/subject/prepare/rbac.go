@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
@@ -81,7 +81,7 @@ func (pm *Permissions) Choose() error {
 }
 
 // Observe collects what a run shows about the permissions.
-func (pm *Permissions) Observe(r *sim.Result) {
+func (pm *Permissions) Observe(r *simrun.Result) {
 	for _, g := range r.Grants {
 		i := slices.IndexFunc(pm.grants, func(other apiserver.Grant) bool { return other.Role == g.Role && other.Permission == g.Permission })
 		if i < 0 {
@@ -93,19 +93,19 @@ func (pm *Permissions) Observe(r *sim.Result) {
 	isReview := func(step engine.Step) bool {
 		return strings.HasSuffix(step.Point.Kind, "SubjectAccessReview") || step.Point.Kind == "SelfSubjectRulesReview"
 	}
-	pm.Observable = pm.Observable || slices.ContainsFunc(r.Denials, func(d sim.Denial) bool { return d.Tolerated }) || slices.ContainsFunc(r.Trace.Steps, isReview)
+	pm.Observable = pm.Observable || slices.ContainsFunc(r.Denials, func(d simrun.Denial) bool { return d.Tolerated }) || slices.ContainsFunc(r.Trace.Steps, isReview)
 }
 
 // FirstDenial returns the denial that fails the no-forbidden check of a run, or nil.
-func FirstDenial(r *sim.Result) *sim.Denial {
-	if i := slices.IndexFunc(r.Denials, func(d sim.Denial) bool { return !d.Tolerated }); i >= 0 && r.Status == sim.Judged {
+func FirstDenial(r *simrun.Result) *simrun.Denial {
+	if i := slices.IndexFunc(r.Denials, func(d simrun.Denial) bool { return !d.Tolerated }); i >= 0 && r.Status == simrun.Judged {
 		return &r.Denials[i]
 	}
 	return nil
 }
 
 // Allow grants a denied permission in all later runs, and reports whether it is new.
-func (pm *Permissions) Allow(d *sim.Denial) bool {
+func (pm *Permissions) Allow(d *simrun.Denial) bool {
 	if pm.Subject.Operator.RBAC == nil || slices.Contains(pm.Subject.Operator.RBAC.Allow, d.Permission.String()) {
 		return false
 	}
@@ -121,7 +121,7 @@ func (pm *Permissions) Allow(d *sim.Denial) bool {
 // Excuses reports whether a denial may be due to the simulated installation, and so is no finding: the permission is
 // granted in another namespace, or a binding that covers the request's namespace grants nothing. The role of such a
 // binding may come from elsewhere in a real cluster.
-func (pm *Permissions) Excuses(d *sim.Denial) bool {
+func (pm *Permissions) Excuses(d *simrun.Denial) bool {
 	rbac := pm.Subject.Operator.RBAC
 	return len(d.GrantedIn) > 0 || rbac != nil && len(d.Causes) > 0 && slices.ContainsFunc(rbac.Broken, func(binding discover.Object) bool {
 		return binding.GetNamespace() == "" || binding.GetNamespace() == d.Namespace

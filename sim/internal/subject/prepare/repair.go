@@ -6,10 +6,10 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
 
@@ -24,7 +24,7 @@ type Repairer struct {
 
 // Repair changes the inputs if the run r of a chosen sample shows that the operator lacks something, and reports whether
 // it did. It also reports what only the user can provide.
-func (rp *Repairer) Repair(sc *workload.Scenario, r *sim.Result, missing *MissingCRDs) bool {
+func (rp *Repairer) Repair(sc *workload.Scenario, r *simrun.Result, missing *MissingCRDs) bool {
 	if base := sc.Sample.Base; base != nil && sc.Sample.Inherit(base) || diagnose.ExtendStubs(rp.Subject.Operator, r.Advice) {
 		return true
 	}
@@ -35,11 +35,11 @@ func (rp *Repairer) Repair(sc *workload.Scenario, r *sim.Result, missing *Missin
 }
 
 // supply is Repair for a sample that may yet be replaced. It announces nothing about that sample.
-func (rp *Repairer) supply(sc *workload.Scenario, r *sim.Result, missing *MissingCRDs) bool {
+func (rp *Repairer) supply(sc *workload.Scenario, r *simrun.Result, missing *MissingCRDs) bool {
 	return diagnose.ExtendStubs(rp.Subject.Operator, r.Advice) || rp.addObjects(sc, r) || rp.dropUnknownFlags(r) || rp.dropFailedCompanions(r) || rp.AddCRDs(r, missing)
 }
 
-func (rp *Repairer) addObjects(sc *workload.Scenario, r *sim.Result) bool {
+func (rp *Repairer) addObjects(sc *workload.Scenario, r *simrun.Result) bool {
 	added := diagnose.Supply(rp.Subject.Operator, sc.Sample, sc.Previous, r.Trace)
 	for _, a := range added {
 		isGuess := a.Reason == diagnose.Reference
@@ -51,7 +51,7 @@ func (rp *Repairer) addObjects(sc *workload.Scenario, r *sim.Result) bool {
 }
 
 // dropUnknownFlags removes the arguments that the program rejects.
-func (rp *Repairer) dropUnknownFlags(r *sim.Result) bool {
+func (rp *Repairer) dropUnknownFlags(r *simrun.Result) bool {
 	dropped := rp.Subject.Operator.DropUnknownFlag(diagnose.UnknownFlag(r.Trace))
 	if len(dropped) > 0 {
 		rp.Log.Notifyf(notice.Skipped, "%s: the program does not know this flag. The Deployment in %s may run another program: see --deployment", strings.Join(dropped, " "), rp.Subject.Operator.Source)
@@ -61,7 +61,7 @@ func (rp *Repairer) dropUnknownFlags(r *sim.Result) bool {
 
 // dropFailedCompanions removes the companion processes that exit before any run has passed. They
 // need something that discovery did not find.
-func (rp *Repairer) dropFailedCompanions(r *sim.Result) (dropped bool) {
+func (rp *Repairer) dropFailedCompanions(r *simrun.Result) (dropped bool) {
 	for _, exit := range r.Exits {
 		if !rp.Subject.Started && rp.Subject.Operator.RemoveCompanion(exit.Process) {
 			var details []string
@@ -105,7 +105,7 @@ func (m *MissingCRDs) Definition(kind schema.GroupResource) string {
 }
 
 // AddCRDs adds the CRDs that the run r lacked to the cluster, and reports whether any is new.
-func (rp *Repairer) AddCRDs(r *sim.Result, missing *MissingCRDs) bool {
+func (rp *Repairer) AddCRDs(r *simrun.Result, missing *MissingCRDs) bool {
 	for _, kind := range diagnose.MissingKinds(r.Trace) {
 		missing.find(kind)
 	}

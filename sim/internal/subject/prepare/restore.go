@@ -7,9 +7,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -135,7 +135,7 @@ func (ch *Chooser) restoreStubs() {
 	for _, reply := range s.stored.Replies {
 		for kind, name := range adviceTypes {
 			if name == reply.Type && s.usesStoredReplies() {
-				ch.restoreGuess(Guess{Stub: sim.Advice{Kind: kind, Subject: reply.Subject, Service: reply.Service, Match: reply.Match, Port: reply.Port}}, reply.storedGuess)
+				ch.restoreGuess(Guess{Stub: simrun.Advice{Kind: kind, Subject: reply.Subject, Service: reply.Service, Match: reply.Match, Port: reply.Port}}, reply.storedGuess)
 			}
 		}
 	}

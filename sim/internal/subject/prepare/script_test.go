@@ -6,12 +6,12 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage/block"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state/statetest"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
@@ -94,7 +94,7 @@ type scriptedProber struct {
 
 func (*scriptedProber) WriteInputs() error { return nil }
 
-func (*scriptedProber) Grant(*workload.Scenario, *sim.Result) (bool, error) { return false, nil }
+func (*scriptedProber) Grant(*workload.Scenario, *simrun.Result) (bool, error) { return false, nil }
 
 func (p *scriptedProber) Plan(sc *workload.Scenario) (func() Probe, error) {
 	sample := *sc.Sample
@@ -111,8 +111,8 @@ func (p *scriptedProber) Plan(sc *workload.Scenario) (func() Probe, error) {
 	}, nil
 }
 
-func (s *scene) result(v verdict) *sim.Result {
-	r := &sim.Result{Status: sim.Judged, Trace: &engine.Trace{}}
+func (s *scene) result(v verdict) *simrun.Result {
+	r := &simrun.Result{Status: simrun.Judged, Trace: &engine.Trace{}}
 	add := func(process, verb string, ref engine.Ref, outcome string, content map[string]any) {
 		step := engine.Step{Point: engine.Point{Process: process, Verb: verb, Kind: ref.Kind, Object: ref.Key()}, Outcome: outcome}
 		if content != nil {

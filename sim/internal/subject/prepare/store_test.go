@@ -8,9 +8,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
@@ -31,7 +31,7 @@ func newStoredRepository(t *testing.T) (storedRepository, preparation) {
 func (r storedRepository) store() preparation {
 	p := prepareGears(r.t, r.dir, 1, true, needsStorage)
 	p.Guesses.Add(Guess{Kind: GuessedFlag, Value: "--shop=x", Text: "the argument --shop=x", Always: true})
-	p.Guesses.Add(Guess{Text: "an answer from db", Stub: sim.Advice{Kind: sim.UnansweredHost, Subject: "db"}})
+	p.Guesses.Add(Guess{Text: "an answer from db", Stub: simrun.Advice{Kind: simrun.UnansweredHost, Subject: "db"}})
 	p.Subject.Operator.Stubs = discover.Stubs{"systems": {map[string]any{"host": "db", "port": 5432}}}
 	if err := p.Store(true); err != nil {
 		r.t.Fatal(err)

@@ -14,8 +14,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
@@ -99,13 +99,13 @@ type storedMode struct {
 // A storedReply describes a guessed reply in Stubs, and says which requests depend on it.
 type storedReply struct {
 	storedGuess `yaml:",inline"`
-	// Type is a value of adviceTypes. The other fields are those of sim.Advice.
+	// Type is a value of adviceTypes. The other fields are those of simrun.Advice.
 	Type, Subject  string
 	Service, Match string `yaml:",omitempty"`
 	Port           int    `yaml:",omitempty"`
 }
 
-var adviceTypes = map[sim.AdviceKind]string{sim.UnansweredHost: "host", sim.UnansweredExec: "exec", sim.UnansweredLog: "log"}
+var adviceTypes = map[simrun.AdviceKind]string{simrun.UnansweredHost: "host", simrun.UnansweredExec: "exec", simrun.UnansweredLog: "log"}
 
 // guessesIn returns the path of GuessesFile in the operator's folder. The file may not exist.
 func guessesIn(dir string) string { return workdir.Relative(filepath.Join(dir, GuessesFile)) }

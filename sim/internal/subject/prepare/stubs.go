@@ -12,10 +12,10 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -75,7 +75,7 @@ func sameExcept(a, b any, keys ...string) bool {
 }
 
 // Advise reports once what did not answer the operator, and collects the stubs that would.
-func (s *Stubs) Advise(advice []sim.Advice) {
+func (s *Stubs) Advise(advice []simrun.Advice) {
 	for _, a := range advice {
 		if key, entry := a.Stub(); key != "" {
 			if s.missing == nil {
@@ -84,8 +84,8 @@ func (s *Stubs) Advise(advice []sim.Advice) {
 			s.missing.add(key, entry)
 		}
 		switch {
-		case !s.Log.FirstTime([2]any{a.Kind, a.Subject}), a.Kind == sim.UnusedRBAC: // the operator sent no request at all
-		case a.Kind == sim.ToleratedDenial:
+		case !s.Log.FirstTime([2]any{a.Kind, a.Subject}), a.Kind == simrun.UnusedRBAC: // the operator sent no request at all
+		case a.Kind == simrun.ToleratedDenial:
 			s.Log.Notify(notice.RBAC, a.Problem())
 		default:
 			s.unanswered = true
@@ -95,7 +95,7 @@ func (s *Stubs) Advise(advice []sim.Advice) {
 }
 
 // adviceText renders advice. A stub is left out, because Report shows them all together.
-func (s *Stubs) adviceText(a sim.Advice) string {
+func (s *Stubs) adviceText(a simrun.Advice) string {
 	if key, _ := a.Stub(); key != "" {
 		return a.Problem()
 	}

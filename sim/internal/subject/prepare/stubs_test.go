@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 )
@@ -15,12 +15,12 @@ import (
 func advisedStubs(t *testing.T, out *strings.Builder) *Stubs {
 	subject := loggedSubject(t, out)
 	s := &Stubs{Log: subject.Log, Subject: subject}
-	host := func(name, path string) sim.Advice {
-		return sim.Advice{Kind: sim.UnansweredHost, Subject: name, Routes: []sim.Route{{Keyword: "get", Target: path}}}
+	host := func(name, path string) simrun.Advice {
+		return simrun.Advice{Kind: simrun.UnansweredHost, Subject: name, Routes: []simrun.Route{{Keyword: "get", Target: path}}}
 	}
-	skipped := sim.Advice{Kind: sim.SkippedWebhooks, Names: []string{"hook"}}
-	s.Advise([]sim.Advice{skipped, host("db", "/one"), host("*.queue", "/two"), {Kind: sim.UnansweredExec, Subject: "ls *"}})
-	s.Advise([]sim.Advice{skipped, host("db", "/one"), host("db", "/three")})
+	skipped := simrun.Advice{Kind: simrun.SkippedWebhooks, Names: []string{"hook"}}
+	s.Advise([]simrun.Advice{skipped, host("db", "/one"), host("*.queue", "/two"), {Kind: simrun.UnansweredExec, Subject: "ls *"}})
+	s.Advise([]simrun.Advice{skipped, host("db", "/one"), host("db", "/three")})
 	return s
 }
 

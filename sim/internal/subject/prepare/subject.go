@@ -5,13 +5,14 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/store/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
@@ -118,7 +119,7 @@ func (s *Subject) ownerOf(f diagnose.Finalizer) *discover.AbsentOwner {
 
 // AbsentComponent names the program that does not run and whose finalizer holds up a deletion at the end of
 // a run, or returns "".
-func (s *Subject) AbsentComponent(r *sim.Result) string {
+func (s *Subject) AbsentComponent(r *simrun.Result) string {
 	if r == nil || r.Trace == nil {
 		return ""
 	}
@@ -174,16 +175,16 @@ func (s *Subject) ProjectIsCurrent() bool {
 func (s *Subject) HasProjectFiles() bool { return s.Tree != nil && len(s.Choice.Kinds) == 0 }
 
 // RunsOperator reports whether a scenario runs the operator, and no tree but its companions.
-func (s *Subject) RunsOperator(sc *sim.Story) bool {
+func (s *Subject) RunsOperator(sc *simrun.Story) bool {
 	programs := s.Programs("")
-	return sc.Type() == sim.TypeTree && (sc.Tree() == "" || sc.Tree() == s.TreeName()) && !slices.ContainsFunc(sc.Controllers, func(c story.Controller) bool {
+	return sc.Type() == simrun.TypeTree && (sc.Tree() == "" || sc.Tree() == s.TreeName()) && !slices.ContainsFunc(sc.Controllers, func(c story.Controller) bool {
 		return c.Tree != "" && !slices.ContainsFunc(programs, func(p project.Program) bool { return p.Name == c.Tree })
 	})
 }
 
 // UseCurrentRoles replaces the copies of the roles and bindings in a saved finding with those that the
 // installation has today. Fixing a role then fixes the finding.
-func (s *Subject) UseCurrentRoles(saved *sim.Story) {
+func (s *Subject) UseCurrentRoles(saved *simrun.Story) {
 	if s.Operator.RBAC == nil || !saved.Given.RBAC.Enforced() {
 		return
 	}
@@ -222,7 +223,7 @@ func (s *Subject) CRDFile(kind string) string {
 
 // Module returns the folder of the operator's Go module.
 func (s *Subject) Module() string {
-	return discover.ModuleOf(filepath.Join(s.Operator.Dir, s.Operator.Programs[0].Dir))
+	return source.ModuleOf(filepath.Join(s.Operator.Dir, s.Operator.Programs[0].Dir))
 }
 
 // TreesText returns the content of a trees file. repository is the operator's folder as seen from that file.

@@ -1,9 +1,9 @@
 package prepare
 
 import (
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // tasks returns the need for pods that finish. A simulated pod runs for ever unless a Job owns it, so an operator
@@ -23,6 +23,6 @@ func (p *proposer) tasks(t *trial) []need {
 func (s *Subject) tasksGuess() Guess {
 	return Guess{
 		Kind: GuessedSample, Text: "pods that succeed after a second unless they restart always", Why: "because the operator waits for one to finish",
-		Used: func(r *sim.Result) bool { return diagnose.CreatesTasks(diagnose.Processes(s.Operator), r.Trace) },
+		Used: func(r *simrun.Result) bool { return diagnose.CreatesTasks(diagnose.Processes(s.Operator), r.Trace) },
 	}
 }

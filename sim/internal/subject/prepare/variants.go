@@ -5,9 +5,10 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/replies"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 // A choice gives some questions another of their replies, by its index.
@@ -106,14 +107,14 @@ func (q *inquiry) fitScaled(best Attempt) (Attempt, error) {
 func (q *inquiry) scaled() *workload.Scenario {
 	sample := q.scenario.Sample
 	for _, sc := range workload.ForSample(q.scenario.Operator, sample).Lifecycle {
-		if !workload.EndsWith[workload.Edit](sc) {
+		if !workload.EndsWith[history.Edit](sc) {
 			continue
 		}
-		change := sc.History.Steps[0].Action.(workload.Edit).Changes[0]
+		change := sc.History.Steps[0].Action.(history.Edit).Changes[0]
 		if _, isCount := change.Value.(int64); isCount {
 			larger := *q.scenario
 			larger.Name, larger.Sample = larger.Name+"-larger", sample.InMode(sample.Mode) // a copy
-			larger.Sample.Unstructured.Object = values.Apply(larger.Sample.Unstructured.Object, change)
+			larger.Sample.Unstructured.Object = delta.Apply(larger.Sample.Unstructured.Object, change)
 			return &larger
 		}
 	}

@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/replies"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/packs"
@@ -22,7 +22,7 @@ func newInquiry(t *testing.T, out *strings.Builder, variants int, paths ...strin
 	q := &inquiry{chooser: &Chooser{Log: subject.Log, Subject: subject, Scope: stop.NewScope(t.Context())}, scenario: &workload.Scenario{Sample: &discover.Sample{}}}
 	for _, path := range paths {
 		one := &question{
-			advice: sim.Advice{Kind: sim.UnansweredHost, Subject: "db-*.db", Pods: dbPods}, route: sim.Route{Keyword: "get", Target: path},
+			advice: simrun.Advice{Kind: simrun.UnansweredHost, Subject: "db-*.db", Pods: dbPods}, route: simrun.Route{Keyword: "get", Target: path},
 			replies: []replies.Reply{{Answer: "fixed"}}, tried: map[int]bool{},
 		}
 		for range variants {
@@ -59,9 +59,9 @@ type brokenRunner struct {
 	runs int
 }
 
-func (r *brokenRunner) Inspect(*workload.Scenario) (*sim.Result, error) {
+func (r *brokenRunner) Inspect(*workload.Scenario) (*simrun.Result, error) {
 	r.runs++
-	return &sim.Result{Status: sim.Hung, Advice: []sim.Advice{{Kind: sim.BrokenApplication, Subject: derivedApplication, Names: []string{"no such key"}}}}, nil
+	return &simrun.Result{Status: simrun.Hung, Advice: []simrun.Advice{{Kind: simrun.BrokenApplication, Subject: derivedApplication, Names: []string{"no such key"}}}}, nil
 }
 
 func TestVariantsThatNeverHelpAreBoundedAndNamed(t *testing.T) {

@@ -10,9 +10,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
@@ -180,7 +180,7 @@ func (w *Folders) Relocate(text []byte, path string) (*yamledit.Document, error)
 	}
 	var paths []string
 	for _, crd := range crds {
-		paths = append(paths, sim.SeenFrom(filepath.Dir(path), crd))
+		paths = append(paths, simrun.SeenFrom(filepath.Dir(path), crd))
 	}
 	given := yamledit.Field(doc.Root, "given")
 	yamledit.Delete(given, "crds")
@@ -195,7 +195,7 @@ func (w *Folders) exportTrees() error {
 	if w.Subject.Installing || w.Subject.ProjectIsCurrent() {
 		return nil
 	}
-	text, err := w.Subject.TreesText(sim.SeenFrom(w.support, w.Subject.Operator.Dir))
+	text, err := w.Subject.TreesText(simrun.SeenFrom(w.support, w.Subject.Operator.Dir))
 	if err != nil {
 		return err
 	}
@@ -264,9 +264,9 @@ func (w *Folders) runCommand(path string, trees ...string) string {
 		projectFile = w.Subject.ProjectPath()
 	}
 	prefix, place := "", workdir.Relative
-	if dir := workdir.Absolute(filepath.Dir(projectFile)); projectFile != "" && !filepath.IsLocal(sim.SeenFrom(dir, ".")) {
+	if dir := workdir.Absolute(filepath.Dir(projectFile)); projectFile != "" && !filepath.IsLocal(simrun.SeenFrom(dir, ".")) {
 		// The project's stubs and settings apply only within its folder.
-		prefix, place = "cd "+report.Quote(dir)+" && ", func(path string) string { return sim.SeenFrom(dir, path) }
+		prefix, place = "cd "+report.Quote(dir)+" && ", func(path string) string { return simrun.SeenFrom(dir, path) }
 	}
 	args := []string{place(path)}
 	for _, file := range trees {

@@ -11,8 +11,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
@@ -119,12 +119,12 @@ func (in *Installer) sketch(dir string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	sketch := project.Sketch{Programs: in.Subject.Programs(""), InstalledBy: in.Subject.Operator.Source, Findings: sim.SeenFrom(dir, in.Folders.Found)}
+	sketch := project.Sketch{Programs: in.Subject.Programs(""), InstalledBy: in.Subject.Operator.Source, Findings: simrun.SeenFrom(dir, in.Folders.Found)}
 	for _, path := range crds {
-		sketch.CRDs = append(sketch.CRDs, sim.SeenFrom(dir, path))
+		sketch.CRDs = append(sketch.CRDs, simrun.SeenFrom(dir, path))
 	}
 	if _, err := os.Stat(ScenariosIn(in.Folders.Keep)); err == nil {
-		sketch.Scenarios = []string{sim.SeenFrom(dir, ScenariosIn(in.Folders.Keep))}
+		sketch.Scenarios = []string{simrun.SeenFrom(dir, ScenariosIn(in.Folders.Keep))}
 	}
 	return sketch.YAML()
 }
@@ -160,7 +160,7 @@ func (in *Installer) mergeProject(text, wanted []byte) ([]byte, error) {
 // listsScenarios reports whether the project already includes the generated scenarios.
 func (in *Installer) listsScenarios() bool {
 	return slices.ContainsFunc(in.Subject.Project.Scenarios, func(dir string) bool {
-		return filepath.IsLocal(sim.SeenFrom(dir, ScenariosIn(in.Folders.Keep))) || workdir.Absolute(dir) == workdir.Absolute(filepath.Join(in.Folders.Keep, prepare.FormerScenariosFolder))
+		return filepath.IsLocal(simrun.SeenFrom(dir, ScenariosIn(in.Folders.Keep))) || workdir.Absolute(dir) == workdir.Absolute(filepath.Join(in.Folders.Keep, prepare.FormerScenariosFolder))
 	})
 }
 

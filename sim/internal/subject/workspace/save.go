@@ -8,10 +8,10 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -103,7 +103,7 @@ func (w *Folders) save(about *search.Report, f *search.Finding, draft Draft) err
 	view.Replay = ""
 	if view.Source != nil {
 		source := *view.Source
-		source.File, view.Source = sim.SeenFrom(w.Subject.Operator.Dir, source.File), &source
+		source.File, view.Source = simrun.SeenFrom(w.Subject.Operator.Dir, source.File), &source
 	}
 	comment := yamledit.Comment(fmt.Sprintf("\n%s\nThis scenario is a regression test: it fails until the bug is fixed.", view.Text()))
 	written, err := w.Export(path, append([]byte(comment), text...))
@@ -118,7 +118,7 @@ func (w *Folders) save(about *search.Report, f *search.Finding, draft Draft) err
 }
 
 // Standalone returns the scenario of a run under a new name, with its seed and without fixtures.
-func Standalone(r *sim.Result, name string) ([]byte, error) {
+func Standalone(r *simrun.Result, name string) ([]byte, error) {
 	text, err := os.ReadFile(r.Story.Pos.File)
 	if err != nil {
 		return nil, err
@@ -134,7 +134,7 @@ func Standalone(r *sim.Result, name string) ([]byte, error) {
 }
 
 // InlineFixtures writes the objects of a scenario's fixtures into its text.
-func InlineFixtures(doc *yamledit.Document, loaded *sim.Story) {
+func InlineFixtures(doc *yamledit.Document, loaded *simrun.Story) {
 	var objects []map[string]any
 	for _, o := range loaded.Given.Objects {
 		objects = append(objects, o.Content)

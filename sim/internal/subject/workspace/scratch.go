@@ -6,9 +6,9 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
@@ -144,7 +144,7 @@ func (s *Scratch) adapt(text []byte) (_ []byte, err error) {
 
 // OpenProgram opens the source tree of the operator or of a companion, without building it.
 func (s *Scratch) OpenProgram(name string) (*tree.Subject, error) {
-	var scenarios []*sim.Story // they name the handlers that are compiled in
+	var scenarios []*simrun.Story // they name the handlers that are compiled in
 	selection := s.Selection()
 	for _, sc := range s.Subject.Creations() {
 		path, err := s.WriteScenario(sc)
@@ -177,7 +177,7 @@ func (s *Scratch) Selection() plan.Selection {
 }
 
 // Load writes a scenario and loads it, without building anything.
-func (s *Scratch) Load(sc *workload.Scenario) (*sim.Story, error) {
+func (s *Scratch) Load(sc *workload.Scenario) (*simrun.Story, error) {
 	path, err := s.WriteScenario(sc)
 	if err != nil {
 		return nil, err
@@ -186,7 +186,7 @@ func (s *Scratch) Load(sc *workload.Scenario) (*sim.Story, error) {
 }
 
 // LoadFile is Load for a scenario that has been written.
-func (s *Scratch) LoadFile(path string) (*sim.Story, error) {
+func (s *Scratch) LoadFile(path string) (*simrun.Story, error) {
 	selection := s.Selection()
 	loaded, err := selection.Load([]string{path})
 	if err != nil {

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // A call is a request that got no real answer: either nothing answered it, or a guessed stub did.
@@ -22,7 +22,7 @@ type call struct {
 
 // A target is what some calls go to: a host, a command in a pod, or the log of a container.
 type target struct {
-	advice  sim.Advice
+	advice  simrun.Advice
 	guessed bool
 	// reconciling reports that the operator calls the target in reaction to a change, and not only on a timer.
 	reconciling bool
@@ -40,7 +40,7 @@ func (c call) request() request {
 
 // isRead reports whether a call certainly leaves its target as it is.
 func (c call) isRead() bool {
-	return c.Point.Detail == http.MethodGet || c.Point.Detail == http.MethodHead || c.advice.Kind == sim.UnansweredLog
+	return c.Point.Detail == http.MethodGet || c.Point.Detail == http.MethodHead || c.advice.Kind == simrun.UnansweredLog
 }
 
 // calls returns the calls that the operator's work on the sample may depend on, in the order of the run.
@@ -83,7 +83,7 @@ func (r *run) callsTo(t *target) (all []call) {
 
 // isApplication reports whether a target is served by the pods that the operator manages: the target selects pods, or
 // names a Service that the operator has created.
-func (r *run) isApplication(a sim.Advice) bool {
+func (r *run) isApplication(a simrun.Advice) bool {
 	host, _, _ := strings.Cut(a.Subject, ":")
 	return a.Match != "" || slices.ContainsFunc(r.Trace.Steps, func(step engine.Step) bool {
 		return r.byOperator(&step) && slices.ContainsFunc(step.Changes, func(c engine.Change) bool {
@@ -100,7 +100,7 @@ func (r *run) firstRunningPod() (index int) {
 			if c.Ref.Kind != "Pod" || c.After == nil {
 				continue
 			}
-			if standin.String(c.After.Content(), "status", "phase") == "Running" {
+			if jsonobj.String(c.After.Content(), "status", "phase") == "Running" {
 				return i
 			}
 			index = len(r.Trace.Steps)
@@ -137,9 +137,9 @@ func (r *run) failsAfter(calls []call, t *target) bool {
 // answer names what the operator asks a target for.
 func (t *target) answer() string {
 	switch t.advice.Kind {
-	case sim.UnansweredExec:
+	case simrun.UnansweredExec:
 		return fmt.Sprintf("the output of the command %q", t.advice.Subject)
-	case sim.UnansweredLog:
+	case simrun.UnansweredLog:
 		return "the log of the container " + t.advice.Subject
 	}
 	return "an answer from " + t.advice.Subject
@@ -154,7 +154,7 @@ func (t *target) obstacle() *Obstacle {
 		o.Needs += " that is not guessed"
 		o.Problem = "the operator waits although vmreplay has guessed " + t.answer()
 		o.Remedy = "write a stub that behaves like the real system, or " + fake
-	case t.advice.Kind == sim.BrokenApplication:
+	case t.advice.Kind == simrun.BrokenApplication:
 		o.Remedy = "correct the fake application " + t.advice.Subject
 	case key != "":
 		o.Remedy = "add a stub, which try --write starts, or " + fake

@@ -5,11 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/triage/doubt"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -155,7 +155,7 @@ func TestProvenOrDoubtful(t *testing.T) {
 				Mark: rootcause.Mark{File: file, Function: "syncChild", Line: 50, Act: rootcause.Leaves}, Healing: healing.Healing{Way: test.heals},
 			}
 			if test.difference.Change != "" {
-				f.Run.Violations = []oracle.Violation{{Check: f.Check, Oracle: f.Check, Differences: []state.Difference{test.difference}}}
+				f.Run.Violations = []simrun.Violation{{Check: f.Check, Oracle: f.Check, Differences: []state.Difference{test.difference}}}
 			}
 			if d := assess(t, test.creation, test.later).Judge(f); d.Needs != test.needs || (d.Needs == "") != (d.Remedy == "") {
 				t.Errorf("expected the need %q with a remedy, found %+v", test.needs, d)
@@ -171,7 +171,7 @@ func TestCodeThatRunsForAnotherObjectProvesNothing(t *testing.T) {
 			Run:   record(t, "user Site one spec: {} | GET db | enters Reconcile 10 | enters Reconcile 15 | operator Service "+written+" spec: {} | GET db"),
 			Check: oracle.PathIndependent, Mark: rootcause.Mark{File: file, Function: "Reconcile", Line: 15, Act: rootcause.Leaves},
 		}
-		f.Run.Violations = []oracle.Violation{{Check: f.Check, Oracle: f.Check, Differences: []state.Difference{wrong("Service", "spec.port", state.Changed)}}}
+		f.Run.Violations = []simrun.Violation{{Check: f.Check, Oracle: f.Check, Differences: []state.Difference{wrong("Service", "spec.port", state.Changed)}}}
 		if d := assess(t, "GET db |"+unready, "").Judge(f); (d == doubt.Doubt{}) != proven {
 			t.Errorf("after a write of the Service %s, expected proven to be %t, found %+v", written, proven, d)
 		}
@@ -186,7 +186,7 @@ func TestOnlyACallOfTheMarkedReconcilerExcusesALostWakeUp(t *testing.T) {
 			Check: oracle.RestartChangesNothing, Mark: rootcause.Mark{File: file, Function: "Reconcile", Line: 20, Act: rootcause.Skips},
 			Healing: healing.Healing{Way: healing.Never},
 		}
-		f.Run.Violations = []oracle.Violation{{Check: f.Check, Oracle: f.Check, Differences: []state.Difference{wrong("Site", "status.ready", state.Changed)}}}
+		f.Run.Violations = []simrun.Violation{{Check: f.Check, Oracle: f.Check, Differences: []state.Difference{wrong("Site", "status.ready", state.Changed)}}}
 		if d := assess(t, "GET db |"+unready, "").Judge(f); (d == doubt.Doubt{}) != proven {
 			t.Errorf("after a call from %s, expected proven to be %t, found %+v", caller, proven, d)
 		}
@@ -203,7 +203,7 @@ func TestAFailureBeforeTheFirstCallIsProven(t *testing.T) {
 }
 
 func TestAMissingAnswerExplainsALateRecovery(t *testing.T) {
-	needs := func(run *sim.Result, way healing.Way) string {
+	needs := func(run *simrun.Result, way healing.Way) string {
 		return doubt.BackOff([]string{"operator"}, &doubt.Failure{Run: run, Healing: healing.Healing{Way: way}}).Needs
 	}
 	calls := record(t, created, "GET db")

@@ -4,11 +4,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -16,7 +16,7 @@ import (
 // A Failure is a check that fails in a run of a sample.
 type Failure struct {
 	// Run has the call stacks of its requests. Check is the name of the check.
-	Run   *sim.Result
+	Run   *simrun.Result
 	Check string
 	// Faulted reports that the failure needs an injected fault.
 	Faulted bool
@@ -33,13 +33,13 @@ type inquiry struct {
 	ref *Reference
 	run *run
 	// violation is nil unless the check is an oracle.
-	violation *oracle.Violation
+	violation *simrun.Violation
 }
 
 // Judge returns the doubt about a failure of the reference's sample, or the zero value if the failure is proven.
 func (ref *Reference) Judge(f *Failure) Doubt {
 	q := &inquiry{Failure: f, ref: ref, run: ref.setting.run(f.Run)}
-	if i := slices.IndexFunc(f.Run.Violations, func(v oracle.Violation) bool { return v.Check == f.Check }); i >= 0 {
+	if i := slices.IndexFunc(f.Run.Violations, func(v simrun.Violation) bool { return v.Check == f.Check }); i >= 0 {
 		q.violation = &f.Run.Violations[i]
 	}
 	switch {
@@ -77,7 +77,7 @@ func (q *inquiry) is(oracles ...string) bool {
 func (q *inquiry) isUnrest() bool { return IsUnrest(q.Run.Story, q.Check) }
 
 // IsUnrest reports whether the named check of a scenario objects to an operator that never stops writing.
-func IsUnrest(s *sim.Story, name string) bool {
+func IsUnrest(s *simrun.Story, name string) bool {
 	return name == check.HotLoop || slices.ContainsFunc(s.Expect, func(c check.Check) bool {
 		switch c.Demand.(type) {
 		case *check.FlappingEnds, *check.LoopsEnd, *check.GrowthEnds:

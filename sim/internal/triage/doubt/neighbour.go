@@ -6,8 +6,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/world/neighbours"
 )
 
@@ -50,5 +50,5 @@ func (r *run) absentController() string {
 }
 
 func differs(c engine.Change, field string) bool {
-	return !standin.Equal(c.Before.Content()[field], c.After.Content()[field])
+	return !jsonobj.Equal(c.Before.Content()[field], c.After.Content()[field])
 }

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // A Doubt says why a failure proves nothing. The zero value means that the failure is proven.
@@ -45,7 +45,7 @@ type Reference struct {
 
 // Assess examines the run that only creates a sample. Whether the run comes to a steady state may show only later: see
 // MayBeUnsteady.
-func Assess(s Setting, creation *sim.Result) *Reference {
+func Assess(s Setting, creation *simrun.Result) *Reference {
 	r := s.run(creation)
 	ref := &Reference{setting: s, harmless: map[request]bool{}, neverReady: !diagnose.Readiness(s.Sample, r.Trace).State.Exercised()}
 	reached := r.progress()
@@ -77,7 +77,7 @@ func Assess(s Setting, creation *sim.Result) *Reference {
 
 // Blocks returns the obstacle of another run of the sample, or nil. The sample may be healthy until an edit makes the
 // operator send a command that nothing answers, for example.
-func (ref *Reference) Blocks(other *sim.Result) *Obstacle {
+func (ref *Reference) Blocks(other *simrun.Result) *Obstacle {
 	if calls := ref.blockingCalls(ref.setting.run(other), false); len(calls) > 0 {
 		return calls[0].obstacle()
 	}

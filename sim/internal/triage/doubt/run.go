@@ -3,10 +3,10 @@ package doubt
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 )
@@ -21,12 +21,12 @@ type Setting struct {
 
 // A run is one run of a sample.
 type run struct {
-	*sim.Result
+	*simrun.Result
 	Setting
 	processes []string
 }
 
-func (s Setting) run(r *sim.Result) *run {
+func (s Setting) run(r *simrun.Result) *run {
 	return &run{Result: r, Setting: s, processes: diagnose.Processes(s.Operator)}
 }
 

@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state/statetest"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/triage/doubt"
@@ -33,14 +33,14 @@ func setting() doubt.Setting {
 	return doubt.Setting{
 		Operator: &discover.Operator{CRDs: discover.ParseObjects("", []byte(clusterCRD))},
 		Sample:   &discover.Sample{Object: discover.ParseObjects("", []byte(sample))[0]},
-		Guesses:  &prepare.Guesses{All: []prepare.Guess{{Stub: sim.Advice{Kind: sim.UnansweredHost, Subject: guessedHost}}}},
+		Guesses:  &prepare.Guesses{All: []prepare.Guess{{Stub: simrun.Advice{Kind: simrun.UnansweredHost, Subject: guessedHost}}}},
 	}
 }
 
 // A recorder builds a run from its text.
 type recorder struct {
 	t       *testing.T
-	run     *sim.Result
+	run     *simrun.Result
 	objects map[engine.Ref]map[string]any
 	caller  string
 }
@@ -56,13 +56,13 @@ type recorder struct {
 //	from FUNCTION              the later requests come from another function than Reconcile
 //	error                      the operator logs an error
 //	enters FUNCTION LINE, returns FUNCTION LINE
-func record(t *testing.T, events ...string) *sim.Result {
+func record(t *testing.T, events ...string) *simrun.Result {
 	t.Helper()
 	scenario := &story.Scenario{Expect: []check.Check{
 		{Name: "flapping-ends", Demand: &check.FlappingEnds{}},
 		{Name: "same-end", Demand: &check.Ends{}},
 	}}
-	rec := &recorder{t, &sim.Result{Story: &sim.Story{Scenario: scenario}, Trace: &engine.Trace{}}, map[engine.Ref]map[string]any{}, "Reconcile"}
+	rec := &recorder{t, &simrun.Result{Story: &simrun.Story{Scenario: scenario}, Trace: &engine.Trace{}}, map[engine.Ref]map[string]any{}, "Reconcile"}
 	for event := range strings.SplitSeq(strings.Join(events, "|"), "|") {
 		rec.add(strings.SplitN(strings.TrimSpace(event), " ", 4))
 	}
@@ -87,11 +87,11 @@ func (rec *recorder) add(words []string) {
 		outcome := "200"
 		if words[1] != guessedHost {
 			outcome = lockstep.Refused
-			rec.lacks(sim.UnansweredHost, words[1])
+			rec.lacks(simrun.UnansweredHost, words[1])
 		}
 		rec.step(engine.Point{Process: operator, Verb: engine.VerbCall, Kind: words[1], Object: "/", Detail: words[0]}, outcome)
 	case "log":
-		rec.lacks(sim.UnansweredLog, words[1])
+		rec.lacks(simrun.UnansweredLog, words[1])
 		rec.step(engine.Point{Process: operator, Verb: "get", Kind: "Pod", Detail: "log"}, "200")
 	case "error":
 		trace.Notes = append(trace.Notes, engine.Note{At: trace.End, Process: operator, Op: "error", After: len(trace.Steps)})
@@ -107,13 +107,13 @@ func (rec *recorder) add(words []string) {
 	}
 }
 
-func (rec *recorder) lacks(kind sim.AdviceKind, subject string) {
+func (rec *recorder) lacks(kind simrun.AdviceKind, subject string) {
 	for _, a := range rec.run.Advice {
 		if a.Subject == subject {
 			return
 		}
 	}
-	rec.run.Advice = append(rec.run.Advice, sim.Advice{Kind: kind, Subject: subject})
+	rec.run.Advice = append(rec.run.Advice, simrun.Advice{Kind: kind, Subject: subject})
 }
 
 func (rec *recorder) write(words []string) {

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // Observation is how much longer than the creation a run must last to show a steady state. An operator that polls every
@@ -24,7 +24,7 @@ const startUp = 30 * time.Second
 
 // MayBeUnsteady reports whether only a longer run can tell that a healthy creation comes to a steady state: the operator
 // still sends requests after its start-up, or acts on guessed answers.
-func (ref *Reference) MayBeUnsteady(creation *sim.Result) bool {
+func (ref *Reference) MayBeUnsteady(creation *simrun.Result) bool {
 	r := ref.setting.run(creation)
 	if ref.Obstacle != nil || len(r.Trace.Steps) == 0 {
 		return false
@@ -37,7 +37,7 @@ func (ref *Reference) MayBeUnsteady(creation *sim.Result) bool {
 }
 
 // Observe records whether the creation comes to a steady state. longer is the creation, continued for Observation.
-func (ref *Reference) Observe(longer *sim.Result) {
+func (ref *Reference) Observe(longer *simrun.Result) {
 	r := ref.setting.run(longer)
 	object := r.restlessObject()
 	if object == "" {
@@ -69,7 +69,7 @@ func (r *run) restlessObject() string {
 			if c.Before == nil || state.IsHeartbeat(c.Ref, c.Before.Content()) || isFinishedWork(c) {
 				continue
 			}
-			if step.Point.Verb != "delete" && (c.After == nil || standin.Equal(c.Before.Content()["spec"], c.After.Content()["spec"])) {
+			if step.Point.Verb != "delete" && (c.After == nil || jsonobj.Equal(c.Before.Content()["spec"], c.After.Content()["spec"])) {
 				continue
 			}
 			place := placeOf(c.Ref, c.Before.Content())
@@ -83,14 +83,14 @@ func (r *run) restlessObject() string {
 }
 
 func isFinishedWork(c engine.Change) bool {
-	phase := standin.String(c.Before.Content(), "status", "phase")
+	phase := jsonobj.String(c.Before.Content(), "status", "phase")
 	return c.Ref.Kind == "Job" || c.Ref.Kind == "Pod" && (phase == "Succeeded" || phase == "Failed")
 }
 
 // placeOf returns a reference that a pod shares with its replacement, even if their names are random.
 func placeOf(ref engine.Ref, content map[string]any) engine.Ref {
-	if ref.Kind == "Pod" && standin.OwnerOf(content).Kind != "StatefulSet" {
-		ref.Name = cmp.Or(standin.String(content, "metadata", "generateName"), ref.Name)
+	if ref.Kind == "Pod" && jsonobj.OwnerOf(content).Kind != "StatefulSet" {
+		ref.Name = cmp.Or(jsonobj.String(content, "metadata", "generateName"), ref.Name)
 	}
 	return ref
 }
@@ -107,7 +107,7 @@ func (r *run) unschedulable() *Obstacle {
 			}
 			pod := c.After.Content()
 			places[c.Ref] = placeOf(c.Ref, pod)
-			switch standin.Condition(pod, "PodScheduled")["status"] {
+			switch jsonobj.Condition(pod, "PodScheduled")["status"] {
 			case "False":
 				refused, scheduled[places[c.Ref]] = append(refused, c.Ref), false
 			case "True":

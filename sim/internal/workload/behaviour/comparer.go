@@ -5,23 +5,23 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 )
 
 // A Subject is an object whose histories run on both revisions.
 type Subject interface {
-	Script(workload.History) *workload.Script
+	Script(history.History) *history.Script
 	// Run runs a history on both revisions. A run is nil if its revision cannot run the history.
-	Run(h workload.History, seed uint64) (base, head *Run)
+	Run(h history.History, seed uint64) (base, head *Run)
 }
 
 // A Change is a set of differences, with the smallest history that was found to show them.
 type Change struct {
 	Subject     Subject
-	History     workload.History
+	History     history.History
 	Differences []oracle.Difference
 }
 
@@ -43,7 +43,7 @@ const (
 )
 
 // Add compares the runs of a history, after each of its actions.
-func (c *Comparer) Add(ctx context.Context, s Subject, h workload.History, base, head *Run) {
+func (c *Comparer) Add(ctx context.Context, s Subject, h history.History, base, head *Run) {
 	if c.examined == nil {
 		c.examined = map[Key]bool{}
 	}
@@ -59,7 +59,7 @@ func (c *Comparer) Add(ctx context.Context, s Subject, h workload.History, base,
 	for i, n := range lengths {
 		for _, d := range Differences(before[i], after[i], c.Waivers) {
 			if key := KeyOf(d); !c.examined[key] && ctx.Err() == nil {
-				c.examine(ctx, s, workload.History{Initial: h.Initial, Steps: h.Steps[:n], Interval: h.Interval}, key)
+				c.examine(ctx, s, history.History{Initial: h.Initial, Steps: h.Steps[:n], Interval: h.Interval}, key)
 				c.examined[key] = true
 			}
 		}
@@ -67,7 +67,7 @@ func (c *Comparer) Add(ctx context.Context, s Subject, h workload.History, base,
 }
 
 // examine shrinks a history that shows a difference, and records a change if another seed confirms it.
-func (c *Comparer) examine(ctx context.Context, s Subject, h workload.History, key Key) {
+func (c *Comparer) examine(ctx context.Context, s Subject, h history.History, key Key) {
 	h = c.shrink(ctx, s, h, key)
 	var base, head [2]oracle.State
 	for i := range base {
@@ -99,7 +99,7 @@ type differenceTrial struct {
 	key      Key
 }
 
-func (t differenceTrial) Keeps(h workload.History) bool {
+func (t differenceTrial) Keeps(h history.History) bool {
 	c := t.comparer
 	if c.shrunk == maxShrinkAll || t.ctx.Err() != nil {
 		return false
@@ -111,10 +111,10 @@ func (t differenceTrial) Keeps(h workload.History) bool {
 }
 
 // shrink returns the simplest version of h that it finds which ends with the difference.
-func (c *Comparer) shrink(ctx context.Context, s Subject, h workload.History, key Key) workload.History {
-	var guesses []workload.History
+func (c *Comparer) shrink(ctx context.Context, s Subject, h history.History, key Key) history.History {
+	var guesses []history.History
 	if n := len(h.Steps); n > 1 { // the difference appeared with the last action, which may be enough
-		guesses = append(guesses, workload.History{Initial: h.Initial, Steps: h.Steps[n-1:]})
+		guesses = append(guesses, history.History{Initial: h.Initial, Steps: h.Steps[n-1:]})
 	}
 	return histories.Shrinker{Trial: differenceTrial{s, ctx, c, key}, Limit: maxShrinkEach}.Shrink(h, guesses...)
 }

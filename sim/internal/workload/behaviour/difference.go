@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
@@ -20,13 +20,13 @@ type Run struct {
 }
 
 // Of returns the run of a result, or nil if there is no result or it has no verdict.
-func Of(r *sim.Result) *Run {
-	if r == nil || r.Status != sim.Judged || len(r.Trace.Steps) == 0 {
+func Of(r *simrun.Result) *Run {
+	if r == nil || r.Status != simrun.Judged || len(r.Trace.Steps) == 0 {
 		return nil
 	}
 	run := &Run{Trace: r.Trace}
 	for _, c := range r.Story.Controllers {
-		if c.Type == sim.TypeTree {
+		if c.Type == simrun.TypeTree {
 			run.Processes = append(run.Processes, c.Name)
 		}
 	}

@@ -4,21 +4,21 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // An edit leads from one state of the object to another. nil stands for the sample.
-type edit struct{ from, to []values.Change }
+type edit struct{ from, to []delta.Change }
 
 // history returns the history that creates the object in the first state and edits it to the second.
-func (e edit) history() workload.History {
+func (e edit) history() history.History {
 	if e.to == nil {
-		return workload.Sequence(workload.Revert{}).From(e.from...)
+		return history.Sequence(history.Revert{}).From(e.from...)
 	}
-	return workload.Sequence(workload.Edit{Changes: e.to}).From(e.from...)
+	return history.Sequence(history.Edit{Changes: e.to}).From(e.from...)
 }
 
 // A batch collects edits that can be evaluated together.
@@ -57,7 +57,7 @@ func (v *surveyor) batchFor(effect string, removes bool) *batch {
 // queueBatches queues the histories for the collected edits. A history with fewer than least fields waits for more
 // edits. Removals come last: a field that the operator ignores altogether would otherwise be reported as one that it
 // only fails to remove.
-func (v *surveyor) queueBatches(priority workload.Priority, least int) {
+func (v *surveyor) queueBatches(priority history.Priority, least int) {
 	for _, removals := range []bool{false, true} {
 		for _, b := range v.batches {
 			if b.removes != removals {
@@ -83,24 +83,24 @@ func (v *surveyor) queueBatches(priority workload.Priority, least int) {
 
 // queueCombined queues a history that changes many fields. If the schema, a webhook or the operator
 // rejects their combination, each half of them gets a history.
-func (v *surveyor) queueCombined(priority workload.Priority, h workload.History) {
+func (v *surveyor) queueCombined(priority history.Priority, h history.History) {
 	v.queueCombinedIn(v.subject.campaign.Shard, priority, h)
 }
 
 // queueCombinedIn is queueCombined for a shard. The shard that runs a history also runs its halves.
-func (v *surveyor) queueCombinedIn(shard Shard, priority workload.Priority, h workload.History) {
+func (v *surveyor) queueCombinedIn(shard Shard, priority history.Priority, h history.History) {
 	if v.costly && len(h.Paths()) > 1 {
 		h.Limits = v.subject.creation.limits
 	}
-	v.subject.tryLater(priority, shard, h, func(r *sim.Result) {
+	v.subject.tryLater(priority, shard, h, func(r *simrun.Result) {
 		if lacksVerdict(h, r) { // a loop may need fields of both halves
 			whole := h
 			whole.Limits = engine.Limits{}
-			v.subject.queueHistory(workload.Rare, whole)
+			v.subject.queueHistory(history.Rare, whole)
 		}
 		if paths := h.Paths(); len(paths) > 1 && (r == nil || inputWasInvalid(r) || hasFatalFailure(r)) {
 			if r != nil || !v.costly { // otherwise the fields still lack their first pass
-				priority = max(priority, workload.OtherSamples)
+				priority = max(priority, history.OtherSamples)
 			}
 			v.queueCombinedIn(Shard{}, priority, h.Only(paths[:len(paths)/2]))
 			v.queueCombinedIn(Shard{}, priority, h.Only(paths[len(paths)/2:]))
@@ -108,7 +108,7 @@ func (v *surveyor) queueCombinedIn(shard Shard, priority workload.Priority, h wo
 	})
 }
 
-func hasFatalFailure(r *sim.Result) bool {
+func hasFatalFailure(r *simrun.Result) bool {
 	return slices.ContainsFunc(r.Failed(), func(name string) bool { return slices.Contains(fatalChecks, name) })
 }
 
@@ -131,15 +131,15 @@ func pack(edits []edit, size int) (packed []edit) {
 // A claim holds the paths that the edits of one history touch.
 type claim struct {
 	// exact holds each path, with its change if that merely enables another.
-	exact map[string]*values.Change
+	exact map[string]*delta.Change
 	// above holds the ancestors of those paths.
 	above  map[string]bool
 	fields int
 }
 
-func newClaim() *claim { return &claim{exact: map[string]*values.Change{}, above: map[string]bool{}} }
+func newClaim() *claim { return &claim{exact: map[string]*delta.Change{}, above: map[string]bool{}} }
 
-func (c *claim) add(changes []values.Change, own bool) {
+func (c *claim) add(changes []delta.Change, own bool) {
 	for i, change := range changes {
 		c.exact[change.Path.String()] = nil
 		if !own {
@@ -153,7 +153,7 @@ func (c *claim) add(changes []values.Change, own bool) {
 }
 
 // allows reports whether the changes touch no claimed path. Several may need the same sibling, though.
-func (c *claim) allows(changes []values.Change) bool {
+func (c *claim) allows(changes []delta.Change) bool {
 	for _, change := range changes {
 		if c.touches(change.Path) {
 			return false
@@ -167,7 +167,7 @@ func (c *claim) allows(changes []values.Change) bool {
 	return true
 }
 
-func (c *claim) touches(path values.Path) bool {
+func (c *claim) touches(path delta.Path) bool {
 	for p := path; len(p) > 0; p = p.Parent() {
 		if _, claimed := c.exact[p.String()]; claimed {
 			return true

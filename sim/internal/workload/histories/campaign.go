@@ -10,17 +10,17 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // A Host runs the histories of one subject, and receives what they find.
 type Host interface {
 	// Run runs a history without faults. A history with an Interval needs no checks. The result is nil
 	// if the scenario cannot be run.
-	Run(workload.History) (*sim.Result, error)
+	Run(history.History) (*simrun.Result, error)
 	// Found is called once for each mistake, and Repeated whenever another field shows it too.
 	Found(*Failure) error
 	Repeated(*Failure)
@@ -29,7 +29,7 @@ type Host interface {
 // A Filter limits the runs whose failures are investigated. reproduce, for example, wants only the runs that log the
 // lines of its bug report. Other runs count as passing.
 type Filter interface {
-	Wants(*sim.Result) bool
+	Wants(*simrun.Result) bool
 }
 
 // A Campaign runs the histories of several subjects. Its order depends only on the seed and on the
@@ -56,9 +56,9 @@ type Campaign struct {
 
 // A Subject is the state of the search for one object.
 type Subject struct {
-	*workload.Subject
+	*history.Subject
 	// Samples are the kind's other samples, each as changes of the subject.
-	Samples [][]values.Change
+	Samples [][]delta.Change
 	Tally   Tally
 	Novel   NovelQueue
 	// Late makes the subject's tasks wait for those of other subjects. diff sets it for the kinds that are far from a change.
@@ -71,7 +71,7 @@ type Subject struct {
 	random   *rand.Rand
 	// proposed holds the names of the proposals so far, and actions their actions, for chains.
 	proposed map[string]bool
-	actions  []workload.Action
+	actions  []history.Action
 	creation creationRun
 
 	surveyor     surveyor
@@ -89,7 +89,7 @@ type Subject struct {
 const runsPerChain = 15
 
 // Add adds a subject. It needs only its Target and Fields, because its first history shows the rest.
-func (c *Campaign) Add(target *workload.Subject, host Host) *Subject {
+func (c *Campaign) Add(target *history.Subject, host Host) *Subject {
 	if c.covered == nil {
 		c.covered, c.mistakes, c.Waived = map[unit]bool{}, map[mistake]*Failure{}, map[string]bool{}
 	}
@@ -116,7 +116,7 @@ func (c *Campaign) Run(ctx context.Context, limit int) error {
 // first pass.
 func (c *Campaign) RunBreadth(ctx context.Context, early, limit int) error {
 	for _, s := range c.Subjects {
-		s.later(workload.Chains, func(ctx context.Context) error { return s.chains(ctx, early/runsPerChain) })
+		s.later(history.Chains, func(ctx context.Context) error { return s.chains(ctx, early/runsPerChain) })
 	}
 	for ctx.Err() == nil {
 		next := c.next(early, limit)
@@ -182,19 +182,19 @@ func (s *Subject) before(other *Subject) bool {
 	return s.spent < other.spent
 }
 
-func (s *Subject) later(priority workload.Priority, do func(context.Context) error) {
+func (s *Subject) later(priority history.Priority, do func(context.Context) error) {
 	s.queue.add(task{priority: priority, do: do})
 }
 
 // run runs a history on the host, and pays for it.
-func (s *Subject) run(h workload.History) (*sim.Result, error) {
+func (s *Subject) run(h history.History) (*simrun.Result, error) {
 	r, err := s.host.Run(h)
 	s.queue.pay(costOf(h, r))
 	return r, err
 }
 
 // tryLater queues a history that the given shard runs, and passes the result of try to then, which may be nil.
-func (s *Subject) tryLater(priority workload.Priority, shard Shard, h workload.History, then func(*sim.Result)) {
+func (s *Subject) tryLater(priority history.Priority, shard Shard, h history.History, then func(*simrun.Result)) {
 	s.queue.add(task{priority: priority, history: &h, foreign: !shard.owns(s, h), do: func(ctx context.Context) error {
 		if s.leaves(shard, h) {
 			return nil
@@ -212,5 +212,5 @@ func (s *Subject) IsCostly() bool { return s.surveyor.costly }
 
 // Finished reports whether all histories of the subject have run, apart from further chains.
 func (s *Subject) Finished() bool {
-	return !slices.ContainsFunc(s.queue.tasks, func(t task) bool { return t.priority < workload.Chains })
+	return !slices.ContainsFunc(s.queue.tasks, func(t task) bool { return t.priority < history.Chains })
 }

@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 )
 
@@ -149,18 +149,18 @@ func TestNovelHistoriesReachNewCode(t *testing.T) {
 	}
 	// All fields have the same effect. The operator writes nothing when time passes or the Shop is deleted.
 	got := lastActions(textFields(4, operator{}).start(t).finish())
-	if got["workload.Edit"] != 1 || got["workload.DeleteChild"] != 1 || got["workload.Wait"] != 0 || got["workload.Delete"] != 0 {
+	if got["history.Edit"] != 1 || got["history.DeleteChild"] != 1 || got["history.Wait"] != 0 || got["history.Delete"] != 0 {
 		t.Errorf("got novel histories that end with %v, want one edit, one deletion of the child, and no wait or deletion", got)
 	}
 
 	h := textFields(1, operator{}).start(t).upTo(1)
-	searched := workload.Sequence(workload.DeleteChild{Child: h.Children[0]})
+	searched := history.Sequence(history.DeleteChild{Child: h.Children[0]})
 	r, err := h.Run(searched)
 	if err != nil {
 		t.Fatal(err)
 	}
 	h.Novel.Searched(searched, r)
-	if got := lastActions(h.finish()); got["workload.DeleteChild"] != 0 || got["workload.Edit"] != 1 {
+	if got := lastActions(h.finish()); got["history.DeleteChild"] != 0 || got["history.Edit"] != 1 {
 		t.Errorf("got novel histories that end with %v, want an edit, and none for what is searched already", got)
 	}
 }
@@ -185,8 +185,8 @@ func TestFailingHistoryIsNotSearched(t *testing.T) {
 // A later call gives only the turns that the earlier calls have not given.
 func TestTurnsContinue(t *testing.T) {
 	var c histories.Campaign
-	c.Add(&workload.Subject{}, nil)
-	c.Add(&workload.Subject{}, nil)
+	c.Add(&history.Subject{}, nil)
+	c.Add(&history.Subject{}, nil)
 	var got []int
 	for _, limit := range []int{1, 1, 3} {
 		for i := range c.Turns(t.Context(), limit) {

@@ -6,15 +6,15 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/fieldmap"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 // A SourceReader is a Host that knows the operator's source code.
 type SourceReader interface {
 	// UseOf returns how the code uses a field of the subject, as far as the runs so far tell.
-	UseOf(values.Path) coverage.FieldUse
+	UseOf(delta.Path) coverage.FieldUse
 }
 
 // A catalogue answers questions about the fields of a subject, from their schema and from the operator's source code.
@@ -22,18 +22,18 @@ type catalogue struct{ subject *Subject }
 
 // isReference reports whether a block has an optional name. Kubernetes' own types of references have one for historical
 // reasons, and mean nothing without it.
-func (k *catalogue) isReference(f *values.Field) bool {
-	return slices.ContainsFunc(k.subject.Fields, func(other values.Field) bool { return !other.Required && slices.Equal(other.Path, f.Path.Key("name")) })
+func (k *catalogue) isReference(f *delta.Field) bool {
+	return slices.ContainsFunc(k.subject.Fields, func(other delta.Field) bool { return !other.Required && slices.Equal(other.Path, f.Path.Key("name")) })
 }
 
 // isIdleByDesign reports whether a field, or one around it, is documented as having no effect.
-func (k *catalogue) isIdleByDesign(f *values.Field) bool {
-	return slices.ContainsFunc(k.subject.Fields, func(other values.Field) bool {
+func (k *catalogue) isIdleByDesign(f *delta.Field) bool {
+	return slices.ContainsFunc(k.subject.Fields, func(other delta.Field) bool {
 		return f.Path.HasPrefix(other.Path) && documentedAsIdle.MatchString(other.Path.String()+" "+other.Description)
 	})
 }
 
-func (k *catalogue) useOf(f *values.Field) coverage.FieldUse {
+func (k *catalogue) useOf(f *delta.Field) coverage.FieldUse {
 	if reader, ok := k.subject.host.(SourceReader); ok {
 		return reader.UseOf(f.Path)
 	}
@@ -41,20 +41,20 @@ func (k *catalogue) useOf(f *values.Field) coverage.FieldUse {
 }
 
 // isolated returns the state in which an object has all that a change needs, but not the change's value.
-func (k *catalogue) isolated(f *values.Field, c values.Change) []values.Change {
+func (k *catalogue) isolated(f *delta.Field, c delta.Change) []delta.Change {
 	_, hasParent := f.Path.Parent().Get(k.subject.Manifest)
 	switch {
 	case f.Present || !f.Required && hasParent && len(c.With) == 0:
 		return c.With
 	case !f.Required: // setting the field creates its parents, and removing it leaves them
-		return []values.Change{{Path: f.Path, Remove: true, With: append(slices.Clone(c.With), values.Change{Path: c.Path, Value: c.Value}), Objects: c.Objects}}
+		return []delta.Change{{Path: f.Path, Remove: true, With: append(slices.Clone(c.With), delta.Change{Path: c.Path, Value: c.Value}), Objects: c.Objects}}
 	}
-	others := slices.DeleteFunc(slices.Clone(f.Values), func(other values.Change) bool { return reflect.DeepEqual(other.Value, c.Value) })
+	others := slices.DeleteFunc(slices.Clone(f.Values), func(other delta.Change) bool { return reflect.DeepEqual(other.Value, c.Value) })
 	return others[:min(len(others), 1)]
 }
 
 // leafFields returns the fields that have no fields below them.
-func (k *catalogue) leafFields() (all []*values.Field) {
+func (k *catalogue) leafFields() (all []*delta.Field) {
 	s := k.subject
 	parents := map[string]bool{}
 	for i := range s.Fields {
@@ -71,7 +71,7 @@ func (k *catalogue) leafFields() (all []*values.Field) {
 }
 
 // fieldAt returns the innermost field that has the given path, or lies on it. It returns nil if there is none.
-func (k *catalogue) fieldAt(path string) (found *values.Field) {
+func (k *catalogue) fieldAt(path string) (found *delta.Field) {
 	s := k.subject
 	for i := range s.Fields {
 		rest, isAbove := strings.CutPrefix(path, s.Fields[i].Path.String())
@@ -83,7 +83,7 @@ func (k *catalogue) fieldAt(path string) (found *values.Field) {
 }
 
 // whyIdle explains a field that has changed nothing at all.
-func (k *catalogue) whyIdle(f *values.Field) (fieldmap.Effect, string) {
+func (k *catalogue) whyIdle(f *delta.Field) (fieldmap.Effect, string) {
 	switch use := k.useOf(f); {
 	case k.isIdleByDesign(f):
 		return fieldmap.None, "its description says so"

@@ -4,12 +4,12 @@ import (
 	"context"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // A contractor plans the histories for the oracles of contracts, and reports their breaches.
@@ -41,7 +41,7 @@ type breach struct {
 }
 
 // breachesOf returns the breaches among some violations.
-func (k *contractor) breachesOf(violations ...oracle.Violation) (all []breach) {
+func (k *contractor) breachesOf(violations ...simrun.Violation) (all []breach) {
 	for _, v := range violations {
 		if !oracle.IsContract(v.Oracle) {
 			continue
@@ -59,7 +59,7 @@ func (k *contractor) breachesOf(violations ...oracle.Violation) (all []breach) {
 }
 
 // breachesIn returns the breaches of a run that happened as planned.
-func (k *contractor) breachesIn(r *sim.Result) []breach {
+func (k *contractor) breachesIn(r *simrun.Result) []breach {
 	s := k.subject
 	if skipReason(r) != "" || hasFatalFailure(r) || s.campaign.Filter != nil && !s.campaign.Filter.Wants(r) {
 		return nil
@@ -68,13 +68,13 @@ func (k *contractor) breachesIn(r *sim.Result) []breach {
 }
 
 // onlyBreaches reports whether a run fails no check other than the oracles of contracts.
-func onlyBreaches(r *sim.Result) bool {
+func onlyBreaches(r *simrun.Result) bool {
 	return !slices.ContainsFunc(r.Failed(), func(name string) bool { return !oracle.IsContract(name) })
 }
 
 // reportBreaches reports the new mistakes among the breaches of a run. It leaves out the oracles that need more evidence
 // than one run has: see admitter and fieldAuditor.
-func (k *contractor) reportBreaches(ctx context.Context, h workload.History, r *sim.Result) error {
+func (k *contractor) reportBreaches(ctx context.Context, h history.History, r *simrun.Result) error {
 	s := k.subject
 	for _, b := range k.breachesIn(r) {
 		if b.check == oracle.AdmittedWorks || b.check == oracle.FieldsHaveEffect {
@@ -91,7 +91,7 @@ func (k *contractor) reportBreaches(ctx context.Context, h workload.History, r *
 			break
 		}
 		s.queue.inBreadth = false
-		smallest, shown, err := s.shrink(ctx, h, r, shrinkLimit(r), func(_ workload.History, r *sim.Result) bool {
+		smallest, shown, err := s.shrink(ctx, h, r, shrinkLimit(r), func(_ history.History, r *simrun.Result) bool {
 			return slices.ContainsFunc(k.breachesIn(r), func(other breach) bool { return other.mistake == b.mistake })
 		})
 		if err != nil {
@@ -114,7 +114,7 @@ func (k *contractor) reportBreaches(ctx context.Context, h workload.History, r *
 }
 
 // failureOf records the mistake of a breach, which a history shows.
-func (k *contractor) failureOf(h workload.History, b breach) *Failure {
+func (k *contractor) failureOf(h history.History, b breach) *Failure {
 	f := &Failure{ID: b.mistake.id(), Cause: rootcause.Cause{Check: b.check, Why: b.Title}, History: h, Evident: b.Evident}
 	k.subject.campaign.mistakes[b.mistake] = f
 	return f
@@ -122,7 +122,7 @@ func (k *contractor) failureOf(h workload.History, b breach) *Failure {
 
 // tryThen queues a history, and passes the result of try to a function. Every shard runs the history, because later
 // histories depend on the result.
-func (k *contractor) tryThen(priority workload.Priority, h workload.History, then func(*sim.Result) error) {
+func (k *contractor) tryThen(priority history.Priority, h history.History, then func(*simrun.Result) error) {
 	k.subject.queue.add(task{priority: priority, history: &h, do: func(ctx context.Context) error {
 		r, err := k.subject.try(ctx, h)
 		if err != nil {
@@ -133,8 +133,8 @@ func (k *contractor) tryThen(priority workload.Priority, h workload.History, the
 }
 
 // followUp is like tryThen, but calls the function only if the history has happened as planned.
-func (k *contractor) followUp(priority workload.Priority, h workload.History, then func(*sim.Result) error) {
-	k.tryThen(priority, h, func(r *sim.Result) error {
+func (k *contractor) followUp(priority history.Priority, h history.History, then func(*simrun.Result) error) {
+	k.tryThen(priority, h, func(r *simrun.Result) error {
 		if r == nil || hasFatalFailure(r) {
 			return nil
 		}

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // An admitter looks for forms of the spec that the schema admits, and with which the operator fails for ever.
@@ -37,10 +37,10 @@ const (
 
 // A form is a way to write a part of the spec.
 type form struct {
-	changes []values.Change
+	changes []delta.Change
 	// control, if set, is a form that differs only in what this one is about, and title says what that is. Otherwise
 	// the controls are the sample for a removal, and the form with one more optional field for anything else.
-	control []values.Change
+	control []delta.Change
 	title   string
 }
 
@@ -53,18 +53,18 @@ func (a *admitter) plan() {
 		if f.Path[0].Key != "spec" || f.Embedded { // Kubernetes has its own rules for which of its fields are needed
 			continue
 		}
-		if f.Minimal != nil && !f.Present && f.Source != values.FromShape && len(f.Path) <= maxBlockDepth && !s.catalogue.isReference(f) {
-			blocks = append(blocks, form{changes: []values.Change{*f.Minimal}})
+		if f.Minimal != nil && !f.Present && f.Source != delta.FromShape && len(f.Path) <= maxBlockDepth && !s.catalogue.isReference(f) {
+			blocks = append(blocks, form{changes: []delta.Change{*f.Minimal}})
 		}
 		if f.Present && !f.Required {
-			removals = append(removals, form{changes: []values.Change{{Path: f.Path, Remove: true}}})
+			removals = append(removals, form{changes: []delta.Change{{Path: f.Path, Remove: true}}})
 		}
 	}
 	for i, forms := range [][]form{blocks, removals, slices.Concat(a.equalBounds(), a.renamedItems())} {
 		for k, group := range groupForms(forms) {
-			priority := workload.Environment
+			priority := history.Environment
 			if i == 0 && k == 0 {
-				priority = workload.Contracts
+				priority = history.Contracts
 			}
 			a.queue(priority, group)
 		}
@@ -75,8 +75,8 @@ func (a *admitter) plan() {
 func groupForms(forms []form) (groups [][]form) {
 	for _, f := range forms {
 		i := slices.IndexFunc(groups, func(group []form) bool {
-			return len(group) < formsPerCreation && !slices.ContainsFunc(changesOf(group), func(c values.Change) bool {
-				return slices.ContainsFunc(f.changes, func(own values.Change) bool { return values.Conflict(c, own) })
+			return len(group) < formsPerCreation && !slices.ContainsFunc(changesOf(group), func(c delta.Change) bool {
+				return slices.ContainsFunc(f.changes, func(own delta.Change) bool { return delta.Conflict(c, own) })
 			})
 		})
 		if i >= 0 {
@@ -88,7 +88,7 @@ func groupForms(forms []form) (groups [][]form) {
 	return groups
 }
 
-func changesOf(forms []form) (all []values.Change) {
+func changesOf(forms []form) (all []delta.Change) {
 	for _, f := range forms {
 		all = append(all, f.changes...)
 	}
@@ -100,13 +100,13 @@ func (a *admitter) equalBounds() (all []form) {
 	s := a.subject
 	for _, low := range s.Fields {
 		name, isLow := strings.CutPrefix(low.Path[len(low.Path)-1].Key, "min")
-		i := slices.IndexFunc(s.Fields, func(f values.Field) bool { return isLow && slices.Equal(f.Path, low.Path.Parent().Key("max"+name)) })
+		i := slices.IndexFunc(s.Fields, func(f delta.Field) bool { return isLow && slices.Equal(f.Path, low.Path.Parent().Key("max"+name)) })
 		n, isNumber := low.Values[0].Value.(int64)
 		if i < 0 || !isNumber {
 			continue
 		}
-		bounds := func(high int64) []values.Change {
-			return []values.Change{low.Values[0], {Path: s.Fields[i].Path, Value: high}}
+		bounds := func(high int64) []delta.Change {
+			return []delta.Change{low.Values[0], {Path: s.Fields[i].Path, Value: high}}
 		}
 		all = append(all, form{bounds(n), bounds(n + 1), fmt.Sprintf("whose %s equals %s", low.Path, s.Fields[i].Path)})
 	}
@@ -119,38 +119,38 @@ func (a *admitter) renamedItems() (all []form) {
 	for _, f := range s.Fields {
 		name, _ := f.Path.Get(s.Manifest)
 		isName := len(f.Path) > 2 && f.Path[len(f.Path)-1].Key == "name" && f.Path[len(f.Path)-2].Item
-		if c := f.Values[0]; isName && f.Present && len(c.Objects) == 0 && f.Source != values.Guessed &&
+		if c := f.Values[0]; isName && f.Present && len(c.Objects) == 0 && f.Source != delta.Guessed &&
 			strings.Count(state.AsJSON(s.Manifest["spec"]), state.AsJSON(name)) == 1 {
-			all = append(all, form{[]values.Change{c}, []values.Change{{Path: f.Path, Value: name}}, fmt.Sprintf("whose %s is not %s", f.Path, state.AsJSON(name))})
+			all = append(all, form{[]delta.Change{c}, []delta.Change{{Path: f.Path, Value: name}}, fmt.Sprintf("whose %s is not %s", f.Path, state.AsJSON(name))})
 		}
 	}
 	return all
 }
 
 // suspect queues the creation with an edit after which a survey has seen a new error.
-func (a *admitter) suspect(changes []values.Change, cause string) {
+func (a *admitter) suspect(changes []delta.Change, cause string) {
 	if a == nil || cause == "" || len(changes) != 1 || a.causes[cause] {
 		return
 	}
 	path := changes[0].Path
 	key := path[:min(len(path), 2)].String() + " " + cause
-	if f := a.subject.catalogue.fieldAt(path.String()); f != nil && !f.Embedded && f.Source != values.Guessed && !a.subject.catalogue.isReference(f) && !a.causes[key] {
+	if f := a.subject.catalogue.fieldAt(path.String()); f != nil && !f.Embedded && f.Source != delta.Guessed && !a.subject.catalogue.isReference(f) && !a.causes[key] {
 		a.causes[key] = true
-		a.queue(workload.Contracts, []form{{changes: changes}})
+		a.queue(history.Contracts, []form{{changes: changes}})
 	}
 }
 
 // create queues a creation, unless the subject has had its share. A control always runs, because a finding waits for it.
-func (a *admitter) create(priority workload.Priority, changes []values.Change, then func(*sim.Result) error) {
+func (a *admitter) create(priority history.Priority, changes []delta.Change, then func(*simrun.Result) error) {
 	if a.runs++; a.runs <= maxAdmissionRuns || priority == urgent {
-		a.subject.contractor.tryThen(priority, workload.History{Initial: changes, Oracle: oracle.AdmittedWorks}, then)
+		a.subject.contractor.tryThen(priority, history.History{Initial: changes, Oracle: oracle.AdmittedWorks}, then)
 	}
 }
 
 // queue queues the creation with some forms. Unless that object works, each half of the forms gets its own.
-func (a *admitter) queue(priority workload.Priority, forms []form) {
-	a.create(priority, changesOf(forms), func(r *sim.Result) error {
-		refused := r != nil && slices.ContainsFunc(r.NotCompared, func(e oracle.Exemption) bool { return e.Reason == oracle.RefusedInStatus }) &&
+func (a *admitter) queue(priority history.Priority, forms []form) {
+	a.create(priority, changesOf(forms), func(r *simrun.Result) error {
+		refused := r != nil && slices.ContainsFunc(r.NotCompared, func(e simrun.Exemption) bool { return e.Reason == oracle.RefusedInStatus }) &&
 			!a.subject.creation.troubled
 		switch {
 		case r != nil && !hasFatalFailure(r) && !refused && (len(a.newErrors(r)) == 0 || a.isReady(r)):
@@ -167,14 +167,14 @@ func (a *admitter) queue(priority workload.Priority, forms []form) {
 }
 
 // isReady reports whether the object ends ready, whatever the operator logs.
-func (a *admitter) isReady(r *sim.Result) bool {
+func (a *admitter) isReady(r *simrun.Result) bool {
 	return state.NewLedger(r.Trace, a.subject.Processes).End().SaysReady()
 }
 
 // newErrors returns the causes of the errors that the operator keeps logging in a run, and never for the sample.
-func (a *admitter) newErrors(r *sim.Result) (causes []string) {
+func (a *admitter) newErrors(r *simrun.Result) (causes []string) {
 	s := a.subject
-	for _, text := range oracle.ErrorsAbout(standin.String(s.Manifest, "metadata", "name"), r.Trace, s.Processes, s.Created+state.Transient) {
+	for _, text := range oracle.ErrorsAbout(jsonobj.String(s.Manifest, "metadata", "name"), r.Trace, s.Processes, s.Created+state.Transient) {
 		if cause := oracle.CauseOf(text); !s.creation.errors[cause] {
 			causes = append(causes, cause)
 		}
@@ -183,7 +183,7 @@ func (a *admitter) newErrors(r *sim.Result) (causes []string) {
 }
 
 // examine looks for a control if the operator fails for ever with a form.
-func (a *admitter) examine(f form, r *sim.Result) error {
+func (a *admitter) examine(f form, r *simrun.Result) error {
 	s := a.subject
 	all := slices.DeleteFunc(s.contractor.breachesIn(r), func(b breach) bool { return !s.isOwnKind(b.Object.Kind) })
 	if len(all) == 0 || s.creation.errors[all[0].Mistake] || a.causes[all[0].Mistake] || a.awaitsOthers(r) {
@@ -204,7 +204,7 @@ func (a *admitter) examine(f form, r *sim.Result) error {
 
 // awaitsOthers reports whether a form makes the operator create a Job, or an object of another project. The error may
 // then be about a result that only a real cluster produces, such as the Secret of a Certificate.
-func (a *admitter) awaitsOthers(r *sim.Result) bool {
+func (a *admitter) awaitsOthers(r *simrun.Result) bool {
 	return slices.ContainsFunc(state.NewLedger(r.Trace, a.subject.Processes).Objects, func(o *state.Object) bool {
 		return o.Creator() == state.ByOperator && (o.Custom || o.Ref.Kind == "Job") && !a.subject.creation.kinds[o.Ref.Kind]
 	})
@@ -212,9 +212,9 @@ func (a *admitter) awaitsOthers(r *sim.Result) bool {
 
 // completions returns a change together with one more optional field beside or below it. The fields that the error
 // mentions come first. A boolean is no completion, because it may switch the whole feature off.
-func (a *admitter) completions(c values.Change, b breach) (all []form) {
+func (a *admitter) completions(c delta.Change, b breach) (all []form) {
 	s, block := a.subject, c.Path.Parent()
-	manifest := values.Apply(s.Manifest, c)
+	manifest := delta.Apply(s.Manifest, c)
 	switch c.Value.(type) {
 	case map[string]any, []any:
 		block = c.Path
@@ -228,9 +228,9 @@ func (a *admitter) completions(c values.Change, b breach) (all []form) {
 			continue
 		}
 		// The form's own values must stay, so only the siblings that the object lacks are added.
-		more.With = slices.DeleteFunc(slices.Clone(more.With), func(with values.Change) bool { _, has := with.Path.Get(manifest); return has })
+		more.With = slices.DeleteFunc(slices.Clone(more.With), func(with delta.Change) bool { _, has := with.Path.Get(manifest); return has })
 		title := fmt.Sprintf("with %s but without %s", c.Path, outermostAbsent(f.Path, manifest))
-		all = append(all, form{changes: []values.Change{c, more}, title: title})
+		all = append(all, form{changes: []delta.Change{c, more}, title: title})
 	}
 	said := state.Words(fmt.Sprint(b.Found))
 	mentions := func(f form) (n int) {
@@ -253,7 +253,7 @@ func (a *admitter) control(f form, b breach, controls []form) {
 	if len(controls) == 0 {
 		return
 	}
-	a.create(urgent, controls[0].changes, func(r *sim.Result) error {
+	a.create(urgent, controls[0].changes, func(r *simrun.Result) error {
 		if r != nil && !hasFatalFailure(r) && len(a.newErrors(r)) == 0 {
 			return a.report(f, b, controls[0].title)
 		}
@@ -268,7 +268,7 @@ func (a *admitter) report(f form, b breach, what string) error {
 		return nil
 	}
 	b.Title = fmt.Sprintf("the %s %s is admitted, but never works", s.Kind(), what)
-	failure := s.contractor.failureOf(workload.History{Initial: f.changes, Oracle: oracle.AdmittedWorks}, b)
+	failure := s.contractor.failureOf(history.History{Initial: f.changes, Oracle: oracle.AdmittedWorks}, b)
 	failure.Title = b.Title
 	return s.host.Found(failure)
 }

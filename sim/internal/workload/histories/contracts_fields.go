@@ -7,13 +7,13 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 // A fieldAuditor looks for fields that do not have their effect.
@@ -24,7 +24,7 @@ import (
 type fieldAuditor struct {
 	subject *Subject
 	// unread are the fields that have got a history because the code does not read them.
-	unread []values.Path
+	unread []delta.Path
 	// declared holds the findings about such fields by their declarations. Several blocks may have the same Go type.
 	declared map[coverage.Position]*Failure
 }
@@ -44,15 +44,15 @@ var (
 )
 
 func (a *fieldAuditor) plan() {
-	a.planUnread(workload.Contracts)
+	a.planUnread(history.Contracts)
 	a.planLookalikes()
 	a.planLists()
 	// By then the runs have reached more of the code.
-	a.subject.later(workload.FieldDetails, func(context.Context) error { a.planUnread(workload.FieldDetails); return nil })
+	a.subject.later(history.FieldDetails, func(context.Context) error { a.planUnread(history.FieldDetails); return nil })
 }
 
 // planUnread queues an edit of each outermost field that the code does not read.
-func (a *fieldAuditor) planUnread(priority workload.Priority) {
+func (a *fieldAuditor) planUnread(priority history.Priority) {
 	s := a.subject
 	for i := range s.Fields {
 		f := &s.Fields[i]
@@ -67,11 +67,11 @@ func (a *fieldAuditor) planUnread(priority workload.Priority) {
 }
 
 // confirm queues the history that makes only one change, in an object that is created with some others.
-func (a *fieldAuditor) confirm(priority workload.Priority, f *values.Field, others []values.Change, c values.Change) {
+func (a *fieldAuditor) confirm(priority history.Priority, f *delta.Field, others []delta.Change, c delta.Change) {
 	s := a.subject
-	edit := values.Change{Path: c.Path, Value: c.Value, Objects: c.Objects}
-	h := workload.Sequence(workload.Edit{Changes: []values.Change{edit}}).From(slices.Concat(others, s.catalogue.isolated(f, c))...).JudgedBy(oracle.FieldsHaveEffect)
-	s.contractor.followUp(priority, h, func(r *sim.Result) error {
+	edit := delta.Change{Path: c.Path, Value: c.Value, Objects: c.Objects}
+	h := history.Sequence(history.Edit{Changes: []delta.Change{edit}}).From(slices.Concat(others, s.catalogue.isolated(f, c))...).JudgedBy(oracle.FieldsHaveEffect)
+	s.contractor.followUp(priority, h, func(r *simrun.Result) error {
 		all := s.contractor.breachesIn(r)
 		if len(all) == 0 || all[0].Change != oracle.Displaced && (all[0].Change != oracle.Ignored || !s.catalogue.useOf(f).IsUnused()) {
 			return nil
@@ -85,10 +85,10 @@ func (a *fieldAuditor) confirm(priority workload.Priority, f *values.Field, othe
 func (a *fieldAuditor) planLookalikes() {
 	s, queued := a.subject, 0
 	var words []string
-	byWord := map[string][]*values.Field{}
+	byWord := map[string][]*delta.Field{}
 	for _, f := range s.catalogue.leafFields() {
 		_, isBoolean := f.Values[0].Value.(bool)
-		if name := state.Words(f.Path[len(f.Path)-1].Key); len(name) > 0 && !isBoolean && f.Path[0].Key == "spec" && f.Source != values.Guessed {
+		if name := state.Words(f.Path[len(f.Path)-1].Key); len(name) > 0 && !isBoolean && f.Path[0].Key == "spec" && f.Source != delta.Guessed {
 			word := name[len(name)-1]
 			if byWord[word] = append(byWord[word], f); len(byWord[word]) == 2 {
 				words = append(words, word)
@@ -99,33 +99,33 @@ func (a *fieldAuditor) planLookalikes() {
 	for round := 0; round < maxLookalikes && queued < maxLookalikes; round++ {
 		for _, word := range words {
 			if all := byWord[word]; 2*round+1 < len(all) && queued < maxLookalikes {
-				priority := workload.MoreFields
+				priority := history.MoreFields
 				if queued++; queued <= earlyLookalikes {
-					priority = workload.Environment
+					priority = history.Environment
 				}
-				a.compare(priority, append([]*values.Field{all[0]}, all[2*round+1:min(2*round+3, len(all))]...))
+				a.compare(priority, append([]*delta.Field{all[0]}, all[2*round+1:min(2*round+3, len(all))]...))
 			}
 		}
 	}
 }
 
 // compare queues the creation with a different value in each of some fields.
-func (a *fieldAuditor) compare(priority workload.Priority, fields []*values.Field) {
+func (a *fieldAuditor) compare(priority history.Priority, fields []*delta.Field) {
 	s := a.subject
-	var changes []values.Change
+	var changes []delta.Change
 	for _, f := range fields {
-		i := slices.IndexFunc(f.Values, func(c values.Change) bool {
-			return !slices.ContainsFunc(changes, func(other values.Change) bool {
-				return reflect.DeepEqual(c.Value, other.Value) || values.Conflict(c, other)
+		i := slices.IndexFunc(f.Values, func(c delta.Change) bool {
+			return !slices.ContainsFunc(changes, func(other delta.Change) bool {
+				return reflect.DeepEqual(c.Value, other.Value) || delta.Conflict(c, other)
 			})
 		})
 		if i >= 0 {
 			changes = append(changes, f.Values[i])
 		}
 	}
-	h := workload.History{Initial: changes, Oracle: oracle.FieldsHaveEffect}
-	s.contractor.followUp(priority, h, func(r *sim.Result) error {
-		end, manifest := state.NewLedger(r.Trace, s.Processes).End(), values.Apply(s.Manifest, changes...)
+	h := history.History{Initial: changes, Oracle: oracle.FieldsHaveEffect}
+	s.contractor.followUp(priority, h, func(r *simrun.Result) error {
+		end, manifest := state.NewLedger(r.Trace, s.Processes).End(), delta.Apply(s.Manifest, changes...)
 		for i, c := range changes {
 			f := s.catalogue.fieldAt(c.Path.String())
 			if oracle.Displacing(c.Path.String(), c.Value, manifest, end) != "" && !s.catalogue.isIdleByDesign(f) {
@@ -141,21 +141,21 @@ func (a *fieldAuditor) planLists() {
 	s := a.subject
 	var edits []edit
 	for _, f := range s.Fields {
-		if f.Grow != nil && f.Source != values.Guessed {
+		if f.Grow != nil && f.Source != delta.Guessed {
 			if _, isList := f.Grow.Value.([]any); isList {
-				edits = append(edits, edit{from: []values.Change{*f.Grow}})
+				edits = append(edits, edit{from: []delta.Change{*f.Grow}})
 			}
 		}
 	}
 	groups := pack(edits, listsPerCreation)
 	for _, group := range groups[:min(len(groups), maxListCreations)] {
-		h := workload.History{Initial: group.from, Oracle: oracle.FieldsHaveEffect}
-		s.contractor.followUp(workload.MoreFields, h, func(r *sim.Result) error { return a.reportMixUps(h, r) })
+		h := history.History{Initial: group.from, Oracle: oracle.FieldsHaveEffect}
+		s.contractor.followUp(history.MoreFields, h, func(r *simrun.Result) error { return a.reportMixUps(h, r) })
 	}
 }
 
 // reportMixUps reports the swapped values and the shortened lists of a creation.
-func (a *fieldAuditor) reportMixUps(h workload.History, r *sim.Result) error {
+func (a *fieldAuditor) reportMixUps(h history.History, r *simrun.Result) error {
 	s := a.subject
 	for _, b := range s.contractor.breachesIn(r) {
 		f := s.catalogue.fieldAt(b.Field)
@@ -176,7 +176,7 @@ func (a *fieldAuditor) reportMixUps(h workload.History, r *sim.Result) error {
 }
 
 // report passes a breach to the host, with the line of the source code that is about its field.
-func (a *fieldAuditor) report(h workload.History, f *values.Field, b breach) error {
+func (a *fieldAuditor) report(h history.History, f *delta.Field, b breach) error {
 	s := a.subject
 	if s.campaign.mistakes[b.mistake] != nil {
 		return nil

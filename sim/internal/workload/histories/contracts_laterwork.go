@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 // maxSchedules is how many fields with a cron schedule get histories.
@@ -40,14 +40,14 @@ func (k *contractor) planLaterWork() {
 			continue
 		}
 		for _, schedule := range spellingsLike(cmp.Or(own, f.Default, f.Values[0].Value)) {
-			h := workload.History{Initial: []values.Change{f.Values[0]}, Oracle: oracle.LaterWorkFollows}
+			h := history.History{Initial: []delta.Change{f.Values[0]}, Oracle: oracle.LaterWorkFollows}
 			h.Initial[0].Value = schedule
 			if text, _ := own.(string); slices.Contains(everyMinute, text) {
 				h.Initial = nil
 			}
 			if !h.Script(&s.Target).Unusable {
 				left--
-				k.followUp(workload.Contracts, h, func(r *sim.Result) error { k.disturbSchedule(h, f, r); return nil })
+				k.followUp(history.Contracts, h, func(r *simrun.Result) error { k.disturbSchedule(h, f, r); return nil })
 				break
 			}
 		}
@@ -72,7 +72,7 @@ func (k *contractor) planGrowth(creation *engine.Trace) {
 		}
 	}
 	if groups := pack(edits, maxBatch); len(groups) > 0 {
-		s.surveyor.queueCombined(workload.Contracts, groups[0].history().JudgedBy(oracle.LaterWorkFollows))
+		s.surveyor.queueCombined(history.Contracts, groups[0].history().JudgedBy(oracle.LaterWorkFollows))
 	}
 }
 
@@ -82,7 +82,7 @@ func isSchedule(value any) bool {
 }
 
 // disturbSchedule queues a failure of a Job and an edit, if the run of a history shows a series of Jobs.
-func (k *contractor) disturbSchedule(h workload.History, schedule *values.Field, r *sim.Result) {
+func (k *contractor) disturbSchedule(h history.History, schedule *delta.Field, r *simrun.Result) {
 	s := k.subject
 	seen := map[engine.Ref]bool{}
 	for _, o := range state.NewLedger(r.Trace, s.Processes).Objects {
@@ -93,25 +93,25 @@ func (k *contractor) disturbSchedule(h workload.History, schedule *values.Field,
 			seen[role] = true
 			continue
 		}
-		for _, action := range []workload.Action{workload.FailJob{Key: o.Ref.Key()}, workload.Edit{Changes: k.jobEdits(h.Initial, schedule)}} {
-			s.queueHistory(workload.Contracts, workload.Sequence(action).From(h.Initial...).JudgedBy(h.Oracle))
+		for _, action := range []history.Action{history.FailJob{Key: o.Ref.Key()}, history.Edit{Changes: k.jobEdits(h.Initial, schedule)}} {
+			s.queueHistory(history.Contracts, history.Sequence(action).From(h.Initial...).JudgedBy(h.Oracle))
 		}
 		return
 	}
 }
 
 // jobEdits returns changes that probably reach a Job: the ordinary ones, and those of the texts beside its schedule.
-func (k *contractor) jobEdits(initial []values.Change, schedule *values.Field) []values.Change {
+func (k *contractor) jobEdits(initial []delta.Change, schedule *delta.Field) []delta.Change {
 	s := k.subject
-	manifest := values.Apply(s.Manifest, initial...)
-	all := slices.DeleteFunc(workload.OrdinaryChanges(s.Subject), func(c values.Change) bool { return slices.Equal(c.Path, schedule.Path) })
+	manifest := delta.Apply(s.Manifest, initial...)
+	all := slices.DeleteFunc(history.OrdinaryChanges(s.Subject), func(c delta.Change) bool { return slices.Equal(c.Path, schedule.Path) })
 	for _, f := range s.Fields {
 		old, _ := f.Path.Get(manifest)
 		if _, isText := old.(string); !isText || f.Present || f.Immutable || isSchedule(old) || !slices.Equal(f.Path.Parent(), schedule.Path.Parent()) {
 			continue
 		}
-		if i := slices.IndexFunc(f.Values, func(c values.Change) bool { return c.Value != old }); i >= 0 {
-			all = append(all, values.Change{Path: f.Path, Value: f.Values[i].Value, Objects: f.Values[i].Objects})
+		if i := slices.IndexFunc(f.Values, func(c delta.Change) bool { return c.Value != old }); i >= 0 {
+			all = append(all, delta.Change{Path: f.Path, Value: f.Values[i].Value, Objects: f.Values[i].Objects})
 		}
 	}
 	return all

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 // A field with a cron schedule gets a creation with a schedule of every minute, in a spelling that suits the field.
@@ -23,7 +23,7 @@ func TestSchedulesAreTriedEveryMinute(t *testing.T) {
 			if h.until(func() bool { return first() >= 0 || h.Finished() }); first() < 0 {
 				t.Fatalf("no history is judged by %s: %s", oracle.LaterWorkFollows, h.summary())
 			}
-			created := values.Apply(h.Manifest, h.runs[first()].Initial...)
+			created := delta.Apply(h.Manifest, h.runs[first()].Initial...)
 			if got := created["spec"].(spec)["when"]; got != test.want {
 				t.Errorf("got the schedule %q, want %q", got, test.want)
 			}

@@ -8,17 +8,17 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 type spec = map[string]any
 
 // UseOf implements histories.SourceReader.
-func (h *host) UseOf(path values.Path) coverage.FieldUse {
+func (h *host) UseOf(path delta.Path) coverage.FieldUse {
 	return coverage.FieldUse{Unread: slices.Contains(h.unread, path.String())}
 }
 
@@ -44,7 +44,7 @@ func TestAdmittedFormsNeedAControl(t *testing.T) {
 		want                     []string
 	}{
 		{
-			"an optional field of a block", tls, "", func(s spec) bool { return s["tls"] != nil && standin.String(s, "tls", "issuer") == "" },
+			"an optional field of a block", tls, "", func(s spec) bool { return s["tls"] != nil && jsonobj.String(s, "tls", "issuer") == "" },
 			[]string{"the Shop with spec.tls but without spec.tls.issuer is admitted, but never works"},
 		},
 		{"no form of the block works", tls, "", func(s spec) bool { return s["tls"] != nil }, nil},

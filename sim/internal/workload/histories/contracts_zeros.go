@@ -4,9 +4,9 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 // An object is created with at most zerosPerCreation zero values, and a subject gets at most maxZeroCreations of each sort.
@@ -23,7 +23,7 @@ func (k *contractor) planZeros() {
 		if f.Zero == nil || f.Path[0].Key != "spec" {
 			continue
 		}
-		switch e := (edit{from: []values.Change{*f.Zero}}); {
+		switch e := (edit{from: []delta.Change{*f.Zero}}); {
 		case !slices.Contains([]any{false, int64(0), ""}, f.Zero.Value):
 		case f.Default == true: // shrinking keeps the first, and a boolean shows the mistake best
 			defaulted = slices.Insert(defaulted, 0, e)
@@ -33,17 +33,17 @@ func (k *contractor) planZeros() {
 			others = append(others, e)
 		}
 	}
-	priority := workload.Contracts
+	priority := history.Contracts
 	if s.surveyor.costly { // one short run covers all defaults, so it need not wait for the long first pass
-		priority = workload.Dependencies
+		priority = history.Dependencies
 	}
 	k.queueZeros(priority, defaulted)
-	k.queueZeros(workload.Environment, others)
+	k.queueZeros(history.Environment, others)
 }
 
-func (k *contractor) queueZeros(priority workload.Priority, edits []edit) {
+func (k *contractor) queueZeros(priority history.Priority, edits []edit) {
 	groups := pack(edits, zerosPerCreation)
 	for _, group := range groups[:min(len(groups), maxZeroCreations)] {
-		k.subject.surveyor.queueCombined(priority, workload.History{Initial: group.from, Oracle: oracle.InputStays})
+		k.subject.surveyor.queueCombined(priority, history.History{Initial: group.from, Oracle: oracle.InputStays})
 	}
 }

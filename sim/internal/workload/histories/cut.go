@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -39,12 +39,12 @@ func limitsFor(creation *engine.Trace) engine.Limits {
 }
 
 // IsCutShort reports whether the run of a history, which may be nil, has ended at the history's own limits.
-func IsCutShort(h workload.History, r *sim.Result) bool {
+func IsCutShort(h history.History, r *simrun.Result) bool {
 	return h.Limits != engine.Limits{} && r != nil && slices.Contains(r.Failed(), check.HotLoop)
 }
 
 // lacksVerdict reports whether the limits of a history have ended its run, or a run that an oracle needed.
-func lacksVerdict(h workload.History, r *sim.Result) bool {
+func lacksVerdict(h history.History, r *simrun.Result) bool {
 	return IsCutShort(h, r) || h.Limits != engine.Limits{} && r != nil &&
-		slices.ContainsFunc(r.NotCompared, func(e oracle.Exemption) bool { return e.Reason == oracle.Unfinished })
+		slices.ContainsFunc(r.NotCompared, func(e simrun.Exemption) bool { return e.Reason == oracle.Unfinished })
 }

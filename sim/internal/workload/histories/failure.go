@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -19,7 +19,7 @@ type Failure struct {
 	// ID does not depend on the history, the seed or the budget.
 	ID      string
 	Cause   rootcause.Cause
-	History workload.History
+	History history.History
 	// Evident reports that the failure does not depend on the answers of what the operator calls.
 	Evident bool
 	// Fields are the fields of the child that the same mistake gets wrong in other histories.
@@ -75,7 +75,7 @@ type investigator struct {
 
 // investigate attributes each symptom of a failing run to a mistake, and shrinks the history for up to left of them. If
 // shrinking has had its share of the cost, the rest becomes a task.
-func (in *investigator) investigate(ctx context.Context, h workload.History, r *sim.Result, left int) error {
+func (in *investigator) investigate(ctx context.Context, h history.History, r *simrun.Result, left int) error {
 	s := in.subject
 	script := h.Script(&s.Target)
 	symptoms := s.symptomsOf(r)
@@ -119,7 +119,7 @@ func (in *investigator) investigate(ctx context.Context, h workload.History, r *
 }
 
 // noteWaived records the mistakes that a run would show without the waivers.
-func (in *investigator) noteWaived(script *workload.Script, r *sim.Result) {
+func (in *investigator) noteWaived(script *history.Script, r *simrun.Result) {
 	s := in.subject
 	for _, e := range r.NotCompared {
 		if e.Hidden == nil {
@@ -135,11 +135,11 @@ func (in *investigator) noteWaived(script *workload.Script, r *sim.Result) {
 }
 
 // report shrinks a history for one of its symptoms, and passes it to the host unless the mistake is known.
-func (in *investigator) report(ctx context.Context, h workload.History, r *sim.Result, sym symptom) error {
+func (in *investigator) report(ctx context.Context, h history.History, r *simrun.Result, sym symptom) error {
 	s := in.subject
 	// A smaller first value turns a removal into an edit, which would be taken for another mistake.
 	removal := s.classify(sym, h.Script(&s.Target)).class == removalIgnored
-	h, r, err := s.shrink(ctx, h, r, shrinkLimit(r), func(smaller workload.History, r *sim.Result) bool {
+	h, r, err := s.shrink(ctx, h, r, shrinkLimit(r), func(smaller history.History, r *simrun.Result) bool {
 		return slices.ContainsFunc(s.symptomsOf(r), sym.like) && (!removal || smaller.Script(&s.Target).Removal)
 	})
 	if err != nil {
@@ -183,13 +183,13 @@ func (in *investigator) report(ctx context.Context, h workload.History, r *sim.R
 
 // shrinkLimit returns how many runs may shrink the history of a failing run. A run that takes many seconds gets fewer
 // than the minimum.
-func shrinkLimit(r *sim.Result) int {
+func shrinkLimit(r *simrun.Result) int {
 	affordable := maxShrinkSteps / len(r.Trace.Steps)
 	return min(max(affordable, minShrinkRuns), maxShrinkRuns, 5*maxShrinkSteps/len(r.Trace.Steps))
 }
 
 // shrinkCost estimates the cost of shrinking a history: a run for each action, and two for each halving of the fields.
-func shrinkCost(h workload.History, r *sim.Result) int {
+func shrinkCost(h history.History, r *simrun.Result) int {
 	return min(shrinkLimit(r), len(h.Steps)+2*bits.Len(uint(len(h.Paths())))) * costOf(h, r)
 }
 

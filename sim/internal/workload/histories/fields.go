@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 )
 
 // Fields are tested in two stages. A survey changes many of them one after another in one run, and shows
@@ -20,9 +20,9 @@ import (
 // A probe is a walk through some values of a field, or of several fields at once. It starts and ends at
 // the sample.
 type probe struct {
-	states [][]values.Change
+	states [][]delta.Change
 	// field is set in the first probe of a single field.
-	field *values.Field
+	field *delta.Field
 	// detail is set in its further probe, and effect is then that of the first. present reports that the
 	// sample has the field.
 	detail, present bool
@@ -43,7 +43,7 @@ type surveyor struct {
 	// rejected holds the creations with the values whose edits were rejected, until the wave of surveys ends.
 	rejected []edit
 	// alone holds the fields whose first probe has been evaluated.
-	alone map[*values.Field]bool
+	alone map[*delta.Field]bool
 	// details are the further probes of the fields that had an effect.
 	details []probe
 	// effects are the effects that some edit has had, and kinds the kinds that edits made the operator create.
@@ -69,22 +69,22 @@ const (
 // planFields queues the surveys of all fields.
 func (v *surveyor) planFields() {
 	s := v.subject
-	v.effects, v.kinds, v.troubles, v.alone = map[string]bool{}, map[string]bool{}, map[string]int{}, map[*values.Field]bool{}
+	v.effects, v.kinds, v.troubles, v.alone = map[string]bool{}, map[string]bool{}, map[string]int{}, map[*delta.Field]bool{}
 	v.optional.subject = s
 	singles, affordable := v.singleProbes(), maxProbes
 	if s.creation.steps > cheapCreation {
 		affordable = max(breadthSteps/len(s.campaign.Subjects)/s.creation.steps, minProbes)
 	}
 	if len(singles) <= affordable && len(s.Fields) <= maxSingleFields {
-		v.start(workload.Fields, singles)
-		v.queueImmutable(workload.Environment)
+		v.start(history.Fields, singles)
+		v.queueImmutable(history.Environment)
 		return
 	}
 	v.costly, s.queue.bounded = true, !s.campaign.divided
-	v.start(workload.Fields, v.groupProbes(affordable))
-	v.queueImmutable(workload.Fields)
-	s.later(workload.MoreFields, func(context.Context) error {
-		v.start(workload.MoreFields, slices.DeleteFunc(singles, func(p probe) bool { return v.alone[p.field] }))
+	v.start(history.Fields, v.groupProbes(affordable))
+	v.queueImmutable(history.Fields)
+	s.later(history.MoreFields, func(context.Context) error {
+		v.start(history.MoreFields, slices.DeleteFunc(singles, func(p probe) bool { return v.alone[p.field] }))
 		return nil
 	})
 }
@@ -98,7 +98,7 @@ func (v *surveyor) singleProbes() (probes []probe) {
 		}
 		for _, p := range firstProbes(&s.Fields[i]) {
 			// A struct with one field and that field give the same object. The later probe is the narrower.
-			key := fmt.Sprint(values.MergePatch(s.Manifest, values.Apply(s.Manifest, p.states[0]...)))
+			key := fmt.Sprint(delta.MergePatch(s.Manifest, delta.Apply(s.Manifest, p.states[0]...)))
 			if at, has := seen[key]; !has {
 				seen[key], probes = len(probes), append(probes, p)
 			} else if p.field != nil {
@@ -110,12 +110,12 @@ func (v *surveyor) singleProbes() (probes []probe) {
 }
 
 // queueImmutable queues the creations that set the immutable fields.
-func (v *surveyor) queueImmutable(priority workload.Priority) {
+func (v *surveyor) queueImmutable(priority history.Priority) {
 	var edits []edit
 	for _, f := range v.subject.Fields {
 		if f.Immutable {
 			for _, c := range slices.Concat(f.Values[:min(len(f.Values), 1)], present(f.Minimal)) {
-				edits = append(edits, edit{from: []values.Change{c}})
+				edits = append(edits, edit{from: []delta.Change{c}})
 			}
 		}
 	}
@@ -123,21 +123,21 @@ func (v *surveyor) queueImmutable(priority workload.Priority) {
 }
 
 // queueCreations queues creations that combine the first states of up to size edits each.
-func (v *surveyor) queueCreations(priority workload.Priority, edits []edit, size int) {
+func (v *surveyor) queueCreations(priority history.Priority, edits []edit, size int) {
 	for _, group := range pack(edits, size) {
-		v.queueCombined(priority, workload.History{Initial: group.from})
+		v.queueCombined(priority, history.History{Initial: group.from})
 	}
 }
 
 // createInstead arranges for a creation with the values of a rejected edit, because a webhook may keep the fields immutable.
-func (v *surveyor) createInstead(changes []values.Change) {
+func (v *surveyor) createInstead(changes []delta.Change) {
 	// A required field of a block comes with every other field of that block, and needs no creation of its own.
 	hasField := func(e edit) bool {
-		return slices.ContainsFunc(e.from[0].With, func(with values.Change) bool { return changes[0].Path.HasPrefix(with.Path) })
+		return slices.ContainsFunc(e.from[0].With, func(with delta.Change) bool { return changes[0].Path.HasPrefix(with.Path) })
 	}
 	switch {
 	case !v.costly || len(changes) == 0:
-		v.subject.queueHistory(workload.Rare, workload.History{Initial: changes})
+		v.subject.queueHistory(history.Rare, history.History{Initial: changes})
 	case !slices.ContainsFunc(v.rejected, hasField):
 		v.rejected = append(v.rejected, edit{from: changes})
 	}
@@ -148,21 +148,21 @@ func (v *surveyor) createInstead(changes []values.Change) {
 const maxImmutableBatch = 4
 
 // firstProbes sets a field, gives it only its required parts, and removes it.
-func firstProbes(f *values.Field) (all []probe) {
+func firstProbes(f *delta.Field) (all []probe) {
 	if len(f.Values) > 0 {
-		all = append(all, probe{states: [][]values.Change{f.Values[:1]}, field: f})
+		all = append(all, probe{states: [][]delta.Change{f.Values[:1]}, field: f})
 	}
 	if f.Minimal != nil {
-		all = append(all, probe{states: [][]values.Change{{*f.Minimal}}})
+		all = append(all, probe{states: [][]delta.Change{{*f.Minimal}}})
 	}
 	if f.Present && !f.Required {
-		all = append(all, probe{states: [][]values.Change{{{Path: f.Path, Remove: true}}}})
+		all = append(all, probe{states: [][]delta.Change{{{Path: f.Path, Remove: true}}}})
 	}
 	return all
 }
 
 // detailProbe changes a field from one value to the next, adds and removes an item, and zeroes it.
-func detailProbe(f *values.Field) (p probe) {
+func detailProbe(f *delta.Field) (p probe) {
 	p.detail, p.present = true, f.Present
 	start := f.Values[:1]
 	if f.Present {
@@ -174,7 +174,7 @@ func detailProbe(f *values.Field) (p probe) {
 	}
 	walk = slices.Concat(walk, present(f.Shrink), f.Values[1:], present(f.Zero))
 	if !f.Present && !f.Required && len(f.Values[0].With) > 0 { // remove the field, but not what enables it
-		walk = append(walk, f.Values[0], values.Change{Path: f.Path, Remove: true, With: f.Values[0].With})
+		walk = append(walk, f.Values[0], delta.Change{Path: f.Path, Remove: true, With: f.Values[0].With})
 	}
 	if len(walk) > len(start) {
 		p.states = slices.Collect(slices.Chunk(walk, 1))
@@ -182,9 +182,9 @@ func detailProbe(f *values.Field) (p probe) {
 	return p
 }
 
-func present(c *values.Change) []values.Change {
+func present(c *delta.Change) []delta.Change {
 	if c == nil {
 		return nil
 	}
-	return []values.Change{*c}
+	return []delta.Change{*c}
 }

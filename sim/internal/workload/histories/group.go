@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 )
 
 // mixedEffects stands for the effect of any group that has one.
@@ -14,7 +14,7 @@ const mixedEffects = "*"
 // edit of its own.
 func (v *surveyor) groupProbes(n int) (all []probe) {
 	fields, parents := v.subject.Fields, map[string]bool{}
-	isSet := func(f *values.Field) bool { return !f.Immutable && len(f.Values) > 0 }
+	isSet := func(f *delta.Field) bool { return !f.Immutable && len(f.Values) > 0 }
 	for i := range fields {
 		for p := fields[i].Path.Parent(); isSet(&fields[i]) && len(p) > 0; p = p.Parent() {
 			parents[p.String()] = true
@@ -24,7 +24,7 @@ func (v *surveyor) groupProbes(n int) (all []probe) {
 	for i := range fields {
 		switch f := &fields[i]; {
 		case !isSet(f) || parents[f.Path.String()]:
-		case f.Source == values.Guessed && len(all) < n/2: // it would probably spoil its group
+		case f.Source == delta.Guessed && len(all) < n/2: // it would probably spoil its group
 			all = append(all, firstProbes(f)[0])
 		default:
 			members = append(members, firstProbes(f)[0])
@@ -58,7 +58,7 @@ func (v *surveyor) join(members []probe) []probe {
 	if len(members) == 1 {
 		return members
 	}
-	group := probe{members: members, states: make([][]values.Change, 1)}
+	group := probe{members: members, states: make([][]delta.Change, 1)}
 	for _, p := range members {
 		group.states[0] = append(group.states[0], p.states[0]...)
 	}
@@ -94,7 +94,7 @@ func (v *surveyor) splitRejected(group probe, rejection string) []probe {
 }
 
 // isNamed reports whether a rejection is about a field, or about a block of the spec around that field.
-func isNamed(path values.Path, rejection string) bool {
+func isNamed(path delta.Path, rejection string) bool {
 	for ; len(path) > 1; path = path.Parent() {
 		if strings.Contains(rejection, path.String()+": ") {
 			return true

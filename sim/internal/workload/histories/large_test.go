@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 )
 
@@ -21,7 +21,7 @@ func checkTooLarge(t *testing.T, objects int) {
 	if len(large) > 2 {
 		t.Errorf("got %d runs that set the count, want no more once one has shown its effect", len(large))
 	}
-	if !slices.ContainsFunc(h.runs, func(r run) bool { return len(r.Steps) > 0 && r.Steps[0].Action == workload.Recreate{} }) {
+	if !slices.ContainsFunc(h.runs, func(r run) bool { return len(r.Steps) > 0 && r.Steps[0].Action == history.Recreate{} }) {
 		t.Error("the other histories did not run")
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 var manyFields = flag.Int("fields", 2000, "the size of the schema in TestThousandsOfFields")
@@ -31,7 +31,7 @@ func TestPreservedUnknownFields(t *testing.T) {
 	if !slices.ContainsFunc(h.runs, func(r run) bool { return slices.Contains(r.Paths(), "spec.described.inner.inner.size") }) {
 		t.Errorf("no history changes the innermost field of the sample: %s", h.summary())
 	}
-	h.wantSummary("such as spec.opaque: " + string(values.NoSchema))
+	h.wantSummary("such as spec.opaque: " + string(delta.NoSchema))
 }
 
 func TestHundredsOfFields(t *testing.T) { checkManyFields(t, 400) }
@@ -45,7 +45,7 @@ func checkManyFields(t *testing.T, fields int) {
 		t.Errorf("got %d runs for %d fields, and %d skipped fields; want at least 20 fields in a run, and %d in all", len(h.runs), len(h.Fields), len(h.Skipped), fields)
 	}
 	if len(h.Fields) < fields {
-		h.wantSummary(string(values.TooMany))
+		h.wantSummary(string(delta.TooMany))
 	}
 }
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -60,7 +60,7 @@ var titles = map[class]string{
 }
 
 // classify returns the mistake that a symptom at the end of a script points to.
-func (s *Subject) classify(sym symptom, script *workload.Script) mistake {
+func (s *Subject) classify(sym symptom, script *history.Script) mistake {
 	m := mistake{subject: s.Kind(), child: sym.kind}
 	switch {
 	case rootcause.IsBuiltIn(sym.check) && sym.check != check.HotLoop:

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -39,7 +39,7 @@ func (u unit) weight() int {
 
 // unitsOf returns the coverage of a run from one time up to another, in which the operator responds to
 // the named action.
-func (s *Subject) unitsOf(r *sim.Result, action string, from, until time.Duration) (all []unit) {
+func (s *Subject) unitsOf(r *simrun.Result, action string, from, until time.Duration) (all []unit) {
 	steps := between(r.Trace.Steps, from, until)
 	for i := range steps {
 		p, changes := steps[i].Point, steps[i].Changes
@@ -62,16 +62,16 @@ func (s *Subject) unitsOf(r *sim.Result, action string, from, until time.Duratio
 }
 
 // responseTo returns the coverage of a history's run from its last action on.
-func (q *NovelQueue) responseTo(h workload.History, script *workload.Script, r *sim.Result) []unit {
+func (q *NovelQueue) responseTo(h history.History, script *history.Script, r *simrun.Result) []unit {
 	if len(h.Steps) == 0 {
 		return q.subject.unitsOf(r, "create", 0, r.Trace.End)
 	}
 	last := len(h.Steps) - 1
 	action := fmt.Sprintf("%T", h.Steps[last].Action)
 	switch h.Steps[last].Action.(type) {
-	case workload.Edit, workload.Revert:
+	case history.Edit, history.Revert:
 		action = "edit"
-	case workload.JoinNode, workload.RelabelNode:
+	case history.JoinNode, history.RelabelNode:
 		action = nodeAction
 	}
 	return q.subject.unitsOf(r, action, script.Starts[last], r.Trace.End)
@@ -79,7 +79,7 @@ func (q *NovelQueue) responseTo(h workload.History, script *workload.Script, r *
 
 // Searched tells the campaign about a history that is searched for faults in any case, so that no other
 // is searched for the same code.
-func (q *NovelQueue) Searched(h workload.History, r *sim.Result) {
+func (q *NovelQueue) Searched(h history.History, r *simrun.Result) {
 	for _, u := range q.responseTo(h, h.Script(&q.subject.Target), r) {
 		q.subject.campaign.covered[u] = true
 	}
@@ -88,7 +88,7 @@ func (q *NovelQueue) Searched(h workload.History, r *sim.Result) {
 // A NovelHistory reaches code that no earlier history has reached, and so deserves a search for faults. For example, the
 // first edit that makes the operator update its Deployment is novel, and a second such edit is not.
 type NovelHistory struct {
-	workload.History
+	history.History
 	// From is the time of the last action. The searches of other histories try the faults before that time.
 	From time.Duration
 	// Wrong lists the kinds that end up wrong without any fault. A search cannot compare them.
@@ -106,7 +106,7 @@ type NovelQueue struct {
 	// turns counts the turns that the subject has had. See Campaign.Turns.
 	turns int
 	// favoured are the histories that come first. See Favour.
-	favoured []workload.History
+	favoured []history.History
 }
 
 // Turns lets the subjects take turns at searching a novel history, until each has had limit turns or ctx ends. The turns
@@ -128,7 +128,7 @@ func (c *Campaign) Turns(ctx context.Context, limit int) iter.Seq2[int, *Subject
 }
 
 // follow queues a passing history if it reaches new code.
-func (q *NovelQueue) follow(h workload.History, script *workload.Script, r *sim.Result) {
+func (q *NovelQueue) follow(h history.History, script *history.Script, r *simrun.Result) {
 	if h.Oracle == "" { // otherwise nothing has shown that the history has one right end
 		q.addIfNovel(h, q.responseTo(h, script, r))
 	}
@@ -136,7 +136,7 @@ func (q *NovelQueue) follow(h workload.History, script *workload.Script, r *sim.
 
 // followFailing queues a history that fails only in its end state, if it makes a new type of write. The history's
 // other objects can still be compared, so its failure need not hide the failures that take a fault.
-func (q *NovelQueue) followFailing(h workload.History, script *workload.Script, r *sim.Result) {
+func (q *NovelQueue) followFailing(h history.History, script *history.Script, r *simrun.Result) {
 	s := q.subject
 	if len(r.Failed()) > len(r.Violations) || Recreates(r) || len(h.Steps) == 0 {
 		return
@@ -164,7 +164,7 @@ func (q *NovelQueue) reaches(u unit) bool {
 }
 
 // addIfNovel marks the units of a history as covered, and queues the history if any of them is new.
-func (q *NovelQueue) addIfNovel(h workload.History, units []unit) {
+func (q *NovelQueue) addIfNovel(h history.History, units []unit) {
 	novel := &NovelHistory{History: h}
 	for _, u := range units {
 		if !q.subject.campaign.covered[u] {
@@ -174,7 +174,7 @@ func (q *NovelQueue) addIfNovel(h workload.History, units []unit) {
 		}
 	}
 	if novel.score > 0 && len(h.Steps)+len(h.Initial) > 0 {
-		if slices.ContainsFunc(q.favoured, func(other workload.History) bool { return reflect.DeepEqual(other, h) }) {
+		if slices.ContainsFunc(q.favoured, func(other history.History) bool { return reflect.DeepEqual(other, h) }) {
 			novel.score += favouredScore
 		}
 		q.keep(novel)
@@ -209,7 +209,7 @@ func (q *NovelQueue) nextOf(ctx context.Context, all *[]*NovelHistory) (_ *Novel
 	s, best := q.subject, takeBest(all)
 	if best.shrinks() {
 		needed := slices.MaxFunc(best.reached, func(a, b unit) int { return a.weight() - b.weight() })
-		best.History, _, err = s.shrink(ctx, best.History, nil, maxNovelShrinkRuns, func(h workload.History, r *sim.Result) bool {
+		best.History, _, err = s.shrink(ctx, best.History, nil, maxNovelShrinkRuns, func(h history.History, r *simrun.Result) bool {
 			return skipReason(r) == "" && onlyBreaches(r) && slices.Contains(q.responseTo(h, h.Script(&s.Target), r), needed)
 		})
 		if err != nil {

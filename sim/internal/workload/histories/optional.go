@@ -4,9 +4,9 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 // A child identifies an object of the operator across runs.
@@ -26,7 +26,7 @@ const maxOptionalChildren, maxNamedFields = 8, 12
 
 // queueUpdate queues a history if an edit of the sample has created a new child. The object begins with that edit, and with
 // the fields that are named after the child. Then those fields get other values.
-func (o *optionalChildren) queueUpdate(enabling []values.Change, created []child) {
+func (o *optionalChildren) queueUpdate(enabling []delta.Change, created []child) {
 	s := o.subject
 	fresh := slices.DeleteFunc(slices.Clone(created), func(c child) bool {
 		return slices.Contains(s.creation.children, c) || slices.Contains(o.known, c)
@@ -37,20 +37,20 @@ func (o *optionalChildren) queueUpdate(enabling []values.Change, created []child
 	o.known = append(o.known, fresh...)
 	named, edits := o.fieldsNamedAfter(fresh[0]), []edit{{from: enabling}}
 	for _, c := range named {
-		edits = append(edits, edit{from: []values.Change{c}})
+		edits = append(edits, edit{from: []delta.Change{c}})
 	}
 	initial := pack(edits, maxBatch)[0].from
-	edited := slices.DeleteFunc(slices.Clone(initial), func(c values.Change) bool {
-		return len(named) > 0 && !slices.ContainsFunc(named, func(other values.Change) bool { return slices.Equal(other.Path, c.Path) })
+	edited := slices.DeleteFunc(slices.Clone(initial), func(c delta.Change) bool {
+		return len(named) > 0 && !slices.ContainsFunc(named, func(other delta.Change) bool { return slices.Equal(other.Path, c.Path) })
 	})
 	if others := o.otherValues(edited); len(others) > 0 {
-		s.surveyor.queueCombined(workload.Contracts, edit{initial, others}.history())
+		s.surveyor.queueCombined(history.Contracts, edit{initial, others}.history())
 	}
 }
 
 // fieldsNamedAfter returns first values for the fields whose paths have the words that tell a child from those of the
 // sample. For the Service shop-node-port beside the Service shop, that includes spec.nodePortService.annotations.
-func (o *optionalChildren) fieldsNamedAfter(c child) (all []values.Change) {
+func (o *optionalChildren) fieldsNamedAfter(c child) (all []delta.Change) {
 	s := o.subject
 	words := slices.DeleteFunc(state.Words(bareKind(c.kind)+" "+c.role), func(word string) bool {
 		return slices.ContainsFunc(s.creation.children, func(other child) bool { return slices.Contains(state.Words(other.kind+" "+other.role), word) })
@@ -58,7 +58,7 @@ func (o *optionalChildren) fieldsNamedAfter(c child) (all []values.Change) {
 	for _, f := range s.catalogue.leafFields() {
 		own := state.Words(f.Path.String())
 		lacksWord := slices.ContainsFunc(words, func(word string) bool { return !slices.Contains(own, word) })
-		if len(words) > 0 && !lacksWord && !f.Immutable && f.Source != values.Guessed && len(all) < maxNamedFields {
+		if len(words) > 0 && !lacksWord && !f.Immutable && f.Source != delta.Guessed && len(all) < maxNamedFields {
 			all = append(all, f.Values[0])
 		}
 	}
@@ -67,11 +67,11 @@ func (o *optionalChildren) fieldsNamedAfter(c child) (all []values.Change) {
 
 // otherValues returns changes that give some fields their second values. A boolean keeps its value, because the other
 // one may remove the child.
-func (o *optionalChildren) otherValues(first []values.Change) (all []values.Change) {
+func (o *optionalChildren) otherValues(first []delta.Change) (all []delta.Change) {
 	for _, c := range first {
 		_, isBoolean := c.Value.(bool)
 		if f := o.subject.catalogue.fieldAt(c.Path.String()); f != nil && !isBoolean && len(f.Values) > 1 && reflect.DeepEqual(c, f.Values[0]) {
-			all = append(all, values.Change{Path: c.Path, Value: f.Values[1].Value, Objects: f.Values[1].Objects})
+			all = append(all, delta.Change{Path: c.Path, Value: f.Values[1].Value, Objects: f.Values[1].Objects})
 		}
 	}
 	return all

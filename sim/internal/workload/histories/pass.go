@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 )
 
 // maxSurveySteps bounds the edits of one survey, and minSurveySteps is how many a survey gets before the rest is left
@@ -15,14 +15,14 @@ const minSurveySteps, maxSurveySteps = 12, 40
 // side. The probes that a wave could not evaluate make up the next wave.
 type pass struct {
 	surveyor *surveyor
-	priority workload.Priority
+	priority history.Priority
 	// running counts the surveys of the current wave that have not ended.
 	running int
 	next    []probe
 }
 
 // start queues as many surveys as the probes need, and then the histories for their edits.
-func (v *surveyor) start(priority workload.Priority, probes []probe) {
+func (v *surveyor) start(priority history.Priority, probes []probe) {
 	if len(probes) > 0 {
 		(&pass{surveyor: v, priority: priority}).queueWave(probes)
 	}
@@ -76,5 +76,5 @@ func (p *pass) endWave() {
 	v.queueBatches(p.priority, 0)
 	details := v.details
 	v.details = nil
-	v.start(workload.FieldDetails, details)
+	v.start(history.FieldDetails, details)
 }

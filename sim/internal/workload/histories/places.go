@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // The class of a symptom and its kinds are cheap to know, but two mistakes may share them: one function ignores the
@@ -17,7 +17,7 @@ import (
 type Locator interface {
 	// Locate runs a failing history with call stacks. For each object and field that the oracles find wrong, it returns
 	// the ID of the mistake at which the runs part. It leaves out those for which no such place is seen.
-	Locate(workload.History) map[Wrong]string
+	Locate(history.History) map[Wrong]string
 }
 
 // A Wrong names an object that a run gets wrong, and the field as in oracle.Difference.Path.
@@ -42,7 +42,7 @@ type locator struct {
 
 // newPlaces returns the places of the symptoms of a history that seem to belong to a known mistake. It is nil if there is
 // no new symptom of that sort.
-func (in *investigator) newPlaces(h workload.History, script *workload.Script, all []symptom) map[Wrong]string {
+func (in *investigator) newPlaces(h history.History, script *history.Script, all []symptom) map[Wrong]string {
 	s, l := in.subject, &in.locator
 	host, ok := s.host.(Locator)
 	isNew := false
@@ -80,14 +80,14 @@ func (a symptom) wrong() Wrong { return Wrong{a.object, a.field} }
 
 // reportPlace handles a symptom of a known class whose place in the code has been located. If the place is new, it
 // shrinks the history and passes it to the host, which merges the failure if the smallest history ends at a known place.
-func (in *investigator) reportPlace(ctx context.Context, h workload.History, r *sim.Result, sym symptom, place string) error {
+func (in *investigator) reportPlace(ctx context.Context, h history.History, r *simrun.Result, sym symptom, place string) error {
 	s := in.subject
 	if known := in.locator.places[place]; known != nil {
 		in.list(known, sym)
 		return nil
 	}
 	same := func(other symptom) bool { return other.wrong() == sym.wrong() }
-	h, r, err := s.shrink(ctx, h, r, shrinkLimit(r), func(_ workload.History, r *sim.Result) bool { return slices.ContainsFunc(s.symptomsOf(r), same) })
+	h, r, err := s.shrink(ctx, h, r, shrinkLimit(r), func(_ history.History, r *simrun.Result) bool { return slices.ContainsFunc(s.symptomsOf(r), same) })
 	if err != nil {
 		return err
 	}

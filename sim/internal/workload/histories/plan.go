@@ -4,26 +4,27 @@ import (
 	"context"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // begin runs the history that only creates the object, and plans the others from what it shows.
 func (s *Subject) begin(ctx context.Context) error {
-	r, err := s.try(ctx, workload.History{})
+	r, err := s.try(ctx, history.History{})
 	if r == nil || err != nil {
 		return err
 	}
 	s.Observe(r.Trace)
 	s.creation = s.creationOf(r)
-	for _, p := range s.Proposals() {
+	for _, p := range proposalsFor(s.Subject) {
 		s.proposed[p.Script(&s.Target).Name] = true
 		s.propose(p)
 		for _, step := range p.Steps {
 			switch step.Action.(type) {
-			case workload.Edit, workload.EditUnready, workload.Withhold: // a chain draws its own edits, and begins with all dependencies in place
+			case history.Edit, history.EditUnready, history.Withhold: // a chain draws its own edits, and begins with all dependencies in place
 			default:
 				if len(p.Initial) == 0 && p.Oracle == "" {
 					s.actions = append(s.actions, step.Action)
@@ -34,51 +35,58 @@ func (s *Subject) begin(ctx context.Context) error {
 	s.surveyor.planFields()
 	s.contractor.plan(r.Trace)
 	for _, sample := range s.Samples {
-		s.branch(sample, workload.OtherSamples)
-		s.queueHistory(workload.OtherSamples, workload.Sequence(workload.Edit{Changes: sample}))
-		s.queueHistory(workload.OtherSamples, workload.Sequence(workload.Revert{}).From(sample...))
+		s.branch(sample, history.OtherSamples)
+		s.queueHistory(history.OtherSamples, history.Sequence(history.Edit{Changes: sample}))
+		s.queueHistory(history.OtherSamples, history.Sequence(history.Revert{}).From(sample...))
 	}
 	return nil
 }
 
+// proposalsFor returns the histories that the actions and the oracles propose, by priority.
+func proposalsFor(s *history.Subject) []history.Proposal {
+	all := append(s.Proposals(), oracle.Proposals(s)...)
+	slices.SortStableFunc(all, func(a, b history.Proposal) int { return int(a.Priority - b.Priority) })
+	return all
+}
+
 // propose queues a history and, if it is racy, its other timings.
-func (s *Subject) propose(p workload.Proposal) {
+func (s *Subject) propose(p history.Proposal) {
 	if p.Oracle != "" && s.campaign.Filter != nil {
 		return
 	}
-	if p.Priority == workload.Contracts { // a webhook may reject one of the history's changes
+	if p.Priority == history.Contracts { // a webhook may reject one of the history's changes
 		s.surveyor.queueCombined(p.Priority, p.History)
 		return
 	}
 	s.queueHistory(p.Priority, p.History)
 	if p.Racy {
 		for _, h := range s.OtherTimings(p.History) {
-			s.queueHistory(max(p.Priority, workload.Timings), h)
+			s.queueHistory(max(p.Priority, history.Timings), h)
 		}
 	}
 }
 
-func (s *Subject) queueHistory(priority workload.Priority, h workload.History) {
+func (s *Subject) queueHistory(priority history.Priority, h history.History) {
 	s.tryLater(priority, s.campaign.Shard, h, nil)
 }
 
 // branch queues the creation of the object with some changes. If the operator then creates other kinds of
 // children than before, the actions that apply to those follow, and so do the deletions.
-func (s *Subject) branch(initial []values.Change, priority workload.Priority) {
-	s.tryLater(priority, Shard{}, workload.History{Initial: initial}, func(r *sim.Result) {
+func (s *Subject) branch(initial []delta.Change, priority history.Priority) {
+	s.tryLater(priority, Shard{}, history.History{Initial: initial}, func(r *simrun.Result) {
 		if r == nil {
 			return
 		}
-		other := workload.Subject{Target: s.Target}
-		other.Manifest = values.Apply(s.Manifest, initial...)
+		other := history.Subject{Target: s.Target}
+		other.Manifest = delta.Apply(s.Manifest, initial...)
 		other.Observe(r.Trace)
-		proposals := other.Proposals()
-		isNew := func(p workload.Proposal) bool { return p.Oracle == "" && !s.proposed[p.Script(&s.Target).Name] }
+		proposals := proposalsFor(&other)
+		isNew := func(p history.Proposal) bool { return p.Oracle == "" && !s.proposed[p.Script(&s.Target).Name] }
 		if !slices.ContainsFunc(proposals, isNew) {
 			return
 		}
 		for _, p := range proposals {
-			if isNew(p) || p.Priority == workload.Deletions {
+			if isNew(p) || p.Priority == history.Deletions {
 				s.proposed[p.Script(&s.Target).Name] = true
 				s.queueHistory(max(priority, p.Priority), p.From(initial...))
 			}
@@ -92,7 +100,7 @@ func (s *Subject) chains(ctx context.Context, total int) error {
 		return nil
 	}
 	s.Tally.chains++
-	s.later(workload.Chains, func(ctx context.Context) error { return s.chains(ctx, total) })
+	s.later(history.Chains, func(ctx context.Context) error { return s.chains(ctx, total) })
 	h := s.Chain(s.random, s.actions)
 	if len(h.Steps) == 0 || s.leaves(s.campaign.Shard, h) {
 		return nil
@@ -102,13 +110,13 @@ func (s *Subject) chains(ctx context.Context, total int) error {
 }
 
 // try runs a history and handles its failures. The result is nil unless the history happened as planned.
-func (s *Subject) try(ctx context.Context, h workload.History) (*sim.Result, error) {
+func (s *Subject) try(ctx context.Context, h history.History) (*simrun.Result, error) {
 	script := h.Script(&s.Target)
 	if script.Unusable || s.repeatsRecreation(h) {
 		return nil, nil
 	}
 	// A baseline promises that its budget reaches a history, and released baselines know no histories for contracts.
-	if h.Oracle == "" && s.queue.current != workload.Contracts {
+	if h.Oracle == "" && s.queue.current != history.Contracts {
 		s.spent++
 	}
 	r, err := s.run(h)
@@ -141,9 +149,9 @@ func (s *Subject) try(ctx context.Context, h workload.History) (*sim.Result, err
 
 // repeatsRecreation reports whether h would only show again, at the cost of a hot loop, that the operator
 // ignores a deletion in progress.
-func (s *Subject) repeatsRecreation(h workload.History) bool {
-	return s.campaign.mistakes[mistake{class: recreatesChildren, subject: s.Kind()}] != nil && slices.ContainsFunc(h.Steps, func(step workload.Step) bool {
-		deletion, _ := step.Action.(workload.Delete)
+func (s *Subject) repeatsRecreation(h history.History) bool {
+	return s.campaign.mistakes[mistake{class: recreatesChildren, subject: s.Kind()}] != nil && slices.ContainsFunc(h.Steps, func(step history.Step) bool {
+		deletion, _ := step.Action.(history.Delete)
 		return deletion.Propagation != ""
 	})
 }

@@ -4,16 +4,16 @@ import (
 	"context"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // A task is one history, survey or analysis, with what follows from its result.
 type task struct {
-	priority workload.Priority
+	priority history.Priority
 	do       func(context.Context) error
 	// history is the history that do runs first, or nil if that is not known yet.
-	history *workload.History
+	history *history.History
 	// foreign reports that another shard runs the history once the campaign is divided.
 	foreign bool
 	// cost is an estimate for a task that makes many runs, or 0.
@@ -21,15 +21,15 @@ type task struct {
 }
 
 // isBreadth reports whether a task belongs to the first pass over the fields, or to that over the contracts behind it.
-func (t task) isBreadth() bool { return t.isOverFields() || t.priority == workload.Contracts }
+func (t task) isBreadth() bool { return t.isOverFields() || t.priority == history.Contracts }
 
-func (t task) isOverFields() bool { return t.priority == workload.Fields }
+func (t task) isOverFields() bool { return t.priority == history.Fields }
 
 const (
 	// analysis is the priority of a task that shrinks and reports a failure, and urgent that of one that confirms a
 	// suspicion.
-	analysis workload.Priority = -1
-	urgent   workload.Priority = 0
+	analysis history.Priority = -1
+	urgent   history.Priority = 0
 )
 
 // The cost of a run is counted in steps, so that the order of the tasks is the same on every machine.
@@ -55,7 +55,7 @@ type queue struct {
 	breadthCost, otherCost int
 	inBreadth              bool
 	// current is the priority of the current task.
-	current workload.Priority
+	current history.Priority
 }
 
 // add queues a task behind those of the same priority.
@@ -100,7 +100,7 @@ func (q *queue) next() int {
 }
 
 // urgency returns the priority with which the task that is due competes with those of other subjects.
-func (q *queue) urgency() workload.Priority {
+func (q *queue) urgency() history.Priority {
 	if q.owesBreadth() {
 		return urgent
 	}
@@ -142,7 +142,7 @@ func (q *queue) pay(cost int) {
 }
 
 // costOf returns the cost of a history's run, whose result may be nil.
-func costOf(h workload.History, r *sim.Result) int {
+func costOf(h history.History, r *simrun.Result) int {
 	cost := startCost
 	if r != nil {
 		cost += len(r.Trace.Steps)

@@ -3,9 +3,9 @@ package histories
 import (
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 // maxReversals is how many removals may turn out to be ignored edits of one child, before all further ones
@@ -15,7 +15,7 @@ const maxReversals = 3
 // ignoresEdits reports whether a removal fails to reach a child because the operator ignores that field
 // altogether. It then does not add the field either. If the reverse edit cannot be evaluated, a known failure
 // to edit the same child is the likelier explanation.
-func (in *investigator) ignoresEdits(h workload.History, sym symptom) (bool, error) {
+func (in *investigator) ignoresEdits(h history.History, sym symptom) (bool, error) {
 	s := in.subject
 	known := s.campaign.mistakes[mistake{class: editIgnored, subject: s.Kind(), child: sym.kind}] != nil
 	back, ok := reverse(h, s.Manifest)
@@ -34,30 +34,30 @@ func (in *investigator) ignoresEdits(h workload.History, sym symptom) (bool, err
 
 // reverse returns the history that creates the object as h leaves it, and undoes the last edit of h. ok is false
 // if h has no edit.
-func reverse(h workload.History, sample map[string]any) (back workload.History, ok bool) {
-	var before, touched []values.Change
+func reverse(h history.History, sample map[string]any) (back history.History, ok bool) {
+	var before, touched []delta.Change
 	after := h.Initial
 	for _, step := range h.Steps {
 		switch action := step.Action.(type) {
-		case workload.Edit:
+		case history.Edit:
 			before, after, touched = after, slices.Concat(after, action.Changes), action.Changes
-		case workload.Revert:
+		case history.Revert:
 			before, after, touched = after, nil, nil
 		default:
 			continue
 		}
 		ok = true
 	}
-	undo, earlier := slices.Clone(before), values.Apply(sample, before...)
+	undo, earlier := slices.Clone(before), delta.Apply(sample, before...)
 	for _, change := range touched {
 		for _, c := range append(slices.Clone(change.With), change) {
 			path := c.Path
-			if i := slices.IndexFunc(path, func(s values.Segment) bool { return s.Item }); i >= 0 {
+			if i := slices.IndexFunc(path, func(s delta.Segment) bool { return s.Item }); i >= 0 {
 				path = path[:i] // the items of a list move
 			}
 			value, present := path.Get(earlier)
-			undo = append(undo, values.Change{Path: path, Value: value, Remove: !present})
+			undo = append(undo, delta.Change{Path: path, Value: value, Remove: !present})
 		}
 	}
-	return workload.Sequence(workload.Edit{Changes: undo}).From(after...), ok
+	return history.Sequence(history.Edit{Changes: undo}).From(after...), ok
 }

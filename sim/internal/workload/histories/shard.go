@@ -6,7 +6,7 @@ import (
 	"encoding/binary"
 	"encoding/json"
 
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 )
 
 // A Shard is the Index-th of Count parts of a campaign, from 1. The zero value is the whole campaign.
@@ -26,7 +26,7 @@ func (c *Campaign) divide() {
 }
 
 // owns reports whether a history of a subject belongs to the shard.
-func (shard Shard) owns(s *Subject, h workload.History) bool {
+func (shard Shard) owns(s *Subject, h history.History) bool {
 	if shard.Count < 2 {
 		return true
 	}
@@ -38,7 +38,7 @@ func (shard Shard) owns(s *Subject, h workload.History) bool {
 
 // leaves reports whether another shard runs a history. It then counts the history's cost, so that all shards
 // stop at the same place. The caller must be able to plan the later histories without the result.
-func (s *Subject) leaves(shard Shard, h workload.History) bool {
+func (s *Subject) leaves(shard Shard, h history.History) bool {
 	if !s.campaign.divided || shard.owns(s, h) {
 		return false
 	}
@@ -61,7 +61,7 @@ func (q *NovelQueue) keep(novel *NovelHistory) {
 
 // Pass drops the next novel history if it is another shard's turn to search one. A shard calls Pass before each Next. h
 // is the history that the other shard searches, or nil if that is known only after shrinking.
-func (q *NovelQueue) Pass() (h *workload.History, passed bool) {
+func (q *NovelQueue) Pass() (h *history.History, passed bool) {
 	c := q.subject.campaign
 	if c.Shard.Count < 2 || len(q.certain) == 0 {
 		return nil, false

@@ -7,17 +7,17 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
 // A Trial decides which simpler versions of a history are still of interest.
 type Trial interface {
-	Script(workload.History) *workload.Script
+	Script(history.History) *history.Script
 	// Keeps runs a history, and reports whether it still shows what is being shrunk. A trial that has to stop
 	// returns false without a run.
-	Keeps(workload.History) bool
+	Keeps(history.History) bool
 }
 
 // A Shrinker simplifies one history. For example, "set the size, restart, set the image" becomes "set the image" if
@@ -34,12 +34,12 @@ type Shrinker struct {
 }
 
 // Shrink returns the simplest version of h that the Trial keeps. The guesses are tried once, before all others.
-func (s Shrinker) Shrink(h workload.History, guesses ...workload.History) workload.History {
+func (s Shrinker) Shrink(h history.History, guesses ...history.History) history.History {
 	s.scripts, s.shapes = map[string]bool{}, map[string]bool{}
 	h, _ = s.firstKept(h, slices.Values(guesses))
 	for smaller := true; smaller; {
 		if f, ok := s.Trial.(Forecaster); ok {
-			f.Expect(func(yield func(workload.History) bool) {
+			f.Expect(func(yield func(history.History) bool) {
 				ahead := s
 				ahead.scripts, ahead.shapes = maps.Clone(s.scripts), maps.Clone(s.shapes)
 				ahead.untried(h, h.Smaller())(yield)
@@ -51,7 +51,7 @@ func (s Shrinker) Shrink(h workload.History, guesses ...workload.History) worklo
 }
 
 // firstKept returns the first of the candidates that the Trial keeps, or else h and false.
-func (s Shrinker) firstKept(h workload.History, candidates iter.Seq[workload.History]) (workload.History, bool) {
+func (s Shrinker) firstKept(h history.History, candidates iter.Seq[history.History]) (history.History, bool) {
 	for candidate := range s.untried(h, candidates) {
 		if s.Trial.Keeps(candidate) {
 			return candidate, true
@@ -61,8 +61,8 @@ func (s Shrinker) firstKept(h workload.History, candidates iter.Seq[workload.His
 }
 
 // untried yields and records those simpler versions of h that are worth a run, until the limit is reached.
-func (s Shrinker) untried(h workload.History, candidates iter.Seq[workload.History]) iter.Seq[workload.History] {
-	return func(yield func(workload.History) bool) {
+func (s Shrinker) untried(h history.History, candidates iter.Seq[history.History]) iter.Seq[history.History] {
+	return func(yield func(history.History) bool) {
 		for candidate := range candidates {
 			script := s.Trial.Script(candidate)
 			key := fmt.Sprint(script.Initial, script.Objects, script.Events)
@@ -86,21 +86,21 @@ func (s Shrinker) untried(h workload.History, candidates iter.Seq[workload.Histo
 type hostTrial struct {
 	ctx     context.Context
 	subject *Subject
-	keeps   func(workload.History, *sim.Result) bool
+	keeps   func(history.History, *simrun.Result) bool
 	// result is the run of the latest history that was kept, and err the error that has ended the trial.
-	result *sim.Result
+	result *simrun.Result
 	err    error
 }
 
-func (t *hostTrial) Script(h workload.History) *workload.Script { return h.Script(&t.subject.Target) }
+func (t *hostTrial) Script(h history.History) *history.Script { return h.Script(&t.subject.Target) }
 
-func (t *hostTrial) Expect(upcoming iter.Seq[workload.History]) { t.subject.expect(upcoming) }
+func (t *hostTrial) Expect(upcoming iter.Seq[history.History]) { t.subject.expect(upcoming) }
 
-func (t *hostTrial) Keeps(h workload.History) bool {
+func (t *hostTrial) Keeps(h history.History) bool {
 	if t.err != nil || stop.Hurried(t.ctx) {
 		return false
 	}
-	var r *sim.Result
+	var r *simrun.Result
 	r, t.err = t.subject.run(h)
 	if t.err != nil || !t.keeps(h, r) {
 		return false
@@ -111,7 +111,7 @@ func (t *hostTrial) Keeps(h workload.History) bool {
 
 // shrink returns the simplest version of h that it finds within limit runs for which keeps is true, and
 // the result of that version's run. r is the result of h.
-func (s *Subject) shrink(ctx context.Context, h workload.History, r *sim.Result, limit int, keeps func(workload.History, *sim.Result) bool) (workload.History, *sim.Result, error) {
+func (s *Subject) shrink(ctx context.Context, h history.History, r *simrun.Result, limit int, keeps func(history.History, *simrun.Result) bool) (history.History, *simrun.Result, error) {
 	trial := &hostTrial{ctx: ctx, subject: s, keeps: keeps, result: r}
 	h = Shrinker{Trial: trial, Limit: limit, SkipSameFields: true}.Shrink(h)
 	return h, trial.result, trial.err

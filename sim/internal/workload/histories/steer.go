@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 )
 
 // maxSteered bounds the fields, or the actions, for which one call queues histories.
@@ -15,17 +15,17 @@ const maxSteered = 4
 // EditFirst makes the next histories set and remove a field, such as spec.tls, and the first fields below it.
 func (s *Subject) EditFirst(path string) {
 	for _, p := range slices.Concat(probesWithin(s.Fields, path)...) {
-		s.queueHistory(urgent, workload.History{Initial: p.states[0]})
+		s.queueHistory(urgent, history.History{Initial: p.states[0]})
 		s.queueHistory(urgent, edit{to: p.states[0]}.history())
 		s.queueHistory(urgent, edit{from: p.states[0]}.history())
 	}
 }
 
 // ContinueFirst makes the next histories continue h with one more action each.
-func (s *Subject) ContinueFirst(h workload.History) {
+func (s *Subject) ContinueFirst(h history.History) {
 	for _, action := range s.actions[:min(len(s.actions), maxSteered)] {
 		longer := h
-		longer.Steps = append(slices.Clone(h.Steps), workload.Step{Action: action})
+		longer.Steps = append(slices.Clone(h.Steps), history.Step{Action: action})
 		s.queueHistory(urgent, longer)
 	}
 }
@@ -52,7 +52,7 @@ func (s *Subject) EditBesides(path string) {
 }
 
 // probesWithin returns the first probes of the field at a path, and of each of the first fields below it.
-func probesWithin(fields []values.Field, path string) (all [][]probe) {
+func probesWithin(fields []delta.Field, path string) (all [][]probe) {
 	for i := 0; i < len(fields) && len(all) < maxSteered; i++ {
 		if probes := firstProbes(&fields[i]); len(probes) > 0 && strings.HasPrefix(fields[i].Path.String()+".", path+".") {
 			all = append(all, probes)
@@ -65,4 +65,4 @@ func probesWithin(fields []values.Field, path string) (all [][]probe) {
 const favouredScore = 1 << 20
 
 // Favour puts the history that has just run before the other novel histories, if it turns out to be novel.
-func (q *NovelQueue) Favour(h workload.History) { q.favoured = append(q.favoured, h) }
+func (q *NovelQueue) Favour(h history.History) { q.favoured = append(q.favoured, h) }

@@ -21,8 +21,10 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
@@ -101,8 +103,8 @@ func (op operator) reconcile(ctx context.Context, env *lockstep.Env, client dyna
 	} else if err != nil {
 		return err
 	}
-	api, spec := client.Resource(configMaps).Namespace("default"), standin.Map(shop.Object, "spec")
-	if err := op.fetch(env, standin.String(spec, "url")); err != nil {
+	api, spec := client.Resource(configMaps).Namespace("default"), jsonobj.Map(shop.Object, "spec")
+	if err := op.fetch(env, jsonobj.String(spec, "url")); err != nil {
 		return err
 	}
 	if op.prepare != nil {
@@ -138,7 +140,7 @@ func (op operator) reconcile(ctx context.Context, env *lockstep.Env, client dyna
 	switch {
 	case apierrors.IsNotFound(err):
 		_, err = api.Create(ctx, child, metav1.CreateOptions{})
-	case err == nil && (!reflect.DeepEqual(op.compared(standin.Map(old.Object, "data")), op.compared(data)) || !metav1.IsControlledBy(old, shop)):
+	case err == nil && (!reflect.DeepEqual(op.compared(jsonobj.Map(old.Object, "data")), op.compared(data)) || !metav1.IsControlledBy(old, shop)):
 		child.SetResourceVersion(old.GetResourceVersion())
 		if spec[op.fumbles] != nil {
 			child.SetLabels(map[string]string{"not a key": ""})
@@ -195,7 +197,7 @@ func textFields(n int, op operator) setting {
 
 // A run is a history that a host ran.
 type run struct {
-	workload.History
+	history.History
 	// id holds the history's sentences and the hash of its run.
 	id    string
 	steps int
@@ -206,7 +208,7 @@ type run struct {
 type host struct {
 	*histories.Subject
 	t          *testing.T
-	simulator  *sim.Simulator
+	simulator  *simrun.Simulator
 	variations workload.Variations
 	options    sim.Options
 	campaign   histories.Campaign
@@ -237,7 +239,7 @@ spec:
   versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, properties: {spec: ` + s.schema + `}}}}]
 `})
 	h := &host{t: t, options: sim.Options{Seed: s.seed, References: oracle.NewReferences()}, campaign: histories.Campaign{Seed: s.seed}}
-	base, err := sim.New(sim.Pack{Name: "shops", Controllers: []sim.Subject{{Type: "shops", Variants: []string{"none"}, Run: s.run}}})
+	base, err := sim.New(sim.Pack{Name: "shops", Controllers: []simrun.Subject{{Type: "shops", Variants: []string{"none"}, Run: s.run}}})
 	if err == nil {
 		h.simulator, err = base.With(filepath.Join(dir, "crd.yaml"))
 	}
@@ -283,7 +285,7 @@ func (h *host) finish() *host {
 	return h.until(h.Finished)
 }
 
-func (h *host) Run(history workload.History) (*sim.Result, error) {
+func (h *host) Run(history history.History) (*simrun.Result, error) {
 	script := history.Script(&h.Target)
 	var expect []map[string]any
 	if history.Interval == 0 {

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 const (
@@ -30,13 +30,13 @@ const (
 )
 
 // surveyOf returns the history that makes the edits of some probes, one after another.
-func (v *surveyor) surveyOf(probes []probe) workload.History {
-	h := workload.History{Interval: v.subject.creation.interval}
+func (v *surveyor) surveyOf(probes []probe) history.History {
+	h := history.History{Interval: v.subject.creation.interval}
 	for _, p := range probes {
 		for _, state := range p.states {
-			h.Steps = append(h.Steps, workload.Step{Action: workload.Edit{Changes: state}})
+			h.Steps = append(h.Steps, history.Step{Action: history.Edit{Changes: state}})
 		}
-		h.Steps = append(h.Steps, workload.Step{Action: workload.Revert{}})
+		h.Steps = append(h.Steps, history.Step{Action: history.Revert{}})
 	}
 	return h
 }
@@ -91,7 +91,7 @@ func (v *surveyor) survey(ctx context.Context, probes []probe) (again []probe, _
 // for each of its edits and for the return to the sample.
 func (v *surveyor) evaluate(p probe, before oracle.State, windows []window) {
 	s := v.subject
-	states := slices.Concat([][]values.Change{nil}, p.states, [][]values.Change{nil})
+	states := slices.Concat([][]delta.Change{nil}, p.states, [][]delta.Change{nil})
 	ends := []oracle.State{before}
 	from, working, changes := states[0], true, 0
 	if p.field != nil {
@@ -100,7 +100,7 @@ func (v *surveyor) evaluate(p probe, before oracle.State, windows []window) {
 	for i, w := range windows {
 		e, evaluated := edit{from, states[i+1]}, true
 		ends = append(ends, w.state)
-		earlier := slices.IndexFunc(states, func(state []values.Change) bool { return reflect.DeepEqual(state, e.to) })
+		earlier := slices.IndexFunc(states, func(state []delta.Change) bool { return reflect.DeepEqual(state, e.to) })
 		switch {
 		case !w.reached || !w.applied && !w.rejected:
 			continue
@@ -143,10 +143,10 @@ func (v *surveyor) evaluate(p probe, before oracle.State, windows []window) {
 // suspect queues a history of its own for an edit that seems to leave something behind. The first few are
 // urgent. Most of the others will turn out to have the same cause, and can wait.
 func (v *surveyor) suspect(e edit) {
-	priority := workload.Environment
+	priority := history.Environment
 	v.suspects++
 	if v.suspects <= maxUrgentSuspects {
-		priority = workload.Corrections
+		priority = history.Corrections
 	}
 	v.subject.queueHistory(priority, e.history())
 }
@@ -166,8 +166,8 @@ func (v *surveyor) invalid(e edit, w *window) {
 		return
 	}
 	v.invalids++
-	s.queueHistory(workload.OtherSamples, e.history())
-	s.queueHistory(workload.FieldDetails, edit{from: e.to}.history())
+	s.queueHistory(history.OtherSamples, e.history())
+	s.queueHistory(history.FieldDetails, edit{from: e.to}.history())
 }
 
 // maxRacyEdits is how many edits with different effects are also tried at other times.
@@ -180,12 +180,12 @@ func (v *surveyor) noteEffect(e edit, w *window) {
 	if e.from != nil || w.effect == "" {
 		return
 	}
-	action := workload.Edit{Changes: e.to}
-	s.Novel.addIfNovel(workload.Sequence(action), w.units)
+	action := history.Edit{Changes: e.to}
+	s.Novel.addIfNovel(history.Sequence(action), w.units)
 	for _, kind := range w.created {
 		if !v.kinds[kind] && !s.creation.kinds[kind] {
 			v.kinds[kind] = true
-			s.branch(e.to, workload.Environment)
+			s.branch(e.to, history.Environment)
 		}
 	}
 	v.optional.queueUpdate(e.to, w.children)
@@ -193,10 +193,10 @@ func (v *surveyor) noteEffect(e edit, w *window) {
 		return
 	}
 	v.effects[w.effect] = true
-	s.actions = append(s.actions, action, action, workload.Revert{}) // users edit more often than nodes fail
+	s.actions = append(s.actions, action, action, history.Revert{}) // users edit more often than nodes fail
 	if len(v.effects) <= maxRacyEdits {
-		for _, h := range slices.Concat(s.OtherTimings(workload.Sequence(action)), s.OtherTimings(workload.Sequence(action, workload.Revert{}))[1:]) {
-			s.queueHistory(workload.Timings, h)
+		for _, h := range slices.Concat(s.OtherTimings(history.Sequence(action)), s.OtherTimings(history.Sequence(action, history.Revert{}))[1:]) {
+			s.queueHistory(history.Timings, h)
 		}
 	}
 }

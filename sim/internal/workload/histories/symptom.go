@@ -4,10 +4,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -31,7 +31,7 @@ var fatalChecks = []string{check.HotLoop, check.NoPanic, check.NoExit, check.NoF
 var derivedKinds = []string{"Pod", "ReplicaSet", "ControllerRevision", "Endpoints", "EndpointSlice"}
 
 // symptomsOf returns what is wrong with a run, without what follows from the rest.
-func (s *Subject) symptomsOf(r *sim.Result) (all []symptom) {
+func (s *Subject) symptomsOf(r *simrun.Result) (all []symptom) {
 	if filter := s.campaign.Filter; filter != nil && r != nil && !filter.Wants(r) {
 		return nil
 	}
@@ -51,7 +51,7 @@ func (s *Subject) symptomsOf(r *sim.Result) (all []symptom) {
 		return nil
 	}
 	for _, name := range r.Failed() {
-		if !slices.Contains(s.creation.failed, name) && !slices.ContainsFunc(r.Violations, func(v oracle.Violation) bool { return v.Check == name }) {
+		if !slices.Contains(s.creation.failed, name) && !slices.ContainsFunc(r.Violations, func(v simrun.Violation) bool { return v.Check == name }) {
 			all = append(all, symptom{check: name, cause: rootcause.FaultFreeCause(FailedCheck(r, name))})
 		}
 	}
@@ -73,7 +73,7 @@ func (s *Subject) symptomsOf(r *sim.Result) (all []symptom) {
 }
 
 // differencesOf returns one symptom for each difference of the violations.
-func (s *Subject) differencesOf(violations ...oracle.Violation) (all []symptom) {
+func (s *Subject) differencesOf(violations ...simrun.Violation) (all []symptom) {
 	for _, v := range violations {
 		if oracle.IsContract(v.Oracle) {
 			continue
@@ -89,8 +89,8 @@ func (s *Subject) differencesOf(violations ...oracle.Violation) (all []symptom) 
 }
 
 // Recreates reports whether the operator creates children again while their owner is being deleted.
-func Recreates(r *sim.Result) bool {
-	return slices.ContainsFunc(r.Violations, func(v oracle.Violation) bool {
+func Recreates(r *simrun.Result) bool {
+	return slices.ContainsFunc(r.Violations, func(v simrun.Violation) bool {
 		return v.Oracle == oracle.CleansUp && v.Differences[0].Change == oracle.Recreated
 	})
 }
@@ -115,14 +115,14 @@ func (a symptom) explains(b symptom) bool {
 }
 
 // inputWasInvalid reports whether the oracles declined to compare a run because of the values in its spec.
-func inputWasInvalid(r *sim.Result) bool {
-	reasons := []oracle.Reason{oracle.InvalidInput, oracle.ImmutableField, oracle.DeclinedEdit, oracle.KeptOnPurpose, oracle.StuckRollout}
-	return slices.ContainsFunc(r.NotCompared, func(e oracle.Exemption) bool { return slices.Contains(reasons, e.Reason) })
+func inputWasInvalid(r *simrun.Result) bool {
+	reasons := []simrun.Reason{oracle.InvalidInput, oracle.ImmutableField, oracle.DeclinedEdit, oracle.KeptOnPurpose, oracle.StuckRollout}
+	return slices.ContainsFunc(r.NotCompared, func(e simrun.Exemption) bool { return slices.Contains(reasons, e.Reason) })
 }
 
 // FailedCheck returns the named check if it fails in a run that has a verdict, or else nil.
-func FailedCheck(r *sim.Result, name string) *check.Result {
-	if i := slices.IndexFunc(r.Checks, func(c check.Result) bool { return !c.OK && c.Name == name }); i >= 0 && r.Status == sim.Judged {
+func FailedCheck(r *simrun.Result, name string) *check.Result {
+	if i := slices.IndexFunc(r.Checks, func(c check.Result) bool { return !c.OK && c.Name == name }); i >= 0 && r.Status == simrun.Judged {
 		return &r.Checks[i]
 	}
 	return nil

@@ -3,14 +3,14 @@ package histories
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 func TestChildThatAwaitsAStuckPodIsNoSymptom(t *testing.T) {
-	r := &sim.Result{Status: sim.Judged, Trace: &engine.Trace{}, Violations: []oracle.Violation{{
+	r := &simrun.Result{Status: simrun.Judged, Trace: &engine.Trace{}, Violations: []simrun.Violation{{
 		Check: oracle.Recovers, Oracle: oracle.Recovers,
 		Differences: []oracle.Difference{
 			{Object: engine.Ref{Kind: "Service"}, Change: oracle.Missing},
@@ -18,7 +18,7 @@ func TestChildThatAwaitsAStuckPodIsNoSymptom(t *testing.T) {
 			{Object: engine.Ref{Kind: "Pod"}, Change: oracle.Stuck},
 		},
 	}}}
-	got := (&Subject{Subject: &workload.Subject{}, campaign: &Campaign{}}).symptomsOf(r)
+	got := (&Subject{Subject: &history.Subject{}, campaign: &Campaign{}}).symptomsOf(r)
 	if len(got) != 1 || got[0].field != "spec.template.spec.nodeSelector" {
 		t.Errorf("got the symptoms %+v, want only the Deployment's node selector", got)
 	}

@@ -6,10 +6,10 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -48,11 +48,11 @@ const maxCreated = 250
 const maxObjects = 2000
 
 // skipReason returns why a run cannot be evaluated, or "".
-func skipReason(r *sim.Result) Reason {
+func skipReason(r *simrun.Result) Reason {
 	switch {
 	case r == nil:
 		return Unloadable
-	case r.Status != sim.Judged:
+	case r.Status != simrun.Judged:
 		return Inconclusive
 	}
 	switch failed, objects := r.Failed(), remaining(r.Trace.Steps); {
@@ -83,7 +83,7 @@ func remaining(steps []engine.Step) (n int) {
 }
 
 // try records that some fields were changed, and with them their parents and what enables them.
-func (t *Tally) try(changes []values.Change) {
+func (t *Tally) try(changes []delta.Change) {
 	for _, c := range changes {
 		for path := c.Path; len(path) > 0; path = path.Parent() {
 			t.tried[path.String()] = true
@@ -120,7 +120,7 @@ func (s *Subject) Summary() (line string, details []string) {
 	for _, why := range slices.Sorted(maps.Keys(s.Tally.Skipped)) {
 		details = append(details, fmt.Sprintf("not evaluated in %s: %s", finding.Plural(s.Tally.Skipped[why], "case"), why))
 	}
-	skipped := map[values.SkipReason][]string{}
+	skipped := map[delta.SkipReason][]string{}
 	for _, f := range s.Skipped {
 		skipped[f.Reason] = append(skipped[f.Reason], f.Path.String())
 	}

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/fieldmap"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 // A Tracer finds out what each field of a subject does. It first edits the fields one after another in surveys, and
@@ -27,12 +27,12 @@ type Tracer struct {
 	surveys [][]traced
 	inert   []traced
 	// plain is the life of the sample itself.
-	plain *sim.Result
+	plain *simrun.Result
 }
 
 // A traced is a field with its index in Tracer.entries.
 type traced struct {
-	*values.Field
+	*delta.Field
 	index int
 }
 
@@ -80,7 +80,7 @@ func (t *Tracer) Step(ctx context.Context) error {
 }
 
 // upcoming yields the histories of the next steps.
-func (t *Tracer) upcoming(yield func(workload.History) bool) {
+func (t *Tracer) upcoming(yield func(history.History) bool) {
 	for _, fields := range t.surveys {
 		if !yield(t.surveyOf(fields)) {
 			return
@@ -94,17 +94,17 @@ func (t *Tracer) upcoming(yield func(workload.History) bool) {
 }
 
 // undo returns the changes that give the places of some changes their values in a manifest again.
-func undo(manifest map[string]any, changes ...values.Change) (all []values.Change) {
+func undo(manifest map[string]any, changes ...delta.Change) (all []delta.Change) {
 	for _, c := range changes {
 		path := outermostAbsent(c.Path, manifest)
 		value, has := path.Get(manifest)
-		all = slices.Concat(all, undo(manifest, c.With...), []values.Change{{Path: path, Value: value, Remove: !has}})
+		all = slices.Concat(all, undo(manifest, c.With...), []delta.Change{{Path: path, Value: value, Remove: !has}})
 	}
 	return all
 }
 
 // outermostAbsent returns a field of a spec or, if a manifest lacks blocks around that field, the outermost of those.
-func outermostAbsent(path values.Path, manifest map[string]any) values.Path {
+func outermostAbsent(path delta.Path, manifest map[string]any) delta.Path {
 	for ; len(path) > 2; path = path.Parent() {
 		if _, has := path.Parent().Get(manifest); has {
 			break
@@ -114,14 +114,14 @@ func outermostAbsent(path values.Path, manifest map[string]any) values.Path {
 }
 
 // surveyOf gives each field four edits: it enables the field, sets it, takes that back, and disables it.
-func (t *Tracer) surveyOf(fields []traced) workload.History {
+func (t *Tracer) surveyOf(fields []traced) history.History {
 	s := t.subject
-	h := workload.History{Interval: s.creation.interval}
+	h := history.History{Interval: s.creation.interval}
 	for _, f := range fields {
 		c, base := f.Values[0], s.catalogue.isolated(f.Field, f.Values[0])
-		set := values.Change{Path: c.Path, Value: c.Value, Objects: c.Objects}
-		for _, changes := range [][]values.Change{base, {set}, undo(values.Apply(s.Manifest, base...), set), undo(s.Manifest, base...)} {
-			h.Steps = append(h.Steps, workload.Step{Action: workload.Edit{Changes: changes}})
+		set := delta.Change{Path: c.Path, Value: c.Value, Objects: c.Objects}
+		for _, changes := range [][]delta.Change{base, {set}, undo(delta.Apply(s.Manifest, base...), set), undo(s.Manifest, base...)} {
+			h.Steps = append(h.Steps, history.Step{Action: history.Edit{Changes: changes}})
 		}
 	}
 	return h
@@ -217,21 +217,21 @@ func replacesPods(before, after oracle.State) bool {
 }
 
 // lifeOf returns the history that creates the object with some changes, and then deletes it.
-func lifeOf(initial []values.Change) workload.History {
-	return workload.Sequence(workload.Delete{}).From(initial...).JudgedBy(oracle.FieldsHaveEffect)
+func lifeOf(initial []delta.Change) history.History {
+	return history.Sequence(history.Delete{}).From(initial...).JudgedBy(oracle.FieldsHaveEffect)
 }
 
 // specsOf returns the changes for two objects that differ only in a field.
-func (t *Tracer) specsOf(f traced) (without, with []values.Change) {
+func (t *Tracer) specsOf(f traced) (without, with []delta.Change) {
 	without = t.subject.catalogue.isolated(f.Field, f.Values[0])
 	if len(f.Values[0].Objects) > 0 { // both runs must start with the same objects
-		without = append(slices.Clone(without), values.Change{Objects: f.Values[0].Objects})
+		without = append(slices.Clone(without), delta.Change{Objects: f.Values[0].Objects})
 	}
 	return without, append(slices.Clone(without), f.Values[0])
 }
 
 // life runs the life of an object. The result is nil if that fails.
-func (t *Tracer) life(initial []values.Change) (*sim.Result, error) {
+func (t *Tracer) life(initial []delta.Change) (*simrun.Result, error) {
 	if len(initial) == 0 && t.plain != nil {
 		return t.plain, nil
 	}

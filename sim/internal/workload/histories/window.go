@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -61,7 +61,7 @@ type creationRun struct {
 	troubled bool
 }
 
-func (s *Subject) creationOf(r *sim.Result) creationRun {
+func (s *Subject) creationOf(r *simrun.Result) creationRun {
 	run := r.Trace
 	b := creationRun{failed: r.Failed(), kinds: map[string]bool{}, errors: map[string]bool{}, denied: map[string]bool{}}
 	b.steps, b.interval, b.limits = len(run.Steps), s.intervalFor(run), limitsFor(run)
@@ -89,7 +89,7 @@ func (s *Subject) creationOf(r *sim.Result) creationRun {
 // to stop the pods before it starts them. More time is of no use if the creation itself does not converge.
 func (s *Subject) intervalFor(creation *engine.Trace) time.Duration {
 	for i, step := range slices.Backward(creation.Steps) {
-		if !oracle.Wrote(creation.Steps[i:i+1], s.Processes) {
+		if !simrun.Wrote(creation.Steps[i:i+1], s.Processes) {
 			continue
 		}
 		if creation.End-step.At < unconvergedInterval {
@@ -109,7 +109,7 @@ func (s *Subject) loggedError(n *engine.Note) string {
 }
 
 // windowsOf splits a survey at the times of its edits. before is the state before the first.
-func (v *surveyor) windowsOf(r *sim.Result, starts []time.Duration) (before oracle.State, windows []window) {
+func (v *surveyor) windowsOf(r *simrun.Result, starts []time.Duration) (before oracle.State, windows []window) {
 	s := v.subject
 	run, interval := r.Trace, s.creation.interval
 	ends := []time.Duration{starts[0] - 1}
@@ -163,7 +163,7 @@ func continuesAfter(run *engine.Trace, processes []string, note int, within time
 			return true
 		}
 	}
-	return oracle.Wrote(between(run.Steps, from+1, from+within), processes)
+	return simrun.Wrote(between(run.Steps, from+1, from+within), processes)
 }
 
 // between returns the steps from one time up to another.

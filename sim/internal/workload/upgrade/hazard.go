@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 )
 
@@ -58,7 +58,7 @@ func (h *Hazard) ID() string {
 
 // A Trial is the run of an upgrade, with the runs to compare it with.
 type Trial struct {
-	Result *sim.Result
+	Result *simrun.Result
 	// From is the time at which the last release starts to take over.
 	From time.Duration
 	// Converged reports that the previous release had finished its work by then.

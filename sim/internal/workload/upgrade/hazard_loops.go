@@ -5,13 +5,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // HotLoop returns the failed check of a run that was stopped in a hot loop, or nil.
-func HotLoop(r *sim.Result) *check.Result {
+func HotLoop(r *simrun.Result) *check.Result {
 	if i := slices.IndexFunc(r.Checks, func(c check.Result) bool { return c.Name == check.HotLoop && !c.OK }); i >= 0 {
 		return &r.Checks[i]
 	}

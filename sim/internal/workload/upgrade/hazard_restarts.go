@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // maxNamedFields is how many changed fields of a pod template a hazard names.
@@ -25,8 +25,8 @@ func (t *Trial) restarts() (all []Hazard) {
 	for _, step := range t.steps() {
 		for _, c := range step.Changes {
 			pod := t.before.Content(c.Ref)
-			if c.Ref.Kind != standin.KindPod || c.After != nil || standin.String(pod, "status", "phase") != "Running" ||
-				standin.Field(pod, "metadata", "deletionTimestamp") != nil {
+			if c.Ref.Kind != jsonobj.KindPod || c.After != nil || jsonobj.String(pod, "status", "phase") != "Running" ||
+				jsonobj.Field(pod, "metadata", "deletionTimestamp") != nil {
 				continue
 			}
 			owner := t.workloadOf(c.Ref)
@@ -49,7 +49,7 @@ func (t *Trial) restarts() (all []Hazard) {
 // workloadOf returns the Deployment or other built-in workload of a pod, or else the pod.
 func (t *Trial) workloadOf(ref engine.Ref) engine.Ref {
 	for range 2 { // a pod, and its ReplicaSet
-		owner := standin.OwnerOf(t.before.Content(ref))
+		owner := jsonobj.OwnerOf(t.before.Content(ref))
 		if !slices.Contains([]string{"ReplicaSet", "Deployment", "StatefulSet", "DaemonSet", "Job"}, owner.Kind) {
 			break
 		}
@@ -83,7 +83,7 @@ func (t *Trial) restartOf(workload engine.Ref, pods int) []Hazard {
 		h.Cause = []string{t.actor() + " changes " + strings.Join(fields, ", ")}
 	case len(changed(nil)) > 0:
 		return nil
-	case standin.String(t.before.Content(workload), "metadata", "uid") != standin.String(t.after.Content(workload), "metadata", "uid"):
+	case jsonobj.String(t.before.Content(workload), "metadata", "uid") != jsonobj.String(t.after.Content(workload), "metadata", "uid"):
 		h.Cause = []string{fmt.Sprintf("%s deletes the %s", t.actor(), workload.Kind)}
 	default:
 		h.Cause = []string{t.actor() + " deletes the pods, or changes a hash or a time in their template"}

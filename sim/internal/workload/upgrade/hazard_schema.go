@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // SchemaHazards compares the CRDs of two releases. It returns a hazard for each way in which a spec that the old
@@ -17,23 +17,23 @@ import (
 func SchemaHazards(from, to []map[string]any) (all []Hazard) {
 	for _, old := range from {
 		i := slices.IndexFunc(to, func(crd map[string]any) bool {
-			return standin.String(crd, "metadata", "name") == standin.String(old, "metadata", "name")
+			return jsonobj.String(crd, "metadata", "name") == jsonobj.String(old, "metadata", "name")
 		})
 		if i < 0 {
 			continue // no upgrade deletes a CRD, so its objects stay as they are
 		}
-		c := schemaComparison{kind: standin.String(old, "spec", "names", "kind")}
-		versions := standin.Items(to[i], "spec", "versions")
-		for _, version := range standin.Items(old, "spec", "versions") {
-			name := standin.String(version, "name")
+		c := schemaComparison{kind: jsonobj.String(old, "spec", "names", "kind")}
+		versions := jsonobj.Items(to[i], "spec", "versions")
+		for _, version := range jsonobj.Items(old, "spec", "versions") {
+			name := jsonobj.String(version, "name")
 			j := slices.IndexFunc(versions, func(v map[string]any) bool { return v["name"] == name })
 			switch {
-			case !standin.Bool(version, "storage"):
+			case !jsonobj.Bool(version, "storage"):
 			case j < 0:
 				c.reject("", "it lacks the version "+name+", in which the objects are stored")
 			default:
 				spec := func(v map[string]any) map[string]any {
-					return standin.Map(v, "schema", "openAPIV3Schema", "properties", "spec")
+					return jsonobj.Map(v, "schema", "openAPIV3Schema", "properties", "spec")
 				}
 				c.compare("spec", spec(version), spec(versions[j]))
 			}
@@ -58,7 +58,7 @@ func (c *schemaComparison) compare(path string, from, to map[string]any) {
 	if len(from) == 0 || len(to) == 0 {
 		return
 	}
-	if was, is := standin.String(from, "type"), standin.String(to, "type"); was != is && was != "" && is != "" && (was != "integer" || is != "number") {
+	if was, is := jsonobj.String(from, "type"), jsonobj.String(to, "type"); was != is && was != "" && is != "" && (was != "integer" || is != "number") {
 		c.reject(path, fmt.Sprintf("%s has the type %s instead of %s", path, is, was))
 		return
 	}
@@ -67,21 +67,21 @@ func (c *schemaComparison) compare(path string, from, to map[string]any) {
 			c.reject(path, fmt.Sprintf("%s no longer allows the value %v", path, value))
 		}
 	}
-	before, after := standin.Map(from, "properties"), standin.Map(to, "properties")
+	before, after := jsonobj.Map(from, "properties"), jsonobj.Map(to, "properties")
 	for _, required := range list(to, "required") {
 		name := fmt.Sprint(required)
-		if !slices.Contains(list(from, "required"), required) && standin.Field(after, name, "default") == nil && standin.Field(before, name, "default") == nil {
+		if !slices.Contains(list(from, "required"), required) && jsonobj.Field(after, name, "default") == nil && jsonobj.Field(before, name, "default") == nil {
 			c.reject(path+"."+name, path+"."+name+" is now required, and has no default")
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(before)) {
-		if after[name] == nil && !standin.Bool(to, "x-kubernetes-preserve-unknown-fields") && to["additionalProperties"] == nil {
+		if after[name] == nil && !jsonobj.Bool(to, "x-kubernetes-preserve-unknown-fields") && to["additionalProperties"] == nil {
 			c.pruned = append(c.pruned, path+"."+name)
 		}
-		c.compare(path+"."+name, standin.Map(before, name), standin.Map(after, name))
+		c.compare(path+"."+name, jsonobj.Map(before, name), jsonobj.Map(after, name))
 	}
-	c.compare(path+"[]", standin.Map(from, "items"), standin.Map(to, "items"))
-	c.compare(path+".*", standin.Map(from, "additionalProperties"), standin.Map(to, "additionalProperties"))
+	c.compare(path+"[]", jsonobj.Map(from, "items"), jsonobj.Map(to, "items"))
+	c.compare(path+".*", jsonobj.Map(from, "additionalProperties"), jsonobj.Map(to, "additionalProperties"))
 }
 
 func list(schema map[string]any, keyword string) []any {

@@ -7,6 +7,8 @@ import (
 	"unicode/utf8"
 
 	"k8s.io/kube-openapi/pkg/validation/strfmt"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 )
 
 // accepts reports whether a value meets the constraints of a schema that are cheap to check, and
@@ -28,11 +30,11 @@ func (n *node) each(value any, test func(*node, any) bool) bool {
 		return false
 	}
 	for key, inner := range asMap(value) {
-		if !n.child(Segment{Key: key}).each(inner, test) {
+		if !n.child(delta.Segment{Key: key}).each(inner, test) {
 			return false
 		}
 	}
-	return !slices.ContainsFunc(asList(value), func(item any) bool { return !n.child(Segment{Item: true}).each(item, test) })
+	return !slices.ContainsFunc(asList(value), func(item any) bool { return !n.child(delta.Segment{Item: true}).each(item, test) })
 }
 
 func (n *node) within(low, high string, size float64) bool {
@@ -107,13 +109,13 @@ func (n *node) fit(value any) any {
 	}
 	var list []any
 	for _, item := range asList(value) {
-		if item = n.child(Segment{Item: true}).fit(item); item != nil {
+		if item = n.child(delta.Segment{Item: true}).fit(item); item != nil {
 			list = append(list, item)
 		}
 	}
 	m := map[string]any{}
 	for key, inner := range asMap(value) {
-		if inner = n.child(Segment{Key: key}).fit(inner); inner != nil {
+		if inner = n.child(delta.Segment{Key: key}).fit(inner); inner != nil {
 			m[key] = inner
 		}
 	}

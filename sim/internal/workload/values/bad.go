@@ -4,20 +4,26 @@ import (
 	"cmp"
 	"reflect"
 	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
-var missingReasons = map[string]Reason{"Secret": NoSuchSecret, "ConfigMap": NoSuchConfig, "StorageClass": NoSuchStorage}
+// MissingImage is the image that bad values use. The kubelet never pulls from its registry.
+const MissingImage = "registry.invalid/missing:1"
+
+var missingReasons = map[string]delta.Reason{"Secret": delta.NoSuchSecret, "ConfigMap": delta.NoSuchConfig, "StorageClass": delta.NoSuchStorage}
 
 // bad returns the values of a site that the API server accepts but that cannot work, such as an image that does
 // not exist. It returns at most one value for each Reason.
-func (g *generator) bad(s *site) (all []Bad) {
-	add := func(reason Reason, value any, missing string) {
-		if slices.ContainsFunc(all, func(b Bad) bool { return b.Reason == reason || reflect.DeepEqual(b.Value, value) }) {
+func (g *generator) bad(s *site) (all []delta.Bad) {
+	add := func(reason delta.Reason, value any, missing string) {
+		if slices.ContainsFunc(all, func(b delta.Bad) bool { return b.Reason == reason || reflect.DeepEqual(b.Value, value) }) {
 			return
 		}
 		if c := g.change(s, value, false); c != nil {
 			c.Objects = slices.DeleteFunc(c.Objects, func(o map[string]any) bool { return nameOf(o) == missing })
-			all = append(all, Bad{*c, reason})
+			all = append(all, delta.Bad{Change: *c, Reason: reason})
 		}
 	}
 	if s.shape != nil {
@@ -26,29 +32,29 @@ func (g *generator) bad(s *site) (all []Bad) {
 		}
 	}
 	if named(s.name, imageNames) && s.node.typ == "string" {
-		add(NoSuchImage, MissingImage, "")
+		add(delta.NoSuchImage, MissingImage, "")
 	}
 	if len(g.sites.steps(s)) > 0 || len(s.node.enum) > 0 || s.key != nil { // a struct gets no bad reference, because its fields do
 		return all
 	}
 	missing := "missing-" + g.names.suffix(s, 0)
 	for _, c := range g.candidatesOf(s) {
-		for _, r := range g.refs.newReferences(Change{Path: s.path, Value: c.value}) {
+		for _, r := range g.refs.newReferences(delta.Change{Path: s.path, Value: c.value}) {
 			if value, found := renamed(c.value, r.name, missing); found && !named(r.field, "*pull*") { // pods start without a pull Secret
-				add(cmp.Or(missingReasons[r.kind], NoSuchReferent), value, missing)
+				add(cmp.Or(missingReasons[r.kind], delta.NoSuchReferent), value, missing)
 			}
 		}
 	}
 	if len(all) == 0 && s.namesUnknown() && !named(s.name, "kind group apiGroup apiVersion") {
-		add(NoSuchReferent, missing, missing)
-		add(NoSuchReferent, append(slices.Clip(asList(s.value)), missing), missing)
+		add(delta.NoSuchReferent, missing, missing)
+		add(delta.NoSuchReferent, append(slices.Clip(asList(s.value)), missing), missing)
 	}
 	return all
 }
 
 // renamed returns a value with one string replaced by another, and whether it had that string.
 func renamed(value any, from, to string) (out any, found bool) {
-	out = mapLeaves(value, func(leaf any) any {
+	out = jsonobj.MapLeaves(value, func(leaf any) any {
 		if leaf == from {
 			found = true
 			return to

@@ -5,13 +5,15 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
 )
 
 // A candidate is a value that the schema of a site accepts.
 type candidate struct {
 	value  any
-	source Source
+	source delta.Source
 }
 
 const (
@@ -33,7 +35,7 @@ func (g *generator) candidatesOf(s *site) []candidate {
 		return s.candidates
 	}
 	s.generated = true
-	add := func(source Source, values []any) {
+	add := func(source delta.Source, values []any) {
 		for _, v := range values {
 			known := func(c candidate) bool { return reflect.DeepEqual(c.value, v) }
 			if v != nil && s.node.accepts(v) && !slices.ContainsFunc(s.candidates, known) {
@@ -42,29 +44,29 @@ func (g *generator) candidatesOf(s *site) []candidate {
 		}
 	}
 	if s.shape == nil || !s.shape.own && len(s.shape.values) > 0 {
-		add(FromRepository, g.fromRepository(s))
+		add(delta.FromRepository, g.fromRepository(s))
 	}
 	switch {
 	case s.key != nil:
-		add(FromCode, s.key.candidates())
+		add(delta.FromCode, s.key.candidates())
 	case s.shape != nil:
-		add(FromShape, g.fromShape(s))
+		add(delta.FromShape, g.fromShape(s))
 	case len(s.node.enum) > 0:
-		add(FromType, slices.DeleteFunc(slices.Clone(s.node.enum), func(v any) bool { return v == "" }))
+		add(delta.FromType, slices.DeleteFunc(slices.Clone(s.node.enum), func(v any) bool { return v == "" }))
 	case s.node.isScalar():
-		add(FromDescription, g.fromDescription(s))
-		add(FromType, g.scalars(s))
+		add(delta.FromDescription, g.fromDescription(s))
+		add(delta.FromType, g.scalars(s))
 		if len(s.candidates) < 2 && s.node.typ == "string" {
-			add(FromType, matching(s.node))
+			add(delta.FromType, matching(s.node))
 		}
 	case s.node.items != nil:
-		add(FromType, g.lists(s))
+		add(delta.FromType, g.lists(s))
 	case s.node.values != nil:
-		add(FromType, g.mapValues(s))
+		add(delta.FromType, g.mapValues(s))
 	case s.node.isStruct():
-		add(FromType, g.structs(s))
+		add(delta.FromType, g.structs(s))
 	case s.node.typ == "object" && !s.node.open: // an empty struct, whose presence is a switch
-		add(FromType, []any{map[string]any{}})
+		add(delta.FromType, []any{map[string]any{}})
 	}
 	return s.candidates
 }
@@ -118,7 +120,7 @@ func (g *generator) minimalOf(s *site) any {
 	case s.node.isStruct() || s.node.isOpaque() && s.shape != nil && !s.shape.list:
 		return g.required(s, 0)
 	case s.node.items != nil && s.node.items.isStruct() && (s.shape == nil || !s.shape.mounts):
-		item := g.required(g.sites.child(s, Segment{Item: true}), 0)
+		item := g.required(g.sites.child(s, delta.Segment{Item: true}), 0)
 		if s.shape != nil {
 			for name := range item {
 				if all := asList(g.nth(s, 0)); len(all) > 0 && asMap(all[len(all)-1])[name] != nil {
@@ -160,7 +162,7 @@ func (g *generator) inherited(s *site) any {
 	if whole == nil {
 		return nil
 	}
-	part, _ := s.path[len(s.path)-1].get(whole)
+	part, _ := s.path[len(s.path)-1].Get(whole)
 	return part
 }
 
@@ -172,13 +174,13 @@ func (g *generator) identified(s *site, value map[string]any, i int) map[string]
 	}
 	for _, name := range []string{"kind", "group", "apiGroup", "apiVersion"} {
 		if given := asMap(s.value)[name]; given != nil {
-			value = withKey(value, name, given)
+			value = jsonobj.WithKey(value, name, given)
 		}
 	}
 	for _, name := range []string{"name", "key"} {
 		if s.node.props[name] != nil && value[name] == nil {
 			if v := g.nth(g.sites.field(s, name), i); v != nil {
-				value = withKey(value, name, v)
+				value = jsonobj.WithKey(value, name, v)
 			}
 		}
 	}
@@ -214,7 +216,7 @@ func (g *generator) structs(s *site) (all []any) {
 			g.choose(c, needed)
 			c.enable(needed)
 			needed[c.name] = g.nth(c, i)
-			all = append(all, withKey(mergepatch.Apply(base(i), needed), c.name, needed[c.name]))
+			all = append(all, jsonobj.WithKey(mergepatch.Apply(base(i), needed), c.name, needed[c.name]))
 		}
 		if len(all) > before {
 			tried++
@@ -248,7 +250,7 @@ func (g *generator) optional(s *site) (all []*site) {
 func switchedOn(n *node, value map[string]any) map[string]any {
 	for _, name := range n.switches {
 		if named(name, "enable enabled") && value[name] == nil {
-			value = withKey(value, name, true)
+			value = jsonobj.WithKey(value, name, true)
 		}
 	}
 	return value
@@ -256,7 +258,7 @@ func switchedOn(n *node, value map[string]any) map[string]any {
 
 // lists returns lists with as few items as the schema allows, but at least one.
 func (g *generator) lists(s *site) (all []any) {
-	items := g.candidatesOf(g.sites.child(s, Segment{Item: true}))
+	items := g.candidatesOf(g.sites.child(s, delta.Segment{Item: true}))
 	length := int(min(maxEntries, max(1, s.node.limit("minItems", 1))))
 	for first := range items {
 		var list []any

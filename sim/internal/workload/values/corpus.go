@@ -7,7 +7,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // These limit the size of a Corpus.
@@ -60,7 +62,7 @@ func Collect(o *discover.Operator) *Corpus {
 func CorpusOf(objects []map[string]any) *Corpus {
 	c := newCorpus()
 	for _, content := range objects {
-		o := discover.Object{Unstructured: unstructured.Unstructured{Object: asMap(clone(content))}}
+		o := discover.Object{Unstructured: unstructured.Unstructured{Object: asMap(jsonobj.Clone(content))}}
 		o.Cluster = o.GetNamespace() == ""
 		if group := o.GroupVersionKind().Group; strings.Contains(group, ".") && !strings.HasSuffix(group, ".k8s.io") {
 			c.addKind(discover.Sample{Object: o})
@@ -86,7 +88,7 @@ func (c *Corpus) add(o discover.Object) {
 	}
 	if e := c.kinds[o.GroupVersionKind().GroupKind()]; e != nil && len(e.objects) < maxExamples {
 		e.objects = append(e.objects, o)
-		eachValue(nil, o.Object, func(p Path, value any) {
+		eachValue(nil, o.Object, func(p delta.Path, value any) {
 			if c.indexed++; c.indexed > maxIndexedValues {
 				return
 			}
@@ -105,7 +107,7 @@ func remember(index map[string][]any, key string, value any) {
 }
 
 // eachValue visits the parts of a value in a fixed order. Every list item has the index 0.
-func eachValue(p Path, value any, visit func(Path, any)) {
+func eachValue(p delta.Path, value any, visit func(delta.Path, any)) {
 	if value == nil || len(p) > maxSchemaDepth {
 		return
 	}
@@ -176,7 +178,7 @@ func (c *Corpus) copyOf(r referent, namespace string) (all []map[string]any) {
 			all = append(all, related.Manifest())
 		}
 	}
-	return append(all, Apply(s.Manifest(), Change{Path: PathOf("metadata", "name"), Value: r.name}, Change{Path: PathOf("metadata", "uid"), Remove: true}))
+	return append(all, delta.Apply(s.Manifest(), delta.Change{Path: delta.PathOf("metadata", "name"), Value: r.name}, delta.Change{Path: delta.PathOf("metadata", "uid"), Remove: true}))
 }
 
 // ambiguousNames mean something else in each struct, or must be unique.

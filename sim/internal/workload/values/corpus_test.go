@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -89,13 +90,13 @@ func TestValuesFromRepository(t *testing.T) {
 		"spec.replicas": int64(2), "spec.flavor": "mint", "spec.color": "red", "spec.authSecret": "auth",
 		"spec.url": "http://shop-test.example.com:8080/a", "spec.host": "192.0.2.7", "spec.note": "shop-test.example.com",
 	} {
-		if f := fields[path]; f.Source != FromRepository || f.Values[0].Value != want {
+		if f := fields[path]; f.Source != delta.FromRepository || f.Values[0].Value != want {
 			t.Errorf("%s = %v from %s, want %v", path, valuesOf(f), f.Source, want)
 		}
 	}
 	for path, f := range fields {
 		for _, change := range changesOf(f) {
-			if got := text(t, Apply(sample.Manifest(), change)); strings.Contains(got, "danger") || strings.Contains(got, "10000") || strings.Contains(got, ";") {
+			if got := text(t, delta.Apply(sample.Manifest(), change)); strings.Contains(got, "danger") || strings.Contains(got, "10000") || strings.Contains(got, ";") {
 				t.Errorf("%s: %s", path, got)
 			}
 		}
@@ -114,7 +115,7 @@ func TestKeysThatTheCodeReads(t *testing.T) {
 	fields, _ := checkedFields(t, k, sample.Manifest(), c)
 	got := map[string]any{}
 	for path, f := range fields {
-		if f.Source == FromCode {
+		if f.Source == delta.FromCode {
 			got[path] = f.Values[0].Value
 		}
 	}

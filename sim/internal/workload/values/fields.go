@@ -3,6 +3,9 @@ package values
 import (
 	"reflect"
 	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 const (
@@ -24,17 +27,17 @@ type generator struct {
 	refs      *referenceIndex
 	validator *validator
 
-	repairs map[*site][]Change // the last repair that made a value below each site valid
-	skipped []Skipped
+	repairs map[*site][]delta.Change // the last repair that made a value below each site valid
+	skipped []delta.Skipped
 }
 
 // Fields returns the fields of a sample with their values, and the fields that have none. The
 // fields that the sample sets come first, then the fields that the repository's examples set. Within
 // each group, shallow fields come before deep ones. c may be nil.
-func (k *Kind) Fields(sample map[string]any, c *Corpus) (fields []Field, skipped []Skipped) {
-	sample = asMap(clone(sample))
+func (k *Kind) Fields(sample map[string]any, c *Corpus) (fields []delta.Field, skipped []delta.Skipped) {
+	sample = asMap(jsonobj.Clone(sample))
 	if k.Valid(sample, nil) != nil {
-		return nil, []Skipped{{Reason: InvalidSample}}
+		return nil, []delta.Skipped{{Reason: delta.InvalidSample}}
 	}
 	g := k.newGenerator(sample, c)
 	fields = g.fields()
@@ -49,16 +52,16 @@ func (k *Kind) newGenerator(sample map[string]any, c *Corpus) *generator {
 	ports.reserve("", sample)
 	return &generator{
 		sample: sample, corpus: c, sites: sites, ports: ports, refs: refs,
-		validator: newValidator(k, sites), repairs: map[*site][]Change{},
+		validator: newValidator(k, sites), repairs: map[*site][]delta.Change{},
 	}
 }
 
-func (g *generator) fields() (fields []Field) {
+func (g *generator) fields() (fields []delta.Field) {
 	sites, skipped := g.sites.walk()
 	g.skipped = skipped
 	for _, s := range sites {
 		if len(fields) == maxFields || g.validator.work > maxWork {
-			g.skip(s.path, TooMany)
+			g.skip(s.path, delta.TooMany)
 		} else if f := g.fieldAt(s); len(f.Values) > 0 {
 			fields = append(fields, f)
 		} else {
@@ -68,22 +71,22 @@ func (g *generator) fields() (fields []Field) {
 	return fields
 }
 
-func (g *generator) skip(p Path, reason SkipReason) {
-	g.skipped = append(g.skipped, Skipped{p, reason})
+func (g *generator) skip(p delta.Path, reason delta.SkipReason) {
+	g.skipped = append(g.skipped, delta.Skipped{Path: p, Reason: reason})
 }
 
-func (s *site) skipReason() SkipReason {
+func (s *site) skipReason() delta.SkipReason {
 	switch {
 	case s.shape != nil && (len(s.shape.values) == 0 || s.shape.mounts):
-		return NoUsableValue
+		return delta.NoUsableValue
 	case len(s.candidates) == 0 && (s.node.isOpaque() || s.node.items != nil && s.node.items.isOpaque() || s.node.values != nil && s.node.values.isOpaque()):
-		return NoSchema
+		return delta.NoSchema
 	}
-	return NoValidValue
+	return delta.NoValidValue
 }
 
-func (g *generator) fieldAt(s *site) Field {
-	f := Field{Path: s.path, Present: s.present, Required: s.parent.node.isRequired(s.name), Default: s.node.def, Description: s.node.description}
+func (g *generator) fieldAt(s *site) delta.Field {
+	f := delta.Field{Path: s.path, Present: s.present, Required: s.parent.node.isRequired(s.name), Default: s.node.def, Description: s.node.description}
 	for i, c := range g.choices(s) {
 		isDefault := reflect.DeepEqual(c.value, s.node.def) && len(s.node.enum) == 0
 		if len(f.Values) >= maxValues && len(s.node.enum) == 0 || len(f.Values) > 0 && isDefault {
@@ -99,8 +102,8 @@ func (g *generator) fieldAt(s *site) Field {
 	if len(f.Values) == 0 {
 		return f
 	}
-	if f.Source != FromRepository && len(f.Values[0].Objects) == 0 && s.namesUnknown() {
-		f.Source = Guessed
+	if f.Source != delta.FromRepository && len(f.Values[0].Objects) == 0 && s.namesUnknown() {
+		f.Source = delta.Guessed
 	}
 	f.Zero = g.change(s, s.node.zero(), false)
 	f.Minimal = g.change(s, g.minimalOf(s), false)
@@ -111,7 +114,7 @@ func (g *generator) fieldAt(s *site) Field {
 	}
 	f.Immutable = g.validator.isImmutable(s, f.Values)
 	if s.present && !f.Required && s.hasAbove(func(n *node) bool { return n.complex }) {
-		f.Required = !g.validator.valid(apply(g.sample, Change{Path: s.path, Remove: true}), nil)
+		f.Required = !g.validator.valid(delta.ApplyShared(g.sample, delta.Change{Path: s.path, Remove: true}), nil)
 	}
 	return f
 }
@@ -147,12 +150,12 @@ func (n *node) zero() any {
 // change completes a value to a Change, with the siblings and objects that the value needs. It returns nil if the
 // value is nil, equals the sample's value or cannot be made valid. If search is set, change also looks for
 // siblings that the validation rules require.
-func (g *generator) change(s *site, value any, search bool) *Change {
+func (g *generator) change(s *site, value any, search bool) *delta.Change {
 	if value == nil || reflect.DeepEqual(value, s.value) || !s.node.accepts(value) {
 		return nil
 	}
 	with, ok := g.siblings(s, value)
-	c := Change{Path: s.path, Value: value, With: with}
+	c := delta.Change{Path: s.path, Value: value, With: with}
 	if !ok || !g.validator.allows(s, c) && !g.repair(s, &c, search) {
 		return nil
 	}

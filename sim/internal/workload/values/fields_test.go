@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 )
 
 const shopSchema = `
@@ -75,7 +77,7 @@ func TestValues(t *testing.T) {
 			t.Errorf("%s: %s", path, diff)
 		}
 	}
-	if f := fields["spec.compression"]; f.Source != FromDescription || f.Values[0].Value != "gzip" {
+	if f := fields["spec.compression"]; f.Source != delta.FromDescription || f.Values[0].Value != "gzip" {
 		t.Errorf("compression = %v from %s", valuesOf(f), f.Source)
 	}
 	for _, port := range valuesOf(fields["spec.adminPort"]) {
@@ -105,7 +107,7 @@ func TestSiblings(t *testing.T) {
 		"spec.backupCount":                  `{backupSchedule: "0 * * * *"}`,
 	} {
 		sample := widget(shopSpec)
-		if diff := cmp.Diff(parse(want), MergePatch(sample, Apply(sample, fields[path].Values[0].With...))["spec"]); diff != "" {
+		if diff := cmp.Diff(parse(want), delta.MergePatch(sample, delta.Apply(sample, fields[path].Values[0].With...))["spec"]); diff != "" {
 			t.Errorf("%s: %s", path, diff)
 		}
 	}
@@ -141,9 +143,9 @@ func TestReferencesAndBadValues(t *testing.T) {
 	if objects := fields["spec.outputSecretName"].Values[0].Objects; objects != nil {
 		t.Errorf("a Secret that the operator writes is created: %v", objects)
 	}
-	for path, want := range map[string]Reason{
-		"spec.password": NoSuchSecret, "spec.storageClassName": NoSuchStorage, "spec.image": NoSuchImage,
-		"spec.nodeSelector": FitsNoNode, "spec.replaceNodes": NoSuchReferent,
+	for path, want := range map[string]delta.Reason{
+		"spec.password": delta.NoSuchSecret, "spec.storageClassName": delta.NoSuchStorage, "spec.image": delta.NoSuchImage,
+		"spec.nodeSelector": delta.FitsNoNode, "spec.replaceNodes": delta.NoSuchReferent,
 	} {
 		if bad := fields[path].Bad; len(bad) != 1 || bad[0].Reason != want || len(bad[0].Objects) > 0 {
 			t.Errorf("%s: Bad = %+v, want one that %s", path, bad, want)
@@ -157,23 +159,23 @@ func TestFieldsAreOrderedAndRepeatable(t *testing.T) {
 	if diff := cmp.Diff(first, second); diff != "" {
 		t.Error(diff)
 	}
-	absent := slices.IndexFunc(first, func(f Field) bool { return !f.Present })
-	if absent < 1 || slices.ContainsFunc(first[absent:], func(f Field) bool { return f.Present }) {
+	absent := slices.IndexFunc(first, func(f delta.Field) bool { return !f.Present })
+	if absent < 1 || slices.ContainsFunc(first[absent:], func(f delta.Field) bool { return f.Present }) {
 		t.Error("the sample's fields are not first")
 	}
 }
 
 func TestNewKindInAnotherVersion(t *testing.T) {
-	definition := Apply(crdOf(object(`{type: object}`)), Change{
-		Path:  PathOf("spec", "versions").Index(1),
+	definition := delta.Apply(crdOf(object(`{type: object}`)), delta.Change{
+		Path:  delta.PathOf("spec", "versions").Index(1),
 		Value: parse(`{name: v2, served: true, storage: false, schema: {openAPIV3Schema: {type: object, properties: {spec: {type: integer}}}}}`),
 	})
 	k, err := NewKind(definition, "v2")
 	if err != nil {
 		t.Fatal(err)
 	}
-	v2 := Change{Path: PathOf("apiVersion"), Value: "example.com/v2"}
-	if k.Valid(Apply(widget("1"), v2), nil) != nil || k.Valid(Apply(widget("x"), v2), nil) == nil {
+	v2 := delta.Change{Path: delta.PathOf("apiVersion"), Value: "example.com/v2"}
+	if k.Valid(delta.Apply(widget("1"), v2), nil) != nil || k.Valid(delta.Apply(widget("x"), v2), nil) == nil {
 		t.Error("the schema of v2 is not used")
 	}
 	if _, err := NewKind(definition, "v3"); err == nil {

@@ -6,6 +6,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // maxText limits the length of a string from the repository.
@@ -30,7 +33,7 @@ func (g *generator) harmless(s *site, value any) any {
 			return text
 		}
 	case int64, float64:
-		if n, _ := asNumber(v); n > maxCount && !named(s.name, measureNames) || named(s.name, portNames) && !g.ports.claim(s, int64(n)) {
+		if n, _ := jsonobj.AsNumber(v); n > maxCount && !named(s.name, measureNames) || named(s.name, portNames) && !g.ports.claim(s, int64(n)) {
 			return nil
 		}
 		return v
@@ -39,7 +42,7 @@ func (g *generator) harmless(s *site, value any) any {
 	case []any:
 		var list []any
 		for _, item := range v[:min(len(v), maxCount)] {
-			if item = g.harmless(g.sites.child(s, Segment{Item: true}), item); item != nil {
+			if item = g.harmless(g.sites.child(s, delta.Segment{Item: true}), item); item != nil {
 				list = append(list, item)
 			}
 		}

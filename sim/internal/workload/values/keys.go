@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
@@ -52,7 +53,7 @@ func (c *Corpus) metadataKeys(e *examples) []metadataKey {
 	}
 	var used, others []metadataKey
 	for _, k := range c.keys {
-		if len(e.at(PathOf("metadata", k.in, k.name).String())) > 0 {
+		if len(e.at(delta.PathOf("metadata", k.in, k.name).String())) > 0 {
 			used = append(used, k)
 		} else if !k.written && strings.Contains(k.name, "/") && !strings.Contains(k.name, ".kubernetes.io/") {
 			others = append(others, k)

@@ -10,6 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
 )
 
@@ -31,9 +33,9 @@ func NewKind(definition map[string]any, version string) (*Kind, error) {
 	}
 	chosen := asMap(versions[i])
 	if chosen["storage"] != true || chosen["served"] != true { // the version may not be served, and Define returns the storage version
-		spec = withKey(spec, "versions", []any{withKey(withKey(chosen, "storage", true), "served", true)})
+		spec = jsonobj.WithKey(spec, "versions", []any{jsonobj.WithKey(jsonobj.WithKey(chosen, "storage", true), "served", true)})
 		delete(spec, "conversion")
-		definition = withKey(definition, "spec", spec)
+		definition = jsonobj.WithKey(definition, "spec", spec)
 	}
 	r, err := crd.Define(definition)
 	if err != nil {
@@ -87,18 +89,18 @@ func (k *Kind) Valid(object, old map[string]any) error {
 		return fmt.Errorf("the old object: %w", err)
 	}
 	// A patch keeps what the server added to the old object, such as the selector of a Job.
-	_, err = k.rules.Update(k.placed(mergepatch.Apply(stored.Content, MergePatch(old, object))), stored.State, "", nil)
+	_, err = k.rules.Update(k.placed(mergepatch.Apply(stored.Content, delta.MergePatch(old, object))), stored.State, "", nil)
 	return err
 }
 
 // placed returns an object with the metadata that the API server sets before it validates.
 func (k *Kind) placed(object map[string]any) map[string]any {
-	meta := withKey(asMap(object["metadata"]), "uid", cmp.Or(asString(asMap(object["metadata"])["uid"]), "any"))
+	meta := jsonobj.WithKey(asMap(object["metadata"]), "uid", cmp.Or(asString(asMap(object["metadata"])["uid"]), "any"))
 	meta["namespace"] = namespaceOf(object)
 	if !k.namespaced {
 		delete(meta, "namespace")
 	}
-	return withKey(object, "metadata", meta)
+	return jsonobj.WithKey(object, "metadata", meta)
 }
 
 func namespaceOf(object map[string]any) string {

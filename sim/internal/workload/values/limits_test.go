@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 )
 
 func TestSchemaWithoutProperties(t *testing.T) {
@@ -29,7 +31,7 @@ func TestSchemaWithoutProperties(t *testing.T) {
 
 func TestInvalidSample(t *testing.T) {
 	fields, skipped := widgetKind(t, object(shopSchema)).Fields(widget("{}"), nil)
-	if len(fields) > 0 || len(skipped) != 1 || skipped[0].Reason != InvalidSample {
+	if len(fields) > 0 || len(skipped) != 1 || skipped[0].Reason != delta.InvalidSample {
 		t.Errorf("fields = %v, skipped = %v", fields, skipped)
 	}
 }
@@ -40,7 +42,7 @@ func TestDeepRecursion(t *testing.T) {
 	sample := widget(strings.Repeat(`{size: 1, inner: `, depth) + "x" + strings.Repeat("}", depth))
 	for _, schema := range []string{nested, `{type: object, x-kubernetes-preserve-unknown-fields: true}`} {
 		fields, skipped := widgetKind(t, object(schema)).Fields(sample, CorpusOf([]map[string]any{sample}))
-		if len(fields) < maxDepth || len(fields) > 2*maxDepth+2 || !slices.ContainsFunc(skipped, func(s Skipped) bool { return s.Reason == TooDeep }) {
+		if len(fields) < maxDepth || len(fields) > 2*maxDepth+2 || !slices.ContainsFunc(skipped, func(s delta.Skipped) bool { return s.Reason == delta.TooDeep }) {
 			t.Errorf("%d fields, skipped = %v", len(fields), skipped)
 		}
 	}
@@ -60,7 +62,7 @@ type tree2 struct {
 func TestRecursiveGoType(t *testing.T) {
 	k := &Kind{root: (&node{typ: "object", open: true}).setProps(map[string]*node{"spec": nodeOfType(tree{})})}
 	fields, skipped := k.Fields(widget("{name: a}"), nil)
-	if len(fields) < 3 || !slices.ContainsFunc(skipped, func(s Skipped) bool { return s.Reason == TooDeep }) {
+	if len(fields) < 3 || !slices.ContainsFunc(skipped, func(s delta.Skipped) bool { return s.Reason == delta.TooDeep }) {
 		t.Errorf("%d fields, skipped = %v", len(fields), skipped)
 	}
 }
@@ -75,7 +77,7 @@ func TestTwentyThousandFields(t *testing.T) {
 	const metadataFields = 2
 	g := k.newGenerator(widget("{f19999: 1}"), nil)
 	fields := g.fields()
-	if len(fields) != maxFields || len(fields)+len(g.skipped) != n+metadataFields || g.skipped[0].Reason != NoValidValue || g.skipped[1].Reason != TooMany {
+	if len(fields) != maxFields || len(fields)+len(g.skipped) != n+metadataFields || g.skipped[0].Reason != delta.NoValidValue || g.skipped[1].Reason != delta.TooMany {
 		t.Fatalf("%d fields, %d skipped", len(fields), len(g.skipped))
 	}
 	if got := fields[0].Path.String(); got != "spec.f19999" {
@@ -89,7 +91,7 @@ func TestTwentyThousandFields(t *testing.T) {
 func TestValidationWorkIsLimited(t *testing.T) {
 	g := widgetKind(t, object(shopSchema)).newGenerator(widget(shopSpec), nil)
 	g.validator.work = maxWork
-	if fields := g.fields(); len(fields) != 1 || g.skipped[0].Reason != TooMany {
+	if fields := g.fields(); len(fields) != 1 || g.skipped[0].Reason != delta.TooMany {
 		t.Errorf("%d fields, skipped = %v", len(fields), g.skipped)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 )
 
 // A namer gives each site names and ports that no other site has, so that changes to several fields can be
@@ -45,7 +47,7 @@ func (n *namer) expand(text string, s *site, i int) string {
 	}
 	if text == "$STORAGE" {
 		var current string
-		eachValue(nil, s.value, func(p Path, v any) {
+		eachValue(nil, s.value, func(p delta.Path, v any) {
 			if p[len(p)-1].Key == "storage" {
 				current = asString(v)
 			}

@@ -15,11 +15,13 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // objects returns the manifests of what a change refers to.
-func (x *referenceIndex) objects(c Change) (all []map[string]any) {
+func (x *referenceIndex) objects(c delta.Change) (all []map[string]any) {
 	references := x.newReferences(c)
 	for _, r := range references {
 		for _, other := range references {
@@ -59,7 +61,7 @@ func (x *referenceIndex) manifests(r reference) []map[string]any {
 	case "StorageClass":
 		o = discover.NewStorageClass(r.name)
 	case "PriorityClass", "RuntimeClass", "IngressClass":
-		o = withKey(asMap(parse(classes[r.kind])), "metadata", map[string]any{"name": r.name})
+		o = jsonobj.WithKey(asMap(parse(classes[r.kind])), "metadata", map[string]any{"name": r.name})
 	default:
 		return x.corpus.copyOf(r.referent, namespaceOf(x.sites.sample))
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 )
 
@@ -125,7 +126,7 @@ func (x *referenceIndex) references(field string, n *node, value any, depth int)
 			if depth == 0 && (key == "metadata" || key == "status") {
 				continue
 			}
-			for _, r := range x.references(key, n.child(Segment{Key: key}), v[key], depth+1) {
+			for _, r := range x.references(key, n.child(delta.Segment{Key: key}), v[key], depth+1) {
 				if _, direct := v[key].(string); direct {
 					r.keys = keysIn(v)
 				}
@@ -155,7 +156,7 @@ func (x *referenceIndex) noteReferences(schema *node) {
 	x.existing = map[referent]bool{{"ServiceAccount", "default"}: true, {"StorageClass", "standard"}: true, {"ConfigMap", "kube-root-ca.crt"}: true}
 	x.keys, x.keysByField, x.kindsByField = map[referent][]string{}, map[string][]string{}, map[string]string{}
 	for _, example := range x.sites.examples.objects {
-		eachValue(nil, example.Object["spec"], func(p Path, value any) {
+		eachValue(nil, example.Object["spec"], func(p delta.Path, value any) {
 			for _, kind := range []string{"ConfigMap", "Secret"} {
 				field := p[len(p)-1].Key
 				if x.corpus.keysOf(referent{kind, asString(value)}) != nil && named(field, "*config* *secret* *cert* *credential*") {
@@ -179,9 +180,9 @@ func (x *referenceIndex) noteReferences(schema *node) {
 
 // newReferences returns the references in a change to objects that the sample does not refer to already. The
 // history must create those objects.
-func (x *referenceIndex) newReferences(c Change) (all []reference) {
-	changes := append(slices.Clip(c.With), Change{Path: c.Path, Value: c.Value})
-	object := apply(x.sites.sample, c)
+func (x *referenceIndex) newReferences(c delta.Change) (all []reference) {
+	changes := append(slices.Clip(c.With), delta.Change{Path: c.Path, Value: c.Value})
+	object := delta.ApplyShared(x.sites.sample, c)
 	for _, change := range changes {
 		if change.Remove || change.Path[0].Key == "metadata" {
 			continue

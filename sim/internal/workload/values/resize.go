@@ -4,13 +4,16 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // identityFields are the fields in which the items of a list must differ.
 var identityFields = []string{"name", "port", "containerPort", "mountPath", "topologyKey", "ip"}
 
 // resized returns Field.Grow and Field.Shrink. first is the field's first value.
-func (g *generator) resized(s *site, first any) (grow, shrink *Change) {
+func (g *generator) resized(s *site, first any) (grow, shrink *delta.Change) {
 	start := first
 	if s.present {
 		start = s.value
@@ -44,13 +47,13 @@ func (g *generator) larger(s *site, start any) (all []any) {
 		}
 		for _, key := range sortedKeys(asMap(c.value)) {
 			if asMap(start)[key] == nil {
-				all = append(all, withKey(asMap(start), key, asMap(c.value)[key]))
+				all = append(all, jsonobj.WithKey(asMap(start), key, asMap(c.value)[key]))
 			}
 		}
 	}
 	// A renamed copy of an item works where the operator needs more than the required fields.
 	if len(list) > 0 && s.shape == nil && asString(asMap(list[0])["name"]) != "" {
-		twin := withKey(asMap(list[0]), "name", g.names.uniqueName(s, variants))
+		twin := jsonobj.WithKey(asMap(list[0]), "name", g.names.uniqueName(s, variants))
 		if !collides(list, twin) {
 			all = slices.Insert(all, 0, any(append(slices.Clip(list), twin)))
 		}

@@ -3,7 +3,9 @@ package values
 import (
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // maxSampleCount is the largest count that one of the other samples may have.
@@ -59,12 +61,12 @@ func (c *Corpus) Samples(sample *discover.Sample, limit int) (all []discover.Sam
 // only the keys that the operator reads count.
 func (c *Corpus) usedFields(object map[string]any) (fields map[string]bool, small bool) {
 	fields, small = map[string]bool{}, true
-	eachValue(nil, object, func(p Path, value any) {
+	eachValue(nil, object, func(p delta.Path, value any) {
 		name := p[len(p)-1].Key
 		if p[0].Key != "metadata" || c.reads(name) {
 			fields[p.String()] = true
 		}
-		if n, ok := asNumber(value); ok && n > maxSampleCount && named(name, countNames) {
+		if n, ok := jsonobj.AsNumber(value); ok && n > maxSampleCount && named(name, countNames) {
 			small = false
 		}
 	})

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // maxCount is the largest number that is generated for a field that may count objects.
@@ -54,14 +56,14 @@ func numbers(n *node, name string, current any) (all []any) {
 	if named(name, "*seconds *timeout *interval *period *percent *percentage *utilization *weight") {
 		tries = []float64{30, 60, 2, 3, 1}
 	}
-	if now, ok := asNumber(current); ok && (measure || now < maxCount) {
+	if now, ok := jsonobj.AsNumber(current); ok && (measure || now < maxCount) {
 		tries = append([]float64{now + step, now + 2*step}, tries...)
 	}
 	for _, v := range append(tries, low, low+step, low+2*step, high, high-step) {
 		v = math.Ceil(v/step) * step
 		tooMany := v > maxCount && !measure && (v > low+2*step || named(name, countNames) && v > 4*maxCount)
 		if v >= low && v <= high && v != 0 && math.Abs(v) < 1<<53 && !tooMany && (v > 0 || high <= 0) {
-			all = append(all, clone(v))
+			all = append(all, jsonobj.Clone(v))
 		}
 	}
 	if n.typ == "number" && high-low <= 1 {

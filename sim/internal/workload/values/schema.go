@@ -5,6 +5,9 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // A node is a schema. Nodes of recursive Go types form cycles.
@@ -48,7 +51,7 @@ func nodeOf(s map[string]any, depth int) *node {
 	}
 	n := &node{
 		typ: asString(s["type"]), format: asString(s["format"]), description: asString(s["description"]), pattern: asString(s["pattern"]),
-		enum: asList(clone(s["enum"])), def: clone(s["default"]), example: clone(s["example"]),
+		enum: asList(jsonobj.Clone(s["enum"])), def: jsonobj.Clone(s["default"]), example: jsonobj.Clone(s["example"]),
 		required: stringsOf(s["required"]), listKeys: stringsOf(s["x-kubernetes-list-map-keys"]),
 		intOrString: s["x-kubernetes-int-or-string"] == true,
 		open:        s["x-kubernetes-preserve-unknown-fields"] == true || s["additionalProperties"] == true,
@@ -74,7 +77,7 @@ func nodeOf(s map[string]any, depth int) *node {
 
 func (n *node) readConstraints(s map[string]any) {
 	for _, keyword := range limitKeywords {
-		if limit, ok := asNumber(s[keyword]); ok {
+		if limit, ok := jsonobj.AsNumber(s[keyword]); ok {
 			if n.limits == nil {
 				n.limits = map[string]float64{}
 			}
@@ -154,7 +157,7 @@ func (n *node) isScalar() bool {
 var anything = &node{open: true}
 
 // child returns the schema of a key or item, or nil if the API server would prune it.
-func (n *node) child(s Segment) *node {
+func (n *node) child(s delta.Segment) *node {
 	switch {
 	case s.Item && n.items != nil:
 		return n.items

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
 )
 
@@ -38,7 +39,7 @@ type shape struct {
 }
 
 type badValue struct {
-	reason Reason
+	reason delta.Reason
 	value  string
 }
 
@@ -175,7 +176,7 @@ func (g *generator) shaped(s *site, text string, i int) any {
 	list := asList(value)
 	for k, item := range list {
 		if asMap(item) != nil {
-			list[k] = complete(g.sites.child(s, Segment{Item: true}), asMap(item))
+			list[k] = complete(g.sites.child(s, delta.Segment{Item: true}), asMap(item))
 		}
 	}
 	if list != nil && s.shape.extend {

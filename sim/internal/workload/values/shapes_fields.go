@@ -1,6 +1,8 @@
 package values
 
-var noSuchLabel = []badValue{{FitsNoNode, `{example.com/no-such-label: x}`}}
+import "github.com/vmreplay/vmreplay/sim/internal/history/delta"
+
+var noSuchLabel = []badValue{{delta.FitsNoNode, `{example.com/no-such-label: x}`}}
 
 // fieldShapes are the shapes of Kubernetes' fields whose type says too little. The first match
 // counts.
@@ -15,9 +17,9 @@ var fieldShapes = []shape{
 	// Pods.
 	{
 		names: "*nodeName", own: true, values: []string{"node-a"},
-		bad: []badValue{{FitsNoNode, "no-such-node"}},
+		bad: []badValue{{delta.FitsNoNode, "no-such-node"}},
 	},
-	{names: "schedulerName", own: true, values: []string{"default-scheduler"}, bad: []badValue{{FitsNoNode, "no-such-scheduler"}}},
+	{names: "schedulerName", own: true, values: []string{"default-scheduler"}, bad: []badValue{{delta.FitsNoNode, "no-such-scheduler"}}},
 	{names: "*pullPolicy", own: true, values: []string{"Always", "IfNotPresent"}},
 	{names: "dnsPolicy", own: true, values: []string{"Default", "ClusterFirstWithHostNet", "ClusterFirst"}},
 	{names: "restartPolicy", was: "OnFailure Never", own: true, values: []string{"OnFailure", "Never"}},
@@ -31,7 +33,7 @@ var fieldShapes = []shape{
 	{names: "activeDeadlineSeconds priority preemptionPolicy overhead hostnameOverride workloadRef schedulingGroup evictionResponders", next: "containers"},
 	{names: "hostPath readinessGates schedulingGates resourceClaims volumeDevices restartPolicyRules requiredDuringScheduling*"},
 	{names: "resizePolicy", values: []string{`[{resourceName: cpu, restartPolicy: NotRequired}]`, `[{resourceName: memory, restartPolicy: NotRequired}]`}},
-	{names: "requests", own: true, values: []string{`{cpu: 100m}`, `{cpu: 200m}`, `{memory: 256Mi}`}, bad: []badValue{{FitsNoNode, `{cpu: "1000"}`}}},
+	{names: "requests", own: true, values: []string{`{cpu: 100m}`, `{cpu: 200m}`, `{memory: 256Mi}`}, bad: []badValue{{delta.FitsNoNode, `{cpu: "1000"}`}}},
 	{names: "limits", own: true, values: []string{`{cpu: "2"}`, `{cpu: "3"}`, `{memory: 4Gi}`}},
 	{names: "zone", own: true, values: []string{"zone-a"}},
 	{names: "topologyKey", own: true, values: []string{"kubernetes.io/hostname", "kubernetes.io/os"}},

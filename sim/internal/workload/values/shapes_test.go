@@ -13,6 +13,7 @@ import (
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 
 	"github.com/vmreplay/vmreplay/sim/cluster"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 )
 
 const (
@@ -27,23 +28,23 @@ func TestBuiltinKindsAcceptEmbeddedValues(t *testing.T) {
 	for _, test := range []struct {
 		goType    any
 		target    string
-		at        Path
+		at        delta.Path
 		minFields int
 	}{
-		{corev1.PodSpec{}, deployment, PathOf("spec", "template", "spec"), 60},
-		{corev1.ServiceSpec{}, `{apiVersion: v1, kind: Service, metadata: {name: a}, spec: {ports: [{name: web, port: 80}]}}`, PathOf("spec"), 14},
-		{corev1.PersistentVolumeClaimSpec{}, `{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: a}, spec: ` + smallClaim + `}`, PathOf("spec"), 4},
-		{policyv1.PodDisruptionBudgetSpec{}, `{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: a}, spec: {}}`, PathOf("spec"), 1},
-		{metav1.ObjectMeta{}, `{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}`, PathOf("metadata"), 3},
-		{appsv1.StatefulSetSpec{}, `{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: a}, spec: {serviceName: a, ` + podsOfApp + `}}`, PathOf("spec"), 70},
+		{corev1.PodSpec{}, deployment, delta.PathOf("spec", "template", "spec"), 60},
+		{corev1.ServiceSpec{}, `{apiVersion: v1, kind: Service, metadata: {name: a}, spec: {ports: [{name: web, port: 80}]}}`, delta.PathOf("spec"), 14},
+		{corev1.PersistentVolumeClaimSpec{}, `{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: a}, spec: ` + smallClaim + `}`, delta.PathOf("spec"), 4},
+		{policyv1.PodDisruptionBudgetSpec{}, `{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: a}, spec: {}}`, delta.PathOf("spec"), 1},
+		{metav1.ObjectMeta{}, `{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}`, delta.PathOf("metadata"), 3},
+		{appsv1.StatefulSetSpec{}, `{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: a}, spec: {serviceName: a, ` + podsOfApp + `}}`, delta.PathOf("spec"), 70},
 	} {
 		t.Run(reflect.TypeOf(test.goType).Name(), func(t *testing.T) {
-			target, at := object(test.target), PathOf("spec", test.at[len(test.at)-1].Key)
+			target, at := object(test.target), delta.PathOf("spec", test.at[len(test.at)-1].Key)
 			start, _ := test.at.Get(target)
-			sample := Apply(widget("{}"), Change{Path: at, Value: start})
+			sample := delta.Apply(widget("{}"), delta.Change{Path: at, Value: start})
 			k := widgetKind(t, map[string]any{"type": "object", "properties": map[string]any{at[1].Key: schemaOf(nodeOfType(test.goType))}})
 			fields, _ := k.Fields(sample, nil)
-			if fields = slices.DeleteFunc(fields, func(f Field) bool { return !f.Path.HasPrefix(at) }); len(fields) < test.minFields {
+			if fields = slices.DeleteFunc(fields, func(f delta.Field) bool { return !f.Path.HasPrefix(at) }); len(fields) < test.minFields {
 				t.Errorf("want at least %d fields, found %d", test.minFields, len(fields))
 			}
 			for _, f := range fields {
@@ -52,8 +53,8 @@ func TestBuiltinKindsAcceptEmbeddedValues(t *testing.T) {
 					good = append(good, *f.Grow)
 				}
 				for _, c := range good {
-					value, _ := at.Get(Apply(sample, c))
-					copied := Apply(target, Change{Path: test.at, Value: value})
+					value, _ := at.Get(delta.Apply(sample, c))
+					copied := delta.Apply(target, delta.Change{Path: test.at, Value: value})
 					if err := KindOf(copied).Valid(copied, nil); err != nil {
 						t.Errorf("%s = %v: %v", f.Path, c.Value, err)
 					}
@@ -84,9 +85,9 @@ func TestOnlyBadPlacementFitsNoNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	sample := widget(plainPod)
-	scheduled := func(c Change) bool {
+	scheduled := func(c delta.Change) bool {
 		var pod corev1.Pod
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(Apply(sample, c), &pod); err != nil {
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(delta.Apply(sample, c), &pod); err != nil {
 			t.Fatal(err)
 		}
 		return fits(&pod, &node)
@@ -98,7 +99,7 @@ func TestOnlyBadPlacementFitsNoNode(t *testing.T) {
 		}
 	}
 	for _, path := range []string{"spec.nodeSelector", "spec.affinity", "spec.topologySpreadConstraints", "spec.containers[0].resources"} {
-		if bad := fields[path].Bad; len(bad) != 1 || bad[0].Reason != FitsNoNode || scheduled(bad[0].Change) {
+		if bad := fields[path].Bad; len(bad) != 1 || bad[0].Reason != delta.FitsNoNode || scheduled(bad[0].Change) {
 			t.Errorf("%s: Bad = %+v", path, bad)
 		}
 	}
@@ -109,11 +110,11 @@ func TestShapesOfFieldsWithoutSchema(t *testing.T) {
 	k := widgetKind(t, object(`{type: object, properties: {affinity: `+opaque+`, startupProbe: `+opaque+`, volumes: {type: array, items: `+opaque+`}, other: `+opaque+`}}`))
 	fields, skipped := checkedFields(t, k, widget("{}"), nil)
 	for _, path := range []string{"spec.affinity", "spec.startupProbe", "spec.volumes"} {
-		if fields[path].Source != FromShape {
+		if fields[path].Source != delta.FromShape {
 			t.Errorf("%s = %+v", path, fields[path])
 		}
 	}
-	if skipped["spec.other"] != NoSchema {
+	if skipped["spec.other"] != delta.NoSchema {
 		t.Errorf("skipped = %v", skipped)
 	}
 }

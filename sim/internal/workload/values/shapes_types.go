@@ -5,6 +5,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 )
 
 // Parts of values. Every node of the simulated cluster runs Linux on amd64.
@@ -29,11 +31,11 @@ var typeShapes = []shape{
 	{
 		names: "affinity", like: corev1.Affinity{}, needs: "nodeAffinity", own: true, loose: true,
 		values: []string{`{nodeAffinity: ` + needsLinux + `}`, `{nodeAffinity: ` + prefersAMD64 + `}`, `{podAntiAffinity: ` + prefersPods + `}`},
-		bad:    []badValue{{FitsNoNode, `{nodeAffinity: ` + needsNoNode + `}`}},
+		bad:    []badValue{{delta.FitsNoNode, `{nodeAffinity: ` + needsNoNode + `}`}},
 	},
 	{
 		names: "nodeAffinity", like: corev1.NodeAffinity{}, needs: "requiredDuringSchedulingIgnoredDuringExecution", own: true,
-		values: []string{needsLinux, prefersAMD64}, bad: []badValue{{FitsNoNode, needsNoNode}}, only: "*nodeAffinity",
+		values: []string{needsLinux, prefersAMD64}, bad: []badValue{{delta.FitsNoNode, needsNoNode}}, only: "*nodeAffinity",
 	},
 	{
 		names: "podAffinity podAntiAffinity", like: corev1.PodAffinity{}, needs: "preferredDuringSchedulingIgnoredDuringExecution", own: true,
@@ -42,16 +44,16 @@ var typeShapes = []shape{
 	{
 		like: corev1.NodeSelector{}, needs: "nodeSelectorTerms", own: true,
 		values: []string{`{nodeSelectorTerms: [` + onLinux + `]}`, `{nodeSelectorTerms: [` + onAMD64 + `]}`},
-		bad:    []badValue{{FitsNoNode, `{nodeSelectorTerms: [` + onNoNode + `]}`}},
+		bad:    []badValue{{delta.FitsNoNode, `{nodeSelectorTerms: [` + onNoNode + `]}`}},
 	},
 	{
 		like: corev1.NodeSelectorTerm{}, needs: "matchExpressions matchFields", own: true,
-		values: []string{onLinux, onAMD64}, bad: []badValue{{FitsNoNode, onNoNode}},
+		values: []string{onLinux, onAMD64}, bad: []badValue{{delta.FitsNoNode, onNoNode}},
 	},
 	{
 		like: metav1.LabelSelector{}, needs: "matchLabels", only: "*nodeSelector *nodeLabelSelector *nodes", own: true,
 		values: []string{`{matchLabels: {kubernetes.io/os: linux}}`, onAMD64},
-		bad:    []badValue{{FitsNoNode, `{matchLabels: {example.com/no-such-label: x}}`}},
+		bad:    []badValue{{delta.FitsNoNode, `{matchLabels: {example.com/no-such-label: x}}`}},
 	},
 	{
 		names: "labelSelector *podSelector *namespaceSelector", like: metav1.LabelSelector{}, needs: "matchLabels", not: "volumeMode",
@@ -70,7 +72,7 @@ var typeShapes = []shape{
 			`[{maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: ` + somePods + `}]`,
 			`[{maxSkew: 2, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway, labelSelector: ` + somePods + `}]`,
 		},
-		bad: []badValue{{FitsNoNode, `[{maxSkew: 1, topologyKey: example.com/no-such-label, whenUnsatisfiable: DoNotSchedule, labelSelector: ` + somePods + `}]`}},
+		bad: []badValue{{delta.FitsNoNode, `[{maxSkew: 1, topologyKey: example.com/no-such-label, whenUnsatisfiable: DoNotSchedule, labelSelector: ` + somePods + `}]`}},
 	},
 	{
 		like: corev1.VolumeResourceRequirements{}, needs: "requests", names: "resources", next: "accessModes", own: true,
@@ -83,7 +85,7 @@ var typeShapes = []shape{
 			`{requests: {cpu: 200m, memory: 512Mi}, limits: {cpu: "2", memory: 2Gi}}`,
 			`{requests: {cpu: 150m}}`,
 		},
-		bad: []badValue{{FitsNoNode, `{requests: {cpu: "1000", memory: 256Mi}, limits: {cpu: "1000", memory: 1Gi}}`}},
+		bad: []badValue{{delta.FitsNoNode, `{requests: {cpu: "1000", memory: 256Mi}, limits: {cpu: "1000", memory: 1Gi}}`}},
 	},
 	{
 		like: corev1.PersistentVolumeClaimSpec{}, needs: "accessModes resources", descend: true, extend: true,

@@ -2,6 +2,8 @@ package values
 
 import (
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 )
 
 func object(text string) map[string]any { return asMap(parse(text)) }
@@ -12,9 +14,9 @@ func widget(spec string) map[string]any {
 }
 
 func crdOf(root map[string]any) map[string]any {
-	return Apply(object(`{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: widgets.example.com},
+	return delta.Apply(object(`{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: widgets.example.com},
   spec: {group: example.com, scope: Namespaced, names: {plural: widgets, kind: Widget}, versions: [{name: v1, served: true, storage: true}]}}`),
-		Change{Path: PathOf("spec", "versions").Index(0).Key("schema").Key("openAPIV3Schema"), Value: root})
+		delta.Change{Path: delta.PathOf("spec", "versions").Index(0).Key("schema").Key("openAPIV3Schema"), Value: root})
 }
 
 // widgetKind returns a kind whose spec has the given schema.
@@ -28,9 +30,9 @@ func widgetKind(t *testing.T, spec map[string]any) *Kind {
 }
 
 // changesOf returns every change of a field.
-func changesOf(f Field) []Change {
-	all := append([]Change{}, f.Values...)
-	for _, c := range []*Change{f.Zero, f.Minimal, f.Grow, f.Shrink} {
+func changesOf(f delta.Field) []delta.Change {
+	all := append([]delta.Change{}, f.Values...)
+	for _, c := range []*delta.Change{f.Zero, f.Minimal, f.Grow, f.Shrink} {
 		if c != nil {
 			all = append(all, *c)
 		}
@@ -43,14 +45,14 @@ func changesOf(f Field) []Change {
 
 // checkedFields returns the fields of a sample by path, after checking that the API server accepts
 // each change and each object that comes with it.
-func checkedFields(t *testing.T, k *Kind, sample map[string]any, c *Corpus) (map[string]Field, map[string]SkipReason) {
+func checkedFields(t *testing.T, k *Kind, sample map[string]any, c *Corpus) (map[string]delta.Field, map[string]delta.SkipReason) {
 	t.Helper()
 	fields, skipped := k.Fields(sample, c)
-	byPath, reasons := map[string]Field{}, map[string]SkipReason{}
+	byPath, reasons := map[string]delta.Field{}, map[string]delta.SkipReason{}
 	for _, f := range fields {
 		byPath[f.Path.String()] = f
 		for _, change := range changesOf(f) {
-			if err := k.Valid(Apply(sample, change), nil); err != nil {
+			if err := k.Valid(delta.Apply(sample, change), nil); err != nil {
 				t.Errorf("%s = %v: %v", f.Path, change.Value, err)
 			}
 			for _, o := range change.Objects {
@@ -66,7 +68,7 @@ func checkedFields(t *testing.T, k *Kind, sample map[string]any, c *Corpus) (map
 	return byPath, reasons
 }
 
-func valuesOf(f Field) (all []any) {
+func valuesOf(f delta.Field) (all []any) {
 	for _, c := range f.Values {
 		all = append(all, c.Value)
 	}

@@ -5,6 +5,9 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // maxUsualEdits is how many fields of a kind get a usual edit.
@@ -16,11 +19,11 @@ const maxUsualEdits = 5
 //
 // No two of the fields have the same name. The choice of fields must not change, because scenarios such as
 // gear-replicas-changed are named after them, and baseline files hold those names.
-func (k *Kind) UsualEdits(sample map[string]any) []Change {
+func (k *Kind) UsualEdits(sample map[string]any) []delta.Change {
 	if k.root.props["spec"] == nil {
 		return nil
 	}
-	sites := newSiteTree(k.root, asMap(clone(sample)), nil)
+	sites := newSiteTree(k.root, asMap(jsonobj.Clone(sample)), nil)
 	spec, e := sites.field(sites.root, "spec"), usualEditor{}
 	if k.Valid(sample, nil) == nil {
 		e.validator = newValidator(k, sites)
@@ -38,7 +41,7 @@ func (k *Kind) UsualEdits(sample map[string]any) []Change {
 	edits = slices.Concat(edits, e.editsOf(given, newerVersions, 1), e.editsOf(given, largerVolumes, 1),
 		e.editsOf(topLevel, otherChoices, maxUsualEdits), e.editsOf(topLevel, toggledPause, maxUsualEdits))
 	seen := map[string]bool{}
-	edits = slices.DeleteFunc(edits, func(c Change) bool { // a version may also be an enum
+	edits = slices.DeleteFunc(edits, func(c delta.Change) bool { // a version may also be an enum
 		name := c.Path[len(c.Path)-1].Key
 		repeated := seen[name]
 		seen[name] = true
@@ -49,12 +52,12 @@ func (k *Kind) UsualEdits(sample map[string]any) []Change {
 
 // presentBelow returns the fields that the sample sets below s, depth first and in the order of their names.
 func (t *siteTree) presentBelow(s *site) (all []*site) {
-	var steps []Segment
+	var steps []delta.Segment
 	for _, key := range sortedKeys(asMap(s.value)) {
-		steps = append(steps, Segment{Key: key})
+		steps = append(steps, delta.Segment{Key: key})
 	}
 	for i := range asList(s.value) {
-		steps = append(steps, Segment{Index: i, Item: true})
+		steps = append(steps, delta.Segment{Index: i, Item: true})
 	}
 	for _, step := range steps {
 		c := t.child(s, step)
@@ -76,21 +79,21 @@ type usualEditor struct {
 	validator *validator
 }
 
-func (e usualEditor) allows(s *site, c Change) bool {
+func (e usualEditor) allows(s *site, c delta.Change) bool {
 	v := e.validator
-	return s.node.accepts(c.Value) && (v == nil || v.allows(s, c) && !v.isImmutable(s, []Change{c}))
+	return s.node.accepts(c.Value) && (v == nil || v.allows(s, c) && !v.isImmutable(s, []delta.Change{c}))
 }
 
 // editsOf returns edits for at most limit of the sites. Each site gets the first valid one of the values that propose
 // returns for it, or else of its enum. propose returns nil for a site that is not to be edited.
-func (e usualEditor) editsOf(sites []*site, propose func(*site) []any, limit int) (all []Change) {
+func (e usualEditor) editsOf(sites []*site, propose func(*site) []any, limit int) (all []delta.Change) {
 	for _, s := range sites {
 		proposed := propose(s)
 		if len(proposed) == 0 || len(all) == limit {
 			continue
 		}
 		for _, value := range slices.Concat(proposed, s.node.enum) {
-			c := Change{Path: s.path, Value: value}
+			c := delta.Change{Path: s.path, Value: value}
 			differs := value != nil && value != "" && !reflect.DeepEqual(value, s.effective())
 			if differs && e.allows(s, c) {
 				all = append(all, c)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
@@ -31,8 +32,8 @@ func newValidator(k *Kind, sites *siteTree) *validator {
 
 // allows reports whether the sample is valid with a change. It asks the API server only if the
 // change touches a constraint that accepts does not check.
-func (v *validator) allows(s *site, c Change) bool {
-	object := apply(v.sites.sample, c)
+func (v *validator) allows(s *site, c delta.Change) bool {
+	object := delta.ApplyShared(v.sites.sample, c)
 	decided, ruled := s.node.decides(c.Value), false
 	for above := s.parent; above != nil; above = above.parent {
 		if value, _ := above.path.Get(object); !above.node.acceptsShallow(value) {
@@ -52,7 +53,7 @@ func (v *validator) allows(s *site, c Change) bool {
 	}
 	if hidden := s.hidden(); decided && hidden != nil {
 		// Without the part that no rule reads, the changes to many fields are the same object.
-		object = apply(object, Change{Path: hidden.path, Value: hidden.value, Remove: !hidden.present})
+		object = delta.ApplyShared(object, delta.Change{Path: hidden.path, Value: hidden.value, Remove: !hidden.present})
 	}
 	return v.valid(object, nil)
 }
@@ -109,7 +110,7 @@ func (n *node) width(value any) (sum int) {
 		return 0
 	}
 	for key, inner := range asMap(value) {
-		sum += n.child(Segment{Key: key}).width(inner)
+		sum += n.child(delta.Segment{Key: key}).width(inner)
 	}
 	for _, item := range asList(value) {
 		sum += n.items.width(item)
@@ -133,7 +134,7 @@ func (s *site) isComparedWithOld(property string) bool {
 
 // isImmutable reports whether a field's description calls it immutable, or validation refuses the update to each
 // of the values.
-func (v *validator) isImmutable(s *site, values []Change) bool {
+func (v *validator) isImmutable(s *site, values []delta.Change) bool {
 	if strings.Contains(s.node.description, "mmutable") && saysImmutable.MatchString(s.node.description) {
 		return true
 	}
@@ -142,7 +143,7 @@ func (v *validator) isImmutable(s *site, values []Change) bool {
 	}
 	old := v.sites.sample
 	if !s.present && len(values) > 1 { // a rule on the field itself applies only once it is set
-		old, values = apply(old, values[0]), values[1:]
+		old, values = delta.ApplyShared(old, values[0]), values[1:]
 	}
-	return !slices.ContainsFunc(values, func(c Change) bool { return v.valid(apply(v.sites.sample, c), old) })
+	return !slices.ContainsFunc(values, func(c delta.Change) bool { return v.valid(delta.ApplyShared(v.sites.sample, c), old) })
 }

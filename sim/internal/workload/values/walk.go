@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 )
 
 // These limit the walk over a schema.
@@ -15,7 +17,7 @@ const (
 
 // A site is a place in the sample that has a value or could have one.
 type site struct {
-	path    Path
+	path    delta.Path
 	id      string // the text of path
 	name    string // the last key of path, so the name of the list for an item
 	node    *node
@@ -25,7 +27,7 @@ type site struct {
 	present bool
 	key     *metadataKey // set for a label or annotation that the operator reads
 
-	children   map[Segment]*site
+	children   map[delta.Segment]*site
 	candidates []candidate
 	generated  bool // candidates is set, or is being computed
 	searches   int  // how often repair has looked at its siblings
@@ -51,7 +53,7 @@ func newSiteTree(schema *node, sample map[string]any, c *Corpus) *siteTree {
 }
 
 // child returns the site of a key or item of s, or nil if the schema has none.
-func (t *siteTree) child(s *site, step Segment) *site {
+func (t *siteTree) child(s *site, step delta.Segment) *site {
 	if known := s.children[step]; known != nil {
 		return known
 	}
@@ -63,20 +65,20 @@ func (t *siteTree) child(s *site, step Segment) *site {
 		c.name = s.name
 	}
 	c.id = c.path.String()
-	c.value, _ = step.get(s.value)
+	c.value, _ = step.Get(s.value)
 	c.present = c.value != nil
 	t.describe(c)
 	if s.children == nil {
-		s.children = map[Segment]*site{}
+		s.children = map[delta.Segment]*site{}
 	}
 	s.children[step] = c
 	return c
 }
 
-func (t *siteTree) field(s *site, name string) *site { return t.child(s, Segment{Key: name}) }
+func (t *siteTree) field(s *site, name string) *site { return t.child(s, delta.Segment{Key: name}) }
 
 // siteAt returns the site of a path that the schema has.
-func (t *siteTree) siteAt(p Path) *site {
+func (t *siteTree) siteAt(p delta.Path) *site {
 	s := t.root
 	for _, step := range p {
 		s = t.child(s, step)
@@ -118,16 +120,16 @@ func (t *siteTree) describe(s *site) {
 
 // walk returns the sites that are fields, and the sites whose children exceed the limits. The sample's own fields
 // come first and then the fields of the examples, because users are most likely to edit those.
-func (t *siteTree) walk() (all []*site, skipped []Skipped) {
+func (t *siteTree) walk() (all []*site, skipped []delta.Skipped) {
 	for queue := []*site{t.root}; len(queue) > 0; queue = queue[1:] {
 		s := queue[0]
 		steps := t.steps(s)
 		switch {
 		case len(steps) == 0:
 		case len(s.path) >= maxDepth || s.isRecursive():
-			skipped = append(skipped, Skipped{s.path, TooDeep})
+			skipped = append(skipped, delta.Skipped{Path: s.path, Reason: delta.TooDeep})
 		case len(all)+len(steps) > maxSites:
-			skipped = append(skipped, Skipped{s.path, TooMany})
+			skipped = append(skipped, delta.Skipped{Path: s.path, Reason: delta.TooMany})
 			steps = steps[:max(0, maxSites-len(all))]
 			fallthrough
 		default:
@@ -166,21 +168,21 @@ func (s *site) isRecursive() bool {
 }
 
 // steps returns the children of a site to descend into.
-func (t *siteTree) steps(s *site) (all []Segment) {
+func (t *siteTree) steps(s *site) (all []delta.Segment) {
 	n := s.node
 	whole := s.shape != nil && !s.shape.descend
 	switch {
 	case whole && (s.shape.like == nil || !n.isStruct() || n.inferred || len(s.shape.values) == 0):
 		return nil
 	case n.items != nil && (n.items.isStruct() || n.items.isOpaque()):
-		return []Segment{{Item: true}}
+		return []delta.Segment{{Item: true}}
 	case n.values != nil && n.values.isStruct():
-		return []Segment{{Key: t.firstKey(s)}}
+		return []delta.Segment{{Key: t.firstKey(s)}}
 	}
 	for _, name := range n.names {
 		// Of a Kubernetes type, only the fields that the operator added are fields of their own.
 		if !isBookkeeping(s, name) && (!whole || nodeOfType(s.shape.like).props[name] == nil) {
-			all = append(all, Segment{Key: name})
+			all = append(all, delta.Segment{Key: name})
 		}
 	}
 	return all
@@ -211,7 +213,7 @@ func isBookkeeping(s *site, name string) bool {
 // metadataSites returns the sites of the sample's own labels and annotations, and of each key that
 // the operator reads.
 func (t *siteTree) metadataSites() (all []*site) {
-	meta := &site{path: PathOf("metadata"), name: "metadata", parent: t.root, value: t.sample["metadata"], present: true}
+	meta := &site{path: delta.PathOf("metadata"), name: "metadata", parent: t.root, value: t.sample["metadata"], present: true}
 	text := &node{typ: "string", complex: true} // the server validates metadata
 	stringMap := &node{typ: "object", values: text}
 	meta.node = (&node{typ: "object", open: true}).setProps(map[string]*node{"labels": stringMap, "annotations": stringMap})

@@ -2,11 +2,11 @@
 // sim cannot import the packs, because they import it.
 package legacy
 
-import "github.com/vmreplay/vmreplay/sim/internal/world"
+import "github.com/vmreplay/vmreplay/sim/internal/simrun"
 
 // Simulator returns the simulator that the deprecated functions use. Package scenario replaces
 // it during initialization.
-var Simulator = func() *world.Simulator {
+var Simulator = func() *simrun.Simulator {
 	panic(`sim: Catalog, Compile, Conditions and Subjects need the built-in packs: ` +
 		`use the methods of packs.Simulator(), or import _ "github.com/vmreplay/vmreplay/sim/scenario"`)
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/internal/world/realserver"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
@@ -28,7 +29,7 @@ type Program struct {
 // Config holds what all runs of one scenario share.
 type Config struct {
 	Assets   realserver.Assets
-	Story    *world.Story
+	Story    *simrun.Story
 	Programs map[string]*Program // by process name
 	// Kinds are the custom kinds whose CRDs are installed.
 	Kinds []string
@@ -46,7 +47,7 @@ type Config struct {
 // A Cluster makes runs, one at a time, each on servers of its own.
 type Cluster struct {
 	Config
-	ctx context.Context //nolint:containedctx // a world.Runner takes none
+	ctx context.Context //nolint:containedctx // a simrun.Runner takes none
 	// certificate and key are those of all pods, and of the API server as the pods see it.
 	certificate, key []byte
 	tunnel           *tunnel
@@ -118,7 +119,7 @@ func (c *Cluster) Prefetch() {
 	}()
 }
 
-// run implements world.Runner.
+// run implements simrun.Runner.
 func (c *Cluster) run(newEngine func(time.Time) lockstep.Engine, o lockstep.Options) lockstep.Report {
 	if c.err == nil {
 		c.err = c.runOnce(newEngine, &o)

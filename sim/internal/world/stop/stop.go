@@ -2,7 +2,7 @@
 //
 //  1. The context is done. No new run is planned.
 //  2. Hurried becomes true. A failure that is being analysed is shrunk no further, and is reported as it is.
-//  3. Aborted becomes true. Runs in progress are abandoned, and have the status world.Aborted.
+//  3. Aborted becomes true. Runs in progress are abandoned, and have the status simrun.Aborted.
 //
 // For example, "try --for 2m" plans no run after its deadline, stops shrinking 3 s later, and abandons runs after
 // another 3 s. The later stages travel as a value of the context, so code in between passes only the context.
@@ -13,7 +13,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -86,7 +86,7 @@ func OnAbort(ctx context.Context, f func()) (cancel func() bool) {
 
 // Runner returns a runner whose runs are abandoned at the last stage of ctx. A nil runner stays nil: it stands for the
 // built-in controllers, whose runs take milliseconds.
-func Runner(ctx context.Context, run world.Runner) world.Runner {
+func Runner(ctx context.Context, run simrun.Runner) simrun.Runner {
 	if run == nil {
 		return nil
 	}

@@ -21,6 +21,7 @@ import (
 	"k8s.io/client-go/util/workqueue"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 type object = map[string]any
@@ -109,7 +110,7 @@ func (op *operator) reconcile(ctx context.Context, name cache.ObjectName) error 
 	if err != nil {
 		return ignoreNotFound(err)
 	}
-	spec, isDeleted := standin.Map(site.Object, "spec"), site.GetDeletionTimestamp() != nil
+	spec, isDeleted := jsonobj.Map(site.Object, "spec"), site.GetDeletionTimestamp() != nil
 	switch has := slices.Contains(site.GetFinalizers(), finalizer); {
 	case isDeleted && has && !op.has("keeps-finalizer"):
 		standin.DropFinalizer(site.Object, finalizer)
@@ -127,7 +128,7 @@ func (op *operator) reconcile(ctx context.Context, name cache.ObjectName) error 
 }
 
 func (op *operator) children(ctx context.Context, site *unstructured.Unstructured, spec object) error {
-	if ready, err := op.pod(ctx, site, standin.String(spec, "zone")); err != nil || !ready {
+	if ready, err := op.pod(ctx, site, jsonobj.String(spec, "zone")); err != nil || !ready {
 		return errors.Join(err, op.report(ctx, site, "Waiting"))
 	}
 	if spec["exposed"] == true && spec["port"] == nil && op.has("explains") {
@@ -142,7 +143,7 @@ func (op *operator) children(ctx context.Context, site *unstructured.Unstructure
 				s["spec"] = object{"type": spec["type"], "ports": []any{object{"port": spec["port"]}}}
 			}
 		})
-		if err != nil || spec["type"] == "LoadBalancer" && standin.Field(service, "status", "loadBalancer", "ingress") == nil {
+		if err != nil || spec["type"] == "LoadBalancer" && jsonobj.Field(service, "status", "loadBalancer", "ingress") == nil {
 			return err
 		}
 	}
@@ -152,10 +153,10 @@ func (op *operator) children(ctx context.Context, site *unstructured.Unstructure
 		}
 		annotations := object{}
 		if op.has("sticky") {
-			maps.Copy(annotations, standin.Map(c, "metadata", "annotations"))
+			maps.Copy(annotations, jsonobj.Map(c, "metadata", "annotations"))
 		}
-		maps.Copy(annotations, standin.Map(spec, "annotations"))
-		standin.Map(c, "metadata")["annotations"] = annotations
+		maps.Copy(annotations, jsonobj.Map(spec, "annotations"))
+		jsonobj.Map(c, "metadata")["annotations"] = annotations
 	})
 	if err == nil && spec["extra"] == true {
 		_, err = op.ensure(ctx, site, "ConfigMap", site.GetName()+"-extra", func(object, bool) {})
@@ -179,10 +180,10 @@ func (op *operator) pod(ctx context.Context, site *unstructured.Unstructured, zo
 			p["spec"] = object{"containers": []any{object{"name": "web", "image": "web:1"}}, "nodeSelector": object{label: zone}}
 		}
 	})
-	if err == nil && standin.String(pod, "spec", "nodeSelector", label) != zone && !op.has("keeps-pod") {
+	if err == nil && jsonobj.String(pod, "spec", "nodeSelector", label) != zone && !op.has("keeps-pod") {
 		return false, ignoreNotFound(op.api("Pod", site.GetNamespace()).Delete(ctx, site.GetName(), metav1.DeleteOptions{}))
 	}
-	return standin.Condition(pod, "Ready")["status"] == "True", err
+	return jsonobj.Condition(pod, "Ready")["status"] == "True", err
 }
 
 func (op *operator) report(ctx context.Context, site *unstructured.Unstructured, reason string) error {

@@ -3,10 +3,10 @@ package propose
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 )
 
@@ -20,11 +20,11 @@ type Call struct {
 }
 
 // Unanswered returns the calls of a run that nothing answered. The run must have recorded call stacks.
-func Unanswered(run *engine.Trace, advice []sim.Advice) (all []Call) {
+func Unanswered(run *engine.Trace, advice []simrun.Advice) (all []Call) {
 	dialed := map[string]bool{}
 	for i := range run.Steps {
 		step := &run.Steps[i]
-		lacksAnswer := func(a sim.Advice) bool { return a.Kind != sim.BrokenApplication && diagnose.Asks(step.Point, a) }
+		lacksAnswer := func(a simrun.Advice) bool { return a.Kind != simrun.BrokenApplication && diagnose.Asks(step.Point, a) }
 		if step.Exchange == nil || !slices.ContainsFunc(advice, lacksAnswer) {
 			continue
 		}

@@ -10,9 +10,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -292,7 +292,7 @@ func TestUnansweredCallsThatBlockAReconcile(t *testing.T) {
 		Steps: []engine.Step{step("db:1"), step("db:1"), step("db:2", "a.go:3 f", "b.go:1 g"), step("db:2", "a.go:3 f"), step("db:3", "a.go:9 report"), step("stubbed:1", "a.go:4 f")},
 		Ran:   []engine.Ran{{Path: []*engine.Waypoint{{File: "b.go", Line: 1}, {File: "a.go", Line: 2}}}, {After: 1, Path: []*engine.Waypoint{{File: "later.go"}}}},
 	}
-	calls := Unanswered(run, []sim.Advice{{Kind: sim.UnsupportedProtocol, Subject: "db"}})
+	calls := Unanswered(run, []simrun.Advice{{Kind: simrun.UnsupportedProtocol, Subject: "db"}})
 	got := Blocking(calls, []coverage.File{{Path: "a.go", Blocks: []coverage.Block{{StartLine: 1, EndLine: 5, Reachable: true}, {StartLine: 8, EndLine: 9}}}})
 	want := []Call{{After: []callstack.Frame{frame("a.go", 2), frame("b.go", 1)}}, {From: callstack.Parse("a.go:3 f")}}
 	if diff := cmp.Diff(want, got); diff != "" || len(Blocking(calls, nil)) != 3 {

@@ -1,0 +1,52 @@
+package history
+
+import (
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// Wait lets hours pass, in which timers expire and informers resync.
+type Wait struct{ Hours int }
+
+const (
+	// maxHours exceeds controller-runtime's resync period of ten hours and its jitter.
+	maxHours = 12
+	// maxWaitSteps bounds the steps that an operator takes while it waits.
+	maxWaitSteps = 5000
+	// pollSaving is how many times fewer turns of a polling loop an hour has than 60 runs of a minute, at least. The
+	// pauses between the turns grow.
+	pollSaving = 3
+)
+
+var _ = register(func(s *Subject) (all []Proposal) {
+	done := 0
+	if s.Polls && s.IdleStepsPerHour <= pollSaving*maxWaitSteps { // an operator that polls often has timeouts too
+		all, done = []Proposal{{History: Sequence(Wait{1}), Priority: Environment}}, 1
+	}
+	if hours := min(maxHours, maxWaitSteps/max(s.IdleStepsPerHour, 1)); hours > done {
+		all = append(all, Proposal{History: Sequence(Wait{hours}), Priority: Rare})
+	}
+	return all
+})
+
+// observeIdle fills in what the last minute of a run shows.
+func observeIdle(s *Subject, run *engine.Trace) {
+	asks, changes := false, false
+	for i := len(run.Steps) - 1; i >= 0 && run.Steps[i].At > run.End-time.Minute; i-- {
+		p := run.Steps[i].Point
+		s.IdleStepsPerHour += int(time.Hour / time.Minute)
+		asks = asks || slices.Contains(s.Processes, p.Process) && p.Verb != engine.VerbDeliver && !check.Heartbeat(engine.Ref{Kind: p.Kind}, nil)
+		changes = changes || simrun.Wrote(run.Steps[i:i+1], []string{p.Process})
+	}
+	s.Polls = asks && !changes
+}
+
+func (w Wait) perform(s *Script) {
+	s.delay = time.Duration(w.Hours) * time.Hour
+	s.emit("later", event{"mark": true})
+	s.say("wait", "%d h pass", w.Hours)
+}

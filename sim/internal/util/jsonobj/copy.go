@@ -1,0 +1,58 @@
+package jsonobj
+
+import (
+	"maps"
+	"math"
+)
+
+// AsNumber returns a value as a float64, and whether the value is a number.
+func AsNumber(v any) (float64, bool) {
+	switch n := v.(type) {
+	case int64:
+		return float64(n), true
+	case int:
+		return float64(n), true
+	case float64:
+		return n, true
+	}
+	return 0, false
+}
+
+// MapLeaves returns a copy of v in which f has replaced everything but the maps and lists.
+func MapLeaves(v any, f func(any) any) any {
+	switch x := v.(type) {
+	case map[string]any:
+		out := make(map[string]any, len(x))
+		for key, inner := range x {
+			out[key] = MapLeaves(inner, f)
+		}
+		return out
+	case []any:
+		out := make([]any, len(x))
+		for i, inner := range x {
+			out[i] = MapLeaves(inner, f)
+		}
+		return out
+	}
+	return f(v)
+}
+
+// Clone returns a deep copy in which whole numbers are int64.
+func Clone(v any) any {
+	return MapLeaves(v, func(leaf any) any {
+		if _, exact := leaf.(int64); !exact {
+			if n, ok := AsNumber(leaf); ok && n == math.Trunc(n) && math.Abs(n) < 1<<53 {
+				return int64(n)
+			}
+		}
+		return leaf
+	})
+}
+
+// WithKey returns a shallow copy of m with one key set.
+func WithKey(m map[string]any, key string, v any) map[string]any {
+	out := make(map[string]any, len(m)+1)
+	maps.Copy(out, m)
+	out[key] = v
+	return out
+}
