@@ -131,7 +131,7 @@ linters:
         linters: [funlen, nestif, forbidigo, unparam, errcheck]
       # Only the simulator itself must avoid the wall clock. Code that runs inside a
       # synctest bubble uses package time, which is virtual there.
-      - path-except: ^sim/(engine|apiserver|cluster|story|search|report|internal/(state|simrun|history|oracle|world|workload|finding|operator/diagnose))/
+      - path-except: ^sim/(engine|apiserver|cluster|story|search|report|internal/(loop|faults|state|simrun|history|oracle|world|workload|finding|operator/diagnose))/
         linters: [forbidigo]
         text: engine's clock
       # serve and confirm run a cluster in real time, and time limits and saved findings follow the wall clock.

@@ -240,7 +240,7 @@ night-mistakes: build ## search for every planted bug in fixtures/operator
 	hack/mistakes.sh
 
 night-repeat: build $(GOTESTSUM) ## check that results repeat: the causes of 50 searches, and 1,000 pairs of runs
-	$(call go-test,searches,./sim/search -run 'TestTwoRaces|TestOneRace' -searches 50)
+	$(call go-test,searches,./sim/internal/faults -run 'TestTwoRaces|TestOneRace' -searches 50)
 	hack/seeds.sh
 
 night-replays: build ## check that every finding of nine searches replays 100 times

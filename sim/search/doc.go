@@ -21,6 +21,8 @@
 // because client-go uses math/rand's global source, which concurrent runs in one process would
 // share. A Runner distributes schedules over either.
 //
-// Root-cause analysis is in sim/internal/finding/rootcause, and rendering in sim/internal/finding. The
-// package does not depend on the command line.
+// The types here are aliases of types in sim/internal/faults. Their fields and methods are public API, and are
+// documented in full there:
+//
+//	go doc github.com/vmreplay/vmreplay/sim/internal/faults.Options
 package search

@@ -1,402 +1,45 @@
 package search
 
 import (
-	"context"
-	"io/fs"
-	"net/http"
-	"slices"
-	"time"
-
-	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // Options configure a search. The zero value is valid.
-type Options struct {
-	// Budget is the number of schedules, summed over all shards. Zero means DefaultBudget.
-	Budget int
-	// Depth is how many faults the systematic phases combine, and the depth of PCT. Zero means
-	// DefaultDepth.
-	Depth int
-	// First ends the search at the first schedule that fails for a cause that is not in Baseline.
-	First bool
-	// Baseline holds the entries of the baseline file with which the report is compared.
-	Baseline []Known
-	// Shard selects this search's part of the schedules, from 1 to Shards. If both are 0, it runs
-	// all.
-	Shard, Shards int
-	// Fixtures holds the fixtures that any scenario can load, wherever it is saved. The objects of
-	// other fixtures are inlined in a saved finding.
-	Fixtures fs.FS
-	// Longest limits every injected delay except those of timeline events. Zero means no limit.
-	// Many controllers deliberately stop waiting for their caches after a few minutes.
-	Longest time.Duration
-	// Windows, if set, limits the faults of every phase to the decision points that the run without faults
-	// has in these periods, and to those that such a fault leads to.
-	Windows []Window
-	// Shared is the time up to which the run without faults equals that of another scenario, which is
-	// searched too. Batches of faults begin at that time, and single faults that are over by then are
-	// redundant. Windows overrides Shared.
-	Shared time.Duration
-	// BatchesOnly ends the search after the batches of faults, the first of its phases.
-	BatchesOnly bool
-	// Suspects are schedules that are likely to fail. They run first, if Depth is above 1.
-	Suspects []fault.Schedule
-	// ByMistake makes one finding of the causes that one change of a source tree would fix. It has the ID
-	// that "vmreplay try" gives it, and Found is called only for its first cause.
-	ByMistake bool
-	// Carryover, if set, has the failures of an earlier search of the scenario, and receives those of this one.
-	Carryover *Carryover
-	// LastWrites begins the search with schedules that fail the last update or patch of each object. If the
-	// controller drops that error, no later event starts a reconcile that would hide the bug.
-	LastWrites bool
-	// Known reports whether another search has already found a cause. Such a cause is neither
-	// shrunk nor reported again. It may be nil.
-	Known func(*Cause) bool
-	// KnownMistake reports whether the mistake with the given ID has a finding already. It may be nil.
-	KnownMistake func(id string) bool
-	// Found is called with each finding as soon as it is shrunk. It may be nil.
-	Found func(*Finding)
-	// Ran is called with the IDs of the blocks of statements that the runs execute, each at least
-	// once. It may be nil.
-	Ran func(blocks []uint64)
-	// Regression makes Write save a finding as a regression test: the searched variant is expected
-	// to pass, so the replay fails until the bug is fixed. Otherwise the file expects the failure.
-	Regression bool
-	// Guided, if set, is the only schedule that runs.
-	Guided *Guided
-	// Progress is called after every schedule. It may be nil.
-	Progress func(Progress)
-}
+type Options = faults.Options
 
-// DefaultBudget covers every single fault of a short scenario, and a few hundred schedules of each
-// later phase.
-const DefaultBudget = 2000
-
-// DefaultDepth makes a search try pairs of faults too.
-const DefaultDepth = 2
+// A Search looks for schedules that make one variant of one scenario fail. Its method Do runs it.
+type Search = faults.Search
 
 // Progress describes how far a search has come.
-type Progress struct {
-	Phase       string // the current phase, such as "single faults"
-	Done, Total int    // how many of this shard's schedules have run, and how many there are
-	Points      int    // decision points of the run without faults that have had a fault
-	Of          int    // all decision points of the run without faults
-	Red         int    // schedules that failed
-	Causes      int    // the number of distinct causes among the failed schedules
-}
+type Progress = faults.Progress
 
-// A Search looks for schedules that make one variant of one scenario fail.
-type Search struct {
-	player *Player
-	runner Runner
-	o      Options
+// A Window is a period of virtual time in the run without faults, to which faults can be limited.
+type Window = faults.Window
 
-	// stopped reports that failures are shrunk no further, and aborted that runs are abandoned: see package stop.
-	stopped, aborted func() bool
+// Guided holds a failing schedule that the caller has found itself, with Player.Probe and Player.Next.
+type Guided = faults.Guided
 
-	report   *Report
-	all      fault.Schedule // the single faults, the most promising first
-	choices  ranking        // the same, with the redundant ones last
-	singles  []single
-	extra    []fault.Schedule // schedules of two faults, in which only the first fault leads to the second's decision point
-	faulted  map[string]bool
-	failures map[string]*failure // the failures seen so far, by the ID of their cause
-	done     int
-	total    int
+// A Carryover passes the failures of one search on to the next search of the same scenario, variant and seed.
+type Carryover = faults.Carryover
 
-	covered  map[Ground]bool // the coverage of the single faults
-	followed pairs           // pairs of a fault that reached new coverage and a second fault injected there
-}
-
-// maxNoVerdicts is the number of inconclusive runs that ends a search.
-const maxNoVerdicts = 5
+const (
+	// DefaultBudget covers every single fault of a short scenario, and a few hundred schedules of each later phase.
+	DefaultBudget = faults.DefaultBudget
+	// DefaultDepth makes a search try pairs of faults too.
+	DefaultDepth = faults.DefaultDepth
+	// DefaultBound is the default time after the last fault within which the checks must hold.
+	DefaultBound = faults.DefaultBound
+)
 
 // NewSearch prepares a search. p executes, in this process, the runs that plan the search and that
 // shrink findings. runner executes all others.
 func NewSearch(p *Player, runner Runner, o Options) *Search {
-	if o.Budget == 0 {
-		o.Budget = DefaultBudget
-	}
-	if o.Depth == 0 {
-		o.Depth = DefaultDepth
-	}
-	if len(o.Windows) > 0 {
-		o.Shared = 0
-	}
-	if o.Shards == 0 {
-		o.Shard, o.Shards = 1, 1
-	}
-	return &Search{
-		player: p, runner: runner, o: o,
-		faulted: map[string]bool{}, failures: map[string]*failure{}, covered: map[Ground]bool{},
-		report: &Report{
-			Scenario: p.Story.Metadata.Name, Path: p.Story.Pos.File, Variant: p.Variant, Flags: p.flags(), Module: p.module(),
-			Seed: p.Seed, Budget: o.Budget, Depth: o.Depth, Bound: p.Bound.String(),
-			Shards: []int{o.Shard}, Of: o.Shards, PCT: p.pct(o.Depth, o.Longest, o.Windows),
-			NeverApplied: []string{}, Findings: []Finding{}, NoVerdict: []NoVerdict{},
-			Coverage: Coverage{
-				PerturbedPoints: []string{}, Decisions: []string{}, Rules: []string{}, States: []string{}, Judged: []string{}, NeverJudged: []string{}, NeverReached: []string{},
-			},
-		},
-	}
+	return faults.NewSearch(p, runner, o)
 }
 
-// Report returns the report so far.
-func (s *Search) Report() *Report { return s.report }
-
-// Do searches until the budget is used or ctx is done, and returns the report so far. An error
-// means that the runner failed.
-func (s *Search) Do(ctx context.Context) (*Report, error) {
-	s.stopped = func() bool { return stop.Hurried(ctx) }
-	s.aborted = func() bool { return stop.Aborted(ctx) }
-	var err error
-	if s.o.Guided != nil {
-		s.confirm(s.o.Guided)
-	} else {
-		s.o.Carryover.restore(s)
-		err = s.search(ctx)
-		s.o.Carryover.keep(s)
-	}
-	s.report.Interrupted = ctx.Err() != nil || s.over() && s.done < s.total
-	s.finishReport()
-	s.report.Compare(s.o.Baseline)
-	return s.report, err
-}
-
-// capDelays limits delays to Options.Longest, and drops the duplicates that result.
-func (s *Search) capDelays(all fault.Schedule) (kept fault.Schedule) {
-	if s.o.Longest == 0 {
-		return all
-	}
-	seen := map[engine.Fault]bool{}
-	for _, f := range all {
-		if f.Process() != engine.User {
-			f.Delay = min(f.Delay, s.o.Longest)
-		}
-		if !seen[f] {
-			seen[f] = true
-			kept = append(kept, f)
-		}
-	}
-	return kept
-}
-
-// minSingles is how many single faults are tried before any pair, however small the budget is.
-const minSingles = 30
-
-// A phase is a series of schedules that are generated on demand.
-type phase struct {
-	name  string
-	count *int // the report's counter for this phase
-	n     int
-	make  func(i int) fault.Schedule
-	each  func(i int, o *Outcome) // called for every outcome, including those of other shards
-}
-
-func (s *Search) search(ctx context.Context) error {
-	s.all = s.capDelays(s.player.singleFaults(windows(s.o.Windows).split(s.o.Shared)))
-	s.choices = s.player.rank(s.all, s.o.Shared)
-	counts := &s.report.Schedules
-	left := s.o.Budget - 1
-	var together []fault.Schedule
-	singles := len(s.all)
-	if s.o.Depth > 1 {
-		together = s.batches()
-		together = together[:min(len(together), left/2)]
-		left -= len(together)
-		singles = min(s.choices.needed, max(s.o.Budget/2, minSingles))
-	}
-	singles = min(singles, left)
-	s.total = s.share(s.o.Budget)
-	if s.o.BatchesOnly {
-		s.total = s.share(1 + len(together))
-	}
-	s.report.Skipped = s.choices.skipped(singles)
-	first := 1
-	if s.owns(0) {
-		counts.Written++
-		s.done++
-		s.record(0, nil, s.player.reference.outcome)
-		s.player.reference.outcome.Reach = Reach{}
-	}
-	if len(s.all) == 0 { // the windows hold no decision point
-		s.total = s.done
-		return nil
-	}
-	next := func(p phase) error {
-		from := first
-		first += p.n
-		return s.play(ctx, from, p)
-	}
-	err := next(phase{name: "batches of faults", count: &counts.Together, n: len(together), make: func(i int) fault.Schedule { return s.capDelays(together[i]) }})
-	if err != nil || s.o.BatchesOnly {
-		return err
-	}
-	err = next(phase{
-		name: "single faults", count: &counts.Singles, n: singles,
-		make: func(i int) fault.Schedule { return fault.Schedule{s.choices.faults[i]} },
-		each: s.recordSingle,
-	})
-	if err != nil {
-		return err
-	}
-	return s.deeper(singles, left-singles, next)
-}
-
-// batches returns the schedules of the first phase.
-func (s *Search) batches() []fault.Schedule {
-	in := windows(s.o.Windows).from(s.o.Shared)
-	var last []fault.Schedule
-	if s.o.LastWrites {
-		last = s.player.lastWrites(in, fault.Status(http.StatusInternalServerError), "update", "patch")
-	}
-	return slices.Concat(s.o.Suspects, last, s.player.batches(in))
-}
-
-// deeper runs the search phases that follow the most promising single faults. Each gets up to half
-// of the remaining budget: pairs of faults, starting with writes that keep failing and pairs whose
-// first fault reached new coverage; the other single faults; and PCT, up to the expected number of
-// schedules for its depth. Random schedules use the rest.
-func (s *Search) deeper(singles, left int, next func(phase) error) error {
-	counts, seed := &s.report.Schedules, s.player.Seed
-	var lasting, drawn []fault.Schedule
-	if s.o.Depth > 1 {
-		lasting = s.player.persistentlyFailingWrites(windows(s.o.Windows).from(s.o.Shared))
-		if s.o.Shared > 0 { // what a failure in the prefix leaves behind may show only after it
-			lasting = append(s.player.failedWrites(windows{{Until: s.o.Shared}}), lasting...)
-		}
-		lasting = lasting[:min(len(lasting), left/8)]
-		all := pairsOf(s.singles, s.player.reference.outcome.Order)
-		drawn = s.followed.first(left / 4)
-		drawn = append(drawn, all.first(left/2-len(lasting)-len(drawn))...)
-		s.report.Pairs = Pruned{All: pairCount(len(s.singles)), SameOrder: all.sameOrder, Independent: all.independent, Exclusive: all.exclusive, Kept: len(all.kept)}
-	}
-	left -= len(lasting) + len(drawn)
-	others := min(len(s.all)-singles, (left+1)/2)
-	s.report.Skipped = s.choices.skipped(singles + others)
-	left -= others
-	pct := s.report.PCT.within(left / 2)
-	anything := slices.Concat(slices.Collect(slices.Chunk(s.all, 1)), s.extra)
-	for _, p := range []phase{
-		{name: "writes that keep failing", count: &counts.Together, n: len(lasting), make: func(i int) fault.Schedule { return lasting[i] }},
-		{name: "pairs", count: &counts.Pairs, n: len(drawn), make: func(i int) fault.Schedule { return s.capDelays(drawn[i]) }},
-		{name: "other single faults", count: &counts.Singles, n: others, make: func(i int) fault.Schedule { return fault.Schedule{s.choices.faults[singles+i]} }},
-		{name: "PCT", count: &counts.PCT, n: pct, make: func(i int) fault.Schedule { return s.report.PCT.schedule(seed, uint64(i)) }},
-		{name: "random", count: &counts.Random, n: left - pct, make: func(i int) fault.Schedule {
-			return s.capDelays(randomSchedule(anything, seed, uint64(i)))
-		}},
-	} {
-		if err := next(p); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// owns reports whether a schedule belongs to this shard.
-func (s *Search) owns(number int) bool { return number%s.o.Shards == s.o.Shard-1 }
-
-// share returns how many of the first n schedules belong to this shard.
-func (s *Search) share(n int) int { return (n + s.o.Shards - s.o.Shard) / s.o.Shards }
-
-// play runs this shard's schedules of a phase, or all of them if every shard needs all outcomes.
-func (s *Search) play(ctx context.Context, from int, p phase) error {
-	scout := p.each != nil && s.o.Depth > 1
-	schedules := func(yield func(int, fault.Schedule) bool) {
-		for i := range p.n {
-			if (scout || s.owns(from+i)) && !yield(i, p.make(i)) {
-				return
-			}
-		}
-	}
-	if s.over() {
-		return nil
-	}
-	for played := range s.runner.Play(ctx, schedules) {
-		if played.Err != nil {
-			return played.Err
-		}
-		if p.each != nil {
-			p.each(played.Number, played.Outcome)
-		}
-		if number := from + played.Number; s.owns(number) {
-			*p.count++
-			s.done++
-			s.record(number, played.Schedule, played.Outcome)
-		}
-		if s.progress(p.name); s.over() {
-			return nil
-		}
-	}
-	return nil
-}
-
-// over reports whether the search should stop early.
-func (s *Search) over() bool {
-	return s.o.First && s.hasNewFailure() || len(s.report.NoVerdict) >= maxNoVerdicts
-}
-
-// recordSingle records the outcome of a single fault, for pairing.
-func (s *Search) recordSingle(i int, o *Outcome) {
-	c := s.choices.faults[i]
-	if len(o.Unapplied) > 0 || o.Status != "" {
-		return
-	}
-	if !o.Red && !o.Unplayed {
-		s.follow(c, o.Leads)
-		for _, m := range o.Extra {
-			for _, t := range m.Try() {
-				s.extra = append(s.extra, fault.Schedule{c, t.Fault})
-			}
-		}
-	}
-	s.singles = append(s.singles, single{
-		Fault: c, at: s.player.reference.index[c.Point], rejoins: o.Rejoins, lacks: o.Lacks, order: o.Order, red: o.Red,
-	})
-}
-
-// record adds the outcome of one of this shard's schedules to the report.
-func (s *Search) record(number int, schedule fault.Schedule, o *Outcome) {
-	r := s.report
-	if o.Status != string(simrun.Judged) {
-		r.NoVerdict = append(r.NoVerdict, NoVerdict{Number: number, Status: o.Status, Detail: o.Detail, Schedule: schedule})
-		return
-	}
-	if len(o.Unapplied) > 0 {
-		r.Unapplied++
-		if len(schedule) == 1 {
-			r.NeverApplied = union(r.NeverApplied, []string{rootcause.DescribeFault(schedule[0])})
-		}
-	}
-	if o.Unplayed {
-		r.Unplayed++
-	}
-	for _, p := range schedule {
-		if _, known := s.player.reference.index[p.Point]; known && !slices.Contains(o.Unapplied, p.Point) {
-			s.faulted[p.Point] = true
-		}
-	}
-	if s.o.Ran != nil {
-		s.o.Ran(o.Reach.Blocks)
-	}
-	c := &r.Coverage
-	c.Decisions, c.Rules = union(c.Decisions, o.Reach.Points), union(c.Rules, o.Reach.Rules)
-	c.States, c.Judged = union(c.States, o.Reach.States), union(c.Judged, o.Reach.Judged)
-	if o.Red {
-		r.Schedules.Red++
-		s.recordFailure(number, schedule, o)
-	}
-}
-
-func (s *Search) progress(phase string) {
-	if s.o.Progress != nil {
-		s.o.Progress(Progress{
-			Phase: phase, Done: s.done, Total: s.total, Points: len(s.faulted), Of: len(s.player.reference.index),
-			Red: s.report.Schedules.Red, Causes: len(s.failures),
-		})
-	}
+// Shrink returns the smallest schedule for which same still holds, starting from one for which it does. It is
+// deterministic, and calls same at most once for each schedule.
+func Shrink(s fault.Schedule, same func(fault.Schedule) bool) fault.Schedule {
+	return faults.Shrink(s, same)
 }

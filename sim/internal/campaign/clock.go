@@ -8,7 +8,7 @@ import (
 
 // How --for is divided. Each share is a divisor: 4 means a quarter.
 const (
-	// UpgradeShare is the most that the upgrade test gets.
+	// UpgradeShare is the most that the preparation of an earlier revision may take, and what diff keeps for the upgrade test.
 	UpgradeShare = 4
 	// SummaryShare is kept for the runs that explain the coverage, and ProjectShare for the user's own scenarios.
 	SummaryShare = 40

@@ -4,12 +4,12 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
 // kindProgress is the furthest that the operator got with the creation of a kind's sample.
@@ -26,16 +26,18 @@ const maxMissed = 3
 // Coverage adds up how much of the operator the runs have exercised.
 type Coverage struct {
 	Log     *notice.Log
-	Scope   *stop.Scope
 	Subject *prepare.Subject
-	Runner  *Runner
+	Loader  *prepare.Loader
 	// Own reports that a scenario which the user wrote was searched.
 	Own bool
 	// WithoutSamples reports that the search has left out the samples on purpose, so their kinds are no gap.
 	WithoutSamples bool
 
-	// ran holds the blocks of the runs whose failure would have been a finding.
-	ran    coverage.Set
+	// ran holds the blocks of the runs whose failure would have been a finding, and faultFree those of them that ran
+	// without a fault.
+	ran, faultFree coverage.Set
+	// misses holds the unmet requests that Explain has located.
+	misses []coverage.Miss
 	kinds  []*kindProgress
 	report *coverage.Report
 }
@@ -48,10 +50,19 @@ func (cv *Coverage) AddBlocks(blocks []uint64) {
 	cv.ran.Add(blocks)
 }
 
+// addFaultFree is AddBlocks for a run without faults.
+func (cv *Coverage) addFaultFree(blocks []uint64) {
+	if cv.faultFree == nil {
+		cv.faultFree = coverage.Set{}
+	}
+	cv.faultFree.Add(blocks)
+	cv.AddBlocks(blocks)
+}
+
 // addRun adds a run without faults to the coverage. Only the bare creation of a sample decides about its
 // readiness: an object that is scaled to zero or deleted is ready without any work.
 func (cv *Coverage) addRun(sc *workload.Scenario, r *simrun.Result) {
-	cv.AddBlocks(r.Blocks)
+	cv.addFaultFree(r.Blocks)
 	if r.Status != simrun.Judged {
 		return
 	}
@@ -77,7 +88,7 @@ func (cv *Coverage) progressOf(kind string) *kindProgress {
 }
 
 // Report returns what has been exercised. It is first called when all runs are over, and then keeps its result.
-func (cv *Coverage) Report(samples []*SampleHistories) *coverage.Report {
+func (cv *Coverage) Report(samples []*SampleHistories, health *Health) *coverage.Report {
 	if cv.report != nil {
 		return cv.report
 	}
@@ -87,16 +98,15 @@ func (cv *Coverage) Report(samples []*SampleHistories) *coverage.Report {
 			k.Readiness = coverage.Readiness{State: coverage.NotRun, Evidence: "it was skipped"}
 		}
 	}
-	var misses []coverage.Miss
-	for _, k := range cv.kinds {
-		for _, sc := range k.missed {
-			misses = append(misses, cv.missesOf(sc)...)
+	for _, h := range health.Samples {
+		if k := cv.progressOf(h.Sample.GetKind()); h.Works && k.State == coverage.NeverReady {
+			k.State = coverage.Steady
 		}
 	}
 	if len(cv.Subject.Choice.Kinds) > 0 { // the other controllers were not asked for
 		cv.Subject.Code().Narrow(cv.ran)
 	}
-	cv.report = cv.Subject.Code().Report(cv.ran, misses)
+	cv.report = cv.Subject.Code().Report(cv.ran, cv.misses)
 	for _, k := range cv.kinds {
 		if cv.WithoutSamples && !k.State.Exercised() {
 			continue
@@ -116,14 +126,13 @@ func (cv *Coverage) Report(samples []*SampleHistories) *coverage.Report {
 	return cv.report
 }
 
-// missesOf repeats a scenario to learn where in its code the operator makes its unmet requests.
-func (cv *Coverage) missesOf(sc *workload.Scenario) []coverage.Miss {
-	if cv.Scope.Interrupted() {
-		return nil
+// Explain is the task that repeats some scenarios, to learn where in its code the operator makes its unmet requests.
+func (cv *Coverage) Explain(t *loop.T) {
+	for _, k := range cv.kinds {
+		for _, sc := range k.missed {
+			if r, _ := cv.Loader.Inspect(t, sc); r != nil { // the scenario has run before, and blockers are useful without misses too
+				cv.misses = append(cv.misses, diagnose.Misses(diagnose.Processes(cv.Subject.Operator), r)...)
+			}
+		}
 	}
-	r, _ := cv.Runner.Inspect(sc) // the scenario has run before, and blockers are useful without misses too
-	if r == nil {
-		return nil
-	}
-	return diagnose.Misses(diagnose.Processes(cv.Subject.Operator), r)
 }

@@ -2,7 +2,7 @@ package campaign
 
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 )
 
 // A Division deals the searches for faults to the shards. It deals whole scenarios, because every shard that
@@ -10,7 +10,7 @@ import (
 type Division struct {
 	// index counts from 1 to count.
 	index, count int
-	// turns numbers the scenarios from 0, in the order in which they are first searched.
+	// turns numbers the scenarios from 0: see Deal.
 	turns map[string]int
 	// novel holds the names of the generated histories that only this shard searches.
 	novel map[string]bool
@@ -21,15 +21,16 @@ func NewDivision(index, count int) *Division {
 	return &Division{index: index, count: count, turns: map[string]int{}, novel: map[string]bool{}}
 }
 
+// Deal gives a scenario the next turn. The shards reach their searches in different orders, so the turns are dealt
+// before any search. A scenario without a turn goes to the last shard.
+func (d *Division) Deal(scenario string) { d.turns[scenario] = len(d.turns) }
+
 // divide limits a search to the shard's part. It returns false if the whole search is left to other shards.
-func (d *Division) divide(start *explore.Start, o *search.Options) bool {
+func (d *Division) divide(start *explore.Start, o *faults.Options) bool {
 	// The merge shrinks the failures.
-	o.Known = func(*search.Cause) bool { return true }
+	o.Known = func(*faults.Cause) bool { return true }
 	if d.novel[start.Scenario.Metadata.Name] {
 		return true
-	}
-	if len(start.Scenario.Replicas()) > 0 && o.Budget <= QuickBudget { // it gets no larger search, and so needs no turn
-		return d.index == d.count
 	}
 	o.Shard, o.Shards = d.part(start.Scenario.Metadata.Name, o.Budget)
 	return o.Shard > 0
@@ -38,12 +39,13 @@ func (d *Division) divide(start *explore.Start, o *search.Options) bool {
 // part returns which of how many parts of a search the shard runs, or zeros.
 func (d *Division) part(scenario string, budget int) (part, of int) {
 	turn, known := d.turns[scenario]
-	if !known {
-		turn = len(d.turns)
-		d.turns[scenario] = turn
+	if !known && d.index == d.count {
+		return 1, 1
+	} else if !known {
+		return 0, 0
 	}
 	groups := d.count
-	if known && budget > QuickBudget { // all generated scenarios have had their quick search
+	if budget > QuickBudget { // a quick search is not worth sharing
 		groups = min(d.count, len(d.turns))
 	}
 	if group := turn % groups; (d.index-1)%groups == group {

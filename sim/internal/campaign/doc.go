@@ -1,15 +1,15 @@
-// Package campaign runs an operator: first without faults, and then with them.
+// Package campaign has the tasks that run an operator's generated scenarios: first without faults, and then with them.
 //
 // Take the scenario gear-created, which only creates the sample of the kind Gear.
 //
-//  1. FaultFree runs the scenario under three seeds. Each run is a Case, which the Runner runs.
+//  1. FaultFree runs the scenario under three seeds.
 //  2. The Learner derives checks from those runs, such as "the end state has one Deployment and one Service".
 //  3. Histories runs variations without faults, such as "edit spec.size, then restart", and the oracles judge each.
-//  4. The Searcher injects faults into the scenario, and looks for a schedule that fails the learned checks.
-//  5. The NovelSearcher has the Searcher do the same for the novel histories, which reached new code.
+//  4. The Searcher injects faults into the scenario, and looks for a schedule that fails the learned checks. It does the
+//     same for the novel histories, which have reached new code.
 //
 // Every failure goes to package triage, and Coverage adds up what all runs have exercised. The Clock applies --for. In a
-// sharded search, the Division says which searches this process makes, and the Memory shares the results.
+// sharded search, the Division says which searches this process makes.
 //
-// The order of these steps is decided in package strategy. Package pipeline connects the types.
+// Package strategy spawns these tasks, and package pipeline connects the types.
 package campaign

@@ -3,22 +3,24 @@ package campaign
 import (
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
+	"github.com/vmreplay/vmreplay/sim/internal/triage/diagnosis"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// reportFailure handles a generated scenario that fails without any fault, in the run r of the case c. retry reports
+// reportFailure handles a generated scenario that fails without any fault, in the run of the case c that v has. retry reports
 // that the failing checks were removed, so that the scenario can be searched with the others. It returns an
 // error if the operator does not even start.
-func (ff *FaultFree) reportFailure(sc *workload.Scenario, c Case, r *simrun.Result) (retry bool, _ error) {
-	about := ff.Triage.NewReport(sc)
+func (ff *FaultFree) reportFailure(t *loop.T, sc *workload.Scenario, c loop.Case, v triage.Violation) (retry bool, _ error) {
+	about, r := v.About, v.Run
 	if r.Status != simrun.Judged {
 		ff.Triage.Inconclusive(about, r)
 		if sc.OnlyCreates() { // the sample's other scenarios would hang too
@@ -49,7 +51,8 @@ func (ff *FaultFree) reportFailure(sc *workload.Scenario, c Case, r *simrun.Resu
 		if ff.Folders.ReplacedByUser(sc.Name) {
 			continue
 		}
-		f, err := ff.reportCheck(sc, c, &triage.Violation{About: about, Run: r, Check: &one})
+		v.Check = &one
+		f, err := ff.reportCheck(t, sc, c, new(v))
 		if err != nil {
 			return false, err
 		}
@@ -68,24 +71,23 @@ func (ff *FaultFree) reportFailure(sc *workload.Scenario, c Case, r *simrun.Resu
 
 // reportCheck completes and reports the violation of one check in a named scenario. The finding is nil if the fault
 // lies with the reference run instead.
-func (ff *FaultFree) reportCheck(sc *workload.Scenario, c Case, v *triage.Violation) (*search.Finding, error) {
+func (ff *FaultFree) reportCheck(t *loop.T, sc *workload.Scenario, c loop.Case, v *triage.Violation) (*faults.Finding, error) {
 	if v.Check.Name == oracle.SameEnd && sc.Like != nil {
-		if blamed, err := ff.blameReference(sc.Like, v.About, search.FaultFreeCause(v.Check), v.Run); blamed || err != nil {
+		if blamed, err := ff.blameReference(t, sc.Like, v.About, faults.FaultFreeCause(v.Check), v.Run); blamed || err != nil {
 			return nil, err
 		}
-		if passing, _ := ff.Runner.runDetailed(sc.Like); passing != nil && !passing.Red() {
+		if _, passing := ff.runDetailed(t, sc.Like); passing != nil && !passing.Red() {
 			v.Passing = passing
 		}
 	}
 	v.Processes, v.Trigger, v.Notes = []string{sc.Sample.Process()}, TriggerOf(sc), ff.Guesses.Notes(sc, v.Run)
-	v.Healing, v.Reference = ff.Runner.healingOf(c, v.Check.Name), ff.reference(sc)
+	v.Study, v.Reference = diagnosis.Examine(t, c, v.Run, v.Check.Name, true), ff.reference(sc)
 	if len(v.Trigger) == 0 { // without a fault, the user's actions are the trigger
 		v.Trigger = append(v.Trigger, sc.Script().Sentences...)
 	}
 	if v.Check.Name == oracle.NoMoreThanNeeded {
 		v.Why = "With a cache that never lags behind its own writes, the operator stays within this bound."
 	}
-	v.NeedsLag = ff.Runner.needsLag(c, v.Check.Name)
 	return ff.Triage.Report(v)
 }
 

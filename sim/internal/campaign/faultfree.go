@@ -1,23 +1,22 @@
 package campaign
 
 import (
-	"cmp"
 	"fmt"
+	"iter"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
-	"github.com/vmreplay/vmreplay/sim/internal/util/ahead"
+	"github.com/vmreplay/vmreplay/sim/internal/triage/diagnosis"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
-	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -55,14 +54,13 @@ type Series struct {
 // FaultFree runs scenarios without faults. It has the Repairer add what a run lacks, and passes the checks that
 // still fail to Triage.
 type FaultFree struct {
-	Scope       *stop.Scope
 	Subject     *prepare.Subject
 	Guesses     *prepare.Guesses
 	Stubs       *prepare.Stubs
 	Permissions *prepare.Permissions
 	Repairer    *prepare.Repairer
 	Folders     *workspace.Folders
-	Runner      *Runner
+	Loader      *prepare.Loader
 	Coverage    *Coverage
 	Triage      *triage.Triage
 	Health      Health
@@ -78,13 +76,13 @@ type FaultFree struct {
 
 // Run runs a scenario under several seeds. Whenever a run shows that the operator lacks something that the Repairer
 // can add, the series starts over.
-func (ff *FaultFree) Run(sc *workload.Scenario, with Conditions) (Series, error) {
+func (ff *FaultFree) Run(t *loop.T, sc *workload.Scenario, with Conditions) (Series, error) {
 	for range maxRepairs {
-		result, retry, err := ff.runSeries(sc, with)
+		result, retry, err := ff.runSeries(t, sc, with)
 		if err != nil || !retry {
 			return result, err
 		}
-		if err := ff.Runner.WriteInputs(); err != nil || ff.Scope.Interrupted() {
+		if err := ff.Loader.Scratch.WriteInputs(); err != nil || t.Stopped() {
 			return Series{}, err
 		}
 	}
@@ -93,39 +91,23 @@ func (ff *FaultFree) Run(sc *workload.Scenario, with Conditions) (Series, error)
 }
 
 // runSeries is one attempt of Run. retry reports that the inputs or the scenario's checks have changed.
-func (ff *FaultFree) runSeries(sc *workload.Scenario, with Conditions) (result Series, retry bool, _ error) {
-	l, retry, err := ff.Runner.Load(sc)
-	if l == nil {
-		return result, retry, err
-	}
-	defer l.Close()
+func (ff *FaultFree) runSeries(t *loop.T, sc *workload.Scenario, with Conditions) (result Series, retry bool, _ error) {
 	var traces []*engine.Trace
-	cases, results := ff.casesOf(l, with), make([]*simrun.Result, with.Seeds)
-	var jobs []*ahead.Job
-	for i, c := range cases {
-		jobs = append(jobs, ahead.NewJob(func() { results[i] = ff.Runner.Run(c) }))
-	}
-	for i, c := range cases {
-		if i == 1 && ff.Runner.Jobs > 1 { // the first run is made alone, because it often shows that the inputs must change
-			ahead.Together(ff.Runner.Jobs, jobs[1:])
+	for c, r := range t.Each(ff.casesOf(sc, with)) {
+		if r.Aborted() {
+			retry, err := ff.Loader.Explain(sc, r.Err)
+			return Series{}, retry, err
 		}
-		jobs[i].Finish()
-		r := results[i]
-		if r.Status == simrun.Aborted {
-			return Series{}, false, nil
+		if ff.Permissions.Grant(t, ff.Loader.World(sc), c.Seed, r.Result) || !sc.Generated && ff.Repairer.Repair(sc, r) {
+			return Series{}, true, nil
 		}
-		if granted, err := ff.grantDenied(sc, c, r); granted || err != nil {
-			return result, granted, err
-		}
-		result.Last = r
-		if !sc.Generated && ff.Repairer.Repair(sc, r, c.Missing) {
-			return result, true, nil
-		}
+		result.Last = r.Result
+		inputs := c.World.Identify(nil)
 		if with.reported {
-			ff.Coverage.addRun(sc, r)
+			ff.Coverage.addRun(sc, r.Result)
 		}
-		if with.reported && i == 0 {
-			ff.assess(sc, c, r)
+		if with.reported && len(traces) == 0 {
+			ff.assess(t, sc, c, r.Result)
 		}
 		if r.Status == simrun.Judged && !r.Red() {
 			ff.Subject.Started = true
@@ -135,39 +117,48 @@ func (ff *FaultFree) runSeries(sc *workload.Scenario, with Conditions) (result S
 		if !with.reported || sc.Generated { // the oracles have passed a generated history
 			return result, false, nil
 		}
-		retry, err := ff.confirm(sc, c, r)
+		var err error
+		t.Analyse(func() {
+			if retry = c.World.Identify(nil) != inputs; !retry { // another task may have added what the run lacked
+				retry, err = ff.confirm(t, sc, c, r.Result)
+			}
+		})
 		return result, retry, err
+	}
+	if len(traces) < int(with.Seeds) {
+		return Series{}, false, nil
 	}
 	result.Traces = traces
 	return result, false, nil
 }
 
-// casesOf returns the cases of a series, one for each seed.
-func (ff *FaultFree) casesOf(l *Loaded, with Conditions) (all []Case) {
-	for seed := range with.Seeds {
-		all = append(all, Case{
-			Scenario: l, Seed: ff.Runner.Seed + seed, Latency: with.latency, Extra: with.extra, Limits: engine.Limits{Steps: with.maxSteps},
-			Confirm: with.reported, Recall: true, ForReports: true,
-			Stacks: ff.Runner.NeedsStacks, Grants: ff.Permissions.ListUnused, Missing: l.missingCRDs(),
-		})
+// casesOf yields the cases of a series, one for each seed.
+func (ff *FaultFree) casesOf(sc *workload.Scenario, with Conditions) iter.Seq[loop.Case] {
+	return func(yield func(loop.Case) bool) {
+		c := loop.Case{
+			World: ff.Loader.World(sc), Latency: with.latency, Extra: with.extra, Limits: engine.Limits{Steps: with.maxSteps},
+			Confirm: with.reported, ForReports: true, Stacks: ff.Loader.Runner.NeedsStacks,
+		}
+		for seed := range with.Seeds {
+			if c.Seed = ff.Loader.Runner.Seed + seed; !yield(c) {
+				return
+			}
+		}
 	}
-	return all
 }
 
 // confirm repeats the failing run r of a case with call stacks, and reports the failure. retry reports that the
 // failing checks were removed from the scenario.
-func (ff *FaultFree) confirm(sc *workload.Scenario, c Case, r *simrun.Result) (retry bool, _ error) {
-	c.Recall = false
-	if sc.Slow && ff.isOnlySlow(c, r) {
+func (ff *FaultFree) confirm(t *loop.T, sc *workload.Scenario, c loop.Case, r *simrun.Result) (retry bool, _ error) {
+	loaded, err := ff.Loader.Load(sc) // all runs of the diagnosis need the same inputs
+	if loaded == nil {
+		return false, err
+	}
+	if c.World = loaded; sc.Slow && isOnlySlow(t, c, r) {
 		return sc.SkipChecks(r.Failed()), nil
 	}
-	c.Stacks = true
-	confirmed := ff.Runner.Run(c)
-	if confirmed.Status == simrun.Aborted {
-		ff.Triage.Findings.LeaveUnfinished(sc.Name, cmp.Or(strings.Join(r.Failed(), ", "), string(r.Status)))
-		return false, nil
-	}
-	return ff.reportFailure(sc, c, confirmed)
+	r, confirmed := diagnosis.Confirm(t, c, r)
+	return ff.reportFailure(t, sc, c, triage.Violation{About: ff.Triage.NewReport(sc), Run: r, Unconfirmed: !confirmed})
 }
 
 // slowStart is how long an operator may take for its first reconciles when each request takes a second.
@@ -175,39 +166,43 @@ const slowStart = 10 * time.Minute
 
 // isOnlySlow reports whether the run r of a case fails only because the operator is still creating its children, and
 // passes when the operator gets more time.
-func (ff *FaultFree) isOnlySlow(c Case, r *simrun.Result) bool {
+func isOnlySlow(t *loop.T, c loop.Case, r *simrun.Result) bool {
 	if r.Status != simrun.Judged || !slices.Equal(r.Failed(), []string{oracle.GrowthEnds}) {
 		return false
 	}
 	c.Extra, c.Confirm = slowStart, false
-	longer := ff.Runner.Run(c)
+	longer := t.One(c)
 	return longer.Status == simrun.Judged && !longer.Red()
 }
 
-// grantDenied reports the first permission that the run r of a case lacked. It grants the permission in all
-// later runs, so that the denial hides no other bug, and reports whether it did.
-func (ff *FaultFree) grantDenied(sc *workload.Scenario, c Case, r *simrun.Result) (granted bool, _ error) {
-	if ff.Subject.Operator.RBAC == nil {
-		return false, nil
+// ReportDenial is triage for a violation of prepare.Permissions.Grant.
+func (ff *FaultFree) ReportDenial(sc *workload.Scenario, r *simrun.Result) error {
+	if ff.Folders.ReplacedByUser(sc.Name) {
+		return nil
 	}
-	ff.Permissions.Observe(r)
-	if prepare.FirstDenial(r) == nil {
-		return false, nil
-	}
-	// A saved finding has to fail under the normal conditions.
-	r = ff.Runner.Run(Case{Scenario: c.Scenario, Seed: c.Seed, Confirm: true, Stacks: true})
-	d := prepare.FirstDenial(r)
-	if d == nil || !ff.Permissions.Allow(d) {
-		return false, nil
-	}
-	if ff.Permissions.Excuses(d) || ff.Folders.ReplacedByUser(sc.Name) {
-		return true, nil
-	}
-	failed := r.Checks[slices.IndexFunc(r.Checks, func(c check.Result) bool { return c.Name == check.NoForbidden })]
+	d, failed := prepare.FirstDenial(r), *histories.FailedCheck(r, check.NoForbidden)
 	failed.Message = d.Text() // the other denials follow, one by one
 	_, err := ff.Triage.Report(&triage.Violation{
 		About: ff.Triage.NewReport(sc), Run: r, Check: &failed, Processes: []string{d.Process},
 		Trigger: TriggerOf(sc), Notes: append(prepare.SampleNotes(sc.Sample), ff.Permissions.GrantedNote()),
 	})
-	return err == nil, err
+	return err
+}
+
+// runDetailed runs a scenario without faults and with call stacks, and returns the case with its run. The run is nil if
+// the scenario cannot run or is inconclusive.
+func (ff *FaultFree) runDetailed(t *loop.T, sc *workload.Scenario) (loop.Case, *simrun.Result) {
+	copied := *sc
+	if sc.Checks.Only == "" {
+		copied.Name += "-detailed" // a search may be reading the scenario's own file
+	}
+	loaded, _ := ff.Loader.Load(&copied) // the scenario has run before, so only a signal keeps it from running
+	if loaded == nil {
+		return loop.Case{}, nil
+	}
+	c := loop.Case{World: loaded, Seed: ff.Loader.Runner.Seed}
+	if r, confirmed := diagnosis.Confirm(t, c, nil); confirmed && r.Status == simrun.Judged {
+		return c, r
+	}
+	return c, nil
 }

@@ -18,8 +18,8 @@ type fieldIndex struct {
 	others *[][]byte
 }
 
-// UseOf implements histories.SourceReader.
-func (k *SampleHistories) UseOf(path delta.Path) coverage.FieldUse {
+// useOf returns how the code uses a field of the sample, as far as the runs without faults tell.
+func (k *SampleHistories) useOf(path delta.Path) coverage.FieldUse {
 	hs := k.all
 	if hs.fields.program == nil {
 		hs.fields.program = coverage.IndexFields(hs.Subject.Code())
@@ -30,7 +30,7 @@ func (k *SampleHistories) UseOf(path delta.Path) coverage.FieldUse {
 			keys = append(keys, segment.Key)
 		}
 	}
-	use := hs.fields.program.Use(k.creation.Sample.GetKind(), keys, hs.Coverage.ran)
+	use := hs.fields.program.Use(k.creation.Sample.GetKind(), keys, hs.Coverage.faultFree)
 	if !use.IsUnused() {
 		return use
 	}

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/triage/doubt"
@@ -18,8 +20,6 @@ const maxObservedSteps = 10_000
 type Health struct {
 	// Samples are in the order of their first runs.
 	Samples []*SampleHealth
-	// blocked holds the obstacles of the other scenarios of healthy samples.
-	blocked map[*workload.Scenario]*doubt.Obstacle
 }
 
 // SampleHealth is the assessment of a sample's latest creation.
@@ -27,6 +27,8 @@ type SampleHealth struct {
 	Sample *discover.Sample
 	*doubt.Reference
 
+	// Works reports that the operator makes children for the sample, and lacks nothing that the simulation could give it.
+	Works bool
 	// hash identifies the run that was assessed.
 	hash uint64
 }
@@ -39,36 +41,31 @@ func (h *Health) of(sample *discover.Sample) *SampleHealth {
 }
 
 // assess records the health of r, the first run of a scenario's series, which c describes.
-func (ff *FaultFree) assess(sc *workload.Scenario, c Case, r *simrun.Result) {
+func (ff *FaultFree) assess(t *loop.T, sc *workload.Scenario, c loop.Case, r *simrun.Result) {
 	h := &ff.Health
 	known := h.of(sc.Sample)
 	switch {
 	case r.Status != simrun.Judged || ff.Triage.Selector != nil:
 	case sc.OnlyCreates() && sc.Election == nil && known == nil:
-		h.Samples = append(h.Samples, ff.assessCreation(sc, c, r))
+		h.Samples = append(h.Samples, ff.assessCreation(t, sc, c, r))
 	case sc.OnlyCreates() && sc.Election == nil:
 		if known.hash != r.Trace.Hash { // the inputs have changed
-			*known = *ff.assessCreation(sc, c, r)
+			*known = *ff.assessCreation(t, sc, c, r)
 		}
-	case known != nil:
-		if h.blocked == nil {
-			h.blocked = map[*workload.Scenario]*doubt.Obstacle{}
-		}
-		h.blocked[sc] = known.Blocks(r)
 	}
 }
 
 // assessCreation assesses the run r of a creation, and continues the run if that is needed to see a steady state. A
 // sample with a cron schedule has no such state, and a hot loop is a finding of its own.
-func (ff *FaultFree) assessCreation(sc *workload.Scenario, c Case, r *simrun.Result) *SampleHealth {
+func (ff *FaultFree) assessCreation(t *loop.T, sc *workload.Scenario, c loop.Case, r *simrun.Result) *SampleHealth {
 	ref := doubt.Assess(doubt.Setting{Operator: ff.Subject.Operator, Sample: sc.Sample, Guesses: ff.Guesses}, r)
 	if sc.Period == 0 && !slices.Contains(r.Failed(), check.HotLoop) && ref.MayBeUnsteady(r) {
-		longer := ff.Runner.Run(Case{Scenario: c.Scenario, Seed: c.Seed, Extra: doubt.Observation, Limits: engine.Limits{Steps: maxObservedSteps}, Recall: true})
+		longer := t.One(loop.Case{World: c.World, Seed: c.Seed, Extra: doubt.Observation, Limits: engine.Limits{Steps: maxObservedSteps}})
 		if longer.Status == simrun.Judged {
-			ref.Observe(longer)
+			ref.Observe(longer.Result)
 		}
 	}
-	return &SampleHealth{Sample: sc.Sample, Reference: ref, hash: r.Trace.Hash}
+	return &SampleHealth{Sample: sc.Sample, Reference: ref, Works: ref.Obstacle == nil && diagnose.HasChildren(sc.Sample, r.Trace), hash: r.Trace.Hash}
 }
 
 // reference returns the assessment by which Triage judges the failures of a scenario, or nil if there is none. sc is nil
@@ -89,7 +86,18 @@ func (ff *FaultFree) isUnhealthy(sc *workload.Scenario) bool {
 	return ref != nil && ref.Obstacle != nil
 }
 
-// isSearchable reports whether a scenario is healthy without faults, so that a run with faults can be compared with it.
-func (ff *FaultFree) isSearchable(sc *workload.Scenario) bool {
-	return ff.reference(sc) == nil || !ff.isUnhealthy(sc) && ff.Health.blocked[sc] == nil
+// IsStalled reports whether a scenario's sample fails at the same step in every run, and so gets nothing but
+// preparation. init records its scenarios all the same, so that a later change of the operator shows.
+func (ff *FaultFree) IsStalled(sc *workload.Scenario) bool {
+	ref := ff.reference(sc)
+	return ref != nil && ref.Stalled != "" && !ff.Subject.Installing
+}
+
+// unsteadyKinds returns the kinds whose end state depends on when a run of the scenario ends. If there are any, the
+// sample's own kind is among them, because its status follows theirs.
+func (ff *FaultFree) unsteadyKinds(sc *workload.Scenario) []string {
+	if ref := ff.reference(sc); ref != nil && len(ref.Restless) > 0 && !ff.Subject.Installing {
+		return append(slices.Clone(ref.Restless), sc.Sample.GetKind())
+	}
+	return nil
 }

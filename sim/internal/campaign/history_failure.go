@@ -1,66 +1,77 @@
 package campaign
 
 import (
-	"cmp"
-
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
+	"github.com/vmreplay/vmreplay/sim/internal/triage/diagnosis"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
-	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
-// Found implements histories.Host. It runs the failing history twice more, the second time in a fresh
+// Report is triage for a history of the sample. It runs the failing history twice more, the second time in a fresh
 // process, and reports the violation.
-func (k *SampleHistories) Found(failure *histories.Failure) error {
-	hs, name := k.all, failure.Cause.Check
-	sc := k.scenario(failure.History)
-	sc.Checks.Oracles, sc.Checks.Only = true, name
-	l, _, err := hs.Runner.Load(sc)
-	if l == nil {
-		if stop.Aborted(hs.Scope.Context()) {
-			hs.Triage.Findings.LeaveUnfinished(sc.Name, name)
-		}
-		return err
+func (k *SampleHistories) Report(t *loop.T, seen loop.Violation) loop.Verdict {
+	hs, h := k.all, seen.Case.History
+	sc := k.scenario(*h)
+	sc.Checks.Oracles, sc.Checks.Only = true, seen.Check
+	loaded, err := hs.Loader.Load(sc) // all runs of the diagnosis need the same inputs
+	if t.Check(err); loaded == nil {
+		return loop.Verdict{}
 	}
-	defer l.Close()
-	about := hs.Triage.NewReport(sc)
-	// A baseline entry needs the budget that runs this history.
-	about.Budget = max((hs.Limit+historiesPerSchedule-1)/historiesPerSchedule, 1)
-	c := hs.Runner.forFinding(l)
-	c.References = hs.references
-	r := hs.Runner.Run(c)
-	if r.Status == simrun.Aborted {
-		hs.Triage.Findings.LeaveUnfinished(sc.Name, name)
-		return nil
+	c := loop.Case{World: loaded, Seed: seen.Case.Seed}
+	r, confirmed := diagnosis.Confirm(t, c, seen.Run)
+	v := &triage.Violation{
+		About: hs.Triage.NewReport(sc), Run: r, Check: histories.FailedCheck(r, seen.Check), Unconfirmed: !confirmed,
+		Class: seen.Claim, Reference: hs.FaultFree.reference(sc),
 	}
-	failed := histories.FailedCheck(r, name)
-	if failed == nil {
-		if r.Status == simrun.Judged {
-			r.Status, r.Detail = simrun.Nondeterministic, "the check "+name+" failed in one run, and passes in the next"
-		}
-		hs.Triage.Inconclusive(about, r)
-		return nil
+	v.About.Budget = k.budgetReaching() // a baseline entry needs the budget that runs this history
+	switch {
+	case v.Check != nil:
+	case r.Status == simrun.Judged && (!confirmed || !haveSameInputs(r.Story, seen.Run.Story)):
+		return loop.Verdict{Provisional: true}
+	case r.Status == simrun.Judged:
+		r.Status, r.Detail = simrun.Nondeterministic, "the check "+seen.Check+" failed in one run, and passes in the next"
+		fallthrough
+	default:
+		hs.Triage.Inconclusive(v.About, r)
+		return loop.Verdict{}
 	}
-	putFirst(r, failure.Wrong)
-	if len(failure.History.Steps)+len(failure.History.Initial) == 0 && !oracle.IsContract(name) {
+	seen.Claim.Wrong.PutFirst(r)
+	if len(h.Steps)+len(h.Initial) == 0 && !oracle.IsContract(seen.Check) {
 		hs.Subject.Distrusted[sc.Sample] = true
 	}
-	return k.report(sc, c, &triage.Violation{About: about, Run: r, Check: failed, Class: failure, Reference: hs.FaultFree.reference(sc)})
+	k.complete(t, sc, c, v)
+	f, err := hs.Triage.Report(v)
+	if !t.Check(err) {
+		return loop.Verdict{}
+	}
+	// All histories of an unhealthy sample have the same doubt.
+	verdict := loop.Verdict{ID: f.ID, Provisional: f.Doubt != "" && !hs.FaultFree.isUnhealthy(sc)}
+	if g := hs.Triage.Findings.WithID(f.ID); g != nil {
+		verdict.Affects = g.AddFields
+	}
+	return verdict
 }
 
-// report completes and reports the violation of a history, whose run was that of the case c.
-func (k *SampleHistories) report(sc *workload.Scenario, c Case, v *triage.Violation) error {
+// haveSameInputs reports whether two scenarios have the same CRDs and permissions. Another history may add one while
+// a failure waits for its analysis.
+func haveSameInputs(a, b *simrun.Story) bool {
+	return len(a.Simulator().Resources()) == len(b.Simulator().Resources()) && len(a.Given.RBAC.Allow) == len(b.Given.RBAC.Allow)
+}
+
+// complete adds to the violation of a history what further runs of its case c show.
+func (k *SampleHistories) complete(t *loop.T, sc *workload.Scenario, c loop.Case, v *triage.Violation) {
 	hs, r := k.all, v.Run
 	v.Processes, v.Trigger, v.Notes = []string{sc.Sample.Process()}, TriggerOf(sc), prepare.SampleNotes(sc.Sample)
 	isState := !histories.Recreates(r)                           // creating an object again and again is an event, which cannot heal
 	isState = isState && v.Check.Name != oracle.FieldsHaveEffect // nor can an edit that has changed nothing
 	if len(r.Violations) > 0 && isState && !oracle.IsContract(v.Check.Name) {
-		v.Typical = k.typicalRun()
+		v.Typical = k.typicalRun(t)
 	}
 	if !v.Class.Evident {
 		v.Notes = hs.Guesses.Notes(sc, r)
@@ -68,36 +79,18 @@ func (k *SampleHistories) report(sc *workload.Scenario, c Case, v *triage.Violat
 	if d := prepare.FirstDenial(r); d != nil && hs.Permissions.Allow(d) {
 		v.Message, v.Notes = d.Text(), append(v.Notes, hs.Permissions.GrantedNote())
 	}
-	if isState {
-		v.Healing = hs.Runner.healingOf(c, v.Check.Name)
-	}
+	v.Study = diagnosis.Examine(t, c, r, v.Check.Name, isState)
 	if v.Check.Name == oracle.Repairs && v.Healing.Way == healing.AtRestart {
 		v.Why = "A restart restores it, so its events requeue nothing: a watch such as Owns is probably missing."
 	}
-	v.NeedsLag = hs.Runner.needsLag(c, v.Check.Name)
-	f, err := hs.Triage.Report(v)
-	if err == nil && f.ID != v.Class.ID {
-		v.Class.Place = f.ID
-	}
-	if err == nil && f.Doubt != "" && !hs.FaultFree.isUnhealthy(sc) { // all histories of an unhealthy sample have the same doubt
-		v.Class.Provisional = true
-	}
-	return err
 }
 
 // typicalRun returns the run of the sample's creation with call stacks, or nil.
-func (k *SampleHistories) typicalRun() *engine.Trace {
+func (k *SampleHistories) typicalRun(t *loop.T) *engine.Trace {
 	if k.typical == nil {
-		if r, _ := k.all.Runner.runDetailed(k.creation); r != nil {
+		if _, r := k.all.FaultFree.runDetailed(t, k.creation); r != nil {
 			k.typical = r.Trace
 		}
 	}
 	return k.typical
-}
-
-// Repeated implements histories.Host.
-func (k *SampleHistories) Repeated(failure *histories.Failure) {
-	if g := k.all.Triage.Findings.WithID(cmp.Or(failure.Place, failure.ID)); g != nil {
-		g.AddFields(failure.Fields...)
-	}
 }

@@ -11,6 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
@@ -19,18 +21,16 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
+	"github.com/vmreplay/vmreplay/sim/internal/triage/diagnosis"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // A Learner derives the checks of generated scenarios from their runs without faults. A search for faults then
 // requires the same of every schedule.
 type Learner struct {
 	Log       *notice.Log
-	Scope     *stop.Scope
 	Subject   *prepare.Subject
 	Chooser   *prepare.Chooser
 	Folders   *workspace.Folders
@@ -40,15 +40,11 @@ type Learner struct {
 	// Changed, if not empty, limits the search for faults to the scenarios that run the functions with these lines.
 	Changed revision.Lines
 
-	// outOfFocus holds the scenarios whose run without faults enters no changed function.
-	outOfFocus map[*workload.Scenario]bool
+	lessons map[*workload.Scenario]*lesson
 	// kindsChecked reports that the samples of kinds which the operator never reads have been skipped.
 	kindsChecked bool
 	// creations holds a hash of each sample's creation, up to the time at which its other scenarios begin to differ.
 	creations map[*discover.Sample]uint64
-	reuses    map[*workload.Scenario]*reuse
-	// suspects holds the schedules with which the search of a scenario begins, by the scenario's name.
-	suspects map[string][]fault.Schedule
 }
 
 // Created are the named scenarios of the chosen samples.
@@ -64,16 +60,16 @@ type Created struct {
 
 // CreateSamples chooses the sample of each kind and the modes, and learns the checks of the scenarios that only create
 // a sample.
-func (l *Learner) CreateSamples() (c Created, _ error) {
+func (l *Learner) CreateSamples(t *loop.T) (c Created, _ error) {
 	operator := l.Subject.Operator
 	var samples []*discover.Sample
 	for i := range operator.Samples {
 		samples = append(samples, &operator.Samples[i])
 	}
 	var lifecycles, references, idleLifecycles []*workload.Scenario
-	for i := 0; !l.Scope.Interrupted(); i++ {
+	for i := 0; !t.Stopped(); i++ {
 		if i == len(samples) {
-			inModes, err := l.Chooser.ChooseModes(samples)
+			inModes, err := l.Chooser.ChooseModes(t, samples)
 			if err != nil {
 				return Created{}, err
 			} else if len(inModes) == 0 {
@@ -85,7 +81,7 @@ func (l *Learner) CreateSamples() (c Created, _ error) {
 		if l.Subject.Skipped[sample] {
 			continue
 		}
-		trace, err := l.Chooser.ChooseSample(sample)
+		trace, err := l.Chooser.ChooseSample(t, sample)
 		if err != nil {
 			return Created{}, err
 		}
@@ -94,7 +90,7 @@ func (l *Learner) CreateSamples() (c Created, _ error) {
 		}
 		scenarios := workload.ForSample(operator, sample)
 		creation := scenarios.Creation[0]
-		switch passes, err := l.LearnAndExport(creation); {
+		switch passes, err := l.Ensure(t, creation); {
 		case err != nil:
 			return Created{}, err
 		case passes:
@@ -109,6 +105,9 @@ func (l *Learner) CreateSamples() (c Created, _ error) {
 		} else {
 			lifecycles = append(lifecycles, scenarios.Lifecycle...)
 		}
+	}
+	for _, sc := range c.Passing { // a sample does not need the CRDs that a later one has added
+		l.lessonOf(sc).basis = l.basisOf(sc)
 	}
 	c.Others = slices.Concat(c.Others, lifecycles, references, idleLifecycles)
 	return c, nil
@@ -126,13 +125,13 @@ func (l *Learner) runtimeSample(sample *discover.Sample, run *engine.Trace) *dis
 	return defined
 }
 
-// LearnAndExport learns the checks of a scenario and saves it. It reports whether the scenario passes.
-func (l *Learner) LearnAndExport(sc *workload.Scenario) (ok bool, err error) {
+// learnAndExport learns the checks of a scenario and saves it. It reports whether the scenario passes.
+func (l *Learner) learnAndExport(t *loop.T, sc *workload.Scenario) (ok bool, err error) {
 	if l.Subject.LeftOut(sc) {
 		return false, nil
 	}
-	ok, err = l.Learn(sc)
-	if err == nil && !l.Scope.Interrupted() && l.Triage.Findings.Has(sc.Name) && l.isWorthSaving(sc) {
+	ok, err = l.learn(t, sc)
+	if err == nil && !t.Stopped() && !sc.Generated && l.Triage.Findings.Has(sc.Name) && l.isWorthSaving(sc) {
 		err = l.Folders.ExportScenario(sc)
 	}
 	return ok, err
@@ -144,27 +143,23 @@ func (l *Learner) isWorthSaving(sc *workload.Scenario) bool {
 	if slices.Contains(l.FaultFree.inconclusive, sc) {
 		return false
 	}
-	return !l.lacksHealth(sc) || !l.Folders.KeepScenario(sc)
+	return !l.FaultFree.IsStalled(sc) && l.FaultFree.unsteadyKinds(sc) == nil || !l.Folders.KeepScenario(sc)
 }
 
-var (
-	// freshCache delivers the watch event of a write before its response, so the operator's cache
-	// never lags behind its own writes.
-	freshCache = engine.Latency{Deliver: 2 * time.Millisecond, Answer: 5 * time.Millisecond}
-	slowServer = engine.Latency{Request: 300 * time.Millisecond}
-)
+var slowServer = engine.Latency{Request: 300 * time.Millisecond}
 
-// Learn runs a scenario without faults and derives its checks: the final state that every run
+// learn runs a scenario without faults and derives its checks: the final state that every run
 // reaches, and how many objects the operator needs. It reports whether the scenario passes with
 // them, and can therefore be searched.
-func (l *Learner) Learn(sc *workload.Scenario) (ok bool, err error) {
+func (l *Learner) learn(t *loop.T, sc *workload.Scenario) (ok bool, err error) {
 	if sc.Like != nil {
+		if _, err := l.Ensure(t, sc.Like); err != nil {
+			return false, err
+		}
 		sc.Checks = sc.Like.Checks
 	}
-	if !sc.OnlyCreates() && l.lacksHealth(sc) {
-		return l.runOnce(sc)
-	}
-	first, err := l.FaultFree.Run(sc, normal)
+	first, err := l.FaultFree.Run(t, sc, normal)
+	l.lessonOf(sc).basis = l.basisOf(sc) // the series may have added a CRD
 	runs := first.Traces
 	if err != nil || runs == nil {
 		return false, err
@@ -180,24 +175,24 @@ func (l *Learner) Learn(sc *workload.Scenario) (ok bool, err error) {
 	l.noteReference(sc, runs[0])
 	process := sc.Sample.Process()
 	bounds, tightened := check.Highest(process, runs, sc.Period), false
-	if !sc.Slow {
+	if !sc.Slow && !l.FaultFree.IsStalled(sc) {
 		var others []*engine.Trace
-		if others, bounds, tightened, err = l.varyLatency(sc, bounds, len(runs[0].Steps)); err != nil {
+		if others, bounds, tightened, err = l.varyLatency(t, sc, bounds, len(runs[0].Steps)); err != nil {
 			return false, err
 		}
 		runs = append(runs, others...)
 	}
-	if stop.Aborted(l.Scope.Context()) { // checks that are learned from too few runs would be too strict
+	if t.Stopped() { // checks that are learned from too few runs would be too strict
 		return false, nil
 	}
 	var steady []check.KeepsMaking
 	switch {
 	case sc.Period != 0: // the objects of a cron schedule come and go, so there is no stable final state
 		steady = check.Steady(process, runs, sc.Period)
-	case l.Subject.Distrusted[sc.Sample] || l.lacksHealth(sc):
+	case l.Subject.Distrusted[sc.Sample] || l.FaultFree.IsStalled(sc) || sc.Generated && endDependsOnTiming(sc.History):
 		sc.Checks.FinalState = nil
 	default:
-		sc.Checks.FinalState = oracle.WithoutWaived(state.FinalState(process, runs), l.Subject.Project.Ignore)
+		sc.Checks.FinalState = oracle.WithoutWaived(state.FinalState(process, runs), l.waivers(sc))
 		if l.Triage.Settings.Layout.Verbose {
 			noteMasked(l.Log, oracle.SameEnd, state.MaskedInFinalState(process, runs[0]))
 		}
@@ -206,53 +201,54 @@ func (l *Learner) Learn(sc *workload.Scenario) (ok bool, err error) {
 	l.Log.Notify(notice.Ran, fmt.Sprintf("%s: %d steps, %s", sc.Name, len(runs[0].Steps), outcomeOf(sc)), l.remarks(sc, runs[0])...)
 	l.Triage.Passed(l.Triage.NewReport(sc), first.Last)
 	if tightened { // the normal runs exceed the new bounds: this reports them
-		again, err := l.FaultFree.Run(sc, normal)
+		again, err := l.FaultFree.Run(t, sc, normal)
 		return again.Traces != nil, err
 	}
 	return true, nil
 }
 
-// lacksHealth reports whether a scenario needs no final state, because its sample is not healthy. init records the
-// state all the same, so that a later change of the operator shows.
-func (l *Learner) lacksHealth(sc *workload.Scenario) bool {
-	return !l.Subject.Installing && l.FaultFree.isUnhealthy(sc)
+// waivers returns what the end state of a scenario leaves out: the user's entries, and the kinds that cannot be compared.
+func (l *Learner) waivers(sc *workload.Scenario) []oracle.Waiver {
+	all := slices.Clone(l.Subject.Project.Ignore)
+	for _, kind := range slices.Concat(l.lessonOf(sc).wrong, l.FaultFree.unsteadyKinds(sc)) {
+		all = append(all, oracle.Waiver{Kind: kind})
+	}
+	return all
 }
 
-// runOnce replaces Learn for a scenario that is not going to be searched for faults.
-func (l *Learner) runOnce(sc *workload.Scenario) (ok bool, _ error) {
-	series, err := l.FaultFree.Run(sc, Once)
-	if series.Traces == nil {
-		return false, err
-	}
-	l.Log.Notifyf(notice.Ran, "%s: %d steps", sc.Name, len(series.Traces[0].Steps))
-	l.Triage.Passed(l.Triage.NewReport(sc), series.Last)
-	return true, nil
+// endDependsOnTiming reports whether a history deletes a referenced object for good. The operator may rightly
+// stop there, so the final state depends on how far it had come.
+func endDependsOnTiming(h history.History) bool {
+	return slices.ContainsFunc(h.Steps, func(step history.Step) bool {
+		deletion, is := step.Action.(history.DeleteReference)
+		return is && !deletion.Restored
+	})
 }
 
 // varyLatency runs a scenario with other latencies, for as long as the runs of a search last. A field that differs
 // between these runs must not become part of the expected state. varyLatency also lowers the bounds to the number of
 // objects that the operator needs with a fresh cache, because any further object is a duplicate. tightened reports
 // that a bound was lowered. steps is the length of the normal run: a run that is many times longer is in a loop.
-func (l *Learner) varyLatency(sc *workload.Scenario, highest []check.Bound, steps int) (runs []*engine.Trace, bounds []check.Bound, tightened bool, err error) {
-	with := Conditions{latency: freshCache, extra: explore.OperatorBound, maxSteps: 1000 + 3*steps}
-	for _, with.Seeds = range []uint64{1, 3} { // one run may need fewer objects by chance
-		fresh, err := l.FaultFree.Run(sc, with)
-		if err != nil {
-			return nil, nil, false, err
+func (l *Learner) varyLatency(t *loop.T, sc *workload.Scenario, highest []check.Bound, steps int) (runs []*engine.Trace, bounds []check.Bound, tightened bool, _ error) {
+	with := Conditions{Seeds: 1, extra: explore.OperatorBound, maxSteps: 1000 + 3*steps}
+	var fresh, slow Series
+	var freshErr, slowErr error
+	t.All(func(t *loop.T) {
+		with := with
+		with.latency = diagnosis.FreshCache
+		for _, with.Seeds = range []uint64{1, 3} { // one run may need fewer objects by chance
+			fresh, freshErr = l.FaultFree.Run(t, sc, with)
+			l.suspectLateReplies(sc, fresh.Last)
+			if bounds, tightened = check.Instead(highest, check.Highest(sc.Sample.Process(), fresh.Traces, sc.Period)); !tightened {
+				break
+			}
 		}
-		l.suspectLateReplies(sc.Name, fresh.Last)
-		runs = fresh.Traces
-		bounds, tightened = check.Instead(highest, check.Highest(sc.Sample.Process(), runs, sc.Period))
-		if !tightened {
-			break
-		}
-	}
-	if sc.Period == 0 && l.lacksHealth(sc) { // it gets no final state
-		return runs, bounds, tightened, nil
-	}
-	with.latency, with.Seeds = slowServer, 1
-	slow, err := l.FaultFree.Run(sc, with)
-	return append(runs, slow.Traces...), bounds, tightened, err
+	}, func(t *loop.T) {
+		with := with
+		with.latency = slowServer
+		slow, slowErr = l.FaultFree.Run(t, sc, with)
+	})
+	return append(fresh.Traces, slow.Traces...), bounds, tightened, cmp.Or(freshErr, slowErr)
 }
 
 // skipUnwatched skips a sample if the operator never reads its kind. The first call also checks all samples that refer

@@ -6,28 +6,27 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
-	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // PackScenarios runs and searches the scenarios that a pack has for the operator's repository.
 type PackScenarios struct {
 	Log      *notice.Log
-	Scope    *stop.Scope
 	Subject  *prepare.Subject
-	Scratch  *workspace.Scratch
+	Scratch  *prepare.Scratch
 	Folders  *workspace.Folders
-	Runner   *Runner
+	Runner   *runner.Runner
 	Searcher *Searcher
 	Triage   *triage.Triage
 	Coverage *Coverage
@@ -36,38 +35,41 @@ type PackScenarios struct {
 
 	// ran holds the blocks of the runs without faults.
 	ran []uint64
-	// passing are the scenarios that pass without faults.
-	passing []*PackScenario
+	// Passing are the scenarios that pass without faults.
+	Passing []*PackScenario
 }
 
 // A PackScenario is a scenario of a pack in the temporary folder.
 type PackScenario struct {
 	profile.Scenario
-	Path  string
-	about *search.Report
+	Path     string
+	about    *faults.Report
+	searches searches
 }
 
 // Windows returns the part of the scenario that a search injects faults into.
-func (sc *PackScenario) Windows() []search.Window { return []search.Window{{From: sc.SearchFrom}} }
+func (sc *PackScenario) Windows() []faults.Window { return []faults.Window{{From: sc.SearchFrom}} }
 
 // bugShownBy returns the bug that a check shows if it fails without faults, or nil if the pack names none.
-func (sc *PackScenario) bugShownBy(failed *check.Result) *histories.Failure {
+func (sc *PackScenario) bugShownBy(failed *check.Result) *loop.Claim {
 	title := sc.Titles[failed.Name]
 	if title == "" {
 		return nil
 	}
-	cause := search.Cause{Check: failed.Name, Why: sc.Name}
-	return &histories.Failure{ID: cause.ID(), Cause: cause, Title: title}
+	cause := faults.Cause{Check: failed.Name, Why: sc.Name}
+	return &loop.Claim{ID: cause.ID(), Cause: cause, Title: title}
 }
 
-// Run calls RunOne for each scenario.
-func (ps *PackScenarios) Run() error {
+// Run calls RunOne for each scenario, side by side.
+func (ps *PackScenarios) Run(t *loop.T) {
+	var tasks []loop.Task
 	for _, sc := range ps.Subject.PackScenarios() {
-		if _, _, err := ps.RunOne(sc); err != nil {
-			return err
-		}
+		tasks = append(tasks, func(t *loop.T) {
+			_, _, err := ps.RunOne(t, sc)
+			t.Check(err)
+		})
 	}
-	return nil
+	t.All(tasks...)
 }
 
 // Write writes a scenario into the temporary folder, and saves it in the folder of --keep.
@@ -79,22 +81,24 @@ func (ps *PackScenarios) Write(sc profile.Scenario) (path string, err error) {
 }
 
 // RunOne writes a scenario, runs it without faults, and reports a failure. The result is nil if it has not run.
-func (ps *PackScenarios) RunOne(of profile.Scenario) (*PackScenario, *simrun.Result, error) {
-	if ps.Scope.Interrupted() || ps.Folders.ReplacedByUser(of.Name) {
+func (ps *PackScenarios) RunOne(t *loop.T, of profile.Scenario) (*PackScenario, *simrun.Result, error) {
+	if t.Stopped() || ps.Folders.ReplacedByUser(of.Name) {
 		return nil, nil, nil
 	}
 	path, err := ps.Write(of)
 	if err != nil {
 		return nil, nil, err
 	}
-	l, err := ps.Runner.LoadFile(ps.Scratch.Selection(), path)
+	l, err := ps.Runner.Load(ps.Scratch.Selection(), path)
 	if err != nil {
 		return nil, nil, err
 	}
-	defer l.Close()
 	shown := filepath.Join(workspace.ScenariosIn(ps.Folders.Keep), of.Name+".yaml")
-	sc := &PackScenario{of, path, ps.Triage.FaultFreeReport(of.Name, shown)}
-	r := ps.Runner.Run(Case{Scenario: l, Seed: ps.Runner.Seed, Confirm: true, Stacks: true})
+	sc := &PackScenario{Scenario: of, Path: path, about: ps.Triage.FaultFreeReport(of.Name, shown)}
+	r := t.One(loop.Case{World: l, Seed: ps.Runner.Seed, Confirm: true, Stacks: true}).Result
+	if r.Status == simrun.Aborted {
+		return nil, nil, nil
+	}
 	ps.ran = append(ps.ran, r.Blocks...)
 	exit := slices.IndexFunc(r.Exits, func(e simrun.Exit) bool { return e.Process == profile.Process && !e.Panicked && e.At < sc.SearchFrom })
 	switch {
@@ -112,7 +116,7 @@ func (ps *PackScenarios) RunOne(of profile.Scenario) (*PackScenario, *simrun.Res
 		})
 	default:
 		ps.Log.Notifyf(notice.Ran, "%s: %d steps", sc.Name, len(r.Trace.Steps))
-		ps.passing = append(ps.passing, sc)
+		ps.Passing = append(ps.Passing, sc)
 	}
 	return sc, r, err
 }
@@ -125,32 +129,26 @@ func (ps *PackScenarios) Suffice() bool {
 	}
 	functions, elsewhere := changedFunctions(ps.Subject, ps.Changed)
 	for id := range functions {
-		if ps.Coverage.ran[id] || !slices.Contains(ps.ran, id) {
+		if ps.Coverage.faultFree[id] || !slices.Contains(ps.ran, id) {
 			return false
 		}
 	}
 	return len(functions) > 0 && !elsewhere
 }
 
-// Search searches the passing scenarios with a budget each. A second search with a larger budget continues the first.
-func (ps *PackScenarios) Search(budget int) error {
-	if ps.Subject.Installing {
-		return nil
+// Search gives a passing scenario a round with a budget.
+func (ps *PackScenarios) Search(t *loop.T, sc *PackScenario, budget int) {
+	if !ps.Subject.Installing {
+		t.Check(ps.search(t, sc, &faultSearch{round: Round{Budget: budget}}))
 	}
-	for _, sc := range ps.passing {
-		if err := ps.search(sc, &faultSearch{budget: budget}); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // Confirm is Searcher.Confirm for a scenario of a pack.
-func (ps *PackScenarios) Confirm(sc *PackScenario, g *search.Guided) error {
-	return ps.search(sc, &faultSearch{budget: 1, guided: g})
+func (ps *PackScenarios) Confirm(t *loop.T, sc *PackScenario, g *faults.Guided) error {
+	return ps.search(t, sc, &faultSearch{round: Round{Budget: 1}, guided: g})
 }
 
-func (ps *PackScenarios) search(sc *PackScenario, one *faultSearch) error {
-	one.about, one.windows = sc.about, sc.Windows()
-	return ps.Searcher.searchFile(ps.Scratch.Selection(), sc.Path, one)
+func (ps *PackScenarios) search(t *loop.T, sc *PackScenario, one *faultSearch) error {
+	one.about, one.windows, one.earlier = sc.about, sc.Windows(), &sc.searches
+	return ps.Searcher.searchFile(t, ps.Scratch.Selection(), sc.Path, one)
 }

@@ -6,36 +6,39 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
-	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
 // ProjectFiles runs the scenarios and the saved findings that the repository has.
 type ProjectFiles struct {
 	Log      *notice.Log
-	Scope    *stop.Scope
 	Clock    *Clock
 	Subject  *prepare.Subject
-	Scratch  *workspace.Scratch
+	Scratch  *prepare.Scratch
 	Folders  *workspace.Folders
-	Runner   *Runner
+	Runner   *runner.Runner
 	Searcher *Searcher
 	Triage   *triage.Triage
+
+	// written holds the searches of the scenarios that the user wrote, and that pass as they are written.
+	written []loop.Task
 }
 
-// Run runs the project's files: it checks the generated scenarios that init recorded,
-// searches those that the user wrote or edited, and replays the saved findings. The time limit
-// ends those searches, but no replay: a regression test that is left out would pass.
-func (pf *ProjectFiles) Run() error {
-	if !pf.Subject.HasProjectFiles() || pf.Scope.Interrupted() {
-		return nil
+// Replay is the task that runs the project's files as they are written: the generated scenarios that init recorded, those
+// that the user wrote or edited, and the saved findings. No time limit may end it, because a regression test that is
+// left out would pass.
+func (pf *ProjectFiles) Replay(t *loop.T) {
+	if !pf.Subject.HasProjectFiles() || t.Stopped() {
+		return
 	}
 	if !pf.Subject.ProjectIsCurrent() && len(pf.Subject.Choice.Args) == 0 {
 		pf.Log.Notifyf(notice.Warning, "the installation has changed since init, so vmreplay run starts the operator differently; vmreplay init updates %s", pf.Subject.Project.Path)
@@ -46,19 +49,23 @@ func (pf *ProjectFiles) Run() error {
 		selection.CRDs = source.KindFiles()
 	}
 	for _, path := range slices.Concat(pf.projectScenarios(), plan.SavedFindings(pf.Subject.Project)) {
-		if pf.Scope.Interrupted() {
+		if t.Stopped() {
 			break
 		}
 		scenarios, err := selection.Load([]string{path})
 		if err != nil {
 			pf.Triage.Unusable(path, err)
 		} else if pf.Subject.RunsOperator(scenarios[0]) {
-			if err := pf.runOwn(selection, path); err != nil {
-				return err
-			}
+			t.Spawn(loop.Order{}, func(t *loop.T) { t.Check(pf.runOwn(t, selection, path)) })
 		}
 	}
-	return nil
+}
+
+// Search is the task that searches the scenarios which the user wrote for faults, after Replay.
+func (pf *ProjectFiles) Search(t *loop.T) {
+	for i, search := range pf.written {
+		t.Spawn(loop.Order{Class: loop.Faults, Turn: i}, search)
+	}
 }
 
 // projectScenarios returns the project's scenario files, except those that this search has just
@@ -80,14 +87,12 @@ func (pf *ProjectFiles) projectScenarios() (paths []string) {
 	return paths
 }
 
-// runOwn runs one of the project's files as it is written. If the file passes and the user wrote it, runOwn then
-// searches it for faults.
-func (pf *ProjectFiles) runOwn(selection plan.Selection, path string) error {
-	l, err := pf.Runner.LoadFile(selection, path)
+// runOwn runs one of the project's files as it is written.
+func (pf *ProjectFiles) runOwn(t *loop.T, selection plan.Selection, path string) error {
+	l, err := pf.Runner.Load(selection, path)
 	if err != nil {
 		return err
 	}
-	defer l.Close()
 	name := l.Story.Metadata.Name
 	isSaved := triage.IsSaved(name)
 	origin, _ := generated.OriginOf(path)
@@ -95,7 +100,7 @@ func (pf *ProjectFiles) runOwn(selection plan.Selection, path string) error {
 	if isSaved || recorded {
 		pf.Subject.UseCurrentRoles(l.Story)
 	}
-	r := pf.Runner.Run(Case{Scenario: l, Seed: 1, Confirm: true, Stacks: true})
+	r := t.One(loop.Case{World: l, Seed: 1, Confirm: true, Stacks: true}).Result
 	about := pf.Triage.FaultFreeReport(name, path)
 	switch {
 	case r.Status != simrun.Judged:
@@ -107,12 +112,12 @@ func (pf *ProjectFiles) runOwn(selection plan.Selection, path string) error {
 		pf.Log.Notify(notice.Ran, path+": as expected", replay.UnappliedRemark(r)...)
 	case !recorded:
 		pf.Triage.Passed(about, nil)
-		pf.Clock.Until(pf.Clock.Limit, func() {
-			selection.Trees.Context = pf.Scope.Context()
-			err = pf.Searcher.searchFile(selection, path, &faultSearch{about: about, budget: pf.projectBudget()})
-		}, pf.Scope)
+		pf.written = append(pf.written, func(t *loop.T) {
+			selection.Trees.Context = pf.Scratch.Scope.Context()
+			t.Check(pf.Searcher.searchFile(t, selection, path, &faultSearch{about: about, round: Round{Budget: pf.projectBudget()}, earlier: &searches{}}))
+		})
 	}
-	return err
+	return nil
 }
 
 // projectBudget returns the number of schedules for each scenario that the user wrote. A time limit is spent

@@ -7,15 +7,19 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
-	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // QuickBudget is the number of schedules that every scenario gets before any gets more. Most
@@ -25,12 +29,11 @@ const QuickBudget = 30
 // A Searcher searches scenarios for schedules of faults that make a check fail, and passes the failures to Triage.
 type Searcher struct {
 	Log       *notice.Log
-	Scope     *stop.Scope
 	Subject   *prepare.Subject
 	Guesses   *prepare.Guesses
-	Scratch   *workspace.Scratch
+	Scratch   *prepare.Scratch
 	Folders   *workspace.Folders
-	Runner    *Runner
+	Runner    *runner.Runner
 	Coverage  *Coverage
 	FaultFree *FaultFree
 	Learner   *Learner
@@ -42,10 +45,6 @@ type Searcher struct {
 	Budget int
 	// Division is nil unless this process is one shard of a search.
 	Division *Division
-	// Previewed are the scenarios that have had only a preview. See Preview.
-	Previewed []*workload.Scenario
-
-	previewing bool
 }
 
 // NewSession derives a Searcher's session from the user's settings. dir receives the journals unless the user has
@@ -53,7 +52,7 @@ type Searcher struct {
 func NewSession(settings *explore.Session, dir string) *explore.Session {
 	s := *settings
 	// These options have no baseline. Triage applies it, because one finding may span several scenarios.
-	s.Options = search.Options{Depth: search.DefaultDepth, Longest: MaxDelay, Regression: true}
+	s.Options = faults.Options{Depth: faults.DefaultDepth, Longest: MaxDelay, Regression: true}
 	s.Seed, s.Bound, s.Out = max(s.Seed, 1), explore.OperatorBound, cmp.Or(s.Out, dir)
 	s.For = 0 // the Clock applies the time limit to all scenarios together
 	return &s
@@ -62,79 +61,107 @@ func NewSession(settings *explore.Session, dir string) *explore.Session {
 // Quick returns the budget of a quick search.
 func (s *Searcher) Quick() int { return min(s.Budget, QuickBudget) }
 
-// Search searches generated scenarios with a budget each. A second search with a larger budget continues the first.
-func (s *Searcher) Search(budget int, scenarios ...*workload.Scenario) error {
-	for _, sc := range scenarios {
-		if s.Scope.Interrupted() || s.Subject.Installing || s.Folders.ReplacedByUser(sc.Name) || s.Learner.outOfFocus[sc] {
-			continue
+// A Round is one of the searches of a scenario. A round with a larger budget continues the one before.
+type Round struct {
+	Budget int
+	// SweepOnly ends the round after the sweep, and BatchesOnly after all batches of faults. These few schedules show
+	// most mistakes, so every scenario gets them before any gets more.
+	SweepOnly, BatchesOnly bool
+}
+
+// searches is what the rounds of one scenario share.
+type searches struct {
+	course   faults.Course
+	failures faults.Carryover
+	// schedules is the most that a round has run.
+	schedules int
+}
+
+// Search gives a generated scenario one round. It first learns the scenario's checks unless they are up to date, and
+// reports whether the scenario passes without faults.
+func (s *Searcher) Search(t *loop.T, sc *workload.Scenario, round Round) (passes bool) {
+	for {
+		passes, err := s.Learner.Ensure(t, sc)
+		if !t.Check(err) || !passes || t.Stopped() || !s.isWorthSearching(sc) {
+			return passes
 		}
-		if !s.FaultFree.isSearchable(sc) {
-			s.announceUnhealthy(sc)
-			s.Triage.Findings.Blocked = true // an accepted bug that nobody looked for is not gone
-			continue
-		}
-		if s.previewing {
-			s.Previewed = append(s.Previewed, sc)
-			if s.Division != nil { // a shard reports nothing, so it has no use for an early finding
-				continue
-			}
-		}
-		if err := s.searchGenerated(sc, &faultSearch{budget: budget}); err != nil {
-			return err
+		if !t.Check(s.searchGenerated(t, sc, &faultSearch{round: round})) || !s.Learner.isOutdated(sc) {
+			return true
 		}
 	}
-	return nil
 }
 
-// Preview calls step, and ends each search that step starts after its first phase, the batches of faults. These few
-// schedules show most mistakes, so a long round previews several scenarios before it finishes the search of any.
-func (s *Searcher) Preview(step func() error) error {
-	s.previewing = true
-	defer func() { s.previewing = false }()
-	return step()
+// SearchAsLearned gives a scenario that has the checks of another its quick round.
+func (s *Searcher) SearchAsLearned(t *loop.T, sc *workload.Scenario) error {
+	known := s.Learner.lessonOf(sc)
+	known.basis, known.searches = s.Learner.basisOf(sc), &searches{}
+	if !s.isWorthSearching(sc) {
+		return nil
+	}
+	return s.searchGenerated(t, sc, &faultSearch{round: Round{Budget: s.Quick()}})
 }
 
-// FinishPreviews gives the previewed scenarios the rest of their quick search.
-func (s *Searcher) FinishPreviews() error {
-	waiting := s.Previewed
-	s.Previewed = nil
-	return s.Search(s.Quick(), waiting...)
+func (s *Searcher) isWorthSearching(sc *workload.Scenario) bool {
+	if s.FaultFree.IsStalled(sc) {
+		s.Triage.Findings.Blocked = true // an accepted bug that nobody looked for is not gone
+		return false
+	}
+	return !s.Subject.Installing && !s.Folders.ReplacedByUser(sc.Name) && !s.Learner.lessonOf(sc).outOfFocus
+}
+
+// SearchNovel gives a novel history of a sample its quick search. It returns false if the history runs no changed function.
+func (s *Searcher) SearchNovel(t *loop.T, k *SampleHistories, novel *histories.NovelHistory) (inFocus bool) {
+	k.Subject.Novel.Shrink(t, novel)
+	sc := k.scenario(novel.History)
+	sc.SearchFrom, s.Learner.lessonOf(sc).wrong = novel.From, novel.Wrong
+	if s.Division != nil {
+		s.Division.novel[sc.Name] = true
+	}
+	s.Search(t, sc, Round{Budget: s.Quick()})
+	return !s.Learner.lessonOf(sc).outOfFocus
+}
+
+// Writes returns how many places in the source write in the runs of some scenarios, and how many have had a fault.
+func (s *Searcher) Writes(of func(*workload.Scenario) bool) (faulted, all int) {
+	for sc, known := range s.Learner.lessons {
+		if known.searches != nil && of(sc) {
+			f, n := known.searches.course.Writes()
+			faulted, all = faulted+f, all+n
+		}
+	}
+	return faulted, all
 }
 
 // A faultSearch is one search of one scenario.
 type faultSearch struct {
 	searcher *Searcher
+	task     *loop.T
 	// about identifies the scenario in the reports. scenario is nil if the user wrote it.
-	about    *search.Report
+	about    *faults.Report
 	scenario *workload.Scenario
-	budget   int
+	round    Round
+	// earlier is what the scenario's searches share.
+	earlier *searches
 	// windows are the parts of the run that get faults, or nil for all of it.
-	windows []search.Window
+	windows []faults.Window
 	// guided, if set, replaces the search with one given schedule.
-	guided *search.Guided
+	guided *faults.Guided
 }
 
 // WindowsOf returns the part of a scenario that the search injects faults into, or nil for all of it.
-func WindowsOf(sc *workload.Scenario) []search.Window {
+func WindowsOf(sc *workload.Scenario) []faults.Window {
 	if sc == nil || sc.SearchFrom == 0 {
 		return nil
 	}
-	return []search.Window{{From: sc.SearchFrom}}
+	return []faults.Window{{From: sc.SearchFrom}}
 }
 
-func (s *Searcher) announceSearch(r *search.Report) {
+func (s *Searcher) announceSearch(r *faults.Report) {
 	text := fmt.Sprintf("%s: %s, %d failed", r.Scenario, finding.Plural(r.Schedules.Total(), "schedule"), r.Schedules.Red)
 	if n := r.Skipped.Total(); n > 0 {
 		text += "; skipped " + finding.Plural(n, "redundant fault")
 	}
 	s.Log.Notify(notice.Searched, text)
-}
-
-// announceUnhealthy says once why a scenario gets no search for faults. The summary names the unhealthy samples.
-func (s *Searcher) announceUnhealthy(sc *workload.Scenario) {
-	if !s.FaultFree.isUnhealthy(sc) && s.Log.FirstTime([2]string{sc.Name, "unhealthy"}) {
-		s.Log.Notify(notice.Skipped, sc.Name+": the search for faults, because "+s.FaultFree.Health.blocked[sc].Problem)
-	}
 }
 
 // DefaultBudget is the number of schedules per scenario.
@@ -145,64 +172,70 @@ const DefaultBudget = 200
 const MaxDelay = 20 * time.Second
 
 // Confirm shrinks, explains and reports a failing schedule that the caller has found with the scenario's Player.
-func (s *Searcher) Confirm(sc *workload.Scenario, g *search.Guided) error {
-	return s.searchGenerated(sc, &faultSearch{budget: 1, guided: g})
+func (s *Searcher) Confirm(t *loop.T, sc *workload.Scenario, g *faults.Guided) error {
+	return s.searchGenerated(t, sc, &faultSearch{round: Round{Budget: 1}, guided: g})
 }
 
-// Player returns the player of the scenario at path, for a caller that chooses the schedules itself. The caller
-// must call done unless that is nil.
-func (s *Searcher) Player(path string) (_ *search.Player, done func(), _ error) {
+// Player returns the player of the scenario at path, for a task that chooses the schedules itself.
+func (s *Searcher) Player(t *loop.T, path string) (*faults.Player, error) {
 	s.Session.Selection = s.Scratch.Selection()
 	starts, done, err := s.Session.Starts([]string{path})
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	player, err := s.Session.Player(&starts[0])
-	return player, done, err
+	done() // the programs belong to the Scratch, and stay
+	return s.Session.Player(t, &starts[0])
 }
 
-func (s *Searcher) searchGenerated(sc *workload.Scenario, one *faultSearch) error {
+func (s *Searcher) searchGenerated(t *loop.T, sc *workload.Scenario, one *faultSearch) error {
 	path, err := s.Scratch.WriteScenario(sc)
 	if err != nil {
 		return err
 	}
 	one.scenario, one.about, one.windows = sc, s.Triage.NewReport(sc), WindowsOf(sc)
-	return s.searchFile(s.Scratch.Selection(), path, one)
+	one.earlier = s.Learner.lessonOf(sc).searches
+	return s.searchFile(t, s.Scratch.Selection(), path, one)
 }
 
 // query returns the settings of the search, without its start.
-func (one *faultSearch) query() *explore.Query {
+func (one *faultSearch) query(t *loop.T) *explore.Query {
 	s := one.searcher
-	q := &explore.Query{Options: s.Session.Options, Saver: one}
-	o, reused := &q.Options, s.Learner.reuseFor(one.scenario)
-	o.Budget, o.Windows, o.BatchesOnly, o.Guided = one.budget, one.windows, s.previewing, one.guided
-	o.Shared, o.Carryover, o.Suspects = reused.shared, reused.failures, s.Learner.suspects[one.about.Scenario]
-	o.Known, o.KnownMistake, o.Ran = one.repeats, s.Triage.Findings.HasFinding, s.Coverage.AddBlocks
-	if one.guided != nil {
-		q.MaxJobs = 1
+	q := &explore.Query{Options: s.Session.Options, Saver: one, Task: t, Course: &one.earlier.course}
+	q.Course.SweepOnly = one.round.SweepOnly
+	o := &q.Options
+	o.Budget, o.Windows, o.BatchesOnly, o.Guided = one.round.Budget, one.windows, one.round.BatchesOnly, one.guided
+	o.Known, o.KnownMistake, o.Ran, o.Carryover = one.repeats, s.Triage.Findings.HasFinding, s.Coverage.AddBlocks, &one.earlier.failures
+	if sc := one.scenario; sc != nil {
+		known := s.Learner.lessonOf(sc)
+		o.Shared, o.Suspects = known.shared, known.suspects
+		q.Course.Outdated = func() bool { return known.searches != one.earlier || s.Learner.isOutdated(sc) }
 	}
 	if s.Runner.Memory != nil {
-		q.Memory = s
+		q.Recall = s.recall
 	}
 	return q
 }
 
-func (one *faultSearch) repeats(c *search.Cause) bool {
+func (one *faultSearch) repeats(c *faults.Cause) bool {
 	return one.searcher.Triage.Findings.Repeats(one.about, *c)
 }
 
 // Save implements explore.Saver.
-func (one *faultSearch) Save(running *search.Search, start *explore.Start, f *search.Finding) error {
+func (one *faultSearch) Save(running *faults.Search, start *explore.Start, f *faults.Finding) error {
 	s, sc := one.searcher, one.scenario
+	if outdated := one.earlier.course.Outdated; outdated != nil && outdated() && one.guided == nil && !one.task.Stopped() {
+		return nil // the saved scenario would have other CRDs than the failing run, and the next search has those
+	}
+	s.Triage.Budget = max(s.Triage.Budget, one.round.Budget)
 	triage.Identify(f)
-	if sc != nil && s.FaultFree.changesHistory(sc, f) {
+	if sc != nil && s.FaultFree.changesHistory(one.task, sc, f) {
 		if s.Log.FirstTime([2]string{sc.Name, "timing"}) {
 			s.Log.Notify(notice.Skipped, sc.Name+": delays of the user's actions, because the end state depends on when the edit arrives")
 		}
 		return nil
 	}
 	if sc != nil && f.Diagnosis != nil {
-		if blamed, err := s.FaultFree.blameReference(sc, one.about, f.Cause, f.Diagnosis.Run); blamed || err != nil {
+		if blamed, err := s.FaultFree.blameReference(one.task, sc, one.about, f.Cause, f.Diagnosis.Run); blamed || err != nil {
 			return err
 		}
 		f.Notes = s.Guesses.Notes(sc, f.Diagnosis.Run)
@@ -214,12 +247,12 @@ func (one *faultSearch) Save(running *search.Search, start *explore.Start, f *se
 }
 
 // searchFile searches the scenario at path.
-func (s *Searcher) searchFile(selection plan.Selection, path string, one *faultSearch) error {
-	one.searcher, s.Session.Selection, s.Triage.Budget = s, selection, one.budget
+func (s *Searcher) searchFile(t *loop.T, selection plan.Selection, path string, one *faultSearch) error {
+	one.searcher, one.task, s.Session.Selection = s, t, selection
 	if one.scenario == nil {
 		s.Coverage.Own = true
 	}
-	if s.Scope.Interrupted() {
+	if t.Stopped() && one.guided == nil {
 		return nil
 	}
 	starts, done, err := s.Session.Starts([]string{path})
@@ -227,20 +260,44 @@ func (s *Searcher) searchFile(selection plan.Selection, path string, one *faultS
 		return err
 	}
 	defer done()
-	q := one.query()
+	q := one.query(t)
 	q.Start = &starts[0]
 	if s.Division != nil && !s.Division.divide(q.Start, &q.Options) {
 		return nil
 	}
-	r, err := s.Session.Search(s.Scope.Context(), q)
+	r, err := s.Session.Search(t.Context(), q)
 	if r == nil {
 		return err
 	}
 	s.Triage.Findings.Unsaved = errors.Join(s.Triage.Findings.Unsaved, err)
+	// Every scenario has a round that waits for its turn when the time is up. Its report must not replace a longer one.
+	if t.Stopped() && r.Schedules.Total() <= one.earlier.schedules && len(r.Unfinished)+len(r.NoVerdict) == 0 {
+		return nil
+	}
+	one.earlier.schedules, s.Triage.Budget = r.Schedules.Total(), max(s.Triage.Budget, one.round.Budget)
 	r.Path, r.Sample, r.Flags = one.about.Path, one.about.Sample, ""
 	s.Triage.Searched(r, s.Session, q.Start)
-	if !s.previewing {
+	if !one.round.SweepOnly && !one.round.BatchesOnly || t.Stopped() {
 		s.announceSearch(r)
 	}
 	return nil
+}
+
+// recall returns workers that take the outcomes of schedules from the Memory, or add them there.
+func (s *Searcher) recall(p *faults.Player, workers faults.Runner) (all faults.Runner) {
+	scenario, err := s.Scratch.Key(p.Story.Pos.File)
+	if err != nil {
+		return workers
+	}
+	for _, play := range workers {
+		all = append(all, func(schedule fault.Schedule) (*faults.Outcome, error) {
+			key := shard.KeyOf([]byte("schedule"), scenario[:], []byte(p.Identify(schedule)))
+			o, err := s.Runner.Memory.Outcome(key, func() (*faults.Outcome, error) { return play(schedule) })
+			if err == nil && s.Division != nil { // the merge tells the causes apart, which takes further runs
+				o.Cause = faults.Cause{}
+			}
+			return o, err
+		})
+	}
+	return all
 }

@@ -3,20 +3,22 @@ package campaign
 import (
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
+	"github.com/vmreplay/vmreplay/sim/internal/triage/diagnosis"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // blameReference examines a run that ends differently from the reference run of sc, which is the run without faults.
 // Sometimes the reference run is the one at fault: the operator gets stuck, and a restart frees it. blameReference
 // then reports the reference run, attributes the failure to that finding, and returns true. sc and run may be nil.
-func (ff *FaultFree) blameReference(sc *workload.Scenario, about *search.Report, cause search.Cause, run *simrun.Result) (blamed bool, err error) {
-	if sc == nil || cause.Check != oracle.SameEnd || run == nil || ff.Scope.Interrupted() {
+func (ff *FaultFree) blameReference(t *loop.T, sc *workload.Scenario, about *faults.Report, cause faults.Cause, run *simrun.Result) (blamed bool, err error) {
+	if sc == nil || cause.Check != oracle.SameEnd || run == nil || t.Stopped() {
 		return false, nil
 	}
 	if sc.Like != nil { // the expected state comes from there
@@ -27,10 +29,10 @@ func (ff *FaultFree) blameReference(sc *workload.Scenario, about *search.Report,
 	}
 	g, examined := ff.stuck[sc.Name]
 	if !examined && !sc.Generated { // a generated history has passed the oracles
-		g, err = ff.reportStuck(sc, oracle.Checks{Oracles: true, Only: oracle.RestartChangesNothing}, nil)
+		g, err = ff.reportStuck(t, sc, oracle.Checks{Oracles: true, Only: oracle.RestartChangesNothing}, nil)
 	}
-	if g == nil && err == nil && ff.getsFurther(sc, run) {
-		g, err = ff.reportStuck(sc, oracle.Checks{FinalState: reachedBy(sc, run), Only: oracle.SameEnd}, run)
+	if g == nil && err == nil && ff.getsFurther(t, sc, run) {
+		g, err = ff.reportStuck(t, sc, oracle.Checks{FinalState: reachedBy(sc, run), Only: oracle.SameEnd}, run)
 	}
 	ff.stuck[sc.Name] = g
 	if g != nil {
@@ -40,11 +42,11 @@ func (ff *FaultFree) blameReference(sc *workload.Scenario, about *search.Report,
 }
 
 // getsFurther reports whether the sample becomes ready in a run, but not in the reference run of sc.
-func (ff *FaultFree) getsFurther(sc *workload.Scenario, r *simrun.Result) bool {
+func (ff *FaultFree) getsFurther(t *loop.T, sc *workload.Scenario, r *simrun.Result) bool {
 	if len(sc.History.Steps) > 0 || !ff.Subject.Ready(sc.Sample, r.Trace) {
 		return false
 	}
-	baseline, _ := ff.Runner.runDetailed(sc)
+	_, baseline := ff.runDetailed(t, sc)
 	return baseline != nil && !ff.Subject.Ready(sc.Sample, baseline.Trace)
 }
 
@@ -68,17 +70,17 @@ func reachedBy(sc *workload.Scenario, r *simrun.Result) (objects []map[string]an
 
 // reportStuck runs sc without faults and with other checks, of which one is enabled. If that check fails, it
 // reports the violation and returns its finding. further is the run that gets further, or nil.
-func (ff *FaultFree) reportStuck(sc *workload.Scenario, checks oracle.Checks, further *simrun.Result) (*triage.Group, error) {
+func (ff *FaultFree) reportStuck(t *loop.T, sc *workload.Scenario, checks oracle.Checks, further *simrun.Result) (*triage.Group, error) {
 	alone := *sc
 	alone.Name, alone.Checks = sc.Name+"-without-faults", checks
-	r, heals := ff.Runner.runDetailed(&alone)
+	c, r := ff.runDetailed(t, &alone)
 	if r == nil || histories.FailedCheck(r, checks.Only) == nil {
 		return nil, nil
 	}
 	v := &triage.Violation{
 		About: ff.Triage.NewReport(&alone), Run: r, Check: histories.FailedCheck(r, checks.Only), Processes: []string{sc.Sample.Process()},
 		Reference: ff.reference(sc), Passing: further, NoFormerID: further != nil,
-		Trigger: TriggerOf(sc), Notes: ff.Guesses.Notes(sc, r), Healing: heals,
+		Trigger: TriggerOf(sc), Notes: ff.Guesses.Notes(sc, r), Study: diagnosis.Examine(t, c, r, checks.Only, true),
 		Why: "The run without faults is stuck: a run with a fault or a restart gets further.",
 	}
 	v.About.Budget = max(ff.Triage.Budget, 1) // a smaller search may not examine the reference run

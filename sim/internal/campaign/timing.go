@@ -4,11 +4,12 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // changesHistory reports whether the faults of a failure amount to another history of the user, whose end state the
@@ -20,7 +21,7 @@ import (
 //
 // A delay of the user's action is therefore a fault only if the scenario ends as a fresh object with its last spec does.
 // If it does not, the histories without faults decide whether that is a mistake.
-func (ff *FaultFree) changesHistory(sc *workload.Scenario, f *search.Finding) bool {
+func (ff *FaultFree) changesHistory(t *loop.T, sc *workload.Scenario, f *faults.Finding) bool {
 	movesUser := slices.ContainsFunc(f.Schedule, func(fault engine.Fault) bool { return fault.Process() == engine.User })
 	edits := slices.ContainsFunc(sc.History.Steps, func(step history.Step) bool { _, is := step.Action.(history.Edit); return is })
 	if f.Cause.Check != oracle.SameEnd || !movesUser || !edits && sc.Previous == nil {
@@ -28,9 +29,6 @@ func (ff *FaultFree) changesHistory(sc *workload.Scenario, f *search.Finding) bo
 	}
 	alone := *sc
 	alone.Name, alone.Checks = sc.Name+"-against-fresh", oracle.Checks{Oracles: true, Only: oracle.PathIndependent}
-	r := ff.Runner.runQuietly(&alone, Case{Seed: ff.Runner.Seed})
-	if r == nil {
-		return false
-	}
+	r := t.One(loop.Case{World: ff.Loader.World(&alone), Seed: ff.Loader.Runner.Seed}).Result
 	return histories.FailedCheck(r, oracle.PathIndependent) != nil || len(r.NotCompared) > 0
 }

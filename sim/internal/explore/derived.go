@@ -8,11 +8,11 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/fixtures"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/saved"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -54,9 +54,9 @@ func (d *Derivation) Load(name string, text []byte) (*Start, error) {
 	return &Start{Scenario: loaded[0], Source: source, Variant: d.original.Variant, Tree: d.original.Tree}, nil
 }
 
-// Player returns a player for a copy, for a caller that chooses the schedules itself. ctx can abandon its runs.
-func (d *Derivation) Player(ctx context.Context, derived *Start) (*search.Player, error) {
-	return d.session.Player(derived.stoppedBy(ctx))
+// Player returns a player for a copy, for a caller that chooses the schedules itself.
+func (d *Derivation) Player(t *loop.T, derived *Start) (*faults.Player, error) {
+	return d.session.Player(t, derived.stoppedBy(t.Context()))
 }
 
 // An Addition is the history that a copy adds to the user's scenario. The zero value stands for no history.
@@ -64,10 +64,10 @@ type Addition struct {
 	// Sentences describe the actions. They open the trigger of each finding.
 	Sentences []string
 	// Failure is set if the history fails without faults. It identifies the finding.
-	Failure *histories.Failure
+	Failure *loop.Claim
 }
 
-func (a Addition) describe(f *search.Finding) {
+func (a Addition) describe(f *faults.Finding) {
 	if a.Failure != nil {
 		f.ID, f.Cause, f.Story = a.Failure.ID, a.Failure.Cause, a.Sentences
 	} else if len(a.Sentences) > 0 {
@@ -76,7 +76,7 @@ func (a Addition) describe(f *search.Finding) {
 }
 
 // Search is Session.Search for a copy.
-func (d *Derivation) Search(ctx context.Context, q Query, added Addition) (*search.Report, error) {
+func (d *Derivation) Search(ctx context.Context, q Query, added Addition) (*faults.Report, error) {
 	q.Saver = derivedSaver{d, added}
 	r, err := d.session.Search(ctx, &q)
 	if r == nil {
@@ -95,7 +95,7 @@ type derivedSaver struct {
 	added      Addition
 }
 
-func (s derivedSaver) Save(running *search.Search, start *Start, f *search.Finding) error {
+func (s derivedSaver) Save(running *faults.Search, start *Start, f *faults.Finding) error {
 	described := *f // the running search knows the finding by its own ID
 	s.added.describe(&described)
 	described.Account.Search = s.derivation.command
@@ -107,7 +107,7 @@ func (s derivedSaver) Save(running *search.Search, start *Start, f *search.Findi
 }
 
 // AddTo adds the search of a copy to a result. unsaved is the error that Search has returned with the report.
-func (d *Derivation) AddTo(result *Result, derived *Start, r *search.Report, unsaved error) {
+func (d *Derivation) AddTo(result *Result, derived *Start, r *faults.Report, unsaved error) {
 	result.Reports, result.Unsaved = append(result.Reports, r), errors.Join(result.Unsaved, unsaved)
 	for _, run := range d.session.Runs(derived, r) {
 		d.relocate(&run.Result)
@@ -131,7 +131,7 @@ func (d *Derivation) relocate(r *report.Result) {
 
 // Keep saves a copy as a file of the user's cache, and returns the ID of entry, or "" if that fails. render gets the
 // Variations for the file's folder, because a copy has relative paths.
-func (d *Derivation) Keep(entry *search.Finding, file string, render func(workload.Variations) ([]byte, error)) string {
+func (d *Derivation) Keep(entry *faults.Finding, file string, render func(workload.Variations) ([]byte, error)) string {
 	record := d.session.recordOf(d.original)
 	Cache(entry, record.Repository, func(dir string) (saved.Record, error) {
 		there := d.Variations
@@ -146,7 +146,7 @@ func (d *Derivation) Keep(entry *search.Finding, file string, render func(worklo
 }
 
 // IndexedID returns the ID of a finding if commands can find it by that, and otherwise "".
-func IndexedID(f *search.Finding) string {
+func IndexedID(f *faults.Finding) string {
 	if !f.Account.Indexed {
 		return ""
 	}

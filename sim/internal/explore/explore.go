@@ -1,7 +1,6 @@
 package explore
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,14 +11,16 @@ import (
 
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/faults/baseline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/baseline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/loop/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // Unlimited is the budget of a search that only its time limit ends.
@@ -38,7 +39,7 @@ type Session struct {
 	// T is needed only to create synctest bubbles.
 	T         *testing.T
 	Selection plan.Selection
-	Options   search.Options
+	Options   faults.Options
 	Seed      uint64
 	// Bound is the virtual time after the last fault within which every check must hold.
 	Bound time.Duration
@@ -63,7 +64,7 @@ type Session struct {
 	Layout finding.Layout
 	// Meter, if set, is called before each search. It returns functions that show its progress
 	// and its end.
-	Meter func(scenario string, limit time.Duration) (show func(search.Progress), done func())
+	Meter func(scenario string, limit time.Duration) (show func(faults.Progress), done func())
 
 	prepared   time.Time // when Prepare ran, which is before any build
 	journals   []journal
@@ -76,26 +77,23 @@ type WorkerError struct{ error }
 // A Query is the search of one scenario for faults.
 type Query struct {
 	Start   *Start
-	Options search.Options
+	Options faults.Options
 	// MaxJobs, if not 0, lowers the session's number of jobs.
 	MaxJobs int
+	// Task, if set, makes the search part of that task, beside the others of its loop. Course is then as in faults.Run.
+	Task   *loop.T
+	Course *faults.Course
 	// Quiet hides the progress of the search.
 	Quiet bool
 	// Saver, if set, receives each finding, which the session then does not save.
 	Saver Saver
-	// Memory, if set, supplies the outcomes of schedules that have run elsewhere.
-	Memory Memory
+	// Recall, if set, returns workers that pass a schedule on to the given ones only if it has not run elsewhere.
+	Recall func(*faults.Player, faults.Runner) faults.Runner
 }
 
 // A Saver receives the findings of a running search.
 type Saver interface {
-	Save(running *search.Search, start *Start, f *search.Finding) error
-}
-
-// A Memory holds the outcomes of schedules.
-type Memory interface {
-	// Recall returns a runner that passes a schedule on to runner only if the outcome is not recorded.
-	Recall(p *search.Player, runner search.Runner) search.Runner
+	Save(running *faults.Search, start *Start, f *faults.Finding) error
 }
 
 func (e WorkerError) Unwrap() error { return e.error }
@@ -120,7 +118,7 @@ func (s *Session) Prepare() (err error) {
 
 // A Result holds the reports of a session.
 type Result struct {
-	Reports []*search.Report
+	Reports []*faults.Report
 	// Runs are what the report files show, if any were requested.
 	Runs []page.Run
 	// Unsaved is the error, if any, that kept findings or journals from being written. The reports
@@ -155,7 +153,7 @@ func (s *Session) Run(ctx context.Context, paths []string, strategy Strategy) (*
 		if err := strategy.Search(ctx, &starts[i], &result); err != nil {
 			return nil, errors.Join(err, s.Close(false))
 		}
-		if ctx.Err() != nil || s.Options.First && slices.ContainsFunc(result.Reports[before:], func(r *search.Report) bool { return r.New() > 0 }) {
+		if ctx.Err() != nil || s.Options.First && slices.ContainsFunc(result.Reports[before:], func(r *faults.Report) bool { return r.New() > 0 }) {
 			break
 		}
 	}
@@ -169,7 +167,7 @@ func (s *Session) Run(ctx context.Context, paths []string, strategy Strategy) (*
 
 // summarize sets the summary of a result.
 func (s *Session) summarize(result *Result, searched []Start) {
-	summary := search.Summarize(result.Reports)
+	summary := faults.Summarize(result.Reports)
 	summary.Scenarios, summary.Schedules = len(searched), summary.Schedules+result.Unreported
 	summary.Sections = append(summary.Sections, result.Sections...)
 	result.Summary = summary
@@ -208,24 +206,24 @@ func (w AsWritten) Search(ctx context.Context, start *Start, result *Result) err
 
 // Search searches one scenario and saves its findings. If only saving fails, it returns both a
 // report and an error.
-func (s *Session) Search(ctx context.Context, q *Query) (*search.Report, error) {
+func (s *Session) Search(ctx context.Context, q *Query) (*faults.Report, error) {
 	o, start := q.Options, q.Start
 	ctx, release := stop.After(ctx, s.For)
 	defer release()
-	player, err := s.Player(start.stoppedBy(ctx))
-	if err != nil && stop.Aborted(ctx) {
+	player, err := s.Player(q.Task, start.stoppedBy(ctx))
+	if err != nil && (stop.Aborted(ctx) || q.Task != nil && q.Task.Stopped()) {
 		s.unfinished = true
 		return start.unsearched(s.SeedOf(start)), nil
 	} else if err != nil {
 		return nil, err
 	}
-	runner, closeRunner, err := s.runner(ctx, player, min(s.Jobs, cmp.Or(q.MaxJobs, s.Jobs)), o.Budget)
+	runner, closeRunner, err := s.runner(ctx, player, q)
 	if err != nil {
 		return nil, err
 	}
 	defer closeRunner()
-	if q.Memory != nil {
-		runner = q.Memory.Recall(player, runner)
+	if q.Recall != nil {
+		runner = q.Recall(player, runner)
 	}
 	if s.Out != "" {
 		journal, err := s.openJournal(player)
@@ -242,8 +240,8 @@ func (s *Session) Search(ctx context.Context, q *Query) (*search.Report, error) 
 		defer done()
 	}
 	var unsaved error
-	var running *search.Search
-	o.Found = func(f *search.Finding) {
+	var running *faults.Search
+	o.Found = func(f *faults.Finding) {
 		switch {
 		case q.Saver != nil:
 			unsaved = errors.Join(unsaved, q.Saver.Save(running, start, f))
@@ -251,8 +249,8 @@ func (s *Session) Search(ctx context.Context, q *Query) (*search.Report, error) 
 			unsaved = s.save(running, start, f)
 		}
 	}
-	running = search.NewSearch(player, runner, o)
-	report, err := running.Do(ctx)
+	running = faults.NewSearch(player, runner, o)
+	report, err := q.do(ctx, running)
 	if err != nil {
 		return nil, WorkerError{err}
 	}
@@ -260,9 +258,18 @@ func (s *Session) Search(ctx context.Context, q *Query) (*search.Report, error) 
 	return report, unsaved
 }
 
-// Player runs a scenario without further faults, and returns the player of its schedules.
-func (s *Session) Player(start *Start) (*search.Player, error) {
-	return search.NewPlayer(s.T, search.Setting{Story: start.Scenario, Variant: start.Variant, Seed: s.SeedOf(start), Bound: s.Bound, Tree: start.Tree})
+// do runs the search of a query.
+func (q *Query) do(ctx context.Context, running *faults.Search) (*faults.Report, error) {
+	if q.Task == nil {
+		return running.Do(ctx)
+	}
+	return faults.Run(q.Task, running, q.Course)
+}
+
+// Player runs a scenario without further faults, and returns the player of its schedules. t is as in faults.Open.
+func (s *Session) Player(t *loop.T, start *Start) (*faults.Player, error) {
+	setting := faults.Setting{Story: start.Scenario, Variant: start.Variant, Seed: s.SeedOf(start), Bound: s.Bound, Tree: start.Tree}
+	return faults.Open(t, setting, simulate.Programs(s.T))
 }
 
 // SeedOf returns the scenario's own seed, or else the session's.
@@ -274,12 +281,12 @@ func (s *Session) SeedOf(start *Start) uint64 {
 }
 
 // VerdictOf returns the overall outcome of searches. gate is as Session.FailOn.
-func VerdictOf(reports []*search.Report, gate consequence.Level) (v replay.Verdict) {
+func VerdictOf(reports []*faults.Report, gate consequence.Level) (v replay.Verdict) {
 	for _, r := range reports {
 		switch {
 		case len(r.NoVerdict) > 0:
 			return replay.Inconclusive
-		case slices.ContainsFunc(r.Findings, func(f search.Finding) bool { return fails(&f, gate) }):
+		case slices.ContainsFunc(r.Findings, func(f faults.Finding) bool { return fails(&f, gate) }):
 			v = replay.Failed
 		}
 	}
@@ -287,7 +294,7 @@ func VerdictOf(reports []*search.Report, gate consequence.Level) (v replay.Verdi
 }
 
 // fails reports whether a finding is new, proven, and bad enough for a gate.
-func fails(f *search.Finding, gate consequence.Level) bool {
+func fails(f *faults.Finding, gate consequence.Level) bool {
 	return f.Known == nil && f.Doubt == "" && f.Graded().Reaches(gate)
 }
 

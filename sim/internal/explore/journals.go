@@ -6,18 +6,18 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 )
 
 // A journal records the outcomes of one scenario's search, so that the search can be resumed.
 type journal struct {
-	*search.Journal
+	*faults.Journal
 	scenarioFile, name string
 }
 
 // openJournal opens the journal for a search. A second search of the same scenario in one session
 // continues from the first.
-func (s *Session) openJournal(p *search.Player) (*search.Journal, error) {
+func (s *Session) openJournal(p *faults.Player) (*faults.Journal, error) {
 	path := func(name string) string { return filepath.Join(s.Out, "."+name+".journal") }
 	if i := slices.IndexFunc(s.journals, func(j journal) bool { return j.scenarioFile == p.Story.Pos.File }); i >= 0 {
 		old := s.journals[i]
@@ -25,9 +25,9 @@ func (s *Session) openJournal(p *search.Player) (*search.Journal, error) {
 		if err := old.Close(false); err != nil {
 			return nil, err
 		}
-		j, err := search.OpenJournal(path(old.name), p, true)
-		if errors.Is(err, search.ErrOther) { // the controller is nondeterministic, which the search will report
-			j, err = search.OpenJournal(path(old.name), p, false)
+		j, err := faults.OpenJournal(path(old.name), p, true)
+		if errors.Is(err, faults.ErrOther) { // the controller is nondeterministic, which the search will report
+			j, err = faults.OpenJournal(path(old.name), p, false)
 		}
 		return s.track(j, p, old.name, err)
 	}
@@ -35,11 +35,11 @@ func (s *Session) openJournal(p *search.Player) (*search.Journal, error) {
 	for slices.ContainsFunc(s.journals, func(j journal) bool { return j.name == name }) { // two files may use one scenario name
 		name += "+"
 	}
-	j, err := search.OpenJournal(path(name), p, s.Resume)
+	j, err := faults.OpenJournal(path(name), p, s.Resume)
 	return s.track(j, p, name, err)
 }
 
-func (s *Session) track(j *search.Journal, p *search.Player, name string, err error) (*search.Journal, error) {
+func (s *Session) track(j *faults.Journal, p *faults.Player, name string, err error) (*faults.Journal, error) {
 	if err == nil {
 		s.journals = append(s.journals, journal{j, p.Story.Pos.File, name})
 	}

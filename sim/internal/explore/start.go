@@ -5,11 +5,11 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/packs"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
@@ -19,7 +19,7 @@ type Start struct {
 	Scenario *simrun.Story
 	Source   story.Source
 	Variant  string
-	Tree     *search.Tree // nil for built-in controllers
+	Tree     *faults.Tree // nil for built-in controllers
 }
 
 // stoppedBy returns a copy of the start whose runs ctx can abandon.
@@ -75,9 +75,9 @@ func (s *Session) Starts(paths []string) (starts []Start, done func(), err error
 
 // subjectTree builds patch sets on demand. Sets other than the searched one are needed only for
 // the verdicts of a saved finding.
-func (s *Session) subjectTree(subject *tree.Subject, scenario *simrun.Story) *search.Tree {
+func (s *Session) subjectTree(subject *tree.Subject, scenario *simrun.Story) *faults.Tree {
 	sets, trees := map[string]tree.Set{}, s.Selection.Trees
-	t := &search.Tree{Flags: s.Selection.Trees.Flags(), Module: simrun.SeenFrom(".", subject.Module())}
+	t := &faults.Tree{Flags: s.Selection.Trees.Flags(), Module: simrun.SeenFrom(".", subject.Module())}
 	for _, set := range subject.Sets {
 		sets[set.Name] = set
 		t.Sets = append(t.Sets, set.Name)
@@ -92,12 +92,12 @@ func (s *Session) subjectTree(subject *tree.Subject, scenario *simrun.Story) *se
 }
 
 // castTree runs real programs for the variants that they replace, and models for the others.
-func (s *Session) castTree(cast tree.Cast, c plan.Case) *search.Tree {
+func (s *Session) castTree(cast tree.Cast, c plan.Case) *faults.Tree {
 	models := slices.DeleteFunc(slices.Clone(c.Scenario.Variants()), func(variant string) bool {
 		_, ok := (&plan.Case{Scenario: c.Scenario, Variant: variant}).RunsOn(cast)
 		return ok
 	})
-	return &search.Tree{
+	return &faults.Tree{
 		Models: models, Flags: s.Selection.Trees.Flags(), Module: simrun.SeenFrom(".", c.Actors(cast)[0].Module()), Sets: c.Scenario.Variants(),
 		Runner: func(variant string) (simrun.Runner, error) {
 			e, err := cast.Ensemble(c.Scenario.Controllers, variant)

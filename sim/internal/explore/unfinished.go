@@ -4,14 +4,14 @@ import (
 	"fmt"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // unsearched returns the report of a search that was stopped during its run without faults.
-func (s *Start) unsearched(seed uint64) *search.Report {
+func (s *Start) unsearched(seed uint64) *faults.Report {
 	r := SingleRun(s.Scenario.Metadata.Name, s.Scenario.Pos.File, s.Variant, seed)
-	r.Schedules, r.Findings, r.Interrupted = search.Counts{}, []search.Finding{}, true
+	r.Schedules, r.Findings, r.Interrupted = faults.Counts{}, []faults.Finding{}, true
 	return r
 }
 

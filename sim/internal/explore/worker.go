@@ -1,18 +1,18 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
 
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/loop/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/util/ahead"
 	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
-	"github.com/vmreplay/vmreplay/sim/search"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // WorkerCommand is the hidden command with which vmreplay starts itself as a worker process.
@@ -20,7 +20,7 @@ const WorkerCommand = "explore-worker"
 
 // Serve runs the schedules that the parent process requests on in, until in is closed.
 func (s *Session) Serve(in io.Reader, out io.Writer) error {
-	return search.Serve(s.T, in, out, func(task *search.Task) (*simrun.Story, *search.Tree, error) {
+	return faults.Serve(simulate.Programs(s.T), in, out, func(task *faults.Task) (*simrun.Story, *faults.Tree, error) {
 		s.Selection.Variant = task.Variant
 		starts, _, err := s.Starts([]string{task.Path})
 		if err != nil {
@@ -35,8 +35,12 @@ func (s *Session) Serve(in io.Reader, out io.Writer) error {
 const schedulesPerWorker = 100
 
 // runner returns the workers that run the schedules of one search. The caller must call done.
-func (s *Session) runner(ctx context.Context, p *search.Player, jobs, budget int) (runner search.Runner, done func(), err error) {
-	if jobs > 1 && p.Tree != nil && p.Story.CanOverlap() && budget < schedulesPerWorker*jobs {
+func (s *Session) runner(ctx context.Context, p *faults.Player, q *Query) (runner faults.Runner, done func(), err error) {
+	jobs := min(s.Jobs, cmp.Or(q.MaxJobs, s.Jobs))
+	if q.Task != nil { // many searches are open at a time, and the loop decides how many runs overlap
+		return overlapping(p, jobs+1), func() {}, nil
+	}
+	if jobs > 1 && p.Tree != nil && p.Story.CanOverlap() && q.Options.Budget < schedulesPerWorker*jobs {
 		return overlapping(p, jobs), func() {}, nil
 	}
 	workers := jobs
@@ -44,7 +48,7 @@ func (s *Session) runner(ctx context.Context, p *search.Player, jobs, budget int
 		runner = p.Runner()
 		workers--
 	}
-	pool, err := search.NewPool(workers, p.Task(), s.workerCommand)
+	pool, err := faults.NewPool(workers, p.Task(), s.workerCommand)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -60,13 +64,9 @@ func (s *Session) runner(ctx context.Context, p *search.Player, jobs, budget int
 }
 
 // overlapping returns n workers that run in this process, and share its caches.
-func overlapping(p *search.Player, n int) (runner search.Runner) {
+func overlapping(p *faults.Player, n int) (runner faults.Runner) {
 	for range n {
-		play := p.Runner()[0]
-		runner = append(runner, func(s fault.Schedule) (*search.Outcome, error) {
-			defer ahead.AddCore()()
-			return play(s)
-		})
+		runner = append(runner, p.Runner()...)
 	}
 	return runner
 }

@@ -2,6 +2,7 @@ package simrun
 
 import (
 	"errors"
+	"os"
 	"path/filepath"
 	"slices"
 
@@ -13,6 +14,8 @@ type Story struct {
 	*story.Scenario
 	simulator *Simulator
 	compiled  Compiled
+	// text is the content of the scenario's file, or nil: see WithText.
+	text []byte
 }
 
 // Compiled holds the parts of a Story that only package world reads, such as its fakes.
@@ -24,6 +27,21 @@ type Compiled interface {
 // NewStory returns the Story of a scenario that a simulator has compiled.
 func NewStory(s *story.Scenario, by *Simulator, c Compiled) *Story {
 	return &Story{Scenario: s, simulator: by, compiled: c}
+}
+
+// WithText returns a copy of a Story that keeps the text from which it was loaded, because that file will be replaced.
+func WithText(s *Story, text []byte) *Story {
+	own := *s
+	own.text = text
+	return &own
+}
+
+// TextOf returns the text of a Story's file.
+func TextOf(s *Story) ([]byte, error) {
+	if s.text != nil {
+		return s.text, nil
+	}
+	return os.ReadFile(s.Pos.File)
 }
 
 // CompiledOf returns the parts that NewStory was given.

@@ -4,15 +4,15 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/baseline"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/faults/baseline"
 	"github.com/vmreplay/vmreplay/sim/report/page"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // Findings holds the report of each scenario, and merges the failures that have the same ID into one finding.
 type Findings struct {
 	// Baseline lists the findings that the user has accepted.
-	Baseline []search.Known
+	Baseline []faults.Known
 	// Blocked reports that some scenario was not searched, for example because of a new finding. No baseline
 	// entry can then be called gone.
 	Blocked bool
@@ -30,7 +30,7 @@ type Findings struct {
 // An entry is what is known about one scenario.
 type entry struct {
 	// report is the latest search, without its findings.
-	report *search.Report
+	report *faults.Report
 	runs   []page.Run
 }
 
@@ -38,10 +38,10 @@ type entry struct {
 type Group struct {
 	// first is the scenario of finding, which is the first failure.
 	first   *entry
-	finding search.Finding
+	finding faults.Finding
 	members []member
 	// others are the other ways to the finding, and ways tells them apart.
-	others []search.Way
+	others []faults.Way
 	ways   map[way]bool
 	// asWritten holds the run of a finding that needed no search, for the report files.
 	asWritten []page.Run
@@ -51,7 +51,7 @@ type Group struct {
 type member struct{ id, scenario string }
 
 // entry returns the entry of r's scenario. If there is none yet, r becomes its report.
-func (c *Findings) entry(r *search.Report) *entry {
+func (c *Findings) entry(r *faults.Report) *entry {
 	i := slices.IndexFunc(c.entries, func(e *entry) bool { return e.report.Scenario == r.Scenario && e.report.Path == r.Path })
 	if i < 0 {
 		i, c.entries = len(c.entries), append(c.entries, &entry{report: r})
@@ -70,7 +70,7 @@ func (c *Findings) Empty() bool {
 }
 
 // searched records the latest search of a scenario.
-func (c *Findings) searched(r *search.Report) {
+func (c *Findings) searched(r *faults.Report) {
 	e := c.entry(r)
 	e.report = r
 	for _, g := range c.groups {
@@ -87,7 +87,7 @@ func (c *Findings) searched(r *search.Report) {
 }
 
 // failedAsWritten attaches the run of a finding that needed no search.
-func (c *Findings) failedAsWritten(r *search.Report, f *search.Finding, runs []page.Run) {
+func (c *Findings) failedAsWritten(r *faults.Report, f *faults.Finding, runs []page.Run) {
 	e := c.entry(r)
 	e.report.Schedules.Red = 1
 	for _, g := range c.groups {
@@ -99,10 +99,10 @@ func (c *Findings) failedAsWritten(r *search.Report, f *search.Finding, runs []p
 
 // Repeats reports whether a cause is already part of a finding that was first seen elsewhere. The
 // search then need not shrink it again. A doubtful finding does not count, because this failure may prove it.
-func (c *Findings) Repeats(r *search.Report, cause search.Cause) bool {
+func (c *Findings) Repeats(r *faults.Report, cause faults.Cause) bool {
 	id := cause.ID()
 	g := c.WithID(id)
-	if g == nil || g.finding.Doubt != "" || cause == (search.Cause{Check: cause.Check}) || g.first == c.entry(r) && g.finding.Cause.ID() == id {
+	if g == nil || g.finding.Doubt != "" || cause == (faults.Cause{Check: cause.Check}) || g.first == c.entry(r) && g.finding.Cause.ID() == id {
 		return false
 	}
 	c.join(g, member{g.finding.ID, r.Scenario})
@@ -129,7 +129,7 @@ func (c *Findings) WithID(id string) *Group {
 // two failures, because unrelated mistakes may have had the same ID. The exception is a file that an earlier release
 // saved, which is known only by its former ID. A group also counts as new when the failure proves a doubtful finding, and
 // takes its place.
-func (c *Findings) add(r *search.Report, f *search.Finding, m member) (g *Group, isNew bool) {
+func (c *Findings) add(r *faults.Report, f *faults.Finding, m member) (g *Group, isNew bool) {
 	e := c.entry(r)
 	i := slices.IndexFunc(c.groups, func(g *Group) bool {
 		same := func(other member) bool { return other == m || other.id == m.id && !baseline.NamesCheckOnly(f) }
@@ -164,19 +164,19 @@ func (c *Findings) join(g *Group, m member) {
 	if !slices.Contains(g.members, m) {
 		g.members = append(g.members, m)
 	}
-	if i := slices.IndexFunc(c.Baseline, func(k search.Known) bool { return k.Covers(m.id, m.scenario) }); i >= 0 && g.finding.Known == nil {
+	if i := slices.IndexFunc(c.Baseline, func(k faults.Known) bool { return k.Covers(m.id, m.scenario) }); i >= 0 && g.finding.Known == nil {
 		g.finding.Known = &c.Baseline[i]
 	}
 }
 
 // report returns a copy of r with the findings that its search was the first to show.
-func (c *Findings) report(r *search.Report) *search.Report {
+func (c *Findings) report(r *faults.Report) *faults.Report {
 	return c.withFindings(c.entry(r), func(g *Group) bool { return len(g.asWritten) == 0 })
 }
 
-func (c *Findings) withFindings(e *entry, include func(*Group) bool) *search.Report {
+func (c *Findings) withFindings(e *entry, include func(*Group) bool) *faults.Report {
 	r := *e.report
-	r.Findings = []search.Finding{}
+	r.Findings = []faults.Finding{}
 	for _, g := range c.groups {
 		if g.first == e && include(g) {
 			f := g.finding
@@ -189,21 +189,21 @@ func (c *Findings) withFindings(e *entry, include func(*Group) bool) *search.Rep
 
 // reports returns one report per scenario. With everyScenario, baseline entries that hold for all
 // scenarios can be called gone.
-func (c *Findings) reports(everyScenario bool) []*search.Report {
-	reports := []*search.Report{}
+func (c *Findings) reports(everyScenario bool) []*faults.Report {
+	reports := []*faults.Report{}
 	for _, e := range c.entries {
 		reports = append(reports, c.withFindings(e, func(*Group) bool { return true }))
 	}
 	for _, k := range c.Baseline {
 		if !c.Found(k) && !c.Blocked && !c.Waived[k.ID] && (everyScenario || k.Scenario != "") {
-			baseline.MarkUnfound(k, slices.DeleteFunc(slices.Clone(reports), func(r *search.Report) bool { return !k.Covers(k.ID, r.Scenario) }))
+			baseline.MarkUnfound(k, slices.DeleteFunc(slices.Clone(reports), func(r *faults.Report) bool { return !k.Covers(k.ID, r.Scenario) }))
 		}
 	}
 	return reports
 }
 
 // Found reports whether a baseline entry accepts some failure.
-func (c *Findings) Found(k search.Known) bool {
+func (c *Findings) Found(k faults.Known) bool {
 	return slices.ContainsFunc(c.groups, func(g *Group) bool {
 		return slices.ContainsFunc(g.members, func(m member) bool { return k.Covers(m.id, m.scenario) })
 	})
@@ -228,7 +228,7 @@ func (c *Findings) LeaveUnfinished(scenario, check string) {
 }
 
 // All returns the first failure of each finding.
-func (c *Findings) All() (all []*search.Finding) {
+func (c *Findings) All() (all []*faults.Finding) {
 	for _, g := range c.groups {
 		all = append(all, &g.finding)
 	}
@@ -242,6 +242,6 @@ func (c *Findings) Drop(ids map[string]bool) {
 
 // Attribute records that a failure of a scenario is a consequence of the finding g. A baseline entry for that failure
 // then accepts g.
-func (c *Findings) Attribute(g *Group, cause search.Cause, scenario string) {
+func (c *Findings) Attribute(g *Group, cause faults.Cause, scenario string) {
 	c.join(g, member{cause.ID(), scenario})
 }

@@ -13,10 +13,10 @@ import (
 
 // failureOf returns an identified failure. Its former ID depends on write, and its ID on the function
 // with the mistake, if there is one.
-func failureOf(write, function string) *search.Finding {
-	f := &search.Finding{Cause: search.Cause{Check: "same-end"}, Message: "two pods", Diagnosis: &search.Diagnosis{}}
+func failureOf(write, function string) *faults.Finding {
+	f := &faults.Finding{Cause: faults.Cause{Check: "same-end"}, Message: "two pods", Diagnosis: &faults.Diagnosis{}}
 	if write != "" {
-		f.Cause.Difference, f.Schedule = &search.Difference{Write: write}, []engine.Fault{{Point: write}}
+		f.Cause.Difference, f.Schedule = &faults.Difference{Write: write}, []engine.Fault{{Point: write}}
 	}
 	if function != "" {
 		f.Diagnosis.Mistake = rootcause.Mistake{Class: "decides", Where: function}
@@ -25,18 +25,18 @@ func failureOf(write, function string) *search.Finding {
 	return f
 }
 
-func (c *Findings) addAll(r *search.Report, failures ...*search.Finding) {
+func (c *Findings) addAll(r *faults.Report, failures ...*faults.Finding) {
 	for _, f := range failures {
 		c.add(r, f, member{f.ID, r.Scenario})
 	}
 }
 
 func TestFindingDoesNotDependOnItsFirstFailure(t *testing.T) {
-	var found []search.Finding
+	var found []faults.Finding
 	for _, writes := range [][]string{{"stale", "lost", ""}, {"", "lost", "stale"}} {
 		var c Findings
 		for _, write := range writes {
-			c.addAll(&search.Report{Scenario: "with " + write}, failureOf(write, "ensure"))
+			c.addAll(&faults.Report{Scenario: "with " + write}, failureOf(write, "ensure"))
 		}
 		for _, r := range c.reports(true) {
 			found = append(found, r.Findings...)
@@ -50,8 +50,8 @@ func TestFindingDoesNotDependOnItsFirstFailure(t *testing.T) {
 // Neither the same message nor the same former ID lets an accepted finding hide another mistake.
 func TestAcceptedFindingHidesNoOtherMistake(t *testing.T) {
 	accepted := failureOf("stale", "ensure")
-	c := Findings{Baseline: []search.Known{{ID: accepted.ID}}}
-	c.addAll(&search.Report{Scenario: "a"}, accepted, failureOf("lost", "prune"), failureOf("stale", "scale"))
+	c := Findings{Baseline: []faults.Known{{ID: accepted.ID}}}
+	c.addAll(&faults.Report{Scenario: "a"}, accepted, failureOf("lost", "prune"), failureOf("stale", "scale"))
 	if r := c.reports(true)[0]; len(r.Findings) != 3 || r.New() != 2 {
 		t.Errorf("expected 3 findings of which 2 are new, found %d and %d", len(r.Findings), r.New())
 	}
@@ -60,10 +60,10 @@ func TestAcceptedFindingHidesNoOtherMistake(t *testing.T) {
 func TestCollectorAppliesTheBaselineToWholeFindings(t *testing.T) {
 	lost, faultFree := failureOf("lost", "ensure"), failureOf("", "")
 	c := Findings{
-		Baseline: []search.Known{{ID: lost.Cause.ID()}, {ID: faultFree.ID, Scenario: "a"}, {ID: "00000000", Budget: 5}, {ID: "00000001"}},
+		Baseline: []faults.Known{{ID: lost.Cause.ID()}, {ID: faultFree.ID, Scenario: "a"}, {ID: "00000000", Budget: 5}, {ID: "00000001"}},
 		Waived:   map[string]bool{"00000001": true},
 	}
-	a, b := &search.Report{Scenario: "a", Budget: 5}, &search.Report{Scenario: "b", Budget: 5}
+	a, b := &faults.Report{Scenario: "a", Budget: 5}, &faults.Report{Scenario: "b", Budget: 5}
 	c.addAll(a, failureOf("stale", "ensure"), faultFree)
 	c.addAll(b, lost, failureOf("", ""))
 	got := [][3]int{}
@@ -80,9 +80,9 @@ func TestCollectorAppliesTheBaselineToWholeFindings(t *testing.T) {
 
 func TestSavedFindingJoinsByItsFormerID(t *testing.T) {
 	var c Findings
-	f, r := failureOf("stale", "ensure"), &search.Report{Scenario: "a"}
+	f, r := failureOf("stale", "ensure"), &faults.Report{Scenario: "a"}
 	c.addAll(r, f)
-	saved := &search.Finding{ID: f.Cause.ID(), File: "a.yaml"}
+	saved := &faults.Finding{ID: f.Cause.ID(), File: "a.yaml"}
 	if _, isNew := c.add(r, saved, member{saved.ID, "a"}); isNew {
 		t.Error("the file of an earlier release is a finding of its own")
 	}
@@ -90,13 +90,13 @@ func TestSavedFindingJoinsByItsFormerID(t *testing.T) {
 
 // A doubtful finding must not hide a later failure that proves the same mistake.
 func TestProvenFailureReplacesADoubtfulFinding(t *testing.T) {
-	doubtful := func() *search.Finding {
+	doubtful := func() *faults.Finding {
 		f := failureOf("stale", "ensure")
 		f.Doubt = "an answer"
 		return f
 	}
 	var c Findings
-	first, second := &search.Report{Scenario: "a"}, &search.Report{Scenario: "b"}
+	first, second := &faults.Report{Scenario: "a"}, &faults.Report{Scenario: "b"}
 	f := doubtful()
 	c.addAll(first, f)
 	if c.reports(true)[0].New() != 0 || c.HasFinding(f.ID) || c.Repeats(second, f.Cause) {

@@ -4,19 +4,19 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage/doubt"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // Identify gives a failure of a search for faults the ID of its mistake.
-func Identify(f *search.Finding) { identify(f, f.ID) }
+func Identify(f *faults.Finding) { identify(f, f.ID) }
 
-func rename(f *search.Finding, id string) {
+func rename(f *faults.Finding, id string) {
 	if id != f.ID {
 		f.ID, f.FormerIDs = id, append(f.FormerIDs, f.ID)
 	}
@@ -29,7 +29,7 @@ type grounds struct {
 }
 
 // collect ranks a failure, decides whether the failure is doubtful, and records it.
-func (t *Triage) collect(about *search.Report, f *search.Finding, g grounds, draft workspace.Draft) error {
+func (t *Triage) collect(about *faults.Report, f *faults.Finding, g grounds, draft workspace.Draft) error {
 	if t.Selector != nil && !t.Selector.Selects(f) {
 		return nil
 	}
@@ -47,7 +47,7 @@ func (t *Triage) collect(about *search.Report, f *search.Finding, g grounds, dra
 // judge sets the doubt of a diagnosed failure. A doubtful failure keeps the ID of its mistake, which thus stays the same
 // when the user settles the doubt. Only the deletions that wait for one absent program share an ID, because no
 // mistake of the operator is involved.
-func (t *Triage) judge(f *search.Finding, g grounds) {
+func (t *Triage) judge(f *faults.Finding, g grounds) {
 	run := f.Diagnosis.Run
 	if program := t.Subject.AbsentComponent(run); program != "" && healing.Applies(run.Story, f.Cause.Check) {
 		f.Doubt, f.Remedy = program, "run that program too, or add a neighbour that removes its finalizer"
@@ -65,9 +65,9 @@ func (t *Triage) judge(f *search.Finding, g grounds) {
 // mayBeKnown reports whether a failure may be a finding that is known under another ID, because the search was stopped
 // before it had shrunk and diagnosed the failure. Reporting it as new could fail a gate for a bug that the baseline
 // accepts, or that the base of a comparison has too.
-func (t *Triage) mayBeKnown(f *search.Finding) bool {
+func (t *Triage) mayBeKnown(f *faults.Finding) bool {
 	c := t.Findings
-	if !stop.Hurried(t.Scope.Context()) || c.HasFinding(f.ID) || slices.ContainsFunc(c.Baseline, func(k search.Known) bool { return k.ID == f.ID }) {
+	if !stop.Hurried(t.Scope.Context()) || c.HasFinding(f.ID) || slices.ContainsFunc(c.Baseline, func(k faults.Known) bool { return k.ID == f.ID }) {
 		return false
 	}
 	return len(c.groups)+len(c.Baseline) > 0 || t.Withholder != nil
@@ -75,7 +75,7 @@ func (t *Triage) mayBeKnown(f *search.Finding) bool {
 
 // identify gives a failure the ID of its mistake. former is the failure's ID in earlier releases, which stays if the
 // diagnosis shows no mistake.
-func identify(f *search.Finding, former string) {
+func identify(f *faults.Finding, former string) {
 	f.ID, f.FormerIDs = former, nil
 	if f.Diagnosis == nil {
 		return

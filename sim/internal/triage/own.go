@@ -7,15 +7,15 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// savedName matches the names that search.Report.SavedName gives to findings of a source tree.
+// savedName matches the names that faults.Report.SavedName gives to findings of a source tree.
 var savedName = regexp.MustCompile(`^(.+?)-(?:none|all)-.+-([0-9a-f]{8})$`)
 
 // savedAs returns the ID and the original scenario of a saved finding.
@@ -28,7 +28,7 @@ func savedAs(name string) (m member, ok bool) {
 
 // ReportOwn records a file of the project that does not go as it expects. recorded reports that
 // vmreplay generated the file.
-func (t *Triage) ReportOwn(about *search.Report, r *simrun.Result, recorded bool) {
+func (t *Triage) ReportOwn(about *faults.Report, r *simrun.Result, recorded bool) {
 	expected := r.Story.Expected(r.Variant)
 	failed := Primary(slices.DeleteFunc(slices.Clone(r.Checks), func(c check.Result) bool { return c.OK || slices.Contains(expected, c.Name) }))
 	if len(failed) == 0 {

@@ -7,6 +7,7 @@ import (
 	"unicode"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
@@ -14,7 +15,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/report/page"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
@@ -49,7 +49,7 @@ func (t *Triage) Result(complete, stopped bool) *explore.Result {
 }
 
 // Passed records a scenario that behaves as expected without faults. r is its run for the report files, or nil.
-func (t *Triage) Passed(about *search.Report, r *simrun.Result) {
+func (t *Triage) Passed(about *faults.Report, r *simrun.Result) {
 	e := t.Findings.entry(about)
 	e.runs = nil
 	if r != nil {
@@ -59,7 +59,7 @@ func (t *Triage) Passed(about *search.Report, r *simrun.Result) {
 
 // Searched records a search for faults that has ended. Its findings have gone through ReportSearched by then.
 // session replays them for the report files.
-func (t *Triage) Searched(r *search.Report, session *explore.Session, start *explore.Start) {
+func (t *Triage) Searched(r *faults.Report, session *explore.Session, start *explore.Start) {
 	t.Findings.searched(r)
 	for _, check := range r.Unfinished {
 		t.Findings.LeaveUnfinished(r.Scenario, check)
@@ -71,17 +71,17 @@ func (t *Triage) Searched(r *search.Report, session *explore.Session, start *exp
 }
 
 // Inconclusive records a run without faults that hung or was nondeterministic. It ignores one that was aborted.
-func (t *Triage) Inconclusive(about *search.Report, r *simrun.Result) {
+func (t *Triage) Inconclusive(about *faults.Report, r *simrun.Result) {
 	if r.Status == simrun.Aborted {
 		return
 	}
 	e := t.Findings.entry(about)
-	n := search.NoVerdict{Status: string(r.Status), Detail: r.Detail, Schedule: fault.Schedule{}}
+	n := faults.NoVerdict{Status: string(r.Status), Detail: r.Detail, Schedule: fault.Schedule{}}
 	e.report.NoVerdict, e.runs = append(e.report.NoVerdict, n), t.pageRuns(r)
 	t.announceInconclusive(about, &n)
 }
 
-func (t *Triage) announceInconclusive(r *search.Report, n *search.NoVerdict) {
+func (t *Triage) announceInconclusive(r *faults.Report, n *faults.NoVerdict) {
 	what, _, _ := strings.Cut(rootcause.Normalize(n.Detail), "\n")
 	if t.Log.FirstTime([2]string{n.Status, strings.Join(strings.FieldsFunc(what, func(r rune) bool { return !unicode.IsLetter(r) }), " ")}) {
 		t.Log.Finding(r.NoVerdictText(n))
@@ -89,7 +89,7 @@ func (t *Triage) announceInconclusive(r *search.Report, n *search.NoVerdict) {
 }
 
 // NewReport returns the report of a generated scenario that has only run without faults.
-func (t *Triage) NewReport(sc *workload.Scenario) *search.Report {
+func (t *Triage) NewReport(sc *workload.Scenario) *faults.Report {
 	path := filepath.Join(prepare.ScenariosFolder, sc.Name+".yaml")
 	if t.Folders.Keep != "" {
 		path = filepath.Join(workspace.ScenariosIn(t.Folders.Keep), sc.Name+".yaml")
@@ -100,7 +100,7 @@ func (t *Triage) NewReport(sc *workload.Scenario) *search.Report {
 }
 
 // FaultFreeReport returns the report of a search that consists of the run without faults.
-func (t *Triage) FaultFreeReport(name, path string) *search.Report {
+func (t *Triage) FaultFreeReport(name, path string) *faults.Report {
 	r := explore.SingleRun(name, path, tree.None, max(t.Settings.Seed, 1))
 	r.Module = simrun.SeenFrom(".", cmp.Or(t.Subject.Module(), t.Subject.Operator.Dir))
 	return r

@@ -2,11 +2,11 @@ package triage
 
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // Triage turns violations into findings. It is the only maker of findings: it diagnoses a violation, gives it an ID,
@@ -15,7 +15,7 @@ type Triage struct {
 	Log     *notice.Log
 	Scope   *stop.Scope
 	Subject *prepare.Subject
-	Scratch *workspace.Scratch
+	Scratch *prepare.Scratch
 	Folders *workspace.Folders
 	// Settings are the user's settings of the search.
 	Settings *explore.Session
@@ -40,23 +40,23 @@ type Repeater interface {
 
 // A Selector limits the failures that can become findings. reproduce selects only the failure of its bug report.
 type Selector interface {
-	Selects(*search.Finding) bool
+	Selects(*faults.Finding) bool
 }
 
 // A Withholder keeps some findings from being saved and announced. diff withholds those that its base has too.
 type Withholder interface {
 	// Withholds is called once for each new finding. scenario is nil if it cannot be rendered.
-	Withholds(f *search.Finding, scenario []byte) bool
+	Withholds(f *faults.Finding, scenario []byte) bool
 }
 
 // WithholdAll is the Withholder of a command that reports no findings. A shard leaves them to the merge, for example.
 type WithholdAll struct{}
 
 // Withholds returns true.
-func (WithholdAll) Withholds(*search.Finding, []byte) bool { return true }
+func (WithholdAll) Withholds(*faults.Finding, []byte) bool { return true }
 
 // record adds a failure to the findings. If the finding is new, record saves and announces it.
-func (t *Triage) record(about *search.Report, f *search.Finding, draft workspace.Draft) error {
+func (t *Triage) record(about *faults.Report, f *faults.Finding, draft workspace.Draft) error {
 	g, isNew := t.Findings.add(about, f, member{f.ID, about.Scenario})
 	if !isNew {
 		return nil
@@ -77,7 +77,7 @@ func (t *Triage) record(about *search.Report, f *search.Finding, draft workspace
 }
 
 // describe gives a new finding its number and its source lines.
-func (t *Triage) describe(about *search.Report, f *search.Finding) {
+func (t *Triage) describe(about *faults.Report, f *faults.Finding) {
 	t.numbered++
 	f.Account.Number = t.numbered
 	about.Quote(f)
@@ -85,6 +85,6 @@ func (t *Triage) describe(about *search.Report, f *search.Finding) {
 	explore.DropTemporaryText(f, t.Scratch.Dir)
 }
 
-func (t *Triage) announce(about *search.Report, f *search.Finding) {
+func (t *Triage) announce(about *faults.Report, f *faults.Finding) {
 	t.Log.Finding(about.View(f).Render(t.Settings.Layout))
 }

@@ -7,16 +7,16 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/triage/diagnosis"
 	"github.com/vmreplay/vmreplay/sim/internal/triage/doubt"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -24,10 +24,12 @@ import (
 // A Violation is a check that fails in a scenario without any injected fault.
 type Violation struct {
 	// About is the report of the scenario.
-	About *search.Report
+	About *faults.Report
 	// Run has the call stacks of its requests. Check is the one of its checks that fails.
 	Run   *simrun.Result
 	Check *check.Result
+	// Unconfirmed reports that the search has ended before it could repeat Run, which then may lack call stacks.
+	Unconfirmed bool
 	// Processes are the programs whose code may be at fault.
 	Processes []string
 
@@ -37,11 +39,10 @@ type Violation struct {
 	Typical *engine.Trace
 	// Reference is the assessment of the sample's creation. Without it, hardly any failure is doubtful.
 	Reference *doubt.Reference
-	// NeedsLag is as in doubt.Failure.
-	NeedsLag bool
+	diagnosis.Study
 	// Class, if set, is how the generated histories classify the failure. Its ID applies unless the diagnosis finds
 	// the mistake in the code.
-	Class *histories.Failure
+	Class *loop.Claim
 	// NoFormerID reports that no release has identified such a failure by its check, so no baseline has that ID.
 	NoFormerID bool
 
@@ -50,13 +51,12 @@ type Violation struct {
 	// Message, if set, replaces the message of the check.
 	Message string
 	// Why, if set, is a sentence that opens the explanation.
-	Why     string
-	Notes   []string
-	Healing healing.Healing
+	Why   string
+	Notes []string
 }
 
 // Report records a violation, and returns the failure as it was identified.
-func (t *Triage) Report(v *Violation) (*search.Finding, error) {
+func (t *Triage) Report(v *Violation) (*faults.Finding, error) {
 	f := t.faultFreeFinding(v)
 	f.Story, f.Notes, f.Healing = v.Trigger, v.Notes, v.Healing
 	f.Message = cmp.Or(v.Message, f.Message)
@@ -79,7 +79,7 @@ func (t *Triage) Report(v *Violation) (*search.Finding, error) {
 }
 
 // addEvidence adds what the histories know about a failure beyond its own run.
-func addEvidence(f *search.Finding, known *histories.Failure) {
+func addEvidence(f *faults.Finding, known *loop.Claim) {
 	if known.Title != "" {
 		f.Account.Title = strings.ToUpper(known.Title[:1]) + known.Title[1:]
 	}
@@ -92,11 +92,11 @@ func addEvidence(f *search.Finding, known *histories.Failure) {
 }
 
 // faultFreeFinding diagnoses a violation, and identifies it by its mistake.
-func (t *Triage) faultFreeFinding(v *Violation) *search.Finding {
+func (t *Triage) faultFreeFinding(v *Violation) *faults.Finding {
 	r, c := v.Run, v.Check
-	f := &search.Finding{
-		Cause: search.FaultFreeCause(c), Runs: 1, Message: prepare.WithoutHarness(c.Message), Until: r.Story.Until.String(),
-		Schedule: fault.Schedule{}, Story: []string{}, Why: []string{}, Code: search.Code{},
+	f := &faults.Finding{
+		Cause: faults.FaultFreeCause(c), Runs: 1, Message: prepare.WithoutHarness(c.Message), Until: r.Story.Until.String(),
+		Schedule: fault.Schedule{}, Story: []string{}, Why: []string{}, Code: faults.Code{},
 	}
 	d := t.Diagnose(v)
 	f.Diagnosis, f.Marked, f.Rank, f.Account = &d, d.Mark, d.Rank, narrate.AsWritten(r, c, d.Mark)
@@ -111,7 +111,7 @@ func (t *Triage) faultFreeFinding(v *Violation) *search.Finding {
 	}
 	f.Code = append(f.Code, rootcause.CodeOfViolation(r.Trace, r.Violations, c.Name, under)...)
 	if len(f.Code) == 0 {
-		f.Code = append(f.Code, search.CodeAt(r.Trace, c.At, under)...)
+		f.Code = append(f.Code, faults.CodeAt(r.Trace, c.At, under)...)
 	}
 	f.Why = append(f.Why, f.Code.Tell()...)
 	return f
@@ -131,7 +131,7 @@ type writtenDraft struct{ *Violation }
 
 // A searchedDraft is a scenario with the schedule that a search for faults has found.
 type searchedDraft struct {
-	running *search.Search
+	running *faults.Search
 	start   *explore.Start
 }
 
@@ -150,21 +150,21 @@ func Primary(failed []check.Result) []check.Result {
 	return failed
 }
 
-func (d writtenDraft) Render(f *search.Finding, _ string) ([]byte, error) {
+func (d writtenDraft) Render(f *faults.Finding, _ string) ([]byte, error) {
 	return workspace.Standalone(d.Run, d.About.SavedName(f))
 }
 
 // Verify has nothing to check, because the saved file is the scenario that has already failed twice.
-func (writtenDraft) Verify(*search.Finding) error { return nil }
+func (writtenDraft) Verify(*faults.Finding) error { return nil }
 
-func (d searchedDraft) Render(f *search.Finding, path string) ([]byte, error) {
+func (d searchedDraft) Render(f *faults.Finding, path string) ([]byte, error) {
 	return d.running.Render(f, d.start.Source, path)
 }
 
-func (d searchedDraft) Verify(f *search.Finding) error { return d.running.Verify(f) }
+func (d searchedDraft) Verify(f *faults.Finding) error { return d.running.Verify(f) }
 
 // ReportSearched records a failure that a search for faults has shrunk and diagnosed. It has been through Identify.
 // ref is as in Violation.
-func (t *Triage) ReportSearched(about *search.Report, f *search.Finding, ref *doubt.Reference, running *search.Search, start *explore.Start) error {
+func (t *Triage) ReportSearched(about *faults.Report, f *faults.Finding, ref *doubt.Reference, running *faults.Search, start *explore.Start) error {
 	return t.collect(about, f, grounds{reference: ref}, searchedDraft{running, start})
 }

@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 )
 
 // maxWays is how many other ways to a bug its finding lists.
@@ -18,7 +18,7 @@ type way struct {
 	effect reflect.Type
 }
 
-func wayOf(f *search.Finding) way {
+func wayOf(f *faults.Finding) way {
 	w := way{check: f.Cause.Check, faulted: len(f.Schedule) > 0}
 	if w.faulted {
 		w.effect = reflect.TypeOf(f.Schedule[0].Effect)
@@ -31,7 +31,7 @@ func wayOf(f *search.Finding) way {
 
 // addWay records a failure that is merged into g, if its check, its type of fault or what it affects is new. The
 // finding takes the worst consequence of its failures.
-func (g *Group) addWay(r *search.Report, f *search.Finding) {
+func (g *Group) addWay(r *faults.Report, f *faults.Finding) {
 	g.finding.Consequence = max(g.finding.Consequence, f.Consequence)
 	w := wayOf(f)
 	if g.ways[w] {
@@ -42,7 +42,7 @@ func (g *Group) addWay(r *search.Report, f *search.Finding) {
 		g.AddFields(w.affects)
 		return
 	}
-	other := search.Way{Scenario: r.Scenario, Check: w.check, Trigger: r.View(f).Trigger}
+	other := faults.Way{Scenario: r.Scenario, Check: w.check, Trigger: r.View(f).Trigger}
 	if w.affects != "" {
 		other.Fields = []string{w.affects}
 	}
@@ -52,12 +52,12 @@ func (g *Group) addWay(r *search.Report, f *search.Finding) {
 // AddFields records further fields that the mistake of g gets wrong.
 func (g *Group) AddFields(fields ...string) {
 	for _, field := range fields {
-		if field == "" || slices.ContainsFunc(g.others, func(w search.Way) bool { return slices.Contains(w.Fields, field) }) {
+		if field == "" || slices.ContainsFunc(g.others, func(w faults.Way) bool { return slices.Contains(w.Fields, field) }) {
 			continue
 		}
-		i := slices.IndexFunc(g.others, func(w search.Way) bool { return w.Scenario == "" })
+		i := slices.IndexFunc(g.others, func(w faults.Way) bool { return w.Scenario == "" })
 		if i < 0 {
-			i, g.others = len(g.others), append(g.others, search.Way{})
+			i, g.others = len(g.others), append(g.others, faults.Way{})
 		}
 		g.others[i].Fields = append(g.others[i].Fields, field)
 	}

@@ -16,7 +16,7 @@ func TestFindingHasTheWorstConsequenceOfItsFailures(t *testing.T) {
 			for i, write := range writes {
 				f := failureOf(write, "ensure")
 				f.Consequence = levels[i]
-				c.addAll(&search.Report{Scenario: "a"}, f)
+				c.addAll(&faults.Report{Scenario: "a"}, f)
 			}
 			all := c.All()
 			if len(all) != 1 {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
@@ -45,9 +46,10 @@ type pair struct {
 
 func (p pair) Script(h history.History) *history.Script { return p.creation.With(h).Script() }
 
-func (p pair) Run(h history.History, seed uint64) (base, head *behaviour.Run) {
+func (p pair) Run(t *loop.T, h history.History, seed uint64) (base, head *behaviour.Run) {
 	sc := p.creation.With(h)
-	return behaviour.Of(p.comparison.base.Runner.RunAdapted(sc, seed)), behaviour.Of(p.comparison.head.Runner.RunAdapted(sc, seed))
+	both := t.Run(p.comparison.base.Loader.Adapted(sc, seed), p.comparison.head.Loader.Adapted(sc, seed))
+	return behaviour.Of(both[0].Result), behaviour.Of(both[1].Result)
 }
 
 // digest identifies a scenario of either revision as the base runs it.
@@ -57,7 +59,7 @@ func (c *Comparison) digest(sc *workload.Scenario) [sha256.Size]byte {
 }
 
 // remember keeps the run of one of the base's histories, because the working tree mostly has the same.
-func (c *Comparison) remember(sc *workload.Scenario, r *simrun.Result) {
+func (c *Comparison) remember(_ *loop.T, sc *workload.Scenario, r *simrun.Result) {
 	if c.behaviour.remembered == nil {
 		c.behaviour.remembered = map[[sha256.Size]byte]*behaviour.Run{}
 	}
@@ -67,14 +69,14 @@ func (c *Comparison) remember(sc *workload.Scenario, r *simrun.Result) {
 }
 
 // compare compares the run of one of the working tree's histories with that on the base.
-func (c *Comparison) compare(sc *workload.Scenario, r *simrun.Result) {
+func (c *Comparison) compare(t *loop.T, sc *workload.Scenario, r *simrun.Result) {
 	b := &c.behaviour
 	before, after := b.remembered[c.digest(sc)], behaviour.Of(r)
 	if after == nil || sc.Period != 0 || c.head.Scope.Interrupted() { // a cron schedule has no end state
 		return
 	}
 	if before == nil {
-		before = behaviour.Of(c.base.Runner.RunAdapted(sc, c.head.Runner.Seed))
+		before = behaviour.Of(t.One(c.base.Loader.Adapted(sc, c.head.Runner.Seed)).Result)
 	}
 	if before == nil && c.head.Scope.Interrupted() {
 		return
@@ -88,20 +90,20 @@ func (c *Comparison) compare(sc *workload.Scenario, r *simrun.Result) {
 	}
 	b.before.Add(before, 0)
 	b.after.Add(after, 0)
-	b.Add(c.head.Scope.Context(), pair{c, sc}, sc.History, before, after)
+	t.Analyse(func() { b.Add(t, pair{c, sc}, sc.History, before, after) })
 }
 
 // compareCreations compares the creation of each sample that has had no history. For all samples, it also compares the
 // requests and the time that the creation takes.
-func (c *Comparison) compareCreations() {
+func (c *Comparison) compareCreations(t *loop.T) {
 	for _, sc := range c.head.Subject.Creations() {
 		if c.head.Histories.Of(sc) == nil {
 			creation := sc.With(history.History{})
-			c.compare(creation, c.head.Runner.RunAdapted(creation, c.head.Runner.Seed))
+			c.compare(t, creation, t.One(c.head.Loader.Adapted(creation, c.head.Runner.Seed)).Result)
 		}
 		var before, after []*behaviour.Run
 		for seed := uint64(1); seed <= effortSeeds && sc.Period == 0 && !c.head.Scope.Interrupted(); seed++ {
-			if old, now := (pair{c, sc}).Run(history.History{}, seed); old != nil && now != nil {
+			if old, now := (pair{c, sc}).Run(t, history.History{}, seed); old != nil && now != nil {
 				before, after = append(before, old), append(after, now)
 			}
 		}

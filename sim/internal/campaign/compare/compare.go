@@ -3,6 +3,7 @@ package compare
 import (
 	"context"
 	"fmt"
+	"math"
 	"reflect"
 	"slices"
 	"time"
@@ -10,17 +11,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/strategy"
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/summary"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/upgrades"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // A Result is what a change does. Its findings are the new ones and the hazards of the upgrade.
@@ -79,20 +80,6 @@ func (c *Comparison) Close() error {
 	return err
 }
 
-// onBase is the strategy for the base: the rounds of try, whose runs are kept for the comparison.
-type onBase struct {
-	pipeline.Strategy
-	comparison *Comparison
-}
-
-// onHead is the strategy for the working tree: the rounds of try, steered towards the changed lines. Their runs are
-// compared with those of the base.
-type onHead struct {
-	pipeline.Strategy
-	comparison *Comparison
-	steering   *steering
-}
-
 // baseOf opens the revision of the operator that the options select in the working tree.
 func baseOf(ctx context.Context, o *pipeline.Options, repository *revision.Repository, rev revision.Revision) (*upgrades.Base, error) {
 	quiet := *o
@@ -112,18 +99,6 @@ func baseOf(ctx context.Context, o *pipeline.Options, repository *revision.Repos
 
 func adviseBase(err error) error {
 	return fmt.Errorf("%w\nName a base that has this operator and builds; vmreplay try tests the working tree alone", err)
-}
-
-func (s onBase) Observe(sc *workload.Scenario, r *simrun.Result) { s.comparison.remember(sc, r) }
-
-func (s *onHead) Search(end time.Duration) error {
-	s.steering = newSteering(s.comparison.head, s.comparison.head.Learner.Changed)
-	return s.Strategy.Search(end)
-}
-
-func (s *onHead) Observe(sc *workload.Scenario, r *simrun.Result) {
-	s.steering.observe(sc, r)
-	s.comparison.compare(sc, r)
 }
 
 // focus directs the search of a pipeline at the changed lines.
@@ -155,7 +130,28 @@ func (c *Comparison) Search() error {
 	}
 	c.head, c.behaviour.Waivers = best, best.Subject.Project.Ignore
 	c.focus(c.head, inHead)
-	return c.head.Run(&onHead{Strategy: strategy.NewRounds(c.head), comparison: c}, c.searchEnd())
+	created, err := c.head.CreateSamples(c.searchEnd())
+	if err != nil {
+		return err
+	}
+	steering := newSteering(c.head, inHead)
+	return search(c.head, created, c.searchEnd(), func(t *loop.T, sc *workload.Scenario, r *simrun.Result) {
+		steering.observe(sc, r)
+		t.Spawn(comparing, func(t *loop.T) { c.compare(t, sc, r) })
+	})
+}
+
+// comparing is the order of a task that compares a history with the base. It goes before further histories, because it
+// holds a whole run.
+var comparing = loop.Order{Class: loop.Actions, Priority: math.MinInt32}
+
+// search executes the search of try until the clock shows end, and shows follow the run of each history.
+func search(p *pipeline.Pipeline, created campaign.Created, end time.Duration, follow func(*loop.T, *workload.Scenario, *simrun.Result)) error {
+	_, err := p.Do(end, func(t *loop.T) {
+		campaign.FollowHistories(t, follow)
+		strategy.Search(p, created)(t)
+	})
+	return err
 }
 
 // searchBase searches the base, with the results that earlier comparisons have stored.
@@ -168,7 +164,11 @@ func (c *Comparison) searchBase(changed revision.Lines) error {
 	}
 	c.focus(c.base.Pipeline, changed)
 	c.head.Log.Notify(notice.Searching, "the base")
-	if err := c.base.Run(onBase{strategy.NewRounds(c.base.Pipeline), c}, limit); err != nil {
+	created, err := c.base.CreateSamples(limit)
+	if err == nil {
+		err = search(c.base.Pipeline, created, limit, c.remember)
+	}
+	if err != nil {
 		return c.base.Explain(err)
 	}
 	if c.results != nil {
@@ -187,13 +187,13 @@ func (c *Comparison) searchEnd() time.Duration {
 // Conclude tests the upgrade from the base, finds out which of the base's findings are fixed, and returns the result.
 func (c *Comparison) Conclude() *Result {
 	var takeovers int
-	var fixed []*search.Finding
+	var fixed []*faults.Finding
 	end := max(2*c.head.Clock.Limit, c.searchEnd()+campaign.MinCreationTime)
-	c.head.Clock.Until(end, func() {
+	_, _ = c.head.Do(end, func(t *loop.T) { // the task reports no error
 		fixed = c.fixed() // first, because a few replays are cheap, and a slow operator may leave no time after the rest
-		c.compareCreations()
-		takeovers = upgrades.FindHazards(c.head, c.base, c.distinctInputs())
-		summary.New(c.head).Coverage() // its runs count towards the time limit
-	}, c.head.Scope, c.base.Scope)
+		c.compareCreations(t)
+		takeovers = upgrades.FindHazards(t, c.head, c.base, c.distinctInputs())
+		c.head.Coverage.Explain(t)
+	}, c.base.Pipeline)
 	return c.result(takeovers, fixed)
 }

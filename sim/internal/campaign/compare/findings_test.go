@@ -10,10 +10,10 @@ import (
 // A check that fails without the finding's faults too says nothing about that finding. A finding that has no faults
 // needs no such control.
 func TestOnlyAReplayWithFaultsNeedsAControl(t *testing.T) {
-	faultFree, faulted := &search.Finding{}, &search.Finding{Schedule: []engine.Fault{{Point: "operator: update Pod a #1"}}}
+	faultFree, faulted := &faults.Finding{}, &faults.Finding{Schedule: []engine.Fault{{Point: "operator: update Pod a #1"}}}
 	for _, test := range []struct {
 		name                string
-		finding             *search.Finding
+		finding             *faults.Finding
 		with, without, want replayOutcome
 		runs                int
 	}{

@@ -10,13 +10,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/summary"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/upgrades"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/faults/baseline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/baseline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/upgrade"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -33,7 +33,7 @@ const (
 const maxChanges = 10
 
 // result returns what the comparison has found.
-func (c *Comparison) result(takeovers int, fixed []*search.Finding) *Result {
+func (c *Comparison) result(takeovers int, fixed []*faults.Finding) *Result {
 	c.head.Triage.Findings.Drop(c.shared)
 	c.head.Triage.Findings.Blocked = true // this search is too narrow to call a baseline entry gone
 	sum := summary.New(c.head)

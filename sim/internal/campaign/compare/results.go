@@ -8,10 +8,10 @@ import (
 	"io/fs"
 	"os"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/upgrades"
 	"github.com/vmreplay/vmreplay/sim/internal/store/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
 )
 
 // baseResults keeps the results of the base's runs on disk. A later comparison with the same base repeats the base's
@@ -19,7 +19,7 @@ import (
 // save time, but cannot change a finding.
 type baseResults struct {
 	cache  *shard.Cache
-	memory campaign.Memory
+	memory runner.Memory
 	// signal ends at Ctrl-C.
 	signal context.Context
 }
@@ -83,7 +83,7 @@ func hashOfFiles(dir string) ([]byte, error) {
 	return all.Sum(nil), err
 }
 
-// Put implements campaign.Recorder.
+// Put implements runner.Recorder.
 func (r *baseResults) Put(key shard.Key, value []byte) {
 	if r.signal.Err() == nil { // a signal may have disturbed the run
 		r.cache.Put(key, value)

@@ -1,13 +1,14 @@
 // Package pipeline connects the stages that try, diff, reproduce and init share.
 //
 //	repository -> prepare.Subject
-//	Strategy -> campaign.Case -> campaign.Runner -> simrun.Result -> triage.Violation -> triage.Triage -> finding
+//	loop.Task -> loop.Case -> runner.Loaded -> loop.Result -> loop.Violation -> triage.Triage -> finding
 //
-// A command opens a pipeline, runs a strategy on it, and summarizes the result:
+// A command opens a pipeline, executes its tasks, and summarizes the result:
 //
 //	p, err := pipeline.OpenBest(ctx, options, pipeline.Role{})
 //	defer p.Close()
-//	err = p.Run(strategy.NewRounds(p), p.Clock.Limit)
+//	created, err := p.CreateSamples(p.Clock.Limit)
+//	_, err = p.Do(p.Clock.Limit, strategy.Search(p, created))
 //	result := summary.New(p).Result()
 //
 // A pipeline tests one revision with one installation. If another installation gets the operator further, OpenBest

@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 )
@@ -34,7 +35,10 @@ func OpenBest(ctx context.Context, o *Options, role Role) (*Pipeline, error) {
 func (p *Pipeline) WithBestInstallation(end time.Duration) (*Pipeline, error) {
 	p.Build()
 	var c *candidate
-	p.Clock.Until(p.Clock.CreationEnd(end), func() { c = p.betterInstallation() }, p.Scope)
+	if _, err := p.Do(p.Clock.CreationEnd(end), func(t *loop.T) { c = p.betterInstallation(t) }); err != nil {
+		p.Close()
+		return nil, err
+	}
 	if c == nil {
 		return p, nil
 	}
@@ -59,11 +63,11 @@ func (p *Pipeline) WithBestInstallation(end time.Duration) (*Pipeline, error) {
 
 // betterInstallation returns a candidate that is a clear gain over the pipeline's installation, or nil. It looks
 // for one only if the first sample does not become ready, or needs an object that had to be guessed.
-func (p *Pipeline) betterInstallation() (better *candidate) {
+func (p *Pipeline) betterInstallation(t *loop.T) (better *candidate) {
 	if p.Subject.HasStoredChoices() {
 		return nil
 	}
-	best, ok := p.Chooser.InitialAttempt()
+	best, ok := p.Chooser.InitialAttempt(t)
 	guessed := p.Subject.GuessedObjects(&best)
 	if !ok || best.Ready() && len(guessed) == 0 {
 		return nil
@@ -136,7 +140,12 @@ func (p *Pipeline) attemptInstallation(choice discover.Options, like *discover.S
 	if i < 0 {
 		return prepare.Attempt{}, nil
 	}
-	a, err := trial.Chooser.FirstAttempt(&samples[i])
+	var a prepare.Attempt
+	err = trial.DoAll(func(t *loop.T) {
+		var err error
+		a, err = trial.Chooser.FirstAttempt(t, &samples[i])
+		t.Check(err)
+	})
 	if err != nil {
 		return prepare.Attempt{}, nil
 	}

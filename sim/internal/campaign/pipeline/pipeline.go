@@ -2,25 +2,27 @@ package pipeline
 
 import (
 	"context"
-	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
 // A Pipeline holds the stages that test one revision of an operator with one installation. It has no logic of its
-// own: a Strategy or a command calls the stages.
+// own: the tasks of a command call the stages.
 type Pipeline struct {
 	Options *Options
 	Log     *notice.Log
 	Scope   *stop.Scope
 	Clock   *campaign.Clock
+	Loop    *loop.Loop
 
 	// The operator, and the stages that get it running.
 	Subject     *prepare.Subject
@@ -29,18 +31,18 @@ type Pipeline struct {
 	Permissions *prepare.Permissions
 	Chooser     *prepare.Chooser
 
-	Scratch *workspace.Scratch
+	Scratch *prepare.Scratch
 	Folders *workspace.Folders
 	Triage  *triage.Triage
 
 	// The stages that run the operator.
-	Runner       *campaign.Runner
+	Runner       *runner.Runner
+	Loader       *prepare.Loader
 	Coverage     *campaign.Coverage
 	FaultFree    *campaign.FaultFree
 	Learner      *campaign.Learner
 	Searcher     *campaign.Searcher
 	Histories    *campaign.Histories
-	Novel        *campaign.NovelSearcher
 	ProjectFiles *campaign.ProjectFiles
 	Pack         *campaign.PackScenarios
 
@@ -58,24 +60,15 @@ type Role struct {
 
 	// guide is set by Follow, and memory by Remember.
 	guide  Guide
-	memory *campaign.Memory
+	memory *runner.Memory
 }
 
 // A Guide narrows a pipeline to one known failure. It adds the failure's symptom to every scenario, and selects the
 // runs that show the failure.
 type Guide interface {
-	workspace.Amender
+	prepare.Amender
 	triage.Selector
 	triage.Repeater
-}
-
-// A Strategy decides which cases run, and in which order. Each method ends its work when the clock shows end.
-type Strategy interface {
-	// Prepare chooses and creates the samples.
-	Prepare(end time.Duration) error
-	// Search runs histories and schedules. Their failures go to Triage.
-	Search(end time.Duration) error
-	campaign.Observer
 }
 
 // Open discovers the operator, prepares the files of its runs, and connects the stages. It builds nothing. The caller
@@ -116,7 +109,7 @@ func (p *Pipeline) openSubject() error {
 	p.Guesses = &prepare.Guesses{Log: log, Subject: subject}
 	p.Stubs = &prepare.Stubs{Log: log, Subject: subject, Write: o.Write}
 	p.Permissions = &prepare.Permissions{Log: log, Subject: subject, Mode: o.RBAC, ListUnused: o.UnusedPermissions}
-	p.Scratch = &workspace.Scratch{Scope: p.Scope, Subject: subject, Isolation: o.Search.Selection.Trees.Isolation}
+	p.Scratch = &prepare.Scratch{Scope: p.Scope, Subject: subject, Isolation: o.Search.Selection.Trees.Isolation}
 	p.Folders = &workspace.Folders{Log: log, Subject: subject, Permissions: p.Permissions, Scratch: p.Scratch}
 
 	if err := subject.Find(o.Dir, initFolder); err != nil {
@@ -140,41 +133,35 @@ func (p *Pipeline) connect() {
 		Log: log, Scope: scope, Subject: subject, Scratch: p.Scratch, Folders: p.Folders, Settings: settings,
 		Findings: &triage.Findings{Baseline: settings.Options.Baseline}, Repeater: p.Options, Withholder: p.role.Withholder,
 	}
-	p.Runner = &campaign.Runner{
-		T: settings.T, Log: log, Scope: scope, Subject: subject, Scratch: p.Scratch,
-		Reports: &settings.Reports, Seed: session.Seed, Jobs: session.Jobs, Memory: p.role.memory,
-	}
+	p.Loop = &loop.Loop{Jobs: session.Jobs}
+	p.Runner = &runner.Runner{T: settings.T, Reports: &settings.Reports, Seed: session.Seed, ListsGrants: p.Permissions.ListUnused, Memory: p.role.memory}
+	p.Loader = &prepare.Loader{Log: log, Scope: scope, Subject: subject, Scratch: p.Scratch, Runner: p.Runner}
 	repairer := &prepare.Repairer{Log: log, Subject: subject, Guesses: p.Guesses, Stubs: p.Stubs}
-	p.Coverage = &campaign.Coverage{Log: log, Scope: scope, Subject: subject, Runner: p.Runner}
+	p.Chooser = &prepare.Chooser{Log: log, Scope: scope, Subject: subject, Guesses: p.Guesses, Repairer: repairer, Loader: p.Loader, Permissions: p.Permissions}
+	p.Coverage = &campaign.Coverage{Log: log, Subject: subject, Loader: p.Loader}
 	p.FaultFree = &campaign.FaultFree{
-		Scope: scope, Subject: subject, Guesses: p.Guesses, Stubs: p.Stubs, Permissions: p.Permissions, Repairer: repairer,
-		Folders: p.Folders, Runner: p.Runner, Coverage: p.Coverage, Triage: p.Triage,
-	}
-	p.Chooser = &prepare.Chooser{
-		Log: log, Scope: scope, Subject: subject, Guesses: p.Guesses, Repairer: repairer,
-		Runner: p.Runner, Prober: p.FaultFree, Jobs: session.Jobs,
+		Subject: subject, Guesses: p.Guesses, Stubs: p.Stubs, Permissions: p.Permissions, Repairer: repairer,
+		Folders: p.Folders, Loader: p.Loader, Coverage: p.Coverage, Triage: p.Triage,
 	}
 	p.Learner = &campaign.Learner{
-		Log: log, Scope: scope, Subject: subject, Chooser: p.Chooser, Folders: p.Folders,
-		FaultFree: p.FaultFree, Coverage: p.Coverage, Triage: p.Triage,
+		Log: log, Subject: subject, Chooser: p.Chooser, Folders: p.Folders, FaultFree: p.FaultFree, Coverage: p.Coverage, Triage: p.Triage,
 	}
 	p.Searcher = &campaign.Searcher{
-		Log: log, Scope: scope, Subject: subject, Guesses: p.Guesses, Scratch: p.Scratch, Folders: p.Folders,
+		Log: log, Subject: subject, Guesses: p.Guesses, Scratch: p.Scratch, Folders: p.Folders,
 		Runner: p.Runner, Coverage: p.Coverage, FaultFree: p.FaultFree, Learner: p.Learner, Triage: p.Triage,
 		Session: session, Budget: settings.Options.Budget,
 	}
 	p.Histories = &campaign.Histories{
-		Log: log, Scope: scope, Subject: subject, Guesses: p.Guesses, Permissions: p.Permissions, Repairer: repairer,
-		Scratch: p.Scratch, Runner: p.Runner, Coverage: p.Coverage, FaultFree: p.FaultFree, Triage: p.Triage,
+		Log: log, Subject: subject, Guesses: p.Guesses, Permissions: p.Permissions, Repairer: repairer,
+		Loader: p.Loader, Coverage: p.Coverage, FaultFree: p.FaultFree, Triage: p.Triage,
 		Count: settings.Histories, Names: history.Names{},
 	}
-	p.Novel = &campaign.NovelSearcher{Scope: scope, Histories: p.Histories, Learner: p.Learner, Searcher: p.Searcher}
 	p.Pack = &campaign.PackScenarios{
-		Log: log, Scope: scope, Subject: subject, Scratch: p.Scratch, Folders: p.Folders,
+		Log: log, Subject: subject, Scratch: p.Scratch, Folders: p.Folders,
 		Runner: p.Runner, Searcher: p.Searcher, Triage: p.Triage, Coverage: p.Coverage,
 	}
 	p.ProjectFiles = &campaign.ProjectFiles{
-		Log: log, Scope: scope, Clock: p.Clock, Subject: subject, Scratch: p.Scratch, Folders: p.Folders,
+		Log: log, Clock: p.Clock, Subject: subject, Scratch: p.Scratch, Folders: p.Folders,
 		Runner: p.Runner, Searcher: p.Searcher, Triage: p.Triage,
 	}
 }
@@ -186,7 +173,7 @@ func (p *Pipeline) Follow(g Guide) {
 }
 
 // Remember lets the pipeline take the results of runs from m. A pipeline with another installation inherits m.
-func (p *Pipeline) Remember(m *campaign.Memory) { p.role.memory, p.Runner.Memory = m, m }
+func (p *Pipeline) Remember(m *runner.Memory) { p.role.memory, p.Runner.Memory = m, m }
 
 // OpenQuietly opens another pipeline with the same role, which prints no notices.
 func (p *Pipeline) OpenQuietly(dir string, choice discover.Options) (*Pipeline, error) {
@@ -199,22 +186,8 @@ func (p *Pipeline) OpenQuietly(dir string, choice discover.Options) (*Pipeline, 
 // run also reports an error of the build.
 func (p *Pipeline) Build() {
 	if p.Clock.Limit > 0 && p.Chooser.Err == nil {
-		p.Clock.Pause(func() { p.Chooser.Err = p.Runner.Build() })
+		p.Clock.Pause(func() { p.Chooser.Err = p.Loader.Build() })
 	}
-}
-
-// Prepare begins a strategy, for a command that has other work before the strategy's Search.
-func (p *Pipeline) Prepare(s Strategy, end time.Duration) error {
-	p.Histories.Observer = s
-	return s.Prepare(end)
-}
-
-// Run runs a strategy until the clock shows end.
-func (p *Pipeline) Run(s Strategy, end time.Duration) error {
-	if err := p.Prepare(s, end); err != nil {
-		return err
-	}
-	return s.Search(end)
 }
 
 // CloseJournals closes the journals of the searches. It deletes them if complete is set and no search ended early.
@@ -222,6 +195,5 @@ func (p *Pipeline) CloseJournals(complete bool) error { return p.Searcher.Sessio
 
 // Close ends the operator's processes, and removes the temporary files.
 func (p *Pipeline) Close() {
-	p.Histories.Stop()
 	p.Scratch.Close()
 }

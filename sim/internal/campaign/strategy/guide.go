@@ -3,10 +3,10 @@ package strategy
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // A Guide narrows a pipeline to the failure that a bug report describes. It implements pipeline.Guide.
@@ -49,7 +49,7 @@ func (g *Guide) Amend(scenario []byte) ([]byte, error) { return g.Search.Goal.Am
 func (g *Guide) SearchCommand(int) string { return g.Search.Goal.Command }
 
 // Selects reports whether a failure is the first that shows what the report does.
-func (g *Guide) Selects(f *search.Finding) bool {
+func (g *Guide) Selects(f *faults.Finding) bool {
 	if f.Diagnosis == nil || !g.Wants(f.Diagnosis.Run) {
 		return false
 	}
@@ -58,5 +58,5 @@ func (g *Guide) Selects(f *search.Finding) bool {
 	return true
 }
 
-// Wants implements histories.Filter.
+// Wants reports whether the search still looks for a run like r.
 func (g *Guide) Wants(r *simrun.Result) bool { return !g.Search.Done() && g.Search.Goal.Wants(r) }

@@ -3,17 +3,18 @@ package strategy
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // runPackScenario runs a scenario of a pack without faults, and offers it to the guided search as a start.
-func (gd *Guided) runPackScenario(of profile.Scenario) error {
-	sc, r, err := gd.pack.RunOne(of)
+func (gd *Guided) runPackScenario(t *loop.T, of profile.Scenario) error {
+	sc, r, err := gd.Pack.RunOne(t, of)
 	if r != nil {
 		start := &reproduce.Start{Action: sc.Name, Trigger: []string{r.Story.Description}, Scenario: guidedPackScenario{gd, sc, !r.Red()}}
-		start.Limits = search.Options{Windows: sc.Windows(), Longest: campaign.MaxDelay}
+		start.Limits = faults.Options{Windows: sc.Windows(), Longest: campaign.MaxDelay}
 		gd.guide.Search.Observe(start, r)
 	}
 	return err
@@ -27,17 +28,17 @@ type guidedPackScenario struct {
 	passes   bool
 }
 
-func (s guidedPackScenario) Open() (*search.Player, error) {
+func (s guidedPackScenario) Open(t *loop.T) (*faults.Player, error) {
 	if !s.passes {
 		return nil, nil
 	}
-	return s.strategy.playerOf(s.scenario.Path)
+	return s.strategy.Searcher.Player(t, s.scenario.Path)
 }
 
-func (s guidedPackScenario) Confirm(g *search.Guided) (bool, error) {
+func (s guidedPackScenario) Confirm(t *loop.T, g *faults.Guided) (bool, error) {
 	gd := s.strategy
 	before := gd.guide.selected
-	err := gd.pack.Confirm(s.scenario, g)
+	err := gd.Pack.Confirm(t, s.scenario, g)
 	return gd.guide.selected > before, err
 }
 

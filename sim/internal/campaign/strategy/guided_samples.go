@@ -6,6 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
@@ -37,8 +38,8 @@ func (g *Guide) idleOwners(runs []*simrun.Result) []reproduce.Owners {
 // keepNearestSamples skips the samples that the report does not seem to be about. It keeps the kinds that own a line,
 // those that the report names, and those whose creation comes nearest. Getting a sample to run takes many runs, so if
 // the first two groups make all owners run, the other samples are not even tried.
-func (gd *Guided) keepNearestSamples() error {
-	samples, goal := gd.subject.Operator.Samples, gd.guide.Search.Goal
+func (gd *Guided) keepNearestSamples(t *loop.T) error {
+	samples, goal := gd.Subject.Operator.Samples, gd.guide.Search.Goal
 	runs := make([]*simrun.Result, len(samples))
 	var kinds, left []string
 	for i := range samples {
@@ -47,22 +48,22 @@ func (gd *Guided) keepNearestSamples() error {
 		if gd.guide.ownsLine(kinds[0]) && len(gd.guide.idleOwners(runs)) == 0 && !gd.guide.ownsLine(kind) && !goal.Names(kind) {
 			continue
 		}
-		a, err := gd.chooser.FirstAttempt(&samples[i])
-		if err != nil || gd.scope.Interrupted() {
+		a, err := gd.Chooser.FirstAttempt(t, &samples[i])
+		if err != nil || gd.Scope.Interrupted() {
 			return err
 		}
 		runs[i] = a.Result
 		gd.warnOfIdleOwner(kind, runs, a.Shortfall())
 	}
 	for i, relevant := range goal.Relevant(kinds, runs) {
-		_, tried := gd.chooser.Attempts[&samples[i]]
+		_, tried := gd.Chooser.Attempts[&samples[i]]
 		if !tried || !relevant && !gd.guide.ownsLine(kinds[i]) {
-			gd.subject.Skipped[&samples[i]] = true
+			gd.Subject.Skipped[&samples[i]] = true
 			left = append(left, kinds[i])
 		}
 	}
 	if len(left) > 0 {
-		gd.log.Notifyf(notice.Skipped, "%s, which the report does not seem to be about; --kind selects other kinds", strings.Join(left, ", "))
+		gd.Log.Notifyf(notice.Skipped, "%s, which the report does not seem to be about; --kind selects other kinds", strings.Join(left, ", "))
 	}
 	return nil
 }
@@ -71,8 +72,8 @@ func (gd *Guided) keepNearestSamples() error {
 // describes the run of that sample.
 func (gd *Guided) warnOfIdleOwner(kind string, runs []*simrun.Result, why []string) {
 	for _, o := range gd.guide.idleOwners(runs) {
-		if o.Kind() == kind && gd.log.FirstTime(o.Names()) {
-			gd.log.Notify(notice.Warning, o.Names()+", which logs the line at "+o.Line+", does not run for the sample "+kind, why...)
+		if o.Kind() == kind && gd.Log.FirstTime(o.Names()) {
+			gd.Log.Notify(notice.Warning, o.Names()+", which logs the line at "+o.Line+", does not run for the sample "+kind, why...)
 		}
 	}
 }
@@ -82,21 +83,21 @@ func (gd *Guided) warnOfIdleOwner(kind string, runs []*simrun.Result, why []stri
 // without a sample, such as one for Nodes, may still run in a later history.
 func (gd *Guided) ownersCanRun() bool {
 	var runs []*simrun.Result
-	for _, a := range gd.chooser.Attempts {
+	for _, a := range gd.Chooser.Attempts {
 		runs = append(runs, a.Result)
 	}
 	can := true
 	for _, o := range gd.guide.idleOwners(runs) {
-		if !gd.log.FirstTime([2]string{"idle", o.Names()}) {
+		if !gd.Log.FirstTime([2]string{"idle", o.Names()}) {
 			continue
 		}
 		text := "the line at " + o.Line + " needs " + o.Names() + ", which no sample makes run"
-		if slices.ContainsFunc(gd.subject.Operator.Samples, func(s discover.Sample) bool { return s.GetKind() == o.Kind() }) {
+		if slices.ContainsFunc(gd.Subject.Operator.Samples, func(s discover.Sample) bool { return s.GetKind() == o.Kind() }) {
 			can = false
-			gd.log.Notify(notice.Blocked, text+", so nothing is searched",
+			gd.Log.Notify(notice.Blocked, text+", so nothing is searched",
 				"add a valid "+o.Kind()+" and the objects that it needs to the command, or pass the flag that enables the controller after --")
 		} else {
-			gd.log.Notify(notice.Warning, text, "unless a history does, add a manifest of its kind to the command, or check --kind")
+			gd.Log.Notify(notice.Warning, text, "unless a history does, add a manifest of its kind to the command, or check --kind")
 		}
 	}
 	return can

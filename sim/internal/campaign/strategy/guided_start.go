@@ -8,9 +8,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -28,7 +29,7 @@ func (gd *Guided) startOf(sc *workload.Scenario, learned bool) *reproduce.Start 
 			sc.SearchFrom = script.Starts[len(steps)-1]
 		}
 	}
-	start.Limits = search.Options{Windows: campaign.WindowsOf(sc), Longest: campaign.MaxDelay}
+	start.Limits = faults.Options{Windows: campaign.WindowsOf(sc), Longest: campaign.MaxDelay}
 	return start
 }
 
@@ -42,42 +43,32 @@ type guidedScenario struct {
 }
 
 // Open learns the scenario's checks if it has none yet. The player is nil if the scenario fails without faults.
-func (s guidedScenario) Open() (*search.Player, error) {
+func (s guidedScenario) Open(t *loop.T) (*faults.Player, error) {
 	gd, sc := s.strategy, s.scenario
 	if sc.Generated {
-		sc.Name, sc.Checks.Oracles = gd.histories.Names.New(sc.Prefix(), sc.Script()), false
+		sc.Name, sc.Checks.Oracles = gd.Histories.Names.New(sc.Prefix(), sc.Script()), false
 	}
 	if !s.learned {
-		if ok, err := gd.learner.Learn(sc); !ok || err != nil {
+		if ok, err := gd.Learner.Ensure(t, sc); !ok || err != nil {
 			return nil, err
 		}
-		campaign.RelaxAfterDeletedReference(sc)
 	}
-	path, err := gd.scratch.WriteScenario(sc)
+	path, err := gd.Scratch.WriteScenario(sc)
 	if err != nil {
 		return nil, err
 	}
-	return gd.playerOf(path)
+	return gd.Searcher.Player(t, path)
 }
 
-// playerOf returns the player of a scenario in the temporary folder.
-func (gd *Guided) playerOf(path string) (*search.Player, error) {
-	player, done, err := gd.searcher.Player(path)
-	if done != nil {
-		gd.release = append(gd.release, done)
-	}
-	return player, err
-}
-
-func (s guidedScenario) Confirm(g *search.Guided) (bool, error) {
+func (s guidedScenario) Confirm(t *loop.T, g *faults.Guided) (bool, error) {
 	gd := s.strategy
 	before := gd.guide.selected
-	err := gd.searcher.Confirm(s.scenario, g)
+	err := gd.Searcher.Confirm(t, s.scenario, g)
 	return gd.guide.selected > before, err
 }
 
 func (s guidedScenario) Keep(schedule fault.Schedule) string {
-	path, err := s.strategy.scratch.WriteScenario(s.scenario)
+	path, err := s.strategy.Scratch.WriteScenario(s.scenario)
 	if err != nil {
 		return ""
 	}
@@ -87,7 +78,7 @@ func (s guidedScenario) Keep(schedule fault.Schedule) string {
 // keep implements reproduce.Scenario's Keep for a scenario in the temporary folder.
 func (gd *Guided) keep(path string, schedule fault.Schedule) string {
 	entry := gd.guide.Search.Goal.NearestRecord()
-	gd.folders.Cache(entry, func(cached *workspace.Folders) error {
+	gd.Folders.Cache(entry, func(cached *workspace.Folders) error {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			return err
@@ -97,12 +88,12 @@ func (gd *Guided) keep(path string, schedule fault.Schedule) string {
 		if err != nil {
 			return err
 		}
-		loaded, err := gd.scratch.LoadFile(path)
+		loaded, err := gd.Scratch.LoadFile(path)
 		if err != nil {
 			return err
 		}
 		workspace.InlineFixtures(doc, loaded)
-		reproduce.SetRun(doc, schedule, gd.searcher.Session.Seed, gd.searcher.Session.Bound)
+		reproduce.SetRun(doc, schedule, gd.Searcher.Session.Seed, gd.Searcher.Session.Bound)
 		if text, err = doc.Bytes(); err == nil {
 			_, err = cached.Export(entry.File, text)
 		}

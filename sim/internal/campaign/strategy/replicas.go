@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/world/lease"
@@ -23,35 +24,35 @@ const unknownLease = "default/unknown"
 // searchReplicas searches one of the passing scenarios again with two replicas, if the operator
 // elects a leader. One scenario and the quick pass are enough, because all controllers of a program
 // share its election, and a search begins with the ways to lose a Lease.
-func (rs *Rounds) searchReplicas(passing []*workload.Scenario) error {
-	single := rs.busiest(passing)
-	if single == nil || rs.scope.Interrupted() {
+func (s *search) searchReplicas(t *loop.T) error {
+	single := s.busiest(s.passing)
+	if single == nil || t.Stopped() {
 		return nil
 	}
-	sc, err := rs.replicate(single)
+	sc, err := s.replicate(t, single)
 	if sc == nil {
 		return err
 	}
-	runs, err := rs.faultFree.Run(sc, campaign.Conditions{Seeds: 2})
+	runs, err := s.FaultFree.Run(t, sc, campaign.Conditions{Seeds: 2})
 	if runs.Traces == nil {
-		rs.skipReplicas(sc, runs)
+		s.skipReplicas(sc, runs)
 		return err
 	}
-	rs.log.Notifyf(notice.Ran, "%s: %d steps, two replicas compete for the Lease %s", sc.Name, len(runs.Traces[0].Steps), sc.Election.Lease)
-	rs.triage.Passed(rs.triage.NewReport(sc), runs.Last)
-	if err := rs.folders.ExportScenario(sc); err != nil {
+	s.Log.Notifyf(notice.Ran, "%s: %d steps, two replicas compete for the Lease %s", sc.Name, len(runs.Traces[0].Steps), sc.Election.Lease)
+	s.Triage.Passed(s.Triage.NewReport(sc), runs.Last)
+	if err := s.Folders.ExportScenario(sc); err != nil {
 		return err
 	}
-	return rs.searcher.Search(rs.searcher.Quick(), sc)
+	return s.Searcher.SearchAsLearned(t, sc)
 }
 
 // busiest returns a scenario that gives the operator work twice, such as a creation and then a deletion, or nil. A
 // leader can then lose its Lease during the first piece of work, and the second shows whether the leader has stopped.
-func (rs *Rounds) busiest(passing []*workload.Scenario) *workload.Scenario {
+func (s *search) busiest(passing []*workload.Scenario) *workload.Scenario {
 	preferred := []func(*workload.Scenario) bool{workload.EndsWith[history.Recreate], workload.EndsWith[history.Delete], workload.EndsWith[history.Edit]}
 	for _, worksTwice := range preferred {
 		for _, sc := range passing {
-			if worksTwice(sc) && !rs.subject.Idle[sc.Sample] && sc.Sample.Process() == discover.ProgramName {
+			if worksTwice(sc) && !s.Subject.Idle[sc.Sample] && sc.Sample.Process() == discover.ProgramName {
 				return sc
 			}
 		}
@@ -60,24 +61,24 @@ func (rs *Rounds) busiest(passing []*workload.Scenario) *workload.Scenario {
 }
 
 // replicate returns the scenario with two replicas, or nil if a run shows no leader election.
-func (rs *Rounds) replicate(single *workload.Scenario) (*workload.Scenario, error) {
-	if !rs.subject.Operator.ElectionTurnedOff {
-		alone, err := rs.faultFree.Run(single, campaign.Conditions{Seeds: 1})
+func (s *search) replicate(t *loop.T, single *workload.Scenario) (*workload.Scenario, error) {
+	if !s.Subject.Operator.ElectionTurnedOff {
+		alone, err := s.FaultFree.Run(t, single, campaign.Conditions{Seeds: 1})
 		if alone.Traces == nil || lease.Taken(alone.Traces[0], discover.ProgramName) == "" {
 			return nil, err
 		}
 	}
 	sc := single.Replicated(unknownLease, nil, nil)
-	both, err := rs.faultFree.Run(sc, campaign.Conditions{Seeds: 1})
+	both, err := s.FaultFree.Run(t, sc, campaign.Conditions{Seeds: 1})
 	if both.Traces == nil {
-		rs.skipReplicas(sc, both)
+		s.skipReplicas(sc, both)
 		return nil, err
 	}
 	run := both.Traces[0]
 	first, second := lease.Taken(run, workload.ReplicaNames[0]), lease.Taken(run, workload.ReplicaNames[1])
 	if (first == "") == (second == "") {
 		if first != "" {
-			rs.subject.Skip(sc, "both replicas hold a Lease, so they elect no leader")
+			s.Subject.Skip(sc, "both replicas hold a Lease, so they elect no leader")
 		}
 		return nil, nil
 	}
@@ -87,9 +88,9 @@ func (rs *Rounds) replicate(single *workload.Scenario) (*workload.Scenario, erro
 
 // skipReplicas reports that two replicas fail without faults. That is no finding: the likely cause is
 // that a simulated pod lacks something that tells real replicas apart.
-func (rs *Rounds) skipReplicas(sc *workload.Scenario, runs campaign.Series) {
-	if runs.Last != nil && !rs.scope.Interrupted() {
-		rs.subject.Skip(sc, "with leader election and two replicas, the run without faults does not pass: "+cmp.Or(strings.Join(runs.Last.Failed(), ", "), string(runs.Last.Status)))
+func (s *search) skipReplicas(sc *workload.Scenario, runs campaign.Series) {
+	if runs.Last != nil && !s.Scope.Interrupted() {
+		s.Subject.Skip(sc, "with leader election and two replicas, the run without faults does not pass: "+cmp.Or(strings.Join(runs.Last.Failed(), ", "), string(runs.Last.Status)))
 	}
 }
 

@@ -6,17 +6,19 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign"
+	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/loop/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 const (
@@ -41,7 +43,6 @@ type variedSearch struct {
 	ctx           context.Context
 	stopHistories context.CancelFunc
 
-	runner campaign.Runner
 	// programs run the controllers, or are nil for built-in ones.
 	programs   simrun.Runner
 	references *oracle.References
@@ -64,7 +65,7 @@ func (vd Varied) Search(ctx context.Context, start *explore.Start, result *explo
 	}
 	defer os.RemoveAll(dir)
 	v := &variedSearch{
-		session: s, result: result, runner: campaign.Runner{T: s.T}, references: oracle.NewReferences(), names: history.Names{},
+		session: s, result: result, references: oracle.NewReferences(), names: history.Names{},
 		campaign: histories.Campaign{Seed: s.SeedOf(start), Waivers: start.Scenario.Given.Ignore},
 		findings: triage.Findings{Baseline: s.Options.Baseline},
 	}
@@ -89,14 +90,14 @@ func (vd Varied) Search(ctx context.Context, start *explore.Start, result *explo
 	if err := v.search(start.Scenario.Metadata.Name, probed, s.Options, explore.Addition{}); err != nil {
 		return err
 	}
-	return v.searchNovel()
+	return new(loop.Loop).Do(v.ctx, v.searchNovel)
 }
 
 // command returns the command that repeats the whole search of a scenario.
 func (vd Varied) command(start *explore.Start) string {
 	s := vd.Session
 	flags := s.Selection.Trees.Flags()
-	if s.Bound != search.DefaultBound {
+	if s.Bound != faults.DefaultBound {
 		flags = " --bound " + s.Bound.String() + flags
 	}
 	if s.Options.ByMistake {
@@ -110,19 +111,30 @@ func (vd Varied) command(start *explore.Start) string {
 }
 
 // run runs the scenario or one of its variations without faults.
-func (v *variedSearch) run(start *explore.Start) *simrun.Result {
-	return v.runner.Run(campaign.Case{Scenario: campaign.LoadedOf(start, v.programs), Seed: v.campaign.Seed, References: v.references})
+func (v *variedSearch) run(start *explore.Start, c loop.Case) *simrun.Result {
+	return simulate.Case(v.session.T, start.Scenario, start.Variant, sim.Options{Runner: v.programs, References: v.references}, c)
 }
 
 // runHistories runs the histories of the scenario's objects, and says in the result what they exercised.
 func (v *variedSearch) runHistories(start *explore.Start) error {
-	for _, subject := range v.derivation.Subjects(v.run(start).Trace) {
+	for _, subject := range v.derivation.Subjects(v.run(start, loop.Case{Seed: v.campaign.Seed}).Trace) {
 		v.campaign.Add(subject, variedObject{v, subject})
 	}
 	untilFirst, cancel := context.WithCancel(v.ctx)
 	defer cancel()
 	v.stopHistories = cancel
-	if err := v.campaign.Run(untilFirst, v.session.Histories); err != nil {
+	err := new(loop.Loop).Do(untilFirst, func(t *loop.T) { // runs of built-in controllers cannot overlap in one process
+		t.Triage = reportVariation
+		t.Observe = func(t *loop.T, _ loop.Case, r loop.Result) (again bool) {
+			if _, invalid := errors.AsType[explore.UnloadableError](r.Err); !invalid {
+				t.Check(r.Err)
+			}
+			return false
+		}
+		v.campaign.Create(t, v.session.Histories)
+		v.campaign.Start()
+	})
+	if err != nil {
 		return err
 	}
 	name := start.Scenario.Metadata.Name
@@ -137,30 +149,27 @@ func (v *variedSearch) runHistories(start *explore.Start) error {
 	return nil
 }
 
-// searchNovel searches the best novel histories of each object for faults.
-func (v *variedSearch) searchNovel() error {
-	for _, subject := range v.campaign.Turns(v.ctx, maxNovel) {
-		if v.foundFirst {
-			break
-		}
-		novel, err := subject.Novel.Next(v.ctx)
-		if err != nil || v.ctx.Err() != nil {
-			return err
-		} else if novel == nil {
-			continue
-		}
-		o := v.session.Options
-		o.Budget, o.Windows = min(o.Budget, search.DefaultBudget)/novelShare+1, []search.Window{{From: novel.From}}
-		expect := []map[string]any{oracle.Entry(oracle.RestartChangesNothing)}
-		if err := v.searchHistory(novel.Script(&subject.Target), expect, o, nil); err != nil {
-			return err
+// searchNovel searches the best novel histories of each object for faults. The objects take turns.
+func (v *variedSearch) searchNovel(t *loop.T) {
+	for range maxNovel {
+		for _, subject := range v.campaign.Subjects {
+			novel := subject.Novel.Take()
+			if novel == nil || v.foundFirst {
+				continue
+			}
+			if subject.Novel.Shrink(t, novel); t.Stopped() {
+				return
+			}
+			o := v.session.Options
+			o.Budget, o.Windows = min(o.Budget, faults.DefaultBudget)/novelShare+1, []faults.Window{{From: novel.From}}
+			expect := []map[string]any{oracle.Entry(oracle.RestartChangesNothing)}
+			t.Check(v.searchHistory(novel.Script(&subject.Target), expect, o, nil))
 		}
 	}
-	return nil
 }
 
 // searchHistory searches the variation with a script and with the given checks. failure may be nil.
-func (v *variedSearch) searchHistory(script *history.Script, expect []map[string]any, o search.Options, failure *histories.Failure) error {
+func (v *variedSearch) searchHistory(script *history.Script, expect []map[string]any, o faults.Options, failure *loop.Claim) error {
 	name := v.names.New(v.derivation.Scenario.Metadata.Name, script)
 	text, err := v.derivation.YAML(name, script, expect)
 	if err != nil {
@@ -170,7 +179,7 @@ func (v *variedSearch) searchHistory(script *history.Script, expect []map[string
 }
 
 // search searches a variation for faults. A history gets a report only if its search has something to say.
-func (v *variedSearch) search(name string, text []byte, o search.Options, added explore.Addition) error {
+func (v *variedSearch) search(name string, text []byte, o faults.Options, added explore.Addition) error {
 	original := v.derivation.Scenario
 	start, err := v.derivation.Load(name, text)
 	if err != nil {
@@ -178,7 +187,7 @@ func (v *variedSearch) search(name string, text []byte, o search.Options, added 
 	}
 	isHistory := name != original.Metadata.Name
 	// A search with a budget of one has to report its only run, even if an earlier search has shown the same cause.
-	o.Known = func(c *search.Cause) bool { return o.Budget > 1 && v.findings.WithID(c.ID()) != nil }
+	o.Known = func(c *faults.Cause) bool { return o.Budget > 1 && v.findings.WithID(c.ID()) != nil }
 	r, err := v.derivation.Search(v.ctx, explore.Query{Start: start, Options: o, MaxJobs: o.Budget, Quiet: isHistory}, added)
 	if r == nil {
 		return err
@@ -196,37 +205,40 @@ func (v *variedSearch) search(name string, text []byte, o search.Options, added 
 	return nil
 }
 
-// A variedObject runs the histories of one object of a scenario. It implements histories.Host.
+// A variedObject runs the histories of one object of a scenario. It implements loop.World.
 type variedObject struct {
 	search  *variedSearch
 	subject *history.Subject
 }
 
-func (o variedObject) Run(h history.History) (*simrun.Result, error) {
+func (variedObject) Identify(*history.History) string { return "" }
+
+func (o variedObject) Load(c loop.Case) func() loop.Result {
 	var expect []map[string]any
-	if h.Interval == 0 {
-		expect = (&oracle.Checks{Oracles: true, Only: h.Oracle}).Expect(oracle.Timing{})
+	if c.History.Interval == 0 {
+		expect = (&oracle.Checks{Oracles: true, Only: c.History.Oracle}).Expect(oracle.Timing{})
 	}
 	d := o.search.derivation
-	text, err := d.YAML("history", h.Script(&o.subject.Target), expect)
-	if err != nil {
-		return nil, err
+	var start *explore.Start
+	text, err := d.YAML("history", c.History.Script(&o.subject.Target), expect)
+	if err == nil {
+		start, err = d.Load("history", text)
 	}
-	start, err := d.Load("history", text)
-	if _, invalid := errors.AsType[explore.UnloadableError](err); invalid {
-		return nil, nil
-	} else if err != nil {
-		return nil, err
+	return func() loop.Result {
+		if err != nil {
+			return loop.Skipped(err)
+		}
+		return loop.Result{Result: o.search.run(start, c)}
 	}
-	return o.search.run(start), nil
 }
 
-// Found searches the failing history with a budget of one, which confirms, explains and saves the failure.
-func (o variedObject) Found(failure *histories.Failure) error {
+// reportVariation is triage for a history of a variedObject. It searches the history with a budget of one, which confirms,
+// explains and saves the failure.
+func reportVariation(t *loop.T, v loop.Violation) loop.Verdict {
+	o := v.Case.World.(variedObject)
 	options := o.search.session.Options
 	options.Budget, options.ByMistake = 1, false // the failure has its ID already
-	expect := (&oracle.Checks{Oracles: true, Only: failure.Cause.Check}).Expect(oracle.Timing{})
-	return o.search.searchHistory(failure.History.Script(&o.subject.Target), expect, options, failure)
+	expect := (&oracle.Checks{Oracles: true, Only: v.Check}).Expect(oracle.Timing{})
+	t.Check(o.search.searchHistory(v.Case.History.Script(&o.subject.Target), expect, options, v.Claim))
+	return loop.Verdict{ID: v.Claim.ID}
 }
-
-func (variedObject) Repeated(*histories.Failure) {}

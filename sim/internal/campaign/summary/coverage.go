@@ -107,15 +107,17 @@ func (s *Summary) gaps(hasFindings bool) (all []finding.Section) {
 	return all
 }
 
-// Coverage returns what the runs have exercised. The first call makes a few more runs, to explain what blocked the rest.
-func (s *Summary) Coverage() *coverage.Report { return s.coverage.Report(s.histories.Samples) }
+// Coverage returns what the runs have exercised.
+func (s *Summary) Coverage() *coverage.Report {
+	return s.coverage.Report(s.histories.Samples, s.health)
+}
 
 // CoverageSections says how much the runs have exercised, and whether that is too little. With blockers, it also says
 // what kept them from the rest.
 func (s *Summary) CoverageSections(blockers bool) []finding.Section {
 	report := s.Coverage()
 	all := []finding.Section{notice.Section(notice.Coverage, report.Headline(), report.Lines()...)}
-	all = append(all, s.unhealthySections()...)
+	all = slices.Concat(all, []finding.Section{s.tested()}, s.unhealthySections())
 	if blockers && len(report.Blockers) > 0 {
 		blocked := notice.Section(notice.Blocked, report.BlockerHeadline(), report.BlockerLines()...)
 		blocked.Role = finding.Background

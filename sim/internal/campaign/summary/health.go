@@ -8,15 +8,22 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 )
 
-// unhealthySections names the samples that got no search for faults, and says what would make them healthy.
+// unhealthySections names the samples that are stalled or not healthy, and says what would take them further.
 func (s *Summary) unhealthySections() (all []finding.Section) {
 	for _, h := range s.health.Samples {
-		if h.Obstacle == nil || s.subject.Skipped[h.Sample] {
+		section := finding.Section{Label: finding.LabelUnhealthy}
+		switch {
+		case s.subject.Skipped[h.Sample]:
+			continue
+		case h.Stalled != "":
+			section.Text = h.Sample.GetKind() + " gets no histories and no faults, because every reconcile fails: " + h.Stalled
+		case h.Obstacle != nil:
+			section.Text, section.Details = h.Sample.GetKind()+" is searched only as far as it gets, because "+h.Obstacle.Problem, []string{h.Obstacle.Remedy}
+		default:
 			continue
 		}
-		text := h.Sample.GetKind() + " is not searched for faults, because " + h.Obstacle.Problem
-		if !slices.ContainsFunc(all, func(known finding.Section) bool { return known.Text == text }) {
-			all = append(all, finding.Section{Label: finding.LabelUnhealthy, Text: text, Details: []string{h.Obstacle.Remedy}})
+		if !slices.ContainsFunc(all, func(known finding.Section) bool { return known.Text == section.Text }) {
+			all = append(all, section)
 		}
 	}
 	return all

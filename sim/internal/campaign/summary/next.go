@@ -41,7 +41,7 @@ func (s *Summary) Unblock() string {
 	}
 	for _, h := range s.health.Samples {
 		if h.Obstacle != nil && !s.subject.Skipped[h.Sample] {
-			return "to search the " + h.Sample.GetKind() + " for faults, " + h.Obstacle.Remedy
+			return "to take the " + h.Sample.GetKind() + " further, " + h.Obstacle.Remedy
 		}
 	}
 	covered := s.Coverage()

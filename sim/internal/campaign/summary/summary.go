@@ -8,14 +8,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // A Summary concludes the search of a pipeline.
@@ -32,6 +33,8 @@ type Summary struct {
 	coverage  *campaign.Coverage
 	histories *campaign.Histories
 	health    *campaign.Health
+	searcher  *campaign.Searcher
+	loop      *loop.Loop
 }
 
 // New returns the summary of a pipeline.
@@ -39,7 +42,7 @@ func New(p *pipeline.Pipeline) *Summary {
 	return &Summary{
 		options: p.Options, log: p.Log, scope: p.Scope, clock: p.Clock, subject: p.Subject,
 		guesses: p.Guesses, stubs: p.Stubs, folders: p.Folders, triage: p.Triage, coverage: p.Coverage,
-		histories: p.Histories, health: &p.FaultFree.Health,
+		histories: p.Histories, health: &p.FaultFree.Health, searcher: p.Searcher, loop: p.Loop,
 	}
 }
 
@@ -56,7 +59,7 @@ func (s *Summary) narrowed() bool {
 
 // Summarize sets the summary of a result: the findings by rank, the coverage, the guesses, and what to do next.
 func (s *Summary) Summarize(result *explore.Result) {
-	summary := search.Summarize(result.Reports)
+	summary := faults.Summarize(result.Reports)
 	result.Summary, summary.Stopped = summary, explore.StoppedBy(s.scope.Interrupted() && !s.clock.Expired, s.clock.Expired)
 	// This drops the sections of single scenarios, which are about checks that the user did not write.
 	summary.Sections = slices.Concat(s.Unfinished(), s.CoverageSections(true), s.guesses.Sections(), s.keptEntries(), s.exported())
@@ -110,8 +113,8 @@ func (s *Summary) suggestKeptTest(result *explore.Result) {
 	result.Summary.Next = append(result.Summary.Next, text)
 }
 
-func hasUnkeptFinding(r *search.Report) bool {
-	return slices.ContainsFunc(r.Findings, func(f search.Finding) bool { return f.Known == nil && f.Doubt == "" && f.File == "" })
+func hasUnkeptFinding(r *faults.Report) bool {
+	return slices.ContainsFunc(r.Findings, func(f faults.Finding) bool { return f.Known == nil && f.Doubt == "" && f.File == "" })
 }
 
 // keptEntries names the baseline entries that were not found by a search which cannot call them gone.

@@ -9,15 +9,16 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/fakes"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // A Base is the operator at an earlier revision. Its pipeline prints and saves nothing.
@@ -67,13 +68,13 @@ func shareProject(p *pipeline.Pipeline, files *revision.Copy) {
 		return
 	}
 	path := files.Path(workdir.Absolute(p.Subject.Project.Path))
-	if _, err := os.Lstat(path); path == "" || err == nil || workspace.CopyFile(p.Subject.Project.Path, path) != nil {
+	if _, err := os.Lstat(path); path == "" || err == nil || prepare.CopyFile(p.Subject.Project.Path, path) != nil {
 		return
 	}
 	for _, named := range slices.Concat([]string{p.Subject.Home}, p.Subject.Project.Scenarios, p.Subject.Project.CRDs) {
 		to := files.Path(workdir.Absolute(named))
 		if _, err := os.Lstat(to); named != "" && to != "" && err != nil && os.CopyFS(to, os.DirFS(named)) != nil {
-			_ = workspace.CopyFile(named, to) // it is no folder; loading the project reports what is still missing
+			_ = prepare.CopyFile(named, to) // it is no folder; loading the project reports what is still missing
 		}
 	}
 	if _, err := plan.Project(filepath.Dir(path)); err != nil {
@@ -89,7 +90,7 @@ func shareGuesses(p *pipeline.Pipeline, files *revision.Copy) {
 	if _, err := os.Lstat(path); !p.Subject.HasStoredChoices() || path == "" || err == nil {
 		return
 	}
-	if err := workspace.CopyFile(p.Subject.GuessesPath(), path); err != nil {
+	if err := prepare.CopyFile(p.Subject.GuessesPath(), path); err != nil {
 		p.Log.Notify(notice.Warning, fmt.Sprintf("%s runs without the choices in %s:", files.Revision, p.Subject.GuessesPath()), files.Relative(err.Error()))
 	}
 }
@@ -131,8 +132,9 @@ func (b *Base) ChooseInstallation(end time.Duration) error {
 }
 
 // prepare chooses the samples of the base, without a search.
-func (b *Base) prepare() error {
-	_, err := b.Learner.CreateSamples()
+func (b *Base) prepare(t *loop.T) error {
+	b.Attach(t)
+	_, err := b.Learner.CreateSamples(t)
 	if err == nil && len(b.Subject.Creations()) == 0 {
 		err = errors.New("it has no sample that runs")
 	}
@@ -143,7 +145,7 @@ func (b *Base) prepare() error {
 }
 
 // Withholds implements triage.Withholder. It remembers the scenario of every finding, for a replay on the working tree.
-func (b *Base) Withholds(f *search.Finding, scenario []byte) bool {
+func (b *Base) Withholds(f *faults.Finding, scenario []byte) bool {
 	b.Found[f.ID] = scenario
 	return true
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/store/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 )
@@ -58,52 +59,75 @@ func bundledRelease(p *pipeline.Pipeline, b *bundle.Bundle) (*revision.Repositor
 	return revision.Exported(r.Of, r.Dir), r.Revision, nil
 }
 
-// FromRelease tests the upgrade from a release. A release that does not run is skipped: nobody can change it.
-func FromRelease(p *pipeline.Pipeline, repository *revision.Repository, release revision.Revision) {
+// A Release is the test of the upgrade from a release. A release that does not run is skipped: nobody can change it.
+type Release struct {
+	*Base
+	head      *pipeline.Pipeline
+	takeovers int
+	// finished reports that all takeovers have run, and err says why none can.
+	finished bool
+	err      error
+}
+
+// OpenRelease builds a release and chooses its installation. If the upgrade is not going to be tested, OpenRelease says
+// why and returns nil. Otherwise the caller must call Conclude.
+func OpenRelease(p *pipeline.Pipeline, repository *revision.Repository, release revision.Revision) *Release {
 	if repository == nil {
-		return
+		return nil
 	}
 	// The release would take as long to choose its samples as the search has taken.
 	c := p.Clock
 	if p.Scope.Interrupted() || c.Limit > 0 && c.Preparation <= c.Limit/campaign.UpgradeShare && c.Elapsed()+c.Preparation > c.Limit {
 		p.Log.Notifyf(notice.Upgrades, "not tested from %s: the search ended before it", release)
-		return
+		return nil
 	}
 	if c.Limit > 0 && c.Preparation > c.Limit/campaign.UpgradeShare {
 		p.Log.Notifyf(notice.Upgrades, "not tested from %s: it would take more than its quarter of --for", release)
-		return
+		return nil
 	}
 	p.Log.Notifyf(notice.Searching, "the upgrade from %s; --upgrade-from=%s skips it", release, pipeline.NoUpgrade)
-	takeovers, cut, err := takeOverFrom(p, repository, release)
-	switch {
-	case p.Scope.Interrupted():
-		p.Log.Notifyf(notice.Upgrades, "not tested from %s: the search ended before it", release)
-	case cut:
-		p.Log.Notifyf(notice.Upgrades, "from %s: %s, until its quarter of --for was spent", release, finding.Plural(takeovers, "takeover"))
-	case err != nil:
-		p.Triage.Findings.Blocked = true
-		p.Log.Notifyf(notice.Skipped, "the upgrade: %v", err)
-	default:
-		p.Log.Notifyf(notice.Upgrades, "from %s: %s", release, finding.Plural(takeovers, "takeover"))
+	b, err := OpenBase(p, repository, release)
+	if err == nil {
+		if err = b.ChooseInstallation(min(c.Elapsed()+c.Limit/campaign.UpgradeShare, c.Limit)); err == nil {
+			return &Release{Base: b, head: p}
+		}
+		b.Close()
 	}
+	reportFailure(p, release, err)
+	return nil
 }
 
-// takeOverFrom lets the pipeline's operator take over from a release. cut reports that the time limit ended the test.
-func takeOverFrom(p *pipeline.Pipeline, repository *revision.Repository, release revision.Revision) (takeovers int, cut bool, _ error) {
-	c := p.Clock
-	end := min(c.Elapsed()+c.Limit/campaign.UpgradeShare, c.Limit)
-	b, err := OpenBase(p, repository, release)
-	if err != nil {
-		return 0, false, err
+func reportFailure(p *pipeline.Pipeline, release revision.Revision, err error) {
+	if p.Scope.Interrupted() {
+		p.Log.Notifyf(notice.Upgrades, "not tested from %s: the search ended before it", release)
+		return
 	}
-	defer b.Close()
-	if err := b.ChooseInstallation(end); err != nil {
-		return 0, false, err
+	p.Triage.Findings.Blocked = true
+	p.Log.Notifyf(notice.Skipped, "the upgrade: %v", err)
+}
+
+// Test is the task that prepares the release, and lets the working tree's operator take over from it.
+func (r *Release) Test(t *loop.T) {
+	t.Reorder(loop.Order{Class: loop.Upgrades})
+	if err := r.prepare(t); err == nil {
+		r.takeovers = FindHazards(t, r.head, r.Base, nil)
+	} else if !t.Stopped() {
+		r.err = err
 	}
-	cut = c.Until(end, func() {
-		if err = b.prepare(); err == nil {
-			takeovers = FindHazards(p, b, nil)
-		}
-	}, p.Scope, b.Scope)
-	return takeovers, cut, err
+	r.finished = !t.Stopped()
+}
+
+// Conclude says what has been tested, and closes the release.
+func (r *Release) Conclude() {
+	defer r.Close()
+	switch log, release := r.head.Log, r.Copy.Revision; {
+	case r.err != nil:
+		reportFailure(r.head, release, r.err)
+	case r.finished:
+		log.Notifyf(notice.Upgrades, "from %s: %s", release, finding.Plural(r.takeovers, "takeover"))
+	case r.takeovers > 0:
+		log.Notifyf(notice.Upgrades, "from %s: %s, until the search ended", release, finding.Plural(r.takeovers, "takeover"))
+	default:
+		log.Notifyf(notice.Upgrades, "not tested from %s: the search ended before it", release)
+	}
 }

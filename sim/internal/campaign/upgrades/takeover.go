@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
@@ -29,23 +29,22 @@ type succession struct {
 type upgrader struct {
 	head *pipeline.Pipeline
 	base *Base
-	// change is the upgrade under test. In control, the base takes over from itself: a hazard that shows there too
-	// comes from the restart, and not from the new code.
+	// change is the upgrade under test. In control, the base takes over from itself.
 	change, control succession
 	// runs counts the takeovers that had a verdict.
 	runs int
 }
 
-// FindHazards lets the pipeline's operator take over from the base, for each of the base's samples and for more
+// FindHazards is the task that lets the pipeline's operator take over from the base, for each of the base's samples and for more
 // inputs. It records the hazards as findings, and returns the number of takeovers that ran.
-func FindHazards(p *pipeline.Pipeline, b *Base, more []*workload.Scenario) (runs int) {
+func FindHazards(task *loop.T, p *pipeline.Pipeline, b *Base, more []*workload.Scenario) (runs int) {
 	u := &upgrader{head: p, base: b, change: succession{from: b.Pipeline, to: p}, control: succession{from: b.Pipeline, to: b.Pipeline}}
 	defer u.change.trees.Close()
 	defer u.control.trees.Close()
 	schema := upgrade.SchemaHazards(prepare.Contents(b.Subject.Operator.CRDs), prepare.Contents(p.Subject.Operator.CRDs))
 	for _, sc := range slices.Concat(b.Subject.Creations(), more) {
-		old := behaviour.Of(b.Runner.RunAdapted(sc, 1))
-		if old == nil || p.Scope.Interrupted() {
+		old := behaviour.Of(task.One(b.Loader.Adapted(sc, 1)).Result)
+		if old == nil || task.Stopped() {
 			continue
 		}
 		schema = append(schema, u.rejections(sc, old, schema)...)
@@ -57,7 +56,7 @@ func FindHazards(p *pipeline.Pipeline, b *Base, more []*workload.Scenario) (runs
 			takeovers = append(takeovers, midWork(old, sc.Sample)...)
 		}
 		for _, t := range takeovers {
-			u.test(sc, t, t.At == old.Trace.End)
+			u.test(task, sc, t, t.At == old.Trace.End)
 		}
 	}
 	for i := range schema {
@@ -94,42 +93,28 @@ func midWork(run *behaviour.Run, sample *discover.Sample) (all []upgrade.Takeove
 	return slices.Compact([]upgrade.Takeover{{At: writes[0]}, {At: writes[(len(writes)-1)/2]}})
 }
 
-// test runs one takeover, and records the hazards that the base does not have when it replaces itself.
-func (u *upgrader) test(sc *workload.Scenario, t upgrade.Takeover, converged bool) {
-	if u.head.Scope.Interrupted() {
+// test runs one takeover, and records its hazards.
+func (u *upgrader) test(task *loop.T, sc *workload.Scenario, t upgrade.Takeover, converged bool) {
+	if task.Stopped() {
 		return
 	}
 	t.Apart = u.head.Subject.Operator.Recreates()
-	trial, err := u.change.run(sc, t, converged)
-	if err == nil && !t.Apart && upgrade.HotLoop(trial.Result) != nil && trial.Result.Trace.End < trial.From+upgrade.Overlap {
-		// The engine has stopped the run, but in a cluster the loop ends with the old pod.
-		if u.head.Log.FirstTime(notice.Upgrades) {
-			u.head.Log.Notify(notice.Remark, "while both versions of an upgrade run, they overwrite each other's writes; leader election would prevent that")
-		}
-		t.Apart = true
-		trial, err = u.change.run(sc, t, converged)
+	test := upgrade.Test{Change: u.change.with(sc), Control: u.control.with(sc)}
+	test.Known = func(id string) bool { return u.head.Triage.Findings.WithID(id) != nil }
+	outcome, err := test.Run(task, t, converged)
+	if outcome.Overwrites && u.head.Log.FirstTime(notice.Upgrades) {
+		u.head.Log.Notify(notice.Remark, "while both versions of an upgrade run, they overwrite each other's writes; leader election would prevent that")
 	}
 	if err != nil {
-		if why := u.base.Copy.Relative(err.Error()); !u.head.Scope.Interrupted() && u.head.Log.FirstTime(why) {
+		if why := u.base.Copy.Relative(err.Error()); !task.Stopped() && u.head.Log.FirstTime(why) {
 			u.head.Log.Notifyf(notice.Skipped, "an upgrade of the %s, which cannot run: %s", sc.Sample.GetKind(), why)
 		}
 		return
 	}
 	u.runs++
-	u.head.Coverage.AddBlocks(trial.Result.Blocks)
-	hazards := slices.DeleteFunc(trial.Hazards(), func(h upgrade.Hazard) bool { return u.head.Triage.Findings.WithID(h.ID()) != nil })
-	if len(hazards) == 0 {
-		return
-	}
-	control, err := u.control.run(sc, t, converged)
-	if err != nil {
-		return
-	}
-	usual := control.Hazards()
-	for i := range hazards {
-		if h := &hazards[i]; !slices.ContainsFunc(usual, func(other upgrade.Hazard) bool { return other.ID() == h.ID() }) {
-			u.record(h, u.trigger(sc, t, converged), trial.Result)
-		}
+	u.head.Coverage.AddBlocks(outcome.Run.Blocks)
+	for i := range outcome.Hazards {
+		u.record(&outcome.Hazards[i], u.trigger(sc, t, converged), outcome.Run)
 	}
 }
 
@@ -149,29 +134,26 @@ func (u *upgrader) trigger(sc *workload.Scenario, t upgrade.Takeover, converged 
 	return lines
 }
 
-// run runs a takeover, and the runs that it is compared with.
-func (c *succession) run(sc *workload.Scenario, t upgrade.Takeover, converged bool) (*upgrade.Trial, error) {
-	path, selection, err := c.write(sc, t)
-	if err != nil {
-		return nil, err
-	}
-	r, err := c.to.Runner.RunFile(selection, path, campaign.Case{Seed: c.to.Runner.Seed, Stacks: true})
-	if err != nil {
-		return nil, err
-	} else if behaviour.Of(r) == nil {
-		return nil, fmt.Errorf("the run has no verdict: %s %s", r.Status, r.Detail)
-	}
-	trial := &upgrade.Trial{Result: r, From: t.Last(), Converged: converged, Rollback: t.Rollback, Waivers: c.to.Subject.Project.Ignore}
-	last := c.to
-	if t.Rollback {
-		last = c.from
-	}
-	for seed := range uint64(2) {
-		if fresh := behaviour.Of(last.Runner.RunAdapted(sc, seed+1)); fresh != nil && sc.Period == 0 {
-			trial.Fresh = append(trial.Fresh, fresh)
+// with returns the succession for the sample of a scenario.
+func (c *succession) with(sc *workload.Scenario) upgrade.Succession {
+	load := func(t upgrade.Takeover) (loop.World, error) {
+		path, selection, err := c.write(sc, t)
+		if err != nil {
+			return nil, err
 		}
+		return c.to.Runner.Load(selection, path)
 	}
-	return trial, nil
+	fresh := func(t upgrade.Takeover) []loop.Case {
+		last := c.to
+		if t.Rollback {
+			last = c.from
+		}
+		if sc.Period != 0 { // a cron schedule has no end state
+			return nil
+		}
+		return []loop.Case{last.Loader.Adapted(sc, 1), last.Loader.Adapted(sc, 2)}
+	}
+	return upgrade.Succession{Load: load, Fresh: fresh, Seed: c.to.Runner.Seed, Waivers: c.to.Subject.Project.Ignore}
 }
 
 // write writes the scenario of a takeover and the trees of both releases, and returns how to run it.

@@ -8,10 +8,11 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
@@ -37,7 +38,7 @@ func Samples(ctx context.Context, o *Options, discovery *pipeline.Options, repor
 		return err
 	}
 	defer p.Close()
-	if _, err := p.Learner.CreateSamples(); err != nil {
+	if _, err := p.CreateSamples(p.Clock.Limit); err != nil {
 		return err
 	}
 	operator, compared := p.Subject.Operator, 0
@@ -47,15 +48,14 @@ func Samples(ctx context.Context, o *Options, discovery *pipeline.Options, repor
 			continue
 		}
 		creation := workload.ForSample(operator, sample).Creation[0]
-		loaded, _, err := p.Runner.Load(creation)
+		loaded, err := p.Loader.Load(creation)
 		if err != nil {
 			return err
 		} else if loaded == nil {
 			continue
 		}
 		result := &Sample{Name: creation.Name}
-		err = o.compare(ctx, p.Runner, loaded, result)
-		loaded.Close()
+		err = o.compare(ctx, loaded, result)
 		if why, is := errors.AsType[untriableError](err); is {
 			result.Untried = why.Error()
 		} else if err != nil {
@@ -70,8 +70,8 @@ func Samples(ctx context.Context, o *Options, discovery *pipeline.Options, repor
 	return ctx.Err()
 }
 
-func (o *Options) compare(ctx context.Context, runner *campaign.Runner, loaded *campaign.Loaded, result *Sample) error {
-	simulated, reseeded := runner.Run(campaign.Case{Scenario: loaded, Seed: 1}), runner.Run(campaign.Case{Scenario: loaded, Seed: 2})
+func (o *Options) compare(ctx context.Context, loaded *runner.Loaded, result *Sample) error {
+	simulated, reseeded := loop.Run(ctx, loop.Case{World: loaded, Seed: 1}).Result, loop.Run(ctx, loop.Case{World: loaded, Seed: 2}).Result
 	if simulated.Status != simrun.Judged {
 		return untriableError{fmt.Errorf("the simulated run is %s", simulated.Status)}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/fakes/propose"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 )
@@ -29,7 +30,12 @@ func Run(ctx context.Context, o *pipeline.Options, names []string) error {
 	defer p.Close()
 	var calls []propose.Call
 	if len(names) == 0 {
-		if calls, err = unansweredCalls(p); err != nil {
+		err := p.DoAll(func(t *loop.T) {
+			var err error
+			calls, err = unansweredCalls(t, p)
+			t.Check(err)
+		})
+		if err != nil {
 			return err
 		}
 		if len(calls) == 0 {
@@ -56,10 +62,10 @@ func Run(ctx context.Context, o *pipeline.Options, names []string) error {
 }
 
 // unansweredCalls prepares each sample, and runs it once more without the replies that preparation has guessed.
-func unansweredCalls(p *pipeline.Pipeline) (calls []propose.Call, _ error) {
+func unansweredCalls(t *loop.T, p *pipeline.Pipeline) (calls []propose.Call, _ error) {
 	operator := p.Subject.Operator
 	for i := range operator.Samples {
-		if _, err := p.Chooser.ChooseSample(&operator.Samples[i]); err != nil {
+		if _, err := p.Chooser.ChooseSample(t, &operator.Samples[i]); err != nil {
 			return nil, err
 		}
 	}
@@ -67,7 +73,7 @@ func unansweredCalls(p *pipeline.Pipeline) (calls []propose.Call, _ error) {
 		delete(operator.Stubs, key)
 	}
 	for _, sc := range p.Subject.Creations() {
-		r, err := p.Runner.Inspect(sc)
+		r, err := p.Loader.Inspect(t, sc)
 		if err != nil {
 			return nil, err
 		}

@@ -18,8 +18,12 @@ func Run(ctx context.Context, o *pipeline.Options) (*fieldmap.Map, error) {
 		return nil, err
 	}
 	defer p.Close()
-	tracing := strategy.NewTracing(p)
-	if err := p.Run(tracing, p.Clock.Limit); err != nil && ctx.Err() == nil { // a signal may have killed a build
+	var tracing strategy.Tracing
+	created, err := p.CreateSamples(p.Clock.Limit)
+	if err == nil {
+		_, err = p.Do(p.Clock.CreationEnd(p.Clock.Limit), tracing.Task(p, created))
+	}
+	if err != nil && ctx.Err() == nil { // a signal may have killed a build
 		return nil, err
 	}
 	if len(tracing.Map().Kinds) == 0 && ctx.Err() == nil {

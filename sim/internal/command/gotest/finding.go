@@ -2,6 +2,7 @@ package gotest
 
 import (
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
@@ -9,7 +10,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -21,13 +21,13 @@ func (t *Test) findings(r *simrun.Result) (all []*finding.Finding) {
 	for _, injected := range r.Story.Schedule {
 		failure.Faults = append(failure.Faults, injected.Fault)
 	}
-	about := search.Report{Scenario: r.Story.Metadata.Name, Variant: tree.None, Module: moduleFolder()}
+	about := faults.Report{Scenario: r.Story.Metadata.Name, Variant: tree.None, Module: moduleFolder()}
 	for i := range r.Checks {
 		c := &r.Checks[i]
 		if c.OK {
 			continue
 		}
-		f := search.Finding{Cause: search.FaultFreeCause(c), Message: c.Message, Replay: t.replayCommand(r.Story.Pos.File)}
+		f := faults.Finding{Cause: faults.FaultFreeCause(c), Message: c.Message, Replay: t.replayCommand(r.Story.Pos.File)}
 		if failure.Check = c; failure.Run.Status == simrun.Judged && failure.Run.Trace.Hash == r.Trace.Hash {
 			d := rootcause.Diagnose(failure)
 			f.Marked, f.Rank = d.Mark, d.Rank

@@ -17,6 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
@@ -99,7 +100,7 @@ func (t *Test) Run(path string) (replay.Verdict, error) {
 
 // Serve runs the schedules that the parent process requests on in, until in is closed.
 func (t *Test) Serve(in io.Reader, out io.Writer) error {
-	return search.Serve(t.T, in, out, func(task *search.Task) (*simrun.Story, *search.Tree, error) {
+	return search.Serve(t.T, in, out, func(task *faults.Task) (*simrun.Story, *faults.Tree, error) {
 		s, err := t.open(task.Path)
 		return s, t.tree(), err
 	})
@@ -143,8 +144,8 @@ func (t *Test) listInputs(s *simrun.Story, source story.Source) error {
 	return nil
 }
 
-func (t *Test) tree() *search.Tree {
-	return &search.Tree{Runner: func(string) (simrun.Runner, error) { return t.ensemble().Run, nil }, Test: t.replayCommand}
+func (t *Test) tree() *faults.Tree {
+	return &faults.Tree{Runner: func(string) (simrun.Runner, error) { return t.ensemble().Run, nil }, Test: t.replayCommand}
 }
 
 func (t *Test) ensemble() *lockstep.Ensemble {
@@ -160,7 +161,7 @@ func (t *Test) explain(r *simrun.Result) (replay.Verdict, error) {
 	}
 	scenario := r.Story.Metadata.Name
 	if r.Status != simrun.Judged {
-		f := finding.Inconclusive(scenario, string(r.Status), r.Detail, search.AccountOf(r, &check.Result{}).Faults)
+		f := finding.Inconclusive(scenario, string(r.Status), r.Detail, faults.AccountOf(r, &check.Result{}).Faults)
 		f.Replay = t.replayCommand(r.Story.Pos.File)
 		fmt.Fprint(t.Log, f.Render(t.layout()))
 		return replay.Inconclusive, nil
@@ -173,7 +174,7 @@ func (t *Test) explain(r *simrun.Result) (replay.Verdict, error) {
 
 // search runs schedules until one fails, and saves that one beside the scenario.
 func (t *Test) search(s *simrun.Story, source story.Source) (replay.Verdict, error) {
-	setting := search.Setting{Story: s, Variant: tree.None, Seed: 1, Bound: explore.OperatorBound, Tree: t.tree()}
+	setting := faults.Setting{Story: s, Variant: tree.None, Seed: 1, Bound: explore.OperatorBound, Tree: t.tree()}
 	if s.Seed != nil {
 		setting.Seed = *s.Seed
 	}
@@ -181,18 +182,18 @@ func (t *Test) search(s *simrun.Story, source story.Source) (replay.Verdict, err
 	if err != nil {
 		return replay.Failed, err
 	}
-	pool, err := search.NewPool(runtime.NumCPU()-1, player.Task(), func() (*exec.Cmd, error) {
+	pool, err := faults.NewPool(runtime.NumCPU()-1, player.Task(), func() (*exec.Cmd, error) {
 		return explore.Self(append([]string{Command, "--worker", s.Pos.File, "--"}, t.Argv...)...)
 	})
 	if err != nil {
 		return replay.Failed, err
 	}
 	defer pool.Close()
-	var running *search.Search
+	var running *faults.Search
 	var unsaved error
-	running = search.NewSearch(player, append(player.Runner(), pool.Runner()...), search.Options{
+	running = faults.NewSearch(player, append(player.Runner(), pool.Runner()...), faults.Options{
 		Budget: t.Budget, First: true, Fixtures: fixtures.FS,
-		Found: func(f *search.Finding) {
+		Found: func(f *faults.Finding) {
 			if unsaved = running.Write(f, source, filepath.Dir(s.Pos.File)); f.File != "" {
 				f.Replay = t.replayCommand(f.File)
 			}
@@ -204,11 +205,11 @@ func (t *Test) search(s *simrun.Story, source story.Source) (replay.Verdict, err
 	}
 	fmt.Fprintf(t.Log, "searched: %s, %d failed\n", finding.Plural(found.Schedules.Total(), "schedule"), found.Schedules.Red)
 	found.Module = moduleFolder()
-	shown := search.Summarize([]*search.Report{found}).Searches[0]
+	shown := faults.Summarize([]*faults.Report{found}).Searches[0]
 	for _, f := range slices.Concat(shown.Findings, shown.Inconclusive) {
 		fmt.Fprint(t.Log, f.Render(t.layout()))
 	}
-	return explore.VerdictOf([]*search.Report{found}, 0), unsaved
+	return explore.VerdictOf([]*faults.Report{found}, 0), unsaved
 }
 
 func (t *Test) layout() finding.Layout { return finding.Layout{Verbose: t.Verbose} }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/strategy"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/baseline"
+	"github.com/vmreplay/vmreplay/sim/internal/faults/baseline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 )
@@ -23,7 +23,7 @@ func Run(ctx context.Context, o *pipeline.Options, folder string) (*Setup, error
 	}
 	defer p.Close()
 	installer := &workspace.Installer{Subject: p.Subject, Folders: p.Folders}
-	unlearned := p.Run(strategy.NewRounds(p), 0)
+	unlearned := strategy.CreateAndSearch(p, 0)
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}

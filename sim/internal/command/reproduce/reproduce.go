@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/strategy"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/summary"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // Run searches the operator's histories and schedules for a run that fails as a report says. from is the
@@ -35,13 +35,16 @@ func Run(ctx context.Context, o *pipeline.Options, request *reproduce.Request, f
 	}
 	defer p.Close()
 	guided := strategy.NewGuided(p, guide)
-	defer guided.Close()
-	if err := p.Run(guided, p.Clock.Limit); err != nil && ctx.Err() == nil {
+	cut, err := p.Do(p.Clock.CreationEnd(p.Clock.Limit), guided.Prepare)
+	if !cut && err == nil {
+		_, err = p.Do(p.Clock.Limit, guided.Search)
+	}
+	if err != nil && ctx.Err() == nil {
 		return nil, errors.Join(err, p.CloseJournals(false))
 	}
 	sum := summary.New(p)
 	reports := sum.Result()
-	reports.Reports = slices.DeleteFunc(reports.Reports, func(r *search.Report) bool { return len(r.Findings)+len(r.NoVerdict) == 0 })
+	reports.Reports = slices.DeleteFunc(reports.Reports, func(r *faults.Report) bool { return len(r.Findings)+len(r.NoVerdict) == 0 })
 	reports.Unsaved = errors.Join(reports.Unsaved, p.CloseJournals(true))
 	result := guide.Search.Conclude(ctx, reports, p.Clock.Expired, slices.Concat(sum.Unfinished(), p.Guesses.Sections())...)
 	sum.SuggestKeeping(reports)

@@ -33,7 +33,7 @@ var reportedMistakes = []string{
 func optionsFor(t *testing.T, program, mistake string) *pipeline.Options {
 	return &pipeline.Options{
 		Dir: filepath.Join(fixturesDir, program), Choice: discover.Options{Args: []string{"--mistake=" + mistake}}, Upgrade: pipeline.UpgradeOptions{From: pipeline.NoUpgrade},
-		Search:   &explore.Session{T: t, Jobs: 1, Histories: campaign.HistoriesByBudget, Options: search.Options{Budget: campaign.DefaultBudget}},
+		Search:   &explore.Session{T: t, Jobs: 1, Histories: campaign.HistoriesByBudget, Options: faults.Options{Budget: campaign.DefaultBudget}},
 		OnNotice: func(notice.Notice) {}, OnFinding: func(string) {},
 	}
 }
@@ -45,7 +45,7 @@ func guidedRuns(t *testing.T, program, mistake string) int {
 	if err != nil {
 		t.Fatal(err)
 	}
-	request := &reproduce.Request{Report: report, Budget: reproduce.DefaultBudget, OnSection: func(finding.Section) {}, OnProgress: func(search.Progress) {}}
+	request := &reproduce.Request{Report: report, Budget: reproduce.DefaultBudget, OnSection: func(finding.Section) {}, OnProgress: func(faults.Progress) {}}
 	result, err := Run(t.Context(), optionsFor(t, program, mistake), request, file)
 	if err != nil || result.Outcome.Verdict != reproduce.Reproduced {
 		t.Fatalf("%s: got %+v, %v", mistake, result, err)
@@ -76,7 +76,7 @@ func unguidedRuns(t *testing.T, program, mistake string) int {
 	if err := s.Run(counted, 0); ctx.Err() == nil {
 		t.Fatalf("%s: no finding, %v", mistake, err)
 	}
-	return counted.histories + search.Summarize(summary.New(s).Result().Reports).Schedules
+	return counted.histories + faults.Summarize(summary.New(s).Result().Reports).Schedules
 }
 
 // BenchmarkReproduce reports the median number of runs to a reported bug, as a share of the median of try.

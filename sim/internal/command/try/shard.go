@@ -14,7 +14,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/store/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -77,14 +78,13 @@ func (r recorder) Put(key shard.Key, value []byte) {
 
 // searchPart runs the part of the search that the header names.
 func searchPart(p *pipeline.Pipeline, r recorder, h *shard.Header) error {
-	p.Runner.Memory = &campaign.Memory{Records: r.journal, Recorder: r}
+	p.Runner.Memory = &runner.Memory{Records: r.journal, Recorder: r}
 	p.Searcher.Division = campaign.NewDivision(h.Index, h.Count)
 	p.Histories.Campaign.Shard = histories.Shard{Index: h.Index, Count: h.Count, Common: campaign.CommonHistories}
-	err := p.Run(strategy.NewRounds(p), 0)
+	err := strategy.CreateAndSearch(p, 0)
 	if err == nil {
-		err = p.ProjectFiles.Run()
+		err = p.RunProjectFiles()
 	}
-	p.Histories.Stop() // the runs in progress write to the journal
 	reportMemory(p, "the journal")
 	return errors.Join(err, p.CloseJournals(true))
 }
@@ -111,7 +111,7 @@ func useShards(p *pipeline.Pipeline, shards *shard.Set) error {
 	if recorded.Version != own.Version {
 		err = repeatShards(p, &own, recorded)
 	} else if err = own.Accepts(recorded); err == nil {
-		p.Runner.Memory = &campaign.Memory{Records: shards}
+		p.Runner.Memory = &runner.Memory{Records: shards}
 	}
 	if err != nil {
 		return fmt.Errorf("the shards belong to another search than one of %s with this vmreplay: %w; pass their checkout or bundle with --operator", p.Subject.Operator.Dir, err)
@@ -128,7 +128,7 @@ func repeatShards(p *pipeline.Pipeline, own, recorded *shard.Subject) error {
 		if err != nil {
 			return err
 		}
-		own.Code = workspace.Abbreviate(program.Fingerprint)
+		own.Code = prepare.Abbreviate(program.Fingerprint)
 	}
 	compared, err := own.AcceptsEarlier(recorded)
 	if err != nil {

@@ -1,6 +1,6 @@
 // Package try wires up "vmreplay try", its shards, and "vmreplay merge".
 //
-// Run opens a pipeline, runs the strategy Rounds, tests the upgrade from the last release, runs the project's own
+// Run opens a pipeline, creates the samples, searches, tests the upgrade from the last release, runs the project's own
 // files, and summarizes. Package pipeline describes the stages.
 package try
 
@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/summary"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/upgrades"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
 )
@@ -42,13 +43,13 @@ func Merge(ctx context.Context, o *pipeline.Options, shards *shard.Set) (*explor
 	}
 	err = searchAndUpgrade(p, repository, release)
 	if err == nil {
-		err = p.ProjectFiles.Run()
+		err = p.RunProjectFiles()
 	}
 	if err != nil && ctx.Err() == nil { // a signal may have killed a build, which is not an error
 		return nil, errors.Join(err, p.CloseJournals(false))
 	}
+	_, _ = p.Do(p.Clock.Limit, p.Coverage.Explain) // the task reports no error
 	sum := summary.New(p)
-	p.Clock.Until(p.Clock.Limit, func() { sum.Coverage() }, p.Scope) // its runs count towards the time limit
 	result := sum.Result()
 	sum.AddCoverage(result)
 	result.Unsaved = errors.Join(result.Unsaved, p.CloseJournals(ctx.Err() == nil || o.Search.Out == ""))
@@ -63,27 +64,31 @@ func Merge(ctx context.Context, o *pipeline.Options, shards *shard.Set) (*explor
 	return result, nil
 }
 
-// searchAndUpgrade runs the generated scenarios and the upgrade test. With a time limit the search may never finish, so
-// the upgrade test then comes as soon as the samples are chosen, or after the first pass over the fields of a costly kind.
-func searchAndUpgrade(p *pipeline.Pipeline, repository *revision.Repository, release revision.Revision) error {
-	rounds, limit := strategy.NewRounds(p), p.Clock.Limit
-	if limit == 0 {
-		err := p.Run(rounds, 0)
-		if err == nil {
-			upgrades.FromRelease(p, repository, release)
-		}
-		return err
-	}
+// searchAndUpgrade runs the generated scenarios and the upgrade test. Building the release takes minutes, so the test
+// comes last. With a time limit the search may never finish, and the test has its share of the search instead.
+func searchAndUpgrade(p *pipeline.Pipeline, repository *revision.Repository, from revision.Revision) error {
+	limit := p.Clock.Limit
 	end := limit - limit/campaign.SummaryShare
 	if p.Subject.HasProjectFiles() {
 		end -= limit / campaign.ProjectShare
 	}
-	if err := p.Prepare(rounds, end); err != nil {
+	created, err := p.CreateSamples(end)
+	if err != nil {
 		return err
 	}
-	if err := rounds.ChangeCostlyFields(end); err != nil {
+	search := strategy.Search(p, created)
+	if limit == 0 {
+		if err := p.DoAll(search); err != nil {
+			return err
+		}
+		search = func(*loop.T) {}
+	}
+	release := upgrades.OpenRelease(p, repository, from)
+	if release == nil {
+		_, err = p.Do(end, search)
 		return err
 	}
-	upgrades.FromRelease(p, repository, release)
-	return rounds.Search(end)
+	defer release.Conclude()
+	_, err = p.Do(end, func(t *loop.T) { t.All(search, release.Test) }, release.Pipeline)
+	return err
 }

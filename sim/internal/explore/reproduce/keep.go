@@ -5,9 +5,9 @@ import (
 	"encoding/hex"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -18,9 +18,9 @@ const (
 )
 
 // NearestRecord returns the entry under which the user's cache keeps the nearest run. The same command replaces it.
-func (r *Request) NearestRecord() *search.Finding {
+func (r *Request) NearestRecord() *faults.Finding {
 	sum := sha256.Sum256([]byte(r.Command))
-	return &search.Finding{ID: hex.EncodeToString(sum[:4]), Account: finding.Account{Title: "the run that came nearest to a report"}}
+	return &faults.Finding{ID: hex.EncodeToString(sum[:4]), Account: finding.Account{Title: "the run that came nearest to a report"}}
 }
 
 // SetRun makes a scenario the NearestFile, which repeats one run of a search.

@@ -12,10 +12,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // DefaultBudget is the number of runs after which a search gives up.
@@ -39,7 +39,7 @@ type Request struct {
 	Command string
 	// OnSection receives what the user should know before the search ends, and OnProgress is called after each run.
 	OnSection  func(finding.Section)
-	OnProgress func(search.Progress)
+	OnProgress func(faults.Progress)
 }
 
 // Manifests returns the objects that the reporter has applied: the manifests, and the live objects that no

@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -81,7 +81,7 @@ func (s *Search) Conclude(ctx context.Context, reports *explore.Result, expired 
 		}
 	}
 	o.Lines = s.Goal.linesBeside(shown)
-	summary := search.Summarize(reports.Reports)
+	summary := faults.Summarize(reports.Reports)
 	summary.Scenarios, summary.Schedules, summary.Stopped = s.histories, o.Runs, explore.StoppedBy(ctx.Err() != nil, expired)
 	summary.Nothing = "the report was not reproduced"
 	summary.Sections = slices.Concat(finding.WithRole(finding.Outcome, s.sections(&o, shown)), sections)
@@ -105,7 +105,7 @@ func (s *Search) describeNearest(ctx context.Context) *Nearest {
 	}
 	trigger := append([]string{}, a.start.Trigger...)
 	if len(a.schedule) > 0 {
-		a.schedule = search.Shrink(a.schedule, func(t fault.Schedule) bool {
+		a.schedule = faults.Shrink(a.schedule, func(t fault.Schedule) bool {
 			if ctx.Err() != nil {
 				return false
 			}

@@ -8,14 +8,15 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/packs"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -45,16 +46,19 @@ func FromScenarios(ctx context.Context, session *explore.Session, paths []string
 	defer os.RemoveAll(temp)
 	untimed := *session
 	untimed.For = 0 // the limit applies to all scenarios together
-	w := &written{Search: NewSearch(goal), session: &untimed, temp: temp, result: &explore.Result{Reports: []*search.Report{}}}
+	w := &written{Search: NewSearch(goal), session: &untimed, temp: temp, result: &explore.Result{Reports: []*faults.Report{}}}
 	limited, release := stop.After(ctx, session.For)
 	defer release()
-	for i := range starts {
-		err = errors.Join(err, w.add(limited, &starts[i]))
-	}
-	if err == nil {
-		err = w.Run(limited, nil)
-	}
-	if stop.Aborted(limited) { // the error is that of an abandoned run
+	err = new(loop.Loop).Do(limited, func(t *loop.T) {
+		var err error
+		for i := range starts {
+			err = errors.Join(err, w.add(t, &starts[i]))
+		}
+		if t.Check(err) {
+			t.Check(w.Run(t, nil))
+		}
+	})
+	if limited.Err() != nil { // the error is that of an abandoned run
 		err = nil
 	}
 	if err = errors.Join(err, untimed.Close(true)); err != nil {
@@ -101,11 +105,11 @@ type written struct {
 }
 
 // add runs a scenario without further faults, and makes it a start.
-func (w *written) add(ctx context.Context, original *explore.Start) (err error) {
+func (w *written) add(t *loop.T, original *explore.Start) (err error) {
 	if err := w.Goal.CheckSymptom(original.Scenario); err != nil {
 		return err
 	}
-	s := &writtenScenario{written: w, ctx: ctx, builtIn: original.Tree == nil && len(w.session.Selection.Trees.Real) == 0}
+	s := &writtenScenario{written: w, builtIn: original.Tree == nil && len(w.session.Selection.Trees.Real) == 0}
 	if s.derivation, err = w.session.Derive(original, w.temp, w.Goal.Command); err != nil {
 		return err
 	}
@@ -120,7 +124,7 @@ func (w *written) add(ctx context.Context, original *explore.Start) (err error) 
 	if s.start, err = s.derivation.Load(original.Scenario.Metadata.Name, text); err != nil {
 		return err
 	}
-	if s.player, err = s.derivation.Player(ctx, s.start); err != nil {
+	if s.player, err = s.derivation.Player(t, s.start); err != nil {
 		return err
 	}
 	r, _ := s.player.Probe(nil, false)
@@ -131,12 +135,11 @@ func (w *written) add(ctx context.Context, original *explore.Start) (err error) 
 // A writtenScenario is the amended copy of a scenario that the user wrote. It implements Scenario.
 type writtenScenario struct {
 	written *written
-	ctx     context.Context
 	// builtIn reports that only built-in controllers run, which start no programs.
 	builtIn    bool
 	derivation *explore.Derivation
 	start      *explore.Start
-	player     *search.Player
+	player     *faults.Player
 }
 
 // amended returns the scenario with the restart probe and the report's symptom.
@@ -155,12 +158,12 @@ func (s *writtenScenario) amended(v workload.Variations) (*yamledit.Document, er
 	return doc, err
 }
 
-func (s *writtenScenario) Open() (*search.Player, error) { return s.player, nil }
+func (s *writtenScenario) Open(*loop.T) (*faults.Player, error) { return s.player, nil }
 
-func (s *writtenScenario) Confirm(g *search.Guided) (bool, error) {
-	q := explore.Query{Start: s.start, Options: s.written.session.Options, MaxJobs: 1, Quiet: true}
+func (s *writtenScenario) Confirm(t *loop.T, g *faults.Guided) (bool, error) {
+	q := explore.Query{Start: s.start, Options: s.written.session.Options, Task: t, MaxJobs: 1, Quiet: true}
 	q.Options.Guided = g
-	r, err := s.derivation.Search(s.ctx, q, explore.Addition{})
+	r, err := s.derivation.Search(t.Context(), q, explore.Addition{})
 	if r == nil {
 		return false, err
 	}

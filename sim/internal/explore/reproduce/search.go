@@ -2,15 +2,15 @@ package reproduce
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/logmatch"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -20,33 +20,27 @@ type Start struct {
 	Action  string
 	Trigger []string
 	// Limits holds the Windows and the Longest of the faults.
-	Limits search.Options
+	Limits faults.Options
 	Scenario
 
-	player *search.Player
+	player *faults.Player
 }
 
 // A Scenario is a written or a generated scenario, as far as the search needs to know it.
 type Scenario interface {
 	// Open prepares the scenario for faults. The player is nil if the scenario cannot be searched.
-	Open() (*search.Player, error)
+	Open(*loop.T) (*faults.Player, error)
 	// Confirm makes a finding of a failing schedule, and reports whether it did.
-	Confirm(*search.Guided) (bool, error)
+	Confirm(*loop.T, *faults.Guided) (bool, error)
 	// Keep saves the scenario with a schedule in the user's cache, and returns the ID of the saved file, or "".
 	Keep(fault.Schedule) string
-}
-
-// Histories are the source of further starts, for a search of an operator without written scenarios.
-type Histories interface {
-	// RunMore runs some histories, and passes them to Search.Observe. It returns false if none is left.
-	RunMore() (bool, error)
 }
 
 // A Search runs schedules, the most promising first, until one shows the reported bug.
 type Search struct {
 	Goal *Goal
 
-	// historiesLeft reports that the Histories of Run are not exhausted.
+	// historiesLeft reports that the histories of Run are not exhausted.
 	historiesLeft bool
 
 	nodes []*node
@@ -143,7 +137,7 @@ func (s *Search) Observe(start *Start, r *simrun.Result) (nearer bool) {
 	s.note(attempt{start: start, progress: p, failed: r.Red()})
 	s.ordinary = s.ordinary || p.Complete() && !r.Red() && len(start.Trigger) == 0 && s.Goal.Symptom == ""
 	n := &node{start: start, progress: p, root: p, runs: runsToOpen}
-	var from search.Window
+	var from faults.Window
 	if windows := start.Limits.Windows; len(windows) > 0 {
 		from = windows[0]
 	}
@@ -167,7 +161,7 @@ func (s *Search) blocker() *coverage.Blocker {
 }
 
 // writesOf returns the distinct verbs and kinds with which controllers change objects from some time on.
-func writesOf(r *simrun.Result, w search.Window) (all []string) {
+func writesOf(r *simrun.Result, w faults.Window) (all []string) {
 	for i := range r.Trace.Steps {
 		if step := &r.Trace.Steps[i]; step.At >= w.From && len(step.Changes) > 0 && step.Point.Process != engine.User {
 			all = append(all, step.Point.Verb+" "+step.Point.Kind)
@@ -199,23 +193,24 @@ func (s *Search) noteSymptom(r *simrun.Result) {
 }
 
 func (s *Search) announce(phase string) {
-	s.Goal.OnProgress(search.Progress{Phase: phase, Done: s.Runs(), Total: max(s.Runs(), s.Goal.Budget)})
+	s.Goal.OnProgress(faults.Progress{Phase: phase, Done: s.Runs(), Total: max(s.Runs(), s.Goal.Budget)})
 }
 
-// Run searches until the bug is reproduced, the budget is used, or ctx ends. histories may be nil.
-func (s *Search) Run(ctx context.Context, histories Histories) error {
-	s.historiesLeft = histories != nil
-	for ctx.Err() == nil && !s.Done() && s.Runs() < s.Goal.Budget {
+// Run searches until the bug is reproduced, the budget is used, or the loop stops. moreHistories may be nil. It returns
+// when some histories have been passed to Observe, or returns false if none is left.
+func (s *Search) Run(t *loop.T, moreHistories func(*loop.T) bool) error {
+	s.historiesLeft = moreHistories != nil
+	for !t.Stopped() && !s.Done() && s.Runs() < s.Goal.Budget {
 		var err error
 		switch n := s.next(); {
 		case s.historiesLeft && (n == nil || s.historiesAreDue()):
-			s.historiesLeft, err = histories.RunMore()
+			s.historiesLeft = moreHistories(t)
 		case n == nil:
 			return nil
 		case !n.opened:
-			err = s.open(ctx, n)
+			err = s.open(t, n)
 		default:
-			err = s.extend(ctx, n)
+			err = s.extend(t, n)
 		}
 		if err != nil {
 			return err
@@ -235,11 +230,11 @@ func (s *Search) historiesAreDue() bool {
 }
 
 // open repeats a node's run with call stacks, and rates the faults that can be added to it.
-func (s *Search) open(ctx context.Context, n *node) (err error) {
+func (s *Search) open(t *loop.T, n *node) (err error) {
 	n.opened, n.tried = true, map[feature]int{}
 	if n.depth == 0 {
 		s.starts++
-		if n.start.player, err = n.start.Open(); n.start.player == nil || s.Done() {
+		if n.start.player, err = n.start.Open(t); n.start.player == nil || s.Done() {
 			return err
 		}
 	}
@@ -249,7 +244,8 @@ func (s *Search) open(ctx context.Context, n *node) (err error) {
 	}
 	s.Goal.rate(n, r, n.start.player.Next(r, n.schedule, n.start.Limits))
 	if n.depth == 0 && cause != "" && s.Goal.Wants(r) {
-		return s.examine(ctx, n, nil, cause)
+		t.Analyse(func() { err = s.examine(t, n, nil, cause) })
+		return err
 	}
 	return nil
 }
@@ -261,7 +257,7 @@ func (s *Search) probe(start *Start, schedule fault.Schedule, detailed bool) (r 
 }
 
 // extend runs a node's schedule with its best candidate. A run that comes nearer becomes a node.
-func (s *Search) extend(ctx context.Context, n *node) error {
+func (s *Search) extend(t *loop.T, n *node) (err error) {
 	c := n.take(&s.experience)
 	schedule := slices.Concat(n.schedule, c.faults)
 	r, cause := s.probe(n.start, schedule, false)
@@ -282,21 +278,21 @@ func (s *Search) extend(ctx context.Context, n *node) error {
 		s.misses[c.feature]++
 	}
 	if cause != "" && s.Goal.Wants(r) && !s.confirmed[cause] && s.unrelated[cause] < maxUnrelated {
-		return s.examine(ctx, n, schedule, cause)
+		t.Analyse(func() { err = s.examine(t, n, schedule, cause) })
 	}
-	return nil
+	return err
 }
 
 // examine makes a finding of a failing schedule that shows the report, unless the smallest schedule for its
 // failure comes no nearer than the run without faults: one fault then logs the lines, and another fails.
-func (s *Search) examine(ctx context.Context, n *node, schedule fault.Schedule, cause string) error {
+func (s *Search) examine(t *loop.T, n *node, schedule fault.Schedule, cause string) error {
 	player := n.start.player
 	shrink := func(keeps func(r *simrun.Result, cause string) bool) (fault.Schedule, *simrun.Result) {
-		smallest := search.Shrink(schedule, func(t fault.Schedule) bool {
-			if ctx.Err() != nil {
+		smallest := faults.Shrink(schedule, func(smaller fault.Schedule) bool {
+			if t.Stopped() {
 				return false
 			}
-			r, its := player.Probe(t, false)
+			r, its := player.Probe(smaller, false)
 			return its != "" && keeps(r, its)
 		})
 		r, _ := player.Probe(smallest, false)
@@ -319,7 +315,7 @@ func (s *Search) examine(ctx context.Context, n *node, schedule fault.Schedule, 
 	schedule = smallest // a fault may only change how the failure looks
 	smallest, r = shrink(func(r *simrun.Result, _ string) bool { return s.Goal.Wants(r) })
 	first := s.found == nil
-	confirmed, err := n.start.Confirm(&search.Guided{Schedule: smallest, Keeps: s.Goal.Wants})
+	confirmed, err := n.start.Confirm(t, &faults.Guided{Schedule: smallest, Keeps: s.Goal.Wants})
 	if s.confirmed[cause] = confirmed; !confirmed {
 		s.unrelated[cause]++
 	} else if s.Accept(r); first {

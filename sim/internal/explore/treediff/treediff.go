@@ -11,6 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
@@ -18,7 +19,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -93,13 +93,13 @@ func (c *comparison) compare(base, head *plan.Case) {
 	}
 	name := head.Scenario.Metadata.Name
 	about := explore.SingleRun(name, head.Scenario.Pos.File, head.Variant, c.session.Seed)
-	about.Findings = []search.Finding{}
+	about.Findings = []faults.Finding{}
 	c.Reports = append(c.Reports, about)
 	broken := slices.IndexFunc(after.Checks, func(k check.Result) bool { return !k.OK && !slices.Contains(before.Failed(), k.Name) })
 	switch {
 	case before.Status != simrun.Judged || after.Status != simrun.Judged:
 		r := map[bool]*simrun.Result{true: before, false: after}[after.Status == simrun.Judged]
-		about.NoVerdict = append(about.NoVerdict, search.NoVerdict{Status: string(r.Status), Detail: r.Detail, Schedule: fault.Schedule{}})
+		about.NoVerdict = append(about.NoVerdict, faults.NoVerdict{Status: string(r.Status), Detail: r.Detail, Schedule: fault.Schedule{}})
 	case broken >= 0:
 		c.broke(about, head, after, &after.Checks[broken])
 	case after.Red():
@@ -114,15 +114,15 @@ func (c *comparison) compare(base, head *plan.Case) {
 }
 
 // broke records a check that passes on the base and fails on the working tree.
-func (c *comparison) broke(about *search.Report, head *plan.Case, r *simrun.Result, failed *check.Result) {
-	f := search.Finding{
-		Cause: search.Cause{Check: failed.Name, Why: about.Scenario}, Runs: 1, Message: failed.Message, Until: r.Story.Until.String(),
-		Schedule: fault.Schedule{}, Story: []string{"the scenario runs as it is written"}, Why: []string{}, Code: search.Code{},
+func (c *comparison) broke(about *faults.Report, head *plan.Case, r *simrun.Result, failed *check.Result) {
+	f := faults.Finding{
+		Cause: faults.Cause{Check: failed.Name, Why: about.Scenario}, Runs: 1, Message: failed.Message, Until: r.Story.Until.String(),
+		Schedule: fault.Schedule{}, Story: []string{"the scenario runs as it is written"}, Why: []string{}, Code: faults.Code{},
 		Replay:  "vmreplay show " + report.Quote(about.Path) + " --variant " + head.Variant + head.Flags,
 		Account: finding.Account{Title: "The change breaks " + about.Scenario + ": " + failed.Name + " fails"},
 	}
 	f.ID = f.Cause.ID()
-	if i := slices.IndexFunc(c.session.Options.Baseline, func(k search.Known) bool { return k.Covers(f.ID, about.Scenario) }); i >= 0 {
+	if i := slices.IndexFunc(c.session.Options.Baseline, func(k faults.Known) bool { return k.Covers(f.ID, about.Scenario) }); i >= 0 {
 		f.Known = &c.session.Options.Baseline[i]
 	}
 	about.Schedules.Red, about.Findings = 1, append(about.Findings, f)
@@ -153,7 +153,7 @@ func (c *comparison) compareEnds(base, head *plan.Case, before, after *simrun.Re
 }
 
 func (c *comparison) summarize(base *revision.Copy) {
-	c.Summary = search.Summarize(c.Reports)
+	c.Summary = faults.Summarize(c.Reports)
 	c.Summary.Nothing = "the change fixes " + finding.Plural(len(c.fixed), "scenario") + " and breaks none"
 	c.Summary.Sections = []finding.Section{{Label: "base", Text: base.Revision.String()}}
 	for _, gap := range base.Gaps() {

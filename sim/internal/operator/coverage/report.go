@@ -111,6 +111,9 @@ const (
 	Idle State = "idle"
 	// NeverReady means that the object's status, or a workload that the operator created, never became ready.
 	NeverReady State = "never-ready"
+	// Steady means that the object never became ready, but that the operator made its children, left them alone and
+	// lacked nothing that the simulation could have given it.
+	Steady State = "steady"
 	// Unreported means that the status does not say whether the object is ready. The operator acted, and
 	// every workload that it created became ready.
 	Unreported State = "unreported"
@@ -118,7 +121,7 @@ const (
 	Ready State = "ready"
 )
 
-var stateOrder = map[State]int{NotRun: 1, Idle: 2, NeverReady: 3, Unreported: 4, Ready: 5}
+var stateOrder = map[State]int{NotRun: 1, Idle: 2, NeverReady: 3, Steady: 4, Unreported: 5, Ready: 6}
 
 // Better reports whether s is further than other. Every state is further than the zero value.
 func (s State) Better(other State) bool { return stateOrder[s] > stateOrder[other] }

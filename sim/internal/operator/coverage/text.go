@@ -69,6 +69,7 @@ var stateText = map[State]string{
 	NotRun:     "not exercised: it did not run",
 	Idle:       "not exercised: the operator did nothing for it",
 	NeverReady: "not exercised: it never became ready",
+	Steady:     "exercised, although it never became ready",
 	Unreported: "no readiness reported",
 	Ready:      "became ready",
 }

@@ -138,3 +138,36 @@ func childReadiness(s *discover.Sample, run *engine.Trace) coverage.Readiness {
 func keepsLogging(message string) coverage.Readiness {
 	return coverage.Readiness{State: coverage.NeverReady, Evidence: "the operator keeps logging: " + message}
 }
+
+// Stall returns the error with which the operator keeps failing for a sample without ever getting to work, or "". After
+// the sample's creation, such an operator writes no other object and calls no other system.
+func Stall(s *discover.Sample, run *engine.Trace) string {
+	if Readiness(s, run).State.Exercised() || afterCreation(s, run, func(step *engine.Step) bool {
+		return step.Point.Verb == engine.VerbCall || changesOthers(s, step)
+	}) {
+		return ""
+	}
+	return repeatedError(s, run)
+}
+
+// HasChildren reports whether the operator changes an object other than the sample, after the sample's creation.
+func HasChildren(s *discover.Sample, run *engine.Trace) bool {
+	return afterCreation(s, run, func(step *engine.Step) bool { return changesOthers(s, step) })
+}
+
+func changesOthers(s *discover.Sample, step *engine.Step) bool {
+	return slices.ContainsFunc(step.Changes, func(c engine.Change) bool { return !isSample(s, c.Ref) && isWork(c.Ref, c.After) })
+}
+
+// afterCreation reports whether some step of the operator that follows the creation of the sample matches.
+func afterCreation(s *discover.Sample, run *engine.Trace, matches func(*engine.Step) bool) bool {
+	created := !slices.ContainsFunc(run.Steps, func(step engine.Step) bool { return step.Point.Process == engine.User })
+	for i := range run.Steps {
+		step := &run.Steps[i]
+		created = created || step.Point.Process == engine.User && isKind(s, step.Point.Kind)
+		if created && step.Point.Process == s.Process() && matches(step) {
+			return true
+		}
+	}
+	return false
+}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/replies"
@@ -53,6 +54,7 @@ func (one *question) String() string {
 // An inquiry is the search for the answers that take one sample furthest.
 type inquiry struct {
 	chooser     *Chooser
+	task        *loop.T
 	scenario    *workload.Scenario
 	source      *replies.Source
 	given       discover.Stubs // the stubs before the inquiry
@@ -64,7 +66,7 @@ type inquiry struct {
 // tryEmptyAnswers runs a sample again with answers from the systems that did not respond. The answers are replies
 // that the operator's source suggests, or else empty ones. The subject keeps the answers with which the sample gets
 // furthest. A sample for which one of the user's fakes fails is skipped.
-func (ch *Chooser) tryEmptyAnswers(sc *workload.Scenario, first Attempt) (Attempt, error) {
+func (ch *Chooser) tryEmptyAnswers(t *loop.T, sc *workload.Scenario, first Attempt) (Attempt, error) {
 	if i := slices.IndexFunc(first.advice, func(a simrun.Advice) bool { return a.Kind == simrun.BrokenApplication }); i >= 0 {
 		ch.Subject.Skip(sc, first.advice[i].Problem()) // any finding would be about the fake
 		first.Steps = 0
@@ -74,14 +76,14 @@ func (ch *Chooser) tryEmptyAnswers(sc *workload.Scenario, first Attempt) (Attemp
 		return first, nil
 	}
 	tree := ch.Subject.SourceTree()
-	q := &inquiry{chooser: ch, scenario: sc, source: replies.Open(ch.Subject.Operator.Dir, tree.PackageDir), given: ch.Subject.Operator.Stubs}
+	q := &inquiry{chooser: ch, task: t, scenario: sc, source: replies.Open(ch.Subject.Operator.Dir, tree.PackageDir), given: ch.Subject.Operator.Stubs}
 	best, err := q.search(&first)
 	if err == nil {
 		best, err = q.fitScaled(best)
 	}
 	if err == nil && best.answeredBetter(&first) {
 		q.apply()
-		if best, err = ch.attempt(sc); err == nil && best.answeredBetter(&first) { // the operator may now lack other things
+		if best, err = ch.attempt(t, sc); err == nil && best.answeredBetter(&first) { // the operator may now lack other things
 			q.announce()
 			if !best.Healthy() {
 				q.reportUnsteady("the " + sc.Sample.GetKind())
@@ -136,14 +138,14 @@ func (q *inquiry) search(first *Attempt) (Attempt, error) {
 // run runs the scenario once with the chosen replies, and records the call stacks of its requests.
 func (q *inquiry) run() (Attempt, error) {
 	q.apply()
-	r, err := q.chooser.Runner.Inspect(q.scenario)
+	r, err := q.chooser.Loader.Inspect(q.task, q.scenario)
 	return q.measure(r), err
 }
 
 // trial runs another scenario of the sample with the chosen replies. That scenario may be invalid.
 func (q *inquiry) trial(sc *workload.Scenario) Attempt {
 	q.apply()
-	return q.measure(q.chooser.Runner.Trial(sc))
+	return q.measure(q.chooser.Loader.trial(q.task, sc))
 }
 
 // measure counts a run, which may be nil. A run in which a derived reply could not be evaluated gets nowhere.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
@@ -22,9 +23,9 @@ type Attempt struct {
 	trace     *engine.Trace
 	advice    []simrun.Advice
 	trouble   []string
-	rejection string       // see diagnose.Rejection
-	invalid   error        // see Probe.Invalid
-	missing   *MissingCRDs // see Probe.Missing
+	rejection string      // see diagnose.Rejection
+	invalid   error       // why the scenario does not load
+	run       loop.Result // Result with what it lacked
 }
 
 // attemptOf measures a run, which may be nil.

@@ -4,9 +4,10 @@ import (
 	"maps"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/util/ahead"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -18,6 +19,7 @@ const maxRepairs = 200
 // A bench runs one scenario with different setups. It is the only place in which the search changes the subject.
 type bench struct {
 	*Chooser
+	task     *loop.T
 	scenario *workload.Scenario
 }
 
@@ -46,28 +48,31 @@ func (b bench) keep(s setup) {
 	}
 }
 
-// probe implements prober. The scenario keeps its setup.
-func (b bench) probe(setups []setup) (all []Attempt, err error) {
+// probe implements prober. Each case has its own setup, and the scenario keeps the one that it has.
+func (b bench) probe(setups []setup) ([]Attempt, error) {
 	defer b.use(b.current())
-	var jobs []*ahead.Job
-	probes := make([]Probe, len(setups))
-	for i := 0; i < len(setups) && err == nil; i++ {
+	rn, cases := b.Loader.Runner, make([]loop.Case, len(setups))
+	for i := range setups {
 		b.use(setups[i])
-		var run func() Probe
-		if run, err = b.Prober.Plan(b.scenario); err == nil {
-			jobs = append(jobs, ahead.NewJob(func() { probes[i] = run() }))
+		loaded, invalid, err := b.Loader.loadCurrent(b.scenario)
+		if err != nil {
+			return nil, err
+		}
+		cases[i] = loop.Case{World: loaded, Seed: rn.Seed, Limits: engine.Limits{Steps: MaxProbeSteps}, ForReports: true, Stacks: rn.NeedsStacks}
+		if loaded == nil {
+			cases[i].World = loop.Fixed(func(loop.Case) loop.Result { return loop.Skipped(invalid) })
 		}
 	}
-	if len(jobs) > 1 {
-		ahead.Together(len(jobs), jobs)
+	all := make([]Attempt, len(setups))
+	for i, r := range b.task.Run(cases...) {
+		if r.Aborted() {
+			all[i] = Attempt{Sample: setups[i].sample, invalid: r.Err}
+		} else {
+			all[i] = b.attemptOf(&setups[i].sample, r.Result)
+			all[i].run = r
+		}
 	}
-	for i, job := range jobs {
-		job.Finish()
-		a := b.attemptOf(&setups[i].sample, probes[i].Result)
-		a.invalid, a.missing = probes[i].Invalid, probes[i].Missing
-		all = append(all, a)
-	}
-	return all, err
+	return all, nil
 }
 
 // run runs the scenario once with a setup.
@@ -81,13 +86,10 @@ func (b bench) run(s setup) (Attempt, error) {
 
 // repair adds what the attempt a of the current setup certainly lacks, such as a permission or a CRD, and repeats the
 // run until nothing is lacking.
-func (b bench) repair(a Attempt) (Attempt, error) {
+func (b bench) repair(a Attempt) (_ Attempt, err error) {
 	for i := 0; i < maxRepairs && a.Result != nil && !b.Scope.Interrupted(); i++ {
-		changed, err := b.Prober.Grant(b.scenario, a.Result)
-		if err != nil {
-			return a, err
-		}
-		if !changed && !b.Repairer.supply(b.scenario, a.Result, a.missing) {
+		changed := b.Permissions.Grant(b.task, b.Loader.World(b.scenario), b.Loader.Runner.Seed, a.Result)
+		if !changed && !b.Repairer.supply(b.scenario, a.run) {
 			break
 		}
 		if a, err = b.run(b.current()); err != nil {
@@ -103,7 +105,7 @@ func (b bench) repair(a Attempt) (Attempt, error) {
 // climb keeps one helpful guess after another, beginning with the attempt a of the current setup. needs proposes them.
 func (b bench) climb(a Attempt, needs func(*trial) []need) (Attempt, error) {
 	l := b.ledgerOf(&a.Sample)
-	s := &search{prober: b, needs: needs, jobs: b.Jobs, ledger: l, reserve: l.left / 2}
+	s := &search{prober: b, needs: needs, ledger: l, reserve: l.left / 2}
 	for !b.Scope.Interrupted() {
 		next, err := s.improve(&trial{b.current(), a})
 		if err != nil {
@@ -116,7 +118,7 @@ func (b bench) climb(a Attempt, needs func(*trial) []need) (Attempt, error) {
 			return a, err
 		}
 	}
-	return a, b.Runner.WriteInputs()
+	return a, b.Loader.Scratch.WriteInputs()
 }
 
 // reportRunaway says once for each kind that the creation of its sample was stopped at a limit, and in which loop. The

@@ -19,5 +19,6 @@
 // them to GuessesFile, from which later commands start. Permissions decides whether all these runs enforce the
 // installation's roles.
 //
-// This package makes no run itself: package campaign implements its Runner and its Prober.
+// All that is one task of the loop. The Loader turns each candidate into a loop.World, through the files that Scratch
+// keeps in a temporary folder.
 package prepare

@@ -80,7 +80,7 @@ func (b bench) rescueStart(a Attempt) (Attempt, error) {
 	}
 	if fatal != "" { // it stays, because the user or the installation has set it
 		b.Log.Notifyf(notice.Warning, "%s makes the operator exit; it starts without this argument", fatal)
-		return a, b.Runner.WriteInputs()
+		return a, b.Loader.Scratch.WriteInputs()
 	}
 	if a, err = b.climb(a, b.switches); err != nil || a.exitsAtStart() {
 		return a, err
@@ -88,7 +88,7 @@ func (b bench) rescueStart(a Attempt) (Attempt, error) {
 	if a, err = b.complete(a); err != nil {
 		return a, err
 	}
-	return b.tryEmptyAnswers(b.scenario, a)
+	return b.tryEmptyAnswers(b.task, b.scenario, a)
 }
 
 // fatalFlag returns the boolean flag without which the operator starts, such as --help, or "".

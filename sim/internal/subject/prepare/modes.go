@@ -9,6 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
@@ -35,6 +36,7 @@ const (
 // A modeChoice compares the runs of samples in modes with their runs in the operator's default.
 type modeChoice struct {
 	chooser *Chooser
+	task    *loop.T
 	samples []*discover.Sample
 	// scout is the sample with which each mode runs first.
 	scout *discover.Sample
@@ -46,8 +48,9 @@ type modeChoice struct {
 
 // ChooseModes returns a copy of each sample for each mode in which the operator runs clearly other code for it.
 // Only the first call returns any.
-func (ch *Chooser) ChooseModes(samples []*discover.Sample) (_ []*discover.Sample, err error) {
+func (ch *Chooser) ChooseModes(t *loop.T, samples []*discover.Sample) (_ []*discover.Sample, err error) {
 	c := ch.newModeChoice(samples)
+	c.task = t
 	if ch.modesChosen || c.scout == nil || len(ch.Subject.PackScenarios()) > 0 { // the time goes to the scenarios of a pack
 		return nil, nil
 	}
@@ -141,7 +144,7 @@ func (c *modeChoice) samplesIn(m *discover.Mode) (all []*discover.Sample, _ erro
 }
 
 func (c *modeChoice) runIn(m *discover.Mode, sample *discover.Sample) (Attempt, error) {
-	b := c.chooser.benchOf(sample.InMode(m))
+	b := c.chooser.benchOf(c.task, sample.InMode(m))
 	a, err := b.run(b.current())
 	c.spent += a.Steps
 	return a, err

@@ -80,7 +80,7 @@ func (b bench) playFinalizerOwners(a *Attempt) error {
 	deletion.History = history.Sequence(history.Delete{})
 	for len(added) > 0 { // one finalizer may hide another
 		next := b.current()
-		deleted, err := bench{b.Chooser, &deletion}.run(next)
+		deleted, err := bench{b.Chooser, b.task, &deletion}.run(next)
 		if err != nil || deleted.Stage == NoVerdict {
 			return err
 		}

@@ -9,10 +9,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // The values of Options.RBAC.
@@ -102,6 +104,29 @@ func FirstDenial(r *simrun.Result) *simrun.Denial {
 		return &r.Denials[i]
 	}
 	return nil
+}
+
+// Grant reports the first permission that the run r in a world lacked. It grants the permission in all later runs, so
+// that the denial hides no other bug. again reports that the world has changed, so that r has to be repeated.
+func (pm *Permissions) Grant(t *loop.T, w World, seed uint64, r *simrun.Result) (again bool) {
+	if pm.Subject.Operator.RBAC == nil {
+		return false
+	}
+	if pm.Observe(r); FirstDenial(r) == nil {
+		return false
+	}
+	before := w.Identify(nil)
+	t.Analyse(func() {
+		if w.Identify(nil) != before { // the analysis of another run may have granted the permission
+			return
+		}
+		c := loop.Case{World: w, Seed: seed, Confirm: true, Stacks: true} // a saved finding has to fail under the normal conditions
+		denied := t.One(c).Result
+		if d := FirstDenial(denied); d != nil && pm.Allow(d) && !pm.Excuses(d) {
+			t.Report(loop.Violation{Case: c, Run: denied, Check: check.NoForbidden})
+		}
+	})
+	return w.Identify(nil) != before
 }
 
 // Allow grants a denied permission in all later runs, and reports whether it is new.

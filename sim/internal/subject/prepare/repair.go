@@ -2,14 +2,12 @@ package prepare
 
 import (
 	"strings"
-	"sync"
-
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
 
@@ -24,19 +22,19 @@ type Repairer struct {
 
 // Repair changes the inputs if the run r of a chosen sample shows that the operator lacks something, and reports whether
 // it did. It also reports what only the user can provide.
-func (rp *Repairer) Repair(sc *workload.Scenario, r *simrun.Result, missing *MissingCRDs) bool {
+func (rp *Repairer) Repair(sc *workload.Scenario, r loop.Result) bool {
 	if base := sc.Sample.Base; base != nil && sc.Sample.Inherit(base) || diagnose.ExtendStubs(rp.Subject.Operator, r.Advice) {
 		return true
 	}
 	rp.Stubs.Advise(r.Advice)
-	changed := rp.supply(sc, r, missing)
+	changed := rp.supply(sc, r)
 	rp.Guesses.addObjects(sc.Sample)
 	return changed
 }
 
 // supply is Repair for a sample that may yet be replaced. It announces nothing about that sample.
-func (rp *Repairer) supply(sc *workload.Scenario, r *simrun.Result, missing *MissingCRDs) bool {
-	return diagnose.ExtendStubs(rp.Subject.Operator, r.Advice) || rp.addObjects(sc, r) || rp.dropUnknownFlags(r) || rp.dropFailedCompanions(r) || rp.AddCRDs(r, missing)
+func (rp *Repairer) supply(sc *workload.Scenario, r loop.Result) bool {
+	return diagnose.ExtendStubs(rp.Subject.Operator, r.Advice) || rp.addObjects(sc, r.Result) || rp.dropUnknownFlags(r.Result) || rp.dropFailedCompanions(r.Result) || rp.AddCRDs(r)
 }
 
 func (rp *Repairer) addObjects(sc *workload.Scenario, r *simrun.Result) bool {
@@ -75,45 +73,14 @@ func (rp *Repairer) dropFailedCompanions(r *simrun.Result) (dropped bool) {
 	return dropped
 }
 
-// MissingCRDs collects the CRDs of other projects that a run lacks: files in the operator's
-// dependencies, or else CRDs derived from Go types.
-type MissingCRDs struct {
-	Source  *plan.Case
-	files   []string
-	derived []map[string]any
-}
-
-// find returns the file with the CRD of a kind, or "". It records the file, or else a CRD derived from the Go type.
-func (m *MissingCRDs) find(kind schema.GroupResource) string {
-	file := m.Source.Definition(kind)
-	if file != "" {
-		m.files = append(m.files, file)
-	} else if derived := m.Source.Declared(kind); derived != nil {
-		m.derived = append(m.derived, derived)
-	}
-	return file
-}
-
-// findingCRD serializes the searches for CRDs in the operator's source.
-var findingCRD sync.Mutex
-
-// Definition implements sim.Options.Definition. Concurrent runs may call it.
-func (m *MissingCRDs) Definition(kind schema.GroupResource) string {
-	findingCRD.Lock()
-	defer findingCRD.Unlock()
-	return m.find(kind)
-}
-
 // AddCRDs adds the CRDs that the run r lacked to the cluster, and reports whether any is new.
-func (rp *Repairer) AddCRDs(r *simrun.Result, missing *MissingCRDs) bool {
-	for _, kind := range diagnose.MissingKinds(r.Trace) {
-		missing.find(kind)
-	}
-	if names := rp.Subject.Operator.AddCRDFiles(missing.files); len(names) > 0 {
+func (rp *Repairer) AddCRDs(r loop.Result) bool {
+	files, derived := runner.MissingIn(r, diagnose.MissingKinds(r.Trace))
+	if names := rp.Subject.Operator.AddCRDFiles(files); len(names) > 0 {
 		rp.Log.Notify(notice.Added, "the CRDs "+strings.Join(names, ", "))
 		return true
 	}
-	names := rp.Subject.Operator.AddCRDs(missing.derived)
+	names := rp.Subject.Operator.AddCRDs(derived)
 	if len(names) > 0 {
 		rp.Log.Notify(notice.Added, "the CRDs "+strings.Join(names, ", ")+", derived from their Go types; their objects are not validated")
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
@@ -22,15 +23,13 @@ import (
 // it, flags, answers from other systems, and modes. It runs the creation of a sample with each candidate, and keeps
 // those that improve the Score.
 type Chooser struct {
-	Log      *notice.Log
-	Scope    *stop.Scope
-	Subject  *Subject
-	Guesses  *Guesses
-	Repairer *Repairer
-	Runner   Runner
-	Prober   Prober
-	// Jobs is the number of runs that may overlap.
-	Jobs int
+	Log         *notice.Log
+	Scope       *stop.Scope
+	Subject     *Subject
+	Guesses     *Guesses
+	Repairer    *Repairer
+	Loader      *Loader
+	Permissions *Permissions
 
 	// Attempts holds the best run so far of each sample's creation.
 	Attempts map[*discover.Sample]Attempt
@@ -49,13 +48,13 @@ type Chooser struct {
 
 // ChooseSample ends the search for a kind. It replaces a sample that does not become ready with one that gets further:
 // another of its kind, or itself under another name. It returns the trace of the chosen sample's run, which may be nil.
-func (ch *Chooser) ChooseSample(sample *discover.Sample) (*engine.Trace, error) {
-	best, err := ch.FirstAttempt(sample)
+func (ch *Chooser) ChooseSample(t *loop.T, sample *discover.Sample) (*engine.Trace, error) {
+	best, err := ch.FirstAttempt(t, sample)
 	if err == nil && best.Stage == Admitted && best.Steps > 0 && !ch.restored[sample] && sample.Mode == nil {
-		b, first := ch.benchOf(sample), best.Result
+		b, first := ch.benchOf(t, sample), best.Result
 		best, err = b.tryOtherSamples(best, func(a *Attempt) bool { return a.Ready() && !a.Troubled })
 		if err == nil && best.Result != first {
-			best, err = ch.tryEmptyAnswers(b.scenario, best)
+			best, err = ch.tryEmptyAnswers(t, b.scenario, best)
 		}
 	}
 	if err != nil {
@@ -72,37 +71,37 @@ func (ch *Chooser) ChooseSample(sample *discover.Sample) (*engine.Trace, error) 
 
 // InitialAttempt returns the first attempt of the first sample whose kind the operator reads. An error is not
 // lost: FirstAttempt returns it again when the samples are chosen.
-func (ch *Chooser) InitialAttempt() (_ Attempt, ok bool) {
+func (ch *Chooser) InitialAttempt(t *loop.T) (_ Attempt, ok bool) {
 	samples := ch.Subject.Operator.Samples
 	if len(samples) == 0 {
 		return Attempt{}, false
 	}
-	a, err := ch.FirstAttempt(&samples[0])
+	a, err := ch.FirstAttempt(t, &samples[0])
 	if err != nil || a.trace == nil {
 		return a, false
 	}
 	if i := slices.IndexFunc(samples, func(other discover.Sample) bool { return diagnose.RequestsKind(&other, a.trace) }); i > 0 {
-		a, err = ch.FirstAttempt(&samples[i])
+		a, err = ch.FirstAttempt(t, &samples[i])
 	}
 	return a, err == nil && a.trace != nil
 }
 
 // FirstAttempt runs the creation of a sample with the guesses that help it. If no guess gets the sample admitted, the
 // next sample of its kind takes its place. Later calls for the same sample return the same result.
-func (ch *Chooser) FirstAttempt(sample *discover.Sample) (Attempt, error) {
+func (ch *Chooser) FirstAttempt(t *loop.T, sample *discover.Sample) (Attempt, error) {
 	if a, done := ch.Attempts[sample]; done || ch.Err != nil {
 		return a, ch.Err
 	}
 	if ch.Attempts == nil {
 		ch.Attempts, ch.originals, ch.restored = map[*discover.Sample]Attempt{}, map[*discover.Sample]Attempt{}, map[*discover.Sample]bool{}
 	}
-	ch.Attempts[sample], ch.Err = ch.firstAttempt(sample)
+	ch.Attempts[sample], ch.Err = ch.firstAttempt(t, sample)
 	return ch.Attempts[sample], ch.Err
 }
 
-func (ch *Chooser) firstAttempt(sample *discover.Sample) (Attempt, error) {
+func (ch *Chooser) firstAttempt(t *loop.T, sample *discover.Sample) (Attempt, error) {
 	stored := ch.restoreSample(sample)
-	b := ch.benchOf(sample)
+	b := ch.benchOf(t, sample)
 	a, err := b.begin()
 	if err != nil {
 		return a, err
@@ -111,7 +110,7 @@ func (ch *Chooser) firstAttempt(sample *discover.Sample) (Attempt, error) {
 		if ch.Subject.usesStoredReplies() {
 			return a, nil
 		}
-		return ch.tryEmptyAnswers(b.scenario, a)
+		return ch.tryEmptyAnswers(t, b.scenario, a)
 	}
 	if stored != nil && !ch.Scope.Interrupted() {
 		ch.Log.Notify(notice.Warning, fmt.Sprintf("the guesses in %s are not enough for the %s, so others are tried; vmreplay init stores them", ch.Subject.GuessesPath(), sample.GetKind()), a.Shortfall()...)
@@ -121,7 +120,7 @@ func (ch *Chooser) firstAttempt(sample *discover.Sample) (Attempt, error) {
 		a, err = b.tryOtherSamples(a, func(a *Attempt) bool { return a.Stage == Admitted })
 	}
 	if err == nil {
-		a, err = ch.tryEmptyAnswers(b.scenario, a)
+		a, err = ch.tryEmptyAnswers(t, b.scenario, a)
 	}
 	if err == nil {
 		a, err = b.rescueStart(a)
@@ -129,8 +128,8 @@ func (ch *Chooser) firstAttempt(sample *discover.Sample) (Attempt, error) {
 	return a, err
 }
 
-func (ch *Chooser) benchOf(sample *discover.Sample) bench {
-	return bench{ch, workload.Creation(ch.Subject.Operator, sample)}
+func (ch *Chooser) benchOf(t *loop.T, sample *discover.Sample) bench {
+	return bench{ch, t, workload.Creation(ch.Subject.Operator, sample)}
 }
 
 func (ch *Chooser) ledgerOf(sample *discover.Sample) *ledger {
@@ -145,8 +144,8 @@ func (ch *Chooser) ledgerOf(sample *discover.Sample) *ledger {
 }
 
 // attempt runs the creation of a sample, and keeps the guesses that help it.
-func (ch *Chooser) attempt(sc *workload.Scenario) (Attempt, error) {
-	b := bench{ch, sc}
+func (ch *Chooser) attempt(t *loop.T, sc *workload.Scenario) (Attempt, error) {
+	b := bench{ch, t, sc}
 	a, err := b.begin()
 	if err != nil {
 		return a, err
@@ -186,7 +185,7 @@ func (b bench) tryOtherSamples(first Attempt, enough func(*Attempt) bool) (Attem
 	}
 	best := first
 	for !enough(&best) && !b.Scope.Interrupted() && sample.Next() && (best.Stage != Admitted || l.affords(&best, 0)) {
-		next, err := b.attempt(b.scenario)
+		next, err := b.attempt(b.task, b.scenario)
 		if err != nil {
 			return best, err
 		}
@@ -199,7 +198,7 @@ func (b bench) tryOtherSamples(first Attempt, enough func(*Attempt) bool) (Attem
 	if _, replaced := b.originals[sample]; !replaced && best.Result != first.Result {
 		b.originals[sample] = first
 	}
-	return best, b.Runner.WriteInputs()
+	return best, b.Loader.Scratch.WriteInputs()
 }
 
 // announce records how a chosen sample differs from the one that discovery had ranked first.

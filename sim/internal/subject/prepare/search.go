@@ -119,13 +119,11 @@ func (l *ledger) affords(a *Attempt, reserve int) bool {
 func (l *ledger) pay(a *Attempt) { l.left, l.probes = l.left-a.cost(), l.probes+1 }
 
 // A search looks for the next guess that helps a sample. It probes the candidates in their order, and pays only for
-// the probes whose results it uses, so its outcome does not depend on jobs.
+// the probes whose results it uses.
 type search struct {
 	prober prober
 	// needs returns what a run lacked, the most certain first.
-	needs func(*trial) []need
-	// jobs is how many probes may run at once.
-	jobs   int
+	needs  func(*trial) []need
 	ledger *ledger
 	// reserve is the part of the budget that this search must leave for the other samples of the kind.
 	reserve int
@@ -200,7 +198,7 @@ func (s *search) candidatesOf(needs []need) (all []candidate) {
 // a time are enough, because a later result is rarely needed. Runs with other arguments or variables need other processes.
 func (s *search) batch(from *trial, candidates []candidate) []setup {
 	first := candidates[0].setup
-	if s.jobs > 1 && len(candidates) > 1 && from.cost() <= maxSpeculation {
+	if len(candidates) > 1 && from.cost() <= maxSpeculation {
 		if second := candidates[1].setup; slices.Equal(first.args, second.args) && maps.Equal(first.env, second.env) {
 			return []setup{first, second}
 		}

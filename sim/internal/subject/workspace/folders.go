@@ -38,7 +38,7 @@ type Folders struct {
 	Log         *notice.Log
 	Subject     *prepare.Subject
 	Permissions *prepare.Permissions
-	Scratch     *Scratch
+	Scratch     *prepare.Scratch
 
 	// Keep receives the scenarios, and Found the findings. Each may be "".
 	Keep, Found string

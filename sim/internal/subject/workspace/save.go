@@ -2,34 +2,33 @@ package workspace
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // A Draft is the failing scenario of a finding, before it is saved.
 type Draft interface {
 	// Render returns the scenario as a file at path has to give it.
-	Render(f *search.Finding, path string) ([]byte, error)
+	Render(f *faults.Finding, path string) ([]byte, error)
 	// Verify checks that the saved file of f fails as expected.
-	Verify(f *search.Finding) error
+	Verify(f *faults.Finding) error
 }
 
 // Store saves a new finding where the user will look for it, and lets commands find it by its ID. Without --keep and
 // --out, that place is the project's own file for the finding, or else the user's cache. A doubtful finding always
 // goes to the cache, because a regression test would fail the project's gate.
-func (w *Folders) Store(about *search.Report, f *search.Finding, draft Draft) error {
+func (w *Folders) Store(about *faults.Report, f *faults.Finding, draft Draft) error {
 	own := filepath.Join(w.Subject.Project.Findings, about.SavedName(f)+".yaml")
 	switch proven := f.Doubt == ""; {
 	case proven && w.Found != "":
@@ -46,14 +45,14 @@ func (w *Folders) Store(about *search.Report, f *search.Finding, draft Draft) er
 }
 
 // Adopt makes a file of the project the saved scenario of a finding.
-func (w *Folders) Adopt(f *search.Finding, path string) {
+func (w *Folders) Adopt(f *faults.Finding, path string) {
 	f.File, f.Replay, f.Account.Search = path, w.runCommand(path), ""
 	explore.Index(f, saved.Record{Scenario: path, Repository: w.Subject.Operator.Dir, Project: w.Subject.Project.Path, Variant: plan.All})
 }
 
 // Cache saves a finding in the user's cache, with its own copy of the CRDs and trees that it needs. save writes the
 // finding to the given folders, and sets f.File.
-func (w *Folders) Cache(f *search.Finding, save func(*Folders) error) {
+func (w *Folders) Cache(f *faults.Finding, save func(*Folders) error) {
 	explore.Cache(f, w.Subject.Operator.Dir, func(dir string) (saved.Record, error) {
 		cached := *w
 		cached.Found, cached.support, cached.crds = dir, filepath.Join(dir, supportFolder), crdLayout{}
@@ -75,7 +74,7 @@ func (w *Folders) recordOf(path string) saved.Record {
 
 // save writes a finding as a regression test. It keeps only the check that fails, so that the
 // operator can change in other ways without breaking the test.
-func (w *Folders) save(about *search.Report, f *search.Finding, draft Draft) error {
+func (w *Folders) save(about *faults.Report, f *faults.Finding, draft Draft) error {
 	path := filepath.Join(w.Found, about.SavedName(f)+".yaml")
 	text, err := draft.Render(f, path)
 	if err != nil {
@@ -119,7 +118,7 @@ func (w *Folders) save(about *search.Report, f *search.Finding, draft Draft) err
 
 // Standalone returns the scenario of a run under a new name, with its seed and without fixtures.
 func Standalone(r *simrun.Result, name string) ([]byte, error) {
-	text, err := os.ReadFile(r.Story.Pos.File)
+	text, err := simrun.TextOf(r.Story)
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/triage/diagnosis"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -74,18 +75,7 @@ func (q *inquiry) is(oracles ...string) bool {
 	return q.violation != nil && slices.Contains(oracles, q.violation.Oracle)
 }
 
-func (q *inquiry) isUnrest() bool { return IsUnrest(q.Run.Story, q.Check) }
-
-// IsUnrest reports whether the named check of a scenario objects to an operator that never stops writing.
-func IsUnrest(s *simrun.Story, name string) bool {
-	return name == check.HotLoop || slices.ContainsFunc(s.Expect, func(c check.Check) bool {
-		switch c.Demand.(type) {
-		case *check.FlappingEnds, *check.LoopsEnd, *check.GrowthEnds:
-			return c.Name == name
-		}
-		return false
-	})
-}
+func (q *inquiry) isUnrest() bool { return diagnosis.IsUnrest(q.Run.Story, q.Check) }
 
 // isLeftOver reports whether an object stays after its owner has been deleted.
 func (q *inquiry) isLeftOver() bool {

@@ -35,6 +35,11 @@ type Reference struct {
 	Obstacle *Obstacle
 	// Tolerated describes a call that goes unanswered without harm to the sample's health, or is "".
 	Tolerated string
+	// Stalled, if set, is the error with which every reconcile fails before the operator has done anything. No history and
+	// no fault can take such a sample further.
+	Stalled string
+	// Restless holds the kinds of the objects that never come to a steady state.
+	Restless []string
 
 	setting Setting
 	// harmless holds the calls with which the sample is healthy, although they get no real answer.
@@ -48,6 +53,7 @@ type Reference struct {
 func Assess(s Setting, creation *simrun.Result) *Reference {
 	r := s.run(creation)
 	ref := &Reference{setting: s, harmless: map[request]bool{}, neverReady: !diagnose.Readiness(s.Sample, r.Trace).State.Exercised()}
+	ref.Stalled = diagnose.Stall(s.Sample, r.Trace)
 	reached := r.progress()
 	if ref.neverReady {
 		reached = waiting
@@ -73,15 +79,6 @@ func Assess(s Setting, creation *simrun.Result) *Reference {
 		ref.Obstacle = r.unschedulable()
 	}
 	return ref
-}
-
-// Blocks returns the obstacle of another run of the sample, or nil. The sample may be healthy until an edit makes the
-// operator send a command that nothing answers, for example.
-func (ref *Reference) Blocks(other *simrun.Result) *Obstacle {
-	if calls := ref.blockingCalls(ref.setting.run(other), false); len(calls) > 0 {
-		return calls[0].obstacle()
-	}
-	return nil
 }
 
 // blockingCalls returns the calls of a run after which a real answer might have taken the operator further. passesAlone

@@ -22,11 +22,11 @@ const earliestUnrest = 3 * time.Minute
 // startUp is how long after the user's last action an operator that does not poll may be busy.
 const startUp = 30 * time.Second
 
-// MayBeUnsteady reports whether only a longer run can tell that a healthy creation comes to a steady state: the operator
+// MayBeUnsteady reports whether only a longer run can tell that a creation comes to a steady state: the operator
 // still sends requests after its start-up, or acts on guessed answers.
 func (ref *Reference) MayBeUnsteady(creation *simrun.Result) bool {
 	r := ref.setting.run(creation)
-	if ref.Obstacle != nil || len(r.Trace.Steps) == 0 {
+	if ref.Stalled != "" || len(r.Trace.Steps) == 0 {
 		return false
 	}
 	settled := r.Trace.Steps[r.lastAction()].At + startUp
@@ -39,10 +39,16 @@ func (ref *Reference) MayBeUnsteady(creation *simrun.Result) bool {
 // Observe records whether the creation comes to a steady state. longer is the creation, continued for Observation.
 func (ref *Reference) Observe(longer *simrun.Result) {
 	r := ref.setting.run(longer)
-	object := r.restlessObject()
-	if object == "" {
+	restless := r.restlessObjects()
+	for _, o := range restless {
+		if !slices.Contains(ref.Restless, o.Kind) {
+			ref.Restless = append(ref.Restless, o.Kind)
+		}
+	}
+	if len(restless) == 0 || ref.Obstacle != nil {
 		return
 	}
+	object := "the " + restless[0].String()
 	ref.Obstacle = &Obstacle{
 		Doubt:   Doubt{Needs: "a sample that comes to a steady state", Remedy: "find out why the operator keeps changing " + object + " without any fault"},
 		Problem: "the operator keeps changing " + object,
@@ -55,10 +61,9 @@ func (ref *Reference) Observe(longer *simrun.Result) {
 	}
 }
 
-// restlessObject names an object that the operator deletes, or whose spec the operator changes, more than once in the
-// second half of the run. The result is "" if there is none. A status that records each poll is no unrest, and nor is
-// the removal of finished work.
-func (r *run) restlessObject() string {
+// restlessObjects returns the objects that the operator deletes, or whose spec the operator changes, more than once in
+// the second half of the run. A status that records each poll is no unrest, and nor is the removal of finished work.
+func (r *run) restlessObjects() (all []engine.Ref) {
 	changed, from := map[engine.Ref]bool{}, max(r.Trace.End/2, earliestUnrest)
 	for i := range r.Trace.Steps {
 		step := &r.Trace.Steps[i]
@@ -74,12 +79,12 @@ func (r *run) restlessObject() string {
 			}
 			place := placeOf(c.Ref, c.Before.Content())
 			if changed[place] {
-				return "the " + c.Ref.String()
+				all = append(all, c.Ref)
 			}
 			changed[place] = true
 		}
 	}
-	return ""
+	return all
 }
 
 func isFinishedWork(c engine.Change) bool {

@@ -1,11 +1,11 @@
 package behaviour
 
 import (
-	"context"
 	"slices"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
@@ -15,7 +15,7 @@ import (
 type Subject interface {
 	Script(history.History) *history.Script
 	// Run runs a history on both revisions. A run is nil if its revision cannot run the history.
-	Run(h history.History, seed uint64) (base, head *Run)
+	Run(t *loop.T, h history.History, seed uint64) (base, head *Run)
 }
 
 // A Change is a set of differences, with the smallest history that was found to show them.
@@ -43,7 +43,7 @@ const (
 )
 
 // Add compares the runs of a history, after each of its actions.
-func (c *Comparer) Add(ctx context.Context, s Subject, h history.History, base, head *Run) {
+func (c *Comparer) Add(t *loop.T, s Subject, h history.History, base, head *Run) {
 	if c.examined == nil {
 		c.examined = map[Key]bool{}
 	}
@@ -58,8 +58,8 @@ func (c *Comparer) Add(ctx context.Context, s Subject, h history.History, base, 
 	before, after := state.StatesAt(base.Trace, base.Processes, times), state.StatesAt(head.Trace, head.Processes, times)
 	for i, n := range lengths {
 		for _, d := range Differences(before[i], after[i], c.Waivers) {
-			if key := KeyOf(d); !c.examined[key] && ctx.Err() == nil {
-				c.examine(ctx, s, history.History{Initial: h.Initial, Steps: h.Steps[:n], Interval: h.Interval}, key)
+			if key := KeyOf(d); !c.examined[key] && !t.Stopped() {
+				c.examine(t, s, history.History{Initial: h.Initial, Steps: h.Steps[:n], Interval: h.Interval}, key)
 				c.examined[key] = true
 			}
 		}
@@ -67,11 +67,11 @@ func (c *Comparer) Add(ctx context.Context, s Subject, h history.History, base, 
 }
 
 // examine shrinks a history that shows a difference, and records a change if another seed confirms it.
-func (c *Comparer) examine(ctx context.Context, s Subject, h history.History, key Key) {
-	h = c.shrink(ctx, s, h, key)
+func (c *Comparer) examine(t *loop.T, s Subject, h history.History, key Key) {
+	h = c.shrink(t, s, h, key)
 	var base, head [2]oracle.State
 	for i := range base {
-		before, after := s.Run(h, uint64(i+1))
+		before, after := s.Run(t, h, uint64(i+1))
 		if before == nil || after == nil {
 			return
 		}
@@ -91,30 +91,20 @@ func (c *Comparer) examine(ctx context.Context, s Subject, h history.History, ke
 	}
 }
 
-// A differenceTrial keeps the histories after which the revisions differ in the field that key names.
-type differenceTrial struct {
-	Subject
-	ctx      context.Context
-	comparer *Comparer
-	key      Key
-}
-
-func (t differenceTrial) Keeps(h history.History) bool {
-	c := t.comparer
-	if c.shrunk == maxShrinkAll || t.ctx.Err() != nil {
-		return false
-	}
-	c.shrunk++
-	base, head := t.Run(h, 1)
-	return base != nil && head != nil &&
-		slices.ContainsFunc(Differences(base.End(), head.End(), c.Waivers), func(d oracle.Difference) bool { return KeyOf(d) == t.key })
-}
-
 // shrink returns the simplest version of h that it finds which ends with the difference.
-func (c *Comparer) shrink(ctx context.Context, s Subject, h history.History, key Key) history.History {
+func (c *Comparer) shrink(t *loop.T, s Subject, h history.History, key Key) history.History {
 	var guesses []history.History
 	if n := len(h.Steps); n > 1 { // the difference appeared with the last action, which may be enough
 		guesses = append(guesses, history.History{Initial: h.Initial, Steps: h.Steps[n-1:]})
 	}
-	return histories.Shrinker{Trial: differenceTrial{s, ctx, c, key}, Limit: maxShrinkEach}.Shrink(h, guesses...)
+	keeps := func(h history.History) bool {
+		if c.shrunk == maxShrinkAll || t.Stopped() {
+			return false
+		}
+		c.shrunk++
+		base, head := s.Run(t, h, 1)
+		return base != nil && head != nil &&
+			slices.ContainsFunc(Differences(base.End(), head.End(), c.Waivers), func(d oracle.Difference) bool { return KeyOf(d) == key })
+	}
+	return histories.Shrinker{Script: s.Script, Keeps: keeps, Limit: maxShrinkEach}.Shrink(h, guesses...)
 }

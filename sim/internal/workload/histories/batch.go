@@ -7,6 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
@@ -92,7 +93,7 @@ func (v *surveyor) queueCombinedIn(shard Shard, priority history.Priority, h his
 	if v.costly && len(h.Paths()) > 1 {
 		h.Limits = v.subject.creation.limits
 	}
-	v.subject.tryLater(priority, shard, h, func(r *simrun.Result) {
+	v.subject.tryLater(priority, shard, h, func(_ *loop.T, r *simrun.Result) {
 		if lacksVerdict(h, r) { // a loop may need fields of both halves
 			whole := h
 			whole.Limits = engine.Limits{}

@@ -11,12 +11,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/workload/fieldmap"
 )
 
-// A SourceReader is a Host that knows the operator's source code.
-type SourceReader interface {
-	// UseOf returns how the code uses a field of the subject, as far as the runs so far tell.
-	UseOf(delta.Path) coverage.FieldUse
-}
-
 // A catalogue answers questions about the fields of a subject, from their schema and from the operator's source code.
 type catalogue struct{ subject *Subject }
 
@@ -34,8 +28,8 @@ func (k *catalogue) isIdleByDesign(f *delta.Field) bool {
 }
 
 func (k *catalogue) useOf(f *delta.Field) coverage.FieldUse {
-	if reader, ok := k.subject.host.(SourceReader); ok {
-		return reader.UseOf(f.Path)
+	if k.subject.UseOf != nil {
+		return k.subject.UseOf(f.Path)
 	}
 	return coverage.FieldUse{}
 }

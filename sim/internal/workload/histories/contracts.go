@@ -1,12 +1,12 @@
 package histories
 
 import (
-	"context"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
@@ -22,12 +22,12 @@ type contractor struct{ subject *Subject }
 // for them.
 func (k *contractor) plan(creation *engine.Trace) {
 	s := k.subject
-	if s.campaign.Filter != nil {
+	if s.campaign.Wants != nil {
 		return
 	}
 	k.planZeros()
 	(&admitter{subject: s}).plan()
-	(&fieldAuditor{subject: s, declared: map[coverage.Position]*Failure{}}).plan()
+	(&fieldAuditor{subject: s, declared: map[coverage.Position]*failure{}}).plan()
 	k.planLaterWork()
 	k.planGrowth(creation)
 }
@@ -38,6 +38,8 @@ type breach struct {
 	oracle.Breach
 	check   string
 	mistake mistake
+	// run is the run that has the breach, or nil for one that a waiver hides.
+	run *simrun.Result
 }
 
 // breachesOf returns the breaches among some violations.
@@ -61,10 +63,14 @@ func (k *contractor) breachesOf(violations ...simrun.Violation) (all []breach) {
 // breachesIn returns the breaches of a run that happened as planned.
 func (k *contractor) breachesIn(r *simrun.Result) []breach {
 	s := k.subject
-	if skipReason(r) != "" || hasFatalFailure(r) || s.campaign.Filter != nil && !s.campaign.Filter.Wants(r) {
+	if skipReason(r) != "" || hasFatalFailure(r) || s.campaign.Wants != nil && !s.campaign.Wants(r) {
 		return nil
 	}
-	return k.breachesOf(r.Violations...)
+	all := k.breachesOf(r.Violations...)
+	for i := range all {
+		all[i].run = r
+	}
+	return all
 }
 
 // onlyBreaches reports whether a run fails no check other than the oracles of contracts.
@@ -74,7 +80,7 @@ func onlyBreaches(r *simrun.Result) bool {
 
 // reportBreaches reports the new mistakes among the breaches of a run. It leaves out the oracles that need more evidence
 // than one run has: see admitter and fieldAuditor.
-func (k *contractor) reportBreaches(ctx context.Context, h history.History, r *simrun.Result) error {
+func (k *contractor) reportBreaches(t *loop.T, h history.History, r *simrun.Result) {
 	s := k.subject
 	for _, b := range k.breachesIn(r) {
 		if b.check == oracle.AdmittedWorks || b.check == oracle.FieldsHaveEffect {
@@ -82,21 +88,13 @@ func (k *contractor) reportBreaches(ctx context.Context, h history.History, r *s
 		}
 		if known := s.campaign.mistakes[b.mistake]; known != nil {
 			if b.check == oracle.InputStays && known.first != b.Field {
-				s.investigator.list(known, symptom{field: b.Field})
+				known.list(symptom{field: b.Field})
 			}
 			continue
 		}
-		if !s.queue.affords(0) {
-			s.later(analysis, func(ctx context.Context) error { return k.reportBreaches(ctx, h, r) })
-			break
-		}
-		s.queue.inBreadth = false
-		smallest, shown, err := s.shrink(ctx, h, r, shrinkLimit(r), func(_ history.History, r *simrun.Result) bool {
+		smallest, shown := s.shrink(t, h, r, shrinkLimit(r), func(_ history.History, r *simrun.Result) bool {
 			return slices.ContainsFunc(k.breachesIn(r), func(other breach) bool { return other.mistake == b.mistake })
 		})
-		if err != nil {
-			return err
-		}
 		f := k.failureOf(smallest, b)
 		for i, other := range slices.DeleteFunc(k.breachesIn(shown), func(other breach) bool { return other.check != b.check }) {
 			if i == 0 {
@@ -106,38 +104,23 @@ func (k *contractor) reportBreaches(ctx context.Context, h history.History, r *s
 				s.campaign.mistakes[other.mistake] = f
 			}
 		}
-		if err := s.host.Found(f); err != nil {
-			return err
-		}
+		s.report(t, f, shown)
 	}
-	return nil
 }
 
 // failureOf records the mistake of a breach, which a history shows.
-func (k *contractor) failureOf(h history.History, b breach) *Failure {
-	f := &Failure{ID: b.mistake.id(), Cause: rootcause.Cause{Check: b.check, Why: b.Title}, History: h, Evident: b.Evident}
+func (k *contractor) failureOf(h history.History, b breach) *failure {
+	f := &failure{Claim: loop.Claim{ID: b.mistake.id(), Cause: rootcause.Cause{Check: b.check, Why: b.Title}, Evident: b.Evident}, history: h}
 	k.subject.campaign.mistakes[b.mistake] = f
 	return f
 }
 
-// tryThen queues a history, and passes the result of try to a function. Every shard runs the history, because later
-// histories depend on the result.
-func (k *contractor) tryThen(priority history.Priority, h history.History, then func(*simrun.Result) error) {
-	k.subject.queue.add(task{priority: priority, history: &h, do: func(ctx context.Context) error {
-		r, err := k.subject.try(ctx, h)
-		if err != nil {
-			return err
+// followUp tries a history, and goes on with then if the history has happened as planned. Every shard runs the history,
+// because later histories depend on the result.
+func (k *contractor) followUp(priority history.Priority, h history.History, then func(*loop.T, *simrun.Result)) {
+	k.subject.tryLater(priority, Shard{}, h, func(t *loop.T, r *simrun.Result) {
+		if r != nil && !hasFatalFailure(r) {
+			then(t, r)
 		}
-		return then(r)
-	}})
-}
-
-// followUp is like tryThen, but calls the function only if the history has happened as planned.
-func (k *contractor) followUp(priority history.Priority, h history.History, then func(*simrun.Result) error) {
-	k.tryThen(priority, h, func(r *simrun.Result) error {
-		if r == nil || hasFatalFailure(r) {
-			return nil
-		}
-		return then(r)
 	})
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
@@ -141,15 +142,15 @@ func (a *admitter) suspect(changes []delta.Change, cause string) {
 }
 
 // create queues a creation, unless the subject has had its share. A control always runs, because a finding waits for it.
-func (a *admitter) create(priority history.Priority, changes []delta.Change, then func(*simrun.Result) error) {
+func (a *admitter) create(priority history.Priority, changes []delta.Change, then func(*loop.T, *simrun.Result)) {
 	if a.runs++; a.runs <= maxAdmissionRuns || priority == urgent {
-		a.subject.contractor.tryThen(priority, history.History{Initial: changes, Oracle: oracle.AdmittedWorks}, then)
+		a.subject.tryLater(priority, Shard{}, history.History{Initial: changes, Oracle: oracle.AdmittedWorks}, then)
 	}
 }
 
 // queue queues the creation with some forms. Unless that object works, each half of the forms gets its own.
 func (a *admitter) queue(priority history.Priority, forms []form) {
-	a.create(priority, changesOf(forms), func(r *simrun.Result) error {
+	a.create(priority, changesOf(forms), func(t *loop.T, r *simrun.Result) {
 		refused := r != nil && slices.ContainsFunc(r.NotCompared, func(e simrun.Exemption) bool { return e.Reason == oracle.RefusedInStatus }) &&
 			!a.subject.creation.troubled
 		switch {
@@ -160,9 +161,8 @@ func (a *admitter) queue(priority history.Priority, forms []form) {
 		case refused:
 			a.subject.Tally.Refused = append(a.subject.Tally.Refused, forms[0].changes[0].Path.String())
 		case r != nil:
-			return a.examine(forms[0], r)
+			a.examine(t, forms[0], r)
 		}
-		return nil
 	})
 }
 
@@ -183,11 +183,11 @@ func (a *admitter) newErrors(r *simrun.Result) (causes []string) {
 }
 
 // examine looks for a control if the operator fails for ever with a form.
-func (a *admitter) examine(f form, r *simrun.Result) error {
+func (a *admitter) examine(t *loop.T, f form, r *simrun.Result) {
 	s := a.subject
 	all := slices.DeleteFunc(s.contractor.breachesIn(r), func(b breach) bool { return !s.isOwnKind(b.Object.Kind) })
 	if len(all) == 0 || s.creation.errors[all[0].Mistake] || a.causes[all[0].Mistake] || a.awaitsOthers(r) {
-		return nil
+		return
 	}
 	b, c := all[0], f.changes[0]
 	a.causes[b.Mistake] = true
@@ -195,11 +195,10 @@ func (a *admitter) examine(f form, r *simrun.Result) error {
 	case f.control != nil:
 		a.control(f, b, []form{{changes: f.control, title: f.title}})
 	case c.Remove:
-		return a.report(f, b, "without the optional field "+c.Path.String())
+		a.report(t, f, b, "without the optional field "+c.Path.String())
 	default:
 		a.control(f, b, a.completions(c, b))
 	}
-	return nil
 }
 
 // awaitsOthers reports whether a form makes the operator create a Job, or an object of another project. The error may
@@ -253,22 +252,22 @@ func (a *admitter) control(f form, b breach, controls []form) {
 	if len(controls) == 0 {
 		return
 	}
-	a.create(urgent, controls[0].changes, func(r *simrun.Result) error {
+	a.create(urgent, controls[0].changes, func(t *loop.T, r *simrun.Result) {
 		if r != nil && !hasFatalFailure(r) && len(a.newErrors(r)) == 0 {
-			return a.report(f, b, controls[0].title)
+			a.report(t, f, b, controls[0].title)
+		} else {
+			a.control(f, b, controls[1:])
 		}
-		a.control(f, b, controls[1:])
-		return nil
 	})
 }
 
-func (a *admitter) report(f form, b breach, what string) error {
+func (a *admitter) report(t *loop.T, f form, b breach, what string) {
 	s := a.subject
 	if s.campaign.mistakes[b.mistake] != nil {
-		return nil
+		return
 	}
 	b.Title = fmt.Sprintf("the %s %s is admitted, but never works", s.Kind(), what)
-	failure := s.contractor.failureOf(history.History{Initial: f.changes, Oracle: oracle.AdmittedWorks}, b)
-	failure.Title = b.Title
-	return s.host.Found(failure)
+	found := s.contractor.failureOf(history.History{Initial: f.changes, Oracle: oracle.AdmittedWorks}, b)
+	found.Title = b.Title
+	s.report(t, found, b.run)
 }

@@ -1,7 +1,6 @@
 package histories
 
 import (
-	"context"
 	"fmt"
 	"reflect"
 	"regexp"
@@ -10,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
@@ -26,7 +26,7 @@ type fieldAuditor struct {
 	// unread are the fields that have got a history because the code does not read them.
 	unread []delta.Path
 	// declared holds the findings about such fields by their declarations. Several blocks may have the same Go type.
-	declared map[coverage.Position]*Failure
+	declared map[coverage.Position]*failure
 }
 
 // These bound the histories of one subject: for unread fields, for fields with similar names, and for lists.
@@ -44,11 +44,14 @@ var (
 )
 
 func (a *fieldAuditor) plan() {
-	a.planUnread(history.Contracts)
+	a.planUnread(urgent) // the source alone shows these, and one run confirms each
 	a.planLookalikes()
 	a.planLists()
 	// By then the runs have reached more of the code.
-	a.subject.later(history.FieldDetails, func(context.Context) error { a.planUnread(history.FieldDetails); return nil })
+	a.subject.later(history.FieldDetails, func(t *loop.T) {
+		t.Await(func() bool { return !a.subject.agenda.hasTasksBefore(history.MoreFields) })
+		a.planUnread(history.FieldDetails)
+	})
 }
 
 // planUnread queues an edit of each outermost field that the code does not read.
@@ -71,12 +74,12 @@ func (a *fieldAuditor) confirm(priority history.Priority, f *delta.Field, others
 	s := a.subject
 	edit := delta.Change{Path: c.Path, Value: c.Value, Objects: c.Objects}
 	h := history.Sequence(history.Edit{Changes: []delta.Change{edit}}).From(slices.Concat(others, s.catalogue.isolated(f, c))...).JudgedBy(oracle.FieldsHaveEffect)
-	s.contractor.followUp(priority, h, func(r *simrun.Result) error {
+	s.contractor.followUp(priority, h, func(t *loop.T, r *simrun.Result) {
 		all := s.contractor.breachesIn(r)
 		if len(all) == 0 || all[0].Change != oracle.Displaced && (all[0].Change != oracle.Ignored || !s.catalogue.useOf(f).IsUnused()) {
-			return nil
+			return
 		}
-		return a.report(h, f, all[0])
+		a.report(t, h, f, all[0])
 	})
 }
 
@@ -124,7 +127,7 @@ func (a *fieldAuditor) compare(priority history.Priority, fields []*delta.Field)
 		}
 	}
 	h := history.History{Initial: changes, Oracle: oracle.FieldsHaveEffect}
-	s.contractor.followUp(priority, h, func(r *simrun.Result) error {
+	s.contractor.followUp(priority, h, func(t *loop.T, r *simrun.Result) {
 		end, manifest := state.NewLedger(r.Trace, s.Processes).End(), delta.Apply(s.Manifest, changes...)
 		for i, c := range changes {
 			f := s.catalogue.fieldAt(c.Path.String())
@@ -132,7 +135,7 @@ func (a *fieldAuditor) compare(priority history.Priority, fields []*delta.Field)
 				a.confirm(urgent, f, slices.Delete(slices.Clone(changes), i, i+1), c)
 			}
 		}
-		return a.reportMixUps(h, r)
+		a.reportMixUps(t, h, r)
 	})
 }
 
@@ -150,12 +153,12 @@ func (a *fieldAuditor) planLists() {
 	groups := pack(edits, listsPerCreation)
 	for _, group := range groups[:min(len(groups), maxListCreations)] {
 		h := history.History{Initial: group.from, Oracle: oracle.FieldsHaveEffect}
-		s.contractor.followUp(history.MoreFields, h, func(r *simrun.Result) error { return a.reportMixUps(h, r) })
+		s.contractor.followUp(history.MoreFields, h, func(t *loop.T, r *simrun.Result) { a.reportMixUps(t, h, r) })
 	}
 }
 
 // reportMixUps reports the swapped values and the shortened lists of a creation.
-func (a *fieldAuditor) reportMixUps(h history.History, r *simrun.Result) error {
+func (a *fieldAuditor) reportMixUps(t *loop.T, h history.History, r *simrun.Result) {
 	s := a.subject
 	for _, b := range s.contractor.breachesIn(r) {
 		f := s.catalogue.fieldAt(b.Field)
@@ -168,36 +171,33 @@ func (a *fieldAuditor) reportMixUps(h history.History, r *simrun.Result) error {
 			paths = append(paths, other.Path.String())
 		}
 		b.mistake.child = oracle.BreachOf(oracle.FieldsHaveEffect, oracle.Difference{Field: f.Path.String()}).Mistake
-		if err := a.report(h.Only(paths), f, b); err != nil {
-			return err
-		}
+		a.report(t, h.Only(paths), f, b)
 	}
-	return nil
 }
 
-// report passes a breach to the host, with the line of the source code that is about its field.
-func (a *fieldAuditor) report(h history.History, f *delta.Field, b breach) error {
+// report reports a breach, with the line of the source code that is about its field.
+func (a *fieldAuditor) report(t *loop.T, h history.History, f *delta.Field, b breach) {
 	s := a.subject
 	if s.campaign.mistakes[b.mistake] != nil {
-		return nil
+		return
 	}
 	use := s.catalogue.useOf(f)
 	if known := a.declared[use.Declared]; known != nil && use.IsUnused() {
-		s.investigator.list(known, symptom{field: b.Field})
-		return nil
+		known.list(symptom{field: b.Field})
+		return
 	}
-	failure := s.contractor.failureOf(h, b)
+	found := s.contractor.failureOf(h, b)
 	if use.IsUnused() && use.Declared.File != "" {
-		a.declared[use.Declared] = failure
+		a.declared[use.Declared] = found
 	}
 	if at := use.Position(); at.File != "" {
-		failure.Mark = rootcause.Mark{File: at.File, Line: at.Line, Function: use.Function, Act: rootcause.RunsLast}
+		found.Mark = rootcause.Mark{File: at.File, Line: at.Line, Function: use.Function, Act: rootcause.RunsLast}
 	}
 	switch {
 	case use.Unread:
-		failure.Conduct = "no code of the repository reads the marked field"
+		found.Conduct = "no code of the repository reads the marked field"
 	case use.DisabledBy != "":
-		failure.Conduct = "only the marked line reads the field, and the condition " + use.DisabledBy + " keeps it from running"
+		found.Conduct = "only the marked line reads the field, and the condition " + use.DisabledBy + " keeps it from running"
 	}
-	return s.host.Found(failure)
+	s.report(t, found, b.run)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
@@ -47,7 +48,7 @@ func (k *contractor) planLaterWork() {
 			}
 			if !h.Script(&s.Target).Unusable {
 				left--
-				k.followUp(history.Contracts, h, func(r *simrun.Result) error { k.disturbSchedule(h, f, r); return nil })
+				k.followUp(history.Contracts, h, func(_ *loop.T, r *simrun.Result) { k.disturbSchedule(h, f, r) })
 				break
 			}
 		}

@@ -1,40 +1,26 @@
 package histories
 
 import (
-	"context"
-	"math/bits"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// A Failure is one mistake of the operator, with the smallest history that shows it.
-type Failure struct {
-	// ID does not depend on the history, the seed or the budget.
-	ID      string
-	Cause   rootcause.Cause
-	History history.History
-	// Evident reports that the failure does not depend on the answers of what the operator calls.
-	Evident bool
-	// Fields are the fields of the child that the same mistake gets wrong in other histories.
-	Fields []string
-
-	// Wrong, if set, is the difference that the finding is about, although the run may have others.
-	Wrong Wrong
-
-	// Place is set by Host.Found to the ID of the place in the code at which the runs part, if that is seen.
-	Place string
-	// Provisional is set by Host.Found if another history may prove what this one has left doubtful.
-	Provisional bool
-	// Title, Conduct and Mark, if set, are what further runs or the source code have shown about a breach of a contract.
-	Title, Conduct string
-	Mark           rootcause.Mark
+// A failure is one mistake of the operator, with the smallest history that shows it.
+type failure struct {
+	loop.Claim
+	history history.History
+	// fields are the fields of the child that the same mistake gets wrong in other histories.
+	fields []string
+	// verdict is set when the failure has been reported.
+	verdict loop.Verdict
 
 	// first is the field that the finding of a breach names.
 	first string
@@ -44,15 +30,33 @@ type Failure struct {
 	reversals int
 }
 
+// newFailure returns the failure of a mistake that the named check sees in a history.
+func newFailure(m mistake, check string, h history.History) *failure {
+	return &failure{Claim: loop.Claim{ID: m.id(), Cause: m.describe(check), Evident: m.isEvident()}, history: h}
+}
+
+// place returns the ID of the place in the code at which the runs part, or "" if the diagnosis has seen none.
+func (f *failure) place() string {
+	if f.verdict.ID == f.ID {
+		return ""
+	}
+	return f.verdict.ID
+}
+
+// report passes a failure to triage. r is the latest run that has shown it.
+func (s *Subject) report(t *loop.T, f *failure, r *simrun.Result) {
+	f.verdict = t.Report(loop.Violation{Case: s.caseOf(f.history), Run: r, Check: f.Cause.Check, Claim: &f.Claim})
+	if f.verdict.Affects != nil {
+		f.verdict.Affects(f.fields...)
+	}
+}
+
 // The runs that shrink one failure are bounded by maxShrinkSteps, as if all were as long as the first, and their number
 // is between minShrinkRuns and maxShrinkRuns. The minimum suffices to find one field in a batch.
 const (
 	minShrinkRuns, maxShrinkRuns = 20, 60
 	maxShrinkSteps               = 30_000
 )
-
-// reportRuns stands for the runs in which the host confirms a failure, and finds out how long it lasts.
-const reportRuns = 5
 
 // maxInvestigations bounds the symptoms of one run that are shrunk.
 const maxInvestigations = 4
@@ -73,18 +77,15 @@ type investigator struct {
 	locator locator
 }
 
-// investigate attributes each symptom of a failing run to a mistake, and shrinks the history for up to left of them. If
-// shrinking has had its share of the cost, the rest becomes a task.
-func (in *investigator) investigate(ctx context.Context, h history.History, r *simrun.Result, left int) error {
-	s := in.subject
+// investigate attributes each symptom of a failing run to a mistake, and shrinks the history for the first few new ones.
+func (in *investigator) investigate(t *loop.T, h history.History, r *simrun.Result) {
+	s, left := in.subject, maxInvestigations
 	script := h.Script(&s.Target)
 	symptoms := s.symptomsOf(r)
-	places := in.newPlaces(h, script, symptoms)
+	places := in.newPlaces(t, h, script, symptoms)
 	for _, sym := range symptoms {
 		if place := places[sym.wrong()]; place != "" && s.campaign.known(s.classify(sym, script), sym.change) != nil {
-			if err := in.reportPlace(ctx, h, r, sym, place); err != nil {
-				return err
-			}
+			in.reportPlace(t, h, r, sym, place)
 			continue
 		}
 		if slices.ContainsFunc(s.explained, func(known symptom) bool { return known.explains(sym) }) {
@@ -93,7 +94,7 @@ func (in *investigator) investigate(ctx context.Context, h history.History, r *s
 		m := s.classify(sym, script)
 		if known := s.campaign.known(m, sym.change); known != nil {
 			// That a removed field stays does not explain why an edit of it is lost.
-			in.list(known, sym)
+			known.list(sym)
 			if known != s.campaign.mistakes[mistake{class: removalIgnored, subject: m.subject, child: m.child}] {
 				s.explained = append(s.explained, sym)
 			}
@@ -102,20 +103,9 @@ func (in *investigator) investigate(ctx context.Context, h history.History, r *s
 		if left == 0 {
 			break
 		}
-		// A denial cannot wait, because it hides the failures of other histories until the host grants the permission.
-		if cost := shrinkCost(h, r); sym.check != check.NoForbidden && !s.queue.affords(cost) {
-			s.queue.add(task{priority: analysis, cost: cost, do: func(ctx context.Context) error { return in.investigate(ctx, h, r, left) }})
-			break
-		}
-		left, s.queue.inBreadth = left-1, false
-		if err := in.report(ctx, h, r, sym); err != nil {
-			return err
-		}
-		if sym.check == check.NoForbidden { // the host grants the permission, and the history can then show more
-			s.queueHistory(urgent, h)
-		}
+		left--
+		in.report(t, h, r, sym)
 	}
-	return nil
 }
 
 // noteWaived records the mistakes that a run would show without the waivers.
@@ -134,51 +124,44 @@ func (in *investigator) noteWaived(script *history.Script, r *simrun.Result) {
 	}
 }
 
-// report shrinks a history for one of its symptoms, and passes it to the host unless the mistake is known.
-func (in *investigator) report(ctx context.Context, h history.History, r *simrun.Result, sym symptom) error {
+// report shrinks a history for one of its symptoms, and reports it unless the mistake is known.
+func (in *investigator) report(t *loop.T, h history.History, r *simrun.Result, sym symptom) {
 	s := in.subject
 	// A smaller first value turns a removal into an edit, which would be taken for another mistake.
 	removal := s.classify(sym, h.Script(&s.Target)).class == removalIgnored
-	h, r, err := s.shrink(ctx, h, r, shrinkLimit(r), func(smaller history.History, r *simrun.Result) bool {
+	h, r = s.shrink(t, h, r, shrinkLimit(r), func(smaller history.History, r *simrun.Result) bool {
 		return slices.ContainsFunc(s.symptomsOf(r), sym.like) && (!removal || smaller.Script(&s.Target).Removal)
 	})
-	if err != nil {
-		return err
-	}
 	all := s.symptomsOf(r)
 	shown := all[slices.IndexFunc(all, sym.like)] // another oracle may see it now
 	m := s.classify(shown, h.Script(&s.Target))
 	reversed := false
 	if m.class == removalIgnored && s.campaign.known(m, shown.change) == nil {
-		if reversed, err = in.ignoresEdits(h, shown); err != nil {
-			return err
-		} else if reversed {
+		if reversed = in.ignoresEdits(t, h, shown); reversed {
 			m.class = editIgnored
 		}
 	}
 	if known := s.campaign.known(m, shown.change); known != nil {
-		in.list(known, sym)
+		known.list(sym)
 		if reversed {
 			known.reversals++
 		}
 		s.explained = append(s.explained, sym)
-		return nil
+		return
 	}
-	f := &Failure{ID: m.id(), Cause: m.describe(shown.check), History: h, Evident: m.isEvident()}
+	f := newFailure(m, shown.check, h)
 	f.leavesOld = !reversed && !slices.ContainsFunc(all, func(other symptom) bool { return shown.like(other) && other.change != oracle.Extra })
 	if m.class == recreatesChildren { // the first second shows that, and it may go on forever
-		f.History.Final = time.Second
+		f.history.Final = time.Second
 	}
 	s.campaign.mistakes[m], s.explained = f, append(append(s.explained, sym), all...) // what else the smallest history shows has the same cause
-	s.queue.pay(reportRuns * costOf(h, r))
-	err = s.host.Found(f)
+	s.report(t, f, r)
 	in.locator.see(shown)
-	in.locator.note(f.Place, f)
-	if f.Provisional && s.reopened < maxReopened {
+	in.locator.note(f.place(), f)
+	if f.verdict.Provisional && s.reopened < maxReopened {
 		s.reopened++
 		delete(s.campaign.mistakes, m)
 	}
-	return err
 }
 
 // shrinkLimit returns how many runs may shrink the history of a failing run. A run that takes many seconds gets fewer
@@ -188,15 +171,11 @@ func shrinkLimit(r *simrun.Result) int {
 	return min(max(affordable, minShrinkRuns), maxShrinkRuns, 5*maxShrinkSteps/len(r.Trace.Steps))
 }
 
-// shrinkCost estimates the cost of shrinking a history: a run for each action, and two for each halving of the fields.
-func shrinkCost(h history.History, r *simrun.Result) int {
-	return min(shrinkLimit(r), len(h.Steps)+2*bits.Len(uint(len(h.Paths())))) * costOf(h, r)
-}
-
 // list adds the field of a further symptom to a known mistake.
-func (in *investigator) list(known *Failure, sym symptom) {
-	if field := strings.TrimPrefix(sym.field, "spec.template."); field != "" && !slices.Contains(known.Fields, field) {
-		known.Fields = append(known.Fields, field)
-		in.subject.host.Repeated(known)
+func (f *failure) list(sym symptom) {
+	if field := strings.TrimPrefix(sym.field, "spec.template."); field != "" && !slices.Contains(f.fields, field) {
+		if f.fields = append(f.fields, field); f.verdict.Affects != nil {
+			f.verdict.Affects(field)
+		}
 	}
 }

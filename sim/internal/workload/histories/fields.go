@@ -1,12 +1,12 @@
 package histories
 
 import (
-	"context"
 	"fmt"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 )
 
 // Fields are tested in two stages. A survey changes many of them one after another in one run, and shows
@@ -80,13 +80,12 @@ func (v *surveyor) planFields() {
 		v.queueImmutable(history.Environment)
 		return
 	}
-	v.costly, s.queue.bounded = true, !s.campaign.divided
-	v.start(history.Fields, v.groupProbes(affordable))
-	v.queueImmutable(history.Fields)
-	s.later(history.MoreFields, func(context.Context) error {
+	v.costly = true
+	s.later(history.Fields, func(t *loop.T) {
+		v.pass(t, history.Fields, v.groupProbes(affordable))
 		v.start(history.MoreFields, slices.DeleteFunc(singles, func(p probe) bool { return v.alone[p.field] }))
-		return nil
 	})
+	v.queueImmutable(history.Fields)
 }
 
 // singleProbes returns the first probes of the mutable fields that get edits of their own.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -98,7 +99,7 @@ func (s *Subject) classify(sym symptom, script *history.Script) mistake {
 // known returns the finding that covers a mistake, or nil. An operator that ignores removals also keeps what an
 // edit replaces. One that ignores the edits of some fields may keep removed ones for another reason, which
 // ignoresEdits tests.
-func (c *Campaign) known(m mistake, change oracle.Change) *Failure {
+func (c *Campaign) known(m mistake, change oracle.Change) *failure {
 	switch {
 	case c.mistakes[m] != nil:
 	case m.class == removalIgnored:
@@ -135,9 +136,9 @@ func (m mistake) describe(name string) rootcause.Cause {
 	return rootcause.Cause{Check: name, Why: strings.NewReplacer("SUBJECT", m.subject, "CHILD", child).Replace(title)}
 }
 
-// MissedWork returns the failure of an object that, once created, needs a restart of the operator to get a
+// MissedWork returns the claim about an object that, once created, needs a restart of the operator to get a
 // child of the given kind right.
-func MissedWork(subject, child string) *Failure {
+func MissedWork(subject, child string) *loop.Claim {
 	m := mistake{class: needsRestart, subject: subject, child: child}
-	return &Failure{ID: m.id(), Cause: m.describe(oracle.RestartChangesNothing)}
+	return &loop.Claim{ID: m.id(), Cause: m.describe(oracle.RestartChangesNothing)}
 }

@@ -1,7 +1,6 @@
 package histories
 
 import (
-	"context"
 	"fmt"
 	"iter"
 	"reflect"
@@ -9,6 +8,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -101,30 +101,10 @@ type NovelHistory struct {
 // A NovelQueue holds the novel histories of a subject that have not been searched yet.
 type NovelQueue struct {
 	subject *Subject
-	// A shard knows only its own runs, so the histories that it finds novel are provisional. See NextProvisional.
+	// A shard knows only its own runs, so the histories that it finds novel are provisional.
 	certain, provisional []*NovelHistory
-	// turns counts the turns that the subject has had. See Campaign.Turns.
-	turns int
 	// favoured are the histories that come first. See Favour.
 	favoured []history.History
-}
-
-// Turns lets the subjects take turns at searching a novel history, until each has had limit turns or ctx ends. The turns
-// of earlier calls count. It yields each subject with its index in Subjects.
-func (c *Campaign) Turns(ctx context.Context, limit int) iter.Seq2[int, *Subject] {
-	return func(yield func(int, *Subject) bool) {
-		for turn := range limit {
-			for i, s := range c.Subjects {
-				if s.Novel.turns > turn || ctx.Err() != nil {
-					continue
-				}
-				s.Novel.turns++
-				if !yield(i, s) {
-					return
-				}
-			}
-		}
-	}
 }
 
 // follow queues a passing history if it reaches new code.
@@ -184,10 +164,49 @@ func (q *NovelQueue) addIfNovel(h history.History, units []unit) {
 // maxNovelShrinkRuns bounds the runs that shrink a novel history.
 const maxNovelShrinkRuns = 8
 
-// Next removes and returns the history that is most worth a search for faults, or nil if none is left. The history is
-// first shrunk as far as it still reaches new code, so that what the search finds is small too.
-func (q *NovelQueue) Next(ctx context.Context) (*NovelHistory, error) {
-	return q.nextOf(ctx, &q.certain)
+const (
+	// RunsPerNovel is the ratio of all histories to those that are also searched for faults.
+	RunsPerNovel = 25
+	// The first earlyNovel histories of a subject are due after earlyRuns, so that a slow operator gets some too.
+	earlyNovel, earlyRuns = 2, 30
+)
+
+// Due yields up to limit histories as they become due. When that is, and which history is then the best, depends on the
+// progress of the subject's histories alone, so all shards agree on it and can take turns.
+func (q *NovelQueue) Due(t *loop.T, limit int) iter.Seq[*NovelHistory] {
+	return func(yield func(*NovelHistory) bool) {
+		s, shard := q.subject, q.subject.campaign.Shard
+		for n := range limit {
+			runs := (n + 1) * RunsPerNovel
+			if n < earlyNovel {
+				runs = earlyRuns
+			}
+			isDue := func() bool {
+				return len(q.certain)+len(q.provisional) > 0 && (s.Spent() >= runs || !s.agenda.hasTasksBefore(history.Chains))
+			}
+			if !t.Await(isDue) || t.Stopped() {
+				return
+			}
+			isOwn := shard.Count < 2 || (n+slices.Index(s.campaign.Subjects, s))%shard.Count == shard.Index-1
+			var novel *NovelHistory
+			if len(q.certain) > 0 {
+				novel = takeBest(&q.certain)
+			} else if isOwn { // the merge may have no use for a provisional history, so a shard searches only its part
+				novel = takeBest(&q.provisional)
+			}
+			if isOwn && !yield(novel) {
+				return
+			}
+		}
+	}
+}
+
+// Take removes and returns the history that is most worth a search for faults, or nil if none is left.
+func (q *NovelQueue) Take() *NovelHistory {
+	if len(q.certain) == 0 {
+		return nil
+	}
+	return takeBest(&q.certain)
 }
 
 // takeBest removes and returns the first history with the highest score.
@@ -197,27 +216,17 @@ func takeBest(all *[]*NovelHistory) *NovelHistory {
 	return best
 }
 
-// shrinks reports whether the history is shrunk before its search.
-func (n *NovelHistory) shrinks() bool {
-	return n.Wrong == nil && (len(n.Steps) > 1 || len(n.Paths()) > 1)
-}
-
-func (q *NovelQueue) nextOf(ctx context.Context, all *[]*NovelHistory) (_ *NovelHistory, err error) {
-	if len(*all) == 0 {
-		return nil, nil
-	}
-	s, best := q.subject, takeBest(all)
-	if best.shrinks() {
-		needed := slices.MaxFunc(best.reached, func(a, b unit) int { return a.weight() - b.weight() })
-		best.History, _, err = s.shrink(ctx, best.History, nil, maxNovelShrinkRuns, func(h history.History, r *simrun.Result) bool {
+// Shrink simplifies a novel history as far as it still reaches new code, so that what its search finds is small too.
+// Shrink also sets the history's From.
+func (q *NovelQueue) Shrink(t *loop.T, n *NovelHistory) {
+	s := q.subject
+	if n.Wrong == nil && (len(n.Steps) > 1 || len(n.Paths()) > 1) {
+		needed := slices.MaxFunc(n.reached, func(a, b unit) int { return a.weight() - b.weight() })
+		n.History, _ = s.shrink(t, n.History, nil, maxNovelShrinkRuns, func(h history.History, r *simrun.Result) bool {
 			return skipReason(r) == "" && onlyBreaches(r) && slices.Contains(q.responseTo(h, h.Script(&s.Target), r), needed)
 		})
-		if err != nil {
-			return nil, err
-		}
 	}
-	if starts := best.Script(&s.Target).Starts; len(starts) > 0 {
-		best.From = starts[len(starts)-1]
+	if starts := n.Script(&s.Target).Starts; len(starts) > 0 {
+		n.From = starts[len(starts)-1]
 	}
-	return best, nil
 }

@@ -1,11 +1,11 @@
 package histories
 
 import (
-	"context"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
@@ -13,91 +13,93 @@ import (
 // The class of a symptom and its kinds are cheap to know, but two mistakes may share them: one function ignores the
 // image of a Deployment, and another its tolerations. This file tells such mistakes apart by their place in the code.
 
-// A Locator is a Host that can follow the path of the operator's code.
-type Locator interface {
-	// Locate runs a failing history with call stacks. For each object and field that the oracles find wrong, it returns
-	// the ID of the mistake at which the runs part. It leaves out those for which no such place is seen.
-	Locate(history.History) map[Wrong]string
-}
-
-// A Wrong names an object that a run gets wrong, and the field as in oracle.Difference.Path.
-type Wrong struct {
-	Object engine.Ref
-	Field  string
-}
-
-// WrongOf returns what a difference is about.
-func WrongOf(d oracle.Difference) Wrong { return Wrong{d.Object, d.Path()} }
-
 // maxLocated bounds the histories of a subject that run again with call stacks.
 const maxLocated = 12
 
 // A locator finds out which further symptoms of a known class have a mistake of their own.
 type locator struct {
 	// seen holds what has been located, and places the IDs of the places that have been reported or shrunk.
-	seen   map[Wrong]bool
-	places map[string]*Failure
+	seen   map[loop.Wrong]bool
+	places map[string]*failure
 	runs   int
 }
 
 // newPlaces returns the places of the symptoms of a history that seem to belong to a known mistake. It is nil if there is
 // no new symptom of that sort.
-func (in *investigator) newPlaces(h history.History, script *history.Script, all []symptom) map[Wrong]string {
+func (in *investigator) newPlaces(t *loop.T, h history.History, script *history.Script, all []symptom) map[loop.Wrong]string {
 	s, l := in.subject, &in.locator
-	host, ok := s.host.(Locator)
 	isNew := false
 	for _, sym := range all {
-		if known := s.campaign.known(s.classify(sym, script), sym.change); known != nil && known.Place != "" && sym.oracle != "" && !l.seen[sym.wrong()] {
+		if known := s.campaign.known(s.classify(sym, script), sym.change); known != nil && known.place() != "" && sym.oracle != "" && !l.seen[sym.wrong()] {
 			l.see(sym)
 			isNew = true
 		}
 	}
-	if !ok || !isNew || l.runs >= maxLocated {
+	if s.campaign.Module == "" || !isNew || l.runs >= maxLocated {
 		return nil
 	}
 	l.runs++
-	return host.Locate(h)
+	return in.locate(t, h)
+}
+
+// maxPlaces is how many differences of one violation locate diagnoses.
+const maxPlaces = 8
+
+// locate runs a failing history with call stacks. For each object and field that the oracles find wrong, it returns
+// the ID of the mistake at which the runs part. It leaves out those for which no such place is seen.
+func (in *investigator) locate(t *loop.T, h history.History) map[loop.Wrong]string {
+	c := in.subject.caseOf(h)
+	c.Stacks = true
+	r, source, places := t.One(c).Result, rootcause.SourceIn(in.subject.campaign.Module), map[loop.Wrong]string{}
+	for _, v := range r.Violations {
+		failed := FailedCheck(r, v.Check)
+		if failed == nil || oracle.IsContract(v.Oracle) {
+			continue
+		}
+		for _, d := range slices.Clone(v.Differences[:min(len(v.Differences), maxPlaces)]) {
+			loop.WrongOf(d).PutFirst(r)
+			if m := rootcause.Diagnose(rootcause.Failure{Run: r, Check: failed, Source: source}).Mistake; m != (rootcause.Mistake{}) {
+				places[loop.WrongOf(d)] = m.ID()
+			}
+		}
+	}
+	return places
 }
 
 func (l *locator) see(sym symptom) {
 	if l.seen == nil {
-		l.seen = map[Wrong]bool{}
+		l.seen = map[loop.Wrong]bool{}
 	}
 	l.seen[sym.wrong()] = true
 }
 
 // note records the failure that a place belongs to.
-func (l *locator) note(place string, f *Failure) {
+func (l *locator) note(place string, f *failure) {
 	if l.places == nil {
-		l.places = map[string]*Failure{}
+		l.places = map[string]*failure{}
 	}
 	if place != "" && l.places[place] == nil {
 		l.places[place] = f
 	}
 }
 
-func (a symptom) wrong() Wrong { return Wrong{a.object, a.field} }
+func (a symptom) wrong() loop.Wrong { return loop.Wrong{Object: a.object, Field: a.field} }
 
 // reportPlace handles a symptom of a known class whose place in the code has been located. If the place is new, it
-// shrinks the history and passes it to the host, which merges the failure if the smallest history ends at a known place.
-func (in *investigator) reportPlace(ctx context.Context, h history.History, r *simrun.Result, sym symptom, place string) error {
+// shrinks and reports the history. Triage merges the failure if the smallest history ends at a known place.
+func (in *investigator) reportPlace(t *loop.T, h history.History, r *simrun.Result, sym symptom, place string) {
 	s := in.subject
 	if known := in.locator.places[place]; known != nil {
-		in.list(known, sym)
-		return nil
+		known.list(sym)
+		return
 	}
 	same := func(other symptom) bool { return other.wrong() == sym.wrong() }
-	h, r, err := s.shrink(ctx, h, r, shrinkLimit(r), func(_ history.History, r *simrun.Result) bool { return slices.ContainsFunc(s.symptomsOf(r), same) })
-	if err != nil {
-		return err
-	}
+	h, r = s.shrink(t, h, r, shrinkLimit(r), func(_ history.History, r *simrun.Result) bool { return slices.ContainsFunc(s.symptomsOf(r), same) })
 	all := s.symptomsOf(r)
 	shown := all[slices.IndexFunc(all, same)]
-	m := s.classify(shown, h.Script(&s.Target))
-	f := &Failure{ID: m.id(), Cause: m.describe(shown.check), History: h, Evident: m.isEvident(), Wrong: sym.wrong()}
-	s.queue.pay(reportRuns * costOf(h, r))
-	err = s.host.Found(f)
+	f := newFailure(s.classify(shown, h.Script(&s.Target)), shown.check, h)
+	f.Wrong = sym.wrong()
+	s.report(t, f, r)
 	in.locator.note(place, f)
-	in.locator.note(f.Place, f)
-	return err
+	in.locator.note(f.place(), f)
 }

@@ -1,24 +1,17 @@
 package histories
 
 import (
-	"context"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
-// begin runs the history that only creates the object, and plans the others from what it shows.
-func (s *Subject) begin(ctx context.Context) error {
-	r, err := s.try(ctx, history.History{})
-	if r == nil || err != nil {
-		return err
-	}
-	s.Observe(r.Trace)
-	s.creation = s.creationOf(r)
+// plan spawns the tasks for the histories that follow from the creation of the object.
+func (s *Subject) plan() {
 	for _, p := range proposalsFor(s.Subject) {
 		s.proposed[p.Script(&s.Target).Name] = true
 		s.propose(p)
@@ -33,13 +26,13 @@ func (s *Subject) begin(ctx context.Context) error {
 		}
 	}
 	s.surveyor.planFields()
-	s.contractor.plan(r.Trace)
+	s.contractor.plan(s.creation.trace)
 	for _, sample := range s.Samples {
 		s.branch(sample, history.OtherSamples)
 		s.queueHistory(history.OtherSamples, history.Sequence(history.Edit{Changes: sample}))
 		s.queueHistory(history.OtherSamples, history.Sequence(history.Revert{}).From(sample...))
 	}
-	return nil
+	s.later(history.Chains, s.chains)
 }
 
 // proposalsFor returns the histories that the actions and the oracles propose, by priority.
@@ -51,7 +44,7 @@ func proposalsFor(s *history.Subject) []history.Proposal {
 
 // propose queues a history and, if it is racy, its other timings.
 func (s *Subject) propose(p history.Proposal) {
-	if p.Oracle != "" && s.campaign.Filter != nil {
+	if p.Oracle != "" && s.campaign.Wants != nil {
 		return
 	}
 	if p.Priority == history.Contracts { // a webhook may reject one of the history's changes
@@ -66,14 +59,10 @@ func (s *Subject) propose(p history.Proposal) {
 	}
 }
 
-func (s *Subject) queueHistory(priority history.Priority, h history.History) {
-	s.tryLater(priority, s.campaign.Shard, h, nil)
-}
-
 // branch queues the creation of the object with some changes. If the operator then creates other kinds of
 // children than before, the actions that apply to those follow, and so do the deletions.
 func (s *Subject) branch(initial []delta.Change, priority history.Priority) {
-	s.tryLater(priority, Shard{}, history.History{Initial: initial}, func(r *simrun.Result) {
+	s.tryLater(priority, Shard{}, history.History{Initial: initial}, func(_ *loop.T, r *simrun.Result) {
 		if r == nil {
 			return
 		}
@@ -94,64 +83,27 @@ func (s *Subject) branch(initial []delta.Change, priority history.Priority) {
 	})
 }
 
-// chains runs chains of actions, drawn from the seed, until there have been total.
-func (s *Subject) chains(ctx context.Context, total int) error {
-	if s.Tally.chains >= total || len(s.actions) == 0 {
-		return nil
-	}
-	s.Tally.chains++
-	s.later(history.Chains, func(ctx context.Context) error { return s.chains(ctx, total) })
-	h := s.Chain(s.random, s.actions)
-	if len(h.Steps) == 0 || s.leaves(s.campaign.Shard, h) {
-		return nil
-	}
-	_, err := s.try(ctx, h)
-	return err
-}
+const (
+	// runsPerChain is the ratio of all histories to chains, and chainsPerDraw how many chains can run side by side.
+	runsPerChain, chainsPerDraw = 15, 8
+	// maxFutileDraws is how many impossible chains in a row show that a subject has none.
+	maxFutileDraws = 100
+)
 
-// try runs a history and handles its failures. The result is nil unless the history happened as planned.
-func (s *Subject) try(ctx context.Context, h history.History) (*simrun.Result, error) {
-	script := h.Script(&s.Target)
-	if script.Unusable || s.repeatsRecreation(h) {
-		return nil, nil
+// chains runs chains of actions, drawn from the seed. It waits for all other histories, because those add actions.
+func (s *Subject) chains(t *loop.T) {
+	left, futile := s.agenda.budget.Limit/runsPerChain, 0
+	for left > 0 && futile < maxFutileDraws {
+		t.Await(func() bool { return !s.agenda.hasTasksBefore(history.Chains) && s.agenda.pending[history.Chains] == 1 })
+		if t.Stopped() || len(s.actions) == 0 || s.agenda.leftOut || s.Tally.Skipped[Inconclusive] >= maxInconclusive {
+			return
+		}
+		for range min(left, chainsPerDraw) {
+			left, futile = left-1, futile+1
+			if h := s.Chain(s.random, s.actions); len(h.Steps) > 0 && !h.Script(&s.Target).Unusable {
+				s.queueHistory(history.Chains, h)
+				futile = 0
+			}
+		}
 	}
-	// A baseline promises that its budget reaches a history, and released baselines know no histories for contracts.
-	if h.Oracle == "" && s.queue.current != history.Contracts {
-		s.spent++
-	}
-	r, err := s.run(h)
-	if err != nil || ctx.Err() != nil {
-		return nil, err
-	}
-	s.Tally.Histories++
-	if IsCutShort(h, r) {
-		s.Tally.try(h.Changes())
-		return r, nil
-	}
-	h.Limits = engine.Limits{} // the histories that follow from this one get a verdict
-	symptoms := s.symptomsOf(r)
-	if why := skipReason(r); why != "" && len(symptoms) == 0 {
-		s.Tally.Skipped[why]++
-		return nil, nil
-	}
-	s.Tally.try(h.Changes())
-	s.investigator.noteWaived(script, r)
-	if err := s.contractor.reportBreaches(ctx, h, r); err != nil {
-		return nil, err
-	}
-	if len(symptoms) == 0 {
-		s.Novel.follow(h, script, r)
-		return r, nil
-	}
-	s.Novel.followFailing(h, script, r)
-	return r, s.investigator.investigate(ctx, h, r, maxInvestigations)
-}
-
-// repeatsRecreation reports whether h would only show again, at the cost of a hot loop, that the operator
-// ignores a deletion in progress.
-func (s *Subject) repeatsRecreation(h history.History) bool {
-	return s.campaign.mistakes[mistake{class: recreatesChildren, subject: s.Kind()}] != nil && slices.ContainsFunc(h.Steps, func(step history.Step) bool {
-		deletion, _ := step.Action.(history.Delete)
-		return deletion.Propagation != ""
-	})
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 )
 
@@ -15,21 +16,18 @@ const maxReversals = 3
 // ignoresEdits reports whether a removal fails to reach a child because the operator ignores that field
 // altogether. It then does not add the field either. If the reverse edit cannot be evaluated, a known failure
 // to edit the same child is the likelier explanation.
-func (in *investigator) ignoresEdits(h history.History, sym symptom) (bool, error) {
+func (in *investigator) ignoresEdits(t *loop.T, h history.History, sym symptom) bool {
 	s := in.subject
 	known := s.campaign.mistakes[mistake{class: editIgnored, subject: s.Kind(), child: sym.kind}] != nil
 	back, ok := reverse(h, s.Manifest)
 	if !ok || back.Script(&s.Target).Unusable {
-		return known, nil
+		return known
 	}
-	r, err := s.run(back)
-	if err != nil {
-		return false, err
-	}
+	r := s.run(t, back)
 	if slices.ContainsFunc(s.symptomsOf(r), func(other symptom) bool { return sym.like(other) && other.change != oracle.Extra }) {
-		return true, nil
+		return true
 	}
-	return known && (skipReason(r) != "" || inputWasInvalid(r) || hasFatalFailure(r)), nil
+	return known && (skipReason(r) != "" || inputWasInvalid(r) || hasFatalFailure(r))
 }
 
 // reverse returns the history that creates the object as h leaves it, and undoes the last edit of h. ok is false

@@ -1,12 +1,13 @@
 package histories
 
 import (
-	"context"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/json"
+	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 )
 
 // A Shard is the Index-th of Count parts of a campaign, from 1. The zero value is the whole campaign.
@@ -15,14 +16,6 @@ type Shard struct {
 	// Common is how many runs of a subject all shards make before they divide the histories. They agree on the
 	// novel histories among those runs, which have most of them, and take turns to search them.
 	Common int
-}
-
-// divide ends the common runs. A shard does not know the cost of the others' runs, so no later order may depend on it.
-func (c *Campaign) divide() {
-	c.divided = true
-	for _, s := range c.Subjects {
-		s.queue.bounded = false
-	}
 }
 
 // owns reports whether a history of a subject belongs to the shard.
@@ -36,48 +29,41 @@ func (shard Shard) owns(s *Subject, h history.History) bool {
 	return binary.BigEndian.Uint64(sum[:])%uint64(shard.Count) == uint64(shard.Index-1)
 }
 
-// leaves reports whether another shard runs a history. It then counts the history's cost, so that all shards
-// stop at the same place. The caller must be able to plan the later histories without the result.
-func (s *Subject) leaves(shard Shard, h history.History) bool {
-	if !s.campaign.divided || shard.owns(s, h) {
-		return false
+// isDivided reports whether the common runs of a shard have ended.
+func (c *Campaign) isDivided() bool {
+	return c.Shard.Count > 1 && slices.ContainsFunc(c.Subjects, func(s *Subject) bool { return s.Spent() > c.Shard.Common })
+}
+
+// foreign is the world of a history that belongs to another shard. Once the campaign is divided, the history has no run,
+// but it still counts, so that all shards stop at the same place.
+type foreign struct{ subject *Subject }
+
+// leftToOthers is the digest of such a history.
+type leftToOthers struct{}
+
+func (f foreign) Identify(h *history.History) string {
+	if f.subject.campaign.isDivided() {
+		return ""
 	}
-	if !h.Script(&s.Target).Unusable && !s.repeatsRecreation(h) {
-		s.spent++
+	return f.subject.world.Identify(h)
+}
+
+func (f foreign) Load(c loop.Case) func() loop.Result {
+	if !f.subject.campaign.isDivided() {
+		return f.subject.world.Load(c)
 	}
-	return true
+	r := loop.Skipped(nil)
+	r.Digest = leftToOthers{}
+	return func() loop.Result { return r }
 }
 
 // keep queues a novel history. In a divided campaign the history is provisional, because a history of another shard may
 // have reached the same code before.
 func (q *NovelQueue) keep(novel *NovelHistory) {
 	switch c := q.subject.campaign; {
-	case !c.divided:
+	case !c.isDivided():
 		q.certain = append(q.certain, novel)
 	case c.Shard.owns(q.subject, novel.History):
 		q.provisional = append(q.provisional, novel)
 	}
-}
-
-// Pass drops the next novel history if it is another shard's turn to search one. A shard calls Pass before each Next. h
-// is the history that the other shard searches, or nil if that is known only after shrinking.
-func (q *NovelQueue) Pass() (h *history.History, passed bool) {
-	c := q.subject.campaign
-	if c.Shard.Count < 2 || len(q.certain) == 0 {
-		return nil, false
-	}
-	turn := c.dealt % c.Shard.Count
-	c.dealt++
-	if turn == c.Shard.Index-1 {
-		return nil, false
-	}
-	if novel := takeBest(&q.certain); !novel.shrinks() {
-		h = &novel.History
-	}
-	return h, true
-}
-
-// NextProvisional is like Next for the shard's own histories, which may not be novel in the whole campaign.
-func (q *NovelQueue) NextProvisional(ctx context.Context) (*NovelHistory, error) {
-	return q.nextOf(ctx, &q.provisional)
 }

@@ -1,12 +1,13 @@
 package histories
 
 import (
-	"context"
 	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // maxSteered bounds the fields, or the actions, for which one call queues histories.
@@ -33,21 +34,11 @@ func (s *Subject) ContinueFirst(h history.History) {
 // EditBesides makes the next histories set and remove a field, and set the first fields below it. These histories do
 // not count towards the limit, so they displace no others.
 func (s *Subject) EditBesides(path string) {
-	var edits []edit
 	for i, probes := range probesWithin(s.Fields, path) {
-		if edits = append(edits, edit{to: probes[0].states[0]}); i == 0 {
-			edits = append(edits, edit{from: probes[0].states[0]})
+		s.tryLater(besides, Shard{}, edit{to: probes[0].states[0]}.history(), func(*loop.T, *simrun.Result) {})
+		if i == 0 {
+			s.tryLater(besides, Shard{}, edit{from: probes[0].states[0]}.history(), func(*loop.T, *simrun.Result) {})
 		}
-	}
-	for _, e := range edits {
-		s.later(analysis, func(ctx context.Context) (err error) { // a task of this priority also runs beyond the limit
-			if ctx.Err() == nil {
-				spent := s.spent
-				_, err = s.try(ctx, e.history())
-				s.spent = spent
-			}
-			return err
-		})
 	}
 }
 

@@ -1,14 +1,15 @@
 package histories
 
 import (
-	"context"
 	"reflect"
 	"slices"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 const (
@@ -41,27 +42,21 @@ func (v *surveyor) surveyOf(probes []probe) history.History {
 	return h
 }
 
-// survey runs probes one after another in one run, and queues the histories that follow from them. It reports nothing
+// read queues the histories that follow from the run r of the survey h, which may be nil. It reports nothing
 // itself. It returns the probes that need another survey: the halves of groups, and those that did not start from a
 // working object. The first probe is always dealt with.
-func (v *surveyor) survey(ctx context.Context, probes []probe) (again []probe, _ error) {
-	s, h := v.subject, v.surveyOf(probes)
-	s.spent += 1 + len(h.Steps)/editsPerRun
-	r, err := s.run(h)
-	if err != nil || ctx.Err() != nil {
-		return nil, err
-	}
+func (v *surveyor) read(t *loop.T, probes []probe, h history.History, r *simrun.Result) (again []probe) {
+	s := v.subject
 	s.Tally.Histories++
 	if why := skipReason(r); why == Unloadable || why == Inconclusive || len(r.Trace.Steps) == 0 {
 		if len(probes) == 1 && len(probes[0].members) > 0 && why != Inconclusive {
-			return v.halves(probes[0]), nil
+			return v.halves(probes[0])
 		}
 		if len(probes) == 1 || why == Inconclusive {
 			s.Tally.Skipped[why]++
-			return nil, nil
+			return nil
 		}
-		again, err = v.survey(ctx, probes[:len(probes)/2])
-		return append(again, probes[len(probes)/2:]...), err
+		return append(v.survey(t, [][]probe{probes[:len(probes)/2]}), probes[len(probes)/2:]...)
 	}
 	before, windows := v.windowsOf(r, h.Script(&s.Target).Starts)
 	working, tooLarge := true, false
@@ -84,7 +79,7 @@ func (v *surveyor) survey(ctx context.Context, probes []probe) (again []probe, _
 		before, windows, working = last.state, windows[len(own):], !last.troubled && !last.broke
 		tooLarge = tooLarge || slices.ContainsFunc(own, func(w window) bool { return w.tooLarge })
 	}
-	return again, nil
+	return again
 }
 
 // evaluate queues what follows from one probe. before is the state before it, and windows has one entry

@@ -22,8 +22,7 @@ type Tally struct {
 	// Refused are the fields with a form that the schema admits, and that the operator refuses in the status.
 	Refused []string
 
-	tried  map[string]bool
-	chains int
+	tried map[string]bool
 }
 
 // A Reason says why a history was not evaluated.

@@ -2,13 +2,13 @@ package histories
 
 import (
 	"cmp"
-	"context"
 	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
@@ -22,10 +22,8 @@ type Tracer struct {
 	subject *Subject
 	// entries has one entry for each field, which says Unknown until the field is traced.
 	entries []fieldmap.Field
-	// surveys hold the fields that wait for an edit, and inert those that wait for the comparison of two lives. The
-	// surveys are divided in advance, so that they can run ahead.
-	surveys [][]traced
-	inert   []traced
+	// waiting counts the fields that wait for their runs.
+	waiting int
 	// plain is the life of the sample itself.
 	plain *simrun.Result
 }
@@ -42,8 +40,8 @@ const tracesPerSurvey = 8
 // untraced is the note of a field that waits for its runs.
 const untraced = "it was not tried in time"
 
-// NewTracer returns the tracer of a subject, or nil unless the subject's creation has run as planned.
-func NewTracer(s *Subject) *Tracer {
+// Trace spawns the tasks that trace the fields of a subject. It returns nil unless the subject's creation has run as planned.
+func Trace(s *Subject) *Tracer {
 	if s.creation.steps == 0 {
 		return nil
 	}
@@ -53,45 +51,22 @@ func NewTracer(s *Subject) *Tracer {
 		t.entries = append(t.entries, fieldmap.Field{Path: f.Path.String(), Effect: fieldmap.Unknown, Note: untraced})
 		fields = append(fields, traced{f, i})
 	}
-	t.surveys = slices.Collect(slices.Chunk(fields, tracesPerSurvey))
+	t.waiting = len(fields)
+	for some := range slices.Chunk(fields, tracesPerSurvey) {
+		s.later(history.Environment, func(task *loop.T) {
+			for len(some) > 0 && !task.Stopped() {
+				some = t.survey(task, some)
+			}
+		})
+	}
 	for _, f := range s.Skipped {
 		t.entries = append(t.entries, fieldmap.Field{Path: cmp.Or(f.Path.String(), "spec"), Effect: fieldmap.Unknown, Note: string(f.Reason)})
 	}
 	return t
 }
 
-// Done reports whether all fields are traced.
-func (t *Tracer) Done() bool { return len(t.surveys)+len(t.inert) == 0 }
-
 // Untraced returns the number of fields that wait for their runs.
-func (t *Tracer) Untraced() int { return len(slices.Concat(t.surveys...)) + len(t.inert) }
-
-// Step traces at least one more field. The tracer must not be done.
-func (t *Tracer) Step(ctx context.Context) error {
-	t.subject.expect(t.upcoming)
-	if len(t.surveys) > 0 {
-		return t.survey(ctx)
-	}
-	if err := t.compareLives(ctx, t.inert[0]); err != nil || ctx.Err() != nil {
-		return err
-	}
-	t.inert = t.inert[1:]
-	return nil
-}
-
-// upcoming yields the histories of the next steps.
-func (t *Tracer) upcoming(yield func(history.History) bool) {
-	for _, fields := range t.surveys {
-		if !yield(t.surveyOf(fields)) {
-			return
-		}
-	}
-	for _, f := range t.inert {
-		if without, with := t.specsOf(f); len(without) > 0 && !yield(lifeOf(without)) || !yield(lifeOf(with)) {
-			return
-		}
-	}
-}
+func (t *Tracer) Untraced() int { return t.waiting }
 
 // undo returns the changes that give the places of some changes their values in a manifest again.
 func undo(manifest map[string]any, changes ...delta.Change) (all []delta.Change) {
@@ -127,33 +102,26 @@ func (t *Tracer) surveyOf(fields []traced) history.History {
 	return h
 }
 
-// drop removes the first field of the next survey.
-func (t *Tracer) drop() {
-	if t.surveys[0] = t.surveys[0][1:]; len(t.surveys[0]) == 0 {
-		t.surveys = t.surveys[1:]
+// survey edits some fields in one run, and returns those that need another.
+func (t *Tracer) survey(task *loop.T, fields []traced) (rest []traced) {
+	s, h := t.subject, t.surveyOf(fields)
+	result := task.One(s.caseOf(h))
+	if wasLeftOut(result) {
+		return nil
 	}
-}
-
-// survey runs the next survey.
-func (t *Tracer) survey(ctx context.Context) error {
-	s, fields := t.subject, t.surveys[0]
-	h := t.surveyOf(fields)
-	r, err := s.run(h)
-	if err != nil || ctx.Err() != nil {
-		return err
-	}
+	r := usable(result)
 	if why := skipReason(r); why == Unloadable || why == Inconclusive || len(r.Trace.Steps) == 0 {
 		t.entries[fields[0].index].Note = string(cmp.Or(why, Unloadable))
-		t.drop()
-		return nil
+		t.waiting--
+		return fields[1:]
 	}
 	_, windows := s.surveyor.windowsOf(r, h.Script(&s.Target).Starts)
 	for i, f := range fields {
 		own := windows[4*i : 4*i+4]
-		t.drop()
+		t.waiting--
 		t.noteEdit(f, own[0], own[1], own[2])
 		if last := own[3]; last.troubled || !last.reached || slices.ContainsFunc(own, func(w window) bool { return w.broke || w.tooLarge }) {
-			break // the next field would not start from a working object
+			return fields[i+1:] // the next field would not start from a working object
 		}
 	}
 	return nil
@@ -171,9 +139,10 @@ func (t *Tracer) noteEdit(f traced, before, after, undone window) {
 	case after.broke || after.tooLarge || after.troubled && len(places) == 0:
 		entry.Note = string(Invalid)
 	case !after.applied:
-		entry.Edit, t.inert = fieldmap.Rejected, append(t.inert, f)
+		entry.Edit = fieldmap.Rejected
+		t.compareLater(f)
 	case len(places) == 0:
-		t.inert = append(t.inert, f)
+		t.compareLater(f)
 	default:
 		entry.Effect, entry.Edit, entry.Places, entry.Note = fieldmap.Objects, fieldmap.Applied, places, ""
 		entry.RestartsPods = new(replacesPods(before.state, after.state))
@@ -231,35 +200,39 @@ func (t *Tracer) specsOf(f traced) (without, with []delta.Change) {
 }
 
 // life runs the life of an object. The result is nil if that fails.
-func (t *Tracer) life(initial []delta.Change) (*simrun.Result, error) {
+func (t *Tracer) life(task *loop.T, initial []delta.Change) *simrun.Result {
 	if len(initial) == 0 && t.plain != nil {
-		return t.plain, nil
+		return t.plain
 	}
-	r, err := t.subject.run(lifeOf(initial))
+	r := t.subject.run(task, lifeOf(initial))
 	if skipReason(r) != "" || hasFatalFailure(r) {
-		return nil, err
+		return nil
 	}
 	if len(initial) == 0 {
 		t.plain = r
 	}
-	return r, err
+	return r
 }
 
-// compareLives traces a field whose edit has changed nothing.
-func (t *Tracer) compareLives(ctx context.Context, f traced) error {
+// compareLater spawns the task that traces a field whose edit has changed nothing.
+func (t *Tracer) compareLater(f traced) {
+	t.waiting++
+	t.subject.later(history.FieldDetails, func(task *loop.T) {
+		base, changed := t.specsOf(f)
+		with := t.life(task, changed)
+		if without := t.life(task, base); !task.Stopped() {
+			t.compareLives(f, without, with)
+			t.waiting--
+		}
+	})
+}
+
+// compareLives records what tells the lives of an object without a value and with it apart. Each may be nil.
+func (t *Tracer) compareLives(f traced, without, with *simrun.Result) {
 	s, entry := t.subject, &t.entries[f.index]
-	base, changed := t.specsOf(f)
-	without, err := t.life(base)
-	if err != nil {
-		return err
-	}
-	with, err := t.life(changed)
-	if err != nil || ctx.Err() != nil {
-		return err
-	}
 	if without == nil || with == nil {
 		entry.Note = "the object cannot be created with the value, or without it"
-		return nil
+		return
 	}
 	entry.Note = ""
 	entry.Places = placesBetween(state.StateAt(without.Trace, s.Processes, s.Settled-1), state.StateAt(with.Trace, s.Processes, s.Settled-1))
@@ -284,7 +257,6 @@ func (t *Tracer) compareLives(ctx context.Context, f traced) error {
 		p := parting.Step.Point
 		entry.Note = "no compared field changes, but the runs part at " + strings.Join([]string{p.Verb, bareKind(p.Kind), p.Object}, " ")
 	}
-	return nil
 }
 
 // refIn returns the name that the subject has in a trace, which may add the group to its kind.

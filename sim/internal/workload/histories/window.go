@@ -42,6 +42,8 @@ func (w *window) refused() bool { return !w.applied || w.tooLarge || w.broke || 
 
 // A creationRun describes the run that only creates the object.
 type creationRun struct {
+	// trace is nil unless the creation has happened as planned.
+	trace *engine.Trace
 	// kinds are the kinds that the operator creates.
 	kinds map[string]bool
 	// children is as in a window.
@@ -63,7 +65,7 @@ type creationRun struct {
 
 func (s *Subject) creationOf(r *simrun.Result) creationRun {
 	run := r.Trace
-	b := creationRun{failed: r.Failed(), kinds: map[string]bool{}, errors: map[string]bool{}, denied: map[string]bool{}}
+	b := creationRun{trace: run, failed: r.Failed(), kinds: map[string]bool{}, errors: map[string]bool{}, denied: map[string]bool{}}
 	b.steps, b.interval, b.limits = len(run.Steps), s.intervalFor(run), limitsFor(run)
 	b.troubled = state.NewLedger(run, s.Processes).End().Failing()
 	var whole window

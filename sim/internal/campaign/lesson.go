@@ -1,0 +1,149 @@
+package campaign
+
+import (
+	"hash/fnv"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/triage/diagnosis"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// maxLateReplies is how many writes with the same name get a late reply. A loop may have thousands.
+const maxLateReplies = 4
+
+// A lesson is what the Learner knows about a scenario besides its checks.
+type lesson struct {
+	// learning reports that a task is learning the checks. passes is the outcome of that, and basis what they depend on.
+	learning, passes bool
+	basis            basis
+	// wrong lists the kinds that end up wrong without any fault, and so cannot be compared.
+	wrong []string
+	// outOfFocus reports that the run without faults enters no changed function.
+	outOfFocus bool
+	// suspects are the schedules with which a search begins.
+	suspects []fault.Schedule
+	// shared is the end of the prefix that the scenario has in common with its sample's creation, or 0.
+	shared   time.Duration
+	searches *searches
+}
+
+// A basis is what the checks of a scenario depend on. With one more CRD, for example, the operator may create more
+// objects. The zero value stands for checks that have not been learned.
+type basis struct {
+	learned, distrusted bool
+	crds                int
+}
+
+func (l *Learner) basisOf(sc *workload.Scenario) basis {
+	return basis{true, l.Subject.Distrusted[sc.Sample], len(l.Subject.Operator.CRDs)}
+}
+
+func (l *Learner) lessonOf(sc *workload.Scenario) *lesson {
+	if l.lessons == nil {
+		l.creations, l.lessons = map[*discover.Sample]uint64{}, map[*workload.Scenario]*lesson{}
+	}
+	if l.lessons[sc] == nil {
+		l.lessons[sc] = &lesson{}
+	}
+	return l.lessons[sc]
+}
+
+// isOutdated reports whether the checks of a scenario have to be learned, perhaps again.
+func (l *Learner) isOutdated(sc *workload.Scenario) bool {
+	return l.lessonOf(sc).basis != l.basisOf(sc)
+}
+
+// Ensure learns the checks of a scenario unless they are up to date, and saves a named scenario. It reports whether the
+// scenario passes with its checks, and can therefore be searched.
+func (l *Learner) Ensure(t *loop.T, sc *workload.Scenario) (passes bool, err error) {
+	known := l.lessonOf(sc)
+	t.Await(func() bool { return !known.learning })
+	for l.isOutdated(sc) && err == nil && !t.Stopped() {
+		known.learning, known.basis = true, l.basisOf(sc)
+		sc.Checks = oracle.Checks{Skipped: sc.Checks.Skipped}
+		known.passes, err = l.learnAndExport(t, sc)
+		known.learning = false
+	}
+	return known.passes, err
+}
+
+// noteReference records the reference run of a scenario whose checks are being learned. What earlier searches of the
+// scenario found no longer holds.
+func (l *Learner) noteReference(sc *workload.Scenario, run *engine.Trace) {
+	known := l.lessonOf(sc)
+	known.shared, known.suspects, known.searches = 0, nil, &searches{}
+	prefix := hashBefore(run, workload.FirstAction)
+	switch creation, searched := l.creations[sc.Sample]; {
+	case sc.OnlyCreates() && (known.outOfFocus || l.Folders.ReplacedByUser(sc.Name)):
+		delete(l.creations, sc.Sample)
+	case sc.OnlyCreates():
+		l.creations[sc.Sample] = prefix
+	case searched && prefix == creation && len(sc.History.Steps) > 0 && sc.Previous == nil && !sc.Generated: // a generated history has SearchFrom
+		known.shared = workload.FirstAction
+	}
+}
+
+// hashBefore returns a hash of the steps of a run before the given time.
+func hashBefore(run *engine.Trace, limit time.Duration) uint64 {
+	sum := fnv.New64a()
+	var identity []byte
+	for i := 0; i < len(run.Steps) && run.Steps[i].At < limit; i++ {
+		identity = run.Steps[i].Identity(identity[:0])
+		sum.Write(identity)
+	}
+	return sum.Sum64()
+}
+
+// suspectLateReplies examines the run of a scenario with the latency diagnosis.FreshCache. If that run fails, the operator
+// relies on getting the response to a write before the write's watch event. The search of the scenario then begins
+// with a schedule that has the same order, which the search can shrink, explain and save. r may be nil.
+func (l *Learner) suspectLateReplies(sc *workload.Scenario, r *simrun.Result) {
+	if r == nil || r.Status != simrun.Judged || !r.Red() {
+		return
+	}
+	var late fault.Schedule
+	for i := range r.Trace.Steps {
+		s := &r.Trace.Steps[i]
+		underTest := slices.ContainsFunc(r.Story.Controllers, func(c story.Controller) bool { return c.Name == s.Point.Process })
+		if underTest && engine.IsWrite(s.Point.Verb) && s.Point.N <= maxLateReplies && len(s.Changes) > 0 && !rootcause.IsHeartbeat(s.Changes[0]) {
+			late = append(late, engine.Fault{Point: s.Point.String(), Effect: fault.LateReply(diagnosis.FreshCache.Answer)})
+		}
+	}
+	if len(late) > 0 {
+		l.lessonOf(sc).suspects = []fault.Schedule{late}
+	}
+}
+
+// noteFocus records whether the run r of a scenario enters none of the changed functions. No scenario is left out while
+// some changed function has never run, because a fault in any scenario may lead to that function.
+func (l *Learner) noteFocus(sc *workload.Scenario, r *simrun.Result) {
+	if len(l.Changed) == 0 {
+		return
+	}
+	functions, elsewhere := changedFunctions(l.Subject, l.Changed)
+	for id := range functions {
+		elsewhere = elsewhere || !l.Coverage.faultFree[id]
+	}
+	l.lessonOf(sc).outOfFocus = len(functions) > 0 && !elsewhere && !slices.ContainsFunc(r.Blocks, func(id uint64) bool { return functions[id] })
+}
+
+// changedFunctions is coverage.Program.Functions for the lines of a change.
+func changedFunctions(s *prepare.Subject, changed revision.Lines) (entries coverage.Set, elsewhere bool) {
+	module := s.Module()
+	return s.Code().Functions(func(path string, first, last int) bool {
+		return changed.Touches(filepath.Join(module, path), first, last)
+	})
+}

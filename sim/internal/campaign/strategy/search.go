@@ -1,0 +1,224 @@
+package strategy
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
+)
+
+// These are the priorities of the rounds within the class loop.Faults.
+const (
+	creationSweep = iota
+	creationBatches
+	otherSweep
+	creationQuick
+	otherQuick
+	replicasQuick
+	// The operator writes nothing for an idle sample, so its scenarios come last.
+	idleQuick
+	// laterRounds is the priority of the first round after the quick one. Each further round has the next.
+	laterRounds
+)
+
+// A search is the state that the tasks of Search share.
+type search struct {
+	*pipeline.Pipeline
+	// created reports that the oracles have judged the creations. That may show that an end state must not be expected.
+	created bool
+	// unrun counts the named scenarios that wait for their first run, and unsearched those that wait for their quick round.
+	unrun, unsearched int
+	// passing are the scenarios that pass without faults, and have had their quick round.
+	passing []*workload.Scenario
+}
+
+// Search returns the task of try, init and diff, whose samples have been created. It spawns one task for the faults of
+// each scenario, and those for the histories. The loop gives both their shares, so neither waits for the other.
+func Search(p *pipeline.Pipeline, created campaign.Created) loop.Task {
+	return func(t *loop.T) {
+		s := &search{Pipeline: p}
+		if onlyPack := s.searchPack(t); onlyPack {
+			return
+		}
+		p.Histories.Add(created, p.Searcher.Budget)
+		for i, sc := range slices.Concat(created.Passing, created.Others) {
+			s.spawnScenario(t, sc, i, i < len(created.Passing))
+		}
+
+		p.Histories.Campaign.Create(t, p.Histories.Limit())
+		s.created = true
+		// The named scenarios run before the histories, so that a failure which both show keeps the ID that baselines know.
+		t.Await(func() bool { return s.unrun == 0 })
+		p.Histories.Campaign.Start()
+		for _, k := range p.Histories.Samples {
+			t.Spawn(loop.Order{}, func(t *loop.T) { s.searchNovel(t, k) })
+		}
+
+		t.Await(func() bool { return s.unsearched == 0 })
+		t.Reorder(loop.Order{Class: loop.Faults, Priority: replicasQuick})
+		if t.Check(s.searchReplicas(t)) && !t.Stopped() {
+			t.Check(s.endQuickRounds())
+		}
+	}
+}
+
+// CreateAndSearch creates the samples, and executes Search until the clock shows end.
+func CreateAndSearch(p *pipeline.Pipeline, end time.Duration) error {
+	created, err := p.CreateSamples(end)
+	if err == nil {
+		_, err = p.Do(end, Search(p, created))
+	}
+	return err
+}
+
+// searchPack gives a pack's scenarios their quick round before all other work, because they are known to matter, and
+// spawns their later rounds. It reports whether nothing else needs to be searched.
+func (s *search) searchPack(t *loop.T) (onlyPack bool) {
+	for _, sc := range s.Subject.PackScenarios() {
+		s.deal(sc.Name)
+	}
+	s.Pack.Run(t)
+	if onlyPack = s.Pack.Suffice(); onlyPack {
+		s.Coverage.WithoutSamples = true
+		s.Log.Notify(notice.Skipped, "the histories of the samples, because only the pack's scenarios run the changed functions; --kind selects samples instead")
+	}
+	for i, sc := range s.Pack.Passing {
+		t.Spawn(loop.Order{Turn: i}, func(t *loop.T) {
+			priority := laterRounds
+			for budget := range campaign.Budgets(s.Searcher.Budget) {
+				if s.Pack.Search(t, sc, budget); t.Stopped() {
+					return
+				}
+				t.Reorder(loop.Order{Class: loop.Faults, Priority: priority, Turn: i - len(s.Pack.Passing)})
+				priority++
+			}
+		})
+	}
+	return onlyPack
+}
+
+func (s *search) deal(scenario string) {
+	if d := s.Searcher.Division; d != nil {
+		d.Deal(scenario)
+	}
+}
+
+// spawnScenario spawns the task of a named scenario. isCreation reports that preparation has learned its checks.
+func (s *search) spawnScenario(t *loop.T, sc *workload.Scenario, turn int, isCreation bool) {
+	if s.Subject.LeftOut(sc) || !isCreation && s.FaultFree.IsStalled(sc) {
+		return
+	}
+	getsFaults := !sc.Slow && sc.Sample.Base == nil // other scenarios have the same schedules
+	if getsFaults {
+		s.deal(sc.Name)
+	}
+	s.unrun, s.unsearched = s.unrun+1, s.unsearched+1
+	t.Spawn(loop.Order{Class: loop.Actions, Turn: turn}, func(t *loop.T) {
+		if !isCreation {
+			s.runOnce(t, sc)
+		}
+		s.unrun--
+		t.Await(func() bool { return s.created })
+		passes := false
+		if getsFaults {
+			passes = s.quickRounds(t, sc, turn, isCreation)
+		} else {
+			t.Reorder(loop.Order{Class: loop.Faults, Priority: otherQuick, Turn: turn})
+			_, err := s.Learner.Ensure(t, sc)
+			t.Check(err)
+		}
+		s.unsearched--
+		if passes {
+			s.passing = append(s.passing, sc)
+			s.laterRounds(t, sc, turn)
+		}
+	})
+}
+
+// runOnce runs a named scenario without faults, and tells the histories which code the scenario covers.
+func (s *search) runOnce(t *loop.T, sc *workload.Scenario) {
+	k := s.Histories.Of(sc)
+	if k == nil || sc.Like != nil || sc.Slow {
+		return
+	}
+	series, err := s.FaultFree.Run(t, sc, campaign.Once)
+	if t.Check(err) && series.Traces != nil && sc.Previous == nil {
+		k.Subject.Novel.Searched(sc.History, series.Last)
+	}
+}
+
+// quickRounds gives a scenario its rounds up to the quick one, and reports whether the scenario passes without faults.
+func (s *search) quickRounds(t *loop.T, sc *workload.Scenario, turn int, isCreation bool) (passes bool) {
+	round := func(priority int, round campaign.Round) bool {
+		t.Reorder(loop.Order{Class: loop.Faults, Priority: priority, Turn: turn})
+		round.Budget = s.Searcher.Quick()
+		return s.Searcher.Search(t, sc, round)
+	}
+	isShort := s.Searcher.Budget < campaign.QuickBudget // each round costs a run, which only a long search makes up for
+	switch {
+	case s.Subject.Idle[sc.Sample]:
+		return round(idleQuick, campaign.Round{})
+	case isCreation:
+		return (isShort || round(creationSweep, campaign.Round{SweepOnly: true}) && round(creationBatches, campaign.Round{BatchesOnly: true})) &&
+			round(creationQuick, campaign.Round{})
+	}
+	return (isShort || round(otherSweep, campaign.Round{SweepOnly: true})) && round(otherQuick, campaign.Round{})
+}
+
+// laterRounds gives a scenario the rounds that follow the quick one.
+func (s *search) laterRounds(t *loop.T, sc *workload.Scenario, turn int) {
+	priority := laterRounds
+	for budget := range campaign.Budgets(s.Searcher.Budget) {
+		if budget <= campaign.QuickBudget {
+			continue
+		}
+		t.Reorder(loop.Order{Class: loop.Faults, Priority: priority, Turn: turn})
+		if priority++; !s.Searcher.Search(t, sc, campaign.Round{Budget: budget}) || t.Stopped() {
+			return
+		}
+	}
+}
+
+// searchNovel spawns a search for faults for each novel history of a sample, as it becomes due.
+func (s *search) searchNovel(t *loop.T, k *campaign.SampleHistories) {
+	order := loop.Order{Class: loop.Faults, Priority: creationQuick, Turn: len(s.Subject.Operator.Samples)}
+	n := 0
+	for novel := range k.Subject.Novel.Due(t, s.Histories.Limit()/histories.RunsPerNovel) {
+		if n++; n > earlyNovel {
+			order.Priority = replicasQuick
+		}
+		order.Turn++
+		t.Spawn(order, func(t *loop.T) {
+			for novel != nil && !s.Searcher.SearchNovel(t, k, novel) {
+				novel = k.Subject.Novel.Take()
+			}
+		})
+	}
+}
+
+// earlyNovel is how many novel histories of each sample get their quick round before the named scenarios do.
+const earlyNovel = 2
+
+// endQuickRounds concludes the part of the search that every scenario gets.
+func (s *search) endQuickRounds() error {
+	if len(s.passing) == 0 && s.Triage.Findings.Empty() {
+		return errors.New("no scenario could run, for the reasons above: expected an operator that reads its kinds, and a valid sample of one, as in config/samples")
+	}
+	if !s.Triage.Findings.Blocked { // otherwise a scenario that was not generated again may still be valid
+		if err := s.Folders.RemoveOutdated(); err != nil {
+			return err
+		}
+	}
+	if !s.Subject.Installing && s.Searcher.Budget > campaign.QuickBudget && slices.ContainsFunc(s.passing, s.isSearched) {
+		s.Log.Notify(notice.Searching, "every scenario has had a quick pass; the full search follows. Ctrl-C stops it and keeps the findings")
+	}
+	return nil
+}
+
+func (s *search) isSearched(sc *workload.Scenario) bool { return !s.FaultFree.IsStalled(sc) }

@@ -1,0 +1,30 @@
+package summary
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+)
+
+// tested returns the section that says how much the search has tested, such as "412 runs; 171 of 180 fields changed; 14 of
+// 15 writes of the creation got a fault".
+func (s *Summary) tested() finding.Section {
+	parts := []string{finding.Plural(s.loop.Runs, "run")}
+	var fields, changed int
+	for _, k := range s.Coverage().Kinds {
+		fields, changed = fields+k.Fields, changed+k.FieldsTried
+	}
+	if fields > 0 {
+		parts = append(parts, fmt.Sprintf("%d of %s changed", changed, finding.Plural(fields, "field")))
+	}
+	if faulted, all := s.searcher.Writes((*workload.Scenario).OnlyCreates); all > 0 {
+		parts = append(parts, fmt.Sprintf("%d of %s of the creation got a fault", faulted, finding.Plural(all, "write")))
+	}
+	section := finding.Section{Label: "tested", Text: strings.Join(parts, "; ")}
+	if faulted, all := s.searcher.Writes(func(sc *workload.Scenario) bool { return !sc.OnlyCreates() }); all > 0 {
+		section.Details = []string{fmt.Sprintf("%d of %s of the other searched scenarios got a fault", faulted, finding.Plural(all, "write"))}
+	}
+	return section
+}

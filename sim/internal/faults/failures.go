@@ -1,0 +1,102 @@
+package faults
+
+import (
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// A failure tracks one cause that the search has seen.
+type failure struct {
+	first    int
+	cause    Cause
+	schedule fault.Schedule // the first failing schedule; after shrinking, the smallest
+	hash     uint64
+	runs     int
+}
+
+// recordFailure processes a failing schedule whose cause the search has not seen. A new cause becomes a finding immediately, so that it
+// survives an interrupt.
+func (s *Search) recordFailure(number int, schedule fault.Schedule, o *Outcome) {
+	defer s.reportLostRun(number, len(s.report.NoVerdict))
+	if o.Cause.Difference != nil && len(schedule) > 1 {
+		if known := s.subsumingFailure(schedule); known != nil {
+			known.runs++
+			return
+		}
+		schedule, o = s.narrow(schedule, o)
+		if known := s.simplerFailure(schedule, &o.Cause); known != nil {
+			known.runs++
+			return
+		}
+	}
+	id := o.Cause.ID()
+	f := s.failures[id]
+	if f == nil {
+		f = &failure{first: number, cause: o.Cause, schedule: schedule, hash: o.Hash}
+		s.failures[id] = f
+		if s.o.Known == nil || !s.o.Known(&o.Cause) {
+			s.addFinding(f)
+		}
+	}
+	f.runs++
+}
+
+// reportLostRun reports a run that hung or was nondeterministic during shrinking, unless one was
+// just reported. Shrinking treated that run as passing, so the finding may not be minimal.
+func (s *Search) reportLostRun(number, told int) {
+	if lost := s.player.lost; lost.Status != "" && len(s.report.NoVerdict) == told {
+		lost.Number, lost.Detail = number, "while shrinking a failure: "+lost.Detail
+		s.report.NoVerdict = append(s.report.NoVerdict, *lost)
+	}
+	*s.player.lost = NoVerdict{}
+}
+
+// subsumingFailure returns the earliest known failure whose faults the schedule contains, or nil.
+// The schedule then fails for that cause, and its other differences come from its other faults.
+func (s *Search) subsumingFailure(schedule fault.Schedule) (known *failure) {
+	for _, f := range s.failures {
+		if f.cause.Difference != nil && contains(schedule, f.schedule) && (known == nil || f.first < known.first) {
+			known = f
+		}
+	}
+	return known
+}
+
+// simplerFailure returns the earliest known failure that has fewer faults than a new cause, and that the new one only
+// widens, or nil. An outage, for example, leaves more kinds stale than the race needs.
+func (s *Search) simplerFailure(schedule fault.Schedule, c *Cause) (known *failure) {
+	if s.failures[c.ID()] != nil {
+		return nil
+	}
+	for _, f := range s.failures {
+		if len(f.schedule) < len(schedule) && rootcause.Widens(c.Difference, f.cause.Difference) && (known == nil || f.first < known.first) {
+			known = f
+		}
+	}
+	return known
+}
+
+// narrow reduces a large schedule to the few faults that it needs to fail in any way, because the
+// side effects of the others would make it look like a new cause. Small schedules are left alone:
+// their faults have been tried singly.
+func (s *Search) narrow(schedule fault.Schedule, o *Outcome) (fault.Schedule, *Outcome) {
+	if len(schedule) <= s.o.Depth {
+		return schedule, o
+	}
+	few := fewest(schedule, memoize(func(t fault.Schedule) bool {
+		if !s.mayFail(t) {
+			return false
+		}
+		less := s.player.PlayOne(t)
+		if less.Red {
+			o = less
+		}
+		return less.Red
+	}))
+	return few, o
+}
+
+// mayFail reports whether shrinking should run a schedule. The result of the empty one is known.
+func (s *Search) mayFail(t fault.Schedule) bool {
+	return !s.stopped() && (len(t) > 0 || s.player.reference.outcome.Red)
+}

@@ -1,0 +1,94 @@
+package faults
+
+import (
+	"context"
+	"errors"
+	"iter"
+	"slices"
+	"sync/atomic"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+func numbered(n int) iter.Seq2[int, fault.Schedule] {
+	return func(yield func(int, fault.Schedule) bool) {
+		for i := range n {
+			if !yield(i, nil) {
+				return
+			}
+		}
+	}
+}
+
+// Other workers continue while one outcome is pending or being handled, and outcomes arrive in
+// order.
+func TestWorkersRunAhead(t *testing.T) {
+	const n = 10
+	var played atomic.Int32
+	others := make(chan bool)
+	play := func(fault.Schedule) (*Outcome, error) {
+		switch played.Add(1) {
+		case 1:
+			<-others // block, so that the first schedule finishes last
+		case n:
+			close(others)
+		}
+		return &Outcome{}, nil
+	}
+	var told []int
+	for p := range (Runner{play, play}).Play(t.Context(), numbered(n)) {
+		told = append(told, p.Number)
+	}
+	if want := []int{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}; !slices.Equal(told, want) {
+		t.Errorf("got %v, want %v", told, want)
+	}
+}
+
+// Concurrent runs in one process interfere, so a single worker waits while the caller handles an
+// outcome.
+func TestOnePlayerWaits(t *testing.T) {
+	played := 0
+	alone := Runner{func(fault.Schedule) (*Outcome, error) { played++; return &Outcome{}, nil }}
+	for p := range alone.Play(t.Context(), numbered(5)) {
+		if played != p.Number+1 {
+			t.Errorf("%d schedules were played when number %d was yielded", played, p.Number)
+		}
+	}
+}
+
+// A worker's error is yielded in order, and no worker keeps running after the caller stops.
+func TestPlayEnds(t *testing.T) {
+	for players := 1; players < 4; players++ {
+		failure, running := errors.New("the process has ended"), atomic.Int32{}
+		play := func(fault.Schedule) (*Outcome, error) {
+			running.Add(1)
+			defer running.Add(-1)
+			return nil, failure
+		}
+		r := slices.Repeat(Runner{play}, players)
+		for p := range r.Play(t.Context(), numbered(100)) {
+			if p.Number != 0 || !errors.Is(p.Err, failure) {
+				t.Errorf("%d players: got number %d with error %v, want 0 with %v", players, p.Number, p.Err, failure)
+			}
+			break
+		}
+		if n := running.Load(); n != 0 {
+			t.Errorf("%d of %d players keep running after the caller stopped", n, players)
+		}
+		ended, end := context.WithCancel(t.Context())
+		end()
+		for p := range r.Play(ended, numbered(100)) {
+			t.Errorf("%d players: number %d was played after the end", players, p.Number)
+		}
+		// After cancellation, finished outcomes are dropped too, because handling them may take
+		// minutes.
+		during, stop := context.WithCancel(t.Context())
+		defer stop()
+		for p := range r.Play(during, numbered(100)) {
+			if stop(); p.Number != 0 {
+				t.Errorf("%d players: got number %d after the end", players, p.Number)
+			}
+		}
+	}
+}

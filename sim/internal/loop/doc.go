@@ -1,0 +1,21 @@
+// Package loop is the one search loop. It owns the queue of runs, the workers, the budgets and the deadline.
+//
+// A search is a set of tasks. A task is straight-line code that asks for runs and waits for their results. This one
+// fails each write of a creation, and reports the schedules that break a check:
+//
+//	func failEachWrite(t *loop.T, w loop.World) {
+//		creation := t.One(loop.Case{World: w})
+//		for c, r := range t.Each(casesThatFailAWrite(w, creation)) {
+//			if r.Red() {
+//				t.Report(loop.Violation{Case: c, Run: r.Result, Check: r.Failed()[0]})
+//			}
+//		}
+//	}
+//
+// One task executes at a time, so tasks share state without locks. The loop hands over one result at a time, in an
+// order that depends only on earlier results: each Class of tasks gets its share of the cost, and within a class the
+// lowest Order goes first. Idle workers meanwhile run the cases that will probably be due next. The number of workers
+// therefore changes the speed of a search, and never its findings.
+//
+// Loop.Do is the whole loop. Package looptest has a World whose runs are scripted.
+package loop

@@ -1,0 +1,176 @@
+package loop
+
+import (
+	"cmp"
+	"slices"
+)
+
+// A Class is a type of work that has its own share of a search.
+type Class int
+
+// The classes. The shares are in the table below.
+const (
+	// First has no share, and goes before all others. It is for work that the others need, such as preparation.
+	First Class = iota
+	// Analysis shrinks and diagnoses a failure: see T.Analyse.
+	Analysis
+	// Fields changes every field once, and tests the contracts.
+	Fields
+	// Actions are the histories that find most for their cost, such as the deletion of a child.
+	Actions
+	// Faults runs schedules, and the runs without faults that they are compared with.
+	Faults
+	// Upgrades lets the operator take over from its last release.
+	Upgrades
+	// Histories are all further planned histories. They wait while Fields or Actions has a case.
+	Histories
+	// Filler is work that never runs out, such as random chains of actions.
+	Filler
+	classes
+)
+
+// shares says how the classes that have cases divide the cost. While the fields get their first pass, and nothing
+// fails, they have 60 % and the faults 20 %. After that pass, the faults have 40 %.
+var shares = [classes]float64{Analysis: 12, Fields: 18, Actions: 6, Faults: 6, Upgrades: 8, Histories: 9, Filler: 1}
+
+// An Order is a task's place in the queue. Within its class, the lowest Priority goes first, then the lowest Turn, and
+// then the case that was asked for first.
+type Order struct {
+	Class          Class
+	Priority, Turn int
+}
+
+func (r *request) compare(other *request) int {
+	return cmp.Or(r.order.Priority-other.order.Priority, r.order.Turn-other.order.Turn, r.number-other.number)
+}
+
+// A queue holds the tasks that wait for a result.
+//
+// It is a stride scheduler. Each class has a clock, which every run advances by its cost divided by the class's share,
+// and the class with the earliest clock is due. A class without cases saves nothing up for later.
+type queue struct {
+	waiting [classes][]*T
+	clocks  [classes]float64
+	// now is the clock of the class that was due last.
+	now float64
+	// lastCost holds the cost of each class's latest run, which is the best guess for its next.
+	lastCost [classes]int
+	numbers  int
+}
+
+func (q *queue) nextNumber() int {
+	q.numbers++
+	return q.numbers
+}
+
+// add queues a task for the first case that it has asked for.
+func (q *queue) add(t *T) {
+	class := t.asked[0].order.Class
+	q.clocks[class] = max(q.clocks[class], q.now)
+	i, _ := slices.BinarySearchFunc(q.waiting[class], t, func(a, b *T) int { return a.asked[0].compare(b.asked[0]) })
+	q.waiting[class] = slices.Insert(q.waiting[class], i, t)
+}
+
+// due returns the class whose turn it is, among those for which has is true. ok is false if there is none.
+func due(clocks *[classes]float64, has func(Class) bool) (found Class, ok bool) {
+	if has(First) {
+		return First, true
+	}
+	for class := range classes {
+		if has(class) && (class != Histories || !has(Fields) && !has(Actions)) && (!ok || clocks[class] < clocks[found]) {
+			found, ok = class, true
+		}
+	}
+	return found, ok
+}
+
+// take removes and returns the task that is due, or nil.
+func (q *queue) take() *T {
+	class, ok := due(&q.clocks, func(class Class) bool { return len(q.waiting[class]) > 0 })
+	if !ok {
+		return nil
+	}
+	if class != First {
+		q.clocks[class] = max(q.clocks[class], q.now) // Histories has stood still while it had to wait
+		q.now = q.clocks[class]
+	}
+	return q.remove(class, 0)
+}
+
+// takeIf removes and returns the first task whose request matches, or nil.
+func (q *queue) takeIf(matches func(*request) bool) *T {
+	for class := range classes {
+		if i := slices.IndexFunc(q.waiting[class], func(t *T) bool { return matches(t.asked[0]) }); i >= 0 {
+			return q.remove(class, i)
+		}
+	}
+	return nil
+}
+
+func (q *queue) remove(class Class, i int) *T {
+	t := q.waiting[class][i]
+	q.waiting[class] = slices.Delete(q.waiting[class], i, i+1)
+	return t
+}
+
+// charge adds the cost of a run to its class.
+func (q *queue) charge(class Class, cost int) {
+	q.lastCost[class] = cost
+	if class != First {
+		q.clocks[class] += float64(cost) / shares[class]
+	}
+}
+
+// wants reports whether a request is still of use, and whether its budget lasts beyond the cases that come before it.
+func (q *queue) wants(r *request) bool {
+	if r.Moot != nil && r.Moot() {
+		return false
+	}
+	if r.Budget == nil {
+		return true
+	}
+	left := r.Budget.Limit - r.Budget.Spent
+	for _, tasks := range q.waiting {
+		for _, t := range tasks {
+			other := t.asked[0]
+			if left <= 0 || other.compare(r) >= 0 {
+				break
+			}
+			if other.Budget == r.Budget {
+				left -= other.Units
+			}
+		}
+	}
+	return left > 0
+}
+
+// forecast returns up to n requests, in the order in which they will probably be due. next are the further requests of
+// the task whose case is due at the moment.
+func (q *queue) forecast(next []*request, n int) (all []*request) {
+	var lists [classes][]*request
+	add := func(requests []*request) {
+		for _, r := range requests {
+			if list := &lists[r.order.Class]; len(*list) < n && q.wants(r) {
+				*list = append(*list, r)
+			}
+		}
+	}
+	add(next)
+	for class, tasks := range q.waiting {
+		for i := 0; i < len(tasks) && len(lists[class]) < n; i++ {
+			add(tasks[i].asked)
+		}
+	}
+	clocks := q.clocks
+	for len(all) < n {
+		class, ok := due(&clocks, func(class Class) bool { return len(lists[class]) > 0 })
+		if !ok {
+			break
+		}
+		all, lists[class] = append(all, lists[class][0]), lists[class][1:]
+		if class != First {
+			clocks[class] = max(clocks[class], q.now) + float64(max(q.lastCost[class], startCost))/shares[class]
+		}
+	}
+	return all
+}

@@ -1,0 +1,190 @@
+package prepare
+
+import (
+	"errors"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
+	"github.com/vmreplay/vmreplay/sim/tree"
+)
+
+// MaxProbeSteps bounds each run of preparation.
+const MaxProbeSteps = 5000
+
+// A Loader turns the subject's generated scenarios into worlds of the loop.
+type Loader struct {
+	Log     *notice.Log
+	Scope   *stop.Scope
+	Subject *Subject
+	Scratch *Scratch
+	Runner  *runner.Runner
+
+	// references caches the oracles' reference runs for one version of the inputs.
+	references *oracle.References
+	version    shard.Key
+}
+
+// A World is a generated scenario. Each run has the inputs that the subject has when the run is due, such as a CRD that
+// another run has lacked meanwhile. World implements loop.World.
+type World struct {
+	loader   *Loader
+	Scenario *workload.Scenario
+}
+
+// World returns the world of a scenario.
+func (ld *Loader) World(sc *workload.Scenario) World { return World{ld, sc} }
+
+// Identify implements loop.World. The folder tells the revisions of a comparison apart.
+func (w World) Identify(*history.History) string {
+	text, _ := w.loader.Scratch.ScenarioText(w.Scenario) // Load reports the error
+	key := w.loader.keyOf(text)
+	return w.loader.Scratch.Dir + string(key[:])
+}
+
+// Load implements loop.World. Loader.Explain handles the error of the result.
+func (w World) Load(c loop.Case) func() loop.Result {
+	loaded, err := w.Loaded()
+	if err != nil {
+		return func() loop.Result { return loop.Skipped(err) }
+	}
+	return loaded.Load(c)
+}
+
+// Loaded returns the world with the inputs that the subject has at the moment.
+func (w World) Loaded() (*runner.Loaded, error) { return w.loader.read(w.Scenario) }
+
+func (ld *Loader) keyOf(scenario []byte) shard.Key {
+	version := ld.Scratch.version()
+	return shard.KeyOf(version[:], scenario)
+}
+
+// References returns the reference runs that the oracles have made with the current inputs.
+func (ld *Loader) References() *oracle.References {
+	if version := ld.Scratch.version(); version != ld.version {
+		ld.version, ld.references = version, oracle.NewReferences()
+	}
+	return ld.references
+}
+
+// An invalidError says why the simulator refuses a generated scenario. Other scenarios may still run.
+type invalidError struct{ error }
+
+// read writes and loads a scenario, and builds its programs unless they are built.
+func (ld *Loader) read(sc *workload.Scenario) (*runner.Loaded, error) {
+	path, err := ld.Scratch.WriteScenario(sc)
+	if err != nil {
+		return nil, err
+	}
+	l, err := ld.Runner.Load(ld.Scratch.Selection(), path)
+	if _, isBuild := errors.AsType[*tree.BuildError](err); isBuild || diskcache.IsFull(err) {
+		return nil, err
+	} else if err != nil {
+		return nil, invalidError{err}
+	}
+	text, err := simrun.TextOf(l.Story)
+	l.References = ld.References()
+	l.Remember(ld.keyOf(text), ld.Scratch.Dir)
+	return l, err
+}
+
+// IsInvalid reports whether the error of a World's result concerns only that one scenario.
+func IsInvalid(err error) bool {
+	_, is := errors.AsType[invalidError](err)
+	return is
+}
+
+// Explain handles the error, which may be nil, with which a scenario has not run. It skips an invalid scenario with a
+// notice. retry reports that a companion does not compile, and has been dropped. Any other error is returned, because
+// every scenario would fail in the same way.
+func (ld *Loader) Explain(sc *workload.Scenario, err error) (retry bool, _ error) {
+	build, isBuild := errors.AsType[*tree.BuildError](err)
+	switch {
+	case err == nil || ld.Scope.Interrupted(): // the signal has killed the build
+	case IsInvalid(err):
+		ld.Subject.Skip(sc, err.Error())
+	case isBuild && ld.Subject.Operator.RemoveCompanion(build.Tree):
+		ld.Log.Notifyf(notice.Skipped, "%s, which does not compile: %v", build.Tree, err)
+		return true, nil
+	default:
+		return false, err
+	}
+	return false, nil
+}
+
+// Load loads a scenario with the subject's current inputs, which its runs then keep. If the scenario cannot run, Load
+// says why and returns nil.
+func (ld *Loader) Load(sc *workload.Scenario) (*runner.Loaded, error) {
+	l, err := ld.read(sc)
+	if err != nil {
+		_, err = ld.Explain(sc, err)
+		return nil, err
+	}
+	return l, nil
+}
+
+// loadCurrent writes the subject's inputs, and loads a scenario without the companions that do not compile. It does not
+// skip an invalid scenario, because preparation may find a valid one for the same sample. The scenario is nil if it is
+// invalid, or if the command is ending.
+func (ld *Loader) loadCurrent(sc *workload.Scenario) (_ *runner.Loaded, invalid, _ error) {
+	for !stop.Aborted(ld.Scope.Context()) {
+		if err := ld.Scratch.WriteInputs(); err != nil {
+			return nil, nil, err
+		}
+		l, err := ld.read(sc)
+		if err == nil {
+			return l, nil, nil
+		} else if IsInvalid(err) && !ld.Scope.Interrupted() {
+			return nil, err, nil
+		}
+		if retry, err := ld.Explain(sc, err); !retry {
+			return nil, nil, err
+		}
+	}
+	return nil, nil, nil
+}
+
+// Build builds the operator and its companions, by loading the first sample that can run.
+func (ld *Loader) Build() error {
+	for _, sc := range ld.Subject.Creations() {
+		if l, _, err := ld.loadCurrent(sc); l != nil || err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Inspect makes a short run that records the call stack of each request. The result is nil if the scenario has not run.
+func (ld *Loader) Inspect(t *loop.T, sc *workload.Scenario) (*simrun.Result, error) {
+	r := t.One(loop.Case{World: ld.World(sc), Seed: 1, Limits: engine.Limits{Steps: MaxProbeSteps}, Stacks: true})
+	if r.Aborted() {
+		_, err := ld.Explain(sc, r.Err)
+		return nil, err
+	}
+	return r.Result, nil
+}
+
+// trial makes a short run with inputs that may be invalid. It is silent, and returns nil unless there is a verdict.
+func (ld *Loader) trial(t *loop.T, sc *workload.Scenario) *simrun.Result {
+	if ld.Scratch.WriteInputs() != nil {
+		return nil
+	}
+	if r := t.One(loop.Case{World: ld.World(sc), Seed: 1, Limits: engine.Limits{Steps: MaxProbeSteps}}); r.Status == simrun.Judged {
+		return r.Result
+	}
+	return nil
+}
+
+// Adapted returns the case of a scenario that may have been generated for another revision of the operator. The case
+// does not run if the CRDs of this revision reject the scenario's objects.
+func (ld *Loader) Adapted(sc *workload.Scenario, seed uint64) loop.Case {
+	return loop.Case{World: ld.World(ld.Subject.Adapt(sc)), Seed: seed}
+}

@@ -1,0 +1,208 @@
+package prepare
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"path/filepath"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
+	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
+	"github.com/vmreplay/vmreplay/sim/report/wholefile"
+	"github.com/vmreplay/vmreplay/sim/tree"
+)
+
+// Scratch is the temporary folder from which every run reads its scenario, CRDs, installation and programs.
+type Scratch struct {
+	Scope     *stop.Scope
+	Subject   *Subject
+	Isolation isolation.Settings
+	// Amender, if set, changes every scenario before it is written.
+	Amender Amender
+	// Dir is the folder. Create sets it.
+	Dir string
+
+	// source keeps the built programs from one run to the next.
+	source plan.SharedTree
+	// trees is the content of the trees file from which source was built.
+	trees []byte
+	// crds is the number of CRDs that have been written.
+	crds int
+	// key caches the result of Key without further files, until the inputs are written again.
+	key *shard.Key
+}
+
+// An Amender adds to the text of a scenario, for example the check for the symptom of a bug report.
+type Amender interface {
+	Amend(scenario []byte) ([]byte, error)
+}
+
+// Create creates the folder. The caller must call Close.
+func (s *Scratch) Create() (err error) {
+	s.Dir, err = os.MkdirTemp("", "vmreplay-try")
+	return err
+}
+
+// Close ends the operator's processes and removes the folder.
+func (s *Scratch) Close() {
+	s.source.Close()
+	_ = os.RemoveAll(s.Dir) // a leftover temporary folder does not change the result
+}
+
+// WriteInputs writes what every scenario needs into the temporary folder.
+func (s *Scratch) WriteInputs() error {
+	s.key = nil
+	if err := errors.Join(workload.WriteInstallation(s.Dir, s.Subject.Operator), s.writeCRDs()); err != nil {
+		return err
+	}
+	if s.Subject.Home != "" {
+		path := filepath.Join(s.Subject.Home, workload.InstallationFile)
+		if was, err := generated.OriginOf(path); err != nil {
+			return err
+		} else if was == generated.Edited || was == generated.HandWritten {
+			if err := CopyFile(path, filepath.Join(s.Dir, workload.InstallationFile)); err != nil {
+				return err
+			}
+		}
+	}
+	text, err := s.Subject.TreesText(s.Subject.Operator.Dir)
+	if err != nil {
+		return err
+	}
+	if !bytes.Equal(text, s.trees) { // a pod or a companion has changed
+		s.source.Close()
+	}
+	s.trees = text
+	return wholefile.Replace(filepath.Join(s.Dir, TreesFile), text)
+}
+
+// writeCRDs writes the CRDs if there are new ones. A CRD never changes, and encoding a large one takes longer than a run.
+func (s *Scratch) writeCRDs() error {
+	crds := s.Subject.Operator.CRDs
+	if s.crds > 0 && s.crds == len(crds) {
+		return nil
+	}
+	err := workload.WriteCRDs(s.Dir, crds)
+	if err == nil {
+		s.crds = len(crds)
+	}
+	return err
+}
+
+// WriteScenario writes a scenario into the temporary folder.
+func (s *Scratch) WriteScenario(sc *workload.Scenario) (path string, err error) {
+	text, err := s.ScenarioText(sc)
+	if err != nil {
+		return "", err
+	}
+	return s.write(sc.Name, text)
+}
+
+// WriteText is WriteScenario for a scenario that a pack has written.
+func (s *Scratch) WriteText(name string, text []byte) (path string, err error) {
+	if text, err = s.adapt(text); err != nil {
+		return "", err
+	}
+	return s.write(name, text)
+}
+
+func (s *Scratch) write(scenario string, text []byte) (path string, err error) {
+	name := ScenariosFolder + "/" + scenario + ".yaml"
+	return filepath.Join(s.Dir, name), workload.WriteFile(s.Dir, name, text)
+}
+
+// ScenarioText renders a scenario for a folder beside crds and fixtures.
+func (s *Scratch) ScenarioText(sc *workload.Scenario) ([]byte, error) {
+	text, err := sc.YAML()
+	if err != nil {
+		return nil, err
+	}
+	return s.adapt(text)
+}
+
+// adapt applies the Amender to a scenario, and selects the operator's tree.
+func (s *Scratch) adapt(text []byte) (_ []byte, err error) {
+	if s.Amender != nil {
+		text, err = s.Amender.Amend(text)
+	}
+	if err != nil || s.Subject.TreeName() == plan.OperatorTree || len(s.Subject.Project.Trees) == 1 {
+		return text, err
+	}
+	// The operator's tree is not the project's default, so the scenario has to name it.
+	doc, err := yamledit.Parse(text)
+	if err != nil {
+		return nil, err
+	}
+	own := yamledit.Field(doc.Root, "controllers").Content[0]
+	yamledit.Delete(own, "type")
+	yamledit.Set(own, "tree", s.Subject.TreeName(), "")
+	return doc.Bytes()
+}
+
+// OpenProgram opens the source tree of the operator or of a companion, without building it.
+func (s *Scratch) OpenProgram(name string) (*tree.Subject, error) {
+	var scenarios []*simrun.Story // they name the handlers that are compiled in
+	selection := s.Selection()
+	for _, sc := range s.Subject.Creations() {
+		path, err := s.WriteScenario(sc)
+		if err != nil {
+			return nil, err
+		}
+		if scenarios, err = selection.Load([]string{path}); err == nil {
+			break
+		}
+	}
+	return selection.Trees.OpenAlone(name, scenarios)
+}
+
+// ReplayName is the name under which a finding of another revision runs.
+const ReplayName = "replay"
+
+// ReplayPath returns the file from which a finding of another revision runs.
+func (s *Scratch) ReplayPath() string {
+	return filepath.Join(s.Dir, ScenariosFolder, ReplayName+".yaml")
+}
+
+// Selection returns the flags with which scenarios run the operator.
+func (s *Scratch) Selection() plan.Selection {
+	trees := plan.Trees{Dir: s.Subject.TreeName(), File: filepath.Join(s.Dir, TreesFile), Progress: s.Subject.Progress, Warnings: s.Subject.Progress, Shared: &s.source, Context: s.Scope.Context()}
+	trees.Isolation = s.Isolation
+	if t := s.Subject.Tree; t != nil {
+		trees.Patches, trees.ModFile, trees.Isolate = t.Patches, t.Tree.ModFile, t.Isolate
+	}
+	return plan.Selection{Source: plan.Source{ProjectDir: s.Subject.Operator.Dir, Trees: trees}}
+}
+
+// Load writes a scenario and loads it, without building anything.
+func (s *Scratch) Load(sc *workload.Scenario) (*simrun.Story, error) {
+	path, err := s.WriteScenario(sc)
+	if err != nil {
+		return nil, err
+	}
+	return s.LoadFile(path)
+}
+
+// LoadFile is Load for a scenario that has been written.
+func (s *Scratch) LoadFile(path string) (*simrun.Story, error) {
+	selection := s.Selection()
+	loaded, err := selection.Load([]string{path})
+	if err != nil {
+		return nil, err
+	}
+	return loaded[0], nil
+}
+
+// CopyFile replaces the file to with a copy of the file from.
+func CopyFile(from, to string) error {
+	text, err := os.ReadFile(from)
+	if err != nil {
+		return err
+	}
+	return wholefile.Replace(to, text)
+}

@@ -1,0 +1,74 @@
+// Package diagnosis is the task that makes the further runs from which triage describes a violation.
+//
+// Suppose that a history ends without a Service. Confirm runs the history twice more, with call stacks and the second
+// time in a fresh process. Study then continues the run for hours, and also restarts the operator, and so finds that
+// only the restart brings the Service back.
+package diagnosis
+
+import (
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// Confirm runs a failing case again, with all that a finding shows. If no time is left for that, Confirm returns seen,
+// which is the run that has failed, and false.
+func Confirm(t *loop.T, c loop.Case, seen *simrun.Result) (_ *simrun.Result, confirmed bool) {
+	c.Confirm, c.Stacks, c.ForReports = true, true, true
+	if r := t.One(c); !r.Aborted() {
+		return r.Result, true
+	}
+	return seen, false
+}
+
+// A Study is what further runs show about a check that fails in a case.
+type Study struct {
+	// Healing says how long the failure lasts.
+	Healing healing.Healing
+	// NeedsLag reports that the check objects to an endless loop, which ends if the operator's cache keeps up with its
+	// writes. A loop that ends in a panic or an exit instead does not count.
+	NeedsLag bool
+}
+
+// FreshCache delivers the watch event of a write before its response, so the operator's cache never lags behind its
+// own writes.
+var FreshCache = engine.Latency{Deliver: 2 * time.Millisecond, Answer: 5 * time.Millisecond}
+
+// Examine studies the named check, which fails in the run r of a case. isState is false for a failure that is an event,
+// and thus cannot heal.
+func Examine(t *loop.T, c loop.Case, r *simrun.Result, name string, isState bool) (s Study) {
+	c.Confirm, c.Stacks, c.ForReports = false, false, false
+	if isState && healing.Applies(r.Story, name) {
+		s.Healing = healing.Of(func(a simrun.Aftermath) *simrun.Result {
+			longer := c
+			longer.Aftermath = a
+			return t.One(longer).Result
+		}, name)
+	}
+	if IsUnrest(r.Story, name) {
+		request := c.Latency.Request
+		c.Latency = FreshCache
+		c.Latency.Request = request
+		fresh := t.One(c)
+		s.NeedsLag = fresh.Status == simrun.Judged && !slices.ContainsFunc(fresh.Failed(), func(name string) bool {
+			return IsUnrest(fresh.Story, name) || name == check.NoPanic || name == check.NoExit
+		})
+	}
+	return s
+}
+
+// IsUnrest reports whether the named check of a scenario objects to an operator that never stops writing.
+func IsUnrest(s *simrun.Story, name string) bool {
+	return name == check.HotLoop || slices.ContainsFunc(s.Expect, func(c check.Check) bool {
+		switch c.Demand.(type) {
+		case *check.FlappingEnds, *check.LoopsEnd, *check.GrowthEnds:
+			return c.Name == name
+		}
+		return false
+	})
+}

@@ -1,0 +1,105 @@
+package histories
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+)
+
+const (
+	// besides is the priority of a task whose runs do not count towards the limit, and urgent that of one that
+	// confirms a suspicion.
+	besides history.Priority = -1
+	urgent  history.Priority = 0
+	// lateness is added to the priorities of a late subject.
+	lateness = int(history.Chains) + 2
+)
+
+// maxInconclusive is the number of hung runs after which a subject gets no more. Each costs the time of
+// the watchdog.
+const maxInconclusive = 2
+
+// An agenda is what a subject has in the loop.
+type agenda struct {
+	budget loop.Budget
+	// turns counts the tasks of each priority that have been spawned, and pending those that have not ended.
+	turns, pending map[history.Priority]int
+	// leftOut reports that some history has not run, for lack of budget or time.
+	leftOut bool
+}
+
+func (a *agenda) hasTasksBefore(priority history.Priority) bool {
+	for p := besides; p < priority; p++ {
+		if a.pending[p] > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// later spawns a task of the subject.
+func (s *Subject) later(priority history.Priority, task loop.Task) {
+	s.agenda.pending[priority]++
+	s.campaign.spawn(s.nextTurn(priority), func(t *loop.T) {
+		task(t)
+		s.agenda.pending[priority]--
+	})
+}
+
+// nextTurn returns a place in the loop's queue behind the subject's other tasks of the same priority. Subjects thus
+// take turns within a priority.
+func (s *Subject) nextTurn(priority history.Priority) loop.Order {
+	s.agenda.turns[priority]++
+	order := loop.Order{Class: loop.Histories, Priority: int(priority), Turn: s.agenda.turns[priority]}
+	if s.Late {
+		order.Priority += lateness
+	}
+	switch {
+	case priority == history.Chains:
+		order.Class = loop.Filler
+	case s.Late:
+	case priority < history.Fields:
+		order.Class = loop.Actions
+	case priority <= history.Contracts:
+		order.Class = loop.Fields
+	}
+	return order
+}
+
+// caseOf returns the case of a history whose run does not count towards the limit.
+func (s *Subject) caseOf(h history.History) loop.Case {
+	return loop.Case{World: s.world, History: &h, Seed: s.campaign.Seed}
+}
+
+// counted returns the case of a history that counts as some runs, and that runs only while the limit is not reached.
+func (s *Subject) counted(h history.History, runs int) loop.Case {
+	c := s.caseOf(h)
+	c.Budget, c.Units = &s.agenda.budget, runs
+	c.Moot = func() bool { return s.Tally.Skipped[Inconclusive] >= maxInconclusive || s.repeatsRecreation(h) }
+	return c
+}
+
+// usable returns the run of a result, or nil if its scenario could not run.
+func usable(r loop.Result) *simrun.Result {
+	if r.Aborted() {
+		return nil
+	}
+	return r.Result
+}
+
+// wasLeftOut reports whether a case has got no run although its scenario may be valid.
+func wasLeftOut(r loop.Result) bool { return r.Aborted() && r.Err == nil }
+
+// run runs a history that does not count towards the limit. The result is nil if the history has not run.
+func (s *Subject) run(t *loop.T, h history.History) *simrun.Result { return usable(t.One(s.caseOf(h))) }
+
+// repeatsRecreation reports whether h would only show again, at the cost of a hot loop, that the operator
+// ignores a deletion in progress.
+func (s *Subject) repeatsRecreation(h history.History) bool {
+	return s.campaign.mistakes[mistake{class: recreatesChildren, subject: s.Kind()}] != nil && slices.ContainsFunc(h.Steps, func(step history.Step) bool {
+		deletion, _ := step.Action.(history.Delete)
+		return deletion.Propagation != ""
+	})
+}

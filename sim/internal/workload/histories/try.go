@@ -1,0 +1,84 @@
+package histories
+
+import (
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// queueHistory spawns the task that tries a history. In a sharded search only one shard runs the history.
+func (s *Subject) queueHistory(priority history.Priority, h history.History) {
+	s.tryLater(priority, s.campaign.Shard, h, func(*loop.T, *simrun.Result) {})
+}
+
+// tryLater spawns the task that tries a history, which the given shard runs. Unless the history is left out, the task
+// goes on with then, whose run is nil unless the history has happened as planned.
+func (s *Subject) tryLater(priority history.Priority, shard Shard, h history.History, then func(*loop.T, *simrun.Result)) {
+	s.later(priority, func(t *loop.T) {
+		script := h.Script(&s.Target)
+		if script.Unusable {
+			then(t, nil)
+			return
+		}
+		c := s.counted(h, 1)
+		switch {
+		case priority == besides:
+			c.Budget = nil
+		case h.Oracle != "" || priority == history.Contracts:
+			c.Units = 0 // a baseline promises that its budget reaches a history, and released baselines know no contracts
+		}
+		if !shard.owns(s, h) {
+			c.World = foreign{s}
+		}
+		r := t.One(c)
+		if wasLeftOut(r) {
+			s.agenda.leftOut = s.agenda.leftOut || r.Digest != leftToOthers{} && !s.repeatsRecreation(h)
+			return
+		}
+		then(t, s.evaluate(h, script, usable(r)))
+	})
+}
+
+// evaluate counts the run of a history, and spawns the analysis of its failures. It returns the run if the history has
+// happened as planned, and otherwise nil.
+func (s *Subject) evaluate(h history.History, script *history.Script, r *simrun.Result) *simrun.Result {
+	s.Tally.Histories++
+	if IsCutShort(h, r) {
+		s.Tally.try(h.Changes())
+		return r
+	}
+	h.Limits = engine.Limits{} // the histories that follow from this one get a verdict
+	symptoms := s.symptomsOf(r)
+	if why := skipReason(r); why != "" && len(symptoms) == 0 {
+		s.Tally.Skipped[why]++
+		return nil
+	}
+	s.Tally.try(h.Changes())
+	s.investigator.noteWaived(script, r)
+	if len(symptoms) == 0 {
+		s.Novel.follow(h, script, r)
+	} else {
+		s.Novel.followFailing(h, script, r)
+	}
+	if len(symptoms)+len(s.contractor.breachesIn(r)) > 0 {
+		s.analyseLater(h, r)
+	}
+	return r
+}
+
+// analyseLater spawns the task that finds the mistakes behind a failing run.
+func (s *Subject) analyseLater(h history.History, r *simrun.Result) {
+	inputs := s.world.Identify(&h)
+	s.later(besides, func(t *loop.T) {
+		t.Analyse(func() {
+			s.contractor.reportBreaches(t, h, r)
+			s.investigator.investigate(t, h, r)
+		})
+		// The finding of a denial grants the permission, and the history can then show more.
+		if FailedCheck(r, check.NoForbidden) != nil && s.world.Identify(&h) != inputs {
+			s.queueHistory(urgent, h)
+		}
+	})
+}
