@@ -31,7 +31,7 @@ const (
 
 // shares says how the classes that have cases divide the cost. While the fields get their first pass, and nothing
 // fails, they have 60 % and the faults 20 %. After that pass, the faults have 40 %.
-var shares = [classes]float64{Analysis: 12, Fields: 18, Actions: 6, Faults: 6, Upgrades: 8, Histories: 9, Filler: 1}
+var shares = [classes]float64{Analysis: 18, Fields: 18, Actions: 6, Faults: 6, Upgrades: 8, Histories: 9, Filler: 1}
 
 // An Order is a task's place in the queue. Within its class, the lowest Priority goes first, then the lowest Turn, and
 // then the case that was asked for first.
