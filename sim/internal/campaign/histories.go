@@ -154,7 +154,7 @@ func (hs *Histories) Report() {
 			line = "with " + mode.String() + ", " + line
 		}
 		hs.Log.Notify(notice.Histories, line, details...)
-		for _, remark := range k.Subject.Tally.Remarks(k.Subject.Kind()) {
+		for _, remark := range k.Subject.Tally.Remarks() {
 			hs.Log.Notify(notice.Remark, remark)
 		}
 	}

@@ -68,8 +68,9 @@ func haveSameInputs(a, b *simrun.Story) bool {
 func (k *SampleHistories) complete(t *loop.T, sc *workload.Scenario, c loop.Case, v *triage.Violation) {
 	hs, r := k.all, v.Run
 	v.Processes, v.Trigger, v.Notes = []string{sc.Sample.Process()}, TriggerOf(sc), prepare.SampleNotes(sc.Sample)
-	isState := !histories.Recreates(r)                           // creating an object again and again is an event, which cannot heal
-	isState = isState && v.Check.Name != oracle.FieldsHaveEffect // nor can an edit that has changed nothing
+	traits := oracle.TraitsOf(v.Check.Name)
+	// Creating an object again and again is an event, which cannot heal.
+	isState := !histories.Recreates(r) && traits.Fix != oracle.UnknownFix
 	if len(r.Violations) > 0 && isState && !oracle.IsContract(v.Check.Name) {
 		v.Typical = k.typicalRun(t)
 	}
@@ -80,8 +81,8 @@ func (k *SampleHistories) complete(t *loop.T, sc *workload.Scenario, c loop.Case
 		v.Message, v.Notes = d.Text(), append(v.Notes, hs.Permissions.GrantedNote())
 	}
 	v.Study = diagnosis.Examine(t, c, r, v.Check.Name, isState)
-	if v.Check.Name == oracle.Repairs && v.Healing.Way == healing.AtRestart {
-		v.Why = "A restart restores it, so its events requeue nothing: a watch such as Owns is probably missing."
+	if traits.IfRestartHeals != "" && v.Healing.Way == healing.AtRestart {
+		v.Why = traits.IfRestartHeals
 	}
 }
 

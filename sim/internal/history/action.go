@@ -66,9 +66,10 @@ func (h History) JudgedBy(oracle string) History {
 type Priority int
 
 // The priorities. The edits of fields, which package histories plans, come at Fields, MoreFields and
-// FieldDetails.
+// FieldDetails. An Urgent history confirms a suspicion.
 const (
-	Dependencies Priority = iota + 1
+	Urgent Priority = iota
+	Dependencies
 	Deletions
 	Children
 	Corrections

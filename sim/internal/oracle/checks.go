@@ -81,7 +81,7 @@ func (c *Checks) general(timing Timing) []map[string]any {
 func (c *Checks) Expect(timing Timing) []map[string]any {
 	all := c.general(timing)
 	for _, o := range oracles {
-		if c.Oracles && (!timing.Periodic || o.suitsCron) && (!o.onRequest || o.name == c.Only) {
+		if c.Oracles && (!timing.Periodic || o.suitsCron) && (!o.traits.NeedsEvidence || o.name == c.Only) {
 			all = append(all, Entry(o.name))
 		}
 	}

@@ -21,7 +21,7 @@ func only(name string) string {
 func TestStatusIsTrue(t *testing.T) {
 	running, edited := events(create("pod: zone-a")), events(create("size: s"), edit("size: l"))
 	podsLost := events(create("pod: zone-a"), "cordon: node-a", remove("Pod", ""))
-	testHistoriesWith(t, only(oracle.StatusIsTrue), []historyCase{
+	testHistoriesWith(t, only("status-is-true"), []historyCase{
 		{name: "a correct operator", quirks: "counts", events: append(events(podsLost[0], edit("size: l")), podsLost[1:]...)},
 		{name: "a condition is listed twice", quirks: "twice", events: running, fails: "status-is-true: listed-twice Site status.conditions"},
 		{name: "each member has its condition", quirks: "members", events: running},
@@ -37,7 +37,7 @@ func TestStatusIsTrue(t *testing.T) {
 }
 
 func TestInputStays(t *testing.T) {
-	testHistoriesWith(t, only(oracle.InputStays), []historyCase{
+	testHistoriesWith(t, only("input-stays"), []historyCase{
 		{name: "a correct operator", events: events(create(`cached: false, limit: 0, size: ""`))},
 		{name: "false", quirks: "defaults", events: events(create("cached: false")), fails: "input-stays: overwritten Site spec.cached"},
 		{name: "false in an edit", quirks: "defaults", events: events(create(""), edit("cached: false")), fails: "input-stays: overwritten Site spec.cached"},
@@ -63,7 +63,7 @@ func TestLostInputIsNoReference(t *testing.T) {
 func TestLeavesOthersAlone(t *testing.T) {
 	two := events(create("readHost: alpha, extra: true"), createNamed("second", "readHost: omega"))
 	rotation := patch("Secret", "shops/token", "data: {token: Yg==}")
-	testHistoriesWith(t, only(oracle.LeavesOthersAlone), []historyCase{
+	testHistoriesWith(t, only("leaves-others-alone"), []historyCase{
 		{name: "its Secret is edited", events: events(token, create("secretName: token"), rotation, two[1]), exempt: oracle.EditedInput},
 		{name: "another Secret is edited", quirks: "one-name unwatched", events: events(token, two[0], rotation, two[1]), fails: "leaves-others-alone: disturbed-by-peer ConfigMap data"},
 		{name: "a correct operator", events: append(two, patch("Site", "shops/second", "spec: {size: l}"), "delete: {kind: Site, name: shops/second}")},
@@ -77,7 +77,7 @@ func TestLeavesOthersAlone(t *testing.T) {
 }
 
 func TestAdmittedWorks(t *testing.T) {
-	testHistoriesWith(t, only(oracle.AdmittedWorks), []historyCase{
+	testHistoriesWith(t, only("admitted-works"), []historyCase{
 		{name: "a correct operator", events: events(create("tls: {}"))},
 		{name: "an empty block", quirks: "needs-issuer", events: events(create("tls: {}")), fails: "admitted-works: fails-for-ever Site"},
 		{name: "the spec is corrected", quirks: "needs-issuer", events: events(create("tls: {}"), edit("tls: null"))},
@@ -89,7 +89,7 @@ func TestAdmittedWorks(t *testing.T) {
 
 func TestFieldsHaveEffect(t *testing.T) {
 	hosts := create("readHost: alpha, writeHost: omega, mirrors: [north, south]")
-	testHistoriesWith(t, only(oracle.FieldsHaveEffect), []historyCase{
+	testHistoriesWith(t, only("fields-have-effect"), []historyCase{
 		{name: "a correct operator", events: events(hosts, edit("writeHost: other"))},
 		{name: "an ignored field", events: events(hosts, edit("color: red")), fails: "fields-have-effect: ignored Site spec.color"},
 		{name: "a field that counts at creation", quirks: "creates-only", events: events(create("size: s"), edit("size: l"))},
@@ -109,7 +109,7 @@ func TestLaterWorkFollows(t *testing.T) {
 		{"30s", "21s", edit("target: omega"), ""},
 		{"30s remembers", "21s", edit("target: omega"), "later-work-follows: outdated-job Job spec.template.spec.containers.args"},
 	} {
-		text := strings.Replace(scenarioText("", "", only(oracle.LaterWorkFollows), exports, test.event), "at: 21s", "at: "+test.at, 1)
+		text := strings.Replace(scenarioText("", "", only("later-work-follows"), exports, test.event), "at: 21s", "at: "+test.at, 1)
 		if r := runTwice(t, load(t, text), test.quirks, seeded); verdictOf(r) != test.want || len(r.Failed()) > len(r.Violations) {
 			t.Errorf("%s: got %q, want %q\n%s", test.quirks, verdictOf(r), test.want, messagesOf(r))
 		}

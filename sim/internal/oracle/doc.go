@@ -14,10 +14,21 @@
 //
 // Had the operator reported that it declines the edit, the Verdict would hold an Exemption instead.
 //
-// The oracles of contracts need no difference between two runs: see contract.go.
+// The oracles of contracts need no difference between two runs. Each describes what it finds as a Breach.
 //
-// To add an oracle, call register in a new file, as recovers.go does, and add its keyword to the list in
-// story/check/oracles.go. Generated histories then include the oracle, and its findings get a title and an ID.
+// # Adding an oracle
+//
+// Call register in a file that is named after the oracle, and add one line with the keyword to story/check/oracles.go.
+// Generated histories then include the oracle. The registration holds all that the other packages need:
+//
+//   - suspects is the check.
+//   - describe words a difference as a Breach, which gives the finding its title, its ID and its marked line.
+//   - proposals lists the histories that only this oracle needs. plan is for those that depend on the results of others:
+//     it gets a Pass, and spawns tasks that try a history, look at the Outcome, try a control and report Evidence.
+//   - traits declares the consequence, and what an exported test waits for. See Traits.
+//
+// No other file may name the oracle of a contract. If another package has to treat it in a way of its own, add a
+// property to Traits or to Breach.
 //
 // Checks generates the other checks of a scenario, from what its runs without faults did.
 package oracle

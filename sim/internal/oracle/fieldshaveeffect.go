@@ -3,9 +3,13 @@ package oracle
 import (
 	"fmt"
 	"maps"
+	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
@@ -13,26 +17,29 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/event"
 )
 
+const fieldsHaveEffect = "fields-have-effect"
+
 var _ = register(oracle{
-	name:      FieldsHaveEffect,
+	name:      fieldsHaveEffect,
 	order:     110,
 	holds:     "each edit has an effect, and each value lands in its own place",
 	fails:     "a field does not have its effect:",
 	suspects:  (*judge).lostFields,
 	describe:  describeLostField,
 	suitsCron: true,
-	onRequest: true,
+	plan:      planFieldEffects,
+	traits:    Traits{Fix: UnknownFix, NeedsEvidence: true},
 })
 
 // The ways in which a field lacks its effect.
 const (
-	// Ignored means that the field changes nothing, and Displaced that another field's value is in its place too.
-	Ignored   Change = "ignored"
-	Displaced Change = "displaced"
-	// Swapped means that two values are in each other's places.
-	Swapped Change = "swapped"
-	// OneItem means that only the first item of a list counts, or only the last.
-	OneItem Change = "one-item"
+	// ignoredField means that the field changes nothing, and displacedField that another field's value is in its place too.
+	ignoredField   Change = "ignored"
+	displacedField Change = "displaced"
+	// swappedField means that two values are in each other's places.
+	swappedField Change = "swapped"
+	// oneItem means that only the first item of a list counts, or only the last.
+	oneItem Change = "one-item"
 )
 
 func (j *judge) lostFields() (all []state.Diff, _ simrun.Reason) {
@@ -95,13 +102,19 @@ func (j *judge) ignoredFields(m *manifest, places []Place) (all []state.Diff, _ 
 		return nil, ""
 	}
 	for _, f := range fields {
-		d := breach(o, f.field, Ignored, f.value, nil)
+		d := breach(o, f.field, ignoredField, f.value, nil)
 		if usurper := displacing(f, m.final, places); usurper != "" {
-			d.Change, d.Found = Displaced, usurper
+			d.Change, d.Found = displacedField, usurper
 		}
 		all = append(all, d)
 	}
 	return all, ""
+}
+
+// LifeOf returns the history that creates the object with some changes, and then deletes it. PartingOf compares two such
+// lives. The history's oracle finds nothing once the object is gone, and so makes no further run.
+func LifeOf(initial []delta.Change) history.History {
+	return history.Sequence(history.Delete{}).From(initial...).JudgedBy(fieldsHaveEffect)
 }
 
 // editedFields returns the outermost fields in which two values differ, with their new values.
@@ -122,12 +135,7 @@ func editedFields(field string, from, to any) (all []leaf) {
 	return all
 }
 
-// Displacing returns the field of a manifest whose value is in the place of another field, or "". That other field has
-// the given value.
-func Displacing(field string, value any, manifest map[string]any, s State) string {
-	return displacing(leaf{field, value}, manifest, placesIn(s))
-}
-
+// displacing returns the field of a manifest whose value is in the place of an ignored field, or "".
 func displacing(ignored leaf, manifest map[string]any, places []Place) string {
 	for _, own := range leavesOf(ignored.field, ignored.value) {
 		landed := own.landings(places)
@@ -162,7 +170,7 @@ func (j *judge) swappedFields(m *manifest, places []Place) (all []state.Diff) {
 	for a := range leaves {
 		for b := a + 1; b < len(leaves); b++ {
 			if landsLike(a, b, a) && landsLike(b, a, b) && !landsLike(a, a, b) && !landsLike(b, b, a) {
-				all = append(all, breach(j.end.Objects[m.ref], leaves[a].field, Swapped, nil, leaves[b].field))
+				all = append(all, breach(j.end.Objects[m.ref], leaves[a].field, swappedField, nil, leaves[b].field))
 			}
 		}
 	}
@@ -183,7 +191,7 @@ func (j *judge) shortenedLists(m *manifest, places []Place) (all []state.Diff) {
 		manifest["spec"] = list.replace(reversed)
 		fresh := j.referenceOf(j.history.withManifest(m, manifest), false)
 		if !fresh.broken && slices.Equal(landedItems(list.field, manifest, placesIn(fresh.state)), landed) {
-			all = append(all, breach(j.end.Objects[m.ref], list.field, OneItem, int64(len(list.items)), map[bool]string{true: "first", false: "last"}[landed[0] == 0]))
+			all = append(all, breach(j.end.Objects[m.ref], list.field, oneItem, int64(len(list.items)), map[bool]string{true: "first", false: "last"}[landed[0] == 0]))
 		}
 	}
 	return all
@@ -236,17 +244,20 @@ func landedItems(field string, manifest map[string]any, places []Place) (indexes
 
 func describeLostField(d Difference) Breach {
 	kind := kindOf(d.Object)
-	b := Breach{Mistake: "lacks its effect " + d.Field, Evident: true}
+	b := Breach{Mistake: "lacks its effect " + d.Field, Evident: true, Culprit: NoCulprit}
+	if d.Change == ignoredField || d.Change == displacedField { // see PartingOf
+		b.Unconfirmable = "a field without effect is proven by two runs that are the same in every step, which real runs never are"
+	}
 	switch d.Change {
-	case Displaced:
+	case displacedField:
 		b.Title = fmt.Sprintf("the value of %v is used in place of %s of the %s", d.Found, d.Field, kind)
 		b.Effect = fmt.Sprintf("%s changes nothing, and the place that is named after it has the value of %v", d.Field, d.Found)
 		b.Remedy = "take the value from " + d.Field
-	case Swapped:
+	case swappedField:
 		b.Title = fmt.Sprintf("the values of %s and %v of the %s are swapped", d.Field, d.Found, kind)
 		b.Effect = fmt.Sprintf("the value of %s lands in the place that is named after %v, and the other way round", d.Field, d.Found)
 		b.Remedy = "exchange the two where the children are built"
-	case OneItem:
+	case oneItem:
 		b.Title = fmt.Sprintf("only the %v item of %s of the %s counts", d.Found, d.Field, kind)
 		b.Effect = fmt.Sprintf("of %v items, only the %v reaches a child, in either order", d.Expected, d.Found)
 		b.Remedy = "use every item, or limit the list with maxItems"
@@ -257,4 +268,165 @@ func describeLostField(d Difference) Breach {
 		b.Remedy = "use the field, or say in its description that it has no effect"
 	}
 	return b
+}
+
+// A fieldAuditor looks for fields that do not have their effect.
+//
+// Many fields matter only in circumstances that no history has, such as a failover. That a field changes nothing is
+// therefore reported only with a second piece of evidence: the code never reads the field, or another field's value is
+// in its place.
+type fieldAuditor struct {
+	*Pass
+	// unread are the fields that have got a history because the code does not read them.
+	unread []delta.Path
+}
+
+// These bound the histories of one subject: for unread fields, for fields with similar names, and for lists.
+const maxUnread, maxLookalikes, maxListCreations, listsPerCreation = 8, 24, 4, 8
+
+// earlyLookalikes is how many groups of similar fields come before the actions of the cluster.
+const earlyLookalikes = 4
+
+// documentedAsOrdered matches a description by which the position in a list matters.
+var documentedAsOrdered = regexp.MustCompile(`(?i)\b(first|last|only one|single|fallback|order)\b`)
+
+func planFieldEffects(p *Pass) {
+	a := &fieldAuditor{Pass: p}
+	a.planUnread(history.Urgent) // the source alone shows these, and one run confirms each
+	a.planLookalikes()
+	a.planLists()
+	p.Spawn(history.FieldDetails, func(t *Task) {
+		t.AwaitBefore(history.MoreFields) // by then the runs have reached more of the code
+		a.planUnread(history.FieldDetails)
+	})
+}
+
+// planUnread spawns an edit of each outermost field that the code does not read.
+func (a *fieldAuditor) planUnread(priority history.Priority) {
+	for i := range a.Fields {
+		f := &a.Fields[i]
+		if len(a.unread) < maxUnread && !slices.ContainsFunc(a.unread, f.Path.HasPrefix) && a.UseOf(f.Path).isUnused() && !a.IsIdleByDesign(f) {
+			a.unread = append(a.unread, f.Path)
+			a.Spawn(priority, func(t *Task) { a.confirm(t, f, nil, f.Values[0]) })
+		}
+	}
+}
+
+// confirm tries the history that makes only one change, in an object that is created with some others.
+func (a *fieldAuditor) confirm(t *Task, f *delta.Field, others []delta.Change, c delta.Change) {
+	edit := delta.Change{Path: c.Path, Value: c.Value, Objects: c.Objects}
+	h := history.Sequence(history.Edit{Changes: []delta.Change{edit}}).From(slices.Concat(others, a.Isolated(f, c))...)
+	o := t.Try(h)
+	if len(o.Found) == 0 {
+		return
+	}
+	if d := o.Found[0]; d.Change == displacedField || d.Change == ignoredField && a.UseOf(f.Path).isUnused() {
+		a.report(t, f, Evidence{Difference: d, Run: o.Run, History: h})
+	}
+}
+
+// planLookalikes spawns creations that give different values to fields whose names end in the same word, such as
+// resources and exporter.resources. Those are the fields that get mixed up.
+func (a *fieldAuditor) planLookalikes() {
+	queued := 0
+	var words []string
+	byWord := map[string][]*delta.Field{}
+	for _, f := range a.LeafFields() {
+		_, isBoolean := f.Values[0].Value.(bool)
+		if name := state.Words(f.Path[len(f.Path)-1].Key); len(name) > 0 && !isBoolean && f.Path[0].Key == "spec" && f.Source != delta.Guessed {
+			word := name[len(name)-1]
+			if byWord[word] = append(byWord[word], f); len(byWord[word]) == 2 {
+				words = append(words, word)
+			}
+		}
+	}
+	// The first field of each word is the most general one, and so the likeliest to be taken for the others.
+	for round := 0; round < maxLookalikes && queued < maxLookalikes; round++ {
+		for _, word := range words {
+			if all := byWord[word]; 2*round+1 < len(all) && queued < maxLookalikes {
+				priority := history.MoreFields
+				if queued++; queued <= earlyLookalikes {
+					priority = history.Environment
+				}
+				fields := append([]*delta.Field{all[0]}, all[2*round+1:min(2*round+3, len(all))]...)
+				a.Spawn(priority, func(t *Task) { a.compare(t, fields) })
+			}
+		}
+	}
+}
+
+// compare tries the creation with a different value in each of some fields.
+func (a *fieldAuditor) compare(t *Task, fields []*delta.Field) {
+	var changes []delta.Change
+	for _, f := range fields {
+		i := slices.IndexFunc(f.Values, func(c delta.Change) bool {
+			return !slices.ContainsFunc(changes, func(other delta.Change) bool {
+				return reflect.DeepEqual(c.Value, other.Value) || delta.Conflict(c, other)
+			})
+		})
+		if i >= 0 {
+			changes = append(changes, f.Values[i])
+		}
+	}
+	h := history.History{Initial: changes}
+	o := t.Try(h)
+	if !o.isJudged() {
+		return
+	}
+	places, manifest := placesIn(state.NewLedger(o.Run.Trace, a.Processes).End()), delta.Apply(a.Manifest, changes...)
+	for i, c := range changes {
+		if f := a.FieldAt(c.Path.String()); displacing(leaf{c.Path.String(), c.Value}, manifest, places) != "" && !a.IsIdleByDesign(f) {
+			a.Spawn(history.Urgent, func(t *Task) { a.confirm(t, f, slices.Delete(slices.Clone(changes), i, i+1), c) })
+		}
+	}
+	a.reportMixUps(t, h, o)
+}
+
+// planLists spawns creations in which lists have a second item.
+func (a *fieldAuditor) planLists() {
+	var edits []history.Transition
+	for _, f := range a.Fields {
+		if f.Grow != nil && f.Source != delta.Guessed {
+			if _, isList := f.Grow.Value.([]any); isList {
+				edits = append(edits, history.Transition{From: []delta.Change{*f.Grow}})
+			}
+		}
+	}
+	groups := history.Pack(edits, listsPerCreation)
+	for _, group := range groups[:min(len(groups), maxListCreations)] {
+		h := history.History{Initial: group.From}
+		a.Spawn(history.MoreFields, func(t *Task) { a.reportMixUps(t, h, t.Try(h)) })
+	}
+}
+
+// reportMixUps reports the swapped values and the shortened lists of a creation.
+func (a *fieldAuditor) reportMixUps(t *Task, h history.History, o Outcome) {
+	for _, d := range o.Found {
+		f := a.FieldAt(d.Field)
+		// The code may pair the items with replicas, of which the sample has only one.
+		if f == nil || kindOf(d.Object) != a.Kind() || d.Change == oneItem && (documentedAsOrdered.MatchString(f.Description) || a.UseOf(f.Path).Indexed) {
+			continue
+		}
+		paths := []string{f.Path.String()}
+		if other := a.FieldAt(fmt.Sprint(d.Found)); other != nil {
+			paths = append(paths, other.Path.String())
+		}
+		mistake := describeLostField(Difference{Field: f.Path.String()}).Mistake
+		a.report(t, f, Evidence{Difference: d, Run: o.Run, History: h.Only(paths), Mistake: mistake})
+	}
+}
+
+// report reports a breach, with the line of the source code that is about its field.
+func (a *fieldAuditor) report(t *Task, f *delta.Field, e Evidence) {
+	use := a.UseOf(f.Path)
+	if e.Marked = use.Shown; use.isUnused() {
+		e.Origin = use.Declared // several blocks may have the same Go type
+	}
+	switch {
+	case use.Unread:
+		e.Conduct = "no code of the repository reads the marked field"
+	case use.DisabledBy != "":
+		e.Conduct = "only the marked line reads the field, and the condition " + use.DisabledBy + " keeps it from running"
+	}
+	t.Report(e)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // A freshResult is the comparison of a run with its reference runs.
@@ -107,7 +108,7 @@ func (j *judge) against(r *reference, l *state.Ledger) ([]state.Diff, simrun.Rea
 	if len(diffs) == 0 {
 		return nil, ""
 	}
-	if j.isInvalid(r, end) || j.leavesToInputStays(r, end) {
+	if j.isInvalid(r, end) || j.isSpoiled(r, end) {
 		return nil, InvalidInput
 	}
 	if hasStuckRollout(diffs, end) {
@@ -282,4 +283,13 @@ func (j *judge) freshPath(name string) *engine.Trace {
 	s := j.history.folded(0)
 	s.Until += referenceTime
 	return j.Recorded(s).Trace
+}
+
+// isSpoiled reports whether an oracle among the scenario's checks objects to a reference run. A scenario without that
+// oracle has to keep failing.
+func (j *judge) isSpoiled(r *reference, end State) bool {
+	return slices.ContainsFunc(j.Checks, func(c check.Check) bool {
+		o, is := c.Demand.(*check.Oracle)
+		return is && named(o.Name).spoilsReference != nil && named(o.Name).spoilsReference(j, r.state, end)
+	})
 }

@@ -3,29 +3,33 @@ package oracle
 import (
 	"fmt"
 	"maps"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 var _ = register(oracle{
-	name:      InputStays,
-	order:     60,
-	holds:     "each false, 0 and empty text of the user has stayed",
-	fails:     "a value that the user wrote is taken for a missing one:",
-	suspects:  func(j *judge) ([]state.Diff, simrun.Reason) { return j.lostInput(j.end), "" },
-	describe:  describeLostInput,
-	suitsCron: true,
+	name:            "input-stays",
+	order:           60,
+	holds:           "each false, 0 and empty text of the user has stayed",
+	fails:           "a value that the user wrote is taken for a missing one:",
+	suspects:        func(j *judge) ([]state.Diff, simrun.Reason) { return j.lostInput(j.end), "" },
+	describe:        describeLostInput,
+	suitsCron:       true,
+	spoilsReference: (*judge).losesMoreInput,
+	plan:            planZeros,
 })
 
 // The ways in which a value is lost: in the user's own request, or in a later write of the operator.
 const (
-	LostAtAdmission Change = "lost-at-admission"
+	lostAtAdmission Change = "lost-at-admission"
 	overwritten     Change = "overwritten"
 )
 
@@ -46,7 +50,7 @@ func (j *judge) lostInput(s State) (all []state.Diff) {
 			for last > 0 && jsonobj.Equal(z.in(o.Revisions[last-1].Content), found) && o.Revisions[last].By != state.ByUser {
 				last--
 			}
-			if change := (map[state.Actor]Change{state.ByUser: LostAtAdmission, state.ByOperator: overwritten})[o.Revisions[last].By]; change != "" {
+			if change := (map[state.Actor]Change{state.ByUser: lostAtAdmission, state.ByOperator: overwritten})[o.Revisions[last].By]; change != "" {
 				all = append(all, breach(o, z.field(), change, z.value, found))
 			}
 		}
@@ -54,11 +58,9 @@ func (j *judge) lostInput(s State) (all []state.Diff) {
 	return all
 }
 
-// leavesToInputStays reports whether a fresh object has lost a value of the user that the object at the end of the run still
-// has, in a scenario that checks this oracle too. The two objects then differ only as a consequence.
-func (j *judge) leavesToInputStays(fresh *reference, end State) bool {
-	checked := slices.ContainsFunc(j.Checks, func(c check.Check) bool { o, is := c.Demand.(*check.Oracle); return is && o.Name == InputStays })
-	return checked && len(j.lostInput(fresh.state)) > len(j.lostInput(end))
+// losesMoreInput reports whether a fresh object has lost a value of the user that the object at the end of the run still has.
+func (j *judge) losesMoreInput(fresh, end State) bool {
+	return len(j.lostInput(fresh)) > len(j.lostInput(end))
 }
 
 // A zero is a false, 0 or "" in a spec. Its path has keys and indexes, and length has the length of each list on the way.
@@ -159,15 +161,57 @@ func (z zero) isMeant(schema map[string]any) bool {
 }
 
 func describeLostInput(d Difference) Breach {
-	wrote, has, by := state.AsJSON(d.Expected), state.AsJSON(d.Found), "a write of the operator"
-	if d.Change == LostAtAdmission {
-		by = "a webhook"
+	wrote, has := state.AsJSON(d.Expected), state.AsJSON(d.Found)
+	by, culprit := "a write of the operator", SpecWrite
+	if d.Change == lostAtAdmission {
+		by, culprit = "a webhook", Webhook
 	}
 	return Breach{
 		Mistake: string(d.Change) + " " + wrote, // booleans and numbers get their defaults in different ways
+		Kind:    d.Object.Kind,
+		Affects: d.Field,
 		Title:   fmt.Sprintf("%s turns %s: %s of %s into %s", by, d.Field, wrote, nameOf(d.Object), has),
 		Effect:  fmt.Sprintf("the user wrote %s: %s, but %s has %s", d.Field, wrote, nameOf(d.Object), has),
 		Remedy:  "make the Go field a pointer, and give it a default only if it is nil",
 		Evident: true,
+		Culprit: culprit,
+	}
+}
+
+// An object is created with at most zerosPerCreation zero values, and a subject gets at most maxZeroCreations of each sort.
+const zerosPerCreation, maxZeroCreations = 48, 2
+
+// planZeros queues creations that set fields to false, 0 or "". An edit would not do: most operators write the whole
+// object only once, when they add their finalizer. Fields with a default come first. Any other boolean may get one from
+// a webhook.
+func planZeros(p *Pass) {
+	var defaulted, others []history.Transition
+	for i := range p.Fields {
+		f := &p.Fields[i]
+		if f.Zero == nil || f.Path[0].Key != "spec" {
+			continue
+		}
+		switch e := (history.Transition{From: []delta.Change{*f.Zero}}); {
+		case !slices.Contains([]any{false, int64(0), ""}, f.Zero.Value):
+		case f.Default == true: // shrinking keeps the first, and a boolean shows the mistake best
+			defaulted = slices.Insert(defaulted, 0, e)
+		case reflect.TypeOf(f.Default) == reflect.TypeOf(f.Zero.Value) && f.Default != f.Zero.Value:
+			defaulted = append(defaulted, e)
+		case f.Zero.Value == false:
+			others = append(others, e)
+		}
+	}
+	priority := history.Contracts
+	if p.Costly { // one short run covers all defaults, so it need not wait for the long first pass
+		priority = history.Dependencies
+	}
+	queueZeros(p, priority, defaulted)
+	queueZeros(p, history.Environment, others)
+}
+
+func queueZeros(p *Pass, priority history.Priority, edits []history.Transition) {
+	groups := history.Pack(edits, zerosPerCreation)
+	for _, group := range groups[:min(len(groups), maxZeroCreations)] {
+		p.QueueCombined(priority, history.History{Initial: group.From})
 	}
 }

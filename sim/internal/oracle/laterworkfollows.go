@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,19 +9,24 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 var _ = register(oracle{
-	name:      LaterWorkFollows,
+	name:      "later-work-follows",
 	order:     80,
 	holds:     "later Jobs and existing claims follow the spec",
 	fails:     "later Jobs or existing claims do not follow the spec:",
 	suspects:  (*judge).laterWork,
 	describe:  describeLaterWork,
 	suitsCron: true,
+	plan:      planLaterWork,
+	traits:    Traits{WaitsForTimers: true},
 })
 
 // The ways in which later work goes wrong.
@@ -160,6 +166,7 @@ func describeLaterWork(d Difference) Breach {
 	if d.Change == smallClaim {
 		return Breach{
 			Mistake: string(d.Change),
+			Culprit: Creator,
 			Title:   nameOf(d.Object) + " does not grow after its size is raised",
 			Effect:  fmt.Sprintf("%s requests %v, but that of a fresh object %v, and its class allows expansion", nameOf(d.Object), d.Found, d.Expected),
 			Remedy:  "patch the existing claims, which a StatefulSet never does, or reject the edit",
@@ -168,6 +175,7 @@ func describeLaterWork(d Difference) Breach {
 	if d.Change == endsSchedule {
 		return Breach{
 			Mistake: string(d.Change),
+			Culprit: Creator,
 			Title:   "the schedule ends after " + nameOf(d.Object) + " fails",
 			Effect:  "no Job follows the failed " + nameOf(d.Object) + ", although Jobs keep coming if it succeeds",
 			Remedy:  "count a Job with the condition Failed as finished",
@@ -175,6 +183,7 @@ func describeLaterWork(d Difference) Breach {
 	}
 	b := Breach{
 		Mistake: string(d.Change),
+		Culprit: Creator,
 		Title:   nameOf(d.Object) + " is created from the spec before the edit",
 		Remedy:  "read the object again when the Job is due, instead of keeping a copy",
 	}
@@ -186,4 +195,113 @@ func describeLaterWork(d Difference) Breach {
 	}
 	b.Effect = d.String()
 	return b
+}
+
+// maxSchedules is how many fields with a cron schedule get histories.
+const maxSchedules = 2
+
+// everyMinute are the ways to write a schedule that a short run can observe. Some libraries expect seconds first.
+var everyMinute = []string{"* * * * *", "*/1 * * * *", withSeconds, "@every 1m"}
+
+const withSeconds = "0 * * * * *"
+
+// spellingsLike returns everyMinute, beginning with the spelling that has seconds if a schedule has them.
+func spellingsLike(schedule any) []string {
+	if text, _ := schedule.(string); len(strings.Fields(text)) == len(strings.Fields(withSeconds)) {
+		return append([]string{withSeconds}, everyMinute...)
+	}
+	return everyMinute
+}
+
+func planLaterWork(p *Pass) {
+	planSchedules(p)
+	planGrowth(p)
+}
+
+// planSchedules queues a creation for each field that holds a schedule, with a schedule of every minute.
+func planSchedules(p *Pass) {
+	left := maxSchedules
+	for i := range p.Fields {
+		f := &p.Fields[i]
+		own, _ := f.Path.Get(p.Manifest)
+		if left == 0 || !slices.ContainsFunc([]any{own, f.Default, f.Values[0].Value}, isSchedule) {
+			continue
+		}
+		for _, schedule := range spellingsLike(cmp.Or(own, f.Default, f.Values[0].Value)) {
+			h := history.History{Initial: []delta.Change{f.Values[0]}}
+			h.Initial[0].Value = schedule
+			if text, _ := own.(string); slices.Contains(everyMinute, text) {
+				h.Initial = nil
+			}
+			if !h.Script(&p.Target).Unusable {
+				left--
+				p.Spawn(history.Contracts, func(t *Task) { disturbSchedule(p, t, h, f) })
+				break
+			}
+		}
+	}
+}
+
+// maxGrownFields bounds the fields that the edit of planGrowth raises.
+const maxGrownFields = 200
+
+// planGrowth queues an edit that raises each field which has the size of one of the claims in the creation's run.
+func planGrowth(p *Pass) {
+	var sizes []string
+	for _, o := range state.NewLedger(p.Creation.Trace, p.Processes).Objects {
+		if o.Ref.Kind == "PersistentVolumeClaim" && o.Creator() == state.ByCluster {
+			sizes = append(sizes, state.AsJSON(o.Last().Fields().Leaves[claimSize]))
+		}
+	}
+	var edits []history.Transition
+	for _, f := range p.LeafFields() {
+		own, _ := f.Path.Get(p.Manifest)
+		text := f.Path.String() + state.AsJSON([]any{own, f.Default})
+		if !f.Immutable && !strings.Contains(text, "memory") && slices.ContainsFunc(sizes, func(size string) bool { return strings.Contains(text, size) }) {
+			edits = append(edits, history.Transition{To: f.Values[:1]})
+		}
+	}
+	if groups := history.Pack(edits, maxGrownFields); len(groups) > 0 {
+		p.QueueCombined(history.Contracts, groups[0].History())
+	}
+}
+
+func isSchedule(value any) bool {
+	text, isText := value.(string)
+	return isText && state.CronSchedule.MatchString(text)
+}
+
+// disturbSchedule tries a creation. If that shows a series of Jobs, it queues a failure of a Job and an edit.
+func disturbSchedule(p *Pass, t *Task, h history.History, schedule *delta.Field) {
+	created := t.Try(h)
+	if !created.isJudged() {
+		return
+	}
+	seen := map[engine.Ref]bool{}
+	for _, o := range jobsOf(state.NewLedger(created.Run.Trace, p.Processes)) {
+		if role := state.RoleOf(o); !seen[role] {
+			seen[role] = true
+			continue
+		}
+		for _, action := range []history.Action{history.FailJob{Key: o.Ref.Key()}, history.Edit{Changes: jobEdits(p, h.Initial, schedule)}} {
+			p.Queue(history.Contracts, history.Sequence(action).From(h.Initial...))
+		}
+		return
+	}
+}
+
+// jobEdits returns changes that probably reach a Job: the ordinary ones, and those of the texts beside its schedule.
+func jobEdits(p *Pass, initial []delta.Change, schedule *delta.Field) []delta.Change {
+	manifest := delta.Apply(p.Manifest, initial...)
+	all := slices.DeleteFunc(history.OrdinaryChanges(p.Subject), func(c delta.Change) bool { return slices.Equal(c.Path, schedule.Path) })
+	for _, f := range p.Fields {
+		old, _ := f.Path.Get(manifest)
+		if _, isText := old.(string); !isText || f.Present || f.Immutable || isSchedule(old) || !slices.Equal(f.Path.Parent(), schedule.Path.Parent()) {
+			continue
+		}
+		if i := slices.IndexFunc(f.Values, func(c delta.Change) bool { return c.Value != old }); i >= 0 {
+			all = append(all, delta.Change{Path: f.Path, Value: f.Values[i].Value, Objects: f.Values[i].Objects})
+		}
+	}
+	return all
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// The names of the oracles that other packages treat in a way of their own.
+// The names of the oracles that compare runs. Other packages know an oracle of a contract only by its Traits.
 const (
 	PathIndependent       = check.PathIndependent
 	Recovers              = check.Recovers
@@ -22,6 +22,7 @@ const (
 
 // An oracle finds one kind of violation.
 type oracle struct {
+	// name appears in the IDs of findings, and must not change.
 	name string
 	// order is lower for a more specific oracle. If two oracles see the same difference, the more specific one reports it.
 	order int
@@ -36,11 +37,15 @@ type oracle struct {
 	suitsCron bool
 	// describe is set if the oracle is that of a contract: see contract.go.
 	describe func(Difference) Breach
-	// onRequest keeps the oracle out of generated histories, except those that name it. Such an oracle needs a history
-	// whose values are known to be good.
-	onRequest bool
-	// proposals, if set, returns the histories that only this oracle judges.
+	// spoilsReference, if set, reports that a reference run has a breach which the end of the judged run lacks. The two
+	// states then differ only as a consequence, so no oracle compares them.
+	spoilsReference func(j *judge, fresh, end State) bool
+	// proposals, if set, returns histories that only this oracle judges, and that are queued among those of the actions.
 	proposals func(*history.Subject) []history.Proposal
+	// plan, if set, queues such histories too. It knows more about the subject, and can look at their results.
+	plan func(*Pass)
+	// traits tell other packages how to treat a violation.
+	traits Traits
 }
 
 // oracles lists the oracles by their order.
@@ -51,16 +56,6 @@ func register(o oracle) oracle { //nolint:unparam // a declaration needs a resul
 	oracles = append(oracles, o)
 	slices.SortFunc(oracles, func(a, b oracle) int { return cmp.Compare(a.order, b.order) })
 	return o
-}
-
-// Proposals returns the histories for s that exist for the sake of one oracle, those of the most general oracle first.
-func Proposals(s *history.Subject) (all []history.Proposal) {
-	for _, o := range slices.Backward(oracles) {
-		if o.proposals != nil {
-			all = append(all, o.proposals(s)...)
-		}
-	}
-	return all
 }
 
 // Summary returns a sentence that says what a violation of the named oracle means, or "" if there is no such oracle.

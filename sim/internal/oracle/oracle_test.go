@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -24,6 +25,20 @@ func TestEachOracleHasAKeyword(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("list each oracle in story/check/oracles.go (-registered +listed):\n%s", diff)
+	}
+}
+
+// Among histories of the same priority, the long ones of an oracle that waits for timers come last.
+func TestOrderOfPlans(t *testing.T) {
+	want := []string{"input-stays", "admitted-works", "fields-have-effect", "later-work-follows"}
+	var got []string
+	for name := range Plans() {
+		if slices.Contains(want, name) {
+			got = append(got, name)
+		}
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
 

@@ -16,6 +16,7 @@ var _ = register(oracle{
 	holds:    "nothing that was damaged stays so",
 	fails:    "the earlier state does not come back:",
 	suspects: (*judge).unrepaired,
+	traits:   Traits{IfRestartHeals: "A restart restores it, so its events requeue nothing: a watch such as Owns is probably missing."},
 })
 
 func (j *judge) unrepaired() ([]state.Diff, simrun.Reason) {

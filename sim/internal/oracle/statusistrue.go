@@ -13,7 +13,7 @@ import (
 )
 
 var _ = register(oracle{
-	name:      StatusIsTrue,
+	name:      "status-is-true",
 	order:     90,
 	holds:     "each status agrees with the cluster",
 	fails:     "the status is not true:",
@@ -21,12 +21,13 @@ var _ = register(oracle{
 	describe:  describeStatus,
 	suitsCron: true,
 	proposals: historiesWithoutPods,
+	traits:    Traits{Harm: WrongStatus},
 })
 
 // historiesWithoutPods returns the history that ends without a ready pod, which the status must then admit.
 func historiesWithoutPods(s *history.Subject) []history.Proposal {
 	if loss, possible := history.LossOfPods(s); possible {
-		return []history.Proposal{{History: history.Sequence(loss).JudgedBy(StatusIsTrue), Priority: history.Contracts}}
+		return []history.Proposal{{History: history.Sequence(loss), Priority: history.Contracts}}
 	}
 	return nil
 }
@@ -200,7 +201,7 @@ func oldGenerations(o *state.Object) (all []state.Diff) {
 }
 
 func describeStatus(d Difference) Breach {
-	b, object := Breach{Mistake: string(d.Change)}, nameOf(d.Object)
+	b, object := Breach{Mistake: string(d.Change), Kind: d.Object.Kind, Culprit: LastAssignment}, nameOf(d.Object)
 	switch d.Change {
 	case ListedTwice:
 		b.Title = fmt.Sprintf("%s lists the condition %v more than once", object, d.Expected)

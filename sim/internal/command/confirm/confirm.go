@@ -55,8 +55,8 @@ func Finding(ctx context.Context, o *Options, p *plan.Plan) (*Outcome, error) {
 		return untried("the simulated run is " + string(simulated.Status) + ": " + simulated.Detail), nil
 	}
 	o.notifyf(topicSimulated, "%s", summaryOf(simulated))
-	if needsExactRuns(simulated) {
-		return untried("a field without effect is proven by two runs that are the same in every step, which real runs never are"), nil
+	if why := whyUnconfirmable(simulated); why != "" {
+		return untried(why), nil
 	}
 	var outcome *Outcome
 	err := o.onRealServers(ctx, p, simulated, func(r *replayer) (err error) {
@@ -73,11 +73,13 @@ func Finding(ctx context.Context, o *Options, p *plan.Plan) (*Outcome, error) {
 	return outcome, err
 }
 
-// needsExactRuns reports whether a run fails only because a field changes nothing. See oracle.PartingOf.
-func needsExactRuns(r *simrun.Result) bool {
-	return len(failures(r)) == 1 && slices.ContainsFunc(r.Violations, func(v simrun.Violation) bool {
-		return v.Oracle == oracle.FieldsHaveEffect && (v.Differences[0].Change == oracle.Ignored || v.Differences[0].Change == oracle.Displaced)
-	})
+// whyUnconfirmable returns why no real run can show the only failure of a run, or "".
+func whyUnconfirmable(r *simrun.Result) string {
+	if len(failures(r)) != 1 || len(r.Violations) == 0 {
+		return ""
+	}
+	v := r.Violations[0]
+	return oracle.BreachOf(v.Oracle, v.Differences[0]).Unconfirmable
 }
 
 // onRealServers builds the programs of a simulated run, and calls use with the means to repeat that run.
@@ -161,7 +163,7 @@ func (o *Options) paceOf(simulated *simrun.Result) (realtime.Pace, error) {
 		}
 	}
 	// A reference run that skipped the timer of a schedule would have no Job to compare.
-	if len(simulated.Violations) > 0 && !slices.ContainsFunc(simulated.Violations, func(v simrun.Violation) bool { return v.Oracle == oracle.LaterWorkFollows }) {
+	if len(simulated.Violations) > 0 && !slices.ContainsFunc(simulated.Violations, func(v simrun.Violation) bool { return oracle.TraitsOf(v.Oracle).WaitsForTimers }) {
 		limit = longestOracleWait
 	}
 	timer := realtime.LongestTimer(simulated.Trace, until, limit)

@@ -121,10 +121,10 @@ func TestDifferencesNameRejectionsOfOneSide(t *testing.T) {
 }
 
 func TestOnlyAnIgnoredFieldNeedsExactRuns(t *testing.T) {
-	for change, want := range map[oracle.Change]bool{oracle.Ignored: true, oracle.Swapped: false} {
+	for change, want := range map[oracle.Change]bool{"ignored": true, "swapped": false} {
 		r := recorded("spec.size")
-		r.Violations[0].Oracle, r.Violations[0].Differences[0].Change = oracle.FieldsHaveEffect, change
-		if got := needsExactRuns(r); got != want {
+		r.Violations[0].Oracle, r.Violations[0].Differences[0].Change = "fields-have-effect", change
+		if got := whyUnconfirmable(r) != ""; got != want {
 			t.Errorf("%s: want %v, found %v", change, want, got)
 		}
 	}

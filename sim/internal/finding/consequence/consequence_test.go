@@ -87,8 +87,8 @@ func TestViolations(t *testing.T) {
 		{"a restart has work left", oracle.RestartChangesNothing, "", all{leftover}, healing.AtRestart, Drift},
 		{"a child comes back during a deletion", oracle.CleansUp, deleted + " Site shop gone: true", all{recreated}, "", Minor},
 		{"a child keeps a deletion from ending", oracle.CleansUp, deleted + " Site shop metadata: {deletionTimestamp: now}", all{recreated}, "", Drift},
-		{"the status lies", oracle.StatusIsTrue, "| cluster Pod shop " + unready, all{status}, healing.Never, WrongStatus},
-		{"a fresh object never works", oracle.AdmittedWorks, "", all{differs("Site shop", "", "fails-for-ever")}, healing.Never, Outage},
+		{"the status lies", "status-is-true", "| cluster Pod shop " + unready, all{status}, healing.Never, WrongStatus},
+		{"a fresh object never works", "admitted-works", "", all{differs("Site shop", "", "fails-for-ever")}, healing.Never, Outage},
 	} {
 		run := runOf(t, test.writes)
 		run.Violations = []simrun.Violation{{Check: test.oracle, Oracle: test.oracle, Differences: test.differences}, {Check: "mine", Oracle: test.oracle, Differences: test.differences}}
@@ -148,6 +148,8 @@ func TestEstimate(t *testing.T) {
 		want  Level
 	}{
 		{oracle.SameEnd, healing.Unranked, Unknown},
+		{"admitted-works", healing.Violates, Outage},
+		{"status-is-true", healing.Violates, WrongStatus},
 		{oracle.SameEnd, healing.UntilResync, Drift},
 		{oracle.SameEnd, healing.DataLoss, Outage},
 		{check.NoPanic, healing.Crashes, Outage},

@@ -12,12 +12,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
+var levelOfHarm = map[oracle.Harm]Level{oracle.Minor: Minor, oracle.WrongStatus: WrongStatus, oracle.Drift: Drift, oracle.Outage: Outage}
+
+// declaredBy returns the level that the named oracle declares for its violations, or Unknown.
+func declaredBy(name string) Level { return levelOfHarm[oracle.TraitsOf(name).Harm] }
+
 // ofViolation ranks the differences that an oracle has found.
 func (f *failure) ofViolation(v *simrun.Violation, heals healing.Healing) Level {
 	level := f.ofDifferences(v.Differences)
 	switch first := v.Differences[0]; {
-	case v.Oracle == oracle.AdmittedWorks:
-		return Outage
+	case declaredBy(v.Oracle) != Unknown && level != Outage:
+		level = declaredBy(v.Oracle)
 	case v.Oracle == oracle.CleansUp && first.Change == oracle.Recreated:
 		level = Minor
 		if slices.Contains(f.run.Failed(), check.HotLoop) || slices.ContainsFunc(f.end.Specs(), (*state.Object).Terminating) {

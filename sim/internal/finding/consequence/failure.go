@@ -70,9 +70,11 @@ func Estimate(name string, rank healing.Rank) Level {
 	switch {
 	case rank == healing.Unranked:
 		return Unknown
-	case rank == healing.DataLoss || rank == healing.Crashes || name == oracle.AdmittedWorks:
+	case rank == healing.DataLoss || rank == healing.Crashes:
 		return Outage
-	case name == oracle.StatusIsTrue || name == oracle.ComplaintsEnd || name == check.NoForbidden && rank == healing.Wasteful:
+	case declaredBy(name) != Unknown:
+		return declaredBy(name)
+	case name == oracle.ComplaintsEnd || name == check.NoForbidden && rank == healing.Wasteful:
 		return WrongStatus
 	case rank == healing.Wasteful && slices.Contains([]string{check.NoLeak, check.HotLoop, oracle.LoopsEnd, oracle.CleansUp, oracle.NoMoreThanNeeded}, name):
 		return Minor

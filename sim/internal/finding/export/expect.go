@@ -43,10 +43,10 @@ func isGone(o object) probe { return probe{object: o, path: namePath, value: abs
 
 // expectationOf states the most telling difference of a violation that a real cluster can show too.
 func (r recording) expectationOf(v *simrun.Violation) (expectation, error) {
-	switch v.Oracle {
-	case oracle.FieldsHaveEffect:
-		return expectation{}, fmt.Errorf("the check %s says that a field lacks its effect, but only the operator's authors know which value to expect where", v.Check)
-	case oracle.AdmittedWorks:
+	switch oracle.TraitsOf(v.Oracle).Fix {
+	case oracle.UnknownFix:
+		return expectation{}, fmt.Errorf("the check %s says that %s, but only the operator's authors know which value to expect where", v.Check, oracle.Summary(v.Oracle))
+	case oracle.ServedOrRefused:
 		return r.refusedChild(v.Differences[0])
 	}
 	end := r.ledger.End()

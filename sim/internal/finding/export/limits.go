@@ -35,7 +35,7 @@ func (p *planner) findLimits() {
 		}
 	}
 	isStuckPod := func(d state.Difference) bool { return d.Change == state.Stuck && d.Field == "" }
-	isStatus := state.IsStatus(p.difference.Field) && p.violation.Oracle != oracle.StatusIsTrue
+	isStatus := state.IsStatus(p.difference.Field) && oracle.TraitsOf(p.violation.Oracle).Harm != oracle.WrongStatus
 	switch {
 	case slices.ContainsFunc(p.violation.Differences, isStuckPod), p.difference.Change == oracle.FalselyReady, p.difference.Change == oracle.Miscounted:
 		lacks("scheduler, kubelet or workload controllers", "the finding is about the state of pods")

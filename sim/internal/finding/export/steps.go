@@ -188,7 +188,12 @@ func (p *planner) rejectionFixes(v verb, isLast bool) bool {
 	case oracle.PathIndependent:
 		return v == mergePatch // the field becomes immutable
 	}
-	return p.violation.Oracle == oracle.AdmittedWorks
+	return p.mayBeRefused()
+}
+
+// mayBeRefused reports whether a fix may refuse the user's object altogether.
+func (p *planner) mayBeRefused() bool {
+	return oracle.TraitsOf(p.violation.Oracle).Fix == oracle.ServedOrRefused
 }
 
 // difference returns the merge patch from one manifest to another. Like kubectl apply, it keeps what others have added.
@@ -253,9 +258,9 @@ func (p *planner) lastChange(from, to int) (at time.Duration, byOperator bool) {
 }
 
 // awaitOperator waits for the first child or status that the operator wrote between two steps of the trace, unless an
-// earlier wait has shown that the operator runs. A fix of admitted-works may write neither.
+// earlier wait has shown that the operator runs. A fix that refuses the object may write neither.
 func (p *planner) awaitOperator(from, to int) {
-	if p.sawOperator || p.violation.Oracle == oracle.AdmittedWorks {
+	if p.sawOperator || p.mayBeRefused() {
 		return
 	}
 	then := p.ledger.Before(to)

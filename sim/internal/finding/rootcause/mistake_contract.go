@@ -23,30 +23,29 @@ func (q contractInquiry) breach(v *simrun.Violation) Diagnosis {
 	changesIt := func(c engine.Change) bool { return c.Ref == wrong.Object && changesField(c, wrong.Field) }
 	last := lastIndex(q.steps, func(s engine.Step) bool { return touches(&s) })
 	act := Leaves
-	switch v.Oracle {
-	case oracle.FieldsHaveEffect:
+	switch oracle.BreachOf(v.Oracle, wrong).Culprit {
+	case oracle.NoCulprit:
 		return d
-	case oracle.AdmittedWorks:
+	case oracle.ErrorOrigin:
 		d.Mark = q.errorOrigin()
 		return d
-	case oracle.StatusIsTrue:
+	case oracle.LastAssignment:
 		if last >= 0 {
 			d.Writer = q.program.markRequest(&q.steps[last], act)
 			d.Mark = cmp.Or(q.setter(q.program.reconcileOf(q.Run.Trace, last), wrong), d.Writer)
 		}
 		return d
-	case oracle.InputStays:
-		if wrong.Change == oracle.LostAtAdmission {
-			d.Mark = cmp.Or(q.setter(q.path, wrong), q.defaulter())
-			return d
-		}
+	case oracle.Webhook:
+		d.Mark = cmp.Or(q.setter(q.path, wrong), q.defaulter())
+		return d
+	case oracle.SpecWrite:
 		last, act = lastIndex(q.steps, func(s engine.Step) bool { return touches(&s) && s.Point.Detail != "status" }), Writes
-	case oracle.LeavesOthersAlone:
+	case oracle.FieldWrite:
 		if i := lastIndex(q.steps, func(s engine.Step) bool { return touches(&s) && slices.ContainsFunc(s.Changes, changesIt) }); i >= 0 {
 			last = i
 		}
 		act = Writes
-	case oracle.LaterWorkFollows: // the last reconcile shows why it does not get to the creation
+	case oracle.Creator: // the last reconcile shows why it does not get to the creation
 		last, act = lastIndex(q.steps, func(s engine.Step) bool { return touches(&s) && created(&s) != nil }), RunsLast
 		if last >= 0 && wrong.Field == "" {
 			d.Mark = omissionInquiry(q).skipped(&q.steps[last]).Mark

@@ -57,6 +57,17 @@ func needsQuotes(r rune) bool {
 // Parent returns the path without its last segment. The parent of the empty path is empty.
 func (p Path) Parent() Path { return slices.Clip(p[:max(0, len(p)-1)]) }
 
+// OutermostAbsent returns p, which is a field of a spec. If an object lacks blocks around that field, it returns the
+// outermost of those instead.
+func (p Path) OutermostAbsent(object map[string]any) Path {
+	for ; len(p) > 2; p = p.Parent() {
+		if _, has := p.Parent().Get(object); has {
+			break
+		}
+	}
+	return p
+}
+
 // HasPrefix reports whether p equals prefix or lies below it.
 func (p Path) HasPrefix(prefix Path) bool {
 	return len(p) >= len(prefix) && slices.Equal(p[:len(prefix)], prefix)

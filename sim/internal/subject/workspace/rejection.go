@@ -21,7 +21,7 @@ func allowRejection(root *yaml.Node, crds []discover.Object, failed string) {
 		return
 	}
 	actions := []string{"patch"}
-	if failed == oracle.AdmittedWorks || failed == check.NoPanic {
+	if oracle.TraitsOf(failed).Fix == oracle.ServedOrRefused || failed == check.NoPanic {
 		actions = append(actions, "apply")
 	}
 	for _, event := range timeline.Content {

@@ -12,7 +12,7 @@ import (
 func TestOnlyTheInputOfAFindingMayBeRejected(t *testing.T) {
 	var widgets discover.Object
 	widgets.Object = map[string]any{"spec": map[string]any{"names": map[string]any{"kind": "Widget"}}}
-	for failed, want := range map[string][]string{oracle.AdmittedWorks: {"created", "edited"}, oracle.PathIndependent: {"edited"}} {
+	for failed, want := range map[string][]string{"admitted-works": {"created", "edited"}, oracle.PathIndependent: {"edited"}} {
 		doc, err := yamledit.Parse([]byte(`timeline:
   - {name: secret, apply: {kind: Secret}}
   - {name: created, apply: {kind: Widget}}

@@ -46,7 +46,7 @@ func (ref *Reference) Judge(f *Failure) Doubt {
 	switch {
 	case f.Check == check.NoForbidden, q.is(oracle.CleansUp) && q.violation.Differences[0].Change == state.Recreated:
 		return Doubt{} // the operator has sent a wrong request, whatever it was told
-	case q.violation != nil && oracle.IsContract(q.violation.Oracle) && oracle.BreachOf(q.violation.Oracle, q.violation.Differences[0]).Evident:
+	case q.violation != nil && oracle.BreachOf(q.violation.Oracle, q.violation.Differences[0]).Evident:
 		return Doubt{}
 	case f.Check == check.NoPanic:
 		return q.guessBeforePanic()

@@ -9,10 +9,8 @@ import (
 )
 
 const (
-	// besides is the priority of a task whose runs do not count towards the limit, and urgent that of one that
-	// confirms a suspicion.
+	// besides is the priority of a task whose runs do not count towards the limit.
 	besides history.Priority = -1
-	urgent  history.Priority = 0
 	// lateness is added to the priorities of a late subject.
 	lateness = int(history.Chains) + 2
 )
@@ -26,7 +24,7 @@ type agenda struct {
 	budget loop.Budget
 	// turns counts the tasks of each priority that have been spawned, and pending those that have not ended.
 	turns, pending map[history.Priority]int
-	// leftOut reports that some history has not run, for lack of budget or time.
+	// leftOut reports that some history other than a chain has not run, for lack of budget or time.
 	leftOut bool
 }
 

@@ -63,8 +63,6 @@ type Subject struct {
 	surveyor     surveyor
 	investigator investigator
 	contractor   contractor
-	catalogue    catalogue
-	admitter     *admitter // nil until the histories are planned
 	// reopened counts the provisional failures whose mistakes may be reported again.
 	reopened int
 	// explained are the symptoms of the mistakes that were found.
@@ -84,7 +82,7 @@ func (c *Campaign) Add(target *history.Subject, w loop.World) *Subject {
 		Tally:  Tally{Skipped: map[Reason]int{}, tried: map[string]bool{}},
 	}
 	s.Novel.subject, s.surveyor.subject, s.investigator.subject = s, s, s
-	s.contractor.subject, s.catalogue.subject = s, s
+	s.contractor.subject = s
 	c.Subjects = append(c.Subjects, s)
 	return s
 }
@@ -94,27 +92,37 @@ func (c *Campaign) Add(target *history.Subject, w loop.World) *Subject {
 // contracts, which have their own bounds.
 func (c *Campaign) Create(t *loop.T, limit int) {
 	c.spawn = t.Spawn
-	for _, s := range c.Subjects {
+	runs := make([]*simrun.Result, len(c.Subjects))
+	for i, s := range c.Subjects {
 		s.agenda.budget.Limit = limit
-		s.tryLater(urgent, Shard{}, history.History{}, func(_ *loop.T, r *simrun.Result) {
-			if r != nil {
-				s.Observe(r.Trace)
-				s.creation = s.creationOf(r)
-			}
-		})
+		s.tryLater(history.Urgent, Shard{}, history.History{}, func(r *simrun.Result) { runs[i] = r })
 	}
 	t.Await(func() bool {
 		return !slices.ContainsFunc(c.Subjects, func(s *Subject) bool { return s.agenda.hasTasksBefore(history.Chains) })
 	})
+	// A check that fails in the creation is no symptom from here on, so the analysis of the creation has to come first.
+	for i, s := range c.Subjects {
+		if runs[i] != nil {
+			s.Observe(runs[i].Trace)
+			s.creation = s.creationOf(runs[i])
+		}
+	}
 }
 
 // Start spawns the tasks for all further histories of the subjects whose creation has happened as planned.
 func (c *Campaign) Start() {
 	for _, s := range c.Subjects {
-		if s.creation.trace != nil {
+		if s.creation.Trace != nil {
 			s.plan()
 		}
 	}
+}
+
+func (s *Subject) useOf(path delta.Path) coverage.FieldUse {
+	if s.UseOf == nil {
+		return coverage.FieldUse{}
+	}
+	return s.UseOf(path)
 }
 
 // Spent returns how many runs the subject has had that count towards its limit.

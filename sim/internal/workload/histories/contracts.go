@@ -1,35 +1,91 @@
 package histories
 
 import (
+	"cmp"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
-// A contractor plans the histories for the oracles of contracts, and reports their breaches.
+// A contractor runs the plans of the oracles, and reports the breaches of contracts.
 //
-// These oracles name the mistake themselves, and a breach of one explains no difference that another oracle sees. Their
-// violations are therefore handled apart from the symptoms.
-type contractor struct{ subject *Subject }
+// The oracles of contracts name the mistake themselves, and a breach of one explains no difference that another oracle
+// sees. Their violations are therefore handled apart from the symptoms.
+type contractor struct {
+	subject *Subject
+	// watchers are the functions that plans have passed to oracle.Pass.OnFailingEdit.
+	watchers []func(changes []delta.Change, cause string)
+	// origins holds the failures by their oracle.Evidence.Origin.
+	origins map[oracle.Line]*failure
+}
 
-// plan queues the histories that only the oracles of contracts need. A search for one known failure has no use
-// for them.
-func (k *contractor) plan(creation *engine.Trace) {
-	s := k.subject
-	if s.campaign.Wants != nil {
+// plan runs the plan of each oracle. A search for one known failure has no use for their histories.
+func (k *contractor) plan() {
+	if k.subject.campaign.Wants != nil {
 		return
 	}
-	k.planZeros()
-	(&admitter{subject: s}).plan()
-	(&fieldAuditor{subject: s, declared: map[coverage.Position]*failure{}}).plan()
-	k.planLaterWork()
-	k.planGrowth(creation)
+	k.origins = map[oracle.Line]*failure{}
+	for name, plan := range oracle.Plans() {
+		plan(k.passFor(name))
+	}
+}
+
+// passFor returns what the plan of the named oracle works with.
+func (k *contractor) passFor(name string) *oracle.Pass {
+	s := k.subject
+	return &oracle.Pass{
+		Subject: s.Subject, Creation: s.creation.Creation, Costly: s.surveyor.costly, UseOf: k.useOf,
+		Queue: func(priority history.Priority, h history.History) { s.queueHistory(priority, h.JudgedBy(name)) },
+		QueueCombined: func(priority history.Priority, h history.History) {
+			s.surveyor.queueCombined(priority, h.JudgedBy(name))
+		},
+		Spawn: func(priority history.Priority, task func(*oracle.Task)) {
+			s.later(priority, func(t *loop.T) { task(k.taskFor(t, name, priority)) })
+		},
+		OnFailingEdit: func(watch func([]delta.Change, string)) { k.watchers = append(k.watchers, watch) },
+		Remark:        func(text string) { s.Tally.remarks = append(s.Tally.remarks, text) },
+	}
+}
+
+// taskFor returns the handle of a task that the plan of the named oracle has spawned at a priority.
+func (k *contractor) taskFor(t *loop.T, name string, priority history.Priority) *oracle.Task {
+	s := k.subject
+	return &oracle.Task{
+		Try: func(h history.History) oracle.Outcome {
+			r, leftOut := s.try(t, priority, Shard{}, h.JudgedBy(name))
+			o := oracle.Outcome{Run: r, LeftOut: leftOut, Fatal: r != nil && hasFatalFailure(r)}
+			for _, b := range k.breachesIn(r) {
+				o.Found = append(o.Found, b.Difference)
+			}
+			return o
+		},
+		Requeue:     func(other history.Priority) { t.Reorder(s.nextTurn(other)) },
+		AwaitBefore: func(other history.Priority) { t.Await(func() bool { return !s.agenda.hasTasksBefore(other) }) },
+		Report:      func(e oracle.Evidence) { k.reportEvidence(t, name, e) },
+	}
+}
+
+func (k *contractor) useOf(path delta.Path) oracle.FieldUse {
+	use := k.subject.useOf(path)
+	return oracle.FieldUse{
+		Unread: use.Unread, Indexed: use.Indexed, DisabledBy: use.DisabledBy,
+		Declared: oracle.Line{File: use.Declared.File, Number: use.Declared.Line},
+		Shown:    oracle.Line{File: use.Position().File, Number: use.Position().Line, Function: use.Function},
+	}
+}
+
+// noteFailingEdit tells the plans about an edit of a survey after which the object does not work.
+func (k *contractor) noteFailingEdit(changes []delta.Change, cause string) {
+	for _, watch := range k.watchers {
+		if cause != "" {
+			watch(changes, cause)
+		}
+	}
 }
 
 // A breach is one difference that the oracle of a contract has found.
@@ -38,8 +94,13 @@ type breach struct {
 	oracle.Breach
 	check   string
 	mistake mistake
-	// run is the run that has the breach, or nil for one that a waiver hides.
-	run *simrun.Result
+}
+
+// breachOf describes a difference that the named oracle has found. Generated histories name each check after its oracle.
+func (k *contractor) breachOf(name string, d oracle.Difference) breach {
+	b := breach{Difference: d, Breach: oracle.BreachOf(name, d), check: name}
+	b.mistake = mistake{class: class(name), subject: cmp.Or(b.Kind, k.subject.Kind()), child: b.Mistake}
+	return b
 }
 
 // breachesOf returns the breaches among some violations.
@@ -49,12 +110,7 @@ func (k *contractor) breachesOf(violations ...simrun.Violation) (all []breach) {
 			continue
 		}
 		for _, d := range v.Differences {
-			b := breach{Difference: d, Breach: oracle.BreachOf(v.Oracle, d), check: v.Check}
-			b.mistake = mistake{class: class(v.Oracle), subject: k.subject.Kind(), child: b.Mistake}
-			if v.Oracle == oracle.StatusIsTrue || v.Oracle == oracle.InputStays { // the object may only accompany the subject
-				b.mistake.subject = d.Object.Kind
-			}
-			all = append(all, b)
+			all = append(all, k.breachOf(v.Oracle, d))
 		}
 	}
 	return all
@@ -66,11 +122,7 @@ func (k *contractor) breachesIn(r *simrun.Result) []breach {
 	if skipReason(r) != "" || hasFatalFailure(r) || s.campaign.Wants != nil && !s.campaign.Wants(r) {
 		return nil
 	}
-	all := k.breachesOf(r.Violations...)
-	for i := range all {
-		all[i].run = r
-	}
-	return all
+	return k.breachesOf(r.Violations...)
 }
 
 // onlyBreaches reports whether a run fails no check other than the oracles of contracts.
@@ -79,16 +131,16 @@ func onlyBreaches(r *simrun.Result) bool {
 }
 
 // reportBreaches reports the new mistakes among the breaches of a run. It leaves out the oracles that need more evidence
-// than one run has: see admitter and fieldAuditor.
+// than one run has: see reportEvidence.
 func (k *contractor) reportBreaches(t *loop.T, h history.History, r *simrun.Result) {
 	s := k.subject
 	for _, b := range k.breachesIn(r) {
-		if b.check == oracle.AdmittedWorks || b.check == oracle.FieldsHaveEffect {
+		if oracle.TraitsOf(b.check).NeedsEvidence {
 			continue
 		}
 		if known := s.campaign.mistakes[b.mistake]; known != nil {
-			if b.check == oracle.InputStays && known.first != b.Field {
-				known.list(symptom{field: b.Field})
+			if known.first != b.Affects {
+				known.list(symptom{field: b.Affects})
 			}
 			continue
 		}
@@ -98,7 +150,7 @@ func (k *contractor) reportBreaches(t *loop.T, h history.History, r *simrun.Resu
 		f := k.failureOf(smallest, b)
 		for i, other := range slices.DeleteFunc(k.breachesIn(shown), func(other breach) bool { return other.check != b.check }) {
 			if i == 0 {
-				f.first = other.Field
+				f.first = other.Affects
 			}
 			if s.campaign.mistakes[other.mistake] == nil { // what else the smallest history shows has the same cause
 				s.campaign.mistakes[other.mistake] = f
@@ -108,19 +160,31 @@ func (k *contractor) reportBreaches(t *loop.T, h history.History, r *simrun.Resu
 	}
 }
 
+// reportEvidence reports a breach that the plan of the named oracle has proven, unless its mistake is known.
+func (k *contractor) reportEvidence(t *loop.T, name string, e oracle.Evidence) {
+	s, b := k.subject, k.breachOf(name, e.Difference)
+	b.mistake.child, b.Title = cmp.Or(e.Mistake, b.Mistake), cmp.Or(e.Title, b.Title)
+	if s.campaign.mistakes[b.mistake] != nil {
+		return
+	}
+	if known := k.origins[e.Origin]; known != nil {
+		known.list(symptom{field: b.Field})
+		return
+	}
+	f := k.failureOf(e.History.JudgedBy(name), b)
+	f.Title, f.Conduct = e.Title, e.Conduct
+	if e.Origin.File != "" {
+		k.origins[e.Origin] = f
+	}
+	if at := e.Marked; at.File != "" {
+		f.Mark = rootcause.Mark{File: at.File, Line: at.Number, Function: at.Function, Act: rootcause.RunsLast}
+	}
+	s.report(t, f, e.Run)
+}
+
 // failureOf records the mistake of a breach, which a history shows.
 func (k *contractor) failureOf(h history.History, b breach) *failure {
 	f := &failure{Claim: loop.Claim{ID: b.mistake.id(), Cause: rootcause.Cause{Check: b.check, Why: b.Title}, Evident: b.Evident}, history: h}
 	k.subject.campaign.mistakes[b.mistake] = f
 	return f
-}
-
-// followUp tries a history, and goes on with then if the history has happened as planned. Every shard runs the history,
-// because later histories depend on the result.
-func (k *contractor) followUp(priority history.Priority, h history.History, then func(*loop.T, *simrun.Result)) {
-	k.subject.tryLater(priority, Shard{}, h, func(t *loop.T, r *simrun.Result) {
-		if r != nil && !hasFatalFailure(r) {
-			then(t, r)
-		}
-	})
 }

@@ -41,7 +41,7 @@ type surveyor struct {
 	// batches hold the edits that surveys have seen and that no history has evaluated yet.
 	batches []*batch
 	// rejected holds the creations with the values whose edits were rejected, until the wave of surveys ends.
-	rejected []edit
+	rejected []history.Transition
 	// alone holds the fields whose first probe has been evaluated.
 	alone map[*delta.Field]bool
 	// details are the further probes of the fields that had an effect.
@@ -110,11 +110,11 @@ func (v *surveyor) singleProbes() (probes []probe) {
 
 // queueImmutable queues the creations that set the immutable fields.
 func (v *surveyor) queueImmutable(priority history.Priority) {
-	var edits []edit
+	var edits []history.Transition
 	for _, f := range v.subject.Fields {
 		if f.Immutable {
 			for _, c := range slices.Concat(f.Values[:min(len(f.Values), 1)], present(f.Minimal)) {
-				edits = append(edits, edit{from: []delta.Change{c}})
+				edits = append(edits, history.Transition{From: []delta.Change{c}})
 			}
 		}
 	}
@@ -122,23 +122,23 @@ func (v *surveyor) queueImmutable(priority history.Priority) {
 }
 
 // queueCreations queues creations that combine the first states of up to size edits each.
-func (v *surveyor) queueCreations(priority history.Priority, edits []edit, size int) {
-	for _, group := range pack(edits, size) {
-		v.queueCombined(priority, history.History{Initial: group.from})
+func (v *surveyor) queueCreations(priority history.Priority, edits []history.Transition, size int) {
+	for _, group := range history.Pack(edits, size) {
+		v.queueCombined(priority, history.History{Initial: group.From})
 	}
 }
 
 // createInstead arranges for a creation with the values of a rejected edit, because a webhook may keep the fields immutable.
 func (v *surveyor) createInstead(changes []delta.Change) {
 	// A required field of a block comes with every other field of that block, and needs no creation of its own.
-	hasField := func(e edit) bool {
-		return slices.ContainsFunc(e.from[0].With, func(with delta.Change) bool { return changes[0].Path.HasPrefix(with.Path) })
+	hasField := func(e history.Transition) bool {
+		return slices.ContainsFunc(e.From[0].With, func(with delta.Change) bool { return changes[0].Path.HasPrefix(with.Path) })
 	}
 	switch {
 	case !v.costly || len(changes) == 0:
 		v.subject.queueHistory(history.Rare, history.History{Initial: changes})
 	case !slices.ContainsFunc(v.rejected, hasField):
-		v.rejected = append(v.rejected, edit{from: changes})
+		v.rejected = append(v.rejected, history.Transition{From: changes})
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 )
 
@@ -32,19 +33,18 @@ func (v *surveyor) groupProbes(n int) (all []probe) {
 	}
 	// Fields that the operator does not accept tend to share a parent, so neighbours spoil the fewest groups.
 	slices.SortStableFunc(members, func(a, b probe) int { return strings.Compare(a.field.Path.String(), b.field.Path.String()) })
-	var claims []*claim
+	var claims []delta.Claim
 	var groups [][]probe
 	i := -1
 	for k, p := range members {
 		// A group may grow to twice its size in order to keep a block whole.
-		if k == 0 || !v.shareBlock(members[k-1], p) || claims[i].fields*n >= 2*len(members) || !claims[i].allows(p.states[0]) {
-			i = slices.IndexFunc(claims, func(c *claim) bool { return c.fields*n < len(members) && c.allows(p.states[0]) })
+		if k == 0 || !v.shareBlock(members[k-1], p) || claims[i].Fields*n >= 2*len(members) || !claims[i].Allows(p.states[0]) {
+			i = slices.IndexFunc(claims, func(c delta.Claim) bool { return c.Fields*n < len(members) && c.Allows(p.states[0]) })
 		}
 		if i < 0 {
-			i, claims, groups = len(claims), append(claims, newClaim()), append(groups, nil)
+			i, claims, groups = len(claims), append(claims, delta.Claim{}), append(groups, nil)
 		}
-		claims[i].add(p.states[0], true)
-		claims[i].fields++
+		claims[i].Add(p.states[0], 1)
 		groups[i] = append(groups[i], p)
 	}
 	for _, group := range groups {
@@ -62,7 +62,7 @@ func (v *surveyor) join(members []probe) []probe {
 	for _, p := range members {
 		group.states[0] = append(group.states[0], p.states[0]...)
 	}
-	if h := (edit{to: group.states[0]}).history(); h.Script(&v.subject.Target).Unusable {
+	if h := (history.Transition{To: group.states[0]}).History(); h.Script(&v.subject.Target).Unusable {
 		return v.halves(group)
 	}
 	return []probe{group}
@@ -143,8 +143,8 @@ func (v *surveyor) halves(group probe) []probe { return v.split(group, 3) }
 // collectProbe batches an edit of a probe. The fields of a group are batched one by one, so that a field which conflicts
 // with another batch does not take its whole group along. A group already mixes fields with different effects, so
 // telling the effects of groups apart would only cost histories.
-func (v *surveyor) collectProbe(p probe, e edit, effect string) {
-	if len(p.members) == 0 || e.from != nil {
+func (v *surveyor) collectProbe(p probe, e history.Transition, effect string) {
+	if len(p.members) == 0 || e.From != nil {
 		v.collect(e, effect)
 		return
 	}
@@ -153,6 +153,6 @@ func (v *surveyor) collectProbe(p probe, e edit, effect string) {
 	}
 	b := v.batchFor(effect, false)
 	for _, member := range p.members {
-		b.edits = append(b.edits, edit{to: member.states[0]})
+		b.edits = append(b.edits, history.Transition{To: member.states[0]})
 	}
 }

@@ -35,16 +35,16 @@ func (o *optionalChildren) queueUpdate(enabling []delta.Change, created []child)
 		return
 	}
 	o.known = append(o.known, fresh...)
-	named, edits := o.fieldsNamedAfter(fresh[0]), []edit{{from: enabling}}
+	named, edits := o.fieldsNamedAfter(fresh[0]), []history.Transition{{From: enabling}}
 	for _, c := range named {
-		edits = append(edits, edit{from: []delta.Change{c}})
+		edits = append(edits, history.Transition{From: []delta.Change{c}})
 	}
-	initial := pack(edits, maxBatch)[0].from
+	initial := history.Pack(edits, maxBatch)[0].From
 	edited := slices.DeleteFunc(slices.Clone(initial), func(c delta.Change) bool {
 		return len(named) > 0 && !slices.ContainsFunc(named, func(other delta.Change) bool { return slices.Equal(other.Path, c.Path) })
 	})
 	if others := o.otherValues(edited); len(others) > 0 {
-		s.surveyor.queueCombined(history.Contracts, edit{initial, others}.history())
+		s.surveyor.queueCombined(history.Contracts, history.Transition{From: initial, To: others}.History())
 	}
 }
 
@@ -55,7 +55,7 @@ func (o *optionalChildren) fieldsNamedAfter(c child) (all []delta.Change) {
 	words := slices.DeleteFunc(state.Words(bareKind(c.kind)+" "+c.role), func(word string) bool {
 		return slices.ContainsFunc(s.creation.children, func(other child) bool { return slices.Contains(state.Words(other.kind+" "+other.role), word) })
 	})
-	for _, f := range s.catalogue.leafFields() {
+	for _, f := range s.LeafFields() {
 		own := state.Words(f.Path.String())
 		lacksWord := slices.ContainsFunc(words, func(word string) bool { return !slices.Contains(own, word) })
 		if len(words) > 0 && !lacksWord && !f.Immutable && f.Source != delta.Guessed && len(all) < maxNamedFields {
@@ -70,7 +70,7 @@ func (o *optionalChildren) fieldsNamedAfter(c child) (all []delta.Change) {
 func (o *optionalChildren) otherValues(first []delta.Change) (all []delta.Change) {
 	for _, c := range first {
 		_, isBoolean := c.Value.(bool)
-		if f := o.subject.catalogue.fieldAt(c.Path.String()); f != nil && !isBoolean && len(f.Values) > 1 && reflect.DeepEqual(c, f.Values[0]) {
+		if f := o.subject.FieldAt(c.Path.String()); f != nil && !isBoolean && len(f.Values) > 1 && reflect.DeepEqual(c, f.Values[0]) {
 			all = append(all, delta.Change{Path: c.Path, Value: f.Values[1].Value, Objects: f.Values[1].Objects})
 		}
 	}

@@ -26,7 +26,7 @@ func (s *Subject) plan() {
 		}
 	}
 	s.surveyor.planFields()
-	s.contractor.plan(s.creation.trace)
+	s.contractor.plan()
 	for _, sample := range s.Samples {
 		s.branch(sample, history.OtherSamples)
 		s.queueHistory(history.OtherSamples, history.Sequence(history.Edit{Changes: sample}))
@@ -62,7 +62,7 @@ func (s *Subject) propose(p history.Proposal) {
 // branch queues the creation of the object with some changes. If the operator then creates other kinds of
 // children than before, the actions that apply to those follow, and so do the deletions.
 func (s *Subject) branch(initial []delta.Change, priority history.Priority) {
-	s.tryLater(priority, Shard{}, history.History{Initial: initial}, func(_ *loop.T, r *simrun.Result) {
+	s.tryLater(priority, Shard{}, history.History{Initial: initial}, func(r *simrun.Result) {
 		if r == nil {
 			return
 		}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
@@ -16,9 +15,9 @@ const maxSteered = 4
 // EditFirst makes the next histories set and remove a field, such as spec.tls, and the first fields below it.
 func (s *Subject) EditFirst(path string) {
 	for _, p := range slices.Concat(probesWithin(s.Fields, path)...) {
-		s.queueHistory(urgent, history.History{Initial: p.states[0]})
-		s.queueHistory(urgent, edit{to: p.states[0]}.history())
-		s.queueHistory(urgent, edit{from: p.states[0]}.history())
+		s.queueHistory(history.Urgent, history.History{Initial: p.states[0]})
+		s.queueHistory(history.Urgent, history.Transition{To: p.states[0]}.History())
+		s.queueHistory(history.Urgent, history.Transition{From: p.states[0]}.History())
 	}
 }
 
@@ -27,7 +26,7 @@ func (s *Subject) ContinueFirst(h history.History) {
 	for _, action := range s.actions[:min(len(s.actions), maxSteered)] {
 		longer := h
 		longer.Steps = append(slices.Clone(h.Steps), history.Step{Action: action})
-		s.queueHistory(urgent, longer)
+		s.queueHistory(history.Urgent, longer)
 	}
 }
 
@@ -35,9 +34,9 @@ func (s *Subject) ContinueFirst(h history.History) {
 // not count towards the limit, so they displace no others.
 func (s *Subject) EditBesides(path string) {
 	for i, probes := range probesWithin(s.Fields, path) {
-		s.tryLater(besides, Shard{}, edit{to: probes[0].states[0]}.history(), func(*loop.T, *simrun.Result) {})
+		s.tryLater(besides, Shard{}, history.Transition{To: probes[0].states[0]}.History(), func(*simrun.Result) {})
 		if i == 0 {
-			s.tryLater(besides, Shard{}, edit{from: probes[0].states[0]}.history(), func(*loop.T, *simrun.Result) {})
+			s.tryLater(besides, Shard{}, history.Transition{From: probes[0].states[0]}.History(), func(*simrun.Result) {})
 		}
 	}
 }

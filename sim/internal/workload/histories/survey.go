@@ -93,25 +93,25 @@ func (v *surveyor) evaluate(p probe, before oracle.State, windows []window) {
 		v.alone[p.field] = true
 	}
 	for i, w := range windows {
-		e, evaluated := edit{from, states[i+1]}, true
+		e, evaluated := history.Transition{From: from, To: states[i+1]}, true
 		ends = append(ends, w.state)
-		earlier := slices.IndexFunc(states, func(state []delta.Change) bool { return reflect.DeepEqual(state, e.to) })
+		earlier := slices.IndexFunc(states, func(state []delta.Change) bool { return reflect.DeepEqual(state, e.To) })
 		switch {
 		case !w.reached || !w.applied && !w.rejected:
 			continue
 		case w.rejected:
 			s.Tally.Skipped[Rejected]++
 			if i == 0 {
-				v.createInstead(e.to)
+				v.createInstead(e.To)
 			}
 			continue
 		case w.tooLarge:
 			s.Tally.Skipped[TooLarge]++
 			return
 		case w.broke:
-			s.queueHistory(urgent, e.history())
+			s.queueHistory(history.Urgent, e.History())
 			return
-		case w.troubled && e.to != nil:
+		case w.troubled && e.To != nil:
 			v.invalid(e, &w)
 		case w.troubled || earlier <= i && len(oracle.Compare(ends[earlier], w.state, s.campaign.Waivers)) > 0:
 			v.suspect(e)
@@ -123,9 +123,9 @@ func (v *surveyor) evaluate(p probe, before oracle.State, windows []window) {
 			evaluated = false // it counts once its batch has run
 		}
 		if evaluated {
-			s.Tally.try(e.to)
+			s.Tally.try(e.To)
 		}
-		from, working = e.to, !w.troubled
+		from, working = e.To, !w.troubled
 	}
 	if first := windows[0]; p.field != nil && first.applied && (first.effect != "" || first.troubled || len(p.field.Values) > 2 || p.field.Present) {
 		if details := detailProbe(p.field); len(details.states) > 0 {
@@ -137,13 +137,13 @@ func (v *surveyor) evaluate(p probe, before oracle.State, windows []window) {
 
 // suspect queues a history of its own for an edit that seems to leave something behind. The first few are
 // urgent. Most of the others will turn out to have the same cause, and can wait.
-func (v *surveyor) suspect(e edit) {
+func (v *surveyor) suspect(e history.Transition) {
 	priority := history.Environment
 	v.suspects++
 	if v.suspects <= maxUrgentSuspects {
 		priority = history.Corrections
 	}
-	v.subject.queueHistory(priority, e.history())
+	v.subject.queueHistory(priority, e.History())
 }
 
 const maxUrgentSuspects = 12
@@ -151,18 +151,18 @@ const maxUrgentSuspects = 12
 // invalid handles an edit after which the object does not work. That is a bug if an object that is created
 // with the value does work, or if it does not recover once the value is corrected. Of the edits with the
 // same error and effect, only the first few get histories.
-func (v *surveyor) invalid(e edit, w *window) {
+func (v *surveyor) invalid(e history.Transition, w *window) {
 	s := v.subject
 	s.Tally.Skipped[Invalid]++
-	s.admitter.suspect(e.to, w.cause)
+	s.contractor.noteFailingEdit(e.To, w.cause)
 	alike := w.cause + "\n" + w.effect
 	v.troubles[alike]++
 	if v.troubles[alike] > maxAlikeValues || v.invalids >= maxInvalidValues {
 		return
 	}
 	v.invalids++
-	s.queueHistory(history.OtherSamples, e.history())
-	s.queueHistory(history.FieldDetails, edit{from: e.to}.history())
+	s.queueHistory(history.OtherSamples, e.History())
+	s.queueHistory(history.FieldDetails, history.Transition{From: e.To}.History())
 }
 
 // maxRacyEdits is how many edits with different effects are also tried at other times.
@@ -170,20 +170,20 @@ const maxRacyEdits = 3
 
 // noteEffect follows up on an edit whose effect is new: it joins the actions of chains, and a child of a
 // new kind gets its own histories.
-func (v *surveyor) noteEffect(e edit, w *window) {
+func (v *surveyor) noteEffect(e history.Transition, w *window) {
 	s := v.subject
-	if e.from != nil || w.effect == "" {
+	if e.From != nil || w.effect == "" {
 		return
 	}
-	action := history.Edit{Changes: e.to}
+	action := history.Edit{Changes: e.To}
 	s.Novel.addIfNovel(history.Sequence(action), w.units)
 	for _, kind := range w.created {
-		if !v.kinds[kind] && !s.creation.kinds[kind] {
+		if !v.kinds[kind] && !s.creation.Kinds[kind] {
 			v.kinds[kind] = true
-			s.branch(e.to, history.Environment)
+			s.branch(e.To, history.Environment)
 		}
 	}
-	v.optional.queueUpdate(e.to, w.children)
+	v.optional.queueUpdate(e.To, w.children)
 	if v.effects[w.effect] {
 		return
 	}

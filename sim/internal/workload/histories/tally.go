@@ -19,10 +19,9 @@ type Tally struct {
 	Histories int
 	// Skipped counts the histories and edits that could not be evaluated.
 	Skipped map[Reason]int
-	// Refused are the fields with a form that the schema admits, and that the operator refuses in the status.
-	Refused []string
 
-	tried map[string]bool
+	tried   map[string]bool
+	remarks []string
 }
 
 // A Reason says why a history was not evaluated.
@@ -101,13 +100,8 @@ func (s *Subject) FieldsTried() (n int) {
 	return n
 }
 
-// Remarks returns what is worth knowing about a subject of the given kind, but no mistake.
-func (t *Tally) Remarks(kind string) (all []string) {
-	for _, path := range slices.Compact(slices.Sorted(slices.Values(t.Refused))) {
-		all = append(all, fmt.Sprintf("the status of the %s refuses a form of %s that the schema admits; a validation rule would tell the user at once", kind, path))
-	}
-	return all
-}
+// Remarks returns what is worth knowing about the subject, but no mistake.
+func (t *Tally) Remarks() []string { return slices.Compact(slices.Sorted(slices.Values(t.remarks))) }
 
 // Summary describes what the subject's histories exercised: in one line, and in one more for each reason
 // why some were not evaluated.

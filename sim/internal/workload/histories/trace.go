@@ -2,6 +2,7 @@ package histories
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -47,7 +48,7 @@ func Trace(s *Subject) *Tracer {
 	}
 	t := &Tracer{subject: s}
 	var fields []traced
-	for i, f := range s.catalogue.leafFields() {
+	for i, f := range s.LeafFields() {
 		t.entries = append(t.entries, fieldmap.Field{Path: f.Path.String(), Effect: fieldmap.Unknown, Note: untraced})
 		fields = append(fields, traced{f, i})
 	}
@@ -71,21 +72,11 @@ func (t *Tracer) Untraced() int { return t.waiting }
 // undo returns the changes that give the places of some changes their values in a manifest again.
 func undo(manifest map[string]any, changes ...delta.Change) (all []delta.Change) {
 	for _, c := range changes {
-		path := outermostAbsent(c.Path, manifest)
+		path := c.Path.OutermostAbsent(manifest)
 		value, has := path.Get(manifest)
 		all = slices.Concat(all, undo(manifest, c.With...), []delta.Change{{Path: path, Value: value, Remove: !has}})
 	}
 	return all
-}
-
-// outermostAbsent returns a field of a spec or, if a manifest lacks blocks around that field, the outermost of those.
-func outermostAbsent(path delta.Path, manifest map[string]any) delta.Path {
-	for ; len(path) > 2; path = path.Parent() {
-		if _, has := path.Parent().Get(manifest); has {
-			break
-		}
-	}
-	return path
 }
 
 // surveyOf gives each field four edits: it enables the field, sets it, takes that back, and disables it.
@@ -93,7 +84,7 @@ func (t *Tracer) surveyOf(fields []traced) history.History {
 	s := t.subject
 	h := history.History{Interval: s.creation.interval}
 	for _, f := range fields {
-		c, base := f.Values[0], s.catalogue.isolated(f.Field, f.Values[0])
+		c, base := f.Values[0], s.Isolated(f.Field, f.Values[0])
 		set := delta.Change{Path: c.Path, Value: c.Value, Objects: c.Objects}
 		for _, changes := range [][]delta.Change{base, {set}, undo(delta.Apply(s.Manifest, base...), set), undo(s.Manifest, base...)} {
 			h.Steps = append(h.Steps, history.Step{Action: history.Edit{Changes: changes}})
@@ -185,14 +176,9 @@ func replacesPods(before, after oracle.State) bool {
 	return lacks(after, before) && lacks(before, after)
 }
 
-// lifeOf returns the history that creates the object with some changes, and then deletes it.
-func lifeOf(initial []delta.Change) history.History {
-	return history.Sequence(history.Delete{}).From(initial...).JudgedBy(oracle.FieldsHaveEffect)
-}
-
 // specsOf returns the changes for two objects that differ only in a field.
 func (t *Tracer) specsOf(f traced) (without, with []delta.Change) {
-	without = t.subject.catalogue.isolated(f.Field, f.Values[0])
+	without = t.subject.Isolated(f.Field, f.Values[0])
 	if len(f.Values[0].Objects) > 0 { // both runs must start with the same objects
 		without = append(slices.Clone(without), delta.Change{Objects: f.Values[0].Objects})
 	}
@@ -204,7 +190,7 @@ func (t *Tracer) life(task *loop.T, initial []delta.Change) *simrun.Result {
 	if len(initial) == 0 && t.plain != nil {
 		return t.plain
 	}
-	r := t.subject.run(task, lifeOf(initial))
+	r := t.subject.run(task, oracle.LifeOf(initial))
 	if skipReason(r) != "" || hasFatalFailure(r) {
 		return nil
 	}
@@ -244,7 +230,7 @@ func (t *Tracer) compareLives(f traced, without, with *simrun.Result) {
 	case len(entry.Places) > 0:
 		entry.Effect, entry.Edit = fieldmap.Objects, cmp.Or(entry.Edit, fieldmap.NotApplied)
 	case parting == nil:
-		entry.Effect, entry.Note = s.catalogue.whyIdle(f.Field)
+		entry.Effect, entry.Note = s.whyIdle(f.Field)
 	case parting.Step == nil:
 		entry.Effect = fieldmap.Timing
 	case parting.Step.At >= s.Settled:
@@ -257,6 +243,21 @@ func (t *Tracer) compareLives(f traced, without, with *simrun.Result) {
 		p := parting.Step.Point
 		entry.Note = "no compared field changes, but the runs part at " + strings.Join([]string{p.Verb, bareKind(p.Kind), p.Object}, " ")
 	}
+}
+
+// whyIdle explains a field that has changed nothing at all.
+func (s *Subject) whyIdle(f *delta.Field) (fieldmap.Effect, string) {
+	switch use := s.useOf(f.Path); {
+	case s.IsIdleByDesign(f):
+		return fieldmap.None, "its description says so"
+	case use.Unread:
+		return fieldmap.None, "no code reads it"
+	case use.DisabledBy != "":
+		return fieldmap.None, fmt.Sprintf("the condition %s keeps %s from running", use.DisabledBy, use.Read)
+	case use.Read.File != "":
+		return fieldmap.Unknown, fmt.Sprintf("it changed nothing here, but %s reads it", use.Read)
+	}
+	return fieldmap.Unknown, "it changed nothing here"
 }
 
 // refIn returns the name that the subject has in a trace, which may add the group to its kind.

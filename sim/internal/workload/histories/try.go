@@ -10,35 +10,42 @@ import (
 
 // queueHistory spawns the task that tries a history. In a sharded search only one shard runs the history.
 func (s *Subject) queueHistory(priority history.Priority, h history.History) {
-	s.tryLater(priority, s.campaign.Shard, h, func(*loop.T, *simrun.Result) {})
+	s.tryLater(priority, s.campaign.Shard, h, func(*simrun.Result) {})
 }
 
 // tryLater spawns the task that tries a history, which the given shard runs. Unless the history is left out, the task
 // goes on with then, whose run is nil unless the history has happened as planned.
-func (s *Subject) tryLater(priority history.Priority, shard Shard, h history.History, then func(*loop.T, *simrun.Result)) {
+func (s *Subject) tryLater(priority history.Priority, shard Shard, h history.History, then func(*simrun.Result)) {
 	s.later(priority, func(t *loop.T) {
-		script := h.Script(&s.Target)
-		if script.Unusable {
-			then(t, nil)
-			return
+		if r, leftOut := s.try(t, priority, shard, h); !leftOut {
+			then(r)
 		}
-		c := s.counted(h, 1)
-		switch {
-		case priority == besides:
-			c.Budget = nil
-		case h.Oracle != "" || priority == history.Contracts:
-			c.Units = 0 // a baseline promises that its budget reaches a history, and released baselines know no contracts
-		}
-		if !shard.owns(s, h) {
-			c.World = foreign{s}
-		}
-		r := t.One(c)
-		if wasLeftOut(r) {
-			s.agenda.leftOut = s.agenda.leftOut || r.Digest != leftToOthers{} && !s.repeatsRecreation(h)
-			return
-		}
-		then(t, s.evaluate(h, script, usable(r)))
 	})
+}
+
+// try runs and evaluates a history, which the given shard runs. The run is nil unless the history has happened as planned.
+func (s *Subject) try(t *loop.T, priority history.Priority, shard Shard, h history.History) (_ *simrun.Result, leftOut bool) {
+	script := h.Script(&s.Target)
+	if script.Unusable {
+		return nil, false
+	}
+	c := s.counted(h, 1)
+	switch {
+	case priority == besides:
+		c.Budget = nil
+	case h.Oracle != "" || priority == history.Contracts:
+		c.Units = 0 // a baseline promises that its budget reaches a history, and released baselines know no contracts
+	}
+	if !shard.owns(s, h) {
+		c.World = foreign{s}
+	}
+	r := t.One(c)
+	if wasLeftOut(r) {
+		isMissed := priority != history.Chains && r.Digest != leftToOthers{} && !s.repeatsRecreation(h) // chains never run out
+		s.agenda.leftOut = s.agenda.leftOut || isMissed
+		return nil, true
+	}
+	return s.evaluate(h, script, usable(r)), false
 }
 
 // evaluate counts the run of a history, and spawns the analysis of its failures. It returns the run if the history has
@@ -78,7 +85,7 @@ func (s *Subject) analyseLater(h history.History, r *simrun.Result) {
 		})
 		// The finding of a denial grants the permission, and the history can then show more.
 		if FailedCheck(r, check.NoForbidden) != nil && s.world.Identify(&h) != inputs {
-			s.queueHistory(urgent, h)
+			s.queueHistory(history.Urgent, h)
 		}
 	})
 }

@@ -42,14 +42,10 @@ func (w *window) refused() bool { return !w.applied || w.tooLarge || w.broke || 
 
 // A creationRun describes the run that only creates the object.
 type creationRun struct {
-	// trace is nil unless the creation has happened as planned.
-	trace *engine.Trace
-	// kinds are the kinds that the operator creates.
-	kinds map[string]bool
+	// Creation has no trace unless the creation has happened as planned.
+	oracle.Creation
 	// children is as in a window.
 	children []child
-	// errors are the errors that the operator logs even then.
-	errors map[string]bool
 	// denied holds the verb and kind of the requests that RBAC denies even then.
 	denied map[string]bool
 	// failed are the checks that fail even then.
@@ -59,20 +55,19 @@ type creationRun struct {
 	interval time.Duration
 	// limits cut the combined histories of a costly subject short.
 	limits engine.Limits
-	// troubled reports that a pod or a status shows an error even then.
-	troubled bool
 }
 
 func (s *Subject) creationOf(r *simrun.Result) creationRun {
 	run := r.Trace
-	b := creationRun{trace: run, failed: r.Failed(), kinds: map[string]bool{}, errors: map[string]bool{}, denied: map[string]bool{}}
+	b := creationRun{failed: r.Failed(), denied: map[string]bool{}}
+	b.Trace, b.Kinds, b.Errors = run, map[string]bool{}, map[string]bool{}
 	b.steps, b.interval, b.limits = len(run.Steps), s.intervalFor(run), limitsFor(run)
-	b.troubled = state.NewLedger(run, s.Processes).End().Failing()
+	b.Troubled = state.NewLedger(run, s.Processes).End().Failing()
 	var whole window
 	s.observeSteps(&whole, run.Steps)
 	b.children = whole.children
 	for _, kind := range whole.created {
-		b.kinds[kind] = true
+		b.Kinds[kind] = true
 	}
 	for i := range run.Steps {
 		if step := &run.Steps[i]; step.Denial != nil {
@@ -81,7 +76,7 @@ func (s *Subject) creationOf(r *simrun.Result) creationRun {
 	}
 	for i := range run.Notes {
 		if text := s.loggedError(&run.Notes[i]); text != "" {
-			b.errors[text] = true
+			b.Errors[text] = true
 		}
 	}
 	return b
@@ -139,7 +134,7 @@ func (v *surveyor) windowsOf(r *simrun.Result, starts []time.Duration) (before o
 	// it is the operator's whole reaction: a terminal error is not retried, and a back-off may outlast the window.
 	for i := range run.Notes {
 		n := &run.Notes[i]
-		if text, w := s.loggedError(n), at(n.At); text != "" && !s.creation.errors[text] {
+		if text, w := s.loggedError(n), at(n.At); text != "" && !s.creation.Errors[text] {
 			if late := (n.At-starts[0])%interval > interval/3; late || w.effect == "" && !continuesAfter(run, s.Processes, i, interval/3) {
 				w.troubled, w.cause = true, text
 			}

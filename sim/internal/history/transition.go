@@ -1,0 +1,33 @@
+package history
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+)
+
+// A Transition leads from one state of the object to another. nil stands for the sample.
+type Transition struct{ From, To []delta.Change }
+
+// History returns the history that creates the object in the first state and edits it to the second.
+func (t Transition) History() History {
+	if t.To == nil {
+		return Sequence(Revert{}).From(t.From...)
+	}
+	return Sequence(Edit{Changes: t.To}).From(t.From...)
+}
+
+// Pack combines transitions into as few as possible, of at most size fields each, in which no two interfere.
+func Pack(transitions []Transition, size int) (packed []Transition) {
+	var claims []delta.Claim
+	for _, t := range transitions {
+		all := slices.Concat(t.From, t.To)
+		i := slices.IndexFunc(claims, func(c delta.Claim) bool { return c.Fields < size && c.Allows(all) })
+		if i < 0 {
+			i, claims, packed = len(claims), append(claims, delta.Claim{}), append(packed, Transition{})
+		}
+		claims[i].Add(all, max(len(t.From), len(t.To)))
+		packed[i].From, packed[i].To = append(packed[i].From, t.From...), append(packed[i].To, t.To...)
+	}
+	return packed
+}

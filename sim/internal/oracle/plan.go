@@ -1,0 +1,132 @@
+package oracle
+
+import (
+	"iter"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+)
+
+// A Pass is what the plan of an oracle works with, for one subject. Package histories fills it in. Only that oracle
+// judges the histories of its plan.
+type Pass struct {
+	*history.Subject
+	Creation Creation
+	// Costly reports that the first pass over the subject's fields takes long.
+	Costly bool
+	// UseOf returns how the operator's code uses a field, as far as the runs so far tell.
+	UseOf func(delta.Path) FieldUse
+
+	// Queue adds a history on whose result nothing depends. Its breaches are shrunk and reported.
+	Queue func(history.Priority, history.History)
+	// QueueCombined is like Queue for a history with many changes. If those are not accepted together, each half of them
+	// gets a history.
+	QueueCombined func(history.Priority, history.History)
+	// Spawn adds a task, which looks at the results of its histories.
+	Spawn func(history.Priority, func(*Task))
+	// OnFailingEdit adds a function that learns of each edit of a survey after which the operator keeps logging an
+	// error. cause is as from CauseOf.
+	OnFailingEdit func(func(changes []delta.Change, cause string))
+	// Remark tells the user what is worth knowing, but no mistake.
+	Remark func(string)
+}
+
+// A Creation is what the run shows that only creates the sample.
+type Creation struct {
+	Trace *engine.Trace
+	// Kinds are the kinds that the operator creates, and Errors the causes of the errors that it logs even then.
+	Kinds, Errors map[string]bool
+	// Troubled reports that a pod or a status shows an error even then.
+	Troubled bool
+}
+
+// A FieldUse is the part of a coverage.FieldUse that plans need. The zero value means that the use is unknown.
+type FieldUse struct {
+	// Unread reports that no code reads the field, and Indexed that the code picks an item of it by a variable.
+	Unread, Indexed bool
+	// DisabledBy is the condition that keeps every read from running.
+	DisabledBy string
+	// Declared is where the field is declared, and Shown the line to show for it.
+	Declared, Shown Line
+}
+
+func (u FieldUse) isUnused() bool { return u.Unread || u.DisabledBy != "" }
+
+// A Line is a place in the operator's source code. Function may be empty.
+type Line struct {
+	File, Function string
+	Number         int
+}
+
+// A Task is a plan's handle on the search. Other tasks execute while one of its functions waits.
+type Task struct {
+	// Try runs a history. Every shard runs it, because later histories depend on the result. Its breaches are reported
+	// as those of Pass.Queue are, unless the oracle has the trait NeedsEvidence.
+	Try func(history.History) Outcome
+	// Requeue puts the task behind the other tasks of a priority.
+	Requeue func(history.Priority)
+	// AwaitBefore waits until the subject has no task whose priority comes before the given one.
+	AwaitBefore func(history.Priority)
+	// Report reports a breach, unless its mistake is known.
+	Report func(Evidence)
+}
+
+// An Outcome is the result of Task.Try.
+type Outcome struct {
+	// Run is nil unless the history has happened as planned.
+	Run *simrun.Result
+	// LeftOut reports that the history has got no run, for lack of budget or time.
+	LeftOut bool
+	// Fatal reports a failure that keeps the oracle from judging the run, such as a panic.
+	Fatal bool
+	// Found holds the differences that the oracle has found.
+	Found []Difference
+}
+
+func (o Outcome) isJudged() bool { return o.Run != nil && !o.Fatal }
+
+// Evidence is a breach, with what further runs or the source code have shown about it.
+type Evidence struct {
+	Difference Difference
+	// Run has the difference, and History is the smallest history that is known to have it.
+	Run     *simrun.Result
+	History history.History
+	// Mistake and Title, if set, replace those of the Breach.
+	Mistake, Title string
+	// Marked, if set, is the line at fault, and Conduct says what the operator does there.
+	Marked  Line
+	Conduct string
+	// Origin, if set, is a line that causes the breach. A further breach with the same origin only adds its field to the
+	// finding of the first.
+	Origin Line
+}
+
+// Plans yields the name and the plan of each oracle that has one, in the order in which their histories are queued.
+func Plans() iter.Seq2[string, func(*Pass)] {
+	return func(yield func(string, func(*Pass)) bool) {
+		for _, long := range []bool{false, true} {
+			for _, o := range oracles {
+				if o.plan != nil && o.traits.WaitsForTimers == long && !yield(o.name, o.plan) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// Proposals returns the proposals of all oracles for s, those of the most general oracle first.
+func Proposals(s *history.Subject) (all []history.Proposal) {
+	for _, o := range slices.Backward(oracles) {
+		if o.proposals == nil {
+			continue
+		}
+		for _, p := range o.proposals(s) {
+			p.History = p.JudgedBy(o.name)
+			all = append(all, p)
+		}
+	}
+	return all
+}
