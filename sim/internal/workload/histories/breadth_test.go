@@ -2,12 +2,14 @@ package histories_test
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 )
 
@@ -23,13 +25,17 @@ func breadth(t *testing.T, op operator) *host {
 func breadthOf(t *testing.T, s setting) *host {
 	t.Helper()
 	h := s.start(t)
-	if err := h.campaign.RunBreadth(t.Context(), 1, 150); err != nil {
-		t.Fatal(err)
+	return h.search(ample, func(task *loop.T) {
+		h.awaitBreadth(task)
+		task.Stop()
+	})
+}
+
+// awaitBreadth lets the campaign of a costly subject go on until the first pass over the fields has ended.
+func (h *host) awaitBreadth(t *loop.T) {
+	if h.await(t, func() bool { return histories.HasHadFirstPass(h.Subject) }); !histories.IsCostly(h.Subject) || h.FieldsTried() != len(h.Fields) || h.Finished() {
+		t.Check(fmt.Errorf("got the summary %q, want every field of a costly subject changed, and further histories left", h.summary()))
 	}
-	if !h.IsCostly() || h.FieldsTried() != len(h.Fields) || h.Finished() {
-		t.Fatalf("got the summary %q, want every field of a costly subject changed, and further histories left", h.summary())
-	}
-	return h
 }
 
 func TestBreadthChangesEveryFieldAndRepeats(t *testing.T) {
@@ -72,35 +78,40 @@ func TestGroupWithATerminalErrorIsSplit(t *testing.T) {
 func TestFirstPassUpdatesAChildThatTheSampleLacks(t *testing.T) {
 	s := textFields(costlyFields, operator{banner: true})
 	s.schema = strings.Replace(s.schema, "f0:", "banner: {type: string}, f0:", 1)
-	h := breadthOf(t, s)
+	h := s.start(t)
 	isUpdate := func(r run) bool {
 		return len(r.Initial) > 0 && len(r.Steps) == 1 && len(r.Changes()) == len(r.Initial)+1 && slices.Contains(r.Paths(), "spec.banner")
 	}
-	if !slices.ContainsFunc(h.runs, isUpdate) {
-		t.Fatal("no history of the first pass creates the banner and then edits it")
-	}
-	h.until(func() bool {
-		return slices.ContainsFunc(h.failures, func(f *histories.Failure) bool { return f.Cause.Why == editIgnored })
+	h.search(ample, func(task *loop.T) {
+		if h.awaitBreadth(task); !slices.ContainsFunc(h.runs, isUpdate) {
+			t.Error("no history of the first pass creates the banner and then edits it")
+		}
+		h.await(task, func() bool { return h.hasFound(editIgnored) })
+		task.Stop()
 	})
 }
 
 // The operator copies the forgotten field when another field of its group changes.
 func TestFieldThatItsGroupHidesIsFoundLater(t *testing.T) {
-	h := breadth(t, operator{forgets: []string{"f17"}})
-	h.until(func() bool { return len(h.failures) > 0 }).wantFailures(editIgnored)
+	h := textFields(costlyFields, operator{forgets: []string{"f17"}}).start(t)
+	h.search(ample, func(task *loop.T) {
+		h.awaitBreadth(task)
+		h.await(task, func() bool { return len(h.failures) > 0 })
+		task.Stop()
+	}).wantFailures(editIgnored)
 	if paths := h.failures[0].History.Paths(); !slices.Equal(paths, []string{"spec.f17"}) {
 		t.Errorf("got a failure that changes %q, want only spec.f17", paths)
 	}
 }
 
-// Every history that edits fields fails, so shrinking has had its share long before the first pass ends.
+// Every history that edits fields fails, so failures still wait for their analysis when the search stops after the first pass.
 func TestFailuresThatWaitForTheirShareAreReported(t *testing.T) {
 	var forgotten []string
 	for _, f := range textFields(costlyFields, operator{}).start(t).Fields {
 		forgotten = append(forgotten, f.Path[len(f.Path)-1].Key)
 	}
 	h := breadth(t, operator{forgets: forgotten, unwatched: true})
-	if !slices.ContainsFunc(h.failures, func(f *histories.Failure) bool { return f.Cause.Why == editIgnored }) {
+	if !h.hasFound(editIgnored) {
 		t.Errorf("got %d failures, want one that says %q", len(h.failures), editIgnored)
 	}
 }

@@ -6,12 +6,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 )
 
 const (
@@ -91,6 +92,12 @@ func TestTwoMistakesKeepTheirIDs(t *testing.T) {
 	}
 }
 
+// Later histories are excused from a check that fails in the creation, but the creation itself is not.
+func TestFailureOfTheCreationIsReported(t *testing.T) {
+	endless := operator{spins: []string{}, unwatched: true, polls: 5 * time.Second}
+	textFields(1, endless).start(t).upTo(1).wantFailures("the operator never stops writing for the Shop")
+}
+
 func TestWaivedFieldIsNoFailure(t *testing.T) {
 	s := textFields(2, operator{forgets: []string{"f1"}})
 	s.given = "ignore: [{kind: ConfigMap, field: data.f1, reason: it is read once}]"
@@ -99,25 +106,15 @@ func TestWaivedFieldIsNoFailure(t *testing.T) {
 	h.finish().wantFailures()
 }
 
-func TestOrderIsDeterministic(t *testing.T) {
-	s := textFields(3, operator{forgets: []string{"f1"}})
-	short, long := s.start(t).upTo(12), s.start(t).upTo(24)
-	short.wantSummary("a larger budget runs more")
-	if n := len(short.runs); n >= len(long.runs) || !slices.Equal(short.ids(), long.ids()[:n]) {
-		t.Fatalf("the longer campaign does not begin with the shorter (-short +long):\n%s", cmp.Diff(short.ids(), long.ids()))
-	}
-	if diff := cmp.Diff(long.ids(), short.upTo(24).ids()); diff != "" {
-		t.Errorf("(-at once +in two rounds):\n%s", diff)
-	}
-}
-
 func TestChainsDependOnTheSeed(t *testing.T) {
 	chains := func(seed uint64) (all []string) {
 		s := textFields(1, operator{})
 		s.seed = seed
-		h := s.start(t).finish()
-		before := len(h.runs)
-		h.upTo(150).wantFailures()
+		h, before := s.start(t), 0
+		h.search(150, func(task *loop.T) {
+			h.await(task, h.Finished)
+			before = len(h.runs)
+		}).wantFailures()
 		for _, r := range h.runs[before:] {
 			sentences := r.Script(&h.Target).Sentences
 			if all = append(all, fmt.Sprint(sentences)); len(r.Steps) < 3 {
@@ -134,18 +131,13 @@ func TestChainsDependOnTheSeed(t *testing.T) {
 func TestNovelHistoriesReachNewCode(t *testing.T) {
 	lastActions := func(h *host) map[string]int {
 		actions := map[string]int{}
-		for {
-			novel, err := h.Novel.Next(t.Context())
-			if err != nil {
-				t.Fatal(err)
-			} else if novel == nil {
-				return actions
-			}
+		for _, novel := range h.novel() {
 			if starts := novel.Script(&h.Target).Starts; len(starts) == 0 || novel.From != starts[len(starts)-1] {
 				t.Fatalf("got a history from %s whose actions are at %s, want the time of the last", novel.From, starts)
 			}
 			actions[fmt.Sprintf("%T", novel.Steps[len(novel.Steps)-1].Action)]++
 		}
+		return actions
 	}
 	// All fields have the same effect. The operator writes nothing when time passes or the Shop is deleted.
 	got := lastActions(textFields(4, operator{}).start(t).finish())
@@ -153,14 +145,16 @@ func TestNovelHistoriesReachNewCode(t *testing.T) {
 		t.Errorf("got novel histories that end with %v, want one edit, one deletion of the child, and no wait or deletion", got)
 	}
 
-	h := textFields(1, operator{}).start(t).upTo(1)
-	searched := history.Sequence(history.DeleteChild{Child: h.Children[0]})
-	r, err := h.Run(searched)
-	if err != nil {
-		t.Fatal(err)
-	}
-	h.Novel.Searched(searched, r)
-	if got := lastActions(h.finish()); got["history.DeleteChild"] != 0 || got["history.Edit"] != 1 {
+	h := textFields(1, operator{}).start(t)
+	h.search(ample, func(task *loop.T) {
+		searched := history.Sequence(history.DeleteChild{Child: h.Children[0]})
+		if r, err := h.Run(searched); task.Check(err) {
+			h.Novel.Searched(searched, r)
+			h.await(task, h.Finished)
+			task.Stop()
+		}
+	})
+	if got := lastActions(h); got["history.DeleteChild"] != 0 || got["history.Edit"] != 1 {
 		t.Errorf("got novel histories that end with %v, want an edit, and none for what is searched already", got)
 	}
 }
@@ -171,31 +165,10 @@ func TestFailingHistoryIsNotSearched(t *testing.T) {
 	if h.failures[0].Cause.Check != oracle.Repairs {
 		t.Fatalf("got a failure of %s, want %s", h.failures[0].Cause.Check, oracle.Repairs)
 	}
-	for {
-		novel, _ := h.Novel.Next(t.Context())
-		if novel == nil {
-			return
-		}
+	for _, novel := range h.novel() {
 		if r, err := h.Run(novel.History); err != nil || r.Red() {
 			t.Errorf("the novel history %q does not pass: %v", novel.Script(&h.Target).Sentences, err)
 		}
-	}
-}
-
-// A later call gives only the turns that the earlier calls have not given.
-func TestTurnsContinue(t *testing.T) {
-	var c histories.Campaign
-	c.Add(&history.Subject{}, nil)
-	c.Add(&history.Subject{}, nil)
-	var got []int
-	for _, limit := range []int{1, 1, 3} {
-		for i := range c.Turns(t.Context(), limit) {
-			got = append(got, i)
-		}
-		got = append(got, -1)
-	}
-	if want := []int{0, 1, -1, -1, 0, 1, 0, 1, -1}; !slices.Equal(got, want) {
-		t.Errorf("got the turns %v, want %v", got, want)
 	}
 }
 
@@ -203,7 +176,11 @@ func TestEndedContextRunsNothing(t *testing.T) {
 	h := textFields(1, operator{}).start(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err := h.campaign.Run(ctx, 100); err != nil || len(h.runs) > 0 {
-		t.Errorf("got %d runs and the error %v, want neither", len(h.runs), err)
+	h.do(ctx, func(task *loop.T) {
+		h.campaign.Create(task, ample)
+		h.campaign.Start()
+	})
+	if len(h.runs) > 0 {
+		t.Errorf("got %d runs, want none", len(h.runs))
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 )
 
 // A field with a cron schedule gets a creation with a schedule of every minute, in a spelling that suits the field.
@@ -18,10 +17,10 @@ func TestSchedulesAreTriedEveryMinute(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			h := withSpec("when: {"+test.schema+"}", test.sample, nil).start(t)
 			first := func() int {
-				return slices.IndexFunc(h.runs, func(r run) bool { return r.Oracle == oracle.LaterWorkFollows })
+				return slices.IndexFunc(h.runs, func(r run) bool { return r.Oracle == "later-work-follows" })
 			}
 			if h.until(func() bool { return first() >= 0 || h.Finished() }); first() < 0 {
-				t.Fatalf("no history is judged by %s: %s", oracle.LaterWorkFollows, h.summary())
+				t.Fatalf("no history is judged by %s: %s", "later-work-follows", h.summary())
 			}
 			created := delta.Apply(h.Manifest, h.runs[first()].Initial...)
 			if got := created["spec"].(spec)["when"]; got != test.want {

@@ -9,18 +9,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 )
 
 type spec = map[string]any
-
-// UseOf implements histories.SourceReader.
-func (h *host) UseOf(path delta.Path) coverage.FieldUse {
-	return coverage.FieldUse{Unread: slices.Contains(h.unread, path.String())}
-}
 
 // withSpec returns a setting whose operator passes each spec through a function.
 func withSpec(properties, sample string, prepare func(spec) error) setting {
@@ -66,7 +61,7 @@ func TestAdmittedFormsNeedAControl(t *testing.T) {
 func TestZerosAreSetAtCreation(t *testing.T) {
 	h := withSpec("open: {type: boolean, default: true}", "", nil).start(t)
 	h.until(func() bool {
-		return slices.ContainsFunc(h.runs, func(r run) bool { return r.Oracle == oracle.InputStays && r.Initial[0].Value == false })
+		return slices.ContainsFunc(h.runs, func(r run) bool { return r.Oracle == "input-stays" && r.Initial[0].Value == false })
 	}).wantFailures()
 }
 
@@ -78,6 +73,33 @@ func TestIdleFieldsNeedEvidence(t *testing.T) {
 	h := s.start(t)
 	h.unread = []string{"spec.color", "spec.tint"}
 	h.finish().wantFailures("the field spec.color of the Shop has no effect")
+}
+
+// The source alone shows such a field, so its history is urgent. Only the first pass over the fields goes on beside it.
+func TestUnreadFieldsComeBeforeTheActions(t *testing.T) {
+	h := withSpec("color: {type: string}", "", nil).start(t)
+	h.unread = []string{"spec.color"}
+	h.until(func() bool {
+		return slices.ContainsFunc(h.runs, func(r run) bool { return r.Oracle == "fields-have-effect" && slices.Equal(r.Paths(), h.unread) })
+	})
+	if actions := h.actionRuns(); len(actions) == 0 || slices.Max(actions) >= 0 {
+		t.Errorf("got the runs %q, want the edit of spec.color before any action", h.ids())
+	}
+}
+
+// Two blocks may have the same Go type, whose field then lacks its effect in both.
+func TestUnreadDeclarationIsOneFailure(t *testing.T) {
+	h := withSpec("color: {type: string}, tint: {type: string}", "", func(s spec) error {
+		clear(s)
+		return nil
+	}).start(t)
+	h.UseOf = func(path delta.Path) coverage.FieldUse {
+		return coverage.FieldUse{Unread: path[0].Key == "spec", Declared: coverage.Position{File: "types.go", Line: 7}}
+	}
+	h.until(func() bool { return h.repeated > 0 }).wantFailures("the field spec.color of the Shop has no effect")
+	if f := h.failures[0]; f.Mark.File != "types.go" || f.Mark.Line != 7 || f.Conduct == "" || !slices.Equal(f.Fields, []string{"spec.tint"}) {
+		t.Errorf("got %+v with the fields %q, want the declaration marked and explained, and spec.tint listed", f.Claim, f.Fields)
+	}
 }
 
 func TestMixedUpFields(t *testing.T) {
@@ -111,13 +133,15 @@ func TestTracer(t *testing.T) {
 	})
 	s.forgets = []string{"seed"}
 	trace := func() (rows []string) {
-		h := s.start(t).upTo(1)
+		h := s.start(t)
 		h.unread = []string{"spec.color"}
-		tracer := histories.NewTracer(h.Subject)
-		for !tracer.Done() {
-			if err := tracer.Step(t.Context()); err != nil {
-				t.Fatal(err)
-			}
+		var tracer *histories.Tracer
+		h.do(t.Context(), func(task *loop.T) {
+			h.campaign.Create(task, 1)
+			tracer = histories.Trace(h.Subject)
+		})
+		if n := tracer.Untraced(); n > 0 {
+			t.Errorf("got %d untraced fields, want none", n)
 		}
 		for _, f := range tracer.Sorted() {
 			rows = append(rows, strings.Join(f.Row(), " | "))
@@ -143,12 +167,15 @@ func TestTracer(t *testing.T) {
 }
 
 func TestTracerNamesSiblings(t *testing.T) {
-	h := withSpec("tls: {type: object, properties: {enabled: {type: boolean}, motto: {type: string}}}", "", nil).start(t).upTo(1)
-	tracer := histories.NewTracer(h.Subject)
-	before := tracer.Untraced()
-	if err := tracer.Step(t.Context()); err != nil || tracer.Untraced() >= before {
-		t.Fatalf("got the error %v, and %d of %d fields left", err, tracer.Untraced(), before)
-	}
+	h := withSpec("tls: {type: object, properties: {enabled: {type: boolean}, motto: {type: string}}}", "", nil).start(t)
+	var tracer *histories.Tracer
+	h.do(t.Context(), func(task *loop.T) {
+		h.campaign.Create(task, 1)
+		tracer = histories.Trace(h.Subject)
+		before := tracer.Untraced()
+		h.await(task, func() bool { return tracer.Untraced() < before })
+		task.Stop()
+	})
 	if row := tracer.Sorted()[1].Row(); !strings.HasSuffix(row[4], "; tried with spec.tls.enabled: true") {
 		t.Errorf("got the row %q, want it to name the switch", row)
 	}

@@ -1,34 +1,47 @@
 package histories_test
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 )
 
-// novelOf runs the histories of a shard, and describes the novel histories that the shard has to search.
+// shardOf runs the histories of a shard.
+func shardOf(t *testing.T, shard histories.Shard) *host {
+	t.Helper()
+	h := textFields(1, operator{}).start(t)
+	h.campaign.Shard = shard
+	return h.finish()
+}
+
+// due takes and shrinks the novel histories that a shard has to search, whether they are certain or provisional.
+func (h *host) due() (all []*histories.NovelHistory) {
+	h.t.Helper()
+	h.do(h.t.Context(), func(t *loop.T) {
+		for novel := range h.Novel.Due(t, ample) {
+			h.Novel.Shrink(t, novel)
+			all = append(all, novel)
+		}
+	})
+	return all
+}
+
+func (h *host) describe(novel []*histories.NovelHistory) (all []string) {
+	for _, n := range novel {
+		all = append(all, fmt.Sprint(n.Script(&h.Target).Sentences))
+	}
+	return all
+}
+
+// novelOf runs the histories of a shard, and describes its novel histories.
 func novelOf(t *testing.T, shard histories.Shard) (h *host, certain, provisional []string) {
 	t.Helper()
-	h = textFields(1, operator{}).start(t)
-	h.campaign.Shard = shard
-	h.finish()
-	take := func(next func(context.Context) (*histories.NovelHistory, error), to *[]string) bool {
-		novel, err := next(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		} else if novel != nil {
-			*to = append(*to, fmt.Sprint(novel.Script(&h.Target).Sentences))
-		}
-		return novel != nil
-	}
-	for more := true; more; {
-		_, passed := h.Novel.Pass()
-		more = passed || take(h.Novel.Next, &certain) || take(h.Novel.NextProvisional, &provisional)
-	}
-	return h, certain, provisional
+	h = shardOf(t, shard)
+	certain = h.describe(h.novel())
+	return h, certain, h.describe(h.due())
 }
 
 func TestShardsDivideTheNovelHistories(t *testing.T) {
@@ -42,8 +55,9 @@ func TestShardsDivideTheNovelHistories(t *testing.T) {
 		for i := index - 1; i < len(want); i += 2 {
 			turns = append(turns, want[i])
 		}
-		if _, certain, provisional := novelOf(t, histories.Shard{Index: index, Count: 2, Common: 1000}); !slices.Equal(certain, turns) || len(provisional) > 0 {
-			t.Errorf("shard %d with common histories: got the certain histories %q and the provisional %q, want %q and none", index, certain, provisional, turns)
+		common := shardOf(t, histories.Shard{Index: index, Count: 2, Common: 1000})
+		if due := common.describe(common.due()); !slices.Equal(due, turns) {
+			t.Errorf("shard %d with common histories: got the histories %q, want %q", index, due, turns)
 		}
 		h, certain, provisional := novelOf(t, histories.Shard{Index: index, Count: 2, Common: 1})
 		if allProvisional = append(allProvisional, provisional...); len(certain) > 0 || len(h.runs) >= len(whole.runs) {

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -22,6 +23,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
@@ -53,6 +57,8 @@ type operator struct {
 	shards int
 	// banner makes it create a further ConfigMap for spec.banner, which it never updates.
 	banner bool
+	// polls, if not 0, makes it reconcile each Shop again after that time.
+	polls time.Duration
 	// givesUp makes it retry no reconcile.
 	givesUp bool
 	// fetched, if set, makes it request spec.url, and receives the outcome.
@@ -91,6 +97,9 @@ func (op operator) run(ctx context.Context, env *lockstep.Env, _ string) error {
 			}
 		} else {
 			queue.Forget(name)
+		}
+		if op.polls > 0 {
+			queue.AddAfter(name, op.polls)
 		}
 		queue.Done(name)
 	}
@@ -204,7 +213,15 @@ type run struct {
 	loops bool
 }
 
-// A host runs the histories of one Shop, and records them and their failures.
+// A failure is a violation that a campaign has reported.
+type failure struct {
+	*loop.Claim
+	History history.History
+	// Fields are the further fields that the mistake gets wrong.
+	Fields []string
+}
+
+// A host runs the histories of one Shop, and records them and their failures. It implements loop.World.
 type host struct {
 	*histories.Subject
 	t          *testing.T
@@ -213,10 +230,12 @@ type host struct {
 	options    sim.Options
 	campaign   histories.Campaign
 	runs       []run
-	failures   []*histories.Failure
+	failures   []*failure
 	repeated   int
 	// unread are the fields that the operator's code is taken not to read.
 	unread []string
+	// onRun, if set, is called after each run.
+	onRun func()
 }
 
 func (s setting) start(t *testing.T) *host {
@@ -256,33 +275,92 @@ spec:
 		t.Fatalf("got %d subjects, want the Shop", len(subjects))
 	}
 	h.Subject = h.campaign.Add(subjects[0], h)
+	h.UseOf = func(path delta.Path) coverage.FieldUse {
+		return coverage.FieldUse{Unread: slices.Contains(h.unread, path.String())}
+	}
 	return h
 }
 
-// upTo continues the campaign up to a limit.
-func (h *host) upTo(limit int) *host {
+// do executes a task in a loop of its own.
+func (h *host) do(ctx context.Context, task loop.Task) *host {
 	h.t.Helper()
-	if err := h.campaign.Run(h.t.Context(), limit); err != nil {
+	err := new(loop.Loop).Do(ctx, func(t *loop.T) {
+		t.Triage = h.triage
+		t.Observe = func(t *loop.T, _ loop.Case, r loop.Result) (again bool) {
+			t.Check(r.Err)
+			return false
+		}
+		task(t)
+	})
+	if err != nil {
 		h.t.Fatal(err)
 	}
 	return h
 }
 
-// until raises the campaign's limit until done reports true.
+// ample is a limit that no campaign of these tests reaches without chains.
+const ample = 400
+
+// search runs the campaign up to a limit. watch begins after the creation, before any other history has run.
+func (h *host) search(limit int, watch loop.Task) *host {
+	h.t.Helper()
+	return h.do(h.t.Context(), func(t *loop.T) {
+		h.campaign.Create(t, limit)
+		h.campaign.Start()
+		watch(t)
+	})
+}
+
+// upTo runs the campaign up to a limit.
+func (h *host) upTo(limit int) *host {
+	h.t.Helper()
+	return h.search(limit, func(*loop.T) {})
+}
+
+// await lets the campaign go on until done reports true, and fails the test if that never happens.
+func (h *host) await(t *loop.T, done func() bool) {
+	if !t.Await(done) {
+		t.Check(fmt.Errorf("the campaign is not done after %d runs: %s", len(h.runs), h.summary()))
+	}
+}
+
+// until runs the campaign until done reports true.
 func (h *host) until(done func() bool) *host {
 	h.t.Helper()
-	for limit := 1; !done(); limit++ {
-		if h.upTo(limit); limit == 400 {
-			h.t.Fatalf("the campaign is not done after %d runs: %s", limit, h.summary())
-		}
-	}
-	return h
+	return h.search(ample, func(t *loop.T) {
+		h.await(t, done)
+		t.Stop()
+	})
 }
 
 // finish runs all histories apart from chains.
 func (h *host) finish() *host {
 	h.t.Helper()
 	return h.until(h.Finished)
+}
+
+// novel takes and shrinks the novel histories that are certain.
+func (h *host) novel() (all []*histories.NovelHistory) {
+	h.t.Helper()
+	h.do(h.t.Context(), func(t *loop.T) {
+		for novel := h.Novel.Take(); novel != nil; novel = h.Novel.Take() {
+			h.Novel.Shrink(t, novel)
+			all = append(all, novel)
+		}
+	})
+	return all
+}
+
+func (*host) Identify(*history.History) string { return "" }
+
+func (h *host) Load(c loop.Case) func() loop.Result {
+	return func() loop.Result {
+		r, err := h.Run(*c.History)
+		if err != nil {
+			return loop.Skipped(err)
+		}
+		return loop.Result{Result: r}
+	}
 }
 
 func (h *host) Run(history history.History) (*simrun.Result, error) {
@@ -303,15 +381,24 @@ func (h *host) Run(history history.History) (*simrun.Result, error) {
 	options.Limits = history.Limits
 	r := sim.Run(h.t, loaded[0], "none", options)
 	h.runs = append(h.runs, run{history, fmt.Sprint(script.Sentences, r.Trace.Hash), len(r.Trace.Steps), slices.Contains(r.Failed(), check.HotLoop)})
+	if h.onRun != nil {
+		h.onRun()
+	}
 	return r, nil
 }
 
-func (h *host) Found(f *histories.Failure) error {
+func (h *host) triage(_ *loop.T, v loop.Violation) loop.Verdict {
+	f := &failure{Claim: v.Claim, History: *v.Case.History}
 	h.failures = append(h.failures, f)
-	return nil
+	return loop.Verdict{ID: f.ID, Affects: func(fields ...string) {
+		f.Fields, h.repeated = append(f.Fields, fields...), h.repeated+len(fields)
+	}}
 }
 
-func (h *host) Repeated(*histories.Failure) { h.repeated++ }
+// hasFound reports whether the campaign has found a cause.
+func (h *host) hasFound(cause string) bool {
+	return slices.ContainsFunc(h.failures, func(f *failure) bool { return f.Cause.Why == cause })
+}
 
 func (h *host) summary() string {
 	line, details := h.Summary()

@@ -25,8 +25,8 @@ func TestChildThatAwaitsAStuckPodIsNoSymptom(t *testing.T) {
 }
 
 func TestIgnoredEditsCoverRemovalsOnlyWithEvidence(t *testing.T) {
-	for f, covers := range map[*Failure]bool{{}: false, {leavesOld: true}: true, {reversals: maxReversals}: true} {
-		c := &Campaign{mistakes: map[mistake]*Failure{{class: editIgnored, child: "Deployment"}: f}}
+	for f, covers := range map[*failure]bool{{}: false, {leavesOld: true}: true, {reversals: maxReversals}: true} {
+		c := &Campaign{mistakes: map[mistake]*failure{{class: editIgnored, child: "Deployment"}: f}}
 		if (c.known(mistake{class: removalIgnored, child: "Deployment"}, oracle.Extra) == f) != covers {
 			t.Errorf("%+v: want %t for a removal from the Deployment", f, covers)
 		}
@@ -37,8 +37,8 @@ func TestIgnoredEditsCoverRemovalsOnlyWithEvidence(t *testing.T) {
 }
 
 func TestIgnoredRemovalsCoverOnlyWhatAnEditLeavesBehind(t *testing.T) {
-	f, edit := &Failure{}, mistake{class: editIgnored, child: "Deployment"}
-	c := &Campaign{mistakes: map[mistake]*Failure{{class: removalIgnored, child: "Deployment"}: f}}
+	f, edit := &failure{}, mistake{class: editIgnored, child: "Deployment"}
+	c := &Campaign{mistakes: map[mistake]*failure{{class: removalIgnored, child: "Deployment"}: f}}
 	if c.known(edit, oracle.Extra) != f || c.known(edit, oracle.Changed) != nil {
 		t.Error("want the finding to cover a field that stays, and not one that has the old value")
 	}

@@ -1,0 +1,14 @@
+package histories
+
+import "github.com/vmreplay/vmreplay/sim/internal/history"
+
+// RunsPerChain is the ratio of all histories to chains.
+const RunsPerChain = runsPerChain
+
+// IsCostly reports whether the first pass changes the fields in groups.
+func IsCostly(s *Subject) bool { return s.surveyor.costly }
+
+// HasHadFirstPass reports whether no task is left of the first pass over the fields and the contracts.
+func HasHadFirstPass(s *Subject) bool {
+	return s.agenda.pending[history.Fields]+s.agenda.pending[history.Contracts] == 0
+}
