@@ -1,13 +1,12 @@
 package rootcause
 
 import (
-	"fmt"
-	"hash/fnv"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -32,33 +31,19 @@ type Cause struct {
 }
 
 // ID returns a short identifier of the cause, which is the same in every scenario and search.
-// Baseline files store it, so neither its computation nor the texts that it digests may change.
-func (c Cause) ID() string {
-	h := fnv.New32a()
-	switch { // the same race gets the same ID, whichever check detects it
-	case c.Difference != nil:
-		fmt.Fprintf(h, "%q", c.Difference.String())
-	case c.isLogged():
-		fmt.Fprintf(h, "%q", []string{c.Queue, c.Key, string(c.State), c.Why})
-	default: // without a differing write or a log line, the ID must include the failed check
-		fmt.Fprintf(h, "%q", c.String())
-	}
-	return fmt.Sprintf("%08x", h.Sum32())
+// Baseline files store it, so the texts in the fields of a cause must not change.
+func (c Cause) ID() string { return c.frozen().ID() }
+
+// frozen returns the cause as package ids digests it.
+func (c Cause) frozen() ids.Cause {
+	return ids.Cause{Check: c.Check, Queue: c.Queue, Key: c.Key, State: string(c.State), Why: c.Why, Difference: (*ids.Difference)(c.Difference)}
 }
 
 // isLogged reports whether a log line of the key is what identifies the cause.
 func (c Cause) isLogged() bool { return c.Difference == nil && c.Key != "" && c.Why != "" }
 
-// String describes the cause in one line. ID digests the text, so it must not change.
-func (c Cause) String() string {
-	if c.Difference != nil && c.Why == "" { // no single write violated the check
-		return c.Check + ": " + c.Difference.String()
-	}
-	if c.Key == "" {
-		return strings.TrimSuffix(c.Check+": "+c.Why, ": ")
-	}
-	return strings.TrimSuffix(fmt.Sprintf("%s: %s of %s %s: %s", c.Check, c.Key, c.Queue, c.State, c.Why), ": ")
-}
+// String describes the cause in one line.
+func (c Cause) String() string { return c.frozen().String() }
 
 // Cause returns why a run fails, independently of which check detected it.
 //   - An extra write is itself the cause.

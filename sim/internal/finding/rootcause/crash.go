@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 )
 
@@ -15,7 +16,7 @@ func (q *inquiry) crash() Diagnosis {
 	} else if len(q.Run.Exits) > 0 {
 		// The cause of a panic that ends the process names no function, so all such panics would have one ID.
 		if f := q.program.firstOwnFrame(q.Run.Exits[0].Stack); f.File != "" {
-			d.Mark, d.Mistake = f.mark(Panics), Mistake{Class: classPanics, Where: f.name()}
+			d.Mark, d.Mistake = f.mark(Panics), Mistake{Class: ids.Panics, Where: f.name()}
 		}
 	}
 	return d

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 )
 
 // A departure is the place at which a reconcile leaves the code path that leads to a write. In this
@@ -23,7 +24,7 @@ type departure struct {
 
 // mistake identifies a departure by its function and the text of its condition.
 func (d *departure) mistake() Mistake {
-	m := Mistake{Class: classDecides, Where: frameAt(d.at).name()}
+	m := Mistake{Class: ids.Decides, Where: frameAt(d.at).name()}
 	if d.guard != nil {
 		m.What = d.guard.Condition
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 )
 
 // A layout is the code of the tests, moved down by some lines:
@@ -70,7 +71,7 @@ func (l layout) passing() (p *program, job, status []frame) {
 
 // One condition is one mistake, whichever write it skips, whichever of its returns runs, and wherever it is.
 func TestDeparture(t *testing.T) {
-	exists := Mistake{classDecides, "c createJobs", "if exists"}
+	exists := Mistake{ids.Decides, "c createJobs", "if exists"}
 	for _, l := range []layout{0, 100} {
 		p, job, status := l.passing()
 		if site := p.site(job); site.Function != "createJobs" {
@@ -85,7 +86,7 @@ func TestDeparture(t *testing.T) {
 			"returns nil":          {[]int{10, 20, 21, 22, 23, 17}, job, 23, exists},
 			"returns an error":     {[]int{10, 20, 21, 25, 14, 15}, job, 25, exists},
 			"skips a later write":  {[]int{10, 20, 21, 25, 14, 15}, status, 25, exists},
-			"at another condition": {[]int{10, 11, 12}, job, 12, Mistake{classDecides, "c Reconcile", "if paused"}},
+			"at another condition": {[]int{10, 11, 12}, job, 12, Mistake{ids.Decides, "c Reconcile", "if paused"}},
 		} {
 			if d := p.departure(l.path(test.path...), test.write); d == nil || d.at.Line != test.line+int(l) || d.mistake() != test.want {
 				t.Errorf("%s: got %+v, want line %d and %v", name, d, test.line, test.want)
@@ -101,7 +102,7 @@ func TestDeparture(t *testing.T) {
 func TestSkippedBlockOfAHelper(t *testing.T) {
 	p, job, status := layout(0).passing()
 	diagnose := func(write []frame, line int) Diagnosis {
-		d := Diagnosis{Mistake: Mistake{classDecides, "c", "if created"}}
+		d := Diagnosis{Mistake: Mistake{ids.Decides, "c", "if created"}}
 		d.nameWrite(write, p.site(write), layout(0).path(line)[0].Waypoint)
 		return d
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -203,22 +204,8 @@ func (a *Analyzer) compareWrites(failing *simrun.Result, suspects func(ours, the
 	return d, at, true
 }
 
-// String describes the difference in one line. Cause IDs digest the text, so it must not change.
-func (d Difference) String() string {
-	text := d.Process + " makes one too many: " + d.Write
-	if d.Omitted {
-		text = d.Process + " leaves out: " + d.Write
-	}
-	switch {
-	case d.Unheard != "":
-		text += ", missing an event: " + d.Unheard
-	case d.Unknown != "":
-		text += ", not knowing " + d.Unknown
-	case d.Failed != "":
-		text += ", after a failure: " + d.Failed
-	}
-	return text
-}
+// String describes the difference in the words that the ID of a Cause digests.
+func (d Difference) String() string { return ids.Difference(d).String() }
 
 // Widens reports whether wide is narrow with further kinds that were stale or missing. Either may be nil.
 func Widens(wide, narrow *Difference) bool {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -14,8 +15,8 @@ import (
 )
 
 // A Mistake identifies what one change of the code would fix. It holds no line number, object name or
-// fault, so every failure of one mistake has the same value. Baseline files hold a digest of it: neither
-// the names of the classes nor the way in which failures are classified may change.
+// fault, so every failure of one mistake has the same value. Package ids has the classes. Baseline files
+// hold a digest of a mistake, so the way in which failures are classified must not change.
 type Mistake struct {
 	Class string
 	// Where is a function with its package, or the kind of an object. What distinguishes several mistakes
@@ -23,40 +24,8 @@ type Mistake struct {
 	Where, What string
 }
 
-// The classes of mistakes that the code's path shows.
-const (
-	classDecides      = "decides"
-	classDropsError   = "drops-error"
-	classBacksOff     = "backs-off"
-	classRejected     = "rejected"
-	classMissesEvent  = "misses-event"
-	classUnwatched    = "unwatched"
-	classBlocks       = "blocks"
-	classSkips        = "skips"
-	classDuplicates   = "duplicates"
-	classAbandons     = "abandons"
-	classWrites       = "writes"
-	classRepeats      = "repeats"
-	classRepeatsNoOp  = "repeats-no-op"
-	classDenied       = "denied"
-	classSharedWriter = "shared-writer"
-	classPanics       = "panics"
-	classUsurps       = "usurps"
-	classEndsWrong    = "ends-wrong"
-	classComplains    = "complains"
-	classKeepsField   = "keeps-field"
-	classBuildsWrong  = "builds-wrong"
-	classLacksWrite   = "lacks-write"
-)
-
-// The classes that package histories also uses.
-const (
-	DeletionHangs = "deletion-hangs"
-	NeedsRestart  = "needs-restart"
-)
-
 // ID returns the ID of the mistake's finding.
-func (m Mistake) ID() string { return Cause{Check: m.Class, Why: m.Where + " " + m.What}.ID() }
+func (m Mistake) ID() string { return ids.OfMistake(m.Class, m.Where, m.What) }
 
 // A Diagnosis is what the code's path in a failing run shows.
 type Diagnosis struct {
@@ -196,7 +165,7 @@ func (q *inquiry) denial() Diagnosis {
 		return Diagnosis{Rank: healing.NeverRecovers}
 	}
 	denied := &q.Run.Denials[i]
-	d := Diagnosis{Mistake: Mistake{classDenied, denied.User, denied.Permission.Resource + "." + denied.Permission.Group}, Rank: healing.NeverRecovers}
+	d := Diagnosis{Mistake: Mistake{ids.Denied, denied.User, denied.Permission.Resource + "." + denied.Permission.Group}, Rank: healing.NeverRecovers}
 	d.Affects = denied.Permission.String()
 	if denied.Permission.Resource == "events" { // no state depends on Events
 		d.Rank = healing.Wasteful
@@ -209,7 +178,7 @@ func (q *inquiry) denial() Diagnosis {
 
 // usurpation diagnoses a run in which a former leader goes on, whichever check notices.
 func (q *inquiry) usurpation() Diagnosis {
-	d := Diagnosis{Mistake: Mistake{Class: classUsurps}, Rank: healing.Violates}
+	d := Diagnosis{Mistake: Mistake{Class: ids.Usurps}, Rank: healing.Violates}
 	if at := stepOf(q.steps, q.Check.After); at >= 0 {
 		d.Mark = q.program.markRequest(&q.steps[at], Writes)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
@@ -81,7 +82,7 @@ func (q omissionInquiry) unfinished(omitted *engine.Step) (Diagnosis, bool) {
 	if !dropped {
 		d = q.skipped(omitted)
 	}
-	d.Mistake, d.Former = Mistake{classMissesEvent, reconciler.name(), missed.Point.Kind}, Mistake{}
+	d.Mistake, d.Former = Mistake{ids.MissesEvent, reconciler.name(), missed.Point.Kind}, Mistake{}
 	d.Mark.Stale = kindsOf(map[engine.Ref]bool{{Kind: missed.Point.Kind}: missed.Point.Detail != engine.Added})
 	return d, true
 }
@@ -115,7 +116,7 @@ func (q omissionInquiry) blocked() (Diagnosis, bool) {
 	if !ok || !returns || reconcile[0].after > i || q.steps[i].Class() == engine.ClassKilled {
 		return Diagnosis{}, false
 	}
-	return Diagnosis{Mistake: Mistake{Class: classBlocks, Where: f.name()}, Mark: f.mark(Blocks).about(&q.steps[i])}, true
+	return Diagnosis{Mistake: Mistake{Class: ids.Blocks, Where: f.name()}, Mark: f.mark(Blocks).about(&q.steps[i])}, true
 }
 
 // newFailure returns the last failed request before a step that may explain the failing run, or nil. Many
@@ -211,7 +212,7 @@ func (q omissionInquiry) isRequeued(failed *engine.Step) bool {
 
 // lateRetry diagnoses a failed request whose retry comes after the check's deadline.
 func (q omissionInquiry) lateRetry(failed *engine.Step) Diagnosis {
-	d := Diagnosis{Mistake: Mistake{Class: classBacksOff, Where: q.program.reconciler(q.program.stack(failed)).name()}, Mark: q.program.markRequest(failed, RunsLast)}
+	d := Diagnosis{Mistake: Mistake{Class: ids.BacksOff, Where: q.program.reconciler(q.program.stack(failed)).name()}, Mark: q.program.markRequest(failed, RunsLast)}
 	d.Mark.Failed = d.Mark.Request
 	return d
 }
@@ -230,7 +231,7 @@ func (q omissionInquiry) droppedError(failed *engine.Step) Diagnosis {
 		}
 	}
 	site := q.program.site(stack)
-	d := Diagnosis{Mistake: Mistake{classDropsError, site.name(), failed.Point.Kind}, Mark: site.mark(DropsError)}
+	d := Diagnosis{Mistake: Mistake{ids.DropsError, site.name(), failed.Point.Kind}, Mark: site.mark(DropsError)}
 	if at := q.program.handling(after, stack); at != nil {
 		d.Mistake, d.Mark = at.mistake(), frameAt(at.at).mark(DropsError)
 	}
@@ -276,7 +277,7 @@ func (q omissionInquiry) skipped(omitted *engine.Step) Diagnosis {
 	if rejected := q.rejectedIn(reconcile, reconciler); rejected != nil && rejected == q.newFailure(len(q.steps)) {
 		return q.rejection(rejected)
 	}
-	d := Diagnosis{Mistake: Mistake{classSkips, site.name(), requestName(omitted)}, Mark: site.mark(Skips)}
+	d := Diagnosis{Mistake: Mistake{ids.Skips, site.name(), requestName(omitted)}, Mark: site.mark(Skips)}
 	if at := q.program.departure(reconcile, stack); at != nil {
 		d.Mistake, d.Mark = at.mistake(), at.mark(Skips)
 		if !isReturn(at.at) {
@@ -315,7 +316,7 @@ func (q omissionInquiry) rejectedIn(reconcile []visit, reconciler frame) *engine
 
 // rejection diagnoses a write that the server rejects in every retry.
 func (q *inquiry) rejection(s *engine.Step) Diagnosis {
-	d := Diagnosis{Mistake: Mistake{classRejected, q.program.site(q.program.stack(s)).name(), requestName(s)}, Mark: q.program.markRequest(s, Repeats)}
+	d := Diagnosis{Mistake: Mistake{ids.Rejected, q.program.site(q.program.stack(s)).name(), requestName(s)}, Mark: q.program.markRequest(s, Repeats)}
 	d.Mark.Failed = d.Mark.Request
 	return d
 }

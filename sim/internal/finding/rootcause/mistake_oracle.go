@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
@@ -76,7 +77,7 @@ func (q stateInquiry) byWrite(d Diagnosis, v *simrun.Violation, write *engine.St
 	case at != nil && isReturn(at.at) && (v.Probe != nil || at.doesNothing()):
 		d.Mistake, d.Mark = at.mistake(), at.mark(Skips).about(write)
 	case strings.HasPrefix(wrong.Field, "metadata.") && q.program.isHelper(stack[0]): // the same code merges the metadata of every kind
-		d.Mistake = Mistake{classSharedWriter, stack[0].name(), string(wrong.Change)}
+		d.Mistake = Mistake{ids.SharedWriter, stack[0].name(), string(wrong.Change)}
 		d.Writer = stack[0].mark(Leaves).about(write)
 		parted, _ := q.part(v)
 		d.Mark = cmp.Or(parted.Mark, d.Writer)
@@ -96,7 +97,7 @@ func (q stateInquiry) keptFinalizer(object engine.Ref) (Mistake, Mark) {
 		return Mistake{}, m
 	}
 	m.Act, m.Request = Skips, "remove the finalizer"
-	return Mistake{classDecides, frame{Frame: callstack.Frame{File: m.File, Function: m.Function}}.name(), m.Condition}, m
+	return Mistake{ids.Decides, frame{Frame: callstack.Frame{File: m.File, Function: m.Function}}.name(), m.Condition}, m
 }
 
 // writeOf returns a write of the operator whose call stack shows which code is responsible for the first
@@ -198,13 +199,13 @@ func (q stateInquiry) byEffect() (d Diagnosis) {
 	switch demand := q.demand(q.Check.Name).(type) {
 	case *check.DeletionsEnd:
 		if i := slices.IndexFunc(deleted, func(ref engine.Ref) bool { return end[ref] != nil && isTerminating(end[ref]) }); i >= 0 {
-			d.Mistake = Mistake{Class: DeletionHangs, Where: deleted[i].Kind}
+			d.Mistake = Mistake{Class: ids.DeletionHangs, Where: deleted[i].Kind}
 			place, d.Mark = q.keptFinalizer(deleted[i])
 		}
 	case *check.ComplaintsEnd:
 		d.Mark = q.lastPosition()
 		last := frame{Frame: callstack.Frame{File: d.Mark.File, Function: d.Mark.Function}}
-		d.Mistake = Mistake{Class: classComplains, Where: last.name()}
+		d.Mistake = Mistake{Class: ids.Complains, Where: last.name()}
 	case *check.Ends:
 		all := demand.Mismatches(func(kind, key string) map[string]any {
 			if r := end[engine.ParseKey(kind, key)]; r != nil {
@@ -218,12 +219,12 @@ func (q stateInquiry) byEffect() (d Diagnosis) {
 		first := all[max(0, slices.IndexFunc(all, func(m check.Mismatch) bool { return !strings.HasPrefix(m.Field, "status") }))]
 		wrong := oracle.Difference{Object: first.Object, Field: first.Field, Change: oracle.Changed}
 		d = q.wrongEnd(&simrun.Violation{Differences: []oracle.Difference{wrong}})
-		if d.Mistake != (Mistake{}) && (d.Writer == Mark{} || d.Mistake.Class == classSharedWriter) {
+		if d.Mistake != (Mistake{}) && (d.Writer == Mark{} || d.Mistake.Class == ids.SharedWriter) {
 			return d
 		}
 		place = d.Mistake
 		part, _, _ := strings.Cut(wrong.Field, ".")
-		d.Mistake = Mistake{classEndsWrong, wrong.Object.Kind, part}
+		d.Mistake = Mistake{ids.EndsWrong, wrong.Object.Kind, part}
 	}
 	if len(q.Faults) > 0 && d.Mistake != (Mistake{}) {
 		d.Mistake.What += " after a fault"

@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 )
 
 // dataKinds are the kinds whose deletion loses data that no controller can create again.
@@ -20,7 +21,7 @@ func (q *inquiry) extraWrite(i int) Diagnosis {
 	}
 	d := Diagnosis{Mark: q.program.markRequest(s, Writes), Rank: healing.Violates}
 	if site := q.program.site(q.program.stack(s)); site.File != "" {
-		d.Mistake = Mistake{classWrites, site.name(), requestName(s)}
+		d.Mistake = Mistake{ids.Writes, site.name(), requestName(s)}
 	}
 	if s.Point.Requested().Verb == "delete" && slices.Contains(dataKinds, s.Point.Kind) {
 		d.Rank = healing.DataLoss
@@ -72,7 +73,7 @@ func (q *inquiry) duplicate(i int) Diagnosis {
 	if site.File == "" {
 		return d
 	}
-	d.Mistake = Mistake{classDuplicates, site.name(), s.Point.Kind}
+	d.Mistake = Mistake{ids.Duplicates, site.name(), s.Point.Kind}
 	stale := staleObjects(steps[:i], s.Point.Process)
 	failed := omissionInquiry{q}.newFailure(i)
 	if failed != nil {
@@ -83,7 +84,7 @@ func (q *inquiry) duplicate(i int) Diagnosis {
 	lacksObject := slices.Contains(slices.Collect(maps.Values(stale)), false)
 	interrupted := slices.ContainsFunc(q.Faults, func(f engine.Fault) bool { return f.Effect != nil })
 	if interrupted && !lacksObject && created(s) != nil && q.createsInTwoSteps(site, s.Point.Kind) {
-		abandons := Mistake{classAbandons, d.Mistake.Where, d.Mistake.What}
+		abandons := Mistake{ids.Abandons, d.Mistake.Where, d.Mistake.What}
 		if s.Point.Object != created(s).Key() { // a fixed name would correct both this failure and that of a stale cache
 			d.Former = abandons
 		} else {
@@ -157,9 +158,9 @@ func (q *inquiry) loop() Diagnosis {
 	if 2*r.creates > r.count && byName["delete "+s.Point.Kind] == nil {
 		return q.duplicate(r.last)
 	}
-	m := Mistake{classRepeats, q.program.reconciler(q.program.stack(s)).name(), r.name}
+	m := Mistake{ids.Repeats, q.program.reconciler(q.program.stack(s)).name(), r.name}
 	if order(r) == 2 {
-		m.Class = classRepeatsNoOp
+		m.Class = ids.RepeatsNoOp
 	}
 	return Diagnosis{Mistake: m, Mark: q.program.markRequest(s, Repeats), Rank: healing.Wasteful}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 )
 
 // startsNoReconcile reports whether the last reconcile of a run has begun before the step of a change.
@@ -25,7 +26,7 @@ func (q *inquiry) ignoredEvent(m Mark, reconciler frame) Mark {
 // fails to watch count as one mistake. ok is false if that function is unknown.
 func (q *inquiry) missingWatch(reconciler frame) (_ Mistake, ok bool) {
 	setup := q.program.setup(reconciler)
-	return Mistake{Class: classUnwatched, Where: setup.name()}, setup.File != ""
+	return Mistake{Class: ids.Unwatched, Where: setup.name()}, setup.File != ""
 }
 
 // unnoticed corrects the diagnosis d of an omitted write if the user has changed that child, and no reconcile has begun

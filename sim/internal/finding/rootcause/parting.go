@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
@@ -127,7 +128,7 @@ func (p *parting) wrongField() Diagnosis {
 	}
 	// The reconcile gets to a write of the object, so only the value is wrong.
 	site := p.program.site(stack)
-	d := Diagnosis{Mistake: Mistake{classKeepsField, site.name(), p.wrong.Object.Kind}, Mark: site.mark(FindsNoChange)}
+	d := Diagnosis{Mistake: Mistake{ids.KeepsField, site.name(), p.wrong.Object.Kind}, Mark: site.mark(FindsNoChange)}
 	if written != nil {
 		d.Mark = site.mark(OmitsField).about(written)
 		if p.wrong.Change == oracle.Extra && sendsWholeObject(written) {
@@ -147,7 +148,7 @@ func (p *parting) wrongField() Diagnosis {
 		path = p.program.buildOf(p.Run.Trace, set)
 	}
 	if a, ok := p.listing.lastAssignment(path, p.wrong, recreated); ok {
-		d.Mistake, d.Mark = Mistake{classBuildsWrong, a.name(), p.wrong.Object.Kind + " " + a.field}, a.mark(SetsField)
+		d.Mistake, d.Mark = Mistake{ids.BuildsWrong, a.name(), p.wrong.Object.Kind + " " + a.field}, a.mark(SetsField)
 	}
 	return d
 }
@@ -220,7 +221,7 @@ func (p *parting) turnsAway(verb string, methods []string) Diagnosis {
 		at = fromModel
 	}
 	site := p.program.site(p.stack)
-	d := Diagnosis{Mistake: Mistake{classLacksWrite, site.name(), request}, Mark: site.mark(LacksWrite)}
+	d := Diagnosis{Mistake: Mistake{ids.LacksWrite, site.name(), request}, Mark: site.mark(LacksWrite)}
 	if verb == "delete" { // one piece of code can delete the objects of a kind, whichever function has created them
 		d.Mistake.Where = p.program.reconciler(p.stack).name()
 	}

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 )
 
 // The worker loop of client-go controllers is no part of a reconcile:
@@ -49,7 +50,7 @@ func TestDepartureIsInTheHandlerOfASharedWorker(t *testing.T) {
 	p := newProgram(map[string]bool{"op": true}, trace)
 	stack := p.stack(&trace.Steps[0])
 	d := p.departure(lastReconcileOf(p.reconciler(stack), p.visits(trace, 2)), stack)
-	if want := (Mistake{classDecides, "c syncPod", "if waiting"}); d == nil || d.at.Line != 22 || d.mistake() != want {
+	if want := (Mistake{ids.Decides, "c syncPod", "if waiting"}); d == nil || d.at.Line != 22 || d.mistake() != want {
 		t.Errorf("got %+v, want line 22 and %v", d, want)
 	}
 }

@@ -3,6 +3,7 @@ package histories
 import (
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
@@ -96,7 +97,7 @@ func (s *Subject) run(t *loop.T, h history.History) *simrun.Result { return usab
 // repeatsRecreation reports whether h would only show again, at the cost of a hot loop, that the operator
 // ignores a deletion in progress.
 func (s *Subject) repeatsRecreation(h history.History) bool {
-	return s.campaign.mistakes[mistake{class: recreatesChildren, subject: s.Kind()}] != nil && slices.ContainsFunc(h.Steps, func(step history.Step) bool {
+	return s.campaign.mistakes[mistake{class: ids.RecreatesChildren, subject: s.Kind()}] != nil && slices.ContainsFunc(h.Steps, func(step history.Step) bool {
 		deletion, _ := step.Action.(history.Delete)
 		return deletion.Propagation != ""
 	})

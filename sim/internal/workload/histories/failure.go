@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
@@ -95,7 +96,7 @@ func (in *investigator) investigate(t *loop.T, h history.History, r *simrun.Resu
 		if known := s.campaign.known(m, sym.change); known != nil {
 			// That a removed field stays does not explain why an edit of it is lost.
 			known.list(sym)
-			if known != s.campaign.mistakes[mistake{class: removalIgnored, subject: m.subject, child: m.child}] {
+			if known != s.campaign.mistakes[mistake{class: ids.RemovalIgnored, subject: m.subject, child: m.child}] {
 				s.explained = append(s.explained, sym)
 			}
 			continue
@@ -128,7 +129,7 @@ func (in *investigator) noteWaived(script *history.Script, r *simrun.Result) {
 func (in *investigator) report(t *loop.T, h history.History, r *simrun.Result, sym symptom) {
 	s := in.subject
 	// A smaller first value turns a removal into an edit, which would be taken for another mistake.
-	removal := s.classify(sym, h.Script(&s.Target)).class == removalIgnored
+	removal := s.classify(sym, h.Script(&s.Target)).class == ids.RemovalIgnored
 	h, r = s.shrink(t, h, r, shrinkLimit(r), func(smaller history.History, r *simrun.Result) bool {
 		return slices.ContainsFunc(s.symptomsOf(r), sym.like) && (!removal || smaller.Script(&s.Target).Removal)
 	})
@@ -136,9 +137,9 @@ func (in *investigator) report(t *loop.T, h history.History, r *simrun.Result, s
 	shown := all[slices.IndexFunc(all, sym.like)] // another oracle may see it now
 	m := s.classify(shown, h.Script(&s.Target))
 	reversed := false
-	if m.class == removalIgnored && s.campaign.known(m, shown.change) == nil {
+	if m.class == ids.RemovalIgnored && s.campaign.known(m, shown.change) == nil {
 		if reversed = in.ignoresEdits(t, h, shown); reversed {
-			m.class = editIgnored
+			m.class = ids.EditIgnored
 		}
 	}
 	if known := s.campaign.known(m, shown.change); known != nil {
@@ -151,7 +152,7 @@ func (in *investigator) report(t *loop.T, h history.History, r *simrun.Result, s
 	}
 	f := newFailure(m, shown.check, h)
 	f.leavesOld = !reversed && !slices.ContainsFunc(all, func(other symptom) bool { return shown.like(other) && other.change != oracle.Extra })
-	if m.class == recreatesChildren { // the first second shows that, and it may go on forever
+	if m.class == ids.RecreatesChildren { // the first second shows that, and it may go on forever
 		f.history.Final = time.Second
 	}
 	s.campaign.mistakes[m], s.explained = f, append(append(s.explained, sym), all...) // what else the smallest history shows has the same cause

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
@@ -13,7 +14,7 @@ import (
 )
 
 // A mistake identifies what one change of the code would fix. Baseline files hold a digest of it, so
-// neither the names of the classes nor the way in which symptoms are classified may change.
+// the way in which symptoms are classified must not change.
 type mistake struct {
 	class class
 	// subject is the kind of the user's object, and child the kind that is wrong.
@@ -22,42 +23,28 @@ type mistake struct {
 	cause rootcause.Cause
 }
 
-// A class is a type of mistake, or else the name of the failed check or oracle.
+// A class is a class of package ids, or else the name of the failed check or oracle.
 type class string
-
-const (
-	recreatesChildren class = "recreates-children"
-	deletionHangs     class = rootcause.DeletionHangs
-	leftAfterDeletion class = "left-after-deletion"
-	notRepaired       class = "not-repaired"
-	needsRestart      class = rootcause.NeedsRestart
-	leftAfterEdit     class = "left-after-edit"
-	missingAfterEdit  class = "missing-after-edit"
-	removalIgnored    class = "removal-ignored"
-	editIgnored       class = "edit-ignored"
-	notRecovered      class = "not-recovered"
-	historyMatters    class = "history-matters"
-)
 
 // titles describe the classes. SUBJECT and CHILD stand for the kinds.
 var titles = map[class]string{
-	check.HotLoop:     "the operator is in a hot loop for the SUBJECT",
-	"deletions-end":   "a deletion does not finish after an action on the SUBJECT",
-	"complaints-end":  "the SUBJECT keeps reporting that an existing object is missing",
-	"flapping-ends":   "the state keeps changing back and forth for the SUBJECT",
-	"loops-end":       "the operator never stops writing for the SUBJECT",
-	"growth-ends":     "the operator keeps creating objects for the SUBJECT",
-	recreatesChildren: "the operator creates children again while their SUBJECT is being deleted",
-	deletionHangs:     "the deletion of the SUBJECT does not finish",
-	leftAfterDeletion: "deleting the SUBJECT does not clean up its CHILD",
-	notRepaired:       "the operator does not restore the CHILD of the SUBJECT",
-	needsRestart:      "only a restart of the operator brings the CHILD up to date",
-	leftAfterEdit:     "the old CHILD is left behind when the SUBJECT changes",
-	missingAfterEdit:  "the operator does not create the CHILD that the changed SUBJECT needs",
-	removalIgnored:    "what is removed from the SUBJECT stays in its CHILD",
-	editIgnored:       "an edit of the SUBJECT does not reach its CHILD",
-	notRecovered:      "the SUBJECT does not recover after its spec is corrected",
-	historyMatters:    "the state of the CHILD depends on earlier specs of the SUBJECT",
+	check.HotLoop:         "the operator is in a hot loop for the SUBJECT",
+	"deletions-end":       "a deletion does not finish after an action on the SUBJECT",
+	"complaints-end":      "the SUBJECT keeps reporting that an existing object is missing",
+	"flapping-ends":       "the state keeps changing back and forth for the SUBJECT",
+	"loops-end":           "the operator never stops writing for the SUBJECT",
+	"growth-ends":         "the operator keeps creating objects for the SUBJECT",
+	ids.RecreatesChildren: "the operator creates children again while their SUBJECT is being deleted",
+	ids.DeletionHangs:     "the deletion of the SUBJECT does not finish",
+	ids.LeftAfterDeletion: "deleting the SUBJECT does not clean up its CHILD",
+	ids.NotRepaired:       "the operator does not restore the CHILD of the SUBJECT",
+	ids.NeedsRestart:      "only a restart of the operator brings the CHILD up to date",
+	ids.LeftAfterEdit:     "the old CHILD is left behind when the SUBJECT changes",
+	ids.MissingAfterEdit:  "the operator does not create the CHILD that the changed SUBJECT needs",
+	ids.RemovalIgnored:    "what is removed from the SUBJECT stays in its CHILD",
+	ids.EditIgnored:       "an edit of the SUBJECT does not reach its CHILD",
+	ids.NotRecovered:      "the SUBJECT does not recover after its spec is corrected",
+	ids.HistoryMatters:    "the state of the CHILD depends on earlier specs of the SUBJECT",
 }
 
 // classify returns the mistake that a symptom at the end of a script points to.
@@ -69,29 +56,29 @@ func (s *Subject) classify(sym symptom, script *history.Script) mistake {
 	case sym.oracle == "":
 		m.class = class(sym.check)
 	case sym.change == oracle.Recreated && sym.oracle == oracle.CleansUp:
-		m.class, m.child = recreatesChildren, ""
+		m.class, m.child = ids.RecreatesChildren, ""
 	case sym.change == oracle.Stuck && sym.oracle == oracle.CleansUp:
-		m.class, m.child = deletionHangs, ""
+		m.class, m.child = ids.DeletionHangs, ""
 	case sym.oracle == oracle.CleansUp:
-		m.class = leftAfterDeletion
+		m.class = ids.LeftAfterDeletion
 	case sym.oracle == oracle.Repairs:
-		m.class = notRepaired
+		m.class = ids.NotRepaired
 	case sym.oracle == oracle.RestartChangesNothing:
-		m.class = needsRestart
+		m.class = ids.NeedsRestart
 	case !oracle.JudgesEdits(sym.oracle):
 		m.class = class(sym.oracle)
 	case sym.derived && sym.oracle == oracle.Recovers:
-		m.class, m.child = notRecovered, ""
+		m.class, m.child = ids.NotRecovered, ""
 	case sym.derived:
-		m.class = historyMatters
+		m.class = ids.HistoryMatters
 	case sym.field == "" && sym.change == oracle.Extra:
-		m.class = leftAfterEdit
+		m.class = ids.LeftAfterEdit
 	case sym.field == "":
-		m.class = missingAfterEdit
+		m.class = ids.MissingAfterEdit
 	case script.Removal:
-		m.class = removalIgnored
+		m.class = ids.RemovalIgnored
 	default:
-		m.class = editIgnored
+		m.class = ids.EditIgnored
 	}
 	return m
 }
@@ -102,20 +89,20 @@ func (s *Subject) classify(sym symptom, script *history.Script) mistake {
 func (c *Campaign) known(m mistake, change oracle.Change) *failure {
 	switch {
 	case c.mistakes[m] != nil:
-	case m.class == removalIgnored:
-		m.class = editIgnored
+	case m.class == ids.RemovalIgnored:
+		m.class = ids.EditIgnored
 		if f := c.mistakes[m]; f != nil && !f.leavesOld && f.reversals < maxReversals {
 			return nil
 		}
-	case m.class == editIgnored && change == oracle.Extra:
-		m.class = removalIgnored
+	case m.class == ids.EditIgnored && change == oracle.Extra:
+		m.class = ids.RemovalIgnored
 	}
 	return c.mistakes[m]
 }
 
 // isEvident reports whether the mistake shows in the operator's requests to the API server alone.
 func (m mistake) isEvident() bool {
-	return slices.Contains([]class{recreatesChildren, notRepaired, leftAfterDeletion, leftAfterEdit}, m.class) || m.cause.Check == check.NoForbidden
+	return slices.Contains([]class{ids.RecreatesChildren, ids.NotRepaired, ids.LeftAfterDeletion, ids.LeftAfterEdit}, m.class) || m.cause.Check == check.NoForbidden
 }
 
 // id returns the ID of the mistake's finding.
@@ -123,7 +110,7 @@ func (m mistake) id() string {
 	if m.class == "" {
 		return m.cause.ID()
 	}
-	return rootcause.Mistake{Class: string(m.class), Where: m.subject, What: m.child}.ID()
+	return ids.OfMistake(string(m.class), m.subject, m.child)
 }
 
 // describe returns the cause of the mistake's finding, for the named check.
@@ -139,6 +126,6 @@ func (m mistake) describe(name string) rootcause.Cause {
 // MissedWork returns the claim about an object that, once created, needs a restart of the operator to get a
 // child of the given kind right.
 func MissedWork(subject, child string) *loop.Claim {
-	m := mistake{class: needsRestart, subject: subject, child: child}
+	m := mistake{class: ids.NeedsRestart, subject: subject, child: child}
 	return &loop.Claim{ID: m.id(), Cause: m.describe(oracle.RestartChangesNothing)}
 }

@@ -3,6 +3,7 @@ package histories
 import (
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
@@ -18,7 +19,7 @@ const maxReversals = 3
 // to edit the same child is the likelier explanation.
 func (in *investigator) ignoresEdits(t *loop.T, h history.History, sym symptom) bool {
 	s := in.subject
-	known := s.campaign.mistakes[mistake{class: editIgnored, subject: s.Kind(), child: sym.kind}] != nil
+	known := s.campaign.mistakes[mistake{class: ids.EditIgnored, subject: s.Kind(), child: sym.kind}] != nil
 	back, ok := reverse(h, s.Manifest)
 	if !ok || back.Script(&s.Target).Unusable {
 		return known

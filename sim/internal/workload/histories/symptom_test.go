@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
@@ -26,19 +27,19 @@ func TestChildThatAwaitsAStuckPodIsNoSymptom(t *testing.T) {
 
 func TestIgnoredEditsCoverRemovalsOnlyWithEvidence(t *testing.T) {
 	for f, covers := range map[*failure]bool{{}: false, {leavesOld: true}: true, {reversals: maxReversals}: true} {
-		c := &Campaign{mistakes: map[mistake]*failure{{class: editIgnored, child: "Deployment"}: f}}
-		if (c.known(mistake{class: removalIgnored, child: "Deployment"}, oracle.Extra) == f) != covers {
+		c := &Campaign{mistakes: map[mistake]*failure{{class: ids.EditIgnored, child: "Deployment"}: f}}
+		if (c.known(mistake{class: ids.RemovalIgnored, child: "Deployment"}, oracle.Extra) == f) != covers {
 			t.Errorf("%+v: want %t for a removal from the Deployment", f, covers)
 		}
-		if c.known(mistake{class: removalIgnored, child: "Service"}, oracle.Extra) != nil {
+		if c.known(mistake{class: ids.RemovalIgnored, child: "Service"}, oracle.Extra) != nil {
 			t.Errorf("%+v covers a removal from the Service", f)
 		}
 	}
 }
 
 func TestIgnoredRemovalsCoverOnlyWhatAnEditLeavesBehind(t *testing.T) {
-	f, edit := &failure{}, mistake{class: editIgnored, child: "Deployment"}
-	c := &Campaign{mistakes: map[mistake]*failure{{class: removalIgnored, child: "Deployment"}: f}}
+	f, edit := &failure{}, mistake{class: ids.EditIgnored, child: "Deployment"}
+	c := &Campaign{mistakes: map[mistake]*failure{{class: ids.RemovalIgnored, child: "Deployment"}: f}}
 	if c.known(edit, oracle.Extra) != f || c.known(edit, oracle.Changed) != nil {
 		t.Error("want the finding to cover a field that stays, and not one that has the old value")
 	}

@@ -1,33 +1,32 @@
 package upgrade
 
 import (
-	"fmt"
-	"hash/fnv"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 )
 
-// A Type classifies a hazard. The IDs of hazards depend on the values, so they must not change.
+// A Type classifies a hazard.
 type Type string
 
 // The types of hazards.
 const (
-	Restarts Type = "pods-restart"
-	Refused  Type = "write-refused"
-	Denied   Type = "request-denied"
-	Crashes  Type = "operator-crashes"
-	Loops    Type = "hot-loop"
-	Rejected Type = "object-rejected"
-	Pruned   Type = "field-pruned"
-	Orphaned Type = "child-orphaned"
-	Diverges Type = "unlike-fresh-install"
+	Restarts Type = ids.PodsRestart
+	Refused  Type = ids.WriteRefused
+	Denied   Type = ids.RequestDenied
+	Crashes  Type = ids.OperatorCrashes
+	Loops    Type = ids.HotLoop
+	Rejected Type = ids.ObjectRejected
+	Pruned   Type = ids.FieldPruned
+	Orphaned Type = ids.ChildOrphaned
+	Diverges Type = ids.UnlikeFreshInstall
 )
 
 // A Hazard is something that goes wrong in a running cluster when a release takes over.
@@ -47,14 +46,7 @@ type Hazard struct {
 }
 
 // ID identifies the hazard whatever the objects are called, and whichever releases show it.
-func (h *Hazard) ID() string {
-	digest := fnv.New32a()
-	fmt.Fprintf(digest, "%q", []string{string(h.Type), h.Object.Kind, h.Field})
-	if h.Rollback && h.Type != Restarts { // pods that restart for an upgrade do so for its rollback too
-		fmt.Fprint(digest, "rollback")
-	}
-	return fmt.Sprintf("%08x", digest.Sum32())
-}
+func (h *Hazard) ID() string { return ids.OfHazard(string(h.Type), h.Object.Kind, h.Field, h.Rollback) }
 
 // A Trial is the run of an upgrade, with the runs to compare it with.
 type Trial struct {
