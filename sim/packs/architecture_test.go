@@ -33,7 +33,7 @@ var layers = []struct {
 		"internal/oracle", "internal/world",
 	}},
 	{"analysis", []string{
-		"project", "report", "search", "tree", "internal/bugreport", "internal/finding", "internal/workload",
+		"project", "report", "search", "tree", "internal/bugreport", "internal/finding", "internal/findings", "internal/workload",
 		"internal/operator/coverage", "internal/operator/diagnose", "internal/operator/discover", "internal/operator/logmatch", "internal/operator/replies",
 		"internal/finding/healing", "internal/finding/narrate", "internal/finding/rootcause", "internal/store/bundle",
 		"internal/workload/histories", "internal/workload/upgrade", "internal/workload/values",
@@ -207,7 +207,8 @@ var lightPackages = []string{
 	"internal/util/jsonobj", "internal/simrun", "internal/simrun/grant", "internal/simrun/setting",
 	"internal/history", "internal/history/delta", "internal/oracle", "internal/world/stop", "internal/operator/source",
 	"internal/finding", "internal/finding/consequence", "internal/finding/healing", "internal/finding/narrate",
-	"internal/finding/notice", "internal/finding/rootcause",
+	"internal/finding/ids", "internal/finding/notice", "internal/finding/rootcause",
+	"internal/loop", "internal/findings", "internal/findings/baseline", "internal/faults", "internal/triage/diagnosis",
 	"internal/workload/behaviour", "internal/workload/histories", "internal/workload/upgrade",
 }
 

@@ -4,94 +4,95 @@ import (
 	"io"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // A Report describes what a search did and found. Nothing in it depends on the machine.
-type Report = faults.Report
+type Report = findings.Report
 
 // Counts holds the number of schedules that ran, by phase.
-type Counts = faults.Counts
+type Counts = findings.Counts
 
 // Pruned counts the pairs of single faults: all of them, those pruned for each reason, and those kept.
-type Pruned = faults.Pruned
+type Pruned = findings.Pruned
 
 // Skipped counts the single faults that a search did not try because they are redundant, by reason.
-type Skipped = faults.Skipped
+type Skipped = findings.Skipped
 
 // PCT holds the parameters from which the schedules of probabilistic concurrency testing are generated.
-type PCT = faults.PCT
+type PCT = findings.PCT
 
 // Coverage describes what a search exercised.
-type Coverage = faults.Coverage
+type Coverage = findings.Coverage
 
 // A Finding is one cause of failing runs, with its smallest schedule.
-type Finding = faults.Finding
+type Finding = findings.Finding
 
 // A Way is a further failure that has the same cause as a finding.
-type Way = faults.Way
+type Way = findings.Way
 
 // An Account is what the failing run says about a finding, in words for people.
-type Account = faults.Account
+type Account = finding.Account
 
 // A NoVerdict is an inconclusive run: it hung or was nondeterministic.
-type NoVerdict = faults.NoVerdict
+type NoVerdict = findings.NoVerdict
 
 // Known is an entry of a baseline file: a finding that a search reports but does not fail for.
-type Known = faults.Known
+type Known = findings.Known
 
 // AccountOf describes a check that fails in a scenario as it is written.
 func AccountOf(r *sim.Result, failed *check.Result) Account {
-	return faults.AccountOf(r, failed)
+	return narrate.AsWritten(r, failed, Mark{})
 }
 
 // ReadBaseline reads a baseline file.
 func ReadBaseline(path string) (all []Known, err error) {
-	return faults.ReadBaseline(path)
+	return findings.ReadBaseline(path)
 }
 
 // ReadReports parses the JSON reports that the command writes. It rejects any other input, so that
 // a job that failed early is not mistaken for one that found nothing.
 func ReadReports(text []byte) ([]*Report, error) {
-	return faults.ReadReports(text)
+	return findings.ReadReports(text)
 }
 
 // Merge combines the reports of shards into one report for each scenario and variant. It fails if a
 // shard is missing or if the reports come from different searches.
 func Merge(reports []*Report) ([]*Report, error) {
-	return faults.Merge(reports)
+	return findings.Merge(reports)
 }
 
 // JSONSchema returns the JSON schema of the list of reports that the command writes.
 func JSONSchema() []byte {
-	return faults.JSONSchema()
+	return findings.JSONSchema()
 }
 
 // Table writes reports for a terminal, with the statistics of each search.
 func Table(w io.Writer, reports []*Report) error {
-	return faults.Table(w, reports)
+	return findings.Table(w, reports)
 }
 
 // Text renders reports and their summary for a terminal of the given width; 0 means that it is unknown.
 // verbose adds the statistics of each search, and the details of each finding.
 func Text(reports []*Report, verbose bool, width int) string {
-	return faults.Text(reports, verbose, width)
+	return findings.Text(reports, verbose, width)
 }
 
 // Summarize returns the reports as every format shows them, with the findings ranked and numbered.
 func Summarize(reports []*Report) *finding.Summary {
-	return faults.Summarize(reports)
+	return findings.Summarize(reports)
 }
 
 // Summary writes Markdown: at most ten lines on the findings that are new, gone and known, and then the
 // worst new findings in full.
 func Summary(w io.Writer, reports []*Report) error {
-	return faults.Summary(w, reports)
+	return findings.Summary(w, reports)
 }
 
 // SARIF writes the findings as SARIF 2.1.0, which code hosts show in a pull request.
 func SARIF(w io.Writer, reports []*Report) error {
-	return faults.SARIF(w, reports)
+	return findings.SARIF(w, reports)
 }

@@ -2,6 +2,7 @@ package search
 
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -25,11 +26,11 @@ type Carryover = faults.Carryover
 
 const (
 	// DefaultBudget covers every single fault of a short scenario, and a few hundred schedules of each later phase.
-	DefaultBudget = faults.DefaultBudget
+	DefaultBudget = findings.DefaultBudget
 	// DefaultDepth makes a search try pairs of faults too.
-	DefaultDepth = faults.DefaultDepth
+	DefaultDepth = findings.DefaultDepth
 	// DefaultBound is the default time after the last fault within which the checks must hold.
-	DefaultBound = faults.DefaultBound
+	DefaultBound = findings.DefaultBound
 )
 
 // NewSearch prepares a search. p executes, in this process, the runs that plan the search and that

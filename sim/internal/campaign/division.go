@@ -3,6 +3,7 @@ package campaign
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 )
 
 // A Division deals the searches for faults to the shards. It deals whole scenarios, because every shard that
@@ -28,7 +29,7 @@ func (d *Division) Deal(scenario string) { d.turns[scenario] = len(d.turns) }
 // divide limits a search to the shard's part. It returns false if the whole search is left to other shards.
 func (d *Division) divide(start *explore.Start, o *faults.Options) bool {
 	// The merge shrinks the failures.
-	o.Known = func(*faults.Cause) bool { return true }
+	o.Known = func(*rootcause.Cause) bool { return true }
 	if d.novel[start.Scenario.Metadata.Name] {
 		return true
 	}

@@ -3,7 +3,8 @@ package campaign
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
@@ -71,9 +72,9 @@ func (ff *FaultFree) reportFailure(t *loop.T, sc *workload.Scenario, c loop.Case
 
 // reportCheck completes and reports the violation of one check in a named scenario. The finding is nil if the fault
 // lies with the reference run instead.
-func (ff *FaultFree) reportCheck(t *loop.T, sc *workload.Scenario, c loop.Case, v *triage.Violation) (*faults.Finding, error) {
+func (ff *FaultFree) reportCheck(t *loop.T, sc *workload.Scenario, c loop.Case, v *triage.Violation) (*findings.Finding, error) {
 	if v.Check.Name == oracle.SameEnd && sc.Like != nil {
-		if blamed, err := ff.blameReference(t, sc.Like, v.About, faults.FaultFreeCause(v.Check), v.Run); blamed || err != nil {
+		if blamed, err := ff.blameReference(t, sc.Like, v.About, rootcause.FaultFreeCause(v.Check), v.Run); blamed || err != nil {
 			return nil, err
 		}
 		if _, passing := ff.runDetailed(t, sc.Like); passing != nil && !passing.Red() {

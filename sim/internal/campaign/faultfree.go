@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
@@ -68,7 +69,7 @@ type FaultFree struct {
 	// histories holds the generated histories of each sample. They need not report what a named scenario has shown.
 	histories map[*discover.Sample]*histories.Subject
 	// stuck holds, for each scenario whose reference run was examined, the finding that blames that run, or nil.
-	stuck map[string]*triage.Group
+	stuck map[string]*findings.Group
 	// inconclusive holds the scenarios that fail without proving a bug: their finding is doubtful, or the user's
 	// actions cannot happen.
 	inconclusive []*workload.Scenario

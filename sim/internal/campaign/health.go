@@ -45,7 +45,7 @@ func (ff *FaultFree) assess(t *loop.T, sc *workload.Scenario, c loop.Case, r *si
 	h := &ff.Health
 	known := h.of(sc.Sample)
 	switch {
-	case r.Status != simrun.Judged || ff.Triage.Selector != nil:
+	case r.Status != simrun.Judged || ff.Triage.FollowsReport:
 	case sc.OnlyCreates() && sc.Election == nil && known == nil:
 		h.Samples = append(h.Samples, ff.assessCreation(t, sc, c, r))
 	case sc.OnlyCreates() && sc.Election == nil:
@@ -71,7 +71,7 @@ func (ff *FaultFree) assessCreation(t *loop.T, sc *workload.Scenario, c loop.Cas
 // reference returns the assessment by which Triage judges the failures of a scenario, or nil if there is none. sc is nil
 // if the user wrote the scenario. Neither such a scenario nor a bug report is doubted, because each states what is wrong.
 func (ff *FaultFree) reference(sc *workload.Scenario) *doubt.Reference {
-	if sc == nil || ff.Triage.Selector != nil {
+	if sc == nil || ff.Triage.FollowsReport {
 		return nil
 	}
 	if known := ff.Health.of(sc.Sample); known != nil {

@@ -11,12 +11,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/triage/diagnosis"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
 // Report is triage for a history of the sample. It runs the failing history twice more, the second time in a fresh
 // process, and reports the violation.
 func (k *SampleHistories) Report(t *loop.T, seen loop.Violation) loop.Verdict {
 	hs, h := k.all, seen.Case.History
+	unshrunk := stop.Hurried(t.Context()) && len(h.Steps)+len(h.Initial) > 0
 	sc := k.scenario(*h)
 	sc.Checks.Oracles, sc.Checks.Only = true, seen.Check
 	loaded, err := hs.Loader.Load(sc) // all runs of the diagnosis need the same inputs
@@ -27,7 +29,7 @@ func (k *SampleHistories) Report(t *loop.T, seen loop.Violation) loop.Verdict {
 	r, confirmed := diagnosis.Confirm(t, c, seen.Run)
 	v := &triage.Violation{
 		About: hs.Triage.NewReport(sc), Run: r, Check: histories.FailedCheck(r, seen.Check), Unconfirmed: !confirmed,
-		Class: seen.Claim, Reference: hs.FaultFree.reference(sc),
+		Unshrunk: unshrunk, Class: seen.Claim, Reference: hs.FaultFree.reference(sc),
 	}
 	v.About.Budget = k.budgetReaching() // a baseline entry needs the budget that runs this history
 	switch {

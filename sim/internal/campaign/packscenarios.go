@@ -8,6 +8,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
@@ -43,7 +45,7 @@ type PackScenarios struct {
 type PackScenario struct {
 	profile.Scenario
 	Path     string
-	about    *faults.Report
+	about    *findings.Report
 	searches searches
 }
 
@@ -56,7 +58,7 @@ func (sc *PackScenario) bugShownBy(failed *check.Result) *loop.Claim {
 	if title == "" {
 		return nil
 	}
-	cause := faults.Cause{Check: failed.Name, Why: sc.Name}
+	cause := rootcause.Cause{Check: failed.Name, Why: sc.Name}
 	return &loop.Claim{ID: cause.ID(), Cause: cause, Title: title}
 }
 

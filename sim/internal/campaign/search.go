@@ -10,6 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
@@ -52,7 +54,7 @@ type Searcher struct {
 func NewSession(settings *explore.Session, dir string) *explore.Session {
 	s := *settings
 	// These options have no baseline. Triage applies it, because one finding may span several scenarios.
-	s.Options = faults.Options{Depth: faults.DefaultDepth, Longest: MaxDelay, Regression: true}
+	s.Options = faults.Options{Depth: findings.DefaultDepth, Longest: MaxDelay, Regression: true}
 	s.Seed, s.Bound, s.Out = max(s.Seed, 1), explore.OperatorBound, cmp.Or(s.Out, dir)
 	s.For = 0 // the Clock applies the time limit to all scenarios together
 	return &s
@@ -73,8 +75,8 @@ type Round struct {
 type searches struct {
 	course   faults.Course
 	failures faults.Carryover
-	// schedules is the most that a round has run.
-	schedules int
+	// schedules counts those of the longest round.
+	schedules findings.Counts
 }
 
 // Search gives a generated scenario one round. It first learns the scenario's checks unless they are up to date, and
@@ -137,7 +139,7 @@ type faultSearch struct {
 	searcher *Searcher
 	task     *loop.T
 	// about identifies the scenario in the reports. scenario is nil if the user wrote it.
-	about    *faults.Report
+	about    *findings.Report
 	scenario *workload.Scenario
 	round    Round
 	// earlier is what the scenario's searches share.
@@ -146,6 +148,10 @@ type faultSearch struct {
 	windows []faults.Window
 	// guided, if set, replaces the search with one given schedule.
 	guided *faults.Guided
+	// start is the loaded scenario.
+	start *explore.Start
+	// reported is set once Triage has received a failure of this search.
+	reported bool
 }
 
 // WindowsOf returns the part of a scenario that the search injects faults into, or nil for all of it.
@@ -156,7 +162,7 @@ func WindowsOf(sc *workload.Scenario) []faults.Window {
 	return []faults.Window{{From: sc.SearchFrom}}
 }
 
-func (s *Searcher) announceSearch(r *faults.Report) {
+func (s *Searcher) announceSearch(r *findings.Report) {
 	text := fmt.Sprintf("%s: %s, %d failed", r.Scenario, finding.Plural(r.Schedules.Total(), "schedule"), r.Schedules.Red)
 	if n := r.Skipped.Total(); n > 0 {
 		text += "; skipped " + finding.Plural(n, "redundant fault")
@@ -200,7 +206,7 @@ func (s *Searcher) searchGenerated(t *loop.T, sc *workload.Scenario, one *faultS
 // query returns the settings of the search, without its start.
 func (one *faultSearch) query(t *loop.T) *explore.Query {
 	s := one.searcher
-	q := &explore.Query{Options: s.Session.Options, Saver: one, Task: t, Course: &one.earlier.course}
+	q := &explore.Query{Options: s.Session.Options, Found: one.report, Task: t, Course: &one.earlier.course}
 	q.Course.SweepOnly = one.round.SweepOnly
 	o := &q.Options
 	o.Budget, o.Windows, o.BatchesOnly, o.Guided = one.round.Budget, one.windows, one.round.BatchesOnly, one.guided
@@ -216,18 +222,18 @@ func (one *faultSearch) query(t *loop.T) *explore.Query {
 	return q
 }
 
-func (one *faultSearch) repeats(c *faults.Cause) bool {
+func (one *faultSearch) repeats(c *rootcause.Cause) bool {
 	return one.searcher.Triage.Findings.Repeats(one.about, *c)
 }
 
-// Save implements explore.Saver.
-func (one *faultSearch) Save(running *faults.Search, start *explore.Start, f *faults.Finding) error {
+// report passes a finding of the running search to Triage.
+func (one *faultSearch) report(running *faults.Search, f *findings.Finding) error {
 	s, sc := one.searcher, one.scenario
 	if outdated := one.earlier.course.Outdated; outdated != nil && outdated() && one.guided == nil && !one.task.Stopped() {
 		return nil // the saved scenario would have other CRDs than the failing run, and the next search has those
 	}
 	s.Triage.Budget = max(s.Triage.Budget, one.round.Budget)
-	triage.Identify(f)
+	findings.NameAfterMistake(f)
 	if sc != nil && s.FaultFree.changesHistory(one.task, sc, f) {
 		if s.Log.FirstTime([2]string{sc.Name, "timing"}) {
 			s.Log.Notify(notice.Skipped, sc.Name+": delays of the user's actions, because the end state depends on when the edit arrives")
@@ -238,12 +244,13 @@ func (one *faultSearch) Save(running *faults.Search, start *explore.Start, f *fa
 		if blamed, err := s.FaultFree.blameReference(one.task, sc, one.about, f.Cause, f.Diagnosis.Run); blamed || err != nil {
 			return err
 		}
-		f.Notes = s.Guesses.Notes(sc, f.Diagnosis.Run)
+		f.Notes = append(f.Notes, s.Guesses.Notes(sc, f.Diagnosis.Run)...)
 	}
 	if sc != nil && sc.Generated {
 		f.Story = append(TriggerOf(sc), f.Story...)
 	}
-	return s.Triage.ReportSearched(one.about, f, s.FaultFree.reference(sc), running, start)
+	one.reported = true
+	return s.Triage.ReportSearched(one.about, f, s.FaultFree.reference(sc), running, one.start)
 }
 
 // searchFile searches the scenario at path.
@@ -261,7 +268,7 @@ func (s *Searcher) searchFile(t *loop.T, selection plan.Selection, path string, 
 	}
 	defer done()
 	q := one.query(t)
-	q.Start = &starts[0]
+	q.Start, one.start = &starts[0], &starts[0]
 	if s.Division != nil && !s.Division.divide(q.Start, &q.Options) {
 		return nil
 	}
@@ -270,11 +277,16 @@ func (s *Searcher) searchFile(t *loop.T, selection plan.Selection, path string, 
 		return err
 	}
 	s.Triage.Findings.Unsaved = errors.Join(s.Triage.Findings.Unsaved, err)
-	// Every scenario has a round that waits for its turn when the time is up. Its report must not replace a longer one.
-	if t.Stopped() && r.Schedules.Total() <= one.earlier.schedules && len(r.Unfinished)+len(r.NoVerdict) == 0 {
-		return nil
+	// Every scenario has a round that waits for its turn when the time is up. Its report replaces a longer one only
+	// if it has something to add.
+	if longest := one.earlier.schedules; t.Stopped() && r.Schedules.Total() <= longest.Total() {
+		if !one.reported && len(r.NoVerdict) == 0 {
+			return nil
+		}
+		longest.Red = max(longest.Red, r.Schedules.Red)
+		r.Schedules = longest
 	}
-	one.earlier.schedules, s.Triage.Budget = r.Schedules.Total(), max(s.Triage.Budget, one.round.Budget)
+	one.earlier.schedules, s.Triage.Budget = r.Schedules, max(s.Triage.Budget, one.round.Budget)
 	r.Path, r.Sample, r.Flags = one.about.Path, one.about.Sample, ""
 	s.Triage.Searched(r, s.Session, q.Start)
 	if !one.round.SweepOnly && !one.round.BatchesOnly || t.Stopped() {
@@ -294,7 +306,7 @@ func (s *Searcher) recall(p *faults.Player, workers faults.Runner) (all faults.R
 			key := shard.KeyOf([]byte("schedule"), scenario[:], []byte(p.Identify(schedule)))
 			o, err := s.Runner.Memory.Outcome(key, func() (*faults.Outcome, error) { return play(schedule) })
 			if err == nil && s.Division != nil { // the merge tells the causes apart, which takes further runs
-				o.Cause = faults.Cause{}
+				o.Cause = rootcause.Cause{}
 			}
 			return o, err
 		})

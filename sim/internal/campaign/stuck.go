@@ -3,7 +3,8 @@ package campaign
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
@@ -17,7 +18,7 @@ import (
 // blameReference examines a run that ends differently from the reference run of sc, which is the run without faults.
 // Sometimes the reference run is the one at fault: the operator gets stuck, and a restart frees it. blameReference
 // then reports the reference run, attributes the failure to that finding, and returns true. sc and run may be nil.
-func (ff *FaultFree) blameReference(t *loop.T, sc *workload.Scenario, about *faults.Report, cause faults.Cause, run *simrun.Result) (blamed bool, err error) {
+func (ff *FaultFree) blameReference(t *loop.T, sc *workload.Scenario, about *findings.Report, cause rootcause.Cause, run *simrun.Result) (blamed bool, err error) {
 	if sc == nil || cause.Check != oracle.SameEnd || run == nil || t.Stopped() {
 		return false, nil
 	}
@@ -25,7 +26,7 @@ func (ff *FaultFree) blameReference(t *loop.T, sc *workload.Scenario, about *fau
 		sc = sc.Like
 	}
 	if ff.stuck == nil {
-		ff.stuck = map[string]*triage.Group{}
+		ff.stuck = map[string]*findings.Group{}
 	}
 	g, examined := ff.stuck[sc.Name]
 	if !examined && !sc.Generated { // a generated history has passed the oracles
@@ -36,7 +37,7 @@ func (ff *FaultFree) blameReference(t *loop.T, sc *workload.Scenario, about *fau
 	}
 	ff.stuck[sc.Name] = g
 	if g != nil {
-		ff.Triage.Findings.Attribute(g, cause, about.Scenario)
+		ff.Triage.Findings.Attribute(g, about.Scenario, cause.ID())
 	}
 	return g != nil, err
 }
@@ -70,7 +71,7 @@ func reachedBy(sc *workload.Scenario, r *simrun.Result) (objects []map[string]an
 
 // reportStuck runs sc without faults and with other checks, of which one is enabled. If that check fails, it
 // reports the violation and returns its finding. further is the run that gets further, or nil.
-func (ff *FaultFree) reportStuck(t *loop.T, sc *workload.Scenario, checks oracle.Checks, further *simrun.Result) (*triage.Group, error) {
+func (ff *FaultFree) reportStuck(t *loop.T, sc *workload.Scenario, checks oracle.Checks, further *simrun.Result) (*findings.Group, error) {
 	alone := *sc
 	alone.Name, alone.Checks = sc.Name+"-without-faults", checks
 	c, r := ff.runDetailed(t, &alone)

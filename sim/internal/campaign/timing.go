@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
@@ -21,7 +21,7 @@ import (
 //
 // A delay of the user's action is therefore a fault only if the scenario ends as a fresh object with its last spec does.
 // If it does not, the histories without faults decide whether that is a mistake.
-func (ff *FaultFree) changesHistory(t *loop.T, sc *workload.Scenario, f *faults.Finding) bool {
+func (ff *FaultFree) changesHistory(t *loop.T, sc *workload.Scenario, f *findings.Finding) bool {
 	movesUser := slices.ContainsFunc(f.Schedule, func(fault engine.Fault) bool { return fault.Process() == engine.User })
 	edits := slices.ContainsFunc(sc.History.Steps, func(step history.Step) bool { _, is := step.Action.(history.Edit); return is })
 	if f.Cause.Check != oracle.SameEnd || !movesUser || !edits && sc.Previous == nil {

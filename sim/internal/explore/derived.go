@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/saved"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -67,7 +68,7 @@ type Addition struct {
 	Failure *loop.Claim
 }
 
-func (a Addition) describe(f *faults.Finding) {
+func (a Addition) describe(f *findings.Finding) {
 	if a.Failure != nil {
 		f.ID, f.Cause, f.Story = a.Failure.ID, a.Failure.Cause, a.Sentences
 	} else if len(a.Sentences) > 0 {
@@ -76,8 +77,8 @@ func (a Addition) describe(f *faults.Finding) {
 }
 
 // Search is Session.Search for a copy.
-func (d *Derivation) Search(ctx context.Context, q Query, added Addition) (*faults.Report, error) {
-	q.Saver = derivedSaver{d, added}
+func (d *Derivation) Search(ctx context.Context, q Query, added Addition) (*findings.Report, error) {
+	q.Found = func(running *faults.Search, f *findings.Finding) error { return d.save(running, q.Start, added, f) }
 	r, err := d.session.Search(ctx, &q)
 	if r == nil {
 		return nil, err
@@ -89,25 +90,20 @@ func (d *Derivation) Search(ctx context.Context, q Query, added Addition) (*faul
 	return r, err
 }
 
-// A derivedSaver saves the findings of one copy.
-type derivedSaver struct {
-	derivation *Derivation
-	added      Addition
-}
-
-func (s derivedSaver) Save(running *faults.Search, start *Start, f *faults.Finding) error {
+// save saves a finding of the copy start.
+func (d *Derivation) save(running *faults.Search, start *Start, added Addition, f *findings.Finding) error {
 	described := *f // the running search knows the finding by its own ID
-	s.added.describe(&described)
-	described.Account.Search = s.derivation.command
-	DropTemporaryText(&described, s.derivation.Dir)
-	err := s.derivation.session.save(running, start, &described)
+	added.describe(&described)
+	described.Account.Search = d.command
+	DropTemporaryText(&described, d.Dir)
+	err := d.session.save(running, start, &described)
 	described.ID, described.Cause, described.Story = f.ID, f.Cause, f.Story
 	*f = described
 	return err
 }
 
 // AddTo adds the search of a copy to a result. unsaved is the error that Search has returned with the report.
-func (d *Derivation) AddTo(result *Result, derived *Start, r *faults.Report, unsaved error) {
+func (d *Derivation) AddTo(result *Result, derived *Start, r *findings.Report, unsaved error) {
 	result.Reports, result.Unsaved = append(result.Reports, r), errors.Join(result.Unsaved, unsaved)
 	for _, run := range d.session.Runs(derived, r) {
 		d.relocate(&run.Result)
@@ -131,7 +127,7 @@ func (d *Derivation) relocate(r *report.Result) {
 
 // Keep saves a copy as a file of the user's cache, and returns the ID of entry, or "" if that fails. render gets the
 // Variations for the file's folder, because a copy has relative paths.
-func (d *Derivation) Keep(entry *faults.Finding, file string, render func(workload.Variations) ([]byte, error)) string {
+func (d *Derivation) Keep(entry *findings.Finding, file string, render func(workload.Variations) ([]byte, error)) string {
 	record := d.session.recordOf(d.original)
 	Cache(entry, record.Repository, func(dir string) (saved.Record, error) {
 		there := d.Variations
@@ -146,7 +142,7 @@ func (d *Derivation) Keep(entry *faults.Finding, file string, render func(worklo
 }
 
 // IndexedID returns the ID of a finding if commands can find it by that, and otherwise "".
-func IndexedID(f *faults.Finding) string {
+func IndexedID(f *findings.Finding) string {
 	if !f.Account.Indexed {
 		return ""
 	}

@@ -12,9 +12,10 @@ import (
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
-	"github.com/vmreplay/vmreplay/sim/internal/faults/baseline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/findings/baseline"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/loop/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
@@ -85,15 +86,10 @@ type Query struct {
 	Course *faults.Course
 	// Quiet hides the progress of the search.
 	Quiet bool
-	// Saver, if set, receives each finding, which the session then does not save.
-	Saver Saver
+	// Found, if set, receives each finding of the running search, which the session then does not save.
+	Found func(running *faults.Search, f *findings.Finding) error
 	// Recall, if set, returns workers that pass a schedule on to the given ones only if it has not run elsewhere.
 	Recall func(*faults.Player, faults.Runner) faults.Runner
-}
-
-// A Saver receives the findings of a running search.
-type Saver interface {
-	Save(running *faults.Search, start *Start, f *faults.Finding) error
 }
 
 func (e WorkerError) Unwrap() error { return e.error }
@@ -118,7 +114,7 @@ func (s *Session) Prepare() (err error) {
 
 // A Result holds the reports of a session.
 type Result struct {
-	Reports []*faults.Report
+	Reports []*findings.Report
 	// Runs are what the report files show, if any were requested.
 	Runs []page.Run
 	// Unsaved is the error, if any, that kept findings or journals from being written. The reports
@@ -153,7 +149,7 @@ func (s *Session) Run(ctx context.Context, paths []string, strategy Strategy) (*
 		if err := strategy.Search(ctx, &starts[i], &result); err != nil {
 			return nil, errors.Join(err, s.Close(false))
 		}
-		if ctx.Err() != nil || s.Options.First && slices.ContainsFunc(result.Reports[before:], func(r *faults.Report) bool { return r.New() > 0 }) {
+		if ctx.Err() != nil || s.Options.First && slices.ContainsFunc(result.Reports[before:], func(r *findings.Report) bool { return r.New() > 0 }) {
 			break
 		}
 	}
@@ -167,11 +163,14 @@ func (s *Session) Run(ctx context.Context, paths []string, strategy Strategy) (*
 
 // summarize sets the summary of a result.
 func (s *Session) summarize(result *Result, searched []Start) {
-	summary := faults.Summarize(result.Reports)
+	summary := findings.Summarize(result.Reports)
 	summary.Scenarios, summary.Schedules = len(searched), summary.Schedules+result.Unreported
 	summary.Sections = append(summary.Sections, result.Sections...)
 	result.Summary = summary
-	s.addUnfinished(result)
+	// A search that was stopped before its first run had ended is no pass.
+	if slices.ContainsFunc(result.Reports, func(r *findings.Report) bool { return r.Interrupted && r.Schedules.Total() == 0 && r.Of == 1 }) {
+		result.Shortfall, summary.Nothing = replay.Inconclusive, "no verdict"
+	}
 	if fresh, _, _ := summary.Counts(); fresh == 0 || s.UpdateBaseline {
 		return
 	}
@@ -206,7 +205,7 @@ func (w AsWritten) Search(ctx context.Context, start *Start, result *Result) err
 
 // Search searches one scenario and saves its findings. If only saving fails, it returns both a
 // report and an error.
-func (s *Session) Search(ctx context.Context, q *Query) (*faults.Report, error) {
+func (s *Session) Search(ctx context.Context, q *Query) (*findings.Report, error) {
 	o, start := q.Options, q.Start
 	ctx, release := stop.After(ctx, s.For)
 	defer release()
@@ -241,10 +240,10 @@ func (s *Session) Search(ctx context.Context, q *Query) (*faults.Report, error) 
 	}
 	var unsaved error
 	var running *faults.Search
-	o.Found = func(f *faults.Finding) {
+	o.Found = func(f *findings.Finding) {
 		switch {
-		case q.Saver != nil:
-			unsaved = errors.Join(unsaved, q.Saver.Save(running, start, f))
+		case q.Found != nil:
+			unsaved = errors.Join(unsaved, q.Found(running, f))
 		case unsaved == nil: // report a full disk once
 			unsaved = s.save(running, start, f)
 		}
@@ -259,7 +258,7 @@ func (s *Session) Search(ctx context.Context, q *Query) (*faults.Report, error) 
 }
 
 // do runs the search of a query.
-func (q *Query) do(ctx context.Context, running *faults.Search) (*faults.Report, error) {
+func (q *Query) do(ctx context.Context, running *faults.Search) (*findings.Report, error) {
 	if q.Task == nil {
 		return running.Do(ctx)
 	}
@@ -281,12 +280,12 @@ func (s *Session) SeedOf(start *Start) uint64 {
 }
 
 // VerdictOf returns the overall outcome of searches. gate is as Session.FailOn.
-func VerdictOf(reports []*faults.Report, gate consequence.Level) (v replay.Verdict) {
+func VerdictOf(reports []*findings.Report, gate consequence.Level) (v replay.Verdict) {
 	for _, r := range reports {
 		switch {
 		case len(r.NoVerdict) > 0:
 			return replay.Inconclusive
-		case slices.ContainsFunc(r.Findings, func(f faults.Finding) bool { return fails(&f, gate) }):
+		case slices.ContainsFunc(r.Findings, func(f findings.Finding) bool { return fails(&f, gate) }):
 			v = replay.Failed
 		}
 	}
@@ -294,7 +293,7 @@ func VerdictOf(reports []*faults.Report, gate consequence.Level) (v replay.Verdi
 }
 
 // fails reports whether a finding is new, proven, and bad enough for a gate.
-func fails(f *faults.Finding, gate consequence.Level) bool {
+func fails(f *findings.Finding, gate consequence.Level) bool {
 	return f.Known == nil && f.Doubt == "" && f.Graded().Reaches(gate)
 }
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
@@ -14,7 +14,7 @@ import (
 
 // Runs returns the runs that the report files show for one search: the run without faults, and
 // the smallest schedule of each finding. It returns nil if no report file was requested.
-func (s *Session) Runs(start *Start, found *faults.Report) []page.Run {
+func (s *Session) Runs(start *Start, found *findings.Report) []page.Run {
 	if len(s.Reports.Files) == 0 {
 		return nil
 	}
@@ -48,7 +48,7 @@ func (s *Session) Runs(start *Start, found *faults.Report) []page.Run {
 
 // inconclusiveRuns lists the runs of a search that hung or were nondeterministic. They fail the
 // search, so its reports must show them, but running them again would give a different run.
-func inconclusiveRuns(faultFree report.Result, found *faults.Report) (all []page.Run) {
+func inconclusiveRuns(faultFree report.Result, found *findings.Report) (all []page.Run) {
 	for _, n := range found.NoVerdict {
 		all = append(all, page.Run{Result: report.Result{
 			Scenario: fmt.Sprintf("%s, schedule %d", faultFree.Scenario, n.Number), Path: faultFree.Path, Controller: faultFree.Controller, Variant: faultFree.Variant,
@@ -60,7 +60,7 @@ func inconclusiveRuns(faultFree report.Result, found *faults.Report) (all []page
 
 // Describe adds the search's analysis to the run of a finding. A finding that does not fail the search is
 // marked as expected, so that the report files agree with the exit code.
-func (s *Session) Describe(r *report.Result, found *faults.Report, f *faults.Finding) {
+func (s *Session) Describe(r *report.Result, found *findings.Report, f *findings.Finding) {
 	r.Scenario += ", " + f.ID
 	r.Detail, r.Cause, r.Why, r.Baseline = f.Title(), f.ID, f.Why, f.Baseline()
 	r.Doubt = found.View(f).DoubtLines()
@@ -81,11 +81,11 @@ func NewFirst(runs []page.Run) []page.Run {
 }
 
 // SingleRun returns the report of a search that consists of the run without faults.
-func SingleRun(scenario, path, variant string, seed uint64) *faults.Report {
+func SingleRun(scenario, path, variant string, seed uint64) *findings.Report {
 	none := []string{}
-	return &faults.Report{
+	return &findings.Report{
 		Scenario: scenario, Path: path, Variant: variant, Seed: seed, Budget: 1, Depth: 1, Bound: OperatorBound.String(), Shards: []int{1}, Of: 1,
-		Schedules: faults.Counts{Written: 1}, PCT: faults.PCT{Depth: 1}, NeverApplied: none, NoVerdict: []faults.NoVerdict{},
-		Coverage: faults.Coverage{PerturbedPoints: none, Decisions: none, Rules: none, States: none, Judged: none, NeverJudged: none, NeverReached: none},
+		Schedules: findings.Counts{Written: 1}, PCT: findings.PCT{Depth: 1}, NeverApplied: none, NoVerdict: []findings.NoVerdict{},
+		Coverage: findings.Coverage{PerturbedPoints: none, Decisions: none, Rules: none, States: none, Judged: none, NeverJudged: none, NeverReached: none},
 	}
 }

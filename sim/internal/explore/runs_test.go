@@ -4,12 +4,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 func TestInconclusiveRunsAreReported(t *testing.T) {
-	runs := inconclusiveRuns(report.Result{Scenario: "web"}, &faults.Report{NoVerdict: []faults.NoVerdict{{Number: 7, Status: report.Hung, Detail: "a lock"}}})
+	runs := inconclusiveRuns(report.Result{Scenario: "web"}, &findings.Report{NoVerdict: []findings.NoVerdict{{Number: 7, Status: report.Hung, Detail: "a lock"}}})
 	if len(runs) != 1 || runs[0].AsExpected() || runs[0].Scenario != "web, schedule 7" || runs[0].Detail != "a lock" {
 		t.Errorf("want one red run that says what hung, got %+v", runs)
 	}
@@ -17,7 +18,7 @@ func TestInconclusiveRunsAreReported(t *testing.T) {
 
 func TestAnnotationAtTheCode(t *testing.T) {
 	r := report.Result{Checks: []report.Check{{File: "web.yaml", Line: 7}}}
-	new(Session).Describe(&r, &faults.Report{Module: "op"}, &faults.Finding{Code: faults.Code{{At: []string{"ctl/page.go:88 (*R).make"}}}})
+	new(Session).Describe(&r, &findings.Report{Module: "op"}, &findings.Finding{Code: rootcause.Code{{At: []string{"ctl/page.go:88 (*R).make"}}}})
 	var b strings.Builder
 	if err := report.Annotations(&b, []report.Result{r}); err != nil || !strings.HasPrefix(b.String(), "::error file=op/ctl/page.go,line=88,") {
 		t.Errorf("error %v: %s", err, &b)

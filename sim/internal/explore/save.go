@@ -6,12 +6,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/saved"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 )
 
 // save writes a finding to Out, or else to the user's cache, and indexes it. Only a failure to write to Out is
 // an error.
-func (s *Session) save(running *faults.Search, start *Start, f *faults.Finding) error {
+func (s *Session) save(running *faults.Search, start *Start, f *findings.Finding) error {
 	running.Quote(f)
 	s.DropEditedSource(f)
 	record := s.recordOf(start)
@@ -42,7 +43,7 @@ func (s *Session) recordOf(start *Start) saved.Record {
 
 // Cache saves a finding in the user's cache and indexes it. write puts its files into dir. The finding does not
 // keep their paths, because reports do not depend on the machine. If saving fails, the finding gets a note.
-func Cache(f *faults.Finding, repository string, write func(dir string) (saved.Record, error)) {
+func Cache(f *findings.Finding, repository string, write func(dir string) (saved.Record, error)) {
 	var record saved.Record
 	dir, err := saved.Folder(repository, f.ID)
 	if err == nil {
@@ -56,13 +57,13 @@ func Cache(f *faults.Finding, repository string, write func(dir string) (saved.R
 }
 
 // Index lets commands find a saved finding by its ID. If that fails, they still find its file.
-func Index(f *faults.Finding, record saved.Record) {
+func Index(f *findings.Finding, record saved.Record) {
 	record.ID, record.Title, record.Source = f.ID, f.Summary(), f.Account.Source
 	f.Account.Indexed = saved.Add(record) == nil
 }
 
 // DropEditedSource removes the source lines of a finding if their file was edited after the search began.
-func (s *Session) DropEditedSource(f *faults.Finding) {
+func (s *Session) DropEditedSource(f *findings.Finding) {
 	source := f.Account.Source
 	if source == nil || len(source.Lines) == 0 || s.prepared.IsZero() {
 		return

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
@@ -104,4 +105,11 @@ func (s *Session) castTree(cast tree.Cast, c plan.Case) *faults.Tree {
 			return s.Selection.Trees.Stoppable(e.Run), err
 		},
 	}
+}
+
+// unsearched returns the report of a search that was stopped during its run without faults.
+func (s *Start) unsearched(seed uint64) *findings.Report {
+	r := SingleRun(s.Scenario.Metadata.Name, s.Scenario.Pos.File, s.Variant, seed)
+	r.Schedules, r.Findings, r.Interrupted = findings.Counts{}, []findings.Finding{}, true
+	return r
 }

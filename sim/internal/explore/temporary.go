@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -26,7 +26,7 @@ func DropTemporary(r *report.Result, temp string) {
 }
 
 // DropTemporaryText removes the folder temp from the texts of a finding.
-func DropTemporaryText(f *faults.Finding, temp string) {
+func DropTemporaryText(f *findings.Finding, temp string) {
 	f.Message, f.Account.Effect = withoutFolder(f.Message, temp), slices.Clone(f.Account.Effect)
 	for i, line := range f.Account.Effect {
 		f.Account.Effect[i] = withoutFolder(line, temp)

@@ -6,13 +6,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 func TestAnswers(t *testing.T) {
 	r := searched(t, "none", Options{Budget: 8, First: true})
 	f := &r.Findings[0]
-	f.Code = Code{{What: "Call stack", At: []string{"web.go:7 serve"}}}
+	f.Code = rootcause.Code{{What: "Call stack", At: []string{"web.go:7 serve"}}}
 	f.Why = append(f.Why, f.Code.Tell()...)
 	a := r.Answers(f, []report.Check{{Name: "is-served", File: "web.yaml", Line: 46, At: time.Second}}, "known.yaml")
 	for want, in := range map[string]any{
@@ -30,7 +32,8 @@ func TestAnswers(t *testing.T) {
 		t.Errorf("the code is listed twice: %v", a.Why)
 	}
 	entry := a.Change[len(a.Change)-1].Lines[0]
-	all, err := known(t, baseline+"  "+strings.NewReplacer(blankReason, "harmless", blankOwner, "ann").Replace(entry))
+	const head = "apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses:\n  "
+	all, err := findings.ReadBaseline(scenarioFile(t, head+strings.NewReplacer("WHY", "harmless", "WHO", "ann").Replace(entry)))
 	if r.Compare(all); err != nil || r.New() > 0 {
 		t.Errorf("%s does not make it known: %v", entry, err)
 	}

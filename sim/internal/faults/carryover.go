@@ -1,13 +1,17 @@
 package faults
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
+)
 
 // A Carryover passes the failures of one search on to the next search of the same scenario, variant and
 // seed. The second search counts the runs that fail for a known cause, but neither shrinks them nor calls
 // Options.Found. Such findings cannot be saved from the second search's report. The zero value is empty.
 type Carryover struct {
 	failures map[string]failure
-	findings []Finding
+	findings []findings.Finding
 }
 
 // restore gives s the failures of the earlier search. c may be nil.
@@ -33,6 +37,8 @@ func (c *Carryover) keep(s *Search) {
 		c.failures[id] = *f
 	}
 	for i := range c.findings {
-		c.findings[i].reduced = reduction{} // it holds whole runs
+		from := originOf(&c.findings[i])
+		from.reduced = reduction{} // it holds whole runs
+		findings.Attach(&c.findings[i], from)
 	}
 }

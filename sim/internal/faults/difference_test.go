@@ -89,7 +89,7 @@ func TestOneRaceFourChecks(t *testing.T) {
 		}
 		story, _, _ := strings.Cut(string(text), "expect:")
 		story = regexp.MustCompile(`(?m)^  name: .*`).ReplaceAllString(story, "  name: story")
-		causes := map[string]Cause{}
+		causes := map[string]rootcause.Cause{}
 		for i, check := range c.checks {
 			p := playerFor(t, scenarioFile(t, fmt.Sprintf("%sexpect: [{name: check-%d, %s}]\nverdicts: {green: [none, all]}\n", story, i, check)), c.variant, c.subject)
 			o := p.PlayOne(fault.Schedule{{Point: c.late, Delay: time.Second}})

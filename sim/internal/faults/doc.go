@@ -4,7 +4,8 @@
 // A Player knows the scenario's run without faults, and derives schedules from that run. A Search asks the loop for
 // the runs of those schedules. Workers reduce each run to an Outcome, which is small enough for a journal and for the
 // pipe from another process. The Search then analyses each failure that has a new cause: it shrinks the schedule,
-// removes needless events from the scenario, and compares the run with the nearest one that passes.
+// removes needless events from the scenario, and compares the run with the nearest one that passes. Package findings
+// makes a finding of that evidence.
 //
 // The searches of try begin with a sweep, which reaches every place that writes in a few runs: see Course.
 package faults

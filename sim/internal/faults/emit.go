@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
@@ -25,7 +25,7 @@ import (
 // Write saves the scenario of a finding in dir and sets f.File. It then loads and runs the file
 // to verify that it fails exactly as the search's run did. source is the file of the scenario that
 // was searched.
-func (s *Search) Write(f *Finding, source story.Source, dir string) error {
+func (s *Search) Write(f *findings.Finding, source story.Source, dir string) error {
 	path := filepath.Join(dir, s.report.SavedName(f)+".yaml")
 	text, err := s.Render(f, source, path)
 	if err != nil {
@@ -41,16 +41,8 @@ func (s *Search) Write(f *Finding, source story.Source, dir string) error {
 	return s.Verify(f)
 }
 
-// notForFiles matches the characters of a check's name that a file name should not have.
-var notForFiles = regexp.MustCompile(`[^A-Za-z0-9._-]+`)
-
-// SavedName returns the name of the finding's saved scenario, which ends with its ID.
-func (r *Report) SavedName(f *Finding) string {
-	return fmt.Sprintf("%s-%s-%s-%s", r.Scenario, r.Variant, notForFiles.ReplaceAllString(f.Cause.Check, "-"), f.ID)
-}
-
 // Render returns the text that Write would save at path.
-func (s *Search) Render(f *Finding, source story.Source, path string) ([]byte, error) {
+func (s *Search) Render(f *findings.Finding, source story.Source, path string) ([]byte, error) {
 	text, err := fs.ReadFile(source.FS, source.Name)
 	if err != nil {
 		return nil, err
@@ -61,9 +53,10 @@ func (s *Search) Render(f *Finding, source story.Source, path string) ([]byte, e
 	}
 	root := doc.Root
 	doc.Node.HeadComment, root.HeadComment = "", ""
+	reduced := originOf(f).reduced
 	for name, dropped := range map[string][]int{
-		"timeline": f.reduced.events, "informerDelays": f.reduced.clocks, "informerClock": f.reduced.clocks,
-		"expect": append(s.player.unsearched(), f.reduced.checks...),
+		"timeline": reduced.events, "informerDelays": reduced.clocks, "informerClock": reduced.clocks,
+		"expect": append(s.player.unsearched(), reduced.checks...),
 	} {
 		list := yamledit.Field(root, name)
 		if yamledit.Remove(list, dropped); list != nil && len(list.Content) == 0 {
@@ -89,17 +82,24 @@ func (s *Search) Render(f *Finding, source story.Source, path string) ([]byte, e
 	return fmt.Appendf(nil, "%s%s\n# %s\n", s.header(f), body, replay), err
 }
 
-// regression reports whether a saved finding expects the searched variant to pass.
-func (s *Search) regression() bool { return s.o.Regression || s.player.test(s.report.Path) != "" }
+// regression reports whether a saved finding expects the searched variant to pass. It does if runs are abandoned,
+// because only runs could tell the verdicts of the variants.
+func (s *Search) regression() bool {
+	return s.o.Regression || s.player.test(s.report.Path) != "" || s.aborted()
+}
 
 // setVerdicts records in the saved scenario which variants pass and which fail with the finding's
-// faults.
-func (s *Search) setVerdicts(root *yaml.Node, f *Finding) error {
-	if s.regression() && len(s.player.variants()) <= 1 {
+// faults. It records none if the end of the command prevents a build or a run.
+func (s *Search) setVerdicts(root *yaml.Node, f *findings.Finding) error {
+	if s.aborted() || s.regression() && len(s.player.variants()) <= 1 {
 		yamledit.Delete(root, "verdicts")
 		return nil
 	}
 	verdicts, err := s.verdicts(f)
+	if err != nil && s.aborted() {
+		yamledit.Delete(root, "verdicts")
+		return nil
+	}
 	yamledit.Set(root, "verdicts", verdicts, "")
 	return err
 }
@@ -135,9 +135,9 @@ func given(root *yaml.Node) *yaml.Node {
 }
 
 // header returns the comment at the top of a saved finding.
-func (s *Search) header(f *Finding) string {
+func (s *Search) header(f *findings.Finding) string {
 	r := s.report
-	foundBy := cmp.Or(s.player.test(r.Path), r.searchCommand(f))
+	foundBy := cmp.Or(s.player.test(r.Path), findings.SearchCommand(r, f))
 	view := r.View(f)
 	view.Replay, view.Notes, view.Known = "", nil, false
 	text := "Found by\n  " + foundBy + "\n\n" + view.Text() + "\n"
@@ -171,7 +171,7 @@ func (p *Player) unsearched() []int {
 
 // verdicts runs the finding's schedule with every variant. If a variant never reaches the decision
 // point of a fault, that does not count as a failure.
-func (s *Search) verdicts(f *Finding) (*savedVerdicts, error) {
+func (s *Search) verdicts(f *findings.Finding) (*savedVerdicts, error) {
 	v := &savedVerdicts{Red: map[string][]string{}}
 	for _, variant := range s.player.variants() {
 		if variant == s.report.Variant && s.regression() {
@@ -182,7 +182,7 @@ func (s *Search) verdicts(f *Finding) (*savedVerdicts, error) {
 		if err != nil {
 			return nil, err
 		}
-		r := s.player.simulate(f.reduced.story, variant, s.player.Subjects, runner, loop.Case{
+		r := s.player.simulate(originOf(f).reduced.story, variant, s.player.Subjects, runner, loop.Case{
 			Seed: s.player.Seed, Schedule: f.Schedule, Extra: s.player.Bound, Confirm: true,
 		})
 		failed := slices.DeleteFunc(r.Failed(), rootcause.IsAboutScenario)
@@ -248,14 +248,18 @@ func (s *Search) inline(given *yaml.Node) {
 	yamledit.Set(given, "objects", objects, "")
 }
 
-// Verify loads and runs f.File, and fails unless the run is identical to the search's.
-func (s *Search) Verify(f *Finding) error {
+// Verify loads and runs f.File, and fails unless the run is identical to the search's. If runs are abandoned, Verify
+// only loads the file.
+func (s *Search) Verify(f *findings.Finding) error {
 	written, err := s.player.Story.Simulator().Load(f.File)
 	if err != nil {
 		return fmt.Errorf("the saved scenario does not load: %w", err)
 	}
+	if s.aborted() { // the file is saved, and the user is waiting
+		return nil
+	}
 	r := s.player.simulate(written[0], s.report.Variant, s.player.Subjects, s.player.runner, loop.Case{})
-	if r.Status == simrun.Aborted { // the file is saved, and the user is waiting
+	if r.Status == simrun.Aborted {
 		return nil
 	}
 	surprise := r.Surprise()
@@ -265,9 +269,9 @@ func (s *Search) Verify(f *Finding) error {
 			surprise = "every check passes"
 		}
 	}
-	if r.Status != simrun.Judged || r.Trace.Hash != f.hash || surprise != "" {
+	if hash := originOf(f).hash; r.Status != simrun.Judged || r.Trace.Hash != hash || surprise != "" {
 		return fmt.Errorf("%s: the saved scenario does not reproduce the failure: hash %016x, expected %016x; %s",
-			f.File, r.Trace.Hash, f.hash, surprise)
+			f.File, r.Trace.Hash, hash, surprise)
 	}
 	return nil
 }

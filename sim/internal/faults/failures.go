@@ -1,16 +1,20 @@
 package faults
 
 import (
+	"slices"
+
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // A failure tracks one cause that the search has seen.
 type failure struct {
 	first    int
-	cause    Cause
+	cause    rootcause.Cause
 	schedule fault.Schedule // the first failing schedule; after shrinking, the smallest
 	hash     uint64
+	message  string // that of the failed check; empty if another process has made the run
 	runs     int
 }
 
@@ -32,7 +36,7 @@ func (s *Search) recordFailure(number int, schedule fault.Schedule, o *Outcome) 
 	id := o.Cause.ID()
 	f := s.failures[id]
 	if f == nil {
-		f = &failure{first: number, cause: o.Cause, schedule: schedule, hash: o.Hash}
+		f = &failure{first: number, cause: o.Cause, schedule: schedule, hash: o.Hash, message: o.message}
 		s.failures[id] = f
 		if s.o.Known == nil || !s.o.Known(&o.Cause) {
 			s.addFinding(f)
@@ -48,7 +52,7 @@ func (s *Search) reportLostRun(number, told int) {
 		lost.Number, lost.Detail = number, "while shrinking a failure: "+lost.Detail
 		s.report.NoVerdict = append(s.report.NoVerdict, *lost)
 	}
-	*s.player.lost = NoVerdict{}
+	*s.player.lost = findings.NoVerdict{}
 }
 
 // subsumingFailure returns the earliest known failure whose faults the schedule contains, or nil.
@@ -64,7 +68,7 @@ func (s *Search) subsumingFailure(schedule fault.Schedule) (known *failure) {
 
 // simplerFailure returns the earliest known failure that has fewer faults than a new cause, and that the new one only
 // widens, or nil. An outage, for example, leaves more kinds stale than the race needs.
-func (s *Search) simplerFailure(schedule fault.Schedule, c *Cause) (known *failure) {
+func (s *Search) simplerFailure(schedule fault.Schedule, c *rootcause.Cause) (known *failure) {
 	if s.failures[c.ID()] != nil {
 		return nil
 	}
@@ -99,4 +103,24 @@ func (s *Search) narrow(schedule fault.Schedule, o *Outcome) (fault.Schedule, *O
 // mayFail reports whether shrinking should run a schedule. The result of the empty one is known.
 func (s *Search) mayFail(t fault.Schedule) bool {
 	return !s.stopped() && (len(t) > 0 || s.player.reference.outcome.Red)
+}
+
+// hasNewFailure reports whether a schedule has failed for a cause that the baseline file does not accept.
+// An entry accepts a cause by the ID of the cause, of its mistake, or of another cause of the same finding.
+func (s *Search) hasNewFailure() bool {
+	accepts := func(isAbout func(id string) bool) bool {
+		return slices.ContainsFunc(s.o.Baseline, func(k findings.Known) bool { return k.Covers(k.ID, s.report.Scenario) && isAbout(k.ID) })
+	}
+	accepted := map[string]bool{} // by the ID of the finding
+	for i := range s.report.Findings {
+		f := &s.report.Findings[i]
+		accepted[f.ID] = accepted[f.ID] || accepts(func(id string) bool { return findings.HasID(f, id) })
+	}
+	for cause := range s.failures {
+		isPartOfAccepted := slices.ContainsFunc(s.report.Findings, func(f findings.Finding) bool { return originOf(&f).causeID == cause && accepted[f.ID] })
+		if !isPartOfAccepted && !accepts(func(id string) bool { return id == cause }) {
+			return true
+		}
+	}
+	return false
 }

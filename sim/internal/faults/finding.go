@@ -1,16 +1,14 @@
 package faults
 
 import (
-	"cmp"
 	"iter"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -36,10 +34,10 @@ func (s *Search) finishReport() {
 	slices.Sort(coverage.PerturbedPoints)
 	coverage.Points, coverage.Perturbed = len(s.player.reference.index), len(s.faulted)
 	for i := range s.report.Findings {
-		s.report.Findings[i].Runs = s.failures[s.report.Findings[i].causeID].runs
+		s.report.Findings[i].Runs = s.failures[originOf(&s.report.Findings[i]).causeID].runs
 	}
-	if s.o.ByMistake && s.o.Shards == 1 {
-		s.report.groupFindings()
+	if (s.o.ByMistake || s.stopped()) && s.o.Shards == 1 { // otherwise all IDs differ
+		findings.GroupByID(s.report)
 	}
 }
 
@@ -55,109 +53,150 @@ func (p *Player) checks() iter.Seq[*check.Check] {
 	}
 }
 
-// addFinding confirms a failure, shrinks its schedule, explains it and adds it to the report. A
-// failure that does not repeat is reported as an inconclusive run instead. After an interrupt the
-// schedule is not shrunk, because the user is waiting.
+// An origin is what a finding carries for the search that has found it.
+type origin struct {
+	// causeID is the key of the finding in Search.failures.
+	causeID string
+	// reduced is the scenario to save, and hash that of its failing run.
+	reduced reduction
+	hash    uint64
+}
+
+// originOf returns the zero value for a finding that no search of this process has found.
+func originOf(f *findings.Finding) origin {
+	o, _ := findings.Attachment(f).(origin)
+	return o
+}
+
+// addFinding confirms a failure, shrinks its schedule, gathers the evidence and adds the finding to the report. A
+// failure that does not repeat is reported as an inconclusive run instead. If the search is stopped meanwhile, the
+// finding has the evidence so far, because the user is waiting.
 func (s *Search) addFinding(f *failure) {
-	c := f.cause
-	failed, of := s.player.run(f.schedule), identify(f.schedule)
-	if s.abandon(c) {
+	e := &findings.Evidence{Searched: &findings.Searched{Cause: f.cause, First: f.first}}
+	from := origin{causeID: f.cause.ID(), reduced: reduction{story: s.player.Story, player: s.player}, hash: f.hash}
+	switch again := s.repeat(f.schedule); {
+	case again == nil:
+		e.Message, e.Omitted = f.message, findings.Confirmation
+	case again.Status != simrun.Judged || again.Trace.Hash != f.hash:
+		s.report.NoVerdict = append(s.report.NoVerdict, s.unconfirmed(f, again))
 		return
+	default:
+		from.reduced, e.Run = s.shrink(f, again)
+		from.hash = e.Run.Trace.Hash
+		if s.stopped() && len(f.schedule) > 0 {
+			e.Omitted = findings.Shrinking
+		}
 	}
-	if failed.Status != simrun.Judged || failed.Trace.Hash != f.hash {
-		s.report.NoVerdict = append(s.report.NoVerdict, s.unconfirmed(f, failed))
-		return
+	e.Searched.Schedule, e.Searched.Dropped, e.Searched.Until = f.schedule, from.reduced.dropped, from.reduced.story.Until
+	repeats := e.Run != nil && s.examine(e, from.reduced.player)
+	found := findings.New(e)
+	findings.Attach(found, from)
+	if (e.Omitted != 0 || s.aborted()) && !repeats {
+		repeats = s.placeUnshrunk(found)
 	}
+	if s.o.Found != nil && !repeats {
+		s.o.Found(found)
+	}
+	found.Diagnosis = nil // it holds a whole run
+	s.report.Findings = append(s.report.Findings, *found)
+}
+
+// repeat runs a failing schedule in this process. It returns nil if runs are abandoned before that one ends.
+func (s *Search) repeat(schedule fault.Schedule) *simrun.Result {
+	if r := s.player.run(schedule); r.Status != simrun.Aborted {
+		return r
+	}
+	return nil
+}
+
+// shrink makes the schedule of a failure and then its scenario as small as the time allows. failed is the run of the
+// schedule. shrink returns the scenario that remains, with its failing run.
+func (s *Search) shrink(f *failure, failed *simrun.Result) (reduction, *simrun.Result) {
 	small := Shrink(f.schedule, func(t fault.Schedule) bool {
 		if !s.mayFail(t) {
 			return false
 		}
 		r := s.player.run(t)
-		o := s.player.outcome(r)
-		if !o.shows(c) {
+		if !s.player.outcome(r).shows(f.cause) {
 			return false
 		}
-		failed, of = r, identify(t)
+		failed, f.schedule = r, slices.Clone(t)
 		return true
 	})
 	r := reduction{story: s.player.Story, player: s.player}
 	if !s.stopped() {
-		r = s.player.reduce(small, c)
+		r = s.player.reduce(small, f.cause)
 	}
 	final := r.failing
 	switch {
 	case final != nil:
-	case of == identify(small):
+	case identify(f.schedule) == identify(small):
 		final = failed
 	default:
-		final = s.player.run(small)
+		final = s.repeat(small)
 	}
-	if s.abandon(c) {
-		return
+	if final == nil {
+		return r, failed
 	}
 	f.schedule = small
-	found := Finding{
-		Story: rootcause.DescribeFaults(small), // the descriptions of the faults; empty if the run fails without any
-		ID:    c.ID(), Cause: c, First: f.first,
-		Schedule: small, Message: r.player.analyzer.FirstFailed(final).Message,
-		Dropped: r.dropped, Until: r.story.Until.String(),
-		causeID: c.ID(), reduced: r, hash: final.Trace.Hash,
-	}
-	near := r.player
+	return r, final
+}
+
+// examine adds to the evidence what further runs of the player p show about its failing run. It reports whether an
+// earlier finding has the ID that this one will get.
+func (s *Search) examine(e *findings.Evidence, p *Player) (repeats bool) {
+	searched, near := e.Searched, p
 	if !s.stopped() {
-		near = near.neighbour(final, small)
+		near = p.neighbour(e.Run, searched.Schedule)
 	}
-	near.diagnose(&found, final)
-	if s.abandon(c) {
-		return
+	e.Check, searched.Nearest = p.analyzer.FirstFailed(e.Run), near.analyzer
+	searched.Code, e.Diagnosis = near.diagnose(e.Run, searched.Schedule, searched.Cause)
+	mistake := ""
+	if e.Diagnosis != nil && e.Diagnosis.Mistake != (rootcause.Mistake{}) {
+		mistake = e.Diagnosis.Mistake.ID()
 	}
-	repeats := s.nameAfterMistake(&found)
-	if known := repeats || s.o.KnownMistake != nil && s.o.KnownMistake(found.mistakeID); !known && !s.stopped() {
-		found.Healing = r.player.healing(small, c.Check) // only the first failure of a mistake shows it
+	// The code path of a built-in controller is not traced.
+	searched.ByMistake = s.o.ByMistake && s.player.Tree != nil && mistake != ""
+	repeats = searched.ByMistake && slices.ContainsFunc(s.report.Findings, func(earlier findings.Finding) bool { return earlier.ID == mistake })
+	if known := repeats || s.o.KnownMistake != nil && s.o.KnownMistake(mistake); !known && !s.stopped() {
+		e.Healing = p.healing(searched.Schedule, searched.Cause.Check) // only the first failure of a mistake shows it
 	}
-	if found.Diagnosis != nil {
-		found.Rank = found.Diagnosis.RankWith(found.Healing)
-		found.Consequence = consequence.Of(final, c.Check, found.Rank, found.Healing)
-	}
-	found.difference, _ = near.analyzer.Difference(final)
-	found.Why = near.analyzer.Explain(final, small, c, found.Code, !s.stopped())
-	found.Account = near.account(final, small, found.Marked)
-	if s.o.Found != nil && !repeats {
-		s.o.Found(&found)
-	}
-	found.Diagnosis = nil // it holds a whole run
-	s.report.Findings = append(s.report.Findings, found)
+	return repeats
 }
 
-// abandon reports whether runs are being aborted, so that a failure cannot be analysed. In that case it
-// adds the failed check to Report.Unfinished.
-func (s *Search) abandon(c Cause) bool {
-	aborted := s.aborted()
-	if aborted {
-		s.report.Unfinished = union(s.report.Unfinished, []string{c.Check})
+// placeUnshrunk handles a finding whose ID may differ from the one that a longer search gives it. If an earlier finding
+// looks the same, f takes its ID and repeats it. Otherwise f is doubtful if the baseline may have it under another ID.
+func (s *Search) placeUnshrunk(f *findings.Finding) (repeats bool) {
+	for i := range s.report.Findings {
+		if earlier := &s.report.Findings[i]; findings.LookAlike(earlier, f) {
+			findings.Rename(f, earlier.ID)
+			f.Doubt, f.Remedy, f.Consequence = earlier.Doubt, earlier.Remedy, earlier.Consequence
+			return true
+		}
 	}
-	return aborted
+	if len(s.o.Baseline) > 0 && !slices.ContainsFunc(s.o.Baseline, func(k findings.Known) bool { return findings.HasID(f, k.ID) }) {
+		findings.DoubtNovelty(f)
+	}
+	return false
 }
 
-// diagnose repeats the failing run of a finding with call stacks, and fills in what they show.
-func (p *Player) diagnose(f *Finding, failing *simrun.Result) {
-	detailed := p.replay(f.Schedule, true)
-	f.Code = p.analyzer.Locate(failing, detailed.Trace, func() *engine.Trace { return p.detailedReference().Trace }, f.Schedule, f.Cause)
-	failure := rootcause.Failure{Run: detailed, Check: p.analyzer.FirstFailed(detailed), Faults: f.Schedule, Source: rootcause.SourceIn(p.module())}
+// diagnose repeats the failing run of a schedule with call stacks, and returns what they show. The diagnosis is nil if
+// that run does not fail. If runs are abandoned, the diagnosis has the rank of the failure, but no place in the code.
+func (p *Player) diagnose(failing *simrun.Result, s fault.Schedule, c rootcause.Cause) (rootcause.Code, *rootcause.Diagnosis) {
+	detailed := p.replay(s, true)
+	if detailed.Status == simrun.Aborted {
+		rank := rootcause.Diagnose(rootcause.Failure{Run: failing, Check: p.analyzer.FirstFailed(failing), Faults: s}).Rank
+		return rootcause.Code{}, &rootcause.Diagnosis{Run: failing, Rank: rank}
+	}
+	code := p.analyzer.Locate(failing, detailed.Trace, func() *engine.Trace { return p.detailedReference().Trace }, s, c)
+	failure := rootcause.Failure{Run: detailed, Check: p.analyzer.FirstFailed(detailed), Faults: s, Source: rootcause.SourceIn(p.module())}
 	if detailed.Status != simrun.Judged || failure.Check == nil {
-		return
+		return code, nil
 	}
-	if len(f.Schedule) > 0 && !p.analyzer.FailsAnyway(failure.Check.Name) && p.detailedReference().Trace.Hash == p.reference.outcome.Hash {
+	if len(s) > 0 && !p.analyzer.FailsAnyway(failure.Check.Name) && p.detailedReference().Trace.Hash == p.reference.outcome.Hash {
 		failure.Passing = p.detailedReference()
 	}
-	d := rootcause.Diagnose(failure)
-	f.Diagnosis, f.Marked = &d, d.Mark
-	if d.Mistake != (rootcause.Mistake{}) {
-		f.mistakeID = d.Mistake.ID()
-	}
-	if d.Former != (rootcause.Mistake{}) {
-		f.formerMistakeID = d.Former.ID()
-	}
+	return code, new(rootcause.Diagnose(failure))
 }
 
 // healing finds out how long the failure of a check under a schedule lasts.
@@ -169,12 +208,12 @@ func (p *Player) healing(s fault.Schedule, name string) healing.Healing {
 }
 
 // unconfirmed describes a failing schedule whose second run differs from the first.
-func (s *Search) unconfirmed(f *failure, again *simrun.Result) NoVerdict {
+func (s *Search) unconfirmed(f *failure, again *simrun.Result) findings.NoVerdict {
 	r := simrun.Confirm(again, s.player.run(f.schedule))
 	if r.Status == simrun.Judged {
 		r.Status, r.Detail = simrun.Nondeterministic, "the same schedule gives a different run hash in another process"
 	}
-	return NoVerdict{Number: f.first, Status: string(r.Status), Detail: r.Detail, Schedule: f.schedule}
+	return findings.NoVerdict{Number: f.first, Status: string(r.Status), Detail: r.Detail, Schedule: f.schedule}
 }
 
 // contains reports whether few is not empty and schedule has all of its faults, each with at least
@@ -185,40 +224,4 @@ func contains(schedule, few fault.Schedule) bool {
 			return has.Point == needed.Point && has.Effect == needed.Effect && has.Delay >= needed.Delay
 		})
 	})
-}
-
-// Graded returns the consequence of the finding. If none was observed, as in the report of an earlier release, Graded
-// estimates one from the check and the rank.
-func (f *Finding) Graded() Consequence {
-	return cmp.Or(f.Consequence, consequence.Estimate(f.Cause.Check, f.Rank))
-}
-
-// lasts says how long the effect lasts, or returns "" if that is unknown.
-func (f *Finding) lasts() string {
-	heals := f.Healing
-	if heals.Way == "" && f.Rank == healing.NeverRecovers {
-		heals.Way = healing.Never
-	}
-	if heals.Way == "" {
-		return ""
-	}
-	return "the state " + heals.String()
-}
-
-// builtInMessage returns the first line of a built-in check's message, since no scenario file
-// describes such a check.
-func (f *Finding) builtInMessage() []string {
-	if !rootcause.IsBuiltIn(f.Cause.Check) {
-		return nil
-	}
-	first, _, _ := strings.Cut(f.Message, "\n")
-	return []string{first + "."}
-}
-
-// positions returns the source positions of the code that most likely causes the finding.
-func (f *Finding) positions() []string {
-	if len(f.Code) == 0 {
-		return nil
-	}
-	return f.Code[0].At
 }

@@ -62,7 +62,7 @@ func (s *Search) confirm(g *Guided) {
 		return
 	}
 	s.report.Coverage.Judged = union(union(nil, s.player.reference.outcome.Reach.Judged), o.Reach.Judged)
-	f := &failure{cause: o.Cause, schedule: g.Schedule, hash: o.Hash, runs: 1}
+	f := &failure{cause: o.Cause, schedule: g.Schedule, hash: o.Hash, message: o.message, runs: 1}
 	s.report.Schedules.Red, s.failures[o.Cause.ID()] = 1, f
 	s.addFinding(f)
 }

@@ -17,9 +17,7 @@ func TestNearestNeighbour(t *testing.T) {
 		{Point: "host: deliver Pod default/a ADDED #1", Delay: time.Second},
 	}
 	s := NewSearch(p, p.Runner(), Options{})
-	s.stopped = func() bool { return false }
-	s.aborted = s.stopped
-	if s.record(1, schedule, p.PlayOne(schedule)); len(s.report.Findings) != 1 {
+	if s.recordFailure(1, schedule, p.PlayOne(schedule)); len(s.report.Findings) != 1 {
 		t.Fatalf("want one finding, got %v", s.report.Findings)
 	}
 	why := strings.Join(s.report.Findings[0].Why, "\n")

@@ -17,7 +17,7 @@ type Outcome struct {
 	Status, Detail string
 	// Red is true if the code under test failed a check. Cause then identifies the failure.
 	Red     bool
-	Cause   Cause
+	Cause   rootcause.Cause
 	message string // the message of the failed check that Cause names
 	strays  bool   // the run lacks what Guided.Keeps asks for
 	// Unapplied lists the decision points of the faults that had no effect.
@@ -53,7 +53,7 @@ type Reach struct {
 // shows reports whether the run, which has a shrunk schedule, still fails for cause c. If c names a
 // work queue key, the same check must fail too, because the key's state was observed when that
 // check failed.
-func (o *Outcome) shows(c Cause) bool {
+func (o *Outcome) shows(c rootcause.Cause) bool {
 	return o.Red && !o.strays && o.Cause.ID() == c.ID() && (c.Key == "" || o.Cause.Check == c.Check)
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -19,14 +20,9 @@ import (
 // exceeds the time that a simulated cluster component takes to react to an event with a write.
 const rankDelay = 20 * time.Millisecond
 
-// PCT holds the parameters from which PCT schedules are generated.
-type PCT struct {
-	Threads   int `json:"threads"`   // n: the number of watches and processes that get a priority
-	Decisions int `json:"decisions"` // k: the number of decision points in the run without faults
-	Depth     int `json:"depth"`     // d: the number of ordering constraints that a bug may need
-	// Probability is the lower bound 1/(n k^(d-1)) on the chance that one schedule hits a bug that
-	// needs d ordering constraints, provided that delays can produce that order.
-	Probability float64 `json:"probability"`
+// A pctPlan generates the PCT schedules of one scenario.
+type pctPlan struct {
+	findings.PCT
 
 	points  []engine.Point
 	threads []int                 // the PCT thread that each decision point belongs to
@@ -34,8 +30,8 @@ type PCT struct {
 	longest time.Duration
 }
 
-func (p *Player) pct(depth int, longest time.Duration, in windows) PCT {
-	c := PCT{Depth: depth, longest: longest, room: map[int]time.Duration{}}
+func (p *Player) pct(depth int, longest time.Duration, in windows) pctPlan {
+	c := pctPlan{PCT: findings.PCT{Depth: depth}, longest: longest, room: map[int]time.Duration{}}
 	numbers := map[string]int{}
 	for i := range p.reference.steps {
 		pt := p.reference.steps[i].Point
@@ -70,7 +66,7 @@ func threadOf(p engine.Point) string {
 
 // within returns how many schedules to run: the expected number needed to hit a bug of this depth,
 // but at most limit. At depth 10 the expected number overflows an int.
-func (c *PCT) within(limit int) int {
+func (c *pctPlan) within(limit int) int {
 	if expected := math.Ceil(1 / c.Probability); expected < float64(limit) {
 		return int(expected)
 	}
@@ -78,7 +74,7 @@ func (c *PCT) within(limit int) int {
 }
 
 // schedule returns the PCT schedule with the given number.
-func (c *PCT) schedule(seed, number uint64) fault.Schedule {
+func (c *pctPlan) schedule(seed, number uint64) fault.Schedule {
 	random := rand.New(rand.NewPCG(seed, number))
 	ranks := random.Perm(c.Threads)
 	dropped := map[int]time.Duration{}

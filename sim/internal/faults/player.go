@@ -8,14 +8,12 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
-
-// DefaultBound is the default time after the last fault within which the checks must hold.
-const DefaultBound = 60 * time.Second
 
 // A Setting holds the inputs that all runs of a search share.
 type Setting struct {
@@ -67,7 +65,7 @@ type Player struct {
 	elects    map[string]bool // the processes that use leader election
 	reference referenceRun
 	analyzer  *rootcause.Analyzer   // compares failing runs with the reference run
-	lost      *NoVerdict            // the last run that hung or was nondeterministic; shared with Players derived from this one
+	lost      *findings.NoVerdict   // the last run that hung or was nondeterministic; shared with Players derived from this one
 	seen      map[string]bool       // the coverage that was already reported
 	ran       map[uint64]bool       // the blocks of statements that were already reported
 	recurring map[int]bool          // the code branches that are known to run more than once per process; see runWarm
@@ -92,12 +90,12 @@ type referenceRun struct {
 // Open executes a scenario without added faults, and fails if that run hangs or is nondeterministic. Only the task t may
 // use the player. If t is nil, the player makes its runs outside the loop.
 func Open(t *loop.T, s Setting, simulate Simulator) (*Player, error) {
-	return newPlayer(t, s, simulate, &NoVerdict{})
+	return newPlayer(t, s, simulate, &findings.NoVerdict{})
 }
 
-func newPlayer(t *loop.T, s Setting, simulate Simulator, lost *NoVerdict) (*Player, error) {
+func newPlayer(t *loop.T, s Setting, simulate Simulator, lost *findings.NoVerdict) (*Player, error) {
 	if s.Bound == 0 {
-		s.Bound = DefaultBound
+		s.Bound = findings.DefaultBound
 	}
 	p := &Player{task: t, simulate: simulate, Setting: s, lost: lost, underTest: map[string]bool{}, elects: map[string]bool{}, seen: map[string]bool{}, met: map[engine.Point]bool{}, ran: map[uint64]bool{}, recurring: map[int]bool{}}
 	for _, c := range s.Story.Controllers {
@@ -148,7 +146,7 @@ func (p *Player) run(s fault.Schedule) *simrun.Result { return p.replay(s, false
 func (p *Player) replay(s fault.Schedule, exchanges bool) *simrun.Result {
 	r := p.execute(loop.Case{Schedule: s, Stacks: exchanges})
 	if r.Status != simrun.Judged && r.Status != simrun.Aborted {
-		*p.lost = NoVerdict{Status: string(r.Status), Detail: r.Detail, Schedule: s}
+		*p.lost = findings.NoVerdict{Status: string(r.Status), Detail: r.Detail, Schedule: s}
 	}
 	return r
 }

@@ -25,7 +25,7 @@ type reduction struct {
 
 // reduce removes timeline events, last first, as long as the schedule still fails for the same
 // cause and the run without faults still passes. It then ends the run as early as the scenario allows.
-func (p *Player) reduce(s fault.Schedule, c Cause) reduction {
+func (p *Player) reduce(s fault.Schedule, c rootcause.Cause) reduction {
 	best := reduction{story: p.Story, player: p}
 	for i := len(p.Story.Timeline) - 1; i >= 0; i-- {
 		candidate, ok := p.without(append(slices.Clone(best.events), i), p.Story.Until, c.Check)
@@ -44,7 +44,7 @@ func (p *Player) reduce(s fault.Schedule, c Cause) reduction {
 // fails reports whether the reduced scenario fails for cause c, and only because of the schedule.
 // If the original scenario fails without faults, the reduced one must fail with the same message,
 // not only the same check.
-func (r *reduction) fails(of *Player, s fault.Schedule, c Cause) bool {
+func (r *reduction) fails(of *Player, s fault.Schedule, c rootcause.Cause) bool {
 	setting := of.Setting
 	setting.Story = r.story
 	var err error

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -73,16 +74,13 @@ func endsBefore(f engine.Fault, s *engine.Step, workEnd, limit time.Duration) bo
 }
 
 // skipped counts the redundant faults that are left out if only the first few are tried.
-func (r *ranking) skipped(tried int) Skipped {
+func (r *ranking) skipped(tried int) findings.Skipped {
 	var n [sameState + 1]int
 	for _, why := range r.why[tried:] {
 		n[why]++
 	}
-	return Skipped{Of: len(r.faults), Shared: n[sharedPrefix], Unread: n[unreadEvent], NoOp: n[noOpWrite], SameState: n[sameState]}
+	return findings.Skipped{Of: len(r.faults), Shared: n[sharedPrefix], Unread: n[unreadEvent], NoOp: n[noOpWrite], SameState: n[sameState]}
 }
-
-// Total returns the number of skipped faults.
-func (s Skipped) Total() int { return s.Shared + s.Unread + s.NoOp + s.SameState }
 
 // A class is a set of equivalent faults.
 type class struct {

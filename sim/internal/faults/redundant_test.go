@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -190,7 +191,7 @@ func TestRedundantFaultsFindNothingNew(t *testing.T) {
 // A search begins after a shared prefix, and counts what it leaves out. With a large budget it leaves out nothing.
 func TestSharedPrefix(t *testing.T) {
 	p := playerFor(t, scenarioFile(t, twoPagesApart), "all", web)
-	search := func(budget int) (played []fault.Schedule, r *Report) {
+	search := func(budget int) (played []fault.Schedule, r *findings.Report) {
 		r, err := NewSearch(p, Runner{func(s fault.Schedule) (*Outcome, error) {
 			played = append(played, s)
 			return &Outcome{}, nil
@@ -236,7 +237,7 @@ expect:
 // A second search counts the runs of the first one's findings, but neither shrinks nor announces them again.
 func TestCarryover(t *testing.T) {
 	announced := 0
-	o := Options{Budget: 30, Found: func(*Finding) { announced++ }}
+	o := Options{Budget: 30, Found: func(*findings.Finding) { announced++ }}
 	want := searched(t, "none", o)
 	announced, o.Carryover, o.BatchesOnly = 0, &Carryover{}, true
 	if c := searched(t, "none", o).Schedules; announced == 0 || c.Total() != 1+want.Schedules.Together {
@@ -248,8 +249,8 @@ func TestCarryover(t *testing.T) {
 		t.Fatalf("want %d findings, each announced once, got %d and %d announcements", len(want.Findings), len(got.Findings), announced)
 	}
 	for i := range want.Findings {
-		if w, g := &want.Findings[i], &got.Findings[i]; w.ID != g.ID || w.Runs != g.Runs || w.hash != g.hash {
-			t.Errorf("want %s in %d runs with hash %x, got %s in %d with %x", w.ID, w.Runs, w.hash, g.ID, g.Runs, g.hash)
+		if w, g := &want.Findings[i], &got.Findings[i]; w.ID != g.ID || w.Runs != g.Runs || originOf(w).hash != originOf(g).hash {
+			t.Errorf("want %s in %d runs with hash %x, got %s in %d with %x", w.ID, w.Runs, originOf(w).hash, g.ID, g.Runs, originOf(g).hash)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"maps"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -20,7 +21,7 @@ func (p *Player) Runner() Runner {
 	p.cachedKinds() // the copy would otherwise repeat the run that computes them
 	player := *p
 	player.task = nil
-	player.lost = &NoVerdict{} // not shared with p: the worker reports inconclusive runs in its outcomes
+	player.lost = &findings.NoVerdict{} // not shared with p: the worker reports inconclusive runs in its outcomes
 	player.seen, player.met, player.ran = map[string]bool{}, map[engine.Point]bool{}, map[uint64]bool{}
 	player.recurring = maps.Clone(p.recurring)
 	player.analyzer = p.analyzer.Clone() // the analyzer has caches, and both players run concurrently

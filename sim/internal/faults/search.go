@@ -9,6 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
@@ -25,7 +26,7 @@ type Options struct {
 	// First ends the search at the first schedule that fails for a cause that is not in Baseline.
 	First bool
 	// Baseline holds the entries of the baseline file with which the report is compared.
-	Baseline []Known
+	Baseline []findings.Known
 	// Shard selects this search's part of the schedules, from 1 to Shards. If both are 0, it runs
 	// all.
 	Shard, Shards int
@@ -56,11 +57,11 @@ type Options struct {
 	LastWrites bool
 	// Known reports whether another search has already found a cause. Such a cause is neither
 	// shrunk nor reported again. It may be nil.
-	Known func(*Cause) bool
+	Known func(*rootcause.Cause) bool
 	// KnownMistake reports whether the mistake with the given ID has a finding already. It may be nil.
 	KnownMistake func(id string) bool
-	// Found is called with each finding as soon as it is shrunk. It may be nil.
-	Found func(*Finding)
+	// Found is called with each finding as soon as it is shrunk, or when the search is stopped. It may be nil.
+	Found func(*findings.Finding)
 	// Ran is called with the IDs of the blocks of statements that the runs execute, each at least
 	// once. It may be nil.
 	Ran func(blocks []uint64)
@@ -72,13 +73,6 @@ type Options struct {
 	// Progress is called after every schedule. It may be nil.
 	Progress func(Progress)
 }
-
-// DefaultBudget covers every single fault of a short scenario, and a few hundred schedules of each
-// later phase.
-const DefaultBudget = 2000
-
-// DefaultDepth makes a search try pairs of faults too.
-const DefaultDepth = 2
 
 // Progress describes how far a search has come.
 type Progress struct {
@@ -100,9 +94,10 @@ type Search struct {
 	// stopped reports that failures are shrunk no further, and aborted that runs are abandoned: see package stop.
 	stopped, aborted func() bool
 
-	report   *Report
+	report   *findings.Report
 	all      fault.Schedule // the single faults, the most promising first
 	choices  ranking        // the same, with the redundant ones last
+	pct      pctPlan
 	singles  []single
 	extra    []fault.Schedule // schedules of two faults, in which only the first fault leads to the second's decision point
 	faulted  map[string]bool
@@ -121,10 +116,10 @@ const maxNoVerdicts = 5
 // shrink findings. runner executes all others.
 func NewSearch(p *Player, runner Runner, o Options) *Search {
 	if o.Budget == 0 {
-		o.Budget = DefaultBudget
+		o.Budget = findings.DefaultBudget
 	}
 	if o.Depth == 0 {
-		o.Depth = DefaultDepth
+		o.Depth = findings.DefaultDepth
 	}
 	if len(o.Windows) > 0 {
 		o.Shared = 0
@@ -132,15 +127,16 @@ func NewSearch(p *Player, runner Runner, o Options) *Search {
 	if o.Shards == 0 {
 		o.Shard, o.Shards = 1, 1
 	}
+	pct, never := p.pct(o.Depth, o.Longest, o.Windows), func() bool { return false }
 	return &Search{
-		player: p, runner: runner, o: o,
+		player: p, runner: runner, o: o, pct: pct, stopped: never, aborted: never,
 		faulted: map[string]bool{}, failures: map[string]*failure{}, covered: map[Ground]bool{},
-		report: &Report{
+		report: &findings.Report{
 			Scenario: p.Story.Metadata.Name, Path: p.Story.Pos.File, Variant: p.Variant, Flags: p.flags(), Module: p.module(),
 			Seed: p.Seed, Budget: o.Budget, Depth: o.Depth, Bound: p.Bound.String(),
-			Shards: []int{o.Shard}, Of: o.Shards, PCT: p.pct(o.Depth, o.Longest, o.Windows),
-			NeverApplied: []string{}, Findings: []Finding{}, NoVerdict: []NoVerdict{},
-			Coverage: Coverage{
+			Shards: []int{o.Shard}, Of: o.Shards, PCT: pct.PCT,
+			NeverApplied: []string{}, Findings: []findings.Finding{}, NoVerdict: []findings.NoVerdict{},
+			Coverage: findings.Coverage{
 				PerturbedPoints: []string{}, Decisions: []string{}, Rules: []string{}, States: []string{}, Judged: []string{}, NeverJudged: []string{}, NeverReached: []string{},
 			},
 		},
@@ -148,11 +144,14 @@ func NewSearch(p *Player, runner Runner, o Options) *Search {
 }
 
 // Report returns the report so far.
-func (s *Search) Report() *Report { return s.report }
+func (s *Search) Report() *findings.Report { return s.report }
+
+// Quote is like Report.Quote for a finding of the running search.
+func (s *Search) Quote(f *findings.Finding) { s.report.Quote(f) }
 
 // Do searches until the budget is used or ctx is done, and returns the report so far. An error
 // means that the runner failed.
-func (s *Search) Do(ctx context.Context) (*Report, error) {
+func (s *Search) Do(ctx context.Context) (*findings.Report, error) {
 	return s.report, (&loop.Loop{Jobs: len(s.runner)}).Do(ctx, func(t *loop.T) {
 		t.Reorder(loop.Order{Class: loop.Faults})
 		_, err := Run(t, s, nil)
@@ -161,10 +160,11 @@ func (s *Search) Do(ctx context.Context) (*Report, error) {
 }
 
 // Run is Search.Do as part of a task. course is nil unless the search is one of several of its scenario.
-func Run(t *loop.T, s *Search, course *Course) (_ *Report, err error) {
-	owner := s.player.task
-	s.task, s.player.task, s.course = t, t, course
-	defer func() { s.player.task = owner }()
+func Run(t *loop.T, s *Search, course *Course) (_ *findings.Report, err error) {
+	// Only a copy of the player asks the task for its runs, because a worker of the caller may use the original.
+	original, inTask := s.player, *s.player
+	s.task, inTask.task, s.player, s.course = t, t, &inTask, course
+	defer func() { s.player = original }()
 	s.stopped = func() bool { return stop.Hurried(t.Context()) }
 	s.aborted = func() bool { return stop.Aborted(t.Context()) }
 	if s.o.Guided != nil {
@@ -306,19 +306,19 @@ func (s *Search) deeper(singles, left int, next func(phase) error) error {
 		all := pairsOf(s.singles, s.player.reference.outcome.Order)
 		drawn = s.followed.first(left / 4)
 		drawn = append(drawn, all.first(left/2-len(lasting)-len(drawn))...)
-		s.report.Pairs = Pruned{All: pairCount(len(s.singles)), SameOrder: all.sameOrder, Independent: all.independent, Exclusive: all.exclusive, Kept: len(all.kept)}
+		s.report.Pairs = findings.Pruned{All: pairCount(len(s.singles)), SameOrder: all.sameOrder, Independent: all.independent, Exclusive: all.exclusive, Kept: len(all.kept)}
 	}
 	left -= len(lasting) + len(drawn)
 	others := min(len(s.all)-singles, (left+1)/2)
 	s.report.Skipped = s.choices.skipped(singles + others)
 	left -= others
-	pct := s.report.PCT.within(left / 2)
+	pct := s.pct.within(left / 2)
 	anything := slices.Concat(slices.Collect(slices.Chunk(s.all, 1)), s.extra)
 	for _, p := range []phase{
 		{name: "writes that keep failing", count: &counts.Together, n: len(lasting), make: func(i int) fault.Schedule { return lasting[i] }},
 		{name: "pairs", count: &counts.Pairs, n: len(drawn), make: func(i int) fault.Schedule { return s.capDelays(drawn[i]) }},
 		{name: "other single faults", count: &counts.Singles, n: others, make: func(i int) fault.Schedule { return fault.Schedule{s.choices.faults[singles+i]} }},
-		{name: "PCT", count: &counts.PCT, n: pct, make: func(i int) fault.Schedule { return s.report.PCT.schedule(seed, uint64(i)) }},
+		{name: "PCT", count: &counts.PCT, n: pct, make: func(i int) fault.Schedule { return s.pct.schedule(seed, uint64(i)) }},
 		{name: "random", count: &counts.Random, n: left - pct, make: func(i int) fault.Schedule {
 			return s.capDelays(randomSchedule(anything, seed, uint64(i)))
 		}},
@@ -400,7 +400,7 @@ func (s *Search) recordSingle(i int, o *Outcome) {
 func (s *Search) record(number int, schedule fault.Schedule, o *Outcome) {
 	r := s.report
 	if o.Status != string(simrun.Judged) {
-		r.NoVerdict = append(r.NoVerdict, NoVerdict{Number: number, Status: o.Status, Detail: o.Detail, Schedule: schedule})
+		r.NoVerdict = append(r.NoVerdict, findings.NoVerdict{Number: number, Status: o.Status, Detail: o.Detail, Schedule: schedule})
 		return
 	}
 	if len(o.Unapplied) > 0 {

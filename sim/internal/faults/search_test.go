@@ -17,6 +17,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -24,7 +26,7 @@ import (
 var update = flag.Bool("update", false, "write the golden files")
 
 // asJSON returns the JSON form of a report, which is the only part that must be reproducible.
-func asJSON(t *testing.T, r *Report) string {
+func asJSON(t *testing.T, r *findings.Report) string {
 	t.Helper()
 	text, err := json.MarshalIndent(r, "", " ")
 	if err != nil {
@@ -65,9 +67,9 @@ func TestKnownCauses(t *testing.T) {
 		t.Fatal("want findings")
 	}
 	o := small
-	o.Known = func(c *Cause) bool { return c.ID() == all.Findings[0].ID }
+	o.Known = func(c *rootcause.Cause) bool { return c.ID() == all.Findings[0].ID }
 	rest := searched(t, "none", o)
-	if rest.Schedules != all.Schedules || slices.ContainsFunc(rest.Findings, func(f Finding) bool { return f.ID == all.Findings[0].ID }) {
+	if rest.Schedules != all.Schedules || slices.ContainsFunc(rest.Findings, func(f findings.Finding) bool { return f.ID == all.Findings[0].ID }) {
 		t.Errorf("want all schedules and no finding %s, got %+v and %d findings", all.Findings[0].ID, rest.Schedules, len(rest.Findings))
 	}
 }
@@ -76,7 +78,7 @@ func TestKnownCauses(t *testing.T) {
 func TestShardsMergeToOneSearch(t *testing.T) {
 	for _, o := range []Options{small, {Budget: 40, Depth: 2}} {
 		whole := searched(t, "none", o)
-		var parts []*Report
+		var parts []*findings.Report
 		done := 0
 		for i := range 3 {
 			o.Shard, o.Shards = i+1, 3
@@ -88,7 +90,7 @@ func TestShardsMergeToOneSearch(t *testing.T) {
 			t.Errorf("depth %d: the shards played %d schedules of %d", o.Depth, done, o.Budget)
 		}
 		slices.Reverse(parts)
-		merged, err := Merge(parts)
+		merged, err := findings.Merge(parts)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -96,10 +98,10 @@ func TestShardsMergeToOneSearch(t *testing.T) {
 		if diff := cmp.Diff(asJSON(t, whole), asJSON(t, merged[0])); diff != "" {
 			t.Errorf("depth %d (-whole +merged):\n%s", o.Depth, diff)
 		}
-		if _, err := Merge(parts[1:]); err == nil || !strings.Contains(err.Error(), "expected the reports of 3 shards, found only shards 1, 2") {
+		if _, err := findings.Merge(parts[1:]); err == nil || !strings.Contains(err.Error(), "expected the reports of 3 shards, found only shards 1, 2") {
 			t.Errorf("a shard is missing: %v", err)
 		}
-		if _, err := Merge(append(parts, parts[0])); err == nil || !strings.Contains(err.Error(), "shard 3 is given twice") {
+		if _, err := findings.Merge(append(parts, parts[0])); err == nil || !strings.Contains(err.Error(), "shard 3 is given twice") {
 			t.Errorf("a shard is there twice: %v", err)
 		}
 	}
@@ -152,8 +154,8 @@ func TestWrittenScenario(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i := range 100 {
-		if o := sim.Run(t, replayed, "none", sim.Options{Seed: uint64(i), Subjects: []simrun.Subject{web}}); o.Trace.Hash != f.hash || o.Surprise() != "" {
-			t.Fatalf("replay %d: hash %016x, want %016x; %s", i, o.Trace.Hash, f.hash, o.Surprise())
+		if o := sim.Run(t, replayed, "none", sim.Options{Seed: uint64(i), Subjects: []simrun.Subject{web}}); o.Trace.Hash != originOf(f).hash || o.Surprise() != "" {
+			t.Fatalf("replay %d: hash %016x, want %016x; %s", i, o.Trace.Hash, originOf(f).hash, o.Surprise())
 		}
 	}
 }
@@ -166,8 +168,8 @@ func TestVerdictsOfOtherVariants(t *testing.T) {
 		{{Point: "web-controller: get Pod default/a #99", Delay: time.Second}},
 		{{Point: "user: apply Pod default/a #1", Delay: time.Hour}},
 	} {
-		f := &Finding{Schedule: s}
-		f.reduced.story = p.Story
+		f := &findings.Finding{Schedule: s}
+		findings.Attach(f, origin{reduced: reduction{story: p.Story}})
 		v, err := NewSearch(p, p.Runner(), small).verdicts(f)
 		if err != nil {
 			t.Fatal(err)
@@ -222,6 +224,9 @@ func TestStoppedAtAFinding(t *testing.T) {
 	if diff := cmp.Diff(failed, last.Schedule); diff != "" || len(last.Why) == 0 || strings.Contains(strings.Join(last.Why, "\n"), "needs a delay") {
 		t.Errorf("(-failed +found)\n%s%q", diff, last.Why)
 	}
+	if len(last.Notes) != 1 || !strings.Contains(last.Notes[0], "before this failure was shrunk") || r.New() == 0 {
+		t.Errorf("want a new finding that says that it is not shrunk, got the notes %q and %d new findings", last.Notes, r.New())
+	}
 }
 
 // A "sometimes" condition is reported as never reached unless it was true in a run of some shard.
@@ -231,7 +236,7 @@ func TestNeverReached(t *testing.T) {
 		t.Errorf("never reached (-want +got):\n%s", diff)
 	}
 	var table strings.Builder
-	if err := Table(&table, []*Report{r}); err != nil {
+	if err := findings.Table(&table, []*findings.Report{r}); err != nil {
 		t.Fatal(err)
 	}
 	if want := "conditions that were never true: page-comes-first"; !strings.Contains(table.String(), want) {
@@ -240,7 +245,7 @@ func TestNeverReached(t *testing.T) {
 	reached := *r
 	reached.Coverage.Judged, reached.Shards, reached.Of = []string{"page-comes-first"}, []int{2}, 2
 	r.Of = 2
-	merged, err := Merge([]*Report{r, &reached})
+	merged, err := findings.Merge([]*findings.Report{r, &reached})
 	if err != nil || len(merged[0].Coverage.NeverReached) > 0 {
 		t.Errorf("one shard reached it: %q, error %v", merged[0].Coverage.NeverReached, err)
 	}

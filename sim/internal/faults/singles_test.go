@@ -13,6 +13,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -101,7 +102,7 @@ func TestLongest(t *testing.T) {
 		t.Errorf("want nothing later than 20s but the user, found %v and %v", late[false], late[true])
 	}
 	for i := range uint64(20) {
-		for _, f := range s.report.PCT.schedule(1, i) {
+		for _, f := range s.pct.schedule(1, i) {
 			if f.Delay > 21*time.Second {
 				t.Errorf("schedule %d: want nothing later, found %s", i, rootcause.DescribeFault(f))
 			}
@@ -124,7 +125,7 @@ func TestPCTStaysWithinTheBudget(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			c := PCT{Threads: 19, Decisions: 208, Depth: test.depth, Probability: 1 / (19 * math.Pow(208, float64(test.depth-1)))}
+			c := pctPlan{PCT: findings.PCT{Threads: 19, Decisions: 208, Depth: test.depth, Probability: 1 / (19 * math.Pow(208, float64(test.depth-1)))}}
 			if got := c.within(500); got != test.want {
 				t.Errorf("%d schedules, want %d", got, test.want)
 			}

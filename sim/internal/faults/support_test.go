@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -67,7 +68,7 @@ func scenarioFile(t *testing.T, text string) (path string) {
 }
 
 // searched runs a search in this process and returns its report.
-func searched(t *testing.T, variant string, o Options) *Report {
+func searched(t *testing.T, variant string, o Options) *findings.Report {
 	t.Helper()
 	p := player(t, variant)
 	r, err := NewSearch(p, p.Runner(), o).Do(context.Background())

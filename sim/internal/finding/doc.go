@@ -9,8 +9,8 @@
 //     ("the operator sees the new Pod a-x7k2p 5 s late"), the Effect and the Cause.
 //   - healing finds out whether a wrong state corrects itself (Lasts), and consequence what the failure does
 //     to the users of the operator (Consequence).
-//   - baseline compares the findings with the file of accepted ones (Known), and saved indexes them, so
-//     that "vmreplay run ID" works (Replay).
+//   - ids holds the frozen computation of the ID, and saved indexes the findings, so that "vmreplay run ID"
+//     works (Replay).
 //
 // A Search holds the findings of one scenario, and a Summary ranks and numbers those of a whole command.
 // Texts may come from the code under test, so each renderer escapes them for its format.

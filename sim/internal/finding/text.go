@@ -41,6 +41,11 @@ type Layout struct {
 
 func (l Layout) columns() int { return min(max(cmp.Or(l.Width, MaxColumns), minColumns), MaxColumns) }
 
+// folds reports whether the layout shows only the head of a finding.
+func (l Layout) folds(f *Finding) bool {
+	return l.FoldMinor && !l.Verbose && f.Consequence == consequence.Minor
+}
+
 // A section is one labelled part of a finding. Its prose may be shortened, and its fixed lines may not.
 type section struct {
 	label        string
@@ -54,9 +59,37 @@ func (f *Finding) Text() string { return f.Render(Layout{}) }
 
 // Render renders the finding for a terminal.
 func (f *Finding) Render(l Layout) string {
-	if l.FoldMinor && !l.Verbose && f.Consequence == consequence.Minor {
+	if l.folds(f) {
 		return f.line(l.columns()) + "\n"
 	}
+	return f.renderBelow(f.head(l.columns()), l)
+}
+
+// RenderProven renders a finding that was printed as doubtful, with the evidence of the failure that proves it.
+func RenderProven(f *Finding, l Layout) string {
+	if rank := f.Consequence.String(); rank != "" {
+		return f.renderNews("is no longer doubtful, and is ranked "+rank, l)
+	}
+	return f.renderNews("is no longer doubtful", l)
+}
+
+// RenderWorse renders a finding that was printed with a milder rank, with the evidence of the failure that has this rank.
+func RenderWorse(f *Finding, l Layout) string {
+	return f.renderNews("is now ranked "+f.Consequence.String(), l)
+}
+
+// renderNews is like Render, but begins with a sentence instead of a heading, so that it does not read as a further finding.
+func (f *Finding) renderNews(news string, l Layout) string {
+	sentence := oneLine(fmt.Sprintf("finding %d (%s) %s: %s", f.Number, f.ID, news, f.Title))
+	head := limit(wrap(sentence, l.columns(), "   "), maxTitleLines+1, l.columns())
+	if l.folds(f) {
+		return strings.Join(head, "\n") + "\n"
+	}
+	return f.renderBelow(head, l)
+}
+
+// renderBelow returns the lines of a head, followed by the sections of the finding.
+func (f *Finding) renderBelow(lines []string, l Layout) string {
 	width := l.columns() - labelColumns
 	prose := func(texts ...string) (lines []string) {
 		for _, text := range texts {
@@ -80,7 +113,6 @@ func (f *Finding) Render(l Layout) string {
 	if f.Replay != "" {
 		sections = append(sections, section{label: "Replay", fixed: []string{verbatim(f.Replay)}})
 	}
-	lines := f.head(l.columns())
 	if !l.Verbose {
 		shorten(sections, MaxLines-len(lines), width)
 	}

@@ -8,35 +8,36 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
-	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 )
 
 // failureOf returns an identified failure. Its former ID depends on write, and its ID on the function
 // with the mistake, if there is one.
-func failureOf(write, function string) *faults.Finding {
-	f := &faults.Finding{Cause: faults.Cause{Check: "same-end"}, Message: "two pods", Diagnosis: &faults.Diagnosis{}}
+func failureOf(write, function string) *findings.Finding {
+	f := &findings.Finding{Cause: rootcause.Cause{Check: "same-end"}, Message: "two pods", Diagnosis: &rootcause.Diagnosis{}}
 	if write != "" {
-		f.Cause.Difference, f.Schedule = &faults.Difference{Write: write}, []engine.Fault{{Point: write}}
+		f.Cause.Difference, f.Schedule = &rootcause.Difference{Write: write}, []engine.Fault{{Point: write}}
 	}
 	if function != "" {
 		f.Diagnosis.Mistake = rootcause.Mistake{Class: "decides", Where: function}
 	}
-	identify(f, f.Cause.ID())
+	f.ID = f.Cause.ID()
+	findings.NameAfterMistake(f)
 	return f
 }
 
-func (c *Findings) addAll(r *faults.Report, failures ...*faults.Finding) {
+func (c *Findings) addAll(r *findings.Report, failures ...*findings.Finding) {
 	for _, f := range failures {
-		c.add(r, f, member{f.ID, r.Scenario})
+		c.add(r, f, r.Scenario)
 	}
 }
 
 func TestFindingDoesNotDependOnItsFirstFailure(t *testing.T) {
-	var found []faults.Finding
+	var found []findings.Finding
 	for _, writes := range [][]string{{"stale", "lost", ""}, {"", "lost", "stale"}} {
 		var c Findings
 		for _, write := range writes {
-			c.addAll(&faults.Report{Scenario: "with " + write}, failureOf(write, "ensure"))
+			c.addAll(&findings.Report{Scenario: "with " + write}, failureOf(write, "ensure"))
 		}
 		for _, r := range c.reports(true) {
 			found = append(found, r.Findings...)
@@ -50,8 +51,8 @@ func TestFindingDoesNotDependOnItsFirstFailure(t *testing.T) {
 // Neither the same message nor the same former ID lets an accepted finding hide another mistake.
 func TestAcceptedFindingHidesNoOtherMistake(t *testing.T) {
 	accepted := failureOf("stale", "ensure")
-	c := Findings{Baseline: []faults.Known{{ID: accepted.ID}}}
-	c.addAll(&faults.Report{Scenario: "a"}, accepted, failureOf("lost", "prune"), failureOf("stale", "scale"))
+	c := Findings{Set: findings.Set{Baseline: []findings.Known{{ID: accepted.ID}}}}
+	c.addAll(&findings.Report{Scenario: "a"}, accepted, failureOf("lost", "prune"), failureOf("stale", "scale"))
 	if r := c.reports(true)[0]; len(r.Findings) != 3 || r.New() != 2 {
 		t.Errorf("expected 3 findings of which 2 are new, found %d and %d", len(r.Findings), r.New())
 	}
@@ -60,10 +61,10 @@ func TestAcceptedFindingHidesNoOtherMistake(t *testing.T) {
 func TestCollectorAppliesTheBaselineToWholeFindings(t *testing.T) {
 	lost, faultFree := failureOf("lost", "ensure"), failureOf("", "")
 	c := Findings{
-		Baseline: []faults.Known{{ID: lost.Cause.ID()}, {ID: faultFree.ID, Scenario: "a"}, {ID: "00000000", Budget: 5}, {ID: "00000001"}},
-		Waived:   map[string]bool{"00000001": true},
+		Set:    findings.Set{Baseline: []findings.Known{{ID: lost.Cause.ID()}, {ID: faultFree.ID, Scenario: "a"}, {ID: "00000000", Budget: 5}, {ID: "00000001"}}},
+		Waived: map[string]bool{"00000001": true},
 	}
-	a, b := &faults.Report{Scenario: "a", Budget: 5}, &faults.Report{Scenario: "b", Budget: 5}
+	a, b := &findings.Report{Scenario: "a", Budget: 5}, &findings.Report{Scenario: "b", Budget: 5}
 	c.addAll(a, failureOf("stale", "ensure"), faultFree)
 	c.addAll(b, lost, failureOf("", ""))
 	got := [][3]int{}
@@ -80,23 +81,23 @@ func TestCollectorAppliesTheBaselineToWholeFindings(t *testing.T) {
 
 func TestSavedFindingJoinsByItsFormerID(t *testing.T) {
 	var c Findings
-	f, r := failureOf("stale", "ensure"), &faults.Report{Scenario: "a"}
+	f, r := failureOf("stale", "ensure"), &findings.Report{Scenario: "a"}
 	c.addAll(r, f)
-	saved := &faults.Finding{ID: f.Cause.ID(), File: "a.yaml"}
-	if _, isNew := c.add(r, saved, member{saved.ID, "a"}); isNew {
+	saved := &findings.Finding{ID: f.Cause.ID(), File: "a.yaml"}
+	if _, change := c.add(r, saved, "a"); change != findings.Repeated {
 		t.Error("the file of an earlier release is a finding of its own")
 	}
 }
 
 // A doubtful finding must not hide a later failure that proves the same mistake.
 func TestProvenFailureReplacesADoubtfulFinding(t *testing.T) {
-	doubtful := func() *faults.Finding {
+	doubtful := func() *findings.Finding {
 		f := failureOf("stale", "ensure")
 		f.Doubt = "an answer"
 		return f
 	}
 	var c Findings
-	first, second := &faults.Report{Scenario: "a"}, &faults.Report{Scenario: "b"}
+	first, second := &findings.Report{Scenario: "a"}, &findings.Report{Scenario: "b"}
 	f := doubtful()
 	c.addAll(first, f)
 	if c.reports(true)[0].New() != 0 || c.HasFinding(f.ID) || c.Repeats(second, f.Cause) {

@@ -7,28 +7,28 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// savedName matches the names that faults.Report.SavedName gives to findings of a source tree.
+// savedName matches the names that findings.Report.SavedName gives to findings of a source tree.
 var savedName = regexp.MustCompile(`^(.+?)-(?:none|all)-.+-([0-9a-f]{8})$`)
 
 // savedAs returns the ID and the original scenario of a saved finding.
-func savedAs(name string) (m member, ok bool) {
+func savedAs(name string) (id, scenario string, ok bool) {
 	if parts := savedName.FindStringSubmatch(name); parts != nil {
-		return member{id: parts[2], scenario: parts[1]}, true
+		return parts[2], parts[1], true
 	}
-	return m, false
+	return "", "", false
 }
 
 // ReportOwn records a file of the project that does not go as it expects. recorded reports that
 // vmreplay generated the file.
-func (t *Triage) ReportOwn(about *faults.Report, r *simrun.Result, recorded bool) {
+func (t *Triage) ReportOwn(about *findings.Report, r *simrun.Result, recorded bool) {
 	expected := r.Story.Expected(r.Variant)
 	failed := Primary(slices.DeleteFunc(slices.Clone(r.Checks), func(c check.Result) bool { return c.OK || slices.Contains(expected, c.Name) }))
 	if len(failed) == 0 {
@@ -38,15 +38,15 @@ func (t *Triage) ReportOwn(about *faults.Report, r *simrun.Result, recorded bool
 	for _, c := range r.Story.Controllers {
 		processes = append(processes, c.Name)
 	}
-	f := t.faultFreeFinding(&Violation{Run: r, Check: &failed[0], Processes: processes})
+	f := t.findingOf(&Violation{Run: r, Check: &failed[0], Processes: processes})
 	for _, injected := range r.Story.Schedule {
 		f.Story = append(f.Story, rootcause.DescribeFault(injected.Fault))
 		f.Schedule = append(f.Schedule, injected.Fault)
 	}
-	m := member{f.ID, about.Scenario}
-	if saved, isSaved := savedAs(about.Scenario); isSaved {
-		if strings.HasSuffix(about.Scenario, "-"+f.Cause.Check+"-"+saved.id) { // otherwise this is another bug
-			m, f.ID = saved, saved.id
+	scenario := about.Scenario
+	if id, original, isSaved := savedAs(about.Scenario); isSaved {
+		if strings.HasSuffix(about.Scenario, "-"+f.Cause.Check+"-"+id) { // otherwise this is another bug
+			f.ID, scenario = id, original
 		}
 		if len(f.Story) == 0 && slices.ContainsFunc(r.Violations, func(v simrun.Violation) bool { return v.Check == f.Cause.Check }) {
 			f.Story = []string{strings.TrimSpace(r.Story.Description)}
@@ -57,17 +57,14 @@ func (t *Triage) ReportOwn(about *faults.Report, r *simrun.Result, recorded bool
 	} else if f.Consequence <= consequence.Minor { // the user wrote the check
 		f.Consequence = consequence.Drift
 	}
-	g, isNew := t.Findings.add(about, f, m)
-	if isNew {
-		t.describe(about, f)
+	g, change, err := t.publish(about, f, scenario, func() error {
 		t.Folders.Adopt(f, about.Path)
-		g.finding = *f
-	}
+		return nil
+	})
+	t.Findings.Unsaved = errors.Join(t.Findings.Unsaved, err)
 	t.Findings.failedAsWritten(about, f, t.pageRuns(r))
-	if isNew {
-		t.announce(about, f)
-	} else {
-		t.Log.Notifyf(notice.Ran, "%s: still fails, as finding %s", about.Path, g.finding.ID)
+	if change == findings.Repeated || change == findings.Worse {
+		t.Log.Notifyf(notice.Ran, "%s: still fails, as finding %s", about.Path, g.Shown.ID)
 	}
 }
 

@@ -7,8 +7,8 @@ import (
 	"unicode"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
@@ -28,11 +28,11 @@ func (t *Triage) Result(complete, stopped bool) *explore.Result {
 	for i, e := range c.entries {
 		r := result.Reports[i]
 		r.Interrupted = r.Interrupted || stopped
-		for _, g := range c.groups {
-			if g.first == e && len(g.asWritten) > 0 {
-				run := g.asWritten[0]
-				run.Path = cmp.Or(g.finding.File, r.Path)
-				t.Settings.Describe(&run.Result, r, &g.finding)
+		for _, g := range c.Groups {
+			if g.IsIn(r) && len(c.asWritten[g]) > 0 {
+				run := c.asWritten[g][0]
+				run.Path = cmp.Or(g.Shown.File, r.Path)
+				t.Settings.Describe(&run.Result, r, &g.Shown)
 				result.Runs = append(result.Runs, run)
 			}
 		}
@@ -49,7 +49,7 @@ func (t *Triage) Result(complete, stopped bool) *explore.Result {
 }
 
 // Passed records a scenario that behaves as expected without faults. r is its run for the report files, or nil.
-func (t *Triage) Passed(about *faults.Report, r *simrun.Result) {
+func (t *Triage) Passed(about *findings.Report, r *simrun.Result) {
 	e := t.Findings.entry(about)
 	e.runs = nil
 	if r != nil {
@@ -59,11 +59,8 @@ func (t *Triage) Passed(about *faults.Report, r *simrun.Result) {
 
 // Searched records a search for faults that has ended. Its findings have gone through ReportSearched by then.
 // session replays them for the report files.
-func (t *Triage) Searched(r *faults.Report, session *explore.Session, start *explore.Start) {
+func (t *Triage) Searched(r *findings.Report, session *explore.Session, start *explore.Start) {
 	t.Findings.searched(r)
-	for _, check := range r.Unfinished {
-		t.Findings.LeaveUnfinished(r.Scenario, check)
-	}
 	for i := range r.NoVerdict {
 		t.announceInconclusive(r, &r.NoVerdict[i])
 	}
@@ -71,17 +68,17 @@ func (t *Triage) Searched(r *faults.Report, session *explore.Session, start *exp
 }
 
 // Inconclusive records a run without faults that hung or was nondeterministic. It ignores one that was aborted.
-func (t *Triage) Inconclusive(about *faults.Report, r *simrun.Result) {
+func (t *Triage) Inconclusive(about *findings.Report, r *simrun.Result) {
 	if r.Status == simrun.Aborted {
 		return
 	}
 	e := t.Findings.entry(about)
-	n := faults.NoVerdict{Status: string(r.Status), Detail: r.Detail, Schedule: fault.Schedule{}}
+	n := findings.NoVerdict{Status: string(r.Status), Detail: r.Detail, Schedule: fault.Schedule{}}
 	e.report.NoVerdict, e.runs = append(e.report.NoVerdict, n), t.pageRuns(r)
 	t.announceInconclusive(about, &n)
 }
 
-func (t *Triage) announceInconclusive(r *faults.Report, n *faults.NoVerdict) {
+func (t *Triage) announceInconclusive(r *findings.Report, n *findings.NoVerdict) {
 	what, _, _ := strings.Cut(rootcause.Normalize(n.Detail), "\n")
 	if t.Log.FirstTime([2]string{n.Status, strings.Join(strings.FieldsFunc(what, func(r rune) bool { return !unicode.IsLetter(r) }), " ")}) {
 		t.Log.Finding(r.NoVerdictText(n))
@@ -89,7 +86,7 @@ func (t *Triage) announceInconclusive(r *faults.Report, n *faults.NoVerdict) {
 }
 
 // NewReport returns the report of a generated scenario that has only run without faults.
-func (t *Triage) NewReport(sc *workload.Scenario) *faults.Report {
+func (t *Triage) NewReport(sc *workload.Scenario) *findings.Report {
 	path := filepath.Join(prepare.ScenariosFolder, sc.Name+".yaml")
 	if t.Folders.Keep != "" {
 		path = filepath.Join(workspace.ScenariosIn(t.Folders.Keep), sc.Name+".yaml")
@@ -100,7 +97,7 @@ func (t *Triage) NewReport(sc *workload.Scenario) *faults.Report {
 }
 
 // FaultFreeReport returns the report of a search that consists of the run without faults.
-func (t *Triage) FaultFreeReport(name, path string) *faults.Report {
+func (t *Triage) FaultFreeReport(name, path string) *findings.Report {
 	r := explore.SingleRun(name, path, tree.None, max(t.Settings.Seed, 1))
 	r.Module = simrun.SeenFrom(".", cmp.Or(t.Subject.Module(), t.Subject.Operator.Dir))
 	return r
@@ -114,11 +111,4 @@ func (t *Triage) pageRuns(r *simrun.Result) []page.Run {
 	run := t.Settings.Reports.Run(r)
 	run.Replay = "" // it would name a temporary file
 	return []page.Run{run}
-}
-
-// UnexplainedFailure reports whether a run has failed for certain in a new way, without becoming a finding. The search
-// is then no pass.
-func (t *Triage) UnexplainedFailure() bool {
-	c := t.Findings
-	return len(c.Unfinished) > 0 && len(c.groups)+len(c.Baseline) == 0 && t.Withholder == nil
 }

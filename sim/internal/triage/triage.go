@@ -1,16 +1,19 @@
 package triage
 
 import (
+	"fmt"
+
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
-// Triage turns violations into findings. It is the only maker of findings: it diagnoses a violation, gives it an ID,
-// merges it with the earlier failures of the same mistake, applies the baseline, and saves and announces what is new.
+// Triage passes the failures of a campaign to package findings, and handles what comes of them: it diagnoses a failure,
+// decides whether the failure is doubtful, and saves and announces what is new.
 type Triage struct {
 	Log     *notice.Log
 	Scope   *stop.Scope
@@ -20,71 +23,100 @@ type Triage struct {
 	// Settings are the user's settings of the search.
 	Settings *explore.Session
 	Findings *Findings
-	Repeater Repeater
-	// Selector and Withholder may be nil.
-	Selector   Selector
-	Withholder Withholder
+	// Command repeats the search in another checkout.
+	Command Command
+	// Quiet withholds every finding of a search. A shard leaves them to the merge, for example.
+	Quiet bool
+	// Decide, if set, is asked about each failure of a search, before the failure joins the findings.
+	Decide func(Candidate) Decision
+	// FollowsReport reports that the search is for the failure of a bug report, which states what is wrong.
+	FollowsReport bool
 	// Budget is the number of schedules of the latest search for faults, or 0 before the first.
 	Budget int
-
-	// numbered counts the findings that were announced.
-	numbered int
 }
 
-// A Repeater tells the reader of a finding how to find it again.
-type Repeater interface {
-	// SearchCommand returns the command that repeats the search in another checkout. The search has reached the given
-	// number of schedules per scenario.
-	SearchCommand(reached int) string
+// A Command holds the words of the command that repeats a search.
+type Command struct {
+	Start, End string
+	// LeastBudget is 0 unless a time limit ends the search. The budget that the search has reached then comes between
+	// Start and End, unless it is DefaultBudget.
+	LeastBudget, DefaultBudget int
 }
 
-// A Selector limits the failures that can become findings. reproduce selects only the failure of its bug report.
-type Selector interface {
-	Selects(*faults.Finding) bool
-}
-
-// A Withholder keeps some findings from being saved and announced. diff withholds those that its base has too.
-type Withholder interface {
-	// Withholds is called once for each new finding. scenario is nil if it cannot be rendered.
-	Withholds(f *faults.Finding, scenario []byte) bool
-}
-
-// WithholdAll is the Withholder of a command that reports no findings. A shard leaves them to the merge, for example.
-type WithholdAll struct{}
-
-// Withholds returns true.
-func (WithholdAll) Withholds(*faults.Finding, []byte) bool { return true }
-
-// record adds a failure to the findings. If the finding is new, record saves and announces it.
-func (t *Triage) record(about *faults.Report, f *faults.Finding, draft workspace.Draft) error {
-	g, isNew := t.Findings.add(about, f, member{f.ID, about.Scenario})
-	if !isNew {
-		return nil
+// text returns the command for a search that has reached the given number of schedules per scenario.
+func (c Command) text(reached int) string {
+	if budget := max(reached, c.LeastBudget); c.LeastBudget > 0 && budget != c.DefaultBudget {
+		return fmt.Sprintf("%s --budget %d%s", c.Start, budget, c.End)
 	}
-	if t.Withholder != nil {
-		scenario, _ := draft.Render(f, t.Scratch.ReplayPath()) // Withholds accepts nil
-		if t.Withholder.Withholds(f, scenario) {
-			g.finding = *f
-			return nil
-		}
-	}
-	t.describe(about, f)
-	f.Account.Search = t.Repeater.SearchCommand(max(about.Budget, t.Budget))
-	err := t.Folders.Store(about, f, draft)
-	g.finding = *f
-	t.announce(about, f)
-	return err
+	return c.Start + c.End
 }
 
-// describe gives a new finding its number and its source lines.
-func (t *Triage) describe(about *faults.Report, f *faults.Finding) {
-	t.numbered++
-	f.Account.Number = t.numbered
+// A Candidate is a failure that is about to join the findings.
+type Candidate struct {
+	Finding *findings.Finding
+	// IsNew reports that the failure is the first of its finding, or the first that is proven.
+	IsNew bool
+
+	draft workspace.Draft
+	path  string
+}
+
+// Scenario returns the text of the failing scenario, or nil if it cannot be rendered.
+func (c Candidate) Scenario() []byte {
+	text, _ := c.draft.Render(c.Finding, c.path)
+	return text
+}
+
+// A Decision is what becomes of a Candidate.
+type Decision int
+
+const (
+	// Announce records the failure. If it adds or changes a finding, that finding is saved and printed.
+	Announce Decision = iota
+	// Withhold records the failure, but neither saves nor prints it. diff withholds the findings that its base has too.
+	Withhold
+	// Drop forgets the failure. reproduce drops every failure but that of its bug report.
+	Drop
+)
+
+// decide returns what becomes of a failure of the report about.
+func (t *Triage) decide(about *findings.Report, f *findings.Finding, draft workspace.Draft) Decision {
+	switch {
+	case t.Quiet:
+		return Withhold
+	case t.Decide == nil:
+		return Announce
+	}
+	g := t.Findings.GroupOf(f, about.Scenario)
+	return t.Decide(Candidate{Finding: f, IsNew: g == nil || g.Shown.Doubt != "" && f.Doubt == "", draft: draft, path: t.Scratch.ReplayPath()})
+}
+
+// publish adds a failure to the findings, as in Set.Add. If a finding then shows the failure, publish calls save and
+// prints the finding. A finding gets one number and one heading; a later failure that changes it gets a notice.
+func (t *Triage) publish(about *findings.Report, f *findings.Finding, scenario string, save func() error) (*findings.Group, findings.Change, error) {
+	var replaced string
+	if g := t.Findings.GroupOf(f, scenario); g != nil {
+		replaced = g.Shown.File
+	}
+	g, change := t.Findings.add(about, f, scenario)
+	render := finding.RenderWorse
+	switch {
+	case change == findings.Repeated:
+		return g, change, nil
+	case f.Account.Number == 0:
+		t.Findings.announced++
+		f.Account.Number, render = t.Findings.announced, (*finding.Finding).Render
+	case change == findings.Proven:
+		render = finding.RenderProven
+	}
 	about.Quote(f)
 	t.Settings.DropEditedSource(f)
 	explore.DropTemporaryText(f, t.Scratch.Dir)
-}
-
-func (t *Triage) announce(about *faults.Report, f *faults.Finding) {
-	t.Log.Finding(about.View(f).Render(t.Settings.Layout))
+	err := save()
+	if err == nil && replaced != f.File {
+		err = t.Folders.Discard(replaced)
+	}
+	g.Shown = *f
+	t.Log.Finding(render(about.View(f), t.Settings.Layout))
+	return g, change, err
 }

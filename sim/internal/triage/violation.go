@@ -8,9 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
@@ -18,18 +17,19 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/triage/diagnosis"
 	"github.com/vmreplay/vmreplay/sim/internal/triage/doubt"
 	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // A Violation is a check that fails in a scenario without any injected fault.
 type Violation struct {
 	// About is the report of the scenario.
-	About *faults.Report
+	About *findings.Report
 	// Run has the call stacks of its requests. Check is the one of its checks that fails.
 	Run   *simrun.Result
 	Check *check.Result
 	// Unconfirmed reports that the search has ended before it could repeat Run, which then may lack call stacks.
 	Unconfirmed bool
+	// Unshrunk reports that the search has ended before it had removed the needless actions from the scenario.
+	Unshrunk bool
 	// Processes are the programs whose code may be at fault.
 	Processes []string
 
@@ -56,18 +56,8 @@ type Violation struct {
 }
 
 // Report records a violation, and returns the failure as it was identified.
-func (t *Triage) Report(v *Violation) (*faults.Finding, error) {
-	f := t.faultFreeFinding(v)
-	f.Story, f.Notes, f.Healing = v.Trigger, v.Notes, v.Healing
-	f.Message = cmp.Or(v.Message, f.Message)
-	if v.Why != "" {
-		f.Why = append([]string{v.Why}, f.Why...)
-	}
-	if v.Class != nil {
-		f.Cause = v.Class.Cause
-		identify(f, v.Class.ID)
-		addEvidence(f, v.Class)
-	}
+func (t *Triage) Report(v *Violation) (*findings.Finding, error) {
+	f := t.findingOf(v)
 	if v.NoFormerID {
 		f.FormerIDs = nil
 	}
@@ -78,43 +68,19 @@ func (t *Triage) Report(v *Violation) (*faults.Finding, error) {
 	return f, nil
 }
 
-// addEvidence adds what the histories know about a failure beyond its own run.
-func addEvidence(f *faults.Finding, known *loop.Claim) {
-	if known.Title != "" {
-		f.Account.Title = strings.ToUpper(known.Title[:1]) + known.Title[1:]
+// findingOf diagnoses a violation, and returns its finding.
+func (t *Triage) findingOf(v *Violation) *findings.Finding {
+	e := &findings.Evidence{
+		Run: v.Run, Check: v.Check, Diagnosis: new(t.Diagnose(v)), Healing: v.Healing, Processes: v.Processes, Claim: v.Class,
+		Trigger: v.Trigger, Message: cmp.Or(v.Message, prepare.WithoutHarness(v.Check.Message)), Why: v.Why, Notes: v.Notes,
 	}
-	if known.Conduct != "" {
-		f.Account.Conduct = []string{known.Conduct}
+	switch {
+	case v.Unconfirmed:
+		e.Omitted = findings.Confirmation
+	case v.Unshrunk:
+		e.Omitted = findings.Shrinking
 	}
-	if known.Mark.File != "" {
-		f.Marked = known.Mark
-	}
-}
-
-// faultFreeFinding diagnoses a violation, and identifies it by its mistake.
-func (t *Triage) faultFreeFinding(v *Violation) *faults.Finding {
-	r, c := v.Run, v.Check
-	f := &faults.Finding{
-		Cause: faults.FaultFreeCause(c), Runs: 1, Message: prepare.WithoutHarness(c.Message), Until: r.Story.Until.String(),
-		Schedule: fault.Schedule{}, Story: []string{}, Why: []string{}, Code: faults.Code{},
-	}
-	d := t.Diagnose(v)
-	f.Diagnosis, f.Marked, f.Rank, f.Account = &d, d.Mark, d.Rank, narrate.AsWritten(r, c, d.Mark)
-	f.Consequence = consequence.Of(r, c.Name, d.Rank, v.Healing)
-	identify(f, f.Cause.ID())
-	if c.Name == check.TimelineHappens { // the user's action failed, not the operator's code
-		return f
-	}
-	under := map[string]bool{}
-	for _, p := range v.Processes {
-		under[p] = true
-	}
-	f.Code = append(f.Code, rootcause.CodeOfViolation(r.Trace, r.Violations, c.Name, under)...)
-	if len(f.Code) == 0 {
-		f.Code = append(f.Code, faults.CodeAt(r.Trace, c.At, under)...)
-	}
-	f.Why = append(f.Why, f.Code.Tell()...)
-	return f
+	return findings.New(e)
 }
 
 // Diagnose finds the mistake behind a violation, without recording anything.
@@ -150,21 +116,21 @@ func Primary(failed []check.Result) []check.Result {
 	return failed
 }
 
-func (d writtenDraft) Render(f *faults.Finding, _ string) ([]byte, error) {
+func (d writtenDraft) Render(f *findings.Finding, _ string) ([]byte, error) {
 	return workspace.Standalone(d.Run, d.About.SavedName(f))
 }
 
-// Verify has nothing to check, because the saved file is the scenario that has already failed twice.
-func (writtenDraft) Verify(*faults.Finding) error { return nil }
+// Verify has nothing to check, because the saved file is the scenario that has already failed.
+func (writtenDraft) Verify(*findings.Finding) error { return nil }
 
-func (d searchedDraft) Render(f *faults.Finding, path string) ([]byte, error) {
+func (d searchedDraft) Render(f *findings.Finding, path string) ([]byte, error) {
 	return d.running.Render(f, d.start.Source, path)
 }
 
-func (d searchedDraft) Verify(f *faults.Finding) error { return d.running.Verify(f) }
+func (d searchedDraft) Verify(f *findings.Finding) error { return d.running.Verify(f) }
 
-// ReportSearched records a failure that a search for faults has shrunk and diagnosed. It has been through Identify.
-// ref is as in Violation.
-func (t *Triage) ReportSearched(about *faults.Report, f *faults.Finding, ref *doubt.Reference, running *faults.Search, start *explore.Start) error {
+// ReportSearched records a failure that a search for faults has found, and that is named after its mistake. ref is as in
+// Violation.
+func (t *Triage) ReportSearched(about *findings.Report, f *findings.Finding, ref *doubt.Reference, running *faults.Search, start *explore.Start) error {
 	return t.collect(about, f, grounds{reference: ref}, searchedDraft{running, start})
 }

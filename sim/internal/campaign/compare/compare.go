@@ -13,9 +13,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/strategy"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/upgrades"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
@@ -59,7 +59,7 @@ func Open(ctx context.Context, o *pipeline.Options, repository *revision.Reposit
 		return nil, err
 	}
 	c := &Comparison{base: b, shared: map[string]bool{}}
-	c.head, err = pipeline.Open(ctx, o, pipeline.Role{Clock: b.Clock, Withholder: c})
+	c.head, err = pipeline.Open(ctx, o, pipeline.Role{Clock: b.Clock, Decide: c.withholdShared})
 	if err != nil {
 		b.Close()
 		return nil, err
@@ -187,7 +187,7 @@ func (c *Comparison) searchEnd() time.Duration {
 // Conclude tests the upgrade from the base, finds out which of the base's findings are fixed, and returns the result.
 func (c *Comparison) Conclude() *Result {
 	var takeovers int
-	var fixed []*faults.Finding
+	var fixed []*findings.Finding
 	end := max(2*c.head.Clock.Limit, c.searchEnd()+campaign.MinCreationTime)
 	_, _ = c.head.Do(end, func(t *loop.T) { // the task reports no error
 		fixed = c.fixed() // first, because a few replays are cheap, and a slow operator may leave no time after the rest

@@ -5,12 +5,14 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
 // A replayOutcome is what the replay of one revision's finding shows on the other.
@@ -23,20 +25,25 @@ const (
 	replayUnfit
 )
 
-// Withholds implements triage.Withholder. It reports whether the base has a finding too: either the base's own search
-// has found it, or its scenario fails on the base.
-func (c *Comparison) Withholds(f *faults.Finding, scenario []byte) bool {
-	_, shared := c.base.Found[f.ID]
-	shared = shared || replayOn(c.base.Pipeline, scenario, f) == replayFails
-	if shared {
-		c.shared[f.ID], f.Known = true, &faults.Known{ID: f.ID}
+// withholdShared withholds a finding if the base has it too: either the base's own search has found it, or its scenario
+// fails on the base. There is no such replay once runs are abandoned.
+func (c *Comparison) withholdShared(candidate triage.Candidate) triage.Decision {
+	f := candidate.Finding
+	if !candidate.IsNew { // the first failure of its finding has decided
+		return triage.Announce
 	}
-	return shared
+	_, shared := c.base.Found[f.ID]
+	if !shared && (stop.Aborted(c.head.Scope.Context()) || replayOn(c.base.Pipeline, candidate.Scenario(), f) != replayFails) {
+		return triage.Announce
+	}
+	c.shared[f.ID], f.Known = true, &findings.Known{ID: f.ID}
+	return triage.Withhold
 }
 
 // fixed returns the findings of the base that the search of the working tree lacks, and whose replay passes on it.
-func (c *Comparison) fixed() (all []*faults.Finding) {
-	for _, f := range c.base.Triage.Findings.All() {
+func (c *Comparison) fixed() (all []*findings.Finding) {
+	for _, g := range c.base.Triage.Findings.Groups {
+		f := &g.Shown
 		if !c.head.Scope.Interrupted() && f.Doubt == "" && c.head.Triage.Findings.WithID(f.ID) == nil && replayOn(c.head, c.base.Found[f.ID], f) == replayPasses {
 			all = append(all, f)
 		}
@@ -45,7 +52,7 @@ func (c *Comparison) fixed() (all []*faults.Finding) {
 }
 
 // replayOn runs the scenario of another revision's finding with the pipeline's operator, CRDs and roles.
-func replayOn(p *pipeline.Pipeline, text []byte, f *faults.Finding) replayOutcome {
+func replayOn(p *pipeline.Pipeline, text []byte, f *findings.Finding) replayOutcome {
 	doc, err := yamledit.Parse(text)
 	if err != nil || len(text) == 0 {
 		return replayUnfit
@@ -83,7 +90,7 @@ func replayOn(p *pipeline.Pipeline, text []byte, f *faults.Finding) replayOutcom
 
 // judgeReplay returns what the replay of a finding shows. run runs its scenario, with or without the faults. A finding
 // that needs faults is confirmed only if its check fails with them and not without them.
-func judgeReplay(f *faults.Finding, run func(withFaults bool) replayOutcome) replayOutcome {
+func judgeReplay(f *findings.Finding, run func(withFaults bool) replayOutcome) replayOutcome {
 	outcome := run(true)
 	if outcome == replayFails && len(f.Schedule) > 0 && run(false) == replayFails {
 		return replayUnfit // the check expects the behaviour of the other revision

@@ -4,16 +4,16 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 )
 
 // A check that fails without the finding's faults too says nothing about that finding. A finding that has no faults
 // needs no such control.
 func TestOnlyAReplayWithFaultsNeedsAControl(t *testing.T) {
-	faultFree, faulted := &faults.Finding{}, &faults.Finding{Schedule: []engine.Fault{{Point: "operator: update Pod a #1"}}}
+	faultFree, faulted := &findings.Finding{}, &findings.Finding{Schedule: []engine.Fault{{Point: "operator: update Pod a #1"}}}
 	for _, test := range []struct {
 		name                string
-		finding             *faults.Finding
+		finding             *findings.Finding
 		with, without, want replayOutcome
 		runs                int
 	}{

@@ -10,10 +10,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/summary"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/upgrades"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
-	"github.com/vmreplay/vmreplay/sim/internal/faults/baseline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/findings/baseline"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/upgrade"
@@ -33,7 +33,7 @@ const (
 const maxChanges = 10
 
 // result returns what the comparison has found.
-func (c *Comparison) result(takeovers int, fixed []*faults.Finding) *Result {
+func (c *Comparison) result(takeovers int, fixed []*findings.Finding) *Result {
 	c.head.Triage.Findings.Drop(c.shared)
 	c.head.Triage.Findings.Blocked = true // this search is too narrow to call a baseline entry gone
 	sum := summary.New(c.head)
@@ -57,7 +57,7 @@ func (c *Comparison) result(takeovers int, fixed []*faults.Finding) *Result {
 	for _, span := range never {
 		r.NeverRan = append(r.NeverRan, Lines{workdir.Relative(filepath.Join(c.head.Subject.Module(), span.File)), span.Span})
 	}
-	r.Summary.Sections = slices.Concat(sections, changedSection(ran, r.NeverRan), sum.Unfinished(), sum.CoverageSections(false), c.head.Guesses.Sections())
+	r.Summary.Sections = slices.Concat(sections, changedSection(ran, r.NeverRan), sum.CoverageSections(false), c.head.Guesses.Sections())
 	r.Summary.Nothing, r.Summary.Next = strings.Replace(r.Summary.Nothing, "nothing was found", "nothing new was found", 1), nil
 	if takeovers == 0 && !c.head.Scope.Interrupted() && r.Shortfall == replay.Passed {
 		r.Shortfall, r.Summary.Nothing = replay.Inconclusive, "no verdict: no upgrade could run"

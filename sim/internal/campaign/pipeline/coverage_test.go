@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
@@ -38,12 +38,11 @@ func webappRun(t *testing.T, instrumented bool) func() *simrun.Result {
 		t.Fatal(err)
 	}
 	t.Cleanup(s.Close)
-	l, _, err := s.Runner.Load(workload.Creation(s.Subject.Operator, &s.Subject.Operator.Samples[0]))
+	l, err := s.Loader.Load(workload.Creation(s.Subject.Operator, &s.Subject.Operator.Samples[0]))
 	if l == nil {
 		t.Fatalf("the scenario cannot run: %v", err)
 	}
-	t.Cleanup(l.Close)
-	return func() *simrun.Result { return s.Runner.Run(campaign.Case{Scenario: l, Seed: 1}) }
+	return func() *simrun.Result { return loop.Run(t.Context(), loop.Case{World: l, Seed: 1}).Result }
 }
 
 // BenchmarkCoverageCost reports the time of runs with all instrumentation, of which counting statements is a

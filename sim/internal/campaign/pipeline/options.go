@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
@@ -75,26 +76,26 @@ type UpgradeOptions struct {
 	Rollback bool
 }
 
-// SearchCommand implements triage.Repeater.
-func (o *Options) SearchCommand(reached int) string {
-	var args []string
-	add := func(flag, value, usual string) {
-		if value != usual {
-			args = append(args, flag, value)
+// command returns the command that repeats the search in another checkout.
+func (o *Options) command() triage.Command {
+	flag := func(name, value, usual string) string {
+		if value == usual {
+			return ""
 		}
+		return plan.ShellArgs([]string{name, value})
 	}
+	c := triage.Command{Start: "vmreplay try", DefaultBudget: campaign.DefaultBudget}
 	if dir := workdir.Relative(o.Dir); o.Dir != "" && dir != "." && !filepath.IsAbs(dir) {
-		args = append(args, dir)
+		c.Start += plan.ShellArgs([]string{dir})
 	}
-	args = append(args, o.ChoiceArgs()...)
-	add("--seed", strconv.FormatUint(max(o.Search.Seed, 1), 10), "1")
-	budget := o.Search.Options.Budget
-	if budget == explore.Unlimited {
-		budget = max(reached, campaign.QuickBudget)
+	c.Start += plan.ShellArgs(o.ChoiceArgs()) + flag("--seed", strconv.FormatUint(max(o.Search.Seed, 1), 10), "1")
+	if budget := o.Search.Options.Budget; budget == explore.Unlimited {
+		c.LeastBudget = campaign.QuickBudget
+	} else {
+		c.Start += flag("--budget", strconv.Itoa(budget), strconv.Itoa(campaign.DefaultBudget))
 	}
-	add("--budget", strconv.Itoa(budget), strconv.Itoa(campaign.DefaultBudget))
-	add("--histories", strconv.Itoa(o.Search.Histories), strconv.Itoa(campaign.HistoriesByBudget))
-	return "vmreplay try" + plan.ShellArgs(append(args, o.OperatorArgs()...))
+	c.End = flag("--histories", strconv.Itoa(o.Search.Histories), strconv.Itoa(campaign.HistoriesByBudget)) + plan.ShellArgs(o.OperatorArgs())
+	return c
 }
 
 // ChoiceArgs returns the flags with which the user has corrected discovery.

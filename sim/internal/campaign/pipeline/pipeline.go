@@ -5,6 +5,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
@@ -12,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
@@ -55,20 +57,23 @@ type Role struct {
 	InitFolder string
 	// Clock is the clock of the command, if another pipeline has already started it.
 	Clock *campaign.Clock
-	// Withholder, if set, keeps findings from being saved and announced.
-	Withholder triage.Withholder
+	// Quiet and Decide are as in triage.Triage.
+	Quiet  bool
+	Decide func(triage.Candidate) triage.Decision
 
-	// guide is set by Follow, and memory by Remember.
-	guide  Guide
+	// target is set by Follow, and memory by Remember.
+	target *Target
 	memory *runner.Memory
 }
 
-// A Guide narrows a pipeline to one known failure. It adds the failure's symptom to every scenario, and selects the
-// runs that show the failure.
-type Guide interface {
-	prepare.Amender
-	triage.Selector
-	triage.Repeater
+// A Target narrows a pipeline to the failure of a bug report.
+type Target struct {
+	// Amendment adds the failure's symptom to every scenario.
+	Amendment workload.Amendment
+	// Command is the user's own command line, which finds the failure again.
+	Command string
+	// Decide drops the other failures. It replaces Role.Decide.
+	Decide func(triage.Candidate) triage.Decision
 }
 
 // Open discovers the operator, prepares the files of its runs, and connects the stages. It builds nothing. The caller
@@ -88,8 +93,8 @@ func Open(ctx context.Context, o *Options, role Role) (*Pipeline, error) {
 		return nil, err
 	}
 	p.connect()
-	if role.guide != nil {
-		p.Follow(role.guide)
+	if role.target != nil {
+		p.Follow(role.target)
 	}
 	p.Chooser.Restore()
 	p.Subject.AddForeignKinds()
@@ -131,7 +136,8 @@ func (p *Pipeline) connect() {
 	session := campaign.NewSession(settings, p.Scratch.Dir)
 	p.Triage = &triage.Triage{
 		Log: log, Scope: scope, Subject: subject, Scratch: p.Scratch, Folders: p.Folders, Settings: settings,
-		Findings: &triage.Findings{Baseline: settings.Options.Baseline}, Repeater: p.Options, Withholder: p.role.Withholder,
+		Findings: &triage.Findings{Set: findings.Set{Baseline: settings.Options.Baseline}},
+		Command:  p.Options.command(), Quiet: p.role.Quiet, Decide: p.role.Decide,
 	}
 	p.Loop = &loop.Loop{Jobs: session.Jobs}
 	p.Runner = &runner.Runner{T: settings.T, Reports: &settings.Reports, Seed: session.Seed, ListsGrants: p.Permissions.ListUnused, Memory: p.role.memory}
@@ -166,10 +172,11 @@ func (p *Pipeline) connect() {
 	}
 }
 
-// Follow narrows the pipeline to the failure that g describes. A pipeline with another installation inherits g.
-func (p *Pipeline) Follow(g Guide) {
-	p.role.guide = g
-	p.Scratch.Amender, p.Triage.Selector, p.Triage.Repeater, p.Runner.NeedsStacks = g, g, g, true
+// Follow narrows the pipeline to a target. A pipeline with another installation inherits the target.
+func (p *Pipeline) Follow(target *Target) {
+	p.role.target = target
+	p.Scratch.Amendment, p.Runner.NeedsStacks = target.Amendment, true
+	p.Triage.Command, p.Triage.Decide, p.Triage.FollowsReport = triage.Command{Start: target.Command}, target.Decide, true
 }
 
 // Remember lets the pipeline take the results of runs from m. A pipeline with another installation inherits m.

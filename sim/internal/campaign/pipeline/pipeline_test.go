@@ -15,10 +15,10 @@ func TestOpenConnectsEveryStage(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer p.Close()
-	optional := []string{"Subject.Progress", "Subject.Tree", "Scratch.Amender", "Chooser.Err", "Triage.Selector", "Triage.Withholder", "Runner.Memory", "Searcher.Division", "Histories.Observer"}
+	optional := []string{"Subject.Progress", "Subject.Tree", "Chooser.Err", "Runner.Memory", "Searcher.Division"}
 	stages := []any{
 		p, p.Subject, p.Guesses, p.Stubs, p.Permissions, p.Chooser, p.FaultFree.Repairer, p.Scratch, p.Folders, p.Triage,
-		p.Runner, p.Coverage, p.FaultFree, p.Learner, p.Searcher, p.Histories, p.Novel, p.ProjectFiles,
+		p.Runner, p.Coverage, p.FaultFree, p.Learner, p.Searcher, p.Histories, p.Loader, p.Pack, p.ProjectFiles,
 	}
 	for _, stage := range stages {
 		v := reflect.ValueOf(stage).Elem()

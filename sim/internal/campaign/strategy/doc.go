@@ -6,5 +6,5 @@
 // runs others. Tracing only edits fields.
 //
 // Varied is the strategy of explore --vary. It starts from a scenario that the user wrote, and so needs no discovery and no
-// pipeline, but it has the same histories and the same triage.Findings.
+// pipeline, but it has the same histories and the same findings.Set.
 package strategy

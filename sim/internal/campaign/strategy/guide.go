@@ -3,13 +3,13 @@ package strategy
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
 
-// A Guide narrows a pipeline to the failure that a bug report describes. It implements pipeline.Guide.
+// A Guide narrows a pipeline to the failure that a bug report describes.
 type Guide struct {
 	// Search measures how near each run comes to the report, and chooses the schedules.
 	Search *reproduce.Search
@@ -42,20 +42,21 @@ func NewGuide(p *pipeline.Pipeline, request *reproduce.Request) (*Guide, error) 
 	return g, nil
 }
 
-// Amend adds the report's symptom and objects to a scenario.
-func (g *Guide) Amend(scenario []byte) ([]byte, error) { return g.Search.Goal.Amend(scenario) }
+// Target returns what a pipeline needs to follow the report.
+func (g *Guide) Target() *pipeline.Target {
+	goal := g.Search.Goal
+	return &pipeline.Target{Amendment: goal.Amendment(), Command: goal.Command, Decide: g.decide}
+}
 
-// SearchCommand returns the user's own command line.
-func (g *Guide) SearchCommand(int) string { return g.Search.Goal.Command }
-
-// Selects reports whether a failure is the first that shows what the report does.
-func (g *Guide) Selects(f *faults.Finding) bool {
-	if f.Diagnosis == nil || !g.Wants(f.Diagnosis.Run) {
-		return false
+// decide drops a failure unless it is the first that shows what the report does.
+func (g *Guide) decide(c triage.Candidate) triage.Decision {
+	d := c.Finding.Diagnosis
+	if d == nil || !g.Wants(d.Run) {
+		return triage.Drop
 	}
-	g.Search.Accept(f.Diagnosis.Run)
+	g.Search.Accept(d.Run)
 	g.selected++
-	return true
+	return triage.Announce
 }
 
 // Wants reports whether the search still looks for a run like r.

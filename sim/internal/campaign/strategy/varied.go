@@ -10,12 +10,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/loop/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -48,7 +49,7 @@ type variedSearch struct {
 	references *oracle.References
 	campaign   histories.Campaign
 	names      history.Names
-	findings   triage.Findings
+	findings   findings.Set
 	// foundFirst reports that the search is to end at its first new finding, and has one.
 	foundFirst bool
 }
@@ -67,7 +68,7 @@ func (vd Varied) Search(ctx context.Context, start *explore.Start, result *explo
 	v := &variedSearch{
 		session: s, result: result, references: oracle.NewReferences(), names: history.Names{},
 		campaign: histories.Campaign{Seed: s.SeedOf(start), Waivers: start.Scenario.Given.Ignore},
-		findings: triage.Findings{Baseline: s.Options.Baseline},
+		findings: findings.Set{Baseline: s.Options.Baseline},
 	}
 	if v.derivation, err = s.Derive(start, dir, vd.command(start)); err != nil {
 		return err
@@ -97,7 +98,7 @@ func (vd Varied) Search(ctx context.Context, start *explore.Start, result *explo
 func (vd Varied) command(start *explore.Start) string {
 	s := vd.Session
 	flags := s.Selection.Trees.Flags()
-	if s.Bound != faults.DefaultBound {
+	if s.Bound != findings.DefaultBound {
 		flags = " --bound " + s.Bound.String() + flags
 	}
 	if s.Options.ByMistake {
@@ -161,7 +162,7 @@ func (v *variedSearch) searchNovel(t *loop.T) {
 				return
 			}
 			o := v.session.Options
-			o.Budget, o.Windows = min(o.Budget, faults.DefaultBudget)/novelShare+1, []faults.Window{{From: novel.From}}
+			o.Budget, o.Windows = min(o.Budget, findings.DefaultBudget)/novelShare+1, []faults.Window{{From: novel.From}}
 			expect := []map[string]any{oracle.Entry(oracle.RestartChangesNothing)}
 			t.Check(v.searchHistory(novel.Script(&subject.Target), expect, o, nil))
 		}
@@ -187,13 +188,13 @@ func (v *variedSearch) search(name string, text []byte, o faults.Options, added 
 	}
 	isHistory := name != original.Metadata.Name
 	// A search with a budget of one has to report its only run, even if an earlier search has shown the same cause.
-	o.Known = func(c *faults.Cause) bool { return o.Budget > 1 && v.findings.WithID(c.ID()) != nil }
+	o.Known = func(c *rootcause.Cause) bool { return o.Budget > 1 && v.findings.WithID(c.ID()) != nil }
 	r, err := v.derivation.Search(v.ctx, explore.Query{Start: start, Options: o, MaxJobs: o.Budget, Quiet: isHistory}, added)
 	if r == nil {
 		return err
 	}
 	v.findings.AddVariation(r, original.Metadata.Name)
-	if isHistory && len(r.Findings)+len(r.Unfinished)+len(r.NoVerdict)+len(r.Gone)+len(r.Missed) == 0 {
+	if isHistory && len(r.Findings)+len(r.NoVerdict)+len(r.Gone)+len(r.Missed) == 0 {
 		v.result.Unreported += r.Schedules.Total()
 		return err
 	}

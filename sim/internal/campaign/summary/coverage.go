@@ -49,8 +49,6 @@ func (s *Summary) exercised() bool {
 func (s *Summary) shortfall() (verdict replay.Verdict, why string) {
 	switch least, percent := s.options.Cover.Minimum, s.Coverage().Percent(); {
 	case s.scope.Interrupted(): // the command says that its results are incomplete
-	case s.triage.UnexplainedFailure():
-		return replay.Inconclusive, "a run has failed, so this is not a pass; give --for more time"
 	case least == nil && !s.exercised() && s.clock.Expired && lacksTime(s.Coverage().Kinds):
 		return replay.Inconclusive, "no kind was exercised within the time limit, so this is not a pass; give --for more time"
 	case least != nil && percent < *least:
@@ -69,9 +67,6 @@ func lacksTime(kinds []coverage.Kind) bool {
 
 // verdictWithoutFindings returns the verdict of a search that has no finding.
 func (s *Summary) verdictWithoutFindings() string {
-	if s.triage.UnexplainedFailure() {
-		return "no verdict: a failure was not analysed"
-	}
 	if !s.exercised() {
 		return "no verdict: nothing was exercised"
 	}
@@ -100,7 +95,7 @@ func (s *Summary) gaps(hasFindings bool) (all []finding.Section) {
 	if kinds := report.NotExercised(); len(kinds) > 0 {
 		all = append(all, finding.Section{Label: "untested", Text: "not exercised: " + Listed(kinds)})
 	}
-	inHeadline := !hasFindings && s.exercised() && !s.triage.UnexplainedFailure()
+	inHeadline := !hasFindings && s.exercised()
 	if step := failingStep(s.health.Samples, report.Blockers); step != "" && !inHeadline && len(s.unhealthySections()) == 0 {
 		all = append(all, finding.Section{Label: "failed", Text: step})
 	}

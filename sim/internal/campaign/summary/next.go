@@ -36,9 +36,6 @@ func (s *Summary) Unblock() string {
 	if s.scope.Interrupted() && !s.clock.Expired {
 		return "run the command again and let it finish, or limit its time with --for"
 	}
-	if len(s.triage.Findings.Unfinished) > 0 {
-		return s.searchLonger()
-	}
 	for _, h := range s.health.Samples {
 		if h.Obstacle != nil && !s.subject.Skipped[h.Sample] {
 			return "to take the " + h.Sample.GetKind() + " further, " + h.Obstacle.Remedy

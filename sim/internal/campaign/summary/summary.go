@@ -8,9 +8,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
@@ -59,10 +59,10 @@ func (s *Summary) narrowed() bool {
 
 // Summarize sets the summary of a result: the findings by rank, the coverage, the guesses, and what to do next.
 func (s *Summary) Summarize(result *explore.Result) {
-	summary := faults.Summarize(result.Reports)
+	summary := findings.Summarize(result.Reports)
 	result.Summary, summary.Stopped = summary, explore.StoppedBy(s.scope.Interrupted() && !s.clock.Expired, s.clock.Expired)
 	// This drops the sections of single scenarios, which are about checks that the user did not write.
-	summary.Sections = slices.Concat(s.Unfinished(), s.CoverageSections(true), s.guesses.Sections(), s.keptEntries(), s.exported())
+	summary.Sections = slices.Concat(s.CoverageSections(true), s.guesses.Sections(), s.keptEntries(), s.exported())
 	summary.Nothing = s.verdictWithoutFindings()
 	result.Shortfall, _ = s.shortfall()
 	summary.Condensed = s.gaps(len(summary.Findings) > 0)
@@ -113,8 +113,8 @@ func (s *Summary) suggestKeptTest(result *explore.Result) {
 	result.Summary.Next = append(result.Summary.Next, text)
 }
 
-func hasUnkeptFinding(r *faults.Report) bool {
-	return slices.ContainsFunc(r.Findings, func(f faults.Finding) bool { return f.Known == nil && f.Doubt == "" && f.File == "" })
+func hasUnkeptFinding(r *findings.Report) bool {
+	return slices.ContainsFunc(r.Findings, func(f findings.Finding) bool { return f.Known == nil && f.Doubt == "" && f.File == "" })
 }
 
 // keptEntries names the baseline entries that were not found by a search which cannot call them gone.
@@ -141,14 +141,6 @@ func (s *Summary) exported() []finding.Section {
 	section := notice.Section(notice.Wrote, "the scenarios to "+dir+"; to run them:", s.folders.ReplayCommand(dir))
 	section.Brief, section.Role = "the scenarios to "+dir, finding.Background
 	return []finding.Section{section}
-}
-
-// Unfinished lists the failures whose analysis a signal or the time limit has ended.
-func (s *Summary) Unfinished() []finding.Section {
-	if failures := s.triage.Findings.Unfinished; len(failures) > 0 {
-		return []finding.Section{explore.UnfinishedSection(failures)}
-	}
-	return nil
 }
 
 // Listed joins the first few items, and counts the others.

@@ -5,12 +5,12 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 func TestReportWaivers(t *testing.T) {
@@ -21,7 +21,7 @@ func TestReportWaivers(t *testing.T) {
 		triage:  &triage.Triage{Findings: &triage.Findings{}},
 	}
 	s.subject.Project.Ignore = []oracle.Waiver{{Kind: "ConfigMapp"}, {Kind: "deployment.apps"}, {Kind: "Pod*"}, {Field: "data"}}
-	s.triage.Findings.Baseline, s.triage.Findings.Waived = []faults.Known{{ID: "0000000a"}, {ID: "0000000b"}}, map[string]bool{"0000000a": true}
+	s.triage.Findings.Baseline, s.triage.Findings.Waived = []findings.Known{{ID: "0000000a"}, {ID: "0000000b"}}, map[string]bool{"0000000a": true}
 	s.ReportWaivers()
 	if got := out.String(); strings.Count(got, "\n") != 2 || !strings.Contains(got, "did you mean ConfigMap?") || !strings.Contains(got, "0000000a is not fixed") {
 		t.Errorf("got\n%s", got)

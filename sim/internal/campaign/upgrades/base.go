@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
@@ -17,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/project"
 )
@@ -58,7 +58,7 @@ func openCopy(p *pipeline.Pipeline, b *Base) (*pipeline.Pipeline, error) {
 	if main := p.Subject.Operator.Programs[0].Dir; o.Choice.Main != "" || discover.IsProgram(filepath.Join(dir, main)) {
 		o.Choice.Main = main
 	}
-	return pipeline.Open(p.Scope.Context(), o, pipeline.Role{Clock: p.Clock, Withholder: b})
+	return pipeline.Open(p.Scope.Context(), o, pipeline.Role{Clock: p.Clock, Decide: b.withhold})
 }
 
 // shareProject gives a copy the working tree's vmreplay.yaml if it has none, so that both revisions get the same settings.
@@ -144,8 +144,10 @@ func (b *Base) prepare(t *loop.T) error {
 	return nil
 }
 
-// Withholds implements triage.Withholder. It remembers the scenario of every finding, for a replay on the working tree.
-func (b *Base) Withholds(f *faults.Finding, scenario []byte) bool {
-	b.Found[f.ID] = scenario
-	return true
+// withhold remembers the scenario of every finding, for a replay on the working tree.
+func (b *Base) withhold(c triage.Candidate) triage.Decision {
+	if c.IsNew {
+		b.Found[c.Finding.ID] = c.Scenario()
+	}
+	return triage.Withhold
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
-	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
 
@@ -33,7 +32,7 @@ type Sample struct {
 
 // Samples creates each sample as try does, then again on real servers, and passes the comparison to report.
 func Samples(ctx context.Context, o *Options, discovery *pipeline.Options, report func(*Sample)) error {
-	p, err := pipeline.OpenBest(ctx, discovery, pipeline.Role{Withholder: triage.WithholdAll{}})
+	p, err := pipeline.OpenBest(ctx, discovery, pipeline.Role{Quiet: true})
 	if err != nil {
 		return err
 	}

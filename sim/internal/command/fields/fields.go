@@ -7,13 +7,12 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/strategy"
-	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/fieldmap"
 )
 
 // Run creates the samples as try does, and traces their fields until all are done, the time is up or ctx ends.
 func Run(ctx context.Context, o *pipeline.Options) (*fieldmap.Map, error) {
-	p, err := pipeline.OpenBest(ctx, o, pipeline.Role{Withholder: triage.WithholdAll{}})
+	p, err := pipeline.OpenBest(ctx, o, pipeline.Role{Quiet: true})
 	if err != nil {
 		return nil, err
 	}

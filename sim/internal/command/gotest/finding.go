@@ -2,12 +2,9 @@ package gotest
 
 import (
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -21,21 +18,19 @@ func (t *Test) findings(r *simrun.Result) (all []*finding.Finding) {
 	for _, injected := range r.Story.Schedule {
 		failure.Faults = append(failure.Faults, injected.Fault)
 	}
-	about := faults.Report{Scenario: r.Story.Metadata.Name, Variant: tree.None, Module: moduleFolder()}
+	about := findings.Report{Scenario: r.Story.Metadata.Name, Variant: tree.None, Module: moduleFolder()}
 	for i := range r.Checks {
 		c := &r.Checks[i]
 		if c.OK {
 			continue
 		}
-		f := faults.Finding{Cause: faults.FaultFreeCause(c), Message: c.Message, Replay: t.replayCommand(r.Story.Pos.File)}
+		e := &findings.Evidence{Run: r, Check: c, Replay: t.replayCommand(r.Story.Pos.File)}
 		if failure.Check = c; failure.Run.Status == simrun.Judged && failure.Run.Trace.Hash == r.Trace.Hash {
-			d := rootcause.Diagnose(failure)
-			f.Marked, f.Rank = d.Mark, d.Rank
-			f.Consequence = consequence.Of(r, c.Name, d.Rank, healing.Healing{})
+			e.Diagnosis = new(rootcause.Diagnose(failure))
 		}
-		f.Account = narrate.AsWritten(r, c, f.Marked)
-		f.Account.Number = len(all) + 1
-		all = append(all, about.View(&f))
+		f := findings.New(e)
+		f.ID, f.Account.Number = "", len(all)+1 // a Go test has no baseline, and no command finds its failures by an ID
+		all = append(all, about.View(f))
 	}
 	return all
 }

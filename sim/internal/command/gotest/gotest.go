@@ -19,6 +19,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
@@ -161,7 +164,7 @@ func (t *Test) explain(r *simrun.Result) (replay.Verdict, error) {
 	}
 	scenario := r.Story.Metadata.Name
 	if r.Status != simrun.Judged {
-		f := finding.Inconclusive(scenario, string(r.Status), r.Detail, faults.AccountOf(r, &check.Result{}).Faults)
+		f := finding.Inconclusive(scenario, string(r.Status), r.Detail, narrate.AsWritten(r, &check.Result{}, rootcause.Mark{}).Faults)
 		f.Replay = t.replayCommand(r.Story.Pos.File)
 		fmt.Fprint(t.Log, f.Render(t.layout()))
 		return replay.Inconclusive, nil
@@ -193,7 +196,7 @@ func (t *Test) search(s *simrun.Story, source story.Source) (replay.Verdict, err
 	var unsaved error
 	running = faults.NewSearch(player, append(player.Runner(), pool.Runner()...), faults.Options{
 		Budget: t.Budget, First: true, Fixtures: fixtures.FS,
-		Found: func(f *faults.Finding) {
+		Found: func(f *findings.Finding) {
 			if unsaved = running.Write(f, source, filepath.Dir(s.Pos.File)); f.File != "" {
 				f.Replay = t.replayCommand(f.File)
 			}
@@ -205,11 +208,11 @@ func (t *Test) search(s *simrun.Story, source story.Source) (replay.Verdict, err
 	}
 	fmt.Fprintf(t.Log, "searched: %s, %d failed\n", finding.Plural(found.Schedules.Total(), "schedule"), found.Schedules.Red)
 	found.Module = moduleFolder()
-	shown := faults.Summarize([]*faults.Report{found}).Searches[0]
+	shown := findings.Summarize([]*findings.Report{found}).Searches[0]
 	for _, f := range slices.Concat(shown.Findings, shown.Inconclusive) {
 		fmt.Fprint(t.Log, f.Render(t.layout()))
 	}
-	return explore.VerdictOf([]*faults.Report{found}, 0), unsaved
+	return explore.VerdictOf([]*findings.Report{found}, 0), unsaved
 }
 
 func (t *Test) layout() finding.Layout { return finding.Layout{Verbose: t.Verbose} }

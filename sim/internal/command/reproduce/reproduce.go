@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/strategy"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/summary"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 )
 
@@ -29,7 +29,7 @@ func Run(ctx context.Context, o *pipeline.Options, request *reproduce.Request, f
 		p.Close()
 		return nil, err
 	}
-	p.Follow(guide)
+	p.Follow(guide.Target())
 	if p, err = p.WithBestInstallation(p.Clock.Limit); err != nil {
 		return nil, err
 	}
@@ -44,9 +44,9 @@ func Run(ctx context.Context, o *pipeline.Options, request *reproduce.Request, f
 	}
 	sum := summary.New(p)
 	reports := sum.Result()
-	reports.Reports = slices.DeleteFunc(reports.Reports, func(r *faults.Report) bool { return len(r.Findings)+len(r.NoVerdict) == 0 })
+	reports.Reports = slices.DeleteFunc(reports.Reports, func(r *findings.Report) bool { return len(r.Findings)+len(r.NoVerdict) == 0 })
 	reports.Unsaved = errors.Join(reports.Unsaved, p.CloseJournals(true))
-	result := guide.Search.Conclude(ctx, reports, p.Clock.Expired, slices.Concat(sum.Unfinished(), p.Guesses.Sections())...)
+	result := guide.Search.Conclude(ctx, reports, p.Clock.Expired, p.Guesses.Sections()...)
 	sum.SuggestKeeping(reports)
 	return result, nil
 }

@@ -14,12 +14,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/summary"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 const fixturesDir = "../../../../fixtures"
@@ -53,14 +55,6 @@ func guidedRuns(t *testing.T, program, mistake string) int {
 	return result.Outcome.Runs
 }
 
-// countedRounds is the strategy of try, which counts its histories.
-type countedRounds struct {
-	*strategy.Rounds
-	histories int
-}
-
-func (c *countedRounds) Observe(*workload.Scenario, *simrun.Result) { c.histories++ }
-
 // unguidedRuns returns how many histories and schedules try runs until its first finding.
 func unguidedRuns(t *testing.T, program, mistake string) int {
 	ctx, stop := context.WithCancel(t.Context())
@@ -72,11 +66,19 @@ func unguidedRuns(t *testing.T, program, mistake string) int {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	counted := &countedRounds{Rounds: strategy.NewRounds(s)}
-	if err := s.Run(counted, 0); ctx.Err() == nil {
+	created, err := s.CreateSamples(0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	histories := 0
+	err = s.DoAll(func(task *loop.T) {
+		campaign.FollowHistories(task, func(*loop.T, *workload.Scenario, *simrun.Result) { histories++ })
+		strategy.Search(s, created)(task)
+	})
+	if ctx.Err() == nil {
 		t.Fatalf("%s: no finding, %v", mistake, err)
 	}
-	return counted.histories + faults.Summarize(summary.New(s).Result().Reports).Schedules
+	return histories + findings.Summarize(summary.New(s).Result().Reports).Schedules
 }
 
 // BenchmarkReproduce reports the median number of runs to a reported bug, as a share of the median of try.

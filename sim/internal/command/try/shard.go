@@ -16,7 +16,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
-	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
@@ -30,7 +29,7 @@ func RunShard(ctx context.Context, o *pipeline.Options, index, count int) (finis
 	own, settings := *o, *o.Search
 	settings.Out, settings.Resume = "", false
 	own.Search, own.OnFinding = &settings, nil
-	p, err := pipeline.OpenBest(ctx, &own, pipeline.Role{Withholder: triage.WithholdAll{}})
+	p, err := pipeline.OpenBest(ctx, &own, pipeline.Role{Quiet: true})
 	if err != nil {
 		return false, err
 	}

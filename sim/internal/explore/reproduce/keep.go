@@ -5,8 +5,8 @@ import (
 	"encoding/hex"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -18,9 +18,10 @@ const (
 )
 
 // NearestRecord returns the entry under which the user's cache keeps the nearest run. The same command replaces it.
-func (r *Request) NearestRecord() *faults.Finding {
+func (r *Request) NearestRecord() *findings.Finding {
 	sum := sha256.Sum256([]byte(r.Command))
-	return &faults.Finding{ID: hex.EncodeToString(sum[:4]), Account: finding.Account{Title: "the run that came nearest to a report"}}
+	stated := &findings.Statement{ID: hex.EncodeToString(sum[:4]), Account: finding.Account{Title: "the run that came nearest to a report"}}
+	return findings.New(&findings.Evidence{Stated: stated})
 }
 
 // SetRun makes a scenario the NearestFile, which repeats one run of a search.

@@ -15,7 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
 
 // DefaultBudget is the number of runs after which a search gives up.
@@ -77,39 +77,17 @@ func same(a, b *unstructured.Unstructured) bool {
 	return a.GetKind() == b.GetKind() && a.GetNamespace() == b.GetNamespace() && a.GetName() == b.GetName()
 }
 
-// Amend adds the symptom and the state to start from to the text of a scenario.
-func (r *Request) Amend(scenario []byte) ([]byte, error) {
-	if r.Symptom == "" && !r.FromDump {
-		return scenario, nil
-	}
-	doc, err := yamledit.Parse(scenario)
-	if err != nil {
-		return nil, err
-	}
+// Amendment returns the symptom and the state to start from, as entries for every scenario.
+func (r *Request) Amendment() (a workload.Amendment) {
 	if r.Symptom != "" {
-		yamledit.Append(doc.Root, "expect", []any{map[string]any{"name": symptomCheck, "notAtEnd": r.Symptom}}, "verdicts")
+		a.Checks = []any{map[string]any{"name": symptomCheck, "notAtEnd": r.Symptom}}
 	}
 	if r.FromDump {
-		given := yamledit.Field(doc.Root, "given")
-		var objects []map[string]any
-		if list := yamledit.Field(given, "objects"); list != nil {
-			if err := list.Decode(&objects); err != nil {
-				return nil, err
-			}
+		for _, o := range r.Report.Dump {
+			a.Objects = append(a.Objects, without(o.Content))
 		}
-		yamledit.Set(given, "objects", r.withDump(objects), "")
 	}
-	return doc.Bytes()
-}
-
-// withDump adds the report's live objects to others, which they replace if they have the same names.
-func (r *Request) withDump(objects []map[string]any) []map[string]any {
-	for _, o := range r.Report.Dump {
-		dumped := &unstructured.Unstructured{Object: without(o.Content)}
-		objects = slices.DeleteFunc(objects, func(other map[string]any) bool { return same(dumped, &unstructured.Unstructured{Object: other}) })
-		objects = append(objects, dumped.Object)
-	}
-	return objects
+	return a
 }
 
 // CheckSymptom fails if the symptom is not a valid condition on the kinds of a scenario.

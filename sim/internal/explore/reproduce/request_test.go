@@ -39,7 +39,7 @@ func TestManifestsOfADump(t *testing.T) {
 
 func TestAmend(t *testing.T) {
 	r := &Request{Report: &bugreport.Report{Dump: dumpOf(t, `{kind: Pod, metadata: {name: a, resourceVersion: "7"}, status: {phase: Failed}}`)}, Symptom: "true", FromDump: true}
-	text, err := r.Amend([]byte("given: {objects: [{kind: Pod, metadata: {name: a}}, {kind: Pod, metadata: {name: b}}]}\nexpect: [{name: own}]\n"))
+	text, err := r.Amendment().Apply([]byte("given: {objects: [{kind: Pod, metadata: {name: a}}, {kind: Pod, metadata: {name: b}}]}\nexpect: [{name: own}]\n"))
 	if err != nil {
 		t.Fatal(err)
 	}

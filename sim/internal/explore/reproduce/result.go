@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -81,7 +82,7 @@ func (s *Search) Conclude(ctx context.Context, reports *explore.Result, expired 
 		}
 	}
 	o.Lines = s.Goal.linesBeside(shown)
-	summary := faults.Summarize(reports.Reports)
+	summary := findings.Summarize(reports.Reports)
 	summary.Scenarios, summary.Schedules, summary.Stopped = s.histories, o.Runs, explore.StoppedBy(ctx.Err() != nil, expired)
 	summary.Nothing = "the report was not reproduced"
 	summary.Sections = slices.Concat(finding.WithRole(finding.Outcome, s.sections(&o, shown)), sections)

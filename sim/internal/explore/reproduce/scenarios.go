@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
@@ -46,7 +47,7 @@ func FromScenarios(ctx context.Context, session *explore.Session, paths []string
 	defer os.RemoveAll(temp)
 	untimed := *session
 	untimed.For = 0 // the limit applies to all scenarios together
-	w := &written{Search: NewSearch(goal), session: &untimed, temp: temp, result: &explore.Result{Reports: []*faults.Report{}}}
+	w := &written{Search: NewSearch(goal), session: &untimed, temp: temp, result: &explore.Result{Reports: []*findings.Report{}}}
 	limited, release := stop.After(ctx, session.For)
 	defer release()
 	err = new(loop.Loop).Do(limited, func(t *loop.T) {
@@ -148,7 +149,7 @@ func (s *writtenScenario) amended(v workload.Variations) (*yamledit.Document, er
 	if err != nil {
 		return nil, err
 	}
-	if text, err = s.written.Goal.Amend(text); err != nil {
+	if text, err = s.written.Goal.Amendment().Apply(text); err != nil {
 		return nil, err
 	}
 	doc, err := yamledit.Parse(text)

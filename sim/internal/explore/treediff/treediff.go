@@ -11,8 +11,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
@@ -93,13 +94,13 @@ func (c *comparison) compare(base, head *plan.Case) {
 	}
 	name := head.Scenario.Metadata.Name
 	about := explore.SingleRun(name, head.Scenario.Pos.File, head.Variant, c.session.Seed)
-	about.Findings = []faults.Finding{}
+	about.Findings = []findings.Finding{}
 	c.Reports = append(c.Reports, about)
 	broken := slices.IndexFunc(after.Checks, func(k check.Result) bool { return !k.OK && !slices.Contains(before.Failed(), k.Name) })
 	switch {
 	case before.Status != simrun.Judged || after.Status != simrun.Judged:
 		r := map[bool]*simrun.Result{true: before, false: after}[after.Status == simrun.Judged]
-		about.NoVerdict = append(about.NoVerdict, faults.NoVerdict{Status: string(r.Status), Detail: r.Detail, Schedule: fault.Schedule{}})
+		about.NoVerdict = append(about.NoVerdict, findings.NoVerdict{Status: string(r.Status), Detail: r.Detail, Schedule: fault.Schedule{}})
 	case broken >= 0:
 		c.broke(about, head, after, &after.Checks[broken])
 	case after.Red():
@@ -114,20 +115,20 @@ func (c *comparison) compare(base, head *plan.Case) {
 }
 
 // broke records a check that passes on the base and fails on the working tree.
-func (c *comparison) broke(about *faults.Report, head *plan.Case, r *simrun.Result, failed *check.Result) {
-	f := faults.Finding{
-		Cause: faults.Cause{Check: failed.Name, Why: about.Scenario}, Runs: 1, Message: failed.Message, Until: r.Story.Until.String(),
-		Schedule: fault.Schedule{}, Story: []string{"the scenario runs as it is written"}, Why: []string{}, Code: faults.Code{},
-		Replay:  "vmreplay show " + report.Quote(about.Path) + " --variant " + head.Variant + head.Flags,
-		Account: finding.Account{Title: "The change breaks " + about.Scenario + ": " + failed.Name + " fails"},
-	}
-	f.ID = f.Cause.ID()
-	if i := slices.IndexFunc(c.session.Options.Baseline, func(k faults.Known) bool { return k.Covers(f.ID, about.Scenario) }); i >= 0 {
-		f.Known = &c.session.Options.Baseline[i]
-	}
-	about.Schedules.Red, about.Findings = 1, append(about.Findings, f)
+func (c *comparison) broke(about *findings.Report, head *plan.Case, r *simrun.Result, failed *check.Result) {
+	cause := rootcause.Cause{Check: failed.Name, Why: about.Scenario}
+	f := findings.New(&findings.Evidence{
+		Run: r, Check: failed, Trigger: []string{"the scenario runs as it is written"},
+		Replay: "vmreplay show " + report.Quote(about.Path) + " --variant " + head.Variant + head.Flags,
+		Stated: &findings.Statement{
+			ID: cause.ID(), Cause: cause, Account: finding.Account{Title: "The change breaks " + about.Scenario + ": " + failed.Name + " fails"},
+		},
+	})
+	set := findings.Set{Baseline: c.session.Options.Baseline}
+	set.Add(about, f, about.Scenario)
+	about.Schedules.Red, about.Findings = 1, append(about.Findings, *f)
 	run := c.session.Reports.Run(r)
-	c.session.Describe(&run.Result, about, &f)
+	c.session.Describe(&run.Result, about, f)
 	c.Runs = append(c.Runs, run)
 }
 
@@ -153,7 +154,7 @@ func (c *comparison) compareEnds(base, head *plan.Case, before, after *simrun.Re
 }
 
 func (c *comparison) summarize(base *revision.Copy) {
-	c.Summary = faults.Summarize(c.Reports)
+	c.Summary = findings.Summarize(c.Reports)
 	c.Summary.Nothing = "the change fixes " + finding.Plural(len(c.fixed), "scenario") + " and breaks none"
 	c.Summary.Sections = []finding.Section{{Label: "base", Text: base.Revision.String()}}
 	for _, gap := range base.Gaps() {

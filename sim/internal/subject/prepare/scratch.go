@@ -23,8 +23,8 @@ type Scratch struct {
 	Scope     *stop.Scope
 	Subject   *Subject
 	Isolation isolation.Settings
-	// Amender, if set, changes every scenario before it is written.
-	Amender Amender
+	// Amendment is added to every scenario before it is written.
+	Amendment workload.Amendment
 	// Dir is the folder. Create sets it.
 	Dir string
 
@@ -36,11 +36,6 @@ type Scratch struct {
 	crds int
 	// key caches the result of Key without further files, until the inputs are written again.
 	key *shard.Key
-}
-
-// An Amender adds to the text of a scenario, for example the check for the symptom of a bug report.
-type Amender interface {
-	Amend(scenario []byte) ([]byte, error)
 }
 
 // Create creates the folder. The caller must call Close.
@@ -126,11 +121,9 @@ func (s *Scratch) ScenarioText(sc *workload.Scenario) ([]byte, error) {
 	return s.adapt(text)
 }
 
-// adapt applies the Amender to a scenario, and selects the operator's tree.
+// adapt applies the Amendment to a scenario, and selects the operator's tree.
 func (s *Scratch) adapt(text []byte) (_ []byte, err error) {
-	if s.Amender != nil {
-		text, err = s.Amender.Amend(text)
-	}
+	text, err = s.Amendment.Apply(text)
 	if err != nil || s.Subject.TreeName() == plan.OperatorTree || len(s.Subject.Project.Trees) == 1 {
 		return text, err
 	}

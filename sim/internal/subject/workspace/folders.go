@@ -46,6 +46,8 @@ type Folders struct {
 	Exported map[string]string
 	// kept are the saved scenarios that this command leaves as they are.
 	kept []string
+	// created are the files of findings that this command has added to Found.
+	created []string
 
 	// support receives the CRDs and the trees file that saved scenarios and findings need. It may be "".
 	support string

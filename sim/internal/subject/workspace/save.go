@@ -2,14 +2,15 @@ package workspace
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/saved"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
@@ -20,20 +21,24 @@ import (
 // A Draft is the failing scenario of a finding, before it is saved.
 type Draft interface {
 	// Render returns the scenario as a file at path has to give it.
-	Render(f *faults.Finding, path string) ([]byte, error)
+	Render(f *findings.Finding, path string) ([]byte, error)
 	// Verify checks that the saved file of f fails as expected.
-	Verify(f *faults.Finding) error
+	Verify(f *findings.Finding) error
 }
 
 // Store saves a new finding where the user will look for it, and lets commands find it by its ID. Without --keep and
 // --out, that place is the project's own file for the finding, or else the user's cache. A doubtful finding always
 // goes to the cache, because a regression test would fail the project's gate.
-func (w *Folders) Store(about *faults.Report, f *faults.Finding, draft Draft) error {
+func (w *Folders) Store(about *findings.Report, f *findings.Finding, draft Draft) error {
 	own := filepath.Join(w.Subject.Project.Findings, about.SavedName(f)+".yaml")
 	switch proven := f.Doubt == ""; {
 	case proven && w.Found != "":
+		_, absent := os.Lstat(w.pathOf(about, f))
 		if err := w.save(about, f, draft); err != nil {
 			return err
+		}
+		if absent != nil {
+			w.created = append(w.created, f.File)
 		}
 		explore.Index(f, w.recordOf(f.File))
 	case proven && slices.Contains(plan.SavedFindings(w.Subject.Project), own):
@@ -44,15 +49,31 @@ func (w *Folders) Store(about *faults.Report, f *faults.Finding, draft Draft) er
 	return nil
 }
 
+// pathOf returns the file in which a finding is kept.
+func (w *Folders) pathOf(about *findings.Report, f *findings.Finding) string {
+	return filepath.Join(w.Found, about.SavedName(f)+".yaml")
+}
+
+// Discard removes the saved scenario of a finding that has better evidence in another file. A file that was there before
+// this command stays, because the user may rely on it as a regression test.
+func (w *Folders) Discard(path string) error {
+	i := slices.Index(w.created, path)
+	if i < 0 {
+		return nil
+	}
+	w.created = slices.Delete(w.created, i, i+1)
+	return os.Remove(path)
+}
+
 // Adopt makes a file of the project the saved scenario of a finding.
-func (w *Folders) Adopt(f *faults.Finding, path string) {
+func (w *Folders) Adopt(f *findings.Finding, path string) {
 	f.File, f.Replay, f.Account.Search = path, w.runCommand(path), ""
 	explore.Index(f, saved.Record{Scenario: path, Repository: w.Subject.Operator.Dir, Project: w.Subject.Project.Path, Variant: plan.All})
 }
 
 // Cache saves a finding in the user's cache, with its own copy of the CRDs and trees that it needs. save writes the
 // finding to the given folders, and sets f.File.
-func (w *Folders) Cache(f *faults.Finding, save func(*Folders) error) {
+func (w *Folders) Cache(f *findings.Finding, save func(*Folders) error) {
 	explore.Cache(f, w.Subject.Operator.Dir, func(dir string) (saved.Record, error) {
 		cached := *w
 		cached.Found, cached.support, cached.crds = dir, filepath.Join(dir, supportFolder), crdLayout{}
@@ -74,8 +95,8 @@ func (w *Folders) recordOf(path string) saved.Record {
 
 // save writes a finding as a regression test. It keeps only the check that fails, so that the
 // operator can change in other ways without breaking the test.
-func (w *Folders) save(about *faults.Report, f *faults.Finding, draft Draft) error {
-	path := filepath.Join(w.Found, about.SavedName(f)+".yaml")
+func (w *Folders) save(about *findings.Report, f *findings.Finding, draft Draft) error {
+	path := w.pathOf(about, f)
 	text, err := draft.Render(f, path)
 	if err != nil {
 		return err

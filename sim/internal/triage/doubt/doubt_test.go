@@ -75,14 +75,18 @@ func TestHealthOfACreation(t *testing.T) {
 	}
 }
 
-func TestACommandWithoutAnAnswerBlocksAScenarioOfAHealthySample(t *testing.T) {
+func TestACommandWithoutAnAnswerMakesAFailureOfAHealthySampleDoubtful(t *testing.T) {
 	creation := "GET guessed |" + ready
-	ref := assess(t, creation, "")
-	if o := ref.Blocks(record(t, created, creation, edited, "GET guessed")); o != nil {
-		t.Errorf("expected no obstacle for the calls of the creation, found %+v", o)
+	judge := func(call string) doubt.Doubt {
+		f := &doubt.Failure{Run: record(t, created, creation, edited, call), Check: oracle.PathIndependent}
+		f.Run.Violations = []simrun.Violation{{Check: f.Check, Oracle: f.Check, Differences: []state.Difference{wrong("StatefulSet", "spec.template", state.Changed)}}}
+		return assess(t, creation, "").Judge(f)
 	}
-	if o := ref.Blocks(record(t, created, creation, edited, "POST db")); o == nil || !strings.Contains(o.Remedy, "vmreplay fake") {
-		t.Errorf("expected an obstacle that names its remedy, found %+v", o)
+	if d := judge("GET guessed"); d != (doubt.Doubt{}) {
+		t.Errorf("expected no doubt for the calls of the creation, found %+v", d)
+	}
+	if d := judge("POST db"); !strings.Contains(d.Remedy, "vmreplay fake") {
+		t.Errorf("expected a doubt that names its remedy, found %+v", d)
 	}
 }
 

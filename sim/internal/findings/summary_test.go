@@ -1,4 +1,4 @@
-package faults
+package findings
 
 import (
 	"encoding/json"
@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -19,8 +20,8 @@ func reviewed() []*Report {
 	}
 	r.Coverage.NeverJudged = []string{"ends"}
 	r.Findings = []Finding{
-		{ID: "a", Cause: Cause{Check: "is-served"}, Known: &Known{"a", "web", "harmless", "ann", 40, 2}},
-		{ID: "b", Runs: 3, Cause: Cause{Check: "one-child"}, Story: []string{"it is late"}, Why: []string{"It does this."}, Code: Code{{What: "In the code", At: []string{"ctl/page.go:88 (*R).make", "ctl/page.go:40 (*R).Reconcile"}}}},
+		{ID: "a", Cause: rootcause.Cause{Check: "is-served"}, Known: &Known{"a", "web", "harmless", "ann", 40, 2}},
+		{ID: "b", Runs: 3, Cause: rootcause.Cause{Check: "one-child"}, Story: []string{"it is late"}, Why: []string{"It does this."}, Code: rootcause.Code{{What: "In the code", At: []string{"ctl/page.go:88 (*R).make", "ctl/page.go:40 (*R).Reconcile"}}}},
 	}
 	return []*Report{r}
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 )
 
 func TestUpdateReplacesFormerIDs(t *testing.T) {
@@ -45,7 +45,7 @@ func TestUpdateReplacesFormerIDs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	reports := []*faults.Report{{Scenario: "a", Findings: []faults.Finding{
+	reports := []*findings.Report{{Scenario: "a", Findings: []findings.Finding{
 		{ID: "00000001", FormerIDs: []string{"0000000a", "0000000b"}, Known: &known[0]},
 		{ID: "00000002", FormerIDs: []string{"0000000c"}, Known: &known[2]},
 		{ID: "00000003", FormerIDs: []string{"0000000c"}, Known: &known[2]},
@@ -79,9 +79,9 @@ func TestUpdateKeepsTheScenariosOfFormerIDs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var reports []*faults.Report
+	var reports []*findings.Report
 	for _, scenario := range []string{"a", "b"} {
-		r := &faults.Report{Scenario: scenario, Findings: []faults.Finding{{ID: "00000001", FormerIDs: []string{"0000000a", "0000000b"}}}}
+		r := &findings.Report{Scenario: scenario, Findings: []findings.Finding{{ID: "00000001", FormerIDs: []string{"0000000a", "0000000b"}}}}
 		r.Compare(known)
 		reports = append(reports, r)
 	}

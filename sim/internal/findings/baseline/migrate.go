@@ -6,16 +6,17 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 )
 
 // migrate replaces the former IDs in a baseline's list of entries with the current ones. It returns how many
 // entries had one, and the indexes of those that it merged into another entry, which the caller removes.
 // An entry that accepts several findings is copied. With PerScenario, entries of different scenarios stay apart.
-func migrate(list *yaml.Node, entries []faults.Known, reports []*faults.Report, scope Scope) (migrated int, merged []int) {
+func migrate(list *yaml.Node, entries []findings.Known, reports []*findings.Report, scope Scope) (migrated int, merged []int) {
 	type key struct{ id, scenario string }
-	keyOf := func(id string, k faults.Known) key {
+	keyOf := func(id string, k findings.Known) key {
 		if scope == PerScenario {
 			return key{id, k.Scenario}
 		}
@@ -54,7 +55,7 @@ func migrate(list *yaml.Node, entries []faults.Known, reports []*faults.Report, 
 }
 
 // currentIDs returns the IDs of the known findings of which an entry has a former ID.
-func currentIDs(k faults.Known, reports []*faults.Report, scope Scope) (ids []string) {
+func currentIDs(k findings.Known, reports []*findings.Report, scope Scope) (ids []string) {
 	for _, r := range reports {
 		for i := range r.Findings {
 			f := &r.Findings[i]
@@ -62,7 +63,7 @@ func currentIDs(k faults.Known, reports []*faults.Report, scope Scope) (ids []st
 				continue
 			}
 			// An ID that names only a check stands for other bugs in other scenarios.
-			elsewhere := k.Scenario != "" && k.ID == (faults.Cause{Check: f.Cause.Check}).ID()
+			elsewhere := k.Scenario != "" && k.ID == (rootcause.Cause{Check: f.Cause.Check}).ID()
 			if scope == PerScenario {
 				elsewhere = !k.Covers(k.ID, r.Scenario)
 			}
@@ -75,9 +76,9 @@ func currentIDs(k faults.Known, reports []*faults.Report, scope Scope) (ids []st
 }
 
 // isCurrent reports whether an entry has the ID of a finding.
-func isCurrent(k faults.Known, reports []*faults.Report) bool {
-	return slices.ContainsFunc(reports, func(r *faults.Report) bool {
-		return slices.ContainsFunc(r.Findings, func(f faults.Finding) bool { return f.ID == k.ID })
+func isCurrent(k findings.Known, reports []*findings.Report) bool {
+	return slices.ContainsFunc(reports, func(r *findings.Report) bool {
+		return slices.ContainsFunc(r.Findings, func(f findings.Finding) bool { return f.ID == k.ID })
 	})
 }
 

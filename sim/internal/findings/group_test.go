@@ -1,28 +1,30 @@
-package faults
+package findings
 
 import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 )
 
 // causeOf returns the finding of one cause of a mistake.
 func causeOf(mistake, write string, first int) Finding {
-	c := Cause{Check: "ready", Difference: &Difference{Write: write}}
-	return Finding{ID: mistake, Cause: c, FormerIDs: []string{c.ID()}, First: first, Runs: 1, Story: []string{write + " fails"}, causeID: c.ID(), mistakeID: mistake}
+	c := rootcause.Cause{Check: "ready", Difference: &rootcause.Difference{Write: write}}
+	return Finding{ID: mistake, Cause: c, FormerIDs: []string{c.ID()}, First: first, Runs: 1, Story: []string{write + " fails"}, mistakeIDs: []string{mistake}}
 }
 
 func TestCausesOfOneMistakeAreOneFindingInAnyShards(t *testing.T) {
 	create, update, other := causeOf("m", "create", 1), causeOf("m", "update", 2), causeOf("n", "delete", 3)
-	baseline := []Known{{ID: update.causeID, Scenario: "s"}}
+	baseline := []Known{{ID: update.Cause.ID(), Scenario: "s"}}
 	report := func(shard, of int, findings ...Finding) *Report {
 		return &Report{Scenario: "s", Shards: []int{shard}, Of: of, Findings: findings}
 	}
 	twice := update
 	twice.Runs = 2
 	whole := report(1, 1, create, twice, other)
-	whole.groupFindings()
+	GroupByID(whole)
 	whole.Compare(baseline)
 	if f := whole.Findings[0]; len(whole.Findings) != 2 || whole.New() != 1 || f.Runs != 3 || len(f.FormerIDs) != 2 || len(f.Also) != 1 || len(whole.Gone) > 0 {
 		t.Fatalf("want a known finding with two causes, and a new one, got %+v", whole)
@@ -38,17 +40,5 @@ func TestCausesOfOneMistakeAreOneFindingInAnyShards(t *testing.T) {
 	}
 	if diff := cmp.Diff(whole.Findings, merged[0].Findings, cmpopts.IgnoreUnexported(Finding{})); diff != "" {
 		t.Errorf("(-whole +merged):\n%s", diff)
-	}
-}
-
-// With Options.First, a further cause of an accepted mistake must not end the search.
-func TestAcceptedCauseCoversItsMistake(t *testing.T) {
-	create, update, other := causeOf("m", "create", 1), causeOf("m", "update", 2), causeOf("n", "delete", 3)
-	s := &Search{o: Options{Baseline: []Known{{ID: create.causeID}}}, report: &Report{}, failures: map[string]*failure{}}
-	for _, f := range []Finding{create, update, other} {
-		s.report.Findings, s.failures[f.causeID] = append(s.report.Findings, f), &failure{}
-		if got := s.hasNewFailure(); got != (f.ID == other.ID) {
-			t.Errorf("after the %s: got %t", f.Cause.Difference.Write, got)
-		}
 	}
 }

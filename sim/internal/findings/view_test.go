@@ -1,9 +1,10 @@
-package faults
+package findings
 
 import (
 	"path/filepath"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -12,7 +13,7 @@ func TestSourceOfANestedModule(t *testing.T) {
 	t.Chdir(filepath.Join(dir, "repo"))
 	r := &Report{Module: "cmd/op"}
 	for file, want := range map[string]string{"main.go": "cmd/op/main.go", "pkg/sync.go": "pkg/sync.go", "outside.go": "cmd/op/outside.go"} {
-		if got, _ := r.Line(&Finding{Marked: Mark{File: file, Line: 1}}); got != want {
+		if got, _ := r.Line(&Finding{Marked: rootcause.Mark{File: file, Line: 1}}); got != want {
 			t.Errorf("%s: got %s, want %s", file, got, want)
 		}
 	}

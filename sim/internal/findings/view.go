@@ -1,9 +1,10 @@
-package faults
+package findings
 
 import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
@@ -13,9 +14,6 @@ import (
 
 // unpatched is the variant of a source tree without patches.
 const unpatched = "none"
-
-// Quote is like Report.Quote for a finding of the running search.
-func (s *Search) Quote(f *Finding) { s.report.Quote(f) }
 
 // Quote copies the marked source line of a finding into it, so that a saved report shows the code that ran.
 func (r *Report) Quote(f *Finding) {
@@ -57,9 +55,9 @@ func (r *Report) sourceFile(file string) string {
 // mark returns the source line to show for a finding, or the zero Mark. The branches of a built-in
 // controller are not traced, so the mark for a write that it skips would be the write itself. The first
 // place of Code is then closer to the wrong decision.
-func (r *Report) mark(f *Finding) Mark {
+func (r *Report) mark(f *Finding) rootcause.Mark {
 	if r.Module == "" && f.Marked.Act == rootcause.Skips && len(f.positions()) > 0 {
-		return Mark{}
+		return rootcause.Mark{}
 	}
 	return f.Marked
 }
@@ -73,8 +71,8 @@ func (f *Finding) trigger() []string {
 	return slices.Concat(f.Story[:actions], f.Account.Faults)
 }
 
-// searchCommand returns the command that finds a finding again.
-func (r *Report) searchCommand(f *Finding) string {
+// SearchCommand returns the command that finds a finding of a report again.
+func SearchCommand(r *Report, f *Finding) string {
 	if f.Account.Search != "" {
 		return f.Account.Search
 	}
@@ -94,5 +92,13 @@ func (r *Report) portableReplay(f *Finding) string {
 	if f.Replay != "" && f.Account.Search == "" { // the file is part of the repository
 		return f.Replay
 	}
-	return r.searchCommand(f) + "; " + finding.ReplayByID(f.ID)
+	return SearchCommand(r, f) + "; " + finding.ReplayByID(f.ID)
+}
+
+// notForFiles matches the characters of a check's name that a file name should not have.
+var notForFiles = regexp.MustCompile(`[^A-Za-z0-9._-]+`)
+
+// SavedName returns the name of the finding's saved scenario, which ends with its ID.
+func (r *Report) SavedName(f *Finding) string {
+	return fmt.Sprintf("%s-%s-%s-%s", r.Scenario, r.Variant, notForFiles.ReplaceAllString(f.Cause.Check, "-"), f.ID)
 }

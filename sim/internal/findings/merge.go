@@ -1,4 +1,4 @@
-package faults
+package findings
 
 import (
 	"bytes"
@@ -31,7 +31,7 @@ func Merge(reports []*Report) ([]*Report, error) {
 			return nil, fmt.Errorf("%s, variant %s: expected the reports of %d shards, found only shards %s", r.Path, r.Variant, r.Of, joinInts(r.Shards))
 		}
 		slices.SortFunc(r.Findings, func(a, b Finding) int { return cmp.Compare(a.First, b.First) })
-		r.groupFindings()
+		GroupByID(r)
 	}
 	return out, nil
 }
@@ -84,7 +84,7 @@ func (r *Report) joinPlan(o *Report) error {
 }
 
 // mergeFinding adds a finding. For a cause that several shards found, it keeps the one with the
-// lowest schedule number.
+// lowest schedule number, unless only the other is proven.
 func (r *Report) mergeFinding(f Finding) {
 	i := slices.IndexFunc(r.Findings, func(o Finding) bool { return sameCause(&o, &f) })
 	if i < 0 {
@@ -92,10 +92,21 @@ func (r *Report) mergeFinding(f Finding) {
 		return
 	}
 	runs := r.Findings[i].Runs + f.Runs
-	if f.First < r.Findings[i].First {
+	proven, wasProven := f.Doubt == "", r.Findings[i].Doubt == ""
+	if proven && !wasProven || proven == wasProven && f.First < r.Findings[i].First {
 		r.Findings[i] = f
 	}
 	r.Findings[i].Runs = runs
+}
+
+// sameCause reports whether two findings of one scenario stand for the same failing schedules.
+func sameCause(a, b *Finding) bool { return a.ID == b.ID && a.Cause.ID() == b.Cause.ID() }
+
+// union returns the sorted set of the texts in two lists.
+func union(a, b []string) []string {
+	all := append(slices.Clone(a), b...)
+	slices.Sort(all)
+	return slices.Compact(all)
 }
 
 func (c *Counts) add(o Counts) {

@@ -1,4 +1,4 @@
-package faults
+package findings
 
 import (
 	"io"
@@ -104,20 +104,6 @@ func TestGoneOfShards(t *testing.T) {
 		if len(first.Gone) > 0 || !slices.Equal(merged[0].Gone, c.gone) {
 			t.Errorf("the second %s: gone from the first %v, from both %v, want %v", name, first.Gone, merged[0].Gone, c.gone)
 		}
-	}
-}
-
-// With Options.First, a search that stops at its first finding reports no baseline entry as gone,
-// and a known finding does not end the search.
-func TestFirstWithBaseline(t *testing.T) {
-	o := Options{Budget: 12, Depth: 1, First: true, Baseline: []Known{{ID: "later", Scenario: "web"}}}
-	r := searched(t, "none", o)
-	if r.New() != 1 || len(r.Gone) > 0 {
-		t.Fatalf("%d new, %v gone", r.New(), r.Gone)
-	}
-	o.Baseline[0].ID = r.Findings[0].ID
-	if on := searched(t, "none", o); on.Schedules.Total() <= r.Schedules.Total() {
-		t.Error("the search ends at a cause that is known")
 	}
 }
 

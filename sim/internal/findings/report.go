@@ -1,15 +1,25 @@
-package faults
+package findings
 
 import (
 	_ "embed"
 	"encoding/json"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
+
+// DefaultBudget covers every single fault of a short scenario, and a few hundred schedules of each
+// later phase.
+const DefaultBudget = 2000
+
+// DefaultDepth makes a search try pairs of faults too.
+const DefaultDepth = 2
+
+// DefaultBound is the default time after the last fault within which the checks must hold.
+const DefaultBound = 60 * time.Second
 
 // A Report describes what a search did and found. Nothing in it depends on the machine.
 type Report struct {
@@ -33,7 +43,8 @@ type Report struct {
 	Of     int   `json:"of"`
 	// Interrupted is true if the search ended before it used its budget.
 	Interrupted bool `json:"interrupted"`
-	// Unfinished names the checks that failed, but whose analysis was abandoned when the search ended.
+	// Unfinished is set only in the report of an earlier release. It names the checks whose failures did not become
+	// findings, because the search ended first.
 	Unfinished []string `json:"unfinished,omitempty"`
 
 	Schedules Counts `json:"schedules"`
@@ -95,6 +106,21 @@ type Skipped struct {
 	SameState int `json:"sameState"` // like an earlier fault, from the same state
 }
 
+// Total returns the number of skipped faults.
+func (s Skipped) Total() int { return s.Shared + s.Unread + s.NoOp + s.SameState }
+
+// PCT holds the parameters from which PCT schedules are generated.
+type PCT struct {
+	_ [0]func() // the released type is not comparable
+
+	Threads   int `json:"threads"`   // n: the number of watches and processes that get a priority
+	Decisions int `json:"decisions"` // k: the number of decision points in the run without faults
+	Depth     int `json:"depth"`     // d: the number of ordering constraints that a bug may need
+	// Probability is the lower bound 1/(n k^(d-1)) on the chance that one schedule hits a bug that
+	// needs d ordering constraints, provided that delays can produce that order.
+	Probability float64 `json:"probability"`
+}
+
 // Coverage describes what a search exercised.
 type Coverage struct {
 	// Points is the number of decision points in the run without faults, and Perturbed the number at
@@ -113,78 +139,6 @@ type Coverage struct {
 	NeverJudged []string `json:"neverJudged"`
 	// NeverReached lists the "sometimes" conditions that were true in no run.
 	NeverReached []string `json:"neverReached"`
-}
-
-// A Finding is one cause of failing runs, with its smallest schedule.
-type Finding struct {
-	ID    string `json:"id"`
-	Cause Cause  `json:"cause"`
-	// Runs is the number of schedules that failed for this cause, and First is the number of the
-	// first one.
-	Runs  int `json:"runs"`
-	First int `json:"first"`
-	// Schedule is the shrunk list of faults, Story describes each of them, and Message is the
-	// message of the failed check.
-	Schedule fault.Schedule `json:"schedule"`
-	Story    []string       `json:"story"`
-	Message  string         `json:"message"`
-	// Healing says how long the failure lasts, if the check is about a state.
-	Healing healing.Healing `json:"healing,omitzero"`
-	// Why explains in sentences how the failing run differs from a passing one.
-	Why []string `json:"why"`
-	// Code lists the places in the code under test to look at.
-	Code Code `json:"code"`
-	// Known is the baseline entry that accepts the finding, or nil if the finding is new.
-	Known *Known `json:"known,omitempty"`
-	// KnownUnder names another scenario for which the baseline file accepts this cause.
-	KnownUnder string `json:"knownUnder,omitempty"`
-	// Dropped names the timeline events that the finding does not need, and Until is the shortened
-	// length of the run.
-	Dropped []string `json:"dropped,omitempty"`
-	Until   string   `json:"until"`
-	// File is the path of the saved scenario, if one was saved.
-	File string `json:"file,omitempty"`
-	// Replay is the command that replays the finding, if it is not the default for File.
-	Replay string `json:"replay,omitempty"`
-	// Notes are assumptions that the finding depends on.
-	Notes []string `json:"notes,omitempty"`
-	// Consequence is the worst that was observed of the finding's failures, or zero. Graded also works without it.
-	Consequence Consequence `json:"consequence,omitempty"`
-	// Rank orders the findings of one consequence by how long their effect lasts. A greater rank is worse.
-	Rank Rank `json:"rank,omitempty"`
-	// Doubt names what the simulation lacks to prove the finding, such as an absent component or an answer. It is empty
-	// for a proven finding. A doubtful finding does not count as new, and Remedy says how to settle the doubt.
-	Doubt  string `json:"doubt,omitempty"`
-	Remedy string `json:"remedy,omitempty"`
-	// FormerIDs are the IDs that earlier releases gave to the failures of this finding. A baseline entry
-	// with one of them accepts the finding.
-	FormerIDs []string `json:"formerIDs,omitempty"`
-	// Also lists the other ways to the same bug.
-	Also []Way `json:"also,omitempty"`
-	// Marked is the one source line to show. Its File is empty if none is known.
-	Marked Mark `json:"marked,omitzero"`
-	// Account describes the failing run for people.
-	Account Account `json:"account,omitzero"`
-	// Diagnosis is set while Options.Found is called, unless the search was interrupted.
-	Diagnosis *Diagnosis `json:"-"`
-
-	causeID   string // the key of the finding in Search.failures
-	mistakeID string // the ID that "vmreplay try" gives the finding
-	// formerMistakeID is the mistakeID of release 9a7be061 if that differs, or else "".
-	formerMistakeID string
-	difference      Difference // how the failing run differs from the most similar passing run
-	reduced         reduction
-	hash            uint64
-}
-
-// A Way is a further failure that has the same cause as a finding.
-type Way struct {
-	Scenario string `json:"scenario,omitempty"`
-	Check    string `json:"check,omitempty"`
-	// Trigger describes the user's actions and the faults. It is empty if only Fields are known.
-	Trigger []string `json:"trigger,omitempty"`
-	// Fields lists further fields, kinds or permissions that the mistake affects.
-	Fields []string `json:"fields,omitempty"`
 }
 
 // A NoVerdict is an inconclusive run: it hung or was nondeterministic.

@@ -1,4 +1,4 @@
-package faults
+package findings
 
 import (
 	"fmt"
@@ -104,7 +104,7 @@ func (r *Report) Compare(known []Known) {
 		found := false
 		for i := range r.Findings {
 			f := &r.Findings[i]
-			if !f.hasID(k.ID) {
+			if !HasID(f, k.ID) {
 				continue
 			}
 			found = true
@@ -156,4 +156,12 @@ func (r *Report) New() int {
 		}
 	}
 	return n
+}
+
+// accept records a baseline entry that accepts the finding. Of several entries, it keeps the one with the
+// lowest ID, whichever comes first.
+func (f *Finding) accept(k *Known) {
+	if f.Known == nil || k.ID <= f.Known.ID {
+		f.Known, f.KnownUnder = k, ""
+	}
 }

@@ -12,7 +12,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
@@ -27,7 +27,7 @@ causes: []
 
 // Open returns the entries of the baseline at path, or none if path is "". With update, the file
 // may be missing, and Open checks that it can be written.
-func Open(path string, update bool) ([]faults.Known, error) {
+func Open(path string, update bool) ([]findings.Known, error) {
 	if path == "" {
 		if update {
 			return nil, errors.New("--update-baseline: expected --baseline FILE to say which file to update")
@@ -45,24 +45,20 @@ func Open(path string, update bool) ([]faults.Known, error) {
 		}
 		return nil, fmt.Errorf("--baseline: there is no such file: %s; add --update-baseline to create it", path)
 	}
-	return faults.ReadBaseline(path)
+	return findings.ReadBaseline(path)
 }
 
 // MarkUnfound records an entry that no search found as gone, or as unconfirmed if the searches
 // were smaller than the one that found it. reports are all the searches to which the entry
 // applies. If one of them is incomplete, nothing is recorded.
-func MarkUnfound(entry faults.Known, reports []*faults.Report) {
-	if len(reports) == 0 || slices.ContainsFunc(reports, func(r *faults.Report) bool { return r.Interrupted || len(r.NoVerdict) > 0 }) {
+func MarkUnfound(entry findings.Known, reports []*findings.Report) {
+	if len(reports) == 0 || slices.ContainsFunc(reports, func(r *findings.Report) bool { return r.Interrupted || len(r.NoVerdict) > 0 }) {
 		return
 	}
-	r := slices.MaxFunc(reports, func(a, b *faults.Report) int { return cmp.Compare(a.Budget, b.Budget) })
+	r := slices.MaxFunc(reports, func(a, b *findings.Report) int { return cmp.Compare(a.Budget, b.Budget) })
 	r.Missed = append(r.Missed, entry)
 	r.Compare(nil)
 }
-
-// NamesCheckOnly reports whether a finding's ID says no more than which check failed. Unrelated
-// bugs in different scenarios can share such an ID.
-func NamesCheckOnly(f *faults.Finding) bool { return f.ID == faults.Cause{Check: f.Cause.Check}.ID() }
 
 // A Scope says for which scenarios a new entry holds.
 type Scope int
@@ -81,7 +77,7 @@ type Change struct{ Added, Removed, Migrated int }
 // Update adds the new findings of the reports to the baseline at path, and removes the entries
 // that are gone. An entry with a former ID of a finding gets the current one. Other entries and
 // comments stay. The file is replaced atomically.
-func Update(path string, reports []*faults.Report, scope Scope) (Change, error) {
+func Update(path string, reports []*findings.Report, scope Scope) (Change, error) {
 	// Read the file again: it may have been edited during the search.
 	existing, err := Open(path, true)
 	if err != nil {
@@ -117,9 +113,9 @@ func Update(path string, reports []*faults.Report, scope Scope) (Change, error) 
 }
 
 // goneEntries returns the indexes of the entries that a report calls gone.
-func goneEntries(entries []faults.Known, reports []*faults.Report) (indexes []int) {
+func goneEntries(entries []findings.Known, reports []*findings.Report) (indexes []int) {
 	for i, k := range entries {
-		if slices.ContainsFunc(reports, func(r *faults.Report) bool { return slices.Contains(r.Gone, k) }) {
+		if slices.ContainsFunc(reports, func(r *findings.Report) bool { return slices.Contains(r.Gone, k) }) {
 			indexes = append(indexes, i)
 		}
 	}
@@ -128,16 +124,16 @@ func goneEntries(entries []faults.Known, reports []*faults.Report) (indexes []in
 
 // newEntries returns an entry for each new finding. Whatever the scope, an entry names its scenario
 // if the ID says no more than which check failed: it would hide unrelated bugs elsewhere.
-func newEntries(existing []faults.Known, reports []*faults.Report, scope Scope) (added []faults.Known) {
+func newEntries(existing []findings.Known, reports []*findings.Report, scope Scope) (added []findings.Known) {
 	for _, r := range reports {
 		for i := range r.Findings {
 			f := &r.Findings[i]
-			covers := func(k faults.Known) bool { return k.Covers(f.ID, r.Scenario) }
+			covers := func(k findings.Known) bool { return k.Covers(f.ID, r.Scenario) }
 			if f.Known != nil || f.Doubt != "" || slices.ContainsFunc(existing, covers) || slices.ContainsFunc(added, covers) {
 				continue
 			}
-			k := faults.Known{ID: f.ID, Reason: f.Summary(), Budget: r.BudgetFor(f), Depth: r.Depth}
-			if scope == PerScenario || NamesCheckOnly(f) {
+			k := findings.Known{ID: f.ID, Reason: f.Summary(), Budget: r.BudgetFor(f), Depth: r.Depth}
+			if scope == PerScenario || findings.NamesCheckOnly(f) {
 				k.Scenario = r.Scenario
 			}
 			added = append(added, k)
@@ -146,7 +142,7 @@ func newEntries(existing []faults.Known, reports []*faults.Report, scope Scope) 
 	return added
 }
 
-func node(k faults.Known) *yaml.Node {
+func node(k findings.Known) *yaml.Node {
 	n := &yaml.Node{Kind: yaml.MappingNode}
 	yamledit.Set(n, "id", k.ID, "")
 	yamledit.Field(n, "id").Style = yaml.DoubleQuotedStyle

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 )
 
@@ -21,13 +21,13 @@ var findingID = regexp.MustCompile(`^[0-9a-f]{8}\b`)
 
 // Accepted returns entries for the values of --accept, and for the trailers of the commits since base. A malformed
 // trailer only causes a warning, because a pushed commit is hard to correct.
-func Accepted(ctx context.Context, flags []string, repository *revision.Repository, base revision.Revision, warn func(string)) (all []faults.Known, _ error) {
+func Accepted(ctx context.Context, flags []string, repository *revision.Repository, base revision.Revision, warn func(string)) (all []findings.Known, _ error) {
 	add := func(by, text string) error {
 		id := findingID.FindString(text)
 		if id == "" {
 			return fmt.Errorf("%s: expected the ID of a finding, such as 3f9a12c4, found %q", by, text)
 		}
-		all = append(all, faults.Known{ID: id, Reason: cmp.Or(strings.Trim(text[len(id):], " ,:"), "accepted by "+by)})
+		all = append(all, findings.Known{ID: id, Reason: cmp.Or(strings.Trim(text[len(id):], " ,:"), "accepted by "+by)})
 		return nil
 	}
 	for _, text := range flags {
@@ -45,10 +45,10 @@ func Accepted(ctx context.Context, flags []string, repository *revision.Reposito
 }
 
 // Unused returns a section for each accepted ID that no finding of the reports has.
-func Unused(accepted []faults.Known, reports []*faults.Report) (sections []finding.Section) {
+func Unused(accepted []findings.Known, reports []*findings.Report) (sections []finding.Section) {
 	for _, k := range accepted {
-		if !slices.ContainsFunc(reports, func(r *faults.Report) bool {
-			return slices.ContainsFunc(r.Findings, func(f faults.Finding) bool { return f.ID == k.ID || slices.Contains(f.FormerIDs, k.ID) })
+		if !slices.ContainsFunc(reports, func(r *findings.Report) bool {
+			return slices.ContainsFunc(r.Findings, func(f findings.Finding) bool { return f.ID == k.ID || slices.Contains(f.FormerIDs, k.ID) })
 		}) {
 			sections = append(sections, finding.Section{Label: "warning", Text: k.ID + " is accepted, but no new finding has that ID"})
 		}

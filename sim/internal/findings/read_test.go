@@ -1,4 +1,4 @@
-package faults
+package findings
 
 import (
 	"encoding/json"

@@ -8,7 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 )
 
 func file(t *testing.T, text string) string {
@@ -20,13 +21,13 @@ func file(t *testing.T, text string) string {
 	return path
 }
 
-func searched(scenario string, findings ...search.Finding) *faults.Report {
-	return &faults.Report{Scenario: scenario, Budget: 50, Depth: 2, Shards: []int{1}, Of: 1, Findings: findings}
+func searched(scenario string, found ...findings.Finding) *findings.Report {
+	return &findings.Report{Scenario: scenario, Budget: 50, Depth: 2, Shards: []int{1}, Of: 1, Findings: found}
 }
 
 var (
-	duplicate = faults.Finding{ID: "00000123", Cause: faults.Cause{Check: "once", Difference: &faults.Difference{Process: "op", Write: "create Pod"}}}
-	faultFree = faults.Finding{ID: faults.Cause{Check: "same-end"}.ID(), Cause: faults.Cause{Check: "same-end"}}
+	duplicate = findings.Finding{ID: "00000123", Cause: rootcause.Cause{Check: "once", Difference: &rootcause.Difference{Process: "op", Write: "create Pod"}}}
+	faultFree = findings.Finding{ID: rootcause.Cause{Check: "same-end"}.ID(), Cause: rootcause.Cause{Check: "same-end"}}
 )
 
 const edited = `apiVersion: vmreplay/v1alpha1
@@ -45,7 +46,7 @@ func TestUpdateKeepsEditsAndIsIdempotent(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			reports := []*faults.Report{searched("a", duplicate, faultFree), searched("b", duplicate)}
+			reports := []*findings.Report{searched("a", duplicate, faultFree), searched("b", duplicate)}
 			for _, k := range entries {
 				MarkUnfound(k, reports)
 			}
@@ -55,8 +56,8 @@ func TestUpdateKeepsEditsAndIsIdempotent(t *testing.T) {
 				}
 			}
 			got, err := Open(path, false)
-			want := []faults.Known{
-				{ID: "aaaaaaaa", Reason: "rare", Owner: "storage team", Budget: faults.DefaultBudget, Depth: 2}, // needs a larger search
+			want := []findings.Known{
+				{ID: "aaaaaaaa", Reason: "rare", Owner: "storage team", Budget: findings.DefaultBudget, Depth: 2}, // needs a larger search
 				{ID: "00000123", Reason: "once: op makes an extra write (create Pod)", Budget: 50, Depth: 2},
 				{ID: faultFree.ID, Scenario: "a", Reason: "same-end", Budget: 50, Depth: 2},
 			}
@@ -77,7 +78,7 @@ func TestUpdateNeverWritesInPlace(t *testing.T) {
 	if err := os.Link(path, path+".link"); err != nil {
 		t.Fatal(err)
 	}
-	if change, err := Update(path, []*faults.Report{searched("a", duplicate)}, AllScenarios); err != nil || change.Added != 1 {
+	if change, err := Update(path, []*findings.Report{searched("a", duplicate)}, AllScenarios); err != nil || change.Added != 1 {
 		t.Fatal(change, err)
 	}
 	if old, err := os.ReadFile(path + ".link"); err != nil || string(old) != edited {
@@ -86,9 +87,9 @@ func TestUpdateNeverWritesInPlace(t *testing.T) {
 }
 
 func TestIncompleteSearchCallsNothingGone(t *testing.T) {
-	reports := []*faults.Report{searched("a"), searched("b")}
+	reports := []*findings.Report{searched("a"), searched("b")}
 	reports[1].Interrupted = true
-	MarkUnfound(faults.Known{ID: "aaaaaaaa", Budget: 1, Depth: 1}, reports)
+	MarkUnfound(findings.Known{ID: "aaaaaaaa", Budget: 1, Depth: 1}, reports)
 	if len(reports[0].Gone)+len(reports[0].Missed) > 0 {
 		t.Errorf("got %+v", reports[0])
 	}
@@ -100,7 +101,7 @@ func TestUnusableBaselineIsLeftAlone(t *testing.T) {
 		edited + "<<<<<<< HEAD\n":                    "baseline.yaml:",
 	} {
 		path := file(t, text)
-		if _, err := Update(path, []*faults.Report{searched("a", duplicate)}, AllScenarios); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Update(path, []*findings.Report{searched("a", duplicate)}, AllScenarios); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want %q, got %v", want, err)
 		}
 		if after, _ := os.ReadFile(path); string(after) != text {

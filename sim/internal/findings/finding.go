@@ -1,0 +1,140 @@
+package findings
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// A Finding is one cause of failing runs, with its smallest schedule.
+type Finding struct {
+	ID    string          `json:"id"`
+	Cause rootcause.Cause `json:"cause"`
+	// Runs is the number of schedules that failed for this cause, and First is the number of the
+	// first one.
+	Runs  int `json:"runs"`
+	First int `json:"first"`
+	// Schedule is the shrunk list of faults, Story describes each of them, and Message is the
+	// message of the failed check.
+	Schedule fault.Schedule `json:"schedule"`
+	Story    []string       `json:"story"`
+	Message  string         `json:"message"`
+	// Healing says how long the failure lasts, if the check is about a state.
+	Healing healing.Healing `json:"healing,omitzero"`
+	// Why explains in sentences how the failing run differs from a passing one.
+	Why []string `json:"why"`
+	// Code lists the places in the code under test to look at.
+	Code rootcause.Code `json:"code"`
+	// Known is the baseline entry that accepts the finding, or nil if the finding is new.
+	Known *Known `json:"known,omitempty"`
+	// KnownUnder names another scenario for which the baseline file accepts this cause.
+	KnownUnder string `json:"knownUnder,omitempty"`
+	// Dropped names the timeline events that the finding does not need, and Until is the shortened
+	// length of the run.
+	Dropped []string `json:"dropped,omitempty"`
+	Until   string   `json:"until"`
+	// File is the path of the saved scenario, if one was saved.
+	File string `json:"file,omitempty"`
+	// Replay is the command that replays the finding, if it is not the default for File.
+	Replay string `json:"replay,omitempty"`
+	// Notes are assumptions that the finding depends on.
+	Notes []string `json:"notes,omitempty"`
+	// Consequence is the worst that was observed of the finding's failures, or zero. Graded also works without it.
+	Consequence consequence.Level `json:"consequence,omitempty"`
+	// Rank orders the findings of one consequence by how long their effect lasts. A greater rank is worse.
+	Rank healing.Rank `json:"rank,omitempty"`
+	// Doubt names what the simulation lacks to prove the finding, such as an absent component or an answer. It is empty
+	// for a proven finding. A doubtful finding does not count as new, and Remedy says how to settle the doubt.
+	Doubt  string `json:"doubt,omitempty"`
+	Remedy string `json:"remedy,omitempty"`
+	// FormerIDs are the IDs that earlier releases gave to the failures of this finding. A baseline entry
+	// with one of them accepts the finding.
+	FormerIDs []string `json:"formerIDs,omitempty"`
+	// Also lists the other ways to the same bug.
+	Also []Way `json:"also,omitempty"`
+	// Marked is the one source line to show. Its File is empty if none is known.
+	Marked rootcause.Mark `json:"marked,omitzero"`
+	// Account describes the failing run for people.
+	Account finding.Account `json:"account,omitzero"`
+	// Diagnosis is set while Options.Found is called, unless the search was stopped before it had repeated the run.
+	Diagnosis *rootcause.Diagnosis `json:"-"`
+
+	// mistakeIDs are the IDs that "vmreplay try" gives and gave to a failure of a search for faults.
+	mistakeIDs []string
+	// difference is how the failing run differs from the most similar passing run.
+	difference rootcause.Difference
+	attachment any
+}
+
+// A Way is a further failure that has the same cause as a finding.
+type Way struct {
+	Scenario string `json:"scenario,omitempty"`
+	Check    string `json:"check,omitempty"`
+	// Trigger describes the user's actions and the faults. It is empty if only Fields are known.
+	Trigger []string `json:"trigger,omitempty"`
+	// Fields lists further fields, kinds or permissions that the mistake affects.
+	Fields []string `json:"fields,omitempty"`
+}
+
+// Attach lets a finding carry what the task that has found it needs later, for example to save its scenario.
+func Attach(f *Finding, value any) { f.attachment = value }
+
+// Attachment returns the value that Attach has given to a finding, or nil.
+func Attachment(f *Finding) any { return f.attachment }
+
+// HasID reports whether a baseline entry with the given ID is about a finding.
+func HasID(f *Finding, id string) bool {
+	return id == f.ID || slices.Contains(f.mistakeIDs, id) || slices.Contains(f.FormerIDs, id)
+}
+
+// LookAlike reports whether two findings fail the same check under the same title. Of a failure that was not shrunk,
+// that says more than the ID does.
+func LookAlike(a, b *Finding) bool {
+	return a.Cause.Check == b.Cause.Check && a.Summary() == b.Summary()
+}
+
+// NamesCheckOnly reports whether a finding's ID says no more than which check failed. Unrelated
+// bugs in different scenarios can share such an ID.
+func NamesCheckOnly(f *Finding) bool { return f.ID == rootcause.Cause{Check: f.Cause.Check}.ID() }
+
+// Graded returns the consequence of the finding. If none was observed, as in the report of an earlier release, Graded
+// estimates one from the check and the rank.
+func (f *Finding) Graded() consequence.Level {
+	return cmp.Or(f.Consequence, consequence.Estimate(f.Cause.Check, f.Rank))
+}
+
+// lasts says how long the effect lasts, or returns "" if that is unknown.
+func (f *Finding) lasts() string {
+	heals := f.Healing
+	if heals.Way == "" && f.Rank == healing.NeverRecovers {
+		heals.Way = healing.Never
+	}
+	if heals.Way == "" {
+		return ""
+	}
+	return "the state " + heals.String()
+}
+
+// builtInMessage returns the first line of a built-in check's message, since no scenario file
+// describes such a check.
+func (f *Finding) builtInMessage() []string {
+	if !rootcause.IsBuiltIn(f.Cause.Check) {
+		return nil
+	}
+	first, _, _ := strings.Cut(f.Message, "\n")
+	return []string{first + "."}
+}
+
+// positions returns the source positions of the code that most likely causes the finding.
+func (f *Finding) positions() []string {
+	if len(f.Code) == 0 {
+		return nil
+	}
+	return f.Code[0].At
+}
