@@ -5,6 +5,7 @@ import (
 	"maps"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/yaml"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -13,7 +14,7 @@ import (
 // apply performs server-side apply. data is the manager's complete applied configuration. A missing
 // object is created, which the second result reports.
 func (s *Server) apply(res *resource, ref engine.Ref, data []byte, w write) (*Object, bool, error) {
-	intent, err := decodeYAML(data)
+	intent, err := decodeBody(res, runtime.ContentTypeYAML, data)
 	if err == nil && w.at.view != nil {
 		intent, err = w.at.toStorageVersion(intent)
 	}

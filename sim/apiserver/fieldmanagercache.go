@@ -39,6 +39,30 @@ func (r *resource) newFieldManager(subresource string, types managedfields.TypeC
 // write returns the object with its managedFields after a write. The result is shared and must not
 // be modified.
 func (m *fieldManagers) write(this managedWrite, live, next map[string]any) (map[string]any, error) {
+	version := text(child(live, "metadata"), "resourceVersion")
+	given, isGiven := child(next, "metadata")["resourceVersion"]
+	if version == "" || isGiven && (this.intent || given != version) {
+		return m.cached(this, live, next)
+	}
+	if isGiven {
+		next = withVersion(next, anyVersion)
+	}
+	result, err := m.cached(this, withVersion(live, anyVersion), next)
+	if text(child(result, "metadata"), "resourceVersion") == anyVersion {
+		result = withVersion(result, version)
+	}
+	return result, err
+}
+
+// anyVersion replaces a resourceVersion that a write only carries along. Runs thus share the result,
+// although one additional write in a run shifts all later versions.
+const anyVersion = "any"
+
+func withVersion(content map[string]any, version string) map[string]any {
+	return with(content, "metadata", with(child(content, "metadata"), "resourceVersion", version))
+}
+
+func (m *fieldManagers) cached(this managedWrite, live, next map[string]any) (map[string]any, error) {
 	this.live, this.next = recent.Content(live), recent.Content(next)
 	return m.results.Get(this, func() (map[string]any, error) {
 		fields, err := m.bySubresource.Get(this.by.subresource, func() (*managedfields.FieldManager, error) {
