@@ -68,6 +68,18 @@ func (s *Server) runPlugins(res *resource, object map[string]any, old *Object, w
 	return err
 }
 
+// noOpNeedsPlugins reports whether a plugin may run on an update that leaves an object unchanged. The
+// validating plugins then see the stored content. The mutating plugins see the request, but the only
+// updates that select them are those of pods.
+func (s *Server) noOpNeedsPlugins(o *Object, subresource string) bool {
+	if o.res.custom || subresource == "status" {
+		return false
+	}
+	h := pluginChain{Server: s, res: o.res, object: o.content, old: o}
+	h.selectPlugins()
+	return h.plugins != nil || o.res.gk == podKind
+}
+
 func (h *pluginChain) input(subresource string) pluginInput {
 	var read []byte
 	for _, o := range h.read {

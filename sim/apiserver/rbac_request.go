@@ -112,6 +112,11 @@ func (a *access) checkWrite(res *resource, content map[string]any, old *Object) 
 	return a.deny(builtin.CheckOwnerReferences(a.context(), a, ownerMapper{catalog: a.server.catalog}, write))
 }
 
+// checksContent reports whether checkWrite has anything to check in an update of a kind.
+func (a *access) checksContent(res *resource) bool {
+	return a != nil && (res.Group == rbacv1.GroupName || a.server.rbac.OwnerReferences)
+}
+
 func (a *access) checkEscalation(res *resource, content map[string]any, old *Object) error {
 	codec, roles := res.Rules.Code().Codec, a.server.currentRoles()
 	var before runtime.Object

@@ -116,8 +116,8 @@ var (
 	}
 	objectHandlers = map[string]handler{
 		http.MethodGet:    (*Server).serveGet,
-		http.MethodPut:    (*Server).serveUpdate,
-		http.MethodPatch:  (*Server).servePatch,
+		http.MethodPut:    skipNoOps((*Server).serveUpdate),
+		http.MethodPatch:  skipNoOps((*Server).servePatch),
 		http.MethodDelete: (*Server).serveDelete,
 	}
 )

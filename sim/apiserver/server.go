@@ -10,7 +10,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/httpapi"
+	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
 // Options configure a Server.
@@ -70,6 +72,7 @@ type Server struct {
 	observers      []func(engine.Change)
 	pending        []commit // writes not yet delivered to observers and watches
 	notifying      bool
+	noOps          recent.Map[noOpKey, kind.Warnings] // the requests that changed nothing, with their warnings
 
 	clients *httpapi.Handler
 }
