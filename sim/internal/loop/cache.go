@@ -22,10 +22,13 @@ type cache struct {
 // jobFor gives a request the job that runs its case with the current inputs of its world, and returns that job.
 func (c *cache) jobFor(r *request) *job {
 	k := keyOf(&r.Case)
+	if r.job != nil && r.job.key != k {
+		c.abandon([]*request{r})
+		r.job = nil
+	}
 	if i := slices.IndexFunc(c.recent, func(j *job) bool { return j.key == k }); i >= 0 {
 		r.job = c.recent[i]
-	} else if r.job == nil || r.job.key != k {
-		c.abandon([]*request{r})
+	} else if r.job == nil {
 		r.job = c.load(k, &r.Case)
 	}
 	return r.job

@@ -104,6 +104,9 @@ func keyOf(c *Case) key {
 	k := key{inputs: c.World.Identify(c.History)}
 	if k.inputs != "" && !c.Confirm && !c.Stacks {
 		k.options = fmt.Sprintf("%#v", []any{c.Schedule, c.Seed, c.Latency, c.Extra, c.Aftermath, c.Limits, c.ForReports})
+		for _, f := range c.Schedule { // %#v prints both fault.Lost and fault.ConcurrentWrite as true
+			k.options += fmt.Sprintf(" %T", f.Effect)
+		}
 	}
 	return k
 }

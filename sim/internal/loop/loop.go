@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"cmp"
 	"context"
 	"iter"
 	"slices"
@@ -21,6 +22,8 @@ type execution struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 	err    error
+	// calledOff reports that a task has ended the context, and not a signal or the deadline.
+	calledOff bool
 
 	// A task is ready to go on, or waits in the queue for a result, or is parked until a condition holds.
 	ready  []*T
@@ -37,8 +40,9 @@ type execution struct {
 // Do executes a task and all that it spawns, until none is left. When ctx ends, the tasks get the results of the runs in
 // progress, and only an analysis may ask for more: see package stop. Do returns the first error of T.Check.
 func (l *Loop) Do(ctx context.Context, first Task) error {
-	e := &execution{workers: newWorkers(l.Jobs)}
+	e := &execution{}
 	e.ctx, e.cancel = context.WithCancel(ctx)
+	e.workers = newWorkers(e.ctx, l.Jobs)
 	defer e.cancel()
 	defer e.workers.close()
 	e.spawn(&T{}, first)
@@ -65,7 +69,7 @@ func (l *Loop) Do(ctx context.Context, first Task) error {
 		e.ready = append(e.ready, t)
 
 		// A case runs unless its budget is spent, the search has stopped, or an equal case has run.
-		if !e.queue.wants(due) || !e.mayBegin(due) && !e.workers.hasBegun(due.job) {
+		if !e.queue.wants(due) || !e.mayBegin(due) && !e.hasBegun(due) {
 			e.cache.abandon(t.asked[:1])
 			due.result = Skipped(nil)
 			continue
@@ -119,8 +123,9 @@ func (e *execution) nextReady() (t *T) {
 }
 
 // giveUpOnCondition resumes the parked task that was spawned last. An earlier task may be waiting for that one to end.
+// The analyst goes first, because a task that waits for its turn to analyse must not give up.
 func (e *execution) giveUpOnCondition() {
-	last := slices.MaxFunc(e.parked, func(a, b *T) int { return a.number - b.number })
+	last := cmp.Or(e.analyst, slices.MaxFunc(e.parked, func(a, b *T) int { return a.number - b.number }))
 	e.parked = slices.DeleteFunc(e.parked, func(t *T) bool { return t == last })
 	e.ready = append(e.ready, last)
 }
@@ -130,9 +135,15 @@ func (e *execution) mayBegin(r *request) bool {
 	return e.ctx.Err() == nil || r.order.Class == Analysis && !stop.Aborted(e.ctx)
 }
 
+// hasBegun reports whether a request has a run from before the stop, with the current inputs of its world. After T.Stop
+// no such run counts, because the number of workers has decided which runs have begun.
+func (e *execution) hasBegun(r *request) bool {
+	return !e.calledOff && e.workers.hasBegun(r.job) && r.job.key == keyOf(&r.Case)
+}
+
 // isPending reports whether a task has to wait for the result of a request.
 func (e *execution) isPending(r *request) bool {
-	if e.workers.hasBegun(r.job) {
+	if e.hasBegun(r) {
 		return !r.job.isDone()
 	}
 	return e.mayBegin(r)
@@ -167,10 +178,4 @@ func (e *execution) lookAhead(t *T) {
 		}
 	}
 	e.workers.offer(jobs)
-}
-
-func (r *request) pay() {
-	if r.Budget != nil {
-		r.Budget.Spent += r.Units
-	}
 }

@@ -123,7 +123,7 @@ func (q *queue) charge(class Class, cost int) {
 
 // wants reports whether a request is still of use, and whether its budget lasts beyond the cases that come before it.
 func (q *queue) wants(r *request) bool {
-	if r.Moot != nil && r.Moot() {
+	if r.isMoot() {
 		return false
 	}
 	if r.Budget == nil {
@@ -136,7 +136,7 @@ func (q *queue) wants(r *request) bool {
 			if left <= 0 || other.compare(r) >= 0 {
 				break
 			}
-			if other.Budget == r.Budget {
+			if other.Budget == r.Budget && !other.isMoot() {
 				left -= other.Units
 			}
 		}
@@ -157,7 +157,7 @@ func (q *queue) forecast(next []*request, n int) (all []*request) {
 	}
 	add(next)
 	for class, tasks := range q.waiting {
-		for i := 0; i < len(tasks) && len(lists[class]) < n; i++ {
+		for i := 0; i < min(len(tasks), n) && len(lists[class]) < n; i++ {
 			add(tasks[i].asked)
 		}
 	}

@@ -41,6 +41,14 @@ type request struct {
 	result Result
 }
 
+func (r *request) isMoot() bool { return r.Moot != nil && r.Moot() }
+
+func (r *request) pay() {
+	if r.Budget != nil {
+		r.Budget.Spent += r.Units
+	}
+}
+
 // Spawn adds a task. The task begins when the calling task next waits or ends.
 func (t *T) Spawn(order Order, task Task) {
 	t.loop.spawn(&T{Triage: t.Triage, Observe: t.Observe, order: order}, task)
@@ -59,7 +67,7 @@ func (t *T) All(tasks ...Task) {
 	t.Await(func() bool { return left == 0 })
 }
 
-// Reorder changes the task's place in the queue, for the cases that it asks for from now on.
+// Reorder changes the task's place in the queue, for its later calls of One, Run and Each.
 func (t *T) Reorder(order Order) { t.order = order }
 
 // One runs a case.
@@ -83,7 +91,7 @@ func (t *T) Each(cases iter.Seq[Case]) iter.Seq2[Case, Result] {
 	return func(yield func(Case, Result) bool) {
 		next, release := iter.Pull(cases)
 		defer release()
-		outer, number := t.asked, t.loop.queue.nextNumber()
+		outer, order, number := t.asked, t.order, t.loop.queue.nextNumber()
 		var own []*request
 		defer func() { t.asked = outer; t.loop.cache.abandon(own) }()
 		for {
@@ -92,13 +100,13 @@ func (t *T) Each(cases iter.Seq[Case]) iter.Seq2[Case, Result] {
 				if !ok {
 					break
 				}
-				own = append(own, &request{Case: c, order: t.order, number: number})
+				own = append(own, &request{Case: c, order: order, number: number})
 			}
 			if len(own) == 0 {
 				return
 			}
 			first := own[0]
-			own = own[1:]
+			own = slices.Delete(own, 0, 1) // a mere slice of the array would keep the traces of earlier results
 			t.asked = slices.Concat(own, outer)
 			if r := t.wait(first); r.Aborted() && t.Stopped() || !yield(first.Case, r) {
 				return
@@ -123,7 +131,7 @@ func (t *T) wait(r *request) Result {
 }
 
 // Await lets the other tasks go on until a condition holds. It returns false if none of them can go on, and the
-// condition thus never will hold. Of several such tasks, the one that was spawned last returns first.
+// condition thus never will hold. Of several such tasks, an analysis returns first, and then the task that was spawned last.
 func (t *T) Await(condition func() bool) bool {
 	if !condition() {
 		t.awaited = condition
@@ -140,7 +148,7 @@ func (t *T) Analyse(work func()) {
 		work()
 		return
 	}
-	t.Await(func() bool { return t.loop.analyst == nil }) // an analysis waits only for runs, so it ends
+	t.Await(func() bool { return t.loop.analyst == nil }) // the loop gives up on the analyst first, so this holds
 	order := t.order
 	t.loop.analyst, t.order = t, Order{Class: Analysis}
 	defer func() { t.loop.analyst, t.order = nil, order }()
@@ -162,8 +170,12 @@ func (t *T) Context() context.Context { return t.loop.ctx }
 // Stopped reports whether the context has ended. From then on only the cases of an analysis begin to run.
 func (t *T) Stopped() bool { return t.loop.ctx.Err() != nil }
 
-// Stop ends the search, because the task has found what the search was for.
-func (t *T) Stop() { t.loop.cancel() }
+// Stop ends the search, because the task has found what the search was for. Unlike a deadline, Stop discards the runs
+// that have begun ahead of their turn.
+func (t *T) Stop() {
+	t.loop.calledOff = t.loop.calledOff || !t.Stopped()
+	t.loop.cancel()
+}
 
 // Check stops the loop if err is not nil, and reports whether it is nil. Loop.Do returns the first such error.
 func (t *T) Check(err error) (ok bool) {

@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"context"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -25,6 +26,8 @@ func (j *job) do() {
 
 // workers do jobs. A worker that has finished one takes the next that is on offer, so it goes on while a task executes.
 type workers struct {
+	// ctx ends the offer. No task may execute at a deadline, so the workers have to notice the end themselves.
+	ctx  context.Context
 	size int
 	// finished receives a value after each job, unless it holds one already.
 	finished chan struct{}
@@ -35,8 +38,8 @@ type workers struct {
 	busy    int
 }
 
-func newWorkers(size int) *workers {
-	return &workers{size: max(size, 1), finished: make(chan struct{}, 1)}
+func newWorkers(ctx context.Context, size int) *workers {
+	return &workers{ctx: ctx, size: max(size, 1), finished: make(chan struct{}, 1)}
 }
 
 // hasBegun reports whether a job, which may be nil, is in progress or done.
@@ -115,7 +118,7 @@ func (w *workers) next() (j *job) {
 // takeOffered returns the first job on offer that has not begun, or nil. The caller holds the mutex.
 func (w *workers) takeOffered() *job {
 	w.offered = slices.DeleteFunc(w.offered, func(j *job) bool { return j.begun })
-	if len(w.offered) == 0 {
+	if len(w.offered) == 0 || w.ctx.Err() != nil {
 		return nil
 	}
 	return w.offered[0]
