@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 )
 
@@ -77,7 +78,7 @@ func (p *Pipeline) betterInstallation(t *loop.T) (better *candidate) {
 		shortfall = []string{fmt.Sprintf("the operator reads the %s %s, which had to be guessed", guessed[0].GetKind(), guessed[0].GetName())}
 	}
 	// No installation answers a call, and the README's installation is what users have.
-	explained := best.Stage == prepare.Admitted && (best.Unanswered || p.Subject.Operator.Documented)
+	explained := best.Stage == guess.Admitted && (best.Unanswered || p.Subject.Operator.Documented)
 	for _, c := range p.candidates() {
 		hasGuessed := slices.ContainsFunc(guessed, func(o discover.Object) bool {
 			return slices.Contains(c.more, engine.Ref{Kind: o.GetKind(), Name: o.GetName()})
@@ -86,7 +87,7 @@ func (p *Pipeline) betterInstallation(t *loop.T) (better *candidate) {
 			continue
 		}
 		a, itsGuesses := p.attemptInstallation(c.choice, &best.Sample)
-		asGood := a.Stage == prepare.Admitted && !best.Beats(a.Score, a.Reached/10+1) && 10*a.Reached >= 9*best.Reached
+		asGood := a.Stage == guess.Admitted && !best.Beats(a.Score, a.Reached/10+1) && 10*a.Reached >= 9*best.Reached
 		if a.Replaces(best.Score) || asGood && hasGuessed && len(itsGuesses) < len(guessed) {
 			c.guess.Details = shortfall
 			better, best, guessed = &c, a, itsGuesses

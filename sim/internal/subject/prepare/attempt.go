@@ -10,12 +10,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // An Attempt records how far a sample got in one run.
 type Attempt struct {
-	Score
+	guess.Score
 	Sample discover.Sample
 	Steps  int            // 0 if the run has no verdict
 	Result *simrun.Result // nil if the scenario could not run
@@ -39,18 +40,18 @@ func (ch *Chooser) attemptOf(sample *discover.Sample, r *simrun.Result) Attempt 
 		return a
 	}
 	a.trouble, a.Steps = Trouble(sample, r.Trace), len(r.Trace.Steps)
-	a.Score = Score{Stage: Admitted, State: ch.Subject.Readiness(sample, r.Trace).State, Troubled: a.trouble != nil, Reached: ch.Subject.reached(r)}
+	a.Score = guess.Score{Stage: guess.Admitted, State: ch.Subject.Readiness(sample, r.Trace).State, Troubled: a.trouble != nil, Reached: ch.Subject.reached(r)}
 	for _, name := range r.Failed() {
 		switch name {
 		case check.TimelineHappens:
-			a.Stage, a.rejection = Rejected, diagnose.Rejection(r)
+			a.Stage, a.rejection = guess.Rejected, diagnose.Rejection(r)
 		case check.NoForbidden, check.Unserved: // the Repairer resolves these
 		default:
 			a.Failed++
 		}
 	}
 	if a.exitsAtStart() {
-		a.Stage = Exits
+		a.Stage = guess.Exits
 	}
 	a.Unanswered = slices.ContainsFunc(r.Advice, func(lacking simrun.Advice) bool {
 		return diagnose.Hindered(diagnose.Processes(ch.Subject.Operator), r.Trace, lacking)
@@ -67,11 +68,11 @@ func (a *Attempt) Shortfall() []string {
 	switch {
 	case a.invalid != nil:
 		return []string{"the API server refuses the " + a.Sample.GetKind() + " or an object that comes with it"}
-	case a.Stage == NoVerdict:
+	case a.Stage == guess.NoVerdict:
 		return []string{"the run has no verdict"}
-	case a.Stage == Exits:
+	case a.Stage == guess.Exits:
 		return firstLine(a.exit().Summary())
-	case a.Stage == Rejected:
+	case a.Stage == guess.Rejected:
 		return firstLine(a.rejection)
 	case a.trouble != nil:
 		return a.trouble

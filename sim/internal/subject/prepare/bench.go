@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -48,40 +49,32 @@ func (b bench) keep(s setup) {
 	}
 }
 
-// probe implements prober. Each case has its own setup, and the scenario keeps the one that it has.
-func (b bench) probe(setups []setup) ([]Attempt, error) {
+// caseOf returns the probe of a setup. The case has its own setup, and the scenario keeps the one that it has.
+func (b bench) caseOf(s setup) (loop.Case, error) {
 	defer b.use(b.current())
-	rn, cases := b.Loader.Runner, make([]loop.Case, len(setups))
-	for i := range setups {
-		b.use(setups[i])
-		loaded, invalid, err := b.Loader.loadCurrent(b.scenario)
-		if err != nil {
-			return nil, err
-		}
-		cases[i] = loop.Case{World: loaded, Seed: rn.Seed, Limits: engine.Limits{Steps: MaxProbeSteps}, ForReports: true, Stacks: rn.NeedsStacks}
-		if loaded == nil {
-			cases[i].World = loop.Fixed(func(loop.Case) loop.Result { return loop.Skipped(invalid) })
-		}
+	b.use(s)
+	w, err := b.Loader.probeWorld(b.scenario)
+	rn := b.Loader.Runner
+	return loop.Case{World: w, Seed: rn.Seed, Limits: engine.Limits{Steps: MaxProbeSteps}, ForReports: true, Stacks: rn.NeedsStacks}, err
+}
+
+// measure returns the attempt that the probe of a setup has made.
+func (b bench) measure(s setup, r loop.Result) Attempt {
+	if r.Aborted() {
+		return Attempt{Sample: s.sample, invalid: r.Err}
 	}
-	all := make([]Attempt, len(setups))
-	for i, r := range b.task.Run(cases...) {
-		if r.Aborted() {
-			all[i] = Attempt{Sample: setups[i].sample, invalid: r.Err}
-		} else {
-			all[i] = b.attemptOf(&setups[i].sample, r.Result)
-			all[i].run = r
-		}
-	}
-	return all, nil
+	a := b.attemptOf(&s.sample, r.Result)
+	a.run = r
+	return a
 }
 
 // run runs the scenario once with a setup.
 func (b bench) run(s setup) (Attempt, error) {
-	all, err := b.probe([]setup{s})
+	c, err := b.caseOf(s)
 	if err != nil {
 		return Attempt{Sample: s.sample}, err
 	}
-	return all[0], nil
+	return b.measure(s, b.task.One(c)), nil
 }
 
 // repair adds what the attempt a of the current setup certainly lacks, such as a permission or a CRD, and repeats the
@@ -104,17 +97,17 @@ func (b bench) repair(a Attempt) (_ Attempt, err error) {
 
 // climb keeps one helpful guess after another, beginning with the attempt a of the current setup. needs proposes them.
 func (b bench) climb(a Attempt, needs func(*trial) []need) (Attempt, error) {
-	l := b.ledgerOf(&a.Sample)
-	s := &search{prober: b, needs: needs, ledger: l, reserve: l.left / 2}
+	s := b.searchFor(needs)
 	for !b.Scope.Interrupted() {
-		next, err := s.improve(&trial{b.current(), a})
+		current := b.current()
+		next, err := s.Improve(b.task, &guess.Trial[setup, *Attempt]{Setup: current, Attempt: &a, Outcome: a.outcome(current)})
 		if err != nil {
 			return a, err
 		} else if next == nil {
 			break
 		}
-		b.keep(next.setup)
-		if a, err = b.repair(next.Attempt); err != nil {
+		b.keep(next.Setup)
+		if a, err = b.repair(*next.Attempt); err != nil {
 			return a, err
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
 )
 
 // A complaint is what an operator says about a sample that is not healthy. It tells which content the guessed objects
@@ -68,13 +69,13 @@ func (c *complaint) namedContent() []need {
 	if len(invented) == 0 {
 		return nil
 	}
-	return []need{{key: invented[0].what, candidates: func() []candidate { return append(c.substitutes(), invented...) }}}
+	return []need{{Key: invented[0].What, Candidates: func() []candidate { return append(c.substitutes(), invented...) }}}
 }
 
 // unnamedContent returns the need for other content, for an operator whose complaint names none.
 func (c *complaint) unnamedContent() []need {
 	all, _ := c.keys()
-	return []need{{key: fmt.Sprint("content ", all), speculative: true, candidates: func() []candidate {
+	return []need{{Key: fmt.Sprint("content ", all), Speculative: true, Candidates: func() []candidate {
 		return append(c.substitutes(), c.change(withKeys(all))...)
 	}}}
 }
@@ -99,7 +100,7 @@ func (c *complaint) change(apply edit) []candidate {
 		return nil
 	}
 	next.invented = true
-	return []candidate{{what: strings.Join(changes, ", "), setup: next}}
+	return []candidate{{What: strings.Join(changes, ", "), Setup: next}}
 }
 
 func (c *complaint) withType(o discover.Object) (discover.Object, string) {
@@ -151,10 +152,10 @@ func (c *complaint) substitutes() (all []candidate) {
 		}
 		for i, other := range discover.Substitutes(c.subject.Operator, &c.trial.Sample, o) {
 			if i == len(all) {
-				all = append(all, candidate{what: fmt.Sprintf("the %s in %s for %s", o.GetKind(), other.From, o.Guess.Text), setup: c.trial.setup})
-				all[i].setup.invented = true // the object was written for another sample
+				all = append(all, candidate{What: fmt.Sprintf("the %s in %s for %s", o.GetKind(), other.From, o.Guess.Text), Setup: c.trial.setup})
+				all[i].Setup.invented = true // the object was written for another sample
 			}
-			all[i].setup.sample.Replace(other)
+			all[i].Setup.sample.Replace(other)
 		}
 	}
 	return all
@@ -178,12 +179,12 @@ func (c *complaint) labels() []need {
 	if next, lacking := c.trial.setup, lackingLabels(&c.trial.Sample.Object, named); len(lacking) > 0 {
 		next.sample.AddLabels(lacking)
 		next.invented = true
-		all = append(all, candidate{what: describeLabels(lacking) + " for the " + next.sample.GetKind(), setup: next})
+		all = append(all, candidate{What: describeLabels(lacking) + " for the " + next.sample.GetKind(), Setup: next})
 	}
 	if len(all) == 0 {
 		return nil
 	}
-	return []need{{key: describeLabels(named), candidates: func() []candidate { return all }}}
+	return []need{{Key: describeLabels(named), Candidates: func() []candidate { return all }}}
 }
 
 func lackingLabels(o *discover.Object, wanted map[string]string) map[string]string {
@@ -214,7 +215,7 @@ func (c *complaint) suspects() []discover.Object {
 			all = append(all, o)
 		}
 	}
-	if c.trial.Stage == Admitted { // every object but a placeholder was added because it helped
+	if c.trial.Stage == guess.Admitted { // every object but a placeholder was added because it helped
 		all = slices.DeleteFunc(all, func(o discover.Object) bool {
 			return !o.HoldsData() || o.From != "" || len(o.Guess.Details) > 0 || !c.trial.Sample.RefersTo(o)
 		})

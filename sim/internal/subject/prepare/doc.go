@@ -2,10 +2,10 @@
 //
 // The Subject starts with what package discover has found. Suppose that the repository has a sample of the kind
 // Backup, which refers to a Secret, and that the operator exits unless it gets --bucket. The Chooser runs the creation
-// of the sample, and gives the run a Score: admitted, no failed check, ready, statements reached. It then searches:
+// of the sample, and gives the run a guess.Score: admitted, no failed check, ready, statements reached. It then searches:
 //
 //  1. The proposer derives needs from the run. The operator exits and names the flag, so each value is a candidate.
-//  2. The search probes the candidates, and keeps the first with a better score. The operator now starts.
+//  2. Package guess probes the candidates, and keeps the first with a better score. The operator now starts.
 //  3. The Repairer adds what is certain and needs no comparison: a placeholder for the Secret.
 //  4. A webhook rejects the Backup, and mentions a key that the operator's source looks up. The repository's own Secrets
 //     are the next candidates, and then the placeholder with that key. A candidate that only reveals another need, such

@@ -16,7 +16,7 @@ func withArgument(t *trial, arg string, g Guess) candidate {
 	next := t.setup
 	g.Kind, g.Value, g.Text, g.Always = GuessedFlag, arg, "the argument "+arg, true
 	next.args, next.guesses = slices.Concat(next.args, []string{arg}), slices.Concat(next.guesses, []Guess{g})
-	return candidate{what: g.Text, setup: next}
+	return candidate{What: g.Text, Setup: next}
 }
 
 // flags returns the needs for the flags that the operator names as it exits. A value stays if the operator then stops
@@ -27,10 +27,10 @@ func (p *proposer) flags(t *trial) (all []need) {
 	}
 	o := p.subject.Operator
 	for _, f := range o.MissingFlags(t.output()) {
-		all = append(all, need{key: "flag " + f.Name, candidates: func() (candidates []candidate) {
+		all = append(all, need{Key: "flag " + f.Name, Candidates: func() (candidates []candidate) {
 			for _, v := range o.FlagValues(f) {
 				c := withArgument(t, v.Arg, Guess{Why: v.From + ", because the operator exits without this flag"})
-				c.sufficient, c.usable = true, endsComplaint(func(output []string) bool { return o.Complains(output, f) })
+				c.Sufficient, c.Usable = true, endsComplaint(func(output []string) bool { return o.Complains(output, f) })
 				candidates = append(candidates, c)
 			}
 			return candidates
@@ -56,11 +56,11 @@ func (b bench) switches(t *trial) []need {
 	if lines := t.output(); len(lines) > 0 {
 		g.Details = []string{"its last log line: " + lines[len(lines)-1]}
 	}
-	return []need{{key: "switch", candidates: func() (all []candidate) {
+	return []need{{Key: "switch", Candidates: func() (all []candidate) {
 		unset := b.Subject.Operator.UnsetSwitches()
 		for _, arg := range unset[:min(len(unset), maxSwitchProbes)] {
 			c := withArgument(t, arg, g)
-			c.usable = func(a *Attempt) bool {
+			c.Usable = func(a *Attempt) bool {
 				return a.Steps > 0 && a.exit() == nil && diagnose.RequestsKind(&a.Sample, a.trace)
 			}
 			all = append(all, c)

@@ -31,6 +31,8 @@ type Loader struct {
 	// references caches the oracles' reference runs for one version of the inputs.
 	references *oracle.References
 	version    shard.Key
+	// scripted, if set, replaces the built operator in the runs of preparation. Tests set it.
+	scripted func(*workload.Scenario) loop.World
 }
 
 // A World is a generated scenario. Each run has the inputs that the subject has when the run is due, such as a CRD that
@@ -152,6 +154,19 @@ func (ld *Loader) loadCurrent(sc *workload.Scenario) (_ *runner.Loaded, invalid,
 	return nil, nil, nil
 }
 
+// probeWorld returns the world of a scenario with the subject's current inputs, which its runs then keep. The runs of an
+// invalid scenario are skipped, with the reason as their error.
+func (ld *Loader) probeWorld(sc *workload.Scenario) (loop.World, error) {
+	if ld.scripted != nil {
+		return ld.scripted(sc), nil
+	}
+	loaded, invalid, err := ld.loadCurrent(sc)
+	if loaded == nil {
+		return loop.Fixed(func(loop.Case) loop.Result { return loop.Skipped(invalid) }), err
+	}
+	return loaded, nil
+}
+
 // Build builds the operator and its companions, by loading the first sample that can run.
 func (ld *Loader) Build() error {
 	for _, sc := range ld.Subject.Creations() {
@@ -162,9 +177,18 @@ func (ld *Loader) Build() error {
 	return nil
 }
 
+// shortCase returns the case of a short run, which has the inputs that the subject has when the run is due.
+func (ld *Loader) shortCase(sc *workload.Scenario, stacks bool) loop.Case {
+	c := loop.Case{World: ld.World(sc), Seed: 1, Limits: engine.Limits{Steps: MaxProbeSteps}, Stacks: stacks}
+	if ld.scripted != nil {
+		c.World = ld.scripted(sc)
+	}
+	return c
+}
+
 // Inspect makes a short run that records the call stack of each request. The result is nil if the scenario has not run.
 func (ld *Loader) Inspect(t *loop.T, sc *workload.Scenario) (*simrun.Result, error) {
-	r := t.One(loop.Case{World: ld.World(sc), Seed: 1, Limits: engine.Limits{Steps: MaxProbeSteps}, Stacks: true})
+	r := t.One(ld.shortCase(sc, true))
 	if r.Aborted() {
 		_, err := ld.Explain(sc, r.Err)
 		return nil, err
@@ -177,7 +201,7 @@ func (ld *Loader) trial(t *loop.T, sc *workload.Scenario) *simrun.Result {
 	if ld.Scratch.WriteInputs() != nil {
 		return nil
 	}
-	if r := t.One(loop.Case{World: ld.World(sc), Seed: 1, Limits: engine.Limits{Steps: MaxProbeSteps}}); r.Status == simrun.Judged {
+	if r := t.One(ld.shortCase(sc, false)); r.Status == simrun.Judged {
 		return r.Result
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
 )
 
 const (
@@ -34,7 +35,7 @@ func (p *proposer) needs(t *trial) []need {
 		return []need{omissions(t, t.Sample.Accompanying())}
 	}
 	all := slices.Concat(p.flags(t), p.variables(t))
-	if t.Stage == NoVerdict {
+	if t.Stage == guess.NoVerdict {
 		return all
 	}
 	if t.Healthy() {
@@ -56,15 +57,15 @@ func (p *proposer) inherited(t *trial) []need {
 	if !changed {
 		return nil
 	}
-	return []need{{key: "inherited", candidates: func() []candidate {
-		return []candidate{{what: "the objects that were guessed for the related kinds", setup: next}}
+	return []need{{Key: "inherited", Candidates: func() []candidate {
+		return []candidate{{What: "the objects that were guessed for the related kinds", Setup: next}}
 	}}}
 }
 
 // objects returns the needs for the objects that the sample refers to, and for those that a stuck operator looked for.
 func (p *proposer) objects(t *trial) (all []need) {
 	for _, want := range diagnose.Wants(p.subject.Operator, &t.Sample, t.Result, !t.Healthy()) {
-		all = append(all, need{key: fmt.Sprint(want.Kind, want.Namespace, want), candidates: func() []candidate { return p.supplies(t, want, 0) }})
+		all = append(all, need{Key: fmt.Sprint(want.Kind, want.Namespace, want), Candidates: func() []candidate { return p.supplies(t, want, 0) }})
 	}
 	return all
 }
@@ -75,9 +76,10 @@ func (p *proposer) optionalObjects(t *trial) (all []need) {
 	required := diagnose.Wants(p.subject.Operator, &t.Sample, t.Result, false)
 	wants := slices.DeleteFunc(diagnose.Wants(p.subject.Operator, &t.Sample, t.Result, true), func(w discover.Want) bool { return slices.Contains(required, w) })
 	isFeature := func(w discover.Want) bool { return w.Kind.Custom || w.Name == "" && w.Selector == "" }
-	slices.SortStableFunc(wants, func(a, b discover.Want) int { return compareFlags(isFeature(b), isFeature(a)) })
+	features := slices.DeleteFunc(slices.Clone(wants), func(w discover.Want) bool { return !isFeature(w) })
+	wants = append(features, slices.DeleteFunc(wants, isFeature)...)
 	for _, want := range wants[:min(len(wants), maxOptional)] {
-		all = append(all, need{key: fmt.Sprint(want.Kind, want.Namespace, want), speculative: true, candidates: func() []candidate {
+		all = append(all, need{Key: fmt.Sprint(want.Kind, want.Namespace, want), Speculative: true, Candidates: func() []candidate {
 			found := p.supplies(t, want, minOptionalGain)
 			return found[:min(len(found), 1)]
 		}})
@@ -93,7 +95,7 @@ func (p *proposer) supplies(t *trial, want discover.Want, gain int) (all []candi
 	}
 	for _, supply := range supplies {
 		ref := supply.Object.Ref()
-		if supply.Initial && supply.Object.Object["status"] == nil && !want.Kind.Custom && t.Stage == Admitted {
+		if supply.Initial && supply.Object.Object["status"] == nil && !want.Kind.Custom && t.Stage == guess.Admitted {
 			continue // only the operator's start could tell this object from one that the user creates
 		}
 		next := t.setup
@@ -101,11 +103,11 @@ func (p *proposer) supplies(t *trial, want discover.Want, gain int) (all []candi
 			continue
 		}
 		next.invented = next.invented || isInvented(supply)
-		all = append(all, candidate{what: want.String(), setup: next, gain: gain, usable: func(a *Attempt) bool {
+		all = append(all, candidate{What: want.String(), Setup: next, Gain: gain, Usable: func(a *Attempt) bool {
 			if gain > 0 && a.Steps-t.Steps > max(maxOptionalSteps, t.Steps/2) {
 				return false
 			}
-			return a.Stage != NoVerdict && diagnose.Exists(a.trace)(ref) && !diagnose.TookOver(diagnose.Processes(p.subject.Operator), a.trace, ref, want.Kind.Custom)
+			return a.Stage != guess.NoVerdict && diagnose.Exists(a.trace)(ref) && !diagnose.TookOver(diagnose.Processes(p.subject.Operator), a.trace, ref, want.Kind.Custom)
 		}})
 	}
 	return all
@@ -143,14 +145,14 @@ func (p *proposer) neighbours(t *trial) (all []need) {
 		return nil
 	}
 	for _, kind := range diagnose.Unattended(p.subject.Operator, &t.Sample, t.trace) {
-		all = append(all, need{key: "neighbour " + kind.String(), candidates: func() []candidate {
+		all = append(all, need{Key: "neighbour " + kind.String(), Candidates: func() []candidate {
 			entry := statusNeighbour(p.subject.Operator, kind)
 			if entry == nil {
 				return nil
 			}
 			next, g := t.setup, p.subject.neighbourGuess(entry)
 			next.neighbours, next.guesses, next.invented = slices.Concat(next.neighbours, []any{entry}), slices.Concat(next.guesses, []Guess{g}), true
-			return []candidate{{what: g.Text, setup: next}}
+			return []candidate{{What: g.Text, Setup: next}}
 		}})
 	}
 	return all
@@ -165,13 +167,13 @@ func omissions(t *trial, objects []discover.Object) need {
 		for _, o := range objects {
 			next.sample.Omit(o.GetKind(), o.GetName())
 		}
-		return candidate{what: "leaving out " + what, setup: next, usable: usable}
+		return candidate{What: "leaving out " + what, Setup: next, Usable: usable}
 	}
-	return need{key: fmt.Sprint("omit ", len(t.Sample.Omitted)), speculative: true, candidates: func() (all []candidate) {
+	return need{Key: fmt.Sprint("omit ", len(t.Sample.Omitted)), Speculative: true, Candidates: func() (all []candidate) {
 		for _, o := range objects {
 			all = append(all, without(o.Ref().String(), o))
 		}
-		if len(objects) > 1 && t.Stage != Admitted {
+		if len(objects) > 1 && t.Stage != guess.Admitted {
 			all = append(all, without("all those objects", objects...))
 		}
 		return all

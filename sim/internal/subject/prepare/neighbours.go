@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/world/neighbours"
 )
 
@@ -81,7 +82,7 @@ func (b bench) playFinalizerOwners(a *Attempt) error {
 	for len(added) > 0 { // one finalizer may hide another
 		next := b.current()
 		deleted, err := bench{b.Chooser, b.task, &deletion}.run(next)
-		if err != nil || deleted.Stage == NoVerdict {
+		if err != nil || deleted.Stage == guess.NoVerdict {
 			return err
 		}
 		_, holding := diagnose.Finalizers(processes, deleted.trace)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
 )
 
 // A StatefulSet shows only its first waiting pod, and most have three, so nodes are added at least in pairs.
@@ -21,7 +22,7 @@ func (p *proposer) nodes(t *trial) []need {
 	if crowding.Waiting == 0 {
 		return nil
 	}
-	return []need{{key: fmt.Sprint("nodes for pod ", crowding.Placed+1), candidates: func() []candidate {
+	return []need{{Key: fmt.Sprint("nodes for pod ", crowding.Placed+1), Candidates: func() []candidate {
 		next := t.setup
 		for range min(max(crowding.Waiting, minAddedNodes), maxAddedNodes) {
 			if !p.addNode(&next.sample, t, crowding) {
@@ -29,9 +30,9 @@ func (p *proposer) nodes(t *trial) []need {
 			}
 		}
 		placesMore := func(a *Attempt) bool {
-			return a.Stage == Admitted && diagnose.CrowdingOf(a.trace).Placed > crowding.Placed
+			return a.Stage == guess.Admitted && diagnose.CrowdingOf(a.trace).Placed > crowding.Placed
 		}
-		return []candidate{{what: "more nodes", setup: next, usable: placesMore, sufficient: true}}
+		return []candidate{{What: "more nodes", Setup: next, Usable: placesMore, Sufficient: true}}
 	}}}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -159,7 +160,9 @@ func (c *choices) sampleOf(kind string) *storedSample {
 }
 
 // holds reports whether a sample still gets as far as it did when it was stored.
-func (s *storedSample) holds(a *Attempt) bool { return a.Stage == Admitted && (a.Ready() || !s.Ready) }
+func (s *storedSample) holds(a *Attempt) bool {
+	return a.Stage == guess.Admitted && (a.Ready() || !s.Ready)
+}
 
 // restoreSample replaces a sample with the stored one of its kind, and returns that entry. It returns nil if none applies.
 func (ch *Chooser) restoreSample(sample *discover.Sample) *storedSample {

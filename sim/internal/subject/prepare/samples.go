@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
@@ -36,7 +37,7 @@ type Chooser struct {
 	// Err is the error that ended a build or a first attempt. It is kept so that a failed build is not repeated.
 	Err error
 
-	ledgers map[schema.GroupKind]*ledger
+	ledgers map[schema.GroupKind]*guess.Ledger
 	// originals holds the attempt of the sample that discovery had ranked first, if another has replaced it.
 	originals map[*discover.Sample]Attempt
 	// restored holds the samples that are as the user's file of guesses has them.
@@ -50,7 +51,7 @@ type Chooser struct {
 // another of its kind, or itself under another name. It returns the trace of the chosen sample's run, which may be nil.
 func (ch *Chooser) ChooseSample(t *loop.T, sample *discover.Sample) (*engine.Trace, error) {
 	best, err := ch.FirstAttempt(t, sample)
-	if err == nil && best.Stage == Admitted && best.Steps > 0 && !ch.restored[sample] && sample.Mode == nil {
+	if err == nil && best.Stage == guess.Admitted && best.Steps > 0 && !ch.restored[sample] && sample.Mode == nil {
 		b, first := ch.benchOf(t, sample), best.Result
 		best, err = b.tryOtherSamples(best, func(a *Attempt) bool { return a.Ready() && !a.Troubled })
 		if err == nil && best.Result != first {
@@ -116,8 +117,8 @@ func (ch *Chooser) firstAttempt(t *loop.T, sample *discover.Sample) (Attempt, er
 		ch.Log.Notify(notice.Warning, fmt.Sprintf("the guesses in %s are not enough for the %s, so others are tried; vmreplay init stores them", ch.Subject.GuessesPath(), sample.GetKind()), a.Shortfall()...)
 	}
 	a, err = b.complete(a)
-	if err == nil && (a.Stage == Rejected || a.invalid != nil) && sample.Mode == nil {
-		a, err = b.tryOtherSamples(a, func(a *Attempt) bool { return a.Stage == Admitted })
+	if err == nil && (a.Stage == guess.Rejected || a.invalid != nil) && sample.Mode == nil {
+		a, err = b.tryOtherSamples(a, func(a *Attempt) bool { return a.Stage == guess.Admitted })
 	}
 	if err == nil {
 		a, err = ch.tryEmptyAnswers(t, b.scenario, a)
@@ -132,13 +133,13 @@ func (ch *Chooser) benchOf(t *loop.T, sample *discover.Sample) bench {
 	return bench{ch, t, workload.Creation(ch.Subject.Operator, sample)}
 }
 
-func (ch *Chooser) ledgerOf(sample *discover.Sample) *ledger {
+func (ch *Chooser) ledgerOf(sample *discover.Sample) *guess.Ledger {
 	kind := sample.GroupVersionKind().GroupKind()
 	if ch.ledgers == nil {
-		ch.ledgers = map[schema.GroupKind]*ledger{}
+		ch.ledgers = map[schema.GroupKind]*guess.Ledger{}
 	}
 	if ch.ledgers[kind] == nil {
-		ch.ledgers[kind] = newLedger(len(ch.Subject.Operator.Samples))
+		ch.ledgers[kind] = guess.NewLedger(len(ch.Subject.Operator.Samples))
 	}
 	return ch.ledgers[kind]
 }
@@ -166,7 +167,7 @@ func (b bench) begin() (Attempt, error) {
 func (b bench) complete(a Attempt) (Attempt, error) {
 	p := &proposer{log: b.Log, subject: b.Subject, chosen: b.chosen}
 	a, err := b.climb(a, p.needs)
-	if err == nil && a.Stage == Admitted {
+	if err == nil && a.Stage == guess.Admitted {
 		err = b.playFinalizerOwners(&a)
 	}
 	return a, err
@@ -181,15 +182,15 @@ func (b bench) tryOtherSamples(first Attempt, enough func(*Attempt) bool) (Attem
 	}
 	if first.trace != nil && diagnose.RequestsKind(sample, first.trace) {
 		said := slices.Concat(first.trouble, []string{first.rejection}, LastLogLines(first.trace, sample.Process()))
-		b.Subject.Operator.ProposeNames(sample, strings.Join(said, "\n"), first.Stage == Admitted && first.State == coverage.Idle)
+		b.Subject.Operator.ProposeNames(sample, strings.Join(said, "\n"), first.Stage == guess.Admitted && first.State == coverage.Idle)
 	}
 	best := first
-	for !enough(&best) && !b.Scope.Interrupted() && sample.Next() && (best.Stage != Admitted || l.affords(&best, 0)) {
+	for !enough(&best) && !b.Scope.Interrupted() && sample.Next() && (best.Stage != guess.Admitted || l.Affords(best.paidSteps(), 0)) {
 		next, err := b.attempt(b.task, b.scenario)
 		if err != nil {
 			return best, err
 		}
-		l.pay(&next)
+		l.Pay(next.paidSteps())
 		if next.Replaces(best.Score) {
 			best = next
 		}
@@ -238,15 +239,15 @@ const maxDropped = 6
 // search has run its course, and no guess has contradicted the others.
 func (ch *Chooser) reportDropped(best *Attempt) {
 	l := ch.ledgerOf(&best.Sample)
-	if best.Ready() || len(l.dropped) == 0 || !l.exhausted && !l.harmful && best.Stage == Admitted || ch.Scope.Interrupted() {
+	if best.Ready() || len(l.Dropped) == 0 || !l.Exhausted && !l.Harmful && best.Stage == guess.Admitted || ch.Scope.Interrupted() {
 		return
 	}
-	text := fmt.Sprintf("guesses that get the %s no further, in %s", best.Sample.GetKind(), finding.Plural(l.probes, "run"))
-	if l.exhausted {
+	text := fmt.Sprintf("guesses that get the %s no further, in %s", best.Sample.GetKind(), finding.Plural(l.Probes, "run"))
+	if l.Exhausted {
 		text += ", which is the limit"
 	}
-	lines := slices.Clone(l.dropped[:min(len(l.dropped), maxDropped)])
-	if more := len(l.dropped) - len(lines); more > 0 {
+	lines := slices.Clone(l.Dropped[:min(len(l.Dropped), maxDropped)])
+	if more := len(l.Dropped) - len(lines); more > 0 {
 		lines = append(lines, fmt.Sprintf("and %d more", more))
 	}
 	ch.Log.Notify(notice.Skipped, text, lines...)

@@ -8,11 +8,13 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage/block"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state/statetest"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -85,30 +87,25 @@ func (s *scene) find(ref engine.Ref) *discover.Object {
 // A verdict is what happens to a Gear. With the zero value, it becomes ready.
 type verdict struct{ invalid, rejection, problem string }
 
-// A scriptedProber makes up the runs of an operator. A Belt always becomes ready.
-type scriptedProber struct {
-	Runner // no run has a request to answer
+// A scriptedOperator makes up the runs of an operator. A Belt always becomes ready.
+type scriptedOperator struct {
 	script func(*scene) verdict
 	probes atomic.Int32
 }
 
-func (*scriptedProber) WriteInputs() error { return nil }
-
-func (*scriptedProber) Grant(*workload.Scenario, *simrun.Result) (bool, error) { return false, nil }
-
-func (p *scriptedProber) Plan(sc *workload.Scenario) (func() Probe, error) {
+func (op *scriptedOperator) worldOf(sc *workload.Scenario) loop.World {
 	sample := *sc.Sample
 	s, v := &scene{sample: &sample}, verdict{}
 	if sample.GetKind() == "Gear" {
-		v = p.script(s)
+		v = op.script(s)
 	}
-	return func() Probe {
-		p.probes.Add(1)
+	return loop.Fixed(func(loop.Case) loop.Result {
+		op.probes.Add(1)
 		if v.invalid != "" {
-			return Probe{Invalid: errors.New(v.invalid)}
+			return loop.Skipped(errors.New(v.invalid))
 		}
-		return Probe{Result: s.result(v), Missing: &MissingCRDs{}}
-	}, nil
+		return loop.Result{Result: s.result(v)}
+	})
 }
 
 func (s *scene) result(v verdict) *simrun.Result {
@@ -165,24 +162,32 @@ func prepareGears(t *testing.T, dir string, jobs int, storing bool, script func(
 	}
 	subject.code = coverage.Load([]coverage.Source{{Name: "main.go", Path: "main.go", Package: "gears", Text: []byte(gearSource)}})
 	subject.packages = []string{subject.SourceTree().Package}
-	guesses, prober := &Guesses{Log: log, Subject: subject}, &scriptedProber{script: script}
+	guesses, operator := &Guesses{Log: log, Subject: subject}, &scriptedOperator{script: script}
+	scratch := &Scratch{Scope: scope, Subject: subject, Dir: t.TempDir()}
 	p.Chooser = &Chooser{
-		Log: log, Scope: scope, Subject: subject, Guesses: guesses, Runner: prober, Prober: prober, Jobs: jobs,
-		Repairer: &Repairer{Log: log, Subject: subject, Guesses: guesses},
+		Log: log, Scope: scope, Subject: subject, Guesses: guesses,
+		Repairer:    &Repairer{Log: log, Subject: subject, Guesses: guesses},
+		Loader:      &Loader{Log: log, Scope: scope, Subject: subject, Scratch: scratch, Runner: &runner.Runner{}, scripted: operator.worldOf},
+		Permissions: &Permissions{Log: log, Subject: subject},
 	}
 	p.Restore()
-	for i := range subject.Operator.Samples {
-		sample := &subject.Operator.Samples[i]
-		if _, err := p.ChooseSample(sample); err != nil {
-			t.Fatal(err)
+	err := (&loop.Loop{Jobs: jobs}).Do(t.Context(), func(task *loop.T) {
+		for i := range subject.Operator.Samples {
+			sample := &subject.Operator.Samples[i]
+			if _, err := p.ChooseSample(task, sample); !task.Check(err) {
+				return
+			}
+			if sample.GetKind() == "Gear" {
+				p.gear = sample
+			} else if !p.Attempts[sample].Healthy() {
+				t.Errorf("want a healthy Belt whatever happens to the Gear, got %+v", p.Attempts[sample].Score)
+			}
 		}
-		if sample.GetKind() == "Gear" {
-			p.gear = sample
-		} else if !p.Attempts[sample].Healthy() {
-			t.Errorf("want a healthy Belt whatever happens to the Gear, got %+v", p.Attempts[sample].Score)
-		}
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
-	p.probes = int(prober.probes.Load())
+	p.probes = int(operator.probes.Load())
 	return p
 }
 

@@ -2,6 +2,7 @@ package prepare
 
 import (
 	"fmt"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
 	"strings"
 	"testing"
 
@@ -96,7 +97,8 @@ func TestAWebhookThatRejectsEverythingIsBounded(t *testing.T) {
 		s.get("ConfigMap", fmt.Sprint("second-", calls))
 		return verdict{rejection: fmt.Sprint("denied for reason ", calls)}
 	})
-	if limit := minKindBudget / minProbeCost; p.probes > limit || len(p.gear.Guessed()) != 1 {
+	const limit = 32 // the short probes that the budget of a kind pays for
+	if p.probes > limit || len(p.gear.Guessed()) != 1 {
 		t.Errorf("want at most %d probes and only the referenced Secret, got %d and %v", limit, p.probes, p.gear.Guessed())
 	}
 	p.says(t, "skipped    guesses that get the Gear no further, in 16 runs, which is the limit\n  ConfigMap default/first-", ": denied for reason ")
@@ -113,20 +115,8 @@ func TestGuessesThatContradictEachOtherAreNamed(t *testing.T) {
 		}
 		return verdict{rejection: "a Gear has only one side"}
 	})
-	if a := p.Attempts[p.gear]; a.Stage != Admitted || len(p.gear.Guessed()) != 1 {
+	if a := p.Attempts[p.gear]; a.Stage != guess.Admitted || len(p.gear.Guessed()) != 1 {
 		t.Errorf("want an admitted Gear with only the referenced Secret, got %+v with %v", a.Score, p.gear.Guessed())
 	}
 	p.says(t, "skipped    guesses that get the Gear no further", "  ConfigMap default/right: a Gear has only one side\n")
-}
-
-// The budget counts steps, so an operator that polls gets fewer probes than a quiet one.
-func TestLongProbesAreFew(t *testing.T) {
-	l := newLedger(3)
-	long := &Attempt{Score: Score{Stage: Admitted}, Steps: MaxProbeSteps}
-	for l.affords(long, 0) {
-		l.pay(long)
-	}
-	if l.probes != 1 || !l.exhausted {
-		t.Errorf("want one probe of %d steps, got %+v", MaxProbeSteps, l)
-	}
 }

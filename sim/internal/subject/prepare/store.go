@@ -6,6 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -54,7 +55,7 @@ func (ch *Chooser) choices(withStubs bool) *choices {
 		c.Stubs = ch.Subject.Operator.Stubs
 	}
 	for _, sample := range ch.chosen {
-		if a := ch.Attempts[sample]; a.Stage == Admitted {
+		if a := ch.Attempts[sample]; a.Stage == guess.Admitted {
 			c.Samples = append(c.Samples, storeSample(sample, a.Ready()))
 		}
 	}

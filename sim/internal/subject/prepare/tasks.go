@@ -12,10 +12,10 @@ func (p *proposer) tasks(t *trial) []need {
 	if t.State == coverage.Ready || t.Sample.PodsFinish || !diagnose.CreatesTasks(diagnose.Processes(p.subject.Operator), t.trace) {
 		return nil
 	}
-	return []need{{key: "tasks", candidates: func() []candidate {
+	return []need{{Key: "tasks", Candidates: func() []candidate {
 		next := t.setup
 		next.sample.PodsFinish = true
-		return []candidate{{what: p.subject.tasksGuess().Text, setup: next}}
+		return []candidate{{What: p.subject.tasksGuess().Text, Setup: next}}
 	}}}
 }
 

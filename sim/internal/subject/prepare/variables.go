@@ -17,12 +17,12 @@ func (p *proposer) variables(t *trial) (all []need) {
 	o := p.subject.Operator
 	for _, name := range discover.MissingVariables(o, t.output()) {
 		usable := endsComplaint(func(output []string) bool { return slices.Contains(discover.MissingVariables(o, output), name) })
-		all = append(all, need{key: "variable " + name, candidates: func() (candidates []candidate) {
+		all = append(all, need{Key: "variable " + name, Candidates: func() (candidates []candidate) {
 			for _, v := range discover.VariableValues(o, name) {
 				g := Guess{Kind: GuessedVariable, Value: v.Arg, Text: "the variable " + v.Arg, Why: v.From + ", because the operator exits without it", Always: true}
 				next := t.setup
 				next.env, next.guesses = withVariable(next.env, v.Arg), slices.Concat(next.guesses, []Guess{g})
-				candidates = append(candidates, candidate{what: g.Text, setup: next, usable: usable, sufficient: true})
+				candidates = append(candidates, candidate{What: g.Text, Setup: next, Usable: usable, Sufficient: true})
 			}
 			return candidates
 		}})

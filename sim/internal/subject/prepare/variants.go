@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/replies"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
 
@@ -83,7 +84,7 @@ func (q *inquiry) fitScaled(best Attempt) (Attempt, error) {
 	if len(choices) == 0 || scaled == nil || !best.Healthy() || slices.ContainsFunc(q.questions, func(one *question) bool { return one.reply().PerPod }) {
 		return best, nil
 	}
-	if a := q.trial(scaled); a.Stage != Admitted || a.Healthy() {
+	if a := q.trial(scaled); a.Stage != guess.Admitted || a.Healthy() {
 		return best, nil
 	}
 	for _, c := range choices {

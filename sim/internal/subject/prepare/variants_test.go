@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/loop/looptest"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/replies"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
@@ -53,26 +55,22 @@ func TestRepliesOfTheSamePodsAreWrittenAsOneApplication(t *testing.T) {
 	}
 }
 
-// A brokenRunner makes runs in which the derived application fails.
-type brokenRunner struct {
-	Runner
-	runs int
-}
-
-func (r *brokenRunner) Inspect(*workload.Scenario) (*simrun.Result, error) {
-	r.runs++
-	return &simrun.Result{Status: simrun.Hung, Advice: []simrun.Advice{{Kind: simrun.BrokenApplication, Subject: derivedApplication, Names: []string{"no such key"}}}}, nil
-}
-
 func TestVariantsThatNeverHelpAreBoundedAndNamed(t *testing.T) {
 	var out strings.Builder
-	q, runner := newInquiry(t, &out, 20, "/role", "/members"), &brokenRunner{}
-	q.chooser.Runner = runner
-	if _, err := q.improve(Attempt{}, q.questions); err != nil {
-		t.Fatal(err)
-	}
-	if runner.runs != maxAnswerRuns || q.questions[0].chosen != 0 || q.questions[1].chosen != 0 {
-		t.Errorf("want %d runs and the first replies, found %d runs and %d, %d", maxAnswerRuns, runner.runs, q.questions[0].chosen, q.questions[1].chosen)
+	q := newInquiry(t, &out, 20, "/role", "/members")
+	broken := &looptest.World{Script: func(r *looptest.Run) { // the derived application fails
+		r.Result.Status = simrun.Hung
+		r.Result.Advice = []simrun.Advice{{Kind: simrun.BrokenApplication, Subject: derivedApplication, Names: []string{"no such key"}}}
+	}}
+	q.chooser.Loader = &Loader{scripted: func(*workload.Scenario) loop.World { return broken }}
+	looptest.Do(t, 1, func(task *loop.T) {
+		q.task = task
+		_, err := q.improve(Attempt{}, q.questions)
+		task.Check(err)
+	})
+	runs := len(broken.Begun())
+	if runs != maxAnswerRuns || q.questions[0].chosen != 0 || q.questions[1].chosen != 0 {
+		t.Errorf("want %d runs and the first replies, found %d runs and %d, %d", maxAnswerRuns, runs, q.questions[0].chosen, q.questions[1].chosen)
 	}
 	q.reportUnsteady("the Store")
 	for _, want := range []string{"with none of the derived replies", "get: /members from db-*.db: 2 of 21 replies were tried", "no such key"} {

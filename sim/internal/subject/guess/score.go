@@ -1,4 +1,4 @@
-package prepare
+package guess
 
 import (
 	"cmp"
@@ -29,7 +29,7 @@ type Score struct {
 	Failed int
 	// State says whether the sample became ready.
 	State coverage.State
-	// Troubled reports that the operator complains about the sample; see Trouble.
+	// Troubled reports that the operator complains about the sample.
 	Troubled bool
 	// Unanswered reports that the operator called a system which did not answer.
 	Unanswered bool
