@@ -200,13 +200,13 @@ func (o *reproduceOptions) meterFromFirstRun() (done func()) {
 	return func() { end() }
 }
 
-func (o *reproduceOptions) run(ctx context.Context, file string) (*reproduce.Result, error) {
+func (o *reproduceOptions) run(ctx context.Context, file string) (*reproducecmd.Result, error) {
 	if len(o.scenarios) == 0 {
 		o.Search.Histories = campaign.HistoriesByBudget
 		return reproducecmd.Run(ctx, o.Options, &o.Request, file)
 	}
 	o.Search.Bound, o.Search.Options.Regression, o.Search.Options.ByMistake = search.DefaultBound, true, true
-	return reproduce.FromScenarios(ctx, o.Search, o.scenarios, &o.Request)
+	return reproducecmd.FromScenarios(ctx, o.Search, o.scenarios, &o.Request)
 }
 
 // progressStep is how much of a large log is read between two lines of progress.

@@ -25,6 +25,9 @@ func (p *Player) Probe(s fault.Schedule, detailed bool) (r *simrun.Result, cause
 	return r, p.analyzer.Cause(r).ID()
 }
 
+// Detach lets a player make its runs outside the loop, after its task has ended.
+func Detach(p *Player) { p.task = nil }
+
 // Next returns the faults that can be added to s, whose run is r, in the order in which a search would try them.
 // Of the options, it uses Windows and Longest.
 func (p *Player) Next(r *simrun.Result, s fault.Schedule, o Options) (all []fault.Schedule) {

@@ -16,7 +16,7 @@ import (
 
 // Run searches the operator's histories and schedules for a run that fails as a report says. from is the
 // report's file.
-func Run(ctx context.Context, o *pipeline.Options, request *reproduce.Request, from string) (*reproduce.Result, error) {
+func Run(ctx context.Context, o *pipeline.Options, request *reproduce.Request, from string) (*Result, error) {
 	for _, manifest := range request.Manifests() {
 		o.Choice.Reported = append(o.Choice.Reported, discover.Object{Unstructured: manifest, From: from})
 	}
@@ -46,7 +46,7 @@ func Run(ctx context.Context, o *pipeline.Options, request *reproduce.Request, f
 	reports := sum.Result()
 	reports.Reports = slices.DeleteFunc(reports.Reports, func(r *faults.Report) bool { return len(r.Findings)+len(r.NoVerdict) == 0 })
 	reports.Unsaved = errors.Join(reports.Unsaved, p.CloseJournals(true))
-	result := guide.Search.Conclude(ctx, reports, p.Clock.Expired, slices.Concat(sum.Unfinished(), p.Guesses.Sections())...)
+	result := conclude(ctx, guide.Search, reports, p.Clock.Expired, slices.Concat(sum.Unfinished(), p.Guesses.Sections())...)
 	sum.SuggestKeeping(reports)
 	return result, nil
 }

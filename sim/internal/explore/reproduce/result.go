@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
@@ -63,15 +62,9 @@ type Nearest struct {
 	EndState []string `json:"endState,omitempty"`
 }
 
-// A Result is an outcome with the reports of the searched scenarios.
-type Result struct {
-	*explore.Result
-	Outcome Outcome
-}
-
-// Conclude adds the outcome of the search to the reports, and sets their summary. expired reports that the time
-// limit has ended the search. sections follow those of the search.
-func (s *Search) Conclude(ctx context.Context, reports *explore.Result, expired bool, sections ...finding.Section) *Result {
+// Conclude returns the outcome of a search whose loop has ended, and adds that outcome to the summary of its reports.
+// expired reports that the time limit has ended the search. sections follow those of the search.
+func (s *Search) Conclude(ctx context.Context, summary *finding.Summary, expired bool, sections ...finding.Section) Outcome {
 	o := Outcome{Verdict: Reproduced, Interrupted: ctx.Err() != nil || expired, Runs: s.Runs()}
 	shown := s.found
 	if s.found == nil {
@@ -81,8 +74,7 @@ func (s *Search) Conclude(ctx context.Context, reports *explore.Result, expired 
 		}
 	}
 	o.Lines = s.Goal.linesBeside(shown)
-	summary := faults.Summarize(reports.Reports)
-	summary.Scenarios, summary.Schedules, summary.Stopped = s.histories, o.Runs, explore.StoppedBy(ctx.Err() != nil, expired)
+	summary.Scenarios, summary.Schedules = s.histories, o.Runs
 	summary.Nothing = "the report was not reproduced"
 	summary.Sections = slices.Concat(finding.WithRole(finding.Outcome, s.sections(&o, shown)), sections)
 	if summary.SuggestReplay(s.Goal.source.Dir != ""); o.Nearest != nil {
@@ -93,8 +85,7 @@ func (s *Search) Conclude(ctx context.Context, reports *explore.Result, expired 
 	} else if !s.Goal.All {
 		summary.Next = append(summary.Next, "add --all to search for other bugs that log the same lines")
 	}
-	reports.Summary = summary
-	return &Result{reports, o}
+	return o
 }
 
 // describeNearest shrinks, saves and describes the nearest run. It returns nil if no run was conclusive.
@@ -105,6 +96,7 @@ func (s *Search) describeNearest(ctx context.Context) *Nearest {
 	}
 	trigger := append([]string{}, a.start.Trigger...)
 	if len(a.schedule) > 0 {
+		faults.Detach(a.start.player)
 		a.schedule = faults.Shrink(a.schedule, func(t fault.Schedule) bool {
 			if ctx.Err() != nil {
 				return false

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
@@ -21,7 +22,7 @@ import (
 )
 
 // FromScenarios searches written scenarios, on built-in controllers or on the session's source tree.
-func FromScenarios(ctx context.Context, session *explore.Session, paths []string, r *Request) (*Result, error) {
+func FromScenarios(ctx context.Context, session *explore.Session, paths []string, r *reproduce.Request) (*Result, error) {
 	starts, done, err := session.Starts(paths)
 	if err != nil {
 		return nil, err
@@ -32,7 +33,7 @@ func FromScenarios(ctx context.Context, session *explore.Session, paths []string
 		return nil, err
 	}
 	source.FakeLogs = fakeLogs(starts)
-	goal, err := NewGoal(r, source)
+	goal, err := reproduce.NewGoal(r, source)
 	if err != nil {
 		return nil, err
 	}
@@ -46,7 +47,7 @@ func FromScenarios(ctx context.Context, session *explore.Session, paths []string
 	defer os.RemoveAll(temp)
 	untimed := *session
 	untimed.For = 0 // the limit applies to all scenarios together
-	w := &written{Search: NewSearch(goal), session: &untimed, temp: temp, result: &explore.Result{Reports: []*faults.Report{}}}
+	w := &written{Search: reproduce.NewSearch(goal), session: &untimed, temp: temp, result: &explore.Result{Reports: []*faults.Report{}}}
 	limited, release := stop.After(ctx, session.For)
 	defer release()
 	err = new(loop.Loop).Do(limited, func(t *loop.T) {
@@ -64,24 +65,24 @@ func FromScenarios(ctx context.Context, session *explore.Session, paths []string
 	if err = errors.Join(err, untimed.Close(true)); err != nil {
 		return nil, err
 	}
-	return w.Conclude(ctx, w.result, limited.Err() != nil), nil
+	return conclude(ctx, w.Search, w.result, limited.Err() != nil), nil
 }
 
 // sourceOf returns the source of the tree that runs a scenario, if one tree does.
-func sourceOf(session *explore.Session, start *explore.Start) (Source, error) {
+func sourceOf(session *explore.Session, start *explore.Start) (reproduce.Source, error) {
 	if start.Tree == nil || len(session.Selection.Trees.Real) > 0 {
-		return Source{}, nil
+		return reproduce.Source{}, nil
 	}
 	config, err := session.Selection.Trees.Config()
 	if err != nil {
-		return Source{}, err
+		return reproduce.Source{}, err
 	}
 	module, err := filepath.Abs(start.Tree.Module)
 	if err != nil {
-		return Source{}, err
+		return reproduce.Source{}, err
 	}
 	files, err := plan.ReadSources(module, config.Tree)
-	return Source{Dir: module, Module: module, Program: coverage.Load(files)}, err
+	return reproduce.Source{Dir: module, Module: module, Program: coverage.Load(files)}, err
 }
 
 // fakeLogs returns examples of the lines that the fakes of some scenarios log.
@@ -98,7 +99,7 @@ func fakeLogs(starts []explore.Start) (lines []string) {
 
 // written is the search of written scenarios.
 type written struct {
-	*Search
+	*reproduce.Search
 	session *explore.Session
 	temp    string
 	result  *explore.Result
@@ -128,11 +129,11 @@ func (w *written) add(t *loop.T, original *explore.Start) (err error) {
 		return err
 	}
 	r, _ := s.player.Probe(nil, false)
-	w.Observe(&Start{Action: original.Scenario.Pos.File, Scenario: s}, r)
+	w.Observe(&reproduce.Start{Action: original.Scenario.Pos.File, Scenario: s}, r)
 	return nil
 }
 
-// A writtenScenario is the amended copy of a scenario that the user wrote. It implements Scenario.
+// A writtenScenario is the amended copy of a scenario that the user wrote. It implements reproduce.Scenario.
 type writtenScenario struct {
 	written *written
 	// builtIn reports that only built-in controllers run, which start no programs.
@@ -172,12 +173,12 @@ func (s *writtenScenario) Confirm(t *loop.T, g *faults.Guided) (bool, error) {
 }
 
 func (s *writtenScenario) Keep(schedule fault.Schedule) string {
-	return s.derivation.Keep(s.written.Goal.NearestRecord(), NearestFile, func(v workload.Variations) ([]byte, error) {
+	return s.derivation.Keep(s.written.Goal.NearestRecord(), reproduce.NearestFile, func(v workload.Variations) ([]byte, error) {
 		doc, err := s.amended(v)
 		if err != nil {
 			return nil, err
 		}
-		SetRun(doc, schedule, s.player.Seed, s.player.Bound)
+		reproduce.SetRun(doc, schedule, s.player.Seed, s.player.Bound)
 		return doc.Bytes()
 	})
 }
