@@ -209,7 +209,12 @@ var lightPackages = []string{
 	"internal/finding", "internal/finding/consequence", "internal/finding/healing", "internal/finding/narrate",
 	"internal/finding/notice", "internal/finding/rootcause",
 	"internal/workload/behaviour", "internal/workload/histories", "internal/workload/upgrade",
+	"internal/loop", "internal/loop/looptest", "internal/faults", "internal/explore/reproduce", "internal/subject/guess",
+	"internal/triage/diagnosis",
 }
+
+// lightTests lists the directories of sim whose tests script their runs. Their test binaries are light too.
+var lightTests = []string{"internal/loop", "internal/loop/tasktest", "internal/subject/guess"}
 
 // heavyModules are the beginnings of the import paths that take longest to compile and link.
 var heavyModules = []string{"k8s.io/kubernetes/", "helm.sh/", "sigs.k8s.io/kustomize/"}
@@ -237,6 +242,30 @@ func TestLightPackagesStayLight(t *testing.T) {
 				return inSim && heavy[to] == "" || !inSim && firstHeavy([]string{imported}) == ""
 			})
 			t.Errorf("sim/%s depends on %s through %v: use the types of simrun and history, or pass the value in", dir, found, through)
+		}
+	}
+}
+
+func TestScriptedTestsStayLight(t *testing.T) {
+	args := []string{"list", "-test", "-f", `{{.ImportPath}} {{join .Deps " "}}`}
+	for _, dir := range lightTests {
+		args = append(args, "../"+dir)
+	}
+	out, err := exec.Command("go", args...).Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	deps := map[string][]string{}
+	for line := range strings.Lines(string(out)) {
+		if fields := strings.Fields(line); strings.HasSuffix(fields[0], ".test") {
+			deps[fields[0]] = fields[1:]
+		}
+	}
+	for _, dir := range lightTests {
+		if all, exists := deps[simPath+"/"+dir+".test"]; !exists {
+			t.Errorf("sim/%s has no tests: correct lightTests", dir)
+		} else if found := firstHeavy(all); found != "" {
+			t.Errorf("the tests of sim/%s depend on %s: script their runs with package looptest", dir, found)
 		}
 	}
 }

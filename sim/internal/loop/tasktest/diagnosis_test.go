@@ -1,0 +1,88 @@
+package tasktest_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/loop/looptest"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/triage/diagnosis"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+func TestAFailureIsConfirmedInARunOfItsOwnUnlessNoTimeIsLeft(t *testing.T) {
+	for _, hasTime := range []bool{true, false} {
+		w := &looptest.World{Inputs: "the Shop", Script: func(r *looptest.Run) {
+			if r.Check(finalState, false); r.Case.Confirm && !hasTime {
+				r.Result = loop.Skipped(nil)
+			}
+		}}
+		looptest.Do(t, 1, func(task *loop.T) {
+			c := loop.Case{World: w, Seed: 3}
+			seen := task.One(c).Result
+			if r, confirmed := diagnosis.Confirm(task, c, seen); confirmed != hasTime || (r != seen) != hasTime || !r.Red() {
+				t.Errorf("with time left: %t, got confirmed: %t, and %+v", hasTime, confirmed, r)
+			}
+		})
+		if again := w.Begun()[1]; !again.Confirm || !again.Stacks || !again.ForReports || again.Seed != 3 {
+			t.Errorf("got %+v, want the same case with all that a finding shows", again)
+		}
+	}
+}
+
+// examine studies a check that fails in a world, and returns the number of further runs too.
+func examine(t *testing.T, name string, isState bool, script func(*looptest.Run)) (s diagnosis.Study, runs int) {
+	t.Helper()
+	w := &looptest.World{Story: scenarioOf(operator), Script: script}
+	runs = looptest.Do(t, 1, func(task *loop.T) {
+		c := loop.Case{World: w, Confirm: true, Stacks: true}
+		s = diagnosis.Examine(task, c, task.One(c).Result, name, isState)
+	})
+	for _, c := range w.Begun()[1:] {
+		if c.Confirm || c.Stacks {
+			t.Errorf("got %+v, want further runs that record and repeat nothing", c)
+		}
+	}
+	return s, runs - 1
+}
+
+func TestADiagnosisFindsOutHowLongAFailureLasts(t *testing.T) {
+	for _, test := range []struct {
+		name    string
+		isState bool
+		heals   func(simrun.Aftermath) bool
+		way     healing.Way
+		runs    int
+	}{
+		{"a retry", true, func(a simrun.Aftermath) bool { return a.Wait > time.Minute }, healing.ByItself, 1},
+		{"a resync", true, func(a simrun.Aftermath) bool { return a.Restart || a.Wait > 10*time.Hour }, healing.ByItself, 3},
+		{"a restart", true, func(a simrun.Aftermath) bool { return a.Restart }, healing.AtRestart, 3},
+		{"nothing", true, func(simrun.Aftermath) bool { return false }, healing.Never, 3},
+		{"an event", false, func(simrun.Aftermath) bool { return false }, "", 0},
+	} {
+		s, runs := examine(t, finalState, test.isState, func(r *looptest.Run) {
+			r.WaitUntil(time.Minute + r.Case.Aftermath.Wait)
+			r.Check(finalState, test.heals(r.Case.Aftermath))
+		})
+		if s.Healing.Way != test.way || runs != test.runs || s.NeedsLag {
+			t.Errorf("%s: got %+v in %d runs, want %q in %d", test.name, s, runs, test.way, test.runs)
+		}
+	}
+}
+
+func TestADiagnosisFindsOutWhetherALoopNeedsALaggingCache(t *testing.T) {
+	for failsWhenFresh, needsLag := range map[string]bool{finalState: true, check.HotLoop: false, check.NoPanic: false} {
+		s, runs := examine(t, check.HotLoop, true, func(r *looptest.Run) {
+			if r.Case.Latency == diagnosis.FreshCache {
+				r.Check(failsWhenFresh, false)
+			} else {
+				r.Check(check.HotLoop, false)
+			}
+		})
+		if s.NeedsLag != needsLag || runs != 1 {
+			t.Errorf("%s fails with a fresh cache: got %+v in %d runs, want NeedsLag: %t in one", failsWhenFresh, s, runs, needsLag)
+		}
+	}
+}
