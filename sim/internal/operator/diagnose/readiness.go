@@ -142,7 +142,7 @@ func keepsLogging(message string) coverage.Readiness {
 // Stall returns the error with which the operator keeps failing for a sample without ever getting to work, or "". After
 // the sample's creation, such an operator writes no other object and calls no other system.
 func Stall(s *discover.Sample, run *engine.Trace) string {
-	if Readiness(s, run).State.Exercised() || afterCreation(s, run, func(step *engine.Step) bool {
+	if Readiness(s, run).State.Exercised() || someStepAfterCreation(s, run, func(step *engine.Step) bool {
 		return step.Point.Verb == engine.VerbCall || changesOthers(s, step)
 	}) {
 		return ""
@@ -152,15 +152,15 @@ func Stall(s *discover.Sample, run *engine.Trace) string {
 
 // HasChildren reports whether the operator changes an object other than the sample, after the sample's creation.
 func HasChildren(s *discover.Sample, run *engine.Trace) bool {
-	return afterCreation(s, run, func(step *engine.Step) bool { return changesOthers(s, step) })
+	return someStepAfterCreation(s, run, func(step *engine.Step) bool { return changesOthers(s, step) })
 }
 
 func changesOthers(s *discover.Sample, step *engine.Step) bool {
 	return slices.ContainsFunc(step.Changes, func(c engine.Change) bool { return !isSample(s, c.Ref) && isWork(c.Ref, c.After) })
 }
 
-// afterCreation reports whether some step of the operator that follows the creation of the sample matches.
-func afterCreation(s *discover.Sample, run *engine.Trace, matches func(*engine.Step) bool) bool {
+// someStepAfterCreation reports whether some step of the operator that follows the creation of the sample matches.
+func someStepAfterCreation(s *discover.Sample, run *engine.Trace, matches func(*engine.Step) bool) bool {
 	created := !slices.ContainsFunc(run.Steps, func(step engine.Step) bool { return step.Point.Process == engine.User })
 	for i := range run.Steps {
 		step := &run.Steps[i]
