@@ -210,8 +210,7 @@ var lightPackages = []string{
 	"internal/finding/ids", "internal/finding/notice", "internal/finding/rootcause",
 	"internal/loop", "internal/findings", "internal/findings/baseline", "internal/faults", "internal/triage/diagnosis",
 	"internal/workload/behaviour", "internal/workload/histories", "internal/workload/upgrade",
-	"internal/loop", "internal/loop/looptest", "internal/faults", "internal/explore/reproduce", "internal/subject/guess",
-	"internal/triage/diagnosis",
+	"internal/loop/looptest", "internal/explore/reproduce", "internal/subject/guess",
 }
 
 // lightTests lists the directories of sim whose tests script their runs. Their test binaries are light too.

@@ -148,3 +148,16 @@ until: 2s
 		t.Errorf("want the webhook's refusal, got %q", got)
 	}
 }
+
+func TestSpecOfAMigrationIsImmutable(t *testing.T) {
+	for merge, refused := range map[string]bool{"{spec: {vmiName: other}}": true, "{spec: {vmiName: vm}}": false, "{metadata: {labels: {a: b}}}": false} {
+		r := runProgram(t, compileScenario(t, `given: {fixtures: [ovn/vm-on-node-a, ovn/pending-migration]}
+timeline:
+  - {at: 1s, patch: {kind: VirtualMachineInstanceMigration, name: default/migration, merge: `+merge+`}}
+until: 2s
+`), doNothing)
+		if got := checkResult(t, r, check.TimelineHappens).Message; strings.Contains(got, "the spec of a migration cannot be changed") != refused {
+			t.Errorf("%s: want a refusal: %t, got %q", merge, refused, got)
+		}
+	}
+}

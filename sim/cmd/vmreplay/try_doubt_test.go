@@ -42,11 +42,13 @@ func TestTryListsADoubtfulFindingApartAndFailsNoGate(t *testing.T) {
 		t.Fatal(err)
 	}
 	var found []search.Finding
+	schedules := 0
 	for _, report := range reports {
 		found = append(found, report.Findings...)
-		if report.Schedules.Total() > 1 {
-			t.Errorf("expected no search for faults in an unhealthy sample, found one in %s", report.Scenario)
-		}
+		schedules = max(schedules, report.Schedules.Total())
+	}
+	if schedules <= 1 {
+		t.Error("expected a search for faults in a sample that is unhealthy but steady, found none")
 	}
 	if len(found) == 0 {
 		t.Fatal("expected a finding about the deletion")
@@ -70,7 +72,7 @@ func TestTryListsADoubtfulFindingApartAndFailsNoGate(t *testing.T) {
 func TestTrySaysWhichStepAlwaysFailed(t *testing.T) {
 	out := newDialingRepository(t, "").try("--budget 1", exitOK)
 	out = strings.Join(strings.Fields(out), " ")
-	for _, text := range []string{"nothing was found, but the operator never got an answer from ledger.example:7000", "unhealthy Widget is not searched for faults"} {
+	for _, text := range []string{"nothing was found, but the operator never got an answer from ledger.example:7000", "unhealthy Widget is searched only as far as it gets"} {
 		if !strings.Contains(out, text) {
 			t.Errorf("expected %q, found\n%s", text, out)
 		}

@@ -24,7 +24,7 @@ func TestTrySavesARegressionTest(t *testing.T) {
 	r := newRepository(t, "stale").withoutEdits()
 	before := r.files()
 	kept, page := filepath.Join(t.TempDir(), "kept files"), filepath.Join(t.TempDir(), "found.html")
-	out := expect(t, []string{"try", r.dir, "--histories", "0", "--budget", "10", "--keep", kept, "--verbose", "--report", "html=" + page}, exitFailed, duplicate, "     also when ", "1 new finding, 0 known")
+	out := expect(t, []string{"try", r.dir, "--histories", "0", "--budget", "16", "--keep", kept, "--verbose", "--report", "html=" + page}, exitFailed, duplicate, "     also when ", "1 new finding, 0 known")
 	if diff := cmp.Diff(before, r.files()); diff != "" {
 		t.Errorf("try changed the repository:\n%s", diff)
 	}

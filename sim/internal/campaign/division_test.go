@@ -11,7 +11,11 @@ func TestEveryPartOfASearchHasOneShard(t *testing.T) {
 	for count := 1; count <= 8; count++ {
 		var shards []*Division
 		for index := 1; index <= count; index++ {
-			shards = append(shards, NewDivision(index, count))
+			d := NewDivision(index, count)
+			for scenario := range scenarios {
+				d.Deal(fmt.Sprint(scenario))
+			}
+			shards = append(shards, d)
 		}
 		for _, budget := range []int{QuickBudget, DefaultBudget} {
 			load := make([]int, count)

@@ -127,6 +127,12 @@ func (l *Learner) runtimeSample(sample *discover.Sample, run *engine.Trace) *dis
 
 // learnAndExport learns the checks of a scenario and saves it. It reports whether the scenario passes.
 func (l *Learner) learnAndExport(t *loop.T, sc *workload.Scenario) (ok bool, err error) {
+	if sc.Like != nil { // its run decides whether this scenario is redundant
+		if _, err := l.Ensure(t, sc.Like); err != nil {
+			return false, err
+		}
+		sc.Checks = sc.Like.Checks
+	}
 	if l.Subject.LeftOut(sc) {
 		return false, nil
 	}
@@ -152,12 +158,6 @@ var slowServer = engine.Latency{Request: 300 * time.Millisecond}
 // reaches, and how many objects the operator needs. It reports whether the scenario passes with
 // them, and can therefore be searched.
 func (l *Learner) learn(t *loop.T, sc *workload.Scenario) (ok bool, err error) {
-	if sc.Like != nil {
-		if _, err := l.Ensure(t, sc.Like); err != nil {
-			return false, err
-		}
-		sc.Checks = sc.Like.Checks
-	}
 	first, err := l.FaultFree.Run(t, sc, normal)
 	l.lessonOf(sc).basis = l.basisOf(sc) // the series may have added a CRD
 	runs := first.Traces

@@ -15,9 +15,9 @@ import (
 // batches returns schedules with many faults of one type, so that one run shows what each of them
 // would cause alone. It alternates between lagging watches and failing writes, and ends with
 // conflicts. The few schedules that lose a Lease or restart on stale state come first.
-func (p *Player) batches(in windows) (all []fault.Schedule) {
-	all = slices.Concat(p.lostLeases(in), p.rewinds(in))
-	late, failed := p.lateCaches(in), p.failedWrites(in)
+func (g generator) batches(in windows) (all []fault.Schedule) {
+	all = slices.Concat(g.lostLeases(in), g.rewinds(in))
+	late, failed := g.lateCaches(in), g.failedWrites(in)
 	for i := range max(len(late), len(failed)) {
 		if i < len(late) {
 			all = append(all, late[i])
@@ -26,19 +26,19 @@ func (p *Player) batches(in windows) (all []fault.Schedule) {
 			all = append(all, failed[i])
 		}
 	}
-	return append(all, p.lastWrites(in, fault.ConcurrentWrite(true), "update")...)
+	return append(all, g.lastWrites(in, fault.ConcurrentWrite(true), "update")...)
 }
 
 // candidateSteps yields the steps of the processes under test in the windows, from the given index
 // on, each with its priority rank (see distances). It skips heartbeats (Leases and Events), and
 // steps for which the scenario file already has a fault.
-func (p *Player) candidateSteps(from int, in windows) iter.Seq2[*engine.Step, int] {
-	distance := p.distances()
+func (g generator) candidateSteps(from int, in windows) iter.Seq2[*engine.Step, int] {
+	distance := g.distances()
 	return func(yield func(*engine.Step, int) bool) {
-		for i := range p.reference.steps[from:] {
-			s := &p.reference.steps[from+i]
+		for i := range g.reference.steps[from:] {
+			s := &g.reference.steps[from+i]
 			turns := distance(s)
-			if in.contain(s.At) && p.underTest[s.Point.Process] && turns < heartbeatDistance && !p.inScenarioSchedule(s.Point.String()) && !yield(s, turns) {
+			if in.contain(s.At) && g.underTest[s.Point.Process] && turns < heartbeatDistance && !g.inScenarioSchedule(s.Point.String()) && !yield(s, turns) {
 				return
 			}
 		}
@@ -51,9 +51,9 @@ const maxFailedWrites = 8
 
 // failedWrites returns schedules in which the first attempt of each write of the processes under
 // test fails: it is either rejected, or applied with its response lost.
-func (p *Player) failedWrites(in windows) (all []fault.Schedule) {
+func (g generator) failedWrites(in windows) (all []fault.Schedule) {
 	var points []string
-	for _, point := range p.firstWrites(in) {
+	for _, point := range g.firstWrites(in) {
 		points = append(points, point.String())
 	}
 	for some := range slices.Chunk(points, maxFailedWrites) {
@@ -70,10 +70,10 @@ func (p *Player) failedWrites(in windows) (all []fault.Schedule) {
 
 // lastWrites returns schedules with a fault at the last write of each object in each window that has one of
 // the verbs. An earlier failure is often repaired by an unrelated event.
-func (p *Player) lastWrites(in windows, effect engine.Effect, verbs ...string) []fault.Schedule {
+func (g generator) lastWrites(in windows, effect engine.Effect, verbs ...string) []fault.Schedule {
 	var all fault.Schedule
 	place := map[write]int{}
-	for s := range p.candidateSteps(p.firstUserStep(), in) {
+	for s := range g.candidateSteps(g.firstUserStep(), in) {
 		if !slices.Contains(verbs, s.Point.Verb) || len(s.Changes) == 0 {
 			continue
 		}
@@ -96,9 +96,9 @@ const persistentFailures = 6
 // webhook is down. A controller that swallows the error survives one rejection, because the next
 // event makes it try again. Creates and deletes come first, because updates happen in every
 // reconcile and share their code.
-func (p *Player) persistentlyFailingWrites(in windows) (all []fault.Schedule) {
+func (g generator) persistentlyFailingWrites(in windows) (all []fault.Schedule) {
 	var whole, updates []engine.Point
-	for _, point := range p.firstWrites(in) {
+	for _, point := range g.firstWrites(in) {
 		if point.Verb == "create" || point.Verb == "delete" {
 			whole = append(whole, point)
 		} else {
@@ -107,7 +107,7 @@ func (p *Player) persistentlyFailingWrites(in windows) (all []fault.Schedule) {
 	}
 	for _, point := range append(whole, updates...) {
 		var schedule fault.Schedule
-		for end := point.N + persistentFailures; point.N < end && !p.inScenarioSchedule(point.String()); point.N++ {
+		for end := point.N + persistentFailures; point.N < end && !g.inScenarioSchedule(point.String()); point.N++ {
 			schedule = append(schedule, engine.Fault{Point: point.String(), Effect: fault.Status(http.StatusInternalServerError)})
 		}
 		all = append(all, schedule)
@@ -118,11 +118,11 @@ func (p *Player) persistentlyFailingWrites(in windows) (all []fault.Schedule) {
 // firstUserStep returns the index of the first timeline event's step, or the number of steps.
 // Earlier writes get no faults, because a process that fails to start several times comes up too
 // late for the scenario.
-func (p *Player) firstUserStep() int {
-	if i := slices.IndexFunc(p.reference.steps, func(s engine.Step) bool { return s.Point.Process == engine.User }); i >= 0 {
+func (g generator) firstUserStep() int {
+	if i := slices.IndexFunc(g.reference.steps, func(s engine.Step) bool { return s.Point.Process == engine.User }); i >= 0 {
 		return i
 	}
-	return len(p.reference.steps)
+	return len(g.reference.steps)
 }
 
 // A write identifies the requests with one name in one window.
@@ -133,15 +133,15 @@ type write struct {
 
 // firstWrites returns the writes of the processes under test that change something, follow the
 // first timeline event, and are the first of their name in their window.
-func (p *Player) firstWrites(in windows) (all []engine.Point) {
+func (g generator) firstWrites(in windows) (all []engine.Point) {
 	first := map[write]int{}
-	for i := range p.reference.steps {
-		if s := &p.reference.steps[i]; engine.IsWrite(s.Point.Verb) {
+	for i := range g.reference.steps {
+		if s := &g.reference.steps[i]; engine.IsWrite(s.Point.Verb) {
 			w := write{in.index(s.At), s.Point.Name()}
 			first[w] = cmp.Or(first[w], s.Point.N)
 		}
 	}
-	for s := range p.candidateSteps(p.firstUserStep(), in) {
+	for s := range g.candidateSteps(g.firstUserStep(), in) {
 		if len(s.Changes) > 0 && first[write{in.index(s.At), s.Point.Name()}] == s.Point.N {
 			all = append(all, s.Point)
 		}
@@ -155,15 +155,15 @@ const cacheLag = 5 * time.Second
 
 // lateCaches returns one schedule for each watch of the processes under test, in which all its
 // events are delayed. Watches that deliver most of the process's own writes come first.
-func (p *Player) lateCaches(in windows) (all []fault.Schedule) {
+func (g generator) lateCaches(in windows) (all []fault.Schedule) {
 	type cache struct {
 		name   string
 		own    int
 		faults fault.Schedule
 	}
 	var caches []cache
-	owners := watchedOwners(p.reference.steps)
-	for s, turns := range p.candidateSteps(0, in) {
+	owners := watchedOwners(g.reference.steps)
+	for s, turns := range g.candidateSteps(0, in) {
 		if !rootcause.IsDelivery(s) {
 			continue
 		}

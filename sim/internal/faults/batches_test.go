@@ -15,7 +15,7 @@ import (
 // Each schedule delays all events of one kind for the process under test, and nothing else.
 func TestLateCaches(t *testing.T) {
 	p := player(t, "none")
-	all := p.lateCaches(nil)
+	all := p.generator().lateCaches(nil)
 	kinds := map[string]bool{}
 	for _, s := range all {
 		kind := threadOf(p.reference.steps[p.reference.index[s[0].Point]].Point)
@@ -33,7 +33,7 @@ func TestLateCaches(t *testing.T) {
 	if len(kinds) < 2 {
 		t.Errorf("want the caches of several kinds, got %v", kinds)
 	}
-	if diff := cmp.Diff(all, p.lateCaches(nil)); diff != "" {
+	if diff := cmp.Diff(all, p.generator().lateCaches(nil)); diff != "" {
 		t.Errorf("they differ from call to call:\n%s", diff)
 	}
 }
@@ -42,7 +42,7 @@ func TestLateCaches(t *testing.T) {
 // fails few enough writes that the queue's back-off stays short.
 func TestFailedWrites(t *testing.T) {
 	p := player(t, "none")
-	all := p.failedWrites(nil)
+	all := p.generator().failedWrites(nil)
 	sorts := map[string]int{}
 	for _, s := range all {
 		sorts[fault.Text(s[0])]++
@@ -56,7 +56,7 @@ func TestFailedWrites(t *testing.T) {
 	if len(sorts) != 2 {
 		t.Errorf("want writes that are refused, and those whose reply is lost, got %v", sorts)
 	}
-	if diff := cmp.Diff(len(all)+len(p.lateCaches(nil))+len(p.lastWrites(nil, fault.ConcurrentWrite(true), "update")), len(p.batches(nil))); diff != "" {
+	if diff := cmp.Diff(len(all)+len(p.generator().lateCaches(nil))+len(p.generator().lastWrites(nil, fault.ConcurrentWrite(true), "update")), len(p.generator().batches(nil))); diff != "" {
 		t.Errorf("some are left out, or there twice:\n%s", diff)
 	}
 }

@@ -60,7 +60,7 @@ func (c *Course) sweepOf(p *Player, in windows) []fault.Schedule {
 	if c.places != nil {
 		return c.sweep
 	}
-	writes, lags := c.findPlaces(p, in), p.lateCaches(in)
+	writes, lags := c.findPlaces(p, in), p.generator().lateCaches(in)
 	writes = writes[:min(len(writes), maxSweptPlaces)]
 	first := min(len(lags), 1)
 	c.sweep = slices.Concat(lags[:first], failEach(writes), crashAfterEach(writes))
@@ -81,7 +81,7 @@ func (c *Course) findPlaces(p *Player, in windows) (first []engine.Point) {
 	}
 	c.places = map[string]int{}
 	var names []string
-	for s := range p.candidateSteps(p.firstUserStep(), in) {
+	for s := range p.generator().candidateSteps(p.generator().firstUserStep(), in) {
 		if !engine.IsWrite(s.Point.Verb) || len(s.Changes) == 0 {
 			continue
 		}

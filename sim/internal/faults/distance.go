@@ -18,18 +18,18 @@ const heartbeatDistance = 8
 // that the code under test writes rank before others. Late watch events expose more bugs than
 // failed requests. The most productive are late events for a process's own writes, above all its
 // creates, because a controller that does not see its new object creates another.
-func (p *Player) distances() func(*engine.Step) int {
+func (g generator) distances() func(*engine.Step) int {
 	writers := map[uint64]string{}
 	central := map[engine.Ref]bool{}
 	beats := map[engine.Ref]bool{}
-	named := p.checkSources()
-	for i := range p.reference.steps {
-		s := &p.reference.steps[i]
+	named := g.checkSources()
+	for i := range g.reference.steps {
+		s := &g.reference.steps[i]
 		for _, c := range s.Changes {
 			if c.After != nil {
 				writers[c.After.Version()] = s.Point.Process
 				beats[c.Ref] = rootcause.IsHeartbeat(c)
-				central[c.Ref] = central[c.Ref] || p.underTest[s.Point.Process] || strings.Contains(named, strconv.Quote(c.Ref.Key()))
+				central[c.Ref] = central[c.Ref] || g.underTest[s.Point.Process] || strings.Contains(named, strconv.Quote(c.Ref.Key()))
 			}
 		}
 	}
@@ -39,7 +39,7 @@ func (p *Player) distances() func(*engine.Step) int {
 		switch {
 		case s.Point.Process == engine.User:
 			turns = 1
-		case !p.underTest[s.Point.Process]:
+		case !g.underTest[s.Point.Process]:
 			turns = 4
 		case s.Point.Verb == engine.VerbDeliver && writers[s.Version] == s.Point.Process:
 			turns = -1
@@ -62,9 +62,9 @@ func (p *Player) distances() func(*engine.Step) int {
 }
 
 // checkSources returns the source text of the checks that a search evaluates.
-func (p *Player) checkSources() string {
+func (g generator) checkSources() string {
 	var all strings.Builder
-	for c := range p.checks() {
+	for c := range g.checks() {
 		traits := c.Demand.Traits()
 		all.WriteString(traits.Condition.Source + "\n" + traits.Cause.Source + "\n")
 	}

@@ -34,8 +34,8 @@ func (p *Player) Next(r *simrun.Result, s fault.Schedule, o Options) (all []faul
 	from := *p
 	from.setReference(r, s)
 	limits := &Search{o: o}
-	singles := slices.Collect(slices.Chunk(limits.capDelays(from.singleFaults(o.Windows)), 1))
-	for _, more := range slices.Concat(from.batches(o.Windows), singles, from.persistentlyFailingWrites(o.Windows)) {
+	singles := slices.Collect(slices.Chunk(limits.capDelays(from.generator().singleFaults(o.Windows)), 1))
+	for _, more := range slices.Concat(from.generator().batches(o.Windows), singles, from.generator().persistentlyFailingWrites(o.Windows)) {
 		more = limits.capDelays(more)
 		if len(more) > 0 && !sharePoint(s, more) {
 			all = append(all, more)

@@ -86,7 +86,7 @@ func (p *Player) leads(r *simrun.Result) (all []Lead) {
 			continue
 		}
 		if s != last {
-			all = append(all, Lead{At: p.moment(s)})
+			all = append(all, Lead{At: p.generator().moment(s)})
 		}
 		met[g], last = true, s
 		all[len(all)-1].Reached = append(all[len(all)-1].Reached, g)
@@ -102,7 +102,7 @@ func (s *Search) follow(first engine.Fault, leads []Lead) {
 		for _, g := range l.Reached {
 			s.covered[g] = true
 		}
-		if point := l.At.Point.String(); len(s.covered) == before || point == first.Point || s.player.inScenarioSchedule(point) || s.outsideWindows(point) {
+		if point := l.At.Point.String(); len(s.covered) == before || point == first.Point || s.player.generator().inScenarioSchedule(point) || s.outsideWindows(point) {
 			continue
 		}
 		for _, t := range l.At.Try() {

@@ -18,15 +18,15 @@ const failedRenewals = 16
 // lostLeases returns schedules in which a leader that runs its own election loses the Lease during
 // its first write for the user: the Lease is stolen, the leader is cut off until the Lease has
 // expired, or its renewals fail while its other requests succeed.
-func (p *Player) lostLeases(in windows) []fault.Schedule {
-	for s := range p.candidateSteps(p.firstUserStep(), in) {
-		i := slices.IndexFunc(p.Story.Controllers, func(c story.Controller) bool { return c.Name == s.Point.Process && c.ElectsItself() })
+func (g generator) lostLeases(in windows) []fault.Schedule {
+	for s := range g.candidateSteps(g.firstUserStep(), in) {
+		i := slices.IndexFunc(g.story.Controllers, func(c story.Controller) bool { return c.Name == s.Point.Process && c.ElectsItself() })
 		if i < 0 || !engine.IsWrite(s.Point.Verb) {
 			continue
 		}
-		key := p.Story.Controllers[i].Lease
-		until := slices.IndexFunc(p.reference.steps, func(other engine.Step) bool { return other.Point == s.Point })
-		election := lease.After(&engine.Trace{Steps: p.reference.steps[:until]}, key, p.Story.Replicas()[key])
+		key := g.story.Controllers[i].Lease
+		until := slices.IndexFunc(g.reference.steps, func(other engine.Step) bool { return other.Point == s.Point })
+		election := lease.After(&engine.Trace{Steps: g.reference.steps[:until]}, key, g.story.Replicas()[key])
 		if election.Holder != s.Point.Process {
 			continue
 		}
@@ -34,7 +34,7 @@ func (p *Player) lostLeases(in windows) []fault.Schedule {
 			{{Point: s.Point.String(), Effect: fault.Steal(true)}},
 			{{Point: s.Point.String(), Effect: fault.Pause(election.Duration*4/3 + 5*time.Second)}},
 		}
-		if renewals := p.failingRenewals(s.Point.Process, election.Ref, until); len(renewals) > 0 {
+		if renewals := g.failingRenewals(s.Point.Process, election.Ref, until); len(renewals) > 0 {
 			all = append(all, renewals)
 		}
 		return all
@@ -43,14 +43,14 @@ func (p *Player) lostLeases(in windows) []fault.Schedule {
 }
 
 // failingRenewals returns faults that reject a process's next writes to a Lease after the given step.
-func (p *Player) failingRenewals(process string, ref engine.Ref, from int) (schedule fault.Schedule) {
-	next := slices.IndexFunc(p.reference.steps[from:], func(s engine.Step) bool {
+func (g generator) failingRenewals(process string, ref engine.Ref, from int) (schedule fault.Schedule) {
+	next := slices.IndexFunc(g.reference.steps[from:], func(s engine.Step) bool {
 		return s.Point.Process == process && len(s.Changes) > 0 && s.Changes[0].Ref == ref
 	})
 	if next < 0 {
 		return nil
 	}
-	for point := p.reference.steps[from+next].Point; len(schedule) < failedRenewals && !p.inScenarioSchedule(point.String()); point.N++ {
+	for point := g.reference.steps[from+next].Point; len(schedule) < failedRenewals && !g.inScenarioSchedule(point.String()); point.N++ {
 		schedule = append(schedule, engine.Fault{Point: point.String(), Effect: fault.Status(http.StatusInternalServerError)})
 	}
 	return schedule

@@ -16,7 +16,7 @@ import (
 func TestPriorityOrderFindsBugsSooner(t *testing.T) {
 	for path, subject := range map[string]simrun.Subject{"testdata/children.yaml": children, webScenario: web} {
 		p := playerFor(t, path, "none", subject)
-		ours := p.singleFaults(nil)
+		ours := p.generator().singleFaults(nil)
 		plain := slices.Clone(ours)
 		slices.SortStableFunc(plain, func(a, b engine.Fault) int {
 			return cmp.Or(cmp.Compare(faultClass(a), faultClass(b)), cmp.Compare(p.reference.index[a.Point], p.reference.index[b.Point]))

@@ -131,7 +131,7 @@ func (p *Player) extra(t *engine.Trace) []fault.Moment {
 			break
 		}
 		if _, known := p.reference.index[s.Point.String()]; !known && p.underTest[s.Point.Process] && s.Point.Detail != engine.Bookmark {
-			out = append(out, p.moment(s))
+			out = append(out, p.generator().moment(s))
 		}
 	}
 	return out

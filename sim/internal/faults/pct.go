@@ -30,12 +30,12 @@ type pctPlan struct {
 	longest time.Duration
 }
 
-func (p *Player) pct(depth int, longest time.Duration, in windows) pctPlan {
+func (g generator) pct(depth int, longest time.Duration, in windows) pctPlan {
 	c := pctPlan{PCT: findings.PCT{Depth: depth}, longest: longest, room: map[int]time.Duration{}}
 	numbers := map[string]int{}
-	for i := range p.reference.steps {
-		pt := p.reference.steps[i].Point
-		if pt.Detail == engine.Bookmark || pt.Process == engine.InformerClock || !in.contain(p.reference.steps[i].At) {
+	for i := range g.reference.steps {
+		pt := g.reference.steps[i].Point
+		if pt.Detail == engine.Bookmark || pt.Process == engine.InformerClock || !in.contain(g.reference.steps[i].At) {
 			continue
 		}
 		thread := threadOf(pt)
@@ -43,8 +43,8 @@ func (p *Player) pct(depth int, longest time.Duration, in windows) pctPlan {
 			numbers[thread] = len(numbers)
 		}
 		if pt.Process == engine.User {
-			if next := p.nextUserStep(i); next >= 0 {
-				c.room[len(c.points)] = p.reference.steps[next].At - p.reference.steps[i].At
+			if next := g.nextUserStep(i); next >= 0 {
+				c.room[len(c.points)] = g.reference.steps[next].At - g.reference.steps[i].At
 			}
 		}
 		c.points = append(c.points, pt)

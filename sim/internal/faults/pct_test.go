@@ -8,7 +8,7 @@ import (
 // PCT must not delay a pod's creation past its deletion. That would be a different scenario, not a
 // race.
 func TestPCTKeepsTheUsersOrder(t *testing.T) {
-	pct := playerFor(t, "testdata/guests.yaml", "none", host).pct(2, 0, nil)
+	pct := playerFor(t, "testdata/guests.yaml", "none", host).generator().pct(2, 0, nil)
 	for i := range uint64(500) {
 		late := map[string]time.Duration{}
 		for _, f := range pct.schedule(1, i) {

@@ -169,7 +169,7 @@ func TestRedundancy(t *testing.T) {
 // No redundant fault fails for a cause that the needed ones miss.
 func TestRedundantFaultsFindNothingNew(t *testing.T) {
 	p := player(t, "none")
-	r := p.rank(p.singleFaults(nil), 0)
+	r := p.rank(p.generator().singleFaults(nil), 0)
 	causes := map[string]bool{}
 	for i, f := range r.faults {
 		if !p.underTest[f.Process()] && i < r.needed {

@@ -40,8 +40,8 @@ func (p *Player) cachedKinds() map[string]bool {
 
 // lags reports whether a lagging kube-apiserver replica could affect a list, or a restart at any
 // other step.
-func (p *Player) lags(s *engine.Step) bool {
-	kinds := p.cachedKinds()
+func (g generator) lags(s *engine.Step) bool {
+	kinds := g.cachedKinds()
 	return len(kinds) > 0 && (s.Point.Verb != "list" || kinds[s.Point.Kind])
 }
 
@@ -49,19 +49,19 @@ func (p *Player) lags(s *engine.Step) bool {
 // user, restarts, and sees one of the states that it passed through again. It then repeats what it
 // did in that state, although the cluster has moved on. The last change comes first, because earlier
 // ones often only prepare it.
-func (p *Player) rewinds(in windows) (all []fault.Schedule) {
-	if len(p.cachedKinds()) == 0 {
+func (g generator) rewinds(in windows) (all []fault.Schedule) {
+	if len(g.cachedKinds()) == 0 {
 		return nil
 	}
 	covered := time.Duration(0)
-	for i := range p.reference.steps {
-		user := &p.reference.steps[i]
+	for i := range g.reference.steps {
+		user := &g.reference.steps[i]
 		if user.Point.Process != engine.User || user.At < covered || !slices.ContainsFunc(user.Changes, func(c engine.Change) bool { return c.Before != nil }) {
 			continue
 		}
 		covered = user.At + maxRewind
 		var writes []*engine.Step
-		for s := range p.candidateSteps(i, in) {
+		for s := range g.candidateSteps(i, in) {
 			if s.At < covered && engine.IsWrite(s.Point.Verb) && len(s.Changes) > 0 && (len(writes) == 0 || s.Point.Process == writes[0].Point.Process) {
 				writes = append(writes, s)
 			}

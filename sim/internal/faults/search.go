@@ -127,7 +127,7 @@ func NewSearch(p *Player, runner Runner, o Options) *Search {
 	if o.Shards == 0 {
 		o.Shard, o.Shards = 1, 1
 	}
-	pct, never := p.pct(o.Depth, o.Longest, o.Windows), func() bool { return false }
+	pct, never := p.generator().pct(o.Depth, o.Longest, o.Windows), func() bool { return false }
 	return &Search{
 		player: p, runner: runner, o: o, pct: pct, stopped: never, aborted: never,
 		faulted: map[string]bool{}, failures: map[string]*failure{}, covered: map[Ground]bool{},
@@ -212,7 +212,7 @@ type phase struct {
 }
 
 func (s *Search) search() error {
-	s.all = s.capDelays(s.player.singleFaults(windows(s.o.Windows).split(s.o.Shared)))
+	s.all = s.capDelays(s.player.generator().singleFaults(windows(s.o.Windows).split(s.o.Shared)))
 	s.choices = s.player.rank(s.all, s.o.Shared)
 	counts := &s.report.Schedules
 	left := s.o.Budget - 1
@@ -266,15 +266,15 @@ func (s *Search) batches(left int) []fault.Schedule {
 	p, in := s.player, windows(s.o.Windows).from(s.o.Shared)
 	all := slices.Clone(s.o.Suspects)
 	if s.o.LastWrites {
-		all = append(all, p.lastWrites(in, fault.Status(http.StatusInternalServerError), "update", "patch")...)
+		all = append(all, p.generator().lastWrites(in, fault.Status(http.StatusInternalServerError), "update", "patch")...)
 	}
 	switch {
 	case s.course == nil:
-		all, left = append(all, p.batches(in)...), left/2
+		all, left = append(all, p.generator().batches(in)...), left/2
 	case s.course.SweepOnly:
 		all = append(all, s.course.sweepOf(p, in)...)
 	default:
-		all, left = distinct(slices.Concat(all, p.lostLeases(in), p.rewinds(in), s.course.sweepOf(p, in), p.batches(in))), left/2
+		all, left = distinct(slices.Concat(all, p.generator().lostLeases(in), p.generator().rewinds(in), s.course.sweepOf(p, in), p.generator().batches(in))), left/2
 	}
 	return all[:min(len(all), left)]
 }
@@ -298,9 +298,9 @@ func (s *Search) deeper(singles, left int, next func(phase) error) error {
 	counts, seed := &s.report.Schedules, s.player.Seed
 	var lasting, drawn []fault.Schedule
 	if s.o.Depth > 1 {
-		lasting = s.player.persistentlyFailingWrites(windows(s.o.Windows).from(s.o.Shared))
+		lasting = s.player.generator().persistentlyFailingWrites(windows(s.o.Windows).from(s.o.Shared))
 		if s.o.Shared > 0 { // what a failure in the prefix leaves behind may show only after it
-			lasting = append(s.player.failedWrites(windows{{Until: s.o.Shared}}), lasting...)
+			lasting = append(s.player.generator().failedWrites(windows{{Until: s.o.Shared}}), lasting...)
 		}
 		lasting = lasting[:min(len(lasting), left/8)]
 		all := pairsOf(s.singles, s.player.reference.outcome.Order)

@@ -14,28 +14,28 @@ import (
 // in which to try them. Faults on objects that a check names or the code under test writes come
 // first, and the first occurrence of a decision point in a window comes before the second. Simulated
 // cluster components are only delayed, because their failure would not be a bug in the code under test.
-func (p *Player) singleFaults(in windows) fault.Schedule {
+func (g generator) singleFaults(in windows) fault.Schedule {
 	type choice struct {
 		engine.Fault
 		turn int
 	}
 	var all []choice
-	distance, occurrence := p.distances(), in.occurrences(p.reference.steps)
-	for i := range p.reference.steps {
-		s := &p.reference.steps[i]
+	distance, occurrence := g.distances(), in.occurrences(g.reference.steps)
+	for i := range g.reference.steps {
+		s := &g.reference.steps[i]
 		var trials []fault.Trial
 		switch {
 		case !in.contain(s.At):
 		case s.Point.Detail == engine.Bookmark || s.Point.Process == engine.InformerClock || s.Class() == engine.ClassRefused:
 		case s.Point.Process == engine.User:
-			trials = p.keepUserOrder(i, slices.Concat(p.moment(s).Try(), p.postponed(s), p.hurried(i)))
-		case !p.underTest[s.Point.Process]:
+			trials = g.keepUserOrder(i, slices.Concat(g.moment(s).Try(), g.postponed(s), g.hurried(i)))
+		case !g.underTest[s.Point.Process]:
 			trials = fault.Late(s.Point)
 		default:
-			trials = p.moment(s).Try()
+			trials = g.moment(s).Try()
 		}
 		for _, t := range trials {
-			if !p.inScenarioSchedule(t.Point) {
+			if !g.inScenarioSchedule(t.Point) {
 				all = append(all, choice{t.Fault, t.Turn + occurrence(s) + distance(s)})
 			}
 		}
@@ -50,36 +50,36 @@ func (p *Player) singleFaults(in windows) fault.Schedule {
 
 // moment returns a step's decision point, with the context from which package fault derives the
 // faults to try.
-func (p *Player) moment(s *engine.Step) fault.Moment {
+func (g generator) moment(s *engine.Step) fault.Moment {
 	return fault.Moment{
 		Point:   s.Point,
 		Instant: s.Point.Verb == engine.VerbCall && s.At == s.Raised,
-		Elects:  p.elects[s.Point.Process],
-		Lags:    p.lags(s),
-		Chance:  p.runner != nil,
+		Elects:  g.elects[s.Point.Process],
+		Lags:    g.lags(s),
+		Chance:  g.inChild,
 	}
 }
 
 // inScenarioSchedule reports whether the scenario file already injects a fault at the decision
 // point.
-func (p *Player) inScenarioSchedule(point string) bool {
-	return slices.ContainsFunc(p.Story.Schedule, func(f story.Fault) bool { return f.Point == point })
+func (g generator) inScenarioSchedule(point string) bool {
+	return slices.ContainsFunc(g.story.Schedule, func(f story.Fault) bool { return f.Point == point })
 }
 
 // postponed returns the delays that move a timeline event to just after each later write, since a
 // user may act at any time.
-func (p *Player) postponed(user *engine.Step) []fault.Trial {
+func (g generator) postponed(user *engine.Step) []fault.Trial {
 	// One millisecond after the write, no cache has seen it yet.
-	return p.eachWrite(user, math.MaxInt64, func(at time.Duration) time.Duration { return at - user.At + time.Millisecond })
+	return g.eachWrite(user, math.MaxInt64, func(at time.Duration) time.Duration { return at - user.At + time.Millisecond })
 }
 
 // eachWrite returns delays for the timeline event at step user: one for each later write that
 // another process makes before the given time.
-func (p *Player) eachWrite(user *engine.Step, until time.Duration, delay func(at time.Duration) time.Duration) []fault.Trial {
+func (g generator) eachWrite(user *engine.Step, until time.Duration, delay func(at time.Duration) time.Duration) []fault.Trial {
 	var all []fault.Trial
 	last := time.Duration(0)
-	for i := range p.reference.steps {
-		s := &p.reference.steps[i]
+	for i := range g.reference.steps {
+		s := &g.reference.steps[i]
 		if s.At <= user.At || s.At >= until || len(s.Changes) == 0 || s.Point.Process == engine.User {
 			continue
 		}
@@ -94,9 +94,9 @@ func (p *Player) eachWrite(user *engine.Step, until time.Duration, delay func(at
 // keepUserOrder drops the faults that would move the timeline event at step i past the next
 // timeline event on the same object. Deleting an object before creating it, or applying an old spec
 // after its correction, would be a different scenario.
-func (p *Player) keepUserOrder(i int, all []fault.Trial) []fault.Trial {
-	steps := p.reference.steps
-	next := p.nextUserStep(i)
+func (g generator) keepUserOrder(i int, all []fault.Trial) []fault.Trial {
+	steps := g.reference.steps
+	next := g.nextUserStep(i)
 	if next < 0 {
 		return all
 	}
@@ -105,8 +105,8 @@ func (p *Player) keepUserOrder(i int, all []fault.Trial) []fault.Trial {
 
 // nextUserStep returns the step index of the next timeline event on the same object as the timeline
 // event at step i, or -1.
-func (p *Player) nextUserStep(i int) int {
-	steps := p.reference.steps
+func (g generator) nextUserStep(i int) int {
+	steps := g.reference.steps
 	next := slices.IndexFunc(steps[i+1:], func(s engine.Step) bool {
 		return s.Point.Process == engine.User && s.Point.Kind == steps[i].Point.Kind && s.Point.Object == steps[i].Point.Object
 	})
@@ -119,11 +119,11 @@ func (p *Player) nextUserStep(i int) int {
 // hurried returns delays for the timeline event at step i. Each moves it so close to the next
 // timeline event on its object that the next event comes just after one of the writes that step i
 // causes. Users do not wait for a controller to finish.
-func (p *Player) hurried(i int) []fault.Trial {
-	next := p.nextUserStep(i)
+func (g generator) hurried(i int) []fault.Trial {
+	next := g.nextUserStep(i)
 	if next < 0 {
 		return nil
 	}
-	user, then := &p.reference.steps[i], p.reference.steps[next].At
-	return p.eachWrite(user, then, func(at time.Duration) time.Duration { return then - at - time.Millisecond })
+	user, then := &g.reference.steps[i], g.reference.steps[next].At
+	return g.eachWrite(user, then, func(at time.Duration) time.Duration { return then - at - time.Millisecond })
 }

@@ -21,7 +21,7 @@ import (
 // only delayed.
 func TestSingleFaults(t *testing.T) {
 	p := player(t, "none")
-	all := p.singleFaults(nil)
+	all := p.generator().singleFaults(nil)
 	seen, kinds := map[engine.Fault]bool{}, map[string]int{}
 	for _, f := range all {
 		if seen[f] {
@@ -41,7 +41,7 @@ func TestSingleFaults(t *testing.T) {
 	if diff := cmp.Diff(want, slices.Sorted(maps.Keys(kinds))); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
-	if diff := cmp.Diff(all, p.singleFaults(nil)); diff != "" {
+	if diff := cmp.Diff(all, p.generator().singleFaults(nil)); diff != "" {
 		t.Errorf("the choices differ from call to call:\n%s", diff)
 	}
 }
@@ -50,7 +50,7 @@ func TestSingleFaults(t *testing.T) {
 // s, so a delayed or repeated creation must come before the edit.
 func TestUserActionsKeepTheirOrder(t *testing.T) {
 	latest, repeats := map[string]time.Duration{}, map[string]int{}
-	for _, f := range player(t, "none").singleFaults(nil) {
+	for _, f := range player(t, "none").generator().singleFaults(nil) {
 		latest[f.Point] = max(latest[f.Point], f.Delay)
 		if _, again := f.Effect.(fault.Repeat); again {
 			repeats[f.Point]++
@@ -70,7 +70,7 @@ func TestUserActionsKeepTheirOrder(t *testing.T) {
 
 func TestPCT(t *testing.T) {
 	p := player(t, "none")
-	c := p.pct(3, 0, nil)
+	c := p.generator().pct(3, 0, nil)
 	if c.Threads < 5 || c.Decisions < 20 {
 		t.Fatalf("%d threads and %d decisions", c.Threads, c.Decisions)
 	}
@@ -94,7 +94,7 @@ func TestLongest(t *testing.T) {
 	p := player(t, "none")
 	s := NewSearch(p, nil, Options{Longest: 20 * time.Second})
 	late := map[bool]time.Duration{}
-	for _, f := range s.capDelays(p.singleFaults(nil)) {
+	for _, f := range s.capDelays(p.generator().singleFaults(nil)) {
 		users := strings.HasPrefix(f.Point, "user:")
 		late[users] = max(late[users], f.Delay)
 	}

@@ -79,7 +79,7 @@ func TestChildrenAreSearchedTheSame(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, f := range p.singleFaults(nil) {
+		for _, f := range p.generator().singleFaults(nil) {
 			if _, reseeds := f.Effect.(fault.Chance); reseeds { // only a child process has this fault
 				r.Skipped.Of--
 			}

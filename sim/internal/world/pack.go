@@ -32,7 +32,7 @@ type Pack struct {
 	// Protects returns the reason why the product denies the eviction of a pod, or "" to allow it.
 	// It may be nil.
 	Protects func(state State, pod map[string]any) (reason string)
-	// Refuses returns the reason why the product's webhooks reject an object that the user applies,
+	// Refuses returns the reason why the product's webhooks reject an object that the user applies or patches,
 	// or "" to allow it. It may be nil.
 	Refuses func(state State, object map[string]any) (reason string)
 }

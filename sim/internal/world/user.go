@@ -4,11 +4,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -36,6 +38,15 @@ func (u user) Apply(object map[string]any) error {
 	if awaitsCRD(u.state, u.compiled.sim.custom, object) {
 		return fmt.Errorf("%w: nobody has defined the kind %s yet", errRefused, object["kind"])
 	}
+	if err := u.admit(object); err != nil {
+		return err
+	}
+	_, err := u.API.Apply(object)
+	return err
+}
+
+// admit returns an error if the webhooks of a product reject an object.
+func (u user) admit(object map[string]any) error {
 	for _, p := range u.compiled.sim.packs {
 		if p.Refuses == nil {
 			continue
@@ -44,11 +55,29 @@ func (u user) Apply(object map[string]any) error {
 			return fmt.Errorf("%w: %s", errRefused, reason)
 		}
 	}
-	_, err := u.API.Apply(object)
-	return err
+	return nil
+}
+
+// merged returns the result of a JSON merge patch (RFC 7386), and changes neither argument.
+func merged(object, patch map[string]any) map[string]any {
+	result := map[string]any{}
+	maps.Copy(result, object)
+	for key, value := range patch {
+		if inner, isObject := value.(map[string]any); isObject {
+			result[key] = merged(jsonobj.Map(object, key), inner)
+		} else if result[key] = value; value == nil {
+			delete(result, key)
+		}
+	}
+	return result
 }
 
 func (u user) Patch(ref engine.Ref, subresource string, merge map[string]any) error {
+	if stored, err := u.state.Get(ref); err == nil && subresource == "" { // the server reports a missing object
+		if err := u.admit(merged(stored.Content(), merge)); err != nil {
+			return err
+		}
+	}
 	data, err := json.Marshal(merge)
 	if err != nil {
 		return err

@@ -6,6 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virthandler"
@@ -23,7 +24,7 @@ func Pack() sim.Pack {
 	}
 }
 
-// refuses models the webhook that allows only one unfinished migration per VM
+// refuses models the webhooks that allow only one unfinished migration per VM, and no change to a migration's spec
 // (kubevirt.md#admission-of-migrations). It finds the VM's other migrations by label.
 func refuses(state sim.State, object map[string]any) (reason string) {
 	if object["kind"] != facts.KindMigration {
@@ -33,7 +34,10 @@ func refuses(state sim.State, object map[string]any) (reason string) {
 	for _, other := range state.List(facts.KindMigration, standin.String(object, "metadata", "namespace")) {
 		switch phase := standin.String(other.Content(), "status", "phase"); {
 		case other.Ref().Name == standin.String(object, "metadata", "name"):
-			return "" // an update, not a new migration
+			if spec, given := object["spec"]; given && !jsonobj.Equal(spec, other.Content()["spec"]) {
+				return "KubeVirt's migration-update-validator denies it: the spec of a migration cannot be changed; create another migration instead"
+			}
+			return ""
 		case phase == facts.PhaseSucceeded || phase == facts.PhaseFailed:
 		case standin.String(other.Content(), "metadata", "labels", facts.LabelVMIName) == machine:
 			reason = fmt.Sprintf("KubeVirt's migration-create-validator denies it: the migration %s of the machine %s has not ended", other.Ref().Key(), machine)

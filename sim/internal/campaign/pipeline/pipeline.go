@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/amendment"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
@@ -69,7 +69,7 @@ type Role struct {
 // A Target narrows a pipeline to the failure of a bug report.
 type Target struct {
 	// Amendment adds the failure's symptom to every scenario.
-	Amendment workload.Amendment
+	Amendment amendment.Amendment
 	// Command is the user's own command line, which finds the failure again.
 	Command string
 	// Decide drops the other failures. It replaces Role.Decide.

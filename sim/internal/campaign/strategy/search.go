@@ -111,11 +111,12 @@ func (s *search) deal(scenario string) {
 
 // spawnScenario spawns the task of a named scenario. isCreation reports that preparation has learned its checks.
 func (s *search) spawnScenario(t *loop.T, sc *workload.Scenario, turn int, isCreation bool) {
-	if s.Subject.LeftOut(sc) || !isCreation && s.FaultFree.IsStalled(sc) {
+	if s.Subject.Skipped[sc.Sample] || !isCreation && s.FaultFree.IsStalled(sc) {
 		return
 	}
 	getsFaults := !sc.Slow && sc.Sample.Base == nil // other scenarios have the same schedules
-	if getsFaults {
+	// A scenario that is left out now still gets its task, because the run of another may show what its sample refers to.
+	if getsFaults && !s.Subject.LeftOut(sc) {
 		s.deal(sc.Name)
 	}
 	s.unrun, s.unsearched = s.unrun+1, s.unsearched+1
@@ -144,7 +145,7 @@ func (s *search) spawnScenario(t *loop.T, sc *workload.Scenario, turn int, isCre
 // runOnce runs a named scenario without faults, and tells the histories which code the scenario covers.
 func (s *search) runOnce(t *loop.T, sc *workload.Scenario) {
 	k := s.Histories.Of(sc)
-	if k == nil || sc.Like != nil || sc.Slow {
+	if k == nil || sc.Like != nil || sc.Slow || s.Subject.LeftOut(sc) {
 		return
 	}
 	series, err := s.FaultFree.Run(t, sc, campaign.Once)

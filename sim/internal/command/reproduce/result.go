@@ -5,8 +5,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 )
 
 // A Result is an outcome with the reports of the searched scenarios.

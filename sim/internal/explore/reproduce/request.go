@@ -15,7 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/amendment"
 )
 
 // DefaultBudget is the number of runs after which a search gives up.
@@ -78,7 +78,7 @@ func same(a, b *unstructured.Unstructured) bool {
 }
 
 // Amendment returns the symptom and the state to start from, as entries for every scenario.
-func (r *Request) Amendment() (a workload.Amendment) {
+func (r *Request) Amendment() (a amendment.Amendment) {
 	if r.Symptom != "" {
 		a.Checks = []any{map[string]any{"name": symptomCheck, "notAtEnd": r.Symptom}}
 	}

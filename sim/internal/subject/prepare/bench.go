@@ -19,20 +19,20 @@ const maxRepairs = 200
 
 // A bench runs one scenario with different setups. It is the only place in which the search changes the subject.
 type bench struct {
-	*Chooser
+	chooser  *Chooser
 	task     *loop.T
 	scenario *workload.Scenario
 }
 
 // current returns the setup that the scenario has.
 func (b bench) current() setup {
-	o := b.Subject.Operator
+	o := b.chooser.Subject.Operator
 	return setup{sample: *b.scenario.Sample, args: o.Pod.Args, env: o.Pod.Env, neighbours: o.Stubs[neighboursKeyword]}
 }
 
 // use gives the scenario a setup. It copies the map of stubs, because an inquiry keeps the previous map.
 func (b bench) use(s setup) {
-	o, stubs := b.Subject.Operator, discover.Stubs{}
+	o, stubs := b.chooser.Subject.Operator, discover.Stubs{}
 	maps.Copy(stubs, o.Stubs)
 	stubs[neighboursKeyword] = s.neighbours
 	if len(s.neighbours) == 0 {
@@ -45,7 +45,7 @@ func (b bench) use(s setup) {
 func (b bench) keep(s setup) {
 	b.use(s)
 	for _, g := range s.guesses {
-		b.Guesses.Add(g)
+		b.chooser.Guesses.Add(g)
 	}
 }
 
@@ -53,8 +53,8 @@ func (b bench) keep(s setup) {
 func (b bench) caseOf(s setup) (loop.Case, error) {
 	defer b.use(b.current())
 	b.use(s)
-	w, err := b.Loader.probeWorld(b.scenario)
-	rn := b.Loader.Runner
+	w, err := b.chooser.Loader.probeWorld(b.scenario)
+	rn := b.chooser.Loader.Runner
 	return loop.Case{World: w, Seed: rn.Seed, Limits: engine.Limits{Steps: MaxProbeSteps}, ForReports: true, Stacks: rn.NeedsStacks}, err
 }
 
@@ -63,7 +63,7 @@ func (b bench) measure(s setup, r loop.Result) Attempt {
 	if r.Aborted() {
 		return Attempt{Sample: s.sample, invalid: r.Err}
 	}
-	a := b.attemptOf(&s.sample, r.Result)
+	a := b.chooser.attemptOf(&s.sample, r.Result)
 	a.run = r
 	return a
 }
@@ -80,9 +80,9 @@ func (b bench) run(s setup) (Attempt, error) {
 // repair adds what the attempt a of the current setup certainly lacks, such as a permission or a CRD, and repeats the
 // run until nothing is lacking.
 func (b bench) repair(a Attempt) (_ Attempt, err error) {
-	for i := 0; i < maxRepairs && a.Result != nil && !b.Scope.Interrupted(); i++ {
-		changed := b.Permissions.Grant(b.task, b.Loader.World(b.scenario), b.Loader.Runner.Seed, a.Result)
-		if !changed && !b.Repairer.supply(b.scenario, a.run) {
+	for i := 0; i < maxRepairs && a.Result != nil && !b.chooser.Scope.Interrupted(); i++ {
+		changed := b.chooser.Permissions.Grant(b.task, b.chooser.Loader.World(b.scenario), b.chooser.Loader.Runner.Seed, a.Result)
+		if !changed && !b.chooser.Repairer.supply(b.scenario, a.run) {
 			break
 		}
 		if a, err = b.run(b.current()); err != nil {
@@ -90,7 +90,7 @@ func (b bench) repair(a Attempt) (_ Attempt, err error) {
 		}
 	}
 	a.Sample = *b.scenario.Sample // the Repairer may have found the process that handles the sample
-	b.Subject.Started = b.Subject.Started || a.Steps > 0 && !a.Result.Red()
+	b.chooser.Subject.Started = b.chooser.Subject.Started || a.Steps > 0 && !a.Result.Red()
 	b.reportRunaway(&a)
 	return a, nil
 }
@@ -98,7 +98,7 @@ func (b bench) repair(a Attempt) (_ Attempt, err error) {
 // climb keeps one helpful guess after another, beginning with the attempt a of the current setup. needs proposes them.
 func (b bench) climb(a Attempt, needs func(*trial) []need) (Attempt, error) {
 	s := b.searchFor(needs)
-	for !b.Scope.Interrupted() {
+	for !b.chooser.Scope.Interrupted() {
 		current := b.current()
 		next, err := s.Improve(b.task, &guess.Trial[setup, *Attempt]{Setup: current, Attempt: &a, Outcome: a.outcome(current)})
 		if err != nil {
@@ -111,7 +111,7 @@ func (b bench) climb(a Attempt, needs func(*trial) []need) (Attempt, error) {
 			return a, err
 		}
 	}
-	return a, b.Loader.Scratch.WriteInputs()
+	return a, b.chooser.Loader.Scratch.WriteInputs()
 }
 
 // reportRunaway says once for each kind that the creation of its sample was stopped at a limit, and in which loop. The
@@ -121,7 +121,7 @@ func (b bench) reportRunaway(a *Attempt) {
 		return
 	}
 	kind := a.Sample.GetKind()
-	if c := histories.FailedCheck(a.Result, check.HotLoop); c != nil && b.Log.FirstTime([2]string{check.HotLoop, kind}) {
-		b.Log.Notify(notice.Warning, "a first run of the "+kind+" was stopped, because it does not converge:", strings.Split(c.Message, "\n")...)
+	if c := histories.FailedCheck(a.Result, check.HotLoop); c != nil && b.chooser.Log.FirstTime([2]string{check.HotLoop, kind}) {
+		b.chooser.Log.Notify(notice.Warning, "a first run of the "+kind+" was stopped, because it does not converge:", strings.Split(c.Message, "\n")...)
 	}
 }

@@ -57,7 +57,7 @@ func (b bench) switches(t *trial) []need {
 		g.Details = []string{"its last log line: " + lines[len(lines)-1]}
 	}
 	return []need{{Key: "switch", Candidates: func() (all []candidate) {
-		unset := b.Subject.Operator.UnsetSwitches()
+		unset := b.chooser.Subject.Operator.UnsetSwitches()
 		for _, arg := range unset[:min(len(unset), maxSwitchProbes)] {
 			c := withArgument(t, arg, g)
 			c.Usable = func(a *Attempt) bool {
@@ -71,7 +71,7 @@ func (b bench) switches(t *trial) []need {
 
 // rescueStart handles an operator that exits although it has the flags and answers that it asks for.
 func (b bench) rescueStart(a Attempt) (Attempt, error) {
-	if b.Subject.Started || !a.exitsAtStart() || !b.Log.FirstTime("rescue") {
+	if b.chooser.Subject.Started || !a.exitsAtStart() || !b.chooser.Log.FirstTime("rescue") {
 		return a, nil
 	}
 	fatal, err := b.fatalFlag()
@@ -79,8 +79,8 @@ func (b bench) rescueStart(a Attempt) (Attempt, error) {
 		return a, err
 	}
 	if fatal != "" { // it stays, because the user or the installation has set it
-		b.Log.Notifyf(notice.Warning, "%s makes the operator exit; it starts without this argument", fatal)
-		return a, b.Loader.Scratch.WriteInputs()
+		b.chooser.Log.Notifyf(notice.Warning, "%s makes the operator exit; it starts without this argument", fatal)
+		return a, b.chooser.Loader.Scratch.WriteInputs()
 	}
 	if a, err = b.climb(a, b.switches); err != nil || a.exitsAtStart() {
 		return a, err
@@ -88,19 +88,19 @@ func (b bench) rescueStart(a Attempt) (Attempt, error) {
 	if a, err = b.complete(a); err != nil {
 		return a, err
 	}
-	return b.tryEmptyAnswers(b.task, b.scenario, a)
+	return b.chooser.tryEmptyAnswers(b.task, b.scenario, a)
 }
 
 // fatalFlag returns the boolean flag without which the operator starts, such as --help, or "".
 func (b bench) fatalFlag() (string, error) {
-	args, probes := b.Subject.Operator.Pod.Args, 0
+	args, probes := b.chooser.Subject.Operator.Pod.Args, 0
 	for i, arg := range slices.Backward(args) {
 		hasValue := strings.Contains(arg, "=") && !strings.HasSuffix(arg, "=true") || i+1 < len(args) && !strings.HasPrefix(args[i+1], "-")
 		if !strings.HasPrefix(arg, "-") || hasValue {
 			continue
 		}
 		probes++
-		if probes > maxSwitchProbes || b.Scope.Interrupted() {
+		if probes > maxSwitchProbes || b.chooser.Scope.Interrupted() {
 			break
 		}
 		without := b.current()

@@ -71,17 +71,17 @@ func (s *Subject) neighbourGuess(entry map[string]any) Guess {
 // removes a finalizer, and a run shows that the finalizer holds up the sample's deletion, a neighbour takes that
 // program's place.
 func (b bench) playFinalizerOwners(a *Attempt) error {
-	processes := diagnose.Processes(b.Subject.Operator)
+	processes := diagnose.Processes(b.chooser.Subject.Operator)
 	added, _ := diagnose.Finalizers(processes, a.trace)
 	added = slices.DeleteFunc(added, func(f diagnose.Finalizer) bool {
-		owner := b.Subject.ownerOf(f)
-		return owner == nil || !owner.Removes || !b.Log.FirstTime([2]any{a.Sample.GetKind(), f})
+		owner := b.chooser.Subject.ownerOf(f)
+		return owner == nil || !owner.Removes || !b.chooser.Log.FirstTime([2]any{a.Sample.GetKind(), f})
 	})
 	deletion := *b.scenario
 	deletion.History = history.Sequence(history.Delete{})
 	for len(added) > 0 { // one finalizer may hide another
 		next := b.current()
-		deleted, err := bench{b.Chooser, b.task, &deletion}.run(next)
+		deleted, err := bench{b.chooser, b.task, &deletion}.run(next)
 		if err != nil || deleted.Stage == guess.NoVerdict {
 			return err
 		}
@@ -89,7 +89,7 @@ func (b bench) playFinalizerOwners(a *Attempt) error {
 		for _, f := range holding {
 			if i := slices.Index(added, f); i >= 0 {
 				entry := neighbourOf(f.Kind, "removesFinalizer", f.Name)
-				next.neighbours, next.guesses = slices.Concat(next.neighbours, []any{entry}), append(next.guesses, b.Subject.neighbourGuess(entry))
+				next.neighbours, next.guesses = slices.Concat(next.neighbours, []any{entry}), append(next.guesses, b.chooser.Subject.neighbourGuess(entry))
 				added = slices.Delete(added, i, i+1)
 			}
 		}

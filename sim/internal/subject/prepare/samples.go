@@ -165,7 +165,7 @@ func (b bench) begin() (Attempt, error) {
 
 // complete adds the guesses that help the attempt a of the current setup.
 func (b bench) complete(a Attempt) (Attempt, error) {
-	p := &proposer{log: b.Log, subject: b.Subject, chosen: b.chosen}
+	p := &proposer{log: b.chooser.Log, subject: b.chooser.Subject, chosen: b.chooser.chosen}
 	a, err := b.climb(a, p.needs)
 	if err == nil && a.Stage == guess.Admitted {
 		err = b.playFinalizerOwners(&a)
@@ -176,17 +176,17 @@ func (b bench) complete(a Attempt) (Attempt, error) {
 // tryOtherSamples searches with the other samples of a kind until one is good enough, and keeps the best. Until a
 // sample is admitted, each gets a run whatever the budget.
 func (b bench) tryOtherSamples(first Attempt, enough func(*Attempt) bool) (Attempt, error) {
-	sample, l := b.scenario.Sample, b.ledgerOf(b.scenario.Sample)
+	sample, l := b.scenario.Sample, b.chooser.ledgerOf(b.scenario.Sample)
 	if enough(&first) {
 		return first, nil
 	}
 	if first.trace != nil && diagnose.RequestsKind(sample, first.trace) {
 		said := slices.Concat(first.trouble, []string{first.rejection}, LastLogLines(first.trace, sample.Process()))
-		b.Subject.Operator.ProposeNames(sample, strings.Join(said, "\n"), first.Stage == guess.Admitted && first.State == coverage.Idle)
+		b.chooser.Subject.Operator.ProposeNames(sample, strings.Join(said, "\n"), first.Stage == guess.Admitted && first.State == coverage.Idle)
 	}
 	best := first
-	for !enough(&best) && !b.Scope.Interrupted() && sample.Next() && (best.Stage != guess.Admitted || l.Affords(best.paidSteps(), 0)) {
-		next, err := b.attempt(b.task, b.scenario)
+	for !enough(&best) && !b.chooser.Scope.Interrupted() && sample.Next() && (best.Stage != guess.Admitted || l.Affords(best.paidSteps(), 0)) {
+		next, err := b.chooser.attempt(b.task, b.scenario)
 		if err != nil {
 			return best, err
 		}
@@ -196,10 +196,10 @@ func (b bench) tryOtherSamples(first Attempt, enough func(*Attempt) bool) (Attem
 		}
 	}
 	*sample = best.Sample
-	if _, replaced := b.originals[sample]; !replaced && best.Result != first.Result {
-		b.originals[sample] = first
+	if _, replaced := b.chooser.originals[sample]; !replaced && best.Result != first.Result {
+		b.chooser.originals[sample] = first
 	}
-	return best, b.Loader.Scratch.WriteInputs()
+	return best, b.chooser.Loader.Scratch.WriteInputs()
 }
 
 // announce records how a chosen sample differs from the one that discovery had ranked first.

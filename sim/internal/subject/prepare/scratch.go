@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/amendment"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -24,7 +25,7 @@ type Scratch struct {
 	Subject   *Subject
 	Isolation isolation.Settings
 	// Amendment is added to every scenario before it is written.
-	Amendment workload.Amendment
+	Amendment amendment.Amendment
 	// Dir is the folder. Create sets it.
 	Dir string
 

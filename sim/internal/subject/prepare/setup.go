@@ -41,7 +41,7 @@ func (s setup) sharesProcesses(other setup) bool {
 
 // searchFor returns the search for the guesses that needs proposes. It leaves half of the budget for other samples.
 func (b bench) searchFor(needs func(*trial) []need) *guess.Search[setup, *Attempt] {
-	l := b.ledgerOf(b.scenario.Sample)
+	l := b.chooser.ledgerOf(b.scenario.Sample)
 	return &guess.Search[setup, *Attempt]{
 		Case: b.caseOf,
 		Measure: func(s setup, r loop.Result) (*Attempt, guess.Outcome) {

@@ -104,7 +104,7 @@ func (c *Campaign) Create(t *loop.T, limit int) {
 	for i, s := range c.Subjects {
 		if runs[i] != nil {
 			s.Observe(runs[i].Trace)
-			s.creation = s.creationOf(runs[i])
+			s.creation = s.observer().creationOf(runs[i])
 		}
 	}
 }

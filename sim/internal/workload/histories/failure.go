@@ -1,6 +1,7 @@
 package histories
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -83,16 +84,17 @@ func (in *investigator) investigate(t *loop.T, h history.History, r *simrun.Resu
 	s, left := in.subject, maxInvestigations
 	script := h.Script(&s.Target)
 	symptoms := s.symptomsOf(r)
-	places := in.newPlaces(t, h, script, symptoms)
-	for _, sym := range symptoms {
-		if place := places[sym.wrong()]; place != "" && s.campaign.known(s.classify(sym, script), sym.change) != nil {
+	places := map[loop.Wrong]string{}
+	maps.Copy(places, in.newPlaces(t, h, script, symptoms))
+	for i, sym := range symptoms {
+		if place := places[sym.wrong()]; place != "" && s.campaign.known(s.observer().classify(sym, script), sym.change) != nil {
 			in.reportPlace(t, h, r, sym, place)
 			continue
 		}
 		if slices.ContainsFunc(s.explained, func(known symptom) bool { return known.explains(sym) }) {
 			continue
 		}
-		m := s.classify(sym, script)
+		m := s.observer().classify(sym, script)
 		if known := s.campaign.known(m, sym.change); known != nil {
 			// That a removed field stays does not explain why an edit of it is lost.
 			known.list(sym)
@@ -106,6 +108,8 @@ func (in *investigator) investigate(t *loop.T, h history.History, r *simrun.Resu
 		}
 		left--
 		in.report(t, h, r, sym)
+		// The class of this symptom is known now, and the remaining ones of that class may have a mistake of their own.
+		maps.Copy(places, in.newPlaces(t, h, script, symptoms[i+1:]))
 	}
 }
 
@@ -116,8 +120,8 @@ func (in *investigator) noteWaived(script *history.Script, r *simrun.Result) {
 		if e.Hidden == nil {
 			continue
 		}
-		for _, sym := range s.differencesOf(*e.Hidden) {
-			s.campaign.Waived[s.classify(sym, script).id()] = true
+		for _, sym := range s.observer().differencesOf(*e.Hidden) {
+			s.campaign.Waived[s.observer().classify(sym, script).id()] = true
 		}
 		for _, b := range s.contractor.breachesOf(*e.Hidden) {
 			s.campaign.Waived[b.mistake.id()] = true
@@ -129,13 +133,13 @@ func (in *investigator) noteWaived(script *history.Script, r *simrun.Result) {
 func (in *investigator) report(t *loop.T, h history.History, r *simrun.Result, sym symptom) {
 	s := in.subject
 	// A smaller first value turns a removal into an edit, which would be taken for another mistake.
-	removal := s.classify(sym, h.Script(&s.Target)).class == ids.RemovalIgnored
+	removal := s.observer().classify(sym, h.Script(&s.Target)).class == ids.RemovalIgnored
 	h, r = s.shrink(t, h, r, shrinkLimit(r), func(smaller history.History, r *simrun.Result) bool {
 		return slices.ContainsFunc(s.symptomsOf(r), sym.like) && (!removal || smaller.Script(&s.Target).Removal)
 	})
 	all := s.symptomsOf(r)
 	shown := all[slices.IndexFunc(all, sym.like)] // another oracle may see it now
-	m := s.classify(shown, h.Script(&s.Target))
+	m := s.observer().classify(shown, h.Script(&s.Target))
 	reversed := false
 	if m.class == ids.RemovalIgnored && s.campaign.known(m, shown.change) == nil {
 		if reversed = in.ignoresEdits(t, h, shown); reversed {

@@ -48,8 +48,8 @@ var titles = map[class]string{
 }
 
 // classify returns the mistake that a symptom at the end of a script points to.
-func (s *Subject) classify(sym symptom, script *history.Script) mistake {
-	m := mistake{subject: s.Kind(), child: sym.kind}
+func (ob observer) classify(sym symptom, script *history.Script) mistake {
+	m := mistake{subject: ob.target.Kind(), child: sym.kind}
 	switch {
 	case rootcause.IsBuiltIn(sym.check) && sym.check != check.HotLoop:
 		return mistake{cause: sym.cause}

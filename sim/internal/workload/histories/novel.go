@@ -39,11 +39,11 @@ func (u unit) weight() int {
 
 // unitsOf returns the coverage of a run from one time up to another, in which the operator responds to
 // the named action.
-func (s *Subject) unitsOf(r *simrun.Result, action string, from, until time.Duration) (all []unit) {
+func (ob observer) unitsOf(r *simrun.Result, action string, from, until time.Duration) (all []unit) {
 	steps := between(r.Trace.Steps, from, until)
 	for i := range steps {
 		p, changes := steps[i].Point, steps[i].Changes
-		if !slices.Contains(s.Processes, p.Process) || len(changes) == 0 || changes[0].After != nil && check.Heartbeat(changes[0].Ref, changes[0].After.Content()) {
+		if !slices.Contains(ob.target.Processes, p.Process) || len(changes) == 0 || changes[0].After != nil && check.Heartbeat(changes[0].Ref, changes[0].After.Content()) {
 			continue
 		}
 		if write := (unit{verb: p.Verb, kind: p.Kind, detail: p.Detail, forNode: action == nodeAction && p.Kind == "Node"}); !slices.Contains(all, write) {
@@ -64,7 +64,7 @@ func (s *Subject) unitsOf(r *simrun.Result, action string, from, until time.Dura
 // responseTo returns the coverage of a history's run from its last action on.
 func (q *NovelQueue) responseTo(h history.History, script *history.Script, r *simrun.Result) []unit {
 	if len(h.Steps) == 0 {
-		return q.subject.unitsOf(r, "create", 0, r.Trace.End)
+		return q.subject.observer().unitsOf(r, "create", 0, r.Trace.End)
 	}
 	last := len(h.Steps) - 1
 	action := fmt.Sprintf("%T", h.Steps[last].Action)
@@ -74,7 +74,7 @@ func (q *NovelQueue) responseTo(h history.History, script *history.Script, r *si
 	case history.JoinNode, history.RelabelNode:
 		action = nodeAction
 	}
-	return q.subject.unitsOf(r, action, script.Starts[last], r.Trace.End)
+	return q.subject.observer().unitsOf(r, action, script.Starts[last], r.Trace.End)
 }
 
 // Searched tells the campaign about a history that is searched for faults in any case, so that no other
@@ -122,7 +122,7 @@ func (q *NovelQueue) followFailing(h history.History, script *history.Script, r 
 		return
 	}
 	novel := &NovelHistory{History: h, Wrong: []string{s.Kind()}}
-	for _, sym := range s.differencesOf(r.Violations...) {
+	for _, sym := range s.observer().differencesOf(r.Violations...) {
 		if !slices.Contains(novel.Wrong, sym.kind) {
 			novel.Wrong = append(novel.Wrong, sym.kind)
 		}

@@ -30,7 +30,7 @@ func (in *investigator) newPlaces(t *loop.T, h history.History, script *history.
 	s, l := in.subject, &in.locator
 	isNew := false
 	for _, sym := range all {
-		if known := s.campaign.known(s.classify(sym, script), sym.change); known != nil && known.place() != "" && sym.oracle != "" && !l.seen[sym.wrong()] {
+		if known := s.campaign.known(s.observer().classify(sym, script), sym.change); known != nil && known.place() != "" && sym.oracle != "" && !l.seen[sym.wrong()] {
 			l.see(sym)
 			isNew = true
 		}
@@ -97,7 +97,7 @@ func (in *investigator) reportPlace(t *loop.T, h history.History, r *simrun.Resu
 	h, r = s.shrink(t, h, r, shrinkLimit(r), func(_ history.History, r *simrun.Result) bool { return slices.ContainsFunc(s.symptomsOf(r), same) })
 	all := s.symptomsOf(r)
 	shown := all[slices.IndexFunc(all, same)]
-	f := newFailure(s.classify(shown, h.Script(&s.Target)), shown.check, h)
+	f := newFailure(s.observer().classify(shown, h.Script(&s.Target)), shown.check, h)
 	f.Wrong = sym.wrong()
 	s.report(t, f, r)
 	in.locator.note(place, f)

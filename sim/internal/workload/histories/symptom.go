@@ -55,7 +55,7 @@ func (s *Subject) symptomsOf(r *simrun.Result) (all []symptom) {
 			all = append(all, symptom{check: name, cause: rootcause.FaultFreeCause(FailedCheck(r, name))})
 		}
 	}
-	differences := s.differencesOf(r.Violations...)
+	differences := s.observer().differencesOf(r.Violations...)
 	// An object that keeps changing or never goes has no end state to compare.
 	if len(all) > 0 {
 		return all[:1]
@@ -73,7 +73,7 @@ func (s *Subject) symptomsOf(r *simrun.Result) (all []symptom) {
 }
 
 // differencesOf returns one symptom for each difference of the violations.
-func (s *Subject) differencesOf(violations ...simrun.Violation) (all []symptom) {
+func (ob observer) differencesOf(violations ...simrun.Violation) (all []symptom) {
 	for _, v := range violations {
 		if oracle.IsContract(v.Oracle) {
 			continue
@@ -81,7 +81,7 @@ func (s *Subject) differencesOf(violations ...simrun.Violation) (all []symptom) 
 		for _, d := range v.Differences {
 			all = append(all, symptom{
 				check: v.Check, oracle: v.Oracle, kind: d.Object.Kind, field: d.Path(), change: d.Change, object: d.Object,
-				derived: d.Change == oracle.Stuck || slices.Contains(derivedKinds, d.Object.Kind) || s.isOwnKind(d.Object.Kind) && d.Field != "" || strings.HasPrefix(d.Field, "status"),
+				derived: d.Change == oracle.Stuck || slices.Contains(derivedKinds, d.Object.Kind) || ob.isOwnKind(d.Object.Kind) && d.Field != "" || strings.HasPrefix(d.Field, "status"),
 			})
 		}
 	}

@@ -57,14 +57,14 @@ type creationRun struct {
 	limits engine.Limits
 }
 
-func (s *Subject) creationOf(r *simrun.Result) creationRun {
+func (ob observer) creationOf(r *simrun.Result) creationRun {
 	run := r.Trace
 	b := creationRun{failed: r.Failed(), denied: map[string]bool{}}
 	b.Trace, b.Kinds, b.Errors = run, map[string]bool{}, map[string]bool{}
-	b.steps, b.interval, b.limits = len(run.Steps), s.intervalFor(run), limitsFor(run)
-	b.Troubled = state.NewLedger(run, s.Processes).End().Failing()
+	b.steps, b.interval, b.limits = len(run.Steps), ob.intervalFor(run), limitsFor(run)
+	b.Troubled = state.NewLedger(run, ob.target.Processes).End().Failing()
 	var whole window
-	s.observeSteps(&whole, run.Steps)
+	ob.observeSteps(&whole, run.Steps)
 	b.children = whole.children
 	for _, kind := range whole.created {
 		b.Kinds[kind] = true
@@ -75,7 +75,7 @@ func (s *Subject) creationOf(r *simrun.Result) creationRun {
 		}
 	}
 	for i := range run.Notes {
-		if text := s.loggedError(&run.Notes[i]); text != "" {
+		if text := ob.loggedError(&run.Notes[i]); text != "" {
 			b.Errors[text] = true
 		}
 	}
@@ -84,22 +84,22 @@ func (s *Subject) creationOf(r *simrun.Result) creationRun {
 
 // intervalFor returns how long an edit may take to converge: twice as long as the creation, because an edit may have
 // to stop the pods before it starts them. More time is of no use if the creation itself does not converge.
-func (s *Subject) intervalFor(creation *engine.Trace) time.Duration {
+func (ob observer) intervalFor(creation *engine.Trace) time.Duration {
 	for i, step := range slices.Backward(creation.Steps) {
-		if !simrun.Wrote(creation.Steps[i:i+1], s.Processes) {
+		if !simrun.Wrote(creation.Steps[i:i+1], ob.target.Processes) {
 			continue
 		}
 		if creation.End-step.At < unconvergedInterval {
 			return unconvergedInterval
 		}
-		return min(max(2*(step.At-s.Created).Round(time.Second), minInterval), maxInterval)
+		return min(max(2*(step.At-ob.target.Created).Round(time.Second), minInterval), maxInterval)
 	}
 	return minInterval
 }
 
 // loggedError returns the cause of an error that the operator logged, or "".
-func (s *Subject) loggedError(n *engine.Note) string {
-	if n.Source != lockstep.SourceLog || n.Op != "error" || !slices.Contains(s.Processes, n.Process) {
+func (ob observer) loggedError(n *engine.Note) string {
+	if n.Source != lockstep.SourceLog || n.Op != "error" || !slices.Contains(ob.target.Processes, n.Process) {
 		return ""
 	}
 	return oracle.CauseOf(n.Text)
@@ -126,15 +126,15 @@ func (v *surveyor) windowsOf(r *simrun.Result, starts []time.Duration) (before o
 		w.reached, w.state = start <= run.End, states[i+1]
 		w.troubled = w.state.WorseThan(states[0])
 		steps := between(run.Steps, start, start+interval)
-		s.observeSteps(w, steps)
+		s.observer().observeSteps(w, steps)
 		w.tooLarge = remaining(steps) > maxObjects
-		w.units = s.unitsOf(r, "edit", start, start+interval)
+		w.units = s.observer().unitsOf(r, "edit", start, start+interval)
 	}
 	// An error counts if it comes so late in its window that it is not due to a conflict or a stale cache. It also counts if
 	// it is the operator's whole reaction: a terminal error is not retried, and a back-off may outlast the window.
 	for i := range run.Notes {
 		n := &run.Notes[i]
-		if text, w := s.loggedError(n), at(n.At); text != "" && !s.creation.Errors[text] {
+		if text, w := s.observer().loggedError(n), at(n.At); text != "" && !s.creation.Errors[text] {
 			if late := (n.At-starts[0])%interval > interval/3; late || w.effect == "" && !continuesAfter(run, s.Processes, i, interval/3) {
 				w.troubled, w.cause = true, text
 			}
@@ -173,7 +173,7 @@ func between(steps []engine.Step, from, until time.Duration) []engine.Step {
 }
 
 // observeSteps records what the user and the operator do in some steps.
-func (s *Subject) observeSteps(w *window, steps []engine.Step) {
+func (ob observer) observeSteps(w *window, steps []engine.Step) {
 	written := map[string]bool{}
 	for i := range steps {
 		step := &steps[i]
@@ -183,12 +183,12 @@ func (s *Subject) observeSteps(w *window, steps []engine.Step) {
 				w.rejection = step.Outcome
 			}
 		}
-		if !slices.Contains(s.Processes, step.Point.Process) {
+		if !slices.Contains(ob.target.Processes, step.Point.Process) {
 			continue
 		}
-		w.broke = w.broke || step.Denial != nil && !s.creation.denied[step.Point.Verb+" "+step.Point.Kind]
+		w.broke = w.broke || step.Denial != nil && !ob.creation.denied[step.Point.Verb+" "+step.Point.Kind]
 		for _, c := range step.Changes {
-			if s.isOwnKind(c.Ref.Kind) || c.After != nil && check.Heartbeat(c.Ref, c.After.Content()) {
+			if ob.isOwnKind(c.Ref.Kind) || c.After != nil && check.Heartbeat(c.Ref, c.After.Content()) {
 				continue
 			}
 			object := child{c.Ref.Kind, state.Role(c.Ref.Key())}
@@ -205,7 +205,7 @@ func (s *Subject) observeSteps(w *window, steps []engine.Step) {
 }
 
 // isOwnKind reports whether a kind in a trace is that of the subject.
-func (s *Subject) isOwnKind(kind string) bool { return bareKind(kind) == s.Kind() }
+func (ob observer) isOwnKind(kind string) bool { return bareKind(kind) == ob.target.Kind() }
 
 // bareKind returns a kind in a trace without the group in which it may end.
 func bareKind(kind string) string {

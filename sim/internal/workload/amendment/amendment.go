@@ -1,4 +1,5 @@
-package workload
+// Package amendment adds checks and objects to the text of a scenario.
+package amendment
 
 import (
 	"slices"
