@@ -2,6 +2,7 @@ package packs_test
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 
@@ -156,8 +157,12 @@ timeline:
   - {at: 1s, patch: {kind: VirtualMachineInstanceMigration, name: default/migration, merge: `+merge+`}}
 until: 2s
 `), doNothing)
-		if got := checkResult(t, r, check.TimelineHappens).Message; strings.Contains(got, "the spec of a migration cannot be changed") != refused {
-			t.Errorf("%s: want a refusal: %t, got %q", merge, refused, got)
+		if !refused {
+			if slices.ContainsFunc(r.Checks, func(c check.Result) bool { return c.Name == check.TimelineHappens }) {
+				t.Errorf("%s: want no refusal, got %+v", merge, r.Checks)
+			}
+		} else if got := checkResult(t, r, check.TimelineHappens).Message; !strings.Contains(got, "the spec of a migration cannot be changed") {
+			t.Errorf("%s: want the webhook's refusal, got %q", merge, got)
 		}
 	}
 }
