@@ -30,8 +30,9 @@ const (
 )
 
 // shares says how the classes that have cases divide the cost. While the fields get their first pass, and nothing
-// fails, they have 60 % and the faults 20 %. After that pass, the faults have 40 %.
-var shares = [classes]float64{Analysis: 18, Fields: 18, Actions: 6, Faults: 6, Upgrades: 8, Histories: 9, Filler: 1}
+// fails, they have two thirds and the faults a sixth. After that pass, the faults have 40 %. The share of Analysis is a
+// minimum: see queue.shareOf.
+var shares = [classes]float64{Analysis: 6, Fields: 24, Actions: 6, Faults: 6, Upgrades: 8, Histories: 9, Filler: 1}
 
 // An Order is a task's place in the queue. Within its class, the lowest Priority goes first, then the lowest Turn, and
 // then the case that was asked for first.
@@ -71,13 +72,35 @@ func (q *queue) add(t *T) {
 	q.waiting[class] = slices.Insert(q.waiting[class], i, t)
 }
 
+// competes reports whether a class takes part in the division, if has tells which classes have cases.
+func competes(class Class, has func(Class) bool) bool {
+	return has(class) && (class != Histories || !has(Fields) && !has(Actions))
+}
+
+func (q *queue) has(class Class) bool { return len(q.waiting[class]) > 0 }
+
+// shareOf returns the current share of a class. An analysis gets a third of the cost. Most of its runs depend on the
+// one before, so it can use only one core, and with a larger share the other core would wait for it.
+func (q *queue) shareOf(class Class) float64 {
+	if class != Analysis {
+		return shares[class]
+	}
+	others := 0.0
+	for other := Analysis + 1; other < classes; other++ {
+		if competes(other, q.has) {
+			others += shares[other]
+		}
+	}
+	return max(shares[Analysis], others/2)
+}
+
 // due returns the class whose turn it is, among those for which has is true. ok is false if there is none.
 func due(clocks *[classes]float64, has func(Class) bool) (found Class, ok bool) {
 	if has(First) {
 		return First, true
 	}
 	for class := range classes {
-		if has(class) && (class != Histories || !has(Fields) && !has(Actions)) && (!ok || clocks[class] < clocks[found]) {
+		if competes(class, has) && (!ok || clocks[class] < clocks[found]) {
 			found, ok = class, true
 		}
 	}
@@ -86,7 +109,7 @@ func due(clocks *[classes]float64, has func(Class) bool) (found Class, ok bool) 
 
 // take removes and returns the task that is due, or nil.
 func (q *queue) take() *T {
-	class, ok := due(&q.clocks, func(class Class) bool { return len(q.waiting[class]) > 0 })
+	class, ok := due(&q.clocks, q.has)
 	if !ok {
 		return nil
 	}
@@ -117,7 +140,7 @@ func (q *queue) remove(class Class, i int) *T {
 func (q *queue) charge(class Class, cost int) {
 	q.lastCost[class] = cost
 	if class != First {
-		q.clocks[class] += float64(cost) / shares[class]
+		q.clocks[class] += float64(cost) / q.shareOf(class)
 	}
 }
 
@@ -169,7 +192,7 @@ func (q *queue) forecast(next []*request, n int) (all []*request) {
 		}
 		all, lists[class] = append(all, lists[class][0]), lists[class][1:]
 		if class != First {
-			clocks[class] = max(clocks[class], q.now) + float64(max(q.lastCost[class], startCost))/shares[class]
+			clocks[class] = max(clocks[class], q.now) + float64(max(q.lastCost[class], startCost))/q.shareOf(class)
 		}
 	}
 	return all

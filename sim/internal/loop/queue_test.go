@@ -8,10 +8,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/loop/looptest"
 )
 
-// The fields have three times the share of the faults.
+// The fields have four times the share of the faults.
 func TestClassesGetTheirSharesOfTheCost(t *testing.T) {
 	forJobs(t, func(t *testing.T, jobs int) {
-		for _, test := range []struct{ fieldCost, faultCost, faultsIn40 int }{{900, 900, 10}, {2700, 900, 20}, {900, 2700, 4}} {
+		for _, test := range []struct{ fieldCost, faultCost, faultsIn40 int }{{900, 900, 8}, {3600, 900, 20}, {900, 2700, 3}} {
 			var j journal
 			looptest.Do(t, jobs, func(t *loop.T) {
 				t.Spawn(in(loop.Fields), j.asks("field", loop.Case{World: costing(test.fieldCost)}, 40))
@@ -33,8 +33,8 @@ func TestAClassSavesNothingUp(t *testing.T) {
 			t.Await(func() bool { return len(j) == 30 })
 			t.Spawn(in(loop.Faults), j.asks("fault", c, 20))
 		})
-		if got := j[30:42].count("fault"); got != 3 {
-			t.Errorf("got %d faults among the 12 runs after their start, want a quarter: %q", got, j[30:42])
+		if got := j[30:45].count("fault"); got != 3 {
+			t.Errorf("got %d faults among the 15 runs after their start, want a fifth: %q", got, j[30:45])
 		}
 	})
 }
@@ -50,7 +50,7 @@ func TestHistoriesWaitForFieldsAndActions(t *testing.T) {
 				t.Spawn(in(class), j.asks("first pass", c, 12))
 			})
 			first := slices.Index(j, "history")
-			if before := j[:first]; before.count("first pass") != 12 || before.count("fault") < 4 {
+			if before := j[:first]; before.count("first pass") != 12 || before.count("fault") < 3 {
 				t.Errorf("class %d: got %q before the first history, want the whole first pass and some faults", class, before)
 			}
 			if after := j[first : first+10]; after.count("fault") != 4 {

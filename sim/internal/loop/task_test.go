@@ -109,8 +109,8 @@ func TestAnAnalysisHasItsOwnShare(t *testing.T) {
 		t.Analyse(func() { j.asks("analysis", c, 5)(t) })
 		j.asks("filler", c, 5)(t)
 	})
-	if j[:10].count("analysis") != 5 || j[10:20].count("filler") != 1 {
-		t.Errorf("got %q, want half of the runs for the analysis, and few for the task afterwards", j)
+	if j[:9].count("analysis") != 3 || j[:15].count("analysis") != 5 || j[:25].count("filler") != 1 {
+		t.Errorf("got %q, want a third of the runs for the analysis, and few for the task afterwards", j)
 	}
 }
 

@@ -38,7 +38,7 @@ func TestAFailingHistoryIsShrunkToTheFieldThatMatters(t *testing.T) {
 		reported = len(c.world.Begun())
 	})
 	wantEqual(t, []string{`path-independent: the user sets spec.motto to "one motto"`}, c.findings())
-	if f := c.Findings[0]; !f.Run.Red() || reported-failing > 24 {
+	if f := c.Findings[0]; !f.Run.Red() || reported-failing > 3*12 { // the analysis has a third of the runs
 		t.Errorf("got a run that fails %q after %d more runs, want the failing run after a bisection", f.Run.Failed(), reported-failing)
 	}
 }
