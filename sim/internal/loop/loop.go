@@ -149,24 +149,28 @@ func (e *execution) isPending(r *request) bool {
 	return e.mayBegin(r)
 }
 
-// casesPerWorker bounds how many results of each worker may wait for their turn. A result holds a whole trace.
-const casesPerWorker = 8
+// These bound how many results may wait for their turn, because a result holds a whole trace. minHorizon lets the other
+// workers go on during the analysis of a failure, whose runs take longer than their cost says.
+const minHorizon, casesPerWorker = 48, 8
+
+// offerPerWorker bounds the cases that are loaded before a worker is free. The offer lets the workers go on while a task
+// executes for some seconds, as a diagnosis does that reads the source.
+const offerPerWorker = 6
 
 // horizon returns how many cases the loop looks ahead.
 func (e *execution) horizon() int {
 	if e.workers.size == 1 {
 		return 1
 	}
-	return casesPerWorker * e.workers.size
+	return max(minHorizon, casesPerWorker*e.workers.size)
 }
 
 // lookAhead offers the workers the cases that will probably be due after that of the task t.
 func (e *execution) lookAhead(t *T) {
 	var jobs []*job
 	if e.workers.size > 1 && e.ctx.Err() == nil {
-		wanted := e.workers.appetite()
 		for _, r := range e.queue.forecast(t.asked[1:], e.horizon()) {
-			if len(jobs) == wanted {
+			if len(jobs) == offerPerWorker*e.workers.size {
 				break
 			}
 			if r.job == nil {

@@ -63,14 +63,6 @@ func (w *workers) begin(j *job) {
 	}
 }
 
-// appetite returns how many jobs should be on offer: one for each idle worker, and enough for all workers to go on while
-// a task executes for some seconds, as a diagnosis does that reads the source.
-func (w *workers) appetite() int {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return max(w.size-w.busy, 0) + 2*w.size
-}
-
 // offer replaces the jobs that wait for a worker.
 func (w *workers) offer(jobs []*job) {
 	w.mu.Lock()

@@ -41,7 +41,7 @@ func TestWorkersRunOnlySoFarAhead(t *testing.T) {
 			t.One(loop.Case{World: &looptest.World{Script: func(*looptest.Run) { time.Sleep(time.Hour) }}})
 			ahead = len(w.Begun())
 		})
-		if want := map[int]int{1: 0, 2: 16, 8: 64}[jobs]; ahead != want {
+		if want := map[int]int{1: 0, 2: 48, 8: 64}[jobs]; ahead != want {
 			t.Errorf("got %d results that wait for their turn, want %d", ahead, want)
 		}
 	})
