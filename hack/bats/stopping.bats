@@ -77,6 +77,12 @@ stop_when() {
   no_process_is_left
 }
 
+@test "a search that ends before it has changed a field advises more time, and not a CI check" {
+  vmreplay try "$checkout/fixtures/operator" --for 1ms
+  assert_line --regexp '^tested +[0-9]+ runs?; 0 of [0-9]+ fields changed'
+  assert_line --regexp '^next +give --for more time'
+}
+
 @test "SIGINT and SIGTERM end a run in progress, and leave no process and no file" {
   for signal in INT TERM; do
     stop_when -test.run "$signal" try "$slow"

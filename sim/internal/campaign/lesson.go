@@ -38,6 +38,22 @@ type lesson struct {
 	// shared is the end of the prefix that the scenario has in common with its sample's creation, or 0.
 	shared   time.Duration
 	searches *searches
+	// earlier counts the writes in the searches from before the checks were last learned.
+	earlier writeCount
+}
+
+// A writeCount says how many of the places that write have had a fault.
+type writeCount struct{ faulted, all int }
+
+// writes returns the count of the searches that have come furthest. A fault still counts if the checks were learned
+// again after it, as they are when a late history adds a CRD.
+func (l *lesson) writes() writeCount {
+	if l.searches != nil {
+		if faulted, all := l.searches.course.Writes(); all > 0 && faulted >= l.earlier.faulted {
+			return writeCount{faulted, all}
+		}
+	}
+	return l.earlier
 }
 
 // A basis is what the checks of a scenario depend on. With one more CRD, for example, the operator may create more
@@ -84,6 +100,7 @@ func (l *Learner) Ensure(t *loop.T, sc *workload.Scenario) (passes bool, err err
 // scenario found no longer holds.
 func (l *Learner) noteReference(sc *workload.Scenario, run *engine.Trace) {
 	known := l.lessonOf(sc)
+	known.earlier = known.writes()
 	known.shared, known.suspects, known.searches = 0, nil, &searches{}
 	prefix := hashBefore(run, workload.FirstAction)
 	switch creation, searched := l.creations[sc.Sample]; {

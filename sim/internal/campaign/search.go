@@ -126,9 +126,9 @@ func (s *Searcher) SearchNovel(t *loop.T, k *SampleHistories, novel *histories.N
 // Writes returns how many places in the source write in the runs of some scenarios, and how many have had a fault.
 func (s *Searcher) Writes(of func(*workload.Scenario) bool) (faulted, all int) {
 	for sc, known := range s.Learner.lessons {
-		if known.searches != nil && of(sc) {
-			f, n := known.searches.course.Writes()
-			faulted, all = faulted+f, all+n
+		if of(sc) {
+			count := known.writes()
+			faulted, all = faulted+count.faulted, all+count.all
 		}
 	}
 	return faulted, all

@@ -30,8 +30,8 @@ const (
 )
 
 // shares says how the classes that have cases divide the cost. While the fields get their first pass, and nothing
-// fails, they have two thirds and the faults a sixth. After that pass, the faults have 40 %. The share of Analysis is a
-// minimum: see queue.shareOf.
+// fails, they have two thirds and the faults a sixth. Beside Histories alone, the faults have 40 %. The share of Analysis
+// is a minimum: see queue.shareOf.
 var shares = [classes]float64{Analysis: 6, Fields: 24, Actions: 6, Faults: 6, Upgrades: 8, Histories: 9, Filler: 1}
 
 // An Order is a task's place in the queue. Within its class, the lowest Priority goes first, then the lowest Turn, and
@@ -79,8 +79,9 @@ func competes(class Class, has func(Class) bool) bool {
 
 func (q *queue) has(class Class) bool { return len(q.waiting[class]) > 0 }
 
-// shareOf returns the current share of a class. An analysis gets a third of the cost. Most of its runs depend on the
-// one before, so it can use only one core, and with a larger share the other core would wait for it.
+// shareOf returns the current share of a class. An analysis gets a third of the cost, or more if few classes compete.
+// Most of its runs depend on the one before, so it can use only one core, and with a larger share the other core would
+// wait for it.
 func (q *queue) shareOf(class Class) float64 {
 	if class != Analysis {
 		return shares[class]

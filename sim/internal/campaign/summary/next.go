@@ -25,7 +25,7 @@ func (s *Summary) stepWithoutNewFindings(summary *finding.Summary) string {
 			return fmt.Sprintf("to settle finding %d, %s", f.Number, f.Remedy)
 		}
 	}
-	if s.subject.Tree == nil {
+	if s.subject.Tree == nil && !s.endedEarly() {
 		return suggestInit
 	}
 	return s.searchLonger()

@@ -12,11 +12,7 @@ import (
 // 15 writes of the creation got a fault".
 func (s *Summary) tested() finding.Section {
 	parts := []string{finding.Plural(s.loop.Runs, "run")}
-	var fields, changed int
-	for _, k := range s.Coverage().Kinds {
-		fields, changed = fields+k.Fields, changed+k.FieldsTried
-	}
-	if fields > 0 {
+	if fields, changed := s.fields(); fields > 0 {
 		parts = append(parts, fmt.Sprintf("%d of %s changed", changed, finding.Plural(fields, "field")))
 	}
 	if faulted, all := s.searcher.Writes((*workload.Scenario).OnlyCreates); all > 0 {
@@ -27,4 +23,18 @@ func (s *Summary) tested() finding.Section {
 		section.Details = []string{fmt.Sprintf("%d of %s of the other searched scenarios got a fault", faulted, finding.Plural(all, "write"))}
 	}
 	return section
+}
+
+// endedEarly reports that the time was up before any field was changed, or before each write of the creation had a fault.
+func (s *Summary) endedEarly() bool {
+	fields, changed := s.fields()
+	faulted, writes := s.searcher.Writes((*workload.Scenario).OnlyCreates)
+	return s.clock.Expired && (fields > 0 && changed == 0 || faulted < writes)
+}
+
+func (s *Summary) fields() (all, changed int) {
+	for _, k := range s.Coverage().Kinds {
+		all, changed = all+k.Fields, changed+k.FieldsTried
+	}
+	return all, changed
 }
