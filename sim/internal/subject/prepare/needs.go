@@ -77,7 +77,7 @@ func (p *proposer) optionalObjects(t *trial) (all []need) {
 	wants := slices.DeleteFunc(diagnose.Wants(p.subject.Operator, &t.Sample, t.Result, true), func(w discover.Want) bool { return slices.Contains(required, w) })
 	isFeature := func(w discover.Want) bool { return w.Kind.Custom || w.Name == "" && w.Selector == "" }
 	features := slices.DeleteFunc(slices.Clone(wants), func(w discover.Want) bool { return !isFeature(w) })
-	wants = append(features, slices.DeleteFunc(wants, isFeature)...)
+	wants = slices.Concat(features, slices.DeleteFunc(wants, isFeature))
 	for _, want := range wants[:min(len(wants), maxOptional)] {
 		all = append(all, need{Key: fmt.Sprint(want.Kind, want.Namespace, want), Speculative: true, Candidates: func() []candidate {
 			found := p.supplies(t, want, minOptionalGain)
