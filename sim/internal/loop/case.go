@@ -12,7 +12,7 @@ import (
 )
 
 // A World is what a run starts from: a built operator with its installation, a sample and the guesses around it, or a
-// scenario that somebody wrote. The loop calls both methods between two steps of the tasks, and perhaps long before
+// scenario that a user wrote. The loop calls both methods between two steps of the tasks, and perhaps long before
 // the case is due, so neither may print or change anything that a task can see.
 type World interface {
 	// Identify returns a text that stands for all inputs of the world, or "" if those never change. A world may gain a

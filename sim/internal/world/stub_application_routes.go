@@ -212,12 +212,13 @@ func patched(state, template, variables map[string]any) (map[string]any, error) 
 	if err != nil {
 		return nil, err
 	}
-	state = mergeState(state, patch.(map[string]any))
+	state = mergePatch(state, patch.(map[string]any))
 	text, err := json.Marshal(state)
 	return state, cmp.Or(err, checkSize("state", len(text)))
 }
 
-func mergeState(state, patch map[string]any) map[string]any {
+// mergePatch returns the result of a JSON merge patch (RFC 7386), and changes neither argument.
+func mergePatch(state, patch map[string]any) map[string]any {
 	merged := map[string]any{}
 	maps.Copy(merged, state)
 	for name, value := range patch {
@@ -226,7 +227,7 @@ func mergeState(state, patch map[string]any) map[string]any {
 			delete(merged, name)
 		case map[string]any:
 			inner, _ := merged[name].(map[string]any)
-			merged[name] = mergeState(inner, value)
+			merged[name] = mergePatch(inner, value)
 		default:
 			merged[name] = value
 		}

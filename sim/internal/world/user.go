@@ -4,13 +4,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -58,23 +56,9 @@ func (u user) admit(object map[string]any) error {
 	return nil
 }
 
-// merged returns the result of a JSON merge patch (RFC 7386), and changes neither argument.
-func merged(object, patch map[string]any) map[string]any {
-	result := map[string]any{}
-	maps.Copy(result, object)
-	for key, value := range patch {
-		if inner, isObject := value.(map[string]any); isObject {
-			result[key] = merged(jsonobj.Map(object, key), inner)
-		} else if result[key] = value; value == nil {
-			delete(result, key)
-		}
-	}
-	return result
-}
-
 func (u user) Patch(ref engine.Ref, subresource string, merge map[string]any) error {
 	if stored, err := u.state.Get(ref); err == nil && subresource == "" { // the server reports a missing object
-		if err := u.admit(merged(stored.Content(), merge)); err != nil {
+		if err := u.admit(mergePatch(stored.Content(), merge)); err != nil {
 			return err
 		}
 	}

@@ -91,7 +91,7 @@ func needsOf(s setup, v verdict) (all []Need[setup, verdict]) {
 type preparation struct {
 	kept setup
 	*Ledger
-	// runs counts the probes, with those that have run in vain beside another.
+	// runs counts the probes, including speculative ones whose results were not used.
 	runs int
 }
 

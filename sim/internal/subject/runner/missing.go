@@ -39,7 +39,7 @@ func (m *missingCRDs) definition(kind schema.GroupResource) string {
 }
 
 // MissingIn returns what the run of a Loaded has lacked: the files with the CRDs, and the CRDs derived from Go types.
-// requested are further kinds that the run has asked for in vain.
+// requested are further kinds that the run has requested, but that the cluster does not serve.
 func MissingIn(r loop.Result, requested []schema.GroupResource) (files []string, derived []map[string]any) {
 	m, ok := r.Digest.(*missingCRDs)
 	if !ok {
