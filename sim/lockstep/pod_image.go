@@ -1,7 +1,6 @@
 package lockstep
 
 import (
-	"cmp"
 	"errors"
 	"io/fs"
 	"os"
@@ -36,9 +35,24 @@ func (m *mounts) path(use int, name string) string {
 	if !ok {
 		return filepath.Join(os.DevNull, name) // nothing can be below a device, so the call fails
 	}
+	there := m.locate(use, name)
+	switch {
+	case use >= useOpenWrite || resolveUnder(m.hostPaths, name) != "":
+	case use == useReadEntry && there == m.image[name]:
+		return m.standIn(name, there) // the image may give the file another name, and has no link here
+	case use == useReadEntry && isFolder(there):
+	case m.entries[name] != nil || resolveUnder(m.image, name) != "" && isFolder(there):
+		return m.listing(name)
+	}
+	return there
+}
+
+// locate returns the host path of an absolute container path without links. For a folder whose
+// entries come from several places, the result is only the first of them.
+func (m *mounts) locate(use int, name string) string {
 	own, isCopy := m.ownPath(name)
 	var info syscall.Stat_t
-	if !isCopy || syscall.Lstat(own, &info) == nil {
+	if found := syscall.Lstat(own, &info) == nil; found || !isCopy {
 		// The overlay of a started program marks a removed file with a device: see overlayTmp.
 		if info.Mode&syscall.S_IFMT == syscall.S_IFCHR {
 			if use < useOpenWrite {
@@ -46,21 +60,52 @@ func (m *mounts) path(use int, name string) string {
 			}
 			_ = syscall.Unlink(own) // on failure, the write fails
 		}
-		return own
+		switch {
+		case found || use >= useOpenWrite:
+			return own
+		case exists(name):
+			return absent(name)
+		}
+		return name // the path of a mount differs between runs, and must not appear in the error
 	}
-	there := resolveUnder(m.image, name)
-	if there == "" && slices.ContainsFunc(m.hidden, func(folder string) bool { return isBelow(name, folder) }) {
+	there := name
+	if copied := m.inImage(name); len(copied) > 0 {
+		there = copied[0]
+	} else if m.isHidden(name) {
 		there = absent(name)
 	}
-	there = cmp.Or(there, name)
 	if use < useOpenWrite || use == useOpenWrite && isHarmlessDevice(name) {
 		return there
 	}
-	if err := copyForWrite(there, own); err != nil {
+	var err error
+	if m.entries[name] != nil {
+		err = os.MkdirAll(own, 0o755)
+	} else {
+		err = copyForWrite(there, own)
+	}
+	if err != nil {
 		return filepath.Join(m.copies(), "none", name) // a missing directory, so that the write fails
 	}
 	return own
 }
+
+// inImage returns the repository files that the image copies to a container path. There are several
+// if one folder is copied into another; the innermost copy comes first.
+func (m *mounts) inImage(name string) (all []string) {
+	for folder := name; folder != "/"; folder = filepath.Dir(folder) {
+		if there, ok := m.image[folder]; ok && exists(there+name[len(folder):]) {
+			all = append(all, there+name[len(folder):])
+		}
+	}
+	return all
+}
+
+func (m *mounts) isHidden(name string) bool {
+	return slices.ContainsFunc(m.hidden, func(folder string) bool { return isBelow(name, folder) })
+}
+
+// exists reports whether the host has a file. Package os would map the path again.
+func exists(hostPath string) bool { return syscall.Lstat(hostPath, new(syscall.Stat_t)) == nil }
 
 // absent returns a host path at which there is no file. It is the same in every run, because programs
 // copy errors into objects.
@@ -122,27 +167,50 @@ func isBelow(name, folder string) bool {
 }
 
 // absolute makes a container path absolute. A relative path is resolved against the container's
-// working directory if a mount or image file is there, and otherwise against the process's. The
-// same holds after filepath.Abs has put the process's directory in front of such a path.
+// working directory. The process's directory serves instead if only that one has the file, or if the
+// pod has nothing in its working directory.
 func (m *mounts) absolute(name string) string {
-	at, _ := syscall.Getwd() // on failure the path resolves against /, where it will not be found
-	if filepath.IsAbs(name) {
-		name = filepath.Clean(name)
-		if relative, below := strings.CutPrefix(name, at+"/"); below && at != "" && syscall.Lstat(name, new(syscall.Stat_t)) != nil {
-			return cmp.Or(m.inWorkingDir(relative), name)
-		}
-		return name
+	inContainer, inProcess := m.meanings(name)
+	switch {
+	case inContainer == inProcess:
+	case inContainer != "/" && m.describes(inContainer):
+	case !m.fillsWorkingDir || inContainer != "/" && exists(inProcess):
+		return inProcess
 	}
-	return cmp.Or(m.inWorkingDir(name), filepath.Join("/", strings.TrimPrefix(at, m.copies()), name))
+	return inContainer
 }
 
-// inWorkingDir resolves a relative path against the container's working directory. The result is ""
-// unless a mount or image file is there.
-func (m *mounts) inWorkingDir(name string) string {
-	if there := filepath.Join("/", m.workingDir, name); resolveUnder(m.hostPaths, there)+resolveUnder(m.image, there) != "" {
-		return there
+// containerPath returns the absolute path that a name has in the container, whether or not a file is there.
+func (m *mounts) containerPath(name string) string {
+	inContainer, _ := m.meanings(name)
+	return inContainer
+}
+
+// meanings resolves a path against the container's working directory and against the process's. A
+// missing file below the process's directory counts as relative, because filepath.Abs makes such
+// paths. The results are equal once the program has changed its directory.
+func (m *mounts) meanings(name string) (inContainer, inProcess string) {
+	at, _ := syscall.Getwd() // on failure the path resolves against /, where it will not be found
+	relative, isRelative := name, !filepath.IsAbs(name)
+	if isRelative {
+		name = filepath.Join("/", strings.TrimPrefix(at, m.copies()), name)
 	}
-	return ""
+	if name = filepath.Clean(name); isBelow(name, m.listings()) {
+		name = filepath.Join("/", name[len(m.listings()):])
+	}
+	if !isRelative && at != "" {
+		relative, isRelative = strings.CutPrefix(name, at+"/")
+		isRelative = isRelative && !exists(name) && !isBelow(name, m.private) && !m.describes(name)
+	}
+	if !isRelative || m.startDir != "" && at != m.startDir {
+		return name, name
+	}
+	return filepath.Join("/", m.workingDir, relative), name
+}
+
+// describes reports whether a container path is in a mount or in the image, or leads to one.
+func (m *mounts) describes(name string) bool {
+	return m.entries[name] != nil || resolveUnder(m.hostPaths, name)+resolveUnder(m.image, name) != ""
 }
 
 // resolveUnder maps name to a host path if it is a key of places or lies below one. Otherwise it

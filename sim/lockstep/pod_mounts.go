@@ -14,13 +14,16 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
+	"syscall"
 	"time"
 )
 
 // serviceAccount is the directory of the service account files in every pod.
 const serviceAccount = "/var/run/secrets/kubernetes.io/serviceaccount"
+
+// defaultCertDir is where controller-runtime looks for webhook certificates: below the temporary directory.
+const defaultCertDir = "/tmp/k8s-webhook-server/serving-certs"
 
 // Token is the service account token of every program in a run.
 const Token = "token"
@@ -38,8 +41,13 @@ type mounts struct {
 	hidden        []string          // the host's files that the pod does not have
 	hostPaths     map[string]string // the host path of each mount, by container path
 	// image maps container paths to repository files, which are never written.
-	image      map[string]string
-	workingDir string
+	image map[string]string
+	// entries maps each folder that leads to a mount or to a file of the image to the names that do so.
+	entries map[string][]string
+	// workingDir is the container's directory, and startDir is the process's when the program starts.
+	workingDir, startDir string
+	// fillsWorkingDir reports whether the Pod puts any file into workingDir.
+	fillsWorkingDir bool
 	// certificate is the certificate that all parties in the run share.
 	certificate tls.Certificate
 }
@@ -54,6 +62,7 @@ func (p *Pod) mount() (*mounts, error) {
 		return nil, err
 	}
 	m := &mounts{private: cmp.Or(os.Getenv(envAccount), root), root: root, hidden: hiddenFiles(), hostPaths: map[string]string{}, image: map[string]string{}, workingDir: p.WorkingDir}
+	m.startDir, _ = syscall.Getwd() // on failure, a change of directory goes unnoticed
 	for name, there := range p.Image {
 		if m.image[filepath.Clean(name)], err = filepath.Abs(there); err != nil {
 			return nil, err
@@ -73,36 +82,78 @@ func (p *Pod) mount() (*mounts, error) {
 	if err := m.folder("/etc/ssl/certs", map[string]string{"ca-certificates.crt": certificate}); err != nil {
 		return nil, err
 	}
-	// By default, controller-runtime looks for webhook certificates below the temporary directory.
-	const defaultCertDir = "/tmp/k8s-webhook-server/serving-certs"
 	m.hostPaths[defaultCertDir] = filepath.Join(root, "k8s-webhook-server", "serving-certs")
 	for _, folder := range append([]string{defaultCertDir}, p.Certificates...) {
 		if err := m.folder(folder, map[string]string{"tls.crt": certificate, "tls.key": key, "ca.crt": certificate, "ca.key": key}); err != nil {
 			return nil, err
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(p.Files)) {
+	names := slices.Sorted(maps.Keys(p.Files))
+	for _, name := range names {
+		if i, _ := slices.BinarySearch(names, name+"/"); i < len(names) && strings.HasPrefix(names[i], name+"/") {
+			continue // another entry makes a folder of this one
+		}
 		if err := m.file(name, p.Files[name]); err != nil {
 			return nil, err
 		}
 	}
+	m.addEntries(slices.Concat(names, p.Certificates))
 	return m, nil
 }
 
+// addEntries records the folders that lead to the image's files, to the Pod's mounts and to the
+// service account.
+func (m *mounts) addEntries(mounted []string) {
+	m.entries = map[string][]string{}
+	add := func(name string) {
+		for name = m.inWorkingDir(name); name != "/"; name = filepath.Dir(name) {
+			if folder := filepath.Dir(name); resolveUnder(m.hostPaths, folder) == "" { // a mount hides the image
+				m.entries[folder] = append(m.entries[folder], filepath.Base(name))
+			}
+		}
+	}
+	for _, name := range slices.AppendSeq(mounted, maps.Keys(m.image)) {
+		add(name)
+	}
+	m.fillsWorkingDir = m.describes(m.inWorkingDir("."))
+	add(serviceAccount)
+}
+
+// inWorkingDir makes a path of the Pod absolute.
+func (m *mounts) inWorkingDir(name string) string {
+	if filepath.IsAbs(name) {
+		return filepath.Clean(name)
+	}
+	return filepath.Join("/", m.workingDir, name)
+}
+
+// mounted returns the host path of a mount, or of a folder that leads to one. The mounts form one
+// tree, so that a mount is an entry of the mount around it.
+func (m *mounts) mounted(name string) string {
+	return cmp.Or(resolveUnder(m.hostPaths, name), filepath.Join(m.root, "mounts", name))
+}
+
+// file mounts a file without hiding others. If neither the image nor the host has its folder, the whole
+// folder is a mount, in which a program can watch for the files that it writes.
 func (m *mounts) file(name, content string) error {
-	if folder, isFolder := strings.CutSuffix(name, "/"); isFolder {
-		return m.folder(folder, nil)
+	if strings.HasSuffix(name, "/") {
+		return m.folder(name, nil)
 	}
-	if folder := filepath.Dir(name); folder != "/" {
-		return m.folder(folder, map[string]string{filepath.Base(name): content})
+	name = m.inWorkingDir(name)
+	there := m.mounted(name)
+	m.hostPaths[name] = there
+	folder := filepath.Dir(name)
+	shares := func(copied string) bool { return isBelow(copied, folder) || isBelow(folder, copied) }
+	if !exists(folder) && !slices.ContainsFunc(slices.Collect(maps.Keys(m.image)), shares) {
+		m.hostPaths[folder] = m.mounted(folder)
 	}
-	m.hostPaths[name] = filepath.Join(m.root, filepath.Base(name)) // mount only the file, so that the rest of / stays the host's
-	return os.WriteFile(m.hostPaths[name], []byte(content), 0o600)
+	// The file replaces a folder of certificates with the same name.
+	return cmp.Or(os.RemoveAll(there), os.MkdirAll(filepath.Dir(there), 0o755), os.WriteFile(there, []byte(content), 0o600))
 }
 
 func (m *mounts) folder(path string, files map[string]string) error {
-	if m.hostPaths[path] == "" {
-		m.hostPaths[path] = filepath.Join(m.root, strconv.Itoa(len(m.hostPaths)))
+	if path = m.inWorkingDir(path); m.hostPaths[path] == "" {
+		m.hostPaths[path] = m.mounted(path)
 	}
 	if err := os.MkdirAll(m.hostPaths[path], 0o755); err != nil {
 		return err

@@ -71,7 +71,7 @@ func (p *programs) start(path string, args []string, given *syscall.ProcAttr, st
 		if filepath.IsAbs(path) {
 			path = podFiles.path(useRead, path)
 		}
-		attr.Dir, attr.Env, args = podFiles.path(useRead, attr.Dir), withHostHome(attr.Env), withHostHome(args)
+		attr.Dir, attr.Env, args = podFiles.programDir(attr.Dir), withHostHome(attr.Env), withHostHome(args)
 	}
 	defer func() {
 		p.mu.Lock()
@@ -96,7 +96,7 @@ func (p *programs) start(path string, args []string, given *syscall.ProcAttr, st
 // withHostHome replaces the pod's home in arguments or variables with the directory that holds its
 // files, because a started program does not pass through package os.
 func withHostHome(texts []string) (replaced []string) {
-	home := podFiles.path(useRead, podHome)
+	home := podFiles.programDir(podHome)
 	for _, text := range texts {
 		replaced = append(replaced, strings.ReplaceAll(text, podHome, home))
 	}

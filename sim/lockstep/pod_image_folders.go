@@ -1,0 +1,146 @@
+package lockstep
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+)
+
+// The entries of a folder can come from the mounts, the private copies, the image and the host. If
+// no directory of the host has them all, the program opens a listing: a private directory of
+// stand-ins, which have the name, type, size and mode of the entries but no content. Nobody reads a
+// stand-in, because a path into a listing is mapped back to the container path.
+//
+// The functions of this file use package syscall, because package os would map their paths again.
+
+// listings returns the directory that holds the listings, each at its container path.
+func (m *mounts) listings() string { return filepath.Join(m.private, "listings") }
+
+// layers returns the directories of the host that contribute entries to a folder outside the mounts.
+func (m *mounts) layers(folder string) []string {
+	all := append([]string{filepath.Join(m.copies(), folder)}, m.inImage(folder)...)
+	if folder != "/tmp" && !m.isHidden(folder) { // the host's temporary files are many, and differ between runs
+		all = append(all, folder)
+	}
+	return slices.DeleteFunc(append(all, m.mounted(folder)), func(layer string) bool { return !isFolder(layer) })
+}
+
+// listing returns a directory of the host that has the current entries of a folder.
+func (m *mounts) listing(folder string) string {
+	layers, names := m.layers(folder), slices.Clone(m.entries[folder])
+	if len(layers) == 1 && len(names) == 0 {
+		return layers[0]
+	}
+	var counts []int
+	for _, layer := range layers {
+		found := namesIn(layer)
+		names, counts = append(names, found...), append(counts, len(found))
+	}
+	slices.Sort(names)
+	names = slices.Compact(names)
+	if i := slices.Index(counts, len(names)); i >= 0 {
+		return layers[i]
+	}
+	listing := filepath.Join(m.listings(), folder)
+	makeFolders(listing)
+	for _, name := range namesIn(listing) {
+		if _, found := slices.BinarySearch(names, name); !found {
+			removeTree(filepath.Join(listing, name))
+		}
+	}
+	for _, name := range names {
+		if name = filepath.Join(folder, name); m.entries[name] != nil {
+			makeFolders(filepath.Join(m.listings(), name))
+		} else if target, ok := m.followLinks(name, true); ok {
+			m.standIn(name, m.locate(useRead, target))
+		}
+	}
+	return listing
+}
+
+// standIn updates the stand-in of a container path from the file at the host path there. It returns
+// the path of the stand-in, or there if the file is missing. After any other failure, the program
+// finds the entry missing.
+func (m *mounts) standIn(name, there string) string {
+	path := filepath.Join(m.listings(), name)
+	var info, old syscall.Stat_t
+	if syscall.Stat(there, &info) != nil {
+		removeTree(path)
+		return there
+	}
+	if info.Mode&syscall.S_IFMT == syscall.S_IFDIR {
+		_ = syscall.Unlink(path) // a file may have become a folder
+		makeFolders(path)
+		return path
+	}
+	if syscall.Lstat(path, &old) == nil && old.Mode == info.Mode && old.Size == info.Size {
+		return path
+	}
+	removeTree(path)
+	makeFolders(filepath.Dir(path))
+	if fd, err := syscall.Open(path, syscall.O_CREAT|syscall.O_WRONLY|syscall.O_CLOEXEC, 0o600); err == nil {
+		_, _ = syscall.Ftruncate(fd, info.Size), syscall.Fchmod(fd, uint32(os.FileMode(info.Mode).Perm()))
+		syscall.Close(fd)
+	}
+	return path
+}
+
+// programDir returns the host path of a folder for a started program, or "" for the process's own
+// directory. The result is never a listing, because the program would read the stand-ins.
+func (m *mounts) programDir(name string) string {
+	there := m.path(useRead, name)
+	if at, _ := syscall.Getwd(); name == "" && isBelow(at, m.listings()) { // on failure, the program inherits the directory
+		there = at
+	}
+	folder, isListing := strings.CutPrefix(there, m.listings())
+	if !isListing {
+		return there
+	}
+	folder = filepath.Join("/", folder)
+	if layers := m.layers(folder); len(layers) > 0 {
+		return layers[0]
+	}
+	return m.locate(useWrite, folder)
+}
+
+func isFolder(hostPath string) bool {
+	var info syscall.Stat_t
+	return syscall.Stat(hostPath, &info) == nil && info.Mode&syscall.S_IFMT == syscall.S_IFDIR
+}
+
+// namesIn returns the names in a directory of the host, as far as it can be read.
+func namesIn(hostPath string) (names []string) {
+	fd, err := syscall.Open(hostPath, syscall.O_RDONLY|syscall.O_DIRECTORY|syscall.O_CLOEXEC, 0)
+	if err != nil {
+		return nil
+	}
+	defer syscall.Close(fd)
+	for buffer := make([]byte, 8192); ; {
+		n, _ := syscall.ReadDirent(fd, buffer)
+		if n <= 0 {
+			return names
+		}
+		_, _, names = syscall.ParseDirent(buffer[:n], -1, names)
+	}
+}
+
+// makeFolders creates a directory of the host and its parents. A failure shows when the directory is used.
+func makeFolders(hostPath string) {
+	if syscall.Mkdir(hostPath, 0o755) == syscall.ENOENT { //nolint:errorlint // package syscall does not wrap errors
+		makeFolders(filepath.Dir(hostPath))
+		_ = syscall.Mkdir(hostPath, 0o755)
+	}
+}
+
+// removeTree removes a stand-in with all that it holds. A missing one is no failure.
+func removeTree(hostPath string) {
+	if syscall.Unlink(hostPath) == nil {
+		return
+	}
+	for _, name := range namesIn(hostPath) {
+		removeTree(filepath.Join(hostPath, name))
+	}
+	_ = syscall.Rmdir(hostPath)
+}
