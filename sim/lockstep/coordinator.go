@@ -71,6 +71,14 @@ func (c *coordinator) cpuUsed() time.Duration {
 	return cpuTime()
 }
 
+// programs returns the work of the programs that the awaited child has started.
+func (c *coordinator) programs() programUse {
+	if s := c.awaited.Load(); s != nil && s.child != nil && !c.deciding.Load() {
+		return programsBelow(s.child.cmd.Process.Pid, hostProcesses())
+	}
+	return programUse{}
+}
+
 // limit returns the watchdog's timeout. It is longer while waiting for a synctest bubble than for
 // the engine, because a bubble has its own watchdog, which gives a better diagnosis.
 func (c *coordinator) limit() time.Duration {
@@ -80,7 +88,7 @@ func (c *coordinator) limit() time.Duration {
 	return c.options.stuckTimeout() + watchdogGrace
 }
 
-func (c *coordinator) stuck(limit time.Duration) {
+func (c *coordinator) stuck(limit time.Duration, _ string) {
 	if c.deciding.Load() {
 		reportHang(c.hung, limit, engineHangs+"\n"+stackOf(c.goroutine))
 		return

@@ -31,12 +31,17 @@ type fakeWatchable struct {
 	done       uint64
 	cpu        time.Duration
 	stuckCalls int
+	started    programUse
+	culprit    string
 }
 
 func (l *fakeWatchable) progress() uint64       { return l.done }
 func (l *fakeWatchable) cpuUsed() time.Duration { return l.cpu }
 func (l *fakeWatchable) limit() time.Duration   { return 5 * time.Second }
-func (l *fakeWatchable) stuck(time.Duration)    { l.stuckCalls++ }
+func (l *fakeWatchable) programs() programUse   { return l.started }
+func (l *fakeWatchable) stuck(_ time.Duration, program string) {
+	l.stuckCalls, l.culprit = l.stuckCalls+1, program
+}
 
 // A busy process without progress is abandoned after the limit in CPU time, however long that takes
 // on a loaded machine. An idle one is abandoned after the limit in real time.
