@@ -2,7 +2,6 @@ package tree
 
 import (
 	"bytes"
-	"cmp"
 	"io/fs"
 	"iter"
 	"os"
@@ -120,10 +119,10 @@ func (t *Tree) modules() []string {
 }
 
 // Definition returns the file below dir with a resource's CRD. If of.Resource is empty, any kind of
-// the group matches.
+// the group matches. A name that was guessed from the kind matches too, whatever plural the CRD has.
 func Definition(dir string, of schema.GroupResource) (file string) {
-	return findCRD(dir, cmp.Or(of.Resource, of.Group), func(r *kind.Resource) bool {
-		return r.Group == of.Group && (of.Resource == "" || r.Plural == of.Resource)
+	return findCRD(dir, of.Group, func(r *kind.Resource) bool {
+		return r.Group == of.Group && (of.Resource == "" || r.Plural == of.Resource || discover.IsResourceOf(of.Resource, r.Kind))
 	})
 }
 

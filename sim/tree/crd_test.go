@@ -44,3 +44,15 @@ func TestDefinitionInJSON(t *testing.T) {
 		t.Errorf("want %s, got %q", want, got)
 	}
 }
+
+// A CRD of another project is found by the plural that is guessed from its kind.
+func TestDefinitionByGuessedPlural(t *testing.T) {
+	dir := testfiles.New(t, map[string]string{"third_party/crd.json": `{"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
+	"metadata": {"name": "relays.other.example"}, "spec": {"group": "other.example", "scope": "Namespaced", "names": {"plural": "relays", "kind": "Relay"},
+	"versions": [{"name": "v1", "served": true, "storage": true, "schema": {"openAPIV3Schema": {"type": "object"}}}]}}`})
+	for resource, want := range map[string]string{"relaies": filepath.Join(dir, "third_party/crd.json"), "houses": ""} {
+		if got := Definition(dir, schema.GroupResource{Group: "other.example", Resource: resource}); got != want {
+			t.Errorf("%s: want %q, got %q", resource, want, got)
+		}
+	}
+}

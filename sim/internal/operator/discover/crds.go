@@ -231,11 +231,11 @@ func (repo *repository) uninstalledCRDs(crds []Object) (fromExamples, fromGoType
 		declared := goKinds(repo.dir, group)
 		for _, resource := range slices.Sorted(maps.Keys(declared)) {
 			kind := apischema.GroupKind{Group: group, Kind: declared[resource].kind}
-			isDefined := slices.ContainsFunc(defined, func(d Object) bool { return d.GetName() == resource+"."+group })
+			isDefined := slices.ContainsFunc(defined, func(d Object) bool { return definedKind(d) == kind || d.GetName() == resource+"."+group })
 			if isDefined || len(defined) > 0 && !sampled[kind] {
 				continue
 			}
-			content := declared[resource].toCRD(apischema.GroupResource{Group: group, Resource: resource})
+			content := declared[resource].toCRD(apischema.GroupResource{Group: group, Resource: grantedPlural(roleRules(repo.objects), kind)})
 			fromGoTypes = append(fromGoTypes, Object{Unstructured: unstructured.Unstructured{Object: content}})
 		}
 	}

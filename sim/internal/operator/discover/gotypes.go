@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	apischema "k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
@@ -30,8 +29,14 @@ type goKind struct {
 // one, or returns nil. The CRD has no schema and accepts any fields.
 func CRDFromGoTypes(folders []string, resource apischema.GroupResource) map[string]any {
 	for _, dir := range folders {
-		if d := goKinds(dir, resource.Group)[resource.Resource]; d != nil {
-			return d.toCRD(resource)
+		declared := goKinds(dir, resource.Group)
+		for _, plural := range slices.Sorted(maps.Keys(declared)) {
+			if d := declared[plural]; IsResourceOf(resource.Resource, d.kind) {
+				if resource.Resource == guessedPlural(d.kind) { // the name comes from the kind, and not from a request
+					resource.Resource = plural
+				}
+				return d.toCRD(resource)
+			}
 		}
 	}
 	return nil
@@ -133,11 +138,10 @@ func addGoKinds(dir string, all map[string]*goKind) {
 		if _, hasList := structs[kind+"List"]; !hasList || !slices.ContainsFunc(s.fields, func(f *ast.Field) bool { return source.TypeName(f.Type) == "ObjectMeta" }) {
 			continue
 		}
-		plural, _ := meta.UnsafeGuessKindToResource(apischema.GroupVersionKind{Kind: kind})
-		d := all[plural.Resource]
+		d := all[Plural(kind)]
 		if d == nil {
 			d = &goKind{kind: kind}
-			all[plural.Resource] = d
+			all[Plural(kind)] = d
 		}
 		d.versions = append(d.versions, filepath.Base(dir))
 		d.cluster = strings.Contains(s.comments, "nonNamespaced") || strings.Contains(strings.ReplaceAll(s.comments, `"`, ""), "scope=Cluster")
