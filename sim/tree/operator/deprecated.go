@@ -50,12 +50,33 @@ type (
 	Older = discover.PreviousSpec
 	// Answers are the stubs of a scenario, by keyword.
 	Answers = discover.Stubs
-	// A Choice overrides the guesses of Find.
-	Choice discover.Options
 )
 
+// A Choice overrides the guesses of Find.
+type Choice struct {
+	Main       string   // the folder of the operator's main package
+	Deployment string   // the name of the Deployment or StatefulSet that runs the operator
+	Args       []string // arguments in addition to those of the installation
+	Kinds      []string // the kinds whose samples to use; empty for all
+	// Installation is the folder or file that installs the operator, relative to the repository.
+	Installation string
+	// Settings is the preferred folder of configuration objects.
+	Settings string
+	// Reported are the objects of a bug report, which take the place of the repository's samples.
+	Reported []Object
+}
+
+func (c *Choice) options() discover.Options {
+	return discover.Options{Main: c.Main, Deployment: c.Deployment, Args: c.Args, Kinds: c.Kinds, Installation: c.Installation, Settings: c.Settings, Reported: c.Reported}
+}
+
 // Of returns the module root if folder holds a main package, which it then selects. Otherwise it returns folder.
-func (c *Choice) Of(folder string) string { return (*discover.Options)(c).Resolve(folder) }
+func (c *Choice) Of(folder string) string {
+	options := c.options()
+	folder = options.Resolve(folder)
+	c.Main = options.Main
+	return folder
+}
 
 // An Operator describes how to run the operator of a repository.
 type Operator struct {
@@ -95,7 +116,7 @@ func (o *Operator) set(n *discover.Operator) {
 
 // Find examines the repository in dir.
 func Find(dir string, c Choice) (*Operator, error) {
-	n, err := discover.Find(dir, discover.Options(c))
+	n, err := discover.Find(dir, c.options())
 	if err != nil {
 		return nil, err
 	}

@@ -47,6 +47,12 @@ func (w *workload) value(from *corev1.EnvVarSource, all []Object) (value string,
 		fields := map[string]string{"metadata.namespace": namespace, "metadata.name": podName, "spec.nodeName": nodeName, "status.podIP": "127.0.0.1",
 			"status.podIPs": "127.0.0.1", "status.hostIP": "127.0.0.1", "status.hostIPs": "127.0.0.1",
 			"spec.serviceAccountName": w.deployment.Spec.Template.Spec.ServiceAccountName}
+		for key, value := range w.deployment.Spec.Template.Annotations {
+			fields["metadata.annotations['"+key+"']"] = value
+		}
+		for key, value := range w.deployment.Spec.Template.Labels {
+			fields["metadata.labels['"+key+"']"] = value
+		}
 		return fields[from.FieldRef.FieldPath], true
 	case from.ConfigMapKeyRef != nil:
 		value, known = dataOf("ConfigMap", from.ConfigMapKeyRef.Name, all)[from.ConfigMapKeyRef.Key]

@@ -12,10 +12,9 @@ import (
 	"helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/chartutil"
 	"helm.sh/helm/v3/pkg/engine"
-	"helm.sh/helm/v3/pkg/strvals"
 )
 
-// A renderedChart is what `helm install` would create from a chart with its default values.
+// A renderedChart is what `helm install` would create from a chart with its default values and the user's.
 type renderedChart struct {
 	objects []Object
 	missing []string // messages about what could not be rendered
@@ -24,8 +23,8 @@ type renderedChart struct {
 
 // renderChart renders the chart in a folder of the repository dir. If that yields no CRDs, it tries
 // each chart value that might enable them. set is the name of the value that worked.
-func renderChart(dir, folder string) (r *renderedChart, set string, err error) {
-	if r, err = renderStable(dir, folder, ""); err != nil || countCRDs(r.objects) > 0 {
+func renderChart(dir, folder string, values map[string]any) (r *renderedChart, set string, err error) {
+	if r, err = renderStable(dir, folder, values, ""); err != nil || countCRDs(r.objects) > 0 {
 		return r, "", err
 	}
 	c, err := loadChart(filepath.Join(dir, folder))
@@ -33,7 +32,7 @@ func renderChart(dir, folder string) (r *renderedChart, set string, err error) {
 		return nil, "", err
 	}
 	for _, name := range switches("", c.Values, "crd") {
-		if more, err := renderStable(dir, folder, name); err == nil && countCRDs(more.objects) > 0 {
+		if more, err := renderStable(dir, folder, values, name); err == nil && countCRDs(more.objects) > 0 {
 			return more, name, nil
 		}
 	}
@@ -57,14 +56,15 @@ func switches(path string, values map[string]any, words ...string) (all []string
 	return all
 }
 
-// renderStable renders a chart with the value named set, if any, set to true. It replaces what the
-// chart generates at random, such as passwords and certificates, so that runs are repeatable.
-func renderStable(dir, folder, set string) (*renderedChart, error) {
-	one, err := renderOnce(dir, folder, set)
+// renderStable renders a chart with the user's values, and with the value named set, if any, set to
+// true. It replaces what the chart generates at random, such as passwords and certificates, so that
+// runs are repeatable.
+func renderStable(dir, folder string, values map[string]any, set string) (*renderedChart, error) {
+	one, err := renderOnce(dir, folder, values, set)
 	if err != nil {
 		return nil, err
 	}
-	other, err := renderOnce(dir, folder, set)
+	other, err := renderOnce(dir, folder, values, set)
 	if err != nil {
 		return nil, err
 	}
@@ -77,18 +77,16 @@ func renderStable(dir, folder, set string) (*renderedChart, error) {
 // gluedSeparator matches a document separator that "{{-" has joined with the next line. Helm accepts it.
 var gluedSeparator = regexp.MustCompile(`(?m)^--- *(\w)`)
 
-func renderOnce(dir, folder, set string) (*renderedChart, error) {
+func renderOnce(dir, folder string, user map[string]any, set string) (*renderedChart, error) {
 	c, err := loadChart(filepath.Join(dir, folder))
 	if err != nil {
 		return nil, err
 	}
-	r := &renderedChart{missing: addDependencies(c, dir, folder)}
-	values := map[string]any{}
-	if set != "" {
-		if values, err = strvals.Parse(set + "=true"); err != nil {
-			return nil, err
-		}
+	values, err := overrides(user, set)
+	if err != nil {
+		return nil, err
 	}
+	r := &renderedChart{missing: addDependencies(c, dir, folder, values)}
 	if err := chartutil.ProcessDependenciesWithMerge(c, values); err != nil {
 		return nil, err
 	}

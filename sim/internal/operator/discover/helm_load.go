@@ -20,7 +20,7 @@ import (
 
 // addDependencies adds the charts that a chart depends on if the repository has them. It returns a
 // message for each enabled dependency that is missing.
-func addDependencies(c *chart.Chart, dir, folder string) (missing []string) {
+func addDependencies(c *chart.Chart, dir, folder string, overrides chartutil.Values) (missing []string) {
 	for _, d := range c.Metadata.Dependencies {
 		if slices.ContainsFunc(c.Dependencies(), func(dependency *chart.Chart) bool { return dependency.Name() == d.Name }) {
 			continue
@@ -32,7 +32,11 @@ func addDependencies(c *chart.Chart, dir, folder string) (missing []string) {
 			}
 		}
 		condition, _, _ := strings.Cut(d.Condition, ",")
-		if on, err := chartutil.Values(c.Values).PathValue(condition); err != nil || on != false {
+		on, err := overrides.PathValue(condition)
+		if err != nil {
+			on, err = chartutil.Values(c.Values).PathValue(condition)
+		}
+		if err != nil || on != false {
 			missing = append(missing, fmt.Sprintf("the chart %s, which the chart %s depends on: run `helm dependency build %s` in the repository to fetch it", d.Name, folder, folder))
 		}
 	}

@@ -19,7 +19,7 @@ func (repo *repository) addChartSamples(crds, installed []Object) {
 		if !slices.ContainsFunc(withoutSample, func(kind Object) bool { return repo.chartCreates(folder, kind) }) {
 			continue
 		}
-		rendered, _, err := renderChart(repo.dir, folder)
+		rendered, _, err := renderChart(repo.dir, folder, nil)
 		if err != nil {
 			continue // a chart that cannot be rendered provides no sample
 		}

@@ -110,7 +110,7 @@ func TestSamplesFromTheInstalledChart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	installed, _, err := renderChart(dir, "charts/ring")
+	installed, _, err := renderChart(dir, "charts/ring", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -152,7 +152,7 @@ data:
 	for _, name := range []string{"a", "b", "c"} {
 		files["gears/templates/"+name+".yaml"] = `{{ index .Values.global.digests "` + name + `" 1 }}`
 	}
-	r, _, err := renderChart(testfiles.New(t, files), "gears")
+	r, _, err := renderChart(testfiles.New(t, files), "gears", nil)
 	if err != nil || len(r.objects) != 1 {
 		t.Fatalf("want the settings, got %v, %v", r, err)
 	}
@@ -177,7 +177,7 @@ func TestHelmHooks(t *testing.T) {
 	template.WriteString("---\n{apiVersion: batch/v1, kind: Job, metadata: {name: migrate, annotations: {helm.sh/hook: pre-install}}}\n")
 	r, _, err := renderChart(testfiles.New(t, map[string]string{
 		"gears/Chart.yaml": "{apiVersion: v2, name: gears, version: 1.0.0}", "gears/templates/all.yaml": template.String(),
-	}), "gears")
+	}), "gears", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -193,7 +193,7 @@ func TestMissingLibraryChart(t *testing.T) {
 		"gears/Chart.yaml":       "{apiVersion: v2, name: gears, version: 1.0.0, dependencies: [{name: common, version: 1.0.0, repository: 'https://charts.example'}]}",
 		"gears/templates/a.yaml": `name: {{ include "common.name" . }}`,
 	})
-	r, err := renderOnce(dir, "gears", "")
+	r, err := renderOnce(dir, "gears", nil, "")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,6 +2,7 @@ package discover
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"path/filepath"
@@ -13,13 +14,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// An installation is what one kustomization, chart or manifest of the repository installs.
+// An installation is what one kustomization, chart, manifest or OLM bundle of the repository installs.
 type installation struct {
 	source   string
 	objects  []Object
 	workload *workload // the container that runs the program
 	missing  []string  // messages for Operator.Missing
 	chart    string    // the folder of the Helm chart; empty for other installations
+	switched string    // the chart value that was set to true to get the CRDs, or ""
 	plain    bool      // the installation consists of plain manifests
 	partial  bool      // some parts of the installation could not be read
 	// documented reports that the README tells users to apply the installation.
@@ -30,11 +32,12 @@ type installation struct {
 type installationSearch struct {
 	repo    *repository
 	program *programNames
+	values  map[string]any // see Options.Values
 }
 
 // choose returns the most likely installation of the program in the folder programDir, or nil, and messages for
 // Operator.Missing. What the README names comes first. Otherwise kustomizations are chosen by their folder, and
-// charts and plain manifests by how well their workload matches the program.
+// charts and plain manifests by how well their workload matches the program. OLM bundles and examples come last.
 func (s installationSearch) choose(programDir string) (best *installation, missing []string, _ error) {
 	best, problems := s.kustomizeInstallation()
 	if best != nil && best.workload.score > 0 {
@@ -43,7 +46,9 @@ func (s installationSearch) choose(programDir string) (best *installation, missi
 	deployment := s.program.deployment
 	charts, chartProblems := s.chartInstallations()
 	own, fallbacks := s.plainInstallations()
-	best = s.preferDocumented(best.orBest(append(own, charts...), deployment).orBest(fallbacks, deployment))
+	bundles := s.bundleInstallations()
+	best = best.orBest(append(own, charts...), deployment).orBest(bundles, deployment).orBest(fallbacks, deployment)
+	best = s.preferDocumented(s.orNamesake(best, slices.Concat(own, charts, bundles, fallbacks)))
 	switch {
 	case best != nil:
 		return best, problems.usual, nil
@@ -55,14 +60,49 @@ func (s installationSearch) choose(programDir string) (best *installation, missi
 }
 
 // chooseInstallation returns the installation that options select, or else the result of choose.
-func (repo *repository) chooseInstallation(program *Program, options Options) (_ *installation, missing []string, _ error) {
-	search := installationSearch{repo: repo, program: repo.namesOf(program)}
+func (repo *repository) chooseInstallation(program *Program, options Options) (chosen *installation, missing []string, err error) {
+	search := installationSearch{repo: repo, program: repo.namesOf(program), values: options.Values}
 	search.program.deployment = options.Deployment
-	if options.Installation == "" {
+	switch {
+	case options.Installation != "":
+		chosen, err = search.installationAt(filepath.Clean(options.Installation))
+		if err == nil {
+			chosen = search.orNamesake(chosen, []*installation{chosen})
+		}
+	case len(options.Values) > 0:
+		chosen, missing, err = search.chooseChart(program.Dir)
+	default:
 		return search.choose(program.Dir)
 	}
-	selected, err := search.installationAt(filepath.Clean(options.Installation))
-	return selected, nil, err
+	switch {
+	case err != nil || len(options.Values) == 0 || chosen != nil && chosen.chart != "":
+		return chosen, missing, err
+	case chosen != nil:
+		err = fmt.Errorf("%w: %s", ErrNoChart, chosen.path())
+	default:
+		err = fmt.Errorf("%w: none was found", ErrNoChart)
+	}
+	if len(missing) > 0 {
+		err = fmt.Errorf("%w; missing %s", err, missing[0])
+	}
+	return nil, nil, err
+}
+
+// ErrNoChart is the error of Find if Options.Values are set and the installation is no Helm chart.
+var ErrNoChart = errors.New("the installation is not a Helm chart")
+
+// chooseChart is like choose, but prefers any chart that installs the program. If there is none, missing has the
+// problems of the charts.
+func (s installationSearch) chooseChart(programDir string) (best *installation, missing []string, err error) {
+	charts, problems := s.chartInstallations()
+	if best = s.orNamesake(best.orBest(charts, s.program.deployment), charts); best == nil {
+		best, _, err = s.choose(programDir)
+		return best, problems, err
+	}
+	if documented := s.preferDocumented(best); documented.chart != "" {
+		best = documented
+	}
+	return best, nil, nil
 }
 
 // findInstallation chooses the installation, takes the pod and the other objects from it, and
@@ -82,7 +122,7 @@ func (o *Operator) findInstallation(options Options) ([]Object, error) {
 	o.Source, o.Documented, o.chosen, o.plain = best.source, best.documented, best.objects, best.plain
 	o.Pod, o.ElectionTurnedOff = best.workload.pod(best.objects)
 	if best.chart != "" {
-		o.chart = &installedChart{dir: o.Dir, folder: best.chart, deployment: best.workload.deployment.Name}
+		o.chart = &installedChart{dir: o.Dir, folder: best.chart, deployment: best.workload.deployment.Name, values: options.Values, switched: best.switched}
 	}
 	if best.partial {
 		o.incomplete = []string{"a part of the installation is missing (see above), and may have more roles"}
@@ -255,7 +295,7 @@ func (s installationSearch) chartInstallations() (all []*installation, problems 
 
 // chart returns the installation of a Helm chart. If the chart has no workload, it returns messages that may say why.
 func (s installationSearch) chart(folder string) (_ *installation, problems []string) {
-	r, set, err := renderChart(s.repo.dir, folder)
+	r, set, err := renderChart(s.repo.dir, folder, s.values)
 	if err != nil {
 		return nil, []string{fmt.Sprintf("the objects of the chart %s, which cannot be rendered: %v", folder, err)}
 	}
@@ -267,7 +307,7 @@ func (s installationSearch) chart(folder string) (_ *installation, problems []st
 	if set != "" {
 		source += " with " + set + "=true"
 	}
-	return &installation{source: source, objects: r.objects, workload: w, missing: r.missing, chart: folder, partial: r.partial}, nil
+	return &installation{source: source, objects: r.objects, workload: w, missing: r.missing, chart: folder, switched: set, partial: r.partial}, nil
 }
 
 // withoutExamples returns the folders that hold no documentation, samples or tests.

@@ -26,9 +26,13 @@ type Alternative struct {
 func (o *Operator) OtherInstallations() (others []Alternative) {
 	names := o.repo.namesOf(&o.Programs[0])
 	search := installationSearch{repo: o.repo, program: names}
+	if o.chart != nil {
+		search.values = o.chart.values
+	}
 	all := slices.DeleteFunc(search.installations(), func(i *installation) bool {
 		isPart := hasRoles(o.chosen) && !hasRoles(i.objects) // a base or a patch of a kustomization
-		return isPart || i.source == o.Source || i.workload.score <= 0 || programStartedBy(o.Programs, i.workload.container) > 0 || i.workload.hasShellVariables()
+		ignoresValues := len(search.values) > 0 && i.chart == ""
+		return isPart || ignoresValues || i.source == o.Source || i.workload.score <= 0 || programStartedBy(o.Programs, i.workload.container) > 0 || i.workload.hasShellVariables()
 	})
 	lacks := func(i *installation) int { return len(missingFrom(i.objects, o.chosen)) }
 	all = slices.DeleteFunc(all, func(i *installation) bool {
@@ -79,7 +83,7 @@ func (o *Operator) signature(objects []Object, names *programNames) (all []strin
 	return all
 }
 
-// installations returns every kustomization, manifest and chart outside the examples that has a workload.
+// installations returns every kustomization, manifest, chart and OLM bundle outside the examples that has a workload.
 func (s installationSearch) installations() (all []*installation) {
 	folders := s.repo.withoutExamples(s.repo.kustomizations)
 	slices.SortFunc(folders, compareDepth)
@@ -90,7 +94,7 @@ func (s installationSearch) installations() (all []*installation) {
 	}
 	charts, _ := s.chartInstallations()
 	plain, _ := s.plainInstallations()
-	return slices.Concat(all, plain, charts)
+	return slices.Concat(all, plain, charts, s.bundleInstallations())
 }
 
 // kustomization returns the installation of a folder, or nil if it has no workload.
@@ -124,6 +128,9 @@ func (s installationSearch) installationAt(path string) (*installation, error) {
 		if i.path() == path {
 			return i, nil
 		}
+	}
+	if i := s.bundleAt(path); i != nil {
+		return i, nil
 	}
 	var paths []string
 	for _, i := range s.installations() {

@@ -18,9 +18,11 @@ const maxChartSwitches = 16
 // An installedChart is the Helm chart that installs the operator. Rendering the chart with other values shows
 // what else its users can turn on, such as a flag or more roles.
 type installedChart struct {
-	dir        string // the root of the repository
-	folder     string // the chart's folder, relative to dir
-	deployment string // the name of the workload that runs the operator
+	dir        string         // the root of the repository
+	folder     string         // the chart's folder, relative to dir
+	deployment string         // the name of the workload that runs the operator
+	values     map[string]any // see Options.Values
+	switched   string         // see installation.switched
 }
 
 // modes returns a mode for each boolean value of the chart that changes nothing in the operator's pod but its
@@ -53,7 +55,7 @@ func reachesContainer(c *chart.Chart, value string) bool {
 
 // pod returns the operator's pod as the chart renders it with the named value set to true, or nil.
 func (ic *installedChart) pod(names programNames, value string) *lockstep.Pod {
-	r, err := renderStable(ic.dir, ic.folder, value)
+	r, err := renderStable(ic.dir, ic.folder, ic.values, value)
 	if err != nil {
 		return nil
 	}

@@ -20,6 +20,9 @@ type Options struct {
 	Kinds      []string // the kinds whose samples to use; empty for all
 	// Installation is the folder or file that installs the operator, relative to the repository.
 	Installation string
+	// Values are merged over the values of the installation's Helm chart. With them, Find prefers a chart to other
+	// installations, and returns ErrNoChart if it chooses none.
+	Values map[string]any
 	// Settings is the folder that InstallSettings prefers.
 	Settings string
 	// Reported are the objects of a bug report, which take the place of the repository's samples.

@@ -104,7 +104,7 @@ func (ic *installedChart) roleSwitches(installed []Object) (all []string) {
 		return len(slices.DeleteFunc(slices.Clone(objects), func(object Object) bool { return !object.IsRBAC() }))
 	}
 	for _, value := range switches("", c.Values, "rbac", "role", "serviceaccount") {
-		if r, err := renderOnce(ic.dir, ic.folder, value); err == nil && count(r.objects) > count(installed) {
+		if r, err := renderOnce(ic.dir, ic.folder, ic.values, value); err == nil && count(r.objects) > count(installed) {
 			all = append(all, fmt.Sprintf("the chart %s creates some of its roles or bindings only with %s=true", ic.folder, value))
 		}
 	}

@@ -1,0 +1,84 @@
+package discover
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"helm.sh/helm/v3/pkg/chartutil"
+	"helm.sh/helm/v3/pkg/strvals"
+)
+
+// maxCheckedValues is how many values UnknownValues checks, at most. Each check renders the chart.
+const maxCheckedValues = 64
+
+// overrides returns a copy of the user's values, with the types that Helm reads from a file. The value named set, if
+// any, is true in it unless the user has set that value.
+func overrides(user map[string]any, set string) (values map[string]any, _ error) {
+	text, err := json.Marshal(user)
+	if err == nil {
+		values, err = chartutil.ReadValues(text)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("the chart values: %w", err)
+	}
+	if set == "" {
+		return values, nil
+	}
+	switched, err := strvals.Parse(set + "=true")
+	return chartutil.MergeTables(values, switched), err
+}
+
+// UnknownValues returns the dotted paths of those Options.Values without which the chart renders the same objects,
+// such as a misspelled name or a value that repeats the default.
+func (o *Operator) UnknownValues() (unknown []string) {
+	ic := o.chart
+	if ic == nil || len(ic.values) == 0 {
+		return nil
+	}
+	values, err := overrides(ic.values, "")
+	if err != nil {
+		return nil // unreachable, here and below: the chart was already rendered with these values
+	}
+	with, err := renderStable(ic.dir, ic.folder, values, ic.switched)
+	if err != nil {
+		return nil
+	}
+	paths := leafPaths(values)
+	for _, path := range paths[:min(len(paths), maxCheckedValues)] {
+		without, err := renderStable(ic.dir, ic.folder, withoutValue(values, path), ic.switched)
+		if err == nil && reflect.DeepEqual(with.objects, without.objects) {
+			unknown = append(unknown, strings.Join(path, "."))
+		}
+	}
+	return unknown
+}
+
+// leafPaths returns the sorted paths of the values that hold no other values. A list is one value.
+func leafPaths(values map[string]any) (all [][]string) {
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		group, _ := values[name].(map[string]any)
+		if len(group) == 0 {
+			all = append(all, []string{name})
+		}
+		for _, below := range leafPaths(group) {
+			all = append(all, append([]string{name}, below...))
+		}
+	}
+	return all
+}
+
+// withoutValue returns a copy of values without one of its leafPaths, and without the maps that held only that value.
+func withoutValue(values map[string]any, path []string) map[string]any {
+	rest := maps.Clone(values)
+	delete(rest, path[0])
+	if group, ok := values[path[0]].(map[string]any); ok && len(path) > 1 {
+		if group = withoutValue(group, path[1:]); len(group) > 0 {
+			rest[path[0]] = group
+		}
+	}
+	return rest
+}

@@ -1,0 +1,61 @@
+package discover
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/testfiles"
+)
+
+// The user's values select the chart and change it, also in its modes. Those without an effect are named.
+func TestChartValues(t *testing.T) {
+	files := map[string]string{
+		"cmd/operator/main.go":              mainFile,
+		"config/default/kustomization.yaml": "resources: [operator.yaml]",
+		"config/default/operator.yaml":      operatorDeployment,
+	}
+	values := map[string]any{"mill": map[string]any{"size": 3, "szie": 4}, "pinned": false, "other": []any{"a"}}
+	if _, err := Find(testfiles.New(t, files), Options{Values: values}); !errors.Is(err, ErrNoChart) || !strings.Contains(err.Error(), "config/default") {
+		t.Errorf("without a chart, got %v", err)
+	}
+	files["chart/Chart.yaml"] = "{apiVersion: v2, name: gears, version: 1.0.0}"
+	files["chart/values.yaml"] = "{mill: {size: 1, speed: 2}, turbo: false, pinned: false}"
+	files["chart/templates/operator.yaml"] = `apiVersion: apps/v1
+kind: Deployment
+metadata: {name: operator, annotations: {random: {{ randAlpha 20 }} }}
+spec:
+  template:
+    spec:
+      containers:
+      - name: operator
+        image: operator
+        args:
+        - --size={{ .Values.mill.size }}
+        - --speed={{ .Values.mill.speed }}
+        {{- if .Values.turbo }}
+        - --turbo={{ .Values.mill.size }}
+        {{- end }}
+        {{- if .Values.pinned }}
+        - --pinned
+        {{- end }}
+`
+	dir := testfiles.New(t, files)
+	if _, err := Find(dir, Options{Values: values, Installation: "config/default"}); !errors.Is(err, ErrNoChart) {
+		t.Errorf("with another installation, got %v", err)
+	}
+	o, err := Find(dir, Options{Values: values})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if o.Source != "chart" || !slices.Equal(o.Pod.Args, []string{"--size=3", "--speed=2"}) {
+		t.Errorf("got %q from %s", o.Pod.Args, o.Source)
+	}
+	if modes := o.Modes(); len(modes) != 1 || !slices.Equal(modes[0].Args, []string{"--turbo=3"}) {
+		t.Errorf("got the modes %+v", modes)
+	}
+	if got, want := o.UnknownValues(), []string{"mill.szie", "other", "pinned"}; !slices.Equal(got, want) {
+		t.Errorf("got the unknown values %q, want %q", got, want)
+	}
+}
