@@ -11,9 +11,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/managedfields"
-	"k8s.io/client-go/applyconfigurations"
-	clientgo "k8s.io/client-go/kubernetes/scheme"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
@@ -109,20 +106,9 @@ func newResource(gv schema.GroupVersion, r metav1.APIResource) kind.Resource {
 	res.ReturnsDeleted = rules.returnsDeleted
 	res.Field = func(label string) (kind.Field, error) { return field(gvk, label) }
 	res.Rules = kind.NewRules(gv.WithResource(r.Name), func() *kind.Code {
-		return &kind.Code{Codec: codec(gvk), Strategy: rules.main, Below: rules.subresources, Allocate: rules.allocate, Types: typesOf(gv)}
+		return &kind.Code{Codec: codec(gvk), Strategy: rules.main, Below: rules.subresources, Allocate: rules.allocate, Types: typesOf(gv.Group)}
 	})
 	return res
-}
-
-var types = sync.OnceValue(func() managedfields.TypeConverter { return applyconfigurations.NewTypeConverter(Scheme) })
-
-// typesOf returns the type converter for server-side apply. No Go package has the schemas of the
-// extension and aggregation kinds, so those are deduced.
-func typesOf(gv schema.GroupVersion) func() managedfields.TypeConverter {
-	if clientgo.Scheme.IsVersionRegistered(gv) {
-		return types
-	}
-	return managedfields.NewDeducedTypeConverter
 }
 
 // fields lists the field selectors whose path differs from their name, or whose value for a missing
