@@ -9,17 +9,21 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
 )
 
 // apply performs server-side apply. data is the manager's complete applied configuration. A missing
 // object is created, which the second result reports.
 func (s *Server) apply(res *resource, ref engine.Ref, data []byte, w write) (*Object, bool, error) {
 	intent, err := decodeBody(res, runtime.ContentTypeYAML, data)
-	if err == nil && w.at.view != nil {
+	if err == nil && w.at.view != nil && res.custom {
 		intent, err = w.at.toStorageVersion(intent)
 	}
 	if err != nil {
 		return nil, false, err
+	}
+	if res.gk == crdKind {
+		frozen.Freeze(intent) // an operator may apply the same schemas in every reconcile
 	}
 	old, err := s.find(res, ref, w.subresource)
 	create := apierrors.IsNotFound(err) && w.subresource == "" && s.store(res).get(ref.Key()) == nil
@@ -27,6 +31,9 @@ func (s *Server) apply(res *resource, ref engine.Ref, data []byte, w write) (*Ob
 		return nil, false, err
 	}
 	before := map[string]any{"apiVersion": res.apiVersion, "kind": res.Kind, "metadata": map[string]any{}}
+	if w.at.isBuiltinView() {
+		before["apiVersion"] = w.at.as.apiVersion
+	}
 	if !create {
 		before = s.managedState(old)
 	}
@@ -46,8 +53,8 @@ func (s *Server) apply(res *resource, ref engine.Ref, data []byte, w write) (*Ob
 	return o, true, err
 }
 
-// toStorageVersion converts an applied configuration to a built-in kind's storage version. A real server
-// merges in the version of the request instead, and records that version in managedFields.
+// toStorageVersion converts an applied configuration to the storage version of a custom kind whose other
+// versions have no schema. A real server merges in the version of the request instead.
 func (at endpoint) toStorageVersion(intent map[string]any) (map[string]any, error) {
 	if text(intent, "apiVersion") != at.as.apiVersion {
 		return nil, badRequest("invalid object type: %v, Kind=%v", intent["apiVersion"], intent["kind"])
@@ -68,7 +75,11 @@ func decodeYAML(data []byte) (map[string]any, error) {
 
 // mergeApply returns the object with the applied configuration merged in and managedFields updated.
 func (s *Server) mergeApply(res *resource, before, intent map[string]any, w write) (map[string]any, error) {
-	result, err := s.manageFields(res, managedWrite{by: managerID{w.manager, w.subresource}, intent: true, force: w.force}, before, intent)
+	result, err := s.manageFields(res, managedWrite{by: w.managerID(), intent: true, force: w.force}, before, intent)
+	// An apply that changes nothing yields the stored object, which needs no conversion.
+	if err == nil && w.at.isBuiltinView() && result["apiVersion"] != res.apiVersion {
+		result, err = w.at.view.In(result)
+	}
 	if err != nil {
 		return nil, &apierrors.StatusError{ErrStatus: statusOf(err)}
 	}

@@ -133,6 +133,9 @@ func (c *catalog) serve(res *resource) {
 
 func (e endpoint) groupVersion() schema.GroupVersion { return e.as.GVK().GroupVersion() }
 
+// isBuiltinView reports whether the endpoint serves a built-in kind in another version than the stored one.
+func (e endpoint) isBuiltinView() bool { return e.view != nil && !e.res.custom }
+
 // toServedVersion converts an object to the endpoint's API version.
 func (e endpoint) toServedVersion(o *Object) (*Object, error) {
 	if e.view == nil {

@@ -75,7 +75,7 @@ func (s *Server) manageFields(res *resource, this managedWrite, live, next map[s
 	}
 	// The result may depend on a conversion webhook, so it is not cached.
 	versions := customVersions{server: s, res: res}
-	fields, err := res.newFieldManager(this.by.subresource, versions, versions)
+	fields, err := res.newFieldManager(this.by, versions, versions)
 	if err != nil {
 		return nil, err
 	}

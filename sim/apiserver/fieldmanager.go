@@ -20,6 +20,7 @@ import (
 type managerID struct {
 	manager     string
 	subresource string
+	version     schema.GroupVersion // set if the request addressed a built-in kind in another version than the stored one
 }
 
 // directManager is the field manager of writes made through the server's Go methods, as opposed to
@@ -27,7 +28,11 @@ type managerID struct {
 const directManager = "cluster"
 
 func (w write) managerID() managerID {
-	return managerID{cmp.Or(w.manager, directManager), w.subresource}
+	id := managerID{manager: cmp.Or(w.manager, directManager), subresource: w.subresource}
+	if w.at.isBuiltinView() {
+		id.version = w.at.groupVersion()
+	}
+	return id
 }
 
 // resetFields returns the fields that a write to this subresource cannot set, and that its manager

@@ -12,9 +12,9 @@ import (
 // the same configuration repeatedly, and runs of one scenario have the same objects, so results are
 // cached by content across all runs of the process.
 type fieldManagers struct {
-	res           *resource
-	bySubresource recent.Memo[string, *managedfields.FieldManager] // one field manager per subresource, created on demand because each holds the whole schema
-	results       recent.Memo[managedWrite, map[string]any]
+	res      *resource
+	byTarget recent.Memo[managerID, *managedfields.FieldManager] // one field manager per subresource and version, created on demand because each holds the whole schema
+	results  recent.Memo[managedWrite, map[string]any]
 }
 
 // A managedWrite identifies one write: an apply if intent is set, otherwise an update.
@@ -25,11 +25,15 @@ type managedWrite struct {
 	live, next recent.Hash
 }
 
-func (r *resource) newFieldManager(subresource string, types managedfields.TypeConverter, versions runtime.ObjectConvertor) (*managedfields.FieldManager, error) {
+func (r *resource) newFieldManager(by managerID, types managedfields.TypeConverter, versions runtime.ObjectConvertor) (*managedfields.FieldManager, error) {
+	subresource := by.subresource
 	if subresource != "status" {
 		subresource = ""
 	}
 	create, gvk := managedfields.NewDefaultFieldManager, r.GVK()
+	if !by.version.Empty() {
+		gvk = by.version.WithKind(r.Kind)
+	}
 	if r.custom {
 		create = managedfields.NewDefaultCRDFieldManager
 	}
@@ -65,8 +69,9 @@ func withVersion(content map[string]any, version string) map[string]any {
 func (m *fieldManagers) cached(this managedWrite, live, next map[string]any) (map[string]any, error) {
 	this.live, this.next = recent.Content(live), recent.Content(next)
 	return m.results.Get(this, func() (map[string]any, error) {
-		fields, err := m.bySubresource.Get(this.by.subresource, func() (*managedfields.FieldManager, error) {
-			return m.res.newFieldManager(this.by.subresource, m.res.Rules.Code().Types(), noopConverter{})
+		target := managerID{subresource: this.by.subresource, version: this.by.version}
+		fields, err := m.byTarget.Get(target, func() (*managedfields.FieldManager, error) {
+			return m.res.newFieldManager(target, m.res.Rules.Code().Types(), m.res.versionConverter())
 		})
 		if err != nil {
 			return nil, err
