@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -62,16 +63,32 @@ var builtins = []string{
 	`resource.k8s.io/v1 ResourceClaim {spec: {devices: {requests: [{name: r, exactly: {deviceClassName: d, count: 1, allocationMode: ExactCount}}]}}}`,
 }
 
+const noKindRule = "{apiGroups: [none.example.com], apiVersions: [v1], resources: [none], operations: [CREATE]}"
+
 // parts expands the placeholders in builtins. The webhook rules match kinds that no other case
 // uses, because kube-apiserver would call the webhooks.
 var parts = strings.NewReplacer(
 	"SELECTOR", "selector: {matchLabels: {app: x}}",
 	"TEMPLATE", "template: {metadata: {labels: {app: x}}, spec: {containers: [{name: c, image: i}]}}",
 	"ONCE", "template: {spec: {restartPolicy: Never, containers: [{name: c, image: i}]}}",
-	"WEBHOOKS", "webhooks: [{name: a.example.com, sideEffects: None, admissionReviewVersions: [v1], timeoutSeconds: 5, clientConfig: {url: 'https://example.com/a'}, rules: [NOTHING]}]",
-	"NOTHING", "{apiGroups: [none.example.com], apiVersions: [v1], resources: [none], operations: [CREATE]}",
+	"WEBHOOKS", "webhooks: [{name: a.example.com, sideEffects: None, admissionReviewVersions: [v1], timeoutSeconds: 5, clientConfig: {url: 'https://example.com/a'}, rules: ["+noKindRule+"]}]",
+	"NOTHING", noKindRule,
+	"AUTHORITY", strconv.Quote(certificateAuthority()),
+	"STUB", base64.StdEncoding.EncodeToString(stubRequest()),
 	"REQUEST", base64.StdEncoding.EncodeToString(certificateRequest()),
 )
+
+// parseRow returns the object that a row in the format of builtins describes.
+func parseRow(text string) map[string]any {
+	version, rest, _ := strings.Cut(parts.Replace(text), " ")
+	kind, fields, _ := strings.Cut(rest, " ")
+	valid := map[string]any{}
+	if err := yaml.Unmarshal([]byte(fields), &valid); err != nil {
+		panic(kind + ": " + err.Error())
+	}
+	valid["apiVersion"], valid["kind"] = version, kind
+	return valid
+}
 
 // generatedCases returns test cases that change every field of every object in builtins in each way
 // that fits the field's type. Both servers must give the same response to a create and to an update
@@ -79,14 +96,7 @@ var parts = strings.NewReplacer(
 func generatedCases() (cases []testCase) {
 	var all []map[string]any
 	for _, text := range builtins {
-		version, rest, _ := strings.Cut(parts.Replace(parts.Replace(text)), " ")
-		kind, fields, _ := strings.Cut(rest, " ")
-		valid := map[string]any{}
-		if err := yaml.Unmarshal([]byte(fields), &valid); err != nil {
-			panic(kind + ": " + err.Error())
-		}
-		valid["apiVersion"], valid["kind"] = version, kind
-		all = append(all, valid)
+		all = append(all, parseRow(text))
 	}
 	for _, valid := range append(all, shapes()...) {
 		version, kind := valid["apiVersion"].(string), valid["kind"].(string)

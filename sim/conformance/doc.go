@@ -16,6 +16,9 @@
 // resourceVersions become their rank, so that their order is still compared. A difference between
 // the transcripts fails the suite unless knownDifferences lists it with a reason.
 //
+// The table servedKinds has a row for every served kind, and its cases send each kind every verb
+// and every type of patch. The flag -case '^verbs of' selects them.
+//
 // # Scenarios
 //
 // A real run uses the same programs as the simulated one. The built-in controllers and the fakes
@@ -46,5 +49,6 @@
 //
 // `make conformance` builds the real servers once and runs all comparisons. Plain `go test` needs
 // no real server. It checks that the cases are well-formed, that the simulated server is
-// deterministic, and the rules that select and compare scenarios.
+// deterministic and passes the cases of servedKinds, and the rules that select and compare
+// scenarios.
 package conformance

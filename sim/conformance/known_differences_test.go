@@ -24,6 +24,18 @@ var knownDifferences = []knownDifference{
 	{"generated CertificateSigningRequest", ".spec.extra", "the real server records the ID of the requester's client certificate"},
 	{"clients: approval", ".spec.extra", "the real server records the ID of the requester's client certificate"},
 	{"Namespace/server-side apply after", "fieldsV1", "the name label of a namespace is owned by its creator instead of being unowned"},
+	{"verbs of v1 PersistentVolumeClaim/after an apply", ".resourceVersion", "kube-apiserver rewrites a claim on its first update, even if nothing changed"},
+	{"verbs of certificates.k8s.io/v1 CertificateSigningRequest", ".spec.extra", "the real server records the ID of the requester's client certificate"},
+	{"verbs of events.k8s.io/v1 Event", ".details.group", "a Status names the core group, in which events are stored"},
+	{"verbs of events.k8s.io/v1 Event", ".message", "as above"},
+	{"verbs of flowcontrol.apiserver.k8s.io/v1 FlowSchema", ".status.conditions", "the simulated server has no flow control, whose controller writes the condition Dangling"},
+	{"verbs of flowcontrol.apiserver.k8s.io/v1 FlowSchema", ".resourceVersion", "as above"},
+	{"verbs of flowcontrol.apiserver.k8s.io/v1 FlowSchema/after an apply", ".managedFields", "as above"},
+	{"verbs of v1 ComponentStatus", "GET", "the simulated server has no components to probe, and answers a get or a list of this deprecated kind with 405"},
+	{"verbs of authentication.k8s.io/v1 SelfSubjectReview", ".userInfo.extra", "the real server reports the ID of the requester's client certificate"},
+	{"verbs of authentication.k8s.io/v1 SelfSubjectReview", ".creationTimestamp", "the simulated server returns the metadata of a review as it was sent"},
+	{"verbs of authorization.k8s.io/v1 SelfSubjectRulesReview", ".spec.namespace", "the simulated server returns the spec of a review as it was sent"},
+	{"verbs of authorization.k8s.io/v1 SelfSubjectRulesReview", "Rules", "without RBAC, the simulated server lists only the rule that allows everything"},
 }
 
 // known returns the index of the known difference that covers d, or -1.
