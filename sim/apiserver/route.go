@@ -138,7 +138,15 @@ func (s *Server) Unserved() []schema.GroupVersionResource { return s.unserved }
 // recordUnserved records a request for an unknown resource. Discovery requests do not count,
 // because clients use them to test whether a resource exists.
 func (s *Server) recordUnserved(to *route) {
-	if of := to.resource(); to.info.IsResourceRequest && s.catalog.byPath[of].res == nil && !slices.Contains(s.unserved, of) {
+	if of := to.resource(); to.info.IsResourceRequest && s.catalog.byPath[of].res == nil && !slices.Contains(s.unserved, of) && !to.probesRemovedAPI() {
 		s.unserved = append(s.unserved, of)
 	}
+}
+
+// probesRemovedAPI reports whether a request for an unknown resource only reads from a group of Kubernetes itself,
+// as does a client that also supports old clusters. No CRD could serve it. The list of an informer is no probe.
+func (to *route) probesRemovedAPI() bool {
+	group := to.info.APIGroup
+	isBuiltin := !strings.Contains(group, ".") || slices.ContainsFunc(Builtin(), func(r Resource) bool { return r.Group == group })
+	return group != "" && isBuiltin && (to.info.Verb == "get" || to.info.Verb == "list" && !to.options.Has("resourceVersion"))
 }

@@ -204,6 +204,7 @@ func (c *coordinator) finishPeer(s *peer, end *Report) error {
 	r.Leaks, r.Branches = append(r.Leaks, end.Leaks...), append(r.Branches, end.Branches...)
 	slices.SortStableFunc(r.Branches, func(a, b Branch) int { return cmp.Compare(a.At, b.At) })
 	r.CacheReads = sortCacheReads(append(r.CacheReads, end.CacheReads...))
+	r.Reads = mergeReads(r.Reads, end.Reads)
 	r.Blocks = append(r.Blocks, end.Blocks...)
 	slices.Sort(r.Blocks)
 	r.Blocks = slices.Compact(r.Blocks)

@@ -101,6 +101,7 @@ func (c *codec) frame(f *frame) {
 			c.flag(&r.Shared)
 			list(c, &r.Blocks, c.uint)
 			list(c, &r.CacheReads, c.cacheRead)
+			list(c, &r.Reads, c.read)
 		})
 	default:
 		c.fail(fmt.Errorf("unknown kind of frame %q", kind))
@@ -152,6 +153,15 @@ func (c *codec) cacheRead(r *CacheRead) {
 		c.text(text)
 	}
 	c.flag(&r.Found)
+}
+
+func (c *codec) read(r *Read) {
+	c.text(&r.Source)
+	c.text(&r.Name)
+	c.cacheRead(&r.Cache)
+	c.flag(&r.Found)
+	c.flag(&r.Direct)
+	list(c, &r.Callers, c.text)
 }
 
 func (c *codec) action(a *Action) {

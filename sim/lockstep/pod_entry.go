@@ -56,7 +56,7 @@ func enterPod() {
 	}
 	m := &mounts{private: private, hostPaths: map[string]string{serviceAccount: private}, hidden: hiddenFiles()}
 	podFiles, pathUseHook = m, func(use int, name string) string {
-		there := m.path(use, name)
+		there := m.recordedPath(use, name)
 		if at, _ := syscall.Getwd(); !filepath.IsAbs(name) && there == filepath.Join(at, name) {
 			return name // errors keep the name that the program gave
 		}
@@ -73,6 +73,9 @@ func enterPod() {
 	}
 	own := strings.Split(names, "=")
 	getenvHook = func(name string) {
+		if !strings.HasPrefix(name, "VMREPLAY_") {
+			recordRead(Read{Source: readVariable, Name: name})
+		}
 		if !slices.Contains(own, name) {
 			uses.record("variable", name)
 		}

@@ -65,6 +65,8 @@ func (p *Pod) reexecWithEnv() {
 		return
 	}
 	env, lacking := p.environment(), false
+	defer func(hook func(string)) { getenvHook = hook }(getenvHook)
+	getenvHook = nil // these reads are not the program's
 	for _, name := range slices.Sorted(maps.Keys(env)) {
 		value, set := os.LookupEnv(name)
 		lacking = lacking || !set || value != env[name]

@@ -149,7 +149,7 @@ func installPodHooks(env *Env, files *mounts, pod Pod, exited chan<- int) {
 		}
 		return others
 	}
-	podFiles, pathUseHook, printHook = files, files.path, printer(env)
+	podFiles, pathUseHook, printHook = files, files.recordedPath, printer(env)
 	watchPathHook = func(name string) string { return files.path(useRead, name) }
 	exitHook = func(code int) {
 		select {

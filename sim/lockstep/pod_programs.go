@@ -70,6 +70,7 @@ func (p *programs) start(path string, args []string, given *syscall.ProcAttr, st
 	if attr.Sys = &sys; podFiles != nil {
 		if filepath.IsAbs(path) {
 			path = podFiles.path(useRead, path)
+			recordRead(Read{Source: readProgram, Name: filepath.Base(path), Found: exists(path)})
 		}
 		attr.Dir, attr.Env, args = podFiles.programDir(attr.Dir), withHostHome(attr.Env), withHostHome(args)
 	}

@@ -86,6 +86,9 @@ type Report struct {
 	Shared bool
 	// CacheReads are the distinct reads that programs in child processes served from their caches, sorted.
 	CacheReads []CacheRead
+	// Reads are the distinct variables, files, programs and cached objects that programs in child processes looked up.
+	// Those of one process are in the order of their last occurrences.
+	Reads []Read
 	// Blocks are the IDs of the statement blocks that programs in child processes executed, sorted and
 	// each once. Unlike branches, different blocks have different IDs.
 	Blocks []uint64
@@ -158,7 +161,7 @@ func Run(newEngine func(start time.Time) Engine, o Options) Report {
 }
 
 func (r *run) report(recovered any) Report {
-	rep := Report{Leaks: r.leaks, Blocks: r.blocks, CacheReads: takeCacheReads()}
+	rep := Report{Leaks: r.leaks, Blocks: r.blocks, CacheReads: takeCacheReads(), Reads: takeReads(r.options.Callers)}
 	switch {
 	case r.failed != nil:
 		rep.Hung = r.failed.Error()

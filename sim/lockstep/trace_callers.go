@@ -14,15 +14,25 @@ import (
 // innermost is often a helper that all controllers share.
 const maxCallers = 12
 
+// maxStack is the number of stack frames that are searched for those of the program.
+const maxStack = 128
+
 // callers returns the calling goroutine's stack frames in the program's own code, innermost first,
 // in the form "internal/controller/widget.go:88 (*Reconciler).ensure". A request that a library
 // makes on its own has none.
 func callers() []string {
-	var pcs [128]uintptr
-	frames := runtime.CallersFrames(pcs[:runtime.Callers(1, pcs[:])])
+	var pcs [maxStack]uintptr
+	all, _ := ownFrames(pcs[:runtime.Callers(1, pcs[:])])
+	return all
+}
+
+// ownFrames is callers for a stack that begins in this package. direct reports that only the standard library's
+// functions for files and variables lie between this package and the first frame.
+func ownFrames(stack []uintptr) (all []string, direct bool) {
+	frames := runtime.CallersFrames(stack)
 	here, more := frames.Next()
 	self, _ := splitFunctionName(here.Function)
-	var all []string
+	direct = true
 	for more && len(all) < maxCallers {
 		var f runtime.Frame
 		f, more = frames.Next()
@@ -32,8 +42,13 @@ func callers() []string {
 				break
 			}
 		}
+		if len(all) == 0 && direct {
+			pkg, _ := splitFunctionName(f.Function)
+			root, _, _ := strings.Cut(pkg, "/")
+			direct = pkg == self || slices.Contains([]string{"os", "syscall", "io", "path", "text", "html"}, root)
+		}
 	}
-	return all
+	return all, direct && len(all) > 0
 }
 
 // calledBy reports whether the name of any function on the caller's stack contains one of parts.

@@ -42,10 +42,12 @@ func init() { onCacheRead = recordCacheRead }
 // recordCacheRead must not affect the run, so it wakes no goroutine and draws no random number, as
 // creating or ranging over a map would.
 func recordCacheRead(apiVersion, kind, namespace, name, labels, fields string, found bool) {
+	read := CacheRead{apiVersion, kind, namespace, name, labels, fields, found}
+	recordRead(Read{Source: readCache, Cache: read, Found: found})
 	cacheReads.Lock()
 	defer cacheReads.Unlock()
 	if len(cacheReads.all) < maxCacheReads {
-		cacheReads.all[CacheRead{apiVersion, kind, namespace, name, labels, fields, found}] = true
+		cacheReads.all[read] = true
 	}
 }
 
@@ -60,18 +62,21 @@ func takeCacheReads() (all []CacheRead) {
 	return sortCacheReads(all)
 }
 
-// sortCacheReads sorts reads and removes duplicates. A miss comes before the same read with a result.
+// sortCacheReads sorts reads and removes duplicates.
 func sortCacheReads(all []CacheRead) []CacheRead {
-	slices.SortFunc(all, func(a, b CacheRead) int {
-		c := cmp.Or(strings.Compare(a.Kind, b.Kind), strings.Compare(a.APIVersion, b.APIVersion), strings.Compare(a.Namespace, b.Namespace),
-			strings.Compare(a.Name, b.Name), strings.Compare(a.Labels, b.Labels), strings.Compare(a.Fields, b.Fields))
-		switch {
-		case c != 0 || a.Found == b.Found:
-			return c
-		case b.Found:
-			return -1
-		}
-		return 1
-	})
+	slices.SortFunc(all, compareCacheReads)
 	return slices.Compact(all)
+}
+
+// compareCacheReads puts a miss before the same read with a result.
+func compareCacheReads(a, b CacheRead) int {
+	c := cmp.Or(strings.Compare(a.Kind, b.Kind), strings.Compare(a.APIVersion, b.APIVersion), strings.Compare(a.Namespace, b.Namespace),
+		strings.Compare(a.Name, b.Name), strings.Compare(a.Labels, b.Labels), strings.Compare(a.Fields, b.Fields))
+	switch {
+	case c != 0 || a.Found == b.Found:
+		return c
+	case b.Found:
+		return -1
+	}
+	return 1
 }

@@ -8,6 +8,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/answers"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
@@ -28,6 +29,7 @@ func (d *document) file(f *File) syntax.Mapping {
 		d.paths("scenarios", "the scenario files and folders that commands use if none are given on the command line", &f.Scenarios),
 		d.Name("findings", "the folder of saved findings, which run and try replay; it may be missing or empty", &f.Findings, func(n syntax.Name) { f.Findings = resolve(d.dir, n.Text) }),
 		d.Settings(&f.Settings),
+		answers.Field(d.Reader, d.move.Path(d.dir), &f.Answers),
 	}, story.AroundFields(d.Reader, &f.Around))}
 }
 

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/answers"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -31,6 +32,8 @@ type File struct {
 	Scenarios []string
 	Findings  string // the folder of saved findings; it need not exist
 	Settings  map[string]string
+	// Answers add to what vmreplay try discovers about the operator.
+	Answers answers.List
 	story.Around
 }
 
@@ -100,6 +103,7 @@ func (move Relocation) Load(path string, cat story.Catalog) (*File, error) {
 	if r := scope.Open(story.OnDisk(filepath.Clean(dir)), name); r != nil && r.IsA(story.APIVersion, Kind) {
 		d := &document{Reader: r, dir: filepath.Clean(dir), move: move, trees: syntax.Names{Sort: "tree"}}
 		r.Read(r.Root, d.file(file))
+		answers.CheckBlanks(r, r.Root)
 	}
 	if err := scope.Finish(path); err != nil {
 		return nil, err

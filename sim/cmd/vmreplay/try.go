@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"io"
 	"strings"
 
@@ -137,6 +138,9 @@ func (a *app) searchOperator(c *cobra.Command, o *pipeline.Options, format strin
 	ctx, stop := a.untilSignal()
 	defer stop()
 	result, err := run(ctx, o)
+	if err != nil && result != nil && format == "json" { // a script can answer the questions
+		err = errors.Join(err, write(a.out, result))
+	}
 	if err != nil {
 		return a.searchError(err)
 	}

@@ -7,3 +7,13 @@ func HasCredential(text string) bool {
 	r.learnText(text)
 	return len(r.dummies) > 0
 }
+
+// Redact replaces the credentials in a text: those that the text itself marks as such, and those in some objects, such
+// as the values of a Secret or of a variable like API_TOKEN.
+func Redact(text string, objects ...map[string]any) string {
+	var r redactor
+	for _, o := range objects {
+		r.learnObject("", o)
+	}
+	return r.text(text)
+}

@@ -6,7 +6,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/reads"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
@@ -72,7 +72,7 @@ func (cv *Coverage) addRun(sc *workload.Scenario, r *simrun.Result) {
 			k.Readiness = now
 		}
 	}
-	for _, m := range diagnose.Misses(diagnose.Processes(cv.Subject.Operator), r) {
+	for _, m := range reads.Misses(reads.Of(cv.Subject.Operator, r)) {
 		if cv.Log.FirstTime([2]any{k, m.Need}) && len(k.missed) < maxMissed && !slices.Contains(k.missed, sc) {
 			k.missed = append(k.missed, sc)
 		}
@@ -131,7 +131,7 @@ func (cv *Coverage) Explain(t *loop.T) {
 	for _, k := range cv.kinds {
 		for _, sc := range k.missed {
 			if r, _ := cv.Loader.Inspect(t, sc); r != nil { // the scenario has run before, and blockers are useful without misses too
-				cv.misses = append(cv.misses, diagnose.Misses(diagnose.Processes(cv.Subject.Operator), r)...)
+				cv.misses = append(cv.misses, reads.Misses(reads.Of(cv.Subject.Operator, r))...)
 			}
 		}
 	}

@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
@@ -11,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/triage/diagnosis"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
@@ -34,7 +36,7 @@ func (ff *FaultFree) reportFailure(t *loop.T, sc *workload.Scenario, c loop.Case
 		return slices.IndexFunc(failed, func(c check.Result) bool { return slices.Contains(names, c.Name) })
 	}
 	if i := named(check.NoPanic, check.NoExit); i >= 0 && !diagnose.RequestsKind(sc.Sample, r.Trace) {
-		return false, ff.Stubs.StartError(failed[i].Message, r.Trace)
+		return false, ff.startError(failed[i].Message)
 	}
 	mayBeRejected := workload.EndsWith[history.Edit](sc) || sc.SampleFirst || len(r.Failed()) == 1
 	if i := named(check.TimelineHappens); i >= 0 && mayBeRejected { // the server or a webhook rejects the user's change
@@ -68,6 +70,15 @@ func (ff *FaultFree) reportFailure(t *loop.T, sc *workload.Scenario, c loop.Case
 		ff.inconclusive = append(ff.inconclusive, sc)
 	}
 	return retry, nil
+}
+
+// startError says that the operator exits before it reads any sample.
+func (ff *FaultFree) startError(message string) error {
+	text := "the operator does not start: " + ff.Subject.Redact(prepare.WithoutHarness(message))
+	if step := ff.Asker.Step(); step != "" {
+		text += "\n" + step
+	}
+	return errors.New(text)
 }
 
 // reportCheck completes and reports the violation of one check in a named scenario. The finding is nil if the fault

@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/ask"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
@@ -60,6 +61,7 @@ type FaultFree struct {
 	Stubs       *prepare.Stubs
 	Permissions *prepare.Permissions
 	Repairer    *prepare.Repairer
+	Asker       *ask.Asker
 	Folders     *workspace.Folders
 	Loader      *prepare.Loader
 	Coverage    *Coverage

@@ -93,6 +93,13 @@ func (ff *FaultFree) IsStalled(sc *workload.Scenario) bool {
 	return ref != nil && ref.Stalled != "" && !ff.Subject.Installing
 }
 
+// teachesNothing reports whether init is recording a scenario whose sample is not healthy. What such a run ends with must
+// not become an expectation, because the scenario would then fail as soon as the user has supplied what is missing.
+func (ff *FaultFree) teachesNothing(sc *workload.Scenario) bool {
+	ref := ff.reference(sc)
+	return ff.Subject.Installing && (ff.Asker.Blocks(sc.Sample) || ref != nil && (ref.Stalled != "" || ref.Obstacle != nil))
+}
+
 // unsteadyKinds returns the kinds whose end state depends on when a run of the scenario ends. If there are any, the
 // sample's own kind is among them, because its status follows theirs.
 func (ff *FaultFree) unsteadyKinds(sc *workload.Scenario) []string {

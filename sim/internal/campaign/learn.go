@@ -18,6 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
@@ -85,6 +86,9 @@ func (l *Learner) CreateSamples(t *loop.T) (c Created, _ error) {
 		if err != nil {
 			return Created{}, err
 		}
+		if a := l.Chooser.Attempts[sample]; sample.Mode == nil && (!l.Triage.FollowsReport || a.Stage == guess.Exits) { // a report may be about the failure
+			l.FaultFree.Asker.Ask(t, sample, &a)
+		}
 		if defined := l.runtimeSample(sample, trace); defined != nil {
 			samples = slices.Insert(samples, i+1, defined)
 		}
@@ -107,10 +111,25 @@ func (l *Learner) CreateSamples(t *loop.T) (c Created, _ error) {
 		}
 	}
 	for _, sc := range c.Passing { // a sample does not need the CRDs that a later one has added
-		l.lessonOf(sc).basis = l.basisOf(sc)
+		l.lessonOf(sc).basis.crds = l.basisOf(sc).crds
 	}
+	l.askIfNothingWorks(t, samples)
 	c.Others = slices.Concat(c.Others, lifecycles, references, idleLifecycles)
 	return c, nil
+}
+
+// askIfNothingWorks asks about the first sample if the operator works on none, and no question says why.
+func (l *Learner) askIfNothingWorks(t *loop.T, samples []*discover.Sample) {
+	if len(samples) == 0 || len(l.FaultFree.Asker.Asked) > 0 || l.Triage.FollowsReport || !l.Triage.Findings.Empty() || t.Stopped() || l.Subject.Operator.Profile != nil {
+		return
+	}
+	for sample, a := range l.Chooser.Attempts {
+		if a.Ready() || a.Steps > 0 && diagnose.HasChildren(sample, a.Result.Trace) {
+			return
+		}
+	}
+	first := l.Chooser.Attempts[samples[0]]
+	l.FaultFree.Asker.Insist(t, samples[0], &first)
 }
 
 // runtimeSample returns the sample of a kind whose CRD the operator creates in the run of another sample, or nil.
@@ -149,7 +168,7 @@ func (l *Learner) isWorthSaving(sc *workload.Scenario) bool {
 	if slices.Contains(l.FaultFree.inconclusive, sc) {
 		return false
 	}
-	return !l.FaultFree.IsStalled(sc) && l.FaultFree.unsteadyKinds(sc) == nil || !l.Folders.KeepScenario(sc)
+	return !l.FaultFree.IsStalled(sc) && !l.FaultFree.teachesNothing(sc) && l.FaultFree.unsteadyKinds(sc) == nil || !l.Folders.KeepScenario(sc)
 }
 
 var slowServer = engine.Latency{Request: 300 * time.Millisecond}
@@ -187,6 +206,11 @@ func (l *Learner) learn(t *loop.T, sc *workload.Scenario) (ok bool, err error) {
 	}
 	var steady []check.KeepsMaking
 	switch {
+	case l.FaultFree.teachesNothing(sc):
+		sc.Checks.FinalState, bounds, tightened = nil, nil, false
+		if sc.OnlyCreates() && l.Log.FirstTime([2]string{"unhealthy", sc.Name}) {
+			l.Log.Notifyf(notice.Warning, "the scenarios of the %s expect no end state, because the %[1]s is not healthy; run vmreplay init again once it is", sc.Sample.GetKind())
+		}
 	case sc.Period != 0: // the objects of a cron schedule come and go, so there is no stable final state
 		steady = check.Steady(process, runs, sc.Period)
 	case l.Subject.Distrusted[sc.Sample] || l.FaultFree.IsStalled(sc) || sc.Generated && endDependsOnTiming(sc.History):

@@ -61,10 +61,13 @@ func (l *lesson) writes() writeCount {
 type basis struct {
 	learned, distrusted bool
 	crds                int
+	// podInputs counts the variables and files of the operator, which a later sample may have added to.
+	podInputs int
 }
 
 func (l *Learner) basisOf(sc *workload.Scenario) basis {
-	return basis{true, l.Subject.Distrusted[sc.Sample], len(l.Subject.Operator.CRDs)}
+	o := l.Subject.Operator
+	return basis{true, l.Subject.Distrusted[sc.Sample], len(o.CRDs), len(o.Pod.Env) + len(o.Pod.Files) + len(o.Pod.Image)}
 }
 
 func (l *Learner) lessonOf(sc *workload.Scenario) *lesson {

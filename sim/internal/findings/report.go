@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/question"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -65,6 +66,8 @@ type Report struct {
 	// Exercised says how much of the operator all scenarios together exercised. Only the first
 	// report of try has it.
 	Exercised *coverage.Report `json:"exercised,omitempty"`
+	// Questions name what blocks the kinds that did not get running. Only the first report of try has them.
+	Questions []question.Question `json:"questions,omitempty"`
 	// Gone lists the baseline file's entries that the search no longer finds. Missed lists those
 	// that it did not find, but that another shard or a larger budget still may.
 	Gone      []Known     `json:"gone,omitempty"`

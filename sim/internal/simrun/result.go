@@ -58,6 +58,8 @@ type Result struct {
 	Blocks []uint64
 	// CacheReads are the reads that controllers built from source trees served from controller-runtime's cache.
 	CacheReads []lockstep.CacheRead
+	// Reads are the variables, files, programs and cached objects that those controllers looked up.
+	Reads []lockstep.Read
 	// Violations describes the failed checks of oracles, and NotCompared why oracles did not apply.
 	Violations  []Violation
 	NotCompared []Exemption

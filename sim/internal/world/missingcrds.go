@@ -62,7 +62,7 @@ func (w *World) unserved(find func(schema.GroupResource) string) string {
 		Unserved() []schema.GroupVersionResource
 	}); ok {
 		for _, of := range awaitedKinds(w.Engine.Trace().Notes) { // request the kind, so that the server records it as missing unless it exists by now
-			w.API.Serve(&engine.Request{Method: http.MethodGet, Path: path.Join("/apis", of.Group, of.Version, of.Resource)})
+			w.API.Serve(&engine.Request{Method: http.MethodGet, Path: path.Join("/apis", of.Group, of.Version, of.Resource) + "?resourceVersion=0"})
 		}
 		for _, of := range server.Unserved() {
 			lines = append(lines, w.missing(of, find))
@@ -73,7 +73,7 @@ func (w *World) unserved(find func(schema.GroupResource) string) string {
 
 func (w *World) missing(of schema.GroupVersionResource, find func(schema.GroupResource) string) string {
 	name := of.GroupResource().String()
-	if of.Group == "" {
+	if !strings.Contains(of.Group, ".") { // the group of a CRD has a dot
 		return fmt.Sprintf("a process requests %s of version %s, which Kubernetes does not have", name, of.Version)
 	}
 	text := fmt.Sprintf("a process requests %s of version %s, but the cluster has no such CRD: in the scenario, add under given", name, of.Version)

@@ -187,7 +187,7 @@ func (w *World) result(r *simrun.Result, o *Options) {
 // addReport adds to a result what is known only when the processes have ended.
 func (w *World) addReport(r *simrun.Result, report lockstep.Report) {
 	r.Branches, r.Shared, r.Blocks = report.Branches, report.Shared, report.Blocks
-	r.CacheReads = report.CacheReads
+	r.CacheReads, r.Reads = report.CacheReads, report.Reads
 	if w.ending.result != nil {
 		r.Branches = slices.DeleteFunc(r.Branches, func(b lockstep.Branch) bool { return b.At >= r.Trace.End })
 	}

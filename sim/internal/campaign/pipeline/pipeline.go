@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/ask"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
@@ -32,6 +33,8 @@ type Pipeline struct {
 	Stubs       *prepare.Stubs
 	Permissions *prepare.Permissions
 	Chooser     *prepare.Chooser
+	Asker       *ask.Asker
+	Usage       *ask.Usage
 
 	Scratch *prepare.Scratch
 	Folders *workspace.Folders
@@ -144,9 +147,11 @@ func (p *Pipeline) connect() {
 	p.Loader = &prepare.Loader{Log: log, Scope: scope, Subject: subject, Scratch: p.Scratch, Runner: p.Runner}
 	repairer := &prepare.Repairer{Log: log, Subject: subject, Guesses: p.Guesses, Stubs: p.Stubs}
 	p.Chooser = &prepare.Chooser{Log: log, Scope: scope, Subject: subject, Guesses: p.Guesses, Repairer: repairer, Loader: p.Loader, Permissions: p.Permissions}
+	p.Asker = &ask.Asker{Log: log, Subject: subject, Guesses: p.Guesses, Loader: p.Loader}
+	p.Usage = &ask.Usage{Log: log, Subject: subject}
 	p.Coverage = &campaign.Coverage{Log: log, Subject: subject, Loader: p.Loader}
 	p.FaultFree = &campaign.FaultFree{
-		Subject: subject, Guesses: p.Guesses, Stubs: p.Stubs, Permissions: p.Permissions, Repairer: repairer,
+		Subject: subject, Guesses: p.Guesses, Stubs: p.Stubs, Permissions: p.Permissions, Repairer: repairer, Asker: p.Asker,
 		Folders: p.Folders, Loader: p.Loader, Coverage: p.Coverage, Triage: p.Triage,
 	}
 	p.Learner = &campaign.Learner{

@@ -30,7 +30,10 @@ func (p *Pipeline) DoAll(task loop.Task) error {
 
 // Attach makes the pipeline the observer and the triage of a task, and of those that it spawns.
 func (p *Pipeline) Attach(t *loop.T) {
-	t.Observe = p.Histories.Observe
+	t.Observe = func(t *loop.T, c loop.Case, r loop.Result) bool {
+		p.Usage.Observe(r.Result)
+		return p.Histories.Observe(t, c, r)
+	}
 	t.Triage = func(t *loop.T, v loop.Violation) loop.Verdict {
 		switch w := v.Case.World.(type) {
 		case *campaign.SampleHistories:

@@ -36,6 +36,9 @@ func (s *Summary) Unblock() string {
 	if s.scope.Interrupted() && !s.clock.Expired {
 		return "run the command again and let it finish, or limit its time with --for"
 	}
+	if step := s.asker.Step(); step != "" {
+		return step
+	}
 	for _, h := range s.health.Samples {
 		if h.Obstacle != nil && !s.subject.Skipped[h.Sample] {
 			return "to take the " + h.Sample.GetKind() + " further, " + h.Obstacle.Remedy
@@ -69,7 +72,7 @@ func (s *Summary) Unblock() string {
 // usually guards an optional feature instead, and does not explain why a sample is stuck.
 func waitsForInput(b coverage.Blocker) bool {
 	return slices.ContainsFunc(b.Needs, func(n coverage.Need) bool {
-		return n.Type == coverage.NeedsAnswer || n.Type == coverage.NeedsObject || n.Type == coverage.NeedsCall
+		return n.Type == coverage.NeedsAnswer || n.Type == coverage.NeedsObject || n.Type == coverage.NeedsFile || n.Type == coverage.NeedsCall
 	})
 }
 

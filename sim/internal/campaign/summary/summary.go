@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/ask"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
@@ -28,6 +29,7 @@ type Summary struct {
 	subject   *prepare.Subject
 	guesses   *prepare.Guesses
 	stubs     *prepare.Stubs
+	asker     *ask.Asker
 	folders   *workspace.Folders
 	triage    *triage.Triage
 	coverage  *campaign.Coverage
@@ -41,7 +43,7 @@ type Summary struct {
 func New(p *pipeline.Pipeline) *Summary {
 	return &Summary{
 		options: p.Options, log: p.Log, scope: p.Scope, clock: p.Clock, subject: p.Subject,
-		guesses: p.Guesses, stubs: p.Stubs, folders: p.Folders, triage: p.Triage, coverage: p.Coverage,
+		guesses: p.Guesses, stubs: p.Stubs, asker: p.Asker, folders: p.Folders, triage: p.Triage, coverage: p.Coverage,
 		histories: p.Histories, health: &p.FaultFree.Health, searcher: p.Searcher, loop: p.Loop,
 	}
 }
@@ -49,7 +51,7 @@ func New(p *pipeline.Pipeline) *Summary {
 // Result returns the reports of the search, and the runs for the report files.
 func (s *Summary) Result() *explore.Result {
 	stopped := s.scope.Interrupted() || s.clock.Expired
-	return s.triage.Result(!stopped && !s.narrowed(), stopped)
+	return s.withQuestions(s.triage.Result(!stopped && !s.narrowed(), stopped))
 }
 
 // narrowed reports whether the user has left out some kinds or histories.
@@ -62,7 +64,7 @@ func (s *Summary) Summarize(result *explore.Result) {
 	summary := findings.Summarize(result.Reports)
 	result.Summary, summary.Stopped = summary, explore.StoppedBy(s.scope.Interrupted() && !s.clock.Expired, s.clock.Expired)
 	// This drops the sections of single scenarios, which are about checks that the user did not write.
-	summary.Sections = slices.Concat(s.CoverageSections(true), s.guesses.Sections(), s.keptEntries(), s.exported())
+	summary.Sections = slices.Concat(s.CoverageSections(true), s.questionSections(), s.guesses.Sections(), s.keptEntries(), s.exported())
 	summary.Nothing = s.verdictWithoutFindings()
 	result.Shortfall, _ = s.shortfall()
 	summary.Condensed = s.gaps(len(summary.Findings) > 0)

@@ -22,7 +22,7 @@ func Run(ctx context.Context, o *pipeline.Options, folder string) (*Setup, error
 		return nil, err
 	}
 	defer p.Close()
-	installer := &workspace.Installer{Subject: p.Subject, Folders: p.Folders}
+	installer := &workspace.Installer{Subject: p.Subject, Folders: p.Folders, Installation: o.Choice.Installation}
 	unlearned := strategy.CreateAndSearch(p, 0)
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
@@ -33,6 +33,7 @@ func Run(ctx context.Context, o *pipeline.Options, folder string) (*Setup, error
 			return nil, err
 		}
 	}
+	p.Usage.Report()
 	known := filepath.Join(p.Folders.Keep, workspace.BaselineFile)
 	if err := errors.Join(installer.WriteProject(), installer.RelocateFindings(), workspace.CreateIfMissing(known, baseline.Empty)); err != nil {
 		return nil, err

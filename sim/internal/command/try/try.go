@@ -19,7 +19,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
 )
 
-// Run searches the operator until ctx ends. What was found until then is returned.
+// Run searches the operator until ctx ends. What was found until then is returned. If an error follows a
+// question, the result has only the questions.
 func Run(ctx context.Context, o *pipeline.Options) (*explore.Result, error) {
 	return Merge(ctx, o, nil)
 }
@@ -46,7 +47,8 @@ func Merge(ctx context.Context, o *pipeline.Options, shards *shard.Set) (*explor
 		err = p.RunProjectFiles()
 	}
 	if err != nil && ctx.Err() == nil { // a signal may have killed a build, which is not an error
-		return nil, errors.Join(err, p.CloseJournals(false))
+		p.Usage.Report()
+		return summary.New(p).Blocked(), errors.Join(err, p.CloseJournals(false))
 	}
 	_, _ = p.Do(p.Clock.Limit, p.Coverage.Explain) // the task reports no error
 	sum := summary.New(p)
@@ -60,6 +62,7 @@ func Merge(ctx context.Context, o *pipeline.Options, shards *shard.Set) (*explor
 	p.Histories.Report()
 	sum.ReportWaivers()
 	p.Permissions.ReportUnused()
+	p.Usage.Report()
 	sum.Summarize(result)
 	return result, nil
 }

@@ -36,6 +36,7 @@ const (
 	Replaced  Topic = "replaced"
 	Guessed   Topic = "guessed"
 	Configure Topic = "configure"
+	Question  Topic = "question"
 )
 
 // The topics of the progress of a search.
@@ -69,6 +70,8 @@ type Notice struct {
 	Topic   Topic
 	Text    string
 	Details []string
+	// Listing, if set, follows Details between empty lines. It is neither indented nor wrapped, so that it can be copied.
+	Listing string
 	// Brief, if set, replaces Text on a calm screen.
 	Brief string
 }
@@ -78,7 +81,16 @@ func (n Notice) section() finding.Section {
 }
 
 // String renders the notice as lines for a terminal.
-func (n Notice) String() string {
+func (n Notice) String() string { return n.prose() + n.listing() }
+
+func (n Notice) listing() string {
+	if n.Listing == "" {
+		return ""
+	}
+	return "\n" + n.Listing + "\n"
+}
+
+func (n Notice) prose() string {
 	text := fmt.Sprintf("%-10s %s\n", n.Topic, n.Text)
 	for _, line := range n.Details {
 		text += "  " + line + "\n"

@@ -36,13 +36,14 @@ var treatments = map[Topic]treatment{
 	Kept:       {first: 2},
 
 	// What the user must act on, or has asked for.
-	Warning: {whole: true},
-	Blocked: {whole: true},
-	Unused:  {whole: true},
-	Shards:  {whole: true},
-	Wrote:   {whole: true},
-	Done:    {whole: true},
-	Next:    {whole: true},
+	Question: {whole: true},
+	Warning:  {whole: true},
+	Blocked:  {whole: true},
+	Unused:   {whole: true},
+	Shards:   {whole: true},
+	Wrote:    {whole: true},
+	Done:     {whole: true},
+	Next:     {whole: true},
 
 	Searching: {progress: true},
 	Searched:  {progress: true},
@@ -99,7 +100,7 @@ func (s *Screen) Notify(n Notice) {
 	case !s.Calm:
 		s.write(full)
 	case t.whole:
-		s.write(report.Fit(full, s.Layout.Width))
+		s.write(report.Fit(report.Printable(n.prose()), s.Layout.Width) + report.Printable(n.listing()))
 	case t.progress:
 		s.OnProgress(string(n.Topic) + " " + n.Text)
 	case slices.Contains(shown, n.Text):

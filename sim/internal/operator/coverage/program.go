@@ -209,6 +209,21 @@ func (p *Program) Reached(blocks []uint64) (statements int) {
 	return statements
 }
 
+// Blockers returns the blockers of the Report for one run.
+func (p *Program) Blockers(blocks []uint64, misses []Miss) []Blocker {
+	ran := Set{}
+	ran.Add(blocks)
+	return p.blockers(ran, misses)
+}
+
+// Executed reports whether a line is in one of the blocks.
+func (p *Program) Executed(blocks []uint64, at Position) bool {
+	return slices.ContainsFunc(blocks, func(id uint64) bool {
+		n := p.byID[id]
+		return n != nil && n.file.Path == at.File && source.Line(n.Start) <= at.Line && at.Line <= source.Line(n.End)
+	})
+}
+
 // Report returns the coverage of the blocks that ran, without Kinds. misses explain the blockers.
 func (p *Program) Report(ran Set, misses []Miss) *Report {
 	r := &Report{Controllers: []Controller{}, Kinds: []Kind{}, Blockers: p.blockers(ran, misses)}

@@ -180,6 +180,7 @@ type NeedType string
 const (
 	NeedsAnswer   NeedType = "answer"   // a host or a command that did not answer
 	NeedsObject   NeedType = "object"   // an object that was not found
+	NeedsFile     NeedType = "file"     // a file or a program that does not exist
 	NeedsField    NeedType = "field"    // a field of an object, such as spec.tls
 	NeedsFlag     NeedType = "flag"     // a command-line flag
 	NeedsVariable NeedType = "variable" // an environment variable

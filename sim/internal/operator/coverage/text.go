@@ -123,6 +123,7 @@ func (o Outcome) Text() string { return outcomeText[o] }
 var needText = map[NeedType]string{
 	NeedsAnswer:   "waits for an answer from %s",
 	NeedsObject:   "waits for %s, which does not exist",
+	NeedsFile:     "needs %s, which does not exist",
 	NeedsField:    "depends on %s",
 	NeedsFlag:     "depends on the flag %s",
 	NeedsVariable: "depends on the environment variable %s",

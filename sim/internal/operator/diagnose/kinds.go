@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	apischema "k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -24,15 +23,17 @@ func MissingKinds(run *engine.Trace) (all []apischema.GroupResource) {
 	}
 	var queried []string // the groups for which the operator sent discovery requests
 	for _, step := range run.Steps {
-		parts := strings.Split(step.Point.Kind+step.Point.Object, "/") // "", "apis", group, version
-		if len(parts) == 4 && parts[1] == "apis" && step.Point.Process == discover.ProgramName && !slices.Contains(queried, parts[2]) {
-			queried = append(queried, parts[2])
+		if group := discoveredGroup(step.Point); group != "" && !slices.Contains(queried, group) {
+			queried = append(queried, group)
 		}
 	}
 	add := func(kind string, groups ...string) {
-		plural, _ := meta.UnsafeGuessKindToResource(apischema.GroupVersionKind{Kind: kind})
+		plural := ""
+		if kind != "" {
+			plural = discover.Plural(kind)
+		}
 		for _, group := range groups {
-			if missing := (apischema.GroupResource{Group: group, Resource: plural.Resource}); !slices.Contains(all, missing) {
+			if missing := (apischema.GroupResource{Group: group, Resource: plural}); !slices.Contains(all, missing) {
 				all = append(all, missing)
 			}
 		}
@@ -51,6 +52,39 @@ func MissingKinds(run *engine.Trace) (all []apischema.GroupResource) {
 			add("", group)
 		}
 	}
+	return all
+}
+
+// discoveredGroup returns the API group whose kinds the operator asks for at a point, or "".
+func discoveredGroup(p engine.Point) string {
+	parts := strings.Split(p.Kind+p.Object, "/") // "", "apis", group, version
+	if len(parts) != 4 || parts[1] != "apis" || p.Process != discover.ProgramName {
+		return ""
+	}
+	return parts[2]
+}
+
+// UnmappedKinds is MissingKinds for an operator that logs nothing. If it keeps asking for the kinds of one group while
+// a sample is not ready, it lacks one of them. Its roles tell which ones it uses.
+func UnmappedKinds(o *discover.Operator, s *discover.Sample, run *engine.Trace) (all []apischema.GroupResource) {
+	if run == nil || Readiness(s, run).State.Exercised() {
+		return nil
+	}
+	counts := map[string]int{}
+	someStepAfterCreation(s, run, func(step *engine.Step) bool {
+		group := discoveredGroup(step.Point)
+		if counts[group]++; group == "" || counts[group] != minRepeats {
+			return false
+		}
+		resources := o.GrantedResources(group)
+		if len(resources) == 0 {
+			resources = []string{""}
+		}
+		for _, resource := range resources {
+			all = append(all, apischema.GroupResource{Group: group, Resource: resource})
+		}
+		return false
+	})
 	return all
 }
 

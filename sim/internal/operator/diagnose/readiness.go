@@ -139,7 +139,7 @@ func keepsLogging(message string) coverage.Readiness {
 	return coverage.Readiness{State: coverage.NeverReady, Evidence: "the operator keeps logging: " + message}
 }
 
-// Stall returns the error with which the operator keeps failing for a sample without ever getting to work, or "". After
+// Stall returns the error that the operator keeps logging, or reports, for a sample without ever getting to work, or "". After
 // the sample's creation, such an operator writes no other object and calls no other system.
 func Stall(s *discover.Sample, run *engine.Trace) string {
 	if Readiness(s, run).State.Exercised() || someStepAfterCreation(s, run, func(step *engine.Step) bool {
@@ -147,7 +147,7 @@ func Stall(s *discover.Sample, run *engine.Trace) string {
 	}) {
 		return ""
 	}
-	return repeatedError(s, run)
+	return cmp.Or(repeatedError(s, run), StatusProblem(s, run))
 }
 
 // HasChildren reports whether the operator changes an object other than the sample, after the sample's creation.

@@ -4,13 +4,9 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -95,26 +91,5 @@ func TestUnreachedPhase(t *testing.T) {
 		if got := UnreachedPhase(gear(""), run, func(_, value string) []string { return []string{value, goal} }); got != want {
 			t.Errorf("want %q, got %q", want, got)
 		}
-	}
-}
-
-// An object that the operator reads and then creates is not missing.
-func TestMisses(t *testing.T) {
-	r := &simrun.Result{Trace: afterCreation("kind: Secret, metadata: {name: made}")}
-	for _, name := range []string{"made", "absent"} {
-		r.Trace.Steps = append(r.Trace.Steps, request(discover.ProgramName, "get", "Secret", name, "404 Not Found").Steps...)
-		r.CacheReads = append(r.CacheReads, lockstep.CacheRead{Kind: "Secret", Name: name})
-	}
-	call := request(discover.ProgramName, engine.VerbCall, "db:5432", "/", lockstep.Refused).Steps[0]
-	call.Exchange = &engine.Exchange{Callers: []string{"ctl/gear.go:7 (*R).ping"}}
-	r.Trace.Steps = append(r.Trace.Steps, call, call)
-	absent := coverage.Need{Type: coverage.NeedsObject, Name: "the Secret absent"}
-	want := []coverage.Miss{
-		{Need: absent},
-		{Need: coverage.Need{Type: coverage.NeedsAnswer, Name: "db:5432"}, Callers: []callstack.Frame{{File: "ctl/gear.go", Line: 7, Function: "(*R).ping"}}},
-		{Need: absent, Kind: "Secret"},
-	}
-	if diff := cmp.Diff(want, Misses([]string{discover.ProgramName}, r)); diff != "" {
-		t.Errorf("(-want +got):\n%s", diff)
 	}
 }

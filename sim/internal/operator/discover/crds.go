@@ -168,17 +168,36 @@ func (o *Operator) AddCRDFiles(files []string) (added []string) {
 		text, _ := readText(file) // the error is ignored: the caller has just read this file
 		found = append(found, slices.DeleteFunc(concreteObjects(file, text), func(d Object) bool { return d.GetKind() != crdKind })...)
 	}
-	o.CRDs, added = appendCRDs(o.CRDs, found)
-	return added
+	return o.addAcceptedCRDs(found)
 }
 
-// AddCRDs adds CRDs such as CRDFromGoTypes returns, and returns the names of those that are new.
+// AddCRDs adds CRDs such as CRDFromGoTypes returns, and returns the names of those that are new. It leaves out a CRD
+// for a group of Kubernetes itself, and one that the API server would reject, because no scenario could run with it.
 func (o *Operator) AddCRDs(contents []map[string]any) (added []string) {
-	all := make([]Object, len(contents))
-	for i, content := range contents {
-		all[i].Object = content
+	var all []Object
+	for _, content := range contents {
+		d := Object{Unstructured: unstructured.Unstructured{Object: content}}
+		group := definedKind(d).Group
+		if strings.HasSuffix(group, ".k8s.io") || strings.HasSuffix(group, ".kubernetes.io") {
+			d.Unstructured = *d.DeepCopy()
+			d.SetAnnotations(map[string]string{"api-approved.kubernetes.io": "unapproved, derived from Go types"})
+		}
+		if !slices.ContainsFunc(apiserver.Builtin(), func(r apiserver.Resource) bool { return r.Group == group }) {
+			all = append(all, d)
+		}
 	}
-	o.CRDs, added = appendCRDs(o.CRDs, all)
+	return o.addAcceptedCRDs(all)
+}
+
+// addAcceptedCRDs adds the CRDs that the API server accepts and that are not Absent, and returns the names of the new ones.
+func (o *Operator) addAcceptedCRDs(all []Object) (added []string) {
+	o.CRDs, added = appendCRDs(o.CRDs, slices.DeleteFunc(all, func(d Object) bool {
+		if slices.Contains(o.Absent, d.GetName()) {
+			return true
+		}
+		_, err := crd.Define(d.Object)
+		return err != nil
+	}))
 	return added
 }
 

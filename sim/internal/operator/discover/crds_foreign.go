@@ -58,3 +58,15 @@ func roleRules(objects []Object) (all []rbacv1.PolicyRule) {
 	}
 	return all
 }
+
+// GrantedResources returns the resources of an API group that the roles of the installation name.
+func (o *Operator) GrantedResources(group string) (all []string) {
+	for _, rule := range roleRules(o.Installed) {
+		for _, name := range rule.Resources {
+			if slices.Contains(rule.APIGroups, group) && name != rbacv1.ResourceAll && !strings.Contains(name, "/") && !slices.Contains(all, name) {
+				all = append(all, name)
+			}
+		}
+	}
+	return all
+}

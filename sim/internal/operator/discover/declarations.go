@@ -21,6 +21,11 @@ type declarations struct {
 	variables []string // the environment variables that are read as booleans
 	names     []string // the strings with which the code compares the name of an object
 
+	subcommands []string
+	environment []string // see DeclaredVariables
+
+	at        token.Pos // the position of the syntax node that is being visited
+	flagAt    map[string]token.Pos
 	constants map[string]string // string constants by their unqualified name; "" if that is ambiguous
 }
 
@@ -29,7 +34,7 @@ func (o *Operator) declared() *declarations {
 	if o.declarations != nil {
 		return o.declarations
 	}
-	d := &declarations{constants: map[string]string{}}
+	d := &declarations{constants: map[string]string{}, flagAt: map[string]token.Pos{}}
 	var files []*source.File
 	if o.repo != nil {
 		files = o.repo.code.parseProgram(o.Programs[0].Dir)
@@ -123,6 +128,11 @@ func (d *declarations) text(e ast.Expr) string {
 }
 
 func (d *declarations) visit(node ast.Node) bool {
+	if node != nil {
+		d.at = node.Pos()
+	}
+	d.addSubcommands(node)
+	d.addEnvironment(node)
 	switch n := node.(type) {
 	case *ast.CallExpr:
 		d.addFlagCall(n)

@@ -25,6 +25,7 @@ type dockerfile struct {
 type stage struct {
 	name, workingDir string
 	copies           map[string]string // maps paths in the image to paths in the repository
+	built            map[string]string // maps paths in the image to sources of COPY that the repository lacks
 	programs         []string          // the base names of the copied files and of the entry point
 	// entrypoint and cmd are the words of ENTRYPOINT and CMD.
 	entrypoint, cmd []string
@@ -55,7 +56,7 @@ func (repo *repository) addImageFiles(p *lockstep.Pod, program string) {
 	if _, err := os.Stat(filepath.Join(repo.dir, program, "kodata")); err == nil { // ko adds this folder without a Dockerfile
 		p.Image["/var/run/ko"], p.Env["KO_DATA_PATH"] = "kodata", "/var/run/ko"
 	}
-	d, s := findImageStage(repo, program)
+	d, s := findImageStage(repo, program, p.Command)
 	if s == nil {
 		return
 	}
@@ -76,8 +77,8 @@ func (repo *repository) addImageFiles(p *lockstep.Pod, program string) {
 }
 
 // findImageStage returns the Dockerfile and the stage that produce a program's image. It prefers a
-// Dockerfile that builds the program over one that only names it.
-func findImageStage(repo *repository, program string) (file *dockerfile, best *stage) {
+// Dockerfile that builds the program over one that only names it, or names the command of its container.
+func findImageStage(repo *repository, program, command string) (file *dockerfile, best *stage) {
 	name, module, most := filepath.Base(program), repo.module(), 0
 	if program == "." {
 		name = path.Base(module)
@@ -91,7 +92,7 @@ func findImageStage(repo *repository, program string) (file *dockerfile, best *s
 		d.parse(repo)
 		for _, s := range slices.Backward(d.stages) {
 			score := points
-			if slices.Contains(s.programs, name) {
+			if slices.Contains(s.programs, name) || command != "" && !slices.Contains(shells, path.Base(command)) && slices.Contains(s.programs, path.Base(command)) {
 				score++
 			}
 			if score > most {
@@ -145,10 +146,10 @@ func (d *dockerfile) parse(repo *repository) {
 // newStage starts a stage from the arguments of FROM. It inherits the working directory and files
 // of an earlier stage that it is based on.
 func newStage(all []*stage, args []string) *stage {
-	s := &stage{workingDir: "/", copies: map[string]string{}}
+	s := &stage{workingDir: "/", copies: map[string]string{}, built: map[string]string{}}
 	for _, other := range all {
 		if len(args) > 0 && other.name == args[0] {
-			s.workingDir, s.copies = other.workingDir, maps.Clone(other.copies)
+			s.workingDir, s.copies, s.built = other.workingDir, maps.Clone(other.copies), maps.Clone(other.built)
 			s.entrypoint, s.cmd = other.entrypoint, other.cmd
 		}
 	}
@@ -182,7 +183,13 @@ func (d *dockerfile) copy(repo *repository, s *stage, args []string) {
 	sources, to := args[:len(args)-1], args[len(args)-1]
 	for _, source := range sources {
 		s.programs = append(s.programs, path.Base(source))
-		for _, relative := range d.copySources(repo, expandBuildVariables(d.text, source), fromStage) {
+		found := d.copySources(repo, expandBuildVariables(d.text, source), fromStage)
+		if in := s.resolve(to); len(found) == 0 && (strings.HasSuffix(to, "/") || in == s.workingDir || len(sources) > 1) {
+			s.built[path.Join(in, path.Base(source))] = source
+		} else if len(found) == 0 {
+			s.built[in] = source
+		}
+		for _, relative := range found {
 			in := s.resolve(to)
 			info, err := os.Stat(filepath.Join(repo.dir, relative))
 			isFolder := strings.HasSuffix(to, "/") || in == s.workingDir || len(sources) > 1 || s.copies[in] != ""

@@ -3,6 +3,7 @@ package discover
 import (
 	"go/ast"
 	"go/token"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -17,6 +18,21 @@ type Flag struct {
 	Type string
 	// Zero reports that the default is false, empty or 0, or that the source does not spell it out.
 	Zero bool
+}
+
+// Flags returns the flags that the operator's program declares.
+func (o *Operator) Flags() []Flag { return o.declared().flags }
+
+// Lacks reports whether a flag has neither a default nor a value in the pod. A boolean flag always has a value.
+func (o *Operator) Lacks(f Flag) bool {
+	return f.Type != "Bool" && f.Zero && !setsFlag(o.Pod.Args, f.Name)
+}
+
+// Declaration returns the place where the program declares a flag. The file is relative to Dir.
+func (o *Operator) Declaration(f Flag) (file string, line int) {
+	at := o.declared().flagAt[f.Name]
+	file, _ = filepath.Rel(o.Dir, source.PathOf(at)) // cannot fail: the file is below Dir
+	return filepath.ToSlash(file), source.Line(at)
 }
 
 // flagFunction matches the functions of the packages flag and pflag, such as String and BoolVarP.
@@ -81,7 +97,7 @@ func (d *declarations) addFlagLiteral(literal *ast.CompositeLit) {
 
 func (d *declarations) addFlag(f Flag) {
 	if validFlag.MatchString(f.Name) && !slices.ContainsFunc(d.flags, func(other Flag) bool { return other.Name == f.Name }) {
-		d.flags = append(d.flags, f)
+		d.flags, d.flagAt[f.Name] = append(d.flags, f), d.at
 	}
 }
 

@@ -15,11 +15,16 @@ import (
 const maxComplaint = 8
 
 // MissingFlags returns the flags without a value that the output of a program names. The output is that of
-// a program that has exited.
+// a program that has exited. If its last line names any, those are all: earlier lines may only mention a default.
 func (o *Operator) MissingFlags(output []string) (all []Flag) {
-	for _, f := range o.declared().flags {
-		if f.Type != "Bool" && f.Zero && !setsFlag(o.Pod.Args, f.Name) && o.Complains(output, f) {
-			all = append(all, f)
+	for _, lines := range [][]string{output[max(0, len(output)-1):], output} {
+		for _, f := range o.declared().flags {
+			if o.Lacks(f) && o.Complains(lines, f) {
+				all = append(all, f)
+			}
+		}
+		if len(all) > 0 {
+			break
 		}
 	}
 	return all

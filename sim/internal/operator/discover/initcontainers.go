@@ -1,12 +1,17 @@
 package discover
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 )
+
+// An InitFile is a file that an init container writes, and that the installation names in a flag of the operator.
+type InitFile struct {
+	Path string
+	Args []string // the flag with its value
+}
 
 // initContainerFolders returns the mount paths of the emptyDir volumes that an init container
 // fills. They stay empty, because init containers do not run here.
@@ -24,7 +29,7 @@ func (w *workload) initContainerFolders() (folders []string) {
 
 // withoutInitFiles removes the flags that name a file in one of the initContainerFolders. A program
 // usually exits if a file that it was given is missing.
-func (w *workload) withoutInitFiles(args []string) (kept, dropped []string) {
+func (w *workload) withoutInitFiles(args []string) (kept []string, dropped []InitFile) {
 	folders := w.initContainerFolders()
 	inFolder := func(arg string) bool {
 		return slices.ContainsFunc(folders, func(folder string) bool { return strings.HasPrefix(arg, folder) })
@@ -33,9 +38,9 @@ func (w *workload) withoutInitFiles(args []string) (kept, dropped []string) {
 		name, value, given := strings.Cut(arg, "=")
 		switch {
 		case strings.HasPrefix(name, "-") && given && inFolder(value):
-			dropped = append(dropped, arg)
+			dropped = append(dropped, InitFile{Path: value, Args: []string{arg}})
 		case i > 0 && inFolder(arg) && strings.HasPrefix(args[i-1], "-") && !strings.Contains(args[i-1], "="):
-			kept, dropped = kept[:len(kept)-1], append(dropped, args[i-1]+" "+arg)
+			kept, dropped = kept[:len(kept)-1], append(dropped, InitFile{Path: arg, Args: []string{args[i-1], arg}})
 		default:
 			kept = append(kept, arg)
 		}
@@ -43,11 +48,38 @@ func (w *workload) withoutInitFiles(args []string) (kept, dropped []string) {
 	return kept, dropped
 }
 
-// missingInitFiles returns a message about the flags that withoutInitFiles removes, if any.
-func (w *workload) missingInitFiles() []string {
+// initFiles returns the files whose flags withoutInitFiles removes.
+func (w *workload) initFiles() []InitFile {
 	_, dropped := w.withoutInitFiles(slices.Concat(w.container.Command, w.container.Args))
-	if len(dropped) == 0 {
+	return dropped
+}
+
+// missingInitFiles returns a message about the flags of some files, if there are any.
+func missingInitFiles(files []InitFile) []string {
+	var flags []string
+	for _, f := range files {
+		flags = append(flags, strings.Join(f.Args, " "))
+	}
+	if len(flags) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("files from an init container, because init containers do not run: the operator starts without %s", strings.Join(dropped, ", "))}
+	return []string{"files from an init container, because init containers do not run: the operator starts without " + strings.Join(flags, ", ")}
+}
+
+// ResolveInitFiles forgets the InitFiles that the pod has come to have, or whose flags it has come to set, and
+// returns the flags that it still lacks for them.
+func (o *Operator) ResolveInitFiles() (args []string) {
+	outdated := missingInitFiles(o.InitFiles)
+	o.InitFiles = slices.DeleteFunc(slices.Clone(o.InitFiles), func(f InitFile) bool {
+		_, mounted := o.Pod.Files[f.Path]
+		isSet, exists := setsFlag(o.Pod.Args, flagName(f.Args[0])), mounted || o.Pod.Image[f.Path] != ""
+		if exists && !isSet {
+			args = append(args, f.Args...)
+		}
+		return exists || isSet
+	})
+	if i := slices.IndexFunc(o.Missing, func(m string) bool { return slices.Contains(outdated, m) }); i >= 0 {
+		o.Missing = slices.Replace(o.Missing, i, i+1, missingInitFiles(o.InitFiles)...)
+	}
+	return args
 }

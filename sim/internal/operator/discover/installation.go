@@ -117,7 +117,8 @@ func (o *Operator) findInstallation(options Options) ([]Object, error) {
 	if i := programStartedBy(o.Programs, best.workload.container); i > 0 && options.Main == "" {
 		moveToFront(o.Programs, i)
 	}
-	o.Missing = slices.Concat(o.Missing, best.missing, best.workload.missingInitFiles())
+	o.InitFiles, o.initFolders = best.workload.initFiles(), best.workload.initContainerFolders()
+	o.Missing = slices.Concat(o.Missing, best.missing, missingInitFiles(o.InitFiles))
 	o.repo.dropSamples(best)
 	o.Source, o.Documented, o.chosen, o.plain = best.source, best.documented, best.objects, best.plain
 	o.Pod, o.ElectionTurnedOff = best.workload.pod(best.objects)

@@ -81,7 +81,7 @@ func (l *launch) commandLine() []string {
 	if len(p.Args) > 0 && strings.Contains(p.Args[0], "/") && l.scriptFile(p.Args[0]) != "" {
 		return p.Args // the base image's entry point, if it has one, executes its arguments
 	}
-	if _, image := findImageStage(l.repo, l.program); image != nil {
+	if _, image := findImageStage(l.repo, l.program, ""); image != nil {
 		if line := image.commandLine(p.Args); len(line) > 0 && !strings.HasPrefix(line[0], "-") {
 			return line
 		}

@@ -63,12 +63,12 @@ var templateAction = regexp.MustCompile(`(^|[^$])\{\{-?\s*([^A-Za-z\s]|\w+([^\w.
 // ParseObjects returns the Kubernetes objects in a YAML or JSON text. It skips other documents:
 // repositories are full of values files, templates and settings.
 func ParseObjects(from string, text []byte) []Object {
-	all, _ := parseManifest(from, text)
+	all, _ := ParseManifest(from, text)
 	return all
 }
 
-// parseManifest is like ParseObjects, but also returns the first syntax error.
-func parseManifest(from string, text []byte) (all []Object, syntaxErr error) {
+// ParseManifest is like ParseObjects, but also returns the first syntax error.
+func ParseManifest(from string, text []byte) (all []Object, syntaxErr error) {
 	if !bytes.Contains(text, []byte("apiVersion")) {
 		return nil, nil
 	}

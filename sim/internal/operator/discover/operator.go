@@ -28,12 +28,16 @@ type Operator struct {
 	Pod lockstep.Pod
 	// ElectionTurnedOff reports that the installation turns leader election on, and Pod has it off.
 	ElectionTurnedOff bool
+	// InitFiles are the files from init containers for which Pod lacks the installation's flags.
+	InitFiles []InitFile
 	// Companions are the other processes of the repository that the installation starts.
 	Companions []Companion
 	// Installed are the objects of the installation, except CRDs and workloads.
 	Installed []Object
 	// CRDs define the operator's kinds, and any kinds of other projects that were added.
 	CRDs []Object
+	// Absent names the CRDs that must not be added, because the operator only probes for their kinds.
+	Absent []string
 	// Samples has one sample for each kind that has any.
 	Samples []Sample
 	// Missing has a message for each thing that was not found or was left out. Each is a noun phrase
@@ -59,6 +63,7 @@ type Operator struct {
 	builtinCRDs []Object // CRD-like descriptions of the samples' built-in kinds, if the operator has no CRDs
 
 	chosen        []Object          // all objects of the installation, as the repository has them
+	initFolders   []string          // the folders that init containers fill
 	otherSettings []string          // see OtherSettings
 	gitAnswers    map[string][]byte // see GitAnswers
 	testData      *[]Object         // the objects in testdata folders; nil until Examples has read them

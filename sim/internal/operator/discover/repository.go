@@ -123,7 +123,7 @@ var kindLine = regexp.MustCompile(`\bkind\W{1,4}(CustomResourceDefinition|Deploy
 // addManifest records the objects of a YAML or JSON file. It records a syntax error only if the file
 // is not a template and appears to hold a sample, a CRD or a workload.
 func (repo *repository) addManifest(file string, text []byte) {
-	all, err := parseManifest(file, text)
+	all, err := ParseManifest(file, text)
 	repo.objects = append(repo.objects, withoutTemplates(all)...)
 	if err == nil || templateAction.Match(text) {
 		return

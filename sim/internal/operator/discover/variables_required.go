@@ -1,27 +1,32 @@
 package discover
 
 import (
-	"maps"
+	"go/ast"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
-// MissingVariables returns the environment variables without a value that the last lines of a program's output name.
-// The output is that of a program that has exited. A variable is recognized by its form, as in "CLUSTER_NAME".
-func MissingVariables(o *Operator, output []string) []string {
-	names := map[string]bool{}
-	for _, line := range output[max(0, len(output)-maxComplaint):] {
-		for word := range strings.FieldsFuncSeq(line, func(r rune) bool { return !isVariableCharacter(r) }) {
-			if word[0] >= 'A' && word[0] <= 'Z' && word == strings.ToUpper(word) && strings.Contains(word, "_") && o.Pod.Env[word] == "" {
-				names[word] = true
-			}
+// DeclaredVariables returns the environment variables that the program's source reads by a constant name, or names in a
+// struct tag such as `env:"REGION"`. A run does not show all of them: the libraries for such tags copy the whole
+// environment, and a process that crashes reports no reads.
+func (o *Operator) DeclaredVariables() []string { return o.declared().environment }
+
+// addEnvironment records the variable that a syntax node reads.
+func (d *declarations) addEnvironment(node ast.Node) {
+	name := ""
+	switch n := node.(type) {
+	case *ast.Field:
+		name, _, _ = strings.Cut(tagOf(n).Get("env"), ",")
+	case *ast.CallExpr:
+		if function := source.ValueName(n.Fun); len(n.Args) == 1 && (function == "Getenv" || function == "LookupEnv") {
+			name = d.text(n.Args[0])
 		}
 	}
-	return slices.Sorted(maps.Keys(names))
-}
-
-func isVariableCharacter(r rune) bool {
-	return r == '_' || r >= '0' && r <= '9' || r >= 'A' && r <= 'Z' || r >= 'a' && r <= 'z'
+	if name != "" && !slices.Contains(d.environment, name) {
+		d.environment = append(d.environment, name)
+	}
 }
 
 // VariableValues proposes values for an environment variable by the rules of FlagValues: first those that the

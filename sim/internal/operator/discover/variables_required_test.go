@@ -4,18 +4,15 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-func TestMissingVariables(t *testing.T) {
+func TestVariableValues(t *testing.T) {
 	o := &Operator{
-		Pod: lockstep.Pod{Env: map[string]string{"SITE_NAME": "", "POD_NAME": "a"}},
 		manifests: ParseObjects("dev.yaml", []byte(`{apiVersion: apps/v1, kind: Deployment, metadata: {name: a},
   spec: {template: {spec: {containers: [{name: a, env: [{name: SITE_NAME, value: north}, {name: BROKER_URL, value: "amqp://broker.example:5672"}]}]}}}}`)),
 	}
 	var got []string
-	for _, name := range MissingVariables(o, []string{"ERROR in POD_NAME: $SITE_NAME, BROKER_URL and KEY_FILE must be set for some_reason"}) {
+	for _, name := range []string{"BROKER_URL", "KEY_FILE", "SITE_NAME"} {
 		for _, v := range VariableValues(o, name) {
 			got = append(got, v.Arg+" "+v.From)
 		}

@@ -63,7 +63,7 @@ func TestInitContainerFiles(t *testing.T) {
 	if got, want := pod.Args, []string{"--out=/own/x", "--made", "-v"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	if got, want := w.missingInitFiles(), []string{"files from an init container, because init containers do not run: the operator starts without --list=/made/list.json, --other /made/other.json"}; !slices.Equal(got, want) {
+	if got, want := missingInitFiles(w.initFiles()), []string{"files from an init container, because init containers do not run: the operator starts without --list=/made/list.json, --other /made/other.json"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

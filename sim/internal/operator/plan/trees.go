@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
@@ -108,6 +109,9 @@ func (t *Trees) Config() (*project.Tree, error) {
 		return nil, errors.New("--tree: expected the name of one of the trees in " + p.Path + ", found nothing")
 	default:
 		return nil, errors.New("--tree: expected the folder of a controller's source, found nothing, and no " + project.Name + " that names one: vmreplay init writes it")
+	}
+	if i := slices.IndexFunc(p.Trees, func(t project.Tree) bool { return t.Main != nil }); i >= 0 && p.Trees[i].Name == c.Name {
+		c.Main = new(p.Answers.Apply(*c.Main, filepath.Join(c.Tree.Dir, c.Tree.Package))) // init lists the operator before its companions
 	}
 	c.Tree.Dir = cmp.Or(t.Folder, c.Tree.Dir)
 	c.Tree.Package = cmp.Or(t.Package, c.Tree.Package, ".")

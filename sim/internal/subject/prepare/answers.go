@@ -1,280 +1,181 @@
 package prepare
 
 import (
+	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
-	"maps"
+	"os"
+	"path/filepath"
 	"slices"
-	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/answers"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/replies"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/internal/util/links"
+	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
+	"github.com/vmreplay/vmreplay/sim/project"
+	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-const (
-	// maxStubRounds is how often an operator that got answers may ask for more.
-	maxStubRounds = 4
-	// maxAnswerRuns and maxAnswerSteps bound the runs that compare the answers for one sample.
-	maxAnswerRuns, maxAnswerSteps = 16, 3 * MaxProbeSteps
-	// maxQuestions bounds the requests for which answers are derived.
-	maxQuestions = 20
-)
-
-// The replies that depend on the pods are routes of an application, whose name is derivedApplication.
-const applicationsKeyword, derivedApplication = "applications", "derived"
-
-// A question is a request that nothing answered, and the replies to choose from.
-type question struct {
-	advice  simrun.Advice // without its routes
-	route   simrun.Route  // zero for a command in a pod and for a log
-	replies []replies.Reply
-	chosen  int
-	tried   map[int]bool // the replies that have had a run
+// An AnsweredObject is an object that one of the user's answers adds to the cluster.
+type AnsweredObject struct {
+	discover.Object
+	Pos syntax.Pos
 }
 
-func (one *question) reply() replies.Reply { return one.replies[one.chosen] }
-
-// String names the request.
-func (one *question) String() string {
-	switch one.advice.Kind {
-	case simrun.UnansweredExec:
-		return fmt.Sprintf("the command %q", one.advice.Subject)
-	case simrun.UnansweredLog:
-		return "requests for the log of container " + one.advice.Subject
+// withAnswers returns the choices of discovery in dir, with the answers for those that no flag has made.
+func (s *Subject) withAnswers(dir string, choice discover.Options) discover.Options {
+	all := s.Project.Answers
+	relative := func(path string) string {
+		within, _ := filepath.Rel(dir, path) // cannot fail: both paths are absolute
+		if !filepath.IsLocal(within) {       // discovery moves up from a module to the folder that has its CRDs
+			within, _ = filepath.Rel(links.Resolve(workdir.Absolute(filepath.Dir(s.Project.Path))), path)
+		}
+		return within
 	}
-	return fmt.Sprintf("%s from %s", one.route, one.advice.Subject)
+	if a := all.Main(); a.Main != "" && choice.Main == "" {
+		choice.Main = relative(a.Main)
+	}
+	if a := all.Installation(); a.Installation != "" && choice.Installation == "" {
+		choice.Installation = relative(a.Installation)
+	}
+	choice.Values = all.ChartValues()
+	return choice
 }
 
-// An inquiry is the search for the answers that take one sample furthest.
-type inquiry struct {
-	chooser     *Chooser
-	task        *loop.T
-	scenario    *workload.Scenario
-	source      *replies.Source
-	given       discover.Stubs // the stubs before the inquiry
-	questions   []*question
-	runs, steps int
-	failures    []string // why templates could not be evaluated
+// blameAnswers adds to an error of discovery the answers that have steered discovery.
+func (s *Subject) blameAnswers(err error) error {
+	all := s.Project.Answers
+	if errors.Is(err, discover.ErrNoChart) {
+		return fmt.Errorf("%s: chartValues: %w; name the chart in the answer {installation: FOLDER}, or delete the values", all.FirstWithChartValues().Pos, err)
+	}
+	if a := all.Main(); a.Main != "" && s.Choice.Main == "" {
+		err = fmt.Errorf("%w\n%s: this answer sets --main", err, a.Pos)
+	}
+	if a := all.Installation(); a.Installation != "" && s.Choice.Installation == "" {
+		err = fmt.Errorf("%w\n%s: this answer sets --installation", err, a.Pos)
+	}
+	return err
 }
 
-// tryEmptyAnswers runs a sample again with answers from the systems that did not respond. The answers are replies
-// that the operator's source suggests, or else empty ones. The subject keeps the answers with which the sample gets
-// furthest. A sample for which one of the user's fakes fails is skipped.
-func (ch *Chooser) tryEmptyAnswers(t *loop.T, sc *workload.Scenario, first Attempt) (Attempt, error) {
-	if i := slices.IndexFunc(first.advice, func(a simrun.Advice) bool { return a.Kind == simrun.BrokenApplication }); i >= 0 {
-		ch.Subject.Skip(sc, first.advice[i].Problem()) // any finding would be about the fake
-		first.Steps = 0
-		return first, nil
-	}
-	if !slices.ContainsFunc(first.advice, func(a simrun.Advice) bool { return ch.worthAnswering(a, &first) }) {
-		return first, nil
-	}
-	tree := ch.Subject.SourceTree()
-	q := &inquiry{chooser: ch, task: t, scenario: sc, source: replies.Open(ch.Subject.Operator.Dir, tree.PackageDir), given: ch.Subject.Operator.Stubs}
-	best, err := q.search(&first)
-	if err == nil {
-		best, err = q.fitScaled(best)
-	}
-	if err == nil && best.answeredBetter(&first) {
-		q.apply()
-		if best, err = ch.attempt(t, sc); err == nil && best.answeredBetter(&first) { // the operator may now lack other things
-			q.announce()
-			if !best.Healthy() {
-				q.reportUnsteady("the " + sc.Sample.GetKind())
-			}
-			return best, nil
+// InstallationIsChosen reports whether a flag or an answer decides about the installation.
+func (s *Subject) InstallationIsChosen() bool {
+	all := s.Project.Answers
+	return s.Choice.Installation != "" || s.Choice.Deployment != "" || all.Installation().Installation != "" || all.ChartValues() != nil
+}
+
+// applyAnswers adds the user's answers to the pod, the installation and the samples.
+func (s *Subject) applyAnswers() error {
+	o, all := s.Operator, s.Project.Answers
+	s.unanswered, o.Pod = o.Pod, all.Apply(o.Pod, filepath.Join(o.Dir, o.Programs[0].Dir))
+	objects, err := s.readManifests("object", func(a *answers.Answer) *answers.Manifests { return &a.Object })
+	samples, samplesErr := s.readManifests("sample", func(a *answers.Answer) *answers.Manifests { return &a.Sample })
+	errs := []error{err, samplesErr, conflictAmong(objects, func(a *AnsweredObject) string { return "the " + a.Ref().String() }),
+		conflictAmong(samples, func(a *AnsweredObject) string {
+			return "the sample of the kind " + a.GroupVersionKind().GroupKind().String()
+		})}
+	explain := func(a *AnsweredObject, err error) {
+		if err != nil {
+			errs = append(errs, fmt.Errorf("%s: the API server would reject the %s %s: %s", a.Pos, a.GetKind(), a.GetName(), bugreport.Redact(err.Error(), a.Object.Object)))
 		}
 	}
-	if err == nil && !first.Healthy() {
-		q.reportUnsteady("the " + sc.Sample.GetKind())
-	}
-	q.questions = nil
-	q.apply()
-	return first, err
-}
-
-// worthAnswering reports whether a stub can answer a request, and whether the missing answer may hold a sample back.
-// A request that only sends telemetry, for example, holds nothing back.
-func (ch *Chooser) worthAnswering(a simrun.Advice, run *Attempt) bool {
-	key, _ := a.Stub()
-	return key != "" && (!run.Healthy() || diagnose.Called(diagnose.Processes(ch.Subject.Operator), run.trace, a))
-}
-
-// answeredBetter reports whether a has a verdict and a better score than b. A run that does not come to a steady
-// state fails a check, which counts more than readiness.
-func (a *Attempt) answeredBetter(b *Attempt) bool { return a.Steps > 0 && a.Compare(b.Score) > 0 }
-
-// spent reports whether the inquiry may make no further run.
-func (q *inquiry) spent() bool {
-	return q.runs >= maxAnswerRuns || q.steps >= maxAnswerSteps || q.chooser.Scope.Interrupted()
-}
-
-// search chooses a reply for one question after another, and returns the run with the chosen ones.
-func (q *inquiry) search(first *Attempt) (Attempt, error) {
-	best, err := q.run() // the first attempt has no call stacks
-	for round := 0; err == nil && round < maxStubRounds && !q.spent(); round++ {
-		known := len(q.questions)
-		for _, a := range best.advice {
-			if q.chooser.worthAnswering(a, first) {
-				q.ask(a, best.trace)
-			}
-		}
-		if len(q.questions) == known {
-			break
-		}
-		if best, err = q.run(); err == nil {
-			best, err = q.improve(best, q.questions[known:])
+	// An object needs its CRD, and replaces the copy that comes with a sample.
+	for _, a := range objects {
+		if a.GetKind() == crdKind {
+			explain(&a, o.Install(a.Object))
 		}
 	}
-	return best, err
+	for _, a := range samples {
+		explain(&a, o.UseSample(a.Object, len(s.Choice.Kinds) == 0 && len(s.Choice.Reported) == 0))
+	}
+	s.Answered = slices.DeleteFunc(objects, func(a AnsweredObject) bool { return a.GetKind() == crdKind })
+	for _, a := range s.Answered {
+		explain(&a, o.Install(a.Object))
+	}
+	s.AnsweredSamples = samples
+	return errors.Join(errs...)
 }
 
-// run runs the scenario once with the chosen replies, and records the call stacks of its requests.
-func (q *inquiry) run() (Attempt, error) {
-	q.apply()
-	r, err := q.chooser.Loader.Inspect(q.task, q.scenario)
-	return q.measure(r), err
-}
+const crdKind = "CustomResourceDefinition"
 
-// trial runs another scenario of the sample with the chosen replies. That scenario may be invalid.
-func (q *inquiry) trial(sc *workload.Scenario) Attempt {
-	q.apply()
-	return q.measure(q.chooser.Loader.trial(q.task, sc))
-}
-
-// measure counts a run, which may be nil. A run in which a derived reply could not be evaluated gets nowhere.
-func (q *inquiry) measure(r *simrun.Result) Attempt {
-	for _, one := range q.questions {
-		one.tried[one.chosen] = true
-	}
-	a := q.chooser.attemptOf(q.scenario.Sample, r)
-	q.runs, q.steps = q.runs+1, q.steps+a.Steps
-	if i := slices.IndexFunc(a.advice, func(a simrun.Advice) bool {
-		return a.Kind == simrun.BrokenApplication && a.Subject == derivedApplication
-	}); i >= 0 {
-		q.failures = append(q.failures, a.advice[i].Problem())
-		return q.chooser.attemptOf(q.scenario.Sample, nil)
-	}
-	return a
-}
-
-// ask adds a question for each request of some advice.
-func (q *inquiry) ask(a simrun.Advice, run *engine.Trace) {
-	routes := a.Routes
-	a.Routes = nil
-	if routes == nil {
-		routes = []simrun.Route{{}}
-	}
-	if slices.Contains(routes, simrun.Route{Keyword: replies.Redis, Target: "*"}) { // the client has only tried to connect
-		routes = slices.Insert(slices.Clone(routes), 0, simrun.Route{Keyword: replies.Redis, Target: "INFO*"})
-	}
-	for _, route := range routes {
-		one := &question{advice: a, route: route, tried: map[int]bool{}}
-		switch {
-		case slices.ContainsFunc(q.questions, func(o *question) bool { return o.advice.Subject == a.Subject && o.route == route }):
+// readManifests returns the objects in one field of the answers.
+func (s *Subject) readManifests(name string, field func(*answers.Answer) *answers.Manifests) (all []AnsweredObject, _ error) {
+	var errs []error
+	for _, a := range s.Project.Answers {
+		m := field(&a)
+		if !m.IsSet() || name == "sample" && len(s.Choice.Reported) > 0 { // a bug report brings its own samples
 			continue
-		case len(q.questions) >= maxQuestions:
-		case a.Kind == simrun.UnansweredHost:
-			one.replies = q.source.For(replies.Request{Keyword: route.Keyword, Target: route.Target, Stacks: stacksOf(run, a, route)})
-		case a.Kind == simrun.UnansweredExec:
-			one.replies = q.source.For(replies.Request{Keyword: replies.Exec, Target: a.Subject})
 		}
-		if !q.mayFake(a.Pods) {
-			one.replies = slices.DeleteFunc(one.replies, func(r replies.Reply) bool { return r.PerPod })
+		from := fmt.Sprintf("%s:%d", filepath.Base(a.Pos.File), a.Pos.Line)
+		text, err := json.Marshal(m.Content)
+		if m.Path != "" {
+			from, _ = filepath.Rel(s.Operator.Dir, m.Path) // cannot fail: both paths are absolute
+			text, err = os.ReadFile(m.Path)
 		}
-		one.replies = append(one.replies, replies.Reply{}) // the empty answer
-		q.questions = append(q.questions, one)
+		var found []discover.Object
+		if err == nil {
+			found, err = discover.ParseManifest(from, text)
+		}
+		switch {
+		case err != nil:
+			errs = append(errs, fmt.Errorf("%s: %s: cannot read %s: %w", a.Pos, name, from, syntax.Cause(err)))
+		case len(found) == 0 || slices.ContainsFunc(found, func(o discover.Object) bool { return o.GetName() == "" }):
+			errs = append(errs, fmt.Errorf("%s: %s: expected a manifest with apiVersion, kind and metadata.name", a.Pos, name))
+		case name == "sample":
+			all = append(all, AnsweredObject{s.Operator.SampleAmong(found), a.Pos})
+		default:
+			for _, o := range found {
+				all = append(all, AnsweredObject{o, a.Pos})
+			}
+		}
 	}
+	return all, errors.Join(errs...)
 }
 
-// mayFake reports whether a derived application may answer for some pods. Only the first application at a port gets
-// its requests, so a derived one would hide one of the user's.
-func (q *inquiry) mayFake(pods story.Target) bool {
-	return pods.Match != "" && pods.Port != 0 && !slices.ContainsFunc(q.chooser.Subject.Project.Applications, func(own story.Application) bool {
-		return own.Port == 0 || own.Port == pods.Port || own.Service != ""
+// conflictAmong returns an error if two objects have the same description.
+func conflictAmong(all []AnsweredObject, describe func(*AnsweredObject) string) error {
+	first := map[string]syntax.Pos{}
+	for i := range all {
+		what := describe(&all[i])
+		if at, known := first[what]; known {
+			return fmt.Errorf("%s: %s is already set by the answer on line %d: keep one of the two", all[i].Pos, what, at.Line)
+		}
+		first[what] = all[i].Pos
+	}
+	return nil
+}
+
+// hasAnsweredSample reports whether the user has stated the sample of a kind.
+func (s *Subject) hasAnsweredSample(like *discover.Sample) bool {
+	return slices.ContainsFunc(s.AnsweredSamples, func(a AnsweredObject) bool {
+		return a.GroupVersionKind().GroupKind() == like.GroupVersionKind().GroupKind()
 	})
 }
 
-// stacksOf returns the distinct call stacks of the requests for a route.
-func stacksOf(run *engine.Trace, a simrun.Advice, route simrun.Route) (stacks [][]string) {
-	prefix, _, _ := strings.Cut(route.Target, "*")
-	for i := range run.Steps {
-		step := &run.Steps[i]
-		if step.Exchange == nil || !a.Covers(step.Point) || !strings.EqualFold(step.Point.Detail, route.Keyword) ||
-			step.Point.Object != route.Target && (prefix == route.Target || !strings.HasPrefix(step.Point.Object, prefix)) {
-			continue
-		}
-		if !slices.ContainsFunc(stacks, func(known []string) bool { return slices.Equal(known, step.Exchange.Callers) }) {
-			stacks = append(stacks, step.Exchange.Callers)
-		}
-	}
-	return stacks
+// ProjectPrograms is Programs as vmreplay.yaml lists them. The operator's pod lacks the answers, because the same file
+// adds those whenever it is read.
+func (s *Subject) ProjectPrograms() []project.Program {
+	all := s.Programs("")
+	all[0].Pod = s.Project.Answers.Revert(all[0].Pod, s.unanswered)
+	return all
 }
 
-// apply gives the operator the stubs with the chosen replies.
-func (q *inquiry) apply() {
-	all := discover.Stubs{}
-	maps.Copy(all, q.chooser.Subject.Operator.Stubs)
-	for _, key := range []string{"systems", applicationsKeyword, "exec", "logs"} { // other keys are not answers, and may have changed
-		all[key] = q.given[key]
-		if all[key] == nil {
-			delete(all, key)
+// Redact replaces the credentials among the user's answers in a text that the operator or its pod has supplied.
+func (s *Subject) Redact(text string) string {
+	if len(s.Project.Answers) == 0 {
+		return text
+	}
+	var known []map[string]any
+	for _, a := range s.Project.Answers {
+		args := make([]any, len(a.Args))
+		for i, arg := range a.Args {
+			args[i] = arg
 		}
+		known = append(known, a.ChartValues, map[string]any{"args": args, "env": []any{map[string]any{"name": cmp.Or(a.Env, filepath.Base(a.File)), "value": a.Value}}})
 	}
-	for _, one := range q.questions {
-		key, entry := one.stub()
-		all[key] = slices.Concat(all[key], []any{entry})
+	for _, a := range s.Answered {
+		known = append(known, a.Object.Object)
 	}
-	merged := stubList{} // all routes of the same pods must be in one application
-	merged.addAll(discover.Stubs{applicationsKeyword: all[applicationsKeyword]})
-	delete(all, applicationsKeyword)
-	for _, entry := range merged[applicationsKeyword] {
-		all[applicationsKeyword] = append(all[applicationsKeyword], entry)
-	}
-	q.chooser.Subject.Operator.Stubs = all
-}
-
-// stub returns the entry of a scenario that gives the chosen reply, and the key of its list.
-func (one *question) stub() (key string, entry map[string]any) {
-	a, answer := one.advice, one.reply().Answer
-	if a.Kind == simrun.UnansweredHost {
-		a.Routes = []simrun.Route{one.route}
-	}
-	key, entry = a.Stub()
-	if one.reply().PerPod {
-		key, entry = applicationsKeyword, map[string]any{"name": derivedApplication, "match": a.Pods.Match, "port": a.Pods.Port}
-	}
-	switch text, isText := answer.(string); {
-	case answer == nil:
-	case a.Kind == simrun.UnansweredHost:
-		entry["routes"] = []any{map[string]any{one.route.Keyword: one.route.Target, "answer": answer}}
-	case isText:
-		entry["stdout"] = text
-	default:
-		entry["stdout"] = compactJSON(answer)
-	}
-	return key, entry
-}
-
-func compactJSON(value any) string {
-	text, _ := json.Marshal(value) // replies hold only JSON values
-	return string(text)
-}
-
-// announce records the chosen replies as guesses.
-func (q *inquiry) announce() {
-	for _, one := range q.questions {
-		what := one.String()
-		g := Guess{Text: "an empty answer to " + what, Why: "with which the " + q.scenario.Sample.GetKind() + " gets further", Stub: one.advice}
-		if reply := one.reply(); reply.Answer != nil {
-			g.Text, g.Details = "an answer to "+what, []string{fmt.Sprintf("%.300s", compactJSON(reply.Answer)), "from " + reply.From}
-		}
-		q.chooser.Guesses.Add(g)
-	}
+	return bugreport.Redact(text, known...)
 }

@@ -27,7 +27,7 @@ type bench struct {
 // current returns the setup that the scenario has.
 func (b bench) current() setup {
 	o := b.chooser.Subject.Operator
-	return setup{sample: *b.scenario.Sample, args: o.Pod.Args, env: o.Pod.Env, neighbours: o.Stubs[neighboursKeyword]}
+	return setup{sample: *b.scenario.Sample, pod: o.Pod, neighbours: o.Stubs[neighboursKeyword]}
 }
 
 // use gives the scenario a setup. It copies the map of stubs, because an inquiry keeps the previous map.
@@ -38,10 +38,10 @@ func (b bench) use(s setup) {
 	if len(s.neighbours) == 0 {
 		delete(stubs, neighboursKeyword)
 	}
-	*b.scenario.Sample, o.Pod.Args, o.Pod.Env, o.Stubs = s.sample, s.args, s.env, stubs
+	*b.scenario.Sample, o.Pod, o.Stubs = s.sample, s.pod, stubs
 }
 
-// keep gives the scenario a setup for good, and announces its flags and neighbours.
+// keep gives the scenario a setup for good, and announces its guesses.
 func (b bench) keep(s setup) {
 	b.use(s)
 	for _, g := range s.guesses {
@@ -80,14 +80,26 @@ func (b bench) run(s setup) (Attempt, error) {
 // repair adds what the attempt a of the current setup certainly lacks, such as a permission or a CRD, and repeats the
 // run until nothing is lacking.
 func (b bench) repair(a Attempt) (_ Attempt, err error) {
+	var probing *withoutCRDs
 	for i := 0; i < maxRepairs && a.Result != nil && !b.chooser.Scope.Interrupted(); i++ {
+		before := withoutCRDs{a, b.chooser.Subject.Operator.CRDs}
 		changed := b.chooser.Permissions.Grant(b.task, b.chooser.Loader.World(b.scenario), b.chooser.Loader.Runner.Seed, a.Result)
 		if !changed && !b.chooser.Repairer.supply(b.scenario, a.run) {
 			break
 		}
+		if probing == nil && before.onlyProbes(b.chooser.Subject.Operator) {
+			probing = &before
+		}
 		if a, err = b.run(b.current()); err != nil {
 			return a, err
 		}
+	}
+	if probing != nil && !b.chooser.Scope.Interrupted() && probing.isBetterThan(&a) {
+		b.withdrawCRDs(probing, &a)
+		if a, err = b.run(b.current()); err != nil {
+			return a, err
+		}
+		return b.repair(a)
 	}
 	a.Sample = *b.scenario.Sample // the Repairer may have found the process that handles the sample
 	b.chooser.Subject.Started = b.chooser.Subject.Started || a.Steps > 0 && !a.Result.Red()

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
@@ -55,6 +56,7 @@ func (s *Subject) Find(argument, initFolder string) error {
 	if argument == "" && choice.Main == "" && s.Project.Findings != "" { // in a subfolder of a repository that init has set up
 		dir = workdir.Absolute(filepath.Dir(s.Project.Path))
 	}
+	choice = s.withAnswers(dir, choice)
 	if t := mainTree(s.Project, dir, choice.Main); t != nil {
 		choice.Main = filepath.Clean(t.Tree.Package)
 	}
@@ -66,7 +68,7 @@ func (s *Subject) Find(argument, initFolder string) error {
 		err = s.discover(dir, choice)
 	}
 	if err != nil {
-		return err
+		return s.blameAnswers(err)
 	}
 	if s.Operator.Dir != dir {
 		s.Log.Notify(notice.Repository, s.Operator.Dir+", which has its CRDs")
@@ -104,10 +106,15 @@ func (s *Subject) Introduce() {
 	args := func(args []string) string { return cmp.Or(strings.Join(args, " "), "no arguments") }
 	s.Log.Notifyf(notice.Program, "%s: %s", strings.Join(append([]string{main.Dir}, main.Flags...), " "), cmp.Or(strings.Join(main.Why, ", "), "the only one"))
 	by := cmp.Or(o.Source, "nothing")
-	if s.overridden {
+	if s.replaced {
+		by = fmt.Sprintf("the tree %s in %s alone, in place of %s", s.Tree.Name, s.Project.Path, by)
+	} else if s.overridden {
 		by += ", with changes from " + s.Project.Path
 	}
-	s.Log.Notifyf(notice.Installed, "by %s: %s", by, args(o.Pod.Args))
+	if n := len(s.Project.Answers); n > 0 {
+		by += ", with " + finding.Plural(n, "answer")
+	}
+	s.Log.Notifyf(notice.Installed, "by %s: %s", by, s.Redact(args(o.Pod.Args)))
 	for _, p := range o.Companions {
 		s.Log.Notifyf(notice.Companion, "%s, built from %s: %s", p.Name, p.Program, args(p.Pod.Args))
 	}

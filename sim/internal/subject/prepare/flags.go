@@ -11,11 +11,19 @@ import (
 // maxSwitchProbes bounds the runs with one boolean flag less for an operator that does not start, and those with one more.
 const maxSwitchProbes = 3
 
+// withArg returns a copy of some arguments with one more. A subcommand comes first, and a flag last.
+func withArg(args []string, arg string) []string {
+	if strings.HasPrefix(arg, "-") {
+		return slices.Concat(args, []string{arg})
+	}
+	return slices.Concat([]string{arg}, args)
+}
+
 // withArgument returns the candidate that passes one more argument to the operator. g says why.
 func withArgument(t *trial, arg string, g Guess) candidate {
 	next := t.setup
 	g.Kind, g.Value, g.Text, g.Always = GuessedFlag, arg, "the argument "+arg, true
-	next.args, next.guesses = slices.Concat(next.args, []string{arg}), slices.Concat(next.guesses, []Guess{g})
+	next.pod.Args, next.guesses = withArg(next.pod.Args, arg), slices.Concat(next.guesses, []Guess{g})
 	return candidate{What: g.Text, Setup: next}
 }
 
@@ -104,7 +112,7 @@ func (b bench) fatalFlag() (string, error) {
 			break
 		}
 		without := b.current()
-		without.args = slices.Delete(slices.Clone(args), i, i+1)
+		without.pod.Args = slices.Delete(slices.Clone(args), i, i+1)
 		if a, err := b.run(without); err != nil {
 			return "", err
 		} else if a.Steps > 0 && a.exit() == nil {

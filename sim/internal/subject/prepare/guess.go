@@ -29,6 +29,7 @@ const (
 	GuessedSample
 	GuessedInstallation
 	GuessedSettings
+	GuessedFile
 )
 
 // A Guess is an input that try chose although the repository does not state it: an object, an answer, a
@@ -39,7 +40,7 @@ type Guess struct {
 	// vmreplay has invented the content.
 	Taken bool
 	// Value is the argument of a GuessedFlag, the assignment of a GuessedVariable, and the path of a
-	// GuessedInstallation or of GuessedSettings.
+	// GuessedFile, of a GuessedInstallation or of GuessedSettings.
 	Value string
 
 	// Text is a noun phrase that says what was guessed, such as "an empty answer from db:5432". It

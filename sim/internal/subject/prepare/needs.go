@@ -34,7 +34,7 @@ func (p *proposer) needs(t *trial) []need {
 	if t.invalid != nil {
 		return []need{omissions(t, t.Sample.Accompanying())}
 	}
-	all := slices.Concat(p.flags(t), p.variables(t))
+	all := slices.Concat(p.flags(t), p.podInputs(t), p.subcommands(t))
 	if t.Stage == guess.NoVerdict {
 		return all
 	}
@@ -161,13 +161,12 @@ func (p *proposer) neighbours(t *trial) (all []need) {
 // omissions returns the need to do without one of some accompanying objects, or without all of them. Leaving an object
 // out must get the sample admitted or ready, because it could otherwise just hide a failure.
 func omissions(t *trial, objects []discover.Object) need {
-	usable := func(a *Attempt) bool { return a.Stage > t.Stage || a.Ready() && !t.Ready() }
 	without := func(what string, objects ...discover.Object) candidate {
 		next := t.setup
 		for _, o := range objects {
 			next.sample.Omit(o.GetKind(), o.GetName())
 		}
-		return candidate{What: "leaving out " + what, Setup: next, Usable: usable}
+		return candidate{What: "leaving out " + what, Setup: next, Usable: t.isSurpassedBy}
 	}
 	return need{Key: fmt.Sprint("omit ", len(t.Sample.Omitted)), Speculative: true, Candidates: func() (all []candidate) {
 		for _, o := range objects {

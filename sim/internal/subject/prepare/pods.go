@@ -26,7 +26,7 @@ import (
 // difference between it and vmreplay.yaml is what the user has changed.
 const InstalledFile = "installed.yaml"
 
-// ApplyProject applies the user's changes in vmreplay.yaml, and the extra arguments, to the pods
+// ApplyProject applies the user's changes and answers in vmreplay.yaml, and the extra arguments, to the pods
 // that discovery found. The operator thus follows both its manifests and the user's edits.
 func (s *Subject) ApplyProject(keep string) error {
 	o := s.Operator
@@ -40,17 +40,22 @@ func (s *Subject) ApplyProject(keep string) error {
 		installed := o.Pod
 		o.Pod = mergePod(PodOf(original, s.Tree.Name), *s.Tree.Main, o.Pod)
 		s.overridden = !SamePod(&installed, o.Pod)
+		s.replaced = s.overridden && PodOf(original, s.Tree.Name) == nil
 		for i, p := range o.Companions {
 			if edited := PodOf(s.Project, p.Name); edited != nil {
 				o.Companions[i].Pod = mergePod(PodOf(original, p.Name), *edited, p.Pod)
 			}
 		}
 	}
-	if s.Installing && s.Tree == nil && len(s.Choice.Args) == 0 {
-		return s.adoptKeptArgs(keep)
+	if err := s.applyAnswers(); err != nil {
+		return err
 	}
 	if !containsRun(o.Pod.Args, s.Choice.Args) { // init may have stored them already
 		o.Pod.Args = slices.Concat(o.Pod.Args, s.Choice.Args)
+	}
+	o.Pod.Args = slices.Concat(o.Pod.Args, o.ResolveInitFiles())
+	if s.Installing && s.Tree == nil && len(s.Choice.Args) == 0 {
+		return s.adoptKeptArgs(keep)
 	}
 	return nil
 }

@@ -3,6 +3,8 @@ package prepare
 import (
 	"strings"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
@@ -34,7 +36,8 @@ func (rp *Repairer) Repair(sc *workload.Scenario, r loop.Result) bool {
 
 // supply is Repair for a sample that may yet be replaced. It announces nothing about that sample.
 func (rp *Repairer) supply(sc *workload.Scenario, r loop.Result) bool {
-	return diagnose.ExtendStubs(rp.Subject.Operator, r.Advice) || rp.addObjects(sc, r.Result) || rp.dropUnknownFlags(r.Result) || rp.dropFailedCompanions(r.Result) || rp.AddCRDs(r)
+	return diagnose.ExtendStubs(rp.Subject.Operator, r.Advice) || rp.addObjects(sc, r.Result) || rp.dropUnknownFlags(r.Result) || rp.dropFailedCompanions(r.Result) || rp.AddCRDs(r) ||
+		rp.addCRDs(r, diagnose.UnmappedKinds(rp.Subject.Operator, sc.Sample, r.Trace))
 }
 
 func (rp *Repairer) addObjects(sc *workload.Scenario, r *simrun.Result) bool {
@@ -50,7 +53,11 @@ func (rp *Repairer) addObjects(sc *workload.Scenario, r *simrun.Result) bool {
 
 // dropUnknownFlags removes the arguments that the program rejects.
 func (rp *Repairer) dropUnknownFlags(r *simrun.Result) bool {
-	dropped := rp.Subject.Operator.DropUnknownFlag(diagnose.UnknownFlag(r.Trace))
+	unknown := diagnose.UnknownFlag(r.Trace)
+	if rp.Subject.Project.Answers.Passing(unknown).Args != nil { // the user has to correct the answer
+		return false
+	}
+	dropped := rp.Subject.Operator.DropUnknownFlag(unknown)
 	if len(dropped) > 0 {
 		rp.Log.Notifyf(notice.Skipped, "%s: the program does not know this flag. The Deployment in %s may run another program: see --deployment", strings.Join(dropped, " "), rp.Subject.Operator.Source)
 	}
@@ -74,8 +81,10 @@ func (rp *Repairer) dropFailedCompanions(r *simrun.Result) (dropped bool) {
 }
 
 // AddCRDs adds the CRDs that the run r lacked to the cluster, and reports whether any is new.
-func (rp *Repairer) AddCRDs(r loop.Result) bool {
-	files, derived := runner.MissingIn(r, diagnose.MissingKinds(r.Trace))
+func (rp *Repairer) AddCRDs(r loop.Result) bool { return rp.addCRDs(r, diagnose.MissingKinds(r.Trace)) }
+
+func (rp *Repairer) addCRDs(r loop.Result, requested []schema.GroupResource) bool {
+	files, derived := runner.MissingIn(r, requested)
 	if names := rp.Subject.Operator.AddCRDFiles(files); len(names) > 0 {
 		rp.Log.Notify(notice.Added, "the CRDs "+strings.Join(names, ", "))
 		return true

@@ -21,7 +21,7 @@ func (s *Subject) discover(dir string, choice discover.Options) error {
 		return err
 	}
 	guessed := choice
-	if c := s.stored; c != nil && choice.Installation == "" && choice.Deployment == "" && choice.Settings == "" {
+	if c := s.stored; c != nil && choice.Installation == "" && choice.Deployment == "" && choice.Settings == "" && choice.Values == nil {
 		guessed.Installation, guessed.Settings = cmp.Or(c.Installation, &storedValue{}).Value, cmp.Or(c.Settings, &storedValue{}).Value
 	}
 	o, err := discover.FindContext(s.Scope.Context(), dir, guessed)
@@ -79,13 +79,14 @@ func (ch *Chooser) Restore() {
 	}
 	for _, arg := range s.earlier.Args { // init has also copied them to vmreplay.yaml, but they remain guesses
 		if !slices.Contains(o.Pod.Args, arg.Value) && s.stored != nil && !setsFlag(o.Pod.Args, arg.Value) {
-			o.Pod.Args = slices.Concat(o.Pod.Args, []string{arg.Value})
+			o.Pod.Args = withArg(o.Pod.Args, arg.Value)
 		}
 		if slices.Contains(o.Pod.Args, arg.Value) {
 			ch.restoreGuess(Guess{Kind: GuessedFlag, Value: arg.Value, Always: true}, arg.storedGuess)
 		}
 	}
 	ch.restoreVariables()
+	ch.restoreFiles()
 	if s.stored == nil {
 		return
 	}
@@ -98,8 +99,12 @@ func (ch *Chooser) Restore() {
 	ch.restoreStubs()
 }
 
-// setsFlag reports whether some arguments give the flag of arg a value.
+// setsFlag reports whether some arguments give the flag of arg a value. If arg is a subcommand, it reports whether they
+// begin with one.
 func setsFlag(args []string, arg string) bool {
+	if !strings.HasPrefix(arg, "-") {
+		return len(args) > 0 && !strings.HasPrefix(args[0], "-")
+	}
 	name := func(arg string) string {
 		name, _, _ := strings.Cut(strings.TrimLeft(arg, "-"), "=")
 		return name
@@ -167,7 +172,7 @@ func (s *storedSample) holds(a *Attempt) bool {
 // restoreSample replaces a sample with the stored one of its kind, and returns that entry. It returns nil if none applies.
 func (ch *Chooser) restoreSample(sample *discover.Sample) *storedSample {
 	s := ch.Subject
-	if s.stored == nil || len(s.Choice.Reported) > 0 || sample.Mode != nil { // a sample in a mode is a copy of the restored one
+	if s.stored == nil || len(s.Choice.Reported) > 0 || s.hasAnsweredSample(sample) || sample.Mode != nil { // a sample in a mode is a copy of the restored one
 		return nil
 	}
 	stored := s.stored.sampleOf(qualifiedKind(sample))

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
@@ -33,8 +34,8 @@ type Scratch struct {
 	source plan.SharedTree
 	// trees is the content of the trees file from which source was built.
 	trees []byte
-	// crds is the number of CRDs that have been written.
-	crds int
+	// crds are the names of the CRDs that have been written.
+	crds []string
 	// key caches the result of Key without further files, until the inputs are written again.
 	key *shard.Key
 }
@@ -78,15 +79,19 @@ func (s *Scratch) WriteInputs() error {
 	return wholefile.Replace(filepath.Join(s.Dir, TreesFile), text)
 }
 
-// writeCRDs writes the CRDs if there are new ones. A CRD never changes, and encoding a large one takes longer than a run.
+// writeCRDs writes the CRDs if they are other ones. A CRD never changes, and encoding a large one takes longer than a run.
 func (s *Scratch) writeCRDs() error {
 	crds := s.Subject.Operator.CRDs
-	if s.crds > 0 && s.crds == len(crds) {
+	var names []string
+	for _, d := range crds {
+		names = append(names, d.GetName())
+	}
+	if names != nil && slices.Equal(s.crds, names) {
 		return nil
 	}
 	err := workload.WriteCRDs(s.Dir, crds)
 	if err == nil {
-		s.crds = len(crds)
+		s.crds = names
 	}
 	return err
 }

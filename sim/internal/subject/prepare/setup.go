@@ -1,22 +1,19 @@
 package prepare
 
 import (
-	"maps"
-	"slices"
-
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A setup holds the inputs that a guess can change. It is a value: a guess changes a copy.
 type setup struct {
 	sample     discover.Sample
-	args       []string
-	env        map[string]string
+	pod        lockstep.Pod
 	neighbours []any
-	// guesses are the flags and neighbours that have not been announced yet. The sample holds the guessed objects.
+	// guesses are the changes of the pod and the neighbours that have not been announced yet. The sample holds the guessed objects.
 	guesses []Guess
 	// invented reports that the setup has a new guess whose content the operator might reasonably reject.
 	invented bool
@@ -34,9 +31,9 @@ type (
 	candidate = guess.Candidate[setup, *Attempt]
 )
 
-// sharesProcesses reports whether two setups can run side by side. Other arguments or variables need other processes.
+// sharesProcesses reports whether two setups can run side by side. Another pod needs other processes.
 func (s setup) sharesProcesses(other setup) bool {
-	return slices.Equal(s.args, other.args) && maps.Equal(s.env, other.env)
+	return SamePod(&s.pod, other.pod)
 }
 
 // searchFor returns the search for the guesses that needs proposes. It leaves half of the budget for other samples.

@@ -46,6 +46,9 @@ func (ch *Chooser) choices(withStubs bool) *choices {
 			c.Args = append(c.Args, value)
 		case g.Kind == GuessedVariable:
 			c.Env = append(c.Env, value)
+		case g.Kind == GuessedFile:
+			v, _ := ch.Subject.fileAt(g.Value)
+			c.Files = append(c.Files, storedFile{Path: g.Value, From: v.From, Text: v.Text, storedGuess: about})
 		case g.Kind == GuessedReply && withStubs:
 			a := g.Stub
 			c.Replies = append(c.Replies, storedReply{storedGuess: about, Type: adviceTypes[a.Kind], Subject: a.Subject, Service: a.Service, Match: a.Match, Port: a.Port})
@@ -55,7 +58,7 @@ func (ch *Chooser) choices(withStubs bool) *choices {
 		c.Stubs = ch.Subject.Operator.Stubs
 	}
 	for _, sample := range ch.chosen {
-		if a := ch.Attempts[sample]; a.Stage == guess.Admitted {
+		if a := ch.Attempts[sample]; a.Stage == guess.Admitted && !ch.Subject.hasAnsweredSample(sample) {
 			c.Samples = append(c.Samples, storeSample(sample, a.Ready()))
 		}
 	}

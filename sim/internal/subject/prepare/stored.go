@@ -39,6 +39,7 @@ type choices struct {
 	Settings     *storedValue   `yaml:",omitempty"`
 	Args         []storedValue  `yaml:",omitempty"`
 	Env          []storedValue  `yaml:",omitempty"`
+	Files        []storedFile   `yaml:",omitempty"`
 	Samples      []storedSample `yaml:",omitempty"`
 	// Modes is nil if the modes have not been probed.
 	Modes *[]storedMode `yaml:",omitempty"`
@@ -58,6 +59,17 @@ type storedGuess struct {
 type storedValue struct {
 	Value       string
 	storedGuess `yaml:",inline"`
+}
+
+// A storedFile is a guessed file of the container: a copy of the repository's file or folder From, or else Text.
+type storedFile struct {
+	Path        string
+	From, Text  string `yaml:",omitempty"`
+	storedGuess `yaml:",inline"`
+}
+
+func (f *storedFile) value() discover.FileValue {
+	return discover.FileValue{From: f.From, Text: f.Text}
 }
 
 // A storedSample refers to a sample of the repository, so that edits of the sample's file still apply.
@@ -144,6 +156,11 @@ func parseChoices(text []byte) (*choices, error) {
 	for _, v := range c.Env {
 		if name, _, assigns := strings.Cut(v.Value, "="); !assigns || name == "" {
 			return nil, fmt.Errorf("env: expected a value of the form NAME=VALUE, found %q", v.Value)
+		}
+	}
+	for _, f := range c.Files {
+		if !strings.HasPrefix(f.Path, "/") || f.From != "" && !filepath.IsLocal(f.From) {
+			return nil, fmt.Errorf("files: expected an absolute path in the container and a source inside the repository, found %q and %q", f.Path, f.From)
 		}
 	}
 	for n, sample := range c.Samples {

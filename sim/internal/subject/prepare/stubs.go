@@ -12,7 +12,6 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
@@ -30,8 +29,6 @@ type Stubs struct {
 
 	// missing holds an empty stub for each unanswered request.
 	missing stubList
-	// unanswered reports that the user has been told about such a request.
-	unanswered bool
 }
 
 // A stubList holds entries of the project file by their key, such as "systems".
@@ -88,7 +85,6 @@ func (s *Stubs) Advise(advice []simrun.Advice) {
 		case a.Kind == simrun.ToleratedDenial:
 			s.Log.Notify(notice.RBAC, a.Problem())
 		default:
-			s.unanswered = true
 			s.Log.Notify(notice.Missing, s.adviceText(a))
 		}
 	}
@@ -224,24 +220,4 @@ func quoteExpressions(n *yaml.Node) {
 	for _, child := range n.Content {
 		quoteExpressions(child)
 	}
-}
-
-// StartError explains why the operator exits before it reads any sample, and where to fix that.
-func (s *Stubs) StartError(message string, run *engine.Trace) error {
-	lines := strings.Split(WithoutHarness(message), "\n")
-	for _, line := range LastLogLines(run, discover.ProgramName) {
-		lines = append(lines, "  "+line)
-	}
-	lines = slices.DeleteFunc(lines, func(line string) bool { return strings.TrimSpace(line) == "" })
-	advice := "Add the missing args, env or mounts to the Deployment in " + s.Subject.Operator.Source + "."
-	switch {
-	case s.Subject.Tree != nil:
-		advice = "Add the missing args, env or files to its Deployment, or to the tree " + s.Subject.Tree.Name + " in " + s.Subject.Project.Path + "."
-	case s.Subject.Operator.Source == "":
-		advice = "The repository has no Deployment from which args, env and mounts could be taken."
-	}
-	if s.unanswered {
-		advice = "The systems that did not answer are listed above. " + advice
-	}
-	return fmt.Errorf("the operator does not start: %s\n%s --deployment selects another Deployment, and arguments after \"--\" are passed to the operator", strings.Join(lines, "\n"), advice)
 }

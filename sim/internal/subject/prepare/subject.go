@@ -18,6 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -46,6 +47,9 @@ type Subject struct {
 	// Installed are the programs as discovery found them, without the user's changes.
 	Installed []project.Program
 
+	// Answered are the objects that the project's answers add to the cluster, and AnsweredSamples the samples that they state.
+	Answered, AnsweredSamples []AnsweredObject
+
 	// Started reports that a run has passed, which shows that every process can start.
 	Started bool
 	// Skipped holds the samples that cannot run, and Idle those for which the operator writes nothing. Distrusted
@@ -56,8 +60,11 @@ type Subject struct {
 	earlier, stored *choices
 	// installedAsStored reports that the stored installation or settings have been used.
 	installedAsStored bool
-	// overridden reports that Tree changes the pod that the installation gives the operator.
-	overridden bool
+	// overridden reports that Tree changes the pod that the installation gives the operator. replaced reports that
+	// nothing is left of that pod, because no init has recorded what it was.
+	overridden, replaced bool
+	// unanswered is the operator's pod without the project's answers.
+	unanswered lockstep.Pod
 	// code caches the source code of packages, the main packages of the operator and its companions.
 	code     *coverage.Program
 	packages []string
@@ -167,7 +174,7 @@ func (s *Subject) Programs(dir string) []project.Program {
 
 // ProjectIsCurrent reports whether vmreplay.yaml starts every program with the same pod as the subject does.
 func (s *Subject) ProjectIsCurrent() bool {
-	return s.Tree != nil && !slices.ContainsFunc(s.Programs(""), func(p project.Program) bool { return !SamePod(PodOf(s.Project, p.Name), p.Pod) })
+	return s.Tree != nil && !slices.ContainsFunc(s.ProjectPrograms(), func(p project.Program) bool { return !SamePod(PodOf(s.Project, p.Name), p.Pod) })
 }
 
 // HasProjectFiles reports whether the project's own scenarios are to run: vmreplay.yaml describes the operator, and

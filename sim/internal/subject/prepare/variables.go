@@ -1,42 +1,37 @@
 package prepare
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/reads"
 )
 
-// variables returns the needs for the environment variables that the operator names as it exits. A value stays if the
-// operator then stops naming the variable.
-func (p *proposer) variables(t *trial) (all []need) {
-	if p.subject.Started || !t.exitsAtStart() {
-		return nil
+// variable returns the need for an environment variable that the operator has read. If the operator exits and names the
+// variable, a value stays as soon as the operator stops naming it.
+func (p *proposer) variable(t *trial, read *reads.Read, named bool) need {
+	usable, sufficient := t.isSurpassedBy, named && t.exitsAtStart()
+	if sufficient {
+		usable = endsComplaint(func(output []string) bool { return read.IsNamedIn(lastWords(output)) })
+	} else if named {
+		usable = nil
 	}
-	o := p.subject.Operator
-	for _, name := range discover.MissingVariables(o, t.output()) {
-		usable := endsComplaint(func(output []string) bool { return slices.Contains(discover.MissingVariables(o, output), name) })
-		all = append(all, need{Key: "variable " + name, Candidates: func() (candidates []candidate) {
-			for _, v := range discover.VariableValues(o, name) {
-				g := Guess{Kind: GuessedVariable, Value: v.Arg, Text: "the variable " + v.Arg, Why: v.From + ", because the operator exits without it", Always: true}
-				next := t.setup
-				next.env, next.guesses = withVariable(next.env, v.Arg), slices.Concat(next.guesses, []Guess{g})
-				candidates = append(candidates, candidate{What: g.Text, Setup: next, Usable: usable, Sufficient: true})
-			}
-			return candidates
-		}})
-	}
-	return all
+	return need{Key: read.String(), Speculative: !named, Candidates: func() (all []candidate) {
+		for _, v := range discover.VariableValues(p.subject.Operator, read.Name) {
+			g := Guess{Kind: GuessedVariable, Value: v.Arg, Text: "the variable " + v.Arg, Why: v.From + ", because the operator " + t.failing() + " without it", Always: true}
+			next := t.setup
+			next.pod.Env, next.guesses = withVariable(next.pod.Env, v.Arg), slices.Concat(next.guesses, []Guess{g})
+			all = append(all, candidate{What: g.Text, Setup: next, Usable: usable, Sufficient: sufficient})
+		}
+		return all
+	}}
 }
 
 // withVariable returns a copy of an environment with an assignment of the form NAME=VALUE.
 func withVariable(env map[string]string, assignment string) map[string]string {
-	all := map[string]string{}
-	maps.Copy(all, env)
 	name, value, _ := strings.Cut(assignment, "=")
-	all[name] = value
-	return all
+	return withEntry(env, name, value)
 }
 
 // restoreVariables sets the stored variables, unless the installation or the user has come to set them.

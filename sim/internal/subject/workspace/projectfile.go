@@ -11,6 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/answers"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
@@ -29,6 +30,8 @@ const BaselineFile = "baseline.yaml"
 type Installer struct {
 	Subject *prepare.Subject
 	Folders *Folders
+	// Installation is the installation that the user has chosen with a flag, or "". It becomes an answer.
+	Installation string
 }
 
 // ExportUnlearned saves the scenarios that have no file yet. Existing files keep the checks that
@@ -99,6 +102,9 @@ func (in *Installer) WriteProject() error {
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
+	if merged, err = in.withInstallation(merged); err != nil {
+		return fmt.Errorf("%s: %w", path, err)
+	}
 	if !bytes.Equal(merged, text) {
 		if err := wholefile.Replace(path, merged); err != nil {
 			return err
@@ -113,13 +119,34 @@ func (in *Installer) WriteProject() error {
 	return err
 }
 
+// withInstallation returns a project file whose answers name the chosen installation.
+func (in *Installer) withInstallation(text []byte) ([]byte, error) {
+	if in.Installation == "" {
+		return text, nil
+	}
+	doc, err := yamledit.Parse(text)
+	if err != nil {
+		return nil, err
+	}
+	const key = "installation"
+	path := filepath.ToSlash(filepath.Clean(in.Installation))
+	if list := yamledit.Field(doc.Root, answers.Key); list != nil {
+		if i := slices.IndexFunc(list.Content, func(n *yaml.Node) bool { return yamledit.Field(n, key) != nil }); i >= 0 {
+			yamledit.Set(list.Content[i], key, path, "")
+			return doc.Bytes()
+		}
+	}
+	yamledit.Append(doc.Root, answers.Key, []map[string]string{{key: path}}, "")
+	return doc.Bytes()
+}
+
 // sketch returns the project file for a repository that has none.
 func (in *Installer) sketch(dir string) ([]byte, error) {
 	crds, err := in.Folders.exportCRDs()
 	if err != nil {
 		return nil, err
 	}
-	sketch := project.Sketch{Programs: in.Subject.Programs(""), InstalledBy: in.Subject.Operator.Source, Findings: simrun.SeenFrom(dir, in.Folders.Found)}
+	sketch := project.Sketch{Programs: in.Subject.ProjectPrograms(), InstalledBy: in.Subject.Operator.Source, Findings: simrun.SeenFrom(dir, in.Folders.Found)}
 	for _, path := range crds {
 		sketch.CRDs = append(sketch.CRDs, simrun.SeenFrom(dir, path))
 	}
@@ -167,7 +194,7 @@ func (in *Installer) listsScenarios() bool {
 // mergeTrees adds the missing trees, and replaces the pods that have changed. The wanted pods
 // already include the user's edits.
 func (in *Installer) mergeTrees(have, want *yaml.Node) (changed bool) {
-	for i, p := range in.Subject.Programs("") {
+	for i, p := range in.Subject.ProjectPrograms() {
 		at := slices.IndexFunc(have.Content, func(n *yaml.Node) bool { return yamledit.Text(n, "name") == p.Name })
 		switch pod := prepare.PodOf(in.Subject.Project, p.Name); {
 		case at < 0:

@@ -1,0 +1,37 @@
+package summary
+
+import (
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+)
+
+// Blocked returns the result of a search that an error has ended after a question, or nil if there was no question.
+func (s *Summary) Blocked() *explore.Result {
+	if len(s.asker.Asked) == 0 {
+		return nil
+	}
+	return s.withQuestions(&explore.Result{})
+}
+
+// withQuestions adds the questions to the first report of a result. If nothing has run, that report is an empty one.
+func (s *Summary) withQuestions(result *explore.Result) *explore.Result {
+	if len(s.asker.Asked) == 0 {
+		return result
+	}
+	if len(result.Reports) == 0 {
+		empty := s.triage.NewReport(workload.Creation(s.subject.Operator, &s.subject.Operator.Samples[0]))
+		empty.Schedules, empty.Interrupted = findings.Counts{}, true
+		result.Reports = []*findings.Report{empty}
+	}
+	result.Reports[0].Questions = s.asker.Asked
+	return result
+}
+
+func (s *Summary) questionSections() (all []finding.Section) {
+	for i := range s.asker.Asked {
+		all = append(all, s.asker.Asked[i].Section())
+	}
+	return all
+}

@@ -1,0 +1,79 @@
+package discover
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// FileOrigin says in a sentence how a real pod gets a file that the repository lacks, or returns "".
+func (o *Operator) FileOrigin(name string) string {
+	if slices.ContainsFunc(o.initFolders, func(folder string) bool { return strings.HasPrefix(name, folder) }) {
+		return "an init container writes it, and init containers do not run"
+	}
+	if dockerfile, source := o.buildOutput(name); source != "" {
+		return fmt.Sprintf("%s copies it from %s, which a build step makes", dockerfile, source)
+	}
+	return ""
+}
+
+// buildOutput returns the Dockerfile that copies a path into the operator's image from outside the repository's files,
+// and the source of that copy.
+func (o *Operator) buildOutput(name string) (dockerfile, source string) {
+	if o.repo == nil {
+		return "", ""
+	}
+	d, s := findImageStage(o.repo, o.Programs[0].Dir, o.Pod.Command)
+	for to := name; s != nil && to != "/" && to != "."; to = path.Dir(to) {
+		if source := s.built[to]; source != "" {
+			return d.path, source + name[len(to):]
+		}
+	}
+	return "", ""
+}
+
+// A FileValue is a plausible content of a file that the pod lacks.
+type FileValue struct {
+	// From is a file or folder of the repository. If it is "", Text is the invented content.
+	From, Text string
+}
+
+// maxFileValues limits the files of the repository that FileValues returns.
+const maxFileValues = 2
+
+// FileValues proposes contents for a path in the container. The first are the repository's files or folders whose
+// paths end most like it. The last is the smallest content that may be valid: an empty mapping for settings, and a
+// version number for any other output of a build.
+func (o *Operator) FileValues(name string) (all []FileValue) {
+	shared := map[string]int{}
+	_ = walkFiles(o.Dir, func(file string) error { // errors are ignored: Find has already read these folders
+		for at := filepath.ToSlash(file); at != "."; at = path.Dir(at) {
+			if n := sharedSuffix(at, name); n > 0 && !slices.Contains(o.repo.generated, file) {
+				shared[at] = n
+			}
+		}
+		return nil
+	})
+	found := slices.SortedFunc(maps.Keys(shared), func(a, b string) int { return cmp.Or(cmp.Compare(shared[b], shared[a]), compareDepth(a, b)) })
+	for _, from := range found[:min(len(found), maxFileValues)] {
+		all = append(all, FileValue{From: from})
+	}
+	if _, source := o.buildOutput(name); isManifest(name) {
+		all = append(all, FileValue{Text: "{}"})
+	} else if source != "" {
+		all = append(all, FileValue{Text: "1.0.0"})
+	}
+	return all
+}
+
+// sharedSuffix returns the number of elements with which two paths both end.
+func sharedSuffix(a, b string) (n int) {
+	for ; a != "." && b != "/" && path.Base(a) == path.Base(b); a, b = path.Dir(a), path.Dir(b) {
+		n++
+	}
+	return n
+}

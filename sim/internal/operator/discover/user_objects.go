@@ -1,0 +1,79 @@
+package discover
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
+)
+
+// Install adds an object of the user's to the installation, or a CRD to the CRDs. The object replaces those with its name,
+// also among the objects that come with the samples. Install fails if the API server would reject the object. It accepts
+// an object of an unknown kind, because a run may yet show that the operator needs the kind's CRD.
+func (o *Operator) Install(object Object) error {
+	if object.GetKind() == crdKind {
+		_, err := crd.Define(object.Object)
+		o.CRDs = append(slices.DeleteFunc(o.CRDs, func(d Object) bool { return d.GetName() == object.GetName() }), object)
+		return err
+	}
+	object.Cluster = isClusterScoped(o.CRDs, object)
+	object.Object = object.Manifest()
+	err := validateBuiltin(object)
+	if d, custom := findCRD(o.CRDs, object.GroupVersionKind().GroupKind()); custom {
+		err = validateCustom(d, object)
+	}
+	if err != nil {
+		return err
+	}
+	o.Installed = append(slices.DeleteFunc(o.Installed, func(other Object) bool {
+		return other.GetKind() == object.GetKind() && other.GetName() == object.GetName() && (object.Cluster || cmp.Or(other.GetNamespace(), o.Pod.Namespace) == object.GetNamespace())
+	}), object)
+	for i := range o.Samples {
+		o.Samples[i].leaveOut(&object)
+	}
+	return nil
+}
+
+// leaveOut removes an object from those that come with the sample and its alternatives.
+func (s *Sample) leaveOut(object *Object) {
+	is := func(other Object) bool { return other.Ref() == object.Ref() }
+	s.Related, s.Foreign = slices.DeleteFunc(slices.Clone(s.Related), is), slices.DeleteFunc(slices.Clone(s.Foreign), is)
+	for i := range s.alternatives {
+		s.alternatives[i].leaveOut(object)
+	}
+}
+
+// UseSample makes an object the only sample of its kind. A sample of a further kind is added only if add is set.
+func (o *Operator) UseSample(object Object, add bool) error {
+	if !isServed(o.CRDs, object) {
+		return fmt.Errorf("the repository has no CRD for the kind %s of %s", object.GetKind(), object.GetAPIVersion())
+	}
+	s, valid := o.SampleFrom(object)
+	if !valid {
+		return errors.New(rejection(o.CRDs, object))
+	}
+	switch i := slices.IndexFunc(o.Samples, func(other Sample) bool {
+		return other.GroupVersionKind().GroupKind() == s.GroupVersionKind().GroupKind()
+	}); {
+	case i >= 0:
+		o.Samples[i] = s
+	case s.Builtin:
+		return fmt.Errorf("%s is a built-in kind, and the operator has no sample of it to replace", s.GetKind())
+	case add:
+		o.Samples = append(o.Samples, s)
+	}
+	return nil
+}
+
+// SampleAmong returns the object of a file that is its sample: the last one of a kind that has a sample, because a
+// file usually has an object after those that it refers to.
+func (o *Operator) SampleAmong(all []Object) Object {
+	for _, object := range slices.Backward(all) {
+		if slices.ContainsFunc(o.Samples, func(s Sample) bool { return s.GetKind() == object.GetKind() }) {
+			return object
+		}
+	}
+	return all[len(all)-1]
+}

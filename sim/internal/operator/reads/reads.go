@@ -1,0 +1,217 @@
+// Package reads lists everything that an operator read in one run, as values of one type.
+//
+// A run holds its reads in several places: requests and calls are steps of the trace, the process reports its variables,
+// files, programs and cached objects, and the source declares the flags. Of puts them together. Preparation supplies
+// what a read lacked, a question names the read that blocks a sample, and package coverage tells how much code lies
+// behind a read.
+package reads
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// A Type says what was read.
+type Type string
+
+// The types of reads. Variable, File and Program are also values of lockstep.Read.Source.
+const (
+	Argument Type = "argument"
+	Variable Type = "variable"
+	File     Type = "file"
+	Program  Type = "program"
+	Call     Type = "call"
+	Object   Type = "object" // a get or a list, from the API server or from a cache
+)
+
+// A Read is one thing that the operator asked for.
+type Read struct {
+	Type Type
+	// Name is the flag, variable, path, program or host. For an Object, it is the name, or "" for a list.
+	Name string
+	// Kind, Namespace and Selector describe an Object.
+	Kind, Namespace, Selector string
+	// Stub describes a Call that a stub could answer.
+	Stub simrun.Advice
+	// Missing reports that the read got nothing. An object that exists at any time of the run is not missing, because an
+	// operator usually looks for a child before it creates that child.
+	Missing bool
+	// Direct reports that the operator's own code read the Variable or File, and not a library.
+	Direct bool
+	// Callers is the call stack in the operator's own code, innermost first. A request has one only if the run recorded it.
+	Callers []callstack.Frame
+}
+
+// String names what was read, as a noun phrase.
+func (r *Read) String() string {
+	switch {
+	case r.Type == Call:
+		return "an answer from " + r.Name
+	case r.Type != Object:
+		return "the " + string(r.Type) + " " + r.Name
+	case r.Name == "":
+		return strings.TrimSuffix("a "+r.Kind+" with "+r.Selector, " with ")
+	}
+	return "the " + r.Ref().String()
+}
+
+// Ref identifies an Object.
+func (r *Read) Ref() engine.Ref {
+	return engine.Ref{Kind: r.Kind, Namespace: r.Namespace, Name: r.Name}
+}
+
+// Of returns the distinct reads of the operator and its companions in a run that has a trace.
+func Of(o *discover.Operator, r *simrun.Result) []Read {
+	existed := existedIn(r.Trace)
+	return slices.Concat(arguments(o), declaredVariables(o, r), requests(diagnose.Processes(o), r, existed), lookups(r, existed))
+}
+
+// Missing returns those of the reads that got nothing.
+func Missing(all []Read) []Read {
+	return slices.DeleteFunc(slices.Clone(all), func(r Read) bool { return !r.Missing })
+}
+
+// existedIn returns the objects that existed in a run, and their kinds as references without a name.
+func existedIn(run *engine.Trace) map[engine.Ref]bool {
+	existed := map[engine.Ref]bool{}
+	note := func(changes []engine.Change) {
+		for _, c := range changes {
+			c.Ref.Kind, _, _ = strings.Cut(c.Ref.Kind, ".") // a trace appends the group to a kind that several groups have
+			existed[c.Ref], existed[engine.Ref{Kind: c.Ref.Kind}] = true, true
+		}
+	}
+	note(run.Given)
+	for i := range run.Steps {
+		note(run.Steps[i].Changes)
+	}
+	return existed
+}
+
+func arguments(o *discover.Operator) (all []Read) {
+	for _, f := range o.Flags() {
+		file, line := o.Declaration(f)
+		all = append(all, Read{Type: Argument, Name: "--" + f.Name, Missing: o.Lacks(f), Callers: []callstack.Frame{{File: file, Line: line}}})
+	}
+	return all
+}
+
+// declaredVariables returns the variables that the source declares, but that the processes have not reported.
+func declaredVariables(o *discover.Operator, r *simrun.Result) (all []Read) {
+	for _, name := range o.DeclaredVariables() {
+		if !slices.ContainsFunc(r.Reads, func(l lockstep.Read) bool { return Type(l.Source) == Variable && l.Name == name }) {
+			all = append(all, Read{Type: Variable, Name: name, Missing: o.Pod.Env[name] == ""})
+		}
+	}
+	return all
+}
+
+// requests returns the calls, gets and lists of some processes.
+func requests(processes []string, r *simrun.Result, existed map[engine.Ref]bool) (all []Read) {
+	seen := map[string]bool{}
+	for i := range r.Trace.Steps {
+		step := &r.Trace.Steps[i]
+		p := step.Point
+		if !slices.Contains(processes, p.Process) {
+			continue
+		}
+		var read Read
+		kind, _, _ := strings.Cut(p.Kind, ".")
+		switch at := slices.IndexFunc(r.Advice, func(a simrun.Advice) bool { return diagnose.Asks(p, a) }); {
+		case at >= 0 && step.Class() != engine.ClassOK:
+			read = Read{Type: Call, Name: r.Advice[at].Subject, Stub: r.Advice[at], Missing: true}
+		case p.Verb == engine.VerbCall:
+			read = Read{Type: Call, Name: p.Kind, Missing: step.Class() == engine.ClassRefused}
+		case p.Verb == "get" && kind != "":
+			ref := engine.ParseKey(kind, p.Object)
+			read = Read{Type: Object, Kind: kind, Namespace: ref.Namespace, Name: ref.Name, Missing: step.Status() == http.StatusNotFound && !existed[ref]}
+		case p.Verb == "list" && kind != "":
+			read = Read{Type: Object, Kind: kind, Namespace: p.Object}
+		default:
+			continue
+		}
+		callers := cmp.Or(step.Exchange, &engine.Exchange{}).Callers
+		if key := fmt.Sprint(read.String(), read.Missing, callers); !seen[key] {
+			seen[key], read.Callers = true, callstack.ParseAll(callers)
+			all = append(all, read)
+		}
+	}
+	return all
+}
+
+// lookups returns the reads that the processes have reported.
+func lookups(r *simrun.Result, existed map[engine.Ref]bool) (all []Read) {
+	for _, l := range r.Reads {
+		read := Read{Type: Type(l.Source), Name: l.Name, Missing: !l.Found, Direct: l.Direct, Callers: callstack.ParseAll(l.Callers)}
+		if c := l.Cache; c != (lockstep.CacheRead{}) {
+			read.Type, read.Kind, read.Namespace, read.Name, read.Selector = Object, c.Kind, c.Namespace, c.Name, c.Labels
+			ref := read.Ref()
+			if c.Name == "" {
+				ref.Namespace = ""
+			}
+			read.Missing, read.Direct = read.Missing && !existed[ref], false
+		}
+		all = append(all, read)
+	}
+	return all
+}
+
+// Need returns what code that depends on a missing read needs. ok is false for a read that package coverage finds in the
+// source by itself, and for a file that a library only tried.
+func (r *Read) Need() (_ coverage.Need, ok bool) {
+	switch r.Type {
+	case Call:
+		return coverage.Need{Type: coverage.NeedsAnswer, Name: r.Name}, true
+	case Object:
+		return coverage.Need{Type: coverage.NeedsObject, Name: r.String()}, true
+	case File, Program:
+		return coverage.Need{Type: coverage.NeedsFile, Name: r.String()}, r.Direct
+	case Variable:
+		return coverage.Need{Type: coverage.NeedsVariable, Name: r.Name}, false
+	default:
+		return coverage.Need{Type: coverage.NeedsFlag, Name: r.Name}, false
+	}
+}
+
+// Misses returns the missing reads in the form in which package coverage relates them to blockers.
+func Misses(all []Read) (misses []coverage.Miss) {
+	for _, r := range all {
+		if need, ok := r.Need(); ok && r.Missing {
+			misses = append(misses, coverage.Miss{Need: need, Callers: r.Callers, Kind: r.Kind})
+		}
+	}
+	return misses
+}
+
+// IsNamedIn reports whether a text names what was read. words are the diagnose.Words of the text. The last element of
+// a path counts only for the operator's own reads, because libraries try many files with names such as "config".
+func (r *Read) IsNamedIn(words map[string]bool) bool {
+	switch r.Type {
+	case File:
+		return words[r.Name] || words[r.Name[1:]] && strings.ContainsAny(r.Name[1:], "/.") || r.Direct && words[path.Base(r.Name)]
+	case Call:
+		host, _, _ := strings.Cut(r.Name, ":")
+		return words[host]
+	case Object:
+		kind := strings.ToLower(r.Kind)
+		namesKind := false
+		for word := range words {
+			word, _, _ = strings.Cut(strings.ToLower(word), ".")
+			namesKind = namesKind || word == kind || word == discover.Plural(r.Kind)
+		}
+		return namesKind && (r.Name == "" || words[r.Name])
+	default:
+		return words[r.Name]
+	}
+}

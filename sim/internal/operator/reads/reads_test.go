@@ -1,0 +1,64 @@
+package reads
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+func request(verb, kind, object, outcome string) engine.Step {
+	return engine.Step{Point: engine.Point{Process: discover.ProgramName, Verb: verb, Kind: kind, Object: object}, Outcome: outcome}
+}
+
+// An object that the operator reads and then creates is not missing, and nor is a file that only a library tries.
+func TestMisses(t *testing.T) {
+	r := &simrun.Result{Trace: &engine.Trace{Steps: []engine.Step{{Changes: []engine.Change{{Ref: engine.Ref{Kind: "Secret", Name: "made"}}}}}}}
+	for _, name := range []string{"made", "absent"} {
+		r.Trace.Steps = append(r.Trace.Steps, request("get", "Secret", name, "404 Not Found"))
+		r.Reads = append(r.Reads, lockstep.Read{Source: "cache", Cache: lockstep.CacheRead{Kind: "Secret", Name: name}})
+	}
+	call := request(engine.VerbCall, "db:5432", "/", lockstep.Refused)
+	call.Exchange = &engine.Exchange{Callers: []string{"ctl/gear.go:7 (*R).ping"}}
+	r.Trace.Steps = append(r.Trace.Steps, call, call)
+	r.Reads = append(r.Reads, lockstep.Read{Source: "file", Name: "/version", Direct: true}, lockstep.Read{Source: "file", Name: "/tried"},
+		lockstep.Read{Source: "file", Name: "/found", Direct: true, Found: true})
+	absent := coverage.Need{Type: coverage.NeedsObject, Name: "the Secret absent"}
+	want := []coverage.Miss{
+		{Need: absent, Kind: "Secret"},
+		{Need: coverage.Need{Type: coverage.NeedsAnswer, Name: "db:5432"}, Callers: []callstack.Frame{{File: "ctl/gear.go", Line: 7, Function: "(*R).ping"}}},
+		{Need: absent, Kind: "Secret"},
+		{Need: coverage.Need{Type: coverage.NeedsFile, Name: "the file /version"}},
+	}
+	if diff := cmp.Diff(want, Misses(Of(&discover.Operator{}, r))); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestIsNamedIn(t *testing.T) {
+	for _, c := range []struct {
+		read Read
+		text string
+		want bool
+	}{
+		{Read{Type: File, Name: "/etc/shop/config"}, "open /etc/shop/config: no such file", true},
+		{Read{Type: File, Name: "/home/shop/.kube/config"}, "the config is invalid", false},
+		{Read{Type: File, Name: "/app/templates", Direct: true}, "open ./templates: no such file", true},
+		{Read{Type: Variable, Name: "REGION"}, "$REGION must be set", true},
+		{Read{Type: Variable, Name: "REGION"}, "unknown region", false},
+		{Read{Type: Object, Kind: "Secret", Name: "login"}, `secrets "login" not found`, true},
+		{Read{Type: Object, Kind: "Secret", Name: "login"}, "login failed", false},
+		{Read{Type: Call, Name: "db.shop.svc:5432"}, "dial tcp db.shop.svc:5432: connection refused", true},
+	} {
+		if got := c.read.IsNamedIn(diagnose.Words(c.text)); got != c.want {
+			t.Errorf("%s in %q: want %v, got %v", &c.read, c.text, c.want, got)
+		}
+	}
+}

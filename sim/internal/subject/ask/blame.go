@@ -1,0 +1,104 @@
+package ask
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/reads"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
+	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
+)
+
+// blame returns the read that blocks the sample, or nil. The rules are in the order of their certainty.
+func (e *evidence) blame() *suspect {
+	return cmp.Or(e.named(), e.lackingCall(), e.guarding(), e.preceding())
+}
+
+func (e *evidence) first(matches func(*suspect) bool) *suspect {
+	for i := range e.suspects {
+		if matches(&e.suspects[i]) {
+			return &e.suspects[i]
+		}
+	}
+	return nil
+}
+
+// named returns the read that the operator's error names. A read that got nothing is likelier than one that got a value,
+// and the name of a kind alone says least.
+func (e *evidence) named() *suspect {
+	var flags []discover.Flag
+	if e.stage == guess.Exits { // elsewhere, the words of a flag such as --namespace are too common
+		flags = e.subject.Operator.MissingFlags(e.failure.Texts)
+	}
+	isNamed := func(s *suspect) bool {
+		return s.IsNamedIn(e.words) || s.Type == reads.Argument && slices.ContainsFunc(flags, func(f discover.Flag) bool { return "--"+f.Name == s.Name })
+	}
+	return cmp.Or(
+		e.first(func(s *suspect) bool {
+			return s.Missing && s.Name != "" && isNamed(s) && (s.Type != reads.Call || s.Stub.Kind != 0)
+		}),
+		e.first(func(s *suspect) bool {
+			return !s.Missing && (isNamed(s) || s.object != nil && s.Name != e.sample.GetName() && e.words[s.Name])
+		}),
+	)
+}
+
+// lackingCall returns a call that the operator makes while it reconciles or starts, and that gets no real answer.
+func (e *evidence) lackingCall() *suspect {
+	processes := diagnose.Processes(e.subject.Operator)
+	matters := func(stub simrun.Advice) bool {
+		return stub.Kind != 0 && (e.stage == guess.Exits && len(diagnose.Requests(processes, e.run.Trace, stub)) > 0 || diagnose.Hindered(processes, e.run.Trace, stub))
+	}
+	if s := e.first(func(s *suspect) bool { return s.Type == reads.Call && matters(s.Stub) }); s != nil {
+		return s
+	}
+	for _, g := range e.guesses {
+		if matters(g.Stub) {
+			s := &suspect{Read: reads.Read{Type: reads.Call, Name: g.Stub.Subject, Stub: g.Stub}, guess: g.Text}
+			if steps := diagnose.Requests(processes, e.run.Trace, g.Stub); len(steps) > 0 && e.run.Trace.Steps[steps[len(steps)-1]].Exchange != nil {
+				s.Callers = callstack.ParseAll(e.run.Trace.Steps[steps[len(steps)-1]].Exchange.Callers)
+			}
+			return s
+		}
+	}
+	return nil
+}
+
+// guarding returns the read on which the condition depends that ends every reconcile.
+func (e *evidence) guarding() *suspect {
+	b := e.exitBlocker()
+	if b == nil {
+		return nil
+	}
+	return e.first(func(s *suspect) bool {
+		need, traced := s.Need()
+		return slices.Contains(b.Needs, need) && (traced || need.Type == coverage.NeedsVariable) && (s.Type != reads.Call || s.Stub.Kind != 0)
+	})
+}
+
+// maxDistance is how many lines after a read the operator may report that the read has failed.
+const maxDistance = 8
+
+// preceding returns the read that the operator makes just before the line of its error, in the same function.
+func (e *evidence) preceding() *suspect {
+	logged := callstack.ParseAll(e.failure.Callers)
+	for _, at := range append([]callstack.Frame{e.site}, logged[:min(len(logged), 2)]...) { // a helper may do the logging
+		if s := e.first(func(s *suspect) bool {
+			return (s.Direct || s.Type == reads.Object) && slices.ContainsFunc(s.Callers[:min(len(s.Callers), maxFrames)], func(read callstack.Frame) bool {
+				return read.File == at.File && read.Declaration() == at.Declaration() && read.Line <= at.Line && at.Line <= read.Line+maxDistance
+			})
+		}); s != nil {
+			return s
+		}
+	}
+	return nil
+}
+
+// guessedObject returns the object that was guessed for the sample and that the operator read last, or nil.
+func (e *evidence) guessedObject() *suspect {
+	return e.first(func(s *suspect) bool { return s.object != nil && (s.guess != "" || s.line > 0) })
+}

@@ -1,0 +1,167 @@
+package ask
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/question"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/answers"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
+	"github.com/vmreplay/vmreplay/sim/project"
+	"github.com/vmreplay/vmreplay/sim/story"
+)
+
+const (
+	// maxRoutes is how many requests to one system an entry lists.
+	maxRoutes = 4
+	// maxObjectLines is the longest object that an entry spells out.
+	maxObjectLines = 30
+)
+
+// proposeStub sets the entry that answers a call.
+func (e *evidence) proposeStub(q *question.Question, s *suspect) {
+	stub := s.Stub
+	for _, i := range diagnose.Requests(diagnose.Processes(e.subject.Operator), e.run.Trace, stub) {
+		if p := e.run.Trace.Steps[i].Point; s.guess != "" && p.Verb == engine.VerbCall { // a guessed stub has no routes of its own
+			if route := (simrun.Route{Keyword: strings.ToLower(p.Detail), Target: p.Object}); !slices.Contains(stub.Routes, route) {
+				stub.Routes = append(stub.Routes, route)
+			}
+		}
+	}
+	stub.Routes = stub.Routes[:min(len(stub.Routes), maxRoutes)]
+	if q.Key, q.Entry = stub.Stub(); q.Key == "" {
+		q.Notes = append(q.Notes, stub.Problem())
+		return
+	}
+	routes, _ := q.Entry["routes"].([]any)
+	for _, fields := range append([]any{q.Entry}, routes...) {
+		for _, name := range []string{"answer", "stdout", "text"} {
+			if m, _ := fields.(map[string]any); m[name] != nil {
+				m[name] = answers.Blank
+			}
+		}
+	}
+	q.Notes = append(q.Notes, "if fixed answers are not enough, replace the Go function that makes the call, with vmreplay fake")
+}
+
+// proposeObject sets the entry that supplies an object, with blanks for its data or its status.
+func (e *evidence) proposeObject(q *question.Question, s *suspect) {
+	q.Entry = map[string]any{"object": answers.Blank}
+	q.Notes = append(q.Notes, "the answer may also be {object: PATH}, for a file with this object and those that it needs")
+	o, object := e.subject.Operator, s.object
+	if kind, served := o.KindCalled(s.Kind); object == nil && served {
+		supplies, _ := o.Supplies(e.sample, discover.Want{Kind: kind, Namespace: s.Namespace, Name: s.Name, Selector: s.Selector}) // without one, the whole object is a blank
+		if len(supplies) > 0 {
+			object = &supplies[0].Object
+		}
+	}
+	if object == nil || s.line > 0 { // the user's own object may hold secrets
+		return
+	}
+	content := object.Manifest()
+	content["metadata"] = identityOf(content)
+	if object.HoldsData() {
+		delete(content, "data")
+		content[map[string]string{"Secret": "stringData", "ConfigMap": "data"}[s.Kind]] = e.blankData(object)
+	} else {
+		content["status"] = answers.Blank
+	}
+	if strings.Count(toYAML(content), "\n") > maxObjectLines {
+		content["spec"] = answers.Blank
+	}
+	q.Entry["object"] = content
+}
+
+// identityOf returns the metadata that a user writes.
+func identityOf(content map[string]any) map[string]any {
+	metadata, _ := content["metadata"].(map[string]any)
+	kept := map[string]any{}
+	for _, name := range []string{"name", "namespace", "labels"} {
+		if metadata[name] != nil {
+			kept[name] = metadata[name]
+		}
+	}
+	return kept
+}
+
+// blankData returns a blank for each key of a Secret or ConfigMap, and for each further key that the error names.
+func (e *evidence) blankData(o *discover.Object) any {
+	data := map[string]any{}
+	for key := range o.Data() {
+		data[key] = answers.Blank
+	}
+	if len(e.run.Blocks) > 0 {
+		for _, lookup := range e.subject.Code().Lookups(e.run.Blocks, "Data") {
+			if e.words[lookup.Key] {
+				data[lookup.Key] = answers.Blank
+			}
+		}
+	}
+	if len(data) == 0 {
+		return answers.Blank
+	}
+	return data
+}
+
+// place says where the entry goes, and renders it with the lines that the project file lacks.
+func (e *evidence) place(q *question.Question) {
+	if q.File = e.subject.Project.Path; q.File == "" {
+		q.File = e.subject.ProjectPath()
+	}
+	if q.Entry == nil {
+		q.Key = ""
+		return
+	}
+	q.Lines = toYAML(map[string]any{q.Key: []any{q.Entry}})
+	_, entry, _ := strings.Cut(q.Lines, "\n")
+	text, _ := os.ReadFile(q.File) // the file has been loaded, or else does not exist
+	switch doc, err := yamledit.Parse(text); {
+	case len(text) == 0 || err != nil:
+		q.Where, q.Lines = "write these lines into "+q.File, fmt.Sprintf("apiVersion: %s\nkind: %s\n%s", story.APIVersion, project.Kind, q.Lines)
+	case q.Replaces > 0:
+		q.Where, q.Lines = fmt.Sprintf("put this entry in the place of the one at %s:%d", q.File, q.Replaces), entry
+	case yamledit.Field(doc.Root, q.Key) != nil:
+		q.Where, q.Lines = fmt.Sprintf("add this entry to the list %s in %s", q.Key, q.File), entry
+	default:
+		q.Where = "add these lines to " + q.File
+	}
+	q.Where += ", and replace " + answers.Blank
+}
+
+// toYAML renders a value. The blanks of a mapping come after the fields that say what they are for.
+func toYAML(value any) string {
+	var root yaml.Node
+	var text bytes.Buffer
+	encoder := yaml.NewEncoder(&text)
+	encoder.SetIndent(2)
+	_ = root.Encode(value) // cannot fail, here and below: the value holds only JSON
+	moveBlanksLast(&root)
+	_ = encoder.Encode(&root)
+	return text.String()
+}
+
+func moveBlanksLast(n *yaml.Node) {
+	if n.Kind == yaml.MappingNode {
+		var others, blanks []*yaml.Node
+		for pair := range slices.Chunk(n.Content, 2) {
+			if pair[1].Value == answers.Blank || pair[0].Value == "data" {
+				blanks = append(blanks, pair...)
+			} else {
+				others = append(others, pair...)
+			}
+		}
+		n.Content = append(others, blanks...)
+	}
+	for _, child := range n.Content {
+		moveBlanksLast(child)
+	}
+}

@@ -1,0 +1,148 @@
+package ask
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/logmatch"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/reads"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
+)
+
+// evidence is what one run says about why a sample is blocked.
+type evidence struct {
+	subject *prepare.Subject
+	guesses []prepare.Guess
+	sample  *discover.Sample
+	stage   guess.Stage
+	run     *simrun.Result
+
+	failure diagnose.Failure
+	words   map[string]bool
+	// suspects are the reads that got nothing, a guess or an answer of the user's, the last read first.
+	suspects []suspect
+	// site and blockers are set by locate. site is the line that makes the error, and may be zero.
+	site     callstack.Frame
+	blockers []coverage.Blocker
+}
+
+// A suspect is a read that may block the sample.
+type suspect struct {
+	reads.Read
+	// guess describes what vmreplay has supplied. line is that of the user's answer, or 0.
+	guess string
+	line  int
+	// object is what a read of an object got, or nil.
+	object *discover.Object
+}
+
+func (k *Asker) examine(sample *discover.Sample, stage guess.Stage, run *simrun.Result) *evidence {
+	e := &evidence{subject: k.Subject, guesses: k.Guesses.All, sample: sample, stage: stage, run: run, failure: diagnose.FailureOf(sample, run)}
+	e.words = e.failure.Words()
+	for _, r := range slices.Backward(reads.Of(k.Subject.Operator, run)) {
+		if s := e.suspectOf(r); s.Missing || s.guess != "" || s.line > 0 || s.object != nil {
+			e.suspects = append(e.suspects, s)
+		}
+	}
+	return e
+}
+
+// suspectOf adds to a read where its answer came from.
+func (e *evidence) suspectOf(r reads.Read) suspect {
+	s := suspect{Read: r}
+	if r.Type == reads.Object {
+		e.findObject(&s)
+		return s
+	}
+	for _, a := range e.subject.Project.Answers {
+		if r.Type == reads.Variable && a.Env == r.Name || r.Type == reads.File && a.File == r.Name {
+			s.line = a.Pos.Line
+		}
+	}
+	if r.Type == reads.Argument {
+		s.line = e.subject.Project.Answers.Passing(strings.TrimLeft(r.Name, "-")).Pos.Line
+	}
+	for _, g := range e.guesses {
+		if name, _, _ := strings.Cut(g.Value, "="); name == r.Name && (g.Kind == prepare.GuessedFlag || g.Kind == prepare.GuessedVariable || g.Kind == prepare.GuessedFile) {
+			s.guess = g.Text
+		}
+	}
+	return s
+}
+
+func (e *evidence) findObject(s *suspect) {
+	is := func(o *discover.Object) bool {
+		return o.GetKind() == s.Kind && o.GetName() == s.Name && (s.Namespace == "" || s.Namespace == o.NamespaceOrDefault())
+	}
+	for _, a := range e.subject.Answered {
+		if is(&a.Object) {
+			s.object, s.line = &a.Object, a.Pos.Line
+		}
+	}
+	for _, o := range e.sample.Accompanying() {
+		if is(&o) {
+			if s.object = &o; o.Guess != nil {
+				s.guess = o.Guess.Text
+			}
+		}
+	}
+}
+
+// isBlocked reports whether the run shows that the operator lacks something. A panic in a reconcile is a finding instead.
+func (e *evidence) isBlocked() bool {
+	switch {
+	case e.stage != guess.Admitted:
+		return true
+	case !diagnose.FindHandler(e.subject.Operator, e.sample, e.run.Trace):
+		return false // the kind may belong to another program of the repository
+	case e.named() != nil || e.lackingCall() != nil:
+		return true
+	case len(e.failure.Texts) == 0 || len(e.run.Trace.Recovered) > 0 || slices.ContainsFunc(e.run.Exits, func(x simrun.Exit) bool { return x.Panicked }):
+		return false
+	}
+	return !diagnose.HasChildren(e.sample, e.run.Trace) || diagnose.KeepsFailing(e.sample, e.run.Trace)
+}
+
+// locate finds the failure in the operator's source.
+func (e *evidence) locate() {
+	var misses []coverage.Miss
+	for _, s := range e.suspects {
+		if need, traced := s.Need(); traced && s.object == nil {
+			misses = append(misses, coverage.Miss{Need: need, Callers: s.Callers, Kind: s.Kind})
+		}
+	}
+	if len(e.run.Blocks) > 0 && e.stage != guess.Exits {
+		e.blockers = e.subject.Code().Blockers(e.run.Blocks, misses)
+	}
+	module := e.subject.Module()
+	index, err := logmatch.NewIndex(module)
+	if err != nil || len(e.failure.Texts) == 0 { // the question is useful without the line
+		return
+	}
+	for _, site := range index.Match(bugreport.Line{Text: e.failure.Texts[0]}).Sites { // the innermost error comes last
+		file, _ := filepath.Rel(module, site.File) // cannot fail: the file is in the module
+		at := coverage.Position{File: filepath.ToSlash(file), Line: site.Line}
+		if site.Function == "" || e.subject.Code().Executed(e.run.Blocks, at) {
+			e.site = callstack.Frame{File: at.File, Line: at.Line, Function: site.Function}
+		}
+	}
+}
+
+// exitBlocker returns the condition that ends every reconcile early and guards the most code, or nil.
+func (e *evidence) exitBlocker() *coverage.Blocker {
+	i := slices.IndexFunc(e.blockers, func(b coverage.Blocker) bool {
+		return b.Outcome != coverage.NeverTrue && b.Outcome != coverage.NeverIterated
+	})
+	if i < 0 {
+		return nil
+	}
+	return &e.blockers[i]
+}
