@@ -33,7 +33,7 @@ func FailureOf(s *discover.Sample, r *simrun.Result) (f Failure) {
 	if exits >= 0 {
 		add(r.Exits[exits].Value)
 	} else {
-		add(Rejection(r))
+		add(refusal(r))
 		add(statusProblem(s, r.Trace))
 	}
 	var logged []engine.Note
@@ -61,6 +61,17 @@ func FailureOf(s *discover.Sample, r *simrun.Result) (f Failure) {
 		}
 	}
 	return f
+}
+
+// refusal returns the answer with which the API server refused one of the user's requests, or "".
+func refusal(r *simrun.Result) string {
+	rejection := Rejection(r)
+	for _, event := range r.Events {
+		if event.Failed && rejection != "" && event.Step < len(r.Trace.Steps) {
+			return r.Trace.Steps[event.Step].Outcome
+		}
+	}
+	return rejection
 }
 
 // Words returns the words of the texts.

@@ -2,6 +2,7 @@ package ask
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
@@ -15,7 +16,7 @@ import (
 
 // blame returns the read that blocks the sample, or nil. The rules are in the order of their certainty.
 func (e *evidence) blame() *suspect {
-	return cmp.Or(e.named(), e.lackingCall(), e.guarding(), e.preceding())
+	return cmp.Or(e.namedMissing(), e.lackingCall(), e.namedPresent(), e.suppliedObject(), e.guarding(), e.preceding())
 }
 
 func (e *evidence) first(matches func(*suspect) bool) *suspect {
@@ -27,24 +28,24 @@ func (e *evidence) first(matches func(*suspect) bool) *suspect {
 	return nil
 }
 
-// named returns the read that the operator's error names. A read that got nothing is likelier than one that got a value,
-// and the name of a kind alone says least.
-func (e *evidence) named() *suspect {
+// namedMissing returns the read that got nothing and that the operator's error names.
+func (e *evidence) namedMissing() *suspect {
 	var flags []discover.Flag
 	if e.stage == guess.Exits { // elsewhere, the words of a flag such as --namespace are too common
 		flags = e.subject.Operator.MissingFlags(e.failure.Texts)
 	}
-	isNamed := func(s *suspect) bool {
-		return s.IsNamedIn(e.words) || s.Type == reads.Argument && slices.ContainsFunc(flags, func(f discover.Flag) bool { return "--"+f.Name == s.Name })
-	}
-	return cmp.Or(
-		e.first(func(s *suspect) bool {
-			return s.Missing && s.Name != "" && isNamed(s) && (s.Type != reads.Call || s.Stub.Kind != 0)
-		}),
-		e.first(func(s *suspect) bool {
-			return !s.Missing && (isNamed(s) || s.object != nil && s.Name != e.sample.GetName() && e.words[s.Name])
-		}),
-	)
+	return e.first(func(s *suspect) bool {
+		isNamed := s.IsNamedIn(e.words) || slices.ContainsFunc(flags, func(f discover.Flag) bool { return "--"+f.Name == s.Name })
+		return s.Missing && s.Name != "" && isNamed && (s.Type != reads.Call || s.Stub.Kind != 0)
+	})
+}
+
+// namedPresent returns the read that got something which the operator's error names. The name of a supplied object is
+// enough, unless the sample has the same name.
+func (e *evidence) namedPresent() *suspect {
+	return e.first(func(s *suspect) bool {
+		return !s.Missing && (s.IsNamedIn(e.words) || s.object != nil && !s.installed && s.Name != e.sample.GetName() && e.words[s.Name])
+	})
 }
 
 // lackingCall returns a call that the operator makes while it reconciles or starts, and that gets no real answer.
@@ -88,7 +89,7 @@ func (e *evidence) preceding() *suspect {
 	logged := callstack.ParseAll(e.failure.Callers)
 	for _, at := range append([]callstack.Frame{e.site}, logged[:min(len(logged), 2)]...) { // a helper may do the logging
 		if s := e.first(func(s *suspect) bool {
-			return (s.Direct || s.Type == reads.Object) && slices.ContainsFunc(s.Callers[:min(len(s.Callers), maxFrames)], func(read callstack.Frame) bool {
+			return (s.Direct || s.Type == reads.Object && !s.installed) && slices.ContainsFunc(s.Callers[:min(len(s.Callers), maxFrames)], func(read callstack.Frame) bool {
 				return read.File == at.File && read.Declaration() == at.Declaration() && read.Line <= at.Line && at.Line <= read.Line+maxDistance
 			})
 		}); s != nil {
@@ -98,7 +99,13 @@ func (e *evidence) preceding() *suspect {
 	return nil
 }
 
-// guessedObject returns the object that was guessed for the sample and that the operator read last, or nil.
-func (e *evidence) guessedObject() *suspect {
-	return e.first(func(s *suspect) bool { return s.object != nil && (s.guess != "" || s.line > 0) })
+// suppliedObject returns the object that was guessed or answered, and whose kind or one of whose keys the error names.
+func (e *evidence) suppliedObject() *suspect {
+	return e.first(func(s *suspect) bool {
+		if s.object == nil || s.guess == "" && s.line == 0 {
+			return false
+		}
+		anyOfKind := reads.Read{Type: reads.Object, Kind: s.Kind}
+		return anyOfKind.IsNamedIn(e.words) || s.object.HoldsData() && slices.ContainsFunc(slices.Collect(maps.Keys(s.object.Data())), func(key string) bool { return e.words[key] })
+	})
 }

@@ -53,7 +53,7 @@ func (e *evidence) proposeStub(q *question.Question, s *suspect) {
 	q.Notes = append(q.Notes, "if fixed answers are not enough, replace the Go function that makes the call, with vmreplay fake")
 }
 
-// proposeObject sets the entry that supplies an object, with blanks for its data or its status.
+// proposeObject sets the entry that supplies an object, with blanks for its data, its status or its labels.
 func (e *evidence) proposeObject(q *question.Question, s *suspect) {
 	q.Entry = map[string]any{"object": answers.Blank}
 	q.Notes = append(q.Notes, "the answer may also be {object: PATH}, for a file with this object and those that it needs")
@@ -69,10 +69,13 @@ func (e *evidence) proposeObject(q *question.Question, s *suspect) {
 	}
 	content := object.Manifest()
 	content["metadata"] = identityOf(content)
-	if object.HoldsData() {
+	switch {
+	case object.HoldsData():
 		delete(content, "data")
 		content[map[string]string{"Secret": "stringData", "ConfigMap": "data"}[s.Kind]] = e.blankData(object)
-	} else {
+	case content["spec"] == nil && content["status"] == nil: // such as a Namespace
+		content["metadata"].(map[string]any)["labels"] = answers.Blank
+	default:
 		content["status"] = answers.Blank
 	}
 	if strings.Count(toYAML(content), "\n") > maxObjectLines {

@@ -24,10 +24,12 @@ type evidence struct {
 	sample  *discover.Sample
 	stage   guess.Stage
 	run     *simrun.Result
+	initial []discover.Object
 
 	failure diagnose.Failure
 	words   map[string]bool
-	// suspects are the reads that got nothing, a guess or an answer of the user's, the last read first.
+	// suspects are the reads that got nothing, a guess, an answer or an object that the user could replace. The last
+	// read comes first.
 	suspects []suspect
 	// site and blockers are set by locate. site is the line that makes the error, and may be zero.
 	site     callstack.Frame
@@ -42,11 +44,13 @@ type suspect struct {
 	line  int
 	// object is what a read of an object got, or nil.
 	object *discover.Object
+	// installed reports that the object is one that the cluster has anyway, such as a Namespace.
+	installed bool
 }
 
 func (k *Asker) examine(sample *discover.Sample, stage guess.Stage, run *simrun.Result) *evidence {
 	e := &evidence{subject: k.Subject, guesses: k.Guesses.All, sample: sample, stage: stage, run: run, failure: diagnose.FailureOf(sample, run)}
-	e.words = e.failure.Words()
+	e.words, e.initial = e.failure.Words(), k.Subject.Operator.InitialObjects()
 	for _, r := range slices.Backward(reads.Of(k.Subject.Operator, run)) {
 		if s := e.suspectOf(r); s.Missing || s.guess != "" || s.line > 0 || s.object != nil {
 			e.suspects = append(e.suspects, s)
@@ -85,6 +89,13 @@ func (e *evidence) findObject(s *suspect) {
 	for _, a := range e.subject.Answered {
 		if is(&a.Object) {
 			s.object, s.line = &a.Object, a.Pos.Line
+			return
+		}
+	}
+	for i := range e.initial {
+		if is(&e.initial[i]) {
+			s.object, s.installed = &e.initial[i], true
+			s.object.Cluster = s.object.GetNamespace() == ""
 		}
 	}
 	for _, o := range e.sample.Accompanying() {
@@ -103,7 +114,7 @@ func (e *evidence) isBlocked() bool {
 		return true
 	case !diagnose.FindHandler(e.subject.Operator, e.sample, e.run.Trace):
 		return false // the kind may belong to another program of the repository
-	case e.named() != nil || e.lackingCall() != nil:
+	case e.namedMissing() != nil || e.lackingCall() != nil:
 		return true
 	case len(e.failure.Texts) == 0 || len(e.run.Trace.Recovered) > 0 || slices.ContainsFunc(e.run.Exits, func(x simrun.Exit) bool { return x.Panicked }):
 		return false

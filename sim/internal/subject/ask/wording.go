@@ -48,8 +48,6 @@ func (e *evidence) question() question.Question {
 		e.askForArguments(&q)
 	case !diagnose.FindHandler(o, e.sample, e.run.Trace):
 		e.askForProgram(&q)
-	case e.guessedObject() != nil:
-		e.askAbout(&q, e.guessedObject())
 	default:
 		e.askForSample(&q)
 	}
@@ -88,7 +86,7 @@ func (e *evidence) quote(q *question.Question) {
 	}
 	if b := e.exitBlocker(); b != nil {
 		q.Statements = b.Statements
-		q.Notes = append(q.Notes, fmt.Sprintf("%d statements wait behind %s: %s", b.Statements, b.Position, b.Source))
+		q.Notes = append(q.Notes, strings.TrimSuffix(fmt.Sprintf("%d statements wait behind `%s` at %s: %s", b.Statements, b.Source, b.Position, b.NeedsText()), ": "))
 	}
 }
 
@@ -132,8 +130,10 @@ func (e *evidence) askAbout(q *question.Question, s *suspect) {
 		if s.object == nil {
 			q.Notes = append(q.Notes, "the guess is "+s.guess)
 		}
-	case s.object != nil:
+	case s.object != nil && s.object.From != "":
 		q.Text = fmt.Sprintf("%s with %s of %s. %s", e.problem(), &s.Read, s.object.From, ask)
+	case s.object != nil:
+		q.Text = fmt.Sprintf("%s with %s as it is. %s", e.problem(), &s.Read, ask)
 	default:
 		q.Text = fmt.Sprintf("%s without %s. %s", e.problem(), &s.Read, ask)
 	}
@@ -193,6 +193,9 @@ func (e *evidence) askForSample(q *question.Question) {
 	q.Text = fmt.Sprintf("%s. Which %s works without anything outside the cluster?", e.problem(), q.Kind)
 	q.Notes = append(q.Notes, "the sample is "+cmp.Or(e.sample.From, "generated from its CRD")+"; answer with the path of a manifest, or with the object itself",
 		"if the sample needs another object, answer with {object: PATH} instead")
+	for _, o := range e.sample.Guessed() {
+		q.Notes = append(q.Notes, "the sample comes with a guess: "+o.Guess.Text)
+	}
 	if i := slices.IndexFunc(e.subject.AnsweredSamples, func(a prepare.AnsweredObject) bool { return a.GetKind() == q.Kind }); i >= 0 {
 		q.Replaces = e.subject.AnsweredSamples[i].Pos.Line
 	}
