@@ -24,6 +24,7 @@ fails pods and nodes, and then injects faults. It reports each run whose end sta
 on the way to it, or that leaves objects behind, never converges, panics, or sends a
 request that its roles deny.
 
+If a kind stays blocked, try asks a question and prints the lines to put into vmreplay.yaml.
 After vmreplay init, it also replays the saved findings and searches your own scenarios.
 Only --write changes the repository. Arguments after "--" are passed to the operator.
 See docs/start/try.md, and docs/guides/sharding.md for --shard and bundles.
@@ -100,7 +101,7 @@ func discoveryFlags(f *pflag.FlagSet, o *pipeline.Options) {
 	f.StringVar(&o.Choice.Main, "main", "", "the folder of the operator's main package, if the guess is wrong; DIR may be that folder too")
 	f.StringSliceVar(&o.Choice.Kinds, "kind", nil, "only samples of this kind; separate several with commas")
 	f.StringVar(&o.RBAC, "rbac", prepare.RBACAuto, "whether to enforce the installation's roles: on, off, or auto, which does unless they may be incomplete")
-	f.StringVar(&o.Choice.Installation, "installation", "", "the kustomization, chart or manifest that installs the operator, relative to the repository, if the guess is wrong")
+	f.StringVar(&o.Choice.Installation, "installation", "", "the kustomization, chart, OLM bundle or manifest that installs the operator, relative to the repository, if the guess is wrong")
 	f.StringVar(&o.Choice.Deployment, "deployment", "", "the name of the Deployment or StatefulSet that runs the operator, if the guess is wrong")
 }
 

@@ -16,6 +16,7 @@
 //
 // The loop that makes these runs and keeps the proposals that help is in subject/prepare.
 //
-// If the user has a bug report, logmatch finds the call in the source that wrote a reported log line. source
+// If the user has a bug report, logmatch finds the call in the source that wrote a reported log line. reads
+// lists all that the operator asked for in a run, and answers holds what the user supplies. source
 // parses the operator's Go files for all of these packages.
 package operator

@@ -48,6 +48,14 @@ func (m *Manifests) IsSet() bool { return m.Content != nil || m.Path != "" }
 // A List holds the answers in the order of the file.
 type List []Answer
 
+// Paths returns the files and folders whose content the answers supply.
+func (l List) Paths() (all []string) {
+	for _, a := range l {
+		all = append(all, a.From, a.Object.Path, a.Sample.Path)
+	}
+	return slices.DeleteFunc(all, func(path string) bool { return path == "" })
+}
+
 // Installation returns the answer that names the installation. Its fields are empty if there is none.
 func (l List) Installation() Answer {
 	return l.first(func(a Answer) bool { return a.Installation != "" })

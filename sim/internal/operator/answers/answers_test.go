@@ -53,16 +53,16 @@ func TestBadAnswers(t *testing.T) {
 }
 
 func TestApplyAndRevert(t *testing.T) {
-	dir := testfiles.New(t, map[string]string{"deploy/rules": "", "cmd/main.go": ""})
-	all, err := read(dir, "{args: [serve, -v, -v]}", "{env: A, value: new}", "{env: B, value: ''}", "{file: /key, value: k}", "{file: /rules, from: deploy/rules}")
+	dir := testfiles.New(t, map[string]string{"deploy/rules": "some", "cmd/main.go": ""})
+	all, err := read(dir, "{args: [serve, -v, -v]}", "{env: A, value: new}", "{env: B, value: ''}", "{file: /key, value: k}", "{file: /rules, from: deploy/rules}", "{file: /volume/a, from: deploy}")
 	if err != nil {
 		t.Fatal(err)
 	}
-	original := lockstep.Pod{Args: []string{"api", "-v"}, Env: map[string]string{"A": "old"}, Files: map[string]string{"/rules": "none"}}
+	original := lockstep.Pod{Args: []string{"api", "-v"}, Env: map[string]string{"A": "old"}, Files: map[string]string{"/rules": "none", "/volume/": ""}}
 	got := all.Apply(original, filepath.Join(dir, "cmd"))
 	want := lockstep.Pod{
 		Args: []string{"serve", "-v", "-v", "-v"}, Env: map[string]string{"A": "new", "B": ""},
-		Files: map[string]string{"/key": "k"}, Image: map[string]string{"/rules": "../deploy/rules"},
+		Files: map[string]string{"/key": "k", "/volume/": "", "/volume/a/rules": "some"}, Image: map[string]string{"/rules": "../deploy/rules", "/volume/a": "../deploy"},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("Apply (-want +got):\n%s", diff)

@@ -1,10 +1,13 @@
 package answers
 
 import (
+	"io/fs"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/links"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
@@ -22,12 +25,32 @@ func (l List) Apply(pod lockstep.Pod, packageDir string) lockstep.Pod {
 		case a.Env != "":
 			pod.Env = with(pod.Env, a.Env, a.Value)
 		case a.From != "":
-			from, _ := filepath.Rel(links.Resolve(workdir.Absolute(packageDir)), a.From) // cannot fail: both paths are absolute
-			pod.Image, pod.Files = with(pod.Image, a.File, filepath.ToSlash(from)), restore(pod.Files, nil, a.File)
+			pod = WithCopy(pod, a.File, a.From, packageDir)
 		case a.File != "":
 			pod.Files = with(pod.Files, a.File, a.Value)
 		}
 	}
+	return pod
+}
+
+// WithCopy returns a copy of a pod that has the repository's file or folder from at a path.
+func WithCopy(pod lockstep.Pod, path, from, packageDir string) lockstep.Pod {
+	relative, _ := filepath.Rel(links.Resolve(workdir.Absolute(packageDir)), from) // cannot fail: both paths are absolute
+	pod.Image, pod.Files = with(pod.Image, path, filepath.ToSlash(relative)), restore(pod.Files, nil, path)
+	volumes := slices.Concat(pod.Certificates, slices.Collect(maps.Keys(pod.Files)))
+	if !slices.ContainsFunc(volumes, func(folder string) bool { return strings.HasPrefix(path+"/", strings.TrimSuffix(folder, "/")+"/") }) {
+		return pod
+	}
+	// A volume hides the files of the image, so the content has to be in the volume. The pod can hold only text there.
+	_ = filepath.WalkDir(from, func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.Type().IsRegular() && name != from {
+			return nil //nolint:nilerr // the operator reports a file that is missing
+		}
+		if text, err := os.ReadFile(name); err == nil && utf8.Valid(text) {
+			pod.Files = with(pod.Files, path+filepath.ToSlash(name[len(from):]), string(text))
+		}
+		return nil
+	})
 	return pod
 }
 
@@ -44,6 +67,11 @@ func (l List) Revert(pod, original lockstep.Pod) lockstep.Pod {
 			pod.Env = restore(pod.Env, original.Env, a.Env)
 		case a.File != "":
 			pod.Files, pod.Image = restore(pod.Files, original.Files, a.File), restore(pod.Image, original.Image, a.File)
+			for name := range pod.Files {
+				if a.From != "" && strings.HasPrefix(name, a.File+"/") {
+					pod.Files = restore(pod.Files, original.Files, name)
+				}
+			}
 		}
 	}
 	return pod

@@ -23,44 +23,70 @@ const maxLastWords = 3
 
 // FailureOf returns the error with which the operator exits, rejects the sample or last fails to reconcile it.
 func FailureOf(s *discover.Sample, r *simrun.Result) (f Failure) {
-	add := func(text string) {
-		text, _, _ = strings.Cut(strings.TrimSpace(text), "\n")
-		if text != "" && !slices.ContainsFunc(f.Texts, func(known string) bool { return strings.Contains(known, text) }) {
-			f.Texts = append(f.Texts, text)
+	var logged []engine.Note
+	if i := slices.IndexFunc(r.Exits, func(e simrun.Exit) bool { return e.Process == s.Process() }); i >= 0 {
+		f.add(r.Exits[i].Value)
+		logged = lastWords(s.Process(), r.Trace)
+	} else {
+		f.add(refusal(r))
+		f.add(statusProblem(s, r.Trace))
+		logged = lastError(s, r.Trace, len(f.Texts) == 0)
+	}
+	for _, n := range logged {
+		f.add(n.Text)
+	}
+	if len(logged) > 0 {
+		f.Callers = logged[0].Callers
+	}
+	return f
+}
+
+// add records the first line of a text. A structured log has the line breaks of a stack trace in escaped form.
+func (f *Failure) add(text string) {
+	text, _, _ = strings.Cut(strings.TrimSpace(text), "\n")
+	if before, _, hasStack := strings.Cut(text, `\n\t`); hasStack {
+		text, _, _ = strings.Cut(before, `\n`)
+	}
+	if text != "" && !slices.ContainsFunc(f.Texts, func(known string) bool { return strings.Contains(known, text) }) {
+		f.Texts = append(f.Texts, text)
+	}
+}
+
+func isError(n engine.Note) bool { return n.Op == "error" || mentionsError.MatchString(n.Text) }
+
+// lastWords returns what a process logged at the instant of its last line, the last line first. If some of those lines
+// are errors, it leaves out the others, which are usually the help.
+func lastWords(process string, run *engine.Trace) (lines []engine.Note) {
+	for _, n := range slices.Backward(run.Notes) {
+		if n.Process == process && n.Source == lockstep.SourceLog && (len(lines) == 0 || n.At == lines[0].At) {
+			lines = append(lines, n)
 		}
 	}
-	exits := slices.IndexFunc(r.Exits, func(e simrun.Exit) bool { return e.Process == s.Process() })
-	if exits >= 0 {
-		add(r.Exits[exits].Value)
-	} else {
-		add(refusal(r))
-		add(statusProblem(s, r.Trace))
+	if slices.ContainsFunc(lines, isError) {
+		lines = slices.DeleteFunc(lines, func(n engine.Note) bool { return !isError(n) })
 	}
-	var logged []engine.Note
+	return lines[:min(len(lines), maxLastWords)]
+}
+
+// lastError returns the last error about a sample that the operator logged after its last change of another object, if
+// there is one. With orAny, an error that does not name the sample will do, although it may be about a background task.
+func lastError(s *discover.Sample, run *engine.Trace, orAny bool) (found []engine.Note) {
 	worked := -1
-	for i := range r.Trace.Steps {
-		if step := &r.Trace.Steps[i]; exits < 0 && step.Point.Process == s.Process() && changesOthers(s, step) {
+	for i := range run.Steps {
+		if step := &run.Steps[i]; step.Point.Process == s.Process() && changesOthers(s, step) {
 			worked = i
 		}
 	}
-	for _, n := range slices.Backward(r.Trace.Notes) {
-		if n.After > worked && n.Process == s.Process() && n.Source == lockstep.SourceLog && (exits >= 0 || n.Op == "error" || mentionsError.MatchString(n.Text)) {
-			logged = append(logged, n)
+	for _, n := range slices.Backward(run.Notes) {
+		switch {
+		case n.After <= worked || n.Process != s.Process() || n.Source != lockstep.SourceLog || !isError(n):
+		case strings.Contains(n.Key+" "+n.Text, s.GetName()):
+			return []engine.Note{n}
+		case orAny && found == nil:
+			found = []engine.Note{n}
 		}
 	}
-	aboutSample := slices.DeleteFunc(slices.Clone(logged), func(n engine.Note) bool { return !strings.Contains(n.Key+" "+n.Text, s.GetName()) })
-	if exits < 0 && (len(aboutSample) > 0 || len(f.Texts) > 0) { // any other error may be about a background task
-		logged = aboutSample
-	}
-	for i, n := range logged[:min(len(logged), maxLastWords)] {
-		if i == 0 {
-			f.Callers = n.Callers
-		}
-		if i == 0 || exits >= 0 && n.At == logged[0].At && (n.Op == "error" || logged[0].Op != "error") {
-			add(n.Text)
-		}
-	}
-	return f
+	return found
 }
 
 // refusal returns the answer with which the API server refused one of the user's requests, or "".

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"go/ast"
 	"go/types"
+	"path"
 	"reflect"
 	"slices"
 	"strings"
@@ -19,7 +20,10 @@ func (o *Operator) Subcommands() []string {
 	if len(o.Pod.Args) > 0 && slices.Contains(all, o.Pod.Args[0]) {
 		return nil
 	}
-	return slices.Clone(all)
+	// The root command has the name of the program.
+	return slices.DeleteFunc(slices.Clone(all), func(name string) bool {
+		return o.Pod.Command != "" && name == path.Base(o.Pod.Command) || slices.Contains(o.repo.projectNames, name)
+	})
 }
 
 // addSubcommands records the subcommands that a syntax node declares.

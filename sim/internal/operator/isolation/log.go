@@ -78,7 +78,7 @@ func (u *Uses) Notes() (notes []string) {
 		}
 	}
 	add("the operator read ", u.Read, " from your shell; runs may differ in another shell")
-	add("the operator did not get ", u.Withheld, " from your shell, as that may give access to real systems; main.env in vmreplay.yaml can set a value")
+	add("the operator did not get ", u.Withheld, " from your shell, as that may give access to real systems; an answer in vmreplay.yaml can set a value")
 	add("the operator started ", u.Started, " on this machine")
 	return notes
 }

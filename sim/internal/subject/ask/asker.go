@@ -73,10 +73,10 @@ func (k *Asker) Blocks(sample *discover.Sample) bool {
 
 // Step returns what the user should do about the questions, or "" if there are none.
 func (k *Asker) Step() string {
-	switch len(k.Asked) {
-	case 0:
+	switch {
+	case len(k.Asked) == 0 || k.Log.OnNotice == nil: // the questions about an earlier revision are not shown
 		return ""
-	case 1:
+	case len(k.Asked) == 1:
 		return "answer the question above, and run the command again"
 	}
 	return "answer the questions above, and run the command again"

@@ -30,7 +30,7 @@ const (
 // proposeStub sets the entry that answers a call.
 func (e *evidence) proposeStub(q *question.Question, s *suspect) {
 	stub := s.Stub
-	for _, i := range diagnose.Requests(diagnose.Processes(e.subject.Operator), e.run.Trace, stub) {
+	for _, i := range slices.Backward(diagnose.Requests(diagnose.Processes(e.subject.Operator), e.run.Trace, stub)) { // the last one has failed
 		if p := e.run.Trace.Steps[i].Point; s.guess != "" && p.Verb == engine.VerbCall { // a guessed stub has no routes of its own
 			if route := (simrun.Route{Keyword: strings.ToLower(p.Detail), Target: p.Object}); !slices.Contains(stub.Routes, route) {
 				stub.Routes = append(stub.Routes, route)
@@ -50,13 +50,17 @@ func (e *evidence) proposeStub(q *question.Question, s *suspect) {
 			}
 		}
 	}
+	if len(routes) > 0 {
+		q.Notes = append(q.Notes, "answer is the response: a text, or YAML that is sent as JSON. A route may have a status, and * matches a part of its request. "+
+			"Add the routes that follow too; see: vmreplay explain systems")
+	}
 	q.Notes = append(q.Notes, "if fixed answers are not enough, replace the Go function that makes the call, with vmreplay fake")
 }
 
 // proposeObject sets the entry that supplies an object, with blanks for its data, its status or its labels.
 func (e *evidence) proposeObject(q *question.Question, s *suspect) {
 	q.Entry = map[string]any{"object": answers.Blank}
-	q.Notes = append(q.Notes, "the answer may also be {object: PATH}, for a file with this object and those that it needs")
+	q.Notes = append(q.Notes, "add the objects that it refers to as well; {object: PATH} adds all the objects of a file")
 	o, object := e.subject.Operator, s.object
 	if kind, served := o.KindCalled(s.Kind); object == nil && served {
 		supplies, _ := o.Supplies(e.sample, discover.Want{Kind: kind, Namespace: s.Namespace, Name: s.Name, Selector: s.Selector}) // without one, the whole object is a blank

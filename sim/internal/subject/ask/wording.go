@@ -111,7 +111,9 @@ func (e *evidence) askAbout(q *question.Question, s *suspect) {
 		if origin := e.subject.Operator.FileOrigin(s.Name); origin != "" {
 			q.Notes = append(q.Notes, origin)
 		}
-		q.Notes = append(q.Notes, "to copy a file or folder of the repository, write from: PATH in place of value")
+		if s.line == 0 {
+			q.Notes = append(q.Notes, "to copy a file or folder of the repository, write from: PATH in place of value")
+		}
 	case reads.Program:
 		ask = "Can you install it on this machine?"
 		q.Notes = append(q.Notes, "put the program on your PATH, or replace the Go function that starts it, with vmreplay fake")
@@ -125,6 +127,8 @@ func (e *evidence) askAbout(q *question.Question, s *suspect) {
 	switch {
 	case s.line > 0:
 		q.Text = fmt.Sprintf("%s with your answer for %s. %s", e.problem(), &s.Read, ask)
+	case s.guess != "" && s.Type == reads.Call:
+		q.Text = fmt.Sprintf("%s with a guessed answer from %s. %s", e.problem(), s.Name, ask)
 	case s.guess != "":
 		q.Text = fmt.Sprintf("%s with what was guessed for %s. %s", e.problem(), &s.Read, ask)
 		if s.object == nil {
@@ -190,9 +194,9 @@ func (e *evidence) askForProgram(q *question.Question) {
 
 func (e *evidence) askForSample(q *question.Question) {
 	q.Type, q.Name, q.Entry = "sample", q.Kind, map[string]any{"sample": answers.Blank}
-	q.Text = fmt.Sprintf("%s. Which %s works without anything outside the cluster?", e.problem(), q.Kind)
+	q.Text = fmt.Sprintf("%s. What does a working %s look like?", e.problem(), q.Kind)
 	q.Notes = append(q.Notes, "the sample is "+cmp.Or(e.sample.From, "generated from its CRD")+"; answer with the path of a manifest, or with the object itself",
-		"if the sample needs another object, answer with {object: PATH} instead")
+		"if the sample needs other objects, add {object: PATH} for them")
 	for _, o := range e.sample.Guessed() {
 		q.Notes = append(q.Notes, "the sample comes with a guess: "+o.Guess.Text)
 	}

@@ -14,6 +14,9 @@
 //  6. The operator calls a storage service, which does not answer. The Chooser tries the replies that the operator's
 //     source suggests, and Stubs proposes a block of vmreplay.yaml to the user.
 //
+// Variables, files and subcommands are guessed in the same way, from what the run has read. The user's answers in
+// vmreplay.yaml apply before any guess, and package ask asks for another if a sample stays blocked.
+//
 // Each kind has a budget of steps, so the search ends, and ends in the same way on every machine. The flag, the Secret
 // and the reply are recorded in Guesses, so that a finding can say which of them it depends on. Chooser.Store writes
 // them to GuessesFile, from which later commands start. Permissions decides whether all these runs enforce the

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/answers"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/reads"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
@@ -36,9 +37,8 @@ func (s *Subject) withFile(pod lockstep.Pod, path string, v discover.FileValue) 
 		pod.Files = withEntry(pod.Files, path, v.Text)
 		return pod
 	}
-	from, _ := filepath.Rel(s.Operator.Programs[0].Dir, v.From) // cannot fail: both paths are relative to the repository
-	pod.Image = withEntry(pod.Image, path, filepath.ToSlash(from))
-	return pod
+	o := s.Operator
+	return answers.WithCopy(pod, path, filepath.Join(o.Dir, v.From), filepath.Join(o.Dir, o.Programs[0].Dir))
 }
 
 // fileAt returns what the operator's pod has at a path, if anything.
