@@ -30,7 +30,8 @@ type Read struct {
 // The values of Read.Source.
 const readVariable, readFile, readProgram, readCache = "variable", "file", "program", "cache"
 
-// maxReads bounds the distinct reads of one source and outcome, for a program that reads a new name each time.
+// maxReads bounds the distinct reads of one source and outcome, for a program that reads a new name each time. The
+// latest reads stay, because those may explain a failure.
 const maxReads = 1024
 
 // A recordedRead is a Read with the stack of its first occurrence.
@@ -77,8 +78,16 @@ func recordRead(r Read) {
 		return
 	}
 	first, _ := slices.BinarySearchFunc(all, &r, func(e recordedRead, r *Read) int { return compareOutcomes(&e.Read, r) })
-	if end := first + maxReads - 1; end < len(all) && compareOutcomes(&all[end].Read, &r) == 0 {
-		return
+	if end := first + maxReads; end <= len(all) && compareOutcomes(&all[end-1].Read, &r) == 0 {
+		oldest := first
+		for i := first; i < end; i++ {
+			if all[i].last < all[oldest].last {
+				oldest = i
+			}
+		}
+		if all = slices.Delete(all, oldest, oldest+1); oldest < at {
+			at--
+		}
 	}
 	var stack [maxStack]uintptr
 	inputs.sorted = slices.Insert(all, at, recordedRead{r, slices.Clone(stack[:runtime.Callers(1, stack[:])]), inputs.count})

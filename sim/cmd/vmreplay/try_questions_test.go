@@ -191,6 +191,10 @@ func TestAnswersStateASampleAndAnObject(t *testing.T) {
 	r.try("", exitBadInput, "vmreplay.yaml:4:5: the API server would reject the Widget mine", "sise")
 	r.write("vmreplay.yaml", projectHeader+"answers:\n"+strings.Repeat(strings.Replace(secret, "%", "paint", 1), 2))
 	r.try("", exitBadInput, "vmreplay.yaml:5:5: the Secret default/paint is already set by the answer on line 4")
+	r.write("vmreplay.yaml", projectHeader+"answers: [{object: {apiVersion: v1, kind: Secert, metadata: {name: a}}}]\n")
+	r.try("", exitBadInput, "vmreplay.yaml:3:11:", "v1 has no kind Secert")
+	r.write("vmreplay.yaml", projectHeader+"answers: [{args: [-log-level=debug]}]\n")
+	expect(t, []string{"init", r.dir, "--", "-log-level=info"}, exitBadInput, "init cannot store both")
 	r.write("vmreplay.yaml", projectHeader+"answers: [{chartValues: {replicas: 1}}]\n")
 	r.try("", exitBadInput, "vmreplay.yaml:3:11: chartValues:", "not a Helm chart")
 	if _, err := os.Stat(r.path("vmreplay.guesses.yaml")); err == nil {

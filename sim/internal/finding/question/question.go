@@ -28,7 +28,7 @@ type Question struct {
 	Notes      []string `json:"notes,omitempty"`
 
 	// Entry is to be appended to the list Key of the project file File, with a value in the place of each Blank. It is
-	// nil if no entry can help. Replaces is the line of the user's entry that it replaces, or 0.
+	// nil if no entry can help. Replaces is the line of the user's entry that is not enough, or 0.
 	File     string         `json:"file"`
 	Key      string         `json:"key,omitempty"`
 	Entry    map[string]any `json:"entry,omitempty"`

@@ -72,7 +72,7 @@ func (l List) FirstWithChartValues() Answer {
 // Passing is like Installation, for the answer that passes a flag. name has no dashes.
 func (l List) Passing(name string) Answer {
 	return l.first(func(a Answer) bool {
-		return name != "" && slices.ContainsFunc(a.Args, func(arg string) bool { return flagName(arg) == name })
+		return name != "" && slices.ContainsFunc(a.Args, func(arg string) bool { return FlagName(arg) == name })
 	})
 }
 
@@ -83,8 +83,8 @@ func (l List) first(matches func(Answer) bool) Answer {
 	return Answer{}
 }
 
-// flagName returns the name, without dashes, of the flag that an argument sets, or "".
-func flagName(arg string) string {
+// FlagName returns the name, without dashes, of the flag that an argument sets, or "".
+func FlagName(arg string) string {
 	if !strings.HasPrefix(arg, "-") {
 		return ""
 	}
@@ -133,7 +133,7 @@ func leaves(prefix string, values map[string]any) (all []string) {
 // subjects names the inputs that an answer sets. Two answers conflict if they share one.
 func (a *Answer) subjects() (all []string) {
 	for _, arg := range a.Args {
-		if name := "the flag --" + flagName(arg); flagName(arg) != "" && !slices.Contains(all, name) { // one answer may repeat a flag
+		if name := "the flag --" + FlagName(arg); FlagName(arg) != "" && !slices.Contains(all, name) { // one answer may repeat a flag
 			all = append(all, name)
 		}
 	}

@@ -33,11 +33,14 @@ func (l List) Apply(pod lockstep.Pod, packageDir string) lockstep.Pod {
 	return pod
 }
 
+// usualVolumes are the folders that package lockstep mounts into every pod.
+var usualVolumes = []string{"/var/run/secrets/kubernetes.io/serviceaccount", "/etc/ssl/certs", "/tmp/k8s-webhook-server/serving-certs"}
+
 // WithCopy returns a copy of a pod that has the repository's file or folder from at a path.
 func WithCopy(pod lockstep.Pod, path, from, packageDir string) lockstep.Pod {
 	relative, _ := filepath.Rel(links.Resolve(workdir.Absolute(packageDir)), from) // cannot fail: both paths are absolute
 	pod.Image, pod.Files = with(pod.Image, path, filepath.ToSlash(relative)), restore(pod.Files, nil, path)
-	volumes := slices.Concat(pod.Certificates, slices.Collect(maps.Keys(pod.Files)))
+	volumes := slices.Concat(usualVolumes, pod.Certificates, slices.Collect(maps.Keys(pod.Files)))
 	if !slices.ContainsFunc(volumes, func(folder string) bool { return strings.HasPrefix(path+"/", strings.TrimSuffix(folder, "/")+"/") }) {
 		return pod
 	}

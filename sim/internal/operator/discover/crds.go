@@ -182,7 +182,7 @@ func (o *Operator) AddCRDs(contents []map[string]any) (added []string) {
 			d.Unstructured = *d.DeepCopy()
 			d.SetAnnotations(map[string]string{"api-approved.kubernetes.io": "unapproved, derived from Go types"})
 		}
-		if !slices.ContainsFunc(apiserver.Builtin(), func(r apiserver.Resource) bool { return r.Group == group }) {
+		if !isBuiltinGroup(group) {
 			all = append(all, d)
 		}
 	}

@@ -68,6 +68,10 @@ func builtinResource(o Object) *apiserver.Resource {
 	return nil
 }
 
+func isBuiltinGroup(group string) bool {
+	return slices.ContainsFunc(apiserver.Builtin(), func(r apiserver.Resource) bool { return r.Group == group })
+}
+
 // isClusterScoped reports whether the kind of an object is cluster-scoped.
 func isClusterScoped(crds []Object, o Object) bool {
 	if served := builtinResource(o); served != nil {

@@ -20,11 +20,7 @@ func (o *Operator) Install(object Object) error {
 	}
 	object.Cluster = isClusterScoped(o.CRDs, object)
 	object.Object = object.Manifest()
-	err := validateBuiltin(object)
-	if d, custom := findCRD(o.CRDs, object.GroupVersionKind().GroupKind()); custom {
-		err = validateCustom(d, object)
-	}
-	if err != nil {
+	if err := o.validate(object); err != nil {
 		return err
 	}
 	o.Installed = append(slices.DeleteFunc(o.Installed, func(other Object) bool {
@@ -36,6 +32,18 @@ func (o *Operator) Install(object Object) error {
 	return nil
 }
 
+// validate returns the error with which the API server would reject an object. It accepts any object of an unknown group.
+func (o *Operator) validate(object Object) error {
+	kind := object.GroupVersionKind().GroupKind()
+	if d, custom := findCRD(o.CRDs, kind); custom {
+		return validateCustom(d, object)
+	}
+	if builtinResource(object) == nil && isBuiltinGroup(kind.Group) {
+		return fmt.Errorf("%s has no kind %s", object.GetAPIVersion(), kind.Kind)
+	}
+	return validateBuiltin(object)
+}
+
 // leaveOut removes an object from those that come with the sample and its alternatives.
 func (s *Sample) leaveOut(object *Object) {
 	is := func(other Object) bool { return other.Ref() == object.Ref() }
@@ -45,8 +53,17 @@ func (s *Sample) leaveOut(object *Object) {
 	}
 }
 
-// UseSample makes an object the only sample of its kind. A sample of a further kind is added only if add is set.
-func (o *Operator) UseSample(object Object, add bool) error {
+// UseSample makes an object the only sample of its kind. file holds all the objects of its file. A sample of a further
+// kind is added only if add is set.
+func (o *Operator) UseSample(object Object, file []Object, add bool) error {
+	for _, other := range file {
+		if err := o.validate(other); err != nil && other.Ref() != object.Ref() {
+			return fmt.Errorf("its file has the %s %s: %w", other.GetKind(), other.GetName(), err)
+		}
+	}
+	if !slices.ContainsFunc(o.repo.objects, func(known Object) bool { return known.From == object.From }) { // discovery skips some folders
+		o.repo.objects = append(o.repo.objects, file...)
+	}
 	if !isServed(o.CRDs, object) {
 		return fmt.Errorf("the repository has no CRD for the kind %s of %s", object.GetKind(), object.GetAPIVersion())
 	}

@@ -12,6 +12,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/util/links"
+	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
@@ -110,8 +112,8 @@ func (t *Trees) Config() (*project.Tree, error) {
 	default:
 		return nil, errors.New("--tree: expected the folder of a controller's source, found nothing, and no " + project.Name + " that names one: vmreplay init writes it")
 	}
-	if i := slices.IndexFunc(p.Trees, func(t project.Tree) bool { return t.Main != nil }); i >= 0 && p.Trees[i].Name == c.Name {
-		c.Main = new(p.Answers.Apply(*c.Main, filepath.Join(c.Tree.Dir, c.Tree.Package))) // init lists the operator before its companions
+	if c.Main != nil && c.Name == answeredTree(p) {
+		c.Main = new(p.Answers.Apply(*c.Main, filepath.Join(c.Tree.Dir, c.Tree.Package)))
 	}
 	c.Tree.Dir = cmp.Or(t.Folder, c.Tree.Dir)
 	c.Tree.Package = cmp.Or(t.Package, c.Tree.Package, ".")
@@ -135,6 +137,18 @@ func (t *Trees) Config() (*project.Tree, error) {
 		return nil, errors.New("--binding: expected the test file that builds the controller, found nothing: vmreplay bind writes one to start from")
 	}
 	return &c, nil
+}
+
+// answeredTree returns the name of the tree that the project's answers are about. As in try, that is the first tree
+// with a main function, unless an answer names another package.
+func answeredTree(p *project.File) string {
+	main := p.Answers.Main().Main
+	for _, t := range p.Trees {
+		if t.Main != nil && (main == "" || links.Resolve(workdir.Absolute(filepath.Join(t.Tree.Dir, t.Tree.Package))) == links.Resolve(main)) {
+			return t.Name
+		}
+	}
+	return ""
 }
 
 // project reads the file that names the trees.

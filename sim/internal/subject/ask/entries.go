@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/answers"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/reads"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/project"
@@ -43,11 +44,12 @@ func (e *evidence) proposeStub(q *question.Question, s *suspect) {
 		return
 	}
 	routes, _ := q.Entry["routes"].([]any)
-	for _, fields := range append([]any{q.Entry}, routes...) {
-		for _, name := range []string{"answer", "stdout", "text"} {
-			if m, _ := fields.(map[string]any); m[name] != nil {
-				m[name] = answers.Blank
-			}
+	for _, route := range routes {
+		route.(map[string]any)["answer"] = answers.Blank
+	}
+	for _, name := range []string{"stdout", "text"} {
+		if q.Entry[name] != nil {
+			q.Entry[name] = answers.Blank
 		}
 	}
 	if len(routes) > 0 {
@@ -68,7 +70,7 @@ func (e *evidence) proposeObject(q *question.Question, s *suspect) {
 			object = &supplies[0].Object
 		}
 	}
-	if object == nil || s.line > 0 { // the user's own object may hold secrets
+	if object == nil {
 		return
 	}
 	content := object.Manifest()
@@ -123,6 +125,9 @@ func (e *evidence) blankData(o *discover.Object) any {
 func (e *evidence) place(q *question.Question) {
 	if q.File = e.subject.Project.Path; q.File == "" {
 		q.File = e.subject.ProjectPath()
+	}
+	if q.Replaces > 0 && (q.Type == string(reads.Argument) || q.Type == string(reads.Object)) { // such an answer may hold further inputs
+		q.Entry, q.Where = nil, fmt.Sprintf("correct your answer at %s:%d", q.File, q.Replaces)
 	}
 	if q.Entry == nil {
 		q.Key = ""

@@ -8,7 +8,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/question"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/answers"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
@@ -71,11 +70,11 @@ func (e *evidence) problem() string {
 // quote adds the operator's words, and their place in the source.
 func (e *evidence) quote(q *question.Question) {
 	texts := e.failure.Texts
-	if len(texts) == 0 && e.stage == guess.Exits {
+	if len(texts) == 0 && len(e.run.Exits) > 0 {
 		texts = []string{e.run.Exits[0].Summary()}
 	}
 	for _, text := range texts {
-		text = bugreport.Redact(e.subject.Redact(text))
+		text = e.subject.Redact(text)
 		if over := len(text) - maxError; over > 0 { // a Go error starts with what failed, and ends with the cause
 			text = strings.ToValidUTF8(text[:maxError/2]+" … "+text[maxError/2+over:], "")
 		}
@@ -180,7 +179,7 @@ func (e *evidence) askForProgram(q *question.Question) {
 	q.Text = fmt.Sprintf("The program %s never reads the kind %s. Which further arguments does it need?", o.Programs[0].Dir, q.Kind)
 	for _, line := range prepare.LastLogLines(e.run.Trace, e.sample.Process()) {
 		if len(e.failure.Texts) == 0 {
-			q.Notes = append(q.Notes, "it logs: "+bugreport.Redact(e.subject.Redact(line)))
+			q.Notes = append(q.Notes, "it logs: "+e.subject.Redact(line))
 		}
 	}
 	var others []string

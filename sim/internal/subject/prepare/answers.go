@@ -1,7 +1,6 @@
 package prepare
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/answers"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/util/links"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/project"
@@ -22,6 +22,8 @@ import (
 type AnsweredObject struct {
 	discover.Object
 	Pos syntax.Pos
+	// with are all the objects in the file of a sample.
+	with []discover.Object
 }
 
 // withAnswers returns the choices of discovery in dir, with the answers for those that no flag has made.
@@ -71,7 +73,7 @@ func (s *Subject) applyAnswers() error {
 	s.unanswered, o.Pod = o.Pod, all.Apply(o.Pod, filepath.Join(o.Dir, o.Programs[0].Dir))
 	objects, err := s.readManifests("object", func(a *answers.Answer) *answers.Manifests { return &a.Object })
 	samples, samplesErr := s.readManifests("sample", func(a *answers.Answer) *answers.Manifests { return &a.Sample })
-	errs := []error{err, samplesErr, conflictAmong(objects, func(a *AnsweredObject) string { return "the " + a.Ref().String() }),
+	errs := []error{s.checkAnswersFit(), err, samplesErr, conflictAmong(objects, func(a *AnsweredObject) string { return "the " + a.Ref().String() }),
 		conflictAmong(samples, func(a *AnsweredObject) string {
 			return "the sample of the kind " + a.GroupVersionKind().GroupKind().String()
 		})}
@@ -87,7 +89,7 @@ func (s *Subject) applyAnswers() error {
 		}
 	}
 	for _, a := range samples {
-		explain(&a, o.UseSample(a.Object, len(s.Choice.Kinds) == 0 && len(s.Choice.Reported) == 0))
+		explain(&a, o.UseSample(a.Object, a.with, len(s.Choice.Kinds) == 0 && len(s.Choice.Reported) == 0))
 	}
 	s.Answered = slices.DeleteFunc(objects, func(a AnsweredObject) bool { return a.GetKind() == crdKind })
 	for _, a := range s.Answered {
@@ -123,10 +125,10 @@ func (s *Subject) readManifests(name string, field func(*answers.Answer) *answer
 		case len(found) == 0 || slices.ContainsFunc(found, func(o discover.Object) bool { return o.GetName() == "" }):
 			errs = append(errs, fmt.Errorf("%s: %s: expected a manifest with apiVersion, kind and metadata.name", a.Pos, name))
 		case name == "sample":
-			all = append(all, AnsweredObject{s.Operator.SampleAmong(found), a.Pos})
+			all = append(all, AnsweredObject{s.Operator.SampleAmong(found), a.Pos, found})
 		default:
 			for _, o := range found {
-				all = append(all, AnsweredObject{o, a.Pos})
+				all = append(all, AnsweredObject{Object: o, Pos: a.Pos})
 			}
 		}
 	}
@@ -161,21 +163,43 @@ func (s *Subject) ProjectPrograms() []project.Program {
 	return all
 }
 
-// Redact replaces the credentials among the user's answers in a text that the operator or its pod has supplied.
-func (s *Subject) Redact(text string) string {
-	if len(s.Project.Answers) == 0 {
-		return text
-	}
-	var known []map[string]any
-	for _, a := range s.Project.Answers {
-		args := make([]any, len(a.Args))
-		for i, arg := range a.Args {
-			args[i] = arg
+// overriddenAnswer returns the answer that passes a flag which the command line passes too. Its fields are empty if there is none.
+func (s *Subject) overriddenAnswer() answers.Answer {
+	for _, arg := range s.Choice.Args {
+		if a := s.Project.Answers.Passing(answers.FlagName(arg)); a.Args != nil {
+			return a
 		}
-		known = append(known, a.ChartValues, map[string]any{"args": args, "env": []any{map[string]any{"name": cmp.Or(a.Env, filepath.Base(a.File)), "value": a.Value}}})
 	}
-	for _, a := range s.Answered {
-		known = append(known, a.Object.Object)
+	return answers.Answer{}
+}
+
+// checkAnswersFit fails if other commands would not start the operator as this one does.
+func (s *Subject) checkAnswersFit() error {
+	all := s.Project.Answers
+	if a := all.Main(); a.Main != "" && s.Choice.Main == "" && s.Tree == nil && PodOf(s.Project, plan.OperatorTree) != nil {
+		return fmt.Errorf("%s: main: the tree %s in the same file runs another package: change the package of that tree, or delete the tree", a.Pos, plan.OperatorTree)
 	}
-	return bugreport.Redact(text, known...)
+	switch a := s.overriddenAnswer(); {
+	case !s.Installing || len(all) == 0:
+	case a.Args != nil:
+		return fmt.Errorf("%s: this answer passes a flag that also follows \"--\", and init cannot store both: change the answer instead", a.Pos)
+	case s.ProjectPath() != s.Project.Path:
+		return fmt.Errorf("%s: init writes %s, which would hide these answers: move them there", all[0].Pos, s.ProjectPath())
+	}
+	return nil
+}
+
+// dropUnknownFlag is discover.Operator.DropUnknownFlag for all arguments but those of the answers.
+func (s *Subject) dropUnknownFlag(unknown string) (dropped []string) {
+	o, all := s.Operator, s.Project.Answers
+	if unknown == "" || all.Passing(unknown).Args != nil { // the user has to correct the answer
+		return nil
+	}
+	answered := o.Pod
+	o.Pod = all.Revert(o.Pod, s.unanswered)
+	if dropped = o.DropUnknownFlag(unknown); len(dropped) > 0 {
+		answered = all.Apply(o.Pod, filepath.Join(o.Dir, o.Programs[0].Dir))
+	}
+	o.Pod = answered
+	return dropped
 }

@@ -94,7 +94,7 @@ func (b bench) repair(a Attempt) (_ Attempt, err error) {
 			return a, err
 		}
 	}
-	if probing != nil && !b.chooser.Scope.Interrupted() && probing.isBetterThan(&a) {
+	if probing != nil && !b.chooser.Scope.Interrupted() && isHarmed(&a) {
 		b.withdrawCRDs(probing, &a)
 		if a, err = b.run(b.current()); err != nil {
 			return a, err

@@ -111,10 +111,11 @@ func (s *Subject) Introduce() {
 	} else if s.overridden {
 		by += ", with changes from " + s.Project.Path
 	}
+	passed := args(o.Pod.Args)
 	if n := len(s.Project.Answers); n > 0 {
-		by += ", with " + finding.Plural(n, "answer")
+		by, passed = by+", with "+finding.Plural(n, "answer"), s.Redact(passed)
 	}
-	s.Log.Notifyf(notice.Installed, "by %s: %s", by, s.Redact(args(o.Pod.Args)))
+	s.Log.Notifyf(notice.Installed, "by %s: %s", by, passed)
 	for _, p := range o.Companions {
 		s.Log.Notifyf(notice.Companion, "%s, built from %s: %s", p.Name, p.Program, args(p.Pod.Args))
 	}

@@ -50,7 +50,7 @@ func (s *Subject) ApplyProject(keep string) error {
 	if err := s.applyAnswers(); err != nil {
 		return err
 	}
-	if !containsRun(o.Pod.Args, s.Choice.Args) { // init may have stored them already
+	if !containsRun(o.Pod.Args, s.Choice.Args) || s.overriddenAnswer().Args != nil { // init may have stored them already
 		o.Pod.Args = slices.Concat(o.Pod.Args, s.Choice.Args)
 	}
 	o.Pod.Args = slices.Concat(o.Pod.Args, o.ResolveInitFiles())

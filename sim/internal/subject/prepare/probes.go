@@ -6,7 +6,6 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -19,14 +18,18 @@ type withoutCRDs struct {
 	crds []discover.Object
 }
 
-// onlyProbes reports whether the operator has got further CRDs since the attempt, although it went on without them.
+// onlyProbes reports whether the operator has got further CRDs since the attempt, although the sample was ready without them.
 func (w *withoutCRDs) onlyProbes(o *discover.Operator) bool {
-	return len(o.CRDs) > len(w.crds) && w.Stage == guess.Admitted && len(w.Result.Exits) == 0 && !slices.Contains(w.Result.Failed(), check.Unserved)
+	return len(o.CRDs) > len(w.crds) && w.Ready() && len(w.Result.Exits) == 0 && !slices.Contains(w.Result.Failed(), check.Unserved)
 }
 
-// isBetterThan reports whether the added CRDs have harmed the sample in the attempt a.
-func (w *withoutCRDs) isBetterThan(a *Attempt) bool {
-	return a.Stage < w.Stage || w.Ready() && !a.Ready() || a.exit() != nil
+// isHarmed reports whether an attempt is blocked. A panic does not count, because it may be a bug in the code that the
+// added CRDs have switched on.
+func isHarmed(a *Attempt) bool {
+	if a.trace != nil && len(a.trace.Recovered) > 0 || a.exit() != nil && a.exit().Panicked {
+		return false
+	}
+	return !a.Ready() || a.exit() != nil
 }
 
 // withdrawCRDs removes the CRDs that have led to the attempt a, and keeps them from being added again.

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/answers"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
@@ -81,7 +82,7 @@ func (ch *Chooser) Restore() {
 		if !slices.Contains(o.Pod.Args, arg.Value) && s.stored != nil && !setsFlag(o.Pod.Args, arg.Value) {
 			o.Pod.Args = withArg(o.Pod.Args, arg.Value)
 		}
-		if slices.Contains(o.Pod.Args, arg.Value) {
+		if slices.Contains(o.Pod.Args, arg.Value) && s.Project.Answers.Passing(answers.FlagName(arg.Value)).Args == nil {
 			ch.restoreGuess(Guess{Kind: GuessedFlag, Value: arg.Value, Always: true}, arg.storedGuess)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
@@ -63,6 +64,9 @@ func (s *Scratch) WriteInputs() error {
 		if was, err := generated.OriginOf(path); err != nil {
 			return err
 		} else if was == generated.Edited || was == generated.HandWritten {
+			if len(s.Subject.Answered) > 0 && s.Subject.Log.FirstTime(path) {
+				s.Subject.Log.Notifyf(notice.Warning, "%s: the objects of the answers are not added, because you have edited %s; delete that file, or put the objects there", s.Subject.Answered[0].Pos, path)
+			}
 			if err := CopyFile(path, filepath.Join(s.Dir, workload.InstallationFile)); err != nil {
 				return err
 			}
