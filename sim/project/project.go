@@ -33,7 +33,7 @@ type File struct {
 	Findings  string // the folder of saved findings; it need not exist
 	Settings  map[string]string
 	// Answers add to what vmreplay try discovers about the operator.
-	Answers answers.List
+	Answers answers.Section
 	story.Around
 }
 

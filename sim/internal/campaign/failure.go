@@ -74,7 +74,7 @@ func (ff *FaultFree) reportFailure(t *loop.T, sc *workload.Scenario, c loop.Case
 
 // startError says that the operator exits before it reads any sample.
 func (ff *FaultFree) startError(message string) error {
-	text := "the operator does not start: " + ff.Subject.Redact(prepare.WithoutHarness(message))
+	text := "the operator does not start: " + prepare.AnswersOf(ff.Subject).Redact(prepare.WithoutHarness(message))
 	if step := ff.Asker.Step(); step != "" {
 		text += "\n" + step
 	}

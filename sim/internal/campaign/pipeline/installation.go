@@ -106,7 +106,7 @@ func (p *Pipeline) candidates() (all []candidate) {
 		c.choice.Settings = folder
 		all = append(all, c)
 	}
-	if p.Subject.InstallationIsChosen() || p.Subject.Operator.Source == "" {
+	if prepare.AnswersOf(p.Subject).InstallationIsChosen() || p.Subject.Operator.Source == "" {
 		return all
 	}
 	for _, other := range p.Subject.Operator.OtherInstallations() {

@@ -3,6 +3,7 @@ package summary
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/question"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
@@ -31,7 +32,7 @@ func (s *Summary) withQuestions(result *explore.Result) *explore.Result {
 
 func (s *Summary) questionSections() (all []finding.Section) {
 	for i := range s.asker.Asked {
-		all = append(all, s.asker.Asked[i].Section())
+		all = append(all, question.Section(&s.asker.Asked[i]))
 	}
 	return all
 }

@@ -71,7 +71,7 @@ func shareProject(p *pipeline.Pipeline, files *revision.Copy) {
 	if _, err := os.Lstat(path); path == "" || err == nil || prepare.CopyFile(p.Subject.Project.Path, path) != nil {
 		return
 	}
-	for _, named := range slices.Concat([]string{p.Subject.Home}, p.Subject.Project.Scenarios, p.Subject.Project.CRDs, p.Subject.Project.Answers.Paths()) {
+	for _, named := range slices.Concat([]string{p.Subject.Home}, p.Subject.Project.Scenarios, p.Subject.Project.CRDs, prepare.AnswersOf(p.Subject).Paths()) {
 		to := files.Path(workdir.Absolute(named))
 		if _, err := os.Lstat(to); named != "" && to != "" && err != nil && os.CopyFS(to, os.DirFS(named)) != nil {
 			_ = prepare.CopyFile(named, to) // it is no folder; loading the project reports what is still missing

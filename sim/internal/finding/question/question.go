@@ -39,8 +39,8 @@ type Question struct {
 	Where string `json:"where,omitempty"`
 }
 
-// Notice renders the question for a terminal.
-func (q *Question) Notice() notice.Notice {
+// Notice renders a question for a terminal.
+func Notice(q *Question) notice.Notice {
 	n := notice.Notice{Topic: notice.Question, Text: q.Text, Listing: q.Lines}
 	add := func(label, text string) {
 		if text != "" {
@@ -59,7 +59,7 @@ func (q *Question) Notice() notice.Notice {
 	return n
 }
 
-// Section returns the question for a summary.
-func (q *Question) Section() finding.Section {
+// Section returns a question for a summary.
+func Section(q *Question) finding.Section {
 	return finding.Section{Label: string(notice.Question), Text: q.Text, Role: finding.Background}
 }

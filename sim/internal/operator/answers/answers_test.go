@@ -16,12 +16,13 @@ import (
 )
 
 // read reads the entries of a project file in dir.
-func read(dir string, entries ...string) (all List, _ error) {
+func read(dir string, entries ...string) (List, error) {
+	var all Section
 	scope := syntax.NewScope(syntax.Catalog{})
 	r := scope.Open(fstest.MapFS{"p.yaml": {Data: []byte("answers:\n- " + strings.Join(entries, "\n- "))}}, "p.yaml")
 	r.Read(r.Root, syntax.Mapping{What: "the project", Fields: syntax.Fields{Field(r, dir, &all)}})
 	CheckBlanks(r, r.Root)
-	return all, scope.Finish("p.yaml")
+	return Of(all), scope.Finish("p.yaml")
 }
 
 func TestBadAnswers(t *testing.T) {
@@ -31,7 +32,7 @@ func TestBadAnswers(t *testing.T) {
 	}
 	for want, entries := range map[string][]string{
 		`2:4: unknown field of the answer "fiel"`:                           {"{fiel: /a, value: b}"},
-		"2:19: expected a value, found the blank <FILL IN>":                 {"{env: AB, value: <FILL IN>}"},
+		"2:20: expected a value, found the blank <FILL IN>":                 {"{env: AB, value: <FILL IN>}"},
 		"2:11: expected a value, found the blank":                           {"{args: [--a=<FILL IN>]}"},
 		`2:3: the answer needs the field "value"`:                           {"{env: A}"},
 		"file: expected an absolute path in the container":                  {"{file: a, value: b}"},

@@ -13,17 +13,23 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
+// A Section holds the answers of a project file. It is opaque, because the project file is a part of the public API.
+type Section struct{ list List }
+
+// Of returns the answers in a section.
+func Of(s Section) List { return s.list }
+
 // A reader reads the answers of a project file in the folder dir.
 type reader struct {
-	*syntax.Reader
+	r   *syntax.Reader
 	dir string
 }
 
 // Field declares the answers of a project file in dir.
-func Field(r *syntax.Reader, dir string, to *List) syntax.Field {
+func Field(r *syntax.Reader, dir string, to *Section) syntax.Field {
 	d := reader{r, dir}
 	about := "what the repository does not tell about the operator; each entry adds to what try discovers"
-	return syntax.List(r, Key, about, (*[]Answer)(to), d.answer).Then(func(*yaml.Node) { d.checkConflicts(*to) }).Explained(
+	return syntax.List(r, Key, about, (*[]Answer)(&to.list), d.answer).Then(func(*yaml.Node) { d.checkConflicts(to.list) }).Explained(
 		`When a kind is blocked, vmreplay try asks a question and prints the entry to write. No vmreplay init is needed. Paths of the repository are relative to this file. try names an answer that no run used.`,
 		`answers:
   - args: [--region=north]
@@ -34,26 +40,26 @@ func Field(r *syntax.Reader, dir string, to *List) syntax.Field {
 }
 
 func (d reader) answer(a *Answer) syntax.Mapping {
-	args := d.Texts("args", "further arguments of the operator; words before the first flag replace its subcommand", "argument", &a.Args)
+	args := d.r.Texts("args", "further arguments of the operator; words before the first flag replace its subcommand", "argument", &a.Args)
 	args.Type = "a list, like [--region=north]"
 	args.Read = func(n *yaml.Node) { // unlike other lists, arguments may repeat
-		d.ReadList(n, "args", func(item *yaml.Node) { a.Args = append(a.Args, d.ReadText(item, "args").Text) })
+		d.r.ReadList(n, "args", func(item *yaml.Node) { a.Args = append(a.Args, d.r.ReadText(item, "args").Text) })
 	}
 	return syntax.Mapping{What: "the answer", At: &a.Pos, Fields: syntax.Fields{
 		args,
-		d.Name("env", "the name of an environment variable of the operator", &a.Env, func(n syntax.Name) {
+		d.r.Name("env", "the name of an environment variable of the operator", &a.Env, func(n syntax.Name) {
 			if strings.Contains(n.Text, "=") {
-				d.Errorf(n.Pos, "env: expected the name of a variable, found an assignment: write {env: NAME, value: VALUE}")
+				d.r.Errorf(n.Pos, "env: expected the name of a variable, found an assignment: write {env: NAME, value: VALUE}")
 			}
 		}),
-		d.Name("file", "the absolute path of a file or folder in the operator's container", &a.File, func(n syntax.Name) {
+		d.r.Name("file", "the absolute path of a file or folder in the operator's container", &a.File, func(n syntax.Name) {
 			if a.File = path.Clean(n.Text); n.Text != "" && (!path.IsAbs(a.File) || a.File == "/") {
-				d.Errorf(n.Pos, "file: expected an absolute path in the container, such as /etc/shop/version, found %q", n.Text)
+				d.r.Errorf(n.Pos, "file: expected an absolute path in the container, such as /etc/shop/version, found %q", n.Text)
 			}
 		}),
-		d.AnyText("value", "the value of the variable, or the content of the file", &a.Value),
+		d.r.AnyText("value", "the value of the variable, or the content of the file", &a.Value),
 		d.path("from", "the file or folder of the repository that has the content of the file", &a.From),
-		d.Tree("chartValues", "values for the Helm chart that installs the operator", &a.ChartValues),
+		d.r.Tree("chartValues", "values for the Helm chart that installs the operator", &a.ChartValues),
 		d.path("installation", "the kustomization, chart, OLM bundle or manifest that installs the operator", &a.Installation),
 		d.path("main", "the folder of the operator's main package", &a.Main),
 		d.manifests("object", "an object that exists, with its status, before the operator starts; or a file of such objects or CRDs", &a.Object),
@@ -70,7 +76,7 @@ func (d reader) answer(a *Answer) syntax.Mapping {
 }
 
 func (d reader) manifests(name, about string, to *Manifests) syntax.Field {
-	f := d.path(name, about, &to.Path).OrMapping(d.Tree(name, about, &to.Content))
+	f := d.path(name, about, &to.Path).OrMapping(d.r.Tree(name, about, &to.Content))
 	f.Type = "an object as in a manifest, or a path"
 	return f
 }
@@ -78,16 +84,16 @@ func (d reader) manifests(name, about string, to *Manifests) syntax.Field {
 // path declares a field with a path in the repository. A project file comes with a checkout, so it must not be able to
 // put the user's other files into a run.
 func (d reader) path(name, about string, to *string) syntax.Field {
-	return d.Name(name, about, to, func(n syntax.Name) {
+	return d.r.Name(name, about, to, func(n syntax.Name) {
 		dir := links.Resolve(workdir.Absolute(d.dir))
 		*to = filepath.Join(dir, filepath.FromSlash(n.Text))
 		relative, _ := filepath.Rel(repositoryOf(dir), links.Resolve(*to)) // cannot fail: both paths are absolute
 		switch _, err := os.Stat(*to); {
 		case n.Text == "" || strings.Contains(n.Text, Blank): // both are reported elsewhere
 		case filepath.IsAbs(n.Text) || !filepath.IsLocal(relative):
-			d.Errorf(n.Pos, "%s: expected a relative path that stays inside the repository, found %s: copy the file into the repository", name, n.Text)
+			d.r.Errorf(n.Pos, "%s: expected a relative path that stays inside the repository, found %s: copy the file into the repository", name, n.Text)
 		case err != nil:
-			d.Errorf(n.Pos, "%s: the path %s does not exist; it is relative to the folder of this file", name, n.Text)
+			d.r.Errorf(n.Pos, "%s: the path %s does not exist; it is relative to the folder of this file", name, n.Text)
 		}
 	})
 }
@@ -107,7 +113,7 @@ func (d reader) checkConflicts(all List) {
 	for i := range all {
 		for _, subject := range all[i].subjects() {
 			if at, known := first[subject]; known {
-				d.Errorf(all[i].Pos, "%s is already set by the answer on line %d: keep one of the two", subject, at.Line)
+				d.r.Errorf(all[i].Pos, "%s is already set by the answer on line %d: keep one of the two", subject, at.Line)
 			} else {
 				first[subject] = all[i].Pos
 			}

@@ -76,7 +76,7 @@ func UnmappedKinds(o *discover.Operator, s *discover.Sample, run *engine.Trace) 
 		if counts[group]++; group == "" || counts[group] != minRepeats {
 			return false
 		}
-		resources := o.GrantedResources(group)
+		resources := discover.GrantedResources(o, group)
 		if len(resources) == 0 {
 			resources = []string{""}
 		}

@@ -168,7 +168,7 @@ func (o *Operator) AddCRDFiles(files []string) (added []string) {
 		text, _ := readText(file) // the error is ignored: the caller has just read this file
 		found = append(found, slices.DeleteFunc(concreteObjects(file, text), func(d Object) bool { return d.GetKind() != crdKind })...)
 	}
-	return o.addAcceptedCRDs(found)
+	return addAcceptedCRDs(o, found)
 }
 
 // AddCRDs adds CRDs such as CRDFromGoTypes returns, and returns the names of those that are new. It leaves out a CRD
@@ -186,11 +186,11 @@ func (o *Operator) AddCRDs(contents []map[string]any) (added []string) {
 			all = append(all, d)
 		}
 	}
-	return o.addAcceptedCRDs(all)
+	return addAcceptedCRDs(o, all)
 }
 
 // addAcceptedCRDs adds the CRDs that the API server accepts and that are not Absent, and returns the names of the new ones.
-func (o *Operator) addAcceptedCRDs(all []Object) (added []string) {
+func addAcceptedCRDs(o *Operator, all []Object) (added []string) {
 	o.CRDs, added = appendCRDs(o.CRDs, slices.DeleteFunc(all, func(d Object) bool {
 		if slices.Contains(o.Absent, d.GetName()) {
 			return true

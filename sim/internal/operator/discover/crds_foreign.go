@@ -60,7 +60,7 @@ func roleRules(objects []Object) (all []rbacv1.PolicyRule) {
 }
 
 // GrantedResources returns the resources of an API group that the roles of the installation name.
-func (o *Operator) GrantedResources(group string) (all []string) {
+func GrantedResources(o *Operator, group string) (all []string) {
 	for _, rule := range roleRules(o.Installed) {
 		for _, name := range rule.Resources {
 			if slices.Contains(rule.APIGroups, group) && name != rbacv1.ResourceAll && !strings.Contains(name, "/") && !slices.Contains(all, name) {

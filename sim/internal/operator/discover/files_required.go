@@ -11,11 +11,11 @@ import (
 )
 
 // FileOrigin says in a sentence how a real pod gets a file that the repository lacks, or returns "".
-func (o *Operator) FileOrigin(name string) string {
+func FileOrigin(o *Operator, name string) string {
 	if slices.ContainsFunc(o.initFolders, func(folder string) bool { return strings.HasPrefix(name, folder) }) {
 		return "an init container writes it, and init containers do not run"
 	}
-	if dockerfile, source := o.buildOutput(name); source != "" {
+	if dockerfile, source := buildOutput(o, name); source != "" {
 		return fmt.Sprintf("%s copies it from %s, which a build step makes", dockerfile, source)
 	}
 	return ""
@@ -23,7 +23,7 @@ func (o *Operator) FileOrigin(name string) string {
 
 // buildOutput returns the Dockerfile that copies a path into the operator's image from outside the repository's files,
 // and the source of that copy.
-func (o *Operator) buildOutput(name string) (dockerfile, source string) {
+func buildOutput(o *Operator, name string) (dockerfile, source string) {
 	if o.repo == nil {
 		return "", ""
 	}
@@ -48,7 +48,7 @@ const maxFileValues = 2
 // FileValues proposes contents for a path in the container. The first are the repository's files or folders whose
 // paths end most like it. The last is the smallest content that may be valid: an empty mapping for settings, and a
 // version number for any other output of a build.
-func (o *Operator) FileValues(name string) (all []FileValue) {
+func FileValues(o *Operator, name string) (all []FileValue) {
 	shared := map[string]int{}
 	_ = walkFiles(o.Dir, func(file string) error { // errors are ignored: Find has already read these folders
 		for at := filepath.ToSlash(file); at != "."; at = path.Dir(at) {
@@ -62,7 +62,7 @@ func (o *Operator) FileValues(name string) (all []FileValue) {
 	for _, from := range found[:min(len(found), maxFileValues)] {
 		all = append(all, FileValue{From: from})
 	}
-	if _, source := o.buildOutput(name); isManifest(name) {
+	if _, source := buildOutput(o, name); isManifest(name) {
 		all = append(all, FileValue{Text: "{}"})
 	} else if source != "" {
 		all = append(all, FileValue{Text: "1.0.0"})

@@ -22,7 +22,7 @@ func TestFileValues(t *testing.T) {
 		"/etc/version":          {{Text: "1.0.0"}},
 		"/etc/key":              nil,
 	} {
-		if diff := cmp.Diff(want, o.FileValues(name)); diff != "" {
+		if diff := cmp.Diff(want, FileValues(o, name)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}

@@ -20,16 +20,16 @@ type Flag struct {
 	Zero bool
 }
 
-// Flags returns the flags that the operator's program declares.
-func (o *Operator) Flags() []Flag { return o.declared().flags }
+// DeclaredFlags returns the flags that the operator's program declares.
+func DeclaredFlags(o *Operator) []Flag { return o.declared().flags }
 
-// Lacks reports whether a flag has neither a default nor a value in the pod. A boolean flag always has a value.
-func (o *Operator) Lacks(f Flag) bool {
+// LacksFlag reports whether a flag has neither a default nor a value in the pod. A boolean flag always has a value.
+func LacksFlag(o *Operator, f Flag) bool {
 	return f.Type != "Bool" && f.Zero && !setsFlag(o.Pod.Args, f.Name)
 }
 
-// Declaration returns the place where the program declares a flag. The file is relative to Dir.
-func (o *Operator) Declaration(f Flag) (file string, line int) {
+// FlagDeclaration returns the place where the program declares a flag. The file is relative to Dir.
+func FlagDeclaration(o *Operator, f Flag) (file string, line int) {
 	at := o.declared().flagAt[f.Name]
 	file, _ = filepath.Rel(o.Dir, source.PathOf(at)) // cannot fail: the file is below Dir
 	return filepath.ToSlash(file), source.Line(at)

@@ -19,7 +19,7 @@ const maxComplaint = 8
 func (o *Operator) MissingFlags(output []string) (all []Flag) {
 	for _, lines := range [][]string{output[max(0, len(output)-1):], output} {
 		for _, f := range o.declared().flags {
-			if o.Lacks(f) && o.Complains(lines, f) {
+			if LacksFlag(o, f) && o.Complains(lines, f) {
 				all = append(all, f)
 			}
 		}

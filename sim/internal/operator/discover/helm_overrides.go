@@ -34,7 +34,7 @@ func overrides(user map[string]any, set string) (values map[string]any, _ error)
 
 // UnknownValues returns the dotted paths of those Options.Values without which the chart renders the same objects,
 // such as a misspelled name or a value that repeats the default.
-func (o *Operator) UnknownValues() (unknown []string) {
+func UnknownValues(o *Operator) (unknown []string) {
 	ic := o.chart
 	if ic == nil || len(ic.values) == 0 {
 		return nil

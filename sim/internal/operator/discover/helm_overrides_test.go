@@ -55,7 +55,7 @@ spec:
 	if modes := o.Modes(); len(modes) != 1 || !slices.Equal(modes[0].Args, []string{"--turbo=3"}) {
 		t.Errorf("got the modes %+v", modes)
 	}
-	if got, want := o.UnknownValues(), []string{"mill.szie", "other", "pinned"}; !slices.Equal(got, want) {
+	if got, want := UnknownValues(o), []string{"mill.szie", "other", "pinned"}; !slices.Equal(got, want) {
 		t.Errorf("got the unknown values %q, want %q", got, want)
 	}
 }

@@ -68,7 +68,7 @@ func missingInitFiles(files []InitFile) []string {
 
 // ResolveInitFiles forgets the InitFiles that the pod has come to have, or whose flags it has come to set, and
 // returns the flags that it still lacks for them.
-func (o *Operator) ResolveInitFiles() (args []string) {
+func ResolveInitFiles(o *Operator) (args []string) {
 	outdated := missingInitFiles(o.InitFiles)
 	o.InitFiles = slices.DeleteFunc(slices.Clone(o.InitFiles), func(f InitFile) bool {
 		_, mounted := o.Pod.Files[f.Path]

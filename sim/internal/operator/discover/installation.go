@@ -60,7 +60,7 @@ func (s installationSearch) choose(programDir string) (best *installation, missi
 }
 
 // chooseInstallation returns the installation that options select, or else the result of choose.
-func (repo *repository) chooseInstallation(program *Program, options Options) (chosen *installation, missing []string, err error) {
+func chooseInstallation(repo *repository, program *Program, options Options) (chosen *installation, missing []string, err error) {
 	search := installationSearch{repo: repo, program: repo.namesOf(program), values: options.Values}
 	search.program.deployment = options.Deployment
 	switch {
@@ -109,7 +109,7 @@ func (s installationSearch) chooseChart(programDir string) (best *installation, 
 // returns all of its objects. If the container's command names another program of the repository,
 // that program becomes the operator.
 func (o *Operator) findInstallation(options Options) ([]Object, error) {
-	best, missing, err := o.repo.chooseInstallation(&o.Programs[0], options)
+	best, missing, err := chooseInstallation(o.repo, &o.Programs[0], options)
 	o.Missing = append(o.Missing, missing...)
 	if best == nil {
 		return nil, err

@@ -16,7 +16,7 @@ import (
 // project. A product may run one image with several subcommands, whose names all lower the score. The workload with
 // roles for the repository's CRDs is then the operator.
 func (s installationSearch) orNamesake(usual *installation, others []*installation) *installation {
-	if s.program.deployment != "" || usual != nil && (usual.workload.score > 0 || s.repo.hasRolesForCRDs(usual)) {
+	if s.program.deployment != "" || usual != nil && (usual.workload.score > 0 || hasRolesForCRDs(s.repo, usual)) {
 		return usual
 	}
 	if usual != nil {
@@ -35,7 +35,7 @@ func (s installationSearch) orNamesake(usual *installation, others []*installati
 	slices.SortStableFunc(all, func(a, b *installation) int {
 		return cmp.Or(cmp.Compare(exampleRank(a), exampleRank(b)), cmp.Compare(b.workload.score, a.workload.score), compareDepth(filepath.Dir(a.path()), filepath.Dir(b.path())))
 	})
-	if i := slices.IndexFunc(all, s.repo.hasRolesForCRDs); i >= 0 {
+	if i := slices.IndexFunc(all, func(i *installation) bool { return hasRolesForCRDs(s.repo, i) }); i >= 0 {
 		return all[i]
 	}
 	if usual == nil && len(all) > 0 {
@@ -48,7 +48,7 @@ func (s installationSearch) orNamesake(usual *installation, others []*installati
 func (s installationSearch) namesakes(i *installation) (all []*installation) {
 	for _, w := range workloads(i.objects) {
 		image, _, _ := strings.Cut(path.Base(w.container.Image), ":")
-		if w.object.From != i.workload.object.From || !s.repo.isProjectName(image) && !s.repo.isProjectName(w.container.Name) {
+		if w.object.From != i.workload.object.From || !isProjectName(s.repo, image) && !isProjectName(s.repo, w.container.Name) {
 			continue // the workload of another file has an installation of its own
 		}
 		variant := *i
@@ -61,7 +61,7 @@ func (s installationSearch) namesakes(i *installation) (all []*installation) {
 }
 
 // isProjectName reports whether a name has all words of the project's name, apart from operatorWords.
-func (repo *repository) isProjectName(name string) bool {
+func isProjectName(repo *repository, name string) bool {
 	return slices.ContainsFunc(repo.projectNames, func(project string) bool {
 		own := slices.DeleteFunc(words(project), func(word string) bool { return slices.Contains(operatorWords, word) })
 		return len(own) > 0 && !slices.ContainsFunc(own, func(word string) bool { return !slices.Contains(words(name), word) })
@@ -70,7 +70,7 @@ func (repo *repository) isProjectName(name string) bool {
 
 // hasRolesForCRDs reports whether the ServiceAccount of an installation's workload is bound to a role that names the
 // API group of one of the repository's CRDs. The role may be in a file that is applied separately.
-func (repo *repository) hasRolesForCRDs(i *installation) bool {
+func hasRolesForCRDs(repo *repository, i *installation) bool {
 	objects := slices.Concat(i.objects, repo.objects)
 	crds := filterObjects(objects, func(o Object) bool { return o.GetKind() == crdKind })
 	account := cmp.Or(i.workload.deployment.Spec.Template.Spec.ServiceAccountName, "default")

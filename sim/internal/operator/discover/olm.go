@@ -59,7 +59,7 @@ type olmWebhook struct {
 }
 
 // serviceVersions returns the ClusterServiceVersions in the repository's manifests, the newest first.
-func (repo *repository) serviceVersions() (all []*serviceVersion) {
+func serviceVersions(repo *repository) (all []*serviceVersion) {
 	for _, o := range repo.objects {
 		if o.GetKind() != csvKind || !isManifest(o.From) {
 			continue
@@ -108,7 +108,7 @@ func (v *serviceVersion) namespace() string {
 // bundleInstallations returns the newest bundle of each operator, outside the examples.
 func (s installationSearch) bundleInstallations() (all []*installation) {
 	seen := map[string]bool{}
-	for _, v := range s.repo.serviceVersions() {
+	for _, v := range serviceVersions(s.repo) {
 		if seen[v.name()] || s.repo.locate(filepath.Dir(v.file)).isExample() {
 			continue
 		}
@@ -122,7 +122,7 @@ func (s installationSearch) bundleInstallations() (all []*installation) {
 // bundleAt returns the newest bundle in a file, in a folder or in a folder directly below it, such as "manifests".
 // It returns nil if there is none.
 func (s installationSearch) bundleAt(path string) *installation {
-	for _, v := range s.repo.serviceVersions() {
+	for _, v := range serviceVersions(s.repo) {
 		if folder := filepath.Dir(v.file); path == v.file || path == folder || path == filepath.Dir(folder) {
 			if i := s.bundle(v); i != nil {
 				return i
@@ -232,8 +232,8 @@ func (v *serviceVersion) webhooks() (all []Object) {
 }
 
 // addBundleSamples adds the alm-examples of the bundles to repo.objects, for the kinds that have no other valid sample.
-func (repo *repository) addBundleSamples(crds []Object) {
-	for _, v := range repo.serviceVersions() {
+func addBundleSamples(repo *repository, crds []Object) {
+	for _, v := range serviceVersions(repo) {
 		var examples []json.RawMessage
 		if json.Unmarshal([]byte(v.annotation("alm-examples")), &examples) != nil {
 			continue
@@ -241,7 +241,7 @@ func (repo *repository) addBundleSamples(crds []Object) {
 		for i, text := range examples {
 			// Each example has a place of its own, because the objects of one file are created together.
 			for _, example := range ParseObjects(fmt.Sprintf("%s:alm-examples[%d]", v.file, i), text) {
-				if slices.ContainsFunc(crds, func(kind Object) bool { return definesKindOf(kind, example) && !repo.hasSample(kind) }) {
+				if slices.ContainsFunc(crds, func(kind Object) bool { return definesKindOf(kind, example) && !hasSample(repo, kind) }) {
 					repo.objects = append(repo.objects, example)
 				}
 			}
@@ -250,4 +250,4 @@ func (repo *repository) addBundleSamples(crds []Object) {
 }
 
 // hasSample reports whether the repository has a valid object of the kind that a CRD defines.
-func (repo *repository) hasSample(kind Object) bool { return len(repo.candidates(kind, nil)) > 0 }
+func hasSample(repo *repository, kind Object) bool { return len(repo.candidates(kind, nil)) > 0 }

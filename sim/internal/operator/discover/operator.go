@@ -151,7 +151,7 @@ func selectProgram(programs []Program, dir, main string, hasChart bool) error {
 func (o *Operator) findSamples(ctx context.Context, own, installed []Object, options Options) error {
 	repo, kinds := o.repo, useProfileSamples(o.repo, o.Profile, options.Kinds)
 	repo.addChartSamples(own, installed)
-	repo.addBundleSamples(own)
+	addBundleSamples(repo, own)
 	repo.rbacGroups = rbacGroups(slices.Concat(installed, repo.objects))
 	var withoutSample []string
 	o.Samples, withoutSample = repo.samples(own, o.CRDs)

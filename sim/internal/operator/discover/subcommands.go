@@ -15,7 +15,7 @@ import (
 
 // Subcommands returns the subcommands that the program declares with cobra, urfave/cli, kingpin or kong, or compares
 // with its first argument. It returns none if the pod's arguments begin with one.
-func (o *Operator) Subcommands() []string {
+func Subcommands(o *Operator) []string {
 	all := o.declared().subcommands
 	if len(o.Pod.Args) > 0 && slices.Contains(all, o.Pod.Args[0]) {
 		return nil

@@ -30,7 +30,7 @@ func main() {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff([][]string{{"run-all", "serve", "agent", "sync", "check"}, {"REGION", "ZONE"}}, [][]string{o.Subcommands(), o.DeclaredVariables()}); diff != "" {
+	if diff := cmp.Diff([][]string{{"run-all", "serve", "agent", "sync", "check"}, {"REGION", "ZONE"}}, [][]string{Subcommands(o), DeclaredVariables(o)}); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }

@@ -12,7 +12,7 @@ import (
 // Install adds an object of the user's to the installation, or a CRD to the CRDs. The object replaces those with its name,
 // also among the objects that come with the samples. Install fails if the API server would reject the object. It accepts
 // an object of an unknown kind, because a run may yet show that the operator needs the kind's CRD.
-func (o *Operator) Install(object Object) error {
+func Install(o *Operator, object Object) error {
 	if object.GetKind() == crdKind {
 		_, err := crd.Define(object.Object)
 		o.CRDs = append(slices.DeleteFunc(o.CRDs, func(d Object) bool { return d.GetName() == object.GetName() }), object)
@@ -20,7 +20,7 @@ func (o *Operator) Install(object Object) error {
 	}
 	object.Cluster = isClusterScoped(o.CRDs, object)
 	object.Object = object.Manifest()
-	if err := o.validate(object); err != nil {
+	if err := validateObject(o, object); err != nil {
 		return err
 	}
 	o.Installed = append(slices.DeleteFunc(o.Installed, func(other Object) bool {
@@ -32,8 +32,8 @@ func (o *Operator) Install(object Object) error {
 	return nil
 }
 
-// validate returns the error with which the API server would reject an object. It accepts any object of an unknown group.
-func (o *Operator) validate(object Object) error {
+// validateObject returns the error with which the API server would reject an object. It accepts any object of an unknown group.
+func validateObject(o *Operator, object Object) error {
 	kind := object.GroupVersionKind().GroupKind()
 	if d, custom := findCRD(o.CRDs, kind); custom {
 		return validateCustom(d, object)
@@ -55,9 +55,9 @@ func (s *Sample) leaveOut(object *Object) {
 
 // UseSample makes an object the only sample of its kind. file holds all the objects of its file. A sample of a further
 // kind is added only if add is set.
-func (o *Operator) UseSample(object Object, file []Object, add bool) error {
+func UseSample(o *Operator, object Object, file []Object, add bool) error {
 	for _, other := range file {
-		if err := o.validate(other); err != nil && other.Ref() != object.Ref() {
+		if err := validateObject(o, other); err != nil && other.Ref() != object.Ref() {
 			return fmt.Errorf("its file has the %s %s: %w", other.GetKind(), other.GetName(), err)
 		}
 	}
@@ -86,7 +86,7 @@ func (o *Operator) UseSample(object Object, file []Object, add bool) error {
 
 // SampleAmong returns the object of a file that is its sample: the last one of a kind that has a sample, because a
 // file usually has an object after those that it refers to.
-func (o *Operator) SampleAmong(all []Object) Object {
+func SampleAmong(o *Operator, all []Object) Object {
 	for _, object := range slices.Backward(all) {
 		if slices.ContainsFunc(o.Samples, func(s Sample) bool { return s.GetKind() == object.GetKind() }) {
 			return object

@@ -11,7 +11,7 @@ import (
 // DeclaredVariables returns the environment variables that the program's source reads by a constant name, or names in a
 // struct tag such as `env:"REGION"`. A run does not show all of them: the libraries for such tags copy the whole
 // environment, and a process that crashes reports no reads.
-func (o *Operator) DeclaredVariables() []string { return o.declared().environment }
+func DeclaredVariables(o *Operator) []string { return o.declared().environment }
 
 // addEnvironment records the variable that a syntax node reads.
 func (d *declarations) addEnvironment(node ast.Node) {

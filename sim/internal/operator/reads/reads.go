@@ -100,16 +100,16 @@ func existedIn(run *engine.Trace) map[engine.Ref]bool {
 }
 
 func arguments(o *discover.Operator) (all []Read) {
-	for _, f := range o.Flags() {
-		file, line := o.Declaration(f)
-		all = append(all, Read{Type: Argument, Name: "--" + f.Name, Missing: o.Lacks(f), Callers: []callstack.Frame{{File: file, Line: line}}})
+	for _, f := range discover.DeclaredFlags(o) {
+		file, line := discover.FlagDeclaration(o, f)
+		all = append(all, Read{Type: Argument, Name: "--" + f.Name, Missing: discover.LacksFlag(o, f), Callers: []callstack.Frame{{File: file, Line: line}}})
 	}
 	return all
 }
 
 // declaredVariables returns the variables that the source declares, but that the processes have not reported.
 func declaredVariables(o *discover.Operator, r *simrun.Result) (all []Read) {
-	for _, name := range o.DeclaredVariables() {
+	for _, name := range discover.DeclaredVariables(o) {
 		if !slices.ContainsFunc(r.Reads, func(l lockstep.Read) bool { return Type(l.Source) == Variable && l.Name == name }) {
 			all = append(all, Read{Type: Variable, Name: name, Missing: o.Pod.Env[name] == ""})
 		}

@@ -60,7 +60,7 @@ func (k *Asker) Insist(t *loop.T, sample *discover.Sample, a *prepare.Attempt) {
 	q := k.examine(sample, a.Stage, run).question()
 	if !slices.ContainsFunc(k.Asked, func(asked question.Question) bool { return asked.Type == q.Type && asked.Name == q.Name }) {
 		k.Asked = append(k.Asked, q)
-		k.Log.Send(q.Notice())
+		k.Log.Send(question.Notice(&q))
 	}
 }
 

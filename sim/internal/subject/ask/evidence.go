@@ -66,13 +66,13 @@ func (e *evidence) suspectOf(r reads.Read) suspect {
 		e.findObject(&s)
 		return s
 	}
-	for _, a := range e.subject.Project.Answers {
+	for _, a := range prepare.AnswersOf(e.subject).List {
 		if r.Type == reads.Variable && a.Env == r.Name || r.Type == reads.File && a.File == r.Name {
 			s.line = a.Pos.Line
 		}
 	}
 	if r.Type == reads.Argument {
-		s.line = e.subject.Project.Answers.Passing(strings.TrimLeft(r.Name, "-")).Pos.Line
+		s.line = prepare.AnswersOf(e.subject).Passing(strings.TrimLeft(r.Name, "-")).Pos.Line
 	}
 	for _, g := range e.guesses {
 		if name, _, _ := strings.Cut(g.Value, "="); name == r.Name && (g.Kind == prepare.GuessedFlag || g.Kind == prepare.GuessedVariable || g.Kind == prepare.GuessedFile) {

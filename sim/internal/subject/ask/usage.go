@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/reads"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
@@ -58,8 +59,8 @@ func (u *Usage) Observe(r *simrun.Result) {
 func (u *Usage) usables() []usable {
 	all, o := []usable{}, u.Subject.Operator
 	processes := diagnose.Processes(o)
-	for _, a := range u.Subject.Project.Answers {
-		if a.Env != "" && !slices.Contains(o.DeclaredVariables(), a.Env) {
+	for _, a := range prepare.AnswersOf(u.Subject).List {
+		if a.Env != "" && !slices.Contains(discover.DeclaredVariables(o), a.Env) {
 			all = append(all, usable{a.Pos, "the variable " + a.Env, a.Env, readsPath(reads.Variable, a.Env)})
 		} else if a.File != "" {
 			all = append(all, usable{a.Pos, "the file " + a.File, a.File, readsPath(reads.File, a.File)})
@@ -102,8 +103,8 @@ func (u *Usage) Report() {
 		}
 		u.Log.Notify(notice.Warning, text)
 	}
-	all, s := u.Subject.Project.Answers, u.Subject
-	for _, path := range s.Operator.UnknownValues() {
+	all, s := prepare.AnswersOf(u.Subject).List, u.Subject
+	for _, path := range discover.UnknownValues(s.Operator) {
 		for _, a := range all {
 			if slices.Contains(a.ChartPaths(), path) {
 				u.Log.Notifyf(notice.Warning, "%s: the chart value %s changes nothing in %s", a.Pos, path, s.Operator.Source)

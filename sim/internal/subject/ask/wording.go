@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/question"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/answers"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/reads"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
@@ -29,7 +30,7 @@ func (e *evidence) question() question.Question {
 	e.locate()
 	q := question.Question{Kind: e.sample.GetKind(), Key: answers.Key, Blank: answers.Blank}
 	o, blamed := e.subject.Operator, e.blame()
-	switch unknown := e.subject.Project.Answers.Passing(diagnose.UnknownFlag(e.run.Trace)); {
+	switch unknown := prepare.AnswersOf(e.subject).Passing(diagnose.UnknownFlag(e.run.Trace)); {
 	case unknown.Args != nil:
 		e.askForArguments(&q)
 		q.Text, q.Replaces = e.problem()+", because it does not know a flag of your answer. What is the flag's name?", unknown.Pos.Line
@@ -74,7 +75,7 @@ func (e *evidence) quote(q *question.Question) {
 		texts = []string{e.run.Exits[0].Summary()}
 	}
 	for _, text := range texts {
-		text = e.subject.Redact(text)
+		text = prepare.AnswersOf(e.subject).Redact(text)
 		if over := len(text) - maxError; over > 0 { // a Go error starts with what failed, and ends with the cause
 			text = strings.ToValidUTF8(text[:maxError/2]+" … "+text[maxError/2+over:], "")
 		}
@@ -107,7 +108,7 @@ func (e *evidence) askAbout(q *question.Question, s *suspect) {
 		ask, q.Entry = "Which value does it need?", map[string]any{"env": s.Name, "value": answers.Blank}
 	case reads.File:
 		ask, q.Entry = "What is in that file?", map[string]any{"file": s.Name, "value": answers.Blank}
-		if origin := e.subject.Operator.FileOrigin(s.Name); origin != "" {
+		if origin := discover.FileOrigin(e.subject.Operator, s.Name); origin != "" {
 			q.Notes = append(q.Notes, origin)
 		}
 		if s.line == 0 {
@@ -166,8 +167,8 @@ func (e *evidence) askForArguments(q *question.Question) {
 	o := e.subject.Operator
 	q.Type, q.Entry = string(reads.Argument), map[string]any{"args": []any{answers.Blank}}
 	q.Text = e.problem() + ". Which further arguments does it need?"
-	q.Notes = append(q.Notes, fmt.Sprintf("%s ran with %s, and was installed by %s", o.Programs[0].Dir, e.subject.Redact(cmp.Or(strings.Join(o.Pod.Args, " "), "no arguments")), cmp.Or(o.Source, "nothing")))
-	if names := o.Subcommands(); len(names) > 1 {
+	q.Notes = append(q.Notes, fmt.Sprintf("%s ran with %s, and was installed by %s", o.Programs[0].Dir, prepare.AnswersOf(e.subject).Redact(cmp.Or(strings.Join(o.Pod.Args, " "), "no arguments")), cmp.Or(o.Source, "nothing")))
+	if names := discover.Subcommands(o); len(names) > 1 {
 		q.Notes = append(q.Notes, "its subcommands are "+strings.Join(names[:min(len(names), 12)], ", "))
 	}
 	q.Notes = append(q.Notes, "other answers are {env: NAME, value: TEXT}, {file: PATH, value: TEXT}, {installation: PATH}, {chartValues: {...}} and {main: FOLDER}")
@@ -179,7 +180,7 @@ func (e *evidence) askForProgram(q *question.Question) {
 	q.Text = fmt.Sprintf("The program %s never reads the kind %s. Which further arguments does it need?", o.Programs[0].Dir, q.Kind)
 	for _, line := range prepare.LastLogLines(e.run.Trace, e.sample.Process()) {
 		if len(e.failure.Texts) == 0 {
-			q.Notes = append(q.Notes, "it logs: "+e.subject.Redact(line))
+			q.Notes = append(q.Notes, "it logs: "+prepare.AnswersOf(e.subject).Redact(line))
 		}
 	}
 	var others []string

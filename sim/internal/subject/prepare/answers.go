@@ -18,6 +18,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
+// Answers are the user's answers as they apply to a subject.
+type Answers struct {
+	answers.List
+	subject *Subject
+}
+
+// AnswersOf returns the answers in the project file of a subject.
+func AnswersOf(s *Subject) Answers { return Answers{answers.Of(s.Project.Answers), s} }
+
 // An AnsweredObject is an object that one of the user's answers adds to the cluster.
 type AnsweredObject struct {
 	discover.Object
@@ -26,9 +35,9 @@ type AnsweredObject struct {
 	with []discover.Object
 }
 
-// withAnswers returns the choices of discovery in dir, with the answers for those that no flag has made.
-func (s *Subject) withAnswers(dir string, choice discover.Options) discover.Options {
-	all := s.Project.Answers
+// steer returns the choices of discovery in dir, with the answers for those that no flag has made.
+func (as Answers) steer(dir string, choice discover.Options) discover.Options {
+	s, all := as.subject, as.List
 	relative := func(path string) string {
 		within, _ := filepath.Rel(dir, path) // cannot fail: both paths are absolute
 		if !filepath.IsLocal(within) {       // discovery moves up from a module to the folder that has its CRDs
@@ -46,9 +55,9 @@ func (s *Subject) withAnswers(dir string, choice discover.Options) discover.Opti
 	return choice
 }
 
-// blameAnswers adds to an error of discovery the answers that have steered discovery.
-func (s *Subject) blameAnswers(err error) error {
-	all := s.Project.Answers
+// blame adds to an error of discovery the answers that have steered discovery.
+func (as Answers) blame(err error) error {
+	s, all := as.subject, as.List
 	if errors.Is(err, discover.ErrNoChart) {
 		return fmt.Errorf("%s: chartValues: %w; name the chart in the answer {installation: FOLDER}, or delete the values", all.FirstWithChartValues().Pos, err)
 	}
@@ -62,18 +71,19 @@ func (s *Subject) blameAnswers(err error) error {
 }
 
 // InstallationIsChosen reports whether a flag or an answer decides about the installation.
-func (s *Subject) InstallationIsChosen() bool {
-	all := s.Project.Answers
+func (as Answers) InstallationIsChosen() bool {
+	s, all := as.subject, as.List
 	return s.Choice.Installation != "" || s.Choice.Deployment != "" || all.Installation().Installation != "" || all.ChartValues() != nil
 }
 
-// applyAnswers adds the user's answers to the pod, the installation and the samples.
-func (s *Subject) applyAnswers() error {
-	o, all := s.Operator, s.Project.Answers
+// apply adds the user's answers to the pod, the installation and the samples.
+func (as Answers) apply() error {
+	s := as.subject
+	o, all := s.Operator, as.List
 	s.unanswered, o.Pod = o.Pod, all.Apply(o.Pod, filepath.Join(o.Dir, o.Programs[0].Dir))
-	objects, err := s.readManifests("object", func(a *answers.Answer) *answers.Manifests { return &a.Object })
-	samples, samplesErr := s.readManifests("sample", func(a *answers.Answer) *answers.Manifests { return &a.Sample })
-	errs := []error{s.checkAnswersFit(), err, samplesErr, conflictAmong(objects, func(a *AnsweredObject) string { return "the " + a.Ref().String() }),
+	objects, err := as.readManifests("object", func(a *answers.Answer) *answers.Manifests { return &a.Object })
+	samples, samplesErr := as.readManifests("sample", func(a *answers.Answer) *answers.Manifests { return &a.Sample })
+	errs := []error{as.checkFit(), err, samplesErr, conflictAmong(objects, func(a *AnsweredObject) string { return "the " + a.Ref().String() }),
 		conflictAmong(samples, func(a *AnsweredObject) string {
 			return "the sample of the kind " + a.GroupVersionKind().GroupKind().String()
 		})}
@@ -85,15 +95,15 @@ func (s *Subject) applyAnswers() error {
 	// An object needs its CRD, and replaces the copy that comes with a sample.
 	for _, a := range objects {
 		if a.GetKind() == crdKind {
-			explain(&a, o.Install(a.Object))
+			explain(&a, discover.Install(o, a.Object))
 		}
 	}
 	for _, a := range samples {
-		explain(&a, o.UseSample(a.Object, a.with, len(s.Choice.Kinds) == 0 && len(s.Choice.Reported) == 0))
+		explain(&a, discover.UseSample(o, a.Object, a.with, len(s.Choice.Kinds) == 0 && len(s.Choice.Reported) == 0))
 	}
 	s.Answered = slices.DeleteFunc(objects, func(a AnsweredObject) bool { return a.GetKind() == crdKind })
 	for _, a := range s.Answered {
-		explain(&a, o.Install(a.Object))
+		explain(&a, discover.Install(o, a.Object))
 	}
 	s.AnsweredSamples = samples
 	return errors.Join(errs...)
@@ -102,9 +112,10 @@ func (s *Subject) applyAnswers() error {
 const crdKind = "CustomResourceDefinition"
 
 // readManifests returns the objects in one field of the answers.
-func (s *Subject) readManifests(name string, field func(*answers.Answer) *answers.Manifests) (all []AnsweredObject, _ error) {
+func (as Answers) readManifests(name string, field func(*answers.Answer) *answers.Manifests) (all []AnsweredObject, _ error) {
+	s := as.subject
 	var errs []error
-	for _, a := range s.Project.Answers {
+	for _, a := range as.List {
 		m := field(&a)
 		if !m.IsSet() || name == "sample" && len(s.Choice.Reported) > 0 { // a bug report brings its own samples
 			continue
@@ -125,7 +136,7 @@ func (s *Subject) readManifests(name string, field func(*answers.Answer) *answer
 		case len(found) == 0 || slices.ContainsFunc(found, func(o discover.Object) bool { return o.GetName() == "" }):
 			errs = append(errs, fmt.Errorf("%s: %s: expected a manifest with apiVersion, kind and metadata.name", a.Pos, name))
 		case name == "sample":
-			all = append(all, AnsweredObject{s.Operator.SampleAmong(found), a.Pos, found})
+			all = append(all, AnsweredObject{discover.SampleAmong(s.Operator, found), a.Pos, found})
 		default:
 			for _, o := range found {
 				all = append(all, AnsweredObject{Object: o, Pos: a.Pos})
@@ -148,8 +159,9 @@ func conflictAmong(all []AnsweredObject, describe func(*AnsweredObject) string) 
 	return nil
 }
 
-// hasAnsweredSample reports whether the user has stated the sample of a kind.
-func (s *Subject) hasAnsweredSample(like *discover.Sample) bool {
+// haveSample reports whether the user has stated the sample of a kind.
+func (as Answers) haveSample(like *discover.Sample) bool {
+	s := as.subject
 	return slices.ContainsFunc(s.AnsweredSamples, func(a AnsweredObject) bool {
 		return a.GroupVersionKind().GroupKind() == like.GroupVersionKind().GroupKind()
 	})
@@ -157,29 +169,31 @@ func (s *Subject) hasAnsweredSample(like *discover.Sample) bool {
 
 // ProjectPrograms is Programs as vmreplay.yaml lists them. The operator's pod lacks the answers, because the same file
 // adds those whenever it is read.
-func (s *Subject) ProjectPrograms() []project.Program {
+func (as Answers) ProjectPrograms() []project.Program {
+	s := as.subject
 	all := s.Programs("")
-	all[0].Pod = s.Project.Answers.Revert(all[0].Pod, s.unanswered)
+	all[0].Pod = as.Revert(all[0].Pod, s.unanswered)
 	return all
 }
 
-// overriddenAnswer returns the answer that passes a flag which the command line passes too. Its fields are empty if there is none.
-func (s *Subject) overriddenAnswer() answers.Answer {
+// overridden returns the answer that passes a flag which the command line passes too. Its fields are empty if there is none.
+func (as Answers) overridden() answers.Answer {
+	s := as.subject
 	for _, arg := range s.Choice.Args {
-		if a := s.Project.Answers.Passing(answers.FlagName(arg)); a.Args != nil {
+		if a := as.Passing(answers.FlagName(arg)); a.Args != nil {
 			return a
 		}
 	}
 	return answers.Answer{}
 }
 
-// checkAnswersFit fails if other commands would not start the operator as this one does.
-func (s *Subject) checkAnswersFit() error {
-	all := s.Project.Answers
+// checkFit fails if other commands would not start the operator as this one does.
+func (as Answers) checkFit() error {
+	s, all := as.subject, as.List
 	if a := all.Main(); a.Main != "" && s.Choice.Main == "" && s.Tree == nil && PodOf(s.Project, plan.OperatorTree) != nil {
 		return fmt.Errorf("%s: main: the tree %s in the same file runs another package: change the package of that tree, or delete the tree", a.Pos, plan.OperatorTree)
 	}
-	switch a := s.overriddenAnswer(); {
+	switch a := as.overridden(); {
 	case !s.Installing || len(all) == 0:
 	case a.Args != nil:
 		return fmt.Errorf("%s: this answer passes a flag that also follows \"--\", and init cannot store both: change the answer instead", a.Pos)
@@ -190,8 +204,9 @@ func (s *Subject) checkAnswersFit() error {
 }
 
 // dropUnknownFlag is discover.Operator.DropUnknownFlag for all arguments but those of the answers.
-func (s *Subject) dropUnknownFlag(unknown string) (dropped []string) {
-	o, all := s.Operator, s.Project.Answers
+func (as Answers) dropUnknownFlag(unknown string) (dropped []string) {
+	s := as.subject
+	o, all := s.Operator, as.List
 	if unknown == "" || all.Passing(unknown).Args != nil { // the user has to correct the answer
 		return nil
 	}
@@ -202,4 +217,8 @@ func (s *Subject) dropUnknownFlag(unknown string) (dropped []string) {
 	}
 	o.Pod = answered
 	return dropped
+}
+
+func (as Answers) setVariable(name string) bool {
+	return slices.ContainsFunc(as.List, func(a answers.Answer) bool { return a.Env == name })
 }

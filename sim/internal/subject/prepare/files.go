@@ -14,13 +14,13 @@ import (
 // file returns the need for a file or folder that the operator has not found. named reports that its error names the file.
 func (p *proposer) file(t *trial, read *reads.Read, named bool) need {
 	return need{Key: read.String(), Speculative: !named, Candidates: func() (all []candidate) {
-		for _, v := range p.subject.Operator.FileValues(read.Name) {
+		for _, v := range discover.FileValues(p.subject.Operator, read.Name) {
 			g := Guess{Kind: GuessedFile, Taken: v.From != "", Value: read.Name, Why: "because the operator " + t.failing() + " without it", Always: true}
 			if g.Text = fmt.Sprintf("%s with the content %s", read, v.Text); g.Taken {
 				g.Text = fmt.Sprintf("%s as a copy of %s", read, v.From)
 			}
 			next := t.setup
-			next.pod, next.guesses, next.invented = p.subject.withFile(next.pod, read.Name, v), slices.Concat(next.guesses, []Guess{g}), true
+			next.pod, next.guesses, next.invented = withFile(p.subject.Operator, next.pod, read.Name, v), slices.Concat(next.guesses, []Guess{g}), true
 			c := candidate{What: g.Text, Setup: next}
 			if !named {
 				c.Usable = t.isSurpassedBy
@@ -32,18 +32,16 @@ func (p *proposer) file(t *trial, read *reads.Read, named bool) need {
 }
 
 // withFile returns a copy of the operator's pod with one more file.
-func (s *Subject) withFile(pod lockstep.Pod, path string, v discover.FileValue) lockstep.Pod {
+func withFile(o *discover.Operator, pod lockstep.Pod, path string, v discover.FileValue) lockstep.Pod {
 	if v.From == "" {
 		pod.Files = withEntry(pod.Files, path, v.Text)
 		return pod
 	}
-	o := s.Operator
 	return answers.WithCopy(pod, path, filepath.Join(o.Dir, v.From), filepath.Join(o.Dir, o.Programs[0].Dir))
 }
 
 // fileAt returns what the operator's pod has at a path, if anything.
-func (s *Subject) fileAt(path string) (_ discover.FileValue, ok bool) {
-	o := s.Operator
+func fileAt(o *discover.Operator, path string) (_ discover.FileValue, ok bool) {
 	if from, copied := o.Pod.Image[path]; copied {
 		return discover.FileValue{From: filepath.ToSlash(filepath.Join(o.Programs[0].Dir, from))}, true
 	}
@@ -55,10 +53,10 @@ func (s *Subject) fileAt(path string) (_ discover.FileValue, ok bool) {
 func (ch *Chooser) restoreFiles() {
 	s := ch.Subject
 	for _, f := range s.earlier.Files {
-		if _, exists := s.fileAt(f.Path); !exists && s.stored != nil {
-			s.Operator.Pod = s.withFile(s.Operator.Pod, f.Path, f.value())
+		if _, exists := fileAt(s.Operator, f.Path); !exists && s.stored != nil {
+			s.Operator.Pod = withFile(s.Operator, s.Operator.Pod, f.Path, f.value())
 		}
-		if v, exists := s.fileAt(f.Path); exists && v == f.value() {
+		if v, exists := fileAt(s.Operator, f.Path); exists && v == f.value() {
 			ch.restoreGuess(Guess{Kind: GuessedFile, Taken: f.From != "", Value: f.Path, Always: true}, f.storedGuess)
 		}
 	}

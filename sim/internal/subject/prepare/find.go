@@ -56,7 +56,7 @@ func (s *Subject) Find(argument, initFolder string) error {
 	if argument == "" && choice.Main == "" && s.Project.Findings != "" { // in a subfolder of a repository that init has set up
 		dir = workdir.Absolute(filepath.Dir(s.Project.Path))
 	}
-	choice = s.withAnswers(dir, choice)
+	choice = AnswersOf(s).steer(dir, choice)
 	if t := mainTree(s.Project, dir, choice.Main); t != nil {
 		choice.Main = filepath.Clean(t.Tree.Package)
 	}
@@ -68,7 +68,7 @@ func (s *Subject) Find(argument, initFolder string) error {
 		err = s.discover(dir, choice)
 	}
 	if err != nil {
-		return s.blameAnswers(err)
+		return AnswersOf(s).blame(err)
 	}
 	if s.Operator.Dir != dir {
 		s.Log.Notify(notice.Repository, s.Operator.Dir+", which has its CRDs")
@@ -112,8 +112,8 @@ func (s *Subject) Introduce() {
 		by += ", with changes from " + s.Project.Path
 	}
 	passed := args(o.Pod.Args)
-	if n := len(s.Project.Answers); n > 0 {
-		by, passed = by+", with "+finding.Plural(n, "answer"), s.Redact(passed)
+	if n := len(AnswersOf(s).List); n > 0 {
+		by, passed = by+", with "+finding.Plural(n, "answer"), AnswersOf(s).Redact(passed)
 	}
 	s.Log.Notifyf(notice.Installed, "by %s: %s", by, passed)
 	for _, p := range o.Companions {

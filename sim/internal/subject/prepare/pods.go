@@ -47,13 +47,13 @@ func (s *Subject) ApplyProject(keep string) error {
 			}
 		}
 	}
-	if err := s.applyAnswers(); err != nil {
+	if err := AnswersOf(s).apply(); err != nil {
 		return err
 	}
-	if !containsRun(o.Pod.Args, s.Choice.Args) || s.overriddenAnswer().Args != nil { // init may have stored them already
+	if !containsRun(o.Pod.Args, s.Choice.Args) || AnswersOf(s).overridden().Args != nil { // init may have stored them already
 		o.Pod.Args = slices.Concat(o.Pod.Args, s.Choice.Args)
 	}
-	o.Pod.Args = slices.Concat(o.Pod.Args, o.ResolveInitFiles())
+	o.Pod.Args = slices.Concat(o.Pod.Args, discover.ResolveInitFiles(o))
 	if s.Installing && s.Tree == nil && len(s.Choice.Args) == 0 {
 		return s.adoptKeptArgs(keep)
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/answers"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/reads"
 )
@@ -33,7 +32,7 @@ func (p *proposer) podInputs(t *trial) (all []need) {
 	}
 	missing := slices.DeleteFunc(reads.Missing(reads.Of(p.subject.Operator, t.Result)), func(r reads.Read) bool {
 		_, isSet := t.setup.pod.Env[r.Name]
-		return r.Type != reads.File && (r.Type != reads.Variable || isSet && !r.IsNamedIn(words) || p.subject.answersVariable(r.Name))
+		return r.Type != reads.File && (r.Type != reads.Variable || isSet && !r.IsNamedIn(words) || AnswersOf(p.subject).setVariable(r.Name))
 	})
 	suspects := slices.DeleteFunc(slices.Clone(missing), func(r reads.Read) bool { return !r.IsNamedIn(words) })
 	named := len(suspects) > 0
@@ -50,10 +49,6 @@ func (p *proposer) podInputs(t *trial) (all []need) {
 		}
 	}
 	return all
-}
-
-func (s *Subject) answersVariable(name string) bool {
-	return slices.ContainsFunc(s.Project.Answers, func(a answers.Answer) bool { return a.Env == name })
 }
 
 // lastWords returns the words of the last lines of an output.

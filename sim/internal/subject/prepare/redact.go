@@ -9,7 +9,8 @@ import (
 )
 
 // Redact replaces the user's credentials in a text of the operator's: those in its pod, and in the answers.
-func (s *Subject) Redact(text string) string {
+func (as Answers) Redact(text string) string {
+	s := as.subject
 	pod := &s.Operator.Pod
 	var args, named []any
 	for _, arg := range pod.Args {
@@ -20,7 +21,7 @@ func (s *Subject) Redact(text string) string {
 			named = append(named, map[string]any{"name": path.Base(name), "value": values[name]})
 		}
 	}
-	known := []map[string]any{s.Project.Answers.ChartValues(), {"args": args, "env": named}}
+	known := []map[string]any{as.ChartValues(), {"args": args, "env": named}}
 	for _, a := range slices.Concat(s.Answered, s.AnsweredSamples) {
 		known = append(append(known, a.Object.Object), Contents(a.with)...)
 	}

@@ -53,7 +53,7 @@ func (rp *Repairer) addObjects(sc *workload.Scenario, r *simrun.Result) bool {
 
 // dropUnknownFlags removes the arguments that the program rejects.
 func (rp *Repairer) dropUnknownFlags(r *simrun.Result) bool {
-	dropped := rp.Subject.dropUnknownFlag(diagnose.UnknownFlag(r.Trace))
+	dropped := AnswersOf(rp.Subject).dropUnknownFlag(diagnose.UnknownFlag(r.Trace))
 	if len(dropped) > 0 {
 		rp.Log.Notifyf(notice.Skipped, "%s: the program does not know this flag. The Deployment in %s may run another program: see --deployment", strings.Join(dropped, " "), rp.Subject.Operator.Source)
 	}

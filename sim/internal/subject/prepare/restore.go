@@ -82,7 +82,7 @@ func (ch *Chooser) Restore() {
 		if !slices.Contains(o.Pod.Args, arg.Value) && s.stored != nil && !setsFlag(o.Pod.Args, arg.Value) {
 			o.Pod.Args = withArg(o.Pod.Args, arg.Value)
 		}
-		if slices.Contains(o.Pod.Args, arg.Value) && s.Project.Answers.Passing(answers.FlagName(arg.Value)).Args == nil {
+		if slices.Contains(o.Pod.Args, arg.Value) && AnswersOf(s).Passing(answers.FlagName(arg.Value)).Args == nil {
 			ch.restoreGuess(Guess{Kind: GuessedFlag, Value: arg.Value, Always: true}, arg.storedGuess)
 		}
 	}
@@ -173,7 +173,7 @@ func (s *storedSample) holds(a *Attempt) bool {
 // restoreSample replaces a sample with the stored one of its kind, and returns that entry. It returns nil if none applies.
 func (ch *Chooser) restoreSample(sample *discover.Sample) *storedSample {
 	s := ch.Subject
-	if s.stored == nil || len(s.Choice.Reported) > 0 || s.hasAnsweredSample(sample) || sample.Mode != nil { // a sample in a mode is a copy of the restored one
+	if s.stored == nil || len(s.Choice.Reported) > 0 || AnswersOf(s).haveSample(sample) || sample.Mode != nil { // a sample in a mode is a copy of the restored one
 		return nil
 	}
 	stored := s.stored.sampleOf(qualifiedKind(sample))

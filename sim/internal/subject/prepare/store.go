@@ -47,7 +47,7 @@ func (ch *Chooser) choices(withStubs bool) *choices {
 		case g.Kind == GuessedVariable:
 			c.Env = append(c.Env, value)
 		case g.Kind == GuessedFile:
-			v, _ := ch.Subject.fileAt(g.Value)
+			v, _ := fileAt(ch.Subject.Operator, g.Value)
 			c.Files = append(c.Files, storedFile{Path: g.Value, From: v.From, Text: v.Text, storedGuess: about})
 		case g.Kind == GuessedReply && withStubs:
 			a := g.Stub
@@ -58,7 +58,7 @@ func (ch *Chooser) choices(withStubs bool) *choices {
 		c.Stubs = ch.Subject.Operator.Stubs
 	}
 	for _, sample := range ch.chosen {
-		if a := ch.Attempts[sample]; a.Stage == guess.Admitted && !ch.Subject.hasAnsweredSample(sample) {
+		if a := ch.Attempts[sample]; a.Stage == guess.Admitted && !AnswersOf(ch.Subject).haveSample(sample) {
 			c.Samples = append(c.Samples, storeSample(sample, a.Ready()))
 		}
 	}

@@ -19,7 +19,7 @@ func (p *proposer) subcommands(t *trial) []need {
 		return nil
 	}
 	listed := diagnose.Words(strings.Join(t.output(), "\n"))
-	names := p.subject.Operator.Subcommands()
+	names := discover.Subcommands(p.subject.Operator)
 	others := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return listed[name] })
 	names = append(slices.DeleteFunc(names, func(name string) bool { return !listed[name] }), others...)
 	return []need{{Key: "subcommand", Candidates: func() (all []candidate) {

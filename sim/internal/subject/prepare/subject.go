@@ -174,7 +174,7 @@ func (s *Subject) Programs(dir string) []project.Program {
 
 // ProjectIsCurrent reports whether vmreplay.yaml starts every program with the same pod as the subject does.
 func (s *Subject) ProjectIsCurrent() bool {
-	return s.Tree != nil && !slices.ContainsFunc(s.ProjectPrograms(), func(p project.Program) bool { return !SamePod(PodOf(s.Project, p.Name), p.Pod) })
+	return s.Tree != nil && !slices.ContainsFunc(AnswersOf(s).ProjectPrograms(), func(p project.Program) bool { return !SamePod(PodOf(s.Project, p.Name), p.Pod) })
 }
 
 // HasProjectFiles reports whether the project's own scenarios are to run: vmreplay.yaml describes the operator, and

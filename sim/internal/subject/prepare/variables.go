@@ -39,7 +39,7 @@ func (ch *Chooser) restoreVariables() {
 	s, pod := ch.Subject, &ch.Subject.Operator.Pod
 	for _, v := range s.earlier.Env {
 		name, value, _ := strings.Cut(v.Value, "=")
-		if pod.Env[name] == "" && s.stored != nil && !s.answersVariable(name) {
+		if pod.Env[name] == "" && s.stored != nil && !AnswersOf(s).setVariable(name) {
 			pod.Env = withVariable(pod.Env, v.Value)
 		}
 		if pod.Env[name] == value {

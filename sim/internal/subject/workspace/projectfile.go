@@ -146,7 +146,7 @@ func (in *Installer) sketch(dir string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	sketch := project.Sketch{Programs: in.Subject.ProjectPrograms(), InstalledBy: in.Subject.Operator.Source, Findings: simrun.SeenFrom(dir, in.Folders.Found)}
+	sketch := project.Sketch{Programs: prepare.AnswersOf(in.Subject).ProjectPrograms(), InstalledBy: in.Subject.Operator.Source, Findings: simrun.SeenFrom(dir, in.Folders.Found)}
 	for _, path := range crds {
 		sketch.CRDs = append(sketch.CRDs, simrun.SeenFrom(dir, path))
 	}
@@ -194,7 +194,7 @@ func (in *Installer) listsScenarios() bool {
 // mergeTrees adds the missing trees, and replaces the pods that have changed. The wanted pods
 // already include the user's edits.
 func (in *Installer) mergeTrees(have, want *yaml.Node) (changed bool) {
-	for i, p := range in.Subject.ProjectPrograms() {
+	for i, p := range prepare.AnswersOf(in.Subject).ProjectPrograms() {
 		at := slices.IndexFunc(have.Content, func(n *yaml.Node) bool { return yamledit.Text(n, "name") == p.Name })
 		switch pod := prepare.PodOf(in.Subject.Project, p.Name); {
 		case at < 0:
