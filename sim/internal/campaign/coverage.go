@@ -96,6 +96,8 @@ func (cv *Coverage) Report(samples []*SampleHistories, health *Health) *coverage
 		sample := &cv.Subject.Operator.Samples[i]
 		if k := cv.progressOf(sample.GetKind()); cv.Subject.Skipped[sample] && !k.State.Better(coverage.Idle) {
 			k.Readiness = coverage.Readiness{State: coverage.NotRun, Evidence: "it was skipped"}
+		} else if k.State == coverage.NotRun && health.of(sample) == nil && len(cv.Subject.PackScenarios()) == 0 {
+			k.Evidence = "the search ended while the samples were being prepared"
 		}
 	}
 	for _, h := range health.Samples {

@@ -16,7 +16,7 @@ import (
 
 // blame returns the read that blocks the sample, or nil. The rules are in the order of their certainty.
 func (e *evidence) blame() *suspect {
-	return cmp.Or(e.namedMissing(), e.lackingCall(), e.namedPresent(), e.suppliedObject(), e.guarding(), e.preceding())
+	return cmp.Or(e.namedMissing(), e.lackingCall(), e.namedPresent(), e.suppliedObject(), e.guarding(), e.preceding(), e.stubbedCall())
 }
 
 func (e *evidence) first(matches func(*suspect) bool) *suspect {
@@ -97,6 +97,11 @@ func (e *evidence) preceding() *suspect {
 		}
 	}
 	return nil
+}
+
+// stubbedCall returns the last call that a stub or a fake application of the user's has answered.
+func (e *evidence) stubbedCall() *suspect {
+	return e.first(func(s *suspect) bool { return s.Type == reads.Call && s.line > 0 })
 }
 
 // suppliedObject returns the object that was guessed or answered, and whose kind or one of whose keys the error names.

@@ -39,7 +39,7 @@ func (e *evidence) proposeStub(q *question.Question, s *suspect) {
 		}
 	}
 	stub.Routes = stub.Routes[:min(len(stub.Routes), maxRoutes)]
-	if q.Key, q.Entry = stub.Stub(); q.Key == "" {
+	if q.Key, q.Entry = stub.Stub(); q.Key == "" && s.line == 0 {
 		q.Notes = append(q.Notes, stub.Problem())
 		return
 	}
@@ -56,7 +56,7 @@ func (e *evidence) proposeStub(q *question.Question, s *suspect) {
 		q.Notes = append(q.Notes, "answer is the response: a text, or YAML that is sent as JSON. A route may have a status, and * matches a part of its request. "+
 			"Add the routes that follow too; see: vmreplay explain systems")
 	}
-	q.Notes = append(q.Notes, "if fixed answers are not enough, replace the Go function that makes the call, with vmreplay fake")
+	q.Notes = append(q.Notes, "if fixed answers are not enough, use records or applications (see vmreplay explain), or replace the Go function that makes the call, with vmreplay fake")
 }
 
 // proposeObject sets the entry that supplies an object, with blanks for its data, its status or its labels.
@@ -126,7 +126,7 @@ func (e *evidence) place(q *question.Question) {
 	if q.File = e.subject.Project.Path; q.File == "" {
 		q.File = e.subject.ProjectPath()
 	}
-	if q.Replaces > 0 && (q.Type == string(reads.Argument) || q.Type == string(reads.Object)) { // such an answer may hold further inputs
+	if q.Replaces > 0 && slices.Contains([]reads.Type{reads.Argument, reads.Object, reads.Call}, reads.Type(q.Type)) { // such an answer may hold further inputs
 		q.Entry, q.Where = nil, fmt.Sprintf("correct your answer at %s:%d", q.File, q.Replaces)
 	}
 	if q.Entry == nil {

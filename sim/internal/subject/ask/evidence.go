@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/validation"
+
 	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
@@ -15,6 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
+	"github.com/vmreplay/vmreplay/sim/project"
 )
 
 // evidence is what one run says about why a sample is blocked.
@@ -48,6 +51,12 @@ type suspect struct {
 	installed bool
 }
 
+// cannotExist reports whether the read is for an object with an invalid name, such as the <name> of a template. The names
+// of roles may have colons.
+func (s *suspect) cannotExist() bool {
+	return s.Type == reads.Object && s.Missing && s.Name != "" && len(validation.IsDNS1123Subdomain(strings.ReplaceAll(s.Name, ":", "-"))) > 0
+}
+
 func (k *Asker) examine(sample *discover.Sample, stage guess.Stage, run *simrun.Result) *evidence {
 	e := &evidence{subject: k.Subject, guesses: k.Guesses.All, sample: sample, stage: stage, run: run, failure: diagnose.FailureOf(sample, run)}
 	e.words, e.initial = e.failure.Words(), k.Subject.Operator.InitialObjects()
@@ -71,6 +80,9 @@ func (e *evidence) suspectOf(r reads.Read) suspect {
 			s.line = a.Pos.Line
 		}
 	}
+	if r.Type == reads.Call && !r.Missing {
+		s.line = stubLine(e.subject.Project, r.Name)
+	}
 	if r.Type == reads.Argument {
 		s.line = prepare.AnswersOf(e.subject).Passing(strings.TrimLeft(r.Name, "-")).Pos.Line
 	}
@@ -80,6 +92,22 @@ func (e *evidence) suspectOf(r reads.Read) suspect {
 		}
 	}
 	return s
+}
+
+// stubLine returns the line of the user's stub or application that may have answered a callee, or 0. A trace does not
+// tell which pods or Service an address stands for, so any entry that names no host counts.
+func stubLine(p *project.File, callee string) int {
+	for _, a := range p.Applications {
+		if a.Host == "" || simrun.MatchesHost(a.Host, callee) {
+			return a.Pos.Line
+		}
+	}
+	for _, s := range p.Systems {
+		if s.Host == "" || simrun.MatchesHost(s.Host, callee) {
+			return s.Pos.Line
+		}
+	}
+	return 0
 }
 
 func (e *evidence) findObject(s *suspect) {

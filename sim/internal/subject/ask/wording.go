@@ -36,6 +36,9 @@ func (e *evidence) question() question.Question {
 		q.Text, q.Replaces = e.problem()+", because it does not know a flag of your answer. What is the flag's name?", unknown.Pos.Line
 	case e.lackingGroup() != "":
 		e.askForCRD(&q, e.lackingGroup())
+	case blamed != nil && blamed.cannotExist():
+		e.askForSample(&q)
+		q.Callers, q.Notes = positions(blamed.Callers), append(q.Notes, fmt.Sprintf("the sample refers to %s, but no object can have that name", &blamed.Read))
 	case blamed != nil:
 		e.askAbout(&q, blamed)
 	case len(o.InitFiles) > 0:
@@ -125,6 +128,8 @@ func (e *evidence) askAbout(q *question.Question, s *suspect) {
 		e.proposeObject(q, s)
 	}
 	switch {
+	case s.line > 0 && s.Type == reads.Call:
+		q.Text = fmt.Sprintf("%s with your stub for %s. %s", e.problem(), s.Name, ask)
 	case s.line > 0:
 		q.Text = fmt.Sprintf("%s with your answer for %s. %s", e.problem(), &s.Read, ask)
 	case s.guess != "" && s.Type == reads.Call:
