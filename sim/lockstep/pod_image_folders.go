@@ -128,7 +128,7 @@ func namesIn(hostPath string) (names []string) {
 
 // makeFolders creates a directory of the host and its parents. A failure shows when the directory is used.
 func makeFolders(hostPath string) {
-	if syscall.Mkdir(hostPath, 0o755) == syscall.ENOENT { //nolint:errorlint // package syscall does not wrap errors
+	if syscall.Mkdir(hostPath, 0o755) == syscall.ENOENT {
 		makeFolders(filepath.Dir(hostPath))
 		_ = syscall.Mkdir(hostPath, 0o755)
 	}

@@ -52,7 +52,7 @@ func (r *repository) tryCalmly(flags string, want int, gap, step string) string 
 func TestTryHasACalmScreenIfNothingIsExercised(t *testing.T) {
 	r := newSmallRepository(t, "")
 	r.sample("{size: 1, color: blue}")
-	r.tryCalmly("--budget 1", exitInconclusive, "untested   not exercised: Widget", "put a working Widget")
+	r.tryCalmly("--budget 1", exitInconclusive, "untested   not exercised: Widget", "answer the question above")
 }
 
 func TestProgressIsSparseInALog(t *testing.T) {

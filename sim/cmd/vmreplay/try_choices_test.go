@@ -104,6 +104,8 @@ patches:
 	if out := initialize("--installation config/manager", "the name main for the Widget example"); strings.Contains(out, "the mode") {
 		t.Errorf("want no mode for the flags that the user has set, got\n%s", out)
 	}
+	initialize("", "installed  by config/manager", "with 1 answer") // the flag is stored
+	r.replace("vmreplay.yaml", "answers:\n  - installation: config/manager\n", "")
 	initialize("", "replaced   the installation config/manager with config/full")
 	if text := r.read("vmreplay/scenarios/widget-created.yaml"); !strings.Contains(text, "name: example-0") {
 		t.Errorf("want the parts of the sample under its own name, got\n%s", text)

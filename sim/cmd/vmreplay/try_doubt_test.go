@@ -132,8 +132,8 @@ func TestInitAndTryAgreeAboutAnUnhealthySample(t *testing.T) {
 	expect(t, []string{"init"}, exitOK)
 	recorded := r.read("vmreplay/scenarios/widget-created.yaml")
 	expect(t, []string{"try", "--jobs", "1", "--histories", "0", "--budget", "1", "--keep", "vmreplay"}, exitOK, "doubtful")
-	if now := r.read("vmreplay/scenarios/widget-created.yaml"); now != recorded || !strings.Contains(now, "same-end") {
-		t.Errorf("expected the final state that init recorded, found\n%s", now)
+	if now := r.read("vmreplay/scenarios/widget-created.yaml"); now != recorded || strings.Contains(now, "same-end") {
+		t.Errorf("expected the scenario that init recorded, without a final state, found\n%s", now)
 	}
 	expect(t, []string{"run"}, exitOK)
 }

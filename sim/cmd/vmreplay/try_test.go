@@ -208,8 +208,8 @@ func TestTryExplainsWhyTheOperatorDoesNotStart(t *testing.T) {
 	r.write("templates/gear.yaml", "gears")
 	r.write("Dockerfile", "FROM small\nWORKDIR /app\nCOPY templates templates\nENTRYPOINT [\"/app/cmd\"]\n")
 	for _, lacks := range []struct{ code, out, err string }{
-		{`func need() { panic("URL is not set") }`, "", "  panic: URL is not set\n"},
-		{"import (\n\"net\"\n\"os\"\n)\nfunc need() {\nif c, err := net.Dial(\"tcp\", \"db:5432\"); err != nil { os.Exit(1) } else { c.Write([]byte(\"hello\")); if _, err := c.Read(make([]byte, 1)); err != nil { os.Exit(1) } }\n}", "requests to db:5432 cannot be stubbed", "listed above"},
+		{`func need() { panic("URL is not set") }`, "error    panic: URL is not set\n", "its last log line: panic: URL is not set\n"},
+		{"import (\n\"net\"\n\"os\"\n)\nfunc need() {\nif c, err := net.Dial(\"tcp\", \"db:5432\"); err != nil { os.Exit(1) } else { c.Write([]byte(\"hello\")); if _, err := c.Read(make([]byte, 1)); err != nil { os.Exit(1) } }\n}", "requests to db:5432 cannot be stubbed", "answer the question above"},
 		{"import \"os\"\nfunc need() {\ntext, err := os.ReadFile(\"templates/gear.yaml\")\nif err != nil { panic(err) }\npanic(\"its image has \" + string(text))\n}", "", "panic: its image has gears\n"},
 	} {
 		r.write("cmd/need.go", "package main\n"+lacks.code)

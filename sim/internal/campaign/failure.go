@@ -3,7 +3,9 @@ package campaign
 import (
 	"errors"
 	"slices"
+	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
@@ -36,7 +38,7 @@ func (ff *FaultFree) reportFailure(t *loop.T, sc *workload.Scenario, c loop.Case
 		return slices.IndexFunc(failed, func(c check.Result) bool { return slices.Contains(names, c.Name) })
 	}
 	if i := named(check.NoPanic, check.NoExit); i >= 0 && !diagnose.RequestsKind(sc.Sample, r.Trace) {
-		return false, ff.startError(failed[i].Message)
+		return false, ff.startError(failed[i].Message, r.Trace)
 	}
 	mayBeRejected := workload.EndsWith[history.Edit](sc) || sc.SampleFirst || len(r.Failed()) == 1
 	if i := named(check.TimelineHappens); i >= 0 && mayBeRejected { // the server or a webhook rejects the user's change
@@ -72,13 +74,17 @@ func (ff *FaultFree) reportFailure(t *loop.T, sc *workload.Scenario, c loop.Case
 	return retry, nil
 }
 
-// startError says that the operator exits before it reads any sample.
-func (ff *FaultFree) startError(message string) error {
-	text := "the operator does not start: " + prepare.AnswersOf(ff.Subject).Redact(prepare.WithoutHarness(message))
+// startError says that the operator exits before it reads any sample. A question that the user has seen quotes the log.
+func (ff *FaultFree) startError(message string, run *engine.Trace) error {
+	lines := []string{"the operator does not start: " + prepare.WithoutHarness(message)}
 	if step := ff.Asker.Step(); step != "" {
-		text += "\n" + step
+		lines = append(lines, step)
+	} else {
+		for _, line := range prepare.LastLogLines(run, discover.ProgramName) {
+			lines = append(lines, "  "+line)
+		}
 	}
-	return errors.New(text)
+	return errors.New(prepare.AnswersOf(ff.Subject).Redact(strings.Join(lines, "\n")))
 }
 
 // reportCheck completes and reports the violation of one check in a named scenario. The finding is nil if the fault

@@ -93,11 +93,16 @@ func (ff *FaultFree) IsStalled(sc *workload.Scenario) bool {
 	return ref != nil && ref.Stalled != "" && !ff.Subject.Installing
 }
 
-// teachesNothing reports whether init is recording a scenario whose sample is not healthy. What such a run ends with must
+// isBlocked reports whether a scenario's sample is not healthy, or waits for an answer.
+func (ff *FaultFree) isBlocked(sc *workload.Scenario) bool {
+	ref := ff.reference(sc)
+	return ff.Asker.Blocks(sc.Sample) || ref != nil && (ref.Stalled != "" || ref.Obstacle != nil)
+}
+
+// teachesNothing reports whether init is recording a scenario whose sample is blocked. What such a run ends with must
 // not become an expectation, because the scenario would then fail as soon as the user has supplied what is missing.
 func (ff *FaultFree) teachesNothing(sc *workload.Scenario) bool {
-	ref := ff.reference(sc)
-	return ff.Subject.Installing && (ff.Asker.Blocks(sc.Sample) || ref != nil && (ref.Stalled != "" || ref.Obstacle != nil))
+	return ff.Subject.Installing && ff.isBlocked(sc)
 }
 
 // unsteadyKinds returns the kinds whose end state depends on when a run of the scenario ends. If there are any, the

@@ -163,12 +163,13 @@ func (l *Learner) learnAndExport(t *loop.T, sc *workload.Scenario) (ok bool, err
 }
 
 // isWorthSaving reports whether a scenario that has run may be saved. A saved scenario fails the gate if it fails at
-// all, which a doubtful finding must not. A scenario without a final state must not replace one that init recorded.
+// all, which a doubtful finding must not. A scenario of a blocked sample, or without a final state, must not replace one that
+// init recorded.
 func (l *Learner) isWorthSaving(sc *workload.Scenario) bool {
 	if slices.Contains(l.FaultFree.inconclusive, sc) {
 		return false
 	}
-	return !l.FaultFree.IsStalled(sc) && !l.FaultFree.teachesNothing(sc) && l.FaultFree.unsteadyKinds(sc) == nil || !l.Folders.KeepScenario(sc)
+	return !l.FaultFree.isBlocked(sc) && l.FaultFree.unsteadyKinds(sc) == nil || !l.Folders.KeepScenario(sc)
 }
 
 var slowServer = engine.Latency{Request: 300 * time.Millisecond}

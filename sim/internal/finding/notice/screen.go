@@ -96,6 +96,9 @@ func (s *Screen) Notify(n Notice) {
 	defer s.mu.Unlock()
 	full, t := report.Printable(n.String()), treatments[n.Topic]
 	s.log.WriteString(full)
+	if n.Topic == Question { // like a finding, a question stands apart
+		s.write("\n")
+	}
 	switch shown := s.shown[n.Topic]; {
 	case !s.Calm:
 		s.write(full)

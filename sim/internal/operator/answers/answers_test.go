@@ -37,6 +37,8 @@ func TestBadAnswers(t *testing.T) {
 		`2:3: the answer needs the field "value"`:                           {"{env: A}"},
 		"file: expected an absolute path in the container":                  {"{file: a, value: b}"},
 		"stays inside the repository, found ../outside":                     {"{file: /a, from: ../outside}"},
+		"stays inside the repository, found .":                              {"{file: /a, from: .}"},
+		"2:3: the answer on line 3 makes /a a file":                         {"{file: /a/b, value: c}", "{file: /a, value: c}"},
 		"stays inside the repository, found link":                           {"{object: link}"},
 		"stays inside the repository, found /key":                           {"{sample: /key}"},
 		"installation: the path chart does not exist":                       {"{installation: chart}"},

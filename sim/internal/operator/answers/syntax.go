@@ -1,6 +1,7 @@
 package answers
 
 import (
+	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
@@ -87,15 +88,30 @@ func (d reader) path(name, about string, to *string) syntax.Field {
 	return d.r.Name(name, about, to, func(n syntax.Name) {
 		dir := links.Resolve(workdir.Absolute(d.dir))
 		*to = filepath.Join(dir, filepath.FromSlash(n.Text))
-		relative, _ := filepath.Rel(repositoryOf(dir), links.Resolve(*to)) // cannot fail: both paths are absolute
 		switch _, err := os.Stat(*to); {
 		case n.Text == "" || strings.Contains(n.Text, Blank): // both are reported elsewhere
-		case filepath.IsAbs(n.Text) || !filepath.IsLocal(relative):
+		case filepath.IsAbs(n.Text) || escapes(repositoryOf(dir), *to):
 			d.r.Errorf(n.Pos, "%s: expected a relative path that stays inside the repository, found %s: copy the file into the repository", name, n.Text)
 		case err != nil:
 			d.r.Errorf(n.Pos, "%s: the path %s does not exist; it is relative to the folder of this file", name, n.Text)
 		}
 	})
+}
+
+// escapes reports whether a path, or a link below it, leads out of the folder root.
+func escapes(root, path string) (outside bool) {
+	isOutside := func(name string) bool {
+		relative, _ := filepath.Rel(root, links.Resolve(name)) // cannot fail: both paths are absolute
+		return !filepath.IsLocal(relative)
+	}
+	if isOutside(path) {
+		return true
+	}
+	_ = filepath.WalkDir(links.Resolve(path), func(name string, entry fs.DirEntry, _ error) error { // what cannot be read cannot be copied either
+		outside = outside || entry != nil && entry.Type()&fs.ModeSymlink != 0 && isOutside(name)
+		return nil
+	})
+	return outside
 }
 
 // repositoryOf returns the root of the git checkout that has a folder, or else the folder itself.
@@ -111,6 +127,11 @@ func repositoryOf(dir string) string {
 func (d reader) checkConflicts(all List) {
 	first := map[string]syntax.Pos{}
 	for i := range all {
+		for _, other := range all {
+			if other.File != "" && other.From == "" && strings.HasPrefix(all[i].File, other.File+"/") {
+				d.r.Errorf(all[i].Pos, "the answer on line %d makes %s a file, so nothing can be below it", other.Pos.Line, other.File)
+			}
+		}
 		for _, subject := range all[i].subjects() {
 			if at, known := first[subject]; known {
 				d.r.Errorf(all[i].Pos, "%s is already set by the answer on line %d: keep one of the two", subject, at.Line)

@@ -23,9 +23,15 @@ type Flag struct {
 // DeclaredFlags returns the flags that the operator's program declares.
 func DeclaredFlags(o *Operator) []Flag { return o.declared().flags }
 
-// LacksFlag reports whether a flag has neither a default nor a value in the pod. A boolean flag always has a value.
+// LacksFlag reports whether a flag has neither a default nor a value in the pod. A boolean flag always has a value. A
+// chart with an empty value passes the flag without one, as in --region=.
 func LacksFlag(o *Operator, f Flag) bool {
-	return f.Type != "Bool" && f.Zero && !setsFlag(o.Pod.Args, f.Name)
+	for _, arg := range slices.Backward(o.Pod.Args) {
+		if flagName(arg) == f.Name {
+			return f.Type != "Bool" && f.Zero && strings.TrimLeft(arg, "-") == f.Name+"="
+		}
+	}
+	return f.Type != "Bool" && f.Zero
 }
 
 // FlagDeclaration returns the place where the program declares a flag. The file is relative to Dir.

@@ -138,7 +138,7 @@ func (r *renderedChart) execute(c *chart.Chart, folder string, values chartutil.
 	defer log.SetOutput(log.Writer())
 	log.SetOutput(&logged)
 	report := func(what, why string) {
-		line := fmt.Sprintf("%s: %s. To supply values, run `helm template %s --set NAME=VALUE > install.yaml` in the repository; vmreplay then reads that file", what, why, folder)
+		line := fmt.Sprintf("%s: %s. To supply values, add {chartValues: {NAME: VALUE}} to the answers in vmreplay.yaml", what, why)
 		if !slices.Contains(r.missing, line) {
 			r.missing = append(r.missing, line)
 		}

@@ -3,6 +3,7 @@ package ask
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -102,21 +103,27 @@ func identityOf(content map[string]any) map[string]any {
 	return kept
 }
 
-// blankData returns a blank for each key of a Secret or ConfigMap, and for each further key that the error names.
+// blankData returns a blank for each key of a Secret or ConfigMap. The keys that the operator's code looks up replace
+// those of a placeholder, and those that the error names are the likeliest of them.
 func (e *evidence) blankData(o *discover.Object) any {
-	data := map[string]any{}
-	for key := range o.Data() {
-		data[key] = answers.Blank
-	}
+	var keys []string
 	if len(e.run.Blocks) > 0 {
 		for _, lookup := range e.subject.Code().Lookups(e.run.Blocks, "Data") {
-			if e.words[lookup.Key] {
-				data[lookup.Key] = answers.Blank
-			}
+			keys = append(keys, lookup.Key)
 		}
 	}
-	if len(data) == 0 {
+	if named := slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return !e.words[key] }); len(named) > 0 {
+		keys = named
+	}
+	if o.From != "" || len(keys) == 0 {
+		keys = slices.AppendSeq(keys, maps.Keys(o.Data()))
+	}
+	if len(keys) == 0 {
 		return answers.Blank
+	}
+	data := map[string]any{}
+	for _, key := range keys {
+		data[key] = answers.Blank
 	}
 	return data
 }
@@ -171,7 +178,7 @@ func moveBlanksLast(n *yaml.Node) {
 				others = append(others, pair...)
 			}
 		}
-		n.Content = append(others, blanks...)
+		n.Content = slices.Concat(others, blanks)
 	}
 	for _, child := range n.Content {
 		moveBlanksLast(child)

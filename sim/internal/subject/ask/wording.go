@@ -61,10 +61,12 @@ func (e *evidence) question() question.Question {
 
 // problem says in a clause what goes wrong.
 func (e *evidence) problem() string {
-	switch e.stage {
-	case guess.Exits:
+	switch {
+	case e.stage == guess.Exits:
 		return "The operator does not start"
-	case guess.Rejected:
+	case len(e.run.Exits) > 0: // a webhook that is down also gets the sample rejected
+		return "The operator exits"
+	case e.stage == guess.Rejected:
 		return "The " + e.sample.GetKind() + " is rejected"
 	default:
 		return "The " + e.sample.GetKind() + " does not become ready"

@@ -56,21 +56,8 @@ func (s *Scratch) Close() {
 // WriteInputs writes what every scenario needs into the temporary folder.
 func (s *Scratch) WriteInputs() error {
 	s.key = nil
-	if err := errors.Join(workload.WriteInstallation(s.Dir, s.Subject.Operator), s.writeCRDs()); err != nil {
+	if err := errors.Join(workload.WriteInstallation(s.Dir, s.Subject.Operator), s.writeCRDs(), s.useEditedInstallation()); err != nil {
 		return err
-	}
-	if s.Subject.Home != "" {
-		path := filepath.Join(s.Subject.Home, workload.InstallationFile)
-		if was, err := generated.OriginOf(path); err != nil {
-			return err
-		} else if was == generated.Edited || was == generated.HandWritten {
-			if len(s.Subject.Answered) > 0 && s.Subject.Log.FirstTime(path) {
-				s.Subject.Log.Notifyf(notice.Warning, "%s: the objects of the answers are not added, because you have edited %s; delete that file, or put the objects there", s.Subject.Answered[0].Pos, path)
-			}
-			if err := CopyFile(path, filepath.Join(s.Dir, workload.InstallationFile)); err != nil {
-				return err
-			}
-		}
 	}
 	text, err := s.Subject.TreesText(s.Subject.Operator.Dir)
 	if err != nil {
@@ -81,6 +68,21 @@ func (s *Scratch) WriteInputs() error {
 	}
 	s.trees = text
 	return wholefile.Replace(filepath.Join(s.Dir, TreesFile), text)
+}
+
+// useEditedInstallation replaces the generated installation with the saved one, if the user has edited that.
+func (s *Scratch) useEditedInstallation() error {
+	if s.Subject.Home == "" {
+		return nil
+	}
+	path := filepath.Join(s.Subject.Home, workload.InstallationFile)
+	if was, err := generated.OriginOf(path); err != nil || was != generated.Edited && was != generated.HandWritten {
+		return err
+	}
+	if answered := s.Subject.Answered; len(answered) > 0 && s.Subject.Log.FirstTime(path) {
+		s.Subject.Log.Notifyf(notice.Warning, "%s: the objects of the answers are not added, because you have edited %s; delete that file, or put the objects there", answered[0].Pos, path)
+	}
+	return CopyFile(path, filepath.Join(s.Dir, workload.InstallationFile))
 }
 
 // writeCRDs writes the CRDs if they are other ones. A CRD never changes, and encoding a large one takes longer than a run.
