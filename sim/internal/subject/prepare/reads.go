@@ -18,7 +18,7 @@ const (
 	maxLastLines = 8
 )
 
-// podInputs returns the needs for the variables and files that a failing operator has read in vain.
+// podInputs returns the needs for the variables and files that a failing operator looked for and did not find.
 func (p *proposer) podInputs(t *trial) (all []need) {
 	if t.trace == nil || t.Ready() {
 		return nil
