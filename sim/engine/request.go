@@ -1,8 +1,10 @@
 package engine
 
 import (
+	"encoding/json"
 	"net/http"
 	"strconv"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
@@ -121,12 +123,33 @@ func (r *request) serve() *Response {
 	}
 	r.recordExchange(body, answer)
 	if e.step != nil {
-		e.step.Denial = resp.Denial
+		e.step.Denial, e.step.Invalid = resp.Denial, invalidFields(resp)
+		if r.info.Verb == "list" {
+			_, e.step.Query, _ = strings.Cut(req.Path, "?")
+		}
 	}
 	if resp.Watch == nil {
 		resp.Body = e.skewResponse(req.Process, resp.Body, resp.JSON, resp.FromJSON)
 	}
 	return resp
+}
+
+// invalidFields returns the causes of a response that rejects an object as invalid, or nil. A JSON patch whose test
+// fails has the same status code, but no cause.
+func invalidFields(resp *Response) (fields map[string]string) {
+	var status struct {
+		Details struct {
+			Causes []struct{ Field, Message string }
+		}
+	}
+	if resp.Status != http.StatusUnprocessableEntity || json.Unmarshal(resp.Body, &status) != nil || len(status.Details.Causes) == 0 {
+		return nil
+	}
+	fields = map[string]string{}
+	for _, cause := range status.Details.Causes {
+		fields[cause.Field] = cause.Message
+	}
+	return fields
 }
 
 // recordExchange attaches the request and response bodies to the current step.

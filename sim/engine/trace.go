@@ -25,6 +25,10 @@ type Step struct {
 	Exchange *Exchange
 	// Denial is set if RBAC rejected the step's request.
 	Denial *Denial
+	// Query is the query of a list request, which holds its selectors.
+	Query string
+	// Invalid holds what is wrong with each field, if the API server rejected the step's object as invalid.
+	Invalid map[string]string
 }
 
 // hashed returns the bytes of a step that enter the run hash: its time, point, outcome and

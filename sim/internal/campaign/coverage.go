@@ -119,6 +119,10 @@ func (cv *Coverage) Report(samples []*SampleHistories, health *Health) *coverage
 				continue
 			}
 			kind.Histories += h.Subject.Tally.Histories
+			if kind.State == coverage.Idle && h.Subject.Tally.ActsInSomeWorld {
+				kind.Readiness = coverage.Readiness{State: coverage.Unreported, Evidence: "the operator acts only after a long wait, or with other objects"}
+			}
+			kind.Inputs = h.Subject.Tally.AddInputsTo(kind.Inputs)
 			if h.Subject.FieldsTried() >= kind.FieldsTried {
 				kind.Fields, kind.FieldsTried = len(h.Subject.Fields), h.Subject.FieldsTried()
 			}

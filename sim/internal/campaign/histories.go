@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/inputs"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
@@ -79,11 +80,12 @@ func (hs *Histories) Add(created Created, budget int) {
 	c.Seed, c.Waivers, c.Module = hs.Loader.Runner.Seed, hs.Subject.Project.Ignore, hs.Subject.Module()
 	hs.FaultFree.histories = map[*discover.Sample]*histories.Subject{}
 	corpus := values.Collect(hs.Subject.Operator)
+	catalogue := &inputs.Catalogue{Operator: hs.Subject.Operator, Corpus: corpus, Code: hs.Subject.Code}
 	var kinds []string
 	for _, sc := range creations {
 		k := &SampleHistories{all: hs, creation: sc}
 		k.Subject = c.Add(sc.Subject(corpus), k)
-		k.Subject.UseOf = k.useOf
+		k.Subject.UseOf, k.Subject.Surroundings = k.useOf, catalogue.Around(sc.Sample, &k.Subject.Target)
 		for _, other := range corpus.Samples(sc.Sample, maxOtherSamples) {
 			k.Subject.Samples = append(k.Subject.Samples, sc.ChangesTo(&other))
 		}

@@ -18,7 +18,7 @@ import (
 // process, and reports the violation.
 func (k *SampleHistories) Report(t *loop.T, seen loop.Violation) loop.Verdict {
 	hs, h := k.all, seen.Case.History
-	unshrunk := stop.Hurried(t.Context()) && len(h.Steps)+len(h.Initial) > 0
+	unshrunk := stop.Hurried(t.Context()) && !h.OnlyCreates()
 	sc := k.scenario(*h)
 	sc.Checks.Oracles, sc.Checks.Only = true, seen.Check
 	loaded, err := hs.Loader.Load(sc) // all runs of the diagnosis need the same inputs
@@ -44,7 +44,7 @@ func (k *SampleHistories) Report(t *loop.T, seen loop.Violation) loop.Verdict {
 		return loop.Verdict{}
 	}
 	seen.Claim.Wrong.PutFirst(r)
-	if len(h.Steps)+len(h.Initial) == 0 && !oracle.IsContract(seen.Check) {
+	if h.OnlyCreates() && !oracle.IsContract(seen.Check) {
 		hs.Subject.Distrusted[sc.Sample] = true
 	}
 	k.complete(t, sc, c, v)

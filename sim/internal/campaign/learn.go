@@ -245,8 +245,8 @@ func (l *Learner) waivers(sc *workload.Scenario) []oracle.Waiver {
 // stop there, so the final state depends on how far it had come.
 func endDependsOnTiming(h history.History) bool {
 	return slices.ContainsFunc(h.Steps, func(step history.Step) bool {
-		deletion, is := step.Action.(history.DeleteReference)
-		return is && !deletion.Restored
+		deletion, is := step.Action.(history.DeleteInput)
+		return is && !deletion.Input.IsChild && !deletion.Restored
 	})
 }
 

@@ -11,9 +11,9 @@ func TestEndDependsOnTimingOnlyIfAReferenceStaysDeleted(t *testing.T) {
 		h    history.History
 		want bool
 	}{
-		"deleted":                {history.Sequence(history.DeleteReference{}), true},
-		"deleted before another": {history.Sequence(history.Recreate{}, history.DeleteReference{}, history.Restart{}), true},
-		"restored":               {history.Sequence(history.DeleteReference{Restored: true}), false},
+		"deleted":                {history.Sequence(history.DeleteInput{}), true},
+		"deleted before another": {history.Sequence(history.Recreate{}, history.DeleteInput{}, history.Restart{}), true},
+		"restored":               {history.Sequence(history.DeleteInput{Restored: true}), false},
 		"the object is deleted":  {history.Sequence(history.Delete{}), false},
 	} {
 		if got := endDependsOnTiming(test.h); got != test.want {

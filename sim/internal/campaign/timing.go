@@ -24,6 +24,9 @@ import (
 func (ff *FaultFree) changesHistory(t *loop.T, sc *workload.Scenario, f *findings.Finding) bool {
 	movesUser := slices.ContainsFunc(f.Schedule, func(fault engine.Fault) bool { return fault.Process() == engine.User })
 	edits := slices.ContainsFunc(sc.History.Steps, func(step history.Step) bool { _, is := step.Action.(history.Edit); return is })
+	if f.Cause.Check == oracle.SameEnd && movesUser && len(sc.History.Supplies) > 0 {
+		return true // a delayed supply arrives late, which a history without faults tests
+	}
 	if f.Cause.Check != oracle.SameEnd || !movesUser || !edits && sc.Previous == nil {
 		return false
 	}

@@ -118,7 +118,11 @@ func overviewCoverage(c *coverage.Report) *overview.Coverage {
 		out.Controllers = append(out.Controllers, overview.Controller{Name: controller.Name, Share: share(controller.Count)})
 	}
 	for _, k := range c.Kinds {
-		out.Kinds = append(out.Kinds, overview.Kind{Name: k.Name, State: k.Readiness.String(), Exercised: k.State.Exercised(), Fields: k.Fields, FieldsTried: k.FieldsTried})
+		kind := overview.Kind{Name: k.Name, State: k.Readiness.String(), Exercised: k.State.Exercised(), Fields: k.Fields, FieldsTried: k.FieldsTried}
+		for _, in := range k.Inputs {
+			kind.Inputs = append(kind.Inputs, in.String())
+		}
+		out.Kinds = append(out.Kinds, kind)
 	}
 	for _, b := range c.Blockers {
 		out.Blockers = append(out.Blockers, overview.Blocker{File: b.File, Line: b.Line, Statements: b.Statements, Source: b.Source, Outcome: b.Outcome.Text(), Needs: b.NeedsText()})

@@ -27,6 +27,8 @@ type Step struct {
 
 // A History is what happens to an object, beginning with its creation. The zero value only creates it.
 type History struct {
+	// Supplies are the objects of others that exist when the object is created, beyond those that always accompany it.
+	Supplies []Supply
 	// Initial are the changes with which the object is created.
 	Initial []delta.Change
 	Steps   []Step
@@ -50,6 +52,15 @@ func Sequence(actions ...Action) (h History) {
 	return h
 }
 
+// Then returns h with further actions, each of which follows the convergence of the previous one.
+func (h History) Then(actions ...Action) History {
+	h.Steps = slices.Concat(h.Steps, Sequence(actions...).Steps)
+	return h
+}
+
+// OnlyCreates reports whether h does no more than create the object as the sample has it.
+func (h History) OnlyCreates() bool { return len(h.Supplies)+len(h.Initial)+len(h.Steps) == 0 }
+
 // From returns h for an object that is created with the given changes.
 func (h History) From(initial ...delta.Change) History {
 	h.Initial = initial
@@ -66,7 +77,7 @@ func (h History) JudgedBy(oracle string) History {
 type Priority int
 
 // The priorities. The edits of fields, which package histories plans, come at Fields, MoreFields and
-// FieldDetails. An Urgent history confirms a suspicion.
+// FieldDetails, and the variations of inputs at Inputs and MoreInputs. An Urgent history confirms a suspicion.
 const (
 	Urgent Priority = iota
 	Dependencies
@@ -75,8 +86,10 @@ const (
 	Corrections
 	Fields
 	Contracts
+	Inputs
 	Environment
 	OtherSamples
+	MoreInputs
 	MoreFields
 	FieldDetails
 	Timings

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
@@ -26,24 +27,29 @@ var _ = register(func(s *Subject) (all []Proposal) {
 })
 
 func (c ChangeReference) perform(s *Script) {
-	other := s.reference(c.Index)
-	data, _ := other["data"].(map[string]any)
-	if len(data) == 0 {
+	if c.Index >= len(s.target.References) {
 		s.Unusable = true
 		return
 	}
-	value, key := "changed", slices.Min(slices.Collect(maps.Keys(data)))
-	if jsonobj.KindOf(other) == "Secret" {
-		value = base64.StdEncoding.EncodeToString([]byte(value))
+	other := s.target.References[c.Index]
+	change, ok := Rotation(other)
+	if !ok {
+		s.Unusable = true
+		return
 	}
-	s.emit("changed", patchOf(other, map[string]any{"data": map[string]any{key: value}}))
-	s.say("change-"+jsonobj.KindOf(other), "the user changes the key %s of the %s %s", key, jsonobj.KindOf(other), jsonobj.KeyOf(other))
+	s.emit("changed", patchOf(other, delta.Apply(nil, change)))
+	s.vary(other, Changed)
+	s.say("change-"+jsonobj.KindOf(other), "the user changes the key %s of the %s", change.Path[1].Key, nameOf(other))
 }
 
-// reference returns a referenced object, or nil.
-func (s *Script) reference(i int) map[string]any {
-	if i >= len(s.target.References) {
-		return nil
+// Rotation returns the change of the first key of a Secret or ConfigMap. ok is false if the object has no data.
+func Rotation(object map[string]any) (_ delta.Change, ok bool) {
+	data, value := jsonobj.Map(object, "data"), "changed"
+	if len(data) == 0 {
+		return delta.Change{}, false
 	}
-	return s.target.References[i]
+	if jsonobj.KindOf(object) == "Secret" {
+		value = base64.StdEncoding.EncodeToString([]byte(value))
+	}
+	return delta.Change{Path: delta.PathOf("data", slices.Min(slices.Collect(maps.Keys(data)))), Value: value}, true
 }

@@ -25,5 +25,6 @@ func (j JoinNode) perform(s *Script) {
 		node["labels"], with = j.Labels, " with the labels "+labels.Set(j.Labels).String()
 	}
 	s.emit(newNode, event{"joinNode": node})
+	s.Varied = append(s.Varied, Variation{"Node " + newNode, Late})
 	s.say("join-node", "a node joins%s", with)
 }

@@ -35,6 +35,7 @@ func (r RelabelNode) perform(s *Script) {
 	}
 	node := map[string]any{"apiVersion": "v1", "kind": "Node", "metadata": map[string]any{"name": r.Node}}
 	s.emit("relabelled", patchOf(node, map[string]any{"metadata": map[string]any{"labels": patch}}))
+	s.vary(node, Changed)
 	s.say(name, "the node %s %s the labels %s", r.Node, verb, labels.Set(r.Labels))
 }
 

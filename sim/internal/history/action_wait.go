@@ -33,6 +33,16 @@ var _ = register(func(s *Subject) (all []Proposal) {
 	return all
 })
 
+// maxTimerHours lets a daily timer expire twice, so that the second of two timers follows the first.
+const maxTimerHours = 48
+
+// TimerWait returns the longest wait that is worth a run to see what the operator's timers do. ok is false if the
+// operator is too busy for that.
+func TimerWait(s *Subject) (_ Wait, ok bool) {
+	hours := min(maxTimerHours, maxWaitSteps/max(s.IdleStepsPerHour, 1))
+	return Wait{hours}, hours > 0 && !s.Polls
+}
+
 // observeIdle fills in what the last minute of a run shows.
 func observeIdle(s *Subject, run *engine.Trace) {
 	asks, changes := false, false

@@ -46,21 +46,11 @@ func (w Withhold) perform(s *Script) {
 		return
 	}
 	other := s.target.Dependencies[w.Index].Manifest
-	s.withheld = other
-	if !w.Late {
-		s.say("lacking-"+jsonobj.KindOf(other), "the %s %s, which goes with the %s, is never created", jsonobj.KindOf(other), jsonobj.KeyOf(other), s.target.Kind())
+	if w.Late {
+		Arrive{Supply{Manifest: other}}.perform(s)
 		return
 	}
-	s.emit(LateEvent, event{"apply": asNew(other)})
-	if status := other["status"]; status != nil && jsonobj.KindOf(other) != "Node" { // only a Node is created with its status
-		patch := identify(other)
-		patch["subresource"], patch["merge"] = "status", map[string]any{"status": status}
-		s.emit("becomes-ready", event{"patch": patch})
-	}
-	s.say("late-"+jsonobj.KindOf(other), "the user creates the %s %s, which has been missing until then", jsonobj.KindOf(other), jsonobj.KeyOf(other))
-}
-
-// Withholds reports whether an object that accompanies the target is left out at the start of the script.
-func (s *Script) Withholds(manifest map[string]any) bool {
-	return s.withheld != nil && jsonobj.SameObject(s.withheld, manifest)
+	s.leaveOut(other)
+	s.vary(other, Absent)
+	s.say("lacking-"+jsonobj.KindOf(other), "the %s, which goes with the %s, is never created", nameOf(other), s.target.Kind())
 }

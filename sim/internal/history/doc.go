@@ -6,6 +6,9 @@
 // with one sentence for each action. Subject.Proposals returns the histories that apply to an object, and
 // History.Smaller yields the candidates for shrinking.
 //
+// An Input is any other object that the operator reads. A history can supply one before the creation, and can make one
+// arrive late, change, report a status, terminate or disappear. Package inputs finds the inputs of a run.
+//
 // To add an action, call register in a file of its own, as action_delete.go does. Package delta describes the changes
 // of fields.
 package history

@@ -68,6 +68,8 @@ type Script struct {
 	// the trigger of a finding. Name is a short form for file names, such as "delete".
 	Sentences []string
 	Name      string
+	// Varied lists the states into which the script brings the operator's inputs.
+	Varied []Variation
 	// Removal reports that the last edit only takes something away.
 	Removal bool
 	// Unusable reports that an action is impossible at its place in the history, such as an edit after the
@@ -75,14 +77,15 @@ type Script struct {
 	Unusable bool
 
 	target   *Target
-	current  map[string]any // the object's manifest, or nil if it is deleted
-	peer     map[string]any // the manifest of the object that CreatePeer has created, or nil
-	withheld map[string]any // the dependency that does not exist when the object is created, or nil
-	absolute bool           // events have fixed times
-	now      time.Duration  // the time of the last event
-	last     string         // the name of the last event
-	delay    time.Duration  // the time from the last event to the next
-	prefix   string         // the start of the next sentence
+	current  map[string]any   // the object's manifest, or nil if it is deleted
+	peer     map[string]any   // the manifest of the object that CreatePeer has created, or nil
+	withheld []map[string]any // the accompanying objects that the scenario must not create
+	supplied []map[string]any // the objects of History.Supplies
+	absolute bool             // events have fixed times
+	now      time.Duration    // the time of the last event
+	last     string           // the name of the last event
+	delay    time.Duration    // the time from the last event to the next
+	prefix   string           // the start of the next sentence
 	names    []string
 }
 
@@ -90,9 +93,15 @@ type Script struct {
 func (h *History) Script(t *Target) *Script {
 	s := &Script{target: t, Initial: delta.Apply(t.Manifest, h.Initial...), absolute: h.Interval != 0, now: t.Created, last: t.CreatedBy}
 	s.current = s.Initial
+	for _, supply := range h.Supplies {
+		s.supply(supply)
+	}
+	if len(h.Supplies) > 0 && len(h.Initial) == 0 {
+		s.Sentences = append(s.Sentences, "the user creates the "+t.Kind())
+	}
 	if len(h.Initial) > 0 {
 		s.need(h.Initial)
-		s.Unusable = t.Valid != nil && t.Valid(s.Initial, nil) != nil
+		s.Unusable = s.Unusable || t.Valid != nil && t.Valid(s.Initial, nil) != nil
 		s.say("with-"+fieldName(h.Initial), "the user creates the %s %s", t.Kind(), describeInitial(t.Manifest, s.Initial))
 	}
 	for i, step := range h.Steps {
@@ -195,7 +204,7 @@ func (s *Script) need(changes []delta.Change) {
 			same := func(other map[string]any) bool {
 				return jsonobj.KindOf(other) == jsonobj.KindOf(o) && jsonobj.KeyOf(other) == jsonobj.KeyOf(o)
 			}
-			if !slices.ContainsFunc(s.Objects, same) && !slices.ContainsFunc(s.target.References, same) {
+			if !slices.ContainsFunc(s.Objects, same) && !slices.ContainsFunc(s.target.References, same) && !s.Withholds(o) {
 				s.Objects = append(s.Objects, o)
 			}
 		}

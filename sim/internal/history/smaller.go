@@ -8,10 +8,10 @@ import (
 )
 
 // Smaller yields simpler versions of h, in the order in which shrinking tries them: with fewer actions,
-// with fewer fields, with plainer timing, and with smaller values. Some may be unusable.
+// supplies and fields, with plainer inputs, with plainer timing, and with smaller values. Some may be unusable.
 func (h History) Smaller() iter.Seq[History] {
 	return func(yield func(History) bool) {
-		for _, candidates := range []func() []History{h.fewerActions, h.fewerFields, h.plainerTimings, h.smallerValues} {
+		for _, candidates := range []func() []History{h.fewerActions, h.fewerSupplies, h.fewerFields, h.plainerInputs, h.plainerTimings, h.smallerValues} {
 			for _, candidate := range candidates() {
 				if !yield(candidate) {
 					return
@@ -142,7 +142,7 @@ func (h History) mapChanges(f func(delta.Change) []delta.Change) History {
 		}
 		return all
 	}
-	mapped := History{Initial: each(h.Initial), Interval: h.Interval, Oracle: h.Oracle}
+	mapped := History{Supplies: h.Supplies, Initial: each(h.Initial), Interval: h.Interval, Oracle: h.Oracle}
 	for _, step := range h.Steps {
 		switch action := step.Action.(type) {
 		case Edit:

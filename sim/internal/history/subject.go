@@ -128,12 +128,19 @@ func (s *Subject) Observe(run *engine.Trace) {
 		case ref.Kind == "Pod" && started[ref] != 0 && creator[ref] != engine.User:
 			addPod(s, podOf(&object, started[ref], ours), !owners[ownerOf(&object)])
 			owners[ownerOf(&object)] = true
-		case len(object.GetFinalizers()) > 0: // it is protected, so its deletion rightly waits
-		case ours && object.GetGenerateName() == "" && !slices.Contains(protectedKinds, object.GetKind()) && kinds[ref.Kind] < maxChildrenPerKind:
+
+		case ours && IsRestorable(object.Object) && kinds[ref.Kind] < maxChildrenPerKind:
 			kinds[ref.Kind]++
 			s.Children = append(s.Children, last[ref])
 		}
 	}
+}
+
+// IsRestorable reports whether an operator is expected to create a child again after someone has deleted it. A child with a
+// finalizer is protected, so its deletion rightly waits.
+func IsRestorable(child map[string]any) bool {
+	object := unstructured.Unstructured{Object: child}
+	return len(object.GetFinalizers()) == 0 && object.GetGenerateName() == "" && !slices.Contains(protectedKinds, object.GetKind())
 }
 
 // addPod records a pod that has started. isFirst reports that no other pod of its workload is recorded.

@@ -3,7 +3,9 @@ package loop
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"iter"
+	"runtime/debug"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
@@ -105,10 +107,18 @@ func (e *execution) spawn(t *T, task Task) {
 	e.spawned++
 	t.loop, t.number = e, e.spawned
 	t.resume, _ = iter.Pull(func(suspend func(struct{}) bool) { // Do resumes every task until it ends
+		defer keepStack()
 		t.suspend = suspend
 		task(t)
 	})
 	e.ready = append(e.ready, t)
+}
+
+// keepStack adds the stack of a task to its panic. iter.Pull repeats the panic in Do, whose stack says nothing about the cause.
+func keepStack() {
+	if value := recover(); value != nil {
+		panic(fmt.Sprintf("%v\n\n%s", value, debug.Stack()))
+	}
 }
 
 // nextReady removes and returns a task that can go on, or nil.

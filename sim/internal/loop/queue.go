@@ -18,6 +18,8 @@ const (
 	Fields
 	// Actions are the histories that find most for their cost, such as the deletion of a child.
 	Actions
+	// Worlds supplies and varies the objects that the operator reads.
+	Worlds
 	// Faults runs schedules, and the runs without faults that they are compared with.
 	Faults
 	// Upgrades lets the operator take over from its last release.
@@ -30,9 +32,9 @@ const (
 )
 
 // shares says how the classes that have cases divide the cost. While the fields get their first pass, and nothing
-// fails, they have two thirds and the faults a sixth. Beside Histories alone, the faults have 40 %. The share of Analysis
+// fails, they have half, the worlds a quarter and the faults an eighth. Beside Histories alone, the faults have 40 %. The share of Analysis
 // is a minimum: see queue.shareOf.
-var shares = [classes]float64{Analysis: 6, Fields: 24, Actions: 6, Faults: 6, Upgrades: 8, Histories: 9, Filler: 1}
+var shares = [classes]float64{Analysis: 6, Fields: 24, Actions: 6, Worlds: 12, Faults: 6, Upgrades: 8, Histories: 9, Filler: 1}
 
 // An Order is a task's place in the queue. Within its class, the lowest Priority goes first, then the lowest Turn, and
 // then the case that was asked for first.

@@ -135,30 +135,13 @@ func (j *judge) quotesInput(logged string) bool {
 		if !o.IsSpec() && o.Ref.Name != "" && strings.Contains(text, `"`+o.Ref.Name+`"`) {
 			return true
 		}
-		for _, value := range textsOf(o.Content()["spec"]) {
+		for _, value := range jsonobj.Texts(o.Content()["spec"]) {
 			if len(value) >= shortestQuote && value != o.Ref.Name && value != o.Ref.Namespace && state.HasWord(text, value, nil) {
 				return true
 			}
 		}
 	}
 	return false
-}
-
-// textsOf returns the strings at any depth of a value.
-func textsOf(value any) (all []string) {
-	switch v := value.(type) {
-	case string:
-		return []string{v}
-	case map[string]any:
-		for _, inner := range v {
-			all = append(all, textsOf(inner)...)
-		}
-	case []any:
-		for _, inner := range v {
-			all = append(all, textsOf(inner)...)
-		}
-	}
-	return all
 }
 
 func describeFailure(d Difference) Breach {

@@ -169,11 +169,11 @@ func (j *judge) leftoversOfFixed() (left []state.Diff) {
 	return left
 }
 
-// recreations returns the children that the operator creates again, although its cache shows that their owner is
-// being deleted.
+// recreations returns the children that the operator creates again, and the fields that it sets again, although its cache
+// shows that the user's object is being deleted.
 func (j *judge) recreations() (all []state.Diff) {
 	for _, d := range j.history.deletions {
-		all = append(all, j.recreationsAfter(d)...)
+		all = slices.Concat(all, j.recreationsAfter(d), j.resumptionsAfter(d))
 	}
 	return all
 }

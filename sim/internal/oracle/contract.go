@@ -51,6 +51,8 @@ const (
 	Webhook
 	// ErrorOrigin is where the error arises with which the last reconcile fails.
 	ErrorOrigin
+	// RejectedWrite is the first write of the object that the API server rejects as invalid.
+	RejectedWrite
 	// NoCulprit means that no line of a run is at fault. The oracle's plan may know one: see Evidence.
 	NoCulprit
 )

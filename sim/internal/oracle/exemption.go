@@ -26,7 +26,8 @@ const (
 	// StuckRollout means that a StatefulSet has the right template, and that Kubernetes waits for a
 	// broken pod, as it documents.
 	StuckRollout simrun.Reason = "stuck StatefulSet rollout"
-	// Scripted means that the timeline plays another controller, which a fresh run would lack.
+	// Scripted means that the timeline plays another controller in a way that a fresh run cannot repeat: it binds a pod, or
+	// writes the status of a built-in kind, or of an object that is also edited or deleted.
 	Scripted simrun.Reason = "scripted status"
 	// Waived means that an entry of ignore covers every difference.
 	Waived simrun.Reason = "waived"

@@ -64,7 +64,7 @@ type userHistory struct {
 	lastStep     int      // the last step of the user, or given
 	differs      bool     // the folded timeline differs from the scenario's
 	refused      bool     // an event failed
-	scripted     bool     // the user plays another controller
+	scripted     bool     // the user plays another controller in a way that a reference run cannot repeat
 	nodesOut     bool     // a node ends cordoned, lost or deleted
 }
 
@@ -131,12 +131,15 @@ func (h *userHistory) add(do event.Action, at time.Duration, step int) {
 		}
 		h.edit(keep, ref, step, func(map[string]any) map[string]any { return e.Object.Content })
 	case *event.Patch:
-		if e.Subresource == "" {
+		if keep.object != nil && keep.object.deleted && jsonobj.Field(e.Merge, "spec") == nil {
+			return // the removal of a finalizer completes a deletion
+		} else if e.Subresource == "" {
 			h.edit(keep, ref, step, func(old map[string]any) map[string]any { return mergepatch.Apply(old, e.Merge) })
 		} else if ref.Kind == "Pod" {
 			h.disturb(ref, step, false)
 		} else {
-			h.scripted, h.kept = h.scripted || ref.Kind != "Node", append(h.kept, keptEvent{at: at, do: do})
+			h.scripted = h.scripted || ref.Kind != "Node" && !h.statusLasts(ref, step)
+			h.kept = append(h.kept, keptEvent{at: at, do: do})
 		}
 	case *event.Delete:
 		h.delete(e, at, step)
@@ -155,6 +158,16 @@ func (h *userHistory) add(do event.Action, at time.Duration, step int) {
 			h.kept = append(h.kept, keptEvent{at: at, do: do})
 		}
 	}
+}
+
+// statusLasts reports whether the object that gets a status in a step keeps its spec from then on, and has had no other
+// spec before. The reference run repeats the write, and then has the same world. A status that describes an object which
+// is later replaced or edited would describe another object there.
+func (h *userHistory) statusLasts(ref engine.Ref, step int) bool {
+	o := h.ledger.Find(ref, step)
+	return o != nil && o.Custom && o.Deleted == state.Never && !slices.ContainsFunc(o.Revisions, func(r *state.Revision) bool {
+		return !jsonobj.Equal(r.Content["spec"], o.Content()["spec"])
+	})
 }
 
 func (h *userHistory) disturb(ref engine.Ref, step int, edit bool) {
@@ -345,4 +358,9 @@ func (h *userHistory) lastEdit() int {
 func (h *userHistory) live() []*manifest {
 	all := slices.SortedFunc(maps.Values(h.manifests), func(a, b *manifest) int { return cmp.Or(a.step-b.step, state.CompareRefs(a.ref, b.ref)) })
 	return slices.DeleteFunc(all, func(m *manifest) bool { return m.deleted })
+}
+
+// writesStatus reports whether the timeline writes a status, as the controller of an input would.
+func (h *userHistory) writesStatus() bool {
+	return slices.ContainsFunc(h.kept, func(e keptEvent) bool { return e.do.Point("").Detail == "status" })
 }

@@ -89,7 +89,8 @@ func (j *judge) confirm(diffs []state.Diff, first, second *reference, l *state.L
 	}
 	return state.Where(diffs, func(d state.Diff) bool {
 		return (d.Field != "" || !random[d.Object.Kind]) && slices.ContainsFunc(confirmed[d.Key()], func(other state.Diff) bool {
-			return d.Change != Changed || state.Alike(d.Expected, other.Expected, state.Blur) && state.Alike(d.Found, other.Found, state.Blur)
+			return d.Change != Changed || state.Alike(d.Found, other.Found, state.Blur) &&
+				(state.Alike(d.Expected, other.Expected, state.Blur) || j.isStalePayload(d, other.Expected))
 		})
 	}), reason
 }

@@ -54,6 +54,8 @@ type Case struct {
 	Checks []check.Check
 	// Unanswered is true if the controllers asked for something that no stub provides.
 	Unanswered bool
+	// Faulted is true if the run has injected faults or delayed informers.
+	Faulted bool
 	// Impatient judges the state at the end of the run, without waiting whether it heals.
 	Impatient bool
 	// Definition returns the CRD of a kind, or nil. It may be nil itself.

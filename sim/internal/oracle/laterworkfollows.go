@@ -152,8 +152,8 @@ func (j *judge) templateDiffs(job *state.Object, second bool) (all []state.Diff)
 // only the found value one that an edit has removed.
 func (j *judge) isEdited(d state.Diff) bool {
 	hasOnly := func(value, other any, of, without map[string]any) bool {
-		others := textsOf(without["spec"])
-		return slices.ContainsFunc(textsOf(of["spec"]), func(text string) bool {
+		others := jsonobj.Texts(without["spec"])
+		return slices.ContainsFunc(jsonobj.Texts(of["spec"]), func(text string) bool {
 			return !slices.Contains(others, text) && state.HasWord(fmt.Sprint(value), text, nil) && !state.HasWord(fmt.Sprint(other), text, nil)
 		})
 	}

@@ -221,9 +221,9 @@ func foreignWrites(alone, found *state.Object) (all []state.Diff) {
 // isSharedBySpec reports whether a child is named after a value that a peer's spec has too, such as the name of a
 // cluster that both objects join. The user has then asked for the two to share the child.
 func (c *company) isSharedBySpec(child *state.Object) bool {
-	return slices.ContainsFunc(textsOf(c.object.final["spec"]), func(text string) bool {
+	return slices.ContainsFunc(jsonobj.Texts(c.object.final["spec"]), func(text string) bool {
 		return state.HasWord(child.Ref.Name, text, nil) && slices.ContainsFunc(c.peers, func(peer *manifest) bool {
-			return (child.Ref.Namespace == "" || child.Ref.Namespace == peer.ref.Namespace) && slices.Contains(textsOf(peer.initial["spec"]), text)
+			return (child.Ref.Namespace == "" || child.Ref.Namespace == peer.ref.Namespace) && slices.Contains(jsonobj.Texts(peer.initial["spec"]), text)
 		})
 	})
 }

@@ -65,7 +65,7 @@ func (j *judge) hasFinished() bool {
 			return false
 		}
 		fresh := j.fresh().reference.state.Objects[o.Ref]
-		return (state.IsFinished(o) || state.HasFailed(o)) && fresh != nil && state.IsFinished(fresh)
+		return (state.IsFinished(o) || state.HasFailed(o)) && fresh != nil && (state.IsFinished(fresh) || state.HasFailed(fresh) && j.history.writesStatus())
 	})
 }
 

@@ -30,8 +30,21 @@ type Pass struct {
 	// OnFailingEdit adds a function that learns of each edit of a survey after which the operator keeps logging an
 	// error. cause is as from CauseOf.
 	OnFailingEdit func(func(changes []delta.Change, cause string))
+	// OnWorld adds a function that learns of each world that joins the corpus, beginning with that of the plain sample.
+	OnWorld func(func(*World))
 	// Remark tells the user what is worth knowing, but no mistake.
 	Remark func(string)
+}
+
+// A World is the sample with one state of the objects that the operator reads.
+type World struct {
+	// History leads to the world, and End is the state of the cluster after that history.
+	history.History
+	End State
+	// Inputs are the objects that the operator reads, its children included.
+	Inputs []history.Input
+	// Generated returns a new value for each field that the code reads in an input.
+	Generated func(history.Input) []delta.Change
 }
 
 // A Creation is what the run shows that only creates the sample.

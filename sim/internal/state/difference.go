@@ -37,6 +37,8 @@ func (d Difference) String() string {
 	switch {
 	case d.Change == Stuck:
 		return fmt.Sprintf("%s stays %v", d.Object, d.Found)
+	case d.Change == Recreated && d.Field != "":
+		return fmt.Sprintf("%s gets %s again after the operator has cleaned it up", d.Object, d.Field)
 	case d.Change == Recreated:
 		return d.Object.String() + " is created again"
 	case d.Field == "" && d.Change == Missing:

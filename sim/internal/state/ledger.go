@@ -71,6 +71,15 @@ func (o *Object) Created() int { return o.Revisions[0].Step }
 // UID returns the object's UID.
 func (o *Object) UID() string { return textAt(o.Content(), "metadata", "uid") }
 
+// IsWrittenByOperator reports whether the operator has created or changed the object.
+func (o *Object) IsWrittenByOperator() bool { return o.touched != Never }
+
+// IsDeletedByOperator reports whether the operator has deleted the object, or has begun its deletion.
+func (o *Object) IsDeletedByOperator() bool {
+	i := slices.IndexFunc(o.Revisions, func(r *Revision) bool { return isTerminating(r.Content) })
+	return i < 0 && o.deleter == ByOperator || i >= 0 && o.Revisions[i].By == ByOperator
+}
+
 // Terminating reports whether the object is being deleted.
 func (o *Object) Terminating() bool { return isTerminating(o.Content()) }
 

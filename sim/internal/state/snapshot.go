@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // A Snapshot is the cluster at one moment of a run, with the author of each field. It is immutable.
@@ -42,6 +43,17 @@ func (s Snapshot) Created() (refs []engine.Ref) {
 func (s Snapshot) Content(ref engine.Ref) map[string]any {
 	if o := s.Objects[ref]; o != nil {
 		return o.Content()
+	}
+	return nil
+}
+
+// Holding returns the object that has the kind and the key of a manifest, or nil. Unlike a lookup by engine.Ref, it finds a
+// kind to which the trace has added its group.
+func (s Snapshot) Holding(manifest map[string]any) *Object {
+	for _, o := range s.Sorted() {
+		if o.Ref.Key() == jsonobj.KeyOf(manifest) && o.Content()["kind"] == manifest["kind"] {
+			return o
+		}
 	}
 	return nil
 }

@@ -75,6 +75,9 @@ func IsGoal(phase string) bool { return isOneOf(phase, goalWords) }
 // isFinal reports whether a phase ends work that runs once.
 func isFinal(phase string) bool { return isOneOf(phase, successWords) || isOneOf(phase, abortWords) }
 
+// EndsWork reports whether a phase or the type of a condition says that work has ended, with or without success.
+func EndsWork(name string) bool { return isFinal(name) || MeaningOf(name) == Failed }
+
 // isResting reports whether a phase says that a lasting object has no work left, such as "Updated" or "Ready".
 func isResting(phase string) bool {
 	return isOneOf(phase, stepWords) || IsWorkingWord(phase) && !isFinal(phase)

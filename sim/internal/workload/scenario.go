@@ -183,7 +183,7 @@ func (s *Scenario) Description() string {
 		text += " while each API request takes one second"
 	}
 	switch {
-	case s.Generated && len(s.History.Initial) > 0:
+	case s.Generated && len(s.History.Initial)+len(s.History.Supplies) > 0:
 		text = "T" + strings.Join(s.Script().Sentences, "; then ")[1:]
 	case s.Generated:
 		text = strings.Join(append([]string{text}, s.Script().Sentences...), "; then ")

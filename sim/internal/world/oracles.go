@@ -55,6 +55,7 @@ func (r *outcome) consult(t *testing.T, checks []check.Check, o Options) {
 		Unanswered: slices.ContainsFunc(r.Advice, func(a simrun.Advice) bool {
 			return slices.Contains([]simrun.AdviceKind{simrun.UnansweredHost, simrun.UnsupportedProtocol, simrun.UnansweredExec, simrun.UnansweredLog, simrun.BrokenApplication}, a.Kind)
 		}),
+		Faulted:  len(o.schedule(s, r.Variant))+len(r.Story.Informers) > 0,
 		Rerunner: rerunner{t, r, o}, Definition: s.definitionOf, Builtin: builtin.Resources,
 	}
 	setting := referenceSetting{variant: r.Variant, seed: o.Seed, latency: o.latency(s), crds: fmt.Sprint(s.sim.crds), repeats: o.Limits.PerKey}

@@ -46,6 +46,15 @@ var _ = []syntax.Word{
 		"refuses the spec."),
 	addOracle("fields-have-effect", "fieldsHaveEffect", "The edits of a spec must change something, each value must land in its own "+
 		"place, and every item of a list must count."),
+	addOracle("requests-are-valid", "requestsAreValid", "Without a fault, the API server must not reject a request of the controller as "+
+		"invalid, unless a value of the user is the reason."),
+	addOracle("finished-work-stays", "finishedWorkStays", "An object that has finished or failed must not create its finished child again."),
+	addOracle("ticks-give-work", "ticksGiveWork", "A cron schedule must keep giving work after a number in the spec is edited, or the "+
+		"status must say why it does not."),
+	addOracle("referenced-values-arrive", "referencedValuesArrive", "A child that takes the other values of a referenced object must "+
+		"not replace one of that object's lists with its own."),
+	addOracle("respects-owners", "respectsOwners", "The controller must not delete or adopt an object whose controller is named "+
+		"another-owner, or remove the finalizer example.com/another-controller."),
 }
 
 const ignoreExample = `ignore: # optional

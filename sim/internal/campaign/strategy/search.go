@@ -188,10 +188,10 @@ func (s *search) laterRounds(t *loop.T, sc *workload.Scenario, turn int) {
 
 // searchNovel spawns a search for faults for each novel history of a sample, as it becomes due.
 func (s *search) searchNovel(t *loop.T, k *campaign.SampleHistories) {
-	order := loop.Order{Class: loop.Faults, Priority: creationQuick, Turn: len(s.Subject.Operator.Samples)}
+	order := loop.Order{Class: loop.Faults, Turn: len(s.Subject.Operator.Samples)}
 	n := 0
 	for novel := range k.Subject.Novel.Due(t, s.Histories.Limit()/histories.RunsPerNovel) {
-		if n++; n > earlyNovel {
+		if n, order.Priority = n+1, creationQuick; n > earlyNovel && !novel.WholeLife {
 			order.Priority = replicasQuick
 		}
 		order.Turn++

@@ -59,7 +59,7 @@ func oracleDifference(d oracle.Difference) overview.Difference {
 	switch {
 	case d.Change == oracle.Stuck:
 		out.Expected.State, out.Found.State = "makes progress", fmt.Sprintf("stays %v", d.Found)
-	case d.Change == oracle.Recreated:
+	case d.Change == oracle.Recreated && d.Field == "":
 		out.Expected.State, out.Found.State = "stays deleted", "is created again"
 	case d.Field == "" && d.Change == oracle.Missing:
 		out.Expected.State = "exists"

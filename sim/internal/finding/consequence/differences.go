@@ -23,7 +23,7 @@ func (f *failure) ofViolation(v *simrun.Violation, heals healing.Healing) Level 
 	switch first := v.Differences[0]; {
 	case declaredBy(v.Oracle) != Unknown && level != Outage:
 		level = declaredBy(v.Oracle)
-	case v.Oracle == oracle.CleansUp && first.Change == oracle.Recreated:
+	case v.Oracle == oracle.CleansUp && first.Change == oracle.Recreated && first.Field == "":
 		level = Minor
 		if slices.Contains(f.run.Failed(), check.HotLoop) || slices.ContainsFunc(f.end.Specs(), (*state.Object).Terminating) {
 			level = Drift // the new children keep the deletion from ending

@@ -55,6 +55,12 @@ func (r recording) expectationOf(v *simrun.Violation) (expectation, error) {
 		if v.Oracle == oracle.RestartChangesNothing {
 			d, right = reversed(d), state.NewLedger(v.Probe.Trace, r.ledger.Processes).Before(v.Probe.Second).Content(d.Object)
 		}
+		if d.Change == state.Recreated && d.Field != "" { // a script checks the field, which must keep its value after the clean-up
+			d.Change = state.Changed
+			if d.Expected == nil {
+				d.Change = state.Extra
+			}
+		}
 		e, ok := r.state(d, v.Oracle, end.Content(d.Object), right)
 		if e.difference = d; !ok {
 			continue

@@ -32,11 +32,17 @@ func (f *Failure) violation(v *simrun.Violation) finding.Account {
 		a.Title = object + " is created again while its owner is being deleted"
 		a.Conduct = []string{f.operator() + " keeps reconciling the owner although it has a deletionTimestamp"}
 		remedy = "create nothing once the owner has a deletionTimestamp"
+		if d.Field != "" {
+			a.Title = object + " is changed again after the operator has removed its finalizer"
+			remedy = "return as soon as the object has a deletionTimestamp, also if the operator's finalizer is gone"
+		}
 	case v.Oracle == oracle.CleansUp && d.Change == oracle.Stuck:
 		a.Title = "the deletion of " + object + " never finishes"
 	case v.Oracle == oracle.CleansUp:
 		a.Title = object + " is left behind after " + event
-		if left := f.objects(len(f.Run.Trace.Steps))[d.Object]; left != nil && ownerOf(left) == "" {
+		if d.Field != "" { // the object may belong to someone else, so an owner reference would harm
+			a.Title, remedy = object+" is not changed back after "+event, "undo the change in a finalizer"
+		} else if left := f.objects(len(f.Run.Trace.Steps))[d.Object]; left != nil && ownerOf(left) == "" {
 			a.Conduct, remedy = []string{object + " has no owner reference, and " + f.operator() + " does not delete it"}, "give it an owner reference, or delete it in a finalizer"
 		}
 	case v.Oracle == oracle.RestartChangesNothing:

@@ -81,6 +81,8 @@ type Kind struct {
 	Name, State         string
 	Exercised           bool
 	Fields, FieldsTried int
+	// Inputs has a line for each object that histories have varied.
+	Inputs []string
 }
 
 // A File is a source file with its counted blocks, which do not overlap.

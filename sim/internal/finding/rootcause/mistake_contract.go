@@ -38,6 +38,10 @@ func (q contractInquiry) breach(v *simrun.Violation) Diagnosis {
 	case oracle.Webhook:
 		d.Mark = cmp.Or(q.setter(q.path, wrong), q.defaulter())
 		return d
+	case oracle.RejectedWrite:
+		last, act = slices.IndexFunc(q.steps, func(s engine.Step) bool {
+			return s.Invalid[wrong.Field] != "" && engine.ParseKey(s.Point.Kind, s.Point.Object) == wrong.Object
+		}), Writes
 	case oracle.SpecWrite:
 		last, act = lastIndex(q.steps, func(s engine.Step) bool { return touches(&s) && s.Point.Detail != "status" }), Writes
 	case oracle.FieldWrite:

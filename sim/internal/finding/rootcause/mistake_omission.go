@@ -168,13 +168,13 @@ func (q omissionInquiry) isRetried(failed *engine.Step) bool {
 }
 
 // failsInEveryRetry reports whether a request has failed several times in a row, and the check fails before the next
-// retry is due.
+// retry is due. With an exponential back-off, the next delay is about as long as all earlier ones together. Each event
+// that starts a further failing reconcile doubles it.
 func (q omissionInquiry) failsInEveryRetry(failed *engine.Step) bool {
 	const times = 3
 	same := slices.DeleteFunc(slices.Clone(q.steps), func(s engine.Step) bool { return !sameName(s.Point, failed.Point) })
-	same = same[max(0, len(same)-times):]
-	return len(same) == times && !slices.ContainsFunc(same, func(s engine.Step) bool { return !s.Failed() || !q.program.isWrite(&s) }) &&
-		q.Check.At-failed.At <= same[1].At-same[0].At
+	same = same[lastIndex(same, func(s engine.Step) bool { return !s.Failed() || !q.program.isWrite(&s) })+1:]
+	return len(same) >= times && q.Check.At-failed.At <= 2*(failed.At-same[0].At)
 }
 
 // isRetriedLate reports whether the reconciler of a failed request waits for a back-off: it has failed so

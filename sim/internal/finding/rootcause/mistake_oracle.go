@@ -32,7 +32,7 @@ func (q stateInquiry) wrongEnd(v *simrun.Violation) Diagnosis {
 	wrong := v.Differences[0]
 	write := q.writeOf(v)
 	if wrong.Change == oracle.Recreated {
-		return q.recreation(wrong.Object)
+		return q.recreation(wrong)
 	}
 	d, found := omissionInquiry(q).unfinished(nil)
 	d.Rank = healing.Violates
@@ -167,15 +167,16 @@ func sameOwner(a, b *engine.Step) bool {
 	return a.Changes[0].After != nil && b.Changes[0].After != nil && reflect.DeepEqual(owners(a), owners(b))
 }
 
-// recreation marks the reconciler that creates an object again while its owner is being deleted.
-func (q stateInquiry) recreation(object engine.Ref) Diagnosis {
+// recreation marks the reconciler that creates an object again, or sets a field again, while the sample is being deleted.
+func (q stateInquiry) recreation(wrong oracle.Difference) Diagnosis {
 	d := Diagnosis{Rank: healing.Wasteful}
-	if slices.Contains(q.Run.Failed(), check.HotLoop) { // the deletion does not end
+	if slices.Contains(q.Run.Failed(), check.HotLoop) || wrong.Field != "" { // the deletion does not end, or nothing undoes the write
 		d.Rank = healing.NeverRecovers
 	}
 	if i := lastIndex(q.steps, func(s engine.Step) bool {
 		ref := created(&s)
-		return ref != nil && *ref == object && q.program.isWrite(&s)
+		setsField := slices.ContainsFunc(s.Changes, func(c engine.Change) bool { return wrong.Field != "" && c.Ref == wrong.Object })
+		return (setsField || ref != nil && *ref == wrong.Object) && q.program.isWrite(&s)
 	}); i >= 0 {
 		d.Mark = q.program.reconciler(q.program.stack(&q.steps[i])).mark(Writes).about(&q.steps[i])
 	}

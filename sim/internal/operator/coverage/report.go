@@ -91,6 +91,16 @@ type Kind struct {
 	FieldsTried int `json:"fieldsTried"`
 	// Histories counts the generated histories that ran without faults.
 	Histories int `json:"histories,omitempty"`
+	// Inputs are the objects that those histories have varied, sorted by name.
+	Inputs []Input `json:"inputs,omitempty"`
+}
+
+// An Input is an object that the operator reads, with the states in which histories have tried it.
+type Input struct {
+	// Name has the kind and the key, as in "Secret default/token".
+	Name string `json:"name"`
+	// States are words for people, such as "late" and "status: Failed".
+	States []string `json:"states"`
 }
 
 // Readiness is the State that an object reached, and what shows it.

@@ -135,11 +135,15 @@ func (c *valueCollector) pass(call *ast.CallExpr) {
 			c.flags[c.program.object(address.X)] = c.program.constant(call.Args[1])
 		}
 	}
-	function, is := c.program.object(call.Fun).(*types.Func)
-	if !is || function.Signature().Params().Len() == 0 {
+	function := c.program.object(call.Fun) // a function, or a variable that holds a function literal
+	if function == nil {
 		return
 	}
-	params := function.Signature().Params()
+	signature, is := function.Type().(*types.Signature)
+	if !is || signature.Params().Len() == 0 {
+		return
+	}
+	params := signature.Params()
 	for i, arg := range call.Args {
 		param := params.At(min(i, params.Len()-1))
 		c.assigned[param] = append(c.assigned[param], arg)

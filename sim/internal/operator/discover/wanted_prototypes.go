@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/world/kubenode"
 )
 
@@ -100,12 +101,25 @@ func smallestBuiltin(kind Kind, name string) (o Object, ok bool) {
 	}
 	own := map[string]any{"app": "example"}
 	pod := map[string]any{"containers": []any{map[string]any{"name": "example", "image": "example"}}}
+	job := map[string]any{"template": map[string]any{"spec": jsonobj.WithKey(pod, "restartPolicy", "Never")}}
 	o.Object = map[string]any{}
 	switch kind.Kind {
 	case "Pod":
 		o.Object["spec"] = pod
 	case "Deployment", "StatefulSet", "DaemonSet":
 		o.Object["spec"] = map[string]any{"selector": map[string]any{"matchLabels": own}, "template": map[string]any{"metadata": map[string]any{"labels": own}, "spec": pod}}
+	case "Job":
+		o.Object["spec"] = job
+	case "CronJob":
+		o.Object["spec"] = map[string]any{"schedule": "0 0 1 6 *", "jobTemplate": map[string]any{"spec": job}}
+	case "PodDisruptionBudget":
+		o.Object["spec"] = map[string]any{"selector": map[string]any{"matchLabels": own}, "maxUnavailable": int64(1)}
+	case "HorizontalPodAutoscaler":
+		o.Object["spec"] = map[string]any{"scaleTargetRef": map[string]any{"apiVersion": "apps/v1", "kind": "Deployment", "name": name}, "maxReplicas": int64(2)}
+	case "Ingress":
+		o.Object["spec"] = map[string]any{"rules": []any{map[string]any{"host": "example.com"}}}
+	case "PersistentVolume":
+		o.Object["spec"] = map[string]any{"accessModes": []any{"ReadWriteOnce"}, "capacity": map[string]any{"storage": "1Gi"}, "hostPath": map[string]any{"path": "/dev/null/" + name}}
 	case "Service":
 		o.Object["spec"] = map[string]any{"ports": []any{map[string]any{"name": "http", "port": int64(80)}}}
 	case "PersistentVolumeClaim":

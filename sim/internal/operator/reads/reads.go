@@ -10,9 +10,13 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
+	"net/url"
 	"path"
 	"slices"
 	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
@@ -41,8 +45,11 @@ type Read struct {
 	Type Type
 	// Name is the flag, variable, path, program or host. For an Object, it is the name, or "" for a list.
 	Name string
-	// Kind, Namespace and Selector describe an Object.
-	Kind, Namespace, Selector string
+	// Kind, Namespace and Selector describe an Object. Group is "" unless the run tells it, and Fields is the selector
+	// of a list by fields or by an index.
+	Kind, Group, Namespace, Selector, Fields string
+	// FillsCache reports that an informer has made the list. The operator's code may never look at its objects.
+	FillsCache bool
 	// Stub describes a Call that a stub could answer.
 	Stub simrun.Advice
 	// Missing reports that the read got nothing. An object that exists at any time of the run is not missing, because an
@@ -75,7 +82,15 @@ func (r *Read) Ref() engine.Ref {
 // Of returns the distinct reads of the operator and its companions in a run that has a trace.
 func Of(o *discover.Operator, r *simrun.Result) []Read {
 	existed := existedIn(r.Trace)
-	return slices.Concat(arguments(o), declaredVariables(o, r), requests(diagnose.Processes(o), r, existed), lookups(r, existed))
+	return slices.Concat(arguments(o), declaredVariables(o, r), requests(diagnose.Processes(o), r, existed, 0), lookups(r, existed))
+}
+
+// Objects returns the distinct gets and lists of a run that has a trace. It leaves out the requests before a time, except
+// those that fill a cache.
+func Objects(o *discover.Operator, r *simrun.Result, since time.Duration) []Read {
+	existed := existedIn(r.Trace)
+	all := slices.Concat(requests(diagnose.Processes(o), r, existed, since), lookups(r, existed))
+	return slices.DeleteFunc(all, func(r Read) bool { return r.Type != Object })
 }
 
 // Missing returns those of the reads that got nothing.
@@ -117,8 +132,8 @@ func declaredVariables(o *discover.Operator, r *simrun.Result) (all []Read) {
 	return all
 }
 
-// requests returns the calls, gets and lists of some processes.
-func requests(processes []string, r *simrun.Result, existed map[engine.Ref]bool) (all []Read) {
+// requests returns the calls, gets and lists of some processes from a time on, and all lists that fill a cache.
+func requests(processes []string, r *simrun.Result, existed map[engine.Ref]bool, since time.Duration) (all []Read) {
 	seen := map[string]bool{}
 	for i := range r.Trace.Steps {
 		step := &r.Trace.Steps[i]
@@ -127,7 +142,7 @@ func requests(processes []string, r *simrun.Result, existed map[engine.Ref]bool)
 			continue
 		}
 		var read Read
-		kind, _, _ := strings.Cut(p.Kind, ".")
+		kind, group, _ := strings.Cut(p.Kind, ".")
 		switch at := slices.IndexFunc(r.Advice, func(a simrun.Advice) bool { return diagnose.Asks(p, a) }); {
 		case at >= 0 && step.Class() != engine.ClassOK:
 			read = Read{Type: Call, Name: r.Advice[at].Subject, Stub: r.Advice[at], Missing: true}
@@ -135,14 +150,23 @@ func requests(processes []string, r *simrun.Result, existed map[engine.Ref]bool)
 			read = Read{Type: Call, Name: p.Kind, Missing: step.Class() == engine.ClassRefused}
 		case p.Verb == "get" && kind != "":
 			ref := engine.ParseKey(kind, p.Object)
-			read = Read{Type: Object, Kind: kind, Namespace: ref.Namespace, Name: ref.Name, Missing: step.Status() == http.StatusNotFound && !existed[ref]}
+			read = Read{Type: Object, Kind: kind, Group: group, Namespace: ref.Namespace, Name: ref.Name, Missing: step.Status() == http.StatusNotFound && !existed[ref]}
 		case p.Verb == "list" && kind != "":
-			read = Read{Type: Object, Kind: kind, Namespace: p.Object}
+			query, _ := url.ParseQuery(step.Query) // the API server has parsed it too
+			read = Read{
+				Type: Object, Kind: kind, Group: group, Namespace: p.Object,
+				Selector: query.Get("labelSelector"), Fields: query.Get("fieldSelector"), FillsCache: query.Has("resourceVersion"),
+			}
+		case p.Verb == "watch" && kind != "": // an informer that streams its list makes no other request
+			read = Read{Type: Object, Kind: kind, Group: group, Namespace: p.Object, FillsCache: true}
 		default:
 			continue
 		}
+		if step.At < since && !read.FillsCache {
+			continue
+		}
 		callers := cmp.Or(step.Exchange, &engine.Exchange{}).Callers
-		if key := fmt.Sprint(read.String(), read.Missing, callers); !seen[key] {
+		if key := fmt.Sprint(read.String(), read.Namespace, read.Fields, read.FillsCache, read.Missing, callers); !seen[key] {
 			seen[key], read.Callers = true, callstack.ParseAll(callers)
 			all = append(all, read)
 		}
@@ -156,6 +180,7 @@ func lookups(r *simrun.Result, existed map[engine.Ref]bool) (all []Read) {
 		read := Read{Type: Type(l.Source), Name: l.Name, Missing: !l.Found, Direct: l.Direct, Callers: callstack.ParseAll(l.Callers)}
 		if c := l.Cache; c != (lockstep.CacheRead{}) {
 			read.Type, read.Kind, read.Namespace, read.Name, read.Selector = Object, c.Kind, c.Namespace, c.Name, c.Labels
+			read.Group, read.Fields = schema.FromAPIVersionAndKind(c.APIVersion, c.Kind).Group, c.Fields
 			ref := read.Ref()
 			if c.Name == "" {
 				ref.Namespace = ""

@@ -1,9 +1,11 @@
 package doubt
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
@@ -49,7 +51,7 @@ func (ref *Reference) Judge(f *Failure) Doubt {
 	case q.violation != nil && oracle.BreachOf(q.violation.Oracle, q.violation.Differences[0]).Evident:
 		return Doubt{}
 	case f.Check == check.NoPanic:
-		return q.guessBeforePanic()
+		return cmp.Or(q.guessBeforePanic(), q.statusBeforePanic())
 	}
 	for _, rule := range []func() Doubt{q.missingAnswer, q.unhealthyReference, q.unscheduledPod, q.missingWakeUp, q.waitsForReadiness, q.constantLag} {
 		if d := rule(); d != (Doubt{}) {
@@ -100,6 +102,21 @@ func (q *inquiry) guessBeforePanic() Doubt {
 	for _, c := range q.run.calls() {
 		if c.guessed && c.At <= at && at-c.At < time.Second && !q.ref.harmless[c.request()] {
 			return c.obstacle().Doubt
+		}
+	}
+	return Doubt{}
+}
+
+// statusBeforePanic doubts a panic that follows a status which the history has written for a custom object. The status may
+// lack a field that the object's real controller always writes.
+func (q *inquiry) statusBeforePanic() Doubt {
+	for i := range q.Run.Trace.Steps {
+		step := &q.Run.Trace.Steps[i]
+		if p := step.Point; p.Process == engine.User && p.Detail == "status" && len(step.Changes) > 0 && state.IsCustom(step.Changes[0].After.Content()) {
+			return Doubt{
+				Needs:  "a status of the " + p.Kind + " as its own controller writes it",
+				Remedy: "compare the status in the saved scenario with that of a real " + p.Kind,
+			}
 		}
 	}
 	return Doubt{}

@@ -56,3 +56,20 @@ func WithKey(m map[string]any, key string, v any) map[string]any {
 	out[key] = v
 	return out
 }
+
+// Texts returns the strings at any depth of a value, in no particular order.
+func Texts(value any) (all []string) {
+	switch v := value.(type) {
+	case string:
+		return []string{v}
+	case map[string]any:
+		for _, inner := range v {
+			all = append(all, Texts(inner)...)
+		}
+	case []any:
+		for _, inner := range v {
+			all = append(all, Texts(inner)...)
+		}
+	}
+	return all
+}

@@ -59,12 +59,18 @@ func (s *Subject) nextTurn(priority history.Priority) loop.Order {
 	case priority == history.Chains:
 		order.Class = loop.Filler
 	case s.Late:
+	case isOfInputs(priority):
+		order.Class = loop.Worlds
 	case priority < history.Fields:
 		order.Class = loop.Actions
 	case priority <= history.Contracts:
 		order.Class = loop.Fields
 	}
 	return order
+}
+
+func isOfInputs(priority history.Priority) bool {
+	return priority == history.Inputs || priority == history.MoreInputs
 }
 
 // caseOf returns the case of a history whose run does not count towards the limit.

@@ -46,8 +46,10 @@ type Subject struct {
 	Samples [][]delta.Change
 	// UseOf, if set, returns how the operator's code uses a field, as far as the runs so far tell.
 	UseOf func(delta.Path) coverage.FieldUse
-	Tally Tally
-	Novel NovelQueue
+	// Surroundings, if set, lets the campaign supply and vary the objects that the operator reads.
+	Surroundings Surroundings
+	Tally        Tally
+	Novel        NovelQueue
 	// Late makes the subject's tasks wait for those of other subjects. diff sets it for the kinds that are far from a change.
 	Late bool
 
@@ -63,6 +65,7 @@ type Subject struct {
 	surveyor     surveyor
 	investigator investigator
 	contractor   contractor
+	worlds       worldCorpus
 	// reopened counts the provisional failures whose mistakes may be reported again.
 	reopened int
 	// explained are the symptoms of the mistakes that were found.
@@ -82,7 +85,7 @@ func (c *Campaign) Add(target *history.Subject, w loop.World) *Subject {
 		Tally:  Tally{Skipped: map[Reason]int{}, tried: map[string]bool{}},
 	}
 	s.Novel.subject, s.surveyor.subject, s.investigator.subject = s, s, s
-	s.contractor.subject = s
+	s.contractor.subject, s.worlds.subject = s, s
 	c.Subjects = append(c.Subjects, s)
 	return s
 }

@@ -48,6 +48,7 @@ func (k *contractor) passFor(name string) *oracle.Pass {
 			s.later(priority, func(t *loop.T) { task(k.taskFor(t, name, priority)) })
 		},
 		OnFailingEdit: func(watch func([]delta.Change, string)) { k.watchers = append(k.watchers, watch) },
+		OnWorld:       func(watch func(*oracle.World)) { s.worlds.watchers = append(s.worlds.watchers, watch) },
 		Remark:        func(text string) { s.Tally.remarks = append(s.Tally.remarks, text) },
 	}
 }

@@ -93,6 +93,9 @@ type NovelHistory struct {
 	From time.Duration
 	// Wrong lists the kinds that end up wrong without any fault. A search cannot compare them.
 	Wrong []string
+	// WholeLife reports that the history ends with the deletion of the object, and gets faults from its creation on. A fault
+	// during the creation may lose what the deletion has to restore, such as the replicas of a Deployment.
+	WholeLife bool
 
 	reached []unit
 	score   int
@@ -118,7 +121,7 @@ func (q *NovelQueue) follow(h history.History, script *history.Script, r *simrun
 // other objects can still be compared, so its failure need not hide the failures that take a fault.
 func (q *NovelQueue) followFailing(h history.History, script *history.Script, r *simrun.Result) {
 	s := q.subject
-	if len(r.Failed()) > len(r.Violations) || Recreates(r) || len(h.Steps) == 0 {
+	if len(r.Failed()) > len(r.Violations) || Recreates(r) || len(h.Steps) == 0 || h.Oracle != "" {
 		return
 	}
 	novel := &NovelHistory{History: h, Wrong: []string{s.Kind()}}
@@ -153,7 +156,7 @@ func (q *NovelQueue) addIfNovel(h history.History, units []unit) {
 			novel.score += u.weight()
 		}
 	}
-	if novel.score > 0 && len(h.Steps)+len(h.Initial) > 0 {
+	if novel.score > 0 && !h.OnlyCreates() {
 		if slices.ContainsFunc(q.favoured, func(other history.History) bool { return reflect.DeepEqual(other, h) }) {
 			novel.score += favouredScore
 		}
@@ -220,6 +223,9 @@ func takeBest(all *[]*NovelHistory) *NovelHistory {
 // Shrink also sets the history's From.
 func (q *NovelQueue) Shrink(t *loop.T, n *NovelHistory) {
 	s := q.subject
+	if n.WholeLife {
+		return
+	}
 	if n.Wrong == nil && (len(n.Steps) > 1 || len(n.Paths()) > 1) {
 		needed := slices.MaxFunc(n.reached, func(a, b unit) int { return a.weight() - b.weight() })
 		n.History, _ = s.shrink(t, n.History, nil, maxNovelShrinkRuns, func(h history.History, r *simrun.Result) bool {

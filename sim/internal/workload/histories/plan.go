@@ -27,6 +27,7 @@ func (s *Subject) plan() {
 	}
 	s.surveyor.planFields()
 	s.contractor.plan()
+	s.worlds.plan()
 	for _, sample := range s.Samples {
 		s.branch(sample, history.OtherSamples)
 		s.queueHistory(history.OtherSamples, history.Sequence(history.Edit{Changes: sample}))

@@ -53,11 +53,11 @@ func (s Shrinker) untried(h history.History, candidates iter.Seq[history.History
 		for candidate := range candidates {
 			script := s.Script(candidate)
 			key := fmt.Sprint(script.Initial, script.Objects, script.Events)
-			isCreation := len(candidate.Steps)+len(candidate.Initial) == 0 // the bare creation has had its own run
+			isCreation := candidate.OnlyCreates() // the bare creation has had its own run
 			if script.Unusable || s.scripts[key] || isCreation {
 				continue
 			}
-			shape := fmt.Sprint(script.Name, candidate.Paths())
+			shape := fmt.Sprint(script.Name, candidate.Paths(), candidate.Supplies)
 			if s.SkipSameFields && s.shapes[shape] && len(candidate.Steps) == 0 && len(h.Steps) > 0 {
 				continue
 			}

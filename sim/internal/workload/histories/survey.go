@@ -58,6 +58,7 @@ func (v *surveyor) read(t *loop.T, probes []probe, h history.History, r *simrun.
 		}
 		return append(v.survey(t, [][]probe{probes[:len(probes)/2]}), probes[len(probes)/2:]...)
 	}
+	s.worlds.followReferences(probes, r)
 	before, windows := v.windowsOf(r, h.Script(&s.Target).Starts)
 	working, tooLarge := true, false
 	for i, p := range probes {
@@ -181,9 +182,11 @@ func (v *surveyor) noteEffect(e history.Transition, w *window) {
 		if !v.kinds[kind] && !s.creation.Kinds[kind] {
 			v.kinds[kind] = true
 			s.branch(e.To, history.Environment)
+			s.worlds.consider(history.Inputs, [][]delta.Change{e.To})
 		}
 	}
 	v.optional.queueUpdate(e.To, w.children)
+	s.worlds.considerBlock(e.To)
 	if v.effects[w.effect] {
 		return
 	}

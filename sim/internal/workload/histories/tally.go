@@ -5,10 +5,13 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -19,8 +22,11 @@ type Tally struct {
 	Histories int
 	// Skipped counts the histories and edits that could not be evaluated.
 	Skipped map[Reason]int
+	// ActsInSomeWorld reports that the operator has written the sample or created a child in a world of the corpus.
+	ActsInSomeWorld bool
 
 	tried   map[string]bool
+	varied  []history.Variation
 	remarks []string
 }
 
@@ -88,6 +94,28 @@ func (t *Tally) try(changes []delta.Change) {
 		}
 		t.try(c.With)
 	}
+}
+
+// vary records that some inputs have been in some states.
+func (t *Tally) vary(variations []history.Variation) {
+	for _, v := range variations {
+		if !slices.Contains(t.varied, v) {
+			t.varied = append(t.varied, v)
+		}
+	}
+}
+
+// AddInputsTo adds the inputs that the histories have varied to those of other samples. The result is sorted, and so are
+// the states of each input.
+func (t *Tally) AddInputsTo(all []coverage.Input) []coverage.Input {
+	for _, v := range t.varied {
+		i, found := slices.BinarySearchFunc(all, v.Input, func(in coverage.Input, name string) int { return strings.Compare(in.Name, name) })
+		if !found {
+			all = slices.Insert(all, i, coverage.Input{Name: v.Input})
+		}
+		all[i].States = slices.Compact(slices.Sorted(slices.Values(append(all[i].States, string(v.State)))))
+	}
+	return all
 }
 
 // FieldsTried returns the number of fields that some history changed.

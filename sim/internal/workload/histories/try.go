@@ -29,12 +29,21 @@ func (s *Subject) try(t *loop.T, priority history.Priority, shard Shard, h histo
 	if script.Unusable {
 		return nil, false
 	}
+	r, leftOut := s.attempt(t, priority, shard, h)
+	if leftOut {
+		return nil, true
+	}
+	return s.evaluate(h, script, r), false
+}
+
+// attempt runs a history whose script is usable, and reports nothing. The run is nil if the scenario is invalid.
+func (s *Subject) attempt(t *loop.T, priority history.Priority, shard Shard, h history.History) (_ *simrun.Result, leftOut bool) {
 	c := s.counted(h, 1)
 	switch {
 	case priority == besides:
 		c.Budget = nil
-	case h.Oracle != "" || priority == history.Contracts:
-		c.Units = 0 // a baseline promises that its budget reaches a history, and released baselines know no contracts
+	case h.Oracle != "" || priority == history.Contracts || isOfInputs(priority):
+		c.Units = 0 // a baseline promises that its budget reaches a history, and released baselines know none of these
 	}
 	if !shard.owns(s, h) {
 		c.World = foreign{s}
@@ -45,7 +54,7 @@ func (s *Subject) try(t *loop.T, priority history.Priority, shard Shard, h histo
 		s.agenda.leftOut = s.agenda.leftOut || isMissed
 		return nil, true
 	}
-	return s.evaluate(h, script, usable(r)), false
+	return usable(r), false
 }
 
 // evaluate counts the run of a history, and spawns the analysis of its failures. It returns the run if the history has
@@ -63,6 +72,7 @@ func (s *Subject) evaluate(h history.History, script *history.Script, r *simrun.
 		return nil
 	}
 	s.Tally.try(h.Changes())
+	s.Tally.vary(script.Varied)
 	s.investigator.noteWaived(script, r)
 	if len(symptoms) == 0 {
 		s.Novel.follow(h, script, r)

@@ -44,6 +44,8 @@ func (w *window) refused() bool { return !w.applied || w.tooLarge || w.broke || 
 type creationRun struct {
 	// Creation has no trace unless the creation has happened as planned.
 	oracle.Creation
+	// run is the whole result.
+	run *simrun.Result
 	// children is as in a window.
 	children []child
 	// denied holds the verb and kind of the requests that RBAC denies even then.
@@ -59,7 +61,7 @@ type creationRun struct {
 
 func (ob observer) creationOf(r *simrun.Result) creationRun {
 	run := r.Trace
-	b := creationRun{failed: r.Failed(), denied: map[string]bool{}}
+	b := creationRun{run: r, failed: r.Failed(), denied: map[string]bool{}}
 	b.Trace, b.Kinds, b.Errors = run, map[string]bool{}, map[string]bool{}
 	b.steps, b.interval, b.limits = len(run.Steps), ob.intervalFor(run), limitsFor(run)
 	b.Troubled = state.NewLedger(run, ob.target.Processes).End().Failing()

@@ -1,0 +1,30 @@
+package history
+
+// SetStatus is the write of an input's status by that input's own controller, which does not run in the simulation.
+type SetStatus struct {
+	Input  Input
+	Status Status
+}
+
+// A Status is one thing that the controller of an input may report.
+type Status struct {
+	// Name is a short description, such as "Failed" or "not ready".
+	Name string
+	// Fields are merged into the status.
+	Fields map[string]any
+	// Regress, if set, is what the controller reports when the object stops working after this status.
+	Regress *Status
+}
+
+func (a SetStatus) perform(s *Script) {
+	s.emit("status-written", statusPatchOf(a.Input.Manifest, a.Status.Fields))
+	s.vary(a.Input.Manifest, State("status: "+a.Status.Name))
+	s.say(a.Input.Kind()+"-"+a.Status.Name, "the controller of the %s reports it as %s", a.Input, a.Status.Name)
+}
+
+// statusPatchOf returns the event that merges fields into the status of an object.
+func statusPatchOf(object map[string]any, status any) event {
+	patch := identify(object)
+	patch["subresource"], patch["merge"] = "status", map[string]any{"status": status}
+	return event{"patch": patch}
+}

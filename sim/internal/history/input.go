@@ -1,0 +1,66 @@
+package history
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+)
+
+// An Input is an object that the operator reads, other than the target: a child, or an object of someone else.
+type Input struct {
+	// Manifest is the object as its author wrote it. For a child and a Node, it is the last revision in a run.
+	Manifest map[string]any
+	// IsChild reports that the operator has created the object.
+	IsChild bool
+	// Borrowed reports that the operator writes the object although someone else has created it, as it does when it
+	// cordons a Node.
+	Borrowed bool
+}
+
+// Kind returns the kind of the input.
+func (in Input) Kind() string { return jsonobj.KindOf(in.Manifest) }
+
+// String names the input, as in "Secret default/token".
+func (in Input) String() string { return nameOf(in.Manifest) }
+
+func nameOf(manifest map[string]any) string {
+	return jsonobj.KindOf(manifest) + " " + jsonobj.KeyOf(manifest)
+}
+
+// A State is a condition into which a history brings an input.
+type State string
+
+// The states. An input that gets a status has the state "status: " followed by Status.Name.
+const (
+	Supplied    State = "supplied"
+	Absent      State = "absent"
+	Late        State = "late"
+	Deleted     State = "deleted"
+	Terminating State = "terminating"
+	Occupied    State = "under another owner"
+	Changed     State = "changed"
+	Failed      State = "failed"
+)
+
+// A Variation is one state of one input. The coverage report lists those that have run.
+type Variation struct {
+	// Input is as from Input.String.
+	Input string
+	State State
+}
+
+// vary records that the script brings an object into a state.
+func (s *Script) vary(manifest map[string]any, state State) {
+	s.Varied = append(s.Varied, Variation{nameOf(manifest), state})
+}
+
+// Accompanying returns the objects of others that the script's target is created with.
+func (s *Script) Accompanying() []map[string]any {
+	all := slices.Concat(s.supplied, s.Objects)
+	for _, d := range s.target.Dependencies {
+		if !s.Withholds(d.Manifest) {
+			all = append(all, d.Manifest)
+		}
+	}
+	return all
+}

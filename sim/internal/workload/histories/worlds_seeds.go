@@ -1,0 +1,136 @@
+package histories
+
+import (
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+)
+
+// referencesPerWorld is how many fields that refer to other objects one candidate sets.
+const referencesPerWorld = 8
+
+// seed spawns the candidates that need no survey: the other samples, the immutable references, and a long wait.
+func (c *worldCorpus) seed() {
+	s := c.subject
+	var references [][]delta.Change
+	for _, f := range s.Fields {
+		if f.Immutable && (len(f.Values[0].Objects) > 0 || f.Source == delta.Guessed) {
+			references = append(references, f.Values[:1])
+		}
+	}
+	c.considerTogether(history.MoreInputs, references)
+	for _, sample := range s.Samples {
+		c.consider(history.MoreInputs, [][]delta.Change{sample})
+	}
+	if wait, ok := history.TimerWait(s.Subject); ok {
+		s.later(history.Inputs, func(t *loop.T) { c.awaitTimers(t, wait) })
+	}
+}
+
+// followReferences spawns candidates for those edits of a survey after which the operator has asked for an object by a
+// text of the edit. The run thus tells which fields are references, whatever their names are.
+func (c *worldCorpus) followReferences(probes []probe, r *simrun.Result) {
+	if c.reached == nil {
+		return
+	}
+	names := c.subject.Surroundings.Names(r)
+	var references [][]delta.Change
+	for _, p := range probes {
+		for _, change := range p.states[0] {
+			asked := slices.DeleteFunc(jsonobj.Texts(change.Value), func(text string) bool { return !names[text] || c.names[text] })
+			if slices.Sort(asked); len(asked) > 0 && !p.detail && c.first("reference", asked) {
+				references = append(references, []delta.Change{change})
+			}
+		}
+	}
+	c.considerTogether(history.Inputs, references)
+}
+
+// considerTogether is like consider for edits that may interfere with each other. It spawns as few tasks as it can.
+func (c *worldCorpus) considerTogether(priority history.Priority, edits [][]delta.Change) {
+	for len(edits) > 0 {
+		var claim delta.Claim
+		var together, rest [][]delta.Change
+		for _, edit := range edits {
+			if len(together) < referencesPerWorld && claim.Allows(edit) {
+				claim.Add(edit, 1)
+				together = append(together, edit)
+			} else {
+				rest = append(rest, edit)
+			}
+		}
+		c.consider(priority, together)
+		edits = rest
+	}
+}
+
+// consider spawns the task that creates the sample with some edits. Unless the operator works with them, each half of the
+// edits gets its own run, and a single edit gets what it lacks.
+func (c *worldCorpus) consider(priority history.Priority, edits [][]delta.Change) {
+	if c.reached == nil {
+		return
+	}
+	c.subject.later(priority, func(t *loop.T) {
+		w, ok := c.probe(t, priority, world{}, history.History{Initial: slices.Concat(edits...)})
+		switch {
+		case ok && c.works(w):
+			if c.judge(w) && c.isNovel(w) {
+				c.join(w)
+			}
+		case len(edits) > 1:
+			c.consider(priority, edits[:len(edits)/2])
+			c.consider(priority, edits[len(edits)/2:])
+		case ok && c.judge(w):
+			c.complete(w)
+		}
+	})
+}
+
+// awaitTimers lets a long time pass. If the operator's timers run new code, the wait until the hour in which most of that
+// code runs is a world.
+func (c *worldCorpus) awaitTimers(t *loop.T, wait history.Wait) {
+	w, ok := c.probe(t, history.Inputs, world{}, history.Sequence(wait))
+	if !ok || !c.judge(w) || !c.isNovel(w) {
+		return
+	}
+	branches := make([]int, wait.Hours+1)
+	for _, branch := range w.run.Branches {
+		if branch.At > c.subject.creation.Trace.End {
+			branches[min(int(branch.At/time.Hour), wait.Hours)]++
+		}
+	}
+	wait.Hours = max(slices.Index(branches, slices.Max(branches)), 1) // the wait begins some minutes after the full hour
+	if w, ok = c.probe(t, history.Inputs, world{}, history.Sequence(wait)); ok && c.judge(w) && c.isNovel(w) {
+		c.join(w)
+	}
+}
+
+// considerBlock spawns the candidate that sets all fields of an optional block, after an edit of one of them has had an
+// effect. Such fields often matter only together, as a password and the algorithm that uses it do.
+func (c *worldCorpus) considerBlock(edit []delta.Change) {
+	s := c.subject
+	if c.reached == nil || len(edit) != 1 {
+		return
+	}
+	block := edit[0].Path.Parent()
+	if _, isSet := block.Get(s.Manifest); isSet || !c.first("block", block) {
+		return
+	}
+	var claim delta.Claim
+	var changes []delta.Change
+	for _, f := range s.LeafFields() {
+		// A field may be required beside another, and has then been set with that one.
+		if slices.Equal(f.Path.Parent(), block) && f.Source != delta.Guessed && claim.Allows(f.Values[:1]) {
+			claim.Add(f.Values[:1], 1)
+			changes = append(changes, f.Values[0])
+		}
+	}
+	if len(changes) > 1 {
+		c.consider(history.MoreInputs, [][]delta.Change{changes})
+	}
+}

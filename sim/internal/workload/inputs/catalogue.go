@@ -1,0 +1,73 @@
+package inputs
+
+import (
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
+)
+
+// A Catalogue holds what an operator's repository says about the objects that the operator may read.
+type Catalogue struct {
+	Operator *discover.Operator
+	Corpus   *values.Corpus
+	// Code returns the operator's source code.
+	Code func() *coverage.Program
+
+	// uses and certificate are computed on demand.
+	uses        *coverage.Uses
+	certificate string
+}
+
+// Surroundings are the objects around one sample. The type implements histories.Surroundings.
+type Surroundings struct {
+	*Catalogue
+	sample *discover.Sample
+	target *history.Target
+}
+
+// Around returns the surroundings of a sample, which is the given target of its histories.
+func (c *Catalogue) Around(sample *discover.Sample, target *history.Target) *Surroundings {
+	return &Surroundings{Catalogue: c, sample: sample, target: target}
+}
+
+func (c *Catalogue) fieldUses() *coverage.Uses {
+	if c.uses == nil {
+		c.uses = new(c.Code().Uses())
+	}
+	return c.uses
+}
+
+// crdOf returns the CRD of an object's kind, or nil if the kind is built in.
+func (c *Catalogue) crdOf(manifest map[string]any) map[string]any {
+	group, _, _ := strings.Cut(jsonobj.String(manifest, "apiVersion"), "/")
+	for _, d := range c.Operator.CRDs {
+		if jsonobj.String(d.Object, "spec", "group") == group && jsonobj.String(d.Object, "spec", "names", "kind") == jsonobj.KindOf(manifest) {
+			return d.Object
+		}
+	}
+	return nil
+}
+
+// fieldsOf returns the fields of an object, with values that its schema accepts.
+func (c *Catalogue) fieldsOf(manifest map[string]any) []delta.Field {
+	object := objectOf(manifest)
+	kind, err := values.NewKind(c.crdOf(manifest), object.GroupVersionKind().Version)
+	if err != nil {
+		kind = values.KindOf(manifest)
+	}
+	fields, _ := kind.Fields(manifest, c.Corpus)
+	return fields
+}
+
+func objectOf(manifest map[string]any) discover.Object {
+	object := discover.Object{Unstructured: unstructured.Unstructured{Object: manifest}}
+	object.Cluster = object.GetNamespace() == ""
+	return object
+}

@@ -1,0 +1,134 @@
+package inputs
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+)
+
+// maxOutcomes is how many conditions, and how many phases, an input gets besides ready and not ready.
+const maxOutcomes = 4
+
+// Statuses returns what the controller of a custom input may report: that the object is ready or is not, and each
+// condition and phase with which the operator's code compares a status. The caller knows that no such controller runs.
+func (s *Surroundings) Statuses(in history.Input) (all []history.Status) {
+	object := objectOf(in.Manifest)
+	kind := object.GroupVersionKind().GroupKind()
+	ready := s.Operator.ReadyStatus(kind)
+	if ready == nil || !s.hasStatusSubresource(in.Manifest) {
+		return nil
+	}
+	generation := max(object.GetGeneration(), 1)
+	ready = withGeneration(ready, generation).(map[string]any)
+	unready := history.Status{Name: "not ready", Fields: notReady(ready)}
+
+	if _, hasConditions := ready["conditions"]; hasConditions {
+		for _, name := range s.outcomes(kind.Kind, coverage.ConditionTypes, "type") {
+			condition := map[string]any{
+				"type": name, "status": "True", "reason": name, "message": name, "lastTransitionTime": "2030-01-01T00:00:00Z", "observedGeneration": generation,
+			}
+			all = append(all, history.Status{Name: name, Fields: jsonobj.WithKey(unready.Fields, "conditions", []any{condition})})
+		}
+	}
+	for _, field := range state.PhaseFields {
+		if _, has := ready[field].(string); !has {
+			continue
+		}
+		phases := s.outcomes(kind.Kind, field)
+		if allowed := s.Operator.StatusEnum(kind, field); len(allowed) > 0 {
+			phases = slices.DeleteFunc(append(phases, allowed...), func(phase string) bool { return !slices.Contains(allowed, phase) })
+		}
+		for _, phase := range firstDistinct(slices.DeleteFunc(phases, func(phase string) bool { return phase == ready[field] })) {
+			all = append(all, history.Status{Name: phase, Fields: jsonobj.WithKey(unready.Fields, field, phase)})
+		}
+	}
+	if in.Manifest["status"] != nil { // preparation has made the object ready
+		return append(all, unready)
+	}
+	return append(all, history.Status{Name: "ready", Fields: ready, Regress: &unready})
+}
+
+// outcomes returns the constants with which the code compares some fields of a status, except the conditions for
+// readiness. Go's convention names such a constant after its kind and its value, as in JobFailed. That gives the value of a
+// dependency's constant too. A constant that names no kind counts only if its value ends the work or reports an error.
+func (s *Surroundings) outcomes(kind string, fields ...string) []string {
+	var own, general []string
+	for _, field := range fields {
+		for _, c := range s.fieldUses().Compared[field] {
+			rest, isOwn := strings.CutPrefix(c.Name, kind)
+			for _, word := range []string{"Condition", "Type", "Status", "Phase", "State"} {
+				rest = strings.TrimSuffix(strings.TrimPrefix(rest, word), word)
+			}
+			switch value := cmp.Or(c.Value, rest); {
+			case value == "" || slices.Contains(state.ReadyConditions, value):
+			case isOwn:
+				own = append(own, value)
+			case c.Value != "" && state.EndsWork(value):
+				general = append(general, value)
+			}
+		}
+	}
+	if len(own) > 0 {
+		return firstDistinct(own)
+	}
+	return firstDistinct(general)
+}
+
+// firstDistinct returns the first maxOutcomes distinct names.
+func firstDistinct(names []string) (all []string) {
+	for _, name := range names {
+		if len(all) < maxOutcomes && !slices.Contains(all, name) {
+			all = append(all, name)
+		}
+	}
+	return all
+}
+
+// notReady returns a ready status with its conditions and flags turned off, and without its phase.
+func notReady(ready map[string]any) map[string]any {
+	status := jsonobj.Clone(ready).(map[string]any)
+	for _, condition := range jsonobj.Items(status, "conditions") {
+		condition["status"] = "False"
+	}
+	for name, value := range status {
+		if value == true {
+			status[name] = false
+		} else if _, isText := value.(string); isText && slices.Contains(state.PhaseFields, name) {
+			status[name] = nil
+		}
+	}
+	return status
+}
+
+// withGeneration returns a copy of a status, or of a part of it, that has observed a generation.
+func withGeneration(value any, generation int64) any {
+	switch v := value.(type) {
+	case map[string]any:
+		fields := map[string]any{}
+		for name, inner := range v {
+			if fields[name] = withGeneration(inner, generation); name == "observedGeneration" {
+				fields[name] = generation
+			}
+		}
+		return fields
+	case []any:
+		items := []any{}
+		for _, item := range v {
+			items = append(items, withGeneration(item, generation))
+		}
+		return items
+	}
+	return value
+}
+
+// hasStatusSubresource reports whether the CRD of an object lets a controller write the status apart from the spec.
+func (s *Surroundings) hasStatusSubresource(manifest map[string]any) bool {
+	return slices.ContainsFunc(jsonobj.Items(s.crdOf(manifest), "spec", "versions"), func(version map[string]any) bool {
+		return jsonobj.Field(version, "subresources", "status") != nil
+	})
+}
