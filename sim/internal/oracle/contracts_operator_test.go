@@ -83,7 +83,7 @@ func (op *siteOperator) settings(ctx context.Context, site *unstructured.Unstruc
 // export creates a Job in each minute.
 func (op *siteOperator) export(ctx context.Context, site *unstructured.Unstructured) error {
 	spec := jsonobj.Map(site.Object, "spec")
-	if spec["exports"] == nil {
+	if spec["exports"] == nil || op.missesTick(site) {
 		return nil
 	}
 	jobs, err := op.api("Job").List(ctx, metav1.ListOptions{})

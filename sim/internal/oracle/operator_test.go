@@ -49,8 +49,10 @@ type siteOperator struct {
 	env     *lockstep.Env
 	quirks  []string
 	started time.Time
-	ignored int // the reconciles of a Site that is being deleted
-	target  any // spec.target of the latest export
+	ignored int    // the reconciles of a Site that is being deleted
+	target  any    // spec.target of the latest export
+	retyped bool   // the operator has reacted to the rejection of its Secret's type
+	outcome string // the phase in which the task has ended
 }
 
 func (op *siteOperator) has(quirk string) bool { return slices.Contains(op.quirks, quirk) }
@@ -127,7 +129,10 @@ func (op *siteOperator) reconcile(ctx context.Context, name string) error {
 		}
 	}
 	if (spec["role"] != nil || spec["taint"] != nil) && !slices.Contains(site.GetFinalizers(), finalizer) {
-		site.SetFinalizers([]string{finalizer})
+		if op.has("replaces-finalizers") {
+			site.SetFinalizers(nil)
+		}
+		site.SetFinalizers(append(site.GetFinalizers(), finalizer))
 		if site, err = op.api("Site").Update(ctx, site, metav1.UpdateOptions{}); err != nil {
 			return err
 		}
@@ -136,7 +141,7 @@ func (op *siteOperator) reconcile(ctx context.Context, name string) error {
 		return err
 	}
 	switch {
-	case spec["paused"] == true, spec["size"] == "bad" && op.has("silent"):
+	case spec["paused"] == true, spec["external"] == true, spec["size"] == "bad" && op.has("silent"):
 		return nil
 	case spec["size"] == "bad" && op.has("logs"):
 		return errors.New("bad size")
@@ -150,7 +155,7 @@ func (op *siteOperator) reconcile(ctx context.Context, name string) error {
 	case op.has("never-ready") && op.has("gated") && site.GetGeneration() > 1:
 		return op.report(ctx, site, "Waiting")
 	}
-	if err := errors.Join(op.config(ctx, site), op.extras(ctx, site), op.statefulSet(ctx, site), op.settings(ctx, site), op.export(ctx, site)); err != nil && op.has("gives-up") {
+	if err := errors.Join(op.config(ctx, site), op.extras(ctx, site), op.statefulSet(ctx, site), op.settings(ctx, site), op.export(ctx, site), op.inputs(ctx, site)); err != nil && op.has("gives-up") {
 		return op.report(ctx, site, "Invalid")
 	} else if err != nil {
 		return err
@@ -189,6 +194,12 @@ func (op *siteOperator) report(ctx context.Context, site *unstructured.Unstructu
 	if op.has("run-once") {
 		status["phase"] = "Succeeded"
 	}
+	if op.outcome != "" && !op.has("lasting") {
+		status["phase"] = op.outcome
+	}
+	if op.has("says-missed") && op.missesTick(site) {
+		status["lastError"] = "the deadline has passed"
+	}
 	if op.has("stamps") {
 		passes, _ := jsonobj.Int(site.Object, "status", "passes")
 		status["seen"], status["passes"], status["lastSpec"] = time.Now().Format(time.RFC3339), passes+1, site.GetGeneration()
@@ -213,6 +224,9 @@ func (op *siteOperator) ensure(ctx context.Context, site *unstructured.Unstructu
 		mutate(child, true)
 		_, err = op.api(kind).Create(ctx, child, metav1.CreateOptions{})
 	} else if err == nil {
+		if owned && op.has("adopts") {
+			child.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(site, site.GroupVersionKind())})
+		}
 		mutate(child, false)
 		_, err = op.api(kind).Update(ctx, child, metav1.UpdateOptions{})
 	}
@@ -334,15 +348,18 @@ func (op *siteOperator) taint(ctx context.Context, taints []any) error {
 }
 
 func (op *siteOperator) finalize(ctx context.Context, site *unstructured.Unstructured) error {
-	if op.has("keeps-finalizer") || !slices.Contains(site.GetFinalizers(), finalizer) {
+	if op.has("keeps-finalizer") {
 		return nil
+	}
+	if !slices.Contains(site.GetFinalizers(), finalizer) {
+		return op.released(ctx, site)
 	}
 	if !op.has("untidy") && !jsonobj.Bool(site.Object, "spec", "keepRole") {
 		if err := errors.Join(op.remove(ctx, "ClusterRole", "reader-"+site.GetName()), op.taint(ctx, nil)); err != nil {
 			return err
 		}
 	}
-	site.SetFinalizers(slices.DeleteFunc(site.GetFinalizers(), func(f string) bool { return f == finalizer }))
+	site.SetFinalizers(slices.DeleteFunc(site.GetFinalizers(), func(f string) bool { return f == finalizer || op.has("clears-finalizers") }))
 	_, err := op.api("Site").Update(ctx, site, metav1.UpdateOptions{})
 	return err
 }

@@ -109,8 +109,12 @@ func remove(kind, more string) string {
 type historyCase struct {
 	name, quirks string
 	events       []string
+	// given and more are as in scenarioText.
+	given, more string
 	// fails is the oracle that fails, followed by the symptom of its first difference.
 	fails string
+	// says is a part of the message of some check.
+	says string
 	// exempt is a reason that some oracle must give.
 	exempt simrun.Reason
 }
@@ -140,12 +144,15 @@ var seeded = sim.Options{Seed: 1}
 func testHistoriesWith(t *testing.T, checks string, all []historyCase) {
 	for _, h := range all {
 		t.Run(h.name, func(t *testing.T) {
-			r := runTwice(t, load(t, scenarioText("", "", checks, h.events...)), h.quirks, seeded)
+			r := runTwice(t, load(t, scenarioText(h.given, h.more, checks, h.events...)), h.quirks, seeded)
 			others := slices.DeleteFunc(r.Failed(), func(name string) bool {
 				return strings.HasPrefix(h.fails, name+":") || name == "timeline" && h.exempt == oracle.RefusedEvent
 			})
 			if got := verdictOf(r); got != h.fails || len(others) > 0 {
 				t.Errorf("got %q, want %q\n%s", got, h.fails, messagesOf(r))
+			}
+			if !strings.Contains(strings.Join(strings.Fields(messagesOf(r)), " "), h.says) {
+				t.Errorf("want %q in:\n%s", h.says, messagesOf(r))
 			}
 			if h.exempt != "" && !slices.ContainsFunc(r.NotCompared, func(e simrun.Exemption) bool { return e.Reason == h.exempt }) {
 				t.Errorf("got the exemptions %v, want %q", r.NotCompared, h.exempt)
