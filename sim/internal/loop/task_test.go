@@ -3,6 +3,7 @@ package loop_test
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -170,5 +171,27 @@ func TestRunsCountsNoResultFromAJournalAndNoAbortedRun(t *testing.T) {
 	})
 	if err != nil || l.Runs != 6 || !errors.Is(results[1].Err, invalid) || results[2].Aborted() {
 		t.Errorf("got %d runs, %+v and %v, want one more run, and the error only in its result", l.Runs, results, err)
+	}
+}
+
+func failingTask(*loop.T) { panic("the corpus is empty") }
+
+func TestThePanicOfATaskNamesItsFunction(t *testing.T) {
+	for name, first := range map[string]loop.Task{
+		"the first task": failingTask,
+		"a spawned task": func(t *loop.T) { t.Spawn(in(loop.Fields), failingTask) },
+		"after a run": func(t *loop.T) {
+			t.One(loop.Case{World: &looptest.World{}})
+			failingTask(t)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			defer func() {
+				if got := fmt.Sprint(recover()); !strings.HasPrefix(got, "the corpus is empty\n") || !strings.Contains(got, "loop_test.failingTask(") {
+					t.Errorf("got the panic %q, want its value and then a stack with failingTask", got)
+				}
+			}()
+			looptest.Do(t, 1, first)
+		})
 	}
 }

@@ -47,3 +47,13 @@ func TestNegatedConditionIsNotGood(t *testing.T) {
 		t.Error("want only DiskReady to be good")
 	}
 }
+
+func TestEndsWork(t *testing.T) {
+	for want, names := range map[bool]string{true: "Succeeded Complete Cancelled Failed BackupError", false: "Ready Running Pending Created"} {
+		for name := range strings.FieldsSeq(names) {
+			if EndsWork(name) != want {
+				t.Errorf("%s: want %t", name, want)
+			}
+		}
+	}
+}
