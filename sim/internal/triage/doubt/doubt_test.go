@@ -168,6 +168,28 @@ func TestProvenOrDoubtful(t *testing.T) {
 	}
 }
 
+func TestAWrittenStatusMakesALaterPanicDoubtful(t *testing.T) {
+	const written, realStatus = "user Cluster one status: {ready: true}", "a status of the Cluster as its own controller writes it"
+	for _, test := range []struct{ name, then, check, needs string }{
+		{"the history writes the status", join(written, "panics"), check.NoPanic, realStatus},
+		{"the panic comes much later", join(written, "at 10m | panics"), check.NoPanic, realStatus},
+		{"the panic ends the run", written, check.NoPanic, realStatus},
+		{"the panic comes before the status", join("panics | at 2m", written), check.NoPanic, ""},
+		{"the history writes the spec", "user Cluster one spec: {size: 1} | panics", check.NoPanic, ""},
+		{"the real controller writes the status", "other Cluster one status: {ready: true} | panics", check.NoPanic, ""},
+		{"the kind is built in", "user Job one status: {failed: 1}, apiVersion: batch/v1 | panics", check.NoPanic, ""},
+		{"a guessed answer is the closer cause", join(written, "POST guessed | panics"), check.NoPanic, "an answer from guessed that is not guessed"},
+		{"the failure is no panic", written, oracle.SameEnd, ""},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			f := &doubt.Failure{Run: record(t, created, ready, "at 1m", test.then), Check: test.check}
+			if d := assess(t, ready, "").Judge(f); d.Needs != test.needs || (d.Needs == "") != (d.Remedy == "") {
+				t.Errorf("expected the need %q with a remedy, found %+v", test.needs, d)
+			}
+		})
+	}
+}
+
 // The recorder attributes every write to line 15.
 func TestCodeThatRunsForAnotherObjectProvesNothing(t *testing.T) {
 	for written, proven := range map[string]bool{"one": true, "other": false} {

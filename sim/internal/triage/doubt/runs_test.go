@@ -55,6 +55,7 @@ type recorder struct {
 //	log CONTAINER              the operator reads a log that no stub provides
 //	from FUNCTION              the later requests come from another function than Reconcile
 //	error                      the operator logs an error
+//	panics                     a library recovers a panic of the operator
 //	enters FUNCTION LINE, returns FUNCTION LINE
 func record(t *testing.T, events ...string) *simrun.Result {
 	t.Helper()
@@ -95,6 +96,8 @@ func (rec *recorder) add(words []string) {
 		rec.step(engine.Point{Process: operator, Verb: "get", Kind: "Pod", Detail: "log"}, "200")
 	case "error":
 		trace.Notes = append(trace.Notes, engine.Note{At: trace.End, Process: operator, Op: "error", After: len(trace.Steps)})
+	case "panics":
+		trace.Recovered = append(trace.Recovered, engine.Note{At: trace.End, Process: operator, After: len(trace.Steps)})
 	case "enters", "returns":
 		line, err := strconv.Atoi(words[2])
 		if err != nil {
@@ -130,7 +133,11 @@ func (rec *recorder) write(words []string) {
 		after := mergepatch.Apply(before, statetest.Decode(rec.t, "apiVersion: example.com/v1, kind: "+words[1]+", "+words[3]))
 		rec.objects[change.Ref], change.After = after, statetest.Revision(after)
 	}
-	rec.step(engine.Point{Process: words[0], Verb: verb, Kind: change.Ref.Kind}, "200", change)
+	point := engine.Point{Process: words[0], Verb: verb, Kind: change.Ref.Kind}
+	if strings.HasPrefix(words[3], "status:") {
+		point.Detail = "status"
+	}
+	rec.step(point, "200", change)
 }
 
 // step adds a step, whose request comes from the current caller.
