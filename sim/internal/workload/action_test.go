@@ -41,6 +41,20 @@ func userTimes(run *engine.Trace, from time.Duration) (all []time.Duration) {
 	return all
 }
 
+// ofChild marks the names of the actions whose input is a child.
+const ofChild = "(child)"
+
+// nameOfAction returns the type of an action, followed by ofChild if its input is a child.
+func nameOfAction(action history.Action) string {
+	name := strings.TrimPrefix(fmt.Sprintf("%T", action), "history.")
+	deletion, _ := action.(history.DeleteInput)
+	change, _ := action.(history.ChangeInput)
+	if deletion.Input.IsChild || change.Input.IsChild {
+		return name + ofChild
+	}
+	return name
+}
+
 func TestEveryActionHappens(t *testing.T) {
 	v, s := shopSubject(t)
 	var histories []history.History
@@ -49,13 +63,13 @@ func TestEveryActionHappens(t *testing.T) {
 	for _, p := range slices.Concat(s.Proposals(), oracle.Proposals(s), []history.Proposal{edit}) {
 		histories = append(histories, p.History)
 		action := p.Steps[len(p.Steps)-1].Action
-		name := strings.TrimPrefix(fmt.Sprintf("%T", action), "history.")
+		name := nameOfAction(action)
 		if _, isRestart := action.(history.Restart); !types[name] && !isRestart {
 			histories = append(histories, s.OtherTimings(p.History)...)
 		}
 		types[name] = true
 	}
-	want := strings.Fields("ChangeReference CreatePeer Delete DeleteChild DeletePeer DeleteReference DrainNode Edit EditChild EvictPod FailPod JoinNode LoseNode LosePods Recreate RelabelNode Restart Revert Second Wait")
+	want := strings.Fields("ChangeInput(child) ChangeReference CreatePeer Delete DeleteInput DeleteInput(child) DeletePeer DrainNode Edit EvictPod FailPod JoinNode LoseNode LosePods Recreate RelabelNode Restart Revert Second Wait")
 	for _, name := range want {
 		if !types[name] {
 			t.Errorf("no history ends with %s, only with %v", name, slices.Sorted(maps.Keys(types)))
@@ -63,11 +77,13 @@ func TestEveryActionHappens(t *testing.T) {
 	}
 	for _, h := range histories {
 		script, last := h.Script(&s.Target), h.Steps[len(h.Steps)-1]
+		disturbs := strings.HasSuffix(nameOfAction(last.Action), ofChild)
 		switch last.Action.(type) {
-		case history.DeleteChild, history.EditChild, history.EvictPod, history.FailPod, history.LosePods, history.EditUnready:
-			if last.After != 0 { // what it disturbs may not exist yet
-				continue
-			}
+		case history.EvictPod, history.FailPod, history.LosePods, history.EditUnready:
+			disturbs = true
+		}
+		if disturbs && last.After != 0 { // what it disturbs may not exist yet
+			continue
 		}
 		t.Run(script.Name, func(t *testing.T) {
 			if script.Unusable || len(script.Sentences) < len(h.Steps) {
@@ -120,7 +136,7 @@ func TestActionsChangeTheirObjects(t *testing.T) {
 		{history.Sequence(history.CreatePeer{}, history.EditPeer(motto)), "Shop", "default/shop-2", "spec.motto", "new"},
 		{history.Sequence(history.CreatePeer{Namesake: true, Changes: motto.Changes}), "Shop", "elsewhere/shop", "spec.motto", "new"},
 		{history.Sequence(history.ChangeReference{}), "Secret", "default/token", "data.token", "Y2hhbmdlZA=="},
-		{history.Sequence(history.DeleteReference{Restored: true}), "Secret", "default/token", "data.token", "YQ=="},
+		{history.Sequence(history.DeleteInput{Input: history.Input{Manifest: s.References[0]}, Restored: true}), "Secret", "default/token", "data.token", "YQ=="},
 		{history.Sequence(proposedJoin(t, s)), "Node", "node-new", "metadata.labels.pool", "web"},
 		{history.Sequence(history.RelabelNode{Node: "node-a", Labels: pool, Remove: false}), "Node", "node-a", "metadata.labels.pool", "web"},
 		{history.Sequence(history.RelabelNode{Node: "node-a", Labels: pool, Remove: false}, history.RelabelNode{Node: "node-a", Labels: pool, Remove: true}), "Node", "node-a", "metadata.labels.pool", nil},

@@ -141,20 +141,20 @@ func TestNovelHistoriesReachNewCode(t *testing.T) {
 	}
 	// All fields have the same effect. The operator writes nothing when time passes or the Shop is deleted.
 	got := lastActions(textFields(4, operator{}).start(t).finish())
-	if got["history.Edit"] != 1 || got["history.DeleteChild"] != 1 || got["history.Wait"] != 0 || got["history.Delete"] != 0 {
+	if got["history.Edit"] != 1 || got["history.DeleteInput"] != 1 || got["history.Wait"] != 0 || got["history.Delete"] != 0 {
 		t.Errorf("got novel histories that end with %v, want one edit, one deletion of the child, and no wait or deletion", got)
 	}
 
 	h := textFields(1, operator{}).start(t)
 	h.search(ample, func(task *loop.T) {
-		searched := history.Sequence(history.DeleteChild{Child: h.Children[0]})
+		searched := history.Sequence(history.DeleteInput{Input: history.Input{Manifest: h.Children[0], IsChild: true}})
 		if r, err := h.Run(searched); task.Check(err) {
 			h.Novel.Searched(searched, r)
 			h.await(task, h.Finished)
 			task.Stop()
 		}
 	})
-	if got := lastActions(h); got["history.DeleteChild"] != 0 || got["history.Edit"] != 1 {
+	if got := lastActions(h); got["history.DeleteInput"] != 0 || got["history.Edit"] != 1 {
 		t.Errorf("got novel histories that end with %v, want an edit, and none for what is searched already", got)
 	}
 }
