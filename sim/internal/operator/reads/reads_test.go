@@ -2,8 +2,10 @@ package reads
 
 import (
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
@@ -60,5 +62,52 @@ func TestIsNamedIn(t *testing.T) {
 		if got := c.read.IsNamedIn(diagnose.Words(c.text)); got != c.want {
 			t.Errorf("%s in %q: want %v, got %v", &c.read, c.text, c.want, got)
 		}
+	}
+}
+
+func list(kind, namespace, query string) engine.Step {
+	step := request("list", kind, namespace, "200 OK")
+	step.Query = query
+	return step
+}
+
+func TestObjectsHaveTheSelectorsOfLists(t *testing.T) {
+	batch, foreign := list("Deployment", "shop", "labelSelector=tier+in+%28batch%29&limit=500"), list("Service", "", "")
+	foreign.Point.Process = "garbage-collector"
+	r := &simrun.Result{
+		Trace: &engine.Trace{Steps: []engine.Step{
+			batch, batch, foreign, request(engine.VerbCall, "db:5432", "/", lockstep.Refused),
+			list("Pod", "", "fieldSelector=spec.nodeName%3Dnode-a"), list("Pod", "", "fieldSelector=spec.nodeName%3Dnode-b"),
+			list("Task.example.com", "", ""), list("Task.example.com", "", "limit=500&resourceVersion=0"), request("watch", "Node", "", "200 OK"),
+		}},
+		Reads: []lockstep.Read{
+			{Source: "file", Name: "/version"},
+			{Source: "cache", Cache: lockstep.CacheRead{APIVersion: "example.com/v1", Kind: "Task", Namespace: "shop", Labels: "a=b", Fields: "queue=main"}},
+		},
+	}
+	want := []Read{
+		{Type: Object, Kind: "Deployment", Namespace: "shop", Selector: "tier in (batch)"},
+		{Type: Object, Kind: "Pod", Fields: "spec.nodeName=node-a"},
+		{Type: Object, Kind: "Pod", Fields: "spec.nodeName=node-b"},
+		{Type: Object, Kind: "Task", Group: "example.com"},
+		{Type: Object, Kind: "Task", Group: "example.com", FillsCache: true},
+		{Type: Object, Kind: "Node", FillsCache: true},
+		{Type: Object, Kind: "Task", Group: "example.com", Namespace: "shop", Selector: "a=b", Fields: "queue=main", Missing: true},
+	}
+	if diff := cmp.Diff(want, Objects(&discover.Operator{}, r, 0), cmpopts.EquateEmpty()); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+// An informer lists only once, at the start, and its cache serves the whole run.
+func TestObjectsLeaveOutEarlyRequestsExceptThoseOfInformers(t *testing.T) {
+	const since = 30 * time.Second
+	again := request("get", "Secret", "shop/again", "404 Not Found")
+	steps := []engine.Step{request("get", "Secret", "shop/early", "404 Not Found"), list("Pod", "", ""), list("Node", "", "resourceVersion=0"), again}
+	again.At = since
+	want := []Read{{Type: Object, Kind: "Node", FillsCache: true}, {Type: Object, Kind: "Secret", Namespace: "shop", Name: "again", Missing: true}}
+	r := &simrun.Result{Trace: &engine.Trace{Steps: append(steps, again)}}
+	if diff := cmp.Diff(want, Objects(&discover.Operator{}, r, since), cmpopts.EquateEmpty()); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
