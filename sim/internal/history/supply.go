@@ -109,12 +109,14 @@ func (s *Script) supply(supply Supply) {
 }
 
 // creationOf returns the event that creates an object and, if the object has a status, the event that writes the status.
+// Only a Node is created with its status.
 func creationOf(manifest map[string]any) []event {
-	all := []event{{"apply": asNew(manifest)}}
-	if status := manifest["status"]; status != nil && jsonobj.KindOf(manifest) != "Node" { // only a Node is created with its status
-		all = append(all, statusPatchOf(manifest, status))
+	created, status := asNew(manifest), manifest["status"]
+	if status == nil || jsonobj.KindOf(manifest) == "Node" {
+		return []event{{"apply": created}}
 	}
-	return all
+	delete(created, "status")
+	return []event{{"apply": created}, statusPatchOf(manifest, status)}
 }
 
 // leaveOut keeps an object that would accompany the target from being created at the start.

@@ -305,10 +305,16 @@ func planFieldEffects(p *Pass) {
 func (a *fieldAuditor) planUnread(priority history.Priority) {
 	for i := range a.Fields {
 		f := &a.Fields[i]
-		if len(a.unread) < maxUnread && !slices.ContainsFunc(a.unread, f.Path.HasPrefix) && a.UseOf(f.Path).isUnused() && !a.IsIdleByDesign(f) {
-			a.unread = append(a.unread, f.Path)
-			a.Spawn(priority, func(t *Task) { a.confirm(t, f, nil, f.Values[0]) })
+		if len(a.unread) == maxUnread || slices.ContainsFunc(a.unread, f.Path.HasPrefix) || !a.UseOf(f.Path).isUnused() || a.IsIdleByDesign(f) {
+			continue
 		}
+		// Several blocks may have the same Go type. The first of them makes the finding, and the others only add to it.
+		turn, declared := priority, a.UseOf(f.Path).Declared
+		if slices.ContainsFunc(a.unread, func(other delta.Path) bool { return a.UseOf(other).Declared == declared }) {
+			turn = max(priority, history.Contracts)
+		}
+		a.unread = append(a.unread, f.Path)
+		a.Spawn(turn, func(t *Task) { a.confirm(t, f, nil, f.Values[0]) })
 	}
 }
 

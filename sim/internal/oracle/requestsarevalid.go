@@ -28,18 +28,22 @@ const invalidRequest Change = "invalid-request"
 // invalidRequests returns the writes that were rejected as invalid, although the operator then got on without any help.
 // No value of the user was the reason for such a rejection. A rejection that persists is a matter of the other oracles.
 func (j *judge) invalidRequests() (all []state.Diff, _ simrun.Reason) {
-	steps := j.Trace.Steps
+	steps, seen := j.Trace.Steps, map[string]bool{}
 	for i := range steps {
 		step := &steps[i]
-		if len(step.Invalid) == 0 || j.Faulted || j.ledger.ActorOf(step.Point.Process) != state.ByOperator {
+		if state.IsUserAction(step) {
+			clear(seen)
+		}
+		if len(step.Invalid) == 0 || j.Faulted || j.ledger.ActorOf(step.Point.Process) != state.ByOperator || seen[step.Point.Name()] {
 			continue
 		}
+		seen[step.Point.Name()] = true // the last retry of a run is followed by no error, although nothing is overcome
 		next := len(steps)
 		if n := slices.IndexFunc(steps[i:], func(s engine.Step) bool { return state.IsUserAction(&s) }); n >= 0 {
 			next = i + n
 		}
-		// An operator may try an update, and replace the object if a field turns out to be immutable. And the API server
-		// refuses a new finalizer for an object whose deletion a stale cache does not show yet.
+		// An operator may probe with a creation what the cluster supports, or try an update and replace the object if a field
+		// turns out to be immutable. And the API server refuses a new finalizer if a stale cache hides the deletion.
 		o := j.ledger.Find(engine.ParseKey(step.Point.Kind, step.Point.Object), i)
 		if o == nil || o.Deleted < next || j.ledger.Before(next).Objects[o.Ref].Terminating() || !j.overcomes(i, next) {
 			continue

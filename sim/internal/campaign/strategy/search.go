@@ -54,8 +54,9 @@ func Search(p *pipeline.Pipeline, created campaign.Created) loop.Task {
 		p.Histories.Campaign.Create(t, p.Histories.Limit())
 		s.created = true
 		// The named scenarios run before the histories, so that a failure which both show keeps the ID that baselines know.
-		t.Await(func() bool { return s.unrun == 0 })
-		p.Histories.Campaign.Start()
+		haveRun := func() bool { return s.unrun == 0 }
+		p.Histories.Campaign.StartAfter(haveRun)
+		t.Await(haveRun)
 		for _, k := range p.Histories.Samples {
 			t.Spawn(loop.Order{}, func(t *loop.T) { s.searchNovel(t, k) })
 		}

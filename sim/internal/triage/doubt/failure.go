@@ -92,13 +92,18 @@ func (q *inquiry) failedAt() time.Duration {
 	return q.Run.Trace.End
 }
 
+// panickedAt returns the time of the first panic.
+func (q *inquiry) panickedAt() time.Duration {
+	if recovered := q.Run.Trace.Recovered; len(recovered) > 0 {
+		return recovered[0].At
+	}
+	return q.failedAt()
+}
+
 // guessBeforePanic doubts a panic that directly follows a guessed answer, which may lack a field that real answers
 // always have. A call that nothing answers is no excuse, because real systems fail too.
 func (q *inquiry) guessBeforePanic() Doubt {
-	at := q.failedAt()
-	if recovered := q.Run.Trace.Recovered; len(recovered) > 0 {
-		at = recovered[0].At
-	}
+	at := q.panickedAt()
 	for _, c := range q.run.calls() {
 		if c.guessed && c.At <= at && at-c.At < time.Second && !q.ref.harmless[c.request()] {
 			return c.obstacle().Doubt
@@ -110,7 +115,7 @@ func (q *inquiry) guessBeforePanic() Doubt {
 // statusBeforePanic doubts a panic that follows a status which the history has written for a custom object. The status may
 // lack a field that the object's real controller always writes.
 func (q *inquiry) statusBeforePanic() Doubt {
-	for i := range q.Run.Trace.Steps {
+	for i := 0; i < len(q.Run.Trace.Steps) && q.Run.Trace.Steps[i].At <= q.panickedAt(); i++ {
 		step := &q.Run.Trace.Steps[i]
 		if p := step.Point; p.Process == engine.User && p.Detail == "status" && len(step.Changes) > 0 && state.IsCustom(step.Changes[0].After.Content()) {
 			return Doubt{

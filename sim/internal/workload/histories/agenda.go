@@ -42,6 +42,9 @@ func (a *agenda) hasTasksBefore(priority history.Priority) bool {
 func (s *Subject) later(priority history.Priority, task loop.Task) {
 	s.agenda.pending[priority]++
 	s.campaign.spawn(s.nextTurn(priority), func(t *loop.T) {
+		if mayRun := s.campaign.mayRun; mayRun != nil && priority > history.Urgent {
+			t.Await(mayRun)
+		}
 		task(t)
 		s.agenda.pending[priority]--
 	})

@@ -34,6 +34,8 @@ type Campaign struct {
 	// Shard leaves out the histories of other shards on which no later history depends.
 	Shard Shard
 
+	// mayRun, if set, is the condition of StartAfter.
+	mayRun   func() bool
 	spawn    func(loop.Order, loop.Task)
 	covered  map[unit]bool
 	mistakes map[mistake]*failure
@@ -110,6 +112,13 @@ func (c *Campaign) Create(t *loop.T, limit int) {
 			s.creation = s.observer().creationOf(runs[i])
 		}
 	}
+}
+
+// StartAfter is like Start, but only the urgent histories run before a condition holds. Those confirm what the source
+// shows, so a slow operator gets them although its other runs take minutes.
+func (c *Campaign) StartAfter(condition func() bool) {
+	c.mayRun = condition
+	c.Start()
 }
 
 // Start spawns the tasks for all further histories of the subjects whose creation has happened as planned.

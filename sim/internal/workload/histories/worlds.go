@@ -137,9 +137,13 @@ func (c *worldCorpus) works(w world) bool {
 	return true
 }
 
-// join adds a world to the corpus, and spawns the work that follows from it.
+// join adds a world to the corpus, and spawns the work that follows from it. The corpus may have filled up while the
+// candidate ran.
 func (c *worldCorpus) join(w world) {
 	s := c.subject
+	if c.worlds == maxWorlds {
+		return
+	}
 	c.worlds++
 	c.reached.Add(w.run.Blocks)
 	w.Oracle = ""

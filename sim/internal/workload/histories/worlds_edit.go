@@ -29,13 +29,13 @@ func (c *worldCorpus) editsOf(w world) (all []delta.Change) {
 		}
 		isInBlock := slices.ContainsFunc(w.Initial, func(set delta.Change) bool { return f.Path.HasPrefix(blockOf(set.Path)) })
 		selects := slices.ContainsFunc(jsonobj.Texts(own), func(text string) bool { return slices.Contains(selecting, text) })
-		i := slices.IndexFunc(f.Values, func(v delta.Change) bool { return !jsonobj.Equal(v.Value, effective) })
-		if _, hasParent := f.Path.Parent().Get(manifest); !hasParent || f.Immutable || i < 0 || !isInBlock && !selects {
+		others := slices.DeleteFunc(slices.Clone(f.Values), func(v delta.Change) bool { return jsonobj.Equal(v.Value, effective) })
+		if _, hasParent := f.Path.Parent().Get(manifest); !hasParent || f.Immutable || len(others) == 0 || !isInBlock && !selects {
 			continue
 		}
 		namesObject := slices.ContainsFunc(w.Script(&s.Target).Accompanying(), func(o map[string]any) bool { return own == jsonobj.String(o, "metadata", "name") })
 		if !namesObject && len(all) < maxWorldEdits && c.first("edit", f.Path) {
-			all = append(all, delta.Change{Path: f.Path, Value: f.Values[i].Value})
+			all = append(all, delta.Change{Path: f.Path, Value: others[len(others)-1].Value}) // neighbours in an enum tend to be alike
 		}
 	}
 	return all

@@ -22,7 +22,7 @@ func (c *worldCorpus) follow(w world, inputs []history.Input) {
 	}
 	for _, in := range inputs {
 		if in.Kind() == "Node" && (c.first("node") || hasNewWork) { // each sort of child may be placed on the Node
-			c.thenDelete(history.Inputs, w, history.DeleteInput{Input: in})
+			c.remove(w, in, false)
 		}
 	}
 

@@ -124,8 +124,8 @@ func (c *worldCorpus) considerBlock(edit []delta.Change) {
 	var claim delta.Claim
 	var changes []delta.Change
 	for _, f := range s.LeafFields() {
-		// A field may be required beside another, and has then been set with that one.
-		if slices.Equal(f.Path.Parent(), block) && f.Source != delta.Guessed && claim.Allows(f.Values[:1]) {
+		// Each optional field brings the required ones along.
+		if slices.Equal(f.Path.Parent(), block) && !f.Required && f.Source != delta.Guessed && claim.Allows(f.Values[:1]) {
 			claim.Add(f.Values[:1], 1)
 			changes = append(changes, f.Values[0])
 		}

@@ -40,10 +40,11 @@ func (c *worldCorpus) supplyTogether(from world, needs []history.Need) {
 			h = h.With(need.Candidates()[0])
 		}
 		w, ok := c.probe(t, history.Inputs, from, h)
-		switch isOwn := func(need history.Need) bool { return c.isOwn(w, need, need.Candidates()[0]) }; {
+		ok = ok && !slices.ContainsFunc(needs, func(need history.Need) bool { return c.isOwn(w, need, need.Candidates()[0]) })
+		switch {
 		case ok && !c.isNovel(w):
 			c.judge(w)
-		case ok && c.works(w) && !slices.ContainsFunc(needs, isOwn):
+		case ok && c.works(w):
 			c.judge(w)
 			c.join(w)
 			for _, need := range needs {

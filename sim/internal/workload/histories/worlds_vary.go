@@ -2,6 +2,7 @@ package histories
 
 import (
 	"slices"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
@@ -29,21 +30,30 @@ func (c *worldCorpus) vary(w world, in history.Input, o *state.Object) {
 		return
 	}
 	c.varyStatus(w, in, o)
-	isFree := jsonobj.Field(o.Content(), "metadata", "finalizers") == nil
-	switch {
-	case in.IsChild:
+	if in.IsChild {
 		if history.IsRestorable(in.Manifest) && c.heldKinds < maxHeldKinds && c.first("child", in.Kind()) {
 			c.heldKinds++
 			s.queueHistory(history.MoreInputs, w.Then(history.HoldInput{Input: in}).JudgedBy(oracle.Repairs))
 		}
 		return
-	case !isFree:
-		c.thenDelete(history.Inputs, w, history.DeleteInput{Input: in})
-	default:
-		c.thenDelete(history.Inputs, w, history.HoldInput{Input: in})
 	}
+	c.remove(w, in, jsonobj.Field(o.Content(), "metadata", "finalizers") == nil)
 	if !slices.ContainsFunc(s.References, func(other map[string]any) bool { return jsonobj.SameObject(other, in.Manifest) }) {
 		c.varyFields(w, in, o)
+	}
+}
+
+// remove queues the histories in which an input of someone else disappears before the sample does. In the first, both are
+// deleted together, as kubectl deletes the objects of a file. In the second, the operator has time to react. mayHold lets
+// a foreign finalizer delay that second deletion.
+func (c *worldCorpus) remove(w world, in history.Input, mayHold bool) {
+	together := w.Then(history.DeleteInput{Input: in}, history.Delete{}).JudgedBy(oracle.CleansUp)
+	together.Steps[len(together.Steps)-1].After = time.Millisecond
+	c.subject.queueHistory(history.Inputs, together)
+	if mayHold {
+		c.thenDelete(history.MoreInputs, w, history.HoldInput{Input: in})
+	} else {
+		c.thenDelete(history.MoreInputs, w, history.DeleteInput{Input: in})
 	}
 }
 
