@@ -114,6 +114,7 @@ func (cv *Coverage) Report(samples []*SampleHistories, health *Health) *coverage
 			continue
 		}
 		kind := coverage.Kind{Name: k.name, Readiness: k.Readiness}
+		var inputs []coverage.Input
 		for _, h := range samples {
 			if h.creation.Sample.GetKind() != k.name {
 				continue
@@ -122,10 +123,14 @@ func (cv *Coverage) Report(samples []*SampleHistories, health *Health) *coverage
 			if kind.State == coverage.Idle && h.Subject.Tally.ActsInSomeWorld {
 				kind.Readiness = coverage.Readiness{State: coverage.Unreported, Evidence: "the operator acts only after a long wait, or with other objects"}
 			}
-			kind.Inputs = h.Subject.Tally.AddInputsTo(kind.Inputs)
+			inputs = h.Subject.Tally.AddInputsTo(inputs)
 			if h.Subject.FieldsTried() >= kind.FieldsTried {
 				kind.Fields, kind.FieldsTried = len(h.Subject.Fields), h.Subject.FieldsTried()
 			}
+		}
+		for _, in := range inputs {
+			in.For = k.name
+			cv.report.Inputs = append(cv.report.Inputs, in)
 		}
 		cv.report.Kinds = append(cv.report.Kinds, kind)
 	}

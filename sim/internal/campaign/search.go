@@ -114,6 +114,11 @@ func (s *Searcher) isWorthSearching(sc *workload.Scenario) bool {
 // SearchNovel gives a novel history of a sample its quick search. It returns false if the history runs no changed function.
 func (s *Searcher) SearchNovel(t *loop.T, k *SampleHistories, novel *histories.NovelHistory) (inFocus bool) {
 	k.Subject.Novel.Shrink(t, novel)
+	return s.SearchWorld(t, k, novel)
+}
+
+// SearchWorld is like SearchNovel, but searches the history as it is. The corpus has already split the candidate of a world.
+func (s *Searcher) SearchWorld(t *loop.T, k *SampleHistories, novel *histories.NovelHistory) (inFocus bool) {
 	sc := k.scenario(novel.History)
 	sc.SearchFrom, s.Learner.lessonOf(sc).wrong = novel.From, novel.Wrong
 	if s.Division != nil {

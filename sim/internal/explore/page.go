@@ -113,16 +113,12 @@ func overviewCoverage(c *coverage.Report) *overview.Coverage {
 	share := func(c coverage.Count) overview.Share {
 		return overview.Share{Reached: c.Covered, Statements: c.Statements}
 	}
-	out := &overview.Coverage{Share: share(c.Count)}
+	out := &overview.Coverage{Share: share(c.Count), Inputs: coverage.InputLines(c.Inputs)}
 	for _, controller := range c.Controllers {
 		out.Controllers = append(out.Controllers, overview.Controller{Name: controller.Name, Share: share(controller.Count)})
 	}
 	for _, k := range c.Kinds {
-		kind := overview.Kind{Name: k.Name, State: k.Readiness.String(), Exercised: k.State.Exercised(), Fields: k.Fields, FieldsTried: k.FieldsTried}
-		for _, in := range k.Inputs {
-			kind.Inputs = append(kind.Inputs, in.String())
-		}
-		out.Kinds = append(out.Kinds, kind)
+		out.Kinds = append(out.Kinds, overview.Kind{Name: k.Name, State: k.Readiness.String(), Exercised: k.State.Exercised(), Fields: k.Fields, FieldsTried: k.FieldsTried})
 	}
 	for _, b := range c.Blockers {
 		out.Blockers = append(out.Blockers, overview.Blocker{File: b.File, Line: b.Line, Statements: b.Statements, Source: b.Source, Outcome: b.Outcome.Text(), Needs: b.NeedsText()})

@@ -309,12 +309,15 @@ func (a *fieldAuditor) planUnread(priority history.Priority) {
 			continue
 		}
 		// Several blocks may have the same Go type. The first of them makes the finding, and the others only add to it.
-		turn, declared := priority, a.UseOf(f.Path).Declared
-		if slices.ContainsFunc(a.unread, func(other delta.Path) bool { return a.UseOf(other).Declared == declared }) {
-			turn = max(priority, history.Contracts)
+		isRepeat := slices.ContainsFunc(a.unread, func(other delta.Path) bool { return a.UseOf(other).Declared == a.UseOf(f.Path).Declared })
+		if a.unread = append(a.unread, f.Path); !isRepeat {
+			a.Spawn(priority, func(t *Task) { a.confirm(t, f, nil, f.Values[0]) })
+			continue
 		}
-		a.unread = append(a.unread, f.Path)
-		a.Spawn(turn, func(t *Task) { a.confirm(t, f, nil, f.Values[0]) })
+		a.Spawn(max(priority, history.Contracts), func(t *Task) {
+			t.AwaitBefore(history.Dependencies)
+			a.confirm(t, f, nil, f.Values[0])
+		})
 	}
 }
 

@@ -59,6 +59,7 @@ func Search(p *pipeline.Pipeline, created campaign.Created) loop.Task {
 		t.Await(haveRun)
 		for _, k := range p.Histories.Samples {
 			t.Spawn(loop.Order{}, func(t *loop.T) { s.searchNovel(t, k) })
+			t.Spawn(loop.Order{}, func(t *loop.T) { s.searchWorlds(t, k) })
 		}
 
 		t.Await(func() bool { return s.unsearched == 0 })
@@ -189,10 +190,10 @@ func (s *search) laterRounds(t *loop.T, sc *workload.Scenario, turn int) {
 
 // searchNovel spawns a search for faults for each novel history of a sample, as it becomes due.
 func (s *search) searchNovel(t *loop.T, k *campaign.SampleHistories) {
-	order := loop.Order{Class: loop.Faults, Turn: len(s.Subject.Operator.Samples)}
+	order := loop.Order{Class: loop.Faults, Priority: creationQuick, Turn: len(s.Subject.Operator.Samples)}
 	n := 0
 	for novel := range k.Subject.Novel.Due(t, s.Histories.Limit()/histories.RunsPerNovel) {
-		if n, order.Priority = n+1, creationQuick; n > earlyNovel && !novel.WholeLife {
+		if n++; n > earlyNovel {
 			order.Priority = replicasQuick
 		}
 		order.Turn++
@@ -201,6 +202,19 @@ func (s *search) searchNovel(t *loop.T, k *campaign.SampleHistories) {
 				novel = k.Subject.Novel.Take()
 			}
 		})
+	}
+}
+
+// searchWorlds spawns a search for faults for each world of a sample that deserves one. Only the life of a world can show
+// that a fault loses something of another client's object, so those come first.
+func (s *search) searchWorlds(t *loop.T, k *campaign.SampleHistories) {
+	order := loop.Order{Class: loop.Faults, Turn: len(s.Subject.Operator.Samples)}
+	for world := range k.Subject.Novel.DueWorlds(t, s.Histories.Limit()/histories.RunsPerNovel) {
+		if order.Priority = replicasQuick; world.WholeLife {
+			order.Priority = creationQuick
+		}
+		order.Turn++
+		t.Spawn(order, func(t *loop.T) { s.Searcher.SearchWorld(t, k, world) })
 	}
 }
 

@@ -113,7 +113,7 @@ func (s *Summary) CoverageSections(blockers bool) []finding.Section {
 	report := s.Coverage()
 	all := []finding.Section{notice.Section(notice.Coverage, report.Headline(), report.Lines()...)}
 	all = slices.Concat(all, []finding.Section{s.tested()}, s.unhealthySections())
-	if lines := report.InputLines(); len(lines) > 0 {
+	if lines := coverage.InputLines(report.Inputs); len(lines) > 0 {
 		varied := finding.Section{Label: "varied", Text: finding.Plural(len(lines), "object") + " that the operator reads", Details: lines, Role: finding.Background}
 		all = append(all, varied)
 	}

@@ -62,6 +62,8 @@ type Coverage struct {
 	Kinds       []Kind
 	Files       []File
 	Blockers    []Blocker
+	// Inputs has a line for each object that histories have varied, with the states that were tried.
+	Inputs []string
 }
 
 // A Share counts statements.
@@ -81,8 +83,6 @@ type Kind struct {
 	Name, State         string
 	Exercised           bool
 	Fields, FieldsTried int
-	// Inputs has a line for each object that histories have varied.
-	Inputs []string
 }
 
 // A File is a source file with its counted blocks, which do not overlap.

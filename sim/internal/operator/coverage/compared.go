@@ -31,12 +31,12 @@ type Uses struct {
 	Compared map[string][]Constant
 }
 
-// Uses returns what the code that controllers can reach does with fields.
-func (p *Program) Uses() Uses {
+// UsesIn returns what the code that controllers can reach does with fields.
+func UsesIn(p *Program) Uses {
 	u := Uses{Selected: map[string]bool{}, Compared: map[string][]Constant{}}
 	compare := func(field string, with ...ast.Expr) {
 		field = strings.ToLower(field)
-		for _, c := range p.constantsIn(with) {
+		for _, c := range constantsIn(p, with) {
 			if field != "" && !slices.Contains(u.Compared[field], c) {
 				u.Compared[field] = append(u.Compared[field], c)
 			}
@@ -70,11 +70,11 @@ func (p *Program) Uses() Uses {
 }
 
 // constantsIn returns the constants from which some expressions may get their values.
-func (p *Program) constantsIn(expressions []ast.Expr) (all []Constant) {
+func constantsIn(p *Program, expressions []ast.Expr) (all []Constant) {
 	for _, e := range expressions {
 		for _, origin := range p.origins(unconverted(e)) {
 			origin = unconverted(origin)
-			if value := p.constant(origin); value != "" || p.isOfDependency(origin) {
+			if value := p.constant(origin); value != "" || isOfDependency(p, origin) {
 				all = append(all, Constant{Name: source.Name(origin), Value: value})
 			}
 		}
@@ -83,7 +83,7 @@ func (p *Program) constantsIn(expressions []ast.Expr) (all []Constant) {
 }
 
 // isOfDependency reports whether an expression names something that a dependency declares, such as batchv1.JobFailed.
-func (p *Program) isOfDependency(e ast.Expr) bool {
+func isOfDependency(p *Program, e ast.Expr) bool {
 	selector, is := e.(*ast.SelectorExpr)
 	if !is || p.object(selector) != nil {
 		return false

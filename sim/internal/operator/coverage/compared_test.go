@@ -40,7 +40,7 @@ func unreachable(t *Task) bool { return t.Hidden == "never" }
 
 func inspect(t *Task, job *batchv1.Job) {
 ` + statements + "\n}"})
-	return p.Uses()
+	return UsesIn(p)
 }
 
 func TestUsesFindsTheConstantsOfEachField(t *testing.T) {

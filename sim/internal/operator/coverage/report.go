@@ -13,6 +13,8 @@ type Report struct {
 	Count
 	Controllers []Controller `json:"controllers"`
 	Kinds       []Kind       `json:"kinds"`
+	// Inputs are the objects that histories have varied, in the order of Kinds and then by name.
+	Inputs []Input `json:"inputs,omitempty"`
 	// Blockers are sorted by the number of statements behind them, the largest first.
 	Blockers []Blocker `json:"blockers"`
 	// Files are all source files of the operator that are not generated, sorted by path.
@@ -91,12 +93,12 @@ type Kind struct {
 	FieldsTried int `json:"fieldsTried"`
 	// Histories counts the generated histories that ran without faults.
 	Histories int `json:"histories,omitempty"`
-	// Inputs are the objects that those histories have varied, sorted by name.
-	Inputs []Input `json:"inputs,omitempty"`
 }
 
 // An Input is an object that the operator reads, with the states in which histories have tried it.
 type Input struct {
+	// For is the kind whose histories have varied the object.
+	For string `json:"for"`
 	// Name has the kind and the key, as in "Secret default/token".
 	Name string `json:"name"`
 	// States are words for people, such as "late" and "status: Failed".

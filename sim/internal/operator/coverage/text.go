@@ -145,21 +145,16 @@ func (b *Blocker) NeedsText() string {
 	return strings.Join(parts, "; ")
 }
 
-// InputLines returns one line for each input that histories have varied, such as "Secret default/token: deleted, late".
-// If several kinds have inputs, each line begins with its kind.
-func (r *Report) InputLines() (lines []string) {
-	kinds := slices.DeleteFunc(slices.Clone(r.Kinds), func(k Kind) bool { return len(k.Inputs) == 0 })
-	for _, k := range kinds {
-		for _, in := range k.Inputs {
-			line := in.String()
-			if len(kinds) > 1 {
-				line = "for the " + k.Name + ", " + line
-			}
-			lines = append(lines, line)
+// InputLines returns one line for each input, such as "Secret default/token: deleted, late". If the inputs are for several
+// kinds, each line begins with its kind.
+func InputLines(inputs []Input) (lines []string) {
+	hasSeveralKinds := slices.ContainsFunc(inputs, func(in Input) bool { return in.For != inputs[0].For })
+	for _, in := range inputs {
+		line := in.Name + ": " + strings.Join(in.States, ", ")
+		if hasSeveralKinds {
+			line = "for the " + in.For + ", " + line
 		}
+		lines = append(lines, line)
 	}
 	return lines
 }
-
-// String names the input and lists its states.
-func (in Input) String() string { return in.Name + ": " + strings.Join(in.States, ", ") }

@@ -81,6 +81,7 @@ func TestSuppliesOfBuiltinKinds(t *testing.T) {
 	for name, from := range map[string]string{
 		"Node": "", "Namespace": "", "Pod": "", "Service": "", "Secret": "", "Deployment": "", "StatefulSet": "", "DaemonSet": "",
 		"PersistentVolumeClaim": "", "IngressClass": "", "ServiceAccount": "", "ClusterRole": "other/role.yml",
+		"Job": "", "CronJob": "", "PodDisruptionBudget": "", "HorizontalPodAutoscaler": "", "Ingress": "", "PersistentVolume": "",
 	} {
 		kind, _ := o.KindCalled(name)
 		want := Want{Kind: kind, Name: "shop-reader"}
@@ -88,9 +89,9 @@ func TestSuppliesOfBuiltinKinds(t *testing.T) {
 			t.Errorf("%s: got %+v, %v", name, all, err)
 		}
 	}
-	kind, _ := o.KindCalled("CronJob")
+	kind, _ := o.KindCalled("ReplicaSet")
 	if all, err := o.Supplies(&Sample{}, Want{Kind: kind, Name: "a"}); all != nil || err != nil {
-		t.Errorf("want no invalid CronJob, got %+v, %v", all, err)
+		t.Errorf("want no invalid ReplicaSet, got %+v, %v", all, err)
 	}
 }
 

@@ -85,7 +85,9 @@ func (s *Subject) caseOf(h history.History) loop.Case {
 func (s *Subject) counted(h history.History, runs int) loop.Case {
 	c := s.caseOf(h)
 	c.Budget, c.Units = &s.agenda.budget, runs
-	c.Moot = func() bool { return s.Tally.Skipped[Inconclusive] >= maxInconclusive || s.repeatsRecreation(h) }
+	c.Moot = func() bool {
+		return s.Tally.Skipped[Inconclusive] >= maxInconclusive || s.campaign.repeatsRecreation(s.Kind(), h)
+	}
 	return c
 }
 
@@ -105,8 +107,8 @@ func (s *Subject) run(t *loop.T, h history.History) *simrun.Result { return usab
 
 // repeatsRecreation reports whether h would only show again, at the cost of a hot loop, that the operator
 // ignores a deletion in progress.
-func (s *Subject) repeatsRecreation(h history.History) bool {
-	return s.campaign.mistakes[mistake{class: ids.RecreatesChildren, subject: s.Kind()}] != nil && slices.ContainsFunc(h.Steps, func(step history.Step) bool {
+func (c *Campaign) repeatsRecreation(kind string, h history.History) bool {
+	return c.mistakes[mistake{class: ids.RecreatesChildren, subject: kind}] != nil && slices.ContainsFunc(h.Steps, func(step history.Step) bool {
 		deletion, _ := step.Action.(history.Delete)
 		return deletion.Propagation != ""
 	})

@@ -121,7 +121,7 @@ func (q *NovelQueue) follow(h history.History, script *history.Script, r *simrun
 // other objects can still be compared, so its failure need not hide the failures that take a fault.
 func (q *NovelQueue) followFailing(h history.History, script *history.Script, r *simrun.Result) {
 	s := q.subject
-	if len(r.Failed()) > len(r.Violations) || Recreates(r) || len(h.Steps) == 0 || h.Oracle != "" {
+	if len(r.Failed()) > len(r.Violations) || Recreates(r) || len(h.Steps) == 0 {
 		return
 	}
 	novel := &NovelHistory{History: h, Wrong: []string{s.Kind()}}
@@ -223,9 +223,7 @@ func takeBest(all *[]*NovelHistory) *NovelHistory {
 // Shrink also sets the history's From.
 func (q *NovelQueue) Shrink(t *loop.T, n *NovelHistory) {
 	s := q.subject
-	if n.WholeLife {
-		return
-	}
+
 	if n.Wrong == nil && (len(n.Steps) > 1 || len(n.Paths()) > 1) {
 		needed := slices.MaxFunc(n.reached, func(a, b unit) int { return a.weight() - b.weight() })
 		n.History, _ = s.shrink(t, n.History, nil, maxNovelShrinkRuns, func(h history.History, r *simrun.Result) bool {

@@ -33,7 +33,7 @@ func (s *Subject) try(t *loop.T, priority history.Priority, shard Shard, h histo
 	if leftOut {
 		return nil, true
 	}
-	return s.evaluate(h, script, r), false
+	return s.evaluate(priority, h, script, r), false
 }
 
 // attempt runs a history whose script is usable, and reports nothing. The run is nil if the scenario is invalid.
@@ -50,7 +50,7 @@ func (s *Subject) attempt(t *loop.T, priority history.Priority, shard Shard, h h
 	}
 	r := t.One(c)
 	if wasLeftOut(r) {
-		isMissed := priority != history.Chains && r.Digest != leftToOthers{} && !s.repeatsRecreation(h) // chains never run out
+		isMissed := priority != history.Chains && r.Digest != leftToOthers{} && !s.campaign.repeatsRecreation(s.Kind(), h) // chains never run out
 		s.agenda.leftOut = s.agenda.leftOut || isMissed
 		return nil, true
 	}
@@ -59,7 +59,7 @@ func (s *Subject) attempt(t *loop.T, priority history.Priority, shard Shard, h h
 
 // evaluate counts the run of a history, and spawns the analysis of its failures. It returns the run if the history has
 // happened as planned, and otherwise nil.
-func (s *Subject) evaluate(h history.History, script *history.Script, r *simrun.Result) *simrun.Result {
+func (s *Subject) evaluate(priority history.Priority, h history.History, script *history.Script, r *simrun.Result) *simrun.Result {
 	s.Tally.Histories++
 	if IsCutShort(h, r) {
 		s.Tally.try(h.Changes())
@@ -74,9 +74,11 @@ func (s *Subject) evaluate(h history.History, script *history.Script, r *simrun.
 	s.Tally.try(h.Changes())
 	s.Tally.vary(script.Varied)
 	s.investigator.noteWaived(script, r)
-	if len(symptoms) == 0 {
+	switch {
+	case isOfInputs(priority): // the corpus chooses the worlds that get faults
+	case len(symptoms) == 0:
 		s.Novel.follow(h, script, r)
-	} else {
+	default:
 		s.Novel.followFailing(h, script, r)
 	}
 	if len(symptoms)+len(s.contractor.breachesIn(r)) > 0 {

@@ -68,6 +68,8 @@ type worldCorpus struct {
 	worlds, probes int
 	// heldKinds counts the kinds of children that have been kept terminating.
 	heldKinds int
+	// forFaults holds the worlds that deserve a search for faults, in the order in which they have joined.
+	forFaults []*NovelHistory
 	// watchers are the functions that plans have passed to oracle.Pass.OnWorld.
 	watchers []func(*oracle.World)
 }
@@ -111,7 +113,7 @@ func (c *worldCorpus) probe(t *loop.T, priority history.Priority, from world, h 
 
 // judge reports the failures of a candidate, and returns whether its run has an end state.
 func (c *worldCorpus) judge(w world) bool {
-	c.subject.evaluate(w.History, w.Script(&c.subject.Target), w.run)
+	c.subject.evaluate(history.Inputs, w.History, w.Script(&c.subject.Target), w.run)
 	return !hasFatalFailure(w.run)
 }
 

@@ -26,18 +26,8 @@ func (c *worldCorpus) follow(w world, inputs []history.Input) {
 		}
 	}
 
-	switch {
-	case borrows:
-		s.Novel.keep(&NovelHistory{History: w.Then(history.Delete{}), WholeLife: true, score: wholeLifeScore})
-	case len(w.Steps) > 0:
-		if _, isWritten := w.Steps[len(w.Steps)-1].Action.(history.SetStatus); isWritten && len(w.run.Failed()) == 0 {
-			s.Novel.follow(w.History, w.Script(&s.Target), w.run)
-		}
-	}
+	c.offerForFaults(w, borrows)
 	if len(w.Steps) == 0 {
 		c.edit(w)
 	}
 }
-
-// wholeLifeScore puts the life of a world before all histories that have only reached new code.
-const wholeLifeScore = favouredScore / 2

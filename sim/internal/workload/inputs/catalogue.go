@@ -39,7 +39,7 @@ func (c *Catalogue) Around(sample *discover.Sample, target *history.Target) *Sur
 
 func (c *Catalogue) fieldUses() *coverage.Uses {
 	if c.uses == nil {
-		c.uses = new(c.Code().Uses())
+		c.uses = new(coverage.UsesIn(c.Code()))
 	}
 	return c.uses
 }
