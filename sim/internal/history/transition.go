@@ -31,3 +31,15 @@ func Pack(transitions []Transition, size int) (packed []Transition) {
 	}
 	return packed
 }
+
+// PackChanges is like Pack for single changes.
+func PackChanges(changes []delta.Change, size int) (packed [][]delta.Change) {
+	var transitions []Transition
+	for i := range changes {
+		transitions = append(transitions, Transition{To: changes[i : i+1]})
+	}
+	for _, t := range Pack(transitions, size) {
+		packed = append(packed, t.To)
+	}
+	return packed
+}

@@ -8,7 +8,6 @@ import (
 	"sync"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
@@ -146,12 +145,9 @@ func planReferencedValues(p *Pass) {
 				continue
 			}
 			filled[in.Kind()] = true
-			var edits []history.Transition
-			for _, c := range w.Generated(in) {
-				edits = append(edits, history.Transition{From: []delta.Change{c}})
-			}
-			if packs := history.Pack(edits, len(edits)); len(edits) > 0 {
-				p.Queue(history.Inputs, w.With(history.Supply{Manifest: in.Manifest, Changes: packs[0].From, State: history.Changed}))
+			if changes := w.Generated(in); len(changes) > 0 {
+				filling := history.PackChanges(changes, len(changes))[0]
+				p.Queue(history.Inputs, w.With(history.Supply{Manifest: in.Manifest, Changes: filling, State: history.Changed}))
 			}
 		}
 	})

@@ -16,10 +16,10 @@ const maxSmaller = 32
 // or items, or with smaller numbers. Each is strictly simpler, so repeated shrinking ends. They
 // may be invalid.
 func Smaller(c Change) (all []Change) {
-	for _, with := range fewer(c.With) {
+	for _, with := range Fewer(c.With) {
 		all = append(all, Change{c.Path, c.Value, c.Remove, with, c.Objects})
 	}
-	for _, objects := range fewer(c.Objects) {
+	for _, objects := range Fewer(c.Objects) {
 		all = append(all, Change{c.Path, c.Value, c.Remove, c.With, objects})
 	}
 	for _, value := range smallerValues(c.Value) {
@@ -38,8 +38,8 @@ func weight(c Change) int {
 	return n
 }
 
-// fewer returns the empty list, the halves of a long list, and the list without each item.
-func fewer[T any](list []T) (all [][]T) {
+// Fewer returns the empty list, the halves of a long list, and the list without each item.
+func Fewer[T any](list []T) (all [][]T) {
 	if len(list) > 1 {
 		all = append(all, []T{})
 	}
@@ -61,7 +61,7 @@ func smallerValues(value any) (all []any) {
 			}
 		}
 	case []any:
-		for _, list := range fewer(v) {
+		for _, list := range Fewer(v) {
 			all = append(all, list)
 		}
 		for i := 0; i < len(v) && len(all) < 2*maxSmaller; i++ {
@@ -71,7 +71,7 @@ func smallerValues(value any) (all []any) {
 		}
 	case map[string]any:
 		keys := slices.Sorted(maps.Keys(v))
-		for _, kept := range fewer(keys) {
+		for _, kept := range Fewer(keys) {
 			m := maps.Clone(v)
 			maps.DeleteFunc(m, func(key string, _ any) bool { _, found := slices.BinarySearch(kept, key); return !found })
 			all = append(all, m)

@@ -17,10 +17,10 @@ const referencesPerWorld = 8
 // seed spawns the candidates that need no survey: the other samples, the immutable references, and a long wait.
 func (c *worldCorpus) seed() {
 	s := c.subject
-	var references [][]delta.Change
+	var references []delta.Change
 	for _, f := range s.Fields {
 		if f.Immutable && (len(f.Values[0].Objects) > 0 || f.Source == delta.Guessed) {
-			references = append(references, f.Values[:1])
+			references = append(references, f.Values[0])
 		}
 	}
 	c.considerTogether(history.MoreInputs, references)
@@ -39,33 +39,22 @@ func (c *worldCorpus) followReferences(probes []probe, r *simrun.Result) {
 		return
 	}
 	names := c.subject.Surroundings.Names(r)
-	var references [][]delta.Change
+	var references []delta.Change
 	for _, p := range probes {
 		for _, change := range p.states[0] {
 			asked := slices.DeleteFunc(jsonobj.Texts(change.Value), func(text string) bool { return !names[text] || c.names[text] })
 			if slices.Sort(asked); len(asked) > 0 && !p.detail && c.first("reference", asked) {
-				references = append(references, []delta.Change{change})
+				references = append(references, change)
 			}
 		}
 	}
 	c.considerTogether(history.Inputs, references)
 }
 
-// considerTogether is like consider for edits that may interfere with each other. It spawns as few tasks as it can.
-func (c *worldCorpus) considerTogether(priority history.Priority, edits [][]delta.Change) {
-	for len(edits) > 0 {
-		var claim delta.Claim
-		var together, rest [][]delta.Change
-		for _, edit := range edits {
-			if len(together) < referencesPerWorld && claim.Allows(edit) {
-				claim.Add(edit, 1)
-				together = append(together, edit)
-			} else {
-				rest = append(rest, edit)
-			}
-		}
-		c.consider(priority, together)
-		edits = rest
+// considerTogether is like consider for changes that may interfere with each other. It spawns as few tasks as it can.
+func (c *worldCorpus) considerTogether(priority history.Priority, changes []delta.Change) {
+	for _, together := range history.PackChanges(changes, referencesPerWorld) {
+		c.consider(priority, slices.Collect(slices.Chunk(together, 1)))
 	}
 }
 
@@ -121,16 +110,14 @@ func (c *worldCorpus) considerBlock(edit []delta.Change) {
 	if _, isSet := block.Get(s.Manifest); isSet || !c.first("block", block) {
 		return
 	}
-	var claim delta.Claim
 	var changes []delta.Change
 	for _, f := range s.LeafFields() {
 		// Each optional field brings the required ones along.
-		if slices.Equal(f.Path.Parent(), block) && !f.Required && f.Source != delta.Guessed && claim.Allows(f.Values[:1]) {
-			claim.Add(f.Values[:1], 1)
+		if slices.Equal(f.Path.Parent(), block) && !f.Required && f.Source != delta.Guessed {
 			changes = append(changes, f.Values[0])
 		}
 	}
 	if len(changes) > 1 {
-		c.consider(history.MoreInputs, [][]delta.Change{changes})
+		c.consider(history.MoreInputs, history.PackChanges(changes, maxBatch)[:1])
 	}
 }

@@ -65,29 +65,23 @@ func (c *worldCorpus) thenDelete(priority history.Priority, w world, actions ...
 // varyFields changes many fields of an input at once. It leaves out the fields that the operator writes, because the
 // operator may rightly undo such a change.
 func (c *worldCorpus) varyFields(w world, in history.Input, o *state.Object) {
-	packs := func(changes []delta.Change) []history.Transition {
-		var edits []history.Transition
-		for _, change := range changes {
-			if by, _ := o.Writer(change.Path.String()); by != state.ByOperator {
-				edits = append(edits, history.Transition{To: []delta.Change{change}})
-			}
-		}
-		return history.Pack(edits, maxBatch)
+	packs := func(changes []delta.Change, limit int) [][]delta.Change {
+		all := history.PackChanges(slices.DeleteFunc(slices.Clone(changes), func(change delta.Change) bool {
+			by, _ := o.Writer(change.Path.String())
+			return by == state.ByOperator
+		}), maxBatch)
+		return all[:min(len(all), limit)]
 	}
 	generated, decisive := c.subject.Surroundings.Changes(in)
-	for i, pack := range packs(generated) {
-		if i == 0 {
-			c.change(pack.To, func(changes []delta.Change) history.History {
-				return w.Then(history.ChangeInput{Input: in, Changes: changes}).JudgedBy(oracle.RestartChangesNothing)
-			})
-		}
+	for _, pack := range packs(generated, 1) {
+		c.change(pack, func(changes []delta.Change) history.History {
+			return w.Then(history.ChangeInput{Input: in, Changes: changes}).JudgedBy(oracle.RestartChangesNothing)
+		})
 	}
-	for i, pack := range packs(decisive) {
-		if i < maxDecisiveRuns {
-			c.change(pack.To, func(changes []delta.Change) history.History {
-				return w.Then(history.ChangeInput{Input: in, Changes: changes}, history.Delete{}).JudgedBy(oracle.CleansUp)
-			})
-		}
+	for _, pack := range packs(decisive, maxDecisiveRuns) {
+		c.change(pack, func(changes []delta.Change) history.History {
+			return w.Then(history.ChangeInput{Input: in, Changes: changes}, history.Delete{}).JudgedBy(oracle.CleansUp)
+		})
 	}
 }
 

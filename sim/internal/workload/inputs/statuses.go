@@ -24,7 +24,7 @@ func (s *Surroundings) Statuses(in history.Input) (all []history.Status) {
 		return nil
 	}
 	generation := max(object.GetGeneration(), 1)
-	ready = withGeneration(ready, generation).(map[string]any)
+	observe(ready, generation)
 	unready := history.Status{Name: "not ready", Fields: notReady(ready)}
 
 	if _, hasConditions := ready["conditions"]; hasConditions {
@@ -105,25 +105,13 @@ func notReady(ready map[string]any) map[string]any {
 	return status
 }
 
-// withGeneration returns a copy of a status, or of a part of it, that has observed a generation.
-func withGeneration(value any, generation int64) any {
-	switch v := value.(type) {
-	case map[string]any:
-		fields := map[string]any{}
-		for name, inner := range v {
-			if fields[name] = withGeneration(inner, generation); name == "observedGeneration" {
-				fields[name] = generation
-			}
+// observe sets the observedGeneration of a status and of its conditions, where they have that field.
+func observe(status map[string]any, generation int64) {
+	for _, fields := range append(jsonobj.Items(status, "conditions"), status) {
+		if _, has := fields["observedGeneration"]; has {
+			fields["observedGeneration"] = generation
 		}
-		return fields
-	case []any:
-		items := []any{}
-		for _, item := range v {
-			items = append(items, withGeneration(item, generation))
-		}
-		return items
 	}
-	return value
 }
 
 // hasStatusSubresource reports whether the CRD of an object lets a controller write the status apart from the spec.
