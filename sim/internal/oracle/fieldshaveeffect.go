@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
@@ -83,7 +84,7 @@ func (j *judge) ignoredFields(m *manifest, places []Place) (all []state.Diff, _ 
 	o, before := j.end.Objects[m.ref], j.ledger.Before(m.edits[0])
 	// The server drops a field that the CRD lacks, and fills in a default.
 	fields := editedFields("spec", before.Content(m.ref)["spec"], o.Content()["spec"])
-	if len(fields) == 0 || len(j.compare(&state.Comparison{Expected: before, Found: j.end, Later: true})) > 0 {
+	if len(fields) == 0 || j.editsChangeState(m, before) {
 		return nil, ""
 	}
 	var lives []Run
@@ -109,6 +110,20 @@ func (j *judge) ignoredFields(m *manifest, places []Place) (all []state.Diff, _ 
 		all = append(all, d)
 	}
 	return all, ""
+}
+
+// editsChangeState reports whether the run ends in another state than it would without the edits of an object. before is the
+// state before the first edit. If the operator was still working then, as it is for a large cluster, that state would have
+// changed anyway, and a reference run without the edits takes its place.
+func (j *judge) editsChangeState(m *manifest, before State) bool {
+	steps, edit := j.Trace.Steps, m.edits[0]
+	recent := sort.Search(edit, func(i int) bool { return steps[i].At >= steps[edit].At-history.SettleTime/2 })
+	changed := len(j.compare(&state.Comparison{Expected: before, Found: j.end, Later: true})) > 0
+	if !changed || !simrun.Wrote(steps[recent:edit], j.ledger.Processes) {
+		return changed
+	}
+	unedited := j.referenceOf(j.history.withManifest(m, m.initial), false)
+	return unedited.broken || len(j.compare(&state.Comparison{Expected: unedited.state, Found: j.end})) > 0
 }
 
 // LifeOf returns the history that creates the object with some changes, and then deletes it. PartingOf compares two such

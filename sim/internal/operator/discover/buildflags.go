@@ -100,7 +100,7 @@ func (repo *repository) versionFlags(program, image string) []string {
 func expandBuildVariables(text, word string) string {
 	return buildVariable.ReplaceAllStringFunc(word, func(variable string) string {
 		name := buildVariable.FindStringSubmatch(variable)[1]
-		found := regexp.MustCompile(`(?m)^\s*(?:ARG |export )?` + name + `\s*[?:]*=\s*["']?([^\s"']+)`).FindStringSubmatch(text)
+		found := regexp.MustCompile(`(?m)^\s*(?:ARG |ENV |export )?` + name + `\s*[?:]*=\s*["']?([^\s"']+)`).FindStringSubmatch(text)
 		if found == nil {
 			return "$"
 		}

@@ -39,7 +39,8 @@ ARG SETTINGS=settings
 COPY --chown=1:1 ["settings/one.txt", "settings/t*.txt", "/etc/gears/"]
 COPY ${SETTINGS}/usual.txt /etc/usual.txt
 FROM base
-WORKDIR /app
+ENV HOME=/app
+WORKDIR ${HOME}
 COPY --from=builder /workspace/manager .
 COPY --from=builder /workspace/templates/ ./templates
 COPY charts missing ./

@@ -25,7 +25,7 @@ func (c *worldCorpus) seed() {
 	}
 	c.considerTogether(history.MoreInputs, references)
 	for _, sample := range s.Samples {
-		c.consider(history.MoreInputs, [][]delta.Change{sample})
+		c.consider(history.Inputs, [][]delta.Change{sample})
 	}
 	if wait, ok := history.TimerWait(s.Subject); ok {
 		s.later(history.Inputs, func(t *loop.T) { c.awaitTimers(t, wait) })
