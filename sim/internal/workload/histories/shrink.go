@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
+	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // A Shrinker simplifies one history. For example, "set the size, restart, set the image" becomes "set the image" if
@@ -77,6 +78,9 @@ func (s *Subject) shrink(t *loop.T, h history.History, r *simrun.Result, limit i
 	shrinker.Keeps = func(h history.History) bool {
 		if stop.Hurried(t.Context()) {
 			return false
+		}
+		if r != nil && slices.Contains(r.Failed(), check.NoPanic) { // a smaller value may lead to a loop instead, which is costly
+			h.Limits.Steps = extraSteps + 2*len(r.Trace.Steps)
 		}
 		smaller := s.run(t, h)
 		kept := keeps(h, smaller)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
@@ -65,7 +66,12 @@ func (c *worldCorpus) consider(priority history.Priority, edits [][]delta.Change
 		return
 	}
 	c.subject.later(priority, func(t *loop.T) {
-		w, ok := c.probe(t, priority, world{}, history.History{Initial: slices.Concat(edits...)})
+		// An endless loop would cost as much as many candidates, and the histories of the same fields report it in their own
+		// time. Only the steps are limited, because an operator may loop for some seconds until its pods are ready.
+		limits := engine.Limits{Steps: 2 * c.subject.creation.limits.Steps}
+		w, ok := c.probe(t, priority, world{}, history.History{Initial: slices.Concat(edits...), Limits: limits})
+		ok = ok && !lacksVerdict(w.History, w.run)
+		w.Limits = engine.Limits{}
 		switch {
 		case ok && c.works(w):
 			if c.judge(w) && c.isNovel(w) {
