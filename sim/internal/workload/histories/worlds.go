@@ -89,7 +89,7 @@ func (c *worldCorpus) plan() {
 
 // first reports whether a piece of work is new, and records it as done.
 func (c *worldCorpus) first(key ...any) bool {
-	text := fmt.Sprint(key)
+	text := fmt.Sprintln(key...)
 	isNew := !c.done[text]
 	c.done[text] = true
 	return isNew
