@@ -9,6 +9,9 @@ import (
 // fewerSupplies returns h without each part of its supplies.
 func (h History) fewerSupplies() (all []History) {
 	for _, supplies := range delta.Fewer(h.Supplies) {
+		if len(supplies) == 0 && len(h.Supplies) > 1 { // a failure in a world rarely needs no supply, and halving gets there too
+			continue
+		}
 		smaller := h
 		smaller.Supplies = supplies
 		all = append(all, smaller)
