@@ -47,8 +47,7 @@ small=(--budget 3 --histories 0)
   shrink_operator .
   mkdir sidecar
   printf 'package main\n\nimport "k8s.io/client-go/util/workqueue"\n\nfunc main() { workqueue.New().Add("operator.example/backup") }\n' >sidecar/main.go
-  sed -i 's|{finalizer}|{finalizer, "operator.example/backup"}|; s|Finalizers = nil|Finalizers = w.Metadata.Finalizers[1:]|
-    s|&& len(w.Metadata.Finalizers) == 0|\&\& len(w.Metadata.Finalizers) < 2|' cmd/widgets.go
+  sed -i 's|Finalizers), finalizer)|Finalizers), finalizer, "operator.example/backup")|' cmd/widgets.go
   vmreplay try --jobs 1 --budget 1 --histories 0 -- -mistake=
   assert_exit 0
   assert_line --partial 'done       0 new findings, 0 known, 1 doubtful'
