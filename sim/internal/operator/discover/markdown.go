@@ -4,13 +4,15 @@ import (
 	"bytes"
 	"fmt"
 	"regexp"
+	"slices"
 )
 
 var (
 	// codeBlock matches a fenced code block in Markdown.
 	codeBlock = regexp.MustCompile("(?ms)^([ \t]*)```[^\n]*\n(.*?)^[ \t]*```")
-	// hereDocument matches the input that a shell command in such a block passes to kubectl.
-	hereDocument = regexp.MustCompile(`(?ms)<<-?\s*['"]?EOF['"]?[^\n]*\n(.*?)^[ \t]*EOF`)
+	// pipedInput matches the input that a shell command in such a block passes to kubectl: a here-document, or the
+	// quoted argument of echo.
+	pipedInput = regexp.MustCompile(`(?ms)<<-?\s*['"]?EOF['"]?[^\n]*\n(.*?)^[ \t]*EOF|\becho\s+['"](\s*(?:apiVersion|kind):.*?)['"]\s*\|`)
 )
 
 // markdownObjects returns the objects in the code blocks of a Markdown file. Each block counts as a
@@ -26,9 +28,9 @@ func markdownObjects(from string, text []byte) (all []Object) {
 			block = bytes.ReplaceAll(append([]byte("\n"), block...), append([]byte("\n"), indent...), []byte("\n"))
 		}
 		from := fmt.Sprintf("%s:%d", from, 1+bytes.Count(text[:at[4]], []byte("\n")))
-		passed := hereDocument.FindAllSubmatch(block, -1)
+		passed := pipedInput.FindAllSubmatch(block, -1)
 		for _, p := range passed {
-			all = append(all, concreteObjects(from, p[1])...)
+			all = append(all, concreteObjects(from, slices.Concat(p[1], p[2]))...)
 		}
 		if len(passed) == 0 {
 			all = append(all, concreteObjects(from, block)...)
