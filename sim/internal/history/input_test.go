@@ -103,7 +103,7 @@ func TestUnusableActionsOnInputs(t *testing.T) {
 
 func TestASupplyReplacesAnObjectOfTheSameName(t *testing.T) {
 	target, task, secret := shopTarget(), manifestOf("Task", "build"), manifestOf("Secret", "login")
-	target.Dependencies = []Dependency{{Manifest: task}, {Manifest: manifestOf("Queue", "build")}}
+	secret["apiVersion"], target.Dependencies = "v1", []Dependency{{Manifest: task}, {Manifest: manifestOf("Queue", "build")}}
 	first := History{}.With(Supply{Manifest: task, Note: "first"})
 	second := Supply{Manifest: task, Note: "second", Changes: []delta.Change{setSpec("paused", true)}, Objects: []map[string]any{secret}}
 	h := first.With(second).With(second.Second())
@@ -114,6 +114,19 @@ func TestASupplyReplacesAnObjectOfTheSameName(t *testing.T) {
 	}
 	if first.Supplies[0].Note != "first" || !cmp.Equal(task, manifestOf("Task", "build")) {
 		t.Errorf("the earlier history has changed to %+v", first)
+	}
+}
+
+// A webhook must get to see every custom object.
+func TestACustomObjectThatASupplyRefersToIsSuppliedFirst(t *testing.T) {
+	h := History{}.With(Supply{Manifest: manifestOf("Task", "build"), Objects: []map[string]any{manifestOf("Queue", "builds")}})
+	script := h.Script(shopTarget())
+	var created []map[string]any
+	for _, e := range script.Events {
+		created = append(created, jsonobj.Map(e, "apply"))
+	}
+	if diff := cmp.Diff([]string{"Queue default/builds", "Task default/build"}, namesOf(created)); diff != "" || len(script.Objects) > 0 {
+		t.Errorf("got the initial objects %v, want none; the created objects (-want +got):\n%s", script.Objects, diff)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
@@ -20,7 +21,7 @@ type Supply struct {
 	Manifest map[string]any
 	// Changes are made to Manifest before the object is created. Shrinking leaves out those that do not matter.
 	Changes []delta.Change
-	// Objects are what the object refers to. They exist from the start.
+	// Objects are what the object refers to. The custom ones are supplied too, and the others exist from the start.
 	Objects []map[string]any
 	// Note says what matters about the object, such as "with the labels tier=batch". It may be "".
 	Note string
@@ -82,16 +83,22 @@ func Occupy(child map[string]any) Supply {
 	return Supply{Manifest: manifest, Objects: []map[string]any{owner}, Note: "under another owner", State: Occupied}
 }
 
-// supply adds the events that create a supply before the target.
+// supply adds the events that create a supply before the target, and before it the custom objects that it refers to.
 func (s *Script) supply(supply Supply) {
 	manifest := delta.Apply(supply.Manifest, supply.Changes...)
 	s.Unusable = s.Unusable || s.target.Created < supplyLead
 	s.leaveOut(manifest)
 	s.supplied = append(s.supplied, manifest)
+	for _, related := range supply.Objects {
+		if state.IsCustom(related) && !s.Withholds(related) {
+			s.supply(Supply{Manifest: related})
+		}
+	}
 	s.need(append(slices.Clone(supply.Changes), delta.Change{Objects: supply.Objects}))
 	for i, e := range creationOf(manifest) {
-		if e["at"] = syntax.ShortDuration(s.target.Created - supplyLead); i > 0 {
-			delete(e, "at")
+		if i == 0 {
+			e["at"] = syntax.ShortDuration(s.target.Created - supplyLead)
+		} else {
 			e["once"] = s.Events[len(s.Events)-1]["name"]
 		}
 		e["name"] = s.unique("supplied")
