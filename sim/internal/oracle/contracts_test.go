@@ -92,6 +92,11 @@ func TestFieldsHaveEffect(t *testing.T) {
 	testHistoriesWith(t, only("fields-have-effect"), []historyCase{
 		{name: "a correct operator", events: events(hosts, edit("writeHost: other"))},
 		{name: "an ignored field", events: events(hosts, edit("color: red")), fails: "fields-have-effect: ignored Site spec.color"},
+		{
+			name: "an ignored field of an operator that catches up at the edit", quirks: "unwatched",
+			events: events(hosts, remove("ConfigMap", ""), edit("color: red")), fails: "fields-have-effect: ignored Site spec.color",
+		},
+		{name: "a used field of such an operator", quirks: "unwatched", events: events(hosts, remove("ConfigMap", ""), edit("writeHost: other"))},
 		{name: "a field that counts at creation", quirks: "creates-only", events: events(create("size: s"), edit("size: l"))},
 		{name: "a field that counts at deletion", events: events(create("role: true"), edit("keepRole: true"))},
 		{name: "a value from another field", quirks: "one-host", events: events(hosts, edit("writeHost: other")), fails: "fields-have-effect: displaced Site spec.writeHost"},
@@ -114,4 +119,15 @@ func TestLaterWorkFollows(t *testing.T) {
 			t.Errorf("%s: got %q, want %q\n%s", test.quirks, verdictOf(r), test.want, messagesOf(r))
 		}
 	}
+}
+
+func TestPodSettingsArrive(t *testing.T) {
+	const tolerant = "pod: zone-a, migration: true, tolerations: [{key: reserved, operator: Exists}]"
+	testHistoriesWith(t, only("pod-settings-arrive"), []historyCase{
+		{name: "a correct operator", events: events(create(tolerant))},
+		{name: "a Job without the tolerations", quirks: "intolerant-job", events: events(create(tolerant)), fails: "pod-settings-arrive: lacking-setting Job spec.template.spec.tolerations"},
+		{name: "a Job that tolerates every taint", quirks: "tolerant-job", events: events(create(tolerant))},
+		{name: "a Job that is older than the tolerations", events: events(create("migration: true"), edit(tolerant))},
+		{name: "a field that reaches no pod", events: events(create("pod: zone-a, migration: true, imagePullSecrets: [{name: registry}]"))},
+	})
 }

@@ -6,7 +6,6 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
-	"sort"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
@@ -84,20 +83,17 @@ func (j *judge) ignoredFields(m *manifest, places []Place) (all []state.Diff, _ 
 	o, before := j.end.Objects[m.ref], j.ledger.Before(m.edits[0])
 	// The server drops a field that the CRD lacks, and fills in a default.
 	fields := editedFields("spec", before.Content(m.ref)["spec"], o.Content()["spec"])
-	if len(fields) == 0 || j.editsChangeState(m, before) {
+	if len(fields) == 0 {
 		return nil, ""
 	}
-	var lives []Run
-	for _, manifest := range []map[string]any{m.initial, m.final} {
-		s := j.history.withManifest(m, manifest).folded(0)
-		deletion := max(s.Until+referenceTime, j.Trace.End)
-		s.Timeline = append(s.Timeline, story.Event{At: &deletion, Do: &event.Delete{Kind: m.ref.Kind, Name: m.ref.Key()}})
-		s.Until = deletion + lull
-		life := j.Recorded(s)
+	// An operator that is still working, or that backs off, catches up at any edit. So a change of the state proves no
+	// effect, and each life then includes the edit to the values of the other.
+	withEdit := len(j.compare(&state.Comparison{Expected: before, Found: j.end, Later: true})) > 0
+	lives := []Run{j.life(m, m.initial, m.final, withEdit), j.life(m, m.final, m.initial, withEdit)}
+	for _, life := range lives {
 		if life.Broken || slices.ContainsFunc(life.Events, func(e simrun.Event) bool { return e.Failed }) {
 			return nil, InvalidInput
 		}
-		lives = append(lives, life)
 	}
 	if PartingOf(lives[0].Trace, lives[1].Trace, m.ref) != nil {
 		return nil, ""
@@ -112,18 +108,19 @@ func (j *judge) ignoredFields(m *manifest, places []Place) (all []state.Diff, _ 
 	return all, ""
 }
 
-// editsChangeState reports whether the run ends in another state than it would without the edits of an object. before is the
-// state before the first edit. If the operator was still working then, as it is for a large cluster, that state would have
-// changed anyway, and a reference run without the edits takes its place.
-func (j *judge) editsChangeState(m *manifest, before State) bool {
-	steps, edit := j.Trace.Steps, m.edits[0]
-	recent := sort.Search(edit, func(i int) bool { return steps[i].At >= steps[edit].At-history.SettleTime/2 })
-	changed := len(j.compare(&state.Comparison{Expected: before, Found: j.end, Later: true})) > 0
-	if !changed || !simrun.Wrote(steps[recent:edit], j.ledger.Processes) {
-		return changed
+// life returns the run in which the user creates an object with one manifest, may edit it to another, and deletes it.
+func (j *judge) life(m *manifest, first, other map[string]any, withEdit bool) Run {
+	s := j.history.withManifest(m, first).folded(0)
+	s.Until = max(s.Until+referenceTime, j.Trace.End)
+	then := func(do event.Action) {
+		s.Timeline = append(s.Timeline, story.Event{At: new(s.Until), Do: do})
+		s.Until += lull
 	}
-	unedited := j.referenceOf(j.history.withManifest(m, m.initial), false)
-	return unedited.broken || len(j.compare(&state.Comparison{Expected: unedited.state, Found: j.end})) > 0
+	if withEdit {
+		then(&event.Patch{Kind: m.ref.Kind, Name: m.ref.Key(), Merge: delta.MergePatch(first, other)})
+	}
+	then(&event.Delete{Kind: m.ref.Kind, Name: m.ref.Key()})
+	return j.Recorded(s)
 }
 
 // LifeOf returns the history that creates the object with some changes, and then deletes it. PartingOf compares two such
@@ -288,8 +285,8 @@ func describeLostField(d Difference) Breach {
 // A fieldAuditor looks for fields that do not have their effect.
 //
 // Many fields matter only in circumstances that no history has, such as a failover. That a field changes nothing is
-// therefore reported only with a second piece of evidence: the code never reads the field, or another field's value is
-// in its place.
+// therefore reported only with a second piece of evidence: the code never reads the field, another field's value is
+// in its place, or its twin has an effect (see twinfields.go).
 type fieldAuditor struct {
 	*Pass
 	// unread are the fields that have got a history because the code does not read them.
@@ -310,6 +307,7 @@ func planFieldEffects(p *Pass) {
 	a.planUnread(history.Urgent) // the source alone shows these, and one run confirms each
 	a.planLookalikes()
 	a.planLists()
+	p.OnFieldEdit((&twinSurvey{fieldAuditor: a}).note)
 	p.Spawn(history.FieldDetails, func(t *Task) {
 		t.AwaitBefore(history.MoreFields) // by then the runs have reached more of the code
 		a.planUnread(history.FieldDetails)
@@ -336,10 +334,15 @@ func (a *fieldAuditor) planUnread(priority history.Priority) {
 	}
 }
 
-// confirm tries the history that makes only one change, in an object that is created with some others.
-func (a *fieldAuditor) confirm(t *Task, f *delta.Field, others []delta.Change, c delta.Change) {
+// editOf returns the history that makes only one change, in an object that is created with some others.
+func (a *fieldAuditor) editOf(f *delta.Field, others []delta.Change, c delta.Change) history.History {
 	edit := delta.Change{Path: c.Path, Value: c.Value, Objects: c.Objects}
-	h := history.Sequence(history.Edit{Changes: []delta.Change{edit}}).From(slices.Concat(others, a.Isolated(f, c))...)
+	return history.Sequence(history.Edit{Changes: []delta.Change{edit}}).From(slices.Concat(others, a.Isolated(f, c))...)
+}
+
+// confirm tries that history, and reports the field if it lacks its effect.
+func (a *fieldAuditor) confirm(t *Task, f *delta.Field, others []delta.Change, c delta.Change) {
+	h := a.editOf(f, others, c)
 	o := t.Try(h)
 	if len(o.Found) == 0 {
 		return

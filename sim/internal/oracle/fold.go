@@ -131,7 +131,7 @@ func (h *userHistory) add(do event.Action, at time.Duration, step int) {
 		}
 		h.edit(keep, ref, step, func(map[string]any) map[string]any { return e.Object.Content })
 	case *event.Patch:
-		if keep.object != nil && keep.object.deleted && jsonobj.Field(e.Merge, "spec") == nil {
+		if keep.object != nil && keep.object.deleted && setsOnlyFinalizers(e.Merge) {
 			return // the removal of a finalizer completes a deletion
 		} else if e.Subresource == "" {
 			h.edit(keep, ref, step, func(old map[string]any) map[string]any { return mergepatch.Apply(old, e.Merge) })
@@ -158,6 +158,12 @@ func (h *userHistory) add(do event.Action, at time.Duration, step int) {
 			h.kept = append(h.kept, keptEvent{at: at, do: do})
 		}
 	}
+}
+
+func setsOnlyFinalizers(merge map[string]any) bool {
+	metadata := jsonobj.Map(merge, "metadata")
+	_, sets := metadata["finalizers"]
+	return sets && len(metadata) == 1 && len(merge) == 1
 }
 
 // statusLasts reports whether the object that gets a status in a step keeps its spec from then on, and has had no other

@@ -30,6 +30,8 @@ type Pass struct {
 	// OnFailingEdit adds a function that learns of each edit of a survey after which the operator keeps logging an
 	// error. cause is as from CauseOf.
 	OnFailingEdit func(func(changes []delta.Change, cause string))
+	// OnFieldEdit adds a function that learns of each accepted edit of a survey that gives one field its first value.
+	OnFieldEdit func(func(f *delta.Field, before, after State))
 	// OnWorld adds a function that learns of each world that joins the corpus, beginning with that of the plain sample.
 	OnWorld func(func(*World))
 	// Remark tells the user what is worth knowing, but no mistake.

@@ -20,6 +20,8 @@ type contractor struct {
 	subject *Subject
 	// watchers are the functions that plans have passed to oracle.Pass.OnFailingEdit.
 	watchers []func(changes []delta.Change, cause string)
+	// fieldWatchers are those passed to oracle.Pass.OnFieldEdit.
+	fieldWatchers []func(f *delta.Field, before, after oracle.State)
 	// origins holds the failures by their oracle.Evidence.Origin.
 	origins map[oracle.Line]*failure
 }
@@ -48,8 +50,11 @@ func (k *contractor) passFor(name string) *oracle.Pass {
 			s.later(priority, func(t *loop.T) { task(k.taskFor(t, name, priority)) })
 		},
 		OnFailingEdit: func(watch func([]delta.Change, string)) { k.watchers = append(k.watchers, watch) },
-		OnWorld:       func(watch func(*oracle.World)) { s.worlds.watchers = append(s.worlds.watchers, watch) },
-		Remark:        func(text string) { s.Tally.remarks = append(s.Tally.remarks, text) },
+		OnFieldEdit: func(watch func(*delta.Field, oracle.State, oracle.State)) {
+			k.fieldWatchers = append(k.fieldWatchers, watch)
+		},
+		OnWorld: func(watch func(*oracle.World)) { s.worlds.watchers = append(s.worlds.watchers, watch) },
+		Remark:  func(text string) { s.Tally.remarks = append(s.Tally.remarks, text) },
 	}
 }
 
@@ -85,6 +90,15 @@ func (k *contractor) noteFailingEdit(changes []delta.Change, cause string) {
 	for _, watch := range k.watchers {
 		if cause != "" {
 			watch(changes, cause)
+		}
+	}
+}
+
+// noteFieldEdit tells the plans about the first edit of a field in a survey, unless the object does not work with it.
+func (k *contractor) noteFieldEdit(f *delta.Field, before oracle.State, w *window) {
+	for _, watch := range k.fieldWatchers {
+		if w.reached && !w.refused() {
+			watch(f, before, w.state)
 		}
 	}
 }

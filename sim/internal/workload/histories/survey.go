@@ -92,6 +92,7 @@ func (v *surveyor) evaluate(p probe, before oracle.State, windows []window) {
 	from, working, changes := states[0], true, 0
 	if p.field != nil {
 		v.alone[p.field] = true
+		s.contractor.noteFieldEdit(p.field, before, &windows[0])
 	}
 	for i, w := range windows {
 		e, evaluated := history.Transition{From: from, To: states[i+1]}, true
