@@ -90,6 +90,29 @@ func TestRollingUpdate(t *testing.T) {
 
 // TestStatefulSetDaemonSetAndEndpoints covers a StatefulSet with claims, a DaemonSet, and the
 // endpoints of ready pods.
+// The controller finds all pods at once, and would list them in map order.
+func TestEndpointsOfASliceAreSorted(t *testing.T) {
+	passTwice(t, `
+timeline:
+  - at: 1s
+    apply:
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata: {namespace: default, name: web}
+      spec: {replicas: 12, selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: web}]}}}
+  - at: 20s
+    name: exposed
+    apply: {apiVersion: v1, kind: Service, metadata: {namespace: default, name: web}, spec: {selector: {app: web}, ports: [{port: 80}]}}
+expect:
+  - name: sorted
+    eventually: >
+      endpointslices().exists(s, has(s.endpoints) && s.endpoints.size() == 12 &&
+        [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10].all(i, s.endpoints[i].addresses[0] < s.endpoints[i + 1].addresses[0]))
+    within: 5s
+    of: exposed
+`)
+}
+
 func TestStatefulSetDaemonSetAndEndpoints(t *testing.T) {
 	passTwice(t, `
 timeline:

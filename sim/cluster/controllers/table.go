@@ -71,7 +71,7 @@ var table = []struct {
 	}},
 	{"endpointslice-controller", "Service", objectWhere(hasSelector), func(c *controllerContext) (loop, error) {
 		return withParallelWorkers(endpointslice.NewController(c, c.core().Pods(), c.core().Services(), c.core().Nodes(), c.discovery().EndpointSlices(),
-			100, c.client, 0).Run), nil
+			100, sliceClient{c.client}, 0).Run), nil
 	}},
 	{"persistentvolume-binder-controller", "PersistentVolumeClaim PersistentVolume", anyObject, binder},
 	{"ephemeral-volume-controller", "Pod", objectWhere(hasEphemeralVolume), func(c *controllerContext) (loop, error) {
