@@ -207,14 +207,16 @@ func clearTemplate(c *chart.Chart, name string) bool {
 const randomPlaceholder = "vmreplay"
 
 // replaceRandom takes the same value from two renders of a chart, and replaces the strings that
-// differ with randomPlaceholder. It modifies and returns a.
+// differ with randomPlaceholder, or with a stable certificate or key. It modifies and returns a.
 func replaceRandom(a, b any) any {
 	switch x := a.(type) {
 	case map[string]any:
 		y, _ := b.(map[string]any)
 		for key, value := range x {
-			if x[key] = replaceRandom(value, y[key]); x[key] == randomPlaceholder && key == "caBundle" {
-				delete(x, key) // the placeholder is not a valid certificate
+			if bundle, isText := value.(string); isText && key == "caBundle" && bundle != y[key] {
+				delete(x, key) // the simulation serves webhooks with a certificate of its own
+			} else {
+				x[key] = replaceRandom(value, y[key])
 			}
 		}
 	case []any:
@@ -224,6 +226,9 @@ func replaceRandom(a, b any) any {
 		}
 	case string:
 		if y, ok := b.(string); ok && x != y {
+			if stable, isPEM := stablePEM(x); isPEM {
+				return stable
+			}
 			return randomPlaceholder
 		}
 	}

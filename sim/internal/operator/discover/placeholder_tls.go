@@ -1,6 +1,7 @@
 package discover
 
 import (
+	"crypto"
 	"crypto/ed25519"
 	"crypto/x509"
 	"crypto/x509/pkix"
@@ -34,12 +35,21 @@ func placeholderValue(key string) string {
 // Ed25519 signs without randomness, so generated scenarios are the same every time.
 var placeholderPair = sync.OnceValues(func() (certificate, private string) {
 	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	encoded, _ := x509.MarshalPKCS8PrivateKey(key) // cannot fail: the key is fixed
+	return selfSigned(key), pemOf("PRIVATE KEY", encoded)
+})
+
+// selfSigned returns the CA certificate of a key in PEM form. It signs without randomness.
+func selfSigned(key crypto.Signer) string {
 	template := &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "placeholder"},
 		NotBefore: time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC), NotAfter: time.Date(2049, 1, 1, 0, 0, 0, 0, time.UTC),
 		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageDigitalSignature, SubjectKeyId: []byte{1},
 	}
-	signed, _ := x509.CreateCertificate(nil, template, template, key.Public(), key) // cannot fail, here or below: the inputs are fixed
-	encoded, _ := x509.MarshalPKCS8PrivateKey(key)
-	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: signed})), string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: encoded}))
-})
+	signed, _ := x509.CreateCertificate(nil, template, template, key.Public(), key) // cannot fail: the inputs are fixed
+	return pemOf("CERTIFICATE", signed)
+}
+
+func pemOf(blockType string, content []byte) string {
+	return string(pem.EncodeToMemory(&pem.Block{Type: blockType, Bytes: content}))
+}
