@@ -140,8 +140,12 @@ func readLedger(t *engine.Trace, processes []string, scope Scope) *Ledger {
 		l.add(alive, c, ByUser, BeforeStart)
 	}
 	for i := range t.Steps {
+		by := l.ActorOf(t.Steps[i].Point.Process)
 		for _, c := range t.Steps[i].Changes {
-			l.add(alive, c, l.ActorOf(t.Steps[i].Point.Process), i)
+			l.add(alive, c, by, i)
+			if by == ByOperator && c.Ref.Kind == "Namespace" && c.Before == nil {
+				by = ByCluster // the default objects of a namespace appear in the request that creates it
+			}
 		}
 	}
 	return l

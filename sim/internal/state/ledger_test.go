@@ -35,6 +35,14 @@ func TestWhoHasWrittenAndDeletedAnObject(t *testing.T) {
 	}
 }
 
+func TestTheDefaultObjectsOfANamespaceAreNoChildren(t *testing.T) {
+	trace := statetest.Trace(t, "user Site s | op Namespace n | op ServiceAccount default")
+	trace.Steps[1].Changes, trace.Steps = append(trace.Steps[1].Changes, trace.Steps[2].Changes...), trace.Steps[:2]
+	if children := NewLedger(trace, []string{"op"}).End().Children(); len(children) != 1 || children[0].Ref.Kind != "Namespace" {
+		t.Errorf("got the children %v, want only the Namespace", children)
+	}
+}
+
 func TestHoldingFindsAKindWithItsGroup(t *testing.T) {
 	trace := statetest.Trace(t, "user Site a | user Secret a")
 	site := &trace.Steps[0].Changes[0].Ref
