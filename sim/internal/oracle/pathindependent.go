@@ -59,13 +59,13 @@ func (j *judge) hasFinished() bool {
 	return slices.ContainsFunc(j.end.Specs(), func(o *state.Object) bool {
 		m := h.manifests[o.Ref]
 		if len(h.disturbances) > 0 {
-			return state.IsFinished(o) || state.HasFailed(o)
+			return hasEnded(o)
 		}
 		if m == nil || len(m.edits) == 0 {
 			return false
 		}
 		fresh := j.fresh().reference.state.Objects[o.Ref]
-		return (state.IsFinished(o) || state.HasFailed(o)) && fresh != nil && (state.IsFinished(fresh) || state.HasFailed(fresh) && j.history.writesStatus())
+		return hasEnded(o) && fresh != nil && (state.IsFinished(fresh) || state.HasFailed(fresh) && j.history.writesStatus())
 	})
 }
 

@@ -187,7 +187,7 @@ func (k *contractor) reportEvidence(t *loop.T, name string, e oracle.Evidence) {
 		return
 	}
 	f := k.failureOf(e.History.JudgedBy(name), b)
-	f.Title, f.Conduct = e.Title, e.Conduct
+	f.Title, f.Conduct, f.Wrong = e.Title, e.Conduct, loop.WrongOf(e.Difference)
 	if e.Origin.File != "" {
 		k.origins[e.Origin] = f
 	}

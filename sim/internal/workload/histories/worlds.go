@@ -61,6 +61,8 @@ type worldCorpus struct {
 	subject *Subject
 	// reached holds the blocks of code that have run in some world. It is nil if the subject gets no worlds.
 	reached coverage.Set
+	// usual is the end state of the sample alone.
+	usual oracle.State
 	// done holds a key for each piece of work that needs to be done in only one world.
 	done map[string]bool
 	// names are the texts by which the operator asks for objects when the sample is created.
@@ -81,6 +83,7 @@ func (c *worldCorpus) plan() {
 		return
 	}
 	c.reached, c.done, c.names = coverage.Set{}, map[string]bool{}, s.Surroundings.Names(s.creation.run)
+	c.usual = state.NewLedger(s.creation.Trace, s.Processes).End()
 	s.later(history.Inputs, func(*loop.T) {
 		c.join(world{run: s.creation.run})
 		c.seed()
@@ -126,8 +129,7 @@ func (c *worldCorpus) isNovel(w world) bool {
 // trouble, and no new error persists.
 func (c *worldCorpus) works(w world) bool {
 	s, run := c.subject, w.run.Trace
-	usual := state.NewLedger(s.creation.Trace, s.Processes).End()
-	troubles := state.NewLedger(run, s.Processes).End().NewTroubles(usual)
+	troubles := state.NewLedger(run, s.Processes).End().NewTroubles(c.usual)
 	if hasFatalFailure(w.run) || slices.ContainsFunc(troubles, func(t state.Trouble) bool { return !t.OfPods() }) {
 		return false
 	}

@@ -1,0 +1,51 @@
+package oracle
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+)
+
+func TestUnreadFieldsOfACostlySubjectShareAHistory(t *testing.T) {
+	s := siteWith(t, "")
+	for _, name := range []string{"color", "shape", "weight"} {
+		path := delta.PathOf("spec", name)
+		s.Fields = append(s.Fields, delta.Field{Path: path, Values: []delta.Change{{Path: path, Value: "first"}}})
+	}
+	for _, test := range []struct {
+		costly bool
+		// effective is a field that changes something, although the source does not show that.
+		effective string
+		want      []string
+	}{
+		{true, "", []string{"try color shape weight", "report color", "report shape", "report weight"}},
+		{true, "shape", []string{"try color shape weight", "try color", "report color", "try shape", "try weight", "report weight"}},
+		{false, "", []string{"try color", "report color", "try shape", "report shape", "try weight", "report weight"}},
+	} {
+		var got []string
+		note := func(verb string, h history.History) (o Outcome) {
+			isIdle := true
+			for _, c := range h.Changes() {
+				verb, isIdle = verb+" "+c.Path[1].Key, isIdle && c.Path[1].Key != test.effective
+				o.Found = append(o.Found, Difference{Field: c.Path.String(), Change: ignoredField})
+			}
+			if got = append(got, verb); !isIdle {
+				return Outcome{}
+			}
+			return o
+		}
+		task := &Task{Try: func(h history.History) Outcome { return note("try", h) }, Report: func(e Evidence) { note("report", e.History) }}
+		a := fieldAuditor{Pass: &Pass{
+			Subject: s, Costly: test.costly,
+			Spawn: func(_ history.Priority, run func(*Task)) { run(task) },
+			UseOf: func(p delta.Path) FieldUse { return FieldUse{Unread: true, Declared: Line{File: p[1].Key + ".go"}} },
+		}}
+		a.planUnread(history.Urgent)
+		if diff := cmp.Diff(test.want, got); diff != "" {
+			t.Errorf("costly %t, effective %q (-want +got):\n%s", test.costly, test.effective, diff)
+		}
+	}
+}
