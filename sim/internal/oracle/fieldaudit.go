@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
@@ -216,5 +217,14 @@ func (a *fieldAuditor) report(t *Task, f *delta.Field, e Evidence) {
 	case use.DisabledBy != "":
 		e.Conduct = "only the marked line reads the field, and the condition " + use.DisabledBy + " keeps it from running"
 	}
-	t.Report(e)
+	t.Report(titledAfter(f, e))
+}
+
+// titledAfter returns evidence whose title names an ignored field in an item of a list. The difference names only the list.
+func titledAfter(f *delta.Field, e Evidence) Evidence {
+	if d := e.Difference; d.Change == ignoredField && strings.HasPrefix(f.Path.String(), d.Field+"[") {
+		d.Field = f.Path.String()
+		e.Title = describeLostField(d).Title
+	}
+	return e
 }

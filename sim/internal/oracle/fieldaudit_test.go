@@ -5,6 +5,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 )
@@ -47,5 +48,13 @@ func TestUnreadFieldsOfACostlySubjectShareAHistory(t *testing.T) {
 		if diff := cmp.Diff(test.want, got); diff != "" {
 			t.Errorf("costly %t, effective %q (-want +got):\n%s", test.costly, test.effective, diff)
 		}
+	}
+}
+
+func TestTheTitleNamesTheFieldOfAnItem(t *testing.T) {
+	f := &delta.Field{Path: append(delta.PathOf("spec", "plugins"), delta.Segment{Item: true}, delta.Segment{Key: "checksum"})}
+	e := Evidence{Difference: Difference{Object: engine.Ref{Kind: "Site"}, Field: "spec.plugins", Change: ignoredField}}
+	if got, want := titledAfter(f, e).Title, "the field spec.plugins[0].checksum of the Site has no effect"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -75,5 +75,5 @@ func (s *twinSurvey) confirmTwin(t *Task, f, twin *delta.Field) {
 	}
 	e.Conduct = "the code reads the marked field only for other blocks: the value of " + twin.Path.String() + " reaches a child"
 	e.Marked = s.UseOf(f.Path).Declared
-	t.Report(e)
+	t.Report(titledAfter(f, e))
 }
