@@ -120,14 +120,3 @@ func TestLaterWorkFollows(t *testing.T) {
 		}
 	}
 }
-
-func TestPodSettingsArrive(t *testing.T) {
-	const tolerant = "pod: zone-a, migration: true, tolerations: [{key: reserved, operator: Exists}]"
-	testHistoriesWith(t, only("pod-settings-arrive"), []historyCase{
-		{name: "a correct operator", events: events(create(tolerant))},
-		{name: "a Job without the tolerations", quirks: "intolerant-job", events: events(create(tolerant)), fails: "pod-settings-arrive: lacking-setting Job spec.template.spec.tolerations"},
-		{name: "a Job that tolerates every taint", quirks: "tolerant-job", events: events(create(tolerant))},
-		{name: "a Job that is older than the tolerations", events: events(create("migration: true"), edit(tolerant))},
-		{name: "a field that reaches no pod", events: events(create("pod: zone-a, migration: true, imagePullSecrets: [{name: registry}]"))},
-	})
-}

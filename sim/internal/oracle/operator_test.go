@@ -323,11 +323,6 @@ func (op *siteOperator) extras(ctx context.Context, site *unstructured.Unstructu
 func (op *siteOperator) migration(ctx context.Context, site *unstructured.Unstructured) error {
 	pod := podSpec("zone-a")
 	pod["restartPolicy"], pod["volumes"] = "Never", []any{object{"name": "steps", "configMap": object{"name": "migration"}}}
-	if op.has("tolerant-job") {
-		pod["tolerations"] = []any{object{"operator": "Exists"}}
-	} else if !op.has("intolerant-job") {
-		pod["tolerations"] = jsonobj.Field(site.Object, "spec", "tolerations")
-	}
 	return errors.Join(
 		op.ensure(ctx, site, "ConfigMap", "migration", true, func(*unstructured.Unstructured, bool) {}),
 		op.ensure(ctx, site, "Job", "migrate", true, func(job *unstructured.Unstructured, fresh bool) {
@@ -383,7 +378,6 @@ func (op *siteOperator) pod(ctx context.Context, site *unstructured.Unstructured
 	err = op.ensure(ctx, site, "Pod", site.GetName(), true, func(p *unstructured.Unstructured, fresh bool) {
 		if fresh {
 			p.Object["spec"] = podSpec(zone)
-			jsonobj.Map(p.Object, "spec")["tolerations"] = jsonobj.Field(site.Object, "spec", "tolerations")
 			if jsonobj.Bool(site.Object, "spec", "mounted") {
 				jsonobj.Map(p.Object, "spec")["volumes"] = []any{object{"name": "data", "persistentVolumeClaim": object{"claimName": site.GetName()}}}
 			}

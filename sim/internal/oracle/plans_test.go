@@ -99,14 +99,3 @@ func TestOtherOwnersGetAFinalizerAndAChildOfEachKind(t *testing.T) {
 	finalized := &World{End: endOf(t, "user Site s | op Site s metadata: {finalizers: [example.com/site]}")}
 	wantPlanned(t, planOtherOwners, siteWith(t, ""), []*World{finalized}, history.Sequence(history.DeleteHeld{Forever: true}))
 }
-
-func TestPodSettingsAreSetBesideEachFurtherWorkload(t *testing.T) {
-	path := delta.PathOf("spec", "tolerations")
-	tolerate, backup := delta.Change{Path: path, Value: []any{}}, delta.Change{Path: delta.PathOf("spec", "backup"), Value: true}
-	const server, job = "user Site s | op Pod server spec: {containers: [{name: a}]}", " | op Job backup spec: {template: {spec: {containers: [{name: a}]}}}"
-	alone, both := &World{End: endOf(t, server)}, &World{History: history.History{}.From(backup), End: endOf(t, server+job)}
-	s := siteWith(t, "")
-	wantPlanned(t, planPodSettings, s, []*World{alone, both})
-	s.Fields = []delta.Field{{Path: path, Values: []delta.Change{tolerate}}}
-	wantPlanned(t, planPodSettings, s, []*World{alone, both, both}, history.History{}.From(backup, tolerate))
-}

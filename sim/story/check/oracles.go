@@ -55,8 +55,6 @@ var _ = []syntax.Word{
 		"not replace one of that object's lists with its own."),
 	addOracle("respects-owners", "respectsOwners", "The controller must not delete or adopt an object whose controller is named "+
 		"another-owner, or remove the finalizer example.com/another-controller."),
-	addOracle("pod-settings-arrive", "podSettingsArrive", "The tolerations and imagePullSecrets at the top of a spec must reach all "+
-		"pods of the object, if they reach one."),
 }
 
 const ignoreExample = `ignore: # optional
