@@ -198,6 +198,9 @@ func (h *userHistory) edit(e keptEvent, ref engine.Ref, step int, change func(ma
 		}
 		return
 	}
+	if m.deleted && !m.fixed {
+		h.recreate(m, e.at)
+	}
 	m.final, m.deleted, m.edits = change(m.final), false, append(m.edits, step)
 	if m.fixed {
 		h.kept = append(h.kept, e)
@@ -206,6 +209,16 @@ func (h *userHistory) edit(e keptEvent, ref engine.Ref, step int, change func(ma
 	}
 	if ref.Kind != "Node" {
 		h.edits = append(h.edits, step)
+	}
+}
+
+// recreate moves the creation of an object to the time at which the user creates it again, if a Node has changed in between.
+// The first object may rightly have kept a Node that the second cannot get, such as one that has lost its labels.
+func (h *userHistory) recreate(m *manifest, at time.Duration) {
+	i := slices.IndexFunc(h.kept, func(e keptEvent) bool { return e.object == m })
+	if i >= 0 && slices.ContainsFunc(h.kept[i:], func(e keptEvent) bool { return e.do.Point("").Kind == "Node" }) {
+		creation := keptEvent{at, h.kept[i].do, m}
+		h.kept = append(slices.Delete(h.kept, i, i+1), creation)
 	}
 }
 

@@ -129,3 +129,9 @@ func TestRestartChangesNothing(t *testing.T) {
 		{name: "it stamps times and generates a key", quirks: "stamps", events: events(create("size: s"))},
 	})
 }
+
+// The first pod would stay on its Node, but the second finds none.
+func TestTheReferenceCreatesARecreatedObjectAfterTheChangeOfANode(t *testing.T) {
+	site, relabel := create("pod: zone-a"), patch("Node", "node-a", "metadata: {labels: {topology.kubernetes.io/zone: zone-z}}")
+	testHistories(t, []historyCase{{name: "a correct operator", events: events(site, relabel, remove("Site", ""), site)}})
+}
