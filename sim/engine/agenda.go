@@ -52,7 +52,7 @@ func (e *Engine) After(p Point, delay time.Duration, run func() Outcome) (cancel
 
 // Submit implements Gate.
 func (e *Engine) Submit(p Point, run func() Outcome) (cancel func()) {
-	return e.After(p, e.cfg.Latency.Request, run)
+	return e.After(p, e.takeToken(p)+e.cfg.Latency.Request, run)
 }
 
 // isPassive reports whether a verb is something that happens to a process, as opposed to a request

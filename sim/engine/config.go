@@ -59,6 +59,9 @@ type Latency struct {
 	// Answer is the delay between committing a write and responding to it; default 0. If it exceeds
 	// Deliver, a process's cache never lags behind its own writes.
 	Answer time.Duration
+	// Jitter lengthens each API request, response and watch event by a random part of its latency, up to this
+	// fraction. With 1, a request of 1 ms takes between 1 and 2 ms. The default is 0.
+	Jitter float64
 }
 
 // Limits stop a run that does not converge.

@@ -34,6 +34,8 @@ type Engine struct {
 	feeds   []*feed            // open watches, in the order in which they were opened
 	rules   []*Rule
 	paces   map[string]time.Duration // extra watch latency, by process
+	// requestLimits holds the client-side rate limits, by process.
+	requestLimits map[string]*requestLimit
 
 	trace Trace
 	notes noteBudget

@@ -77,7 +77,7 @@ func (e *Engine) advance(f *feed) {
 	if held {
 		return
 	}
-	due := first.item.raised + lag + e.faultDelay(first.item.point)
+	due := first.item.raised + e.jittered(first.item.point, lag) + e.faultDelay(first.item.point)
 	f.last = max(f.last, due, e.now)
 	f.offered = first.item
 	e.add(first.item, f.last)

@@ -39,7 +39,7 @@ func (e *Engine) admitRequest(a *lockstep.Arrival) {
 	} else if r.info.Name == "" {
 		p.Object = r.info.Namespace
 	}
-	r.item = e.offer(p, e.cfg.Latency.Request, r)
+	r.item = e.offerRequest(p, e.takeToken(p), e.cfg.Latency.Request, r)
 }
 
 // run executes the request and sends the response.
@@ -92,7 +92,7 @@ func (r *request) respond(a lockstep.Action) {
 		return
 	}
 	p := Point{Process: r.process, Verb: VerbAnswer, Kind: r.info.Kind, Object: Ref{Namespace: r.info.Namespace, Name: r.info.Name}.Key(), Detail: r.info.Verb}
-	r.item = r.engine.offer(p, late, funcWork(func() Outcome {
+	r.item = r.engine.offerRequest(p, 0, late, funcWork(func() Outcome {
 		r.reply(a)
 		return Outcome{Text: OutcomeOK}
 	}))

@@ -20,7 +20,7 @@ func (k *SampleHistories) Report(t *loop.T, seen loop.Violation) loop.Verdict {
 	hs, h := k.all, seen.Case.History
 	unshrunk := stop.Hurried(t.Context()) && !h.OnlyCreates()
 	sc := k.scenario(*h)
-	sc.Checks.Oracles, sc.Checks.Only = true, seen.Check
+	sc.Checks.Oracles, sc.Checks.Strict, sc.Checks.Only = true, true, seen.Check
 	loaded, err := hs.Loader.Load(sc) // all runs of the diagnosis need the same inputs
 	if t.Check(err); loaded == nil {
 		return loop.Verdict{}

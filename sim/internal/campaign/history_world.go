@@ -27,6 +27,7 @@ type historyRun struct {
 func (k *SampleHistories) worldOf(h *history.History) prepare.World {
 	sc := k.creation.With(*h)
 	sc.Name, sc.Checks.Oracles, sc.Checks.Only = sc.Prefix()+"-history", h.Interval == 0, h.Oracle
+	sc.Checks.Strict = true
 	return k.all.Loader.World(sc)
 }
 

@@ -22,7 +22,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
-	"github.com/vmreplay/vmreplay/sim/internal/triage/diagnosis"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -174,6 +173,10 @@ func (l *Learner) isWorthSaving(sc *workload.Scenario) bool {
 
 var slowServer = engine.Latency{Request: 300 * time.Millisecond}
 
+// freshCache delivers the watch event of a write before its response, so the operator's cache never lags behind its
+// own writes.
+var freshCache = engine.Latency{Deliver: 2 * time.Millisecond, Answer: 5 * time.Millisecond}
+
 // learn runs a scenario without faults and derives its checks: the final state that every run
 // reaches, and how many objects the operator needs. It reports whether the scenario passes with
 // them, and can therefore be searched.
@@ -260,7 +263,7 @@ func (l *Learner) varyLatency(t *loop.T, sc *workload.Scenario, highest []check.
 	var freshErr, slowErr error
 	t.All(func(t *loop.T) {
 		with := with
-		with.latency = diagnosis.FreshCache
+		with.latency = freshCache
 		for _, with.Seeds = range []uint64{1, 3} { // one run may need fewer objects by chance
 			fresh, freshErr = l.FaultFree.Run(t, sc, with)
 			l.suspectLateReplies(sc, fresh.Last)

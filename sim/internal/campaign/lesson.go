@@ -15,7 +15,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
-	"github.com/vmreplay/vmreplay/sim/internal/triage/diagnosis"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -127,7 +126,7 @@ func hashBefore(run *engine.Trace, limit time.Duration) uint64 {
 	return sum.Sum64()
 }
 
-// suspectLateReplies examines the run of a scenario with the latency diagnosis.FreshCache. If that run fails, the operator
+// suspectLateReplies examines the run of a scenario with the latency freshCache. If that run fails, the operator
 // relies on getting the response to a write before the write's watch event. The search of the scenario then begins
 // with a schedule that has the same order, which the search can shrink, explain and save. r may be nil.
 func (l *Learner) suspectLateReplies(sc *workload.Scenario, r *simrun.Result) {
@@ -139,7 +138,7 @@ func (l *Learner) suspectLateReplies(sc *workload.Scenario, r *simrun.Result) {
 		s := &r.Trace.Steps[i]
 		underTest := slices.ContainsFunc(r.Story.Controllers, func(c story.Controller) bool { return c.Name == s.Point.Process })
 		if underTest && engine.IsWrite(s.Point.Verb) && s.Point.N <= maxLateReplies && len(s.Changes) > 0 && !rootcause.IsHeartbeat(s.Changes[0]) {
-			late = append(late, engine.Fault{Point: s.Point.String(), Effect: fault.LateReply(diagnosis.FreshCache.Answer)})
+			late = append(late, engine.Fault{Point: s.Point.String(), Effect: fault.LateReply(freshCache.Answer)})
 		}
 	}
 	if len(late) > 0 {

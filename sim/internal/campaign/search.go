@@ -239,11 +239,13 @@ func (one *faultSearch) report(running *faults.Search, f *findings.Finding) erro
 	}
 	s.Triage.Budget = max(s.Triage.Budget, one.round.Budget)
 	findings.NameAfterMistake(f)
-	if sc != nil && s.FaultFree.changesHistory(one.task, sc, f) {
-		if s.Log.FirstTime([2]string{sc.Name, "timing"}) {
-			s.Log.Notify(notice.Skipped, sc.Name+": delays of the user's actions, because the end state depends on when the edit arrives")
+	if sc != nil {
+		if why := s.FaultFree.unfounded(one.task, sc, f); why != "" {
+			if s.Log.FirstTime([2]string{sc.Name, why}) {
+				s.Log.Notify(notice.Skipped, sc.Name+": "+why)
+			}
+			return nil
 		}
-		return nil
 	}
 	if sc != nil && f.Diagnosis != nil {
 		if blamed, err := s.FaultFree.blameReference(one.task, sc, one.about, f.Cause, f.Diagnosis.Run); blamed || err != nil {

@@ -68,6 +68,12 @@ func originOf(f *findings.Finding) origin {
 	return o
 }
 
+// Rerun returns the function that runs a case with the reduced scenario of a finding, while Options.Found is called for
+// that finding. The seed of the case is added to that of the search.
+func Rerun(f *findings.Finding) func(loop.Case) *simrun.Result {
+	return originOf(f).reduced.player.execute
+}
+
 // addFinding confirms a failure, shrinks its schedule, gathers the evidence and adds the finding to the report. A
 // failure that does not repeat is reported as an inconclusive run instead. If the search is stopped meanwhile, the
 // finding has the evidence so far, because the user is waiting.

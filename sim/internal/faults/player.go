@@ -151,9 +151,9 @@ func (p *Player) replay(s fault.Schedule, exchanges bool) *simrun.Result {
 	return r
 }
 
-// execute runs a case with the player's scenario, seed and bound.
+// execute runs a case with the player's scenario and bound. The seed of the case is added to the player's.
 func (p *Player) execute(c loop.Case) *simrun.Result {
-	c.Seed, c.Extra = p.Seed, p.Bound
+	c.Seed, c.Extra = p.Seed+c.Seed, p.Bound
 	c.World = loop.Fixed(func(c loop.Case) loop.Result {
 		return loop.Result{Result: p.simulate(p.Story, p.Variant, p.Subjects, p.runner, c)}
 	})

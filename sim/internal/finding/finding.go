@@ -23,6 +23,8 @@ type Finding struct {
 	Rank        healing.Rank
 	// Trigger lists the user's actions and the faults that the failure needs. It is empty if there is none.
 	Trigger []string
+	// Faults counts the faults among them. Of two findings with one consequence, the one with fewer is likelier.
+	Faults int
 	// Effect says what is wrong in the cluster, and Cause what the operator does to get there.
 	Effect, Cause []string
 	// Lasts says how long the effect lasts, or is empty.

@@ -113,7 +113,10 @@ func compare(a, b *Finding) int {
 		}
 		return 2
 	}
-	return cmp.Or(cmp.Compare(class(a), class(b)), cmp.Compare(b.Consequence, a.Consequence), cmp.Compare(b.Rank, a.Rank), cmp.Compare(a.Number, b.Number))
+	return cmp.Or(
+		cmp.Compare(class(a), class(b)), cmp.Compare(b.Consequence, a.Consequence), cmp.Compare(a.Faults, b.Faults),
+		cmp.Compare(b.Rank, a.Rank), cmp.Compare(a.Number, b.Number),
+	)
 }
 
 // gaps describes what the search did not exercise.

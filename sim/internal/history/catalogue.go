@@ -2,7 +2,6 @@ package history
 
 import (
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -11,14 +10,25 @@ import (
 
 // This file answers questions about the fields of a subject.
 
-// documentedAsIdle matches a description by which a field may have no effect.
-var documentedAsIdle = regexp.MustCompile(`(?i)deprecated|obsolete|no effect|ignored|unused|reserved|future|informational|human.readable|todo|` +
-	`(not|no longer) (yet |currently |being )?(used|implemented|supported)|\.(description|displayName|comment|note)s? `)
+// idlePhrases are the parts of a description by which a field may have no effect, and idleNames the names of such fields.
+var (
+	idlePhrases = []string{
+		"deprecated", "obsolete", "no effect", "ignored", "unused", "reserved", "future", "informational", "human readable", "human-readable", "todo",
+		"not used", "no longer", "not yet", "not currently", "not being used", "not implemented", "not supported",
+	}
+	idleNames = []string{"description", "displayName", "comment", "comments", "note", "notes"}
+)
 
-// IsIdleByDesign reports whether a field, or one around it, is documented as having no effect.
+// IsIdleByDesign reports whether a field, or one around it, seems to be documented as having no effect. Words cannot
+// prove that, so the result may only make a finding doubtful.
 func (s *Subject) IsIdleByDesign(f *delta.Field) bool {
 	return slices.ContainsFunc(s.Fields, func(other delta.Field) bool {
-		return f.Path.HasPrefix(other.Path) && documentedAsIdle.MatchString(other.Path.String()+" "+other.Description)
+		if !f.Path.HasPrefix(other.Path) {
+			return false
+		}
+		text := strings.ToLower(other.Path.String() + " " + other.Description)
+		return slices.Contains(idleNames, other.Path[len(other.Path)-1].Key) ||
+			slices.ContainsFunc(idlePhrases, func(phrase string) bool { return strings.Contains(text, phrase) })
 	})
 }
 
@@ -60,4 +70,25 @@ func (s *Subject) FieldAt(path string) (found *delta.Field) {
 		}
 	}
 	return found
+}
+
+// WithOtherTexts returns a history in which the first two generated texts of each field have changed places, and the fields
+// for which that makes a difference. A text from the repository, a choice of an enum and a number are meant as they are.
+func (s *Subject) WithOtherTexts(h History) (_ History, fields []string) {
+	other := h.mapChanges(func(c delta.Change) []delta.Change {
+		f := s.FieldAt(c.Path.String())
+		_, isText := c.Value.(string)
+		if !isText || f == nil || f.Enumerated || len(f.Values) < 2 || f.Source != delta.FromType && f.Source != delta.Guessed {
+			return []delta.Change{c}
+		}
+		for i, generated := range f.Values[:2] {
+			if generated.Value == c.Value {
+				fields = append(fields, f.Path.String())
+				return []delta.Change{f.Values[1-i]}
+			}
+		}
+		return []delta.Change{c}
+	})
+	other.Final = h.Final
+	return other, fields
 }

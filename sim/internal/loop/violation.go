@@ -5,6 +5,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
@@ -28,6 +29,8 @@ type Claim struct {
 	Cause rootcause.Cause
 	// Evident reports that the violation does not depend on the answers of what the operator calls.
 	Evident bool
+	// Excuse, if set, makes the finding doubtful.
+	Excuse oracle.Excuse
 	// Wrong, if set, is the difference that the violation is about, although the run may have others.
 	Wrong Wrong
 	// Title, Conduct and Mark, if set, replace those of the diagnosis.

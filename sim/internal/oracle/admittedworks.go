@@ -3,7 +3,6 @@ package oracle
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -18,19 +17,23 @@ import (
 )
 
 var _ = register(oracle{
-	name:      "admitted-works",
-	order:     100,
-	holds:     "the operator does not keep failing",
-	fails:     "the object is admitted, but the operator fails for ever:",
-	suspects:  (*judge).endlessFailures,
-	describe:  describeFailure,
-	suitsCron: true,
-	plan:      planForms,
-	traits:    Traits{Harm: Outage, Fix: ServedOrRefused, NeedsEvidence: true},
+	name:       "admitted-works",
+	order:      100,
+	holds:      "the operator does not keep failing",
+	fails:      "the object is admitted, but the operator fails for ever:",
+	suspects:   (*judge).endlessFailures,
+	describe:   describeFailure,
+	suitsCron:  true,
+	hasExcuses: true,
+	plan:       planForms,
+	traits:     Traits{Harm: Outage, Fix: ServedOrRefused, NeedsEvidence: true},
 })
 
-// failsForEver is the change of an object whose reconcile keeps failing.
-const failsForEver Change = "fails-for-ever"
+// The ways in which an admitted object does not work: its reconcile keeps failing, or only its status reports a problem.
+const (
+	failsForEver Change = "fails-for-ever"
+	turnedDown   Change = "turned-down"
+)
 
 // endlessFailures returns the errors that the operator keeps logging although nothing is missing in the cluster.
 func (j *judge) endlessFailures() (all []state.Diff, reason simrun.Reason) {
@@ -38,13 +41,19 @@ func (j *judge) endlessFailures() (all []state.Diff, reason simrun.Reason) {
 		diffs, why := j.endlessFailure(m)
 		all, reason = append(all, diffs...), cmp.Or(reason, why)
 	}
-	return all, reason
+	if len(all) == 0 {
+		return nil, reason
+	}
+	return unlessExcused(all, RefusedInStatus, func(d state.Diff) bool { return d.Change == turnedDown || refuses(d.FoundObject.Content()) })
 }
 
 func (j *judge) endlessFailure(m *manifest) ([]state.Diff, simrun.Reason) {
 	logged := errorsAbout(m.ref.Name, j.Trace, j.ledger.Processes, j.Trace.Steps[max(j.history.lastStep, 0)].At+state.Transient)
 	switch {
-	case refuses(j.end.Content(m.ref)) || len(logged) == 0 && j.end.Failing() && j.end.PodsHealthy():
+	case len(logged) == 0 && (refuses(j.end.Content(m.ref)) || j.end.Failing() && j.end.PodsHealthy()):
+		if problem := state.ProblemOf(j.end.Content(m.ref)); problem != "" {
+			return []state.Diff{breach(j.end.Objects[m.ref], "", turnedDown, nil, problem)}, ""
+		}
 		return nil, RefusedInStatus
 	case len(logged) == 0 || state.ReadinessOf(j.end.Content(m.ref)).Ready:
 		return nil, ""
@@ -101,24 +110,24 @@ func progresses(l *state.Ledger, from int) bool {
 // messageOf returns a logged error without the attributes of its log line.
 func messageOf(logged string) string { return logAttributes.ReplaceAllString(logged, "") }
 
-// refusal matches the type or reason of a condition, or a phase, that blames the spec. Stalled is kstatus' word.
-var refusal = regexp.MustCompile(`(?i)invalid|validat|unsupported|not.?(supported|allowed|valid)|reject|refus|misconfig|stalled`)
+// refusingNames are the parts of a condition's type or reason, or of a phase, that blame the spec. Stalled is kstatus' word.
+// demands are the parts of a message that tells the user what the spec lacks.
+var (
+	refusingNames = []string{"invalid", "validat", "unsupported", "notsupported", "notallowed", "notvalid", "reject", "refus", "misconfig", "stalled"}
+	demands       = []string{"is required", "must be set", "must be specified", "must be provided"}
+)
 
-// demand matches a message that tells the user what the spec lacks.
-var demand = regexp.MustCompile(`(?i)\b(is required|must be (set|specified|provided))\b`)
-
-// refuses reports whether a status says that the operator does not accept the spec.
+// refuses reports whether a status seems to say that the operator does not accept the spec. That is only an excuse.
 func refuses(content map[string]any) bool {
 	if state.ReadinessOf(content).Ready || state.ProblemOf(content) == "" {
 		return false
 	}
+	blames := func(name string) bool { return state.NamesProblem(name) && containsAny(name, refusingNames) }
 	return slices.ContainsFunc(jsonobj.Items(content, "status", "conditions"), func(c map[string]any) bool {
-		blames := c["status"] == "True" && state.NamesProblem(jsonobj.String(c, "type")) && refusal.MatchString(jsonobj.String(c, "type"))
-		// An error of the API server about a child uses the same words.
-		message := jsonobj.String(c, "message")
-		blames = blames || demand.MatchString(message) && !strings.Contains(message, " is invalid: ")
-		return blames || refusal.MatchString(jsonobj.String(c, "reason")) && state.NamesProblem(jsonobj.String(c, "reason"))
-	}) || slices.ContainsFunc(state.PhaseFields, func(name string) bool { return refusal.MatchString(jsonobj.String(content, "status", name)) })
+		message := jsonobj.String(c, "message") // an error of the API server about a child has the same words
+		return c["status"] == "True" && blames(jsonobj.String(c, "type")) || blames(jsonobj.String(c, "reason")) ||
+			containsAny(message, demands) && !strings.Contains(message, " is invalid: ")
+	}) || slices.ContainsFunc(state.PhaseFields, func(name string) bool { return containsAny(jsonobj.String(content, "status", name), refusingNames) })
 }
 
 // shortestQuote is the length from which a value in an error is no coincidence.
@@ -145,13 +154,17 @@ func (j *judge) quotesInput(logged string) bool {
 }
 
 func describeFailure(d Difference) Breach {
-	return Breach{
+	b := Breach{
 		Mistake: CauseOf(fmt.Sprint(d.Found)),
 		Title:   nameOf(d.Object) + " is admitted, but never works",
 		Effect:  fmt.Sprintf("every reconcile of %s fails: %v", nameOf(d.Object), d.Found),
 		Remedy:  "handle this form of the spec, or let the schema or a webhook reject it",
 		Culprit: ErrorOrigin,
 	}
+	if d.Change == turnedDown {
+		b.Effect, b.Harm, b.Culprit = fmt.Sprintf("the status of %s says: %v", nameOf(d.Object), d.Found), Drift, LastWrite
+	}
+	return b
 }
 
 // An admitter looks for forms of the spec that the schema admits, and with which the operator fails for ever.
@@ -164,11 +177,15 @@ type admitter struct {
 	// runs counts the creations so far, and causes holds the errors that have been followed up.
 	runs   int
 	causes map[string]bool
+	// excused counts the doubtful findings.
+	excused int
 }
 
 const (
 	// maxAdmissionRuns bounds the creations of one subject, and maxControls those that look for one control.
 	maxAdmissionRuns, maxControls = 60, 8
+	// maxExcused is how many errors are reported although the status seems to refuse the spec. Further ones get a remark.
+	maxExcused = 2
 	// maxFormGroups is how many objects are created for each sort of form, and formsPerCreation how many forms each has.
 	maxFormGroups, formsPerCreation = 3, 32
 	// maxBlockDepth is the length of the longest path of a block whose smallest form is tried.
@@ -182,6 +199,8 @@ type form struct {
 	// the controls are the sample for a removal, and the form with one more optional field for anything else.
 	control []delta.Change
 	title   string
+	// isAllowed reports that a validation rule of the CRD is about this very form, and allows it.
+	isAllowed bool
 }
 
 // planForms spawns the creations with the smallest form of each block, and without each optional field of the sample.
@@ -254,7 +273,10 @@ func (a *admitter) equalBounds() (all []form) {
 		bounds := func(high int64) []delta.Change {
 			return []delta.Change{low.Values[0], {Path: a.Fields[i].Path, Value: high}}
 		}
-		all = append(all, form{bounds(n), bounds(n + 1), fmt.Sprintf("whose %s equals %s", low.Path, a.Fields[i].Path)})
+		all = append(all, form{
+			changes: bounds(n), control: bounds(n + 1), title: fmt.Sprintf("whose %s equals %s", low.Path, a.Fields[i].Path),
+			isAllowed: (&history.History{Initial: bounds(n - 1)}).Script(&a.Target).Unusable,
+		})
 	}
 	return all
 }
@@ -266,7 +288,9 @@ func (a *admitter) renamedItems() (all []form) {
 		isName := len(f.Path) > 2 && f.Path[len(f.Path)-1].Key == "name" && f.Path[len(f.Path)-2].Item
 		if c := f.Values[0]; isName && f.Present && len(c.Objects) == 0 && f.Source != delta.Guessed &&
 			strings.Count(state.AsJSON(a.Manifest["spec"]), state.AsJSON(name)) == 1 {
-			all = append(all, form{[]delta.Change{c}, []delta.Change{{Path: f.Path, Value: name}}, fmt.Sprintf("whose %s is not %s", f.Path, state.AsJSON(name))})
+			all = append(all, form{
+				changes: []delta.Change{c}, control: []delta.Change{{Path: f.Path, Value: name}}, title: fmt.Sprintf("whose %s is not %s", f.Path, state.AsJSON(name)),
+			})
 		}
 	}
 	return all
@@ -295,20 +319,26 @@ func (a *admitter) spawn(priority history.Priority, forms []form) {
 // try creates an object with some forms. Unless that object works, each half of the forms gets its own.
 func (a *admitter) try(t *Task, priority history.Priority, forms []form) {
 	o := t.Try(history.History{Initial: changesOf(forms)})
-	refused := o.Run != nil && !a.Creation.Troubled &&
-		slices.ContainsFunc(o.Run.NotCompared, func(e simrun.Exemption) bool { return e.Reason == RefusedInStatus })
+	refused := a.isRefused(o)
 	switch {
 	case o.LeftOut || o.isJudged() && !refused && (!a.hasNewErrors(o.Run) || a.isReady(o.Run)):
 	case len(forms) > 1:
 		a.spawn(priority, forms[:len(forms)/2])
 		a.spawn(priority, forms[len(forms)/2:])
-	case refused:
+	case refused && !forms[0].isAllowed && (a.excused == maxExcused || !slices.ContainsFunc(o.Found, keepsFailing)):
 		a.Remark(fmt.Sprintf("the status of the %s refuses a form of %s that the schema admits; a validation rule would tell the user at once",
 			a.Kind(), forms[0].changes[0].Path))
 	default:
 		a.examine(t, forms[0], o)
 	}
 }
+
+// isRefused reports whether the status of an object seems to refuse its spec, unlike that of the sample.
+func (a *admitter) isRefused(o Outcome) bool {
+	return o.Run != nil && !a.Creation.Troubled && slices.ContainsFunc(o.Run.NotCompared, func(e simrun.Exemption) bool { return e.Reason == RefusedInStatus })
+}
+
+func keepsFailing(d Difference) bool { return d.Change == failsForEver }
 
 // isReady reports whether the object ends ready, whatever the operator logs.
 func (a *admitter) isReady(r *simrun.Result) bool {
@@ -324,7 +354,7 @@ func (a *admitter) hasNewErrors(r *simrun.Result) bool {
 // examine reports a form with which the operator fails for ever, if a control works.
 func (a *admitter) examine(t *Task, f form, o Outcome) {
 	i := slices.IndexFunc(o.Found, func(d Difference) bool { return kindOf(d.Object) == a.Kind() })
-	if i < 0 {
+	if i < 0 || !keepsFailing(o.Found[i]) && !f.isAllowed {
 		return
 	}
 	d := o.Found[i]
@@ -342,10 +372,16 @@ func (a *admitter) examine(t *Task, f form, o Outcome) {
 	default:
 		what = a.firstWorking(t, a.completions(c, d))
 	}
-	if what != "" {
-		title := fmt.Sprintf("the %s %s is admitted, but never works", a.Kind(), what)
-		t.Report(Evidence{Difference: d, Run: o.Run, History: history.History{Initial: f.changes}, Title: title})
+	if what == "" {
+		return
 	}
+	e := Evidence{Difference: d, Run: o.Run, History: history.History{Initial: f.changes}}
+	e.Title = fmt.Sprintf("the %s %s is admitted, but never works", a.Kind(), what)
+	if a.isRefused(o) && !f.isAllowed {
+		e.Excuse = excuses[RefusedInStatus]
+		a.excused++
+	}
+	t.Report(e)
 }
 
 // firstWorking tries some controls in turn, and returns the title of the first that works, or "". A finding waits for
@@ -356,7 +392,7 @@ func (a *admitter) firstWorking(t *Task, controls []form) string {
 		t.Requeue(history.Urgent)
 		if o := t.Try(history.History{Initial: control.changes}); o.LeftOut {
 			break
-		} else if o.isJudged() && !a.hasNewErrors(o.Run) {
+		} else if o.isJudged() && !a.hasNewErrors(o.Run) && !a.isRefused(o) {
 			return control.title
 		}
 	}

@@ -39,6 +39,8 @@ type Checks struct {
 	Periodic []check.KeepsMaking
 	// Oracles adds the oracles.
 	Oracles bool
+	// Strict makes the oracles fail in spite of an excuse. Only triage can tell such a failure from a proven one.
+	Strict bool
 	// Only, if not empty, leaves out all other checks.
 	Only string
 	// Skipped names the general checks that fail even without faults. They are left out, so that the
@@ -82,7 +84,11 @@ func (c *Checks) Expect(timing Timing) []map[string]any {
 	all := c.general(timing)
 	for _, o := range oracles {
 		if c.Oracles && (!timing.Periodic || o.suitsCron) && (!o.traits.NeedsEvidence || o.name == c.Only) {
-			all = append(all, Entry(o.name))
+			entry := Entry(o.name)
+			if c.Strict && o.hasExcuses {
+				entry["strict"] = true
+			}
+			all = append(all, entry)
 		}
 	}
 	if len(c.AtMost) > 0 && (timing.Periodic || !timing.Scheduled) { // a fault makes the run longer, and a schedule then needs more

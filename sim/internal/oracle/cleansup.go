@@ -39,7 +39,8 @@ func (j *judge) uncleaned() (diffs []state.Diff, reason simrun.Reason) {
 	fresh := j.fresh()
 	left := state.Where(fresh.diffs, j.isLeftover)
 	if fresh.reason == "" {
-		left = append(left, j.leftoversOfFixed()...)
+		fixed, reason := j.withoutRequested(j.leftoversOfFixed())
+		return append(left, fixed...), reason
 	}
 	return left, fresh.reason
 }
@@ -54,7 +55,7 @@ func (j *judge) stuckDeletions() (stuck []state.Diff, reason simrun.Reason) {
 				continue
 			}
 			switch {
-			case j.history.isInUse(d) || retentionOf(d.object.Content()) == keepsAll || isPaused(d.object.Content()):
+			case j.history.isInUse(d):
 				return nil, KeptOnPurpose
 			case j.Unanswered || j.history.nodesOut:
 				return nil, UnhealthyBaseline
@@ -67,7 +68,7 @@ func (j *judge) stuckDeletions() (stuck []state.Diff, reason simrun.Reason) {
 			}
 		}
 	}
-	return stuck, ""
+	return j.withoutRequested(stuck)
 }
 
 // operatorsFinalizers returns the finalizers that the operator added and must remove. Kubernetes removes its own,
@@ -118,8 +119,7 @@ func (j *judge) isLeftover(d state.Diff) bool {
 	case d.FoundObject == nil || d.Change == Stuck || state.IsStatus(d.Field):
 		return false
 	case d.Field == "":
-		gone := j.leftBy(d.FoundObject)
-		return gone != nil && !retentionOf(gone.object.Content()).covers(d.FoundObject)
+		return j.leftBy(d.FoundObject) != nil
 	}
 	return slices.ContainsFunc(j.history.deletions, func(gone deletion) bool {
 		if !j.history.manifests[gone.object.Ref].deleted || gone.object.Deleted == state.Never {
@@ -159,7 +159,7 @@ func (j *judge) leftoversOfFixed() (left []state.Diff) {
 			continue
 		}
 		m := j.history.manifests[gone.object.Ref]
-		if !m.fixed || !m.deleted || gone.orphan || state.IsFinished(gone.object) || retentionOf(m.final).covers(o) || j.waited() == nil {
+		if !m.fixed || !m.deleted || gone.orphan || state.IsFinished(gone.object) || j.waited() == nil {
 			continue
 		}
 		if j.waited().End().Objects[o.Ref] != nil {

@@ -26,6 +26,8 @@ type Breach struct {
 	Title, Effect, Remedy string
 	// Evident reports that the operator's requests prove the breach, whatever other systems would have answered.
 	Evident bool
+	// Harm, if set, replaces that of the oracle's Traits.
+	Harm Harm
 	// Culprit says which line of the operator a diagnosis marks.
 	Culprit Culprit
 	// Unconfirmable, if set, says why no run on real servers can show the breach.
@@ -126,7 +128,7 @@ func mounts(pod, claim *state.Object) bool {
 func (j *judge) specs() []*manifest {
 	return slices.DeleteFunc(j.history.live(), func(m *manifest) bool {
 		o := j.end.Objects[m.ref]
-		return o == nil || !o.IsSpec() || o.Terminating() || isPaused(m.final)
+		return o == nil || !o.IsSpec() || o.Terminating() || j.isPaused(o)
 	})
 }
 

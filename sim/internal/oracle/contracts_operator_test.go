@@ -1,6 +1,7 @@
 package oracle_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -36,6 +37,10 @@ func (op *siteOperator) admit(ctx context.Context, site *unstructured.Unstructur
 		}
 		*site = *applied
 	}
+	if spec["tls"] != nil && op.has("demands-issuer") {
+		op.failure = "an issuer is required"
+		return errors.Join(op.report(ctx, site, "Waiting"), errors.New(op.failure))
+	}
 	if spec["tls"] != nil && op.has("needs-issuer") {
 		return errors.New("no issuer is configured")
 	}
@@ -60,6 +65,8 @@ func (op *siteOperator) settings(ctx context.Context, site *unstructured.Unstruc
 		read, write = write, read
 	case op.has("one-host"):
 		write = read
+	case op.has("names-writer"):
+		write = "main"
 	case op.has("one-mirror"):
 		mirrors = mirrors[:1]
 	case op.has("one-name"):
@@ -119,6 +126,23 @@ func (op *siteOperator) amend(status object, site *unstructured.Unstructured) {
 	case op.has("keeps-count"):
 		earlier, _ := jsonobj.Int(site.Object, "status", "readyReplicas")
 		status["readyReplicas"] = max(ready, earlier)
+	case op.failure != "":
+		now["message"] = op.failure
+	case op.has("own-count"), op.has("keeps-own-count"):
+		earlier, _ := jsonobj.Int(site.Object, "status", "serving")
+		if status["serving"], status["wanted"] = ready, int64(1); op.has("keeps-own-count") {
+			status["serving"] = max(ready, earlier)
+		}
+	case op.has("logs-states"):
+		status["conditions"] = []any{now, object{"type": "Starting", "status": "True"}, now}
+	case op.has("asks-for-restart") && site.GetGeneration() > 1:
+		status["conditions"] = []any{now, object{"type": "RestartRequired", "status": "True"}}
+	case op.has("manual"):
+		status["conditions"] = []any{now, object{"type": "ManualScaling", "status": "True"}}
+	case op.has("fails-over") && site.GetGeneration() > 1:
+		status["phase"] = "Failover"
+	case op.has("keeps-runtime"):
+		status["runtime"] = cmp.Or(jsonobj.String(site.Object, "status", "runtime"), jsonobj.String(site.Object, "spec", "runtime"))
 	case op.has("first-generation"):
 		status["observedGeneration"] = int64(1)
 	}

@@ -30,6 +30,9 @@ func TestStatusIsTrue(t *testing.T) {
 		{name: "Ready has never been about the pods", quirks: "always-ready", events: podsLost},
 		{name: "the next poll corrects it", quirks: "unwatched 2m", events: append(events(running[0], "name: a, mark: true"), podsLost[1:]...)},
 		{name: "the count stays", quirks: "keeps-count", events: podsLost, fails: "status-is-true: miscounted Site status.readyReplicas"},
+		{name: "a count with a name of its own", quirks: "own-count", events: podsLost},
+		{name: "such a count stays at the only value that it has had", quirks: "keeps-own-count", events: podsLost, exempt: oracle.MayCountOtherwise},
+		{name: "the conditions are a log", quirks: "logs-states", events: running, fails: "status-is-true: logged Site status.conditions"},
 		{name: "the generation stays", quirks: "first-generation", events: edited, fails: "status-is-true: behind Site status.observedGeneration"},
 		{name: "a paused object", quirks: "counts", events: events(edited[0], edit("paused: true"))},
 		{name: "a failing reconcile", quirks: "counts logs", events: events(edited[0], edit("size: bad"))},
@@ -43,7 +46,7 @@ func TestInputStays(t *testing.T) {
 		{name: "false in an edit", quirks: "defaults", events: events(create(""), edit("cached: false")), fails: "input-stays: overwritten Site spec.cached"},
 		{name: "0 is the minimum", quirks: "defaults", events: events(create("limit: 0")), fails: "input-stays: overwritten Site spec.limit"},
 		{name: "0 is documented", quirks: "defaults", events: events(create("ttl: 0")), fails: "input-stays: overwritten Site spec.ttl"},
-		{name: "0 may ask for the default", quirks: "defaults", events: events(create("port: 0"))},
+		{name: "0 may ask for the default", quirks: "defaults", events: events(create("port: 0")), exempt: oracle.MayBeDefault},
 		{name: "the user changes the value", events: events(create("cached: false"), edit("cached: true"))},
 	})
 }
@@ -72,6 +75,10 @@ func TestLeavesOthersAlone(t *testing.T) {
 		{name: "a child is deleted and comes back", quirks: "sweeps", events: two, fails: "leaves-others-alone: disturbed-by-peer ConfigMap"},
 		{name: "it applies its own field", quirks: "applies", events: two[:1]},
 		{name: "it applies what it has read", quirks: "applies-all", events: two[:1], fails: "leaves-others-alone: taken-over Site spec"},
+		{
+			name: "both write their namespace into one object", events: events(create("bound: shops"), createNamed("second", "bound: others")),
+			fails: "leaves-others-alone: disturbed-by-peer ClusterRole metadata.labels",
+		},
 		{name: "each learns of the other", quirks: "lists-peers 15s", events: two},
 	})
 }
@@ -100,8 +107,19 @@ func TestFieldsHaveEffect(t *testing.T) {
 		{name: "a field that counts at creation", quirks: "creates-only", events: events(create("size: s"), edit("size: l"))},
 		{name: "a field that counts at deletion", events: events(create("role: true"), edit("keepRole: true"))},
 		{name: "a value from another field", quirks: "one-host", events: events(hosts, edit("writeHost: other")), fails: "fields-have-effect: displaced Site spec.writeHost"},
+		{
+			name: "another field's value is there by chance", quirks: "names-writer",
+			events: events(create("readHost: alpha, size: main"), edit("writeHost: other")), fails: "fields-have-effect: ignored Site spec.writeHost",
+		},
 		{name: "swapped values", quirks: "swaps", events: events(hosts), fails: "fields-have-effect: swapped Site spec.readHost"},
 		{name: "only the first item", quirks: "one-mirror", events: events(hosts), fails: "fields-have-effect: one-item Site spec.mirrors"},
+	})
+}
+
+func TestZeroArrives(t *testing.T) {
+	testHistoriesWith(t, only("zero-arrives"), []historyCase{
+		{name: "a correct operator", events: events(create("limit: 0, size: '7'"))},
+		{name: "the child gets the default", quirks: "zero-is-unset", events: events(create("limit: 0")), fails: "zero-arrives: defaulted-zero ConfigMap data"},
 	})
 }
 

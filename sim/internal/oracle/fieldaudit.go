@@ -3,7 +3,6 @@ package oracle
 import (
 	"fmt"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -21,6 +20,8 @@ type fieldAuditor struct {
 	*Pass
 	// unread are the fields that have got a history because the code does not read them.
 	unread []delta.Path
+	// documented are further such fields, whose descriptions may excuse them.
+	documented []delta.Path
 }
 
 // These bound the histories of one subject: for unread fields, for fields with similar names, and for lists.
@@ -29,8 +30,20 @@ const maxUnread, maxLookalikes, maxListCreations, listsPerCreation = 8, 24, 4, 8
 // earlyLookalikes is how many groups of similar fields come before the actions of the cluster.
 const earlyLookalikes = 4
 
-// documentedAsOrdered matches a description by which the position in a list matters.
-var documentedAsOrdered = regexp.MustCompile(`(?i)\b(first|last|only one|single|fallback|order)\b`)
+// maxDocumented is how many unread fields get a history although their descriptions seem to say that they are unused.
+const maxDocumented = 2
+
+// orderingWords are the words of a description by which the position in a list may matter.
+var orderingWords = []string{"first", "last", "only one", "single", "fallback", "order"}
+
+// excuseOf returns the excuse that the description of a field gives for a difference.
+func (a *fieldAuditor) excuseOf(f *delta.Field, d Difference) Excuse {
+	isOrdered := slices.ContainsFunc(orderingWords, func(word string) bool { return state.HasWord(strings.ToLower(f.Description), word, nil) })
+	if d.Change == oneItem && isOrdered || a.IsIdleByDesign(f) {
+		return Excuse{"the meaning of the field's description", "check whether the description allows this" + ignoreIt}
+	}
+	return Excuse{}
+}
 
 func planFieldEffects(p *Pass) {
 	a := &fieldAuditor{Pass: p}
@@ -49,7 +62,14 @@ func (a *fieldAuditor) planUnread(priority history.Priority) {
 	var fresh []*delta.Field
 	for i := range a.Fields {
 		f := &a.Fields[i]
-		if len(a.unread) == maxUnread || slices.ContainsFunc(a.unread, f.Path.HasPrefix) || !a.UseOf(f.Path).isUnused() || a.IsIdleByDesign(f) {
+		if len(a.unread) == maxUnread || slices.ContainsFunc(slices.Concat(a.unread, a.documented), f.Path.HasPrefix) || !a.UseOf(f.Path).isUnused() {
+			continue
+		}
+		if a.IsIdleByDesign(f) { // such a finding is at most doubtful, so it waits
+			if len(a.documented) < maxDocumented {
+				a.documented = append(a.documented, f.Path)
+				a.confirmEach(history.FieldDetails, []*delta.Field{f})
+			}
 			continue
 		}
 		// Several blocks may have the same Go type. The first of them makes the finding, and the others only add to it.
@@ -164,7 +184,7 @@ func (a *fieldAuditor) compare(t *Task, fields []*delta.Field) {
 	}
 	places, manifest := placesIn(state.NewLedger(o.Run.Trace, a.Processes).End()), delta.Apply(a.Manifest, changes...)
 	for i, c := range changes {
-		if f := a.FieldAt(c.Path.String()); displacing(leaf{c.Path.String(), c.Value}, manifest, places) != "" && !a.IsIdleByDesign(f) {
+		if f := a.FieldAt(c.Path.String()); displacing(leaf{c.Path.String(), c.Value}, manifest, places) != nil {
 			a.Spawn(history.Urgent, func(t *Task) { a.confirm(t, f, slices.Delete(slices.Clone(changes), i, i+1), c) })
 		}
 	}
@@ -193,7 +213,7 @@ func (a *fieldAuditor) reportMixUps(t *Task, h history.History, o Outcome) {
 	for _, d := range o.Found {
 		f := a.FieldAt(d.Field)
 		// The code may pair the items with replicas, of which the sample has only one.
-		if f == nil || kindOf(d.Object) != a.Kind() || d.Change == oneItem && (documentedAsOrdered.MatchString(f.Description) || a.UseOf(f.Path).Indexed) {
+		if f == nil || kindOf(d.Object) != a.Kind() || d.Change == oneItem && a.UseOf(f.Path).Indexed {
 			continue
 		}
 		paths := []string{f.Path.String()}
@@ -208,6 +228,7 @@ func (a *fieldAuditor) reportMixUps(t *Task, h history.History, o Outcome) {
 // report reports a breach, with the line of the source code that is about its field.
 func (a *fieldAuditor) report(t *Task, f *delta.Field, e Evidence) {
 	use := a.UseOf(f.Path)
+	e.Excuse = a.excuseOf(f, e.Difference)
 	if e.Marked = use.Shown; use.isUnused() {
 		e.Origin = use.Declared // several blocks may have the same Go type
 	}

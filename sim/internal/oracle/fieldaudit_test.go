@@ -58,3 +58,24 @@ func TestTheTitleNamesTheFieldOfAnItem(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestADescriptionOnlyMakesAnUnreadFieldDoubtful(t *testing.T) {
+	s, got := siteWith(t, ""), map[string]bool{}
+	for name, description := range map[string]string{"plain": "The color.", "memory": "The memory that is reserved for future pods."} {
+		path := delta.PathOf("spec", name)
+		s.Fields = append(s.Fields, delta.Field{Path: path, Description: description, Values: []delta.Change{{Path: path, Value: "first"}}})
+	}
+	task := &Task{
+		Try: func(h history.History) Outcome {
+			return Outcome{Found: []Difference{{Field: h.Paths()[0], Change: ignoredField}}}
+		},
+		Report: func(e Evidence) { got[e.Difference.Field] = e.Excuse.Needs != "" },
+	}
+	(&fieldAuditor{Pass: &Pass{
+		Subject: s, Spawn: func(_ history.Priority, run func(*Task)) { run(task) },
+		UseOf: func(p delta.Path) FieldUse { return FieldUse{Unread: true, Declared: Line{File: p[1].Key + ".go"}} },
+	}}).planUnread(history.Urgent)
+	if diff := cmp.Diff(map[string]bool{"spec.plain": false, "spec.memory": true}, got); diff != "" {
+		t.Errorf("whether each finding has an excuse (-want +got):\n%s", diff)
+	}
+}

@@ -3,6 +3,7 @@ package oracle
 import (
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -98,8 +99,8 @@ func (j *judge) ignoredFields(m *manifest, places []Place) (all []state.Diff, _ 
 	}
 	for _, f := range fields {
 		d := breach(o, f.field, ignoredField, f.value, nil)
-		if usurper := displacing(f, m.final, places); usurper != "" {
-			d.Change, d.Found = displacedField, usurper
+		if u := displacing(f, m.final, places); u != nil && j.follows(m, u.place, map[any]any{u.value: u.marker}, u.marker) {
+			d.Change, d.Found = displacedField, u.field
 		}
 		all = append(all, d)
 	}
@@ -145,25 +146,67 @@ func editedFields(field string, from, to any) (all []leaf) {
 	return all
 }
 
-// displacing returns the field of a manifest whose value is in the place of an ignored field, or "".
-func displacing(ignored leaf, manifest map[string]any, places []Place) string {
+// A usurper is a field whose value is in the place of another field.
+type usurper struct {
+	leaf
+	place Place
+	// marker is the value of the other field. It suits the usurper too if the two are mixed up.
+	marker any
+}
+
+// follows reports whether a place gets the given value in a fresh object in which some recognisable values are replaced.
+// One value may be in a place by chance, as a 1 is in an image's tag. So a claim about where a value goes needs a second one.
+func (j *judge) follows(m *manifest, place Place, replacements map[any]any, value any) bool {
+	manifest := maps.Clone(m.final)
+	manifest["spec"] = replaced(manifest["spec"], replacements)
+	fresh := j.referenceOf(j.history.withManifest(m, manifest), false)
+	return !fresh.broken && !place.holds(value) && slices.ContainsFunc(leaf{value: value}.landings(placesIn(fresh.state)), place.isAt)
+}
+
+// replaced returns a copy of a value in which each leaf that is a key of replacements has the value of that key.
+func replaced(value any, replacements map[any]any) any {
+	switch v := value.(type) {
+	case map[string]any:
+		copied := map[string]any{}
+		for key, inner := range v {
+			copied[key] = replaced(inner, replacements)
+		}
+		return copied
+	case []any:
+		copied := make([]any, len(v))
+		for i, item := range v {
+			copied[i] = replaced(item, replacements)
+		}
+		return copied
+	}
+	if other, has := replacements[value]; has {
+		return other
+	}
+	return value
+}
+
+// displacing returns the field of a manifest whose value seems to be in the place of an ignored field, or nil.
+func displacing(ignored leaf, manifest map[string]any, places []Place) *usurper {
 	for _, own := range leavesOf(ignored.field, ignored.value) {
 		landed := own.landings(places)
 		if len(landed) > 0 && len(fmt.Sprint(own.value)) >= shortestQuote {
-			return ""
+			return nil
 		}
 		for _, other := range recognisable(manifest) {
-			if strings.HasPrefix(other.field, ignored.field) || slices.ContainsFunc(landed, func(p Place) bool { return p.Suits(own.field, other.field) }) {
+			if strings.HasPrefix(other.field, ignored.field) || reflect.TypeOf(own.value) != reflect.TypeOf(other.value) ||
+				slices.ContainsFunc(landed, func(p Place) bool { return p.Suits(own.field, other.field) }) {
 				continue
 			}
-			if slices.ContainsFunc(other.landings(places), func(p Place) bool {
+			landings := other.landings(places)
+			if i := slices.IndexFunc(landings, func(p Place) bool {
 				return p.Suits(own.field, other.field) && p.Suits(own.field[strings.LastIndex(own.field, ".")+1:], "")
-			}) {
-				return strings.TrimSuffix(other.field, strings.TrimPrefix(own.field, ignored.field))
+			}); i >= 0 {
+				other.field = strings.TrimSuffix(other.field, strings.TrimPrefix(own.field, ignored.field))
+				return &usurper{other, landings[i], own.value}
 			}
 		}
 	}
-	return ""
+	return nil
 }
 
 // swappedFields returns the fields whose value lands only in places that are named after another field, while that
@@ -179,7 +222,11 @@ func (j *judge) swappedFields(m *manifest, places []Place) (all []state.Diff) {
 	}
 	for a := range leaves {
 		for b := a + 1; b < len(leaves); b++ {
-			if landsLike(a, b, a) && landsLike(b, a, b) && !landsLike(a, a, b) && !landsLike(b, b, a) {
+			if !landsLike(a, b, a) || !landsLike(b, a, b) || landsLike(a, a, b) || landsLike(b, b, a) {
+				continue
+			}
+			exchange := map[any]any{leaves[a].value: leaves[b].value, leaves[b].value: leaves[a].value}
+			if slices.ContainsFunc(landings[a], func(p Place) bool { return j.follows(m, p, exchange, leaves[b].value) }) {
 				all = append(all, breach(j.end.Objects[m.ref], leaves[a].field, swappedField, nil, leaves[b].field))
 			}
 		}

@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -39,7 +40,8 @@ func (j *judge) compareWithFresh() *freshResult {
 		}
 		diffs, reason = j.confirm(diffs, first, second, j.waited())
 	}
-	return &freshResult{first, diffs, reason}
+	diffs, requested := j.withoutRequested(diffs)
+	return &freshResult{first, diffs, cmp.Or(requested, reason)}
 }
 
 // incomparable returns why no reference run can tell how the run should end, or "".
@@ -51,12 +53,10 @@ func (h *userHistory) incomparable() simrun.Reason {
 		return ""
 	case h.scripted:
 		return Scripted
-	case slices.ContainsFunc(h.live(), func(m *manifest) bool { return state.IsCustom(m.final) && isPaused(m.final) }):
-		return KeptOnPurpose
 	}
 	for _, d := range h.deletions {
 		switch {
-		case d.orphan || retentionOf(d.object.Content()) == keepsAll:
+		case d.orphan:
 			return KeptOnPurpose
 		case h.isInUse(d):
 			return InvalidInput

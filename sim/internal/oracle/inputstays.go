@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -20,7 +19,8 @@ var _ = register(oracle{
 	order:           60,
 	holds:           "each false, 0 and empty text of the user has stayed",
 	fails:           "a value that the user wrote is taken for a missing one:",
-	suspects:        func(j *judge) ([]state.Diff, simrun.Reason) { return j.lostInput(j.end), "" },
+	suspects:        (*judge).lostZeros,
+	hasExcuses:      true,
 	describe:        describeLostInput,
 	suitsCron:       true,
 	spoilsReference: (*judge).losesMoreInput,
@@ -33,9 +33,19 @@ const (
 	overwritten     Change = "overwritten"
 )
 
+// lostZeros returns what the user's objects have lost at the end of the run.
+func (j *judge) lostZeros() ([]state.Diff, simrun.Reason) {
+	meant, unclear := j.lostInput(j.end)
+	if len(meant) == 0 && len(unclear) > 0 {
+		return unclear, MayBeDefault
+	}
+	return meant, ""
+}
+
 // lostInput returns the explicit zero values of the user's manifests that have another value in a state. A Go field
-// without a pointer cannot tell such a value from a missing one, and omitempty drops it from every update.
-func (j *judge) lostInput(s State) (all []state.Diff) {
+// without a pointer cannot tell such a value from a missing one, and omitempty drops it from every update. unclear holds each 0
+// that may only ask for the default. An empty text does so by Kubernetes' conventions, unless its description has a use for it.
+func (j *judge) lostInput(s State) (meant, unclear []state.Diff) {
 	for _, m := range j.history.live() {
 		o := s.Objects[m.ref]
 		if o == nil || !o.IsSpec() {
@@ -43,24 +53,44 @@ func (j *judge) lostInput(s State) (all []state.Diff) {
 		}
 		for _, z := range zerosOf(nil, m.final["spec"]) {
 			found := z.in(o.Content())
-			if found == nil || isZero(found) || z.value != false && !z.isMeant(j.schemaOf(m.final)) {
+			isMeant := z.isMeant(j.schemaOf(m.final))
+			if found == nil || isZero(found) || z.value == "" && !isMeant {
 				continue
 			}
-			last := len(o.Revisions) - 1
-			for last > 0 && jsonobj.Equal(z.in(o.Revisions[last-1].Content), found) && o.Revisions[last].By != state.ByUser {
-				last--
-			}
-			if change := (map[state.Actor]Change{state.ByUser: lostAtAdmission, state.ByOperator: overwritten})[o.Revisions[last].By]; change != "" {
-				all = append(all, breach(o, z.field(), change, z.value, found))
+			switch change := lossOf(z, o); {
+			case change == "":
+			case isMeant:
+				meant = append(meant, breach(o, z.field(), change, z.value, found))
+			default:
+				unclear = append(unclear, breach(o, z.field(), change, z.value, found))
 			}
 		}
 	}
-	return all
+	return meant, unclear
+}
+
+// lossOf says in whose request an object has got another value in the place of a zero, or returns "".
+func lossOf(z zero, o *state.Object) Change {
+	found, last := z.in(o.Content()), len(o.Revisions)-1
+	for last > 0 && jsonobj.Equal(z.in(o.Revisions[last-1].Content), found) {
+		last--
+	}
+	// The object may have had that value as its default before the user wrote the zero.
+	hadZero := last > 0 && isZero(z.in(o.Revisions[last-1].Content))
+	switch {
+	case o.Revisions[last].By == state.ByOperator && hadZero:
+		return overwritten
+	case slices.ContainsFunc(o.Revisions[last:], func(r *state.Revision) bool { return r.By == state.ByUser }):
+		return lostAtAdmission
+	case o.Revisions[last].By == state.ByOperator:
+		return overwritten
+	}
+	return ""
 }
 
 // losesMoreInput reports whether a fresh object has lost a value of the user that the object at the end of the run still has.
 func (j *judge) losesMoreInput(fresh, end State) bool {
-	return len(j.lostInput(fresh)) > len(j.lostInput(end))
+	return len(slices.Concat(j.lostInput(fresh))) > len(slices.Concat(j.lostInput(end)))
 }
 
 // A zero is a false, 0 or "" in a spec. Its path has keys and indexes, and length has the length of each list on the way.
@@ -114,6 +144,17 @@ func (z zero) in(content map[string]any) any {
 	return value
 }
 
+func (z zero) deltaPath() (path delta.Path) {
+	for _, step := range z.path {
+		if index, isIndex := step.(int); isIndex {
+			path = path.Index(index)
+		} else {
+			path = path.Key(step.(string))
+		}
+	}
+	return path
+}
+
 func (z zero) field() (text string) {
 	for _, step := range z.path {
 		if _, isIndex := step.(int); isIndex {
@@ -125,16 +166,13 @@ func (z zero) field() (text string) {
 	return text[1:]
 }
 
-// namesZero matches a sentence that says what 0 or "" does, and namesFallback one by which it asks for another value.
-var (
-	namesZero     = regexp.MustCompile(`(?i)\b(0|zero|empty)\b.*\b(disabl|means|no\b|never|off\b|unlimited|forever)|\b(disabl|off\b).*\b(0|zero|empty)\b`)
-	namesFallback = regexp.MustCompile(`(?i)default`)
-)
-
-// isMeant reports whether a 0 or "" is a value of its own. In most fields, such as a port or an image, it only stands
-// for the default. It is meant as a number of replicas, as the schema's minimum, and if a sentence of the description
-// says what it does, unless that sentence calls it the default.
+// isMeant reports whether a zero is certainly a value of its own. In most fields, such as a port or an image, a 0 or ""
+// only stands for the default. It is meant as a number of replicas and as the schema's minimum. A sentence of the description
+// that has the value itself settles the matter too, unless the sentence is about the default.
 func (z zero) isMeant(schema map[string]any) bool {
+	if z.value == false {
+		return true
+	}
 	for _, step := range z.path {
 		key, isKey := step.(string)
 		switch {
@@ -146,18 +184,18 @@ func (z zero) isMeant(schema map[string]any) bool {
 			schema = jsonobj.Map(schema, "additionalProperties")
 		}
 	}
-	sentences := strings.Split(jsonobj.String(schema, "description"), ".")
-	if slices.ContainsFunc(sentences, func(sentence string) bool {
-		return namesFallback.MatchString(sentence) && (state.HasWord(sentence, "0", nil) || slices.Contains(state.Words(sentence), "zero"))
-	}) {
-		return false
+	isNamed := false
+	for sentence := range strings.SplitSeq(strings.ToLower(jsonobj.String(schema, "description")), ".") {
+		names := state.HasWord(sentence, "0", nil) || state.HasWord(sentence, "zero", nil)
+		if z.value == "" {
+			names = state.HasWord(sentence, `""`, nil) || strings.Contains(sentence, "empty string")
+		}
+		if names && strings.Contains(sentence, "default") {
+			return false
+		}
+		isNamed = isNamed || names
 	}
-	if z.value != "" && (state.AsJSON(schema["minimum"]) == "0" || strings.HasSuffix(strings.ToLower(z.field()), "replicas")) {
-		return true
-	}
-	return slices.ContainsFunc(sentences, func(sentence string) bool {
-		return namesZero.MatchString(sentence) && !namesFallback.MatchString(sentence)
-	})
+	return isNamed || z.value != "" && (state.AsJSON(schema["minimum"]) == "0" || strings.HasSuffix(strings.ToLower(z.field()), "replicas"))
 }
 
 func describeLostInput(d Difference) Breach {

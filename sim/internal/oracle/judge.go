@@ -86,15 +86,16 @@ const maxDifferences = 5
 // A judge evaluates one run. It makes further runs only when they are needed, and each once.
 type judge struct {
 	*Case
-	ledger     *state.Ledger
-	history    *userHistory
-	end        State
-	claimed    []state.Diff         // what the more specific oracles have found, even if it is waived
-	fresh      func() *freshResult  // the comparison with the reference runs
-	waited     func() *state.Ledger // the run, continued for patience; nil if that fails
-	probed     func() *simrun.Probe // the restart after the run; nil if that fails
-	wrote      []string             // the writes of a restart, for the message
-	correction *simrun.Probe        // the restart that made those writes
+	ledger      *state.Ledger
+	history     *userHistory
+	end         State
+	claimed     []state.Diff          // what the more specific oracles have found, even if it is waived
+	fresh       func() *freshResult   // the comparison with the reference runs
+	waited      func() *state.Ledger  // the run, continued for patience; nil if that fails
+	probed      func() *simrun.Probe  // the restart after the run; nil if that fails
+	switchedOff func() *switchControl // the control runs for the switches that pause or keep; nil if there is no switch
+	wrote       []string              // the writes of a restart, for the message
+	correction  *simrun.Probe         // the restart that made those writes
 }
 
 // Evaluate holds a run against the oracles among its checks.
@@ -115,6 +116,10 @@ func Evaluate(c *Case) (v Verdict) {
 			diffs, reason = o.suspects(j)
 		} else if o.ifUnfinished != nil {
 			diffs = o.ifUnfinished(j)
+		}
+		_, isExcused := excuses[reason]
+		if isExcused && !slices.ContainsFunc(checks, func(c check.Check) bool { return c.Demand.(*check.Oracle).Strict }) {
+			diffs = nil
 		}
 		j.claimed = append(j.claimed, diffs...)
 		if reason != "" {
@@ -159,6 +164,7 @@ func newJudge(c *Case) *judge {
 	j := &judge{Case: c, ledger: state.NewLedger(c.Trace, processes)}
 	j.history, j.end = fold(c.Scenario, c.Events, j.ledger), j.ledger.End()
 	j.fresh = sync.OnceValue(j.compareWithFresh)
+	j.switchedOff = sync.OnceValue(j.runWithoutSwitches)
 	j.waited = sync.OnceValue(func() *state.Ledger {
 		if c.Impatient {
 			return j.ledger

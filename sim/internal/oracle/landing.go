@@ -72,6 +72,9 @@ func (p Place) holds(value any) bool {
 	return p.Text == number || p.IsLine && slices.Contains(strings.FieldsFunc(p.Text, func(r rune) bool { return !unicode.IsDigit(r) && r != '.' }), number)
 }
 
+// isAt reports whether another place is the same field of the same object, whatever its text is.
+func (p Place) isAt(other Place) bool { return p.Object == other.Object && p.Field == other.Field }
+
 // Suits reports whether a place is named after a field of a spec rather than after another: it has all words in which
 // the field's path differs from the other's. The place containers[exporter].image suits spec.exporter.image rather than
 // spec.image.

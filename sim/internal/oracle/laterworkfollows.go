@@ -18,15 +18,16 @@ import (
 )
 
 var _ = register(oracle{
-	name:      "later-work-follows",
-	order:     80,
-	holds:     "later Jobs and existing claims follow the spec",
-	fails:     "later Jobs or existing claims do not follow the spec:",
-	suspects:  (*judge).laterWork,
-	describe:  describeLaterWork,
-	suitsCron: true,
-	plan:      planLaterWork,
-	traits:    Traits{WaitsForTimers: true},
+	name:       "later-work-follows",
+	order:      80,
+	holds:      "later Jobs and existing claims follow the spec",
+	fails:      "later Jobs or existing claims do not follow the spec:",
+	suspects:   (*judge).laterWork,
+	describe:   describeLaterWork,
+	suitsCron:  true,
+	hasExcuses: true,
+	plan:       planLaterWork,
+	traits:     Traits{WaitsForTimers: true},
 })
 
 // The ways in which later work goes wrong.
@@ -44,7 +45,11 @@ func (j *judge) laterWork() ([]state.Diff, simrun.Reason) {
 		return diffs, reason
 	}
 	claims, reason := j.lasting(j.smallClaims)
-	return j.unclaimed(append(j.outdatedJobs(), claims...)), reason
+	diffs := j.unclaimed(append(j.outdatedJobs(), claims...))
+	if len(claims) > 0 && j.seemsToDefer(j.reference(false)) {
+		return unlessExcused(diffs, AwaitsUser, func(d state.Diff) bool { return d.Change == smallClaim })
+	}
+	return diffs, reason
 }
 
 // claimSize is the field of a claim that an expansion changes.

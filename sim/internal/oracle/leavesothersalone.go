@@ -186,7 +186,8 @@ func (c *company) differences(alone *reference, l *state.Ledger) (all []state.Di
 	}
 	own := descendants(alone.state, root)
 	for _, o := range alone.state.Children() { // such as the ClusterRole shop-reader of the Site shop
-		if len(o.Owners()) == 0 && state.HasWord(o.Ref.Name, root.Ref.Name, nil) && !slices.Contains(own, o) {
+		isNamed := state.HasWord(o.Ref.Name, root.Ref.Name, nil)
+		if len(o.Owners()) == 0 && (isNamed || losesNamespace(o, end.Objects[o.Ref], root.Ref.Namespace)) && !slices.Contains(own, o) && !c.isPeer(o.Ref) {
 			own = append(own, o)
 		}
 	}
@@ -201,6 +202,20 @@ func (c *company) differences(alone *reference, l *state.Ledger) (all []state.Di
 		}
 	}
 	return append(all, c.deletions(own, alone, l)...)
+}
+
+// losesNamespace reports whether a cluster-scoped child names a namespace if the object is alone, and no longer does beside
+// the peers. An example is one ClusterRoleBinding for all objects, whose subject each reconcile replaces.
+func losesNamespace(alone, found *state.Object, namespace string) bool {
+	names := func(o *state.Object) bool {
+		return strings.Contains(state.AsJSON(o.Last().Fields().Leaves), state.AsJSON(namespace))
+	}
+	return alone.Ref.Namespace == "" && found != nil && namespace != "" && names(alone) && !names(found)
+}
+
+// isPeer reports whether a peer has a name. The operator may create an object of that name itself if the peer is absent.
+func (c *company) isPeer(ref engine.Ref) bool {
+	return slices.ContainsFunc(c.peers, func(peer *manifest) bool { return peer.ref == ref })
 }
 
 // foreignWrites returns what the operator has written into a claim that a StatefulSet has created. A Comparison leaves

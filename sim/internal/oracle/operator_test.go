@@ -52,6 +52,7 @@ type siteOperator struct {
 	ignored int    // the reconciles of a Site that is being deleted
 	target  any    // spec.target of the latest export
 	retyped bool   // the operator has reacted to the rejection of its Secret's type
+	failure string // the message of the condition Ready
 	outcome string // the phase in which the task has ended
 }
 
@@ -247,6 +248,11 @@ func (op *siteOperator) config(ctx context.Context, site *unstructured.Unstructu
 		}
 		data["token"] = jsonobj.String(secret.Object, "data", "token")
 	}
+	if limit := spec["limit"]; limit != nil {
+		if data["limit"] = fmt.Sprint(limit); limit == int64(0) && op.has("zero-is-unset") {
+			data["limit"] = "7"
+		}
+	}
 	if spec["cached"] != nil {
 		data["cached"] = fmt.Sprint(spec["cached"])
 	}
@@ -255,7 +261,7 @@ func (op *siteOperator) config(ctx context.Context, site *unstructured.Unstructu
 	}
 	return op.ensure(ctx, site, "ConfigMap", site.GetName(), true, func(c *unstructured.Unstructured, fresh bool) {
 		edited := jsonobj.String(c.Object, "data", "size") == "edited"
-		if fresh || !op.has("creates-only") && !(edited && op.has("reverts-once") && c.GetAnnotations()["undone"] != "") {
+		if fresh || !op.has("creates-only") && !jsonobj.Bool(spec, "pauseConfig") && !(edited && op.has("reverts-once") && c.GetAnnotations()["undone"] != "") {
 			if c.Object["data"] = data; edited && op.has("reverts-once") {
 				c.SetAnnotations(map[string]string{"undone": "yes"})
 			}
@@ -299,6 +305,11 @@ func (op *siteOperator) extras(ctx context.Context, site *unstructured.Unstructu
 			} else if op.has("grows-claim") {
 				jsonobj.Map(c.Object, "spec", "resources", "requests")["storage"] = spec["size"]
 			}
+		}))
+	}
+	if spec["bound"] != nil {
+		err = errors.Join(err, op.ensure(ctx, site, "ClusterRole", "bound", false, func(c *unstructured.Unstructured, _ bool) {
+			c.SetLabels(map[string]string{"namespace": jsonobj.String(spec, "bound")})
 		}))
 	}
 	if spec["role"] == true {
@@ -354,7 +365,7 @@ func (op *siteOperator) finalize(ctx context.Context, site *unstructured.Unstruc
 	if !slices.Contains(site.GetFinalizers(), finalizer) {
 		return op.released(ctx, site)
 	}
-	if !op.has("untidy") && !jsonobj.Bool(site.Object, "spec", "keepRole") {
+	if !op.has("untidy") && !jsonobj.Bool(site.Object, "spec", "keepRole") && jsonobj.String(site.Object, "spec", "policy") != "Leave" {
 		if err := errors.Join(op.remove(ctx, "ClusterRole", "reader-"+site.GetName()), op.taint(ctx, nil)); err != nil {
 			return err
 		}

@@ -35,6 +35,8 @@ type oracle struct {
 	ifUnfinished func(*judge) []state.Diff
 	// suitsCron is true if the oracle also applies to a sample with a cron schedule, whose children come and go.
 	suitsCron bool
+	// hasExcuses is true if suspects may return differences together with an excuse: see excuse.go.
+	hasExcuses bool
 	// describe is set if the oracle is that of a contract: see contract.go.
 	describe func(Difference) Breach
 	// spoilsReference, if set, reports that a reference run has a breach which the end of the judged run lacks. The two

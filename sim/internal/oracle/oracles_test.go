@@ -42,7 +42,7 @@ func TestPathIndependent(t *testing.T) {
 		{name: "an edit awaits an answer", quirks: "asks 5s", events: resized, exempt: oracle.UnhealthyBaseline},
 		{name: "a declined edit", quirks: "declines", events: resized, exempt: oracle.DeclinedEdit},
 		{name: "finished work", quirks: "run-once", events: resized, exempt: oracle.FinishedWork},
-		{name: "a paused object", events: events(create("size: s"), edit("paused: true, size: l")), exempt: oracle.KeptOnPurpose},
+		{name: "a paused object", events: events(create("size: s"), edit("paused: true, size: l")), exempt: oracle.InvalidInput},
 		{name: "a refused event", quirks: "sticky", events: append(labels, patch("Site", "shops/absent", "spec: {}")), exempt: oracle.RefusedEvent},
 		{name: "the operator stays down", events: events(create("size: s"), "crash: operator", edit("size: l")), exempt: oracle.Unfinished},
 		{name: "a Secret is read once", quirks: "creates-only", events: rotated},

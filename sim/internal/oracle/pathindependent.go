@@ -2,7 +2,6 @@ package oracle
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
@@ -11,11 +10,12 @@ import (
 )
 
 var _ = register(oracle{
-	name:     PathIndependent,
-	order:    40,
-	holds:    "the end state does not depend on the way to it",
-	fails:    "the end state differs from that of creating the same objects afresh:",
-	suspects: (*judge).pathDependence,
+	name:       PathIndependent,
+	order:      40,
+	holds:      "the end state does not depend on the way to it",
+	fails:      "the end state differs from that of creating the same objects afresh:",
+	suspects:   (*judge).pathDependence,
+	hasExcuses: true,
 })
 
 func (j *judge) pathDependence() ([]state.Diff, simrun.Reason) {
@@ -29,9 +29,11 @@ func (j *judge) pathDependence() ([]state.Diff, simrun.Reason) {
 	}
 	// A password or a seed file may be read once on purpose.
 	onlyData, replaced := j.history.onlyDataChanged(), j.history.replacedData()
-	return state.Where(diffs, func(d state.Diff) bool {
-		return !onlyData && !isCopyOfAny(d, replaced) || j.restartChanges(d)
-	}), fresh.reason
+	diffs = state.Where(diffs, func(d state.Diff) bool { return !onlyData && !isCopyOfAny(d, replaced) || j.restartChanges(d) })
+	if len(diffs) > 0 && !j.wasBad(fresh.reference) && j.seemsToDefer(fresh.reference) {
+		return diffs, AwaitsUser
+	}
+	return diffs, fresh.reason
 }
 
 // withoutIntended drops the differences from the reference that the history explains without a mistake
@@ -69,31 +71,34 @@ func (j *judge) hasFinished() bool {
 	})
 }
 
-// declines reports whether the operator tells the user that it does not apply an edit: by an error that
-// no rejected write explains, or by a condition that asks for a restart or an approval.
+// declines reports whether the operator tells the user that it does not apply an edit: by a problem in the status, or by an
+// error that no rejected write explains.
 func (j *judge) declines(r *reference) bool {
+	errors := complaintsIn(j.ledger, j.history.lastEdit(), len(j.Trace.Steps))
+	if len(j.history.edits) == 0 || errors.rejected || errors.invalid {
+		return false
+	}
+	return errors.outlasts(r.complaints) ||
+		slices.ContainsFunc(j.end.NewTroubles(r.state), func(t state.Trouble) bool { return t.Definite && !t.OfPods() })
+}
+
+// deferringNames are the parts of a condition's type or reason by which an edit may await a step of the user.
+var deferringNames = []string{"restart", "reboot", "approv", "manual", "maintenance"}
+
+// seemsToDefer reports whether a condition with such a name differs from that of a fresh object since the user's first edit.
+func (j *judge) seemsToDefer(r *reference) bool {
 	if len(j.history.edits) == 0 {
 		return false
 	}
-	errors := complaintsIn(j.ledger, j.history.lastEdit(), len(j.Trace.Steps))
-	if errors.rejected || errors.invalid {
-		return false
-	}
-	if errors.outlasts(r.complaints) ||
-		slices.ContainsFunc(j.end.NewTroubles(r.state), func(t state.Trouble) bool { return t.Definite && !t.OfPods() }) {
-		return true
-	}
+	before := j.ledger.Before(j.history.edits[0])
 	for _, o := range j.end.Specs() {
 		for _, c := range jsonobj.Items(o.Content(), "status", "conditions") {
 			name := jsonobj.String(c, "type")
-			fresh := jsonobj.Condition(r.state.Content(o.Ref), name)
-			if deferral.MatchString(name+" "+jsonobj.String(c, "reason")) && c["status"] != fresh["status"] {
+			differs := func(s State) bool { return jsonobj.Condition(s.Content(o.Ref), name)["status"] != c["status"] }
+			if containsAny(name+" "+jsonobj.String(c, "reason"), deferringNames) && differs(r.state) && differs(before) {
 				return true
 			}
 		}
 	}
 	return false
 }
-
-// deferral matches the type or reason of a condition by which an operator says that an edit awaits a step of the user.
-var deferral = regexp.MustCompile(`(?i)restart|reboot|approv|manual|maintenance`)

@@ -114,6 +114,8 @@ type Evidence struct {
 	// Marked, if set, is the line at fault, and Conduct says what the operator does there.
 	Marked  Line
 	Conduct string
+	// Excuse, if set, makes the finding doubtful.
+	Excuse Excuse
 	// Origin, if set, is a line that causes the breach. A further breach with the same origin only adds its field to the
 	// finding of the first.
 	Origin Line

@@ -13,15 +13,16 @@ import (
 )
 
 var _ = register(oracle{
-	name:      "status-is-true",
-	order:     90,
-	holds:     "each status agrees with the cluster",
-	fails:     "the status is not true:",
-	suspects:  (*judge).untrueStatuses,
-	describe:  describeStatus,
-	suitsCron: true,
-	proposals: historiesWithoutPods,
-	traits:    Traits{Harm: WrongStatus},
+	name:       "status-is-true",
+	order:      90,
+	holds:      "each status agrees with the cluster",
+	fails:      "the status is not true:",
+	suspects:   (*judge).untrueStatuses,
+	describe:   describeStatus,
+	suitsCron:  true,
+	hasExcuses: true,
+	proposals:  historiesWithoutPods,
+	traits:     Traits{Harm: WrongStatus},
 })
 
 // historiesWithoutPods returns the history that ends without a ready pod, which the status must then admit.
@@ -38,6 +39,10 @@ const (
 	behind       Change = "behind"
 	FalselyReady Change = "falsely-ready"
 	Miscounted   Change = "miscounted"
+	// logged is like ListedTwice for a list that records the changes of the object, and mayMiscount like Miscounted for a
+	// number that may count something else.
+	logged      Change = "logged"
+	mayMiscount Change = "may-miscount"
 )
 
 func (j *judge) untrueStatuses() ([]state.Diff, simrun.Reason) {
@@ -52,7 +57,10 @@ func (j *judge) untrueStatuses() ([]state.Diff, simrun.Reason) {
 		return twice, ""
 	}
 	outdated, reason := j.lasting(j.outdatedStatuses)
-	return append(twice, outdated...), reason
+	if len(outdated) == 0 {
+		return twice, reason
+	}
+	return unlessExcused(append(twice, outdated...), MayCountOtherwise, func(d state.Diff) bool { return d.Change == mayMiscount })
 }
 
 // reporting returns the custom resources whose status the operator has written.
@@ -85,11 +93,28 @@ func repeatedConditions(o *state.Object) (all []state.Diff) {
 	}
 	for key, found := range entries {
 		if key[0] != "" && len(found) > 1 {
-			all = append(all, breach(o, "status.conditions["+key[0]+"]", ListedTwice, key[0], strings.Join(found, ", ")))
+			change := ListedTwice
+			if isLog(jsonobj.Items(o.Content(), "status", "conditions")) {
+				change = logged
+			}
+			all = append(all, breach(o, "status.conditions["+key[0]+"]", change, key[0], strings.Join(found, ", ")))
 		}
 	}
 	slices.SortFunc(all, func(a, b state.Diff) int { return strings.Compare(a.Field+a.Found.(string), b.Field+b.Found.(string)) })
 	return all
+}
+
+// isLog reports whether a list of conditions records the states that an object has gone through: no entry repeats the type
+// of the one before, and the entries of one type agree. A client that looks up a type then gets the same from each.
+func isLog(conditions []map[string]any) bool {
+	statuses := map[any]any{}
+	for i, c := range conditions {
+		if earlier, has := statuses[c["type"]]; has && (earlier != c["status"] || conditions[i-1]["type"] == c["type"]) {
+			return false
+		}
+		statuses[c["type"]] = c["status"]
+	}
+	return true
 }
 
 // outdatedStatuses returns what the statuses at the end of a run say although it is not so.
@@ -99,7 +124,7 @@ func (j *judge) outdatedStatuses(l *state.Ledger) (all []state.Diff) {
 	// A reconcile that fails, or that waits for an answer, may rightly end before it writes the status.
 	completes := !errors.persistent && !errors.unanswered && !errors.rejected && !j.Unanswered
 	for _, o := range reporting(end) {
-		if isPaused(o.Content()) || state.IsFinished(o) || state.HasFailed(o) {
+		if j.isPaused(o) || state.IsFinished(o) || state.HasFailed(o) {
 			continue
 		}
 		pods := podsOf(end, o)
@@ -107,7 +132,7 @@ func (j *judge) outdatedStatuses(l *state.Ledger) (all []state.Diff) {
 			all = append(all, d)
 		}
 		if completes {
-			all = append(all, wrongCounts(o, pods)...)
+			all = slices.Concat(all, wrongCounts(o, pods), frozenCounts(l, o, pods))
 		}
 		if completes && end.Healthy() {
 			all = append(all, oldGenerations(o)...)
@@ -180,13 +205,55 @@ func readyField(r *state.Revision) (field string, value any) {
 // wrongCounts compares the counts that Kubernetes' own workloads have too with the ready pods. With several workloads
 // a count may be about only one of them, so it is wrong only if it exceeds the sum.
 func wrongCounts(o *state.Object, pods podCount) (all []state.Diff) {
-	for _, name := range []string{"readyReplicas", "availableReplicas"} {
+	for _, name := range conventionalCounts {
 		count, has := jsonobj.Int(o.Content(), "status", name)
 		if has && pods.workloads > 0 && (count > pods.ready || count < pods.ready && pods.workloads == 1 && pods.ready == pods.wanted) {
 			all = append(all, breach(o, "status."+name, Miscounted, pods.ready, count))
 		}
 	}
 	return all
+}
+
+// conventionalCounts are the fields in which Kubernetes' own workloads count their ready pods.
+var conventionalCounts = []string{"readyReplicas", "availableReplicas"}
+
+// frozenCounts returns the other numbers of a status that have counted the ready pods, and that stay after some pods are lost.
+func frozenCounts(l *state.Ledger, o *state.Object, pods podCount) (all []state.Diff) {
+	leaves := o.Last().Fields().Leaves
+	for _, field := range slices.Sorted(maps.Keys(leaves)) {
+		name, inStatus := strings.CutPrefix(field, "status.")
+		count, _ := leaves[field].(int64)
+		d := breach(o, field, Miscounted, pods.ready, count)
+		if !inStatus || count <= pods.ready || count > pods.wanted || slices.Contains(conventionalCounts, name) || d.IsMasked() {
+			continue
+		}
+		switch countedValues(l, o, field) {
+		case 0:
+			continue
+		case 1:
+			d.Change = mayMiscount
+		}
+		all = append(all, d)
+	}
+	return all
+}
+
+// countedValues returns how many different numbers above 0 a field has had, if it has got each only once that many pods
+// were ready. Otherwise the result is 0. A number of desired pods, for example, is there before the pods are ready.
+func countedValues(l *state.Ledger, o *state.Object, field string) int {
+	values, previous := map[int64]bool{}, int64(0)
+	for _, r := range o.Revisions {
+		count, _ := r.Fields().Leaves[field].(int64)
+		if count > previous {
+			then := l.Before(r.Step)
+			if owner := then.Objects[o.Ref]; owner == nil || podsOf(then, owner).ready < count {
+				return 0
+			}
+			values[count] = true
+		}
+		previous = count
+	}
+	return len(values)
 }
 
 // oldGenerations returns the fields that clients such as "kubectl wait" compare with metadata.generation, if they lag.
@@ -203,7 +270,10 @@ func oldGenerations(o *state.Object) (all []state.Diff) {
 func describeStatus(d Difference) Breach {
 	b, object := Breach{Mistake: string(d.Change), Kind: d.Object.Kind, Culprit: LastAssignment}, nameOf(d.Object)
 	switch d.Change {
-	case ListedTwice:
+	case ListedTwice, logged:
+		if b.Mistake = string(ListedTwice); d.Change == logged {
+			b.Harm = Minor
+		}
 		b.Title = fmt.Sprintf("%s lists the condition %v more than once", object, d.Expected)
 		b.Effect = fmt.Sprintf("status.conditions of %s has these entries of the type %v: %v", object, d.Expected, d.Found)
 		b.Remedy, b.Evident = "replace the entry that has the same type, as meta.SetStatusCondition does", true
@@ -211,7 +281,8 @@ func describeStatus(d Difference) Breach {
 		b.Title = object + " stays ready although none of its pods is"
 		b.Effect = fmt.Sprintf("%s of %s is %s, but 0 of %v pods are ready", d.Field, object, state.AsJSON(d.Found), d.Expected)
 		b.Remedy = "derive readiness from the workload in every reconcile, also after the object has been ready"
-	case Miscounted:
+	case Miscounted, mayMiscount:
+		b.Mistake = string(Miscounted)
 		b.Title = object + " reports a wrong number of ready pods"
 		b.Effect = fmt.Sprintf("%s of %s is %v, but the number of its ready pods is %v", d.Field, object, d.Found, d.Expected)
 		b.Remedy = "compute the count anew in every reconcile, and write it also if it is 0"

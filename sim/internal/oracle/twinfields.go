@@ -31,7 +31,7 @@ func (s *twinSurvey) note(f *delta.Field, before, after State) {
 	old, now := placesIn(before), placesIn(after)
 	if slices.ContainsFunc(values, func(l leaf) bool { return len(l.landings(now)) > len(l.landings(old)) }) {
 		s.landed = append(s.landed, f)
-	} else if !s.IsIdleByDesign(f) {
+	} else {
 		s.idle = append(s.idle, f)
 	}
 	s.idle = slices.DeleteFunc(s.idle, func(f *delta.Field) bool {
@@ -74,6 +74,6 @@ func (s *twinSurvey) confirmTwin(t *Task, f, twin *delta.Field) {
 		e = Evidence{Difference: o.Found[0], Run: o.Run, History: h}
 	}
 	e.Conduct = "the code reads the marked field only for other blocks: the value of " + twin.Path.String() + " reaches a child"
-	e.Marked = s.UseOf(f.Path).Declared
+	e.Marked, e.Excuse = s.UseOf(f.Path).Declared, s.excuseOf(f, e.Difference)
 	t.Report(titledAfter(f, e))
 }

@@ -250,7 +250,8 @@ func isLog(items []any) bool {
 // reason, which depends on timing and event order.
 func commonConditions(a, b map[string]map[string]any) (both []any) {
 	for _, name := range slices.Sorted(maps.Keys(a)) {
-		if status := a[name]["status"]; b[name]["status"] == status {
+		// A run with a fault may be better off than one in which a passing error has left its trace.
+		if status := a[name]["status"]; b[name]["status"] == status && (status != "True" || !isBadCondition(name)) {
 			both = append(both, map[string]any{"type": name, "status": status})
 		}
 	}

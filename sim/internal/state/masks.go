@@ -34,6 +34,8 @@ type mask struct {
 	// path hides fields. If value is set, it must match the value on one side. If key is set, it must match the words
 	// of the key of a label or an annotation, as wordsOf returns them.
 	path, value, key *regexp.Regexp
+	// where hides the fields for which it returns true, given their values in the states that have them.
+	where func(path string, values []any) bool
 	// text hides a part of any value.
 	text *regexp.Regexp
 }
@@ -51,8 +53,9 @@ var (
 	// annotationField is like metadataField for annotations only.
 	annotationField = regexp.MustCompile(`(?i)(?:^|\.)annotations\.([^\[]*)$`)
 	// moment matches a date with a time, a time of day, or a Unix time in the years in which runs take place.
-	moment = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d[\d.]*(?:Z| ?[+-]\d\d:?\d\d)?(?: UTC)?(?: m=[+\d.]+)?|\d\d:\d\d:\d\d|\b1[89]\d{8}(?:\d{3})*\b`)
-	number = regexp.MustCompile(`^\d+$`)
+	moment     = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d[\d.]*(?:Z| ?[+-]\d\d:?\d\d)?(?: UTC)?(?: m=[+\d.]+)?|\d\d:\d\d:\d\d|\b1[89]\d{8}(?:\d{3})*\b`)
+	digestText = regexp.MustCompile(digestValue)
+	number     = regexp.MustCompile(`^\d+$`)
 )
 
 // masks is the one table of what comparisons leave out. Each row needs a case in TestMasks. Keep
@@ -89,10 +92,7 @@ var masks = []mask{
 		in: Oracles | EndState, names: []string{"cabundle"},
 	}, {
 		name: "bookkeeping in a status", reason: "counters, digests and explanations depend on the way to the state",
-		in: Oracles,
-		path: regexp.MustCompile(`(?i)^status\..*(generation|revision|resourceVersion|(hash(es)?|prior)(?-i:[^a-z]|$)|checksum|histor|previous|` +
-			`restart|attempt|retr(y|ies)|failures|collision|counter|(reconcile|sync|update|change|error|run)s?Count|duration|elapsed|uptime|events|` +
-			`(message|reason|description|details?|time|timestamp)$)`),
+		in: Oracles, where: isBookkeeping,
 	}, {
 		name: "the past in a status", reason: "fields such as lastBackup, startedAt and jobID describe single events",
 		in: Oracles, path: regexp.MustCompile(`^status(\..*)?\.(last|old|initial|next)([A-Z]|$|\.)|^status\..*[a-z](At|ID|Id|UID)$`),
@@ -106,7 +106,7 @@ var masks = []mask{
 	{
 		name: "digest keys", reason: "a digest may cover generated text, such as a password",
 		in: Oracles, path: metadataField,
-		key: regexp.MustCompile(`(hash|hashes|checksums?|digests?|\bsha\d+(sum)?)\d*\b`), value: regexp.MustCompile(digestValue),
+		key: regexp.MustCompile(`(hash|hashes|checksums?|digests?|\bsha\d+(sum)?)\d*\b`), value: digestText,
 	}, {
 		name: "revision keys", reason: "a serial number depends on the number of earlier writes",
 		in: Oracles, path: metadataField,
@@ -172,7 +172,7 @@ func (s Scope) hidesField(kind, path string, values ...any) bool {
 func (s Scope) maskOfField(kind, path string, values ...any) *mask {
 	name := strings.ToLower(path[strings.LastIndex(path, ".")+1:])
 	for i := range masks {
-		if m := &masks[i]; m.in&s != 0 && m.selects(kind, path, name) && m.accepts(path, values) {
+		if m := &masks[i]; m.in&s != 0 && (m.selects(kind, path, name) && m.accepts(path, values) || m.where != nil && m.where(path, values)) {
 			return m
 		}
 	}

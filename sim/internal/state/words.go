@@ -22,7 +22,8 @@ const (
 	Working                // ready or successfully finished, as in "Running" or "Completed"
 )
 
-const errorStems = `error|fail|invalid|degraded`
+// errorStems has only those forms of "fail" that report an error, unlike "Failover" and "Failsafe".
+const errorStems = `error|fail(?:ed|ure|ing|to|s?(?:\b|_))|invalid|degraded`
 
 // Stems match inside a text, because phases are also written as in "INPROGRESS" and "reconcilefailed".
 var (

@@ -2,12 +2,16 @@ package triage
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage/doubt"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
@@ -15,13 +19,19 @@ import (
 
 // grounds are what other runs than the failing one contribute to a doubt. The fields are as in Violation.
 type grounds struct {
-	reference *doubt.Reference
-	needsLag  bool
+	reference   *doubt.Reference
+	needsTiming bool
+	// claim may be nil.
+	claim *loop.Claim
 }
 
 // collect decides whether the failure of a search is doubtful, and records it.
 func (t *Triage) collect(about *findings.Report, f *findings.Finding, g grounds, draft workspace.Draft) error {
+	t.Findings.joinKin(f)
 	t.judge(f, g)
+	if g.reference != nil {
+		t.weigh(f, about.Scenario, g.reference.NeverReady)
+	}
 	if f.Doubt == "" && t.mayBeKnown(f) {
 		findings.DoubtNovelty(f)
 	}
@@ -59,12 +69,33 @@ func (t *Triage) judge(f *findings.Finding, g grounds) {
 		findings.Rename(f, ids.OfMistake(ids.AbsentComponent, program, ""))
 		return
 	}
-	failure := &doubt.Failure{Run: run, Check: f.Cause.Check, Faulted: len(f.Schedule) > 0, Mark: f.Diagnosis.Writer, Healing: f.Healing, NeedsLag: g.needsLag}
+	failure := &doubt.Failure{Run: run, Check: f.Cause.Check, Faulted: len(f.Schedule) > 0, Mark: f.Diagnosis.Writer, Healing: f.Healing, NeedsTiming: g.needsTiming}
+	if !oracle.TraitsOf(f.Cause.Check).NeedsEvidence { // otherwise the plan has decided
+		failure.Excuse = oracle.ExcuseFor(run, f.Cause.Check)
+	}
+	if g.claim != nil {
+		failure.Excuse = cmp.Or(failure.Excuse, g.claim.Excuse)
+	}
 	d := doubt.BackOff(diagnose.Processes(t.Subject.Operator), failure)
 	if g.reference != nil {
 		d = cmp.Or(d, g.reference.Judge(failure))
 	}
 	f.Doubt, f.Remedy = d.Needs, d.Remedy
+}
+
+// weigh lowers the rank of a failure in a generated scenario if its trigger is unlikely or its effect slight, and says why.
+func (t *Triage) weigh(f *findings.Finding, scenario string, neverReady bool) {
+	if f.Diagnosis == nil {
+		return
+	}
+	c := consequence.Circumstances{Faults: f.Schedule, Healing: f.Healing, Rank: f.Rank, NeverReady: neverReady}
+	if g := t.Findings.GroupOf(f, scenario); g != nil && c.Healing.Way == "" && len(g.Shown.Schedule) > 0 {
+		c.Healing = g.Shown.Healing // a search measures it only for the first failure of a mistake
+	}
+	if level, reason := consequence.Weigh(f.Consequence, f.Diagnosis.Run, f.Cause.Check, c); level != f.Consequence {
+		f.Notes = append(f.Notes, fmt.Sprintf("the rank is %s and not %s, because %s", level, f.Consequence, reason))
+		f.Consequence = level
+	}
 }
 
 // mayBeKnown reports whether a failure may be a finding that is known under another ID, because the search was stopped

@@ -23,6 +23,8 @@ type Findings struct {
 	entries []*entry
 	// asWritten holds the run of each finding that needed no search.
 	asWritten map[*findings.Group][]page.Run
+	// kin holds the ID of the first finding with each kinship.
+	kin map[kinship]string
 	// announced counts the findings that have a number.
 	announced int
 }
@@ -92,6 +94,12 @@ func (c *Findings) Repeats(r *findings.Report, cause rootcause.Cause) bool {
 	}
 	c.Attribute(g, r.Scenario, g.Shown.ID, id)
 	return true
+}
+
+// needsNoControl reports whether a failure can neither prove a finding nor raise its rank.
+func (c *Findings) needsNoControl(f *findings.Finding) bool {
+	g := c.WithID(f.ID)
+	return g != nil && g.Shown.Doubt == "" && g.Shown.Graded() >= f.Graded()
 }
 
 // add is Set.Add. If the failure replaces the evidence of a finding, add forgets the runs of the earlier evidence.

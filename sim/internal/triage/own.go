@@ -52,6 +52,7 @@ func (t *Triage) ReportOwn(about *findings.Report, r *simrun.Result, recorded bo
 			f.Story = []string{strings.TrimSpace(r.Story.Description)}
 		}
 		f.Notes = []string{"this is a saved finding; if the operator's new behavior is intended, update or delete the file"}
+		t.weigh(f, scenario, false)
 	} else if recorded {
 		f.Notes = []string{"the operator no longer behaves as init recorded in this file; if that is intended, run vmreplay init and commit the result"}
 	} else if f.Consequence <= consequence.Minor { // the user wrote the check

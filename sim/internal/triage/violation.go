@@ -16,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage/diagnosis"
 	"github.com/vmreplay/vmreplay/sim/internal/triage/doubt"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -61,7 +62,7 @@ func (t *Triage) Report(v *Violation) (*findings.Finding, error) {
 	if v.NoFormerID {
 		f.FormerIDs = nil
 	}
-	if err := t.collect(v.About, f, grounds{v.Reference, v.NeedsLag}, writtenDraft{v}); err != nil {
+	if err := t.collect(v.About, f, grounds{v.Reference, v.NeedsTiming, v.Class}, writtenDraft{v}); err != nil {
 		return nil, err
 	}
 	t.Findings.failedAsWritten(v.About, f, t.pageRuns(v.Run))
@@ -132,5 +133,9 @@ func (d searchedDraft) Verify(f *findings.Finding) error { return d.running.Veri
 // ReportSearched records a failure that a search for faults has found, and that is named after its mistake. ref is as in
 // Violation.
 func (t *Triage) ReportSearched(about *findings.Report, f *findings.Finding, ref *doubt.Reference, running *faults.Search, start *explore.Start) error {
-	return t.collect(about, f, grounds{reference: ref}, searchedDraft{running, start})
+	g := grounds{reference: ref}
+	if ref != nil && f.Diagnosis != nil && !t.Findings.needsNoControl(f) && !stop.Hurried(t.Scope.Context()) {
+		g.needsTiming = diagnosis.NeedsTiming(faults.Rerun(f), loop.Case{Schedule: f.Schedule}, f.Diagnosis.Run.Story, f.Cause.Check)
+	}
+	return t.collect(about, f, g, searchedDraft{running, start})
 }

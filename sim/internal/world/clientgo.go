@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"runtime/debug"
 	"strconv"
+	"strings"
 	"sync"
 	_ "unsafe" // for go:linkname
 
@@ -16,6 +17,7 @@ import (
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/world/queuemetrics"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -88,6 +90,19 @@ func configOf(process string, transport http.RoundTripper) *rest.Config {
 		Host:      "http://" + process + ".invalid",
 		Transport: transport,
 		UserAgent: process,
-		QPS:       -1, // no client-side rate limit: only the engine delays requests
+		QPS:       -1, // only the engine delays requests: see limitRequests
+	}
+}
+
+// The defaults of kube-controller-manager for the client of each controller.
+const controllerRate, controllerBurst = 20, 30
+
+// limitRequests gives Kubernetes' controllers and the garbage collector their client-side rate limits. The real collector
+// may send twice as many requests, but needs two for each deletion.
+func limitRequests(e *engine.Engine, story *compiled) {
+	for _, d := range story.sim.fakes {
+		if d.Run != nil && strings.HasSuffix(d.Process, "-controller") || d.Name == "garbage-collector" {
+			engine.LimitRequests(e, d.Process, controllerRate, controllerBurst)
+		}
 	}
 }

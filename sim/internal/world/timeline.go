@@ -87,8 +87,8 @@ func (s *timeline) schedule(i int, at time.Duration) {
 			s.queued[object] = append(line, i)
 			return engine.Outcome{Text: "waits for " + describeEvent(&s.world.Story.Timeline[line[0]])}
 		}
-		out, err := s.world.perform(ev)
 		again := s.tried[i]
+		out, err := s.world.perform(ev, again)
 		if errors.Is(err, errRefused) && s.world.bound > 0 && !again {
 			if len(line) == 0 {
 				s.queued[object] = []int{i}

@@ -9,17 +9,22 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // user implements event.World: it performs the timeline's events on a World. Its errors become step
 // outcomes, which are hashed, so their text must not change.
-type user struct{ *World }
+type user struct {
+	*World
+	// repeats reports that a fault makes the user repeat the event.
+	repeats bool
+}
 
 // perform executes a timeline event. The outcome holds the resourceVersion that it wrote, if any.
-func (w *World) perform(ev *story.Event) (engine.Outcome, error) {
+func (w *World) perform(ev *story.Event, repeats bool) (engine.Outcome, error) {
 	before := w.API.Version()
-	if err := ev.Do.Do(user{w}); err != nil {
+	if err := ev.Do.Do(user{w, repeats}); err != nil {
 		return engine.Outcome{}, err
 	}
 	out := engine.Outcome{Text: engine.OutcomeOK}
@@ -39,8 +44,20 @@ func (u user) Apply(object map[string]any) error {
 	if err := u.admit(object); err != nil {
 		return err
 	}
+	// An apply of a scenario states the whole object. But a user who repeats kubectl apply keeps what others have added
+	// since, such as a finalizer.
+	if ref, exists := u.stored(object); exists && u.repeats {
+		return u.Patch(ref, "", object)
+	}
 	_, err := u.API.Apply(object)
 	return err
+}
+
+// stored returns the name of the object in the cluster that a manifest describes, if there is one.
+func (u user) stored(manifest map[string]any) (_ engine.Ref, exists bool) {
+	ref := engine.ParseKey(jsonobj.KindOf(manifest), jsonobj.KeyOf(manifest))
+	_, err := u.state.Get(ref)
+	return ref, err == nil
 }
 
 // admit returns an error if the webhooks of a product reject an object.

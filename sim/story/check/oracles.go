@@ -20,6 +20,8 @@ type Oracle struct {
 	// Name is one of the names of the oracles.
 	Name   string
 	Ignore []Waiver
+	// Strict makes the check fail also for a difference that only a name or a description excuses.
+	Strict bool
 
 	keyword string
 }
@@ -46,6 +48,7 @@ var _ = []syntax.Word{
 		"refuses the spec."),
 	addOracle("fields-have-effect", "fieldsHaveEffect", "The edits of a spec must change something, each value must land in its own "+
 		"place, and every item of a list must count."),
+	addOracle("zero-arrives", "zeroArrives", "An explicit 0 in a spec must reach the field of a child that other numbers reach."),
 	addOracle("requests-are-valid", "requestsAreValid", "Without a fault, the API server must not reject a request of the controller as "+
 		"invalid, unless a value of the user is the reason."),
 	addOracle("finished-work-stays", "finishedWorkStays", "An object that has finished or failed must not create its finished child again."),
@@ -69,7 +72,10 @@ func addOracle(name, keyword, about string) syntax.Word {
 
 // Fields implements syntax.Part.
 func (o *Oracle) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.True(o.keyword, "enables the check", new(bool)), Waivers(r, &o.Ignore)}
+	return syntax.Fields{
+		r.True(o.keyword, "enables the check", new(bool)), Waivers(r, &o.Ignore),
+		r.True("strict", "also fails for a difference that only a name or a description excuses, which try reports as doubtful", &o.Strict),
+	}
 }
 
 // Traits implements Demand.

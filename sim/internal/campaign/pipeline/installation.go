@@ -69,6 +69,11 @@ func (p *Pipeline) betterInstallation(t *loop.T) (better *candidate) {
 		return nil
 	}
 	best, ok := p.Chooser.InitialAttempt(t)
+	if ok && best.IsUnhandled(p.Subject.Operator) {
+		if c := p.programThatReads(&best.Sample); c != nil {
+			return c
+		}
+	}
 	guessed := p.Subject.GuessedObjects(&best)
 	if !ok || best.Ready() && len(guessed) == 0 {
 		return nil
@@ -94,6 +99,26 @@ func (p *Pipeline) betterInstallation(t *loop.T) (better *candidate) {
 		}
 	}
 	return better
+}
+
+// programThatReads returns another program of the repository that reads the kind of a sample, or nil. It looks for none
+// if the user has chosen the program.
+func (p *Pipeline) programThatReads(sample *discover.Sample) *candidate {
+	o := p.Subject.Operator
+	if p.Subject.Choice.Main != "" || p.Subject.Tree != nil || o.Profile != nil {
+		return nil
+	}
+	for _, folder := range o.OtherControllers() {
+		c := candidate{choice: p.Subject.Choice, guess: prepare.Guess{
+			Kind: prepare.GuessedProgram, Value: folder, Topic: notice.Replaced,
+			Text: fmt.Sprintf("the program %s with %s", o.Programs[0].Dir, folder), Why: "which reads the kind " + sample.GetKind() + " (--main overrides this)",
+		}}
+		c.choice.Main = folder
+		if a, _ := p.attemptInstallation(c.choice, sample); a.IsRead() {
+			return &c
+		}
+	}
+	return nil
 }
 
 // candidates returns the other settings and, unless the user has chosen one, the other installations.

@@ -33,8 +33,10 @@ const (
 func runOf(t *testing.T, writes string) *simrun.Result {
 	t.Helper()
 	trace := statetest.Trace(t, working+writes)
+	latest := map[engine.Ref]engine.Revision{}
 	for i := range trace.Steps {
 		s := &trace.Steps[i]
+		s.Changes[0].Before, latest[s.Changes[0].Ref] = latest[s.Changes[0].Ref], s.Changes[0].After
 		s.At, s.Point.Kind, s.Point.N = time.Duration(i)*time.Second, s.Changes[0].Ref.Kind, i
 		if s.Changes[0].After.Content()["gone"] == true {
 			s.Changes[0].After, s.Point.Verb = nil, "delete"

@@ -1,6 +1,7 @@
 package consequence
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -21,6 +22,8 @@ func declaredBy(name string) Level { return levelOfHarm[oracle.TraitsOf(name).Ha
 func (f *failure) ofViolation(v *simrun.Violation, heals healing.Healing) Level {
 	level := f.ofDifferences(v.Differences)
 	switch first := v.Differences[0]; {
+	case oracle.BreachOf(v.Oracle, first).Harm != oracle.AsObserved:
+		return levelOfHarm[oracle.BreachOf(v.Oracle, first).Harm]
 	case declaredBy(v.Oracle) != Unknown && level != Outage:
 		level = declaredBy(v.Oracle)
 	case v.Oracle == oracle.CleansUp && first.Change == oracle.Recreated && first.Field == "":
@@ -44,16 +47,32 @@ func (f *failure) ofViolation(v *simrun.Violation, heals healing.Healing) Level 
 	return level
 }
 
-// ofFinalState ranks the ways in which a run ends unlike the listed objects.
-func (f *failure) ofFinalState(ends *check.Ends) Level {
-	var all []oracle.Difference
-	for _, m := range ends.Mismatches(func(kind, key string) map[string]any { return f.end.Content(engine.ParseKey(kind, key)) }) {
-		all = append(all, oracle.Difference{Object: m.Object, Field: m.Field, Change: oracle.Changed, Expected: m.Expected, Found: m.Found})
+// ofFinalState ranks the ways in which a run ends unlike the objects that the named check lists.
+func (f *failure) ofFinalState(name string) Level {
+	return cmp.Or(f.ofDifferences(f.differences(name)), Drift)
+}
+
+// differences returns what the named check finds wrong, if it is an oracle or lists a final state.
+func (f *failure) differences(name string) (all []oracle.Difference) {
+	if i := slices.IndexFunc(f.run.Violations, func(v simrun.Violation) bool { return v.Check == name }); i >= 0 {
+		return f.run.Violations[i].Differences
 	}
-	if len(all) == 0 {
-		return Drift
+	for _, c := range f.run.Story.Expect {
+		if ends, is := c.Demand.(*check.Ends); is && c.Name == name {
+			for _, m := range ends.Mismatches(func(kind, key string) map[string]any { return f.end.Content(engine.ParseKey(kind, key)) }) {
+				all = append(all, oracle.Difference{Object: m.Object, Field: m.Field, Change: oracle.Changed, Expected: m.Expected, Found: m.Found})
+			}
+		}
 	}
-	return f.ofDifferences(all)
+	return all
+}
+
+// WorstFirst sorts the ways in which the end of a run is wrong by their consequence, so that a title can name the worst.
+func WorstFirst(run *simrun.Result, all []oracle.Difference) {
+	f := newFailure(run)
+	slices.SortStableFunc(all, func(a, b oracle.Difference) int {
+		return cmp.Compare(f.ofDifferences([]oracle.Difference{b}), f.ofDifferences([]oracle.Difference{a}))
+	})
 }
 
 // OfLeftover returns the consequence of an object that should not exist at the end of a run.

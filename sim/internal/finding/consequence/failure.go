@@ -54,11 +54,11 @@ func Of(run *simrun.Result, name string, rank healing.Rank, heals healing.Healin
 		return f.ofSurplus()
 	}
 	if i := slices.IndexFunc(run.Story.Expect, func(c check.Check) bool { return c.Name == name }); i >= 0 {
-		switch demand := run.Story.Expect[i].Demand.(type) {
+		switch run.Story.Expect[i].Demand.(type) {
 		case *check.ComplaintsEnd:
 			return WrongStatus
 		case *check.Ends:
-			return f.ofFinalState(demand)
+			return f.ofFinalState(name)
 		}
 	}
 	return Drift

@@ -1,6 +1,7 @@
 package consequence
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -20,6 +21,8 @@ func (f *failure) isOutage(d oracle.Difference) bool {
 		return serves && len(ready) == 0 || f.isLoss(d, ready)
 	case o.Terminating():
 		return false
+	case serves && d.Field == "spec.replicas":
+		return fmt.Sprint(d.Found) == "0"
 	case serves && (d.Change == oracle.Stuck || state.IsStatus(d.Field)):
 		workload := f.workloadOf(o)
 		return !state.IsFinished(o) && !slices.ContainsFunc(ready, func(pod *state.Object) bool { return f.workloadOf(pod) == workload })

@@ -80,7 +80,9 @@ func injected(s *engine.Step, f engine.Fault) string {
 		}
 		return fmt.Sprintf("%s crashes just %s %s, and restarts", who, e.When, what)
 	case fault.Rewind:
-		return fmt.Sprintf("%s crashes just after %s, and restarts with a cache that is %s old", who, what, span(time.Duration(e)))
+		down := (e.Lasts() - time.Duration(e)) / 2 // the replica takes as long again to catch up
+		return fmt.Sprintf("%s crashes just after %s, and restarts %s later with a cache that stays as it was %s before the crash, for another %s",
+			who, what, span(down), span(time.Duration(e)), span(down))
 	case fault.Break:
 		if e == fault.Gone {
 			return fmt.Sprintf("%s misses %s: its watch ends with 410 Gone, and it relists", who, news(s.Point))

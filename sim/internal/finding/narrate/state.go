@@ -1,13 +1,16 @@
 package narrate
 
 import (
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -43,7 +46,10 @@ func (f *Failure) violation(v *simrun.Violation) finding.Account {
 		if d.Field != "" { // the object may belong to someone else, so an owner reference would harm
 			a.Title, remedy = object+" is not changed back after "+event, "undo the change in a finalizer"
 		} else if left := f.objects(len(f.Run.Trace.Steps))[d.Object]; left != nil && ownerOf(left) == "" {
-			a.Conduct, remedy = []string{object + " has no owner reference, and " + f.operator() + " does not delete it"}, "give it an owner reference, or delete it in a finalizer"
+			a.Conduct, remedy = []string{object + " has no owner reference, and " + f.operator() + " does not delete it"}, "delete it in a finalizer"
+			if f.mayBeOwned(d.Object) {
+				remedy = "give it an owner reference, or " + remedy
+			}
 		}
 	case v.Oracle == oracle.RestartChangesNothing:
 		a.Title = "only a restart of " + f.operator() + " brings " + object + " up to date"
@@ -70,6 +76,22 @@ func (f *Failure) violation(v *simrun.Violation) finding.Account {
 		a.Remedy = remedy
 	}
 	return a
+}
+
+// mayBeOwned reports whether an owner reference to the object that the user has deleted last would do no harm to a leftover. The
+// operator must have created the leftover, and the garbage collector accepts no owner in another namespace.
+func (f *Failure) mayBeOwned(left engine.Ref) bool {
+	created := f.lastStep(func(s *engine.Step) bool {
+		return slices.ContainsFunc(s.Changes, func(c engine.Change) bool { return c.Ref == left && c.Before == nil })
+	})
+	deleted := f.lastStep(func(s *engine.Step) bool {
+		return s.Point.Process == engine.User && s.Point.Verb == "delete" && changes(s)
+	})
+	if created < 0 || deleted < 0 || !f.isTested(f.Run.Trace.Steps[created].Point.Process) {
+		return false
+	}
+	owner := f.Run.Trace.Steps[deleted].Changes[0].Ref
+	return owner.Namespace == left.Namespace || owner.Namespace == "" && owner.Kind != "Namespace"
 }
 
 // breach describes the violation of a contract, in the words of its oracle.
@@ -131,7 +153,9 @@ func (f *Failure) finalState(ends *check.Ends) finding.Account {
 	if len(all) == 0 {
 		return finding.Account{}
 	}
-	slices.SortStableFunc(all, func(a, b oracle.Difference) int { return min(len(a.Field), 1) - min(len(b.Field), 1) }) // missing objects first
+	missing := slices.DeleteFunc(slices.Clone(all), func(d oracle.Difference) bool { return d.Field != "" })
+	all = append(missing, slices.DeleteFunc(all, func(d oracle.Difference) bool { return d.Field == "" })...)
+	consequence.WorstFirst(f.Run, all)
 	d := all[0]
 	object := nameOf(d.Object)
 	a := finding.Account{Title: object + " ends in the wrong state", Effect: effects(all)}
@@ -169,6 +193,9 @@ const maxValue = 60
 
 func effect(d oracle.Difference) string {
 	d.Object = engine.Ref{Kind: kindOf(d.Object.Kind), Name: d.Object.Name}
+	if d.Object.Kind == "Secret" && strings.HasPrefix(d.Field, "data.") {
+		d.Expected, d.Found = decoded(d.Expected), decoded(d.Found)
+	}
 	expected, found := quote(d.Expected), quote(d.Found)
 	switch {
 	case d.Field == "" || d.Change == oracle.Stuck || d.Change == oracle.Recreated || max(len(expected), len(found)) > maxValue:
@@ -179,6 +206,15 @@ func effect(d oracle.Difference) string {
 		return fmt.Sprintf("%s still has %s: %s", d.Object, d.Field, found)
 	}
 	return fmt.Sprintf("%s of %s is %s, but should be %s", d.Field, d.Object, found, expected)
+}
+
+// decoded returns the text that a value of a Secret encodes. It returns a binary value as it is.
+func decoded(value any) any {
+	encoded, isText := value.(string)
+	if text, err := base64.StdEncoding.DecodeString(encoded); isText && err == nil && utf8.Valid(text) {
+		return string(text)
+	}
+	return value
 }
 
 // quote formats a value of an object as JSON.

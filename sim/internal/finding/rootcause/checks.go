@@ -10,11 +10,7 @@ import (
 // Violations returns the names of the checks that fail because of the code under test.
 func (a *Analyzer) Violations(r *simrun.Result) []string {
 	failed := slices.DeleteFunc(r.Failed(), IsAboutScenario)
-	incomplete := slices.Contains(r.Failed(), check.TimelineHappens)
-	if i := slices.Index(failed, check.HotLoop); i >= 0 && servesDeletedOwner(r.Trace) {
-		failed, incomplete = slices.Delete(failed, i, i+1), true
-	}
-	if incomplete { // the scenario has not run to its end, so checks of the final state prove nothing
+	if slices.Contains(r.Failed(), check.TimelineHappens) { // the scenario has not run to its end, so checks of the final state prove nothing
 		return slices.DeleteFunc(failed, a.checksFinalState)
 	}
 	return failed

@@ -14,6 +14,8 @@ type Field struct {
 	// Values are one to three good values, or all values of an enum, the best first. They differ
 	// from the sample's, and from the default unless no other value exists.
 	Values []Change
+	// Enumerated is set if the schema lists the values of the field.
+	Enumerated bool
 	// Zero sets "", 0, false, [] or {}. It is nil if that is invalid or is the sample's value.
 	Zero *Change
 	// Minimal sets a struct, or a list of one struct, that has only its required fields.

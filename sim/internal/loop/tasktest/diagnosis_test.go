@@ -66,23 +66,40 @@ func TestADiagnosisFindsOutHowLongAFailureLasts(t *testing.T) {
 			r.WaitUntil(time.Minute + r.Case.Aftermath.Wait)
 			r.Check(finalState, test.heals(r.Case.Aftermath))
 		})
-		if s.Healing.Way != test.way || runs != test.runs || s.NeedsLag {
+		if s.Healing.Way != test.way || runs != test.runs+1 || s.NeedsTiming { // one further run is the control
 			t.Errorf("%s: got %+v in %d runs, want %q in %d", test.name, s, runs, test.way, test.runs)
 		}
 	}
 }
 
-func TestADiagnosisFindsOutWhetherALoopNeedsALaggingCache(t *testing.T) {
-	for failsWhenFresh, needsLag := range map[string]bool{finalState: true, check.HotLoop: false, check.NoPanic: false} {
-		s, runs := examine(t, check.HotLoop, true, func(r *looptest.Run) {
-			if r.Case.Latency == diagnosis.FreshCache {
-				r.Check(failsWhenFresh, false)
+func TestADiagnosisFindsOutWhetherALoopNeedsConstantLatencies(t *testing.T) {
+	for failsWithJitter, needsTiming := range map[string]bool{finalState: true, check.HotLoop: false, check.NoPanic: false} {
+		s, _ := examine(t, check.HotLoop, true, func(r *looptest.Run) {
+			if latency := r.Case.Latency; latency.Jitter > 0 && latency.Answer > 0 {
+				r.Check(failsWithJitter, false)
 			} else {
 				r.Check(check.HotLoop, false)
 			}
 		})
-		if s.NeedsLag != needsLag || runs != 1 {
-			t.Errorf("%s fails with a fresh cache: got %+v in %d runs, want NeedsLag: %t in one", failsWhenFresh, s, runs, needsLag)
+		if s.NeedsTiming != needsTiming {
+			t.Errorf("%s fails with jitter: got %+v, want NeedsTiming: %t", failsWithJitter, s, needsTiming)
+		}
+	}
+}
+
+func TestOneFailingControlRunProvesAFailure(t *testing.T) {
+	for name, test := range map[string]struct {
+		fails       func(loop.Case) bool
+		needsTiming bool
+		runs        int
+	}{
+		"always":            {func(loop.Case) bool { return true }, false, 1},
+		"with its own seed": {func(c loop.Case) bool { return c.Seed == 0 }, false, 3},
+		"without jitter":    {func(c loop.Case) bool { return c.Latency.Jitter == 0 }, true, 3},
+	} {
+		s, runs := examine(t, finalState, false, func(r *looptest.Run) { r.Check(finalState, !test.fails(r.Case)) })
+		if s.NeedsTiming != test.needsTiming || runs != test.runs {
+			t.Errorf("a check that fails %s: got %+v in %d runs, want NeedsTiming: %t in %d", name, s, runs, test.needsTiming, test.runs)
 		}
 	}
 }

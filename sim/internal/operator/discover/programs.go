@@ -112,6 +112,21 @@ func (repo *repository) rankPrograms() (all []Program) {
 	return all
 }
 
+// maxOtherPrograms bounds the programs that are built because the first has not read the sample.
+const maxOtherPrograms = 3
+
+// OtherControllers returns the folders of the programs that contain controllers and do not run, the likeliest first. The
+// ranking of programs only orders them: a run shows which one watches a kind.
+func (o *Operator) OtherControllers() (all []string) {
+	for _, p := range o.Programs[1:] {
+		runs := slices.ContainsFunc(o.Companions, func(c Companion) bool { return c.Program == p.Dir })
+		if !runs && len(all) < maxOtherPrograms && o.repo.code.hasControllers(o.repo.code.closure(p.Dir)) {
+			all = append(all, p.Dir)
+		}
+	}
+	return all
+}
+
 // moveToFront makes the program at index i the first one, which is the operator.
 func moveToFront(programs []Program, i int) {
 	chosen := programs[i]

@@ -14,5 +14,5 @@ spec:
         openAPIV3Schema:
           type: object
           properties:
-            spec: {type: object, x-kubernetes-preserve-unknown-fields: true, properties: {limit: {type: integer, minimum: 0}, ttl: {type: integer, description: Set it to 0 to disable expiry.}}}
+            spec: {type: object, x-kubernetes-preserve-unknown-fields: true, properties: {policy: {type: string, enum: [Leave, DeleteAll]}, limit: {type: integer, minimum: 0}, ttl: {type: integer, description: Set it to 0 to disable expiry.}}}
             status: {type: object, x-kubernetes-preserve-unknown-fields: true}

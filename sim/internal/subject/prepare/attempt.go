@@ -92,6 +92,14 @@ func (a *Attempt) exit() *simrun.Exit {
 	return &a.Result.Exits[i]
 }
 
+// IsUnhandled reports whether the run has a verdict, and no process of an operator has shown interest in the sample.
+func (a *Attempt) IsUnhandled(o *discover.Operator) bool {
+	return a.Steps > 0 && !diagnose.FindHandler(o, new(a.Sample), a.trace)
+}
+
+// IsRead reports whether the operator's main process has asked for the sample's kind.
+func (a *Attempt) IsRead() bool { return a.Steps > 0 && diagnose.RequestsKind(&a.Sample, a.trace) }
+
 // exitsAtStart reports whether the operator ended before it read the sample's kind.
 func (a *Attempt) exitsAtStart() bool {
 	return a.exit() != nil && !diagnose.RequestsKind(&a.Sample, a.trace)

@@ -30,6 +30,8 @@ const (
 	GuessedInstallation
 	GuessedSettings
 	GuessedFile
+	// GuessedProgram is another main package than the one that discovery has ranked first.
+	GuessedProgram
 )
 
 // A Guess is an input that try chose although the repository does not state it: an object, an answer, a
@@ -40,7 +42,7 @@ type Guess struct {
 	// vmreplay has invented the content.
 	Taken bool
 	// Value is the argument of a GuessedFlag, the assignment of a GuessedVariable, and the path of a
-	// GuessedFile, of a GuessedInstallation or of GuessedSettings.
+	// GuessedFile, of a GuessedInstallation, of GuessedSettings or of a GuessedProgram.
 	Value string
 
 	// Text is a noun phrase that says what was guessed, such as "an empty answer from db:5432". It

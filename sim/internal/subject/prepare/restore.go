@@ -2,6 +2,7 @@ package prepare
 
 import (
 	"cmp"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -20,6 +21,9 @@ import (
 func (s *Subject) discover(dir string, choice discover.Options) error {
 	if err := s.readGuesses(dir); err != nil {
 		return err
+	}
+	if c := s.stored; c != nil && c.Program != nil && choice.Main == "" && discover.IsProgram(filepath.Join(dir, c.Program.Value)) {
+		choice.Main = c.Program.Value
 	}
 	guessed := choice
 	if c := s.stored; c != nil && choice.Installation == "" && choice.Deployment == "" && choice.Settings == "" && choice.Values == nil {
@@ -40,10 +44,12 @@ func (s *Subject) discover(dir string, choice discover.Options) error {
 		return err
 	}
 	// The file belongs in the folder that has the CRDs, which only discovery can tell.
-	if err := s.readGuesses(o.Dir); err != nil || s.stored == nil || s.stored.Installation == nil && s.stored.Settings == nil {
+	if err := s.readGuesses(o.Dir); err != nil || s.stored == nil || s.stored.Program == nil && s.stored.Installation == nil && s.stored.Settings == nil {
 		return err
 	}
-	choice.Main = o.Programs[0].Dir
+	if s.stored.Program == nil {
+		choice.Main = o.Programs[0].Dir
+	}
 	return s.discover(o.Dir, choice)
 }
 
@@ -90,6 +96,9 @@ func (ch *Chooser) Restore() {
 	ch.restoreFiles()
 	if s.stored == nil {
 		return
+	}
+	if v := s.stored.Program; v != nil && v.Value == s.Operator.Programs[0].Dir {
+		ch.restoreGuess(Guess{Kind: GuessedProgram, Value: v.Value, Topic: notice.Replaced}, v.storedGuess)
 	}
 	if v := s.stored.Installation; v != nil && s.installedAsStored {
 		ch.restoreGuess(Guess{Kind: GuessedInstallation, Value: v.Value, Topic: notice.Replaced}, v.storedGuess)

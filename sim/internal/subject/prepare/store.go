@@ -38,6 +38,8 @@ func (ch *Chooser) choices(withStubs bool) *choices {
 	for _, g := range ch.Guesses.All {
 		about := storedGuess{Guess: g.Text, Why: g.Why, Details: g.Details}
 		switch value := (storedValue{Value: g.Value, storedGuess: about}); {
+		case g.Kind == GuessedProgram:
+			c.Program = &value
 		case g.Kind == GuessedInstallation:
 			c.Installation = &value
 		case g.Kind == GuessedSettings:

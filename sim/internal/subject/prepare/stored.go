@@ -35,6 +35,7 @@ an object, delete its "guess". To search again, run vmreplay init, after deletin
 type choices struct {
 	APIVersion   string `yaml:"apiVersion"`
 	Kind         string
+	Program      *storedValue   `yaml:",omitempty"`
 	Installation *storedValue   `yaml:",omitempty"`
 	Settings     *storedValue   `yaml:",omitempty"`
 	Args         []storedValue  `yaml:",omitempty"`

@@ -7,9 +7,7 @@ package diagnosis
 
 import (
 	"slices"
-	"time"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
@@ -30,14 +28,9 @@ func Confirm(t *loop.T, c loop.Case, seen *simrun.Result) (_ *simrun.Result, con
 type Study struct {
 	// Healing says how long the failure lasts.
 	Healing healing.Healing
-	// NeedsLag reports that the check objects to an endless loop, which ends if the operator's cache keeps up with its
-	// writes. A loop that ends in a panic or an exit instead does not count.
-	NeedsLag bool
+	// NeedsTiming reports that the check passes in every control run: see control.go.
+	NeedsTiming bool
 }
-
-// FreshCache delivers the watch event of a write before its response, so the operator's cache never lags behind its
-// own writes.
-var FreshCache = engine.Latency{Deliver: 2 * time.Millisecond, Answer: 5 * time.Millisecond}
 
 // Examine studies the named check, which fails in the run r of a case. isState is false for a failure that is an event,
 // and thus cannot heal.
@@ -50,15 +43,7 @@ func Examine(t *loop.T, c loop.Case, r *simrun.Result, name string, isState bool
 			return t.One(longer).Result
 		}, name)
 	}
-	if IsUnrest(r.Story, name) {
-		request := c.Latency.Request
-		c.Latency = FreshCache
-		c.Latency.Request = request
-		fresh := t.One(c)
-		s.NeedsLag = fresh.Status == simrun.Judged && !slices.ContainsFunc(fresh.Failed(), func(name string) bool {
-			return IsUnrest(fresh.Story, name) || name == check.NoPanic || name == check.NoExit
-		})
-	}
+	s.NeedsTiming = NeedsTiming(func(c loop.Case) *simrun.Result { return t.One(c).Result }, c, r.Story, name)
 	return s
 }
 

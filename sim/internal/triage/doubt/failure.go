@@ -26,8 +26,10 @@ type Failure struct {
 	// Mark is the code at fault. Its File is empty if the code is not known.
 	Mark    rootcause.Mark
 	Healing healing.Healing
-	// NeedsLag reports that an endless loop ends as soon as the operator's cache keeps up with its writes.
-	NeedsLag bool
+	// NeedsTiming reports that the check passes with other latencies and seeds.
+	NeedsTiming bool
+	// Excuse is set if only words speak against the failure, or if the failure needs one generated value.
+	Excuse oracle.Excuse
 }
 
 // An inquiry examines one failure.
@@ -42,6 +44,12 @@ type inquiry struct {
 // Judge returns the doubt about a failure of the reference's sample, or the zero value if the failure is proven.
 func (ref *Reference) Judge(f *Failure) Doubt {
 	q := &inquiry{Failure: f, ref: ref, run: ref.setting.run(f.Run)}
+	return cmp.Or(q.missingInput(), q.exactTiming(), Doubt(f.Excuse))
+}
+
+// missingInput doubts a failure that may be due to what the simulation lacks or guesses.
+func (q *inquiry) missingInput() Doubt {
+	f := q.Failure
 	if i := slices.IndexFunc(f.Run.Violations, func(v simrun.Violation) bool { return v.Check == f.Check }); i >= 0 {
 		q.violation = &f.Run.Violations[i]
 	}
@@ -53,7 +61,7 @@ func (ref *Reference) Judge(f *Failure) Doubt {
 	case f.Check == check.NoPanic:
 		return cmp.Or(q.guessBeforePanic(), q.statusBeforePanic())
 	}
-	for _, rule := range []func() Doubt{q.missingAnswer, q.unhealthyReference, q.unscheduledPod, q.missingWakeUp, q.waitsForReadiness, q.constantLag} {
+	for _, rule := range []func() Doubt{q.missingAnswer, q.unhealthyReference, q.unscheduledPod, q.missingWakeUp, q.waitsForReadiness} {
 		if d := rule(); d != (Doubt{}) {
 			return d
 		}
@@ -188,7 +196,7 @@ func (q *inquiry) missingWakeUp() Doubt {
 // waitsForReadiness doubts that an edit is ignored if the sample never becomes ready, and the reconcile does not get as
 // far as the code at fault. The operator may rightly hold the edit back.
 func (q *inquiry) waitsForReadiness() Doubt {
-	if !q.ref.neverReady || !q.is(oracle.PathIndependent) || q.Healing.Way == healing.AtRestart || q.run.ranBefore(q.Mark, nil) {
+	if !q.ref.NeverReady || !q.is(oracle.PathIndependent) || q.Healing.Way == healing.AtRestart || q.run.ranBefore(q.Mark, nil) {
 		return Doubt{}
 	}
 	return Doubt{
@@ -197,14 +205,15 @@ func (q *inquiry) waitsForReadiness() Doubt {
 	}
 }
 
-// constantLag doubts an endless loop that needs a stale cache in every turn. A simulated watch event always takes longer
-// than a request, but a real one does not.
-func (q *inquiry) constantLag() Doubt {
-	if !q.NeedsLag {
+// exactTiming doubts a failure that no control run has. A simulated watch event always takes longer than a request, for
+// example, but a real one does not.
+func (q *inquiry) exactTiming() Doubt {
+	const remedy = "replay it on real servers with vmreplay confirm"
+	switch {
+	case !q.NeedsTiming:
 		return Doubt{}
+	case q.isUnrest():
+		return Doubt{Needs: "a cache that lags behind every write of the operator", Remedy: remedy}
 	}
-	return Doubt{
-		Needs:  "a cache that lags behind every write of the operator",
-		Remedy: "replay it on real servers with vmreplay confirm",
-	}
+	return Doubt{Needs: "the exact latencies of its run", Remedy: remedy}
 }

@@ -44,18 +44,18 @@ type Reference struct {
 	setting Setting
 	// harmless holds the calls with which the sample is healthy, although they get no real answer.
 	harmless map[request]bool
-	// neverReady reports that the sample does not become ready, whatever the reason.
-	neverReady bool
+	// NeverReady reports that the sample does not become ready, whatever the reason.
+	NeverReady bool
 }
 
 // Assess examines the run that only creates a sample. Whether the run comes to a steady state may show only later: see
 // MayBeUnsteady.
 func Assess(s Setting, creation *simrun.Result) *Reference {
 	r := s.run(creation)
-	ref := &Reference{setting: s, harmless: map[request]bool{}, neverReady: !diagnose.Readiness(s.Sample, r.Trace).State.Exercised()}
+	ref := &Reference{setting: s, harmless: map[request]bool{}, NeverReady: !diagnose.Readiness(s.Sample, r.Trace).State.Exercised()}
 	ref.Stalled = diagnose.Stall(s.Sample, r.Trace)
 	reached := r.progress()
-	if ref.neverReady {
+	if ref.NeverReady {
 		reached = waiting
 	}
 	calls, blocks := r.calls(), map[*target]bool{}
@@ -75,7 +75,7 @@ func Assess(s Setting, creation *simrun.Result) *Reference {
 			return ref
 		}
 	}
-	if ref.neverReady {
+	if ref.NeverReady {
 		ref.Obstacle = r.unschedulable()
 	}
 	return ref

@@ -187,8 +187,8 @@ func (k *contractor) reportEvidence(t *loop.T, name string, e oracle.Evidence) {
 		return
 	}
 	f := k.failureOf(e.History.JudgedBy(name), b)
-	f.Title, f.Conduct, f.Wrong = e.Title, e.Conduct, loop.WrongOf(e.Difference)
-	if e.Origin.File != "" {
+	f.Title, f.Conduct, f.Wrong, f.Excuse = e.Title, e.Conduct, loop.WrongOf(e.Difference), e.Excuse
+	if e.Origin.File != "" && e.Excuse == (oracle.Excuse{}) {
 		k.origins[e.Origin] = f
 	}
 	if at := e.Marked; at.File != "" {

@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -47,10 +48,28 @@ func (f *failure) place() string {
 
 // report passes a failure to triage. r is the latest run that has shown it.
 func (s *Subject) report(t *loop.T, f *failure, r *simrun.Result) {
+	if f.Excuse == (oracle.Excuse{}) {
+		f.Excuse = s.needsValue(t, f)
+	}
 	f.verdict = t.Report(loop.Violation{Case: s.caseOf(f.history), Run: r, Check: f.Cause.Check, Claim: &f.Claim})
 	if f.verdict.Affects != nil {
 		f.verdict.Affects(f.fields...)
 	}
+}
+
+// needsValue repeats the history of a failure with other generated texts. If that run passes every check, the first texts were
+// probably no valid input, although the schema admits them.
+func (s *Subject) needsValue(t *loop.T, f *failure) oracle.Excuse {
+	other, fields := s.WithOtherTexts(f.history)
+	if len(fields) == 0 || stop.Hurried(t.Context()) || other.Script(&s.Target).Unusable {
+		return oracle.Excuse{}
+	}
+	var r *simrun.Result
+	t.Analyse(func() { r = s.run(t, other) })
+	if skipReason(r) != "" || r.Red() || len(r.NotCompared) > 0 {
+		return oracle.Excuse{}
+	}
+	return oracle.Excuse{Needs: "this very value of " + fields[0] + ", which is generated", Remedy: "check whether a user could write that value"}
 }
 
 // The runs that shrink one failure are bounded by maxShrinkSteps, as if all were as long as the first, and their number

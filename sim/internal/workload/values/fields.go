@@ -87,6 +87,7 @@ func (s *site) skipReason() delta.SkipReason {
 
 func (g *generator) fieldAt(s *site) delta.Field {
 	f := delta.Field{Path: s.path, Present: s.present, Required: s.parent.node.isRequired(s.name), Default: s.node.def, Description: s.node.description}
+	f.Enumerated = len(s.node.enum) > 0
 	for i, c := range g.choices(s) {
 		isDefault := reflect.DeepEqual(c.value, s.node.def) && len(s.node.enum) == 0
 		if len(f.Values) >= maxValues && len(s.node.enum) == 0 || len(f.Values) > 0 && isDefault {

@@ -1,0 +1,75 @@
+package consequence
+
+import (
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+func TestUnlikelyAndSlightFailuresRankLower(t *testing.T) {
+	type faults = []engine.Fault
+	rejected := engine.Fault{Point: "operator: update Site shop #1", Effect: fault.Status(500)}
+	rewound := engine.Fault{Point: rejected.Point, Effect: fault.Rewind(time.Millisecond)}
+	late := func(kind string) engine.Fault {
+		return engine.Fault{Point: "operator: deliver " + kind + " shop ADDED #1", Delay: time.Second}
+	}
+	after := func(d time.Duration) healing.Healing {
+		return healing.Healing{Way: healing.ByItself, After: metav1.Duration{Duration: d}}
+	}
+	const user, corrupted = "| " + engine.User, "| " + engine.User + " ConfigMap shop data: {state: broken}"
+	const conditions = "| operator Site shop status: {conditions: [{type: Started, status: 'True'}]}"
+	port, never := differs("Service shop", "spec.ports", oracle.Changed), healing.Healing{Way: healing.Never}
+	for _, test := range []struct {
+		name, writes string
+		difference   oracle.Difference
+		Circumstances
+		harm, want Level
+	}{
+		{"an ordinary action", "", port, Circumstances{}, Drift, Drift},
+		{"one fault", "", port, Circumstances{Faults: faults{rejected}}, Drift, Drift},
+		{"one cache lags", "", port, Circumstances{Faults: faults{late("Pod"), late("Service")}}, Drift, Drift},
+		{"two faults", "", port, Circumstances{Faults: faults{rejected, late("Pod")}}, Drift, Minor},
+		{"a crash and a lagging replica", "", port, Circumstances{Faults: faults{rewound}}, Outage, Minor},
+		{"those cause an outage that lasts", "", port, Circumstances{Faults: faults{rewound}, Healing: never}, Outage, Drift},
+		{"a fault and a deleted child", user + " Service shop gone: true", port, Circumstances{Faults: faults{rejected}}, Drift, Minor},
+		{"corrupted data breaks another child", corrupted, port, Circumstances{Healing: never}, Outage, Minor},
+		{"edited data is not reverted", corrupted, differs("ConfigMap shop", "data.state", oracle.Changed), Circumstances{}, Drift, Drift},
+		{"an annotation", "", differs("Service shop", "metadata.annotations.a.io/b", oracle.Missing), Circumstances{}, Drift, Minor},
+		{"a label", "", differs("Service shop", "metadata.labels.a", oracle.Missing), Circumstances{}, Drift, Drift},
+		{"a lost condition", conditions, differs("Site shop", "status.conditions[Scrubbed]", oracle.Missing), Circumstances{Faults: faults{rejected}}, WrongStatus, Minor},
+		{"a lost Ready", conditions, differs("Site shop", "status.conditions[Ready]", oracle.Missing), Circumstances{Faults: faults{rejected}}, WrongStatus, WrongStatus},
+		{"a retry heals", "", port, Circumstances{Faults: faults{rejected}, Healing: after(10 * time.Minute)}, Drift, Minor},
+		{"only a resync heals", "", port, Circumstances{Faults: faults{rejected}, Healing: after(10 * time.Hour)}, Drift, Drift},
+	} {
+		r := runOf(t, test.writes)
+		r.Violations = []simrun.Violation{{Check: "check", Differences: []oracle.Difference{test.difference}}}
+		if got, reason := Weigh(test.harm, r, "check", test.Circumstances); got != test.want || (reason == "") != (got == test.harm) {
+			t.Errorf("%s: got %v because %q, want %v", test.name, got, reason, test.want)
+		}
+	}
+}
+
+func TestASampleThatNeverWorkedLowersALoopButNoPanic(t *testing.T) {
+	for name, want := range map[string]Level{check.HotLoop: Minor, check.NoPanic: Drift, check.NoForbidden: Drift} {
+		if got, _ := Weigh(Drift, runOf(t, ""), name, Circumstances{NeverReady: true}); got != want {
+			t.Errorf("%s: got %v, want %v", name, got, want)
+		}
+	}
+}
+
+func TestAWorkloadAtZeroIsTheWorstDifference(t *testing.T) {
+	scaled := differs("Deployment shop", "spec.replicas", oracle.Changed)
+	scaled.Found = int64(0)
+	all := []oracle.Difference{differs("Site shop", "status.phase", oracle.Changed), differs("CronJob report", "spec.suspend", oracle.Changed), scaled}
+	if WorstFirst(runOf(t, ""), all); all[0].Field != "spec.replicas" || all[2].Field != "status.phase" {
+		t.Errorf("got the order %v", all)
+	}
+}

@@ -1,0 +1,60 @@
+package triage
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// A kinship is what failures with different IDs have in common if one change of the code fixes them all. For example, a
+// condition that lets an operator build a pod only once keeps both its image and its labels from being updated.
+type kinship struct {
+	// class is an act or a class of mistakes. where is a position or a ServiceAccount, and what a kind or an API group.
+	class, where, what string
+}
+
+// kinshipOf returns the kinship of a failure. ok is false if the failure has none.
+func kinshipOf(f *findings.Finding) (_ kinship, ok bool) {
+	if f.Diagnosis == nil {
+		return kinship{}, false
+	}
+	m, run := f.Marked, f.Diagnosis.Run
+	position := fmt.Sprintf("%s:%d", m.File, m.Line)
+	switch d := prepare.FirstDenial(run); {
+	case f.Cause.Check == check.NoForbidden && d != nil:
+		// The core group has resources for every purpose, but the rule for any other group usually lists all that it has.
+		return kinship{ids.Denied, d.User, d.Permission.Group}, d.Permission.Group != ""
+	case (m.Act == rootcause.Skips || m.Act == rootcause.SkipsField) && m.Condition != "" && m.Failed == "" && m.Stale == "":
+		return kinship{ids.Decides, position, m.Condition}, true
+	case m.Act == rootcause.IgnoresEvent:
+		for _, step := range slices.Backward(run.Trace.Steps) {
+			if state.IsUserAction(&step) && len(step.Changes) > 0 {
+				return kinship{ids.Unwatched, position, step.Point.Kind}, true
+			}
+		}
+	}
+	return kinship{}, false
+}
+
+// joinKin gives a failure the ID of an earlier finding with the same kinship. Its own ID remains as a former one, so a
+// baseline that has either accepts the finding.
+func (c *Findings) joinKin(f *findings.Finding) {
+	k, ok := kinshipOf(f)
+	if !ok || c.WithID(f.ID) != nil && c.WithID(f.ID).Shown.ID == f.ID && c.kin[k] != "" {
+		return
+	}
+	if first := c.WithID(c.kin[k]); first != nil {
+		findings.Rename(f, first.Shown.ID)
+		return
+	}
+	if c.kin == nil {
+		c.kin = map[kinship]string{}
+	}
+	c.kin[k] = f.ID
+}
