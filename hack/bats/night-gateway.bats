@@ -36,3 +36,11 @@ finds_once() {
 @test "a search reports defaulted-zero once" {
   finds_once defaulted-zero 'spec.drainSeconds: 0 becomes 30'
 }
+
+@test "a search reports fixed-retry once" {
+  finds_once fixed-retry 'without back-off'
+}
+
+@test "a search reports dropped-key once" {
+  finds_once dropped-key 'the reconcile ends without an error or a requeue'
+}

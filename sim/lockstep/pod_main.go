@@ -160,6 +160,7 @@ func installPodHooks(env *Env, files *mounts, pod Pod, exited chan<- int) {
 	}
 	noSignals, readHook, idleHook = true, waitForChanges, wakeWatchers
 	noSockets()
+	traceQueues(env)
 	installNetwork(env, pod, files.certificate)
 	os.Setenv("TMPDIR", files.root)
 }

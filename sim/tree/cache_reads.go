@@ -7,8 +7,8 @@ var cacheReadsEdit = dependencyEdit{
 	file:    "pkg/cache/internal/cache_reader.go",
 	without: "reads from its cache are not recorded",
 	insertions: []insertion{
-		{"\tobj, exists, err := c.indexer.GetByKey(storeKey)", "; c.vmreplayGot(key, exists)"},
-		{"\tlistOpts.ApplyOptions(opts)", "; defer c.vmreplayListed(&listOpts, out)"},
+		{after: "\tobj, exists, err := c.indexer.GetByKey(storeKey)", text: "; c.vmreplayGot(key, exists)"},
+		{after: "\tlistOpts.ApplyOptions(opts)", text: "; defer c.vmreplayListed(&listOpts, out)"},
 	},
 	added: `package internal
 

@@ -22,24 +22,42 @@ type dependencyEdit struct {
 	added string
 	// without says what a build without the edit lacks.
 	without string
+	// isMissed reports that users would notice the lack of the edit, so a build warns of a version that the edit does not fit.
+	isMissed bool
+	// older are the forms of the edit for earlier versions of the file. Only their insertions and added count.
+	older []dependencyEdit
 }
 
-// An insertion adds text after a part of a file.
-type insertion struct{ after, text string }
+// An insertion adds text between two adjacent parts of a file. before may be empty.
+type insertion struct{ after, text, before string }
 
 // dependencyEdits apply to every build with the patched runtime.
-var dependencyEdits = []dependencyEdit{k8sJSONEdit, cacheReadsEdit}
+var dependencyEdits = []dependencyEdit{k8sJSONEdit, cacheReadsEdit, workQueueEdit, priorityQueueEdit}
 
 // apply returns the edited text of e.file. It reports false for a version of the file that does not
 // have each part exactly once.
 func (e *dependencyEdit) apply(text string) (string, bool) {
 	for _, in := range e.insertions {
-		if strings.Count(text, in.after) != 1 {
+		if strings.Count(text, in.after+in.before) != 1 {
 			return "", false
 		}
-		text = strings.Replace(text, in.after, in.after+in.text, 1)
+		text = strings.Replace(text, in.after+in.before, in.after+in.text+in.before, 1)
 	}
 	return text, true
+}
+
+// packagePath returns the import path of the package that the edit changes.
+func (e *dependencyEdit) packagePath() string { return path.Join(e.module, path.Dir(e.file)) }
+
+// filesFor returns the changed and the added file for the text of e.file, by their names in the module. It returns nil if
+// no form of the edit fits.
+func (e *dependencyEdit) filesFor(text string) map[string]string {
+	for _, form := range append([]dependencyEdit{*e}, e.older...) {
+		if edited, fits := form.apply(text); fits {
+			return map[string]string{e.file: edited, path.Join(path.Dir(e.file), "vmreplay.go"): form.added}
+		}
+	}
+	return nil
 }
 
 // aliasRoot is a directory that exists only in the overlay. It is the same for all caches, because
@@ -56,15 +74,15 @@ func (b *builder) editDependencies(replace map[string]string) (flags []string, d
 	}
 	var aliases []string
 	for _, e := range dependencyEdits {
-		if slices.Contains(b.unedited, e.module) {
+		if slices.Contains(b.unedited, e.packagePath()) {
 			continue
 		}
 		alias, err := b.editDependency(&e, replace)
 		if err != nil {
 			return nil, done, err
 		}
-		if alias != "" {
-			aliases = append(aliases, "-replace="+e.module+"="+alias)
+		if flag := "-replace=" + e.module + "=" + alias; alias != "" && !slices.Contains(aliases, flag) {
+			aliases = append(aliases, flag)
 		}
 	}
 	if len(aliases) == 0 {
@@ -77,43 +95,56 @@ func (b *builder) editDependencies(replace map[string]string) (flags []string, d
 // there is one. The places that an edit extends can outlast the names that it uses.
 func (b *builder) dropFailedEdit(buildErr error) bool {
 	for _, e := range dependencyEdits {
-		heading := "\n# " + path.Join(e.module, path.Dir(e.file)) + "\n" // the go command prints it above a package's errors
-		if b.runtimeFiles != nil && !slices.Contains(b.unedited, e.module) && strings.Contains(buildErr.Error(), heading) {
-			b.unedited = append(b.unedited, e.module)
-			if b.cache.progress != nil {
-				fmt.Fprintf(b.cache.progress, "warning: %s does not compile with vmreplay's edit, so %s\n", e.module, e.without)
-			}
+		heading := "\n# " + e.packagePath() + "\n" // the go command prints it above a package's errors
+		if b.runtimeFiles != nil && !slices.Contains(b.unedited, e.packagePath()) && strings.Contains(buildErr.Error(), heading) {
+			b.unedited = append(b.unedited, e.packagePath())
+			b.warnWithout(&e, "does not compile with vmreplay's edit")
 			return true
 		}
 	}
 	return false
 }
 
+// warnWithout says why a build lacks an edit, and what the user loses by that.
+func (b *builder) warnWithout(e *dependencyEdit, why string) {
+	if b.cache.progress != nil {
+		fmt.Fprintf(b.cache.progress, "warning: %s %s, so %s\n", e.module, why, e.without)
+	}
+}
+
 // editDependency adds one edit to the overlay, and returns the module's alias if it needs one. It does
 // nothing if the tree lacks the module or has a version that the edit does not fit.
 func (b *builder) editDependency(e *dependencyEdit, replace map[string]string) (alias string, _ error) {
 	folder := path.Dir(e.file)
-	out, err := b.tree.run(slices.Concat([]string{"list", "-find", "-f", "{{.Dir}}"}, b.tree.buildFlags(), []string{path.Join(e.module, folder)})...)
+	out, err := b.tree.run(slices.Concat([]string{"list", "-find", "-f", "{{.Dir}}"}, b.tree.buildFlags(), []string{e.packagePath()})...)
 	if err != nil {
 		return "", nil //nolint:nilerr // the tree does not use it
 	}
 	dir := strings.TrimSuffix(strings.TrimSpace(string(out)), filepath.FromSlash("/"+folder))
 	text, err := os.ReadFile(filepath.Join(dir, e.file))
-	edited, fits := e.apply(string(text))
-	if _, patched := replace[filepath.Join(dir, e.file)]; err != nil || !fits || patched {
+	files := e.filesFor(string(text))
+	if _, patched := replace[filepath.Join(dir, e.file)]; err != nil || files == nil || patched {
+		if e.isMissed {
+			b.warnWithout(e, "has a version that vmreplay does not know")
+		}
 		return "", nil //nolint:nilerr // another version
 	}
 	if rel, err := filepath.Rel(b.env["GOMODCACHE"], dir); err == nil && filepath.IsLocal(rel) {
 		if work := b.env["GOWORK"]; work != "" && work != "off" {
+			if e.isMissed {
+				b.warnWithout(e, "cannot be edited in a Go workspace")
+			}
 			return "", nil // -modfile is not allowed in a workspace
 		}
 		alias = filepath.Join(aliasRoot, filepath.Base(dir))
-		if err := aliasModule(dir, alias, replace); err != nil {
-			return "", err
+		if replace[filepath.Join(alias, e.file)] == "" { // otherwise another edit of the module has made the alias
+			if err := aliasModule(dir, alias, replace); err != nil {
+				return "", err
+			}
 		}
 		dir = alias
 	}
-	for name, content := range map[string]string{e.file: edited, path.Join(folder, "vmreplay.go"): e.added} {
+	for name, content := range files {
 		file, err := b.cache.file(path.Base(name), []byte(content))
 		if err != nil {
 			return "", err

@@ -10,8 +10,8 @@ var k8sJSONEdit = dependencyEdit{
 	file:    "json.go",
 	without: "decoding is slower",
 	insertions: []insertion{{
-		"\nfunc UnmarshalCaseSensitivePreserveInts(data []byte, v interface{}) error {\n",
-		"\treturn cachedDecode(data, v, 1, unmarshalUncached)\n}\n\nfunc unmarshalUncached(data []byte, v interface{}) error {\n",
+		after: "\nfunc UnmarshalCaseSensitivePreserveInts(data []byte, v interface{}) error {\n",
+		text:  "\treturn cachedDecode(data, v, 1, unmarshalUncached)\n}\n\nfunc unmarshalUncached(data []byte, v interface{}) error {\n",
 	}},
 	added: `package json
 

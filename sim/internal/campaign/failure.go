@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/triage/diagnosis"
@@ -88,7 +89,7 @@ func (ff *FaultFree) startError(message string, run *engine.Trace) error {
 }
 
 // reportCheck completes and reports the violation of one check in a named scenario. The finding is nil if the fault
-// lies with the reference run instead.
+// lies with the reference run instead, or with the check.
 func (ff *FaultFree) reportCheck(t *loop.T, sc *workload.Scenario, c loop.Case, v *triage.Violation) (*findings.Finding, error) {
 	if v.Check.Name == oracle.SameEnd && sc.Like != nil {
 		if blamed, err := ff.blameReference(t, sc.Like, v.About, rootcause.FaultFreeCause(v.Check), v.Run); blamed || err != nil {
@@ -97,6 +98,9 @@ func (ff *FaultFree) reportCheck(t *loop.T, sc *workload.Scenario, c loop.Case, 
 		if _, passing := ff.runDetailed(t, sc.Like); passing != nil && !passing.Red() {
 			v.Passing = passing
 		}
+	}
+	if v.Check.Name == oracle.NoMoreThanNeeded && isAnotherTick(v.Run, state.NewLedger(v.Run.Trace, diagnose.Processes(ff.Subject.Operator))) {
+		return nil, nil
 	}
 	v.Processes, v.Trigger, v.Notes = []string{sc.Sample.Process()}, TriggerOf(sc), ff.Guesses.Notes(sc, v.Run)
 	v.Study, v.Reference = diagnosis.Examine(t, c, v.Run, v.Check.Name, true), ff.reference(sc)

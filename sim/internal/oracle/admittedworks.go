@@ -49,13 +49,14 @@ func (j *judge) endlessFailures() (all []state.Diff, reason simrun.Reason) {
 
 func (j *judge) endlessFailure(m *manifest) ([]state.Diff, simrun.Reason) {
 	logged := errorsAbout(m.ref.Name, j.Trace, j.ledger.Processes, j.Trace.Steps[max(j.history.lastStep, 0)].At+state.Transient)
-	switch {
-	case len(logged) == 0 && (refuses(j.end.Content(m.ref)) || j.end.Failing() && j.end.PodsHealthy()):
-		if problem := state.ProblemOf(j.end.Content(m.ref)); problem != "" {
-			return []state.Diff{breach(j.end.Objects[m.ref], "", turnedDown, nil, problem)}, ""
-		}
+	switch problem := state.ProblemOf(j.end.Content(m.ref)); {
+	case state.ReadinessOf(j.end.Content(m.ref)).Ready:
+		return nil, ""
+	case len(logged) == 0 && problem != "" && j.end.PodsHealthy():
+		return []state.Diff{breach(j.end.Objects[m.ref], "", turnedDown, nil, problem)}, ""
+	case len(logged) == 0 && j.end.Failing() && j.end.PodsHealthy():
 		return nil, RefusedInStatus
-	case len(logged) == 0 || state.ReadinessOf(j.end.Content(m.ref)).Ready:
+	case len(logged) == 0:
 		return nil, ""
 	case j.history.refused:
 		return nil, RefusedEvent
@@ -220,10 +221,10 @@ func planForms(p *Pass) {
 			removals = append(removals, form{changes: []delta.Change{{Path: f.Path, Remove: true}}})
 		}
 	}
-	for i, forms := range [][]form{blocks, removals, slices.Concat(a.equalBounds(), a.renamedItems())} {
+	for i, forms := range [][]form{blocks, a.equalBounds(), removals, a.renamedItems()} {
 		for k, group := range groupForms(forms) {
 			priority := history.Environment
-			if i == 0 && k == 0 {
+			if i <= 1 && k == 0 {
 				priority = history.Contracts
 			}
 			a.spawn(priority, group)
@@ -273,9 +274,11 @@ func (a *admitter) equalBounds() (all []form) {
 		bounds := func(high int64) []delta.Change {
 			return []delta.Change{low.Values[0], {Path: a.Fields[i].Path, Value: high}}
 		}
+		reversed := history.History{Initial: bounds(n)}
+		reversed.Initial[0].Value = n + 1
 		all = append(all, form{
 			changes: bounds(n), control: bounds(n + 1), title: fmt.Sprintf("whose %s equals %s", low.Path, a.Fields[i].Path),
-			isAllowed: (&history.History{Initial: bounds(n - 1)}).Script(&a.Target).Unusable,
+			isAllowed: reversed.Script(&a.Target).Unusable,
 		})
 	}
 	return all

@@ -24,6 +24,8 @@ const (
 	// LoopsEnd checks that the operator stops writing, and FlappingEnds that no object keeps returning to an earlier state.
 	LoopsEnd     = "loops-end"
 	FlappingEnds = "flapping-ends"
+	// RetriesBackOff checks that a key which keeps failing is not retried at once.
+	RetriesBackOff = "retries-back-off"
 	// ComplaintsEnd checks that no status keeps reporting an existing object as missing.
 	ComplaintsEnd = "complaints-end"
 )
@@ -68,6 +70,7 @@ func (c *Checks) general(timing Timing) []map[string]any {
 	all := []map[string]any{
 		{"name": "deletions-end", "deletionsComplete": "2m"},
 		{"name": ComplaintsEnd, "noStaleNotFound": "2m"},
+		{"name": RetriesBackOff, "retriesBackOff": true},
 	}
 	if !timing.Periodic && !timing.Scheduled { // skip these checks for a cron schedule, which keeps causing new objects and writes
 		all = append(all,

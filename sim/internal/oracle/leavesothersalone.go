@@ -187,7 +187,7 @@ func (c *company) differences(alone *reference, l *state.Ledger) (all []state.Di
 	own := descendants(alone.state, root)
 	for _, o := range alone.state.Children() { // such as the ClusterRole shop-reader of the Site shop
 		isNamed := state.HasWord(o.Ref.Name, root.Ref.Name, nil)
-		if len(o.Owners()) == 0 && (isNamed || losesNamespace(o, end.Objects[o.Ref], root.Ref.Namespace)) && !slices.Contains(own, o) && !c.isPeer(o.Ref) {
+		if len(o.Owners()) == 0 && (isNamed || losesNamespace(o, l, root.Ref.Namespace)) && !slices.Contains(own, o) && !c.isPeer(o.Ref) {
 			own = append(own, o)
 		}
 	}
@@ -204,13 +204,16 @@ func (c *company) differences(alone *reference, l *state.Ledger) (all []state.Di
 	return append(all, c.deletions(own, alone, l)...)
 }
 
-// losesNamespace reports whether a cluster-scoped child names a namespace if the object is alone, and no longer does beside
-// the peers. An example is one ClusterRoleBinding for all objects, whose subject each reconcile replaces.
-func losesNamespace(alone, found *state.Object, namespace string) bool {
-	names := func(o *state.Object) bool {
-		return strings.Contains(state.AsJSON(o.Last().Fields().Leaves), state.AsJSON(namespace))
+// losesNamespace reports whether a cluster-scoped child names a namespace if the object is alone, and at some time no longer
+// does in the run l with the peers. An example is one ClusterRoleBinding for all objects, whose subject each reconcile replaces.
+func losesNamespace(alone *state.Object, l *state.Ledger, namespace string) bool {
+	names := func(r *state.Revision) bool {
+		return strings.Contains(state.AsJSON(r.Fields().Leaves), state.AsJSON(namespace))
 	}
-	return alone.Ref.Namespace == "" && found != nil && namespace != "" && names(alone) && !names(found)
+	return alone.Ref.Namespace == "" && namespace != "" && names(alone.Last()) && slices.ContainsFunc(l.Objects, func(o *state.Object) bool {
+		first := slices.IndexFunc(o.Revisions, names)
+		return o.Ref == alone.Ref && first >= 0 && slices.ContainsFunc(o.Revisions[first:], func(r *state.Revision) bool { return !names(r) })
+	})
 }
 
 // isPeer reports whether a peer has a name. The operator may create an object of that name itself if the peer is absent.

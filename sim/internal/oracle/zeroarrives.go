@@ -83,15 +83,14 @@ func describeDefaultedZero(d Difference) Breach {
 // maxZeroArrivals is how many numbers of one subject get a history.
 const maxZeroArrivals = 6
 
-// planZeroArrival creates the object with a 0 in each number that a survey has seen arrive in a child.
+// planZeroArrival creates the object with a 0 in each number whose value a survey has seen in a child.
 func planZeroArrival(p *Pass) {
 	left := maxZeroArrivals
-	p.OnFieldEdit(func(f *delta.Field, before, after State) {
+	p.OnFieldEdit(func(f *delta.Field, _, after State) {
 		if left == 0 || f.Zero == nil || f.Zero.Value != int64(0) || f.Embedded {
 			return
 		}
-		number := leaf{value: f.Values[0].Value}
-		if len(number.landings(placesIn(after))) <= len(number.landings(placesIn(before))) {
+		if len(leaf{value: f.Values[0].Value}.landings(placesIn(after))) == 0 {
 			return
 		}
 		left--

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -100,10 +101,13 @@ func (b *Backoff) watch(c *compiled) state { return atEnd{c, b.evaluate} }
 
 func (b *Backoff) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 	var attempts []Attempt
+	var queues []string
 	for _, k := range Keys(t, t.End, b.Limiter) {
 		if b.covers(k) {
 			attempts = k.Attempts
-			break
+		}
+		if k.Process == b.Process && !slices.Contains(queues, k.Queue) {
+			queues = append(queues, k.Queue)
 		}
 	}
 	expected := fmt.Sprintf("expected delays of %s, %s, %s, ... up to %s between attempts of %s in queue %s of %s",
@@ -121,7 +125,13 @@ func (b *Backoff) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 	if b.Attempts > 0 {
 		demand = strconv.Itoa(b.Attempts)
 	}
-	return c.fails(t.End, expected, fmt.Sprintf("expected %s attempts, found %d", demand, n), delays(attempts, 0))
+	found := delays(attempts, 0)
+	if len(queues) == 0 {
+		found = "no queue of " + b.Process + " is traced, or none was used"
+	} else if !slices.Contains(queues, b.Queue) {
+		found = "the queues that it used are " + strings.Join(queues, ", ")
+	}
+	return c.fails(t.End, expected, fmt.Sprintf("expected %s attempts, found %d", demand, n), found)
 }
 
 // waited returns the time between the end of attempt i-1 and the start of attempt i.

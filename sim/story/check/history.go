@@ -134,7 +134,11 @@ func (h *historyBuilder) note(i int) {
 		delay, _ := time.ParseDuration(n.Text)
 		k.wait(n.At+delay, false)
 	case lockstep.QueueRateLimited:
-		k.wait(n.At+k.limiter.Delay(k.failures), true)
+		delay, err := time.ParseDuration(n.Text)
+		if err != nil { // only the queue of a main function reports its delay
+			delay = k.limiter.Delay(k.failures)
+		}
+		k.wait(n.At+delay, true)
 		k.failures++
 	case lockstep.QueueForget:
 		k.failures = 0

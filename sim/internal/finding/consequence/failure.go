@@ -44,7 +44,7 @@ func Of(run *simrun.Result, name string, rank healing.Rank, heals healing.Healin
 		return Outage
 	case check.NoForbidden:
 		return f.ofDenials()
-	case check.NoLeak:
+	case check.NoLeak, oracle.RetriesBackOff:
 		return Minor
 	case check.HotLoop, oracle.LoopsEnd:
 		return f.ofLoop(Minor)

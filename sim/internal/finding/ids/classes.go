@@ -24,6 +24,7 @@ const (
 	KeepsField   = "keeps-field"
 	BuildsWrong  = "builds-wrong"
 	LacksWrite   = "lacks-write"
+	LacksBackOff = "lacks-back-off"
 )
 
 // The classes of mistakes that the end of a history shows: see package histories. Package rootcause uses the first two

@@ -112,6 +112,8 @@ func mark(m rootcause.Mark, explained bool) string {
 		return "no reconcile of the controller with the marked function follows that event"
 	case rootcause.Blocks:
 		return "the reconcile never returns from the marked function after its request to " + request
+	case rootcause.Requeues:
+		return "after the request to " + m.Failed + " fails, the reconcile ends at the marked line, and is retried without back-off"
 	case rootcause.Panics:
 		return "the marked line panics"
 	case rootcause.IsDenied:
@@ -123,6 +125,7 @@ func mark(m rootcause.Mark, explained bool) string {
 // remedyOfAct holds the fixes that follow from the marked line alone.
 var remedyOfAct = map[rootcause.Act]string{
 	rootcause.DropsError: "return the error, so that the key is requeued",
+	rootcause.Requeues:   "return the error, or requeue through the rate limiter, so that the delay grows",
 	rootcause.MergesOnly: "update the object, or compute the patch from the existing one",
 	rootcause.Blocks:     "do not wait inside a reconcile: return, and let an event or a requeue continue",
 }

@@ -46,7 +46,10 @@ func (f *Failure) Account() finding.Account {
 	if len(a.Effect) == 0 {
 		a.Effect = Paragraphs(f.Check.Message)
 	}
-	if len(a.Conduct) == 0 && f.Mark.Act != rootcause.Repeats {
+	if len(a.Conduct) == 0 {
+		f.lostWakeUp(&a)
+	}
+	if len(a.Conduct) == 0 && f.Mark.Act != rootcause.Repeats && f.Mark.Act != rootcause.Requeues {
 		f.retry(&a)
 	}
 	if len(a.Conduct) == 0 && f.Cause.Key != "" {
@@ -86,6 +89,8 @@ func (f *Failure) describe() finding.Account {
 		a = f.writeLoop()
 	case *check.Eventually:
 		a.Effect = []string{"this does not hold in time: " + demand.Expr.Source}
+	case *check.RetriesBackOff:
+		a = f.burst()
 	case *check.ComplaintsEnd:
 		a.Title = "a status keeps reporting that an existing object is missing"
 	case *check.KeepsMaking:

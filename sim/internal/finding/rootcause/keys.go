@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -62,9 +63,19 @@ func badness(s check.State) int {
 	return slices.Index([]check.State{check.KeyDropped, check.KeyLost, check.KeyQueued, check.KeyWaits, check.KeyInWork}, s)
 }
 
-// keys returns the queue keys of the processes under test.
+// keys returns the queue keys that may identify a cause. Those of a main function do not, because users have stored the
+// IDs that its failures get without them.
 func (a *Analyzer) keys(t *engine.Trace, until time.Duration) []*check.Key {
-	return slices.DeleteFunc(check.Keys(t, until), func(k *check.Key) bool { return !a.underTest[k.Process] || k.State() == "" })
+	ofMain := map[string]bool{}
+	for i := range t.Notes {
+		if n := &t.Notes[i]; n.Op == lockstep.QueueGet && n.Text != "" {
+			ofMain[n.Process] = true
+		}
+	}
+	if len(ofMain) == len(a.underTest) {
+		return nil
+	}
+	return slices.DeleteFunc(check.Keys(t, until), func(k *check.Key) bool { return !a.underTest[k.Process] || ofMain[k.Process] || k.State() == "" })
 }
 
 func idOf(k *check.Key) [3]string { return [3]string{k.Process, k.Queue, k.Name} }

@@ -147,9 +147,11 @@ func (q *inquiry) diagnose() Diagnosis {
 		}
 	case *check.LoopsEnd, *check.FlappingEnds:
 		return q.loop()
+	case *check.RetriesBackOff:
+		return q.withoutBackOff(Diagnosis{Rank: healing.Wasteful})
 	}
 	if q.Check.Name == check.HotLoop {
-		return q.loop()
+		return q.withoutBackOff(q.loop())
 	}
 	return omissionInquiry{q}.wrongState(broke)
 }

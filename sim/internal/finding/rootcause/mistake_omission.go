@@ -9,7 +9,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // An omissionInquiry looks for the reason why a write is missing, such as an error that is dropped.
@@ -195,19 +194,6 @@ func (q omissionInquiry) isRetriedLate(failed *engine.Step) bool {
 		}
 	}
 	return n >= doublings
-}
-
-// isRequeued reports whether a traced work queue shows that a failed request has led to a requeue with back-off. The
-// intervals between reconciles may not show a long back-off, because watch events start reconciles too.
-func (q omissionInquiry) isRequeued(failed *engine.Step) bool {
-	const restOfReconcile = 100 * time.Millisecond
-	i := stepOf(q.steps, failed.Point)
-	for _, n := range q.Run.Trace.Notes {
-		if n.Process == failed.Point.Process && n.After > i && (n.Op == lockstep.QueueRateLimited || n.Op == lockstep.QueueDone) {
-			return n.Op == lockstep.QueueRateLimited && n.At-failed.At <= restOfReconcile
-		}
-	}
-	return false
 }
 
 // lateRetry diagnoses a failed request whose retry comes after the check's deadline.

@@ -72,7 +72,6 @@ func (m *Model) scenario(name string) (Scenario, error) {
 	controller := items(root, "controllers")[0]
 	rename(root, yamledit.Text(controller, "name"))
 	m.delay(root)
-	remove(root, "expect", "backoff") // the check reads the queue's operations, which only a model or a binding records
 	for _, text := range m.additionsTo(name) {
 		more, err := yamledit.Parse(text)
 		if err != nil {

@@ -33,6 +33,7 @@ var titles = map[class]string{
 	"complaints-end":      "the SUBJECT keeps reporting that an existing object is missing",
 	"flapping-ends":       "the state keeps changing back and forth for the SUBJECT",
 	"loops-end":           "the operator never stops writing for the SUBJECT",
+	oracle.RetriesBackOff: "the operator retries the SUBJECT without back-off",
 	"growth-ends":         "the operator keeps creating objects for the SUBJECT",
 	ids.RecreatesChildren: "the operator creates children again while their SUBJECT is being deleted",
 	ids.DeletionHangs:     "the deletion of the SUBJECT does not finish",

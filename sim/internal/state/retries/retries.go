@@ -1,0 +1,80 @@
+// Package retries finds a work queue key that is retried without back-off.
+//
+// Suppose that a reconciler answers every error with RequeueAfter: 10ms. While the API server is down, it then sends 90
+// requests a second for each object. That is too few for a hot loop, and stops with the outage. The operations of the queue
+// show it all the same: each attempt fails, requeues its own key, and is followed at once by the next.
+package retries
+
+import (
+	"net/http"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// A key lacks back-off if it is retried Count times within Window. client-go's default limiter takes more than an hour for
+// that many retries, and a fixed delay of 100 ms takes just too long.
+const (
+	Count  = 20
+	Window = 2 * time.Second
+)
+
+// A Burst is a series of failed attempts, each of which has requeued the key for the next.
+type Burst struct {
+	Process, Queue, Key string
+	// From and To are when the first and the last attempt of the series began.
+	From, To time.Duration
+	// Failed is the index of the step with the last request that has failed.
+	Failed int
+}
+
+// An attempt is the latest reconcile of a key.
+type attempt struct {
+	// firstStep is the number of steps before the attempt, and failed the step of its last failed request, or -1.
+	firstStep, failed int
+	// requeued reports that the key was added with a delay since the attempt began, and woken that it was added at once.
+	requeued, woken bool
+	// starts holds when this attempt and those of its series began.
+	starts []time.Duration
+}
+
+// FirstBurst returns the first burst of a run, or nil.
+func FirstBurst(t *engine.Trace) *Burst {
+	latest := map[[3]string]*attempt{}
+	for i := range t.Notes {
+		n := &t.Notes[i]
+		key := [3]string{n.Process, n.Source, n.Key}
+		a := latest[key]
+		switch {
+		case n.Op == lockstep.QueueGet:
+			next := &attempt{firstStep: n.After, failed: -1}
+			if a != nil && a.failed >= 0 && a.requeued && !a.woken {
+				next.starts = a.starts[max(0, len(a.starts)-Count):]
+			}
+			next.starts, latest[key] = append(next.starts, n.At), next
+			if len(next.starts) > Count && n.At-next.starts[0] < Window {
+				return &Burst{Process: n.Process, Queue: n.Source, Key: n.Key, From: next.starts[0], To: n.At, Failed: a.failed}
+			}
+		case a == nil:
+		case n.Op == lockstep.QueueAdd:
+			a.woken = true
+		case n.Op == lockstep.QueueAddAfter || n.Op == lockstep.QueueRateLimited:
+			a.requeued = true
+		case n.Op == lockstep.QueueDone:
+			a.failed = lastFailure(t, n.Process, a.firstStep, n.After)
+		}
+	}
+	return nil
+}
+
+// lastFailure returns the last step in a range at which a request of a process fails, or -1. That an object is not found is an
+// ordinary answer to a read.
+func lastFailure(t *engine.Trace, process string, from, to int) int {
+	for i := min(to, len(t.Steps)) - 1; i >= from; i-- {
+		if s := &t.Steps[i]; s.Point.Process == process && s.Failed() && s.Point.Verb != "watch" && s.Status() != http.StatusNotFound {
+			return i
+		}
+	}
+	return -1
+}

@@ -1,0 +1,28 @@
+package lockstep
+
+import "testing"
+
+type namedItem struct{ name string }
+
+func (*namedItem) GetNamespace() string { return "shops" }
+func (n *namedItem) GetName() string    { return n.name }
+
+type requestItem struct{ namespace, name string }
+
+func (r requestItem) String() string { return r.namespace + "/" + r.name }
+
+func TestTheKeyOfAnItemHasNoAddress(t *testing.T) {
+	type event struct {
+		key    string
+		old    *namedItem
+		forced bool
+	}
+	for item, want := range map[any]string{
+		"shops/web": "shops/web", 7: "7", nil: "nil", (*namedItem)(nil): "nil", &namedItem{"web"}: "shops/web",
+		requestItem{"", "node-a"}: "node-a", &event{"shops/web", &namedItem{}, true}: "shops/web true",
+	} {
+		if got := keyOf(item); got != want {
+			t.Errorf("%T: got %q, want %q", item, got, want)
+		}
+	}
+}

@@ -1,0 +1,39 @@
+package check
+
+import (
+	"fmt"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/state/retries"
+	"github.com/vmreplay/vmreplay/sim/story/syntax"
+)
+
+// RetriesBackOff requires that no work queue key is retried quickly again and again while its reconciles fail.
+type RetriesBackOff struct{}
+
+var _ = syntax.Add[RetriesBackOff](Words, syntax.Word{
+	Name: "retriesBackOff",
+	About: fmt.Sprintf("A work queue key whose reconciles keep failing must back off: it may not requeue itself %d times within %s. This "+
+		"finds a short fixed delay, and a Forget before the retry. The check holds if no queue is traced.", retries.Count, retries.Window),
+	Example: `name: retries-back-off
+retriesBackOff: true`,
+})
+
+// Fields implements syntax.Part.
+func (*RetriesBackOff) Fields(r *syntax.Reader) syntax.Fields {
+	return syntax.Fields{r.True("retriesBackOff", "enables the check", new(bool))}
+}
+
+// Traits implements Demand.
+func (*RetriesBackOff) Traits() Traits { return Traits{} }
+
+func (*RetriesBackOff) watch(c *compiled) state {
+	return atEnd{c, func(c *compiled, _ *Monitor, t *engine.Trace) Result {
+		b := retries.FirstBurst(t)
+		if b == nil {
+			return c.holds(t.End, "each failing key has backed off")
+		}
+		return c.fails(b.To, fmt.Sprintf("%s retries %s of its queue %s %d times between %s and %s, and each attempt fails: expected delays that grow",
+			b.Process, b.Key, b.Queue, retries.Count, FormatTime(b.From), FormatTime(b.To)))
+	}}
+}
