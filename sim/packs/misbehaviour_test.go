@@ -155,7 +155,9 @@ func TestVacuousScenarios(t *testing.T) {
 		},
 		{
 			"an eviction that KubeVirt denies",
-			"given: {fixtures: [ovn/vm-on-node-a]}\ntimeline:\n  - at: 1s\n    evict: default/virt-launcher-vm-source\n", check.TimelineHappens,
+			"given: {fixtures: [ovn/vm-on-node-a]}\ntimeline:\n" +
+				"  - {at: 1s, patch: {kind: VirtualMachineInstance, name: default/vm, merge: {spec: {evictionStrategy: LiveMigrate}}}}\n" +
+				"  - {at: 2s, evict: default/virt-launcher-vm-source}\n", check.TimelineHappens,
 			"KubeVirt's pod-eviction-admitter denies it: the machine default/vm runs in Pod default/virt-launcher-vm-source",
 		},
 		{

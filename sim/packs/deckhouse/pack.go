@@ -33,6 +33,7 @@ func Pack() sim.Pack {
 		Funcs:       map[string]string{VirtualMachine: "dvm", v1alpha2.VirtualMachineClassKind: "dvmclass"},
 		Controllers: []sim.Subject{subject()},
 		Bindings:    map[string]string{"deckhouse": binding},
+		Protects:    protects,
 	}
 }
 

@@ -1,0 +1,63 @@
+package kubevirt
+
+import (
+	"cmp"
+	"fmt"
+
+	kubevirtv1 "kubevirt.io/api/core/v1"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/packs/internal/eviction"
+	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
+)
+
+// protects models the eviction webhook with KubeVirt's own default strategy (kubevirt.md#evictions).
+func protects(state sim.State, pod map[string]any) string {
+	return eviction.Denial(state, pod, kubevirtv1.EvictionStrategyNone)
+}
+
+// refuses models the webhooks that validate a new migration, and that allow no change to a migration's spec
+// (kubevirt.md#admission-of-migrations). It finds the VM's other migrations by label.
+func refuses(state sim.State, object map[string]any) (reason string) {
+	if object["kind"] != facts.KindMigration {
+		return ""
+	}
+	namespace, machine := standin.String(object, "metadata", "namespace"), standin.String(object, "spec", "vmiName")
+	conflict := ""
+	for _, other := range state.List(facts.KindMigration, namespace) {
+		switch {
+		case other.Ref().Name == standin.String(object, "metadata", "name"):
+			if spec, given := object["spec"]; given && !jsonobj.Equal(spec, other.Content()["spec"]) {
+				return "KubeVirt's migration-update-validator denies it: the spec of a migration cannot be changed; create another migration instead"
+			}
+			return ""
+		case facts.Final(standin.String(other.Content(), "status", "phase")):
+		case standin.String(other.Content(), "metadata", "labels", facts.LabelVMIName) == machine:
+			conflict = fmt.Sprintf("the migration %s of the machine %s has not ended", other.Ref().Key(), machine)
+		}
+	}
+	if why := cmp.Or(conflict, whyImmovable(state, namespace, machine)); why != "" {
+		return "KubeVirt's migration-create-validator denies it: " + why
+	}
+	return ""
+}
+
+// whyImmovable returns the reason why a VMI cannot get a migration, or "" if it can. Like KubeVirt, it accepts a VMI
+// that lacks the condition LiveMigratable.
+func whyImmovable(state sim.State, namespace, name string) string {
+	for _, stored := range state.List(facts.KindVMI, namespace) {
+		if stored.Ref().Name != name {
+			continue
+		}
+		switch vmi := facts.ReadVMI(stored); {
+		case vmi.Final():
+			return fmt.Sprintf("the VMI %q has ended", name)
+		case vmi.Has(string(kubevirtv1.VirtualMachineInstanceIsMigratable), "False"):
+			return fmt.Sprintf("the VMI %q cannot migrate: its condition LiveMigratable is False", name)
+		}
+		return ""
+	}
+	return fmt.Sprintf("the VMI %q does not exist", name)
+}
