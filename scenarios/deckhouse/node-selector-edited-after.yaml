@@ -35,17 +35,25 @@ timeline:
 until: 300s
 expect:
   - name: starts
+    title: A VM does not start after its node selector is corrected
+    effect: the VM does not reach the phase Running in time, although a node matches the new selector
     eventually: dvm("default/vm").status.phase == "Running" && vmi("default/vm").status.phase == "Running"
     within: 60s
     of: edited
 
   - name: one-launcher
+    title: A VM has two launcher pods at once
+    effect: two pods of the VM are active, although it is not migrating
     always: 'pods().filter(p, !p.metadata.?deletionTimestamp.hasValue() && !(p.status.phase in ["Succeeded", "Failed"])).size() <= 1'
 
   - name: never-kills-a-bound-pod
+    title: A VM's pod is deleted after it got a node
+    effect: a pod that was already scheduled is deleted, which interrupts the VM or its start
     never: 'pods().exists(p, p.spec.?nodeName.hasValue() && p.metadata.?deletionTimestamp.hasValue() && !(p.status.phase in ["Succeeded", "Failed"]))'
 
   - name: settles
+    title: The controller keeps writing after a VM has settled
+    effect: the controller sends writes long after the user's last change
     quiet: {process: virtualization-controller, from: 200s}
 verdicts:
   green: [node-selector, vm-placement, placement, delete-kvvmi, level, node-selector-ee, vm-placement-ee, placement-ee, delete-kvvmi-ee, level-ee]

@@ -27,14 +27,20 @@ timeline:
 until: 120s
 expect:
   - name: gone
+    title: A cancelled migration is not removed
+    effect: the migration still exists long after it was deleted
     eventually: vmim("default/migration") == null
     within: 60s
     of: cancel
   - name: port-is-left-to-the-machine
+    title: A VM's port is not reset after its migration ends
+    effect: OVN still allows the port on both nodes, although the migration was cancelled and its target pod is gone
     eventually: '!port("vm.default").?options["requested-chassis"].orValue("").contains(",")'
     within: 2s
     ofWhen: vmim("default/migration") == null && !pods().exists(p, p.metadata.uid != "pod-source")
   - name: machine-stays
+    title: A VM changes its node although its migration was stopped
+    effect: the VM is no longer on the source node
     never: vmi("default/vm").status.nodeName != "node-a"
 verdicts:
   green: [none, scheduling-retry, target-pod-retry, both, wake]

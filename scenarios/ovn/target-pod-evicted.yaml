@@ -27,14 +27,20 @@ timeline:
 until: 120s
 expect:
   - name: fails
+    title: A migration does not fail after its target pod is evicted
+    effect: the migration has lost its target pod, but does not reach the phase Failed
     eventually: vmim("default/migration").status.phase == "Failed"
     within: 60s
     of: evicted
   - name: port-is-left-to-the-machine
+    title: A VM's port is not reset after its migration ends
+    effect: OVN still allows the port on both nodes, although the migration has failed
     eventually: '!port("vm.default").?options["requested-chassis"].orValue("").contains(",")'
     within: 2s
     ofWhen: vmim("default/migration").status.phase == "Failed"
   - name: machine-stays
+    title: A VM changes its node although its migration was stopped
+    effect: the VM is no longer on the source node
     never: vmi("default/vm").status.nodeName != "node-a"
 verdicts:
   green: [none, scheduling-retry, target-pod-retry, both, wake]

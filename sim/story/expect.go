@@ -23,6 +23,8 @@ func (d *document) check(c *check.Check) syntax.Mapping {
 	choice := check.Words.Choice(d.Reader)
 	fields := syntax.Fields{
 		d.Name("name", "the name used in reports and verdicts", &c.Name, func(name syntax.Name) { d.declareCheck(name, c) }).Needed(),
+		d.Text("title", "the title of the finding if the check fails: what goes wrong, in plain words", &c.Title),
+		d.Text("effect", "the effect that the finding reports: what is wrong in the cluster, in plain words", &c.Effect),
 		d.OnlyFor("restricts the check to these variants", &c.Variants),
 		d.Bool("skipInSearch", "the check applies only to runs without added faults, so a search skips it", &c.Written).Formerly("written"),
 	}

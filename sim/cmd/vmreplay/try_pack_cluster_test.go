@@ -10,8 +10,8 @@ import (
 
 const (
 	machinesModule = "images/virtualization-artifact/"
-	staysOfVM      = "VM stays unschedulable after its node selector is corrected"
-	staysOfClass   = "VM stays unschedulable after the node selector of its class is corrected"
+	staysOfVM      = "VM does not start after its node selector is corrected"
+	staysOfClass   = "VM does not start after the node selector of its class is corrected"
 )
 
 // newMachinesRepository commits a copy of a fixture that the pack for Deckhouse takes for a fork.

@@ -8,6 +8,9 @@ import (
 	"testing"
 )
 
+// portNotSetUp is a part of the title of the check is-set-up.
+const portNotSetUp = "port is not set up for the target node"
+
 // newSwitchesRepository copies a fixture that the pack for Kube-OVN takes for a fork.
 func newSwitchesRepository(t *testing.T) *repository {
 	t.Helper()
@@ -37,7 +40,7 @@ func (r *repository) runGit(args ...string) {
 func TestTrySearchesTheScenariosOfAPack(t *testing.T) {
 	r := newSwitchesRepository(t)
 	r.applyPatch("01-retry-unknown-node.diff")
-	out := r.try("--budget 20", exitFailed, "from the pack for Kube-OVN", "ran        target-pod-evicted:", "is-set-up fails", "sees the new Pod virt-launcher-vm-",
+	out := r.try("--budget 20", exitFailed, "from the pack for Kube-OVN", "ran        target-pod-evicted:", portNotSetUp, "sees the new Pod virt-launcher-vm-",
 		"pkg/controller/kubevirt.go:")
 	if strings.Contains(out, "start.sh") {
 		t.Errorf("want no complaint about the address that the pack supplies, got\n%s", out)
@@ -152,7 +155,7 @@ func TestReproduceStartsFromTheScenariosOfAPack(t *testing.T) {
 	r := newSwitchesRepository(t)
 	r.write("report.log", "2026/08/22 10:00:00 the target pod of migration is on the node \"\"\n")
 	t.Chdir(r.dir)
-	if out := expect(t, []string{"reproduce", "report.log", "--budget", "60"}, exitFailed); !strings.Contains(out, "is-set-up fails") {
+	if out := expect(t, []string{"reproduce", "report.log", "--budget", "60"}, exitFailed); !strings.Contains(out, portNotSetUp) {
 		t.Errorf("want a migration that is never set up, got\n%s", out)
 	}
 }
@@ -191,7 +194,7 @@ func TestDiffInTheCheckoutOfAPack(t *testing.T) {
 	}
 	r.applyPatch("02-retry-missing-pod.diff")
 	t.Chdir(r.dir)
-	out := expect(t, []string{"diff", "HEAD", "--jobs", "1", "--budget", "20", "--verbose"}, exitOK, "fixed      ", "is-set-up", "only the pack's scenarios run the changed functions")
+	out := expect(t, []string{"diff", "HEAD", "--jobs", "1", "--budget", "20", "--verbose"}, exitOK, "fixed      ", portNotSetUp, "only the pack's scenarios run the changed functions")
 	if strings.Contains(out, "not exercised") {
 		t.Errorf("want no complaint about the samples that were left out, got\n%s", out)
 	}

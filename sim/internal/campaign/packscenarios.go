@@ -52,14 +52,13 @@ type PackScenario struct {
 // Windows returns the part of the scenario that a search injects faults into.
 func (sc *PackScenario) Windows() []faults.Window { return []faults.Window{{From: sc.SearchFrom}} }
 
-// bugShownBy returns the bug that a check shows if it fails without faults, or nil if the pack names none.
+// bugShownBy returns the bug that a check shows if it fails without faults, or nil if other scenarios may share it.
 func (sc *PackScenario) bugShownBy(failed *check.Result) *loop.Claim {
-	title := sc.Titles[failed.Name]
-	if title == "" {
+	if !slices.Contains(sc.Distinct, failed.Name) {
 		return nil
 	}
 	cause := rootcause.Cause{Check: failed.Name, Why: sc.Name}
-	return &loop.Claim{ID: cause.ID(), Cause: cause, Title: title}
+	return &loop.Claim{ID: cause.ID(), Cause: cause}
 }
 
 // Run calls RunOne for each scenario, side by side.

@@ -171,7 +171,7 @@ func (f *Finding) describeSearched(e *Evidence) {
 	f.Code, f.Why = s.Code, near.Explain(r, s.Schedule, s.Cause, s.Code, e.Omitted == 0)
 	failure := narrate.Failure{Run: r, Check: near.FirstFailed(r), Faults: s.Schedule, Cause: near.Cause(r), Mark: f.Marked}
 	failure.Write, failure.Omitted = near.DifferingWrite(r)
-	f.Account = failure.Account()
+	f.Account, f.replacedTitle = failure.Account(), failure.ReplacedTitle()
 }
 
 // addClaim adds what the histories know about a failure beyond its own run.

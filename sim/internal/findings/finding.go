@@ -70,6 +70,8 @@ type Finding struct {
 	// difference is how the failing run differs from the most similar passing run.
 	difference rootcause.Difference
 	attachment any
+	// replacedTitle is the title that the run suggests, if the check has its own title.
+	replacedTitle string
 }
 
 // A Way is a further failure that has the same cause as a finding.
@@ -94,9 +96,9 @@ func HasID(f *Finding, id string) bool {
 }
 
 // LookAlike reports whether two findings fail the same check under the same title. Of a failure that was not shrunk,
-// that says more than the ID does.
+// that says more than the ID does. A check's own title fits all of its failures, so the titles that it replaced must match too.
 func LookAlike(a, b *Finding) bool {
-	return a.Cause.Check == b.Cause.Check && a.Summary() == b.Summary()
+	return a.Cause.Check == b.Cause.Check && a.Summary() == b.Summary() && a.replacedTitle == b.replacedTitle
 }
 
 // NamesCheckOnly reports whether a finding's ID says no more than which check failed. Unrelated

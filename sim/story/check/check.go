@@ -11,6 +11,8 @@ import (
 // A Check is one assertion about a run.
 type Check struct {
 	Name string
+	// Title and Effect describe a failure of the check in plain words, for its finding. Both are optional.
+	Title, Effect string
 	// Written restricts the check to runs that have only the faults in the scenario file; a search
 	// skips it. It is the keyword skipInSearch.
 	Written bool

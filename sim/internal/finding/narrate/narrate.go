@@ -46,6 +46,7 @@ func (f *Failure) Account() finding.Account {
 	if len(a.Effect) == 0 {
 		a.Effect = Paragraphs(f.Check.Message)
 	}
+	f.useAuthorsWords(&a)
 	if len(a.Conduct) == 0 && f.Mark.Act != rootcause.Repeats {
 		f.retry(&a)
 	}
@@ -55,6 +56,39 @@ func (f *Failure) Account() finding.Account {
 	a.Title = capitalized(a.Title)
 	a.Faults = Faults(f.Run.Trace, f.Faults)
 	return a
+}
+
+// useAuthorsWords applies the title and the effect that the scenario has for the check. The effect replaces an
+// expression, but precedes what any other check has observed, such as the write that breaks a quiet period.
+func (f *Failure) useAuthorsWords(a *finding.Account) {
+	title, effect := f.authorsWords()
+	a.Title = cmp.Or(title, a.Title)
+	if effect == "" {
+		return
+	}
+	if f.demand().Traits().Condition.Source != "" {
+		a.Effect = nil
+	}
+	a.Effect = append([]string{effect}, a.Effect...)
+}
+
+// authorsWords returns the title and the effect of the check, each as one line. Neither applies to a check that fails
+// because the run never exercised it.
+func (f *Failure) authorsWords() (title, effect string) {
+	c := f.declared()
+	if c == nil || f.Check.Vacuous {
+		return "", ""
+	}
+	return strings.Join(strings.Fields(c.Title), " "), strings.Join(strings.Fields(c.Effect), " ")
+}
+
+// ReplacedTitle returns the title that the run alone suggests if the check has its own title, and otherwise "". Unlike
+// the check's title, the result tells different failures of one check apart.
+func (f *Failure) ReplacedTitle() string {
+	if title, _ := f.authorsWords(); title == "" {
+		return ""
+	}
+	return f.describe().Title
 }
 
 // describe returns what is specific to the type of the check.
@@ -120,8 +154,8 @@ func (f *Failure) generalTitle() string {
 	}[f.Check.Name]
 }
 
-// writtenCheck returns the title for a check that the scenario's author wrote. The purpose of such a check
-// is unknown, so the title names the check and the write that differs.
+// writtenCheck returns the title for a check that the scenario's author wrote without one. The purpose of such
+// a check is unknown, so the title names the check and the write that differs.
 func (f *Failure) writtenCheck() string {
 	if f.Write == nil || len(f.Write.Changes) == 0 {
 		return "the check " + f.Check.Name + " fails"
@@ -135,9 +169,17 @@ func (f *Failure) writtenCheck() string {
 	return nameOf(change.Ref) + how + done + ", so " + f.Check.Name + " fails"
 }
 
-func (f *Failure) demand() check.Demand {
+// declared returns the scenario's declaration of the check, or nil for a built-in check.
+func (f *Failure) declared() *check.Check {
 	if i := slices.IndexFunc(f.Run.Story.Expect, func(c check.Check) bool { return c.Name == f.Check.Name }); i >= 0 {
-		return f.Run.Story.Expect[i].Demand
+		return &f.Run.Story.Expect[i]
+	}
+	return nil
+}
+
+func (f *Failure) demand() check.Demand {
+	if c := f.declared(); c != nil {
+		return c.Demand
 	}
 	return nil
 }

@@ -67,9 +67,9 @@ type Scenario struct {
 	Text []byte
 	// SearchFrom is the time at which the program has started. A search injects no faults before it.
 	SearchFrom time.Duration
-	// Titles names, by check, the bug that a failure without faults shows. Such a failure is a finding of its own, even if
-	// another scenario fails a check of the same name.
-	Titles map[string]string
+	// Distinct names the checks whose failure without faults is a finding of its own, even if another scenario fails a
+	// check of the same name.
+	Distinct []string
 	// Unsearched reports that only run, gate and the like use the scenario, and try, diff and reproduce do not.
 	Unsearched bool
 	// WithVerdicts is Text with the controller type and the verdicts of the pack's model, for --as. It is nil unless

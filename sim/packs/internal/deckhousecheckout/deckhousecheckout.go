@@ -25,11 +25,8 @@ var (
 // module is the folder of the controller's module. The chart and the CRDs are at the root of the repository.
 const module = "images/virtualization-artifact/"
 
-// titles holds the Titles of each scenario.
-var titles = map[string]map[string]string{
-	"node-selector-edited-after":       {"starts": "a VM stays unschedulable after its node selector is corrected"},
-	"class-node-selector-edited-after": {"starts": "a VM stays unschedulable after the node selector of its class is corrected"},
-}
+// distinct holds the Distinct checks of each scenario. The controller detects the two changes in different places.
+var distinct = map[string][]string{"node-selector-edited-after": {"starts"}, "class-node-selector-edited-after": {"starts"}}
 
 // Profile returns what the pack knows about a checkout of Deckhouse Virtualization.
 func Profile() *profile.Profile {
@@ -52,7 +49,7 @@ func realScenarios() (converted []profile.Scenario) {
 			panic("deckhousecheckout: " + err.Error()) // the files are embedded
 		}
 		for _, sc := range all {
-			sc.Titles = titles[sc.Name]
+			sc.Distinct = distinct[sc.Name]
 			converted = append(converted, sc)
 		}
 	}

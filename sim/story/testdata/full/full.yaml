@@ -97,7 +97,7 @@ expect:
   - {name: in-time, eventually: 'pods().size() == 1', within: 20s, of: a}
   - {name: in-time-of-sight, variants: [wake], eventually: pods().size() == 1, within: 20s, ofWhen: 'pods().size() == 2', lasting: true}
   - {name: always-there, skipInSearch: true, always: node("node-a") != null}
-  - {name: never-there, never: node("node-c") != null}
+  - {name: never-there, never: node("node-c") != null, title: A third node appears, effect: node-c exists}
   - {name: stays-there, stays: node("node-b") != null, for: 10s}
   - name: grows
     backoff: {process: ctl, queue: q, key: default/widget, first: 5ms, factor: 2, cap: 1000s, attempts: 4}

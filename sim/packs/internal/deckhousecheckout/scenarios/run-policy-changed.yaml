@@ -29,13 +29,19 @@ timeline:
 until: 360s
 expect:
   - name: stops
+    title: A VM does not stop after its run policy becomes AlwaysOff
+    effect: the VM keeps its VMI, or does not report the phase Stopped
     eventually: dvm("default/vm").status.phase == "Stopped" && vmi("default/vm") == null
     within: 100s
     of: switched-off
   - name: starts
+    title: A VM does not run after its run policy becomes AlwaysOn
+    effect: the VM does not reach the phase Running in time, or leaves it again
     eventually: dvm("default/vm").status.phase == "Running" && vmi("default/vm").status.phase == "Running"
     lasting: true
     within: 60s
     of: switched-on
   - name: settles
+    title: The controller keeps writing after a VM has settled
+    effect: the controller sends writes long after the user's last change
     quiet: {process: operator, from: 300s}

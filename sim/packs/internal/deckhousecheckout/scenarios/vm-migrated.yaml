@@ -30,6 +30,8 @@ timeline:
 until: 300s
 expect:
   - name: moves
+    title: An Evict operation does not move its VM
+    effect: the VirtualMachineOperation has not completed with the VM on another node after a minute
     skipInSearch: true
     eventually: |
       object("VirtualMachineOperation", "default/move").status.phase == "Completed" &&
@@ -37,13 +39,19 @@ expect:
     within: 60s
     of: evicted
   - name: operation-ends
+    title: An Evict operation does not end
+    effect: the VirtualMachineOperation reaches neither Completed nor Failed in time
     eventually: object("VirtualMachineOperation", "default/move").status.phase in ["Completed", "Failed"]
     within: 120s
     of: evicted
   - name: keeps-running
+    title: A VM's phase or node is wrong after an Evict operation
+    effect: the VM does not report the phase Running, or names another node than its VMI does
     eventually: dvm("default/vm").status.phase == "Running" && dvm("default/vm").status.nodeName == vmi("default/vm").status.nodeName
     lasting: true
     within: 120s
     of: evicted
   - name: settles
+    title: The controller keeps writing after a VM has settled
+    effect: the controller sends writes long after the user's last change
     quiet: {process: operator, from: 200s}

@@ -1,0 +1,33 @@
+package narrate
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/story/syntax"
+)
+
+func TestTitleAndEffectOfACheck(t *testing.T) {
+	eventually := &check.Eventually{Expr: syntax.Expr{Source: "ready"}}
+	for _, test := range []struct {
+		declared check.Check
+		vacuous  bool
+		want     string // the title, the replaced title and the lines of the effect
+	}{
+		{check.Check{Demand: eventually, Title: "a pod\nis lost\n", Effect: "no pod runs\n"}, false, "A pod is lost|the check c fails|no pod runs"},
+		{check.Check{Demand: eventually, Title: "Lost"}, false, "Lost|the check c fails|this does not hold in time: ready"},
+		{check.Check{Demand: &check.Never{Expr: eventually.Expr}, Effect: "no pod runs"}, false, "The check c fails||no pod runs"},
+		{check.Check{Demand: &check.Quiet{}, Title: "Busy", Effect: "it writes"}, false, "Busy|the check c fails|it writes|wrong"},
+		{check.Check{Demand: &check.Quiet{}, Title: "Busy", Effect: "it writes"}, true, "The check c fails||wrong"},
+	} {
+		f := failure(&engine.Trace{})
+		test.declared.Name, f.Check.Vacuous = f.Check.Name, test.vacuous
+		f.Run.Story.Expect = []check.Check{test.declared}
+		a := f.Account()
+		if got := strings.Join(append([]string{a.Title, f.ReplacedTitle()}, a.Effect...), "|"); got != test.want {
+			t.Errorf("want %q, got %q", test.want, got)
+		}
+	}
+}

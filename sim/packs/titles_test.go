@@ -1,0 +1,59 @@
+package packs_test
+
+import (
+	"slices"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
+	"github.com/vmreplay/vmreplay/sim/packs/internal/deckhousecheckout"
+	"github.com/vmreplay/vmreplay/sim/packs/internal/ovncheckout"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// A user of try has not read the pack's scenarios, so the name and the expression of a check explain nothing.
+func TestSearchedChecksOfCheckoutsHavePlainWords(t *testing.T) {
+	for _, sc := range slices.Concat(ovncheckout.Profile().Searched(), deckhousecheckout.Profile().Searched()) {
+		checkPlainWords(t, sc)
+	}
+}
+
+func checkPlainWords(t *testing.T, sc profile.Scenario) {
+	t.Helper()
+	var file struct {
+		Expect []struct{ Name, Title, Effect, NoWriteLoop string }
+	}
+	if err := yaml.Unmarshal(sc.Text, &file); err != nil {
+		t.Fatal(err)
+	}
+	var names []string
+	for _, c := range file.Expect {
+		names = append(names, c.Name)
+		if c.NoWriteLoop == "" && (c.Title == "" || c.Effect == "") { // a write loop is described from the run
+			t.Errorf("%s: the check %s lacks a title or an effect", sc.Name, c.Name)
+		}
+	}
+	for _, name := range sc.Distinct {
+		if !slices.Contains(names, name) {
+			t.Errorf("%s has no check %s", sc.Name, name)
+		}
+	}
+}
+
+func TestFindingWithFaultsHasThePlainWordsOfItsCheck(t *testing.T) {
+	r := searched(t, "scenarios/ovn/live-migration.yaml", "scheduling-retry", search.Options{Budget: 12, First: true})
+	if len(r.Findings) == 0 {
+		t.Fatal("want a finding, got none")
+	}
+	f := &r.Findings[0]
+	if f.ID != "30037b77" || f.Summary() != "A migrating VM's port is not set up for the target node" { // the ID is that of the releases
+		t.Errorf("got the finding %s: %s", f.ID, f.Summary())
+	}
+	wantLines(t, f.Account.Effect[0], "the target pod waits for its network")
+	other := findings.New(&findings.Evidence{Stated: &findings.Statement{Cause: f.Cause, Account: f.Account}})
+	if !findings.LookAlike(f, f) || findings.LookAlike(f, other) {
+		t.Error("want the differing write, and not the check's title alone, to make failures look alike")
+	}
+}
