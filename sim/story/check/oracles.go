@@ -60,12 +60,13 @@ var _ = []syntax.Word{
 		"another-owner, or remove the finalizer example.com/another-controller."),
 }
 
-const ignoreExample = `ignore: # optional
+const optionsExample = `strict: true # optional
+ignore: # optional
   - {kind: Secret, field: data.password, reason: generated once}`
 
 func addOracle(name, keyword, about string) syntax.Word {
 	return Words.Add(syntax.Word{
-		Name: keyword, About: about, Example: "name: " + name + "\n" + keyword + ": true\n" + ignoreExample,
+		Name: keyword, About: about, Example: "name: " + name + "\n" + keyword + ": true\n" + optionsExample,
 		New: func() syntax.Part { return &Oracle{Name: name, keyword: keyword} },
 	})
 }

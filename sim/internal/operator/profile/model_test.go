@@ -37,6 +37,7 @@ until: 1m
 expect:
   - {name: later, eventually: ready, within: 1s, of: heard}
   - {name: calm, quiet: {from: 25s}}
+  - {name: delays, backoff: {process: operator}}
   - {name: own}
 `
 
