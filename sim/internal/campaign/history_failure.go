@@ -2,6 +2,7 @@ package campaign
 
 import (
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
@@ -52,8 +53,9 @@ func (k *SampleHistories) Report(t *loop.T, seen loop.Violation) loop.Verdict {
 	if !t.Check(err) {
 		return loop.Verdict{}
 	}
-	// All histories of an unhealthy sample have the same doubt.
-	verdict := loop.Verdict{ID: f.ID, Provisional: f.Doubt != "" && !hs.FaultFree.isUnhealthy(sc)}
+	// All histories of an unhealthy sample have the same doubt. A mistake that keeps an annotation may keep an image too.
+	isOpen := f.Doubt != "" && !hs.FaultFree.isUnhealthy(sc) || consequence.IsAboutAnnotations(r, seen.Check)
+	verdict := loop.Verdict{ID: f.ID, Provisional: isOpen}
 	if g := hs.Triage.Findings.WithID(f.ID); g != nil {
 		verdict.Affects = g.AddFields
 	}

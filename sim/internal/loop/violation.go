@@ -60,7 +60,7 @@ func (w Wrong) PutFirst(r *simrun.Result) {
 type Verdict struct {
 	// ID is that of the finding, or "" if there is none.
 	ID string
-	// Provisional reports that another violation of the same mistake may prove what this one has left open.
+	// Provisional reports that another violation of the same mistake may prove what this one has left open, or show more harm.
 	Provisional bool
 	// Affects adds further fields that the mistake gets wrong to the finding. It is nil if there is no finding.
 	Affects func(fields ...string)

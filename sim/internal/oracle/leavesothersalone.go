@@ -207,10 +207,16 @@ func (c *company) differences(alone *reference, l *state.Ledger) (all []state.Di
 // losesNamespace reports whether a cluster-scoped child names a namespace if the object is alone, and at some time no longer
 // does in the run l with the peers. An example is one ClusterRoleBinding for all objects, whose subject each reconcile replaces.
 func losesNamespace(alone *state.Object, l *state.Ledger, namespace string) bool {
-	names := func(r *state.Revision) bool {
-		return strings.Contains(state.AsJSON(r.Fields().Leaves), state.AsJSON(namespace))
+	if alone.Ref.Namespace != "" || namespace == "" {
+		return false
 	}
-	return alone.Ref.Namespace == "" && namespace != "" && names(alone.Last()) && slices.ContainsFunc(l.Objects, func(o *state.Object) bool {
+	// A ServiceAccount may have the name of its namespace, as "default" does.
+	mentions := func(r *state.Revision) int {
+		return strings.Count(state.AsJSON(r.Fields().Leaves), state.AsJSON(namespace))
+	}
+	needed := mentions(alone.Last())
+	names := func(r *state.Revision) bool { return mentions(r) >= needed }
+	return needed > 0 && slices.ContainsFunc(l.Objects, func(o *state.Object) bool {
 		first := slices.IndexFunc(o.Revisions, names)
 		return o.Ref == alone.Ref && first >= 0 && slices.ContainsFunc(o.Revisions[first:], func(r *state.Revision) bool { return !names(r) })
 	})

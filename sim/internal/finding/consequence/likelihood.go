@@ -96,6 +96,11 @@ func (w *weighing) onlyDiffers(is func(oracle.Difference) bool) bool {
 	return len(all) > 0 && !slices.ContainsFunc(all, func(d oracle.Difference) bool { return !is(d) })
 }
 
+// IsAboutAnnotations reports whether the named check objects to nothing but annotations.
+func IsAboutAnnotations(run *simrun.Result, name string) bool {
+	return (&weighing{failure: newFailure(run), check: name}).touchesOnlyAnnotations()
+}
+
 func (w *weighing) touchesOnlyAnnotations() bool {
 	return w.onlyDiffers(func(d oracle.Difference) bool { return strings.HasSuffix(d.Path(), "metadata.annotations") })
 }
