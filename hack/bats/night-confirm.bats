@@ -61,6 +61,14 @@ confirm_found() {
   done
 }
 
+@test "real servers have aggregated roles, given owners and the check of ServiceAccounts" {
+  cd "$checkout/fixtures/webapp"
+  vmreplay confirm "$BATS_TEST_DIRNAME/testdata/real-servers.yaml" --trees test/trees.yaml --tree correct --timeline
+  assert_exit 0
+  assert_output --partial 'clusterrole-aggregation-controller'
+  assert_output --partial 'the simulated run passes too'
+}
+
 @test "confirm says how much real time a schedule would need" {
   cd "$checkout/fixtures/cache"
   vmreplay confirm scenarios/failed-job-blocks.yaml --trees test/trees.yaml --tree correct --for 1m

@@ -50,6 +50,10 @@ func (a *app) confirmCommand() *cobra.Command {
 		if err := checkConfirmFlags(c, o, samples, ofSamples, argument); err != nil {
 			return err
 		}
+		if why := confirm.WhyNotOn(runtime.GOOS); why != "" {
+			a.printIndented(string(confirm.Untried), []string{why})
+			return exit(exitInconclusive)
+		}
 		if o.Assets, err = realserver.FindAssets(); err != nil {
 			return err
 		}

@@ -42,8 +42,13 @@ func (o *Options) server(clock engine.Clock, w *World) (API, State) {
 		return o.Server(clock)
 	}
 	s := apiserver.New(apiserver.Options{Clock: clock, Seed: o.Seed, Cluster: true, Resources: w.compiled.sim.resources, Webhooks: w.webhook, Exec: w.exec, Log: w.log,
-		ServiceAccounts: w.Story.Given.Settings["kube-apiserver.serviceAccounts"] == "true", RBAC: w.compiled.rbacOptions(), Protobuf: o.servesProtobuf(w.compiled)})
+		ServiceAccounts: ChecksServiceAccounts(w.Story), RBAC: w.compiled.rbacOptions(), Protobuf: o.servesProtobuf(w.compiled)})
 	return s, s
+}
+
+// ChecksServiceAccounts reports whether a scenario's API server rejects a pod whose ServiceAccount is missing.
+func ChecksServiceAccounts(s *simrun.Story) bool {
+	return s.Given.Settings["kube-apiserver.serviceAccounts"] == "true"
 }
 
 // ProtobufSetting is the key of the setting that makes the API server answer in protobuf.

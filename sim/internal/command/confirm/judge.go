@@ -145,7 +145,7 @@ func obstacles(simulated, actual *simrun.Result) (all []string) {
 // breakdowns returns what has kept the operator from doing its work in the real run only.
 func breakdowns(simulated, actual *simrun.Result) (all []string) {
 	for _, c := range actual.Checks {
-		if !c.OK && (c.Name == check.NoExit || c.Name == check.Unserved) && !slices.Contains(simulated.Failed(), c.Name) {
+		if !c.OK && (c.Name == check.NoExit || c.Name == check.Unserved || c.Name == check.NoForbidden) && !slices.Contains(simulated.Failed(), c.Name) {
 			all = append(all, c.Message)
 		}
 	}

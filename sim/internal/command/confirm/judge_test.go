@@ -56,6 +56,9 @@ func TestJudge(t *testing.T) {
 		"a kind that neither serves":  {recorded("", failing(check.Unserved)), recorded("", failing(check.Unserved)), Confirmed, "why unserved"},
 		"an own check in both":        {recorded("", failing("ready")), recorded("", failing("ready")), Confirmed, "why ready"},
 		"an own check after an exit":  {recorded("", failing("ready")), recorded("", failing("ready"), failing(check.NoExit)), Untried, "why no-exit"},
+		"an own check after a denial": {recorded("", failing("ready")), recorded("", failing("ready"), failing(check.NoForbidden)), Untried, "why no-forbidden"},
+		"a fix and a real denial":     {recorded(""), recorded("", failing(check.NoForbidden)), Untried, "why no-forbidden"},
+		"a denial in both":            {recorded("", failing(check.NoForbidden)), recorded("", failing(check.NoForbidden)), Confirmed, "why no-forbidden"},
 		"a fix that avoids the fault": {recorded("", failing(check.ScheduleApplies)), recorded("spec.ports"), Confirmed, "the simulated run passes, so"},
 		"an oracle without an end state": {
 			recorded("spec.ports"), recorded("", func(r *simrun.Result) { r.Checks[0].Vacuous = true }), Untried, "repairs has no result on the real servers",
@@ -127,5 +130,11 @@ func TestOnlyAnIgnoredFieldNeedsExactRuns(t *testing.T) {
 		if got := whyUnconfirmable(r) != ""; got != want {
 			t.Errorf("%s: want %v, found %v", change, want, got)
 		}
+	}
+}
+
+func TestOnlyLinuxMakesRealRuns(t *testing.T) {
+	if linux, darwin := WhyNotOn("linux"), WhyNotOn("darwin"); linux != "" || !strings.Contains(darwin, "expected Linux") {
+		t.Errorf("want a reason for darwin only, found %q and %q", linux, darwin)
 	}
 }

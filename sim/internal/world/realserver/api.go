@@ -51,6 +51,7 @@ type API struct {
 	observers []func(engine.Change)
 	origins   origins
 	aliased   map[engine.Ref]string
+	uids      givenUIDs
 	// webhooks are the configurations that Load has put off.
 	webhooks []map[string]any
 }
@@ -58,7 +59,7 @@ type API struct {
 // New returns an API that works until ctx ends. The caller must call Follow.
 func New(ctx context.Context, c Config) *API {
 	return &API{
-		Config: c, ctx: ctx, objects: map[engine.Ref]*apiserver.Object{}, origins: origins{}, aliased: map[engine.Ref]string{},
+		Config: c, ctx: ctx, objects: map[engine.Ref]*apiserver.Object{}, origins: origins{}, aliased: map[engine.Ref]string{}, uids: givenUIDs{},
 		history: history{arrived: make(chan struct{}, 1)},
 	}
 }

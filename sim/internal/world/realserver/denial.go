@@ -22,7 +22,7 @@ func (a *API) denial(r *engine.Request, message string) *engine.Denial {
 		return nil
 	}
 	for _, needed := range permissionsFor(r) {
-		if !a.denies(user, &needed) {
+		if !a.denies(r, &needed) {
 			continue
 		}
 		return &engine.Denial{
@@ -60,13 +60,15 @@ func permissionsFor(r *engine.Request) []authorizationv1.ResourceAttributes {
 	return []authorizationv1.ResourceAttributes{own, granting}
 }
 
-// denies reports whether the server says that a user lacks a permission.
-func (a *API) denies(user string, needed *authorizationv1.ResourceAttributes) bool {
+// denies reports whether the server says that the user of a request, with its groups, lacks a permission.
+func (a *API) denies(r *engine.Request, needed *authorizationv1.ResourceAttributes) bool {
 	review := authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: needed}}
 	body, _ := json.Marshal(review) // cannot fail: the type holds only strings
 	ctx, cancel := context.WithTimeout(a.ctx, time.Minute)
 	defer cancel()
-	resp, err := a.Plane.Do(ctx, http.MethodPost, "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", map[string]string{Impersonate: user, "Content-Type": jsonType}, body)
+	header := Impersonation(headerOf(r.Header))
+	header["Content-Type"] = jsonType
+	resp, err := a.Plane.Do(ctx, http.MethodPost, "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", header, body)
 	if err != nil {
 		return false
 	}

@@ -88,12 +88,13 @@ func (a *API) Apply(content map[string]any) (*apiserver.Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	if ref.Namespace != "" && a.objects[engine.Ref{Kind: "Namespace", Name: ref.Namespace}] == nil {
-		if _, err := a.Apply(map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": ref.Namespace}}); err != nil {
-			return nil, err
-		}
+	if err := a.prepareNamespace(ref); err != nil {
+		return nil, err
 	}
 	u := unstructured.Unstructured{Object: content}
+	givenUID := string(u.GetUID())
+	u.SetUID("")
+	a.uids.replaceIn(content)
 	version := u.GroupVersionKind().Version
 	method, path := http.MethodPost, a.Kinds.pathIn(version, engine.Ref{Kind: ref.Kind, Namespace: ref.Namespace}, "")
 	u.SetResourceVersion("")
@@ -117,10 +118,34 @@ func (a *API) Apply(content map[string]any) (*apiserver.Object, error) {
 		return nil, err
 	}
 	ref = a.Kinds.RefOf(stored)
+	if err := a.noteUID(givenUID, standin.String(stored, "metadata", "uid")); err != nil {
+		return nil, err
+	}
 	if status, _ := content["status"].(map[string]any); len(status) > 0 && a.Kinds[ref.Kind].Status && ref.Kind != crdKind {
 		err = a.setStatus(version, ref, status)
 	}
 	return a.objects[ref], err
+}
+
+// prepareNamespace creates what the server needs to admit an object. The controller of ServiceAccounts would be too
+// late for an initial pod.
+func (a *API) prepareNamespace(of engine.Ref) error {
+	var needed []engine.Ref
+	if of.Namespace != "" {
+		needed = append(needed, engine.Ref{Kind: "Namespace", Name: of.Namespace})
+	}
+	if of.Kind == "Pod" && a.Plane.ServiceAccounts {
+		needed = append(needed, engine.Ref{Kind: "ServiceAccount", Namespace: of.Namespace, Name: "default"})
+	}
+	for _, ref := range needed {
+		if a.objects[ref] != nil {
+			continue
+		}
+		if _, err := a.Apply(map[string]any{"apiVersion": "v1", "kind": ref.Kind, "metadata": namesOf(ref)}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (a *API) setStatus(version string, ref engine.Ref, status any) error {

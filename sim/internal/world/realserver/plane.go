@@ -18,6 +18,8 @@ type Plane struct {
 	Version string
 	// PodCertificate is the certificate, in PEM, with which pods serve their webhooks.
 	PodCertificate []byte
+	// ServiceAccounts reports that the server rejects a pod whose ServiceAccount is missing.
+	ServiceAccounts bool
 
 	stops []func()
 }
@@ -28,10 +30,6 @@ func (p *Plane) Do(ctx context.Context, method, path string, header map[string]s
 	if err != nil {
 		return nil, err
 	}
-	for name, value := range header {
-		if value != "" {
-			req.Header.Set(name, value)
-		}
-	}
+	req.Header = headerOf(header)
 	return p.Transport.RoundTrip(req)
 }

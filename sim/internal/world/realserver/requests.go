@@ -46,7 +46,7 @@ func (a *API) Patch(ref engine.Ref, pt types.PatchType, data []byte, subresource
 	if a.Kinds.Internal(ref.Kind) {
 		return a.Memory.Patch(ref, pt, data, subresource)
 	}
-	return a.request(http.MethodPatch, a.Kinds.Path(ref, subresource), string(pt), data)
+	return a.request(http.MethodPatch, a.Kinds.Path(ref, subresource), string(pt), a.uids.inPatch(data))
 }
 
 // Delete implements standin.API.

@@ -17,9 +17,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/protobuf"
 )
 
-// Impersonate is the header field that names the user of a request.
-const Impersonate = "Impersonate-User"
-
 // Describe implements engine.Server.
 func (a *API) Describe(r *engine.Request) engine.RequestInfo {
 	info := a.Memory.Describe(r)

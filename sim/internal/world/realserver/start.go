@@ -34,10 +34,21 @@ type StartOptions struct {
 	PodCertificate []byte
 	// Admission lists the admission plugins to enable besides the default ones.
 	Admission []string
+	// ServiceAccounts makes the server reject a pod whose ServiceAccount is missing.
+	ServiceAccounts bool
+}
+
+// admissionFlags returns the flags that select the admission plugins. As in the simulation, new nodes get no taint, and
+// pods need a ServiceAccount only if the scenario says so.
+func (o *StartOptions) admissionFlags() (disable, enable string) {
+	if disable = "--disable-admission-plugins=TaintNodesByCondition"; !o.ServiceAccounts {
+		disable += ",ServiceAccount"
+	}
+	return disable, "--enable-admission-plugins=" + strings.Join(o.Admission, ",")
 }
 
 const (
-	// oldestServer is the first release in which a watch can start with the current state, as the fakes need.
+	// oldestServer is the first release that can stream a list to an operator, as the simulation does.
 	oldestServer = "v1.31"
 	// startTimeout is generous, because a machine that builds an operator is slow.
 	startTimeout = 3 * time.Minute
@@ -52,7 +63,7 @@ func (a Assets) Start(ctx context.Context, o StartOptions) (p *Plane, err error)
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	for range startAttempts {
-		p = &Plane{PodCertificate: o.PodCertificate}
+		p = &Plane{PodCertificate: o.PodCertificate, ServiceAccounts: o.ServiceAccounts}
 		if err = a.start(ctx, p, &o); err == nil {
 			return p, nil
 		}
@@ -87,6 +98,7 @@ func (a Assets) start(ctx context.Context, p *Plane, o *StartOptions) error {
 	etcd := "http://127.0.0.1:" + ports[0]
 	p.URL = "https://127.0.0.1:" + ports[2]
 	exited := make(chan error, 2)
+	disable, enable := o.admissionFlags()
 	err = errors.Join(
 		a.run(p, dir, exited, "etcd", "--data-dir=data", "--unsafe-no-fsync", "--log-level=error",
 			"--listen-client-urls="+etcd, "--advertise-client-urls="+etcd, "--listen-peer-urls=http://127.0.0.1:"+ports[1]),
@@ -96,8 +108,7 @@ func (a Assets) start(ctx context.Context, p *Plane, o *StartOptions) error {
 			"--advertise-address=192.0.2.1", "--service-cluster-ip-range=10.0.0.0/16", "--egress-selector-config-file=egress.json",
 			"--token-auth-file=tokens", "--authorization-mode=RBAC", "--allow-privileged", "--feature-gates=WatchList=true", "--enable-priority-and-fairness=false",
 			"--service-account-issuer=https://kubernetes.default.svc", "--service-account-key-file=accounts.key", "--service-account-signing-key-file=accounts.key",
-			// As in the simulation, pods get no token and new nodes no taint.
-			"--disable-admission-plugins=ServiceAccount,TaintNodesByCondition", "--enable-admission-plugins="+strings.Join(o.Admission, ",")),
+			disable, enable),
 	)
 	if err != nil {
 		return err

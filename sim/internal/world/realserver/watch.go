@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"net/http"
 	"net/url"
 	"strconv"
 
@@ -40,22 +39,16 @@ func (a *API) Watch(kind string, o apiserver.WatchOptions) (engine.Watch, error)
 	if _, ok := a.Kinds[kind]; !ok {
 		return nil, fmt.Errorf("kind %q is not served", kind)
 	}
-	query := url.Values{"watch": {"true"}, "allowWatchBookmarks": {"true"}, "sendInitialEvents": {"true"}, "resourceVersionMatch": {"NotOlderThan"}}
+	query := url.Values{}
 	for name, value := range map[string]string{"labelSelector": o.LabelSelector, "fieldSelector": o.FieldSelector} {
 		if value != "" {
 			query.Set(name, value)
 		}
 	}
-	path := a.Kinds.Path(engine.Ref{Kind: kind, Namespace: o.Namespace}, "") + "?" + query.Encode()
+	path := a.Kinds.Path(engine.Ref{Kind: kind, Namespace: o.Namespace}, "")
 	w := &watch{api: a, revision: func(content map[string]any) (engine.Revision, error) { return a.Memory.Adopt(content) }}
 	w.ctx, w.cancel = context.WithCancel(a.ctx)
-	w.open = func() (io.ReadCloser, error) {
-		resp, err := a.Plane.Do(w.ctx, http.MethodGet, path, nil, nil)
-		if err != nil {
-			return nil, err
-		}
-		return resp.Body, nil
-	}
+	w.open = func() (io.ReadCloser, error) { return a.Plane.listAndWatch(w.ctx, path, query) }
 	w.ended = func(_ func(engine.Event), why error) { a.Host.Fail(fmt.Errorf("watch %s: %w", path, why)) }
 	return w, nil
 }

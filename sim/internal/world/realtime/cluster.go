@@ -107,7 +107,7 @@ func (c *Cluster) Prefetch() {
 	if c.next != nil {
 		return
 	}
-	o := realserver.StartOptions{Tunnel: c.tunnel.address(), PodCertificate: c.certificate}
+	o := realserver.StartOptions{Tunnel: c.tunnel.address(), PodCertificate: c.certificate, ServiceAccounts: world.ChecksServiceAccounts(c.Story)}
 	if rbac := c.Story.Given.RBAC; rbac.Enforced() && rbac.OwnerReferences != nil && *rbac.OwnerReferences {
 		o.Admission = []string{"OwnerReferencesPermissionEnforcement"}
 	}
@@ -148,7 +148,7 @@ func (c *Cluster) runOnce(newEngine func(time.Time) lockstep.Engine, o *lockstep
 	if r.world, _ = world.Of(r.engine); r.world == nil { // the server has rejected an object, which the result tells
 		return r.failure()
 	}
-	if err := errors.Join(r.failure(), r.allow(), r.api.InstallWebhooks(c.WithoutWebhooks)); err != nil {
+	if err := errors.Join(r.failure(), r.allow(), r.api.AggregateRoles(), r.api.InstallWebhooks(c.WithoutWebhooks)); err != nil {
 		return err
 	}
 	return r.loop()

@@ -77,8 +77,8 @@ func (p *process) RoundTrip(req *http.Request) (*http.Response, error) {
 }
 
 func (p *process) arrivalOf(req *http.Request) (a lockstep.Arrival, err error) {
-	a = lockstep.Arrival{Kind: lockstep.Request, Process: p.name, Method: req.Method, Path: req.URL.RequestURI(), Header: map[string]string{}}
-	for _, name := range []string{"Accept", "Content-Type", "User-Agent", realserver.Impersonate} { // the user agent names the field manager
+	a = lockstep.Arrival{Kind: lockstep.Request, Process: p.name, Method: req.Method, Path: req.URL.RequestURI(), Header: realserver.Impersonation(req.Header)}
+	for _, name := range []string{"Accept", "Content-Type", "User-Agent"} { // the user agent names the field manager
 		a.Header[name] = req.Header.Get(name)
 	}
 	if token := req.Header.Get("Authorization"); token != "" && token != "Bearer "+lockstep.Token {

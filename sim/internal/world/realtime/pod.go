@@ -12,6 +12,8 @@ import (
 	"net/http/httputil"
 	"os"
 	"path/filepath"
+	"slices"
+	"strconv"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/world/sandbox"
@@ -23,6 +25,16 @@ import (
 const apiHost = "kubernetes.default.svc"
 
 var apiAddress = [4]byte{127, 0, 0, 2}
+
+// apiPort returns the API server's port in a pod. That is 443, as in a cluster, unless the program serves a webhook
+// there: it listens on all addresses, including apiAddress.
+func apiPort(pod *lockstep.Pod) int {
+	port, own := 443, slices.Collect(maps.Values(pod.Services))
+	for slices.Contains(own, strconv.Itoa(port)) {
+		port += 10000
+	}
+	return port
+}
 
 func orDefault(name string) string { return cmp.Or(name, "default") }
 
@@ -60,7 +72,7 @@ func (p *process) runSandbox(program *Program, out io.Writer) (status, err error
 		return nil, err
 	}
 	defer context.AfterFunc(p.ctx, box.Kill)()
-	server, err := p.serveAPI(box)
+	server, err := p.serveAPI(box, apiPort(&program.Pod))
 	if err == nil {
 		defer server.Close()
 		p.sandbox.Store(box)
@@ -83,7 +95,7 @@ func (p *process) specOf(program *Program, root string, out io.Writer) *sandbox.
 		env["KUBE_FEATURE_WatchListClient"] = "false"
 	}
 	maps.Copy(env, pod.Env)
-	env["KUBERNETES_SERVICE_HOST"], env["KUBERNETES_SERVICE_PORT"] = apiHost, "443"
+	env["KUBERNETES_SERVICE_HOST"], env["KUBERNETES_SERVICE_PORT"] = apiHost, strconv.Itoa(apiPort(pod))
 	spec := &sandbox.Spec{
 		Root: root, Program: program.Binary, Args: append([]string{cmp.Or(pod.Command, p.name)}, pod.Args...),
 		WorkingDir: filepath.Join("/", pod.WorkingDir), Hostname: env["HOSTNAME"], Output: out,
@@ -95,12 +107,12 @@ func (p *process) specOf(program *Program, root string, out io.Writer) *sandbox.
 }
 
 // serveAPI serves the engine as the API server inside a pod.
-func (p *process) serveAPI(box *sandbox.Process) (*http.Server, error) {
+func (p *process) serveAPI(box *sandbox.Process, port int) (*http.Server, error) {
 	pair, err := tls.X509KeyPair(p.run.cluster.certificate, p.run.cluster.key)
 	if err != nil {
 		return nil, err
 	}
-	listener, err := box.Listen(apiAddress, 443)
+	listener, err := box.Listen(apiAddress, port)
 	if err != nil {
 		return nil, err
 	}

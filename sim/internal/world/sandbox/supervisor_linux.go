@@ -133,9 +133,14 @@ func raiseLoopback() error {
 	return unix.IoctlIfreq(fd, unix.SIOCSIFFLAGS, request)
 }
 
-// start starts the program without capabilities, so that it cannot undo the mounts or leave its root.
+// start starts the program without the capabilities to undo the mounts or leave its root. As in a container, the program
+// may listen below port 1024. The sysctl for that is read-only if vmreplay itself runs in a container.
 func (s *Spec) start() (pid int, _ error) {
-	if err := errors.Join(unix.Prctl(unix.PR_CAP_AMBIENT, unix.PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0), unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0)); err != nil {
+	if err := errors.Join(
+		unix.Prctl(unix.PR_CAP_AMBIENT, unix.PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0),
+		unix.Prctl(unix.PR_CAP_AMBIENT, unix.PR_CAP_AMBIENT_RAISE, unix.CAP_NET_BIND_SERVICE, 0, 0),
+		unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0),
+	); err != nil {
 		return 0, err
 	}
 	pid, err := syscall.ForkExec(programPath, s.Args, &syscall.ProcAttr{Dir: s.WorkingDir, Env: s.Env, Files: []uintptr{0, 1, 2}})
