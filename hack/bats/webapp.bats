@@ -31,10 +31,10 @@ setup() {
   assert_output --partial "at internal/controller/webapp.go:$(grep -n 'tls.Issuer.Name' internal/controller/webapp.go | cut -d: -f1) "
 }
 
-@test "export says why it cannot write a panic, a run that passes, or a spec without a suite" {
+@test "export writes a panic, and says why it cannot write a run that passes, or a spec without a suite" {
   vmreplay export scenarios/nil-field.yaml --trees test/trees.yaml --tree nil-field
-  assert_exit 2
-  assert_stderr --partial "the check no-panic is about the operator's process"
+  assert_exit 0
+  assert_line '# Expected: the operator does not panic.'
   vmreplay export scenarios/nil-field.yaml --trees test/trees.yaml --tree correct
   assert_exit 2
   assert_stderr --partial 'expected a run that fails, found that it passes'

@@ -18,6 +18,7 @@ func (a *app) exportCommand() *cobra.Command {
 	var s plan.Selection
 	var seed uint64
 	var format, output string
+	var clusterScoped bool
 	c := &cobra.Command{
 		Use:   "export FINDING",
 		Short: "write a finding as a kubectl script or a Ginkgo spec, which need no vmreplay",
@@ -26,7 +27,7 @@ a bash script for kubectl and a test cluster, or a Ginkgo spec for the operator'
 suite. FINDING is a finding's ID or a scenario file. The code must still have the bug.
 
 export first runs the exported steps in the simulation. If they do not show the bug, or if
-no object shows it, export writes nothing, says why, and exits with code 2.`,
+kubectl cannot see it, export writes nothing, says why, and exits with code 2.`,
 		Example: `  vmreplay export 3f9a12c4 --out repro.sh
   vmreplay export 3f9a12c4 --format ginkgo --out internal/controller/labels_test.go`,
 		Args:              exactlyOne(aFinding),
@@ -35,7 +36,7 @@ no object shows it, export writes nothing, says why, and exits with code 2.`,
 			if output == "-" {
 				output = ""
 			}
-			render, err := a.exportFormat(format, output)
+			render, err := a.exportFormat(format, output, export.Scope(clusterScoped))
 			if err != nil {
 				return err
 			}
@@ -69,6 +70,7 @@ no object shows it, export writes nothing, says why, and exits with code 2.`,
 	}
 	c.Flags().StringVar(&format, "format", "script", "script or ginkgo")
 	c.Flags().StringVar(&output, "out", "", "write to this new file instead of standard output; a spec joins the suite in that folder")
+	c.Flags().BoolVar(&clusterScoped, "cluster-scoped", false, "let a script create cluster-scoped objects; it stops if one exists, and deletes only its own")
 	c.Flags().StringVar(&s.Variant, "variant", "", oneVariantUsage)
 	c.Flags().Uint64Var(&seed, "seed", 1, seedUsage)
 	a.treeFlags(c, &s)
@@ -79,13 +81,13 @@ no object shows it, export writes nothing, says why, and exits with code 2.`,
 }
 
 // exportFormat returns the renderer that --format names. It reports a wrong --out before anything is built.
-func (a *app) exportFormat(format, output string) (render func(*export.Plan) (string, error), err error) {
+func (a *app) exportFormat(format, output string, scope export.Scope) (render func(*export.Plan) (string, error), err error) {
 	suite := export.Scaffold
 	switch {
 	case format == "script" && strings.HasSuffix(output, ".go"):
 		return nil, fmt.Errorf("--out: expected the name of a bash script, found %q: add --format ginkgo for a spec", output)
 	case format == "script":
-		return (*export.Plan).Script, nil
+		return func(p *export.Plan) (string, error) { return p.Script(scope) }, nil
 	case format != "ginkgo":
 		return nil, plan.Unknown("--format", "format", format, []string{"ginkgo", "script"})
 	case output == "":

@@ -24,6 +24,8 @@ type Breach struct {
 	Affects string
 	// Title names the mistake, Effect says what is wrong in the cluster, and Remedy how that is usually fixed.
 	Title, Effect, Remedy string
+	// RejectingFixes reports that a schema or a webhook which rejects the user's edit is a fix too.
+	RejectingFixes bool
 	// Evident reports that the operator's requests prove the breach, whatever other systems would have answered.
 	Evident bool
 	// Harm, if set, replaces that of the oracle's Traits.

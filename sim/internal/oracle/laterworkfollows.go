@@ -175,6 +175,8 @@ func describeLaterWork(d Difference) Breach {
 			Title:   nameOf(d.Object) + " does not grow after its size is raised",
 			Effect:  fmt.Sprintf("%s requests %v, but that of a fresh object %v, and its class allows expansion", nameOf(d.Object), d.Found, d.Expected),
 			Remedy:  "patch the existing claims, which a StatefulSet never does, or reject the edit",
+
+			RejectingFixes: true,
 		}
 	}
 	if d.Change == endsSchedule {

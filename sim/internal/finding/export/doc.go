@@ -10,5 +10,7 @@
 //     rehearsal has only an API server, as envtest does.
 //  4. Plan.Script and Plan.Spec render the plan. Both evaluate the same JSONPath as the rehearsal.
 //
+// A panic and a loop have no difference. Their scripts read the operator's log, or wait until an object stops changing.
+//
 // Each stage returns an error that says why a finding cannot be exported, rather than a test that asserts nothing.
 package export

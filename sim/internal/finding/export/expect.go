@@ -17,6 +17,12 @@ import (
 
 // An expectation is what holds after the steps, once the bug is fixed.
 type expectation struct {
+	// crash is set if the operator must not panic, and loop if want must stop changing. Otherwise want must be true.
+	crash *crash
+	loop  *loopCheck
+	// createsAgain reports that the loop creates objects, and lead is the time that it needs to begin.
+	createsAgain bool
+	lead         time.Duration
 	// claim says that in words, as in "Service shop exists".
 	claim string
 	want  probe

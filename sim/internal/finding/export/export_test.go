@@ -6,10 +6,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // hostile is a text in YAML that a shell, a here-document, a Go literal or a terminal might take for more.
 const hostile = `"it's \"$(touch pwned)\" ` + "`touch pwned`" + ` \\ %s\nEOF\n*/ \e[31m\u202e\n"`
+
+const role = "apply: {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: reader}}"
 
 var (
 	sticky = bug{
@@ -18,6 +22,9 @@ var (
 	}
 	recreated = bug{name: "recreated", quirks: "recreates", check: "cleansUp", events: []string{site(""), deletion("Site", "propagation: Foreground")}}
 	refused   = bug{name: "refused", quirks: "no-default-port", check: "admittedWorks", events: []string{site("exposed: true")}}
+	panics    = bug{name: "panics", quirks: "panics", check: "noWriteLoop: 30s", events: []string{site("tls: {}")}}
+	loops     = bug{name: "loops", quirks: "stamps polls unwatched", check: "noWriteLoop: 30s", events: []string{site("")}}
+	small     = bug{name: "small claim", quirks: "creates-only", check: "pathIndependent", events: []string{site("storage: 1Gi"), edit("storage: 2Gi")}}
 	quoted    = bug{
 		name: "quoted", quirks: "creates-only", check: "pathIndependent", more: "description: " + hostile,
 		events: []string{site("data: {motd: " + hostile + "}"), site(`data: {motd: "$(touch pwned)\nEOF\n'"}`)},
@@ -38,6 +45,25 @@ func TestPlansPassAfterAFix(t *testing.T) {
 		{bug: sticky, claim: "ConfigMap shop has no metadata.annotations.example.com/tier"},
 		{bug: recreated, claim: "ConfigMap shop is not created again"},
 		{bug: refused, claim: "Service shop exists, or the status of Site shop says why not", fixes: []string{"explains"}},
+		{bug: panics, claim: "the operator does not panic", noSpec: "only the operator's log", has: "or_rejected k create"},
+		{
+			bug:   bug{name: "panics after an edit", quirks: "panics", check: panics.check, events: []string{site(""), edit("tls: {}"), deletion("Site", "")}},
+			claim: "the operator does not panic", noSpec: "only the operator's log", has: "!= '' ||", lacks: "delete sites",
+		},
+		{bug: loops, claim: "ConfigMap shop stops changing", noSpec: "only be a script", has: "configmaps/shop '{.metadata.resourceVersion}'"},
+		{
+			bug:   bug{name: "hot loop", quirks: "stamps", check: loops.check, events: loops.events},
+			claim: "ConfigMap shop stops changing", noSpec: "only be a script", has: "rests 5 ",
+		},
+		{
+			bug:   bug{name: "replaced", quirks: "replaces polls unwatched", check: "noFlapping: 30s", events: loops.events},
+			claim: "ConfigMap shop-churn stops changing", noSpec: "only be a script", has: "configmaps/shop-churn '{.metadata.uid}'",
+		},
+		{
+			bug:   bug{name: "growth", quirks: "multiplies polls unwatched", check: "noGrowth: 30s", events: loops.events},
+			claim: "the ConfigMap objects stop changing", noSpec: "only be a script", has: "configmaps '{.items[*].metadata.uid}'",
+		},
+		{bug: small, claim: "PersistentVolumeClaim shop has the expected spec.resources.requests.storage", noSpec: "only a bound claim may grow", has: "'{.status.phase}' = Bound"},
 		{bug: quoted, claim: "ConfigMap shop has the expected data.motd"},
 		{
 			bug:   bug{name: "missing key", quirks: "creates-only", check: "pathIndependent", events: []string{site(""), edit("data: {app.conf: db.default.svc}")}},
@@ -92,7 +118,7 @@ func TestPlansPassAfterAFix(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r, p := c.plan(t)
-			script, err := p.Script()
+			script, err := p.Script(OwnNamespaces)
 			if err != nil || p.claim != c.claim || !strings.Contains(script, c.has) || c.lacks != "" && strings.Contains(script, c.lacks) {
 				t.Errorf("expected the claim %q, with %q and without %q, found %v and:\n%s", c.claim, c.has, c.lacks, err, script)
 			}
@@ -124,7 +150,7 @@ func TestGoldenFiles(t *testing.T) {
 		t.Run(b.name, func(t *testing.T) {
 			for range 2 {
 				r, p := b.plan(t)
-				script, err := p.Script()
+				script, err := p.Script(OwnNamespaces)
 				if golden(t, "testdata/"+b.name+".sh", script); err != nil {
 					t.Error(err)
 				}
@@ -172,7 +198,8 @@ func TestRefusals(t *testing.T) {
 			events: edited("patch: {kind: ConfigMap, name: system/settings, merge: {data: {a: b}}}"),
 			given:  "objects: [{apiVersion: v1, kind: ConfigMap, metadata: {name: settings, namespace: system}}]",
 		},
-		"cluster-scoped": {events: edited("apply: {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: reader}}")},
+		"allow that with --cluster-scoped":               {events: edited(role)},
+		"whose requests change nothing":                  {quirks: "spins", check: "noWriteLoop: 30s", events: []string{site("")}},
 		"found the check check, which has no equivalent": {events: edited(), check: `never: 'site("default/shop").spec.?annotations.hasValue()'`},
 		"only the operator's authors know":               {events: []string{site("size: 1"), edit("size: 2")}, check: "fieldsHaveEffect"},
 	} {
@@ -185,7 +212,7 @@ func TestRefusals(t *testing.T) {
 			}
 			r, p, err := b.export(t)
 			if err == nil {
-				_, err = p.Script()
+				_, err = p.Script(OwnNamespaces)
 			}
 			if err == nil || !strings.Contains(err.Error(), want) {
 				t.Errorf("expected an error with %q, found %v", want, err)
@@ -194,6 +221,14 @@ func TestRefusals(t *testing.T) {
 				t.Errorf("expected no script for the page, found:\n%s", script)
 			}
 		})
+	}
+}
+
+func TestRejectingTheEditFixesAClaimThatDoesNotGrow(t *testing.T) {
+	p := &planner{violation: &simrun.Violation{Oracle: "later-work-follows"}}
+	p.difference.Change = "small-claim"
+	if edit, creation := p.rejectionFixes(mergePatch, true), p.rejectionFixes(create, false); !edit || creation {
+		t.Errorf("expected that only the edit may be rejected, found %v and %v for the creation", edit, creation)
 	}
 }
 

@@ -19,8 +19,6 @@ func (p *planner) findLimits() {
 	}
 	for _, s := range p.steps {
 		switch {
-		case s.verb == create && s.ref.Namespace == "":
-			p.noScript = fmt.Errorf("a script works only in a namespace of its own, and %s is cluster-scoped: export a spec with --format ginkgo instead", s.object)
 		case s.verb == create && s.kind == "Secret":
 			p.notes = append(p.notes, fmt.Sprintf("This file holds the data of %s: read it before you publish it.", s.object))
 		case s.verb != remove:
@@ -37,6 +35,9 @@ func (p *planner) findLimits() {
 	isStuckPod := func(d state.Difference) bool { return d.Change == state.Stuck && d.Field == "" }
 	isStatus := state.IsStatus(p.difference.Field) && oracle.TraitsOf(p.violation.Oracle).Harm != oracle.WrongStatus
 	switch {
+	case p.needsExpansion:
+		lacks("volumes", "only a bound claim may grow")
+		p.notes = append(p.notes, "The claim's StorageClass must allow expansion, which the default class of kind does not.")
 	case slices.ContainsFunc(p.violation.Differences, isStuckPod), p.difference.Change == oracle.FalselyReady, p.difference.Change == oracle.Miscounted:
 		lacks("scheduler, kubelet or workload controllers", "the finding is about the state of pods")
 	case isStatus && slices.ContainsFunc(p.ledger.Objects, func(o *state.Object) bool { return o.Ref.Kind == "Pod" }):

@@ -37,8 +37,12 @@ type Plan struct {
 	timeout time.Duration
 	// notes say what else the cluster needs.
 	notes []string
-	// noScript and noSpec say why that form cannot show the finding. Each may be nil.
-	noScript, noSpec error
+	// sawOperator reports that a step waits for something that only the operator does.
+	sawOperator bool
+	// needsExpansion reports that a fix makes a claim grow.
+	needsExpansion bool
+	// noSpec, if set, says why a spec cannot show the finding.
+	noSpec error
 }
 
 // An object is the target of a step or a check.
@@ -149,15 +153,24 @@ func planOf(r *simrun.Result, o options) (*Plan, error) {
 	case len(r.Story.Schedule)+len(r.Story.Informers) > 0:
 		return nil, errors.New("the finding needs an injected fault, which neither kubectl nor envtest can cause")
 	}
-	i := slices.IndexFunc(r.Violations, func(v simrun.Violation) bool { return o.check == "" || v.Check == o.check })
-	if i < 0 {
-		return nil, whyNoObject(r)
+	isWanted := func(name string) bool { return o.check == "" || name == o.check }
+	p := &planner{options: o, violation: &simrun.Violation{}}
+	if i := slices.IndexFunc(r.Violations, func(v simrun.Violation) bool { return isWanted(v.Check) }); i >= 0 {
+		p.violation = &r.Violations[i]
+		return p.plan(r, p.expectValue, p.conclude)
 	}
-	p := &planner{recording: record(r), options: o, violation: &r.Violations[i]}
-	return p.plan()
+	if isWanted(check.NoPanic) && slices.Contains(r.Failed(), check.NoPanic) {
+		return p.plan(r, p.untilPanic, p.expectNoPanic)
+	}
+	for _, c := range r.Checks {
+		if p.loop = asLoop(r, c); !c.OK && isWanted(c.Name) && p.loop != nil {
+			return p.plan(r, func(all []action) ([]action, error) { return all, nil }, p.expectNoLoop)
+		}
+	}
+	return nil, whyNoObject(r)
 }
 
-// whyNoObject explains that the failed checks of a run are not those of oracles.
+// whyNoObject explains that the failed checks of a run are about neither an oracle, nor a panic, nor a loop.
 func whyNoObject(r *simrun.Result) error {
 	failed := r.Failed()
 	if i := slices.IndexFunc(failed, func(name string) bool { return slices.Contains(check.Owed.Names(), name) }); i >= 0 {
@@ -173,7 +186,7 @@ func ScriptOf(r *simrun.Result, name string) string {
 	if err != nil || len(fakesOf(r.Story.Given)) > 0 {
 		return ""
 	}
-	script, _ := p.Script() // vmreplay export tells the reason
+	script, _ := p.Script(OwnNamespaces) // vmreplay export tells the reason
 	return script
 }
 

@@ -111,7 +111,7 @@ func withoutFakes(g story.Given) story.Given {
 	return g
 }
 
-// showsBug rehearses the plan, and fails unless the expectation ends with the value that it has in the failing run.
+// showsBug rehearses the plan, and fails unless the expectation is unmet in the same way as in the failing run.
 func (p *Plan) showsBug(failing *simrun.Result, given story.Given, run Runner) (recording, error) {
 	r, err := p.rehearse(failing, given, run)
 	if err != nil {
@@ -120,7 +120,10 @@ func (p *Plan) showsBug(failing *simrun.Result, given story.Given, run Runner) (
 	if p.passesIn(r) {
 		return r, errors.New("the bug does not show")
 	}
-	if found := p.want.in(r.ledger.End().Content(p.want.ref)); state.Blur(found) != state.Blur(p.found) {
+	if p.crash != nil {
+		return r, p.whyAnotherPanic(r)
+	}
+	if found := p.want.in(r.ledger.End().Content(p.want.ref)); p.loop == nil && state.Blur(found) != state.Blur(p.found) {
 		return r, fmt.Errorf("%s of %s is %q, not %q", p.want.path, p.want.object, found, p.found)
 	}
 	return r, nil
@@ -128,6 +131,12 @@ func (p *Plan) showsBug(failing *simrun.Result, given story.Given, run Runner) (
 
 // passesIn reports whether the expectation holds at the end of a rehearsal.
 func (p *Plan) passesIn(r recording) bool {
+	switch {
+	case p.crash != nil:
+		return crashOf(r.Result) == nil
+	case p.loop != nil:
+		return p.restsIn(r)
+	}
 	holds := func(c *probe) bool { return c != nil && c.accepts(c.in(r.ledger.End().Content(c.ref))) }
 	return holds(&p.want) || holds(p.otherwise)
 }

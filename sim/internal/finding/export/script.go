@@ -7,11 +7,12 @@ import (
 	"time"
 )
 
-// scriptStart takes the namespaces and the timeout. The script keeps to what bash 3.2 has, for macOS.
+// scriptStart takes the commands that say where the script writes, and the timeout. The script keeps to what bash 3.2
+// has, for macOS.
 const scriptStart = `set -u
 trap 'exit 2' ERR
 context=$(kubectl config current-context)
-echo "Using the context $context, and a new namespace: %s"
+%s
 [[ ${TIMEOUT:-0} =~ ^(0|[1-9][0-9]*)$ ]] || { echo "TIMEOUT: expected a number of seconds, found $TIMEOUT"; exit 2; }
 [[ ! -t 0 ]] || read -rp 'Press Enter to start, or Ctrl-C to stop. '
 k() { kubectl --context "$context" "$@"; }
@@ -41,26 +42,32 @@ or_rejected() {
 `
 
 // Script returns the plan as a bash script that needs only kubectl.
-func (p *Plan) Script() (string, error) {
-	if p.noScript != nil {
-		return "", p.noScript
+func (p *Plan) Script(scope Scope) (string, error) {
+	_, created := p.clusterScoped()
+	if len(created) > 0 && scope != ClusterWide {
+		return "", fmt.Errorf("a script works only in a namespace of its own, and %s is cluster-scoped: allow that with --cluster-scoped", created[0])
+	}
+	needs := []string{"Run this on a test cluster in which the operator watches all namespaces."}
+	if p.crash != nil {
+		needs = append(needs, "Set OPERATOR_NAMESPACE to the namespace of the operator's pod, or OPERATOR_LOG to a file with its output.")
+	}
+	announcement := `echo "Using the context $context"`
+	if len(p.namespaces) > 0 {
+		announcement = fmt.Sprintf(`echo "Using the context $context, and a new namespace: %s"`, strings.Join(p.namespaces, ", "))
+	}
+	if len(created) > 0 {
+		announcement += "\necho 'The script creates and deletes these cluster-scoped objects:' " + targetsOf(created)
 	}
 	var b strings.Builder
-	b.WriteString("#!/usr/bin/env bash\n" + comment("#", p.heading(
-		"Run this on a test cluster in which the operator watches all namespaces.",
-		"Exit codes: 0 the bug is fixed, 1 it is there, 2 a step failed or the operator did not react.")...))
-	fmt.Fprintf(&b, scriptStart, strings.Join(p.namespaces, ", "), seconds(p.timeout))
+	b.WriteString("#!/usr/bin/env bash\n" + comment("#", p.heading(append(needs,
+		"Exit codes: 0 the bug is fixed, 1 it is there, 2 a step failed or the operator did not react.")...)...))
+	fmt.Fprintf(&b, scriptStart, announcement, seconds(p.timeout))
 	if slices.ContainsFunc(p.steps, func(s step) bool { return s.mayBeRejected }) {
 		b.WriteString(scriptRejection)
 	}
-	b.WriteString("\ncleanup() {\n")
-	for _, s := range p.release {
-		fmt.Fprintf(&b, "  %s 2>/dev/null || true\n", s.command())
-	}
-	b.WriteString("  k delete namespace \"$@\" --ignore-not-found --timeout=2m || echo \"Not cleaned up: $*\"\n}\n")
-	for i, name := range p.namespaces { // a namespace that exists already is not the script's to delete
-		fmt.Fprintf(&b, "k create namespace %s\ntrap 'cleanup %s' EXIT\n", name, strings.Join(p.namespaces[:i+1], " "))
-	}
+	helper, verdict := p.verdict()
+	b.WriteString(helper)
+	p.writeSetUp(&b)
 	b.WriteString("\n")
 	for _, s := range p.steps {
 		if s.comment != "" {
@@ -70,20 +77,42 @@ func (p *Plan) Script() (string, error) {
 			b.WriteString("or_rejected ")
 		}
 		b.WriteString(s.command() + "\n")
+		if variable := p.uidVariable(s.object); s.verb == create && variable != "" {
+			fmt.Fprintf(&b, "%s=$(uid_of %s)\n", variable, s.target())
+		}
 	}
-	b.WriteString("\n" + p.want.command(p.hold) + " ||\n")
-	if p.otherwise != nil {
-		b.WriteString("  TIMEOUT=0 " + p.otherwise.command(0) + " ||\n")
-	}
-	b.WriteString("  { echo 'FAIL: the bug is there'; exit 1; }\necho 'PASS: the bug is fixed'\n")
+	b.WriteString("\n" + verdict + " ||\n  { echo 'FAIL: the bug is there'; exit 1; }\necho 'PASS: the bug is fixed'\n")
 	return b.String(), nil
+}
+
+// verdict returns the commands that fail while the bug is there, and the function that they need besides holds.
+func (p *Plan) verdict() (helper, commands string) {
+	switch commands = p.want.command(p.hold); {
+	case p.crash != nil:
+		return fmt.Sprintf(scriptLog, seconds(p.timeout)), p.survival()
+	case p.loop != nil:
+		return fmt.Sprintf(scriptRest, seconds(p.timeout)), p.rest()
+	case p.otherwise != nil:
+		return "", commands + " ||\n  TIMEOUT=0 " + p.otherwise.command(0)
+	case p.needsExpansion:
+		return "", p.expansionGuard() + commands
+	}
+	return "", commands
+}
+
+// target returns an object as an argument of kubectl. An object without a name stands for all of its kind.
+func (o object) target() string {
+	if o.ref.Name == "" {
+		return shellWord(o.resource)
+	}
+	return shellWord(o.resource + "/" + o.ref.Name)
 }
 
 func seconds(d time.Duration) int { return int(d / time.Second) }
 
 // command returns the step as a command of the script.
 func (s step) command() string {
-	k, target := "k -n "+shellWord(s.ref.Namespace), shellWord(s.resource+"/"+s.ref.Name)
+	k, target := "k -n "+shellWord(s.ref.Namespace), s.target()
 	if s.ref.Namespace == "" {
 		k = "k"
 	}
@@ -115,9 +144,14 @@ func (s step) command() string {
 
 // command returns the call that waits until the probe has been true for some time.
 func (p probe) command(hold time.Duration) string {
+	return fmt.Sprint("holds ", seconds(hold), " ", p.arguments())
+}
+
+// arguments returns the object and the comparison, as holds takes them.
+func (p probe) arguments() string {
 	operator := "="
 	if p.not {
 		operator = "!="
 	}
-	return fmt.Sprint("holds ", seconds(hold), " ", shellWord(p.ref.Namespace), " ", shellWord(p.resource+"/"+p.ref.Name), " ", shellWord(p.path), " ", operator, " ", shellWord(p.value))
+	return strings.Join([]string{shellWord(p.ref.Namespace), p.target(), shellWord(p.path), operator, shellWord(p.value)}, " ")
 }

@@ -24,15 +24,14 @@ import (
 // A planner turns the timeline of a failing run into a Plan.
 type planner struct {
 	recording
-	options   options
+	options options
+	// violation is empty for a panic or a loop.
 	violation *simrun.Violation
 	Plan
 	// manifests holds what the user has written so far, for each object that exists.
 	manifests map[engine.Ref]map[string]any
 	// awaited is the latest value of the expectation that a step waits for.
 	awaited string
-	// sawOperator reports that a step waits for something that only the operator does.
-	sawOperator bool
 }
 
 // An action is an event of the timeline, and the step of the trace in which it happened.
@@ -42,12 +41,15 @@ type action struct {
 	target engine.Ref
 }
 
-func (p *planner) plan() (_ *Plan, err error) {
+// plan turns the actions of a run into steps. begin returns the actions that the finding needs, and conclude adds what
+// follows the last one. Either may set the expectation.
+func (p *planner) plan(r *simrun.Result, begin func([]action) ([]action, error), conclude func(last action) error) (*Plan, error) {
+	p.recording = record(r)
 	actions, err := p.actions()
-	if err != nil {
-		return nil, err
+	if err == nil {
+		actions, err = begin(actions)
 	}
-	if p.expectation, err = p.expectationOf(p.violation); err != nil {
+	if err != nil {
 		return nil, err
 	}
 	p.about, p.manifests, p.awaited, p.timeout = p.Story.Description, map[engine.Ref]map[string]any{}, absent, patience
@@ -62,12 +64,18 @@ func (p *planner) plan() (_ *Plan, err error) {
 			return nil, fmt.Errorf("line %d: %w", a.Pos.Line, err)
 		}
 	}
-	if err := p.conclude(actions[len(actions)-1]); err != nil {
+	if err := conclude(actions[len(actions)-1]); err != nil {
 		return nil, err
 	}
 	p.findLimits()
 	p.relocate(!p.options.inPlace)
 	return &p.Plan, nil
+}
+
+// expectValue states a difference of the violation, which needs all actions.
+func (p *planner) expectValue(all []action) (_ []action, err error) {
+	p.expectation, err = p.expectationOf(p.violation)
+	return all, err
 }
 
 // actions returns the events that changed the cluster.
@@ -188,7 +196,10 @@ func (p *planner) rejectionFixes(v verb, isLast bool) bool {
 	case oracle.PathIndependent:
 		return v == mergePatch // the field becomes immutable
 	}
-	return p.mayBeRefused()
+	if p.crash != nil {
+		return isLast
+	}
+	return p.mayBeRefused() || v == mergePatch && oracle.BreachOf(p.violation.Oracle, p.difference).RejectingFixes
 }
 
 // mayBeRefused reports whether a fix may refuse the user's object altogether.
@@ -220,6 +231,7 @@ func (p *planner) converge(last, next action) {
 			p.awaited, p.sawOperator = value, true
 		}
 	}
+	p.awaitBinding(then)
 	target, ok := p.locate(next.target)
 	switch o := then.Objects[next.target]; {
 	case ok && o != nil && o.Creator() != state.ByUser && next.target != p.want.origin:
@@ -274,15 +286,22 @@ func (p *planner) awaitOperator(from, to int) {
 		}
 	}
 	for _, o := range then.Specs() {
-		spec, ok := p.locate(o.Ref)
-		written := probe{object: spec, path: "{.status}{.metadata.finalizers}", not: true}
-		if written.value = written.in(o.Revisions[0].Content); ok && p.manifests[o.Ref] != nil && written.accepts(written.in(o.Content())) {
+		if written := p.writtenTo(o); written.kind != "" && p.manifests[o.Ref] != nil && written.accepts(written.in(o.Content())) {
 			signs = append(signs, written)
 		}
 	}
 	if p.sawOperator = len(signs) > 0; p.sawOperator {
 		p.await(signs[0])
 	}
+}
+
+// writtenTo returns the probe that the operator has given one of the user's objects a status or a finalizer. It has no
+// kind if kubectl cannot name the object.
+func (r recording) writtenTo(o *state.Object) probe {
+	located, _ := r.locate(o.Ref)
+	written := probe{object: located, path: "{.status}{.metadata.finalizers}", not: true}
+	written.value = written.in(o.Revisions[0].Content)
+	return written
 }
 
 // conclude adds what follows the last action, and finds how long the expectation must hold.
@@ -318,9 +337,14 @@ func (p *planner) conclude(last action) error {
 		return tooLong(wrongSince)
 	}
 	if p.difference.Change == state.Stuck && p.difference.Field != "" {
-		p.release = append(p.release, step{verb: mergePatch, probe: p.want, body: map[string]any{"metadata": map[string]any{"finalizers": nil}}})
+		p.releaseFinalizers(p.want.object)
 	}
 	return nil
+}
+
+// releaseFinalizers lets the clean-up end a deletion that the operator never finishes.
+func (p *planner) releaseFinalizers(o object) {
+	p.release = append(p.release, step{verb: mergePatch, probe: probe{object: o}, body: map[string]any{"metadata": map[string]any{"finalizers": nil}}})
 }
 
 // holdFinalizer keeps an owner while the plan deletes its children.

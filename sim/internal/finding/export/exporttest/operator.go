@@ -5,6 +5,7 @@ package exporttest
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -31,6 +32,8 @@ var resources = map[string]schema.GroupVersionResource{
 	"ConfigMap": {Version: "v1", Resource: "configmaps"},
 	"Pod":       {Version: "v1", Resource: "pods"},
 	"Service":   {Version: "v1", Resource: "services"},
+
+	"PersistentVolumeClaim": {Version: "v1", Resource: "persistentvolumeclaims"},
 }
 
 const finalizer = "example.com/site"
@@ -71,8 +74,10 @@ func Run(ctx context.Context, config *rest.Config, log logr.Logger, quirks ...st
 			return err
 		}
 	}
+	ctx, cancel := context.WithCancel(ctx)
 	factory.Start(ctx.Done())
 	defer factory.Shutdown()
+	defer cancel() // Shutdown waits for the informers, also after a panic
 	seen := map[cache.ObjectName]bool{}
 	for {
 		name, down := queue.Get()
@@ -82,6 +87,11 @@ func Run(ctx context.Context, config *rest.Config, log logr.Logger, quirks ...st
 		if op.has("looks-again") && !seen[name] {
 			seen[name] = true
 			queue.AddAfter(name, 30*time.Second)
+		}
+		if op.has("polls") {
+			queue.AddAfter(name, 2*time.Second)
+		} else if op.has("spins") {
+			queue.AddAfter(name, 500*time.Millisecond)
 		}
 		if err := op.reconcile(ctx, name); err != nil {
 			log.Error(err, "cannot reconcile "+name.Name)
@@ -131,6 +141,12 @@ func (op *operator) children(ctx context.Context, site *unstructured.Unstructure
 	if ready, err := op.pod(ctx, site, jsonobj.String(spec, "zone")); err != nil || !ready {
 		return errors.Join(err, op.report(ctx, site, "Waiting"))
 	}
+	if spec["tls"] != nil && op.has("panics") {
+		_ = jsonobj.Field(spec, "tls", "issuer").(string)
+	}
+	if err := errors.Join(op.claim(ctx, site, spec["storage"]), op.churn(ctx, site)); err != nil {
+		return err
+	}
 	if spec["exposed"] == true && spec["port"] == nil && op.has("explains") {
 		return op.report(ctx, site, "InvalidPort")
 	}
@@ -156,6 +172,9 @@ func (op *operator) children(ctx context.Context, site *unstructured.Unstructure
 			maps.Copy(annotations, jsonobj.Map(c, "metadata", "annotations"))
 		}
 		maps.Copy(annotations, jsonobj.Map(spec, "annotations"))
+		if op.has("stamps") {
+			annotations["at"] = time.Now().Format(time.RFC3339Nano)
+		}
 		jsonobj.Map(c, "metadata")["annotations"] = annotations
 	})
 	if err == nil && spec["extra"] == true {
@@ -184,6 +203,33 @@ func (op *operator) pod(ctx context.Context, site *unstructured.Unstructured, zo
 		return false, ignoreNotFound(op.api("Pod", site.GetNamespace()).Delete(ctx, site.GetName(), metav1.DeleteOptions{}))
 	}
 	return jsonobj.Condition(pod, "Ready")["status"] == "True", err
+}
+
+// claim keeps a claim of a size, if the Site names one.
+func (op *operator) claim(ctx context.Context, site *unstructured.Unstructured, size any) (err error) {
+	if size != nil {
+		_, err = op.ensure(ctx, site, "PersistentVolumeClaim", site.GetName(), func(c object, fresh bool) {
+			if fresh || !op.has("creates-only") {
+				standin.Set(c, []any{"ReadWriteOnce"}, "spec", "accessModes")
+				standin.Set(c, size, "spec", "resources", "requests", "storage")
+			}
+		})
+	}
+	return err
+}
+
+// churn creates the objects that a quirk creates in every reconcile.
+func (op *operator) churn(ctx context.Context, site *unstructured.Unstructured) (err error) {
+	name := site.GetName() + "-churn"
+	switch {
+	case op.has("replaces"):
+		if err = ignoreNotFound(op.api("ConfigMap", site.GetNamespace()).Delete(ctx, name, metav1.DeleteOptions{})); err == nil {
+			_, err = op.ensure(ctx, site, "ConfigMap", name, func(object, bool) {})
+		}
+	case op.has("multiplies"):
+		_, err = op.ensure(ctx, site, "ConfigMap", fmt.Sprint(name, time.Now().UnixNano()), func(object, bool) {})
+	}
+	return err
 }
 
 func (op *operator) report(ctx context.Context, site *unstructured.Unstructured, reason string) error {
