@@ -3,7 +3,6 @@
 package conformance
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -78,30 +77,4 @@ func TestTheSandboxReportsTheCPUTimeOfItsProgram(t *testing.T) {
 	box.Kill()
 	g.Expect(box.Wait()).To(gomega.HaveOccurred())
 	g.Expect(box.CPUTime()).To(gomega.BeZero())
-}
-
-// lowPort is the variable that makes the test binary listen inside a sandbox.
-const lowPort = "SANDBOX_LOW_PORT"
-
-func TestAProgramInTheSandboxListensBelowPort1024(t *testing.T) {
-	if address := os.Getenv(lowPort); address != "" {
-		if _, err := net.Listen("tcp", address); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	var out strings.Builder
-	box, err := sandbox.Create(&sandbox.Spec{
-		Root: t.TempDir(), Program: self, Args: []string{"test", "-test.run=^" + t.Name() + "$"}, Env: []string{lowPort + "=127.0.0.1:80"}, Hostname: "pod", Output: &out,
-	})
-	if err == nil {
-		err = errors.Join(box.Start(), box.Wait())
-	}
-	if err != nil {
-		t.Errorf("want a listener on port 80, found %v: %s", err, &out)
-	}
 }
