@@ -43,6 +43,8 @@ const finalizer = "example.com/site"
 type operator struct {
 	client dynamic.Interface
 	quirks []string
+	// reconciles counts the reconciles so far.
+	reconciles int
 }
 
 func (op *operator) has(quirk string) bool { return slices.Contains(op.quirks, quirk) }
@@ -53,7 +55,7 @@ func Run(ctx context.Context, config *rest.Config, log logr.Logger, quirks ...st
 	if err != nil {
 		return err
 	}
-	op := &operator{client, quirks}
+	op := &operator{client: client, quirks: quirks}
 	queue := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[cache.ObjectName]())
 	context.AfterFunc(ctx, queue.ShutDown)
 	enqueue := func(o any) {
@@ -115,6 +117,7 @@ func ignoreNotFound(err error) error {
 }
 
 func (op *operator) reconcile(ctx context.Context, name cache.ObjectName) error {
+	op.reconciles++
 	sites := op.api("Site", name.Namespace)
 	site, err := sites.Get(ctx, name.Name, metav1.GetOptions{})
 	if err != nil {
@@ -173,7 +176,7 @@ func (op *operator) children(ctx context.Context, site *unstructured.Unstructure
 		}
 		maps.Copy(annotations, jsonobj.Map(spec, "annotations"))
 		if op.has("stamps") {
-			annotations["at"] = time.Now().Format(time.RFC3339Nano)
+			annotations["reconciles"] = fmt.Sprint(op.reconciles)
 		}
 		jsonobj.Map(c, "metadata")["annotations"] = annotations
 	})
@@ -227,7 +230,7 @@ func (op *operator) churn(ctx context.Context, site *unstructured.Unstructured) 
 			_, err = op.ensure(ctx, site, "ConfigMap", name, func(object, bool) {})
 		}
 	case op.has("multiplies"):
-		_, err = op.ensure(ctx, site, "ConfigMap", fmt.Sprint(name, time.Now().UnixNano()), func(object, bool) {})
+		_, err = op.ensure(ctx, site, "ConfigMap", fmt.Sprint(name, op.reconciles), func(object, bool) {})
 	}
 	return err
 }
