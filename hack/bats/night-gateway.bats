@@ -44,3 +44,12 @@ finds_once() {
 @test "a search reports dropped-key once" {
   finds_once dropped-key 'the reconcile ends without an error or a requeue'
 }
+
+@test "a search finds the operator although its folder is named like a tool" {
+  cp -r . "$BATS_TEST_TMPDIR/gateway"
+  cd "$BATS_TEST_TMPDIR/gateway"
+  mkdir tools
+  cp -r cmd tools/gateways
+  sed -i 's/For(&Gateway{}).Owns(&appsv1.Deployment{})/For(\&corev1.Secret{})/' cmd/gateways.go
+  finds_once defaulted-zero 'tools/gateways/gateways.go'
+}

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -85,6 +86,32 @@ expect:
 func TestRollingUpdate(t *testing.T) {
 	if got := strings.Join(started(passTwice(t, web)), " "); got != "deployment-controller replicaset-controller" {
 		t.Errorf("want two controllers started, got %s", got)
+	}
+}
+
+// A controller of Kubernetes sends 30 requests at once, and 20 a second from then on.
+func TestAControllerKeepsItsRateLimit(t *testing.T) {
+	r := passTwice(t, `
+timeline:
+  - at: 1s
+    name: scaled
+    apply:
+      apiVersion: apps/v1
+      kind: ReplicaSet
+      metadata: {namespace: default, name: web}
+      spec: {replicas: 60, selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: web}]}}}
+until: 5s
+expect:
+  - {name: created, eventually: 'pods().size() == 60', within: 3s, of: scaled}
+`)
+	early := 0
+	for _, s := range r.Trace.Steps {
+		if s.Point.Process == "replicaset-controller" && s.Point.Verb == "create" && s.Point.Kind == "Pod" && s.At < 2*time.Second {
+			early++
+		}
+	}
+	if early < 30 || early > 50 {
+		t.Errorf("expected 30 to 50 creations in the first second, found %d", early)
 	}
 }
 
