@@ -114,6 +114,10 @@ func (b *Backoff) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 		FormatTime(b.Delay(0)), FormatTime(b.Delay(1)), FormatTime(b.Delay(2)), FormatTime(b.Cap), b.Key, b.Queue, b.Process)
 	n := len(attempts)
 	for i := 1; i < n; i++ {
+		if before := attempts[i-1].Delay; before > 0 && attempts[i].Delay == b.Delay(0) && b.Delay(1) > b.Delay(0) {
+			return c.fails(attempts[i].Start, expected, fmt.Sprintf("attempt %d failed, but called Forget before its retry, so the delay began again at %s",
+				i, FormatTime(b.Delay(0))))
+		}
 		if a := attempts[i]; a.Delay > 0 && (waited(attempts, i)-a.Delay).Abs() >= max(m.jitter, time.Microsecond) {
 			return c.fails(a.Start, expected, fmt.Sprintf("found %d attempts; the delay before attempt %d is wrong:", n, i+1), delays(attempts, i))
 		}

@@ -56,6 +56,11 @@ func TestBackoff(t *testing.T) {
 			verdict{true, s + 24*ms, "5 attempts, each after the expected delay"}},
 		{"not reset after a success", 0, func(q *queue) { q.fail(0); q.succeed(5 * ms); q.fail(s); q.fail(10 * ms) },
 			verdict{false, s + 18*ms, widgetDelays + "found 4 attempts; the delay before attempt 4 is wrong:\n  5ms, (backoff reset, 1s), >>10ms<< (expected 5ms)"}},
+		{"forgotten before each retry", 0, func(q *queue) {
+			for range 3 {
+				q.attempt(5*ms, lockstep.QueueForget, lockstep.QueueRateLimited)
+			}
+		}, verdict{false, 17 * ms, widgetDelays + "attempt 2 failed, but called Forget before its retry, so the delay began again at 5ms"}},
 		{"reset after a restart", 0, func(q *queue) {
 			q.fail(0)
 			q.fail(5 * ms)

@@ -1,7 +1,9 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -11,6 +13,7 @@ import (
 // Limits that keep an explanation short enough to read.
 const (
 	maxKeys       = 20
+	maxKeysOfMain = 3
 	maxLogs       = 5
 	maxReads      = 5
 	maxDeliveries = 8
@@ -24,15 +27,44 @@ const (
 func explain(t *engine.Trace, until time.Duration, limiters []Limiter) []string {
 	var lines []string
 	all := Keys(t, until, limiters...)
-	for _, k := range all[:min(len(all), maxKeys)] {
+	shown := mostTelling(t, until, all)
+	for _, k := range shown {
 		for _, line := range k.explain() {
 			lines = append(lines, wrap(line)...)
 		}
 	}
-	if len(all) > maxKeys {
-		lines = append(lines, fmt.Sprintf("and %d more keys", len(all)-maxKeys))
+	if len(all) > len(shown) {
+		lines = append(lines, fmt.Sprintf("and %d more keys", len(all)-len(shown)))
 	}
 	return lines
+}
+
+// mostTelling returns the keys to describe. A main function has dozens, most of which were done before the timeline began.
+// Its likeliest keys are those that an event of the timeline has woken, and that the latest event has not. Without such keys,
+// the most recently reconciled ones are shown.
+func mostTelling(t *engine.Trace, until time.Duration, all []*Key) []*Key {
+	var events []time.Duration
+	for i := range t.Steps {
+		if s := &t.Steps[i]; s.Point.Process == engine.User && s.At <= until {
+			events = append(events, s.At)
+		}
+	}
+	var shown, ofMain, leftBehind []*Key
+	for _, k := range all {
+		switch {
+		case !k.ofMain:
+			shown = append(shown, k)
+		case len(events) > 0 && events[0] <= k.Last() && k.Last() < events[len(events)-1]:
+			leftBehind = append(leftBehind, k)
+		default:
+			ofMain = append(ofMain, k)
+		}
+	}
+	if len(leftBehind) > 0 {
+		ofMain = leftBehind
+	}
+	slices.SortStableFunc(ofMain, func(a, b *Key) int { return cmp.Compare(b.Last(), a.Last()) })
+	return slices.Concat(shown[:min(len(shown), maxKeys)], ofMain[:min(len(ofMain), maxKeysOfMain)])
 }
 
 func (k *Key) explain() []string {
@@ -52,6 +84,9 @@ func (k *Key) explain() []string {
 	for _, of := range missed[:min(len(missed), maxDeliveries)] {
 		first := &k.trace.Steps[of[0]]
 		line := fmt.Sprintf("  later %s at %s enqueued nothing", first.Point.Action(), FormatTime(first.At))
+		if k.ofMain {
+			line += " in that queue"
+		}
 		if more := len(of) - 1; more == 1 {
 			line += ", nor did the next event for that object"
 		} else if more > 1 {

@@ -215,3 +215,31 @@ func TestDroppedNamesOnlyDeliveriesThatEnqueuedNothing(t *testing.T) {
 		t.Errorf("explanation (-want +got):\n%s", diff)
 	}
 }
+
+// A whole program has many keys, and enqueues one of them for nearly every event.
+func TestExplainNamesTheKeyOfAMainFunctionThatTheLastEventLeftBehind(t *testing.T) {
+	var y traceBuilder
+	reconcile := func(at time.Duration, queue, key string) {
+		for _, n := range []engine.Note{{Op: lockstep.QueueAdd}, {Op: lockstep.QueueGet, Text: "main"}, {Op: lockstep.QueueDone}} {
+			n.At, n.Process, n.Source, n.Key, n.After = at, process, queue, key, len(y.Steps)
+			y.Notes = append(y.Notes, n)
+		}
+	}
+	happens := func(at time.Duration, kind, object string) {
+		y.Steps = append(y.Steps, engine.Step{Point: engine.Point{Process: engine.User, Verb: "apply", Kind: kind, Object: object}, At: at})
+		y.deliver(at+ms, kind, object, engine.Added)
+	}
+	reconcile(ms, "nodes", "node-a")
+	happens(20*s, "Widget", "default/widget")
+	reconcile(20*s+ms, "widgets", "default/widget")
+	happens(30*s, "Pod", "default/target")
+	reconcile(30*s+ms, "pods", "default/target")
+	want := []string{
+		"default/widget was dropped: attempt 1, from 20.001s to 20.001s, did not requeue it (web-controller, queue widgets)",
+		"  later deliver Pod default/target ADDED at 30.001s enqueued nothing in that queue",
+		"and 2 more keys",
+	}
+	if diff := cmp.Diff(want, explain(&y.Trace, 40*s, nil)); diff != "" {
+		t.Errorf("-want +got:\n%s", diff)
+	}
+}

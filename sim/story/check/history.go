@@ -21,6 +21,7 @@ type Key struct {
 	queued   instant // when the key was enqueued, if it is in the queue
 	retry    delayedAdd
 	lost     instant // when the key's process stopped, discarding the queue
+	ofMain   bool    // the queue is one of the many that a main function may have
 }
 
 // An Attempt is one reconcile of a key, from the queue's Get to its Done.
@@ -175,6 +176,7 @@ func (k *Key) wait(due time.Duration, limited bool) {
 
 func (k *Key) get(i int, n *engine.Note) {
 	a := Attempt{Start: n.At, Running: true, FirstNote: i, FirstStep: n.After}
+	k.ofMain = n.Text != ""
 	if k.failures > 0 {
 		a.Delay, a.Cap = k.limiter.Delay(k.failures-1), k.limiter.Cap
 	}

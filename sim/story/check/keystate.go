@@ -159,12 +159,16 @@ func (k *Key) Missed() [][]int {
 	return all
 }
 
-// enqueuing returns the numbers of the steps after which the process enqueued a key.
+// enqueuing returns the numbers of the steps after which the process enqueued a key. Of a main function, only the key's own
+// queue counts, because some other controller of a whole program reacts to nearly every event.
 func (k *Key) enqueuing() map[int]bool {
 	steps := map[int]bool{}
 	for i := range k.trace.Notes {
 		n := &k.trace.Notes[i]
-		if n.Process == k.Process && (n.Op == lockstep.QueueAdd || n.Op == lockstep.QueueAddAfter || n.Op == lockstep.QueueRateLimited) {
+		if n.Process != k.Process || k.ofMain && n.Source != k.Queue {
+			continue
+		}
+		if n.Op == lockstep.QueueAdd || n.Op == lockstep.QueueAddAfter || n.Op == lockstep.QueueRateLimited {
 			steps[n.After] = true
 		}
 	}

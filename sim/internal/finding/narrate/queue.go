@@ -18,10 +18,14 @@ func (f *Failure) burst() finding.Account {
 	if b == nil {
 		return finding.Account{}
 	}
+	fails := "the reconcile"
+	if b.Failed >= 0 {
+		fails = action(&f.Run.Trace.Steps[b.Failed])
+	}
 	return finding.Account{
 		Title: actor(b.Process) + " retries " + b.Key + " without back-off",
 		Effect: []string{fmt.Sprintf("while %s fails, the key is reconciled %d times in %s",
-			action(&f.Run.Trace.Steps[b.Failed]), retries.Count, span((b.To - b.From).Round(time.Millisecond)))},
+			fails, retries.Count, span((b.To - b.From).Round(time.Millisecond)))},
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 // that function.
 func (q *inquiry) withoutBackOff(d Diagnosis) Diagnosis {
 	burst := retries.FirstBurst(q.Run.Trace)
-	if burst == nil {
+	if burst == nil || burst.Failed < 0 {
 		return d
 	}
 	failed := &q.Run.Trace.Steps[burst.Failed]

@@ -25,7 +25,8 @@ type Burst struct {
 	Process, Queue, Key string
 	// From and To are when the first and the last attempt of the series began.
 	From, To time.Duration
-	// Failed is the index of the step with the last request that has failed.
+	// Failed is the index of the step at which a request of the last attempt has failed, or -1 if that attempt has only asked
+	// for a rate-limited retry.
 	Failed int
 }
 
@@ -33,8 +34,9 @@ type Burst struct {
 type attempt struct {
 	// firstStep is the number of steps before the attempt, and failed the step of its last failed request, or -1.
 	firstStep, failed int
-	// requeued reports that the key was added with a delay since the attempt began, and woken that it was added at once.
-	requeued, woken bool
+	// requeued reports that the key was added with a delay since the attempt began, limited that the rate limiter has chosen
+	// that delay, and woken that the key was added at once.
+	requeued, limited, woken bool
 	// starts holds when this attempt and those of its series began.
 	starts []time.Duration
 }
@@ -49,7 +51,7 @@ func FirstBurst(t *engine.Trace) *Burst {
 		switch {
 		case n.Op == lockstep.QueueGet:
 			next := &attempt{firstStep: n.After, failed: -1}
-			if a != nil && a.failed >= 0 && a.requeued && !a.woken {
+			if a != nil && (a.limited || a.failed >= 0 && a.requeued) && !a.woken {
 				next.starts = a.starts[max(0, len(a.starts)-Count):]
 			}
 			next.starts, latest[key] = append(next.starts, n.At), next
@@ -60,7 +62,7 @@ func FirstBurst(t *engine.Trace) *Burst {
 		case n.Op == lockstep.QueueAdd:
 			a.woken = true
 		case n.Op == lockstep.QueueAddAfter || n.Op == lockstep.QueueRateLimited:
-			a.requeued = true
+			a.requeued, a.limited = true, n.Op == lockstep.QueueRateLimited
 		case n.Op == lockstep.QueueDone:
 			a.failed = lastFailure(t, n.Process, a.firstStep, n.After)
 		}

@@ -32,15 +32,16 @@ func TestOnlyAFailingKeyThatRequeuesItselfAtOnceIsABurst(t *testing.T) {
 		run  *engine.Trace
 		want bool
 	}{
-		"a short fixed delay":      {retried(conflict, fixed(soon), lockstep.QueueAddAfter), true},
-		"forgotten before a retry": {retried(conflict, fixed(soon), lockstep.QueueForget, lockstep.QueueRateLimited), true},
-		"back-off":                 {retried(conflict, func(i int) time.Duration { return soon << i }, lockstep.QueueRateLimited), false},
-		"a fixed delay of 100 ms":  {retried(conflict, fixed(100*time.Millisecond), lockstep.QueueAddAfter), false},
-		"events start the retries": {retried(conflict, fixed(soon), lockstep.QueueRateLimited, lockstep.QueueAdd), false},
-		"a poll that succeeds":     {retried("200", fixed(soon), lockstep.QueueAddAfter), false},
-		"a poll for an object":     {retried("404 NotFound", fixed(soon), lockstep.QueueAddAfter), false},
+		"a short fixed delay":               {retried(conflict, fixed(soon), lockstep.QueueAddAfter), true},
+		"forgotten before a retry":          {retried(conflict, fixed(soon), lockstep.QueueForget, lockstep.QueueRateLimited), true},
+		"forgotten, with no failed request": {retried("200", fixed(soon), lockstep.QueueForget, lockstep.QueueRateLimited), true},
+		"back-off":                          {retried(conflict, func(i int) time.Duration { return soon << i }, lockstep.QueueRateLimited), false},
+		"a fixed delay of 100 ms":           {retried(conflict, fixed(100*time.Millisecond), lockstep.QueueAddAfter), false},
+		"events start the retries":          {retried(conflict, fixed(soon), lockstep.QueueRateLimited, lockstep.QueueAdd), false},
+		"a poll that succeeds":              {retried("200", fixed(soon), lockstep.QueueAddAfter), false},
+		"a poll for an object":              {retried("404 NotFound", fixed(soon), lockstep.QueueAddAfter), false},
 	} {
-		if got := FirstBurst(test.run); (got != nil) != test.want || got != nil && (got.Failed != Count-1 || got.To-got.From != Count*soon) {
+		if got := FirstBurst(test.run); (got != nil) != test.want || got != nil && (test.run.Steps[0].Failed() != (got.Failed == Count-1) || got.To-got.From != Count*soon) {
 			t.Errorf("%s: got %+v, want a burst: %t", name, got, test.want)
 		}
 	}
