@@ -80,8 +80,7 @@ func (q contractInquiry) setter(path []visit, wrong oracle.Difference) Mark {
 	return a.mark(SetsField)
 }
 
-// errorOrigin marks where the error arises with which the last reconcile fails. It follows the error back from the
-// reconciler through the functions that only pass it on.
+// errorOrigin marks where the error arises with which the last reconcile fails.
 func (q contractInquiry) errorOrigin() Mark {
 	last := lastIndex(q.steps, func(s engine.Step) bool { return q.program.isRequest(&s) })
 	if last < 0 {
@@ -93,11 +92,6 @@ func (q contractInquiry) errorOrigin() Mark {
 	if i < 0 || !q.listing.failsAt(reconcile[i].Waypoint) {
 		return Mark{}
 	}
-	for {
-		callee := q.program.guardOf(reconcile, i) - 1
-		if callee < 0 || !q.listing.failsAt(reconcile[callee].Waypoint) {
-			return returnAt(reconcile[:i], reconcile[i].Waypoint).mark(Fails)
-		}
-		i = callee
-	}
+	i = q.listing.originOf(q.program, reconcile, i)
+	return returnAt(reconcile[:i], reconcile[i].Waypoint).mark(Fails)
 }
