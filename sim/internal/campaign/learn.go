@@ -45,6 +45,8 @@ type Learner struct {
 	kindsChecked bool
 	// creations holds a hash of each sample's creation, up to the time at which its other scenarios begin to differ.
 	creations map[*discover.Sample]uint64
+	// needed holds the bounds that each sample's creation has taught.
+	needed map[*discover.Sample][]check.Bound
 }
 
 // Created are the named scenarios of the chosen samples.
@@ -225,7 +227,7 @@ func (l *Learner) learn(t *loop.T, sc *workload.Scenario) (ok bool, err error) {
 			noteMasked(l.Log, oracle.SameEnd, state.MaskedInFinalState(process, runs[0]))
 		}
 	}
-	sc.SetBounds(bounds, steady, packs.Simulator().Catalog().Kinds)
+	sc.SetBounds(l.withCreation(sc, bounds), steady, packs.Simulator().Catalog().Kinds)
 	l.Log.Notify(notice.Ran, fmt.Sprintf("%s: %d steps, %s", sc.Name, len(runs[0].Steps), outcomeOf(sc)), l.remarks(sc, runs[0])...)
 	l.Triage.Passed(l.Triage.NewReport(sc), first.Last)
 	if tightened { // the normal runs exceed the new bounds: this reports them
@@ -233,6 +235,22 @@ func (l *Learner) learn(t *loop.T, sc *workload.Scenario) (ok bool, err error) {
 		return again.Traces != nil, err
 	}
 	return true, nil
+}
+
+// withCreation raises the bounds of a generated history to those of its sample's creation. A quick deletion may cut the runs
+// without faults short, and a fault then lets the operator create an object that it does need.
+func (l *Learner) withCreation(sc *workload.Scenario, bounds []check.Bound) []check.Bound {
+	if !sc.Generated || sc.Period != 0 {
+		if sc.OnlyCreates() {
+			l.needed[sc.Sample] = bounds
+		}
+		return bounds
+	}
+	ofCreation, _ := check.Instead(bounds, l.needed[sc.Sample])
+	for i, b := range bounds {
+		ofCreation[i].Count = max(ofCreation[i].Count, b.Count)
+	}
+	return ofCreation
 }
 
 // waivers returns what the end state of a scenario leaves out: the user's entries, and the kinds that cannot be compared.

@@ -17,6 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -72,6 +73,7 @@ func (l *Learner) basisOf(sc *workload.Scenario) basis {
 func (l *Learner) lessonOf(sc *workload.Scenario) *lesson {
 	if l.lessons == nil {
 		l.creations, l.lessons = map[*discover.Sample]uint64{}, map[*workload.Scenario]*lesson{}
+		l.needed = map[*discover.Sample][]check.Bound{}
 	}
 	if l.lessons[sc] == nil {
 		l.lessons[sc] = &lesson{}

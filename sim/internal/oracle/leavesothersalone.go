@@ -270,10 +270,10 @@ func onlyAdds(d state.Diff) bool {
 }
 
 // isMixedUp reports whether a difference of a later object is more than an allocation, such as the next free port:
-// the object lacks a child, shares one with a peer, or has a peer's value.
+// the object lacks a child, shares one with a peer, or has a peer's value. A child that suits both may keep its first owner.
 func (c *company) isMixedUp(d state.Diff, end State) bool {
 	if d.FoundObject == nil || d.FoundObject.Created() < c.object.step {
-		return true
+		return !strings.HasPrefix(d.Field, "metadata.ownerReferences")
 	}
 	return d.Change == Changed && slices.ContainsFunc(end.Children(), func(o *state.Object) bool {
 		return o.Ref.Kind == d.Object.Kind && o.Created() < c.object.step && state.Equal(o.Last().Fields().Leaves[d.Field], d.Found)

@@ -15,7 +15,7 @@ func (j *judge) resumptionsAfter(d deletion) (all []state.Diff) {
 		return r.Step > d.step && len(operatorsFinalizers(j.ledger.Before(r.Step + 1).Objects[d.object.Ref])) == 0
 	})
 	hasPeer := slices.ContainsFunc(j.history.live(), func(m *manifest) bool { return m.ref.Kind == d.object.Ref.Kind })
-	if released < 0 || hasPeer {
+	if released < 0 || hasPeer || len(operatorsFinalizers(j.ledger.Before(d.step).Objects[d.object.Ref])) == 0 {
 		return nil
 	}
 	step := d.object.Revisions[released].Step

@@ -7,6 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -15,7 +16,8 @@ import (
 // A kinship is what failures with different IDs have in common if one change of the code fixes them all. For example, a
 // condition that lets an operator build a pod only once keeps both its image and its labels from being updated.
 type kinship struct {
-	// class is an act or a class of mistakes. where is a position or a ServiceAccount, and what a kind or an API group.
+	// class is an act or a class of mistakes. where
+	// is a place in the code or a ServiceAccount, and what a kind, a request, a condition or an API group.
 	class, where, what string
 }
 
@@ -26,12 +28,18 @@ func kinshipOf(f *findings.Finding) (_ kinship, ok bool) {
 	}
 	m, run := f.Marked, f.Diagnosis.Run
 	position := fmt.Sprintf("%s:%d", m.File, m.Line)
+	writer, kept := f.Diagnosis.Writer, keptAfterRemoval(f)
 	switch d := prepare.FirstDenial(run); {
+	case kept != "" && writer.File != "" && m.Act != rootcause.IgnoresEvent && m.Act != rootcause.Skips:
+		// The marked lines build the fields, but the one update that they all pass is what fails to remove them.
+		return kinship{ids.RemovalIgnored, fmt.Sprintf("%s:%d", writer.File, writer.Line), kept}, true
 	case f.Cause.Check == check.NoForbidden && d != nil:
 		// The core group has resources for every purpose, but the rule for any other group usually lists all that it has.
 		return kinship{ids.Denied, d.User, d.Permission.Group}, d.Permission.Group != ""
 	case (m.Act == rootcause.Skips || m.Act == rootcause.SkipsField) && m.Condition != "" && m.Failed == "" && m.Stale == "":
 		return kinship{ids.Decides, position, m.Condition}, true
+	case m.Act == rootcause.DropsError && m.Failed != "":
+		return kinship{ids.DropsError, m.File + " " + m.Function, m.Failed}, true
 	case m.Act == rootcause.IgnoresEvent:
 		for _, step := range slices.Backward(run.Trace.Steps) {
 			if state.IsUserAction(&step) && len(step.Changes) > 0 {
@@ -40,6 +48,19 @@ func kinshipOf(f *findings.Finding) (_ kinship, ok bool) {
 		}
 	}
 	return kinship{}, false
+}
+
+// keptAfterRemoval returns the kind of a child that keeps a field which a fresh object lacks, or "" for any other failure.
+func keptAfterRemoval(f *findings.Finding) string {
+	for _, v := range f.Diagnosis.Run.Violations {
+		if v.Check != f.Cause.Check || v.Oracle != oracle.PathIndependent || len(v.Differences) == 0 {
+			continue
+		}
+		if d := v.Differences[0]; d.Field != "" && d.Expected == nil && !state.IsStatus(d.Field) {
+			return d.Object.Kind
+		}
+	}
+	return ""
 }
 
 // joinKin gives a failure the ID of an earlier finding with the same kinship. Its own ID remains as a former one, so a

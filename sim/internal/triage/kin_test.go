@@ -7,6 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -36,5 +37,36 @@ func TestDenialsInOneAPIGroupAreOneFinding(t *testing.T) {
 	}
 	if len(c.Groups) != 3 {
 		t.Errorf("expected one finding for the group and one for each core resource, found %d", len(c.Groups))
+	}
+}
+
+func TestFieldsThatOneUpdateNeverRemovesAreOneFinding(t *testing.T) {
+	var c Findings
+	for i, test := range []struct {
+		writer   int
+		expected any
+	}{{40, nil}, {40, nil}, {70, nil}, {40, "another value"}} {
+		f := failureOf("", fmt.Sprint("builder", i))
+		d := oracle.Difference{Object: engine.Ref{Kind: "Deployment"}, Field: fmt.Sprint("spec.field", i), Expected: test.expected, Found: "old"}
+		f.Diagnosis.Run = &simrun.Result{Violations: []simrun.Violation{{Check: f.Cause.Check, Oracle: oracle.PathIndependent, Differences: []oracle.Difference{d}}}}
+		f.Marked, f.Diagnosis.Writer = rootcause.Mark{File: "pods.go", Line: i, Act: rootcause.SetsField}, rootcause.Mark{File: "sync.go", Line: test.writer}
+		c.joinKin(f)
+		c.addAll(&findings.Report{Scenario: "edit"}, f)
+	}
+	if len(c.Groups) != 3 {
+		t.Errorf("expected one finding for each update and one for the wrong value, found %d", len(c.Groups))
+	}
+}
+
+func TestOneDroppedErrorIsOneFinding(t *testing.T) {
+	var c Findings
+	for i, failed := range []string{"create Role", "create Role", "delete Role"} {
+		f := failureOf("", fmt.Sprint("caller", i))
+		f.Diagnosis.Run, f.Marked = &simrun.Result{}, rootcause.Mark{File: "roles.go", Line: i, Function: "sync", Act: rootcause.DropsError, Failed: failed}
+		c.joinKin(f)
+		c.addAll(&findings.Report{Scenario: "created"}, f)
+	}
+	if len(c.Groups) != 2 {
+		t.Errorf("expected one finding for each request, found %d", len(c.Groups))
 	}
 }

@@ -38,6 +38,7 @@ var discounts = []struct {
 }{
 	{"another client has to corrupt the data of a child", (*weighing).needsSabotage},
 	{"only annotations differ", (*weighing).touchesOnlyAnnotations},
+	{"a child only has another of its possible owners", (*weighing).hasOnlyOtherOwner},
 	{"the status only lacks a condition that is not about readiness", (*weighing).lacksOnlyConditions},
 	{"the effect ends with the fault", (*weighing).endsWithFault},
 	{"the sample has never worked in the simulation", (*weighing).needsBrokenSample},
@@ -103,6 +104,14 @@ func IsAboutAnnotations(run *simrun.Result, name string) bool {
 
 func (w *weighing) touchesOnlyAnnotations() bool {
 	return w.onlyDiffers(func(d oracle.Difference) bool { return strings.HasSuffix(d.Path(), "metadata.annotations") })
+}
+
+// hasOnlyOtherOwner reports whether only owners differ, and each child has one. Of two objects that need the same child, the
+// first usually becomes its owner.
+func (w *weighing) hasOnlyOtherOwner() bool {
+	return w.check == oracle.PathIndependent && w.onlyDiffers(func(d oracle.Difference) bool {
+		return strings.HasPrefix(d.Field, "metadata.ownerReferences") && len(jsonobj.Items(w.end.Content(d.Object), "metadata", "ownerReferences")) > 0
+	})
 }
 
 func (w *weighing) lacksOnlyConditions() bool {

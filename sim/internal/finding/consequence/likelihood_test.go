@@ -57,6 +57,17 @@ func TestUnlikelyAndSlightFailuresRankLower(t *testing.T) {
 	}
 }
 
+func TestAnotherOwnerIsMinorButNoOwnerIsNot(t *testing.T) {
+	for owners, want := range map[string]Level{"[{kind: Site, name: second}]": Minor, "[]": Drift} {
+		r := runOf(t, "| operator Service shop metadata: {ownerReferences: "+owners+"}")
+		lost := differs("Service shop", "metadata.ownerReferences[shop]", oracle.Missing)
+		r.Violations = []simrun.Violation{{Check: oracle.PathIndependent, Differences: []oracle.Difference{lost}}}
+		if got, _ := Weigh(Drift, r, oracle.PathIndependent, Circumstances{}); got != want {
+			t.Errorf("owners %s: got %v, want %v", owners, got, want)
+		}
+	}
+}
+
 func TestASampleThatNeverWorkedLowersALoopButNoPanic(t *testing.T) {
 	for name, want := range map[string]Level{check.HotLoop: Minor, check.NoPanic: Drift, check.NoForbidden: Drift} {
 		if got, _ := Weigh(Drift, runOf(t, ""), name, Circumstances{NeverReady: true}); got != want {
