@@ -19,7 +19,7 @@ func TestSkip(t *testing.T) {
 	for _, entry := range c.Expect(Timing{}) {
 		names = append(names, entry["name"])
 	}
-	if diff := cmp.Diff([]any{"deletions-end", "complaints-end", "loops-end", "growth-ends", NoMoreThanNeeded}, names); diff != "" {
+	if diff := cmp.Diff([]any{"deletions-end", "complaints-end", RetriesBackOff, "loops-end", "growth-ends", NoMoreThanNeeded}, names); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }

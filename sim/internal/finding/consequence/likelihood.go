@@ -102,8 +102,9 @@ func IsAboutAnnotations(run *simrun.Result, name string) bool {
 	return (&weighing{failure: newFailure(run), check: name}).touchesOnlyAnnotations()
 }
 
+// touchesOnlyAnnotations does not count those of a pod template, because they configure the pods, and a change restarts them.
 func (w *weighing) touchesOnlyAnnotations() bool {
-	return w.onlyDiffers(func(d oracle.Difference) bool { return strings.HasSuffix(d.Path(), "metadata.annotations") })
+	return w.onlyDiffers(func(d oracle.Difference) bool { return d.Path() == "metadata.annotations" })
 }
 
 // hasOnlyOtherOwner reports whether only owners differ, and each child has one. Of two objects that need the same child, the

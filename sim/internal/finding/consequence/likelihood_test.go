@@ -43,6 +43,7 @@ func TestUnlikelyAndSlightFailuresRankLower(t *testing.T) {
 		{"corrupted data breaks another child", corrupted, port, Circumstances{Healing: never}, Outage, Minor},
 		{"edited data is not reverted", corrupted, differs("ConfigMap shop", "data.state", oracle.Changed), Circumstances{}, Drift, Drift},
 		{"an annotation", "", differs("Service shop", "metadata.annotations.a.io/b", oracle.Missing), Circumstances{}, Drift, Minor},
+		{"an annotation of pods", "", differs("Deployment shop", "spec.template.metadata.annotations.a", oracle.Missing), Circumstances{}, Drift, Drift},
 		{"a label", "", differs("Service shop", "metadata.labels.a", oracle.Missing), Circumstances{}, Drift, Drift},
 		{"a lost condition", conditions, differs("Site shop", "status.conditions[Scrubbed]", oracle.Missing), Circumstances{Faults: faults{rejected}}, WrongStatus, Minor},
 		{"a lost Ready", conditions, differs("Site shop", "status.conditions[Ready]", oracle.Missing), Circumstances{Faults: faults{rejected}}, WrongStatus, WrongStatus},

@@ -126,7 +126,10 @@ func TestARequeuedErrorIsNotDropped(t *testing.T) {
 	dropped, trace := runs.diagnose(), runs.failing.Trace
 	for i, s := range trace.Steps {
 		if s.Failed() {
-			trace.Notes = append(trace.Notes, engine.Note{At: s.At, Process: s.Point.Process, Op: lockstep.QueueRateLimited, After: i + 1})
+			for _, n := range []engine.Note{{Op: lockstep.QueueGet, After: i}, {Op: lockstep.QueueRateLimited, After: i + 1}, {Op: lockstep.QueueDone, After: i + 1}} {
+				n.At, n.Process, n.Source = s.At, s.Point.Process, "widgets"
+				trace.Notes = append(trace.Notes, n)
+			}
 		}
 	}
 	if late := runs.diagnose(); dropped.Mark.Act != rootcause.DropsError || late.Mark.Act != rootcause.RunsLast || late.Former != dropped.Mistake {

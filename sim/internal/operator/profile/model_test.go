@@ -63,7 +63,7 @@ func TestScenariosOfAModelRunTheProgram(t *testing.T) {
 	}
 	rated := parse(all[1].WithVerdicts)
 	first := map[string]any{"name": "soon", "eventually": "ready", "within": "1s", "of": "20s", "variants": []any{"fixed"}}
-	if checks := rated["expect"].([]any); !cmp.Equal(checks[0], any(first)) || len(checks) != 3 || rated["verdicts"] == nil || !strings.Contains(string(all[1].WithVerdicts), "type: toy") {
+	if checks := rated["expect"].([]any); !cmp.Equal(checks[0], any(first)) || len(checks) != 4 || rated["verdicts"] == nil || !strings.Contains(string(all[1].WithVerdicts), "type: toy") {
 		t.Errorf("want the model's type, verdicts and checks, found\n%s", all[1].WithVerdicts)
 	}
 	m.Omitted = nil
