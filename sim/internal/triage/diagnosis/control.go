@@ -23,7 +23,7 @@ var controls = []control{{seed: 1, jitter: 1}, {seed: 2, jitter: 0.5}, {jitter: 
 // A loop gets responses that take as long as watch events, so that either may arrive first, as on a real server. Its
 // requests are then slower, and fewer of them in a second make a hot loop.
 const (
-	loopAnswer  = 2 * time.Millisecond
+	loopLatency = 2 * time.Millisecond
 	loopRepeats = 75
 )
 
@@ -38,7 +38,7 @@ func NeedsTiming(run func(loop.Case) *simrun.Result, c loop.Case, s *simrun.Stor
 		other := c
 		other.Seed, other.Latency.Jitter = c.Seed+control.seed, control.jitter
 		if isLoop {
-			other.Latency.Answer, other.Limits.PerKey = loopAnswer, loopRepeats
+			other.Latency.Answer, other.Latency.Deliver, other.Limits.PerKey = loopLatency, loopLatency, loopRepeats
 		}
 		r := run(other)
 		if r.Status != simrun.Judged || slices.ContainsFunc(r.Failed(), func(failed string) bool {
