@@ -79,13 +79,13 @@ func TestTrySaysWhichStepAlwaysFailed(t *testing.T) {
 	}
 }
 
-// newStampingRepository returns the fixture with a loop that runs while a condition holds. The operator stamps a part
+// newStampingRepository returns the fixture with a loop that runs while a condition holds. The operator stamps its only part
 // anew until its cache shows the latest stamp, which a cache that always lags never does. It then runs a statement.
 func newStampingRepository(t *testing.T, condition, statement string) *repository {
 	r := newRepository(t, "")
 	r.sample("{size: 1}")
 	r.write("cmd/stamp.go", "package main\n\nvar stamp int\n")
-	r.replace("cmd/widgets.go", "	label, err := label(w)\n", `	if len(parts) > 0 && `+condition+` {
+	r.replace("cmd/widgets.go", "	label, err := label(w)\n", `	if len(parts) == 1 && `+condition+` {
 		if part := parts[0]; part.Data["stamp"] != strconv.Itoa(stamp) {
 			stamp++
 			part.APIVersion, part.Kind, part.Metadata.ResourceVersion, part.Data = "v1", "ConfigMap", "", maps.Clone(part.Data)
