@@ -23,7 +23,10 @@ func TestSearchedChecksOfCheckoutsHavePlainWords(t *testing.T) {
 func checkPlainWords(t *testing.T, sc profile.Scenario) {
 	t.Helper()
 	var file struct {
-		Expect []struct{ Name, Title, Effect, NoWriteLoop string }
+		Expect []struct {
+			Name, Title, Effect, NoWriteLoop string
+			RetriesBackOff                   bool
+		}
 	}
 	if err := yaml.Unmarshal(sc.Text, &file); err != nil {
 		t.Fatal(err)
@@ -31,7 +34,7 @@ func checkPlainWords(t *testing.T, sc profile.Scenario) {
 	var names []string
 	for _, c := range file.Expect {
 		names = append(names, c.Name)
-		if c.NoWriteLoop == "" && (c.Title == "" || c.Effect == "") { // a write loop is described from the run
+		if c.NoWriteLoop == "" && !c.RetriesBackOff && (c.Title == "" || c.Effect == "") { // a loop is described from the run
 			t.Errorf("%s: the check %s lacks a title or an effect", sc.Name, c.Name)
 		}
 	}

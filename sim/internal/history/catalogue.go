@@ -74,7 +74,7 @@ func (s *Subject) FieldAt(path string) (found *delta.Field) {
 
 // WithOtherTexts returns a history in which the first two generated texts of each field have changed places, and the fields
 // for which that makes a difference. A text from the repository, a choice of an enum and a number are meant as they are.
-func (s *Subject) WithOtherTexts(h History) (_ History, fields []string) {
+func (h History) WithOtherTexts(s *Subject) (_ History, fields []string) {
 	other := h.mapChanges(func(c delta.Change) []delta.Change {
 		f := s.FieldAt(c.Path.String())
 		_, isText := c.Value.(string)

@@ -73,7 +73,7 @@ func TestBackoff(t *testing.T) {
 		{"fewer than demanded", 3, func(q *queue) { q.fail(0); q.fail(5 * ms) }, verdict{false, 10 * s, widgetDelays + "expected 3 attempts, found 2\n  5ms"}},
 		{"more than demanded", 1, func(q *queue) { q.fail(0); q.fail(5 * ms) }, verdict{false, 10 * s, widgetDelays + "expected 1 attempts, found 2\n  5ms"}},
 		{"a single attempt", 0, func(q *queue) { q.fail(0) }, verdict{false, 10 * s, widgetDelays + "expected at least 2 attempts, found 1"}},
-		{"none", 0, func(q *queue) {}, verdict{false, 10 * s, widgetDelays + "expected at least 2 attempts, found 0"}},
+		{"none", 0, func(q *queue) {}, verdict{false, 10 * s, widgetDelays + "expected at least 2 attempts, found 0\nno queue of c is traced, or none was used"}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -108,7 +108,7 @@ func (p *Pipeline) programThatReads(sample *discover.Sample) *candidate {
 	if p.Subject.Choice.Main != "" || p.Subject.Tree != nil || o.Profile != nil {
 		return nil
 	}
-	for _, folder := range o.OtherControllers() {
+	for _, folder := range discover.OtherControllers(o) {
 		c := candidate{choice: p.Subject.Choice, guess: prepare.Guess{
 			Kind: prepare.GuessedProgram, Value: folder, Topic: notice.Replaced,
 			Text: fmt.Sprintf("the program %s with %s", o.Programs[0].Dir, folder), Why: "which reads the kind " + sample.GetKind() + " (--main overrides this)",

@@ -20,7 +20,7 @@ func (p *planner) awaitBinding(then state.Snapshot) {
 }
 
 // expansionGuard returns the commands that end the script without a verdict if the claim cannot grow.
-func (p *Plan) expansionGuard() string {
+func (p script) expansionGuard() string {
 	return fmt.Sprintf(`class=$(k -n %s get %s --ignore-not-found -o 'jsonpath={.spec.storageClassName}')
 [[ ! $class ]] || TIMEOUT=0 holds 0 '' "storageclasses.storage.k8s.io/$class" '{.allowVolumeExpansion}' = true ||
   { echo 'No fix can make the claim grow: use a cluster whose StorageClass allows expansion'; exit 2; }

@@ -20,7 +20,7 @@ const (
 
 // clusterScoped returns the cluster-scoped objects that the steps write, and those of them that the steps create. The
 // others are the operator's children. The plan's own Namespaces do not count.
-func (p *Plan) clusterScoped() (written, created []object) {
+func (p script) clusterScoped() (written, created []object) {
 	for _, s := range slices.Concat(p.steps, p.release) {
 		if s.verb == await || s.verb == sleep || s.ref.Namespace != "" || s.kind == "Namespace" && slices.Contains(p.namespaces, s.ref.Name) {
 			continue
@@ -37,7 +37,7 @@ func (p *Plan) clusterScoped() (written, created []object) {
 
 // uidVariable returns the variable that holds the UID of an object once the script has created it, or "" if the clean-up
 // needs none.
-func (p *Plan) uidVariable(o object) string {
+func (p script) uidVariable(o object) string {
 	if _, created := p.clusterScoped(); slices.Contains(created, o) {
 		return fmt.Sprint("uid", slices.Index(created, o)+1)
 	}
@@ -69,7 +69,7 @@ func targetsOf(all []object) string {
 }
 
 // writeSetUp writes the checks that nothing of the script exists yet, the clean-up, and the creation of the namespaces.
-func (p *Plan) writeSetUp(b *strings.Builder) {
+func (p script) writeSetUp(b *strings.Builder) {
 	written, created := p.clusterScoped()
 	if len(written) > 0 {
 		fmt.Fprintf(b, scriptOwnership, targetsOf(written))

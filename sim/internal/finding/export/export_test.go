@@ -134,8 +134,8 @@ func TestPlansPassAfterAFix(t *testing.T) {
 					if cluster == "envtest" {
 						given.StandIns = nil
 					}
-					fixed, err := p.rehearse(r, given, runner(t, fix))
-					if err != nil || !p.passesIn(fixed) {
+					fixed, err := (rehearser{p}).rehearse(r, given, runner(t, fix))
+					if err != nil || !(rehearser{p}).passesIn(fixed) {
 						t.Errorf("expected a pass with the fix %s in the %s, found a failure: %v", fix, cluster, err)
 					}
 				}

@@ -161,7 +161,7 @@ func longestGap(from time.Duration, times []time.Duration, to time.Duration) (lo
 
 // restsIn reports whether the script's check of a loop would pass in a rehearsal. A hot loop ends the run early, and
 // fails.
-func (p *Plan) restsIn(r recording) bool {
+func (p rehearser) restsIn(r recording) bool {
 	from := r.Trace.Steps[r.Events[len(r.Events)-1].Step].At + p.lead
 	return longestGap(from, r.changesOf(p.want.ref, p.createsAgain, from), r.Trace.End) >= p.hold
 }
@@ -182,6 +182,6 @@ rests() {
 `
 
 // rest returns the call that waits for the end of a loop.
-func (p *Plan) rest() string {
+func (p script) rest() string {
 	return fmt.Sprint("rests ", seconds(p.hold), " ", shellWord(p.want.ref.Namespace), " ", p.want.target(), " ", shellWord(p.want.path))
 }

@@ -86,7 +86,7 @@ func (p *planner) expectNoPanic(last action) error {
 }
 
 // whyAnotherPanic compares the panic of a rehearsal with that of the failing run.
-func (p *Plan) whyAnotherPanic(r recording) error {
+func (p rehearser) whyAnotherPanic(r recording) error {
 	if found := crashOf(r.Result); found.frame != p.crash.frame {
 		return fmt.Errorf("the operator panics at %s, not at %s", cmp.Or(found.frame, "another place"), cmp.Or(p.crash.frame, "the same place"))
 	}
@@ -140,7 +140,7 @@ survives() {
 `
 
 // survival returns the call that checks the log.
-func (p *Plan) survival() string {
+func (p script) survival() string {
 	call := fmt.Sprint("survives ", seconds(p.hold), " ", p.want.arguments())
 	if p.sawOperator {
 		return call

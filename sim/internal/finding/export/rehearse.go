@@ -38,14 +38,14 @@ func rehearseWith(r *simrun.Result, run Runner, o options) (*Plan, error) {
 		return nil, err
 	}
 	given, rehearsed := withoutFakes(r.Story.Given), p
-	whole, err := p.showsBug(r, given, run)
+	whole, err := rehearser{p}.showsBug(r, given, run)
 	if err != nil {
 		// The operator may watch only the namespace of its sample.
 		o.inPlace = true
 		inPlace, _ := planOf(r, o) // it has succeeded before
 		var again error
-		if whole, again = inPlace.showsBug(r, given, run); again != nil {
-			return nil, inPlace.explain(again, r, run)
+		if whole, again = (rehearser{inPlace}).showsBug(r, given, run); again != nil {
+			return nil, rehearser{inPlace}.explain(again, r, run)
 		}
 		if rehearsed = inPlace; len(p.namespaces) != 1 { // one of them is likely to be the operator's
 			return nil, fmt.Errorf("the finding needs the namespaces %s, and an exported test works in its own, where %w", strings.Join(inPlace.namespaces, " and "), err)
@@ -54,13 +54,16 @@ func rehearseWith(r *simrun.Result, run Runner, o options) (*Plan, error) {
 			inPlace.namespaces[0], p.namespaces[0]))
 	}
 	if p.noSpec == nil {
-		p.noSpec = rehearsed.whyNotInEnvtest(r, whole, run)
+		p.noSpec = rehearser{rehearsed}.whyNotInEnvtest(r, whole, run)
 	}
 	return p, nil
 }
 
+// A rehearser runs a plan in the simulation.
+type rehearser struct{ *Plan }
+
 // explain says what a rehearsal without fakes has lacked.
-func (p *Plan) explain(failure error, failing *simrun.Result, run Runner) error {
+func (p rehearser) explain(failure error, failing *simrun.Result, run Runner) error {
 	if fakes := fakesOf(failing.Story.Given); len(fakes) > 0 {
 		_, err := p.showsBug(failing, failing.Story.Given, run)
 		if err == nil {
@@ -72,7 +75,7 @@ func (p *Plan) explain(failure error, failing *simrun.Result, run Runner) error 
 }
 
 // whyNotInEnvtest rehearses the plan with only an API server. whole is its rehearsal in a whole cluster.
-func (p *Plan) whyNotInEnvtest(failing *simrun.Result, whole recording, run Runner) error {
+func (p rehearser) whyNotInEnvtest(failing *simrun.Result, whole recording, run Runner) error {
 	const lacks = "envtest has no scheduler, kubelet or controllers of Kubernetes, and in a simulated run without them, "
 	given := whole.Story.Given
 	given.StandIns, given.Pods = nil, nil
@@ -112,7 +115,7 @@ func withoutFakes(g story.Given) story.Given {
 }
 
 // showsBug rehearses the plan, and fails unless the expectation is unmet in the same way as in the failing run.
-func (p *Plan) showsBug(failing *simrun.Result, given story.Given, run Runner) (recording, error) {
+func (p rehearser) showsBug(failing *simrun.Result, given story.Given, run Runner) (recording, error) {
 	r, err := p.rehearse(failing, given, run)
 	if err != nil {
 		return r, err
@@ -130,7 +133,7 @@ func (p *Plan) showsBug(failing *simrun.Result, given story.Given, run Runner) (
 }
 
 // passesIn reports whether the expectation holds at the end of a rehearsal.
-func (p *Plan) passesIn(r recording) bool {
+func (p rehearser) passesIn(r recording) bool {
 	switch {
 	case p.crash != nil:
 		return crashOf(r.Result) == nil
@@ -146,7 +149,7 @@ const commandTime = 100 * time.Millisecond
 
 // rehearse runs the steps in the cluster of a failing run, with other initial state. It fails if a write is rejected, or
 // if a wait would not end.
-func (p *Plan) rehearse(failing *simrun.Result, given story.Given, run Runner) (recording, error) {
+func (p rehearser) rehearse(failing *simrun.Result, given story.Given, run Runner) (recording, error) {
 	s := *failing.Story.Scenario
 	s.Given, s.Timeline, s.Expect, s.Verdicts, s.Grace = given, nil, nil, story.Verdicts{}, 0
 	now := failing.Trace.Steps[failing.Events[0].Step].At

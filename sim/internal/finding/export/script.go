@@ -42,7 +42,12 @@ or_rejected() {
 `
 
 // Script returns the plan as a bash script that needs only kubectl.
-func (p *Plan) Script(scope Scope) (string, error) {
+func (p *Plan) Script(scope Scope) (string, error) { return script{p}.text(scope) }
+
+// A script writes a plan in bash.
+type script struct{ *Plan }
+
+func (p script) text(scope Scope) (string, error) {
 	_, created := p.clusterScoped()
 	if len(created) > 0 && scope != ClusterWide {
 		return "", fmt.Errorf("a script works only in a namespace of its own, and %s is cluster-scoped: allow that with --cluster-scoped", created[0])
@@ -86,7 +91,7 @@ func (p *Plan) Script(scope Scope) (string, error) {
 }
 
 // verdict returns the commands that fail while the bug is there, and the function that they need besides holds.
-func (p *Plan) verdict() (helper, commands string) {
+func (p script) verdict() (helper, commands string) {
 	switch commands = p.want.command(p.hold); {
 	case p.crash != nil:
 		return fmt.Sprintf(scriptLog, seconds(p.timeout)), p.survival()

@@ -61,7 +61,7 @@ func (q omissionInquiry) unfinished(omitted *engine.Step) (Diagnosis, bool) {
 		rejected.Former = d.Mistake
 		return rejected, true
 	}
-	if dropped && q.isRequeued(failed) {
+	if dropped && isRequeued(q.Run.Trace, failed, q.Check.At) {
 		late := q.lateRetry(failed)
 		late.Former = d.Mistake
 		return late, true

@@ -2,6 +2,7 @@ package rootcause
 
 import (
 	"slices"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
@@ -35,9 +36,9 @@ func (q *inquiry) withoutBackOff(d Diagnosis) Diagnosis {
 
 // isRequeued reports whether a traced work queue shows that the reconcile with a failed request has requeued its key with
 // back-off. The intervals between reconciles may not show a long back-off, because watch events start reconciles too.
-func (q omissionInquiry) isRequeued(failed *engine.Step) bool {
-	t, step := q.Run.Trace, stepOf(q.steps, failed.Point)
-	for _, k := range check.Keys(t, q.Check.At) {
+func isRequeued(t *engine.Trace, failed *engine.Step, until time.Duration) bool {
+	step := stepOf(t.Steps, failed.Point)
+	for _, k := range check.Keys(t, until) {
 		for _, a := range k.Attempts {
 			if k.Process != failed.Point.Process || step < a.FirstStep || step >= a.LastStep {
 				continue

@@ -117,7 +117,7 @@ const maxOtherPrograms = 3
 
 // OtherControllers returns the folders of the programs that contain controllers and do not run, the likeliest first. The
 // ranking of programs only orders them: a run shows which one watches a kind.
-func (o *Operator) OtherControllers() (all []string) {
+func OtherControllers(o *Operator) (all []string) {
 	for _, p := range o.Programs[1:] {
 		runs := slices.ContainsFunc(o.Companions, func(c Companion) bool { return c.Program == p.Dir })
 		if !runs && len(all) < maxOtherPrograms && o.repo.code.hasControllers(o.repo.code.closure(p.Dir)) {

@@ -72,7 +72,12 @@ func TestIdleFieldsNeedEvidence(t *testing.T) {
 	})
 	h := s.start(t)
 	h.unread = []string{"spec.color", "spec.tint"}
-	h.finish().wantFailures("the field spec.color of the Shop has no effect")
+	h.finish().wantFailures("the field spec.color of the Shop has no effect", "the field spec.tint of the Shop has no effect")
+	for _, f := range h.failures { // a description only makes the finding doubtful
+		if isExcused := f.Excuse.Needs != ""; isExcused != strings.Contains(f.Cause.Why, "spec.tint") {
+			t.Errorf("%s: got the excuse %q, want one only for the deprecated field", f.Cause.Why, f.Excuse.Needs)
+		}
+	}
 }
 
 // The source alone shows such a field, so its history is urgent. Only the first pass over the fields goes on beside it.

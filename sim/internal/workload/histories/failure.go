@@ -49,7 +49,7 @@ func (f *failure) place() string {
 // report passes a failure to triage. r is the latest run that has shown it.
 func (s *Subject) report(t *loop.T, f *failure, r *simrun.Result) {
 	if f.Excuse == (oracle.Excuse{}) {
-		f.Excuse = s.needsValue(t, f)
+		f.Excuse = f.needsValue(t, s)
 	}
 	f.verdict = t.Report(loop.Violation{Case: s.caseOf(f.history), Run: r, Check: f.Cause.Check, Claim: &f.Claim})
 	if f.verdict.Affects != nil {
@@ -59,8 +59,8 @@ func (s *Subject) report(t *loop.T, f *failure, r *simrun.Result) {
 
 // needsValue repeats the history of a failure with other generated texts. If that run passes every check, the first texts were
 // probably no valid input, although the schema admits them.
-func (s *Subject) needsValue(t *loop.T, f *failure) oracle.Excuse {
-	other, fields := s.WithOtherTexts(f.history)
+func (f *failure) needsValue(t *loop.T, s *Subject) oracle.Excuse {
+	other, fields := f.history.WithOtherTexts(s.Subject)
 	if len(fields) == 0 || stop.Hurried(t.Context()) || other.Script(&s.Target).Unusable {
 		return oracle.Excuse{}
 	}
