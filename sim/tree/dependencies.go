@@ -127,15 +127,17 @@ func (b *builder) editDependency(e *dependencyEdit, replace map[string]string) (
 		if e.isMissed {
 			b.warnWithout(e, "has a version that vmreplay does not know")
 		}
-		return "", nil //nolint:nilerr // another version
+		return "", nil
 	}
-	if rel, err := filepath.Rel(b.env["GOMODCACHE"], dir); err == nil && filepath.IsLocal(rel) {
-		if work := b.env["GOWORK"]; work != "" && work != "off" {
-			if e.isMissed {
-				b.warnWithout(e, "cannot be edited in a Go workspace")
-			}
-			return "", nil // -modfile is not allowed in a workspace
+	rel, err := filepath.Rel(b.env["GOMODCACHE"], dir)
+	isDownloaded := err == nil && filepath.IsLocal(rel)
+	if work := b.env["GOWORK"]; isDownloaded && work != "" && work != "off" {
+		if e.isMissed {
+			b.warnWithout(e, "cannot be edited in a Go workspace")
 		}
+		return "", nil // -modfile is not allowed in a workspace
+	}
+	if isDownloaded {
 		alias = filepath.Join(aliasRoot, filepath.Base(dir))
 		if replace[filepath.Join(alias, e.file)] == "" { // otherwise another edit of the module has made the alias
 			if err := aliasModule(dir, alias, replace); err != nil {

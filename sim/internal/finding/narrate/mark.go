@@ -75,21 +75,13 @@ func mark(m rootcause.Mark, explained bool) string {
 		return branch(m) + ", and so does not " + request + because
 	case rootcause.SkipsField:
 		return branch(m) + ", and so does not set the new value"
-	case rootcause.SetsField:
-		return "the marked line is the last to set the field before the object is written"
 	case rootcause.OmitsField:
 		return "the reconcile sends the marked request to " + request + " after the change, but with the field as it was"
-	case rootcause.MergesOnly:
-		return "the marked request is a merge patch of the desired object, which keeps each field that the object leaves out"
-	case rootcause.FindsNoChange:
-		return "the reconcile gets to the marked call after the change, but leaves the field as it is, and so sends no request"
 	case rootcause.LacksWrite:
 		if m.Condition != "" {
 			return branch(m) + ", which leads to the object's creation, and has no code to " + request
 		}
 		return "the marked line creates the object, and the reconcile has no code to " + request
-	case rootcause.Fails:
-		return "the error with which the reconcile fails arises at the marked line"
 	case rootcause.RunsLast:
 		if !explained {
 			return "no place was seen where the runs part; the marked line is the last that is known to have run"
@@ -103,8 +95,6 @@ func mark(m rootcause.Mark, explained bool) string {
 			return "the server rejects the marked request to " + request + " in every retry"
 		}
 		return "the marked line sends the request to " + request + " again and again"
-	case rootcause.Leaves:
-		return "no place was seen where the runs part; as a last resort, the marked line is a write of the object"
 	case rootcause.IgnoresEvent:
 		if explained {
 			return "the marked function belongs to the controller that should have run"
@@ -114,12 +104,19 @@ func mark(m rootcause.Mark, explained bool) string {
 		return "the reconcile never returns from the marked function after its request to " + request
 	case rootcause.Requeues:
 		return "after the request to " + m.Failed + " fails, the reconcile ends at the marked line, and is retried without back-off"
-	case rootcause.Panics:
-		return "the marked line panics"
-	case rootcause.IsDenied:
-		return "the marked line sends a request that the roles do not allow"
 	}
-	return ""
+	return sentenceOfAct[m.Act]
+}
+
+// sentenceOfAct holds what mark says about the acts that need no details.
+var sentenceOfAct = map[rootcause.Act]string{
+	rootcause.SetsField:     "the marked line is the last to set the field before the object is written",
+	rootcause.MergesOnly:    "the marked request is a merge patch of the desired object, which keeps each field that the object leaves out",
+	rootcause.FindsNoChange: "the reconcile gets to the marked call after the change, but leaves the field as it is, and so sends no request",
+	rootcause.Fails:         "the error with which the reconcile fails arises at the marked line",
+	rootcause.Leaves:        "no place was seen where the runs part; as a last resort, the marked line is a write of the object",
+	rootcause.Panics:        "the marked line panics",
+	rootcause.IsDenied:      "the marked line sends a request that the roles do not allow",
 }
 
 // remedyOfAct holds the fixes that follow from the marked line alone.

@@ -154,7 +154,7 @@ func (f *Failure) finalState(ends *check.Ends) finding.Account {
 		return finding.Account{}
 	}
 	missing := slices.DeleteFunc(slices.Clone(all), func(d oracle.Difference) bool { return d.Field != "" })
-	all = append(missing, slices.DeleteFunc(all, func(d oracle.Difference) bool { return d.Field == "" })...)
+	all = slices.Concat(missing, slices.DeleteFunc(all, func(d oracle.Difference) bool { return d.Field == "" }))
 	consequence.WorstFirst(f.Run, all)
 	d := all[0]
 	object := nameOf(d.Object)
