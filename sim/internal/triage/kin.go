@@ -16,8 +16,8 @@ import (
 // A kinship is what failures with different IDs have in common if one change of the code fixes them all. For example, a
 // condition that lets an operator build a pod only once keeps both its image and its labels from being updated.
 type kinship struct {
-	// class is an act or a class of mistakes. where
-	// is a place in the code or a ServiceAccount, and what a kind, a request, a condition or an API group.
+	// class is an act or a class of mistakes. where is a place in the code or a ServiceAccount. what is a kind, a
+	// request, a condition or an API group.
 	class, where, what string
 }
 
@@ -67,7 +67,8 @@ func keptAfterRemoval(f *findings.Finding) string {
 // baseline that has either accepts the finding.
 func (c *Findings) joinKin(f *findings.Finding) {
 	k, ok := kinshipOf(f)
-	if !ok || c.WithID(f.ID) != nil && c.WithID(f.ID).Shown.ID == f.ID && c.kin[k] != "" {
+	own := c.WithID(f.ID)
+	if isAnnounced := own != nil && own.Shown.ID == f.ID; !ok || isAnnounced && c.kin[k] != "" { // a finding keeps its ID
 		return
 	}
 	if first := c.WithID(c.kin[k]); first != nil {

@@ -3,7 +3,7 @@ package confirm
 import "fmt"
 
 // WhyNotOn returns why no real run is possible on an operating system, named as in GOOS, or "". The caller asks before
-// it looks for the servers, so that nobody downloads them in vain.
+// it looks for the servers, so that the user does not download servers that cannot be used.
 func WhyNotOn(system string) string {
 	if system == "linux" {
 		return ""

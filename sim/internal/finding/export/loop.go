@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// A loop shows as an object that never comes to rest. The probe of a loop has no value: it reads the resourceVersion, or
+// A loop shows as an object that never stops changing. The probe of a loop has no value: it reads the resourceVersion, or
 // the UID if the operator keeps creating objects. A probe without a name reads all objects of its kind.
 
 // A loopCheck is a failed check that is about a loop.
@@ -47,7 +47,7 @@ const shortestRest = 30 * time.Second
 
 var errInvisibleLoop = errors.New("expected a loop that keeps changing an object, found one whose requests change nothing, which kubectl cannot see")
 
-// expectNoLoop states that the object of the loop comes to rest.
+// expectNoLoop states that the object of the loop stops changing.
 func (p *planner) expectNoLoop(last action) error {
 	from := (p.at(last.step) + p.Trace.End) / 2 // the second half has little but the loop
 	if err := p.findLoop(from); err != nil {

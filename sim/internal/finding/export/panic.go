@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
-// A panic shows in no object, and nobody knows what the fixed operator will write. So the script reads the operator's
+// A panic shows in no object, and the writes of the fixed operator are unknown. So the script reads the operator's
 // log, and uses the objects only to see that the operator has got to them.
 
 // A crash is the first panic of a run, whether or not a library recovers it.

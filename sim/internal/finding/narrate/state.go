@@ -153,8 +153,7 @@ func (f *Failure) finalState(ends *check.Ends) finding.Account {
 	if len(all) == 0 {
 		return finding.Account{}
 	}
-	missing := slices.DeleteFunc(slices.Clone(all), func(d oracle.Difference) bool { return d.Field != "" })
-	all = slices.Concat(missing, slices.DeleteFunc(all, func(d oracle.Difference) bool { return d.Field == "" }))
+	slices.SortStableFunc(all, func(a, b oracle.Difference) int { return min(len(a.Field), 1) - min(len(b.Field), 1) }) // missing objects first
 	consequence.WorstFirst(f.Run, all)
 	d := all[0]
 	object := nameOf(d.Object)
