@@ -57,9 +57,9 @@ func (t *Triage) collect(about *findings.Report, f *findings.Finding, g grounds,
 // mistake of the operator is involved.
 func (t *Triage) judge(f *findings.Finding, g grounds) {
 	if f.Diagnosis == nil {
-		// Without a run, nothing shows that the failure is independent of what the sample lacks.
-		if ref := g.reference; ref != nil && ref.Obstacle != nil && stop.Hurried(t.Scope.Context()) {
-			f.Doubt, f.Remedy = ref.Obstacle.Needs, ref.Obstacle.Remedy
+		if g.reference != nil && stop.Hurried(t.Scope.Context()) {
+			d := g.reference.JudgeUnfinished(len(f.Schedule))
+			f.Doubt, f.Remedy = d.Needs, d.Remedy
 		}
 		return
 	}

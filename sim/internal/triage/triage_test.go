@@ -23,6 +23,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/triage/doubt"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/project"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // A bench is a Triage that keeps its findings in a temporary folder.
@@ -183,6 +184,18 @@ func TestAFailureWithoutARunHasTheDoubtOfItsSample(t *testing.T) {
 	b.judge(f, grounds{reference: &doubt.Reference{Obstacle: &doubt.Obstacle{Doubt: doubt.Doubt{Needs: "an answer from db"}}}})
 	if f.Doubt != "an answer from db" {
 		t.Errorf("expected the doubt of the sample, found %q", f.Doubt)
+	}
+}
+
+func TestAFailureWithoutARunIsProvenOnlyWithOneFault(t *testing.T) {
+	for faults, want := range []string{"", "", "more time to tell which of its faults it needs"} {
+		b := newBench(t)
+		b.stop()
+		f := stated("0000000a", "No pod runs", 0)
+		f.Schedule = make(fault.Schedule, faults)
+		if b.judge(f, grounds{reference: &doubt.Reference{}}); f.Doubt != want {
+			t.Errorf("%d faults: expected the doubt %q, found %q", faults, want, f.Doubt)
+		}
 	}
 }
 

@@ -44,7 +44,19 @@ type inquiry struct {
 // Judge returns the doubt about a failure of the reference's sample, or the zero value if the failure is proven.
 func (ref *Reference) Judge(f *Failure) Doubt {
 	q := &inquiry{Failure: f, ref: ref, run: ref.setting.run(f.Run)}
-	return cmp.Or(q.missingInput(), q.exactTiming(), Doubt(f.Excuse))
+	return cmp.Or(q.missingInput(), q.worseReference(), q.inventedPast(), q.exactTiming(), Doubt(f.Excuse))
+}
+
+// JudgeUnfinished is like Judge for a failure that a stopped search has neither shrunk nor repeated. Nothing then shows that
+// the failure is independent of what the sample lacks, or that it needs only one of the faults in its schedule.
+func (ref *Reference) JudgeUnfinished(faults int) Doubt {
+	switch {
+	case ref.Obstacle != nil:
+		return ref.Obstacle.Doubt
+	case faults > 1:
+		return Doubt{Needs: "more time to tell which of its faults it needs", Remedy: "give --for more time, or let the command finish"}
+	}
+	return Doubt{}
 }
 
 // missingInput doubts a failure that may be due to what the simulation lacks or guesses.
@@ -54,7 +66,9 @@ func (q *inquiry) missingInput() Doubt {
 		q.violation = &f.Run.Violations[i]
 	}
 	switch {
-	case f.Check == check.NoForbidden, q.is(oracle.CleansUp) && q.violation.Differences[0].Change == state.Recreated:
+	case f.Check == check.NoForbidden:
+		return q.unknownResource()
+	case q.is(oracle.CleansUp) && q.violation.Differences[0].Change == state.Recreated:
 		return Doubt{} // the operator has sent a wrong request, whatever it was told
 	case q.violation != nil && oracle.BreachOf(q.violation.Oracle, q.violation.Differences[0]).Evident:
 		return Doubt{}
