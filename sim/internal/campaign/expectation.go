@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -52,8 +53,10 @@ func lacksOnlyUnneeded(r *simrun.Result, l *state.Ledger, kind string) bool {
 		})
 }
 
-// sameTick is the time within which a retry or a stale cache may repeat a creation. No cron schedule ticks that often.
-const sameTick = 45 * time.Second
+// tickOf returns the minute in which an object was created. A cron schedule ticks only at whole minutes.
+func tickOf(o *state.Object) time.Time {
+	return jsonobj.Time(o.Content(), "metadata", "creationTimestamp").Truncate(time.Minute)
+}
 
 // isAnotherTick reports whether the object that exceeds a bound is the only one of its tick of a cron schedule.
 func isAnotherTick(r *simrun.Result, l *state.Ledger) bool {
@@ -66,7 +69,7 @@ func isAnotherTick(r *simrun.Result, l *state.Ledger) bool {
 	}
 	surplus := l.Objects[i]
 	return !slices.ContainsFunc(l.Objects[:i], func(o *state.Object) bool {
-		return o.Creator() == state.ByOperator && o.Ref.Kind == surplus.Ref.Kind && broke.At-r.Trace.Steps[o.Created()].At < sameTick
+		return o.Creator() == state.ByOperator && o.Ref.Kind == surplus.Ref.Kind && tickOf(o).Equal(tickOf(surplus))
 	})
 }
 

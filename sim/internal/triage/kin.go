@@ -40,6 +40,8 @@ func kinshipOf(f *findings.Finding) (_ kinship, ok bool) {
 		return kinship{ids.Decides, position, m.Condition}, true
 	case m.Act == rootcause.DropsError && m.Failed != "":
 		return kinship{ids.DropsError, m.File + " " + m.Function, m.Failed}, true
+	case m.Act == rootcause.Repeats && m.Failed == "":
+		return kinship{ids.Repeats, position, m.Request}, m.File != ""
 	case m.Act == rootcause.IgnoresEvent:
 		for _, step := range slices.Backward(run.Trace.Steps) {
 			if state.IsUserAction(&step) && len(step.Changes) > 0 {

@@ -70,3 +70,16 @@ func TestOneDroppedErrorIsOneFinding(t *testing.T) {
 		t.Errorf("expected one finding for each request, found %d", len(c.Groups))
 	}
 }
+
+func TestLoopsOfOneRequestAreOneFinding(t *testing.T) {
+	var c Findings
+	for i, request := range []string{"update Site status", "update Site status", "update Service"} {
+		f := failureOf("", fmt.Sprint("caller", i))
+		f.Diagnosis.Run, f.Marked = &simrun.Result{}, rootcause.Mark{File: "write.go", Line: 20, Act: rootcause.Repeats, Request: request}
+		c.joinKin(f)
+		c.addAll(&findings.Report{Scenario: "created"}, f)
+	}
+	if len(c.Groups) != 2 {
+		t.Errorf("expected one finding for each request, found %d", len(c.Groups))
+	}
+}
