@@ -1,4 +1,4 @@
-// Package docs_test checks the links of the manual. hack/bats/docs.bats runs its commands.
+// Package docs_test checks the links of the manual, and its tables of judged findings. hack/bats/docs.bats runs its commands.
 package docs_test
 
 import (
