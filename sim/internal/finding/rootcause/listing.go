@@ -33,6 +33,7 @@ type routine struct {
 	// declaration contains body, which is that of the function or of one of its closures.
 	declaration *ast.FuncDecl
 	body        *ast.BlockStmt
+	signature   *ast.FuncType
 	// blocks are the conditional blocks of the routine, outer ones first.
 	blocks []*engine.Waypoint
 }
@@ -70,16 +71,16 @@ func newListing(p *program, read Source) *listing {
 
 func (l *listing) add(file *source.File, name string, written []source.Waypoint) {
 	for _, declaration := range file.Functions() {
-		add := func(n ast.Node, body *ast.BlockStmt) *routine {
-			r := &routine{declaration: declaration, body: body}
+		add := func(n ast.Node, signature *ast.FuncType, body *ast.BlockStmt) *routine {
+			r := &routine{declaration: declaration, body: body, signature: signature}
 			r.File, r.Function, r.Line, r.start = name, source.FunctionName(declaration), source.Line(n.Pos()), source.Line(n.Pos())
 			l.byStart[startOf(name, r.start)] = r
 			return r
 		}
 		for _, closure := range source.Nodes[*ast.FuncLit](declaration) {
-			add(closure, closure.Body)
+			add(closure, closure.Type, closure.Body)
 		}
-		l.byName[declaration.Name.Name] = append(l.byName[declaration.Name.Name], add(declaration, declaration.Body))
+		l.byName[declaration.Name.Name] = append(l.byName[declaration.Name.Name], add(declaration, declaration.Type, declaration.Body))
 	}
 	for i := range written {
 		if w := &written[i].Waypoint; w.Kind == engine.EntersBlock && l.of(w) != nil {
@@ -164,9 +165,9 @@ func passes(path []visit, w *engine.Waypoint) bool {
 // failsAt reports whether a return statement returns an error, as far as the syntax shows it.
 func (l *listing) failsAt(w *engine.Waypoint) bool {
 	r := l.of(w)
-	if r == nil || w.Kind != engine.ReturnsValue || r.body != r.declaration.Body || r.declaration.Type.Results == nil {
+	if r == nil || w.Kind != engine.ReturnsValue || r.signature.Results == nil {
 		return false
 	}
-	results := r.declaration.Type.Results.List
+	results := r.signature.Results.List
 	return len(results) > 0 && source.Name(results[len(results)-1].Type) == "error"
 }

@@ -92,6 +92,6 @@ func (q contractInquiry) errorOrigin() Mark {
 	if i < 0 || !q.listing.failsAt(reconcile[i].Waypoint) {
 		return Mark{}
 	}
-	i = q.listing.originOf(q.program, reconcile, i)
+	i = q.listing.originOf(reconcile, i)
 	return returnAt(reconcile[:i], reconcile[i].Waypoint).mark(Fails)
 }

@@ -10,11 +10,11 @@ import (
 
 // originOf follows the error of the return statement path[i] back through the functions that wrap it or pass it on. It
 // returns the index of the return statement at which the error starts.
-func (l *listing) originOf(p *program, path []visit, i int) int {
+func (l *listing) originOf(path []visit, i int) int {
 	for {
-		callee := p.guardOf(path, i) - 1
+		callee := innermostGuard(path, i) - 1
 		if callee < 0 && l.returnsVariable(path[i].Waypoint) {
-			callee = l.lastFailingCallee(p, path, i)
+			callee = l.lastFailingCallee(path, i)
 		}
 		if callee < 0 || !l.failsAt(path[callee].Waypoint) {
 			return i
@@ -23,16 +23,32 @@ func (l *listing) originOf(p *program, path []visit, i int) int {
 	}
 }
 
+// innermostGuard returns the index of the innermost block around the return statement path[i], or -1. That block tests the
+// error, whereas an outer one may be about anything.
+func innermostGuard(path []visit, i int) int {
+	returns := frameAt(path[i].Waypoint)
+	for j, v := range slices.Backward(path[:i]) {
+		switch {
+		case !returns.has(v.Waypoint):
+		case v.Kind == engine.EntersFunction:
+			return -1
+		case encloses(v.Waypoint, returns.Line):
+			return j
+		}
+	}
+	return -1
+}
+
 // lastFailingCallee returns the last return statement that has a condition and an error, among those that run during the
 // call which ends at path[i]. The result is -1 if there is none. A reconciler often keeps such an error in a variable, and
 // returns it only after it has written the status.
-func (l *listing) lastFailingCallee(p *program, path []visit, i int) int {
+func (l *listing) lastFailingCallee(path []visit, i int) int {
 	caller := frameAt(path[i].Waypoint)
 	for j, v := range slices.Backward(path[:i]) {
 		if v.Kind == engine.EntersFunction && caller.has(v.Waypoint) {
 			break
 		}
-		if l.failsAt(v.Waypoint) && p.guardOf(path, j) >= 0 {
+		if l.failsAt(v.Waypoint) && innermostGuard(path, j) >= 0 {
 			return j
 		}
 	}
