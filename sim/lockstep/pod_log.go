@@ -14,7 +14,7 @@ import (
 func printer(env *Env) func([]byte) {
 	return func(b []byte) {
 		for line := range strings.Lines(string(b)) {
-			line = strings.TrimRight(line, "\r\n")
+			line = withoutColours(strings.TrimRight(line, "\r\n"))
 			if len(line) > maxLogLine {
 				line = fmt.Sprintf("%s... (%d bytes)", line[:maxLogLine], len(line))
 			}
@@ -31,6 +31,23 @@ const (
 	maxLogLine   = 64 << 10 // longer lines are truncated
 	maxLogPrefix = 1 << 10  // the longest prefix that a logger puts before its message
 )
+
+// withoutColours removes the escape sequences that set a terminal's colour. A logger puts them around the level, which
+// would then not be recognised.
+func withoutColours(line string) string {
+	var plain strings.Builder
+	for {
+		before, after, found := strings.Cut(line, "\x1b[")
+		if !found {
+			return plain.String() + line
+		}
+		plain.WriteString(before)
+		if line, found = strings.CutPrefix(strings.TrimLeft(after, "0123456789;"), "m"); !found {
+			plain.WriteString("\x1b[")
+			line = after
+		}
+	}
+}
 
 func isStackLine(line string) bool {
 	return line[0] == '\t' || line[0] == ' ' || line[0] != '{' && len(line) < maxLogPrefix && stackLine.MatchString(line)

@@ -25,6 +25,8 @@ func TestPrinter(t *testing.T) {
 		{"plain text", "starting\nready\n", []string{"info||starting", "info||ready"}},
 		{"klog", "E0102 10:11:12.123456       1 leaderelection.go:257] lost the lease\n", []string{"error||lost the lease"}},
 		{"zap console", "2026-01-01T00:00:00Z\tINFO\tsetup\tstarting\t{\"n\": 1}\n", []string{"info||setup: starting n=1"}},
+		{"zap console in colour", "2026-01-01T00:00:00Z\t\x1b[31mERROR\x1b[0m\tfailed\n", []string{"error||failed"}},
+		{"another escape sequence", "a\x1b[2Kb\x1b[", []string{"info||a\x1b[2Kb\x1b["}},
 		{
 			"zap JSON",
 			`{"level":"error","ts":"2026-01-01T00:00:00Z","msg":"failed","error":"no pod","namespace":"default","name":"one","size":1,"object":{"b":1,"a":2},"reconcileID":"1"}`,

@@ -12,7 +12,7 @@ import (
 	_ "unsafe" // for go:linkname
 )
 
-// A queueHook is called for each new work queue, and returns the function that the queue tells of its operations.
+// A queueHook is called for each new work queue, and returns the function to which the queue reports its operations.
 type queueHook = func(name string) func(op string, item any, delay time.Duration)
 
 // These are the hooks that package tree adds to client-go and controller-runtime. In any other program they are ordinary

@@ -87,6 +87,11 @@ timeline:
 			want: `story.yaml:1:36: mark: expected true, found false`,
 		},
 		{
+			name: "mark is a number",
+			text: `timeline: [{name: a, at: 1s, mark: 5}]`,
+			want: `story.yaml:1:36: mark: expected true, found the number 5`,
+		},
+		{
 			name: "crash of a fake that holds node state",
 			text: `
 timeline: [{at: 1s, crash: kubelet}]

@@ -74,7 +74,7 @@ func (a *AtMost) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 	for i := range t.Steps {
 		s := &t.Steps[i]
 		for j := range s.Changes {
-			for _, f := range there.apply(s.Point.Process, &s.Changes[j]) {
+			for _, f := range there.apply(makerOf(s, &s.Changes[j]), &s.Changes[j]) {
 				bound := allowed[f.bound()]
 				if all := there.members[f]; bound != nil && len(all) > bound.at(s.At) {
 					return c.failsAfter(s.At, s, fmt.Sprintf("%s at %s creates too many objects of kind %s: expected at most %d, found %d",

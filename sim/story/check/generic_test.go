@@ -208,6 +208,18 @@ func TestHighest(t *testing.T) {
 	}
 }
 
+func TestTheDefaultsOfANamespaceAreNotItsCreators(t *testing.T) {
+	r := newRun(t)
+	r.writes(0, "c", nil, object("Namespace", "shop", nil))
+	account := object("ServiceAccount", "shop/default", nil)
+	r.trace.Steps[0].Changes = append(r.trace.Steps[0].Changes, engine.Change{Type: engine.Added, Ref: account.Ref(), After: account})
+	r.writes(ms, "c", nil, object("ServiceAccount", "shop/web", nil))
+	want := []Bound{{Count: 1, Kind: "Namespace", By: "c"}, {Count: 1, Kind: "ServiceAccount", By: "c"}}
+	if diff := cmp.Diff(want, Highest("c", []*engine.Trace{&r.trace}, 0)); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
 // TestHighestOfASchedule checks that only the bounds of periodically created objects grow with
 // time.
 func TestHighestOfASchedule(t *testing.T) {

@@ -34,6 +34,15 @@ func newObjectCounter(t *engine.Trace) *objectCounter {
 	return c
 }
 
+// makerOf returns the process to which a change of a step is due. That is no process for the default ServiceAccount and the
+// ConfigMap kube-root-ca.crt, which Kubernetes adds to a new namespace in the same step.
+func makerOf(s *engine.Step, change *engine.Change) string {
+	if s.Point.Kind == "Namespace" && change.Ref.Kind != s.Point.Kind {
+		return ""
+	}
+	return s.Point.Process
+}
+
 // apply records a change made by process and returns the groups that grew.
 func (c *objectCounter) apply(process string, change *engine.Change) (grown []objectGroup) {
 	ref := change.Ref
@@ -105,8 +114,9 @@ func Highest(process string, runs []*engine.Trace, every time.Duration) (all []B
 			s := &t.Steps[i]
 			for j := range s.Changes {
 				change := &s.Changes[j]
-				its := s.Point.Process == process && isSignificant(*change)
-				grown := c.apply(s.Point.Process, change)
+				maker := makerOf(s, change)
+				its := maker == process && isSignificant(*change)
+				grown := c.apply(maker, change)
 				for _, f := range grown {
 					if b, count := f.bound(), len(c.members[f]); count > highest[b] {
 						highest[b] = count

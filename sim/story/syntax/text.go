@@ -169,15 +169,20 @@ func (r *Reader) Number(name, about string, to *int, least, most int) Field {
 
 // Bool returns a boolean field.
 func (r *Reader) Bool(name, about string, to *bool) Field {
+	return r.boolean(name, about, "true or false", to)
+}
+
+// boolean returns a boolean field. allowed names its values in errors and in the documentation.
+func (r *Reader) boolean(name, about, allowed string, to *bool) Field {
 	return Field{
-		Name: name, About: about, Type: "true or false",
+		Name: name, About: about, Type: allowed,
 		Schema: func() Schema { return Schema{"type": "boolean"} },
 		Read: func(n *yaml.Node) {
 			at := r.Pos(n)
 			n = resolve(n)
 			b, err := strconv.ParseBool(n.Value)
 			if n.Kind != yaml.ScalarNode || n.ShortTag() != "!!bool" || err != nil {
-				r.Errorf(at, "%s: expected true or false, found %s", name, Describe(n))
+				r.Errorf(at, "%s: expected %s, found %s", name, allowed, Describe(n))
 			}
 			*to = b
 		},
@@ -187,8 +192,7 @@ func (r *Reader) Bool(name, about string, to *bool) Field {
 
 // True returns a boolean field that must be true if it is present.
 func (r *Reader) True(name, about string, to *bool) Field {
-	f := r.Bool(name, about, to)
-	f.Type = "true"
+	f := r.boolean(name, about, "true", to)
 	f.Schema = func() Schema { return Schema{"type": "boolean", "enum": []bool{true}} }
 	read := f.Read
 	f.Read = func(n *yaml.Node) {

@@ -11,7 +11,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/story/event"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -127,11 +129,19 @@ func (w *weighing) lacksOnlyConditions() bool {
 // longestBackoff is above the longest delay of a work queue's default rate limiter.
 const longestBackoff = 17 * time.Minute
 
+// hasFault reports whether the run has a fault, or a timeline that restarts the operator.
+func (w *weighing) hasFault() bool {
+	return len(w.Faults) > 0 || slices.ContainsFunc(w.run.Story.Timeline, func(e story.Event) bool {
+		restart, is := e.Do.(*event.Restart)
+		return is && w.ledger.ActorOf(restart.Process) == state.ByOperator
+	})
+}
+
 // endsWithFault reports whether the operator gets over a fault unaided: a retry corrects the state, the process stays up
 // after an exit, or a loop lasts only while a watch event is late.
 func (w *weighing) endsWithFault() bool {
 	switch {
-	case len(w.Faults) == 0:
+	case !w.hasFault():
 		return false
 	case w.check == check.NoExit:
 		return !slices.ContainsFunc(w.run.Exits, func(e simrun.Exit) bool { return e.Count >= simrun.CrashLoopExits })
@@ -148,12 +158,14 @@ func (w *weighing) endsWithFault() bool {
 const longLag = 5 * time.Second
 
 // needsBrokenSample reports whether a general check fails for a sample that has never worked. Package doubt has decided
-// whether the violation of an oracle depends on that. A crash or a denial does not, and without a fault the sample's
-// state is the very finding.
+// whether the violation of an oracle depends on that, except for a deletion that hangs: the clean-up of such a sample
+// usually needs what its creation lacks. A crash or a denial does not depend on the sample's health, and without a fault
+// the sample's state is the very finding.
 func (w *weighing) needsBrokenSample() bool {
 	isOracle := slices.ContainsFunc(w.run.Violations, func(v simrun.Violation) bool { return v.Check == w.check })
-	isEvident := w.check == check.NoPanic || w.check == check.NoForbidden || w.check == oracle.SameEnd && len(w.Faults) == 0
-	return w.NeverReady && !isOracle && !isEvident
+	hangs := w.check == oracle.CleansUp && w.onlyDiffers(func(d oracle.Difference) bool { return d.Change == oracle.Stuck })
+	isEvident := w.check == check.NoPanic || w.check == check.NoForbidden || w.check == oracle.SameEnd && !w.hasFault()
+	return w.NeverReady && (!isOracle || hangs) && !isEvident
 }
 
 // needsCoincidence reports whether the failure needs two faults, or a fault beside another client's change of a child. The

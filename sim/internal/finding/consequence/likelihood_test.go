@@ -10,7 +10,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/story/event"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -73,6 +75,30 @@ func TestASampleThatNeverWorkedLowersALoopButNoPanic(t *testing.T) {
 	for name, want := range map[string]Level{check.HotLoop: Minor, check.NoPanic: Drift, check.NoForbidden: Drift} {
 		if got, _ := Weigh(Drift, runOf(t, ""), name, Circumstances{NeverReady: true}); got != want {
 			t.Errorf("%s: got %v, want %v", name, got, want)
+		}
+	}
+}
+
+func TestASampleThatNeverWorkedLowersAHangingDeletionButNoLeftover(t *testing.T) {
+	for change, want := range map[oracle.Change]Level{oracle.Stuck: Minor, oracle.Extra: Drift} {
+		r := runOf(t, "")
+		r.Violations = []simrun.Violation{{Check: oracle.CleansUp, Differences: []oracle.Difference{differs("Site shop", "", change)}}}
+		if got, _ := Weigh(Drift, r, oracle.CleansUp, Circumstances{NeverReady: true}); got != want {
+			t.Errorf("%s: got %v, want %v", change, got, want)
+		}
+		if got, _ := Weigh(Drift, r, oracle.CleansUp, Circumstances{}); got != Drift {
+			t.Errorf("%s of a sample that works: got %v, want drift", change, got)
+		}
+	}
+}
+
+func TestARestartOfTheOperatorInTheTimelineIsAFault(t *testing.T) {
+	heals := Circumstances{Healing: healing.Healing{Way: healing.ByItself, After: metav1.Duration{Duration: 3 * time.Minute}}}
+	for process, want := range map[string]Level{"operator": Minor, "kube-scheduler": Drift} {
+		r := runOf(t, "")
+		r.Story.Timeline = []story.Event{{Do: &event.Restart{Process: process}}}
+		if got, _ := Weigh(Drift, r, oracle.SameEnd, heals); got != want {
+			t.Errorf("a restart of %s: got %v, want %v", process, got, want)
 		}
 	}
 }

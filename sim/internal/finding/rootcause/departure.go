@@ -1,6 +1,7 @@
 package rootcause
 
 import (
+	"iter"
 	"slices"
 	"strings"
 
@@ -128,18 +129,29 @@ func (p *program) origin(reconcile []visit, i int) *departure {
 // the blocks around the statement, guardOf chooses the outermost that contains no write, or else the
 // innermost.
 func (p *program) guardOf(visits []visit, i int) int {
-	guard, returns := -1, frameAt(visits[i].Waypoint)
-	for j, v := range slices.Backward(visits[:i]) {
-		switch {
-		case !returns.has(v.Waypoint):
-		case v.Kind == engine.EntersFunction:
-			return guard
-		case !encloses(v.Waypoint, returns.Line):
-		case guard < 0 || !p.writesIn(func(f frame) bool { return f.has(v.Waypoint) && encloses(v.Waypoint, f.Line) }):
+	guard := -1
+	for j := range guardsOf(visits, i) {
+		block := visits[j].Waypoint
+		if guard < 0 || !p.writesIn(func(f frame) bool { return f.has(block) && encloses(block, f.Line) }) {
 			guard = j
 		}
 	}
 	return guard
+}
+
+// guardsOf yields the indexes of the blocks around the return statement visits[i], from the innermost to the outermost.
+func guardsOf(visits []visit, i int) iter.Seq[int] {
+	return func(yield func(int) bool) {
+		returns := frameAt(visits[i].Waypoint)
+		for j, v := range slices.Backward(visits[:i]) {
+			if !returns.has(v.Waypoint) {
+				continue
+			}
+			if v.Kind == engine.EntersFunction || encloses(v.Waypoint, returns.Line) && !yield(j) {
+				return
+			}
+		}
+	}
 }
 
 // handling returns the place at which a reconcile drops the error of a failed request. after holds the

@@ -26,15 +26,8 @@ func (l *listing) originOf(path []visit, i int) int {
 // innermostGuard returns the index of the innermost block around the return statement path[i], or -1. That block tests the
 // error, whereas an outer one may be about anything.
 func innermostGuard(path []visit, i int) int {
-	returns := frameAt(path[i].Waypoint)
-	for j, v := range slices.Backward(path[:i]) {
-		switch {
-		case !returns.has(v.Waypoint):
-		case v.Kind == engine.EntersFunction:
-			return -1
-		case encloses(v.Waypoint, returns.Line):
-			return j
-		}
+	for j := range guardsOf(path, i) {
+		return j
 	}
 	return -1
 }

@@ -48,6 +48,8 @@ type Fields struct {
 	// sources holds the expressions that give each variable or field its value.
 	sources map[types.Object][]ast.Expr
 	indexed map[types.Object]bool
+	// tagged holds the fields that have a struct tag, and are therefore likely to be encoded.
+	tagged []types.Object
 	// quoted holds the string literals that may be templates.
 	quoted []string
 }
@@ -101,6 +103,10 @@ func (x *Fields) add(f *file, decl ast.Decl) {
 			if _, isLiteral := n.Index.(*ast.BasicLit); !isLiteral {
 				x.indexed[p.object(n.X)] = true
 			}
+		case *ast.Field:
+			if n.Tag != nil && len(n.Names) > 0 {
+				x.tagged = append(x.tagged, p.object(n.Names[0]))
+			}
 		case *ast.BasicLit:
 			if strings.Contains(n.Value, "{{") {
 				x.quoted = append(x.quoted, n.Value)
@@ -142,7 +148,7 @@ func (x *Fields) Use(kind string, keys []string, ran Set) (u FieldUse) {
 		return u
 	}
 	if len(reads) == 0 { // a struct of which no field is read by name may be encoded or converted as a whole
-		u.Unread = slices.ContainsFunc(siblings, func(other *types.Var) bool { return len(x.reads[other]) > 0 })
+		u.Unread = slices.ContainsFunc(siblings, func(other *types.Var) bool { return len(x.reads[other]) > 0 }) && !x.isInCopiedBlock(kind, keys)
 		return u
 	}
 	u.Read, u.Function = x.program.position(reads[0].at), reads[0].function
@@ -158,6 +164,22 @@ func (x *Fields) Use(kind string, keys []string, ran Set) (u FieldUse) {
 	}
 	u.DisabledBy = types.ExprString(guard.Cond)
 	return u
+}
+
+// isInCopiedBlock reports whether the code assigns a block around a field to a tagged field of another struct, such as the
+// contents of a configuration file. Encoding that struct reads the field without naming it.
+func (x *Fields) isInCopiedBlock(kind string, keys []string) bool {
+	var blocks []types.Object
+	for n := 1; n < len(keys); n++ {
+		fields, _ := x.resolve(kind, keys[:n])
+		for _, f := range fields {
+			blocks = append(blocks, f)
+		}
+	}
+	return slices.ContainsFunc(x.tagged, func(target types.Object) bool {
+		return !slices.Contains(blocks, target) &&
+			slices.ContainsFunc(x.sources[target], func(value ast.Expr) bool { return slices.Contains(blocks, x.program.object(value)) })
+	})
 }
 
 // resolve returns the field with the given keys in each version of a kind, and all fields of the structs that have it.

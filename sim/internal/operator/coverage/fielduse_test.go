@@ -23,6 +23,7 @@ type Spec struct {
 	Quoted   int         ` + "`json:\"quoted\"`" + `
 	Zones    []string    ` + "`json:\"zones\"`" + `
 	Encoded  *Encoded    ` + "`json:\"encoded\"`" + `
+	Cloud    *Cloud      ` + "`json:\"cloud\"`" + `
 	Probe    *core.Probe ` + "`json:\"probe\"`" + `
 }
 
@@ -33,6 +34,15 @@ type Common struct {
 
 type Encoded struct {
 	Level int ` + "`json:\"level\"`" + `
+}
+
+type Cloud struct {
+	Key    string ` + "`json:\"key\"`" + `
+	Region string ` + "`json:\"region\"`" + `
+}
+
+type Config struct {
+	Cloud *Cloud ` + "`yaml:\"cloud\"`" + `
 }
 
 type Reconciler struct{ Mode, Platform, Flavour string }
@@ -47,6 +57,7 @@ func main() {
 
 func (r *Reconciler) apply(shop *Shop, i int) { // ran
 	println(shop.Spec.Motto, shop.Spec.Zones[i], shop.Spec.Encoded, shop.Spec.Probe, "{{.Quoted}}")
+	println(shop.Spec.Cloud.Key, Config{Cloud: shop.Spec.Cloud}, Shop{Spec: shop.Spec})
 	shop.Spec.Color = "red"
 	if r.Mode != "small" {
 		println(shop.Spec.Size)
@@ -74,7 +85,7 @@ func (r *Reconciler) apply(shop *Shop, i int) { // ran
 		{unread: true}:                    {{"color"}, {"slogan"}},
 		{disabledBy: `r.Mode != "small"`}: {{"size"}},
 		{indexed: true}:                   {{"zones"}},
-		{}:                                {{"motto"}, {"optional"}, {"late"}, {"route"}, {"usual"}, {"quoted"}, {"encoded", "level"}, {"probe", "periodSeconds"}, {"absent"}},
+		{}:                                {{"motto"}, {"optional"}, {"late"}, {"route"}, {"usual"}, {"quoted"}, {"encoded", "level"}, {"cloud", "region"}, {"probe", "periodSeconds"}, {"absent"}},
 	} {
 		for _, keys := range fields {
 			u := index.Use("Shop", append([]string{"spec"}, keys...), ran)

@@ -162,7 +162,7 @@ func (o *Operator) findSamples(ctx context.Context, own, installed []Object, opt
 	}
 	repo.code.enableFeatures(&o.Pod, o.Samples)
 	unusable := repo.unusableSamples(own, o.Samples, kinds)
-	if len(kinds) > 0 { // selectKinds accepts only kinds that have a sample
+	if len(kinds) > 0 && len(o.Samples) > 0 { // selectKinds then accepts only kinds that have a sample
 		withoutSample = nil
 	}
 	selected, err := selectKinds(o.Samples, kinds)

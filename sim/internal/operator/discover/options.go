@@ -64,8 +64,12 @@ func (opts *Options) scan(ctx context.Context, folder string) (*repository, erro
 	return scanRepository(root)
 }
 
-// selectKinds returns the samples of the chosen kinds, or all samples if no kind is chosen.
+// selectKinds returns the samples of the chosen kinds, or all samples if no kind is chosen. In a repository without any
+// sample, the choice is not the mistake, and Operator.Missing says what the repository lacks.
 func selectKinds(samples []Sample, chosen []string) ([]Sample, error) {
+	if len(samples) == 0 {
+		return nil, nil
+	}
 	var kinds []string
 	for _, s := range samples {
 		kinds = append(kinds, s.GetKind())

@@ -64,4 +64,7 @@ func TestSelectKinds(t *testing.T) {
 	if _, err = selectKinds(samples, []string{"Backup"}); err == nil {
 		t.Error("want an error for a kind without a sample")
 	}
+	if samples, err = selectKinds(nil, []string{"Backup"}); err != nil || len(samples) != 0 {
+		t.Errorf("want no error about the kind if the repository has no sample at all, got %v, %v", samples, err)
+	}
 }
