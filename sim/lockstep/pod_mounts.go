@@ -33,6 +33,12 @@ func accountFiles(namespace, certificate string) map[string]string {
 	return map[string]string{"token": Token, "namespace": namespace, "ca.crt": certificate}
 }
 
+// resolverConfig returns the file /etc/resolv.conf as the kubelet writes it. No name server is ever asked, but programs
+// read the cluster's domain from the search list.
+func resolverConfig(namespace string) string {
+	return "search " + namespace + ".svc.cluster.local svc.cluster.local cluster.local\nnameserver 127.0.0.1\noptions ndots:5\n"
+}
+
 // mounts maps a pod's files to host paths.
 type mounts struct {
 	// private is the process's own directory on the host. It holds root, which holds the mounts, and
@@ -80,6 +86,9 @@ func (p *Pod) mount() (*mounts, error) {
 	}
 	// The system trust store, at its usual path in images.
 	if err := m.folder("/etc/ssl/certs", map[string]string{"ca-certificates.crt": certificate}); err != nil {
+		return nil, err
+	}
+	if err := m.file("/etc/resolv.conf", resolverConfig(p.namespace())); err != nil {
 		return nil, err
 	}
 	m.hostPaths[defaultCertDir] = filepath.Join(root, "k8s-webhook-server", "serving-certs")

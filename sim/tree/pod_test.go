@@ -27,6 +27,7 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 	"time"
 )
@@ -83,6 +84,12 @@ func main() {
 	_, err3 := os.Stat(os.TempDir() + "/k8s-webhook-server/serving-certs/tls.crt")
 	if left, err := os.ReadDir("/data"); err != nil || len(left) > 0 {
 		fmt.Println("want an empty directory, found", left, err)
+	}
+	if full, err := net.LookupCNAME("kubernetes.default.svc"); full != "kubernetes.default.svc.cluster.local." {
+		fmt.Println("want the API server's name in the cluster's domain, found", full, err)
+	}
+	if resolver, err := os.ReadFile("/etc/resolv.conf"); !strings.HasPrefix(string(resolver), "search system.svc.cluster.local ") {
+		fmt.Println("want the search list of a pod, found", string(resolver), err)
 	}
 	fmt.Println(*mode, name, string(namespace), string(settings), err, err2, err3)
 	http.HandleFunc("/ready", func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "I am ready") })
