@@ -41,12 +41,13 @@ func explain(t *engine.Trace, until time.Duration, limiters []Limiter) []string 
 
 // mostTelling returns the keys to describe. A main function has dozens, most of which were done before the timeline began.
 // Its likeliest keys are those that an event of the timeline has woken, and that the latest event has not. Without such keys,
-// the most recently reconciled ones are shown.
+// any key may be shown. The keys of the timeline's own objects come first, and then the most recently reconciled ones.
 func mostTelling(t *engine.Trace, until time.Duration, all []*Key) []*Key {
 	var events []time.Duration
+	ofTimeline := map[string]int{}
 	for i := range t.Steps {
 		if s := &t.Steps[i]; s.Point.Process == engine.User && s.At <= until {
-			events = append(events, s.At)
+			events, ofTimeline[s.Point.Object] = append(events, s.At), 1
 		}
 	}
 	var shown, ofMain, leftBehind []*Key
@@ -63,7 +64,9 @@ func mostTelling(t *engine.Trace, until time.Duration, all []*Key) []*Key {
 	if len(leftBehind) > 0 {
 		ofMain = leftBehind
 	}
-	slices.SortStableFunc(ofMain, func(a, b *Key) int { return cmp.Compare(b.Last(), a.Last()) })
+	slices.SortStableFunc(ofMain, func(a, b *Key) int {
+		return cmp.Or(cmp.Compare(ofTimeline[b.Name], ofTimeline[a.Name]), cmp.Compare(b.Last(), a.Last()))
+	})
 	return slices.Concat(shown[:min(len(shown), maxKeys)], ofMain[:min(len(ofMain), maxKeysOfMain)])
 }
 

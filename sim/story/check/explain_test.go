@@ -242,4 +242,15 @@ func TestExplainNamesTheKeyOfAMainFunctionThatTheLastEventLeftBehind(t *testing.
 	if diff := cmp.Diff(want, explain(&y.Trace, 40*s, nil)); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
+
+	// With a single event, no key is left behind, and the key of the event's object comes before later ones.
+	y = traceBuilder{}
+	happens(20*s, "Widget", "default/widget")
+	reconcile(20*s+ms, "widgets", "default/widget")
+	for _, node := range []string{"a", "b", "c"} {
+		reconcile(30*s, "nodes", node)
+	}
+	if got := explain(&y.Trace, 40*s, nil); got[0] != want[0] {
+		t.Errorf("want the widget's key first, got %q", got)
+	}
 }

@@ -32,7 +32,7 @@ func (f *Failure) burst() finding.Account {
 // lostWakeUp sets the conduct and the remedy of an account if a traced queue shows that the reconcile with the marked line
 // has dropped its key, and that a delayed event has come too late for that reconcile and has enqueued nothing.
 func (f *Failure) lostWakeUp(a *finding.Account) {
-	if f.Cause.Key != "" || f.Mark.Act != rootcause.Skips || len(f.Faults) == 0 {
+	if f.Mark.Act != rootcause.Skips || len(f.Faults) == 0 {
 		return
 	}
 	for _, k := range check.Keys(f.Run.Trace, f.Check.At) {
@@ -40,7 +40,7 @@ func (f *Failure) lostWakeUp(a *finding.Account) {
 			continue
 		}
 		if event := f.lateEvent(k); event != nil {
-			a.Conduct = []string{fmt.Sprintf("the reconcile of %s returns without a requeue, and the later event for %s does not enqueue it", k.Name, news(event.Point))}
+			a.Conduct = []string{fmt.Sprintf("the reconcile of %s returns without a requeue, and %s, which arrives later, does not enqueue it", k.Name, news(event.Point))}
 			a.Remedy = "requeue the key, or enqueue it when the cache receives " + withArticle(kindOf(event.Point.Kind))
 			return
 		}

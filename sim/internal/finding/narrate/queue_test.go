@@ -1,0 +1,41 @@
+package narrate
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+func TestALostWakeUpNamesTheKeyAndTheLateEvent(t *testing.T) {
+	late := step("operator", engine.VerbDeliver, "Pod", "default/target", engine.Modified)
+	late.At = time.Second
+	trace := &engine.Trace{
+		Steps: []engine.Step{step("operator", "get", "Migration", "default/move", ""), late},
+		Ran:   []engine.Ran{{After: 1, Path: []*engine.Waypoint{{File: "move.go", Function: "handle"}}}},
+	}
+	for _, n := range []engine.Note{{Op: lockstep.QueueAdd}, {Op: lockstep.QueueGet, Text: "main"}, {Op: lockstep.QueueDone, After: 1}} {
+		n.Process, n.Source, n.Key = "operator", "migrations", "default/move"
+		trace.Notes = append(trace.Notes, n)
+	}
+	const lost = "the reconcile of default/move returns without a requeue, and a change of Pod target, which arrives later, does not enqueue it"
+	for _, test := range []struct {
+		name, function, keyOfSearch string
+		want                        []string
+	}{
+		{"the marked function drops the key", "handle", "", []string{lost}},
+		{"the search has blamed the key of another queue", "handle", "default/target", []string{lost}},
+		{"the marked function runs for no key", "other", "", nil},
+	} {
+		f := failure(trace)
+		f.Check.At, f.Cause.Key = time.Minute, test.keyOfSearch
+		f.Faults = []engine.Fault{{Point: late.Point.String(), Delay: time.Second}}
+		f.Mark = rootcause.Mark{File: "move.go", Function: test.function, Act: rootcause.Skips}
+		if got := f.Account().Conduct; !slices.Equal(got, test.want) {
+			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
+		}
+	}
+}
