@@ -170,6 +170,9 @@ func (f *Finding) describeSearched(e *Evidence) {
 	f.difference, _ = near.Difference(r)
 	f.Code, f.Why = s.Code, near.Explain(r, s.Schedule, s.Cause, s.Code, e.Omitted == 0)
 	failure := narrate.Failure{Run: r, Check: near.FirstFailed(r), Faults: s.Schedule, Cause: near.Cause(r), Mark: f.Marked}
+	if e.Diagnosis != nil {
+		failure.Detailed = e.Diagnosis.Run
+	}
 	failure.Write, failure.Omitted = near.DifferingWrite(r)
 	f.Account, f.replacedTitle = failure.Account(), failure.ReplacedTitle()
 }

@@ -29,6 +29,8 @@ type Failure struct {
 	Cause rootcause.Cause
 	// Mark is the result of the diagnosis, if there was one.
 	Mark rootcause.Mark
+	// Detailed, if set, is a repetition of Run that has recorded the path through the code. The runs of a search do not.
+	Detailed *simrun.Result
 }
 
 // AsWritten describes a check that fails in a scenario as it is written. mark may be zero.

@@ -1,6 +1,7 @@
 package narrate
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -49,7 +50,7 @@ func (f *Failure) lostWakeUp(a *finding.Account) {
 
 // passesMark reports whether the marked function runs during an attempt.
 func (f *Failure) passesMark(a *check.Attempt) bool {
-	return slices.ContainsFunc(f.Run.Trace.Ran, func(r engine.Ran) bool {
+	return slices.ContainsFunc(cmp.Or(f.Detailed, f.Run).Trace.Ran, func(r engine.Ran) bool {
 		return a.FirstStep <= r.After && r.After <= a.LastStep && a.Start <= r.At && r.At <= a.End &&
 			slices.ContainsFunc(r.Path, func(w *engine.Waypoint) bool { return w.File == f.Mark.File && w.Function == f.Mark.Function })
 	})

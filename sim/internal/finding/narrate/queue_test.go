@@ -30,7 +30,8 @@ func TestALostWakeUpNamesTheKeyAndTheLateEvent(t *testing.T) {
 		{"the search has blamed the key of another queue", "handle", "default/target", []string{lost}},
 		{"the marked function runs for no key", "other", "", nil},
 	} {
-		f := failure(trace)
+		f := failure(&engine.Trace{Steps: trace.Steps, Notes: trace.Notes})
+		f.Detailed = failure(trace).Run
 		f.Check.At, f.Cause.Key = time.Minute, test.keyOfSearch
 		f.Faults = []engine.Fault{{Point: late.Point.String(), Delay: time.Second}}
 		f.Mark = rootcause.Mark{File: "move.go", Function: test.function, Act: rootcause.Skips}
