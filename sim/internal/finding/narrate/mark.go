@@ -103,7 +103,7 @@ func mark(m rootcause.Mark, explained bool) string {
 	case rootcause.Blocks:
 		return "the reconcile never returns from the marked function after its request to " + request
 	case rootcause.Requeues:
-		return "after the request to " + m.Failed + " fails, the reconcile ends at the marked line, and is retried without back-off"
+		return "after the request to " + m.Failed + " fails, the marked line leads to a retry without back-off"
 	}
 	return sentenceOfAct[m.Act]
 }

@@ -57,7 +57,7 @@ const (
 	IgnoresEvent Act = "ignores-event"
 	// Blocks means that the reconcile never returns from this function after it has made Request.
 	Blocks Act = "blocks"
-	// Requeues means that the reconcile ends here after the request Failed, and has its key retried without back-off.
+	// Requeues means that the reconcile decides here, after the request Failed, to have its key retried without back-off.
 	Requeues Act = "requeues"
 	// Panics means that the operator panics here.
 	Panics Act = "panics"

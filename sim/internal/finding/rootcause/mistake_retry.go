@@ -21,17 +21,38 @@ func (q *inquiry) withoutBackOff(d Diagnosis) Diagnosis {
 	}
 	failed := &q.Run.Trace.Steps[burst.Failed]
 	stack := q.program.reconcile(q.program.stack(failed))
-	reaction := slices.DeleteFunc(slices.Clone(q.path), func(v visit) bool { return v.after <= burst.Failed || v.at >= burst.To })
-	last := lastIndex(reaction, func(v visit) bool {
-		return isReturn(v.Waypoint) && slices.ContainsFunc(stack, func(f frame) bool { return f.has(v.Waypoint) })
-	})
-	if last < 0 {
+	decision := requeueIn(slices.DeleteFunc(slices.Clone(q.path), func(v visit) bool { return v.after <= burst.Failed || v.at > burst.To }), stack)
+	if decision == nil {
 		return d
 	}
-	decision := returnAt(reaction[:last], reaction[last].Waypoint)
 	d.Mistake, d.Former, d.Mark = Mistake{Class: ids.LacksBackOff, Where: frameAt(decision.at).name()}, d.Mistake, decision.mark(Requeues)
 	d.Mark.Failed = requestName(failed)
 	return d
+}
+
+// requeueIn returns the place at which a reconcile decides to retry a failed request, or nil. stack is that of the request,
+// and after holds the visits that follow the response. A short delay leaves no step between two reconciles, so after may go
+// on into the next one.
+//
+// The place is the last return of a function on the stack. If that return is unconditional, the function has chosen its result
+// earlier, and the place is the first block that it enters after the failure.
+func requeueIn(after []visit, stack []frame) *departure {
+	isOnStack := func(v visit) bool { return slices.ContainsFunc(stack, func(f frame) bool { return f.has(v.Waypoint) }) }
+	if next := slices.IndexFunc(after, func(v visit) bool {
+		return v.Kind == engine.EntersFunction && len(stack) > 0 && stack[len(stack)-1].has(v.Waypoint)
+	}); next >= 0 {
+		after = after[:next]
+	}
+	last := lastIndex(after, func(v visit) bool { return isReturn(v.Waypoint) && isOnStack(v) })
+	if last < 0 {
+		return nil
+	}
+	decision := returnAt(after[:last], after[last].Waypoint)
+	block := slices.IndexFunc(after[:last], func(v visit) bool { return v.Kind == engine.EntersBlock && frameAt(decision.at).has(v.Waypoint) })
+	if decision.guard == nil && block >= 0 {
+		return &departure{at: after[block].Waypoint, guard: after[block].Waypoint}
+	}
+	return decision
 }
 
 // isRequeued reports whether a traced work queue shows that the reconcile with a failed request has requeued its key with
