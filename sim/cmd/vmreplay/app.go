@@ -113,6 +113,7 @@ func (a *app) root() *cobra.Command {
 		RunE:          func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
 	root.PersistentPreRunE = a.prepare
+	root.SetFlagErrorFunc(explainFlagError)
 	root.SetOut(a.out)
 	root.SetErr(a.err)
 	versionFlag(root)

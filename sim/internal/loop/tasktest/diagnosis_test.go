@@ -4,12 +4,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/loop/looptest"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/triage/diagnosis"
 	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 func TestAFailureIsConfirmedInARunOfItsOwnUnlessNoTimeIsLeft(t *testing.T) {
@@ -101,5 +103,15 @@ func TestOneFailingControlRunProvesAFailure(t *testing.T) {
 		if s.NeedsTiming != test.needsTiming || runs != test.runs {
 			t.Errorf("a check that fails %s: got %+v in %d runs, want NeedsTiming: %t in %d", name, s, runs, test.needsTiming, test.runs)
 		}
+	}
+}
+
+func TestTheControlRunsOfARewindKeepTheLatencies(t *testing.T) {
+	c := loop.Case{Schedule: []engine.Fault{{Point: "operator: update Site shop #1", Effect: fault.Rewind(time.Millisecond)}}}
+	failsWithoutJitter := func(c loop.Case) *simrun.Result {
+		return &simrun.Result{Status: simrun.Judged, Checks: []check.Result{{Name: finalState, OK: c.Latency.Jitter > 0}}}
+	}
+	if diagnosis.NeedsTiming(failsWithoutJitter, c, scenarioOf(operator), finalState) {
+		t.Error("want a failure that needs the state which its rewind selects to be proven")
 	}
 }

@@ -4,9 +4,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // A control is a small change of a failing run. A mistake in the code survives it, but a coincidence of the simulation does not.
@@ -27,16 +29,26 @@ const (
 	loopRepeats = 75
 )
 
+// isRewind reports whether a fault restarts the operator on an earlier state. The fault selects that state by its age in
+// milliseconds, so other latencies would make it another fault, although the state exists with any latencies.
+func isRewind(f engine.Fault) bool {
+	_, is := f.Effect.(fault.Rewind)
+	return is
+}
+
 // NeedsTiming reports whether the named check of a scenario, which fails in the case c, passes in every control run. It returns
 // false if a control has no verdict, as after the deadline.
 func NeedsTiming(run func(loop.Case) *simrun.Result, c loop.Case, s *simrun.Story, name string) bool {
 	if name == check.NoForbidden { // no timing changes what a role allows
 		return false
 	}
-	isLoop := IsUnrest(s, name)
+	isLoop, keepsLatencies := IsUnrest(s, name), slices.ContainsFunc(c.Schedule, isRewind)
 	for _, control := range controls {
 		other := c
 		other.Seed, other.Latency.Jitter = c.Seed+control.seed, control.jitter
+		if keepsLatencies {
+			other.Latency.Jitter = 0
+		}
 		if isLoop {
 			other.Latency.Answer, other.Latency.Deliver, other.Limits.PerKey = loopLatency, loopLatency, loopRepeats
 		}
