@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // This file answers questions about the fields of a subject.
@@ -74,11 +75,13 @@ func (s *Subject) FieldAt(path string) (found *delta.Field) {
 
 // WithOtherTexts returns a history in which the first two generated texts of each field have changed places, and the fields
 // for which that makes a difference. A text from the repository, a choice of an enum and a number are meant as they are.
+// So is the name of an object that the history provides, because the other name would lead to no object.
 func (h History) WithOtherTexts(s *Subject) (_ History, fields []string) {
 	other := h.mapChanges(func(c delta.Change) []delta.Change {
 		f := s.FieldAt(c.Path.String())
-		_, isText := c.Value.(string)
-		if !isText || f == nil || f.Enumerated || len(f.Values) < 2 || f.Source != delta.FromType && f.Source != delta.Guessed {
+		text, isText := c.Value.(string)
+		isSupplied := slices.ContainsFunc(h.Supplies, func(s Supply) bool { return jsonobj.Field(s.Manifest, "metadata", "name") == text })
+		if !isText || isSupplied || len(c.Objects) > 0 || f == nil || f.Enumerated || len(f.Values) < 2 || f.Source != delta.FromType && f.Source != delta.Guessed {
 			return []delta.Change{c}
 		}
 		for i, generated := range f.Values[:2] {
