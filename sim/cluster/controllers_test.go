@@ -115,8 +115,6 @@ expect:
 	}
 }
 
-// TestStatefulSetDaemonSetAndEndpoints covers a StatefulSet with claims, a DaemonSet, and the
-// endpoints of ready pods.
 // The controller finds all pods at once, and would list them in map order.
 func TestEndpointsOfASliceAreSorted(t *testing.T) {
 	passTwice(t, `
@@ -140,6 +138,27 @@ expect:
 `)
 }
 
+// The endpoints controller starts with a Service in one queue and its pod in another. The Service's
+// worker must always go first, so the pod makes the controller reconcile the Service a second time.
+func TestWorkersOfTwoQueuesStartInOneOrder(t *testing.T) {
+	r := passTwice(t, `
+timeline:
+  - at: 1s
+    apply: {apiVersion: v1, kind: Pod, metadata: {namespace: default, name: web, labels: {app: web}}, spec: {containers: [{name: web, image: web}]}}
+  - at: 20s
+    name: exposed
+    apply: {apiVersion: v1, kind: Service, metadata: {namespace: default, name: web}, spec: {selector: {app: web}, ports: [{port: 80}]}}
+expect:
+  - {name: comes-to-rest, settles: 30s}
+`)
+	creations := count(r, func(p engine.Point) bool { return p.Verb == "create" && p.Kind == "Endpoints" })
+	if creations != 2 {
+		t.Errorf("expected two attempts to create the Endpoints, found %d", creations)
+	}
+}
+
+// TestStatefulSetDaemonSetAndEndpoints covers a StatefulSet with claims, a DaemonSet, and the
+// endpoints of ready pods.
 func TestStatefulSetDaemonSetAndEndpoints(t *testing.T) {
 	passTwice(t, `
 timeline:

@@ -18,6 +18,10 @@ type informers struct {
 	seed    uint64
 	all     []*informer
 	running sync.WaitGroup
+
+	// held is the kind whose event handlers wait until workersRun is closed, or nil.
+	held       reflect.Type
+	workersRun chan struct{}
 }
 
 // An informer is a client-go informer whose cache lists in a deterministic order.
@@ -39,6 +43,9 @@ func (f *informers) InformerFor(object runtime.Object, create internalinterfaces
 		}
 	}
 	made := create(f.client, 0)
+	if of == f.held {
+		made = heldInformer{made, f.workersRun}
+	}
 	i := &informer{made, of, orderedIndexer{made.GetIndexer(), f.seed}}
 	f.all = append(f.all, i)
 	return i
@@ -52,5 +59,8 @@ func (f *informers) InformerName() *cache.InformerName { return nil }
 func (f *informers) Start(stop <-chan struct{}) {
 	for _, i := range f.all {
 		f.running.Go(func() { i.Run(stop) })
+	}
+	if f.held != nil {
+		f.running.Go(func() { f.releaseHandlers(stop) })
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	v1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/util/flowcontrol"
 	"k8s.io/kubernetes/pkg/controller/cronjob"
 	"k8s.io/kubernetes/pkg/controller/daemon"
@@ -43,6 +44,7 @@ var table = []struct {
 			c.apps().ControllerRevisions(), setClient{c.client, &sync.Map{}}).Run, nil
 	}},
 	{"daemonset-controller", "DaemonSet", anyObject, func(c *controllerContext) (loop, error) {
+		c.informers.holdUntilWorkersRun(&v1.Node{})
 		d, err := daemon.NewDaemonSetsController(c, c.apps().DaemonSets(), c.apps().ControllerRevisions(), c.core().Pods(), c.core().Nodes(),
 			c.client, flowcontrol.NewBackOff(time.Second, 15*time.Minute))
 		return d.Run, err
@@ -67,9 +69,11 @@ var table = []struct {
 			c.apps().ReplicaSets(), c.apps().Deployments(), c.apps().StatefulSets(), c.client, kinds, scales, c.client.Discovery()).Run, err
 	}},
 	{"endpoints-controller", "Service", objectWhere(hasSelector), func(c *controllerContext) (loop, error) {
+		c.informers.holdUntilWorkersRun(&v1.Pod{})
 		return withParallelWorkers(endpoint.NewEndpointController(c, c.core().Pods(), c.core().Services(), c.core().Endpoints(), c.client, 0).Run), nil
 	}},
 	{"endpointslice-controller", "Service", objectWhere(hasSelector), func(c *controllerContext) (loop, error) {
+		c.informers.holdUntilWorkersRun(&v1.Pod{})
 		return withParallelWorkers(endpointslice.NewController(c, c.core().Pods(), c.core().Services(), c.core().Nodes(), c.discovery().EndpointSlices(),
 			100, sliceClient{c.client}, 0).Run), nil
 	}},
