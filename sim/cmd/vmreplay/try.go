@@ -52,6 +52,8 @@ func (a *app) tryCommand() *cobra.Command {
 		return a.searchOperator(c, o, format, try.Run)
 	})
 	c.Flags().StringVar(&shard, "shard", "", shardUsage)
+	scenarioFlag(c, o)
+	c.MarkFlagsMutuallyExclusive("scenario", "shard")
 	tryResultFlags(c, o)
 	c.Flags().BoolVar(&o.UnusedPermissions, "unused-permissions", false, "list the permissions of the installation's roles that no run without faults used")
 	a.searchFlags(c, o.Search, campaign.DefaultBudget, &format)
@@ -68,6 +70,11 @@ func tryResultFlags(c *cobra.Command, o *pipeline.Options) {
 	failOnFlag(c, o.Search)
 	coverageFlags(c.Flags(), o)
 	upgradeFromFlag(c, o)
+}
+
+func scenarioFlag(c *cobra.Command, o *pipeline.Options) {
+	c.Flags().StringSliceVar(&o.Scenarios, "scenario", nil,
+		"search only the scenarios with these `names`, which --verbose prints, and no histories unless --histories is given")
 }
 
 func upgradeFromFlag(c *cobra.Command, o *pipeline.Options) {
@@ -114,7 +121,7 @@ func (a *app) prepareTry(c *cobra.Command, o *pipeline.Options, format string) (
 	if err := a.prepareSearch(c, o.Search); err != nil {
 		return nil, err
 	}
-	if f := c.Flags().Lookup("histories"); f != nil && !f.Changed { // merge takes the number from the shards
+	if f := c.Flags().Lookup("histories"); f != nil && !f.Changed && len(o.Scenarios) == 0 { // merge takes the number from the shards
 		o.Search.Histories = campaign.HistoriesByBudget
 	}
 	log := a.err

@@ -69,6 +69,7 @@ func (l *Learner) CreateSamples(t *loop.T) (c Created, _ error) {
 		samples = append(samples, &operator.Samples[i])
 	}
 	var lifecycles, references, idleLifecycles []*workload.Scenario
+	var names []string
 	for i := 0; !t.Stopped(); i++ {
 		if i == len(samples) {
 			inModes, err := l.Chooser.ChooseModes(t, samples)
@@ -95,6 +96,7 @@ func (l *Learner) CreateSamples(t *loop.T) (c Created, _ error) {
 		}
 		scenarios := workload.ForSample(operator, sample)
 		creation := scenarios.Creation[0]
+		names = append(names, creation.Name)
 		switch passes, err := l.Ensure(t, creation); {
 		case err != nil:
 			return Created{}, err
@@ -116,7 +118,13 @@ func (l *Learner) CreateSamples(t *loop.T) (c Created, _ error) {
 	}
 	l.askIfNothingWorks(t, samples)
 	c.Others = slices.Concat(c.Others, lifecycles, references, idleLifecycles)
-	return c, nil
+	if t.Stopped() { // some scenarios were not generated
+		return c, nil
+	}
+	for _, sc := range c.Others {
+		names = append(names, sc.Name)
+	}
+	return c, l.Subject.CheckScenarios(names)
 }
 
 // askIfNothingWorks asks about the first sample if the operator works on none, and no question says why.

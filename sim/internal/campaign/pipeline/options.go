@@ -24,6 +24,8 @@ type Options struct {
 	// Dir is the operator's repository, or the folder of its main package.
 	Dir    string
 	Choice discover.Options
+	// Scenarios, if not empty, are the names of the only scenarios to search.
+	Scenarios []string
 	// Keep is the folder in which generated scenarios and findings are saved, or "".
 	Keep string
 	// RBAC is RBACAuto, RBACOn or RBACOff; "" means RBACAuto.
@@ -88,7 +90,8 @@ func (o *Options) command() triage.Command {
 	if dir := workdir.Relative(o.Dir); o.Dir != "" && dir != "." && !filepath.IsAbs(dir) {
 		c.Start += plan.ShellArgs([]string{dir})
 	}
-	c.Start += plan.ShellArgs(o.ChoiceArgs()) + flag("--seed", strconv.FormatUint(max(o.Search.Seed, 1), 10), "1")
+	c.Start += plan.ShellArgs(o.ChoiceArgs()) + flag("--scenario", strings.Join(o.Scenarios, ","), "") +
+		flag("--seed", strconv.FormatUint(max(o.Search.Seed, 1), 10), "1")
 	if budget := o.Search.Options.Budget; budget == explore.Unlimited {
 		c.LeastBudget = campaign.QuickBudget
 	} else {

@@ -54,9 +54,9 @@ func (s *Summary) Result() *explore.Result {
 	return s.withQuestions(s.triage.Result(!stopped && !s.narrowed(), stopped))
 }
 
-// narrowed reports whether the user has left out some kinds or histories.
+// narrowed reports whether the user has left out some kinds, scenarios or histories.
 func (s *Summary) narrowed() bool {
-	return len(s.subject.Choice.Kinds) > 0 || s.histories.Count != campaign.HistoriesByBudget
+	return s.subject.IsNarrowed() || s.histories.Count != campaign.HistoriesByBudget
 }
 
 // Summarize sets the summary of a result: the findings by rank, the coverage, the guesses, and what to do next.

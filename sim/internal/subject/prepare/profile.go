@@ -1,12 +1,18 @@
 package prepare
 
 import (
+	"slices"
+
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 )
 
 // PackScenarios returns the scenarios of a pack from which a search starts, unless the user has chosen kinds.
 func (s *Subject) PackScenarios() []profile.Scenario {
+	return slices.DeleteFunc(slices.Clone(s.allPackScenarios()), func(sc profile.Scenario) bool { return !s.Selects(sc.Name) })
+}
+
+func (s *Subject) allPackScenarios() []profile.Scenario {
 	if s.Operator.Profile == nil || len(s.Choice.Kinds) > 0 {
 		return nil
 	}
