@@ -29,9 +29,11 @@ GO ?= go
 
 # Without PACKAGES or BATS_FILES, the tests of the nightly run are left out: the Go tests that
 # hack/night-tests.txt lists, the files night-*.bats, and the bats tests with the tag night.
-NIGHTLY_GO = $(shell sed -nE '/^Test/{s|[^/]+|^&$$|g;p;}' hack/night-tests.txt | paste -sd'|' -)
+NIGHTLY_GO = $(shell sed -nE '/^Test/{s|[^/]+|^&$$|g;p;s|^|^Test_/|p;}' hack/night-tests.txt | paste -sd'|' -)
 GO_FILTER = $(if $(filter file,$(origin PACKAGES)),-skip '$(NIGHTLY_GO)')
 BATS_FILTER = $(if $(filter file,$(origin BATS_FILES)),--filter-tags '!night')
+# Without PACKAGES, most packages share two test binaries, in which each package is a test whose name begins with Test_.
+GO_PACKAGES = $(if $(filter file,$(origin PACKAGES)),$$(cat $(CACHE)/bundle/arguments),$(PACKAGES))
 PACKAGES ?= ./...
 BATS_FILES ?= $(filter-out hack/bats/night-%,$(wildcard hack/bats/*.bats))
 FUZZ_TIME ?= 10s
@@ -69,7 +71,7 @@ ifeq ($(filter test clean,$(MAKECMDGOALS)),test)
 JOBS ?= 3
 MAKEFLAGS += --jobs=$(JOBS)
 lint test-race: | build
-build $(GOTESTSUM) $(DELVE): | programs
+build bundle $(GOTESTSUM) $(DELVE): | programs
 else
 .NOTPARALLEL:
 endif
@@ -129,8 +131,13 @@ check: build $(LINT) ## two-minute check before a push: format, vet, lint of cha
 test: test-bats test-go ## the Go tests and the bats tests, in parallel (JOBS=1 for one at a time)
 
 .PHONY: test-go
-test-go: build $(GOTESTSUM) $(DELVE) ## Go tests and Ginkgo suites (PACKAGES=./sim/... for all tests of some packages)
-	$(call go-test,go,$(GO_FILTER) $(PACKAGES),$(TEST_ENV) $(NICE_GO))
+test-go: build bundle $(GOTESTSUM) $(DELVE) ## Go tests and Ginkgo suites (PACKAGES=./sim/... for all tests of some packages)
+	$(call go-test,go,$(GO_FILTER) $(GO_PACKAGES),$(TEST_ENV) $(NICE_GO))
+
+.PHONY: bundle
+bundle:
+	@rm -rf $(CACHE)/bundle && mkdir -p $(CACHE)/bundle
+	$(GO) run ./hack/testbundle $(CACHE)/bundle >$(CACHE)/bundle/arguments
 
 .PHONY: test-race
 test-race: $(GOTESTSUM) $(DELVE) ## race detector on the small packages that start goroutines (RACE_PACKAGES=./... for all)

@@ -27,7 +27,8 @@ for file in "${files[@]}"; do
   of_kind package "$file" | table "CPU seconds of the packages in $(basename "$file" .cpu), without compiling and linking"
 done
 if [[ -e $results/go.json ]]; then
-  sed -nE 's/.*"Action":"(pass|fail)","Package":"[^/]*\/[^/]*\/[^/]*\/([^"]*)","Test":"([^"/]*)","Elapsed":([0-9.]+).*/\4\t\2 \3/p' "$results/go.json" |
+  # In a bundle, a test is a subtest of the test of its package; see hack/testbundle.
+  sed -nE 's/.*"Action":"(pass|fail)","Package":"[^/]*\/[^/]*\/[^/]*\/([^"]*)","Test":"((Test_[^"/]*\/)?Test[^_"/][^"/]*)","Elapsed":([0-9.]+).*/\5\t\2 \3/p' "$results/go.json" |
     table "Elapsed seconds of Go tests"
 fi
 # Only a file with a setup_file has a record of its own, which includes its tests.

@@ -1,0 +1,76 @@
+// Command testbundle lets "go test" link the tests of many packages into two binaries. It writes a build overlay, and
+// prints the arguments with which "go test" runs every test of the module:
+//
+//	go test $(go run ./hack/testbundle .cache/bundle)
+//
+// A test binary that imports the Kubernetes API server takes ten seconds to link, and about 60 packages have one. Most
+// of their tests take less than a second to run.
+//
+// The overlay turns the test files of those packages into ordinary source files, and adds a test for each package that
+// calls the package's tests in the package's folder. For example, TestRollingUpdate of sim/cluster runs as
+// Test_sim_cluster/TestRollingUpdate. No file of the checkout changes, so "go test ./sim/cluster" works as usual.
+package main
+
+import (
+	"fmt"
+	"os"
+	"strings"
+)
+
+func main() {
+	if len(os.Args) != 2 {
+		fmt.Fprintln(os.Stderr, "usage: testbundle FOLDER, in the root of the module; FOLDER receives the overlay")
+		os.Exit(2)
+	}
+	args, err := bundle(".", os.Args[1], vmreplay)
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "testbundle:", err)
+		os.Exit(1)
+	}
+	fmt.Println(strings.Join(args, " "))
+}
+
+// A rule puts the tests that depend on a package into the binary of a host. The host is a folder without tests of its own.
+type rule struct{ dependency, host string }
+
+// vmreplay lists the bundles; the first rule that matches applies. The tests that need no whole simulation have their own
+// binary, so that "go test" keeps their result when an oracle or a search changes.
+var vmreplay = []rule{
+	{"github.com/vmreplay/vmreplay/sim/internal/oracle", "sim"},
+	{"k8s.io/kubernetes/pkg/features", "sim/internal"},
+}
+
+// bundle writes the overlay for the module in root into dir, and returns the arguments of "go test".
+func bundle(root, dir string, rules []rule) (args []string, _ error) {
+	packages, err := listPackages(root)
+	if err != nil {
+		return nil, err
+	}
+	o, err := newOverlay(root, dir)
+	if err != nil {
+		return nil, err
+	}
+	members := map[string][]*member{}
+	for _, p := range packages {
+		m, err := p.asMember(rules)
+		switch {
+		case err != nil:
+			return nil, err
+		case m == nil:
+			args = append(args, "./"+p.folder)
+		default:
+			members[m.host] = append(members[m.host], m)
+		}
+	}
+	for _, r := range rules {
+		if len(members[r.host]) == 0 {
+			continue
+		}
+		if err := o.addBundle(r.host, members[r.host]); err != nil {
+			return nil, err
+		}
+		args = append([]string{"./" + r.host}, args...) // the longest builds start first
+	}
+	path, err := o.save()
+	return append([]string{"-overlay=" + path}, args...), err
+}

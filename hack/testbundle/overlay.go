@@ -1,0 +1,105 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// An overlay adds files to a build; see "go help build".
+type overlay struct {
+	root, dir string
+	Replace   map[string]string
+}
+
+func newOverlay(root, dir string) (o *overlay, err error) {
+	o = &overlay{Replace: map[string]string{}}
+	if o.root, err = filepath.Abs(root); err != nil {
+		return nil, err
+	}
+	o.dir, err = filepath.Abs(dir)
+	return o, err
+}
+
+// add adds a file, whose name is relative to the root of the module.
+func (o *overlay) add(name, text string) error {
+	stored := filepath.Join(o.dir, name+".txt") // other tools must not take the copy for a source file
+	o.Replace[filepath.Join(o.root, name)] = stored
+	if err := os.MkdirAll(filepath.Dir(stored), 0o777); err != nil {
+		return err
+	}
+	return os.WriteFile(stored, []byte(text), 0o666)
+}
+
+func (o *overlay) save() (string, error) {
+	text, err := json.Marshal(o)
+	if err != nil {
+		return "", err
+	}
+	file := filepath.Join(o.dir, "overlay.json")
+	return file, os.WriteFile(file, text, 0o666)
+}
+
+// addBundle adds the test files of the members, and the file of the host that calls their tests.
+func (o *overlay) addBundle(host string, members []*member) error {
+	var imports, functions strings.Builder
+	aliases := map[string]string{}
+	for _, m := range members {
+		fmt.Fprintf(&functions, "\nfunc Test_%s(t *testing.T) {\n\tenter(t, %q)\n", strings.ReplaceAll(m.folder, "/", "_"), m.folder)
+		for _, f := range m.files {
+			folder := m.folder
+			if f.external {
+				folder += "_test" // the import path that "go test" uses too
+			}
+			if err := o.addTestFile(folder, m.ImportPath, f); err != nil {
+				return err
+			}
+			for _, test := range f.tests {
+				if aliases[folder] == "" {
+					aliases[folder] = fmt.Sprintf("p%d", len(aliases))
+					fmt.Fprintf(&imports, "\t%s %q\n", aliases[folder], path.Join(m.Module.Path, folder))
+				}
+				fmt.Fprintf(&functions, "\tt.Run(%q, %s.%[1]s)\n", test, aliases[folder])
+			}
+		}
+		functions.WriteString("}\n")
+	}
+	toRoot := strings.Repeat("../", strings.Count(host, "/")+1)
+	return o.add(path.Join(host, "bundle_test.go"), fmt.Sprintf(hostFile, path.Base(host), &imports, toRoot, &functions))
+}
+
+// hostFile does not use t.Chdir, which forbids parallel subtests.
+const hostFile = `package %s_test
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+%s)
+
+var root, _ = filepath.Abs(%q)
+
+func enter(t *testing.T, folder string) {
+	dir := filepath.Join(root, folder)
+	if err := os.Chdir(dir); err != nil {
+		t.Fatal(err)
+	}
+	os.Setenv("PWD", dir)
+}
+%s`
+
+// addTestFile adds a test file to a folder as an ordinary source file. Messages and stack traces still name the original
+// file, as they would with -trimpath. The file's flags keep their defaults, because two packages may both have a flag
+// such as -update.
+func (o *overlay) addTestFile(folder, importPath string, f *testFile) error {
+	text := string(f.text)
+	for _, offset := range slices.Backward(f.flagCalls) {
+		text = text[:offset] + "new(flag.FlagSet)" + text[offset+len("flag"):]
+	}
+	return o.add(path.Join(folder, strings.TrimSuffix(f.name, ".go")+".bundled.go"), "//line "+path.Join(importPath, f.name)+":1\n"+text)
+}
