@@ -11,12 +11,38 @@ setup() {
   assert_equal "$(tail -n +2 go.mod)" "$(tail -n +2 ../webapp/go.mod)"
 }
 
+@test "a claim that stays small after an edit fails later-work-follows, and one that grows passes" {
+  local scenario=$BATS_TEST_TMPDIR/resized.yaml
+  cat >"$scenario" <<END
+apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: resized}
+given: {crds: ["$PWD/config/crd"], fakes: cluster}
+controllers: [{name: operator, type: tree}]
+timeline:
+  - at: 1s
+    apply: {apiVersion: cache.example.com/v1, kind: Cache, metadata: {name: main, namespace: default}, spec: {image: "cache:1.0"}}
+  - at: 30s
+    patch: {kind: Cache, name: default/main, merge: {spec: {storage: {size: 2Gi}}}}
+until: 90s
+expect: [{name: later-work-follows, laterWorkFollows: true}]
+END
+  vmreplay run "$scenario" --trees test/trees.yaml --tree claim-not-grown
+  assert_exit 1
+  assert_output --partial 'red by later-work-follows'
+  assert_output --partial 'data-main-0'
+  vmreplay run "$scenario" --trees test/trees.yaml --tree correct
+  assert_exit 0
+}
+
+# In make test: the same test of webapp.bats, and the correct operators in contracts_test.go of sim/internal/oracle.
+# bats test_tags=night
 @test "cache passes all of its scenarios without a mistake" {
   vmreplay run scenarios test/contracts.yaml --trees test/trees.yaml --tree correct
   assert_exit 0
 }
 
-# In make test: the test below, with four of the mistakes, and the same test of webapp.bats.
+# In make test: "a claim that stays small...", and the scenarios of three mistakes in webapp.bats.
 # bats test_tags=night
 @test "each mistake of cache fails its own scenario" {
   local file mistake
@@ -28,6 +54,8 @@ setup() {
   done
 }
 
+# In make test: "a claim that stays small...", TestStatusIsTrue, TestInputStays and TestLeavesOthersAlone.
+# bats test_tags=night
 @test "the oracles of contracts work as the checks of a scenario" {
   local pair
   for pair in duplicate-condition:status-is-true false-is-unset:input-stays other-namespace:leaves-others-alone claim-not-grown:later-work-follows; do

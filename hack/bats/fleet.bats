@@ -11,11 +11,17 @@ setup() {
   assert_equal "$(tail -n +2 go.mod)" "$(tail -n +2 ../webapp/go.mod)"
 }
 
+# In make test: the same test of webapp.bats.
+# bats test_tags=night
 @test "fleet passes all of its scenarios without a mistake" {
   vmreplay run scenarios --trees test/trees.yaml --tree correct
   assert_exit 0
 }
 
+# In make test: the search of a node in histories.bats varies inputs and lists them. The tests of worlds in
+# sim/internal/loop/tasktest write the statuses that TestStatusesAreThoseThatTheCodeOrTheSchemaNames derives, and
+# input_test.go in sim/internal/history has the wording.
+# bats test_tags=night
 @test "a search plays the controller of a foreign child, and says what it has varied" {
   vmreplay try --kind Campaign --budget 1 --histories 60 --upgrade-from none --verbose -- --mistake=failed-restarts
   assert_exit 1

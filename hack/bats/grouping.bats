@@ -7,26 +7,26 @@ setup() {
   copy_fixture operator
 }
 
-small=(--budget 3 --histories 0)
-
-@test "two mistakes give two findings, and the one that is not fixed keeps its ID" {
-  local both
+@test "two mistakes give two findings, accepting one does not hide the other, and the one that is not fixed keeps its ID" {
+  local both search=(--budget 3 --scenario 'widget-created,widget-created-first')
   plant deaf
-  findings "${small[@]}"
+  printf 'apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses: [{id: "90ccaf8c", reason: known}]\n' >known.yaml
+  findings "${search[@]}" --baseline known.yaml
   assert_exit 1
+  assert_equal "$(json 'd.flatMap(r => r.findings).filter(f => f.known).map(f => f.marked.function)')" '(*operator).make'
   both=$found
   assert_equal "$(cut -d' ' -f2 <<<"$both" | sort)" $'(*operator).make\n(*operator).reconcile'
 
   move_lines cmd/widgets.go
   sed -i 's/name: example/name: renamed/' config/samples/widget.yaml
-  findings "${small[@]}" --seed 2 -- -mistake=
+  findings "${search[@]}" --seed 2 -- -mistake=
   assert_equal "$found" "$(grep reconcile <<<"$both")"
 }
 
 @test "a baseline entry with a former ID accepts the finding, and an update replaces the ID" {
   shrink_operator .
   printf 'apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses:\n  # ticket 7\n  - {id: d3e04b25, reason: known, owner: storage}\n' >known.yaml
-  findings "${small[@]}" --baseline known.yaml --update-baseline
+  findings --budget 3 --scenario widget-created --baseline known.yaml --update-baseline
   assert_exit 0
   assert_equal "$(json 'd.flatMap(r => r.findings).map(f => f.known.id)')" d3e04b25
   assert_equal "$(sed '1,/^causes:/d' known.yaml)" $'  # ticket 7\n  - {id: "90ccaf8c", reason: known, owner: storage}'
@@ -34,7 +34,7 @@ small=(--budget 3 --histories 0)
 
 @test "an operator that waits for an event which overtook the response is found" {
   shrink_operator .
-  vmreplay try --jobs 1 --budget 3 --histories 0 -- -mistake=stuck
+  vmreplay try --jobs 1 --budget 3 --scenario widget-deleted -- -mistake=stuck
   assert_exit 1
   assert_output --partial 'deleting ConfigMap example-0 succeeds, but the response is 5 ms late'
   assert_output --partial 'in (*operator).remove'
@@ -48,7 +48,7 @@ small=(--budget 3 --histories 0)
   mkdir sidecar
   printf 'package main\n\nimport "k8s.io/client-go/util/workqueue"\n\nfunc main() { workqueue.New().Add("operator.example/backup") }\n' >sidecar/main.go
   sed -i 's|Finalizers), finalizer)|Finalizers), finalizer, "operator.example/backup")|' cmd/widgets.go
-  vmreplay try --jobs 1 --budget 1 --histories 0 -- -mistake=
+  vmreplay try --jobs 1 --budget 1 --scenario widget-deleted -- -mistake=
   assert_exit 0
   assert_line --partial 'done       0 new findings, 0 known, 1 doubtful'
   read_details
@@ -56,7 +56,7 @@ small=(--budget 3 --histories 0)
 
   cd "$BATS_TEST_TMPDIR"
   mkdir operator/.git
-  vmreplay try operator --jobs 1 --budget 1 --histories 0 --format sarif -- -mistake=hasty
+  vmreplay try operator --jobs 1 --budget 1 --scenario widget-created,widget-deleted --format sarif -- -mistake=hasty
   assert_exit 1
   assert_equal "$(json 'd.runs[0].results.map(r => r.level + " " + r.locations[0].physicalLocation.artifactLocation.uri).sort()')" \
     $'error cmd/widgets.go\nnote cmd/widgets.go'

@@ -53,14 +53,14 @@ assert_exports() {
   assert_line --regexp '^searched +noderule-.*node'
 }
 
-# In make test: webapp.bats has the scenario of the mistake, and the README's search in docs.bats runs the histories.
+# In make test: the tests of sim/internal/oracle have the mistake, and "try finds the unwatched child..." runs histories.
 # bats test_tags=night
 @test "try finds children that are created again during a deletion in the foreground" {
   vmreplay try "${webapp[@]}" --histories 4 --verbose -- --mistake=foreground
   assert_one_finding 'deletes the WebApp in the foreground' 'is created again while its owner is being deleted'
 }
 
-# In make test: webapp.bats has the scenario of the mistake, and "try finds the unwatched child..." has export.
+# In make test: TestPathIndependent has a child that stays, and "try finds the unwatched child..." has export.
 # bats test_tags=night
 @test "try finds the child that a rename leaves behind, and export and the page give its steps" {
   local page=$BATS_TEST_TMPDIR/page.html
@@ -76,7 +76,7 @@ assert_exports() {
   assert_one_finding 'spec.podAnnotations' 'Deployment shop keeps an old value'
 }
 
-# In make test: webapp.bats has the scenario of the mistake, and the README's search in docs.bats runs the histories.
+# In make test: TestPathIndependent has an ignored edit, and the README's search in docs.bats runs the histories.
 # bats test_tags=night
 @test "try finds the field whose update is ignored" {
   vmreplay try "${webapp[@]}" --histories 18 -- --mistake=ignored-update
@@ -97,14 +97,14 @@ assert_exports() {
   assert_one_finding 'spec.config' 'deletecollection configmaps'
 }
 
-@test "try finds the dropped error by searching the history of a node" {
-  vmreplay try "${noderule[@]}" --budget 5 -- --mistake=node-error-dropped
-  assert_one_finding 'pool=gpu' 'patching Node node-new fails once'
+@test "try finds the dropped error by searching the history of a node, and says what it has varied" {
+  vmreplay try "${noderule[@]}" --budget 5 --scenario noderule-created --verbose -- --mistake=node-error-dropped
+  assert_one_finding 'pool=gpu' 'patching Node node-new fails once' 'Node selected-1: absent, deleted, late'
 }
 
 @test "try finds the unwatched child once, export gives its steps, and --keep saves a regression test" {
   local keep=$BATS_TEST_TMPDIR/keep page=$BATS_TEST_TMPDIR/page.html hash
-  vmreplay try "${webapp[@]}" --histories 8 --jobs 3 --verbose --keep "$keep" --report "html=$page" -- --mistake=unwatched-child
+  vmreplay try "${webapp[@]}" --scenario webapp-created --histories 8 --jobs 2 --verbose --keep "$keep" --report "html=$page" -- --mistake=unwatched-child
   assert_one_finding 'PodDisruptionBudget shop is not restored' ' minor   '
   assert_exports 'PodDisruptionBudget shop .*' "$page"
 
@@ -130,7 +130,7 @@ kind: Project
 ignore:
   - {kind: PodDisruptionBudget, reason: administrators may remove it}
 END
-  vmreplay try "${webapp[@]}" --histories 8 -- --mistake=unwatched-child
+  vmreplay try "${webapp[@]}" --scenario webapp-created --histories 8 -- --mistake=unwatched-child
   assert_exit 0
   read_details
   assert_line --regexp '^histories +WebApp: [0-9]+ runs without faults'

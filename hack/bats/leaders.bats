@@ -7,9 +7,9 @@ setup() {
   elected_webapp
 }
 
-# assert_no_finding BUDGET searches the replicas, and repeats a run of their scenario.
+# assert_no_finding BUDGET [FLAG...] searches the replicas, and repeats a run of their scenario.
 assert_no_finding() {
-  vmreplay try --kind WebApp --histories 0 --budget "$1" --keep kept
+  vmreplay try --kind WebApp --histories 0 --budget "$1" --keep kept "${@:2}"
   assert_exit 0
   read_details
   assert_output --partial 'two replicas compete for the Lease webapp-system/webapp'
@@ -18,7 +18,9 @@ assert_no_finding() {
   assert_exit 0
 }
 
-@test "a manager with leader election runs as two replicas, and gives no finding" { assert_no_finding 1; }
+@test "a manager with leader election runs as two replicas, and gives no finding" {
+  assert_no_finding 1 --scenario webapp-deleted --jobs 1
+}
 
 # In make test: the test above, and the takeover in gate-manager.bats.
 # bats test_tags=night

@@ -30,6 +30,9 @@ ids() {
   assert_equal "$(tail -n +2 go.mod)" "$(tail -n +2 ../webapp/go.mod)"
 }
 
+# In make test: "two mistakes give two findings..." in grouping.bats accepts one of them. TestRecordedMistakes pins the
+# IDs of this pair, and TestAcceptedFindingHidesNoOtherMistake has one message for two mistakes.
+# bats test_tags=night
 @test "an accepted mistake does not hide a new one beside it with the same symptom" {
   # The recorded runs of rootcause pin this ID for image-once.
   printf 'apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses: [{id: "5f44d7b6", reason: known}]\n' >"$baseline"

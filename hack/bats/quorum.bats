@@ -34,14 +34,24 @@ assert_healthy() {
   refute_output --partial 'unhealthy'
 }
 
+# In make test: TestTryDerivesAReply searches an operator whose pods answer by routes, and "quorum's mistake fails..."
+# runs this fake.
+# bats test_tags=night
 @test "quorum is healthy with its fake, and has no finding" { assert_healthy 1 0; }
 
-# In make test: the test above.
+# In make test: as for the test above.
 # bats test_tags=night
 @test "quorum has no finding with its fake in a search with histories" { assert_healthy 3 10; }
 
-@test "quorum's mistake fails its scenario with the fake" {
+# In make test: the test below, with one of the scenarios.
+# bats test_tags=night
+@test "quorum passes all of its scenarios with the fake" {
   vmreplay run scenarios --trees test/with-fake.yaml --tree correct
+  assert_exit 0
+}
+
+@test "quorum's mistake fails its scenario with the fake" {
+  vmreplay run scenarios/leader-first.yaml --trees test/with-fake.yaml --tree correct
   assert_exit 0
   vmreplay run scenarios/leader-first.yaml --trees test/with-fake.yaml --tree leader-first --repeat 2
   assert_exit 1

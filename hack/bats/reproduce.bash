@@ -9,10 +9,12 @@ reproduce() {
 }
 
 # only_with_mistake PROGRAM MISTAKE [BUDGET] expects that the report of a mistake is reproduced, that its finding replays,
-# and that the program without the mistake passes the same search.
+# and that the program without the mistake passes the same search. It sets $reproduced to the output of the first search.
 only_with_mistake() {
   reproduce "$1" "$2" "$2" --budget "${3:-100}" --format json
   assert_exit 1
+  # shellcheck disable=SC2034 # a test reads it
+  reproduced=$output
   assert_equal "$(json '[d.verdict, d.reports.flatMap(r => r.findings).length, d.lines.filter(l => l.use == "waypoint" && !l.logged).length].join()')" reproduced,1,0
   vmreplay run "$(json 'd.reports[0].findings[0].id')"
   assert_exit 1

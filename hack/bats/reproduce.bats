@@ -7,12 +7,19 @@ setup() {
   cd "$BATS_TEST_TMPDIR"
 }
 
-@test "a report with a log and a dump is reproduced only with its mistake" { only_with_mistake operator half 10; }
+@test "a report with a log and a dump is reproduced only with its mistake, and each time with the same result" {
+  only_with_mistake operator half 10
+  reproduce operator half half --budget 10 --format json
+  assert_exit 1
+  assert_equal "$output" "$reproduced"
+}
 
 # In make test: the test above.
 # bats test_tags=night
 @test "a larger search does not reproduce that report without its mistake" { only_with_mistake operator half; }
 
+# In make test: the first test, with another report.
+# bats test_tags=night
 @test "the same search gives the same result" {
   reproduce operator forgets forgets --format json
   assert_exit 1
@@ -24,6 +31,8 @@ setup() {
 }
 
 @test "no value of a Secret reaches the output, a saved file or the page" {
+  mkdir -p cache/vmreplay
+  ln -s "$SHARED_BUILDS" cache/vmreplay/gate # the cache is searched below, except for the built operators
   XDG_CACHE_HOME=$PWD/cache reproduce operator deaf deaf --keep kept --report html=page.html --report junit=junit.xml --verbose
   assert_exit 1
   assert grep -rq piston-engraving kept
@@ -79,6 +88,22 @@ setup() {
   [[ $stderr == *'another program or version'* && $stderr != *building* ]] || fail "$stderr"
 }
 
+@test "a saved scenario is a start, and its finding is kept as a test" {
+  cp -r "$checkout/fixtures/operator" operator
+  cd operator
+  shrink_operator .
+  sed -i 's/value: stale/value: ""/' config/manager/manager.yaml
+  vmreplay try --budget 1 --scenario widget-created --jobs 1 --keep kept
+  assert_exit 0
+  sed -i 's/-mistake=/&forgets/' kept/trees.yaml
+  vmreplay reproduce "$checkout/fixtures/reports/forgets.md" --scenario kept/scenarios/widget-created.yaml --trees kept/trees.yaml --out kept/found
+  assert_exit 1
+  vmreplay run kept/found --trees kept/trees.yaml
+  assert_exit 1
+}
+
+# In make test: the test above, and TestInit.
+# bats test_tags=night
 @test "a scenario of init is a start, and its finding is kept as a test" {
   cp -r "$checkout/fixtures/operator" operator
   cd operator

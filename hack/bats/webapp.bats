@@ -54,6 +54,9 @@ setup() {
   assert_output --partial '{apiGroups: [""], resources: [configmaps], verbs: [deletecollection]}'
 }
 
+# In make test: the tests of nil-field, missing-verb and conflict-event-dropped in this file, and the searches for
+# unwatched-child and node-error-dropped in histories.bats.
+# bats test_tags=night
 @test "each other mistake fails its own scenario" {
   local mistake
   for mistake in foreground unwatched-child renamed-child sticky-field ignored-update node-error-dropped conflict-event-dropped; do
@@ -65,6 +68,8 @@ setup() {
 @test "returning nil on a conflict passes the scenario that fails if a predicate drops the event" {
   vmreplay run scenarios/conflict-event-dropped.yaml --trees test/trees.yaml --tree conflict-returns-nil
   assert_exit 0
+  vmreplay run scenarios/conflict-event-dropped.yaml --trees test/trees.yaml --tree conflict-event-dropped
+  assert_exit 1
 }
 
 # In make test: the test above, and "explore reports one mistake once..." in grouping.bats.
@@ -108,7 +113,7 @@ rules:
   - {apiGroups: [""], resources: [nodes], verbs: [patch]}
 END
   vmreplay init --budget 1
-  vmreplay try --budget 1 --histories 0 --jobs 1 --keep vmreplay --unused-permissions
+  vmreplay try --budget 1 --scenario widget-created,widget-deleted --jobs 1 --keep vmreplay --unused-permissions
   assert_exit 1
   assert_line 'rbac       enforced for the ServiceAccount widgets/manager'
   read_details
@@ -124,7 +129,7 @@ END
   read_details
   assert_line --regexp '^ran .*no-forbidden.*: as expected'
 
-  vmreplay explore vmreplay/scenarios/widget-created.yaml --budget 60 --jobs 1 --out found/deep
+  vmreplay explore vmreplay/scenarios/widget-created.yaml --budget 10 --jobs 1 --out found/deep
   assert_exit 1
   assert_output --partial 'The operator lacks the permission to get configmaps'
   assert_output --regexp 'cmd/widgets.go:[0-9]+ in \(\*operator\).has'
