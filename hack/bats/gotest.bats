@@ -1,8 +1,18 @@
 # The examples of docs/guides/go-test.md, in a separate module that gets replaytest from a module proxy.
 
-# setup_file publishes a release whose command executes the binary under test, which saves a build.
 setup_file() {
   load helpers
+  load docs
+  publish_release
+  UNDER_TEST=$(realpath "$VMREPLAY")
+  GOPROXY=file://$BATS_FILE_TMPDIR/proxy,file://$(go env GOMODCACHE)/cache/download
+  # go test would analyze the standard library for vet, and a symbol table doubles the time to link.
+  export UNDER_TEST GOPROXY GOSUMDB=off GOMODCACHE=$BATS_FILE_TMPDIR/modules GOFLAGS="$GOFLAGS -modcacherw -vet=off -ldflags=-s"
+  BATS_TEST_TMPDIR=$BATS_FILE_TMPDIR compile_example
+}
+
+# publish_release publishes a release whose command executes the binary under test, which saves a build.
+publish_release() {
   (cd "$checkout" && go mod download) # the module cache is the proxy of all other modules
   cd "$BATS_FILE_TMPDIR"
   mkdir -p release/sim/cmd/vmreplay release/hack
@@ -28,19 +38,40 @@ END
   hack/release/proxy.sh v1.2.3 "$BATS_FILE_TMPDIR/proxy"
 }
 
+# compile_example links one test binary for several tests. It has the guide's test with a controller that prints and
+# logs, and a suite that calls Spec as Ginkgo does.
+compile_example() {
+  new_module "$BATS_FILE_TMPDIR/compiled"
+  add_replaytest
+  write_example
+  sed -i 's|^\t"testing"|\t"fmt"\n\t"log/slog"\n&|; s|^\t\treturn Start|\t\tfmt.Printf("I am %s\\n", env.Process())\n\t\tslog.New(env.LogHandler()).Info("starting")\n&|' widgets_test.go
+  cp "$BATS_TEST_DIRNAME/testdata/specs_test.go.txt" specs_test.go
+  go test -c -o ../widgets.test .
+}
+
 setup() {
   load helpers
   load docs
-  cd "$checkout"
-  UNDER_TEST=$(realpath "$VMREPLAY")
-  GOPROXY=file://$BATS_FILE_TMPDIR/proxy,file://$(go env GOMODCACHE)/cache/download
-  export UNDER_TEST GOPROXY GOSUMDB=off GOMODCACHE=$BATS_FILE_TMPDIR/modules GOFLAGS="$GOFLAGS -modcacherw"
   unset VMREPLAY
-  cp -r fixtures/widgets "$BATS_TEST_TMPDIR/widgets"
-  cd "$BATS_TEST_TMPDIR/widgets"
+  new_module "$BATS_TEST_TMPDIR/widgets"
+}
+
+# new_module DIR copies the guide's module and enters it.
+new_module() {
+  cp -r "$checkout/fixtures/widgets" "$1"
+  cd "$1"
   mkdir config
   cp -r "$checkout/fixtures/operator/config/crd" config/
 }
+
+# use_compiled_example turns the module into that of compile_example, and names the command, so that nothing is built.
+use_compiled_example() {
+  cp -r "$BATS_FILE_TMPDIR/compiled/." .
+  export VMREPLAY=$UNDER_TEST
+}
+
+# compiled_test NAME FLAG... runs one test of that binary.
+compiled_test() { run "$BATS_FILE_TMPDIR/widgets.test" -test.run "$@"; }
 
 # add_replaytest adds the package with the commands of docs/start/install.md.
 add_replaytest() { page_block docs/start/install.md 'go mod download' | bash -e; }
@@ -63,7 +94,7 @@ hashes() { go test -count=1 -v -short . | grep -o 'hash [0-9a-f]*'; }
 
 @test "replaytest adds one line to go.mod, and the guide's test fails until the bug is fixed" {
   add_replaytest
-  run_page docs/guides/go-test.md 'It(' # the next test runs that block
+  run_page docs/guides/go-test.md 'It(' # the test with Ginkgo runs that block
 
   # The finding is saved as a scenario, and printed with the command that replays it.
   replay_finding
@@ -72,26 +103,62 @@ hashes() { go test -count=1 -v -short . | grep -o 'hash [0-9a-f]*'; }
 
   go mod tidy
   assert_equal "$(diff "$checkout/fixtures/widgets/go.mod" go.mod | grep '^[<>] .')" "> require github.com/vmreplay/vmreplay/sim/lockstep v1.2.3"
-  go vet ./...
 
   fix_bug
+  sed -i 's/"testdata", 200,/"testdata", 10,/' widgets_test.go
   run go test .
   assert_success
   go mod tidy -diff
-  assert_equal "$(hashes)" "$(hashes)"
-  assert_equal "$(hashes | wc -l)" 2
+  local first
+  first=$(hashes)
+  assert_equal "$(hashes)" "$first"
+  assert_equal "$(wc -l <<<"$first")" 2
+}
+
+# In make test: the test above, with 10 schedules after the fix.
+# bats test_tags=night
+@test "the guide's test passes go vet, and all its schedules once the bug is fixed" {
+  add_replaytest
+  run_page docs/guides/go-test.md 'It('
+  go mod tidy
+  go vet ./...
+  fix_bug
+  run go test .
+  assert_success
 }
 
 @test "go test -v shows once what a controller prints and logs" {
-  add_replaytest
-  write_example
-  sed -i 's|^\t"testing"|\t"fmt"\n\t"log/slog"\n&|; s|^\t\treturn Start|\t\tfmt.Printf("I am %s\\n", env.Process())\n\t\tslog.New(env.LogHandler()).Info("starting")\n&|' widgets_test.go
-  run go test -vet=off -v -short .
+  use_compiled_example
+  compiled_test Widgets -test.v -test.short
   assert_success
   assert_equal "$(grep -c 'I am widgets' <<<"$output")" 1
   assert_output --partial "0.000000s widgets logs info: starting"
 }
 
+@test "each Spec of a suite runs its own controller, before the suite's setup, and replays alone" {
+  use_compiled_example
+  compiled_test Widgets -test.v -test.short
+  local hash_line
+  hash_line=$(grep -o 'as written: .*' <<<"$output")
+
+  compiled_test Specs -test.v
+  assert_failure
+  assert_line --partial "passed: idle widgets"
+  refute_line --partial "passed: a controller's widgets"
+  assert_output --partial "Widget one gets one ConfigMap too many"
+  # Run gives the same run as Spec.
+  assert_output --partial "$hash_line"
+
+  # The replay command runs only the finding.
+  replay_finding
+  assert_failure
+  refute_output --partial "idle widgets"
+  assert_output --partial "Widget one gets one ConfigMap too many"
+  refute_output --partial "as written"
+}
+
+# In make test: the test above, without Ginkgo, which would be compiled again for the patched runtime.
+# bats test_tags=night
 @test "a Ginkgo spec finds the bug too, and its controllers need no BeforeSuite" {
   # Use this repository's version of Ginkgo, which is in the module cache.
   { echo "module widgets.example" && grep -v '^module ' "$checkout/go.mod"; } >go.mod
@@ -153,17 +220,15 @@ END
 }
 
 @test "a folder without scenarios fails the test" {
-  add_replaytest
-  write_example
+  use_compiled_example
   rm testdata/*
-  run go test .
+  compiled_test Widgets
   assert_failure
   assert_output --partial "expected scenarios, *.yaml, in the folder testdata, found none"
 }
 
 @test "an oracle fails a Go test, unless vmreplay.yaml ignores the difference" {
-  add_replaytest
-  write_example
+  use_compiled_example
   sed -i '/^expect:/,$d' testdata/widget-created.yaml
   cat >>testdata/widget-created.yaml <<'END'
   - at: 10s
@@ -171,7 +236,7 @@ END
 expect:
   - {name: repairs, repairs: true}
 END
-  run go test -short .
+  compiled_test Widgets -test.short
   assert_failure
   assert_output --regexp "ConfigMap one-[a-z0-9]+ is missing"
 
@@ -180,6 +245,6 @@ apiVersion: vmreplay/v1alpha1
 kind: Project
 ignore: [{kind: ConfigMap, reason: created only once}]
 END
-  run go test -short .
+  compiled_test Widgets -test.short
   assert_success
 }
