@@ -23,7 +23,7 @@ func TestBindCompiles(t *testing.T) {
 		tree           Tree
 		plain          bool // build without the patched runtime, to reuse this module's build cache
 	}{
-		{"client-go", "migration", Tree{Dir: "../../fixtures/tree", Package: "./migration"}, false},
+		{"client-go", "migration", Tree{Dir: withWebappModules(t, "", map[string]string{"migration/doc.go": "package migration\n"}), Package: "./migration"}, false},
 		{"controller-runtime", "nearest", Tree{Dir: "../..", Package: "./sim/story/nearest"}, true},
 	}
 	for _, test := range tests {

@@ -23,6 +23,7 @@ func TestFailures(t *testing.T) {
 		}, []string{"patch set none", "broken.go:3:13", "cannot use \"text\""}},
 		{"a patch after which it does not compile", func(t *testing.T, c *Config) {
 			testfiles.Write(t, filepath.Join(filepath.Dir(c.Patches), "0002-say-second.diff"), strings.Replace(secondPatch, `"second"`, `2`, 1))
+			c.Kinds = []string{EachAlone}
 		}, []string{"patch set only-say-second", "ctl/ctl.go (patched):10:9", "cannot use 2"}},
 		{"a binding that names a missing symbol", func(t *testing.T, c *Config) {
 			testfiles.Write(t, c.Binding, strings.Replace(tinyBinding, "Third()", "Fourth()", 1))

@@ -96,6 +96,29 @@ func TestKeyFollowsTheFilesOfTheBuild(t *testing.T) {
 	}
 }
 
+// The key changes with the inputs that are not files of the tree, and with a new file of the package.
+func TestKeyFollowsPatchesBindingAndFlags(t *testing.T) {
+	c := tiny(t)
+	key := keyOfAll(t, c)
+	for _, step := range []struct {
+		name   string
+		change func()
+	}{
+		{"a new file", func() { testfiles.Write(t, filepath.Join(c.Tree.Dir, "ctl/more.go"), "package ctl\n") }},
+		{"an edit of a patch", func() {
+			testfiles.Write(t, filepath.Join(filepath.Dir(c.Patches), "0002-say-second.diff"), strings.Replace(secondPatch, `"second"`, `"later"`, 1))
+		}},
+		{"an edit of the binding", func() { testfiles.Write(t, c.Binding, tinyBinding+"\nvar _ = 1\n") }},
+		{"a build flag", func() { c.Tree.Flags = []string{"-tags=special"} }},
+	} {
+		before := key
+		step.change()
+		if key = keyOfAll(t, c); key == before {
+			t.Errorf("%s keeps the key", step.name)
+		}
+	}
+}
+
 func TestKeyDoesNotDependOnTheLocation(t *testing.T) {
 	if first, second := keyOfAll(t, tiny(t)), keyOfAll(t, tiny(t)); first != second {
 		t.Errorf("two checkouts of one tree have the keys %s and %s", first, second)

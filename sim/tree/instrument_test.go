@@ -71,14 +71,7 @@ func (e *tracer) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockst
 }
 
 // Tracing does not change a run, and two runs with the same seed execute the same functions.
-func TestTracedRunsAreTheSame(t *testing.T) {
-	s := open(t, Config{
-		Tree:    Tree{Dir: "../../fixtures/tree", Package: "./election"},
-		Binding: "../../fixtures/bindings/election_test.go.txt", Kinds: []string{None}, Cache: t.TempDir(),
-	})
-	if err := s.Build(s.Sets); err != nil || s.Warning != "" {
-		t.Fatal(err, s.Warning)
-	}
+func testTracedRunsAreTheSame(t *testing.T, s *Subject) {
 	runOnce := func(traced bool) *tracer {
 		e := &tracer{electionEngine: &electionEngine{}}
 		if rep := s.Runner(None)(func(time.Time) lockstep.Engine { return e }, lockstep.Options{Seed: 1, Callers: traced}); !rep.Clean() {
@@ -128,14 +121,7 @@ func f(c chan int, v any) int {
 }
 
 // A run reports the same branches each time, and whether its process is shared with other runs.
-func TestRunsReportBranches(t *testing.T) {
-	s := open(t, Config{
-		Tree:    Tree{Dir: "../../fixtures/tree", Package: "./election"},
-		Binding: "../../fixtures/bindings/election_test.go.txt", Kinds: []string{None}, Cache: t.TempDir(),
-	})
-	if err := s.Build(s.Sets); err != nil {
-		t.Fatal(err)
-	}
+func testRunsReportBranches(t *testing.T, s *Subject) {
 	begin := func(time.Time) lockstep.Engine { return &electionEngine{} }
 	o := lockstep.Options{Seed: 1}
 	first, again, alone := s.Runner(None)(begin, o), s.Runner(None)(begin, o), s.Alone(None)(begin, o)

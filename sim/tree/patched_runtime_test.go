@@ -43,8 +43,7 @@ func (o *electionEngine) Quiesced(now time.Duration, arrivals []lockstep.Arrival
 	}}}
 }
 
-// For a controller that uses every source of nondeterminism, runs with the same seed are identical
-// in any process, and other seeds give other outcomes.
+// TestPatchedRuntimeIsDeterministic builds the package election once, for all its cases.
 func TestPatchedRuntimeIsDeterministic(t *testing.T) {
 	s := open(t, Config{
 		Tree:    Tree{Dir: "../../fixtures/tree", Package: "./election"},
@@ -53,6 +52,14 @@ func TestPatchedRuntimeIsDeterministic(t *testing.T) {
 	if err := s.Build(s.Sets); err != nil || s.Warning != "" {
 		t.Fatal(err, s.Warning)
 	}
+	t.Run("branches", func(t *testing.T) { testRunsReportBranches(t, s) })
+	t.Run("tracing", func(t *testing.T) { testTracedRunsAreTheSame(t, s) })
+	t.Run("seeds", func(t *testing.T) { testSeedsDecideRuns(t, s) })
+}
+
+// For a controller that uses every source of nondeterminism, runs with the same seed are identical
+// in any process, and other seeds give other outcomes.
+func testSeedsDecideRuns(t *testing.T, s *Subject) {
 	runOnce := func(run func(func(time.Time) lockstep.Engine, lockstep.Options) lockstep.Report, o lockstep.Options) *electionEngine {
 		t.Helper()
 		engine := &electionEngine{}

@@ -3,6 +3,7 @@ package tree
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,21 +14,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// stubClientMain queries a database through its own driver and calls a gRPC service.
-const stubClientMain = `package main
+// sqlClient queries a database through its own driver.
+const sqlClient = `package main
 
 import (
-	"context"
-	"crypto/tls"
 	"database/sql"
 	"database/sql/driver"
 	"fmt"
 	"net"
-
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials"
-	"google.golang.org/grpc/credentials/insecure"
-	"google.golang.org/grpc/health/grpc_health_v1"
 )
 
 type dialer struct{}
@@ -40,6 +34,35 @@ func (dialer) Open(address string) (driver.Conn, error) {
 	_, err = net.Dial("tcp", net.JoinHostPort(addresses[0], "5432"))
 	return nil, err
 }
+
+func queries() {
+	sql.Register("dialer", dialer{})
+	db, err := sql.Open("dialer", "users.db")
+	if err != nil {
+		panic(err)
+	}
+	var name string
+	var age int
+	err = db.QueryRow("SELECT name,  age FROM users WHERE id = $1", 7).Scan(&name, &age)
+	fmt.Println(name, age, err)
+	changed, err := db.Exec("DROP TABLE users")
+	fmt.Println(changed, err)
+}
+`
+
+// stubClientMain queries the database and calls a gRPC service.
+const stubClientMain = `package main
+
+import (
+	"context"
+	"crypto/tls"
+	"fmt"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/health/grpc_health_v1"
+)
 
 func asks(target string, by credentials.TransportCredentials) {
 	conn, err := grpc.NewClient(target, grpc.WithTransportCredentials(by))
@@ -66,17 +89,7 @@ func asks(target string, by credentials.TransportCredentials) {
 }
 
 func main() {
-	sql.Register("dialer", dialer{})
-	db, err := sql.Open("dialer", "users.db")
-	if err != nil {
-		panic(err)
-	}
-	var name string
-	var age int
-	err = db.QueryRow("SELECT name,  age FROM users WHERE id = $1", 7).Scan(&name, &age)
-	fmt.Println(name, age, err)
-	changed, err := db.Exec("DROP TABLE users")
-	fmt.Println(changed, err)
+	queries()
 	asks("plain.svc:50051", insecure.NewCredentials())
 	asks("secure.svc:443", credentials.NewTLS(&tls.Config{}))
 	asks("nobody.svc:443", insecure.NewCredentials())
@@ -97,6 +110,8 @@ func (s *stubEngine) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lo
 		"GRPC plain.svc:50051/grpc.health.v1.Health/Check":                            `{"status": "SERVING"}`,
 		"GRPC plain.svc:50051/grpc.health.v1.Health/Watch":                            `[{"status": "SERVING"}, {"status": "NOT_SERVING"}]`,
 		"GRPC secure.svc:443/grpc.health.v1.Health/Check":                             `{"status": "NOT_SERVING"}`,
+		"GRPC plain.svc:50051/shop.Disks/Find":                                        `{"name": "a"}`,
+		"GRPC secure.svc:443/shop.Disks/Watch":                                        `[{"name": "b"}, {"name": "c"}]`,
 	}
 	for _, a := range arrivals {
 		if a.Kind != lockstep.Request {
@@ -131,17 +146,8 @@ func TestSQLAndGRPCStubs(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, requires, _ := strings.Cut(string(own), "\n")
-	dir := testfiles.New(t, map[string]string{"go.mod": "module asking\n" + strings.ReplaceAll(requires, " // indirect", ""), "go.sum": string(sums), "main.go": stubClientMain, "binding.go.txt": mainBinding})
-	s := open(t, Config{Tree: Tree{Dir: dir, Package: "."}, Binding: filepath.Join(dir, "binding.go.txt"), Cache: t.TempDir()})
-	if err := s.Build(s.Sets); err != nil {
-		t.Fatal(err)
-	}
-	want := []string{
-		"CONNECT users.db:5432/sql",
-		"SQL users.db:5432/SELECT%20name,%20age%20FROM%20users%20WHERE%20id%20=%20$1 [7]",
-		"info ann 8 <nil>",
-		"SQL users.db:5432/DROP%20TABLE%20users []",
-		"info <nil> not you",
+	dir := testfiles.New(t, map[string]string{"go.mod": "module asking\n" + strings.ReplaceAll(requires, " // indirect", ""), "go.sum": string(sums), "main.go": stubClientMain, "sql.go": sqlClient, "binding.go.txt": mainBinding})
+	checkStubs(t, dir, []string{
 		"CONNECT plain.svc:50051/grpc",
 		`GRPC plain.svc:50051/grpc.health.v1.Health/Check {"service":"disks"}`,
 		"info SERVING <nil>",
@@ -156,8 +162,23 @@ func TestSQLAndGRPCStubs(t *testing.T) {
 		"info then UNKNOWN rpc error: code = PermissionDenied desc = not you",
 		"CONNECT nobody.svc:443/grpc",
 		`info UNKNOWN rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial tcp: connect: connection refused"`,
-		"exit status 0",
+	})
+}
+
+// checkStubs runs the program in dir, which calls queries and then logs the given lines.
+func checkStubs(t *testing.T, dir string, calls []string) {
+	t.Helper()
+	s := open(t, Config{Tree: Tree{Dir: dir, Package: "."}, Binding: filepath.Join(dir, "binding.go.txt"), Cache: t.TempDir()})
+	if err := s.Build(s.Sets); err != nil {
+		t.Fatal(err)
 	}
+	want := slices.Concat([]string{
+		"CONNECT users.db:5432/sql",
+		"SQL users.db:5432/SELECT%20name,%20age%20FROM%20users%20WHERE%20id%20=%20$1 [7]",
+		"info ann 8 <nil>",
+		"SQL users.db:5432/DROP%20TABLE%20users []",
+		"info <nil> not you",
+	}, calls, []string{"exit status 0"})
 	for range 3 {
 		var engine stubEngine
 		report := s.Runner(None)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{})

@@ -131,24 +131,31 @@ func TestWaysToBuild(t *testing.T) {
 		change func(t *testing.T, c *Config)
 		want   string
 	}{
-		{"tags", func(t *testing.T, c *Config) {
-			testfiles.Write(t, filepath.Join(c.Tree.Dir, "ctl/tagged.go"), "//go:build special\n\npackage ctl\n\nfunc init() { third = \"tagged\" }\n")
-			testfiles.Write(t, filepath.Join(c.Tree.Dir, "ctl/third.go"), "package ctl\n\nvar third = \"plain\"\n")
-			testfiles.Write(t, c.Binding, strings.Replace(tinyBinding, "Third()", "third", 1))
+		{"tags, a modfile and an external test package", func(t *testing.T, c *Config) {
+			testfiles.Write(t, filepath.Join(c.Tree.Dir, "ctl/tagged.go"), "//go:build special\n\npackage ctl\n\nfunc init() { Last = \"tagged\" }\n")
+			testfiles.Write(t, filepath.Join(c.Tree.Dir, "ctl/last.go"), "package ctl\n\nvar Last = \"plain\"\n")
 			c.Tree.Flags = []string{"-tags=special"}
-		}, "first second tagged"},
-		{"modfile", func(t *testing.T, c *Config) {
+
 			testfiles.Write(t, filepath.Join(c.Tree.Dir, "other.mod"), "module tiny.example\n\ngo 1.25\n")
 			testfiles.Write(t, filepath.Join(c.Tree.Dir, "go.mod"), "this is no go.mod\n")
 			c.Tree.ModFile = "other.mod"
-		}, "first second nothing"},
-		{"go may update go.mod", func(t *testing.T, c *Config) {
+
+			testfiles.Write(t, c.Binding, strings.NewReplacer(
+				"package ctl", "package ctl_test",
+				"First(), Second(), Third()", "ctl.First(), ctl.Second(), ctl.Last",
+				"\"testing\"\n", "\"testing\"\n\n\t\"tiny.example/ctl\"\n",
+			).Replace(tinyBinding))
+		}, "first second tagged"},
+		{"a nested module whose go.mod go may update", func(t *testing.T, c *Config) {
+			if err := os.Remove(filepath.Join(c.Tree.Dir, "go.mod")); err != nil {
+				t.Fatal(err)
+			}
 			// With -mod=mod, go would remove the "indirect" comment.
-			testfiles.Write(t, filepath.Join(c.Tree.Dir, "go.mod"), tinyMod+"\nrequire lib.example v1.0.0 // indirect\n\nreplace lib.example => ./lib\n")
+			testfiles.Write(t, filepath.Join(c.Tree.Dir, "ctl/go.mod"), tinyMod+"\nrequire lib.example v1.0.0 // indirect\n\nreplace lib.example => ../lib\n")
 			testfiles.Write(t, filepath.Join(c.Tree.Dir, "lib/go.mod"), "module lib.example\n\ngo 1.22\n")
 			testfiles.Write(t, filepath.Join(c.Tree.Dir, "lib/lib.go"), "package lib\n\nconst Name = \"lib\"\n")
 			testfiles.Write(t, c.Binding, strings.Replace(strings.Replace(tinyBinding, "Third()", "lib.Name", 1), "\"testing\"\n", "\"testing\"\n\n\t\"lib.example\"\n", 1))
-			t.Setenv("GOFLAGS", "-mod=mod")
+			t.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -mod=mod") // without the other flags, the standard library is compiled again
 		}, "first second lib"},
 		{"workspace", func(t *testing.T, c *Config) {
 			root := filepath.Dir(c.Tree.Dir)
@@ -163,16 +170,6 @@ func TestWaysToBuild(t *testing.T) {
 			testfiles.Write(t, filepath.Join(c.Tree.Dir, "vendor/lib.example/lib.go"), "package lib\n\nconst Name = \"vendored\"\n")
 			testfiles.Write(t, c.Binding, strings.Replace(strings.Replace(tinyBinding, "Third()", "lib.Name", 1), "\"testing\"\n", "\"testing\"\n\n\t\"lib.example\"\n", 1))
 		}, "first second vendored"},
-		{"external test package", func(t *testing.T, c *Config) {
-			text := strings.Replace(tinyBinding, "package ctl", "package ctl_test", 1)
-			text = strings.Replace(text, "First(), Second(), Third()", "ctl.First(), ctl.Second(), ctl.Third()", 1)
-			testfiles.Write(t, c.Binding, strings.Replace(text, "\"testing\"\n", "\"testing\"\n\n\t\"tiny.example/ctl\"\n", 1))
-		}, "first second nothing"},
-		{"nested module", func(t *testing.T, c *Config) {
-			if err := os.Rename(filepath.Join(c.Tree.Dir, "go.mod"), filepath.Join(c.Tree.Dir, "ctl/go.mod")); err != nil {
-				t.Fatal(err)
-			}
-		}, "first second nothing"},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {

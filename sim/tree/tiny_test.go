@@ -2,6 +2,7 @@ package tree
 
 import (
 	"io/fs"
+	"os"
 	"path/filepath"
 	"testing"
 	"time"
@@ -104,6 +105,21 @@ func tiny(t *testing.T) Config {
 		Patches: filepath.Join(tree, "the patches/*.diff"),
 		Cache:   t.TempDir(),
 	}
+}
+
+// withWebappModules writes a module with the given files, and returns its directory. It requires the modules of
+// fixtures/webapp, which other tests compile anyway. more is added to its go.mod.
+func withWebappModules(t *testing.T, more string, files map[string]string) string {
+	t.Helper()
+	dir := testfiles.New(t, files)
+	for name, end := range map[string]string{"go.mod": more, "go.sum": ""} {
+		text, err := os.ReadFile("../../fixtures/webapp/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		testfiles.Write(t, filepath.Join(dir, name), string(text)+end)
+	}
+	return dir
 }
 
 func open(t *testing.T, c Config) *Subject {

@@ -48,8 +48,14 @@ func makeReadOnly(t *testing.T, dir string) {
 // and without writing to the repository. The binding's file name needs no particular suffix,
 // and its build constraint is ignored.
 func TestGoAndToolchainLines(t *testing.T) {
-	for _, lines := range []string{"", "go 1.21", "go 1.24.0\ntoolchain go1.24.3", "go 1.24.0\ntoolchain go1.999.0"} {
-		t.Run(lines, func(t *testing.T) {
+	for name, lines := range map[string]string{
+		"only a missing toolchain": "toolchain go1.999.0", // without a go line, the language is that of Go 1.16
+		"neither":                  "",
+		"only go":                  "go 1.21",
+		"an old toolchain":         "go 1.24.0\ntoolchain go1.24.3",
+		"a missing toolchain":      "go 1.24.0\ntoolchain go1.999.0",
+	} {
+		t.Run(name, func(t *testing.T) {
 			requests := useProxy(t, http.NotFound)
 			t.Setenv("GOTOOLCHAIN", "auto")
 			dir := testfiles.New(t, map[string]string{

@@ -17,7 +17,7 @@ func TestPatchedRuntime(t *testing.T) {
 		return // already running with the patched runtime
 	}
 	binary := filepath.Join(t.TempDir(), "test")
-	output(t, "go", "test", "-c", "-vet=off", overlayFlag(t), "-o", binary, ".")
+	output(t, "go", "test", "-c", "-vet=off", "-ldflags=-s -w", overlayFlag(t), "-o", binary, ".")
 	first, second := output(t, binary, "-test.run=Bubble"), output(t, binary, "-test.run=Bubble")
 	if first != second || !strings.Contains(first, "all runs: ") {
 		t.Errorf("the output of two processes differs or is empty:\n%s\n%s", first, second)
@@ -29,20 +29,22 @@ func TestPatchedRuntime(t *testing.T) {
 func TestPointerKeysAcrossProcesses(t *testing.T) {
 	overlay := overlayFlag(t)
 	for _, mode := range []string{"exe", "pie"} {
-		binary := filepath.Join(t.TempDir(), mode)
-		output(t, "go", "build", "-buildmode="+mode, overlay, "-o", binary, "./testdata/keys")
-		var first string
-		for i := range 5 {
-			out, err := exec.Command(binary).CombinedOutput()
-			if err != nil || len(out) == 0 {
-				t.Fatalf("%s: error %v, output %q", mode, err, out)
+		t.Run(mode, func(t *testing.T) {
+			binary := filepath.Join(t.TempDir(), mode)
+			output(t, "go", "build", "-buildmode="+mode, "-ldflags=-s -w", overlay, "-o", binary, "./testdata/keys")
+			var first string
+			for i := range 5 {
+				out, err := exec.Command(binary).CombinedOutput()
+				if err != nil || len(out) == 0 {
+					t.Fatalf("error %v, output %q", err, out)
+				}
+				if i == 0 {
+					first = string(out)
+				} else if string(out) != first {
+					t.Fatalf("the output of two processes differs:\n%s\n%s", first, out)
+				}
 			}
-			if i == 0 {
-				first = string(out)
-			} else if string(out) != first {
-				t.Fatalf("%s: the output of two processes differs:\n%s\n%s", mode, first, out)
-			}
-		}
+		})
 	}
 }
 
