@@ -8,9 +8,8 @@ setup() {
   load versions
 }
 
-# night-versions.bats covers the versions in between.
+# night-versions.bats covers the newer versions.
 @test "controller-runtime 0.22" { check_manager; }
-@test "controller-runtime 0.25" { check_manager --modfile go-0.37.mod --plain-go; }
 
 # In make test: "controller-runtime 0.22", with two of these five patch sets, and gate.bats.
 # bats test_tags=night

@@ -1,7 +1,5 @@
-# The same fixture tree with the oldest and the newest supported client-go, 0.34 and 0.37, each
-# selected by its own go.mod. 0.37 runs with --plain-go because vmreplay uses that version, so it
-# is already compiled for the unpatched runtime. night-versions.bats covers the versions in
-# between.
+# Source trees with several go.mod files, one for each supported version of client-go.
+# night-versions.bats runs the fixtures with each of them.
 
 setup() {
   load helpers
@@ -9,8 +7,14 @@ setup() {
   load versions
 }
 
-@test "client-go 0.34" { check_portmover; }
-@test "client-go 0.37" { check_portmover --modfile go-0.37.mod --plain-go; }
+@test "--modfile selects another go.mod" {
+  small_tree
+  mv "$work/tree/go.mod" "$work/tree/other.mod"
+  echo 'this is no go.mod' >"$work/tree/go.mod"
+  vmreplay run "${small_flags[@]}" --modfile other.mod "$work/scenarios" --verbose
+  assert_exit 0
+  assert_line --regexp '^source +all +pass +expected'
+}
 
 # Each controller has its own module, client-go version and process. They share one clock.
 # The test compiles controller-runtime 0.25 with the patched runtime, which takes minutes.

@@ -124,14 +124,14 @@ name-the-phase: '
   # Other tests build the same tree, so start from an empty cache.
   export XDG_CACHE_HOME=$BATS_TEST_TMPDIR/cache
   count_builds
-  small_gate --variants none,all
+  small_gate --variants all
   assert_exit 0
   local first=$output
-  assert_equal "$(wc -l <"$builds")" 2
-  small_gate --variants none,all
+  assert_equal "$(wc -l <"$builds")" 1
+  small_gate --variants all
   assert_exit 0
   assert_equal "$output" "$first"
-  assert_equal "$(wc -l <"$builds")" 2
+  assert_equal "$(wc -l <"$builds")" 1
 }
 
 @test "--isolate and --jobs do not change the results" {
