@@ -40,7 +40,7 @@ assert_exports() {
   assert_stderr --partial 'add --format ginkgo'
 }
 
-# In make test: "an ignore entry..." finds nothing, and the README's search in docs.bats nothing but its mistake.
+# In make test: the search of a node and the README's search in docs.bats find nothing but their mistakes.
 # bats test_tags=night
 @test "try finds nothing in the histories of the correct webapp" {
   vmreplay try "${webapp[@]}" --histories 24
@@ -53,14 +53,14 @@ assert_exports() {
   assert_line --regexp '^searched +noderule-.*node'
 }
 
-# In make test: the tests of sim/internal/oracle have the mistake, and "try finds the unwatched child..." runs histories.
+# In make test: TestCleansUp has the mistake, and "try finds a child that..." runs histories.
 # bats test_tags=night
 @test "try finds children that are created again during a deletion in the foreground" {
   vmreplay try "${webapp[@]}" --histories 4 --verbose -- --mistake=foreground
   assert_one_finding 'deletes the WebApp in the foreground' 'is created again while its owner is being deleted'
 }
 
-# In make test: TestPathIndependent has a child that stays, and "try finds the unwatched child..." has export.
+# In make test: TestPathIndependent has a child that stays, and "try finds a child that..." has export.
 # bats test_tags=night
 @test "try finds the child that a rename leaves behind, and export and the page give its steps" {
   local page=$BATS_TEST_TMPDIR/page.html
@@ -98,16 +98,13 @@ assert_exports() {
 }
 
 @test "try finds the dropped error by searching the history of a node, and says what it has varied" {
-  vmreplay try "${noderule[@]}" --budget 5 --scenario noderule-created --verbose -- --mistake=node-error-dropped
+  vmreplay try "${noderule[@]}" --budget 5 --scenario noderule-created --jobs 2 --verbose -- --mistake=node-error-dropped
   assert_one_finding 'pool=gpu' 'patching Node node-new fails once' 'Node selected-1: absent, deleted, late'
 }
 
-@test "try finds the unwatched child once, export gives its steps, and --keep saves a regression test" {
-  local keep=$BATS_TEST_TMPDIR/keep page=$BATS_TEST_TMPDIR/page.html hash
-  vmreplay try "${webapp[@]}" --scenario webapp-created --histories 8 --jobs 2 --verbose --keep "$keep" --report "html=$page" -- --mistake=unwatched-child
-  assert_one_finding 'PodDisruptionBudget shop is not restored' ' minor   '
-  assert_exports 'PodDisruptionBudget shop .*' "$page"
-
+# assert_kept KEEP MISTAKE expects that the finding in a folder of --keep gives the same run twice, and passes without the mistake.
+assert_kept() {
+  local keep=$1 hash
   vmreplay run "$keep"/found/*.yaml --trees "$keep/trees.yaml" --format json
   assert_exit 1
   hash=$(json 'd.results.map(r => r.hash)')
@@ -116,22 +113,50 @@ assert_exports() {
   assert_exit 1
   assert_equal "$(json 'd.results.map(r => r.hash)')" "$hash"
 
-  sed -i 's/--mistake=unwatched-child/--mistake=/' "$keep/trees.yaml"
+  sed -i "s/-mistake=$2/-mistake=/" "$keep/trees.yaml"
   vmreplay run "$keep"/found/*.yaml --trees "$keep/trees.yaml"
   assert_exit 0
 }
 
+# try_order FLAG... searches a copy of fixtures/operator that does not restore a deleted ConfigMap.
+try_order() { vmreplay try --budget 1 --scenario widget-created --histories 6 --jobs 1 "$@" -- -mistake=order; }
+
+# enter_operator enters a small copy of fixtures/operator.
+enter_operator() {
+  cp -r "$checkout/fixtures/operator" "$BATS_TEST_TMPDIR/operator"
+  cd "$BATS_TEST_TMPDIR/operator"
+  shrink_operator .
+}
+
+@test "try finds a child that is not restored once, export gives its steps, and --keep saves a regression test" {
+  local keep=$BATS_TEST_TMPDIR/keep page=$BATS_TEST_TMPDIR/page.html
+  enter_operator
+  try_order --verbose --keep "$keep" --report "html=$page"
+  assert_one_finding 'ConfigMap example-0 is not restored'
+  assert_exports 'ConfigMap example-0 .*' "$page"
+  assert_kept "$keep" order
+}
+
+# In make test: the test above, and TestRecordedMistakes/unwatched-child.
+# bats test_tags=night
+@test "try finds the unwatched child once, export gives its steps, and --keep saves a regression test" {
+  local keep=$BATS_TEST_TMPDIR/keep page=$BATS_TEST_TMPDIR/page.html
+  vmreplay try "${webapp[@]}" --histories 8 --jobs 3 --verbose --keep "$keep" --report "html=$page" -- --mistake=unwatched-child
+  assert_one_finding 'PodDisruptionBudget shop is not restored' ' minor   '
+  assert_exports 'PodDisruptionBudget shop .*' "$page"
+  assert_kept "$keep" unwatched-child
+}
+
 @test "an ignore entry in vmreplay.yaml silences a finding" {
-  cp -r . "$BATS_TEST_TMPDIR/webapp"
-  cd "$BATS_TEST_TMPDIR/webapp"
+  enter_operator
   cat >vmreplay.yaml <<'END'
 apiVersion: vmreplay/v1alpha1
 kind: Project
 ignore:
-  - {kind: PodDisruptionBudget, reason: administrators may remove it}
+  - {kind: ConfigMap, reason: administrators may remove it}
 END
-  vmreplay try "${webapp[@]}" --scenario webapp-created --histories 8 -- --mistake=unwatched-child
+  try_order
   assert_exit 0
   read_details
-  assert_line --regexp '^histories +WebApp: [0-9]+ runs without faults'
+  assert_line --regexp '^histories +Widget: [0-9]+ runs without faults'
 }

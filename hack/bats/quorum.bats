@@ -34,8 +34,7 @@ assert_healthy() {
   refute_output --partial 'unhealthy'
 }
 
-# In make test: TestTryDerivesAReply searches an operator whose pods answer by routes, and "quorum's mistake fails..."
-# runs this fake.
+# In make test: TestTryDerivesAReply searches an operator whose pods answer by routes.
 # bats test_tags=night
 @test "quorum is healthy with its fake, and has no finding" { assert_healthy 1 0; }
 
@@ -43,21 +42,19 @@ assert_healthy() {
 # bats test_tags=night
 @test "quorum has no finding with its fake in a search with histories" { assert_healthy 3 10; }
 
-# In make test: the test below, with one of the scenarios.
+# In make test: TestApplicationHasStatePerPod has routes with shared state, TestGoHandler repeats a run with the fake of a
+# project, and webapp.bats runs the scenarios of mistakes.
 # bats test_tags=night
-@test "quorum passes all of its scenarios with the fake" {
-  vmreplay run scenarios --trees test/with-fake.yaml --tree correct
-  assert_exit 0
-}
-
 @test "quorum's mistake fails its scenario with the fake" {
-  vmreplay run scenarios/leader-first.yaml --trees test/with-fake.yaml --tree correct
+  vmreplay run scenarios --trees test/with-fake.yaml --tree correct
   assert_exit 0
   vmreplay run scenarios/leader-first.yaml --trees test/with-fake.yaml --tree leader-first --repeat 2
   assert_exit 1
   assert_output --partial 'leader-is-not-deleted'
 }
 
+# In make test: tutorial.bats has an operator that lacks an answer, and webapp.bats runs the scenarios of a fixture.
+# bats test_tags=night
 @test "quorum holds an edit back while its pods do not answer" {
   vmreplay run test/no-answer.yaml --trees test/trees.yaml --tree correct
   assert_exit 0

@@ -17,7 +17,7 @@ setup() {
   assert_exit 0
 }
 
-# In make test: the test above; histories.bats and quorum.bats repeat a run on controller-runtime.
+# In make test: the test above; leaders.bats repeats a run on controller-runtime.
 # bats test_tags=night
 @test "each scenario of webapp gives the same run twice" {
   vmreplay run scenarios --trees test/trees.yaml --tree correct --repeat 2
@@ -54,8 +54,8 @@ setup() {
   assert_output --partial '{apiGroups: [""], resources: [configmaps], verbs: [deletecollection]}'
 }
 
-# In make test: the tests of nil-field, missing-verb and conflict-event-dropped in this file, and the searches for
-# unwatched-child and node-error-dropped in histories.bats.
+# In make test: the tests of nil-field, missing-verb and conflict-event-dropped in this file, and the search for
+# node-error-dropped in histories.bats.
 # bats test_tags=night
 @test "each other mistake fails its own scenario" {
   local mistake
