@@ -146,8 +146,11 @@ func assertGone(t *testing.T, pid int) {
 	}
 }
 
+// All sessions share one folder, because a build for the debugger holds absolute paths.
 func TestDebugMainFunction(t *testing.T) {
 	r := enterOperator(t)
+	id := lineAfter(t, expect(t, strings.Fields("explore lost-create.yaml --budget 1 --jobs 1"), exitFailed), replayLabel+"vmreplay run ")
+	moveEveryLine(r)
 	timeline := expect(t, []string{"show", "lost-create.yaml", "--steps", "--points"}, exitFailed)
 	sameHash := "The run ended with hash " + lineAfter(t, timeline, " steps, hash ") + ", as it does without a debugger."
 	number := regexp.MustCompile(`(\d+) +\S+ +` + failedCreate).FindStringSubmatch(timeline)
@@ -172,6 +175,22 @@ func TestDebugMainFunction(t *testing.T) {
 				"Stopping where step "+number[1], `"POST/api/v1/namespaces/default/configmaps"`, sameHash)
 		})
 	}
+	t.Run("serves an editor a finding whose code has moved, until Ctrl-C", func(t *testing.T) {
+		d := startDebugger(t, id, "--listen", "localhost:0")
+		e, goroutine := connectEditor(d)
+		top := e.request("stackTrace", fmt.Sprintf(`{"threadId": %d}`, goroutine), "stackTrace").StackFrames[0]
+		if !strings.HasSuffix(top.Name, ".reconcile") || !strings.HasSuffix(top.Source.Path, "/my operator/cmd/widgets.go") {
+			t.Errorf("want a stop in reconcile, in the repository's cmd/widgets.go, got %+v", top)
+		}
+		if got := e.request("evaluate", fmt.Sprintf(`{"expression": "key", "frameId": %d}`, top.ID), "evaluate").Result; got != `"default/example"` {
+			t.Errorf("want the Widget's key, got %s", got)
+		}
+		d.cmd.Process.Signal(os.Interrupt)
+		d.finish("", exitOK, "has changed since finding "+id+" was saved", "The session ended before the run did.")
+		if _, err := net.Dial("tcp", e.conn.RemoteAddr().String()); err == nil {
+			t.Error("want no server after Ctrl-C, got a connection")
+		}
+	})
 	t.Run("reports a run that the user changes", func(t *testing.T) {
 		startDebugger(t, "lost-create.yaml").finish("set o.mistake = \"\"\ncontinue\nquit\n", exitInconclusive, "and without a debugger with")
 	})
@@ -231,13 +250,18 @@ func debugAfterAnEdit(r *repository, out string) {
 	t.Helper()
 	usePinnedDelve(t)
 	id := strings.Fields(lineAfter(t, out, "vmreplay debug "))[0]
+	moveEveryLine(r)
+	startDebugger(t, id).finish("print key\nquit\nn\n", exitOK,
+		"has changed since finding "+id+" was saved", `(dlv) "default/example"`, "as it does without a debugger")
+}
+
+func moveEveryLine(r *repository) {
+	r.t.Helper()
 	for name, text := range r.files() {
 		if strings.HasSuffix(name, ".go") {
 			r.write(name, "// This comment moves every line.\n\n"+text)
 		}
 	}
-	startDebugger(t, id).finish("print key\nquit\nn\n", exitOK,
-		"has changed since finding "+id+" was saved", `(dlv) "default/example"`, "as it does without a debugger")
 }
 
 const (

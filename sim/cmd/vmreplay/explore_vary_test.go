@@ -118,15 +118,20 @@ func TestVaryWithWorkersAndReports(t *testing.T) {
 		}
 		return ids
 	}
-	for _, line := range []string{failsAsWritten, "scenarios/ovn/plain-migration.yaml --variant=none --histories=1 --budget=12"} {
-		alone := ids(varyFindings(t, exitFailed, line, "--jobs=1"))
-		together := ids(varyFindings(t, exitFailed, line, "--jobs=2", "--report", "html="+page, "--report", "junit="+junit))
-		if !slices.Equal(alone, together) {
-			t.Errorf("%s: got %s with one job and %s with two", line, alone, together)
-		}
-		if text := readFile(t, page) + readFile(t, junit); !strings.Contains(text, `id="finding-`) || strings.Contains(text, "vmreplay-vary") {
-			t.Errorf("%s: want reports with the findings, and without the path of a temporary file", line)
-		}
+	for name, line := range map[string]string{
+		"fails as written":  failsAsWritten,
+		"fails with faults": "scenarios/ovn/plain-migration.yaml --variant=none --histories=1 --budget=12",
+	} {
+		t.Run(name, func(t *testing.T) {
+			alone := ids(varyFindings(t, exitFailed, line, "--jobs=1"))
+			together := ids(varyFindings(t, exitFailed, line, "--jobs=2", "--report", "html="+page, "--report", "junit="+junit))
+			if !slices.Equal(alone, together) {
+				t.Errorf("%s: got %s with one job and %s with two", line, alone, together)
+			}
+			if text := readFile(t, page) + readFile(t, junit); !strings.Contains(text, `id="finding-`) || strings.Contains(text, "vmreplay-vary") {
+				t.Errorf("%s: want reports with the findings, and without the path of a temporary file", line)
+			}
+		})
 	}
 }
 

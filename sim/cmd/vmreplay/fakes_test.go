@@ -23,7 +23,7 @@ func newStoreRepository(t *testing.T) *repository {
 // sample has one pod, so only a run with more shows that the others must follow the first.
 func TestTryDerivesAReply(t *testing.T) {
 	r := newStoreRepository(t)
-	out := r.try("--budget 1 --kind Store --write", exitOK,
+	out := r.try("--budget 1 --kind Store --scenario store-created --write", exitOK,
 		"an answer to get: /health from port 8080 of the pods with app=store, with which the Store gets further",
 		`{"follows":"${peers[0].metadata.name}","role":"${pod.metadata.name == peers[0].metadata.name ? 'primary' : 'other'}","synced":true}`,
 		"from the type health (cmd/store.go:")
@@ -112,7 +112,7 @@ applications: [{name: store, match: app=store, handler: fakes/store.go}]
 		})
 		t.Run(image, func(t *testing.T) {
 			r.write("config/samples/store.yaml", "{apiVersion: store.example/v1, kind: Store, metadata: {name: db}, spec: {replicas: 1, image: "+image+"}}")
-			code, out, _ := call(t, "try", "--jobs", "1", "--histories", "0", "--budget", "1")
+			code, out, _ := call(t, "try", "--jobs", "1", "--histories", "0", "--budget", "1", "--scenario", "store-created,backup-created")
 			if !strings.Contains(out, "store-created: the fake application store failed") || !strings.Contains(out, want) || !strings.Contains(out, "backup-created") || code == exitFailed {
 				t.Errorf("want %q, the other kind searched, and no finding, got\n%s", want, out)
 			}

@@ -13,7 +13,7 @@ import (
 func TestAFindingIsReplayedByItsID(t *testing.T) {
 	r := newRepository(t, "hasty").withoutEdits().withoutWebhook()
 	before := r.files()
-	out := r.tryCalmly("--budget 1 --histories 3", exitFailed, "guessed    1 input", "vmreplay show ")
+	out := r.tryCalmly("--budget 1 --histories 3 --scenario widget-created", exitFailed, "guessed    1 input", "vmreplay show ")
 	for _, text := range []string{duplicate, "Trigger  no fault is injected", "histories  Widget: 3 runs"} { // the finding does not stop the histories
 		if !strings.Contains(out, text) {
 			t.Errorf("want %q in\n%s", text, out)
@@ -36,7 +36,7 @@ func TestAFindingIsReplayedByItsID(t *testing.T) {
 	expect(t, []string{"run", id}, exitBadInput, "undefined: onlyHere")
 	t.Chdir(r.path("config"))
 
-	debugAfterAnEdit(r, out)
+	moveEveryLine(r)
 	r.write("cmd/broken.go", "package main\n\nvar _ = missing\n")
 	expect(t, []string{"run", id}, exitBadInput, "has changed since finding "+id, "undefined: missing", "finding "+id+" cannot be replayed")
 }

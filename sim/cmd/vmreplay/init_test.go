@@ -37,7 +37,9 @@ func TestInit(t *testing.T) {
 	}
 	t.Run("again without arguments", func(t *testing.T) { expect(t, []string{"init"}, exitOK) })
 	expect(t, []string{"init", "..", "--", "-hooks=false"}, exitOK)
-	expect(t, []string{"try", "--jobs", "1", "--histories", "0", "--budget", "1", "--keep", "../vmreplay"}, exitOK)
+	keep := []string{"try", "--jobs", "1", "--histories", "0", "--budget", "1", "--keep", "../vmreplay"}
+	expect(t, append(keep, "--scenario", "widget-created"), exitOK)
+	t.Run("try keeps all scenarios", func(t *testing.T) { expect(t, keep, exitOK) })
 	if diff := cmp.Diff(first, r.files()); diff != "" {
 		t.Errorf("repeating init and try changed files:\n%s", diff)
 	}
@@ -51,7 +53,7 @@ func TestInitAndKeepInAnyOrder(t *testing.T) {
 			t.Chdir(r.dir)
 			const keep = "--budget 3 --keep vmreplay"
 			if name == "keep first" {
-				r.try(keep+" -- -hooks=false", exitFailed)
+				r.try(keep+" --scenario widget-created -- -hooks=false", exitFailed)
 				expect(t, []string{"init"}, exitOK, "the arguments of an earlier try --keep")
 				if text := r.read("vmreplay.yaml"); strings.Count(text, "-hooks=false") != 1 {
 					t.Errorf("want the argument once, got\n%s", text)

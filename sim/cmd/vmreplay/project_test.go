@@ -97,7 +97,7 @@ func TestProject(t *testing.T) {
 		{"matrix", "written  green", exitOK},
 		{"show", "ConfigMap default/note", exitOK},
 		{"gate", "1 run: 1 as expected", exitOK},
-		{"explore --budget 60", "fails once with 500", exitFailed},
+		{"explore --budget 60 --first --jobs 1", "fails once with 500", exitFailed},
 	} {
 		code, out, err := call(t, strings.Fields(test.args)...)
 		if code != test.code || !strings.Contains(out, test.out) {
