@@ -69,8 +69,8 @@ func TestExitCodes(t *testing.T) {
 		{"a flag without a value", []string{"try", "--fail-on"}, exitBadInput, "", "--fail-on: expected a value, found none"},
 		{"a text for a number", []string{"try", "--budget", "abc"}, exitBadInput, "", `--budget: expected a whole number, found "abc"`},
 		{"a duration without a unit", []string{"try", "--for", "3"}, exitBadInput, "", `--for: expected a duration with a unit, such as 90s or 5m, found "3"`},
-		{"unknown variant", []string{"run", "--variant", "bth"}, exitBadInput, "", `unknown variant "bth" (did you mean "both"?)`},
-		{"unknown controller", []string{"run", "--controller", "kube-ovm"}, exitBadInput, "", `unknown type of controller "kube-ovm" (did you mean "kube-ovn"?)`},
+		{"unknown variant", []string{"run", scenario, "--variant", "bth"}, exitBadInput, "", `unknown variant "bth" (did you mean "both"?)`},
+		{"unknown controller", []string{"run", scenario, "--controller", "kube-ovm"}, exitBadInput, "", `unknown type of controller "kube-ovm" (did you mean "kube-ovn"?)`},
 		{"unknown format", []string{"run", "--format", "jason"}, exitBadInput, "", `unknown format "jason" (did you mean "json"?)`},
 		{"matrix has no junit", []string{"matrix", "--format", "junit"}, exitBadInput, "", "expected one of json, table"},
 		{"no repetition", []string{"run", "--repeat", "0"}, exitBadInput, "", "--repeat: expected at least 1, found 0"},
@@ -124,7 +124,7 @@ func TestExitCodeOfResults(t *testing.T) {
 
 // The results do not depend on --jobs or --repeat.
 func TestJobsAndRepetitionsChangeNothing(t *testing.T) {
-	run := []string{"run", "scenarios/ovn/two-migrations.yaml", "scenarios/ovn/stolen-lease.yaml", "scenarios/ovn/same-node.yaml", "--format", "json"}
+	run := []string{"run", "scenarios/ovn/two-migrations.yaml", "scenarios/ovn/stolen-lease.yaml", "scenarios/ovn/same-node.yaml", "--variant", "both", "--format", "json"}
 	_, want, _ := call(t, run...)
 	if !json.Valid([]byte(want)) {
 		t.Fatalf("no JSON: %s", want)

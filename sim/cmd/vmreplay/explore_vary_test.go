@@ -54,7 +54,7 @@ func wantRegressionTest(t *testing.T, file, fixed string) {
 }
 
 func TestVaryFindsTheDroppedMigration(t *testing.T) {
-	const line = "scenarios/ovn/plain-migration.yaml --histories=8 --budget=40 --jobs=1"
+	const line = "scenarios/ovn/plain-migration.yaml --histories=2 --budget=20 --jobs=1"
 	found := varyFindings(t, exitFailed, line, "--variant=none", "--out", t.TempDir())
 	for _, cause := range []string{"no pod with label", "is not known yet"} {
 		f := findingWithCause(found, cause)

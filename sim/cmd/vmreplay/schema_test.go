@@ -21,8 +21,8 @@ func TestJSONMatchesItsSchema(t *testing.T) {
 		code   int
 		args   string
 	}{
-		{"run", "results", exitOK, "run scenarios/ovn/stolen-lease.yaml scenarios/ovn/two-migrations.yaml " + scenario + " --format json"},
-		{"matrix", "matrix", exitOK, "matrix --label tour --format json"},
+		{"run", "results", exitOK, "run scenarios/ovn/stolen-lease.yaml scenarios/ovn/two-migrations.yaml " + scenario + " --variant none --format json"},
+		{"matrix", "matrix", exitOK, "matrix scenarios/ovn/same-node.yaml " + scenario + " --format json"},
 		{"matrix of a value", "matrix", exitOK, "matrix " + scenario + ` --format json --value vmim("default/migration").status.phase`},
 		{"explore that finds something", "explore", exitFailed, "explore scenarios/ovn/live-migration.yaml --variant scheduling-retry --budget 30 --jobs 1 --format json"},
 		{"explore that finds nothing", "explore", exitOK, "explore scenarios/ovn/same-node.yaml --variant wake --budget 10 --jobs 1 --format json"},
