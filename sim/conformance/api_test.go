@@ -6,14 +6,19 @@ import (
 	"flag"
 	"fmt"
 	"regexp"
+	"slices"
+	"strings"
 	"testing"
 )
 
 var only = flag.String("case", "", "run only the cases whose names match this regular expression")
 
-// TestCases runs all cases against the real and the simulated API server, and compares the
-// transcripts.
+// TestCases runs the cases against the real and the simulated API server, and compares the
+// transcripts. The sample has all cases but the variations, of which it has every fifth and those
+// with a known difference.
 func TestCases(t *testing.T) {
+	t.Parallel()
+	sample := !*allScenarios && *only == ""
 	wanted, err := regexp.Compile(*only)
 	if err != nil {
 		t.Fatal(err)
@@ -21,7 +26,8 @@ func TestCases(t *testing.T) {
 	reference, ours := realServer(t), simulated(t)
 	used := map[int]bool{}
 	for i, c := range cases {
-		if !wanted.MatchString(c.name) {
+		differs := slices.ContainsFunc(knownDifferences, func(k knownDifference) bool { return strings.Contains(c.name, k.where) })
+		if !wanted.MatchString(c.name) || sample && c.variation && !differs && i%5 != 0 {
 			continue
 		}
 		ok := t.Run(c.name, func(t *testing.T) {

@@ -32,6 +32,8 @@ type testCase struct {
 	run  func(*caseRun)
 	// managed keeps metadata.managedFields in the transcript.
 	managed bool
+	// variation marks a case that repeats others with another field or kind. TestCases takes a sample of those.
+	variation bool
 }
 
 // A caseRun is one run of a case against one server.

@@ -103,7 +103,7 @@ func generatedCases() (cases []testCase) {
 		delete(valid, "apiVersion")
 		delete(valid, "kind")
 		add := func(name string, run func(*caseRun, maker)) {
-			cases = append(cases, testCase{name: "generated " + kind + "/" + name, run: func(t *caseRun) {
+			cases = append(cases, testCase{name: "generated " + kind + "/" + name, variation: name != "life", run: func(t *caseRun) {
 				run(t, func(name string, content map[string]any) *unstructured.Unstructured {
 					o := &unstructured.Unstructured{Object: runtime.DeepCopyJSON(content)}
 					o.SetAPIVersion(version)

@@ -40,13 +40,15 @@ func TestCasesAreWellFormed(t *testing.T) {
 	}
 }
 
-// TestSimulatedServerIsDeterministic runs every tenth case on two new servers. `make conformance`
-// compares all cases with a real server, which would also expose nondeterminism.
+// TestSimulatedServerIsDeterministic runs every tenth case on two new servers, but only every thirtieth
+// variation. TestCases compares the cases with a real server, which would also expose nondeterminism.
 func TestSimulatedServerIsDeterministic(t *testing.T) {
-	t.Parallel()
 	one, two := simulated(t), simulated(t)
 	for i := 0; i < len(cases); i += 10 {
 		c := cases[i]
+		if c.variation && i%30 != 0 {
+			continue
+		}
 		t.Run(c.name, func(t *testing.T) {
 			a := transcriptOf(t, one, c, namespaceOf(i))
 			b := transcriptOf(t, two, c, namespaceOf(i))

@@ -15,6 +15,7 @@ import (
 
 // TestConfirm is a quick sample of night-confirm.bats: each scenario is confirmed with its mistake, and not without.
 func TestConfirm(t *testing.T) {
+	t.Parallel()
 	assets, err := realserver.FindAssets()
 	if err != nil {
 		t.Fatal(err)

@@ -28,6 +28,9 @@ var managerControllers = []string{"cronjob-controller", "daemonset-controller", 
 // case may not finish in time, so the cases that differ are run once more without the others.
 func TestWorkloads(t *testing.T) {
 	all := workloads()
+	if !*allScenarios {
+		all = slices.DeleteFunc(all, func(w workload) bool { return w.variation })
+	}
 	ours := map[string]any{}
 	for _, w := range all {
 		ours[w.name] = finalObjects(sim.Run(t, workloadScenario(t, fullCluster, 0, w), "none", sim.Options{Seed: 1}))[w.name]
@@ -67,12 +70,16 @@ func TestLostNodes(t *testing.T) {
 		alive.events += fmt.Sprintf(`{at: %s, patch: {kind: Node, name: node-a, subresource: status, merge: {status: {conditions: [{type: Ready, status: "True", lastHeartbeatTime: %q}]}}}}`+"\n",
 			at, time.Unix(0, 0).Add(at).UTC().Format(time.RFC3339))
 	}
+	ours := map[string]any{}
+	for _, w := range all {
+		w.events += lose
+		ours[w.name] = finalObjects(sim.Run(t, workloadScenario(t, fullCluster, 0, w), "none", sim.Options{Seed: 1}))[w.name]
+	}
+	t.Parallel() // only now, because a simulated run shares the global random source with the clients of other tests
 	theirs := onRealServer(t, append(all, alive), 20*time.Second)
 	for _, w := range all {
 		ok := t.Run(w.name, func(t *testing.T) {
-			w.events += lose
-			ours := finalObjects(sim.Run(t, workloadScenario(t, fullCluster, 0, w), "none", sim.Options{Seed: 1}))[w.name]
-			for _, d := range diffValues("", theirs[w.name], ours) {
+			for _, d := range diffValues("", theirs[w.name], ours[w.name]) {
 				t.Errorf("%s", d)
 			}
 		})

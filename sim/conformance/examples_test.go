@@ -26,7 +26,7 @@ func (w warningsFail) HandleWarningHeader(_ int, _, text string) {
 
 // The server knows every field of the manifests, and their pods meet the stated Pod Security Standards.
 func TestServerAcceptsTheExampleJob(t *testing.T) {
-	_, config := start(t, nil)
+	_, config := start(t, withoutCRDs)
 	config.WarningHandler = warningsFail{t}
 	c, err := client.New(config, client.Options{})
 	if err != nil {

@@ -74,7 +74,6 @@ func placementOf(p *corev1.Pod) placement {
 // TestFakeSchedulerDecides checks that the fake scheduler places the pod of every random cluster or
 // gives a reason, and does the same twice.
 func TestFakeSchedulerDecides(t *testing.T) {
-	t.Parallel()
 	rapid.Check(t, func(r *rapid.T) {
 		c := drawCluster(r, "c")
 		one, two := placedByFake(t, c, "default"), placedByFake(t, c, "default")

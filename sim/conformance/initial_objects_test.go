@@ -23,6 +23,7 @@ func TestInitialObjects(t *testing.T) {
 	s := apiserver.New(apiserver.Options{Clock: wallClock{time.Now()}, Seed: 1, Cluster: true})
 	ours := &server{name: "simulated", config: &rest.Config{Host: "http://simulated", Transport: s.Transport()}}
 	_, config := start(t, func(env *envtest.Environment) {
+		withoutCRDs(env)
 		env.ControlPlane.APIServer.Configure().Set("advertise-address", "192.0.2.1").Set("service-cluster-ip-range", "10.0.0.0/16")
 	})
 	var transcripts [][]entry

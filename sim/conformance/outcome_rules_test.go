@@ -106,22 +106,6 @@ func TestExclusions(t *testing.T) {
 	}
 }
 
-// TestSampleIsEligible checks that every run in sampleRuns can be made on a real server, and that
-// they cover every controller.
-func TestSampleIsEligible(t *testing.T) {
-	covered := map[string]bool{}
-	for _, name := range sampleRuns {
-		p := namedRun(t, name)
-		covered[p.scenario.Type()] = true
-		if p.isTimingSensitive(t) {
-			t.Errorf("%s is sensitive to timing: choose another run for the sample", name)
-		}
-	}
-	if len(covered) != len(controllers) {
-		t.Errorf("want a run of each of %v, found %v", controllers, covered)
-	}
-}
-
 func TestLength(t *testing.T) {
 	for _, c := range []struct {
 		name, run string

@@ -45,7 +45,7 @@ const configMapsPath = "/api/v1/namespaces/default/configmaps"
 // responses of the faults throttle, unavailable and inFlight.
 func TestInjectedRejections(t *testing.T) {
 	env, admin := start(t, func(env *envtest.Environment) {
-		env.CRDDirectoryPaths = nil
+		withoutCRDs(env)
 		env.ControlPlane.APIServer.Configure().Set("enable-priority-and-fairness", "false").Set("max-mutating-requests-inflight", "1")
 	})
 	c := newCaseRun(t.Context(), t, &server{name: "real", config: admin}, "default")

@@ -105,7 +105,7 @@ func simulatedRBAC(t *testing.T, objects []*unstructured.Unstructured) rbacServe
 func realRBAC(t *testing.T, objects []*unstructured.Unstructured, namespaces []string) rbacServer {
 	t.Helper()
 	env, config := start(t, func(env *envtest.Environment) {
-		env.CRDDirectoryPaths = nil
+		withoutCRDs(env)
 		env.ControlPlane.APIServer.Configure().Append("enable-admission-plugins", "OwnerReferencesPermissionEnforcement")
 	})
 	admin, err := client.New(config, client.Options{})

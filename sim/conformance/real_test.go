@@ -19,8 +19,7 @@ import (
 // They are disabled unless a test runs that controller and enables them.
 var controllerBackedPlugins = []string{"StorageObjectInUseProtection", "TaintNodesByCondition", "ServiceAccount"}
 
-// start runs a real kube-apiserver and its etcd until the test ends. If change is not nil, it can
-// adjust the configuration.
+// start runs a real kube-apiserver and its etcd until the test ends. change adjusts the configuration.
 func start(tb testing.TB, change func(*envtest.Environment)) (*envtest.Environment, *rest.Config) {
 	tb.Helper()
 	assets := os.Getenv("KUBEBUILDER_ASSETS")
@@ -37,9 +36,7 @@ func start(tb testing.TB, change func(*envtest.Environment)) (*envtest.Environme
 		ControlPlaneStopTimeout:  time.Minute,
 	}
 	env.ControlPlane.APIServer.Configure().Append("disable-admission-plugins", controllerBackedPlugins...)
-	if change != nil {
-		change(env)
-	}
+	change(env)
 	tb.Cleanup(func() { // the servers may be running even if Start failed
 		if err := env.Stop(); err != nil {
 			tb.Errorf("stopping kube-apiserver: %v", err)
@@ -51,6 +48,9 @@ func start(tb testing.TB, change func(*envtest.Environment)) (*envtest.Environme
 	}
 	return env, config
 }
+
+// withoutCRDs makes a server start faster, for tests that need only built-in kinds.
+func withoutCRDs(env *envtest.Environment) { env.CRDDirectoryPaths = nil }
 
 // realServer starts the real server for the API cases.
 func realServer(tb testing.TB) *server {

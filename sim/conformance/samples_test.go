@@ -2,6 +2,7 @@ package conformance
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -127,11 +128,16 @@ func (s sample) create(t *caseRun, name string) *unstructured.Unstructured {
 	return need(t.resourceOf(o).Create(t.ctx, o, createOptions))(t)
 }
 
+// mainKinds are a plain, a complex, a cluster-scoped and a custom kind. A case for another kind is a variation.
+var mainKinds = []string{"ConfigMap", "Pod", "Node", "VirtualMachine"}
+
 // perKind returns one case for each sample.
 func perKind(what string, run func(*caseRun, sample)) []testCase {
 	var cases []testCase
 	for _, s := range samples {
-		cases = append(cases, testCase{name: fmt.Sprintf("%s/%s", s.kind, what), run: func(t *caseRun) { run(t, s) }})
+		cases = append(cases, testCase{
+			name: fmt.Sprintf("%s/%s", s.kind, what), run: func(t *caseRun) { run(t, s) }, variation: !slices.Contains(mainKinds, s.kind),
+		})
 	}
 	return cases
 }

@@ -6,12 +6,13 @@ import (
 	"flag"
 	"fmt"
 	"regexp"
+	"slices"
 	"sync"
 	"testing"
 )
 
 var (
-	allScenarios = flag.Bool("all-scenarios", false, "run all built-in scenarios on real servers, not only the sample")
+	allScenarios = flag.Bool("all-scenarios", false, "run all built-in scenarios, API cases and workloads on real servers, not only the samples")
 	serverCount  = flag.Int("servers", 6, "the largest number of real servers that run scenarios concurrently")
 	scenarioTime = flag.Duration("scenario-time", 0, "time limit for the scenarios on each server; 0 means no limit")
 	onlyScenario = flag.String("scenario", "", "in place of the sample, make the runs that match this regular expression: kube-ovn/same-node/none")
@@ -25,8 +26,8 @@ func TestScenarios(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	wanted := inSample
-	if *allScenarios || *onlyScenario != "" {
+	wanted, sample := inSample, !*allScenarios && *onlyScenario == ""
+	if !sample {
 		inPart, err := dealTo(*part)
 		if err != nil {
 			t.Fatal(err)
@@ -44,8 +45,12 @@ func TestScenarios(t *testing.T) {
 	if len(chosen) == 0 {
 		t.Fatal("expected at least one run on a real server, found none: check -scenario and -scenario-time")
 	}
-	servers := startControlPlanes(t, min(*serverCount, len(chosen)))
-	runAll(t, servers, chosen, func(p *scenarioRun, found []difference) {
+	servers := min(*serverCount, len(chosen))
+	if sample {
+		checkSample(t, tallies, all)
+		servers = min(servers, sampleServers)
+	}
+	runAll(t, startControlPlanes(t, servers), chosen, func(p *scenarioRun, found []difference) {
 		tallies[p.scenario.Type()].add(p, len(found) == 0)
 		for _, d := range found {
 			t.Errorf("%s: %s", p.name(), d)
@@ -54,6 +59,26 @@ func TestScenarios(t *testing.T) {
 	for _, controller := range controllers {
 		for _, line := range tallies[controller].lines() {
 			finalSummary.add(line[0], line[1])
+		}
+	}
+}
+
+// sampleServers is the number of servers for the sample. A further one would take as long to start as it saves.
+const sampleServers = 3
+
+// checkSample checks that every run in sampleRuns can be made on a real server, and that they cover
+// every controller.
+func checkSample(t *testing.T, tallies map[string]*tally, all []*scenarioRun) {
+	t.Helper()
+	if len(all) != len(sampleRuns) {
+		t.Errorf("want the runs %v, found %d: one is excluded, or was renamed", sampleRuns, len(all))
+	}
+	for _, controller := range controllers {
+		if !slices.ContainsFunc(all, func(p *scenarioRun) bool { return p.scenario.Type() == controller }) {
+			t.Errorf("want a run of %s in the sample, found none", controller)
+		}
+		if c := tallies[controller]; len(c.excluded[excludedTiming]) > 0 {
+			t.Errorf("%s: choose other runs for the sample", c.excludedLine(excludedTiming))
 		}
 	}
 }

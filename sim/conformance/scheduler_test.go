@@ -3,6 +3,7 @@
 package conformance
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -17,7 +18,7 @@ import (
 )
 
 var (
-	clusters    = flag.Int("clusters", 300, "the number of random clusters on which the schedulers must agree")
+	clusters    = flag.Int("clusters", 0, "the number of random clusters on which the schedulers must agree; 0 means 75, or 300 with -all-scenarios")
 	clusterSeed = flag.Int("cluster-seed", 1, "seed of the first random cluster")
 )
 
@@ -25,15 +26,19 @@ var (
 // agree on whether the pod is schedulable, on the node if only one fits, and on the reason if none
 // does.
 func TestScheduler(t *testing.T) {
-	env, config := start(t, nil)
+	count := cmp.Or(*clusters, 75)
+	if *allScenarios {
+		count = cmp.Or(*clusters, 300)
+	}
+	env, config := start(t, withoutCRDs)
 	startProgram(t, env, "kube-scheduler")
 	config.QPS = -1
 	client, err := kubernetes.NewForConfig(config)
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Logf("seeds %d to %d", *clusterSeed, *clusterSeed+*clusters-1)
-	for seed := *clusterSeed; seed < *clusterSeed+*clusters; seed++ {
+	t.Logf("seeds %d to %d", *clusterSeed, *clusterSeed+count-1)
+	for seed := *clusterSeed; seed < *clusterSeed+count; seed++ {
 		namespace := fmt.Sprintf("cluster-%d", seed)
 		c := rapid.Custom(func(r *rapid.T) smallCluster { return drawCluster(r, namespace) }).Example(seed)
 		ok := t.Run(fmt.Sprintf("seed %d", seed), func(t *testing.T) {

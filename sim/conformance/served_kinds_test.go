@@ -97,7 +97,6 @@ func stubRequest() []byte {
 
 // TestEveryServedKind runs the cases of servedKinds on the simulated server, without a real one to compare with.
 func TestEveryServedKind(t *testing.T) {
-	t.Parallel()
 	s := simulated(t)
 	t.Run("has a row", func(t *testing.T) {
 		_, lists, err := discovery.NewDiscoveryClientForConfigOrDie(s.config).ServerGroupsAndResources()

@@ -3,8 +3,10 @@
 package conformance
 
 import (
+	"flag"
 	"fmt"
 	"os"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -63,7 +65,17 @@ func (s *summary) print() {
 	}
 }
 
+// waitingTests is the number of parallel tests that mostly wait for real servers. They run together even on two cores.
+// Tests that compare the timing of a real run, or keep a core busy, are not parallel.
+const waitingTests = 4
+
 func TestMain(m *testing.M) {
+	// The command line is parsed later, so it takes precedence. Ginkgo refuses the flag in the process of an exported spec.
+	if os.Getenv(suiteKubeconfig) == "" {
+		if err := flag.Set("test.parallel", fmt.Sprint(max(waitingTests, runtime.GOMAXPROCS(0)))); err != nil {
+			panic(err)
+		}
+	}
 	ctrllog.SetLogger(logr.Discard()) // envtest's client warns if no logger is set
 	code := m.Run()
 	finalSummary.print()

@@ -27,6 +27,8 @@ type workload struct {
 	// events has the timeline events, one per line.
 	events string
 	id     string
+	// variation marks a case that repeats an action on another workload of the same kind. The sample leaves it out.
+	variation bool
 }
 
 // The times of the steps of a case. The cluster converges between two steps.
@@ -43,7 +45,7 @@ var fullCluster = []string{"cluster"}
 // template is a pod template. %s takes additional fields of the pod spec.
 const template = `template: {metadata: {labels: {case: NS}}, spec: {%s containers: [{name: c, image: "c:1"}]}}`
 
-// longRunning are the workloads whose pods run forever.
+// longRunning are the workloads whose pods run forever. The first of each kind has the default settings.
 var longRunning = []struct{ name, kind, object string }{
 	{"deployment", "Deployment", longRunningObject("apps/v1", "Deployment", "replicas: 2,")},
 	{"deployment-one-by-one", "Deployment", longRunningObject("apps/v1", "Deployment", "replicas: 3, strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 1}},")},
@@ -92,14 +94,19 @@ var actions = []struct {
 
 const newImage = `{at: ACTED, patch: {kind: KIND, name: NS/ID, merge: {spec: {template: {spec: {containers: [{name: c, image: "c:2"}]}}}}}}`
 
+// sampledActions are the actions that the sample applies to every long-running workload, because its settings decide
+// their outcome. The other actions go only to the first workload of each kind.
+var sampledActions = []string{"shrinks", "new-image", "deleted-in-the-background"}
+
 // workloads returns all workload cases.
 func workloads() (all []workload) {
-	for _, r := range longRunning {
+	for i, r := range longRunning {
+		first := i == 0 || longRunning[i-1].kind != r.kind
 		for _, a := range actions {
 			if a.not == r.kind {
 				continue
 			}
-			all = append(all, workload{name: r.name + "-" + a.name, pods: a.pods,
+			all = append(all, workload{name: r.name + "-" + a.name, pods: a.pods, variation: !first && !slices.Contains(sampledActions, a.name),
 				events: fmt.Sprintf("{at: CREATED, apply: %s}\n%s", r.object, strings.ReplaceAll(a.events, "KIND", r.kind))})
 		}
 	}
