@@ -1,6 +1,8 @@
 package packs_test
 
 import (
+	"bytes"
+	"encoding/json"
 	"io/fs"
 	"maps"
 	"os"
@@ -67,9 +69,9 @@ func layerOf(component string) int {
 	return -1
 }
 
-// productWords matches the names of the packs and of their kinds, processes and controllers.
-func productWords() *regexp.Regexp {
-	var words []string
+// productWords returns the names of the packs and of their kinds, processes and controllers, in lower case, and a
+// pattern that matches them at the start of a word.
+func productWords() (words []string, _ *regexp.Regexp) {
 	for _, p := range packs.All() {
 		words = append(words, p.Name)
 		for _, r := range p.Kinds {
@@ -82,21 +84,26 @@ func productWords() *regexp.Regexp {
 			words = append(words, c.Type)
 		}
 	}
-	for i := range words {
-		words[i] = regexp.QuoteMeta(words[i])
+	var quoted []string
+	for i, word := range words {
+		words[i], quoted = strings.ToLower(word), append(quoted, regexp.QuoteMeta(word))
 	}
-	return regexp.MustCompile(`(?i)\b(` + strings.Join(words, "|") + `)`)
+	return words, regexp.MustCompile(`(?i)\b(` + strings.Join(quoted, "|") + `)`)
 }
 
 // TestGeneralPackagesNameNoProduct checks the code, comments and tests of every component that is
 // not in productAware.
 func TestGeneralPackagesNameNoProduct(t *testing.T) {
-	products := productWords()
+	words, products := productWords()
 	err := fs.WalkDir(os.DirFS(".."), ".", func(name string, _ fs.DirEntry, err error) error {
 		if err != nil || slices.Contains(productAware, componentOf(path.Dir(name))) || path.Ext(name) != ".go" {
 			return err
 		}
 		text, err := os.ReadFile("../" + name)
+		lower := strings.ToLower(string(text))
+		if !slices.ContainsFunc(words, func(word string) bool { return strings.Contains(lower, word) }) {
+			return err // the pattern is much slower
+		}
 		for i, line := range strings.Split(string(text), "\n") {
 			if found := products.FindString(line); found != "" {
 				t.Errorf("sim/%s:%d names the product term %q: move the code to its pack, or use a built-in kind", name, i+1, found)
@@ -115,23 +122,41 @@ func dirOf(importPath string) (string, bool) {
 	return path.Clean(rest), ok
 }
 
-var goList = sync.OnceValues(func() ([]byte, error) {
-	return exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "../...").Output()
+// A listedPackage is a package within sim, without its tests.
+type listedPackage struct {
+	ImportPath, Dir        string
+	GoFiles, Imports, Deps []string
+}
+
+var goList = sync.OnceValues(func() (map[string]*listedPackage, error) {
+	out, err := exec.Command("go", "list", "-json=ImportPath,Dir,GoFiles,Imports,Deps", "../...").Output()
+	all := map[string]*listedPackage{}
+	for listed := json.NewDecoder(bytes.NewReader(out)); err == nil && listed.More(); {
+		p := &listedPackage{}
+		err = listed.Decode(p)
+		dir, _ := dirOf(p.ImportPath)
+		all[dir] = p
+	}
+	return all, err
 })
+
+// listPackages returns the packages within sim, by directory.
+func listPackages(t *testing.T) map[string]*listedPackage {
+	t.Helper()
+	all, err := goList()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return all
+}
 
 // listImports maps the directory of each package within sim to the paths that its non-test files
 // import.
 func listImports(t *testing.T) map[string][]string {
 	t.Helper()
-	out, err := goList()
-	if err != nil {
-		t.Fatal(err)
-	}
 	imports := map[string][]string{}
-	for line := range strings.Lines(string(out)) {
-		fields := strings.Fields(line)
-		dir, _ := dirOf(fields[0])
-		imports[dir] = fields[1:]
+	for dir, p := range listPackages(t) {
+		imports[dir] = slices.Clone(p.Imports)
 	}
 	return imports
 }
@@ -220,15 +245,9 @@ var lightTests = []string{"internal/loop", "internal/loop/tasktest", "internal/s
 var heavyModules = []string{"k8s.io/kubernetes/", "helm.sh/", "sigs.k8s.io/kustomize/"}
 
 func TestLightPackagesStayLight(t *testing.T) {
-	out, err := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Deps " "}}`, "../...").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
 	heavy := map[string]string{} // the first heavy dependency of each directory, or ""
-	for line := range strings.Lines(string(out)) {
-		fields := strings.Fields(line)
-		dir, _ := dirOf(fields[0])
-		heavy[dir] = firstHeavy(fields[1:])
+	for dir, p := range listPackages(t) {
+		heavy[dir] = firstHeavy(p.Deps)
 	}
 	if heavy["apiserver"] == "" {
 		t.Fatalf("want apiserver to depend on one of %v: have the module paths changed?", heavyModules)

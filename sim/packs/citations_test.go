@@ -34,6 +34,8 @@ func TestCitations(t *testing.T) {
 	}
 	cited := 0
 	for file, text := range citing {
+		// Only a line that names a document can match, and the patterns are slow.
+		text = strings.Join(slices.DeleteFunc(strings.Split(text, "\n"), func(line string) bool { return !strings.Contains(line, ".md") }), "\n")
 		for _, m := range mention.FindAllStringSubmatch(text, -1) {
 			anchors.check(t, file, m[1], "")
 		}

@@ -1,13 +1,16 @@
 package packs_test
 
 import (
+	"errors"
+	"go/ast"
+	"go/parser"
+	"go/token"
 	"go/types"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
-
-	"golang.org/x/tools/go/packages"
 )
 
 // folders lists the folders of sim/internal from the bottom up. docs/contributing/architecture.md says what each holds.
@@ -58,22 +61,59 @@ const maxMethods = 40
 
 // Promoted methods count too, because embedding a large type does not split it.
 func TestTypesAboveWorldAreSmall(t *testing.T) {
-	loaded, err := packages.Load(&packages.Config{Context: t.Context(), Mode: packages.NeedName | packages.NeedTypes | packages.NeedSyntax}, "../internal/...")
-	if err != nil || len(loaded) == 0 || packages.PrintErrors(loaded) > 0 {
-		t.Fatalf("expected the packages of sim/internal, found %d: %v", len(loaded), err)
-	}
-	for _, p := range loaded {
-		if dir, _ := dirOf(p.PkgPath); rankOf(dir) <= slices.Index(folders, "world") {
+	d := declarations{t: t, files: token.NewFileSet(), listed: listPackages(t), checked: map[string]*types.Package{}}
+	largest := 0
+	for dir := range d.listed {
+		if rankOf(dir) <= slices.Index(folders, "world") {
 			continue
 		}
-		for _, name := range p.Types.Scope().Names() {
-			if named, is := p.Types.Scope().Lookup(name).(*types.TypeName); is && !named.IsAlias() {
-				if n := ownMethods(named.Type()); n > maxMethods {
-					t.Errorf("%s.%s: expected at most %d methods, found %d: split it by job", p.PkgPath, name, maxMethods, n)
+		p := d.of(dir)
+		for _, name := range p.Scope().Names() {
+			if named, is := p.Scope().Lookup(name).(*types.TypeName); is && !named.IsAlias() {
+				n := ownMethods(named.Type())
+				if largest = max(largest, n); n > maxMethods {
+					t.Errorf("%s.%s: expected at most %d methods, found %d: split it by job", p.Path(), name, maxMethods, n)
 				}
 			}
 		}
 	}
+	if largest < maxMethods/2 {
+		t.Errorf("expected some type with %d methods or more, found at most %d: are the packages still read?", maxMethods/2, largest)
+	}
+}
+
+// declarations checks the types of the packages within sim, without function bodies. It loads no other package, so
+// types from elsewhere are invalid and have no methods.
+type declarations struct {
+	t       *testing.T
+	files   *token.FileSet
+	listed  map[string]*listedPackage
+	checked map[string]*types.Package
+}
+
+// Import implements types.Importer.
+func (d declarations) Import(path string) (*types.Package, error) {
+	if dir, inSim := dirOf(path); inSim {
+		return d.of(dir), nil
+	}
+	return nil, errors.ErrUnsupported
+}
+
+func (d declarations) of(dir string) *types.Package {
+	if d.checked[dir] == nil {
+		p := d.listed[dir]
+		var parsed []*ast.File
+		for _, name := range p.GoFiles {
+			file, err := parser.ParseFile(d.files, filepath.Join(p.Dir, name), nil, parser.SkipObjectResolution)
+			if err != nil {
+				d.t.Fatal(err)
+			}
+			parsed = append(parsed, file)
+		}
+		config := types.Config{Importer: d, IgnoreFuncBodies: true, Error: func(error) {}}
+		d.checked[dir], _ = config.Check(p.ImportPath, d.files, parsed, nil) // the missing packages cause errors
+	}
+	return d.checked[dir]
 }
 
 // ownMethods counts the methods of a type that this module declares, unlike those of an embedded Unstructured.

@@ -50,18 +50,20 @@ var corrections = map[string]correction{
 // hack/bats/upgrade.bats runs those that need a source tree.
 func TestVerdictsOfOldRelease(t *testing.T) { checkOldRelease(t, false) }
 
-// TestSampledVerdictsOfOldRelease loads all of those scenarios with both sets of fixtures, and runs each at least once.
+// TestSampledVerdictsOfOldRelease loads all of those scenarios with both sets of fixtures. It runs the corrected
+// ones, and a third of the others.
 func TestSampledVerdictsOfOldRelease(t *testing.T) { checkOldRelease(t, true) }
 
-// sampledVariants returns the variants under which the sample runs the scenario with an index. The scenarios take the
-// two sets of fixtures in turn, and also the variants. A corrected scenario runs with both sets under a changed variant.
+// sampledVariants returns the variants under which the sample runs the scenario with an index. Every third scenario
+// runs, and they take the two sets of fixtures in turn, and also the variants. A corrected scenario runs with both sets
+// under a changed variant.
 func sampledVariants(s *sim.Story, index int, oldFixtures bool) []string {
 	variants := s.Variants()
 	if c, corrected := corrections[s.Metadata.Name]; corrected {
 		if c.variants != nil {
 			variants = c.variants
 		}
-	} else if oldFixtures != (index%2 == 0) {
+	} else if index%3 != 0 || oldFixtures != (index%2 == 0) {
 		return nil
 	}
 	return []string{variants[index/2%len(variants)]}

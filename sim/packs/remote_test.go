@@ -55,7 +55,7 @@ func TestChildRunsTheSame(t *testing.T) {
 			t.Run(name+" "+variant, func(t *testing.T) {
 				in := sim.Run(t, s, variant, sim.Options{Seed: 7})
 				r := remote(t, variant)
-				for range 3 {
+				for range 2 { // the second run reuses the child
 					out := sim.Run(t, s, variant, sim.Options{Seed: 7, Runner: r.Run})
 					if out.Status != sim.Judged {
 						t.Fatalf("status is %q: %s", out.Status, out.Detail)

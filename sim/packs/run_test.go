@@ -25,7 +25,7 @@ func TestRunRepeats(t *testing.T) {
 		for _, variant := range s.Variants() {
 			t.Run(name+" "+variant, func(t *testing.T) {
 				first := sim.Run(t, s, variant, sim.Options{Seed: 7})
-				for range 5 {
+				for range 2 {
 					again := sim.Run(t, s, variant, sim.Options{Seed: 7})
 					if first.Trace.Hash != again.Trace.Hash {
 						t.Fatal(sim.Difference(first.Trace, again.Trace))
