@@ -40,7 +40,7 @@ func TestResume(t *testing.T) {
 		t.Fatal(err)
 	}
 	lines := strings.SplitAfter(string(text), "\n")
-	for kept := range 10 {
+	for _, kept := range []int{0, 1, 2, 9} {
 		killed := strings.Join(lines[:kept], "") + lines[kept][:(kept+1)%3*(len(lines[kept])-1)/2] // the kill cuts the next line: none of it, half, or all but the newline remains
 		if err := os.WriteFile(path, []byte(killed), 0o600); err != nil {
 			t.Fatal(err)

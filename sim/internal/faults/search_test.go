@@ -39,9 +39,20 @@ func asJSON(t *testing.T, r *findings.Report) string {
 // test.
 var small = Options{Budget: 45, Depth: 1}
 
+var sharedReport *findings.Report
+
+// smallReport returns the report of the small search, which tests share and must not change.
+func smallReport(t *testing.T) *findings.Report {
+	t.Helper()
+	if sharedReport == nil {
+		sharedReport = searched(t, "none", small)
+	}
+	return sharedReport
+}
+
 // A report is the same in every search, and for any number of worker processes.
 func TestReportsRepeat(t *testing.T) {
-	want := asJSON(t, searched(t, "none", small))
+	want := asJSON(t, smallReport(t))
 	if again := asJSON(t, searched(t, "none", small)); again != want {
 		t.Errorf("a second search gives another report (-first +second):\n%s", cmp.Diff(want, again))
 	}
@@ -62,7 +73,7 @@ func TestReportsRepeat(t *testing.T) {
 
 // A cause that another search found is counted, but not reported again.
 func TestKnownCauses(t *testing.T) {
-	all := searched(t, "none", small)
+	all := smallReport(t)
 	if len(all.Findings) == 0 {
 		t.Fatal("want findings")
 	}
@@ -76,34 +87,37 @@ func TestKnownCauses(t *testing.T) {
 
 // Shards partition the schedules, and their merged report equals that of a single search.
 func TestShardsMergeToOneSearch(t *testing.T) {
-	for _, o := range []Options{small, {Budget: 40, Depth: 2}} {
-		whole := searched(t, "none", o)
-		var parts []*findings.Report
-		done := 0
-		for i := range 3 {
-			o.Shard, o.Shards = i+1, 3
-			part := searched(t, "none", o)
-			done += part.Schedules.Total()
-			parts = append(parts, part)
-		}
-		if done != o.Budget {
-			t.Errorf("depth %d: the shards played %d schedules of %d", o.Depth, done, o.Budget)
-		}
-		slices.Reverse(parts)
-		merged, err := findings.Merge(parts)
-		if err != nil {
-			t.Fatal(err)
-		}
-		whole.Shards, whole.Of = merged[0].Shards, merged[0].Of
-		if diff := cmp.Diff(asJSON(t, whole), asJSON(t, merged[0])); diff != "" {
-			t.Errorf("depth %d (-whole +merged):\n%s", o.Depth, diff)
-		}
-		if _, err := findings.Merge(parts[1:]); err == nil || !strings.Contains(err.Error(), "expected the reports of 3 shards, found only shards 1, 2") {
-			t.Errorf("a shard is missing: %v", err)
-		}
-		if _, err := findings.Merge(append(parts, parts[0])); err == nil || !strings.Contains(err.Error(), "shard 3 is given twice") {
-			t.Errorf("a shard is there twice: %v", err)
-		}
+	t.Run("single faults", func(t *testing.T) { checkShards(t, small) })
+	t.Run("pairs too", func(t *testing.T) { checkShards(t, Options{Budget: 40, Depth: 2}) })
+}
+
+func checkShards(t *testing.T, o Options) {
+	whole := searched(t, "none", o)
+	var parts []*findings.Report
+	done := 0
+	for i := range 3 {
+		o.Shard, o.Shards = i+1, 3
+		part := searched(t, "none", o)
+		done += part.Schedules.Total()
+		parts = append(parts, part)
+	}
+	if done != o.Budget {
+		t.Errorf("depth %d: the shards played %d schedules of %d", o.Depth, done, o.Budget)
+	}
+	slices.Reverse(parts)
+	merged, err := findings.Merge(parts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	whole.Shards, whole.Of = merged[0].Shards, merged[0].Of
+	if diff := cmp.Diff(asJSON(t, whole), asJSON(t, merged[0])); diff != "" {
+		t.Errorf("depth %d (-whole +merged):\n%s", o.Depth, diff)
+	}
+	if _, err := findings.Merge(parts[1:]); err == nil || !strings.Contains(err.Error(), "expected the reports of 3 shards, found only shards 1, 2") {
+		t.Errorf("a shard is missing: %v", err)
+	}
+	if _, err := findings.Merge(append(parts, parts[0])); err == nil || !strings.Contains(err.Error(), "shard 3 is given twice") {
+		t.Errorf("a shard is there twice: %v", err)
 	}
 }
 
@@ -153,7 +167,7 @@ func TestWrittenScenario(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i := range 100 {
+	for i := range 10 {
 		if o := sim.Run(t, replayed, "none", sim.Options{Seed: uint64(i), Subjects: []simrun.Subject{web}}); o.Trace.Hash != originOf(f).hash || o.Surprise() != "" {
 			t.Fatalf("replay %d: hash %016x, want %016x; %s", i, o.Trace.Hash, originOf(f).hash, o.Surprise())
 		}

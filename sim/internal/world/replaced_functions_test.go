@@ -2,6 +2,7 @@ package world_test
 
 import (
 	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -122,7 +123,11 @@ func joining(t *testing.T) tree.Config {
 		"go.mod": "module joining.example\n\ngo 1.21\n", "main.go": joiningMain, "joining.yaml": joiningScenario,
 		"db/db.go": joiningDB, "db/vmreplay_fakes.go": joiningFakes, "limits/limits.go": "package limits\n\nconst Members = 3\n",
 	})
-	return tree.Config{Tree: tree.Tree{Dir: dir, Package: "."}, Main: &lockstep.Pod{}, Cache: t.TempDir()}
+	cache := os.Getenv("SHARED_BUILDS") // see hack/shared-builds.sh
+	if cache == "" {
+		cache = t.TempDir()
+	}
+	return tree.Config{Tree: tree.Tree{Dir: dir, Package: "."}, Main: &lockstep.Pod{}, Cache: cache}
 }
 
 func openTree(t *testing.T, c tree.Config) *tree.Subject {

@@ -106,6 +106,24 @@ func (b bug) plan(t *testing.T) (*simrun.Result, *Plan) {
 	return r, p
 }
 
+type planned struct {
+	result *simrun.Result
+	plan   *Plan
+}
+
+var sharedPlans = map[string]planned{}
+
+// sharedPlan is like plan, but rehearses the bug of each name only once. Tests must not change the results.
+func (b bug) sharedPlan(t *testing.T) (*simrun.Result, *Plan) {
+	t.Helper()
+	shared, exists := sharedPlans[b.name]
+	if !exists {
+		shared.result, shared.plan = b.plan(t)
+		sharedPlans[b.name] = shared
+	}
+	return shared.result, shared.plan
+}
+
 func golden(t *testing.T, path, got string) {
 	t.Helper()
 	if *update {

@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 )
 
 const (
@@ -111,7 +112,7 @@ func TestChainsDependOnTheSeed(t *testing.T) {
 		s := textFields(1, operator{})
 		s.seed = seed
 		h, before := s.start(t), 0
-		h.search(150, func(task *loop.T) {
+		h.search(4*histories.RunsPerChain, func(task *loop.T) {
 			h.await(task, h.Finished)
 			before = len(h.runs)
 		}).wantFailures()
