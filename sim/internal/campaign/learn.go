@@ -124,7 +124,7 @@ func (l *Learner) CreateSamples(t *loop.T) (c Created, _ error) {
 	for _, sc := range c.Others {
 		names = append(names, sc.Name)
 	}
-	return c, l.Subject.CheckScenarios(names)
+	return c, prepare.CheckSelection(l.Subject, names)
 }
 
 // askIfNothingWorks asks about the first sample if the operator works on none, and no question says why.

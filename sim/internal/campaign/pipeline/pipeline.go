@@ -111,7 +111,8 @@ func Open(ctx context.Context, o *Options, role Role) (*Pipeline, error) {
 // openSubject discovers the operator, and applies the user's project file and flags to it.
 func (p *Pipeline) openSubject() error {
 	o, log, initFolder := p.Options, p.Log, p.role.InitFolder
-	subject := &prepare.Subject{Log: log, Scope: p.Scope, Progress: o.BuildProgress, Choice: o.Choice, Scenarios: o.Scenarios, Installing: initFolder != ""}
+	subject := &prepare.Subject{Log: log, Scope: p.Scope, Progress: o.BuildProgress, Choice: o.Choice, Installing: initFolder != ""}
+	subject.Selected = prepare.Selection{Kinds: o.Choice.Kinds, Scenarios: o.Scenarios}
 	subject.Storing = subject.Installing || o.Write
 	p.Subject = subject
 	p.Guesses = &prepare.Guesses{Log: log, Subject: subject}

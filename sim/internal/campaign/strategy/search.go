@@ -113,7 +113,7 @@ func (s *search) deal(scenario string) {
 
 // spawnScenario spawns the task of a named scenario. isCreation reports that preparation has learned its checks.
 func (s *search) spawnScenario(t *loop.T, sc *workload.Scenario, turn int, isCreation bool) {
-	if !s.Subject.Selects(sc.Name) || s.Subject.Skipped[sc.Sample] || !isCreation && s.FaultFree.IsStalled(sc) {
+	if !s.Subject.Selected.Has(sc.Name) || s.Subject.Skipped[sc.Sample] || !isCreation && s.FaultFree.IsStalled(sc) {
 		return
 	}
 	getsFaults := !sc.Slow && sc.Sample.Base == nil // other scenarios have the same schedules
@@ -224,7 +224,7 @@ const earlyNovel = 2
 // endQuickRounds concludes the part of the search that every scenario gets.
 func (s *search) endQuickRounds() error {
 	// A scenario that the user has named may be one that gets no faults, or one of a pack.
-	if len(s.passing) == 0 && s.Triage.Findings.Empty() && len(s.Subject.Scenarios) == 0 {
+	if len(s.passing) == 0 && s.Triage.Findings.Empty() && len(s.Subject.Selected.Scenarios) == 0 {
 		return errors.New("no scenario could run, for the reasons above: expected an operator that reads its kinds, and a valid sample of one, as in config/samples")
 	}
 	if !s.Triage.Findings.Blocked { // otherwise a scenario that was not generated again may still be valid

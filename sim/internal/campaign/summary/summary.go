@@ -56,7 +56,7 @@ func (s *Summary) Result() *explore.Result {
 
 // narrowed reports whether the user has left out some kinds, scenarios or histories.
 func (s *Summary) narrowed() bool {
-	return s.subject.IsNarrowed() || s.histories.Count != campaign.HistoriesByBudget
+	return s.subject.Selected.IsNarrow() || s.histories.Count != campaign.HistoriesByBudget
 }
 
 // Summarize sets the summary of a result: the findings by rank, the coverage, the guesses, and what to do next.

@@ -9,10 +9,10 @@ import (
 
 // PackScenarios returns the scenarios of a pack from which a search starts, unless the user has chosen kinds.
 func (s *Subject) PackScenarios() []profile.Scenario {
-	return slices.DeleteFunc(slices.Clone(s.allPackScenarios()), func(sc profile.Scenario) bool { return !s.Selects(sc.Name) })
+	return slices.DeleteFunc(slices.Clone(scenariosOfPack(s)), func(sc profile.Scenario) bool { return !s.Selected.Has(sc.Name) })
 }
 
-func (s *Subject) allPackScenarios() []profile.Scenario {
+func scenariosOfPack(s *Subject) []profile.Scenario {
 	if s.Operator.Profile == nil || len(s.Choice.Kinds) > 0 {
 		return nil
 	}

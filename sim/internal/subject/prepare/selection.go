@@ -7,22 +7,28 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
-// IsNarrowed reports whether the user has left out some kinds or scenarios. Such a search cannot tell that a finding is
-// gone, or that a saved scenario is outdated.
-func (s *Subject) IsNarrowed() bool { return len(s.Choice.Kinds) > 0 || len(s.Scenarios) > 0 }
+// A Selection is the part of a search that the user has asked for. Its zero value selects everything.
+type Selection struct {
+	// Kinds and Scenarios, if not empty, are the names of the only kinds and scenarios to search.
+	Kinds, Scenarios []string
+}
 
-// Selects reports whether a generated scenario, or one of a pack, is to be searched.
-func (s *Subject) Selects(scenario string) bool {
+// IsNarrow reports whether some kinds or scenarios are left out. Such a search cannot tell that a finding is gone, or that
+// a saved scenario is outdated.
+func (s Selection) IsNarrow() bool { return len(s.Kinds) > 0 || len(s.Scenarios) > 0 }
+
+// Has reports whether a generated scenario, or one of a pack, is to be searched.
+func (s Selection) Has(scenario string) bool {
 	return len(s.Scenarios) == 0 || slices.Contains(s.Scenarios, scenario)
 }
 
-// CheckScenarios returns an error if the user has named a scenario that is neither generated nor one of a pack.
-func (s *Subject) CheckScenarios(generated []string) error {
+// CheckSelection returns an error if the user has named a scenario that is neither generated nor one of a pack.
+func CheckSelection(s *Subject, generated []string) error {
 	all := slices.Clone(generated)
-	for _, sc := range s.allPackScenarios() {
+	for _, sc := range scenariosOfPack(s) {
 		all = append(all, sc.Name)
 	}
-	for _, name := range s.Scenarios {
+	for _, name := range s.Selected.Scenarios {
 		if !slices.Contains(all, name) {
 			return fmt.Errorf("--scenario: %w", nearest.Unknown("unknown scenario", name, all))
 		}

@@ -33,8 +33,8 @@ type Subject struct {
 	Progress io.Writer
 	// Choice holds the flags with which the user has corrected discovery.
 	Choice discover.Options
-	// Scenarios, if not empty, are the names of the only scenarios to search.
-	Scenarios []string
+	// Selected is the part of the search that the user has asked for.
+	Selected Selection
 	// Installing reports that the command is init, which searches nothing and writes the project file.
 	Installing bool
 	// Storing reports that the command writes GuessesFile, as init and --write do.
@@ -181,7 +181,7 @@ func (s *Subject) ProjectIsCurrent() bool {
 
 // HasProjectFiles reports whether the project's own scenarios are to run: vmreplay.yaml describes the operator, and
 // the search is not narrowed.
-func (s *Subject) HasProjectFiles() bool { return s.Tree != nil && !s.IsNarrowed() }
+func (s *Subject) HasProjectFiles() bool { return s.Tree != nil && !s.Selected.IsNarrow() }
 
 // RunsOperator reports whether a scenario runs the operator, and no tree but its companions.
 func (s *Subject) RunsOperator(sc *simrun.Story) bool {

@@ -232,7 +232,7 @@ func (w *Folders) KeepScenario(sc *workload.Scenario) bool {
 
 // RemoveOutdated deletes the generated scenarios that were not generated again.
 func (w *Folders) RemoveOutdated() error {
-	if len(w.Exported) == 0 || w.Subject.IsNarrowed() {
+	if len(w.Exported) == 0 || w.Subject.Selected.IsNarrow() {
 		return nil
 	}
 	dir := ScenariosIn(w.Keep)
