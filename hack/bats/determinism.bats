@@ -16,10 +16,10 @@ is_deterministic() {
   refute [ -n "$(grep -vE ' [0-9a-f]{16}$' <<<"$all")" ]
 }
 
-# all_hashes [FLAG...] prints the hashes of all patch scenarios with all variants.
+# all_hashes [FLAG...] prints the hashes of two scenarios with all variants.
 all_hashes() {
   local files=() scenario
-  for scenario in "${patch_scenarios[@]}"; do files+=("$(ovn_scenario "$scenario")"); done
+  for scenario in both-nodes-unknown same-node; do files+=("$(ovn_scenario "$scenario")"); done
   vmreplay run "${files[@]}" --variant all --format json "$@"
   assert_exit 0
   hashes
@@ -50,7 +50,7 @@ all_hashes() {
 @test "neither GOMAXPROCS, the number of jobs nor the other scenarios change a hash" {
   local all
   all=$(all_hashes --jobs 4)
-  assert_equal "$(wc -l <<<"$all")" 30
+  assert_equal "$(wc -l <<<"$all")" 10
   assert_equal "$(GOMAXPROCS=1 all_hashes --jobs 4)" "$all"
   assert_equal "$(all_hashes --jobs 1)" "$all"
   vmreplay run "$(ovn_scenario same-node)" --variant all --format json

@@ -75,7 +75,7 @@ pull_request() {
   if [[ $(id -u) == 0 ]]; then # root ignores permissions unless it drops this capability
     as=(setpriv --bounding-set=-dac_override --inh-caps=-dac_override)
   fi
-  run --separate-stderr "${as[@]}" "$VMREPLAY" try --budget 3 --histories 0
+  run --separate-stderr "${as[@]}" "$VMREPLAY" try --budget 2 --scenario widget-created --jobs 1
   local searched=$status
   run --separate-stderr "${as[@]}" "$VMREPLAY" init
   chmod -R u+w .

@@ -10,17 +10,15 @@ setup_file() {
 package main
 
 import (
-	"crypto/sha256"
 	"net/http"
+	"syscall"
 	"time"
 )
 
 func crawl() {
-	data := make([]byte, 1<<20)
 	for range time.Tick(20 * time.Millisecond) {
-		for range 100 {
-			sha256.Sum256(data)
-		}
+		// The system call takes real time, but no CPU.
+		_ = syscall.Nanosleep(&syscall.Timespec{Nsec: 200e6}, nil)
 		_ = ask(http.MethodGet, "/api/v1/configmaps", nil, &object{})
 	}
 }
