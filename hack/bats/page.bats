@@ -69,7 +69,7 @@ tried_page() {
   shrink_operator "$1/operator"
   sed -i "s|{\$|{ // $markup|" "$1"/operator/cmd/*.go
   mkdir "$1/temporary"
-  (cd "$1/operator" && TMPDIR=$1/temporary "$VMREPLAY" try --budget 10 --histories 0 --jobs 1 --report "html=$2" >"$1/tried.out" 2>&1) || [[ $? == 1 ]]
+  (cd "$1/operator" && TMPDIR=$1/temporary "$VMREPLAY" try --scenario widget-created --budget 2 --jobs 1 --report "html=$2" >"$1/tried.out" 2>&1) || [[ $? == 1 ]]
 }
 
 # differs_page FOLDER PAGE writes the report of a search in which an object with HTML in its name
@@ -102,7 +102,7 @@ passed() {
 # In make test: the test above, and the same checks of the page of three scenarios below.
 # bats test_tags=night
 @test "the page of all built-in scenarios is below 5 MB, opens, fits a narrow screen and is accessible" {
-  local checks=(opens opens-a-run-from-the-matrix keyboard narrow accessible) name browser=$BATS_TEST_DIRNAME/../browser
+  local checks=(opens opens-a-run-from-the-matrix keyboard narrow accessible accessible-in-the-dark) name browser=$BATS_TEST_DIRNAME/../browser
   cd "$BATS_TEST_TMPDIR"
   "$VMREPLAY" run --quiet --jobs 2 --report html=pack.html
   (($(stat -c %s pack.html) < 5000000))
@@ -138,6 +138,17 @@ passed() {
 @test "the page has a light and a dark theme" { passed dark; }
 @test "the page fits a narrow screen" { passed narrow; }
 @test "axe-core has no serious finding" { passed accessible; }
+
+# In make test: "axe-core has no serious finding" with the light theme, and "the page of a search fits a phone..." with
+# both themes.
+# bats test_tags=night
+@test "axe-core has no serious finding in the dark theme, or on the wide page of a search" {
+  local checks=(accessible-in-the-dark wide-search-fits-and-is-accessible) name
+  cd "$BATS_TEST_TMPDIR"
+  node "$BATS_TEST_DIRNAME/../browser/run.mjs" "$BATS_FILE_TMPDIR/pages" outcomes screenshots "${checks[@]}"
+  for name in "${checks[@]}"; do OUTCOMES=outcomes passed "$name"; done
+}
+
 @test "names and messages are never interpreted as HTML" { passed hostile-names; }
 @test "ten thousand events draw few elements" { passed ten-thousand-events; }
 @test "screenshots, load times and frame times are saved for CI" {

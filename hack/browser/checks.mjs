@@ -18,12 +18,23 @@ const anchors = {}; // of the runs of target-pod-not-created, by variant
 
 async function openRun(open, variant, other, options) {
   const variants = other ? [variant, other] : [variant];
-  for (const v of variants) anchors[v] ??= await runOf(await open('pack'), 'target-pod-not-created', v);
+  if (variants.some((v) => !anchors[v])) {
+    const page = await open('pack');
+    for (const v of ['none', 'target-pod-retry', 'both']) anchors[v] = await runOf(page, 'target-pod-not-created', v);
+  }
   return open('pack', { ...options, hash: `#${variants.map((v) => anchors[v]).join('+')}` });
 }
 
 const marks = (page) => page.locator('.chart svg [data-sort]').count();
 const lanes = (page) => page.locator('.chart svg text.soft title').allTextContents();
+
+const accessibleIn = (scheme) => async ({ open }) => {
+  const page = await openRun(open, 'none', 'both', { scheme });
+  await page.click('#dropped');
+  assert.deepEqual(await serious(page), [], scheme);
+};
+
+export const nightlyChecks = { 'accessible-in-the-dark': accessibleIn('dark') };
 
 export const checks = {
   async opens({ open, shot, keep }) {
@@ -257,13 +268,7 @@ export const checks = {
     await shot(page, 'narrow', { fullPage: true });
   },
 
-  async accessible({ open }) {
-    for (const scheme of ['light', 'dark']) {
-      const page = await openRun(open, 'none', 'both', { scheme });
-      await page.click('#dropped');
-      assert.deepEqual(await serious(page), [], scheme);
-    }
-  },
+  accessible: accessibleIn('light'),
 
   async 'hostile-names'({ open, settled, shot }) {
     const page = await open('hostile');

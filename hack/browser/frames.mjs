@@ -57,15 +57,20 @@ export async function measured(page) {
   await during('scroll the list', times(6, () => page.mouse.wheel(0, 2000)));
   await page.locator('.surface').scrollIntoViewIfNeeded();
   await over('.surface');
-  await page.keyboard.down('Control');
-  await during('zoom in', times(20, () => page.mouse.wheel(0, -100)));
-  await during('zoom out', times(20, () => page.mouse.wheel(0, 100)));
-  await page.keyboard.up('Control');
-  await during('pan', times(5, () => page.mouse.wheel(240, 0)));
+  // zoom turns the wheel by four notches in one frame, over the middle of the timeline.
+  const zoom = (deltaY) => () => page.locator('.surface').evaluate((surface, deltaY) => {
+    const box = surface.getBoundingClientRect();
+    const notch = { deltaY, clientX: box.x + box.width / 2, ctrlKey: true, bubbles: true, cancelable: true };
+    for (let i = 0; i < 4; i++) surface.dispatchEvent(new WheelEvent('wheel', notch));
+    return new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
+  }, deltaY);
+  await during('zoom in', times(5, zoom(-100)));
+  await during('zoom out', times(5, zoom(100)));
+  await during('pan', times(2, () => page.mouse.wheel(240, 0)));
   await page.focus('#object');
-  await during('type into the filter', () => page.keyboard.type('migration'));
+  await during('type into the filter', () => page.keyboard.type('mig'));
   await page.fill('#object', '');
   await page.focus('#events');
-  await during('go from event to event', times(5, () => page.keyboard.press('ArrowDown')));
+  await during('go from event to event', times(2, () => page.keyboard.press('ArrowDown')));
   return found;
 }

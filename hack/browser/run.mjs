@@ -1,12 +1,12 @@
 // Runs the checks of checks.mjs and search.mjs in one browser. It writes a file named after each check,
-// which is empty if the check passed and holds the error otherwise.
+// which is empty if the check passed and holds the error otherwise. A nightly check runs only if it is named.
 // usage: node run.mjs PAGES OUTCOMES SCREENSHOTS [CHECK...]
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { launch } from './browser.mjs';
-import { checks } from './checks.mjs';
-import { searchChecks } from './search.mjs';
+import { checks, nightlyChecks } from './checks.mjs';
+import { nightlySearchChecks, searchChecks } from './search.mjs';
 
 const [pages, outcomes, screenshots] = process.argv.slice(2, 5).map((p) => resolve(p));
 const chosen = process.argv.slice(5);
@@ -32,12 +32,15 @@ async function nextTab() {
   return tabs[used++];
 }
 
-// open opens the named page in an empty tab.
+let loads = 0;
+
+// open loads the named page into a tab that the current check has not used.
 async function open(name, { hash = '', width = 1440, height = 1100, scheme = 'light', wait = 'body[data-ready]' } = {}) {
   const page = await nextTab();
   await page.setViewportSize({ width, height });
   await page.emulateMedia({ colorScheme: scheme });
-  page.own = pathToFileURL(join(pages, `${name}.html`)).href;
+  // Without a new query, a tab that shows this page would only follow the hash.
+  page.own = `${pathToFileURL(join(pages, `${name}.html`)).href}?${++loads}`;
   await page.goto(page.own + hash);
   await page.waitForSelector(wait);
   await settled(page);
@@ -47,19 +50,18 @@ async function open(name, { hash = '', width = 1440, height = 1100, scheme = 'li
 // settled waits until pending drawing has finished.
 const settled = (page) => page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
 
-for (const [name, check] of Object.entries({ ...checks, ...searchChecks })) {
-  if (chosen.length && !chosen.includes(name)) continue;
+const usual = { ...checks, ...searchChecks }, all = { ...usual, ...nightlyChecks, ...nightlySearchChecks };
+for (const name of chosen.length ? chosen : Object.keys(usual)) {
   const before = problemsSeen.length;
   let wrong = '';
   try {
-    await check({ open, settled, keep: (file, text) => writeFileSync(join(screenshots, file), text), shot: (page, title, o) => page.screenshot({ path: join(screenshots, `${title}.png`), ...o }) });
+    await all[name]({ open, settled, keep: (file, text) => writeFileSync(join(screenshots, file), text), shot: (page, title, o) => page.screenshot({ path: join(screenshots, `${title}.png`), ...o }) });
   } catch (e) {
     wrong = e.stack;
     for (const [i, page] of context.pages().entries()) await page.screenshot({ path: join(screenshots, `failed-${name}-${i}.png`) }).catch(() => {});
   }
   wrong = [wrong, ...problemsSeen.slice(before)].filter(Boolean).join('\n');
   writeFileSync(join(outcomes, name), wrong);
-  for (const page of tabs.slice(0, used)) await page.goto('about:blank');
   used = 0;
 }
 await close();

@@ -30,6 +30,20 @@ async function pasted(page) {
   return text;
 }
 
+// fitAndAreAccessible returns a check of some pages, each given by its name and the options to open it with.
+const fitAndAreAccessible = (...pages) => async ({ open, shot }) => {
+  for (const [name, options] of pages) {
+    const page = await open(name, options);
+    await page.evaluate(() => document.querySelectorAll('.source:not(:last-child)').forEach((d) => d.remove())); // axe-core is slow on long files
+    await expand(page);
+    await assertFits(page);
+    assert.deepEqual(await serious(page), [], name);
+    await shot(page, `${name}-${options.width}`, { fullPage: true });
+  }
+};
+
+export const nightlySearchChecks = { 'wide-search-fits-and-is-accessible': fitAndAreAccessible(['tried', DESKTOP]) };
+
 export const searchChecks = {
   async 'opens-on-the-findings'({ open, shot }) {
     const page = await open('tried', DESKTOP);
@@ -118,14 +132,5 @@ export const searchChecks = {
     await assertIntact(page);
   },
 
-  async 'search-fits-and-is-accessible'({ open, shot }) {
-    for (const [name, options] of [['tried', { ...PHONE, scheme: 'dark' }], ['differs', PHONE], ['tried', DESKTOP]]) {
-      const page = await open(name, options);
-      await page.evaluate(() => document.querySelectorAll('.source:not(:last-child)').forEach((d) => d.remove())); // axe-core is slow on long files
-      await expand(page);
-      await assertFits(page);
-      assert.deepEqual(await serious(page), [], name);
-      await shot(page, `${name}-${options.width}`, { fullPage: true });
-    }
-  },
+  'search-fits-and-is-accessible': fitAndAreAccessible(['tried', { ...PHONE, scheme: 'dark' }], ['differs', PHONE]),
 };
