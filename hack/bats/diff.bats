@@ -1,5 +1,5 @@
-# diff on git repositories of the fixtures. A search of fixtures/webapp is expensive, so `make test` compares it once,
-# with several changes, and has the other cases on fixtures/operator. The nightly tests make one change each.
+# diff on git repositories of the fixtures. A search of fixtures/webapp is expensive, so `make test` has the cases on
+# fixtures/operator, and the hazards that need pods in sim/internal/loop/tasktest/hazards_test.go.
 
 setup() {
   load helpers
@@ -54,6 +54,8 @@ add_pod_label() {
 # rename_parts gives the ConfigMaps of fixtures/operator other names.
 rename_parts() { edit cmd/widgets.go '"%s-%d", w.Metadata.Name' '"%s-part%d", w.Metadata.Name'; }
 
+# In make test: "one diff reports a new mistake...", TestAnUpgradeThatReplacesPods and TestAnUpgradeWhoseWriteIsRefused.
+# bats test_tags=night
 @test "one diff reports each of several changes, and begins with the field that leads to one of them" {
   repository webapp
   add_pod_label
@@ -70,11 +72,36 @@ rename_parts() { edit cmd/widgets.go '"%s-%d", w.Metadata.Name' '"%s-part%d", w.
   [[ $stderr == *'deadbeef is accepted, but no new finding'* ]] || fail "$stderr"
 }
 
-@test "a refactoring of a small operator makes no difference, and diff leaves the repository alone" {
+@test "diff reports renamed children unless a commit accepts that, and then no difference for a refactoring, with the cached runs of the base" {
   repository operator small
+  rename_parts
+  local accepted=6ba267ef # the ID of what the rollback leaves behind
+  commit "Rename the parts
+
+Vmreplay-Accept: $accepted there is no way back"
+  mkdir -p scenarios/own
+  printf 'apiVersion: vmreplay/v1alpha1\nkind: Project\nscenarios: [scenarios/own]\n' >vmreplay.yaml # the base lacks both
+  # The checkout and the temporary files are behind symbolic links.
+  mkdir "$BATS_TEST_TMPDIR/links"
+  ln -s "$PWD" "$BATS_TEST_TMPDIR/links/checkout"
+  ln -s "$BATS_TEST_TMPDIR" "$BATS_TEST_TMPDIR/links/tmp"
+  cd "$BATS_TEST_TMPDIR/links/checkout"
+  TMPDIR=$BATS_TEST_TMPDIR/links/tmp vmreplay diff --verbose --rollback --report "github,markdown=$BATS_TEST_TMPDIR/diff.md" "${correct[@]}"
+  assert_exit 1
+  refute_line --regexp '^warning'
+  assert_line --regexp '^done +1 new finding, 1 known'
+  assert_line --regexp '^[0-9]\. The upgrade leaves ConfigMap example-0 behind'
+  assert_line --regexp '^  - ConfigMap default/example-0$'
+  [[ $stderr == *" file=cmd/widgets.go,line="* ]] || fail "expected an annotation in: $stderr"
+  run cat "$BATS_TEST_TMPDIR/diff.md"
+  assert_line --regexp "^- known .*rollback leaves ConfigMap example-part0 behind.*$accepted"
+  assert_line '```diff'
+
+  # The refactoring is partly committed, partly edited and partly untracked. diff must leave all that alone.
+  git reset --quiet --hard main
   edit cmd/widgets.go 'o.visit(' 'o.askShop('
   edit cmd/widgets.go 'operator) visit(' 'operator) askShop('
-  commit "Rename a method"
+  git commit --quiet --all --message "Rename a method"
   echo '// stashed' >>cmd/widgets.go
   git stash --quiet
   edit cmd/widgets.go '{"widget": w.Metadata.Name}' '{partLabel: w.Metadata.Name}'
@@ -82,15 +109,18 @@ rename_parts() { edit cmd/widgets.go '"%s-%d", w.Metadata.Name' '"%s-part%d", w.
   state() { git --no-optional-locks status --porcelain --ignored && git stash list && git worktree list && cksum .git/index cmd/widgets.go; }
   local before
   before=$(state)
-  vmreplay diff --fail-on-behaviour "${correct[@]}"
+  vmreplay diff --verbose --fail-on-behaviour "${correct[@]}"
   assert_findings
   assert_line --regexp '^base +the merge base with main'
+  assert_line --regexp 'the base: [1-9][0-9]* runs taken from the cache, 0 made'
   assert_line --regexp '^behaviour +no difference in [1-9]'
   assert_line --regexp '^upgrade +[1-9] takeovers'
   refute_line --regexp '^(requests|fixed) '
   assert_equal "$(state)" "$before"
 }
 
+# In make test: the test above.
+# bats test_tags=night
 @test "a commit accepts a finding, and a second diff reuses the runs of the base" {
   repository operator small
   rename_parts
@@ -127,26 +157,43 @@ Vmreplay-Accept: $id the name is worth it"
   edit config/crd/widgets.yaml $'spec:\n              type: object' $'spec:\n              type: object\n              required: [schedule]'
   edit config/samples/widget.yaml 'size: 1' 'size: 1, schedule: "0 * * * *"'
   commit "Require the schedule"
-  vmreplay try --budget 1 --histories 0 --jobs 1 -- -mistake=
+  vmreplay try --budget 1 --scenario widget-created --jobs 1 -- -mistake=
   assert_findings 'The new CRD rejects Widget objects'
   assert_output --partial 'spec.schedule is now required'
   assert_line --regexp '^   Replay +vmreplay diff v1.0.0'
 }
 
-@test "one diff reports a new mistake, one that is fixed, and the lines that never ran" {
+@test "one diff reports a new mistake, one that is fixed, the lines that never ran, and the field that leads to a change" {
   repository operator
-  edit config/manager/manager.yaml 'value: stale' 'value: spins'
-  commit "Reset the status"
-  edit config/manager/manager.yaml 'value: spins' 'value: forgets'
+  sed -i 's/shop: {type: string}/note: {type: string}/' config/crd/widgets.yaml
+  commit "Add a note"
+  # The base never removes its finalizer.
+  edit cmd/widgets.go 'name == finalizer' 'name != finalizer'
+  edit config/manager/manager.yaml 'value: stale' 'value: none'
+  commit "Keep the finalizer"
+  git checkout --quiet HEAD~1 -- .
+  edit config/manager/manager.yaml 'value: stale' 'value: forgets'
   edit cmd/widgets.go '"leaving the parts as they are"' '"keeping the parts"'
-  vmreplay diff HEAD --budget 1 --histories 0 --jobs 1
-  assert_findings '.* 3317e466$' # the ID of forgets
-  assert_line --regexp '^fixed +[A-Z]'
-  read_details
-  assert_line --regexp '^changed .*never did: cmd/widgets.go:[0-9]+'
+  # The only history is the creation, so diff must find out from the condition that it has to set spec.note.
+  edit cmd/widgets.go 'if maps.Equal(w.Status, status) {' 'var typed struct{ Spec struct{ Note any } }
+	typed.Spec.Note = w.Spec["note"]
+	if typed.Spec.Note != nil {
+		status["reported"] = "noted"
+	}
+	if maps.Equal(w.Status, status) {'
+  cd cmd
+  vmreplay diff HEAD --budget 1 --histories 1 --jobs 1 --format json --accept deadbeef --report "markdown=$BATS_TEST_TMPDIR/diff.md"
+  assert_exit 1
+  assert_equal "$(json 'd.reports.flatMap(r => r.findings).map(f => f.id)')" 3317e466 # the ID of forgets
+  assert_regex "$(json 'd.fixed.map(f => f.title)')" '^The deletion of Widget example never finishes$'
+  assert_equal "$(json 'd.differences.find(e => e.field == "status.reported").after')" noted
+  [[ $stderr == *'deadbeef is accepted, but no new finding'* ]] || fail "$stderr"
+  output=$(<"$BATS_TEST_TMPDIR/diff.md")
+  assert_output --regexp 'fixed[^[:alpha:]]+The deletion of Widget example'
+  assert_output --regexp 'changed.*never did: [^ ]*widgets.go:[0-9]+'
 }
 
-# In make test: "a refactoring of a small operator...".
+# In make test: "diff reports renamed children...".
 # bats test_tags=night
 @test "diff reports no difference for a refactoring, and leaves the repository alone" {
   repository webapp
@@ -169,7 +216,7 @@ Vmreplay-Accept: $id the name is worth it"
   assert_equal "$(state)" "$before"
 }
 
-# In make test: "one diff reports each of several changes..." and "a commit accepts a finding...".
+# In make test: TestAnUpgradeThatReplacesPods and "diff reports renamed children...".
 # bats test_tags=night
 @test "diff reports that a new pod label restarts the pods, unless a commit accepts that" {
   repository webapp
@@ -212,7 +259,7 @@ Vmreplay-Accept: $id the label is worth it"
   assert_line --regexp '^   Replay +vmreplay diff v1.0.0 --kind WebApp$'
 }
 
-# In make test: "one diff reports each of several changes...".
+# In make test: TestAnUpgradeWhoseWriteIsRefused and "one diff reports a new mistake...".
 # bats test_tags=night
 @test "diff reports that a changed selector is refused" {
   repository webapp
@@ -226,7 +273,7 @@ Vmreplay-Accept: $id the label is worth it"
   [[ $stderr == *'deadbeef is accepted, but no new finding'* ]] || fail "$stderr"
 }
 
-# In make test: "a commit accepts a finding...".
+# In make test: "diff reports renamed children...".
 # bats test_tags=night
 @test "diff reports that a renamed child is left behind, also by a rollback" {
   repository webapp
@@ -240,7 +287,7 @@ Vmreplay-Accept: $id the label is worth it"
   assert_line --regexp '^  - PodDisruptionBudget default/shop$'
 }
 
-# In make test: "one diff reports each of several changes...".
+# In make test: "try reports a hazard of the upgrade from the last release".
 # bats test_tags=night
 @test "diff reports that a new required field rejects stored objects" {
   repository webapp
@@ -282,7 +329,7 @@ Vmreplay-Accept: $id the label is worth it"
   assert_line --regexp '^fixed +WebApp shop '
 }
 
-# In make test: "one diff reports each of several changes..." and "a commit accepts a finding...".
+# In make test: "one diff reports a new mistake..." and "diff reports renamed children...".
 # bats test_tags=night
 @test "diff begins with the field that leads to a change, and a second diff reuses the runs of the base" {
   repository webapp
