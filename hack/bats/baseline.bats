@@ -21,6 +21,29 @@ baseline() {
 # ids FILE prints the IDs of the entries of a baseline.
 ids() { sed -nE 's/^ *- \{?id: "?([0-9a-f]{8}).*/\1/p' "$1"; }
 
+@test "a baseline accepts only its own findings, and the search says which entries it did not find" {
+  local other=copy.yaml # its check has another name, so its finding has another ID
+  sed 's/name: target-pod-not-created$/name: copy/; s/set-up/configured/g' "$scenario" >"$other"
+  explore none "$other" --format json
+  assert_exit 1
+  local entries
+  mapfile -t entries < <(json 'd.flatMap(r => r.findings.map(f => `{id: "${f.id}", scenario: ${r.scenario}, reason: known}`))')
+  baseline "${entries[@]}" \
+    '{id: 0badc0de, scenario: target-pod-not-created, budget: 1, depth: 1, reason: known, owner: storage}' \
+    '{id: 0ddba115, scenario: target-pod-not-created, reason: rare, owner: storage}' >known.yaml
+  explore none "$other" --baseline known.yaml
+  assert_exit 0
+  assert_line --partial "0 new findings, 2 known"
+  assert_line --partial "gone: 0badc0de, known (storage): --update-baseline removes it"
+  assert_line --partial "not found: 0ddba115, rare (storage): search with budget 2000 and depth 2"
+  sed -i 4d known.yaml
+  explore none "$other" --baseline known.yaml
+  assert_exit 1
+  assert_line --partial "1 new finding, 1 known"
+}
+
+# In make test: the test above, with findings that need no fault.
+# bats test_tags=night
 @test "with a baseline, only new findings fail the search" {
   scenario=$(ovn_scenario live-migration)
   budget=30 # enough for the two findings of the variant none
@@ -86,8 +109,11 @@ ids() { sed -nE 's/^ *- \{?id: "?([0-9a-f]{8}).*/\1/p' "$1"; }
 
   # This entry needs the default budget, so a smaller search must keep it.
   printf '  # see the tracker\n  - {id: 0ddba115, scenario: target-pod-not-created, reason: rare, owner: storage}\n' >>known.yaml
+  cp known.yaml old.yaml
+  ln known.yaml link.yaml
   explore wake --baseline known.yaml --update-baseline
   assert_exit 0
+  cmp old.yaml link.yaml # a write in place, which a kill could cut, would change the hard link
   [[ $stderr == *"updated known.yaml: 0 findings added, 1 removed"* ]] || fail "$stderr"
   assert_equal "$(sed '1,/^causes:/d' known.yaml)" $'  # see the tracker\n  - {id: 0ddba115, scenario: target-pod-not-created, reason: rare, owner: storage}'
 }
@@ -103,6 +129,9 @@ kill_at_change() {
   ' "$@"
 }
 
+# In make test: "--update-baseline creates the file..." shows that the file is replaced and not written in place, and
+# "a full disk keeps the old baseline" in disk.bats has a write that ends early.
+# bats test_tags=night
 @test "a process killed during --update-baseline leaves the old file or the new one" {
   mkdir folder
   baseline '{id: 0ddba115, reason: rare}' '{id: 0badc0de, scenario: target-pod-not-created, reason: fixed, budget: 1, depth: 1}' >old.yaml

@@ -22,6 +22,14 @@ assert_not_written() {
 # assert_no_files expects $out to contain no file, hidden or not, except for the CRD cache.
 assert_no_files() { assert_equal "$(find "$out" -type f -not -path '*/vmreplay/crds/*')" ""; }
 
+@test "a full stdout is reported, and the command exits with 2" {
+  run --separate-stderr bash -c 'exec "$@" >/dev/full' bash "$VMREPLAY" run "$file" --variant none
+  assert_exit 2
+  [[ $stderr == *"no space left on device"* ]] || fail "$stderr"
+}
+
+# In make test: the test above, and TestEveryCommandReportsAFullStdout in sim/cmd/vmreplay with the same commands.
+# bats test_tags=night
 @test "every command reports a full stdout and exits with 2" {
   export GOCACHE=$out # measuring the real one takes seconds
   local line
@@ -55,6 +63,8 @@ __complete run --variant
 END
 }
 
+# In make test: "a full disk keeps the old report and leaves no partial one" in report.bats, with one format.
+# bats test_tags=night
 @test "a full disk leaves no partial report" {
   # Unexpected verdicts make even the Markdown summary larger than the limit.
   local format

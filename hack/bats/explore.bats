@@ -53,6 +53,8 @@ replay() { run --separate-stderr bash -c "$(tail -n 1 "$1" | sed "s|^# vmreplay|
   assert_equal "$(json 'd.results.map(r => r.verdict)')" $'pass\npass'
 }
 
+# In make test: "a scenario that fails without faults is a finding...".
+# bats test_tags=night
 @test "--expect-red saves findings whose replay expects the failure" {
   explore none --out found --expect-red
   assert_exit 1
@@ -77,7 +79,7 @@ replay() { run --separate-stderr bash -c "$(tail -n 1 "$1" | sed "s|^# vmreplay|
   [[ $stderr != *$'\r'* ]] || fail "$stderr"
 }
 
-@test "a scenario that fails without faults is a finding" {
+@test "a scenario that fails without faults is a finding, whose replay expects the failure with --expect-red" {
   scenario=$(ovn_scenario target-pod-not-created)
   explore none --first --out found
   assert_exit 1
@@ -86,10 +88,65 @@ replay() { run --separate-stderr bash -c "$(tail -n 1 "$1" | sed "s|^# vmreplay|
   assert_exit 1
   explore none --first --out expected --expect-red
   assert_exit 1
+  replay expected/*.yaml
+  assert_exit 0
+  assert_line --partial "fail as expected"
   vmreplay run expected
   assert_exit 0
 }
 
+# retrying_tree writes a small tree whose controller repeats a failed call, and sets $scenario and $source for it.
+retrying_tree() {
+  load gate
+  small_tree
+  cat >"$work/tree/ctl/ctl.go" <<'END'
+package ctl
+
+import "time"
+
+func Retry(call func() error) {
+	for call() != nil {
+		time.Sleep(time.Second)
+	}
+}
+END
+  sed -i '/if _, err := env.Call/,+2c\
+	Retry(func() error {\
+		_, err := env.Call(ctx, "ovn-nb", "set-migrate-options", "vm.default", "node-a", "node-b")\
+		if ctx.Err() != nil {\
+			return nil\
+		}\
+		return err\
+	})' "$work/binding_test.go"
+  small_scenario moves 'port("vm.default").options["requested-chassis"] == "node-a,node-b"'
+  scenario=$work/scenarios/moves.yaml
+  source=(--tree "$work/tree" --package ./ctl --binding "$work/binding_test.go")
+}
+
+@test "a bug added to a small tree is one new finding, and its regression test passes once it is fixed" {
+  retrying_tree
+  local flags=("${source[@]}" --budget 8 --baseline known.yaml --format summary)
+  echo '{apiVersion: vmreplay/v1alpha1, kind: Baseline, causes: []}' >known.yaml
+  sed -i.orig 's/for call/if call/' "$work/tree/ctl/ctl.go"
+  explore all "${flags[@]}" --out found
+  assert_exit 1
+  assert_line --partial "1 new, 0 known, 0 gone"
+  assert_line --regexp '^\*\*Trigger:\*\* the call .*ovn-nb'
+  replay found/*.yaml
+  assert_exit 1
+  assert_line --partial "fail, expected pass"
+
+  mv "$work"/tree/ctl/ctl.go{.orig,}
+  explore all "${flags[@]}"
+  assert_exit 0
+  assert_line --partial "0 new, 0 known, 0 gone"
+  replay found/*.yaml
+  assert_exit 0
+  assert_line "1 run: 1 as expected, 0 unexpected"
+}
+
+# In make test: the test above.
+# bats test_tags=night
 @test "a bug added to the source is one new finding, and its regression test passes once it is fixed" {
   load gate
   scenario=$portmover_scenarios/already-scheduled.yaml
@@ -192,6 +249,18 @@ interrupt() {
   done
 }
 
+@test "a signal to the process group stops the search of a small tree without failing the runs in progress" {
+  retrying_tree
+  local signal
+  for signal in INT TERM; do
+    interrupt $signal "${source[@]}" --variant none
+    ((status == 3)) || fail "$signal: exit $status: $(cat report errors)"
+    grep -q "variant none: .*, 0 failed, ended early" report || fail "$signal: $(cat report errors)"
+  done
+}
+
+# In make test: the test above.
+# bats test_tags=night
 @test "a signal to the process group stops the search of a source tree without failing the runs in progress" {
   load gate
   scenario=$portmover_scenarios/same-node.yaml
@@ -203,6 +272,23 @@ interrupt() {
   done
 }
 
+@test "a finding in a small patched tree is saved as a regression test" {
+  load gate
+  small_tree
+  scenario=$work/scenarios/target.yaml
+  explore without-target "${small_flags[@]}" --budget 1 --jobs 2 --out found
+  assert_exit 1
+  assert_line --partial "done       1 new finding, 0 known"
+  grep -q "^# .*vmreplay explore .*--tree .*--patches " found/*.yaml
+  replay found/*.yaml
+  assert_exit 1
+  assert_line --partial "variant without-target: fail, expected pass"
+  vmreplay run found "${small_flags[@]}" --variant all
+  assert_exit 0
+}
+
+# In make test: the test above, and "a bug added to a small tree..." for a finding that needs a fault.
+# bats test_tags=night
 @test "a finding in a patched source tree is saved as a regression test" {
   load gate
   scenario=$portmover_scenarios/target-pod-not-created.yaml
@@ -218,8 +304,7 @@ interrupt() {
   assert_exit 0
 }
 
-# In make test: "--expect-red saves findings whose replay expects the failure", and "a finding in a
-# patched source tree is saved as a regression test".
+# In make test: "a scenario that fails without faults is a finding...", and "a finding in a small patched tree...".
 # bats test_tags=night
 @test "--expect-red saves a finding in a source tree whose replay expects the failure" {
   load gate

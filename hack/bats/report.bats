@@ -150,15 +150,13 @@ rejects() {
   assert_equal "$(<"$out/r.html")" old
 }
 
+# In sim/cmd/vmreplay, TestSkeletonsRun has every controller, and TestBadNewScenariosAreRejected the bad names.
 @test "a new scenario runs, and is never overwritten" {
   cd "$BATS_TEST_TMPDIR"
-  local type
-  for type in kube-ovn deckhouse; do
-    vmreplay new scenario "my-$type" --controller "$type"
-    assert_exit 0
-    vmreplay run "my-$type.yaml" -q
-    assert_exit 0
-  done
+  vmreplay new scenario my-kube-ovn --controller kube-ovn
+  assert_exit 0
+  vmreplay run my-kube-ovn.yaml -q
+  assert_exit 0
   grep -q ovn/pending-migration my-kube-ovn.yaml
   # YAML would parse this name as a number unless it is quoted.
   vmreplay new scenario 1234
@@ -176,10 +174,6 @@ rejects() {
   vmreplay validate my-tree.yaml
   assert_exit 0
   rejects 'my-tree.yaml already exists' -- new scenario my-tree
-  rejects 'expected a name of lower-case letters' -- new scenario 'My Scenario'
-  rejects '--process: "My Mover": expected' -- new scenario my-other --controller tree --process 'My Mover'
-  rejects 'there is no folder' -- new scenario nowhere/x
-  rejects 'did you mean "scenario"' -- new scenari x
 }
 
 @test "schema prints the scenario schema, and explain describes a keyword" {
@@ -222,7 +216,7 @@ rejects() {
 }
 
 @test "the results of explore fit a 40-column terminal" {
-  local search="'$VMREPLAY' explore --budget 30 --depth 1 --jobs 1 --quiet --variant none --out '$BATS_TEST_TMPDIR/found' '$(ovn_scenario live-migration)'"
+  local search="'$VMREPLAY' explore --budget 5 --jobs 1 --quiet --variant scheduling-retry --out '$BATS_TEST_TMPDIR/found' '$(ovn_scenario live-migration)'"
   run script -qec "stty cols 40; $search" /dev/null
   local line count=0
   while IFS= read -r line; do

@@ -46,15 +46,16 @@ assert_refused() {
   [[ $stderr == *"$1"* ]] || fail "expected \"$1\" in: $stderr"
 }
 
-# assert_shards_merge N BUDGET runs N shards of the workflow, kills the second and continues it, and expects that the
-# merge gives the result of one run.
+# assert_shards_merge N BUDGET RELEASE runs N shards of the workflow, kills the second and continues it, and expects that
+# the merge gives the result of one run. RELEASE is the one whose upgrade both test, or none.
 assert_shards_merge() {
   cd "$widgets"
   printf 'apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses: [{id: "00000000", reason: fixed, budget: 1}]\n' >"$BATS_TEST_TMPDIR/baseline.yaml"
   local flags=(--jobs 1 --out found --format json --baseline "$BATS_TEST_TMPDIR/baseline.yaml") n=$1 budget=$2 one pid i
+  [[ $3 != none ]] || flags+=(--upgrade-from none)
   vmreplay try --budget $budget "${flags[@]}"
   assert_exit 1
-  assert_regex "$stderr" 'upgrade +from v1.0.0'
+  [[ $3 == none ]] || assert_regex "$stderr" "upgrade +from $3"
   assert_equal "$(json 'd.flatMap(r => r.gone ?? []).map(k => k.id)')" 00000000 || fail "$stderr"
   one=$output
   mv found "$BATS_TEST_TMPDIR/one"
@@ -86,12 +87,31 @@ assert_shards_merge() {
   rm -r found
 }
 
-@test "two shards of the workflow, one of them killed, merge into the result of one run" {
-  assert_shards_merge 2 3
+# assert_other_searches_refused expects that the two shards in the folder shards fit no other shard, flag or operator.
+assert_other_searches_refused() {
+  vmreplay merge shards/1-of-2.shard --operator "$bundle"
+  assert_refused "missing 2/2"
+  shard 1/2 --seed 2
+  assert_refused "shards/1-of-2.shard belongs to another search: expected --seed 2, found 1"
+  cp -r shards again
+  vmreplay merge shards again --operator "$bundle"
+  assert_refused "shard 1/2 is given twice"
 
-  # With the bundle, a merge and a replay need neither Go nor git.
+  cp -r "$widgets" changed
+  echo '// A comment.' >>changed/cmd/main.go
+  vmreplay merge shards --operator changed
+  assert_refused "expected source code and a Go version with the hash"
+  git -C changed commit --quiet --all --message third
+  vmreplay merge shards --operator changed
+  assert_refused "expected the commit $(git -C changed rev-parse HEAD), found $(git -C "$widgets" rev-parse HEAD)"
+}
+
+@test "two shards of the workflow, one of them killed, merge into the result of one run, and into no other search" {
+  assert_shards_merge 2 2 none
+
+  # With the bundle, a merge, its test of the upgrade and a replay need neither Go nor git.
   cd "$BATS_TEST_TMPDIR"
-  run --separate-stderr env PATH= "$VMREPLAY" merge shards --operator "$bundle" --out found --report html=report.html
+  run --separate-stderr env PATH= "$VMREPLAY" merge shards --operator "$bundle" --jobs 1 --out found --report html=report.html
   assert_exit 1
   assert_output --partial "1. Widget example gets one ConfigMap too many"
   assert_output --partial "if err := ask(http.MethodPost"
@@ -101,11 +121,13 @@ assert_shards_merge() {
   assert_equal "$(find . "$XDG_CACHE_HOME/vmreplay/bundles" -name .env)" ""
   run --separate-stderr env PATH= "$VMREPLAY" run found/*.yaml --trees found/_operator/trees.yaml
   assert_exit 1
+
+  assert_other_searches_refused
 }
 
 # In make test: the test above.
 # bats test_tags=night
-@test "four shards of the workflow, one of them killed, merge into the result of one run" { assert_shards_merge 4 4; }
+@test "four shards of the workflow, one of them killed, merge into the result of one run" { assert_shards_merge 4 4 v1.0.0; }
 
 # In make test: "two shards..." and "a full disk..." run these commands without Go, and release.bats has the image.
 # bats test_tags=night
@@ -154,8 +176,7 @@ assert_shards_merge() {
 }
 
 @test "a full disk stops a shard, which then continues" {
-  shard 1/1 # this unpacks the bundle
-  rm -r shards
+  vmreplay try "$bundle" --kind Absent # this unpacks the bundle, and makes no run
   # The limit of 24 KiB for each file fails a write in the same way as a full disk.
   run --separate-stderr bash -c "trap '' XFSZ; ulimit -f 24; exec \"\$@\"" bash "$VMREPLAY" try "$bundle" --jobs 1 --budget 1 --histories 0 --out shards --shard 1/1
   assert_refused "its journal cannot be written"
@@ -170,42 +191,11 @@ assert_shards_merge() {
   assert_equal "$(find cache/vmreplay/bundles -type f)" ""
 }
 
-@test "shards that are not those of one search of this operator are refused" {
-  shard 1/2
-  vmreplay merge shards --operator "$bundle"
-  assert_refused "missing 2/2"
-  shard 1/2 --seed 2
-  assert_refused "shards/1-of-2.shard belongs to another search: expected --seed 2, found 1"
-  shard 2/2
-  cp -r shards again
-  vmreplay merge shards again --operator "$bundle"
-  assert_refused "shard 1/2 is given twice"
-
-  cp -r "$widgets" changed
-  echo '// A comment.' >>changed/cmd/main.go
-  vmreplay merge shards --operator changed
-  assert_refused "expected source code and a Go version with the hash"
-  git -C changed commit --quiet --all --message third
-  vmreplay merge shards --operator changed
-  assert_refused "expected the commit $(git -C changed rev-parse HEAD), found $(git -C "$widgets" rev-parse HEAD)"
-}
-
-@test "bad flags and files are refused" {
-  shard 3/2
-  assert_refused "--shard: expected i/n"
-  shard job/2
-  assert_refused "expected a number in JOB_COMPLETION_INDEX"
-  shard 1/2 --for 1m
-  assert_refused "--for: shards divide a fixed search"
-  shard 1/2 --baseline baseline.yaml
-  assert_refused "--baseline: a shard reports no findings"
-  vmreplay try "$bundle" --shard 1/2
-  assert_refused "--shard: expected --out"
+# TestBadShardsAreRejected in sim/cmd/vmreplay has the mistakes that need no bundle.
+@test "a damaged bundle is refused, and so is another revision than the bundle's" {
   vmreplay try "$bundle" --upgrade-from HEAD
   assert_refused "--upgrade-from: expected the revision that the bundle has"
   head -c 100000 "$bundle" >cut.bundle
   vmreplay try cut.bundle
   assert_refused "cut.bundle: expected a bundle that vmreplay bundle wrote"
-  vmreplay merge .
-  assert_refused "expected the --out of vmreplay try --shard"
 }
