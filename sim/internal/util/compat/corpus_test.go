@@ -19,6 +19,19 @@ import (
 // The files that a release wrote keep their meaning. Each txtar file of a release holds such
 // files and a script that uses them; hack/record-release.sh writes both.
 func TestReleasedFiles(t *testing.T) {
+	run := scriptRunner(t)
+	eachRelease(t, "hashes.txt", func(t *testing.T, listing string) {
+		scripts, _ := filepath.Glob(filepath.Join(filepath.Dir(listing), "*.txtar"))
+		if len(scripts) == 0 {
+			t.Fatalf("expected txtar files next to %s, found none", listing)
+		}
+		run(t, filepath.Base(filepath.Dir(listing)), scripts)
+	})
+}
+
+// scriptRunner returns a function that runs scripts of a release, each as a subtest.
+func scriptRunner(t *testing.T) func(t *testing.T, release string, scripts []string) {
+	t.Helper()
 	path := filepath.Dir(binary(t)) + string(os.PathListSeparator) + os.Getenv("PATH")
 	goEnv, err := exec.CommandContext(t.Context(), "go", "env", "-json", "GOCACHE", "GOMODCACHE", "GOFLAGS", "GOTOOLCHAIN", "CGO_ENABLED").Output()
 	if err != nil {
@@ -30,18 +43,14 @@ func TestReleasedFiles(t *testing.T) {
 	}
 	shareBuilds(t, vars["HOME"])
 	skipListedKeywords(t)
-	eachRelease(t, "hashes.txt", func(t *testing.T, listing string) {
-		scripts, _ := filepath.Glob(filepath.Join(filepath.Dir(listing), "*.txtar"))
-		if len(scripts) == 0 {
-			t.Fatalf("expected txtar files next to %s, found none", listing)
-		}
+	return func(t *testing.T, release string, scripts []string) {
 		testscript.Run(t, testscript.Params{
 			Files: scripts,
 			Setup: func(env *testscript.Env) error {
 				for name, value := range vars {
 					env.Setenv(name, value)
 				}
-				env.Setenv("RELEASE", filepath.Base(filepath.Dir(listing)))
+				env.Setenv("RELEASE", release)
 				return nil
 			},
 			Cmds: map[string]func(*testscript.TestScript, bool, []string){
@@ -49,7 +58,7 @@ func TestReleasedFiles(t *testing.T) {
 				"copydir": cmdCopydir, "says": cmdSays, "unbase64": cmdUnbase64, "usecache": cmdUsecache, "zip": cmdZip,
 			},
 		})
-	})
+	}
 }
 
 // shareBuilds makes the cache in a home directory use the operators that other tests have built, if make names their folder.
