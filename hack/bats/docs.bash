@@ -81,9 +81,20 @@ run_block() {
   esac
 }
 
+# add_flags START FLAG... gives further flags to every later command of a page that begins with START. A test uses it to
+# make a search smaller than a reader's. The command must still print what the page shows.
+add_flags() {
+  declare -gA added_flags
+  added_flags[$1]=${*:2}
+}
+
 # run_command LINE runs one command of a page and checks its exit code.
 run_command() {
-  local want=0
+  local want=0 start
+  for start in "${!added_flags[@]}"; do
+    # The flags go last, where they override those of the page, but before the operator's arguments and the comment.
+    [[ $1 != "$start"* ]] || set -- "$(sed -E "s/ -- | +#|$/ ${added_flags[$start]}&/" <<<"$1")"
+  done
   if [[ $1 =~ \ #\ .*exit\ code\ ([0-9])$ ]]; then
     want=${BASH_REMATCH[1]}
   fi

@@ -15,6 +15,9 @@ setup() {
 
 @test "the README's examples, and the targets that it tells to make" {
   local first='$ vmreplay try fixtures/webapp'
+  # 18 histories change every field. The next test runs the commands without these flags.
+  add_flags 'vmreplay try fixtures/webapp' --scenario webapp-created --budget 1 --histories 18 --jobs 1
+  add_flags 'vmreplay try fixtures/operator' --scenario widget-created --jobs 1
   page_block README.md "$first" >"$BATS_TEST_TMPDIR/block.console"
   run_block "$BATS_TEST_TMPDIR/block.console"
   assert_line --regexp '^done +1 new finding,' # no oracle objects to the rest of the operator
@@ -86,6 +89,20 @@ setup() {
   run_page docs/concepts/histories.md
 }
 
+@test "docs/guides/fields.md, with fewer fields" {
+  # The script takes the other fields out of the spec's schema. The sample needs image and replicas, and
+  # networkPolicy has the longest path, which sets the width of the first column.
+  awk '
+    /^          spec:/ { in_spec = 1 }
+    /^            required:/ { in_spec = 0 }
+    /^              [a-zA-Z]+:$/ { other = in_spec && $1 !~ /^(eviction|image|networkPolicy|replicas|storage|threads):/ }
+    !(in_spec && other)
+  ' "$checkout/fixtures/cache/config/crd/caches.yaml" >fixtures/cache/config/crd/caches.yaml
+  run_page docs/guides/fields.md
+}
+
+# In make test: the test above.
+# bats test_tags=night
 @test "docs/guides/fields.md" {
   run_page docs/guides/fields.md
 }
@@ -98,6 +115,20 @@ setup() {
 
 @test "docs/guides/fakes.md" { run_page docs/guides/fakes.md; }
 
+@test "fake writes a fake for a call that gets no answer, and keeps it" {
+  cd fixtures/store
+  vmreplay fake --kind Store
+  assert_success
+  assert_line --regexp '^wrote +[0-9]+ fakes? in cmd/vmreplay_fakes.go:$'
+  assert_line --partial "main.follow (cmd/store.go:"
+  vmreplay fake --function follow
+  assert_success
+  assert_line --regexp '^replaced +by the fakes in cmd/vmreplay_fakes.go, and so not tested: '
+  assert_output --partial "kept       the fake of main.follow"
+}
+
+# In make test: the test above, and TestReleasedFiles/c0e0abd2/functions, which runs fakes that have state and see the pods.
+# bats test_tags=night
 @test "docs/guides/fake-functions.md" {
   run_page docs/guides/fake-functions.md
   vmreplay fake --function member.call
@@ -114,6 +145,11 @@ setup() {
 # bats test_tags=night
 @test "docs/guides/patches.md" { run_page docs/guides/patches.md; }
 
+@test "docs/guides/bindings.md, without the gate" { run_page docs/guides/bindings.md '$ vmreplay gate'; }
+
+# In make test: the test above. "464d807: gate prints the verdicts in its README" in upgrade.bats has the same table, and
+# sim/cmd/vmreplay/project_test.go a gate that takes its tree from vmreplay.yaml.
+# bats test_tags=night
 @test "docs/guides/bindings.md" { run_page docs/guides/bindings.md; }
 
 @test "docs/guides/troubleshooting.md" { run_page docs/guides/troubleshooting.md; }

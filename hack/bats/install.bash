@@ -59,7 +59,8 @@ once() {
 publish_working_tree() (
   local dir=$1 cache
   unset GIT_DIR GIT_INDEX_FILE GIT_WORK_TREE
-  export GIT_CONFIG_GLOBAL=/dev/null
+  # The repository is temporary, so its objects need no compression.
+  export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=core.compression GIT_CONFIG_VALUE_0=0
   export GIT_AUTHOR_NAME=test GIT_AUTHOR_EMAIL=test@example.com GIT_COMMITTER_NAME=test GIT_COMMITTER_EMAIL=test@example.com
   # The steps are chained because `set -e` has no effect in a function that is a condition.
   rm -rf "$dir/source" "$dir/proxy" "$dir/modules" &&

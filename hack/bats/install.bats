@@ -102,7 +102,7 @@ new_operator() {
 }
 
 assert_versions_unchanged() {
-  go test .
+  go test -vet=off -ldflags='-s -w' .
   run cat go.mod
   assert_line "go 1.22"
   assert_line --partial "github.com/go-logr/logr v1.0.0"

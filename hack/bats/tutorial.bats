@@ -19,7 +19,7 @@ setup() {
   git config --global user.email test@example.com
 }
 
-@test "the tutorial leads from a first try to a green pull request" {
+follow_tutorial() {
   local page=docs/start/tutorial.md check
   run_page "$page"
   # The red check replayed the finding that --keep had saved.
@@ -42,3 +42,17 @@ setup() {
   assert [ -s out/junit.xml ]
   assert grep -q ' as expected' "$BATS_TEST_TMPDIR/summary.md"
 }
+
+@test "the tutorial leads from a first try to a green pull request, with smaller searches" {
+  # The page edits the sample itself.
+  shrink_operator fixtures/operator
+  cp "$checkout/fixtures/operator/config/samples/widget.yaml" fixtures/operator/config/samples/
+  add_flags 'vmreplay try --budget' --scenario widget-created --jobs 1
+  # With --scenario, the checks would not replay the saved finding.
+  add_flags 'vmreplay try --baseline' --histories 0 --jobs 1
+  follow_tutorial
+}
+
+# In make test: the test above.
+# bats test_tags=night
+@test "the tutorial leads from a first try to a green pull request" { follow_tutorial; }

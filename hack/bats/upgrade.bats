@@ -118,6 +118,18 @@ assert_note() {
   assert_equal "$(ls out)" "$(printf '%s\n' junit.xml report.html summary.md)"
 }
 
+@test "464d807: bind, run and explore work on one scenario of a source tree" {
+  mkdir scenarios
+  cp fixtures/tree/scenarios/target-pod-not-created.yaml scenarios/
+  cp -r fixtures/patches .
+  old_command 'vmreplay bind ' 0
+  cp fixtures/bindings/portmover_test.go.txt binding_test.go
+  old_command 'vmreplay run --tree ' 0
+  old_command 'vmreplay explore scenarios/ --tree ' 1 '--budget 20 --jobs 1'
+}
+
+# In make test: the test above, and the next one, which runs all six scenarios.
+# bats test_tags=night
 @test "464d807: bind, run and explore work on a source tree" {
   cp -r fixtures/tree/scenarios fixtures/patches .
   old_command 'vmreplay bind ' 0
@@ -127,10 +139,11 @@ assert_note() {
 }
 
 @test "464d807: gate prints the verdicts in its README" {
-  old_command 'hack/gate.sh --tree fixtures/tree ' 0
+  # The name of a binding is part of a binary. With one name, all commands share their binaries.
+  cp fixtures/bindings/portmover_test.go.txt binding_test.go
+  old_command 'hack/gate.sh --tree fixtures/tree ' 0 '--binding binding_test.go'
   assert_rows 'hack/gate.sh --tree fixtures/tree ' 6
   cp -r fixtures/tree/scenarios fixtures/patches "$HOME/portmover" .
-  cp fixtures/bindings/portmover_test.go.txt binding_test.go
   old_command 'hack/gate.sh --tree portmover ' 0 '--allow-inert name-the-phase --variants none,each-out,all'
   grep -q retry-missing-pod gate.md
 }
