@@ -60,6 +60,19 @@ func newSmallRepository(t *testing.T, mistake string) *repository {
 	return newRepository(t, mistake).withoutEdits().withoutReference().withoutWebhook()
 }
 
+// newPlainRepository is newSmallRepository without modes, for a test that searches single scenarios.
+func newPlainRepository(t *testing.T, mistake string) *repository {
+	t.Helper()
+	return newSmallRepository(t, mistake).withSwitchesOff()
+}
+
+// withSwitchesOff sets the operator's switches, so that try spends no runs on them as modes.
+func (r *repository) withSwitchesOff() *repository {
+	r.t.Helper()
+	r.replace(managerFile, "args: [", "args: [-hooks=false, -cached-lists=false, ")
+	return r
+}
+
 // withoutEdits leaves try no other size or color to change the sample to.
 func (r *repository) withoutEdits() *repository {
 	r.t.Helper()
@@ -137,6 +150,9 @@ func (r *repository) try(flags string, code int, texts ...string) string {
 	r.t.Helper()
 	return expect(r.t, append([]string{"try", r.dir, "--jobs", "1", "--histories", "0"}, strings.Fields(flags)...), code, texts...)
 }
+
+// onlyCreation are the flags of the smallest search: one schedule of the scenario that only creates the Widget.
+const onlyCreation = "--budget 1 --scenario widget-created"
 
 // expect runs a command line, and checks its exit code and that its output contains the texts. It
 // returns standard output.

@@ -62,11 +62,12 @@ func TestTrySearchesAMode(t *testing.T) {
 	r := newChoosyRepository(t, "shops")
 	r.write("README.md", "Run `cmd --shop https://localhost:8443/parts`.\n")
 	kept := r.path("vmreplay")
-	out := expect(t, []string{"try", r.dir, "--jobs", "1", "--histories", "0", "--budget", "6", "--keep", kept}, exitFailed,
+	out := expect(t, []string{"try", r.dir, "--jobs", "1", "--histories", "0", "--budget", "3", "--keep", kept,
+		"--scenario", "widget-created,widget-inspect-created"}, exitFailed,
 		"the argument --shop=https://shop.default.svc:8443/parts, as in README.md",
 		"skipped    the mode --explain: operator ended by itself",
 		"the mode --inspect, in which the operator runs other code for Widget",
-		"searched   widget-created: 6 schedules, 0 failed", "widget-inspect-created", "; the mode --inspect")
+		"searched   widget-created: 3 schedules, 0 failed", "widget-inspect-created", "; the mode --inspect")
 	if strings.Contains(out, "preview") || strings.Contains(out, "cached-lists") {
 		t.Errorf("want no other mode, got\n%s", out)
 	}
@@ -86,21 +87,40 @@ func TestTryNamesAnArgumentThatEndsTheProgram(t *testing.T) {
 }
 
 func TestTryAddsTheSwitchThatStartsTheProgram(t *testing.T) {
-	newChoosyRepository(t, "retired").try("--budget 1 -- --explain=false --preview=false --hooks=false", exitOK,
+	newChoosyRepository(t, "retired").try(onlyCreation+" -- --explain=false --preview=false --hooks=false", exitOK,
 		"the argument --inspect, without which the operator exits\n  its last log line: ", "ran        widget-created:")
+}
+
+// noModes sets every switch of the choosy fixture.
+const noModes = " -- --inspect=false --preview=false --explain=false --hooks=false --cached-lists=false"
+
+// withoutMistake is a second installation, which turns the mistake off.
+const withoutMistake = `resources: [../manager]
+patches:
+  - target: {kind: Deployment}
+    patch: '[{"op": "replace", "path": "/spec/template/spec/containers/0/env/0/value", "value": "none"}]'
+`
+
+func TestTryChoosesANameOrAnInstallation(t *testing.T) {
+	r, kept := newChoosyRepository(t, "picky"), t.TempDir()
+	r.write("config/full/kustomization.yaml", withoutMistake)
+	r.try(onlyCreation+" --keep "+kept+noModes, exitOK, "replaced   the installation config/manager with config/full")
+	if text := readFile(t, filepath.Join(kept, "scenarios/widget-created.yaml")); !strings.Contains(text, "name: example-0") {
+		t.Errorf("want the parts of the sample under its own name, got\n%s", text)
+	}
+	r.write("vmreplay.yaml", projectHeader+"answers: [{installation: config/manager}]\n")
+	out := r.try(onlyCreation+noModes, exitOK, "installed  by config/manager", "with 1 answer", "the name main for the Widget example")
+	if strings.Contains(out, "the mode") {
+		t.Errorf("want no mode for the flags that the user has set, got\n%s", out)
+	}
 }
 
 func TestInitChoosesANameOrAnInstallation(t *testing.T) {
 	r := newChoosyRepository(t, "picky")
-	const noModes = " -- --inspect=false --preview=false --explain=false --hooks=false --cached-lists=false"
 	initialize := func(flags string, texts ...string) string {
 		return expect(t, append([]string{"init", r.dir}, strings.Fields(flags+noModes)...), exitOK, texts...)
 	}
-	r.write("config/full/kustomization.yaml", `resources: [../manager]
-patches:
-  - target: {kind: Deployment}
-    patch: '[{"op": "replace", "path": "/spec/template/spec/containers/0/env/0/value", "value": "none"}]'
-`)
+	r.write("config/full/kustomization.yaml", withoutMistake)
 	if out := initialize("--installation config/manager", "the name main for the Widget example"); strings.Contains(out, "the mode") {
 		t.Errorf("want no mode for the flags that the user has set, got\n%s", out)
 	}

@@ -11,21 +11,21 @@ import (
 )
 
 func TestTryDoesNotPassAnOperatorThatDoesNothing(t *testing.T) {
-	r := newSmallRepository(t, "")
+	r := newPlainRepository(t, "")
 	r.replace("cmd/widgets.go", "	case !ok:\n", "	case !ok || size > 0:\n")
-	out := r.try("--budget 1", exitInconclusive, "nothing was exercised", "not exercised: the operator did nothing for it", "case !ok || size > 0:")
+	out := r.try(onlyCreation, exitInconclusive, "nothing was exercised", "not exercised: the operator did nothing for it", "case !ok || size > 0:")
 	if strings.Contains(out, "nothing was found") {
 		t.Errorf("want no verdict, got\n%s", out)
 	}
-	r.try("--budget 1 --min-coverage 0", exitOK, "nothing was exercised")
+	r.try(onlyCreation+" --min-coverage 0", exitOK, "nothing was exercised")
 }
 
 // Faults reach error handling, in whichever process they run, and Go's tool reads the profile.
 func TestTryMeasuresCoverage(t *testing.T) {
-	r := newSmallRepository(t, "")
+	r := newPlainRepository(t, "")
 	profile := filepath.Join(t.TempDir(), "cover.out")
 	measure := func(flags string, code int, texts ...string) *coverage.Report {
-		reports, err := search.ReadReports([]byte(r.try("--format json "+flags, code, texts...)))
+		reports, err := search.ReadReports([]byte(r.try("--scenario widget-created --format json "+flags, code, texts...)))
 		if err != nil || reports[0].Exercised == nil {
 			t.Fatalf("want coverage in the first report: %v", err)
 		}

@@ -5,13 +5,20 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/triage/doubt"
 	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // newDialingRepository returns the fixture with a call that no stub can answer. The operator makes the call when the
 // parts exist, and ignores its error. With the mistake "insists", the operator needs the answer before it deletes them.
 func newDialingRepository(t *testing.T, mistake string) *repository {
-	r := newSmallRepository(t, mistake)
+	r := newPlainRepository(t, mistake)
 	r.write("cmd/ledger.go", `package main
 
 import "net"
@@ -33,7 +40,7 @@ func (o *operator) register() error {
 func TestTryListsADoubtfulFindingApartAndFailsNoGate(t *testing.T) {
 	r, dir := newDialingRepository(t, "insists"), t.TempDir()
 	const needs, remedy = "an answer from ledger.example:7000", "vmreplay fake"
-	flags := "--budget 10 --format json --update-baseline --baseline " + filepath.Join(dir, "known.yaml") + " --keep " + dir
+	flags := "--budget 2 --scenario widget-created,widget-deleted --format json --update-baseline --baseline " + filepath.Join(dir, "known.yaml") + " --keep " + dir
 	for _, format := range []string{"junit", "markdown", "html"} {
 		flags += " --report " + format + "=" + filepath.Join(dir, format)
 	}
@@ -70,7 +77,7 @@ func TestTryListsADoubtfulFindingApartAndFailsNoGate(t *testing.T) {
 }
 
 func TestTrySaysWhichStepAlwaysFailed(t *testing.T) {
-	out := newDialingRepository(t, "").try("--budget 1", exitOK)
+	out := newDialingRepository(t, "").try(onlyCreation, exitOK)
 	out = strings.Join(strings.Fields(out), " ")
 	for _, text := range []string{"nothing was found, but the operator never got an answer from ledger.example:7000", "unhealthy Widget is searched only as far as it gets"} {
 		if !strings.Contains(out, text) {
@@ -106,7 +113,7 @@ func TestTryDoubtsAHotLoopThatNeedsConstantLag(t *testing.T) {
 		exit                        int
 		small                       bool
 	}{
-		"after an edit":             {condition: "size > 1", flags: "--histories 0", exit: exitOK, small: true},
+		"after an edit":             {condition: "size > 1", flags: "--scenario widget-size-changed", exit: exitOK, small: true},
 		"in the sample":             {condition: "size > 0", flags: "--histories 0", exit: exitOK},
 		"in a history":              {condition: "size > 2", flags: "--histories 60", exit: exitOK},
 		"not if it ends in a panic": {condition: "size > 0", statement: `panic("stamped")`, flags: "--histories 0", exit: exitFailed},
@@ -114,7 +121,7 @@ func TestTryDoubtsAHotLoopThatNeedsConstantLag(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := newStampingRepository(t, c.condition, c.statement)
 			if c.small {
-				r.withoutReference().withoutWebhook().replace(crdFile, ", enum: [grey, red, blue]", "")
+				r.withoutReference().withoutWebhook().withSwitchesOff().replace(crdFile, ", enum: [grey, red, blue]", "")
 			}
 			out := r.try("--budget 1 --min-coverage 0 "+c.flags, c.exit)
 			out = strings.Join(strings.Fields(out), " ")
@@ -126,12 +133,26 @@ func TestTryDoubtsAHotLoopThatNeedsConstantLag(t *testing.T) {
 	}
 }
 
+func TestAHotLoopIsDoubtfulOnlyIfItNeedsConstantLag(t *testing.T) {
+	widget := discover.ParseObjects("", []byte("{apiVersion: operator.example/v1, kind: Widget, metadata: {name: example}}"))[0]
+	run := &simrun.Result{Story: &simrun.Story{Scenario: &story.Scenario{}}, Trace: &engine.Trace{}}
+	reference := doubt.Assess(doubt.Setting{Operator: &discover.Operator{}, Sample: &discover.Sample{Object: widget}, Guesses: &prepare.Guesses{}}, run)
+	for needsTiming, want := range map[bool]doubt.Doubt{
+		false: {},
+		true:  {Needs: "a cache that lags behind every write of the operator", Remedy: "replay it on real servers with vmreplay confirm"},
+	} {
+		if got := reference.Judge(&doubt.Failure{Run: run, Check: check.HotLoop, NeedsTiming: needsTiming}); got != want {
+			t.Errorf("with NeedsTiming: %t, expected %+v, found %+v", needsTiming, want, got)
+		}
+	}
+}
+
 func TestInitAndTryAgreeAboutAnUnhealthySample(t *testing.T) {
 	r := newDialingRepository(t, "insists")
 	t.Chdir(r.dir)
 	expect(t, []string{"init"}, exitOK)
 	recorded := r.read("vmreplay/scenarios/widget-created.yaml")
-	expect(t, []string{"try", "--jobs", "1", "--histories", "0", "--budget", "1", "--keep", "vmreplay"}, exitOK, "doubtful")
+	expect(t, []string{"try", "--jobs", "1", "--histories", "0", "--budget", "1", "--scenario", "widget-created,widget-deleted", "--keep", "vmreplay"}, exitOK, "doubtful")
 	if now := r.read("vmreplay/scenarios/widget-created.yaml"); now != recorded || strings.Contains(now, "same-end") {
 		t.Errorf("expected the scenario that init recorded, without a final state, found\n%s", now)
 	}

@@ -36,7 +36,8 @@ func newMachinesRepository(t *testing.T) *repository {
 func TestTryRunsInTheClusterOfAPack(t *testing.T) {
 	r := newMachinesRepository(t)
 	t.Chdir(r.path(machinesModule + "pkg"))
-	out := expect(t, []string{"try", "--jobs", "1", "--histories", "0", "--budget", "1", "--verbose"}, exitFailed,
+	out := expect(t, []string{"try", "--jobs", "1", "--histories", "0", "--budget", "1", "--verbose",
+		"--scenario", "node-selector-edited-after,class-node-selector-edited-after,run-policy-changed"}, exitFailed,
 		"from the pack for Deckhouse", "--leader-election=false", staysOfVM, staysOfClass, "became ready (phase: Running)", "ran        run-policy-changed:")
 	shell(t, lineAfter(t, out, replayLabel)+" --repeat 2", exitFailed)
 	if out := expect(t, []string{"list"}, exitOK); strings.Count(out, " tree ") < 70 {

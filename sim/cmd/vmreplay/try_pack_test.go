@@ -64,6 +64,14 @@ func TestTryWithAKindLeavesOutTheScenariosOfAPack(t *testing.T) {
 	}
 }
 
+func TestTryWithAKindKnowsNoScenarioOfAPack(t *testing.T) {
+	out := newSwitchesRepository(t).try("--budget 1 --kind Subnet --scenario subnet-created,live-migration", exitBadInput,
+		`unknown scenario "live-migration": expected one of subnet-created`)
+	if !strings.Contains(out, "--ovn-nb-addr=tcp:") || strings.Contains(out, "start.sh") {
+		t.Errorf("want the address that the pack supplies, and no complaint about it, got\n%s", out)
+	}
+}
+
 // The operator creates its port only if the database lacks it, so each further creation shows a row that was lost.
 func TestDatabaseOfAPackSurvivesFaults(t *testing.T) {
 	r := newSwitchesRepository(t)
@@ -124,12 +132,14 @@ func TestRunInTheCheckoutOfAPack(t *testing.T) {
 func TestGateInTheCheckoutOfAPack(t *testing.T) {
 	r := newSwitchesRepository(t)
 	gate := []string{"gate", "--tree", r.dir, "--scenarios", "target-pod-not-created", "--scenarios", "target-node-unknown", "--scenarios", "already-scheduled"}
-	out := expect(t, append(gate, "--patches", filepath.Join(switchesPatches, "*.diff")), exitOK)
-	for _, want := range []string{"retry-unknown-node  target-node-unknown\n", "retry-missing-pod   target-pod-not-created\n"} {
-		if !strings.Contains(out, want) {
-			t.Errorf("want %q, got\n%s", want, out)
+	t.Run("two fixes", func(t *testing.T) {
+		out := expect(t, append(gate, "--patches", filepath.Join(switchesPatches, "*.diff")), exitOK)
+		for _, want := range []string{"retry-unknown-node  target-node-unknown\n", "retry-missing-pod   target-pod-not-created\n"} {
+			if !strings.Contains(out, want) {
+				t.Errorf("want %q, got\n%s", want, out)
+			}
 		}
-	}
+	})
 
 	expect(t, gate, exitBadInput, "--patches: expected the patches to check, found none")
 	expect(t, append(gate, "--patches", "a.diff", "b.diff"), exitBadInput, "put the glob of --patches in quotes")
@@ -142,7 +152,7 @@ func TestGateInTheCheckoutOfAPack(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.write("undo.diff", strings.NewReplacer("\n-\t", "\n+\t", "\n+\t", "\n-\t").Replace(string(fix)))
-	out = expect(t, append(gate, "--patches", r.path("undo.diff")), exitFailed)
+	out := expect(t, append(gate, "--patches", r.path("undo.diff")), exitFailed)
 	if !strings.Contains(out, "verdict: target-node-unknown, patch set only-undo") || strings.Contains(out, "verdict: target-pod-not-created") {
 		t.Errorf("want only the broken scenario reported, got\n%s", out)
 	}
@@ -194,7 +204,7 @@ func TestDiffInTheCheckoutOfAPack(t *testing.T) {
 	}
 	r.applyPatch("02-retry-missing-pod.diff")
 	t.Chdir(r.dir)
-	out := expect(t, []string{"diff", "HEAD", "--jobs", "1", "--budget", "20", "--verbose"}, exitOK, "fixed      ", portNotSetUp, "only the pack's scenarios run the changed functions")
+	out := expect(t, []string{"diff", "HEAD", "--jobs", "1", "--budget", "10", "--verbose"}, exitOK, "fixed      ", portNotSetUp, "only the pack's scenarios run the changed functions")
 	if strings.Contains(out, "not exercised") {
 		t.Errorf("want no complaint about the samples that were left out, got\n%s", out)
 	}

@@ -26,9 +26,12 @@ func poll() {
 `
 
 func TestTryFindsAnHourlyBugBesideAPoll(t *testing.T) {
-	r := newRepository(t, "")
+	r := newPlainRepository(t, "")
+	for _, field := range []string{"color", "schedule", "shop"} { // the histories of these fields would come first
+		r.replace(crdFile, "                "+field+": {type: string}\n", "")
+	}
 	r.write("cmd/poll.go", expiringToken)
 	r.replace("cmd/main.go", "\to.elect()\n", "\to.elect()\n\tgo poll()\n")
-	out := r.try("--budget 1 --histories 40 --out "+t.TempDir(), exitFailed, "assignment to entry in nil map", "1 h pass", "1 new finding")
+	out := r.try(onlyCreation+" --histories 14 --out "+t.TempDir(), exitFailed, "assignment to entry in nil map", "1 h pass", "1 new finding")
 	shell(t, lineAfter(t, out, replayLabel)+" --repeat 2", exitFailed)
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
 )
 
-// needsSource gives the fixture one more need, which the variable NEED selects. All tests share its build.
+// needsSource gives the fixture more needs, which the variable NEED lists. All tests share its build.
 const needsSource = `package main
 
 import (
@@ -31,7 +31,13 @@ func must(err error) {
 }
 
 func start() {
-	switch os.Getenv("NEED") {
+	for _, need := range strings.Fields(os.Getenv("NEED")) {
+		satisfy(need)
+	}
+}
+
+func satisfy(need string) {
+	switch need {
 	case "subcommand":
 		if len(os.Args) < 2 || os.Args[1] == "report" || os.Args[1] != "serve" {
 			log.Fatal("expected one of report, serve")
@@ -54,8 +60,8 @@ func start() {
 		}
 	case "removed":
 		log.Print(ask(http.MethodGet, "/apis/extensions/v1beta1/ingresses?limit=1", nil, &object{}))
-	case "many":
-		for i := range 1500 {
+	case "several", "many":
+		for i := range map[string]int{"several": 20, "many": 1500}[need] {
 			_, _ = os.Stat(fmt.Sprint("/plugins/", i))
 		}
 		log.Fatal("found no plug-in")
@@ -64,7 +70,7 @@ func start() {
 
 func (o *operator) reconcileIfAble(key string) error {
 	switch region := os.Getenv("REGION"); {
-	case os.Getenv("NEED") == "image" && os.Getenv("PART_IMAGE") == "":
+	case strings.Contains(os.Getenv("NEED"), "image") && os.Getenv("PART_IMAGE") == "":
 		return errors.New("error: PART_IMAGE is not set")
 	case os.Getenv("NEED") == "region" && region != "north":
 		return errors.New("error: REGION must be a region of the shop")
@@ -74,7 +80,7 @@ func (o *operator) reconcileIfAble(key string) error {
 `
 
 func newNeedyRepository(t *testing.T, need string) *repository {
-	r := newSmallRepository(t, "")
+	r := newPlainRepository(t, "")
 	r.write("cmd/needs.go", needsSource)
 	r.replace("cmd/main.go", "func main() {", "func main() {\n\tstart()")
 	r.replace("cmd/main.go", "o.reconcile(key)", "o.reconcileIfAble(key)")
@@ -87,28 +93,43 @@ func newNeedyRepository(t *testing.T, need string) *repository {
 
 const projectHeader = "apiVersion: vmreplay/v1alpha1\nkind: Project\n"
 
-// question runs try twice, and returns the one question of its JSON report.
+// question runs try, and returns the one question of its JSON report. The subtest "again" expects the same report.
 func (r *repository) question(code int, texts ...string) question.Question {
 	r.t.Helper()
-	out := r.try("--budget 1 --format json", code, texts...)
+	out := r.try(onlyCreation+" --format json", code, texts...)
 	var reports []findings.Report
 	if err := json.Unmarshal([]byte(out), &reports); err != nil || len(reports) == 0 || len(reports[0].Questions) != 1 {
 		r.t.Fatalf("want one question, got %v in\n%s", err, out)
 	}
-	if again := r.try("--budget 1 --format json", code); again != out {
-		r.t.Errorf("two runs differ:\n%s\n%s", out, again)
-	}
+	r.t.Run("again", func(t *testing.T) {
+		if again := (&repository{t, r.dir}).try(onlyCreation+" --format json", code); again != out {
+			t.Errorf("two runs differ:\n%s\n%s", out, again)
+		}
+	})
 	return reports[0].Questions[0]
 }
 
+// guessFor holds the needs that try meets without a question, each with its guess, or "" if it takes none.
+var guessFor = map[string]string{
+	"subcommand": "the argument serve, which is one of its subcommands",
+	"version":    "the file /app/version.txt with the content 1.0.0",
+	"image":      "the variable PART_IMAGE=example:1.0, from its name, because the operator fails without it",
+	"templates":  "",
+	"removed":    "",
+}
+
+func TestTryMeetsSeveralNeedsAndStoresItsGuesses(t *testing.T) {
+	r := newNeedyRepository(t, "subcommand templates version removed image")
+	out := r.try(onlyCreation+" --write", exitOK, guessFor["subcommand"], guessFor["version"], guessFor["image"], "guessed    3 inputs", "1 of 1 kind exercised")
+	if strings.Contains(out, "question ") {
+		t.Errorf("want no question, got\n%s", out)
+	}
+	r.replace("vmreplay.guesses.yaml", "text: 1.0.0", "text: 2.5.0")
+	r.try(onlyCreation, exitOK, "without a new search", "1 of 1 kind exercised")
+}
+
 func TestTryStartsAnOperatorUnaided(t *testing.T) {
-	for need, guess := range map[string]string{
-		"subcommand": "the argument serve, which is one of its subcommands",
-		"version":    "the file /app/version.txt with the content 1.0.0",
-		"image":      "the variable PART_IMAGE=example:1.0, from its name, because the operator fails without it",
-		"templates":  "",
-		"removed":    "",
-	} {
+	for need, guess := range guessFor {
 		t.Run(need, func(t *testing.T) {
 			out := newNeedyRepository(t, need).try("--budget 1", exitOK, guess, "1 of 1 kind exercised")
 			if strings.Contains(out, "question ") || guess == "" && strings.Contains(out, "guessed ") {
@@ -128,7 +149,7 @@ func TestAGuessedFileIsStored(t *testing.T) {
 func TestTryAsksForAFileAndEveryCommandUsesTheAnswer(t *testing.T) {
 	r := newNeedyRepository(t, "licence")
 	q := r.question(exitBadInput, "the operator does not start", "open /etc/widgets/licence: no such file", "Dockerfile copies it from _out/licence", "answer the question above")
-	if q.Type != "file" || q.Name != "/etc/widgets/licence" || len(q.Callers) == 0 || q.Callers[0] != "cmd/needs.go:37" {
+	if q.Type != "file" || q.Name != "/etc/widgets/licence" || len(q.Callers) == 0 || q.Callers[0] != "cmd/needs.go:43" {
 		t.Errorf("want the file and its line, got %+v", q)
 	}
 
@@ -136,13 +157,13 @@ func TestTryAsksForAFileAndEveryCommandUsesTheAnswer(t *testing.T) {
 	r.try("--budget 1", exitBadInput, "vmreplay.yaml:5:12: expected a value, found the blank <FILL IN>")
 
 	r.write("vmreplay.yaml", strings.Replace(q.Lines, q.Blank, "refused", 1)+"  - {env: SHOP_TOKEN, value: s3cr3t-of-the-user}\n")
-	_, out, err := call(t, "try", r.dir, "--budget", "1", "--format", "json")
+	_, out, err := call(t, "try", r.dir, "--jobs", "1", "--budget", "1", "--format", "json")
 	if text := out + err; strings.Contains(text, "s3cr3t") || !strings.Contains(text, "does not start with your answer for") {
 		t.Errorf("want a question about an answer, without the token, got\n%s", text)
 	}
 
 	r.write("vmreplay.yaml", strings.Replace(q.Lines, q.Blank, "granted", 1)+"  - {args: [-log-level=debug]}\n  - {env: SHOP_TOKN, value: x}\n")
-	r.try("--budget 1", exitOK, "with 3 answers: -mistake= -log-level=debug", "1 of 1 kind exercised", "vmreplay.yaml:7:5: no run used the variable SHOP_TOKN")
+	r.try(onlyCreation, exitOK, "with 3 answers: -hooks=false -cached-lists=false -mistake= -log-level=debug", "1 of 1 kind exercised", "vmreplay.yaml:7:5: no run used the variable SHOP_TOKN")
 
 	t.Chdir(r.dir)
 	expect(t, []string{"init", "--budget", "1", "--installation", "config/manager"}, exitOK)
@@ -158,7 +179,7 @@ func TestTryAsksForAFileAndEveryCommandUsesTheAnswer(t *testing.T) {
 func TestInitExpectsNothingOfABlockedKind(t *testing.T) {
 	r := newNeedyRepository(t, "region")
 	q := r.question(exitInconclusive, "The Widget does not become ready without the variable REGION", "gets no histories and no faults")
-	if q.ErrorSource != "cmd/needs.go:57" {
+	if q.ErrorSource != "cmd/needs.go:63" {
 		t.Errorf("want the line that makes the error, got %+v", q)
 	}
 	t.Chdir(r.dir)
@@ -168,21 +189,25 @@ func TestInitExpectsNothingOfABlockedKind(t *testing.T) {
 }
 
 func TestTryAsksAnOperatorWithManyReadsForArguments(t *testing.T) {
-	r := newNeedyRepository(t, "many")
-	r.question(exitBadInput, "found no plug-in")
+	for _, reads := range []string{"several", "many"} {
+		t.Run(reads, func(t *testing.T) { newNeedyRepository(t, reads).question(exitBadInput, "found no plug-in") })
+	}
+}
+
+func TestTryAsksAboutAnAnswerWithAnUnknownFlag(t *testing.T) {
+	r := newNeedyRepository(t, "none")
 	r.write("vmreplay.yaml", projectHeader+"answers: [{args: [-plugin=none]}]\n")
-	r.replace(managerFile, "value: many", "value: none")
 	if q := r.question(exitBadInput, "it does not know a flag of your answer"); q.Replaces != 3 {
 		t.Errorf("want the line of the answer, got %+v", q)
 	}
 }
 
 func TestAnswersStateASampleAndAnObject(t *testing.T) {
-	r := newRepository(t, "").withoutEdits().withoutWebhook()
+	r := newRepository(t, "").withoutEdits().withoutWebhook().withSwitchesOff()
 	const secret = "  - object: {apiVersion: v1, kind: Secret, metadata: {name: %}, stringData: {label: blue}}\n"
 	r.write("vmreplay.yaml", projectHeader+"answers:\n  - sample: mine.yaml\n"+strings.Replace(secret, "%", "paint", 1)+strings.Replace(secret, "%", "spare", 1))
 	r.write("mine.yaml", "{apiVersion: operator.example/v1, kind: Widget, metadata: {name: mine}, spec: {size: 1, labelSecretRef: {name: paint, key: label}}}")
-	out := r.try("--budget 1", exitOK, "Widget (mine.yaml)", "1 of 1 kind exercised", "vmreplay.yaml:6:5: no run used the Secret default/spare")
+	out := r.try(onlyCreation, exitOK, "Widget (mine.yaml)", "1 of 1 kind exercised", "vmreplay.yaml:6:5: no run used the Secret default/spare")
 	if strings.Contains(out, "Secret default/paint") {
 		t.Errorf("want the Secret to be neither guessed nor unused, got\n%s", out)
 	}

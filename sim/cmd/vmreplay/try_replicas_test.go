@@ -37,15 +37,17 @@ func TestTryFindsALeaderThatDoesNotStop(t *testing.T) {
 
 // A correct operator has writes in flight when it loses the Lease, and exits. Neither is a finding.
 func TestTryAcceptsFailoverAndStaleLists(t *testing.T) {
-	t.Run("small", func(t *testing.T) { acceptsFailover(t, newSmallRepository(t, "")) })
-	t.Run("whole", func(t *testing.T) { acceptsFailover(t, newRepository(t, "")) })
+	t.Run("small", func(t *testing.T) {
+		acceptsFailover(t, newSmallRepository(t, "").withFlag("-hooks=false"), "--scenario widget-recreated")
+	})
+	t.Run("whole", func(t *testing.T) { acceptsFailover(t, newRepository(t, ""), "") })
 }
 
-func acceptsFailover(t *testing.T, r *repository) {
+func acceptsFailover(t *testing.T, r *repository, flags string) {
 	t.Helper()
 	r.withFlag("-leader-elect").withFlag("-cached-lists")
 	keep := t.TempDir()
-	r.try("--budget 10 --keep "+keep, 0, "searched   widget-recreated-replicated: 10 schedules, 0 failed", "nothing was found")
+	r.try(flags+" --budget 10 --keep "+keep, 0, "searched   widget-recreated-replicated: 10 schedules, 0 failed", "nothing was found")
 
 	const name = "scenarios/widget-recreated-replicated.yaml"
 	generated := readFile(t, filepath.Join(keep, name))

@@ -9,7 +9,7 @@ import (
 
 // A search of one scenario does not treat the saved files of the others as outdated.
 func TestTrySearchesOnlyTheNamedScenarios(t *testing.T) {
-	r, kept := newSmallRepository(t, ""), t.TempDir()
+	r, kept := newPlainRepository(t, ""), t.TempDir()
 	r.try("--budget 1 --scenario widget-deleted --keep "+kept, exitOK, "searched   widget-deleted:")
 
 	out := expect(t, []string{"try", r.dir, "--jobs", "1", "--budget", "1", "--scenario", "widget-restarted", "--keep", kept}, exitOK,

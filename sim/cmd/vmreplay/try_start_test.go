@@ -8,7 +8,7 @@ import (
 // newScriptedRepository returns the fixture as a program that chooses its role by its name. Its pod has an optional
 // Secret, which is requested before main runs.
 func newScriptedRepository(t *testing.T) *repository {
-	r := newSmallRepository(t, "")
+	r := newPlainRepository(t, "")
 	r.write("cmd/name.go", `package main
 
 import (
@@ -51,7 +51,7 @@ func TestTryReadsAStartScriptAndAssumesEmptyAnswers(t *testing.T) {
 	r := newScriptedRepository(t).withStartScript()
 	r.sample("{size: 1, shop: 'http://shop.example/parts'}")
 	const assumed = "assumed    an empty answer to get: /parts from shop.example, with which the Widget gets further"
-	out := r.try("--budget 1", exitOK, "-mistake= -mistake=stale", "ran        widget-created:")
+	out := r.try(onlyCreation, exitOK, "-mistake= -mistake=stale", "ran        widget-created:")
 	if strings.Count(out, assumed) != 1 || strings.Contains(out, "missing    ") {
 		t.Errorf("want %q once, got\n%s", assumed, out)
 	}

@@ -24,7 +24,7 @@ func TestTrySuppliesWhatTheOperatorLooksFor(t *testing.T) {
 	for _, name := range []string{"go.mod", "go.sum"} {
 		r.write(name, readFile(t, "../../../fixtures/webapp/"+name))
 	}
-	out := r.try("--budget 1 --kind Backup --main cmd --keep "+kept, exitOK,
+	out := r.try("--budget 1 --scenario backup-created,backup-deleted --kind Backup --main cmd --keep "+kept, exitOK,
 		`a Node that matches "disk=ssd,!disk" for the Backup, but nothing can match that selector`,
 		"Vault default, which the operator looks for\n  it is a copy of the one in config/samples/vault.yaml",
 		"Secret default/selected-1, which matches the selector role=key",

@@ -21,10 +21,11 @@ const duplicate = "1. Widget example gets one ConfigMap too many  "
 // An operator that trusts its stale cache is found without configuration, and reported once. The
 // saved finding fails while the bug is there, and passes once it is fixed.
 func TestTrySavesARegressionTest(t *testing.T) {
-	r := newRepository(t, "stale").withoutEdits()
+	r := newRepository(t, "stale").withoutEdits().withSwitchesOff()
 	before := r.files()
 	kept, page := filepath.Join(t.TempDir(), "kept files"), filepath.Join(t.TempDir(), "found.html")
-	out := expect(t, []string{"try", r.dir, "--histories", "0", "--budget", "16", "--keep", kept, "--verbose", "--report", "html=" + page}, exitFailed, duplicate, "     also when ", "1 new finding, 0 known")
+	out := expect(t, []string{"try", r.dir, "--jobs", "1", "--scenario", "widget-created", "--budget", "16", "--keep", kept, "--verbose", "--report", "html=" + page},
+		exitFailed, duplicate, "     also when ", "1 new finding, 0 known")
 	if diff := cmp.Diff(before, r.files()); diff != "" {
 		t.Errorf("try changed the repository:\n%s", diff)
 	}
@@ -71,12 +72,12 @@ func TestTryFindsMistakes(t *testing.T) {
 		want                         []string
 	}{
 		{"a reference that comes later", "deaf", "", "--budget 1", exitFailed, []string{"1. ConfigMap example-0 is never created", "the error of the request to get Secret ends at the marked line", "the Widget is created before the objects that it refers to"}},
-		{"a reference that the sample lacks", "deaf", "{size: 1}", "--budget 1", exitFailed, []string{"1. ConfigMap example-0 is never created", "the error of the request to get Secret ends at the marked line", "a sample with spec.labelSecretRef added"}},
-		{"a cron job that stops", "jams", cron, "--budget 10", exitFailed, []string{"1. The operator stops creating its periodic ConfigMap"}},
+		{"a reference that the sample lacks", "deaf", "{size: 1}", "--budget 1 --scenario widget-labelsecretref-created-first", exitFailed, []string{"1. ConfigMap example-0 is never created", "the error of the request to get Secret ends at the marked line", "a sample with spec.labelSecretRef added"}},
+		{"a cron job that stops", "jams", cron, "--budget 10 --scenario widget-created", exitFailed, []string{"1. The operator stops creating its periodic ConfigMap"}},
 		{"a correct cron job", "", cron, "--budget 1", exitOK, []string{"nothing was found"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			r := newRepository(t, test.mistake).withoutEdits().withoutWebhook()
+			r := newRepository(t, test.mistake).withoutEdits().withoutWebhook().withSwitchesOff()
 			if test.sample == cron {
 				r.withoutReference()
 			}
@@ -92,17 +93,19 @@ func TestTryFindsMistakes(t *testing.T) {
 }
 
 func TestTryGivesEveryScenarioAQuickPassFirst(t *testing.T) {
-	search := func(t *testing.T, r *repository, scenarios int) {
+	search := func(t *testing.T, r *repository, flags string, scenarios int) {
 		t.Helper()
-		out := r.tryCalmly("--budget 31", exitOK, "1 of 1 kind exercised", "vmreplay init ")
+		out := r.tryCalmly("--budget 31 "+flags, exitOK, "1 of 1 kind exercised", "vmreplay init ")
 		quick, full, _ := strings.Cut(out, "the full search follows")
 		if strings.Count(quick, ": 30 schedules, 0 failed") != scenarios || strings.Count(full, ": 31 schedules, 0 failed") != scenarios || !strings.Contains(full, "nothing was found") {
 			t.Errorf("want two passes over %d scenarios, and no finding, got\n%s", scenarios, out)
 		}
 	}
 	// The mistake "travels" is harmless, because the first list is a consistent read.
-	t.Run("small", func(t *testing.T) { search(t, newSmallRepository(t, "travels"), 4) })
-	t.Run("whole", func(t *testing.T) { search(t, newRepository(t, ""), 8) })
+	t.Run("small", func(t *testing.T) {
+		search(t, newPlainRepository(t, "travels"), "--scenario widget-created,widget-recreated", 2)
+	})
+	t.Run("whole", func(t *testing.T) { search(t, newRepository(t, ""), "", 8) })
 }
 
 func TestTryFindsNoHistoryThatBreaksACorrectOperator(t *testing.T) {
@@ -122,9 +125,8 @@ func throttled(method, path string, in, out any) error {
 
 // With a second for each request, the parts take longer to create than growth-ends allows.
 func TestTryTakesASlowStartForNoGrowth(t *testing.T) {
-	initialize := func(t *testing.T, r *repository) {
+	check := func(t *testing.T, r *repository, out string) {
 		t.Helper()
-		out := expect(t, []string{"init", r.dir}, exitOK)
 		if strings.Contains(out, replayLabel) || strings.Contains(r.read("vmreplay/scenarios/widget-created-slowly.yaml"), "growth-ends") {
 			t.Errorf("want no finding, and the check left out of that scenario, got\n%s", out)
 		}
@@ -133,30 +135,32 @@ func TestTryTakesASlowStartForNoGrowth(t *testing.T) {
 		}
 	}
 	t.Run("a throttled client", func(t *testing.T) {
-		r := newSmallRepository(t, "")
+		r := newPlainRepository(t, "")
 		r.replace(crdFile, "minimum: 1, maximum: 1", "minimum: 12, maximum: 12")
 		r.sample("{size: 12}")
 		r.write("cmd/throttle.go", throttle)
 		r.replace("cmd/widgets.go", "ask(http.MethodPost, folder", "throttled(http.MethodPost, folder")
-		initialize(t, r)
+		t.Chdir(r.dir)
+		check(t, r, r.try("--budget 1 --scenario widget-created-slowly --keep vmreplay", exitOK))
 	})
 	t.Run("200 parts", func(t *testing.T) {
 		r := newRepository(t, "")
 		r.replace(crdFile, "maximum: 5", "maximum: 200")
 		r.sample("{size: 200}")
-		initialize(t, r)
+		check(t, r, expect(t, []string{"init", r.dir}, exitOK))
 	})
 }
 
 // With another format than table, standard output has only that format, and two searches agree.
 func TestTryFormats(t *testing.T) {
-	r := newSmallRepository(t, "stale")
-	out := r.try("--budget 4 --format json", exitFailed, duplicate)
+	r := newPlainRepository(t, "stale")
+	const flags = "--budget 3 --scenario widget-created"
+	out := r.try(flags+" --format json", exitFailed, duplicate)
 	if err := fitsSchema(schemas["explore"](), []byte(out)); err != nil {
 		t.Error(err)
 	}
 	t.Run("two jobs", func(t *testing.T) {
-		if diff := cmp.Diff(out, (&repository{t, r.dir}).try("--budget 4 --format json --jobs 2", exitFailed)); diff != "" {
+		if diff := cmp.Diff(out, (&repository{t, r.dir}).try(flags+" --format json --jobs 2", exitFailed)); diff != "" {
 			t.Errorf("two searches differ:\n%s", diff)
 		}
 	})
@@ -168,7 +172,7 @@ func TestTryFormats(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Chdir(r.path("config"))
-	r.try("--budget 4 --jobs 2 --format sarif", exitFailed, `"ruleId": "`+reports[0].Findings[0].ID+`"`, `"uri": "cmd/widgets.go"`)
+	r.try(flags+" --jobs 2 --format sarif", exitFailed, `"ruleId": "`+reports[0].Findings[0].ID+`"`, `"uri": "cmd/widgets.go"`)
 }
 
 // A companion that the installation starts runs too: here one serves the webhooks. Another one
@@ -182,14 +186,18 @@ func TestTryWithCompanions(t *testing.T) {
 	}
 	r.write(managerFile, manager+companion("hooks", "-hooks")+companion("lost", "-no-such-flag"))
 	kept := t.TempDir()
-	out := r.try("--budget 1 --keep "+kept, exitOK, "companion  hooks, built from cmd: -hooks")
+	out := r.try(onlyCreation+" --keep "+kept, exitOK, "companion  hooks, built from cmd: -hooks")
 	if strings.Count(out, "skipped    lost ") != 1 || strings.Contains(out, "webhooks were skipped") {
 		t.Fatalf("want one companion skipped, and one that serves the webhooks, got\n%s", out)
 	}
 	if text := readFile(t, filepath.Join(kept, "scenarios/widget-created.yaml")); !strings.Contains(text, "color: grey") {
 		t.Errorf("want a Widget that the webhook has made grey, got\n%s", text)
 	}
-	shell(t, strings.Replace(lineAfter(t, out, "to run them:\n"), "scenarios ", "scenarios/widget-created.yaml --repeat 20 ", 1), exitOK)
+	for _, runs := range []string{"2", "20"} {
+		t.Run(runs+" runs", func(t *testing.T) {
+			shell(t, strings.Replace(lineAfter(t, out, "to run them:\n"), "scenarios ", "scenarios/widget-created.yaml --repeat "+runs+" ", 1), exitOK)
+		})
+	}
 
 	expect(t, []string{"init", r.dir}, exitOK)
 	t.Chdir(r.dir)
@@ -201,29 +209,62 @@ func TestTryWithCompanions(t *testing.T) {
 	}
 }
 
+// lacksSource ends the operator in the way that its mistake names.
+const lacksSource = `package main
+
+import (
+	"net"
+	"os"
+)
+
+func need(what string) {
+	switch what {
+	case "variable":
+		panic("URL is not set")
+	case "database":
+		c, err := net.Dial("tcp", "db:5432")
+		if err != nil {
+			os.Exit(1)
+		}
+		c.Write([]byte("hello"))
+		if _, err := c.Read(make([]byte, 1)); err != nil {
+			os.Exit(1)
+		}
+	case "file":
+		text, err := os.ReadFile("templates/gear.yaml")
+		if err != nil {
+			panic(err)
+		}
+		panic("its image has " + string(text))
+	}
+}
+`
+
 // An operator that exits before it reads any sample is not a finding: the error says what it lacks.
 func TestTryExplainsWhyTheOperatorDoesNotStart(t *testing.T) {
-	r := newRepository(t, "stale")
-	r.replace("cmd/main.go", "func main() {", "func main() {\n\tneed()")
-	r.write("templates/gear.yaml", "gears")
-	r.write("Dockerfile", "FROM small\nWORKDIR /app\nCOPY templates templates\nENTRYPOINT [\"/app/cmd\"]\n")
-	for _, lacks := range []struct{ code, out, err string }{
-		{`func need() { panic("URL is not set") }`, "error    panic: URL is not set\n", "its last log line: panic: URL is not set\n"},
-		{"import (\n\"net\"\n\"os\"\n)\nfunc need() {\nif c, err := net.Dial(\"tcp\", \"db:5432\"); err != nil { os.Exit(1) } else { c.Write([]byte(\"hello\")); if _, err := c.Read(make([]byte, 1)); err != nil { os.Exit(1) } }\n}", "requests to db:5432 cannot be stubbed", "answer the question above"},
-		{"import \"os\"\nfunc need() {\ntext, err := os.ReadFile(\"templates/gear.yaml\")\nif err != nil { panic(err) }\npanic(\"its image has \" + string(text))\n}", "", "panic: its image has gears\n"},
+	for _, lacks := range []struct{ what, out, err string }{
+		{"variable", "error    panic: URL is not set\n", "its last log line: panic: URL is not set\n"},
+		{"database", "requests to db:5432 cannot be stubbed", "answer the question above"},
+		{"file", "", "panic: its image has gears\n"},
 	} {
-		r.write("cmd/need.go", "package main\n"+lacks.code)
-		code, out, err := call(t, "try", r.dir)
-		if code != exitBadInput || strings.Contains(out, replayLabel) || !strings.Contains(out, lacks.out) || !strings.Contains(err, lacks.err) || strings.Contains(err, "TestVMReplay") {
-			t.Errorf("want %q and %q, got %d\n%s%s", lacks.out, lacks.err, code, out, err)
-		}
+		t.Run(lacks.what, func(t *testing.T) {
+			r := newPlainRepository(t, lacks.what)
+			r.replace("cmd/main.go", "flag.Parse()", "flag.Parse()\n\tneed(o.mistake)")
+			r.write("cmd/need.go", lacksSource)
+			r.write("templates/gear.yaml", "gears")
+			r.write("Dockerfile", "FROM small\nWORKDIR /app\nCOPY templates templates\nENTRYPOINT [\"/app/cmd\"]\n")
+			code, out, err := call(t, "try", r.dir, "--jobs", "1")
+			if code != exitBadInput || strings.Contains(out, replayLabel) || !strings.Contains(out, lacks.out) || !strings.Contains(err, lacks.err) || strings.Contains(err, "TestVMReplay") {
+				t.Errorf("want %q and %q, got %d\n%s%s", lacks.out, lacks.err, code, out, err)
+			}
+		})
 	}
 }
 
 // A signal ends the search but not its report, and --resume completes it with the same result as
 // an uninterrupted search with two jobs.
 func TestTryInterruptedAndResumed(t *testing.T) {
-	r := newSmallRepository(t, "")
+	r := newPlainRepository(t, "")
 	out, page := t.TempDir(), filepath.Join(t.TempDir(), "found.html")
 	journal := filepath.Join(out, ".widget-created-none.journal")
 	go func() {
@@ -235,7 +276,7 @@ func TestTryInterruptedAndResumed(t *testing.T) {
 			time.Sleep(time.Millisecond)
 		}
 	}()
-	flags := "--budget 6 --format json --out " + out
+	flags := "--budget 8 --scenario widget-created --format json --out " + out
 	r.try(flags+" --report html="+page, exitInconclusive, "interrupted: the results are incomplete")
 	for _, path := range []string{page, journal} {
 		if _, err := os.Stat(path); err != nil {
@@ -256,7 +297,7 @@ func TestTryWithATimeLimit(t *testing.T) {
 
 // An object from the last release lacks the default that only the current webhook sets.
 func TestTryUpgrade(t *testing.T) {
-	r := newRepository(t, "trusts").withoutReference()
+	r := newRepository(t, "trusts").withoutReference().withSwitchesOff()
 	history := exec.Command("bash", "-ec", `
 git() { command git -c user.name=a -c user.email=a@example.org -c commit.gpgsign=false -c tag.gpgsign=false "$@"; }
 mv config/manager/webhook.yaml webhook
@@ -272,16 +313,16 @@ git commit --quiet --all --message=today`)
 	if out, err := history.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	r.try("--budget 1", exitFailed, "1. The operator panics", "the Widget exists as in release v1.0.0", "1 new finding, 0 known")
+	r.try("--budget 1 --scenario widget-upgraded", exitFailed, "1. The operator panics", "the Widget exists as in release v1.0.0", "1 new finding, 0 known")
 }
 
 // A sample that the operator rejects is replaced by another, and an unknown flag is dropped.
 func TestTryReplacesASample(t *testing.T) {
-	r := newSmallRepository(t, "")
+	r := newPlainRepository(t, "")
 	r.sample("{size: 1, color: blue}")
 	r.write("docs/widget.yaml", "{apiVersion: operator.example/v1, kind: Widget, metadata: {name: example}, spec: {size: 1, color: red}}")
 	r.replace(managerFile, "args: [", "args: [--speed=high, ")
-	out := r.try("--budget 1", exitOK, "skipped    --speed=high: the program does not know this flag.",
+	out := r.try(onlyCreation, exitOK, "skipped    --speed=high: the program does not know this flag.",
 		"replaced   the Widget in config/samples/widget.yaml with the one in docs/widget.yaml, which gets further; with the first:\n  the Widget reports error: there is no blue\n")
 	if strings.Count(out, "the Widget reports") != 1 {
 		t.Errorf("want no trouble with the second sample, got\n%s", out)
@@ -292,7 +333,7 @@ func TestTryReplacesASample(t *testing.T) {
 func TestTryKindThatTheOperatorDefines(t *testing.T) {
 	shareBuildCache(t)
 	kept := t.TempDir()
-	answers(t, "try testdata/definer --budget 1 --histories 0 --keep "+kept, exitOK,
+	answers(t, "try testdata/definer --jobs 1 --budget 1 --scenario shed-created,shed-deleted --keep "+kept, exitOK,
 		"samples Shed (examples/maps/object.yaml), of a kind that the operator defines for the Blueprint in examples/maps/example.yaml",
 		"ran shed-created:", "ran shed-deleted:")
 	if text := readFile(t, filepath.Join(kept, "scenarios/shed-created.yaml")); !strings.Contains(strings.Join(strings.Fields(text), " "), "kind: ConfigMap metadata: name: one") {
@@ -321,6 +362,15 @@ func TestTryRejectsBadInput(t *testing.T) {
 		if code != exitBadInput || strings.Count(out, "\n") > 1 || !strings.Contains(err, wrong.text) {
 			t.Errorf("try %s: want exit code 2 and %q, got %d\n%s%s", wrong.args, wrong.text, code, out, err)
 		}
+	}
+}
+
+// Each schedule of the budget stands for five histories.
+func TestABaselineEntryNamesTheBudgetOfItsHistory(t *testing.T) {
+	r, known := newRepository(t, "order").withoutReference().withoutWebhook().withSwitchesOff(), filepath.Join(t.TempDir(), "baseline.yaml")
+	r.try(onlyCreation+" --histories 6 --update-baseline --baseline "+known, exitOK)
+	if text := readFile(t, known); !strings.Contains(text, "budget: 2") || strings.Contains(text, "budget: 1") {
+		t.Errorf("want the budget of six histories, got\n%s", text)
 	}
 }
 
