@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -143,9 +144,13 @@ func startNorthbound(t *testing.T) *ovnServer {
 		_ = server.Process.Kill() // the process may have exited already
 		_ = server.Wait()         // the error only reports that the process was killed
 	})
+	// The socket's file exists before the server listens on it, so only a connection shows that the server is ready.
 	err := wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, waitTimeout, true, func(context.Context) (bool, error) {
-		_, err := os.Stat(socket)
-		return err == nil, nil
+		conn, err := net.Dial("unix", socket)
+		if err != nil {
+			return false, nil //nolint:nilerr // the poll tries again
+		}
+		return true, conn.Close()
 	})
 	if err != nil {
 		t.Fatalf("ovsdb-server did not open %s: %v", socket, err)
