@@ -131,7 +131,7 @@ check: build $(LINT) ## two-minute check before a push: format, vet, lint of cha
 test: test-bats test-go ## the Go tests and the bats tests, in parallel (JOBS=1 for one at a time)
 
 .PHONY: test-go
-test-go: build bundle $(GOTESTSUM) $(DELVE) ## Go tests and Ginkgo suites (PACKAGES=./sim/... for all tests of some packages)
+test-go: build $(if $(filter file,$(origin PACKAGES)),bundle) $(GOTESTSUM) $(DELVE) ## Go tests and Ginkgo suites (PACKAGES=./sim/... for all tests of some packages)
 	$(call go-test,go,$(GO_FILTER) $(GO_PACKAGES),$(TEST_ENV) $(NICE_GO))
 
 .PHONY: bundle

@@ -37,6 +37,15 @@ edit() {
   printf '%s\n' "${text/"$2"/"$3"}" >"$1"
 }
 
+# behind_links reaches the checkout and the temporary files through symbolic links from now on.
+behind_links() {
+  mkdir "$BATS_TEST_TMPDIR/links"
+  ln -s "$PWD" "$BATS_TEST_TMPDIR/links/checkout"
+  ln -s "$BATS_TEST_TMPDIR" "$BATS_TEST_TMPDIR/links/tmp"
+  cd "$BATS_TEST_TMPDIR/links/checkout"
+  export TMPDIR=$BATS_TEST_TMPDIR/links/tmp
+}
+
 # assert_findings TITLE... expects exactly these new findings.
 assert_findings() {
   local title
@@ -81,12 +90,8 @@ rename_parts() { edit cmd/widgets.go '"%s-%d", w.Metadata.Name' '"%s-part%d", w.
 Vmreplay-Accept: $accepted there is no way back"
   mkdir -p scenarios/own
   printf 'apiVersion: vmreplay/v1alpha1\nkind: Project\nscenarios: [scenarios/own]\n' >vmreplay.yaml # the base lacks both
-  # The checkout and the temporary files are behind symbolic links.
-  mkdir "$BATS_TEST_TMPDIR/links"
-  ln -s "$PWD" "$BATS_TEST_TMPDIR/links/checkout"
-  ln -s "$BATS_TEST_TMPDIR" "$BATS_TEST_TMPDIR/links/tmp"
-  cd "$BATS_TEST_TMPDIR/links/checkout"
-  TMPDIR=$BATS_TEST_TMPDIR/links/tmp vmreplay diff --verbose --rollback --report "github,markdown=$BATS_TEST_TMPDIR/diff.md" "${correct[@]}"
+  behind_links
+  vmreplay diff --verbose --rollback --report "github,markdown=$BATS_TEST_TMPDIR/diff.md" "${correct[@]}"
   assert_exit 1
   refute_line --regexp '^warning'
   assert_line --regexp '^done +1 new finding, 1 known'
@@ -127,12 +132,8 @@ Vmreplay-Accept: $accepted there is no way back"
   commit "Rename the parts"
   mkdir -p scenarios/own
   printf 'apiVersion: vmreplay/v1alpha1\nkind: Project\nscenarios: [scenarios/own]\n' >vmreplay.yaml # the base lacks both
-  # The checkout and the temporary files are behind symbolic links.
-  mkdir "$BATS_TEST_TMPDIR/links"
-  ln -s "$PWD" "$BATS_TEST_TMPDIR/links/checkout"
-  ln -s "$BATS_TEST_TMPDIR" "$BATS_TEST_TMPDIR/links/tmp"
-  cd "$BATS_TEST_TMPDIR/links/checkout"
-  TMPDIR=$BATS_TEST_TMPDIR/links/tmp vmreplay diff --verbose --rollback --report github "${correct[@]}"
+  behind_links
+  vmreplay diff --verbose --rollback --report github "${correct[@]}"
   refute_line --regexp '^warning'
   assert_findings 'The upgrade leaves ConfigMap example-0 behind' 'The rollback leaves ConfigMap example-part0 behind'
   assert_line --regexp '^  - ConfigMap default/example-0$'
@@ -230,11 +231,8 @@ Vmreplay-Accept: $id the name is worth it"
   line=$(grep -n '"tier"' "$code" | cut -d: -f1)
   [[ $stderr == *"::error file=$code,line=$line,"* ]] || fail "expected an annotation on line $line in: $stderr"
   # A checkout and temporary files behind symbolic links give the same output.
-  mkdir "$BATS_TEST_TMPDIR/links"
-  ln -s "$PWD" "$BATS_TEST_TMPDIR/links/checkout"
-  ln -s "$BATS_TEST_TMPDIR" "$BATS_TEST_TMPDIR/links/tmp"
-  cd "$BATS_TEST_TMPDIR/links/checkout"
-  TMPDIR=$BATS_TEST_TMPDIR/links/tmp vmreplay diff "${small[@]}" --report github
+  behind_links
+  vmreplay diff "${small[@]}" --report github
   assert_output "$first"
   [[ $stderr == *"::error file=$code,line=$line,"* ]] || fail "expected an annotation on line $line in: $stderr"
   commit "Accept the restart

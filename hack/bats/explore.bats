@@ -123,26 +123,36 @@ END
   source=(--tree "$work/tree" --package ./ctl --binding "$work/binding_test.go")
 }
 
-@test "a bug added to a small tree is one new finding, and its regression test passes once it is fixed" {
-  retrying_tree
-  local flags=("${source[@]}" --budget 8 --baseline known.yaml --format summary)
-  echo '{apiVersion: vmreplay/v1alpha1, kind: Baseline, causes: []}' >known.yaml
-  sed -i.orig 's/for call/if call/' "$work/tree/ctl/ctl.go"
-  explore all "${flags[@]}" --out found
+# assert_failed_call_saved expects that the last search found one failed call, whose saved scenario fails.
+assert_failed_call_saved() {
   assert_exit 1
   assert_line --partial "1 new, 0 known, 0 gone"
   assert_line --regexp '^\*\*Trigger:\*\* the call .*ovn-nb'
   replay found/*.yaml
   assert_exit 1
   assert_line --partial "fail, expected pass"
+}
 
-  mv "$work"/tree/ctl/ctl.go{.orig,}
-  explore all "${flags[@]}"
+# assert_failed_call_fixed expects that the last search found nothing, and that the saved scenario passes.
+assert_failed_call_fixed() {
   assert_exit 0
   assert_line --partial "0 new, 0 known, 0 gone"
   replay found/*.yaml
   assert_exit 0
   assert_line "1 run: 1 as expected, 0 unexpected"
+}
+
+@test "a bug added to a small tree is one new finding, and its regression test passes once it is fixed" {
+  retrying_tree
+  local flags=("${source[@]}" --budget 8 --baseline known.yaml --format summary)
+  echo '{apiVersion: vmreplay/v1alpha1, kind: Baseline, causes: []}' >known.yaml
+  sed -i.orig 's/for call/if call/' "$work/tree/ctl/ctl.go"
+  explore all "${flags[@]}" --out found
+  assert_failed_call_saved
+
+  mv "$work"/tree/ctl/ctl.go{.orig,}
+  explore all "${flags[@]}"
+  assert_failed_call_fixed
 }
 
 # In make test: the test above.
@@ -156,20 +166,11 @@ END
   echo '{apiVersion: vmreplay/v1alpha1, kind: Baseline, causes: []}' >known.yaml
   sed -i.orig 's/return fmt.Errorf("move port .*/return nil/' tree/migration/reconcile.go
   explore none "${flags[@]}" --out found
-  assert_exit 1
-  assert_line --partial "1 new, 0 known, 0 gone"
-  assert_line --regexp '^\*\*Trigger:\*\* the call .*ovn-nb'
-  replay found/*.yaml
-  assert_exit 1
-  assert_line --partial "fail, expected pass"
+  assert_failed_call_saved
 
   mv tree/migration/reconcile.go{.orig,}
   explore none "${flags[@]}"
-  assert_exit 0
-  assert_line --partial "0 new, 0 known, 0 gone"
-  replay found/*.yaml
-  assert_exit 0
-  assert_line "1 run: 1 as expected, 0 unexpected"
+  assert_failed_call_fixed
 }
 
 @test "--resume continues a search that was killed" {

@@ -108,7 +108,7 @@ setup() {
   cp -r "$checkout/fixtures/operator" operator
   cd operator
   shrink_operator .
-  sed -i 's/-mistake=stale/-mistake=forgets/' config/manager/*.yaml
+  sed -i 's/value: stale/value: forgets/' config/manager/manager.yaml
   vmreplay init --budget 1
   assert_exit 0
   vmreplay reproduce "$checkout/fixtures/reports/forgets.md" --scenario vmreplay/scenarios/widget-created.yaml --out vmreplay/found
