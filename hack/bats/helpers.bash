@@ -48,9 +48,9 @@ read_details() {
 }
 
 # json EXPRESSION evaluates JavaScript in which `d` is the parsed $output, and prints the result.
-# It prints a list as one item per line. Without extra certificates, node starts twice as fast.
+# It prints a list as one item per line.
 json() {
-  NODE_EXTRA_CA_CERTS='' node -e '
+  node -e '
     const d = JSON.parse(require("fs").readFileSync(0, "utf8"));
     const v = eval(process.argv[1]);
     for (const line of Array.isArray(v) ? v : [v]) {

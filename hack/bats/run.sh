@@ -16,5 +16,7 @@ export SHARED_BUILDS
 # Colours, the terminal width and the calling make must not affect the output that
 # tests compare.
 export NO_COLOR=1 LC_ALL=C
+# No test uses a server with such certificates, and node starts twice as fast without them.
+unset NODE_EXTRA_CA_CERTS
 unset COLUMNS GOMAXPROCS MAKEFLAGS MAKELEVEL MFLAGS
 exec "$here/node_modules/bats/bin/bats" --tap "$@"

@@ -37,7 +37,7 @@ exec "$@"
 // to that build. It does nothing without a meter, or if the build has another -toolexec.
 func (b *builder) countPackages(flags []string) (added []string, stop func()) {
 	meter, ok := b.cache.progress.(packageMeter)
-	if !ok || hasFlag(slices.Concat(b.tree.goFlags, flags), "-toolexec") {
+	if !ok || hasFlag(slices.Concat(b.tree.goFlags(), flags), "-toolexec") {
 		return nil, func() {}
 	}
 	script, err := b.cache.file("count.sh", []byte(countScript))

@@ -1,6 +1,7 @@
 package tree
 
 import (
+	"encoding/json"
 	"slices"
 	"strings"
 
@@ -23,16 +24,18 @@ func (t *Tree) selectToolchain() {
 	installed.localToolchain = true
 	// go list fails if the go line is newer than the toolchain.
 	satisfiesGoLine := installed.runOffline(append([]string{"list", "-m"}, t.buildFlags()...)...).err == nil
-	t.localToolchain = satisfiesGoLine && installed.hasPatchableGo()
+	if t.localToolchain = satisfiesGoLine && installed.hasPatchableGo(); t.localToolchain {
+		t.goEnv = installed.goEnv
+	}
 }
 
 // hasPatchableGo reports whether the toolchain that the go command selects is on this machine and
-// accepts the runtime patches.
+// accepts the runtime patches. If it is on this machine, its answer replaces t.goEnv.
 func (t *Tree) hasPatchableGo() bool {
-	r := t.runOffline("env", "GOROOT")
-	if r.err != nil {
+	t.goEnv = nil
+	if r := t.runOffline(askForGoEnv...); r.err != nil || json.Unmarshal(r.stdout, &t.goEnv) != nil {
 		return false
 	}
-	_, err := goroot.Files(strings.TrimSpace(string(r.stdout)))
+	_, err := goroot.Files(t.goEnv["GOROOT"])
 	return err == nil
 }

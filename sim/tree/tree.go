@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"go/version"
 	"io"
 	"path/filepath"
 	"slices"
@@ -41,8 +40,8 @@ type Tree struct {
 	// Context, when it is done, kills the go commands of the tree. It may be nil.
 	Context context.Context
 
-	// goFlags are the words of go env GOFLAGS.
-	goFlags []string
+	// goEnv holds the answer to askForGoEnv. It is nil until that is known.
+	goEnv map[string]string
 	// forceReadOnly overrides -mod=mod in the user's flags, which would let go modify go.mod and
 	// go.sum.
 	forceReadOnly bool
@@ -102,13 +101,11 @@ func (t *Tree) check() error {
 		return nil
 	}
 	t.selectToolchain()
-	set, err := t.run("env", "GOFLAGS")
-	if err != nil {
+	if err := t.readGoEnv(); err != nil {
 		return err
 	}
-	t.goFlags = strings.Fields(string(set))
 	// A bundle has only a part of a vendor folder, so its dependencies come from the module cache.
-	t.forceReadOnly = bundle.Containing(t.Dir) != nil || slices.ContainsFunc(slices.Concat(t.goFlags, t.Flags), func(flag string) bool {
+	t.forceReadOnly = bundle.Containing(t.Dir) != nil || slices.ContainsFunc(slices.Concat(t.goFlags(), t.Flags), func(flag string) bool {
 		return strings.Trim(flag, "-'\"") == "mod=mod"
 	})
 	return nil
@@ -145,26 +142,4 @@ func (t *Tree) find() (*module, error) {
 		return nil, fmt.Errorf("%s: the package is not in a module: expected a go.mod in it or above it", t.packageDir())
 	}
 	return &module{found.Dir, found.Name, found.ImportPath, found.Module.Path, found.Module.Dir}, nil
-}
-
-// environment returns the go environment variables that affect a build, including the Go version.
-// It fails if that version is too old for lockstep.
-func (t *Tree) environment() (map[string]string, error) {
-	if t.isBundled() {
-		return map[string]string{}, nil
-	}
-	out, err := t.run("env", "-json", "GOVERSION", "GOMOD", "GOWORK", "GOFLAGS", "GOEXPERIMENT",
-		"GOOS", "GOARCH", "GOAMD64", "GOARM64", "CGO_ENABLED", "CGO_CFLAGS", "CGO_LDFLAGS", "GOFIPS140", "GOROOT", "GOMODCACHE")
-	if err != nil {
-		return nil, err
-	}
-	env := map[string]string{}
-	if err := json.Unmarshal(out, &env); err != nil {
-		return nil, fmt.Errorf("go env in %s: %w", t.packageDir(), err)
-	}
-	found, _, _ := strings.Cut(env["GOVERSION"], " ")
-	if version.IsValid(found) && version.Compare(found, oldestGo) < 0 {
-		return nil, fmt.Errorf("%s: expected %s or later, because virtual time needs testing/synctest, found %s: install a newer Go, or set GOTOOLCHAIN=%s to download one", t.Dir, oldestGo, found, suggestedGo)
-	}
-	return env, nil
 }

@@ -13,6 +13,7 @@
 package goroot
 
 import (
+	"bytes"
 	"embed"
 	"fmt"
 	"io/fs"
@@ -38,18 +39,19 @@ func Files(goroot string) (map[string][]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		before, after, found := strings.Cut(text, e.old)
-		if !found || strings.Contains(after, e.old) {
-			return nil, fmt.Errorf("cannot patch this Go (supported: %s): expected %q once in %s, found it %d times", supportedVersions, e.old, path, strings.Count(text, e.old))
+		old := []byte(e.old)
+		at := bytes.Index(text, old)
+		if at < 0 || bytes.Contains(text[at+len(old):], old) {
+			return nil, fmt.Errorf("cannot patch this Go (supported: %s): expected %q once in %s, found it %d times", supportedVersions, e.old, path, bytes.Count(text, old))
 		}
-		files[path] = []byte(before + e.new + after)
+		files[path] = slices.Replace(text, at, at+len(old), []byte(e.new)...) // in place, because large files get many edits
 	}
 	for _, names := range hashCallFiles {
 		path, text, err := read(files, src, names)
 		if err != nil {
 			return nil, err
 		}
-		if files[path] = []byte(hashCallReplacer.Replace(text)); string(files[path]) == text {
+		if files[path] = []byte(hashCallReplacer.Replace(string(text))); bytes.Equal(files[path], text) {
 			return nil, fmt.Errorf("cannot patch this Go (supported: %s): expected a call that hashes a map key in %s, found none", supportedVersions, path)
 		}
 	}
@@ -66,7 +68,7 @@ func Files(goroot string) (map[string][]byte, error) {
 
 // read returns the first file that exists among the "|"-separated names, with the edits made so
 // far.
-func read(changed map[string][]byte, src, names string) (path, text string, err error) {
+func read(changed map[string][]byte, src, names string) (path string, text []byte, err error) {
 	for name := range strings.SplitSeq(names, "|") {
 		path = filepath.Join(src, filepath.FromSlash(name))
 		b, ok := changed[path]
@@ -74,8 +76,8 @@ func read(changed map[string][]byte, src, names string) (path, text string, err 
 			b, err = os.ReadFile(path)
 		}
 		if ok || err == nil {
-			return path, string(b), nil
+			return path, b, nil
 		}
 	}
-	return "", "", fmt.Errorf("cannot patch this Go (supported: %s): %w", supportedVersions, err)
+	return "", nil, fmt.Errorf("cannot patch this Go (supported: %s): %w", supportedVersions, err)
 }

@@ -1,0 +1,49 @@
+package tree
+
+import (
+	"encoding/json"
+	"fmt"
+	"go/version"
+	"maps"
+	"strings"
+)
+
+// askForGoEnv is the go command that prints the variables that affect a build, including the Go version.
+var askForGoEnv = []string{
+	"env", "-json", "GOVERSION", "GOMOD", "GOWORK", "GOFLAGS", "GOEXPERIMENT", "GOOS", "GOARCH", "GOAMD64", "GOARM64",
+	"CGO_ENABLED", "CGO_CFLAGS", "CGO_LDFLAGS", "GOFIPS140", "GOROOT", "GOMODCACHE",
+}
+
+// readGoEnv sets t.goEnv, unless it is set. It downloads the toolchain if necessary.
+func (t *Tree) readGoEnv() error {
+	if t.goEnv != nil {
+		return nil
+	}
+	out, err := t.run(askForGoEnv...)
+	if err != nil {
+		return err
+	}
+	if err := json.Unmarshal(out, &t.goEnv); err != nil {
+		return fmt.Errorf("go env in %s: %w", t.packageDir(), err)
+	}
+	return nil
+}
+
+// goFlags returns the words of go env GOFLAGS.
+func (t *Tree) goFlags() []string { return strings.Fields(t.goEnv["GOFLAGS"]) }
+
+// environment returns the go environment variables that affect a build. It fails if the Go version is too old
+// for lockstep.
+func (t *Tree) environment() (map[string]string, error) {
+	if t.isBundled() {
+		return map[string]string{}, nil
+	}
+	if err := t.readGoEnv(); err != nil {
+		return nil, err
+	}
+	found, _, _ := strings.Cut(t.goEnv["GOVERSION"], " ")
+	if version.IsValid(found) && version.Compare(found, oldestGo) < 0 {
+		return nil, fmt.Errorf("%s: expected %s or later, because virtual time needs testing/synctest, found %s: install a newer Go, or set GOTOOLCHAIN=%s to download one", t.Dir, oldestGo, found, suggestedGo)
+	}
+	return maps.Clone(t.goEnv), nil
+}
