@@ -64,7 +64,8 @@ func Limiters(checks []Check) []Limiter {
 var _ = syntax.Add[Backoff](Words, syntax.Word{
 	Name: "backoff",
 	About: "A work queue key must be retried with exponential backoff. The delays from the end of one attempt to the start of the next " +
-		"are first, first*factor, and so on up to cap.",
+		"are first, first*factor, and so on up to cap. Only retries through the queue's rate limiter are compared, and the check fails if the key is " +
+		"reconciled again without any. A Forget, such as after a success, starts the delays anew. retriesBackOff needs no exact delays.",
 	Example: `name: delays-grow
 backoff:
   process: web-controller
@@ -85,12 +86,12 @@ func (b *Backoff) Fields(r *syntax.Reader) syntax.Fields {
 	}
 	return syntax.Fields{r.Mapping("backoff", "the key and its expected delays", syntax.Mapping{What: "backoff", Fields: syntax.Fields{
 		r.Process("process", "the process that owns the queue", &b.Process).Needed(),
-		r.Text("queue", "the name of the queue", &b.Queue).Needed(),
+		r.Text("queue", "the name of the queue; in controller-runtime, that of the controller", &b.Queue).Needed(),
 		r.Text("key", "the key in the queue", &b.Key).Needed(),
 		r.Duration("first", "the first delay", &b.First, 1).Needed(),
 		r.Int("factor", "the multiplier from one delay to the next", &b.Factor, 1).Needed(),
 		r.Duration("cap", "the longest delay", &b.Cap, 1).Needed(),
-		r.Int("attempts", "the exact number of attempts; by default, at least two", &b.Attempts, 0),
+		r.Int("attempts", "the exact number of attempts; by default or with 0, at least two", &b.Attempts, 0),
 	}, Rules: []syntax.Rule{syntax.Also(longest)}})}
 }
 
@@ -101,13 +102,16 @@ func (b *Backoff) watch(c *compiled) state { return atEnd{c, b.evaluate} }
 
 func (b *Backoff) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 	var attempts []Attempt
-	var queues []string
+	var queues, keys []string
 	for _, k := range Keys(t, t.End, b.Limiter) {
 		if b.covers(k) {
 			attempts = k.Attempts
 		}
 		if k.Process == b.Process && !slices.Contains(queues, k.Queue) {
 			queues = append(queues, k.Queue)
+		}
+		if k.Process == b.Process && k.Queue == b.Queue {
+			keys = append(keys, k.Name)
 		}
 	}
 	expected := fmt.Sprintf("expected delays of %s, %s, %s, ... up to %s between attempts of %s in queue %s of %s",
@@ -122,20 +126,37 @@ func (b *Backoff) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 			return c.fails(a.Start, expected, fmt.Sprintf("found %d attempts; the delay before attempt %d is wrong:", n, i+1), delays(attempts, i))
 		}
 	}
-	if n == b.Attempts && n > 0 || n >= 2 && b.Attempts == 0 {
-		return c.holds(attempts[n-1].Start, fmt.Sprintf("%d attempts, each after the expected delay", n))
+	if n >= 2 && !slices.ContainsFunc(attempts, func(a Attempt) bool { return a.Delay > 0 }) {
+		return c.fails(t.End, expected, fmt.Sprintf("found %d attempts, but none was a retry through the queue's rate limiter: "+
+			"the reconcile never failed, dropped its error, or requeued after a delay of its own", n), delays(attempts, 0))
 	}
-	demand := "at least 2"
+	if n == b.Attempts && n > 0 || n >= 2 && b.Attempts == 0 {
+		return c.holds(attempts[n-1].Start, countAttempts(n)+", each after the expected delay")
+	}
+	demand := "at least 2 attempts"
 	if b.Attempts > 0 {
-		demand = strconv.Itoa(b.Attempts)
+		demand = countAttempts(b.Attempts)
 	}
 	found := delays(attempts, 0)
-	if len(queues) == 0 {
+	switch {
+	case len(queues) == 0:
 		found = "no queue of " + b.Process + " is traced, or none was used"
-	} else if !slices.Contains(queues, b.Queue) {
+	case len(keys) == 0:
 		found = "the queues that it used are " + strings.Join(queues, ", ")
+	case !slices.Contains(keys, b.Key):
+		found = "the queue had other keys, such as " + strings.Join(keys[:min(len(keys), maxKeysShown)], ", ")
 	}
-	return c.fails(t.End, expected, fmt.Sprintf("expected %s attempts, found %d", demand, n), found)
+	return c.fails(t.End, expected, fmt.Sprintf("expected %s, found %d", demand, n), found)
+}
+
+// maxKeysShown limits the keys that a message offers in place of one that the queue never had.
+const maxKeysShown = 5
+
+func countAttempts(n int) string {
+	if n == 1 {
+		return "1 attempt"
+	}
+	return strconv.Itoa(n) + " attempts"
 }
 
 // waited returns the time between the end of attempt i-1 and the start of attempt i.

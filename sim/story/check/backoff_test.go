@@ -35,6 +35,9 @@ func (q *queue) succeed(wait time.Duration) { q.attempt(wait, lockstep.QueueForg
 
 const widgetDelays = "expected delays of 5ms, 10ms, 20ms, ... up to 40ms between attempts of d/m in queue widgets of c\n"
 
+const noRetry = "found 2 attempts, but none was a retry through the queue's rate limiter: " +
+	"the reconcile never failed, dropped its error, or requeued after a delay of its own"
+
 func TestBackoff(t *testing.T) {
 	tests := []struct {
 		name     string
@@ -71,7 +74,15 @@ func TestBackoff(t *testing.T) {
 		}, verdict{true, s + 16*ms, "4 attempts, each after the expected delay"}},
 		{"as many as demanded", 2, func(q *queue) { q.fail(0); q.fail(5 * ms) }, verdict{true, 6 * ms, "2 attempts, each after the expected delay"}},
 		{"fewer than demanded", 3, func(q *queue) { q.fail(0); q.fail(5 * ms) }, verdict{false, 10 * s, widgetDelays + "expected 3 attempts, found 2\n  5ms"}},
-		{"more than demanded", 1, func(q *queue) { q.fail(0); q.fail(5 * ms) }, verdict{false, 10 * s, widgetDelays + "expected 1 attempts, found 2\n  5ms"}},
+		{"more than demanded", 1, func(q *queue) { q.fail(0); q.fail(5 * ms) }, verdict{false, 10 * s, widgetDelays + "expected 1 attempt, found 2\n  5ms"}},
+		{"never retried", 0, func(q *queue) { q.succeed(0); q.succeed(s) }, verdict{false, 10 * s, widgetDelays + noRetry + "\n  (backoff reset, 1s)"}},
+		{"requeued after a fixed delay, as often as demanded", 2, func(q *queue) {
+			q.attempt(0, lockstep.QueueForget, lockstep.QueueAddAfter)
+			q.attempt(5*ms, lockstep.QueueForget, lockstep.QueueAddAfter)
+		}, verdict{false, 10 * s, widgetDelays + noRetry + "\n  (backoff reset, 5ms)"}},
+		{"one attempt, as demanded", 1, func(q *queue) { q.succeed(0) }, verdict{true, 0, "1 attempt, each after the expected delay"}},
+		{"another key", 0, func(q *queue) { q.note(lockstep.QueueAdd); q.trace.Notes[0].Key = "d/other" },
+			verdict{false, 10 * s, widgetDelays + "expected at least 2 attempts, found 0\nthe queue had other keys, such as d/other"}},
 		{"a single attempt", 0, func(q *queue) { q.fail(0) }, verdict{false, 10 * s, widgetDelays + "expected at least 2 attempts, found 1"}},
 		{"none", 0, func(q *queue) {}, verdict{false, 10 * s, widgetDelays + "expected at least 2 attempts, found 0\nno queue of c is traced, or none was used"}},
 	}
