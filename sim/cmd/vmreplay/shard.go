@@ -50,6 +50,9 @@ func (a *app) tryShard(c *cobra.Command, o *pipeline.Options, shard string) erro
 	if c.Flags().Changed("for") {
 		err = errors.Join(err, errors.New("--for: shards divide a fixed search, so give them a --budget instead"))
 	}
+	if c.Flags().Changed("scenario") {
+		err = errors.Join(err, errors.New("--scenario: shards divide the search of every scenario, so leave out either this flag or --shard"))
+	}
 	if o.Search.Out == "" {
 		err = errors.Join(err, errors.New("--shard: expected --out with a folder for the shard's journal"))
 	}

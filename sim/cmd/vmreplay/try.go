@@ -53,7 +53,6 @@ func (a *app) tryCommand() *cobra.Command {
 	})
 	c.Flags().StringVar(&shard, "shard", "", shardUsage)
 	scenarioFlag(c, o)
-	c.MarkFlagsMutuallyExclusive("scenario", "shard")
 	tryResultFlags(c, o)
 	c.Flags().BoolVar(&o.UnusedPermissions, "unused-permissions", false, "list the permissions of the installation's roles that no run without faults used")
 	a.searchFlags(c, o.Search, campaign.DefaultBudget, &format)
@@ -74,7 +73,7 @@ func tryResultFlags(c *cobra.Command, o *pipeline.Options) {
 
 func scenarioFlag(c *cobra.Command, o *pipeline.Options) {
 	c.Flags().StringSliceVar(&o.Scenarios, "scenario", nil,
-		"search only the scenarios with these `names`, which --verbose prints, and no histories unless --histories is given")
+		"create each sample, and search only the scenarios with these `names`, such as widget-deleted; no histories unless --histories is given")
 }
 
 func upgradeFromFlag(c *cobra.Command, o *pipeline.Options) {
@@ -120,6 +119,9 @@ func (a *app) prepareTry(c *cobra.Command, o *pipeline.Options, format string) (
 	}
 	if err := a.prepareSearch(c, o.Search); err != nil {
 		return nil, err
+	}
+	if c.Flags().Changed("scenario") && len(o.Scenarios) == 0 {
+		return nil, errors.New("--scenario: expected a name, found none: leave the flag out to search every scenario")
 	}
 	if f := c.Flags().Lookup("histories"); f != nil && !f.Changed && len(o.Scenarios) == 0 { // merge takes the number from the shards
 		o.Search.Histories = campaign.HistoriesByBudget

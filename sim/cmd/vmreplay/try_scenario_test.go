@@ -13,7 +13,7 @@ func TestTrySearchesOnlyTheNamedScenarios(t *testing.T) {
 	r.try("--budget 1 --scenario widget-deleted --keep "+kept, exitOK, "searched   widget-deleted:")
 
 	out := expect(t, []string{"try", r.dir, "--jobs", "1", "--budget", "1", "--scenario", "widget-restarted", "--keep", kept}, exitOK,
-		"searched   widget-restarted:", "nothing was found")
+		"searched   widget-restarted:", "nothing was found, but only the scenarios of --scenario were searched")
 	if strings.Count(out, "searched   ") != 1 || strings.Contains(out, "fields changed") {
 		t.Errorf("expected no other scenario and no history, found\n%s", out)
 	}
@@ -21,4 +21,6 @@ func TestTrySearchesOnlyTheNamedScenarios(t *testing.T) {
 		t.Error(err)
 	}
 	r.try("--scenario widget-delted", exitBadInput, `--scenario: unknown scenario "widget-delted" (did you mean "widget-deleted"?)`)
+	expect(t, []string{"try", r.dir, "--scenario="}, exitBadInput, "--scenario: expected a name, found none")
+	expect(t, []string{"try", r.dir, "--scenario=widget-deleted", "--shard=1/2"}, exitBadInput, "leave out either this flag or --shard")
 }

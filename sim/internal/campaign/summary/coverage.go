@@ -82,6 +82,9 @@ func (s *Summary) verdictWithoutFindings() string {
 	if step := failingStep(s.health.Samples, s.Coverage().Blockers); step != "" {
 		gaps = append(gaps, step)
 	}
+	if len(s.subject.Selected.Scenarios) > 0 {
+		gaps = append(gaps, "only the scenarios of --scenario were searched")
+	}
 	if len(gaps) == 0 {
 		return finding.NothingFound
 	}

@@ -130,7 +130,7 @@ func (s *Summary) keptEntries() []finding.Section {
 	if len(ids) == 0 || !s.narrowed() {
 		return nil
 	}
-	text := Listed(ids) + " in the baseline, though not found: only a search without --kind and --histories calls an entry gone"
+	text := Listed(ids) + " in the baseline, though not found: only a search without --kind, --scenario and --histories calls an entry gone"
 	return []finding.Section{notice.Section(notice.Kept, text)}
 }
 
