@@ -30,7 +30,7 @@ func TestReference(t *testing.T) {
 				whole = map[string]any{"metadata": fields(t, example)["metadata"]}
 			}
 			name := whole["metadata"].(map[string]any)["name"].(string)
-			pack := fstest.MapFS{"ovn/two-nodes.yaml": {Data: fixture(t, "ovn/two-nodes")}}
+			pack := builtInFixtures(t)
 			if fields(t, example)["kind"] == "Fixture" {
 				pack["example.yaml"] = &fstest.MapFile{Data: []byte(example)}
 				whole["given"] = map[string]any{"fixtures": []string{"example"}}
@@ -58,13 +58,22 @@ func fields(t *testing.T, text string) map[string]any {
 	return m
 }
 
-func fixture(t *testing.T, name string) []byte {
+// builtInFixtures returns a copy of the fixtures that the guide may name.
+func builtInFixtures(t *testing.T) fstest.MapFS {
 	t.Helper()
-	text, err := fs.ReadFile(fixtures.FS, name+".yaml")
+	names, err := fs.Glob(fixtures.FS, "ovn/*.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	return text
+	all := fstest.MapFS{}
+	for _, name := range names {
+		text, err := fs.ReadFile(fixtures.FS, name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all[name] = &fstest.MapFile{Data: text}
+	}
+	return all
 }
 
 // yamlBlocks returns the fenced YAML blocks of a Markdown file.

@@ -49,6 +49,9 @@ func (a *app) tryCommand() *cobra.Command {
 		if c.Flags().Changed("shard") {
 			return a.tryShard(c, o, shard)
 		}
+		if c.Flags().Changed("scenario") && len(o.Scenarios) == 0 {
+			return errors.New("--scenario: expected a name, found none: leave the flag out to search every scenario")
+		}
 		return a.searchOperator(c, o, format, try.Run)
 	})
 	c.Flags().StringVar(&shard, "shard", "", shardUsage)
@@ -119,9 +122,6 @@ func (a *app) prepareTry(c *cobra.Command, o *pipeline.Options, format string) (
 	}
 	if err := a.prepareSearch(c, o.Search); err != nil {
 		return nil, err
-	}
-	if c.Flags().Changed("scenario") && len(o.Scenarios) == 0 {
-		return nil, errors.New("--scenario: expected a name, found none: leave the flag out to search every scenario")
 	}
 	if f := c.Flags().Lookup("histories"); f != nil && !f.Changed && len(o.Scenarios) == 0 { // merge takes the number from the shards
 		o.Search.Histories = campaign.HistoriesByBudget
