@@ -35,7 +35,7 @@ END
   assert_exit 0
 }
 
-# In make test: the same test of webapp.bats, and the correct operators in contracts_test.go of sim/internal/oracle.
+# In make test: the same test of webapp.bats, and the correct operators in contracts_test.go of sim/internal/oracle/judge.
 # bats test_tags=night
 @test "cache passes all of its scenarios without a mistake" {
   vmreplay run scenarios test/contracts.yaml --trees test/trees.yaml --tree correct

@@ -40,7 +40,7 @@ func TestContractOraclesAreNamedInTwoFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, keyword := range keywords {
-		if want := []string{"internal/oracle/" + keyword + ".go", "story/check/oracles.go"}; !slices.Equal(files[name], want) {
+		if want := []string{"internal/oracle/judge/" + keyword + ".go", "story/check/oracles.go"}; !slices.Equal(files[name], want) {
 			t.Errorf("%s is named in %v, want only %v: declare a property in oracle.Traits or oracle.Breach instead", name, files[name], want)
 		}
 	}

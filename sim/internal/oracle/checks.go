@@ -82,17 +82,25 @@ func (c *Checks) general(timing Timing) []map[string]any {
 	return slices.DeleteFunc(all, func(entry map[string]any) bool { return slices.Contains(c.Skipped, entry["name"].(string)) })
 }
 
-// Expect returns the entries of a scenario's expect list.
-func (c *Checks) Expect(timing Timing) []map[string]any {
-	all := c.general(timing)
-	for _, o := range oracles {
-		if c.Oracles && (!timing.Periodic || o.suitsCron) && (!o.traits.NeedsEvidence || o.name == c.Only) {
-			entry := Entry(o.name)
-			if c.Strict && o.hasExcuses {
+// oracles returns the entries for the oracles that suit a scenario.
+func (c *Checks) oracles(timing Timing) (all []map[string]any) {
+	for _, o := range registered() {
+		if (!timing.Periodic || o.SuitsCron) && (!o.Traits.NeedsEvidence || o.Name == c.Only) {
+			entry := Entry(o.Name)
+			if c.Strict && o.HasExcuses {
 				entry["strict"] = true
 			}
 			all = append(all, entry)
 		}
+	}
+	return all
+}
+
+// Expect returns the entries of a scenario's expect list.
+func (c *Checks) Expect(timing Timing) []map[string]any {
+	all := c.general(timing)
+	if c.Oracles {
+		all = append(all, c.oracles(timing)...)
 	}
 	if len(c.AtMost) > 0 && (timing.Periodic || !timing.Scheduled) { // a fault makes the run longer, and a schedule then needs more
 		all = append(all, map[string]any{"name": NoMoreThanNeeded, "atMost": c.AtMost})

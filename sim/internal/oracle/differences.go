@@ -27,5 +27,5 @@ const (
 // status of the user's objects and in the health of pods, the most telling difference first.
 func Compare(expected, found State, waivers []Waiver) []Difference {
 	c := state.Comparison{Expected: expected, Found: found}
-	return state.Ranked(unwaived(c.Diffs(), waivers))
+	return state.Ranked(Unwaived(c.Diffs(), waivers))
 }

@@ -1,34 +1,10 @@
-// Package oracle decides what counts as correct for an operator that has no specification. Each oracle has its own
-// file, and docs/concepts/oracles.md explains them all.
+// Package oracle describes what counts as correct for an operator that has no specification. docs/concepts/oracles.md
+// explains all oracles.
 //
-// Suppose that the user creates a Site with the label tier: gold, and then removes the label. The operator only ever
-// adds labels to its Deployment.
-//
-//  1. Evaluate makes a judge for the run. fold sorts the timeline into final manifests, deletions and disturbances.
-//  2. The judge makes a reference run, which creates the Site without the label, and has package state compare the ends.
-//  3. The Deployments differ. A second reference run with another seed shows that the difference is no noise, and six
-//     more minutes of the run show that the difference lasts.
-//  4. The oracles get their turns, the most specific first. The history has no deletion, no bad spec and no
-//     disturbance, so path-independent is the first to claim the difference.
-//  5. The Verdict holds one Violation: "Deployment shop has metadata.labels.tier: expected none, found "gold"".
-//
-// Had the operator reported that it declines the edit, the Verdict would hold an Exemption instead.
-//
-// The oracles of contracts need no difference between two runs. Each describes what it finds as a Breach.
-//
-// # Adding an oracle
-//
-// Call register in a file that is named after the oracle, and add one line with the keyword to story/check/oracles.go.
-// Generated histories then include the oracle. The registration holds all that the other packages need:
-//
-//   - suspects is the check.
-//   - describe words a difference as a Breach, which gives the finding its title, its ID and its marked line.
-//   - proposals lists the histories that only this oracle needs. plan is for those that depend on the results of others:
-//     it gets a Pass, and spawns tasks that try a history, look at the Outcome, try a control and report Evidence.
-//   - traits declares the consequence, and what an exported test waits for. See Traits.
-//
-// No other file may name the oracle of a contract. If another package has to treat it in a way of its own, add a
-// property to Traits or to Breach.
+// This package has what the search and the diagnosis need: the Definition of each oracle, the Pass that its plan works
+// with, and the Breach that it reports. The checks themselves are in package judge, which registers the definitions.
+// Only package world imports judge, so an edit to one oracle compiles two packages again, and not every importer of
+// this one.
 //
 // Checks generates the other checks of a scenario, from what its runs without faults did.
 package oracle

@@ -1,11 +1,7 @@
 package oracle
 
 import (
-	"slices"
-	"strings"
-
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
 // An excuse is a reason for a difference that rests on words alone. For example, a condition named RestartRequired may
@@ -30,14 +26,18 @@ const (
 	MayCountOtherwise simrun.Reason = "number may count something else"
 )
 
-const ignoreIt = "; if so, list the field under ignore in vmreplay.yaml"
+// IgnoreIt ends the remedy for a doubt that an entry in vmreplay.yaml can settle.
+const IgnoreIt = "; if so, list the field under ignore in vmreplay.yaml"
 
 var excuses = map[simrun.Reason]Excuse{
-	AwaitsUser:        {"the meaning of a condition that seems to ask for a step of the user", "check whether the edit is meant to wait for that step" + ignoreIt},
+	AwaitsUser:        {"the meaning of a condition that seems to ask for a step of the user", "check whether the edit is meant to wait for that step" + IgnoreIt},
 	MayBeDefault:      {"the meaning of 0 in that field", "give the field the minimum 0 in the CRD if 0 is a value of its own, and the minimum 1 if it is not"},
-	MayCountOtherwise: {"the meaning of that number", "check whether the field counts something other than ready pods" + ignoreIt},
+	MayCountOtherwise: {"the meaning of that number", "check whether the field counts something other than ready pods" + IgnoreIt},
 	RefusedInStatus:   {"the meaning of a status that seems to refuse the spec", "if the spec is invalid, reject it in the CRD or in a webhook"},
 }
+
+// ExcuseOf returns the excuse that a reason is, or the zero value if the reason does not rest on words alone.
+func ExcuseOf(reason simrun.Reason) Excuse { return excuses[reason] }
 
 // ExcuseFor returns the excuse for the violation of the named check in a run.
 func ExcuseFor(r *simrun.Result, name string) Excuse {
@@ -49,18 +49,4 @@ func ExcuseFor(r *simrun.Result, name string) Excuse {
 		}
 	}
 	return Excuse{}
-}
-
-// unlessExcused returns the differences that have no excuse. If there are none, it returns the others with the reason.
-func unlessExcused(all []state.Diff, reason simrun.Reason, isExcused func(state.Diff) bool) ([]state.Diff, simrun.Reason) {
-	if proven := state.Where(all, func(d state.Diff) bool { return !isExcused(d) }); len(proven) > 0 || len(all) == 0 {
-		return proven, ""
-	}
-	return all, reason
-}
-
-// containsAny reports whether a text has one of some parts, which are in lower case.
-func containsAny(text string, parts []string) bool {
-	text = strings.ToLower(text)
-	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
 }

@@ -68,7 +68,8 @@ type FieldUse struct {
 	Declared, Shown Line
 }
 
-func (u FieldUse) isUnused() bool { return u.Unread || u.DisabledBy != "" }
+// IsUnused reports whether no code that can run reads the field.
+func (u FieldUse) IsUnused() bool { return u.Unread || u.DisabledBy != "" }
 
 // A Line is a place in the operator's source code. Function may be empty.
 type Line struct {
@@ -101,7 +102,8 @@ type Outcome struct {
 	Found []Difference
 }
 
-func (o Outcome) isJudged() bool { return o.Run != nil && !o.Fatal }
+// IsJudged reports whether the history has happened as planned, and the oracle could judge its run.
+func (o Outcome) IsJudged() bool { return o.Run != nil && !o.Fatal }
 
 // Evidence is a breach, with what further runs or the source code have shown about it.
 type Evidence struct {
@@ -125,8 +127,8 @@ type Evidence struct {
 func Plans() iter.Seq2[string, func(*Pass)] {
 	return func(yield func(string, func(*Pass)) bool) {
 		for _, long := range []bool{false, true} {
-			for _, o := range oracles {
-				if o.plan != nil && o.traits.WaitsForTimers == long && !yield(o.name, o.plan) {
+			for _, o := range registered() {
+				if o.Plan != nil && o.Traits.WaitsForTimers == long && !yield(o.Name, o.Plan) {
 					return
 				}
 			}
@@ -136,12 +138,12 @@ func Plans() iter.Seq2[string, func(*Pass)] {
 
 // Proposals returns the proposals of all oracles for s, those of the most general oracle first.
 func Proposals(s *history.Subject) (all []history.Proposal) {
-	for _, o := range slices.Backward(oracles) {
-		if o.proposals == nil {
+	for _, o := range slices.Backward(registered()) {
+		if o.Proposals == nil {
 			continue
 		}
-		for _, p := range o.proposals(s) {
-			p.History = p.JudgedBy(o.name)
+		for _, p := range o.Proposals(s) {
+			p.History = p.JudgedBy(o.Name)
 			all = append(all, p)
 		}
 	}

@@ -7,7 +7,7 @@ import (
 func TestReferencesAreBounded(t *testing.T) {
 	c, runs := NewReferences(), 0
 	get := func(n int) {
-		c.get(referenceKey{setting: n}, func() (*reference, bool) { runs++; return &reference{}, true })
+		CachedReference(c, n, func() (*int, bool) { runs++; return &n, true })
 	}
 	for n := range maxReferences + 1 {
 		get(0)

@@ -14,12 +14,15 @@ type Traits struct {
 	// A run on real servers must then sit out such timers. The oracle's histories are long, so they follow those of
 	// other plans that have the same priority.
 	WaitsForTimers bool
+	// ComparesLives marks the one oracle that judges the histories of LifeOf. It finds nothing once the object is gone,
+	// and so makes no further run.
+	ComparesLives bool
 	// IfRestartHeals, if set, is a sentence that explains a violation which a restart of the operator heals.
 	IfRestartHeals string
 }
 
 // TraitsOf returns the traits of the named oracle. They are zero for the name of any other check.
-func TraitsOf(name string) Traits { return named(name).traits }
+func TraitsOf(name string) Traits { return named(name).Traits }
 
 // A Harm is what a violation does to the users of the operator. Package consequence explains the levels.
 type Harm int

@@ -15,7 +15,8 @@ func isWaived(waivers []Waiver, kind, field string) bool {
 	return slices.ContainsFunc(waivers, func(w Waiver) bool { return w.Covers(kind, field) })
 }
 
-func unwaived(diffs []state.Diff, waivers []Waiver) []state.Diff {
+// Unwaived returns the differences that no waiver covers.
+func Unwaived(diffs []state.Diff, waivers []Waiver) []state.Diff {
 	return state.Where(diffs, func(d state.Diff) bool { return !isWaived(waivers, d.Object.Kind, d.Field) })
 }
 
