@@ -124,11 +124,11 @@ func (s *Subject) Program() (p bundle.Program, err error) {
 			p.CRDFiles = append(p.CRDFiles, file)
 		}
 	}
-	out, err := t.run(slices.Concat([]string{"list", "-e", "-deps", "-f", `{{if not .Standard}}{{.ImportPath}} {{.Dir}}{{end}}`}, t.buildFlags(), []string{"."})...)
+	packages, err := t.listPackages([]string{"-e"}, nil)
 	p.Packages = map[string]string{}
-	for line := range strings.Lines(string(out)) {
-		if importPath, dir, _ := strings.Cut(strings.TrimSuffix(line, "\n"), " "); dir != "" {
-			p.Packages[importPath] = dir
+	for i := range packages {
+		if listed := &packages[i]; !listed.Standard && listed.Dir != "" {
+			p.Packages[listed.ImportPath] = listed.Dir
 		}
 	}
 	return p, err

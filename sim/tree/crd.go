@@ -108,12 +108,13 @@ func (t *Tree) modules() []string {
 	if t.isBundled() {
 		return t.bundledModules()
 	}
-	args := append([]string{"list", "-deps", "-f", "{{with .Module}}{{.Dir}}{{end}}"}, t.buildFlags()...)
-	out, err := t.run(append(args, ".")...)
-	if err != nil {
-		return nil // the build reports this error
+	packages, _ := t.listPackages(nil, nil) // the build reports this error
+	var all []string
+	for i := range packages {
+		if m := packages[i].Module; m != nil && m.Dir != "" { // a vendored module has no folder
+			all = append(all, m.Dir)
+		}
 	}
-	all := strings.Fields(string(out))
 	slices.Sort(all)
 	return slices.Compact(all)
 }

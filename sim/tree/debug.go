@@ -95,12 +95,11 @@ func quoteFlag(word string) string {
 // ownModules returns the directories of the main modules, and of those that go.mod replaces with a
 // directory, by module path.
 func (t *Tree) ownModules() (map[string]string, error) {
-	const own = `{{with .Module}}{{if or .Main (and .Replace (not .Replace.Version))}}{{.Path}} {{.Dir}}{{end}}{{end}}`
-	out, err := t.run(slices.Concat([]string{"list", "-e", "-deps", "-f", own}, t.buildFlags(), []string{"."})...)
+	packages, err := t.listPackages([]string{"-e"}, nil)
 	modules := map[string]string{}
-	for line := range strings.Lines(string(out)) {
-		if module, dir, ok := strings.Cut(strings.TrimSuffix(line, "\n"), " "); ok {
-			modules[module] = dir
+	for i := range packages {
+		if m := packages[i].Module; m != nil && (m.Main || m.Replace != nil && m.Replace.Version == "") {
+			modules[m.Path] = m.Dir
 		}
 	}
 	return modules, err

@@ -1,11 +1,9 @@
 package tree
 
 import (
-	"bytes"
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"go/ast"
@@ -40,32 +38,6 @@ func (in inputs) mayGrowBy(c patchedFile) bool {
 	return filepath.Ext(c.path) != ".go" || len(embedPatterns(c.content)) > 0 || slices.ContainsFunc(importPaths(c.content), isNew)
 }
 
-// A listedPackage holds the fields of go list that name the inputs of a package.
-type listedPackage struct {
-	ImportPath, Dir string
-	Standard        bool
-	Module          *listedModule
-
-	GoFiles, CgoFiles, CFiles, CXXFiles, MFiles, HFiles, FFiles, SFiles []string
-	SwigFiles, SwigCXXFiles, SysoFiles, EmbedFiles                      []string
-	IgnoredGoFiles, IgnoredOtherFiles                                   []string
-}
-
-const listedFields = "ImportPath,Dir,Standard,Module,GoFiles,CgoFiles,CFiles,CXXFiles,MFiles,HFiles,FFiles,SFiles," +
-	"SwigFiles,SwigCXXFiles,SysoFiles,EmbedFiles,IgnoredGoFiles,IgnoredOtherFiles"
-
-type listedModule struct {
-	Path, Version, GoMod string
-	Replace              *listedModule
-}
-
-// files returns the package's files, relative to its directory. The files that build constraints
-// exclude count too, so that machines with and without a C compiler have the same Fingerprint.
-func (p *listedPackage) files() []string {
-	return slices.Concat(p.GoFiles, p.CgoFiles, p.CFiles, p.CXXFiles, p.MFiles, p.HFiles, p.FFiles, p.SFiles,
-		p.SwigFiles, p.SwigCXXFiles, p.SysoFiles, p.EmbedFiles, slices.DeleteFunc(p.IgnoredGoFiles, isTest), p.IgnoredOtherFiles)
-}
-
 // listInputs asks the go command which files it reads to build the tree's package with a binding.
 // flags are added to the tree's build flags.
 func (t *Tree) listInputs(b *binding, flags ...string) (inputs, error) {
@@ -86,7 +58,7 @@ func (t *Tree) listInputsWith(b *binding, added, flags []string) (inputs, error)
 	if err != nil {
 		return inputs{}, err
 	}
-	out, err := t.run(slices.Concat([]string{"list", "-deps", "-json=" + listedFields}, t.buildFlags(), flags, []string{"--", "."}, added)...)
+	packages, err := t.listPackages(flags, added)
 	if err != nil {
 		return inputs{}, err
 	}
@@ -96,17 +68,14 @@ func (t *Tree) listInputsWith(b *binding, added, flags []string) (inputs, error)
 		files["binding "+name] = filepath.Join(t.packageDir(), name)
 	}
 	versions := map[string]bool{}
-	for listing := json.NewDecoder(bytes.NewReader(out)); listing.More(); {
-		var p listedPackage
-		if err := listing.Decode(&p); err != nil {
-			return inputs{}, fmt.Errorf("go list in %s: %w", t.packageDir(), err)
-		}
+	for i := range packages {
+		p := &packages[i]
 		if in.packages[p.ImportPath] = true; p.Standard || p.Module == nil {
 			continue
 		}
-		m := cmp.Or(p.Module.Replace, p.Module)
-		if rel, err := filepath.Rel(env["GOMODCACHE"], p.Dir); err == nil && filepath.IsLocal(rel) && m.Version != "" {
-			versions[p.Module.Path+" "+m.Path+"@"+m.Version] = true // the module cache is read-only
+		m := p.source()
+		if t.isDownloaded(p) {
+			versions[p.Module.Path+" "+m.Path+"@"+m.Version] = true
 			continue
 		}
 		if m.GoMod != "" {

@@ -11,7 +11,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage/block"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
@@ -124,19 +123,21 @@ func (t *Tree) listSources() (files []SourceFile, _ error) {
 	if t.isBundled() {
 		return t.bundledSources()
 	}
-	const own = `{{if .Module}}{{if .Module.Main}}{{range .GoFiles}}{{$.ImportPath}} {{$.Dir}}/{{.}}{{"\n"}}{{end}}{{end}}{{end}}`
-	out, err := t.run(append(append([]string{"list", "-e", "-deps", "-f", own}, t.buildFlags()...), ".")...)
+	packages, err := t.listPackages([]string{"-e"}, nil)
 	if err != nil {
 		return nil, err
 	}
 	module := t.moduleDir()
-	for line := range strings.Lines(string(out)) {
-		if pkg, path, found := strings.Cut(strings.TrimSuffix(line, "\n"), " "); found && source.IsCode(path) {
-			name, err := filepath.Rel(module, path)
-			if err != nil {
-				return nil, err
+	for i := range packages {
+		p := &packages[i]
+		for _, file := range p.GoFiles {
+			if path := filepath.Join(p.Dir, file); p.Module != nil && p.Module.Main && source.IsCode(path) {
+				name, err := filepath.Rel(module, path)
+				if err != nil {
+					return nil, err
+				}
+				files = append(files, SourceFile{Path: path, Name: filepath.ToSlash(name), Package: p.ImportPath})
 			}
-			files = append(files, SourceFile{Path: path, Name: filepath.ToSlash(name), Package: pkg})
 		}
 	}
 	return files, nil

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
 	"github.com/vmreplay/vmreplay/sim/tree/goroot"
@@ -17,6 +18,16 @@ import (
 
 // errPatchedRuntime makes Build fall back to the unpatched Go.
 var errPatchedRuntime = errors.New("the patched Go runtime does not compile")
+
+// patchedRuntimes maps each Go installation to a function that patches it once. A command opens several trees.
+var patchedRuntimes sync.Map
+
+// patchedRuntime returns goroot.Files for an installation.
+func patchedRuntime(root string) (map[string][]byte, error) {
+	once, _ := patchedRuntimes.LoadOrStore(root, sync.OnceValues(func() (map[string][]byte, error) { return goroot.Files(root) }))
+	files, err := once.(func() (map[string][]byte, error))()
+	return maps.Clone(files), err
+}
 
 // patchRuntime prepares the patched runtime for the tree's builds. If this Go cannot be patched,
 // the tree is built without the patches and Warning says so. For a program's own main function,
@@ -27,7 +38,7 @@ func (s *Subject) patchRuntime(env map[string]string) error {
 		return nil
 	}
 	root := env["GOROOT"]
-	files, err := goroot.Files(root)
+	files, err := patchedRuntime(root)
 	if err != nil {
 		return s.fallBackToPlainGo(err)
 	}
@@ -39,7 +50,7 @@ func (s *Subject) patchRuntime(env map[string]string) error {
 			return err
 		}
 		s.builder.tree.goroot = link
-		if files, err = goroot.Files(link); err != nil {
+		if files, err = patchedRuntime(link); err != nil {
 			return err
 		}
 	}

@@ -63,6 +63,7 @@ type Subject struct {
 // apply and patch by patch.
 func Open(c Config) (*Subject, error) {
 	tree := c.Tree
+	tree.cacheDir = c.Cache
 	if tree.Progress == nil {
 		tree.Progress = c.Progress
 	}

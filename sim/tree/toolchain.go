@@ -4,8 +4,6 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
-
-	"github.com/vmreplay/vmreplay/sim/tree/goroot"
 )
 
 // selectToolchain falls back to the installed Go when the toolchain line of go.mod or go.work
@@ -36,6 +34,6 @@ func (t *Tree) hasPatchableGo() bool {
 	if r := t.runOffline(askForGoEnv...); r.err != nil || json.Unmarshal(r.stdout, &t.goEnv) != nil {
 		return false
 	}
-	_, err := goroot.Files(t.goEnv["GOROOT"])
+	_, err := patchedRuntime(t.goEnv["GOROOT"])
 	return err == nil
 }

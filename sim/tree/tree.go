@@ -42,6 +42,8 @@ type Tree struct {
 
 	// goEnv holds the answer to askForGoEnv. It is nil until that is known.
 	goEnv map[string]string
+	// cacheDir is Config.Cache.
+	cacheDir string
 	// forceReadOnly overrides -mod=mod in the user's flags, which would let go modify go.mod and
 	// go.sum.
 	forceReadOnly bool
