@@ -1,7 +1,9 @@
 package bundle
 
 import (
+	"bytes"
 	"crypto/sha256"
+	"debug/elf"
 	"fmt"
 	"io"
 	"os"
@@ -16,7 +18,7 @@ import (
 const Platform = runtime.GOOS + "/" + runtime.GOARCH
 
 // Version identifies this vmreplay: by its version if it was built from a commit, and otherwise by a hash
-// of the executable.
+// of the executable or of its build ID.
 func Version() (string, error) { return version() }
 
 var version = sync.OnceValues(func() (string, error) {
@@ -27,7 +29,7 @@ var version = sync.OnceValues(func() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	sum, err := hashOf(path)
+	sum, err := hashOfProgram(path)
 	return "build " + sum, err
 })
 
@@ -41,6 +43,20 @@ func IsLater(other, own string) bool {
 func (b *Bundle) Prebuilt() bool {
 	own, err := Version()
 	return err == nil && b.Version == own
+}
+
+// hashOfProgram returns an abbreviated hash of an executable. Hashing all of vmreplay takes up to a second, so the build ID
+// stands for the file, if it has one. The go command derives that ID from the content of the executable.
+func hashOfProgram(path string) (string, error) {
+	if program, err := elf.Open(path); err == nil {
+		defer program.Close()
+		if section := program.Section(".note.go.buildid"); section != nil {
+			if note, err := section.Data(); err == nil && bytes.Count(note, []byte("/")) == 3 { // an ID from -buildid has no parts
+				return fmt.Sprintf("%.12x", sha256.Sum256(note[bytes.LastIndexByte(note, '/'):])), nil
+			}
+		}
+	}
+	return hashOf(path)
 }
 
 // hashOf returns an abbreviated hash of a file.
