@@ -3,7 +3,6 @@ package scenarios_test
 import (
 	"fmt"
 	"maps"
-	"os"
 	"runtime"
 	"testing"
 
@@ -18,15 +17,14 @@ import (
 // Ginkgo spec has none. Runs only borrow it and never fail it.
 var bubble *testing.T
 
-func TestMain(m *testing.M) {
-	// Only one goroutine of a run works at a time, so further threads only spin.
-	if os.Getenv("GOMAXPROCS") == "" {
-		runtime.GOMAXPROCS(1)
-	}
-	os.Exit(m.Run())
+// useOneThread saves CPU time until the test ends. Only one goroutine of a run works at a time, so further threads only spin.
+func useOneThread(t *testing.T) {
+	before := runtime.GOMAXPROCS(1)
+	t.Cleanup(func() { runtime.GOMAXPROCS(before) })
 }
 
 func TestScenarios(t *testing.T) {
+	useOneThread(t)
 	bubble = t
 	RegisterFailHandler(Fail)
 	RunSpecs(t, "scenarios")
@@ -53,6 +51,7 @@ var _ = Describe("built-in scenarios", func() {
 })
 
 func TestVariantsWithTheSameRun(t *testing.T) {
+	useOneThread(t)
 	released := releasedHashes(NewWithT(t))
 	for i, scenario := range builtIn() {
 		_, repeating := splitVariants(scenario, i, released)

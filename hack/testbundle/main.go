@@ -36,7 +36,8 @@ type rule struct{ dependency, host string }
 // vmreplay lists the bundles; the first rule that matches applies. The tests that need no whole simulation have their own
 // binary, so that "go test" keeps their result when an oracle or a search changes.
 var vmreplay = []rule{
-	{"github.com/vmreplay/vmreplay/sim/internal/oracle", "sim"},
+	{"github.com/vmreplay/vmreplay/sim/internal/oracle/judge", "sim"},
+	{"github.com/vmreplay/vmreplay/sim/internal/oracle", "sim/internal"},
 	{"k8s.io/kubernetes/pkg/features", "sim/internal"},
 }
 

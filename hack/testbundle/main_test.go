@@ -32,6 +32,19 @@ func TestReadsItsFolder(t *testing.T) {
 	}
 }
 `,
+	"a/child_test.go": `package a
+
+import ("os"; "os/exec"; "strings"; "testing")
+
+func TestStartsAChild(t *testing.T) {
+	out, err := exec.Command(os.Args[0], "-test.v", "-test.run=^TestReadsItsFolder$").CombinedOutput()
+	if err != nil || !strings.Contains(string(out), "PASS: Test_a/TestReadsItsFolder") || strings.Contains(string(out), "Test_b") {
+		t.Fatalf("%v: %s", err, out)
+	}
+}
+`,
+	"a/bench_test.go": "package a\n\nimport \"testing\"\n\nfunc TestMain(m *testing.M) { m.Run() }\n",
+
 	"b/b.go": "package b\n",
 	"b/b_test.go": `package b_test
 
@@ -45,7 +58,7 @@ func TestFails(t *testing.T) { t.Error("planted", *update) }
 
 	"light/light_test.go":       "package light\n\nimport \"testing\"\n\nfunc TestLight(t *testing.T) {}\n",
 	"own/own_test.go":           heavyTest("own", "func TestMain(m *testing.M) { os.Exit(m.Run()) }"),
-	"starts/starts_test.go":     heavyTest("starts", "func TestStarts(t *testing.T) { _ = os.Args[0] }"),
+	"starts/starts_test.go":     heavyTest("starts", "func TestStarts(t *testing.T) { _, _ = os.Executable() }"),
 	"fuzzed/fuzzed_test.go":     heavyTest("fuzzed", "func FuzzIt(f *testing.F) { _ = os.Stdin }"),
 	"b/internal/c/deep_test.go": heavyTest("c", "func TestDeep(t *testing.T) { _ = os.Stdin }"),
 }
@@ -78,7 +91,8 @@ func TestABundleRunsEveryTestOfItsMembers(t *testing.T) {
 		t.Error("expected the failing test to fail the bundle")
 	}
 	for _, line := range []string{
-		"--- PASS: Test_a/TestReadsItsFolder", "--- PASS: Test_a/TestExternal", "--- FAIL: Test_b/TestFails", " b_test.go:7: planted true",
+		"--- PASS: Test_a/TestReadsItsFolder", "--- PASS: Test_a/TestExternal", "--- PASS: Test_a/TestStartsAChild",
+		"--- FAIL: Test_b/TestFails", " b_test.go:7: planted true",
 	} {
 		if !strings.Contains(string(out), line) {
 			t.Errorf("expected %q, found\n%s", line, out)

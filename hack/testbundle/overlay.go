@@ -72,10 +72,12 @@ func (o *overlay) addBundle(host string, members []*member) error {
 	return o.add(path.Join(host, "bundle_test.go"), fmt.Sprintf(hostFile, path.Base(host), &imports, toRoot, &functions))
 }
 
-// hostFile does not use t.Chdir, which forbids parallel subtests.
+// hostFile does not use t.Chdir, which forbids parallel subtests. A test may start os.Args[0] with -test.run for another
+// test of its package. That process learns the package from the environment, and stays in its folder.
 const hostFile = `package %s_test
 
 import (
+	"flag"
 	"os"
 	"path/filepath"
 	"testing"
@@ -84,7 +86,20 @@ import (
 
 var root, _ = filepath.Abs(%q)
 
+var startedBy = os.Getenv("TESTBUNDLE_MEMBER")
+
+func TestMain(m *testing.M) {
+	if flag.Parse(); startedBy != "" {
+		flag.Set("test.run", "^"+startedBy+"$/"+flag.Lookup("test.run").Value.String())
+	}
+	m.Run()
+}
+
 func enter(t *testing.T, folder string) {
+	if startedBy != "" {
+		return
+	}
+	os.Setenv("TESTBUNDLE_MEMBER", t.Name())
 	dir := filepath.Join(root, folder)
 	if err := os.Chdir(dir); err != nil {
 		t.Fatal(err)

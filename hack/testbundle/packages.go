@@ -60,9 +60,10 @@ type member struct {
 	files []*testFile
 }
 
-// standalone lists the packages whose tests read files of their folder while the binary starts. A bundle starts in the
-// folder of its host.
-var standalone = []string{"sim/conformance"}
+// standalone lists the packages that keep their own binary although nothing in their syntax asks for that. The tests of
+// sim/conformance read files while the binary starts, and a bundle starts in the folder of its host. Those of sim/tree
+// take long, and few edits change their result.
+var standalone = []string{"sim/conformance", "sim/tree"}
 
 // asMember returns nil if the package keeps its own test binary.
 func (p *goPackage) asMember(rules []rule) (*member, error) {
@@ -97,8 +98,8 @@ type testFile struct {
 	tests    []string
 	// flagCalls are the offsets of the calls that define a flag, such as flag.Bool.
 	flagCalls []int
-	// needsOwnBinary reports that the file has something that only "go test" itself runs, or that its tests start their
-	// own binary as another process.
+	// needsOwnBinary reports that the file has something that only "go test" itself runs, or that its tests copy or
+	// inspect their own binary.
 	needsOwnBinary bool
 }
 
@@ -122,7 +123,7 @@ func parseTestFile(path string) (*testFile, error) {
 		case *ast.SelectorExpr:
 			switch qualifier, _ := n.X.(*ast.Ident); {
 			case qualifier == nil:
-			case qualifier.Name == "os" && (n.Sel.Name == "Args" || n.Sel.Name == "Executable"):
+			case qualifier.Name == "os" && n.Sel.Name == "Executable":
 				f.needsOwnBinary = true
 			case qualifier.Name == "flag" && slices.Contains(flagTypes, n.Sel.Name):
 				f.flagCalls = append(f.flagCalls, positions.Position(n.Pos()).Offset)
@@ -137,6 +138,7 @@ var flagTypes = []string{"Bool", "Duration", "Float64", "Int", "Int64", "String"
 
 func (f *testFile) addFunction(name string) {
 	switch {
+	case name == "TestMain" && f.name == "bench_test.go": // it only tunes the runtime for benchmarks
 	case name == "TestMain" || strings.HasPrefix(name, "Example") || strings.HasPrefix(name, "Fuzz"):
 		f.needsOwnBinary = true
 	case strings.HasPrefix(name, "Test"):
