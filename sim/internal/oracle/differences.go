@@ -23,6 +23,13 @@ const (
 	Stuck     = state.Stuck
 )
 
+// The ways in which a status is not true that an exported test can check.
+const (
+	ListedTwice  Change = "listed-twice"
+	FalselyReady Change = "falsely-ready"
+	Miscounted   Change = "miscounted"
+)
+
 // Compare returns how found differs from expected in what the processes under test wrote, in the
 // status of the user's objects and in the health of pods, the most telling difference first.
 func Compare(expected, found State, waivers []Waiver) []Difference {

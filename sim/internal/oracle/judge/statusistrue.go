@@ -33,12 +33,9 @@ func historiesWithoutPods(s *history.Subject) []history.Proposal {
 	return nil
 }
 
-// The ways in which a status is not true.
+// The ways in which a status is not true, beside those that package oracle declares.
 const (
-	ListedTwice  state.Change = "listed-twice"
-	behind       state.Change = "behind"
-	FalselyReady state.Change = "falsely-ready"
-	Miscounted   state.Change = "miscounted"
+	behind state.Change = "behind"
 	// logged is like ListedTwice for a list that records the changes of the object, and mayMiscount like Miscounted for a
 	// number that may count something else.
 	logged      state.Change = "logged"
@@ -93,7 +90,7 @@ func repeatedConditions(o *state.Object) (all []state.Diff) {
 	}
 	for key, found := range entries {
 		if key[0] != "" && len(found) > 1 {
-			change := ListedTwice
+			change := oracle.ListedTwice
 			if isLog(jsonobj.Items(o.Content(), "status", "conditions")) {
 				change = logged
 			}
@@ -177,7 +174,7 @@ func falseReadiness(l *state.Ledger, o *state.Object, pods podCount) (state.Diff
 	if owner := then.Objects[o.Ref]; owner == nil || podsOf(then, owner).ready == 0 {
 		return state.Diff{}, false
 	}
-	return breach(o, field, FalselyReady, pods.wanted, value), true
+	return breach(o, field, oracle.FalselyReady, pods.wanted, value), true
 }
 
 // readyField returns the field by which a revision says that the whole object is ready, or "". A phase such as Running
@@ -208,7 +205,7 @@ func wrongCounts(o *state.Object, pods podCount) (all []state.Diff) {
 	for _, name := range conventionalCounts {
 		count, has := jsonobj.Int(o.Content(), "status", name)
 		if has && pods.workloads > 0 && (count > pods.ready || count < pods.ready && pods.workloads == 1 && pods.ready == pods.wanted) {
-			all = append(all, breach(o, "status."+name, Miscounted, pods.ready, count))
+			all = append(all, breach(o, "status."+name, oracle.Miscounted, pods.ready, count))
 		}
 	}
 	return all
@@ -223,7 +220,7 @@ func frozenCounts(l *state.Ledger, o *state.Object, pods podCount) (all []state.
 	for _, field := range slices.Sorted(maps.Keys(leaves)) {
 		name, inStatus := strings.CutPrefix(field, "status.")
 		count, _ := leaves[field].(int64)
-		d := breach(o, field, Miscounted, pods.ready, count)
+		d := breach(o, field, oracle.Miscounted, pods.ready, count)
 		if !inStatus || count <= pods.ready || count > pods.wanted || slices.Contains(conventionalCounts, name) || d.IsMasked() {
 			continue
 		}
@@ -270,19 +267,19 @@ func oldGenerations(o *state.Object) (all []state.Diff) {
 func describeStatus(d state.Difference) oracle.Breach {
 	b, object := oracle.Breach{Mistake: string(d.Change), Kind: d.Object.Kind, Culprit: oracle.LastAssignment}, nameOf(d.Object)
 	switch d.Change {
-	case ListedTwice, logged:
-		if b.Mistake = string(ListedTwice); d.Change == logged {
+	case oracle.ListedTwice, logged:
+		if b.Mistake = string(oracle.ListedTwice); d.Change == logged {
 			b.Harm = oracle.Minor
 		}
 		b.Title = fmt.Sprintf("%s lists the condition %v more than once", object, d.Expected)
 		b.Effect = fmt.Sprintf("status.conditions of %s has these entries of the type %v: %v", object, d.Expected, d.Found)
 		b.Remedy, b.Evident = "replace the entry that has the same type, as meta.SetStatusCondition does", true
-	case FalselyReady:
+	case oracle.FalselyReady:
 		b.Title = object + " stays ready although none of its pods is"
 		b.Effect = fmt.Sprintf("%s of %s is %s, but 0 of %v pods are ready", d.Field, object, state.AsJSON(d.Found), d.Expected)
 		b.Remedy = "derive readiness from the workload in every reconcile, also after the object has been ready"
-	case Miscounted, mayMiscount:
-		b.Mistake = string(Miscounted)
+	case oracle.Miscounted, mayMiscount:
+		b.Mistake = string(oracle.Miscounted)
 		b.Title = object + " reports a wrong number of ready pods"
 		b.Effect = fmt.Sprintf("%s of %s is %v, but the number of its ready pods is %v", d.Field, object, d.Found, d.Expected)
 		b.Remedy = "compute the count anew in every reconcile, and write it also if it is 0"
