@@ -1,6 +1,7 @@
 package record
 
 import (
+	"slices"
 	"bytes"
 	"encoding/json"
 	"strings"
@@ -66,7 +67,7 @@ func (b *builder) change(i int, c engine.Change) Change {
 const maxText = 2 << 10
 
 func (b *builder) exchange(x *engine.Exchange, out *Step) *Exchange {
-	e := &Exchange{Method: x.Method, Path: x.Path, Args: x.Args, Code: x.Callers, Body: -1, Answer: -1}
+	e := &Exchange{Method: x.Method, Path: withoutWatchTimeout(x.Path), Args: x.Args, Code: x.Callers, Body: -1, Answer: -1}
 	e.Body = b.body(x.Body, nil)
 	e.Answer = b.body(x.Answer, e)
 	// The response to a successful get is the object that was read.
@@ -140,4 +141,15 @@ func (p *pool) add(text []byte) int {
 	p.byText[string(text)] = i
 	p.list = append(p.list, text)
 	return i
+}
+
+// withoutWatchTimeout removes the timeout from the path of a watch. client-go chooses it at random, so two reports of
+// one run would differ.
+func withoutWatchTimeout(path string) string {
+	resource, query, _ := strings.Cut(path, "?")
+	parameters := strings.Split(query, "&")
+	if !slices.Contains(parameters, "watch=true") {
+		return path
+	}
+	return resource + "?" + strings.Join(slices.DeleteFunc(parameters, func(p string) bool { return strings.HasPrefix(p, "timeout") }), "&")
 }
