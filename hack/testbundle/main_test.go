@@ -45,10 +45,11 @@ func TestStartsAChild(t *testing.T) {
 `,
 	"a/bench_test.go": "package a\n\nimport \"testing\"\n\nfunc TestMain(m *testing.M) { m.Run() }\n",
 
-	"b/b.go": "package b\n",
+	"b/b.go":            "package b\n",
+	"b/internal/d/d.go": "package d\n",
 	"b/b_test.go": `package b_test
 
-import ("flag"; "testing"; _ "m.example/a")
+import ("flag"; "testing"; _ "m.example/a"; _ "m.example/b/internal/d")
 
 var update = flag.Bool("update", true, "")
 

@@ -53,7 +53,7 @@ func (o *overlay) addBundle(host string, members []*member) error {
 		for _, f := range m.files {
 			folder := m.folder
 			if f.external {
-				folder += "_test" // the import path that "go test" uses too
+				folder = m.externalFolder()
 			}
 			if err := o.addTestFile(folder, m.ImportPath, f); err != nil {
 				return err

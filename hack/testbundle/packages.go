@@ -83,6 +83,15 @@ func (p *goPackage) asMember(rules []rule) (*member, error) {
 	return m, nil
 }
 
+// externalFolder returns the folder for the member's package with the suffix _test. That is the import path that "go test"
+// uses too, unless a package with that path could not import the member's own internal packages.
+func (m *member) externalFolder() string {
+	if slices.ContainsFunc(m.testDeps, func(dep string) bool { return strings.HasPrefix(dep, m.ImportPath+"/internal/") }) {
+		return m.folder + "/" + m.Name + "_test"
+	}
+	return m.folder + "_test"
+}
+
 // mayImport applies Go's rule for internal packages to two folders of one module.
 func mayImport(importer, folder string) bool {
 	i := strings.LastIndex("/"+folder+"/", "/internal/")
