@@ -65,7 +65,7 @@ LINT := $(CACHE)/bin/golangci-lint-$(LINT_KEY)
 
 # `make test` runs its parts in parallel, including lint and test-race if they are named with it. The parts wait for
 # `build`, or each would compile the shared dependencies itself, and `build` waits for the check of the programs. nice
-# gives the CPU first to the conformance tests, which run in real time, then to bats, which is serial, and last to
+# gives the CPU first to the conformance tests, which run in real time, then to bats, which has few threads, and last to
 # work without deadlines.
 ifeq ($(filter test clean,$(MAKECMDGOALS)),test)
 JOBS ?= 3
@@ -166,7 +166,7 @@ conformance: $(GOTESTSUM) servers ## compare the simulation with real Kubernetes
 .PHONY: test-bats
 test-bats: programs build $(BATS) $(BROWSER) ## bats tests of the command line and of the HTML report in a browser (BATS_FILES=hack/bats/cli.bats for all tests of a file)
 	@mkdir -p $(RESULTS)
-	@status=0; VMREPLAY=$(CURDIR)/bin/vmreplay $(NICE_BATS) $(MEASURE)bats hack/bats/run.sh $(BATS_FILTER) $(BATS_FILES) | tee $(RESULTS)/bats.tap || status=$$?; \
+	@status=0; VMREPLAY=$(CURDIR)/bin/vmreplay $(NICE_BATS) $(MEASURE)bats hack/bats/parallel.sh $(if $(filter 1,$(JOBS)),1,2) $(BATS_FILTER) -- $(BATS_FILES) | tee $(RESULTS)/bats.tap || status=$$?; \
 	awk '/^ok /{ok++} /^not ok /{bad++} END{printf "bats: %d passed, %d failed\n", ok, bad}' $(RESULTS)/bats.tap | tee $(RESULTS)/bats.txt; exit $$status
 	@! grep -iE '^ok .* # skip' $(RESULTS)/bats.tap
 	@hack/gate/every-test-ran.sh <(sed '$(if $(BATS_FILTER),/^# bats test_tags=night$$/{N;d;})' $(BATS_FILES)) <$(RESULTS)/bats.tap
