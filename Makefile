@@ -32,7 +32,7 @@ GO ?= go
 NIGHTLY_GO = $(shell sed -nE '/^Test/{s|[^/]+|^&$$|g;p;s|^|^Test_/|p;}' hack/night-tests.txt | paste -sd'|' -)
 GO_FILTER = $(if $(filter file,$(origin PACKAGES)),-skip '$(NIGHTLY_GO)')
 BATS_FILTER = $(if $(filter file,$(origin BATS_FILES)),--filter-tags '!night')
-# Without PACKAGES, most packages share two test binaries, in which each package is a test whose name begins with Test_.
+# Without PACKAGES, most packages share three test binaries, in which each package is a test whose name begins with Test_.
 GO_PACKAGES = $(if $(filter file,$(origin PACKAGES)),$$(cat $(CACHE)/bundle/arguments),$(PACKAGES))
 PACKAGES ?= ./...
 BATS_FILES ?= $(filter-out hack/bats/night-%,$(wildcard hack/bats/*.bats))
@@ -65,7 +65,7 @@ LINT := $(CACHE)/bin/golangci-lint-$(LINT_KEY)
 
 # `make test` runs its parts in parallel, including lint and test-race if they are named with it. The parts wait for
 # `build`, or each would compile the shared dependencies itself, and `build` waits for the check of the programs. nice
-# gives the CPU first to the conformance tests, which run in real time, then to bats, which has few threads, and last to
+# gives the CPU first to the conformance tests, which run in real time, then to the other tests, and last to
 # work without deadlines.
 ifeq ($(filter test clean,$(MAKECMDGOALS)),test)
 JOBS ?= 3
@@ -75,8 +75,7 @@ build bundle $(GOTESTSUM) $(DELVE): | programs
 else
 .NOTPARALLEL:
 endif
-NICE_BATS := nice -n 5
-NICE_GO := nice -n 8
+NICE := nice -n 5
 NICE_IDLE := nice -n 19
 
 # $(MEASURE)PART COMMAND runs a command and records its CPU time for `make times`.
@@ -132,7 +131,7 @@ test: test-bats test-go ## the Go tests and the bats tests, in parallel (JOBS=1 
 
 .PHONY: test-go
 test-go: build $(if $(filter file,$(origin PACKAGES)),bundle) $(GOTESTSUM) $(DELVE) ## Go tests and Ginkgo suites (PACKAGES=./sim/... for all tests of some packages)
-	$(call go-test,go,$(GO_FILTER) $(GO_PACKAGES),$(TEST_ENV) $(NICE_GO))
+	$(call go-test,go,$(GO_FILTER) $(GO_PACKAGES),$(TEST_ENV) $(NICE))
 
 .PHONY: bundle
 bundle:
@@ -142,7 +141,7 @@ bundle:
 .PHONY: test-race
 test-race: $(GOTESTSUM) $(DELVE) ## race detector on the small packages that start goroutines (RACE_PACKAGES=./... for all)
 	@hack/programs.sh $(C_COMPILER)
-	$(call go-test,race,$(RACE) $(RACE_PACKAGES),$(NICE_GO))
+	$(call go-test,race,$(RACE) $(RACE_PACKAGES),$(NICE))
 
 .PHONY: times
 times: ## print the most expensive packages and tests of the last run (ROWS=15)
@@ -156,7 +155,7 @@ CONFORMANCE := -tags $(TAGS),conformance ./sim/conformance
 .PHONY: servers
 servers:
 	hack/envtest/ovn.sh >/dev/null
-	$(NICE_GO) hack/envtest/build.sh >/dev/null
+	$(NICE) hack/envtest/build.sh >/dev/null
 
 .PHONY: conformance
 conformance: $(GOTESTSUM) servers ## compare the simulation with real Kubernetes and OVN servers (SCENARIO_TIME=10m for more scenarios than the sample, 0 for all)
@@ -166,7 +165,7 @@ conformance: $(GOTESTSUM) servers ## compare the simulation with real Kubernetes
 .PHONY: test-bats
 test-bats: programs build $(BATS) $(BROWSER) ## bats tests of the command line and of the HTML report in a browser (BATS_FILES=hack/bats/cli.bats for all tests of a file)
 	@mkdir -p $(RESULTS)
-	@status=0; VMREPLAY=$(CURDIR)/bin/vmreplay $(NICE_BATS) $(MEASURE)bats hack/bats/parallel.sh $(if $(filter 1,$(JOBS)),1,2) $(BATS_FILTER) -- $(BATS_FILES) | tee $(RESULTS)/bats.tap || status=$$?; \
+	@status=0; VMREPLAY=$(CURDIR)/bin/vmreplay $(NICE) $(MEASURE)bats hack/bats/parallel.sh $(if $(filter 1,$(JOBS)),1,2) $(BATS_FILTER) -- $(BATS_FILES) | tee $(RESULTS)/bats.tap || status=$$?; \
 	awk '/^ok /{ok++} /^not ok /{bad++} END{printf "bats: %d passed, %d failed\n", ok, bad}' $(RESULTS)/bats.tap | tee $(RESULTS)/bats.txt; exit $$status
 	@! grep -iE '^ok .* # skip' $(RESULTS)/bats.tap
 	@hack/gate/every-test-ran.sh <(sed '$(if $(BATS_FILTER),/^# bats test_tags=night$$/{N;d;})' $(BATS_FILES)) <$(RESULTS)/bats.tap
@@ -229,7 +228,7 @@ night-parts: ## print the parts of make night, each of which is a target
 night-race: $(NIGHT_RACE) ## all Go tests, including those of hack/night-tests.txt, with the race detector
 $(NIGHT_RACE): night-race-%: build $(GOTESTSUM) $(DELVE)
 	@hack/programs.sh $(C_COMPILER)
-	$(call go-test,race,$(RACE) -run "$$(hack/night-go.sh $* $(words $(NIGHT_RACE)))" ./...,$(TEST_ENV) $(NICE_GO))
+	$(call go-test,race,$(RACE) -run "$$(hack/night-go.sh $* $(words $(NIGHT_RACE)))" ./...,$(TEST_ENV) $(NICE))
 
 night-bats: $(NIGHT_BATS) ## the bats tests in night-*.bats, and those with the tag night
 $(NIGHT_BATS): night-bats-%: programs build $(BATS) $(BROWSER)
@@ -274,7 +273,7 @@ $(DELVE): hack/delve/go.mod hack/delve/go.sum
 	@touch $@
 
 $(LINT): hack/lint/go.mod hack/lint/go.sum
-	cd hack/lint && $(NICE_GO) $(GO) build -ldflags='-s -w' -o $(CURDIR)/$@ github.com/golangci/golangci-lint/v2/cmd/golangci-lint
+	cd hack/lint && $(NICE) $(GO) build -ldflags='-s -w' -o $(CURDIR)/$@ github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 	@touch $@
 
 $(BATS): hack/bats/package.json hack/bats/package-lock.json | programs

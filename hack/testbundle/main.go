@@ -1,10 +1,10 @@
-// Command testbundle lets "go test" link the tests of many packages into two binaries. It writes a build overlay, and
+// Command testbundle lets "go test" link the tests of many packages into three binaries. It writes a build overlay, and
 // prints the arguments with which "go test" runs every test of the module:
 //
 //	go test $(go run ./hack/testbundle .cache/bundle)
 //
-// A test binary that imports the Kubernetes API server takes ten seconds to link, and about 60 packages have one. Most
-// of their tests take less than a second to run.
+// A test binary that imports the Kubernetes API server takes ten seconds to link, and about 60 packages have one. Any
+// other takes a second or two. Most tests take less than that to run.
 //
 // The overlay turns the test files of those packages into ordinary source files, and adds a test for each package that
 // calls the package's tests in the package's folder. For example, TestRollingUpdate of sim/cluster runs as
@@ -33,12 +33,12 @@ func main() {
 // A rule puts the tests that depend on a package into the binary of a host. The host is a folder without tests of its own.
 type rule struct{ dependency, host string }
 
-// vmreplay lists the bundles; the first rule that matches applies. The tests that need no whole simulation have their own
-// binary, so that "go test" keeps their result when an oracle or a search changes.
+// vmreplay lists the bundles; the first rule that matches applies. The tests that need no whole simulation, and those that
+// need no API server, each have a binary, so that "go test" keeps their result when an oracle or a search changes.
 var vmreplay = []rule{
 	{"github.com/vmreplay/vmreplay/sim/internal/oracle/judge", "sim"},
-	{"github.com/vmreplay/vmreplay/sim/internal/oracle", "sim/internal"},
 	{"k8s.io/kubernetes/pkg/features", "sim/internal"},
+	{"testing", "sim/internal/util"},
 }
 
 // bundle writes the overlay for the module in root into dir, and returns the arguments of "go test".

@@ -43,7 +43,26 @@ func TestStartsAChild(t *testing.T) {
 	}
 }
 `,
-	"a/bench_test.go": "package a\n\nimport \"testing\"\n\nfunc TestMain(m *testing.M) { m.Run() }\n",
+	"a/example_test.go": `package a_test
+
+import ("fmt"; "testing")
+
+func Example() {
+	fmt.Println("one\n  two")
+	// Output:
+	// one
+	//   two
+}
+
+func Example_wrong() {
+	fmt.Println("found")
+	// Output: expected
+}
+
+func FuzzIt(f *testing.F) { f.Fuzz(func(*testing.T, int) {}) }
+`,
+	"a/testdata/fuzz/FuzzIt/saved": "go test fuzz v1\nint(1)\n",
+	"a/bench_test.go":              "package a\n\nimport \"testing\"\n\nfunc TestMain(m *testing.M) { m.Run() }\n",
 
 	"b/b.go":            "package b\n",
 	"b/internal/d/d.go": "package d\n",
@@ -60,7 +79,6 @@ func TestFails(t *testing.T) { t.Error("planted", *update) }
 	"light/light_test.go":       "package light\n\nimport \"testing\"\n\nfunc TestLight(t *testing.T) {}\n",
 	"own/own_test.go":           heavyTest("own", "func TestMain(m *testing.M) { os.Exit(m.Run()) }"),
 	"starts/starts_test.go":     heavyTest("starts", "func TestStarts(t *testing.T) { _, _ = os.Executable() }"),
-	"fuzzed/fuzzed_test.go":     heavyTest("fuzzed", "func FuzzIt(f *testing.F) { _ = os.Stdin }"),
 	"b/internal/c/deep_test.go": heavyTest("c", "func TestDeep(t *testing.T) { _ = os.Stdin }"),
 }
 
@@ -80,7 +98,7 @@ func TestABundleRunsEveryTestOfItsMembers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []string{"./b/internal/c", "./fuzzed", "./host", "./light", "./own", "./starts"}
+	want := []string{"./b/internal/c", "./host", "./light", "./own", "./starts"}
 	if got := slices.Sorted(slices.Values(args[1:])); !slices.Equal(got, want) {
 		t.Errorf("expected the test binaries %v, found %v", want, got)
 	}
@@ -93,6 +111,7 @@ func TestABundleRunsEveryTestOfItsMembers(t *testing.T) {
 	}
 	for _, line := range []string{
 		"--- PASS: Test_a/TestReadsItsFolder", "--- PASS: Test_a/TestExternal", "--- PASS: Test_a/TestStartsAChild",
+		"--- PASS: FuzzIt/saved", "--- PASS: Example_a_ ", "--- FAIL: Example_a__wrong",
 		"--- FAIL: Test_b/TestFails", " b_test.go:7: planted true",
 	} {
 		if !strings.Contains(string(out), line) {

@@ -46,7 +46,7 @@ func (o *overlay) save() (string, error) {
 
 // addBundle adds the test files of the members, and the file of the host that calls their tests.
 func (o *overlay) addBundle(host string, members []*member) error {
-	var imports, functions strings.Builder
+	var imports, functions, others strings.Builder
 	aliases := map[string]string{}
 	for _, m := range members {
 		fmt.Fprintf(&functions, "\nfunc Test_%s(t *testing.T) {\n\tenter(t, %q)\n", strings.ReplaceAll(m.folder, "/", "_"), m.folder)
@@ -58,18 +58,37 @@ func (o *overlay) addBundle(host string, members []*member) error {
 			if err := o.addTestFile(folder, m.ImportPath, f); err != nil {
 				return err
 			}
+			if aliases[folder] == "" && len(f.tests)+len(f.fuzzTargets)+len(f.examples) > 0 {
+				aliases[folder] = fmt.Sprintf("p%d", len(aliases))
+				fmt.Fprintf(&imports, "\t%s %q\n", aliases[folder], path.Join(m.Module.Path, folder))
+			}
 			for _, test := range f.tests {
-				if aliases[folder] == "" {
-					aliases[folder] = fmt.Sprintf("p%d", len(aliases))
-					fmt.Fprintf(&imports, "\t%s %q\n", aliases[folder], path.Join(m.Module.Path, folder))
-				}
 				fmt.Fprintf(&functions, "\tt.Run(%q, %s.%[1]s)\n", test, aliases[folder])
 			}
+			others.WriteString(fuzzTargetsAndExamples(f, m.folder, aliases[folder]))
 		}
 		functions.WriteString("}\n")
 	}
 	toRoot := strings.Repeat("../", strings.Count(host, "/")+1)
-	return o.add(path.Join(host, "bundle_test.go"), fmt.Sprintf(hostFile, path.Base(host), &imports, toRoot, &functions))
+	return o.add(path.Join(host, "bundle_test.go"), fmt.Sprintf(hostFile, path.Base(host), &imports, toRoot, functions.String()+others.String()))
+}
+
+// fuzzTargetsAndExamples returns the functions of a host that call those of a file, whose package is imported as alias. A
+// fuzz target keeps its name, which is that of the folder with its corpus.
+func fuzzTargetsAndExamples(f *testFile, folder, alias string) string {
+	var text strings.Builder
+	for _, name := range f.fuzzTargets {
+		fmt.Fprintf(&text, "\nfunc %s(f *testing.F) {\n\tenter(f, %q)\n\t%s.%[1]s(f)\n}\n", name, folder, alias)
+	}
+	for _, e := range f.examples {
+		heading := "Output:"
+		if e.Unordered {
+			heading = "Unordered output:"
+		}
+		fmt.Fprintf(&text, "\nfunc Example_%s_%s() {\n\t%s.Example%[2]s()\n\t// %[4]s\n}\n",
+			strings.ReplaceAll(folder, "/", "_"), e.Name, alias, strings.ReplaceAll(heading+"\n"+e.Output, "\n", "\n\t// "))
+	}
+	return text.String()
 }
 
 // hostFile does not use t.Chdir, which forbids parallel subtests. A test may start os.Args[0] with -test.run for another
@@ -95,7 +114,7 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-func enter(t *testing.T, folder string) {
+func enter(t testing.TB, folder string) {
 	if startedBy != "" {
 		return
 	}

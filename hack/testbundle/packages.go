@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"go/ast"
+	"go/doc"
 	"go/parser"
 	"go/token"
 	"os"
@@ -60,10 +61,13 @@ type member struct {
 	files []*testFile
 }
 
-// standalone lists the packages that keep their own binary although nothing in their syntax asks for that. The tests of
-// sim/conformance read files while the binary starts, and a bundle starts in the folder of its host. Those of sim/tree
-// take long, and few edits change their result.
-var standalone = []string{"sim/conformance", "sim/tree"}
+// standalone lists the packages that keep their own binary although nothing in their syntax asks for that.
+var standalone = []string{
+	"docs", "fixtures", // an edit of a page would run a whole bundle again
+	"sim/conformance",                         // its tests read files while the binary starts, in the folder of the host
+	"sim/lockstep", "sim/lockstep/replaytest", // they embed or rebuild the Go files of their folders
+	"sim/tree", "sim/tree/goroot", // their tests take long, and few edits change the result
+}
 
 // asMember returns nil if the package keeps its own test binary.
 func (p *goPackage) asMember(rules []rule) (*member, error) {
@@ -104,11 +108,12 @@ type testFile struct {
 	text []byte
 	// external reports that the file belongs to the package with the suffix _test.
 	external bool
-	tests    []string
+	// tests and fuzzTargets are the names of functions, and examples are those with an expected output.
+	tests, fuzzTargets []string
+	examples           []*doc.Example
 	// flagCalls are the offsets of the calls that define a flag, such as flag.Bool.
 	flagCalls []int
-	// needsOwnBinary reports that the file has something that only "go test" itself runs, or that its tests copy or
-	// inspect their own binary.
+	// needsOwnBinary reports that the file has a TestMain, or that its tests copy or inspect their own binary.
 	needsOwnBinary bool
 }
 
@@ -118,11 +123,12 @@ func parseTestFile(path string) (*testFile, error) {
 		return nil, err
 	}
 	positions := token.NewFileSet()
-	syntax, err := parser.ParseFile(positions, path, text, parser.SkipObjectResolution)
+	syntax, err := parser.ParseFile(positions, path, text, parser.ParseComments|parser.SkipObjectResolution)
 	if err != nil {
 		return nil, err
 	}
 	f := &testFile{name: filepath.Base(path), text: text}
+	f.examples = slices.DeleteFunc(doc.Examples(syntax), func(e *doc.Example) bool { return e.Output == "" && !e.EmptyOutput })
 	ast.Inspect(syntax, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.FuncDecl:
@@ -148,8 +154,10 @@ var flagTypes = []string{"Bool", "Duration", "Float64", "Int", "Int64", "String"
 func (f *testFile) addFunction(name string) {
 	switch {
 	case name == "TestMain" && f.name == "bench_test.go": // it only tunes the runtime for benchmarks
-	case name == "TestMain" || strings.HasPrefix(name, "Example") || strings.HasPrefix(name, "Fuzz"):
+	case name == "TestMain":
 		f.needsOwnBinary = true
+	case strings.HasPrefix(name, "Fuzz"):
+		f.fuzzTargets = append(f.fuzzTargets, name)
 	case strings.HasPrefix(name, "Test"):
 		f.tests = append(f.tests, name)
 	}
