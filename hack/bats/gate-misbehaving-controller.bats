@@ -86,17 +86,17 @@ assert_hung() {
   run_controller locks
   assert_exit 0
   run_controller locks --plain-go
-  assert_hung 'waits for a lock' 'whose holder sleeps' small.example/ctl
+  assert_hung 'waits for a lock' 'whose holder sleeps' operator.example/ctl
 }
 
 @test "waiting on a channel created outside the bubble blocks virtual time with --plain-go" {
   run_controller receives --plain-go
-  assert_hung 'a channel that was created outside the simulated run' small.example/ctl.receives
+  assert_hung 'a channel that was created outside the simulated run' operator.example/ctl.receives
 }
 
 @test "waiting on a real socket blocks virtual time" {
   run_controller listens
-  assert_hung 'small.example/ctl.listens waits for the network'
+  assert_hung 'operator.example/ctl.listens waits for the network'
 }
 
 @test "a panic in a background goroutine fails the run and is quoted" {

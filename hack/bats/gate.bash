@@ -25,7 +25,7 @@ portmover_scenarios=$checkout/fixtures/tree/scenarios
 small_tree() {
   work="$BATS_TEST_TMPDIR/with a space"
   mkdir -p "$work/tree/ctl" "$work/patches" "$work/scenarios"
-  printf 'module small.example\n\ngo 1.24\n' >"$work/tree/go.mod"
+  printf 'module operator.example\n\ngo 1.25\n' >"$work/tree/go.mod"
   cat >"$work/tree/ctl/ctl.go" <<'END'
 package ctl
 

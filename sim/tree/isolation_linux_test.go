@@ -137,7 +137,7 @@ func allowsMounts(t *testing.T) bool {
 
 // TestIsolation builds testdata/reaching once, for all its cases.
 func TestIsolation(t *testing.T) {
-	files := map[string]string{"go.mod": "module reaching.example\n\ngo 1.25\n"}
+	files := map[string]string{"go.mod": "module operator.example\n\ngo 1.25\n"}
 	sources, _ := filepath.Glob("testdata/reaching/*.go")
 	for _, path := range sources {
 		text, err := os.ReadFile(path)

@@ -12,7 +12,7 @@ import (
 
 // noted is a project whose program creates one ConfigMap once a cloud API has answered.
 var noted = map[string]string{
-	"go.mod": "module note.example\n\ngo 1.25\n",
+	"go.mod": "module operator.example\n\ngo 1.25\n",
 	"cmd/main.go": `package main
 
 import (

@@ -1,3 +1,3 @@
-module a.example
+module operator.example
 
-go 1.26
+go 1.25
