@@ -33,5 +33,5 @@
 //   - election: leader election among the replicas of a controller.
 //
 // Only the packs, the command and the conformance tests may refer to a product, and imports between these
-// packages have no cycle. packs/architecture_test.go enforces both rules.
+// packages have no cycle. The tests of internal/util/layout enforce both rules.
 package sim

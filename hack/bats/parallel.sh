@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Deals bats files to several runs of run.sh, runs those at the same time, and prints their results as one TAP stream.
+# Divides bats files among several runs of run.sh, runs those at the same time, and prints their results as one TAP stream.
 # One run uses only one core, and would still be busy when the Go tests have ended. The flag --jobs of bats would need
 # GNU parallel.
 # usage: hack/bats/parallel.sh RUNS [BATS_FLAG...] -- FILE.bats...
@@ -15,11 +15,10 @@ files=("$@")
 outputs=$(mktemp -d)
 trap 'rm -r "$outputs"' EXIT
 
-# run_share N runs every file whose index is N modulo the number of runs.
+# run_share N runs the Nth part of the list of files, counted from 0.
 run_share() {
-  local i share=()
-  for ((i = $1; i < ${#files[@]}; i += runs)); do share+=("${files[i]}"); done
-  "$here/run.sh" ${flags[@]+"${flags[@]}"} "${share[@]}" || touch "$outputs/failed"
+  local from=$(($1 * ${#files[@]} / runs)) to=$((($1 + 1) * ${#files[@]} / runs))
+  "$here/run.sh" ${flags[@]+"${flags[@]}"} "${files[@]:from:to-from}" || touch "$outputs/failed"
 }
 
 # run_shares N runs the shares from N on, and prints their output one after the other. It uses a pipeline because tests

@@ -56,6 +56,16 @@ usual=(go git npm curl gzip tar xmllint flock setpriv script pgrep)
   assert_line --index 0 'hack/programs.sh tests'
 }
 
+@test "parallel runs of bats print one stream, and fail if any test does" {
+  local name parallel=(env -i PATH="${PATH#"$BATS_LIBEXEC:"}" HOME="$HOME" VMREPLAY="$VMREPLAY" "$checkout/hack/bats/parallel.sh" 2)
+  for name in a b c; do printf '@%s "%s" { [[ %s != c ]]; }\n' test $name $name >$name.bats; done
+  run "${parallel[@]}" -- a.bats b.bats c.bats
+  assert_failure
+  assert_equal "$(grep -v '^#' <<<"$output")" $'ok 1 a\nok 2 b\nnot ok 3 c\n1..3'
+  run "${parallel[@]}" --filter '^[ab]$' -- a.bats b.bats c.bats
+  assert_success
+}
+
 @test "every nightly bats test is in exactly one part" {
   local part files=("$checkout"/hack/bats/night-*.bats) others nightly
   mapfile -t others < <(printf '%s\n' "$checkout"/hack/bats/*.bats | grep -v /night-)

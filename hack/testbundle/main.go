@@ -22,7 +22,7 @@ func main() {
 		fmt.Fprintln(os.Stderr, "usage: testbundle FOLDER, in the root of the module; FOLDER receives the overlay")
 		os.Exit(2)
 	}
-	args, err := bundle(".", os.Args[1], vmreplay)
+	args, err := bundle(".", os.Args[1], vmreplay, registrations)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "testbundle:", err)
 		os.Exit(1)
@@ -33,21 +33,30 @@ func main() {
 // A rule puts the tests that depend on a package into the binary of a host. The host is a folder without tests of its own.
 type rule struct{ dependency, host string }
 
-// vmreplay lists the bundles; the first rule that matches applies. The tests that need no whole simulation, and those that
-// need no API server, each have a binary, so that "go test" keeps their result when an oracle or a search changes.
+// vmreplay lists the bundles; the first rule that matches applies. The tests that need no oracle, and those that
+// need no API server, each have a binary, so that "go test" keeps their result when an oracle changes.
 var vmreplay = []rule{
 	{"github.com/vmreplay/vmreplay/sim/internal/oracle/judge", "sim"},
 	{"k8s.io/kubernetes/pkg/features", "sim/internal"},
 	{"testing", "sim/internal/util"},
 }
 
-// bundle writes the overlay for the module in root into dir, and returns the arguments of "go test".
-func bundle(root, dir string, rules []rule) (args []string, _ error) {
-	packages, err := listPackages(root)
+// registrations are the files that only link the oracles into a public package. Without them, the tests that judge no run
+// do not depend on the oracles. Any other test imports them itself, or else it panics.
+var registrations = []string{"sim/oracles.go"}
+
+// bundle writes the overlay for the module in root into dir, and returns the arguments of "go test". The overlay removes
+// the files in hidden.
+func bundle(root, dir string, rules []rule, hidden []string) (args []string, _ error) {
+	o, err := newOverlay(root, dir, hidden)
 	if err != nil {
 		return nil, err
 	}
-	o, err := newOverlay(root, dir)
+	path, err := o.save()
+	if err != nil {
+		return nil, err
+	}
+	packages, err := listPackages(root, path)
 	if err != nil {
 		return nil, err
 	}
@@ -72,6 +81,6 @@ func bundle(root, dir string, rules []rule) (args []string, _ error) {
 		}
 		args = append([]string{"./" + r.host}, args...) // the longest builds start first
 	}
-	path, err := o.save()
+	path, err = o.save()
 	return append([]string{"-overlay=" + path}, args...), err
 }

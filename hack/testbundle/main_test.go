@@ -76,6 +76,7 @@ func TestFails(t *testing.T) { t.Error("planted", *update) }
 `,
 	"a/external_test.go": "package a_test\n\nimport (\"testing\"; \"m.example/a\")\n\nfunc TestExternal(t *testing.T) { _ = a.Private }\n",
 
+	"light/hidden.go":           "package light\n\nimport _ \"m.example/heavy\"\n",
 	"light/light_test.go":       "package light\n\nimport \"testing\"\n\nfunc TestLight(t *testing.T) {}\n",
 	"own/own_test.go":           heavyTest("own", "func TestMain(m *testing.M) { os.Exit(m.Run()) }"),
 	"starts/starts_test.go":     heavyTest("starts", "func TestStarts(t *testing.T) { _, _ = os.Executable() }"),
@@ -94,7 +95,7 @@ func TestABundleRunsEveryTestOfItsMembers(t *testing.T) {
 	if err := os.CopyFS(root, files); err != nil {
 		t.Fatal(err)
 	}
-	args, err := bundle(root, filepath.Join(root, ".cache"), []rule{{"m.example/heavy", "host"}})
+	args, err := bundle(root, filepath.Join(root, ".cache"), []rule{{"m.example/heavy", "host"}}, []string{"light/hidden.go"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,13 +16,19 @@ type overlay struct {
 	Replace   map[string]string
 }
 
-func newOverlay(root, dir string) (o *overlay, err error) {
+// newOverlay returns an overlay that only removes some files, whose names are relative to root.
+func newOverlay(root, dir string, hidden []string) (o *overlay, err error) {
 	o = &overlay{Replace: map[string]string{}}
 	if o.root, err = filepath.Abs(root); err != nil {
 		return nil, err
 	}
-	o.dir, err = filepath.Abs(dir)
-	return o, err
+	for _, name := range hidden {
+		o.Replace[filepath.Join(o.root, name)] = ""
+	}
+	if o.dir, err = filepath.Abs(dir); err != nil {
+		return nil, err
+	}
+	return o, os.MkdirAll(o.dir, 0o777)
 }
 
 // add adds a file, whose name is relative to the root of the module.
@@ -58,7 +64,9 @@ func (o *overlay) addBundle(host string, members []*member) error {
 			if err := o.addTestFile(folder, m.ImportPath, f); err != nil {
 				return err
 			}
-			if aliases[folder] == "" && len(f.tests)+len(f.fuzzTargets)+len(f.examples) > 0 {
+			if len(f.tests)+len(f.fuzzTargets)+len(f.examples) == 0 { // the file may still import a package for its effect
+				fmt.Fprintf(&imports, "\t_ %q\n", path.Join(m.Module.Path, folder))
+			} else if aliases[folder] == "" {
 				aliases[folder] = fmt.Sprintf("p%d", len(aliases))
 				fmt.Fprintf(&imports, "\t%s %q\n", aliases[folder], path.Join(m.Module.Path, folder))
 			}

@@ -27,8 +27,8 @@ type goPackage struct {
 	testDeps []string
 }
 
-func listPackages(root string) (all []*goPackage, _ error) {
-	list := exec.Command("go", "list", "-test", "-json=ImportPath,Name,Dir,TestGoFiles,XTestGoFiles,Deps,Module", "./...")
+func listPackages(root, overlay string) (all []*goPackage, _ error) {
+	list := exec.Command("go", "list", "-test", "-overlay="+overlay, "-json=ImportPath,Name,Dir,TestGoFiles,XTestGoFiles,Deps,Module", "./...")
 	list.Dir, list.Stderr = root, os.Stderr
 	out, err := list.Output()
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // The names of the oracles that compare runs. Other packages know an oracle of a contract only by its Traits.
@@ -49,18 +50,22 @@ func Register(d Definition) {
 	slices.SortFunc(definitions, func(a, b Definition) int { return cmp.Compare(a.Order, b.Order) })
 }
 
-// registered returns the definitions. Without any, a test would silently take each oracle for an ordinary check.
+// registered returns the definitions of all oracles.
 func registered() []Definition {
-	if len(definitions) == 0 {
-		panic("expected the definitions of the oracles, found none: import sim/internal/oracle/judge, which registers them")
-	}
+	needJudge()
 	return definitions
 }
 
-// named returns the oracle with a name, or the zero value.
+// named returns the oracle with a name, or the zero value for the name of any other check.
 func named(name string) Definition {
-	if i := slices.IndexFunc(registered(), func(d Definition) bool { return d.Name == name }); i >= 0 {
+	if i := slices.IndexFunc(definitions, func(d Definition) bool { return d.Name == name }); i >= 0 {
 		return definitions[i]
+	}
+	if evaluate == nil && slices.ContainsFunc(check.Words.Words(), func(w syntax.Word) bool {
+		o, is := w.New().(*check.Oracle)
+		return is && o.Name == name
+	}) {
+		needJudge()
 	}
 	return Definition{}
 }

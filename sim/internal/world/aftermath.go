@@ -6,9 +6,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle/judge"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 )
 
 // An ending is the state of what follows the regular end of a run: the aftermath, then the evaluation
@@ -123,13 +123,13 @@ func (w *World) finish(r *outcome) {
 	e := &w.ending
 	if e.result == nil {
 		w.result(r.Result, &e.options)
-		r.run = judge.Run{Trace: r.Trace, Events: w.timeline.done, Broken: w.isBroken()}
+		r.run = oracle.Run{Trace: r.Trace, Events: w.timeline.done, Broken: w.isBroken()}
 		return
 	}
 	e.result.Story, e.result.Variant, e.result.Seed = r.Story, r.Variant, r.Seed
 	*r.Result = *e.result
 	events := slices.DeleteFunc(slices.Clone(w.timeline.done), func(ev simrun.Event) bool { return ev.Step >= e.probe.First })
-	r.run = judge.Run{Trace: r.Trace, Events: events, Probed: true}
+	r.run = oracle.Run{Trace: r.Trace, Events: events, Probed: true}
 	e.probe.Trace = w.Engine.Trace()
 	if e.probe.Second == 0 {
 		e.probe.Second = len(e.probe.Trace.Steps)

@@ -10,7 +10,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle/judge"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -51,7 +50,7 @@ func needsProbe(c check.Check) bool {
 func (r *outcome) consult(t *testing.T, checks []check.Check, o Options) {
 	o.Value, o.Grants = nil, false
 	s := compiledOf(r.Story)
-	c := &judge.Case{
+	c := &oracle.Case{
 		Run: r.run, Scenario: r.Story.Scenario, Checks: checks, Impatient: o.Aftermath.Wait > 0 || o.inRealTime(),
 		Unanswered: slices.ContainsFunc(r.Advice, func(a simrun.Advice) bool {
 			return slices.Contains([]simrun.AdviceKind{simrun.UnansweredHost, simrun.UnsupportedProtocol, simrun.UnansweredExec, simrun.UnansweredLog, simrun.BrokenApplication}, a.Kind)
@@ -73,7 +72,7 @@ func (r *outcome) consult(t *testing.T, checks []check.Check, o Options) {
 		setting.subject = &o.Subjects[0]
 	}
 	c.Setting = setting
-	v := judge.Evaluate(c)
+	v := oracle.Evaluate(c)
 	r.Violations, r.NotCompared = v.Violations, v.NotCompared
 	for _, result := range v.Results {
 		r.Checks[slices.IndexFunc(r.Checks, func(c check.Result) bool { return c.Name == result.Name })] = result
@@ -91,14 +90,14 @@ func (s *compiled) definitionOf(apiVersion, kind string) map[string]any {
 	return nil
 }
 
-// A rerunner makes the further runs that the oracles need to judge a result. It implements judge.Rerunner.
+// A rerunner makes the further runs that the oracles need to judge a result. It implements oracle.Rerunner.
 type rerunner struct {
 	t       *testing.T
 	result  *outcome
 	options Options
 }
 
-func (re rerunner) Again(how judge.Repeat) judge.Run {
+func (re rerunner) Again(how oracle.Repeat) oracle.Run {
 	r, o := re.result, re.options
 	again := o
 	again.end, again.probe, again.Exchanges = how.End, how.Probe, o.Exchanges && how.Probe
@@ -111,13 +110,13 @@ func (re rerunner) Again(how judge.Repeat) judge.Run {
 	return r.further(runOnce(re.t, compiledOf(r.Story), r.Variant, again))
 }
 
-func (re rerunner) Fresh(folded *story.Scenario, second bool) judge.Run {
+func (re rerunner) Fresh(folded *story.Scenario, second bool) oracle.Run {
 	return re.fresh(folded, second, false)
 }
 
-func (re rerunner) Recorded(folded *story.Scenario) judge.Run { return re.fresh(folded, false, true) }
+func (re rerunner) Recorded(folded *story.Scenario) oracle.Run { return re.fresh(folded, false, true) }
 
-func (re rerunner) fresh(folded *story.Scenario, second, exchanges bool) judge.Run {
+func (re rerunner) fresh(folded *story.Scenario, second, exchanges bool) oracle.Run {
 	r, o := re.result, re.options
 	s := compiledOf(r.Story)
 	s.Story, s.spec, s.whens = simrun.NewStory(folded, s.Simulator(), s), &check.Spec{}, nil
@@ -132,7 +131,7 @@ func (re rerunner) fresh(folded *story.Scenario, second, exchanges bool) judge.R
 }
 
 // further returns a run that an oracle has asked for. If that run was aborted, the oracle's verdict is void.
-func (r *outcome) further(other *outcome) judge.Run {
+func (r *outcome) further(other *outcome) oracle.Run {
 	if other.Status == simrun.Aborted {
 		r.Status, r.Detail = simrun.Aborted, other.Detail
 	}

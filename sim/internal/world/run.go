@@ -15,7 +15,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/election"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle/judge"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -132,11 +131,11 @@ func Judge(t *testing.T, story *simrun.Story, variant string, o Options) *simrun
 // An outcome is the result of one run before its oracles are evaluated, with the run as the oracles see it.
 type outcome struct {
 	*simrun.Result
-	run judge.Run
+	run oracle.Run
 }
 
 func runOnce(t *testing.T, story *compiled, variant string, o Options) *outcome {
-	r := &outcome{Result: &simrun.Result{Story: story.Story, Variant: variant, Seed: o.Seed}, run: judge.Run{Trace: &engine.Trace{}, Broken: true}}
+	r := &outcome{Result: &simrun.Result{Story: story.Story, Variant: variant, Seed: o.Seed}, run: oracle.Run{Trace: &engine.Trace{}, Broken: true}}
 	defer story.lockGlobalRand(o.schedule(story, variant))()
 	var w *World
 	var broken error

@@ -15,7 +15,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/loop/looptest"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	_ "github.com/vmreplay/vmreplay/sim/internal/oracle/judge" // registers the oracles
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"

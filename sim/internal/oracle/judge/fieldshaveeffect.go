@@ -87,7 +87,7 @@ func (j *judge) ignoredFields(m *manifest, places []oracle.Place) (all []state.D
 	// An operator that is still working, or that backs off, catches up at any edit. So a change of the state proves no
 	// effect, and each life then includes the edit to the values of the other.
 	withEdit := len(j.compare(&state.Comparison{Expected: before, Found: j.end, Later: true})) > 0
-	lives := []Run{j.life(m, m.initial, m.final, withEdit), j.life(m, m.final, m.initial, withEdit)}
+	lives := []oracle.Run{j.life(m, m.initial, m.final, withEdit), j.life(m, m.final, m.initial, withEdit)}
 	for _, life := range lives {
 		if life.Broken || slices.ContainsFunc(life.Events, func(e simrun.Event) bool { return e.Failed }) {
 			return nil, oracle.InvalidInput
@@ -107,7 +107,7 @@ func (j *judge) ignoredFields(m *manifest, places []oracle.Place) (all []state.D
 }
 
 // life returns the run in which the user creates an object with one manifest, may edit it to another, and deletes it.
-func (j *judge) life(m *manifest, first, other map[string]any, withEdit bool) Run {
+func (j *judge) life(m *manifest, first, other map[string]any, withEdit bool) oracle.Run {
 	s := j.history.withManifest(m, first).folded(0)
 	s.Until = max(s.Until+referenceTime, j.Trace.End)
 	then := func(do event.Action) {

@@ -15,14 +15,14 @@ import (
 )
 
 // isImmutable reports whether Kubernetes forbids the update that would remove a difference from the state end.
-func (c *Case) isImmutable(d state.Diff, end state.Snapshot) bool {
+func (j *judge) isImmutable(d state.Diff, end state.Snapshot) bool {
 	if d.Field == "" || !isRestricted(d.Object.Kind, d.Field) && !jsonobj.Bool(d.FoundObject.Content(), "immutable") {
 		return false
 	}
 	if d.Object.Kind == "PersistentVolumeClaim" && d.Field == "spec.resources.requests.storage" && !isExpandable(d.FoundObject.Content(), end) {
 		return true
 	}
-	return !passesValidation(d, c.Builtin())
+	return !passesValidation(d, j.Builtin())
 }
 
 // isExpandable reports whether the class of a claim lets it grow. An admission plugin checks that, not the validation.

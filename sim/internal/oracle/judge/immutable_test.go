@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/state/statetest"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
@@ -42,7 +43,7 @@ func TestImmutableFields(t *testing.T) {
 		volume   = "spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /a}}"
 		binding  = "roleRef: {kind: ClusterRole, name: a}"
 	)
-	c := &Case{Builtin: builtin.Resources}
+	j := &judge{Case: &oracle.Case{Builtin: builtin.Resources}}
 	classes := state.StateAt(statetest.Trace(t, "user StorageClass elastic allowVolumeExpansion: true | user StorageClass rigid"), nil, 0)
 	for _, test := range []struct {
 		kind, found, edit string
@@ -96,7 +97,7 @@ func TestImmutableFields(t *testing.T) {
 				if state.Equal(d.Expected, d.Found) {
 					continue
 				}
-				if differences++; c.isImmutable(d, classes) != test.immutable {
+				if differences++; j.isImmutable(d, classes) != test.immutable {
 					t.Errorf("%s with %s: want %s immutable: %v", test.kind, test.edit, field, test.immutable)
 				}
 			}

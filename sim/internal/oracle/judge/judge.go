@@ -6,76 +6,13 @@ import (
 	"sync"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
-	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 )
-
-// A Run is what the oracles need to know of a run.
-type Run struct {
-	Trace  *engine.Trace
-	Events []simrun.Event
-	// Broken is true if the run has no end state: it hung or ended early, or a process keeps exiting or
-	// is in a loop.
-	Broken bool
-	// Probed is true if the controllers were restarted after the run. Probe is what followed, or nil if
-	// that has no end state.
-	Probed bool
-	Probe  *simrun.Probe
-}
-
-// A Repeat says how a run ends when it is repeated.
-type Repeat struct {
-	// End, if not 0, ends the run early. Wait makes it longer.
-	End, Wait time.Duration
-	// Probe restarts the controllers after that.
-	Probe bool
-}
-
-// A Rerunner makes the further runs that the oracles need to judge a run.
-type Rerunner interface {
-	// Again repeats the run.
-	Again(Repeat) Run
-	// Fresh runs a folded scenario without faults. The second reference run has another seed and other latencies.
-	Fresh(folded *story.Scenario, second bool) Run
-	// Recorded is like the first reference run, and also records the content of requests and calls.
-	Recorded(folded *story.Scenario) Run
-}
-
-// A Case is a run to evaluate, with the means to make further ones.
-type Case struct {
-	Run
-	Scenario *story.Scenario
-	// Checks are the scenario's checks that apply to the run. Only those of oracles are evaluated.
-	Checks []check.Check
-	// Unanswered is true if the controllers asked for something that no stub provides.
-	Unanswered bool
-	// Faulted is true if the run has injected faults or delayed informers.
-	Faulted bool
-	// Impatient judges the state at the end of the run, without waiting whether it heals.
-	Impatient bool
-	// Definition returns the CRD of a kind, or nil. It may be nil itself.
-	Definition func(apiVersion, kind string) map[string]any
-	// Builtin returns the kinds of Kubernetes, whose validation decides whether a field is immutable.
-	Builtin func() []kind.Resource
-	Rerunner
-	// References caches the results of Fresh. Setting is a comparable value that stands for the inputs
-	// of Fresh other than its arguments.
-	References *oracle.References
-	Setting    any
-}
-
-// A Verdict is the result of all oracles for one run.
-type Verdict struct {
-	Results     []check.Result
-	Violations  []simrun.Violation
-	NotCompared []simrun.Exemption
-}
 
 // patience is how long after the end of a run a difference must last. That covers a periodic reconcile
 // every five minutes, the kubelet's longest back-off, and the eviction of pods from a lost node.
@@ -86,7 +23,7 @@ const maxDifferences = 5
 
 // A judge evaluates one run. It makes further runs only when they are needed, and each once.
 type judge struct {
-	*Case
+	*oracle.Case
 	ledger      *state.Ledger
 	history     *userHistory
 	end         state.Snapshot
@@ -99,11 +36,13 @@ type judge struct {
 	correction  *simrun.Probe         // the restart that made those writes
 }
 
-// Evaluate holds a run against the oracles among its checks.
-func Evaluate(c *Case) (v Verdict) {
+func init() { oracle.RegisterJudge(evaluate) }
+
+// evaluate implements oracle.Evaluate.
+func evaluate(c *oracle.Case) (v oracle.Verdict) {
 	j := newJudge(c)
 	for _, o := range oracles {
-		checks := c.checksOf(o.Name)
+		checks := j.checksOf(o.Name)
 		if len(checks) == 0 {
 			continue
 		}
@@ -145,8 +84,8 @@ func Evaluate(c *Case) (v Verdict) {
 }
 
 // checksOf returns the checks that ask for the named oracle.
-func (c *Case) checksOf(name string) []check.Check {
-	return slices.DeleteFunc(slices.Clone(c.Checks), func(c check.Check) bool {
+func (j *judge) checksOf(name string) []check.Check {
+	return slices.DeleteFunc(slices.Clone(j.Checks), func(c check.Check) bool {
 		demand, ok := c.Demand.(*check.Oracle)
 		return !ok || demand.Name != name
 	})
@@ -162,7 +101,7 @@ func expectedObjects(diffs []state.Diff) map[string]map[string]any {
 	return all
 }
 
-func newJudge(c *Case) *judge {
+func newJudge(c *oracle.Case) *judge {
 	var processes []string
 	for _, controller := range c.Scenario.Controllers {
 		processes = append(processes, controller.Name)
@@ -175,7 +114,7 @@ func newJudge(c *Case) *judge {
 		if c.Impatient {
 			return j.ledger
 		}
-		if run := c.Again(Repeat{Wait: patience}); !run.Broken {
+		if run := c.Again(oracle.Repeat{Wait: patience}); !run.Broken {
 			return state.NewLedger(run.Trace, processes)
 		}
 		return nil
@@ -184,7 +123,7 @@ func newJudge(c *Case) *judge {
 		if c.Probed {
 			return c.Probe
 		}
-		return c.Again(Repeat{Probe: true}).Probe
+		return c.Again(oracle.Repeat{Probe: true}).Probe
 	})
 	return j
 }

@@ -31,7 +31,7 @@ func (j *judge) missedWork() ([]state.Diff, simrun.Reason) {
 	}
 	diffs, reason := j.changedByRestart(probe, 0)
 	if at := j.beforeTimeout(); len(diffs) == 0 && at > 0 {
-		if probe = j.Again(Repeat{End: at, Probe: true}).Probe; probe != nil {
+		if probe = j.Again(oracle.Repeat{End: at, Probe: true}).Probe; probe != nil {
 			diffs, reason = j.changedByRestart(probe, at)
 		}
 	}
@@ -98,7 +98,7 @@ func (j *judge) changedByRestart(p *simrun.Probe, end time.Duration) ([]state.Di
 	if !anyByOperator(diffs) {
 		return nil, ""
 	}
-	control := j.Again(Repeat{End: end, Wait: longestBackoff})
+	control := j.Again(oracle.Repeat{End: end, Wait: longestBackoff})
 	if control.Broken {
 		return nil, oracle.Unfinished
 	}

@@ -1,4 +1,4 @@
-package packs_test
+package layout
 
 import (
 	"io/fs"
@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	_ "github.com/vmreplay/vmreplay/sim/internal/oracle/judge" // registers the oracles
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -23,11 +24,11 @@ func TestContractOraclesAreNamedInTwoFiles(t *testing.T) {
 	if len(keywords) == 0 {
 		t.Fatal("want some oracles of contracts among the keywords of checks, found none")
 	}
-	err := fs.WalkDir(os.DirFS(".."), ".", func(file string, _ fs.DirEntry, err error) error {
+	err := fs.WalkDir(os.DirFS(simDir), ".", func(file string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(file, ".go") || strings.HasSuffix(file, "_test.go") {
 			return err
 		}
-		content, err := os.ReadFile("../" + file)
+		content, err := os.ReadFile(simDir + "/" + file)
 		text := strings.ToLower(string(content))
 		for name, keyword := range keywords {
 			if strings.Contains(text, name) || strings.Contains(text, keyword) {
@@ -42,6 +43,16 @@ func TestContractOraclesAreNamedInTwoFiles(t *testing.T) {
 	for name, keyword := range keywords {
 		if want := []string{"internal/oracle/judge/" + keyword + ".go", "story/check/oracles.go"}; !slices.Equal(files[name], want) {
 			t.Errorf("%s is named in %v, want only %v: declare a property in oracle.Traits or oracle.Breach instead", name, files[name], want)
+		}
+	}
+}
+
+// A program that imports only one public package must still get the oracles, if that package can reach them.
+func TestPublicPackagesLinkTheOracles(t *testing.T) {
+	for dir, p := range listPackages(t) {
+		isPublic := !slices.Contains(strings.Split(dir, "/"), "internal")
+		if isPublic && slices.Contains(p.Deps, simPath+"/internal/oracle") && !slices.Contains(p.Deps, simPath+"/internal/oracle/judge") {
+			t.Errorf("sim/%s depends on package oracle, but not on oracle/judge: import that as sim/oracles.go does", dir)
 		}
 	}
 }

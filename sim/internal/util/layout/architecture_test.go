@@ -1,4 +1,4 @@
-package packs_test
+package layout
 
 import (
 	"bytes"
@@ -17,7 +17,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
-const simPath = "github.com/vmreplay/vmreplay/sim"
+// simPath is the import path of package sim, and simDir is its folder.
+const simPath, simDir = "github.com/vmreplay/vmreplay/sim", "../../.."
 
 // productAware lists the components that may name a product or import a product's packages.
 var productAware = []string{"packs", "cmd", "conformance", "scenario"}
@@ -95,11 +96,11 @@ func productWords() (words []string, _ *regexp.Regexp) {
 // not in productAware.
 func TestGeneralPackagesNameNoProduct(t *testing.T) {
 	words, products := productWords()
-	err := fs.WalkDir(os.DirFS(".."), ".", func(name string, _ fs.DirEntry, err error) error {
+	err := fs.WalkDir(os.DirFS(simDir), ".", func(name string, _ fs.DirEntry, err error) error {
 		if err != nil || slices.Contains(productAware, componentOf(path.Dir(name))) || path.Ext(name) != ".go" {
 			return err
 		}
-		text, err := os.ReadFile("../" + name)
+		text, err := os.ReadFile(simDir + "/" + name)
 		lower := strings.ToLower(string(text))
 		if !slices.ContainsFunc(words, func(word string) bool { return strings.Contains(lower, word) }) {
 			return err // the pattern is much slower
@@ -129,7 +130,7 @@ type listedPackage struct {
 }
 
 var goList = sync.OnceValues(func() (map[string]*listedPackage, error) {
-	out, err := exec.Command("go", "list", "-json=ImportPath,Dir,GoFiles,Imports,Deps", "../...").Output()
+	out, err := exec.Command("go", "list", "-json=ImportPath,Dir,GoFiles,Imports,Deps", simDir+"/...").Output()
 	all := map[string]*listedPackage{}
 	for listed := json.NewDecoder(bytes.NewReader(out)); err == nil && listed.More(); {
 		p := &listedPackage{}
@@ -268,7 +269,7 @@ func TestLightPackagesStayLight(t *testing.T) {
 func TestScriptedTestsStayLight(t *testing.T) {
 	args := []string{"list", "-test", "-f", `{{.ImportPath}} {{join .Deps " "}}`}
 	for _, dir := range lightTests {
-		args = append(args, "../"+dir)
+		args = append(args, simDir+"/"+dir)
 	}
 	out, err := exec.Command("go", args...).Output()
 	if err != nil {

@@ -1,4 +1,4 @@
-package packs_test
+package layout
 
 import (
 	"cmp"
@@ -69,7 +69,7 @@ func TestOnlyPackageFindingsMakesFindings(t *testing.T) {
 	if file, err := parser.ParseFile(files, "", sample, 0); err != nil || len(findingLiterals(file)) != 2 {
 		t.Fatalf("want two literals to be found in %s: %v", sample, err)
 	}
-	err := filepath.WalkDir("..", func(name string, entry fs.DirEntry, err error) error {
+	err := filepath.WalkDir(simDir, func(name string, entry fs.DirEntry, err error) error {
 		if err == nil && entry.Name() == "testdata" {
 			return fs.SkipDir
 		}

@@ -1,4 +1,4 @@
-package packs_test
+package layout
 
 import (
 	"errors"
@@ -30,7 +30,7 @@ func rankOf(dir string) int {
 }
 
 func TestFoldersAreListedAndExplained(t *testing.T) {
-	entries, err := os.ReadDir("../internal")
+	entries, err := os.ReadDir(simDir + "/internal")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,7 +40,7 @@ func TestFoldersAreListedAndExplained(t *testing.T) {
 		}
 	}
 	for _, folder := range folders {
-		if _, err := os.Stat("../internal/" + folder + "/doc.go"); err != nil {
+		if _, err := os.Stat(simDir + "/internal/" + folder + "/doc.go"); err != nil {
 			t.Errorf("expected a doc.go that explains the folder: %v", err)
 		}
 	}

@@ -1,12 +1,16 @@
-package packs_test
+// These tests hold the built-in controllers against the oracles. They have their own package, so that an edit to an oracle
+// does not repeat the other tests of the packs.
+package oracles_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	_ "github.com/vmreplay/vmreplay/sim/internal/oracle/judge" // registers the oracles
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -15,7 +19,7 @@ import (
 // withOracles returns a built-in scenario with the five oracles in place of its checks.
 func withOracles(t *testing.T, path string, until time.Duration) *sim.Story {
 	t.Helper()
-	all, err := packs.Simulator().Load("../../scenarios/" + path + ".yaml")
+	all, err := packs.Simulator().Load("../../../scenarios/" + path + ".yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,11 +49,11 @@ func TestOraclesFindTheProductsBugs(t *testing.T) {
 		s := withOracles(t, test.path, test.until)
 		r := sim.Judge(t, s, "none", sim.Options{Exchanges: true})
 		if r.Status != sim.Judged || !slices.Equal(r.Failed(), []string{test.fails}) {
-			t.Fatalf("want only %s to fail: %s", test.fails, summary(r))
+			t.Fatalf("want only %s to fail, found %s %s %+v", test.fails, r.Status, r.Detail, r.Checks)
 		}
-		wantLines(t, checkResult(t, r, test.fails).Message, test.lines...)
+		wantLines(t, r.Checks[slices.IndexFunc(r.Checks, func(c check.Result) bool { return c.Name == test.fails })].Message, test.lines...)
 		if r := sim.Run(t, s, test.fixed, sim.Options{}); r.Red() || len(r.NotCompared) > 0 {
-			t.Errorf("want every oracle to apply and hold: %s", summary(r))
+			t.Errorf("want every oracle to apply and hold, found %s %s %+v", r.Status, r.Detail, r.Checks)
 		}
 	}
 }
@@ -74,5 +78,14 @@ func TestSearchWithOnlyOracles(t *testing.T) {
 	}
 	if report := find("wake"); len(report.Findings) > 0 {
 		t.Errorf("got a finding for the fixed controller:\n%s", report.FindingText(&report.Findings[0]))
+	}
+}
+
+func wantLines(t *testing.T, text string, lines ...string) {
+	t.Helper()
+	for _, l := range lines {
+		if !strings.Contains(text, l) {
+			t.Errorf("%q is not in\n%s", l, text)
+		}
 	}
 }

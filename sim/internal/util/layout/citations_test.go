@@ -1,4 +1,4 @@
-package packs_test
+package layout
 
 import (
 	"io/fs"
@@ -13,7 +13,7 @@ import (
 )
 
 // repository is the source tree that is searched for references to documents.
-var repository = os.DirFS("../..")
+var repository = os.DirFS(simDir + "/..")
 
 var (
 	// citation matches a document name followed by a heading anchor. A link within a document may
