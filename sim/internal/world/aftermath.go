@@ -6,9 +6,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 )
 
 // An ending is the state of what follows the regular end of a run: the aftermath, then the evaluation

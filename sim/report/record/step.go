@@ -1,9 +1,9 @@
 package record
 
 import (
-	"slices"
 	"bytes"
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"

@@ -31,7 +31,7 @@ type registration struct {
 var oracles []registration
 
 // register adds an oracle. Its result lets a file call it in a declaration.
-func register(d oracle.Definition, r rule) struct{} {
+func register(d oracle.Definition, r rule) struct{} { //nolint:unparam // a declaration needs a result, and discards it
 	oracle.Register(d)
 	oracles = append(oracles, registration{d, r})
 	slices.SortFunc(oracles, func(a, b registration) int { return cmp.Compare(a.Order, b.Order) })
