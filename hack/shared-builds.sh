@@ -8,7 +8,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-builders=(sim/tree/{build,debug,dependencies,fakes,gocommand,handlers,inject,instrument*,ordinary,patch_apply}.go sim/internal/operator/coverage/block/*.go)
+builders=(sim/tree/{build,build_flags,debug,dependencies,fakes,gocommand,handlers,inject,instrument*,ordinary,patch_apply}.go sim/internal/operator/coverage/block/*.go)
 key=$(printf '%s\n' "${builders[@]}" | grep -v _test.go | LC_ALL=C sort | xargs cat | git hash-object --stdin)
 all=${XDG_CACHE_HOME:-$HOME/.cache}/vmreplay-tests
 builds=$all/${key:0:16}

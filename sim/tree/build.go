@@ -137,13 +137,7 @@ func (b *builder) compileOnce(replace map[string]string, out string) (overlay st
 	if overlay, err = b.overlay(replace); err != nil {
 		return "", err
 	}
-	args := []string{"-overlay=" + overlay}
-	for _, lean := range []string{"-ldflags=-s -w", "-gcflags=all=-dwarf=false"} { // stack traces need no debug information, and omitting it halves the link time
-		if name, _, _ := strings.Cut(lean, "="); !b.userSetsFlag(name) {
-			args = append(args, lean)
-		}
-	}
-	args = slices.Concat(args, b.tree.buildFlags(), flags)
+	args := slices.Concat([]string{"-overlay=" + overlay}, b.tree.leanFlags(), b.tree.buildFlags(), flags)
 	debug, err := b.debugFlags(args, replace)
 	if err != nil {
 		return overlay, err
@@ -167,17 +161,6 @@ func restoreFileNames(text string, names map[string]string) string {
 		}
 	}
 	return strings.Join(lines, "\n")
-}
-
-// userSetsFlag reports whether GOFLAGS or the tree's flags already set a build flag.
-func (b *builder) userSetsFlag(name string) bool {
-	return hasFlag(append(strings.Fields(os.Getenv("GOFLAGS")), b.tree.Flags...), name)
-}
-
-func hasFlag(flags []string, name string) bool {
-	return slices.ContainsFunc(flags, func(flag string) bool {
-		return strings.HasPrefix("-"+strings.TrimLeft(flag, `-'"`), name)
-	})
 }
 
 // checkBindingPackage checks that the binding belongs to the controller's package.

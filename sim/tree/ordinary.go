@@ -71,7 +71,7 @@ func (b *builder) buildOrdinary(patches []Patch, out string) error {
 		return err
 	}
 	args := []string{"build", "-o=" + out, "-overlay=" + overlay, "-buildvcs=false"}
-	if !b.userSetsFlag("-ldflags") {
+	if !b.tree.userSetsFlag("-ldflags") {
 		args = append(args, "-ldflags=-s -w")
 	}
 	_, err = b.tree.run(append(append(args, b.tree.buildFlags()...), ".")...)
