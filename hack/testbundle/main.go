@@ -12,6 +12,7 @@
 package main
 
 import (
+	"slices"
 	"fmt"
 	"os"
 	"strings"
@@ -37,13 +38,20 @@ type rule struct{ dependency, host string }
 // need no API server, each have a binary, so that "go test" keeps their result when an oracle changes.
 var vmreplay = []rule{
 	{"github.com/vmreplay/vmreplay/sim/internal/oracle/judge", "sim"},
-	{"k8s.io/kubernetes/pkg/features", "sim/internal"},
+	{"k8s.io/kubernetes/pkg/features", "sim/packs/internal"}, // from there, it may import the packs' internal packages
 	{"testing", "sim/internal/util"},
 }
 
+// longest is the package whose tests take longest. They start first, or else they would end long after all others.
+const longest = "./sim/cmd/vmreplay"
+
+// replacesGlobals is the package that changes client-go's feature gates for the rest of a process. The members that do not
+// depend on it run first.
+const replacesGlobals = "github.com/vmreplay/vmreplay/sim/internal/world"
+
 // registrations are the files that only link the oracles into a public package. Without them, the tests that judge no run
 // do not depend on the oracles. Any other test imports them itself, or else it panics.
-var registrations = []string{"sim/oracles.go"}
+var registrations = []string{"sim/oracles.go", "sim/tree/operator/oracles.go"}
 
 // bundle writes the overlay for the module in root into dir, and returns the arguments of "go test". The overlay removes
 // the files in hidden.
@@ -76,10 +84,16 @@ func bundle(root, dir string, rules []rule, hidden []string) (args []string, _ e
 		if len(members[r.host]) == 0 {
 			continue
 		}
-		if err := o.addBundle(r.host, members[r.host]); err != nil {
+		isLate := func(m *member) bool { return slices.Contains(m.testDeps, replacesGlobals) }
+		early := slices.DeleteFunc(slices.Clone(members[r.host]), isLate)
+		late := slices.DeleteFunc(members[r.host], func(m *member) bool { return !isLate(m) })
+		if err := o.addBundle(r.host, append(early, late...)); err != nil {
 			return nil, err
 		}
-		args = append([]string{"./" + r.host}, args...) // the longest builds start first
+		args = append([]string{"./" + r.host}, args...)
+	}
+	if i := slices.Index(args, longest); i >= 0 {
+		args = slices.Insert(slices.Delete(args, i, i+1), 0, longest)
 	}
 	path, err = o.save()
 	return append([]string{"-overlay=" + path}, args...), err
