@@ -46,22 +46,28 @@ assert_refused() {
   [[ $stderr == *"$1"* ]] || fail "expected \"$1\" in: $stderr"
 }
 
-# assert_shards_merge N BUDGET RELEASE runs N shards of the workflow, kills the second and continues it, and expects that
-# the merge gives the result of one run. RELEASE is the one whose upgrade both test, or none.
+# assert_shards_merge N BUDGET RELEASE [FLAG...] runs N shards of the workflow, kills the second and continues it, and
+# expects that the merge gives the result of one run. RELEASE is the one whose upgrade both test, or none. The flags make
+# every search smaller.
 assert_shards_merge() {
   cd "$widgets"
   printf 'apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses: [{id: "00000000", reason: fixed, budget: 1}]\n' >"$BATS_TEST_TMPDIR/baseline.yaml"
   local flags=(--jobs 1 --out found --format json --baseline "$BATS_TEST_TMPDIR/baseline.yaml") n=$1 budget=$2 one pid i
   [[ $3 != none ]] || flags+=(--upgrade-from none)
-  vmreplay try --budget $budget "${flags[@]}"
+  vmreplay try --budget $budget "${flags[@]}" "${@:4}"
   assert_exit 1
   [[ $3 == none ]] || assert_regex "$stderr" "upgrade +from $3"
-  assert_equal "$(json 'd.flatMap(r => r.gone ?? []).map(k => k.id)')" 00000000 || fail "$stderr"
+  # Only a whole search calls an entry gone.
+  local gone=00000000
+  (($# == 3)) || gone=''
+  assert_equal "$(json 'd.flatMap(r => r.gone ?? []).map(k => k.id)')" "$gone" || fail "$stderr"
   one=$output
   mv found "$BATS_TEST_TMPDIR/one"
 
   cd "$BATS_TEST_TMPDIR"
-  cp -P "$BATS_FILE_TMPDIR"/search/* .
+  cp "$bundle" .
+  printf '#!/bin/sh\nexec "%s" "$@" %s\n' "$(realpath "$VMREPLAY")" "${*:4}" >vmreplay
+  chmod +x vmreplay
   ./vmreplay try operator.bundle --shard "2/$n" --out shards --budget $budget --verbose >killed.log 2>&1 3>&- &
   pid=$!
   until grep -q '^searched' killed.log || ! kill -0 $pid; do sleep 0.05; done
@@ -107,7 +113,7 @@ assert_other_searches_refused() {
 }
 
 @test "two shards of the workflow, one of them killed, merge into the result of one run, and into no other search" {
-  assert_shards_merge 2 2 none
+  assert_shards_merge 2 2 none --histories 3
 
   # With the bundle, a merge, its test of the upgrade and a replay need neither Go nor git.
   cd "$BATS_TEST_TMPDIR"

@@ -23,6 +23,13 @@ setup() {
   cp -r fixtures/tree "$HOME/portmover"
 }
 
+# use_compiled_versions gives the example controller the module versions that other tests have compiled. Only that of logr
+# differs, and nearly every library imports it. The nightly tests keep the old version.
+use_compiled_versions() {
+  cp "$checkout"/fixtures/tree/go.{mod,sum} fixtures/tree/
+  cp "$checkout"/fixtures/tree/go.{mod,sum} "$HOME/portmover/"
+}
+
 # line START prints the one command of the old README that starts with START.
 line() {
   local found
@@ -119,6 +126,7 @@ assert_note() {
 }
 
 @test "464d807: bind, run and explore work on one scenario of a source tree" {
+  use_compiled_versions
   mkdir scenarios
   cp fixtures/tree/scenarios/target-pod-not-created.yaml scenarios/
   cp -r fixtures/patches .
@@ -139,6 +147,7 @@ assert_note() {
 }
 
 @test "464d807: gate prints the verdicts in its README" {
+  use_compiled_versions
   # The name of a binding is part of a binary. With one name, all commands share their binaries.
   cp fixtures/bindings/portmover_test.go.txt binding_test.go
   old_command 'hack/gate.sh --tree fixtures/tree ' 0 '--binding binding_test.go'
