@@ -42,8 +42,8 @@ var vmreplay = []rule{
 	{"testing", "sim/internal/util"},
 }
 
-// longest is the package whose tests take longest. They start first, or else they would end long after all others.
-const longest = "./sim/cmd/vmreplay"
+// serial lists the packages whose tests take minutes on one core. They start first, or else the other core would be idle at the end.
+var serial = []string{"./sim/cmd/vmreplay", "./sim/tree"}
 
 // replacesGlobals is the package that changes client-go's feature gates for the rest of a process. The members that do not
 // depend on it run first.
@@ -84,17 +84,19 @@ func bundle(root, dir string, rules []rule, hidden []string) (args []string, _ e
 		if len(members[r.host]) == 0 {
 			continue
 		}
-		isLate := func(m *member) bool { return slices.Contains(m.testDeps, replacesGlobals) }
-		early := slices.DeleteFunc(slices.Clone(members[r.host]), isLate)
-		late := slices.DeleteFunc(members[r.host], func(m *member) bool { return !isLate(m) })
-		if err := o.addBundle(r.host, append(early, late...)); err != nil {
+		ordered := moveToFront(members[r.host], func(m *member) bool { return !slices.Contains(m.testDeps, replacesGlobals) })
+		if err := o.addBundle(r.host, ordered); err != nil {
 			return nil, err
 		}
 		args = append([]string{"./" + r.host}, args...)
 	}
-	if i := slices.Index(args, longest); i >= 0 {
-		args = slices.Insert(slices.Delete(args, i, i+1), 0, longest)
-	}
+	args = moveToFront(args, func(arg string) bool { return slices.Contains(serial, arg) })
 	path, err = o.save()
 	return append([]string{"-overlay=" + path}, args...), err
+}
+
+// moveToFront returns the items that match, followed by the others.
+func moveToFront[T any](items []T, matches func(T) bool) []T {
+	front := slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !matches(item) })
+	return append(front, slices.DeleteFunc(slices.Clone(items), matches)...)
 }
