@@ -12,9 +12,9 @@
 package main
 
 import (
-	"slices"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 )
 

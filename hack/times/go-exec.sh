@@ -7,8 +7,13 @@ source "$here/record.bash"
 
 # go test caches a result only if it finds this log of the test's inputs beside the binary, and
 # with -exec it does not ask for the log itself.
-"$1" "-test.testlogfile=${1%/*}/testlog.txt" "${@:2}"
+log=${1%/*}/testlog.txt checkout=${here%/hack/times}
+"$1" "-test.testlogfile=$log" "${@:2}"
 status=$?
+# Some tests look for the root of a repository, and so read the time of .git, which every git status changes.
+if [[ -s $log ]]; then
+  grep -avxF -e "stat $checkout/.git" -e "open $checkout" "$log" >"$log.kept" && mv "$log.kept" "$log"
+fi
 package=$(pwd -P)
-record_cpu_time package "${package#"${here%/hack/times}/"}"
+record_cpu_time package "${package#"$checkout/"}"
 exit "$status"
