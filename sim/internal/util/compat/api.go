@@ -65,17 +65,12 @@ func (a *API) Breaks(released Listing) []Break {
 // fields and methods of internal types that users reach through an alias or a signature.
 func (a *API) Additions(released Listing) (names []string) {
 	for name := range a.list(released.definesType, true) {
-		if _, known := released[name]; !known && !nameless.MatchString(name) && !a.hasOnlyTests(name) {
+		if _, known := released[name]; !known && !nameless.MatchString(name) {
 			names = append(names, name)
 		}
 	}
 	slices.Sort(names)
 	return names
-}
-
-// hasOnlyTests reports whether an item of a listing is a package that declares nothing, as a folder of tests does.
-func (a *API) hasOnlyTests(name string) bool {
-	return slices.ContainsFunc(a.packages, func(p *types.Package) bool { return a.path(p) == name && p.Scope().Len() == 0 })
 }
 
 // nameless matches the items of a listing that are not Go names: a property, such as "T ==" or

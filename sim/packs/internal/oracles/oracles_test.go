@@ -19,7 +19,7 @@ import (
 // withOracles returns a built-in scenario with the five oracles in place of its checks.
 func withOracles(t *testing.T, path string, until time.Duration) *sim.Story {
 	t.Helper()
-	all, err := packs.Simulator().Load("../../../scenarios/" + path + ".yaml")
+	all, err := packs.Simulator().Load("../../../../scenarios/" + path + ".yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
