@@ -104,9 +104,6 @@ func (m *mounts) isHidden(name string) bool {
 	return slices.ContainsFunc(m.hidden, func(folder string) bool { return isBelow(name, folder) })
 }
 
-// exists reports whether the host has a file. Package os would map the path again.
-func exists(hostPath string) bool { return syscall.Lstat(hostPath, new(syscall.Stat_t)) == nil }
-
 // absent returns a host path at which there is no file. It is the same in every run, because programs
 // copy errors into objects.
 func absent(name string) string { return filepath.Join("/nonexistent", name) }

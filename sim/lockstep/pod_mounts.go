@@ -157,18 +157,18 @@ func (m *mounts) file(name, content string) error {
 		m.hostPaths[folder] = m.mounted(folder)
 	}
 	// The file replaces a folder of certificates with the same name.
-	return cmp.Or(os.RemoveAll(there), os.MkdirAll(filepath.Dir(there), 0o755), os.WriteFile(there, []byte(content), 0o600))
+	return cmp.Or(os.RemoveAll(there), makeHostFolder(filepath.Dir(there)), writeHostFile(there, content))
 }
 
 func (m *mounts) folder(path string, files map[string]string) error {
 	if path = m.inWorkingDir(path); m.hostPaths[path] == "" {
 		m.hostPaths[path] = m.mounted(path)
 	}
-	if err := os.MkdirAll(m.hostPaths[path], 0o755); err != nil {
+	if err := makeHostFolder(m.hostPaths[path]); err != nil {
 		return err
 	}
 	for name, content := range files {
-		if err := os.WriteFile(filepath.Join(m.hostPaths[path], name), []byte(content), 0o600); err != nil {
+		if err := writeHostFile(filepath.Join(m.hostPaths[path], name), content); err != nil {
 			return err
 		}
 	}
