@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"runtime/metrics"
 
+	_ "github.com/vmreplay/vmreplay/sim/internal/util/quietstart" // until limitMemory takes over
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
