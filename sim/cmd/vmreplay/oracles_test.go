@@ -1,6 +1,7 @@
-// These tests hold the built-in controllers against the oracles. They have their own package, so that an edit to an oracle
-// does not repeat the other tests of the packs.
-package oracles_test
+package main
+
+// These tests hold the built-in controllers against the oracles. They are not among the tests of the packs, which an edit
+// to an oracle would then repeat, and this test binary links both already.
 
 import (
 	"slices"
@@ -10,7 +11,6 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	_ "github.com/vmreplay/vmreplay/sim/internal/oracle/judge" // registers the oracles
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -19,7 +19,7 @@ import (
 // withOracles returns a built-in scenario with the five oracles in place of its checks.
 func withOracles(t *testing.T, path string, until time.Duration) *sim.Story {
 	t.Helper()
-	all, err := packs.Simulator().Load("../../../../scenarios/" + path + ".yaml")
+	all, err := packs.Simulator().Load("../../../scenarios/" + path + ".yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
