@@ -24,6 +24,8 @@ export GOCACHE := $(shell go env GOCACHE)
 # only near a memory limit, which few packages reach.
 COMPILE_ONLY := $(if $(GOGC)$(GOMEMLIMIT),,GOGC=off GOMEMLIMIT=2GiB)
 check lint test-go test-race conformance: export GOGC ?= 400
+# When two compilers share two cores, each of them needs a tenth less CPU time with one thread than with two.
+ONE_THREAD := $(if $(filter 2,$(shell nproc 2>/dev/null)),GOMAXPROCS=1)
 
 GO ?= go
 
@@ -65,8 +67,8 @@ LINT := $(CACHE)/bin/golangci-lint-$(LINT_KEY)
 
 # `make test` runs its parts in parallel, including lint and test-race if they are named with it. The parts wait for
 # `build`, or each would compile the shared dependencies itself, and `build` waits for the check of the programs. nice
-# gives the CPU first to the conformance tests, which run in real time, then to the other tests, and last to
-# work without deadlines.
+# gives the CPU first to the conformance tests, which run in real time. The Go tests come next, because one of their
+# packages takes minutes on one core, whereas the bats tests can use both cores at the end. Work without deadlines is last.
 ifeq ($(filter test clean,$(MAKECMDGOALS)),test)
 JOBS ?= 3
 MAKEFLAGS += --jobs=$(JOBS)
@@ -76,6 +78,7 @@ else
 .NOTPARALLEL:
 endif
 NICE := nice -n 5
+NICE_BATS := nice -n 8
 NICE_IDLE := nice -n 19
 
 # $(MEASURE)PART COMMAND runs a command and records its CPU time for `make times`.
@@ -87,7 +90,7 @@ TEST_ENV = VMREPLAY_UNDER_TEST="$(CURDIR)/bin/vmreplay" SHARED_BUILDS="$$(hack/s
 # .ci/run. A skipped test fails the target, and so does a run without tests. The linter runs go vet.
 define go-test
 @mkdir -p $(RESULTS)
-@status=0; $(3) $(MEASURE)$(1) $(GO) test -vet=off -ldflags='-s -w' -timeout 60m -exec '"$(CURDIR)/hack/times/go-exec.sh"' -json $(2) | \
+@status=0; $(ONE_THREAD) $(3) $(MEASURE)$(1) $(GO) test $(if $(ONE_THREAD),-p=2) -vet=off -ldflags='-s -w' -timeout 60m -exec '"$(CURDIR)/hack/times/go-exec.sh"' -json $(2) | \
   $(GOTESTSUM) --format pkgname-and-test-fails --hide-summary=skipped --jsonfile $(RESULTS)/$(1).json --raw-command -- cat | \
   tee $(RESULTS)/$(1).log || status=$$?; grep ^DONE $(RESULTS)/$(1).log >$(RESULTS)/$(1).txt; exit $$status
 @! grep '"Action":"skip".*"Test":' $(RESULTS)/$(1).json || { echo "$(1): expected every test to run, found skipped tests"; false; }
@@ -165,14 +168,14 @@ conformance: $(GOTESTSUM) servers ## compare the simulation with real Kubernetes
 .PHONY: test-bats
 test-bats: programs build $(if $(BATS_FILTER),first-build) $(BATS) $(BROWSER) ## bats tests of the command line and of the HTML report in a browser (BATS_FILES=hack/bats/cli.bats for all tests of a file)
 	@mkdir -p $(RESULTS)
-	@status=0; VMREPLAY=$(CURDIR)/bin/vmreplay $(NICE) $(MEASURE)bats hack/bats/parallel.sh $(if $(filter 1,$(JOBS)),1,2) $(BATS_FILTER) -- $(BATS_FILES) | tee $(RESULTS)/bats.tap || status=$$?; \
+	@status=0; VMREPLAY=$(CURDIR)/bin/vmreplay $(NICE_BATS) $(MEASURE)bats hack/bats/parallel.sh $(if $(filter 1,$(JOBS)),1,2) $(BATS_FILTER) -- $(BATS_FILES) | tee $(RESULTS)/bats.tap || status=$$?; \
 	awk '/^ok /{ok++} /^not ok /{bad++} END{printf "bats: %d passed, %d failed\n", ok, bad}' $(RESULTS)/bats.tap | tee $(RESULTS)/bats.txt; exit $$status
 	@! grep -iE '^ok .* # skip' $(RESULTS)/bats.tap
 	@hack/gate/every-test-ran.sh <(sed '$(if $(BATS_FILTER),/^# bats test_tags=night$$/{N;d;})' $(BATS_FILES)) <$(RESULTS)/bats.tap
 
 .PHONY: first-build
 first-build: build
-	@hack/bats/first-build.sh
+	@$(ONE_THREAD) hack/bats/first-build.sh
 
 .PHONY: programs
 programs:
@@ -269,11 +272,11 @@ clean: ## remove everything that the targets above created
 	rm -rf bin out $(CACHE) hack/bats/node_modules hack/browser/node_modules
 
 $(GOTESTSUM): hack/gotestsum/go.mod hack/gotestsum/go.sum
-	cd hack/gotestsum && $(GO) build -ldflags='-s -w' -o $(CURDIR)/$@ gotest.tools/gotestsum
+	cd hack/gotestsum && $(ONE_THREAD) $(GO) build -ldflags='-s -w' -o $(CURDIR)/$@ gotest.tools/gotestsum
 	@touch $@
 
 $(DELVE): hack/delve/go.mod hack/delve/go.sum
-	cd hack/delve && $(GO) build -ldflags='-s -w' -o $(CURDIR)/$@ github.com/go-delve/delve/cmd/dlv
+	cd hack/delve && $(ONE_THREAD) $(GO) build -ldflags='-s -w' -o $(CURDIR)/$@ github.com/go-delve/delve/cmd/dlv
 	@touch $@
 
 $(LINT): hack/lint/go.mod hack/lint/go.sum

@@ -2,7 +2,14 @@
 
 bats_require_minimum_version 1.5.0
 
-# Every test loads this file, so it starts no process. The libraries' own load.bash start one for each of their files.
+# bats records a stack trace before every command, which costs more than the rest of a short test. Limit that to the
+# functions of the test's own file, so a failure in a library or in a .bash file is reported at the line that called it.
+# The two handlers of bats must stay traced, or they cannot end the recording.
+set +T
+# shellcheck disable=SC2046 # one word for each function
+declare -ft bats_error_trap bats_check_status_from_trap "${BATS_TEST_NAME:-setup_file}" $(sed -n 's/^\([a-z_]*\)() {.*/\1/p' "$BATS_TEST_FILENAME")
+
+# The libraries' own load.bash would start a process for each of their files, in every test.
 checkout=${BATS_TEST_DIRNAME%/hack/bats}
 for library in "$BATS_TEST_DIRNAME"/node_modules/bats-{support,assert}/src/*.bash; do
   # shellcheck disable=SC1090

@@ -87,9 +87,7 @@ differs_page() {
 # large_page FOLDER PAGE writes a report of one run with more than ten thousand events.
 large_page() {
   local events
-  events=$(for ((i = 1; i <= 5000; i++)); do
-    echo "  - {at: ${i}0ms, patch: {kind: VirtualMachineInstanceMigration, name: default/migration, merge: {metadata: {labels: {n: \"$i\"}}}}}"
-  done)
+  events=$(seq 5000 | sed 's|.*|  - {at: &0ms, patch: {kind: VirtualMachineInstanceMigration, name: default/migration, merge: {metadata: {labels: {n: "&"}}}}}|')
   scenario long "$events" '  - {name: there, always: vmim("default/migration") != null}' >"$1/long.yaml"
   "$VMREPLAY" run "$1/long.yaml" --variant none --quiet --report "html=$2" >"$1/large.out" 2>&1
 }

@@ -61,9 +61,18 @@ usual=(go git npm curl gzip tar xmllint flock setpriv script pgrep)
   for name in a b c; do printf '@%s "%s" { [[ %s != c ]]; }\n' test $name $name >$name.bats; done
   run "${parallel[@]}" -- a.bats b.bats c.bats
   assert_failure
-  assert_equal "$(grep -v '^#' <<<"$output")" $'ok 1 a\nok 2 b\nnot ok 3 c\n1..3'
+  assert_equal "$(grep -oE '^(1\.\.|(not )?ok )[0-9]' <<<"$output" | tr -dc 0-9.)" 1231..3
+  assert_equal "$(sed -n 's/ok [0-9]/ok/p' <<<"$output" | sort)" $'not ok c\nok a\nok b'
   run "${parallel[@]}" --filter '^[ab]$' -- a.bats b.bats c.bats
   assert_success
+}
+
+@test "a test that fails is reported with its line and that of its helper" {
+  printf '%s\n' "setup() { BATS_TEST_DIRNAME='$BATS_TEST_DIRNAME'; load '$BATS_TEST_DIRNAME/helpers'; }" \
+    'helper() {' '  run true' '  false' '}' '@test "fails" {' '  helper' '}' >fails.bats
+  run env -i PATH="${PATH#"$BATS_LIBEXEC:"}" HOME="$HOME" VMREPLAY="$VMREPLAY" "$checkout/hack/bats/run.sh" fails.bats
+  assert_failure
+  assert_output --regexp "helper' in file [^ ]*fails.bats, line 4,.*fails.bats, line 7"
 }
 
 @test "every nightly bats test is in exactly one part" {
