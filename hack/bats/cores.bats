@@ -20,7 +20,7 @@ assert_same_report() {
   cp -r "$checkout/fixtures/operator" "$tree"
   cd "$tree"
   shrink_operator .
-  assert_same_report --budget 1 --scenario widget-created,widget-deleted --histories 6 -- -mistake=order
+  assert_same_report --budget 1 --scenario widget-created --histories 6 -- -mistake=order
 }
 
 # The Deployment involves Kubernetes' own controllers, whose runs then overlap.

@@ -166,7 +166,8 @@ Vmreplay-Accept: $id the name is worth it"
 
 @test "one diff reports a new mistake, one that is fixed, the lines that never ran, and the field that leads to a change" {
   repository operator
-  sed -i 's/shop: {type: string}/note: {type: string}/' config/crd/widgets.yaml
+  # Without other sizes and colors there are fewer scenarios. The new mistake shows when the Secret comes late.
+  sed -i 's/shop: {type: string}/note: {type: string}/; s/maximum: 5/maximum: 1/; s/, enum: .*]//' config/crd/widgets.yaml
   commit "Add a note"
   # The base never removes its finalizer.
   edit cmd/widgets.go 'name == finalizer' 'name != finalizer'

@@ -241,6 +241,8 @@ interrupt() {
   set +m
 }
 
+# In make test: the next test, with a tree in place of a built-in controller.
+# bats test_tags=night
 @test "a signal to the process group stops the search without failing the runs in progress" {
   local signal
   for signal in INT TERM; do

@@ -62,8 +62,9 @@ func TestInitAndKeepInAnyOrder(t *testing.T) {
 				expect(t, []string{"init"}, exitOK)
 				r.try(keep, exitFailed)
 			}
-			shell(t, "go test -vet=off ./... && GOFLAGS=-mod=mod GOPROXY=off go mod tidy -diff", exitOK)
-			t.Run("vet", func(t *testing.T) { shell(t, "go vet ./...", exitOK) })
+			t.Run("the go command", func(t *testing.T) {
+				shell(t, "go test -vet=off ./... && go vet ./... && GOFLAGS=-mod=mod GOPROXY=off go mod tidy -diff", exitOK)
+			})
 			expect(t, []string{"run"}, exitFailed, "no-more-than-needed")
 			expect(t, []string{"explore", "vmreplay/scenarios/widget-created.yaml", "--jobs", "1", "--budget", "4"}, exitFailed, duplicate)
 			// A budget of 1 searches nothing, so only the saved finding can fail this.

@@ -184,7 +184,7 @@ func TestCheckoutThatDoesNotFitAPack(t *testing.T) {
 	t.Run("a revision without a flag", func(t *testing.T) {
 		r := newSwitchesRepository(t)
 		r.replace("cmd/controller/controller.go", `flag.String("ovn-sb-addr", "", "the address of the southbound database")`, "")
-		if _, out, _ := call(t, "try", r.dir, "--histories", "0", "--budget", "1", "--verbose"); !strings.Contains(out, "the flag --ovn-sb-addr") || !strings.Contains(out, "searched   live-migration") {
+		if _, out, _ := call(t, "try", r.dir, "--histories", "0", "--budget", "1", "--scenario", "live-migration", "--verbose"); !strings.Contains(out, "the flag --ovn-sb-addr") || !strings.Contains(out, "searched   live-migration") {
 			t.Errorf("want the missing flag named, and a search without it, got\n%s", out)
 		}
 		expect(t, []string{"run", "already-scheduled", "--tree", r.dir}, exitOK)

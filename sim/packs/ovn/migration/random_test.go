@@ -19,7 +19,12 @@ import (
 // that a migration needs, and must leave the port correct after each migration. The other variants
 // must fail, or the test would prove nothing.
 func TestRandomLifecycles(t *testing.T) {
-	const runs = 100
+	for _, runs := range []int{25, 100} {
+		t.Run(fmt.Sprint(runs, " seeds"), func(t *testing.T) { checkLifecycles(t, runs) })
+	}
+}
+
+func checkLifecycles(t *testing.T, runs int) {
 	for _, v := range []Variant{None, Both, Wake} {
 		t.Run(string(v), func(t *testing.T) {
 			t.Parallel()
