@@ -26,6 +26,8 @@ COMPILE_ONLY := $(if $(GOGC)$(GOMEMLIMIT),,GOGC=off GOMEMLIMIT=2GiB)
 check lint test-go test-race conformance: export GOGC ?= 400
 # When two compilers share two cores, each of them needs a tenth less CPU time with one thread than with two.
 ONE_THREAD := $(if $(filter 2,$(shell nproc 2>/dev/null)),GOMAXPROCS=1)
+# $(call no-inlining,PATTERN) is the flag that compiles some packages without inlining.
+no-inlining = -gcflags='$(1)=-dwarf=false -l'
 
 GO ?= go
 
@@ -35,7 +37,8 @@ NIGHTLY_GO = $(shell sed -nE '/^Test/{s|[^/]+|^&$$|g;p;s|^|^Test_/|p;}' hack/nig
 GO_FILTER = $(if $(filter file,$(origin PACKAGES)),-skip '$(NIGHTLY_GO)')
 BATS_FILTER = $(if $(filter file,$(origin BATS_FILES)),--filter-tags '!night')
 # Without PACKAGES, most packages share three test binaries, in which each package is a test whose name begins with Test_.
-GO_PACKAGES = $(if $(filter file,$(origin PACKAGES)),$$(cat $(CACHE)/bundle/arguments),$(PACKAGES))
+# They spend a tenth of their time in vmreplay's own code, which compiles a third faster without inlining.
+GO_PACKAGES = $(if $(filter file,$(origin PACKAGES)),$(call no-inlining,./...) $$(cat $(CACHE)/bundle/arguments),$(PACKAGES))
 PACKAGES ?= ./...
 BATS_FILES ?= $(filter-out hack/bats/night-%,$(wildcard hack/bats/*.bats))
 FUZZ_TIME ?= 10s
@@ -271,12 +274,15 @@ release: ## build the release artifacts of a tagged commit into out/release (VER
 clean: ## remove everything that the targets above created
 	rm -rf bin out $(CACHE) hack/bats/node_modules hack/browser/node_modules
 
+# The tools take longer to build than they ever run. The standard library keeps its flags, because it is compiled already.
+TOOL_FLAGS := $(call no-inlining,all) -gcflags=std=-dwarf=false
+
 $(GOTESTSUM): hack/gotestsum/go.mod hack/gotestsum/go.sum
-	cd hack/gotestsum && $(ONE_THREAD) $(GO) build -ldflags='-s -w' -o $(CURDIR)/$@ gotest.tools/gotestsum
+	cd hack/gotestsum && $(ONE_THREAD) $(GO) build $(TOOL_FLAGS) -ldflags='-s -w' -o $(CURDIR)/$@ gotest.tools/gotestsum
 	@touch $@
 
 $(DELVE): hack/delve/go.mod hack/delve/go.sum
-	cd hack/delve && $(ONE_THREAD) $(GO) build -ldflags='-s -w' -o $(CURDIR)/$@ github.com/go-delve/delve/cmd/dlv
+	cd hack/delve && $(ONE_THREAD) $(GO) build $(TOOL_FLAGS) -ldflags='-s -w' -o $(CURDIR)/$@ github.com/go-delve/delve/cmd/dlv
 	@touch $@
 
 $(LINT): hack/lint/go.mod hack/lint/go.sum

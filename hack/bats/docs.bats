@@ -180,6 +180,7 @@ server=$(grep -o 'https://127\.0\.0\.1:[0-9]*' "$KUBECONFIG") && test "$1" = get
   curl --silent --fail --insecure --noproxy '*' "$server/api/v1/$2"
 EOF
   chmod +x ../path/kubectl
+  export GOFLAGS="$GOFLAGS -vet=off" # go test would analyze the standard library
   run_page docs/guides/serve.md
   assert_output --partial node-a
 }

@@ -9,9 +9,12 @@ setup() {
 }
 
 # night-versions.bats covers the newer versions.
+# In make test: "with election.Of in the binding..." repeats runs of this controller, and gate.bats has the patch sets of
+# another tree.
+# bats test_tags=night
 @test "controller-runtime 0.22" { check_manager; }
 
-# In make test: "controller-runtime 0.22", with two of these five patch sets, and gate.bats.
+# In make test: as for the test above.
 # bats test_tags=night
 @test "two patches of the manager each own a scenario, and the third is an inert refactoring" {
   gate "${manager[@]}" --binding "$binding" --patches "$series" --scenarios "$scenarios" --variants none,each-out,all
@@ -61,6 +64,8 @@ END
   grep -q 'sigs.k8s.io/controller-runtime v0.22\.' "$checkout/fixtures/manager/go.mod"
 }
 
+# In make test: TestBindCompiles/client-go, with another style.
+# bats test_tags=night
 @test "the binding that bind generates for controller-runtime compiles and runs" {
   vmreplay bind "${manager[@]}" --style controller-runtime --out "$BATS_TEST_TMPDIR/binding_test.go"
   assert_exit 0

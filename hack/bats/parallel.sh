@@ -18,7 +18,9 @@ trap 'rm "$lock"' EXIT
 run_file='output=$("${@:2}" </dev/null); status=$?; flock "$1" cat <<<"$output"; ((status == 0))'
 
 # xargs is used in place of background jobs, because tests send SIGINT, which a job and all its children would ignore.
-printf '%s\0' "$@" | xargs -0 -n 1 -P "$runs" bash -c "$run_file" bash "$lock" "$here/run.sh" ${flags[@]+"${flags[@]}"} | {
+# The largest files start first, so that no long one is left for the end.
+# shellcheck disable=SC2012 # the names have no line breaks
+ls -S -- "$@" | tr '\n' '\0' | xargs -0 -n 1 -P "$runs" bash -c "$run_file" bash "$lock" "$here/run.sh" ${flags[@]+"${flags[@]}"} | {
   count=0
   while IFS= read -r line; do
     if [[ $line =~ ^((not )?ok)\ [0-9]+(.*) ]]; then

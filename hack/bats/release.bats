@@ -108,7 +108,11 @@ v1.2.3 linux arm64 arm64 /usr/local/bin/vmreplay"
 # environment variables. The installed binary is $BATS_TEST_TMPDIR/bin/vmreplay.
 action_install() {
   rm -rf "$BATS_TEST_TMPDIR/bin"
-  run env FOLDER="$BATS_TEST_TMPDIR/bin" CACHE="$BATS_TEST_TMPDIR/cache" GITHUB_PATH="$BATS_TEST_TMPDIR/path" \
+  # The action replaces GOFLAGS. Without the Makefile's flag for the compiler, Go's runtime would be compiled again.
+  mkdir -p "$BATS_TEST_TMPDIR/flags"
+  printf '#!/bin/sh\nGOFLAGS="$GOFLAGS -gcflags=all=-dwarf=false" exec "%s" "$@"\n' "$(command -v go)" >"$BATS_TEST_TMPDIR/flags/go"
+  chmod +x "$BATS_TEST_TMPDIR/flags/go"
+  run env PATH="$BATS_TEST_TMPDIR/flags:$PATH" FOLDER="$BATS_TEST_TMPDIR/bin" CACHE="$BATS_TEST_TMPDIR/cache" GITHUB_PATH="$BATS_TEST_TMPDIR/path" \
     RELEASES="file://$BATS_FILE_TMPDIR/releases" VERSION= GOPROXY=off "$@" "${action_checkout:-$BATS_FILE_TMPDIR/checkout}/hack/action/install.sh"
 }
 
