@@ -27,3 +27,19 @@ func TestOutageHealsAfterTheRecovery(t *testing.T) {
 		})
 	}
 }
+
+// A restarted server has no history, so only a watch that has missed nothing can resume.
+func TestWhichWatchesResumeAfterAnOutage(t *testing.T) {
+	for query, served := range map[string]int{
+		"resourceVersion=6": 0, "resourceVersion=7": 1, "resourceVersion=0": 1, "resourceVersion=6&sendInitialEvents=true": 1,
+	} {
+		stop := do(func(d *engine.Decision) engine.Outcome { return d.StopServer(time.Second, 0) })
+		e, s := newEngine(func(c *engine.Config) { c.Schedule = []engine.Fault{{Point: "a: get Pod x #1", Effect: stop}} })
+		e.Committed(engine.Change{After: revision{version: 7}})
+		drive(e, map[time.Duration][]lockstep.Arrival{
+			0:               {request(1, "a", "/Pod/x")},
+			2 * time.Second: {request(2, "a", "/Pod/watch/?"+query)},
+		}, time.Minute)
+		want(t, "requests that the server answered for "+query, s.served, served)
+	}
+}

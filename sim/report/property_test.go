@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"encoding/xml"
 	"errors"
+	"fmt"
 	"io"
 	"strings"
 	"testing"
@@ -86,6 +87,10 @@ func checkJUnit(t interface{ Fatalf(string, ...any) }, rs []Result) {
 	}
 	if elements["testcase"] != len(rs) || elements["failure"]+elements["error"] != faults {
 		t.Fatalf("expected %d cases and %d faults, found %v", len(rs), faults, elements)
+	}
+	totals := fmt.Sprintf(`<testsuites name="vmreplay" tests="%d" failures="%d" errors="%d">`, len(rs), elements["failure"], elements["error"])
+	if !strings.Contains(b.String(), totals) {
+		t.Fatalf("expected %s, found\n%s", totals, b.Bytes())
 	}
 }
 

@@ -24,3 +24,15 @@ func TestPodsFinish(t *testing.T) {
 		}
 	}
 }
+
+// The policy Always restarts the containers of a pod, but not an init container that has succeeded.
+func TestAnInitContainerRunsOnce(t *testing.T) {
+	pod := strings.Replace(plainPod, "nodeName:", "restartPolicy: Always, initContainers: [{name: setup, image: setup}], nodeName:", 1)
+	for range 2 {
+		r := startWith(t, pod, kubelet.Options{JobLatency: time.Second})
+		r.Engine.Advance(time.Minute)
+		if got := standin.String(r.Object("Pod", "default/one"), "status", "phase"); got != "Running" {
+			t.Errorf("got the phase %s, want Running", got)
+		}
+	}
+}

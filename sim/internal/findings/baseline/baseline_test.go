@@ -109,3 +109,21 @@ func TestUnusableBaselineIsLeftAlone(t *testing.T) {
 		}
 	}
 }
+
+// A search that ended early, or in which a run has no verdict, may have missed the entry's finding.
+func TestOnlyCompleteSearchesCallAnEntryGone(t *testing.T) {
+	for name, test := range map[string]struct {
+		second findings.Report
+		gone   int
+	}{
+		"is complete":    {*searched("b"), 1},
+		"ends early":     {findings.Report{Interrupted: true}, 0},
+		"has no verdict": {findings.Report{NoVerdict: []findings.NoVerdict{{}}}, 0},
+	} {
+		first := searched("a")
+		MarkUnfound(findings.Known{ID: "aaaaaaaa", Budget: 1, Depth: 1}, []*findings.Report{first, &test.second})
+		if got := len(first.Gone) + len(test.second.Gone); got != test.gone {
+			t.Errorf("the second search %s: got %d entries that are gone, want %d", name, got, test.gone)
+		}
+	}
+}
