@@ -25,7 +25,8 @@ export GOCACHE := $(shell go env GOCACHE)
 COMPILE_ONLY := $(if $(GOGC)$(GOMEMLIMIT),,GOGC=off GOMEMLIMIT=2GiB)
 check lint test-go test-race conformance: export GOGC ?= 400
 # When two compilers share two cores, each of them needs a tenth less CPU time with one thread than with two.
-ONE_THREAD := $(if $(filter 2,$(shell nproc 2>/dev/null)),GOMAXPROCS=1)
+# The tests themselves get both cores back, and a user's own limits are kept.
+ONE_THREAD := $(if $(GOMAXPROCS)$(filter -p=%,$(GOFLAGS)),,$(if $(filter 2,$(shell nproc 2>/dev/null)),GOMAXPROCS=1))
 # $(call no-inlining,PATTERN) is the flag that compiles some packages without inlining.
 no-inlining = -gcflags='$(1)=-dwarf=false -l'
 
@@ -75,6 +76,8 @@ LINT := $(CACHE)/bin/golangci-lint-$(LINT_KEY)
 ifeq ($(filter test clean,$(MAKECMDGOALS)),test)
 JOBS ?= 3
 MAKEFLAGS += --jobs=$(JOBS)
+# A build that has other jobs beside it runs one compiler.
+ONE_CORE := $(if $(filter 1,$(JOBS)),,$(ONE_THREAD))
 lint test-race: | build
 build bundle $(GOTESTSUM) $(DELVE): | programs
 else
@@ -93,7 +96,7 @@ TEST_ENV = VMREPLAY_UNDER_TEST="$(CURDIR)/bin/vmreplay" SHARED_BUILDS="$$(hack/s
 # .ci/run. A skipped test fails the target, and so does a run without tests. The linter runs go vet.
 define go-test
 @mkdir -p $(RESULTS)
-@status=0; $(ONE_THREAD) $(3) $(MEASURE)$(1) $(GO) test $(if $(ONE_THREAD),-p=2) -vet=off -ldflags='-s -w' -timeout 60m -exec '"$(CURDIR)/hack/times/go-exec.sh"' -json $(2) | \
+@status=0; $(ONE_THREAD) $(3) $(MEASURE)$(1) $(GO) test $(if $(ONE_THREAD),-p=2) -vet=off -ldflags='-s -w' -timeout 60m -exec '$(if $(ONE_THREAD),env -u GOMAXPROCS )"$(CURDIR)/hack/times/go-exec.sh"' -json $(2) | \
   $(GOTESTSUM) --format pkgname-and-test-fails --hide-summary=skipped --jsonfile $(RESULTS)/$(1).json --raw-command -- cat | \
   tee $(RESULTS)/$(1).log || status=$$?; grep ^DONE $(RESULTS)/$(1).log >$(RESULTS)/$(1).txt; exit $$status
 @! grep '"Action":"skip".*"Test":' $(RESULTS)/$(1).json || { echo "$(1): expected every test to run, found skipped tests"; false; }
@@ -178,7 +181,7 @@ test-bats: programs build $(if $(BATS_FILTER),first-build) $(BATS) $(BROWSER) ##
 
 .PHONY: first-build
 first-build: build
-	@$(ONE_THREAD) hack/bats/first-build.sh
+	@$(ONE_CORE) hack/bats/first-build.sh
 
 .PHONY: programs
 programs:
@@ -278,11 +281,11 @@ clean: ## remove everything that the targets above created
 TOOL_FLAGS := $(call no-inlining,all) -gcflags=std=-dwarf=false
 
 $(GOTESTSUM): hack/gotestsum/go.mod hack/gotestsum/go.sum
-	cd hack/gotestsum && $(ONE_THREAD) $(GO) build $(TOOL_FLAGS) -ldflags='-s -w' -o $(CURDIR)/$@ gotest.tools/gotestsum
+	cd hack/gotestsum && $(ONE_CORE) $(GO) build $(TOOL_FLAGS) -ldflags='-s -w' -o $(CURDIR)/$@ gotest.tools/gotestsum
 	@touch $@
 
 $(DELVE): hack/delve/go.mod hack/delve/go.sum
-	cd hack/delve && $(ONE_THREAD) $(GO) build $(TOOL_FLAGS) -ldflags='-s -w' -o $(CURDIR)/$@ github.com/go-delve/delve/cmd/dlv
+	cd hack/delve && $(ONE_CORE) $(GO) build $(TOOL_FLAGS) -ldflags='-s -w' -o $(CURDIR)/$@ github.com/go-delve/delve/cmd/dlv
 	@touch $@
 
 $(LINT): hack/lint/go.mod hack/lint/go.sum

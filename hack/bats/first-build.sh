@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds fixtures/webapp before the bats tests begin. With empty caches, that compiles Kubernetes' client libraries for the
-# patched runtime, which takes minutes. Two streams of tests that need them at the same time would each compile them.
+# patched runtime, which takes minutes. Two files of tests that need them at the same time would each compile them.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 

@@ -64,8 +64,6 @@ END
   grep -q 'sigs.k8s.io/controller-runtime v0.22\.' "$checkout/fixtures/manager/go.mod"
 }
 
-# In make test: TestBindCompiles/client-go, with another style.
-# bats test_tags=night
 @test "the binding that bind generates for controller-runtime compiles and runs" {
   vmreplay bind "${manager[@]}" --style controller-runtime --out "$BATS_TEST_TMPDIR/binding_test.go"
   assert_exit 0

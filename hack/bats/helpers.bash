@@ -3,8 +3,8 @@
 bats_require_minimum_version 1.5.0
 
 # bats records a stack trace before every command, which costs more than the rest of a short test. Limit that to the
-# functions of the test's own file, so a failure in a library or in a .bash file is reported at the line that called it.
-# The two handlers of bats must stay traced, or they cannot end the recording.
+# functions of the test's own file, so a failure in a library or in a .bash file is reported at the line that called it,
+# and one in a subshell at the line before. The two handlers of bats must stay traced, or they cannot end the recording.
 set +T
 # shellcheck disable=SC2046 # one word for each function
 declare -ft bats_error_trap bats_check_status_from_trap "${BATS_TEST_NAME:-setup_file}" $(sed -n 's/^\([a-z_]*\)() {.*/\1/p' "$BATS_TEST_FILENAME")

@@ -18,13 +18,10 @@ assert_no_finding() {
   assert_exit 0
 }
 
-# In make test: TestTryAcceptsFailoverAndStaleLists searches the replicas of another operator, and gate-manager.bats
-# has the takeover on controller-runtime.
-# bats test_tags=night
 @test "a manager with leader election runs as two replicas, and gives no finding" {
   assert_no_finding 1 --scenario webapp-deleted --jobs 1
 }
 
-# In make test: as for the test above.
+# In make test: the test above, and the takeover in gate-manager.bats.
 # bats test_tags=night
 @test "a manager that exits when it loses the Lease gives no finding" { assert_no_finding 7; }

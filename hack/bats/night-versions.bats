@@ -1,5 +1,5 @@
 # The supported versions of client-go and controller-runtime. Each set of module versions takes minutes to compile.
-# In make test: "controller-runtime 0.22" in gate-manager.bats, which uses client-go 0.34, and --modfile in gate-versions.bats.
+# In make test: webapp.bats and gate-manager.bats, which use client-go 0.34, and --modfile in gate-versions.bats.
 #
 # client-go 0.37 runs with --plain-go because vmreplay uses that version, so it is already compiled for the unpatched runtime.
 

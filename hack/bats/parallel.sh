@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs several bats files at the same time, and prints their results as one TAP stream, in the order in which they end.
+# Runs several bats files at the same time, and prints their results as one TAP stream, in the order in which the tests end.
 # One run of bats uses only one core, and would still be busy when the Go tests have ended. The flag --jobs of bats would
 # need GNU parallel.
 # usage: hack/bats/parallel.sh RUNS [BATS_FLAG...] -- FILE.bats...
@@ -10,17 +10,10 @@ runs=$1 flags=()
 while shift && [[ $1 != -- ]]; do flags+=("$1"); done
 shift
 
-lock=$(mktemp)
-trap 'rm "$lock"' EXIT
-
-# run_file LOCK COMMAND... runs bats on one file, and prints the output in one piece.
-# shellcheck disable=SC2016 # the script has its own arguments
-run_file='output=$("${@:2}" </dev/null); status=$?; flock "$1" cat <<<"$output"; ((status == 0))'
-
 # xargs is used in place of background jobs, because tests send SIGINT, which a job and all its children would ignore.
 # The largest files start first, so that no long one is left for the end.
 # shellcheck disable=SC2012 # the names have no line breaks
-ls -S -- "$@" | tr '\n' '\0' | xargs -0 -n 1 -P "$runs" bash -c "$run_file" bash "$lock" "$here/run.sh" ${flags[@]+"${flags[@]}"} | {
+ls -S -- "$@" | tr '\n' '\0' | xargs -0 -n 1 -P "$runs" "$here/run.sh" ${flags[@]+"${flags[@]}"} | {
   count=0
   while IFS= read -r line; do
     if [[ $line =~ ^((not )?ok)\ [0-9]+(.*) ]]; then

@@ -33,7 +33,7 @@ pull_request() {
 }
 
 # This test uses a binary that `go install` built.
-# In make test: tutorial.bats has a red and a green check, grouping.bats a known finding, and sharding.bats one that
+# In make test: tutorial.bats has a red and a green check, grouping.bats a known finding, and baseline.bats one that
 # is gone.
 # bats test_tags=night
 @test "a finding turns a pull request red until it is accepted or fixed" {

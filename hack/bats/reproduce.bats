@@ -88,8 +88,6 @@ setup() {
   [[ $stderr == *'another program or version'* && $stderr != *building* ]] || fail "$stderr"
 }
 
-# In make test: TestReproduceOnAModel starts from a scenario, and TestReproduceStartsNoProgram keeps and replays a finding.
-# bats test_tags=night
 @test "a saved scenario is a start, and its finding is kept as a test" {
   cp -r "$checkout/fixtures/operator" operator
   cd operator
@@ -104,7 +102,7 @@ setup() {
   assert_exit 1
 }
 
-# In make test: as for the test above, and TestInit.
+# In make test: the test above, and TestInit.
 # bats test_tags=night
 @test "a scenario of init is a start, and its finding is kept as a test" {
   cp -r "$checkout/fixtures/operator" operator

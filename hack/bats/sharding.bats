@@ -113,7 +113,7 @@ assert_other_searches_refused() {
 }
 
 @test "two shards of the workflow, one of them killed, merge into the result of one run, and into no other search" {
-  assert_shards_merge 2 2 none --histories 0
+  assert_shards_merge 2 2 none --histories 3
 
   # With the bundle, a merge, its test of the upgrade and a replay need neither Go nor git.
   cd "$BATS_TEST_TMPDIR"

@@ -17,7 +17,7 @@ setup() {
   assert_exit 0
 }
 
-# In make test: the test above; gate-manager.bats repeats a run on controller-runtime.
+# In make test: the test above; leaders.bats repeats a run on controller-runtime.
 # bats test_tags=night
 @test "each scenario of webapp gives the same run twice" {
   vmreplay run scenarios --trees test/trees.yaml --tree correct --repeat 2

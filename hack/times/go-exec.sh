@@ -8,7 +8,7 @@ source "$here/record.bash"
 # go test caches a result only if it finds this log of the test's inputs beside the binary, and
 # with -exec it does not ask for the log itself.
 log=${1%/*}/testlog.txt checkout=${here%/hack/times}
-env -u GOMAXPROCS "$1" "-test.testlogfile=$log" "${@:2}" # the Makefile's limit is meant for the compiler
+"$1" "-test.testlogfile=$log" "${@:2}"
 status=$?
 # Some tests look for the root of a repository, and so read the times of the checkout and of .git, which every git status
 # changes. Repeated lines go too: they are nine tenths of the log, and go test resolves the path of each one.
