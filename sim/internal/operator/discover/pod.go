@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -41,36 +40,7 @@ func (w *workload) pod(all []Object) (_ lockstep.Pod, elects bool) {
 	for _, arg := range overrideFlags(command) {
 		p.Args = append(p.Args, expand(arg, p.Env))
 	}
-	for _, mount := range c.VolumeMounts {
-		volumes := d.Spec.Template.Spec.Volumes
-		i := slices.IndexFunc(volumes, func(v corev1.Volume) bool { return v.Name == mount.Name })
-		if i < 0 { // the volume comes from a StatefulSet's volumeClaimTemplates
-			volumes, i = []corev1.Volume{{}}, 0
-		}
-		switch v := volumes[i]; {
-		case v.Secret != nil:
-			p.Certificates = append(p.Certificates, mount.MountPath)
-			if v.Secret.Optional != nil && *v.Secret.Optional { // the program creates this Secret itself
-				if p.Secrets == nil {
-					p.Secrets = map[string]string{}
-				}
-				p.Secrets[v.Secret.SecretName] = mount.MountPath
-			}
-		case v.ConfigMap != nil:
-			maps.Copy(p.Files, configMapFiles(&mount, v.ConfigMap, all))
-		case v.Projected != nil:
-			for _, source := range v.Projected.Sources {
-				if source.Secret != nil && !slices.Contains(p.Certificates, mount.MountPath) {
-					p.Certificates = append(p.Certificates, mount.MountPath)
-				}
-				if configMap := source.ConfigMap; configMap != nil {
-					maps.Copy(p.Files, configMapFiles(&mount, &corev1.ConfigMapVolumeSource{LocalObjectReference: configMap.LocalObjectReference}, all))
-				}
-			}
-		case v.HostPath == nil && mount.MountPath != "/tmp": // /tmp and host paths come from this machine
-			p.Files[strings.TrimSuffix(mount.MountPath, "/")+"/"] = ""
-		}
-	}
+	w.mountVolumes(&p, all)
 	elects = simplifyPod(&p) || elects
 	return p, elects
 }
@@ -136,18 +106,4 @@ func services(d *appsv1.Deployment, c *corev1.Container, all []Object) map[strin
 		}
 	}
 	return ports
-}
-
-// configMapFiles returns the contents of a mounted ConfigMap by path.
-func configMapFiles(mount *corev1.VolumeMount, volume *corev1.ConfigMapVolumeSource, all []Object) map[string]string {
-	files := map[string]string{}
-	for key, text := range dataOf("ConfigMap", volume.Name, all) {
-		switch {
-		case mount.SubPath == "":
-			files[filepath.Join(mount.MountPath, key)] = text
-		case mount.SubPath == key:
-			files[mount.MountPath] = text
-		}
-	}
-	return files
 }

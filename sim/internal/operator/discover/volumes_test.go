@@ -1,0 +1,71 @@
+package discover
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/yaml"
+
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+func TestMountedVolumes(t *testing.T) {
+	const volumes = `
+- {name: settings, configMap: {name: settings}}
+- {name: renamed, configMap: {name: settings, items: [{key: a, path: conf/main.yaml}, {key: absent, path: other}]}}
+- {name: login, secret: {secretName: login}}
+- {name: issued, secret: {secretName: issued, optional: true}}
+- {name: nested, secret: {secretName: absent, items: [{key: tls.crt, path: server/tls.crt}]}}
+- {name: both, projected: {sources: [{configMap: {name: settings, items: [{key: b, path: c}]}}, {secret: {name: login}}]}}
+- {name: scratch, emptyDir: {}}
+`
+	all := make([]Object, 2)
+	unmarshal := func(text string, into any) {
+		t.Helper()
+		if err := yaml.Unmarshal([]byte(text), into); err != nil {
+			t.Fatal(err)
+		}
+	}
+	unmarshal(`{kind: ConfigMap, metadata: {name: settings}, data: {a: one, b: two}}`, &all[0].Object)
+	unmarshal(`{kind: Secret, metadata: {name: login}, stringData: {user: me, tls.crt: own}, data: {binary: /w==}}`, &all[1].Object)
+
+	type files = map[string]string
+	for name, test := range map[string]struct {
+		mounts string
+		want   lockstep.Pod
+	}{
+		"a ConfigMap":         {`[{name: settings, mountPath: /etc/shop}]`, lockstep.Pod{Files: files{"/etc/shop/a": "one", "/etc/shop/b": "two"}}},
+		"one key":             {`[{name: settings, mountPath: /shop.yaml, subPath: b}]`, lockstep.Pod{Files: files{"/shop.yaml": "two"}}},
+		"items":               {`[{name: renamed, mountPath: /shop}]`, lockstep.Pod{Files: files{"/shop/conf/main.yaml": "one"}}},
+		"a folder of items":   {`[{name: renamed, mountPath: /shop, subPath: conf}]`, lockstep.Pod{Files: files{"/shop/main.yaml": "one"}}},
+		"a Secret":            {`[{name: login, mountPath: /login}]`, lockstep.Pod{Files: files{"/login/user": "me"}, Certificates: []string{"/login"}}},
+		"one key of a Secret": {`[{name: login, mountPath: /user, subPath: user}]`, lockstep.Pod{Files: files{"/user": "me"}}},
+		"a certificate in single files": {
+			`[{name: login, mountPath: /certs/tls.crt, subPath: tls.crt}, {name: login, mountPath: /certs/tls.key, subPath: tls.key}]`,
+			lockstep.Pod{Certificates: []string{"/certs"}},
+		},
+		"a certificate in a folder of items": {`[{name: nested, mountPath: /certs, subPath: server}]`, lockstep.Pod{Certificates: []string{"/certs"}}},
+		"a Secret that the program creates": {
+			`[{name: issued, mountPath: /certs}]`, lockstep.Pod{Certificates: []string{"/certs"}, Secrets: files{"issued": "/certs"}},
+		},
+		"a projection": {`[{name: both, mountPath: /p}]`, lockstep.Pod{Files: files{"/p/c": "two", "/p/user": "me"}, Certificates: []string{"/p"}}},
+		"the inner mount wins, although it comes first": {
+			`[{name: settings, mountPath: /o/a, subPath: b}, {name: scratch, mountPath: /o/b}, {name: settings, mountPath: /o}]`,
+			lockstep.Pod{Files: files{"/o/a": "two", "/o/b/": ""}},
+		},
+		"a claim, /tmp and no path": {
+			`[{name: claim, mountPath: /data}, {name: scratch, mountPath: /tmp}, {name: login, mountPath: ""}]`, lockstep.Pod{Files: files{"/data/": ""}},
+		},
+	} {
+		w, got := &workload{deployment: &appsv1.Deployment{}, container: &corev1.Container{}}, lockstep.Pod{Files: files{}}
+		unmarshal(volumes, &w.deployment.Spec.Template.Spec.Volumes)
+		unmarshal(test.mounts, &w.container.VolumeMounts)
+		w.mountVolumes(&got, all)
+		if diff := cmp.Diff(test.want, got, cmpopts.EquateEmpty()); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", name, diff)
+		}
+	}
+}
