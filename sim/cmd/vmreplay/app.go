@@ -88,7 +88,7 @@ func (a *app) main(args []string) int {
 	if a.screen != nil {
 		a.screen.Reveal()
 	}
-	a.fail(err)
+	a.fail(scratch.Explain(err))
 	return exitBadInput
 }
 

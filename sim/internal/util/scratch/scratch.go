@@ -6,6 +6,7 @@ package scratch
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -117,4 +118,17 @@ func (f *Folder) UserEnviron() []string {
 		env = append(env, variable+"="+f.previous)
 	}
 	return env
+}
+
+// Explain says what to do if err is about a file in a temporary folder that does not exist. It returns other errors unchanged.
+func Explain(err error) error {
+	parent := os.TempDir()
+	failed, isPath := errors.AsType[*fs.PathError](err)
+	if !isPath || !strings.HasPrefix(filepath.Clean(failed.Path)+"/", filepath.Clean(parent)+"/") {
+		return err
+	}
+	if info, statErr := os.Stat(parent); statErr == nil && info.IsDir() {
+		return err
+	}
+	return fmt.Errorf("%w\n%s: expected a folder for temporary files, found none at %s: create it, or set the variable to another one", err, variable, parent)
 }

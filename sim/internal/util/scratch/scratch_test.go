@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -40,5 +41,22 @@ func TestWithoutATemporaryFolder(t *testing.T) {
 	f := Enter()
 	if f.Remove(); f != nil || os.TempDir() != missing {
 		t.Errorf("expected no folder and an unchanged %s, found %v and %s", variable, f, os.TempDir())
+	}
+}
+
+func TestAMissingTemporaryFolderIsExplained(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "file"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	_, other := os.Stat(filepath.Join(dir, "other"))
+	for _, name := range []string{"none", "file"} {
+		t.Setenv("TMPDIR", filepath.Join(dir, name))
+		if _, err := os.MkdirTemp("", "run"); !strings.Contains(Explain(err).Error(), "TMPDIR: expected a folder") {
+			t.Errorf("%s: want the variable named, got %v", name, Explain(err))
+		}
+		if got := Explain(other).Error(); got != other.Error() {
+			t.Errorf("%s: want another error unchanged, got %s", name, got)
+		}
 	}
 }
