@@ -136,7 +136,7 @@ check: build $(LINT) ## two-minute check before a push: format, vet, lint of cha
 	@hack/check.sh $(LINT)
 
 .PHONY: test
-test: test-bats test-go ## the Go tests and the bats tests, in parallel (JOBS=1 for one at a time)
+test: test-bats test-go ## the Go tests and the bats tests except the nightly ones, in parallel (JOBS=1 for one at a time)
 
 .PHONY: test-go
 test-go: build $(if $(filter file,$(origin PACKAGES)),bundle) $(GOTESTSUM) $(DELVE) ## Go tests and Ginkgo suites (PACKAGES=./sim/... for all tests of some packages)
@@ -233,7 +233,7 @@ NIGHT_SEARCH := $(addprefix night-search-,$(shell seq 4))
 NIGHT_PARTS := $(NIGHT_RACE) $(NIGHT_BATS) $(NIGHT_CONFORMANCE) night-mutants night-mistakes night-repeat night-replays $(NIGHT_SEARCH)
 
 .PHONY: night night-parts night-race night-bats night-conformance night-search $(NIGHT_PARTS)
-night: $(NIGHT_PARTS) ## the slow checks below; takes hours (make -k goes on after a failure)
+night: $(NIGHT_PARTS) ## all the targets night-*; can take a day on two cores (make -k goes on after a failure)
 
 night-parts: ## print the parts of make night, each of which is a target
 	@printf '%s\n' $(NIGHT_PARTS)
