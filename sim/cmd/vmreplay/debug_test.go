@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -94,7 +95,10 @@ func startDebugger(t *testing.T, args ...string) *debugger {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := &debugger{t: t, cmd: exec.CommandContext(t.Context(), self, append([]string{"debug"}, args...)...)}
+	// If Delve does not stop where it should, it waits for a command, and the test for its output. The limit allows for a build.
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
+	t.Cleanup(cancel)
+	d := &debugger{t: t, cmd: exec.CommandContext(ctx, self, append([]string{"debug"}, args...)...)}
 	d.cmd.Cancel = func() error { return d.cmd.Process.Signal(syscall.SIGTERM) }
 	in, inErr := d.cmd.StdinPipe()
 	out, outErr := d.cmd.StdoutPipe()
