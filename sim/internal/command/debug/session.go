@@ -145,6 +145,7 @@ func (s *session) debug(ctx context.Context) (err error) {
 		}
 		address = "unix:" + filepath.Join(s.dir, "server")
 	}
+	thaw := freeze(s.at.PID)
 	if s.server, err = s.delve.attach(s.at.PID, address, shared); err != nil {
 		return err
 	}
@@ -153,7 +154,8 @@ func (s *session) debug(ctx context.Context) (err error) {
 		return fmt.Errorf("%s cannot debug the controller's process: %w\n%s", s.delve.path, err, s.server.stop())
 	}
 	s.output.sendTo(s.Out)
-	s.resume() // the process itself stays stopped until a client continues it
+	thaw()
+	s.resume() // Delve keeps the process stopped until a client continues it
 	if shared {
 		conn.Close()
 		s.Listening(address)
