@@ -31,6 +31,7 @@ type Pod struct {
 	// to "/".
 	WorkingDir string
 	// Certificates lists the directories in which the program expects tls.crt, tls.key and ca.crt.
+	// A path that ends in one of these names is that file alone, and hides nothing else in its directory.
 	Certificates []string
 	// Secrets maps the names of Secrets that the program writes itself to the directories where
 	// they are mounted.

@@ -92,8 +92,14 @@ func (p *Pod) mount() (*mounts, error) {
 		return nil, err
 	}
 	m.hostPaths[defaultCertDir] = filepath.Join(root, "k8s-webhook-server", "serving-certs")
-	for _, folder := range append([]string{defaultCertDir}, p.Certificates...) {
-		if err := m.folder(folder, map[string]string{"tls.crt": certificate, "tls.key": key, "ca.crt": certificate, "ca.key": key}); err != nil {
+	certificateFiles := map[string]string{"tls.crt": certificate, "tls.key": key, "ca.crt": certificate, "ca.key": key}
+	for _, path := range append([]string{defaultCertDir}, p.Certificates...) {
+		if content, isFile := certificateFiles[filepath.Base(path)]; isFile {
+			err = m.file(path, content)
+		} else {
+			err = m.folder(path, certificateFiles)
+		}
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -82,3 +82,26 @@ func TestRepositoryInAnImage(t *testing.T) {
 		t.Errorf("want the repository as it was, found %q, %v", text, err)
 	}
 }
+
+// A certificate that is mounted with subPath is one file beside the image's others.
+func TestCertificateAsASingleFile(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("widget.yaml", []byte("from the image"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	m, err := (&Pod{Image: map[string]string{"/app/": "."}, Certificates: []string{"/app/ca.crt", "/certs"}}).mount()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer os.RemoveAll(m.root)
+	read := func(name string) string {
+		text, _ := os.ReadFile(m.path(useRead, name)) // a missing file is empty
+		return string(text)
+	}
+	if got := read("/app/ca.crt"); got == "" || got != read("/certs/ca.crt") {
+		t.Errorf("want the run's certificate, got %q", got)
+	}
+	if got, key := read("/app/widget.yaml"), read("/app/tls.key"); got != "from the image" || key != "" {
+		t.Errorf("want the image's file and no key beside the certificate, got %q and %q", got, key)
+	}
+}

@@ -113,21 +113,18 @@ func isHiddenByInnerMount(file string, outer corev1.VolumeMount, mounts []corev1
 // mountCertificates gives the mount of a Secret the run's certificate. Most mounted Secrets hold one, which cert-manager or
 // the program issues after the installation. secret is nil for a projected volume.
 func mountCertificates(p *lockstep.Pod, mount corev1.VolumeMount, secret *corev1.SecretVolumeSource) {
-	folder := mount.MountPath
 	inSubPath := func(item corev1.KeyToPath) bool { return strings.HasPrefix(item.Path, path.Clean(mount.SubPath)+"/") }
-	if mount.SubPath != "" && (secret == nil || !slices.ContainsFunc(secret.Items, inSubPath)) { // the mount is a single file
-		if !slices.Contains(certificateFiles, path.Base(folder)) {
-			return
-		}
-		folder = path.Dir(folder)
+	isFile := mount.SubPath != "" && (secret == nil || !slices.ContainsFunc(secret.Items, inSubPath))
+	if isFile && !slices.Contains(certificateFiles, path.Base(mount.MountPath)) {
+		return
 	}
-	if !slices.Contains(p.Certificates, folder) {
-		p.Certificates = append(p.Certificates, folder)
+	if !slices.Contains(p.Certificates, mount.MountPath) {
+		p.Certificates = append(p.Certificates, mount.MountPath)
 	}
-	if secret != nil && secret.Optional != nil && *secret.Optional { // the program creates this Secret itself
+	if !isFile && secret != nil && secret.Optional != nil && *secret.Optional { // the program creates this Secret itself
 		if p.Secrets == nil {
 			p.Secrets = map[string]string{}
 		}
-		p.Secrets[secret.SecretName] = folder
+		p.Secrets[secret.SecretName] = mount.MountPath
 	}
 }

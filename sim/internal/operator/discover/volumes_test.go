@@ -45,7 +45,7 @@ func TestMountedVolumes(t *testing.T) {
 		"one key of a Secret": {`[{name: login, mountPath: /user, subPath: user}]`, lockstep.Pod{Files: files{"/user": "me"}}},
 		"a certificate in single files": {
 			`[{name: login, mountPath: /certs/tls.crt, subPath: tls.crt}, {name: login, mountPath: /certs/tls.key, subPath: tls.key}]`,
-			lockstep.Pod{Certificates: []string{"/certs"}},
+			lockstep.Pod{Certificates: []string{"/certs/tls.crt", "/certs/tls.key"}},
 		},
 		"a certificate in a folder of items": {`[{name: nested, mountPath: /certs, subPath: server}]`, lockstep.Pod{Certificates: []string{"/certs"}}},
 		"a Secret that the program creates": {
