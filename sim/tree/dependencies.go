@@ -20,7 +20,9 @@ type dependencyEdit struct {
 	insertions []insertion
 	// added is the content of a new file beside it.
 	added string
-	// without says what a build without the edit lacks.
+	// removes lists the exported names that the edit takes away. A tree that uses one is built without the edit.
+	removes []string
+	// without says what a build without the edit lacks, if anything.
 	without string
 	// isMissed reports that users would notice the lack of the edit, so a build warns of a version that the edit does not fit.
 	isMissed bool
@@ -32,7 +34,7 @@ type dependencyEdit struct {
 type insertion struct{ after, text, before string }
 
 // dependencyEdits apply to every build with the patched runtime.
-var dependencyEdits = []dependencyEdit{k8sJSONEdit, cacheReadsEdit, workQueueEdit, priorityQueueEdit}
+var dependencyEdits = []dependencyEdit{k8sJSONEdit, cacheReadsEdit, workQueueEdit, priorityQueueEdit, leaseCandidatesEdit}
 
 // apply returns the edited text of e.file. It reports false for a version of the file that does not
 // have each part exactly once.
@@ -73,11 +75,12 @@ func (b *builder) editDependencies(replace map[string]string) (flags []string, d
 		return nil, done, nil
 	}
 	var aliases []string
+	dirs := b.tree.findEditedPackages()
 	for _, e := range dependencyEdits {
-		if slices.Contains(b.unedited, e.packagePath()) {
+		if dirs[e.packagePath()] == "" || slices.Contains(b.unedited, e.packagePath()) {
 			continue
 		}
-		alias, err := b.editDependency(&e, replace)
+		alias, err := b.editDependency(&e, dirs[e.packagePath()], replace)
 		if err != nil {
 			return nil, done, err
 		}
@@ -91,12 +94,26 @@ func (b *builder) editDependencies(replace map[string]string) (flags []string, d
 	return b.modFile(aliases, replace)
 }
 
-// dropFailedEdit leaves out the edit of a package that a build has failed to compile, and reports whether
-// there is one. The places that an edit extends can outlast the names that it uses.
+// findEditedPackages returns the directories of the packages that the dependencyEdits change, by import path. A package
+// that the tree's modules do not provide has none.
+func (t *Tree) findEditedPackages() map[string]string {
+	args := slices.Concat([]string{"list", "-e", "-find", "-f", "{{.ImportPath}} {{.Dir}}"}, t.buildFlags())
+	for _, e := range dependencyEdits {
+		args = append(args, e.packagePath())
+	}
+	out, _ := t.run(args...) // the build reports what is wrong with the tree
+	dirs := map[string]string{}
+	for line := range strings.Lines(string(out)) {
+		importPath, dir, _ := strings.Cut(strings.TrimSuffix(line, "\n"), " ")
+		dirs[importPath] = dir
+	}
+	return dirs
+}
+
+// dropFailedEdit leaves out an edit that has made a build fail, and reports whether there is one.
 func (b *builder) dropFailedEdit(buildErr error) bool {
 	for _, e := range dependencyEdits {
-		heading := "\n# " + e.packagePath() + "\n" // the go command prints it above a package's errors
-		if b.runtimeFiles != nil && !slices.Contains(b.unedited, e.packagePath()) && strings.Contains(buildErr.Error(), heading) {
+		if b.runtimeFiles != nil && !slices.Contains(b.unedited, e.packagePath()) && e.explains(buildErr) {
 			b.unedited = append(b.unedited, e.packagePath())
 			b.warnWithout(&e, "does not compile with vmreplay's edit")
 			return true
@@ -105,22 +122,30 @@ func (b *builder) dropFailedEdit(buildErr error) bool {
 	return false
 }
 
-// warnWithout says why a build lacks an edit, and what the user loses by that.
+// explains reports whether the compiler has failed in the edited package, or has missed a name that the edit removes.
+// The places that an edit extends can outlast the names that it uses.
+func (e *dependencyEdit) explains(buildErr error) bool {
+	for line := range strings.SplitSeq(buildErr.Error(), "\n") {
+		_, undefined, _ := strings.Cut(line, ": undefined: ")
+		isHeading := line == "# "+e.packagePath() // the go command prints it above a package's errors
+		if isHeading || slices.Contains(e.removes, undefined[strings.LastIndexByte(undefined, '.')+1:]) {
+			return true
+		}
+	}
+	return false
+}
+
+// warnWithout says why a build lacks an edit, if the user loses anything by that.
 func (b *builder) warnWithout(e *dependencyEdit, why string) {
-	if b.cache.progress != nil {
+	if b.cache.progress != nil && e.without != "" {
 		fmt.Fprintf(b.cache.progress, "warning: %s %s, so %s\n", e.module, why, e.without)
 	}
 }
 
-// editDependency adds one edit to the overlay, and returns the module's alias if it needs one. It does
-// nothing if the tree lacks the module or has a version that the edit does not fit.
-func (b *builder) editDependency(e *dependencyEdit, replace map[string]string) (alias string, _ error) {
-	folder := path.Dir(e.file)
-	out, err := b.tree.run(slices.Concat([]string{"list", "-find", "-f", "{{.Dir}}"}, b.tree.buildFlags(), []string{e.packagePath()})...)
-	if err != nil {
-		return "", nil //nolint:nilerr // the tree does not use it
-	}
-	dir := strings.TrimSuffix(strings.TrimSpace(string(out)), filepath.FromSlash("/"+folder))
+// editDependency adds the edit of the package in packageDir to the overlay, and returns the module's alias if it needs
+// one. It does nothing if the tree has a version that the edit does not fit.
+func (b *builder) editDependency(e *dependencyEdit, packageDir string, replace map[string]string) (alias string, _ error) {
+	dir := strings.TrimSuffix(packageDir, filepath.FromSlash("/"+path.Dir(e.file)))
 	text, err := os.ReadFile(filepath.Join(dir, e.file))
 	files := e.filesFor(string(text))
 	if _, patched := replace[filepath.Join(dir, e.file)]; err != nil || files == nil || patched {
