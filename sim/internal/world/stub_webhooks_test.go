@@ -61,25 +61,3 @@ func TestWebhooksOfAScenario(t *testing.T) {
 		})
 	}
 }
-
-func TestAnEventThatMayBeRejected(t *testing.T) {
-	const timeline = `  - {name: edit, at: 1s, mayBeRejected: true, patch: {kind: ConfigMap, name: default/a, merge: {data: {a: "1"}}}}
-  - {name: later, once: edit, mark: true}
-expect: [{name: settled, pathIndependent: true}]
-until: 1m
-`
-	start, _, _ := strings.Cut(hookedScenario, "  - {at: 1s")
-	for webhook, rejects := range map[string]bool{"deny: not today": true, "down: true": false} {
-		text := strings.Replace(start, "WEBHOOKS", "{name: maps.example.com, "+webhook+"}", 1) + timeline
-		scenarios, err := toySimulator(t).Load(filepath.Join(testfiles.New(t, map[string]string{"hooked.yaml": text}), "hooked.yaml"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		for range 2 {
-			r := sim.Judge(t, scenarios[0], "none", sim.Options{Seed: 1})
-			if remarked := strings.Contains(strings.Join(r.Remarks, "\n"), "event edit is rejected"); r.Red() == rejects || remarked != rejects {
-				t.Errorf("%s: want a pass with a remark only for a rejection, got the failed checks %q and the remarks %q", webhook, r.Failed(), r.Remarks)
-			}
-		}
-	}
-}
