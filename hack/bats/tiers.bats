@@ -50,6 +50,14 @@ usual=(go git npm curl gzip tar xmllint flock setpriv script pgrep)
   refute grep apt-get calls
 }
 
+@test "the log of a test's inputs keeps each variable and each file of the checkout once" {
+  printf '%s\n' '# test log' 'getenv A' 'getenv A' 'open own.txt' 'open /my repo/a' 'open /my repo/a' 'stat /link/b' 'stat /my repo/.git' \
+    'open /my repo2/c' 'chdir /tmp/x' 'open other.txt' 'getenv B' 'chdir /my repo/sub' 'open own.txt' >log
+  CHECKOUT='/my repo' LINKED=/link run awk -f "$checkout/hack/times/trim-testlog.awk" log
+  assert_output "$(printf '%s\n' '# test log' 'getenv A' 'open own.txt' 'open /my repo/a' 'stat /link/b' 'chdir /tmp/x' 'getenv B' \
+    'chdir /my repo/sub' 'open own.txt')"
+}
+
 @test "make test checks the programs before it compiles anything" {
   run make --no-print-directory -C "$checkout" --dry-run --always-make test JOBS=1
   assert_success

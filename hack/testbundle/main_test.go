@@ -73,6 +73,11 @@ import ("flag"; "testing"; _ "m.example/a"; _ "m.example/b/internal/d")
 var update = flag.Bool("update", true, "")
 
 func TestFails(t *testing.T) { t.Error("planted", *update) }
+
+func TestAtNight(t *testing.T) {
+	t.Run("left", func(*testing.T) {})
+	t.Run("kept", func(t *testing.T) { t.Log("skips", flag.Lookup("test.skip").Value) })
+}
 `,
 	"a/external_test.go": "package a_test\n\nimport (\"testing\"; \"m.example/a\")\n\nfunc TestExternal(t *testing.T) { _ = a.Private }\n",
 
@@ -104,7 +109,8 @@ func TestABundleRunsEveryTestOfItsMembers(t *testing.T) {
 		t.Errorf("expected the test binaries %v, found %v", want, got)
 	}
 
-	test := exec.Command("go", "test", "-vet=off", "-v", args[0], "./host")
+	const skipped = "^Test_/^TestAtNight$/^left$"
+	test := exec.Command("go", "test", "-vet=off", "-v", "-skip=^Test_/^TestLight$|"+skipped, args[0], "./host")
 	test.Dir = root
 	out, err := test.CombinedOutput()
 	if err == nil {
@@ -114,9 +120,13 @@ func TestABundleRunsEveryTestOfItsMembers(t *testing.T) {
 		"--- PASS: Test_a/TestReadsItsFolder", "--- PASS: Test_a/TestExternal", "--- PASS: Test_a/TestStartsAChild",
 		"--- PASS: FuzzIt/saved", "--- PASS: Example_a_ ", "--- FAIL: Example_a__wrong",
 		"--- FAIL: Test_b/TestFails", " b_test.go:7: planted true",
+		"--- PASS: Test_b/TestAtNight/kept", ": skips " + skipped + "\n",
 	} {
 		if !strings.Contains(string(out), line) {
 			t.Errorf("expected %q, found\n%s", line, out)
 		}
+	}
+	if strings.Contains(string(out), "TestAtNight/left") {
+		t.Errorf("expected -skip to leave out a subtest, found\n%s", out)
 	}
 }

@@ -53,6 +53,7 @@ func (o *overlay) save() (string, error) {
 // addBundle adds the test files of the members, and the file of the host that calls their tests.
 func (o *overlay) addBundle(host string, members []*member) error {
 	var imports, functions, others strings.Builder
+	var tests []string
 	aliases := map[string]string{}
 	for _, m := range members {
 		fmt.Fprintf(&functions, "\nfunc Test_%s(t *testing.T) {\n\tenter(t, %q)\n", strings.ReplaceAll(m.folder, "/", "_"), m.folder)
@@ -70,6 +71,7 @@ func (o *overlay) addBundle(host string, members []*member) error {
 				aliases[folder] = fmt.Sprintf("p%d", len(aliases))
 				fmt.Fprintf(&imports, "\t%s %q\n", aliases[folder], path.Join(m.Module.Path, folder))
 			}
+			tests = append(tests, f.tests...)
 			for _, test := range f.tests {
 				fmt.Fprintf(&functions, "\tt.Run(%q, %s.%[1]s)\n", test, aliases[folder])
 			}
@@ -78,7 +80,7 @@ func (o *overlay) addBundle(host string, members []*member) error {
 		functions.WriteString("}\n")
 	}
 	toRoot := strings.Repeat("../", strings.Count(host, "/")+1)
-	return o.add(path.Join(host, "bundle_test.go"), fmt.Sprintf(hostFile, path.Base(host), &imports, toRoot, functions.String()+others.String()))
+	return o.add(path.Join(host, "bundle_test.go"), fmt.Sprintf(hostFile, path.Base(host), &imports, toRoot, tests, functions.String()+others.String()))
 }
 
 // fuzzTargetsAndExamples returns the functions of a host that call those of a file, whose package is imported as alias. A
@@ -101,17 +103,24 @@ func fuzzTargetsAndExamples(f *testFile, folder, alias string) string {
 
 // hostFile does not use t.Chdir, which forbids parallel subtests. A test may start os.Args[0] with -test.run for another
 // test of its package. That process learns the package from the environment, and stays in its folder.
+//
+// TestMain removes the alternatives of -skip that name a test of another binary, such as ^Test_/^TestInit$/^again$.
+// Package testing compiles every alternative again for each of the thousands of subtests.
 const hostFile = `package %s_test
 
 import (
 	"flag"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 
 %s)
 
 var root, _ = filepath.Abs(%q)
+
+var tests = %#v
 
 var startedBy = os.Getenv("TESTBUNDLE_MEMBER")
 
@@ -119,7 +128,13 @@ func TestMain(m *testing.M) {
 	if flag.Parse(); startedBy != "" {
 		flag.Set("test.run", "^"+startedBy+"$/"+flag.Lookup("test.run").Value.String())
 	}
+	flag.Set("test.skip", strings.Join(slices.DeleteFunc(strings.Split(flag.Lookup("test.skip").Value.String(), "|"), isForeign), "|"))
 	m.Run()
+}
+
+func isForeign(pattern string) bool {
+	name, _, isExact := strings.Cut(strings.TrimPrefix(pattern, "^Test_/"), "$")
+	return isExact && strings.HasPrefix(name, "^Test") && !slices.Contains(tests, name[1:])
 }
 
 func enter(t testing.TB, folder string) {
