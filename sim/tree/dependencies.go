@@ -34,7 +34,7 @@ type dependencyEdit struct {
 type insertion struct{ after, text, before string }
 
 // dependencyEdits apply to every build with the patched runtime.
-var dependencyEdits = []dependencyEdit{k8sJSONEdit, cacheReadsEdit, workQueueEdit, priorityQueueEdit, leaseCandidatesEdit}
+var dependencyEdits = []dependencyEdit{k8sJSONEdit, cacheReadsEdit, workQueueEdit, priorityQueueEdit, leaseCandidatesEdit, lockFromKubeconfigEdit}
 
 // apply returns the edited text of e.file. It reports false for a version of the file that does not
 // have each part exactly once.

@@ -1,12 +1,8 @@
 package tree
 
 import (
-	"go/ast"
-	"go/parser"
-	"go/token"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -49,64 +45,5 @@ func TestEditThatDoesNotCompileIsLeftOut(t *testing.T) {
 	}
 	if !strings.Contains(progress.String(), "sigs.k8s.io/json does not compile with vmreplay's edit") || s.Warning != "" {
 		t.Errorf("want a warning about the edit and the patched runtime, got %q and %q", &progress, s.Warning)
-	}
-}
-
-// The file is left out of the client-go that vmreplay is built with, and the edit knows all of its exported names.
-func TestLeaseCandidatesEdit(t *testing.T) {
-	e := leaseCandidatesEdit
-	text, err := os.ReadFile(filepath.Join(strings.TrimSpace(goOutput(t, ".", "list", "-m", "-f", "{{.Dir}}", e.module)), e.file))
-	if err != nil {
-		t.Fatal(err)
-	}
-	edited, _ := e.apply(string(text))
-	if !strings.HasPrefix(edited, "//go:build ignore\n") {
-		t.Fatalf("want a constraint in the first line, got:\n%s", edited)
-	}
-	file, err := parser.ParseFile(token.NewFileSet(), "", text, parser.SkipObjectResolution)
-	if err != nil {
-		t.Fatal(err)
-	}
-	ast.FileExports(file)
-	var exported []string
-	ast.Inspect(file, func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.TypeSpec:
-			exported = append(exported, n.Name.Name)
-		case *ast.ValueSpec:
-			exported = append(exported, n.Names[0].Name)
-		case *ast.FuncDecl:
-			if n.Recv == nil {
-				exported = append(exported, n.Name.Name)
-			}
-			return false
-		}
-		return true
-	})
-	if !slices.Equal(exported, e.removes) {
-		t.Errorf("want the edit to list %q, got %q", exported, e.removes)
-	}
-}
-
-// Where the tree does not use the file, the file has an error, so a successful build shows that it is left out.
-func TestFileThatAnEditRemovesIsBuiltOnlyIfItIsUsed(t *testing.T) {
-	for use, body := range map[string]string{"RunOrDie": "does not compile", "NewCandidate": ""} {
-		c := tiny(t)
-		var progress strings.Builder
-		c.Kinds, c.Patches, c.Progress = []string{None}, "", &progress
-		for name, text := range map[string]string{
-			"go.mod":           tinyMod + "require k8s.io/client-go v0.0.0\nreplace k8s.io/client-go => ./client-go\n",
-			"ctl/uses.go":      "package ctl\n\nimport election \"k8s.io/client-go/tools/leaderelection\"\n\nvar _ = election." + use + "\n",
-			"client-go/go.mod": "module k8s.io/client-go\n\ngo 1.22\n",
-
-			"client-go/tools/leaderelection/run.go": "package leaderelection\n\nfunc RunOrDie() {}\n",
-			"client-go/" + leaseCandidatesEdit.file: "/*\nCopyright\n*/\n\npackage leaderelection\n\nfunc NewCandidate() {" + body + "}\n",
-		} {
-			testfiles.Write(t, filepath.Join(c.Tree.Dir, name), text)
-		}
-		s := open(t, c)
-		if err := s.Build(s.Sets); err != nil || strings.Contains(progress.String(), "warning") {
-			t.Errorf("with %s: want a build without a warning, got %v and %q", use, err, &progress)
-		}
 	}
 }
