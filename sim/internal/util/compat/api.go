@@ -19,16 +19,17 @@ type API struct {
 
 // LoadAPI loads the importable packages of the module in dir.
 func LoadAPI(dir string) (*API, error) {
+	paths, err := importablePackages(dir)
+	if err != nil {
+		return nil, err
+	}
 	mode := packages.NeedName | packages.NeedTypes | packages.NeedImports | packages.NeedModule
-	loaded, err := packages.Load(&packages.Config{Dir: dir, Mode: mode}, "./...")
+	loaded, err := packages.Load(&packages.Config{Dir: dir, Mode: mode}, paths...)
 	if err != nil {
 		return nil, err
 	}
 	api := &API{}
 	for _, p := range loaded {
-		if p.Name == "main" || slices.Contains(strings.Split(p.PkgPath, "/"), "internal") {
-			continue
-		}
 		for _, e := range p.Errors {
 			err = errors.Join(err, e)
 		}
@@ -38,11 +39,26 @@ func LoadAPI(dir string) (*API, error) {
 		api.module = p.Module.Path
 		api.packages = append(api.packages, p.Types)
 	}
-	if len(api.packages) == 0 {
-		return nil, fmt.Errorf("%s: expected a Go module with importable packages, found none", dir)
-	}
 	slices.SortFunc(api.packages, func(a, b *types.Package) int { return strings.Compare(a.Path(), b.Path()) })
 	return api, nil
+}
+
+// importablePackages returns the import paths that other modules can use. It compiles nothing, whereas loading the types
+// of a package compiles the package.
+func importablePackages(dir string) (paths []string, _ error) {
+	all, err := packages.Load(&packages.Config{Dir: dir, Mode: packages.NeedName}, "./...")
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range all {
+		if p.Name != "main" && !slices.Contains(strings.Split(p.PkgPath, "/"), "internal") {
+			paths = append(paths, p.PkgPath)
+		}
+	}
+	if len(paths) == 0 {
+		return nil, fmt.Errorf("%s: expected a Go module with importable packages, found none", dir)
+	}
+	return paths, nil
 }
 
 // Listing describes every exported name, with the fields and methods of types.
