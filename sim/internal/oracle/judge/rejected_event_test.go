@@ -9,7 +9,7 @@ import (
 
 const scenarioWithAWebhook = `apiVersion: vmreplay/v1alpha1
 kind: Scenario
-metadata: {name: hooked}
+metadata: {name: history}
 given:
   webhooks: [{name: maps.example.com, ANSWER}]
   objects:
