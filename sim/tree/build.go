@@ -26,7 +26,7 @@ type builder struct {
 	env          map[string]string        // the go environment; set only with the patched runtime
 	runtimeFiles map[string][]byte        // the patched runtime's files, by path
 	sources      func() ([]string, error) // Tree.sources, computed once for all patch sets
-	unedited     []string                 // the packages whose dependencyEdit does not compile
+	unedited     []string                 // the packages whose dependencyEdit has made a build fail
 	// changedSignatures names the fakes of the last overlay that seem not to fit. It explains a failed build.
 	changedSignatures []error
 }

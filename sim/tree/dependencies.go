@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -22,7 +23,7 @@ type dependencyEdit struct {
 	added string
 	// removes lists the exported names that the edit takes away. A tree that uses one is built without the edit.
 	removes []string
-	// without says what a build without the edit lacks, if anything.
+	// without says what a build without the edit lacks.
 	without string
 	// isMissed reports that users would notice the lack of the edit, so a build warns of a version that the edit does not fit.
 	isMissed bool
@@ -34,7 +35,7 @@ type dependencyEdit struct {
 type insertion struct{ after, text, before string }
 
 // dependencyEdits apply to every build with the patched runtime.
-var dependencyEdits = []dependencyEdit{k8sJSONEdit, cacheReadsEdit, workQueueEdit, priorityQueueEdit, leaseCandidatesEdit, lockFromKubeconfigEdit}
+var dependencyEdits = []dependencyEdit{k8sJSONEdit, cacheReadsEdit, workQueueEdit, priorityQueueEdit, leaseCandidatesEdit, lockClientsEdit}
 
 // apply returns the edited text of e.file. It reports false for a version of the file that does not
 // have each part exactly once.
@@ -75,7 +76,7 @@ func (b *builder) editDependencies(replace map[string]string) (flags []string, d
 		return nil, done, nil
 	}
 	var aliases []string
-	dirs := b.tree.findEditedPackages()
+	dirs := b.tree.findEditedPackages(dependencyEdits)
 	for _, e := range dependencyEdits {
 		if dirs[e.packagePath()] == "" || slices.Contains(b.unedited, e.packagePath()) {
 			continue
@@ -94,15 +95,20 @@ func (b *builder) editDependencies(replace map[string]string) (flags []string, d
 	return b.modFile(aliases, replace)
 }
 
-// findEditedPackages returns the directories of the packages that the dependencyEdits change, by import path. A package
-// that the tree's modules do not provide has none.
-func (t *Tree) findEditedPackages() map[string]string {
+// findEditedPackages returns the directories of the packages that some edits change, by import path. A package that the
+// tree's modules do not provide has none.
+func (t *Tree) findEditedPackages(edits []dependencyEdit) map[string]string {
 	args := slices.Concat([]string{"list", "-e", "-find", "-f", "{{.ImportPath}} {{.Dir}}"}, t.buildFlags())
-	for _, e := range dependencyEdits {
+	for _, e := range edits {
 		args = append(args, e.packagePath())
 	}
-	out, _ := t.run(args...) // the build reports what is wrong with the tree
 	dirs := map[string]string{}
+	out, err := t.run(args...)
+	if err != nil && len(edits) > 1 { // one package fails the whole command if only a dependency's go.mod names its module
+		for i := range edits {
+			maps.Copy(dirs, t.findEditedPackages(edits[i:i+1]))
+		}
+	}
 	for line := range strings.Lines(string(out)) {
 		importPath, dir, _ := strings.Cut(strings.TrimSuffix(line, "\n"), " ")
 		dirs[importPath] = dir
@@ -113,31 +119,32 @@ func (t *Tree) findEditedPackages() map[string]string {
 // dropFailedEdit leaves out an edit that has made a build fail, and reports whether there is one.
 func (b *builder) dropFailedEdit(buildErr error) bool {
 	for _, e := range dependencyEdits {
-		if b.runtimeFiles != nil && !slices.Contains(b.unedited, e.packagePath()) && e.explains(buildErr) {
-			b.unedited = append(b.unedited, e.packagePath())
+		if b.runtimeFiles == nil || slices.Contains(b.unedited, e.packagePath()) {
+			continue
+		}
+		// An edit can fit the text of a version and still not compile. The go command prints this heading above a package's errors.
+		if strings.Contains(buildErr.Error(), "\n# "+e.packagePath()+"\n") {
 			b.warnWithout(&e, "does not compile with vmreplay's edit")
-			return true
+		} else if !e.removesMissingName(buildErr) {
+			continue
 		}
+		b.unedited = append(b.unedited, e.packagePath())
+		return true
 	}
 	return false
 }
 
-// explains reports whether the compiler has failed in the edited package, or has missed a name that the edit removes.
-// The places that an edit extends can outlast the names that it uses.
-func (e *dependencyEdit) explains(buildErr error) bool {
-	for line := range strings.SplitSeq(buildErr.Error(), "\n") {
+// removesMissingName reports whether the compiler has missed a name that the edit removes.
+func (e *dependencyEdit) removesMissingName(buildErr error) bool {
+	return slices.ContainsFunc(strings.Split(buildErr.Error(), "\n"), func(line string) bool {
 		_, undefined, _ := strings.Cut(line, ": undefined: ")
-		isHeading := line == "# "+e.packagePath() // the go command prints it above a package's errors
-		if isHeading || slices.Contains(e.removes, undefined[strings.LastIndexByte(undefined, '.')+1:]) {
-			return true
-		}
-	}
-	return false
+		return slices.Contains(e.removes, undefined[strings.LastIndexByte(undefined, '.')+1:])
+	})
 }
 
-// warnWithout says why a build lacks an edit, if the user loses anything by that.
+// warnWithout says why a build lacks an edit, and what the user loses by that.
 func (b *builder) warnWithout(e *dependencyEdit, why string) {
-	if b.cache.progress != nil && e.without != "" {
+	if b.cache.progress != nil {
 		fmt.Fprintf(b.cache.progress, "warning: %s %s, so %s\n", e.module, why, e.without)
 	}
 }

@@ -47,3 +47,19 @@ func TestEditThatDoesNotCompileIsLeftOut(t *testing.T) {
 		t.Errorf("want a warning about the edit and the patched runtime, got %q and %q", &progress, s.Warning)
 	}
 }
+
+// The go command refuses to list a package whose module only a dependency requires.
+func TestOnePackageThatCannotBeListedHidesNoOther(t *testing.T) {
+	dir := testfiles.New(t, map[string]string{
+		"go.mod": "module operator.example\n\ngo 1.25\n\nrequire sigs.k8s.io/json v0.0.0\n\n" +
+			"replace sigs.k8s.io/json => ./json\n\nreplace k8s.io/client-go => ./client-go\n",
+		"json/go.mod":                   "module sigs.k8s.io/json\n\ngo 1.25\n\nrequire k8s.io/client-go v0.0.0\n",
+		"json/json.go":                  "package json\n",
+		"client-go/go.mod":              "module k8s.io/client-go\n\ngo 1.25\n",
+		"client-go/util/workqueue/q.go": "package workqueue\n",
+	})
+	dirs := (&Tree{Dir: dir}).findEditedPackages([]dependencyEdit{k8sJSONEdit, workQueueEdit})
+	if filepath.Base(dirs[k8sJSONEdit.packagePath()]) != "json" || len(dirs) != 1 {
+		t.Errorf("want only the directory of sigs.k8s.io/json, got %v", dirs)
+	}
+}

@@ -16,7 +16,7 @@ import (
 // Each edit fits the client-go that vmreplay is built with, and lists exactly the exported names that it takes away.
 func TestEditsOfUnusedCodeListWhatTheyRemove(t *testing.T) {
 	clientGo := strings.TrimSpace(goOutput(t, ".", "list", "-m", "-f", "{{.Dir}}", "k8s.io/client-go"))
-	for _, e := range []dependencyEdit{leaseCandidatesEdit, lockFromKubeconfigEdit} {
+	for _, e := range []dependencyEdit{leaseCandidatesEdit, lockClientsEdit} {
 		text, err := os.ReadFile(filepath.Join(clientGo, e.file))
 		if err != nil {
 			t.Fatal(err)
@@ -61,7 +61,7 @@ func exportedNames(t *testing.T, text string) (names []string) {
 	return names
 }
 
-// Where the tree does not use the file, the file has an error, so a successful build shows that it is left out.
+// In the case RunOrDie, the removed file does not compile, so a successful build shows that it is left out.
 func TestFileThatAnEditRemovesIsBuiltOnlyIfItIsUsed(t *testing.T) {
 	for use, body := range map[string]string{"RunOrDie": "does not compile", "NewCandidate": ""} {
 		c := tiny(t)
