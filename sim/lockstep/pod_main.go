@@ -30,8 +30,8 @@ type Pod struct {
 	// WorkingDir is the base of relative paths that lead to an entry of Files or Image. It defaults
 	// to "/".
 	WorkingDir string
-	// Certificates lists the directories in which the program expects tls.crt, tls.key and ca.crt.
-	// A path that ends in one of these names is that file alone, and hides nothing else in its directory.
+	// Certificates lists the directories in which the program expects tls.crt, tls.key, ca.crt and ca.key.
+	// A path that ends in one of these names, without a slash after it, is that file alone, and hides no other file.
 	Certificates []string
 	// Secrets maps the names of Secrets that the program writes itself to the directories where
 	// they are mounted.

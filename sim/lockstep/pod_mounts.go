@@ -94,7 +94,8 @@ func (p *Pod) mount() (*mounts, error) {
 	m.hostPaths[defaultCertDir] = filepath.Join(root, "k8s-webhook-server", "serving-certs")
 	certificateFiles := map[string]string{"tls.crt": certificate, "tls.key": key, "ca.crt": certificate, "ca.key": key}
 	for _, path := range append([]string{defaultCertDir}, p.Certificates...) {
-		if content, isFile := certificateFiles[filepath.Base(path)]; isFile {
+		_, last := filepath.Split(path)
+		if content, isFile := certificateFiles[last]; isFile {
 			err = m.file(path, content)
 		} else {
 			err = m.folder(path, certificateFiles)

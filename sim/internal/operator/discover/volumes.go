@@ -12,7 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// certificateFiles are the files that a run puts into each folder of Pod.Certificates.
+// certificateFiles are the files that a run puts into each folder of Pod.Certificates. A path there that ends
+// in one of these names is a single file.
 var certificateFiles = []string{"tls.crt", "tls.key", "ca.crt", "ca.key"}
 
 // mountVolumes adds the container's mounts to the pod. As in a real pod, a mount hides what the mounts around it have there.
@@ -115,16 +116,23 @@ func isHiddenByInnerMount(file string, outer corev1.VolumeMount, mounts []corev1
 func mountCertificates(p *lockstep.Pod, mount corev1.VolumeMount, secret *corev1.SecretVolumeSource) {
 	inSubPath := func(item corev1.KeyToPath) bool { return strings.HasPrefix(item.Path, path.Clean(mount.SubPath)+"/") }
 	isFile := mount.SubPath != "" && (secret == nil || !slices.ContainsFunc(secret.Items, inSubPath))
-	if isFile && !slices.Contains(certificateFiles, path.Base(mount.MountPath)) {
+	isOptional := secret != nil && secret.Optional != nil && *secret.Optional // the program creates this Secret itself
+	at, hasNameOfFile := mount.MountPath, slices.Contains(certificateFiles, path.Base(mount.MountPath))
+	switch {
+	case isFile && !hasNameOfFile:
 		return
+	case isFile && isOptional: // Pod.Secrets has only folders
+		at = path.Dir(at)
+	case !isFile && hasNameOfFile:
+		at = path.Clean(at) + "/"
 	}
-	if !slices.Contains(p.Certificates, mount.MountPath) {
-		p.Certificates = append(p.Certificates, mount.MountPath)
+	if !slices.Contains(p.Certificates, at) {
+		p.Certificates = append(p.Certificates, at)
 	}
-	if !isFile && secret != nil && secret.Optional != nil && *secret.Optional { // the program creates this Secret itself
+	if isOptional {
 		if p.Secrets == nil {
 			p.Secrets = map[string]string{}
 		}
-		p.Secrets[secret.SecretName] = mount.MountPath
+		p.Secrets[secret.SecretName] = at
 	}
 }

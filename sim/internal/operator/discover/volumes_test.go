@@ -51,6 +51,12 @@ func TestMountedVolumes(t *testing.T) {
 		"a Secret that the program creates": {
 			`[{name: issued, mountPath: /certs}]`, lockstep.Pod{Certificates: []string{"/certs"}, Secrets: files{"issued": "/certs"}},
 		},
+		"one file of a Secret that the program creates": {
+			`[{name: issued, mountPath: /certs/tls.crt, subPath: tls.crt}]`, lockstep.Pod{Certificates: []string{"/certs"}, Secrets: files{"issued": "/certs"}},
+		},
+		"a folder with the name of a certificate": {
+			`[{name: login, mountPath: /ca.crt}]`, lockstep.Pod{Files: files{"/ca.crt/user": "me"}, Certificates: []string{"/ca.crt/"}},
+		},
 		"a projection": {`[{name: both, mountPath: /p}]`, lockstep.Pod{Files: files{"/p/c": "two", "/p/user": "me"}, Certificates: []string{"/p"}}},
 		"the inner mount wins, although it comes first": {
 			`[{name: settings, mountPath: /o/a, subPath: b}, {name: scratch, mountPath: /o/b}, {name: settings, mountPath: /o}]`,

@@ -30,8 +30,8 @@ func (c *Cluster) writeFiles(root *os.Root, program *Program) error {
 		"/etc/hosts":  "127.0.0.1 localhost\n127.0.0.2 " + apiHost + " " + apiHost + ".cluster.local\n",
 		"/etc/passwd": "nonroot:x:65532:65532::/home/nonroot:/sbin/nologin\n",
 	}
-	for _, dir := range append([]string{"/tmp/k8s-webhook-server/serving-certs"}, pod.Certificates...) { // the first is controller-runtime's default
-		maps.Copy(files, map[string]string{dir + "/tls.crt": certificate, dir + "/tls.key": key, dir + "/ca.crt": certificate, dir + "/ca.key": key})
+	for _, mount := range append([]string{"/tmp/k8s-webhook-server/serving-certs"}, pod.Certificates...) { // the first is controller-runtime's default
+		maps.Copy(files, mountedFiles(mount, certificateFiles(certificate, key)))
 	}
 	for _, dir := range pod.Secrets {
 		files[dir+"/"] = ""
@@ -42,6 +42,27 @@ func (c *Cluster) writeFiles(root *os.Root, program *Program) error {
 		errs = append(errs, writeFile(root, name, []byte(content), 0o644))
 	}
 	return errors.Join(errs...)
+}
+
+// certificateFiles returns the content of a Secret with a certificate, by key.
+func certificateFiles(certificate, key string) map[string]string {
+	return map[string]string{"tls.crt": certificate, "tls.key": key, "ca.crt": certificate, "ca.key": key}
+}
+
+// mountedFiles returns the files that a Secret's data becomes at a mount, by path. As in lockstep.Pod.Certificates, a
+// mount such as /app/ca.crt is a single file.
+func mountedFiles[Content any](mount string, data map[string]Content) map[string]Content {
+	_, last := path.Split(mount)
+	_, isFile := certificateFiles("", "")[last]
+	files := map[string]Content{}
+	for name, content := range data {
+		if !isFile {
+			files[path.Join(mount, name)] = content
+		} else if name == last {
+			files[mount] = content
+		}
+	}
+	return files
 }
 
 // writeFile writes a file of a pod, or creates a directory if the name ends with a slash.

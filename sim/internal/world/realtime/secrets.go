@@ -28,9 +28,9 @@ func (p *process) syncSecrets(root *os.Root, pod *lockstep.Pod) (stop func()) {
 				continue
 			}
 			versions[secret.Name] = secret.ResourceVersion
-			for _, dir := range mountsOf(&secret, pod) {
-				for file, content := range secret.Data {
-					_ = writeFile(root, path.Join(dir, file), content, 0o644) // on failure the program finds the file missing
+			for _, mount := range mountsOf(&secret, pod) {
+				for file, content := range mountedFiles(mount, secret.Data) {
+					_ = writeFile(root, file, content, 0o644) // on failure the program finds the file missing
 				}
 			}
 		}
@@ -61,7 +61,7 @@ func (p *process) secretsIn(ctx context.Context, namespace string) []corev1.Secr
 	return list.Items
 }
 
-// mountsOf returns the directories in which a pod has a Secret. A Pod does not name the Secrets behind its
+// mountsOf returns the paths at which a pod has a Secret. A Pod does not name the Secrets behind its
 // certificates, so those are recognized by a certificate for one of its Services. An operator that issues that
 // certificate itself also replaces the authorities of its webhooks, and must then serve it.
 func mountsOf(secret *corev1.Secret, pod *lockstep.Pod) []string {

@@ -1,6 +1,7 @@
 package realtime
 
 import (
+	"maps"
 	"slices"
 	"testing"
 
@@ -26,6 +27,19 @@ func TestMountsOf(t *testing.T) {
 		}
 		if got := mountsOf(secret, pod); !slices.Equal(got, c.want) {
 			t.Errorf("%s: want %v, found %v", c.name, c.want, got)
+		}
+	}
+}
+
+func TestMountedFiles(t *testing.T) {
+	for mount, want := range map[string]map[string]string{
+		"/certs":       {"/certs/ca.crt": "authority", "/certs/user": "me"},
+		"/app/ca.crt":  {"/app/ca.crt": "authority"},
+		"/app/ca.crt/": {"/app/ca.crt/ca.crt": "authority", "/app/ca.crt/user": "me"},
+		"/app/tls.key": {},
+	} {
+		if got := mountedFiles(mount, map[string]string{"ca.crt": "authority", "user": "me"}); !maps.Equal(got, want) {
+			t.Errorf("%s: want %v, got %v", mount, want, got)
 		}
 	}
 }
