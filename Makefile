@@ -39,7 +39,7 @@ GO_FILTER = $(if $(filter file,$(origin PACKAGES)),-skip '$(NIGHTLY_GO)')
 BATS_FILTER = $(if $(filter file,$(origin BATS_FILES)),--filter-tags '!night')
 # Without PACKAGES, most packages share three test binaries, in which each package is a test whose name begins with Test_.
 # They spend a tenth of their time in vmreplay's own code, which compiles a third faster without inlining.
-# The packages with the suffix _test are not optimized at all.
+# hack/testbundle moves their external tests into folders that end in _test, and those are not optimized at all.
 GO_PACKAGES = $(if $(filter file,$(origin PACKAGES)),$(call no-inlining,./...) -gcflags='./..._test=-dwarf=false -N -l' $$(cat $(CACHE)/bundle/arguments),$(PACKAGES))
 PACKAGES ?= ./...
 BATS_FILES ?= $(filter-out hack/bats/night-%,$(wildcard hack/bats/*.bats))
@@ -77,7 +77,8 @@ LINT := $(CACHE)/bin/golangci-lint-$(LINT_KEY)
 ifeq ($(filter test clean,$(MAKECMDGOALS)),test)
 JOBS ?= 3
 MAKEFLAGS += --jobs=$(JOBS)
-# A go command that has other jobs beside it runs one compiler. The folder has such a command, which the tests use too.
+# A go command that has other jobs beside it runs one compiler. hack/one-thread-go.sh writes such a command into the
+# folder ONE_THREAD_GO, which is first on the PATH of the tests too.
 export ONE_THREAD_GO := $(if $(filter 1,$(JOBS)),,$(if $(ONE_THREAD),$(CURDIR)/$(CACHE)/one-thread))
 ONE_CORE := $(if $(ONE_THREAD_GO),PATH="$(ONE_THREAD_GO):$$PATH")
 lint test-race: | build

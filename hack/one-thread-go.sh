@@ -6,7 +6,11 @@
 set -euo pipefail
 
 mkdir -p "$1"
-# shellcheck disable=SC2016 # the written script expands the variables
-printf '#!%s\nGOMAXPROCS=${GOMAXPROCS:-1} exec %q "$@"\n' "$BASH" "$(go env GOROOT)/bin/go" >"$1/go.new"
+cat >"$1/go.new" <<END
+#!$BASH
+# A program that the go command runs would inherit the setting.
+[[ \$1 == run || \$1 == test && \$2 != -c ]] || export GOMAXPROCS=\${GOMAXPROCS:-1}
+exec $(printf %q "$(go env GOROOT)/bin/go") "\$@"
+END
 chmod +x "$1/go.new"
 mv "$1/go.new" "$1/go"

@@ -50,13 +50,15 @@ usual=(go git npm curl gzip tar xmllint flock setpriv script pgrep)
   refute grep apt-get calls
 }
 
-@test "the go command of the tests gets one thread, unless GOMAXPROCS is set" {
+@test "the go command of the tests gets one thread, unless it runs a program or GOMAXPROCS is set" {
   mkdir -p path 'my go/bin'
   printf '#!/bin/sh\necho "%s/my go"\n' "$PWD" >path/go
   printf '#!/bin/sh\necho "$GOMAXPROCS $# $2"\n' >'my go/bin/go'
   chmod +x path/go 'my go/bin/go'
   PATH=$PWD/path:$PATH "$checkout/hack/one-thread-go.sh" one
   assert_equal "$(one/go build 'a b')" '1 2 a b'
+  assert_equal "$(one/go test -c)" '1 2 -c'
+  assert_equal "$(one/go test .)" ' 2 .'
   assert_equal "$(GOMAXPROCS=3 one/go build 'a b')" '3 2 a b'
 }
 

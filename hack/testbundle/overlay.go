@@ -112,6 +112,7 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -128,13 +129,15 @@ func TestMain(m *testing.M) {
 	if flag.Parse(); startedBy != "" {
 		flag.Set("test.run", "^"+startedBy+"$/"+flag.Lookup("test.run").Value.String())
 	}
-	flag.Set("test.skip", strings.Join(slices.DeleteFunc(strings.Split(flag.Lookup("test.skip").Value.String(), "|"), isForeign), "|"))
+	if skip := flag.Lookup("test.skip").Value.String(); !strings.ContainsAny(skip, "([") {
+		flag.Set("test.skip", strings.Join(slices.DeleteFunc(strings.Split(skip, "|"), isForeign), "|"))
+	}
 	m.Run()
 }
 
 func isForeign(pattern string) bool {
 	name, _, isExact := strings.Cut(strings.TrimPrefix(pattern, "^Test_/"), "$")
-	return isExact && strings.HasPrefix(name, "^Test") && !slices.Contains(tests, name[1:])
+	return isExact && strings.HasPrefix(name, "^Test") && regexp.QuoteMeta(name[1:]) == name[1:] && !slices.Contains(tests, name[1:])
 }
 
 func enter(t testing.TB, folder string) {
