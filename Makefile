@@ -77,10 +77,8 @@ LINT := $(CACHE)/bin/golangci-lint-$(LINT_KEY)
 ifeq ($(filter test clean,$(MAKECMDGOALS)),test)
 JOBS ?= 3
 MAKEFLAGS += --jobs=$(JOBS)
-# A go command that has other jobs beside it runs one compiler. hack/one-thread-go.sh writes such a command into the
-# folder ONE_THREAD_GO, which is first on the PATH of the tests too.
-export ONE_THREAD_GO := $(if $(filter 1,$(JOBS)),,$(if $(ONE_THREAD),$(CURDIR)/$(CACHE)/one-thread))
-ONE_CORE := $(if $(ONE_THREAD_GO),PATH="$(ONE_THREAD_GO):$$PATH")
+# A build that has other jobs beside it runs one compiler.
+ONE_CORE := $(if $(filter 1,$(JOBS)),,$(ONE_THREAD))
 lint test-race: | build
 build bundle $(GOTESTSUM) $(DELVE): | programs
 else
@@ -177,7 +175,7 @@ conformance: $(GOTESTSUM) servers ## compare the simulation with real Kubernetes
 .PHONY: test-bats
 test-bats: programs build $(if $(BATS_FILTER),first-build) $(BATS) $(BROWSER) ## bats tests of the command line and of the HTML report in a browser (BATS_FILES=hack/bats/cli.bats for all tests of a file)
 	@mkdir -p $(RESULTS)
-	@status=0; $(ONE_CORE) VMREPLAY=$(CURDIR)/bin/vmreplay $(NICE_BATS) $(MEASURE)bats hack/bats/parallel.sh $(if $(filter 1,$(JOBS)),1,2) $(BATS_FILTER) -- $(BATS_FILES) | tee $(RESULTS)/bats.tap || status=$$?; \
+	@status=0; VMREPLAY=$(CURDIR)/bin/vmreplay $(NICE_BATS) $(MEASURE)bats hack/bats/parallel.sh $(if $(filter 1,$(JOBS)),1,2) $(BATS_FILTER) -- $(BATS_FILES) | tee $(RESULTS)/bats.tap || status=$$?; \
 	awk '/^ok /{ok++} /^not ok /{bad++} END{printf "bats: %d passed, %d failed\n", ok, bad}' $(RESULTS)/bats.tap | tee $(RESULTS)/bats.txt; exit $$status
 	@! grep -iE '^ok .* # skip' $(RESULTS)/bats.tap
 	@hack/gate/every-test-ran.sh <(sed '$(if $(BATS_FILTER),/^# bats test_tags=night$$/{N;d;})' $(BATS_FILES)) <$(RESULTS)/bats.tap
@@ -189,7 +187,6 @@ first-build: build
 .PHONY: programs
 programs:
 	@hack/programs.sh tests
-	@$(if $(ONE_THREAD_GO),hack/one-thread-go.sh "$(ONE_THREAD_GO)")
 
 # prepare does what `make test` and `make conformance` cannot do at the same time: build the
 # programs that both use, and call apt-get.

@@ -50,18 +50,6 @@ usual=(go git npm curl gzip tar xmllint flock setpriv script pgrep)
   refute grep apt-get calls
 }
 
-@test "the go command of the tests gets one thread, unless it runs a program or GOMAXPROCS is set" {
-  mkdir -p path 'my go/bin'
-  printf '#!/bin/sh\necho "%s/my go"\n' "$PWD" >path/go
-  printf '#!/bin/sh\necho "$GOMAXPROCS $# $2"\n' >'my go/bin/go'
-  chmod +x path/go 'my go/bin/go'
-  PATH=$PWD/path:$PATH "$checkout/hack/one-thread-go.sh" one
-  assert_equal "$(one/go build 'a b')" '1 2 a b'
-  assert_equal "$(one/go test -c)" '1 2 -c'
-  assert_equal "$(one/go test .)" ' 2 .'
-  assert_equal "$(GOMAXPROCS=3 one/go build 'a b')" '3 2 a b'
-}
-
 @test "the log of a test's inputs keeps each variable and each file of the checkout once" {
   printf '%s\n' '# test log' 'getenv A' 'getenv A' 'open own.txt' 'open /my repo/a' 'open /my repo/a' 'stat /link/b' 'stat /my repo/.git' \
     'open /my repo2/c' 'chdir /tmp/x' 'open other.txt' 'getenv B' 'chdir /my repo/sub' 'open own.txt' >log

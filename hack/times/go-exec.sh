@@ -8,9 +8,6 @@ source "$here/record.bash"
 checkout=${here%/hack/times} package=$(pwd -P)
 package=${package#"$checkout/"}
 
-# go test has put GOROOT/bin in front of the go command that hack/one-thread-go.sh has written.
-PATH=${ONE_THREAD_GO:+$ONE_THREAD_GO:}$PATH
-
 # go test caches a result only if it finds this log of the test's inputs beside the binary, and
 # with -exec it does not ask for the log itself.
 log=${1%/*}/testlog.txt
