@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
@@ -145,7 +146,10 @@ func (s *session) debug(ctx context.Context) (err error) {
 		}
 		address = "unix:" + filepath.Join(s.dir, "server")
 	}
-	thaw := freeze(s.at.PID)
+	// On Linux, Delve lists a process's threads once and then attaches to each. A thread that starts in between is not traced,
+	// and kills the process with SIGTRAP when it reaches a breakpoint. The Go runtime starts threads even while the program
+	// waits, so the process must stand still until Delve has attached. Other systems stop all threads at once.
+	thaw := proctree.Freeze(s.at.PID)
 	if s.server, err = s.delve.attach(s.at.PID, address, shared); err != nil {
 		return err
 	}

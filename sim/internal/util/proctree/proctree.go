@@ -1,6 +1,6 @@
 // Package proctree ends a child process together with the processes that it has started, such as the go command and
 // its compilers. A process group would do that too, but would take the child away from the terminal, where it may
-// have to ask for a password.
+// have to ask for a password. The package also stops a process for a while.
 //
 // Only Linux lists the descendants of a process. Elsewhere the functions reach the child alone, and the terminal's
 // Ctrl-C reaches the rest.
@@ -45,11 +45,21 @@ func childrenOf(parent int) (children []int) {
 		if err != nil {
 			continue
 		}
-		// The line is "PID (NAME) STATE PARENT ...", and NAME may contain spaces and parentheses.
-		stat, _ := os.ReadFile("/proc/" + entry.Name() + "/stat")
-		if fields := bytes.Fields(stat[bytes.LastIndexByte(stat, ')')+1:]); len(fields) > 1 && string(fields[1]) == strconv.Itoa(parent) {
+		if _, its, ok := readStat("/proc/" + entry.Name() + "/stat"); ok && its == parent {
 			children = append(children, pid)
 		}
 	}
 	return children
+}
+
+// readStat reads the stat file of a process or thread; see proc(5). It reports false if that has ended.
+func readStat(file string) (state byte, parent int, ok bool) {
+	// The line is "PID (NAME) STATE PARENT ...", and NAME may contain spaces and parentheses.
+	stat, _ := os.ReadFile(file)
+	fields := bytes.Fields(stat[bytes.LastIndexByte(stat, ')')+1:])
+	if len(fields) < 2 {
+		return 0, 0, false
+	}
+	parent, err := strconv.Atoi(string(fields[1]))
+	return fields[0][0], parent, err == nil
 }

@@ -1,4 +1,4 @@
-package debug
+package proctree
 
 import (
 	"io"
@@ -18,7 +18,7 @@ func TestFreezeStopsAProcessUntilTheThaw(t *testing.T) {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	thaw := freeze(cmd.Process.Pid)
+	thaw := Freeze(cmd.Process.Pid)
 	io.WriteString(in, "running")
 	in.Close()
 	if got := string(threadStates(cmd.Process.Pid)); got != "T" {
