@@ -26,6 +26,7 @@ type builder struct {
 	env          map[string]string        // the go environment; set only with the patched runtime
 	runtimeFiles map[string][]byte        // the patched runtime's files, by path
 	sources      func() ([]string, error) // Tree.sources, computed once for all patch sets
+	editedDirs   map[string]string        // see Tree.findEditedPackages; nil before the first build
 	unedited     []string                 // the packages whose dependencyEdit has made a build fail
 	// changedSignatures names the fakes of the last overlay that seem not to fit. It explains a failed build.
 	changedSignatures []error

@@ -75,13 +75,16 @@ func (b *builder) editDependencies(replace map[string]string) (flags []string, d
 	if b.runtimeFiles == nil {
 		return nil, done, nil
 	}
+	if b.editedDirs == nil {
+		b.editedDirs = b.tree.findEditedPackages(dependencyEdits)
+	}
 	var aliases []string
-	dirs := b.tree.findEditedPackages(dependencyEdits)
 	for _, e := range dependencyEdits {
-		if dirs[e.packagePath()] == "" || slices.Contains(b.unedited, e.packagePath()) {
+		dir := b.editedDirs[e.packagePath()]
+		if dir == "" || slices.Contains(b.unedited, e.packagePath()) {
 			continue
 		}
-		alias, err := b.editDependency(&e, dirs[e.packagePath()], replace)
+		alias, err := b.editDependency(&e, dir, replace)
 		if err != nil {
 			return nil, done, err
 		}
