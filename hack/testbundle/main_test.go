@@ -109,7 +109,7 @@ func TestABundleRunsEveryTestOfItsMembers(t *testing.T) {
 		t.Errorf("expected the test binaries %v, found %v", want, got)
 	}
 
-	const skipped = "^Test_/^TestAtNight$/^left$"
+	const skipped = "^Test_/^TestAtNight$/^left$|^Test_b$/^TestAtNight$/^other$"
 	test := exec.Command("go", "test", "-vet=off", "-v", "-skip=^Test_/^TestLight$|"+skipped, args[0], "./host")
 	test.Dir = root
 	out, err := test.CombinedOutput()

@@ -137,7 +137,8 @@ func TestMain(m *testing.M) {
 
 func isForeign(pattern string) bool {
 	name, _, isExact := strings.Cut(strings.TrimPrefix(pattern, "^Test_/"), "$")
-	return isExact && strings.HasPrefix(name, "^Test") && regexp.QuoteMeta(name[1:]) == name[1:] && !slices.Contains(tests, name[1:])
+	isTest := strings.HasPrefix(name, "^Test") && !strings.HasPrefix(name, "^Test_") // Test_ stands for a package
+	return isExact && isTest && regexp.QuoteMeta(name[1:]) == name[1:] && !slices.Contains(tests, name[1:])
 }
 
 func enter(t testing.TB, folder string) {
