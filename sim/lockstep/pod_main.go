@@ -31,8 +31,10 @@ type Pod struct {
 	// to "/".
 	WorkingDir string
 	// Certificates lists the directories in which the program expects tls.crt, tls.key, ca.crt and ca.key.
-	// A path that ends in one of these names, without a slash after it, is that file alone, and hides no other file.
 	Certificates []string
+	// CertificateFiles lists the paths at which one of those four files is mounted alone, such as
+	// /app/ca.crt. Unlike a directory, such a file hides no other file.
+	CertificateFiles []string
 	// Secrets maps the names of Secrets that the program writes itself to the directories where
 	// they are mounted.
 	Secrets map[string]string

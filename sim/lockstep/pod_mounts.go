@@ -9,6 +9,7 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
+	"fmt"
 	"maps"
 	"math/big"
 	"os"
@@ -93,14 +94,17 @@ func (p *Pod) mount() (*mounts, error) {
 	}
 	m.hostPaths[defaultCertDir] = filepath.Join(root, "k8s-webhook-server", "serving-certs")
 	certificateFiles := map[string]string{"tls.crt": certificate, "tls.key": key, "ca.crt": certificate, "ca.key": key}
-	for _, path := range append([]string{defaultCertDir}, p.Certificates...) {
-		_, last := filepath.Split(path)
-		if content, isFile := certificateFiles[last]; isFile {
-			err = m.file(path, content)
-		} else {
-			err = m.folder(path, certificateFiles)
+	for _, folder := range append([]string{defaultCertDir}, p.Certificates...) {
+		if err := m.folder(folder, certificateFiles); err != nil {
+			return nil, err
 		}
-		if err != nil {
+	}
+	for _, path := range p.CertificateFiles {
+		_, name := filepath.Split(path)
+		if certificateFiles[name] == "" {
+			return nil, fmt.Errorf("certificateFiles: expected a path that ends in tls.crt, tls.key, ca.crt or ca.key, found %q: list a folder under certificates, and any other file under files", path)
+		}
+		if err := m.file(path, certificateFiles[name]); err != nil {
 			return nil, err
 		}
 	}
@@ -113,7 +117,7 @@ func (p *Pod) mount() (*mounts, error) {
 			return nil, err
 		}
 	}
-	m.addEntries(slices.Concat(names, p.Certificates))
+	m.addEntries(slices.Concat(names, p.Certificates, p.CertificateFiles))
 	return m, nil
 }
 

@@ -3,6 +3,7 @@ package lockstep
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -89,7 +90,7 @@ func TestCertificateAsASingleFile(t *testing.T) {
 	if err := os.WriteFile("widget.yaml", []byte("from the image"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	m, err := (&Pod{Image: map[string]string{"/app/": "."}, Certificates: []string{"/app/ca.crt", "/certs"}}).mount()
+	m, err := (&Pod{Image: map[string]string{"/app/": "."}, Certificates: []string{"/certs", "/folder/ca.crt"}, CertificateFiles: []string{"/app/ca.crt"}}).mount()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,5 +104,15 @@ func TestCertificateAsASingleFile(t *testing.T) {
 	}
 	if got, key := read("/app/widget.yaml"), read("/app/tls.key"); got != "from the image" || key != "" {
 		t.Errorf("want the image's file and no key beside the certificate, got %q and %q", got, key)
+	}
+	if read("/folder/ca.crt/tls.key") == "" {
+		t.Error("want a key in the folder that has the name of a certificate, found none")
+	}
+}
+
+func TestCertificateFileWithAnotherName(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
+	if _, err := (&Pod{CertificateFiles: []string{"/app/server.pem"}}).mount(); err == nil || !strings.Contains(err.Error(), `found "/app/server.pem"`) {
+		t.Errorf("want an error that names the path, got %v", err)
 	}
 }

@@ -44,17 +44,18 @@ type (
 		Main    yaml.Node
 	}
 	sketchPod struct {
-		Command        string            `yaml:",omitempty"`
-		Args           []string          `yaml:",omitempty"`
-		Env            map[string]string `yaml:",omitempty"`
-		Namespace      string            `yaml:",omitempty"`
-		ServiceAccount string            `yaml:"serviceAccount,omitempty"`
-		Files          map[string]string `yaml:",omitempty"`
-		Image          map[string]string `yaml:",omitempty"`
-		WorkingDir     string            `yaml:"workingDir,omitempty"`
-		Certificates   []string          `yaml:",omitempty"`
-		Secrets        map[string]string `yaml:",omitempty"`
-		Services       map[string]string `yaml:",omitempty"`
+		Command          string            `yaml:",omitempty"`
+		Args             []string          `yaml:",omitempty"`
+		Env              map[string]string `yaml:",omitempty"`
+		Namespace        string            `yaml:",omitempty"`
+		ServiceAccount   string            `yaml:"serviceAccount,omitempty"`
+		Files            map[string]string `yaml:",omitempty"`
+		Image            map[string]string `yaml:",omitempty"`
+		WorkingDir       string            `yaml:"workingDir,omitempty"`
+		Certificates     []string          `yaml:",omitempty"`
+		CertificateFiles []string          `yaml:"certificateFiles,omitempty"`
+		Secrets          map[string]string `yaml:",omitempty"`
+		Services         map[string]string `yaml:",omitempty"`
 	}
 )
 
@@ -64,7 +65,7 @@ func (s *Sketch) YAML() ([]byte, error) {
 	for _, program := range s.Programs {
 		tree := sketchTree{Name: program.Name, Dir: program.Dir, Package: program.Package, Flags: program.Flags}
 		p := &program.Pod
-		if err := tree.Main.Encode(sketchPod{p.Command, p.Args, p.Env, p.Namespace, p.ServiceAccount, p.Files, p.Image, p.WorkingDir, p.Certificates, p.Secrets, p.Services}); err != nil {
+		if err := tree.Main.Encode(sketchPod{p.Command, p.Args, p.Env, p.Namespace, p.ServiceAccount, p.Files, p.Image, p.WorkingDir, p.Certificates, p.CertificateFiles, p.Secrets, p.Services}); err != nil {
 			return nil, err
 		}
 		if s.InstalledBy != "" {

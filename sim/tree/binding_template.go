@@ -87,6 +87,7 @@ func Bind(tree Tree, style string, pod lockstep.Pod) ([]byte, error) {
 		Command: pod.Command, Args: append([]string{}, pod.Args...), Certificates: append([]string{}, pod.Certificates...), Namespace: cmp.Or(pod.Namespace, "default"), ServiceAccount: cmp.Or(pod.ServiceAccount, "default"),
 		Env: maps.Collect(maps.All(pod.Env)), Files: maps.Collect(maps.All(pod.Files)), Services: maps.Collect(maps.All(pod.Services)),
 		Secrets: maps.Collect(maps.All(pod.Secrets)), Image: maps.Collect(maps.All(pod.Image)), WorkingDir: cmp.Or(pod.WorkingDir, "/"),
+		CertificateFiles: pod.CertificateFiles,
 	}}
 	filled, err := render(text, nil, data)
 	if err != nil {

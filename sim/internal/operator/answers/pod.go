@@ -40,7 +40,7 @@ var usualVolumes = []string{"/var/run/secrets/kubernetes.io/serviceaccount", "/e
 func WithCopy(pod lockstep.Pod, path, from, packageDir string) lockstep.Pod {
 	relative, _ := filepath.Rel(links.Resolve(workdir.Absolute(packageDir)), from) // cannot fail: both paths are absolute
 	pod.Image, pod.Files = with(pod.Image, path, filepath.ToSlash(relative)), restore(pod.Files, nil, path)
-	volumes := slices.Concat(usualVolumes, pod.Certificates, slices.Collect(maps.Keys(pod.Files)))
+	volumes := slices.Concat(usualVolumes, pod.Certificates, pod.CertificateFiles, slices.Collect(maps.Keys(pod.Files)))
 	if !slices.ContainsFunc(volumes, func(folder string) bool { return strings.HasPrefix(path+"/", strings.TrimSuffix(folder, "/")+"/") }) {
 		return pod
 	}

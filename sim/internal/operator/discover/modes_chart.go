@@ -72,7 +72,8 @@ func (ic *installedChart) pod(names programNames, value string) *lockstep.Pod {
 // variables is not enough, or if they would override what the user has set in the running pod. from and to may be
 // nil.
 func modeBetween(running, from, to *lockstep.Pod, name string) (_ Mode, ok bool) {
-	if from == nil || to == nil || !maps.Equal(from.Files, to.Files) || !slices.Equal(from.Certificates, to.Certificates) {
+	if from == nil || to == nil || !maps.Equal(from.Files, to.Files) || !slices.Equal(from.Certificates, to.Certificates) ||
+		!slices.Equal(from.CertificateFiles, to.CertificateFiles) {
 		return Mode{}, false
 	}
 	m := newMode(name, nil, map[string]string{})

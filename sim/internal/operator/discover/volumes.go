@@ -12,8 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// certificateFiles are the files that a run puts into each folder of Pod.Certificates. A path there that ends
-// in one of these names is a single file.
+// certificateFiles are the files that a run puts into each folder of Pod.Certificates.
 var certificateFiles = []string{"tls.crt", "tls.key", "ca.crt", "ca.key"}
 
 // mountVolumes adds the container's mounts to the pod. As in a real pod, a mount hides what the mounts around it have there.
@@ -117,17 +116,17 @@ func mountCertificates(p *lockstep.Pod, mount corev1.VolumeMount, secret *corev1
 	inSubPath := func(item corev1.KeyToPath) bool { return strings.HasPrefix(item.Path, path.Clean(mount.SubPath)+"/") }
 	isFile := mount.SubPath != "" && (secret == nil || !slices.ContainsFunc(secret.Items, inSubPath))
 	isOptional := secret != nil && secret.Optional != nil && *secret.Optional // the program creates this Secret itself
-	at, hasNameOfFile := mount.MountPath, slices.Contains(certificateFiles, path.Base(mount.MountPath))
+	at, list := mount.MountPath, &p.Certificates
 	switch {
-	case isFile && !hasNameOfFile:
+	case isFile && !slices.Contains(certificateFiles, path.Base(at)):
 		return
 	case isFile && isOptional: // Pod.Secrets has only folders
 		at = path.Dir(at)
-	case !isFile && hasNameOfFile:
-		at = path.Clean(at) + "/"
+	case isFile:
+		at, list = path.Clean(at), &p.CertificateFiles
 	}
-	if !slices.Contains(p.Certificates, at) {
-		p.Certificates = append(p.Certificates, at)
+	if !slices.Contains(*list, at) {
+		*list = append(*list, at)
 	}
 	if isOptional {
 		if p.Secrets == nil {

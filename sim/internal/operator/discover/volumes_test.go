@@ -45,7 +45,7 @@ func TestMountedVolumes(t *testing.T) {
 		"one key of a Secret": {`[{name: login, mountPath: /user, subPath: user}]`, lockstep.Pod{Files: files{"/user": "me"}}},
 		"a certificate in single files": {
 			`[{name: login, mountPath: /certs/tls.crt, subPath: tls.crt}, {name: login, mountPath: /certs/tls.key, subPath: tls.key}]`,
-			lockstep.Pod{Certificates: []string{"/certs/tls.crt", "/certs/tls.key"}},
+			lockstep.Pod{CertificateFiles: []string{"/certs/tls.crt", "/certs/tls.key"}},
 		},
 		"a certificate in a folder of items": {`[{name: nested, mountPath: /certs, subPath: server}]`, lockstep.Pod{Certificates: []string{"/certs"}}},
 		"a Secret that the program creates": {
@@ -55,7 +55,7 @@ func TestMountedVolumes(t *testing.T) {
 			`[{name: issued, mountPath: /certs/tls.crt, subPath: tls.crt}]`, lockstep.Pod{Certificates: []string{"/certs"}, Secrets: files{"issued": "/certs"}},
 		},
 		"a folder with the name of a certificate": {
-			`[{name: login, mountPath: /ca.crt}]`, lockstep.Pod{Files: files{"/ca.crt/user": "me"}, Certificates: []string{"/ca.crt/"}},
+			`[{name: login, mountPath: /ca.crt}]`, lockstep.Pod{Files: files{"/ca.crt/user": "me"}, Certificates: []string{"/ca.crt"}},
 		},
 		"a projection": {`[{name: both, mountPath: /p}]`, lockstep.Pod{Files: files{"/p/c": "two", "/p/user": "me"}, Certificates: []string{"/p"}}},
 		"the inner mount wins, although it comes first": {

@@ -123,6 +123,7 @@ func mergePod(original *lockstep.Pod, edited, current lockstep.Pod) lockstep.Pod
 	current.WorkingDir = mergeValue(original.WorkingDir, edited.WorkingDir, current.WorkingDir)
 	current.Args = mergeList(original.Args, edited.Args, current.Args)
 	current.Certificates = mergeList(original.Certificates, edited.Certificates, current.Certificates)
+	current.CertificateFiles = mergeList(original.CertificateFiles, edited.CertificateFiles, current.CertificateFiles)
 	current.Env = mergeMap(original.Env, edited.Env, current.Env)
 	current.Files = mergeMap(original.Files, edited.Files, current.Files)
 	current.Image = mergeMap(original.Image, edited.Image, current.Image)

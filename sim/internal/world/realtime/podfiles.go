@@ -30,9 +30,9 @@ func (c *Cluster) writeFiles(root *os.Root, program *Program) error {
 		"/etc/hosts":  "127.0.0.1 localhost\n127.0.0.2 " + apiHost + " " + apiHost + ".cluster.local\n",
 		"/etc/passwd": "nonroot:x:65532:65532::/home/nonroot:/sbin/nologin\n",
 	}
-	for _, mount := range append([]string{"/tmp/k8s-webhook-server/serving-certs"}, pod.Certificates...) { // the first is controller-runtime's default
-		maps.Copy(files, mountedFiles(mount, certificateFiles(certificate, key)))
-	}
+	folders := append([]string{"/tmp/k8s-webhook-server/serving-certs"}, pod.Certificates...) // the first is controller-runtime's default
+	secret := map[string]string{"tls.crt": certificate, "tls.key": key, "ca.crt": certificate, "ca.key": key}
+	maps.Copy(files, mountedFiles(secret, folders, pod.CertificateFiles))
 	for _, dir := range pod.Secrets {
 		files[dir+"/"] = ""
 	}
@@ -44,22 +44,18 @@ func (c *Cluster) writeFiles(root *os.Root, program *Program) error {
 	return errors.Join(errs...)
 }
 
-// certificateFiles returns the content of a Secret with a certificate, by key.
-func certificateFiles(certificate, key string) map[string]string {
-	return map[string]string{"tls.crt": certificate, "tls.key": key, "ca.crt": certificate, "ca.key": key}
-}
-
-// mountedFiles returns the files that a Secret's data becomes at a mount, by path. As in lockstep.Pod.Certificates, a
-// mount such as /app/ca.crt is a single file.
-func mountedFiles[Content any](mount string, data map[string]Content) map[string]Content {
-	_, last := path.Split(mount)
-	_, isFile := certificateFiles("", "")[last]
+// mountedFiles returns the files that a Secret's data becomes, by path. Each folder gets all keys, and each single file
+// gets the key that has its name.
+func mountedFiles[Content any](data map[string]Content, folders, singleFiles []string) map[string]Content {
 	files := map[string]Content{}
-	for name, content := range data {
-		if !isFile {
-			files[path.Join(mount, name)] = content
-		} else if name == last {
-			files[mount] = content
+	for _, folder := range folders {
+		for key, content := range data {
+			files[path.Join(folder, key)] = content
+		}
+	}
+	for _, file := range singleFiles {
+		if content, ok := data[path.Base(file)]; ok {
+			files[file] = content
 		}
 	}
 	return files

@@ -17,7 +17,7 @@ import (
 
 // syncSecrets keeps the files of mounted Secrets up to date, as a kubelet does.
 func (p *process) syncSecrets(root *os.Root, pod *lockstep.Pod) (stop func()) {
-	if len(pod.Secrets) == 0 && len(pod.Certificates) == 0 {
+	if len(pod.Secrets)+len(pod.Certificates)+len(pod.CertificateFiles) == 0 {
 		return func() {}
 	}
 	ctx, cancel := context.WithCancel(p.ctx)
@@ -28,10 +28,9 @@ func (p *process) syncSecrets(root *os.Root, pod *lockstep.Pod) (stop func()) {
 				continue
 			}
 			versions[secret.Name] = secret.ResourceVersion
-			for _, mount := range mountsOf(&secret, pod) {
-				for file, content := range mountedFiles(mount, secret.Data) {
-					_ = writeFile(root, file, content, 0o644) // on failure the program finds the file missing
-				}
+			folders, singleFiles := mountsOf(&secret, pod)
+			for file, content := range mountedFiles(secret.Data, folders, singleFiles) {
+				_ = writeFile(root, file, content, 0o644) // on failure the program finds the file missing
 			}
 		}
 	}
@@ -64,18 +63,18 @@ func (p *process) secretsIn(ctx context.Context, namespace string) []corev1.Secr
 // mountsOf returns the paths at which a pod has a Secret. A Pod does not name the Secrets behind its
 // certificates, so those are recognized by a certificate for one of its Services. An operator that issues that
 // certificate itself also replaces the authorities of its webhooks, and must then serve it.
-func mountsOf(secret *corev1.Secret, pod *lockstep.Pod) []string {
+func mountsOf(secret *corev1.Secret, pod *lockstep.Pod) (folders, singleFiles []string) {
 	if dir := pod.Secrets[secret.Name]; dir != "" {
-		return []string{dir}
+		return []string{dir}, nil
 	}
 	chain, err := cert.ParseCertsPEM(secret.Data[corev1.TLSCertKey])
 	if err != nil {
-		return nil
+		return nil, nil
 	}
 	for address := range pod.Services {
 		if host, _, _ := strings.Cut(address, ":"); chain[0].VerifyHostname(host) == nil {
-			return pod.Certificates
+			return pod.Certificates, pod.CertificateFiles
 		}
 	}
-	return nil
+	return nil, nil
 }

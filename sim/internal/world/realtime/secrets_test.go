@@ -13,11 +13,14 @@ import (
 )
 
 func TestMountsOf(t *testing.T) {
-	pod := &lockstep.Pod{Certificates: []string{"/certs"}, Secrets: map[string]string{"named": "/named"}, Services: map[string]string{"hooks.shop.svc:443": "9443"}}
+	pod := &lockstep.Pod{
+		Certificates: []string{"/certs"}, CertificateFiles: []string{"/app/ca.crt"},
+		Secrets: map[string]string{"named": "/named"}, Services: map[string]string{"hooks.shop.svc:443": "9443"},
+	}
 	for _, c := range []struct {
 		name, host string
 		want       []string
-	}{{"named", "", []string{"/named"}}, {"issued", "hooks.shop.svc", []string{"/certs"}}, {"database", "db.shop.svc", nil}, {"password", "", nil}} {
+	}{{"named", "", []string{"/named"}}, {"issued", "hooks.shop.svc", []string{"/certs", "/app/ca.crt"}}, {"database", "db.shop.svc", nil}, {"password", "", nil}} {
 		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: c.name}, Data: map[string][]byte{}}
 		if c.host != "" {
 			var err error
@@ -25,21 +28,16 @@ func TestMountsOf(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if got := mountsOf(secret, pod); !slices.Equal(got, c.want) {
+		if got := slices.Concat(mountsOf(secret, pod)); !slices.Equal(got, c.want) {
 			t.Errorf("%s: want %v, found %v", c.name, c.want, got)
 		}
 	}
 }
 
 func TestMountedFiles(t *testing.T) {
-	for mount, want := range map[string]map[string]string{
-		"/certs":       {"/certs/ca.crt": "authority", "/certs/user": "me"},
-		"/app/ca.crt":  {"/app/ca.crt": "authority"},
-		"/app/ca.crt/": {"/app/ca.crt/ca.crt": "authority", "/app/ca.crt/user": "me"},
-		"/app/tls.key": {},
-	} {
-		if got := mountedFiles(mount, map[string]string{"ca.crt": "authority", "user": "me"}); !maps.Equal(got, want) {
-			t.Errorf("%s: want %v, got %v", mount, want, got)
-		}
+	got := mountedFiles(map[string]string{"ca.crt": "authority", "user": "me"}, []string{"/folder/ca.crt"}, []string{"/app/ca.crt", "/app/tls.key"})
+	want := map[string]string{"/folder/ca.crt/ca.crt": "authority", "/folder/ca.crt/user": "me", "/app/ca.crt": "authority"}
+	if !maps.Equal(got, want) {
+		t.Errorf("want %v, got %v", want, got)
 	}
 }
