@@ -11,6 +11,7 @@ package loopback
 
 import (
 	"crypto/tls"
+	"encoding/pem"
 	"errors"
 	"fmt"
 	"io"
@@ -22,7 +23,6 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
-	"k8s.io/client-go/util/cert"
 )
 
 // Name is the name of the cluster, user and context in the kubeconfig.
@@ -40,14 +40,11 @@ type Server struct {
 
 // Listen serves a handler on a port of 127.0.0.1. Port 0 picks a free port.
 func Listen(h http.Handler, port int) (*Server, error) {
-	certificate, key, err := cert.GenerateSelfSignedCertKey(address, nil, []string{"localhost"})
+	pair, err := newCertificate()
 	if err != nil {
 		return nil, fmt.Errorf("generating a certificate: %w", err)
 	}
-	pair, err := tls.X509KeyPair(certificate, key)
-	if err != nil {
-		return nil, fmt.Errorf("loading the certificate: %w", err)
-	}
+	certificate := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: pair.Certificate[0]})
 	listener, err := net.Listen("tcp", fmt.Sprintf("%s:%d", address, port))
 	if err != nil {
 		return nil, err
