@@ -7,6 +7,7 @@ import (
 	_ "embed"
 	"fmt"
 	"io/fs"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/runtime"
 
@@ -67,7 +68,10 @@ const VirtualMachine = "VirtualMachine.virtualization.deckhouse.io"
 
 // kinds returns the kinds of the group virtualization.deckhouse.io, with the schemas from their
 // CRDs.
-func kinds() []apiserver.Resource {
+func kinds() []apiserver.Resource { return crd.Merge(typed(), definedKinds()) }
+
+// definedKinds reads the CRDs once, because every command asks for the pack several times.
+var definedKinds = sync.OnceValue(func() []apiserver.Resource {
 	names, err := fs.Glob(fixtures.FS, "deckhouse/crds/*.yaml")
 	if err != nil {
 		panic("deckhouse: " + err.Error())
@@ -84,8 +88,8 @@ func kinds() []apiserver.Resource {
 		}
 		defined = append(defined, kinds...)
 	}
-	return crd.Merge(typed(), defined)
-}
+	return defined
+})
 
 func typed() []apiserver.Resource {
 	group, version := v1alpha2.GroupVersion.Group, v1alpha2.GroupVersion.Version

@@ -96,13 +96,16 @@ type Choice struct {
 
 // Choice returns a Choice for reading one entry.
 func (t *Table) Choice(r *Reader) *Choice {
-	c := &Choice{names: t.Names()}
+	room := 2 * len(t.words) // every entry of a scenario needs these lists, so they should not have to grow
+	c := &Choice{Fields: make(Fields, 0, room), Rules: make([]Rule, 0, room), names: t.Names(), parts: make([]Part, 0, len(t.words))}
 	owners := map[string][]string{}
 	for _, w := range t.words {
 		part := w.New()
 		c.parts = append(c.parts, part)
 		for _, f := range part.Fields(r) {
-			owners[f.Name] = append(owners[f.Name], w.Name)
+			if f.Name != w.Name {
+				owners[f.Name] = append(owners[f.Name], w.Name)
+			}
 			c.add(f, w.Name)
 		}
 		if part, ok := part.(Ruled); ok {
