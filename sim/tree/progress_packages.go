@@ -80,12 +80,16 @@ func (p *packageCount) watch(ctx context.Context, meter packageMeter, after time
 		case <-time.After(wait):
 		}
 		if p.all == nil {
-			if done, _ := p.compiled(); len(done) == 0 { // go may still be downloading
-				continue
-			}
 			var err error
-			if p.all, err = p.stale(ctx); err != nil {
-				return
+			switch done, links := p.compiled(); {
+			case len(done) == 0: // go may still be downloading
+				continue
+			case links: // nothing is left to list
+				p.all = done
+			default:
+				if p.all, err = p.stale(ctx); err != nil {
+					return
+				}
 			}
 		}
 		done, links := p.compiled()
