@@ -85,7 +85,7 @@ else
 .NOTPARALLEL:
 endif
 NICE := nice -n 5
-NICE_BATS := nice -n 8
+NICE_BATS := nice -n 10
 NICE_IDLE := nice -n 19
 
 # $(MEASURE)PART COMMAND runs a command and records its CPU time for `make times`.
@@ -175,7 +175,7 @@ conformance: $(GOTESTSUM) servers ## compare the simulation with real Kubernetes
 .PHONY: test-bats
 test-bats: programs build $(if $(BATS_FILTER),first-build) $(BATS) $(BROWSER) ## bats tests of the command line and of the HTML report in a browser (BATS_FILES=hack/bats/cli.bats for all tests of a file)
 	@mkdir -p $(RESULTS)
-	@status=0; VMREPLAY=$(CURDIR)/bin/vmreplay $(NICE_BATS) $(MEASURE)bats hack/bats/parallel.sh $(if $(filter 1,$(JOBS)),1,2) $(BATS_FILTER) -- $(BATS_FILES) | tee $(RESULTS)/bats.tap || status=$$?; \
+	@status=0; VMREPLAY=$(CURDIR)/bin/vmreplay $(NICE_BATS) $(MEASURE)bats hack/bats/parallel.sh $(if $(filter 1,$(JOBS)),1,3) $(BATS_FILTER) -- $(BATS_FILES) | tee $(RESULTS)/bats.tap || status=$$?; \
 	awk '/^ok /{ok++} /^not ok /{bad++} END{printf "bats: %d passed, %d failed\n", ok, bad}' $(RESULTS)/bats.tap | tee $(RESULTS)/bats.txt; exit $$status
 	@! grep -iE '^ok .* # skip' $(RESULTS)/bats.tap
 	@hack/gate/every-test-ran.sh <(sed '$(if $(BATS_FILTER),/^# bats test_tags=night$$/{N;d;})' $(BATS_FILES)) <$(RESULTS)/bats.tap

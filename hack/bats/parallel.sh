@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs several bats files at the same time, and prints their results as one TAP stream, in the order in which the tests end.
-# One run of bats uses only one core, and would still be busy when the Go tests have ended. The flag --jobs of bats would
-# need GNU parallel.
+# One run of bats uses at most one core and often waits, so it would still be busy when the Go tests have ended. The flag
+# --jobs of bats would need GNU parallel.
 # usage: hack/bats/parallel.sh RUNS [BATS_FLAG...] -- FILE.bats...
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
