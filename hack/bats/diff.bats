@@ -153,7 +153,7 @@ Vmreplay-Accept: $id the name is worth it"
 }
 
 @test "try reports a hazard of the upgrade from the last release" {
-  repository operator small
+  repository operator
   git tag v1.0.0
   edit config/crd/widgets.yaml $'spec:\n              type: object' $'spec:\n              type: object\n              required: [schedule]'
   edit config/samples/widget.yaml 'size: 1' 'size: 1, schedule: "0 * * * *"'
@@ -166,6 +166,7 @@ Vmreplay-Accept: $id the name is worth it"
 
 @test "one diff reports a new mistake, one that is fixed, the lines that never ran, and the field that leads to a change" {
   repository operator
+  remove_webhook .
   # Without other sizes and colors there are fewer scenarios. The new mistake shows when the Secret comes late.
   sed -i 's/shop: {type: string}/note: {type: string}/; s/maximum: 5/maximum: 1/; s/, enum: .*]//' config/crd/widgets.yaml
   commit "Add a note"

@@ -27,10 +27,8 @@ setup() {
   page_block README.md 'make run' | sed 's/^make run/make --dry-run run/' >"$BATS_TEST_TMPDIR/block.sh"
   run_block "$BATS_TEST_TMPDIR/block.sh"
   run make --dry-run run
-  assert_line 'bin/vmreplay run --label tour'
+  assert_line 'bin/vmreplay run --label tour' # cli.bats runs the tour
   assert_line --partial '--report html=out/report.html'
-  vmreplay run --label tour
-  assert_exit 0
 }
 
 # In make test: "the README's examples...". The Ginkgo suite in scenarios has the runs of `make run`, and page.bats

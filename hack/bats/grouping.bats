@@ -9,6 +9,7 @@ setup() {
 
 @test "two mistakes give two findings, accepting one does not hide the other, and the one that is not fixed keeps its ID" {
   local both search=(--budget 3 --scenario 'widget-created,widget-created-first')
+  remove_webhook .
   plant deaf
   printf 'apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses: [{id: "90ccaf8c", reason: known}]\n' >known.yaml
   findings "${search[@]}" --baseline known.yaml

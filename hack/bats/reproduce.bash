@@ -1,11 +1,12 @@
 # Helpers for the tests of reproduce.bats and night-reproduce.bats.
 
 # reproduce PROGRAM REPORT MISTAKE ARGUMENT... searches a fixture with a mistake, which may be '', for a report.
+# $programs may name a folder with changed copies of the fixtures.
 reproduce() {
   local program=$1 report=$2 mistake=$3
   shift 3
   [[ -f $report ]] || report=$checkout/fixtures/reports/$report.md
-  vmreplay reproduce --dir "$checkout/fixtures/$program" "$report" "$@" -- "--mistake=$mistake"
+  vmreplay reproduce --dir "${programs:-$checkout/fixtures}/$program" "$report" "$@" -- "--mistake=$mistake"
 }
 
 # only_with_mistake PROGRAM MISTAKE [BUDGET] expects that the report of a mistake is reproduced, that its finding replays,

@@ -1,5 +1,12 @@
 # reproduce on fixtures/operator. night-reproduce.bats has the other reports.
 
+setup_file() {
+  load helpers
+  export programs=$BATS_FILE_TMPDIR
+  cp -r "$checkout/fixtures/"{operator,webapp} "$programs/"
+  remove_webhook "$programs/operator"
+}
+
 setup() {
   load helpers
   load gate

@@ -63,6 +63,12 @@ assert_note() {
 @test "464d807: matrix prints the verdicts in its README" {
   old_command 'bin/vmreplay matrix scenarios/vmim/' 0
   assert_rows 'bin/vmreplay matrix scenarios/vmim/' 6
+}
+
+# In make test: the test above, with another pack. TestExitCodes in sim/cmd/vmreplay has --value, and
+# TestSampledVerdictsOfOldRelease the old scenarios of this pack.
+# bats test_tags=night
+@test "464d807: matrix prints the values in its README" {
   old_command 'bin/vmreplay matrix scenarios/kvvm/' 0
   assert_rows 'bin/vmreplay matrix scenarios/kvvm/' 4
 }
@@ -87,7 +93,7 @@ assert_note() {
 }
 
 @test "464d807: --controller and explain take the old names" {
-  vmreplay run --controller vmim --variant wake --label tour
+  vmreplay run scenarios/ovn/same-node.yaml --controller vmim --variant wake
   assert_exit 0
   assert_note 'controller type "vmim" is now "kube-ovn"'
   vmreplay new scenario mine --controller vmim
@@ -121,7 +127,7 @@ assert_note() {
 }
 
 @test "464d807: the CI step writes its reports" {
-  old_command 'bin/vmreplay run --jobs 2 ' 0 '--variant wake --label tour'
+  old_command 'bin/vmreplay run --jobs 2 ' 0 'scenarios/ovn/same-node.yaml --variant wake'
   assert_equal "$(ls out)" "$(printf '%s\n' junit.xml report.html summary.md)"
 }
 
