@@ -11,7 +11,6 @@ package loopback
 
 import (
 	"crypto/tls"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"io"
@@ -32,19 +31,18 @@ const address = "127.0.0.1"
 
 // A Server is a running HTTPS server.
 type Server struct {
-	http        *http.Server
-	url         string
-	certificate []byte
-	ended       chan error
+	http      *http.Server
+	url       string
+	authority []byte // PEM
+	ended     chan error
 }
 
 // Listen serves a handler on a port of 127.0.0.1. Port 0 picks a free port.
 func Listen(h http.Handler, port int) (*Server, error) {
-	pair, err := newCertificate()
+	pair, authority, err := newCertificate()
 	if err != nil {
 		return nil, fmt.Errorf("generating a certificate: %w", err)
 	}
-	certificate := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: pair.Certificate[0]})
 	listener, err := net.Listen("tcp", fmt.Sprintf("%s:%d", address, port))
 	if err != nil {
 		return nil, err
@@ -52,7 +50,7 @@ func Listen(h http.Handler, port int) (*Server, error) {
 	s := &Server{
 		http: &http.Server{Handler: h, ReadHeaderTimeout: time.Minute, ErrorLog: log.New(io.Discard, "", 0),
 			TLSConfig: &tls.Config{Certificates: []tls.Certificate{pair}, MinVersion: tls.VersionTLS12}},
-		url: "https://" + listener.Addr().String(), certificate: certificate, ended: make(chan error, 1),
+		url: "https://" + listener.Addr().String(), authority: authority, ended: make(chan error, 1),
 	}
 	go func() { s.ended <- s.http.ServeTLS(listener, "", "") }()
 	return s, nil
@@ -63,13 +61,13 @@ func (s *Server) URL() string { return s.url }
 
 // Config returns the configuration for Go clients.
 func (s *Server) Config() *rest.Config {
-	return &rest.Config{Host: s.url, TLSClientConfig: rest.TLSClientConfig{CAData: s.certificate}}
+	return &rest.Config{Host: s.url, TLSClientConfig: rest.TLSClientConfig{CAData: s.authority}}
 }
 
 // Kubeconfig returns a kubeconfig file for the server.
 func (s *Server) Kubeconfig() ([]byte, error) {
 	config := clientcmdapi.NewConfig()
-	config.Clusters[Name] = &clientcmdapi.Cluster{Server: s.url, CertificateAuthorityData: s.certificate}
+	config.Clusters[Name] = &clientcmdapi.Cluster{Server: s.url, CertificateAuthorityData: s.authority}
 	// The token is not checked, but without one kubectl asks for a password.
 	config.AuthInfos[Name] = &clientcmdapi.AuthInfo{Token: Name}
 	config.Contexts[Name] = &clientcmdapi.Context{Cluster: Name, AuthInfo: Name}

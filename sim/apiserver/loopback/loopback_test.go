@@ -1,6 +1,7 @@
 package loopback_test
 
 import (
+	"net/http"
 	"testing"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
@@ -70,5 +72,26 @@ func next(t *testing.T, w watch.Interface) *watch.Event {
 	case <-time.After(30 * time.Second):
 		t.Fatal("timed out waiting for an event or the end of the watch")
 		return nil
+	}
+}
+
+// Go's clients would accept a certificate that is its own authority, but others do not.
+func TestServerIsNotItsOwnAuthority(t *testing.T) {
+	server, err := loopback.Listen(http.NotFoundHandler(), 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.Close()
+	client, err := rest.HTTPClientFor(server.Config())
+	if err != nil {
+		t.Fatal(err)
+	}
+	response, err := client.Get(server.URL())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer response.Body.Close()
+	if chain := response.TLS.VerifiedChains[0]; len(chain) != 2 || chain[0].IsCA {
+		t.Errorf("want the server's certificate and an authority, got %d certificates, and IsCA %v for the first", len(chain), chain[0].IsCA)
 	}
 }
