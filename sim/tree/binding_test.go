@@ -48,6 +48,14 @@ func TestBindCompiles(t *testing.T) {
 	}
 }
 
+func TestBindWritesSingleCertificates(t *testing.T) {
+	dir := testfiles.New(t, map[string]string{"go.mod": tinyMod, "main.go": "package main\n"})
+	text, err := Bind(Tree{Dir: dir, Package: "."}, styleMain, lockstep.Pod{CertificateFiles: []string{"/app/ca.crt"}})
+	if want := `CertificateFiles: []string{"/app/ca.crt"},`; err != nil || !strings.Contains(string(text), want) {
+		t.Errorf("want %s, got %v and\n%s", want, err, text)
+	}
+}
+
 // One binding template supports several releases.
 func TestFit(t *testing.T) {
 	const text = `start({{if has "new/new.go" "func New("}}new.New(){{else}}old.Old(){{end}})`
