@@ -153,7 +153,7 @@ Vmreplay-Accept: $id the name is worth it"
 }
 
 @test "try reports a hazard of the upgrade from the last release" {
-  repository operator
+  repository operator # not small, so that one upgrade has a webhook
   git tag v1.0.0
   edit config/crd/widgets.yaml $'spec:\n              type: object' $'spec:\n              type: object\n              required: [schedule]'
   edit config/samples/widget.yaml 'size: 1' 'size: 1, schedule: "0 * * * *"'

@@ -109,7 +109,6 @@ rules:
   - {apiGroups: [operator.example], resources: [widgets, widgets/status], verbs: [list, watch, update]}
   - {apiGroups: [""], resources: [configmaps], verbs: [list, watch, create, update, delete]}
   - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, update]}
-  - {apiGroups: [""], resources: [namespaces], verbs: [get]}
   - {apiGroups: [""], resources: [nodes], verbs: [patch]}
 END
   vmreplay init --budget 1
