@@ -42,8 +42,9 @@ var vmreplay = []rule{
 	{"testing", "sim/internal/util"},
 }
 
-// serial lists the packages whose tests take minutes on one core. They start first, or else the other core would be idle at the end.
-var serial = []string{"./sim/cmd/vmreplay", "./sim/tree"}
+// serial lists the packages whose tests take minutes on one core, or wait for a minute. They start first, or else a core
+// would be idle at the end.
+var serial = []string{"./sim/cmd/vmreplay", "./sim/lockstep", "./sim/tree"}
 
 // replacesGlobals is the package that changes client-go's feature gates for the rest of a process. The members that do not
 // depend on it run first.
