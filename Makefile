@@ -87,6 +87,8 @@ endif
 NICE := nice -n 5
 NICE_BATS := nice -n 10
 NICE_IDLE := nice -n 19
+# The conformance tests run in real time, and the race detector should see every interleaving, so both keep exact timers.
+COARSE := "$(CURDIR)/hack/coarse-timers.sh"
 
 # $(MEASURE)PART COMMAND runs a command and records its CPU time for `make times`.
 MEASURE := hack/times/measure.sh $(RESULTS)/
@@ -141,7 +143,7 @@ test: test-bats test-go ## the Go tests and the bats tests except the nightly on
 
 .PHONY: test-go
 test-go: build $(if $(filter file,$(origin PACKAGES)),bundle) $(GOTESTSUM) $(DELVE) ## Go tests and Ginkgo suites (PACKAGES=./sim/... for all tests of some packages)
-	$(call go-test,go,$(GO_FILTER) $(GO_PACKAGES),$(TEST_ENV) $(NICE))
+	$(call go-test,go,$(GO_FILTER) $(GO_PACKAGES),$(TEST_ENV) $(COARSE) $(NICE))
 
 .PHONY: bundle
 bundle:
@@ -175,14 +177,14 @@ conformance: $(GOTESTSUM) servers ## compare the simulation with real Kubernetes
 .PHONY: test-bats
 test-bats: programs build $(if $(BATS_FILTER),first-build) $(BATS) $(BROWSER) ## bats tests of the command line and of the HTML report in a browser (BATS_FILES=hack/bats/cli.bats for all tests of a file)
 	@mkdir -p $(RESULTS)
-	@status=0; VMREPLAY=$(CURDIR)/bin/vmreplay $(NICE_BATS) $(MEASURE)bats hack/bats/parallel.sh $(if $(filter 1,$(JOBS)),1,3) $(BATS_FILTER) -- $(BATS_FILES) | tee $(RESULTS)/bats.tap || status=$$?; \
+	@status=0; VMREPLAY=$(CURDIR)/bin/vmreplay $(COARSE) $(NICE_BATS) $(MEASURE)bats hack/bats/parallel.sh $(if $(filter 1,$(JOBS)),1,3) $(BATS_FILTER) -- $(BATS_FILES) | tee $(RESULTS)/bats.tap || status=$$?; \
 	awk '/^ok /{ok++} /^not ok /{bad++} END{printf "bats: %d passed, %d failed\n", ok, bad}' $(RESULTS)/bats.tap | tee $(RESULTS)/bats.txt; exit $$status
 	@! grep -iE '^ok .* # skip' $(RESULTS)/bats.tap
 	@hack/gate/every-test-ran.sh <(sed '$(if $(BATS_FILTER),/^# bats test_tags=night$$/{N;d;})' $(BATS_FILES)) <$(RESULTS)/bats.tap
 
 .PHONY: first-build
 first-build: build
-	@$(ONE_CORE) hack/bats/first-build.sh
+	@$(ONE_CORE) $(COARSE) hack/bats/first-build.sh
 
 .PHONY: programs
 programs:
@@ -203,7 +205,7 @@ picture: programs build $(BROWSER) ## regenerate the screenshot of a timeline
 
 .PHONY: lint
 lint: $(LINT) ## golangci-lint, including all checks of go vet
-	$(NICE_IDLE) $(MEASURE)lint $(LINT) run ./...
+	$(COARSE) $(NICE_IDLE) $(MEASURE)lint $(LINT) run ./...
 
 .PHONY: fmt
 fmt: $(LINT) ## format the Go files
@@ -282,11 +284,11 @@ clean: ## remove everything that the targets above created
 TOOL_FLAGS := $(call no-inlining,all) -gcflags=std=-dwarf=false
 
 $(GOTESTSUM): hack/gotestsum/go.mod hack/gotestsum/go.sum
-	cd hack/gotestsum && $(ONE_CORE) $(GO) build $(TOOL_FLAGS) -ldflags='-s -w' -o $(CURDIR)/$@ gotest.tools/gotestsum
+	cd hack/gotestsum && $(ONE_CORE) $(COARSE) $(GO) build $(TOOL_FLAGS) -ldflags='-s -w' -o $(CURDIR)/$@ gotest.tools/gotestsum
 	@touch $@
 
 $(DELVE): hack/delve/go.mod hack/delve/go.sum
-	cd hack/delve && $(ONE_CORE) $(GO) build $(TOOL_FLAGS) -ldflags='-s -w' -o $(CURDIR)/$@ github.com/go-delve/delve/cmd/dlv
+	cd hack/delve && $(ONE_CORE) $(COARSE) $(GO) build $(TOOL_FLAGS) -ldflags='-s -w' -o $(CURDIR)/$@ github.com/go-delve/delve/cmd/dlv
 	@touch $@
 
 $(LINT): hack/lint/go.mod hack/lint/go.sum

@@ -58,6 +58,12 @@ usual=(go git npm curl gzip tar xmllint flock setpriv script pgrep)
     'chdir /my repo/sub' 'open own.txt')"
 }
 
+@test "a command with coarse timers passes them on, and keeps its arguments and exit code" {
+  echo 50000 >/proc/self/timerslack_ns # make test has changed the default already
+  run -3 "$checkout/hack/coarse-timers.sh" sh -c 'cat /proc/self/timerslack_ns; echo "$1"; exit 3' sh 'a b'
+  assert_output $'4000000\na b'
+}
+
 @test "make test checks the programs before it compiles anything" {
   run make --no-print-directory -C "$checkout" --dry-run --always-make test JOBS=1
   assert_success
