@@ -57,8 +57,7 @@ type Report struct {
 	// faults that had none.
 	Unapplied    int      `json:"unapplied"`
 	NeverApplied []string `json:"neverApplied"`
-	// Unplayed is the number of runs whose only problem was a timeline event that failed or never
-	// happened, or a loop that only a late event of an owner's deletion sustained.
+	// Unplayed is the number of runs whose only problem was a timeline event that failed or never happened.
 	Unplayed int `json:"unplayed"`
 
 	Coverage Coverage  `json:"coverage"`
