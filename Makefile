@@ -171,7 +171,7 @@ servers:
 
 .PHONY: conformance
 conformance: $(GOTESTSUM) servers ## compare the simulation with real Kubernetes and OVN servers (SCENARIO_TIME=10m for more scenarios than the sample, 0 for all)
-	$(call go-test,conformance,$(CONFORMANCE) $(if $(SCENARIO_TIME),-timeout=0 -all-scenarios -scenario-time=$(SCENARIO_TIME) -part=$(SCENARIO_PART)),$(SERVERS) CONFORMANCE_SUMMARY=$(CURDIR)/$(RESULTS)/agreement.txt)
+	$(call go-test,conformance,$(CONFORMANCE) $(CONFORMANCE_FILTER) $(if $(SCENARIO_TIME),-timeout=0 -all-scenarios -scenario-time=$(SCENARIO_TIME) -part=$(SCENARIO_PART)),$(SERVERS) CONFORMANCE_SUMMARY=$(CURDIR)/$(RESULTS)/agreement.txt)
 	@cat $(RESULTS)/agreement.txt
 
 .PHONY: test-bats
@@ -233,7 +233,7 @@ NIGHT_RACE := $(addprefix night-race-,$(shell seq 6))
 NIGHT_BATS := $(addprefix night-bats-,$(shell seq 12))
 NIGHT_CONFORMANCE := $(addprefix night-conformance-,$(shell seq 6))
 NIGHT_SEARCH := $(addprefix night-search-,$(shell seq 4))
-NIGHT_PARTS := $(NIGHT_RACE) $(NIGHT_BATS) $(NIGHT_CONFORMANCE) night-mutants night-mistakes night-repeat night-replays $(NIGHT_SEARCH)
+NIGHT_PARTS := $(NIGHT_RACE) $(NIGHT_BATS) $(NIGHT_CONFORMANCE) night-conformance-cases night-mutants night-mistakes night-repeat night-replays $(NIGHT_SEARCH)
 
 .PHONY: night night-parts night-race night-bats night-conformance night-search $(NIGHT_PARTS)
 night: $(NIGHT_PARTS) ## all the targets night-*; can take a day on two cores (make -k goes on after a failure)
@@ -251,9 +251,11 @@ $(NIGHT_BATS): night-bats-%: programs build $(BATS) $(BROWSER)
 	@mkdir -p $(RESULTS)
 	VMREPLAY=$(CURDIR)/bin/vmreplay hack/night-bats.sh $* $(words $(NIGHT_BATS)) | tee $(RESULTS)/$@.tap
 
-night-conformance: $(NIGHT_CONFORMANCE) ## all eligible scenarios on real servers, in real time
+night-conformance: $(NIGHT_CONFORMANCE) night-conformance-cases ## all eligible scenarios, API cases and workloads on real servers, in real time
 $(NIGHT_CONFORMANCE): night-conformance-%:
-	$(MAKE) conformance SCENARIO_TIME=0 SCENARIO_PART=$*/$(words $(NIGHT_CONFORMANCE))
+	$(MAKE) conformance SCENARIO_TIME=0 SCENARIO_PART=$*/$(words $(NIGHT_CONFORMANCE)) CONFORMANCE_FILTER=-run=^TestScenarios
+night-conformance-cases:
+	$(MAKE) conformance SCENARIO_TIME=0 CONFORMANCE_FILTER=-skip=^TestScenarios
 
 night-mutants: build $(GOTESTSUM) ## search for every planted bug in the built-in controllers
 	$(call go-test,mutants,./sim/packs/mutants -all-mutants)
