@@ -236,6 +236,9 @@ rejects() {
   assert [ -s all.html ]
 }
 
+# wait_for FILE TEXT waits up to 20 seconds for FILE to contain TEXT.
+wait_for() { timeout 20 bash -c "until grep -q -- '$2' '$1'; do sleep 0.1; done" || fail "no \"$2\" in: $(cat "$1")"; }
+
 @test "watch replays changed scenarios and shows errors" {
   cp "$file" "$BATS_TEST_TMPDIR/good.yaml"
   sed 's/name: idle/name: other/' "$file" >"${file%/*}/other.yaml"
@@ -243,8 +246,6 @@ rejects() {
   local pid=$! url
   # save replaces the scenario atomically, as editors do. watch would report a partial file.
   save() { cat >"$file.new" && mv "$file.new" "$file"; }
-  # wait_for FILE TEXT waits up to 20 seconds for FILE to contain TEXT.
-  wait_for() { timeout 20 bash -c "until grep -q -- '$2' '$1'; do sleep 0.1; done" || fail "no \"$2\" in: $(cat "$1")"; }
   wait_for "$BATS_TEST_TMPDIR/watch.out" 'the report is at'
   url=$(sed -n 's/^the report is at //p' "$BATS_TEST_TMPDIR/watch.out")
   # This is the page's long poll, which returns when the report changes.
@@ -270,6 +271,23 @@ rejects() {
   kill -0 "$pid" || fail "watch exited when its files were removed"
   save <"$BATS_TEST_TMPDIR/good.yaml"
   wait_for "$BATS_TEST_TMPDIR/watch.out" 'replayed 5 of 5 runs'
+  kill -INT "$pid"
+  wait "$pid"
+}
+
+@test "watch replays a scenario when only a CRD has changed" {
+  cd "$BATS_TEST_TMPDIR"
+  cp "$checkout/fixtures/operator/config/crd/widgets.yaml" .
+  cat >>"$file" <<'END'
+timeline:
+  - {at: 1s, apply: {apiVersion: operator.example/v1, kind: Widget, metadata: {name: w, namespace: default}, spec: {size: 1}}}
+  - {at: 2s, patch: {kind: Widget, name: default/w, merge: {spec: {size: 3}}}}
+END
+  timeout --foreground 60 "$VMREPLAY" watch "$file" --variant none --crds widgets.yaml >watch.out 2>&1 3>&- &
+  local pid=$!
+  wait_for watch.out 'replayed 1 of 1 runs: 1 as expected'
+  sed -i 's/maximum: 5/maximum: 2/' widgets.yaml # the API server now rejects the patch
+  wait_for watch.out 'replayed 1 of 1 runs: 0 as expected'
   kill -INT "$pid"
   wait "$pid"
 }

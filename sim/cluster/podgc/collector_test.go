@@ -64,6 +64,14 @@ func TestCollector(t *testing.T) {
 	deleteNode := func(s *clustertest.Stage) {
 		s.At(30*time.Second, "lose", func() { s.Delete(standin.KindNode, "node-a") })
 	}
+	fenceNode := func(ready string) func(*clustertest.Stage) {
+		return func(s *clustertest.Stage) {
+			s.At(30*time.Second, "fence", func() {
+				s.Patch(standin.KindNode, "node-a", "status", `status: {conditions: [{type: Ready, status: "`+ready+`"}]}`)
+				s.Patch(standin.KindNode, "node-a", "", "spec: {taints: [{key: node.kubernetes.io/out-of-service, effect: NoExecute}]}")
+			})
+		}
+	}
 	for _, c := range []struct {
 		name   string
 		pod    string
@@ -85,6 +93,15 @@ func TestCollector(t *testing.T) {
 		}, nil, ""},
 		{"unscheduled, not in deletion", pod(held, "", "Pending"), 0, func(*clustertest.Stage) {}, nil, "Pending"},
 		{"bound, in deletion: left to the kubelet", pod(held, bound, "Running"), 0, deletePod(5 * time.Second), nil, "Running"},
+		{"out of service, in deletion", pod("", bound, "Running"), 0, func(s *clustertest.Stage) {
+			deletePod(5 * time.Second)(s)
+			fenceNode("Unknown")(s)
+		}, []string{"40s " + tick + "1", "40.001s " + fail, "40.002s " + gone}, ""},
+		{"out of service, not in deletion", pod("", bound, "Running"), 0, fenceNode("Unknown"), nil, "Running"},
+		{"tainted as out of service, but ready", pod("", bound, "Running"), 0, func(s *clustertest.Stage) {
+			deletePod(5 * time.Second)(s)
+			fenceNode("True")(s)
+		}, nil, "Running"},
 		{"orphaned", pod("", bound, "Running"), 0, deleteNode,
 			[]string{"40s " + tick + "1", "1m20s " + tick + "2", "1m20.001s " + fail, "1m20.002s " + gone}, ""},
 		{"orphaned, and ended before", pod("", bound, "Succeeded"), 0, deleteNode,

@@ -266,6 +266,9 @@ func (op *siteOperator) config(ctx context.Context, site *unstructured.Unstructu
 				c.SetAnnotations(map[string]string{"undone": "yes"})
 			}
 		}
+		if op.has("holds-child") {
+			c.SetFinalizers([]string{finalizer})
+		}
 		labels := object{"site": site.GetName()}
 		if op.has("sticky") {
 			maps.Copy(labels, jsonobj.Map(c.Object, "metadata", "labels"))

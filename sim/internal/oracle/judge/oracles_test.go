@@ -110,6 +110,7 @@ func TestCleansUp(t *testing.T) {
 		{name: "a field merely sounds like that", quirks: "untidy", events: deleted("role: true, zookeeper: true, keepAlive: true", ""), fails: "cleans-up: extra ClusterRole"},
 		{name: "a taint stays", quirks: "untidy", events: deleted("taint: true", ""), fails: "cleans-up: extra Node spec.taints"},
 		{name: "the finalizer stays", quirks: "keeps-finalizer", events: deleted("role: true", ""), fails: "cleans-up: stuck Site metadata.finalizers"},
+		{name: "a child's finalizer stays", quirks: "holds-child", events: deleted("size: s", ""), fails: "cleans-up: stuck ConfigMap metadata.finalizers"},
 		{name: "children are created again", quirks: "ignores-deletion", events: deleted("size: s", "propagation: Foreground"), fails: "cleans-up: recreated ConfigMap"},
 		{name: "the namespace", events: namespace},
 		{name: "a role outlives the namespace", quirks: "untidy", events: namespace, fails: "cleans-up: extra ClusterRole"},
