@@ -230,7 +230,7 @@ fuzz: ## run every fuzz target briefly (FUZZ_TIME=10s)
 # Each part of `make night` is sized to end within an hour on two cores. .github/workflows/night.yaml runs each part
 # that `make night-parts` prints as a separate job. The number at the end of a name says which share a part takes.
 NIGHT_RACE := $(addprefix night-race-,$(shell seq 6))
-NIGHT_BATS := $(addprefix night-bats-,$(shell seq 12))
+NIGHT_BATS := $(addprefix night-bats-,$(shell seq 18))
 NIGHT_CONFORMANCE := $(addprefix night-conformance-,$(shell seq 6))
 NIGHT_SEARCH := $(addprefix night-search-,$(shell seq 4))
 NIGHT_PARTS := $(NIGHT_RACE) $(NIGHT_BATS) $(NIGHT_CONFORMANCE) night-conformance-cases night-mutants night-mistakes night-repeat night-replays $(NIGHT_SEARCH)
