@@ -48,19 +48,27 @@ var edits = []edit{
 	{"runtime/chan.go", "\tif c.bubble != nil {\n\t\treason = waitReasonSynctestChanReceive\n", "\tif c.bubble != nil || c.preMain {\n\t\treason = waitReasonSynctestChanReceive\n"},
 	{"runtime/select.go", "\t\t} else {\n\t\t\tallSynctest = false\n", "\t\t} else if !cas.c.preMain {\n\t\t\tallSynctest = false\n"},
 
+	// A goroutine that an init function has started can join the bubble: see added/runtime/vmreplay_adopt.go.txt.
+	{"runtime/proc.go", "\tnewg.startpc = fn.fn\n", "\tnewg.startpc = fn.fn\n\tnewg.fromInit = (!userMainStarted || callergp.fromInit) && !isSystemGoroutine(newg, false)\n"},
+	prepend("runtime/proc.go", "ready(gp *g, traceskip int, next bool)", "adoptWoken(gp)"),
+	prepend("runtime/chan.go", "chansend(c *hchan, ep unsafe.Pointer, block bool, callerpc uintptr) bool", "adoptUserOf(c)"),
+	prepend("runtime/chan.go", "chanrecv(c *hchan, ep unsafe.Pointer, block bool) (selected, received bool)", "adoptUserOf(c)"),
+	prepend("runtime/chan.go", "closechan(c *hchan)", "adoptUserOf(c)"),
+	{"runtime/select.go", "\t\tif cas.c.bubble != nil {\n", "\t\tif cas.c.bubble != nil {\n\t\t\tadoptUserOf(cas.c)\n"},
+
 	// The clock advances for a goroutine that busy-waits on it: see
 	// added/runtime/vmreplay_clock.go.txt.
 	{"runtime/time.go", "\t\tsec = bubble.now / (1000 * 1000 * 1000)\n\t\tnsec = int32(bubble.now %", "\t\tnow := bubble.read()\n\t\tsec = now / (1000 * 1000 * 1000)\n\t\tnsec = int32(now %"},
 	{"runtime/time.go", "\t\treturn gp.bubble.now\n", "\t\treturn gp.bubble.lastRead()\n"},
 	{"runtime/time.go", "\t\tnow = bubble.now\n\t} else {\n\t\tnow = nanotime()\n", "\t\tnow = bubble.lastRead()\n\t} else {\n\t\tnow = nanotime()\n"},
-	{"runtime/time.go", "\t\tthrow(\"timer period must be non-negative\")\n\t}\n", "\t\tthrow(\"timer period must be non-negative\")\n\t}\n\tif t.isFake {\n\t\twhen = getg().bubble.timerTime(when)\n\t}\n"},
+	{"runtime/time.go", "\t\tthrow(\"timer period must be non-negative\")\n\t}\n", "\t\tthrow(\"timer period must be non-negative\")\n\t}\n\tif t.isFake {\n\t\twhen, period = getg().bubble.timerTimes(when, period)\n\t}\n"},
 	{"runtime/synctest.go", "\t\tbubble.now = next\n", "\t\tbubble.advance(next)\n"},
 
 	// File watchers receive their events before virtual time advances.
 	{"runtime/synctest.go", "\t\tgopark(synctestidle_c, nil, waitReasonSynctestRun, traceBlockSynctest, 0)\n", "\t\tgopark(synctestidle_c, nil, waitReasonSynctestRun, traceBlockSynctest, 0)\n\t\tfor vmreplayIdle != nil && vmreplayIdle() {\n\t\t\tgopark(synctestidle_c, nil, waitReasonSynctestRun, traceBlockSynctest, 0)\n\t\t}\n"},
 
 	// All randomness comes from the run's seed: see added/runtime/vmreplay_rand.go.txt.
-	{"runtime/runtime2.go", "\tbubble  *synctestBubble\n", "\tbubble  *synctestBubble\n\trandState randState\n\tselects uint32\n"},
+	{"runtime/runtime2.go", "\tbubble  *synctestBubble\n", "\tbubble  *synctestBubble\n\trandState randState\n\tselects uint32\n\tfromInit bool\n"},
 	{"runtime/select.go", "\nretc:\n", "\nretc:\n\tafterSelect()\n"},
 	{"runtime/proc.go", "\t\tnewg.bubble = callergp.bubble\n", "\t\tnewg.bubble = callergp.bubble\n\t\tseedGoroutine(newg, callergp)\n"},
 	{"runtime/select.go", "cheaprandn(uint32(norder + 1))", "bubbleRandn(uint32(norder + 1))"},

@@ -6,7 +6,7 @@
 // randomness comes from the run's seed: map order, select, timer order, random numbers and hash
 // keys. Virtual time advances while a goroutine waits for a lock held in its own bubble or
 // busy-waits on the clock. Decoded JSON is cached for speed. The directory added holds the new
-// code, and the tables edits and podEdits insert the calls to it.
+// code, and the tables edits, podEdits and suiteEdits insert the calls to it.
 //
 // Real sockets and pipes remain nondeterministic, because they follow real time. See
 // docs/contributing/go-runtime.md for the details and for porting to a new Go release.
@@ -34,7 +34,7 @@ var added embed.FS
 func Files(goroot string) (map[string][]byte, error) {
 	src := filepath.Join(goroot, "src")
 	files := map[string][]byte{}
-	for _, e := range slices.Concat(edits, podEdits) {
+	for _, e := range slices.Concat(edits, podEdits, suiteEdits) {
 		path, text, err := read(files, src, e.file)
 		if err != nil {
 			return nil, err

@@ -84,6 +84,12 @@ var podEdits = []edit{
 	prepend("net/interface_bsd.go", "interfaceAddrTable(ifi *Interface) ([]Addr, error)", podAddresses),
 	prepend("net/interface.go", "(ifi *Interface) MulticastAddrs() ([]Addr, error)", "if vmreplayInterfaces != nil && ifi != nil { return nil, nil }"),
 
+	// File watchers look for changes only after a write.
+	prepend("os/file_posix.go", "(f *File) write(b []byte) (n int, err error)", "f.countChange()"),
+	prepend("os/file_posix.go", "(f *File) pwrite(b []byte, off int64) (n int, err error)", "f.countChange()"),
+	prepend("os/file_posix.go", "(f *File) Truncate(size int64) error", "f.countChange()"),
+	prepend("os/file.go", "(f *File) ReadFrom(r io.Reader) (n int64, err error)", "f.countChange()"),
+
 	prepend("os/file.go", "Chdir(dir string) error", "dir = podPath(podRead, dir)"),
 	// A file that is open only for reading is the host's, but its mode and owner can be changed.
 	prepend("os/file_posix.go", "(f *File) chmod(mode FileMode) error", "if own := f.podCopy(); own != \"\" { return Chmod(own, mode) }"),
