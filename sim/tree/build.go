@@ -17,17 +17,18 @@ import (
 
 // A builder builds the test binaries of a source tree, one for each patch set.
 type builder struct {
-	tree         *Tree
-	binding      *binding
-	cache        *cache
-	key          string                 // see settingsKey
-	inputs       func() (inputs, error) // Tree.listInputs without patches, computed once
-	module       *module
-	env          map[string]string        // the go environment; set only with the patched runtime
-	runtimeFiles map[string][]byte        // the patched runtime's files, by path
-	sources      func() ([]string, error) // Tree.sources, computed once for all patch sets
-	editedDirs   map[string]string        // see Tree.findEditedPackages; nil before the first build
-	unedited     []string                 // the packages whose dependencyEdit has made a build fail
+	tree           *Tree
+	binding        *binding
+	cache          *cache
+	key            string                 // see settingsKey
+	inputs         func() (inputs, error) // Tree.listInputs without patches, computed once
+	module         *module
+	env            map[string]string        // the go environment; set only with the patched runtime
+	runtimeFiles   map[string][]byte        // the patched runtime's files, by path
+	sources        func() ([]string, error) // Tree.sources, computed once for all patch sets
+	edits          []dependencyEdit         // patchRuntime sets dependencyEdits if this is nil
+	editedPackages map[string]editedPackage // see Tree.findEditedPackages; nil before the first build
+	unedited       []string                 // the packages whose dependencyEdit has made a build fail
 	// changedSignatures names the fakes of the last overlay that seem not to fit. It explains a failed build.
 	changedSignatures []error
 }
@@ -130,15 +131,13 @@ func (b *builder) compile(replace map[string]string, out string) (overlay string
 
 // compileOnce adds the edits of dependencies to replace, and runs the go command.
 func (b *builder) compileOnce(replace map[string]string, out string) (overlay string, err error) {
-	flags, done, err := b.editDependencies(replace)
-	defer done()
-	if err != nil {
+	if err := b.editDependencies(replace); err != nil {
 		return "", err
 	}
 	if overlay, err = b.overlay(replace); err != nil {
 		return "", err
 	}
-	args := slices.Concat([]string{"-overlay=" + overlay}, b.tree.leanFlags(), b.tree.buildFlags(), flags)
+	args := slices.Concat([]string{"-overlay=" + overlay}, b.tree.leanFlags(), b.tree.buildFlags())
 	debug, err := b.debugFlags(args, replace)
 	if err != nil {
 		return overlay, err

@@ -2,6 +2,7 @@ package tree
 
 import (
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 )
@@ -34,6 +35,29 @@ func (t *Tree) leanFlags() (flags []string) {
 func (t *Tree) userSetsFlag(name string) bool {
 	own := slices.DeleteFunc(append(strings.Fields(os.Getenv("GOFLAGS")), t.Flags...), func(flag string) bool { return flag == noDWARF })
 	return hasFlag(own, name)
+}
+
+// modFile returns the absolute path of the file that the go command reads instead of go.mod, or "".
+func (t *Tree) modFile() string {
+	file := flagValue(append(t.goFlags(), t.buildFlags()...), "modfile")
+	if file == "" || filepath.IsAbs(file) {
+		return file
+	}
+	return filepath.Join(t.packageDir(), file)
+}
+
+// flagValue returns the last value of a flag among the flags of a go command. name has no dash.
+func flagValue(flags []string, name string) (value string) {
+	for i, flag := range flags {
+		switch found, rest, hasValue := strings.Cut(flag, "="); {
+		case found != "-"+name && found != "--"+name:
+		case hasValue:
+			value = rest
+		case i+1 < len(flags):
+			value = flags[i+1]
+		}
+	}
+	return value
 }
 
 func hasFlag(flags []string, name string) bool {

@@ -1,13 +1,12 @@
 package tree
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -19,7 +18,7 @@ type dependencyEdit struct {
 	// file is the changed file, relative to the module.
 	file       string
 	insertions []insertion
-	// added is the content of a new file beside it.
+	// added is the content of a new file beside it. It may be empty.
 	added string
 	// removes lists the exported names that the edit takes away. A tree that uses one is built without the edit.
 	removes []string
@@ -57,71 +56,82 @@ func (e *dependencyEdit) packagePath() string { return path.Join(e.module, path.
 func (e *dependencyEdit) filesFor(text string) map[string]string {
 	for _, form := range append([]dependencyEdit{*e}, e.older...) {
 		if edited, fits := form.apply(text); fits {
-			return map[string]string{e.file: edited, path.Join(path.Dir(e.file), "vmreplay.go"): form.added}
+			files := map[string]string{e.file: edited}
+			if form.added != "" {
+				files[path.Join(path.Dir(e.file), injectedPrefix+path.Base(e.file))] = form.added
+			}
+			return files
 		}
 	}
 	return nil
 }
 
-// aliasRoot is a directory that exists only in the overlay. It is the same for all caches, because
-// the compiler rebuilds every importer of a package that has moved. Package lockstep knows it too.
-const aliasRoot = "/vmreplay-modules"
-
-// editDependencies adds the dependencyEdits to the overlay. The go command refuses to overlay files
-// in the module cache, so such a module gets an alias directory and a temporary go.mod that points
-// to it; flags select that go.mod. Call done after the build.
-func (b *builder) editDependencies(replace map[string]string) (flags []string, done func(), err error) {
-	done = func() {}
+// editDependencies adds b.edits to the overlay.
+func (b *builder) editDependencies(replace map[string]string) error {
 	if b.runtimeFiles == nil {
-		return nil, done, nil
+		return nil
 	}
-	if b.editedDirs == nil {
-		b.editedDirs = b.tree.findEditedPackages(dependencyEdits)
+	if b.editedPackages == nil {
+		b.editedPackages = b.tree.findEditedPackages(b.tree.possibleEdits(b.edits))
 	}
-	var aliases []string
-	for _, e := range dependencyEdits {
-		dir := b.editedDirs[e.packagePath()]
-		if dir == "" || slices.Contains(b.unedited, e.packagePath()) {
+	for _, e := range b.edits {
+		found := b.editedPackages[e.packagePath()]
+		if found.dir == "" || slices.Contains(b.unedited, e.packagePath()) {
 			continue
 		}
-		alias, err := b.editDependency(&e, dir, replace)
-		if err != nil {
-			return nil, done, err
-		}
-		if flag := "-replace=" + e.module + "=" + alias; alias != "" && !slices.Contains(aliases, flag) {
-			aliases = append(aliases, flag)
+		if err := b.editDependency(&e, found, replace); err != nil {
+			return err
 		}
 	}
-	if len(aliases) == 0 {
-		return nil, done, nil
-	}
-	return b.modFile(aliases, replace)
+	return nil
 }
 
-// findEditedPackages returns the directories of the packages that some edits change, by import path. A package that the
-// tree's modules do not provide has none.
-func (t *Tree) findEditedPackages(edits []dependencyEdit) map[string]string {
-	args := slices.Concat([]string{"list", "-e", "-find", "-f", "{{.ImportPath}} {{.Dir}}"}, t.buildFlags())
+// possibleEdits leaves out the edits of modules that cannot be in the build. To look for a package of such a module, the go
+// command would load the whole module graph, which may need downloads.
+func (t *Tree) possibleEdits(edits []dependencyEdit) []dependencyEdit {
+	files := t.moduleFiles(t.goEnv)
+	mod, err := os.ReadFile(files["go.mod"])
+	if err != nil || files["go.work"] != "" {
+		return edits
+	}
+	sums, _ := os.ReadFile(files["go.sum"]) // a module without downloads has none
+	return slices.DeleteFunc(slices.Clone(edits), func(e dependencyEdit) bool {
+		// Before Go 1.17, only go.sum named every module that provides a package.
+		return !strings.Contains(string(mod), e.module) && !regexp.MustCompile(regexp.QuoteMeta(e.module)+` v[^/ ]+ `).Match(sums)
+	})
+}
+
+// An editedPackage is the directory of a package, and the version of its module that the tree selects.
+type editedPackage struct{ dir, version string }
+
+// findEditedPackages returns the packages that some edits change, by import path. A package that the tree's modules do not
+// provide has no directory.
+func (t *Tree) findEditedPackages(edits []dependencyEdit) map[string]editedPackage {
+	found := map[string]editedPackage{}
+	if len(edits) == 0 {
+		return found
+	}
+	args := slices.Concat([]string{"list", "-e", "-find", "-f", "{{.ImportPath}} {{with .Module}}{{.Version}}{{end}} {{.Dir}}"}, t.buildFlags())
 	for _, e := range edits {
 		args = append(args, e.packagePath())
 	}
-	dirs := map[string]string{}
 	out, err := t.run(args...)
 	if err != nil && len(edits) > 1 { // one package fails the whole command if only a dependency's go.mod names its module
 		for i := range edits {
-			maps.Copy(dirs, t.findEditedPackages(edits[i:i+1]))
+			maps.Copy(found, t.findEditedPackages(edits[i:i+1]))
 		}
 	}
 	for line := range strings.Lines(string(out)) {
-		importPath, dir, _ := strings.Cut(strings.TrimSuffix(line, "\n"), " ")
-		dirs[importPath] = dir
+		if words := strings.SplitN(strings.TrimSuffix(line, "\n"), " ", 3); len(words) == 3 {
+			found[words[0]] = editedPackage{dir: words[2], version: words[1]}
+		}
 	}
-	return dirs
+	return found
 }
 
 // dropFailedEdit leaves out an edit that has made a build fail, and reports whether there is one.
 func (b *builder) dropFailedEdit(buildErr error) bool {
-	for _, e := range dependencyEdits {
+	for _, e := range b.edits {
 		if b.runtimeFiles == nil || slices.Contains(b.unedited, e.packagePath()) {
 			continue
 		}
@@ -152,82 +162,24 @@ func (b *builder) warnWithout(e *dependencyEdit, why string) {
 	}
 }
 
-// editDependency adds the edit of the package in packageDir to the overlay, and returns the module's alias if it needs
-// one. It does nothing if the tree has a version that the edit does not fit.
-func (b *builder) editDependency(e *dependencyEdit, packageDir string, replace map[string]string) (alias string, _ error) {
-	dir := strings.TrimSuffix(packageDir, filepath.FromSlash("/"+path.Dir(e.file)))
+// editDependency adds the edit of a package to the overlay. It does nothing if the tree has a version that the edit does not fit.
+func (b *builder) editDependency(e *dependencyEdit, found editedPackage, replace map[string]string) error {
+	dir := strings.TrimSuffix(found.dir, filepath.FromSlash("/"+path.Dir(e.file)))
 	text, err := os.ReadFile(filepath.Join(dir, e.file))
 	files := e.filesFor(string(text))
 	if _, patched := replace[filepath.Join(dir, e.file)]; err != nil || files == nil || patched {
 		if e.isMissed {
 			b.warnWithout(e, "has a version that vmreplay does not know")
 		}
-		return "", nil
+		return nil
 	}
-	rel, err := filepath.Rel(b.env["GOMODCACHE"], dir)
-	isDownloaded := err == nil && filepath.IsLocal(rel)
-	if work := b.env["GOWORK"]; isDownloaded && work != "" && work != "off" {
-		if e.isMissed {
-			b.warnWithout(e, "cannot be edited in a Go workspace")
-		}
-		return "", nil // -modfile is not allowed in a workspace
-	}
-	if isDownloaded {
-		alias = filepath.Join(aliasRoot, filepath.Base(dir))
-		if replace[filepath.Join(alias, e.file)] == "" { // otherwise another edit of the module has made the alias
-			if err := aliasModule(dir, alias, replace); err != nil {
-				return "", err
-			}
-		}
-		dir = alias
+	if dir, err = b.editableDir(e.module, found.version, dir, replace); err != nil {
+		return err
 	}
 	for name, content := range files {
-		file, err := b.cache.file(path.Base(name), []byte(content))
-		if err != nil {
-			return "", err
-		}
-		replace[filepath.Join(dir, name)] = file
-	}
-	return alias, nil
-}
-
-// aliasModule makes a module's files appear in the directory alias, through the overlay.
-func aliasModule(dir, alias string, replace map[string]string) error {
-	return filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || isTest(path) || filepath.Ext(path) != ".go" && d.Name() != "go.mod" {
+		if replace[filepath.Join(dir, name)], err = b.cache.file(path.Base(name), []byte(content)); err != nil {
 			return err
 		}
-		rel, err := filepath.Rel(dir, path)
-		replace[filepath.Join(alias, rel)] = path
-		return err
-	})
-}
-
-// modFile writes temporary copies of the tree's go.mod and go.sum with the given -replace flags of
-// go mod edit.
-func (b *builder) modFile(aliases []string, replace map[string]string) (flags []string, done func(), err error) {
-	dir, err := os.MkdirTemp("", "vmreplay-mod")
-	if err != nil {
-		return nil, func() {}, err
 	}
-	done = func() { os.RemoveAll(dir) }
-	from := b.env["GOMOD"]
-	if b.tree.ModFile != "" {
-		from = b.tree.ModFile
-	}
-	for ending, from := range map[string]string{"mod": from, "sum": strings.TrimSuffix(from, "mod") + "sum"} {
-		if patched, ok := replace[from]; ok {
-			from = patched
-		}
-		text, err := os.ReadFile(from)
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return nil, done, err
-		}
-		if err := os.WriteFile(filepath.Join(dir, "go."+ending), text, 0o644); err != nil {
-			return nil, done, err
-		}
-	}
-	file := filepath.Join(dir, "go.mod")
-	_, err = b.tree.run(slices.Concat([]string{"mod", "edit"}, aliases, []string{file})...)
-	return []string{"-modfile=" + file}, done, err
+	return nil
 }

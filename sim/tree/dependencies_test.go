@@ -59,7 +59,7 @@ func TestOnePackageThatCannotBeListedHidesNoOther(t *testing.T) {
 		"client-go/util/workqueue/q.go": "package workqueue\n",
 	})
 	dirs := (&Tree{Dir: dir}).findEditedPackages([]dependencyEdit{k8sJSONEdit, workQueueEdit})
-	if filepath.Base(dirs[k8sJSONEdit.packagePath()]) != "json" || len(dirs) != 1 {
+	if filepath.Base(dirs[k8sJSONEdit.packagePath()].dir) != "json" || len(dirs) != 1 {
 		t.Errorf("want only the directory of sigs.k8s.io/json, got %v", dirs)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"go/version"
 	"maps"
+	"regexp"
 	"strings"
 )
 
@@ -29,8 +30,16 @@ func (t *Tree) readGoEnv() error {
 	return nil
 }
 
-// goFlags returns the words of go env GOFLAGS.
-func (t *Tree) goFlags() []string { return strings.Fields(t.goEnv["GOFLAGS"]) }
+// goFlagsWord matches a word of GOFLAGS. The go command accepts quotes only around a whole word.
+var goFlagsWord = regexp.MustCompile(`'([^']*)'|"([^"]*)"|(\S+)`)
+
+// goFlags returns the words of go env GOFLAGS, which come from the environment or from go env -w.
+func (t *Tree) goFlags() (words []string) {
+	for _, match := range goFlagsWord.FindAllStringSubmatch(t.goEnv["GOFLAGS"], -1) {
+		words = append(words, match[1]+match[2]+match[3])
+	}
+	return words
+}
 
 // environment returns the go environment variables that affect a build. It fails if the Go version is too old
 // for lockstep.

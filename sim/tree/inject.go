@@ -51,7 +51,7 @@ func AddFakeVariable(name, at string, pointer any, holdsPods bool) { addFakeVari
 
 // requiresGRPC reports whether gRPC is a direct dependency of the tree's module.
 func (t *Tree) requiresGRPC() bool {
-	file := cmp.Or(t.ModFile, filepath.Join(t.moduleDir(), "go.mod"))
+	file := cmp.Or(t.modFile(), filepath.Join(t.moduleDir(), "go.mod"))
 	text, err := os.ReadFile(file)
 	return err == nil && regexp.MustCompile(`(?m)^(require)?\s*google\.golang\.org/grpc v\S+\s*$`).Match(text)
 }

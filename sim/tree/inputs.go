@@ -93,7 +93,7 @@ func (t *Tree) listInputsWith(b *binding, added, flags []string) (inputs, error)
 
 // moduleFiles returns the paths of the files that select the build's modules, by a fixed name. Some may not exist.
 func (t *Tree) moduleFiles(env map[string]string) map[string]string {
-	mod, root := cmp.Or(t.ModFile, env["GOMOD"]), filepath.Dir(env["GOMOD"])
+	mod, root := cmp.Or(t.modFile(), env["GOMOD"]), filepath.Dir(env["GOMOD"])
 	files := map[string]string{}
 	if filepath.Ext(mod) == ".mod" { // outside a module, GOMOD is the null device
 		files["go.mod"], files["go.sum"] = mod, strings.TrimSuffix(mod, ".mod")+".sum"

@@ -33,6 +33,9 @@ func patchedRuntime(root string) (map[string][]byte, error) {
 // the tree is built without the patches and Warning says so. For a program's own main function,
 // which requires them, it returns an error instead.
 func (s *Subject) patchRuntime(env map[string]string) error {
+	if s.builder.edits == nil {
+		s.builder.edits = slices.Clone(dependencyEdits)
+	}
 	if s.builder.tree.isBundled() { // its binary has the patches
 		s.builder.runtimeFiles = map[string][]byte{}
 		return nil
@@ -64,7 +67,7 @@ func (b *builder) hashRuntime(h io.Writer) {
 		fmt.Fprintf(h, "%x\n", sha256.Sum256(b.runtimeFiles[path]))
 	}
 	if b.runtimeFiles != nil {
-		fmt.Fprintln(h, dependencyEdits)
+		fmt.Fprintln(h, b.edits)
 	}
 }
 

@@ -3,6 +3,7 @@ package tree
 import (
 	"go/parser"
 	"go/token"
+	"path"
 	"strings"
 	"testing"
 )
@@ -15,7 +16,7 @@ func TestTheQueueEditsFitEachFormOfTheConstructors(t *testing.T) {
 		old: {"NewRateLimitingQueue", "NewNamedRateLimitingQueue"}, configured: {"NewRateLimitingQueueWithConfig"}, typed: {"NewTypedRateLimitingQueueWithConfig"},
 	} {
 		files := workQueueEdit.filesFor(text)
-		edited, added := files[workQueueEdit.file], files["util/workqueue/vmreplay.go"]
+		edited, added := files[workQueueEdit.file], files["util/workqueue/vmreplay_"+path.Base(workQueueEdit.file)]
 		if _, err := parser.ParseFile(token.NewFileSet(), "", added, 0); err != nil || strings.Count(edited, "Untraced") != len(want) {
 			t.Errorf("expected that only %s are renamed, found the error %v and:\n%s", want, err, edited)
 		}

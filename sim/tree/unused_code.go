@@ -9,7 +9,6 @@ var leaseCandidatesEdit = dependencyEdit{
 	module:     "k8s.io/client-go",
 	file:       "tools/leaderelection/leasecandidate.go",
 	insertions: []insertion{{text: "//go:build ignore\n\n", before: "/*\nCopyright"}},
-	added:      "package leaderelection\n",
 	without:    "the first build is slower",
 	removes:    []string{"CacheSyncWaiter", "LeaseCandidate", "NewCandidate"},
 }
