@@ -25,8 +25,8 @@ type pollfd struct {
 
 func init() { // only Linux has inotify
 	var w inotifyWaiters
-	wakeWatchers = w.wake
-	waitForChanges = w.wait
+	wakeInotify = w.wake
+	waitForInotify = w.wait
 }
 
 func (w *inotifyWaiters) wait(fd int) {

@@ -108,9 +108,6 @@ var mainStarted bool
 //go:linkname httpHook net/http.vmreplayAnswer
 var httpHook func(*http.Request) http.RoundTripper
 
-//go:linkname watchPathHook syscall.vmreplayWatched
-var watchPathHook func(name string) string
-
 //go:linkname printHook os.vmreplayPrint
 var printHook func([]byte)
 
@@ -123,18 +120,11 @@ var noSignals bool
 //go:linkname noSockets runtime.vmreplayNoSockets
 var noSockets func()
 
-//go:linkname readHook internal/poll.vmreplayReads
-var readHook func(fd int)
-
-//go:linkname idleHook runtime.vmreplayIdle
-var idleHook func() bool
-
-// waitForChanges blocks a read of an inotify file descriptor. wakeWatchers unblocks the reads that
-// have events, and reports whether there were any.
-var (
-	waitForChanges func(fd int)
-	wakeWatchers   = func() bool { return false }
-)
+// After a call of adoptInitGoroutines, a goroutine that an init function has started joins the bubble when the
+// bubble first talks to it.
+//
+//go:linkname adoptInitGoroutines runtime.vmreplayAdopt
+var adoptInitGoroutines func()
 
 // apiHost is the host name of the API server inside a pod.
 const apiHost = "kubernetes.default.svc"
@@ -153,7 +143,7 @@ func installPodHooks(env *Env, files *mounts, pod Pod, exited chan<- int) {
 		return others
 	}
 	podFiles, pathUseHook, printHook = files, files.recordedPath, printer(env)
-	watchPathHook = func(name string) string { return files.path(useRead, name) }
+	installWatchers(func(name string) string { return files.path(useRead, name) })
 	exitHook = func(code int) {
 		select {
 		case exited <- code:
@@ -161,7 +151,8 @@ func installPodHooks(env *Env, files *mounts, pod Pod, exited chan<- int) {
 		}
 		select {} // as with os.Exit, deferred functions do not run
 	}
-	noSignals, readHook, idleHook = true, waitForChanges, wakeWatchers
+	noSignals = true
+	adoptInitGoroutines()
 	noSockets()
 	traceQueues(env)
 	installNetwork(env, pod, files.certificate)

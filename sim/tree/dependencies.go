@@ -20,6 +20,8 @@ type dependencyEdit struct {
 	insertions []insertion
 	// added is the content of a new file beside it. It may be empty.
 	added string
+	// substitute, if set, holds files that take the place of the whole package of file, by their names in the module.
+	substitute map[string]string
 	// removes lists the exported names that the edit takes away. A tree that uses one is built without the edit.
 	removes []string
 	// without says what a build without the edit lacks.
@@ -34,7 +36,10 @@ type dependencyEdit struct {
 type insertion struct{ after, text, before string }
 
 // dependencyEdits apply to every build with the patched runtime.
-var dependencyEdits = []dependencyEdit{k8sJSONEdit, cacheReadsEdit, workQueueEdit, priorityQueueEdit, leaseCandidatesEdit, lockClientsEdit}
+var dependencyEdits = []dependencyEdit{
+	k8sJSONEdit, cacheReadsEdit, workQueueEdit, priorityQueueEdit, leaseCandidatesEdit, lockClientsEdit,
+	watcherEdit("github.com/fsnotify/fsnotify"), watcherEdit("gopkg.in/fsnotify.v1"),
+}
 
 // apply returns the edited text of e.file. It reports false for a version of the file that does not
 // have each part exactly once.
@@ -54,6 +59,9 @@ func (e *dependencyEdit) packagePath() string { return path.Join(e.module, path.
 // filesFor returns the changed and the added file for the text of e.file, by their names in the module. It returns nil if
 // no form of the edit fits.
 func (e *dependencyEdit) filesFor(text string) map[string]string {
+	if e.substitute != nil {
+		return e.substitute
+	}
 	for _, form := range append([]dependencyEdit{*e}, e.older...) {
 		if edited, fits := form.apply(text); fits {
 			files := map[string]string{e.file: edited}
@@ -132,11 +140,11 @@ func (t *Tree) findEditedPackages(edits []dependencyEdit) map[string]editedPacka
 // dropFailedEdit leaves out an edit that has made a build fail, and reports whether there is one.
 func (b *builder) dropFailedEdit(buildErr error) bool {
 	for _, e := range b.edits {
-		if b.runtimeFiles == nil || slices.Contains(b.unedited, e.packagePath()) {
+		if b.runtimeFiles == nil || b.editedPackages[e.packagePath()].dir == "" || slices.Contains(b.unedited, e.packagePath()) {
 			continue
 		}
 		// An edit can fit the text of a version and still not compile. The go command prints this heading above a package's errors.
-		if strings.Contains(buildErr.Error(), "\n# "+e.packagePath()+"\n") {
+		if strings.Contains(buildErr.Error(), "\n# "+e.packagePath()+"\n") || e.substituteLacksName(buildErr) {
 			b.warnWithout(&e, "does not compile with vmreplay's edit")
 		} else if !e.removesMissingName(buildErr) {
 			continue
@@ -153,6 +161,12 @@ func (e *dependencyEdit) removesMissingName(buildErr error) bool {
 		_, undefined, _ := strings.Cut(line, ": undefined: ")
 		return slices.Contains(e.removes, undefined[strings.LastIndexByte(undefined, '.')+1:])
 	})
+}
+
+// substituteLacksName reports whether the compiler has missed a name of a substituted package, as a fork or a later version may have.
+func (e *dependencyEdit) substituteLacksName(buildErr error) bool {
+	name, _, _ := strings.Cut(path.Base(e.packagePath()), ".")
+	return e.substitute != nil && regexp.MustCompile(`undefined(: | \(type \S*)`+regexp.QuoteMeta(name)+`[."]`).MatchString(buildErr.Error())
 }
 
 // warnWithout says why a build lacks an edit, and what the user loses by that.
@@ -176,10 +190,26 @@ func (b *builder) editDependency(e *dependencyEdit, found editedPackage, replace
 	if dir, err = b.editableDir(e.module, found.version, dir, replace); err != nil {
 		return err
 	}
+	if e.substitute != nil {
+		if err := hidePackage(found.dir, filepath.Join(dir, path.Dir(e.file)), replace); err != nil {
+			return err
+		}
+	}
 	for name, content := range files {
 		if replace[filepath.Join(dir, name)], err = b.cache.file(path.Base(name), []byte(content)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// hidePackage removes the Go files of the package in dir from the build, which sees them in shownDir.
+func hidePackage(dir, shownDir string, replace map[string]string) error {
+	entries, err := os.ReadDir(dir)
+	for _, entry := range entries {
+		if filepath.Ext(entry.Name()) == ".go" {
+			replace[filepath.Join(shownDir, entry.Name())] = ""
+		}
+	}
+	return err
 }
