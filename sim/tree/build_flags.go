@@ -1,7 +1,6 @@
 package tree
 
 import (
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -33,7 +32,7 @@ func (t *Tree) leanFlags() (flags []string) {
 
 // userSetsFlag reports whether GOFLAGS or the tree's flags set a build flag to another value than vmreplay would.
 func (t *Tree) userSetsFlag(name string) bool {
-	own := slices.DeleteFunc(append(strings.Fields(os.Getenv("GOFLAGS")), t.Flags...), func(flag string) bool { return flag == noDWARF })
+	own := slices.DeleteFunc(append(t.goFlags(), t.Flags...), func(flag string) bool { return flag == noDWARF })
 	return hasFlag(own, name)
 }
 

@@ -64,10 +64,6 @@ func (b *builder) bundledBinary(set Set) (binary string, made bool, err error) {
 	return p.Binary, false, nil
 }
 
-// machineVariables are the variables of the go command that differ between machines without changing what a
-// program does.
-var machineVariables = []string{"GOROOT", "GOMODCACHE", "CGO_ENABLED", "CGO_CFLAGS", "CGO_LDFLAGS"}
-
 // Fingerprint returns a hash of the subject's source code, patches, build tags, Go version and platform. Unlike Source,
 // it is the same on every machine, and in a bundle.
 func (s *Subject) Fingerprint() (string, error) {
@@ -81,7 +77,7 @@ func (s *Subject) Fingerprint() (string, error) {
 		return "", err
 	}
 	maps.DeleteFunc(env, func(name, _ string) bool { return slices.Contains(machineVariables, name) })
-	env["GOFLAGS"] = strings.Join(slices.DeleteFunc(strings.Fields(env["GOFLAGS"]), func(flag string) bool {
+	env["GOFLAGS"] = strings.Join(slices.DeleteFunc(t.goFlags(), func(flag string) bool {
 		name, _, _ := strings.Cut(strings.TrimLeft(flag, "-"), "=")
 		return name != "tags" && name != "ldflags"
 	}), " ")

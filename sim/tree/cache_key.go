@@ -8,13 +8,11 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
-
-	"github.com/vmreplay/vmreplay/sim/internal/operator/fakes"
 )
 
 // settingsKey hashes the inputs of a binary that are not files of the tree: the go environment, the
-// flags, the binding and the injected packages. The source tree's location is not included, so that
-// a fresh checkout reuses what another one built.
+// flags, the binding, the instrumenter and the injected packages. The source tree's location is not
+// included, so that a fresh checkout reuses what another one built.
 func settingsKey(t *Tree, b *binding, env map[string]string) (string, error) {
 	h := sha256.New()
 	for _, k := range slices.Sorted(maps.Keys(env)) {
@@ -41,8 +39,7 @@ func (t *Tree) relative(path string) string {
 }
 
 func (t *Tree) hashInjected(h io.Writer, b *binding) error {
-	fmt.Fprintf(h, "traced %s\n", Traced([]byte("package p\nfunc f() { if true {} }\n"), "p.go", lockstepPath))
-	fmt.Fprintf(h, "fakes %d\n", fakes.Version)
+	fmt.Fprintln(h, "builder", builderDigest())
 	files, err := t.injectedFiles(b)
 	if err != nil {
 		return err

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -63,7 +62,7 @@ func (b *builder) debugFlags(flags []string, replace map[string]string) ([]strin
 	if err != nil {
 		return nil, err
 	}
-	all := []string{toolexec, "-ldflags=" + linkerFlags(append(strings.Fields(os.Getenv("GOFLAGS")), flags...)) + " -s=false -w=false -compressdwarf=false"}
+	all := []string{toolexec, "-ldflags=" + flagValue(append(b.tree.goFlags(), flags...), "ldflags") + " -s=false -w=false -compressdwarf=false"}
 	// The last pattern that matches a package wins, and its -trimpath replaces the go command's.
 	for _, module := range slices.Sorted(maps.Keys(modules)) {
 		all = append(all, "-gcflags="+module+"/...=-N -l -trimpath=")
@@ -72,16 +71,6 @@ func (b *builder) debugFlags(flags []string, replace map[string]string) ([]strin
 		all = append(all, "-gcflags="+pkg+"=-N -l "+quoteFlag("-trimpath="+strings.Join(paths[pkg], ";")))
 	}
 	return all, nil
-}
-
-// linkerFlags returns the value of the last -ldflags among the flags of a go command.
-func linkerFlags(flags []string) (value string) {
-	for _, flag := range flags {
-		if v, ok := strings.CutPrefix(strings.TrimLeft(flag, "-"), "ldflags="); ok {
-			value = v
-		}
-	}
-	return value
 }
 
 // quoteFlag quotes a word within the value of -gcflags or -toolexec.

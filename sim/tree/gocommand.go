@@ -2,6 +2,7 @@ package tree
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -42,7 +43,7 @@ func (t *Tree) goCommand(ctx context.Context, args ...string) *exec.Cmd {
 		overrides = append(overrides, "GOTOOLCHAIN=local")
 	}
 	if t.experiment != "" {
-		overrides = append(overrides, "GOEXPERIMENT="+strings.Trim(os.Getenv("GOEXPERIMENT")+","+t.experiment, ","))
+		overrides = append(overrides, "GOEXPERIMENT="+strings.Trim(cmp.Or(t.goEnv["GOEXPERIMENT"], os.Getenv("GOEXPERIMENT"))+","+t.experiment, ","))
 	}
 	cmd := exec.CommandContext(ctx, program, args...)
 	proctree.Bind(cmd)

@@ -9,11 +9,17 @@ import (
 	"strings"
 )
 
-// askForGoEnv is the go command that prints the variables that affect a build, including the Go version.
-var askForGoEnv = []string{
-	"env", "-json", "GOVERSION", "GOMOD", "GOWORK", "GOFLAGS", "GOEXPERIMENT", "GOOS", "GOARCH", "GOAMD64", "GOARM64",
-	"CGO_ENABLED", "CGO_CFLAGS", "CGO_LDFLAGS", "GOFIPS140", "GOROOT", "GOMODCACHE",
+// machineVariables are the variables of the go command that differ between machines without changing what a
+// program does.
+var machineVariables = []string{
+	"GOROOT", "GOMODCACHE", "CGO_ENABLED", "CGO_CFLAGS", "CGO_CPPFLAGS", "CGO_CXXFLAGS", "CGO_FFLAGS", "CGO_LDFLAGS",
+	"CC", "CXX", "FC", "AR", "PKG_CONFIG", "GO_EXTLINK_ENABLED",
 }
+
+// askForGoEnv is the go command that prints the variables that affect a build, including the Go version.
+var askForGoEnv = append([]string{
+	"env", "-json", "GOVERSION", "GOMOD", "GOWORK", "GOFLAGS", "GOEXPERIMENT", "GOOS", "GOARCH", "GOAMD64", "GOARM64", "GOFIPS140",
+}, machineVariables...)
 
 // readGoEnv sets t.goEnv, unless it is set. It downloads the toolchain if necessary.
 func (t *Tree) readGoEnv() error {

@@ -17,9 +17,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
-// Version is part of the cache key of a build. Increase it with every change to the code that Apply generates.
-const Version = 1
-
 // PositionRoot precedes File.Name in the positions of the generated code. The compiler would put the folder of the
 // overlay's files before a relative path.
 const PositionRoot = "/vmreplay-fakes/"
