@@ -438,6 +438,102 @@ record_places() {
   finish .
 }
 
+# The operator only checks its inputs, so its runs are short.
+record_answers() {
+  local root='$WORK'
+  begin answers
+  mkdir cmd
+  cp -r "$checkout"/fixtures/operator/{go.mod,config} .
+  rm config/manager/{webhook,kustomization}.yaml
+  sed -i 's|mountPath: /certs}|mountPath: /app/ca.crt, subPath: ca.crt}|' config/manager/manager.yaml
+  cat >cmd/main.go <<'END'
+package main
+
+import (
+	"log"
+	"os"
+	"slices"
+	"strings"
+)
+
+func expect(file, part string) {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		log.Fatal(err)
+	}
+	if !strings.Contains(string(text), part) {
+		log.Fatalf("%s is not valid", file)
+	}
+}
+
+func main() {
+	expect("/app/ca.crt", "CERTIFICATE")
+	expect("/etc/widgets/licence", "granted")
+	expect("/etc/widgets/module", "operator.example")
+	if os.Getenv("REGION") != "north" || !slices.Contains(os.Args, "--zone=a") {
+		log.Fatal("wrong place")
+	}
+	select {}
+}
+END
+  line "# The JSON of a question keeps its fields."
+  step 2 try --budget 1 --histories 0 --jobs 1 --format json
+  report questions.json 'map({questions})'
+
+  cat >answers.txt <<'END'
+apiVersion: vmreplay/v1alpha1
+kind: Project
+answers:
+  - {file: /etc/widgets/licence, value: granted}
+  - {file: /etc/widgets/module, from: go.mod}
+  - {env: REGION, value: north}
+  - {args: [--zone=a]}
+  - {main: cmd}
+  - {installation: config/manager/manager.yaml}
+  - {object: {apiVersion: v1, kind: ConfigMap, metadata: {name: answered-object, namespace: default}}}
+  - {sample: {apiVersion: operator.example/v1, kind: Widget, metadata: {name: answered-sample}, spec: {size: 1}}}
+END
+  line "# With the answers, the operator starts and the scenarios have the objects."
+  both cp answers.txt vmreplay.yaml
+  step 0 init
+  both grep -rq answered-object vmreplay
+  both grep -rq answered-sample vmreplay
+
+  line "# The vmreplay.yaml that init wrote gives the operator its answers and its certificateFiles."
+  mv vmreplay.yaml project.txt
+  mv vmreplay/scenarios/widget-created.yaml scenario.txt
+  grep -q certificateFiles project.txt
+  both cp project.txt vmreplay.yaml
+  both cp scenario.txt vmreplay/scenarios/widget-created.yaml
+  step 0 run vmreplay/scenarios/widget-created.yaml
+  line "# Without certificateFiles, the same scenario fails."
+  sed 's|/app/ca.crt|/other/ca.crt|' project.txt >moved.txt
+  both cp moved.txt vmreplay.yaml
+  step 1 run vmreplay/scenarios/widget-created.yaml
+  finish go.mod cmd config ./*.txt questions.json
+}
+
+# record_diff has a change that adds a bug. This change removes one, from the smallest form of the operator.
+record_fixed() {
+  begin fixed
+  export XDG_CACHE_HOME=$PWD/.cache # the report names files in it
+  line "# diff reports a fixed bug and an upgrade hazard under the same IDs, and its JSON keeps its fields."
+  enter widgets
+  operator
+  sed '/labelSecretRef:/,+3d; s/maximum: 5/maximum: 1/; s/, enum: .*]//' config/crd/widgets.yaml >../crd.yaml
+  sed 's/, labelSecretRef: .*}}/}/' config/samples/widget.yaml >../sample.yaml
+  sed 's/value: stale/value: ""/' config/manager/manager.yaml >../changed.yaml
+  both rm config/manager/webhook.yaml config/manager/kustomization.yaml
+  both cp ../crd.yaml config/crd/widgets.yaml
+  both cp ../sample.yaml config/samples/widget.yaml
+  repository
+  both cp ../changed.yaml config/manager/manager.yaml
+  step 1 diff HEAD "${small[@]}" --format json
+  report ../diff.json ".reports |= $with_findings"
+  cd ..
+  finish ./*.yaml diff.json
+}
+
 # One line for each built-in scenario, with the hash of each variant.
 record_hashes() {
   cd "$work"
@@ -459,7 +555,7 @@ record_commands() {
 }
 
 parts=("${@:4}")
-((${#parts[@]} > 0)) || parts=(scenarios keywords search init try cache diff reproduce bundle guesses functions places hashes api commands)
+((${#parts[@]} > 0)) || parts=(scenarios keywords search init try cache diff reproduce bundle guesses functions places answers fixed hashes api commands)
 for part in "${parts[@]}"; do
   ("record_$part")
 done
