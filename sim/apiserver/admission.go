@@ -1,8 +1,15 @@
 package apiserver
 
+import (
+	"maps"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
 // This file reimplements the defaults of two admission plugins: DefaultTolerationSeconds and, for
 // pods without a priority class, Priority. They apply to every pod, and running the real plugins
-// would mean decoding each pod once more.
+// would mean decoding each pod once more. It also has the plugin TaintNodesByCondition.
 
 // admissionDefaults lists, by kind, the spec fields that admission fills in. Admission runs after
 // field ownership is recorded, so no manager owns them.
@@ -13,8 +20,8 @@ var admissionDefaults = map[string][]string{
 
 // applyAdmissionDefaults fills in the defaults of an object that is about to be written. Nested
 // maps are shared, so it copies those that it changes.
-func applyAdmissionDefaults(res *resource, object map[string]any) {
-	if spec := addDefaultTolerations(res, object); spec != nil {
+func (s *Server) applyAdmissionDefaults(res *resource, object map[string]any) {
+	if spec := s.addDefaultTolerations(res, object); spec != nil && !s.disabled("Priority") {
 		setDefault(spec, "preemptionPolicy", "PreemptLowerPriority")
 		setDefault(spec, "priority", int64(0))
 	}
@@ -22,12 +29,14 @@ func applyAdmissionDefaults(res *resource, object map[string]any) {
 
 // addDefaultTolerations replaces a pod's spec with a copy that has the default tolerations, and
 // returns the copy. It returns nil for other kinds.
-func addDefaultTolerations(res *resource, object map[string]any) map[string]any {
+func (s *Server) addDefaultTolerations(res *resource, object map[string]any) map[string]any {
 	spec := child(object, "spec")
 	if !res.graceful || spec == nil {
 		return nil
 	}
-	spec = with(spec, "tolerations", withTolerations(spec["tolerations"]))
+	if spec = maps.Clone(spec); !s.disabled("DefaultTolerationSeconds") {
+		spec["tolerations"] = withTolerations(spec["tolerations"])
+	}
 	object["spec"] = spec
 	return spec
 }
@@ -68,4 +77,16 @@ func tolerates(list []any, key string) bool {
 		}
 	}
 	return false
+}
+
+// taintNewNode marks a new node as not ready. Where controllers run, they set the taints from the node's conditions.
+func (s *Server) taintNewNode(res *resource, node map[string]any) {
+	if res.key != "Node" || !s.lacksControllers() || s.disabled("TaintNodesByCondition") || res.Rules.Fits(node) != nil {
+		return
+	}
+	taints, _ := child(node, "spec")["taints"].([]any)
+	notReady := map[string]any{"key": corev1.TaintNodeNotReady, "effect": "NoSchedule"}
+	if !slices.ContainsFunc(taints, func(t any) bool { return compareEntries(t, notReady, "key", "effect") == 0 }) {
+		node["spec"] = with(child(node, "spec"), "taints", append(slices.Clip(taints), notReady))
+	}
 }

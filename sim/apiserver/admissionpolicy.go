@@ -13,8 +13,6 @@ import (
 	"k8s.io/apiserver/pkg/admission/plugin/policy/mutating"
 	"k8s.io/apiserver/pkg/admission/plugin/policy/validating"
 	"k8s.io/utils/lru"
-
-	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 )
 
 // validatePolicies evaluates the ValidatingAdmissionPolicies for a write.
@@ -24,7 +22,7 @@ func (r *review) validatePolicies() error {
 	if len(hooks) == 0 {
 		return nil
 	}
-	return validating.NewDispatcher(builtin.Allow{}, generic.NewPolicyMatcher(r.matcher)).Dispatch(r.ctx, r, r.kinds(), hooks)
+	return validating.NewDispatcher(serverAuthorizer{r.Server}, generic.NewPolicyMatcher(r.matcher)).Dispatch(r.ctx, r, r.kinds(), hooks)
 }
 
 // applyPolicies applies the MutatingAdmissionPolicies to a write.
@@ -34,7 +32,7 @@ func (r *review) applyPolicies() error {
 	if len(hooks) == 0 {
 		return nil
 	}
-	return mutating.NewDispatcher(builtin.Allow{}, r.matcher, r.kinds()).Dispatch(r.ctx, r, r.kinds(), hooks)
+	return mutating.NewDispatcher(serverAuthorizer{r.Server}, r.matcher, r.kinds()).Dispatch(r.ctx, r, r.kinds(), hooks)
 }
 
 func (r *review) kinds() admissionKinds { return admissionKinds{Server: r.Server} }
@@ -50,7 +48,7 @@ func policyHooks[P, B runtime.Object, E any](s *Server, kind string, policyOf fu
 		to := bindingOf(binding.(B)).GetPolicyName().Name
 		bindings[to] = append(bindings[to], binding.(B))
 	}
-	if len(bindings) == 0 {
+	if len(bindings) == 0 || s.disabled(kind) {
 		return nil
 	}
 	for o, typed := range s.typedObjects(kind) {

@@ -103,7 +103,7 @@ func (s *Server) mutate(res *resource, object, meta map[string]any, old *Object,
 		return object, meta, err
 	}
 	if w.subresource == "" {
-		applyAdmissionDefaults(res, object)
+		s.applyAdmissionDefaults(res, object)
 	}
 	if changed, err = res.Rules.Code().Complete(object); err != nil {
 		return nil, nil, err
@@ -132,7 +132,7 @@ func (s *Server) validate(res *resource, content map[string]any, old *Object, w 
 // reviewDeletion runs mutating and validating admission in one step, because a delete has no object
 // to mutate.
 func (s *Server) reviewDeletion(o *Object, opts metav1.DeleteOptions) error {
-	if err := checkNamespaceDeletable(o); err != nil || !s.needsReview(o.res) {
+	if err := s.checkNamespaceDeletable(o); err != nil || !s.needsReview(o.res) {
 		return err
 	}
 	options := opts // copied here, so that opts does not escape to the heap for deletes that skip admission

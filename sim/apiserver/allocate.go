@@ -6,10 +6,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// allocated returns the cluster IPs and node ports in use by all Services except one.
+// allocated returns the cluster IPs and node ports in use by all Services except one. The service ranges
+// of a bare server come first.
 func (s *Server) allocated(res *resource, except engine.Ref) (taken []string) {
 	if res.Rules.Code().Allocate == nil {
 		return nil
+	}
+	if s.bare != nil {
+		taken = append(taken, s.bare.serviceRanges...)
 	}
 	for _, o := range s.store(res).objects {
 		if o.ref == except {

@@ -41,11 +41,16 @@ func (s *Server) apply(res *resource, ref engine.Ref, data []byte, w write) (*Ob
 	if err != nil {
 		return nil, false, err
 	}
-	w.applied = true
+	w.managed = true
 	if !create {
 		o, err := s.update(old, content, w)
 		return o, false, err
 	}
+	meta := child(content, "metadata")
+	if uid := text(meta, "uid"); uid != "" {
+		return nil, false, conflict(res, ref.Name, "uid mismatch: the provided object specified uid %s, and no existing object was found", uid)
+	}
+	delete(meta, "resourceVersion") // unlike the UID, it is no precondition for a missing object
 	if err := completeIdentity(content, ref); err != nil {
 		return nil, false, err
 	}
@@ -75,6 +80,10 @@ func decodeYAML(data []byte) (map[string]any, error) {
 
 // mergeApply returns the object with the applied configuration merged in and managedFields updated.
 func (s *Server) mergeApply(res *resource, before, intent map[string]any, w write) (map[string]any, error) {
+	entries := managedEntriesOf(before)
+	if s.bare != nil {
+		before = withUndatedEntries(before, entries)
+	}
 	result, err := s.manageFields(res, managedWrite{by: w.managerID(), intent: true, force: w.force}, before, intent)
 	// An apply that changes nothing yields the stored object, which needs no conversion.
 	if err == nil && w.at.isBuiltinView() && result["apiVersion"] != res.apiVersion {
@@ -84,7 +93,11 @@ func (s *Server) mergeApply(res *resource, before, intent map[string]any, w writ
 		return nil, &apierrors.StatusError{ErrStatus: statusOf(err)}
 	}
 	meta := maps.Clone(child(result, "metadata"))
-	setManaged(meta, result, child(before, "metadata")["managedFields"], s.now())
+	if s.bare != nil {
+		setEntries(meta, datedEntries(managedEntriesOf(result), entries, s.now()))
+	} else {
+		setManaged(meta, result, entries, s.now())
+	}
 	return with(result, "metadata", meta), nil
 }
 

@@ -56,7 +56,7 @@ var topologyLabels = []string{"topology.kubernetes.io/zone", "topology.kubernete
 // admission plugin.
 func (s *Server) addTopologyLabels(meta map[string]any, node string) {
 	o := s.lookUp("Node", node)
-	if o == nil {
+	if o == nil || s.disabled("PodTopologyLabels") {
 		return
 	}
 	where := maps.Clone(child(o.meta(), "labels"))

@@ -53,29 +53,56 @@ func (s *Server) bootstrapStore(res *resource, st *store) {
 	if res.gk == crdKind {
 		s.bootstrapCRDs(res, timestamp(began))
 	} else if !res.custom {
-		own := slices.Clone(s.initialCatalog.bootstrapObjects(res, began))
+		own := slices.Clone(s.initialCatalog.bootstrapObjects(res, began, s.bare))
 		for i := range own {
 			st.objects = append(st.objects, &own[i])
 		}
 	}
 }
 
-func (c *catalog) bootstrapObjects(res *resource, began time.Time) []Object {
-	f := &c.bootstrap
+// A bootstrapVariant holds the settings of a bare server on which its bootstrap objects depend. It is zero for
+// other servers.
+type bootstrapVariant struct {
+	serviceRanges     string
+	controllers, rbac bool
+}
+
+func (c *catalog) bootstrapCacheFor(bare *bareConfig) *bootstrapCache {
+	var variant bootstrapVariant
+	if bare != nil {
+		variant = bootstrapVariant{strings.Join(bare.serviceRanges, ","), bare.controllers, bare.rbac}
+	}
+	cache, known := c.bootstrap.Load(variant)
+	if !known {
+		cache, _ = c.bootstrap.LoadOrStore(variant, &bootstrapCache{})
+	}
+	return cache.(*bootstrapCache)
+}
+
+func (c *catalog) bootstrapObjects(res *resource, began time.Time, bare *bareConfig) []Object {
+	f := c.bootstrapCacheFor(bare)
 	f.Lock()
 	defer f.Unlock()
 	if f.server == nil || !f.server.clock.Wall().Equal(began) {
-		f.server, f.ready = newBootstrapServer(c, began), map[int][]Object{}
+		f.server, f.ready = newBootstrapServer(c, began, bare), map[int][]Object{}
 	}
 	all, known := f.ready[res.index]
 	if known {
 		return all
 	}
-	for _, role := range builtin.Policy(res.Kind) { // loaded on demand: there are many roles, and few runs read them
-		f.server.loadBootstrap(ToContent(role))
+	if bare == nil || bare.rbac {
+		for _, role := range builtin.Policy(res.Kind) { // loaded on demand: there are many roles, and few runs read them
+			f.server.loadBootstrap(ToContent(role))
+		}
+	}
+	if bare != nil {
+		f.server.loadFlowControl(res)
 	}
 	for _, o := range f.server.List(res.key, "") {
 		o = o.at(1)
+		if bare != nil && o.meta()["managedFields"] == nil {
+			setEntries(o.meta(), f.server.entriesAfterUpdate(o.res, managerID{manager: serverManager}, nil, o.content, nil, nil))
+		}
 		o.State()
 		o.itemJSON()
 		all = append(all, *o)
@@ -84,10 +111,13 @@ func (c *catalog) bootstrapObjects(res *resource, began time.Time) []Object {
 	return all
 }
 
-func newBootstrapServer(c *catalog, now time.Time) *Server {
+func newBootstrapServer(c *catalog, now time.Time, bare *bareConfig) *Server {
 	s := New(Options{Clock: fixedClock{now}, Resources: c.given})
-	s.cluster = true
+	s.cluster, s.bare = true, bare
 	contents := objectsIn(clusterObjects, "")
+	if bare != nil {
+		contents = bare.initialObjects(contents, now)
+	}
 	registered := map[schema.GroupVersion]bool{}
 	for _, e := range c.served {
 		gv := e.groupVersion()
@@ -119,7 +149,7 @@ func (s fixedClock) Wall() time.Time      { return s.at }
 // createNamespaceDefaults creates the default objects of a new namespace as part of the current
 // write. They share the namespace's resourceVersion, and observers are notified in order.
 func (s *Server) createNamespaceDefaults(o *Object) {
-	if !s.cluster || o.res.gk != namespaceKind {
+	if !s.cluster || o.res.gk != namespaceKind || s.lacksControllers() {
 		return
 	}
 	notifying, version := s.notifying, s.version

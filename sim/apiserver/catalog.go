@@ -25,7 +25,7 @@ type catalog struct {
 	discovery      map[string][]byte // encoded discovery responses by URL path, without leading and trailing slashes
 	openAPI        func() map[string][]byte
 	swagger        func() swagger
-	bootstrap      bootstrapCache
+	bootstrap      sync.Map // bootstrapVariant -> *bootstrapCache
 }
 
 // An endpoint is one served API version of a kind. The rules of res apply to its requests, and the field

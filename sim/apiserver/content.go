@@ -17,6 +17,11 @@ func child(m map[string]any, key string) map[string]any {
 	return c
 }
 
+func asMap(v any) map[string]any {
+	m, _ := v.(map[string]any)
+	return m
+}
+
 func text(m map[string]any, key string) string {
 	s, _ := m[key].(string)
 	return s

@@ -53,7 +53,7 @@ func (s *Server) convert(by kind.Webhook, content map[string]any, to string) (ma
 			Objects: []runtime.RawExtension{{Raw: kind.AppendJSON(nil, content)}}},
 	}
 	var answer apiextensionsv1.ConversionReview
-	switch err := s.post(by, review, &answer); {
+	switch err := s.post(s.withCleanPath(by), review, &answer); {
 	case errors.Is(err, ErrUnserved):
 		return nil, fmt.Errorf("%s is converted by a webhook that nobody serves: use its stored version, or add under given of the scenario: webhooks: [{name: %s}]",
 			by.Name, by.Name)

@@ -30,7 +30,7 @@ func (s *Server) serveCRD(o *Object) error {
 		s.applyNewSchema(s.resourceOfCRD(o))
 	}
 	status = s.withCRDCondition(status, established)
-	_, err = s.update(o, with(o.content, "status", status), write{subresource: "status", put: true, manager: "kube-apiserver"})
+	_, err = s.update(o, with(o.content, "status", status), write{subresource: "status", put: true, manager: serverManager})
 	return err
 }
 

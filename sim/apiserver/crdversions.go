@@ -65,7 +65,7 @@ func (s *Server) convertCustom(content map[string]any, to *resource) (map[string
 // manageFields returns an object with its managedFields after a write in the version res. The result
 // must not be modified.
 func (s *Server) manageFields(res *resource, this managedWrite, live, next map[string]any) (map[string]any, error) {
-	entries, _ := child(live, "metadata")["managedFields"].([]any)
+	entries := slices.Concat(managedEntriesOf(live), managedEntriesOf(next))
 	inOtherVersion := func(v any) bool {
 		m, _ := v.(map[string]any)
 		return m["apiVersion"] != res.apiVersion

@@ -51,7 +51,8 @@ type write struct {
 	force       bool    // an apply may take over fields of other managers
 	query       *query  // the HTTP request's options; nil for direct Go calls
 	access      *access // the request's authorization; nil unless RBAC applies
-	applied     bool    // server-side apply has already computed managedFields
+	managed     bool    // managedFields are already computed
+	scale       bool    // the write comes through the scale subresource
 	reviewed    bool    // admission has already run
 }
 
@@ -72,6 +73,10 @@ func (s *Server) create(res *resource, content map[string]any, w write) (*Object
 	if v := text(meta, "resourceVersion"); v != "" && v != "0" && !w.dryRun {
 		return nil, plainError("resourceVersion should not be set on objects to be created")
 	}
+	if err := s.trackFields(res, object, nil, &w); err != nil {
+		return nil, err
+	}
+	s.taintNewNode(res, object)
 	if object, meta, err = s.mutate(res, object, meta, nil, w); err != nil {
 		return nil, err
 	}
@@ -83,12 +88,12 @@ func (s *Server) create(res *resource, content map[string]any, w write) (*Object
 	for _, system := range systemFields {
 		delete(meta, system)
 	}
-	if !w.applied {
+	if !w.managed {
 		delete(meta, "managedFields")
 	}
 	ref := refOf(res, meta)
 	meta["uid"] = s.identity.uid(res.key, ref.Key())
-	applyAdmissionDefaults(res, object)
+	s.applyAdmissionDefaults(res, object)
 	if res.graceful {
 		s.addTopologyLabels(meta, text(child(object, "spec"), "nodeName"))
 	}
@@ -97,6 +102,7 @@ func (s *Server) create(res *resource, content map[string]any, w write) (*Object
 		return nil, err
 	}
 	w.query.warn(state.Warnings)
+	state.State = s.withRequester(res, state.State)
 	meta["creationTimestamp"] = s.now()
 	next := &Object{res: res, ref: ref, key: ref.Key(), content: s.withRunMetadata(state.State, meta)}
 	if err := s.validate(res, next.content, nil, w); err != nil {
@@ -120,6 +126,18 @@ func (s *Server) create(res *resource, content map[string]any, w write) (*Object
 	}
 	o.writer = w.managerID()
 	return s.serveIfCRD(o)
+}
+
+// createOnUpdate creates the missing object of a PUT, for the few kinds that allow it.
+func (s *Server) createOnUpdate(res *resource, content map[string]any, w write) (*Object, error) {
+	if s.bare != nil {
+		meta := child(content, "metadata")
+		if uid := text(meta, "uid"); uid != "" {
+			return nil, conflict(res, text(meta, "name"), "Precondition failed: UID in precondition: %s, UID in object meta: ", uid)
+		}
+		content = with(content, "metadata", with(meta, "resourceVersion", nil))
+	}
+	return s.create(res, content, w)
 }
 
 func alreadyExists(res *resource, name string, generated bool) error {

@@ -47,6 +47,9 @@ func (s *Server) executeDeletion(o *Object, opts metav1.DeleteOptions) (after *O
 		return s.terminateCRD(o, len(opts.DryRun) > 0), false, nil
 	}
 	waits := propagationFinalizers(o, opts)
+	if s.bare != nil {
+		o, waits = s.changePropagation(o, opts, waits)
+	}
 	change, gone := s.planDeletion(o, opts.GracePeriodSeconds)
 	if gone && len(waits) > 0 {
 		gone = false

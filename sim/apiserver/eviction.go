@@ -72,7 +72,7 @@ func (s *Server) spendBudget(o *Object, dryRun bool) error {
 			spent.Status.Conditions[i].LastTransitionTime = now
 		}
 	}
-	_, err = s.update(old, ToContent(spent), write{subresource: "status", put: true, manager: "kube-apiserver"})
+	_, err = s.update(old, ToContent(spent), write{subresource: "status", put: true, manager: serverManager})
 	return err
 }
 

@@ -14,7 +14,7 @@ import (
 
 // Only server-side apply needs field ownership, so it is not computed until an object is first
 // applied. At that point the earlier managers are reconstructed from the object's history. From
-// then on, every write of the object maintains metadata.managedFields.
+// then on, every write of the object maintains metadata.managedFields. fieldtracking.go has the exceptions.
 
 // A managerID identifies the writer of a revision in managedFields.
 type managerID struct {
@@ -69,7 +69,7 @@ func (noopConverter) New(kind schema.GroupVersionKind) (runtime.Object, error) {
 // updateManagedFields records the ownership changes of a write other than an apply in the metadata
 // of next, which must not be shared yet. It skips objects that were never applied.
 func (s *Server) updateManagedFields(next, old *Object, w write) {
-	if w.applied {
+	if w.managed {
 		return
 	}
 	meta := next.meta()
@@ -121,12 +121,12 @@ func setManaged(meta, managed map[string]any, before any, written string) {
 // managedState returns an object's content with managedFields, reconstructing them from its history
 // if it has none yet.
 func (s *Server) managedState(o *Object) map[string]any {
-	if o.meta()["managedFields"] != nil {
+	if o.meta()["managedFields"] != nil || s.bare != nil {
 		return o.content
 	}
 	past, whole := s.store(o.res).revisionsOf(o)
-	if !whole {
-		// The history is incomplete, so the field manager library will attribute all fields to the
+	if !whole || wasReset(past) {
+		// The owners are unknown, so the field manager library will attribute all fields to the
 		// manager "before-first-apply".
 		return o.content
 	}
@@ -144,6 +144,16 @@ func (s *Server) managedState(o *Object) map[string]any {
 		live = with(state.content, "metadata", meta)
 	}
 	return with(o.content, "metadata", with(o.meta(), "managedFields", fields))
+}
+
+// wasReset reports whether a client cleared managedFields in one of an object's revisions.
+func wasReset(past []*Object) bool {
+	for i, o := range past[1:] {
+		if o.writer.manager != "" && o.meta()["managedFields"] == nil && past[i].meta()["managedFields"] != nil {
+			return true
+		}
+	}
+	return false
 }
 
 // emptyObject returns the object that a create is compared with. For a built-in kind it is the zero

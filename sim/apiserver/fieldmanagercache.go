@@ -26,10 +26,6 @@ type managedWrite struct {
 }
 
 func (r *resource) newFieldManager(by managerID, types managedfields.TypeConverter, versions runtime.ObjectConvertor) (*managedfields.FieldManager, error) {
-	subresource := by.subresource
-	if subresource != "status" {
-		subresource = ""
-	}
 	create, gvk := managedfields.NewDefaultFieldManager, r.GVK()
 	if !by.version.Empty() {
 		gvk = by.version.WithKind(r.Kind)
@@ -37,7 +33,7 @@ func (r *resource) newFieldManager(by managerID, types managedfields.TypeConvert
 	if r.custom {
 		create = managedfields.NewDefaultCRDFieldManager
 	}
-	return create(types, versions, noopConverter{}, noopConverter{}, gvk, gvk.GroupVersion(), subresource, r.resetFields(subresource))
+	return create(types, versions, noopConverter{}, noopConverter{}, gvk, gvk.GroupVersion(), by.subresource, r.resetFields(by.subresource))
 }
 
 // write returns the object with its managedFields after a write. The result is shared and must not

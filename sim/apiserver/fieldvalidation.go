@@ -18,8 +18,7 @@ import (
 
 // strict reports whether the request's fieldValidation option asks about unknown and duplicate
 // fields, as kubectl does. Unknown fields are dropped in any case. A request without the option
-// gets no warning here, because the check would slow down every write.
-
+// gets a warning only from a bare server, because the check slows down every write.
 func (q *query) strict() bool {
 	return q.write.FieldValidation == metav1.FieldValidationStrict || q.write.FieldValidation == metav1.FieldValidationWarn
 }
@@ -38,20 +37,36 @@ func (q *query) strictError(found []string) string {
 }
 
 // checkBody rejects an object with unknown or duplicate fields.
-func (q *query) checkBody(res *resource, text []byte) error {
+func (q *query) checkBody(at endpoint, text []byte) error {
 	if !q.strict() {
 		return nil
 	}
-	if problems := q.strictError(res.Rules.Code().Codec.Odd(text)); problems != "" {
+	res := at.as
+	if problems := q.strictError(at.oddFields(text)); problems != "" {
 		return badRequest("%s in version %q cannot be handled as a %s: %s", res.Kind, res.Version, res.Kind, problems)
 	}
 	return nil
+}
+
+// oddFields describes the unknown and duplicate fields of an object in the endpoint's version.
+func (e endpoint) oddFields(text []byte) (all []string) {
+	if !e.isBuiltinView() {
+		return e.res.Rules.Code().Codec.Odd(text)
+	}
+	problems, _ := json.UnmarshalStrict(text, e.as.New()) // decoding reports the error
+	for _, p := range problems {
+		all = append(all, p.Error())
+	}
+	return all
 }
 
 // checkPatched rejects a patch if the patch or its result has unknown or duplicate fields.
 func (q *query) checkPatched(res *resource, pt types.PatchType, patch []byte, content map[string]any) error {
 	if !q.strict() {
 		return nil
+	}
+	if q.write.FieldValidation == metav1.FieldValidationWarn { // managedFields are long, and only an error quotes the object
+		content = with(content, "metadata", with(child(content, "metadata"), "managedFields", nil))
 	}
 	text := kind.AppendJSON(nil, content)
 	if problems := q.strictError(append(strictPatchErrors(pt, patch), res.Rules.Code().Codec.Odd(text)...)); problems != "" {

@@ -36,6 +36,36 @@ func propagationFinalizers(o *Object, opts metav1.DeleteOptions) []any {
 	return []any{name}
 }
 
+// changePropagation lets a deletion with an explicit policy replace the finalizer of an earlier policy. Without
+// a garbage collector, a background deletion is how tests get rid of a Job that waits for one. The function
+// returns the object, and those of the finalizers waits that the deletion has yet to add.
+func (s *Server) changePropagation(o *Object, opts metav1.DeleteOptions, waits []any) (*Object, []any) {
+	if o.res.key == "Event" { // Events take no part in garbage collection
+		return o, nil
+	}
+	grace, _ := integer(o.meta(), "deletionGracePeriodSeconds")
+	shortensGrace := opts.GracePeriodSeconds != nil && *opts.GracePeriodSeconds < grace
+	if opts.PropagationPolicy == nil || len(opts.DryRun) > 0 || o.res.gk == namespaceKind || grace > 0 && !shortensGrace {
+		return o, waits
+	}
+	held, _ := o.meta()["finalizers"].([]any)
+	kept := slices.DeleteFunc(slices.Clone(held), func(name any) bool {
+		return name == metav1.FinalizerOrphanDependents && *opts.PropagationPolicy != metav1.DeletePropagationOrphan ||
+			name == metav1.FinalizerDeleteDependents && *opts.PropagationPolicy != metav1.DeletePropagationForeground
+	})
+	if o.meta()["deletionTimestamp"] != nil {
+		kept, waits = append(kept, waits...), nil
+	}
+	if equal(kept, held) {
+		return o, waits
+	}
+	meta := with(o.meta(), "finalizers", kept)
+	if len(kept) == 0 {
+		delete(meta, "finalizers")
+	}
+	return s.write(o.res, o, with(o.content, "metadata", meta)), waits
+}
+
 // All yields the objects of all kinds. It omits the bootstrap objects of kinds that have not been
 // accessed yet; those have no owners.
 func (s *Server) All() iter.Seq[*Object] {

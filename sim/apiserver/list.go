@@ -22,7 +22,7 @@ type page struct {
 // list serves a list request. ago is how far the serving replica's watch cache lags. All pages of
 // one list show the state at the time of the first page.
 func (s *Server) list(to *route, q *query, ago time.Duration) (page, error) {
-	sel, err := newSelection(to.res, to.namespace, q.list.LabelSelector, q.list.FieldSelector)
+	sel, err := newSelection(to.endpoint, to.namespace, q.list.LabelSelector, q.list.FieldSelector)
 	if err != nil {
 		return page{}, err
 	}

@@ -134,7 +134,7 @@ func (s *Server) serveIfCRD(o *Object) (*Object, error) {
 
 // prepareLoaded defaults and validates an object as a create, and then applies its status.
 func (s *Server) prepareLoaded(res *resource, object map[string]any) (map[string]any, error) {
-	applyAdmissionDefaults(res, object)
+	s.applyAdmissionDefaults(res, object)
 	state, err := res.Rules.Create(object, s.allocated(res, refOf(res, child(object, "metadata"))))
 	if err != nil {
 		return nil, err

@@ -20,7 +20,7 @@ var namespaceKind = schema.GroupKind{Kind: "Namespace"}
 // namespace that is missing or terminating. Internal kinds are exempt.
 func (s *Server) checkNamespace(res *resource, name, namespace string) error {
 	namespaces := s.catalog.byKind["Namespace"]
-	if !s.cluster || namespaces == nil || namespace == "" || res.Internal {
+	if !s.cluster || namespaces == nil || namespace == "" || res.Internal || s.disabled("NamespaceLifecycle") {
 		return nil
 	}
 	o := s.store(namespaces).get(namespace)
@@ -37,8 +37,8 @@ func (s *Server) checkNamespace(res *resource, name, namespace string) error {
 }
 
 // checkNamespaceDeletable rejects the deletion of system namespaces.
-func checkNamespaceDeletable(o *Object) error {
-	if o.res.gk != namespaceKind {
+func (s *Server) checkNamespaceDeletable(o *Object) error {
+	if o.res.gk != namespaceKind || s.disabled("NamespaceLifecycle") {
 		return nil
 	}
 	deletion := admission.NewAttributesRecord(nil, nil, o.res.GVK(), "", o.ref.Name, o.res.gr.WithVersion(o.res.Version), "", admission.Delete, nil, false, nil)

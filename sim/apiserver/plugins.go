@@ -35,7 +35,7 @@ type pluginChain struct {
 // A pluginInput holds everything that the result of a pluginChain depends on.
 type pluginInput struct {
 	object, old                recent.Hash
-	mutating                   bool
+	mutating, noTolerations    bool
 	subresource, plugins, read string
 }
 
@@ -86,6 +86,7 @@ func (h *pluginChain) input(subresource string) pluginInput {
 		read = binary.BigEndian.AppendUint64(read, uint64(o.State().ID))
 	}
 	m := pluginInput{object: kind.Identify(h.object), mutating: h.mutating, subresource: subresource, plugins: strings.Join(h.plugins, " "), read: string(read)}
+	m.noTolerations = h.disabled("DefaultTolerationSeconds")
 	if h.old != nil {
 		m.old = h.old.State().ID
 	}
@@ -97,7 +98,7 @@ func (h *pluginChain) run(subresource string) (result pluginResult, err error) {
 	res, codec, operation := h.res, h.res.Rules.Code().Codec, admission.Create
 	object := maps.Clone(h.object)
 	if h.mutating && subresource == "" {
-		addDefaultTolerations(res, object) // before a RuntimeClass adds its own tolerations
+		h.addDefaultTolerations(res, object) // before a RuntimeClass adds its own tolerations
 	}
 	typed, err := codec.Decode(object)
 	if h.old != nil && err == nil {

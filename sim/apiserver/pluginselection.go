@@ -25,6 +25,8 @@ func (h *pluginChain) selectPlugins() {
 		fallthrough
 	case "PersistentVolume":
 		h.addPlugin("StorageObjectInUseProtection", h.mutating && isNew && h.protectStorage, nil)
+	case "VolumeAttributesClass":
+		h.addPlugin("StorageObjectInUseProtection", h.mutating && isNew && h.lacksControllers(), nil)
 	case "PriorityClass":
 		h.addPlugin("Priority", !h.mutating, h.List("PriorityClass", ""))
 	case "Ingress":
@@ -40,18 +42,20 @@ func (h *pluginChain) selectPlugins() {
 func (h *pluginChain) selectPodPlugins(namespace string, spec map[string]any) {
 	limits := h.List("LimitRange", namespace)
 	h.addPlugin("LimitRanger", len(limits) > 0, limits)
-	if h.checkAccounts && h.old == nil && (text(spec, "serviceAccountName") != "" || text(spec, "serviceAccount") != "") {
+	namesAccount := text(spec, "serviceAccountName") != "" || text(spec, "serviceAccount") != ""
+	if h.old == nil && (h.bare != nil || h.checkAccounts && namesAccount) {
 		h.addPlugin("ServiceAccount", true, h.List("ServiceAccount", namespace))
 	}
 	h.addPodSecurity(namespace)
 	classes := h.List("PriorityClass", "")
 	isDefault := func(o *Object) bool { return o.content["globalDefault"] == true }
-	h.addPlugin("Priority", h.mutating && (text(spec, "priorityClassName") != "" || slices.ContainsFunc(classes, isDefault)), classes)
+	setsPriority := h.bare != nil && (spec["priority"] != nil || spec["preemptionPolicy"] != nil) // the plugin rejects values without a class
+	h.addPlugin("Priority", h.mutating && (setsPriority || text(spec, "priorityClassName") != "" || slices.ContainsFunc(classes, isDefault)), classes)
 	h.addPlugin("RuntimeClass", h.old == nil && (spec["runtimeClassName"] != nil || spec["overhead"] != nil), h.List("RuntimeClass", ""))
 }
 
 func (h *pluginChain) addPlugin(plugin string, applies bool, reads []*Object) {
-	if applies {
+	if applies && !h.disabled(plugin) {
 		h.plugins, h.read = append(h.plugins, plugin), append(h.read, reads...)
 	}
 }

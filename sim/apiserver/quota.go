@@ -34,7 +34,7 @@ func (s *Server) chargeQuotaIncrease(old *Object, object map[string]any, w write
 // a create.
 func (s *Server) charge(res *resource, object map[string]any, old *Object, w write) error {
 	all, measure := s.List("ResourceQuota", text(child(object, "metadata"), "namespace")), builtin.Quota(res.gr)
-	if len(all) == 0 || measure == nil || !res.Namespaced {
+	if len(all) == 0 || measure == nil || !res.Namespaced || s.disabled("ResourceQuota") {
 		return nil
 	}
 	request, err := quotaRequest(res, object, old, w)
@@ -53,7 +53,7 @@ func (s *Server) charge(res *resource, object map[string]any, old *Object, w wri
 		if quota.Equals(before[i].Status.Used, after[i].Status.Used) {
 			continue
 		}
-		if _, err := s.update(all[i], ToContent(&after[i]), write{subresource: "status", put: true, manager: "kube-apiserver"}); err != nil {
+		if _, err := s.update(all[i], ToContent(&after[i]), write{subresource: "status", put: true, manager: serverManager}); err != nil {
 			return err
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/authentication/serviceaccount"
+	authentication "k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
@@ -82,6 +83,9 @@ func (s *Server) currentRoles() *builtin.Roles {
 		var objects []runtime.Object
 		for _, kind := range []string{"ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding"} {
 			for _, typed := range s.typedObjects(kind) {
+				if role, ok := typed.(*rbacv1.ClusterRole); ok && role.AggregationRule != nil && s.lacksControllers() {
+					typed = &rbacv1.ClusterRole{ObjectMeta: role.ObjectMeta, Rules: role.Rules} // aggregation is a controller's work
+				}
 				objects = append(objects, typed)
 			}
 		}
@@ -107,7 +111,10 @@ func (s *Server) userOf(r *engine.Request) string {
 
 // newAccess starts the authorization of a request. It returns nil if the request needs none.
 func (s *Server) newAccess(to *route, r *engine.Request) *access {
-	if s.rbac == nil || s.requestUser == "" || r.Header[lockstep.Delegated] != "" || to.options == nil || slices.Contains(s.rbac.Exempt, r.Process) {
+	if s.rbac == nil || s.sender == nil || isPrivileged(s.sender) || to.options == nil {
+		return nil
+	}
+	if s.bare == nil && (r.Header[lockstep.Delegated] != "" || slices.Contains(s.rbac.Exempt, r.Process)) {
 		return nil
 	}
 	a := &access{server: s, user: s.user(), to: to, info: to.info}
@@ -166,7 +173,7 @@ func (s *Server) Grants() (all []Grant) {
 func (s *Server) reviewAccess(to *route, content map[string]any) (map[string]any, error) {
 	a := to.access
 	if a == nil { // the requester is exempt from RBAC, but the review may ask about other users
-		a = &access{server: s, user: s.user(), to: to, info: to.info, exempt: true}
+		a = &access{server: s, user: s.user(), to: to, info: to.info, exempt: s.bare == nil}
 	}
 	return s.currentRoles().Review(a.context(), reviewer{a}, to.res.Kind, content)
 }
@@ -180,4 +187,20 @@ func (r reviewer) Authorize(ctx context.Context, a authorizer.Attributes) (autho
 		return authorizer.DecisionAllow, "", nil
 	}
 	return r.server.currentRoles().Authorize(ctx, a)
+}
+
+func isPrivileged(u authentication.Info) bool {
+	return slices.Contains(u.GetGroups(), authentication.SystemPrivilegedGroup)
+}
+
+// A serverAuthorizer decides on impersonation, and answers the CEL expressions of admission. Only a bare
+// server denies anything here.
+type serverAuthorizer struct{ server *Server }
+
+// Authorize implements authorizer.UnconditionalAuthorizer.
+func (by serverAuthorizer) Authorize(ctx context.Context, a authorizer.Attributes) (authorizer.Decision, string, error) {
+	if by.server.bare == nil || by.server.rbac == nil || isPrivileged(a.GetUser()) {
+		return authorizer.DecisionAllow, "", nil
+	}
+	return by.server.currentRoles().Authorize(ctx, a)
 }

@@ -36,6 +36,9 @@ type access struct {
 // Authorize implements authorizer.UnconditionalAuthorizer for the request's own user. It caches and
 // records its decisions.
 func (a *access) Authorize(ctx context.Context, attributes authorizer.Attributes) (decision authorizer.Decision, reason string, err error) {
+	if a.server.bare != nil { // users of one name may differ in their groups, which an accessKey lacks
+		return a.server.currentRoles().Authorize(ctx, attributes)
+	}
 	e, roles, key := a.server.rbac, a.server.currentRoles(), keyOf(attributes)
 	if e.allowed[key] {
 		return authorizer.DecisionAllow, "", nil
@@ -127,7 +130,7 @@ func (a *access) checkEscalation(res *resource, content map[string]any, old *Obj
 	if err == nil {
 		err = roles.CheckEscalation(a.context(), a, object, before)
 	}
-	if err != nil {
+	if err != nil || a.server.bare != nil {
 		return err
 	}
 	typed, err := kind.Typed(content, res.New)

@@ -33,13 +33,13 @@ var reviewStatuses = map[string]map[string]any{
 
 // user returns the sender of the current request, or the administrator if it is unknown.
 func (s *Server) user() user.Info {
-	if s.requestUser == "" {
+	if s.sender == nil {
 		return kind.Everybody
 	}
-	return userNamed(s.requestUser)
+	return s.sender
 }
 
-func userNamed(name string) user.Info {
+func userNamed(name string) *user.DefaultInfo {
 	var groups []string
 	if namespace, _, err := serviceaccount.SplitUsername(name); err == nil {
 		groups = serviceaccount.MakeGroupNames(namespace)
@@ -59,7 +59,7 @@ func (s *Server) serveReview(to *route, q *query, r *engine.Request) (*engine.Re
 		status = map[string]any{"userInfo": userContent(s.user())}
 	case to.res.Kind == "TokenReview":
 		status, err = s.reviewToken(child(content, "spec"))
-	case s.rbac != nil && (to.access != nil || to.res.Kind != "SelfSubjectRulesReview"):
+	case s.rbac != nil && (to.access != nil || s.bare != nil || to.res.Kind != "SelfSubjectRulesReview"):
 		status, err = s.reviewAccess(to, content)
 	}
 	if err != nil {
@@ -69,9 +69,20 @@ func (s *Server) serveReview(to *route, q *query, r *engine.Request) (*engine.Re
 }
 
 func userContent(info user.Info) map[string]any {
-	groups := []any{}
-	for _, group := range info.GetGroups() {
-		groups = append(groups, group)
+	content := map[string]any{"username": info.GetName(), "groups": listOf(info.GetGroups())}
+	if uid := info.GetUID(); uid != "" {
+		content["uid"] = uid
 	}
-	return map[string]any{"username": info.GetName(), "groups": groups}
+	for key, values := range info.GetExtra() {
+		content["extra"] = with(child(content, "extra"), key, listOf(values))
+	}
+	return content
+}
+
+func listOf(values []string) []any {
+	list := make([]any, len(values))
+	for i, v := range values {
+		list[i] = v
+	}
+	return list
 }

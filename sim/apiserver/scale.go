@@ -101,7 +101,7 @@ func (s *Server) updateScale(to *route, q *query, r *engine.Request) (*engine.Re
 	if seen := text(child(wanted, "metadata"), "resourceVersion"); seen != "" {
 		child(content, "metadata")["resourceVersion"] = seen
 	}
-	w.subresource, w.reviewed = "", true
+	w.subresource, w.reviewed, w.scale = "", true, true
 	o, err := s.update(old, content, w)
 	if err == nil {
 		o, err = s.inVersion(to.res, o)

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
 
@@ -19,14 +20,17 @@ type selection struct {
 	fields    fields.Selector
 }
 
-func newSelection(res *resource, namespace, labelSelector, fieldSelector string) (sel selection, err error) {
-	sel.res, sel.namespace = res, namespace
+func newSelection(at endpoint, namespace, labelSelector, fieldSelector string) (sel selection, err error) {
+	sel.res, sel.namespace = at.res, namespace
 	if sel.labels, err = labels.Parse(labelSelector); err != nil {
 		return sel, badRequest("%v", err)
 	}
 	if sel.fields, err = fields.ParseSelector(fieldSelector); err == nil {
 		sel.fields, err = sel.fields.Transform(func(label, value string) (string, string, error) {
-			_, err := res.selectable(label)
+			if at.isBuiltinView() { // for example, regarding.kind of events.k8s.io is stored as involvedObject.kind
+				return builtin.Scheme.ConvertFieldLabel(at.as.GVK(), label, value)
+			}
+			_, err := at.res.selectable(label)
 			return label, value, err
 		})
 	}
@@ -79,6 +83,9 @@ func (v fieldView) Get(label string) string {
 	at, _ := v.res.selectable(label) // newSelection has validated the label
 	if value, found, _ := unstructured.NestedFieldNoCopy(v.o.content, strings.Split(at.Path, ".")...); found && value != nil && value != "" {
 		return fmt.Sprint(value)
+	}
+	if label == "source" && v.res.key == "Event" { // clients of events.k8s.io set no source
+		return text(v.o.content, "reportingComponent")
 	}
 	return at.Zero
 }

@@ -19,8 +19,12 @@ import (
 // Serve implements engine.Server. It reports failures as a Status and does not panic on them. The
 // response's Header and Body are shared and must not be modified.
 func (s *Server) Serve(r *engine.Request) *engine.Response {
-	s.requestUser = s.userOf(r)
-	defer func() { s.requestUser = "" }() // later direct Go calls must not inherit this request's user
+	sender, err := s.senderOf(r)
+	if err != nil {
+		return errorResponse(err)
+	}
+	s.sender = sender
+	defer func() { s.sender = nil }() // later direct Go calls must not inherit this request's user
 	to := s.route(r)
 	to.access = s.newAccess(to, r)
 	response, err := s.serve(to, r)
@@ -66,6 +70,12 @@ func (s *Server) serve(to *route, r *engine.Request) (*engine.Response, error) {
 	if err := to.negotiate(r.Header["Accept"], s.protobuf); err != nil {
 		return nil, err
 	}
+	if s.bare != nil {
+		q.warn(s.deprecationWarnings(to.res))
+		if q.write.FieldValidation == "" && to.res.gk != crdKind { // decoding each CRD once more would slow the start of every suite
+			q.write.FieldValidation = metav1.FieldValidationWarn
+		}
+	}
 	response, err := handle(s, to, q, r)
 	if err != nil {
 		response = errorResponse(err)
@@ -93,8 +103,8 @@ func (s *Server) serveOther(to *route, r *engine.Request) (*engine.Response, err
 	}
 	s.recordUnserved(to)
 	gv := to.resource().GroupVersion()
-	switch {
-	case path == "healthz" || path == "readyz" || path == "livez":
+	switch probe, _, isSingleCheck := strings.Cut(path, "/"); {
+	case (probe == "healthz" || probe == "readyz" || probe == "livez") && (!isSingleCheck || s.bare != nil):
 		return &engine.Response{Status: http.StatusOK, Header: textHeader, Body: []byte("ok")}, nil
 	case strings.HasPrefix(path, openAPIPath):
 		return s.serveOpenAPI(path, r.Header["Accept"])
@@ -178,7 +188,7 @@ func (s *Server) decodeFor(to *route, q *query, r *engine.Request) (map[string]a
 		return nil, badRequest("the object provided is unrecognized (must be of type %s): Object 'Kind' or 'apiVersion' is missing", to.res.Kind)
 	}
 	if mediaType(r.Header["Content-Type"]) != runtime.ContentTypeProtobuf {
-		if err := q.checkBody(to.res, r.Body); err != nil {
+		if err := q.checkBody(to.endpoint, r.Body); err != nil {
 			return nil, err
 		}
 	}
@@ -214,7 +224,7 @@ func (s *Server) serveUpdate(to *route, q *query, r *engine.Request) (*engine.Re
 		return nil, otherName(text(child(content, "metadata"), "name"), to.name)
 	case upsert:
 		status = http.StatusCreated
-		o, err = s.create(to.res, content, w)
+		o, err = s.createOnUpdate(to.res, content, w)
 	case err == nil:
 		o, err = s.update(o, content, w)
 	}

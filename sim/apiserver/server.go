@@ -8,6 +8,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/authentication/user"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/httpapi"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
@@ -57,6 +58,7 @@ type Server struct {
 	times   []instant // when each resourceVersion was written, in order
 	identity
 
+	bare           *bareConfig // nil unless NewBare made the server
 	cluster        bool
 	checkAccounts  bool
 	protobuf       bool
@@ -67,7 +69,7 @@ type Server struct {
 	exec           func(pod map[string]any, command []string) any
 	log            func(pod map[string]any, container string) string
 	skipped        []string
-	requestUser    string // the user of the request being served; empty if it names none
+	sender         user.Info // the user of the request being served; nil if it names none
 	unserved       []schema.GroupVersionResource
 	observers      []func(engine.Change)
 	pending        []commit // writes not yet delivered to observers and watches

@@ -127,7 +127,7 @@ func hasContainer(spec *corev1.PodSpec, name string) bool {
 
 const shortestToken = 10 * time.Minute
 
-// serveToken issues a ServiceAccount token. It is an unsigned JWT, and only TokenReview checks it.
+// serveToken issues a ServiceAccount token. It is an unsigned JWT, which only TokenReview and a bare server check.
 func (s *Server) serveToken(to *route, q *query, r *engine.Request) (*engine.Response, error) {
 	account, err := s.find(to.res, to.ref(), "")
 	if err != nil {
@@ -147,15 +147,18 @@ func (s *Server) serveToken(to *route, q *query, r *engine.Request) (*engine.Res
 			field.Invalid(field.NewPath("spec", "expirationSeconds"), seconds, "may not specify a duration less than 10 minutes")})
 	}
 	if spec["expirationSeconds"] = seconds; spec["audiences"] == nil {
-		spec["audiences"] = []any{defaultAudience}
+		spec["audiences"] = s.audiences()
 	}
 	now := s.clock.Wall().UTC()
 	end := now.Add(time.Duration(seconds) * time.Second)
-	claims := kind.Marshal(map[string]any{"aud": spec["audiences"], "iat": now.Unix(), "exp": end.Unix(),
-		"sub": "system:serviceaccount:" + to.namespace + ":" + to.name})
+	claims := map[string]any{"aud": spec["audiences"], "iat": now.Unix(), "exp": end.Unix(),
+		"sub": "system:serviceaccount:" + to.namespace + ":" + to.name}
+	if s.bare != nil {
+		claims["kubernetes.io"] = map[string]any{"namespace": to.namespace, "serviceaccount": map[string]any{"name": to.name, "uid": account.UID()}}
+	}
 	encode := base64.RawURLEncoding.EncodeToString
 	answered := map[string]any{"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": spec,
 		"metadata": map[string]any{"name": to.name, "namespace": to.namespace, "uid": account.UID(), "creationTimestamp": s.now()},
-		"status":   map[string]any{"token": encode([]byte(`{"alg":"none"}`)) + "." + encode(claims) + ".", "expirationTimestamp": end.Format(time.RFC3339)}}
+		"status":   map[string]any{"token": encode([]byte(`{"alg":"none"}`)) + "." + encode(kind.Marshal(claims)) + ".", "expirationTimestamp": end.Format(time.RFC3339)}}
 	return jsonResponse(http.StatusCreated, kind.AppendJSON(nil, answered)), nil
 }

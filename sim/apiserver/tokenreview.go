@@ -26,31 +26,48 @@ func Authority() string { return caCertificate }
 func (s *Server) reviewToken(spec map[string]any) (map[string]any, error) {
 	audiences, _ := spec["audiences"].([]any)
 	if len(audiences) == 0 {
-		audiences = []any{defaultAudience}
+		audiences = s.audiences()
 	}
 	var subject user.Info
-	switch token := text(spec, "token"); token {
-	case "":
+	switch token := text(spec, "token"); {
+	case token == "":
 		return nil, badRequest("token is required for TokenReview in authentication")
-	case adminToken:
+	case token == adminToken && s.bare == nil:
 		subject = kind.Everybody
-	case lockstep.Token: // all programs share this token, so attribute it to the requesting user
+	case token == lockstep.Token && s.bare == nil: // all programs share this token, so attribute it to the requesting user
 		subject = s.user()
 	default:
-		claims := tokenClaims(token)
-		intended, hasAudience := claims["aud"].([]any)
-		if !hasAudience { // a legacy Secret token has neither audience nor expiry
-			intended = []any{defaultAudience}
-		}
-		audiences = slices.DeleteFunc(slices.Clone(audiences), func(wanted any) bool {
-			return !slices.ContainsFunc(intended, func(a any) bool { return equal(a, wanted) })
-		})
-		subject = s.tokenUser(claims)
+		subject, audiences = s.verifyToken(token, audiences)
 	}
-	if subject == nil || len(audiences) == 0 {
+	if subject == nil {
 		return map[string]any{"user": map[string]any{}, "error": "invalid bearer token"}, nil
 	}
 	return map[string]any{"authenticated": true, "user": userContent(subject), "audiences": audiences}, nil
+}
+
+// audiences returns the audiences of the tokens that are meant for the server itself.
+func (s *Server) audiences() []any {
+	if s.bare != nil {
+		return s.bare.audiences
+	}
+	return []any{defaultAudience}
+}
+
+// verifyToken returns the user of a ServiceAccount token, and those of the wanted audiences that the token is
+// for. The user is nil if the token is invalid.
+func (s *Server) verifyToken(token string, wanted []any) (user.Info, []any) {
+	claims := tokenClaims(token)
+	intended, hasAudience := claims["aud"].([]any)
+	if !hasAudience { // a legacy Secret token has neither audience nor expiry
+		intended = s.audiences()
+	}
+	audiences := slices.DeleteFunc(slices.Clone(wanted), func(w any) bool {
+		return !slices.ContainsFunc(intended, func(a any) bool { return equal(a, w) })
+	})
+	if len(audiences) == 0 {
+		return nil, nil
+	}
+	return s.tokenUser(claims), audiences
 }
 
 // tokenClaims returns the claims of a token from serveToken, or nil for a malformed token.
@@ -74,8 +91,11 @@ func (s *Server) tokenUser(claims map[string]any) user.Info {
 	if end, ends := integer(claims, "exp"); err != nil || ends && s.clock.Wall().Unix() > end {
 		return nil
 	}
-	if _, err := s.Get(engine.Ref{Kind: "ServiceAccount", Namespace: namespace, Name: name}); err != nil {
+	owner := userNamed(text(claims, "sub"))
+	owner.UID = text(child(child(claims, "kubernetes.io"), "serviceaccount"), "uid")
+	account, err := s.Get(engine.Ref{Kind: "ServiceAccount", Namespace: namespace, Name: name})
+	if err != nil || owner.UID != "" && owner.UID != account.UID() {
 		return nil
 	}
-	return userNamed(text(claims, "sub"))
+	return owner
 }

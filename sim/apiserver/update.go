@@ -57,6 +57,9 @@ func (s *Server) update(old *Object, content map[string]any, w write) (*Object, 
 	if err := checkIdentity(old, meta); err != nil {
 		return nil, err
 	}
+	if err := s.trackFields(res, next, old, &w); err != nil {
+		return nil, err
+	}
 	if next, meta, err = s.mutate(res, next, meta, old, w); err != nil {
 		return nil, err
 	}
@@ -67,7 +70,7 @@ func (s *Server) update(old *Object, content map[string]any, w write) (*Object, 
 		return nil, cmp.Or(res.Rules.Fits(next), err)
 	}
 	if w.subresource == "" {
-		applyAdmissionDefaults(res, next)
+		s.applyAdmissionDefaults(res, next)
 	}
 	if text(meta, "uid") == "" {
 		set(meta, "uid", old.meta()["uid"])
@@ -90,7 +93,7 @@ func (s *Server) update(old *Object, content map[string]any, w write) (*Object, 
 	if unsaved.res != res {
 		state.State = unsaved.State()
 	}
-	if old = old.asStored(); state.ID == old.State().ID && equal(unsaved.meta()["managedFields"], old.meta()["managedFields"]) {
+	if old = old.asStored(); state.ID == old.State().ID && s.sameOwnership(unsaved, old) {
 		return old, nil
 	}
 	if err := s.chargeQuotaIncrease(old, unsaved.content, w); err != nil {

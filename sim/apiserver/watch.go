@@ -38,7 +38,7 @@ func (s *Server) Watch(kind string, o WatchOptions) (engine.Watch, error) {
 }
 
 func (s *Server) watch(to *route, o WatchOptions) (*watch, error) {
-	sel, err := newSelection(to.res, o.Namespace, o.LabelSelector, o.FieldSelector)
+	sel, err := newSelection(to.endpoint, o.Namespace, o.LabelSelector, o.FieldSelector)
 	if err != nil {
 		return nil, err
 	}

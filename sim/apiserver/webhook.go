@@ -17,8 +17,6 @@ import (
 	"k8s.io/apiserver/pkg/cel/environment"
 	webhookutil "k8s.io/apiserver/pkg/util/webhook"
 	"k8s.io/apiserver/pkg/warning"
-
-	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 )
 
 // A hook is one webhook of a configuration.
@@ -60,9 +58,18 @@ func compileWebhooks(configuration runtime.Object) (hooks []hook) {
 	return hooks
 }
 
+// webhookPlugins has the admission plugin that calls the webhooks of each kind of configuration.
+var webhookPlugins = map[string]string{
+	"MutatingWebhookConfiguration":   "MutatingAdmissionWebhook",
+	"ValidatingWebhookConfiguration": "ValidatingAdmissionWebhook",
+}
+
 // callWebhooks calls the matching webhooks of all configurations of a kind in order, and stops at
 // the first rejection.
 func (r *review) callWebhooks(kind string) error {
+	if r.disabled(webhookPlugins[kind]) {
+		return nil
+	}
 	for o, configuration := range r.typedObjects(kind) {
 		for _, h := range compileCached(o, configuration, compileWebhooks) {
 			if err := r.callWebhook(h); err != nil {
@@ -92,7 +99,7 @@ func (r *review) callWebhook(h hook) error {
 	}
 	if len(h.GetMatchConditions()) > 0 {
 		of := h.GetCompiledMatcher(cel.NewConditionCompiler(environment.MustBaseEnvSet(environment.DefaultCompatibilityVersion())))
-		result := of.Match(r.ctx, seen, nil, builtin.Allow{})
+		result := of.Match(r.ctx, seen, nil, serverAuthorizer{r.Server})
 		if result.Error != nil {
 			return apierrors.NewForbidden(r.GetResource().GroupResource(), r.GetName(), result.Error)
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"path"
 	"regexp"
 	"slices"
 
@@ -40,7 +41,7 @@ func (r *review) sendReview(h hook, seen *admission.VersionedAttributes, invocat
 	payload := request.CreateV1AdmissionReview(uid, seen, invocation)
 	payload.SetGroupVersionKind(admissionv1.SchemeGroupVersion.WithKind("AdmissionReview"))
 	var answer admissionv1.AdmissionReview
-	to := kind.WebhookOf(h.GetName(), h.GetClientConfig())
+	to := r.withCleanPath(kind.WebhookOf(h.GetName(), h.GetClientConfig()))
 	if timeout := h.GetTimeoutSeconds(); timeout != nil {
 		to.URL += fmt.Sprintf("?timeout=%ds", *timeout)
 	}
@@ -64,10 +65,27 @@ func (r *review) sendReview(h hook, seen *admission.VersionedAttributes, invocat
 	return checked, nil
 }
 
+// withCleanPath removes repeated and trailing slashes from a webhook's path, as kube-apiserver's client does.
+// envtest writes URLs such as https://127.0.0.1:9443//mutate.
+func (s *Server) withCleanPath(to kind.Webhook) kind.Webhook {
+	if s.bare == nil {
+		return to
+	}
+	if address, err := url.Parse(to.URL); err == nil {
+		address.Path = path.Join("/", address.Path)
+		to.URL = address.String()
+	}
+	return to
+}
+
 // post encodes a review, calls the webhook and decodes its response.
 func (s *Server) post(to kind.Webhook, payload, answer any) error {
 	if s.webhooks == nil {
 		return ErrUnserved
+	}
+	if sender := s.sender; s.bare != nil { // the server may serve other clients until the webhook answers
+		s.sender = nil
+		defer func() { s.sender = sender }()
 	}
 	body, err := s.webhooks(to, kind.Marshal(payload))
 	if err != nil {

@@ -13,18 +13,17 @@ import (
 	"k8s.io/apiserver/pkg/storage/storagebackend"
 	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
 	"k8s.io/client-go/tools/cache"
-	api "k8s.io/kubernetes/pkg/apis/core"
 	"k8s.io/kubernetes/pkg/registry/core/service/ipallocator"
 	"k8s.io/kubernetes/pkg/registry/core/service/portallocator"
 	services "k8s.io/kubernetes/pkg/registry/core/service/storage"
 )
 
 // allocate assigns a Service's cluster IPs and node ports with Kubernetes' Service registry code.
-// That code gets no storage; taken lists the values in use.
+// That code gets no storage; taken lists the values in use, after the service ranges if the server has any.
 func allocate(ctx context.Context, service, old runtime.Object, taken []string) error {
 	given := &allocations{taken: slices.Clone(taken)}
-	rest, _, _, err := services.NewREST(restOptions(nil), api.IPv4Protocol,
-		map[api.IPFamily]ipallocator.Interface{api.IPv4Protocol: ipAllocator{allocations: given}}, portAllocator{allocations: given}, nil, nil, nil)
+	primary, addresses, ranged := given.ipAllocators()
+	rest, _, _, err := services.NewREST(restOptions(nil), primary, addresses, portAllocator{allocations: given, downwards: ranged}, nil, nil, nil)
 	if err != nil {
 		return err
 	}
@@ -84,6 +83,7 @@ func (ipAllocator) Release(net.IP) error { return nil }
 type portAllocator struct {
 	portallocator.Interface
 	*allocations
+	downwards bool // assign the highest port instead, for the reason that rangeAllocator has
 }
 
 const firstPort, lastPort = 30000, 32767
@@ -99,7 +99,11 @@ func (p portAllocator) Allocate(port int) error {
 }
 
 func (p portAllocator) AllocateNext() (int, error) {
-	for port := firstPort; port <= lastPort; port++ {
+	for i := range lastPort - firstPort + 1 {
+		port := firstPort + i
+		if p.downwards {
+			port = lastPort - i
+		}
 		if p.take(strconv.Itoa(port)) {
 			return port, nil
 		}

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"strconv"
+	"strings"
 	"sync"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -46,8 +47,11 @@ func (h *Handler) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func newRequest(r *http.Request) (*engine.Request, error) {
 	request := &engine.Request{Method: r.Method, Path: r.URL.RequestURI(), Header: make(map[string]string, len(r.Header))}
-	for k := range r.Header {
+	for k, values := range r.Header {
 		request.Header[k] = r.Header.Get(k)
+		if k == "X-Remote-Group" || k == "Impersonate-Group" || strings.HasPrefix(k, "Impersonate-Extra-") {
+			request.Header[k] = strings.Join(values, "\n")
+		}
 	}
 	if r.Body == nil {
 		return request, nil

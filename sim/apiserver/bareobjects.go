@@ -1,0 +1,127 @@
+package apiserver
+
+import (
+	_ "embed"
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	flowcontrol "k8s.io/apiserver/pkg/apis/flowcontrol/bootstrap"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/outline"
+	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
+
+// This file makes the objects that kube-apiserver itself maintains, and that only a bare server has.
+
+//go:embed bare.yaml
+var bareObjects string
+
+// serverManager is the field manager of kube-apiserver's own writes.
+const serverManager = "kube-apiserver"
+
+// initialObjects returns the objects that a bare server starts with, given those of a cluster.
+func (c *bareConfig) initialObjects(cluster []map[string]any, now time.Time) []map[string]any {
+	address := netip.MustParsePrefix(c.serviceRanges[0]).Addr().Next().String()
+	values := strings.NewReplacer("$date", now.UTC().Format(time.DateOnly), "$address", address, "$ranges", string(kind.Marshal(c.serviceRanges)))
+	own := objectsIn(values.Replace(bareObjects), "")
+	cluster = slices.DeleteFunc(cluster, func(a map[string]any) bool {
+		return slices.ContainsFunc(own, func(b map[string]any) bool {
+			return a["kind"] == b["kind"] && child(a, "metadata")["name"] == child(b, "metadata")["name"]
+		})
+	})
+	return append(slices.Concat(cluster, own), ipAddress(address, engine.Ref{Namespace: "default", Name: "kubernetes"}))
+}
+
+// loadFlowControl loads the default objects of a kind, if the kind configures priority and fairness.
+func (s *Server) loadFlowControl(res *resource) {
+	switch res.key {
+	case "FlowSchema":
+		for _, o := range slices.Concat(flowcontrol.MandatoryFlowSchemas, flowcontrol.SuggestedFlowSchemas) {
+			s.loadBootstrap(ToContent(o))
+		}
+	case "PriorityLevelConfiguration":
+		for _, o := range slices.Concat(flowcontrol.MandatoryPriorityLevelConfigurations, flowcontrol.SuggestedPriorityLevelConfigurations) {
+			s.loadBootstrap(ToContent(o))
+		}
+	}
+}
+
+// syncDerivedObjects keeps an IPAddress for each cluster IP, and an APIService for each group version of the CRDs.
+func (s *Server) syncDerivedObjects(c engine.Change) {
+	before, _ := c.Before.(*Object)
+	after, _ := c.After.(*Object)
+	switch c.Ref.Kind {
+	case "Service":
+		s.replaceDerived("IPAddress", ipAddressesOf(before), ipAddressesOf(after))
+	case crdKind.Kind:
+		had, wanted := apiServicesOf(before), apiServicesOf(after)
+		if maps.EqualFunc(had, wanted, func(_, _ map[string]any) bool { return true }) {
+			return
+		}
+		for _, other := range s.List(crdKind.Kind, "") { // CRDs of one group share their APIServices
+			if len(had) == 0 {
+				break
+			}
+			maps.Copy(wanted, apiServicesOf(other))
+		}
+		s.replaceDerived("APIService", had, wanted)
+	}
+}
+
+// replaceDerived creates the wanted objects of a cluster-scoped kind, and removes the others of had. Both are by name.
+func (s *Server) replaceDerived(kindName string, had, wanted map[string]map[string]any) {
+	res := s.catalog.byKind[kindName]
+	if res == nil {
+		return
+	}
+	for _, name := range slices.Sorted(maps.Keys(had)) {
+		if o := s.store(res).get(name); o != nil && wanted[name] == nil {
+			s.remove(o)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(wanted)) {
+		if s.store(res).get(name) == nil {
+			_, _ = s.create(res, wanted[name], write{manager: serverManager, reviewed: true}) // the source object is valid, so this one is too
+		}
+	}
+}
+
+func ipAddressesOf(service *Object) map[string]map[string]any {
+	byName := map[string]map[string]any{}
+	addresses, _ := child(service.contentOrNil(), "spec")["clusterIPs"].([]any)
+	for _, a := range addresses {
+		if address, _ := a.(string); address != "None" {
+			byName[address] = ipAddress(address, service.ref)
+		}
+	}
+	return byName
+}
+
+func ipAddress(address string, service engine.Ref) map[string]any {
+	family := "IPv4"
+	if strings.Contains(address, ":") {
+		family = "IPv6"
+	}
+	labels := map[string]any{"ipaddress.kubernetes.io/ip-family": family, "ipaddress.kubernetes.io/managed-by": "ipallocator.k8s.io"}
+	return map[string]any{"apiVersion": "networking.k8s.io/v1", "kind": "IPAddress", "metadata": map[string]any{"name": address, "labels": labels},
+		"spec": map[string]any{"parentRef": map[string]any{"resource": "services", "namespace": service.Namespace, "name": service.Name}}}
+}
+
+func apiServicesOf(definition *Object) map[string]map[string]any {
+	byName := map[string]map[string]any{}
+	if definition == nil {
+		return byName
+	}
+	for _, v := range outline.Versions(definition.content) {
+		gv := schema.GroupVersion{Group: text(child(definition.content, "spec"), "group"), Version: text(asMap(v), "name")}
+		if _, isBuiltin := priorities[gv.String()]; asMap(v)["served"] == true && !isBuiltin {
+			byName[gv.Version+"."+gv.Group] = apiService(gv, true)
+		}
+	}
+	return byName
+}

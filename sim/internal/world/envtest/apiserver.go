@@ -1,0 +1,63 @@
+package envtest
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"k8s.io/apiserver/pkg/util/feature"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver"
+)
+
+// NewServer returns a server that behaves like envtest's kube-apiserver with the flags args. ignored has
+// the flags that could change its behaviour and that it does not honour, each as "--name=value". Of a list,
+// the value has only the elements that are ignored.
+//
+// o.Cluster means that fakes of Kubernetes' controllers run. A request is anonymous unless it has a bearer
+// token, or the subject of a client certificate in the headers X-Remote-User and X-Remote-Group.
+func NewServer(args []string, o apiserver.Options) (s *apiserver.Server, ignored []string) {
+	f := parseFlags(args)
+	f["feature-gates"] = strings.Join(slices.DeleteFunc(strings.Split(f["feature-gates"], ","), isDefaultGate), ",")
+	maps.DeleteFunc(f, isHarmless)
+	return apiserver.NewBare(o, f)
+}
+
+// harmlessFlags concern only how a real server listens, stores and logs. A name that ends in a dash is a prefix.
+var harmlessFlags = []string{
+	"advertise-address", "alsologtostderr", "audit-", "bind-address", "cert-dir", "client-ca-file", "contention-profiling", "etcd-",
+	"insecure-", "log-", "logging-format", "logtostderr", "profiling", "secure-port", "service-account-key-file",
+	"service-account-signing-key-file", "shutdown-", "stderrthreshold", "tls-", "v", "vmodule",
+}
+
+// isHarmless reports whether a test cannot tell that the simulation ignores a flag.
+func isHarmless(name, value string) bool {
+	switch name {
+	case "allow-privileged":
+		return value == "" || value == "true"
+	case "enable-priority-and-fairness":
+		return value == "false"
+	case "feature-gates", "runtime-config":
+		return value == ""
+	}
+	return slices.ContainsFunc(harmlessFlags, func(harmless string) bool {
+		return name == harmless || strings.HasSuffix(harmless, "-") && strings.HasPrefix(name, harmless)
+	})
+}
+
+// isDefaultGate reports whether an element of --feature-gates, such as "WatchList=true", changes nothing.
+func isDefaultGate(setting string) bool {
+	if strings.TrimSpace(setting) == "" {
+		return true
+	}
+	name, value, _ := strings.Cut(setting, "=")
+	name = strings.TrimPrefix(strings.TrimSpace(name), "kube:")
+	enabled, err := strconv.ParseBool(strings.TrimSpace(value))
+	for known, gate := range feature.DefaultMutableFeatureGate.GetAll() {
+		if string(known) == name {
+			return err == nil && enabled == gate.Default
+		}
+	}
+	return false
+}
