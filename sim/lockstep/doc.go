@@ -22,6 +22,7 @@
 //   - ipc: child processes and their protocol
 //   - pod: the environment, files and network of a program that runs its own main function
 //   - stub: SQL, Redis, gRPC, pod exec and replaced functions, answered by the scenario or by fakes
+//   - suite: what a test binary needs to run as a program
 //   - trace: the functions, branches and statements that a run executes
 //   - watchdog: detection and diagnosis of hangs
 //   - webhook: requests from the engine to a program's servers

@@ -62,7 +62,9 @@ func startChild(cmd *exec.Cmd, inPod bool, as launch, output io.Writer) (*child,
 	c := &child{cmd: cmd, launch: as, wire: newWire(newFastPipe(from), newFastPipe(to)), from: from, to: to, ended: make(chan struct{})}
 	cmd.ExtraFiles = []*os.File{fromParent, toParent} // the child inherits these as fdFromParent and fdToParent
 	c.output.copy = output
-	cmd.Stdout, cmd.Stderr = &c.output, &c.output
+	if cmd.Stdout == nil || cmd.Stderr == nil {
+		cmd.Stdout, cmd.Stderr = &c.output, &c.output
+	}
 	cmd.WaitDelay = drainTimeout
 	if cmd.SysProcAttr == nil {
 		// The child gets its own process group so that Ctrl-C reaches only the parent. The parent

@@ -13,8 +13,8 @@ import (
 // serves many runs in sequence; concurrent runs each get their own child. A child is replaced if it
 // crashes, hangs or leaks goroutines that Options.MayStay does not allow.
 type Remote struct {
-	// Command returns the command that starts a child. It must not set Stdout, Stderr or
-	// ExtraFiles.
+	// Command returns the command that starts a child. It must not set ExtraFiles. If it sets both
+	// Stdout and Stderr, the child's output reaches neither Output nor the report of a crash.
 	Command func() *exec.Cmd
 	// Isolate gives each run its own process.
 	Isolate bool

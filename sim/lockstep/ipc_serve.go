@@ -34,21 +34,25 @@ func Serve(t *testing.T, programs map[string]Program) {
 	if !IsChild() {
 		t.Skip("this test is a vmreplay binding; run it with: vmreplay run --tree DIR --package PKG --binding FILE")
 	}
-	if runtime.GOOS != "linux" {
-		go watchParent()
-	}
 	resetKubernetesGlobals()
 	reportRecoveredPanics()
-	// A program that the controller starts must not keep the pipes open.
-	syscall.CloseOnExec(fdFromParent)
-	syscall.CloseOnExec(fdToParent)
-	w := newWire(newFastPipe(os.NewFile(fdFromParent, "from parent")), newFastPipe(os.NewFile(fdToParent, "to parent")))
-	if err := serve(t, w, programs); err != nil {
+	if err := serve(t, connectToParent(), programs); err != nil {
 		t.Fatal(err)
 	}
 	if reportsVisits {
 		syscall.Exit(0) // a debugger's user should see neither the test's verdict nor the pod's hooks at exit
 	}
+}
+
+// connectToParent opens the pipes that a child inherits, and ties the child's life to that of its parent.
+func connectToParent() *wire {
+	if runtime.GOOS != "linux" {
+		go watchParent()
+	}
+	// A program that the controller starts must not keep the pipes open.
+	syscall.CloseOnExec(fdFromParent)
+	syscall.CloseOnExec(fdToParent)
+	return newWire(newFastPipe(os.NewFile(fdFromParent, "from parent")), newFastPipe(os.NewFile(fdToParent, "to parent")))
 }
 
 // maxFileSize is far more than a controller writes to a file in one run.

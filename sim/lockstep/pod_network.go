@@ -122,6 +122,9 @@ func (n *network) dial(ctx context.Context, kind, address string) (net.Conn, err
 // servicePort returns the program's own port behind a Service address, or "". It also accepts the
 // fully qualified name and the short names.
 func (n *network) servicePort(address string) string {
+	if host, port, err := net.SplitHostPort(address); servesSuite && err == nil && isLocalHost(host) {
+		return port // envtest registers webhooks by their loopback addresses
+	}
 	host, port, _ := strings.Cut(address, ":")
 	host = strings.TrimSuffix(strings.TrimSuffix(host, "."), ".cluster.local")
 	for _, form := range []string{host, host + ".svc", host + "." + n.pod.namespace() + ".svc"} {

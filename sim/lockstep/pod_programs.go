@@ -29,6 +29,8 @@ type isolator interface {
 	start(path string, args []string, attr syscall.ProcAttr, start starter, uses *useLog) (int, error)
 	// supervise is the main function of the process that start creates. It does not return.
 	supervise(args []string)
+	// raiseLoopback lets the processes of a new network namespace connect to each other. On failure they cannot.
+	raiseLoopback()
 }
 
 // namespaces is an isolator on Linux. Elsewhere it has no methods.

@@ -118,11 +118,11 @@ func startSupervisor(args []string, attr syscall.ProcAttr, start starter) (int, 
 // supervise runs during initialization, and so on the main thread, whose privileges the program
 // inherits. It writes to the status pipe the error number of the program's start, and why the host's
 // files are writable if they are.
-func (namespaces) supervise(args []string) {
+func (n namespaces) supervise(args []string) {
 	status, _ := strconv.Atoi(args[0]) // start has formatted it
 	private, hidden, dir, path := args[1], strings.Split(args[2], "\n"), args[3], args[4]
 	syscall.CloseOnExec(status)
-	raiseLoopback()
+	n.raiseLoopback()
 	writable := ""
 	if err := protectFiles(private, hidden); err != nil {
 		writable = err.Error()
@@ -159,8 +159,7 @@ func (namespaces) supervise(args []string) {
 	}
 }
 
-// raiseLoopback lets the program connect to itself. On failure it cannot.
-func raiseLoopback() {
+func (namespaces) raiseLoopback() {
 	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_DGRAM|syscall.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return

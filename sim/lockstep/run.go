@@ -131,6 +131,9 @@ type run struct {
 
 var runs atomic.Uint64
 
+// inBubble calls f in a new bubble. serveSuite replaces it, because it starts before any test.
+var inBubble = func(t *testing.T, f func()) { synctest.Test(t, func(*testing.T) { f() }) }
+
 // Run runs the programs in a bubble until the engine is done. newEngine receives the virtual time
 // at which the run starts. Run may be called concurrently.
 func Run(newEngine func(start time.Time) Engine, o Options) Report {
@@ -150,7 +153,7 @@ func Run(newEngine func(start time.Time) Engine, o Options) Report {
 	ended := make(chan any, 1)
 	go func() {
 		defer func() { ended <- recover() }()
-		synctest.Test(o.T, func(*testing.T) { r.root() })
+		inBubble(o.T, r.root)
 	}()
 	select {
 	case text := <-r.hung:

@@ -46,7 +46,7 @@ func findTimers(t *testing.T) {
 		for i, name := range []string{"minWhenHeap", "minWhenModified"} {
 			timers.earliest[i] = field(field(bubble, "timers").Type, name).Offset
 		}
-		synctest.Test(t, func(*testing.T) {
+		inBubble(t, func() {
 			due := time.Now().Add(3 * time.Second)
 			probe := newProbe()
 			defer probe.Stop()
@@ -69,7 +69,7 @@ func field(of reflect.Type, name string) reflect.StructField {
 // deadlock returns the panic value of a bubble that leaks a goroutine.
 func deadlock(t *testing.T) (v any) {
 	defer func() { v = recover() }()
-	synctest.Test(t, func(*testing.T) { go func() { select {} }() })
+	inBubble(t, func() { go func() { select {} }() })
 	return nil
 }
 

@@ -64,6 +64,10 @@ func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	if r.Context().Value(externalKey{}) != nil {
 		a.System, a.Header[ForwardedProto] = r.URL.Host, r.URL.Scheme
+	} else if servesSuite { // the server authenticates a suite's requests itself
+		for name, values := range r.Header {
+			a.Header[name] = strings.Join(values, "\n")
+		}
 	} else if user := requestUser(r); user != "" {
 		if a.Header[RemoteUser] = user; isDelegated(r) {
 			a.Header[Delegated] = "true"

@@ -40,7 +40,7 @@ func (n *network) verify(authorities string) func(tls.ConnectionState) error {
 	roots.AppendCertsFromPEM([]byte(authorities))
 	return func(c tls.ConnectionState) error {
 		chain := c.PeerCertificates
-		if bytes.Equal(chain[0].Raw, n.certificate.Certificate[0]) {
+		if shared := n.certificate.Certificate; len(shared) > 0 && bytes.Equal(chain[0].Raw, shared[0]) {
 			return nil
 		}
 		intermediates := x509.NewCertPool()

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"go.yaml.in/yaml/v3"
 
@@ -28,6 +29,7 @@ func (d *document) file(f *File) syntax.Mapping {
 		d.paths("crds", "files and folders with the CRDs that every scenario installs; by default, the CRDs in the usual folders (such as config/crd) of the only tree, or of the tree that --tree selects", &f.CRDs),
 		d.paths("scenarios", "the scenario files and folders that commands use if none are given on the command line", &f.Scenarios),
 		d.Name("findings", "the folder of saved findings, which run and try replay; it may be missing or empty", &f.Findings, func(n syntax.Name) { f.Findings = resolve(d.dir, n.Text) }),
+		d.packages("realEnvtest", "the packages whose suites vmreplay test runs on real envtest instead of the simulation, as folders such as ./test/upgrade or ./api/...", &f.RealEnvtest),
 		d.Settings(&f.Settings),
 		answers.Field(d.Reader, d.move.Path(d.dir), &f.Answers),
 	}, story.AroundFields(d.Reader, &f.Around))}
@@ -107,6 +109,17 @@ func (d *document) paths(name, about string, to *[]string) syntax.Field {
 		*to = nil
 		for _, n := range all {
 			*to = append(*to, d.existingPath(n, d.dir))
+		}
+	})
+}
+
+// packages is like paths, and lets a path end in "/..." as the go command does.
+func (d *document) packages(name, about string, to *[]string) syntax.Field {
+	return d.Names(name, about, "package", to, func(all []syntax.Name) {
+		*to = nil
+		for _, n := range all {
+			folder := strings.TrimSuffix(n.Text, "/...")
+			*to = append(*to, d.existingPath(syntax.Name{Text: folder, Pos: n.Pos}, d.dir)+n.Text[len(folder):])
 		}
 	})
 }

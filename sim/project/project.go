@@ -32,6 +32,8 @@ type File struct {
 	Scenarios []string
 	Findings  string // the folder of saved findings; it need not exist
 	Settings  map[string]string
+	// RealEnvtest lists the folders of the packages that vmreplay test does not simulate. Each may end in "/...".
+	RealEnvtest []string
 	// Answers add to what vmreplay try discovers about the operator.
 	Answers answers.Section
 	story.Around

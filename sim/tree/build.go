@@ -227,11 +227,12 @@ func (b *builder) replacements(changes []patchedFile, instrumented bool) (replac
 
 // overlay writes the file for go build -overlay and returns its path.
 func (b *builder) overlay(replace map[string]string) (string, error) {
-	text, err := json.Marshal(map[string]any{"Replace": replace})
-	if err != nil {
-		return "", err
-	}
-	return b.cache.file("overlay.json", text)
+	return b.cache.file("overlay.json", overlayJSON(replace))
+}
+
+func overlayJSON(replace map[string]string) []byte {
+	text, _ := json.Marshal(map[string]any{"Replace": replace}) // cannot fail for strings
+	return text
 }
 
 // hideTests removes the package's own tests from the build. Otherwise their TestMain and variable

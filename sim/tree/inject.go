@@ -56,8 +56,8 @@ func (t *Tree) requiresGRPC() bool {
 	return err == nil && regexp.MustCompile(`(?m)^(require)?\s*google\.golang\.org/grpc v\S+\s*$`).Match(text)
 }
 
-// injectedFiles returns the files to inject for a binding, by their paths relative to simPrefix.
-func (t *Tree) injectedFiles(b *binding) (map[string][]byte, error) {
+// lockstepFiles returns the files of lockstep that a program needs, by their paths relative to simPrefix.
+func lockstepFiles() (map[string][]byte, error) {
 	entries, err := lockstep.Source.ReadDir(".")
 	if err != nil {
 		return nil, err
@@ -70,6 +70,15 @@ func (t *Tree) injectedFiles(b *binding) (map[string][]byte, error) {
 		if files["lockstep/"+e.Name()], err = lockstep.Source.ReadFile(e.Name()); err != nil {
 			return nil, err
 		}
+	}
+	return files, nil
+}
+
+// injectedFiles returns the files to inject for a binding, by their paths relative to simPrefix.
+func (t *Tree) injectedFiles(b *binding) (map[string][]byte, error) {
+	files, err := lockstepFiles()
+	if err != nil {
+		return nil, err
 	}
 	files["lockstep/entry.go"] = []byte(podEntry)
 	files["lockstep/fakes_entry.go"] = []byte(fakesEntry)

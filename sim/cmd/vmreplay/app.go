@@ -118,6 +118,7 @@ func (a *app) root() *cobra.Command {
 	root.SetErr(a.err)
 	versionFlag(root)
 	a.profiler.addFlag(root.PersistentFlags())
+	addGroup(root, "Run your tests in seconds", a.testCommand())
 	addGroup(root, "Find bugs in an operator", a.tryCommand(), a.fieldsCommand(), a.fakeCommand(), a.reproduceCommand())
 	addGroup(root, "Check a change before it is merged", a.diffCommand(), a.gateCommand(), a.compareCommand())
 	addGroup(root, "Keep bugs fixed", a.initCommand(), a.runCommand(), a.matrixCommand(), a.listCommand())
@@ -128,6 +129,7 @@ func (a *app) root() *cobra.Command {
 	addGroup(root, "Search on several machines", a.bundleCommand(), a.mergeCommand())
 	addGroup(root, "Use the simulated cluster from other tools", a.serveCommand())
 	root.AddCommand(a.cacheCommand(), a.versionCommand(), a.workerCommand(), a.goTestCommand())
+	root.AddCommand(a.testHelpers()...)
 	return root
 }
 

@@ -134,6 +134,7 @@ func (a *app) prepare(c *cobra.Command, args []string) error {
 	case name == "serve" || c.Parent() != nil && c.Parent().Name() == "serve":
 		a.onSignal(leaveToCommand)
 	case c.Hidden || name == "watch" || slices.Contains(args, "-"): // these wait for input
+	case name == "test": // the output is that of go test
 	default:
 		a.startPulse(c.Flags().Lookup("main") != nil) // a log needs it only for the commands that take an operator
 	}

@@ -90,17 +90,17 @@ func configOf(process string, transport http.RoundTripper) *rest.Config {
 		Host:      "http://" + process + ".invalid",
 		Transport: transport,
 		UserAgent: process,
-		QPS:       -1, // only the engine delays requests: see limitRequests
+		QPS:       -1, // only the engine delays requests: see LimitRequests
 	}
 }
 
 // The defaults of kube-controller-manager for the client of each controller.
 const controllerRate, controllerBurst = 20, 30
 
-// limitRequests gives Kubernetes' controllers and the garbage collector their client-side rate limits. The real collector
+// LimitRequests gives Kubernetes' controllers and the garbage collector their client-side rate limits. The real collector
 // may send twice as many requests, but needs two for each deletion.
-func limitRequests(e *engine.Engine, story *compiled) {
-	for _, d := range story.sim.fakes {
+func LimitRequests(e *engine.Engine, fakes []standin.Definition) {
+	for _, d := range fakes {
 		if d.Run != nil && strings.HasSuffix(d.Process, "-controller") || d.Name == "garbage-collector" {
 			engine.LimitRequests(e, d.Process, controllerRate, controllerBurst)
 		}

@@ -35,7 +35,12 @@ func (w *World) webhook(to kind.Webhook, review []byte) ([]byte, error) {
 	if w.post == nil {
 		return nil, apiserver.ErrUnserved
 	}
-	answer, err := w.post(lockstep.Letter{
+	return CallWebhook(w.post, to, review)
+}
+
+// CallWebhook sends a review to the process that serves a webhook. Its errors are those of apiserver.Webhooks.
+func CallWebhook(post lockstep.Post, to kind.Webhook, review []byte) ([]byte, error) {
+	answer, err := post(lockstep.Letter{
 		Method: http.MethodPost, URL: to.URL, Header: map[string]string{"Content-Type": "application/json"}, Body: review,
 		Authorities: cmp.Or(to.Authorities, "none"), // without a caBundle, trust nothing: system roots never sign a webhook's certificate
 	})

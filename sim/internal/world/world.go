@@ -76,7 +76,7 @@ func NewWorld(s *simrun.Story, variant string, start time.Time, o Options) (*Wor
 	})
 	clock.engine = w.Engine
 	w.API.Observe(w.Engine.Committed)
-	limitRequests(w.Engine, story)
+	LimitRequests(w.Engine, story.sim.fakes)
 	for _, p := range story.paces {
 		w.Engine.Pace(p.process, p.latency)
 	}

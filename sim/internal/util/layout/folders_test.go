@@ -16,7 +16,7 @@ import (
 // folders lists the folders of sim/internal from the bottom up. docs/contributing/architecture.md says what each holds.
 var folders = []string{
 	"util", "store", "state", "simrun", "history", "oracle", "world", "bugreport", "operator", "finding", "loop", "workload",
-	"findings", "faults", "explore", "subject", "triage", "campaign", "command",
+	"findings", "faults", "explore", "suite", "subject", "triage", "campaign", "command",
 }
 
 // rankOf returns the index in folders of the folder that holds a directory of sim, or -1.

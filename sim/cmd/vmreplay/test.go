@@ -1,0 +1,145 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/vmreplay/vmreplay/sim/internal/command/test"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+func (a *app) testCommand() *cobra.Command {
+	var o test.Options
+	var date string
+	c := &cobra.Command{
+		Use:   "test [PACKAGES] [GO TEST FLAGS] [-- COMMAND...]",
+		Short: "run envtest suites unchanged, in virtual time",
+		Long: `Stands in for go test. Each package that uses envtest runs against a simulated API server
+in virtual time, without kube-apiserver, etcd or a network. Other packages run as usual.
+The flags of go test and of Ginkgo keep their meaning, and the flags below need two dashes.
+
+After --, a command such as make, ginkgo or gotestsum runs instead, and each go test that
+it starts is simulated in the same way.
+
+Exit codes: 0 the tests passed, 1 one failed, 2 a package does not build or a filter selects
+nothing, 3 no verdict because a suite got stuck or was interrupted.`,
+		Example: `  vmreplay test ./...
+  vmreplay test ./internal/controller -v -ginkgo.focus='scales up'
+  vmreplay test --fakes cluster ./test/integration
+  vmreplay test -- make test`,
+		DisableFlagParsing: true, // most flags are those of go test
+		RunE: func(c *cobra.Command, args []string) (err error) {
+			if o.Args, o.Command, err = splitTestArgs(c.Flags(), args); err != nil {
+				return err
+			}
+			if help, _ := c.Flags().GetBool("help"); help {
+				return c.Help()
+			}
+			if o.Start, err = parseDate(date, time.Now()); err != nil {
+				return err
+			}
+			if o.Fakes, err = suite.ParseFakes(o.FakesFlag); err != nil {
+				return fmt.Errorf("--fakes: %w", err)
+			}
+			if o.Stuck < time.Second {
+				return fmt.Errorf("--stuck: expected at least 1s, found %v", o.Stuck)
+			}
+			o.Env, o.Streams = a.scratch.UserEnviron(), a.streams()
+			return a.exitWith(func(ctx context.Context) (int, error) { return test.Run(ctx, o) })
+		},
+	}
+	f := c.Flags()
+	f.Uint64Var(&o.Seed, "seed", 1, "the seed of all randomness in the suites, including Ginkgo's order of specs")
+	f.StringVar(&date, "date", "today", "the time at which the clock of each suite starts: today, now, 2026-05-01 or 2026-05-01T12:00:00Z")
+	f.StringSliceVar(&o.FakesFlag, "fakes", nil, "the components that run beside each API server, as in a scenario: cluster, or names such as garbage-collector")
+	f.DurationVar(&o.Stuck, "stuck", 20*time.Second, "how long a suite may compute without waiting before it counts as a busy loop")
+	return c
+}
+
+// splitTestArgs parses vmreplay's own flags, and returns the arguments for go test or the command after "--".
+func splitTestArgs(flags *pflag.FlagSet, args []string) (goTest, command []string, _ error) {
+	var own []string
+	for i := 0; i < len(args); i++ {
+		name, _, hasValue := strings.Cut(strings.TrimPrefix(args[i], "--"), "=")
+		switch arg := args[i]; {
+		case arg == "--" && i+1 == len(args):
+			return nil, nil, errors.New("expected a command after --, such as make test, found none")
+		case arg == "--" && goTest != nil:
+			return nil, nil, fmt.Errorf("expected packages and flags of go test, or a command after --, found both: pass %s to the command", strings.Join(goTest, " "))
+		case arg == "--":
+			command, i = args[i+1:], len(args)
+		case arg == "-args" || arg == "--args":
+			goTest, i = append(goTest, args[i:]...), len(args)
+		case slices.Contains([]string{"-h", "-help", "--help"}, arg):
+			own = append(own, "--help")
+		case !strings.HasPrefix(arg, "--") || flags.Lookup(name) == nil || flags.Lookup(name).Hidden:
+			goTest = append(goTest, arg)
+		case hasValue || i+1 == len(args):
+			own = append(own, arg)
+		default:
+			own, i = append(own, arg, args[i+1]), i+1
+		}
+	}
+	return goTest, command, flags.Parse(own)
+}
+
+// parseDate reads --date. The default is the start of the day, so that runs of one day are equal, and committed
+// certificates are valid if they are for go test.
+func parseDate(text string, now time.Time) (time.Time, error) {
+	switch text {
+	case "today":
+		return now.UTC().Truncate(24 * time.Hour), nil
+	case "now":
+		return now.UTC().Truncate(time.Second), nil
+	}
+	for _, layout := range []string{time.DateOnly, time.RFC3339} {
+		if date, err := time.Parse(layout, text); err == nil && date.Year() >= 2000 && date.Year() < 2100 {
+			return date.UTC().Truncate(time.Second), nil
+		}
+	}
+	return time.Time{}, fmt.Errorf("--date: expected today, now, or a time of this century such as 2026-05-01 or 2026-05-01T12:00:00Z, found %q", text)
+}
+
+// testHelpers returns the hidden commands that take the places of the go command and of a test binary under vmreplay test.
+func (a *app) testHelpers() []*cobra.Command {
+	helper := func(name string, run func(ctx context.Context, args []string) (int, error)) *cobra.Command {
+		return &cobra.Command{Use: name, Hidden: true, DisableFlagParsing: true, Args: cobra.MinimumNArgs(1), RunE: func(_ *cobra.Command, args []string) error {
+			return a.exitWith(func(ctx context.Context) (int, error) { return run(ctx, args) })
+		}}
+	}
+	return []*cobra.Command{
+		helper(test.GoCommand, func(ctx context.Context, args []string) (int, error) {
+			return test.Go(ctx, args, a.scratch.UserEnviron(), a.streams())
+		}),
+		helper(wire.HostCommand, func(ctx context.Context, args []string) (int, error) {
+			return test.Binary(ctx, a.t, args[0], args[1:], a.streams())
+		}),
+	}
+}
+
+// streams returns the outputs without their wrappers, so that child processes write directly to the terminal.
+func (a *app) streams() test.Streams {
+	return test.Streams{Stdout: a.out.(*output).Writer, Stderr: a.err}
+}
+
+// exitWith calls run with a context that a signal ends, and turns its exit code into an error.
+func (a *app) exitWith(run func(context.Context) (int, error)) error {
+	ctx, release := a.untilSignal()
+	defer release()
+	code, err := run(ctx)
+	switch {
+	case errors.Is(err, context.Canceled):
+		return exit(exitInconclusive)
+	case err == nil && code != exitOK:
+		return exit(code)
+	}
+	return err
+}

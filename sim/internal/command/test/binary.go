@@ -1,0 +1,130 @@
+package test
+
+import (
+	"context"
+	"debug/buildinfo"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime/debug"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/mod/semver"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+)
+
+// Binary runs a test binary in the simulation, in place of that binary, and returns its exit code.
+func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, streams Streams) (int, error) {
+	s, ctx, err := join(ctx)
+	if err != nil {
+		return 0, err
+	}
+	leaveShim(nil)
+	if err := provideAssets(); err != nil {
+		return 0, err
+	}
+	limited := ctx
+	if timeout, _ := time.ParseDuration(args.Value("test.timeout")); timeout > 0 { // the binary counts only virtual time
+		var cancel func()
+		limited, cancel = context.WithTimeout(ctx, timeout+realTimeGrace)
+		defer cancel()
+	}
+	c := suite.Case{Options: s.Options, Binary: binary, Args: args, Stdout: streams.Stdout, Stderr: streams.Stderr}
+	r, err := suite.Run(limited, t, c)
+	if err != nil {
+		return 0, err
+	}
+	if r.Ending == suite.Interrupted && ctx.Err() == nil {
+		r.Ending, r.Detail = suite.Hung, "-timeout has passed in real time, because the simulation of this suite is slower than its clock"
+	}
+	here, _ := os.Getwd() // the binary could not have started without it
+	record := binaryRun{Package: relativeTo(s.WorkDir, here), Invocation: os.Getenv(envInvocation), Args: args}
+	if r.HasVerdict() && len(r.Failures) > 0 {
+		suite.CheckTiming(limited, t, c, r)
+		record.Kubernetes = otherKubernetes(binary)
+	}
+	record.Result = *r
+	if !r.HasVerdict() { // the binary itself has printed nothing about its end
+		fmt.Fprintf(streams.Stderr, "\nvmreplay: %s\n", strings.TrimSpace(describeEnding(r, s.WorkDir)+"\n"+r.Detail))
+	}
+	if err := s.save(runs, record); err != nil {
+		return 0, err
+	}
+	switch {
+	case !r.HasVerdict():
+		return exitNoVerdict, nil
+	case r.ExitCode == 0 && !r.Passed():
+		return exitFailed, nil
+	}
+	return r.ExitCode, nil
+}
+
+// realTimeGrace keeps a short -timeout from depending on the machine's load. go test kills a binary a minute after its timeout.
+const realTimeGrace = 45 * time.Second
+
+// provideAssets sets KUBEBUILDER_ASSETS, without which some suites skip their tests. The servers there are never started.
+func provideAssets() error {
+	const variable = "KUBEBUILDER_ASSETS"
+	if os.Getenv(variable) != "" {
+		return nil
+	}
+	dir, err := os.MkdirTemp("", "assets")
+	if err != nil {
+		return err
+	}
+	for _, name := range []string{"etcd", "kube-apiserver"} {
+		script := "#!/bin/sh\necho 'vmreplay test simulates " + name + " only for envtest: set " + variable + " to start the real one' >&2\nexit 1\n"
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(script), 0o700); err != nil {
+			return err
+		}
+	}
+	if kubectl, err := exec.LookPath("kubectl"); err == nil {
+		if err := os.Symlink(kubectl, filepath.Join(dir, "kubectl")); err != nil {
+			return err
+		}
+	}
+	return os.Setenv(variable, dir)
+}
+
+// otherKubernetes returns the version of a binary's Kubernetes libraries, or "" if it is the simulated one. Most Makefiles
+// derive the version of envtest's servers from it.
+func otherKubernetes(binary string) string {
+	info, _ := buildinfo.ReadFile(binary)
+	if theirs := kubernetesOf(info); theirs != simulatedKubernetes() {
+		return theirs
+	}
+	return ""
+}
+
+func simulatedKubernetes() string {
+	info, _ := debug.ReadBuildInfo()
+	return kubernetesOf(info)
+}
+
+func kubernetesOf(info *debug.BuildInfo) string {
+	for i := 0; info != nil && i < len(info.Deps); i++ {
+		if m := info.Deps[i]; m.Path == "k8s.io/api" {
+			if m.Replace != nil {
+				m = m.Replace
+			}
+			return strings.Replace(semver.MajorMinor(m.Version), "v0.", "1.", 1)
+		}
+	}
+	return "another version"
+}
+
+// relativeTo writes a path below dir as the go command would take it, and returns any other path unchanged.
+func relativeTo(dir, path string) string {
+	switch rel, err := filepath.Rel(dir, path); {
+	case err != nil || !filepath.IsLocal(rel):
+		return path
+	case rel == ".":
+		return rel
+	default:
+		return "./" + rel
+	}
+}

@@ -1,0 +1,179 @@
+package suite
+
+import (
+	"encoding/json"
+	"fmt"
+	"hash"
+	"hash/fnv"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+const (
+	// checkInterval is the most virtual time that passes without a message from the test binary. The watchdog would take
+	// a long silence for a hang.
+	checkInterval = 10 * time.Second
+	// maxSilence is how long a suite without a -timeout may go on without starting or ending a test.
+	maxSilence = 24 * time.Hour
+)
+
+// newEngine returns an engine without limits, because only the suite decides when it has failed.
+func newEngine(c engine.Config) *engine.Engine {
+	c.End, c.Latency = math.MaxInt64, envtestLatency
+	c.Limits = engine.Limits{Steps: math.MaxInt32, PerKey: math.MaxInt32, Notes: math.MaxInt, Bytes: math.MaxInt}
+	return engine.New(c)
+}
+
+// step calls an engine and discards all of its trace but the hash, so that memory does not grow with the suite.
+func step(e *engine.Engine, now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+	turn := e.Quiesced(now, arrivals)
+	trace := e.Trace()
+	trace.Steps, trace.Notes, trace.Given = trace.Steps[:0], trace.Notes[:0], nil
+	return turn
+}
+
+// A driver is the lockstep.Engine of a suite. It passes each message to the engine of its environment.
+type driver struct {
+	*Case
+	progress progress
+	// outer answers what belongs to no environment: events, and requests that leave the simulation or find no server.
+	outer        *engine.Engine
+	environments []*environment // in the order of their starts
+	created      int
+	// roles gains an entry for each program of an environment's fakes.
+	roles map[string]lockstep.Role
+	post  lockstep.Post
+	hash  hash.Hash64
+	// lastChange is when a test has last started or ended.
+	lastChange time.Duration
+	hasTimeout bool
+	done       bool
+	actions    []lockstep.Action
+}
+
+func newDriver(c *Case, roles map[string]lockstep.Role) *driver {
+	d := &driver{Case: c, roles: roles, hash: fnv.New64a(), progress: progress{awaited: slices.Clone(c.Control)}}
+	timeout, _ := time.ParseDuration(c.Args.Value("test.timeout")) // the binary reports a bad value
+	d.hasTimeout = timeout > 0
+	config := engine.Config{Call: d.handle, Local: func(_, _ string) bool { return true }}
+	if r := runnerOf(c.Args); r != nil {
+		config.Systems = r.serve
+	}
+	d.outer = newEngine(config)
+	d.outer.After(engine.Point{Process: wire.Process, Verb: engine.VerbStart}, 0, func() engine.Outcome {
+		d.outer.StartProcess(wire.Process)
+		return engine.Outcome{}
+	})
+	return d
+}
+
+// Connect implements lockstep.Caller.
+func (d *driver) Connect(post lockstep.Post) { d.post = post }
+
+// Quiesced implements lockstep.Engine.
+func (d *driver) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+	d.progress.Elapsed, d.actions = now, d.actions[:0]
+	var rest []lockstep.Arrival
+	for _, a := range arrivals {
+		if !d.route(&a, now) {
+			rest = append(rest, a)
+		}
+	}
+	if !d.hasTimeout && now-d.lastChange > maxSilence {
+		d.fail(fmt.Sprintf("no test has started or ended for %v of virtual time, which suggests a deadlock: pass -timeout to see where the tests wait, or to allow more", maxSilence))
+	}
+	if d.done {
+		return lockstep.Turn{Done: true}
+	}
+	turn := step(d.outer, now, rest)
+	d.actions = append(d.actions, turn.Actions...)
+	for _, e := range d.environments {
+		actions, until := e.advance(now)
+		d.actions, turn.Until = append(d.actions, actions...), min(turn.Until, until)
+	}
+	turn.Actions, turn.Until = d.actions, min(turn.Until, now+checkInterval)
+	return turn
+}
+
+// route passes a message to its environment. It returns false if the message is for the outer engine.
+func (d *driver) route(a *lockstep.Arrival, now time.Duration) bool {
+	switch a.Kind {
+	case lockstep.Request:
+		if a.System != "" {
+			return false
+		}
+		if slices.ContainsFunc(d.environments, func(e *environment) bool { return e.admit(*a, now) }) {
+			return true
+		}
+		a.System = "a stopped API server"
+		return false
+	case lockstep.Cancel:
+		return slices.ContainsFunc(d.environments, func(e *environment) bool { return e.cancel(a.ID) })
+	case lockstep.Exit, lockstep.Panic:
+		if d.done = true; a.Process != wire.Process {
+			d.fail(fmt.Sprintf("the fake %s has ended: %s", a.Process, a.Text))
+		}
+	}
+	return a.Kind != lockstep.Call
+}
+
+func (d *driver) fail(detail string) { d.done, d.progress.Detail = true, detail }
+
+// handle executes a call, whose argument is a wire.Event.
+func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
+	var e wire.Event
+	if err := json.Unmarshal([]byte(args[0]), &e); err != nil {
+		return nil, err
+	}
+	switch {
+	case e.Progress != nil:
+		d.progress.observe(*e.Progress)
+		d.hash.Write([]byte(e.Progress.State))
+		d.lastChange, d.done = d.outer.Elapsed(), d.Control != nil && len(d.progress.awaited) == 0
+	case e.Server != nil:
+		return nil, d.changeServer(e.Server)
+	case e.Remark != nil:
+		d.progress.remark(*e.Remark)
+	case e.Loop != nil:
+		d.progress.loop(*e.Loop)
+	case e.End != nil && d.progress.end == nil:
+		d.progress.end = e.End
+	}
+	return nil, nil
+}
+
+func (d *driver) changeServer(s *wire.Server) error {
+	i := slices.IndexFunc(d.environments, func(e *environment) bool { return e.name == s.Cluster })
+	switch {
+	case s.Change == wire.APIServerStarts && i < 0:
+		e, err := newEnvironment(s, setting{Case: d.Case, number: d.created, roles: d.roles, post: d.post, remark: d.progress.remark}, d.outer.Elapsed())
+		if err != nil {
+			return err
+		}
+		d.environments, d.created = append(d.environments, e), d.created+1
+	case i < 0:
+	case s.Change == wire.APIServerStarts:
+		d.environments[i].isDown = false
+	case s.Change == wire.APIServerStops:
+		d.actions = append(d.actions, d.environments[i].disconnect()...)
+	default:
+		d.actions = append(d.actions, d.environments[i].stop()...)
+		fmt.Fprint(d.hash, d.environments[i].engine.Trace().Hash)
+		d.environments = slices.Delete(d.environments, i, i+1)
+	}
+	return nil
+}
+
+func (d *driver) result() *Result {
+	for _, e := range d.environments {
+		fmt.Fprint(d.hash, e.engine.Trace().Hash)
+	}
+	r := d.progress.result()
+	r.Hash = d.hash.Sum64()
+	return r
+}

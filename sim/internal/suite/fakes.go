@@ -1,0 +1,47 @@
+package suite
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/cluster"
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+)
+
+// wholeCluster stands for all components of a working cluster, with its nodes and its storage class.
+const wholeCluster = "cluster"
+
+// Fakes are the cluster components that run beside each API server. Like envtest, the zero value has none.
+type Fakes struct {
+	Names []string
+	// HasObjects adds the nodes and the storage class of a working cluster.
+	HasObjects bool
+}
+
+// ParseFakes reads a list like that of a scenario: names of fakes, "cluster", and "-NAME" to remove an earlier one.
+func ParseFakes(list []string) (Fakes, error) {
+	var f Fakes
+	all := cluster.StandIns()
+	for _, entry := range list {
+		name, removes := strings.CutPrefix(entry, "-")
+		switch i := slices.IndexFunc(all, func(d standin.Definition) bool { return d.Name == name }); {
+		case entry == wholeCluster:
+			working, _ := cluster.Working()
+			f.Names, f.HasObjects = append(f.Names, working...), true
+		case i < 0:
+			return Fakes{}, fmt.Errorf("expected %s or one of %s, found %q", wholeCluster, strings.Join(cluster.Names(all), ", "), entry)
+		case removes && !slices.Contains(f.Names, name):
+			return Fakes{}, fmt.Errorf("expected %q to follow a list that has %s, such as %s,%s", entry, name, wholeCluster, entry)
+		case removes:
+			f.Names = slices.DeleteFunc(f.Names, func(listed string) bool { return listed == name })
+		default:
+			f.Names = slices.Concat(f.Names, []string{name}, all[i].Brings)
+		}
+	}
+	return f, nil
+}
+
+func (f Fakes) definitions() []standin.Definition {
+	return slices.DeleteFunc(cluster.StandIns(), func(d standin.Definition) bool { return !slices.Contains(f.Names, d.Name) })
+}

@@ -1,0 +1,135 @@
+package guest
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"strconv"
+	"syscall"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// A bridge joins the in-memory network and the real loopback interface while programs run. It lets helm reach the simulated
+// API server, and git reach an httptest server. It uses system calls, because package net leads to the in-memory network.
+type bridge struct {
+	host    *host
+	network *network
+	// sockets holds a real listening socket for each in-memory listener, by port, or -1 if there can be none. It is nil
+	// while the bridge is closed.
+	sockets map[int]int
+	// connections counts the open connections from programs.
+	connections int
+	// isUsed reports that either side has tried to connect since the bridge was opened.
+	isUsed bool
+}
+
+// newBridge returns a closed bridge. Only an isolated suite may connect to real ports, because on the host's loopback
+// interface such a port could belong to the user's cluster.
+func newBridge(h *host, n *network, isolated bool) *bridge {
+	b := &bridge{host: h, network: n}
+	n.dialProgram = func(port int) net.Conn {
+		if !isolated || b.sockets == nil {
+			return nil
+		}
+		b.isUsed = true
+		fd, err := newSocket(func(fd int) error { return syscall.Connect(fd, socketAddress(port)) })
+		if err != nil {
+			return nil
+		}
+		return &conn{os.NewFile(uintptr(fd), "socket"), clientAddress, &net.TCPAddr{IP: loopback, Port: port}}
+	}
+	return b
+}
+
+// open makes the real sockets match the in-memory listeners.
+func (b *bridge) open() {
+	if b.sockets == nil {
+		b.sockets = map[int]int{}
+	}
+	for port, fd := range b.sockets {
+		if !b.network.open[port] {
+			syscall.Close(fd)
+			delete(b.sockets, port)
+		}
+	}
+	for port := range b.network.open {
+		if _, has := b.sockets[port]; has {
+			continue
+		}
+		fd, err := newSocket(func(fd int) error {
+			_ = syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1) // on failure, Bind may fail
+			if err := syscall.Bind(fd, socketAddress(port)); err != nil {
+				return err
+			}
+			return syscall.Listen(fd, syscall.SOMAXCONN)
+		})
+		if b.sockets[port] = fd; err != nil {
+			go b.host.remark(wire.PortTaken, fmt.Sprintf("%d (%v)", port, err))
+		}
+	}
+}
+
+func (b *bridge) close() {
+	for _, fd := range b.sockets {
+		syscall.Close(fd)
+	}
+	b.sockets, b.isUsed = nil, false
+}
+
+// accept forwards the connections that programs have opened.
+func (b *bridge) accept() {
+	b.open()
+	for port, socket := range b.sockets {
+		fd, _, err := syscall.Accept(socket)
+		if err != nil {
+			continue
+		}
+		syscall.CloseOnExec(fd)
+		_ = syscall.SetNonblock(fd, true) // fails only for a bad descriptor
+		_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_NODELAY, 1)
+		b.isUsed = true
+		b.connections++
+		go func() {
+			b.forward(&conn{stream: os.NewFile(uintptr(fd), "socket")}, port)
+			b.connections--
+		}()
+	}
+}
+
+// forward copies data in both directions until either side closes its connection.
+func (b *bridge) forward(program net.Conn, port int) {
+	defer program.Close()
+	suite, err := b.network.dialInMemory(context.Background(), "tcp", "localhost:"+strconv.Itoa(port))
+	if err != nil {
+		return
+	}
+	go func() {
+		_, _ = io.Copy(suite, program)
+		suite.Close()
+	}()
+	_, _ = io.Copy(program, suite)
+}
+
+// newSocket returns a TCP socket that does not block, or -1 if setUp fails.
+func newSocket(setUp func(fd int) error) (int, error) {
+	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)
+	if err != nil {
+		return -1, err
+	}
+	syscall.CloseOnExec(fd)
+	if err = setUp(fd); err == nil {
+		err = syscall.SetNonblock(fd, true)
+	}
+	if err != nil {
+		syscall.Close(fd)
+		return -1, err
+	}
+	return fd, nil
+}
+
+func socketAddress(port int) syscall.Sockaddr {
+	return &syscall.SockaddrInet4{Port: port, Addr: [4]byte(loopback.To4())}
+}

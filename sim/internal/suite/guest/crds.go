@@ -1,0 +1,33 @@
+package guest
+
+import (
+	"crypto/sha256"
+	"reflect"
+	_ "unsafe" // for go:linkname
+)
+
+// decodeHook wraps the call in which envtest decodes a YAML document into a pointer to a CRD.
+//
+//go:linkname decodeHook sigs.k8s.io/controller-runtime/pkg/envtest.vmreplayDecode
+var decodeHook func(document []byte, crd any, decode func() error) error
+
+// A crdCache holds decoded CRDs by the hash of their YAML. A suite with an Environment for each test would otherwise spend
+// much of its time on decoding the same files.
+type crdCache map[[sha256.Size]byte]reflect.Value
+
+func (c crdCache) decode(document []byte, crd any, decode func() error) error {
+	key := sha256.Sum256(document)
+	if known, ok := c[key]; ok {
+		reflect.ValueOf(crd).Elem().Set(deepCopy(known).Elem())
+		return nil
+	}
+	err := decode()
+	if err == nil {
+		c[key] = deepCopy(reflect.ValueOf(crd))
+	}
+	return err
+}
+
+func deepCopy(object reflect.Value) reflect.Value {
+	return object.MethodByName("DeepCopyObject").Call(nil)[0].Elem()
+}

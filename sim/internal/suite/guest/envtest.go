@@ -1,0 +1,123 @@
+package guest
+
+import (
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+	_ "unsafe" // for go:linkname
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// serverHook replaces the start of etcd and of kube-apiserver. All other code of envtest runs as usual, so its
+// certificates, users and kubeconfigs are real.
+//
+//go:linkname serverHook sigs.k8s.io/controller-runtime/pkg/internal/testing/process.vmreplayStart
+var serverHook func(address url.URL, args []string) (stop func(), err error)
+
+//go:linkname portsAreFree sigs.k8s.io/controller-runtime/pkg/internal/testing/addr.vmreplayPortsAreFree
+var portsAreFree bool
+
+//go:linkname validityMargin sigs.k8s.io/controller-runtime/pkg/internal/testing/certs.vmreplayMargin
+var validityMargin time.Duration
+
+// existingClusterHook is called for an Environment that asks for an existing cluster, with the host of its Config if it has
+// one. Unless it returns nil, the Environment starts servers after all, and passes their kubeconfig to the result.
+//
+//go:linkname existingClusterHook sigs.k8s.io/controller-runtime/pkg/envtest.vmreplayExistingCluster
+var existingClusterHook func(host string) (started func(kubeconfig []byte))
+
+//go:linkname routeHook net/http.vmreplayRoute
+var routeHook func(*http.Transport, *http.Request) http.RoundTripper
+
+// How long a real kube-apiserver takes to start and to stop. Tests rely on the latter for their managers to end before they do.
+const (
+	startTime = 2 * time.Second
+	stopTime  = time.Second
+)
+
+// A controlPlane stands in for the processes that envtest starts.
+type controlPlane struct {
+	host    *host
+	loops   *loops
+	servers map[string]*apiServer // by port
+}
+
+// installEnvtest also lets requests for the address runner out of the simulation.
+func installEnvtest(h *host, l *loops, runner string) {
+	c := &controlPlane{host: h, loops: l, servers: map[string]*apiServer{}}
+	serverHook, existingClusterHook, portsAreFree = c.start, c.replaceExisting, true
+	validityMargin = 4 * 365 * 24 * time.Hour // started programs check certificates against the real clock
+	decodeHook = crdCache{}.decode
+	routeHook = func(t *http.Transport, r *http.Request) http.RoundTripper {
+		if goroutine() == 0 || r.URL == nil {
+			return nil
+		}
+		if runner != "" && r.URL.Host == runner {
+			return h.Systems()
+		}
+		if s := c.serverAt(r.URL); s != nil {
+			return s.shortcut(t, r)
+		}
+		return nil
+	}
+}
+
+func (c *controlPlane) serverAt(u *url.URL) *apiServer {
+	if u.Scheme != "https" || !isLocal(u.Hostname()) {
+		return nil
+	}
+	return c.servers[u.Port()]
+}
+
+func (c *controlPlane) start(address url.URL, args []string) (stop func(), err error) {
+	cluster := flagValue(args, "etcd-servers")
+	if cluster == "" {
+		address.Path = ""
+		return func() {
+			c.host.note(wire.Event{Server: &wire.Server{Cluster: address.String(), Change: wire.EtcdStops}})
+		}, nil
+	}
+	time.Sleep(startTime)
+	if err := c.host.tell(wire.Event{Server: &wire.Server{Cluster: cluster, Change: wire.APIServerStarts, Args: args}}); err != nil {
+		return nil, err
+	}
+	s := &apiServer{cluster: cluster, engine: c.host.Transport(), actors: actors{}, loops: c.loops}
+	if err := s.listen(address.Host, args); err != nil {
+		return nil, err
+	}
+	c.servers[address.Port()] = s
+	return func() {
+		time.Sleep(stopTime)
+		delete(c.servers, address.Port())
+		s.server.Close()
+		c.host.note(wire.Event{Server: &wire.Server{Cluster: cluster, Change: wire.APIServerStops}})
+	}, nil
+}
+
+// replaceExisting implements existingClusterHook. It accepts only a cluster that another Environment has started.
+func (c *controlPlane) replaceExisting(host string) func(kubeconfig []byte) {
+	if u, err := url.Parse(host); err == nil && c.serverAt(u) != nil {
+		return nil
+	}
+	c.host.remark(wire.ExistingCluster, "")
+	return func(kubeconfig []byte) {
+		// Such a suite may also load its configuration itself, or run kubectl.
+		if path := filepath.Join(os.TempDir(), "kubeconfig"); os.WriteFile(path, kubeconfig, 0o600) == nil {
+			os.Setenv("KUBECONFIG", path)
+		}
+	}
+}
+
+// flagValue returns the last value of a flag, which envtest always passes as --name=value.
+func flagValue(args []string, name string) (value string) {
+	for _, arg := range args {
+		if v, ok := strings.CutPrefix(arg, "--"+name+"="); ok {
+			value = v
+		}
+	}
+	return value
+}

@@ -1,0 +1,151 @@
+// Package guest is the part of vmreplay test that runs inside the user's test binary. It initializes the binary's
+// packages and calls its main function in a lockstep run, stands in for the servers that envtest would start, and reports
+// each test to package suite.
+//
+// The package is compiled as a part of the patched standard library, so that no go.mod or vendor folder has to name it. It
+// may import only the standard library of Go 1.25, lockstep and wire. The variables that it links to are declared by the
+// edits in sim/tree.
+//
+// One goroutine of a bubble runs at a time, until it blocks. The state in this package therefore needs no locks, as long
+// as each hook ignores callers from outside the bubble.
+package guest
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"syscall"
+	"testing"
+	"time"
+	_ "unsafe" // for go:linkname
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+//go:linkname enterSuite runtime.vmreplayEnterSuite
+var enterSuite func(ahead, tick, resolution time.Duration, extraReads int64)
+
+// goroutine returns the caller's ID, or 0 outside the suite's bubble.
+//
+//go:linkname goroutine runtime.vmreplaySuiteGoroutine
+var goroutine func() uint64
+
+//go:linkname distinctKeys crypto/rsa.vmreplayDistinctKeys
+var distinctKeys bool
+
+// The clock of a suite resembles a real one more than that of a scenario does.
+const (
+	// clockTick separates two readings, because tests derive unique names from the time.
+	clockTick = time.Nanosecond
+	// timerResolution is about that of an idle Go program. Without it, a test that polls every nanosecond really would.
+	timerResolution = time.Millisecond
+	// extraClockReads is how many more readings than an operator a suite gets before it counts as waiting for the clock.
+	// Unit tests in the same package never block.
+	extraClockReads = 1_000_000
+)
+
+// Lockstep holds the functions of sim/lockstep/suite.go.
+type Lockstep struct {
+	Serve          func(map[string]lockstep.Program) error
+	Enter          func(env *lockstep.Env, isolated, privateFiles bool)
+	ReportProgress func(*lockstep.Env)
+}
+
+// Main runs in place of a test binary's main function, when only the standard library is initialized. Outside vmreplay
+// test, the binary behaves as usual.
+func Main(l Lockstep, initialize, main func()) {
+	var err error
+	switch settings, host := os.Getenv(wire.EnvSettings), os.Getenv(wire.EnvHost); {
+	case settings != "":
+		err = serve(l, settings, initialize, main)
+	case host != "":
+		err = becomeHost(host)
+	default:
+		initialize()
+		main()
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "vmreplay:", err)
+		syscall.Exit(2)
+	}
+}
+
+// becomeHost replaces the process with vmreplay, which starts the binary again as its child. It therefore does not
+// matter whether go test, ginkgo or a script has started the binary.
+func becomeHost(host string) error {
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	err = syscall.Exec(host, append([]string{host, wire.HostCommand, self}, os.Args[1:]...), os.Environ())
+	return fmt.Errorf("cannot start %s: %w", host, err)
+}
+
+func serve(l Lockstep, settings string, initialize, main func()) error {
+	var s wire.Settings
+	if err := json.Unmarshal([]byte(settings), &s); err != nil {
+		return fmt.Errorf("$%s: %w", wire.EnvSettings, err)
+	}
+	os.Args = append(os.Args[:1:1], s.Args...)
+	for _, name := range s.Unset {
+		os.Unsetenv(name)
+	}
+	out := newOutside()
+	stopProfile, err := startProfile(s.CPUProfile)
+	if err != nil {
+		return err
+	}
+	return l.Serve(map[string]lockstep.Program{wire.Process: func(ctx context.Context, env *lockstep.Env) error {
+		enterSuite(time.Until(s.Start), clockTick, timerResolution, extraClockReads)
+		distinctKeys = true
+		l.Enter(env, s.Isolated, s.PrivateFiles)
+		h := &host{env}
+		n := installNetwork(h, s.FirstPort)
+		installPrograms(h, out, newBridge(h, n, s.Isolated), func() { l.ReportProgress(env) })
+		installEnvtest(h, installLoops(h), s.Runner)
+		installTests(h, func() { out.do(stopProfile) })
+		go func() { // not on this goroutine, whose panics lockstep recovers
+			initialize()
+			testing.Init()
+			for name, value := range s.Defaults {
+				setDefault(name, value)
+			}
+			main()
+		}()
+		<-ctx.Done()
+		syscall.Exit(0) // vmreplay has seen enough, and the tests must not go on without their clusters
+		return nil
+	}})
+}
+
+// setDefault sets a flag, if the binary has it and has not parsed its arguments yet.
+func setDefault(name, value string) {
+	if f := flag.Lookup(name); f != nil && !flag.Parsed() {
+		_ = f.Value.Set(value) // a flag of the user's with the same name keeps its own default
+	}
+}
+
+// A host is the connection to package suite.
+type host struct{ *lockstep.Env }
+
+// tell returns when the host has handled the event. That takes no virtual time.
+func (h *host) tell(e wire.Event) error {
+	if goroutine() == 0 {
+		return nil
+	}
+	text, err := json.Marshal(e)
+	if err == nil {
+		_, err = h.Call(context.Background(), wire.Process, "", string(text))
+	}
+	return err
+}
+
+// note is tell for an event that can fail only when the run has ended.
+func (h *host) note(e wire.Event) { _ = h.tell(e) }
+
+func (h *host) remark(kind wire.RemarkKind, subject string) {
+	h.note(wire.Event{Remark: &wire.Remark{Kind: kind, Subject: subject}})
+}

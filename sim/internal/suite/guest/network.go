@@ -1,0 +1,173 @@
+package guest
+
+import (
+	"context"
+	"io"
+	"net"
+	"os"
+	"strconv"
+	"syscall"
+	"time"
+	_ "unsafe" // for go:linkname
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+//go:linkname listenHook net.vmreplayListen
+var listenHook func(network, address string) (net.Listener, error)
+
+//go:linkname dialHook net.vmreplayDial
+var dialHook func(ctx context.Context, network, address string) (net.Conn, error)
+
+//go:linkname lookupHook net.vmreplayLookup
+var lookupHook func(host string) ([]net.IPAddr, error)
+
+var loopback = net.IPv4(127, 0, 0, 1)
+
+// A network makes lockstep's in-memory network look like that of a machine with only a loopback interface.
+type network struct {
+	host *host
+	// listenInMemory and dialInMemory are lockstep's hooks.
+	listenInMemory func(network, address string) (net.Listener, error)
+	dialInMemory   func(ctx context.Context, network, address string) (net.Conn, error)
+	// dialProgram connects to a port of a started program, or returns nil.
+	dialProgram func(port int) net.Conn
+	open        map[int]bool // the TCP ports that have a listener
+	// used holds the ports that ever had one. None is handed out twice, because envtest reserves a port by opening and
+	// closing it.
+	used     map[int]bool
+	nextPort int
+}
+
+func installNetwork(h *host, firstPort int) *network {
+	n := &network{host: h, listenInMemory: listenHook, dialInMemory: dialHook, open: map[int]bool{}, used: map[int]bool{}, nextPort: firstPort}
+	listenHook, dialHook, lookupHook = n.listen, n.dial, n.lookup
+	return n
+}
+
+func isTCP(kind string) bool { return kind == "tcp" || kind == "tcp4" || kind == "tcp6" }
+
+func isLocal(host string) bool {
+	ip := net.ParseIP(host)
+	return host == "" || host == "localhost" || ip.IsLoopback() || ip.IsUnspecified()
+}
+
+// splitAddress returns the parts of a TCP address, or the error that package net would.
+func splitAddress(op, kind, address string) (host string, port int, err error) {
+	host, service, err := net.SplitHostPort(address)
+	if err == nil {
+		port, err = net.LookupPort(kind, service)
+	}
+	if err != nil {
+		return "", 0, &net.OpError{Op: op, Net: kind, Err: err}
+	}
+	return host, port, nil
+}
+
+func (n *network) listen(kind, address string) (net.Listener, error) {
+	if !isTCP(kind) {
+		return n.listenInMemory(kind, address)
+	}
+	_, port, err := splitAddress("listen", kind, address)
+	if err != nil {
+		return nil, err
+	}
+	for ; port == 0; n.nextPort++ {
+		if !n.used[n.nextPort] {
+			port = n.nextPort
+		}
+	}
+	l, err := n.listenInMemory("tcp", ":"+strconv.Itoa(port))
+	if err != nil {
+		return nil, err
+	}
+	n.open[port], n.used[port] = true, true
+	return &listener{Listener: l, network: n, port: port}, nil
+}
+
+func (n *network) dial(ctx context.Context, kind, address string) (net.Conn, error) {
+	if !isTCP(kind) {
+		return n.dialInMemory(ctx, kind, address)
+	}
+	host, port, err := splitAddress("dial", kind, address)
+	if err != nil {
+		return nil, err
+	}
+	to, cause := &net.TCPAddr{IP: loopback, Port: port}, syscall.ECONNREFUSED
+	switch {
+	case !isLocal(host):
+		ips, err := n.lookup(host)
+		if err != nil {
+			return nil, &net.OpError{Op: "dial", Net: kind, Err: err}
+		}
+		to.IP, cause = ips[0].IP, syscall.ENETUNREACH
+	case n.open[port]:
+		c, err := n.dialInMemory(ctx, "tcp", to.String())
+		if err != nil {
+			return nil, err
+		}
+		return &conn{c, clientAddress, to}, nil
+	default:
+		if c := n.dialProgram(port); c != nil {
+			return c, nil
+		}
+	}
+	if !isLocal(host) || !n.used[port] {
+		n.host.remark(wire.NoNetwork, address)
+	}
+	return nil, &net.OpError{Op: "dial", Net: kind, Addr: to, Err: os.NewSyscallError("connect", cause)}
+}
+
+func (n *network) lookup(host string) ([]net.IPAddr, error) {
+	if ip := net.ParseIP(host); ip != nil {
+		return []net.IPAddr{{IP: ip}}, nil
+	}
+	if host == "localhost" {
+		return []net.IPAddr{{IP: loopback}}, nil
+	}
+	n.host.remark(wire.NoNetwork, host)
+	return nil, &net.DNSError{Err: "no such host", Name: host, IsNotFound: true}
+}
+
+// A listener is an in-memory listener whose connections have TCP addresses, which servers parse.
+type listener struct {
+	net.Listener
+	network *network
+	port    int
+	closed  bool
+}
+
+var clientAddress = &net.TCPAddr{IP: loopback, Port: 65000}
+
+func (l *listener) Accept() (net.Conn, error) {
+	c, err := l.Listener.Accept()
+	if err != nil {
+		return nil, &net.OpError{Op: "accept", Net: "tcp", Addr: l.Addr(), Err: err}
+	}
+	return &conn{c, l.Addr(), clientAddress}, nil
+}
+
+func (l *listener) Close() error {
+	if !l.closed { // by the second call, another listener may have the port
+		l.closed = true
+		delete(l.network.open, l.port)
+	}
+	return l.Listener.Close()
+}
+
+// A conn gives a stream its addresses.
+type conn struct {
+	stream
+	local, remote net.Addr
+}
+
+// A stream is what an in-memory connection and the file of a real socket have in common.
+type stream interface {
+	io.ReadWriteCloser
+	SetDeadline(time.Time) error
+	SetReadDeadline(time.Time) error
+	SetWriteDeadline(time.Time) error
+}
+
+func (c *conn) LocalAddr() net.Addr  { return c.local }
+func (c *conn) RemoteAddr() net.Addr { return c.remote }

@@ -1,0 +1,88 @@
+package guest
+
+import (
+	"reflect"
+	"testing"
+	_ "unsafe" // for go:linkname
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+//go:linkname testHook testing.vmreplayTest
+var testHook func(t *testing.T, change int)
+
+// The values of testHook's second argument.
+const (
+	testRuns = iota
+	testPauses
+)
+
+//go:linkname timeoutHook testing.vmreplayTimeout
+var timeoutHook func()
+
+//go:linkname exitHook os.vmreplayExit
+var exitHook func(code int)
+
+// specHook is called before each node of a spec, and after the spec. nodeType and state are Ginkgo's names, and state
+// is empty until the spec has ended.
+//
+//go:linkname specHook github.com/onsi/ginkgo/v2/internal.vmreplayOnSpec
+var specHook func(nodeType, text, place, state string)
+
+// installTests reports the progress of tests and specs, and the end of the process.
+func installTests(h *host, beforeExit func()) {
+	testHook = func(t *testing.T, change int) {
+		h.note(wire.Event{Progress: &wire.Progress{Test: wire.Test{Kind: wire.GoTest, Name: t.Name()}, State: stateOfTest(t, change), HasSubtests: hasSubtests(t)}})
+	}
+	var last wire.Progress
+	specHook = func(nodeType, text, place, state string) {
+		spec := wire.Progress{Test: wire.Test{Kind: wire.Spec, Name: text, Place: place}, State: stateOfSpec(state)}
+		if nodeType != "It" {
+			spec.Kind, spec.Name = wire.SuiteNode, nodeType
+		}
+		if spec != last || spec.State != wire.Running {
+			last = spec
+			h.note(wire.Event{Progress: &spec})
+		}
+	}
+	timeoutHook = func() { h.note(wire.Event{End: &wire.End{TimedOut: true, Places: waitingTests()}}) }
+	exitHook = func(int) {
+		end := &wire.End{}
+		if place := ownPlace(callers()); place != "" {
+			end.Places = []string{place}
+		}
+		h.note(wire.Event{End: end})
+		beforeExit()
+	}
+}
+
+func hasSubtests(t *testing.T) bool {
+	field := reflect.ValueOf(t).Elem().FieldByName("hasSub")
+	return field.IsValid() && !field.IsZero()
+}
+
+func stateOfTest(t *testing.T, change int) wire.State {
+	switch {
+	case change == testRuns:
+		return wire.Running
+	case change == testPauses:
+		return wire.Paused
+	case t.Failed():
+		return wire.Failed
+	case t.Skipped():
+		return wire.Skipped
+	}
+	return wire.Passed
+}
+
+func stateOfSpec(state string) wire.State {
+	switch state {
+	case "":
+		return wire.Running
+	case "passed":
+		return wire.Passed
+	case "skipped", "pending":
+		return wire.Skipped
+	}
+	return wire.Failed
+}

@@ -1,0 +1,158 @@
+// Package wire defines what vmreplay and the code inside a test binary tell each other. Both are built from the same
+// sources, so no format here is released.
+package wire
+
+import "time"
+
+const (
+	// EnvHost holds the path of vmreplay. A test binary that finds this variable replaces itself with HostCommand.
+	EnvHost = "VMREPLAY_TEST_HOST"
+	// HostCommand is the hidden command that simulates a test binary. Its arguments are the binary and its flags.
+	HostCommand = "test-binary"
+	// EnvSettings holds the Settings of a simulated test binary, as JSON.
+	EnvSettings = "VMREPLAY_TEST_SETTINGS"
+	// Process is the name of the test binary in a lockstep run.
+	Process = "suite"
+)
+
+// Settings are what a test binary must know before it starts.
+type Settings struct {
+	Args []string
+	// Defaults are values for flags that Args may override. A flag that the binary lacks is left out.
+	Defaults map[string]string
+	// Start is the time that the clock shows at the start.
+	Start time.Time
+	// FirstPort is the port of the first listener that asks for any.
+	FirstPort int
+	// Isolated reports that the process has a network namespace of its own.
+	Isolated bool
+	// PrivateFiles keeps the run's writes from the user's files.
+	PrivateFiles bool
+	// Runner is the address of the ginkgo command, if that runs several processes.
+	Runner string
+	// CPUProfile is the file of -test.cpuprofile.
+	CPUProfile string
+	// Unset lists the variables that only this process is meant to have, and not the programs that it starts.
+	Unset []string
+}
+
+// The header fields that the test binary adds to an API request.
+const (
+	// HeaderCluster holds the Server.Cluster that the request is for.
+	HeaderCluster = "Vmreplay-Cluster"
+	// HeaderActor holds ActorTest or ActorController.
+	HeaderActor = "Vmreplay-Actor"
+	// HeaderUser and HeaderGroup hold the subject of a valid client certificate.
+	HeaderUser  = "X-Remote-User"
+	HeaderGroup = "X-Remote-Group"
+)
+
+// HeaderChanged marks the response to a request that has changed an object.
+const HeaderChanged = "Vmreplay-Changed"
+
+// The senders of requests. A test and its controllers usually share their credentials.
+const (
+	ActorTest       = "test"
+	ActorController = "controller"
+)
+
+// An Event is the JSON argument of a lockstep call. Exactly one field is set.
+type Event struct {
+	Progress *Progress `json:",omitempty"`
+	Server   *Server   `json:",omitempty"`
+	Remark   *Remark   `json:",omitempty"`
+	Loop     *Loop     `json:",omitempty"`
+	End      *End      `json:",omitempty"`
+}
+
+// A Test is a Go test, a Ginkgo spec, or a part of Ginkgo's set-up such as BeforeSuite.
+type Test struct {
+	Kind TestKind
+	Name string
+	// Place is the file and line of a spec.
+	Place string `json:",omitempty"`
+}
+
+// A Progress says that a test has a new state.
+type Progress struct {
+	Test
+	State State
+	// HasSubtests reports that a Go test has called Run, even if the filters have let no subtest through.
+	HasSubtests bool `json:",omitempty"`
+}
+
+// A TestKind says who runs a Test.
+type TestKind string
+
+// The values of TestKind.
+const (
+	GoTest    TestKind = "test"
+	Spec      TestKind = "spec"
+	SuiteNode TestKind = "set-up"
+)
+
+// A State says how far a Test has come.
+type State string
+
+// The values of State.
+const (
+	Running State = "running"
+	Paused  State = "paused"
+	Passed  State = "passed"
+	Failed  State = "failed"
+	Skipped State = "skipped"
+)
+
+// A Server says that envtest starts or stops one of its servers.
+type Server struct {
+	// Cluster is the URL of etcd, so a kube-apiserver that restarts finds its objects again.
+	Cluster string
+	Change  ServerChange
+	// Args are the flags of a kube-apiserver that starts.
+	Args []string `json:",omitempty"`
+}
+
+// A ServerChange is what happens to a Server.
+type ServerChange int
+
+// The values of ServerChange.
+const (
+	APIServerStarts ServerChange = iota
+	APIServerStops
+	EtcdStops
+)
+
+// A Remark is something that a suite does and in which the simulation may differ from real envtest.
+type Remark struct {
+	Kind    RemarkKind
+	Subject string `json:",omitempty"`
+}
+
+// A RemarkKind says what the subject of a Remark is.
+type RemarkKind string
+
+// The values of RemarkKind.
+const (
+	StartedProgram  RemarkKind = "program"          // the program's name
+	NoNetwork       RemarkKind = "network"          // a host or address that is outside the simulation
+	PortTaken       RemarkKind = "port"             // why started programs cannot reach one of the suite's listeners
+	ExistingCluster RemarkKind = "existing-cluster" // no subject
+	IgnoredFlag     RemarkKind = "flag"             // a flag of kube-apiserver
+	Unsupported     RemarkKind = "unsupported"      // a request that the simulated server does not implement
+	Rejected        RemarkKind = "rejected"         // the kind of an object that the server rejected as invalid
+)
+
+// A Loop is a key that a controller reconciles again and again because of its own writes.
+type Loop struct {
+	Queue, Key string
+	// Place is the file and line of the write.
+	Place string
+}
+
+// An End says that the process is about to end.
+type End struct {
+	// TimedOut is true for -test.timeout, and false for os.Exit.
+	TimedOut bool
+	// Places holds the line that calls os.Exit, or the lines at which the tests wait.
+	Places []string
+}

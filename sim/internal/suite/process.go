@@ -1,0 +1,55 @@
+package suite
+
+import (
+	"encoding/json"
+	"hash/fnv"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// parallelTests is the default of -test.parallel. Go's default is the number of cores, with which a run would depend on
+// the machine.
+const parallelTests = "8"
+
+// command returns the command that starts the test binary as a child.
+func (c *Case) command() (*exec.Cmd, error) {
+	seed := strconv.FormatInt(int64(c.Seed), 10)
+	s := wire.Settings{
+		Args: c.Args.without("test.cpuprofile"), Start: c.Start, PrivateFiles: c.Control != nil, FirstPort: c.firstPort(),
+		Defaults: map[string]string{"ginkgo.seed": seed, "test.parallel": parallelTests},
+		Unset:    []string{wire.EnvSettings, wire.EnvHost, "VMREPLAY_CHILD"},
+	}
+	if c.Args.Value("test.shuffle") == "on" {
+		s.Args = Args(s.Args).with("test.shuffle", seed)
+	}
+	if r := runnerOf(c.Args); r != nil {
+		// Ginkgo's usual way to collect output blocks in a system call once its pipe is full.
+		s.Runner, s.Defaults["ginkgo.output-interceptor-mode"] = r.address, "swap"
+	}
+	if profile := c.Args.Value("test.cpuprofile"); profile != "" && c.Control == nil {
+		if s.CPUProfile = profile; !filepath.IsAbs(profile) {
+			s.CPUProfile = filepath.Join(c.Args.Value("test.outputdir"), profile)
+		}
+	}
+	if os.Getenv("GOMAXPROCS") == "" {
+		s.Unset = append(s.Unset, "GOMAXPROCS")
+	}
+	cmd := exec.Command(c.Binary)
+	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = c.Stdout, c.Stderr, isolatedProcess()
+	s.Isolated = cmd.SysProcAttr != nil
+	settings, err := json.Marshal(s)
+	cmd.Env = append(cmd.Environ(), wire.EnvSettings+"="+string(settings))
+	return cmd, err
+}
+
+// firstPort returns a port that is the same in every run of a binary. Other binaries get others, because started programs
+// need real ports, which suites share on a system without namespaces. The range lies below that of ephemeral ports.
+func (c *Case) firstPort() int {
+	h := fnv.New32a()
+	h.Write([]byte(filepath.Base(c.Binary) + c.Args.Value("ginkgo.parallel.process")))
+	return 20000 + int(h.Sum32()%10000)
+}

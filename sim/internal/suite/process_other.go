@@ -1,0 +1,8 @@
+//go:build !linux
+
+package suite
+
+import "syscall"
+
+// isolatedProcess returns nil, because only Linux has network namespaces.
+func isolatedProcess() *syscall.SysProcAttr { return nil }

@@ -1,0 +1,145 @@
+package suite
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// Counts are the numbers of specs and tests that have ended. A test with subtests or specs counts only if it fails by itself.
+type Counts struct {
+	Passed, Failed, Skipped int
+	// SelectedTests and SelectedSpecs count what the filters have let through, even if it has then skipped itself.
+	SelectedTests, SelectedSpecs int
+}
+
+// A Failure is a test that has failed.
+type Failure struct {
+	wire.Test
+	// Remarks are those from the time during which the test ran.
+	Remarks []wire.Remark
+	// PassesWith is another timing with which the test passes, if CheckTiming has found one. FailsWith lists the other
+	// timings with which it fails too.
+	PassesWith Timing
+	FailsWith  []Timing
+}
+
+// maxRemarks bounds the remarks of one kind, whose subjects may be generated names.
+const maxRemarks = 8
+
+// progress collects the events of a test binary into a Result. Its size does not grow with the tests that pass.
+type progress struct {
+	Result
+	active []*activeTest
+	// awaited holds the tests of Case.Control that have not ended.
+	awaited []wire.Test
+	end     *wire.End
+}
+
+// An activeTest has begun and not ended.
+type activeTest struct {
+	Failure
+	paused, hasSpecs, partFailed bool
+}
+
+// contains reports whether another test is a part of this one.
+func (a *activeTest) contains(t wire.Test) bool {
+	return a.Kind == wire.GoTest && !a.paused && (t.Kind != wire.GoTest || strings.HasPrefix(t.Name, a.Name+"/"))
+}
+
+func (p *progress) observe(change wire.Progress) {
+	i := slices.IndexFunc(p.active, func(a *activeTest) bool { return a.Test == change.Test })
+	began := i >= 0
+	if !began {
+		i, p.active = len(p.active), append(p.active, &activeTest{Failure: Failure{Test: change.Test}})
+	}
+	a := p.active[i]
+	if a.paused = change.State == wire.Paused; a.paused || change.State == wire.Running {
+		return
+	}
+	p.active = slices.Delete(p.active, i, i+1)
+	for _, outer := range p.active {
+		if outer.contains(a.Test) {
+			outer.hasSpecs = outer.hasSpecs || a.Kind != wire.GoTest
+			outer.partFailed = outer.partFailed || change.State == wire.Failed
+		}
+	}
+	p.count(a, change, began)
+	if i := slices.Index(p.awaited, a.Test); i >= 0 {
+		if p.awaited = slices.Delete(p.awaited, i, i+1); change.State == wire.Passed {
+			p.passed = append(p.passed, a.Test)
+		}
+	}
+}
+
+func (p *progress) count(a *activeTest, end wire.Progress, began bool) {
+	switch {
+	case a.Kind == wire.GoTest && !end.HasSubtests:
+		p.Counts.SelectedTests++
+	case a.Kind == wire.Spec && (began || end.State != wire.Skipped):
+		p.Counts.SelectedSpecs++
+	}
+	switch {
+	case end.State == wire.Failed && !a.partFailed:
+		p.Counts.Failed++
+		p.Failures = append(p.Failures, a.Failure)
+	case end.HasSubtests || a.hasSpecs || a.Kind == wire.SuiteNode:
+	case end.State == wire.Passed:
+		p.Counts.Passed++
+	default:
+		p.Counts.Skipped++
+	}
+}
+
+func (p *progress) remark(r wire.Remark) {
+	p.Remarks = withRemark(p.Remarks, r)
+	for _, a := range p.active {
+		if !a.paused {
+			a.Remarks = withRemark(a.Remarks, r)
+		}
+	}
+}
+
+func withRemark(all []wire.Remark, r wire.Remark) []wire.Remark {
+	if subjects := Subjects(all, r.Kind); len(subjects) >= maxRemarks || slices.Contains(subjects, r.Subject) {
+		return all
+	}
+	return append(all, r)
+}
+
+// Subjects returns the subjects of the remarks of one kind.
+func Subjects(remarks []wire.Remark, kind wire.RemarkKind) (subjects []string) {
+	for _, r := range remarks {
+		if r.Kind == kind {
+			subjects = append(subjects, r.Subject)
+		}
+	}
+	return subjects
+}
+
+// loop keeps the first key that loops at each line.
+func (p *progress) loop(l wire.Loop) {
+	if !slices.ContainsFunc(p.Loops, func(known wire.Loop) bool { return known.Queue == l.Queue && known.Place == l.Place }) {
+		p.Loops = append(p.Loops, l)
+	}
+}
+
+// result returns the result of a binary that has ended by itself.
+func (p *progress) result() *Result {
+	r := p.Result
+	for _, a := range p.active {
+		if !a.paused && !slices.ContainsFunc(p.active, func(inner *activeTest) bool { return !inner.paused && a.contains(inner.Test) }) {
+			r.Unfinished = append(r.Unfinished, a.Test)
+		}
+	}
+	switch {
+	case p.end == nil:
+		r.Ending = Crashed
+	case p.end.TimedOut:
+		r.Ending, r.Places = TimedOut, p.end.Places
+	case len(p.active) > 0:
+		r.Ending, r.Places = Exited, p.end.Places
+	}
+	return &r
+}

@@ -1,0 +1,123 @@
+package suite
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"os/exec"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// Options are what the user chooses for all suites.
+type Options struct {
+	Seed uint64
+	// Start is the time that the clocks show when a test binary starts.
+	Start time.Time
+	Fakes Fakes
+	// Stuck is how much CPU time a suite may use without waiting for anything.
+	Stuck time.Duration
+}
+
+// A Case is one run of a test binary, in the working directory and with the variables of this process.
+type Case struct {
+	Options
+	// Binary was built by tree.GoTest.
+	Binary         string
+	Args           Args
+	Stdout, Stderr io.Writer
+	Timing         Timing
+	// Control, if not nil, makes this a control run. Such a run changes none of the user's files, and ends when these
+	// tests have ended.
+	Control []wire.Test
+}
+
+// A Result is what a run has shown.
+type Result struct {
+	Ending Ending
+	// ExitCode is that of the test binary, if it has ended by itself.
+	ExitCode int
+	// Detail explains the ending Hung.
+	Detail string
+	// Unfinished lists the innermost tests that were running at the end, and Places the lines at which they were.
+	Unfinished []wire.Test
+	Places     []string
+	Counts     Counts
+	Failures   []Failure
+	// Remarks are in the order of their first occurrences.
+	Remarks []wire.Remark
+	Loops   []wire.Loop
+	// Isolated reports that started programs had no network.
+	Isolated bool
+	// Elapsed is the virtual time that the run has taken.
+	Elapsed time.Duration
+	// Hash covers the traces of all clusters, and the verdict of each test.
+	Hash uint64
+
+	// passed holds the tests of Case.Control that have passed.
+	passed []wire.Test
+}
+
+// An Ending says why a run has ended.
+type Ending int
+
+// The values of Ending.
+const (
+	// Finished means that the binary has exited when no test was running.
+	Finished Ending = iota
+	// Exited means that a test has called os.Exit.
+	Exited
+	// Crashed means a panic, or a fatal error of the Go runtime.
+	Crashed
+	// TimedOut means that -test.timeout has passed in virtual time.
+	TimedOut
+	// Hung means that virtual time could not advance, or that the simulation has failed.
+	Hung
+	// Interrupted means that the context has ended the run.
+	Interrupted
+)
+
+// HasVerdict reports whether the suite has passed or failed by itself.
+func (r *Result) HasVerdict() bool { return r.Ending < Hung }
+
+// Passed reports whether the suite has run to its end and passed.
+func (r *Result) Passed() bool { return r.Ending == Finished && r.ExitCode == 0 }
+
+// Run runs a case. It uses t only to create synctest bubbles. An error means that the binary has not started.
+func Run(ctx context.Context, t *testing.T, c Case) (*Result, error) {
+	cmd, err := c.command()
+	if err != nil {
+		return nil, err
+	}
+	remote := &lockstep.Remote{Command: func() *exec.Cmd { return cmd }, Seeded: true, Isolate: true}
+	ensemble := &lockstep.Ensemble{Roles: map[string]lockstep.Role{wire.Process: {Remote: remote, Program: wire.Process}}}
+	o := lockstep.Options{T: t, Seed: c.Seed, Stuck: c.Stuck, StreamedLists: true, Abort: ctx.Done(), Programs: map[string]lockstep.Program{}}
+	if r := runnerOf(c.Args); r != nil { // the processes must not draw the same names
+		o.Seed += uint64(r.next) << 48
+	}
+	for _, fake := range c.Fakes.definitions() {
+		if fake.Run != nil {
+			o.KubeControllers = append(o.KubeControllers, fake.Process)
+			o.Programs[fake.Process] = func(ctx context.Context, env *lockstep.Env) error {
+				return fake.Run(ctx, world.RESTConfig(env), c.Seed)
+			}
+		}
+	}
+	d := newDriver(&c, ensemble.Roles)
+	report := ensemble.Run(func(time.Time) lockstep.Engine { return d }, o)
+	r := d.result()
+	r.Isolated = isolatedProcess() != nil
+	switch r.Detail = cmp.Or(report.Hung, r.Detail); {
+	case report.Aborted:
+		r.Ending, r.Detail = Interrupted, ""
+	case r.Detail != "":
+		r.Ending = Hung
+	default:
+		r.ExitCode = cmd.ProcessState.ExitCode()
+	}
+	return r, nil
+}

@@ -1,0 +1,76 @@
+package suite
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
+
+// RunnerProtocol is the variable that makes the ginkgo command and its processes talk HTTP, which a runner can forward.
+const RunnerProtocol = "GINKGO_PARALLEL_PROTOCOL=HTTP"
+
+// A runner connects one process of ginkgo -p to the ginkgo command, which collects the reports. It is the only way out of
+// the simulation's network.
+type runner struct {
+	address string
+	client  *http.Client
+	// next is the index of this process's next group of specs. The command would give each group to the process that asks
+	// first, and the runs would not repeat, so the processes take turns instead.
+	next, processes int
+}
+
+// runnerOf returns nil unless the arguments are those of one of several processes.
+func runnerOf(args Args) *runner {
+	process, _ := strconv.Atoi(args.Value("ginkgo.parallel.process")) // the binary reports bad values
+	total, _ := strconv.Atoi(args.Value("ginkgo.parallel.total"))
+	address, ok := strings.CutPrefix(args.Value("ginkgo.parallel.host"), "http://")
+	if !ok || total < 2 {
+		return nil
+	}
+	return &runner{address: address, client: &http.Client{Transport: &http.Transport{}}, next: process - 1, processes: total}
+}
+
+// A process that waits for another one polls. The runner does most of that polling in real time, or the wait would use up
+// the suite's timeout in virtual time. The engine's watchdog allows only a short wait for each request.
+const runnerPolls, runnerPollInterval = 50, 10 * time.Millisecond
+
+func (r *runner) serve(request *engine.Request) *engine.Response {
+	switch {
+	case request.Host != r.address:
+		return &engine.Response{Refused: true}
+	case request.Path == "/counter":
+		index := r.next
+		r.next += r.processes
+		return &engine.Response{Status: http.StatusOK, Body: fmt.Appendf(nil, `{"Index":%d}`, index)}
+	}
+	for i := 0; ; i++ {
+		response, err := r.forward(request)
+		if err != nil {
+			return &engine.Response{Refused: true}
+		}
+		if response.Status != http.StatusTooEarly || i == runnerPolls {
+			return response
+		}
+		time.Sleep(runnerPollInterval)
+	}
+}
+
+func (r *runner) forward(request *engine.Request) (*engine.Response, error) {
+	forwarded, err := http.NewRequest(request.Method, "http://"+r.address+request.Path, bytes.NewReader(request.Body))
+	if err != nil {
+		return nil, err
+	}
+	answer, err := r.client.Do(forwarded)
+	if err != nil {
+		return nil, err
+	}
+	defer answer.Body.Close()
+	body, err := io.ReadAll(answer.Body)
+	return &engine.Response{Status: answer.StatusCode, Body: body}, err
+}

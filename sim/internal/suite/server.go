@@ -1,0 +1,75 @@
+package suite
+
+import (
+	"maps"
+	"net/http"
+	"path"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/world/envtest"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// history is how many writes of each kind the server keeps for watches that resume. A real watch cache starts with 100.
+const history = 500
+
+// A server is the API server of an environment. It notes the answers in which it may differ from a real one.
+type server struct {
+	*apiserver.Server
+	webhooks webhooks
+	remark   func(wire.Remark)
+	// crds holds the time at which each CRD was created, by name.
+	crds map[string]time.Duration
+}
+
+func (s *server) start(args []string, clock engine.Clock, seed uint64, hasFakes bool) {
+	var ignored []string
+	s.Server, ignored = envtest.NewServer(args, apiserver.Options{Clock: clock, Seed: seed, History: history, Cluster: hasFakes, Webhooks: s.webhooks.call})
+	for _, flag := range ignored {
+		s.remark(wire.Remark{Kind: wire.IgnoredFlag, Subject: flag})
+	}
+	s.crds = map[string]time.Duration{}
+	s.Observe(func(c engine.Change) {
+		if c.Type == engine.Added && c.Ref.Kind == "CustomResourceDefinition" {
+			s.crds[c.Ref.Name] = clock.Elapsed()
+		}
+	})
+}
+
+// Serve implements engine.Server.
+func (s *server) Serve(r *engine.Request) *engine.Response {
+	s.webhooks.attempt(r)
+	defer s.webhooks.attempt(nil)
+	before := s.Version()
+	response := s.Server.Serve(r)
+	switch {
+	case response.Status == http.StatusUnprocessableEntity:
+		s.remark(wire.Remark{Kind: wire.Rejected, Subject: s.Describe(r).Kind})
+	case response.Status == http.StatusNotImplemented:
+		s.remark(wire.Remark{Kind: wire.Unsupported, Subject: r.Method + " " + r.Asked()})
+	case s.Version() != before:
+		header := map[string]string{wire.HeaderChanged: "true"}
+		maps.Copy(header, response.Header)
+		response.Header = header
+	}
+	return response
+}
+
+// delayOf returns how long a request waits because it creates an object of a new CRD.
+func (s *server) delayOf(a *lockstep.Arrival, now time.Duration) time.Duration {
+	rest, hasGroup := strings.CutPrefix(a.Path, "/apis/")
+	if a.Method != http.MethodPost || !hasGroup {
+		return 0
+	}
+	rest, _, _ = strings.Cut(rest, "?")
+	group, _, _ := strings.Cut(rest, "/")
+	// The server compares with the time of the condition Established, which has whole seconds.
+	if created, ok := s.crds[path.Base(rest)+"."+group]; ok && now-created.Truncate(time.Second) < newCRDAge {
+		return newCRDDelay
+	}
+	return 0
+}

@@ -1,0 +1,73 @@
+package suite
+
+import (
+	"context"
+	"io"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// envtestLatency has the medians of real envtest on an idle machine, from BenchmarkEnvtestLatency in sim/conformance. A read
+// takes Request. A write is answered after Request and Answer, and its watch event arrives after Request and Deliver.
+var envtestLatency = engine.Latency{Request: time.Millisecond, Answer: 2 * time.Millisecond, Deliver: 2 * time.Millisecond, Call: time.Millisecond}
+
+// A real kube-apiserver delays each create of a custom resource whose CRD is new, so that its other replicas can learn of the
+// CRD. Many suites start their manager within that delay.
+const (
+	newCRDAge   = 5 * time.Second
+	newCRDDelay = 2 * time.Second
+)
+
+// A Timing says who is slower than on an idle machine.
+type Timing string
+
+// The values of Timing.
+const (
+	Usual          Timing = ""
+	SlowTest       Timing = wire.ActorTest
+	SlowController Timing = wire.ActorController
+)
+
+// slowdown is what a Timing adds to each request and watch event of the slower side. Loaded CI machines add as much.
+const slowdown = 10 * time.Millisecond
+
+// controlLimit is the real time that a control run may take. It keeps the result of a long suite from waiting.
+const controlLimit = 20 * time.Second
+
+// CheckTiming repeats a failed case with the other timings, and fills in Failure.PassesWith. The result stays a failure.
+// Each control run starts at the first test, because a test may depend on those before it.
+func CheckTiming(ctx context.Context, t *testing.T, c Case, r *Result) {
+	if runnerOf(c.Args) != nil { // the ginkgo command would take the reports of a control run for the real ones
+		return
+	}
+	c.Stdout, c.Stderr = io.Discard, io.Discard
+	for _, c.Timing = range []Timing{SlowTest, SlowController} {
+		c.Control = nil
+		for _, f := range r.Failures {
+			if f.PassesWith == Usual {
+				c.Control = append(c.Control, f.Test)
+			}
+		}
+		if c.Control == nil {
+			return
+		}
+		limited, cancel := context.WithTimeout(ctx, controlLimit)
+		control, err := Run(limited, t, c)
+		cancel()
+		if err != nil {
+			return
+		}
+		for i := range r.Failures {
+			f := &r.Failures[i]
+			if slices.ContainsFunc(control.Failures, func(again Failure) bool { return again.Test == f.Test }) {
+				f.FailsWith = append(f.FailsWith, c.Timing)
+			} else if slices.Contains(control.passed, f.Test) {
+				f.PassesWith = c.Timing
+			}
+		}
+	}
+}

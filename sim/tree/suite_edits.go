@@ -1,0 +1,156 @@
+package tree
+
+// suiteEdits declare the hooks that package sim/internal/suite/guest sets in envtest and Ginkgo. While a hook is not set,
+// the library behaves as usual. The lines that they extend are the same from controller-runtime 0.19 to 0.25.
+var suiteEdits = []dependencyEdit{serversEdit, environmentEdit, portsEdit, certificatesEdit, crdFilesEdit, specsEdit}
+
+const controllerRuntime = "sigs.k8s.io/controller-runtime"
+
+// serversEdit replaces the processes of etcd and kube-apiserver.
+var serversEdit = dependencyEdit{
+	module:   controllerRuntime,
+	file:     "pkg/internal/testing/process/process.go",
+	without:  "envtest cannot use the simulated API server",
+	isMissed: true,
+	insertions: []insertion{
+		{after: "\ntype State struct {", text: " vmreplayStop func();"},
+		{after: "\nfunc (ps *State) CheckFlag(flag string) (bool, error) {", text: " if vmreplayStart != nil { return false, nil };"},
+		{after: "\nfunc (ps *State) Start(stdout, stderr io.Writer) (err error) {", text: " if vmreplayStart != nil { ps.vmreplayStop, err = vmreplayStart(ps.HealthCheck.URL, ps.Args); return err };"},
+		{after: "\nfunc (ps *State) Stop() error {", text: " if stop := ps.vmreplayStop; stop != nil { ps.vmreplayStop = nil; stop() };"},
+	},
+	added: `package process
+
+import "net/url"
+
+var vmreplayStart func(address url.URL, args []string) (stop func(), err error)
+`,
+}
+
+// environmentEdit links package guest, and keeps an Environment from downloading servers or using a real cluster.
+var environmentEdit = dependencyEdit{
+	module:     controllerRuntime,
+	file:       "pkg/envtest/server.go",
+	without:    "its suites do not run in the simulation",
+	isMissed:   true,
+	insertions: []insertion{{after: "\nfunc (te *Environment) Start() (*rest.Config, error) {", text: " defer te.vmreplaySimulate()();"}},
+	added: `package envtest
+
+import (
+	"reflect"
+	_ "` + libraryFolder + `/guest"
+
+	"sigs.k8s.io/controller-runtime/pkg/internal/testing/controlplane"
+)
+
+var vmreplayExistingCluster func(host string) (started func(kubeconfig []byte))
+
+func (te *Environment) vmreplaySimulate() (afterStart func()) {
+	afterStart = func() {}
+	if vmreplayExistingCluster == nil {
+		return afterStart
+	}
+	if download := reflect.ValueOf(te).Elem().FieldByName("DownloadBinaryAssets"); download.IsValid() {
+		download.SetBool(false)
+	}
+	if !te.useExistingCluster() {
+		return afterStart
+	}
+	host := ""
+	if te.Config != nil {
+		host = te.Config.Host
+	}
+	started := vmreplayExistingCluster(host)
+	if started == nil {
+		return afterStart
+	}
+	te.UseExistingCluster, te.Config = new(bool), nil
+	return func() {
+		if te.Config != nil {
+			kubeconfig, _ := controlplane.KubeConfigFromREST(te.Config)
+			started(kubeconfig)
+		}
+	}
+}
+`,
+}
+
+// portsEdit skips the lock files with which envtest shares ports among processes. A simulated suite has ports of its own.
+var portsEdit = dependencyEdit{
+	module:     controllerRuntime,
+	file:       "pkg/internal/testing/addr/manager.go",
+	without:    "the ports of a suite depend on other processes",
+	isMissed:   true,
+	insertions: []insertion{{after: "\nfunc (c *portCache) add(port int) (bool, error) {", text: " if vmreplayPortsAreFree { return true, nil };"}},
+	added:      "package addr\n\nvar vmreplayPortsAreFree bool\n",
+}
+
+// certificatesEdit makes envtest's certificates valid for a started program, whose clock is not the suite's.
+var certificatesEdit = dependencyEdit{
+	module:  controllerRuntime,
+	file:    "pkg/internal/testing/certs/tinyca.go",
+	without: "started programs may reject the certificate of the API server",
+	insertions: []insertion{
+		{text: "\tvmreplayBackdate(&caCfg);", before: "\tcaCert, err := certutil.NewSelfSignedCACert("},
+		{after: "NotBefore: now", text: ".Add(-vmreplayMargin)"},
+		{after: "NotAfter: now", text: ".Add(vmreplayMargin)"},
+	},
+	added: `package certs
+
+import (
+	"reflect"
+	"time"
+)
+
+var vmreplayMargin time.Duration
+
+func vmreplayBackdate(config interface{}) {
+	if field := reflect.ValueOf(config).Elem().FieldByName("NotBefore"); field.IsValid() {
+		field.Set(reflect.ValueOf(time.Now().Add(-vmreplayMargin)))
+	}
+}
+`,
+}
+
+// crdFilesEdit lets a cache decode the files of CRDs.
+var crdFilesEdit = dependencyEdit{
+	module:  controllerRuntime,
+	file:    "pkg/envtest/crd.go",
+	without: "CRDs take longer to install",
+	insertions: []insertion{
+		{text: "vmreplayDecodeCRD(doc, crd, func() error { return ", before: "yaml.Unmarshal(doc, crd)"},
+		{after: "yaml.Unmarshal(doc, crd)", text: " })"},
+	},
+	added: `package envtest
+
+var vmreplayDecode func(document []byte, crd interface{}, decode func() error) error
+
+func vmreplayDecodeCRD(document []byte, crd interface{}, decode func() error) error {
+	if vmreplayDecode == nil {
+		return decode()
+	}
+	return vmreplayDecode(document, crd, decode)
+}
+`,
+}
+
+// specsEdit makes Ginkgo report which spec runs, and how it has ended.
+var specsEdit = dependencyEdit{
+	module:   "github.com/onsi/ginkgo/v2",
+	file:     "internal/suite.go",
+	without:  "vmreplay cannot name or count its specs",
+	isMissed: true,
+	insertions: []insertion{
+		{after: "\nfunc (suite *Suite) runNode(node Node, specDeadline time.Time, text string) (types.SpecState, types.Failure) {", text: ` suite.vmreplayReport("");`},
+		{after: "\nfunc (suite *Suite) processCurrentSpecReport() {", text: " suite.vmreplayReport(suite.currentSpecReport.State.String());"},
+	},
+	added: `package internal
+
+var vmreplayOnSpec func(nodeType, text, place, state string)
+
+func (suite *Suite) vmreplayReport(state string) {
+	if r := &suite.currentSpecReport; vmreplayOnSpec != nil {
+		vmreplayOnSpec(r.LeafNodeType.String(), r.FullText(), r.LeafNodeLocation.String(), state)
+	}
+}
+`,
+}
