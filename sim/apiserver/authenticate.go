@@ -110,6 +110,9 @@ func impersonatedExtra(header map[string]string) map[string][]string {
 			extra[key] = append(extra[key], headerValues(header[name])...)
 		}
 	}
+	if len(extra) == 0 {
+		return nil
+	}
 	return extra
 }
 

@@ -37,6 +37,15 @@ func (c *bareConfig) initialObjects(cluster []map[string]any, now time.Time) []m
 	return append(slices.Concat(cluster, own), ipAddress(address, engine.Ref{Namespace: "default", Name: "kubernetes"}))
 }
 
+// initialOwners returns the managedFields of an object that a bare server starts with.
+func (s *Server) initialOwners(o *Object) []any {
+	sent := o.res.withoutAdmissionDefaults(o.content)
+	if o.res.gk == namespaceKind {
+		sent = with(sent, "spec", nil) // the strategy adds spec.finalizers
+	}
+	return s.entriesAfterUpdate(o.res, managerID{manager: serverManager}, nil, sent, nil, nil)
+}
+
 // loadFlowControl loads the default objects of a kind, if the kind configures priority and fairness.
 func (s *Server) loadFlowControl(res *resource) {
 	switch res.key {

@@ -49,7 +49,13 @@ func (s *Server) trackFields(res *resource, object map[string]any, old *Object, 
 // entriesAfterUpdate returns the managedFields after a write. entries are those before the write, and given
 // are the client's replacement, if any.
 func (s *Server) entriesAfterUpdate(res *resource, by managerID, old *Object, object map[string]any, entries, given []any) []any {
-	next, err := res.Rules.Code().Complete(res.ownable(object))
+	object = res.ownable(object)
+	if old == nil {
+		for _, system := range systemFields {
+			delete(child(object, "metadata"), system)
+		}
+	}
+	next, err := res.Rules.Code().Complete(object)
 	if err != nil {
 		return entries // validation rejects the write
 	}
@@ -131,6 +137,8 @@ func datedEntries(entries, before []any, now string) []any {
 		switch {
 		case k >= 0 && entry["time"] == undated:
 			set(entry, "time", asMap(before[k])["time"])
+		case entry["subresource"] == "scale": // kube-apiserver loses the time when it copies the entry from the Scale
+			delete(entry, "time")
 		case entry["time"] != nil:
 			entry["time"] = now
 		}
