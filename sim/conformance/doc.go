@@ -19,6 +19,9 @@
 // The table servedKinds has a row for every served kind, and its cases send each kind every verb
 // and every type of patch. The flag -case '^verbs of' selects them.
 //
+// TestBareServer runs the cases, and some of its own, against the server of `vmreplay test` and a real
+// one with envtest's admission plugins. BenchmarkEnvtestLatency measures such a real server.
+//
 // # Scenarios
 //
 // A real run uses the same programs as the simulated one. The built-in controllers and the fakes

@@ -1,6 +1,7 @@
 package conformance
 
 import (
+	"net/http"
 	"testing"
 	"time"
 
@@ -21,15 +22,20 @@ type wallClock struct{ start time.Time }
 func (w wallClock) Elapsed() time.Duration { return time.Since(w.start) }
 func (w wallClock) Wall() time.Time        { return time.Now() }
 
-// simulated starts the simulated server for the API cases.
-func simulated(tb testing.TB) *server {
+// caseResources returns the kinds of the API cases.
+func caseResources(tb testing.TB) []apiserver.Resource {
 	tb.Helper()
 	defined, err := crd.Load(crdFolders...)
 	if err != nil {
 		tb.Fatal(err)
 	}
-	resources := append(apiserver.Builtin(), crd.Merge(facts.Kinds(), defined)...)
-	s := apiserver.New(apiserver.Options{Clock: wallClock{time.Now()}, Seed: 1, Resources: resources, Protobuf: true})
+	return append(apiserver.Builtin(), crd.Merge(facts.Kinds(), defined)...)
+}
+
+// simulated starts the simulated server for the API cases.
+func simulated(tb testing.TB) *server {
+	tb.Helper()
+	s := apiserver.New(apiserver.Options{Clock: wallClock{time.Now()}, Seed: 1, Resources: caseResources(tb), Protobuf: true})
 	for _, usual := range []map[string]any{ // the initial objects of a real server that cases need
 		{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": "default"}},
 		{"apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass", "metadata": map[string]any{"name": "system-node-critical"}, "value": int64(2000001000)},
@@ -38,7 +44,13 @@ func simulated(tb testing.TB) *server {
 			tb.Fatal(err)
 		}
 	}
-	listening, err := loopback.Listen(s.Handler(), 0)
+	return listen(tb, s, s.Handler())
+}
+
+// listen serves the handler of a simulated server until the test ends.
+func listen(tb testing.TB, s *apiserver.Server, handler http.Handler) *server {
+	tb.Helper()
+	listening, err := loopback.Listen(handler, 0)
 	if err != nil {
 		tb.Fatal(err)
 	}
