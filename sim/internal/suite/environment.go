@@ -85,6 +85,9 @@ func (e *environment) admit(a lockstep.Arrival, now time.Duration) bool {
 	}
 	a.Process, e.open[a.ID] = a.Header[wire.HeaderActor], connection{fromSuite: true}
 	delay := e.server.delayOf(&a, now)
+	if a.Process == wire.ActorController {
+		delay += thinkingTime
+	}
 	if a.Process == string(e.Timing) {
 		delay += slowdown
 	}
