@@ -54,6 +54,7 @@ func Main(main func(), pod Pod) Program {
 	pod = pod.inMode(os.Getenv(envMode))
 	pod = pod.asReplica(os.Getenv(envReplica))
 	pod.reexecWithEnv()
+	awaitInitGoroutines()
 	return func(ctx context.Context, env *Env) error {
 		if !Repeats() {
 			return errors.New("lockstep.Main: the program must be built with the patched Go runtime: run it through vmreplay with a supported Go version")
@@ -119,12 +120,6 @@ var noSignals bool
 
 //go:linkname noSockets runtime.vmreplayNoSockets
 var noSockets func()
-
-// After a call of adoptInitGoroutines, a goroutine that an init function has started joins the bubble when the
-// bubble first talks to it.
-//
-//go:linkname adoptInitGoroutines runtime.vmreplayAdopt
-var adoptInitGoroutines func()
 
 // apiHost is the host name of the API server inside a pod.
 const apiHost = "kubernetes.default.svc"
