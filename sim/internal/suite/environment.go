@@ -138,7 +138,7 @@ func (e *environment) follow(a *lockstep.Action) {
 	case lockstep.Respond, lockstep.Fail, lockstep.End:
 		delete(e.open, a.ID)
 	case lockstep.Start:
-		name := fmt.Sprintf("%s of cluster %d", a.Process, e.number+1)
+		name := fmt.Sprintf("%s.cluster-%d", a.Process, e.number+1)
 		e.programs[name], e.roles[name] = a.Process, lockstep.Role{Program: a.Process}
 		a.Process = name
 	}

@@ -1,7 +1,6 @@
 package suite
 
 import (
-	"cmp"
 	"context"
 	"io"
 	"os/exec"
@@ -41,7 +40,7 @@ type Result struct {
 	Ending Ending
 	// ExitCode is that of the test binary, if it has ended by itself.
 	ExitCode int
-	// Detail explains the ending Hung.
+	// Detail explains the endings Hung and Abandoned.
 	Detail string
 	// Unfinished lists the innermost tests that were running at the end, and Places the lines at which they were.
 	Unfinished []wire.Test
@@ -75,8 +74,10 @@ const (
 	Crashed
 	// TimedOut means that -test.timeout has passed in virtual time.
 	TimedOut
-	// Hung means that virtual time could not advance, or that the simulation has failed.
+	// Hung means that virtual time could not advance, or that the binary was killed.
 	Hung
+	// Abandoned means that the simulation has given up.
+	Abandoned
 	// Interrupted means that the context has ended the run.
 	Interrupted
 )
@@ -111,11 +112,13 @@ func Run(ctx context.Context, t *testing.T, c Case) (*Result, error) {
 	report := ensemble.Run(func(time.Time) lockstep.Engine { return d }, o)
 	r := d.result()
 	r.Isolated = isolatedProcess() != nil
-	switch r.Detail = cmp.Or(report.Hung, r.Detail); {
+	switch {
 	case report.Aborted:
 		r.Ending, r.Detail = Interrupted, ""
 	case r.Detail != "":
-		r.Ending = Hung
+		r.Ending = Abandoned
+	case report.Hung != "":
+		r.Ending, r.Detail = Hung, report.Hung
 	default:
 		r.ExitCode = cmd.ProcessState.ExitCode()
 	}

@@ -1,8 +1,8 @@
 package test
 
 import (
+	"cmp"
 	"context"
-	"debug/buildinfo"
 	"fmt"
 	"os"
 	"os/exec"
@@ -39,13 +39,13 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 		return 0, err
 	}
 	if r.Ending == suite.Interrupted && ctx.Err() == nil {
-		r.Ending, r.Detail = suite.Hung, "-timeout has passed in real time, because the simulation of this suite is slower than its clock"
+		r.Ending, r.Detail = suite.Abandoned, "-timeout has passed in real time, because the simulation of this suite is slower than its clock"
 	}
 	here, _ := os.Getwd() // the binary could not have started without it
 	record := binaryRun{Package: relativeTo(s.WorkDir, here), Invocation: os.Getenv(envInvocation), Args: args}
 	if r.HasVerdict() && len(r.Failures) > 0 {
 		suite.CheckTiming(limited, t, c, r)
-		record.Kubernetes = otherKubernetes(binary)
+		record.Kubernetes = otherKubernetes(ctx)
 	}
 	record.Result = *r
 	if !r.HasVerdict() { // the binary itself has printed nothing about its end
@@ -90,31 +90,32 @@ func provideAssets() error {
 	return os.Setenv(variable, dir)
 }
 
-// otherKubernetes returns the version of a binary's Kubernetes libraries, or "" if it is the simulated one. Most Makefiles
-// derive the version of envtest's servers from it.
-func otherKubernetes(binary string) string {
-	info, _ := buildinfo.ReadFile(binary)
-	if theirs := kubernetesOf(info); theirs != simulatedKubernetes() {
-		return theirs
+// otherKubernetes returns the version of the Kubernetes libraries in the working directory, or "" if it is the simulated
+// one. Most Makefiles derive the version of envtest's servers from it.
+func otherKubernetes(ctx context.Context) string {
+	out, _ := exec.CommandContext(ctx, "go", "list", "-m", "-f={{(or .Replace .).Version}}", apiModule).Output() // then the version is unknown
+	if theirs := kubernetesOf(strings.TrimSpace(string(out))); theirs != simulatedKubernetes() {
+		return cmp.Or(theirs, "your envtest")
 	}
 	return ""
 }
 
-func simulatedKubernetes() string {
-	info, _ := debug.ReadBuildInfo()
-	return kubernetesOf(info)
-}
+const apiModule = "k8s.io/api"
 
-func kubernetesOf(info *debug.BuildInfo) string {
-	for i := 0; info != nil && i < len(info.Deps); i++ {
-		if m := info.Deps[i]; m.Path == "k8s.io/api" {
-			if m.Replace != nil {
-				m = m.Replace
+func simulatedKubernetes() string {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		for _, m := range info.Deps {
+			if m.Path == apiModule {
+				return kubernetesOf(m.Version)
 			}
-			return strings.Replace(semver.MajorMinor(m.Version), "v0.", "1.", 1)
 		}
 	}
-	return "another version"
+	return ""
+}
+
+// kubernetesOf converts a version of apiModule, such as v0.34.3, to 1.34.
+func kubernetesOf(version string) string {
+	return strings.Replace(semver.MajorMinor(version), "v0.", "1.", 1)
 }
 
 // relativeTo writes a path below dir as the go command would take it, and returns any other path unchanged.

@@ -115,7 +115,7 @@ func (p *process) testSuites(ctx context.Context, g goArgs, s selection, record 
 	cmd := p.command(built.Path, slices.Concat(built.Args[1:], flags, g.packages, g.rest)...)
 	toolchain := slices.DeleteFunc(built.Env, func(variable string) bool { return slices.Contains(os.Environ(), variable) })
 	cmd.Env = slices.Concat(p.env, toolchain, []string{envInvocation + "=" + strconv.Itoa(os.Getpid())})
-	if value, isSet := os.LookupEnv("GOGC"); isSet {
+	if value, isSet := os.LookupEnv("GOGC"); isSet { // the toolchain's value is only a default
 		cmd.Env = append(cmd.Env, "GOGC="+value)
 	}
 	if code, err = p.wait(ctx, cmd); err != nil {

@@ -105,7 +105,7 @@ func listed(remarks []wire.Remark, kind wire.RemarkKind) string {
 func describeEnding(r *suite.Result, workDir string) string {
 	text := map[suite.Ending]string{
 		suite.Exited: "os.Exit was called", suite.Crashed: "the test binary crashed", suite.TimedOut: "-timeout passed in virtual time",
-		suite.Hung: "no verdict: the run got stuck", suite.Interrupted: "no verdict: the run was interrupted",
+		suite.Hung: "no verdict: the run got stuck", suite.Abandoned: "no verdict: the run was abandoned", suite.Interrupted: "no verdict: the run was interrupted",
 	}[r.Ending]
 	var tests, places []string
 	for _, t := range r.Unfinished {
