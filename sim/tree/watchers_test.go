@@ -30,8 +30,8 @@ var (
 )
 
 func init() {
-	ticker := time.NewTicker(time.Hour)
 	go func() {
+		ticker := time.NewTicker(time.Hour)
 		for {
 			select {
 			case answer := <-requests:

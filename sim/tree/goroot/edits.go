@@ -42,8 +42,8 @@ var edits = []edit{
 	// Virtual time also advances while a goroutine waits on a channel that was created before main.
 	// Programs use such channels to mean "never" or "the process is exiting".
 	{"runtime/chan.go", "\tbubble   *synctestBubble\n", "\tbubble   *synctestBubble\n\tpreMain bool\n"},
-	{"runtime/chan.go", "\tc.elemtype = elem\n", "\tc.elemtype = elem\n\tc.preMain = !userMainStarted\n"},
-	{"runtime/proc.go", "\tinittrace.active = false\n", "\tinittrace.active = false\n\tuserMainStarted = true\n"},
+	{"runtime/chan.go", "\tc.elemtype = elem\n", "\tc.elemtype = elem\n\tc.preMain = !userMainStarted || getg().fromInit && getg().bubble == nil\n"},
+	{"runtime/proc.go", "\tinittrace.active = false\n", "\tinittrace.active = false\n\tuserMainStarted = true\n\tgetg().fromInit = false\n"},
 	{"runtime/chan.go", "\tif c.bubble != nil {\n\t\treason = waitReasonSynctestChanSend\n", "\tif c.bubble != nil || c.preMain {\n\t\treason = waitReasonSynctestChanSend\n"},
 	{"runtime/chan.go", "\tif c.bubble != nil {\n\t\treason = waitReasonSynctestChanReceive\n", "\tif c.bubble != nil || c.preMain {\n\t\treason = waitReasonSynctestChanReceive\n"},
 	{"runtime/select.go", "\t\t} else {\n\t\t\tallSynctest = false\n", "\t\t} else if !cas.c.preMain {\n\t\t\tallSynctest = false\n"},

@@ -87,6 +87,7 @@ var podEdits = []edit{
 	// File watchers look for changes only after a write.
 	prepend("os/file_posix.go", "(f *File) write(b []byte) (n int, err error)", "f.countChange()"),
 	prepend("os/file_posix.go", "(f *File) pwrite(b []byte, off int64) (n int, err error)", "f.countChange()"),
+	prepend("os/file_posix.go", "(f *File) chmod(mode FileMode) error", "f.countChange()"),
 	prepend("os/file_posix.go", "(f *File) Truncate(size int64) error", "f.countChange()"),
 	prepend("os/file.go", "(f *File) ReadFrom(r io.Reader) (n int64, err error)", "f.countChange()"),
 
