@@ -57,6 +57,14 @@ setup() {
   assert [ -s found.html ]
 }
 
+@test "docs/guides/test.md" {
+  run_page docs/guides/test.md '#!/bin/sh'
+  page_block docs/guides/test.md '#!/bin/sh' >go.sh
+  run sh go.sh test ./controller
+  assert_success
+  assert_line --partial '5 passed, 0 failed'
+}
+
 @test "docs/guides/reproduce.md" {
   run_page docs/guides/reproduce.md
 }

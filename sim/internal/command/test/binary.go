@@ -7,13 +7,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
 
 	"golang.org/x/mod/semver"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 )
 
@@ -93,30 +93,15 @@ func provideAssets() error {
 // otherKubernetes returns the version of the Kubernetes libraries in the working directory, or "" if it is the simulated
 // one. Most Makefiles derive the version of envtest's servers from it.
 func otherKubernetes(ctx context.Context) string {
-	out, _ := exec.CommandContext(ctx, "go", "list", "-m", "-f={{(or .Replace .).Version}}", apiModule).Output() // then the version is unknown
-	if theirs := kubernetesOf(strings.TrimSpace(string(out))); theirs != simulatedKubernetes() {
+	out, _ := exec.CommandContext(ctx, "go", "list", "-m", "-f={{(or .Replace .).Version}}", "k8s.io/api").Output() // then the version is unknown
+	if theirs := strings.Replace(semver.MajorMinor(strings.TrimSpace(string(out))), "v0.", "1.", 1); theirs != simulatedKubernetes {
 		return cmp.Or(theirs, "your envtest")
 	}
 	return ""
 }
 
-const apiModule = "k8s.io/api"
-
-func simulatedKubernetes() string {
-	if info, ok := debug.ReadBuildInfo(); ok {
-		for _, m := range info.Deps {
-			if m.Path == apiModule {
-				return kubernetesOf(m.Version)
-			}
-		}
-	}
-	return ""
-}
-
-// kubernetesOf converts a version of apiModule, such as v0.34.3, to 1.34.
-func kubernetesOf(version string) string {
-	return strings.Replace(semver.MajorMinor(version), "v0.", "1.", 1)
-}
+// simulatedKubernetes is the version of the simulated API server, such as 1.37.
+var simulatedKubernetes = strings.TrimPrefix(semver.MajorMinor(apiserver.Version), "v")
 
 // relativeTo writes a path below dir as the go command would take it, and returns any other path unchanged.
 func relativeTo(dir, path string) string {

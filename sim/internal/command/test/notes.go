@@ -86,7 +86,7 @@ func (r *binaryRun) doubts(workDir string) (doubts []string) {
 	rejected := slices.DeleteFunc(slices.Clone(r.Failures), func(f suite.Failure) bool { return listed(f.Remarks, wire.Rejected) == "" })
 	if len(rejected) > 0 && r.Kubernetes != "" {
 		doubts = append(doubts, fmt.Sprintf("the API server has the validation and the wording of Kubernetes %s, not of %s, and rejects an object in %s, such as %s",
-			simulatedKubernetes(), r.Kubernetes, finding.Plural(len(rejected), "failed test"), describeTest(rejected[0].Test, workDir)))
+			simulatedKubernetes, r.Kubernetes, finding.Plural(len(rejected), "failed test"), describeTest(rejected[0].Test, workDir)))
 	}
 	if r.Ending == suite.Hung {
 		doubts = append(doubts, "virtual time advances only while every goroutine waits, so pass a longer --stuck if the suite really computes that long")
