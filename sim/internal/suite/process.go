@@ -15,13 +15,16 @@ import (
 // the machine.
 const parallelTests = "8"
 
+// envProfile names a folder for the profiles of all processes: see docs/contributing/testing.md.
+const envProfile = "VMREPLAY_PROFILE"
+
 // command returns the command that starts the test binary as a child.
 func (c *Case) command() (*exec.Cmd, error) {
 	seed := strconv.FormatInt(int64(c.Seed), 10)
 	s := wire.Settings{
 		Args: c.Args.without("test.cpuprofile"), Start: c.Start, PrivateFiles: c.Control != nil, FirstPort: c.firstPort(),
 		Defaults: map[string]string{"ginkgo.seed": seed, "test.parallel": parallelTests},
-		Unset:    []string{wire.EnvSettings, wire.EnvHost, "VMREPLAY_CHILD"},
+		Unset:    []string{wire.EnvSettings, wire.EnvHost, "VMREPLAY_CHILD", envProfile},
 	}
 	if c.Args.Value("test.shuffle") == "on" {
 		s.Args = Args(s.Args).with("test.shuffle", seed)
@@ -29,6 +32,9 @@ func (c *Case) command() (*exec.Cmd, error) {
 	if r := runnerOf(c.Args); r != nil {
 		// Ginkgo's usual way to collect output blocks in a system call once its pipe is full.
 		s.Runner, s.Defaults["ginkgo.output-interceptor-mode"] = r.address, "swap"
+	}
+	if folder := os.Getenv(envProfile); folder != "" && c.Control == nil { // lockstep's own profile would be lost at os.Exit
+		s.CPUProfile = filepath.Join(folder, "suite-"+strconv.Itoa(os.Getpid())+".cpu")
 	}
 	if profile := c.Args.Value("test.cpuprofile"); profile != "" && c.Control == nil {
 		if s.CPUProfile = profile; !filepath.IsAbs(profile) {

@@ -88,6 +88,9 @@ func (r *binaryRun) doubts(workDir string) (doubts []string) {
 		doubts = append(doubts, fmt.Sprintf("the API server has the validation and the wording of Kubernetes %s, not of %s, and rejects an object in %s, such as %s",
 			simulatedKubernetes, r.Kubernetes, finding.Plural(len(rejected), "failed test"), describeTest(rejected[0].Test, workDir)))
 	}
+	if len(r.Loops) > 0 {
+		doubts = append(doubts, "a controller that loops gets pauses between its passes")
+	}
 	if r.Ending == suite.Hung {
 		doubts = append(doubts, "virtual time advances only while every goroutine waits, so pass a longer --stuck if the suite really computes that long")
 	}

@@ -172,7 +172,7 @@ func (c *client) RoundTrip(original *http.Request) (*http.Response, error) {
 	}
 	if answer.Header[wire.HeaderChanged] != nil {
 		delete(answer.Header, wire.HeaderChanged)
-		c.server.loops.observeWrite(actor)
+		c.server.loops.observeWrite(original, actor)
 	}
 	answer.Request, answer.Status = original, strconv.Itoa(answer.StatusCode)+" "+answer.Status
 	return answer, nil

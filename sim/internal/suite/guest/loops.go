@@ -2,6 +2,7 @@ package guest
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
 	"time"
 	_ "unsafe" // for go:linkname
@@ -26,14 +27,28 @@ const (
 	// instantReconciles is how often a key may be reconciled at one instant. A real reconcile takes time, so a key that
 	// enqueues itself without a request does not keep a real test from going on.
 	instantReconciles = 20
+	// maxPause is the longest pause between two passes of a loop. Tests usually poll no faster.
+	maxPause = 250 * time.Millisecond
 )
 
-// loops finds the keys that a controller reconciles without end. Virtual time cannot skip such work, so a loop makes a
-// suite slow.
+// loops finds the keys that a controller reconciles without end. Virtual time cannot skip such work, so the worker pauses
+// between the passes of a loop while nothing else happens.
 type loops struct {
-	host       *host
-	working    map[uint64]*streak // by the goroutine that reconciles the key
-	testWrites int
+	host    *host
+	working map[uint64]*streak // by the goroutine that reconciles the key
+	// testWrote is the time of the last write of a test.
+	testWrote time.Time
+	pausing   []*queue
+}
+
+// A queue is what is known about one work queue.
+type queue struct {
+	name    string
+	streaks map[any]*streak
+	// waiting holds the enqueued keys that do not loop.
+	waiting map[any]bool
+	// resume is closed to end the pauses of the workers. It is nil if none has paused since.
+	resume chan struct{}
 }
 
 // A streak is the recent history of one key.
@@ -42,55 +57,63 @@ type streak struct {
 	key   any
 	// length counts the reconciles in a row, and instant those that took no time.
 	length, instant int
-	began, ended    time.Time
-	isActive        bool
-	isWoken         bool // an event has followed the last reconcile closely
-	testWrites      int  // loops.testWrites at the start of the last reconcile
-	counts          bool // a write of this reconcile lengthens the streak
+	// repeats counts those in a row whose first write went to path, and that created and deleted nothing. Any others may
+	// be steps of a long job.
+	repeats      int
+	path         string
+	began, ended time.Time
+	isActive     bool
+	isWoken      bool // an event has followed the last reconcile closely
+	counts       bool // a write of this reconcile lengthens the streak
 }
 
 func installLoops(h *host) *loops {
 	l := &loops{host: h, working: map[uint64]*streak{}}
-	onWorkQueue, onPriorityQueue = l.follow, l.follow
+	onWorkQueue = func(name string) func(string, any, time.Duration) {
+		q := &queue{name: name, streaks: map[any]*streak{}, waiting: map[any]bool{}}
+		return func(op string, key any, _ time.Duration) {
+			if goroutine() != 0 {
+				l.observe(q, op, key)
+			}
+		}
+	}
+	onPriorityQueue = onWorkQueue
 	return l
 }
 
-// follow returns the observer of a new work queue.
-func (l *loops) follow(queue string) func(string, any, time.Duration) {
-	streaks := map[any]*streak{}
-	return func(op string, key any, _ time.Duration) {
-		worker := goroutine()
-		if worker == 0 {
-			return
+func (l *loops) observe(q *queue, op string, key any) {
+	s := q.streaks[key]
+	if s == nil {
+		if len(q.streaks) > maxCached {
+			clear(q.streaks)
 		}
-		s := streaks[key]
-		switch {
-		case op == lockstep.QueueGet:
-			if s == nil {
-				if len(streaks) > maxCached {
-					clear(streaks)
-				}
-				s = &streak{queue: queue, key: key}
-				streaks[key] = s
-			}
-			l.working[worker] = s
-			s.begin(l.testWrites)
-		case s == nil:
-		case op == lockstep.QueueAdd:
-			s.isWoken = s.isWoken || s.isActive || time.Since(s.ended) < loopGap
-		case op == lockstep.QueueDone:
-			delete(l.working, worker)
-			s.isActive, s.ended = false, time.Now()
+		s = &streak{queue: q.name, key: key}
+		q.streaks[key] = s
+	}
+	switch op {
+	case lockstep.QueueAdd:
+		if s.isWoken = s.isWoken || s.isActive || time.Since(s.ended) < loopGap; s.repeats < loopLength {
+			q.waiting[key] = true
+			q.endPauses()
 		}
+	case lockstep.QueueGet:
+		delete(q.waiting, key)
+		l.working[goroutine()] = s
+		if s.begin(l.testWrote); s.counts && s.repeats >= loopLength && len(q.waiting) == 0 {
+			l.pause(q)
+		}
+	case lockstep.QueueDone:
+		delete(l.working, goroutine())
+		s.isActive, s.ended = false, time.Now()
 	}
 }
 
-func (s *streak) begin(testWrites int) {
+func (s *streak) begin(testWrote time.Time) {
 	if !s.isWoken && time.Since(s.ended) > loopGap {
-		s.length = 0
+		s.length, s.repeats = 0, 0
 	}
-	s.counts = s.isWoken && s.testWrites == testWrites
-	s.isActive, s.isWoken, s.testWrites = true, false, testWrites
+	s.counts = s.isWoken && testWrote.Before(s.began)
+	s.isActive, s.isWoken = true, false
 	if s.instant++; time.Since(s.began) > timerResolution/10 {
 		s.instant = 0
 	}
@@ -100,16 +123,44 @@ func (s *streak) begin(testWrites int) {
 	s.began = time.Now()
 }
 
+// pause blocks a worker, but only briefly if a test has just written, because the next passes may have work to do.
+func (l *loops) pause(q *queue) {
+	if q.resume == nil {
+		q.resume, l.pausing = make(chan struct{}), append(l.pausing, q)
+	}
+	select {
+	case <-q.resume:
+	case <-time.After(min(maxPause, time.Since(l.testWrote))):
+	}
+}
+
+func (q *queue) endPauses() {
+	if q.resume != nil {
+		close(q.resume)
+		q.resume = nil
+	}
+}
+
 // observeWrite is called on the goroutine whose request has changed an object.
-func (l *loops) observeWrite(actor string) {
+func (l *loops) observeWrite(r *http.Request, actor string) {
 	if actor == wire.ActorTest {
-		l.testWrites++
+		for _, q := range l.pausing {
+			q.endPauses()
+		}
+		l.testWrote, l.pausing = time.Now(), nil
 	}
 	s := l.working[goroutine()]
-	if s == nil || !s.counts {
+	if s == nil {
 		return
 	}
-	s.counts = false
+	if r.Method == http.MethodPost || r.Method == http.MethodDelete || s.counts && r.URL.Path != s.path {
+		s.repeats = 0
+	}
+	if !s.counts {
+		return
+	}
+	s.counts, s.path = false, r.URL.Path
+	s.repeats++
 	if s.length++; s.length == loopLength {
 		l.host.note(wire.Event{Loop: &wire.Loop{Queue: s.queue, Key: strings.TrimPrefix(fmt.Sprint(s.key), "/"), Place: ownPlace(callers())}})
 	}
