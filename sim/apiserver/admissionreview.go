@@ -105,8 +105,15 @@ func (s *Server) mutate(res *resource, object, meta map[string]any, old *Object,
 	if w.subresource == "" {
 		s.applyAdmissionDefaults(res, object)
 	}
+	entries := managedEntriesOf(object)
+	if w.managed { // the server has just computed them, and decoding them takes longer than the rest of a small object
+		object = with(object, "metadata", with(child(object, "metadata"), "managedFields", nil))
+	}
 	if changed, err = res.Rules.Code().Complete(object); err != nil {
 		return nil, nil, err
+	}
+	if w.managed {
+		setEntries(child(changed, "metadata"), entries)
 	}
 	r := s.newReview(res, meta, changed, old.contentOrNil(), w, w.options(old != nil))
 	for again := true; again; {

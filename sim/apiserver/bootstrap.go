@@ -55,9 +55,19 @@ func (s *Server) bootstrapStore(res *resource, st *store) {
 	} else if !res.custom {
 		own := slices.Clone(s.initialCatalog.bootstrapObjects(res, began, s.bare))
 		for i := range own {
-			st.objects = append(st.objects, &own[i])
+			st.objects = append(st.objects, s.withOwnUID(&own[i]))
 		}
 	}
+}
+
+// withOwnUID gives a bootstrap object of a bare server a UID from that server's seed. A suite may have several clusters,
+// and operators tell them apart by the UID of kube-system.
+func (s *Server) withOwnUID(o *Object) *Object {
+	if s.bare == nil {
+		return o
+	}
+	meta := with(o.meta(), "uid", s.uid("initial "+o.ref.Kind, o.key))
+	return &Object{res: o.res, ref: o.ref, key: o.key, version: o.version, content: with(o.content, "metadata", meta)}
 }
 
 // A bootstrapVariant holds the settings of a bare server on which its bootstrap objects depend. It is zero for

@@ -35,7 +35,7 @@ var harmlessFlags = []string{
 func isHarmless(name, value string) bool {
 	switch name {
 	case "allow-privileged":
-		return value == "" || value == "true"
+		return value == "" || strings.HasSuffix(value, "true") // the last of several values counts
 	case "enable-priority-and-fairness":
 		return value == "false"
 	case "feature-gates", "runtime-config":

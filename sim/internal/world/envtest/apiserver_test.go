@@ -38,7 +38,7 @@ func expect(tb testing.TB, got, part string) {
 }
 
 func TestServerReportsIgnoredFlags(t *testing.T) {
-	_, got := NewServer(strings.Fields(`--allow-privileged=true --v 5 --audit-log-path=- --secure-port=1 --authorization-mode=Node,RBAC
+	_, got := NewServer(strings.Fields(`--allow-privileged=true --allow-privileged=true --v 5 --audit-log-path=- --secure-port=1 --authorization-mode=Node,RBAC
 		--feature-gates=ConstrainedImpersonation=true,WatchList=false --feature-gates=Unknown=true --runtime-config=api/all=true
 		--enable-admission-plugins=Priority,AlwaysPullImages --disable-admission-plugins=CertificateSigning --service-cluster-ip-range=x`), apiserver.Options{})
 	want := strings.Fields(`--authorization-mode=Node --enable-admission-plugins=AlwaysPullImages --feature-gates=WatchList=false,Unknown=true
