@@ -118,6 +118,12 @@ func (b *builder) writeSuiteOverlay(overlay string, library map[string][]byte) e
 	if err := b.editDependencies(replace); err != nil {
 		return err
 	}
+	for _, e := range []dependencyEdit{serversEdit, environmentEdit} { // without these, a suite would use real servers
+		found := b.editedPackages[e.packagePath()]
+		if text, _ := os.ReadFile(filepath.Join(found.dir, filepath.Base(e.file))); e.filesFor(string(text)) == nil {
+			return fmt.Errorf("expected envtest as in %s 0.19 to 0.25, found another %s in version %s: use one of those versions, or list the package under realEnvtest in vmreplay.yaml", e.module, e.file, found.version)
+		}
+	}
 	return os.WriteFile(overlay, overlayJSON(replace), 0o600)
 }
 

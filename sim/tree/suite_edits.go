@@ -2,16 +2,14 @@ package tree
 
 // suiteEdits declare the hooks that package sim/internal/suite/guest sets in envtest and Ginkgo. While a hook is not set,
 // the library behaves as usual. The lines that they extend are the same from controller-runtime 0.19 to 0.25.
-var suiteEdits = []dependencyEdit{serversEdit, environmentEdit, portsEdit, certificatesEdit, crdFilesEdit, specsEdit}
+var suiteEdits = []dependencyEdit{serversEdit, environmentEdit, portsEdit, certificatesEdit, crdFilesEdit, specsEdit, leaksEdit}
 
 const controllerRuntime = "sigs.k8s.io/controller-runtime"
 
 // serversEdit replaces the processes of etcd and kube-apiserver.
 var serversEdit = dependencyEdit{
-	module:   controllerRuntime,
-	file:     "pkg/internal/testing/process/process.go",
-	without:  "envtest cannot use the simulated API server",
-	isMissed: true,
+	module: controllerRuntime,
+	file:   "pkg/internal/testing/process/process.go",
 	insertions: []insertion{
 		{after: "\ntype State struct {", text: " vmreplayStop func();"},
 		{after: "\nfunc (ps *State) CheckFlag(flag string) (bool, error) {", text: " if vmreplayStart != nil { return false, nil };"},
@@ -30,8 +28,6 @@ var vmreplayStart func(address url.URL, args []string) (stop func(), err error)
 var environmentEdit = dependencyEdit{
 	module:     controllerRuntime,
 	file:       "pkg/envtest/server.go",
-	without:    "its suites do not run in the simulation",
-	isMissed:   true,
 	insertions: []insertion{{after: "\nfunc (te *Environment) Start() (*rest.Config, error) {", text: " defer te.vmreplaySimulate()();"}},
 	added: `package envtest
 
@@ -39,6 +35,7 @@ import (
 	"reflect"
 	_ "` + libraryFolder + `/guest"
 
+	"sigs.k8s.io/controller-runtime/pkg/client/config"
 	"sigs.k8s.io/controller-runtime/pkg/internal/testing/controlplane"
 )
 
@@ -58,6 +55,8 @@ func (te *Environment) vmreplaySimulate() (afterStart func()) {
 	host := ""
 	if te.Config != nil {
 		host = te.Config.Host
+	} else if loaded, err := config.GetConfig(); err == nil {
+		host = loaded.Host
 	}
 	started := vmreplayExistingCluster(host)
 	if started == nil {
@@ -151,6 +150,21 @@ func (suite *Suite) vmreplayReport(state string) {
 	if r := &suite.currentSpecReport; vmreplayOnSpec != nil {
 		vmreplayOnSpec(r.LeafNodeType.String(), r.FullText(), r.LeafNodeLocation.String(), state)
 	}
+}
+`,
+}
+
+// leaksEdit keeps goleak from reporting the goroutines of the simulation.
+var leaksEdit = dependencyEdit{
+	module:     "go.uber.org/goleak",
+	file:       "options.go",
+	insertions: []insertion{{after: " *opts) filter(s stack.Stack) bool {", text: " if vmreplayOwns(s.Full()) { return true };"}},
+	added: `package goleak
+
+import "strings"
+
+func vmreplayOwns(stack string) bool {
+	return strings.Contains(stack, "created by vmreplay/") || strings.Contains(stack, "vmreplay/guest.Main(") || strings.Contains(stack, "vmreplay/lockstep.(*run).root(")
 }
 `,
 }

@@ -138,7 +138,7 @@ func TestTestRepeatsWithTheSeed(t *testing.T) {
 func TestTestUnderOtherCommands(t *testing.T) {
 	vmreplayTest(t, suiteFixture, "--", "make", "test", "PACKAGES=./features -run Makefile -count 2").expect(exitOK, `2 passed, 0 failed`)
 	vmreplayTest(t, suiteFixture, "--", "make", "test", "PACKAGES=./features -run Makefile -short").expect(exitOK, `0 passed, 0 failed, 1 skipped`)
-	vmreplayTest(t, suiteFixture, "--", "sh", "-c", "go test "+troubles+" -run Certificate || exit 9").expect(exitFailed, `0 passed, 1 failed`)
+	vmreplayTest(t, suiteFixture, "--", "sh", "-c", "go test "+troubles+" -run Certificate | cat").expect(exitFailed, `0 passed, 1 failed`, `although the command ended with exit code 0`)
 
 	// The go command changes the PATH of the programs that it starts. ginkgo leaves its binary in the package for a while.
 	dir := t.TempDir()
@@ -216,6 +216,8 @@ func TestTestLeavesTheUsersClusterAlone(t *testing.T) {
 	vmreplayTest(t, suiteFixture, troubles, "-run=ExistingCluster").with(env...).expect(exitOK, `1 passed`, `asks for an existing cluster and gets a simulated one`)
 	vmreplayTest(t, dir, "-vet=off", "./...").with(env...).expect(exitOK, `1 package of ordinary tests; on real envtest, as vmreplay.yaml says: operator.example/real/suite$`)
 	vmreplayTest(t, dir, "--", "go", "test", "-vet=off").with(env...).expect(exitOK, `^PASS`)
+	os.Remove(filepath.Join(dir, "vmreplay.yaml"))
+	vmreplayTest(t, dir, "./real/suite").with(env...).expect(exitBadInput, `expected envtest as in`)
 	if n := requests.Load(); n > 0 {
 		t.Errorf("the user's cluster has got %d requests", n)
 	}
@@ -228,7 +230,7 @@ func TestTestLeavesTheUsersClusterAlone(t *testing.T) {
 
 func TestTestExplainsFailures(t *testing.T) {
 	report := filepath.Join(t.TempDir(), "report")
-	_, notes := vmreplayTest(t, suiteFixture, troubles, "-skip", "Endings|Cluster|Certificate").with("REPORT_FILE="+report).expect(exitFailed,
+	_, notes := vmreplayTest(t, suiteFixture, troubles, "-skip", "Endings|Cluster|Certificate|Leftover").with("REPORT_FILE="+report).expect(exitFailed,
 		`1 passed, 2 failed`, `sensitive to timing: TestDoesNotWait passes with a slower test$`,
 		`may come from vmreplay: .*--enable-admission-plugins=AlwaysPullImages`, `wording of Kubernetes 1.37, not of 1.34, .* TestNeedsAnotherServer$`, `under realEnvtest`,
 		`"configmap" reconciles default/one in a loop.*`+troubleLine(t, "cluster_test.go", "loops here"))
@@ -238,6 +240,10 @@ func TestTestExplainsFailures(t *testing.T) {
 	if got := contentOf(t, report); !strings.Contains(got, "not found") {
 		t.Errorf("a control run has replaced the report of the failure with %q", got)
 	}
+}
+
+func TestTestWithLeftovers(t *testing.T) {
+	vmreplayTest(t, suiteFixture, troubles, "-run=Leftover").expect(exitOK, `2 passed`)
 }
 
 func TestTestStartsAtTheDate(t *testing.T) {
@@ -303,7 +309,7 @@ func TestTestRejectsBadInput(t *testing.T) {
 	for args, want := range map[string]string{
 		troubles + " -run=Nothing": `expected -run=Nothing to select a test`, troubles + " -run=WholeCluster/north": `to select a test`, "./lifetime -run=Nothing": `to select a test`,
 		troubles + " -run=Endings -ginkgo.focus=nothing": `expected -ginkgo.focus=nothing to select`, troubles + " --sede=2": `flag provided but not defined: -sede`,
-		troubles + " -bench=.": `would measure virtual time`, "./nowhere": `nowhere`,
+		troubles + " -bench=.": `would measure virtual time`, "./lifetime -skip=.": `to select a test`, "./nowhere": `nowhere`,
 	} {
 		vmreplayTest(t, suiteFixture, strings.Fields(args)...).expect(exitBadInput, want)
 	}

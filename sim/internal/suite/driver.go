@@ -45,6 +45,7 @@ type driver struct {
 	outer        *engine.Engine
 	environments []*environment // in the order of their starts
 	created      int
+	runner       *runner // nil unless the binary is one of several processes
 	// roles gains an entry for each program of an environment's fakes.
 	roles map[string]lockstep.Role
 	post  lockstep.Post
@@ -61,8 +62,8 @@ func newDriver(c *Case, roles map[string]lockstep.Role) *driver {
 	timeout, _ := time.ParseDuration(c.Args.Value("test.timeout")) // the binary reports a bad value
 	d.hasTimeout = timeout > 0
 	config := engine.Config{Call: d.handle, Local: func(_, _ string) bool { return true }}
-	if r := runnerOf(c.Args); r != nil {
-		config.Systems = r.serve
+	if d.runner = runnerOf(c.Args); d.runner != nil {
+		config.Systems = d.runner.serve
 	}
 	d.outer = newEngine(config)
 	d.outer.After(engine.Point{Process: wire.Process, Verb: engine.VerbStart}, 0, func() engine.Outcome {
@@ -137,6 +138,8 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 		d.lastChange, d.done = d.outer.Elapsed(), d.Control != nil && len(d.progress.awaited) == 0
 	case e.Server != nil:
 		return nil, d.changeServer(e.Server)
+	case e.Await != "":
+		return nil, d.runner.await(e.Await)
 	case e.Remark != nil:
 		d.progress.remark(*e.Remark)
 	case e.Loop != nil:

@@ -1,6 +1,7 @@
 package suite
 
 import (
+	"debug/buildinfo"
 	"encoding/json"
 	"hash/fnv"
 	"os"
@@ -56,6 +57,8 @@ func (c *Case) command() (*exec.Cmd, error) {
 // need real ports, which suites share on a system without namespaces. The range lies below that of ephemeral ports.
 func (c *Case) firstPort() int {
 	h := fnv.New32a()
-	h.Write([]byte(filepath.Base(c.Binary) + c.Args.Value("ginkgo.parallel.process")))
+	if info, err := buildinfo.ReadFile(c.Binary); err == nil {
+		h.Write([]byte(info.Path + c.Args.Value("ginkgo.parallel.process")))
+	}
 	return 20000 + int(h.Sum32()%10000)
 }

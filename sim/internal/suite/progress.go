@@ -67,7 +67,7 @@ func (p *progress) observe(change wire.Progress) {
 	}
 	p.count(a, change, began)
 	if i := slices.Index(p.awaited, a.Test); i >= 0 {
-		if p.awaited = slices.Delete(p.awaited, i, i+1); change.State == wire.Passed {
+		if p.awaited = slices.Delete(p.awaited, i, i+1); change.State == wire.Passed && !slices.Contains(p.awaited, a.Test) {
 			p.passed = append(p.passed, a.Test)
 		}
 	}

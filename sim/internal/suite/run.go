@@ -31,7 +31,7 @@ type Case struct {
 	Stdout, Stderr io.Writer
 	Timing         Timing
 	// Control, if not nil, makes this a control run. Such a run changes none of the user's files, and ends when these
-	// tests have ended.
+	// tests have ended, each as often as it is listed.
 	Control []wire.Test
 }
 

@@ -2,6 +2,7 @@ package suite
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -36,29 +37,38 @@ func runnerOf(args Args) *runner {
 	return &runner{address: address, client: &http.Client{Transport: &http.Transport{}}, next: process - 1, processes: total}
 }
 
-// A process that waits for another one polls. The runner does most of that polling in real time, or the wait would use up
-// the suite's timeout in virtual time. The engine's watchdog allows only a short wait for each request.
-const runnerPolls, runnerPollInterval = 50, 10 * time.Millisecond
+// counterPath is where a process asks for its next group of specs.
+const counterPath = "/counter"
+
+// await waits in real time until the command has an answer for a path. It gives up after half a second, because the engine's
+// watchdog allows no long call.
+func (r *runner) await(path string) error {
+	if path == counterPath {
+		return nil
+	}
+	for range 50 {
+		if r.serve(&engine.Request{Host: r.address, Method: http.MethodGet, Path: path}).Status != http.StatusTooEarly {
+			return nil
+		}
+		time.Sleep(10 * time.Millisecond)
+	}
+	return errors.New("another process is not ready")
+}
 
 func (r *runner) serve(request *engine.Request) *engine.Response {
 	switch {
 	case request.Host != r.address:
 		return &engine.Response{Refused: true}
-	case request.Path == "/counter":
+	case request.Path == counterPath:
 		index := r.next
 		r.next += r.processes
 		return &engine.Response{Status: http.StatusOK, Body: fmt.Appendf(nil, `{"Index":%d}`, index)}
 	}
-	for i := 0; ; i++ {
-		response, err := r.forward(request)
-		if err != nil {
-			return &engine.Response{Refused: true}
-		}
-		if response.Status != http.StatusTooEarly || i == runnerPolls {
-			return response
-		}
-		time.Sleep(runnerPollInterval)
+	response, err := r.forward(request)
+	if err != nil {
+		return &engine.Response{Refused: true}
 	}
+	return response
 }
 
 func (r *runner) forward(request *engine.Request) (*engine.Response, error) {

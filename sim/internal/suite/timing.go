@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -19,7 +20,7 @@ var envtestLatency = engine.Latency{Request: 1300 * time.Microsecond, Answer: ti
 
 // thinkingTime precedes each request of a controller. It is an estimate for the work queue and the reconciler's own code,
 // which take no virtual time. Without it, a controller's reaction to a write would always beat the test's next request.
-const thinkingTime = 300 * time.Microsecond
+const thinkingTime = 100 * time.Microsecond
 
 // A real kube-apiserver delays each create of a custom resource whose CRD is new, so that its other replicas can learn of the
 // CRD. Many suites start their manager within that delay.
@@ -50,12 +51,13 @@ func CheckTiming(ctx context.Context, t *testing.T, c Case, r *Result) {
 	if runnerOf(c.Args) != nil { // the ginkgo command would take the reports of a control run for the real ones
 		return
 	}
+	count, _ := strconv.Atoi(c.Args.Value("test.count")) // the binary has accepted it
 	c.Stdout, c.Stderr = io.Discard, io.Discard
 	for _, c.Timing = range []Timing{SlowTest, SlowController} {
 		c.Control = nil
 		for _, f := range r.Failures {
-			if f.PassesWith == Usual {
-				c.Control = append(c.Control, f.Test)
+			if f.PassesWith == Usual && !slices.Contains(c.Control, f.Test) {
+				c.Control = append(c.Control, slices.Repeat([]wire.Test{f.Test}, max(count, 1))...)
 			}
 		}
 		if c.Control == nil {

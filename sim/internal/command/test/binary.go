@@ -24,7 +24,7 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 		return 0, err
 	}
 	leaveShim(nil)
-	if err := provideAssets(); err != nil {
+	if err := cmp.Or(provideAssets(), forgetCluster()); err != nil {
 		return 0, err
 	}
 	limited := ctx
@@ -65,6 +65,20 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 
 // realTimeGrace keeps a short -timeout from depending on the machine's load. go test kills a binary a minute after its timeout.
 const realTimeGrace = 45 * time.Second
+
+// forgetCluster undoes what a Makefile may have exported, or written into the session's kubeconfig. On a system without
+// namespaces, a program that the suite starts could reach that cluster.
+func forgetCluster() error {
+	for _, name := range clusterVariables {
+		os.Unsetenv(name)
+	}
+	file, err := os.CreateTemp("", "kubeconfig")
+	if err != nil {
+		return err
+	}
+	_, err = file.WriteString(nowhere)
+	return cmp.Or(err, file.Close(), os.Setenv("KUBECONFIG", file.Name()))
+}
 
 // provideAssets sets KUBEBUILDER_ASSETS, without which some suites skip their tests. The servers there are never started.
 func provideAssets() error {

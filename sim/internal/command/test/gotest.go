@@ -23,7 +23,7 @@ const envInvocation = "VMREPLAY_TEST_INVOCATION"
 func (p *process) goTest(ctx context.Context, args []string) (code int, err error) {
 	var record invocation
 	defer func() {
-		record.Broken = record.Broken || err != nil
+		record.Broken, record.Failed = record.Broken || err != nil, code != 0
 		if unsaved := p.session.save(invocations, record); err == nil {
 			err = unsaved
 		}
@@ -35,6 +35,7 @@ func (p *process) goTest(ctx context.Context, args []string) (code int, err erro
 	}
 	s := classify(all, p.session.RealEnvtest)
 	record.Ordinary, record.OnRealEnvtest, record.RunsNothing = len(s.ordinary), s.onRealEnvtest, g.hasAny("c", "n", "list") || g.value("run") == "^$"
+	record.OtherSpecs = s.otherSpecs
 	plain, simulated := g, g
 	others := slices.Concat(s.ordinary, s.onRealEnvtest)
 	if len(s.suites) > 0 && len(others) > 0 { // otherwise the patterns stay, because they decide how go test prints

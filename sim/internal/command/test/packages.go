@@ -2,18 +2,20 @@ package test
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/links"
 )
 
-const envtestPackage = "sigs.k8s.io/controller-runtime/pkg/envtest"
+const envtestPackage, ginkgoPackage = "sigs.k8s.io/controller-runtime/pkg/envtest", "github.com/onsi/ginkgo/v2"
 
 // A listedPackage is an entry of go list -test.
 type listedPackage struct {
@@ -28,6 +30,8 @@ type selection struct {
 	// suites link envtest, and so do the packages in onRealEnvtest, which vmreplay.yaml keeps out of the simulation.
 	suites, onRealEnvtest []string
 	ordinary, untested    []string
+	// otherSpecs reports that a package outside the simulation uses Ginkgo.
+	otherSpecs bool
 }
 
 // list runs go list -test for the packages of a go test command.
@@ -57,7 +61,8 @@ func classify(all []listedPackage, realEnvtest []string) (s selection) {
 		if p.Match == nil || p.ForTest != "" {
 			continue
 		}
-		switch binary := slices.IndexFunc(all, func(b listedPackage) bool { return b.ImportPath == p.ImportPath+".test" }); {
+		binary := slices.IndexFunc(all, func(b listedPackage) bool { return b.ImportPath == p.ImportPath+".test" })
+		switch {
 		case binary < 0 && p.Error == nil:
 			s.untested = append(s.untested, p.ImportPath)
 		case binary < 0 || !slices.Contains(all[binary].Deps, envtestPackage):
@@ -66,7 +71,9 @@ func classify(all []listedPackage, realEnvtest []string) (s selection) {
 			s.onRealEnvtest = append(s.onRealEnvtest, p.ImportPath)
 		default:
 			s.suites = append(s.suites, p.ImportPath)
+			continue
 		}
+		s.otherSpecs = s.otherSpecs || binary >= 0 && slices.Contains(all[binary].Deps, ginkgoPackage)
 	}
 	return s
 }
@@ -83,16 +90,17 @@ func (p *process) compiles(ctx context.Context, g goArgs) bool {
 	return err == nil && !slices.ContainsFunc(all, func(l listedPackage) bool { return l.Error != nil || l.DepsErrors != nil })
 }
 
-// selectsAny reports whether -run may match a test of ordinary packages. It judges only the part of the pattern for
+// selectsAny reports whether -run and -skip may select a test of ordinary packages. It judges only their parts for
 // top-level tests.
 func (p *process) selectsAny(ctx context.Context, g goArgs) bool {
 	pattern, _, _ := strings.Cut(g.value("run"), "/")
-	if pattern == "" || strings.Contains(g.value("run")[len(pattern):], "|") {
+	skip, err := regexp.Compile(cmp.Or(g.value("skip"), "^$")) // a pattern with a slash matches no top-level name
+	if err != nil || strings.Contains(g.value("run")[len(pattern):], "|") {
 		return true
 	}
-	cmd := exec.CommandContext(ctx, "go", slices.Concat([]string{"test", "-list=" + pattern}, g.only(append([]string{"race", "trimpath", "vet"}, loadFlags...)...), g.packages)...)
+	cmd := exec.CommandContext(ctx, "go", slices.Concat([]string{"test", "-list=" + cmp.Or(pattern, ".")}, g.only(append([]string{"race", "trimpath", "vet"}, loadFlags...)...), g.packages)...)
 	cmd.Env = p.env
 	out, err := cmd.Output()
 	// Each name has a line of its own, and the go command's lines have tabs.
-	return err != nil || slices.ContainsFunc(strings.Split(string(out), "\n"), func(line string) bool { return len(strings.Fields(line)) == 1 })
+	return err != nil || slices.ContainsFunc(strings.Split(string(out), "\n"), func(line string) bool { return len(strings.Fields(line)) == 1 && !skip.MatchString(line) })
 }

@@ -22,7 +22,7 @@ type process struct {
 }
 
 // windDown is how long an interrupted command gets to print its output and remove its files.
-const windDown = 1500 * time.Millisecond
+const windDown = 4 * time.Second
 
 func (p *process) command(name string, args ...string) *exec.Cmd {
 	cmd := exec.Command(name, args...)

@@ -74,7 +74,7 @@ func Run(ctx context.Context, o Options) (code int, err error) {
 	if err := cmp.Or(err, unread); err != nil {
 		return 0, err
 	}
-	if len(sum.invocations)+len(sum.runs) == 0 && isOtherGoCommand(o.Command) {
+	if len(sum.invocations)+len(sum.runs) == 0 && !sum.interrupted && isOtherGoCommand(o.Command) {
 		return code, nil
 	}
 	return sum.print(o.Stderr), nil
@@ -123,7 +123,7 @@ contexts: [{name: vmreplay-has-no-cluster, context: {cluster: none, user: none}}
 `
 
 // clusterVariables lead a client to a cluster without a kubeconfig.
-var clusterVariables = []string{"KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT", "KUBERNETES_MASTER"}
+var clusterVariables = []string{"KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT", "KUBERNETES_MASTER", "HELM_KUBEAPISERVER"}
 
 // environment returns the variables of all commands in the session.
 func (s *session) environment(user []string) ([]string, error) {

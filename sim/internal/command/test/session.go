@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 )
@@ -38,7 +39,10 @@ type invocation struct {
 	// Ordinary counts the packages without envtest that have tests.
 	Ordinary      int
 	OnRealEnvtest []string
-	WithoutRace   bool
+	// OtherSpecs reports that one of those two kinds of packages uses Ginkgo.
+	OtherSpecs  bool
+	WithoutRace bool
+	Failed      bool
 	// Broken reports a build error or a bad flag.
 	Broken bool
 	// RunsNothing reports that the command only builds or lists tests.
@@ -93,7 +97,7 @@ func join(ctx context.Context) (*session, context.Context, error) {
 
 // save adds a record to a folder. A reader sees all of it or nothing.
 func (s *session) save(folder string, record any) error {
-	file, err := os.CreateTemp(s.dir, "record")
+	file, err := os.CreateTemp(s.dir, fmt.Sprintf("%020d-", time.Now().UnixNano()))
 	if err != nil {
 		return err
 	}
@@ -103,6 +107,7 @@ func (s *session) save(folder string, record any) error {
 	return os.Rename(file.Name(), filepath.Join(s.dir, folder, filepath.Base(file.Name())))
 }
 
+// load returns the records of a folder, in the order in which they were saved.
 func load[T any](s *session, folder string) ([]T, error) {
 	entries, err := os.ReadDir(filepath.Join(s.dir, folder))
 	records := make([]T, len(entries))

@@ -27,6 +27,8 @@ type summary struct {
 
 // print writes the summary and returns the exit code of vmreplay test.
 func (s *summary) print(w io.Writer) int {
+	all := s.total()
+	code, reason := s.verdict(all)
 	slices.SortFunc(s.runs, func(a, b binaryRun) int {
 		return cmp.Or(cmp.Compare(a.Package, b.Package), cmp.Compare(a.Hash, b.Hash))
 	})
@@ -38,11 +40,12 @@ func (s *summary) print(w io.Writer) int {
 			}
 		}
 	}
-	all := s.total()
 	if all.WithoutRace {
 		lines = append(lines, "the suites ran without -race, because the simulation orders their goroutines and would hide data races")
 	}
-	code, reason := s.verdict(all)
+	if filter := s.emptySpecFilter(); filter != nil && all.OtherSpecs {
+		lines = append(lines, strings.Join(filter, " ")+" selects no spec of any suite")
+	}
 	if !all.RunsNothing || len(s.runs) > 0 {
 		lines = append(lines, s.headline(all))
 	}
@@ -58,11 +61,12 @@ func (s *summary) print(w io.Writer) int {
 	return code
 }
 
-// total merges the invocations. A filter is empty only if no invocation has run a test.
+// total merges the invocations. A filter is empty only if no invocation has run a test. Failed is that of the
+// last invocation, which may have repeated the failed tests of the others.
 func (s *summary) total() invocation {
 	all := invocation{RunsNothing: true}
 	for _, i := range s.invocations {
-		all.Ordinary += i.Ordinary
+		all.Ordinary, all.OtherSpecs, all.Failed = all.Ordinary+i.Ordinary, all.OtherSpecs || i.OtherSpecs, i.Failed
 		all.OnRealEnvtest = append(all.OnRealEnvtest, i.OnRealEnvtest...)
 		all.WithoutRace, all.Broken, all.RunsNothing = all.WithoutRace || i.WithoutRace, all.Broken || i.Broken, all.RunsNothing && i.RunsNothing
 		if i.EmptyFilter != nil {
@@ -80,13 +84,13 @@ func (s *summary) total() invocation {
 func (s *summary) verdict(all invocation) (code int, reason string) {
 	anyRun := func(is func(binaryRun) bool) bool { return slices.ContainsFunc(s.runs, is) }
 	filter := all.EmptyFilter
-	if filter == nil && all.Ordinary+len(all.OnRealEnvtest) == 0 {
+	if filter == nil && !all.OtherSpecs {
 		filter = s.emptySpecFilter()
 	}
 	switch {
 	case s.interrupted:
 		return exitNoVerdict, "no verdict: interrupted"
-	case all.Broken && s.exitCode != 0:
+	case all.Broken:
 		return exitBadInput, "some tests did not run, because a package does not build or go test rejects an argument: see above"
 	case anyRun(rejectsFlags):
 		return exitBadInput, "a test binary rejects its flags: see above, and vmreplay test --help"
@@ -100,10 +104,23 @@ func (s *summary) verdict(all invocation) (code int, reason string) {
 		return exitFailed, ""
 	case filter != nil:
 		return exitBadInput, fmt.Sprintf("expected %s to select a test, found none: -list . names the tests, and -ginkgo.dry-run -ginkgo.v -v the specs", strings.Join(filter, " "))
-	case anyRun(func(r binaryRun) bool { return !r.Passed() }):
-		return exitPassed, "a suite failed, but the command ended with exit code 0"
+	case all.Failed || s.anySuiteEndsFailed():
+		return exitFailed, "a test failed, although the command ended with exit code 0"
 	}
 	return exitPassed, ""
+}
+
+// anySuiteEndsFailed reports whether the last run of some package has failed. gotestsum can repeat failed tests.
+func (s *summary) anySuiteEndsFailed() bool {
+	failed := map[string]bool{}
+	for _, r := range s.runs {
+		if key := r.Package + " " + r.Args.Value("ginkgo.parallel.process"); r.Passed() {
+			delete(failed, key)
+		} else {
+			failed[key] = true
+		}
+	}
+	return len(failed) > 0
 }
 
 // rejectsFlags reports whether a binary has ended as package flag ends it.
@@ -114,7 +131,7 @@ func rejectsFlags(r binaryRun) bool {
 // emptySpecFilter returns Ginkgo's filters, if they have selected no spec of any suite.
 func (s *summary) emptySpecFilter() (filter []string) {
 	for _, r := range s.runs {
-		if r.Counts.SelectedSpecs > 0 {
+		if r.Counts.SelectedSpecs > 0 || !r.Passed() {
 			return nil
 		}
 		for _, name := range []string{"focus", "skip", "focus-file", "skip-file", "label-filter"} {

@@ -24,8 +24,8 @@ var portsAreFree bool
 //go:linkname validityMargin sigs.k8s.io/controller-runtime/pkg/internal/testing/certs.vmreplayMargin
 var validityMargin time.Duration
 
-// existingClusterHook is called for an Environment that asks for an existing cluster, with the host of its Config if it has
-// one. Unless it returns nil, the Environment starts servers after all, and passes their kubeconfig to the result.
+// existingClusterHook is called for an Environment that asks for an existing cluster, with the address of that
+// cluster. Unless it returns nil, the Environment starts servers after all, and passes their kubeconfig to the result.
 //
 //go:linkname existingClusterHook sigs.k8s.io/controller-runtime/pkg/envtest.vmreplayExistingCluster
 var existingClusterHook func(host string) (started func(kubeconfig []byte))
@@ -57,6 +57,9 @@ func installEnvtest(h *host, l *loops, runner string) {
 			return nil
 		}
 		if runner != "" && r.URL.Host == runner {
+			// The wait for another process must take no virtual time, or the run would depend on the machine.
+			for r.Method == http.MethodGet && h.tell(wire.Event{Await: r.URL.Path}) != nil {
+			}
 			return h.Systems()
 		}
 		if s := c.serverAt(r.URL); s != nil {

@@ -1,8 +1,11 @@
 package guest
 
 import (
+	"bytes"
+	"maps"
 	"os"
 	"path/filepath"
+	"strconv"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -44,12 +47,13 @@ type programs struct {
 	waiting  []chan struct{}
 	// started holds the tick at which each running program started, by process ID.
 	started map[int]int
+	awaited map[int]bool
 	ticks   int
 	pacing  bool
 }
 
 func installPrograms(h *host, o *outside, b *bridge, progress func()) {
-	p := &programs{outside: o, bridge: b, progress: progress, started: map[int]int{}}
+	p := &programs{outside: o, bridge: b, progress: progress, started: map[int]int{}, awaited: map[int]bool{}}
 	guarded := startHook
 	startHook = func(path string, args []string, attr *syscall.ProcAttr, start starter) (int, error) {
 		if goroutine() == 0 {
@@ -101,6 +105,8 @@ func (p *programs) wait(pid int, wait func() (*os.ProcessState, error)) (state *
 	if _, runs := p.started[pid]; !runs {
 		return wait()
 	}
+	p.awaited[pid] = true
+	defer delete(p.awaited, pid)
 	var ended atomic.Bool
 	p.outside.begin(func() {
 		state, err = wait()
@@ -121,6 +127,7 @@ func (p *programs) pace() {
 		p.outside.do(func() { time.Sleep(timerResolution) })
 		if p.ticks++; p.ticks%100 == 0 {
 			p.progress()
+			maps.DeleteFunc(p.started, func(pid, _ int) bool { return !p.awaited[pid] && hasEnded(pid) })
 		}
 		p.bridge.accept()
 		p.wake()
@@ -139,4 +146,11 @@ func (p *programs) anyRunsLong() bool {
 		}
 	}
 	return false
+}
+
+// hasEnded reports whether a program that nobody waits for is a zombie. On macOS, a zombie has no process group.
+func hasEnded(pid int) bool {
+	_, err := syscall.Getpgid(pid)
+	status, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/stat") // only Linux has the file
+	return err != nil || bytes.Contains(status, []byte(") Z "))
 }

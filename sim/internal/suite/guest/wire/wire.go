@@ -63,6 +63,8 @@ type Event struct {
 	Remark   *Remark   `json:",omitempty"`
 	Loop     *Loop     `json:",omitempty"`
 	End      *End      `json:",omitempty"`
+	// Await is a path of Settings.Runner. The call fails for as long as a request for that path would come too early.
+	Await string `json:",omitempty"`
 }
 
 // A Test is a Go test, a Ginkgo spec, or a part of Ginkgo's set-up such as BeforeSuite.
