@@ -96,7 +96,7 @@ func suiteFiles(t *testing.T) (all string) {
 func TestTestStandsInForGoTest(t *testing.T) {
 	before, profile := suiteFiles(t), filepath.Join(t.TempDir(), "cover.out")
 	out, _ := vmreplayTest(t, suiteFixture, "-json", "./...", "-coverprofile", profile).expect(exitOK,
-		`2 suites in .*: 19 passed, 0 failed, 0 skipped; 1 package of ordinary tests$`, `./features: this run may not repeat, .*: cat, features.test$`)
+		`2 suites in .*: 20 passed, 0 failed, 0 skipped; 1 package of ordinary tests$`, `./features: this run may not repeat, .*: cat, features.test$`)
 	var passed []string
 	for line := range strings.Lines(out) {
 		var event struct{ Action, Test string }
@@ -114,6 +114,7 @@ func TestTestStandsInForGoTest(t *testing.T) {
 	if text := contentOf(t, profile); strings.Count(text, "mode:") != 1 || !regexp.MustCompile(`^mode: set\n.*lifetime.go.* 1\n(.*\n)*.*controller.go.* 1\n`).MatchString(text) {
 		t.Errorf("want one profile of the ordinary tests and the suites, got\n%s", text)
 	}
+	vmreplayTest(t, suiteFixture, "--", "go", "tool", "cover", "-func", profile).expect(exitOK, `Reconcile`)
 	if suiteFiles(t) != before {
 		t.Error("the command has changed the repository")
 	}
@@ -138,7 +139,10 @@ func TestTestRepeatsWithTheSeed(t *testing.T) {
 func TestTestUnderOtherCommands(t *testing.T) {
 	vmreplayTest(t, suiteFixture, "--", "make", "test", "PACKAGES=./features -run Makefile -count 2").expect(exitOK, `2 passed, 0 failed`)
 	vmreplayTest(t, suiteFixture, "--", "make", "test", "PACKAGES=./features -run Makefile -short").expect(exitOK, `0 passed, 0 failed, 1 skipped`)
-	vmreplayTest(t, suiteFixture, "--", "sh", "-c", "go test "+troubles+" -run Certificate | cat").expect(exitFailed, `0 passed, 1 failed`, `although the command ended with exit code 0`)
+	vmreplayTest(t, suiteFixture, "--", "sh", "-c", "go test "+troubles+" -run Certificate | cat; go test "+troubles+" -run Goroutine").
+		expect(exitFailed, `1 passed, 1 failed`, `although the command ended with exit code 0`)
+	again := "go test " + troubles + " -run AtFirst" // as gotestsum --rerun-fails does
+	vmreplayTest(t, suiteFixture, "--", "sh", "-c", again+" || "+again).with("REPORT_FILE="+filepath.Join(t.TempDir(), "report")).expect(exitOK, `1 passed, 1 failed`)
 
 	// The go command changes the PATH of the programs that it starts. ginkgo leaves its binary in the package for a while.
 	dir := t.TempDir()
@@ -231,7 +235,7 @@ func TestTestLeavesTheUsersClusterAlone(t *testing.T) {
 func TestTestExplainsFailures(t *testing.T) {
 	report := filepath.Join(t.TempDir(), "report")
 	_, notes := vmreplayTest(t, suiteFixture, troubles, "-skip", "Endings|Cluster|Certificate|Leftover").with("REPORT_FILE="+report).expect(exitFailed,
-		`1 passed, 2 failed`, `sensitive to timing: TestDoesNotWait passes with a slower test$`,
+		`1 passed, 3 failed`, `sensitive to timing: TestDoesNotWait passes if the requests of the test take longer$`, `TestFailsOnlyAtFirst passes when the run is repeated`,
 		`may come from vmreplay: .*--enable-admission-plugins=AlwaysPullImages`, `wording of Kubernetes 1.37, not of 1.34, .* TestNeedsAnotherServer$`, `under realEnvtest`,
 		`"configmap" reconciles default/one in a loop.*`+troubleLine(t, "cluster_test.go", "loops here"))
 	if strings.Count(notes, "timing") != 1 || strings.Count(notes, "in a loop") != 1 {

@@ -19,7 +19,7 @@ const (
 	// a long silence for a hang.
 	checkInterval = 10 * time.Second
 	// maxSilence is how long a suite without a -timeout may go on without starting or ending a test.
-	maxSilence = 24 * time.Hour
+	maxSilence = 3 * time.Hour
 )
 
 // newEngine returns an engine without limits, because only the suite decides when it has failed.
@@ -58,7 +58,7 @@ type driver struct {
 }
 
 func newDriver(c *Case, roles map[string]lockstep.Role) *driver {
-	d := &driver{Case: c, roles: roles, hash: fnv.New64a(), progress: progress{awaited: slices.Clone(c.Control)}}
+	d := &driver{Case: c, roles: roles, hash: fnv.New64a(), progress: progress{Result: Result{TopLevel: map[string]bool{}}, awaited: slices.Clone(c.Control)}}
 	timeout, _ := time.ParseDuration(c.Args.Value("test.timeout")) // the binary reports a bad value
 	d.hasTimeout = timeout > 0
 	config := engine.Config{Call: d.handle, Local: func(_, _ string) bool { return true }}

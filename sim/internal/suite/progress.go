@@ -23,12 +23,14 @@ type Failure struct {
 	// timings with which it fails too.
 	PassesWith Timing
 	FailsWith  []Timing
+	// PassesAgain reports that the test passes in a control run with the usual timing.
+	PassesAgain bool
 }
 
 // maxRemarks bounds the remarks of one kind, whose subjects may be generated names.
 const maxRemarks = 8
 
-// progress collects the events of a test binary into a Result. Its size does not grow with the tests that pass.
+// progress collects the events of a test binary into a Result. Its size does not grow with the specs and subtests that pass.
 type progress struct {
 	Result
 	active []*activeTest
@@ -66,6 +68,9 @@ func (p *progress) observe(change wire.Progress) {
 		}
 	}
 	p.count(a, change, began)
+	if a.Kind == wire.GoTest && !strings.Contains(a.Name, "/") && change.State != wire.Skipped {
+		p.TopLevel[a.Name] = p.TopLevel[a.Name] || change.State == wire.Failed
+	}
 	if i := slices.Index(p.awaited, a.Test); i >= 0 {
 		if p.awaited = slices.Delete(p.awaited, i, i+1); change.State == wire.Passed && !slices.Contains(p.awaited, a.Test) {
 			p.passed = append(p.passed, a.Test)

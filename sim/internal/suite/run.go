@@ -47,6 +47,8 @@ type Result struct {
 	Places     []string
 	Counts     Counts
 	Failures   []Failure
+	// TopLevel says for each top-level Go test that was not skipped whether it has failed.
+	TopLevel map[string]bool
 	// Remarks are in the order of their first occurrences.
 	Remarks []wire.Remark
 	Loops   []wire.Loop

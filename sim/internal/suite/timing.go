@@ -51,31 +51,45 @@ func CheckTiming(ctx context.Context, t *testing.T, c Case, r *Result) {
 	if runnerOf(c.Args) != nil { // the ginkgo command would take the reports of a control run for the real ones
 		return
 	}
-	count, _ := strconv.Atoi(c.Args.Value("test.count")) // the binary has accepted it
-	c.Stdout, c.Stderr = io.Discard, io.Discard
 	for _, c.Timing = range []Timing{SlowTest, SlowController} {
-		c.Control = nil
-		for _, f := range r.Failures {
-			if f.PassesWith == Usual && !slices.Contains(c.Control, f.Test) {
-				c.Control = append(c.Control, slices.Repeat([]wire.Test{f.Test}, max(count, 1))...)
-			}
-		}
-		if c.Control == nil {
-			return
-		}
-		limited, cancel := context.WithTimeout(ctx, controlLimit)
-		control, err := Run(limited, t, c)
-		cancel()
-		if err != nil {
-			return
-		}
-		for i := range r.Failures {
-			f := &r.Failures[i]
-			if slices.ContainsFunc(control.Failures, func(again Failure) bool { return again.Test == f.Test }) {
-				f.FailsWith = append(f.FailsWith, c.Timing)
-			} else if slices.Contains(control.passed, f.Test) {
+		control(ctx, t, c, r.Failures, func(f *Failure) bool { return f.PassesWith == Usual }, func(f *Failure, passes bool) {
+			if passes {
 				f.PassesWith = c.Timing
+			} else {
+				f.FailsWith = append(f.FailsWith, c.Timing)
 			}
+		})
+	}
+	c.Timing = Usual // the failed run may have left a file with which any run passes
+	control(ctx, t, c, r.Failures, func(f *Failure) bool { return f.PassesWith != Usual }, func(f *Failure, passes bool) {
+		if passes {
+			f.PassesWith, f.PassesAgain = Usual, true
+		}
+	})
+}
+
+// control makes a control run for the selected failures, and calls record for each one that the run reaches.
+func control(ctx context.Context, t *testing.T, c Case, failures []Failure, selects func(*Failure) bool, record func(f *Failure, passes bool)) {
+	count, _ := strconv.Atoi(c.Args.Value("test.count")) // the binary has accepted it
+	for _, f := range failures {
+		if selects(&f) && !slices.Contains(c.Control, f.Test) {
+			c.Control = append(c.Control, slices.Repeat([]wire.Test{f.Test}, max(count, 1))...)
+		}
+	}
+	if c.Control == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, controlLimit)
+	defer cancel()
+	c.Stdout, c.Stderr = io.Discard, io.Discard
+	r, err := Run(ctx, t, c)
+	if err != nil {
+		return
+	}
+	for i, f := range failures {
+		fails := slices.ContainsFunc(r.Failures, func(again Failure) bool { return again.Test == f.Test })
+		if selects(&f) && (fails || slices.Contains(r.passed, f.Test)) {
+			record(&failures[i], !fails)
 		}
 	}
 }

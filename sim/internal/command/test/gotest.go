@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -35,9 +34,9 @@ func (p *process) goTest(ctx context.Context, args []string) (code int, err erro
 	}
 	s := classify(all, p.session.RealEnvtest)
 	record.Ordinary, record.OnRealEnvtest, record.RunsNothing = len(s.ordinary), s.onRealEnvtest, g.hasAny("c", "n", "list") || g.value("run") == "^$"
-	record.OtherSpecs = s.otherSpecs
+	record.OtherSpecs, record.MayRepeat = s.otherSpecs, g.hasAny("run")
 	plain, simulated := g, g
-	others := slices.Concat(s.ordinary, s.onRealEnvtest)
+	others := slices.Concat(s.ordinary, s.onRealEnvtest, s.broken)
 	if len(s.suites) > 0 && len(others) > 0 { // otherwise the patterns stay, because they decide how go test prints
 		plain.packages, simulated.packages = others, slices.Concat(s.suites, s.untested)
 	}
@@ -95,8 +94,7 @@ func (p *process) testSuites(ctx context.Context, g goArgs, s selection, record 
 		return 0, err
 	}
 	defer done()
-	saved, _ := exec.CommandContext(ctx, "go", "env", "GOFLAGS").Output() // tree.GoTest has reported any error
-	effective := goArgs{flags: slices.Concat(parseGoArgs(strings.Fields(string(saved))).flags, g.flags)}
+	effective := goArgs{flags: slices.Concat(parseGoArgs(strings.Fields(goEnv(ctx, "GOFLAGS"))).flags, g.flags)}
 	flags := g.except(append([]string{"race", "vet"}, loadFlags...)...)
 	// In the simulation one goroutine runs at a time, and the engine orders them all, which would hide most data races.
 	if record.WithoutRace = effective.hasAny("race"); record.WithoutRace {

@@ -21,7 +21,9 @@ func (r *binaryRun) notes(workDir string) (notes []string) {
 	unchecked := 0
 	for _, f := range r.Failures {
 		if f.PassesWith != suite.Usual {
-			add("sensitive to timing: %s passes with a slower %s", describeTest(f.Test, workDir), f.PassesWith)
+			add("sensitive to timing: %s passes if the requests of the %s take longer", describeTest(f.Test, workDir), f.PassesWith)
+		} else if f.PassesAgain {
+			add("%s passes when the run is repeated, so it depends on something outside the simulation, such as a file", describeTest(f.Test, workDir))
 		} else if len(f.FailsWith) < 2 {
 			unchecked++
 		}

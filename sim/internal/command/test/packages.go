@@ -30,6 +30,8 @@ type selection struct {
 	// suites link envtest, and so do the packages in onRealEnvtest, which vmreplay.yaml keeps out of the simulation.
 	suites, onRealEnvtest []string
 	ordinary, untested    []string
+	// broken packages cannot be loaded. go test says why.
+	broken []string
 	// otherSpecs reports that a package outside the simulation uses Ginkgo.
 	otherSpecs bool
 }
@@ -65,7 +67,9 @@ func classify(all []listedPackage, realEnvtest []string) (s selection) {
 		switch {
 		case binary < 0 && p.Error == nil:
 			s.untested = append(s.untested, p.ImportPath)
-		case binary < 0 || !slices.Contains(all[binary].Deps, envtestPackage):
+		case binary < 0:
+			s.broken = append(s.broken, p.ImportPath)
+		case !slices.Contains(all[binary].Deps, envtestPackage):
 			s.ordinary = append(s.ordinary, p.ImportPath)
 		case slices.ContainsFunc(realEnvtest, func(pattern string) bool { return matchesFolder(pattern, p.Dir) }):
 			s.onRealEnvtest = append(s.onRealEnvtest, p.ImportPath)

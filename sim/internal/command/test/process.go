@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
@@ -58,4 +59,10 @@ func (p *process) wait(ctx context.Context, cmd *exec.Cmd) (int, error) {
 		<-ended
 	}
 	return 0, ctx.Err()
+}
+
+// goEnv returns a variable of the go command, for a caller that has seen that command work.
+func goEnv(ctx context.Context, name string) string {
+	value, _ := exec.CommandContext(ctx, "go", "env", name).Output()
+	return strings.TrimSpace(string(value))
 }

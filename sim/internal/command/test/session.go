@@ -43,6 +43,8 @@ type invocation struct {
 	OtherSpecs  bool
 	WithoutRace bool
 	Failed      bool
+	// MayRepeat reports that the command has -run, so it may be repeating the failed tests of an earlier one.
+	MayRepeat bool
 	// Broken reports a build error or a bad flag.
 	Broken bool
 	// RunsNothing reports that the command only builds or lists tests.

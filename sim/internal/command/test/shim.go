@@ -83,6 +83,7 @@ func Go(ctx context.Context, args, env []string, streams Streams) (int, error) {
 		args = append([]string{"-exec='" + s.withShim() + "'"}, args...)
 	case "tool":
 		if path, rest := p.findTool(ctx, args); path != "" {
+			p.env = append(p.env, "GOROOT="+goEnv(ctx, "GOROOT")) // as go tool does
 			return p.wait(ctx, p.command(s.withShim(), append([]string{path}, rest...)...))
 		}
 	}

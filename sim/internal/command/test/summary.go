@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"hash/fnv"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -61,12 +62,11 @@ func (s *summary) print(w io.Writer) int {
 	return code
 }
 
-// total merges the invocations. A filter is empty only if no invocation has run a test. Failed is that of the
-// last invocation, which may have repeated the failed tests of the others.
+// total merges the invocations. A filter is empty only if no invocation has run a test.
 func (s *summary) total() invocation {
 	all := invocation{RunsNothing: true}
 	for _, i := range s.invocations {
-		all.Ordinary, all.OtherSpecs, all.Failed = all.Ordinary+i.Ordinary, all.OtherSpecs || i.OtherSpecs, i.Failed
+		all.Ordinary, all.OtherSpecs, all.Failed = all.Ordinary+i.Ordinary, all.OtherSpecs || i.OtherSpecs, i.Failed || all.Failed && !i.MayRepeat
 		all.OnRealEnvtest = append(all.OnRealEnvtest, i.OnRealEnvtest...)
 		all.WithoutRace, all.Broken, all.RunsNothing = all.WithoutRace || i.WithoutRace, all.Broken || i.Broken, all.RunsNothing && i.RunsNothing
 		if i.EmptyFilter != nil {
@@ -93,7 +93,7 @@ func (s *summary) verdict(all invocation) (code int, reason string) {
 	case all.Broken:
 		return exitBadInput, "some tests did not run, because a package does not build or go test rejects an argument: see above"
 	case anyRun(rejectsFlags):
-		return exitBadInput, "a test binary rejects its flags: see above, and vmreplay test --help"
+		return exitBadInput, "a test binary rejects its flags: see above, and write those of vmreplay with two dashes, as in --seed"
 	case anyRun(func(r binaryRun) bool { return !r.HasVerdict() }):
 		return exitNoVerdict, "no verdict: a suite did not run to its end"
 	case len(s.invocations)+len(s.runs) == 0 && s.exitCode != 0:
@@ -110,17 +110,18 @@ func (s *summary) verdict(all invocation) (code int, reason string) {
 	return exitPassed, ""
 }
 
-// anySuiteEndsFailed reports whether the last run of some package has failed. gotestsum can repeat failed tests.
+// anySuiteEndsFailed reports whether a suite has failed, other than in tests that have passed later. gotestsum repeats those.
 func (s *summary) anySuiteEndsFailed() bool {
-	failed := map[string]bool{}
+	failed := map[[3]string]bool{}
 	for _, r := range s.runs {
-		if key := r.Package + " " + r.Args.Value("ginkgo.parallel.process"); r.Passed() {
-			delete(failed, key)
-		} else {
-			failed[key] = true
+		if !r.Passed() && (r.Ending != suite.Finished || len(r.Failures) == 0) {
+			return true
+		}
+		for name, hasFailed := range r.TopLevel {
+			failed[[3]string{r.Package, r.Args.Value("ginkgo.parallel.process"), name}] = hasFailed
 		}
 	}
-	return len(failed) > 0
+	return slices.Contains(slices.Collect(maps.Values(failed)), true)
 }
 
 // rejectsFlags reports whether a binary has ended as package flag ends it.
