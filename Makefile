@@ -220,7 +220,7 @@ bench-try: build ## measure the CPU time and memory of try beside an earlier com
 	$(GO) run ./hack/trybench -before '$(BEFORE)'
 
 .PHONY: bench-conformance
-bench-conformance: servers ## measure how much faster a scenario runs in the simulation than on a real server
+bench-conformance: servers ## measure how much faster a scenario and a suite run in the simulation than on a real server
 	$(SERVERS) $(GO) test $(CONFORMANCE) -run '^$$' -bench SpeedRatio -benchtime 1x
 
 .PHONY: fuzz

@@ -9,24 +9,55 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 )
+
+// inSuiteFixture runs a command in fixtures/suite, and returns its output and how long it took.
+func inSuiteFixture(tb testing.TB, folder string, command ...string) (string, time.Duration) {
+	tb.Helper()
+	cmd := exec.Command(command[0], command[1:]...)
+	cmd.Dir = filepath.Join("../../fixtures/suite", folder)
+	cmd.Env = append(cmd.Environ(), "KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=2m", "KUBEBUILDER_CONTROLPLANE_STOP_TIMEOUT=1m")
+	began := time.Now()
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		tb.Fatalf("%q: %v\n%s", command, err, out)
+	}
+	return string(out), time.Since(began)
+}
+
+// ownRequirements returns the flag that gives the fixture the libraries of vmreplay, which are compiled already.
+func ownRequirements(tb testing.TB) string {
+	dir := tb.TempDir()
+	for _, name := range []string{"go.mod", "go.sum"} {
+		text, err := os.ReadFile(filepath.Join("../..", name))
+		if err != nil {
+			tb.Fatal(err)
+		}
+		os.WriteFile(filepath.Join(dir, name), bytes.Replace(text, []byte("module github.com/vmreplay/vmreplay"), []byte("module example.com/suite"), 1), 0o600)
+	}
+	return "-modfile=" + filepath.Join(dir, "go.mod")
+}
 
 // The suites with which sim/cmd/vmreplay tests `vmreplay test` also pass under plain go test on real envtest.
 func TestSuiteFixtureOnRealEnvtest(t *testing.T) {
 	t.Parallel()
-	// With vmreplay's own requirements, the libraries are compiled already.
-	dir := t.TempDir()
-	for _, name := range []string{"go.mod", "go.sum"} {
-		text, err := os.ReadFile(filepath.Join("../..", name))
-		if err != nil {
-			t.Fatal(err)
-		}
-		os.WriteFile(filepath.Join(dir, name), bytes.Replace(text, []byte("module github.com/vmreplay/vmreplay"), []byte("module example.com/suite"), 1), 0o600)
+	out, _ := inSuiteFixture(t, ".", "go", "test", ownRequirements(t), "-vet=off", "-ldflags=-s -w", "-count=1", "./controller", "./features")
+	if strings.Count(out, "ok  \t") != 2 {
+		t.Errorf("want two packages to pass, got\n%s", out)
 	}
-	cmd := exec.Command("go", "test", "-modfile="+filepath.Join(dir, "go.mod"), "-vet=off", "-ldflags=-s -w", "-count=1", "./controller", "./features")
-	cmd.Dir = "../../fixtures/suite"
-	cmd.Env = append(cmd.Environ(), "KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=2m", "KUBEBUILDER_CONTROLPLANE_STOP_TIMEOUT=1m")
-	if out, err := cmd.CombinedOutput(); err != nil || strings.Count(string(out), "ok  \t") != 2 {
-		t.Errorf("%v\n%s", err, out)
+}
+
+// BenchmarkSuiteSpeedRatio runs the fixture's Ginkgo suite on real envtest and in the simulation, without the builds.
+func BenchmarkSuiteSpeedRatio(b *testing.B) {
+	dir := b.TempDir()
+	vmreplay, plain, patched := filepath.Join(dir, "vmreplay"), filepath.Join(dir, "plain.test"), filepath.Join(dir, "patched.test")
+	inSuiteFixture(b, "../..", "go", "build", "-ldflags=-s -w", "-o", vmreplay, "./sim/cmd/vmreplay")
+	inSuiteFixture(b, "controller", "go", "test", ownRequirements(b), "-vet=off", "-c", "-o", plain)
+	inSuiteFixture(b, "controller", vmreplay, "test", "-c", "-o", patched)
+	for b.Loop() {
+		_, onEnvtest := inSuiteFixture(b, "controller", plain)
+		_, simulated := inSuiteFixture(b, "controller", vmreplay, "test", "--", patched)
+		b.ReportMetric(float64(onEnvtest)/float64(simulated), "times-faster")
 	}
 }
