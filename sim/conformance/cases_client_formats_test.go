@@ -59,6 +59,15 @@ var discoveryCases = []testCase{
 		mapping, err = mapper.RESTMapping(schema.GroupKind{Kind: "Node"})
 		c.noteResult(mapping.Scope.Name(), err)
 	}),
+	throughClients("OpenAPI of values with several types", func(c *clients) {
+		v3 := need(openapi3.NewRoot(c.discovery.OpenAPIV3()).GVSpec(schema.GroupVersion{Version: "v1"}))(c.caseRun)
+		for _, d := range need(c.discovery.OpenAPISchema())(c.caseRun).Definitions.AdditionalProperties {
+			if strings.HasSuffix(d.Name, ".IntOrString") || strings.HasSuffix(d.Name, ".Quantity") {
+				s := v3.Components.Schemas[d.Name]
+				c.noteResult(map[string]any{"v2": d.Value.GetType().GetValue(), "type": s.Type, "oneOf": s.OneOf, "format": s.Format}, nil)
+			}
+		}
+	}),
 	throughClients("OpenAPI v3", func(c *clients) {
 		root := openapi3.NewRoot(c.discovery.OpenAPIV3())
 		c.noteResult(root.GroupVersions())

@@ -133,6 +133,9 @@ func vmreplayDecodeCRD(document []byte, crd interface{}, decode func() error) er
 }
 
 // specsEdit makes Ginkgo report which spec runs, and how it has ended.
+//
+// With SynchronizedBeforeSuite, the processes of ginkgo -p usually share one Environment, which separate simulations cannot.
+// The first process then runs all specs, and has the time of all processes.
 var specsEdit = dependencyEdit{
 	module:   "github.com/onsi/ginkgo/v2",
 	file:     "internal/suite.go",
@@ -141,10 +144,33 @@ var specsEdit = dependencyEdit{
 	insertions: []insertion{
 		{after: "\nfunc (suite *Suite) runNode(node Node, specDeadline time.Time, text string) (types.SpecState, types.Failure) {", text: ` suite.vmreplayReport("");`},
 		{after: "\nfunc (suite *Suite) processCurrentSpecReport() {", text: " suite.vmreplayReport(suite.currentSpecReport.State.String());"},
+		{after: "\nfunc (suite *Suite) runBeforeSuite(numSpecsThatWillBeRun int) {", text: " if suite.vmreplayShare(); suite.vmreplayIdles() { return };"},
+		{after: "\nfunc (suite *Suite) runAfterSuiteCleanup(numSpecsThatWillBeRun int) {", text: " if suite.vmreplayIdles() { return };"},
 	},
 	added: `package internal
 
+import (
+	"time"
+
+	"github.com/onsi/ginkgo/v2/types"
+)
+
 var vmreplayOnSpec func(nodeType, text, place, state string)
+
+var vmreplayOnSharing func()
+
+func (suite *Suite) vmreplayShares() bool {
+	return vmreplayOnSharing != nil && suite.isRunningInParallel() && !suite.suiteNodes.FirstNodeWithType(types.NodeTypeSynchronizedBeforeSuite).IsZero()
+}
+
+func (suite *Suite) vmreplayIdles() bool { return suite.vmreplayShares() && suite.config.ParallelProcess > 1 }
+
+func (suite *Suite) vmreplayShare() {
+	if suite.vmreplayShares() {
+		vmreplayOnSharing()
+		suite.deadline = suite.deadline.Add(suite.config.Timeout * time.Duration(suite.config.ParallelTotal-1))
+	}
+}
 
 func (suite *Suite) vmreplayReport(state string) {
 	if r := &suite.currentSpecReport; vmreplayOnSpec != nil {

@@ -29,6 +29,9 @@ func Swagger(documents map[string][]byte) (text, binary []byte, err error) {
 			return nil, nil, fmt.Errorf("%s: %w", path, err)
 		}
 		for name, schema := range document.Components.Schemas {
+			if schema["oneOf"] != nil && schema["type"] == nil { // in v2, an IntOrString or a Quantity is a string
+				schema["type"] = "string"
+			}
 			definitions[name] = toV2Schema(schema)
 		}
 		for path, methods := range document.Paths {

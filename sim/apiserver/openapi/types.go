@@ -18,6 +18,7 @@ type schemas object
 type (
 	namer      interface{ OpenAPIModelName() string }
 	documenter interface{ SwaggerDoc() map[string]string }
+	union      interface{ OpenAPIV3OneOfTypes() []string }
 	scalar     interface {
 		OpenAPISchemaType() []string
 		OpenAPISchemaFormat() string
@@ -58,7 +59,13 @@ func (s schemas) define(name string, t reflect.Type) {
 	s[name] = object{} // a placeholder that ends the recursion for recursive types
 	if as, ok := reflect.Zero(t).Interface().(scalar); ok {
 		found := object{}
-		if types := as.OpenAPISchemaType(); len(types) > 0 { // without a type, any value is valid
+		if several, ok := as.(union); ok { // an IntOrString or a Quantity
+			var types []any
+			for _, name := range several.OpenAPIV3OneOfTypes() {
+				types = append(types, object{"type": name})
+			}
+			found["oneOf"] = types
+		} else if types := as.OpenAPISchemaType(); len(types) > 0 { // without a type, any value is valid
 			found["type"] = types[0]
 		}
 		if format := as.OpenAPISchemaFormat(); format != "" {

@@ -157,6 +157,11 @@ func TestTestUnderOtherCommands(t *testing.T) {
 		t.Errorf("two parallel runs differ: %q", summaries)
 	}
 
+	// Only the first process gets a client here.
+	setUp := contentOf(t, filepath.Join(dir, "controller/suite_test.go"))
+	write(t, dir, map[string]string{"controller/suite_test.go": strings.NewReplacer("= BeforeSuite(", "= SynchronizedBeforeSuite(", "\n})\n", "\n}, func() {})\n").Replace(setUp)})
+	vmreplayTest(t, dir, "--", "go", "tool", "ginkgo", "--procs=2", "--timeout=50s", "--no-color", "./controller").expect(exitOK, `Ran 5 of 5 Specs`, `one process ran all specs`)
+
 	vmreplayTest(t, suiteFixture, "--", "true").expect(exitInconclusive, `expected the command to run go test`)
 	if _, summary := vmreplayTest(t, suiteFixture, "--", "go", "list", "./api").expect(exitOK, `^example.com/suite/api$`); summary != "" {
 		t.Errorf("an editor's go list prints %q", summary)

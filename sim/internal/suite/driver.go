@@ -141,7 +141,9 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 	case e.Await != "":
 		return nil, d.runner.await(e.Await)
 	case e.Remark != nil:
-		d.progress.remark(*e.Remark)
+		if d.progress.remark(*e.Remark); e.Remark.Kind == wire.SharedSetUp && d.runner != nil {
+			d.runner.leaveAllToFirst()
+		}
 	case e.Loop != nil:
 		d.progress.loop(*e.Loop)
 	case e.End != nil && d.progress.end == nil:

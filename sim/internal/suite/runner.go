@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net/http"
 	"strconv"
 	"strings"
@@ -35,6 +36,13 @@ func runnerOf(args Args) *runner {
 		return nil
 	}
 	return &runner{address: address, client: &http.Client{Transport: &http.Transport{}}, next: process - 1, processes: total}
+}
+
+// leaveAllToFirst gives all specs to the first process. It must precede that process's first spec.
+func (r *runner) leaveAllToFirst() {
+	if r.processes = 1; r.next > 0 {
+		r.next = math.MaxInt32
+	}
 }
 
 // counterPath is where a process asks for its next group of specs.

@@ -43,6 +43,9 @@ func (r *binaryRun) notes(workDir string) (notes []string) {
 	if suite.Subjects(r.Remarks, wire.ExistingCluster) != nil {
 		add("the suite asks for an existing cluster and gets a simulated one, which has nodes and controllers only with --fakes cluster")
 	}
+	if suite.Subjects(r.Remarks, wire.SharedSetUp) != nil {
+		add("one process ran all specs, because separate simulations cannot share what SynchronizedBeforeSuite starts")
+	}
 	if flags := listed(r.Remarks, wire.IgnoredFlag); flags != "" {
 		add("the simulated API server ignores %s", flags)
 	}
@@ -81,9 +84,6 @@ func (r *binaryRun) doubts(workDir string) (doubts []string) {
 		if subjects := listed(d.among, d.kind); subjects != "" {
 			doubts = append(doubts, fmt.Sprintf(d.format, subjects))
 		}
-	}
-	if process := r.Args.Value("ginkgo.parallel.process"); process != "" && process != "1" && listed(remarks, wire.NoNetwork) != "" {
-		doubts = append(doubts, "the processes of ginkgo -p cannot share one Environment, so run such a suite without -p")
 	}
 	rejected := slices.DeleteFunc(slices.Clone(r.Failures), func(f suite.Failure) bool { return listed(f.Remarks, wire.Rejected) == "" })
 	if len(rejected) > 0 && r.Kubernetes != "" {

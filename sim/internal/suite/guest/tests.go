@@ -29,6 +29,9 @@ var exitHook func(code int)
 //go:linkname specHook github.com/onsi/ginkgo/v2/internal.vmreplayOnSpec
 var specHook func(nodeType, text, place, state string)
 
+//go:linkname sharingHook github.com/onsi/ginkgo/v2/internal.vmreplayOnSharing
+var sharingHook func()
+
 // installTests reports the progress of tests and specs, and the end of the process.
 func installTests(h *host, beforeExit func()) {
 	testHook = func(t *testing.T, change int) {
@@ -45,6 +48,7 @@ func installTests(h *host, beforeExit func()) {
 			h.note(wire.Event{Progress: &spec})
 		}
 	}
+	sharingHook = func() { h.remark(wire.SharedSetUp, "") }
 	timeoutHook = func() { h.note(wire.Event{End: &wire.End{TimedOut: true, Places: waitingTests()}}) }
 	exitHook = func(int) {
 		end := &wire.End{}

@@ -24,10 +24,10 @@ func NewServer(args []string, o apiserver.Options) (s *apiserver.Server, ignored
 	return apiserver.NewBare(o, f)
 }
 
-// harmlessFlags concern only how a real server listens, stores and logs. A name that ends in a dash is a prefix.
+// harmlessFlags concern only how a real server listens, stores, logs and sheds load. A name that ends in a dash is a prefix.
 var harmlessFlags = []string{
 	"advertise-address", "alsologtostderr", "audit-", "bind-address", "cert-dir", "client-ca-file", "contention-profiling", "etcd-",
-	"insecure-", "log-", "logging-format", "logtostderr", "profiling", "secure-port", "service-account-key-file",
+	"insecure-", "log-", "logging-format", "logtostderr", "max-mutating-requests-inflight", "max-requests-inflight", "profiling", "secure-port", "service-account-key-file",
 	"service-account-signing-key-file", "shutdown-", "stderrthreshold", "tls-", "v", "vmodule",
 }
 

@@ -139,6 +139,7 @@ const (
 	NoNetwork       RemarkKind = "network"          // a host or address that is outside the simulation
 	PortTaken       RemarkKind = "port"             // why started programs cannot reach one of the suite's listeners
 	ExistingCluster RemarkKind = "existing-cluster" // no subject
+	SharedSetUp     RemarkKind = "shared-set-up"    // no subject: the first process of ginkgo -p must run all specs
 	IgnoredFlag     RemarkKind = "flag"             // a flag of kube-apiserver
 	Unsupported     RemarkKind = "unsupported"      // a request that the simulated server does not implement
 	Rejected        RemarkKind = "rejected"         // the kind of an object that the server rejected as invalid
