@@ -68,7 +68,7 @@ var edits = []edit{
 	{"runtime/synctest.go", "\t\tgopark(synctestidle_c, nil, waitReasonSynctestRun, traceBlockSynctest, 0)\n", "\t\tgopark(synctestidle_c, nil, waitReasonSynctestRun, traceBlockSynctest, 0)\n\t\tfor vmreplayIdle != nil && vmreplayIdle() {\n\t\t\tgopark(synctestidle_c, nil, waitReasonSynctestRun, traceBlockSynctest, 0)\n\t\t}\n"},
 
 	// All randomness comes from the run's seed: see added/runtime/vmreplay_rand.go.txt.
-	{"runtime/runtime2.go", "\tbubble  *synctestBubble\n", "\tbubble  *synctestBubble\n\trandState randState\n\tselects uint32\n\tfromInit bool\n"},
+	{"runtime/runtime2.go", "\tbubble  *synctestBubble\n", "\tbubble  *synctestBubble\n\trandState randState\n\tselects uint32\n\tspins uint32\n\tfromInit bool\n"},
 	{"runtime/select.go", "\nretc:\n", "\nretc:\n\tafterSelect()\n"},
 	{"runtime/proc.go", "\t\tnewg.bubble = callergp.bubble\n", "\t\tnewg.bubble = callergp.bubble\n\t\tseedGoroutine(newg, callergp)\n"},
 	{"runtime/select.go", "cheaprandn(uint32(norder + 1))", "bubbleRandn(uint32(norder + 1))"},

@@ -7,6 +7,8 @@ var suiteEdits = []edit{
 	{"runtime/proc.go", "\t\tdoInit(m.inittasks)\n", "\t\tdoEarlyInit(m.inittasks)\n"},
 	{"runtime/proc.go", "\tfn := main_main ", "\tfn := mainOrHook() "},
 	prepend("runtime/synctest.go", "synctestRun(f func())", "if inSuite() { defer returnToBubble(leaveBubble()) }"),
+	{"runtime/select.go", "\nretc:\n", "\nretc:\n\tcountSpin()\n"},
+	prepend("runtime/chan.go", "selectnbrecv(elem unsafe.Pointer, c *hchan) (selected, received bool)", "countSpin()"),
 	prepend("runtime/mfinal.go", "SetFinalizer(obj any, finalizer any)", "if inSuite() { return }"),
 	prepend("runtime/mcleanup.go", "AddCleanup[T, S any](ptr *T, cleanup func(S), arg S) Cleanup", "if inSuite() { return Cleanup{} }"),
 
