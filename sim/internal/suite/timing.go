@@ -3,8 +3,11 @@ package suite
 import (
 	"context"
 	"io"
+	"os"
+	"runtime"
 	"slices"
 	"strconv"
+	"sync"
 	"testing"
 	"time"
 
@@ -51,45 +54,59 @@ func CheckTiming(ctx context.Context, t *testing.T, c Case, r *Result) {
 	if runnerOf(c.Args) != nil { // the ginkgo command would take the reports of a control run for the real ones
 		return
 	}
-	for _, c.Timing = range []Timing{SlowTest, SlowController} {
-		control(ctx, t, c, r.Failures, func(f *Failure) bool { return f.PassesWith == Usual }, func(f *Failure, passes bool) {
-			if passes {
-				f.PassesWith = c.Timing
-			} else {
-				f.FailsWith = append(f.FailsWith, c.Timing)
-			}
-		})
+	if os.Getenv("GOMAXPROCS") == "" {
+		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
 	}
-	c.Timing = Usual // the failed run may have left a file with which any run passes
-	control(ctx, t, c, r.Failures, func(f *Failure) bool { return f.PassesWith != Usual }, func(f *Failure, passes bool) {
-		if passes {
+	timings := [...]Timing{SlowTest, SlowController}
+	var controls [len(timings)]map[wire.Test]bool
+	var running sync.WaitGroup
+	for i, timing := range timings {
+		running.Go(func() { controls[i] = control(ctx, t, c, timing, r.Failures) })
+	}
+	running.Wait()
+	var sensitive []Failure
+	for i := range r.Failures {
+		f := &r.Failures[i]
+		for k, timing := range timings {
+			if passes, reached := controls[k][f.Test]; passes && f.PassesWith == Usual {
+				f.PassesWith, sensitive = timing, append(sensitive, *f)
+			} else if reached && !passes {
+				f.FailsWith = append(f.FailsWith, timing)
+			}
+		}
+	}
+	again := control(ctx, t, c, Usual, sensitive) // the failed run may have left a file with which any run passes
+	for i := range r.Failures {
+		if f := &r.Failures[i]; again[f.Test] {
 			f.PassesWith, f.PassesAgain = Usual, true
 		}
-	})
+	}
 }
 
-// control makes a control run for the selected failures, and calls record for each one that the run reaches.
-func control(ctx context.Context, t *testing.T, c Case, failures []Failure, selects func(*Failure) bool, record func(f *Failure, passes bool)) {
+// control makes a control run, and reports for each failed test that it reaches whether that test passes now.
+func control(ctx context.Context, t *testing.T, c Case, timing Timing, failures []Failure) map[wire.Test]bool {
 	count, _ := strconv.Atoi(c.Args.Value("test.count")) // the binary has accepted it
 	for _, f := range failures {
-		if selects(&f) && !slices.Contains(c.Control, f.Test) {
+		if !slices.Contains(c.Control, f.Test) {
 			c.Control = append(c.Control, slices.Repeat([]wire.Test{f.Test}, max(count, 1))...)
 		}
 	}
 	if c.Control == nil {
-		return
+		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, controlLimit)
 	defer cancel()
-	c.Stdout, c.Stderr = io.Discard, io.Discard
+	c.Timing, c.Stdout, c.Stderr = timing, io.Discard, io.Discard
 	r, err := Run(ctx, t, c)
 	if err != nil {
-		return
+		return nil
 	}
-	for i, f := range failures {
-		fails := slices.ContainsFunc(r.Failures, func(again Failure) bool { return again.Test == f.Test })
-		if selects(&f) && (fails || slices.Contains(r.passed, f.Test)) {
-			record(&failures[i], !fails)
-		}
+	passes := map[wire.Test]bool{}
+	for _, test := range r.passed {
+		passes[test] = true
 	}
+	for _, f := range r.Failures {
+		passes[f.Test] = false
+	}
+	return passes
 }
