@@ -24,6 +24,7 @@ var bareDifferences = []knownDifference{
 	{"concurrent write to", ".managedFields", "on the real server, the case imitates the fault by adding a manager"},
 	{"two schemas: updates and subresources", ".managedFields", "a manager also owns the fields that the storage version prunes"},
 	{"bare: writes that a scenario", ".resourceVersion", "an IPAddress is written after its Service instead of before"},
+	{"FlowSchema", ".managedFields", "no controller of flow control writes the status"},
 	{"bare: users", "refused impersonation", "kube-apiserver first tries the verbs of constrained impersonation, and names one of those"},
 }
 

@@ -136,8 +136,9 @@ func (k *servedKind) afterCreate() {
 // afterApply creates the object by server-side apply, applies it again without and with a change, and deletes its
 // collection.
 func (k *servedKind) afterApply() {
-	need(k.apply(k.valid, "one", false))(k.caseRun)
-	if k.valid.GetKind() == "PersistentVolumeClaim" { // see knownDifferences
+	created := need(k.apply(k.valid, "one", false))(k.caseRun)
+	// For claims, see knownDifferences. envtest's server adds a taint to a new node, which the second apply removes.
+	if k.valid.GetKind() == "PersistentVolumeClaim" || k.valid.GetKind() == "Node" && strings.Contains(fmt.Sprint(created.Object["spec"]), "not-ready") {
 		need(k.apply(k.valid, "one", false))(k.caseRun)
 	}
 	before := k.settled()
@@ -217,6 +218,10 @@ func (k *servedKind) deleted(w watch.Interface) {
 		seen, _ := e.Object.(*unstructured.Unstructured)
 		k.expect(e.Type == watch.Modified && seen.GetDeletionTimestamp() != nil, "want a terminating Namespace, got %v", e)
 		return
+	}
+	// envtest's server protects volumes, claims and their classes with a finalizer, and has no controller that removes it.
+	if seen, _ := e.Object.(*unstructured.Unstructured); e.Type == watch.Modified && strings.HasSuffix(strings.Join(seen.GetFinalizers(), " "), "-protection") {
+		need(k.client.Patch(k.ctx, seen.GetName(), types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`), patchOptions))(k.caseRun)
 	}
 	for e.Type == watch.Modified { // a CRD terminates first
 		e, _ = k.next(w)

@@ -38,15 +38,15 @@ func Second() string { return "" }
 func Third() string  { return "" }
 `
 
-// sigs.k8s.io/json uses the decode cache, both from the module cache and from a vendor directory.
-// In a workspace it decodes again, which is slower but equally correct.
+// sigs.k8s.io/json uses the decode cache, from the module cache, from a vendor directory and in a workspace.
 func TestKubernetesJSONIsCached(t *testing.T) {
 	version := goOutput(t, ".", "list", "-m", "-f", "{{.Version}}", k8sJSONModule)
 	sums, err := os.ReadFile("../../go.sum")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, want := range map[string]string{"module": "copies", "vendor": "copies", "workspace": "reads"} {
+	const want = "copies"
+	for _, name := range []string{"module", "vendor", "workspace"} {
 		t.Run(name, func(t *testing.T) {
 			dir := testfiles.New(t, map[string]string{
 				"go.mod":          "module tiny.example\n\ngo 1.25\n\nrequire " + k8sJSONModule + " " + version,

@@ -275,7 +275,7 @@ func TestTestWithFakes(t *testing.T) {
 
 func TestTestNamesWhereASuiteEnds(t *testing.T) {
 	for spec, code := range map[string]int{"deadlocks": exitFailed, "spins": exitInconclusive, "exits": exitFailed, "panics": exitFailed} {
-		vmreplayTest(t, suiteFixture, "--stuck=2s", "-timeout=1m", troubles, "-run=Endings", "-ginkgo.focus="+spec).
+		vmreplayTest(t, suiteFixture, "--stuck=4s", "-timeout=1m", troubles, "-run=Endings", "-ginkgo.focus="+spec).
 			expect(code, `the output so far`, `^FAIL`, `^vmreplay: .* during the spec "A spec `+spec+`"`, troubleLine(t, "endings_test.go", spec+" here"), `1 run ended early`)
 	}
 	// Only go test makes a binary refuse os.Exit(0).

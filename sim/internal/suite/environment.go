@@ -61,14 +61,14 @@ func newEnvironment(s *wire.Server, in setting, now time.Duration) (*environment
 	if in.Fakes.HasObjects {
 		_, objects := cluster.Working()
 		for _, o := range objects {
-			if _, err := e.server.Load(o); err != nil {
+			if _, err := e.server.api.Load(o); err != nil {
 				return nil, fmt.Errorf("--fakes: %w", err)
 			}
 		}
 	}
 	fakes := in.Fakes.definitions()
 	world.LimitRequests(e.engine, fakes)
-	_, err := cluster.New(standin.Host{Gate: e.engine, API: e.server.Server}, fakes, in.Fakes.Names, latency.Complete(nil))
+	_, err := cluster.New(standin.Host{Gate: e.engine, API: e.server.api}, fakes, in.Fakes.Names, latency.Complete(nil))
 	return e, err
 }
 

@@ -19,7 +19,7 @@ const history = 500
 
 // A server is the API server of an environment. It notes the answers in which it may differ from a real one.
 type server struct {
-	*apiserver.Server
+	api      *apiserver.Server
 	webhooks webhooks
 	remark   func(wire.Remark)
 	// crds holds the time at which each CRD was created, by name.
@@ -28,30 +28,36 @@ type server struct {
 
 func (s *server) start(args []string, clock engine.Clock, seed uint64, hasFakes bool) {
 	var ignored []string
-	s.Server, ignored = envtest.NewServer(args, apiserver.Options{Clock: clock, Seed: seed, History: history, Cluster: hasFakes, Webhooks: s.webhooks.call})
+	s.api, ignored = envtest.NewServer(args, apiserver.Options{Clock: clock, Seed: seed, History: history, Cluster: hasFakes, Webhooks: s.webhooks.call})
 	for _, flag := range ignored {
 		s.remark(wire.Remark{Kind: wire.IgnoredFlag, Subject: flag})
 	}
 	s.crds = map[string]time.Duration{}
-	s.Observe(func(c engine.Change) {
+	s.api.Observe(func(c engine.Change) {
 		if c.Type == engine.Added && c.Ref.Kind == "CustomResourceDefinition" {
 			s.crds[c.Ref.Name] = clock.Elapsed()
 		}
 	})
 }
 
+// Describe implements engine.Server.
+func (s *server) Describe(r *engine.Request) engine.RequestInfo { return s.api.Describe(r) }
+
+// JSON implements engine.Server.
+func (s *server) JSON(r *engine.Request) ([]byte, error) { return s.api.JSON(r) }
+
 // Serve implements engine.Server.
 func (s *server) Serve(r *engine.Request) *engine.Response {
 	s.webhooks.attempt(r)
 	defer s.webhooks.attempt(nil)
-	before := s.Version()
-	response := s.Server.Serve(r)
+	before := s.api.Version()
+	response := s.api.Serve(r)
 	switch {
 	case response.Status == http.StatusUnprocessableEntity:
 		s.remark(wire.Remark{Kind: wire.Rejected, Subject: s.Describe(r).Kind})
 	case response.Status == http.StatusNotImplemented:
 		s.remark(wire.Remark{Kind: wire.Unsupported, Subject: r.Method + " " + r.Asked()})
-	case s.Version() != before:
+	case s.api.Version() != before:
 		header := map[string]string{wire.HeaderChanged: "true"}
 		maps.Copy(header, response.Header)
 		response.Header = header

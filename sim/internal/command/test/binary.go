@@ -11,7 +11,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/go-logr/logr"
 	"golang.org/x/mod/semver"
+	"k8s.io/klog/v2"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
@@ -24,6 +26,7 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 		return 0, err
 	}
 	leaveShim(nil)
+	klog.SetLogger(logr.Discard()) // the API server's libraries must not write into the output of the tests
 	if err := cmp.Or(provideAssets(), forgetCluster()); err != nil {
 		return 0, err
 	}
