@@ -40,10 +40,14 @@ func (p *process) wait(ctx context.Context, cmd *exec.Cmd) (int, error) {
 	if err := cmd.Start(); err != nil {
 		return 0, err
 	}
-	ended := make(chan error, 1)
-	go func() { ended <- cmd.Wait() }()
+	var err error
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		err = cmd.Wait()
+	}()
 	select {
-	case err := <-ended:
+	case <-ended:
 		if failed, ok := errors.AsType[*exec.ExitError](err); ok {
 			return max(failed.ExitCode(), 1), ctx.Err()
 		}
