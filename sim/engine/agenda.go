@@ -21,6 +21,9 @@ func (e *Engine) newItem(p Point, w work) *item {
 	t := e.counterOf(p)
 	t.n++
 	p.N = t.n
+	if e.cfg.Inject != nil {
+		e.inject(p, w)
+	}
 	return &item{point: p, raised: e.now, work: w}
 }
 

@@ -39,6 +39,11 @@ type Config struct {
 	// Schedule holds the faults to inject, at most one for each decision (request, watch event,
 	// ...).
 	Schedule []Fault
+	// Inject chooses a fault for each decision that is raised, in place of a Schedule. It gets the request, if the decision
+	// is one, and returns the zero value for no fault. It may be nil.
+	//
+	// Deprecated: Only vmreplay itself is meant to use this name.
+	Inject func(Point, *Request) Fault
 	// Kill stops a process, either a controller or a fake cluster component, and restarts it after
 	// the given delay. It may be nil.
 	Kill func(process string, restart time.Duration) error

@@ -86,7 +86,7 @@ func New(cfg Config) *Engine {
 	e.trace.Hash = e.hash.Sum64()
 	e.trace.Steps = make([]Step, 0, 64)
 	e.trace.Notes = make([]Note, 0, 64)
-	if len(cfg.Schedule) > 0 {
+	if len(cfg.Schedule) > 0 || cfg.Inject != nil {
 		e.schedule = make(map[string]*faultState, len(cfg.Schedule))
 		e.throttled = map[string]time.Duration{}
 		e.paused, e.clocks = map[string]time.Duration{}, map[string]skew{}

@@ -55,6 +55,18 @@ type faultState struct {
 	applied bool // the fault changed the run
 }
 
+// inject adds the fault that Config.Inject chooses for a new decision to the schedule.
+func (e *Engine) inject(p Point, w work) {
+	var asked *Request
+	if r, ok := w.(*request); ok {
+		asked = r.req
+	}
+	if f := e.cfg.Inject(p, asked); f != (Fault{}) {
+		f.Point = p.String()
+		e.schedule[f.Point] = &faultState{Fault: f}
+	}
+}
+
 // faultAt returns the fault that Config.Schedule injects at a decision, or nil.
 func (e *Engine) faultAt(p Point) *faultState {
 	if len(e.schedule) == 0 {

@@ -24,7 +24,7 @@ import (
 
 func ServeSuite(programs map[string]Program) error { return serveSuite(synctest.Run, programs) }
 
-var EnterSuite, ReportProgress = enterSuite, reportProgress
+var EnterSuite, ReportProgress, ReportRecoveredPanics = enterSuite, reportProgress, reportRecoveredPanics
 
 //go:linkname initsLateHook runtime.vmreplayInitsLate
 var initsLateHook = initsLate

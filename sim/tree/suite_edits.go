@@ -2,7 +2,7 @@ package tree
 
 // suiteEdits declare the hooks that package sim/internal/suite/guest sets in envtest and Ginkgo. While a hook is not set,
 // the library behaves as usual. The lines that they extend are the same from controller-runtime 0.19 to 0.25.
-var suiteEdits = []dependencyEdit{serversEdit, environmentEdit, portsEdit, certificatesEdit, crdFilesEdit, specsEdit, leaksEdit}
+var suiteEdits = []dependencyEdit{serversEdit, environmentEdit, portsEdit, certificatesEdit, crdFilesEdit, specsEdit, leaksEdit, failuresEdit, waitsEdit, reconcilesEdit}
 
 const controllerRuntime = "sigs.k8s.io/controller-runtime"
 
@@ -132,7 +132,7 @@ func vmreplayDecodeCRD(document []byte, crd interface{}, decode func() error) er
 `,
 }
 
-// specsEdit makes Ginkgo report which spec runs, and how it has ended.
+// specsEdit makes Ginkgo report which spec runs and how it has ended, and lets a search choose the specs and their order.
 //
 // With SynchronizedBeforeSuite, the processes of ginkgo -p usually share one Environment, which separate simulations cannot.
 // The first process then runs all specs, and has the time of all processes.
@@ -144,6 +144,7 @@ var specsEdit = dependencyEdit{
 	insertions: []insertion{
 		{after: "\nfunc (suite *Suite) runNode(node Node, specDeadline time.Time, text string) (types.SpecState, types.Failure) {", text: ` suite.vmreplayReport("");`},
 		{after: "\nfunc (suite *Suite) processCurrentSpecReport() {", text: " suite.vmreplayReport(suite.currentSpecReport.State.String());"},
+		{after: " := OrderSpecs(specs, suite.config)", text: "; groupedSpecIndices = vmreplayArrange(specs, groupedSpecIndices)"},
 		{after: "\nfunc (suite *Suite) runBeforeSuite(numSpecsThatWillBeRun int) {", text: " if suite.vmreplayShare(); suite.vmreplayIdles() { return };"},
 		{after: "\nfunc (suite *Suite) runAfterSuiteCleanup(numSpecsThatWillBeRun int) {", text: " if suite.vmreplayIdles() { return };"},
 	},
@@ -158,6 +159,26 @@ import (
 var vmreplayOnSpec func(nodeType, text, place, state string)
 
 var vmreplayOnSharing func()
+
+var vmreplayOnOrder func(groups [][]int, text func(spec int) string) [][]int
+
+func vmreplayArrange(specs Specs, groups GroupedSpecIndices) (arranged GroupedSpecIndices) {
+	if vmreplayOnOrder == nil {
+		return groups
+	}
+	var plain [][]int
+	for _, group := range groups {
+		plain = append(plain, group)
+	}
+	text := func(spec int) string {
+		nodes := specs[spec].Nodes
+		return types.SpecReport{ContainerHierarchyTexts: nodes.WithType(types.NodeTypeContainer).Texts(), LeafNodeText: nodes.FirstNodeWithType(types.NodeTypeIt).Text}.FullText()
+	}
+	for _, group := range vmreplayOnOrder(plain, text) {
+		arranged = append(arranged, group)
+	}
+	return arranged
+}
 
 func (suite *Suite) vmreplayShares() bool {
 	return vmreplayOnSharing != nil && suite.isRunningInParallel() && !suite.suiteNodes.FirstNodeWithType(types.NodeTypeSynchronizedBeforeSuite).IsZero()

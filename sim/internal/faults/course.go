@@ -177,6 +177,6 @@ func (c *Course) isOutdated() bool { return c != nil && c.Outdated != nil && c.O
 
 // digest is like identify, but short: a schedule may have thousands of faults.
 func digest(s fault.Schedule) string {
-	sum := sha256.Sum256([]byte(identify(s)))
+	sum := sha256.Sum256([]byte(Identify(s)))
 	return string(sum[:16])
 }

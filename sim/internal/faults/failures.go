@@ -87,7 +87,7 @@ func (s *Search) narrow(schedule fault.Schedule, o *Outcome) (fault.Schedule, *O
 	if len(schedule) <= s.o.Depth {
 		return schedule, o
 	}
-	few := fewest(schedule, memoize(func(t fault.Schedule) bool {
+	few := Fewest(schedule, memoize(func(t fault.Schedule) bool {
 		if !s.mayFail(t) {
 			return false
 		}

@@ -136,7 +136,7 @@ func (s *Search) shrink(f *failure, failed *simrun.Result) (reduction, *simrun.R
 	final := r.failing
 	switch {
 	case final != nil:
-	case identify(f.schedule) == identify(small):
+	case Identify(f.schedule) == Identify(small):
 		final = failed
 	default:
 		final = s.repeat(small)

@@ -105,7 +105,7 @@ func (j *Journal) Runner(r Runner) Runner {
 	var all Runner
 	for _, play := range r {
 		all = append(all, func(s fault.Schedule) (*Outcome, error) {
-			id := identify(s)
+			id := Identify(s)
 			j.mutex.Lock()
 			o := j.known[id]
 			j.mutex.Unlock()
@@ -126,7 +126,7 @@ func (j *Journal) Runner(r Runner) Runner {
 
 // Identify returns a text that identifies the run of a schedule among all runs of the player's scenario, in any process.
 func (p *Player) Identify(s fault.Schedule) string {
-	return fmt.Sprintf("%s %d %s %x\n%s", p.Variant, p.Seed, p.Bound, p.reference.outcome.Hash, identify(s))
+	return fmt.Sprintf("%s %d %s %x\n%s", p.Variant, p.Seed, p.Bound, p.reference.outcome.Hash, Identify(s))
 }
 
 // Close closes the journal. If the search is complete, it removes the file, and its directory if

@@ -24,7 +24,7 @@ func TestPriorityOrderFindsBugsSooner(t *testing.T) {
 		red := map[string]bool{}
 		first := func(all fault.Schedule) int {
 			return slices.IndexFunc(all, func(f engine.Fault) bool {
-				id := identify(fault.Schedule{f})
+				id := Identify(fault.Schedule{f})
 				if _, played := red[id]; !played {
 					red[id] = p.PlayOne(fault.Schedule{f}).Red
 				}

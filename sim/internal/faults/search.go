@@ -283,7 +283,7 @@ func (s *Search) batches(left int) []fault.Schedule {
 func distinct(all []fault.Schedule) []fault.Schedule {
 	seen := map[string]bool{}
 	return slices.DeleteFunc(all, func(s fault.Schedule) bool {
-		id := identify(s)
+		id := Identify(s)
 		repeats := seen[id]
 		seen[id] = true
 		return repeats

@@ -14,14 +14,14 @@ import (
 // schedule.
 func Shrink(s fault.Schedule, same func(fault.Schedule) bool) fault.Schedule {
 	ask := memoize(same)
-	s = fewest(slices.Clone(s), ask)
+	s = Fewest(slices.Clone(s), ask)
 	for {
-		before := identify(s)
+		before := Identify(s)
 		for i := range s {
 			s = simplify(s, i, ask)
 		}
-		s = fewest(s, ask)
-		if identify(s) == before {
+		s = Fewest(s, ask)
+		if Identify(s) == before {
 			return s
 		}
 	}
@@ -31,7 +31,7 @@ func Shrink(s fault.Schedule, same func(fault.Schedule) bool) fault.Schedule {
 func memoize(ask func(fault.Schedule) bool) func(fault.Schedule) bool {
 	known := map[string]bool{}
 	return func(s fault.Schedule) bool {
-		id := identify(s)
+		id := Identify(s)
 		answer, asked := known[id]
 		if !asked {
 			answer = ask(s)
@@ -41,8 +41,8 @@ func memoize(ask func(fault.Schedule) bool) func(fault.Schedule) bool {
 	}
 }
 
-// fewest removes the faults that are not needed: large chunks first, then one at a time.
-func fewest(s fault.Schedule, ask func(fault.Schedule) bool) fault.Schedule {
+// Fewest removes the elements of a list that are not needed: large chunks first, then one at a time.
+func Fewest[S ~[]E, E any](s S, ask func(S) bool) S {
 	for size := (len(s) + 1) / 2; size >= 1; {
 		left := false
 		for from := 0; from < len(s); {
@@ -95,9 +95,9 @@ func simplify(s fault.Schedule, i int, ask func(fault.Schedule) bool) fault.Sche
 	return s
 }
 
-// identify returns a unique text for a schedule. It includes each effect's type, because several
+// Identify returns a unique text for a schedule. It includes each effect's type, because several
 // effects have the same value, true.
-func identify(s fault.Schedule) string {
+func Identify(s fault.Schedule) string {
 	var text strings.Builder
 	for _, f := range s {
 		fmt.Fprintf(&text, "%q %d %T %#v\n", f.Point, f.Delay, f.Effect, f.Effect)

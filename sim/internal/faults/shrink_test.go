@@ -29,7 +29,7 @@ func TestShrinkProperties(t *testing.T) {
 		}
 		asked := map[string]int{}
 		fails := func(s fault.Schedule) bool {
-			asked[identify(s)]++
+			asked[Identify(s)]++
 			met := 0
 			for _, p := range s {
 				if least, ok := needed[p.Point]; ok && (p.Delay >= least) {

@@ -29,9 +29,14 @@ func (a Args) Value(name string) string {
 	return value
 }
 
-func (a Args) without(name string) Args {
-	_, from, to := a.find(name)
-	return slices.Concat(a[:from], a[to:])
+// Without returns the arguments without any occurrence of some flags that take values.
+func (a Args) Without(names ...string) Args {
+	for _, name := range names {
+		for _, from, to := a.find(name); from < to; _, from, to = a.find(name) {
+			a = slices.Concat(a[:from], a[to:])
+		}
+	}
+	return a
 }
 
 func (a Args) with(name, value string) Args {

@@ -29,18 +29,17 @@ func newEngine(c engine.Config) *engine.Engine {
 	return engine.New(c)
 }
 
-// step calls an engine and discards all of its trace but the hash, so that memory does not grow with the suite.
-func step(e *engine.Engine, now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
-	turn := e.Quiesced(now, arrivals)
+// discardTrace discards all of a trace but its hash, so that memory does not grow with the suite.
+func discardTrace(e *engine.Engine) {
 	trace := e.Trace()
 	trace.Steps, trace.Notes, trace.Given = trace.Steps[:0], trace.Notes[:0], nil
-	return turn
 }
 
 // A driver is the lockstep.Engine of a suite. It passes each message to the engine of its environment.
 type driver struct {
 	*Case
 	progress progress
+	recorder *recorder // nil unless the case has a Plan
 	// outer answers what belongs to no environment: events, and requests that leave the simulation or find no server.
 	outer        *engine.Engine
 	environments []*environment // in the order of their starts
@@ -61,6 +60,9 @@ func newDriver(c *Case, roles map[string]lockstep.Role) *driver {
 	d := &driver{Case: c, roles: roles, hash: fnv.New64a(), progress: progress{Result: Result{TopLevel: map[string]bool{}}, awaited: slices.Clone(c.Control)}}
 	timeout, _ := time.ParseDuration(c.Args.Value("test.timeout")) // the binary reports a bad value
 	d.hasTimeout = timeout > 0
+	if c.Plan != nil {
+		d.recorder = &recorder{Plan: c.Plan, module: c.Module, origins: map[string]*wire.Origin{}, storms: storms{streaks: map[attempt]streak{}}}
+	}
 	config := engine.Config{Call: d.handle, Local: func(_, _ string) bool { return true }}
 	if d.runner = runnerOf(c.Args); d.runner != nil {
 		config.Systems = d.runner.serve
@@ -88,10 +90,14 @@ func (d *driver) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockst
 	if !d.hasTimeout && now-d.lastChange > maxSilence {
 		d.fail(fmt.Sprintf("no test has started or ended for %v of virtual time, which suggests a deadlock: pass -timeout to see where the tests wait, or to allow more", maxSilence))
 	}
-	if d.done {
+	if r := d.recorder; r != nil && r.MaxOperations > 0 && r.operations > r.MaxOperations {
+		d.fail(fmt.Sprintf("the run has taken more than %d steps", r.MaxOperations))
+	}
+	if d.done || d.recorder != nil && d.recorder.isDone {
 		return lockstep.Turn{Done: true}
 	}
-	turn := step(d.outer, now, rest)
+	turn := d.outer.Quiesced(now, rest)
+	discardTrace(d.outer)
 	d.actions = append(d.actions, turn.Actions...)
 	for _, e := range d.environments {
 		actions, until := e.advance(now)
@@ -115,12 +121,30 @@ func (d *driver) route(a *lockstep.Arrival, now time.Duration) bool {
 		return false
 	case lockstep.Cancel:
 		return slices.ContainsFunc(d.environments, func(e *environment) bool { return e.cancel(a.ID) })
+	case lockstep.Note:
+		d.note(a, now)
 	case lockstep.Exit, lockstep.Panic:
 		if d.done = true; a.Process != wire.Process {
 			d.fail(fmt.Sprintf("the fake %s has ended: %s", a.Process, a.Text))
 		}
 	}
 	return a.Kind != lockstep.Call
+}
+
+// note takes a recovered panic, a read from a cache, or an operation of a work queue.
+func (d *driver) note(a *lockstep.Arrival, now time.Duration) {
+	switch {
+	case a.Process != wire.Process:
+	case a.Source == lockstep.SourceRecovered:
+		d.progress.recovered(a.Text, a.Callers)
+	case a.Source == wire.SourceCache:
+		d.recorder.read(a.Op, a.Text, now)
+	case d.keepsTrace(): // a queue does not say which cluster it works for
+		a.Process = wire.ActorController
+		for _, e := range d.environments {
+			e.inbox = append(e.inbox, *a)
+		}
+	}
 }
 
 func (d *driver) fail(detail string) { d.done, d.progress.Detail = true, detail }
@@ -136,6 +160,13 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 		d.progress.observe(*e.Progress)
 		d.hash.Write([]byte(e.Progress.State))
 		d.lastChange, d.done = d.outer.Elapsed(), d.Control != nil && len(d.progress.awaited) == 0
+		if d.recorder != nil {
+			d.recorder.observe(*e.Progress, d.lastChange)
+		}
+	case e.Failure != nil:
+		d.recorder.fail(e.Failure, d.outer.Elapsed())
+	case e.Order != nil:
+		d.progress.Order = e.Order
 	case e.Server != nil:
 		return nil, d.changeServer(e.Server)
 	case e.Await != "":
@@ -156,7 +187,7 @@ func (d *driver) changeServer(s *wire.Server) error {
 	i := slices.IndexFunc(d.environments, func(e *environment) bool { return e.name == s.Cluster })
 	switch {
 	case s.Change == wire.APIServerStarts && i < 0:
-		e, err := newEnvironment(s, setting{Case: d.Case, number: d.created, roles: d.roles, post: d.post, remark: d.progress.remark}, d.outer.Elapsed())
+		e, err := newEnvironment(s, setting{Case: d.Case, number: d.created, roles: d.roles, post: d.post, remark: d.progress.remark, recorder: d.recorder}, d.outer.Elapsed())
 		if err != nil {
 			return err
 		}
@@ -180,5 +211,11 @@ func (d *driver) result() *Result {
 	}
 	r := d.progress.result()
 	r.Hash = d.hash.Sum64()
+	if d.recorder != nil {
+		r.Tests, r.Operations, r.Storms = d.recorder.tests, d.recorder.operations, d.recorder.storms.places
+		if d.recorder.isDone {
+			r.Ending, r.Unfinished = Finished, nil
+		}
+	}
 	return r
 }

@@ -23,6 +23,8 @@ type setting struct {
 	roles  map[string]lockstep.Role
 	post   lockstep.Post
 	remark func(wire.Remark)
+	// recorder is nil unless the case has a Plan.
+	recorder *recorder
 }
 
 // An environment is the simulated cluster of one envtest.Environment.
@@ -52,9 +54,17 @@ func newEnvironment(s *wire.Server, in setting, now time.Duration) (*environment
 	e := &environment{setting: in, name: s.Cluster, open: map[uint64]connection{}, programs: map[string]string{}}
 	seed := in.Seed + uint64(in.number)<<32 // two clusters must not issue the same UIDs
 	e.server = &server{webhooks: webhooks{post: in.post, waiting: map[*engine.Request][]webhookCall{}}, remark: in.remark}
-	e.engine = newEngine(engine.Config{Seed: seed, Start: in.Start, Server: e.server})
+	config := engine.Config{Seed: seed, Start: in.Start, Server: e.server}
+	t := &tap{recorder: in.recorder, environment: e, pending: map[engine.Point]*Operation{}, creators: map[engine.Ref]*TestRun{}}
+	if in.Plan != nil {
+		config.Inject, config.Observe, config.Exchanges = t.inject, t.executed, in.Plan.KeepsTrace
+	}
+	e.engine = newEngine(config)
 	e.engine.Advance(now)
 	e.server.start(s.Args, e.engine, seed, len(in.Fakes.Names) > 0)
+	if in.Plan != nil {
+		e.server.api.Observe(t.committed)
+	}
 	if in.Timing != Usual {
 		e.engine.Pace(string(in.Timing), slowdown)
 	}
@@ -119,7 +129,10 @@ func (e *environment) advance(now time.Duration) (_ []lockstep.Action, until tim
 		}
 	}
 	e.held = slices.DeleteFunc(e.held, isDue)
-	turn := step(e.engine, now, e.inbox)
+	turn := e.engine.Quiesced(now, e.inbox)
+	if !e.keepsTrace() {
+		discardTrace(e.engine)
+	}
 	e.inbox = e.inbox[:0]
 	for i := range turn.Actions {
 		e.follow(&turn.Actions[i])

@@ -23,21 +23,24 @@ const envProfile = "VMREPLAY_PROFILE"
 func (c *Case) command() (*exec.Cmd, error) {
 	seed := strconv.FormatInt(int64(c.Seed), 10)
 	s := wire.Settings{
-		Args: c.Args.without("test.cpuprofile"), Start: c.Start, PrivateFiles: c.Control != nil, FirstPort: c.firstPort(),
+		Args: c.Args.Without("test.cpuprofile"), Start: c.Start, PrivateFiles: !c.isFirstRun(), FirstPort: c.firstPort(),
 		Defaults: map[string]string{"ginkgo.seed": seed, "test.parallel": parallelTests},
 		Unset:    []string{wire.EnvSettings, wire.EnvHost, "VMREPLAY_CHILD", envProfile},
 	}
 	if c.Args.Value("test.shuffle") == "on" {
 		s.Args = Args(s.Args).with("test.shuffle", seed)
 	}
+	if c.Plan != nil {
+		s.Search = &c.Plan.Search
+	}
 	if r := runnerOf(c.Args); r != nil {
 		// Ginkgo's usual way to collect output blocks in a system call once its pipe is full.
 		s.Runner, s.Defaults["ginkgo.output-interceptor-mode"] = r.address, "swap"
 	}
-	if folder := os.Getenv(envProfile); folder != "" && c.Control == nil { // lockstep's own profile would be lost at os.Exit
+	if folder := os.Getenv(envProfile); folder != "" && c.isFirstRun() { // lockstep's own profile would be lost at os.Exit
 		s.CPUProfile = filepath.Join(folder, "suite-"+strconv.Itoa(os.Getpid())+".cpu")
 	}
-	if profile := c.Args.Value("test.cpuprofile"); profile != "" && c.Control == nil {
+	if profile := c.Args.Value("test.cpuprofile"); profile != "" && c.isFirstRun() {
 		if s.CPUProfile = profile; !filepath.IsAbs(profile) {
 			s.CPUProfile = filepath.Join(c.Args.Value("test.outputdir"), profile)
 		}
@@ -46,12 +49,16 @@ func (c *Case) command() (*exec.Cmd, error) {
 		s.Unset = append(s.Unset, "GOMAXPROCS")
 	}
 	cmd := exec.Command(c.Binary)
+	cmd.Dir, cmd.Env = c.Dir, c.Env
 	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = c.Stdout, c.Stderr, isolatedProcess()
 	s.Isolated = cmd.SysProcAttr != nil
 	settings, err := json.Marshal(s)
 	cmd.Env = append(cmd.Environ(), wire.EnvSettings+"="+string(settings))
 	return cmd, err
 }
+
+// isFirstRun reports whether this is the run that the user sees, whose files and profiles stay.
+func (c *Case) isFirstRun() bool { return c.Control == nil && c.Plan == nil }
 
 // firstPort returns a port that is the same in every run of a binary. Other binaries get others, because started programs
 // need real ports, which suites share on a system without namespaces. The range lies below that of ephemeral ports.

@@ -47,7 +47,12 @@ type activeTest struct {
 
 // contains reports whether another test is a part of this one.
 func (a *activeTest) contains(t wire.Test) bool {
-	return a.Kind == wire.GoTest && !a.paused && (t.Kind != wire.GoTest || strings.HasPrefix(t.Name, a.Name+"/"))
+	return !a.paused && contains(a.Test, t)
+}
+
+// contains reports whether a test that begins is a part of one that runs.
+func contains(outer, inner wire.Test) bool {
+	return outer.Kind == wire.GoTest && (inner.Kind != wire.GoTest || strings.HasPrefix(inner.Name, outer.Name+"/"))
 }
 
 func (p *progress) observe(change wire.Progress) {
@@ -127,6 +132,17 @@ func Subjects(remarks []wire.Remark, kind wire.RemarkKind) (subjects []string) {
 func (p *progress) loop(l wire.Loop) {
 	if !slices.ContainsFunc(p.Loops, func(known wire.Loop) bool { return known.Queue == l.Queue && known.Place == l.Place }) {
 		p.Loops = append(p.Loops, l)
+	}
+}
+
+// recovered keeps the first panic at each line.
+func (p *progress) recovered(value string, callers []string) {
+	found := Panic{Value: value}
+	if len(callers) > 0 {
+		found.Place, _, _ = strings.Cut(callers[0], " ")
+	}
+	if !slices.ContainsFunc(p.Panics, func(known Panic) bool { return known.Place == found.Place }) {
+		p.Panics = append(p.Panics, found)
 	}
 }
 

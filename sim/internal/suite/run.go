@@ -22,17 +22,23 @@ type Options struct {
 	Stuck time.Duration
 }
 
-// A Case is one run of a test binary, in the working directory and with the variables of this process.
+// A Case is one run of a test binary.
 type Case struct {
 	Options
 	// Binary was built by tree.GoTest.
-	Binary         string
-	Args           Args
+	Binary string
+	Args   Args
+	// Dir and Env are as in exec.Cmd.
+	Dir            string
+	Env            []string
 	Stdout, Stderr io.Writer
 	Timing         Timing
 	// Control, if not nil, makes this a control run. Such a run changes none of the user's files, and ends when these
 	// tests have ended, each as often as it is listed.
 	Control []wire.Test
+	// Plan, if not nil, makes this the run of a search, which changes no files either. Its frames are relative to Module.
+	Plan   *Plan
+	Module Module
 }
 
 // A Result is what a run has shown.
@@ -52,6 +58,7 @@ type Result struct {
 	// Remarks are in the order of their first occurrences.
 	Remarks []wire.Remark
 	Loops   []wire.Loop
+	Panics  []Panic
 	// Isolated reports that started programs had no network.
 	Isolated bool
 	// Elapsed is the virtual time that the run has taken.
@@ -59,8 +66,22 @@ type Result struct {
 	// Hash covers the traces of all clusters, and the verdict of each test.
 	Hash uint64
 
+	// The run of a Plan also has its tests in the order of their starts, Ginkgo's order as in wire.Event, the number of
+	// its steps, and the lines that retry a failed write without back-off.
+	Tests      []*TestRun `json:"-"`
+	Order      [][]string `json:"-"`
+	Operations int
+	Storms     []wire.Frame
+
 	// passed holds the tests of Case.Control that have passed.
 	passed []wire.Test
+}
+
+// A Panic is one that a library has recovered, as controller-runtime does in a reconcile.
+type Panic struct {
+	Value string
+	// Place is the innermost line of the user's module, relative to that module, or "".
+	Place string
 }
 
 // An Ending says why a run has ended.
@@ -101,6 +122,9 @@ func Run(ctx context.Context, t *testing.T, c Case) (*Result, error) {
 	o := lockstep.Options{T: t, Seed: c.Seed, Stuck: c.Stuck, StreamedLists: true, Abort: ctx.Done(), Programs: map[string]lockstep.Program{}}
 	if r := runnerOf(c.Args); r != nil { // the processes must not draw the same names
 		o.Seed += uint64(r.next) << 48
+	}
+	if c.Plan != nil {
+		o.Chances[lockstep.Goroutines] = c.Plan.Goroutines
 	}
 	for _, fake := range c.Fakes.definitions() {
 		if fake.Run != nil {

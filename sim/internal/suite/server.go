@@ -24,6 +24,8 @@ type server struct {
 	remark   func(wire.Remark)
 	// crds holds the time at which each CRD was created, by name.
 	crds map[string]time.Duration
+	// described is the last result of Describe. The engine describes a request just before it raises it.
+	described engine.RequestInfo
 }
 
 func (s *server) start(args []string, clock engine.Clock, seed uint64, hasFakes bool) {
@@ -41,7 +43,13 @@ func (s *server) start(args []string, clock engine.Clock, seed uint64, hasFakes 
 }
 
 // Describe implements engine.Server.
-func (s *server) Describe(r *engine.Request) engine.RequestInfo { return s.api.Describe(r) }
+func (s *server) Describe(r *engine.Request) engine.RequestInfo {
+	s.described = s.api.Describe(r)
+	return s.described
+}
+
+// Touch implements engine.Toucher.
+func (s *server) Touch(ref engine.Ref) (uint64, error) { return s.api.Touch(ref) }
 
 // JSON implements engine.Server.
 func (s *server) JSON(r *engine.Request) ([]byte, error) { return s.api.JSON(r) }

@@ -15,6 +15,8 @@ var suiteEdits = []edit{
 	// See added/testing/vmreplay.go.txt.
 	{"testing/testing.go", "\tt.resetRaces()\n\tfn(t)\n", "\tt.resetRaces()\n\tt.announce(testRuns)\n\tfn(t)\n"},
 	{"testing/testing.go", "\t\tt.report() //", "\t\tt.announce(testEnds)\n\t\tt.report() //"},
+	{"testing/testing.go", "\tif !ok || shouldFailFast() {\n", "\tif !ok || shouldFailFast() || vmreplaySkips != nil && vmreplaySkips(testName) {\n"},
+	{"testing/testing.go", "\ts = strings.TrimSuffix(s, \"\\n\")\n", "\tc.announceLog(s)\n\ts = strings.TrimSuffix(s, \"\\n\")\n"},
 	prepend("testing/run_example.go", "runExample(eg InternalExample) (ok bool)", "defer announceExample(eg.Name)(&ok)"),
 	prepend("testing/testing.go", "(t *T) Parallel()", "t.announce(testPauses); defer t.announce(testRuns)"),
 	{"testing/testing.go", "\tm.timer = time.AfterFunc(*timeout, func() {\n", "\tm.timer = time.AfterFunc(*timeout, func() {\n\t\tif vmreplayTimeout != nil {\n\t\t\tvmreplayTimeout()\n\t\t}\n"},

@@ -17,6 +17,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
 // Binary runs a test binary in the simulation, in place of that binary, and returns its exit code.
@@ -27,8 +28,11 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 	}
 	leaveShim(nil)
 	klog.SetLogger(logr.Discard()) // the API server's libraries must not write into the output of the tests
-	if err := cmp.Or(provideAssets(), forgetCluster()); err != nil {
+	if err := cmp.Or(s.provideAssets(), s.forgetCluster()); err != nil {
 		return 0, err
+	}
+	if s.Mode == buildsOnly {
+		return exitPassed, s.keep(binary, args)
 	}
 	limited := ctx
 	if timeout, _ := time.ParseDuration(args.Value("test.timeout")); timeout > 0 { // the binary counts only virtual time
@@ -48,7 +52,9 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 	record := binaryRun{Package: relativeTo(s.WorkDir, here), Invocation: os.Getenv(envInvocation), Args: args}
 	if r.HasVerdict() && len(r.Failures) > 0 {
 		suite.CheckTiming(limited, t, c, r)
-		record.Kubernetes = otherKubernetes(ctx)
+		if suite.Subjects(r.Remarks, wire.Rejected) != nil {
+			record.Kubernetes = otherKubernetes(ctx)
+		}
 	}
 	record.Result = *r
 	if !r.HasVerdict() { // the binary itself has printed nothing about its end
@@ -71,11 +77,11 @@ const realTimeGrace = 45 * time.Second
 
 // forgetCluster undoes what a Makefile may have exported, or written into the session's kubeconfig. On a system without
 // namespaces, a program that the suite starts could reach that cluster.
-func forgetCluster() error {
+func (s *session) forgetCluster() error {
 	for _, name := range clusterVariables {
 		os.Unsetenv(name)
 	}
-	file, err := os.CreateTemp("", "kubeconfig")
+	file, err := os.CreateTemp(s.dir, "kubeconfig")
 	if err != nil {
 		return err
 	}
@@ -84,12 +90,12 @@ func forgetCluster() error {
 }
 
 // provideAssets sets KUBEBUILDER_ASSETS, without which some suites skip their tests. The servers there are never started.
-func provideAssets() error {
+func (s *session) provideAssets() error {
 	const variable = "KUBEBUILDER_ASSETS"
 	if os.Getenv(variable) != "" {
 		return nil
 	}
-	dir, err := os.MkdirTemp("", "assets")
+	dir, err := os.MkdirTemp(s.dir, "assets")
 	if err != nil {
 		return err
 	}

@@ -45,6 +45,12 @@ func (p *process) goTest(ctx context.Context, args []string) (code int, err erro
 			return 0, err
 		}
 	}
+	if p.session.Mode == buildsOnly && len(s.broken) == 0 {
+		if len(s.suites) == 0 {
+			return 0, nil
+		}
+		return p.testSuites(ctx, simulated, s, &record)
+	}
 	var coverage []byte
 	if len(others) > 0 || len(s.suites) == 0 {
 		if code, err = p.wait(ctx, p.command("go", slices.Concat([]string{"test"}, plain.except(), plain.packages, plain.rest)...)); err != nil {

@@ -34,6 +34,9 @@ func (r *binaryRun) notes(workDir string) (notes []string) {
 	for _, l := range r.Loops {
 		add("the controller %q reconciles %s in a loop, which makes the suite slow: each pass writes at %s", l.Queue, l.Key, relativeTo(workDir, cmp.Or(l.Place, "a line of a library")))
 	}
+	for _, p := range r.Panics {
+		add("a controller recovers from the panic %q at %s", p.Value, cmp.Or(p.Place, "a line of a library"))
+	}
 	if programs := listed(r.Remarks, wire.StartedProgram); programs != "" {
 		add("this run may not repeat, because the suite starts real programs: %s", programs)
 		if !r.Isolated {
@@ -119,8 +122,10 @@ func describeEnding(r *suite.Result, workDir string) string {
 	for _, place := range r.Places {
 		places = append(places, relativeTo(workDir, place))
 	}
-	if text += " outside any test"; tests != nil {
-		text = strings.TrimSuffix(text, "outside any test") + "during " + strings.Join(tests, " and ")
+	if tests == nil {
+		text += " outside any test"
+	} else {
+		text += " during " + strings.Join(tests, " and ")
 	}
 	if places != nil {
 		text += ", at " + strings.Join(places, " and ")

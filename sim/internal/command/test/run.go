@@ -36,34 +36,53 @@ type Options struct {
 	FakesFlag []string
 }
 
-// Run runs the tests, prints the summary and returns the exit code.
-func Run(ctx context.Context, o Options) (code int, err error) {
+// begin creates the session of a command, which release removes.
+func begin(ctx context.Context, o *Options, m mode) (_ *process, release func(), err error) {
 	if o.Args, err = changeDirectory(o.Args); err != nil {
-		return 0, err
+		return nil, nil, err
 	}
-	s := &session{Options: o.Options}
+	s := &session{Options: o.Options, Mode: m}
 	if s.WorkDir, err = os.Getwd(); err != nil {
-		return 0, err
+		return nil, nil, err
 	}
 	if s.RealEnvtest, err = realEnvtest(s.WorkDir); err != nil {
-		return 0, err
+		return nil, nil, err
 	}
 	end, err := s.create()
 	if err != nil {
-		return 0, err
+		return nil, nil, err
 	}
-	defer os.RemoveAll(s.dir)
-	defer end()
-	defer context.AfterFunc(ctx, end)()
+	forget := context.AfterFunc(ctx, end)
+	release = func() {
+		forget()
+		end()
+		os.RemoveAll(s.dir)
+	}
 	p := &process{Streams: o.Streams, session: s}
 	if p.env, err = s.environment(leaveShim(o.Env)); err != nil {
+		release()
+		return nil, nil, err
+	}
+	return p, release, nil
+}
+
+// start runs go test or the user's command, and returns its exit code.
+func (p *process) start(ctx context.Context, o *Options) (int, error) {
+	if o.Command == nil {
+		return p.goTest(ctx, o.Args)
+	}
+	return p.wrap(ctx, o.Command)
+}
+
+// Run runs the tests, prints the summary and returns the exit code.
+func Run(ctx context.Context, o Options) (code int, err error) {
+	p, release, err := begin(ctx, &o, runsTests)
+	if err != nil {
 		return 0, err
 	}
-	if o.Command == nil {
-		code, err = p.goTest(ctx, o.Args)
-	} else {
-		code, err = p.wrap(ctx, o.Command)
-	}
+	defer release()
+	s := p.session
+	code, err = p.start(ctx, &o)
 	if err != nil && ctx.Err() == nil {
 		return 0, err
 	}

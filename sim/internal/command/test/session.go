@@ -21,6 +21,16 @@ const (
 	settingsFile = "settings.json"
 	invocations  = "invocations" // a file for each invocation
 	runs         = "runs"        // a file for each binaryRun
+	suites       = "suites"      // a file for each races.Suite
+)
+
+// A mode says what a session does with each test binary.
+type mode int
+
+const (
+	runsTests mode = iota
+	// buildsOnly keeps the binary of each suite in place of running it, and leaves out ordinary tests.
+	buildsOnly
 )
 
 // A session is what the processes of one vmreplay test share.
@@ -30,6 +40,7 @@ type session struct {
 	RealEnvtest []string
 	// WorkDir is where the user has started the command.
 	WorkDir string
+	Mode    mode
 
 	dir string
 }
@@ -75,7 +86,7 @@ func (s *session) create() (end func(), err error) {
 		return nil, err
 	}
 	return func() { settings.Close() }, cmp.Or(json.NewEncoder(settings).Encode(s), syscall.Flock(int(settings.Fd()), syscall.LOCK_EX),
-		os.Mkdir(filepath.Join(s.dir, invocations), 0o700), os.Mkdir(filepath.Join(s.dir, runs), 0o700))
+		os.Mkdir(filepath.Join(s.dir, invocations), 0o700), os.Mkdir(filepath.Join(s.dir, runs), 0o700), os.Mkdir(filepath.Join(s.dir, suites), 0o700))
 }
 
 // join opens the session that has started this process, and returns a context that ends with it.

@@ -24,6 +24,7 @@ type apiServer struct {
 	engine  http.RoundTripper
 	actors  actors
 	loops   *loops
+	origins *origins // nil in a plain run
 	server  *http.Server
 	serving *x509.Certificate
 	// clientCAs verify the certificates of users.
@@ -166,6 +167,9 @@ func (c *client) RoundTrip(original *http.Request) (*http.Response, error) {
 	}
 	actor := c.server.actors.current()
 	r.Header[wire.HeaderCluster], r.Header[wire.HeaderActor] = []string{c.server.cluster}, []string{actor}
+	if c.server.origins != nil {
+		r.Header[wire.HeaderOrigin] = []string{c.server.origins.current()}
+	}
 	answer, err := c.server.engine.RoundTrip(&r)
 	if err != nil {
 		return nil, err

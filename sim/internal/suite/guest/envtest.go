@@ -88,7 +88,7 @@ func (c *controlPlane) start(address url.URL, args []string) (stop func(), err e
 	if err := c.host.tell(wire.Event{Server: &wire.Server{Cluster: cluster, Change: wire.APIServerStarts, Args: args}}); err != nil {
 		return nil, err
 	}
-	s := &apiServer{cluster: cluster, engine: c.host.Transport(), actors: actors{}, loops: c.loops}
+	s := &apiServer{cluster: cluster, engine: c.host.Transport(), actors: actors{}, loops: c.loops, origins: c.host.origins}
 	if err := s.listen(address.Host, args); err != nil {
 		return nil, err
 	}

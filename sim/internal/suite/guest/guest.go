@@ -52,6 +52,7 @@ type Lockstep struct {
 	Serve          func(map[string]lockstep.Program) error
 	Enter          func(env *lockstep.Env, isolated, privateFiles bool)
 	ReportProgress func(*lockstep.Env)
+	ReportPanics   func()
 }
 
 // Main runs in place of a test binary's main function, when only the standard library is initialized. Outside vmreplay
@@ -102,13 +103,18 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 		enterSuite(time.Until(s.Start), clockTick, timerResolution, extraClockReads)
 		distinctKeys = true
 		l.Enter(env, s.Isolated, s.PrivateFiles)
-		h := &host{env}
+		h := &host{Env: env}
 		n := installNetwork(h, s.FirstPort)
 		installPrograms(h, out, newBridge(h, n, s.Isolated), func() { l.ReportProgress(env) })
-		installEnvtest(h, installLoops(h), s.Runner)
+		queues := installLoops(h)
+		if s.Search != nil {
+			installSearch(h, s.Search, queues)
+		}
+		installEnvtest(h, queues, s.Runner)
 		installTests(h, func() { out.do(stopProfile) })
 		go func() { // not on this goroutine, whose panics lockstep recovers
 			initialize()
+			l.ReportPanics()
 			testing.Init()
 			for name, value := range s.Defaults {
 				setDefault(name, value)
@@ -129,7 +135,12 @@ func setDefault(name, value string) {
 }
 
 // A host is the connection to package suite.
-type host struct{ *lockstep.Env }
+type host struct {
+	*lockstep.Env
+	// origins is nil unless the run belongs to a search.
+	origins *origins
+	waits   wire.Waits
+}
 
 // tell returns when the host has handled the event. That takes no virtual time.
 func (h *host) tell(e wire.Event) error {
@@ -148,4 +159,9 @@ func (h *host) note(e wire.Event) { _ = h.tell(e) }
 
 func (h *host) remark(kind wire.RemarkKind, subject string) {
 	h.note(wire.Event{Remark: &wire.Remark{Kind: kind, Subject: subject}})
+}
+
+func (h *host) progress(p wire.Progress) {
+	p.Waits, h.waits = h.waits, wire.Waits{}
+	h.note(wire.Event{Progress: &p})
 }

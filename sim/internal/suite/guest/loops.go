@@ -71,9 +71,12 @@ func installLoops(h *host) *loops {
 	l := &loops{host: h, working: map[uint64]*streak{}}
 	onWorkQueue = func(name string) func(string, any, time.Duration) {
 		q := &queue{name: name, streaks: map[any]*streak{}, waiting: map[any]bool{}}
-		return func(op string, key any, _ time.Duration) {
-			if goroutine() != 0 {
-				l.observe(q, op, key)
+		return func(op string, key any, delay time.Duration) {
+			if goroutine() == 0 {
+				return
+			}
+			if l.observe(q, op, key); h.origins != nil { // for the timeline of a finding
+				h.Note(name, op, keyText(key), delayText(delay))
 			}
 		}
 	}
@@ -162,6 +165,15 @@ func (l *loops) observeWrite(r *http.Request, actor string) {
 	s.counts, s.path = false, r.URL.Path
 	s.repeats++
 	if s.length++; s.length == loopLength {
-		l.host.note(wire.Event{Loop: &wire.Loop{Queue: s.queue, Key: strings.TrimPrefix(fmt.Sprint(s.key), "/"), Place: ownPlace(callers())}})
+		l.host.note(wire.Event{Loop: &wire.Loop{Queue: s.queue, Key: keyText(s.key), Place: ownPlace(callers())}})
 	}
+}
+
+func keyText(key any) string { return strings.TrimPrefix(fmt.Sprint(key), "/") }
+
+func delayText(delay time.Duration) string {
+	if delay == 0 {
+		return ""
+	}
+	return delay.String()
 }

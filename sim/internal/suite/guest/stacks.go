@@ -36,12 +36,16 @@ var ownModule = sync.OnceValue(func() string {
 // ownPlace returns the file and line of the innermost frame in the user's module, or "".
 func ownPlace(stack []runtime.Frame) string {
 	for _, f := range stack {
-		rest, ok := strings.CutPrefix(f.Function, ownModule())
-		if ok && strings.IndexAny(rest, "./") == 0 || inTestFile(f) {
+		if isOwn(f) {
 			return f.File + ":" + strconv.Itoa(f.Line)
 		}
 	}
 	return ""
+}
+
+func isOwn(f runtime.Frame) bool {
+	rest, ok := strings.CutPrefix(f.Function, ownModule())
+	return ok && strings.IndexAny(rest, "./") == 0 || inTestFile(f)
 }
 
 func inTestFile(f runtime.Frame) bool { return strings.HasSuffix(f.File, "_test.go") }
@@ -73,10 +77,12 @@ func (known actors) current() string {
 }
 
 // belongsToTest reports whether a goroutine runs a test or was started by one. Only the outermost function counts, because
-// a test may call Reconcile, and a controller may call a fake in a test file.
+// a test may call Reconcile, and a controller may call a fake in a test file. A library may wrap that function in one of its
+// own, as WaitGroup.Go and testify's Eventually do.
 func belongsToTest(stack []runtime.Frame) bool {
 	outermost := stack[max(len(stack)-2, 0)] // the last frame is runtime.goexit
-	return runsTest(outermost) || inTestFile(outermost) || slices.ContainsFunc(stack, func(f runtime.Frame) bool { return f.Function == "main.main" })
+	wrapped := stack[max(len(stack)-3, 0)]
+	return runsTest(outermost) || inTestFile(outermost) || inTestFile(wrapped) || slices.ContainsFunc(stack, func(f runtime.Frame) bool { return f.Function == "main.main" })
 }
 
 // waitingTests returns the lines at which the running spec waits, or else those of the running tests.

@@ -35,7 +35,7 @@ var sharingHook func()
 // installTests reports the progress of tests and specs, and the end of the process.
 func installTests(h *host, beforeExit func()) {
 	testHook = func(t *testing.T, change int) {
-		h.note(wire.Event{Progress: &wire.Progress{Test: wire.Test{Kind: wire.GoTest, Name: t.Name()}, State: stateOfTest(t, change), HasSubtests: hasSubtests(t)}})
+		h.progress(wire.Progress{Test: wire.Test{Kind: wire.GoTest, Name: t.Name()}, State: stateOfTest(t, change), HasSubtests: hasSubtests(t)})
 	}
 	var last wire.Progress
 	specHook = func(nodeType, text, place, state string) {
@@ -45,7 +45,7 @@ func installTests(h *host, beforeExit func()) {
 		}
 		if spec != last || spec.State != wire.Running {
 			last = spec
-			h.note(wire.Event{Progress: &spec})
+			h.progress(spec)
 		}
 	}
 	sharingHook = func() { h.remark(wire.SharedSetUp, "") }

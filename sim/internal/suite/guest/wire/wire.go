@@ -34,6 +34,8 @@ type Settings struct {
 	CPUProfile string
 	// Unset lists the variables that only this process is meant to have, and not the programs that it starts.
 	Unset []string
+	// Search is nil for a plain run.
+	Search *Search
 }
 
 // The header fields that the test binary adds to an API request.
@@ -63,6 +65,9 @@ type Event struct {
 	Remark   *Remark   `json:",omitempty"`
 	Loop     *Loop     `json:",omitempty"`
 	End      *End      `json:",omitempty"`
+	Failure  *Failure  `json:",omitempty"`
+	// Order holds the texts of all specs, whatever the filters select, in Ginkgo's order. An Ordered container is one group.
+	Order [][]string `json:",omitempty"`
 	// Await is a path of Settings.Runner. The call fails for as long as a request for that path would come too early.
 	Await string `json:",omitempty"`
 }
@@ -81,6 +86,8 @@ type Progress struct {
 	State State
 	// HasSubtests reports that a Go test has called Run, even if the filters have let no subtest through.
 	HasSubtests bool `json:",omitempty"`
+	// Waits are those since the last Progress, in the run of a search.
+	Waits Waits `json:",omitzero"`
 }
 
 // A TestKind says who runs a Test.

@@ -1,0 +1,54 @@
+package guest
+
+import (
+	"encoding/json"
+	"runtime"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// origins finds the wire.Origin of the calling goroutine.
+type origins struct {
+	actors actors
+	loops  *loops
+	known  map[originKey]string
+}
+
+type originKey struct {
+	stack        [96]uintptr
+	actor, queue string
+	reconciles   bool
+}
+
+// current returns the origin as JSON.
+func (all *origins) current() string {
+	key := originKey{actor: all.actors.current()}
+	depth := runtime.Callers(2, key.stack[:])
+	if s := all.loops.working[goroutine()]; s != nil {
+		key.queue, key.reconciles = s.queue, true
+	}
+	if known, ok := all.known[key]; ok {
+		return known
+	}
+	stack := framesOf(slices.Clone(key.stack[:depth]))
+	text, _ := json.Marshal(wire.Origin{ // plain values always encode
+		Actor: key.actor, Queue: key.queue, Reconciles: key.reconciles, Stack: ownFrames(stack),
+		SetUp: slices.ContainsFunc(stack, func(f runtime.Frame) bool {
+			return strings.HasPrefix(f.Function, "sigs.k8s.io/controller-runtime/pkg/envtest.")
+		}),
+	})
+	all.known[key] = string(text)
+	return string(text)
+}
+
+func ownFrames(stack []runtime.Frame) (own []wire.Frame) {
+	for _, f := range stack {
+		if isOwn(f) {
+			_, function, _ := strings.Cut(f.Function[strings.LastIndexByte(f.Function, '/')+1:], ".")
+			own = append(own, wire.Frame{File: f.File, Line: f.Line, Function: function})
+		}
+	}
+	return own
+}

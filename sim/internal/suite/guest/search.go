@@ -1,0 +1,74 @@
+package guest
+
+import (
+	"cmp"
+	"time"
+	_ "unsafe" // for go:linkname
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+type failureHook = func(message, file string, line int)
+
+//go:linkname onTestFailure testing.vmreplayFailure
+var onTestFailure failureHook
+
+//go:linkname onSpecFailure github.com/onsi/ginkgo/v2/internal.vmreplayOnFailure
+var onSpecFailure failureHook
+
+//go:linkname onEventually github.com/onsi/gomega/internal.vmreplayOnWait
+var onEventually func(limit, interval time.Duration)
+
+//go:linkname onReconcile sigs.k8s.io/controller-runtime/pkg/internal/controller.vmreplayOnReconcile
+var onReconcile func(controller, key any, enqueue func())
+
+//go:linkname onCacheRead sigs.k8s.io/controller-runtime/pkg/cache/internal.vmreplayOnRead
+var onCacheRead func(apiVersion, kind, namespace, name, labels, fields string, found bool)
+
+// installSearch sets the hooks that only the runs of a search need. All such runs report the same things, because a
+// report can change which goroutine runs next.
+func installSearch(h *host, s *wire.Search, l *loops) {
+	h.origins = &origins{actors: actors{}, loops: l, known: map[originKey]string{}}
+	installSelection(s.Tests, func(groups [][]string) { h.note(wire.Event{Order: groups}) })
+	installFailures(func(f *wire.Failure) { h.note(wire.Event{Failure: f}) })
+	installResync(s.ResyncAt)
+	onEventually = func(limit, interval time.Duration) {
+		if goroutine() != 0 {
+			h.waits = wire.Waits{ShortestLimit: min(cmp.Or(h.waits.ShortestLimit, limit), limit), LongestInterval: max(h.waits.LongestInterval, interval)}
+		}
+	}
+	onCacheRead = func(_, kind, namespace, name, _, _ string, _ bool) {
+		if goroutine() != 0 {
+			h.Note(wire.SourceCache, kind+" "+namespace+"/"+name, "", h.origins.current())
+		}
+	}
+}
+
+// maxMessage bounds the message of a failure, which may print whole objects.
+const maxMessage = 16 << 10
+
+// installFailures calls report for each failed assertion, on the goroutine that fails.
+func installFailures(report func(*wire.Failure)) {
+	onTestFailure = func(message, file string, line int) {
+		report(&wire.Failure{Message: message[:min(len(message), maxMessage)], Place: wire.Frame{File: file, Line: line}, Stack: ownFrames(callers())})
+	}
+	onSpecFailure = onTestFailure
+}
+
+// installResync implements wire.Search.ResyncAt. The goroutine exists in every run, so that runs are equal until the resync.
+func installResync(at time.Duration) {
+	var keys []func()
+	seen := map[[2]any]bool{}
+	onReconcile = func(controller, key any, enqueue func()) {
+		if id := [2]any{controller, key}; goroutine() != 0 && !seen[id] {
+			seen[id], keys = true, append(keys, enqueue)
+		}
+	}
+	go func() {
+		const never = 100 * 365 * 24 * time.Hour
+		time.Sleep(cmp.Or(at, never))
+		for _, enqueue := range keys {
+			go enqueue() // the queue of a stopped controller may block
+		}
+	}()
+}

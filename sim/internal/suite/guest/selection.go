@@ -1,0 +1,42 @@
+package guest
+
+import (
+	"slices"
+	_ "unsafe" // for go:linkname
+)
+
+//go:linkname skipHook testing.vmreplaySkips
+var skipHook func(name string) bool
+
+// orderHook gets the specs in Ginkgo's order, and returns those that are to run. The specs of an Ordered container are
+// one group, and each other spec is a group of its own.
+//
+//go:linkname orderHook github.com/onsi/ginkgo/v2/internal.vmreplayOnOrder
+var orderHook func(groups [][]int, text func(spec int) string) [][]int
+
+// installSelection implements wire.Search.Tests. It passes the texts of all specs to announce, in Ginkgo's order.
+//
+// Ginkgo's own filters would not do: its shuffle gives another order as soon as a container is added.
+func installSelection(tests []string, announce func(groups [][]string)) {
+	if tests != nil {
+		skipHook = func(name string) bool { return !slices.Contains(tests, name) }
+	}
+	orderHook = func(groups [][]int, text func(int) string) [][]int {
+		texts, rank := make([][]string, len(groups)), map[int]int{}
+		for i, group := range groups {
+			for _, spec := range group {
+				name := text(spec)
+				texts[i], rank[spec] = append(texts[i], name), slices.Index(tests, name)
+			}
+		}
+		if announce(texts); tests == nil {
+			return groups
+		}
+		for i := range groups {
+			groups[i] = slices.DeleteFunc(groups[i], func(spec int) bool { return rank[spec] < 0 })
+		}
+		groups = slices.DeleteFunc(groups, func(group []int) bool { return len(group) == 0 })
+		slices.SortStableFunc(groups, func(a, b []int) int { return rank[a[0]] - rank[b[0]] })
+		return groups
+	}
+}

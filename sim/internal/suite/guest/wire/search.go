@@ -1,0 +1,55 @@
+package wire
+
+import (
+	"strconv"
+	"time"
+)
+
+// Search holds the settings of a run that belongs to a search. Only such a run reports the Origin of each request, its reads
+// from caches, and the details of a failure.
+type Search struct {
+	// Tests names the only Go tests and specs that run, unless it is nil. The specs run in this order.
+	Tests []string
+	// ResyncAt, if not 0, is the time since the start at which every controller enqueues all its keys again.
+	ResyncAt time.Duration
+}
+
+// HeaderOrigin holds the Origin of an API request, as JSON.
+const HeaderOrigin = "Vmreplay-Origin"
+
+// SourceCache is the source of the lockstep note about a read from a cache. Its operation is the kind, a space and the
+// object's key, and its text is the Origin as JSON. The key of a list has no name.
+const SourceCache = "(cache)"
+
+// An Origin is the code that makes a request or reads from a cache.
+type Origin struct {
+	Actor string
+	// Reconciles reports that the sender has taken a key from the work queue named Queue, which can retry that key.
+	Reconciles bool   `json:",omitempty"`
+	Queue      string `json:",omitempty"`
+	// SetUp reports that the sender is envtest itself, as when it installs CRDs.
+	SetUp bool `json:",omitempty"`
+	// Stack holds the frames in the user's module, innermost first.
+	Stack []Frame `json:",omitempty"`
+}
+
+// A Frame is a line in a function.
+type Frame struct {
+	File string
+	Line int
+	// Function has no package: "(*Reconciler).ensure.func1". It may be empty.
+	Function string `json:",omitempty"`
+}
+
+func (f Frame) String() string { return f.File + ":" + strconv.Itoa(f.Line) }
+
+// A Failure is a failed assertion, or a panic that Ginkgo has recovered.
+type Failure struct {
+	Message string
+	// Place is the line that the suite's output names. Stack is as in Origin.
+	Place Frame
+	Stack []Frame
+}
+
+// Waits summarizes how a test has called Gomega's Eventually. The zero value stands for no call.
+type Waits struct{ ShortestLimit, LongestInterval time.Duration }

@@ -1,0 +1,113 @@
+package suite
+
+import (
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// A Plan makes a Case a run of a search. In such a run one test runs at a time, so each operation belongs to one test.
+type Plan struct {
+	wire.Search
+	// Goroutines, if not 0, seeds a random order of goroutines.
+	Goroutines uint64
+	// Faults holds the schedule of each test, by name. Its points are those of Operation.Point.
+	Faults map[string]fault.Schedule
+	// Rules choose the faults at all other points.
+	Rules map[string]Rule
+	// Until, if set, ends the run when the test of this name has failed or ended.
+	Until string
+	// MaxOperations, if not 0, abandons a longer run.
+	MaxOperations int
+	// KeepsPassed keeps the operations of the tests that pass too, and KeepsTrace sets TestRun.Trace.
+	KeepsPassed, KeepsTrace bool
+}
+
+// A Rule returns the fault of an operation that has just been raised, without its Point. It returns the zero value for none.
+type Rule func(*Operation) engine.Fault
+
+// A TestRun is what happened while a test was the innermost running one, until its first failure.
+type TestRun struct {
+	wire.Test
+	// Parents names the Go tests around the test, outermost first.
+	Parents []string
+	// HasSpecs reports that this is the Go test which runs Ginkgo.
+	HasSpecs bool
+	// State is wire.Running if the run has ended before the test has.
+	State wire.State
+	// End is the time of the failure, if there is one.
+	Start, End time.Duration
+	Failure    *wire.Failure
+	Waits      wire.Waits
+	// Operations are in the order in which they were raised.
+	Operations []*Operation
+	// Faults lists the faults that were injected. As Plan.Faults, they give the same run as the rules that chose them.
+	Faults fault.Schedule
+	// Trace is the whole trace of the cluster that the test has used last.
+	Trace *engine.Trace
+}
+
+// VerbRead is the verb of a get or list that controller-runtime's cache has served. It takes no fault.
+const VerbRead = "read"
+
+// Leftover is the Object of a Point about something that an earlier test has created.
+const Leftover = "(left over)"
+
+// An Operation is a request, a watch event or a read from a cache.
+type Operation struct {
+	// Point names the operation within its test: "controller: create Pod #2". It has no object name, because suites draw
+	// their names at random. Operations on the objects of earlier tests are counted apart.
+	Point engine.Point
+	// Step is the point of the same operation in TestRun.Trace.
+	Step engine.Point
+	// Object has no name for a list, and for a create that generates one.
+	Object engine.Ref
+	// Origin is never nil. It is empty for a watch event.
+	*wire.Origin
+	// At is when the operation was executed, or 0 if it never was.
+	Raised, At time.Duration
+	Status     int
+	// Version is the resourceVersion that was read, written or delivered.
+	Version uint64
+	Changes []engine.Change
+	// Fault has no Point if none was injected.
+	Fault engine.Fault
+}
+
+// IsEvent reports whether the operation delivers a watch event.
+func (o *Operation) IsEvent() bool { return o.Point.Verb == engine.VerbDeliver }
+
+// IsWrite reports whether the operation is a request to change objects.
+func (o *Operation) IsWrite() bool { return engine.IsWrite(o.Point.Verb) }
+
+// ByTest reports whether the test itself makes the request or the read.
+func (o *Operation) ByTest() bool { return o.Actor == wire.ActorTest }
+
+// MayFail reports whether a fault may fail the operation: only a controller's write, which its queue can retry.
+func (o *Operation) MayFail() bool {
+	return o.IsWrite() && o.Reconciles && !o.ByTest() && !state.IsHeartbeat(o.Object, nil)
+}
+
+// IsError reports whether a fault fails a request, as opposed to making something late.
+func IsError(f engine.Fault) bool {
+	_, isLate := f.Effect.(fault.LateReply)
+	return f.Effect != nil && !isLate
+}
+
+// Test returns the run of the test with a name, or nil. Of several tests with one name, it prefers one that has failed.
+func (r *Result) Test(name string) *TestRun {
+	i := slices.IndexFunc(r.Tests, func(t *TestRun) bool { return t.Name == name && t.Failure != nil })
+	if i < 0 {
+		i = slices.IndexFunc(r.Tests, func(t *TestRun) bool { return t.Name == name })
+	}
+	if i < 0 {
+		return nil
+	}
+	return r.Tests[i]
+}
+
+func (c *Case) keepsTrace() bool { return c.Plan != nil && c.Plan.KeepsTrace }

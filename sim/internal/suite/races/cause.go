@@ -1,0 +1,162 @@
+package races
+
+import (
+	"cmp"
+	"net/http"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// race names the operations that race, and derives the ID from the code that a fix would change.
+func (a *analysis) race(v verdict) *Race {
+	f := a.failing.Failure
+	r := &Race{Class: v.class, Test: a.failing.Test, Failure: *f, Evidence: v.evidence, First: a.suspect.round, Runs: 1, IsUnfinished: a.isCutShort}
+	var all []*suite.Operation
+	for _, t := range a.result.Tests {
+		all = append(all, t.Operations...)
+	}
+	faulted := cmp.Or(first(all, func(o *suite.Operation) bool { return suite.IsError(o.Fault) }),
+		first(all, func(o *suite.Operation) bool { return hasFault(o) && !o.ByTest() }), first(all, hasFault))
+	assertion := Side{"the test fails", f.Stack}
+	var blamed []wire.Frame
+	switch {
+	case v.hasty != nil:
+		r.Sides, blamed = sidesOf(all, v.hasty, cmp.Or(v.rival, faulted)), innermost(v.hasty.Stack, 1)
+	case faulted == nil:
+		r.Sides, blamed = append(sidesOf(all, leftBehind(all, a.failing)), assertion), innermost(f.Stack, 1)
+	case v.class == TestRace:
+		r.Sides, blamed = append([]Side{assertion}, sidesOf(all, faulted)...), innermost(f.Stack, 1)
+	case suite.IsError(faulted.Fault):
+		r.Sides, blamed = append(sidesOf(all, faulted), assertion), innermost(faulted.Stack, 2)
+	default:
+		rival := overtaker(all, faulted)
+		r.Sides, blamed = sidesOf(all, rival, faulted), innermost(faulted.Stack, 2)
+		if rival != nil && (len(blamed) == 0 || faulted.ByTest() && v.class == ControllerBug) {
+			blamed = innermost(rival.Stack, 2)
+		}
+	}
+	if len(r.Sides) < 2 && faulted != nil {
+		r.Sides = append(r.Sides, assertion)
+	}
+	if len(blamed) == 0 {
+		blamed = []wire.Frame{f.Place}
+	}
+	r.Cause, r.ID = blamed[0], a.search.Suite.identify(r, blamed)
+	return r
+}
+
+func innermost(stack []wire.Frame, n int) []wire.Frame { return stack[:min(len(stack), n)] }
+
+// overlaps reports whether two operations may concern the same object.
+func overlaps(a, b engine.Ref) bool {
+	agree := func(x, y string) bool { return x == y || x == "" || y == "" }
+	return a.Kind == b.Kind && agree(a.Namespace, b.Namespace) && agree(a.Name, b.Name)
+}
+
+// rivalOf returns the controller's write with which an operation of the test races, or nil. hasty may be nil.
+func rivalOf(hasty *suite.Operation, failing, passing *suite.TestRun) *suite.Operation {
+	if hasty == nil {
+		return nil
+	}
+	concerns := func(o *suite.Operation) bool { return isControllerWrite(o) && overlaps(o.Object, hasty.Object) }
+	isOver := func(o *suite.Operation) bool { return o.At > 0 && o.At <= hasty.At }
+	earlier := filter(failing.Operations, func(o *suite.Operation) bool { return concerns(o) && len(o.Changes) > 0 && isOver(o) })
+	wasEarly := slices.ContainsFunc(failing.Operations, func(o *suite.Operation) bool { return hasFault(o) && !o.ByTest() })
+	if len(earlier) > 0 && (hasty.Status == http.StatusConflict || !wasEarly) {
+		return earlier[len(earlier)-1]
+	}
+	if pending := first(failing.Operations, func(o *suite.Operation) bool {
+		return hasFault(o) && !isOver(o) && (concerns(o) || hasty.Point.Verb == suite.VerbRead && overlaps(o.Object, hasty.Object))
+	}); pending != nil {
+		return pending
+	}
+	// The failing run has ended before the write was even sent.
+	if usual := filter(passing.Operations, func(o *suite.Operation) bool { return concerns(o) && len(o.Changes) > 0 }); len(usual) > len(earlier) && !hasty.IsWrite() {
+		return usual[len(earlier)]
+	}
+	return nil
+}
+
+// overtaker returns the operation that makes the difference while another one is late, or nil. For a late watch event,
+// that is the read of the stale cache on which a controller has acted.
+func overtaker(all []*suite.Operation, late *suite.Operation) *suite.Operation {
+	end := max(late.At, late.Raised+late.Fault.Lasts())
+	meanwhile := filter(all[slices.Index(all, late)+1:], func(o *suite.Operation) bool { return o.Raised < end })
+	if late.ByTest() && late.Fault.Effect != nil { // the test's next write is what is late
+		late = cmp.Or(first(all[slices.Index(all, late)+1:], isTestWrite), late)
+	}
+	var stale *suite.Operation
+	for i, o := range meanwhile {
+		if o.ByTest() || o.IsWrite() || o.IsEvent() || !overlaps(o.Object, engine.Ref{Kind: late.Object.Kind, Namespace: late.Object.Namespace}) {
+			continue
+		}
+		if stale == nil || overlaps(o.Object, late.Object) {
+			stale = o
+		}
+		next := first(meanwhile[i+1:], func(n *suite.Operation) bool {
+			return n.Actor == o.Actor && n.Queue == o.Queue && (changesState(n) || n.Object.Kind == o.Object.Kind && !n.IsWrite() && overlaps(n.Object, late.Object))
+		})
+		if stale == o && overlaps(o.Object, late.Object) && next != nil && next.IsWrite() {
+			return o
+		}
+	}
+	return cmp.Or(stale, first(meanwhile, func(o *suite.Operation) bool { return changesState(o) && !o.ByTest() }), first(meanwhile, changesState))
+}
+
+// leftBehind returns an earlier test's last write to what a failing test has touched last, or nil.
+func leftBehind(all []*suite.Operation, failing *suite.TestRun) *suite.Operation {
+	touched := last(failing.Operations, byTest)
+	return last(all, func(o *suite.Operation) bool {
+		return touched != nil && changesState(o) && o.At <= failing.Start && overlaps(o.Object, touched.Object)
+	})
+}
+
+// identify returns the ID of a race. It digests the text of lines and not their numbers, so it survives edits elsewhere.
+// A helper of the tests is one place, because one wait in it usually cures all its lines.
+func (s *Suite) identify(r *Race, blamed []wire.Frame) string {
+	class, what := "suite race", ""
+	if r.Class == ControllerBug {
+		class = "suite bug"
+	}
+	switch function := topFunction(blamed[0]); {
+	case blamed[0].File == "":
+		what = s.Package() + " " + r.Test.Name
+	case r.Class != ControllerBug && isHelper(function):
+		what = function
+	default:
+		for _, f := range blamed {
+			what += s.textOf(f) + "\n"
+		}
+	}
+	return ids.OfMistake(class, blamed[0].File, what)
+}
+
+// topFunction returns the declared function that contains a line.
+func topFunction(f wire.Frame) string {
+	name, _, _ := strings.Cut(f.Function, ".func")
+	return name
+}
+
+// isHelper reports whether a function is neither a Go test nor the initializer in which Ginkgo's containers are declared.
+func isHelper(function string) bool {
+	return function != "" && function != "init" && !strings.HasPrefix(function, "init.") && !strings.HasPrefix(function, "Test")
+}
+
+// textOf returns a line, and how many equal lines precede it in its file.
+func (s *Suite) textOf(f wire.Frame) string {
+	file, _ := os.ReadFile(s.Module.Absolute(f.File)) // without the file, the number has to do
+	lines := strings.Split(string(file), "\n")
+	if f.Line < 1 || f.Line > len(lines) {
+		return strconv.Itoa(f.Line)
+	}
+	text := strings.TrimSpace(lines[f.Line-1])
+	equal := slices.DeleteFunc(lines[:f.Line-1], func(line string) bool { return strings.TrimSpace(line) != text })
+	return text + strconv.Itoa(len(equal))
+}

@@ -1,0 +1,191 @@
+package races
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// A verdict is what the control runs say about a shrunk failure.
+type verdict struct {
+	class    Class
+	evidence []string
+	// hasty is the test's operation that races, if the runs have singled one out. rival is the write that it races with.
+	hasty, rival *suite.Operation
+	// excuse, if set, says why the failure is no finding.
+	excuse string
+}
+
+// patience is how long a test waits in a control run before a state counts as staying wrong.
+const patience = 30 * time.Second
+
+const garbageCollector = "garbage-collector"
+
+// judge says whose race a failure is. A failed request is our doing, so it counts only if the cluster stays wrong.
+func (a *analysis) judge() verdict {
+	v := a.control()
+	if v.class == ControllerBug && a.passesWithGarbageCollector() {
+		const lack = "it passes with the garbage collector that a real cluster has and envtest lacks"
+		if a.schedule.hasErrors() {
+			return verdict{excuse: lack}
+		}
+		return verdict{class: Undecided, evidence: []string{lack}}
+	}
+	if v.class != ControllerBug && a.schedule.hasErrors() {
+		v.excuse = "it needs an injected error, and no run shows that the cluster stays wrong"
+	}
+	return v
+}
+
+// control makes the control runs, and stops at the first that decides.
+func (a *analysis) control() verdict {
+	plain := a.plain(a.schedule)
+	passing := a.testIn(a.run(plain))
+	if a.failsAgain(passing) {
+		return verdict{class: TestRace, evidence: []string{"it needs no delay, and passes in another order of the tests"}}
+	}
+	if w := rejectedWrite(a.failing); w != nil && !slices.ContainsFunc(passing.Operations, func(o *suite.Operation) bool { return o.Point == w.Point && o.Status == w.Status }) {
+		return a.blameTest(w, passing, "the API server rejects the test's own write, which the test does not repeat with a current object")
+	}
+	short := rounded(a.schedule.totalDelay() + usualDelay)
+	var pause time.Duration
+	for _, longer := range []time.Duration{short, patience} {
+		patient := a.testIn(a.run(a.paused(a.schedule, longer)))
+		if a.getsFurther(patient) {
+			return a.blameTest(failedRead(a.failing), patient, fmt.Sprintf("the state becomes right by itself: the test passes if it waits %v before it looks", longer))
+		}
+		if a.failsAgain(patient) {
+			pause = longer
+		}
+	}
+	if pause > 0 && a.failsAgain(a.testIn(a.run(a.paused(plain, short)))) {
+		return a.blameTest(failedRead(a.failing), passing, "the test expects a state that passes: without any fault, it fails if it looks later")
+	}
+	if w := a.racesOutsideCluster(); w != nil {
+		return a.blameTest(w, passing, "the controller reacts to the test's write before the test has done its next step outside the cluster, such as setting up a fake")
+	}
+	for _, pause := range []time.Duration{pause, min(pause, short), 0} { // a long pause may exceed a timeout of the test
+		if settled := a.testIn(a.run(a.paused(plain, pause))); a.getsFurther(settled) {
+			return a.controlLasting(a.paused(a.schedule, pause), settled, short)
+		}
+	}
+	return verdict{class: Undecided, evidence: []string{"no control run passes"}}
+}
+
+// controlLasting judges a failure that waiting does not cure. patient is the schedule with the wait, and passing is a run
+// with the same wait and no fault.
+func (a *analysis) controlLasting(patient Schedule, passing *suite.TestRun, short time.Duration) verdict {
+	stuck := a.testIn(a.run(patient))
+	quiet := quietSince(stuck)
+	wrong := stateDifference(stuck, passing)
+	stays := []string{fmt.Sprintf("the state is still wrong %v after the fault", rounded(stuck.End-quiet))}
+	if wrong != "" {
+		stays[0] += ": " + wrong
+	}
+	if stuck.End-quiet < usualDelay {
+		return verdict{class: Undecided, evidence: []string{"no control run could make the test wait before it fails"}}
+	}
+	if a.getsFurther(a.testIn(a.runChanged(patient, func(c *suite.Case) { c.Plan.ResyncAt = (quiet + stuck.End) / 2 }))) {
+		return verdict{class: ControllerBug, evidence: append(stays, "the test passes if every key is enqueued again, so a watch or a requeue is missing")}
+	}
+	stays = append(stays, "enqueuing every key again does not repair it")
+	other, hasty := otherWrite(stuck, passing), overtakingWrite(stuck, passing)
+	slowsOnlyTest := len(a.schedule.Faults()) > 0 && !slices.ContainsFunc(a.schedule.Faults(), func(f engine.Fault) bool { return f.Process() != wire.ActorTest })
+	switch {
+	case slowsOnlyTest && other != nil:
+		return a.blameTest(other, passing, "the test writes something else if the controller is ahead of it")
+	case slowsOnlyTest:
+		return verdict{class: Undecided, evidence: append(stays, "only the test is late, so it may rely on being faster than the controller")}
+	case wrong != "" && other == nil && hasty == nil:
+		return verdict{class: ControllerBug, evidence: append(stays, "the test makes the same writes as in a passing run, in the same states")}
+	}
+	inStep := a.inStep(patient, short)
+	const curedByWaiting = "the test passes if it waits for the controllers after each of its writes"
+	switch passes := a.getsFurther(inStep); {
+	case passes && other != nil:
+		return a.blameTest(other, passing, "the test reads an unfinished state, and then makes other writes than in a passing run", curedByWaiting)
+	case passes && wrong == "":
+		return a.blameTest(failedRead(a.failing), passing, "the cluster ends as in a passing run", curedByWaiting)
+	case passes:
+		return verdict{class: Undecided, hasty: hasty, rival: rivalOf(hasty, stuck, passing), evidence: append(stays, curedByWaiting+", but a user need not wait")}
+	case wrong == "":
+		return verdict{class: Undecided, evidence: []string{"the cluster ends as in a passing run, so the test objects to something else, such as a count of calls, an Event or a metric"}}
+	case a.failsAgain(inStep) && a.getsFurther(a.inStep(a.plain(a.schedule), short)):
+		return verdict{class: ControllerBug, evidence: append(stays, "the test fails too if it waits for the controllers after each of its writes")}
+	}
+	return verdict{class: Undecided, evidence: stays}
+}
+
+func (a *analysis) blameTest(hasty *suite.Operation, passing *suite.TestRun, evidence ...string) verdict {
+	return verdict{class: TestRace, evidence: evidence, hasty: hasty, rival: rivalOf(hasty, a.failing, passing)}
+}
+
+// getsFurther reports whether a control run passes the assertion that has failed. The control may break a later one.
+func (a *analysis) getsFurther(t *suite.TestRun) bool {
+	if t.Failure == nil {
+		return t.State == wire.Passed
+	}
+	return !a.failsAgain(t) && len(acceptedWrites(t)) > len(acceptedWrites(a.failing))
+}
+
+// paused makes the failed assertion patient, whichever library it uses: the reply to the test's last write before the
+// failure is late. A test without a write waits before its first request.
+func (a *analysis) paused(s Schedule, length time.Duration) Schedule {
+	var pause engine.Fault
+	if w := last(a.failing.Operations, isTestWrite); w != nil {
+		pause = engine.Fault{Point: w.Point.String(), Effect: fault.LateReply(length)}
+	} else if r := first(a.failing.Operations, isTestRequest); r != nil {
+		pause = engine.Fault{Point: r.Point.String(), Delay: length}
+	}
+	if pause.Point == "" || length == 0 {
+		return s
+	}
+	all := slices.Clone(s.Last().Faults)
+	if i := slices.IndexFunc(all, func(f engine.Fault) bool { return f.Point == pause.Point }); i >= 0 {
+		pause.Delay += all[i].Delay
+		all = slices.Delete(all, i, i+1)
+	}
+	return s.withFaults(len(s.Entries)-1, append(all, pause))
+}
+
+// inStep runs a schedule with a test that waits after each of its writes.
+func (a *analysis) inStep(s Schedule, wait time.Duration) *suite.TestRun {
+	return a.testIn(a.runChanged(s, func(c *suite.Case) {
+		c.Plan.Rules = map[string]suite.Rule{}
+		for _, e := range s.Entries {
+			c.Plan.Rules[e.Name] = answeredLate(isTestWrite, wait)
+		}
+	}))
+}
+
+// racesOutsideCluster returns the test's write whose late reply is the only fault, if the same stall just before the test's
+// next request does no harm. The cluster cannot tell those two apart.
+func (a *analysis) racesOutsideCluster() *suite.Operation {
+	all := a.failing.Operations
+	i := slices.IndexFunc(all, func(o *suite.Operation) bool { return o.ByTest() && o.Fault.Effect != nil })
+	if i < 0 || len(a.schedule.Faults()) > 1 {
+		return nil
+	}
+	next := first(all[i+1:], isTestRequest)
+	if next == nil {
+		return nil
+	}
+	moved := a.schedule.withFaults(len(a.schedule.Entries)-1, fault.Schedule{{Point: next.Point.String(), Delay: all[i].Fault.Lasts()}})
+	if !a.getsFurther(a.testIn(a.run(moved))) {
+		return nil
+	}
+	return all[i]
+}
+
+func (a *analysis) passesWithGarbageCollector() bool {
+	fakes := a.search.Suite.Fakes.Names
+	if slices.Contains(fakes, garbageCollector) || !slices.ContainsFunc(a.result.Tests, deletesAnything) {
+		return false
+	}
+	return a.getsFurther(a.testIn(a.runChanged(a.schedule, func(c *suite.Case) { c.Fakes.Names = append(slices.Clip(fakes), garbageCollector) })))
+}

@@ -1,0 +1,172 @@
+package races
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
+)
+
+// A suspect is a failure of a round.
+type suspect struct {
+	round int
+	test  *suite.TestRun
+	// schedule has all tests of the round that began before the failure.
+	schedule Schedule
+	// group holds the specs of the test's Ordered container.
+	group []string
+	// followsFailure reports that another test has failed earlier in the round, and may have left something behind.
+	followsFailure bool
+	// line and symptom are keys of docket.analysed: the line that fails, and that line with its callers and its type of faults.
+	line, symptom string
+}
+
+func newSuspect(of round, r *suite.Result, test *suite.TestRun, followsFailure bool) *suspect {
+	s := &suspect{round: of.number, test: test, followsFailure: followsFailure, schedule: Schedule{Seed: of.seed, Goroutines: of.plan.Goroutines}}
+	own := slices.Index(r.Tests, test)
+	for i, other := range r.Tests {
+		if other.Kind != wire.SuiteNode && other.Name != test.Name && (i < own || other.End <= test.End && other.Start < test.End) {
+			s.schedule.Entries = append(s.schedule.Entries, Entry{other.Name, other.Faults})
+		}
+	}
+	s.schedule.Entries = append(s.schedule.Entries, Entry{test.Name, test.Faults})
+	if i := slices.IndexFunc(r.Order, func(group []string) bool { return slices.Contains(group, test.Name) }); i >= 0 {
+		s.group = r.Order[i]
+	}
+	s.line = fmt.Sprint(test.Failure.Place, slices.ContainsFunc(test.Faults, suite.IsError))
+	s.symptom = fmt.Sprint(s.line, test.Failure.Stack)
+	if w := rejectedWrite(test); w != nil && len(w.Stack) > 0 { // the cause is plain, whoever calls the line
+		s.line = w.Stack[0].String()
+		s.symptom = "rejected " + s.line
+	} else if len(test.Failure.Stack) == 0 {
+		s.symptom += test.Name
+	}
+	test.Operations = nil // the analysis makes runs of its own
+	return s
+}
+
+// A docket holds the failures of a suite that wait for their analysis. One round may have dozens, most of which repeat
+// each other, so those at new lines go first.
+type docket struct {
+	waiting []*suspect
+	// interrupted holds the suspects whose analysis has not finished.
+	interrupted []*suspect
+	analysts    int
+	// analysed counts the analyses by suspect.line and by suspect.symptom.
+	analysed map[string]int
+	// explained holds the first race that makes each line fail.
+	explained map[wire.Frame]*Race
+	// isAtGoal reports that the reported failure is being analysed.
+	isAtGoal bool
+}
+
+const (
+	// maxAnalysts is how many analyses proceed side by side. Each run of one depends on the run before it.
+	maxAnalysts = 3
+	// maxAnalyses is how many failures with one symptom are analysed, since they may have different causes.
+	maxAnalyses = 2
+)
+
+// isBehind reports whether the rounds should wait for the analysts.
+func (d *docket) isBehind() bool {
+	return d.isAtGoal || slices.ContainsFunc(d.waiting, func(s *suspect) bool { return d.analysed[s.line] == 0 })
+}
+
+// file adds a suspect, and starts an analyst if one is free.
+func (s *search) file(t *loop.T, found *suspect) {
+	if s.waiting = append(s.waiting, found); s.analysts >= maxAnalysts && !s.meetsGoal(found) {
+		return
+	}
+	s.analysts++
+	t.Spawn(loop.Order{Class: loop.Analysis}, func(t *loop.T) {
+		defer func() { s.analysts-- }()
+		for len(s.waiting) > 0 && !stop.Hurried(t.Context()) {
+			if next := s.takeSuspect(); s.analysed[next.symptom] < maxAnalyses {
+				s.settle(t, next)
+			} else if known := s.explained[next.test.Failure.Place]; known != nil {
+				known.Runs++
+			}
+		}
+	})
+}
+
+func (s *search) meetsGoal(found *suspect) bool {
+	return s.options.Goal.IsMetBy(found.test.Test, found.test.Failure)
+}
+
+func (s *search) takeSuspect() *suspect {
+	i := slices.IndexFunc(s.waiting, s.meetsGoal)
+	if i < 0 {
+		i = slices.Index(s.waiting, slices.MinFunc(s.waiting, func(a, b *suspect) int {
+			return cmp.Or(s.analysed[a.line]-s.analysed[b.line], s.analysed[a.symptom]-s.analysed[b.symptom], len(a.test.Faults)-len(b.test.Faults))
+		}))
+	}
+	next := s.waiting[i]
+	s.waiting = slices.Delete(s.waiting, i, i+1)
+	return next
+}
+
+// settle analyses a suspect, and adds the outcome to the report.
+func (s *search) settle(t *loop.T, found *suspect) {
+	t.Reorder(loop.Order{Class: loop.Analysis, Priority: min(s.analysed[found.line], 1)})
+	s.analysed[found.line]++
+	s.analysed[found.symptom]++
+	if s.meetsGoal(found) {
+		s.isAtGoal = true
+		defer func() { s.isAtGoal = false }()
+		t.Reorder(loop.Order{Class: loop.Analysis, Priority: -1})
+	}
+	a := newAnalysis(t, s, found)
+	if !a.shrink() {
+		s.analysed[found.symptom]--
+		if a.isCutShort {
+			s.interrupted = append(s.interrupted, found)
+		} else if !found.followsFailure {
+			s.Unrepeatable = withFailed(s.Unrepeatable, failedOf(found.test, ""))
+		}
+		return
+	}
+	v := a.judge()
+	switch {
+	case a.isCutShort && (a.schedule.hasErrors() || len(s.Races) > 0 && !s.meetsGoal(found)): // it may repeat a known race
+		s.interrupted = append(s.interrupted, found)
+		return
+	case a.isCutShort:
+		v = verdict{class: Undecided}
+	case v.excuse != "":
+		s.Excused = withFailed(s.Excused, failedOf(a.failing, v.excuse))
+		return
+	}
+	if s.add(a, a.race(v)); s.meetsGoal(found) {
+		t.Stop()
+	}
+}
+
+// add adds a race to the report, or to the known race with the same cause.
+func (s *search) add(a *analysis, race *Race) {
+	i := slices.IndexFunc(s.Races, func(known *Race) bool { return known.ID == race.ID })
+	if i >= 0 && s.meetsGoal(a.suspect) { // the user has asked for this schedule
+		s.Races, i = slices.Delete(s.Races, i, i+1), -1
+	}
+	known := race
+	if i >= 0 {
+		known = s.Races[i]
+	}
+	s.explained[race.Failure.Place] = cmp.Or(s.explained[race.Failure.Place], known)
+	if known != race {
+		if known.Runs++; race.Test.Name != known.Test.Name && !slices.Contains(known.Also, race.Test.Name) {
+			known.Also = append(known.Also, race.Test.Name)
+		}
+		return
+	}
+	s.Races = append(s.Races, race)
+	a.shortenDelays()
+	race.Schedule, race.Failure, race.Trigger = a.schedule, *a.failing.Failure, a.trigger()
+	if s.options.Found != nil {
+		s.options.Found(s.Suite, race)
+	}
+}

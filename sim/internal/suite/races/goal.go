@@ -1,0 +1,62 @@
+package races
+
+import (
+	"math/rand/v2"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// A Goal is a reported failure. A search for it fails no request, because real envtest fails none, and ends when it has
+// found that failure.
+type Goal struct {
+	// Tests names the Go tests around the test that has failed, outermost first, and then that test.
+	Tests []string
+	// Matches reports whether a failure of the test is the reported one.
+	Matches func(*wire.Failure) bool
+}
+
+func (g *Goal) test() string { return g.Tests[len(g.Tests)-1] }
+
+// IsMetBy reports whether a test's failure is the reported one. g may be nil.
+func (g *Goal) IsMetBy(t wire.Test, f *wire.Failure) bool {
+	return g != nil && t.Name == g.test() && g.Matches(f)
+}
+
+// after returns the goal's tests with other specs before the one that has failed.
+func (g *Goal) after(specs ...[]string) []string {
+	return slices.Concat(g.Tests[:len(g.Tests)-1], slices.Concat(specs...), []string{g.test()})
+}
+
+// position finds the goal's spec in Ginkgo's order. It returns the index of its group or -1, and the specs before it there.
+func (g *Goal) position(order [][]string) (group int, earlier []string) {
+	for i, specs := range order {
+		if k := slices.Index(specs, g.test()); k >= 0 {
+			return i, specs[:k]
+		}
+	}
+	return -1, nil
+}
+
+// companyInterval says which rounds run other specs first, and maxCompany how many groups of them.
+const companyInterval, maxCompany = 4, 4
+
+// company returns the function for rounds.company. A spec may fail because of what another has left behind. It first runs
+// after those specs that precede it in Ginkgo's order, the nearest first, and then after any others.
+func (g *Goal) company(order [][]string, seed uint64) func(number int) []string {
+	own, earlier := g.position(order)
+	if own < 0 || len(order) == 1 && len(earlier) == 0 {
+		return nil
+	}
+	others := slices.Concat(order[own+1:], order[:own])
+	return func(number int) []string {
+		if number%companyInterval != 0 {
+			return nil
+		}
+		end := len(others) - (number/companyInterval-1)*maxCompany
+		if end <= 0 {
+			end = rand.New(rand.NewPCG(seed, uint64(number))).IntN(len(others) + 1)
+		}
+		return g.after(slices.Concat(others[max(end-maxCompany, 0):end]...), earlier)
+	}
+}

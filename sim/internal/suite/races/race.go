@@ -1,0 +1,138 @@
+package races
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// A Race is one cause of failing tests, with its smallest schedule. Its files are relative to the suite's module.
+type Race struct {
+	ID    string
+	Class Class
+	// Test fails with Failure under Schedule.
+	Test     wire.Test
+	Failure  wire.Failure
+	Schedule Schedule
+	// Trigger describes the schedule, and Evidence what the control runs have shown, with one clause in each entry.
+	Trigger, Evidence []string
+	// Sides are the operations that race, in the order in which the failing run has them.
+	Sides []Side
+	// Cause is the line to look at.
+	Cause wire.Frame
+	// Also names the other tests that have failed for the same cause.
+	Also []string
+	// First is the number of the first round that has shown the race, and Runs counts its failures.
+	First, Runs int
+	// IsUnfinished reports that the search has ended before the schedule was shrunk and the class was decided.
+	IsUnfinished bool
+}
+
+// A Class says whose race it is. The values are stored in files.
+type Class string
+
+// The values of Class.
+const (
+	ControllerBug Class = "controller"
+	TestRace      Class = "test"
+	Undecided     Class = "undecided"
+)
+
+// Text returns the class as people read it.
+func (c Class) Text() string {
+	switch c {
+	case ControllerBug:
+		return "bug of the controller"
+	case TestRace:
+		return "race of the test"
+	}
+	return "undecided race"
+}
+
+// A Side is one of two operations that race.
+type Side struct {
+	// Text is a clause such as "the test gets Pod default/web".
+	Text string
+	// Stack holds the lines of the suite's module, innermost first. It is empty for the request of a library.
+	Stack []wire.Frame
+}
+
+// String returns the text with the innermost two lines, since the first is often in a helper.
+func (s Side) String() string {
+	text := s.Text
+	for i, joint := range []string{" at ", ", called at "}[:min(len(s.Stack), 2)] {
+		text += joint + s.Stack[i].String()
+	}
+	return text
+}
+
+// Compare puts bugs of the controller first, and then the races that need the least bad luck.
+func Compare(a, b *Race) int {
+	if isBug := a.Class == ControllerBug; isBug != (b.Class == ControllerBug) {
+		if isBug {
+			return -1
+		}
+		return 1
+	}
+	return cmp.Or(cmp.Compare(a.Schedule.BadLuck(), b.Schedule.BadLuck()), cmp.Compare(a.ID, b.ID))
+}
+
+// A Report is the result of searching one suite.
+type Report struct {
+	Suite *Suite
+	// Races are sorted by Compare.
+	Races []*Race
+	// NoVerdict, if set, says why the suite could not be searched.
+	NoVerdict string
+	// Searched names the tests that have been run under faults. Broken holds those that fail without any, and
+	// are not searched.
+	Searched []string
+	Broken   []Failed
+	// Unsettled holds failures at lines that no race explains, and whose analysis the end of the search has prevented.
+	// Unrepeatable holds those that the same schedule did not give again.
+	Unsettled, Unrepeatable []Failed
+	// Excused holds failures that are no findings. Each has a reason.
+	Excused []Failed
+	// Rounds counts the runs of all selected tests under faults. Stuck counts those among them that had no verdict.
+	Rounds, Stuck int
+	// Trials counts the schedules that cover each place of each test once, and Tried those of them that have run.
+	Trials, Tried int
+	// Advice describes hot loops, retries without back-off and recovered panics.
+	Advice []Advice
+	// Specs names all Ginkgo specs of the suite, whatever the filters select.
+	Specs []string
+}
+
+// A Failed is a failure that is not a Race.
+type Failed struct {
+	Test    wire.Test
+	Failure wire.Failure
+	// NeedsError reports that the run had a failed request, so that the failure is more likely to be excused than not.
+	NeedsError bool
+	Reason     string
+}
+
+func failedOf(t *suite.TestRun, reason string) Failed {
+	return Failed{t.Test, *t.Failure, slices.ContainsFunc(t.Faults, suite.IsError), reason}
+}
+
+// withFailed adds a failure to a list that has one entry for each line and reason.
+func withFailed(all []Failed, f Failed) []Failed {
+	if slices.ContainsFunc(all, func(known Failed) bool {
+		return known.Failure.Place == f.Failure.Place && known.Reason == f.Reason && known.NeedsError == f.NeedsError
+	}) {
+		return all
+	}
+	return append(all, f)
+}
+
+// rounded removes the digits of a duration that do not matter to a reader.
+func rounded(d time.Duration) time.Duration {
+	if d >= time.Second {
+		return d.Round(100 * time.Millisecond)
+	}
+	return d.Round(time.Millisecond)
+}

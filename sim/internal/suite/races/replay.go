@@ -1,0 +1,167 @@
+package races
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// A Replayed is what has become of a saved schedule.
+type Replayed struct {
+	Outcome Outcome
+	// Failure and Schedule are set for the outcomes Fails, FailsNearby and FailsAnyway.
+	Failure  *wire.Failure
+	Schedule Schedule
+	// Unapplied lists the points of the saved faults that the run no longer has.
+	Unapplied []string
+	// Other, if set, is the failure of a similar schedule that has another cause.
+	Other *wire.Failure
+	// Nearby counts the other schedules that have run, and Longest is their longest delay.
+	Nearby  int
+	Longest time.Duration
+}
+
+// An Outcome says whether a saved race is still there.
+type Outcome int
+
+// The values of Outcome.
+const (
+	// Inconclusive means that a run got stuck or was interrupted, or that the suite's set-up has failed.
+	Inconclusive Outcome = iota
+	// Absent means that the suite no longer has the test, or skips it.
+	Absent
+	// FailsAnyway means that the test fails without the faults too.
+	FailsAnyway
+	Fails
+	// FailsNearby means that the saved schedule passes, but a similar one fails.
+	FailsNearby
+	Passes
+)
+
+// Replay runs a saved schedule. If that passes, it runs similar ones, because any change to the code shifts times and
+// numbers. It uses the ID, the class and the schedule of the race, and the options Run and Jobs.
+func Replay(ctx context.Context, s *Suite, saved *Race, o Options) (r Replayed, err error) {
+	err = (&loop.Loop{Jobs: o.Jobs}).Do(ctx, func(t *loop.T) { r = newSearch(s, o).replay(t, saved) })
+	return r, err
+}
+
+func (s *search) replay(t *loop.T, race *Race) (r Replayed) {
+	saved, name := race.Schedule, race.Schedule.Last().Name
+	result := s.run(t, s.Suite.Case(saved.Seed, saved.Plan()))
+	if result == nil || !result.HasVerdict() {
+		return r
+	}
+	test := result.Test(name)
+	if test == nil || test.State == wire.Skipped {
+		if result.Passed() || test != nil {
+			r.Outcome = Absent
+		}
+		return r
+	}
+	s.maxOperations = maxGrowth*result.Operations + extraOperations
+	if test.Failure != nil {
+		r.Outcome, r.Failure, r.Schedule = Fails, test.Failure, saved
+		if plain := s.run(t, s.Suite.Case(saved.Seed, saved.withoutFaults().Plan())); plain != nil && len(saved.Faults()) > 0 {
+			if other := plain.Test(name); other != nil && other.Failure != nil {
+				r.Outcome = FailsAnyway
+			}
+		}
+		return r
+	}
+	r.Unapplied = unapplied(saved, result)
+	near := nearby(saved, result, len(r.Unapplied) > 0)
+	var cases []loop.Case
+	for _, n := range near {
+		cases = append(cases, s.caseFor(t, s.Suite.Case(n.Seed, n.Plan())))
+	}
+	for i, ran := range t.Run(cases...) {
+		if result = resultOf(t, ran); result == nil {
+			return r
+		}
+		if test = result.Test(name); test == nil || !result.HasVerdict() {
+			continue
+		}
+		if r.Nearby, r.Longest = r.Nearby+1, max(r.Longest, near[i].longestDelay()); test.Failure == nil {
+			continue
+		}
+		a := newAnalysis(t, s, &suspect{test: test})
+		if !a.keeps(near[i]) {
+			return r
+		}
+		if v := a.judge(); v.excuse != "" {
+			continue
+		} else if a.race(v).ID == race.ID || len(r.Unapplied) > 0 && v.class == race.Class {
+			r.Outcome, r.Failure, r.Schedule = FailsNearby, test.Failure, near[i]
+			return r
+		}
+		r.Other = test.Failure
+	}
+	r.Outcome = Passes
+	return r
+}
+
+func unapplied(saved Schedule, r *suite.Result) (points []string) {
+	for _, e := range saved.Entries {
+		for _, f := range e.Faults {
+			if t := r.Test(e.Name); t == nil || !slices.Contains(t.Faults, f) {
+				points = append(points, f.Point)
+			}
+		}
+	}
+	return points
+}
+
+// A saved fault is moved to that many similar operations: more if its own is gone.
+const usualMoves, movesIfUnapplied = 3, 12
+
+// nearby returns the schedules that resemble a saved one, whose run is r: with longer delays, with each fault at similar
+// operations, and with other seeds if the schedule depends on chance.
+func nearby(saved Schedule, r *suite.Result, isUnapplied bool) (all []Schedule) {
+	add := func(s Schedule) { all = append(all, s) }
+	long := limitsOf(r.Test(saved.Last().Name).Waits).long
+	longer := saved.withDelays(func(d time.Duration) time.Duration { return max(d, long) })
+	if saved.totalDelay() > 0 && !isUnapplied {
+		add(saved.withDelays(func(d time.Duration) time.Duration { return max(d, min(3*d, long)) }))
+		add(longer)
+	}
+	moves := usualMoves
+	if isUnapplied {
+		moves = movesIfUnapplied
+	}
+	for i, e := range longer.Entries {
+		for k, f := range e.Faults[:min(len(e.Faults), maxShortened)] {
+			others := similar(f, r.Test(e.Name))
+			for _, o := range others[:min(len(others), moves)] {
+				moved := slices.Clone(e.Faults)
+				moved[k].Point = o.Point.String()
+				add(longer.withFaults(i, moved))
+			}
+		}
+	}
+	if saved.Goroutines != 0 || len(saved.Faults()) == 0 {
+		for i := uint64(1); i <= movesIfUnapplied; i++ {
+			add(Schedule{Seed: saved.Seed + i, Goroutines: saved.Goroutines * (i + 1), Entries: saved.Entries})
+		}
+	}
+	return all
+}
+
+// similar returns the other operations of a test, which may be nil, that could take a fault. They have the fault's sender
+// and kind, and those that also have its name come first.
+func similar(f engine.Fault, t *suite.TestRun) []*suite.Operation {
+	if t == nil {
+		return nil
+	}
+	hasName := func(o *suite.Operation) bool { return strings.HasPrefix(f.Point, o.Point.Name()+" #") }
+	all := filter(t.Operations, func(o *suite.Operation) bool {
+		sameType := o.IsWrite() == engine.IsWrite(f.Verb()) && o.IsEvent() == (f.Verb() == engine.VerbDeliver) && o.Point.Verb != suite.VerbRead
+		return sameType && !hasFault(o) && strings.HasPrefix(f.Point, o.Point.Process+": "+f.Verb()+" "+o.Point.Kind+" ")
+	})
+	return append(filter(all, hasName), filter(all, func(o *suite.Operation) bool { return !hasName(o) })...)
+}

@@ -1,0 +1,74 @@
+package races
+
+import (
+	"cmp"
+	"math/rand/v2"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+)
+
+// A round is one run of all selected tests.
+type round struct {
+	number int
+	seed   uint64
+	plan   *suite.Plan
+	// covers names the tests whose rules are trials, and not random ones.
+	covers map[string]bool
+}
+
+// rounds generates the rounds of a suite. They depend only on the reference run, so shards can divide them by number.
+type rounds struct {
+	seed     uint64
+	subjects []*subject
+	// uses counts the trials of each place that have been dealt, in all tests.
+	uses  map[string]int
+	dealt int
+	// company, if set, returns other tests for a round to run, or nil.
+	company func(number int) []string
+	tests   []string // suite.Plan.Tests
+}
+
+// A subject is a test that passes without faults.
+type subject struct {
+	name string
+	*survey
+	untried []trial
+}
+
+// chanceInterval says which rounds have no faults, but another order of specs, goroutines and maps. Once all places are
+// covered, every round has another order.
+const chanceInterval = 8
+
+func (all *rounds) next() round {
+	all.dealt++
+	r := round{number: all.dealt, seed: all.seed, plan: &suite.Plan{Rules: map[string]suite.Rule{}}, covers: map[string]bool{}}
+	r.plan.Tests = all.tests
+	var company []string
+	if all.company != nil {
+		company = all.company(r.number)
+	}
+	for i, s := range all.subjects {
+		switch {
+		case r.number%chanceInterval == 0:
+		case len(s.untried) > 0 && company == nil:
+			r.plan.Rules[s.name], r.covers[s.name] = all.deal(s), true
+		default:
+			r.plan.Rules[s.name] = s.randomRule(rand.New(rand.NewPCG(all.seed+uint64(i)<<32, uint64(r.number))))
+		}
+	}
+	if company != nil {
+		r.plan.Tests = company
+	} else if len(r.covers) == 0 {
+		r.seed, r.plan.Goroutines = all.seed+uint64(r.number), uint64(r.number)
+	}
+	return r
+}
+
+// deal takes a test's next trial. Within a rank, that is the one whose place the other tests have covered least.
+func (all *rounds) deal(s *subject) suite.Rule {
+	best := slices.MinFunc(s.untried, func(a, b trial) int { return cmp.Or(a.rank-b.rank, all.uses[a.place]-all.uses[b.place]) })
+	all.uses[best.place]++
+	s.untried = slices.DeleteFunc(s.untried, func(t trial) bool { return t.place == best.place })
+	return best.rule
+}

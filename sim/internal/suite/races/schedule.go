@@ -1,0 +1,115 @@
+package races
+
+import (
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// A Schedule decides a run of a suite. Its methods return changed copies.
+type Schedule struct {
+	// Seed decides random names and the order of maps. Goroutines is as in suite.Plan.
+	Seed, Goroutines uint64
+	// Entries are the only tests that run, with the Go tests around them. The last one is the test that fails.
+	Entries []Entry
+}
+
+// An Entry is a Go test or a spec with its faults.
+type Entry struct {
+	Name   string
+	Faults fault.Schedule
+}
+
+// Last returns the entry of the test that fails.
+func (s Schedule) Last() Entry { return s.Entries[len(s.Entries)-1] }
+
+// Faults returns the faults of all entries.
+func (s Schedule) Faults() (all fault.Schedule) {
+	for _, e := range s.Entries {
+		all = append(all, e.Faults...)
+	}
+	return all
+}
+
+// Plan returns the plan of a run that ends with the last test.
+func (s Schedule) Plan() *suite.Plan {
+	p := &suite.Plan{Goroutines: s.Goroutines, Faults: map[string]fault.Schedule{}, Until: s.Last().Name, KeepsPassed: true}
+	for _, e := range s.Entries {
+		p.Tests, p.Faults[e.Name] = append(p.Tests, e.Name), append(p.Faults[e.Name], e.Faults...)
+	}
+	return p
+}
+
+// errorRarity is the delay that is taken to be as rare as a failed request.
+const errorRarity = time.Second
+
+// BadLuck measures how unlikely the faults are, as a total delay.
+func (s Schedule) BadLuck() time.Duration {
+	luck := s.totalDelay()
+	for _, f := range s.Faults() {
+		if suite.IsError(f) {
+			luck += errorRarity
+		}
+	}
+	return luck
+}
+
+func (s Schedule) totalDelay() (total time.Duration) {
+	for _, f := range s.Faults() {
+		total += f.Lasts()
+	}
+	return total
+}
+
+func (s Schedule) longestDelay() (longest time.Duration) {
+	for _, f := range s.Faults() {
+		longest = max(longest, f.Lasts())
+	}
+	return longest
+}
+
+func (s Schedule) hasErrors() bool { return slices.ContainsFunc(s.Faults(), suite.IsError) }
+
+func (s Schedule) withEntries(entries ...[]Entry) Schedule {
+	s.Entries = slices.Concat(entries...)
+	return s
+}
+
+// withFaults replaces the faults of entry i.
+func (s Schedule) withFaults(i int, faults fault.Schedule) Schedule {
+	s.Entries = slices.Clone(s.Entries)
+	s.Entries[i].Faults = faults
+	return s
+}
+
+func (s Schedule) withoutFaults() Schedule {
+	for i := range s.Entries {
+		s = s.withFaults(i, nil)
+	}
+	return s
+}
+
+// withDelays changes the length of every delay and late reply.
+func (s Schedule) withDelays(change func(time.Duration) time.Duration) Schedule {
+	for i, e := range s.Entries {
+		faults := slices.Clone(e.Faults)
+		for k, f := range faults {
+			if !suite.IsError(f) {
+				faults[k] = lasting(f, change(f.Lasts()))
+			}
+		}
+		s = s.withFaults(i, faults)
+	}
+	return s
+}
+
+// lasting returns a delay or a late reply with another length.
+func lasting(f engine.Fault, d time.Duration) engine.Fault {
+	if f.Effect == nil {
+		return engine.Fault{Point: f.Point, Delay: d}
+	}
+	return engine.Fault{Point: f.Point, Effect: fault.LateReply(d)}
+}

@@ -1,0 +1,203 @@
+package races
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// Options are the settings of a search.
+type Options struct {
+	Run  Runner
+	Jobs int
+	// Budget is the number of rounds for each suite, in all shards together. With 0, only the context ends the search.
+	Budget int
+	// Shard, from 1 to Shards, selects a part of the rounds. Both are 0 for all rounds.
+	Shard, Shards int
+	// Goal, if set, replaces the filters of the suite.
+	Goal *Goal
+	// Found, if set, is called for each new race.
+	Found func(*Suite, *Race)
+}
+
+// Search searches suites side by side, and returns a report for each. ctx carries the stages of package stop.
+func Search(ctx context.Context, suites []*Suite, o Options) ([]*Report, error) {
+	var searches []*search
+	err := (&loop.Loop{Jobs: o.Jobs}).Do(ctx, func(t *loop.T) {
+		for _, s := range suites {
+			one := newSearch(s, o)
+			if searches = append(searches, one); len(suites) > 1 {
+				one.stint = sharedStint
+			}
+			t.Spawn(loop.Order{Class: loop.Faults}, one.explore)
+		}
+	})
+	reports := make([]*Report, len(searches))
+	for i, s := range searches {
+		reports[i] = s.conclude()
+	}
+	return reports, err
+}
+
+// sharedStint is how many rounds a suite runs before the suite that has cost least gets its turn.
+const sharedStint = 2
+
+// A search is the state that the tasks of one suite share.
+type search struct {
+	Report
+	options Options
+	rounds  rounds
+	stint   int
+	// cost is that of all rounds so far, and maxOperations is as in suite.Plan.
+	cost, maxOperations int
+	docket
+}
+
+func newSearch(s *Suite, o Options) *search {
+	return &search{
+		Report: Report{Suite: s}, options: o, stint: math.MaxInt, rounds: rounds{seed: s.Seed, uses: map[string]int{}},
+		docket: docket{analysed: map[string]int{}, explained: map[wire.Frame]*Race{}},
+	}
+}
+
+// run makes one run. It returns nil if the search has ended.
+func (s *search) run(t *loop.T, c suite.Case) *suite.Result {
+	return resultOf(t, t.One(s.caseFor(t, c)))
+}
+
+// explore is the task that makes the reference run and the rounds.
+func (s *search) explore(t *loop.T) {
+	if !s.prepare(t) {
+		return
+	}
+	for !t.Stopped() && s.hasBudget() {
+		t.Reorder(loop.Order{Class: loop.Faults, Turn: s.cost})
+		var asked []round
+		cases := func(yield func(loop.Case) bool) {
+			for n := 0; n < s.stint && s.hasBudget(); {
+				r := s.rounds.next()
+				if s.options.Shards > 0 && (r.number-1)%s.options.Shards != s.options.Shard-1 {
+					continue
+				}
+				asked, n = append(asked, r), n+1
+				if !yield(s.caseFor(t, s.Suite.Case(r.seed, r.plan))) {
+					return
+				}
+			}
+		}
+		for _, result := range t.Each(cases) {
+			if r := resultOf(t, result); r != nil {
+				s.cost += result.Cost
+				s.examine(t, asked[0], r)
+			}
+			asked = asked[1:]
+			t.Await(func() bool { return t.Stopped() || !s.isBehind() })
+		}
+	}
+}
+
+func (s *search) hasBudget() bool { return s.options.Budget == 0 || s.rounds.dealt < s.options.Budget }
+
+// A run is abandoned if a fault makes it that much longer than the reference run, as a loop that lasts until a timeout does.
+const maxGrowth, extraOperations = 5, 100_000
+
+// prepare makes the reference run, and reports whether any test can be searched.
+func (s *search) prepare(t *loop.T) bool {
+	r := s.reference(t)
+	switch {
+	case r == nil:
+		s.NoVerdict = "the search ended before the run without faults did: select fewer tests, or allow more time"
+		return false
+	case !r.HasVerdict():
+		s.NoVerdict = "the run without faults got stuck: " + r.Detail
+		return false
+	}
+	s.Specs, s.maxOperations, s.Advice = slices.Concat(r.Order...), maxGrowth*r.Operations+extraOperations, withAdvice(nil, r, s.Suite.Module)
+	for _, test := range r.Tests {
+		if test.Failure != nil {
+			s.Broken = append(s.Broken, failedOf(test, ""))
+		}
+	}
+	for _, test := range r.Tests {
+		if test.Kind != wire.SuiteNode && !test.HasSpecs && test.State != wire.Skipped && r.Test(test.Name) == test && test.Failure == nil {
+			v := surveyOf(test, s.options.Goal == nil)
+			one := &subject{test.Name, v, v.trials()}
+			s.rounds.subjects, s.Trials = append(s.rounds.subjects, one), s.Trials+len(one.untried)
+		}
+	}
+	if r.Ending != suite.Finished || r.ExitCode != 0 && len(s.Broken) == 0 && len(s.rounds.subjects) == 0 {
+		s.NoVerdict = fmt.Sprintf("the run without faults ended early, with exit code %d: run vmreplay test without a search to see why", r.ExitCode)
+		return false
+	}
+	if g := s.options.Goal; g != nil {
+		s.rounds.company = g.company(r.Order, s.Suite.Seed)
+		return s.isSubject(g.test())
+	}
+	return len(s.rounds.subjects) > 0
+}
+
+// reference runs the selected tests without faults. A goal's spec that fails alone gets the earlier specs of its Ordered container.
+func (s *search) reference(t *loop.T) *suite.Result {
+	run := func(tests []string) *suite.Result {
+		s.rounds.tests = tests
+		return s.run(t, s.Suite.Case(s.Suite.Seed, &suite.Plan{Search: wire.Search{Tests: tests}, KeepsPassed: true}))
+	}
+	g := s.options.Goal
+	if g == nil {
+		return run(nil)
+	}
+	r := run(g.Tests)
+	if r == nil {
+		return nil
+	}
+	if _, earlier := g.position(r.Order); len(earlier) > 0 && cmp.Or(r.Test(g.test()), new(suite.TestRun)).Failure != nil {
+		return run(g.after(earlier))
+	}
+	return r
+}
+
+func (s *search) isSubject(name string) bool {
+	return slices.ContainsFunc(s.rounds.subjects, func(one *subject) bool { return one.name == name })
+}
+
+// examine counts a round, and passes its failures on to the analysts.
+func (s *search) examine(t *loop.T, of round, r *suite.Result) {
+	s.Rounds++
+	if s.Advice = withAdvice(s.Advice, r, s.Suite.Module); !r.HasVerdict() {
+		s.Stuck++
+	}
+	followsFailure := false
+	for _, test := range r.Tests {
+		if !s.isSubject(test.Name) {
+			continue
+		}
+		if !slices.Contains(s.Searched, test.Name) {
+			s.Searched = append(s.Searched, test.Name)
+		}
+		if of.covers[test.Name] {
+			s.Tried++
+			delete(of.covers, test.Name)
+		}
+		if test.Failure != nil {
+			s.file(t, newSuspect(of, r, test, followsFailure))
+			followsFailure = true
+		}
+	}
+}
+
+// conclude completes the report when all tasks have ended.
+func (s *search) conclude() *Report {
+	for _, left := range slices.Concat(s.interrupted, s.waiting) {
+		if s.explained[left.test.Failure.Place] == nil {
+			s.Unsettled = withFailed(s.Unsettled, failedOf(left.test, ""))
+		}
+	}
+	slices.SortFunc(s.Races, Compare)
+	return &s.Report
+}

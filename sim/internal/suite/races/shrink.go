@@ -1,0 +1,206 @@
+package races
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// An analysis turns a suspect into a race.
+type analysis struct {
+	task    *loop.T
+	search  *search
+	suspect *suspect
+	// schedule is the smallest that is known to fail. result is its run, and failing the test in that run.
+	schedule Schedule
+	result   *suite.Result
+	failing  *suite.TestRun
+	// known holds the runs so far, by their schedules.
+	known map[string]*suite.Result
+	// isCutShort reports that the end of the search has prevented a run.
+	isCutShort bool
+}
+
+func newAnalysis(t *loop.T, s *search, found *suspect) *analysis {
+	return &analysis{task: t, search: s, suspect: found, known: map[string]*suite.Result{}}
+}
+
+// runChanged runs a schedule after a change to its case. The result is empty if no time is left.
+func (a *analysis) runChanged(s Schedule, change func(*suite.Case)) *suite.Result {
+	c := a.search.Suite.Case(s.Seed, s.Plan())
+	change(&c)
+	if !stop.Hurried(a.task.Context()) {
+		if r := a.search.run(a.task, c); r != nil {
+			return r
+		}
+	}
+	a.isCutShort = true
+	return &suite.Result{}
+}
+
+// run runs each schedule once.
+func (a *analysis) run(s Schedule) *suite.Result {
+	key := fmt.Sprint(s.Seed, s.Goroutines)
+	for _, e := range s.Entries {
+		key += e.Name + "\n" + faults.Identify(e.Faults)
+	}
+	if a.known[key] == nil {
+		a.known[key] = a.runChanged(s, func(*suite.Case) {})
+	}
+	return a.known[key]
+}
+
+// testIn returns the suspect's test in a run. The result is empty if the run has not reached the test.
+func (a *analysis) testIn(r *suite.Result) *suite.TestRun {
+	if t := r.Test(a.suspect.test.Name); t != nil {
+		return t
+	}
+	return &suite.TestRun{}
+}
+
+func sameFailure(a, b *wire.Failure) bool {
+	return a != nil && a.Place == b.Place && slices.Equal(a.Stack, b.Stack)
+}
+
+func (a *analysis) failsAgain(t *suite.TestRun) bool {
+	return sameFailure(t.Failure, a.suspect.test.Failure)
+}
+
+// keeps makes a schedule the smallest one if it gives the suspect's failure.
+func (a *analysis) keeps(s Schedule) bool {
+	r := a.run(s)
+	if !a.failsAgain(a.testIn(r)) {
+		return false
+	}
+	a.schedule, a.result, a.failing = s, r, a.testIn(r)
+	return true
+}
+
+// plain returns the schedule of the same tests without any bad luck.
+func (a *analysis) plain(s Schedule) Schedule {
+	if len(s.Faults()) == 0 {
+		s.Seed, s.Goroutines = a.search.Suite.Seed, 0
+	}
+	return s.withoutFaults()
+}
+
+// needsBadLuck is like keeps, but rejects a choice of tests with which the suspect fails anyway, as a spec does that
+// builds on one which is left out.
+func (a *analysis) needsBadLuck(s Schedule) bool {
+	return a.failsAgain(a.testIn(a.run(s))) && !a.failsAgain(a.testIn(a.run(a.plain(s)))) && a.keeps(s)
+}
+
+// shrink finds the fewest tests and faults with which the suspect fails. It returns false if the failure does not repeat.
+func (a *analysis) shrink() bool {
+	if !a.narrow() {
+		return false
+	}
+	a.dropChance()
+	// A failure that needs very many faults is not worth more runs than these.
+	const maxRuns = 40
+	limit := len(a.known) + maxRuns
+	for i := range a.schedule.Entries {
+		faults.Fewest(a.schedule.Entries[i].Faults, func(some fault.Schedule) bool {
+			return len(a.known) < limit && a.keeps(a.schedule.withFaults(i, some))
+		})
+	}
+	a.dropChance()
+	return true
+}
+
+// dropChance returns to the usual order of goroutines and to the user's seed, if the failure needs no others.
+func (a *analysis) dropChance() {
+	if usual := (Schedule{Seed: a.search.Suite.Seed, Entries: a.schedule.Entries}); !a.keeps(usual) {
+		a.keeps(Schedule{Seed: a.schedule.Seed, Entries: a.schedule.Entries})
+	}
+}
+
+// otherSeeds is how many further seeds a test gets to fail alone. Random choices depend on all that has run before.
+const otherSeeds = 3
+
+// narrow removes the tests that the failure does not need.
+func (a *analysis) narrow() bool {
+	whole := a.suspect.schedule
+	var parents, others []Entry
+	for _, e := range whole.Entries[:len(whole.Entries)-1] {
+		if slices.Contains(a.suspect.test.Parents, e.Name) {
+			parents = append(parents, e)
+		} else {
+			others = append(others, e)
+		}
+	}
+	after := func(earlier []Entry) Schedule { return whole.withEntries(parents, earlier, []Entry{whole.Last()}) }
+	alone := after(nil)
+	if a.needsBadLuck(alone) || len(others) == 0 && a.keeps(alone) {
+		return true
+	}
+	suffices := a.needsBadLuck
+	if a.testIn(a.run(a.plain(alone))).Failure == nil {
+		suffices = a.keeps // the order of the tests may be all the bad luck
+		for i := uint64(1); i <= otherSeeds; i++ {
+			if a.keeps(Schedule{Seed: alone.Seed + i, Goroutines: alone.Goroutines * (i + 1), Entries: alone.Entries}) {
+				return true
+			}
+		}
+	}
+	siblings := slices.DeleteFunc(slices.Clone(others), func(e Entry) bool { return !slices.Contains(a.suspect.group, e.Name) })
+	for _, earlier := range [][]Entry{others[max(len(others)-1, 0):], siblings, others} {
+		if a.suspect.followsFailure && len(earlier) > max(len(siblings), 1) {
+			break // a long run would most likely show only that the earlier failure has left something behind
+		}
+		works := func(some []Entry) bool { return !a.failsEarlier(after(some)) && suffices(after(some)) }
+		if works(earlier) {
+			faults.Fewest(earlier, works)
+			return true
+		}
+	}
+	// Another order of the specs may have put the suspect before one that it builds on.
+	return len(alone.Faults()) == 0 && !a.suspect.followsFailure && a.keeps(alone)
+}
+
+// failsEarlier reports whether another searched test fails before the suspect does.
+func (a *analysis) failsEarlier(s Schedule) bool {
+	return slices.ContainsFunc(a.run(s).Tests, func(t *suite.TestRun) bool {
+		return t.Failure != nil && t.Name != a.suspect.test.Name && a.search.isSubject(t.Name)
+	})
+}
+
+// maxShortened is the largest number of delays that are shortened one by one.
+const maxShortened = 2
+
+// shortenDelays finds the shortest delays that suffice, to within a third.
+func (a *analysis) shortenDelays() {
+	start := a.schedule
+	bisect(start.longestDelay(), func(most time.Duration) bool {
+		return a.keeps(start.withDelays(func(d time.Duration) time.Duration { return min(d, most) }))
+	})
+	if last := len(start.Entries) - 1; len(start.Faults()) == maxShortened {
+		for i, f := range a.schedule.Last().Faults {
+			bisect(f.Lasts(), func(d time.Duration) bool {
+				shorter := slices.Clone(a.schedule.Last().Faults)
+				shorter[i] = lasting(f, d)
+				return a.keeps(a.schedule.withFaults(last, shorter))
+			})
+		}
+	}
+}
+
+// bisect tries whole milliseconds below a delay that suffices, on a logarithmic scale.
+func bisect(enough time.Duration, suffices func(time.Duration) bool) {
+	for short := time.Millisecond / 2; enough > max(short*3/2, short+time.Millisecond); {
+		middle := time.Duration(math.Sqrt(float64(short) * float64(enough))).Round(time.Millisecond)
+		if suffices(middle) {
+			enough = middle
+		} else {
+			short = middle
+		}
+	}
+}

@@ -1,0 +1,138 @@
+package races
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
+)
+
+// A Suite is a built test binary, with all that its runs have in common.
+type Suite struct {
+	suite.Options
+	// Binary, Args, Dir, Env and Module are as in suite.Case.
+	Binary string
+	Args   suite.Args
+	Dir    string
+	Env    []string
+	Module suite.Module
+	// BuildFlags are the user's flags of go test that decide what is built, such as -tags.
+	BuildFlags []string
+}
+
+// Package returns the suite's folder relative to its module, as the go command takes it: "./internal/controller".
+func (s *Suite) Package() string {
+	return strings.TrimSuffix("./"+s.Module.Relative(s.Dir+"/"), "/")
+}
+
+// The flags of a test binary that take a value, and that the runs of a search do not pass on.
+var (
+	// filterFlags give way to the tests of a Schedule.
+	filterFlags = strings.Fields("test.run test.skip ginkgo.focus ginkgo.skip ginkgo.focus-file ginkgo.skip-file ginkgo.label-filter")
+	// runFlags are about the user's own run: its files, its time limits and its processes.
+	runFlags = strings.Fields(`test.count test.parallel test.timeout test.testlogfile test.outputdir test.coverprofile test.gocoverdir
+		test.cpuprofile test.memprofile test.blockprofile test.mutexprofile ginkgo.timeout ginkgo.flake-attempts ginkgo.json-report
+		ginkgo.gojson-report ginkgo.junit-report ginkgo.teamcity-report ginkgo.parallel.process ginkgo.parallel.total ginkgo.parallel.host`)
+	// runSwitches take no value. They only print more, or end a run at its first failure.
+	runSwitches = strings.Fields("test.v test.paniconexit0 test.failfast ginkgo.v ginkgo.vv ginkgo.no-color ginkgo.fail-fast")
+)
+
+// SearchArgs returns the arguments that decide which tests a round runs, and what those do.
+func (s *Suite) SearchArgs() suite.Args {
+	return slices.DeleteFunc(slices.Clone(s.Args.Without(runFlags...)), func(arg string) bool {
+		name, _, _ := strings.Cut(strings.TrimLeft(arg, "-"), "=")
+		return slices.Contains(runSwitches, name)
+	})
+}
+
+// ReplayArgs returns the arguments that the run of a Schedule needs.
+func (s *Suite) ReplayArgs() suite.Args { return s.SearchArgs().Without(filterFlags...) }
+
+// Case returns the run of a plan. Its output is discarded.
+func (s *Suite) Case(seed uint64, p *suite.Plan) suite.Case {
+	args := s.SearchArgs()
+	if p.Tests != nil {
+		args = s.ReplayArgs()
+	} else if seed != s.Seed { // the seed is meant to shuffle the specs too
+		args = args.Without("ginkgo.seed")
+	}
+	c := suite.Case{Options: s.Options, Binary: s.Binary, Dir: s.Dir, Env: s.Env, Module: s.Module, Plan: p, Stdout: io.Discard, Stderr: io.Discard}
+	c.Seed, c.Args = seed, append(suite.Args{"-test.parallel=1"}, args...)
+	return c
+}
+
+// A Runner makes one run.
+type Runner func(context.Context, suite.Case) (*suite.Result, error)
+
+// Simulate returns the Runner that calls suite.Run. If the binary crashes or exits during a test, that test has failed.
+func Simulate(t *testing.T) Runner {
+	return func(ctx context.Context, c suite.Case) (*suite.Result, error) {
+		var last lastWords
+		c.Stderr = io.MultiWriter(c.Stderr, &last)
+		r, err := suite.Run(ctx, t, c)
+		if err != nil || r.Ending != suite.Crashed && r.Ending != suite.Exited {
+			return r, err
+		}
+		for _, unfinished := range r.Unfinished {
+			if test := r.Test(unfinished.Name); test != nil && test.Failure == nil {
+				test.End, test.Failure = r.Elapsed, &wire.Failure{Message: "the test binary ends with exit code " + strconv.Itoa(r.ExitCode) + ":\n" + last.String()}
+			}
+		}
+		return r, nil
+	}
+}
+
+// lastWords keeps the end of a binary's error output.
+type lastWords struct{ text []byte }
+
+const maxLastWords = 4 << 10
+
+func (w *lastWords) Write(p []byte) (int, error) {
+	if w.text = append(w.text, p...); len(w.text) > 16*maxLastWords {
+		w.text = append(w.text[:0], w.text[len(w.text)-maxLastWords:]...)
+	}
+	return len(p), nil
+}
+
+func (w *lastWords) String() string {
+	text := w.text
+	if len(text) > maxLastWords {
+		_, text, _ = bytes.Cut(text[len(text)-maxLastWords:], []byte("\n"))
+	}
+	return string(text)
+}
+
+// startCost stands for the start of a test binary and the installation of its CRDs, in steps.
+const startCost = 2000
+
+// caseFor returns the case with which a task of the loop asks for a run. resultOf gives that run's result.
+func (s *search) caseFor(t *loop.T, c suite.Case) loop.Case {
+	c.Plan.MaxOperations = s.maxOperations
+	return loop.Case{World: loop.Fixed(func(loop.Case) loop.Result {
+		ctx, cancel := context.WithCancel(context.WithoutCancel(t.Context()))
+		defer cancel()
+		defer stop.OnAbort(t.Context(), cancel)()
+		r, err := s.options.Run(ctx, c)
+		if err != nil || r.Ending == suite.Interrupted {
+			return loop.Skipped(err)
+		}
+		return loop.Result{Result: &simrun.Result{Status: simrun.Judged, Trace: &engine.Trace{}}, Digest: r, Cost: startCost + r.Operations}
+	})}
+}
+
+// resultOf returns nil if the case has not run to its end.
+func resultOf(t *loop.T, r loop.Result) *suite.Result {
+	t.Check(r.Err)
+	result, _ := r.Digest.(*suite.Result)
+	return result
+}

@@ -1,0 +1,170 @@
+package races
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// A trial is what one round does to one test.
+type trial struct {
+	// place says what the trial covers. Other tests may have trials of the same place.
+	place string
+	// rank puts the trials that find most before the others.
+	rank int
+	// rule may have state, so a trial runs once.
+	rule suite.Rule
+}
+
+// The ranks of trials.
+const (
+	rankBroad  = iota // all operations of one side, one watch, or the first attempt at each line that writes
+	rankPlace         // all operations of one name
+	rankSecond        // another type of fault at a place that has had one
+)
+
+// A survey holds what the reference run shows of one test.
+type survey struct {
+	limits
+	// operations are those that can take a fault, without their changes.
+	operations []*suite.Operation
+	// failable are those among them that have changed something, and that the search may fail.
+	failable []*suite.Operation
+}
+
+// maxRepeats is how many operations of one name a survey keeps. Further ones are polls, or the passes of a loop.
+const maxRepeats = 24
+
+func surveyOf(t *suite.TestRun, withErrors bool) *survey {
+	s := &survey{limits: limitsOf(t.Waits)}
+	for _, o := range t.Operations {
+		if o.Point.Verb == suite.VerbRead || o.Point.N > maxRepeats {
+			continue
+		}
+		kept := *o
+		kept.Changes, s.operations = nil, append(s.operations, &kept)
+		if withErrors && o.MayFail() && len(o.Changes) > 0 && o.Point.Object != suite.Leftover {
+			s.failable = append(s.failable, &kept)
+		}
+	}
+	return s
+}
+
+// trials returns the trials that cover each place of a test once.
+func (s *survey) trials() (all []trial) {
+	seen := map[string]bool{}
+	add := func(rank int, place string, rules ...suite.Rule) {
+		if !seen[place] {
+			seen[place], all = true, append(all, trial{place, rank, s.restrain(either(rules...))})
+		}
+	}
+	s.varySpeeds(add)
+	s.failWrites(add)
+	s.delayEach(add)
+	return all
+}
+
+type addTrial func(rank int, place string, rules ...suite.Rule)
+
+func (s *survey) has(m matcher) bool { return slices.ContainsFunc(s.operations, m) }
+
+// varySpeeds makes the test or the controllers slower as a whole.
+func (s *survey) varySpeeds(add addTrial) {
+	if s.has(isControllerWrite) {
+		add(rankBroad, "slow controller", late(isControllerWrite, s.long))
+		add(rankPlace, "slightly slow controller", late(isControllerWrite, s.short), late(isEvent, s.short))
+		add(rankPlace, "events overtake replies", answeredLate(isControllerWrite, s.short))
+	}
+	if s.has(isTestWrite) {
+		add(rankBroad, "fast controller", answeredLate(isTestWrite, s.long))
+		add(rankPlace, "slow test", late(byTest, s.short))
+	}
+	if s.has(isTestUpdate) && s.has(isControllerWrite) { // a controller writes between the test's read and its update
+		add(rankBroad, "late updates of the test", late(isTestUpdate, s.long), late(isControllerWrite, s.short))
+	}
+}
+
+// delayEach delays one watch, or the operations of one name.
+func (s *survey) delayEach(add addTrial) {
+	for _, o := range s.operations {
+		kind, name := o.Point.Kind, o.Point.Name()
+		switch {
+		case o.Point.Object == suite.Leftover || o.ByTest() && !o.IsWrite():
+		case o.IsEvent():
+			add(rankBroad, "stale cache of "+kind, late(func(o *suite.Operation) bool { return o.IsEvent() && o.Point.Kind == kind }, s.long))
+			add(rankSecond, "late "+name, late(named(o.Point), s.long))
+		case o.ByTest():
+			add(rankSecond, "late "+name, late(named(o.Point), s.long))
+		default:
+			add(rankPlace, "late "+name, late(named(o.Point), s.long))
+		}
+		if !isControllerWrite(o) || o.Point.Object == suite.Leftover || state.IsHeartbeat(o.Object, nil) {
+			continue
+		}
+		add(rankSecond, "late reply to "+name, answeredLate(named(o.Point), s.long))
+		if updatesKind := func(o *suite.Operation) bool { return isTestUpdate(o) && o.Point.Kind == kind }; s.has(updatesKind) {
+			add(rankPlace, "conflict with "+name, late(named(o.Point), s.long), late(updatesKind, s.long+s.short))
+		}
+	}
+}
+
+var refusal = engine.Fault{Effect: fault.Status(http.StatusInternalServerError)}
+
+// maxFailedWrites is how many writes fail in one trial. Each failure may double the queue's back-off.
+const maxFailedWrites = 5
+
+// failWrites fails the controllers' writes: first one attempt at every line together, and then each line in other ways.
+func (s *survey) failWrites(add addTrial) {
+	var lines []string
+	writes := map[string][]*suite.Operation{}
+	for _, o := range s.failable {
+		line := lineOf(o)
+		if writes[line] = append(writes[line], o); len(writes[line]) == 1 {
+			lines = append(lines, line)
+		}
+	}
+	for some := range slices.Chunk(lines, maxFailedWrites) {
+		add(rankBroad, "first attempts up to "+some[len(some)-1], firstAttempts(some).gets(refusal))
+	}
+	for _, line := range lines {
+		last := writes[line][len(writes[line])-1] // an earlier failure is often repaired by an unrelated event
+		for i, f := range errorsAt(last) {
+			add(min(rankPlace+i, rankSecond), line+" "+f.Effect.(fault.Effect).Text(), at(last.Point).gets(f))
+		}
+		// The back-off after an outage is about as long as the outage.
+		add(rankSecond, "outage of "+line, during(func(o *suite.Operation) bool { return o.MayFail() && lineOf(o) == line }, s.long/2).gets(refusal))
+	}
+}
+
+// lineOf names the place in the code that makes a request.
+func lineOf(o *suite.Operation) string { return Side{o.Point.Action(), o.Stack}.String() }
+
+// firstAttempts matches the first write from each of some lines. The result serves one run.
+func firstAttempts(lines []string) matcher {
+	left := slices.Clone(lines)
+	return func(o *suite.Operation) bool {
+		if !o.MayFail() {
+			return false
+		}
+		i := slices.Index(left, lineOf(o))
+		if i >= 0 {
+			left = slices.Delete(left, i, i+1)
+		}
+		return i >= 0
+	}
+}
+
+// errorsAt returns those faults of package fault for a write that a controller's queue is expected to overcome. The others,
+// such as a crash or an outage of the API server, would hit the test too.
+func errorsAt(o *suite.Operation) (all []engine.Fault) {
+	for _, t := range (fault.Moment{Point: o.Point}).Try() {
+		if t.Effect == refusal.Effect || t.Effect == fault.Lost(true) || t.Effect == fault.ConcurrentWrite(true) {
+			all = append(all, t.Fault)
+		}
+	}
+	return all
+}

@@ -1,0 +1,188 @@
+package suite
+
+import (
+	"encoding/json"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// A recorder carries out a Plan. It assigns each operation to the running test, names it, and chooses its fault.
+type recorder struct {
+	*Plan
+	module Module
+	tests  []*TestRun
+	// running holds the tests that have begun and not ended, innermost last. paused holds those that wait for their turn.
+	running, paused []*scope
+	// origins caches decodeOrigin.
+	origins    map[string]*wire.Origin
+	operations int
+	storms     storms
+	isDone     bool
+}
+
+// A scope is a test that has not ended.
+type scope struct {
+	*TestRun
+	counts     map[engine.Point]int
+	schedule   map[string]engine.Fault
+	partFailed bool
+}
+
+// current returns the test that operations belong to. It returns nil during set-up, and after the test's failure.
+func (r *recorder) current() *scope {
+	if len(r.running) == 0 {
+		return nil
+	}
+	if s := r.running[len(r.running)-1]; s.Kind != wire.SuiteNode && !s.HasSpecs && s.Failure == nil {
+		return s
+	}
+	return nil
+}
+
+func (r *recorder) observe(p wire.Progress, now time.Duration) {
+	if s := r.current(); s != nil && s.Waits == (wire.Waits{}) {
+		s.Waits = p.Waits
+	}
+	s := r.take(p.Test)
+	if s == nil && p.State != wire.Running {
+		return // a filter has left out a spec
+	}
+	if s == nil {
+		s = r.begin(p.Test, now)
+	}
+	switch p.State {
+	case wire.Running:
+		r.running = append(r.running, s)
+	case wire.Paused:
+		r.paused = append(r.paused, s)
+	default:
+		r.end(s, p.State, now)
+	}
+}
+
+// take removes a test from its list, and returns it or nil.
+func (r *recorder) take(t wire.Test) *scope {
+	for _, list := range []*[]*scope{&r.running, &r.paused} {
+		if i := slices.IndexFunc(*list, func(s *scope) bool { return s.Test == t }); i >= 0 {
+			s := (*list)[i]
+			*list = slices.Delete(*list, i, i+1)
+			return s
+		}
+	}
+	return nil
+}
+
+func (r *recorder) begin(t wire.Test, now time.Duration) *scope {
+	s := &scope{TestRun: &TestRun{Test: t, State: wire.Running, Start: now}, counts: map[engine.Point]int{}, schedule: map[string]engine.Fault{}}
+	for _, outer := range r.running {
+		if contains(outer.Test, t) {
+			s.Parents, outer.HasSpecs = append(s.Parents, outer.Name), outer.HasSpecs || t.Kind != wire.GoTest
+		}
+	}
+	for _, f := range r.Faults[t.Name] {
+		s.schedule[f.Point] = f
+	}
+	r.tests = append(r.tests, s.TestRun)
+	return s
+}
+
+func (r *recorder) end(s *scope, state wire.State, now time.Duration) {
+	if s.State = state; s.Failure == nil {
+		s.End = now
+	}
+	if state == wire.Failed {
+		for _, outer := range r.running {
+			outer.partFailed = outer.partFailed || contains(outer.Test, s.Test)
+		}
+		if s.Failure == nil && !s.partFailed && !s.HasSpecs {
+			s.Failure = &wire.Failure{Message: "the test has failed without a failed assertion, as when it exceeds its own timeout"}
+		}
+	}
+	if s.Failure == nil && !r.KeepsPassed {
+		s.Operations = nil
+	}
+	r.isDone = r.isDone || s.Name == r.Until
+}
+
+// fail records the first failure of the running test.
+func (r *recorder) fail(f *wire.Failure, now time.Duration) {
+	if len(r.running) == 0 {
+		return
+	}
+	if s := r.running[len(r.running)-1]; s.Failure == nil {
+		f.Place.File = r.module.Relative(f.Place.File)
+		r.module.shorten(f.Stack)
+		s.Failure, s.End, r.isDone = f, now, r.isDone || s.Name == r.Until
+	}
+}
+
+func (r *recorder) decodeOrigin(text string) *wire.Origin {
+	if r.origins[text] == nil {
+		o := new(wire.Origin)
+		_ = json.Unmarshal([]byte(text), o) // an event has no text
+		r.module.shorten(o.Stack)
+		r.origins[text] = o
+	}
+	return r.origins[text]
+}
+
+// raise adds an operation to a test, gives its point a number, and chooses its fault.
+func (r *recorder) raise(s *scope, o *Operation) {
+	s.counts[o.Point]++
+	o.Point.N = s.counts[o.Point]
+	s.Operations = append(s.Operations, o)
+	if o.Point.Verb == VerbRead {
+		return
+	}
+	point := o.Point.String()
+	f, isListed := s.schedule[point]
+	if rule := r.Rules[s.Name]; rule != nil && !isListed {
+		f = rule(o)
+	}
+	if f != (engine.Fault{}) && (o.MayFail() || !IsError(f)) {
+		f.Point = point
+		o.Fault, s.Faults = f, append(s.Faults, f)
+	}
+}
+
+// read records a note of wire.SourceCache.
+func (r *recorder) read(object, origin string, now time.Duration) {
+	if s := r.current(); s != nil {
+		kind, key, _ := strings.Cut(object, " ")
+		o := &Operation{Object: engine.ParseKey(kind, key), Origin: r.decodeOrigin(origin), Raised: now, At: now}
+		o.Point = engine.Point{Process: o.Actor, Verb: VerbRead, Kind: kind}
+		r.raise(s, o)
+	}
+}
+
+// A Module is the Go module of a suite.
+type Module struct{ Path, Dir string }
+
+// Relative returns the name of a source file relative to the module, also under -trimpath. Any other file keeps its name.
+func (m Module) Relative(file string) string {
+	for _, root := range []string{m.Dir, m.Path} {
+		if rest, ok := strings.CutPrefix(file, root+"/"); ok && root != "" {
+			return rest
+		}
+	}
+	return file
+}
+
+// Absolute is the inverse of Relative.
+func (m Module) Absolute(file string) string {
+	if filepath.IsAbs(file) {
+		return file
+	}
+	return filepath.Join(m.Dir, file)
+}
+
+func (m Module) shorten(stack []wire.Frame) {
+	for i := range stack {
+		stack[i].File = m.Relative(stack[i].File)
+	}
+}
