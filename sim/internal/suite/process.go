@@ -31,7 +31,7 @@ func (c *Case) command() (*exec.Cmd, error) {
 		s.Args = Args(s.Args).with("test.shuffle", seed)
 	}
 	if c.Plan != nil {
-		s.Search = &c.Plan.Search
+		s.Search, s.Defaults["test.parallel"] = &c.Plan.Search, "1"
 	}
 	if r := runnerOf(c.Args); r != nil {
 		// Ginkgo's usual way to collect output blocks in a system call once its pipe is full.

@@ -67,7 +67,7 @@ func (s *Suite) Case(seed uint64, p *suite.Plan) suite.Case {
 		args = args.Without("ginkgo.seed")
 	}
 	c := suite.Case{Options: s.Options, Binary: s.Binary, Dir: s.Dir, Env: s.Env, Module: s.Module, Plan: p, Stdout: io.Discard, Stderr: io.Discard}
-	c.Seed, c.Args = seed, append(suite.Args{"-test.parallel=1"}, args...)
+	c.Seed, c.Args = seed, args
 	return c
 }
 
