@@ -28,7 +28,7 @@ var vmreplayStart func(address url.URL, args []string) (stop func(), err error)
 var environmentEdit = dependencyEdit{
 	module:     controllerRuntime,
 	file:       "pkg/envtest/server.go",
-	insertions: []insertion{{after: "\nfunc (te *Environment) Start() (*rest.Config, error) {", text: " defer te.vmreplaySimulate()();"}},
+	insertions: []insertion{{after: "\nfunc (te *Environment) Start() (*rest.Config, error) {", text: " if vmreplayStarted != nil { defer vmreplayStarted() }; defer te.vmreplaySimulate()();"}},
 	added: `package envtest
 
 import (
@@ -40,6 +40,8 @@ import (
 )
 
 var vmreplayExistingCluster func(host string) (started func(kubeconfig []byte))
+
+var vmreplayStarted func()
 
 func (te *Environment) vmreplaySimulate() (afterStart func()) {
 	afterStart = func() {}

@@ -18,10 +18,13 @@ var orderHook func(groups [][]int, text func(spec int) string) [][]int
 //
 // Ginkgo's own filters would not do: its shuffle gives another order as soon as a container is added.
 func installSelection(tests []string, announce func(groups [][]string)) {
-	if tests != nil {
-		skipHook = func(name string) bool { return !slices.Contains(tests, name) }
+	warmUp := installWarmUp()
+	skipHook = func(name string) bool {
+		warmUp()
+		return tests != nil && !slices.Contains(tests, name)
 	}
 	orderHook = func(groups [][]int, text func(int) string) [][]int {
+		warmUp()
 		texts, rank := make([][]string, len(groups)), map[int]int{}
 		for i, group := range groups {
 			for _, spec := range group {
