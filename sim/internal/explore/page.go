@@ -58,7 +58,7 @@ func (r *Result) Overview() *overview.Search {
 func (r *Result) overviewFinding(f finding.Finding) overview.Finding {
 	out := overview.Finding{
 		Number: f.Number, ID: f.ID, Title: f.Title,
-		Rank: f.Consequence.String(), Severe: f.Consequence >= consequence.Drift, Minor: f.Consequence == consequence.Minor,
+		Rank: finding.RankOf(&f), Severe: f.Consequence >= consequence.Drift, Minor: f.Consequence == consequence.Minor,
 		Doubt: f.Doubt, Remedy: f.Remedy, Known: f.Known, Inconclusive: f.Inconclusive, Check: f.Check,
 		Trigger: f.Trigger, Effect: f.EffectLines(), Cause: f.Cause, Notes: f.Notes, Replay: f.Replay, Also: f.Also, Details: f.Details,
 	}

@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -21,6 +22,10 @@ type Finding struct {
 	// Consequence is the rank that people see. Rank orders the findings of one consequence by how long they last.
 	Consequence consequence.Level
 	Rank        healing.Rank
+	// Class is set for the finding of a suite, such as "race of the test". People see it in place of Consequence. Of two
+	// such findings, the one that needs less BadLuck is likelier.
+	Class   string
+	BadLuck float64
 	// Trigger lists the user's actions and the faults that the failure needs. It is empty if there is none.
 	Trigger []string
 	// Faults counts the faults among them. Of two findings with one consequence, the one with fewer is likelier.
@@ -99,12 +104,15 @@ func (f *Finding) standing() string {
 	case f.Inconclusive:
 		return "inconclusive"
 	case f.Known:
-		return strings.TrimSuffix("known, "+f.Consequence.String(), ", ")
+		return strings.TrimSuffix("known, "+RankOf(f), ", ")
 	case f.Doubt != "":
 		return "doubtful"
 	}
-	return f.Consequence.String()
+	return RankOf(f)
 }
+
+// RankOf returns the rank or the class of a finding, as people see it.
+func RankOf(f *Finding) string { return cmp.Or(f.Class, f.Consequence.String()) }
 
 // EffectLines returns the effect, followed by how long it lasts.
 func (f *Finding) EffectLines() []string {

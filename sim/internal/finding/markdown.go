@@ -157,7 +157,7 @@ func (s Section) markdown() string {
 
 // item returns the finding as an item of a list. state is Markdown.
 func (f *Finding) item(state string) string {
-	rank := strings.TrimPrefix(f.Consequence.String()+", ", ", ")
+	rank := strings.TrimPrefix(RankOf(f)+", ", ", ")
 	return "- " + state + markdownf(" in %s: %s (", f.Scenario, f.heading()) + rank + markdownf("`%s`)", f.ID)
 }
 

@@ -115,7 +115,7 @@ func compare(a, b *Finding) int {
 	}
 	return cmp.Or(
 		cmp.Compare(class(a), class(b)), cmp.Compare(b.Consequence, a.Consequence), cmp.Compare(a.Faults, b.Faults),
-		cmp.Compare(b.Rank, a.Rank), cmp.Compare(a.Number, b.Number),
+		cmp.Compare(a.BadLuck, b.BadLuck), cmp.Compare(b.Rank, a.Rank), cmp.Compare(a.Number, b.Number),
 	)
 }
 

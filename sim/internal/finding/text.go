@@ -113,7 +113,7 @@ func (f *Finding) renderBelow(lines []string, l Layout) string {
 	if f.Replay != "" {
 		sections = append(sections, section{label: "Replay", fixed: []string{verbatim(f.Replay)}})
 	}
-	if !l.Verbose {
+	if !l.Verbose && f.Class == "" { // a race needs both of its operations and its evidence, and its texts are short already
 		shorten(sections, MaxLines-len(lines), width)
 	}
 	for _, s := range sections {
@@ -126,6 +126,9 @@ func (f *Finding) renderBelow(lines []string, l Layout) string {
 }
 
 func (f *Finding) details() []string {
+	if f.Class != "" {
+		return f.Details
+	}
 	return append([]string{"scenario " + f.Scenario + ", check " + f.Check}, f.Details...)
 }
 

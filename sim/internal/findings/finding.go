@@ -62,6 +62,8 @@ type Finding struct {
 	Marked rootcause.Mark `json:"marked,omitzero"`
 	// Account describes the failing run for people.
 	Account finding.Account `json:"account,omitzero"`
+	// Race is set for the finding of an envtest suite.
+	Race *Race `json:"race,omitempty"`
 	// Diagnosis is set while Options.Found is called, unless the search was stopped before it had repeated the run.
 	Diagnosis *rootcause.Diagnosis `json:"-"`
 
@@ -108,6 +110,9 @@ func NamesCheckOnly(f *Finding) bool { return f.ID == rootcause.Cause{Check: f.C
 // Graded returns the consequence of the finding. If none was observed, as in the report of an earlier release, Graded
 // estimates one from the check and the rank.
 func (f *Finding) Graded() consequence.Level {
+	if f.Race != nil {
+		return f.Race.level()
+	}
 	return cmp.Or(f.Consequence, consequence.Estimate(f.Cause.Check, f.Rank))
 }
 

@@ -91,16 +91,18 @@ func (r *Report) mergeFinding(f Finding) {
 		r.Findings = append(r.Findings, f)
 		return
 	}
-	runs := r.Findings[i].Runs + f.Runs
+	runs, earlier := r.Findings[i].Runs+f.Runs, r.Findings[i].Race
 	proven, wasProven := f.Doubt == "", r.Findings[i].Doubt == ""
 	if proven && !wasProven || proven == wasProven && f.First < r.Findings[i].First {
 		r.Findings[i] = f
 	}
-	r.Findings[i].Runs = runs
+	r.Findings[i].Runs, r.Findings[i].Race = runs, r.Findings[i].Race.with(earlier).with(f.Race)
 }
 
 // sameCause reports whether two findings of one scenario stand for the same failing schedules.
-func sameCause(a, b *Finding) bool { return a.ID == b.ID && a.Cause.ID() == b.Cause.ID() }
+func sameCause(a, b *Finding) bool {
+	return a.ID == b.ID && (a.Race != nil || a.Cause.ID() == b.Cause.ID())
+}
 
 // union returns the sorted set of the texts in two lists.
 func union(a, b []string) []string {

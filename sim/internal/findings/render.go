@@ -131,6 +131,9 @@ func (r *Report) View(f *Finding) *finding.Finding {
 			view.Locations = append(view.Locations, l)
 		}
 	}
+	if f.Race != nil {
+		f.completeRace(view)
+	}
 	view.DropOutdatedSource()
 	return view
 }

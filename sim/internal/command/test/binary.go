@@ -27,7 +27,7 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 		return 0, err
 	}
 	leaveShim(nil)
-	klog.SetLogger(logr.Discard()) // the API server's libraries must not write into the output of the tests
+	silenceLibraries()
 	if err := cmp.Or(s.provideAssets(), s.forgetCluster()); err != nil {
 		return 0, err
 	}
@@ -71,6 +71,9 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 	}
 	return r.ExitCode, nil
 }
+
+// silenceLibraries keeps the API server's libraries from writing into the output.
+func silenceLibraries() { klog.SetLogger(logr.Discard()) }
 
 // realTimeGrace keeps a short -timeout from depending on the machine's load. go test kills a binary a minute after its timeout.
 const realTimeGrace = 45 * time.Second

@@ -126,6 +126,11 @@ func Add(r Record) error {
 		return err
 	}
 	removeCopies(dir, &r, earlier)
+	return enforceLimits(dir)
+}
+
+// enforceLimits removes the oldest findings and repositories, after a finding was written to dir.
+func enforceLimits(dir string) error {
 	now, repository := time.Now(), filepath.Dir(dir)
 	return errors.Join(os.Chtimes(repository, now, now), prune(repository, maxFindings), prune(filepath.Dir(repository), maxRepositories))
 }

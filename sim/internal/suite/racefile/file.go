@@ -1,0 +1,57 @@
+// Package racefile stores the findings of suites. Each is a small YAML file that is the same on every machine. A search puts
+// it into the user's cache, so that commands accept its ID, and on request into the package's testdata.
+package racefile
+
+import (
+	"cmp"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+)
+
+// kind is the value of the field "kind".
+const kind = "SuiteFinding"
+
+// A File is a race with the settings that its replay needs.
+type File struct {
+	// Race lacks Also, First and Runs, which describe one search.
+	Race races.Race
+	// Accepted, if set, says why the finding fails nothing.
+	Accepted string
+	// Path is the file, or "" if the finding was not read from one.
+	Path string
+	// Dir is the absolute folder of the package, and Package is that folder relative to its module.
+	Dir, Package string
+
+	BuildFlags []string
+	Args       suite.Args
+	Start      time.Time
+	Fakes      suite.Fakes
+}
+
+// Of returns the file of a race.
+func Of(s *races.Suite, r *races.Race) *File {
+	f := &File{Race: *r, Dir: s.Dir, Package: s.Package(), BuildFlags: s.BuildFlags, Start: s.Start, Fakes: s.Fakes}
+	up, err := filepath.Rel(s.Dir, s.Module.Dir)
+	for _, arg := range s.ReplayArgs() {
+		if err == nil { // a test runs in the folder of its package
+			arg = strings.ReplaceAll(arg, s.Module.Dir+"/", up+"/")
+		}
+		f.Args = append(f.Args, arg)
+	}
+	return f
+}
+
+// Configure returns a copy of a built suite that has the finding's settings.
+func (f *File) Configure(built *races.Suite) *races.Suite {
+	s := *built
+	s.Seed, s.Start, s.Fakes, s.Args = f.Race.Schedule.Seed, f.Start, f.Fakes, f.Args
+	return &s
+}
+
+// moduleDir returns the folder of the package's module.
+func (f *File) moduleDir() string { return cmp.Or(source.ModuleOf(f.Dir), f.Dir) }

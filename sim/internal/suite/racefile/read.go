@@ -1,0 +1,146 @@
+package racefile
+
+import (
+	"io/fs"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/vmreplay/vmreplay/sim/cluster"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+	"github.com/vmreplay/vmreplay/sim/story/syntax"
+)
+
+var (
+	idPattern    = regexp.MustCompile(`^[0-9a-f]{8}$`)
+	framePattern = regexp.MustCompile(`^(.+?):(\d{1,9})(?: (.+))?$`)
+)
+
+// read reads a file, and leaves File.Dir empty.
+func read(fsys fs.FS, name string) (*File, error) {
+	f, scope := new(File), syntax.NewScope(syntax.Catalog{})
+	if r := scope.Open(fsys, name); r != nil && r.IsA(story.APIVersion, kind) {
+		r.Read(r.Root, reader{r}.file(f))
+	}
+	if err := scope.Finish(name); err != nil {
+		return nil, err
+	}
+	f.Race.Test.Name = f.Race.Schedule.Last().Name
+	return f, nil
+}
+
+// A reader declares the fields of a file.
+type reader struct{ *syntax.Reader }
+
+func (r reader) file(f *File) syntax.Mapping {
+	s := &f.Race.Schedule
+	return syntax.Mapping{What: "the finding", Fields: append(r.Header(story.APIVersion, kind),
+		r.scalar("id", "eight hexadecimal digits", func(id string) bool {
+			f.Race.ID = id
+			return idPattern.MatchString(id)
+		}).Needed(),
+		r.Text("accepted", "why the finding fails nothing", &f.Accepted),
+		r.Word("class", "whose race it is", "class", (*string)(&f.Race.Class), []string{string(races.ControllerBug), string(races.TestRace), string(races.Undecided)}).Needed(),
+		r.scalar("package", "a folder of the module, such as ./internal/controller", func(dir string) bool {
+			f.Package = dir
+			return filepath.IsLocal(dir)
+		}).Needed(),
+		r.list(r.scalar("buildFlags", "-tags=LIST", func(flag string) bool { // other flags, such as -toolexec, run programs
+			f.BuildFlags = append(f.BuildFlags, flag)
+			return strings.HasPrefix(flag, "-tags=")
+		})),
+		r.texts("args", (*[]string)(&f.Args)),
+		r.list(r.scalar("fakes", "the name of a fake, such as garbage-collector", func(name string) bool {
+			f.Fakes.Names = append(f.Fakes.Names, name)
+			return slices.Contains(cluster.Names(cluster.StandIns()), name)
+		})),
+		r.Bool("nodes", "adds the nodes and the storage class of a working cluster", &f.Fakes.HasObjects),
+		r.scalar("date", "a time of this century, such as 2026-05-01T12:00:00Z", func(date string) bool {
+			return f.Start.UnmarshalText([]byte(date)) == nil && f.Start.Year()/100 == 20
+		}).Needed(),
+		r.seed("seed", &s.Seed).Needed(),
+		r.seed("goroutines", &s.Goroutines),
+		syntax.List(r.Reader, "tests", "the tests that run; the last one fails", &s.Entries, r.entry).Then(func(n *yaml.Node) {
+			if len(s.Entries) == 0 {
+				r.Errorf(r.Pos(n), "tests: expected at least the test that fails, found none")
+			}
+		}).Needed(),
+		r.Mapping("observed", "what the search has seen", r.observed(&f.Race)),
+	)}
+}
+
+func (r reader) entry(e *races.Entry) syntax.Mapping {
+	return syntax.Mapping{What: "the test", Fields: syntax.Fields{
+		r.AnyText("test", "the name of a Go test, or the full text of a spec", &e.Name).Needed(),
+		syntax.List(r.Reader, "schedule", "the faults", (*[]engine.Fault)(&e.Faults), func(f *engine.Fault) syntax.Mapping { return fault.Entry(r.Reader, f) }),
+	}}
+}
+
+func (r reader) observed(race *races.Race) syntax.Mapping {
+	return syntax.Mapping{What: "the observation", Fields: syntax.Fields{
+		r.OneOf("in", "the kind of test that fails", (*string)(&race.Test.Kind), string(wire.GoTest), string(wire.Spec)),
+		r.Text("declared", "the file and line of the spec", &race.Test.Place),
+		r.texts("trigger", &race.Trigger),
+		r.AnyText("message", "the suite's message", &race.Failure.Message),
+		r.frame("at", func(f wire.Frame) { race.Failure.Place = f }),
+		r.stack(&race.Failure.Stack),
+		r.frame("cause", func(f wire.Frame) { race.Cause = f }),
+		syntax.List(r.Reader, "operations", "the operations that race", &race.Sides, func(s *races.Side) syntax.Mapping {
+			return syntax.Mapping{What: "the operation", Fields: syntax.Fields{r.Text("what", "who does what", &s.Text).Needed(), r.stack(&s.Stack)}}
+		}),
+		r.texts("evidence", &race.Evidence),
+		r.Bool("unfinished", "the search ended before the analysis did", &race.IsUnfinished),
+	}}
+}
+
+// scalar declares a field whose text set stores, whichever type YAML gives it. set reports whether the text is valid.
+func (r reader) scalar(name, expected string, set func(string) bool) syntax.Field {
+	return syntax.Field{Name: name, About: expected, Type: expected, Read: func(n *yaml.Node) {
+		if n.Kind != yaml.ScalarNode || !set(n.Value) {
+			r.Errorf(r.Pos(n), "%s: expected %s, found %s", name, expected, syntax.Describe(n))
+		}
+	}}
+}
+
+// list declares a list of what a field reads. Its items may repeat.
+func (r reader) list(item syntax.Field) syntax.Field {
+	return syntax.Field{Name: item.Name, Type: "a list", Read: func(n *yaml.Node) { r.ReadList(n, item.Name, item.Read) }}
+}
+
+func (r reader) texts(name string, to *[]string) syntax.Field {
+	return r.list(r.scalar(name, "text", func(s string) bool {
+		*to = append(*to, s)
+		return true
+	}))
+}
+
+func (r reader) seed(name string, to *uint64) syntax.Field {
+	return r.scalar(name, "a whole number of at least 0", func(s string) bool {
+		n, err := strconv.ParseUint(s, 10, 64)
+		*to = n
+		return err == nil
+	})
+}
+
+func (r reader) frame(name string, set func(wire.Frame)) syntax.Field {
+	return r.scalar(name, "FILE:LINE and an optional function", func(s string) bool {
+		parts := framePattern.FindStringSubmatch(s)
+		if parts != nil {
+			line, _ := strconv.Atoi(parts[2]) // the pattern has checked it
+			set(wire.Frame{File: parts[1], Line: line, Function: parts[3]})
+		}
+		return parts != nil
+	})
+}
+
+func (r reader) stack(to *[]wire.Frame) syntax.Field {
+	return r.list(r.frame("stack", func(f wire.Frame) { *to = append(*to, f) }))
+}

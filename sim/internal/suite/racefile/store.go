@@ -1,0 +1,188 @@
+package racefile
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/saved"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
+	"github.com/vmreplay/vmreplay/sim/report/wholefile"
+	"github.com/vmreplay/vmreplay/sim/story"
+)
+
+// Folder holds the saved findings of a package.
+const Folder = "testdata/vmreplay"
+
+// The cache has two files for a finding: its text, and the folder of its module.
+const cachedText, cachedModule = "race.yaml", "module"
+
+// Remember puts a race into the cache, so that Find knows its ID.
+func Remember(s *races.Suite, r *races.Race) error {
+	_, err := Of(s, r).Cache()
+	return err
+}
+
+// Cache puts the finding into the cache, and returns its path there.
+func (f *File) Cache() (string, error) {
+	module := f.moduleDir()
+	if _, err := saved.AddFile(module, f.Race.ID, cachedModule, []byte(module)); err != nil {
+		return "", err
+	}
+	return saved.AddFile(module, f.Race.ID, cachedText, []byte(f.Text()))
+}
+
+// Save writes the finding into its package's Folder, and returns its path there. If it replaces a file, the finding stays
+// accepted. It replaces no damaged file, which may hold the user's edits.
+func (f *File) Save() (string, error) {
+	path, kept := filepath.Join(f.Dir, Folder, f.Race.ID+".yaml"), *f
+	if exists(path) {
+		earlier, err := open(path)
+		if err != nil {
+			return "", err
+		}
+		if kept.Accepted = cmp.Or(earlier.Accepted, f.Accepted); kept.Text() == earlier.Text() { // the user's comments stay
+			return path, nil
+		}
+	}
+	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
+		return "", err
+	}
+	return path, wholefile.Replace(path, []byte(kept.Text()))
+}
+
+// Saved returns the saved findings of the package in dir. It also returns the intact ones if some are damaged.
+func Saved(dir string) (all []*File, _ error) {
+	entries, err := os.ReadDir(filepath.Join(dir, Folder))
+	if err != nil && exists(filepath.Join(dir, Folder)) {
+		return nil, err
+	}
+	var damaged story.Errors
+	for _, e := range entries {
+		if path := filepath.Join(dir, Folder, e.Name()); filepath.Ext(path) == ".yaml" && e.Name()[0] != '.' && isFinding(path) {
+			f, err := open(path)
+			if problems, is := errors.AsType[story.Errors](err); is {
+				damaged = append(damaged, problems...)
+			} else if err != nil {
+				return all, err
+			} else {
+				all = append(all, f)
+			}
+		}
+	}
+	return all, damaged.OrNil()
+}
+
+// Find returns the finding that the argument of a command names: a path, or an ID in the testdata of this module or in the
+// cache. It returns nil and no error if the argument names no finding of a suite.
+func Find(arg string) (*File, error) {
+	path := arg
+	if saved.NamesFinding(arg) {
+		if path = inModule(arg); path == "" {
+			path = inCache(arg)
+		}
+	}
+	if !isFinding(path) {
+		return nil, nil
+	}
+	return open(path)
+}
+
+var kindLine = regexp.MustCompile(`(?m)^\x{feff}?kind: *["']?` + kind + `\b`)
+
+// isFinding reports whether a file is meant to be a finding of a suite, even if it is damaged.
+func isFinding(path string) bool {
+	info, err := os.Stat(path)
+	if err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	if packageOf(path) != "" && idPattern.MatchString(strings.TrimSuffix(info.Name(), ".yaml")) {
+		return true
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	start, _ := io.ReadAll(io.LimitReader(file, 64<<10)) // the reader of scenarios reports the error
+	return kindLine.Match(start)
+}
+
+// packageOf returns the package in whose Folder a file is, or "".
+func packageOf(path string) string {
+	if dir, is := strings.CutSuffix(filepath.Dir(workdir.Absolute(path)), "/"+Folder); is {
+		return dir
+	}
+	return ""
+}
+
+func currentModule() string { return source.ModuleOf(workdir.Absolute(".")) }
+
+func inModule(id string) (found string) {
+	root := currentModule()
+	_ = fs.WalkDir(os.DirFS(root), ".", func(dir string, e fs.DirEntry, err error) error { // a folder that cannot be read has no finding
+		if err == nil && e.IsDir() {
+			if dir != "." && (strings.ContainsAny(e.Name()[:1], "._") || e.Name() == "vendor" || e.Name() == "node_modules") {
+				return fs.SkipDir
+			}
+			if path := filepath.Join(root, dir, Folder, id+".yaml"); exists(path) {
+				found = path
+				return fs.SkipAll
+			}
+		}
+		return nil
+	})
+	return found
+}
+
+// inCache prefers what a search of this checkout has found.
+func inCache(id string) string {
+	all := saved.Files(id, cachedText)
+	if len(all) == 0 {
+		return ""
+	}
+	return all[max(slices.IndexFunc(all, func(path string) bool { return searchedModule(path) == currentModule() }), 0)]
+}
+
+// searchedModule returns the module in which a file of the cache was found, or "" for any other file.
+func searchedModule(path string) string {
+	if filepath.Base(path) != cachedText {
+		return ""
+	}
+	dir, _ := os.ReadFile(filepath.Join(filepath.Dir(path), cachedModule))
+	return string(dir)
+}
+
+// open reads a file and finds its package. In another checkout of the module that was searched, that is the user's package.
+func open(path string) (*File, error) {
+	shown := workdir.Relative(path)
+	f, err := read(story.OnDisk(filepath.Dir(shown)), filepath.Base(shown))
+	if err != nil {
+		return nil, err
+	}
+	if f.Path, f.Dir = workdir.Absolute(path), packageOf(path); f.Dir != "" {
+		return f, nil
+	}
+	module := currentModule()
+	if searched := searchedModule(path); exists(searched) && source.ModulePath(searched) != source.ModulePath(module) {
+		module = searched
+	}
+	if f.Dir = filepath.Join(module, f.Package); module == "" || !exists(f.Dir) {
+		return nil, fmt.Errorf("%s: expected the package %s of finding %s, found no such folder in this module: run the command in the module that was searched", shown, f.Package, f.Race.ID)
+	}
+	return f, nil
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}

@@ -1,0 +1,151 @@
+package racefile
+
+import (
+	"cmp"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"time"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+const heading = `# vmreplay test replays this finding, and fails until it is fixed.
+# To accept it for now, add a line "accepted: REASON".
+`
+
+// maxMessage bounds the suite's message in a file, in bytes. Gomega may print whole objects.
+const maxMessage = 1000
+
+// A document is the layout of a file. read.go declares the same fields.
+type document struct {
+	APIVersion string      `yaml:"apiVersion"`
+	Kind       string      `yaml:"kind"`
+	ID         string      `yaml:"id"`
+	Accepted   text        `yaml:"accepted,omitempty"`
+	Class      races.Class `yaml:"class"`
+	Package    string      `yaml:"package"`
+	BuildFlags []string    `yaml:"buildFlags,flow,omitempty"`
+	Args       []string    `yaml:"args,flow,omitempty"`
+	Fakes      []string    `yaml:"fakes,flow,omitempty"`
+	Nodes      bool        `yaml:"nodes,omitempty"`
+	Date       time.Time   `yaml:"date"`
+	Seed       uint64      `yaml:"seed"`
+	Goroutines uint64      `yaml:"goroutines,omitempty"`
+	Tests      []scheduled `yaml:"tests"`
+	Observed   observed    `yaml:"observed"`
+}
+
+type scheduled struct {
+	Test     text           `yaml:"test"`
+	Schedule fault.Schedule `yaml:"schedule,omitempty"`
+}
+
+type observed struct {
+	In         wire.TestKind `yaml:"in,omitempty"`
+	Declared   text          `yaml:"declared,omitempty"`
+	Trigger    []text        `yaml:"trigger,omitempty"`
+	Message    text          `yaml:"message,omitempty"`
+	At         text          `yaml:"at,omitempty"`
+	Stack      []text        `yaml:"stack,omitempty"`
+	Cause      text          `yaml:"cause,omitempty"`
+	Operations []operation   `yaml:"operations,omitempty"`
+	Evidence   []text        `yaml:"evidence,omitempty"`
+	Unfinished bool          `yaml:"unfinished,omitempty"`
+}
+
+type operation struct {
+	What  text   `yaml:"what"`
+	Stack []text `yaml:"stack,omitempty"`
+}
+
+// A text comes from the suite.
+type text string
+
+// MarshalYAML quotes a text that has white space at an end, for which the library may write a block that it cannot read.
+func (t text) MarshalYAML() (any, error) {
+	s := strings.ToValidUTF8(string(t), "\uFFFD")
+	if s != strings.TrimSpace(s) {
+		return &yaml.Node{Kind: yaml.ScalarNode, Style: yaml.DoubleQuotedStyle, Value: s}, nil
+	}
+	return s, nil
+}
+
+// Text returns the content of the file.
+func (f *File) Text() string {
+	r := &f.Race
+	d := document{
+		APIVersion: story.APIVersion, Kind: kind, ID: r.ID, Accepted: text(f.Accepted), Class: r.Class, Package: f.Package,
+		BuildFlags: f.BuildFlags, Args: f.Args, Fakes: f.Fakes.Names, Nodes: f.Fakes.HasObjects, Date: f.Start.UTC(),
+		Seed: r.Schedule.Seed, Goroutines: r.Schedule.Goroutines, Observed: observe(r, f.moduleDir()),
+	}
+	for _, e := range r.Schedule.Entries {
+		d.Tests = append(d.Tests, scheduled{text(e.Name), e.Faults})
+	}
+	var b strings.Builder
+	e := yaml.NewEncoder(&b)
+	e.SetIndent(2)
+	if err := cmp.Or(e.Encode(d), e.Close()); err != nil {
+		panic("encoding a finding as YAML: " + err.Error())
+	}
+	return heading + b.String()
+}
+
+func observe(r *races.Race, moduleDir string) observed {
+	clean := func(s string) text { return text(Portable(s, moduleDir)) }
+	line := func(f wire.Frame) text {
+		if f.File == "" {
+			return ""
+		}
+		return clean(f.String() + " " + f.Function)
+	}
+	o := observed{
+		In: r.Test.Kind, Declared: clean(r.Test.Place), Trigger: each(r.Trigger, clean), Message: clean(r.Failure.Message),
+		At: line(r.Failure.Place), Stack: each(r.Failure.Stack, line), Cause: line(r.Cause), Evidence: each(r.Evidence, clean), Unfinished: r.IsUnfinished,
+	}
+	if len(o.Message) > maxMessage {
+		o.Message = text(strings.ToValidUTF8(string(o.Message[:maxMessage-len("…")]), "") + "…")
+	}
+	for _, s := range r.Sides {
+		o.Operations = append(o.Operations, operation{clean(s.Text), each(s.Stack, line)})
+	}
+	return o
+}
+
+func each[T any](all []T, convert func(T) text) (texts []text) {
+	for _, one := range all {
+		texts = append(texts, convert(one))
+	}
+	return texts
+}
+
+var (
+	// address matches a pointer, with the bar that Gomega prints before it.
+	address     = regexp.MustCompile(`( \| )?\b0x[0-9a-f]{6,}\b`)
+	moduleCache = regexp.MustCompile(`/[^\s"']*/pkg/mod/`)
+)
+
+// Portable removes from a text of a suite what differs between machines: the addresses of pointers, and the folders of
+// the module, the module cache, temporary files and the user.
+func Portable(s, moduleDir string) string {
+	s = address.ReplaceAllStringFunc(s, func(match string) string {
+		if match[0] == ' ' {
+			return ""
+		}
+		return "0x…"
+	})
+	s = moduleCache.ReplaceAllString(s, "")
+	home, _ := os.UserHomeDir() // without one, no text has it
+	for _, folder := range [][2]string{{moduleDir, ""}, {os.TempDir(), "$$TMPDIR/"}, {home, "~/"}} {
+		if dir := filepath.Clean(folder[0]) + "/"; len(dir) > 2 && strings.Contains(s, dir) {
+			s = regexp.MustCompile(`\B`+regexp.QuoteMeta(dir)).ReplaceAllString(s, folder[1])
+		}
+	}
+	return strings.TrimSpace(s)
+}
