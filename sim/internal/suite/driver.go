@@ -139,7 +139,15 @@ func (d *driver) note(a *lockstep.Arrival, now time.Duration) {
 		d.progress.recovered(a.Text, a.Callers)
 	case a.Source == wire.SourceCache:
 		d.recorder.read(a.Op, a.Text, now)
-	case d.keepsTrace(): // a queue does not say which cluster it works for
+		d.trace(a) // for the order of the read among the steps of its instant
+	default:
+		d.trace(a)
+	}
+}
+
+// trace adds a note to every kept trace, because a queue or a cache does not say which cluster it works for.
+func (d *driver) trace(a *lockstep.Arrival) {
+	if d.keepsTrace() {
 		a.Process = wire.ActorController
 		for _, e := range d.environments {
 			e.inbox = append(e.inbox, *a)

@@ -69,6 +69,10 @@ func pickAll(r *record.Record, operators []string, failure overview.Failure, at 
 			s.faults = append(s.faults, i)
 		}
 	}
+	if r.Tester != "" {
+		s.pickRace()
+		return s
+	}
 	s.pickEssential()
 	s.pickLinked()
 	s.pickInvolved()

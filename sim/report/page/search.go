@@ -27,7 +27,9 @@ type findingView struct {
 	// Open reports that the entry is expanded when the page opens.
 	Open bool
 	// Timeline is the anchor of the finding's run, or "" if the page lacks its timeline.
-	Timeline   template.URL
+	Timeline template.URL
+	// Reference is the anchor of the same test's run without faults, or "".
+	Reference  template.URL
 	Comparison *comparison
 	Sequence   *sequence
 }
@@ -56,6 +58,9 @@ func newSearchView(s *overview.Search, runs []Run, entries []entry) (v *searchVi
 		*list = append(*list, view)
 		if i := slices.IndexFunc(runs, func(r Run) bool { return f.ID != "" && r.Cause == f.ID }); i >= 0 {
 			view.addRun(runs[i], entries[i])
+			if next := i + 1; next < len(runs) && isReferenceOf(runs[next], runs[i]) && entries[next].Bundle >= 0 {
+				view.Reference = entries[next].Anchor
+			}
 		}
 	}
 	v.Others = slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.Cause != "" || e.Bundle < 0 })

@@ -27,6 +27,8 @@ type sequence struct {
 	Check, At string
 	// Before is the number of messages that precede the failure.
 	Before int
+	// IsTest reports that a test takes the places of the user and of the check.
+	IsTest bool
 }
 
 // A message is one arrow of a sequence diagram, or a mark on one lane if both of its ends are the same.
@@ -44,7 +46,7 @@ type message struct {
 	Failed               bool
 	// Fields says what a write changes, and Code where the operator makes the request.
 	Fields, Code string
-	Fault        string
+	Fault, Race  string
 	// Remark is about the operator's reaction, or about further steps of the same kind.
 	Remark string
 }
@@ -64,6 +66,7 @@ type legendKey struct{ Class, Text string }
 const (
 	laneServer   = "API server"
 	laneUser     = "user"
+	laneTest     = "test"
 	laneCluster  = "cluster"
 	laneExternal = "external"
 )
@@ -73,7 +76,7 @@ const maxOperatorLanes = 2
 
 // newSequence draws the selected steps.
 func newSequence(s *selection) *sequence {
-	d := &sequence{Total: len(s.Steps), Check: s.failure.Check, At: formatMicros(s.at)}
+	d := &sequence{Total: len(s.Steps), Check: s.failure.Check, At: formatMicros(s.at), IsTest: s.Tester != ""}
 	steps := s.steps()
 	var operators []string
 	for _, name := range s.operators {
@@ -95,6 +98,8 @@ func newSequence(s *selection) *sequence {
 			own = lanes[min(n, len(lanes)-1)]
 		} else if step.Process == engine.User {
 			own = laneUser
+		} else if d.IsTest && step.Process == s.Tester {
+			own = laneTest
 		}
 		m := newMessage(s, i, own)
 		if s.byOperator(step) && i < s.end {
@@ -104,7 +109,7 @@ func newSequence(s *selection) *sequence {
 			d.Before++
 		}
 	}
-	if latest >= 0 {
+	if latest >= 0 && !d.IsTest {
 		if m := &d.Messages[latest]; m.Remark == "" && (m.Sort == sortEvent || m.Failed) && s.silentAfter(m.Step) {
 			m.Remark = "no request of the operator follows"
 		}
@@ -116,7 +121,7 @@ func newSequence(s *selection) *sequence {
 // place orders the lanes, with the operators first, and positions the messages on them.
 func (d *sequence) place(operators []string) {
 	d.Lanes = slices.Concat(operators, []string{laneServer})
-	for _, name := range []string{laneUser, laneCluster, laneExternal} {
+	for _, name := range []string{laneUser, laneTest, laneCluster, laneExternal} {
 		if slices.ContainsFunc(d.Messages, func(m message) bool { return m.From == name || m.To == name }) {
 			d.Lanes = append(d.Lanes, name)
 		}
@@ -130,8 +135,12 @@ func (d *sequence) place(operators []string) {
 
 // Legend returns the keys of the styles that the diagram uses.
 func (d *sequence) Legend() []legendKey {
+	request, action := "request of the operator", "action of the user or the scenario"
+	if d.IsTest {
+		request, action = "request of a controller", "request of the test"
+	}
 	return slices.DeleteFunc([]legendKey{
-		{sortRequest, "request of the operator"}, {sortEvent, "watch event"}, {sortAction, "action of the user or the scenario"},
+		{sortRequest, request}, {sortEvent, "watch event"}, {sortAction, action},
 		{sortOther, "cluster component"}, {"faulty", "injected fault"},
 	}, func(k legendKey) bool {
 		return !slices.ContainsFunc(d.Messages, func(m message) bool { return m.Class() == k.Class })
@@ -149,13 +158,15 @@ func (m message) Class() string {
 // newMessage describes a step of the process whose lane is own.
 func newMessage(s *selection, i int, own string) message {
 	step := &s.Steps[i]
-	m := message{Step: i, At: formatMicros(step.At), Sort: sortOther, From: own, To: laneServer, Fault: step.Fault, Failed: step.Failed}
+	m := message{Step: i, At: formatMicros(step.At), Sort: sortOther, From: own, To: laneServer, Fault: step.Fault, Race: step.Race, Failed: step.Failed}
 	if own != step.Process {
 		m.Actor = step.Process
+	} else if s.Tester != "" && step.Verb != engine.VerbDeliver {
+		m.Actor = s.Lanes[step.Lane].Name
 	}
 	if s.byOperator(step) {
 		m.Sort = sortRequest
-	} else if own == laneUser {
+	} else if own == laneUser || own == laneTest {
 		m.Sort = sortAction
 	}
 	object := words(step.Kind, step.Object)
@@ -166,6 +177,10 @@ func newMessage(s *selection, i int, own string) message {
 	switch {
 	case step.Verb == engine.VerbDeliver:
 		m.Sort, m.From, m.To, m.Text = sortEvent, laneServer, own, words(step.Detail, object)
+	case step.Local:
+		m.To, m.Outcome = own, step.Outcome
+	case step.Verb == engine.VerbAnswer:
+		m.From, m.To = laneServer, own
 	case step.Verb == engine.VerbCall:
 		m.To, m.Text = laneExternal, words(step.Detail, object)
 	case step.Verb == engine.VerbStart || step.Verb == engine.VerbStop:

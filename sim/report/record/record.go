@@ -24,6 +24,8 @@ type Record struct {
 	Values   []Values  `json:"values"`
 	// Blobs holds each distinct object revision and JSON request or response body once.
 	Blobs []json.RawMessage `json:"blobs"`
+	// Tester is the process that stands for the test in the run of a suite. It is empty for a scenario.
+	Tester string `json:"tester,omitempty"`
 }
 
 // The values of Lane.Sort.
@@ -65,6 +67,15 @@ type Step struct {
 	// delays or pauses the informer that receives this watch event.
 	Fault string `json:"fault,omitempty"`
 	Held  bool   `json:"held,omitempty"`
+
+	// Only the run of a suite has the remaining fields. Name is the step's decision point within its test.
+	Name string `json:"name,omitempty"`
+	// Race describes a step that is one of the operations that race.
+	Race string `json:"race,omitempty"`
+	// Remark names the test that begins, or counts the repetitions that are left out.
+	Remark string `json:"remark,omitempty"`
+	// Local reports that the step does not reach the API server, like a read from a cache.
+	Local bool `json:"local,omitempty"`
 }
 
 // A Change is one write. Before and After are blob indices, or -1.

@@ -40,7 +40,10 @@ type Options struct {
 // Print writes the time, process, action, object and result of each step. For a watch delivery it
 // shows which process received which resourceVersion, and how long after the API server committed
 // it.
-func Print(w io.Writer, t *engine.Trace, o Options) error {
+func Print(w io.Writer, t *engine.Trace, o Options) error { return PrintWithRemarks(w, t, o, nil) }
+
+// PrintWithRemarks is like Print, and writes the lines of remarks[i] below step i.
+func PrintWithRemarks(w io.Writer, t *engine.Trace, o Options, remarks map[int][]string) error {
 	p := printer{w: bufio.NewWriter(w), options: o}
 	p.measure(t)
 	if !o.Points && !p.narrow {
@@ -52,6 +55,9 @@ func Print(w io.Writer, t *engine.Trace, o Options) error {
 		note = p.notes(t.Notes, note, i)
 		p.number(strconv.Itoa(i + 1))
 		p.step(&t.Steps[i])
+		for _, line := range remarks[i] {
+			p.detail(line)
+		}
 	}
 	p.notes(t.Notes, note, len(t.Steps))
 	p.paragraph(0, fmt.Sprintf("the run ended at %s after %d steps, hash %016x", Time(t.End), len(t.Steps), t.Hash))

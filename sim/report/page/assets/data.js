@@ -87,7 +87,7 @@ function items(r) {
 }
 
 // pointName returns the name of a step's decision point, as it is written in a schedule.
-function pointName(s) { return `${s.process}: ${[s.verb, s.kind, s.object, s.detail].filter(Boolean).join(' ')} #${s.n}`; }
+function pointName(s) { return s.name || `${s.process}: ${[s.verb, s.kind, s.object, s.detail].filter(Boolean).join(' ')} #${s.n}`; }
 
 // stepLine returns a short description of a step, without its process.
 function stepLine(s) {
@@ -104,7 +104,9 @@ function noteLine(n) {
 }
 
 function itemLine(r, item) {
-  return item.sort === 'step' ? stepLine(r.steps[item.index]) : noteLine(r.notes[item.index]);
+  if (item.sort !== 'step') return noteLine(r.notes[item.index]);
+  const s = r.steps[item.index];
+  return [stepLine(s), s.race && `race: ${s.race}`, s.remark].filter(Boolean).join(' · ');
 }
 
 function itemProcess(r, item) { return (item.sort === 'step' ? r.steps : r.notes)[item.index].process; }
@@ -114,6 +116,6 @@ function stepSort(s) {
   if (s.verb === 'deliver') return 'deliver';
   if (s.verb === 'call') return 'call';
   if (s.process === pack.user) return 'user';
-  if (s.verb === 'start' || s.verb === 'stop' || s.verb === 'timer' || s.verb === 'work') return 'move';
+  if (['start', 'stop', 'timer', 'work', 'begin', 'end', 'held'].includes(s.verb)) return 'move';
   return s.changes || ['create', 'update', 'patch', 'delete', 'deletecollection'].includes(s.verb) ? 'write' : 'read';
 }

@@ -45,7 +45,7 @@ class Details {
         [s.verb === 'deliver' ? 'committed at' : 'sent at', s.at !== s.raised && s.process !== 'user' ? `${instant(s.raised)}, ${span(s.at - s.raised)} earlier` : ''],
         ['result', s.outcome], ['resourceVersion', s.version || ''],
         ['informer', s.held ? 'delayed or held by the scenario' : ''],
-        ['fault', s.fault],
+        ['fault', s.fault], ['race', s.race], ['remark', s.remark],
         ['in the code', x && x.code && el('div', {}, x.code.map((at, i) => el('div', { class: 'mono' }, (i ? 'called at ' : '') + at)))],
         ['missed', s.missed && `the event enqueued nothing; it should have enqueued ${s.missed.map((k) => `${k.name} (queue ${k.queue})`).join(', ')}`],
         ['written by', s.from >= 0 ? this.jump(`${instant(r.steps[s.from].at)} ${pointName(r.steps[s.from])}`, 'step', s.from) : ''],
@@ -54,7 +54,7 @@ class Details {
       ]),
       (s.changes || []).map((c) => [el('h3', {}, `${c.type} ${c.kind} ${c.key}`), this.diff(c.before, c.after)]).flat(),
       s.changes ? null : this.state(s),
-      x ? this.exchange(s, x) : null,
+      x && !s.local ? this.exchange(s, x) : null,
       this.values(s.i),
     ].flat();
   }

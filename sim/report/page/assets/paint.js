@@ -9,6 +9,7 @@ function laneName(lane) {
     case 'queue': return `queue ${lane.name}`;
     case 'log': return 'logs';
   }
+  if (lane.name) return `requests of ${lane.name}`;
   return lane.process === pack.user ? 'scenario' : 'requests';
 }
 

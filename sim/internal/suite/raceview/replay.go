@@ -1,0 +1,100 @@
+// Package raceview replays the schedule of a race, and turns the run into the timeline, the record and the result that
+// the writers of sim/report render.
+package raceview
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+)
+
+// A View is one run of a race's schedule.
+type View struct {
+	Run *suite.Result
+	// Test is the run of the race's test.
+	Test *suite.TestRun
+	// Rows is the timeline of the schedule's tests, with polling folded.
+	Rows []*Row
+
+	suite *races.Suite
+	race  *races.Race
+	// unfolded holds all rows.
+	unfolded []*Row
+	notes    []note
+}
+
+// Case returns the run that New needs.
+func Case(s *races.Suite, race *races.Race) suite.Case {
+	plan := race.Schedule.Plan()
+	plan.KeepsTrace = true
+	return s.Case(race.Schedule.Seed, plan)
+}
+
+// Replay runs the schedule of a race.
+func Replay(ctx context.Context, run races.Runner, s *races.Suite, race *races.Race) (*View, error) {
+	r, err := run(ctx, Case(s, race))
+	if err != nil {
+		return nil, err
+	}
+	return New(s, race, r)
+}
+
+// New returns the view of a run. It returns an error if the race's test has not run.
+func New(s *races.Suite, race *races.Race, r *suite.Result) (*View, error) {
+	name := race.Schedule.Last().Name
+	v := &View{Run: r, Test: r.Test(name), suite: s, race: race}
+	if r.Ending == suite.Interrupted {
+		return nil, context.Canceled
+	}
+	if v.Test == nil || v.Test.State == wire.Skipped {
+		return nil, fmt.Errorf("finding %s: expected %s to run the test %q, found that %s", race.ID, s.Package(), name, whyAbsent(r))
+	}
+	v.unfolded, v.notes = rowsOf(r, v.Test)
+	if v.FailsAsFound() {
+		markSides(v.unfolded, race.Sides)
+	}
+	v.Rows = fold(v.unfolded)
+	return v, nil
+}
+
+func whyAbsent(r *suite.Result) string {
+	const remedy = ": make it pass under vmreplay test first"
+	if i := slices.IndexFunc(r.Tests, func(t *suite.TestRun) bool { return t.Failure != nil }); i >= 0 {
+		return fmt.Sprintf("%q fails before it with %q", r.Tests[i].Name, firstLine(r.Tests[i].Failure.Message)) + remedy
+	}
+	if !r.Passed() {
+		return fmt.Sprintf("the suite ends before it (%s)", cmp.Or(firstLine(r.Detail), fmt.Sprint("exit code ", r.ExitCode))) + remedy
+	}
+	return "it is skipped, renamed or removed: correct its name in the finding's file, or search again with vmreplay test --for 1m"
+}
+
+func firstLine(text string) string {
+	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
+	return line
+}
+
+// FailsAsFound reports whether the test fails at the line at which the search saw it fail.
+func (v *View) FailsAsFound() bool {
+	return v.Test.Failure != nil && v.Test.Failure.Place.String() == v.race.Failure.Place.String()
+}
+
+// Unapplied lists the points of the faults that the run does not reach.
+func (v *View) Unapplied() (points []string) {
+	for _, e := range v.race.Schedule.Entries {
+		for _, f := range e.Faults {
+			if t := v.Run.Test(e.Name); t == nil || !slices.Contains(t.Faults, f) {
+				points = append(points, f.Point)
+			}
+		}
+	}
+	return points
+}
+
+// Unfolded is like Rows, but has every repetition.
+func (v *View) Unfolded() []*Row { return v.unfolded }
