@@ -18,10 +18,7 @@ import (
 func (a *analysis) race(v verdict) *Race {
 	f := a.failing.Failure
 	r := &Race{Class: v.class, Test: a.failing.Test, Failure: *f, Evidence: v.evidence, First: a.suspect.round, Runs: 1, IsUnfinished: a.isCutShort}
-	var all []*suite.Operation
-	for _, t := range a.result.Tests {
-		all = append(all, t.Operations...)
-	}
+	all := a.operations()
 	faulted := cmp.Or(first(all, func(o *suite.Operation) bool { return suite.IsError(o.Fault) }),
 		first(all, func(o *suite.Operation) bool { return hasFault(o) && !o.ByTest() }), first(all, hasFault))
 	assertion := Side{"the test fails", f.Stack}
@@ -36,7 +33,7 @@ func (a *analysis) race(v verdict) *Race {
 	case suite.IsError(faulted.Fault):
 		r.Sides, blamed = append(sidesOf(all, faulted), assertion), innermost(faulted.Stack, 2)
 	default:
-		rival := overtaker(all, faulted)
+		rival := overtaker(all, faulted, oddWrites(a.failing, a.testIn(a.run(a.plain(a.schedule)))))
 		r.Sides, blamed = sidesOf(all, rival, faulted), innermost(faulted.Stack, 2)
 		if rival != nil && (len(blamed) == 0 || faulted.ByTest() && v.class == ControllerBug) {
 			blamed = innermost(rival.Stack, 2)
@@ -68,13 +65,14 @@ func rivalOf(hasty *suite.Operation, failing, passing *suite.TestRun) *suite.Ope
 	concerns := func(o *suite.Operation) bool { return isControllerWrite(o) && overlaps(o.Object, hasty.Object) }
 	isOver := func(o *suite.Operation) bool { return o.At > 0 && o.At <= hasty.At }
 	earlier := filter(failing.Operations, func(o *suite.Operation) bool { return concerns(o) && len(o.Changes) > 0 && isOver(o) })
-	wasEarly := slices.ContainsFunc(failing.Operations, func(o *suite.Operation) bool { return hasFault(o) && !o.ByTest() })
-	if len(earlier) > 0 && (hasty.Status == http.StatusConflict || !wasEarly) {
+	isTestLate := slices.ContainsFunc(failing.Operations, func(o *suite.Operation) bool { return hasFault(o) && o.ByTest() })
+	if len(earlier) > 0 && (hasty.Status == http.StatusConflict || isTestLate) {
 		return earlier[len(earlier)-1]
 	}
-	if pending := first(failing.Operations, func(o *suite.Operation) bool {
-		return hasFault(o) && !isOver(o) && (concerns(o) || hasty.Point.Verb == suite.VerbRead && overlaps(o.Object, hasty.Object))
-	}); pending != nil {
+	hidesState := func(o *suite.Operation) bool {
+		return o.IsEvent() && hasFault(o) && hasty.Point.Verb == suite.VerbRead && o.Object.Kind == hasty.Object.Kind
+	}
+	if pending := first(failing.Operations, func(o *suite.Operation) bool { return !isOver(o) && (concerns(o) || hidesState(o)) }); pending != nil {
 		return pending
 	}
 	// The failing run has ended before the write was even sent.
@@ -84,30 +82,42 @@ func rivalOf(hasty *suite.Operation, failing, passing *suite.TestRun) *suite.Ope
 	return nil
 }
 
-// overtaker returns the operation that makes the difference while another one is late, or nil. For a late watch event,
-// that is the read of the stale cache on which a controller has acted.
-func overtaker(all []*suite.Operation, late *suite.Operation) *suite.Operation {
-	end := max(late.At, late.Raised+late.Fault.Lasts())
-	meanwhile := filter(all[slices.Index(all, late)+1:], func(o *suite.Operation) bool { return o.Raised < end })
-	if late.ByTest() && late.Fault.Effect != nil { // the test's next write is what is late
-		late = cmp.Or(first(all[slices.Index(all, late)+1:], isTestWrite), late)
+// overtaker returns the operation that makes the difference while another one is late, or nil. If controllers have read
+// the object meanwhile, that is the read whose code is nearest to one of the odd writes.
+func overtaker(all []*suite.Operation, late *suite.Operation, odd []*suite.Operation) *suite.Operation {
+	later, end := all[slices.Index(all, late)+1:], max(late.At, late.Raised+late.Fault.Lasts())
+	meanwhile := filter(later, func(o *suite.Operation) bool { return o.Raised < end })
+	objects := []engine.Ref{late.Object}
+	if next := first(later, isTestWrite); late.ByTest() && next != nil {
+		objects = append(objects, next.Object)
 	}
-	var stale *suite.Operation
-	for i, o := range meanwhile {
-		if o.ByTest() || o.IsWrite() || o.IsEvent() || !overlaps(o.Object, engine.Ref{Kind: late.Object.Kind, Namespace: late.Object.Namespace}) {
-			continue
-		}
-		if stale == nil || overlaps(o.Object, late.Object) {
-			stale = o
-		}
-		next := first(meanwhile[i+1:], func(n *suite.Operation) bool {
-			return n.Actor == o.Actor && n.Queue == o.Queue && (changesState(n) || n.Object.Kind == o.Object.Kind && !n.IsWrite() && overlaps(n.Object, late.Object))
-		})
-		if stale == o && overlaps(o.Object, late.Object) && next != nil && next.IsWrite() {
-			return o
+	for _, o := range meanwhile { // the later events of a watch wait behind a late one
+		if late.IsEvent() && o.IsEvent() && o.Point.Kind == late.Point.Kind {
+			objects = append(objects, o.Object)
 		}
 	}
-	return cmp.Or(stale, first(meanwhile, func(o *suite.Operation) bool { return changesState(o) && !o.ByTest() }), first(meanwhile, changesState))
+	stale := filter(meanwhile, func(o *suite.Operation) bool {
+		return !o.ByTest() && !o.IsWrite() && len(o.Stack) > 0 && slices.ContainsFunc(objects, func(r engine.Ref) bool { return overlaps(o.Object, r) })
+	})
+	var best *suite.Operation
+	nearest := 0
+	for _, w := range odd {
+		for _, read := range slices.Backward(stale) {
+			if shared := sharedCalls(read.Stack, w.Stack); shared > nearest && (read.At <= w.Raised || !slices.Contains(all, w)) {
+				best, nearest = read, shared
+			}
+		}
+	}
+	return cmp.Or(best, last(stale, func(o *suite.Operation) bool { return o.Reconciles }),
+		first(meanwhile, func(o *suite.Operation) bool { return changesState(o) && !o.ByTest() }), first(meanwhile, changesState))
+}
+
+// sharedCalls counts the outermost functions that two stacks have in common.
+func sharedCalls(a, b []wire.Frame) (n int) {
+	for n < min(len(a), len(b)) && a[len(a)-1-n].Function == b[len(b)-1-n].Function && a[len(a)-1-n].File == b[len(b)-1-n].File {
+		n++
+	}
+	return n
 }
 
 // leftBehind returns an earlier test's last write to what a failing test has touched last, or nil.

@@ -6,13 +6,15 @@ import (
 	"maps"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/util/ownerref"
 )
 
 // This file answers questions about recorded runs of one test.
@@ -46,8 +48,19 @@ func changesState(o *suite.Operation) bool {
 	return len(o.Changes) > 0 && !state.IsHeartbeat(o.Object, nil)
 }
 
-func deletesAnything(t *suite.TestRun) bool {
-	return slices.ContainsFunc(t.Operations, func(o *suite.Operation) bool { return strings.HasPrefix(o.Point.Verb, "delete") })
+// deletesAnOwner reports whether the garbage collector would have anything to do.
+func deletesAnOwner(all []*suite.Operation) bool {
+	var owners, deleted []string
+	for _, o := range all {
+		for _, c := range o.Changes {
+			content := cmp.Or(c.After, c.Before).Content()
+			owners = append(owners, ownerref.UIDs(content)...)
+			if object := (unstructured.Unstructured{Object: content}); c.After == nil || object.GetDeletionTimestamp() != nil {
+				deleted = append(deleted, string(object.GetUID()))
+			}
+		}
+	}
+	return slices.ContainsFunc(deleted, func(uid string) bool { return slices.Contains(owners, uid) })
 }
 
 func acceptedWrites(t *suite.TestRun) []*suite.Operation {
@@ -118,6 +131,29 @@ func otherWrite(failing, passing *suite.TestRun) *suite.Operation {
 		return usual[len(own)]
 	}
 	return nil
+}
+
+// oddWrites returns the writes of controllers that only a failing run has, and then those that it lacks.
+func oddWrites(failing, passing *suite.TestRun) []*suite.Operation {
+	byController := func(o *suite.Operation) bool { return !o.ByTest() && changesState(o) }
+	own, usual := filter(failing.Operations, byController), filter(counterpart(failing, passing), byController)
+	beyond := func(these, those []*suite.Operation) []*suite.Operation {
+		left := map[string]int{}
+		for _, w := range those {
+			left[lineOf(w)]++
+		}
+		return filter(these, func(w *suite.Operation) bool {
+			left[lineOf(w)]--
+			return left[lineOf(w)] < 0
+		})
+	}
+	odd := slices.Concat(beyond(own, usual), beyond(usual, own))
+	for _, w := range own { // a line may write equally often, but something else
+		if twin := last(usual, func(o *suite.Operation) bool { return slices.Equal(o.Stack, w.Stack) }); twin != nil && !slices.Equal(edits(w), edits(twin)) {
+			odd = append(odd, w)
+		}
+	}
+	return odd
 }
 
 // edits returns the objects of a write, and the values that it has set.

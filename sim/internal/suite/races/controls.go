@@ -46,6 +46,9 @@ func (a *analysis) judge() verdict {
 func (a *analysis) control() verdict {
 	plain := a.plain(a.schedule)
 	passing := a.testIn(a.run(plain))
+	if a.suspect.isUnprovoked && len(a.schedule.Entries) == len(a.failing.Parents)+1 {
+		return a.controlUnprovoked()
+	}
 	if a.failsAgain(passing) {
 		return verdict{class: TestRace, evidence: []string{"it needs no delay, and passes in another order of the tests"}}
 	}
@@ -57,10 +60,12 @@ func (a *analysis) control() verdict {
 	for _, longer := range []time.Duration{short, patience} {
 		patient := a.testIn(a.run(a.paused(a.schedule, longer)))
 		if a.getsFurther(patient) {
-			return a.blameTest(failedRead(a.failing), patient, fmt.Sprintf("the state becomes right by itself: the test passes if it waits %v before it looks", longer))
+			return a.blameTest(failedRead(a.failing), patient, curedBy(longer))
 		}
 		if a.failsAgain(patient) {
-			pause = longer
+			if pause = longer; patient.End-quietSince(patient) > patience/3 { // the assertion is patient by itself
+				break
+			}
 		}
 	}
 	if pause > 0 && a.failsAgain(a.testIn(a.run(a.paused(plain, short)))) {
@@ -104,6 +109,11 @@ func (a *analysis) controlLasting(patient Schedule, passing *suite.TestRun, shor
 	case wrong != "" && other == nil && hasty == nil:
 		return verdict{class: ControllerBug, evidence: append(stays, "the test makes the same writes as in a passing run, in the same states")}
 	}
+	if other != nil {
+		if v, ok := a.controlEarlyReads(patient, stuck, other, short); ok {
+			return v
+		}
+	}
 	inStep := a.inStep(patient, short)
 	const curedByWaiting = "the test passes if it waits for the controllers after each of its writes"
 	switch passes := a.getsFurther(inStep); {
@@ -119,6 +129,46 @@ func (a *analysis) controlLasting(patient Schedule, passing *suite.TestRun, shor
 		return verdict{class: ControllerBug, evidence: append(stays, "the test fails too if it waits for the controllers after each of its writes")}
 	}
 	return verdict{class: Undecided, evidence: stays}
+}
+
+// controlUnprovoked judges a test that fails alone and without any fault. That is a race only if waiting cures it.
+func (a *analysis) controlUnprovoked() verdict {
+	if patient := a.testIn(a.run(a.paused(a.schedule, usualDelay))); a.getsFurther(patient) {
+		return a.blameTest(failedRead(a.failing), patient, curedBy(usualDelay))
+	}
+	if v, ok := a.controlEarlyReads(a.schedule, a.failing, nil, usualDelay); ok {
+		return v
+	}
+	return verdict{excuse: "it fails whatever the timing"}
+}
+
+func curedBy(wait time.Duration) string {
+	return fmt.Sprintf("the state becomes right by itself: the test passes if it waits %v before it looks", wait)
+}
+
+// maxEarlyReads is how many of the reads before a wrong write are suspected.
+const maxEarlyReads = 3
+
+// controlEarlyReads looks for a read that has misled the test: if the test waits before that read, it writes something
+// else and passes. failing is the run of s. The read precedes wrong, or else the last write of that run.
+func (a *analysis) controlEarlyReads(s Schedule, failing *suite.TestRun, wrong *suite.Operation, wait time.Duration) (_ verdict, ok bool) {
+	end := slices.Index(failing.Operations, wrong)
+	if end < 0 {
+		end = max(slices.Index(failing.Operations, last(failing.Operations, isTestWrite)), 0)
+	}
+	var reads []*suite.Operation
+	for _, o := range slices.Backward(failing.Operations[:end]) {
+		if isTestRequest(o) && !o.IsWrite() && len(reads) < maxEarlyReads && first(reads, func(r *suite.Operation) bool { return r.Origin == o.Origin }) == nil {
+			reads = append(reads, o)
+		}
+	}
+	for _, read := range reads {
+		later := a.testIn(a.run(s.with(engine.Fault{Point: read.Point.String(), Delay: wait})))
+		if a.getsFurther(later) && otherWrite(failing, later) != nil {
+			return a.blameTest(read, later, fmt.Sprintf("the test acts on an unfinished state: if it reads %v later, it makes other writes and passes", wait)), true
+		}
+	}
+	return verdict{}, false
 }
 
 func (a *analysis) blameTest(hasty *suite.Operation, passing *suite.TestRun, evidence ...string) verdict {
@@ -145,12 +195,7 @@ func (a *analysis) paused(s Schedule, length time.Duration) Schedule {
 	if pause.Point == "" || length == 0 {
 		return s
 	}
-	all := slices.Clone(s.Last().Faults)
-	if i := slices.IndexFunc(all, func(f engine.Fault) bool { return f.Point == pause.Point }); i >= 0 {
-		pause.Delay += all[i].Delay
-		all = slices.Delete(all, i, i+1)
-	}
-	return s.withFaults(len(s.Entries)-1, append(all, pause))
+	return s.with(pause)
 }
 
 // inStep runs a schedule with a test that waits after each of its writes.
@@ -184,7 +229,7 @@ func (a *analysis) racesOutsideCluster() *suite.Operation {
 
 func (a *analysis) passesWithGarbageCollector() bool {
 	fakes := a.search.Suite.Fakes.Names
-	if slices.Contains(fakes, garbageCollector) || !slices.ContainsFunc(a.result.Tests, deletesAnything) {
+	if slices.Contains(fakes, garbageCollector) || !deletesAnOwner(a.operations()) {
 		return false
 	}
 	return a.getsFurther(a.testIn(a.runChanged(a.schedule, func(c *suite.Case) { c.Fakes.Names = append(slices.Clip(fakes), garbageCollector) })))

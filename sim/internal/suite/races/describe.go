@@ -94,7 +94,7 @@ func (a *analysis) trigger() (lines []string) {
 	} else if a.schedule.Seed != a.search.Suite.Seed {
 		lines = append(lines, fmt.Sprintf("the seed %d gives other random values and another order of maps", a.schedule.Seed))
 	}
-	if lines == nil {
+	if lines == nil && !a.suspect.isUnprovoked {
 		return []string{"no other test has run first"}
 	}
 	return lines

@@ -21,12 +21,17 @@ type suspect struct {
 	group []string
 	// followsFailure reports that another test has failed earlier in the round, and may have left something behind.
 	followsFailure bool
+	// isUnprovoked reports that the round is the reference run.
+	isUnprovoked bool
 	// line and symptom are keys of docket.analysed: the line that fails, and that line with its callers and its type of faults.
 	line, symptom string
+	// places holds the places of the faults, and isRejected reports that the test has failed at a write of its own.
+	places     []string
+	isRejected bool
 }
 
 func newSuspect(of round, r *suite.Result, test *suite.TestRun, followsFailure bool) *suspect {
-	s := &suspect{round: of.number, test: test, followsFailure: followsFailure, schedule: Schedule{Seed: of.seed, Goroutines: of.plan.Goroutines}}
+	s := &suspect{round: of.number, test: test, followsFailure: followsFailure, isUnprovoked: of.number == 0, schedule: Schedule{Seed: of.seed, Goroutines: of.plan.Goroutines}}
 	own := slices.Index(r.Tests, test)
 	for i, other := range r.Tests {
 		if other.Kind != wire.SuiteNode && other.Name != test.Name && (i < own || other.End <= test.End && other.Start < test.End) {
@@ -40,13 +45,21 @@ func newSuspect(of round, r *suite.Result, test *suite.TestRun, followsFailure b
 	s.line = fmt.Sprint(test.Failure.Place, slices.ContainsFunc(test.Faults, suite.IsError))
 	s.symptom = fmt.Sprint(s.line, test.Failure.Stack)
 	if w := rejectedWrite(test); w != nil && len(w.Stack) > 0 { // the cause is plain, whoever calls the line
-		s.line = w.Stack[0].String()
+		s.line, s.isRejected = w.Stack[0].String(), true
 		s.symptom = "rejected " + s.line
 	} else if len(test.Failure.Stack) == 0 {
 		s.symptom += test.Name
 	}
-	test.Operations = nil // the analysis makes runs of its own
+	s.places, test.Operations = faultPlaces(test), nil // the analysis makes runs of its own
 	return s
+}
+
+// faultPlaces says where the faults of a test were, in terms that other tests share.
+func faultPlaces(t *suite.TestRun) (places []string) {
+	for _, o := range filter(t.Operations, hasFault) {
+		places = append(places, fmt.Sprint(lineOf(o), suite.IsError(o.Fault)))
+	}
+	return places
 }
 
 // A docket holds the failures of a suite that wait for their analysis. One round may have dozens, most of which repeat
@@ -60,6 +73,8 @@ type docket struct {
 	analysed map[string]int
 	// explained holds the first race that makes each line fail.
 	explained map[wire.Frame]*Race
+	// triggers holds the faultPlaces of each shrunk failure.
+	triggers [][]string
 	// isAtGoal reports that the reported failure is being analysed.
 	isAtGoal bool
 }
@@ -73,7 +88,18 @@ const (
 
 // isBehind reports whether the rounds should wait for the analysts.
 func (d *docket) isBehind() bool {
-	return d.isAtGoal || slices.ContainsFunc(d.waiting, func(s *suspect) bool { return d.analysed[s.line] == 0 })
+	return d.isAtGoal || slices.ContainsFunc(d.waiting, func(s *suspect) bool { return d.familiarity(s) == 0 })
+}
+
+// familiarity is 0 for a suspect that probably has a new cause: it fails at a new line, and has no known trigger.
+func (d *docket) familiarity(s *suspect) int {
+	n := 2 * d.analysed[s.line]
+	for _, trigger := range d.triggers {
+		if !s.isRejected && !slices.ContainsFunc(trigger, func(place string) bool { return !slices.Contains(s.places, place) }) {
+			n++
+		}
+	}
+	return n
 }
 
 // file adds a suspect, and starts an analyst if one is free.
@@ -102,7 +128,7 @@ func (s *search) takeSuspect() *suspect {
 	i := slices.IndexFunc(s.waiting, s.meetsGoal)
 	if i < 0 {
 		i = slices.Index(s.waiting, slices.MinFunc(s.waiting, func(a, b *suspect) int {
-			return cmp.Or(s.analysed[a.line]-s.analysed[b.line], s.analysed[a.symptom]-s.analysed[b.symptom], len(a.test.Faults)-len(b.test.Faults))
+			return cmp.Or(s.familiarity(a)-s.familiarity(b), s.analysed[a.symptom]-s.analysed[b.symptom], len(a.test.Faults)-len(b.test.Faults))
 		}))
 	}
 	next := s.waiting[i]
@@ -112,7 +138,7 @@ func (s *search) takeSuspect() *suspect {
 
 // settle analyses a suspect, and adds the outcome to the report.
 func (s *search) settle(t *loop.T, found *suspect) {
-	t.Reorder(loop.Order{Class: loop.Analysis, Priority: min(s.analysed[found.line], 1)})
+	t.Reorder(loop.Order{Class: loop.Analysis, Priority: min(s.familiarity(found), 1)})
 	s.analysed[found.line]++
 	s.analysed[found.symptom]++
 	if s.meetsGoal(found) {
@@ -130,6 +156,13 @@ func (s *search) settle(t *loop.T, found *suspect) {
 		}
 		return
 	}
+	if places := faultPlaces(a.failing); places != nil && !found.isRejected {
+		s.triggers = append(s.triggers, places)
+		if bug := a.race(verdict{class: ControllerBug}); a.schedule.hasErrors() && s.indexOf(bug) >= 0 { // the line has been judged
+			s.add(a, bug)
+			return
+		}
+	}
 	v := a.judge()
 	switch {
 	case a.isCutShort && (a.schedule.hasErrors() || len(s.Races) > 0 && !s.meetsGoal(found)): // it may repeat a known race
@@ -146,9 +179,21 @@ func (s *search) settle(t *loop.T, found *suspect) {
 	}
 }
 
+// maxUnprovoked is how many failures of the reference run are analysed. More suggest that the suite is simply broken.
+const maxUnprovoked = 3
+
+// settleUnprovoked finds out whether a test that fails without faults has a race. Report.Broken has the test in any case.
+func (s *search) settleUnprovoked(t *loop.T, found *suspect) {
+	if a := newAnalysis(t, s, found); a.shrink() {
+		if v := a.judge(); v.excuse == "" && !a.isCutShort {
+			s.add(a, a.race(v))
+		}
+	}
+}
+
 // add adds a race to the report, or to the known race with the same cause.
 func (s *search) add(a *analysis, race *Race) {
-	i := slices.IndexFunc(s.Races, func(known *Race) bool { return known.ID == race.ID })
+	i := s.indexOf(race)
 	if i >= 0 && s.meetsGoal(a.suspect) { // the user has asked for this schedule
 		s.Races, i = slices.Delete(s.Races, i, i+1), -1
 	}
@@ -169,4 +214,8 @@ func (s *search) add(a *analysis, race *Race) {
 	if s.options.Found != nil {
 		s.options.Found(s.Suite, race)
 	}
+}
+
+func (s *search) indexOf(race *Race) int {
+	return slices.IndexFunc(s.Races, func(known *Race) bool { return known.ID == race.ID })
 }

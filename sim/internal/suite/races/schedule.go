@@ -85,6 +85,16 @@ func (s Schedule) withFaults(i int, faults fault.Schedule) Schedule {
 	return s
 }
 
+// with gives the last entry one more fault. A delay at the same point stays.
+func (s Schedule) with(added engine.Fault) Schedule {
+	all := slices.Clone(s.Last().Faults)
+	if i := slices.IndexFunc(all, func(f engine.Fault) bool { return f.Point == added.Point }); i >= 0 {
+		added.Delay += all[i].Delay
+		all = slices.Delete(all, i, i+1)
+	}
+	return s.withFaults(len(s.Entries)-1, append(all, added))
+}
+
 func (s Schedule) withoutFaults() Schedule {
 	for i := range s.Entries {
 		s = s.withFaults(i, nil)

@@ -120,9 +120,14 @@ func (s *search) prepare(t *loop.T) bool {
 	}
 	s.Specs, s.maxOperations, s.Advice = slices.Concat(r.Order...), maxGrowth*r.Operations+extraOperations, withAdvice(nil, r, s.Suite.Module)
 	for _, test := range r.Tests {
-		if test.Failure != nil {
-			s.Broken = append(s.Broken, failedOf(test, ""))
+		if test.Failure == nil {
+			continue
 		}
+		if test.Kind != wire.SuiteNode && !test.HasSpecs && len(s.Broken) < maxUnprovoked {
+			found := newSuspect(round{seed: s.Suite.Seed, plan: &suite.Plan{}}, r, test, len(s.Broken) > 0)
+			t.Spawn(loop.Order{Class: loop.Filler}, func(t *loop.T) { s.settleUnprovoked(t, found) })
+		}
+		s.Broken = append(s.Broken, failedOf(test, ""))
 	}
 	for _, test := range r.Tests {
 		if test.Kind != wire.SuiteNode && !test.HasSpecs && test.State != wire.Skipped && r.Test(test.Name) == test && test.Failure == nil {

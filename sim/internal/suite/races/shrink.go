@@ -66,6 +66,14 @@ func (a *analysis) testIn(r *suite.Result) *suite.TestRun {
 	return &suite.TestRun{}
 }
 
+// operations returns those of all tests in the smallest failing run.
+func (a *analysis) operations() (all []*suite.Operation) {
+	for _, t := range a.result.Tests {
+		all = append(all, t.Operations...)
+	}
+	return all
+}
+
 func sameFailure(a, b *wire.Failure) bool {
 	return a != nil && a.Place == b.Place && slices.Equal(a.Stack, b.Stack)
 }
@@ -139,7 +147,7 @@ func (a *analysis) narrow() bool {
 	}
 	after := func(earlier []Entry) Schedule { return whole.withEntries(parents, earlier, []Entry{whole.Last()}) }
 	alone := after(nil)
-	if a.needsBadLuck(alone) || len(others) == 0 && a.keeps(alone) {
+	if a.needsBadLuck(alone) || (len(others) == 0 || a.suspect.isUnprovoked) && a.keeps(alone) {
 		return true
 	}
 	suffices := a.needsBadLuck
