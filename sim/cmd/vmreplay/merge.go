@@ -9,11 +9,14 @@ import (
 	"slices"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/command/test"
 	"github.com/vmreplay/vmreplay/sim/internal/command/try"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
@@ -26,13 +29,15 @@ It needs the operator's checkout or bundle, and takes the flags of try that conc
 For the shards of an earlier version of vmreplay, it makes all their runs again.
 
 For "vmreplay explore --shard i/n --format json", pass the reports. Only --format,
---fail-on and --verbose apply. See docs/guides/sharding.md.
+--fail-on and --verbose apply. The reports of "vmreplay test --shard i/n --format json" also
+take --baseline, --update-baseline and --report. See docs/guides/sharding.md.
 
 ` + searchExitCodes + coverageExitCodes
 
 func (a *app) mergeCommand() *cobra.Command {
 	o := a.tryOptions()
 	var format string
+	var gate rankOrClass
 	c := &cobra.Command{
 		Use:   "merge DIR... | REPORT...",
 		Short: "report the findings of a sharded search",
@@ -41,16 +46,31 @@ func (a *app) mergeCommand() *cobra.Command {
   vmreplay merge shards --operator operator.bundle
   vmreplay merge shard-*.json`,
 		Args: atLeastOne("the folders or JSON reports of the shards"),
-		RunE: func(c *cobra.Command, paths []string) error {
-			if slices.ContainsFunc(paths, holdsJournals) {
-				return a.mergeJournals(c, o, paths, format)
-			}
-			for _, name := range append([]string{"operator", "out", "jobs"}, resultFlags...) {
-				if c.Flags().Changed(name) {
-					return fmt.Errorf("--%s: expected the folders of vmreplay try --shard with this flag, found %s", name, paths[0])
+		RunE: func(c *cobra.Command, paths []string) (err error) {
+			var merged []*search.Report
+			if !slices.ContainsFunc(paths, holdsJournals) {
+				if merged, err = mergeFiles(paths); err != nil {
+					return err
 				}
 			}
-			return a.mergeReports(paths, format, o.Search.FailOn)
+			switch {
+			case slices.ContainsFunc(merged, func(r *search.Report) bool { return r.Suite != nil }):
+				if c.Flags().Changed("fail-on") && !gate.isClass {
+					return fmt.Errorf("--fail-on: expected controller for the reports of vmreplay test, found %s", o.Search.FailOn)
+				}
+				if err := rejectJournalFlags(c, paths[0], "baseline", "update-baseline", "report"); err != nil {
+					return err
+				}
+				return a.mergeSuites(c.Context(), o.Search, merged, format)
+			case gate.isClass:
+				return fmt.Errorf("--fail-on controller: expected the reports of vmreplay test, found %s", paths[0])
+			case merged == nil:
+				return a.mergeJournals(c, o, paths, format)
+			}
+			if err := rejectJournalFlags(c, paths[0]); err != nil {
+				return err
+			}
+			return a.mergeReports(merged, format, o.Search.FailOn)
 		},
 	}
 	f := c.Flags()
@@ -59,10 +79,48 @@ func (a *app) mergeCommand() *cobra.Command {
 	f.StringVar(&o.Search.Out, "out", "", outUsage)
 	baselineFlags(c, o.Search)
 	tryResultFlags(c, o)
+	failOn := f.Lookup("fail-on")
+	gate.Value, failOn.Value, failOn.Usage = failOn.Value, &gate, failOn.Usage+"; for suites, controller"
 	searchFormatFlag(c, &format)
 	a.reportFlag(c)
 	a.verbosityFlags(f, "do not print progress or the names of written files", verboseOperator)
 	return c
+}
+
+// A rankOrClass is the value of --fail-on, which also takes the class of vmreplay test.
+type rankOrClass struct {
+	pflag.Value
+	isClass bool
+}
+
+// Set implements pflag.Value.
+func (v *rankOrClass) Set(name string) error {
+	if v.isClass = name == failOnController; v.isClass {
+		name = findings.ControllerBugLevel.String()
+	}
+	return v.Value.Set(name)
+}
+
+// rejectJournalFlags rejects the flags that do not apply to the JSON report at path.
+func rejectJournalFlags(c *cobra.Command, path string, allowed ...string) error {
+	for _, name := range append([]string{"operator", "out", "jobs"}, resultFlags...) {
+		if c.Flags().Changed(name) && !slices.Contains(allowed, name) {
+			return fmt.Errorf("--%s: expected the folders of vmreplay try --shard with this flag, found %s", name, path)
+		}
+	}
+	return nil
+}
+
+func (a *app) mergeSuites(ctx context.Context, s *explore.Session, merged []*search.Report, format string) error {
+	judging, err := a.judging(s, format)
+	if err != nil {
+		return err
+	}
+	out, err := test.Merge(ctx, judging, merged)
+	if err != nil {
+		return err
+	}
+	return a.publishSuites(s, out, format, false)
 }
 
 // holdsJournals reports whether an argument of merge comes from try.
@@ -87,20 +145,8 @@ func (a *app) mergeJournals(c *cobra.Command, o *pipeline.Options, paths []strin
 	})
 }
 
-func (a *app) mergeReports(files []string, format string, gate search.Consequence) error {
+func (a *app) mergeReports(merged []*search.Report, format string, gate search.Consequence) error {
 	write, err := a.searchWriter(format)
-	if err != nil {
-		return err
-	}
-	var all []*search.Report
-	for _, file := range files {
-		reports, err := readReports(file)
-		if err != nil {
-			return err
-		}
-		all = append(all, reports...)
-	}
-	merged, err := search.Merge(all)
 	if err != nil {
 		return err
 	}
@@ -126,4 +172,16 @@ func readReports(file string) ([]*search.Report, error) {
 		return nil, fmt.Errorf("%s: expected a report of vmreplay explore --format json: %w", file, err)
 	}
 	return reports, nil
+}
+
+func mergeFiles(files []string) ([]*search.Report, error) {
+	var all []*search.Report
+	for _, file := range files {
+		reports, err := readReports(file)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, reports...)
+	}
+	return search.Merge(all)
 }

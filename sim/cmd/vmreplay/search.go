@@ -114,19 +114,26 @@ func (a *app) searchWriter(format string) (func(io.Writer, *explore.Result) erro
 // concludeSearch writes the results of a session, updates the baseline if asked to, and returns
 // the exit code.
 func (a *app) concludeSearch(s *explore.Session, result *explore.Result, interrupted bool, write func(io.Writer, *explore.Result) error) error {
-	a.onSignal(finish)
-	verdict, failure := explore.VerdictOf(result.Reports, s.FailOn), result.Unsaved
+	verdict := explore.VerdictOf(result.Reports, s.FailOn)
 	if verdict == replay.Passed && !s.UpdateBaseline {
 		verdict = result.Shortfall
 		defer a.explainGate(result, s.FailOn)
 	}
+	if verdict == replay.Failed && s.UpdateBaseline {
+		verdict = replay.Passed
+	}
+	return a.publishSearch(s, result, verdict, interrupted, write)
+}
+
+// publishSearch is concludeSearch for a caller that has its own verdict.
+func (a *app) publishSearch(s *explore.Session, result *explore.Result, verdict replay.Verdict, interrupted bool, write func(io.Writer, *explore.Result) error) error {
+	a.onSignal(finish)
+	failure := result.Unsaved
 	var change baseline.Change
 	var notUpdated error
 	if s.UpdateBaseline {
 		change, notUpdated = baseline.Update(s.Baseline, result.Reports, result.BaselineScope)
-		if failure = errors.Join(failure, notUpdated); verdict == replay.Failed {
-			verdict = replay.Passed
-		}
+		failure = errors.Join(failure, notUpdated)
 	}
 	if interrupted && verdict == replay.Passed {
 		verdict = replay.Inconclusive

@@ -19,6 +19,7 @@ import (
 func (a *app) testCommand() *cobra.Command {
 	var o test.Options
 	var date string
+	var flags suiteFlags
 	c := &cobra.Command{
 		Use:   "test [PACKAGES] [GO TEST FLAGS] [-- COMMAND...]",
 		Short: "run envtest suites unchanged, in virtual time",
@@ -29,12 +30,19 @@ The flags of go test and of Ginkgo keep their meaning, and the flags below need 
 After --, a command such as make, ginkgo or gotestsum runs instead, and each go test that
 it starts is simulated in the same way.
 
-Exit codes: 0 the tests passed, 1 one failed, 2 a package does not build or a filter selects
-nothing, 3 no verdict because a suite got stuck or was interrupted.`,
+With --for or --budget, it searches the selected tests of the suites for delays, errors and
+orders that make them fail, and runs no other package. Every run also replays the findings
+that --save has kept. See docs/guides/test.md.
+
+Exit codes: 0 the tests passed, 1 one failed or a finding is not accepted, 2 a package does
+not build or a filter selects nothing, 3 no verdict because a suite got stuck, was
+interrupted, or needs a longer search.`,
 		Example: `  vmreplay test ./...
   vmreplay test ./internal/controller -v -ginkgo.focus='scales up'
   vmreplay test --fakes cluster ./test/integration
-  vmreplay test -- make test`,
+  vmreplay test -- make test
+  vmreplay test --for 1m ./internal/controller
+  vmreplay test --replay 3f2a9c1e --save`,
 		DisableFlagParsing: true, // most flags are those of go test
 		RunE: func(c *cobra.Command, args []string) (err error) {
 			if o.Args, o.Command, err = splitTestArgs(c.Flags(), args); err != nil {
@@ -53,14 +61,15 @@ nothing, 3 no verdict because a suite got stuck or was interrupted.`,
 				return fmt.Errorf("--stuck: expected at least 1s, found %v", o.Stuck)
 			}
 			o.Env, o.Streams = a.scratch.UserEnviron(), a.streams()
-			return a.exitWith(func(ctx context.Context) (int, error) { return test.Run(ctx, o) })
+			return a.testSuites(c.Flags(), o, &flags)
 		},
 	}
 	f := c.Flags()
 	f.Uint64Var(&o.Seed, "seed", 1, "the seed of all randomness in the suites, including Ginkgo's order of specs")
 	f.StringVar(&date, "date", "today", "the time at which the clock of each suite starts: today, now, 2026-05-01 or 2026-05-01T12:00:00Z")
 	f.StringSliceVar(&o.FakesFlag, "fakes", nil, "the components that run beside each API server, as in a scenario: cluster, or names such as garbage-collector")
-	f.DurationVar(&o.Stuck, "stuck", 20*time.Second, "how long a suite may compute without waiting before it counts as a busy loop")
+	f.DurationVar(&o.Stuck, "stuck", test.DefaultStuck, "how long a suite may compute without waiting before it counts as a busy loop")
+	a.addSuiteFlags(c, &flags)
 	return c
 }
 
@@ -82,7 +91,7 @@ func splitTestArgs(flags *pflag.FlagSet, args []string) (goTest, command []strin
 			own = append(own, "--help")
 		case !strings.HasPrefix(arg, "--") || flags.Lookup(name) == nil || flags.Lookup(name).Hidden:
 			goTest = append(goTest, arg)
-		case hasValue || i+1 == len(args):
+		case hasValue || i+1 == len(args) || flags.Lookup(name).NoOptDefVal != "": // a switch takes no value
 			own = append(own, arg)
 		default:
 			own, i = append(own, arg, args[i+1]), i+1

@@ -12,6 +12,9 @@ const ellipsis = "…"
 // oneLine makes a text printable, and replaces each run of white space with one space.
 func oneLine(text string) string { return strings.Join(strings.Fields(report.Printable(text)), " ") }
 
+// OnOneLine escapes control characters and line breaks, and changes nothing else.
+func OnOneLine(text string) string { return strings.ReplaceAll(report.Printable(text), "\n", `\x0a`) }
+
 // verbatim makes a text printable on one line, and keeps its spaces.
 func verbatim(text string) string {
 	return strings.NewReplacer("\t", "  ", "\n", `\n`).Replace(report.Printable(text))

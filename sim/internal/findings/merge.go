@@ -55,6 +55,7 @@ func (r *Report) join(o *Report) error {
 	r.Interrupted, r.Unfinished = r.Interrupted || o.Interrupted, union(r.Unfinished, o.Unfinished)
 	r.Missed = slices.DeleteFunc(slices.Clone(r.Missed), func(k Known) bool { return !slices.Contains(o.Missed, k) })
 	r.settleGone()
+	r.Suite = r.Suite.with(o.Suite)
 	r.Schedules.add(o.Schedules)
 	r.Unapplied += o.Unapplied
 	r.Unplayed += o.Unplayed

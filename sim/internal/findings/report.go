@@ -67,6 +67,8 @@ type Report struct {
 	Exercised *coverage.Report `json:"exercised,omitempty"`
 	// Questions name what blocks the kinds that did not get running. Only the first report of try has them.
 	Questions []question.Question `json:"questions,omitempty"`
+	// Suite is set in the reports of vmreplay test.
+	Suite *Suite `json:"suite,omitempty"`
 	// Gone lists the baseline file's entries that the search no longer finds. Missed lists those
 	// that it did not find, but that another shard or a larger budget still may.
 	Gone      []Known     `json:"gone,omitempty"`

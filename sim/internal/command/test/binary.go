@@ -34,6 +34,11 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 	if s.Mode == buildsOnly {
 		return exitPassed, s.keep(binary, args)
 	}
+	if hasSavedFindings(args) {
+		if err := s.keep(binary, args); err != nil {
+			return 0, err
+		}
+	}
 	limited := ctx
 	if timeout, _ := time.ParseDuration(args.Value("test.timeout")); timeout > 0 { // the binary counts only virtual time
 		var cancel func()

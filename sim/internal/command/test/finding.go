@@ -67,9 +67,20 @@ func Describe(s *races.Suite, r *races.Race) *finding.Finding {
 
 // newReport returns the report of a suite in which nothing was found.
 func newReport(s *races.Suite) *findings.Report {
-	r := explore.SingleRun(s.Package(), s.Package(), "none", s.Seed)
+	r := explore.SingleRun(s.Package(), relativeTo(workdir.Absolute("."), s.Dir), variantOf(s), s.Seed)
+	r.Suite = new(findings.Suite)
 	r.Module, r.Bound, r.Schedules, r.Findings = workdir.Relative(s.Module.Dir), "0s", findings.Counts{}, []findings.Finding{}
 	return r
+}
+
+// allTests is the variant of a suite that runs without a filter.
+const allTests = "all"
+
+// variantOf returns the filters of a suite. They tell two searches of one package apart.
+func variantOf(s *races.Suite) string {
+	others := s.ReplayArgs()
+	filters := slices.DeleteFunc(s.SearchArgs(), func(arg string) bool { return slices.Contains(others, arg) && flagName(arg) != "test.short" })
+	return cmp.Or(strings.Join(filters, " "), allTests)
 }
 
 func replayCommand(idOrFile string) string { return "vmreplay test --replay " + report.Quote(idOrFile) }

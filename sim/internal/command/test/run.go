@@ -28,6 +28,7 @@ const (
 type Options struct {
 	suite.Options
 	Streams
+	Judging
 	// Args are the arguments of go test. If Command is set, that runs instead.
 	Args, Command []string
 	// Env is the user's environment.
@@ -38,7 +39,8 @@ type Options struct {
 
 // begin creates the session of a command, which release removes.
 func begin(ctx context.Context, o *Options, m mode) (_ *process, release func(), err error) {
-	if o.Args, err = changeDirectory(o.Args); err != nil {
+	silenceLibraries()
+	if o.Args, err = ChangeDirectory(o.Args); err != nil {
 		return nil, nil, err
 	}
 	s := &session{Options: o.Options, Mode: m}
@@ -74,7 +76,7 @@ func (p *process) start(ctx context.Context, o *Options) (int, error) {
 	return p.wrap(ctx, o.Command)
 }
 
-// Run runs the tests, prints the summary and returns the exit code.
+// Run runs the tests, prints the summary, replays the saved findings and returns the exit code.
 func Run(ctx context.Context, o Options) (code int, err error) {
 	p, release, err := begin(ctx, &o, runsTests)
 	if err != nil {
@@ -96,11 +98,15 @@ func Run(ctx context.Context, o Options) (code int, err error) {
 	if len(sum.invocations)+len(sum.runs) == 0 && !sum.interrupted && isOtherGoCommand(o.Command) {
 		return code, nil
 	}
-	return sum.print(o.Stderr), nil
+	if code = sum.print(o.Stderr); code != exitPassed && code != exitFailed {
+		return code, nil
+	}
+	replayed, err := s.replayAfterTests(ctx, &o)
+	return cmp.Or(code, replayed), err
 }
 
-// changeDirectory carries out the flag -C, which the go command accepts only as the first one, and returns the other arguments.
-func changeDirectory(args []string) ([]string, error) {
+// ChangeDirectory carries out the flag -C, which the go command accepts only as the first one, and returns the other arguments.
+func ChangeDirectory(args []string) ([]string, error) {
 	dir := ""
 	switch {
 	case len(args) > 1 && args[0] == "-C":

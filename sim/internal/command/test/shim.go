@@ -69,11 +69,11 @@ func Go(ctx context.Context, args, env []string, streams Streams) (int, error) {
 		return 0, err
 	}
 	p := &process{Streams: streams, session: s, env: leaveShim(env)}
-	if args, err = changeDirectory(args); err != nil || len(args) == 0 {
+	if args, err = ChangeDirectory(args); err != nil || len(args) == 0 {
 		return exitBadInput, err
 	}
 	verb := args[0]
-	if args, err = changeDirectory(args[1:]); err != nil {
+	if args, err = ChangeDirectory(args[1:]); err != nil {
 		return 0, err
 	}
 	switch verb {

@@ -54,7 +54,6 @@ func (s *session) keptSuites() ([]*races.Suite, error) {
 // Build builds the suites that o.Args or o.Command select, and runs none of their tests. The output of go test is printed
 // only if it fails. The suites can be run until release is called.
 func Build(ctx context.Context, o Options) (_ []*races.Suite, release func(), _ error) {
-	silenceLibraries()
 	p, release, err := begin(ctx, &o, buildsOnly)
 	if err != nil {
 		return nil, nil, err

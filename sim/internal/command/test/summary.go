@@ -57,7 +57,7 @@ func (s *summary) print(w io.Writer) int {
 		lines = append(lines, reason)
 	}
 	for _, line := range lines {
-		fmt.Fprintln(w, "vmreplay:", strings.ReplaceAll(report.Printable(line), "\n", " "))
+		say(w, line)
 	}
 	return code
 }
@@ -171,12 +171,17 @@ func (s *summary) headline(all invocation) string {
 	return strings.Join(parts, "; ")
 }
 
-func (s *summary) howToRepeat() string {
-	o := s.options
+// repeatFlags returns the flags of vmreplay on which a run depends.
+func (o *Options) repeatFlags() string {
 	flags := fmt.Sprintf("--seed %d --date %s", o.Seed, strings.TrimSuffix(o.Start.Format(time.RFC3339), "T00:00:00Z"))
 	if len(o.FakesFlag) > 0 {
 		flags += " --fakes " + strings.Join(o.FakesFlag, ",")
 	}
+	return flags
+}
+
+func (s *summary) howToRepeat() string {
+	flags := s.options.repeatFlags()
 	if seed := s.runs[0].Args.Value("ginkgo.seed"); seed != "" { // the ginkgo command takes its own from the real clock
 		flags += " and Ginkgo's seed " + seed
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
@@ -31,11 +32,15 @@ type File struct {
 	Args       suite.Args
 	Start      time.Time
 	Fakes      suite.Fakes
+
+	// causeText is the line of Race.Cause as the search has seen it, or "".
+	causeText string
 }
 
 // Of returns the file of a race.
 func Of(s *races.Suite, r *races.Race) *File {
 	f := &File{Race: *r, Dir: s.Dir, Package: s.Package(), BuildFlags: s.BuildFlags, Start: s.Start, Fakes: s.Fakes}
+	f.causeText = f.readCause()
 	up, err := filepath.Rel(s.Dir, s.Module.Dir)
 	for _, arg := range s.ReplayArgs() {
 		if err == nil { // a test runs in the folder of its package
@@ -51,6 +56,20 @@ func (f *File) Configure(built *races.Suite) *races.Suite {
 	s := *built
 	s.Seed, s.Start, s.Fakes, s.Args = f.Race.Schedule.Seed, f.Start, f.Fakes, f.Args
 	return &s
+}
+
+// IsSaved reports whether the file is in the Folder of a package.
+func (f *File) IsSaved() bool { return f.Path != "" && packageOf(f.Path) != "" }
+
+// HasCauseMoved reports whether the line of Race.Cause now holds other code than during the search.
+func (f *File) HasCauseMoved() bool { return f.causeText != "" && f.causeText != f.readCause() }
+
+func (f *File) readCause() string {
+	lines := finding.Quote(suite.Module{Dir: f.moduleDir()}.Absolute(f.Race.Cause.File), f.Race.Cause.Line, "").Lines
+	if len(lines) == 0 {
+		return ""
+	}
+	return strings.TrimSpace(lines[len(lines)-1].Text)
 }
 
 // moduleDir returns the folder of the package's module.

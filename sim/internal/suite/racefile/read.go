@@ -73,7 +73,7 @@ func (r reader) file(f *File) syntax.Mapping {
 				r.Errorf(r.Pos(n), "tests: expected at least the test that fails, found none")
 			}
 		}).Needed(),
-		r.Mapping("observed", "what the search has seen", r.observed(&f.Race)),
+		r.Mapping("observed", "what the search has seen", r.observed(&f.Race, &f.causeText)),
 	)}
 }
 
@@ -84,7 +84,7 @@ func (r reader) entry(e *races.Entry) syntax.Mapping {
 	}}
 }
 
-func (r reader) observed(race *races.Race) syntax.Mapping {
+func (r reader) observed(race *races.Race, causeText *string) syntax.Mapping {
 	return syntax.Mapping{What: "the observation", Fields: syntax.Fields{
 		r.OneOf("in", "the kind of test that fails", (*string)(&race.Test.Kind), string(wire.GoTest), string(wire.Spec)),
 		r.Text("declared", "the file and line of the spec", &race.Test.Place),
@@ -93,6 +93,7 @@ func (r reader) observed(race *races.Race) syntax.Mapping {
 		r.frame("at", func(f wire.Frame) { race.Failure.Place = f }),
 		r.stack(&race.Failure.Stack),
 		r.frame("cause", func(f wire.Frame) { race.Cause = f }),
+		r.Text("source", "the code in that line", causeText),
 		syntax.List(r.Reader, "operations", "the operations that race", &race.Sides, func(s *races.Side) syntax.Mapping {
 			return syntax.Mapping{What: "the operation", Fields: syntax.Fields{r.Text("what", "who does what", &s.Text).Needed(), r.stack(&s.Stack)}}
 		}),

@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"testing/fstest"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
@@ -29,6 +30,19 @@ const cachedText, cachedModule = "race.yaml", "module"
 // Remember puts a race into the cache, so that Find knows its ID.
 func Remember(s *races.Suite, r *races.Race) error {
 	_, err := Of(s, r).Cache()
+	return err
+}
+
+// RememberText is like Remember, for the content of a file that another machine has made for the package in dir.
+func RememberText(dir, content string) error {
+	if _, err := os.Stat(dir); err != nil {
+		return err
+	}
+	f, err := read(fstest.MapFS{cachedText: {Data: []byte(content)}}, cachedText)
+	if err == nil {
+		f.Dir = workdir.Absolute(dir)
+		_, err = f.Cache()
+	}
 	return err
 }
 

@@ -55,6 +55,7 @@ type observed struct {
 	At         text          `yaml:"at,omitempty"`
 	Stack      []text        `yaml:"stack,omitempty"`
 	Cause      text          `yaml:"cause,omitempty"`
+	Source     text          `yaml:"source,omitempty"`
 	Operations []operation   `yaml:"operations,omitempty"`
 	Evidence   []text        `yaml:"evidence,omitempty"`
 	Unfinished bool          `yaml:"unfinished,omitempty"`
@@ -85,6 +86,7 @@ func (f *File) Text() string {
 		BuildFlags: f.BuildFlags, Args: f.Args, Fakes: f.Fakes.Names, Nodes: f.Fakes.HasObjects, Date: f.Start.UTC(),
 		Seed: r.Schedule.Seed, Goroutines: r.Schedule.Goroutines, Observed: observe(r, f.moduleDir()),
 	}
+	d.Observed.Source = text(f.causeText)
 	for _, e := range r.Schedule.Entries {
 		d.Tests = append(d.Tests, scheduled{text(e.Name), e.Faults})
 	}

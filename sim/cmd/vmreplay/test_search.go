@@ -1,0 +1,138 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"runtime"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/vmreplay/vmreplay/sim/internal/command/test"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/findings/baseline"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+)
+
+// failOnController is the value of --fail-on for suites.
+const failOnController = "controller"
+
+// suiteFlags are the flags of vmreplay test that concern findings.
+type suiteFlags struct {
+	limits test.Limits
+	// session holds the flags that other searches have too.
+	session               explore.Session
+	shard, replay, format string
+	save                  bool
+}
+
+func (a *app) addSuiteFlags(c *cobra.Command, s *suiteFlags) {
+	f := c.Flags()
+	f.DurationVar(&s.limits.For, "for", 0, "search the selected tests for races for this time, which all suites share and which starts after the build")
+	f.IntVar(&s.limits.Budget, "budget", 0, "search with this many rounds for each suite; a round runs each selected test once")
+	f.IntVar(&s.session.Jobs, "jobs", runtime.NumCPU(), "the number of parallel runs of a search or a replay")
+	f.StringVar(&s.shard, "shard", "", "run the i-th of n parts of the --budget, as `i/n`; vmreplay merge joins the outputs of --format json")
+	f.StringVar(&s.replay, "replay", "", "replay the finding with this `ID` or file, with the suite's own output")
+	f.BoolVar(&s.save, "save", false, "write the findings to "+racefile.Folder+" in their packages, where every later run replays them")
+	f.BoolVar(&a.verbose, "verbose", false, "print whole messages, call stacks and known findings")
+	f.Func("fail-on", "exit with 1 only for a new finding of this `class`: controller (default: any)", func(class string) error {
+		level, isClass := map[string]consequence.Level{failOnController: findings.ControllerBugLevel, "any": consequence.Unknown}[class]
+		if s.session.FailOn = level; !isClass {
+			return fmt.Errorf("expected controller or any, found %q", class)
+		}
+		return nil
+	})
+	baselineFlags(c, &s.session)
+	searchFormatFlag(c, &s.format)
+	a.reportFlag(c)
+}
+
+func (s *suiteFlags) searches() bool { return s.limits.For > 0 || s.limits.Budget > 0 }
+
+// check rejects bad values, and flags that would have no effect.
+func (s *suiteFlags) check(f *pflag.FlagSet) error {
+	err := positive("--jobs", s.session.Jobs)
+	reject := func(applies bool, why string, names ...string) {
+		for _, name := range names {
+			if applies && f.Changed(name) {
+				err = cmp.Or(err, fmt.Errorf("--%s: %s", name, why))
+			}
+		}
+	}
+	reject(s.limits.For <= 0, fmt.Sprintf("expected a duration above 0, found %v", s.limits.For), "for")
+	reject(s.limits.Budget <= 0, fmt.Sprintf("expected at least 1, found %d", s.limits.Budget), "budget")
+	reject(s.replay == "", "expected the ID or the file of a finding, found nothing", "replay")
+	reject(s.replay != "", "--replay runs one finding with its own settings: leave out one of the two flags", "for", "budget", "shard", "seed", "fakes", "update-baseline")
+	reject(s.limits.Budget == 0, "shards divide a fixed search, so give them a --budget", "shard")
+	reject(!s.searches() && s.replay == "", "expected a search with this flag, found none: add --for or --budget", "save", "format", "report", "update-baseline")
+	if err == nil && f.Changed("shard") {
+		s.limits.Shard, s.limits.Shards, err = parseShard(s.shard)
+		reject(s.limits.Budget < s.limits.Shards, fmt.Sprintf("expected a round for each of %d shards, found %d", s.limits.Shards, s.limits.Budget), "budget")
+		reject(true, "a shard has only some of the findings: pass the flag to vmreplay merge", "update-baseline")
+	}
+	return err
+}
+
+// judging reads the baseline, and checks that all output can be written.
+func (a *app) judging(s *explore.Session, format string) (test.Judging, error) {
+	_, badFormat := a.searchWriter(format)
+	known, err := baseline.Open(s.Baseline, s.UpdateBaseline)
+	err = cmp.Or(badFormat, err, a.prepareReports(&s.Reports))
+	return test.Judging{
+		Runner: races.Simulate(a.t), Jobs: s.Jobs, Baseline: known, FailOn: s.FailOn, AcceptsAll: s.UpdateBaseline, Layout: a.layout(), Files: s.Reports.Files,
+	}, err
+}
+
+// testSuites runs, searches or replays, as the flags say.
+func (a *app) testSuites(f *pflag.FlagSet, o test.Options, s *suiteFlags) (err error) {
+	if err := s.check(f); err != nil {
+		return err
+	}
+	if o.Args, err = test.ChangeDirectory(o.Args); err != nil {
+		return err
+	}
+	if o.Judging, err = a.judging(&s.session, s.format); err != nil {
+		return err
+	}
+	if o.Save = s.save; s.format != searchFormats[0].name { // a program reads standard output
+		o.Stdout = o.Stderr
+	}
+	return a.exitWith(func(ctx context.Context) (int, error) {
+		var out *test.Outcome
+		switch {
+		case s.searches():
+			out, err = test.Search(ctx, o, s.limits)
+		case s.replay != "":
+			if !f.Changed("date") {
+				o.Start = time.Time{}
+			}
+			out, err = test.Replay(ctx, o, s.replay)
+		default:
+			return test.Run(ctx, o)
+		}
+		if err != nil {
+			return 0, err
+		}
+		return exitOK, a.publishSuites(&s.session, out, s.format, ctx.Err() != nil)
+	})
+}
+
+func (a *app) publishSuites(s *explore.Session, out *test.Outcome, format string, interrupted bool) error {
+	write, err := a.searchWriter(format)
+	if err != nil {
+		return err
+	}
+	if format == searchFormats[0].name {
+		write = func(w io.Writer, _ *explore.Result) error {
+			_, err := io.WriteString(w, out.Text())
+			return err
+		}
+	}
+	return a.publishSearch(s, &out.Result, out.Verdict(), interrupted, write)
+}
