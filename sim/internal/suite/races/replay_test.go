@@ -1,0 +1,78 @@
+package races
+
+import (
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// sleepingSpec is hastySpec after a fix that only makes the race rarer.
+func sleepingSpec(p *play) {
+	write, _ := p.ensure("Secret", p.order())
+	p.End += modelInterval
+	p.expect(write, 0)
+}
+
+func TestReplayAfterAnEdit(t *testing.T) {
+	patches := func(p *play) {
+		write, _ := p.request(wire.ActorController, "patch", "Secret", "createSecret", p.order())
+		p.expect(write, 0)
+	}
+	for name, c := range map[string]struct {
+		before, after func(*play)
+		want          Outcome
+		unapplied     int
+	}{
+		"the same race":  {hastySpec, hastySpec, Fails, 0},
+		"the same bug":   {swallowingController, swallowingController, Fails, 0},
+		"a fixed race":   {hastySpec, soundSpec, Passes, 0},
+		"a fixed bug":    {swallowingController, awaits("Service", 5*time.Second), Passes, 0},
+		"a longer sleep": {hastySpec, sleepingSpec, FailsNearby, 0},
+		"another verb":   {hastySpec, patches, FailsNearby, 1},
+		"another kind":   {hastySpec, awaits("Service", 5*time.Second), Passes, 1},
+		"a broken spec":  {hastySpec, brokenSpec, FailsAnyway, 0},
+		"a skipped spec": {hastySpec, func(p *play) { p.State = wire.Skipped }, Absent, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			saved := newModel(t, modelSpec{"spec", c.before}).onlyRace()
+			m := newModel(t, modelSpec{"new", brokenSpec}, modelSpec{"spec", c.after}).withLinesOnTop("// A comment.")
+			r, err := Replay(t.Context(), m.Suite, saved, Options{Run: m.run, Jobs: 2})
+			if err != nil {
+				t.Fatal(err)
+			}
+			expectEqual(t, "outcome", r.Outcome, c.want)
+			expectEqual(t, "faults that no longer apply", len(r.Unapplied), c.unapplied)
+			expectEqual(t, "has a failure", r.Failure != nil, c.want != Passes && c.want != Absent)
+		})
+	}
+}
+
+func TestAReplayThatDoesNotReachItsTest(t *testing.T) {
+	m := newModel(t, modelSpec{"spec", hastySpec})
+	saved := m.onlyRace()
+	for name, c := range map[string]struct {
+		result suite.Result
+		want   Outcome
+	}{
+		"the spec is gone": {suite.Result{}, Absent},
+		"the set-up fails": {suite.Result{ExitCode: 1}, Inconclusive},
+		"the run is stuck": {suite.Result{Ending: suite.Hung}, Inconclusive},
+	} {
+		if r, err := Replay(t.Context(), m.Suite, saved, Options{Run: ends(c.result), Jobs: 1}); err != nil || r.Outcome != c.want {
+			t.Errorf("%s: got the outcome %v and the error %v, want %v", name, r.Outcome, err, c.want)
+		}
+	}
+}
+
+func TestAnInterruptedReplayDoesNotPass(t *testing.T) {
+	saved := newModel(t, modelSpec{"spec", hastySpec}).onlyRace()
+	m := newModel(t, modelSpec{"spec", sleepingSpec})
+	for runs := range 12 {
+		ctx, run := m.interrupted(runs)
+		if r, _ := Replay(ctx, m.Suite, saved, Options{Run: run, Jobs: 1}); r.Outcome != Inconclusive && r.Outcome != FailsNearby {
+			t.Errorf("after %d runs: %+v", runs, r)
+		}
+	}
+}
