@@ -30,22 +30,28 @@ func vmreplayFails(message interface{}, at types.CodeLocation) {
 `,
 }
 
-// waitsEdit makes Gomega report the time limit and the polling interval of each Eventually.
+// waitsEdit makes Gomega report the time limit and the polling interval of each Eventually, and lets a search poll less.
 var waitsEdit = dependencyEdit{
-	module:     "github.com/onsi/gomega",
-	file:       "internal/async_assertion.go",
-	without:    "a search does not know the time limits of the specs",
-	isMissed:   true,
-	insertions: []insertion{{after: "\ttimeout := assertion.afterTimeout()", text: "; assertion.vmreplayWaits(timeout != nil)"}},
+	module:   "github.com/onsi/gomega",
+	file:     "internal/async_assertion.go",
+	without:  "a search does not know the time limits of the specs",
+	isMissed: true,
+	insertions: []insertion{
+		{after: "\ttimeout := assertion.afterTimeout()", text: "; vmreplayNextPoll := assertion.vmreplayWaits(timer, timeout != nil)"},
+		{after: "nextPoll = assertion.afterPolling()", text: "; if later := vmreplayNextPoll(); later != nil { nextPoll = later }"},
+	},
 	added: `package internal
 
 import "time"
 
 var vmreplayOnWait func(limit, interval time.Duration)
 
-func (assertion *AsyncAssertion) vmreplayWaits(hasLimit bool) {
+var vmreplayOnPoll func(began time.Time, limit, interval time.Duration) <-chan time.Time
+
+func (assertion *AsyncAssertion) vmreplayWaits(began time.Time, hasLimit bool) func() <-chan time.Time {
+	usual := func() <-chan time.Time { return nil }
 	if vmreplayOnWait == nil || !hasLimit || assertion.asyncType != AsyncAssertionTypeEventually {
-		return
+		return usual
 	}
 	limit, interval := assertion.timeoutInterval, assertion.pollingInterval
 	if limit < 0 {
@@ -54,7 +60,10 @@ func (assertion *AsyncAssertion) vmreplayWaits(hasLimit bool) {
 	if interval < 0 {
 		interval = assertion.g.DurationBundle.EventuallyPollingInterval
 	}
-	vmreplayOnWait(limit, interval)
+	if vmreplayOnWait(limit, interval); vmreplayOnPoll == nil || assertion.mustPassRepeatedly > 1 {
+		return usual
+	}
+	return func() <-chan time.Time { return vmreplayOnPoll(began, limit, interval) }
 }
 `,
 }

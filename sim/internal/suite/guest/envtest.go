@@ -51,7 +51,10 @@ func installEnvtest(h *host, l *loops, runner string) {
 	c := &controlPlane{host: h, loops: l, servers: map[string]*apiServer{}}
 	serverHook, existingClusterHook, portsAreFree = c.start, c.replaceExisting, true
 	validityMargin = 4 * 365 * 24 * time.Hour // started programs check certificates against the real clock
-	decodeHook = crdCache{}.decode
+	decoded := crdCache{}
+	decodeHook = func(document []byte, crd any, decode func() error) error {
+		return decoded.decode(document, crd, func() error { return h.crds.decode(document, crd, decode) })
+	}
 	routeHook = func(t *http.Transport, r *http.Request) http.RoundTripper {
 		if goroutine() == 0 || r.URL == nil {
 			return nil

@@ -140,6 +140,7 @@ type host struct {
 	// origins is nil unless the run belongs to a search.
 	origins *origins
 	waits   wire.Waits
+	crds    crdFolder
 }
 
 // tell returns when the host has handled the event. That takes no virtual time.

@@ -39,6 +39,8 @@ type loops struct {
 	// testWrote is the time of the last write of a test.
 	testWrote time.Time
 	pausing   []*queue
+	// changed, if set, is told of each write that changes an object other than a Lease.
+	changed func()
 }
 
 // A queue is what is known about one work queue.
@@ -146,6 +148,9 @@ func (q *queue) endPauses() {
 
 // observeWrite is called on the goroutine whose request has changed an object.
 func (l *loops) observeWrite(r *http.Request, actor string) {
+	if l.changed != nil && !strings.HasPrefix(r.URL.Path, "/apis/coordination.k8s.io/") {
+		l.changed()
+	}
 	if actor == wire.ActorTest {
 		for _, q := range l.pausing {
 			q.endPauses()

@@ -32,6 +32,7 @@ func installSearch(h *host, s *wire.Search, l *loops) {
 	installSelection(s.Tests, func(groups [][]string) { h.note(wire.Event{Order: groups}) })
 	installFailures(func(f *wire.Failure) { h.note(wire.Event{Failure: f}) })
 	installResync(s.ResyncAt)
+	l.changed, h.crds = installPolling(), crdFolder(s.Folder)
 	onEventually = func(limit, interval time.Duration) {
 		if goroutine() != 0 {
 			h.waits = wire.Waits{ShortestLimit: min(cmp.Or(h.waits.ShortestLimit, limit), limit), LongestInterval: max(h.waits.LongestInterval, interval)}

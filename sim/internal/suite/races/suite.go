@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,7 +21,7 @@ import (
 // A Suite is a built test binary, with all that its runs have in common.
 type Suite struct {
 	suite.Options
-	// Binary, Args, Dir, Env and Module are as in suite.Case.
+	// Binary, Args, Dir, Env and Module are as in suite.Case. The binary has a temporary folder of its own.
 	Binary string
 	Args   suite.Args
 	Dir    string
@@ -67,7 +68,7 @@ func (s *Suite) Case(seed uint64, p *suite.Plan) suite.Case {
 		args = args.Without("ginkgo.seed")
 	}
 	c := suite.Case{Options: s.Options, Binary: s.Binary, Dir: s.Dir, Env: s.Env, Module: s.Module, Plan: p, Stdout: io.Discard, Stderr: io.Discard}
-	c.Seed, c.Args = seed, args
+	c.Seed, c.Args, p.Folder = seed, args, filepath.Dir(s.Binary)
 	return c
 }
 

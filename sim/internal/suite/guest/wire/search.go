@@ -12,6 +12,8 @@ type Search struct {
 	Tests []string
 	// ResyncAt, if not 0, is the time since the start at which every controller enqueues all its keys again.
 	ResyncAt time.Duration
+	// Folder is where the runs of one binary share work.
+	Folder string
 }
 
 // HeaderOrigin holds the Origin of an API request, as JSON.

@@ -1,0 +1,46 @@
+package guest
+
+import (
+	"time"
+	_ "unsafe" // for go:linkname
+)
+
+// onPoll may return a channel that replaces the next interval of an Eventually.
+//
+//go:linkname onPoll github.com/onsi/gomega/internal.vmreplayOnPoll
+var onPoll func(began time.Time, limit, interval time.Duration) <-chan time.Time
+
+// futileAfter is how long an Eventually polls at its own rate while no object changes.
+const futileAfter = 2 * time.Second
+
+// installPolling makes an Eventually poll less and less often while no object changes. Most runs of a shrinker fail, and
+// would spend most of their CPU time on polling until the limit. The caller reports each change to the result, which
+// restores the usual interval. One poll always comes just before the limit.
+func installPolling() (changed func()) {
+	var lastChange time.Time
+	var slowed []func()
+	onPoll = func(began time.Time, limit, interval time.Duration) <-chan time.Time {
+		if goroutine() == 0 {
+			return nil
+		}
+		waited := time.Since(began)
+		quiet := min(waited, time.Since(lastChange))
+		longer := min(quiet/4, limit-waited-max(interval, 10*timerResolution))
+		if quiet < futileAfter || longer <= interval {
+			return nil
+		}
+		timer, due := time.NewTimer(longer), time.Now().Add(longer)
+		slowed = append(slowed, func() {
+			if time.Until(due) > interval {
+				timer.Reset(interval / 2) // the mean wait of an unchanged Eventually
+			}
+		})
+		return timer.C
+	}
+	return func() {
+		for _, hurry := range slowed {
+			hurry()
+		}
+		lastChange, slowed = time.Now(), nil
+	}
+}
