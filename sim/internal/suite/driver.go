@@ -174,7 +174,7 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 	case e.Failure != nil:
 		d.recorder.fail(e.Failure, d.outer.Elapsed())
 	case e.Order != nil:
-		d.progress.Order = e.Order
+		d.recorder.order = e.Order
 	case e.Server != nil:
 		return nil, d.changeServer(e.Server)
 	case e.Await != "":
@@ -220,7 +220,7 @@ func (d *driver) result() *Result {
 	r := d.progress.result()
 	r.Hash = d.hash.Sum64()
 	if d.recorder != nil {
-		r.Tests, r.Operations, r.Storms = d.recorder.tests, d.recorder.operations, d.recorder.storms.places
+		r.Tests, r.Order, r.Operations, r.Storms = d.recorder.tests, d.recorder.order, d.recorder.operations, d.recorder.storms.places
 		if d.recorder.isDone {
 			r.Ending, r.Unfinished = Finished, nil
 		}

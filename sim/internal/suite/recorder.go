@@ -22,6 +22,9 @@ type recorder struct {
 	origins    map[string]*wire.Origin
 	operations int
 	storms     storms
+	// order is Result.Order, and untilEnded counts the tests with the name Plan.Until that have ended.
+	order      [][]string
+	untilEnded int
 	isDone     bool
 }
 
@@ -106,7 +109,11 @@ func (r *recorder) end(s *scope, state wire.State, now time.Duration) {
 	if s.Failure == nil && !r.KeepsPassed {
 		s.Operations = nil
 	}
-	r.isDone = r.isDone || s.Name == r.Until
+	if s.Name == r.Until { // the entries of a table may share their text
+		r.untilEnded++
+		namesakes := slices.DeleteFunc(slices.Concat(r.order...), func(name string) bool { return name != s.Name })
+		r.isDone = r.isDone || r.untilEnded >= len(namesakes)
+	}
 }
 
 // fail records the first failure of the running test.

@@ -12,7 +12,7 @@ import (
 // A write is retried without back-off if it fails stormLength times in a row, with no pause of stormGap. client-go's
 // default back-off exceeds that pause at the fourth retry.
 const (
-	stormLength = 30
+	stormLength = 20
 	stormGap    = 25 * time.Millisecond
 )
 
@@ -37,7 +37,8 @@ func (all *storms) observe(o *Operation) {
 		return
 	}
 	key := attempt{o.Origin, o.Object}
-	if o.Status < http.StatusInternalServerError {
+	isExpected := o.Status == http.StatusConflict || o.Status == http.StatusNotFound && o.Point.Verb != "create" // from a stale cache
+	if o.Status < http.StatusBadRequest || isExpected {
 		delete(all.streaks, key)
 		return
 	}

@@ -3,13 +3,9 @@ package races
 import (
 	"cmp"
 	"net/http"
-	"os"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -22,34 +18,32 @@ func (a *analysis) race(v verdict) *Race {
 	faulted := cmp.Or(first(all, func(o *suite.Operation) bool { return suite.IsError(o.Fault) }),
 		first(all, func(o *suite.Operation) bool { return hasFault(o) && !o.ByTest() }), first(all, hasFault))
 	assertion := Side{"the test fails", f.Stack}
-	var blamed []wire.Frame
+	var blamed blame
 	switch {
 	case v.hasty != nil:
-		r.Sides, blamed = sidesOf(all, v.hasty, cmp.Or(v.rival, faulted)), innermost(v.hasty.Stack, 1)
+		r.Sides, blamed = sidesOf(all, v.hasty, cmp.Or(v.rival, faulted)), blameInTest(v.hasty.Stack)
 	case faulted == nil:
-		r.Sides, blamed = append(sidesOf(all, leftBehind(all, a.failing)), assertion), innermost(f.Stack, 1)
+		r.Sides, blamed = append(sidesOf(all, leftBehind(all, a.failing)), assertion), blameInTest(f.Stack)
 	case v.class == TestRace:
-		r.Sides, blamed = append([]Side{assertion}, sidesOf(all, faulted)...), innermost(f.Stack, 1)
+		r.Sides, blamed = append([]Side{assertion}, sidesOf(all, faulted)...), blameInTest(f.Stack)
 	case suite.IsError(faulted.Fault):
-		r.Sides, blamed = append(sidesOf(all, faulted), assertion), innermost(faulted.Stack, 2)
+		r.Sides, blamed = append(sidesOf(all, faulted), assertion), blameFor(faulted)
 	default:
 		rival := overtaker(all, faulted, oddWrites(a.failing, a.testIn(a.run(a.plain(a.schedule)))))
-		r.Sides, blamed = sidesOf(all, rival, faulted), innermost(faulted.Stack, 2)
-		if rival != nil && (len(blamed) == 0 || faulted.ByTest() && v.class == ControllerBug) {
-			blamed = innermost(rival.Stack, 2)
+		r.Sides, blamed = sidesOf(all, rival, faulted), blameFor(faulted)
+		if rival != nil && (len(blamed.lines) == 0 || faulted.ByTest() && v.class == ControllerBug) {
+			blamed = blameFor(rival)
 		}
 	}
 	if len(r.Sides) < 2 && faulted != nil {
 		r.Sides = append(r.Sides, assertion)
 	}
-	if len(blamed) == 0 {
-		blamed = []wire.Frame{f.Place}
+	if len(blamed.lines) == 0 {
+		blamed.lines = []wire.Frame{f.Place}
 	}
-	r.Cause, r.ID = blamed[0], a.search.Suite.identify(r, blamed)
+	r.Cause, r.ID = blamed.lines[0], a.search.Suite.identify(r, blamed)
 	return r
 }
-
-func innermost(stack []wire.Frame, n int) []wire.Frame { return stack[:min(len(stack), n)] }
 
 // overlaps reports whether two operations may concern the same object.
 func overlaps(a, b engine.Ref) bool {
@@ -126,47 +120,4 @@ func leftBehind(all []*suite.Operation, failing *suite.TestRun) *suite.Operation
 	return last(all, func(o *suite.Operation) bool {
 		return touched != nil && changesState(o) && o.At <= failing.Start && overlaps(o.Object, touched.Object)
 	})
-}
-
-// identify returns the ID of a race. It digests the text of lines and not their numbers, so it survives edits elsewhere.
-// A helper of the tests is one place, because one wait in it usually cures all its lines.
-func (s *Suite) identify(r *Race, blamed []wire.Frame) string {
-	class, what := "suite race", ""
-	if r.Class == ControllerBug {
-		class = "suite bug"
-	}
-	switch function := topFunction(blamed[0]); {
-	case blamed[0].File == "":
-		what = s.Package() + " " + r.Test.Name
-	case r.Class != ControllerBug && isHelper(function):
-		what = function
-	default:
-		for _, f := range blamed {
-			what += s.textOf(f) + "\n"
-		}
-	}
-	return ids.OfMistake(class, blamed[0].File, what)
-}
-
-// topFunction returns the declared function that contains a line.
-func topFunction(f wire.Frame) string {
-	name, _, _ := strings.Cut(f.Function, ".func")
-	return name
-}
-
-// isHelper reports whether a function is neither a Go test nor the initializer in which Ginkgo's containers are declared.
-func isHelper(function string) bool {
-	return function != "" && function != "init" && !strings.HasPrefix(function, "init.") && !strings.HasPrefix(function, "Test")
-}
-
-// textOf returns a line, and how many equal lines precede it in its file.
-func (s *Suite) textOf(f wire.Frame) string {
-	file, _ := os.ReadFile(s.Module.Absolute(f.File)) // without the file, the number has to do
-	lines := strings.Split(string(file), "\n")
-	if f.Line < 1 || f.Line > len(lines) {
-		return strconv.Itoa(f.Line)
-	}
-	text := strings.TrimSpace(lines[f.Line-1])
-	equal := slices.DeleteFunc(lines[:f.Line-1], func(line string) bool { return strings.TrimSpace(line) != text })
-	return text + strconv.Itoa(len(equal))
 }

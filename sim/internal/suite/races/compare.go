@@ -83,10 +83,16 @@ func failedRead(t *suite.TestRun) *suite.Operation {
 		return nil
 	}
 	isAround := func(f wire.Frame) bool { return f.File == o.Stack[0].File && topFunction(f) == topFunction(o.Stack[0]) }
-	if !slices.ContainsFunc(t.Failure.Stack, isAround) {
+	if slices.ContainsFunc(t.Failure.Stack, isAround) {
+		return o
+	}
+	i := slices.IndexFunc(o.Stack, func(f wire.Frame) bool { return slices.Index(t.Failure.Stack, f) == 0 })
+	if i < 0 {
 		return nil
 	}
-	return o
+	judged := *o // as in Expect(get(name)), where the getter is not at fault
+	judged.Stack = o.Stack[i:]
+	return &judged
 }
 
 // quietSince returns the time at which the last fault of the controllers and the last write of the test were over.

@@ -39,9 +39,7 @@ func newSuspect(of round, r *suite.Result, test *suite.TestRun, followsFailure b
 		}
 	}
 	s.schedule.Entries = append(s.schedule.Entries, Entry{test.Name, test.Faults})
-	if i := slices.IndexFunc(r.Order, func(group []string) bool { return slices.Contains(group, test.Name) }); i >= 0 {
-		s.group = r.Order[i]
-	}
+	s.group = groupOf(test.Name, r.Order)
 	s.line = fmt.Sprint(test.Failure.Place, slices.ContainsFunc(test.Faults, suite.IsError))
 	s.symptom = fmt.Sprint(s.line, test.Failure.Stack)
 	if w := rejectedWrite(test); w != nil && len(w.Stack) > 0 { // the cause is plain, whoever calls the line
@@ -49,6 +47,9 @@ func newSuspect(of round, r *suite.Result, test *suite.TestRun, followsFailure b
 		s.symptom = "rejected " + s.line
 	} else if len(test.Failure.Stack) == 0 {
 		s.symptom += test.Name
+	}
+	for _, o := range filter(test.Operations, func(o *suite.Operation) bool { return suite.IsError(o.Fault) && !s.isRejected }) {
+		s.symptom += lineOf(o) // an error that is excused says nothing about that of another line
 	}
 	s.places, test.Operations = faultPlaces(test), nil // the analysis makes runs of its own
 	return s

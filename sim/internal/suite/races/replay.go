@@ -20,7 +20,7 @@ type Replayed struct {
 	Schedule Schedule
 	// Unapplied lists the points of the saved faults that the run no longer has.
 	Unapplied []string
-	// Other, if set, is the failure of a similar schedule that has another cause.
+	// Other, if set, is a failure of the saved schedule or of a similar one that has another cause.
 	Other *wire.Failure
 	// Nearby counts the other schedules that have run, and Longest is their longest delay.
 	Nearby  int
@@ -59,20 +59,21 @@ func (s *search) replay(t *loop.T, race *Race) (r Replayed) {
 	}
 	test := result.Test(name)
 	if test == nil || test.State == wire.Skipped {
-		if result.Passed() || test != nil {
+		if result.Passed() && !slices.ContainsFunc(result.Tests, func(other *suite.TestRun) bool { return other.Failure != nil }) {
 			r.Outcome = Absent
 		}
 		return r
 	}
 	s.maxOperations = maxGrowth*result.Operations + extraOperations
 	if test.Failure != nil {
-		r.Outcome, r.Failure, r.Schedule = Fails, test.Failure, saved
-		if plain := s.run(t, s.Suite.Case(saved.Seed, saved.withoutFaults().Plan())); plain != nil && len(saved.Faults()) > 0 {
-			if other := plain.Test(name); other != nil && other.Failure != nil {
-				r.Outcome = FailsAnyway
-			}
+		a := s.analysisOf(t, saved, result)
+		switch {
+		case len(saved.Faults()) > 0 && a.testIn(a.run(saved.withoutFaults())).Failure != nil:
+			return Replayed{Outcome: FailsAnyway, Failure: test.Failure, Schedule: saved}
+		case !saved.hasErrors() || a.judge().excuse == "" || a.isCutShort:
+			return Replayed{Outcome: Fails, Failure: test.Failure, Schedule: saved}
 		}
-		return r
+		r.Other = test.Failure
 	}
 	r.Unapplied = unapplied(saved, result)
 	near := nearby(saved, result, len(r.Unapplied) > 0)
@@ -90,20 +91,27 @@ func (s *search) replay(t *loop.T, race *Race) (r Replayed) {
 		if r.Nearby, r.Longest = r.Nearby+1, max(r.Longest, near[i].longestDelay()); test.Failure == nil {
 			continue
 		}
-		a := newAnalysis(t, s, &suspect{test: test})
-		if !a.keeps(near[i]) {
+		a := s.analysisOf(t, near[i], result)
+		switch v := a.judge(); {
+		case a.isCutShort:
 			return r
-		}
-		if v := a.judge(); v.excuse != "" {
-			continue
-		} else if a.race(v).ID == race.ID || len(r.Unapplied) > 0 && v.class == race.Class {
+		case v.excuse != "":
+		case a.race(v).ID == race.ID || len(r.Unapplied) > 0 && v.class == race.Class:
 			r.Outcome, r.Failure, r.Schedule = FailsNearby, test.Failure, near[i]
 			return r
+		default:
+			r.Other = test.Failure
 		}
-		r.Other = test.Failure
 	}
 	r.Outcome = Passes
 	return r
+}
+
+// analysisOf returns the analysis of a schedule that needs no shrinking. Its last test has failed in the run r.
+func (s *search) analysisOf(t *loop.T, schedule Schedule, r *suite.Result) *analysis {
+	a := newAnalysis(t, s, &suspect{test: r.Test(schedule.Last().Name)})
+	a.schedule, a.result, a.failing = schedule, r, a.suspect.test
+	return a
 }
 
 func unapplied(saved Schedule, r *suite.Result) (points []string) {
@@ -160,7 +168,7 @@ func similar(f engine.Fault, t *suite.TestRun) []*suite.Operation {
 	}
 	hasName := func(o *suite.Operation) bool { return strings.HasPrefix(f.Point, o.Point.Name()+" #") }
 	all := filter(t.Operations, func(o *suite.Operation) bool {
-		sameType := o.IsWrite() == engine.IsWrite(f.Verb()) && o.IsEvent() == (f.Verb() == engine.VerbDeliver) && o.Point.Verb != suite.VerbRead
+		sameType := o.Point.Verb == f.Verb() || o.IsWrite() && engine.IsWrite(f.Verb())
 		return sameType && !hasFault(o) && strings.HasPrefix(f.Point, o.Point.Process+": "+f.Verb()+" "+o.Point.Kind+" ")
 	})
 	return append(filter(all, hasName), filter(all, func(o *suite.Operation) bool { return !hasName(o) })...)

@@ -15,6 +15,7 @@ type round struct {
 	plan   *suite.Plan
 	// covers names the tests whose rules are trials, and not random ones.
 	covers map[string]bool
+	isRest bool // see rounds.rest
 }
 
 // rounds generates the rounds of a suite. They depend only on the reference run, so shards can divide them by number.
@@ -31,7 +32,8 @@ type rounds struct {
 
 // A subject is a test that passes without faults.
 type subject struct {
-	name string
+	name    string
+	parents []string
 	*survey
 	untried []trial
 }
@@ -71,4 +73,27 @@ func (all *rounds) deal(s *subject) suite.Rule {
 	all.uses[best.place]++
 	s.untried = slices.DeleteFunc(s.untried, func(t trial) bool { return t.place == best.place })
 	return best.rule
+}
+
+// rest returns a round with the trials that another one has not reached, as after a failure in an Ordered container.
+func (all *rounds) rest(of round, order [][]string) round {
+	rules := of.plan.Rules
+	of.plan, of.isRest = &suite.Plan{Rules: map[string]suite.Rule{}}, true
+	for _, s := range all.subjects {
+		if slices.ContainsFunc(append(groupOf(s.name, order), s.name), func(name string) bool { return of.covers[name] }) {
+			of.plan.Tests = append(append(of.plan.Tests, s.parents...), s.name)
+		}
+		if of.covers[s.name] {
+			of.plan.Rules[s.name] = rules[s.name]
+		}
+	}
+	return of
+}
+
+// groupOf returns the specs of a spec's Ordered container, or else that spec alone. It returns nil for a Go test.
+func groupOf(name string, order [][]string) []string {
+	if i := slices.IndexFunc(order, func(group []string) bool { return slices.Contains(group, name) }); i >= 0 {
+		return slices.Clip(order[i])
+	}
+	return nil
 }

@@ -93,7 +93,7 @@ func (s *search) explore(t *loop.T) {
 		}
 		for _, result := range t.Each(cases) {
 			if r := resultOf(t, result); r != nil {
-				s.cost += result.Cost
+				s.Rounds, s.cost = s.Rounds+1, s.cost+result.Cost
 				s.examine(t, asked[0], r)
 			}
 			asked = asked[1:]
@@ -132,7 +132,7 @@ func (s *search) prepare(t *loop.T) bool {
 	for _, test := range r.Tests {
 		if test.Kind != wire.SuiteNode && !test.HasSpecs && test.State != wire.Skipped && r.Test(test.Name) == test && test.Failure == nil {
 			v := surveyOf(test, s.options.Goal == nil)
-			one := &subject{test.Name, v, v.trials()}
+			one := &subject{test.Name, test.Parents, v, v.trials()}
 			s.rounds.subjects, s.Trials = append(s.rounds.subjects, one), s.Trials+len(one.untried)
 		}
 	}
@@ -171,13 +171,12 @@ func (s *search) isSubject(name string) bool {
 	return slices.ContainsFunc(s.rounds.subjects, func(one *subject) bool { return one.name == name })
 }
 
-// examine counts a round, and passes its failures on to the analysts.
+// examine counts the trials of a round, and passes its failures on to the analysts.
 func (s *search) examine(t *loop.T, of round, r *suite.Result) {
-	s.Rounds++
 	if s.Advice = withAdvice(s.Advice, r, s.Suite.Module); !r.HasVerdict() {
 		s.Stuck++
 	}
-	followsFailure := false
+	followsFailure, dealt := of.isRest, len(of.covers)
 	for _, test := range r.Tests {
 		if !s.isSubject(test.Name) {
 			continue
@@ -192,6 +191,12 @@ func (s *search) examine(t *loop.T, of round, r *suite.Result) {
 		if test.Failure != nil {
 			s.file(t, newSuspect(of, r, test, followsFailure))
 			followsFailure = true
+		}
+	}
+	if left := len(of.covers); left > 0 && left < dealt {
+		rest := s.rounds.rest(of, r.Order)
+		if r := s.run(t, s.Suite.Case(rest.seed, rest.plan)); r != nil {
+			s.examine(t, rest, r)
 		}
 	}
 }

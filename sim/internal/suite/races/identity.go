@@ -1,0 +1,74 @@
+package races
+
+import (
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// A blame is the code that a fix would change. Races with the same blame are one.
+type blame struct {
+	// lines are innermost first.
+	lines []wire.Frame
+	// helper, if set, is the function of the tests that holds the line. One wait in it usually cures all its lines.
+	helper string
+}
+
+// blameFor blames a controller's line together with its caller, because many requests go through one wrapper.
+func blameFor(o *suite.Operation) blame {
+	if o.ByTest() {
+		return blameInTest(o.Stack)
+	}
+	return blame{lines: o.Stack[:min(len(o.Stack), 2)]}
+}
+
+func blameInTest(stack []wire.Frame) blame {
+	b := blame{lines: stack[:min(len(stack), 1)]}
+	if len(stack) == 0 {
+		return b
+	}
+	// The specs of a package are function literals in its initializer.
+	if function := topFunction(stack[0]); function != "init" && function != topFunction(stack[len(stack)-1]) {
+		b.helper = function
+	}
+	return b
+}
+
+// identify returns the ID of a race. It digests the text of lines and not their numbers, so it survives edits elsewhere.
+func (s *Suite) identify(r *Race, b blame) string {
+	class, what := "suite race", b.helper
+	if r.Class == ControllerBug {
+		class = "suite bug"
+	}
+	if b.lines[0].File == "" {
+		what = s.Package() + " " + r.Test.Name
+	} else if what == "" {
+		for _, f := range b.lines {
+			what += s.textOf(f) + "\n"
+		}
+	}
+	return ids.OfMistake(class, b.lines[0].File, what)
+}
+
+// topFunction returns the declared function that contains a line.
+func topFunction(f wire.Frame) string {
+	name, _, _ := strings.Cut(f.Function, ".func")
+	return name
+}
+
+// textOf returns a line, and how many equal lines precede it in its file.
+func (s *Suite) textOf(f wire.Frame) string {
+	file, _ := os.ReadFile(s.Module.Absolute(f.File)) // without the file, the number has to do
+	lines := strings.Split(string(file), "\n")
+	if f.Line < 1 || f.Line > len(lines) {
+		return strconv.Itoa(f.Line)
+	}
+	text := strings.TrimSpace(lines[f.Line-1])
+	equal := slices.DeleteFunc(lines[:f.Line-1], func(line string) bool { return strings.TrimSpace(line) != text })
+	return text + strconv.Itoa(len(equal))
+}
