@@ -126,17 +126,15 @@ func (c *collector) problem(at Origin, format string, args ...any) {
 // Read reads the files of one report. The path "-" stands for o.Stdin. A report without log lines is not
 // an error.
 func Read(paths []string, o Options) (*Report, error) {
-	total, err := totalSize(paths)
-	if err != nil {
+	return (&Input{Paths: paths, Options: o}).Report()
+}
+
+// Report is Read for an Input.
+func (in *Input) Report() (*Report, error) {
+	c := &collector{}
+	if err := in.each(c.readFile); err != nil {
 		return nil, err
 	}
-	c, m := &collector{}, &meter{total: total, progress: o.Progress}
-	for _, path := range paths {
-		if err := c.readFile(path, o.Stdin, m); err != nil {
-			return nil, err
-		}
-	}
-	m.report()
 	return c.finish()
 }
 

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -71,36 +72,101 @@ func (m *meter) report() {
 	}
 }
 
-func (c *collector) readFile(path string, stdin io.Reader, m *meter) error {
-	if path == "-" {
-		if stdin == nil {
-			return errors.New("there is no standard input: name the file of the report")
-		}
-		path, m.from = "stdin", stdin
-	} else {
-		f, err := os.Open(path)
-		if err != nil {
-			return fmt.Errorf("cannot read the report: %w", err)
-		}
-		defer f.Close()
-		m.from = f
+// An Input is the files of one report. The path "-" stands for Options.Stdin.
+type Input struct {
+	Paths []string
+	Options
+	// copies holds what Preview has read from pipes, by the index in Paths.
+	copies map[int]*os.File
+}
+
+// Preview passes the text of each file to visit, which reads it to its end. The text is not redacted. Report can follow, even
+// if a file is a pipe. The caller must call Close.
+func (in *Input) Preview(visit func(name string, text io.Reader) error) error {
+	in.copies = map[int]*os.File{}
+	return in.each(visit)
+}
+
+// Close releases the copies of pipes.
+func (in *Input) Close() {
+	for _, f := range in.copies {
+		f.Close()
 	}
-	text, err := decode(m)
+}
+
+func (in *Input) each(visit func(name string, text io.Reader) error) error {
+	total, err := totalSize(in.Paths)
 	if err != nil {
-		return fmt.Errorf("%s: %w", path, err)
+		return err
 	}
-	doc := markdown{block: block{collector: c}, plain: filepath.Ext(path) == ".log"}
+	m := &meter{total: total, progress: in.Progress}
+	for i, name := range in.Paths {
+		file, err := in.open(i)
+		if err != nil {
+			return err
+		}
+		if name == "-" {
+			name = "stdin"
+		}
+		var text io.Reader
+		if m.from, err = in.copying(i, file); err == nil {
+			text, err = decode(m)
+		}
+		if err == nil {
+			err = visit(name, text)
+		}
+		if file.Close(); err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+	}
+	m.report()
+	return nil
+}
+
+func (in *Input) open(i int) (io.ReadCloser, error) {
+	switch {
+	case in.copies[i] != nil:
+		return io.NopCloser(io.NewSectionReader(in.copies[i], 0, MaxInputBytes)), nil
+	case in.Paths[i] == "-" && in.Stdin == nil:
+		return nil, errors.New("there is no standard input: name the file of the report")
+	case in.Paths[i] == "-":
+		return io.NopCloser(in.Stdin), nil
+	}
+	f, err := os.Open(in.Paths[i])
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the report: %w", err)
+	}
+	return f, nil
+}
+
+// copying returns a reader that copies a pipe during Preview. The copy has no name, because it may hold secrets.
+func (in *Input) copying(i int, from io.Reader) (io.Reader, error) {
+	if size, err := totalSize(in.Paths[i : i+1]); err != nil || size > 0 || in.copies == nil || in.copies[i] != nil {
+		return from, err
+	}
+	f, err := os.CreateTemp("", "report")
+	if err != nil {
+		return nil, err
+	}
+	in.copies[i] = f
+	return io.TeeReader(from, f), os.Remove(f.Name())
+}
+
+func (c *collector) readFile(name string, text io.Reader) error {
+	doc := markdown{block: block{collector: c}, plain: filepath.Ext(name) == ".log"}
+	defer doc.block.end()
+	return EachLine(text, func(n int, line string) { doc.add(Origin{name, n}, Clean(line)) })
+}
+
+// EachLine calls visit with each line and its number. It cuts off a line after a megabyte.
+func EachLine(text io.Reader, visit func(n int, line string)) error {
 	lines := bufio.NewScanner(text)
 	lines.Buffer(make([]byte, 64<<10), 2*maxLineBytes)
 	lines.Split(splitLines())
 	for n := 1; lines.Scan(); n++ {
-		doc.add(Origin{path, n}, clean(lines.Text()))
+		visit(n, lines.Text())
 	}
-	doc.block.end()
-	if err := lines.Err(); err != nil {
-		return fmt.Errorf("%s: %w", path, err)
-	}
-	return nil
+	return lines.Err()
 }
 
 // decode converts UTF-16, with or without a byte order mark, to UTF-8. It refuses binary files.
@@ -156,11 +222,14 @@ func splitLines() bufio.SplitFunc {
 var (
 	// escapeCode also matches the forms that a colour code takes when a terminal's text is copied.
 	escapeCode = regexp.MustCompile(`\x1b\[[0-9;?]*[A-Za-z]|\x1b\][^\x07\x1b]*(\x07|\x1b\\)|(\^\[|\\x1b|\\u001b|\\033|\\e|\x{241b}|\x{fffd})\[[0-9;]*[mK]`)
-	typography = strings.NewReplacer("\ufeff", "", "\u200b", "", "\u00a0", " ", "\u201c", `"`, "\u201d", `"`, "\u2018", "'", "\u2019", "'", "\u2026", "...")
+	// escapeStarts spares most lines the slow escapeCode.
+	escapeStarts = []string{"\x1b", "^[[", `\x1b[`, `\u001b[`, `\033[`, `\e[`, "\u241b[", "\ufffd["}
+	typography   = strings.NewReplacer("\ufeff", "", "\u200b", "", "\u00a0", " ", "\u201c", `"`, "\u201d", `"`, "\u2018", "'", "\u2019", "'", "\u2026", "...")
 )
 
-// clean removes colour codes and control characters, and undoes the substitutions of word processors.
-func clean(s string) string {
+// Clean removes colour codes and control characters, and undoes the substitutions of word processors.
+func Clean(s string) string {
+	s = withoutColours(s)
 	ascii := true
 	for i := 0; i < len(s) && ascii; i++ {
 		ascii = s[i] >= ' ' && s[i] < utf8.RuneSelf-1 || s[i] == '\t'
@@ -168,11 +237,26 @@ func clean(s string) string {
 	if ascii && !strings.Contains(s, "[0m") {
 		return s
 	}
-	s = escapeCode.ReplaceAllString(strings.ToValidUTF8(s, "\ufffd"), "")
+	if s = strings.ToValidUTF8(s, "\ufffd"); slices.ContainsFunc(escapeStarts, func(start string) bool { return strings.Contains(s, start) }) {
+		s = escapeCode.ReplaceAllString(s, "")
+	}
 	return strings.Map(func(r rune) rune {
 		if r < ' ' && r != '\t' && r != '\n' || r >= 0x7f && r < 0xa0 {
 			return -1
 		}
 		return r
 	}, typography.Replace(s))
+}
+
+// withoutColours removes the usual colour codes much faster than escapeCode does.
+func withoutColours(s string) string {
+	var kept []byte
+	for {
+		before, code, _ := strings.Cut(s, "\x1b[")
+		rest, isColour := strings.CutPrefix(strings.TrimLeft(code, "0123456789;"), "m")
+		if !isColour {
+			return string(kept) + s
+		}
+		kept, s = append(kept, before...), rest
+	}
 }

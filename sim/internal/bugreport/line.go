@@ -10,7 +10,7 @@ import (
 // ParseLine parses one log line of klog, zap, slog, logrus or package log, whole or cut down. If the text has no
 // sign of a logger, ParseLine returns false and a Line that is Bare. It does not redact.
 func ParseLine(text string) (Line, bool) {
-	l, _ := parseLine(strings.TrimSpace(clean(text)))
+	l, _ := parseLine(strings.TrimSpace(Clean(text)))
 	return l, !l.Bare
 }
 
