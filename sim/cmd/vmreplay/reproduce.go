@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	reproducecmd "github.com/vmreplay/vmreplay/sim/internal/command/reproduce"
+	"github.com/vmreplay/vmreplay/sim/internal/command/reproduce/flake"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
@@ -36,8 +37,12 @@ histories and schedules that pass more of those lines. It starts from the report
 or the repository's samples, as try does, or from the scenarios of --scenario, as explore does.
 Arguments after "--" are passed to the operator. See docs/guides/reproduce.md.
 
-Exit codes: 0 the lines were not reached or the run recovers, 1 reproduced, 2 bad input, 3 a
-run hung or was nondeterministic, or a signal stopped the search.`
+If REPORT is a CI log or a JUnit file in which a Go test or a Ginkgo spec of an envtest suite
+fails, reproduce searches that test for the same failure. Arguments after "--" are then flags
+of go test.
+
+Exit codes: 0 not reproduced, or the run recovers, 1 reproduced, 2 bad input, 3 a run hung or
+was nondeterministic, the test cannot be searched, or a signal stopped the search.`
 
 // reproduceOptions are the flags of reproduce that try does not have.
 type reproduceOptions struct {
@@ -46,18 +51,21 @@ type reproduceOptions struct {
 	format        string
 	scenarios     []string
 	allowPrograms bool
+	flake         flake.Options
+	date          string
 }
 
 // notForReproduce are the flags of other searches that do not apply to a search for one bug.
-var notForReproduce = []string{"jobs", "baseline", "update-baseline", "resume"}
+var notForReproduce = []string{"baseline", "update-baseline", "resume"}
 
 func (a *app) reproduceCommand() *cobra.Command {
 	o := &reproduceOptions{Options: a.tryOptions()}
 	c := &cobra.Command{
 		Use:   "reproduce REPORT [FILE...] [-- ARGS]",
-		Short: "find a run that logs the lines of a bug report, and fails",
+		Short: "find a run that fails as a bug report or a CI log says",
 		Long:  reproduceHelp,
 		Example: `  vmreplay reproduce issue.md
+  vmreplay reproduce ci.log --for 2m --save
   vmreplay reproduce operator.log manifest.yaml --symptom 'testrun("default/load").status.stage == "initialized"'
   vmreplay reproduce issue.md --scenario scenarios/migration.yaml --tree . --package ./pkg/controller --binding binding_test.go`,
 	}
@@ -85,6 +93,12 @@ func (a *app) reproduceCommand() *cobra.Command {
 	f.BoolVar(&o.All, "all", false, "use the whole budget, and report every bug that logs the lines, not only the first")
 	f.BoolVar(&o.allowPrograms, "allow-programs", false, "let the operator start programs, such as git or helm, although values of the report may reach them")
 	f.Uint64Var(&o.Search.Seed, "seed", 1, seedUsage)
+	f.Bool("operator", false, "search for the lines that the operator has logged, although the report has the output of tests")
+	f.StringVar(&o.flake.Name, "test", "", "for a test's log: take the first failed test whose name contains this `text`")
+	f.BoolVar(&o.flake.Save, "save", false, "for a test's log: keep the finding in the package's testdata, where vmreplay test replays it")
+	f.StringVar(&o.date, "date", "today", "for a test's log: the time at which the suite's clock starts, as for vmreplay test")
+	f.Lookup("jobs").Usage = "for a test's log: the number of parallel runs"
+	f.Lookup("package").Usage += "; for a test's log, that of the test"
 	f.Lookup("budget").Usage = "the number of histories and schedules to run"
 	f.Lookup("for").Usage = "stop after this time, not counting the build; without --budget, search until then"
 	for _, name := range notForReproduce {
@@ -123,6 +137,20 @@ func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) e
 			return fmt.Errorf("--%s does not apply to reproduce: see vmreplay reproduce --help", name)
 		}
 	}
+	in := &bugreport.Input{Paths: files, Options: bugreport.Options{Stdin: os.Stdin}}
+	defer in.Close()
+	if choice, err := a.chooseFlake(c, o, in); err != nil {
+		return err
+	} else if choice != nil {
+		return a.reproduceFlake(c, o, choice)
+	}
+	if i := slices.IndexFunc(onlyForTests, c.Flags().Changed); i >= 0 {
+		return fmt.Errorf("--%s applies only to the log of a failed test in an envtest suite, and this search is for an operator's lines: leave it out", onlyForTests[i])
+	}
+	return a.reproduceReport(c, o, in)
+}
+
+func (a *app) reproduceReport(c *cobra.Command, o *reproduceOptions, in *bugreport.Input) error {
 	if !o.allowPrograms {
 		o.Search.Selection.Trees.Isolation.Programs = isolation.Refused
 	}
@@ -134,8 +162,11 @@ func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) e
 	if err := o.chooseScenarios(c); err != nil {
 		return err
 	}
-	if o.Report, err = bugreport.Read(files, bugreport.Options{Stdin: os.Stdin, Progress: a.readProgress()}); err != nil {
-		return err
+	if o.Report == nil {
+		in.Progress = a.readProgress()
+		if o.Report, err = in.Report(); err != nil {
+			return err
+		}
 	}
 	a.hideRuns(o.Options)
 	o.OnSection = func(s finding.Section) { a.screen.Print(report.Fit(report.Printable(s.String()), a.layout().Width)) }
@@ -143,7 +174,7 @@ func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) e
 	ctx, stop := a.untilSignal()
 	defer stop()
 	o.Search.Selection.Trees.Context = ctx
-	result, err := o.run(ctx, files[0])
+	result, err := o.run(ctx, in.Paths[0])
 	if done(); err != nil {
 		return a.searchError(err)
 	}

@@ -162,7 +162,7 @@ func (s *specs) readHeading(text string) bool {
 		return true
 	case ok && rest == "":
 		if s.pending != "" {
-			s.heading = Unlabelled(strings.TrimSpace(nodeMark.ReplaceAllString(s.heading, ""))) + " " + s.pending
+			s.heading = Unlabelled(strings.TrimSpace(nodeMark.ReplaceAllString(s.heading, ""))) + " " + Unlabelled(s.pending)
 		}
 		s.current.Declared, s.pending = place, ""
 		return true

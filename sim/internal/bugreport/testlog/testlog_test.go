@@ -82,11 +82,11 @@ var textLogs = []struct {
 • [FAILED] [0.500 seconds]
 A cart [slow]
 /ci/a_test.go:3
-  [It] is paid
+  [It] is paid [db]
   /ci/a_test.go:20
 ------------------------------
 Summarizing 1 Failure:
-  [FAIL] A cart [It] is paid [slow]
+  [FAIL] A cart [It] is paid [slow, db]
   /ci/a_test.go:21`, []string{"spec A cart is paid in | /ci/a_test.go:21 no money"}},
 	{"summary", `[5] Shop - 3/3 specs
   [TIMEDOUT] TOP-LEVEL [AfterEach] A cart waits

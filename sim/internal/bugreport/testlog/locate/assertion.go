@@ -16,6 +16,8 @@ type Assertion struct {
 	Lines []Line
 	// HasMoved reports that the checkout has something else at these lines than the log's commit had.
 	HasMoved bool
+	// isNamed reports that the first line is the one that the message names, and not one of its stack.
+	isNamed  bool
 	checkout *Checkout
 }
 
@@ -79,7 +81,7 @@ func (t *Test) assertion(m *testlog.Message) *Assertion {
 		}
 		mayPanic := a.Lines == nil && p != m.Place // any line can
 		a.HasMoved = a.HasMoved || t.isShifted(l) || !mayPanic && !t.calls(l, func(name string) bool { return !loggingCall.MatchString(name) })
-		a.Lines = append(a.Lines, l)
+		a.Lines, a.isNamed = append(a.Lines, l), a.isNamed || p == m.Place
 	}
 	return a
 }
@@ -115,8 +117,12 @@ func (a *Assertion) Matches(message string, places []testlog.Place) bool {
 	if a.Lines == nil || len(places) == 0 { // a crash has no places
 		return a.HasText(message) && (a.Text != "" || a.Lines == nil)
 	}
-	for _, l := range a.Lines {
-		if !slices.ContainsFunc(places, func(p testlog.Place) bool {
+	for i, l := range a.Lines {
+		among := places
+		if i == 0 && a.isNamed {
+			among = places[:1]
+		}
+		if !slices.ContainsFunc(among, func(p testlog.Place) bool {
 			return slices.Contains(l.Files, p.File) && (a.HasMoved || a.checkout.isOneCall(p.File, p.Line, l.Number))
 		}) {
 			return false

@@ -3,6 +3,7 @@
 package locate
 
 import (
+	"bytes"
 	"errors"
 	"io/fs"
 	"os"
@@ -10,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"golang.org/x/mod/modfile"
 )
@@ -22,6 +24,8 @@ type Checkout struct {
 	// modules holds the path of each module by its folder.
 	modules map[string]string
 	parsed  map[string]*source
+	// sharedSpecs returns the specs outside test files, which any suite may include.
+	sharedSpecs func() []*declaration
 }
 
 // Open lists the files of the module around a folder, with the modules below that.
@@ -43,6 +47,7 @@ func Open(dir string) (*Checkout, error) {
 		}
 		c.Root = filepath.Dir(c.Root)
 	}
+	c.sharedSpecs = sync.OnceValue(c.findSharedSpecs)
 	return c, fs.WalkDir(os.DirFS(c.Root), ".", c.add)
 }
 
@@ -61,6 +66,20 @@ func (c *Checkout) add(file string, d fs.DirEntry, err error) error {
 	}
 	return nil
 }
+
+func (c *Checkout) findSharedSpecs() (all []*declaration) {
+	for name, files := range c.files {
+		for _, file := range files {
+			if !strings.HasSuffix(name, "_test.go") && bytes.Contains(c.read(file), []byte("onsi/ginkgo")) {
+				all = append(all, c.parse(file).tests...)
+			}
+		}
+	}
+	return all
+}
+
+// HasTests reports whether a folder has test files.
+func (c *Checkout) HasTests(dir string) bool { return c.tests[dir] != nil }
 
 // Path returns the absolute path of a file.
 func (c *Checkout) Path(file string) string { return filepath.Join(c.Root, file) }

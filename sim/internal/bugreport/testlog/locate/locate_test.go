@@ -93,14 +93,15 @@ func TestMatches(t *testing.T) {
 		places          []testlog.Place
 		matches, isMove bool
 	}{
-		{spec(4, "shop/a_test.go:7"), "other", at(7), true, false},
-		{spec(4, "shop/a_test.go:6"), same, at(7), true, false},
-		{spec(4, "shop/a_test.go:7"), same, at(5), false, false},
+		{spec(4, "shop/a_test.go:7"), "other", at(7)[1:], true, false},
+		{spec(4, "shop/a_test.go:6"), same, at(7)[1:], true, false},
+		{spec(4, "shop/a_test.go:7"), same, at(5)[1:], false, false},
+		{spec(4, "shop/a_test.go:5"), same, at(5), false, false},
 		{spec(4, helper), same, at(5), true, false},
 		{spec(4, helper), same, at(7), false, false},
-		{spec(4, "shop/a_test.go:8"), same, at(7), true, true},
-		{spec(2, "shop/a_test.go:5"), same, at(7), true, true},
-		{spec(2, "shop/a_test.go:5"), "other", at(5), false, true},
+		{spec(4, "shop/a_test.go:8"), same, at(7)[1:], true, true},
+		{spec(2, "shop/a_test.go:5"), same, at(7)[1:], true, true},
+		{spec(2, "shop/a_test.go:5"), "other", at(5)[1:], false, true},
 		{"--- FAIL: TestA (1s)\n  b_test.go:4: late\n  b_test.go:3: step", "", []testlog.Place{{File: "mall/b_test.go", Line: 4}}, true, false},
 	} {
 		found, err := find(t, c.log)

@@ -1,7 +1,6 @@
 package locate
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"go/build"
@@ -126,15 +125,8 @@ func (c *Checkout) mayHide(f *testlog.Failure, dir string) bool {
 	} else if f.Kind == testlog.GoTest {
 		return false
 	}
-	for name, files := range c.files {
-		for _, file := range files {
-			if !strings.HasSuffix(name, "_test.go") && bytes.Contains(c.read(file), []byte("onsi/ginkgo")) &&
-				slices.ContainsFunc(c.parse(file).tests, func(d *declaration) bool { return d.mayBe(f.Name) }) {
-				return true
-			}
-		}
-	}
-	return len(c.declared(testlog.Spec, dir)) == 0 || strings.Contains(f.Declared.File, "@v")
+	return len(c.declared(testlog.Spec, dir)) == 0 || strings.Contains(f.Declared.File, "@v") ||
+		slices.ContainsFunc(c.sharedSpecs(), func(d *declaration) bool { return d.mayBe(f.Name) })
 }
 
 func (c *Checkout) specAround(f *testlog.Failure) *declaration {

@@ -1,0 +1,136 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
+	"github.com/vmreplay/vmreplay/sim/internal/bugreport/testlog"
+	"github.com/vmreplay/vmreplay/sim/internal/command/reproduce/flake"
+	"github.com/vmreplay/vmreplay/sim/internal/command/test"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// The flags of reproduce that apply only to the log of a test, and those that apply to any input. Each other flag says that
+// the input is about an operator.
+var (
+	onlyForTests = []string{"jobs", "save", "test", "date"}
+	forAnyReport = []string{"for", "budget", "seed", "dir", "package", "build-flag", "format", "report", "quiet", "verbose"}
+)
+
+// operatorFlag returns a flag that the user has set and that applies only to an operator, or "".
+func operatorFlag(c *cobra.Command) (name string) {
+	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		if f.Changed && f.Value.String() != "false" && !slices.Contains(onlyForTests, f.Name) && !slices.Contains(forAnyReport, f.Name) {
+			name = f.Name
+		}
+	})
+	return name
+}
+
+// chooseFlake returns the failed test that the input is about, or nil if it is about an operator. It may set o.Report.
+func (a *app) chooseFlake(c *cobra.Command, o *reproduceOptions, in *bugreport.Input) (*flake.Choice, error) {
+	var log testlog.Log
+	if err := in.Preview(log.Add); err != nil || !log.HasTests {
+		return nil, err
+	}
+	if name := operatorFlag(c); name != "" {
+		if name != "operator" && len(log.Failures) > 0 {
+			fmt.Fprint(a.err, finding.Section{Label: "note", Text: "--" + name + " applies to an operator, so the log's failed tests are not searched"})
+		}
+		return nil, nil
+	}
+	tree := &o.Search.Selection.Trees
+	o.flake.Dir, o.flake.Package = o.Dir, tree.Package
+	o.flake.Test = test.Options{Args: slices.Concat(tree.BuildFlags, o.Choice.Args), Env: a.scratch.UserEnviron(), Streams: a.streams()}
+	choice, err := flake.Choose(c.Context(), &log, &o.flake)
+	if err == nil {
+		return choice, nil
+	}
+	// An issue may quote tests that pass, and the log of an end-to-end test may include the operator's.
+	if errors.Is(err, flake.ErrNoSuite) || errors.Is(err, flake.ErrNoFailure) && log.HasOtherText {
+		r, unread := in.Report()
+		if unread == nil && (len(r.Manifests)+len(r.Dump) > 0 || slices.ContainsFunc(r.Lines, func(l bugreport.Line) bool { return l.Level != "" })) {
+			fmt.Fprint(a.err, finding.Section{Label: "note", Text: "no envtest suite fails in this report, so the search is for its log lines"})
+			o.Report = r
+			return nil, nil
+		}
+	}
+	return nil, fmt.Errorf("%w\nTo search for the lines that an operator has logged instead, add --operator", err)
+}
+
+func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *flake.Choice) error {
+	if args := o.Choice.Args; len(args) > 0 && !strings.HasPrefix(args[0], "-") {
+		return fmt.Errorf(`expected flags of go test after "--", found %s: name a package with --package`, args[0])
+	}
+	s, f := o.Search, &o.flake
+	write, err := a.searchWriter(o.format)
+	start, badDate := parseDate(o.date, time.Now())
+	if err := cmp.Or(err, badDate, a.prepareSearch(c, s)); err != nil {
+		return err
+	}
+	screen := a.err
+	if o.format == "table" {
+		screen, write = a.out, func(io.Writer, *explore.Result) error { return nil }
+	}
+	f.Test.Seed, f.Test.Start, f.Test.Stuck = s.Seed, start, test.DefaultStuck
+	f.Search = races.Options{Run: races.Simulate(a.t), Jobs: s.Jobs, Budget: s.Options.Budget}
+	f.Command, f.For, f.NeedsRuns, f.OnProgress = o.Command, s.For, c.Flags().Changed("report"), a.pulse.report
+	f.OnSection = func(section finding.Section) {
+		fmt.Fprint(screen, report.Fit(report.Printable(section.String()), s.Layout.Width))
+	}
+	ctx, release := a.untilSignal()
+	defer release()
+	r, err := flake.Run(ctx, choice, f)
+	if a.pulse.stop(); err != nil && ctx.Err() != nil {
+		return exit(exitInconclusive)
+	} else if err != nil {
+		return err
+	}
+	a.onSignal(finish)
+	s.Layout.FoldMinor = false
+	for i := range r.Summary.Findings {
+		fmt.Fprint(screen, "\n", r.Summary.Findings[i].Render(s.Layout))
+	}
+	fmt.Fprintln(screen)
+	for _, section := range r.Summary.Sections {
+		f.OnSection(section)
+	}
+	f.OnSection(finding.Section{Label: "next", Text: r.Summary.Next[0]})
+	if s.Reports.Files.NeedsRecords() {
+		s.Reports.Search = r.Overview()
+	}
+	return cmp.Or(r.Unsaved, a.conclude(&s.Reports, r.Runs, flakeVerdict(r.Outcome.Verdict, ctx.Err() != nil), func() error {
+		if o.format != "json" {
+			return write(a.out, &r.Result)
+		}
+		return report.WriteJSON(a.out, struct {
+			flake.Outcome
+			Reports []*search.Report `json:"reports"`
+		}{r.Outcome, r.Reports})
+	}))
+}
+
+// flakeVerdict decides the exit code. Only the log's own failure counts, so that git bisect can use it.
+func flakeVerdict(v flake.Verdict, interrupted bool) replay.Verdict {
+	switch {
+	case v == flake.Reproduced || v == flake.FailsWithoutFaults:
+		return replay.Failed
+	case v == flake.NoVerdict || interrupted:
+		return replay.Inconclusive
+	}
+	return replay.Passed
+}

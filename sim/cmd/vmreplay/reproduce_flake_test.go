@@ -1,0 +1,63 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/command/reproduce/flake"
+)
+
+// reproduceLog passes a log to vmreplay reproduce on standard input.
+func reproduceLog(t *testing.T, log string, args ...string) testRun {
+	r := vmreplayTest(t, suiteFixture, append([]string{"-"}, args...)...)
+	r.Args[1], r.Stdin = "reproduce", strings.NewReader(log)
+	return r
+}
+
+// specLog returns the log of a spec that fails at the line of accounts_test.go that has some code, plus a shift.
+func specLog(t *testing.T, spec, code string, shift int, message string) string {
+	before, _, found := strings.Cut(contentOf(t, suiteFixture+"/testdata/races/accounts_test.go"), code)
+	if !found {
+		t.Fatalf("the fixture lacks %q", code)
+	}
+	return fmt.Sprintf("Random Seed: 77\n• [FAILED] [0.1 seconds]\nAn account [It] %s [slow]\n  [FAILED] %s\n  In [It] at: /ci/testdata/races/accounts_test.go:%d\n",
+		spec, message, strings.Count(before, "\n")+1+shift)
+}
+
+func TestReproduceAFlakySpec(t *testing.T) {
+	const spec, line, message = "may read pods", `createAccount("monitor"`, `"monitor" not found`
+	log := "--- FAIL: TestLeft (0.00s)\n" + specLog(t, spec, line, 0, message)
+	outcome := func(log, pattern string) (o flake.Outcome) {
+		out, _ := reproduceLog(t, log, "--format=json", "--budget=30").expect(1, `^result +reproduced in`, `race of the test`, pattern)
+		if err := json.Unmarshal([]byte(out), &o); err != nil {
+			t.Fatal(err)
+		}
+		return o
+	}
+	first, moved := outcome(log, `-ginkgo.seed=77`), outcome(specLog(t, spec, line, 1, message), `lines have moved`)
+	if first.Finding == "" || first.Finding != moved.Finding || first.LinesMoved || !moved.LinesMoved || !slices.Equal(first.OtherTests, []string{"TestLeft"}) {
+		t.Errorf("got %+v, and with moved lines %+v", first, moved)
+	}
+	reproduceLog(t, log, "--budget=2").with("FIXED=all").expect(0, `^result +not reproduced in \S+$`, `^tried +2 schedules`)
+	reproduceLog(t, specLog(t, spec, "k8s.Create(ctx, account)", 0, "forbidden"), "--budget=12").expect(0, `found only another failure`, `another failure at .*`+first.Finding)
+}
+
+func TestReproduceAGoTestThatCannotBeSearched(t *testing.T) {
+	reproduceLog(t, "--- FAIL: TestNeedsAnotherServer (1.00s)").expect(1, `any failure of the test counts`, `fails as in the log without any fault`)
+	reproduceLog(t, "--- FAIL: TestNeedsAnotherServer (1.00s)\n    cluster_test.go:1: quite different").expect(3, `the run without faults has another failure`)
+	reproduceLog(t, "--- FAIL: TestCommittedCertificate/gone (1.00s)", "--date=2021-06-01").expect(2, `The nearest names are:\s+"TestCommittedCertificate"`)
+}
+
+func TestReproduceAnswersBadLogsWithoutTheGoCommand(t *testing.T) {
+	for log, want := range map[string]string{
+		"E0102 15:04:05.000000 1 db.go:42] failed\nok  \texample.com/a\t0.1s": `expected a failed test in the log, found none`,
+		"FAIL\texample.com/a [build failed]":                                  `example.com/a does not compile`,
+		specLog(t, "can move to a new team", "// fails: conflict", 0, "no"):   `nearest names are:\s+"An account can move to another team"`,
+		"E0102 15:04:05.000000 1 db.go:42] failed":                            `--date applies only to the log of a failed test`,
+	} {
+		reproduceLog(t, log).with("PATH=").expect(2, want)
+	}
+}

@@ -1,0 +1,241 @@
+package flake
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
+	"github.com/vmreplay/vmreplay/sim/internal/bugreport/testlog/locate"
+	"github.com/vmreplay/vmreplay/sim/internal/command/test"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/raceview"
+	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/report/page"
+)
+
+// A Verdict says whether the log's failure was reproduced.
+type Verdict string
+
+// The values of Verdict, which docs/guides/reproduce.md explains.
+const (
+	Reproduced         Verdict = "reproduced"
+	FailsWithoutFaults Verdict = "fails-without-faults"
+	OtherFailure       Verdict = "other-failure"
+	NotReached         Verdict = "not-reached"
+	NoVerdict          Verdict = "no-verdict"
+)
+
+// An Outcome is the result of a search, without its findings.
+type Outcome struct {
+	Verdict Verdict `json:"verdict"`
+	// Interrupted reports that a signal or the time limit ended the search.
+	Interrupted bool   `json:"interrupted"`
+	Runs        int    `json:"runs"`
+	Test        string `json:"test"`
+	Package     string `json:"package"`
+	LinesMoved  bool   `json:"linesMoved"`
+	// Finding is the ID of the finding that has the log's failure.
+	Finding string `json:"finding,omitempty"`
+	// OtherTests names the other failed tests of the log.
+	OtherTests []string `json:"otherTests"`
+}
+
+// A Result is an outcome with its findings. The sections of its summary tell the outcome.
+type Result struct {
+	explore.Result
+	Outcome Outcome
+}
+
+func (s *search) note(label, text string, details ...string) {
+	s.options.OnSection(finding.Section{Label: label, Text: text, Details: details})
+}
+
+func (s *search) linesMoved() bool { return len(s.assertions) > 0 && s.assertions[0].HasMoved }
+
+// announce says what the search is for, so that the user can stop a wrong one before its build.
+func (s *search) announce() {
+	c := s.choice
+	s.note("test", fmt.Sprintf("%q", c.Name))
+	s.note("package", locate.Pattern(c.Dir)+plan.ShellArgs(s.options.goTestFlags(c.Test)))
+	a := cmp.Or(cmp.Or(s.assertions...), &locate.Assertion{})
+	var lines []string
+	for _, l := range a.Lines {
+		lines = append(lines, l.String())
+	}
+	if text := strings.Trim(strings.Join(lines, ", called at ")+": "+gist(bugreport.Redact(a.Text)), ": "); text != "" {
+		s.note("failure", text)
+	}
+	switch {
+	case a.Lines == nil && a.Text == "":
+		s.note("note", "the log names no line of this checkout, so any failure of the test counts")
+	case a.HasMoved && a.Text == "":
+		s.note("note", "lines have moved since the log, which has no message, so any failure of the test in that file counts")
+	case a.HasMoved:
+		s.note("note", "lines have moved since the log, so the search is for this message anywhere in that file")
+	}
+	if len(c.others) > 0 {
+		s.note("others", "the log has "+finding.Plural(len(c.others), "other failure")+"; choose one with --test TEXT", few(c.others)...)
+	}
+}
+
+// conclude decides the verdict, and tells it.
+func (s *search) conclude(found *races.Report, took time.Duration, interrupted bool) *Result {
+	r := &Result{Outcome: Outcome{
+		Interrupted: interrupted, Runs: int(s.runs.Load()), Test: s.name, Package: locate.Pattern(s.choice.Dir), LinesMoved: s.linesMoved(), OtherTests: s.choice.others,
+	}}
+	var failures []races.Failed
+	for _, race := range found.Races {
+		f := races.Failed{Test: race.Test, Failure: race.Failure, Reason: "finding " + race.ID}
+		if failures = append(failures, f); s.isReported(f) {
+			r.Outcome.Finding = race.ID
+		}
+	}
+	add := func(all []races.Failed, reason string) {
+		for _, f := range all {
+			f.Reason = cmp.Or(f.Reason, reason)
+			failures = append(failures, f)
+		}
+	}
+	add(found.Broken, "without any fault")
+	add(found.Excused, "")
+	add(found.Unsettled, "the search ended before its analysis")
+	add(found.Unrepeatable, "the same schedule did not fail again")
+
+	result, next := finding.Section{Label: "result", Role: finding.Outcome}, ""
+	r.Outcome.Verdict, result.Text, next = s.judge(found, failures, r.Outcome.Finding, took.Round(100*time.Millisecond))
+	for _, f := range failures {
+		result.Details = append(result.Details, s.describe(f))
+	}
+	r.Reports = []*findings.Report{s.report(found, interrupted)}
+	r.Summary = findings.Summarize(r.Reports)
+	r.Summary.Nothing, r.Summary.Sections, r.Summary.Next = result.Text, []finding.Section{result}, []string{next}
+	if found.Rounds > 0 && r.Outcome.Finding == "" {
+		text := fmt.Sprintf("%s, with %d of the %d that cover each request and event once", finding.Plural(found.Rounds, "schedule"), found.Tried, found.Trials)
+		if found.Stuck > 0 {
+			text += fmt.Sprintf("; %d got stuck", found.Stuck)
+		}
+		r.Summary.Sections = append(r.Summary.Sections, finding.Section{Label: "tried", Text: text, Role: finding.Outcome})
+	}
+	return r
+}
+
+// report returns the search as the formats and the report files have it.
+func (s *search) report(found *races.Report, interrupted bool) *findings.Report {
+	r := explore.SingleRun(s.suite.Package(), workdir.Relative(s.suite.Dir), s.name, s.suite.Seed)
+	r.Module, r.Bound, r.Budget, r.Interrupted = workdir.Relative(s.suite.Module.Dir), "0s", s.options.Search.Budget, interrupted
+	r.Suite = &findings.Suite{Command: s.options.Command, Tests: len(found.Searched), Stuck: found.Stuck, Trials: found.Trials, Tried: found.Tried}
+	r.Schedules, r.Findings = findings.Counts{Random: found.Rounds}, []findings.Finding{}
+	for _, race := range found.Races {
+		f := test.Finding(s.suite, race)
+		f.Account.Search = s.options.Command
+		r.Findings = append(r.Findings, *f)
+	}
+	return r
+}
+
+func (s *search) isReported(f races.Failed) bool {
+	return f.Test.Name == s.name && s.matches(&f.Failure)
+}
+
+// judge returns the verdict with its text, and the user's next step. id is that of the finding with the log's failure, or "".
+func (s *search) judge(found *races.Report, failures []races.Failed, id string, took time.Duration) (_ Verdict, text, next string) {
+	const longer = "search for longer with --for or with another --seed, in a checkout of the log's commit"
+	plain := "vmreplay test" + plan.ShellArgs(append([]string{s.suite.Package()}, s.options.goTestFlags(s.choice.Test)...)) + " prints the output of a run without faults"
+	switch isSearched := slices.Contains(found.Searched, s.name) && found.Stuck < found.Rounds; {
+	case id != "" && slices.ContainsFunc(found.Broken, s.isReported):
+		return FailsWithoutFaults, fmt.Sprintf("reproduced in %v: the test fails as in the log without any fault", took), "vmreplay show " + id + " prints every step"
+	case id != "":
+		return Reproduced, fmt.Sprintf("reproduced in %v", took), "vmreplay show " + id + " prints every step"
+	case slices.ContainsFunc(found.Broken, s.isReported):
+		return FailsWithoutFaults, "the test fails as in the log without any fault, so it was not searched", plain
+	case slices.ContainsFunc(failures, s.isReported):
+		return Reproduced, fmt.Sprintf("reproduced in %v, but without a finding", took), longer
+	case !isSearched && len(found.Broken) > 0:
+		return NoVerdict, "not searched: the run without faults has another failure", plain
+	case found.NoVerdict != "":
+		return NoVerdict, "not searched: " + found.NoVerdict, plain
+	case !isSearched && found.Trials+found.Rounds == 0:
+		return NoVerdict, "not searched: the suite skips the test; set the variables and flags that CI sets", plain
+	case !isSearched:
+		return NoVerdict, "not searched: no run with faults has finished the test", longer
+	case len(failures) > 0:
+		return OtherFailure, fmt.Sprintf("not reproduced in %v: found only another failure", took), longer
+	}
+	return NotReached, fmt.Sprintf("not reproduced in %v", took), longer
+}
+
+// describe says how a failure relates to that of the log.
+func (s *search) describe(f races.Failed) string {
+	hasText := slices.ContainsFunc(s.assertions, func(a *locate.Assertion) bool { return a.HasText(f.Failure.Message) })
+	at, message := "", gist(f.Failure.Message)
+	if f.Failure.Place != (wire.Frame{}) {
+		at = " at " + f.Failure.Place.String()
+	}
+	switch {
+	case f.Test.Name != s.name:
+		return fmt.Sprintf("%q fails%s (%s): %s", f.Test.Name, at, f.Reason, message)
+	case s.isReported(f) && (hasText || s.assertions == nil):
+		return fmt.Sprintf("the log's failure%s (%s)", at, f.Reason)
+	case s.isReported(f):
+		return fmt.Sprintf("the log's failure%s (%s), with another message: %s", at, f.Reason, message)
+	case hasText && s.assertions[0].Text != "":
+		return fmt.Sprintf("another failure%s (%s) has the log's message: it may be the same one if lines have moved", at, f.Reason)
+	}
+	return fmt.Sprintf("another failure%s (%s): %s", at, f.Reason, message)
+}
+
+// keep remembers all findings, saves the reproduced one on request, and replays them for the report files.
+func (s *search) keep(ctx context.Context, r *Result, found *races.Report) {
+	if r.Outcome.Finding == "" { // the report files need the verdict in any case
+		whole := report.Result{Scenario: s.name, Path: r.Reports[0].Path, Controller: "suite", Verdict: report.Pass, Expected: report.Pass}
+		if v := r.Outcome.Verdict; v != NotReached && v != OtherFailure {
+			whole.Verdict, whole.Unexpected = report.Fail, r.Summary.Nothing
+		}
+		r.Runs = []page.Run{{Result: whole}}
+	}
+	for _, race := range found.Races {
+		r.Unsaved = errors.Join(r.Unsaved, racefile.Remember(s.suite, race))
+		if s.options.Save && race.ID == r.Outcome.Finding {
+			path, err := racefile.Of(s.suite, race).Save()
+			if r.Unsaved = errors.Join(r.Unsaved, err); err == nil {
+				saved := finding.Section{Label: "saved", Text: workdir.Relative(path) + ", which each vmreplay test now replays", Role: finding.Outcome}
+				r.Summary.Sections = append(r.Summary.Sections, saved)
+			}
+		}
+		if s.options.NeedsRuns && ctx.Err() == nil {
+			runs, err := raceview.Runs(ctx, s.options.Search.Run, s.suite, race)
+			r.Runs, r.Unsaved = append(r.Runs, runs...), errors.Join(r.Unsaved, err)
+		}
+	}
+}
+
+// gist returns the start of a message, on one line.
+func gist(message string) string {
+	const limit = 200
+	letters := []rune(strings.Join(strings.Fields(message), " "))
+	if len(letters) > limit {
+		return string(letters[:limit]) + "…"
+	}
+	return string(letters)
+}
+
+// few shortens a list for the screen.
+func few(lines []string) []string {
+	const limit = 5
+	if len(lines) <= limit {
+		return lines
+	}
+	return append(slices.Clone(lines[:limit]), fmt.Sprintf("and %d more", len(lines)-limit))
+}
