@@ -122,7 +122,7 @@ func expectPlantedNotes(t *testing.T, r *findings.Report, want ...string) {
 		}
 		got = append(got, n.Kind+": "+plantedAt(t, n.FailsAt))
 	}
-	if slices.Sort(got); !slices.Equal(slices.Compact(got), want) {
+	if slices.Sort(got); !slices.Equal(got, want) {
 		t.Errorf("got the notes %q, want %q:\n%+v", got, want, r.Suite.Notes)
 	}
 }

@@ -188,6 +188,15 @@ func TestTheFirstFailureCountsAndEndsTheRun(t *testing.T) {
 	expectEqual(t, "a filtered spec is recorded", r.test("filtered") != nil, false)
 }
 
+func TestARunLastsUntilTheLastSpecWithOneText(t *testing.T) {
+	r := newRecording(Plan{Until: "entry"})
+	r.order = [][]string{{"entry"}, {"other"}, {"entry"}}
+	for _, want := range []bool{false, true} {
+		r.report(wire.Spec, "entry", wire.Running, wire.Passed)
+		expectEqual(t, "done", r.isDone, want)
+	}
+}
+
 func TestRetriesWithoutBackOff(t *testing.T) {
 	for name, c := range map[string]struct {
 		from            wire.Origin
@@ -197,6 +206,7 @@ func TestRetriesWithoutBackOff(t *testing.T) {
 	}{
 		"a failed write":            {fromReconciler, []int{500}, 1, false, true},
 		"two failed writes":         {fromReconciler, []int{500}, 2, false, true},
+		"a missing namespace":       {fromReconciler, []int{404}, 1, false, true},
 		"client-go's back-off":      {fromReconciler, []int{500}, 1, true, false},
 		"one failure per object":    {fromReconciler, []int{500}, 200, false, false},
 		"successes in between":      {fromReconciler, []int{500, 500, 200}, 1, false, false},

@@ -27,6 +27,8 @@ type model struct {
 	specs []modelSpec
 	// source holds the lines of the only file.
 	source []string
+	// failsFast ends a run at its first failure, as a crash does.
+	failsFast bool
 
 	mu sync.Mutex
 	// rounds holds the runs that no schedule has decided, without the reference run.
@@ -97,7 +99,9 @@ func (m *model) run(_ context.Context, c suite.Case) (*suite.Result, error) {
 		s.body(p)
 		p.finish()
 		if r.Tests, r.Elapsed = append(r.Tests, p.TestRun), p.End+time.Millisecond; p.Failure != nil {
-			r.ExitCode = 1
+			if r.ExitCode = 1; m.failsFast {
+				break
+			}
 		}
 	}
 	if c.Plan.Until == "" && c.Plan.Rules != nil {

@@ -25,15 +25,16 @@ func TestReplayAfterAnEdit(t *testing.T) {
 		want          Outcome
 		unapplied     int
 	}{
-		"the same race":  {hastySpec, hastySpec, Fails, 0},
-		"the same bug":   {swallowingController, swallowingController, Fails, 0},
-		"a fixed race":   {hastySpec, soundSpec, Passes, 0},
-		"a fixed bug":    {swallowingController, awaits("Service", 5*time.Second), Passes, 0},
-		"a longer sleep": {hastySpec, sleepingSpec, FailsNearby, 0},
-		"another verb":   {hastySpec, patches, FailsNearby, 1},
-		"another kind":   {hastySpec, awaits("Service", 5*time.Second), Passes, 1},
-		"a broken spec":  {hastySpec, brokenSpec, FailsAnyway, 0},
-		"a skipped spec": {hastySpec, func(p *play) { p.State = wire.Skipped }, Absent, 0},
+		"the same race":                    {hastySpec, hastySpec, Fails, 0},
+		"the same bug":                     {swallowingController, swallowingController, Fails, 0},
+		"a fixed race":                     {hastySpec, soundSpec, Passes, 0},
+		"a fixed bug":                      {swallowingController, awaits("Service", 5*time.Second), Passes, 0},
+		"a fixed bug and a count of calls": {swallowingController, countingSpec, Passes, 0},
+		"a longer sleep":                   {hastySpec, sleepingSpec, FailsNearby, 0},
+		"another verb":                     {hastySpec, patches, FailsNearby, 1},
+		"another kind":                     {hastySpec, awaits("Service", 5*time.Second), Passes, 1},
+		"a broken spec":                    {hastySpec, brokenSpec, FailsAnyway, 0},
+		"a skipped spec":                   {hastySpec, func(p *play) { p.State = wire.Skipped }, Absent, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			saved := newModel(t, modelSpec{"spec", c.before}).onlyRace()
@@ -56,9 +57,10 @@ func TestAReplayThatDoesNotReachItsTest(t *testing.T) {
 		result suite.Result
 		want   Outcome
 	}{
-		"the spec is gone": {suite.Result{}, Absent},
-		"the set-up fails": {suite.Result{ExitCode: 1}, Inconclusive},
-		"the run is stuck": {suite.Result{Ending: suite.Hung}, Inconclusive},
+		"the spec is gone":      {suite.Result{}, Absent},
+		"the set-up fails":      {suite.Result{ExitCode: 1}, Inconclusive},
+		"its predecessor fails": {suite.Result{Tests: []*suite.TestRun{{Failure: &wire.Failure{}}, {Test: saved.Test, State: wire.Skipped}}}, Inconclusive},
+		"the run is stuck":      {suite.Result{Ending: suite.Hung}, Inconclusive},
 	} {
 		if r, err := Replay(t.Context(), m.Suite, saved, Options{Run: ends(c.result), Jobs: 1}); err != nil || r.Outcome != c.want {
 			t.Errorf("%s: got the outcome %v and the error %v, want %v", name, r.Outcome, err, c.want)

@@ -40,6 +40,14 @@ func TestEachCauseIsOneRaceAndBugsComeFirst(t *testing.T) {
 	expectEqual(t, "unexplained failures", testsOf(slices.Concat(r.Unsettled, r.Unrepeatable, r.Broken)), nil)
 }
 
+func TestAFailureCostsLaterSpecsNoTrial(t *testing.T) {
+	m := mixedModel(t)
+	m.failsFast = true
+	r := m.search(Options{Budget: ampleBudget})
+	expectEqual(t, "trials that have run", r.Tried, r.Trials)
+	expectEqual(t, "races", len(r.Races), 3)
+}
+
 func TestARaceHasItsSmallestSchedule(t *testing.T) {
 	race := newModel(t, modelSpec{"before", soundSpec}, modelSpec{"hasty", hastySpec}, modelSpec{"after", soundSpec}).onlyRace()
 	expectEqual(t, "tests", race.Schedule.Plan().Tests, []string{"hasty"})
