@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-//go:embed guest/*.go guest/wire/*.go
+//go:embed guest/*.go guest/inject/*.go guest/wire/*.go
 var guestSource embed.FS
 
 // guestEntry makes the patched runtime call guest.Main. It uses names that only a suite's copy of lockstep has.

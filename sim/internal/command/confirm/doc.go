@@ -4,4 +4,6 @@
 // The simulated run comes first. It tells which checks fail, which kinds and fakes are used, and how long the operator
 // sleeps. Package realtime then makes the same run with an ordinary build of the operator, and judge compares the two
 // results.
+//
+// The files race*.go do the same for the finding of a suite, whose real runs package realrun makes.
 package confirm

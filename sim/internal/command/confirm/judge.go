@@ -29,6 +29,8 @@ type Outcome struct {
 	// Server is the version of kube-apiserver, and Trace the real run. They are empty if there was none.
 	Server string
 	Trace  *engine.Trace
+	// Steps takes the place of Trace for a suite. It has a line for each step of the last real run.
+	Steps []string
 	// Quiet is how long the cluster had not changed when a state was judged, or 0 if no wait was shortened.
 	Quiet time.Duration
 }

@@ -110,11 +110,13 @@ func (c *controlPlane) replaceExisting(host string) func(kubeconfig []byte) {
 		return nil
 	}
 	c.host.remark(wire.ExistingCluster, "")
-	return func(kubeconfig []byte) {
-		// Such a suite may also load its configuration itself, or run kubectl.
-		if path := filepath.Join(os.TempDir(), "kubeconfig"); os.WriteFile(path, kubeconfig, 0o600) == nil {
-			os.Setenv("KUBECONFIG", path)
-		}
+	return exportKubeconfig
+}
+
+// exportKubeconfig serves a suite for an existing cluster that also loads its configuration itself, or runs kubectl.
+func exportKubeconfig(kubeconfig []byte) {
+	if path := filepath.Join(os.TempDir(), "kubeconfig"); os.WriteFile(path, kubeconfig, 0o600) == nil {
+		os.Setenv("KUBECONFIG", path)
 	}
 }
 

@@ -35,12 +35,14 @@ func (all *origins) current() string {
 	stack := framesOf(slices.Clone(key.stack[:depth]))
 	text, _ := json.Marshal(wire.Origin{ // plain values always encode
 		Actor: key.actor, Queue: key.queue, Reconciles: key.reconciles, Stack: ownFrames(stack),
-		SetUp: slices.ContainsFunc(stack, func(f runtime.Frame) bool {
-			return strings.HasPrefix(f.Function, "sigs.k8s.io/controller-runtime/pkg/envtest.")
-		}),
+		SetUp: slices.ContainsFunc(stack, inEnvtest),
 	})
 	all.known[key] = string(text)
 	return string(text)
+}
+
+func inEnvtest(f runtime.Frame) bool {
+	return strings.HasPrefix(f.Function, "sigs.k8s.io/controller-runtime/pkg/envtest.")
 }
 
 func ownFrames(stack []runtime.Frame) (own []wire.Frame) {

@@ -34,20 +34,7 @@ var sharingHook func()
 
 // installTests reports the progress of tests and specs, and the end of the process.
 func installTests(h *host, beforeExit func()) {
-	testHook = func(t *testing.T, change int) {
-		h.progress(wire.Progress{Test: wire.Test{Kind: wire.GoTest, Name: t.Name()}, State: stateOfTest(t, change), HasSubtests: hasSubtests(t)})
-	}
-	var last wire.Progress
-	specHook = func(nodeType, text, place, state string) {
-		spec := wire.Progress{Test: wire.Test{Kind: wire.Spec, Name: text, Place: place}, State: stateOfSpec(state)}
-		if nodeType != "It" {
-			spec.Kind, spec.Name = wire.SuiteNode, nodeType
-		}
-		if spec != last || spec.State != wire.Running {
-			last = spec
-			h.progress(spec)
-		}
-	}
+	installProgress(h.progress)
 	sharingHook = func() { h.remark(wire.SharedSetUp, "") }
 	timeoutHook = func() { h.note(wire.Event{End: &wire.End{TimedOut: true, Places: waitingTests()}}) }
 	exitHook = func(int) {
@@ -57,6 +44,24 @@ func installTests(h *host, beforeExit func()) {
 		}
 		h.note(wire.Event{End: end})
 		beforeExit()
+	}
+}
+
+// installProgress calls report for each new state of a test or spec.
+func installProgress(report func(wire.Progress)) {
+	testHook = func(t *testing.T, change int) {
+		report(wire.Progress{Test: wire.Test{Kind: wire.GoTest, Name: t.Name()}, State: stateOfTest(t, change), HasSubtests: hasSubtests(t)})
+	}
+	var last wire.Progress
+	specHook = func(nodeType, text, place, state string) {
+		spec := wire.Progress{Test: wire.Test{Kind: wire.Spec, Name: text, Place: place}, State: stateOfSpec(state)}
+		if nodeType != "It" {
+			spec.Kind, spec.Name = wire.SuiteNode, nodeType
+		}
+		if spec != last || spec.State != wire.Running {
+			last = spec
+			report(spec)
+		}
 	}
 }
 

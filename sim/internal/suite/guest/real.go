@@ -1,0 +1,141 @@
+package guest
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/url"
+	"os"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+	"unsafe"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/inject"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// A realRun connects the hooks to an Injector. Its goroutines are parallel.
+type realRun struct {
+	injector *inject.Injector
+	// etcds maps the port of each kube-apiserver to the URL of its etcd.
+	etcds sync.Map
+	// workers holds the IDs of the goroutines that have taken a key from a work queue.
+	workers sync.Map
+}
+
+// runOnRealEnvtest runs the tests as an ordinary binary would, with the faults of wire.EnvReal.
+func runOnRealEnvtest(initialize, main func()) error {
+	var s wire.Real
+	text, err := os.ReadFile(os.Getenv(wire.EnvReal))
+	if err == nil {
+		err = json.Unmarshal(text, &s)
+	}
+	if err != nil {
+		return fmt.Errorf("$%s: %w", wire.EnvReal, err)
+	}
+	os.Unsetenv(wire.EnvReal)
+	os.Unsetenv(wire.EnvHost)
+	if err := raiseLoopback(); err != nil {
+		return fmt.Errorf("cannot raise the loopback interface of the suite's network: %w", err)
+	}
+	syscall.CloseOnExec(wire.ReportFD)
+	reports := json.NewEncoder(os.NewFile(wire.ReportFD, "reports"))
+	r := &realRun{injector: inject.New(&s, func(report wire.Report) { _ = reports.Encode(report) })} // the process dies with its reader
+	startHook, existingClusterHook, routeHook = r.start, r.replaceExisting, r.route
+	onWorkQueue = func(string) func(string, any, time.Duration) { return r.observeQueue }
+	onPriorityQueue = onWorkQueue
+	installSelection(s.Tests, func([][]string) {})
+	installProgress(r.injector.Observe)
+	installFailures(r.injector.Fail)
+	initialize()
+	testing.Init()
+	for name, value := range s.Defaults {
+		setDefault(name, value)
+	}
+	main()
+	return nil
+}
+
+// start implements startHook, to learn the addresses of the servers.
+func (r *realRun) start(path string, args []string, attr *syscall.ProcAttr, start starter) (int, error) {
+	if etcd := flagValue(args, "etcd-servers"); etcd != "" {
+		r.etcds.Store(flagValue(args, "secure-port"), etcd)
+		if flagValue(args, "advertise-address") == "" {
+			// Without a default route the server needs an address, and refuses a loopback one. This one is reserved for examples.
+			args = append(slices.Clone(args), "--advertise-address=192.0.2.1")
+		}
+	}
+	return start(path, args, attr)
+}
+
+// etcdOf returns "" unless a URL is that of a kube-apiserver which the suite has started.
+func (r *realRun) etcdOf(u *url.URL) string {
+	if u != nil && u.Scheme == "https" && isLocal(u.Hostname()) {
+		if etcd, ok := r.etcds.Load(u.Port()); ok {
+			return etcd.(string)
+		}
+	}
+	return ""
+}
+
+// replaceExisting implements existingClusterHook as controlPlane does.
+func (r *realRun) replaceExisting(host string) func(kubeconfig []byte) {
+	if u, err := url.Parse(host); err == nil && r.etcdOf(u) != "" {
+		return nil
+	}
+	return exportKubeconfig
+}
+
+func (r *realRun) route(t *http.Transport, request *http.Request) http.RoundTripper {
+	etcd := r.etcdOf(request.URL)
+	if etcd == "" || inject.IsForwarded(request) {
+		return nil
+	}
+	stack := callers()
+	origin := wire.Origin{Actor: wire.ActorController, SetUp: slices.ContainsFunc(stack, inEnvtest)}
+	if belongsToTest(stack) {
+		origin.Actor = wire.ActorTest
+	} else if request.Method != http.MethodGet {
+		_, origin.Reconciles = r.workers.Load(printedGoroutine())
+	}
+	return r.injector.Transport(t, etcd, origin)
+}
+
+func (r *realRun) observeQueue(op string, _ any, _ time.Duration) {
+	switch op {
+	case lockstep.QueueGet:
+		r.workers.Store(printedGoroutine(), true)
+	case lockstep.QueueDone:
+		r.workers.Delete(printedGoroutine())
+	}
+}
+
+// printedGoroutine returns the caller's ID from "goroutine 7 [running]:". The function goroutine works only in a bubble.
+func printedGoroutine() string {
+	var header [32]byte
+	return strings.Fields(string(header[:runtime.Stack(header[:], false)]))[1]
+}
+
+// raiseLoopback prepares a new network namespace of Linux.
+func raiseLoopback() error {
+	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_DGRAM, 0)
+	if err != nil {
+		return err
+	}
+	defer syscall.Close(fd)
+	request := struct { // struct ifreq
+		name  [syscall.IFNAMSIZ]byte
+		flags uint16
+		_     [22]byte
+	}{name: [syscall.IFNAMSIZ]byte{'l', 'o'}, flags: syscall.IFF_UP}
+	if _, _, errno := syscall.Syscall(syscall.SYS_IOCTL, uintptr(fd), syscall.SIOCSIFFLAGS, uintptr(unsafe.Pointer(&request))); errno != 0 {
+		return errno
+	}
+	return nil
+}

@@ -1,0 +1,49 @@
+package wire
+
+import "time"
+
+const (
+	// EnvReal holds the path of a file with a Real, as JSON. The test binary then runs on real envtest, in real time.
+	EnvReal = "VMREPLAY_TEST_REAL"
+	// ReportFD is the file descriptor to which such a binary writes each Report, as JSON.
+	ReportFD = 3
+)
+
+// Real holds the settings of a run on real envtest.
+type Real struct {
+	// Tests is as in Search, and Defaults as in Settings.
+	Tests    []string
+	Defaults map[string]string
+	Faults   []Fault
+	// Kinds maps resources such as "deployments.apps" to their kinds in points. Requests for other resources get no fault.
+	Kinds map[string]string
+}
+
+// A Fault is what happens to the operation at a point of a test. The fields are named after those of a schedule.
+type Fault struct {
+	Test, Point           string
+	Delay, LateReply      time.Duration
+	Status                int
+	Lost, ConcurrentWrite bool
+}
+
+// IsError reports whether the fault can fail a request, as opposed to making something late.
+func (f Fault) IsError() bool { return f.Status != 0 || f.Lost || f.ConcurrentWrite }
+
+// A Report is something that has happened in a test on real envtest. Exactly one of the fields after At is set.
+type Report struct {
+	Test string
+	// At is the time since the test has begun.
+	At    time.Duration
+	State State `json:",omitempty"`
+	// Failure is the first of the test.
+	Failure *Failure `json:",omitempty"`
+	Step    *Step    `json:",omitempty"`
+	// Applied is the point of a fault that has taken effect.
+	Applied string `json:",omitempty"`
+	// Obstacle says why a fault could not take effect at its point.
+	Obstacle string `json:",omitempty"`
+}
+
+// A Step is a request that has returned to its sender, or a watch event that has been delivered.
+type Step struct{ Point, Object, Outcome string }

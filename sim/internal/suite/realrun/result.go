@@ -1,0 +1,76 @@
+package realrun
+
+import (
+	"bytes"
+	"encoding/json"
+	"io"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// A Result is what has become of the last test of a Case. Its files are relative to the suite's module.
+type Result struct {
+	// State is empty if the test has not begun. Failure is set if the state is wire.Failed.
+	State   wire.State
+	Failure *wire.Failure
+	// Crashed reports that the binary has ended during the test.
+	Crashed bool
+	// Reports are those of all tests, until the verdict.
+	Reports []wire.Report
+	// Output is the end of what the binary has printed.
+	Output string
+}
+
+// Applied reports whether a fault has taken effect.
+func (r *Result) Applied(f wire.Fault) bool {
+	return slices.ContainsFunc(r.Reports, func(report wire.Report) bool { return report.Test == f.Test && report.Applied == f.Point })
+}
+
+func (r *Result) hasVerdict() bool {
+	return r.State == wire.Passed || r.State == wire.Failed || r.State == wire.Skipped
+}
+
+// read takes reports until a test has failed or ended, or the binary has.
+func (r *Result) read(reports io.Reader, test string, module suite.Module) {
+	for decoder := json.NewDecoder(reports); !r.hasVerdict(); {
+		var report wire.Report
+		if decoder.Decode(&report) != nil {
+			return
+		}
+		if f := report.Failure; f != nil {
+			f.Place.File = module.Relative(f.Place.File)
+			for i := range f.Stack {
+				f.Stack[i].File = module.Relative(f.Stack[i].File)
+			}
+		}
+		switch r.Reports = append(r.Reports, report); {
+		case report.Test != test:
+		case report.Failure != nil:
+			r.State, r.Failure = wire.Failed, report.Failure
+		case report.State == wire.Failed:
+			r.State, r.Failure = wire.Failed, &wire.Failure{Message: "no assertion has failed, as when the test exceeds its own timeout"}
+		case report.State != "":
+			r.State = report.State
+		}
+	}
+}
+
+// A tail keeps the last lines of an output.
+type tail struct{ text []byte }
+
+const maxTail = 2 << 10
+
+func (t *tail) Write(p []byte) (int, error) {
+	t.text = append(t.text, p...)
+	t.text = t.text[max(len(t.text)-maxTail, 0):]
+	return len(p), nil
+}
+
+func (t *tail) String() string {
+	if _, whole, _ := bytes.Cut(t.text, []byte("\n")); len(t.text) == maxTail && len(whole) > 0 {
+		return string(whole)
+	}
+	return string(t.text)
+}
