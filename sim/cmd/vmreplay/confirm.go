@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"runtime"
 	"strings"
 	"time"
@@ -13,9 +14,11 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/confirm"
+	"github.com/vmreplay/vmreplay/sim/internal/command/test"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/world/realserver"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
@@ -24,6 +27,9 @@ import (
 const confirmHelp = `confirm replays a finding in real time, on a kube-apiserver and an etcd that it starts on
 127.0.0.1 and removes again. The operator is an ordinary Go build. The verdict is "confirmed"
 (exit code 1), "not confirmed" (0) or "cannot be tried" (3). Your kubeconfig is never read.
+
+For a finding of vmreplay test, confirm runs the spec on real envtest, first without faults
+and then with the finding's delays and errors, and checks that the same line fails.
 
 With --samples, confirm creates each sample in the simulation and on the real servers, and
 lists the differences (exit code 1 if there are any).
@@ -63,6 +69,11 @@ func (a *app) confirmCommand() *cobra.Command {
 		if samples {
 			discovery.Dir = argument
 			return a.confirmSamples(o, discovery, steps)
+		}
+		if file, err := racefile.Find(argument); err != nil {
+			return err
+		} else if file != nil {
+			return a.confirmRace(c, o, file, steps)
 		}
 		s.Source.Deprecations, s.DefaultVariant = &a.deprecations, !c.Flags().Changed("variant")
 		s.Trees.Warnings, s.Trees.Progress, s.Trees.Isolation.Log = a.err, a.buildProgress(), &a.uses
@@ -120,6 +131,35 @@ func (a *app) confirmFinding(o *confirm.Options, s *plan.Selection, argument str
 			return err
 		}
 	}
+	return a.printConfirmation(outcome)
+}
+
+func (a *app) confirmRace(c *cobra.Command, o *confirm.Options, file *racefile.File, steps bool) error {
+	for _, name := range []string{"settle", "trees", "tree", "variant"} {
+		if c.Flags().Changed(name) {
+			return fmt.Errorf("--%s does not apply to the finding of a suite: remove it", name)
+		}
+	}
+	ctx := context.Background() // a signal ends the process, as in confirmFinding
+	s, release, err := test.Open(ctx, file, test.Options{Streams: a.streams(), Env: os.Environ()})
+	if err != nil {
+		return err
+	}
+	defer release()
+	outcome, err := confirm.Race(ctx, o, s, &file.Race)
+	if err != nil {
+		return err
+	}
+	if steps {
+		for _, line := range outcome.Steps {
+			fmt.Fprintln(a.out, report.Printable(line))
+		}
+	}
+	return a.printConfirmation(outcome)
+}
+
+// printConfirmation returns the verdict's exit code as an error.
+func (a *app) printConfirmation(outcome *confirm.Outcome) error {
 	heading := string(outcome.Verdict)
 	if outcome.Server != "" {
 		heading += " on kube-apiserver " + outcome.Server

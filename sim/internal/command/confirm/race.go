@@ -31,9 +31,7 @@ func Race(ctx context.Context, o *Options, s *races.Suite, race *races.Race) (*O
 	if err == nil {
 		err = t.decide(&outcome)
 	}
-	if _, is := errors.AsType[untriableError](err); is || errors.Is(err, realrun.ErrNoNamespaces) {
-		outcome.Verdict, outcome.Evidence = Untried, slices.Insert(outcome.Evidence, 0, err.Error())
-	} else if err != nil {
+	if err := outcome.endWith(err); err != nil {
 		return nil, err
 	}
 	if outcome.Steps != nil {
@@ -41,6 +39,15 @@ func Race(ctx context.Context, o *Options, s *races.Suite, race *races.Race) (*O
 		outcome.Server = strings.TrimSpace(strings.TrimPrefix(string(version), "Kubernetes"))
 	}
 	return &outcome, nil
+}
+
+// endWith turns an error that says why a finding cannot be tried into that verdict. It returns any other error.
+func (o *Outcome) endWith(err error) error {
+	if _, is := errors.AsType[untriableError](err); !is && !errors.Is(err, realrun.ErrNoNamespaces) {
+		return err
+	}
+	o.Verdict, o.Evidence = Untried, slices.Insert(o.Evidence, 0, err.Error())
+	return nil
 }
 
 // newTrial learns from the simulation what the real runs need.
