@@ -68,6 +68,11 @@ func (o *Options) newTrial(ctx context.Context, s *races.Suite, race *races.Race
 		return nil, err
 	}
 	c := realrun.Case{Suite: s, Assets: string(o.Assets), Seed: schedule.Seed, Tests: plan.Tests, Kinds: realrun.KindsOf(simulated, reference)}
+	for _, test := range reference.Tests {
+		if test.Name == name {
+			c.Namesakes++
+		}
+	}
 	t := &trial{Options: o, expected: race.Failure, faults: faults, waits: reference.Test(name).Waits, lacks: lacksOf(s, schedule)}
 	t.run = func(faults []wire.Fault) (*realrun.Result, error) {
 		c.Faults = faults

@@ -32,8 +32,9 @@ func (r *Result) hasVerdict() bool {
 	return r.State == wire.Passed || r.State == wire.Failed || r.State == wire.Skipped
 }
 
-// read takes reports until a test has failed or ended, or the binary has.
-func (r *Result) read(reports io.Reader, test string, module suite.Module) {
+// read takes reports until a test of some name has failed, or all of them or the binary have ended.
+func (r *Result) read(reports io.Reader, test string, namesakes int, module suite.Module) {
+	var ended wire.State
 	for decoder := json.NewDecoder(reports); !r.hasVerdict(); {
 		var report wire.Report
 		if decoder.Decode(&report) != nil {
@@ -51,8 +52,15 @@ func (r *Result) read(reports io.Reader, test string, module suite.Module) {
 			r.State, r.Failure = wire.Failed, report.Failure
 		case report.State == wire.Failed:
 			r.State, r.Failure = wire.Failed, &wire.Failure{Message: "no assertion has failed, as when the test exceeds its own timeout"}
-		case report.State != "":
+		case report.State == wire.Running || report.State == wire.Paused:
 			r.State = report.State
+		case report.State != "":
+			if ended != wire.Passed {
+				ended = report.State
+			}
+			if r.State, namesakes = "", namesakes-1; namesakes <= 0 {
+				r.State = ended
+			}
 		}
 	}
 }

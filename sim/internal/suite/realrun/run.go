@@ -36,6 +36,8 @@ type Case struct {
 	Tests  []string
 	Faults []wire.Fault
 	Kinds  map[string]string
+	// Namesakes counts the tests that run under the last name, as the entries of a table may. Any of them can fail.
+	Namesakes int
 }
 
 // cleanUpTime is how long the binary may go on after the verdict, to remove what its tests have created.
@@ -65,7 +67,7 @@ func Run(ctx context.Context, c Case) (*Result, error) {
 	theirs.Close()
 	r := &Result{}
 	if err == nil {
-		r.read(reports, c.Tests[len(c.Tests)-1], c.Suite.Module)
+		r.read(reports, c.Tests[len(c.Tests)-1], c.Namesakes, c.Suite.Module)
 		defer time.AfterFunc(cleanUpTime, kill).Stop()
 		_, _ = io.Copy(io.Discard, reports) // a full pipe would block the clean-up
 		_ = cmd.Wait()                      // the reports say more than the exit code
