@@ -1,6 +1,9 @@
 package races
 
 import (
+	"cmp"
+	"go/scanner"
+	"go/token"
 	"os"
 	"slices"
 	"strconv"
@@ -68,7 +71,18 @@ func (s *Suite) textOf(f wire.Frame) string {
 	if f.Line < 1 || f.Line > len(lines) {
 		return strconv.Itoa(f.Line)
 	}
-	text := strings.TrimSpace(lines[f.Line-1])
-	equal := slices.DeleteFunc(lines[:f.Line-1], func(line string) bool { return strings.TrimSpace(line) != text })
+	text := tokensOf(lines[f.Line-1])
+	equal := slices.DeleteFunc(lines[:f.Line-1], func(line string) bool { return tokensOf(line) != text })
 	return text + strconv.Itoa(len(equal))
+}
+
+// tokensOf returns a line without its comments and spaces. A user who accepts a race may well add a comment to its line.
+func tokensOf(line string) string {
+	var text strings.Builder
+	var s scanner.Scanner
+	s.Init(token.NewFileSet().AddFile("", -1, len(line)), []byte(line), nil, 0)
+	for _, t, literal := s.Scan(); t != token.EOF; _, t, literal = s.Scan() {
+		text.WriteString(cmp.Or(literal, t.String()))
+	}
+	return text.String()
 }

@@ -208,6 +208,8 @@ func (s *search) conclude() *Report {
 			s.Unsettled = withFailed(s.Unsettled, failedOf(left.test, ""))
 		}
 	}
+	isExplained := func(f Failed) bool { return s.explained[f.Failure.Place] != nil }
+	s.Excused, s.Unrepeatable = slices.DeleteFunc(s.Excused, isExplained), slices.DeleteFunc(s.Unrepeatable, isExplained)
 	slices.SortFunc(s.Races, Compare)
 	return &s.Report
 }
