@@ -17,12 +17,14 @@ done
 
 # vmreplay wraps the command, so that $RUN may use shell syntax such as quotes and globs.
 vmreplay() {
-  local report argument status=0
+  local report argument own status=0
   while IFS= read -r argument; do
     [[ -z $argument ]] || set -- "$@" "$argument"
   done <<<"${ARGS:-}"
-  if [[ $1 == diff && ! " $* " =~ \ --(format|report)[\ =] ]]; then
-    set -- diff --format summary --report github "${@:2}"
+  own=" $* "
+  own="${own%% -- *} " # the rest is a wrapped command, such as gotestsum --format dots
+  if [[ ($1 == diff || $1 == test && $own =~ \ --(for|budget)[\ =]) && ! $own =~ \ --(format|report)[\ =] ]]; then
+    set -- "$1" --format summary --report github "${@:2}"
   fi
   if [[ ${SUMMARY:-true} == false || -z ${GITHUB_STEP_SUMMARY:-} ]]; then
     command vmreplay "$@"

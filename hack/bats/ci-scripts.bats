@@ -36,6 +36,17 @@ step() {
   assert_output "[gate][fix/plain]"
 }
 
+@test "the action adds a summary and annotations to the search of a suite" {
+  fake vmreplay 'echo "$*"'
+  step run.sh RUN='test --for 1m -- gotestsum --format dots'
+  assert_output "test --format summary --report github --for 1m -- gotestsum --format dots"
+  local command
+  for command in 'test ./...' 'test --budget 9 --format json' 'test -- ./check --for all'; do
+    step run.sh RUN="$command"
+    assert_output "$command"
+  done
+}
+
 @test "the action saves the build after a finding, but not after bad input" {
   fake vmreplay 'exit $2'
   local code

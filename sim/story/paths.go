@@ -145,7 +145,11 @@ func find(fsys fs.FS, root string, fixtures func(file string) fs.FS) ([]Source, 
 			return fs.SkipDir
 		case entry.IsDir():
 		case path.Ext(name) == ".yaml":
-			all = append(all, source(name))
+			// vmreplay test saves the findings of a suite as testdata/vmreplay/ID.yaml.
+			isID, _ := path.Match(strings.Repeat("[0-9a-f]", 8)+".yaml", entry.Name())
+			if !isID || !strings.HasSuffix(path.Dir(syntax.Display(fsys, name)), "testdata/vmreplay") {
+				all = append(all, source(name))
+			}
 		case path.Ext(name) == ".yml":
 			report(name, "scenario files must end in .yaml: rename it")
 		}

@@ -1,0 +1,79 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+func TestSuiteFlagsAreChecked(t *testing.T) {
+	for args, want := range map[string]string{
+		"--save ./...": "--save: expected a search", "--format json": "add --for or --budget", "--for 0s": "above 0", "--budget -1": "at least 1",
+		"--for 1s --shard 1/2": "give them a --budget", "--budget 1 --shard 1/2": "each of 2 shards", "--budget 2 --shard 1/2 --update-baseline": "vmreplay merge",
+		"--replay x --for 1s": "leave out one", "--replay 00000000": "neither in this module nor in the cache", "--fail-on drift": "controller or any",
+		"--for 1s --format csv": "csv", "--baseline missing.yaml": "no such file", "--for 1s --jobs 0": "--jobs",
+	} {
+		if code, _, err := call(t, strings.Fields("test "+args)...); code != 2 || !strings.Contains(err, want) {
+			t.Errorf("%s: exit code %d and %q, want 2 and %q", args, code, err, want)
+		}
+	}
+}
+
+func TestSuiteFindingsAreReportedAndKept(t *testing.T) {
+	const pkg, focus = "./testdata/races", "-ginkgo.focus=may read"
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(suiteFixture)); err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(dir)
+	run := func(args ...string) testRun { return vmreplayTest(t, dir, args...) }
+	search := func(args ...string) testRun { return run(append(args, pkg, "./lifetime", focus, "--budget", "4")...) }
+	write := func(path, text string) { os.WriteFile(path, []byte(text), 0o666) }
+	expectCall := func(args string, code int, want string) {
+		t.Helper()
+		if got, out, err := call(t, strings.Fields(args)...); got != code || !strings.Contains(out+err, want) {
+			t.Errorf("%s: want exit code %d and %q, got %d and\n%s%s", args, code, want, got, out, err)
+		}
+	}
+
+	text, _ := search("--report", "junit=r.xml,html=r.html,github").expect(exitFailed, `^vmreplay: \d+s: found \w{8}, race of the test`, `first the test gets RoleBinding`,
+		`control runs: `, `it also fails "An account may read`, `^::error file=testdata/races/accounts_test.go,line=`, `1 new finding, 0 known; not run: 1 package of ordinary tests$`)
+	id := regexp.MustCompile(`--replay (\w+)`).FindStringSubmatch(text)[1]
+	file := filepath.Join(pkg, "testdata/vmreplay", id+".yaml")
+	if _, err := os.Stat(file); err == nil || !strings.Contains(contentOf(t, "r.xml"), `failures="1"`) || !strings.Contains(contentOf(t, "r.html"), "race of the test") {
+		t.Errorf("want both reports with the finding, and no file without --save: %v", err)
+	}
+	if again, _ := search("--jobs", "1").expect(exitFailed); again != text {
+		t.Errorf("two searches differ:%s%s", text, again)
+	}
+
+	for _, shard := range []string{"1", "2"} {
+		out, _ := search("--shard", shard+"/2", "--format", "json", "--fail-on", "controller").expect(exitOK)
+		write(shard+".json", out)
+		if err := fitsSchema(schemas["explore"](), []byte(out)); err != nil {
+			t.Error(err)
+		}
+	}
+	expectCall("merge 1.json", 2, "found only shards 1")
+	expectCall("merge 2.json 1.json", exitFailed, "2 tests in 4 rounds;")
+	expectCall("merge 1.json 2.json --format sarif --fail-on controller", exitOK, `"ruleId": "`+id)
+	expectCall("merge 1.json 2.json --format summary --baseline known.yaml --update-baseline", exitOK, "(race of the test, `"+id)
+
+	run("--save", "--replay", id).expect(exitFailed, `\[FAILED\]`, `wrote `+file)
+	expectCall("validate "+pkg, 2, "there is no scenario in this folder")
+	run(pkg).expect(exitFailed, `^ok `, `saved in `+file, `1 finding failed again, 0 known`)
+	run("--baseline", "known.yaml", pkg, focus).expect(exitOK, `^known +`+id)
+	run(pkg, "-ginkgo.focus=region").expect(exitOK, `the filters leave out 1 saved finding`)
+	run(pkg).with("FIXED=read").expect(exitOK, id+` no longer fails: the saved schedule passes, and \d+ similar`)
+	run(pkg, "-ginkgo.focus=nothing", "--budget=1").expect(2, `expected a test to search`)
+
+	saved := contentOf(t, file)
+	write(file, saved+"accepted: next week\n")
+	run("--budget=1", "--", "make", "test", "PACKAGES="+pkg+" -ginkgo.focus=may.read").expect(exitOK, `0 new findings, 1 known`)
+	write(file, strings.ReplaceAll(saved, "may read", "might read"))
+	run(pkg, focus).expect(exitOK, id+` was not replayed, because "An account might read \w+" is gone`)
+	write(file, saved+"acepted: x\n")
+	run(pkg, focus).expect(2, `^`+file+`:\d+:1: .*acepted`)
+}
