@@ -174,6 +174,9 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 	case e.Failure != nil:
 		d.recorder.fail(e.Failure, d.outer.Elapsed())
 	case e.Order != nil:
+		if s := d.recorder.current(); s != nil { // the filters may let no spec begin
+			s.HasSpecs = true
+		}
 		d.recorder.order = e.Order
 	case e.Server != nil:
 		return nil, d.changeServer(e.Server)

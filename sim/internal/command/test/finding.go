@@ -3,7 +3,6 @@ package test
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -26,7 +25,7 @@ func Finding(s *races.Suite, r *races.Race) *findings.Finding {
 	message := racefile.Portable(r.Failure.Message, s.Module.Dir)
 	stated := &findings.Statement{
 		ID: r.ID, Cause: rootcause.Cause{Check: r.Class.Text()},
-		Account: finding.Account{Title: titleOf(r), Effect: []string{failureOf(r.Test, &r.Failure) + ":", briefMessage(message, maxMessage)}, Conduct: conductOf(r)},
+		Account: finding.Account{Title: titleOf(r), Effect: []string{failureOf(r.Test, &r.Failure), gist(racefile.Brief(message), maxMessage)}, Conduct: conductOf(r)},
 	}
 	if c := r.Cause; c.File != "" {
 		stated.Code = rootcause.Code{{What: "the cause", At: positions(c)}}
@@ -129,13 +128,6 @@ func positions(stack ...wire.Frame) (all []string) {
 		all = append(all, strings.TrimSpace(f.String()+" "+f.Function))
 	}
 	return all
-}
-
-// errorFields matches the fields of an error, which Gomega prints after the error's text.
-var errorFields = regexp.MustCompile(`(?ms)^    \{$.*?^    \}`)
-
-func briefMessage(message string, limit int) string {
-	return gist(errorFields.ReplaceAllString(message, ""), limit)
 }
 
 // gist puts a text on one line of about limit characters. It cuts the middle, because Gomega prints what it has expected

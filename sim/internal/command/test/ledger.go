@@ -71,7 +71,7 @@ func (l *ledger) note(kind string, exitCode int, format string, args ...any) {
 func (l *ledger) noteFailure(kind string, exitCode int, f races.Failed, remark string) {
 	message := racefile.Portable(f.Failure.Message, l.built.Module.Dir)
 	if !l.options.Layout.Verbose {
-		message = briefMessage(message, maxNoteMessage)
+		message = gist(racefile.Brief(message), maxNoteMessage)
 	}
 	n := findings.Note{Kind: kind, ExitCode: exitCode, Text: fmt.Sprintf(`"%s" fails%s%s: %s`, f.Test.Name, at(f.Failure.Place), remark, message)}
 	if f.Failure.Place.File != "" {

@@ -140,10 +140,7 @@ func (out *Outcome) runs(ctx context.Context) (all []page.Run) {
 			run := runs[0]
 			run.Scenario, run.Path, run.Controller, run.Variant, run.Schedule = whole.Scenario, whole.Path, whole.Controller, whole.Variant, f.Story
 			gate.Describe(&run.Result, r, f)
-			run.Detail, run.Replay = strings.Join(slices.Concat([]string{f.Cause.Check}, f.Account.Conduct), "\n"), r.View(f).Elsewhere
-			if run.Checks == nil {
-				run.Checks = []report.Check{{Name: cmp.Or(f.Race.FailsAt, f.Race.Test), Message: f.Message}}
-			}
+			run.Detail, run.Replay = strings.Join(slices.Concat([]string{f.Cause.Check}, f.Account.Effect, f.Account.Conduct), "\n"), r.View(f).Elsewhere
 			all = append(all, run)
 			for _, reference := range runs[1:] {
 				reference.Scenario, reference.Path, reference.Controller, reference.Expected, reference.Unexpected = run.Scenario, run.Path, run.Controller, reference.Verdict, ""

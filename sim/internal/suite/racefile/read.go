@@ -38,17 +38,17 @@ func read(fsys fs.FS, name string) (*File, error) {
 }
 
 // A reader declares the fields of a file.
-type reader struct{ *syntax.Reader }
+type reader struct{ in *syntax.Reader }
 
 func (r reader) file(f *File) syntax.Mapping {
 	s := &f.Race.Schedule
-	return syntax.Mapping{What: "the finding", Fields: append(r.Header(story.APIVersion, kind),
+	return syntax.Mapping{What: "the finding", Fields: append(r.in.Header(story.APIVersion, kind),
 		r.scalar("id", "eight hexadecimal digits", func(id string) bool {
 			f.Race.ID = id
 			return idPattern.MatchString(id)
 		}).Needed(),
-		r.Text("accepted", "why the finding fails nothing", &f.Accepted),
-		r.Word("class", "whose race it is", "class", (*string)(&f.Race.Class), []string{string(races.ControllerBug), string(races.TestRace), string(races.Undecided)}).Needed(),
+		r.in.Text("accepted", "why the finding fails nothing", &f.Accepted),
+		r.in.Word("class", "whose race it is", "class", (*string)(&f.Race.Class), []string{string(races.ControllerBug), string(races.TestRace), string(races.Undecided)}).Needed(),
 		r.scalar("package", "a folder of the module, such as ./internal/controller", func(dir string) bool {
 			f.Package = dir
 			return filepath.IsLocal(dir)
@@ -62,43 +62,43 @@ func (r reader) file(f *File) syntax.Mapping {
 			f.Fakes.Names = append(f.Fakes.Names, name)
 			return slices.Contains(cluster.Names(cluster.StandIns()), name)
 		})),
-		r.Bool("nodes", "adds the nodes and the storage class of a working cluster", &f.Fakes.HasObjects),
+		r.in.Bool("nodes", "adds the nodes and the storage class of a working cluster", &f.Fakes.HasObjects),
 		r.scalar("date", "a time of this century, such as 2026-05-01T12:00:00Z", func(date string) bool {
 			return f.Start.UnmarshalText([]byte(date)) == nil && f.Start.Year()/100 == 20
 		}).Needed(),
 		r.seed("seed", &s.Seed).Needed(),
 		r.seed("goroutines", &s.Goroutines),
-		syntax.List(r.Reader, "tests", "the tests that run; the last one fails", &s.Entries, r.entry).Then(func(n *yaml.Node) {
+		syntax.List(r.in, "tests", "the tests that run; the last one fails", &s.Entries, r.entry).Then(func(n *yaml.Node) {
 			if len(s.Entries) == 0 {
-				r.Errorf(r.Pos(n), "tests: expected at least the test that fails, found none")
+				r.in.Errorf(r.in.Pos(n), "tests: expected at least the test that fails, found none")
 			}
 		}).Needed(),
-		r.Mapping("observed", "what the search has seen", r.observed(&f.Race, &f.causeText)),
+		r.in.Mapping("observed", "what the search has seen", r.observed(&f.Race, &f.causeText)),
 	)}
 }
 
 func (r reader) entry(e *races.Entry) syntax.Mapping {
 	return syntax.Mapping{What: "the test", Fields: syntax.Fields{
-		r.AnyText("test", "the name of a Go test, or the full text of a spec", &e.Name).Needed(),
-		syntax.List(r.Reader, "schedule", "the faults", (*[]engine.Fault)(&e.Faults), func(f *engine.Fault) syntax.Mapping { return fault.Entry(r.Reader, f) }),
+		r.in.AnyText("test", "the name of a Go test, or the full text of a spec", &e.Name).Needed(),
+		syntax.List(r.in, "schedule", "the faults", (*[]engine.Fault)(&e.Faults), func(f *engine.Fault) syntax.Mapping { return fault.Entry(r.in, f) }),
 	}}
 }
 
 func (r reader) observed(race *races.Race, causeText *string) syntax.Mapping {
 	return syntax.Mapping{What: "the observation", Fields: syntax.Fields{
-		r.OneOf("in", "the kind of test that fails", (*string)(&race.Test.Kind), string(wire.GoTest), string(wire.Spec)),
-		r.Text("declared", "the file and line of the spec", &race.Test.Place),
+		r.in.OneOf("in", "the kind of test that fails", (*string)(&race.Test.Kind), string(wire.GoTest), string(wire.Spec)),
+		r.in.Text("declared", "the file and line of the spec", &race.Test.Place),
 		r.texts("trigger", &race.Trigger),
-		r.AnyText("message", "the suite's message", &race.Failure.Message),
+		r.in.AnyText("message", "the suite's message", &race.Failure.Message),
 		r.frame("at", func(f wire.Frame) { race.Failure.Place = f }),
 		r.stack(&race.Failure.Stack),
 		r.frame("cause", func(f wire.Frame) { race.Cause = f }),
-		r.Text("source", "the code in that line", causeText),
-		syntax.List(r.Reader, "operations", "the operations that race", &race.Sides, func(s *races.Side) syntax.Mapping {
-			return syntax.Mapping{What: "the operation", Fields: syntax.Fields{r.Text("what", "who does what", &s.Text).Needed(), r.stack(&s.Stack)}}
+		r.in.Text("source", "the code in that line", causeText),
+		syntax.List(r.in, "operations", "the operations that race", &race.Sides, func(s *races.Side) syntax.Mapping {
+			return syntax.Mapping{What: "the operation", Fields: syntax.Fields{r.in.Text("what", "who does what", &s.Text).Needed(), r.stack(&s.Stack)}}
 		}),
 		r.texts("evidence", &race.Evidence),
-		r.Bool("unfinished", "the search ended before the analysis did", &race.IsUnfinished),
+		r.in.Bool("unfinished", "the search ended before the analysis did", &race.IsUnfinished),
 	}}
 }
 
@@ -106,14 +106,14 @@ func (r reader) observed(race *races.Race, causeText *string) syntax.Mapping {
 func (r reader) scalar(name, expected string, set func(string) bool) syntax.Field {
 	return syntax.Field{Name: name, About: expected, Type: expected, Read: func(n *yaml.Node) {
 		if n.Kind != yaml.ScalarNode || !set(n.Value) {
-			r.Errorf(r.Pos(n), "%s: expected %s, found %s", name, expected, syntax.Describe(n))
+			r.in.Errorf(r.in.Pos(n), "%s: expected %s, found %s", name, expected, syntax.Describe(n))
 		}
 	}}
 }
 
 // list declares a list of what a field reads. Its items may repeat.
 func (r reader) list(item syntax.Field) syntax.Field {
-	return syntax.Field{Name: item.Name, Type: "a list", Read: func(n *yaml.Node) { r.ReadList(n, item.Name, item.Read) }}
+	return syntax.Field{Name: item.Name, Type: "a list", Read: func(n *yaml.Node) { r.in.ReadList(n, item.Name, item.Read) }}
 }
 
 func (r reader) texts(name string, to *[]string) syntax.Field {

@@ -108,7 +108,7 @@ func observe(r *races.Race, moduleDir string) observed {
 		return clean(f.String() + " " + f.Function)
 	}
 	o := observed{
-		In: r.Test.Kind, Declared: clean(r.Test.Place), Trigger: each(r.Trigger, clean), Message: clean(r.Failure.Message),
+		In: r.Test.Kind, Declared: clean(r.Test.Place), Trigger: each(r.Trigger, clean), Message: clean(Brief(r.Failure.Message)),
 		At: line(r.Failure.Place), Stack: each(r.Failure.Stack, line), Cause: line(r.Cause), Evidence: each(r.Evidence, clean), Unfinished: r.IsUnfinished,
 	}
 	if len(o.Message) > maxMessage {
@@ -126,6 +126,12 @@ func each[T any](all []T, convert func(T) text) (texts []text) {
 	}
 	return texts
 }
+
+// clutter matches the fields of an error, which Gomega prints after the error's text, and spaces at the end of a line.
+var clutter = regexp.MustCompile(`(?ms)\n    \{$.*?^    \}| +$`)
+
+// Brief removes from a suite's message what tells a reader nothing.
+func Brief(message string) string { return clutter.ReplaceAllString(message, "") }
 
 var (
 	// address matches a pointer, with the bar that Gomega prints before it.
