@@ -27,6 +27,9 @@ func (a *app) bundleCommand() *cobra.Command {
   GOOS=linux GOARCH=arm64 vmreplay bundle ~/widget-operator --out widgets.bundle`,
 	}
 	takesOperator(c, o, &o.Dir, func() error {
+		if err := refuseRaces("the folder of an operator", o.Dir); err != nil {
+			return err
+		}
 		if os.Getenv("CGO_ENABLED") == "" {
 			if err := os.Setenv("CGO_ENABLED", "0"); err != nil {
 				return err

@@ -18,6 +18,7 @@ func (a *app) debugCommand() *cobra.Command {
 		Short: "replay a finding under Delve, and stop in the reconcile that went wrong",
 		Long: `debug replays a finding under Delve (dlv, which must be on the PATH) and stops at the
 start of the reconcile that went wrong. FINDING is a finding's ID or a scenario file.
+For the finding of a suite, it stops where the operation that is the cause returns.
 
 Virtual time and the watchdogs stand still while the controller is stopped. The run has the
 same hash as without a debugger; if not, debug says so and exits with code 3.`,
@@ -46,6 +47,16 @@ same hash as without a debugger; if not, debug says so and exits with code 3.`,
 	c.Flags().StringVar(&o.At, "at", "", "stop right after this step instead: its number or its decision point (see: vmreplay show --steps --points)")
 	c.Flags().StringVar(&o.Listen, "listen", "", "serve VS Code or GoLand on this loopback address, such as 127.0.0.1:2345, instead of starting Delve's prompt")
 	completeSelection(c)
+	a.takesRace(c, &o.Selection, []string{"at", "listen"}, func(f namedRace) error {
+		ctx, stop := a.untilSignal()
+		defer stop()
+		r, err := debug.PrepareRace(ctx, o, f.File, f.build)
+		if err != nil {
+			return err
+		}
+		defer r.Close()
+		return a.debug(r)
+	})
 	return c
 }
 

@@ -12,6 +12,9 @@ import (
 // resolveFindings replaces the ID of a finding with its saved file, and completes s for its replay. It warns
 // if the finding's source has changed.
 func (a *app) resolveFindings(s *plan.Selection, args []string) ([]string, error) {
+	if err := refuseRaces("a scenario or its finding", args...); err != nil {
+		return nil, err
+	}
 	if len(args) != 1 {
 		if i := slices.IndexFunc(args, saved.NamesFinding); i >= 0 {
 			return nil, fmt.Errorf("%s: expected the ID of a finding alone, found %d arguments: replay one finding at a time", args[i], len(args))

@@ -102,6 +102,9 @@ func (a *app) takesScenarios(c *cobra.Command, s *plan.Selection, findings bool)
 	validate, run := c.Args, c.RunE
 	c.Args = cobra.ArbitraryArgs // validated below, once the defaults are filled in
 	c.RunE = func(c *cobra.Command, paths []string) error {
+		if err := refuseRaces("scenarios", paths...); err != nil {
+			return err
+		}
 		chosen, err := a.scenariosOf(c, s, paths, findings)
 		if err != nil {
 			return err

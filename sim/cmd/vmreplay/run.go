@@ -18,14 +18,20 @@ func (a *app) runCommand() *cobra.Command {
 	var s plan.Selection
 	var format string
 	r := a.runner()
+	checkFlags := func() (write func(io.Writer, []report.Result) error, err error) {
+		if write, err = writer(format, formats[[]report.Result]{"table": a.table, "json": report.JSON, "junit": report.JUnit}); err != nil {
+			return nil, err
+		}
+		return write, errors.Join(positive("--repeat", r.Repeat), positive("--jobs", r.Jobs))
+	}
 	c := &cobra.Command{
 		Use:   "run [PATH... | ID]",
 		Short: "replay scenarios and compare the results with the expected verdicts",
 		Long: `run replays each scenario under each variant of its controller. It prints the runs
 that do not go as the scenario expects, and which variant passes which scenario.
 
-An ID names a finding that try or explore has saved. It is replayed as the search ran it,
-and fails until the bug is fixed.
+An ID names a finding that try, explore or test has saved. It is replayed as the search ran
+it, and fails until the bug is fixed.
 
 A failing run is repeated. If the two runs differ, it is reported as nondeterministic.`,
 		Example: `  vmreplay run
@@ -34,11 +40,8 @@ A failing run is repeated. If the two runs differ, it is reported as nondetermin
   vmreplay run --label tour
   vmreplay run --variant both --repeat 200 --format json`,
 		RunE: func(_ *cobra.Command, paths []string) error {
-			write, err := writer(format, formats[[]report.Result]{"table": a.table, "json": report.JSON, "junit": report.JUnit})
+			write, err := checkFlags()
 			if err != nil {
-				return err
-			}
-			if err := errors.Join(positive("--repeat", r.Repeat), positive("--jobs", r.Jobs)); err != nil {
 				return err
 			}
 			return a.replay(r, &s, paths, write)
@@ -54,6 +57,16 @@ A failing run is repeated. If the two runs differ, it is reported as nondetermin
 	completeSelection(c)
 	completeWords(c, "format", "table", "json", "junit")
 	a.takesScenarios(c, &s, true)
+	a.takesRace(c, &s, []string{"repeat", "jobs", "format", "report", "quiet", "verbose"}, func(f namedRace) error {
+		write, err := checkFlags()
+		if err != nil {
+			return err
+		}
+		if format == "table" && !a.quiet {
+			write = nil
+		}
+		return a.runRace(f, r, write)
+	})
 	return c
 }
 

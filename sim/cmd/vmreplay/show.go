@@ -16,13 +16,19 @@ func (a *app) showCommand() *cobra.Command {
 	var s plan.Selection
 	var brief, points, code, steps bool
 	r := a.runner()
+	options := func() timeline.Options {
+		return timeline.Options{Notes: !brief && !points, Fields: !brief, Points: points, Code: code, Numbers: steps, Width: a.tableOptions(false).Width}
+	}
 	c := &cobra.Command{
 		Use:   "show PATH | ID",
 		Short: "print the timeline of one run",
 		Long: `show replays one scenario under one variant and prints every step in virtual time:
 requests and the fields that they changed, watch events and their delay, work queue
 operations and log lines. The verdict follows. An ID names a finding that try or explore
-has saved; show then ends with that finding in full.`,
+has saved; show then ends with that finding in full.
+
+For a finding of vmreplay test, by its ID or its file, show prints the steps of the failing
+test, and marks the faults and the operations that race.`,
 		Example: `  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none`,
 		Args:    exactlyOne(aFinding),
 		RunE: func(_ *cobra.Command, paths []string) error {
@@ -34,8 +40,7 @@ has saved; show then ends with that finding in full.`,
 			if len(p.Cases) != 1 {
 				return fmt.Errorf("%s: show takes one scenario and one variant, found %d runs: name a file", paths[0], len(p.Cases))
 			}
-			o := timeline.Options{Notes: !brief && !points, Fields: !brief, Points: points, Code: code, Numbers: steps, Width: a.tableOptions(false).Width}
-			result, err := r.Show(a.out, &p.Cases[0], o)
+			result, err := r.Show(a.out, &p.Cases[0], options())
 			results := []report.Result{result}
 			if err == nil && !a.quiet {
 				fmt.Fprintln(a.out)
@@ -61,5 +66,6 @@ has saved; show then ends with that finding in full.`,
 	a.verbosityFlags(c.Flags(), "print the timeline without the verdict", "")
 	completeSelection(c)
 	a.takesScenarios(c, &s, false)
+	a.takesRace(c, &s, []string{"brief", "code", "points", "steps", "quiet"}, func(f namedRace) error { return a.showRace(f, options()) })
 	return c
 }

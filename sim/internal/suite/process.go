@@ -10,6 +10,7 @@ import (
 	"strconv"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // parallelTests is the default of -test.parallel. Go's default is the number of cores, with which a run would depend on
@@ -25,7 +26,7 @@ func (c *Case) command() (*exec.Cmd, error) {
 	s := wire.Settings{
 		Args: c.Args.Without("test.cpuprofile"), Start: c.Start, PrivateFiles: !c.isFirstRun(), FirstPort: c.firstPort(),
 		Defaults: map[string]string{"ginkgo.seed": seed, "test.parallel": parallelTests},
-		Unset:    []string{wire.EnvSettings, wire.EnvHost, "VMREPLAY_CHILD", envProfile},
+		Unset:    []string{wire.EnvSettings, wire.EnvHost, "VMREPLAY_CHILD", envProfile, lockstep.EnvVisits},
 	}
 	if c.Args.Value("test.shuffle") == "on" {
 		s.Args = Args(s.Args).with("test.shuffle", seed)
@@ -54,6 +55,9 @@ func (c *Case) command() (*exec.Cmd, error) {
 	s.Isolated = cmd.SysProcAttr != nil
 	settings, err := json.Marshal(s)
 	cmd.Env = append(cmd.Environ(), wire.EnvSettings+"="+string(settings))
+	if c.Debugger != nil {
+		cmd.Env = append(cmd.Env, lockstep.EnvVisits+"=1")
+	}
 	return cmd, err
 }
 

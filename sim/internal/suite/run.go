@@ -39,6 +39,8 @@ type Case struct {
 	// Plan, if not nil, makes this the run of a search, which changes no files either. Its frames are relative to Module.
 	Plan   *Plan
 	Module Module
+	// Debugger may be set if Plan is.
+	Debugger *Debugger
 }
 
 // A Result is what a run has shown.
@@ -124,7 +126,7 @@ func Run(ctx context.Context, t *testing.T, c Case) (*Result, error) {
 		o.Seed += uint64(r.next) << 48
 	}
 	if c.Plan != nil {
-		o.Chances[lockstep.Goroutines] = c.Plan.Goroutines
+		o.Chances[lockstep.Goroutines], o.Callers = c.Plan.Goroutines, c.Debugger != nil
 	}
 	for _, fake := range c.Fakes.definitions() {
 		if fake.Run != nil {
@@ -135,7 +137,7 @@ func Run(ctx context.Context, t *testing.T, c Case) (*Result, error) {
 		}
 	}
 	d := newDriver(&c, ensemble.Roles)
-	report := ensemble.Run(func(time.Time) lockstep.Engine { return d }, o)
+	report := ensemble.Run(func(time.Time) lockstep.Engine { return d.lockstepEngine() }, o)
 	r := d.result()
 	r.Isolated = isolatedProcess() != nil
 	switch {

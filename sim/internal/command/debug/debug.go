@@ -1,14 +1,18 @@
-// Package debug replays a scenario under Delve.
+// Package debug replays a scenario, or the finding of a suite, under Delve.
 //
 // It runs the scenario three times. A normal run gives the hash and shows which functions are
 // reconcile functions. A rehearsal, with a build for the debugger, lists every entry of those functions
 // and every response to the controller, and one of these visits becomes the stop. The last run waits at
 // that visit until Delve has attached to the controller's process and has a breakpoint there.
+//
+// A suite reports no entries of functions. Its last run waits before the chosen operation, and Delve
+// finds that operation's goroutine and return address (race.go).
 package debug
 
 import (
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -51,22 +55,33 @@ type Replay struct {
 	watched        map[string]bool // the functions whose entries are visits
 	visits         []visit         // of the rehearsal
 	output         output
+	target         target
+	// release and dir belong to the two builds of a suite.
+	release func()
+	dir     string
+}
+
+// newReplay checks what it can before anything is built.
+func newReplay(o Options) (r *Replay, err error) {
+	r = &Replay{options: o}
+	if r.options.Listen, err = loopback(o.Listen); err == nil {
+		r.delve, err = findDelve()
+	}
+	return r, err
 }
 
 // Prepare builds the controller for a debugger and chooses the stop.
 func Prepare(o Options) (_ *Replay, err error) {
-	r := &Replay{options: o}
+	r, err := newReplay(o)
+	if err != nil {
+		return nil, err
+	}
 	defer func() {
 		if err != nil {
 			r.Close()
 		}
 	}()
-	if r.options.Listen, err = loopback(o.Listen); err != nil {
-		return nil, err
-	}
-	if r.delve, err = findDelve(); err != nil {
-		return nil, err
-	}
+	r.target = &scenarioTarget{replay: r}
 	if r.normal, err = r.plan(o.Selection); err != nil {
 		return nil, err
 	}
@@ -171,6 +186,10 @@ func (r *Replay) rehearse(normal *simrun.Result, code *codeMap, step int) (err e
 
 // Close stops the controller's processes.
 func (r *Replay) Close() {
+	if r.release != nil {
+		r.release()
+		os.RemoveAll(r.dir)
+	}
 	for _, p := range []*plan.Plan{r.normal, r.traced} {
 		if p != nil {
 			p.Close()

@@ -3,6 +3,7 @@ package debug
 import (
 	"bufio"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -137,24 +138,35 @@ func dial(address string) (net.Conn, error) {
 	return net.Dial("tcp", address)
 }
 
-// setBreakpoint sets a breakpoint that only the visit hits, through Delve's JSON-RPC API. It leaves the
-// connection ready for another client.
+// setBreakpoint sets a breakpoint that only the visit hits.
 func setBreakpoint(conn net.Conn, v visit) error {
-	breakpoint := map[string]any{
+	breakpoint := fields{
 		"name": "vmreplay", "addrs": []uintptr{v.PC},
 		"Cond": fmt.Sprintf("runtime.curg.goid == %d", v.Goroutine), "HitCond": "== 1",
 	}
-	request := map[string]any{"id": 0, "method": "RPCServer.CreateBreakpoint", "params": []any{map[string]any{"Breakpoint": breakpoint}}}
-	if err := json.NewEncoder(conn).Encode(request); err != nil {
+	if err := call(conn, "CreateBreakpoint", fields{"Breakpoint": breakpoint}, nil); err != nil {
+		return fmt.Errorf("set a breakpoint at %s: %w", v.Place, err)
+	}
+	return nil
+}
+
+type fields = map[string]any
+
+// call calls a method of Delve's JSON-RPC API. result may be nil. It leaves the connection ready for another client.
+func call(conn net.Conn, method string, arguments fields, result any) error {
+	if err := json.NewEncoder(conn).Encode(fields{"id": 0, "method": "RPCServer." + method, "params": []any{arguments}}); err != nil {
 		return err
 	}
 	line, err := bufio.NewReader(conn).ReadBytes('\n')
 	if err != nil {
 		return err
 	}
-	var response struct{ Error string }
+	response := struct {
+		Result any
+		Error  string
+	}{Result: result}
 	if err := json.Unmarshal(line, &response); err != nil || response.Error == "" {
 		return err
 	}
-	return fmt.Errorf("set a breakpoint at %s: %s", v.Place, response.Error)
+	return errors.New(response.Error)
 }

@@ -1,6 +1,9 @@
 package debug
 
 import (
+	"fmt"
+	"io"
+	"net"
 	"slices"
 	"sync"
 	"time"
@@ -9,6 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
 
 // A visit is a lockstep.Visit with its position in the run.
@@ -90,6 +95,31 @@ func (o *observer) Discover(a *lockstep.Arrival) lockstep.Action {
 	}
 	return lockstep.VisitAnswer(true)
 }
+
+// A scenarioTarget pauses at the very visit of the stop.
+type scenarioTarget struct {
+	replay *Replay
+	at     visit
+}
+
+func (t *scenarioTarget) run(pause func(pid int), output io.Writer) (Outcome, error) {
+	r := t.replay
+	want := r.visits[r.Stop.visit]
+	seen := &observer{watched: r.watched}
+	seen.pause = func(index int, v visit) {
+		if index == r.Stop.visit && v.Place == want.Place && v.after == want.after {
+			t.at = v
+			pause(v.PID)
+		}
+	}
+	seen.log = func(at time.Duration, line *lockstep.Arrival) {
+		fmt.Fprintf(output, "%s %s logs %s: %s\n", timeline.Time(at), line.Process, line.Op, report.Printable(line.Text))
+	}
+	result := r.observe(seen)
+	return Outcome{Finished: result.Status == simrun.Judged, Hash: result.Trace.Hash}, nil
+}
+
+func (t *scenarioTarget) locate(net.Conn, func()) (visit, error) { return t.at, nil }
 
 // forever is a watchdog timeout that no session reaches.
 const forever = 1000 * 24 * time.Hour

@@ -1,6 +1,7 @@
 package debug
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,11 +16,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
-	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
 
 // A Console connects a session to the user.
@@ -62,14 +59,22 @@ func (o *output) sendTo(w io.Writer) {
 	o.to = w
 }
 
+// A target is what a session runs.
+type target interface {
+	// run makes the run, and calls pause at the stop or shortly before it. output receives the program's logs.
+	run(pause func(pid int), output io.Writer) (Outcome, error)
+	// locate returns the stop. If it needs to run the process for that, it calls resume, which ends the pause.
+	locate(delve net.Conn, resume func()) (visit, error)
+}
+
 // A session is a run that waits at its stop, or has passed it.
 type session struct {
 	*Replay
 	Console
-	at      visit
+	pid     int
 	resume  func()
-	ended   chan struct{}  // closed when the run has ended
-	result  *simrun.Result // valid once ended is closed
+	ended   chan struct{} // closed when the run has ended
+	outcome Outcome       // valid once ended is closed
 	server  *server
 	dir     string      // holds the sockets and the client's first command
 	talking atomic.Bool // the terminal client is running
@@ -88,7 +93,7 @@ func (r *Replay) Debug(c Console) (_ Outcome, err error) {
 		err = nil
 	}
 	s.end()
-	return Outcome{Finished: s.result.Status == simrun.Judged && ctx.Err() == nil && err == nil, Hash: s.result.Trace.Hash}, err
+	return Outcome{Finished: s.outcome.Finished && ctx.Err() == nil && err == nil, Hash: s.outcome.Hash}, err
 }
 
 // untilSignal returns a context that a signal cancels.
@@ -112,28 +117,21 @@ func (s *session) untilSignal() (_ context.Context, release func()) {
 
 // runToStop starts the run, and returns when it waits at the stop.
 func (s *session) runToStop() error {
-	paused, resumed := make(chan visit), make(chan struct{})
+	paused, resumed := make(chan int), make(chan struct{})
 	s.resume = sync.OnceFunc(func() { close(resumed) })
-	want := s.visits[s.Stop.visit]
-	seen := &observer{watched: s.watched}
-	seen.pause = func(index int, v visit) {
-		if index == s.Stop.visit && v.Place == want.Place && v.after == want.after {
-			paused <- v
-			<-resumed
-		}
-	}
-	seen.log = func(at time.Duration, line *lockstep.Arrival) {
-		fmt.Fprintf(&s.output, "%s %s logs %s: %s\n", timeline.Time(at), line.Process, line.Op, report.Printable(line.Text))
-	}
+	var err error
 	go func() {
 		defer close(s.ended)
-		s.result = s.observe(seen)
+		s.outcome, err = s.target.run(func(pid int) {
+			paused <- pid
+			<-resumed
+		}, &s.output)
 	}()
 	select {
-	case s.at = <-paused:
+	case s.pid = <-paused:
 		return nil
 	case <-s.ended:
-		return errors.New("expected the run to repeat, found that it does not reach the same stop again: the controller is nondeterministic; vmreplay run --repeat 10 shows where")
+		return cmp.Or(err, errors.New("expected the run to repeat, found that it does not reach the same stop again: the controller is nondeterministic; vmreplay run --repeat 10 shows where"))
 	}
 }
 
@@ -149,17 +147,20 @@ func (s *session) debug(ctx context.Context) (err error) {
 	// On Linux, Delve lists a process's threads once and then attaches to each. A thread that starts in between is not traced,
 	// and kills the process with SIGTRAP when it reaches a breakpoint. The Go runtime starts threads even while the program
 	// waits, so the process must stand still until Delve has attached. Other systems stop all threads at once.
-	thaw := proctree.Freeze(s.at.PID)
-	if s.server, err = s.delve.attach(s.at.PID, address, shared); err != nil {
+	thaw := proctree.Freeze(s.pid)
+	if s.server, err = s.delve.attach(s.pid, address, shared); err != nil {
 		return err
 	}
-	conn, address, err := s.connect(ctx)
+	resume := sync.OnceFunc(func() {
+		thaw()
+		s.resume()
+	})
+	conn, address, err := s.connect(ctx, resume)
 	if err != nil {
 		return fmt.Errorf("%s cannot debug the controller's process: %w\n%s", s.delve.path, err, s.server.stop())
 	}
 	s.output.sendTo(s.Out)
-	thaw()
-	s.resume() // Delve keeps the process stopped until a client continues it
+	resume() // Delve keeps the process stopped until a client continues it
 	if shared {
 		conn.Close()
 		s.Listening(address)
@@ -179,7 +180,7 @@ func (s *session) debug(ctx context.Context) (err error) {
 }
 
 // connect connects to the server and sets the breakpoint.
-func (s *session) connect(ctx context.Context) (conn net.Conn, address string, err error) {
+func (s *session) connect(ctx context.Context, resume func()) (conn net.Conn, address string, err error) {
 	select {
 	case <-ctx.Done():
 		return nil, "", ctx.Err()
@@ -191,7 +192,11 @@ func (s *session) connect(ctx context.Context) (conn net.Conn, address string, e
 		return nil, "", err
 	}
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
-	if err := setBreakpoint(conn, s.at); err != nil {
+	stop, err := s.target.locate(conn, resume)
+	if err == nil {
+		err = setBreakpoint(conn, stop)
+	}
+	if err != nil {
 		conn.Close()
 		select { // a server that cannot attach closes its socket before it says why
 		case <-s.server.ended:
@@ -243,7 +248,7 @@ func (s *session) end() {
 	select {
 	case <-s.ended:
 	default:
-		_ = syscall.Kill(s.at.PID, syscall.SIGKILL) // fails if the scenario has restarted the controller
+		_ = syscall.Kill(s.pid, syscall.SIGKILL) // fails if the scenario has restarted the controller
 	}
 	if s.server != nil {
 		s.server.stop()

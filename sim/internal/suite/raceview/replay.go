@@ -27,6 +27,8 @@ type View struct {
 	// unfolded holds all rows.
 	unfolded []*Row
 	notes    []note
+	// deviation says how a repetition has differed, or is empty.
+	deviation string
 }
 
 // Case returns the run that New needs.
@@ -61,6 +63,23 @@ func New(s *races.Suite, race *races.Race, r *suite.Result) (*View, error) {
 	}
 	v.Rows = fold(v.unfolded)
 	return v, nil
+}
+
+// Repeat runs the schedule until it has run n times, and a failing one at least twice. If a run differs, Result says so.
+func (v *View) Repeat(ctx context.Context, run races.Runner, n int) error {
+	if v.Test.Failure != nil {
+		n = max(n, 2)
+	}
+	for i := 2; i <= n && v.deviation == "" && v.Run.HasVerdict(); i++ {
+		again, err := run(ctx, Case(v.suite, v.race))
+		if err := cmp.Or(err, ctx.Err()); err != nil {
+			return err
+		}
+		if again.Hash != v.Run.Hash {
+			v.deviation = fmt.Sprintf("run 1 has the hash %016x, and run %d has %016x", v.Run.Hash, i, again.Hash)
+		}
+	}
+	return nil
 }
 
 func whyAbsent(r *suite.Result) string {

@@ -81,6 +81,9 @@ func (v *View) Result() report.Result {
 	default:
 		r.Checks = []report.Check{{Name: checkName, OK: true, Message: "the test passes", At: v.Test.End}}
 	}
+	if v.deviation != "" {
+		r.Status, r.Detail = report.Nondeterministic, v.deviation
+	}
 	if v.FailsAsFound() {
 		r.Unexpected = race.Class.Text()
 		for _, side := range race.Sides {
