@@ -49,8 +49,8 @@ same hash as without a debugger; if not, debug says so and exits with code 3.`,
 	completeSelection(c)
 	a.takesRace(c, &o.Selection, []string{"at", "listen"}, func(f namedRace) error {
 		ctx, stop := a.untilSignal()
-		defer stop()
 		r, err := debug.PrepareRace(ctx, o, f.File, f.build)
+		stop() // from here on, Ctrl-C is for Delve
 		if err != nil {
 			return err
 		}

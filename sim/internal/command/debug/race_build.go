@@ -42,6 +42,7 @@ func buildSuite(ctx context.Context, s *races.Suite, flags []string, gcflags, di
 		return "", err
 	}
 	defer done()
+	// go list has no flag -vet.
 	common := append(slices.DeleteFunc(goTest.Args[2:], func(flag string) bool { return flag == "-vet=off" }), "-race=false")
 	var entries bytes.Buffer
 	run := func(verb string, args ...string) error {
@@ -64,6 +65,6 @@ func buildSuite(ctx context.Context, s *races.Suite, flags []string, gcflags, di
 		return "", err
 	}
 	// The last pattern that matches a package wins, and its -trimpath replaces the go command's.
-	return binary, run("test", "-c", "-o", binary, `-toolexec=sh "`+script+`"`, "-ldflags=-compressdwarf=false",
+	return binary, run("test", "-c", "-vet=off", "-o", binary, `-toolexec=sh "`+script+`"`, "-ldflags=-compressdwarf=false",
 		"-gcflags="+s.Module.Path+"/...=-trimpath= "+gcflags, s.Package())
 }

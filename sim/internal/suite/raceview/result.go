@@ -10,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
@@ -72,7 +73,7 @@ func (v *View) Result() report.Result {
 	switch f := v.Test.Failure; {
 	case f != nil:
 		r.Verdict, r.Cause, r.Unexpected = report.Fail, race.ID, "the test fails"
-		r.Checks = []report.Check{{Name: checkName, Message: strings.TrimSpace(f.Message), At: v.Test.End}}
+		r.Checks = []report.Check{{Name: checkName, Message: v.messageOf(f), At: v.Test.End}}
 		if c := &r.Checks[0]; f.Place.File != "" {
 			c.File, c.Line, c.Column = v.fileOf(f.Place), f.Place.Line, 1
 		}
@@ -106,6 +107,10 @@ func (v *View) remarks() (all []string) {
 		all = append(all, fmt.Sprintf("No fault was injected at %q, because the run never gets there.", point))
 	}
 	return all
+}
+
+func (v *View) messageOf(f *wire.Failure) string {
+	return racefile.Portable(f.Message, v.suite.Module.Dir)
 }
 
 func (v *View) fileOf(f wire.Frame) string { return fromHere(v.suite.Module.Absolute(f.File)) }

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -82,12 +83,19 @@ func readKey(object engine.Ref, at time.Duration) stepKey {
 	return stepKey{engine.Point{Verb: suite.VerbRead, Kind: object.Kind, Object: object.Key()}, at}
 }
 
+// replyKey is the same for a write and its reply, given the time of the write.
+func replyKey(p engine.Point, at time.Duration) stepKey {
+	return stepKey{engine.Point{Process: p.Process, Kind: p.Kind}, at}
+}
+
 // A collector joins the operations of tests with the traces of their clusters.
 type collector struct {
 	rows  []*Row
 	notes []note
 	// unplaced holds the rows of the operations that no trace has had yet.
 	unplaced map[stepKey][]*Row
+	// repliesLate holds the writes whose replies have a fault. Other replies get no row.
+	repliesLate map[stepKey]bool
 	// ends holds the last time of each test that is shown.
 	ends  map[*suite.TestRun]time.Duration
 	order int
@@ -95,7 +103,7 @@ type collector struct {
 
 // rowsOf returns what has happened during the tests of a run, without the suite's set-up.
 func rowsOf(r *suite.Result, last *suite.TestRun) ([]*Row, []note) {
-	c := collector{unplaced: map[stepKey][]*Row{}, ends: map[*suite.TestRun]time.Duration{}}
+	c := collector{unplaced: map[stepKey][]*Row{}, repliesLate: map[stepKey]bool{}, ends: map[*suite.TestRun]time.Duration{}}
 	var traces []*engine.Trace
 	for _, t := range r.Tests {
 		if t == last || len(t.Operations) > 0 && !t.HasSpecs {
@@ -163,8 +171,13 @@ func stepOf(o *suite.Operation) engine.Step {
 func (c *collector) addTrace(t *engine.Trace) {
 	notes := t.Notes
 	for i := 0; i <= len(t.Steps); i++ {
-		for ; len(notes) > 0 && notes[0].After <= i; notes = notes[1:] {
-			c.addNote(t, notes[0])
+		for len(notes) > 0 && notes[0].After <= i {
+			n := 1
+			for n < len(notes) && notes[n].After <= i && notes[n].At == notes[0].At {
+				n++
+			}
+			c.addNotes(t, notes[:n])
+			notes = notes[n:]
 		}
 		if i < len(t.Steps) {
 			c.addStep(t, t.Steps[i])
@@ -172,21 +185,38 @@ func (c *collector) addTrace(t *engine.Trace) {
 	}
 }
 
-func (c *collector) addNote(t *engine.Trace, n engine.Note) {
-	if c.order++; n.Source == wire.SourceCache {
-		kind, key, _ := strings.Cut(n.Op, " ")
-		c.place(readKey(engine.ParseKey(kind, key), n.At))
-	} else if c.isShown(t, n.At) {
-		c.notes = append(c.notes, note{n, c.order})
+// addNotes adds the notes of one instant. They arrive sorted by source, so it moves the reads from caches into the
+// reconcile that starts in that instant.
+func (c *collector) addNotes(t *engine.Trace, all []engine.Note) {
+	var reads, queued []engine.Note
+	for _, n := range all {
+		if n.Source == wire.SourceCache {
+			reads = append(reads, n)
+		} else if c.isShown(t, n.At) {
+			queued = append(queued, n)
+		}
+	}
+	get := slices.IndexFunc(queued, func(n engine.Note) bool { return n.Op == lockstep.QueueGet })
+	for _, n := range slices.Insert(queued, get+1, reads...) {
+		if c.order++; n.Source == wire.SourceCache {
+			kind, key, _ := strings.Cut(n.Op, " ")
+			c.place(readKey(engine.ParseKey(kind, key), n.At))
+		} else {
+			c.notes = append(c.notes, note{n, c.order})
+		}
 	}
 }
 
 func (c *collector) addStep(t *engine.Trace, s engine.Step) {
 	c.order++
 	byFake := s.Point.Process != wire.ActorTest && s.Point.Process != wire.ActorController
+	isLateReply := s.Point.Verb == engine.VerbAnswer && c.repliesLate[replyKey(s.Point, s.Raised)]
 	if row := c.place(stepKey{s.Point, s.At}); row != nil {
 		row.Step = s
-	} else if (byFake && len(s.Changes) > 0 || s.Point.Verb == engine.VerbAnswer) && c.isShown(t, s.At) {
+		if _, isLate := row.Operation.Fault.Effect.(fault.LateReply); isLate {
+			c.repliesLate[replyKey(s.Point, s.At)] = true
+		}
+	} else if (byFake && len(s.Changes) > 0 || isLateReply) && c.isShown(t, s.At) {
 		c.rows = append(c.rows, &Row{Step: s, order: c.order})
 	}
 }
@@ -214,6 +244,9 @@ func (c *collector) isShown(trace *engine.Trace, at time.Duration) bool {
 func (c *collector) placeRest() {
 	latest := map[time.Duration]int{}
 	for _, r := range c.rows {
+		if r.isFailure() { // also after a late reply
+			r.order = c.order + 1
+		}
 		r.order = cmp.Or(r.order, latest[r.At])
 		latest[r.At] = max(latest[r.At], r.order)
 	}

@@ -19,7 +19,7 @@ func markSides(rows []*Row, sides []races.Side) {
 	}
 }
 
-// rowOfSide chooses among the rows with a side's stack. It prefers one with a fault, then a controller's first one during a
+// rowOfSide chooses among the rows with a side's stack. It prefers one with a fault, then one of a controller during a
 // fault, and then the last one. Only a row with a fault may precede rows[from].
 func rowOfSide(rows []*Row, from int, side races.Side) (last *Row) {
 	has := func(stack []wire.Frame) bool { return lines(stack) == lines(side.Stack) }
@@ -29,20 +29,45 @@ func rowOfSide(rows []*Row, from int, side races.Side) (last *Row) {
 			return r
 		}
 	}
+	var during []*Row
 	for _, r := range rows[from:] {
-		isDuring := func(f *Row) bool { return f.Raised <= r.At && r.At <= f.Raised+f.Operation.Fault.Lasts() }
 		switch {
 		case len(side.Stack) == 0:
 		case r.isFailure() && last == nil && has(r.Test.Failure.Stack):
 			last = r
 		case !has(r.Stack()):
-		case !r.Operation.ByTest() && slices.ContainsFunc(faulted, isDuring):
-			return r
+		case !r.Operation.ByTest() && slices.ContainsFunc(faulted, r.overtakes):
+			during = append(during, r)
 		default:
 			last = r
 		}
 	}
-	return last
+	if len(during) == 0 {
+		return last
+	}
+	return during[max(slices.IndexFunc(during, func(r *Row) bool { return leadsToChange(rows, r) }), 0)]
+}
+
+// overtakes reports whether the row happens while another one is late. A read of another object of the same kind does not count.
+func (r *Row) overtakes(late *Row) bool {
+	own, other := r.Operation.Object, late.Operation.Object
+	if !r.Operation.IsWrite() && own.Kind == other.Kind && own.Name != "" && other.Name != "" && own != other {
+		return false
+	}
+	return late.Raised <= r.At && r.Raised < max(late.At, late.Raised+late.Operation.Fault.Lasts())
+}
+
+// leadsToChange reports whether a row's controller changes an object before it gets to the same line again.
+func leadsToChange(rows []*Row, row *Row) bool {
+	for _, r := range rows[slices.Index(rows, row):] {
+		if r != row && slices.Equal(r.Stack(), row.Stack()) {
+			break
+		}
+		if r.queue() == row.queue() && len(r.Changes) > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 func (r *Row) isFailure() bool { return r.Point.Verb == verbEnd && r.Test.Failure != nil }

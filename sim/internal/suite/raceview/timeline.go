@@ -43,7 +43,7 @@ func (v *View) Print(w io.Writer, o timeline.Options) error {
 			remarks[i] = append(remarks[i], text)
 		}
 		if r.isFailure() {
-			remarks[i] = append(remarks[i], strings.Split(strings.TrimSpace(r.Test.Failure.Message), "\n")...)
+			remarks[i] = append(remarks[i], strings.Split(v.messageOf(r.Test.Failure), "\n")...)
 		}
 	}
 	t.Notes = withoutRepeats(t.Notes)
@@ -83,7 +83,7 @@ func (r *Row) remark() string {
 		return fmt.Sprintf("%d repetitions with the same result are left out", r.repeats)
 	case r.Point.Verb == verbBegin:
 		return r.Test.Name
-	case r.isFailure() && r.Test.Failure.Place.File != "":
+	case r.isFailure() && r.Side == 0 && r.Test.Failure.Place.File != "":
 		return "at " + r.Test.Failure.Place.String()
 	}
 	return ""

@@ -1,0 +1,85 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// staleList is the race "duplicate" of the fixture. Its line lists Secrets three times, and only the second list is stale.
+const staleList = `apiVersion: vmreplay/v1alpha1
+kind: SuiteFinding
+id: 0123abcd
+class: controller
+package: ./testdata/races
+date: 2026-05-01T00:00:00Z
+seed: 1
+tests:
+  - test: TestAccounts
+  - test: An account gets one token
+    schedule: [{point: 'controller: deliver Secret ADDED #1', delay: 10ms}]
+observed:
+  at: %s
+  cause: %s
+  operations: [{what: the stale list, stack: ['%[2]s']}, {what: the late event, stack: ['%s']}]
+`
+
+// onStaleList returns a function that makes a command with the file of staleList as its argument.
+func onStaleList(t *testing.T) func(command string, flags ...string) testRun {
+	line := func(file, text string) string {
+		file = "testdata/races/" + file
+		before, _, found := strings.Cut(contentOf(t, filepath.Join(suiteFixture, file)), text)
+		if !found {
+			t.Fatalf("%s lacks %q", file, text)
+		}
+		return fmt.Sprintf("%s:%d", file, strings.Count(before, "\n")+1)
+	}
+	path := filepath.Join(t.TempDir(), "stale.yaml")
+	text := fmt.Appendf(nil, staleList, line("accounts_test.go", "// fails: duplicate"), line("accounts.go", "r.List(ctx, &tokens"), line("accounts.go", "r.Create(ctx, token)"))
+	if err := os.WriteFile(path, text, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return func(command string, flags ...string) testRun {
+		r := vmreplayTest(t, suiteFixture)
+		r.Args = append([]string{r.Args[0], command, path}, flags...)
+		return r
+	}
+}
+
+func TestShowAndRunTakeTheFindingOfASuite(t *testing.T) {
+	on := onStaleList(t)
+	first, _ := on("show", "--brief").expect(exitFailed, `\ATIME.*\n.* test +begin`, `the number of tokens`, `bug of the controller +0123abcd`,
+		`controller token +read +Secret.*\n +! race: \(1 of 2\) the stale list at .*\n.* create +Secret`, `! fault: comes 10ms late\n +! race: \(2 of 2\)`)
+	if second, _ := on("show", "--brief").expect(exitFailed); second != first {
+		t.Errorf("two runs differ:\n%s\n%s", first, second)
+	}
+	on("show", "--points").with("FIXED=duplicate").expect(exitOK, `s  controller: deliver Secret ADDED #1$`, `0123abcd no longer fails`)
+
+	html := filepath.Join(t.TempDir(), "race.html")
+	on("run", "--format=json", "--report=html="+html).expect(exitFailed, `"verdict": "fail"`)
+	for _, want := range []string{"race: (1 of 2) the stale list", "fault: comes 10ms late", "request of the test", "Compare with the run without faults"} {
+		if !strings.Contains(contentOf(t, html), want) {
+			t.Errorf("the page lacks %q", want)
+		}
+	}
+}
+
+func TestOtherCommandsRefuseTheFindingOfASuite(t *testing.T) {
+	on := onStaleList(t)
+	for _, command := range []string{"export", "bundle", "explore", "matrix"} {
+		on(command).expect(exitBadInput, `found the finding of a suite`)
+	}
+	on("run", "other.yaml").expect(exitBadInput, `pass it alone`)
+	on("show", "--seed=2").expect(exitBadInput, `--seed: .* remove the flag`)
+}
+
+func TestDebugStopsAtTheCauseInASuite(t *testing.T) {
+	usePinnedDelve(t)
+	on := onStaleList(t)
+	session := on("debug")
+	session.Stdin = strings.NewReader("print len(tokens.Items)\nprint account.Annotations[\"ready\"]\ncontinue\nquit\n")
+	session.expect(exitOK, `read Secret #2\), which is the cause`, `^=>.*r.List\(ctx, &tokens`, `\b0\n.*"true"$`, `as it does without a debugger`)
+	on("debug").with("FIXED=duplicate").expect(exitBadInput, `expected a run that fails`)
+}
