@@ -59,7 +59,7 @@ func TestShowAndRunTakeTheFindingOfASuite(t *testing.T) {
 
 	html := filepath.Join(t.TempDir(), "race.html")
 	on("run", "--format=json", "--report=html="+html).expect(exitFailed, `"verdict": "fail"`)
-	for _, want := range []string{"race: (1 of 2) the stale list", "fault: comes 10ms late", "request of the test", "Compare with the run without faults"} {
+	for _, want := range []string{"race: operation 1 of 2", "fault: comes 10ms late", "request of the test", "Compare with the run without faults"} {
 		if !strings.Contains(contentOf(t, html), want) {
 			t.Errorf("the page lacks %q", want)
 		}
@@ -81,5 +81,6 @@ func TestDebugStopsAtTheCauseInASuite(t *testing.T) {
 	session := on("debug")
 	session.Stdin = strings.NewReader("print len(tokens.Items)\nprint account.Annotations[\"ready\"]\ncontinue\nquit\n")
 	session.expect(exitOK, `read Secret #2\), which is the cause`, `^=>.*r.List\(ctx, &tokens`, `\b0\n.*"true"$`, `as it does without a debugger`)
+	on("debug", "--at=999").expect(exitBadInput, `--at: expected a step from 1 to`)
 	on("debug").with("FIXED=duplicate").expect(exitBadInput, `expected a run that fails`)
 }

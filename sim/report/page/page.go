@@ -176,7 +176,7 @@ type entry struct {
 	Virtual     string       `json:"virtual"`
 	Hash        string       `json:"hash"`
 	Bundle      int          `json:"bundle"` // the index of the bundle that holds the run's timeline, or -1
-	// Operators are the processes whose lanes come first. They are set only for a finding of a search.
+	// Operators are the processes whose lanes come first. They are set only for a finding of a search, and for a suite.
 	Operators []string `json:"operators,omitempty"`
 }
 
@@ -197,7 +197,9 @@ func newEntry(i int, r Run) entry {
 		Result: r.Result, Index: i, Description: strings.Join(strings.Fields(r.Description), " "), Verdict: colour(r.Result), Note: "as expected", Why: r.Why,
 		Virtual: time.Duration(r.VirtualSeconds * float64(time.Second)).Round(time.Millisecond).String(), Hash: fmt.Sprintf("%016x", r.Hash),
 	}
-	if r.Cause != "" && r.Evidence != nil {
+	if isOfSuite(r) {
+		e.Operators = []string{r.Record.Tester}
+	} else if r.Cause != "" && r.Evidence != nil {
 		e.Operators = r.Evidence.Operators
 	}
 	if !r.AsExpected() {

@@ -27,7 +27,9 @@ func (s *selection) pickRace() {
 	s.pick(background, writes(s.isRequest)...)
 }
 
+func isOfSuite(r Run) bool { return r.Record != nil && r.Record.Tester != "" }
+
 // isReferenceOf reports whether a run of a suite has the test of a finding's run, and shows no finding.
 func isReferenceOf(r, found Run) bool {
-	return r.Record != nil && r.Record.Tester != "" && r.Cause == "" && r.Scenario == found.Scenario && r.Path == found.Path
+	return isOfSuite(r) && r.Cause == "" && r.Scenario == found.Scenario && r.Path == found.Path
 }

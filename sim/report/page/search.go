@@ -13,6 +13,8 @@ import (
 // A searchView is what the page of a search shows instead of the failures and the matrix.
 type searchView struct {
 	*overview.Search
+	// Searched is the noun for what Scenarios counts.
+	Searched string
 	// Each finding is in exactly one of these lists.
 	New, Known, Doubtful, Inconclusive []*findingView
 	// Covered is nil if the search has no coverage.
@@ -44,7 +46,10 @@ type sourceLine struct {
 
 // newSearchView joins the findings of a search with their runs. entries[i] belongs to runs[i].
 func newSearchView(s *overview.Search, runs []Run, entries []entry) (v *searchView, err error) {
-	v = &searchView{Search: s}
+	v = &searchView{Search: s, Searched: "scenario"}
+	if slices.ContainsFunc(runs, isOfSuite) {
+		v.Searched = "suite"
+	}
 	for _, f := range s.Findings {
 		view, list := &findingView{Finding: f, Open: len(s.Findings) == 1}, &v.New
 		switch {

@@ -24,15 +24,6 @@ const (
 	referenceVariant = "without faults"
 )
 
-// Result replays a race. A report.Result has no timeline, so the page and the trace need Runs.
-func Result(ctx context.Context, run races.Runner, s *races.Suite, race *races.Race) (report.Result, error) {
-	v, err := Replay(ctx, run, s, race)
-	if err != nil {
-		return report.Result{}, err
-	}
-	return v.Result(), nil
-}
-
 // Runs replays a race, and returns View.Runs.
 func Runs(ctx context.Context, run races.Runner, s *races.Suite, race *races.Race) ([]page.Run, error) {
 	v, err := Replay(ctx, run, s, race)
@@ -153,7 +144,7 @@ func (v *View) record() *record.Record {
 			s.Failed = r.isFailure()
 		}
 		if r.Side != 0 {
-			s.Race = v.sideText(r)
+			s.Race = fmt.Sprintf("operation %d of %d", r.Side, len(v.race.Sides))
 		}
 		if lane := (record.Lane{Process: s.Process, Sort: record.LaneRequests, Name: r.queue()}); lane.Name != "" {
 			if !slices.Contains(out.Lanes, lane) {

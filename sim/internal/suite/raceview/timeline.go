@@ -37,7 +37,7 @@ func (v *View) Print(w io.Writer, o timeline.Options) error {
 			remarks[i] = append(remarks[i], "! fault: "+text)
 		}
 		if r.Side != 0 {
-			remarks[i] = append(remarks[i], "! race: "+v.sideText(r))
+			remarks[i] = append(remarks[i], fmt.Sprintf("! race: (%d of %d) %s", r.Side, len(v.race.Sides), v.race.Sides[r.Side-1]))
 		}
 		if text := r.remark(); text != "" {
 			remarks[i] = append(remarks[i], text)
@@ -71,10 +71,6 @@ func (r *Row) queue() string {
 		return ""
 	}
 	return r.Operation.Queue
-}
-
-func (v *View) sideText(r *Row) string {
-	return fmt.Sprintf("(%d of %d) %s", r.Side, len(v.race.Sides), v.race.Sides[r.Side-1])
 }
 
 func (r *Row) remark() string {

@@ -118,7 +118,7 @@ class Viewer {
       el('span', { class: 'gap' }),
       others.length ? el('label', {}, 'Compare with', el('select', { id: 'compare', onchange: (e) => { location.hash = formatHash(run, pack.runs[e.target.value], this.state, ''); } }, option('', 'nothing', !this.second), others.map((x) => option(x.index, `${distinctName(x, run)} (${x.verdict})`, this.second === x)))) : null,
       dropped ? press('dropped', 'Dropped event', 'go to the event that should have enqueued a key', () => this.goto(dropped.missed[0])) : null,
-      r.steps.filter((x) => x.race).map((x) => press(`race-${x.i}`, `Race: ${x.process} ${x.verb}`, x.race, () => this.goto(x.i))),
+      r.steps.filter((x) => x.race).map((x) => press(`race-${x.i}`, `Race: ${x.race}`, `go to ${pointName(x)}`, () => this.goto(x.i))),
       broken ? press('violation', 'Violation', 'go to the first check that failed', () => this.violation()) : null,
       this.details.mask,
       press('zoom-in', '+', 'zoom in', () => this.zoom(1.6)), press('zoom-out', '−', 'zoom out', () => this.zoom(1 / 1.6)), press('fit', 'All', 'show all', () => this.fit()));
