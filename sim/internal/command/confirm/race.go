@@ -131,19 +131,20 @@ func lacksOf(s *races.Suite, schedule races.Schedule) (all []string) {
 // As in a search, the delays stay small beside the test's time limit: a test that runs out of time would fail at the same
 // line without any race.
 func attemptsOf(saved []wire.Fault, w wire.Waits) [][]wire.Fault {
-	const assumedLimit, maxDelay, factor = 3 * time.Second, 3 * time.Second, 3
+	const factor = 3
 	var total, count time.Duration
 	for _, f := range saved {
 		total, count = total+f.Delay+f.LateReply, count+min(f.Delay, 1)+min(f.LateReply, 1)
 	}
-	limit, all := cmp.Or(w.ShortestLimit, assumedLimit), [][]wire.Fault{saved}
-	for _, extra := range []time.Duration{30 * time.Millisecond, max(300*time.Millisecond, w.LongestInterval*6/5)} {
+	outlasting, longest, allowed := races.Room(w)
+	all := [][]wire.Fault{saved}
+	for _, extra := range []time.Duration{30 * time.Millisecond, outlasting} {
 		faults := slices.Clone(saved)
 		for i := range faults {
 			for _, d := range []*time.Duration{&faults[i].Delay, &faults[i].LateReply} {
 				if *d > 0 {
-					share := (limit*13/20 - total) / count
-					*d = max(*d, min(*d*factor+extra, *d+share, limit*3/10, maxDelay).Truncate(time.Millisecond))
+					share := (allowed - total) / count
+					*d = max(*d, min(*d*factor+extra, *d+share, longest).Truncate(time.Millisecond))
 				}
 			}
 		}

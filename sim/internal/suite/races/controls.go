@@ -96,7 +96,7 @@ func (a *analysis) controlLasting(patient Schedule, passing *suite.TestRun, shor
 		return verdict{class: Undecided, evidence: []string{"no control run could make the test wait before it fails"}}
 	}
 	if a.getsFurther(a.testIn(a.runChanged(patient, func(c *suite.Case) { c.Plan.ResyncAt = (quiet + stuck.End) / 2 }))) {
-		return verdict{class: ControllerBug, evidence: append(stays, "the test passes if every key is enqueued again, so a watch or a requeue is missing")}
+		return verdict{class: ControllerBug, evidence: append(stays, "the test passes if every key is enqueued again, so nothing makes the controller look again: neither a watch nor a returned error")}
 	}
 	stays = append(stays, "enqueuing every key again does not repair it")
 	other, hasty := otherWrite(stuck, passing), overtakingWrite(stuck, passing)

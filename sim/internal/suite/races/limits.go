@@ -25,10 +25,16 @@ const (
 	assumedLimit = 3 * time.Second
 )
 
-func limitsOf(w wire.Waits) limits {
+// Room returns the delay that outlasts a test's polling, and what its time limit allows for one delay and for all together.
+func Room(w wire.Waits) (outlasting, longest, total time.Duration) {
 	limit := cmp.Or(w.ShortestLimit, assumedLimit)
-	long := max(min(max(usualDelay, w.LongestInterval*6/5), limit*3/10, maxDelay).Truncate(time.Millisecond), time.Millisecond)
-	return limits{short: min(shortDelay, long), long: long, allowance: min(limit*13/20, 5*long)}
+	return max(usualDelay, w.LongestInterval*6/5), min(limit*3/10, maxDelay), limit * 13 / 20
+}
+
+func limitsOf(w wire.Waits) limits {
+	outlasting, longest, total := Room(w)
+	long := max(min(outlasting, longest).Truncate(time.Millisecond), time.Millisecond)
+	return limits{short: min(shortDelay, long), long: long, allowance: min(total, 5*long)}
 }
 
 // restrain returns a rule that stays within the allowance. Delays that overlap count once.
