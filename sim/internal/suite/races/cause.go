@@ -18,6 +18,8 @@ func (a *analysis) race(v verdict) *Race {
 	faulted := cmp.Or(first(all, func(o *suite.Operation) bool { return suite.IsError(o.Fault) }),
 		first(all, func(o *suite.Operation) bool { return hasFault(o) && !o.ByTest() }), first(all, hasFault))
 	assertion := Side{"the test fails", f.Stack}
+	passing := a.testIn(a.run(a.plain(a.schedule)))
+	surplus := surplusCreate(a.failing, passing)
 	var blamed blame
 	switch {
 	case v.hasty != nil:
@@ -29,7 +31,11 @@ func (a *analysis) race(v verdict) *Race {
 	case suite.IsError(faulted.Fault):
 		r.Sides, blamed = append(sidesOf(all, faulted), assertion), blameFor(faulted)
 	default:
-		rival := overtaker(all, faulted, oddWrites(a.failing, a.testIn(a.run(a.plain(a.schedule)))))
+		odd := []*suite.Operation{surplus}
+		if surplus == nil {
+			odd = oddWrites(a.failing, passing)
+		}
+		rival := overtaker(all, faulted, odd)
 		r.Sides, blamed = sidesOf(all, rival, faulted), blameFor(faulted)
 		if rival != nil && (len(blamed.lines) == 0 || faulted.ByTest() && v.class == ControllerBug) {
 			blamed = blameFor(rival)
@@ -41,7 +47,12 @@ func (a *analysis) race(v verdict) *Race {
 	if len(blamed.lines) == 0 {
 		blamed.lines = []wire.Frame{f.Place}
 	}
-	r.Cause, r.ID = blamed.lines[0], a.search.Suite.identify(r, blamed)
+	if r.Cause = blamed.lines[0]; surplus != nil && v.class == ControllerBug { // a stale read and a failed write may both lead there
+		blamed = blameFor(surplus)
+		blamed.createsTooMuch = true
+		r.Evidence = append(r.Evidence, "once too often, "+sideOf(all, surplus).String())
+	}
+	r.ID = a.search.Suite.identify(r, blamed)
 	return r
 }
 

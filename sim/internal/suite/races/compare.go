@@ -162,6 +162,24 @@ func oddWrites(failing, passing *suite.TestRun) []*suite.Operation {
 	return odd
 }
 
+// surplusCreate returns the write with which a controller has made one object too many of the kind that the test has read
+// last, or nil.
+func surplusCreate(failing, passing *suite.TestRun) *suite.Operation {
+	read := last(failing.Operations, isTestRead)
+	if read == nil {
+		return nil
+	}
+	kind := read.Object.Kind
+	creates := func(o *suite.Operation) bool {
+		return !o.ByTest() && o.Object.Kind == kind && changesState(o) && o.Changes[0].Type == engine.Added && len(o.Stack) > 0
+	}
+	usual := counterpart(failing, passing)
+	if len(objectsAfter(failing.Operations)[kind]) <= len(objectsAfter(usual)[kind]) || len(filter(failing.Operations, creates)) <= len(filter(usual, creates)) {
+		return nil
+	}
+	return first(oddWrites(failing, passing), func(o *suite.Operation) bool { return creates(o) && !slices.Contains(usual, o) })
+}
+
 // edits returns the objects of a write, and the values that it has set.
 func edits(w *suite.Operation) (all []string) {
 	for _, c := range w.Changes {
@@ -262,5 +280,8 @@ func fieldDifference(own, usual []engine.Revision) string {
 			return fmt.Sprintf("%s of %s is %.80s instead of %.80s", path, odd.Ref(), cmp.Or(has[path], "absent"), cmp.Or(wants[path], "absent"))
 		}
 	}
-	return odd.Ref().String() + " is terminating in only one of the runs"
+	if len(has) == 0 {
+		return odd.Ref().String() + " is still terminating"
+	}
+	return odd.Ref().String() + " has not been deleted"
 }

@@ -55,7 +55,7 @@ func (a *analysis) control() verdict {
 	if w := rejectedWrite(a.failing); w != nil && !slices.ContainsFunc(passing.Operations, func(o *suite.Operation) bool { return o.Point == w.Point && o.Status == w.Status }) {
 		return a.blameTest(w, passing, "the API server rejects the test's own write, which the test does not repeat with a current object")
 	}
-	short := rounded(a.schedule.totalDelay() + usualDelay)
+	short := rounded(min(a.schedule.totalDelay()+usualDelay, patience/3))
 	var pause time.Duration
 	for _, longer := range []time.Duration{short, patience} {
 		patient := a.testIn(a.run(a.paused(a.schedule, longer)))

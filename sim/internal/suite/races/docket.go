@@ -85,6 +85,8 @@ const (
 	maxAnalysts = 3
 	// maxAnalyses is how many failures with one symptom are analysed, since they may have different causes.
 	maxAnalyses = 2
+	// maxFaults is the most that a finding may need, unless a user has seen its failure.
+	maxFaults = 8
 )
 
 // isBehind reports whether the rounds should wait for the analysts.
@@ -155,6 +157,10 @@ func (s *search) settle(t *loop.T, found *suspect) {
 		} else if !found.followsFailure {
 			s.Unrepeatable = withFailed(s.Unrepeatable, failedOf(found.test, ""))
 		}
+		return
+	}
+	if len(a.schedule.Faults()) > maxFaults && !a.isCutShort && !s.meetsGoal(found) {
+		s.Excused = withFailed(s.Excused, failedOf(a.failing, fmt.Sprintf("shrinking leaves more than %d faults, which is too much bad luck", maxFaults)))
 		return
 	}
 	if places := faultPlaces(a.failing); places != nil && !found.isRejected {

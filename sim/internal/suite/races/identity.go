@@ -20,6 +20,8 @@ type blame struct {
 	lines []wire.Frame
 	// helper, if set, is the function of the tests that holds the line. One wait in it usually cures all its lines.
 	helper string
+	// createsTooMuch tells a create that is repeated from the same create whose error is mishandled.
+	createsTooMuch bool
 }
 
 // blameFor blames a controller's line together with its caller, because many requests go through one wrapper.
@@ -45,7 +47,9 @@ func blameInTest(stack []wire.Frame) blame {
 // identify returns the ID of a race. It digests the text of lines and not their numbers, so it survives edits elsewhere.
 func (s *Suite) identify(r *Race, b blame) string {
 	class, what := "suite race", b.helper
-	if r.Class == ControllerBug {
+	if b.createsTooMuch {
+		class = "suite duplicate"
+	} else if r.Class == ControllerBug {
 		class = "suite bug"
 	}
 	if b.lines[0].File == "" {

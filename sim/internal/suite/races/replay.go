@@ -167,9 +167,6 @@ func similar(f engine.Fault, t *suite.TestRun) []*suite.Operation {
 		return nil
 	}
 	hasName := func(o *suite.Operation) bool { return strings.HasPrefix(f.Point, o.Point.Name()+" #") }
-	all := filter(t.Operations, func(o *suite.Operation) bool {
-		sameType := o.Point.Verb == f.Verb() || o.IsWrite() && engine.IsWrite(f.Verb())
-		return sameType && !hasFault(o) && strings.HasPrefix(f.Point, o.Point.Process+": "+f.Verb()+" "+o.Point.Kind+" ")
-	})
+	all := slices.DeleteFunc(filter(t.Operations, resembles(f)), hasFault)
 	return append(filter(all, hasName), filter(all, func(o *suite.Operation) bool { return !hasName(o) })...)
 }

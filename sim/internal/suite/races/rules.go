@@ -1,6 +1,7 @@
 package races
 
 import (
+	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -34,6 +35,14 @@ func named(p engine.Point) matcher {
 }
 
 func at(p engine.Point) matcher { return func(o *suite.Operation) bool { return o.Point == p } }
+
+// resembles matches the operations with the sender and the kind of a fault's point, and with its verb or any other write.
+func resembles(f engine.Fault) matcher {
+	return func(o *suite.Operation) bool {
+		sameType := o.Point.Verb == f.Verb() || o.IsWrite() && engine.IsWrite(f.Verb())
+		return sameType && strings.HasPrefix(f.Point, engine.Point{Process: o.Point.Process, Verb: f.Verb(), Kind: o.Point.Kind}.Name()+" ")
+	}
+}
 
 func (m matcher) gets(f engine.Fault) suite.Rule {
 	return func(o *suite.Operation) engine.Fault {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
@@ -113,7 +114,7 @@ func (a *analysis) shrink() bool {
 	}
 	a.dropChance()
 	// A failure that needs very many faults is not worth more runs than these.
-	const maxRuns = 40
+	const maxRuns = 32
 	limit := len(a.known) + maxRuns
 	for i := range a.schedule.Entries {
 		faults.Fewest(a.schedule.Entries[i].Faults, func(some fault.Schedule) bool {
@@ -150,9 +151,15 @@ func (a *analysis) narrow() bool {
 	if a.needsBadLuck(alone) || (len(others) == 0 || a.suspect.isUnprovoked) && a.keeps(alone) {
 		return true
 	}
+	if len(others) == 0 {
+		return false
+	}
 	suffices := a.needsBadLuck
 	if a.testIn(a.run(a.plain(alone))).Failure == nil {
 		suffices = a.keeps // the order of the tests may be all the bad luck
+		if a.inheritsLateEvents(alone, others[len(others)-1]) {
+			return true
+		}
 		for i := uint64(1); i <= otherSeeds; i++ {
 			if a.keeps(Schedule{Seed: alone.Seed + i, Goroutines: alone.Goroutines * (i + 1), Entries: alone.Entries}) {
 				return true
@@ -172,6 +179,20 @@ func (a *analysis) narrow() bool {
 	}
 	// Another order of the specs may have put the suspect before one that it builds on.
 	return len(alone.Faults()) == 0 && !a.suspect.followsFailure && a.keeps(alone)
+}
+
+// inheritsLateEvents runs the suspect alone with the late watches of the test before it. Events wait behind a late one, even
+// if another test has begun.
+func (a *analysis) inheritsLateEvents(alone Schedule, previous Entry) bool {
+	i := slices.IndexFunc(previous.Faults, func(f engine.Fault) bool { return f.Verb() == engine.VerbDeliver })
+	if i < 0 {
+		return false
+	}
+	f := previous.Faults[i]
+	t := a.testIn(a.runChanged(alone, func(c *suite.Case) {
+		c.Plan.Rules = map[string]suite.Rule{alone.Last().Name: late(during(resembles(f), f.Delay), f.Delay)}
+	}))
+	return a.failsAgain(t) && a.keeps(alone.withFaults(len(alone.Entries)-1, t.Faults))
 }
 
 // failsEarlier reports whether another searched test fails before the suspect does.
