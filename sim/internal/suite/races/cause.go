@@ -17,26 +17,26 @@ func (a *analysis) race(v verdict) *Race {
 	all := a.operations()
 	faulted := cmp.Or(first(all, func(o *suite.Operation) bool { return suite.IsError(o.Fault) }),
 		first(all, func(o *suite.Operation) bool { return hasFault(o) && !o.ByTest() }), first(all, hasFault))
-	assertion := Side{"the test fails", f.Stack}
+	assertion := Side{Text: "the test fails", Stack: f.Stack}
 	passing := a.testIn(a.run(a.plain(a.schedule)))
 	surplus := surplusCreate(a.failing, passing)
 	var blamed blame
 	switch {
 	case v.hasty != nil:
-		r.Sides, blamed = sidesOf(all, v.hasty, cmp.Or(v.rival, faulted)), blameInTest(v.hasty.Stack)
+		r.Sides, blamed = a.sidesOf(v.hasty, cmp.Or(v.rival, faulted)), blameInTest(v.hasty.Stack)
 	case faulted == nil:
-		r.Sides, blamed = append(sidesOf(all, leftBehind(all, a.failing)), assertion), blameInTest(f.Stack)
+		r.Sides, blamed = append(a.sidesOf(leftBehind(all, a.failing)), assertion), blameInTest(f.Stack)
 	case v.class == TestRace:
-		r.Sides, blamed = append([]Side{assertion}, sidesOf(all, faulted)...), blameInTest(f.Stack)
+		r.Sides, blamed = append([]Side{assertion}, a.sidesOf(faulted)...), blameInTest(f.Stack)
 	case suite.IsError(faulted.Fault):
-		r.Sides, blamed = append(sidesOf(all, faulted), assertion), blameFor(faulted)
+		r.Sides, blamed = append(a.sidesOf(faulted), assertion), blameFor(faulted)
 	default:
 		odd := []*suite.Operation{surplus}
 		if surplus == nil {
 			odd = oddWrites(a.failing, passing)
 		}
 		rival := overtaker(all, faulted, odd)
-		r.Sides, blamed = sidesOf(all, rival, faulted), blameFor(faulted)
+		r.Sides, blamed = a.sidesOf(rival, faulted), blameFor(faulted)
 		if rival != nil && (len(blamed.lines) == 0 || faulted.ByTest() && v.class == ControllerBug) {
 			blamed = blameFor(rival)
 		}

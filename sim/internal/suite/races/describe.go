@@ -33,8 +33,9 @@ func objectOf(o *suite.Operation) string {
 	return text
 }
 
-// sidesOf describes operations, of which some may be nil or equal, in the order in which a run has executed them.
-func sidesOf(run []*suite.Operation, racing ...*suite.Operation) (sides []Side) {
+// sidesOf describes operations, of which some may be nil or equal, in the order in which the failing run has executed them.
+func (a *analysis) sidesOf(racing ...*suite.Operation) (sides []Side) {
+	run := a.operations()
 	timeOf := func(o *suite.Operation) time.Duration {
 		if o.At == 0 || !o.ByTest() && !slices.Contains(run, o) {
 			return math.MaxInt64
@@ -44,7 +45,13 @@ func sidesOf(run []*suite.Operation, racing ...*suite.Operation) (sides []Side) 
 	racing = slices.Compact(filter(racing, func(o *suite.Operation) bool { return o != nil }))
 	slices.SortStableFunc(racing, func(a, b *suite.Operation) int { return cmp.Compare(timeOf(a), timeOf(b)) })
 	for _, o := range racing {
-		sides = append(sides, sideOf(run, o))
+		side := sideOf(run, o)
+		for _, t := range a.result.Tests { // the operation may be that of a control run, which has the same points
+			if slices.Contains(t.Operations, o) || t == a.failing && !slices.Contains(run, o) && first(t.Operations, at(o.Point)) != nil {
+				side.Test, side.Point = t.Name, o.Point.String()
+			}
+		}
+		sides = append(sides, side)
 	}
 	return sides
 }
@@ -56,19 +63,19 @@ func sideOf(run []*suite.Operation, o *suite.Operation) Side {
 	case o.IsEvent():
 		text := "the cache learns that " + objectOf(o) + " is " + strings.ToLower(o.Point.Detail)
 		if w := writerOf(run, o); w != nil {
-			return Side{text + " by " + senderOf(w), w.Stack}
+			return Side{Text: text + " by " + senderOf(w), Stack: w.Stack}
 		}
 		return Side{Text: text}
 	case o.Point.Verb == suite.VerbRead && o.Object.Name == "":
-		return Side{senderOf(o) + " lists " + objectOf(o) + " from the cache", o.Stack}
+		return Side{Text: senderOf(o) + " lists " + objectOf(o) + " from the cache", Stack: o.Stack}
 	case o.Point.Verb == suite.VerbRead:
-		return Side{senderOf(o) + " reads " + objectOf(o) + " from the cache", o.Stack}
+		return Side{Text: senderOf(o) + " reads " + objectOf(o) + " from the cache", Stack: o.Stack}
 	}
 	text := senderOf(o) + " " + cmp.Or(verbs[o.Point.Verb], o.Point.Verb+"s") + " " + objectOf(o)
 	if o.Status >= http.StatusBadRequest {
 		text += fmt.Sprintf(" (%d %s)", o.Status, http.StatusText(o.Status))
 	}
-	return Side{text, o.Stack}
+	return Side{Text: text, Stack: o.Stack}
 }
 
 // writerOf returns the write that a watch event tells of, or nil.
@@ -76,6 +83,28 @@ func writerOf(run []*suite.Operation, event *suite.Operation) *suite.Operation {
 	return last(run, func(w *suite.Operation) bool {
 		return w.At <= event.Raised && slices.ContainsFunc(w.Changes, func(c engine.Change) bool { return c.Ref == event.Object })
 	})
+}
+
+// relocate corrects the points of sides when the schedule has changed since the run before. With a shorter delay, a test
+// polls less often, for example. A point that has moved becomes the nearest one from the same lines.
+func (a *analysis) relocate(sides []Side, before *suite.Result) {
+	for i := range sides {
+		side := &sides[i]
+		then, now := before.Test(side.Test), a.result.Test(side.Test)
+		if side.Point == "" || now == nil {
+			continue
+		}
+		old := first(then.Operations, func(o *suite.Operation) bool { return o.Point.String() == side.Point })
+		twins := filter(now.Operations, func(o *suite.Operation) bool {
+			return old != nil && named(old.Point)(o) && slices.Equal(o.Stack, old.Stack)
+		})
+		if len(twins) == 0 {
+			side.Test, side.Point = "", ""
+			continue
+		}
+		distance := func(o *suite.Operation) int { return max(o.Point.N-old.Point.N, old.Point.N-o.Point.N) }
+		side.Point = slices.MinFunc(twins, func(a, b *suite.Operation) int { return distance(a) - distance(b) }).Point.String()
+	}
 }
 
 // trigger describes the smallest schedule.

@@ -216,7 +216,9 @@ func (s *search) add(a *analysis, race *Race) {
 		return
 	}
 	s.Races = append(s.Races, race)
+	judged := a.result
 	a.shortenDelays()
+	a.relocate(race.Sides, judged)
 	race.Schedule, race.Failure, race.Trigger = a.schedule, *a.failing.Failure, a.trigger()
 	if s.options.Found != nil {
 		s.options.Found(s.Suite, race)

@@ -58,6 +58,9 @@ type Side struct {
 	Text string
 	// Stack holds the lines of the suite's module, innermost first. It is empty for the request of a library.
 	Stack []wire.Frame
+	// Test and Point find the operation in the run of the race's schedule. Both are empty for the failed assertion, and for
+	// an operation that the run has not come to.
+	Test, Point string
 }
 
 // String returns the text with the innermost two lines, since the first is often in a helper.
