@@ -25,6 +25,8 @@ type Record struct {
 	// Blobs holds each distinct object revision and JSON request or response body once.
 	Blobs []json.RawMessage `json:"blobs"`
 	// Tester is the process that stands for the test in the run of a suite. It is empty for a scenario.
+	//
+	// Deprecated: Only vmreplay itself is meant to use this name.
 	Tester string `json:"tester,omitempty"`
 }
 
@@ -69,12 +71,20 @@ type Step struct {
 	Held  bool   `json:"held,omitempty"`
 
 	// Only the run of a suite has the remaining fields. Name is the step's decision point within its test.
+	//
+	// Deprecated: Only vmreplay itself is meant to use this name.
 	Name string `json:"name,omitempty"`
 	// Race describes a step that is one of the operations that race.
+	//
+	// Deprecated: Only vmreplay itself is meant to use this name.
 	Race string `json:"race,omitempty"`
 	// Remark names the test that begins, or counts the repetitions that are left out.
+	//
+	// Deprecated: Only vmreplay itself is meant to use this name.
 	Remark string `json:"remark,omitempty"`
 	// Local reports that the step does not reach the API server, like a read from a cache.
+	//
+	// Deprecated: Only vmreplay itself is meant to use this name.
 	Local bool `json:"local,omitempty"`
 }
 
