@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage/block"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/fakes"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/util/debuginfo"
 )
 
 //go:embed *.go
@@ -18,7 +19,9 @@ var ownCode embed.FS
 
 // builderDigest hashes the code that instruments a tree and calls the compiler, so that no version of vmreplay uses a binary
 // that it would build differently. A hash of vmreplay's executable would discard all binaries after any change.
-var builderDigest = sync.OnceValue(func() string { return codeDigest(ownCode, block.OwnCode, fakes.OwnCode, source.OwnCode) })
+var builderDigest = sync.OnceValue(func() string {
+	return codeDigest(ownCode, block.OwnCode, fakes.OwnCode, source.OwnCode, debuginfo.OwnCode)
+})
 
 // codeDigest hashes the embedded files of some packages, without their tests.
 func codeDigest(packages ...fs.FS) string {

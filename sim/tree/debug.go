@@ -1,7 +1,6 @@
 package tree
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"io"
@@ -10,6 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/debuginfo"
 )
 
 // Debug configures a build for a debugger. The tree's own packages are compiled without
@@ -25,24 +26,6 @@ type debugBuild struct {
 	Debug
 	patched []patchedFile // the changes of the patch set that is being built
 }
-
-// described are the dependencies that need debug information too: the runtime, in which a debugger
-// finds the goroutines, and the packages of the types that most values of error and context.Context
-// have.
-var described = []string{"runtime", "errors", "fmt", "context", "net/url", "k8s.io/apimachinery/pkg/api/errors"}
-
-// substituteScript is a -toolexec wrapper that appends the file $1 to the linker's list of packages,
-// in which the last entry for a package wins.
-const substituteScript = `extra=$1
-shift
-case $1 in */link)
-	for arg; do
-		if [ "$previous" = -importcfg ]; then cat "$extra" >>"$arg" || exit; fi
-		previous=$arg
-	done
-esac
-exec "$@"
-`
 
 // debugFlags returns the flags that turn a build into one for a debugger, or nil for a normal build.
 // flags are the build's other flags, which these must follow.
@@ -129,23 +112,16 @@ func importPathOf(dir string, modules map[string]string) (importPath string) {
 	return importPath
 }
 
-// substituteDescribed compiles the described packages with debug information, and returns the flag
-// that makes the linker use them. Debug information does not change what a package exports, so its
-// importers fit both forms. With -gcflags, the go command would compile them all again.
+// substituteDescribed compiles some dependencies with debug information, and returns the flag that makes the linker use them.
 func (b *builder) substituteDescribed(flags []string) (string, error) {
-	var entries bytes.Buffer
-	for _, pkg := range described { // one at a time, because they import each other
-		const entry = `{{if .Export}}packagefile {{.ImportPath}}={{.Export}}{{end}}`
-		out, err := b.tree.run(slices.Concat([]string{"list", "-e", "-export", "-f", entry}, flags, []string{"-gcflags=" + pkg + "=-dwarf=true", pkg})...)
-		if err != nil {
-			return "", err
-		}
-		entries.Write(out)
-	}
-	extra, err := b.cache.file("importcfg", entries.Bytes())
+	entries, err := debuginfo.Compile(b.tree.run, flags)
 	if err != nil {
 		return "", err
 	}
-	script, err := b.cache.file("link.sh", []byte(substituteScript))
+	extra, err := b.cache.file("importcfg", entries)
+	if err != nil {
+		return "", err
+	}
+	script, err := b.cache.file("link.sh", []byte(debuginfo.LinkScript))
 	return fmt.Sprintf("-toolexec=sh %s %s", quoteFlag(script), quoteFlag(extra)), err
 }
