@@ -23,7 +23,9 @@ tests:
 observed:
   at: %s
   cause: %s
-  operations: [{what: the stale list, stack: ['%[2]s']}, {what: the late event, stack: ['%s']}]
+  operations:
+    - {what: the stale list, point: 'controller: read Secret #2', stack: ['%[2]s']}
+    - {what: the late event, point: 'controller: deliver Secret ADDED #1', stack: ['%s']}
 `
 
 // onStaleList returns a function that makes a command with the file of staleList as its argument.

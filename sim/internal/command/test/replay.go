@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
@@ -46,7 +47,7 @@ func Replay(ctx context.Context, o Options, idOrFile string) (*Outcome, error) {
 	}
 	current := *f
 	if r.Outcome == races.FailsNearby {
-		current.Race = *raceNow(f, r)
+		current.Race, current.Start = *raceNow(f, r), s.Start
 	}
 	if err := runAloud(ctx, &o, s, current.Race.Schedule); err != nil {
 		return nil, err
@@ -199,6 +200,12 @@ func raceNow(f *racefile.File, r races.Replayed) *races.Race {
 	race := f.Race
 	if race.Failure, race.Schedule = *r.Failure, r.Schedule; r.Outcome == races.FailsNearby && len(r.Schedule.Faults()) > 0 {
 		race.Trigger = rootcause.DescribeFaults(r.Schedule.Faults())
+	}
+	if !slices.EqualFunc(f.Race.Schedule.Faults(), r.Schedule.Faults(), func(a, b engine.Fault) bool { return a.Point == b.Point }) {
+		race.Sides = nil
+		for _, side := range f.Race.Sides { // their points may name other operations now
+			race.Sides = append(race.Sides, races.Side{Text: side.Text, Stack: side.Stack})
+		}
 	}
 	return &race
 }

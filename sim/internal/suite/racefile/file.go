@@ -5,6 +5,7 @@ package racefile
 import (
 	"cmp"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"time"
 
@@ -42,9 +43,10 @@ func Of(s *races.Suite, r *races.Race) *File {
 	f := &File{Race: *r, Dir: s.Dir, Package: s.Package(), BuildFlags: s.BuildFlags, Start: s.Start, Fakes: s.Fakes}
 	f.causeText = f.readCause()
 	up, err := filepath.Rel(s.Dir, s.Module.Dir)
+	module := regexp.MustCompile(`(^|[=,: ])` + regexp.QuoteMeta(s.Module.Dir) + `(/|$)`)
 	for _, arg := range s.ReplayArgs() {
 		if err == nil { // a test runs in the folder of its package
-			arg = strings.ReplaceAll(arg, s.Module.Dir+"/", up+"/")
+			arg = module.ReplaceAllString(arg, "${1}"+up+"${2}")
 		}
 		f.Args = append(f.Args, arg)
 	}

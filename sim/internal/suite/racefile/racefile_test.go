@@ -38,13 +38,14 @@ func sample(t *testing.T, name string) (*races.Suite, *races.Race) {
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	dir, line := enterCheckout(t), wire.Frame{File: "till/till.go", Line: 3, Function: "open"}
 	s := &races.Suite{Dir: dir + "/till", Module: suite.Module{Dir: dir}, Env: []string{"TOKEN=secret"}, BuildFlags: []string{"-tags=a,b"},
-		Args: suite.Args{"-test.run=Till", "-crds=" + dir + "/config", "-x", "1", "-y", "1"}}
+		Args: suite.Args{"-test.run=Till", "-crds=" + dir + "/config", "-root=" + dir, "-x", "1", "-y", "1"}}
 	s.Start = time.Date(2026, 5, 1, 0, 0, 0, 0, time.UTC)
 	s.Fakes, _ = suite.ParseFakes([]string{"cluster"})
 	faults := fault.Schedule{{Point: "controller: create Pod #2", Delay: 1234567 * time.Nanosecond}, {Point: "test: get Pod #1", Effect: fault.LateReply(time.Second)}}
 	return s, &races.Race{
 		ID: id, Class: races.TestRace, Test: wire.Test{Kind: wire.Spec, Name: name}, Cause: line, Trigger: []string{"late", "late"}, Evidence: []string{"it heals"},
-		Failure: wire.Failure{Message: "Expected\n    1", Place: line, Stack: []wire.Frame{line, line}}, Sides: []races.Side{{Text: "the test gets Pod"}},
+		Failure:  wire.Failure{Message: "Expected\n    1", Place: line, Stack: []wire.Frame{line, line}},
+		Sides:    []races.Side{{Text: "gets", Test: name, Point: "test: get Pod #1"}, {Text: "got", Test: "TestTill", Point: "test: get Pod #2"}, {Text: "fails"}},
 		Schedule: races.Schedule{Seed: 1<<64 - 1, Goroutines: 7, Entries: []races.Entry{{Name: "TestTill"}, {Name: name, Faults: faults}}},
 	}
 }
@@ -65,7 +66,7 @@ func TestAFindingSurvivesItsFile(t *testing.T) {
 		for _, variant := range []string{content, "\ufeff" + strings.ReplaceAll(content, "\n", "\r\n")} {
 			write(t, "copy.yaml", variant)
 			f := find(t, "copy.yaml")
-			if !reflect.DeepEqual(&f.Race, race) || f.Text() != content || f.Dir != s.Dir || !reflect.DeepEqual(f.Fakes, s.Fakes) || strings.Join(f.Args, " ") != "-crds=../config -x 1 -y 1" {
+			if !reflect.DeepEqual(&f.Race, race) || f.Text() != content || f.Dir != s.Dir || !reflect.DeepEqual(f.Fakes, s.Fakes) || strings.Join(f.Args, " ") != "-crds=../config -root=.. -x 1 -y 1" {
 				t.Errorf("read %+v from\n%s", f, content)
 			}
 		}

@@ -34,6 +34,11 @@ func read(fsys fs.FS, name string) (*File, error) {
 		return nil, err
 	}
 	f.Race.Test.Name = f.Race.Schedule.Last().Name
+	for i, side := range f.Race.Sides {
+		if side.Point != "" && side.Test == "" {
+			f.Race.Sides[i].Test = f.Race.Test.Name
+		}
+	}
 	return f, nil
 }
 
@@ -95,7 +100,12 @@ func (r reader) observed(race *races.Race, causeText *string) syntax.Mapping {
 		r.frame("cause", func(f wire.Frame) { race.Cause = f }),
 		r.in.Text("source", "the code in that line", causeText),
 		syntax.List(r.in, "operations", "the operations that race", &race.Sides, func(s *races.Side) syntax.Mapping {
-			return syntax.Mapping{What: "the operation", Fields: syntax.Fields{r.in.Text("what", "who does what", &s.Text).Needed(), r.stack(&s.Stack)}}
+			return syntax.Mapping{What: "the operation", Fields: syntax.Fields{
+				r.in.Text("what", "who does what", &s.Text).Needed(),
+				r.in.AnyText("test", "the test that has the operation, if that is not the last one", &s.Test),
+				r.in.Text("point", "the operation's name within its test", &s.Point),
+				r.stack(&s.Stack),
+			}}
 		}),
 		r.texts("evidence", &race.Evidence),
 		r.in.Bool("unfinished", "the search ended before the analysis did", &race.IsUnfinished),

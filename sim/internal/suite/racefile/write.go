@@ -63,6 +63,8 @@ type observed struct {
 
 type operation struct {
 	What  text   `yaml:"what"`
+	Test  text   `yaml:"test,omitempty"`
+	Point text   `yaml:"point,omitempty"`
 	Stack []text `yaml:"stack,omitempty"`
 }
 
@@ -115,7 +117,10 @@ func observe(r *races.Race, moduleDir string) observed {
 		o.Message = text(strings.ToValidUTF8(string(o.Message[:maxMessage-len("…")]), "") + "…")
 	}
 	for _, s := range r.Sides {
-		o.Operations = append(o.Operations, operation{clean(s.Text), each(s.Stack, line)})
+		if s.Test == r.Test.Name { // a renamed spec then needs one edit
+			s.Test = ""
+		}
+		o.Operations = append(o.Operations, operation{clean(s.Text), text(s.Test), text(s.Point), each(s.Stack, line)})
 	}
 	return o
 }

@@ -59,7 +59,7 @@ func New(s *races.Suite, race *races.Race, r *suite.Result) (*View, error) {
 	}
 	v.unfolded, v.notes = rowsOf(r, v.Test)
 	if v.FailsAsFound() {
-		markSides(v.unfolded, race.Sides)
+		v.markSides()
 	}
 	v.Rows = fold(v.unfolded)
 	return v, nil

@@ -29,7 +29,7 @@ func polling() (*races.Race, *suite.Result) {
 	for i := range 10 {
 		failing.Operations = append(failing.Operations, get(i+1, time.Duration(4+i)))
 	}
-	race := &races.Race{ID: "0123abcd", Failure: *failing.Failure, Sides: []races.Side{{Text: "the test gets Pod", Stack: line}}}
+	race := &races.Race{ID: "0123abcd", Failure: *failing.Failure, Sides: []races.Side{{Text: "the test gets Pod", Stack: line, Test: markup, Point: "test: get Pod #10"}}}
 	race.Schedule.Entries = []races.Entry{{Name: "earlier"}, {Name: markup}}
 	return race, &suite.Result{Elapsed: 20, Tests: []*suite.TestRun{
 		{Test: wire.Test{Name: "BeforeSuite", Kind: wire.SuiteNode}, State: wire.Passed, End: 1},
@@ -57,6 +57,18 @@ func TestRowsHavePredecessorsAndFoldPolling(t *testing.T) {
 	}
 	if first, last := v.Rows[4], v.Rows[5]; first.repeats != 8 || last.Side != 1 {
 		t.Errorf("got %d repeats and side %d, want 8 and 1", first.repeats, last.Side)
+	}
+}
+
+func TestSidesAreFoundByTestAndPoint(t *testing.T) {
+	race, run := polling()
+	race.Sides = []races.Side{{Test: markup, Point: "test: get Pod #1"}, {Text: "never sent"}, {Text: "the test fails", Stack: race.Failure.Stack}}
+	v, err := New(&races.Suite{}, race, run)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if earlier, own, end := v.Rows[1].Side, v.Rows[4].Side, v.Rows[len(v.Rows)-1].Side; earlier != 0 || own != 1 || end != 3 {
+		t.Errorf("got the sides %d, %d and %d, want 0, 1 and 3", earlier, own, end)
 	}
 }
 

@@ -73,6 +73,8 @@ func (r *Row) isLocal() bool {
 	return slices.Contains([]string{suite.VerbRead, verbBegin, verbEnd, verbHeld}, r.Point.Verb)
 }
 
+func (r *Row) isFailure() bool { return r.Point.Verb == verbEnd && r.Test.Failure != nil }
+
 // A stepKey finds the operation of a step. Two clusters use the same points, but hardly ever at the same time.
 type stepKey struct {
 	point engine.Point
