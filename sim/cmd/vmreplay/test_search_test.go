@@ -77,3 +77,8 @@ func TestSuiteFindingsAreReportedAndKept(t *testing.T) {
 	write(file, saved+"acepted: x\n")
 	run(pkg, focus).expect(2, `^`+file+`:\d+:1: .*acepted`)
 }
+
+func TestSearchFailsIfAWrappedBuildDoes(t *testing.T) {
+	vmreplayTest(t, suiteFixture, "--budget=1", "--", "sh", "-c", "go test ./testdata/races -ginkgo.focus=region && go test ./missing").
+		with("FIXED=all").expect(exitBadInput, `the tests do not build`)
+}

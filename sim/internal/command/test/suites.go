@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/mod/modfile"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
@@ -74,14 +75,18 @@ func (p *process) build(ctx context.Context, o *Options) ([]*races.Suite, error)
 		return nil, err
 	}
 	all, err := p.session.keptSuites()
-	switch {
+	commands, unread := load[invocation](p.session, invocations)
+	isBroken := slices.ContainsFunc(commands, func(i invocation) bool { return i.Broken })
+	switch err := cmp.Or(ctx.Err(), err, unread); {
 	case err != nil:
 		return nil, err
-	case code != 0 && (o.Command == nil || len(all) == 0): // the ginkgo command misses the reports of the suites
+	case isBroken || code != 0 && (o.Command == nil || len(all) == 0): // the ginkgo command misses the reports of the suites
 		_, _ = output.WriteTo(o.Stderr) // the error below is the one that matters
 		return nil, errors.New("the tests do not build, or go test rejects an argument: see above")
 	case len(all) == 0:
 		return nil, errors.New("expected a package whose tests use envtest, found none: name one, with the -tags that it needs")
+	case code != 0:
+		say(o.Stderr, fmt.Sprintf("the command has ended with exit code %d after %s, so any later suite is left out", code, finding.Plural(len(all), "suite")))
 	}
 	return all, nil
 }
