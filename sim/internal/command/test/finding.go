@@ -25,7 +25,7 @@ func Finding(s *races.Suite, r *races.Race) *findings.Finding {
 	message := racefile.Portable(r.Failure.Message, s.Module.Dir)
 	stated := &findings.Statement{
 		ID: r.ID, Cause: rootcause.Cause{Check: r.Class.Text()},
-		Account: finding.Account{Title: titleOf(r), Effect: []string{failureOf(r.Test, &r.Failure), gist(racefile.Brief(message), maxMessage)}, Conduct: conductOf(r)},
+		Account: finding.Account{Title: titleOf(r), Effect: []string{failureOf(r.Test, &r.Failure), Gist(racefile.Brief(message), maxMessage)}, Conduct: conductOf(r)},
 	}
 	if c := r.Cause; c.File != "" {
 		stated.Code = rootcause.Code{{What: "the cause", At: positions(c)}}
@@ -73,6 +73,25 @@ func newReport(s *races.Suite) *findings.Report {
 	return r
 }
 
+// Report returns the search for one test of a suite, which command repeats. It has no notes.
+func Report(found *races.Report, name, command string) *findings.Report {
+	r := newReport(found.Suite)
+	r.Variant = name
+	countSearch(r, found, command)
+	for _, race := range found.Races {
+		f := Finding(found.Suite, race)
+		f.Account.Search = command
+		r.Findings = append(r.Findings, *f)
+	}
+	return r
+}
+
+func countSearch(r *findings.Report, found *races.Report, command string) {
+	s := r.Suite
+	r.Schedules.Random, s.Command = found.Rounds, command
+	s.Tests, s.Stuck, s.Trials, s.Tried = len(found.Searched), found.Stuck, found.Trials, found.Tried
+}
+
 // allTests is the variant of a suite that runs without a filter.
 const allTests = "all"
 
@@ -88,12 +107,12 @@ func replayCommand(idOrFile string) string { return "vmreplay test --replay " + 
 // maxTitle is how many characters of a test's name fit into the head of a finding.
 const maxTitle = 110
 
-func titleOf(r *races.Race) string { return `"` + gist(r.Test.Name, maxTitle) + `" fails` }
+func titleOf(r *races.Race) string { return `"` + Gist(r.Test.Name, maxTitle) + `" fails` }
 
 // failureOf says where a test fails. It repeats the name if the title has only a part of it.
 func failureOf(t wire.Test, f *wire.Failure) string {
 	subject := "the " + string(cmp.Or(t.Kind, wire.GoTest))
-	if gist(t.Name, maxTitle) != t.Name {
+	if Gist(t.Name, maxTitle) != t.Name {
 		subject += ` "` + t.Name + `"`
 	}
 	return subject + " fails" + at(f.Place)
@@ -130,9 +149,9 @@ func positions(stack ...wire.Frame) (all []string) {
 	return all
 }
 
-// gist puts a text on one line of about limit characters. It cuts the middle, because Gomega prints what it has expected
+// Gist puts a text on one line of about limit characters. It cuts the middle, because Gomega prints what it has expected
 // after the value that it has found, and the specs of a container differ at their ends.
-func gist(text string, limit int) string {
+func Gist(text string, limit int) string {
 	letters := []rune(strings.Join(strings.Fields(text), " "))
 	if len(letters) <= limit {
 		return string(letters)

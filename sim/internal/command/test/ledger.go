@@ -71,7 +71,7 @@ func (l *ledger) note(kind string, exitCode int, format string, args ...any) {
 func (l *ledger) noteFailure(kind string, exitCode int, f races.Failed, remark string) {
 	message := racefile.Portable(f.Failure.Message, l.built.Module.Dir)
 	if !l.options.Layout.Verbose {
-		message = gist(racefile.Brief(message), maxNoteMessage)
+		message = Gist(racefile.Brief(message), maxNoteMessage)
 	}
 	n := findings.Note{Kind: kind, ExitCode: exitCode, Text: fmt.Sprintf(`"%s" fails%s%s: %s`, f.Test.Name, at(f.Failure.Place), remark, message)}
 	if f.Failure.Place.File != "" {
@@ -91,10 +91,10 @@ func (l *ledger) noteNotRun(all invocation) {
 
 // addSearch enters the result of the suite's search.
 func (l *ledger) addSearch(found *races.Report, limits Limits, interrupted bool) {
-	r, s := l.report, l.report.Suite
+	r := l.report
 	r.Budget, r.Shards, r.Of = cmp.Or(limits.Budget, found.Rounds, 1), []int{max(limits.Shard, 1)}, max(limits.Shards, 1)
-	r.Schedules.Random, r.Interrupted = found.Rounds, interrupted || found.Trials > 0 && found.Rounds < limits.rounds()
-	s.Command, s.Tests, s.Stuck, s.Trials, s.Tried = l.options.searchCommand(r.Budget), len(found.Searched), found.Stuck, found.Trials, found.Tried
+	r.Interrupted = interrupted || found.Trials > 0 && found.Rounds < limits.rounds()
+	countSearch(r, found, l.options.searchCommand(r.Budget))
 	for _, race := range found.Races {
 		l.addRace(race)
 	}

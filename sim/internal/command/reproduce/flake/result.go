@@ -118,7 +118,8 @@ func (s *search) conclude(found *races.Report, took time.Duration, interrupted b
 	for _, f := range failures {
 		result.Details = append(result.Details, s.describe(f))
 	}
-	r.Reports = []*findings.Report{s.report(found, interrupted)}
+	r.Reports = []*findings.Report{test.Report(found, s.name, s.options.Command)}
+	r.Reports[0].Budget, r.Reports[0].Interrupted = s.options.Search.Budget, interrupted
 	r.Summary = findings.Summarize(r.Reports)
 	r.Summary.Nothing, r.Summary.Sections, r.Summary.Next = result.Text, []finding.Section{result}, []string{next}
 	if found.Rounds > 0 && r.Outcome.Finding == "" {
@@ -127,20 +128,6 @@ func (s *search) conclude(found *races.Report, took time.Duration, interrupted b
 			text += fmt.Sprintf("; %d got stuck", found.Stuck)
 		}
 		r.Summary.Sections = append(r.Summary.Sections, finding.Section{Label: "tried", Text: text, Role: finding.Outcome})
-	}
-	return r
-}
-
-// report returns the search as the formats and the report files have it.
-func (s *search) report(found *races.Report, interrupted bool) *findings.Report {
-	r := explore.SingleRun(s.suite.Package(), workdir.Relative(s.suite.Dir), s.name, s.suite.Seed)
-	r.Module, r.Bound, r.Budget, r.Interrupted = workdir.Relative(s.suite.Module.Dir), "0s", s.options.Search.Budget, interrupted
-	r.Suite = &findings.Suite{Command: s.options.Command, Tests: len(found.Searched), Stuck: found.Stuck, Trials: found.Trials, Tried: found.Tried}
-	r.Schedules, r.Findings = findings.Counts{Random: found.Rounds}, []findings.Finding{}
-	for _, race := range found.Races {
-		f := test.Finding(s.suite, race)
-		f.Account.Search = s.options.Command
-		r.Findings = append(r.Findings, *f)
 	}
 	return r
 }
@@ -221,14 +208,10 @@ func (s *search) keep(ctx context.Context, r *Result, found *races.Report) {
 	}
 }
 
-// gist returns the start of a message, on one line.
+// gist returns a message on one short line.
 func gist(message string) string {
 	const limit = 200
-	letters := []rune(strings.Join(strings.Fields(message), " "))
-	if len(letters) > limit {
-		return string(letters[:limit]) + "…"
-	}
-	return string(letters)
+	return test.Gist(racefile.Brief(message), limit)
 }
 
 // few shortens a list for the screen.
