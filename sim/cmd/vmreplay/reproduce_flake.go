@@ -43,12 +43,15 @@ func operatorFlag(c *cobra.Command) (name string) {
 
 // chooseFlake returns the failed test that the input is about, or nil if it is about an operator. It may set o.Report.
 func (a *app) chooseFlake(c *cobra.Command, o *reproduceOptions, in *bugreport.Input) (*flake.Choice, error) {
+	if o.operator {
+		return nil, nil
+	}
 	var log testlog.Log
 	if err := in.Preview(log.Add); err != nil || !log.HasTests {
 		return nil, err
 	}
 	if name := operatorFlag(c); name != "" {
-		if name != "operator" && len(log.Failures) > 0 {
+		if len(log.Failures) > 0 {
 			fmt.Fprint(a.err, finding.Section{Label: "note", Text: "--" + name + " applies to an operator, so the log's failed tests are not searched"})
 		}
 		return nil, nil
@@ -60,11 +63,15 @@ func (a *app) chooseFlake(c *cobra.Command, o *reproduceOptions, in *bugreport.I
 	if err == nil {
 		return choice, nil
 	}
-	// An issue may quote tests that pass, and the log of an end-to-end test may include the operator's.
-	if errors.Is(err, flake.ErrNoSuite) || errors.Is(err, flake.ErrNoFailure) && log.HasOtherText {
-		r, unread := in.Report()
-		if unread == nil && (len(r.Manifests)+len(r.Dump) > 0 || slices.ContainsFunc(r.Lines, func(l bugreport.Line) bool { return l.Level != "" })) {
-			fmt.Fprint(a.err, finding.Section{Label: "note", Text: "no envtest suite fails in this report, so the search is for its log lines"})
+	// An issue may quote any test, and the log of an end-to-end test may include the operator's.
+	if (log.HasOtherText || errors.Is(err, flake.ErrNoSuite)) && !slices.ContainsFunc(onlyForTests, c.Flags().Changed) {
+		isLogged := func(l bugreport.Line) bool { return !l.Bare || len(log.Failures) == 0 } // a failure's message is bare too
+		if r, unread := in.Report(); unread == nil && (len(r.Manifests)+len(r.Dump) > 0 || slices.ContainsFunc(r.Lines, isLogged)) {
+			note := finding.Section{Label: "note", Text: "no test of this report can be searched, so the search is for its log lines"}
+			if len(log.Failures) > 0 {
+				note.Details = strings.Split(report.Printable(err.Error()), "\n")
+			}
+			fmt.Fprint(a.err, note)
 			o.Report = r
 			return nil, nil
 		}

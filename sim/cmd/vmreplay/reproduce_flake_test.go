@@ -61,3 +61,20 @@ func TestReproduceAnswersBadLogsWithoutTheGoCommand(t *testing.T) {
 		reproduceLog(t, log).with("PATH=").expect(2, want)
 	}
 }
+
+// The bad format ends the command before it builds the operator.
+func TestReproduceTakesAnIssueWithTestOutputForAnOperator(t *testing.T) {
+	const logged, passed, forLines = "E0102 15:04:05.000000 1 db.go:42] failed\n", "ok  \texample.com/a\t0.1s\n", `(?s)the search is for its log lines.*csv`
+	gone := specLog(t, "can move to a new team", "// fails: conflict", 0, "no")
+	for block, want := range map[string]string{
+		logged + passed: forLines,
+		logged + gone:   `(?s)its log lines.*nearest names.*csv`,
+		"2026/01/02 15:04:05 cannot sync\n--- FAIL: TestOfTheReporter (0.00s)\n": forLines,
+		"cannot find the volume of the pod\n\n" + passed:                         forLines,
+		gone: `add --operator`,
+	} {
+		r := reproduceLog(t, "It fails:\n```\n"+block+"```\n")
+		r.Args = []string{r.Args[0], "reproduce", "-", "--format=csv"}
+		r.expect(exitBadInput, want)
+	}
+}

@@ -92,7 +92,7 @@ func (l *Log) Add(name string, text io.Reader) (err error) {
 	} else {
 		err = l.addText(name, buffered)
 	}
-	l.HasTests, l.HasOtherText = l.HasTests || hadTests, l.HasOtherText || !l.HasTests
+	l.HasTests, l.HasOtherText = l.HasTests || hadTests, l.HasOtherText || !l.HasTests || strings.HasSuffix(name, ".md")
 	l.Failures = withoutParents(withoutNameless(l.Failures))
 	return err
 }

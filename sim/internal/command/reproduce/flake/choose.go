@@ -18,11 +18,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 )
 
-// After these errors of Choose, the log may still be that of an operator.
-var (
-	ErrNoFailure = errors.New("expected a failed test in the log")
-	ErrNoSuite   = errors.New("expected a test that uses envtest")
-)
+// ErrNoSuite means that the failed tests are ordinary or end-to-end tests, whose log may include that of an operator.
+var ErrNoSuite = errors.New("expected a test that uses envtest")
+
+var errNoFailure = errors.New("expected a failed test in the log")
 
 // A Choice is the failure to search for.
 type Choice struct {
@@ -70,11 +69,11 @@ func Choose(ctx context.Context, log *testlog.Log, o *Options) (*Choice, error) 
 func noFailure(log *testlog.Log) error {
 	switch {
 	case log.Unbuilt != "":
-		return fmt.Errorf("%w, found that %s does not compile: fix the build, or pass the log of another run", ErrNoFailure, log.Unbuilt)
+		return fmt.Errorf("%w, found that %s does not compile: fix the build, or pass the log of another run", errNoFailure, log.Unbuilt)
 	case log.FailedPackage != "":
-		return fmt.Errorf("%w, found only that package %s fails: pass the whole log, or that of go test -v", ErrNoFailure, log.FailedPackage)
+		return fmt.Errorf("%w, found only that package %s fails: pass the whole log, or that of go test -v", errNoFailure, log.FailedPackage)
 	}
-	return fmt.Errorf("%w, found none: pass the log of the attempt that failed", ErrNoFailure)
+	return fmt.Errorf("%w, found none: pass the log of the attempt that failed", errNoFailure)
 }
 
 func names(failures []*testlog.Failure) []string {
