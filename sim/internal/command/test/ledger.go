@@ -103,7 +103,7 @@ func (l *ledger) addSearch(found *races.Report, limits Limits, interrupted bool)
 		l.note(noteNoVerdict, exitNoVerdict, "%s", found.NoVerdict)
 	case found.Rounds == 0 && found.Trials > 0:
 		l.note(noteNoVerdict, exitNoVerdict, "no round with faults has finished: select fewer tests, or allow more time")
-	case found.Rounds > 0 && found.Stuck == found.Rounds:
+	case found.Rounds > 0 && found.Stuck >= found.Rounds:
 		l.note(noteNoVerdict, exitNoVerdict, "every round with faults got stuck: select fewer tests")
 	}
 	exitCodeOf := map[bool]int{true: exitPassed, false: exitNoVerdict}
