@@ -24,12 +24,12 @@ type blame struct {
 	createsTooMuch bool
 }
 
-// blameFor blames a controller's line together with its caller, because many requests go through one wrapper.
+// blameFor blames a controller's line together with its caller.
 func blameFor(o *suite.Operation) blame {
 	if o.ByTest() {
 		return blameInTest(o.Stack)
 	}
-	return blame{lines: o.Stack[:min(len(o.Stack), 2)]}
+	return blame{lines: lineAndCaller(o.Stack)}
 }
 
 func blameInTest(stack []wire.Frame) blame {

@@ -3,6 +3,7 @@ package races
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
@@ -63,13 +64,30 @@ type Side struct {
 	Test, Point string
 }
 
-// String returns the text with the innermost two lines, since the first is often in a helper.
+// String returns the text with the line and its caller.
 func (s Side) String() string {
-	text := s.Text
-	for i, joint := range []string{" at ", ", called at "}[:min(len(s.Stack), 2)] {
-		text += joint + s.Stack[i].String()
+	text, joint := s.Text, " at "
+	for _, f := range lineAndCaller(s.Stack) {
+		text, joint = text+joint+f.String(), ", called at "
 	}
 	return text
+}
+
+// lineAndCaller returns the frames of a stack that tell most: the innermost, and its first caller in another file or else in
+// another function, because many requests go through one wrapper. A test's interceptor in a controller's client is left out.
+func lineAndCaller(stack []wire.Frame) []wire.Frame {
+	inTest := func(f wire.Frame) bool { return strings.HasSuffix(f.File, "_test.go") }
+	for len(stack) > 1 && inTest(stack[0]) && !inTest(stack[len(stack)-1]) {
+		stack = stack[1:]
+	}
+	i := slices.IndexFunc(stack, func(f wire.Frame) bool { return f.File != stack[0].File })
+	if i < 0 {
+		i = slices.IndexFunc(stack, func(f wire.Frame) bool { return topFunction(f) != topFunction(stack[0]) })
+	}
+	if i < 0 {
+		return stack[:min(len(stack), 1)]
+	}
+	return []wire.Frame{stack[0], stack[i]}
 }
 
 // Compare puts bugs of the controller first, and then the races that need the least bad luck.
