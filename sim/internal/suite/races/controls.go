@@ -17,9 +17,14 @@ type verdict struct {
 	evidence []string
 	// hasty is the test's operation that races, if the runs have singled one out. rival is the write that it races with.
 	hasty, rival *suite.Operation
+	// endsRight reports that the cluster ends as in a passing run, if need be with the garbage collector.
+	endsRight bool
 	// excuse, if set, says why the failure is no finding.
 	excuse string
 }
+
+// clearsController reports that the runs have shown the controller to be right, which is more than not having shown it to be wrong.
+func (v verdict) clearsController() bool { return v.class == TestRace || v.endsRight }
 
 // patience is how long a test waits in a control run before a state counts as staying wrong.
 const patience = 30 * time.Second
@@ -32,7 +37,7 @@ func (a *analysis) judge() verdict {
 	if v.class == ControllerBug && a.passesWithGarbageCollector() {
 		const lack = "it passes with the garbage collector that a real cluster has and envtest lacks"
 		if a.schedule.hasErrors() {
-			return verdict{excuse: lack}
+			return verdict{excuse: lack, endsRight: true}
 		}
 		return verdict{class: Undecided, evidence: []string{lack}}
 	}
@@ -104,6 +109,8 @@ func (a *analysis) controlLasting(patient Schedule, passing *suite.TestRun, shor
 	switch {
 	case slowsOnlyTest && other != nil:
 		return a.blameTest(other, passing, "the test writes something else if the controller is ahead of it")
+	case slowsOnlyTest && wrong == "":
+		return a.blameTest(first(stuck.Operations, hasFault), passing, "the cluster ends as in a passing run, and only the test is late: it relies on being faster than the controller")
 	case slowsOnlyTest:
 		return verdict{class: Undecided, evidence: append(stays, "only the test is late, so it may rely on being faster than the controller")}
 	case wrong != "" && other == nil && hasty == nil:
@@ -124,7 +131,7 @@ func (a *analysis) controlLasting(patient Schedule, passing *suite.TestRun, shor
 	case passes:
 		return verdict{class: Undecided, hasty: hasty, rival: rivalOf(hasty, stuck, passing), evidence: append(stays, curedByWaiting+", but a user need not wait")}
 	case wrong == "":
-		return verdict{class: Undecided, evidence: []string{"the cluster ends as in a passing run, so the test objects to something else, such as a count of calls, an Event or a metric"}}
+		return verdict{class: Undecided, endsRight: true, evidence: []string{"the cluster ends as in a passing run, so the test objects to something else, such as a count of calls, an Event or a metric"}}
 	case a.failsAgain(inStep) && a.getsFurther(a.inStep(a.plain(a.schedule), short)):
 		return verdict{class: ControllerBug, evidence: append(stays, "the test fails too if it waits for the controllers after each of its writes")}
 	}

@@ -40,13 +40,11 @@ func newSuspect(of round, r *suite.Result, test *suite.TestRun, followsFailure b
 	}
 	s.schedule.Entries = append(s.schedule.Entries, Entry{test.Name, test.Faults})
 	s.group = groupOf(test.Name, r.Order)
-	s.line = fmt.Sprint(test.Failure.Place, slices.ContainsFunc(test.Faults, suite.IsError))
+	s.line = fmt.Sprint(siteOf(test.Test, test.Failure), slices.ContainsFunc(test.Faults, suite.IsError))
 	s.symptom = fmt.Sprint(s.line, test.Failure.Stack)
 	if w := rejectedWrite(test); w != nil && len(w.Stack) > 0 { // the cause is plain, whoever calls the line
 		s.line, s.isRejected = w.Stack[0].String(), true
 		s.symptom = "rejected " + s.line
-	} else if len(test.Failure.Stack) == 0 {
-		s.symptom += test.Name
 	}
 	for _, o := range filter(test.Operations, func(o *suite.Operation) bool { return suite.IsError(o.Fault) && !s.isRejected }) {
 		s.symptom += lineOf(o) // an error that is excused says nothing about that of another line
@@ -73,11 +71,11 @@ type docket struct {
 	// analysed counts the analyses by suspect.line and by suspect.symptom.
 	analysed map[string]int
 	// explained holds the first race that makes each line fail.
-	explained map[wire.Frame]*Race
+	explained map[string]*Race
 	// triggers holds the faultPlaces of each shrunk failure.
 	triggers [][]string
-	// isAtGoal reports that the reported failure is being analysed.
-	isAtGoal bool
+	// atGoal counts the analyses of the reported failure that are in progress.
+	atGoal int
 }
 
 const (
@@ -91,7 +89,7 @@ const (
 
 // isBehind reports whether the rounds should wait for the analysts.
 func (d *docket) isBehind() bool {
-	return d.isAtGoal || slices.ContainsFunc(d.waiting, func(s *suspect) bool { return d.familiarity(s) == 0 })
+	return d.atGoal > 0 || slices.ContainsFunc(d.waiting, func(s *suspect) bool { return d.familiarity(s) == 0 })
 }
 
 // familiarity is 0 for a suspect that probably has a new cause: it fails at a new line, and has no known trigger.
@@ -114,9 +112,9 @@ func (s *search) file(t *loop.T, found *suspect) {
 	t.Spawn(loop.Order{Class: loop.Analysis}, func(t *loop.T) {
 		defer func() { s.analysts-- }()
 		for len(s.waiting) > 0 && !stop.Hurried(t.Context()) {
-			if next := s.takeSuspect(); s.analysed[next.symptom] < maxAnalyses {
+			if next := s.takeSuspect(); s.analysed[next.symptom] < maxAnalyses || s.meetsGoal(next) {
 				s.settle(t, next)
-			} else if known := s.explained[next.test.Failure.Place]; known != nil {
+			} else if known := s.explained[siteOf(next.test.Test, next.test.Failure)]; known != nil {
 				known.Runs++
 			}
 		}
@@ -145,21 +143,25 @@ func (s *search) settle(t *loop.T, found *suspect) {
 	s.analysed[found.line]++
 	s.analysed[found.symptom]++
 	if s.meetsGoal(found) {
-		s.isAtGoal = true
-		defer func() { s.isAtGoal = false }()
+		s.atGoal++
+		defer func() { s.atGoal-- }()
 		t.Reorder(loop.Order{Class: loop.Analysis, Priority: -1})
 	}
 	a := newAnalysis(t, s, found)
 	if !a.shrink() {
 		s.analysed[found.symptom]--
-		if a.isCutShort {
+		switch {
+		case a.isCutShort:
 			s.interrupted = append(s.interrupted, found)
-		} else if !found.followsFailure {
+		case found.followsFailure:
+			s.Excused = withFailed(s.Excused, failedOf(found.test, "it has followed the failure of another test, and does not repeat without that"))
+		default:
 			s.Unrepeatable = withFailed(s.Unrepeatable, failedOf(found.test, ""))
 		}
 		return
 	}
 	if len(a.schedule.Faults()) > maxFaults && !a.isCutShort && !s.meetsGoal(found) {
+		s.analysed[found.symptom]-- // another schedule may need fewer
 		s.Excused = withFailed(s.Excused, failedOf(a.failing, fmt.Sprintf("shrinking leaves more than %d faults, which is too much bad luck", maxFaults)))
 		return
 	}
@@ -208,7 +210,8 @@ func (s *search) add(a *analysis, race *Race) {
 	if i >= 0 {
 		known = s.Races[i]
 	}
-	s.explained[race.Failure.Place] = cmp.Or(s.explained[race.Failure.Place], known)
+	site := siteOf(race.Test, &race.Failure)
+	s.explained[site] = cmp.Or(s.explained[site], known)
 	if known != race {
 		if known.Runs++; race.Test.Name != known.Test.Name && !slices.Contains(known.Also, race.Test.Name) {
 			known.Also = append(known.Also, race.Test.Name)

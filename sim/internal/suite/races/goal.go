@@ -53,7 +53,12 @@ func (g *Goal) company(order [][]string, seed uint64) func(number int) []string 
 		if number%companyInterval != 0 {
 			return nil
 		}
-		end := len(others) - (number/companyInterval-1)*maxCompany
+		// What a spec leaves behind may be gone after the next one, so every other turn moves back by only one group.
+		turn := number/companyInterval - 1
+		end := len(others) - turn/2*maxCompany
+		if turn%2 == 1 {
+			end = len(others) - 1 - turn/2
+		}
 		if end <= 0 {
 			end = rand.New(rand.NewPCG(seed, uint64(number))).IntN(len(others) + 1)
 		}

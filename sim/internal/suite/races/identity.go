@@ -5,6 +5,7 @@ import (
 	"go/scanner"
 	"go/token"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -59,7 +60,11 @@ func (s *Suite) identify(r *Race, b blame) string {
 			what += s.textOf(f) + "\n"
 		}
 	}
-	return ids.OfMistake(class, b.lines[0].File, what)
+	file := b.lines[0].File
+	if filepath.IsAbs(file) { // the folder of a library differs between machines
+		file = filepath.Base(file)
+	}
+	return ids.OfMistake(class, file, what)
 }
 
 // topFunction returns the declared function that contains a line.

@@ -140,10 +140,18 @@ func failedOf(t *suite.TestRun, reason string) Failed {
 	return Failed{t.Test, *t.Failure, slices.ContainsFunc(t.Faults, suite.IsError), reason}
 }
 
+// siteOf returns the line of a failure. A crash has none, so its test stands in.
+func siteOf(t wire.Test, f *wire.Failure) string {
+	if f.Place.File == "" {
+		return t.Name
+	}
+	return f.Place.String()
+}
+
 // withFailed adds a failure to a list that has one entry for each line and reason.
 func withFailed(all []Failed, f Failed) []Failed {
 	if slices.ContainsFunc(all, func(known Failed) bool {
-		return known.Failure.Place == f.Failure.Place && known.Reason == f.Reason && known.NeedsError == f.NeedsError
+		return siteOf(known.Test, &known.Failure) == siteOf(f.Test, &f.Failure) && known.Reason == f.Reason && known.NeedsError == f.NeedsError
 	}) {
 		return all
 	}

@@ -45,7 +45,7 @@ const (
 )
 
 // Replay runs a saved schedule. If that passes, it runs similar ones, because any change to the code shifts times and
-// numbers. It uses the ID, the class and the schedule of the race, and the options Run and Jobs.
+// numbers. It uses the options Run and Jobs.
 func Replay(ctx context.Context, s *Suite, saved *Race, o Options) (r Replayed, err error) {
 	err = (&loop.Loop{Jobs: o.Jobs}).Do(ctx, func(t *loop.T) { r = newSearch(s, o).replay(t, saved) })
 	return r, err
@@ -70,12 +70,12 @@ func (s *search) replay(t *loop.T, race *Race) (r Replayed) {
 		switch {
 		case len(saved.Faults()) > 0 && a.testIn(a.run(saved.withoutFaults())).Failure != nil:
 			return Replayed{Outcome: FailsAnyway, Failure: test.Failure, Schedule: saved}
-		case !saved.hasErrors() || a.judge().excuse == "" || a.isCutShort:
+		case !saved.hasErrors() || !a.judge().clearsController() || a.isCutShort:
 			return Replayed{Outcome: Fails, Failure: test.Failure, Schedule: saved}
 		}
 		r.Other = test.Failure
 	}
-	r.Unapplied = unapplied(saved, result)
+	r.Unapplied = saved.Unapplied(result)
 	near := nearby(saved, result, len(r.Unapplied) > 0)
 	var cases []loop.Case
 	for _, n := range near {
@@ -96,7 +96,8 @@ func (s *search) replay(t *loop.T, race *Race) (r Replayed) {
 		case a.isCutShort:
 			return r
 		case v.excuse != "":
-		case a.race(v).ID == race.ID || len(r.Unapplied) > 0 && v.class == race.Class:
+		case a.race(v).ID == race.ID || v.class == race.Class && (len(r.Unapplied) > 0 || test.Failure.Place.File == race.Failure.Place.File):
+			// A fix that does not work may still have changed the lines that the ID digests.
 			r.Outcome, r.Failure, r.Schedule = FailsNearby, test.Failure, near[i]
 			return r
 		default:
@@ -114,8 +115,9 @@ func (s *search) analysisOf(t *loop.T, schedule Schedule, r *suite.Result) *anal
 	return a
 }
 
-func unapplied(saved Schedule, r *suite.Result) (points []string) {
-	for _, e := range saved.Entries {
+// Unapplied returns the points of the faults that a run of the schedule has not come to.
+func (s Schedule) Unapplied(r *suite.Result) (points []string) {
+	for _, e := range s.Entries {
 		for _, f := range e.Faults {
 			if t := r.Test(e.Name); t == nil || !slices.Contains(t.Faults, f) {
 				points = append(points, f.Point)

@@ -62,7 +62,7 @@ type search struct {
 func newSearch(s *Suite, o Options) *search {
 	return &search{
 		Report: Report{Suite: s}, options: o, stint: math.MaxInt, rounds: rounds{seed: s.Seed, uses: map[string]int{}},
-		docket: docket{analysed: map[string]int{}, explained: map[wire.Frame]*Race{}},
+		docket: docket{analysed: map[string]int{}, explained: map[string]*Race{}},
 	}
 }
 
@@ -136,8 +136,8 @@ func (s *search) prepare(t *loop.T) bool {
 			s.rounds.subjects, s.Trials = append(s.rounds.subjects, one), s.Trials+len(one.untried)
 		}
 	}
-	if r.Ending != suite.Finished || r.ExitCode != 0 && len(s.Broken) == 0 && len(s.rounds.subjects) == 0 {
-		s.NoVerdict = fmt.Sprintf("the run without faults ended early, with exit code %d: run vmreplay test without a search to see why", r.ExitCode)
+	if r.Ending != suite.Finished || r.ExitCode != 0 && len(s.Broken) == 0 {
+		s.NoVerdict = fmt.Sprintf("the run without faults has failed outside its tests or ended early, with exit code %d: run vmreplay test without a search to see why", r.ExitCode)
 		return false
 	}
 	if g := s.options.Goal; g != nil {
@@ -174,11 +174,15 @@ func (s *search) isSubject(name string) bool {
 // examine counts the trials of a round, and passes its failures on to the analysts.
 func (s *search) examine(t *loop.T, of round, r *suite.Result) {
 	if s.Advice = withAdvice(s.Advice, r, s.Suite.Module); !r.HasVerdict() {
-		s.Stuck++
+		s.noteStuck(of, r)
 	}
 	followsFailure, dealt := of.isRest, len(of.covers)
 	for _, test := range r.Tests {
 		if !s.isSubject(test.Name) {
+			isSetUp := test.Kind == wire.SuiteNode || test.HasSpecs
+			if isSetUp && test.Failure != nil && !slices.ContainsFunc(s.Broken, func(f Failed) bool { return f.Test == test.Test }) {
+				s.Excused = withFailed(s.Excused, failedOf(test, "the set-up and the clean-up of a suite are not searched"))
+			}
 			continue
 		}
 		if !slices.Contains(s.Searched, test.Name) {
@@ -201,14 +205,24 @@ func (s *search) examine(t *loop.T, of round, r *suite.Result) {
 	}
 }
 
+// noteStuck says during which test a round has ended without a verdict.
+func (s *search) noteStuck(of round, r *suite.Result) {
+	if !of.isRest {
+		s.Stuck++
+	}
+	for _, test := range r.Unfinished {
+		s.Excused = withFailed(s.Excused, Failed{Test: test, Failure: wire.Failure{Message: r.Detail}, Reason: "the simulation got stuck, so the test has no verdict"})
+	}
+}
+
 // conclude completes the report when all tasks have ended.
 func (s *search) conclude() *Report {
 	for _, left := range slices.Concat(s.interrupted, s.waiting) {
-		if s.explained[left.test.Failure.Place] == nil {
+		if s.explained[siteOf(left.test.Test, left.test.Failure)] == nil {
 			s.Unsettled = withFailed(s.Unsettled, failedOf(left.test, ""))
 		}
 	}
-	isExplained := func(f Failed) bool { return s.explained[f.Failure.Place] != nil }
+	isExplained := func(f Failed) bool { return s.explained[siteOf(f.Test, &f.Failure)] != nil }
 	s.Excused, s.Unrepeatable = slices.DeleteFunc(s.Excused, isExplained), slices.DeleteFunc(s.Unrepeatable, isExplained)
 	slices.SortFunc(s.Races, Compare)
 	return &s.Report

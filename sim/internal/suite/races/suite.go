@@ -1,7 +1,6 @@
 package races
 
 import (
-	"bytes"
 	"context"
 	"io"
 	"path/filepath"
@@ -78,7 +77,7 @@ type Runner func(context.Context, suite.Case) (*suite.Result, error)
 // Simulate returns the Runner that calls suite.Run. If the binary crashes or exits during a test, that test has failed.
 func Simulate(t *testing.T) Runner {
 	return func(ctx context.Context, c suite.Case) (*suite.Result, error) {
-		var last lastWords
+		var last suite.Tail
 		c.Stderr = io.MultiWriter(c.Stderr, &last)
 		r, err := suite.Run(ctx, t, c)
 		if err != nil || r.Ending != suite.Crashed && r.Ending != suite.Exited {
@@ -91,26 +90,6 @@ func Simulate(t *testing.T) Runner {
 		}
 		return r, nil
 	}
-}
-
-// lastWords keeps the end of a binary's error output.
-type lastWords struct{ text []byte }
-
-const maxLastWords = 4 << 10
-
-func (w *lastWords) Write(p []byte) (int, error) {
-	if w.text = append(w.text, p...); len(w.text) > 16*maxLastWords {
-		w.text = append(w.text[:0], w.text[len(w.text)-maxLastWords:]...)
-	}
-	return len(p), nil
-}
-
-func (w *lastWords) String() string {
-	text := w.text
-	if len(text) > maxLastWords {
-		_, text, _ = bytes.Cut(text[len(text)-maxLastWords:], []byte("\n"))
-	}
-	return string(text)
 }
 
 // startCost stands for the start of a test binary and the installation of its CRDs, in steps.

@@ -104,16 +104,7 @@ func (v *View) FailsAsFound() bool {
 }
 
 // Unapplied lists the points of the faults that the run does not reach.
-func (v *View) Unapplied() (points []string) {
-	for _, e := range v.race.Schedule.Entries {
-		for _, f := range e.Faults {
-			if t := v.Run.Test(e.Name); t == nil || !slices.Contains(t.Faults, f) {
-				points = append(points, f.Point)
-			}
-		}
-	}
-	return points
-}
+func (v *View) Unapplied() []string { return v.race.Schedule.Unapplied(v.Run) }
 
 // Unfolded is like Rows, but has every repetition.
 func (v *View) Unfolded() []*Row { return v.unfolded }

@@ -1,7 +1,6 @@
 package realrun
 
 import (
-	"bytes"
 	"encoding/json"
 	"io"
 	"slices"
@@ -63,22 +62,4 @@ func (r *Result) read(reports io.Reader, test string, namesakes int, module suit
 			}
 		}
 	}
-}
-
-// A tail keeps the last lines of an output.
-type tail struct{ text []byte }
-
-const maxTail = 2 << 10
-
-func (t *tail) Write(p []byte) (int, error) {
-	t.text = append(t.text, p...)
-	t.text = t.text[max(len(t.text)-maxTail, 0):]
-	return len(p), nil
-}
-
-func (t *tail) String() string {
-	if _, whole, _ := bytes.Cut(t.text, []byte("\n")); len(t.text) == maxTail && len(whole) > 0 {
-		return string(whole)
-	}
-	return string(t.text)
 }

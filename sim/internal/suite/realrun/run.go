@@ -18,6 +18,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
@@ -61,7 +62,7 @@ func Run(ctx context.Context, c Case) (*Result, error) {
 		return nil, err
 	}
 	defer reports.Close()
-	var output tail
+	var output suite.Tail
 	cmd.Stdout, cmd.Stderr, cmd.ExtraFiles = &output, &output, []*os.File{theirs}
 	err = cmd.Start()
 	theirs.Close()
