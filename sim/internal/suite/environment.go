@@ -130,9 +130,6 @@ func (e *environment) advance(now time.Duration) (_ []lockstep.Action, until tim
 	}
 	e.held = slices.DeleteFunc(e.held, isDue)
 	turn := e.engine.Quiesced(now, e.inbox)
-	if e.Plan != nil && e.Plan.Goroutines != 0 {
-		turn = e.burst(turn, now)
-	}
 	if !e.keepsTrace() {
 		discardTrace(e.engine)
 	}
@@ -144,18 +141,6 @@ func (e *environment) advance(now time.Duration) (_ []lockstep.Action, until tim
 		turn.Until = min(turn.Until, h.until)
 	}
 	return turn.Actions, turn.Until
-}
-
-// burst adds to a watch event the others that are due at the same instant, as those behind a late one are. A real cache
-// gets them in one packet, so its handlers may see them all before a worker runs.
-func (e *environment) burst(turn lockstep.Turn, now time.Duration) lockstep.Turn {
-	all := slices.Clone(turn.Actions)
-	for len(turn.Actions) > 0 && turn.Actions[0].Kind == lockstep.Send && turn.Until <= now {
-		turn = e.engine.Quiesced(now, nil)
-		all = append(all, turn.Actions...)
-	}
-	turn.Actions = all
-	return turn
 }
 
 // follow records what an action opens or closes. It gives a program a name that no other cluster uses.

@@ -13,7 +13,7 @@ import (
 // A Plan makes a Case a run of a search. In such a run one test runs at a time, so each operation belongs to one test.
 type Plan struct {
 	wire.Search
-	// Goroutines, if not 0, seeds a random order of goroutines, and lets simultaneous watch events arrive together.
+	// Goroutines, if not 0, seeds a random order of goroutines.
 	Goroutines uint64
 	// Faults holds the schedule of each test, by name. Its points are those of Operation.Point.
 	Faults map[string]fault.Schedule

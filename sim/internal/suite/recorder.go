@@ -2,7 +2,6 @@ package suite
 
 import (
 	"encoding/json"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -123,7 +122,7 @@ func (r *recorder) fail(f *wire.Failure, now time.Duration) {
 	}
 	if s := r.running[len(r.running)-1]; s.Failure == nil {
 		f.Place.File = r.module.Relative(f.Place.File)
-		r.module.shorten(f.Stack)
+		f.Stack = r.module.Own(f.Stack)
 		s.Failure, s.End, r.isDone = f, now, r.isDone || s.Name == r.Until
 	}
 }
@@ -132,7 +131,7 @@ func (r *recorder) decodeOrigin(text string) *wire.Origin {
 	if r.origins[text] == nil {
 		o := new(wire.Origin)
 		_ = json.Unmarshal([]byte(text), o) // an event has no text
-		r.module.shorten(o.Stack)
+		o.Stack = r.module.Own(o.Stack)
 		r.origins[text] = o
 	}
 	return r.origins[text]
@@ -164,32 +163,5 @@ func (r *recorder) read(object, origin string, now time.Duration) {
 		o := &Operation{Object: engine.ParseKey(kind, key), Origin: r.decodeOrigin(origin), Raised: now, At: now}
 		o.Point = engine.Point{Process: o.Actor, Verb: VerbRead, Kind: kind}
 		r.raise(s, o)
-	}
-}
-
-// A Module is the Go module of a suite.
-type Module struct{ Path, Dir string }
-
-// Relative returns the name of a source file relative to the module, also under -trimpath. Any other file keeps its name.
-func (m Module) Relative(file string) string {
-	for _, root := range []string{m.Dir, m.Path} {
-		if rest, ok := strings.CutPrefix(file, root+"/"); ok && root != "" {
-			return rest
-		}
-	}
-	return file
-}
-
-// Absolute is the inverse of Relative.
-func (m Module) Absolute(file string) string {
-	if filepath.IsAbs(file) {
-		return file
-	}
-	return filepath.Join(m.Dir, file)
-}
-
-func (m Module) shorten(stack []wire.Frame) {
-	for i := range stack {
-		stack[i].File = m.Relative(stack[i].File)
 	}
 }

@@ -18,10 +18,12 @@ func (a *analysis) race(v verdict) *Race {
 	faulted := cmp.Or(first(all, func(o *suite.Operation) bool { return suite.IsError(o.Fault) }),
 		first(all, func(o *suite.Operation) bool { return hasFault(o) && !o.ByTest() }), first(all, hasFault))
 	assertion := Side{Text: "the test fails", Stack: f.Stack}
-	passing := a.testIn(a.run(a.plain(a.schedule)))
-	surplus := surplusCreate(a.failing, passing)
+	failing, passing := a.storyIn(a.result), a.storyIn(a.run(a.plain(a.schedule)))
+	surplus := surplusCreate(failing, passing)
 	var blamed blame
 	switch {
+	case v.hasty != nil && v.rival == nil && hasFault(v.hasty) && slices.Contains(all, v.hasty):
+		r.Sides, blamed = a.sidesOf(v.hasty, overtaker(all, v.hasty, nil)), blameInTest(v.hasty.Stack)
 	case v.hasty != nil:
 		r.Sides, blamed = a.sidesOf(v.hasty, cmp.Or(v.rival, faulted)), blameInTest(v.hasty.Stack)
 	case faulted == nil:
@@ -33,7 +35,7 @@ func (a *analysis) race(v verdict) *Race {
 	default:
 		odd := []*suite.Operation{surplus}
 		if surplus == nil {
-			odd = oddWrites(a.failing, passing)
+			odd = oddWrites(failing, passing)
 		}
 		rival := overtaker(all, faulted, odd)
 		r.Sides, blamed = a.sidesOf(rival, faulted), blameFor(faulted)

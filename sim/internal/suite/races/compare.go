@@ -95,6 +95,12 @@ func failedRead(t *suite.TestRun) *suite.Operation {
 	return &judged
 }
 
+// delaysAWrite reports whether a test whose own requests are late makes any write later for it.
+func delaysAWrite(t *suite.TestRun) bool {
+	late, write := first(t.Operations, hasFault), last(t.Operations, isTestWrite)
+	return write != nil && (late == nil || write.Raised > late.Raised || write.Fault.Delay > 0)
+}
+
 // quietSince returns the time at which the last fault of the controllers and the last write of the test were over.
 func quietSince(t *suite.TestRun) time.Duration {
 	since := t.Start

@@ -1,6 +1,7 @@
 package races
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -80,8 +81,8 @@ func (a *analysis) control() verdict {
 		return a.blameTest(w, passing, "the controller reacts to the test's write before the test has done its next step outside the cluster, such as setting up a fake")
 	}
 	for _, pause := range []time.Duration{pause, min(pause, short), 0} { // a long pause may exceed a timeout of the test
-		if settled := a.testIn(a.run(a.paused(plain, pause))); a.getsFurther(settled) {
-			return a.controlLasting(a.paused(a.schedule, pause), settled, short)
+		if settled := a.run(a.paused(plain, pause)); a.getsFurther(a.testIn(settled)) {
+			return a.controlLasting(a.paused(a.schedule, pause), a.storyIn(settled), short)
 		}
 	}
 	return verdict{class: Undecided, evidence: []string{"no control run passes"}}
@@ -90,7 +91,7 @@ func (a *analysis) control() verdict {
 // controlLasting judges a failure that waiting does not cure. patient is the schedule with the wait, and passing is a run
 // with the same wait and no fault.
 func (a *analysis) controlLasting(patient Schedule, passing *suite.TestRun, short time.Duration) verdict {
-	stuck := a.testIn(a.run(patient))
+	stuck := a.storyIn(a.run(patient))
 	quiet := quietSince(stuck)
 	wrong := stateDifference(stuck, passing)
 	stays := []string{fmt.Sprintf("the state is still wrong %v after the fault", rounded(stuck.End-quiet))}
@@ -100,24 +101,27 @@ func (a *analysis) controlLasting(patient Schedule, passing *suite.TestRun, shor
 	if stuck.End-quiet < usualDelay {
 		return verdict{class: Undecided, evidence: []string{"no control run could make the test wait before it fails"}}
 	}
+	slowsOnlyTest := len(a.schedule.Faults()) > 0 && !slices.ContainsFunc(a.schedule.Faults(), func(f engine.Fault) bool { return f.Process() != wire.ActorTest })
+	if slowsOnlyTest && !delaysAWrite(a.failing) {
+		return a.blameTest(last(a.operations(), hasFault), passing, "only the test is late, and it writes nothing afterwards: it relies on being faster than the controller")
+	}
 	if a.getsFurther(a.testIn(a.runChanged(patient, func(c *suite.Case) { c.Plan.ResyncAt = (quiet + stuck.End) / 2 }))) {
 		return verdict{class: ControllerBug, evidence: append(stays, "the test passes if every key is enqueued again, so nothing makes the controller look again: neither a watch nor a returned error")}
 	}
 	stays = append(stays, "enqueuing every key again does not repair it")
 	other, hasty := otherWrite(stuck, passing), overtakingWrite(stuck, passing)
-	slowsOnlyTest := len(a.schedule.Faults()) > 0 && !slices.ContainsFunc(a.schedule.Faults(), func(f engine.Fault) bool { return f.Process() != wire.ActorTest })
 	switch {
 	case slowsOnlyTest && other != nil:
 		return a.blameTest(other, passing, "the test writes something else if the controller is ahead of it")
 	case slowsOnlyTest && wrong == "":
-		return a.blameTest(first(stuck.Operations, hasFault), passing, "the cluster ends as in a passing run, and only the test is late: it relies on being faster than the controller")
+		return a.blameTest(last(a.operations(), hasFault), passing, "the cluster ends as in a passing run, and only the test is late: it relies on being faster than the controller")
 	case slowsOnlyTest:
 		return verdict{class: Undecided, evidence: append(stays, "only the test is late, so it may rely on being faster than the controller")}
 	case wrong != "" && other == nil && hasty == nil:
 		return verdict{class: ControllerBug, evidence: append(stays, "the test makes the same writes as in a passing run, in the same states")}
 	}
 	if other != nil {
-		if v, ok := a.controlEarlyReads(patient, stuck, other, short); ok {
+		if v, ok := a.controlEarlyReads(patient, a.testIn(a.run(patient)), other, short); ok {
 			return v
 		}
 	}
@@ -127,7 +131,7 @@ func (a *analysis) controlLasting(patient Schedule, passing *suite.TestRun, shor
 	case passes && other != nil:
 		return a.blameTest(other, passing, "the test reads an unfinished state, and then makes other writes than in a passing run", curedByWaiting)
 	case passes && wrong == "":
-		return a.blameTest(failedRead(a.failing), passing, "the cluster ends as in a passing run", curedByWaiting)
+		return a.blameTest(cmp.Or(hasty, failedRead(a.failing)), passing, "the cluster ends as in a passing run", curedByWaiting)
 	case passes:
 		return verdict{class: Undecided, hasty: hasty, rival: rivalOf(hasty, stuck, passing), evidence: append(stays, curedByWaiting+", but a user need not wait")}
 	case wrong == "":

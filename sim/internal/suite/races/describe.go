@@ -11,6 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -109,8 +110,12 @@ func (a *analysis) relocate(sides []Side, before *suite.Result) {
 
 // trigger describes the smallest schedule.
 func (a *analysis) trigger() (lines []string) {
+	steps := len(a.siblingsIn(a.schedule.Entries))
+	if steps > 1 {
+		lines = append(lines, fmt.Sprintf("%d earlier specs of its Ordered container run first", steps))
+	}
 	for _, t := range a.result.Tests {
-		isListed := slices.ContainsFunc(a.schedule.Entries, func(e Entry) bool { return e.Name == t.Name })
+		isListed := t.Kind != wire.SuiteNode && (steps <= 1 || !slices.Contains(a.suspect.group, t.Name))
 		if isListed && t.Name != a.failing.Name && !slices.Contains(a.failing.Parents, t.Name) {
 			lines = append(lines, fmt.Sprintf("%q runs first", t.Name))
 		}

@@ -15,7 +15,7 @@ func (s *survey) randomRule(random *rand.Rand) suite.Rule {
 	if len(s.operations) == 0 {
 		return nil
 	}
-	styles := []func(*rand.Rand) suite.Rule{s.fewFaults, s.fewFaults, s.priorities, s.noise, s.bursts}
+	styles := []func(*rand.Rand) suite.Rule{s.fewFaults, s.fewFaults, s.priorities, s.noise}
 	return s.restrain(styles[random.IntN(len(styles))](random))
 }
 
@@ -73,18 +73,5 @@ func (s *survey) noise(random *rand.Rand) suite.Rule {
 			return engine.Fault{}
 		}
 		return s.randomlyLate(o, random)
-	}
-}
-
-// bursts delivers the events of each watch in batches, as if the process got the CPU only now and then.
-func (s *survey) bursts(random *rand.Rand) suite.Rule {
-	period := min(s.randomDelay(random), 3*s.short)
-	due := map[string]time.Duration{} // by kind
-	return func(o *suite.Operation) engine.Fault {
-		if !o.IsEvent() || o.Raised < due[o.Point.Kind] { // the event waits behind an earlier one
-			return engine.Fault{}
-		}
-		due[o.Point.Kind] = o.Raised + period
-		return engine.Fault{Delay: period}
 	}
 }

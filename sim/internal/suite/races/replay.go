@@ -156,7 +156,7 @@ func nearby(saved Schedule, r *suite.Result, isUnapplied bool) (all []Schedule) 
 	}
 	if saved.Goroutines != 0 || len(saved.Faults()) == 0 {
 		for i := uint64(1); i <= movesIfUnapplied; i++ {
-			add(Schedule{Seed: saved.Seed + i, Goroutines: saved.Goroutines * (i + 1), Entries: saved.Entries})
+			add(saved.reseeded(i))
 		}
 	}
 	return all

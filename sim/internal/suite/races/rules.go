@@ -17,10 +17,8 @@ func byTest(o *suite.Operation) bool      { return o.ByTest() }
 func isTestWrite(o *suite.Operation) bool { return o.ByTest() && o.IsWrite() }
 func isTestRead(o *suite.Operation) bool  { return o.ByTest() && !o.IsWrite() }
 
-// isTestUpdate matches the writes of a test that may conflict.
-func isTestUpdate(o *suite.Operation) bool {
-	return o.ByTest() && (o.Point.Verb == "update" || o.Point.Verb == "patch")
-}
+// isTestUpdate matches the writes of a test that rely on what it has read: the object may have changed or gone since.
+func isTestUpdate(o *suite.Operation) bool { return isTestWrite(o) && o.Point.Verb != "create" }
 
 func isControllerWrite(o *suite.Operation) bool { return !o.ByTest() && o.IsWrite() }
 

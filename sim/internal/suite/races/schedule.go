@@ -78,6 +78,11 @@ func (s Schedule) withEntries(entries ...[]Entry) Schedule {
 	return s
 }
 
+// reseeded returns the nth other draw of the schedule's random choices.
+func (s Schedule) reseeded(n uint64) Schedule {
+	return Schedule{Seed: s.Seed + n, Goroutines: s.Goroutines * (n + 1), Entries: s.Entries}
+}
+
 // withFaults replaces the faults of entry i.
 func (s Schedule) withFaults(i int, faults fault.Schedule) Schedule {
 	s.Entries = slices.Clone(s.Entries)
@@ -98,6 +103,30 @@ func (s Schedule) with(added engine.Fault) Schedule {
 func (s Schedule) withoutFaults() Schedule {
 	for i := range s.Entries {
 		s = s.withFaults(i, nil)
+	}
+	return s
+}
+
+// A placedFault is a fault with the index of its entry.
+type placedFault struct {
+	engine.Fault
+	entry int
+}
+
+func (s Schedule) placedFaults() (all []placedFault) {
+	for i, e := range s.Entries {
+		for _, f := range e.Faults {
+			all = append(all, placedFault{f, i})
+		}
+	}
+	return all
+}
+
+// withOnly replaces the faults of all entries.
+func (s Schedule) withOnly(faults []placedFault) Schedule {
+	s = s.withoutFaults()
+	for _, f := range faults {
+		s.Entries[f.entry].Faults = append(s.Entries[f.entry].Faults, f.Fault)
 	}
 	return s
 }

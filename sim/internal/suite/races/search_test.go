@@ -68,6 +68,24 @@ func TestARaceKeepsOnlyThePredecessorThatItNeeds(t *testing.T) {
 	expectEqual(t, "class", race.Class, TestRace)
 }
 
+// The last spec passes alone, and fails at its usual line after only "opens". That failure is not the one to shrink to.
+func TestLeavingOutAStepIsNoRace(t *testing.T) {
+	m := newModel(t, modelSpec{"opens", soundSpec}, modelSpec{"closes", soundSpec}, modelSpec{"checks", func(p *play) {
+		opens, closes := p.earlier.Test("opens"), p.earlier.Test("closes")
+		if p.order(); opens != nil && (closes == nil || len(closes.Faults) > 0) {
+			p.fail("expectCalls")
+		}
+	}})
+	found := m.search(Options{Budget: 3}).Races
+	if len(found) == 0 {
+		t.Fatal("want a race, got none")
+	}
+	for _, race := range found {
+		expectEqual(t, "tests", race.Schedule.Plan().Tests, []string{"opens", "closes", "checks"})
+		expectEqual(t, "faults", len(race.Schedule.Faults()), 1)
+	}
+}
+
 func TestARaceKeepsItsOrderOfGoroutines(t *testing.T) {
 	race := newModel(t, modelSpec{"spec", func(p *play) {
 		if p.order(); p.plan.Goroutines%3 == 1 {

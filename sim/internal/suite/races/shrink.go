@@ -12,7 +12,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // An analysis turns a suspect into a race.
@@ -67,13 +66,18 @@ func (a *analysis) testIn(r *suite.Result) *suite.TestRun {
 	return &suite.TestRun{}
 }
 
-// operations returns those of all tests in the smallest failing run.
-func (a *analysis) operations() (all []*suite.Operation) {
-	for _, t := range a.result.Tests {
-		all = append(all, t.Operations...)
+// storyIn is like testIn, but has the operations of the earlier tests too. Their points are then ambiguous.
+func (a *analysis) storyIn(r *suite.Result) *suite.TestRun {
+	story := *a.testIn(r)
+	story.Operations = nil
+	for _, t := range r.Tests {
+		story.Operations = append(story.Operations, t.Operations...)
 	}
-	return all
+	return &story
 }
+
+// operations returns those of all tests in the smallest failing run.
+func (a *analysis) operations() []*suite.Operation { return a.storyIn(a.result).Operations }
 
 func sameFailure(a, b *wire.Failure) bool {
 	return a != nil && a.Place == b.Place && slices.Equal(a.Stack, b.Stack)
@@ -104,8 +108,10 @@ func (a *analysis) plain(s Schedule) Schedule {
 // needsBadLuck is like keeps, but rejects a choice of tests with which the suspect fails anyway, as a spec does that
 // builds on one which is left out.
 func (a *analysis) needsBadLuck(s Schedule) bool {
-	return a.failsAgain(a.testIn(a.run(s))) && !a.failsAgain(a.testIn(a.run(a.plain(s)))) && a.keeps(s)
+	return a.fails(s) && !a.fails(a.plain(s.withoutFaults())) && a.keeps(s)
 }
+
+func (a *analysis) fails(s Schedule) bool { return a.failsAgain(a.testIn(a.run(s))) }
 
 // shrink finds the fewest tests and faults with which the suspect fails. It returns false if the failure does not repeat.
 func (a *analysis) shrink() bool {
@@ -116,11 +122,9 @@ func (a *analysis) shrink() bool {
 	// A failure that needs very many faults is not worth more runs than these.
 	const maxRuns = 32
 	limit := len(a.known) + maxRuns
-	for i := range a.schedule.Entries {
-		faults.Fewest(a.schedule.Entries[i].Faults, func(some fault.Schedule) bool {
-			return len(a.known) < limit && a.keeps(a.schedule.withFaults(i, some))
-		})
-	}
+	faults.Fewest(a.schedule.placedFaults(), func(some []placedFault) bool {
+		return len(a.known) < limit && a.keeps(a.schedule.withOnly(some))
+	})
 	a.dropChance()
 	return true
 }
@@ -154,31 +158,45 @@ func (a *analysis) narrow() bool {
 	if len(others) == 0 {
 		return false
 	}
-	suffices := a.needsBadLuck
-	if a.testIn(a.run(a.plain(alone))).Failure == nil {
-		suffices = a.keeps // the order of the tests may be all the bad luck
-		if a.inheritsLateEvents(alone, others[len(others)-1]) {
-			return true
-		}
-		for i := uint64(1); i <= otherSeeds; i++ {
-			if a.keeps(Schedule{Seed: alone.Seed + i, Goroutines: alone.Goroutines * (i + 1), Entries: alone.Entries}) {
-				return true
-			}
-		}
+	passesAlone := a.testIn(a.run(a.plain(alone.withoutFaults()))).Failure == nil
+	if passesAlone && (a.inheritsLateEvents(alone, others[len(others)-1]) || a.failsWithOtherSeed(alone)) {
+		return true
 	}
-	siblings := slices.DeleteFunc(slices.Clone(others), func(e Entry) bool { return !slices.Contains(a.suspect.group, e.Name) })
+	siblings := a.siblingsIn(others)
+	// The order of the tests may be all the bad luck, but only if it was in the round too. Otherwise, and in a part of an
+	// Ordered container, the suspect merely lacks a spec that it builds on.
+	suffices := func(s Schedule) bool {
+		return a.needsBadLuck(s) || passesAlone && a.fails(s) && len(a.siblingsIn(s.Entries)) == len(siblings) &&
+			(len(whole.Faults()) == 0 || a.fails(whole.withoutFaults())) && a.keeps(s)
+	}
 	for _, earlier := range [][]Entry{others[max(len(others)-1, 0):], siblings, others} {
 		if a.suspect.followsFailure && len(earlier) > max(len(siblings), 1) {
 			break // a long run would most likely show only that the earlier failure has left something behind
 		}
 		works := func(some []Entry) bool { return !a.failsEarlier(after(some)) && suffices(after(some)) }
 		if works(earlier) {
-			faults.Fewest(earlier, works)
+			if len(a.siblingsIn(earlier)) < len(earlier) { // the steps of an Ordered container are seldom needless
+				faults.Fewest(earlier, works)
+			}
 			return true
 		}
 	}
 	// Another order of the specs may have put the suspect before one that it builds on.
-	return len(alone.Faults()) == 0 && !a.suspect.followsFailure && a.keeps(alone)
+	return len(siblings) == 0 && !a.suspect.followsFailure && a.fails(whole.withoutFaults()) && a.keeps(alone.withoutFaults())
+}
+
+// siblingsIn returns the entries of the other specs in the suspect's Ordered container.
+func (a *analysis) siblingsIn(all []Entry) []Entry {
+	return slices.DeleteFunc(slices.Clone(all), func(e Entry) bool { return e.Name == a.suspect.test.Name || !slices.Contains(a.suspect.group, e.Name) })
+}
+
+func (a *analysis) failsWithOtherSeed(s Schedule) bool {
+	for i := uint64(1); i <= otherSeeds; i++ {
+		if a.keeps(s.reseeded(i)) {
+			return true
+		}
+	}
+	return false
 }
 
 // inheritsLateEvents runs the suspect alone with the late watches of the test before it. Events wait behind a late one, even

@@ -41,9 +41,7 @@ func (r *Result) read(reports io.Reader, test string, namesakes int, module suit
 		}
 		if f := report.Failure; f != nil {
 			f.Place.File = module.Relative(f.Place.File)
-			for i := range f.Stack {
-				f.Stack[i].File = module.Relative(f.Stack[i].File)
-			}
+			f.Stack = module.Own(f.Stack)
 		}
 		switch r.Reports = append(r.Reports, report); {
 		case report.Test != test:
