@@ -135,8 +135,11 @@ func (p *progress) loop(l wire.Loop) {
 	}
 }
 
-// recovered keeps the first panic at each line.
+// recovered keeps the first panic at each line. It ignores the goroutines of tests, because Ginkgo fails a spec with a panic.
 func (p *progress) recovered(value string, callers []string) {
+	if len(callers) > 0 && strings.Contains(callers[len(callers)-1], "_test.go:") {
+		return
+	}
 	found := Panic{Value: value}
 	if len(callers) > 0 {
 		found.Place, _, _ = strings.Cut(callers[0], " ")

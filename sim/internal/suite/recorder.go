@@ -121,8 +121,7 @@ func (r *recorder) fail(f *wire.Failure, now time.Duration) {
 		return
 	}
 	if s := r.running[len(r.running)-1]; s.Failure == nil {
-		f.Place.File = r.module.Relative(f.Place.File)
-		f.Stack = r.module.Own(f.Stack)
+		r.module.Locate(f)
 		s.Failure, s.End, r.isDone = f, now, r.isDone || s.Name == r.Until
 	}
 }
@@ -131,7 +130,7 @@ func (r *recorder) decodeOrigin(text string) *wire.Origin {
 	if r.origins[text] == nil {
 		o := new(wire.Origin)
 		_ = json.Unmarshal([]byte(text), o) // an event has no text
-		o.Stack = r.module.Own(o.Stack)
+		o.Stack = r.module.own(o.Stack)
 		r.origins[text] = o
 	}
 	return r.origins[text]

@@ -49,10 +49,14 @@ func (a *analysis) race(v verdict) *Race {
 	if len(blamed.lines) == 0 {
 		blamed.lines = []wire.Frame{f.Place}
 	}
-	if r.Cause = blamed.lines[0]; surplus != nil && v.class == ControllerBug { // a stale read and a failed write may both lead there
-		blamed = blameFor(surplus)
-		blamed.createsTooMuch = true
+	r.Cause, blamed.isController = blamed.lines[0], v.class == ControllerBug
+	// Several triggers may lead to one wrong write, and not each of them decides the class.
+	if omitted := omittedWrite(failing, passing); surplus != nil && v.class != TestRace {
+		blamed = blame{lines: lineAndCaller(surplus.Stack), isController: true, detail: "duplicate"}
 		r.Evidence = append(r.Evidence, "once too often, "+sideOf(all, surplus).String())
+	} else if omitted != nil && v.class == Undecided && !v.endsRight {
+		blamed = blame{lines: lineAndCaller(omitted.Stack), isController: true}
+		r.Evidence = append(r.Evidence, "only in a passing run, "+sideOf(all, omitted).String())
 	}
 	r.ID = a.search.Suite.identify(r, blamed)
 	return r

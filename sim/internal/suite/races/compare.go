@@ -186,6 +186,14 @@ func surplusCreate(failing, passing *suite.TestRun) *suite.Operation {
 	return first(oddWrites(failing, passing), func(o *suite.Operation) bool { return creates(o) && !slices.Contains(usual, o) })
 }
 
+// omittedWrite returns a controller's write to the object that the test has read last, if only a passing run has it.
+func omittedWrite(failing, passing *suite.TestRun) *suite.Operation {
+	read := last(failing.Operations, isTestRead)
+	return first(oddWrites(failing, passing), func(o *suite.Operation) bool {
+		return read != nil && len(o.Stack) > 0 && !slices.Contains(failing.Operations, o) && overlaps(engine.Ref{Kind: o.Object.Kind, Name: o.Object.Name}, read.Object)
+	})
+}
+
 // edits returns the objects of a write, and the values that it has set.
 func edits(w *suite.Operation) (all []string) {
 	for _, c := range w.Changes {

@@ -66,7 +66,12 @@ func (a *analysis) control() verdict {
 	for _, longer := range []time.Duration{short, patience} {
 		patient := a.testIn(a.run(a.paused(a.schedule, longer)))
 		if a.getsFurther(patient) {
-			return a.blameTest(failedRead(a.failing), patient, curedBy(longer))
+			v := a.blameTest(failedRead(a.failing), patient, curedBy(longer))
+			if waited := rounded(a.failing.End - quietSince(a.failing)); longer == patience && waited > time.Second {
+				v.class, v.endsRight = Undecided, true
+				v.evidence = append(v.evidence, fmt.Sprintf("the test has already waited %v after the fault, so the controller may be too slow to recover", waited))
+			}
+			return v
 		}
 		if a.failsAgain(patient) {
 			if pause = longer; patient.End-quietSince(patient) > patience/3 { // the assertion is patient by itself

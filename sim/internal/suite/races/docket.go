@@ -167,7 +167,7 @@ func (s *search) settle(t *loop.T, found *suspect) {
 	}
 	if places := faultPlaces(a.failing); places != nil && !found.isRejected {
 		s.triggers = append(s.triggers, places)
-		if bug := a.race(verdict{class: ControllerBug}); a.schedule.hasErrors() && s.indexOf(bug) >= 0 { // the line has been judged
+		if bug := a.race(verdict{class: ControllerBug}); a.schedule.hasErrors() && s.hasBug(bug.ID) { // the line has been judged
 			s.add(a, bug)
 			return
 		}
@@ -202,8 +202,10 @@ func (s *search) settleUnprovoked(t *loop.T, found *suspect) {
 
 // add adds a race to the report, or to the known race with the same cause.
 func (s *search) add(a *analysis, race *Race) {
-	i := s.indexOf(race)
-	if i >= 0 && s.meetsGoal(a.suspect) { // the user has asked for this schedule
+	i := slices.IndexFunc(s.Races, func(known *Race) bool { return known.ID == race.ID })
+	if i >= 0 && (s.meetsGoal(a.suspect) || race.Class == ControllerBug && !s.hasBug(race.ID)) { // this schedule is the one to show
+		old := s.Races[i]
+		race.Runs, race.Also = race.Runs+old.Runs, slices.DeleteFunc(append(old.Also, old.Test.Name), func(name string) bool { return name == race.Test.Name })
 		s.Races, i = slices.Delete(s.Races, i, i+1), -1
 	}
 	known := race
@@ -228,6 +230,6 @@ func (s *search) add(a *analysis, race *Race) {
 	}
 }
 
-func (s *search) indexOf(race *Race) int {
-	return slices.IndexFunc(s.Races, func(known *Race) bool { return known.ID == race.ID })
+func (s *search) hasBug(id string) bool {
+	return slices.ContainsFunc(s.Races, func(known *Race) bool { return known.ID == id && known.Class == ControllerBug })
 }

@@ -21,14 +21,18 @@ type blame struct {
 	lines []wire.Frame
 	// helper, if set, is the function of the tests that holds the line. One wait in it usually cures all its lines.
 	helper string
-	// createsTooMuch tells a create that is repeated from the same create whose error is mishandled.
-	createsTooMuch bool
+	// isController reports that the lines are a controller's, and detail tells apart several mistakes at them.
+	isController bool
+	detail       string
 }
 
-// blameFor blames a controller's line together with its caller.
+// blameFor blames a controller's write together with its caller, which handles the error. A read is stale for all callers.
 func blameFor(o *suite.Operation) blame {
 	if o.ByTest() {
 		return blameInTest(o.Stack)
+	}
+	if !o.IsWrite() {
+		return blame{lines: lineAndCaller(o.Stack)[:min(len(o.Stack), 1)], detail: o.Object.Kind}
 	}
 	return blame{lines: lineAndCaller(o.Stack)}
 }
@@ -48,9 +52,7 @@ func blameInTest(stack []wire.Frame) blame {
 // identify returns the ID of a race. It digests the text of lines and not their numbers, so it survives edits elsewhere.
 func (s *Suite) identify(r *Race, b blame) string {
 	class, what := "suite race", b.helper
-	if b.createsTooMuch {
-		class = "suite duplicate"
-	} else if r.Class == ControllerBug {
+	if b.isController {
 		class = "suite bug"
 	}
 	if b.lines[0].File == "" {
@@ -64,7 +66,7 @@ func (s *Suite) identify(r *Race, b blame) string {
 	if filepath.IsAbs(file) { // the folder of a library differs between machines
 		file = filepath.Base(file)
 	}
-	return ids.OfMistake(class, file, what)
+	return ids.OfMistake(class, file, what+b.detail)
 }
 
 // topFunction returns the declared function that contains a line.

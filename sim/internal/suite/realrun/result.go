@@ -40,8 +40,7 @@ func (r *Result) read(reports io.Reader, test string, namesakes int, module suit
 			return
 		}
 		if f := report.Failure; f != nil {
-			f.Place.File = module.Relative(f.Place.File)
-			f.Stack = module.Own(f.Stack)
+			module.Locate(f)
 		}
 		switch r.Reports = append(r.Reports, report); {
 		case report.Test != test:
