@@ -115,7 +115,9 @@ func (s *specs) readMarked(text string) bool {
 			s.early.Messages = s.current.Messages
 		}
 		s.state, s.heading, s.pending, s.current = inHeading, "", "", &Failure{TimedOut: m[1] == "TIMEDOUT"}
-	} else if m := shortFailure.find(text); m != nil {
+		return true
+	}
+	if m := shortFailure.find(text); m != nil {
 		if place, _, ok := cutPlace(m[2]); ok {
 			cmp.Or(s.current, &s.early).note(&Message{Place: place, IsFailure: true})
 		}

@@ -9,7 +9,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // A verdict is what the control runs say about a shrunk failure.
@@ -80,7 +79,7 @@ func (a *analysis) control() verdict {
 		}
 	}
 	if pause > 0 && a.failsAgain(a.testIn(a.run(a.paused(plain, short)))) {
-		return a.blameTest(failedRead(a.failing), passing, "the test expects a state that passes: without any fault, it fails if it looks later")
+		return a.blameTest(failedRead(a.failing), passing, "the test expects a transient state: without any fault, it fails if it looks later")
 	}
 	if w := a.racesOutsideCluster(); w != nil {
 		return a.blameTest(w, passing, "the controller reacts to the test's write before the test has done its next step outside the cluster, such as setting up a fake")
@@ -189,64 +188,4 @@ func (a *analysis) controlEarlyReads(s Schedule, failing *suite.TestRun, wrong *
 
 func (a *analysis) blameTest(hasty *suite.Operation, passing *suite.TestRun, evidence ...string) verdict {
 	return verdict{class: TestRace, evidence: evidence, hasty: hasty, rival: rivalOf(hasty, a.failing, passing)}
-}
-
-// getsFurther reports whether a control run passes the assertion that has failed. The control may break a later one.
-func (a *analysis) getsFurther(t *suite.TestRun) bool {
-	if t.Failure == nil {
-		return t.State == wire.Passed
-	}
-	return !a.failsAgain(t) && len(acceptedWrites(t)) > len(acceptedWrites(a.failing))
-}
-
-// paused makes the failed assertion patient, whichever library it uses: the reply to the test's last write before the
-// failure is late. A test without a write waits before its first request.
-func (a *analysis) paused(s Schedule, length time.Duration) Schedule {
-	var pause engine.Fault
-	if w := last(a.failing.Operations, isTestWrite); w != nil {
-		pause = engine.Fault{Point: w.Point.String(), Effect: fault.LateReply(length)}
-	} else if r := first(a.failing.Operations, isTestRequest); r != nil {
-		pause = engine.Fault{Point: r.Point.String(), Delay: length}
-	}
-	if pause.Point == "" || length == 0 {
-		return s
-	}
-	return s.with(pause)
-}
-
-// inStep runs a schedule with a test that waits after each of its writes.
-func (a *analysis) inStep(s Schedule, wait time.Duration) *suite.TestRun {
-	return a.testIn(a.runChanged(s, func(c *suite.Case) {
-		c.Plan.Rules = map[string]suite.Rule{}
-		for _, e := range s.Entries {
-			c.Plan.Rules[e.Name] = answeredLate(isTestWrite, wait)
-		}
-	}))
-}
-
-// racesOutsideCluster returns the test's write whose late reply is the only fault, if the same stall just before the test's
-// next request does no harm. The cluster cannot tell those two apart.
-func (a *analysis) racesOutsideCluster() *suite.Operation {
-	all := a.failing.Operations
-	i := slices.IndexFunc(all, func(o *suite.Operation) bool { return o.ByTest() && o.Fault.Effect != nil })
-	if i < 0 || len(a.schedule.Faults()) > 1 {
-		return nil
-	}
-	next := first(all[i+1:], isTestRequest)
-	if next == nil {
-		return nil
-	}
-	moved := a.schedule.withFaults(len(a.schedule.Entries)-1, fault.Schedule{{Point: next.Point.String(), Delay: all[i].Fault.Lasts()}})
-	if !a.getsFurther(a.testIn(a.run(moved))) {
-		return nil
-	}
-	return all[i]
-}
-
-func (a *analysis) passesWithGarbageCollector() bool {
-	fakes := a.search.Suite.Fakes.Names
-	if slices.Contains(fakes, garbageCollector) || !deletesAnOwner(a.operations()) {
-		return false
-	}
-	return a.getsFurther(a.testIn(a.runChanged(a.schedule, func(c *suite.Case) { c.Fakes.Names = append(slices.Clip(fakes), garbageCollector) })))
 }

@@ -6,60 +6,8 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
-
-// A suspect is a failure of a round.
-type suspect struct {
-	round int
-	test  *suite.TestRun
-	// schedule has all tests of the round that began before the failure.
-	schedule Schedule
-	// group holds the specs of the test's Ordered container.
-	group []string
-	// followsFailure reports that another test has failed earlier in the round, and may have left something behind.
-	followsFailure bool
-	// isUnprovoked reports that the round is the reference run.
-	isUnprovoked bool
-	// line and symptom are keys of docket.analysed: the line that fails, and that line with its callers and its type of faults.
-	line, symptom string
-	// places holds the places of the faults, and isRejected reports that the test has failed at a write of its own.
-	places     []string
-	isRejected bool
-}
-
-func newSuspect(of round, r *suite.Result, test *suite.TestRun, followsFailure bool) *suspect {
-	s := &suspect{round: of.number, test: test, followsFailure: followsFailure, isUnprovoked: of.number == 0, schedule: Schedule{Seed: of.seed, Goroutines: of.plan.Goroutines}}
-	own := slices.Index(r.Tests, test)
-	for i, other := range r.Tests {
-		if other.Kind != wire.SuiteNode && other.Name != test.Name && (i < own || other.End <= test.End && other.Start < test.End) {
-			s.schedule.Entries = append(s.schedule.Entries, Entry{other.Name, other.Faults})
-		}
-	}
-	s.schedule.Entries = append(s.schedule.Entries, Entry{test.Name, test.Faults})
-	s.group = groupOf(test.Name, r.Order)
-	s.line = fmt.Sprint(siteOf(test.Test, test.Failure), slices.ContainsFunc(test.Faults, suite.IsError))
-	s.symptom = fmt.Sprint(s.line, test.Failure.Stack)
-	if w := rejectedWrite(test); w != nil && len(w.Stack) > 0 { // the cause is plain, whoever calls the line
-		s.line, s.isRejected = w.Stack[0].String(), true
-		s.symptom = "rejected " + s.line
-	}
-	for _, o := range filter(test.Operations, func(o *suite.Operation) bool { return suite.IsError(o.Fault) && !s.isRejected }) {
-		s.symptom += lineOf(o) // an error that is excused says nothing about that of another line
-	}
-	s.places, test.Operations = faultPlaces(test), nil // the analysis makes runs of its own
-	return s
-}
-
-// faultPlaces says where the faults of a test were, in terms that other tests share.
-func faultPlaces(t *suite.TestRun) (places []string) {
-	for _, o := range filter(t.Operations, hasFault) {
-		places = append(places, fmt.Sprint(lineOf(o), suite.IsError(o.Fault)))
-	}
-	return places
-}
 
 // A docket holds the failures of a suite that wait for their analysis. One round may have dozens, most of which repeat
 // each other, so those at new lines go first.
@@ -167,7 +115,9 @@ func (s *search) settle(t *loop.T, found *suspect) {
 	}
 	if places := faultPlaces(a.failing); places != nil && !found.isRejected {
 		s.triggers = append(s.triggers, places)
-		if bug := a.race(verdict{class: ControllerBug}); a.schedule.hasErrors() && s.hasBug(bug.ID) { // the line has been judged
+	}
+	if a.schedule.hasErrors() && !found.isRejected {
+		if bug := a.race(verdict{class: ControllerBug}); s.hasBug(bug.ID) { // the line has been judged
 			s.add(a, bug)
 			return
 		}

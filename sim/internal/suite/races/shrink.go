@@ -1,109 +1,14 @@
 package races
 
 import (
-	"fmt"
 	"math"
 	"slices"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
-	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
-
-// An analysis turns a suspect into a race.
-type analysis struct {
-	task    *loop.T
-	search  *search
-	suspect *suspect
-	// schedule is the smallest that is known to fail. result is its run, and failing the test in that run.
-	schedule Schedule
-	result   *suite.Result
-	failing  *suite.TestRun
-	// known holds the runs so far, by their schedules.
-	known map[string]*suite.Result
-	// isCutShort reports that the end of the search has prevented a run.
-	isCutShort bool
-}
-
-func newAnalysis(t *loop.T, s *search, found *suspect) *analysis {
-	return &analysis{task: t, search: s, suspect: found, known: map[string]*suite.Result{}}
-}
-
-// runChanged runs a schedule after a change to its case. The result is empty if no time is left.
-func (a *analysis) runChanged(s Schedule, change func(*suite.Case)) *suite.Result {
-	c := a.search.Suite.Case(s.Seed, s.Plan())
-	change(&c)
-	if !stop.Hurried(a.task.Context()) {
-		if r := a.search.run(a.task, c); r != nil {
-			return r
-		}
-	}
-	a.isCutShort = true
-	return &suite.Result{}
-}
-
-// run runs each schedule once.
-func (a *analysis) run(s Schedule) *suite.Result {
-	key := fmt.Sprint(s.Seed, s.Goroutines)
-	for _, e := range s.Entries {
-		key += e.Name + "\n" + faults.Identify(e.Faults)
-	}
-	if a.known[key] == nil {
-		a.known[key] = a.runChanged(s, func(*suite.Case) {})
-	}
-	return a.known[key]
-}
-
-// testIn returns the suspect's test in a run. The result is empty if the run has not reached the test.
-func (a *analysis) testIn(r *suite.Result) *suite.TestRun {
-	if t := r.Test(a.suspect.test.Name); t != nil {
-		return t
-	}
-	return &suite.TestRun{}
-}
-
-// storyIn is like testIn, but has the operations of the earlier tests too. Their points are then ambiguous.
-func (a *analysis) storyIn(r *suite.Result) *suite.TestRun {
-	story := *a.testIn(r)
-	story.Operations = nil
-	for _, t := range r.Tests {
-		story.Operations = append(story.Operations, t.Operations...)
-	}
-	return &story
-}
-
-// operations returns those of all tests in the smallest failing run.
-func (a *analysis) operations() []*suite.Operation { return a.storyIn(a.result).Operations }
-
-func sameFailure(a, b *wire.Failure) bool {
-	return a != nil && a.Place == b.Place && slices.Equal(a.Stack, b.Stack)
-}
-
-func (a *analysis) failsAgain(t *suite.TestRun) bool {
-	return sameFailure(t.Failure, a.suspect.test.Failure)
-}
-
-// keeps makes a schedule the smallest one if it gives the suspect's failure.
-func (a *analysis) keeps(s Schedule) bool {
-	r := a.run(s)
-	if !a.failsAgain(a.testIn(r)) {
-		return false
-	}
-	a.schedule, a.result, a.failing = s, r, a.testIn(r)
-	return true
-}
-
-// plain returns the schedule of the same tests without any bad luck.
-func (a *analysis) plain(s Schedule) Schedule {
-	if len(s.Faults()) == 0 {
-		s.Seed, s.Goroutines = a.search.Suite.Seed, 0
-	}
-	return s.withoutFaults()
-}
 
 // needsBadLuck is like keeps, but rejects a choice of tests with which the suspect fails anyway, as a spec does that
 // builds on one which is left out.

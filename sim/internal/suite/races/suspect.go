@@ -1,0 +1,60 @@
+package races
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// A suspect is a failure of a round.
+type suspect struct {
+	round int
+	test  *suite.TestRun
+	// schedule has all tests of the round that began before the failure.
+	schedule Schedule
+	// group holds the specs of the test's Ordered container.
+	group []string
+	// followsFailure reports that another test has failed earlier in the round, and may have left something behind.
+	followsFailure bool
+	// isUnprovoked reports that the round is the reference run.
+	isUnprovoked bool
+	// line and symptom are keys of docket.analysed: the line that fails, and that line with its callers and its type of faults.
+	line, symptom string
+	// places holds the places of the faults, and isRejected reports that the test has failed at a write of its own.
+	places     []string
+	isRejected bool
+}
+
+func newSuspect(of round, r *suite.Result, test *suite.TestRun, followsFailure bool) *suspect {
+	s := &suspect{round: of.number, test: test, followsFailure: followsFailure, isUnprovoked: of.number == 0, schedule: Schedule{Seed: of.seed, Goroutines: of.plan.Goroutines}}
+	own := slices.Index(r.Tests, test)
+	for i, other := range r.Tests {
+		if other.Kind != wire.SuiteNode && other.Name != test.Name && (i < own || other.End <= test.End && other.Start < test.End) {
+			s.schedule.Entries = append(s.schedule.Entries, Entry{other.Name, other.Faults})
+		}
+	}
+	s.schedule.Entries = append(s.schedule.Entries, Entry{test.Name, test.Faults})
+	s.group = groupOf(test.Name, r.Order)
+	hasErrors := slices.ContainsFunc(test.Faults, suite.IsError)
+	s.line = fmt.Sprint(siteOf(test.Test, test.Failure), hasErrors)
+	s.symptom = fmt.Sprint(s.line, test.Failure.Stack)
+	if w := rejectedWrite(test); w != nil && len(w.Stack) > 0 { // the cause is plain, whoever calls the line
+		s.line, s.isRejected = fmt.Sprint(w.Stack[0], hasErrors), true
+		s.symptom = "rejected " + s.line
+	}
+	for _, o := range filter(test.Operations, func(o *suite.Operation) bool { return suite.IsError(o.Fault) && !s.isRejected }) {
+		s.symptom += lineOf(o) // an error that is excused says nothing about that of another line
+	}
+	s.places, test.Operations = faultPlaces(test), nil // the analysis makes runs of its own
+	return s
+}
+
+// faultPlaces says where the faults of a test were, in terms that other tests share.
+func faultPlaces(t *suite.TestRun) (places []string) {
+	for _, o := range filter(t.Operations, hasFault) {
+		places = append(places, fmt.Sprint(lineOf(o), suite.IsError(o.Fault)))
+	}
+	return places
+}
