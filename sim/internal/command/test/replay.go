@@ -212,6 +212,9 @@ func raceNow(f *racefile.File, r races.Replayed) *races.Race {
 
 func absence(s *races.Suite, f *racefile.File) string {
 	remedy := "correct the name in " + workdir.Relative(f.Path) + ", or delete that file"
+	if entries := f.Race.Schedule.Entries; len(entries) > 1 {
+		remedy = "correct its name or that of " + entries[0].Name + " in " + workdir.Relative(f.Path) + ", or delete that file"
+	}
 	if len(f.BuildFlags) > 0 && !slices.Equal(f.BuildFlags, s.BuildFlags) {
 		remedy = "it was found with " + strings.Join(f.BuildFlags, " ")
 	}
@@ -227,7 +230,7 @@ func savedSchedule(r races.Replayed) string {
 
 // attempts says what a replay that passes has tried.
 func attempts(r races.Replayed) string {
-	text := savedSchedule(r) + ", and there is no similar one to try"
+	text := savedSchedule(r) + ", and there is no similar one to try, so only a new search can show that the race is gone"
 	if r.Nearby > 0 {
 		text = savedSchedule(r) + ", and " + finding.Plural(r.Nearby, "similar schedule") + " did not show the race"
 	}

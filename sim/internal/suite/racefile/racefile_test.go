@@ -121,6 +121,7 @@ func TestDamagedFilesAreReportedAndKept(t *testing.T) {
 		{id, "../../x", "hexadecimal"}, {"./till", "../till", "folder of the module"}, {"-tags=", "-toolexec=", "-tags=LIST"}, {"2026-05", "2026-15", "century"},
 		{"class: test", "class: best", "best"}, {"kubelet", "cubelet", "name of a fake"}, {"delay: ", "delay: soon", "delay"}, {"till.go:3", "till.go", "FILE:LINE"},
 		{content[strings.Index(content, "\ntests:")+1:], "tests: []", "at least the test"},
+		{content[strings.Index(content, "\ntests:")+1:], "tests: [{test: rings}]", "cut off"}, {"controller: ", "controller: re", "point: expected"},
 	} {
 		write(t, path, strings.Replace(content, c[0], c[1], 1))
 		_, unsaved := f.Save()

@@ -21,6 +21,7 @@ import (
 
 var (
 	idPattern    = regexp.MustCompile(`^[0-9a-f]{8}$`)
+	pointPattern = regexp.MustCompile(`^(test|controller): (get|list|watch|create|update|patch|delete|deletecollection|deliver) .+ #[1-9]\d*$`)
 	framePattern = regexp.MustCompile(`^(.+?):(\d{1,9})(?: (.+))?$`)
 )
 
@@ -29,6 +30,9 @@ func read(fsys fs.FS, name string) (*File, error) {
 	f, scope := new(File), syntax.NewScope(syntax.Catalog{})
 	if r := scope.Open(fsys, name); r != nil && r.IsA(story.APIVersion, kind) {
 		r.Read(r.Root, reader{r}.file(f))
+		if s := f.Race.Schedule; len(s.Entries) > 0 && len(s.Faults()) == 0 && f.Race.Test.Kind == "" { // such a file would test nothing
+			r.Errorf(r.Pos(r.Root), `expected a "schedule" or the section "observed", found neither: the file may be cut off, so restore it or search again`)
+		}
 	}
 	if err := scope.Finish(name); err != nil {
 		return nil, err
@@ -85,7 +89,13 @@ func (r reader) file(f *File) syntax.Mapping {
 func (r reader) entry(e *races.Entry) syntax.Mapping {
 	return syntax.Mapping{What: "the test", Fields: syntax.Fields{
 		r.in.AnyText("test", "the name of a Go test, or the full text of a spec", &e.Name).Needed(),
-		syntax.List(r.in, "schedule", "the faults", (*[]engine.Fault)(&e.Faults), func(f *engine.Fault) syntax.Mapping { return fault.Entry(r.in, f) }),
+		syntax.List(r.in, "schedule", "the faults", (*[]engine.Fault)(&e.Faults), func(f *engine.Fault) syntax.Mapping { return fault.Entry(r.in, f) }).Then(func(n *yaml.Node) {
+			for _, f := range e.Faults {
+				if f.Point != "" && !pointPattern.MatchString(f.Point) {
+					r.in.Errorf(r.in.Pos(n), `point: expected one such as "controller: create Pod #1", found %q: vmreplay show --points lists them`, f.Point)
+				}
+			}
+		}),
 	}}
 }
 

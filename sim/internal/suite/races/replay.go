@@ -130,15 +130,27 @@ func (s Schedule) Unapplied(r *suite.Result) (points []string) {
 // A saved fault is moved to that many similar operations: more if its own is gone.
 const usualMoves, movesIfUnapplied = 3, 12
 
-// nearby returns the schedules that resemble a saved one, whose run is r: with longer delays, with each fault at similar
-// operations, and with other seeds if the schedule depends on chance.
+// nearby returns the schedules that resemble a saved one, whose run is r: with longer delays, with a write that keeps failing,
+// with each fault at similar operations, and with other seeds if the schedule depends on chance.
 func nearby(saved Schedule, r *suite.Result, isUnapplied bool) (all []Schedule) {
 	add := func(s Schedule) { all = append(all, s) }
-	long := limitsOf(r.Test(saved.Last().Name).Waits).long
+	waits := r.Test(saved.Last().Name).Waits
+	long := limitsOf(waits).long
 	longer := saved.withDelays(func(d time.Duration) time.Duration { return max(d, long) })
 	if saved.totalDelay() > 0 && !isUnapplied {
 		add(saved.withDelays(func(d time.Duration) time.Duration { return max(d, min(3*d, long)) }))
 		add(longer)
+		if _, longest, _ := Room(waits); len(saved.Faults()) == 1 && longest > long { // a sleep is no fix
+			add(saved.withDelays(func(time.Duration) time.Duration { return longest }))
+		}
+	}
+	if failed := last(r.Test(saved.Last().Name).Operations, func(o *suite.Operation) bool { return suite.IsError(o.Fault) }); failed != nil {
+		again, point := saved, failed.Point // neither is a single retry
+		for range maxFailedWrites - 1 {
+			point.N++
+			again = again.with(engine.Fault{Point: point.String(), Effect: failed.Fault.Effect})
+		}
+		add(again)
 	}
 	moves := usualMoves
 	if isUnapplied {

@@ -20,6 +20,18 @@ func TestReplayAfterAnEdit(t *testing.T) {
 		write, _ := p.request(wire.ActorController, "patch", "Secret", "createSecret", p.order())
 		p.expect(write, 0)
 	}
+	sleepsLong := func(p *play) {
+		write, _ := p.ensure("Secret", p.order())
+		p.End += 600 * time.Millisecond
+		p.expect(write, 0)
+	}
+	retriesOnce := func(p *play) {
+		write, reply := p.request(wire.ActorController, "create", "Service", "tryService", p.order())
+		if len(write.Changes) == 0 {
+			write, _ = p.request(wire.ActorController, "create", "Service", "tryService", reply)
+		}
+		p.expect(write, 5*time.Second)
+	}
 	for name, c := range map[string]struct {
 		before, after func(*play)
 		want          Outcome
@@ -31,6 +43,8 @@ func TestReplayAfterAnEdit(t *testing.T) {
 		"a fixed bug":                      {swallowingController, awaits("Service", 5*time.Second), Passes, 0},
 		"a fixed bug and a count of calls": {swallowingController, countingSpec, Passes, 0},
 		"a longer sleep":                   {hastySpec, sleepingSpec, FailsNearby, 0},
+		"a sleep beyond the usual delay":   {hastySpec, sleepsLong, FailsNearby, 0},
+		"a single retry":                   {swallowingController, retriesOnce, FailsNearby, 0},
 		"another verb":                     {hastySpec, patches, FailsNearby, 1},
 		"another kind":                     {hastySpec, awaits("Service", 5*time.Second), Passes, 1},
 		"a broken spec":                    {hastySpec, brokenSpec, FailsAnyway, 0},

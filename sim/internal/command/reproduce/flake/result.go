@@ -138,7 +138,7 @@ func (s *search) isReported(f races.Failed) bool {
 
 // judge returns the verdict with its text, and the user's next step. id is that of the finding with the log's failure, or "".
 func (s *search) judge(found *races.Report, failures []races.Failed, id string, took time.Duration) (_ Verdict, text, next string) {
-	const longer = "search for longer with --for or with another --seed, in a checkout of the log's commit"
+	const longer = "search for longer with --for or with another --seed, in a checkout of the log's commit; vmreplay test --for also fails writes"
 	plain := "vmreplay test" + plan.ShellArgs(append([]string{s.suite.Package()}, s.options.goTestFlags(s.choice.Test)...)) + " prints the output of a run without faults"
 	switch isSearched := slices.Contains(found.Searched, s.name) && found.Stuck < found.Rounds; {
 	case id != "" && slices.ContainsFunc(found.Broken, s.isReported):
