@@ -49,8 +49,10 @@ func buildSuite(ctx context.Context, s *races.Suite, flags []string, gcflags, di
 	if err := cmp.Or(os.WriteFile(script, []byte(debuginfo.LinkScript), 0o600), os.WriteFile(extra, entries, 0o600)); err != nil {
 		return "", err
 	}
-	// The last pattern that matches a package wins, and its -trimpath replaces the go command's.
+	// The last pattern that matches a package wins, and its -trimpath replaces the go command's. The rule changes no path, but
+	// puts the folder into the key of the build cache, which would otherwise supply the paths of another checkout.
+	ownPaths := `"-trimpath=` + s.Module.Dir + "=>" + s.Module.Dir + `" `
 	_, err = run(slices.Concat([]string{"test"}, common, []string{"-c", "-vet=off", "-o", binary, `-toolexec=sh "` + script + `" "` + extra + `"`, "-ldflags=-compressdwarf=false",
-		"-gcflags=" + s.Module.Path + "/...=-trimpath= " + gcflags, s.Package()})...)
+		"-gcflags=" + s.Module.Path + "/...=" + ownPaths + gcflags, s.Package()})...)
 	return binary, err
 }
