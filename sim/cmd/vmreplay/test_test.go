@@ -160,7 +160,9 @@ func TestTestUnderOtherCommands(t *testing.T) {
 	// Only the first process gets a client here.
 	setUp := contentOf(t, filepath.Join(dir, "controller/suite_test.go"))
 	write(t, dir, map[string]string{"controller/suite_test.go": strings.NewReplacer("= BeforeSuite(", "= SynchronizedBeforeSuite(", "\n})\n", "\n}, func() {})\n").Replace(setUp)})
-	vmreplayTest(t, dir, "--", "go", "tool", "ginkgo", "--procs=2", "--timeout=50s", "--no-color", "./controller").expect(exitOK, `Ran 5 of 5 Specs`, `one process ran all specs`)
+	// The ginkgo command would subtract the real time of the build from a --timeout of its own.
+	vmreplayTest(t, dir, "--", "go", "tool", "ginkgo", "--procs=2", "--no-color", "./controller", "--", "-ginkgo.timeout=50s").
+		expect(exitOK, `Ran 5 of 5 Specs`, `one process ran all specs`)
 
 	vmreplayTest(t, suiteFixture, "--", "true").expect(exitInconclusive, `expected the command to run go test`)
 	if _, summary := vmreplayTest(t, suiteFixture, "--", "go", "list", "./api").expect(exitOK, `^example.com/suite/api$`); summary != "" {
