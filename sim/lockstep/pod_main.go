@@ -32,7 +32,7 @@ type Pod struct {
 	WorkingDir string
 	// Certificates lists the directories in which the program expects tls.crt, tls.key, ca.crt and ca.key.
 	Certificates []string
-	// CertificateFiles lists the paths at which one of those four files is mounted alone, such as
+	// CertificateFiles lists the paths at which the certificate (*.crt) or its key (*.key) is mounted alone, such as
 	// /app/ca.crt. Unlike a directory, such a file hides no other file.
 	CertificateFiles []string
 	// Secrets maps the names of Secrets that the program writes itself to the directories where

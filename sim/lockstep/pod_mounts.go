@@ -100,9 +100,9 @@ func (p *Pod) mount() (*mounts, error) {
 		}
 	}
 	for _, path := range p.CertificateFiles {
-		_, name := filepath.Split(path)
+		name := "tls" + filepath.Ext(path)
 		if certificateFiles[name] == "" {
-			return nil, fmt.Errorf("certificateFiles: expected a path that ends in tls.crt, tls.key, ca.crt or ca.key, found %q: list a folder under certificates, and any other file under files", path)
+			return nil, fmt.Errorf("certificateFiles: expected a path that ends in .crt or .key, found %q: list a folder under certificates, and any other file under files", path)
 		}
 		if err := m.file(path, certificateFiles[name]); err != nil {
 			return nil, err

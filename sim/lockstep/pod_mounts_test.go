@@ -90,7 +90,7 @@ func TestCertificateAsASingleFile(t *testing.T) {
 	if err := os.WriteFile("widget.yaml", []byte("from the image"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	m, err := (&Pod{Image: map[string]string{"/app/": "."}, Certificates: []string{"/certs", "/folder/ca.crt"}, CertificateFiles: []string{"/app/ca.crt"}}).mount()
+	m, err := (&Pod{Image: map[string]string{"/app/": "."}, Certificates: []string{"/certs", "/folder/ca.crt"}, CertificateFiles: []string{"/app/ca.crt", "/app/apiserver.key"}}).mount()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -104,6 +104,9 @@ func TestCertificateAsASingleFile(t *testing.T) {
 	}
 	if got, key := read("/app/widget.yaml"), read("/app/tls.key"); got != "from the image" || key != "" {
 		t.Errorf("want the image's file and no key beside the certificate, got %q and %q", got, key)
+	}
+	if got := read("/app/apiserver.key"); got == "" || got != read("/certs/tls.key") {
+		t.Errorf("want the run's key under another name, got %q", got)
 	}
 	if read("/folder/ca.crt/tls.key") == "" {
 		t.Error("want a key in the folder that has the name of a certificate, found none")

@@ -33,6 +33,9 @@ const maxPipelined = 10_000
 // maxArgument is Redis's own size limit for one argument.
 const maxArgument = 512 << 20
 
+// redisOK is the reply of a route without an answer.
+const redisOK = "+OK\r\n"
+
 // serveRedis answers commands until the client disconnects.
 func (r relay) serveRedis(conn net.Conn, read *bufio.Reader) {
 	defer conn.Close()
@@ -43,8 +46,9 @@ func (r relay) serveRedis(conn net.Conn, read *bufio.Reader) {
 			commands <- command
 		}
 	}()
+	session := redisSession{execute: r.redis}
 	for command := range commands {
-		reply := r.redis(command)
+		reply := session.reply(command)
 		if _, err := conn.Write(reply); err != nil || reply == nil {
 			return
 		}
@@ -81,16 +85,13 @@ func redisLength(from *bufio.Reader, prefix byte) (int, error) {
 // redis returns the reply to a command. It answers connection commands itself and passes the others
 // to the scenario's stub. It returns nil if the server is gone.
 func (r relay) redis(command []string) []byte {
-	if len(command) == 0 {
-		return []byte("-ERR expected a command\r\n")
-	}
 	switch strings.ToUpper(command[0]) {
-	case "HELLO": // refusing RESP3 makes clients fall back to RESP2
-		return []byte("-ERR unknown command 'HELLO'\r\n")
+	case "HELLO":
+		return redisHello(command[1:])
 	case "PING":
 		return []byte("+PONG\r\n")
 	case "AUTH", "SELECT", "CLIENT", "QUIT", "READONLY":
-		return []byte("+OK\r\n")
+		return []byte(redisOK)
 	}
 	args := make([]any, len(command))
 	for i := range command {
@@ -107,14 +108,44 @@ func (r relay) redis(command []string) []byte {
 	if err != nil {
 		return []byte("-ERR " + strings.Join(strings.Fields(err.Error()), " ") + "\r\n")
 	}
+	if answer == nil && asksForSlots(command) { // a client would take OK for a cluster without nodes
+		return []byte("-ERR This instance has cluster support disabled\r\n")
+	}
 	if answer == nil {
-		return []byte("+OK\r\n")
+		return []byte(redisOK)
 	}
 	return redisValue(nil, answer)
 }
 
-// redisValue appends the RESP encoding of a value. A map becomes an array of alternating keys and
-// values.
+// asksForSlots reports whether a client sends the command to find the nodes of a cluster.
+func asksForSlots(command []string) bool {
+	text := strings.ToUpper(strings.Join(command, " "))
+	return text == "CLUSTER SLOTS" || text == "CLUSTER SHARDS"
+}
+
+// redisHello returns the reply to HELLO, whose first argument is the protocol's version. Some clients refuse a
+// server without version 3.
+func redisHello(args []string) []byte {
+	version := "2"
+	if len(args) > 0 {
+		version = args[0]
+	}
+	fields := []any{"server", "redis", "version", "7.2.0", "proto", json.Number(version), "id", json.Number("1"), "mode", "standalone", "role", "master", "modules", []any{}}
+	switch version {
+	case "2":
+		return redisValue(nil, fields)
+	case "3":
+		reply := fmt.Appendf(nil, "%%%d\r\n", len(fields)/2)
+		for _, field := range fields {
+			reply = redisValue(reply, field)
+		}
+		return reply
+	}
+	return []byte("-NOPROTO unsupported protocol version\r\n")
+}
+
+// redisValue appends the RESP2 encoding of a value, which clients of RESP3 read too, so an answer means the same
+// to all clients. A map becomes an array of alternating keys and values.
 func redisValue(to []byte, value any) []byte {
 	switch value := value.(type) {
 	case nil:

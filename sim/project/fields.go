@@ -77,7 +77,7 @@ func (d *document) main(pod *lockstep.Pod) syntax.Field {
 		d.TextsByName("image", "files and folders that the image copies from the repository: maps a path in the container to a path relative to the package's folder", &pod.Image),
 		d.Text("workingDir", "the working directory in the container, used for relative paths to files and image; by default, /", &pod.WorkingDir),
 		d.lines("certificates", "the folders in which the program expects tls.crt, tls.key, ca.crt and ca.key", "/certs", &pod.Certificates),
-		d.lines("certificateFiles", "the paths at which one of those four files is mounted alone, so that it hides no other file", "/app/ca.crt", &pod.CertificateFiles),
+		d.lines("certificateFiles", "the paths at which the certificate (.crt) or its key (.key) is mounted alone, so that it hides no other file", "/app/ca.crt", &pod.CertificateFiles),
 		d.TextsByName("secrets", "Secrets that the program creates and also mounts: maps the name of a Secret to its mount path", &pod.Secrets),
 		d.TextsByName("services", "maps the addresses of the program's Services to its own ports, such as {hooks.system.svc:443: \"9443\"}", &pod.Services),
 	}})

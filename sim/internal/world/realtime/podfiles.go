@@ -45,7 +45,7 @@ func (c *Cluster) writeFiles(root *os.Root, program *Program) error {
 }
 
 // mountedFiles returns the files that a Secret's data becomes, by path. Each folder gets all keys, and each single file
-// gets the key that has its name.
+// gets the key that has its name. A name such as apiserver.crt stands for tls.crt.
 func mountedFiles[Content any](data map[string]Content, folders, singleFiles []string) map[string]Content {
 	files := map[string]Content{}
 	for _, folder := range folders {
@@ -54,7 +54,11 @@ func mountedFiles[Content any](data map[string]Content, folders, singleFiles []s
 		}
 	}
 	for _, file := range singleFiles {
-		if content, ok := data[path.Base(file)]; ok {
+		key := path.Base(file)
+		if key != "ca.crt" && key != "ca.key" {
+			key = "tls" + path.Ext(file)
+		}
+		if content, ok := data[key]; ok {
 			files[file] = content
 		}
 	}

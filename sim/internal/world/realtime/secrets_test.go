@@ -41,3 +41,10 @@ func TestMountedFiles(t *testing.T) {
 		t.Errorf("want %v, got %v", want, got)
 	}
 }
+
+func TestMountedCertificateWithAnotherName(t *testing.T) {
+	got := mountedFiles(map[string]string{"tls.crt": "own"}, nil, []string{"/app/apiserver.crt", "/app/ca.crt"})
+	if want := map[string]string{"/app/apiserver.crt": "own"}; !maps.Equal(got, want) {
+		t.Errorf("want %v, got %v", want, got)
+	}
+}
