@@ -46,6 +46,7 @@ expect:
     of: edited
 
   - name: no-pod-with-it # the real KubeVirt adds its own affinity terms
+    allowAbsent: true
     never: >-
       pods().exists(p, p.spec.?affinity.?nodeAffinity.?requiredDuringSchedulingIgnoredDuringExecution.?nodeSelectorTerms.orValue([])
         .exists(term, term.matchExpressions.exists(e, e.key == "zone")))

@@ -32,6 +32,7 @@ expect:
     of: created
 
   - name: makes-nothing
+    allowAbsent: true
     never: vm("default/vm") != null || pods().size() > 0
 
   - name: does-not-spin

@@ -37,6 +37,7 @@ timeline:
 until: 300s
 expect:
   - name: never-starts
+    allowAbsent: true
     never: vmi("default/vm") != null && vmi("default/vm").?metadata.?name.orValue("") != ""
   - name: follows
     eventually: vm("default/vm").spec.template.spec.nodeSelector.zone == "a"
@@ -44,9 +45,11 @@ expect:
     of: edited
 
   - name: one-launcher
+    allowAbsent: true
     always: 'pods().filter(p, !p.metadata.?deletionTimestamp.hasValue() && !(p.status.phase in ["Succeeded", "Failed"])).size() <= 1'
 
   - name: never-kills-a-bound-pod
+    allowAbsent: true
     never: 'pods().exists(p, p.spec.?nodeName.hasValue() && p.metadata.?deletionTimestamp.hasValue() && !(p.status.phase in ["Succeeded", "Failed"]))'
 
   - name: settles

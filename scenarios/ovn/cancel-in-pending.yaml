@@ -31,6 +31,7 @@ expect:
     within: 60s
     of: cancel
   - name: port-is-left-to-the-machine
+    allowAbsent: true
     eventually: '!port("vm.default").?options["requested-chassis"].orValue("").contains(",")'
     within: 2s
     ofWhen: vmim("default/migration") == null && !pods().exists(p, p.metadata.uid != "pod-source")

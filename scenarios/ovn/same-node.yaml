@@ -22,6 +22,7 @@ timeline:
 until: 60s
 expect:
   - name: no-set-up
+    allowAbsent: true
     never: '"requested-chassis" in port("vm.default").options'
   - name: no-retry
     rate: {process: kube-ovn-controller, verb: get, kind: VirtualMachineInstanceMigration, atMost: 2, per: 60s}

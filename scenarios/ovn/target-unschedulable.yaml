@@ -31,6 +31,7 @@ expect:
     within: 302s
     of: migrate
   - name: no-set-up
+    allowAbsent: true
     never: port("vm.default").options["requested-chassis"] == "node-a,node-b"
   - name: machine-stays
     never: vmi("default/vm").status.nodeName != "node-a"

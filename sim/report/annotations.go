@@ -13,7 +13,7 @@ const maxAnnotation = 4096
 
 // Annotations writes GitHub workflow commands: an error for each unexpected run, and a notice for
 // each expected run that shows a doubtful finding or has remarks from the baseline file of known
-// findings. Each message ends with the replay command.
+// findings. Each of these messages ends with the replay command. The warnings of expected runs follow.
 func Annotations(w io.Writer, rs []Result) error {
 	var b strings.Builder
 	for _, r := range rs {
@@ -33,6 +33,9 @@ func Annotations(w io.Writer, rs []Result) error {
 		fmt.Fprintf(&b, "::%s file=%s,line=%d,col=%d,title=%s::%s\n",
 			level, githubProperty(oneLine(file)), line, column, githubProperty(title), githubText(text))
 	}
+	for _, one := range warningsOfExpected(rs) {
+		fmt.Fprintf(&b, "::warning file=%s,line=%d,col=%d::%s\n", githubProperty(oneLine(one.File)), one.Line, one.Column, githubText(truncate(Printable(one.Message), maxAnnotation)))
+	}
 	_, err := io.WriteString(w, b.String())
 	return err
 }
@@ -43,7 +46,7 @@ func Notice(file string, first, last int, title, text string) string {
 }
 
 // placeOf returns the location to annotate: the controller's code if known, else the failed check,
-// else the scenario file.
+// else the first warning, else the scenario file.
 func placeOf(r Result) (file string, line, column int) {
 	if r.CodeFile != "" {
 		return r.CodeFile, r.CodeLine, 1
@@ -52,6 +55,9 @@ func placeOf(r Result) (file string, line, column int) {
 		if !c.OK && c.File != "" {
 			return c.File, max(c.Line, 1), max(c.Column, 1)
 		}
+	}
+	if len(r.Warnings) > 0 {
+		return r.Warnings[0].File, r.Warnings[0].Line, r.Warnings[0].Column
 	}
 	return r.Path, 1, 1
 }

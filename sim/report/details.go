@@ -72,6 +72,9 @@ func explanations(r Result) []string {
 			all = append(all, c.text())
 		}
 	}
+	if !r.AsExpected() {
+		all = append(all, warningLines(r.Warnings)...)
+	}
 	if strings.TrimSpace(r.Detail) != "" {
 		all = append(all, r.Detail)
 	}

@@ -20,11 +20,12 @@ func Markdown(w io.Writer, rs []Result) error {
 	var b, baseline, matrix strings.Builder
 	failed := slices.DeleteFunc(slices.Clone(rs), Result.AsExpected)
 	b.WriteString("## vmreplay\n\n")
-	fmt.Fprintf(&b, "%d %s: %d as expected, **%d unexpected**\n", len(rs), runOrRuns(len(rs)), len(rs)-len(failed), len(failed))
+	fmt.Fprintf(&b, "%d %s: %d as expected, **%d unexpected**%s\n", len(rs), runOrRuns(len(rs)), len(rs)-len(failed), len(failed), warningCount(rs))
 
 	const reserved = 1 << 10 // bytes kept free for the heading and the note on omissions
 	sections, room, omitted := markdownRuns(failed, maxMarkdown-reserved)
 	b.WriteString(strings.Join(sections, ""))
+	markdownRemarks(&baseline, "Warnings", rs, func(r *Result) []string { return warningLines(r.Warnings) })
 	markdownRemarks(&baseline, "Doubtful findings", rs, func(r *Result) []string { return r.Doubt })
 	markdownRemarks(&baseline, "Baseline", rs, func(r *Result) []string { return r.Baseline })
 	if err := MarkdownMatrix(&matrix, rs); err != nil {

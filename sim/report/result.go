@@ -83,6 +83,8 @@ type Result struct {
 	Baseline []string `json:"baseline,omitempty"`
 	// Doubt says, for the run of a doubtful finding, what the finding needs and how to settle the doubt.
 	Doubt []string `json:"doubt,omitempty"`
+	// Warnings name the checks and stubs that tested nothing.
+	Warnings []Warning `json:"warnings,omitempty"`
 }
 
 // Answers explains a finding: why the run fails, since when, and what to change.

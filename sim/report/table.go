@@ -182,13 +182,16 @@ func (p *printer) remarks(rs []Result) {
 
 func (p *printer) summary(rs []Result) {
 	p.remarks(rs)
+	for _, line := range warningLines(warningsOfExpected(rs)) {
+		p.block(0, line)
+	}
 	unexpectedCount := countUnexpected(rs)
 	s := good
 	if unexpectedCount > 0 {
 		s = alarm
 	}
 	text := fmt.Sprintf("%d %s: %d as expected, %d unexpected", len(rs), runOrRuns(len(rs)), len(rs)-unexpectedCount, unexpectedCount)
-	p.line(s.paint(text, p.options.Colour))
+	p.line(s.paint(text, p.options.Colour) + warningCount(rs))
 }
 
 func (p *printer) flush(w io.Writer) error {

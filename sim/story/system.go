@@ -51,6 +51,7 @@ type Route struct {
 	Header       map[string]string
 	Answer       any // the response body: nil for none; a string is sent as is, anything else as JSON
 	Pos          Pos
+	Optional     bool `json:",omitempty"` // no warning is given if nothing uses the stub
 }
 
 // Records is a REST collection that a System stores below a path.
@@ -60,6 +61,7 @@ type Records struct {
 	List       string        // the field that wraps a list response; "" for a bare list
 	Late       time.Duration // the time until a write is visible to reads
 	Pos        Pos
+	Optional   bool `json:",omitempty"` // no warning is given if nothing uses the stub
 }
 
 // methods lists the keywords that select a route's method or protocol.
@@ -99,6 +101,10 @@ func (d *document) systems(to *[]System) syntax.Field {
     - {service: "runner-*", routes: [{get: /v1/status}]}`)
 }
 
+func (d *document) optionalStub(to *bool) syntax.Field {
+	return d.Bool("optional", "a run need not use this entry; without this, an unused entry gets a warning", to)
+}
+
 func (d *document) isHost(name syntax.Name) {
 	if strings.Contains(name.Text, "/") {
 		d.Errorf(name.Pos, "expected a host name like cloud.example, found %q: paths belong under routes or records", name.Text)
@@ -119,6 +125,7 @@ func (d *document) route(r *Route) syntax.Mapping {
 	fields = append(fields,
 		d.Number("status", "the HTTP status; defaults to 200. gRPC clients get the equivalent code, and SQL and Redis clients get an error for 400 and above", &r.Status, 100, 599),
 		d.TextsByName("header", "HTTP response headers: {ETag: \"1\"}", &r.Header),
+		d.optionalStub(&r.Optional),
 		d.Value("answer", "the response body; a string is sent as is, anything else as JSON", &r.Answer))
 	return syntax.Mapping{What: "the route", At: &r.Pos, Fields: fields, Rules: []syntax.Rule{syntax.ExactlyOne("which request it matches", methods...)}}
 }
@@ -131,6 +138,7 @@ func (d *document) records(r *Records) syntax.Mapping {
 		d.Text("key", "the field that identifies a record in paths; defaults to \"name\". A POST without it gets a generated value", &r.Key),
 		d.Text("list", "the field that wraps the records in a list response; by default the response is a bare list", &r.List),
 		d.Duration("readDelay", "the time until a write is visible to reads", &r.Late, 0).Formerly("late"),
+		d.optionalStub(&r.Optional),
 	}}
 }
 

@@ -10,11 +10,12 @@ import (
 // A Webhook stubs a webhook that no running program serves. It allows every request unless Deny,
 // Patch or Down is set.
 type Webhook struct {
-	Name  string // the webhook's name, or the CRD's name for a conversion webhook
-	Deny  string // the rejection message
-	Patch string // the JSON patch (RFC 6902) that the webhook returns, written in YAML or JSON
-	Down  bool
-	Pos   Pos
+	Name     string // the webhook's name, or the CRD's name for a conversion webhook
+	Deny     string // the rejection message
+	Patch    string // the JSON patch (RFC 6902) that the webhook returns, written in YAML or JSON
+	Down     bool
+	Pos      Pos
+	Optional bool `json:",omitempty"` // no warning is given if nothing uses the stub
 }
 
 func (d *document) webhooks(to *[]Webhook) syntax.Field {
@@ -26,6 +27,7 @@ func (d *document) webhooks(to *[]Webhook) syntax.Field {
 				d.Text("deny", "rejects every request with this message", &w.Deny),
 				d.Name("patch", "mutates every object with this JSON patch", &w.Patch, d.isJSONPatch),
 				d.True("down", "the webhook is unreachable, so its failurePolicy applies", &w.Down),
+				d.optionalStub(&w.Optional),
 			},
 			Rules: []syntax.Rule{syntax.AtMostOne("what the webhook answers", "deny", "patch", "down")},
 		}

@@ -33,8 +33,13 @@ that do not go as the scenario expects, and which variant passes which scenario.
 An ID names a finding that try, explore or test has saved. It is replayed as the search ran
 it, and fails until the bug is fixed.
 
+A run fails if an expression names a field that the schema lacks, or compares different
+types. A check about an object that never existed or a list that was always empty gets a
+warning, and so does a stub that nothing used. With --strict, a warning fails the run.
+
 A failing run is repeated. If the two runs differ, it is reported as nondeterministic.`,
 		Example: `  vmreplay run
+  vmreplay run --strict
   vmreplay run scenarios/ovn/target-pod-not-created.yaml --variant none --verbose
   vmreplay run 3f9a12c4
   vmreplay run --label tour
@@ -52,12 +57,13 @@ A failing run is repeated. If the two runs differ, it is reported as nondetermin
 	c.Flags().IntVar(&r.Repeat, "repeat", 1, "repeat each run this many times; all must have the same hash")
 	c.Flags().IntVar(&r.Jobs, "jobs", runtime.NumCPU(), parallelRunUsage)
 	c.Flags().StringVar(&format, "format", "table", "table, json or junit")
+	c.Flags().BoolVar(&r.Strict, "strict", false, "also fail if a check passes without testing anything, or if nothing uses a stub")
 	a.reportFlag(c)
 	a.verbosityFlags(c.Flags(), quietRuns, verboseRuns)
 	completeSelection(c)
 	completeWords(c, "format", "table", "json", "junit")
 	a.takesScenarios(c, &s, true)
-	a.takesRace(c, &s, []string{"repeat", "jobs", "format", "report", "quiet", "verbose"}, func(f namedRace) error {
+	a.takesRace(c, &s, []string{"repeat", "strict", "jobs", "format", "report", "quiet", "verbose"}, func(f namedRace) error {
 		write, err := checkFlags()
 		if err != nil {
 			return err

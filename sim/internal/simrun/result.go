@@ -66,6 +66,8 @@ type Result struct {
 
 	// Events are the timeline events that the run has carried out, in order.
 	Events []Event
+
+	stubs StubUse
 }
 
 // Failed returns the sorted names of the checks that failed.

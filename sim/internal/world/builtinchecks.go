@@ -20,7 +20,7 @@ func (w *World) evaluate(find func(schema.GroupResource) string) []check.Result 
 	if g, ok := w.grace(); ok {
 		w.monitor.Forgive(g)
 	}
-	results := w.monitor.Finish(w.Engine.Trace())
+	results := append(w.monitor.Finish(w.Engine.Trace()), w.compiled.sim.vacuity.Mistakes(w.Story.Scenario, w.Engine.Trace())...)
 	add := func(name, message string) {
 		if message != "" {
 			results = append(results, check.Result{Name: name, Message: message, At: w.Engine.Trace().End, Pos: w.Story.Pos})

@@ -173,6 +173,7 @@ func (w *World) result(r *simrun.Result, o *Options) {
 	r.Value = w.value(o.Value)
 	r.Unapplied = w.Engine.Unapplied()
 	r.Advice = w.advice()
+	*simrun.StubUseOf(r) = w.stubUse
 	r.Exits = w.exits()
 	r.Denials = w.denials()
 	if server, simulated := w.API.(*apiserver.Server); simulated && o.Grants {

@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/world/vacuity"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
@@ -32,6 +33,7 @@ type simulator struct {
 	resources []apiserver.Resource
 	fakes     []standin.Definition
 	systems   map[string]System
+	vacuity   *vacuity.Analysis
 }
 
 // kubernetesPack returns the pack with the built-in kinds and the standard cluster components.
@@ -94,6 +96,7 @@ func (s *simulator) build() (*simulator, error) {
 	if s.catalog.Env, err = expr.NewEnv(s.catalog.Kinds); err != nil {
 		return nil, fmt.Errorf("declaring the kinds for CEL expressions: %w", err)
 	}
+	s.vacuity = vacuity.New(s.catalog, s.resources)
 	return s, nil
 }
 

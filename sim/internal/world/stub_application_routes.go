@@ -68,6 +68,7 @@ func (a *applications) route(in *instance, call *lockstep.HandlerCall, at string
 			return nil, fmt.Errorf("%s: %w", route.Pos, err)
 		}
 		if answer != nil {
+			a.world.stubUse.Answer(route.Pos)
 			return answer, nil
 		}
 	}

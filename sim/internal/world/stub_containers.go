@@ -15,12 +15,14 @@ import (
 // exec answers a command in a pod from given.applications or given.exec. If nothing matches, it
 // records advice and returns nil.
 func (w *World) exec(pod map[string]any, command []string) any {
+	text := strings.Join(command, " ")
+	w.stubUse.Ask(text)
 	if result := w.applications.exec(pod, command); result != nil {
 		return result
 	}
-	text := strings.Join(command, " ")
 	for _, e := range w.Story.Given.Exec {
 		if selects(e.Match, pod) && matchesWildcard(e.Command, text) {
+			w.stubUse.Answer(e.Pos)
 			return map[string]any{"stdout": e.Stdout, "stderr": e.Stderr, "exitCode": e.ExitCode}
 		}
 	}
@@ -44,6 +46,7 @@ func (w *World) recordMissingStub(kind simrun.AdviceKind, subject string) {
 func (w *World) log(pod map[string]any, container string) string {
 	for _, l := range w.Story.Given.Logs {
 		if selects(l.Match, pod) && (l.Container == "" || l.Container == container) {
+			w.stubUse.Answer(l.Pos)
 			return l.Text
 		}
 	}

@@ -48,6 +48,7 @@ func newSystemStubs(w *World) *systemStubs {
 // serve answers a request to a host other than the API server.
 func (s *systemStubs) serve(r *engine.Request) *engine.Response {
 	at, to := r.Asked(), s.resolve(r)
+	s.world.stubUse.Ask(at)
 	answer, known := s.stubbed(r, to)
 	if answer != nil {
 		return answer
@@ -142,6 +143,7 @@ func hostPattern(host string) string {
 func (s *systemStubs) answer(system *story.System, r *engine.Request, at string) *engine.Response {
 	for _, route := range system.Routes {
 		if route.Method == r.Method && matchesRoute(route, at) {
+			s.world.stubUse.Answer(route.Pos)
 			return routeReply(&route, route.Answer)
 		}
 	}
@@ -149,8 +151,10 @@ func (s *systemStubs) answer(system *story.System, r *engine.Request, at string)
 		of := &system.Records[i]
 		switch folder, name := path.Split(at); {
 		case at == of.Path:
+			s.world.stubUse.Answer(of.Pos)
 			return s.serveCollection(of, r)
 		case folder == of.Path+"/" && name != "":
+			s.world.stubUse.Answer(of.Pos)
 			return s.serveRecord(of, name, r)
 		}
 	}

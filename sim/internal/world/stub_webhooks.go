@@ -29,7 +29,9 @@ import (
 // otherwise calls the process that serves the webhook.
 func (w *World) webhook(to kind.Webhook, review []byte) ([]byte, error) {
 	all := w.Story.Given.Webhooks
+	w.stubUse.Ask(to.Name)
 	if i := slices.IndexFunc(all, func(told story.Webhook) bool { return told.Name == to.Name }); i >= 0 {
+		w.stubUse.Answer(all[i].Pos)
 		return stubWebhook(&all[i], review)
 	}
 	if w.post == nil {

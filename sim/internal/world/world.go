@@ -40,6 +40,7 @@ type World struct {
 	running      map[string]bool
 	post         lockstep.Post   // calls a process's HTTP server; nil outside a lockstep run
 	missingStubs []simrun.Advice // commands and logs that no stub answered
+	stubUse      simrun.StubUse
 	ending       ending
 	skipper      *polling.Skipper // nil unless polls are skipped
 }

@@ -59,13 +59,13 @@ func (c *invariant) finish(m *Monitor, t *engine.Trace) Result {
 		return *c.broken
 	case c.wanted:
 		return c.holds(t.End, "true after every write")
-	case c.applied:
+	case c.applied || c.AllowAbsent && isAbsent(m.slots[c.expr].err):
 		return c.holds(t.End, "false after every write")
 	}
 	err := m.slots[c.expr].err
 	hint := ""
 	if isAbsent(err) {
-		hint = "if the object may be absent, add a guard: OBJECT != null && ..."
+		hint = "if the object may be absent, add allowAbsent: true to the check"
 	}
 	return c.failsVacuous(t.End, fmt.Sprintf("the expression could never be evaluated; at the end of the run %v", err), hint)
 }

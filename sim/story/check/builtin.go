@@ -17,6 +17,8 @@ const (
 	ScheduleApplies = "schedule"
 	TimelineHappens = "timeline"
 	InformersApply  = "informer-clock"
+	// ExpressionsFitSchemas fails for each part of an expression that the schema of a kind rules out.
+	ExpressionsFitSchemas = "expression-schema"
 )
 
 // Owed lists the built-in checks of controllers. A scenario's verdicts may expect a variant to fail
@@ -40,4 +42,6 @@ var Told = syntax.NewTable("scenario sanity check",
 	syntax.Word{Name: ScheduleApplies, About: "Every fault in the schedule takes effect."},
 	syntax.Word{Name: TimelineHappens, About: "Every timeline event happens and succeeds."},
 	syntax.Word{Name: InformersApply, About: "Every entry of informerDelays affects at least one watch event."},
+	syntax.Word{Name: ExpressionsFitSchemas, About: "No expression names a field that the schema of its kind lacks, or compares values of different types. " +
+		"To read a field that only some versions of a CRD have, wrap its parent in dyn(), as in dyn(widget(\"default/red\").status).shade."},
 )

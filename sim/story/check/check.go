@@ -20,6 +20,8 @@ type Check struct {
 	Variants []string
 	Demand   Demand
 	Pos      syntax.Pos
+	// AllowAbsent declares that the check may pass because an object, a list item or a key never exists.
+	AllowAbsent bool `json:",omitempty"`
 }
 
 // A Demand is the assertion of a check. Each implementation has its own file, which registers its

@@ -46,7 +46,7 @@ func TestNever(t *testing.T) {
 			verdict{false, ms, "true at 1ms, after kubelet: update Pod d/p #1\n  pod(\"d/p\").status.phase = \"Failed\""}},
 		{"an object that never exists", failed, func(r *run) { r.start().node(ms, "Ready") },
 			verdict{false, s, "vacuous: the expression could never be evaluated; at the end of the run pod(\"d/p\") does not exist\n" +
-				"if the object may be absent, add a guard: OBJECT != null && ..."}},
+				"if the object may be absent, add allowAbsent: true to the check"}},
 		{"an object that need not exist", `pod("d/p") != null && ` + failed, func(r *run) { r.start() }, verdict{true, s, "false after every write"}},
 		{"a field that is never set", `pod("d/p").status.reason == "Evicted"`, func(r *run) { r.start().pod(ms, "Running") },
 			verdict{true, s, "false after every write"}},

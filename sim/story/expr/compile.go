@@ -93,6 +93,12 @@ func (e *Env) unknown(name string) (message, hint string) {
 	if r, ok := e.readers[name]; ok {
 		return fmt.Sprintf("%s is a function: write %s", name, r.usage()), ""
 	}
+	if _, ok := e.readers[strings.ToLower(name)]; ok {
+		return fmt.Sprintf("unknown name %q", name), strings.ToLower(name)
+	}
+	if found := Called(name, e.kinds); len(found) == 1 && found[0].Func != "" { // such as a short name of kubectl
+		return fmt.Sprintf("unknown name %q", name), found[0].Func
+	}
 	var hidden []string // kinds without a function, because their names collide with each other or with CEL's
 	for _, kind := range Fulls(Called(name, e.kinds)) {
 		hidden = append(hidden, fmt.Sprintf("%s(%q)", allObjects, kind))

@@ -11,6 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/internal/world/vacuity"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
@@ -25,6 +27,11 @@ type Runner struct {
 	// Jobs is how many cases run in parallel.
 	Jobs    int
 	Reports Reports
+	// Strict makes a run with a warning fail.
+	Strict bool
+	// WholeProject reports that the cases cover all scenarios of the project. Only then is a stub of the project file
+	// known to be unused.
+	WholeProject bool
 	// Progress, if set, is called before n cases run. It returns functions to call after each
 	// case and after the last.
 	Progress func(n int) (step, done func())
@@ -40,7 +47,7 @@ func (r *Runner) RunUntil(ctx context.Context, cases []plan.Case) (finished []pa
 		step, done = r.Progress(len(cases))
 	}
 	defer done()
-	runs := make([]*page.Run, len(cases))
+	runs, reviews := make([]*page.Run, len(cases)), make([]vacuity.Review, len(cases))
 	var next atomic.Int64
 	var workers sync.WaitGroup
 	for range min(max(r.Jobs, 1), len(cases)) {
@@ -48,13 +55,14 @@ func (r *Runner) RunUntil(ctx context.Context, cases []plan.Case) (finished []pa
 			for i := next.Add(1) - 1; i < int64(len(cases)) && ctx.Err() == nil; i = next.Add(1) - 1 {
 				c := &cases[i]
 				if result := r.evaluate(ctx, c, r.Reports.Options(c.Options(r.Seed))); result != nil {
-					runs[i] = new(r.report(c, result))
+					runs[i], reviews[i] = new(r.report(c, result)), world.Review(result)
 				}
 				step()
 			}
 		})
 	}
 	workers.Wait()
+	r.addWarnings(runs, reviews)
 	finished = make([]page.Run, 0, len(runs))
 	for _, run := range runs {
 		if run != nil {

@@ -25,7 +25,7 @@ func (a *Analyzer) checksFinalState(name string) bool {
 // IsAboutScenario reports whether the named check verifies that the scenario ran as written. A
 // failure of such a check is not a bug in the code under test.
 func IsAboutScenario(name string) bool {
-	return name == check.ScheduleApplies || name == check.TimelineHappens || name == check.InformersApply
+	return name == check.ScheduleApplies || name == check.TimelineHappens || name == check.InformersApply || name == check.ExpressionsFitSchemas
 }
 
 // FirstFailed returns the failed check to report. A panic, hot loop or denied request comes first,

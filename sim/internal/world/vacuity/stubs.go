@@ -1,0 +1,57 @@
+package vacuity
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/nearest"
+)
+
+// reviewStubs adds the stubs of a run to its review. A stub that matches nothing often hides the bug: the request falls
+// through to a general route, and never gets the answer that the scenario is about.
+func reviewStubs(review *Review, r *simrun.Result) {
+	use, given := simrun.StubUseOf(r), &r.Story.Given
+	add := func(at story.Pos, optional bool, what, pattern string) {
+		switch {
+		case slices.Contains(use.Used, at):
+			review.Add(at, "")
+		case optional || pattern == "*" || r.Story.Grace > 0: // a search saves a finding with all the stubs that it had
+		default:
+			hint := ""
+			if near := nearest.Word(pattern, use.Asked); near != "" {
+				hint = fmt.Sprintf(" (the nearest request was %q)", near)
+			}
+			review.Add(at, fmt.Sprintf("nothing used %s %q%s; if that is meant, add optional: true to it", what, pattern, hint))
+		}
+	}
+	addRoute := func(route *story.Route) {
+		add(route.Pos, route.Optional, "the route "+strings.ToLower(route.Method)+":", route.Path)
+	}
+	for _, s := range given.Systems {
+		for i := range s.Routes {
+			addRoute(&s.Routes[i])
+		}
+		for _, records := range s.Records {
+			add(records.Pos, records.Optional, "the collection", records.Path)
+		}
+	}
+	for _, a := range given.Applications {
+		for i := range a.Routes {
+			addRoute(&a.Routes[i].Route)
+		}
+	}
+	for _, e := range given.Exec {
+		add(e.Pos, e.Optional, "the stub of the command", e.Command)
+	}
+	for _, l := range given.Logs {
+		add(l.Pos, l.Optional, "the stub of the log of", cmp.Or(l.Container, l.Match, "any container"))
+	}
+	for _, w := range given.Webhooks {
+		onlyAllows := w.Deny == "" && w.Patch == "" && !w.Down
+		add(w.Pos, w.Optional || onlyAllows, "the stub of the webhook", w.Name)
+	}
+}

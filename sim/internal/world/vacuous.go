@@ -1,0 +1,23 @@
+package world
+
+import (
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/world/vacuity"
+	"github.com/vmreplay/vmreplay/sim/story"
+)
+
+// Review says which checks and stubs a run has exercised.
+func Review(r *simrun.Result) vacuity.Review { return compiledOf(r.Story).sim.vacuity.Review(r) }
+
+// CheckExpressions returns the parts of the scenarios' expressions that the schemas rule out, as story.Errors. A scenario
+// with such a part loads, because the schemas of another revision may allow it, but each of its runs fails.
+func CheckExpressions(scenarios ...*simrun.Story) error {
+	var problems story.Errors
+	for _, s := range scenarios {
+		for _, mistake := range compiledOf(s).sim.vacuity.Mistakes(s.Scenario, &engine.Trace{}) {
+			problems = append(problems, &story.Error{Pos: mistake.Pos, Message: mistake.Message})
+		}
+	}
+	return problems.OrNil()
+}
