@@ -46,7 +46,7 @@ func (e *Engine) admit(a *lockstep.Arrival) {
 			e.trace.Recovered = append(e.trace.Recovered, Note{At: e.now, After: len(e.trace.Steps), Process: a.Process, Source: a.Source, Text: a.Text, Callers: a.Callers})
 			return
 		}
-		e.Note(Note{Process: a.Process, Source: a.Source, Op: a.Op, Key: a.Key, Text: a.Text, Callers: a.Callers})
+		e.Note(Note{Process: a.Process, Source: a.Source, Op: a.Op, Key: a.Key, Text: a.Text, Callers: a.Callers, Worker: a.Worker})
 	case lockstep.Exit:
 		e.Note(Note{Process: a.Process, Source: SourceProcess, Op: OpExit, Text: a.Text})
 		if e.cfg.Exited != nil {

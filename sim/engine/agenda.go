@@ -24,6 +24,9 @@ func (e *Engine) newItem(p Point, w work) *item {
 	if e.cfg.Inject != nil {
 		e.inject(p, w)
 	}
+	if e.patterns != nil {
+		e.matchPatterns(p, w)
+	}
 	return &item{point: p, raised: e.now, work: w}
 }
 
@@ -76,7 +79,8 @@ type item struct {
 	due      time.Duration
 	seq      uint64
 	work     work
-	foreseen bool // Foresee has already returned this decision's action ahead of time
+	worker   string // as in Step
+	foreseen bool   // Foresee has already returned this decision's action ahead of time
 
 	deferredTo time.Duration // the end of the outage for which the decision has been postponed
 

@@ -20,6 +20,7 @@ type Engine struct {
 	counters map[Point]*counter
 
 	schedule map[string]*faultState
+	patterns *patterns // nil if no fault has a pattern
 	healed   time.Duration
 	paused   map[string]time.Duration // the end of each process's network partition
 	clocks   map[string]skew          // the processes whose clock is skewed
@@ -94,6 +95,7 @@ func New(cfg Config) *Engine {
 	}
 	for _, f := range cfg.Schedule {
 		e.schedule[f.Point] = &faultState{Fault: f}
+		e.addPattern(e.schedule[f.Point])
 	}
 	return e
 }
@@ -163,7 +165,7 @@ func (e *Engine) grant(it *item) {
 	if e.deferIfCutOff(it) || e.deferIfDown(it) || !e.withinLimits(it) {
 		return
 	}
-	step := Step{Point: it.point, Raised: it.raised, At: e.now, Changes: it.changes}
+	step := Step{Point: it.point, Raised: it.raised, At: e.now, Changes: it.changes, Worker: it.worker}
 	e.step = &step
 	out, finished := e.attempt(it)
 	e.step = nil
@@ -188,6 +190,7 @@ func (e *Engine) end(s Stop) {
 // Committed records a write at the server in the current step, or in Trace.Given if no step is in
 // progress.
 func (e *Engine) Committed(c Change) {
+	e.patterns.observe(c.After)
 	if c.After != nil {
 		e.latest = max(e.latest, c.After.Version())
 	}

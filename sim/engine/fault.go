@@ -7,7 +7,8 @@ import (
 
 // A Fault delays one decision of a run, applies an effect to it, or both. Point names the decision
 // as traces print it, so that the fault survives small code changes: "web-controller: deliver Pod
-// default/web ADDED #1".
+// default/web ADDED #1". In Config.Schedule, the object may contain "*", and "owned by KIND NAME"
+// may precede the number.
 type Fault struct {
 	Point string
 	// Delay postpones the decision. Delaying a watch event also delays the later events of that

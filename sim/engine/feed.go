@@ -62,6 +62,7 @@ func (e *Engine) enqueue(f *feed, ev Event) {
 	p := Point{Process: f.process, Verb: VerbDeliver, Kind: f.kind, Detail: ev.Type}
 	if ev.Revision != nil {
 		p.Object = ev.Revision.Ref().Key()
+		e.patterns.observe(ev.Revision) // the server may notify its watches before it calls Committed
 	}
 	f.queue = append(f.queue, pending{ev, e.newItem(p, f)})
 	e.advance(f)

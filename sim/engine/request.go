@@ -27,6 +27,7 @@ func (e *Engine) admitRequest(a *lockstep.Arrival) {
 	e.waiting[a.ID] = &r.waiter
 	if a.System != "" {
 		r.item = e.offer(r.externalPoint(), e.cfg.Latency.Call, r)
+		r.item.worker = a.Worker
 		return
 	}
 	r.info = e.cfg.Server.Describe(r.req)
@@ -40,6 +41,7 @@ func (e *Engine) admitRequest(a *lockstep.Arrival) {
 		p.Object = r.info.Namespace
 	}
 	r.item = e.offerRequest(p, e.takeToken(p), e.cfg.Latency.Request, r)
+	r.item.worker = a.Worker
 }
 
 // run executes the request and sends the response.
@@ -184,6 +186,7 @@ func (e *Engine) admitCall(a *lockstep.Arrival) {
 	c := &call{waiter{engine: e, id: a.ID, process: a.Process}, *a}
 	e.waiting[a.ID] = &c.waiter
 	c.item = e.offer(p, latency, c)
+	c.item.worker = a.Worker
 }
 
 func (c *call) run() Outcome {

@@ -29,6 +29,10 @@ type Step struct {
 	Query string
 	// Invalid holds what is wrong with each field, if the API server rejected the step's object as invalid.
 	Invalid map[string]string
+	// Worker is the reconcile that sent the request or call, as in lockstep.Arrival.
+	//
+	// Deprecated: Only vmreplay itself is meant to use this name.
+	Worker string
 }
 
 // hashed returns the bytes of a step that enter the run hash: its time, point, outcome and
@@ -68,6 +72,10 @@ type Note struct {
 	After int
 	// Callers is the call stack, as in Exchange.
 	Callers []string
+	// Worker is the reconcile that logged the line or used the queue, as in lockstep.Arrival.
+	//
+	// Deprecated: Only vmreplay itself is meant to use this name.
+	Worker string
 }
 
 // Ran lists the source positions of the functions under test that ran between two steps, each once,
@@ -94,4 +102,8 @@ type Trace struct {
 	Hash uint64
 	// End is the virtual time at which the run ended.
 	End time.Duration
+	// Matches holds, for each Fault.Point that is a pattern, the decisions that matched, up to the one with its number.
+	//
+	// Deprecated: Only vmreplay itself is meant to use this name.
+	Matches map[string][]Point
 }

@@ -146,6 +146,7 @@ func (c *codec) arrival(a *Arrival) {
 	c.text(&a.Source)
 	c.text(&a.Key)
 	c.text(&a.Text)
+	c.text(&a.Worker)
 }
 
 func (c *codec) cacheRead(r *CacheRead) {

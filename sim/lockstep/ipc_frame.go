@@ -13,7 +13,7 @@ import (
 
 // protocol is the version of the frame format. The parent checks it in the first frame. Increment
 // it whenever the encoding of a frame or of the messages in it changes.
-const protocol = 15
+const protocol = 16
 
 // A frame is one message between parent and child; exactly one field is set. The child starts with
 // Hello. For each run the parent sends Begin, the child sends Ask frames until a Turn says Done,

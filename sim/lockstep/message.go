@@ -58,6 +58,12 @@ type Arrival struct {
 	Source string
 	Key    string
 	Text   string
+
+	// Worker names the queue and the key that the sender of a Request, Call or Note is reconciling. The sender is
+	// the goroutine that took the key, or a descendant of it. Worker is empty for any other goroutine.
+	//
+	// Deprecated: Only vmreplay itself is meant to use this name.
+	Worker string
 }
 
 // Weight returns how much a log line or queue operation counts toward the limits on them: one, plus

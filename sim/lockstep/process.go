@@ -22,6 +22,7 @@ type process struct {
 	stopped atomic.Bool    // set when dead is closed
 	done    chan struct{}  // closed when the program returned
 	labels  unsafe.Pointer // the pprof labels of its goroutines; guarded by run.procs
+	workers workers
 }
 
 // startProcess runs a program in a new goroutine. The goroutines that it starts inherit its pprof
@@ -39,6 +40,7 @@ func (r *run) startProcess(name, program string, args []string) error {
 	labels := pprof.Labels(labelRun, r.label, labelProcess, name)
 	ctx, cancel := context.WithCancel(pprof.WithLabels(context.Background(), labels))
 	p := &process{run: r, name: name, cancel: cancel, dead: make(chan struct{}), done: make(chan struct{})}
+	p.workers.labelled = ctx
 	env := NewEnv(name, args, slices.ContainsFunc(r.started, func(before *process) bool { return before.name == name }), p)
 	r.processes[name] = p
 	r.started = append(r.started, p)
@@ -97,7 +99,13 @@ func (p *process) Call(ctx context.Context, system, op string, args []string) ([
 
 // Note implements Host.
 func (p *process) Note(source, op, key, text string) {
-	p.notify(Arrival{Kind: Note, Source: source, Op: op, Key: key, Text: text})
+	switch op {
+	case QueueGet:
+		p.workers.begin(source, key)
+	case QueueDone:
+		p.workers.end(source, key)
+	}
+	p.notify(Arrival{Kind: Note, Source: source, Op: op, Key: key, Text: text, Worker: p.workers.current()})
 }
 
 // isDead reports whether the process was stopped. Unlike a receive from p.dead, it is safe to call
@@ -107,7 +115,7 @@ func (p *process) isDead() bool { return p.stopped.Load() }
 
 // post queues a request or call that waits for the engine's answer.
 func (p *process) post(a Arrival, x *exchange) error {
-	a.Process = p.name
+	a.Process, a.Worker = p.name, p.workers.current()
 	if p.run.options.Callers {
 		a.Callers = callers()
 	}

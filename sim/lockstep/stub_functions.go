@@ -117,7 +117,7 @@ func callFake(name, at string, args, results []any, fake func()) {
 func (r *run) caller() *process {
 	r.procs.Lock()
 	defer r.procs.Unlock()
-	if i := slices.IndexFunc(r.started, func(p *process) bool { return p.labels == goroutineLabels() }); i >= 0 {
+	if i := slices.IndexFunc(r.started, func(p *process) bool { return p.labels == goroutineLabels() || p.workers.includesCaller() }); i >= 0 {
 		return r.started[i]
 	}
 	return r.started[len(r.started)-1]

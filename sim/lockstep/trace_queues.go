@@ -24,15 +24,21 @@ var onWorkQueue queueHook
 //go:linkname onPriorityQueue sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue.vmreplayOnQueue
 var onPriorityQueue queueHook
 
+// GetByPriority is the text of a get from a main function's priority queue. That queue has one entry for each key, so a get
+// also removes a delayed add that is not due yet.
+//
+// Deprecated: Only vmreplay itself is meant to use this name.
+const GetByPriority = "main, by priority"
+
 // traceQueues records the operations of every work queue that a main function creates from now on, as Queue does for one.
-// A delayed add has its delay as its text. A get has the text "main", by which an analysis tells such a queue from one that
+// A delayed add has its delay as its text. A get has a text too, by which an analysis tells such a queue from one that
 // the program has wrapped itself.
 //
 // The hooks must not affect the run, so they draw no random number, as creating or ranging over a map would.
 func traceQueues(env *Env) {
 	var mu sync.Mutex
 	var names []string
-	onWorkQueue = func(given string) func(string, any, time.Duration) {
+	trace := func(given, textOfGet string) func(string, any, time.Duration) {
 		mu.Lock()
 		defer mu.Unlock()
 		given = cmp.Or(given, "queue")
@@ -41,18 +47,56 @@ func traceQueues(env *Env) {
 			name = given + "-" + strconv.Itoa(n)
 		}
 		names = append(names, name)
+		var keys itemKeys
 		return func(op string, item any, delay time.Duration) {
 			text := ""
 			switch op {
 			case QueueGet:
-				text = "main"
+				text = textOfGet
 			case QueueAddAfter, QueueRateLimited:
 				text = delay.String()
 			}
-			env.Note(name, op, keyOf(item), text)
+			env.Note(name, op, keys.of(item), text)
 		}
 	}
-	onPriorityQueue = onWorkQueue
+	onWorkQueue = func(name string) func(string, any, time.Duration) { return trace(name, "main") }
+	onPriorityQueue = func(name string) func(string, any, time.Duration) { return trace(name, GetByPriority) }
+}
+
+// itemKeys gives the items of one queue their keys in the trace. Items that differ only in a pointer or an interface have
+// the same text, but the queue keeps them apart. The second such item therefore gets the key "TEXT #2".
+type itemKeys struct {
+	mu     sync.Mutex
+	byText []namesakes // sorted
+}
+
+// namesakes are the distinct items with one text, in the order of their first operations.
+type namesakes struct {
+	text  string
+	items []any
+}
+
+// maxNamesakes bounds the search for an item. Further items share the plain text, so a loop that allocates a new item in
+// every turn still counts as a hot loop of one key.
+const maxNamesakes = 1000
+
+func (k *itemKeys) of(item any) string {
+	text := keyOf(item)
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	at, known := slices.BinarySearchFunc(k.byText, text, func(n namesakes, text string) int { return strings.Compare(n.text, text) })
+	if !known {
+		k.byText = slices.Insert(k.byText, at, namesakes{text: text})
+	}
+	same := &k.byText[at]
+	i := slices.Index(same.items, item)
+	if i < 0 && len(same.items) < maxNamesakes {
+		i, same.items = len(same.items), append(same.items, item)
+	}
+	if i <= 0 {
+		return text
+	}
+	return text + " #" + strconv.Itoa(i+1)
 }
 
 // keyOf returns the text for an item of a queue. That text must be the same in every run, so it has no address.

@@ -26,3 +26,23 @@ func TestTheKeyOfAnItemHasNoAddress(t *testing.T) {
 		}
 	}
 }
+
+func TestItemsShareAKeyOnlyIfTheQueueTakesThemForEqual(t *testing.T) {
+	type event struct {
+		kind   string
+		object any
+	}
+	var keys itemKeys
+	a, b := &namedItem{"a"}, &namedItem{"a"}
+	for i, c := range []struct {
+		item event
+		want string
+	}{
+		{event{"pod", a}, "pod"}, {event{"pod", b}, "pod #2"}, {event{"node", b}, "node"}, {event{"pod", 7}, "pod #3"},
+		{event{"pod", b}, "pod #2"}, {event{"pod", a}, "pod"},
+	} {
+		if got := keys.of(c.item); got != c.want {
+			t.Errorf("item %d: got %q, want %q", i, got, c.want)
+		}
+	}
+}

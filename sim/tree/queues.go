@@ -24,9 +24,23 @@ func NewRateLimitingQueueWithConfig(limiter RateLimiter, config RateLimitingQueu
 	return vmreplayTraced(config.Name, limiter, NewRateLimitingQueueWithConfigUntraced(limiter, config))
 }
 `,
-	}, { // up to 0.26
+	}, { // 0.25 and 0.26
+		insertions: []insertion{
+			renamed("NewRateLimitingQueue", "("), renamed("NewNamedRateLimitingQueue", "("), renamed("NewRateLimitingQueueWithDelayingInterface", "("),
+		},
+		added: untypedQueue + oldestConstructors + `
+func NewRateLimitingQueueWithDelayingInterface(inner DelayingInterface, limiter RateLimiter) RateLimitingInterface {
+	return vmreplayTraced("", limiter, NewRateLimitingQueueWithDelayingInterfaceUntraced(inner, limiter))
+}
+`,
+	}, { // up to 0.24
 		insertions: []insertion{renamed("NewRateLimitingQueue", "("), renamed("NewNamedRateLimitingQueue", "(")},
-		added: untypedQueue + `
+		added:      untypedQueue + oldestConstructors,
+	}},
+}
+
+// oldestConstructors wraps the two constructors that all versions up to 0.26 have.
+const oldestConstructors = `
 func NewRateLimitingQueue(limiter RateLimiter) RateLimitingInterface {
 	return vmreplayTraced("", limiter, NewRateLimitingQueueUntraced(limiter))
 }
@@ -34,9 +48,7 @@ func NewRateLimitingQueue(limiter RateLimiter) RateLimitingInterface {
 func NewNamedRateLimitingQueue(limiter RateLimiter, name string) RateLimitingInterface {
 	return vmreplayTraced(name, limiter, NewNamedRateLimitingQueueUntraced(limiter, name))
 }
-`,
-	}},
-}
+`
 
 // renamed returns the insertion that appends Untraced to the name of a function. bracket follows that name.
 func renamed(function, bracket string) insertion {

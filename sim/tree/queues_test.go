@@ -10,10 +10,12 @@ import (
 
 func TestTheQueueEditsFitEachFormOfTheConstructors(t *testing.T) {
 	const old = "package workqueue\n\nfunc NewRateLimitingQueue(l RateLimiter) {}\n\nfunc NewNamedRateLimitingQueue(l RateLimiter, name string) {}\n"
-	const configured = old + "\nfunc NewRateLimitingQueueWithConfig(l RateLimiter) {}\n"
+	const delaying = old + "\nfunc NewRateLimitingQueueWithDelayingInterface(d DelayingInterface, l RateLimiter) {}\n"
+	const configured = delaying + "\nfunc NewRateLimitingQueueWithConfig(l RateLimiter) {}\n"
 	const typed = configured + "\nfunc NewTypedRateLimitingQueueWithConfig[T comparable](l TypedRateLimiter[T]) {}\n"
 	for text, want := range map[string][]string{
 		old: {"NewRateLimitingQueue", "NewNamedRateLimitingQueue"}, configured: {"NewRateLimitingQueueWithConfig"}, typed: {"NewTypedRateLimitingQueueWithConfig"},
+		delaying: {"NewRateLimitingQueue", "NewNamedRateLimitingQueue", "NewRateLimitingQueueWithDelayingInterface"},
 	} {
 		files := workQueueEdit.filesFor(text)
 		edited, added := files[workQueueEdit.file], files["util/workqueue/vmreplay_"+path.Base(workQueueEdit.file)]

@@ -5,6 +5,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/wildcard"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -22,25 +23,10 @@ type Waiver struct {
 // qualified by its group. The empty field stands for the object's existence.
 func (w Waiver) Covers(kind, field string) bool {
 	short, _, _ := strings.Cut(kind, ".")
-	if w.Kind != "" && !matches(strings.ToLower(w.Kind), strings.ToLower(kind)) && !matches(strings.ToLower(w.Kind), strings.ToLower(short)) {
+	if w.Kind != "" && !wildcard.Match(strings.ToLower(w.Kind), strings.ToLower(kind)) && !wildcard.Match(strings.ToLower(w.Kind), strings.ToLower(short)) {
 		return false
 	}
-	return w.Field == "" || matches(w.Field, field) || matches(w.Field+".*", field) || matches(w.Field+"[*", field)
-}
-
-// matches reports whether text matches a pattern in which "*" stands for any text.
-func matches(pattern, text string) bool {
-	parts := strings.Split(pattern, "*")
-	rest, ok := strings.CutPrefix(text, parts[0])
-	if len(parts) == 1 {
-		return ok && rest == ""
-	}
-	for _, part := range parts[1 : len(parts)-1] {
-		if ok {
-			_, rest, ok = strings.Cut(rest, part)
-		}
-	}
-	return ok && strings.HasSuffix(rest, parts[len(parts)-1])
+	return w.Field == "" || wildcard.Match(w.Field, field) || wildcard.Match(w.Field+".*", field) || wildcard.Match(w.Field+"[*", field)
 }
 
 // Waivers declares the field ignore, which is a list of waivers.
