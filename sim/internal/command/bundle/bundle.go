@@ -17,6 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/upgrades"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/store/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
@@ -135,6 +136,7 @@ func (b *bundler) addOwnPrograms(p *pipeline.Pipeline) error {
 		} else if err != nil {
 			return err
 		}
+		program.CRDFiles = discover.WithPatchFiles(program.CRDFiles)
 		b.manifest.Programs = append(b.manifest.Programs, program)
 	}
 	return nil

@@ -1,7 +1,6 @@
 package discover
 
 import (
-	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -63,37 +62,7 @@ func buildTags(text string, lines []string) []string {
 	return nil
 }
 
-var (
-	// versionTag matches an image tag that is a version number.
-	versionTag = regexp.MustCompile(`:(v?\d+\.\d+[\w.+-]*)(?:@|$)`)
-	// versionVariable matches a linker flag that sets a Go variable to the project's version.
-	versionVariable = regexp.MustCompile(`-X[ =]['"]?((?:[\w./-]|\$[({]\w+[)}])+)\.((?i:build|git)?[vV]ersion)=`)
-	buildVariable   = regexp.MustCompile(`\$[({]?(\w+)[)}]?`)
-)
-
-// versionFlags returns the linker flags that give a program the version of its installed image, as
-// a release build does. Some operators compare their version with that of the objects in the
-// cluster.
-func (repo *repository) versionFlags(program, image string) []string {
-	version := versionTag.FindStringSubmatch(image)
-	if version == nil {
-		return nil
-	}
-	var all strings.Builder
-	for _, found := range versionVariable.FindAllStringSubmatch(repo.buildScripts, -1) {
-		pkg := expandBuildVariables(repo.buildScripts, found[1])
-		if pkg == "main" { // in a test binary, package main has its import path
-			pkg = path.Join(repo.module(), filepath.ToSlash(program))
-		}
-		if flag := " -X=" + pkg + "." + found[2] + "=" + version[1]; !strings.Contains(pkg, "$") && path.Dir(pkg) != "." && !strings.Contains(all.String(), flag) {
-			all.WriteString(flag)
-		}
-	}
-	if all.Len() == 0 {
-		return nil
-	}
-	return []string{"-ldflags=-s -w" + all.String()}
-}
+var buildVariable = regexp.MustCompile(`\$[({]?(\w+)[)}]?`)
 
 // expandBuildVariables replaces the variables in word with the values that text, a Makefile or
 // Dockerfile, gives them. An undefined variable becomes "$".

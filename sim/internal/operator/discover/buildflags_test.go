@@ -3,6 +3,7 @@ package discover
 import (
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/testfiles"
@@ -55,8 +56,30 @@ func TestVersionFlags(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		testfiles.Write(t, filepath.Join(dir, "go.mod"), "module gears.example\n")
-		if got := (&repository{dir: dir, buildScripts: c.builds}).versionFlags("cmd", c.image); !slices.Equal(got, c.want) {
+		if got := linkerFlags(&repository{dir: dir, buildScripts: c.builds}, "cmd", c.image); !slices.Equal(got, c.want) {
 			t.Errorf("%s with %s: want %q, got %q", c.builds, c.image, c.want, got)
+		}
+	}
+}
+
+// A program gets the variables that its Dockerfile links, as far as no command computes them.
+func TestLinkerFlagsOfADockerfile(t *testing.T) {
+	const build = "RUN go build -ldflags '-X a/b.Other=1' ./other && \\\n go build -ldflags=\"-s -X 'a/b.Version=${V}' -X main.edition=$E -X a/b.Date=$(date)\" ./cmd\n"
+	for _, c := range []struct{ dockerfile, makefile, want string }{
+		{"ARG OS V=dev E=\"free\"\n" + build, "", "-X=a/b.Version=dev -X=gears.example/cmd.edition=free"},
+		{"ARG V=\"a b\"\nFROM golang\nARG V\n" + build, "", "'-X=a/b.Version=a b'"},
+		{"ENV V=${W:-1}\n" + build, "", "-X=a/b.Version=1"},
+		{"ARG V\n" + build, "", ""},
+		{"ARG V=dev\n" + build, "N ?= 2\nTAG = v$(N)\nimage:\n\tdocker build -f x/Dockerfile --build-arg V=3 .\n\tdocker build \\\n --build-arg V=${TAG} .\n", "-X=a/b.Version=v2"},
+		{"ARG V=dev\n" + build, "TAG = $(shell git describe)\nimage:\n\tdocker build --build-arg V=$(TAG) .\n", "-X=a/b.Version=dev"},
+		{"ARG F\nRUN go build -ldflags \"$F\" ./cmd\n", "F = -X a/b.C=$(shell date)\nF += -X 'a/b.D=1'\nimage:\n\tdocker build --build-arg F=\"$(F)\" .\n", "-X=a/b.D=1"},
+	} {
+		o, err := Find(testfiles.New(t, map[string]string{"go.mod": "module gears.example\n", "cmd/main.go": mainFile, "Dockerfile": c.dockerfile, "Makefile": c.makefile}), Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.TrimPrefix(strings.Join(o.BuildFlags("cmd"), " "), "-ldflags=-s -w "); got != c.want {
+			t.Errorf("%s%s: want %q, got %q", c.dockerfile, c.makefile, c.want, got)
 		}
 	}
 }

@@ -161,14 +161,15 @@ func SpecSchema(kind, sample Object) *apiextensionsv1.JSONSchemaProps {
 	return nil
 }
 
-// AddCRDFiles adds the CRDs in files of other projects, and returns the names of those that are new.
+// AddCRDFiles adds the CRDs in files of other projects, with their kustomize patches, and returns the names of those that are new.
 func (o *Operator) AddCRDFiles(files []string) (added []string) {
 	var found []Object
+	isUnwanted := func(d Object) bool { return d.GetKind() != crdKind || containsObject(o.CRDs, &d) }
 	for _, file := range files {
 		text, _ := readText(file) // the error is ignored: the caller has just read this file
-		found = append(found, slices.DeleteFunc(concreteObjects(file, text), func(d Object) bool { return d.GetKind() != crdKind })...)
+		found = append(found, slices.DeleteFunc(concreteObjects(file, text), isUnwanted)...)
 	}
-	return addAcceptedCRDs(o, found)
+	return addAcceptedCRDs(o, withKustomizePatches(found))
 }
 
 // AddCRDs adds CRDs such as CRDFromGoTypes returns, and returns the names of those that are new. It leaves out a CRD

@@ -112,6 +112,7 @@ func (o *Operator) findInstallation(options Options) ([]Object, error) {
 	best, missing, err := chooseInstallation(o.repo, &o.Programs[0], options)
 	o.Missing = append(o.Missing, missing...)
 	if best == nil {
+		addLinkerFlags(o, "")
 		return nil, err
 	}
 	if i := programStartedBy(o.Programs, best.workload.container); i > 0 && options.Main == "" {
@@ -128,10 +129,7 @@ func (o *Operator) findInstallation(options Options) ([]Object, error) {
 	if best.partial {
 		o.incomplete = []string{"a part of the installation is missing (see above), and may have more roles"}
 	}
-	for i := range o.Programs {
-		p := &o.Programs[i]
-		p.Flags = append(p.Flags, o.repo.versionFlags(p.Dir, best.workload.container.Image)...)
-	}
+	addLinkerFlags(o, best.workload.container.Image)
 	for _, other := range best.objects {
 		if slices.Contains([]string{crdKind, "Deployment", best.workload.object.GetKind()}, other.GetKind()) {
 			continue

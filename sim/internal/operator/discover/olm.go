@@ -9,11 +9,10 @@ import (
 	"slices"
 	"strings"
 
-	admissionv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/apimachinery/pkg/util/version"
 )
 
@@ -28,8 +27,9 @@ type serviceVersion struct {
 		Annotations map[string]any // hand-written ones are not always strings
 	}
 	Spec struct {
-		Version string
-		Install struct {
+		Version      string
+		InstallModes []olmInstallMode
+		Install      struct {
 			Spec struct {
 				Deployments []struct {
 					Name  string
@@ -39,23 +39,24 @@ type serviceVersion struct {
 				Permissions, ClusterPermissions []olmPermission
 			}
 		}
-		WebhookDefinitions []olmWebhook
+		WebhookDefinitions    []olmWebhook
+		APIServiceDefinitions struct{ Owned []olmAPIService }
 	}
 }
+
+// An olmInstallMode says whether the operator can watch one kind of set of namespaces.
+type olmInstallMode struct {
+	Type      string
+	Supported bool
+}
+
+// An olmAPIService is an aggregated API that a Deployment of the bundle serves.
+type olmAPIService struct{ DeploymentName string }
 
 // An olmPermission gives rules to a ServiceAccount.
 type olmPermission struct {
 	ServiceAccountName string
 	Rules              []rbacv1.PolicyRule
-}
-
-// An olmWebhook is a webhook that a Deployment of the bundle serves.
-type olmWebhook struct {
-	admissionv1.MutatingWebhook // has the fields of a validating webhook too
-
-	Type, GenerateName, DeploymentName, WebhookPath string
-	ContainerPort                                   int32
-	TargetPort                                      intstr.IntOrString
 }
 
 // serviceVersions returns the ClusterServiceVersions in the repository's manifests, the newest first.
@@ -105,6 +106,23 @@ func (v *serviceVersion) namespace() string {
 	return cmp.Or(v.annotation("operatorframework.io/suggested-namespace"), "operators")
 }
 
+// targets returns the namespaces that the operator is installed for, or nil for all. OLM refuses a mode that the bundle
+// does not support. ok is false if the bundle lists modes and supports none.
+func (v *serviceVersion) targets() (namespaces []string, ok bool) {
+	supports := func(mode string) bool { return slices.Contains(v.Spec.InstallModes, olmInstallMode{mode, true}) }
+	switch {
+	case supports("AllNamespaces"):
+		return nil, true
+	case supports("OwnNamespace"):
+		return []string{v.namespace()}, true
+	case supports("SingleNamespace"):
+		return []string{"default"}, true
+	case supports("MultiNamespace"):
+		return []string{"default", "watched"}, true
+	}
+	return nil, len(v.Spec.InstallModes) == 0
+}
+
 // bundleInstallations returns the newest bundle of each operator, outside the examples.
 func (s installationSearch) bundleInstallations() (all []*installation) {
 	seen := map[string]bool{}
@@ -148,14 +166,18 @@ func (s installationSearch) bundle(v *serviceVersion) *installation {
 			o.Unstructured = *o.DeepCopy()
 			o.SetNamespace(v.namespace())
 		}
-		objects = append(objects, o)
+		objects = append(objects, v.withConversion(o))
 	}
 	for _, o := range slices.Concat(v.permissions(), v.webhooks()) {
 		if !containsObject(objects, &o) {
 			objects = append(objects, o)
 		}
 	}
-	return &installation{source: v.file, objects: objects, workload: w}
+	i := &installation{source: v.file, objects: objects, workload: w}
+	if _, ok := v.targets(); !ok {
+		i.missing = []string{"a supported entry in the installModes of " + v.file + ": OLM would refuse the bundle, which is installed for all namespaces here"}
+	}
+	return i
 }
 
 // object returns an object that OLM creates for the bundle. fields are those besides the type and the metadata.
@@ -171,10 +193,17 @@ func (v *serviceVersion) object(apiVersion, kind, name string, fields map[string
 	return o
 }
 
-// deployments returns the bundle's Deployments, with the annotations by which OLM tells them to watch all namespaces.
+// deployments returns the bundle's Deployments, with the annotations, the variable and the certificate that OLM adds.
 func (v *serviceVersion) deployments() (all []Object) {
+	targets, _ := v.targets()
 	for _, d := range v.Spec.Install.Spec.Deployments {
-		metav1.SetMetaDataAnnotation(&d.Spec.Template.ObjectMeta, "olm.targetNamespaces", "")
+		d.Spec = *d.Spec.DeepCopy()
+		pod := &d.Spec.Template.Spec
+		for i := range pod.Containers {
+			pod.Containers[i].Env = append(pod.Containers[i].Env, corev1.EnvVar{Name: "OPERATOR_CONDITION_NAME", Value: v.Metadata.Name})
+		}
+		v.mountCertificate(d.Name, pod)
+		metav1.SetMetaDataAnnotation(&d.Spec.Template.ObjectMeta, "olm.targetNamespaces", strings.Join(targets, ","))
 		metav1.SetMetaDataAnnotation(&d.Spec.Template.ObjectMeta, "olm.operatorNamespace", v.namespace())
 		o := v.object("apps/v1", "Deployment", d.Name, map[string]any{"spec": d.Spec})
 		o.SetLabels(d.Label)
@@ -183,52 +212,51 @@ func (v *serviceVersion) deployments() (all []Object) {
 	return all
 }
 
-// permissions returns the bundle's ServiceAccounts, roles and bindings. An operator for all namespaces gets the rules
-// for its own namespace in the whole cluster too.
+// permissions returns the bundle's ServiceAccounts, roles and bindings. The rules for the operator's own namespace hold
+// in its target namespaces too. If those are all, OLM also lets the operator read namespaces.
 func (v *serviceVersion) permissions() (all []Object) {
-	rbac, spec := rbacv1.SchemeGroupVersion.String(), v.Spec.Install.Spec
-	grant := func(kind string, permissions []olmPermission) {
-		for i, p := range permissions {
-			name := fmt.Sprintf("%s-%d", v.name(), i+1)
-			all = append(all,
-				v.object("v1", rbacv1.ServiceAccountKind, p.ServiceAccountName, nil),
-				v.object(rbac, kind, name, map[string]any{"rules": p.Rules}),
-				v.object(rbac, kind+"Binding", name, map[string]any{
-					"roleRef":  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: kind, Name: name},
-					"subjects": []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Name: p.ServiceAccountName, Namespace: v.namespace()}},
-				}))
+	spec := v.Spec.Install.Spec
+	targets, _ := v.targets()
+	numbered := func(i int) string { return fmt.Sprintf("%s-%d", v.name(), i+1) }
+	clusterWide := slices.Clone(spec.ClusterPermissions)
+	for i, p := range spec.Permissions {
+		for _, namespace := range append([]string{v.namespace()}, targets...) {
+			all = append(all, v.grant("Role", namespace, numbered(i), p.Rules, p.ServiceAccountName)...)
+		}
+		if targets == nil {
+			p.Rules = append(slices.Clone(p.Rules), rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"namespaces"}, Verbs: []string{"get", "list", "watch"}})
+			clusterWide = append(clusterWide, p)
 		}
 	}
-	grant("Role", spec.Permissions)
-	grant("ClusterRole", slices.Concat(spec.ClusterPermissions, spec.Permissions))
-	return all
+	for i, p := range clusterWide {
+		all = append(all, v.grant("ClusterRole", "", numbered(i), p.Rules, p.ServiceAccountName)...)
+	}
+	var accounts []string
+	for _, p := range slices.Concat(spec.Permissions, spec.ClusterPermissions) {
+		accounts = append(accounts, p.ServiceAccountName)
+	}
+	if len(accounts) == 0 {
+		return all
+	}
+	condition := rbacv1.PolicyRule{
+		APIGroups: []string{"operators.coreos.com"}, Resources: []string{"operatorconditions"}, ResourceNames: []string{v.Metadata.Name}, Verbs: []string{"get", "update", "patch"},
+	}
+	return append(all, v.grant("Role", v.namespace(), v.name()+"-condition", []rbacv1.PolicyRule{condition}, withoutDuplicates(accounts)...)...)
 }
 
-// webhooks returns the configurations of the bundle's admission webhooks, and a Service for each Deployment that
-// serves any.
-func (v *serviceVersion) webhooks() (all []Object) {
-	for _, d := range v.Spec.Install.Spec.Deployments {
-		service, ports := strings.ReplaceAll(d.Name, ".", "-")+"-service", map[int32]any{}
-		for _, w := range v.Spec.WebhookDefinitions {
-			kind, isAdmission := strings.CutSuffix(w.Type, "AdmissionWebhook")
-			if !isAdmission || w.DeploymentName != d.Name {
-				continue
-			}
-			port, hook := cmp.Or(w.ContainerPort, 443), w.MutatingWebhook
-			ports[port] = map[string]any{"name": fmt.Sprint(port), "port": port, "targetPort": cmp.Or(w.TargetPort, intstr.FromInt32(port))}
-			hook.Name = w.GenerateName
-			hook.ClientConfig.Service = &admissionv1.ServiceReference{Namespace: v.namespace(), Name: service, Path: new(cmp.Or(w.WebhookPath, "/")), Port: &port}
-			all = append(all, v.object(admissionv1.SchemeGroupVersion.String(), kind+"WebhookConfiguration", w.GenerateName, map[string]any{"webhooks": []any{hook}}))
-		}
-		var sorted []any
-		for _, port := range slices.Sorted(maps.Keys(ports)) {
-			sorted = append(sorted, ports[port])
-		}
-		if len(sorted) > 0 {
-			all = append(all, v.object("v1", "Service", service, map[string]any{"spec": map[string]any{"selector": d.Spec.Template.Labels, "ports": sorted}}))
-		}
+// grant returns ServiceAccounts of the operator's namespace, a role, and the binding between them.
+func (v *serviceVersion) grant(kind, namespace, name string, rules []rbacv1.PolicyRule, accounts ...string) (all []Object) {
+	var subjects []rbacv1.Subject
+	for _, account := range accounts {
+		all = append(all, v.object("v1", rbacv1.ServiceAccountKind, account, nil))
+		subjects = append(subjects, rbacv1.Subject{Kind: rbacv1.ServiceAccountKind, Name: account, Namespace: v.namespace()})
 	}
-	return all
+	rbac := rbacv1.SchemeGroupVersion.String()
+	role := v.object(rbac, kind, name, map[string]any{"rules": rules})
+	binding := v.object(rbac, kind+"Binding", name, map[string]any{"roleRef": rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: kind, Name: name}, "subjects": subjects})
+	role.SetNamespace(namespace)
+	binding.SetNamespace(namespace)
+	return append(all, role, binding)
 }
 
 // addBundleSamples adds the alm-examples of the bundles to repo.objects, for the kinds that have no other valid sample.

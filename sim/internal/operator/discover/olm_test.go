@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -40,7 +41,7 @@ spec:
                 - {name: OWN, valueFrom: {fieldRef: {fieldPath: "metadata.annotations['olm.operatorNamespace']"}}}
                 - {name: APP, valueFrom: {fieldRef: {fieldPath: "metadata.labels['app']"}}}
   webhookdefinitions:
-  - {type: ConversionWebhook, generateName: convert.gears.example, deploymentName: gears-operator}
+  - {type: ConversionWebhook, generateName: convert.gears.example, deploymentName: gears-operator, conversionCRDs: [gears.gears.example], webhookPath: /convert, admissionReviewVersions: [v1]}
   - type: ValidatingAdmissionWebhook
     generateName: check.gears.example
     deploymentName: gears-operator
@@ -76,7 +77,8 @@ func TestBundle(t *testing.T) {
 	}
 	want := []string{
 		"ClusterRole /gears-1", "ClusterRole /gears-2", "ClusterRoleBinding /gears-1", "ClusterRoleBinding /gears-2", "ConfigMap mill/settings", "Role mill/gears-1",
-		"RoleBinding mill/gears-1", "Service mill/gears-operator-service", "ServiceAccount mill/gears", "ValidatingWebhookConfiguration /check.gears.example",
+		"Role mill/gears-condition", "RoleBinding mill/gears-1", "RoleBinding mill/gears-condition",
+		"Service mill/gears-operator-service", "ServiceAccount mill/gears", "ValidatingWebhookConfiguration /check.gears.example",
 	}
 	if got := installedNames(o); !slices.Equal(got, want) || len(o.Missing)+len(o.RBACProblems(o.Pod)) > 0 {
 		t.Errorf("got %q, want %q; problems: %q, %q", got, want, o.Missing, o.RBACProblems(o.Pod))
@@ -106,5 +108,44 @@ func TestBundleAsAlternative(t *testing.T) {
 		if o, err := Find(dir, Options{Installation: path}); err != nil || !slices.Equal(o.Pod.Args, []string{"--release=0.9.0"}) {
 			t.Errorf("%s: got %+v, %v", path, o, err)
 		}
+	}
+}
+
+func TestBundleInstallModes(t *testing.T) {
+	for mode, want := range map[string]struct{ watched, role string }{
+		"AllNamespaces": {"", "ClusterRole /gears-2"}, "OwnNamespace": {"mill", "Role mill/gears-1"},
+		"SingleNamespace": {"default", "Role default/gears-1"}, "MultiNamespace": {"default,watched", "RoleBinding watched/gears-1"},
+		"Unknown": {"", "ClusterRole /gears-2"},
+	} {
+		files := bundleFiles()
+		files["olm/0.10.0/manifests/csv.yaml"] += "  installModes: [{type: AllNamespaces, supported: false}, {type: " + mode + ", supported: true}]\n"
+		o, err := Find(testfiles.New(t, files), Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		names, isForAll := installedNames(o), want.watched == ""
+		if o.Pod.Env["WATCHED"] != want.watched || !slices.Contains(names, want.role) || slices.Contains(names, "ClusterRole /gears-2") != isForAll {
+			t.Errorf("%s: watches %q with %q", mode, o.Pod.Env["WATCHED"], names)
+		}
+		if granted := GrantedResources(o, ""); slices.Contains(granted, "namespaces") != isForAll || (len(o.Missing) > 0) != (mode == "Unknown") {
+			t.Errorf("%s: may use %q, and lacks %q", mode, granted, o.Missing)
+		}
+	}
+}
+
+func TestBundleGetsWhatOLMSupplies(t *testing.T) {
+	files := bundleFiles()
+	files["olm/0.10.0/manifests/crd.yaml"] = crdYAML("Gear", "gears.example")
+	o, err := Find(testfiles.New(t, files), Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	const stem = "/apiserver.local.config/certificates/apiserver"
+	if o.Pod.Env["OPERATOR_CONDITION_NAME"] != "gears.v0.10.0" || !slices.Equal(o.Pod.CertificateFiles, []string{stem + ".crt", stem + ".key"}) {
+		t.Errorf("got %+v", o.Pod)
+	}
+	service := jsonobj.Map(o.CRDs[1].Object, "spec", "conversion", "webhook", "clientConfig", "service")
+	if service["name"] != "gears-operator-service" || service["namespace"] != "mill" || service["path"] != "/convert" || hasConversionWebhook(o.CRDs[0]) {
+		t.Errorf("want a conversion webhook for Gear alone, got %v", o.CRDs)
 	}
 }

@@ -29,6 +29,7 @@ func (w *workload) mountVolumes(p *lockstep.Pod, all []Object) {
 		switch {
 		case hasSecret:
 			mountCertificates(p, mount, v.Secret)
+			mountRenamedCertificates(p, mount, v.Secret)
 		case v.ConfigMap != nil || v.Projected != nil:
 		case v.HostPath == nil && mount.MountPath != "/tmp": // /tmp and host paths come from this machine
 			p.Files[strings.TrimSuffix(mount.MountPath, "/")+"/"] = ""
@@ -133,5 +134,19 @@ func mountCertificates(p *lockstep.Pod, mount corev1.VolumeMount, secret *corev1
 			p.Secrets = map[string]string{}
 		}
 		p.Secrets[secret.SecretName] = at
+	}
+}
+
+// mountRenamedCertificates adds the certificates and keys to which the items of a Secret's volume give other names.
+func mountRenamedCertificates(p *lockstep.Pod, mount corev1.VolumeMount, secret *corev1.SecretVolumeSource) {
+	if secret == nil {
+		return
+	}
+	for _, item := range secret.Items {
+		at, mounted := mountedPath(mount, path.Clean(item.Path))
+		isRenamed := slices.Contains(certificateFiles, item.Key) && !slices.Contains(certificateFiles, path.Base(at))
+		if mounted && isRenamed && path.Ext(at) == path.Ext(item.Key) && p.Files[at] == "" {
+			p.CertificateFiles = append(p.CertificateFiles, at)
+		}
 	}
 }
