@@ -44,20 +44,29 @@ func (u user) Apply(object map[string]any) error {
 	if err := u.admit(object); err != nil {
 		return err
 	}
-	// An apply of a scenario states the whole object. But a user who repeats kubectl apply keeps what others have added
-	// since, such as a finalizer.
-	if ref, exists := u.stored(object); exists && u.repeats {
+	ref, stored := u.stored(object)
+	if stored != nil && u.repeats { // a user who repeats kubectl apply removes nothing
 		return u.Patch(ref, "", object)
 	}
-	_, err := u.API.Apply(object)
+	var err error
+	if stored == nil {
+		_, err = u.API.Apply(object)
+	} else {
+		err = u.reapply(ref, stored, object)
+	}
+	if err == nil {
+		u.manifests.set(ref, object)
+	}
 	return err
 }
 
-// stored returns the name of the object in the cluster that a manifest describes, if there is one.
-func (u user) stored(manifest map[string]any) (_ engine.Ref, exists bool) {
+// stored returns the name of the object that a manifest describes, and its content in the cluster or nil.
+func (u user) stored(manifest map[string]any) (engine.Ref, map[string]any) {
 	ref := engine.ParseKey(jsonobj.KindOf(manifest), jsonobj.KeyOf(manifest))
-	_, err := u.state.Get(ref)
-	return ref, err == nil
+	if o, err := u.state.Get(ref); err == nil {
+		return ref, o.Content()
+	}
+	return ref, nil
 }
 
 // admit returns an error if the webhooks of a product reject an object.
@@ -83,7 +92,9 @@ func (u user) Patch(ref engine.Ref, subresource string, merge map[string]any) er
 	if err != nil {
 		return err
 	}
-	_, err = u.API.Patch(ref, types.MergePatchType, data, subresource)
+	if _, err = u.API.Patch(ref, types.MergePatchType, data, subresource); err == nil && subresource == "" {
+		u.manifests.set(ref, mergePatch(u.lastWritten(ref), merge))
+	}
 	return err
 }
 

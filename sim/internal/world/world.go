@@ -34,6 +34,7 @@ type World struct {
 	started       map[string]func(op string, args []string) ([]byte, error) // the results of System.Start, by name
 	monitor       *check.Monitor
 	timeline      *timeline
+	manifests     manifests
 	bound         time.Duration // time allowed to converge (Options.Bound); 0 outside a search
 	exitHistories map[string]*exitHistory
 	// running holds the controllers that have been started and not stopped since.

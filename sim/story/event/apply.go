@@ -10,7 +10,7 @@ type Apply struct{ Object *syntax.Object }
 
 var _ = syntax.Add[Apply](Words, syntax.Word{
 	Name:  "apply",
-	About: "Creates an object or replaces the existing one, including its status.",
+	About: "Creates an object or replaces the existing one, including its status. Like kubectl apply, it keeps the labels, annotations, finalizers and owners that others have added. A stated list of finalizers or owners replaces the existing list.",
 	Example: `at: 7s
 apply:
   apiVersion: v1
