@@ -85,7 +85,7 @@ func toReport(r *simrun.Result) report.Result {
 		Controller: cmp.Or(r.Story.Tree(), r.Story.Type()), Variant: r.Variant,
 		Description: r.Story.Description, About: describeVariant(r.Story.Type(), r.Variant),
 		Verdict: passOrFail(r.Red() || r.Status != simrun.Judged), Expected: passOrFail(len(r.Story.Expected(r.Variant)) > 0),
-		Unexpected: r.Surprise(), Value: r.Value, Remark: strings.Join(slices.Concat(r.Remarks, UnappliedRemark(r)), "\n"),
+		Unexpected: r.Surprise(), Value: r.Value, Remark: strings.Join(slices.Concat(r.Remarks, UnappliedRemark(r), failingRemark(r)), "\n"),
 		Hash: r.Trace.Hash, VirtualSeconds: r.Trace.End.Seconds(), Steps: len(r.Trace.Steps),
 		Status: string(r.Status), Detail: r.Detail,
 		Replay: fmt.Sprintf("vmreplay show %s --variant %s --seed %d", report.Quote(r.Story.Pos.File), r.Variant, r.Seed),

@@ -1,0 +1,33 @@
+package retries
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+func TestStillFailing(t *testing.T) {
+	// Each letter is a reconcile: it fails, polls through the rate limiter, polls while another key fails, or succeeds.
+	for reconciles, want := range map[string][]Failing{"fsffff": {{"p", "a", 4, "no oil"}}, "ffffs": nil, "ff": nil, "pppp": nil, "oooo": nil} {
+		trace := &engine.Trace{}
+		for i, letter := range reconciles {
+			note := func(source, op, key, text string) {
+				trace.Notes = append(trace.Notes, engine.Note{At: time.Duration(i), Process: "p", Source: source, Op: op, Key: key, Text: text})
+			}
+			note("q", lockstep.QueueGet, "a", "")
+			if letter != 's' {
+				note("q", lockstep.QueueRateLimited, "a", "")
+			}
+			note("q", lockstep.QueueDone, "a", "")
+			if key := map[rune]string{'f': "a", 'o': "b"}[letter]; key != "" {
+				note(lockstep.SourceLog, "error", key, "no oil")
+			}
+		}
+		if got := StillFailing(trace); !slices.Equal(got, want) {
+			t.Errorf("%s: want %v, got %v", reconciles, want, got)
+		}
+	}
+}
