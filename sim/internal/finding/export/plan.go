@@ -37,6 +37,8 @@ type Plan struct {
 	timeout time.Duration
 	// notes say what else the cluster needs.
 	notes []string
+	// validators are the names of the operator's admission webhooks and policies.
+	validators []string
 	// sawOperator reports that a step waits for something that only the operator does.
 	sawOperator bool
 	// needsExpansion reports that a fix makes a claim grow.

@@ -30,17 +30,6 @@ holds() {
 }
 `
 
-const scriptRejection = `
-# To reject the input is a fix too.
-or_rejected() {
-  local out
-  out=$("$@" 2>&1) && echo "$out" && return
-  echo "$out"
-  [[ $out == *' is invalid'* || $out == *'denied the request'* ]] && echo 'PASS: the input is rejected' && exit 0
-  exit 2
-}
-`
-
 // Script returns the plan as a bash script that needs only kubectl.
 func (p *Plan) Script(scope Scope) (string, error) { return script{p}.text(scope) }
 
@@ -68,7 +57,7 @@ func (p script) text(scope Scope) (string, error) {
 		"Exit codes: 0 the bug is fixed, 1 it is there, 2 a step failed or the operator did not react.")...)...))
 	fmt.Fprintf(&b, scriptStart, announcement, seconds(p.timeout))
 	if slices.ContainsFunc(p.steps, func(s step) bool { return s.mayBeRejected }) {
-		b.WriteString(scriptRejection)
+		fmt.Fprintf(&b, scriptRejection, shellWord(strings.Join(p.validators, " ")))
 	}
 	helper, verdict := p.verdict()
 	b.WriteString(helper)

@@ -53,6 +53,7 @@ func (p *planner) plan(r *simrun.Result, begin func([]action) ([]action, error),
 		return nil, err
 	}
 	p.about, p.manifests, p.awaited, p.timeout = p.Story.Description, map[engine.Ref]map[string]any{}, absent, patience
+	p.validators = validatorsOf(p.recording)
 	p.carryGiven(actions)
 	for i, a := range actions {
 		if i > 0 {
