@@ -31,9 +31,7 @@ func reportWith(t *testing.T, f search.Finding) string {
 
 func TestFailOn(t *testing.T) {
 	minor := reportWith(t, search.Finding{Consequence: consequence.Minor, Rank: healing.NeverRecovers})
-	if out := expect(t, []string{"merge", minor}, exitFailed, "minor   3f9a12c4"); strings.Contains(out, "Trigger") {
-		t.Errorf("want one line for a minor finding, got\n%s", out)
-	}
+	expect(t, []string{"merge", minor}, exitFailed, "minor   3f9a12c4", "Trigger")
 	expect(t, []string{"merge", minor, "--verbose"}, exitFailed, "Trigger", "the state never recovers")
 	expect(t, []string{"merge", minor, "--fail-on", "minor"}, exitFailed)
 	expect(t, []string{"merge", minor, "--fail-on", "wrong-status"}, exitOK, "lets 1 new finding of a lower rank pass")

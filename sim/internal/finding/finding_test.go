@@ -63,13 +63,13 @@ func TestAffectedFieldsTakeOneLine(t *testing.T) {
 	}
 }
 
-func TestMinorFindingsTakeOneLine(t *testing.T) {
+func TestMinorFindingsBesideWorseOnesTakeOneLine(t *testing.T) {
 	f := Finding{Number: 1, ID: "3f9a12c4", Title: "Service shop is left behind after the WebApp changes", Consequence: consequence.Minor}
-	if got, want := f.Render(Layout{Width: 50, FoldMinor: true}), "1. Service shop is left behind …  minor   3f9a12c4\n"; got != want {
+	if got, want := f.Render(BesideWorse(Layout{Width: 50, FoldMinor: true}, consequence.Drift)), "1. Service shop is left behind …  minor   3f9a12c4\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	for _, verbose := range []bool{false, true} {
-		l := Layout{FoldMinor: true, Verbose: verbose}
+		l := BesideWorse(Layout{FoldMinor: true, Verbose: verbose}, consequence.Drift)
 		var markdown strings.Builder
 		if err := Summarize([]Search{{Findings: []Finding{f}}}).WriteMarkdownAs(&markdown, l); err != nil {
 			t.Fatal(err)

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -88,10 +87,10 @@ func fenced(language string, lines ...string) string {
 }
 
 // WriteMarkdown writes the summary for a pull request: at most ten lines on what is new, gone and known,
-// then the worst new findings in full unless they are minor, and the first line of each section.
+// then the worst new findings in full, and the first line of each section.
 func (s *Summary) WriteMarkdown(w io.Writer) error { return s.WriteMarkdownAs(w, Layout{}) }
 
-// WriteMarkdownAs is like WriteMarkdown. With a verbose layout, it also writes minor findings in full.
+// WriteMarkdownAs is like WriteMarkdown. It only lists the findings that the layout folds.
 func (s *Summary) WriteMarkdownAs(w io.Writer, l Layout) error {
 	var fresh, inconclusive, doubtful, known, gone, unevaluated, full []string
 	for i := range s.Findings {
@@ -102,7 +101,7 @@ func (s *Summary) WriteMarkdownAs(w io.Writer, l Layout) error {
 			doubtful = append(doubtful, f.item("doubtful")+f.markdownDoubt())
 		default:
 			fresh = append(fresh, f.item("**new**"))
-			if len(full) < maxFullFindings && (l.Verbose || f.Consequence != consequence.Minor) {
+			if len(full) < maxFullFindings && !l.folds(f) {
 				full = append(full, "\n"+f.Markdown())
 			}
 		}

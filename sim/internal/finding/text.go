@@ -35,15 +35,24 @@ type Layout struct {
 	Width int
 	// Verbose shows everything, in any number of lines.
 	Verbose bool
-	// FoldMinor shows only the first line of a minor finding, unless Verbose is set.
+	// FoldMinor shows only the first line of a minor finding that is known or doubtful, unless Verbose is set.
 	FoldMinor bool
+	// foldsNew extends FoldMinor to new findings.
+	foldsNew bool
+}
+
+// BesideWorse returns the layout for a search that has a new finding above minor. A new minor finding is then folded,
+// unless it reaches the gate and so fails the command.
+func BesideWorse(l Layout, gate consequence.Level) Layout {
+	l.foldsNew = !consequence.Minor.Reaches(gate)
+	return l
 }
 
 func (l Layout) columns() int { return min(max(cmp.Or(l.Width, MaxColumns), minColumns), MaxColumns) }
 
 // folds reports whether the layout shows only the head of a finding.
 func (l Layout) folds(f *Finding) bool {
-	return l.FoldMinor && !l.Verbose && f.Consequence == consequence.Minor
+	return l.FoldMinor && !l.Verbose && f.Consequence == consequence.Minor && (l.foldsNew || !f.Fails())
 }
 
 // A section is one labelled part of a finding. Its prose may be shortened, and its fixed lines may not.

@@ -117,6 +117,6 @@ func (t *Triage) publish(about *findings.Report, f *findings.Finding, scenario s
 		err = t.Folders.Discard(replaced)
 	}
 	g.Shown = *f
-	t.Log.Finding(render(about.View(f), t.Settings.Layout))
+	t.Log.Finding(render(about.View(f), t.layout()))
 	return g, change, err
 }

@@ -24,7 +24,7 @@ func (f *Failure) crash() (a finding.Account) {
 		if e.Value == "" {
 			return finding.Account{Title: actor(e.Process) + " exits" + f.after()}
 		}
-		return finding.Account{Title: actor(e.Process) + " panics" + f.after(), Effect: []string{"panic: " + e.Value}}
+		return finding.Account{Title: actor(e.Process) + " panics" + f.after(), Effect: append([]string{"panic: " + e.Value}, panicStack(e.Stack, f.Mark)...)}
 	}
 	if recovered := f.Run.Trace.Recovered; panicked && len(recovered) > 0 {
 		a.Title = actor(recovered[0].Process) + " panics" + f.after()

@@ -2,6 +2,7 @@ package rootcause
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -117,11 +118,26 @@ func TestSkippedBlockOfAHelper(t *testing.T) {
 func TestFirstOwnFrame(t *testing.T) {
 	p, _, _ := layout(0).passing()
 	dump := "goroutine 1 [running]:\npanic()\n\truntime/panic.go:22 +0x1\nc.createJobs()\n\texample.com/op/c/c.go:22 +0x2f\n"
-	if f := p.firstOwnFrame(dump); f.File != "c/c.go" || f.Line != 22 || f.Function != "createJobs" {
+	if f := p.firstOwnFrame(dump, nil); f.File != "c/c.go" || f.Line != 22 || f.Function != "createJobs" {
 		t.Errorf("got %+v", f)
 	}
 	unreported := "lib.Get(0x0)\n\texample.com/op/vendor/lib/lib.go:3\nexample.com/op/d.(*T).last(0x1, {0x2})\n\texample.com/op/d/d.go:7 +0x2\n"
-	if f := p.firstOwnFrame(unreported + dump); f.File != "d/d.go" || f.Line != 7 || f.Function != "(*T).last" {
+	if f := p.firstOwnFrame(unreported+dump, nil); f.File != "d/d.go" || f.Line != 7 || f.Function != "(*T).last" {
 		t.Errorf("want the function that was entered just before the panic, got %+v", f)
+	}
+}
+
+// A goroutine that panics before any request has reported none of its functions, so the source identifies them.
+func TestFirstOwnFrameOfANewGoroutine(t *testing.T) {
+	p, _, _ := layout(0).passing()
+	files := map[string]string{"c/probe.go": "package c\n\nfunc start() {\n\tgo func() {\n\t\tlib.Get()\n\t}()\n}\n", "go/lib/c/probe.go": "package lib\nfunc Get() {}\n"}
+	read := func(name string) []byte { return []byte(files[strings.TrimPrefix(name, "op/")]) }
+	const dump = "goroutine 9 [running]:\nlib.Get()\n\t/home/go/lib/c/probe.go:2 +0x1\nop/c.start.func1()\n\t/home/op/c/probe.go:5 +0x2\n" +
+		"created by op/c.start in goroutine 8\n\t/home/op/c/probe.go:4 +0x3\n\ngoroutine 1 [select]:\nop/c.createJobs()\n\t/home/op/c/c.go:22 +0x2f\n"
+	if f := p.firstOwnFrame(dump, read); f.String() != "c/probe.go:5 start" {
+		t.Errorf("got %+v", f)
+	}
+	if f := p.firstOwnFrame(dump, nil); f.File != "" {
+		t.Errorf("want no line of another goroutine, got %+v", f)
 	}
 }

@@ -105,7 +105,7 @@ func Diagnose(f Failure) Diagnosis {
 	q.path = q.program.visits(f.Run.Trace, f.Check.At)
 	d := q.diagnose()
 	d.Run = f.Run
-	if d.Mark.File == "" && f.Check.Name != check.TimelineHappens && f.Check.Name != check.NoForbidden { // a library may have made the denied request
+	if d.Mark.File == "" && !isFatalPanic(&f) && f.Check.Name != check.TimelineHappens && f.Check.Name != check.NoForbidden { // a library may have made the denied request
 		d.Mark = q.lastPosition()
 	}
 	d.Writer = cmp.Or(d.Writer, d.Mark)
