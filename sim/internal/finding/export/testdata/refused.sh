@@ -23,13 +23,20 @@ holds() {
   done
 }
 
-# To reject the input is a fix too.
+# To reject the input is a fix too, if the schema or one of the operator's webhooks or policies does it.
 or_rejected() {
-  local out
+  local out own='' by="(admission webhook \"|ValidatingAdmissionPolicy ')([^\"']+)"
   out=$("$@" 2>&1) && echo "$out" && return
   echo "$out"
-  [[ $out == *' is invalid'* || $out == *'denied the request'* ]] && echo 'PASS: the input is rejected' && exit 0
-  exit 2
+  [[ $out != *'denied the request: panic'* && $out != *'(InternalError)'* ]] || exit 2
+  if [[ $out =~ $by ]]; then
+    by=${BASH_REMATCH[2]}
+    [[ " $own ${VALIDATOR:-} " == *" $by "* ]] || { echo "If $by belongs to the operator, set VALIDATOR to that name"; exit 2; }
+  elif [[ $out != *' is invalid'* ]]; then
+    exit 2
+  fi
+  echo 'PASS: the input is rejected'
+  exit 0
 }
 
 cleanup() {
