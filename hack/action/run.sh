@@ -4,8 +4,13 @@
 # command fails.
 set -eo pipefail
 
-# Exit code 2 includes a build that failed. Saving that one would keep a complete build out of the cache.
-trap '[[ $? == 2 ]] || echo built=true >>"${GITHUB_OUTPUT:-/dev/null}"' EXIT
+# builds counts the entries of Go's build cache.
+builds() { { (cache=$(go env GOCACHE) && find -H "$cache" -name '*-a') || true; } 2>/dev/null | wc -l; }
+
+# A saved cache cannot change, so an incomplete one would keep a complete build out. Exit code 2 includes a build that
+# failed, and diff builds nothing if there is nothing to compare.
+before=$(builds)
+trap '[[ $? == 2 || $(builds) == "$before" ]] || echo built=true >>"${GITHUB_OUTPUT:-/dev/null}"' EXIT
 
 # The author of a pull request chooses its branch name, which a workflow may have inserted into $RUN.
 for branch in "${GITHUB_HEAD_REF:-}" "${GITHUB_REF_NAME:-}"; do

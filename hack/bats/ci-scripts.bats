@@ -47,8 +47,14 @@ step() {
   done
 }
 
-@test "the action saves the build after a finding, but not after bad input" {
-  fake vmreplay 'exit $2'
+@test "the action saves the build after a finding, but not after bad input or without a build" {
+  mkdir go-build
+  fake go 'echo "$PWD/go-build"'
+  fake vmreplay true
+  step run.sh RUN=diff
+  assert_exit 0
+  assert [ ! -s output ]
+  fake vmreplay 'touch go-build/$2-a; exit $2'
   local code
   for code in 0 1 3; do
     step run.sh RUN="try $code --format summary"

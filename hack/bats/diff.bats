@@ -376,9 +376,16 @@ Vmreplay-Accept: $id the label is worth it"
   local flags=(--package ./ctl --binding ../binding_test.go --scenarios ../scenarios)
   sed -i.bak '/^verdicts/,$d' ../scenarios/*.yaml
   vmreplay diff HEAD~1 "${flags[@]}"
+  assert_findings 'target passes on neither revision'
+  assert_line --regexp "^done .*1 of the project's 2 scenarios failed"
+  assert_output --regexp $'fixed +1 scenario[^\n]*\n  source: [^\n]*\nfailing +1 scenario[^\n]*\n  target: '
+  rm ../scenarios/target.yaml
+  vmreplay diff HEAD~1 "${flags[@]}"
   assert_findings
   assert_line --regexp '^done +the change fixes 1 scenario and breaks none'
-  assert_output --regexp $'fixed +1 scenario[^\n]*\n  source: [^\n]*\nfailing +1 scenario[^\n]*\n  target: '
+  vmreplay diff HEAD~1 "${flags[@]/--scenarios/--prove}"
+  assert_exit 0
+  assert_line --regexp '^proven +source: red on the base'
   git apply --reverse ../patches/0001-source.diff
   vmreplay diff "${flags[@]}"
   assert_findings 'The change breaks source'

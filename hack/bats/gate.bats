@@ -67,6 +67,18 @@ name-the-phase: '
   assert_line --partial 'verdict: source, patch set only-target: expected green, found red by moved'
 }
 
+@test "a scenario without verdicts may fail only without its fix" {
+  sed -i '/^verdicts/,$d' "$work"/scenarios/*.yaml
+  small_gate
+  assert_exit 0
+  assert_line --regexp '^source +source$'
+  rm "$work/patches/0002-target.diff"
+  small_gate
+  assert_exit 1
+  assert_line --partial 'verdict: target, patch set only-source: expected green, found red by moved'
+  refute_line --partial 'verdict: source'
+}
+
 @test "--variants chooses the patch sets" {
   small_gate --variants none,all --format json
   assert_exit 0

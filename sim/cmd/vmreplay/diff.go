@@ -10,12 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/compare"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/diff"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/explore/treediff"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/findings/baseline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
@@ -35,12 +33,15 @@ It lets the new operator take over from the old one, and reports pods that resta
 that are refused, objects that the new CRDs reject or prune, and children that are left
 behind. It searches the changed code for bugs, and reports those that are new or fixed.
 
-For a tree with a binding, it runs the scenarios of --scenarios or vmreplay.yaml on both
-revisions, and reports which of them the change fixes or breaks. See docs/guides/diff.md.
+It always runs the project's scenarios on both revisions, and fails if one fails here. For
+a tree with a binding, or with --scenarios, it runs nothing else.
 
-Exit codes: 0 no new finding, 1 a new finding or an upgrade hazard, 2 bad input or a
-revision that does not build, 3 no verdict. With --fail-on, a finding or hazard of a lower
-rank does not count.`
+--prove checks a fix. It runs only the scenarios that it names, and passes only if each is
+red on the base, because a check saw the bug, and green here. See docs/guides/diff.md.
+
+Exit codes: 0 no new finding, 1 a failing scenario, a new finding, an upgrade hazard or no
+proof, 2 bad input or a revision that does not build, 3 no verdict. With --fail-on, a finding
+or hazard of a lower rank does not count.`
 
 // diffOptions are the flags of diff that try does not have.
 type diffOptions struct {
@@ -48,6 +49,7 @@ type diffOptions struct {
 	format          string
 	accept          []string
 	scenarios       []string
+	prove           []string
 	failOnBehaviour bool
 }
 
@@ -58,13 +60,14 @@ func (a *app) diffCommand() *cobra.Command {
 		Short: "show what a change does to running clusters, and which bugs it adds or fixes",
 		Long:  diffHelp,
 		Example: `  vmreplay diff
+  vmreplay diff HEAD~1 --prove vmreplay/scenarios/secret-deleted.yaml
   vmreplay diff v1.4.0 --rollback
   vmreplay diff --format summary --report github
   vmreplay diff HEAD~1 --tree . --package ./pkg/controller --binding binding_test.go --scenarios scenarios`,
 	}
 	takesOperator(c, o.Options, &o.Upgrade.From, func() error { return a.diff(c, o) })
 	a.searchFlags(c, o.Search, diff.DefaultBudget, &o.format)
-	failOnFlag(c, o.Search)
+	failOnFlag(c, o.Search, true)
 	a.treeFlags(c, &o.Search.Selection)
 	f := c.Flags()
 	a.sourceFlags(f, &o.Search.Selection.Source)
@@ -72,7 +75,8 @@ func (a *app) diffCommand() *cobra.Command {
 	f.BoolVar(&o.Upgrade.Rollback, "rollback", false, "also let the base take over again after the upgrade")
 	f.StringSliceVar(&o.accept, "accept", nil, "the `ID` of a finding that is intended, such as a restart; so is the trailer "+baseline.AcceptTrailer+" of a commit")
 	f.BoolVar(&o.failOnBehaviour, "fail-on-behaviour", false, "exit with 1 if any input gives other objects than on the base")
-	f.StringArrayVar(&o.scenarios, "scenarios", nil, "a scenario file or folder to run on a tree with a binding; may be repeated")
+	f.StringArrayVar(&o.scenarios, "scenarios", nil, "a scenario file or folder to run on both revisions, instead of the project's scenarios and the search; may be repeated")
+	f.StringArrayVar(&o.prove, "prove", nil, "the file, folder or name of a `scenario` that must be red on the base and green here; may be repeated")
 	f.IntVar(&o.Search.Histories, "histories", 0, historiesUsage)
 	f.Uint64Var(&o.Search.Seed, "seed", 1, seedUsage)
 	f.Lookup("for").Usage = "stop after this time for each revision, not counting the builds"
@@ -89,6 +93,9 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 			return fmt.Errorf("--%s does not apply to diff: see vmreplay diff --help", name)
 		}
 	}
+	if c.Flags().Changed("prove") {
+		return a.prove(c, o)
+	}
 	if _, err := os.Stat(o.Search.Baseline); o.Search.Baseline != "" && err != nil {
 		return fmt.Errorf("--baseline: expected a baseline file, found none at %s: vmreplay try --update-baseline writes one, and --accept needs none", o.Search.Baseline)
 	}
@@ -99,26 +106,36 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	a.hideRuns(o.Options)
 	ctx, stop := a.untilSignal()
 	defer stop()
-	o.Search.Selection.Trees.Context = ctx
-	bound, err := o.boundTree()
+	change, err := o.change(ctx)
 	if err != nil {
 		return err
 	}
-	repository, rev, err := o.base(ctx, bound)
-	if err != nil {
-		return err
+	run := change.Run
+	if change.Tree != nil || len(o.scenarios) > 0 {
+		run = change.RunScenarios
 	}
-	if repository.IsCheckedOut(ctx, rev) {
-		fmt.Fprintf(a.screen.Out, "nothing to compare: the working tree is %s. vmreplay diff HEAD~1 shows what its last commit does\n", onOneLine(rev.String()))
-		empty := &explore.Result{Reports: []*search.Report{}, Summary: search.Summarize(nil)}
-		return o.writer(write, behaviour.NewComparison(rev.Commit))(a.out, empty)
+	if len(o.scenarios) == 0 {
+		if o.scenarios, err = change.ProjectScenarios(); err != nil {
+			return err
+		}
 	}
-	accepted, err := baseline.Accepted(ctx, o.accept, repository, rev, func(text string) { o.OnNotice(notice.Notice{Topic: notice.Warning, Text: text}) })
+	if change.Repository.IsCheckedOut(ctx, change.Base) {
+		fmt.Fprintf(a.screen.Out, "nothing to compare: the working tree is %s. vmreplay diff HEAD~1 shows what its last commit does\n", onOneLine(change.Base.String()))
+		if run = change.RunScenarios; len(o.scenarios) == 0 {
+			empty := &explore.Result{Reports: []*search.Report{}, Summary: search.Summarize(nil)}
+			return o.writer(write, behaviour.NewComparison(change.Base.Commit))(a.out, empty)
+		}
+	}
+	accepted, err := baseline.Accepted(ctx, o.accept, change.Repository, change.Base, func(text string) { o.OnNotice(notice.Notice{Topic: notice.Warning, Text: text}) })
 	if err != nil {
 		return err
 	}
 	o.Search.Options.Baseline = append(o.Search.Options.Baseline, accepted...)
-	result, err := o.run(ctx, repository, rev, bound != nil)
+	result, err := run(ctx, o.scenarios)
+	if err != nil && ctx.Err() != nil { // the signal has killed a build
+		fmt.Fprintln(a.err, "interrupted: the results are incomplete")
+		return exit(exitInconclusive)
+	}
 	if err != nil {
 		return a.searchError(err)
 	}
@@ -126,11 +143,6 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 		result.Shortfall = max(result.Shortfall, replay.Failed)
 	}
 	result.Summary.Sections = append(result.Summary.Sections, baseline.Unused(accepted, result.Reports)...)
-	if bound != nil && o.format == "table" {
-		for i := range result.Summary.Findings {
-			o.OnFinding(result.Summary.Findings[i].Render(a.layout()))
-		}
-	}
 	defer a.annotateNeverRan(result.NeverRan, result.Runs)
 	o.Search.Reports.Files = o.Search.Reports.Files.WithMarkdown(result.Summary.WriteMarkdown)
 	return a.concludeOnScreen(o.Search, result.Result, ctx.Err() != nil, o.writer(write, result.Comparison))
@@ -159,37 +171,27 @@ func (o *diffOptions) boundTree() (*project.Tree, error) {
 	if err != nil {
 		return nil, err
 	}
-	chosen := trees.Dir+trees.File+trees.Package != "" || len(o.scenarios) > 0
+	chosen := trees.Dir+trees.File+trees.Package != "" || len(o.scenarios) > 0 && len(p.Trees) > 0
 	if !chosen && (o.Dir != "" || len(p.Trees) == 0 || slices.ContainsFunc(p.Trees, func(t project.Tree) bool { return t.Main != nil })) {
 		return nil, nil
-	}
-	if len(o.scenarios) == 0 && p.Path != "" {
-		o.scenarios = slices.Concat(p.Scenarios, plan.SavedFindings(p))
 	}
 	return trees.Config()
 }
 
-// base returns the repository of the operator or the tree, and the revision to compare it with.
-func (o *diffOptions) base(ctx context.Context, bound *project.Tree) (*revision.Repository, revision.Revision, error) {
-	dir := cmp.Or(o.Dir, ".")
-	if bound != nil {
-		dir = bound.Tree.Dir
-	}
-	repository, err := revision.Open(ctx, dir)
-	if err != nil {
-		return nil, revision.Revision{}, err
-	}
-	rev, err := repository.Resolve(ctx, o.Upgrade.From)
-	return repository, rev, err
-}
-
-func (o *diffOptions) run(ctx context.Context, repository *revision.Repository, rev revision.Revision, bound bool) (*compare.Result, error) {
-	if !bound {
-		return diff.Run(ctx, o.Options, repository, rev)
-	}
-	r, err := treediff.Run(ctx, o.Search, o.scenarios, repository, rev)
-	if err != nil {
+// change returns the repository of the operator or the tree, with the revision to compare it with.
+func (o *diffOptions) change(ctx context.Context) (c *diff.Change, err error) {
+	o.Search.Selection.Trees.Context = ctx
+	c = &diff.Change{Options: o.Options}
+	if c.Tree, err = o.boundTree(); err != nil {
 		return nil, err
 	}
-	return &compare.Result{Result: &r.Result, Comparison: r.Comparison}, nil
+	dir := cmp.Or(o.Dir, ".")
+	if c.Tree != nil {
+		dir = c.Tree.Tree.Dir
+	}
+	if c.Repository, err = revision.Open(ctx, dir); err != nil {
+		return nil, err
+	}
+	c.Base, err = c.Repository.Resolve(ctx, o.Upgrade.From)
+	return c, err
 }

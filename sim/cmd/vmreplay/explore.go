@@ -62,7 +62,7 @@ func (a *app) exploreCommand() *cobra.Command {
 		},
 	}
 	a.searchFlags(c, s, search.DefaultBudget, &format)
-	failOnFlag(c, s)
+	failOnFlag(c, s, false)
 	f := c.Flags()
 	f.StringVar(&s.Selection.Variant, "variant", "", oneVariantUsage)
 	f.BoolVar(&vary, "vary", false, "also generate other histories of the scenario's objects, and check every run with the oracles")

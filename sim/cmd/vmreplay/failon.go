@@ -6,23 +6,37 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 )
 
-// failOnFlag adds the flag that sets the gate of a search.
-func failOnFlag(c *cobra.Command, s *explore.Session) {
-	usage := "exit with 1 only for a new finding of this `rank` or a worse one: " + consequence.Choices + " (default: any)"
-	c.Flags().Func("fail-on", usage, func(name string) (err error) {
-		s.FailOn, err = consequence.Parse(name)
-		return err
+// failOnFlag adds the flag that sets the gate of a search. runsProject reports that the command runs the project's scenarios.
+func failOnFlag(c *cobra.Command, s *explore.Session, runsProject bool) {
+	usage, names := "exit with 1 only for a new finding of this `rank` or a worse one: "+consequence.Choices, consequence.Names()
+	also := ""
+	if runsProject {
+		also = "; with regression, only the project's scenarios and upgrade hazards count, and other findings advise"
+		names = append(names, consequence.Regression.String())
+	}
+	c.Flags().Func("fail-on", usage+also+" (default: any)", func(name string) (err error) {
+		if runsProject && name == consequence.Regression.String() {
+			s.FailOn = consequence.Regression
+		} else if s.FailOn, err = consequence.Parse(name); err != nil {
+			return fmt.Errorf("%w%s", err, also)
+		}
+		return nil
 	})
-	completeWords(c, "fail-on", consequence.Names()...)
+	completeWords(c, "fail-on", names...)
 }
 
 // explainGate says why the new findings of a result that passes do not fail the command.
 func (a *app) explainGate(result *explore.Result, gate consequence.Level) {
-	if fresh, _, _ := result.Summary.Counts(); fresh > 0 && !a.quiet {
+	switch fresh, _, _ := result.Summary.Counts(); {
+	case fresh == 0 || a.quiet || result.Shortfall == replay.Failed:
+	case gate == consequence.Regression:
+		fmt.Fprintf(a.err, "--fail-on %s lets %s pass as advice\n", gate, finding.Plural(fresh, "new finding"))
+	default:
 		fmt.Fprintf(a.err, "--fail-on %s lets %s of a lower rank pass\n", gate, finding.Plural(fresh, "new finding"))
 	}
 }

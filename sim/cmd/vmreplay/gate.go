@@ -22,6 +22,9 @@ scenario fails, or if a verdict is not the expected one.
 
 The tree is only read. The first build takes minutes; later ones are cached.
 
+A scenario without verdicts must pass with all patches. If it fails without patches, it
+may also fail with only some of them.
+
 A scenario's verdicts name patch sets: all, none, only-X and without-X, where X is a
 patch's file name without its number and extension. In a checkout that a pack knows,
 gate needs only --patches: it runs the pack's scenarios, and a scenario may fail if it

@@ -16,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/command/try"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -66,6 +67,8 @@ func (a *app) mergeCommand() *cobra.Command {
 				return fmt.Errorf("--fail-on controller: expected the reports of vmreplay test, found %s", paths[0])
 			case merged == nil:
 				return a.mergeJournals(c, o, paths, format)
+			case o.Search.FailOn == consequence.Regression:
+				return fmt.Errorf("--fail-on regression: expected the folders of try's shards, found the report %s: name a rank instead", paths[0])
 			}
 			if err := rejectJournalFlags(c, paths[0]); err != nil {
 				return err

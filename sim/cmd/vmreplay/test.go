@@ -69,6 +69,7 @@ interrupted, or needs a longer search.`,
 	f.StringVar(&date, "date", "today", "the time at which the clock of each suite starts: today, now, 2026-05-01 or 2026-05-01T12:00:00Z")
 	f.StringSliceVar(&o.FakesFlag, "fakes", nil, "the components that run beside each API server, as in a scenario: cluster, or names such as garbage-collector")
 	f.DurationVar(&o.Stuck, "stuck", test.DefaultStuck, "how long a suite may compute without waiting before it counts as a busy loop")
+	f.BoolVar(&o.OnlySuites, "suites", false, "run only the simulated envtest suites, and count the other packages, such as end-to-end tests")
 	a.addSuiteFlags(c, &flags)
 	return c
 }

@@ -69,7 +69,7 @@ func (a *app) tryCommand() *cobra.Command {
 // tryResultFlags adds the flags that try and merge share, and explore lacks.
 func tryResultFlags(c *cobra.Command, o *pipeline.Options) {
 	c.Flags().StringVar(&o.Keep, "keep", "", "save the generated scenarios and the findings in this folder; files that you edited are kept")
-	failOnFlag(c, o.Search)
+	failOnFlag(c, o.Search, true)
 	coverageFlags(c.Flags(), o)
 	upgradeFromFlag(c, o)
 }

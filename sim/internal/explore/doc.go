@@ -6,6 +6,6 @@
 // Strategy of --vary also searches copies of the file with other histories, through a Derivation. Package campaign uses
 // the same Session for generated scenarios, and receives the findings itself, through Query.Found.
 //
-// The subfolders also work on scenario files: replay runs them as they are, reproduce steers a search towards a bug
-// report, and treediff runs them on two revisions.
+// The subfolders also work on scenario files: replay runs them as they are, and reproduce steers a search towards a bug
+// report.
 package explore

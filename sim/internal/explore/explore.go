@@ -19,6 +19,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/loop/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/upgrade"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
@@ -285,16 +286,20 @@ func VerdictOf(reports []*findings.Report, gate consequence.Level) (v replay.Ver
 		switch {
 		case len(r.NoVerdict) > 0:
 			return replay.Inconclusive
-		case slices.ContainsFunc(r.Findings, func(f findings.Finding) bool { return fails(&f, gate) }):
+		case slices.ContainsFunc(r.Findings, func(f findings.Finding) bool { return fails(r, &f, gate) }):
 			v = replay.Failed
 		}
 	}
 	return v
 }
 
-// fails reports whether a finding is new, proven, and bad enough for a gate.
-func fails(f *findings.Finding, gate consequence.Level) bool {
-	return f.Known == nil && f.Doubt == "" && f.Graded().Reaches(gate)
+// fails reports whether a finding of a report is new, not doubtful, and bad enough for a gate.
+func fails(r *findings.Report, f *findings.Finding, gate consequence.Level) bool {
+	reaches := f.Graded().Reaches(gate)
+	if gate == consequence.Regression {
+		reaches = findings.IsGuarded(f) || r.Scenario == upgrade.Name && f.Graded().Reaches(consequence.WrongStatus)
+	}
+	return f.Known == nil && f.Doubt == "" && reaches
 }
 
 // StoppedBy says for a summary what has ended a search early, or returns "".

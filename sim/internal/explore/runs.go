@@ -67,7 +67,7 @@ func (s *Session) Describe(r *report.Result, found *findings.Report, f *findings
 	r.CodeFile, r.CodeLine = found.Line(f)
 	r.Replay = cmp.Or(found.ReplayCommand(f), found.View(f).Elsewhere)
 	r.Verdict, r.Expected, r.Unexpected = report.Fail, report.Pass, f.Summary()
-	if !fails(f, s.FailOn) {
+	if !fails(found, f, s.FailOn) {
 		r.Expected, r.Unexpected = report.Fail, ""
 	} else if s.Baseline != "" {
 		r.Unexpected = "new: " + r.Unexpected

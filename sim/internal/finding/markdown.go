@@ -119,7 +119,7 @@ func (s *Summary) WriteMarkdownAs(w io.Writer, l Layout) error {
 			unevaluated = append(unevaluated, markdownf("- never evaluated in %s: %s", search.Scenario, strings.Join(search.NeverEvaluated, ", ")))
 		}
 	}
-	lines := []string{fmt.Sprintf("%d new, %d known, %d gone, in %s%s", len(fresh), len(known), len(gone), Plural(s.Schedules, "schedule"), early)}
+	lines := []string{fmt.Sprintf("%d new, %d known, %d gone, in %s%s", len(fresh), len(known), len(gone), Plural(s.Schedules, "schedule"), s.withRemarks(early))}
 	items := slices.Concat(fresh, inconclusive, gone, doubtful, unevaluated, known)
 	lines = append(lines, items[:min(len(items), maxSummaryItems)]...)
 	if more := len(items) - maxSummaryItems; more > 0 {
@@ -132,14 +132,14 @@ func (s *Summary) WriteMarkdownAs(w io.Writer, l Layout) error {
 		full = append(full, "\n")
 	}
 	for _, section := range s.Sections[:min(len(s.Sections), maxSections)] {
-		full = append(full, section.markdown())
+		full = append(full, section.Markdown())
 	}
 	_, err := io.WriteString(w, strings.Join(lines, "\n")+"\n"+strings.Join(full, ""))
 	return err
 }
 
-// markdown returns the section as an item of a list.
-func (s Section) markdown() string {
+// Markdown returns the section as an item of a list.
+func (s Section) Markdown() string {
 	text := markdownf("- %s\n", strings.TrimPrefix(s.Label+": "+s.Text, ": "))
 	if s.Listing == "" {
 		return text

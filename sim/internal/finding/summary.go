@@ -21,6 +21,8 @@ type Summary struct {
 	Nothing string
 	// Stopped says what ended the command early, such as "before the interrupt", or is empty.
 	Stopped string
+	// Remarks are clauses that the headline has with or without findings, such as what the command has left out.
+	Remarks []string
 	// Sections describe the coverage, what was not exercised, and the guesses.
 	Sections []Section
 	// Condensed are further sections of the brief summary. They stand for details that it leaves out.
@@ -158,7 +160,11 @@ func (s *Summary) Headline() string {
 	if slices.ContainsFunc(s.Searches, func(s Search) bool { return len(s.Inconclusive) > 0 }) {
 		text += ", but some runs were inconclusive"
 	}
-	return fmt.Sprintf("%s (%s, %s)", strings.TrimSpace(text+" "+s.Stopped), Plural(s.Scenarios, "scenario"), Plural(s.Schedules, "schedule"))
+	return fmt.Sprintf("%s (%s, %s)", s.withRemarks(strings.TrimSpace(text+" "+s.Stopped)), Plural(s.Scenarios, "scenario"), Plural(s.Schedules, "schedule"))
+}
+
+func (s *Summary) withRemarks(headline string) string {
+	return strings.Join(append([]string{headline}, s.Remarks...), "; ")
 }
 
 // SuggestReplay adds the commands that show the worst new finding step by step. debuggable reports that its

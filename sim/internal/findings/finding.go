@@ -72,6 +72,7 @@ type Finding struct {
 	// difference is how the failing run differs from the most similar passing run.
 	difference rootcause.Difference
 	attachment any
+	guarded    bool
 	// replacedTitle is the title that the run suggests, if the check has its own title.
 	replacedTitle string
 }
@@ -91,6 +92,12 @@ func Attach(f *Finding, value any) { f.attachment = value }
 
 // Attachment returns the value that Attach has given to a finding, or nil.
 func Attachment(f *Finding) any { return f.attachment }
+
+// MarkGuarded records that a scenario of the project fails with this finding, as the scenario is written.
+func MarkGuarded(f *Finding) { f.guarded = true }
+
+// IsGuarded reports whether MarkGuarded has been called. JSON does not keep that mark.
+func IsGuarded(f *Finding) bool { return f.guarded }
 
 // HasID reports whether a baseline entry with the given ID is about a finding.
 func HasID(f *Finding, id string) bool {

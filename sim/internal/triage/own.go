@@ -18,8 +18,8 @@ import (
 // savedName matches the names that findings.Report.SavedName gives to findings of a source tree.
 var savedName = regexp.MustCompile(`^(.+?)-(?:none|all)-.+-([0-9a-f]{8})$`)
 
-// savedAs returns the ID and the original scenario of a saved finding.
-func savedAs(name string) (id, scenario string, ok bool) {
+// SavedAs returns the ID and the original scenario of a saved finding.
+func SavedAs(name string) (id, scenario string, ok bool) {
 	if parts := savedName.FindStringSubmatch(name); parts != nil {
 		return parts[2], parts[1], true
 	}
@@ -44,7 +44,7 @@ func (t *Triage) ReportOwn(about *findings.Report, r *simrun.Result, recorded bo
 		f.Schedule = append(f.Schedule, injected.Fault)
 	}
 	scenario := about.Scenario
-	if id, original, isSaved := savedAs(about.Scenario); isSaved {
+	if id, original, isSaved := SavedAs(about.Scenario); isSaved {
 		if strings.HasSuffix(about.Scenario, "-"+f.Cause.Check+"-"+id) { // otherwise this is another bug
 			f.ID, scenario = id, original
 		}
@@ -62,6 +62,7 @@ func (t *Triage) ReportOwn(about *findings.Report, r *simrun.Result, recorded bo
 		t.Folders.Adopt(f, about.Path)
 		return nil
 	})
+	findings.MarkGuarded(&g.Shown)
 	t.Findings.Unsaved = errors.Join(t.Findings.Unsaved, err)
 	t.Findings.failedAsWritten(about, f, t.pageRuns(r))
 	if change == findings.Repeated || change == findings.Worse {

@@ -68,18 +68,37 @@ func (c *Comparison) result(takeovers int, fixed []*findings.Finding) *Result {
 		}
 		r.Summary.Next = append(r.Summary.Next, fmt.Sprintf("to accept what you intend, end a commit message with \"%s: ID\", or pass --accept ID", baseline.AcceptTrailer))
 	} else {
-		r.Summary.Next = []string{cmp.Or(sum.Unblock(), r.stepWithoutNewFindings())}
+		bound := limits{expired: c.head.Clock.Expired, unselected: c.head.Subject.Operator.Unselected}
+		r.Summary.Next = []string{cmp.Or(sum.Unblock(), r.stepWithoutNewFindings(bound))}
 	}
 	return r
 }
 
+// limits says what has bounded a comparison.
+type limits struct {
+	// expired reports that --for has ended some work.
+	expired bool
+	// unselected are the kinds that --kind has left out.
+	unselected []string
+}
+
 // stepWithoutNewFindings returns the most useful step after a comparison that has neither a new finding nor a gap.
-func (r *Result) stepWithoutNewFindings() string {
+func (r *Result) stepWithoutNewFindings(bound limits) string {
+	lacksTime := bound.expired && r.Shortfall == replay.Inconclusive
 	switch {
-	case len(r.Differences) > 0:
+	case len(r.Differences) > 0 && !lacksTime:
 		return "check that you intend the differences in behaviour above"
 	case len(r.NeverRan) > 0:
-		return "raise --histories, or add a sample, to reach the changed lines that never ran"
+		step := "raise --histories or add a sample"
+		if bound.expired {
+			step = "give --for more time"
+		}
+		if len(bound.unselected) > 0 {
+			step = "name their kinds with --kind, or " + step + "; not selected: " + summary.Listed(bound.unselected)
+		}
+		return "to reach the changed lines that never ran, " + step
+	case lacksTime:
+		return "give --for more time, so that the upgrade runs"
 	}
 	return "vmreplay try also searches the code that the change does not touch"
 }

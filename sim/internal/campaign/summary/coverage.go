@@ -115,6 +115,10 @@ func (s *Summary) Coverage() *coverage.Report {
 func (s *Summary) CoverageSections(blockers bool) []finding.Section {
 	report := s.Coverage()
 	all := []finding.Section{notice.Section(notice.Coverage, report.Headline(), report.Lines()...)}
+	if kinds := s.subject.Operator.Unselected; len(kinds) > 0 {
+		all[0].Text += fmt.Sprintf(", %d more not selected", len(kinds))
+		all[0].Details = append(all[0].Details, "not selected: "+strings.Join(kinds, ", "))
+	}
 	all = slices.Concat(all, []finding.Section{s.tested()}, s.unhealthySections())
 	if lines := coverage.InputLines(report.Inputs); len(lines) > 0 {
 		varied := finding.Section{Label: "varied", Text: finding.Plural(len(lines), "object") + " that the operator reads", Details: lines, Role: finding.Background}

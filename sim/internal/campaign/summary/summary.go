@@ -65,7 +65,7 @@ func (s *Summary) Summarize(result *explore.Result) {
 	result.Summary, summary.Stopped = summary, explore.StoppedBy(s.scope.Interrupted() && !s.clock.Expired, s.clock.Expired)
 	// This drops the sections of single scenarios, which are about checks that the user did not write.
 	summary.Sections = slices.Concat(s.CoverageSections(true), s.questionSections(), s.guesses.Sections(), s.keptEntries(), s.exported())
-	summary.Nothing = s.verdictWithoutFindings()
+	summary.Nothing, summary.Remarks = s.verdictWithoutFindings(), s.leftOut()
 	result.Shortfall, _ = s.shortfall()
 	summary.Condensed = s.gaps(len(summary.Findings) > 0)
 	if fresh, _, _ := summary.Counts(); fresh == 0 || s.options.Search.UpdateBaseline {

@@ -34,8 +34,8 @@ var setupText string
 
 // A Setup describes how CI runs vmreplay in a repository that init has set up.
 type Setup struct {
-	// Command searches, replays the saved findings and applies the baseline.
-	Command string
+	// Test runs the envtest suites, and Diff compares a pull request with its base. Try searches all of the code.
+	Test, Diff, Try string
 	// Scenarios is the folder of the generated scenarios, quoted for a shell. It leaves out the saved
 	// findings, which fail even if the baseline accepts them.
 	Scenarios string
@@ -66,10 +66,14 @@ func setupOf(p *pipeline.Pipeline, baseline string) *Setup {
 	if p.Options.RBAC == prepare.RBACOn || p.Options.RBAC == prepare.RBACOff {
 		args = append(args, "--rbac", p.Options.RBAC)
 	}
-	args = append(args, "--fail-on", consequence.WrongStatus.String()) // every rank but minor
 	root, module := finding.RepositoryRoot(dir), source.ModuleOf(filepath.Join(dir, p.Subject.Operator.Programs[0].Dir))
+	test := "vmreplay test"
+	if folder := simrun.SeenFrom(dir, module); folder != "." {
+		test += plan.ShellArgs([]string{"-C", folder})
+	}
 	return &Setup{
-		Command: "vmreplay try" + plan.ShellArgs(args), Dir: simrun.SeenFrom(root, dir),
+		Test: test + " --suites ./...", Diff: "vmreplay diff" + plan.ShellArgs(args) + " --fail-on " + consequence.Regression.String(),
+		Try: "vmreplay try" + plan.ShellArgs(args), Dir: simrun.SeenFrom(root, dir),
 		Scenarios: report.Quote(simrun.SeenFrom(dir, workspace.ScenariosIn(p.Folders.Keep))),
 		Go:        goRelease(module), Version: ownVersion(),
 		GoMod: simrun.SeenFrom(root, filepath.Join(module, "go.mod")), Branches: defaultBranches(p.Scope.Context(), dir),

@@ -52,7 +52,7 @@ func TestWorkflowSavesWhatItRestores(t *testing.T) {
 
 func TestWorkflowSavesTheBuildAfterAFinding(t *testing.T) {
 	for code, want := range []string{"built=true\n", "built=true\n", ""} {
-		steps := printedSteps(t, &Setup{Command: "check() { return $CODE; }; check", Dir: "op"})
+		steps := printedSteps(t, &Setup{Diff: "check() { return $CODE; }; check", Dir: "op"})
 		check, save := steps[len(steps)-2], steps[len(steps)-1]
 		output := filepath.Join(t.TempDir(), "output")
 		cmd := exec.Command("bash", "-ec", check.Run)

@@ -33,6 +33,14 @@ func (p *process) goTest(ctx context.Context, args []string) (code int, err erro
 		return 0, err
 	}
 	s := classify(all, p.session.RealEnvtest)
+	if p.session.OnlySuites {
+		record.LeftOut = len(s.ordinary) + len(s.onRealEnvtest)
+		s = selection{suites: s.suites, broken: s.broken}
+		if g.packages = slices.Concat(s.suites, s.broken); len(g.packages) == 0 {
+			record.Broken = len(all) == 0 // go list has said that the patterns match nothing
+			return 0, nil
+		}
+	}
 	record.Ordinary, record.OnRealEnvtest, record.RunsNothing = len(s.ordinary), s.onRealEnvtest, g.hasAny("c", "n", "list") || g.value("run") == "^$"
 	record.OtherSpecs, record.MayRepeat = s.otherSpecs, g.hasAny("run")
 	plain, simulated := g, g

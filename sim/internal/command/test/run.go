@@ -35,6 +35,8 @@ type Options struct {
 	Env []string
 	// FakesFlag is the value of --fakes, for the line that says how to repeat the run.
 	FakesFlag []string
+	// OnlySuites leaves out the packages that are not simulated.
+	OnlySuites bool
 }
 
 // begin creates the session of a command, which release removes.
@@ -43,7 +45,7 @@ func begin(ctx context.Context, o *Options, m mode) (_ *process, release func(),
 	if o.Args, err = ChangeDirectory(o.Args); err != nil {
 		return nil, nil, err
 	}
-	s := &session{Options: o.Options, Mode: m}
+	s := &session{Options: o.Options, Mode: m, OnlySuites: o.OnlySuites}
 	if s.WorkDir, err = os.Getwd(); err != nil {
 		return nil, nil, err
 	}

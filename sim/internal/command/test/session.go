@@ -39,8 +39,9 @@ type session struct {
 	// RealEnvtest is the list of vmreplay.yaml, with absolute paths.
 	RealEnvtest []string
 	// WorkDir is where the user has started the command.
-	WorkDir string
-	Mode    mode
+	WorkDir    string
+	Mode       mode
+	OnlySuites bool
 
 	dir string
 }
@@ -50,6 +51,8 @@ type invocation struct {
 	// Ordinary counts the packages without envtest that have tests.
 	Ordinary      int
 	OnRealEnvtest []string
+	// LeftOut counts the packages with tests that --suites has left out.
+	LeftOut int
 	// OtherSpecs reports that one of those two kinds of packages uses Ginkgo.
 	OtherSpecs  bool
 	WithoutRace bool

@@ -67,6 +67,7 @@ func (s *summary) total() invocation {
 	all := invocation{RunsNothing: true}
 	for _, i := range s.invocations {
 		all.Ordinary, all.OtherSpecs, all.Failed = all.Ordinary+i.Ordinary, all.OtherSpecs || i.OtherSpecs, i.Failed || all.Failed && !i.MayRepeat
+		all.LeftOut += i.LeftOut
 		all.OnRealEnvtest = append(all.OnRealEnvtest, i.OnRealEnvtest...)
 		all.WithoutRace, all.Broken, all.RunsNothing = all.WithoutRace || i.WithoutRace, all.Broken || i.Broken, all.RunsNothing && i.RunsNothing
 		if i.EmptyFilter != nil {
@@ -164,6 +165,9 @@ func (s *summary) headline(all invocation) string {
 	}
 	if all.Ordinary > 0 {
 		parts = append(parts, finding.Plural(all.Ordinary, "package")+" of ordinary tests")
+	}
+	if all.LeftOut > 0 {
+		parts = append(parts, "--suites left out "+finding.Plural(all.LeftOut, "package")+" of other tests")
 	}
 	if len(all.OnRealEnvtest) > 0 {
 		parts = append(parts, "on real envtest, as vmreplay.yaml says: "+strings.Join(slices.Compact(all.OnRealEnvtest), ", "))

@@ -44,6 +44,8 @@ func (r *Runner) Gate(g *Gate) (*GateResult, error) {
 	if g.Unrated {
 		expectUnpatchedFailures(runs)
 		mustPass = passingUnpatched(mustPass, runs)
+	} else if len(sets) == 0 {
+		expectFixedFailures(runs, p)
 	}
 	ownership, err := p.Subject.Judge(page.Results(runs), mustPass, g.AllowInert)
 	if err != nil {
@@ -69,6 +71,30 @@ func expectUnpatchedFailures(runs []page.Run) {
 		run := &runs[i]
 		if run.Status == "" && !slices.ContainsFunc(run.Checks, func(c report.Check) bool { return !c.OK && !known[[2]string{run.Scenario, c.Name}] }) {
 			run.Expected, run.Unexpected = run.Verdict, ""
+		}
+	}
+}
+
+// expectFixedFailures treats a scenario without verdicts as a regression test. If it passes with the whole series, it may fail
+// with fewer patches, provided that it fails without patches too.
+func expectFixedFailures(runs []page.Run, p *plan.Plan) {
+	all, none := []string{tree.All}, []string{tree.None}
+	if series := p.Subject.Patches; len(series) == 1 { // equal sets run once, under either name
+		all, none = append(all, "only-"+series[0].Name), append(none, "without-"+series[0].Name)
+	}
+	for cases := range p.ByScenario() {
+		own, sc := runs[:len(cases)], cases[0].Scenario
+		runs = runs[len(cases):]
+		passes := func(sets []string) bool {
+			return slices.ContainsFunc(own, func(r page.Run) bool { return r.Green() && slices.Contains(sets, r.Variant) })
+		}
+		if sc.Verdicts.Pos.Line > 0 || sc.Metadata.Control || !passes(all) || passes(none) {
+			continue
+		}
+		for i := range own {
+			if own[i].Status == "" {
+				own[i].Expected, own[i].Unexpected = own[i].Verdict, ""
+			}
 		}
 	}
 }

@@ -26,20 +26,22 @@ const (
 	Drift
 	// Outage means that data is lost, or that the operator or its application is down.
 	Outage
+	// Regression is a gate, and no finding has this level. Only a scenario of the project and an upgrade hazard fail that gate.
+	Regression
 )
 
 // names are the levels in JSON, in flags and for people.
-var names = []string{"", "minor", "wrong-status", "drift", "outage"}
+var names = []string{"", "minor", "wrong-status", "drift", "outage", "regression"}
 
 // Choices lists the names of the levels for a message, the worst first.
 const Choices = "outage, drift, wrong-status or minor"
 
 // Names returns the names of the levels, the mildest first.
-func Names() []string { return slices.Clone(names[Minor:]) }
+func Names() []string { return slices.Clone(names[Minor:Regression]) }
 
 // Parse returns the level with a name.
 func Parse(name string) (Level, error) {
-	i := slices.Index(names, name)
+	i := slices.Index(names[:Regression], name)
 	if i < int(Minor) {
 		return Unknown, fmt.Errorf("expected one of the ranks %s, found %q", Choices, name)
 	}

@@ -40,6 +40,8 @@ type Operator struct {
 	Absent []string
 	// Samples has one sample for each kind that has any.
 	Samples []Sample
+	// Unselected names the kinds that have a sample, but that Options.Kinds or the Profile leaves out.
+	Unselected []string
 	// Missing has a message for each thing that was not found or was left out. Each is a noun phrase
 	// that completes "missing ...", usually followed by what to do.
 	Missing []string
@@ -165,11 +167,11 @@ func (o *Operator) findSamples(ctx context.Context, own, installed []Object, opt
 	if len(kinds) > 0 && len(o.Samples) > 0 { // selectKinds then accepts only kinds that have a sample
 		withoutSample = nil
 	}
-	selected, err := selectKinds(o.Samples, kinds)
+	selected, err := selectKinds(slices.Clone(o.Samples), kinds)
 	if err != nil {
 		return err
 	}
-	o.Samples = selected
+	o.Samples, o.Unselected = selected, unselectedKinds(o.Samples, selected)
 	o.Missing = append(o.Missing, sampleMessages(o.Samples, unusable, withoutSample)...)
 
 	// The objects of a bug report replace the repository's samples, and may accompany each other.

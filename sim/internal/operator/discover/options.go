@@ -87,3 +87,13 @@ func selectKinds(samples []Sample, chosen []string) ([]Sample, error) {
 	}
 	return samples, nil
 }
+
+// unselectedKinds returns the kinds of which all has a sample, and selected has none.
+func unselectedKinds(all, selected []Sample) (kinds []string) {
+	for _, s := range all {
+		if !slices.ContainsFunc(selected, func(other Sample) bool { return other.GetKind() == s.GetKind() }) {
+			kinds = append(kinds, s.GetKind())
+		}
+	}
+	return withoutDuplicates(kinds)
+}

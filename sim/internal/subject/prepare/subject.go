@@ -180,8 +180,8 @@ func (s *Subject) ProjectIsCurrent() bool {
 }
 
 // HasProjectFiles reports whether the project's own scenarios are to run: vmreplay.yaml describes the operator, and
-// the search is not narrowed.
-func (s *Subject) HasProjectFiles() bool { return s.Tree != nil && !s.Selected.IsNarrow() }
+// the user has not named the scenarios to search.
+func (s *Subject) HasProjectFiles() bool { return s.Tree != nil && len(s.Selected.Scenarios) == 0 }
 
 // RunsOperator reports whether a scenario runs the operator, and no tree but its companions.
 func (s *Subject) RunsOperator(sc *simrun.Story) bool {

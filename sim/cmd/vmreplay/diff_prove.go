@@ -1,0 +1,50 @@
+package main
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/vmreplay/vmreplay/sim/internal/command/diff"
+	"github.com/vmreplay/vmreplay/sim/report"
+)
+
+// prove carries out diff --prove.
+func (a *app) prove(c *cobra.Command, o *diffOptions) error {
+	for _, name := range []string{"scenarios", "kind", "for", "budget", "histories", "rollback", "accept", "baseline", "fail-on", "fail-on-behaviour", "out"} {
+		if c.Flags().Changed(name) {
+			return fmt.Errorf("--%s does not apply to --prove, which only runs the scenarios that it names: leave out one of the two", name)
+		}
+	}
+	write, err := writer(o.format, formats[*diff.Proof]{
+		"table":   func(w io.Writer, p *diff.Proof) error { return p.WriteText(w, a.layout()) },
+		"json":    func(w io.Writer, p *diff.Proof) error { return report.WriteJSON(w, p) },
+		"summary": func(w io.Writer, p *diff.Proof) error { return p.WriteMarkdown(w) },
+	})
+	if err != nil {
+		return err
+	}
+	if err := a.prepareSearch(c, o.Search); err != nil {
+		return err
+	}
+	ctx, stop := a.untilSignal()
+	defer stop()
+	o.BuildProgress = a.buildProgress()
+	change, err := o.change(ctx)
+	if err != nil {
+		return err
+	}
+	proof, err := change.Prove(ctx, o.prove)
+	if ctx.Err() != nil {
+		fmt.Fprintln(a.err, "interrupted: the fix is not proven")
+		return exit(exitInconclusive)
+	}
+	if err != nil {
+		return err
+	}
+	a.onSignal(finish)
+	reports := &o.Search.Reports
+	reports.Files = reports.Files.WithMarkdown(proof.WriteMarkdown)
+	return a.conclude(reports, proof.Runs, proof.Verdict, func() error { return write(a.out, proof) })
+}

@@ -1,0 +1,25 @@
+package summary
+
+import (
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+)
+
+// leftOut returns the clause of the headline that counts what the choice of kinds leaves out, if it leaves out anything.
+func (s *Summary) leftOut() []string {
+	var parts []string
+	o, chooser := s.subject.Operator, "--kind"
+	if len(o.Unselected) > 0 {
+		parts = append(parts, finding.Plural(len(o.Unselected), "kind"))
+	}
+	if len(s.subject.Selected.Kinds) == 0 {
+		chooser = "the pack's default for --kind"
+	} else if o.Profile != nil && len(o.Profile.Searched()) > 0 {
+		parts = append(parts, finding.Plural(len(o.Profile.Searched()), "scenario")+" of the pack")
+	}
+	if len(parts) == 0 {
+		return nil
+	}
+	return []string{chooser + " left out " + strings.Join(parts, " and ")}
+}

@@ -1,0 +1,93 @@
+package diff
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// An outcome is what the runs of a scenario on both revisions say about a fix. The values appear in JSON.
+type outcome string
+
+const (
+	proven       outcome = "proven"
+	greenOnBoth  outcome = "green-on-both"
+	redOnBoth    outcome = "red-on-both"
+	inverted     outcome = "inverted"
+	notStarted   outcome = "base-not-started"
+	notExercised outcome = "base-not-exercised"
+	unfit        outcome = "base-rejects-scenario"
+	notRun       outcome = "not-run"
+	noVerdict    outcome = "no-verdict"
+)
+
+var explanations = map[outcome]string{
+	proven:      "red on the base, green here",
+	greenOnBoth: "green on both revisions. Make the scenario trigger the bug and check its symptom, or name a base without the fix, such as HEAD~1",
+	redOnBoth:   "red on both revisions. Complete the fix, or correct the check that fails here",
+	inverted:    "green on the base, red here. Make the checks state the right behaviour; if they do, the change breaks it",
+	notStarted:  "red on the base only because the operator did not start there. Supply what it lacks, or name a later base",
+	notExercised: "red on the base, but an event, a fault, a trigger or a kind was missing there, so no check saw the bug. " +
+		"Use only those that apply to both revisions",
+	unfit:     "the base rejects the scenario. Use only objects that are valid on both revisions",
+	notRun:    "not run. Give the scenario a controller of type tree that runs this operator; if init has recorded it, pass no arguments after --",
+	noVerdict: "a run hung or was nondeterministic. Correct the cause below",
+}
+
+// judge returns the outcome of a scenario's runs on the base and on the working tree. It ignores the scenario's verdicts.
+func judge(base, head *simrun.Result) outcome {
+	switch {
+	case base.Status != simrun.Judged || head.Status != simrun.Judged:
+		return noVerdict
+	case base.Red() && head.Red():
+		return redOnBoth
+	case head.Red():
+		return inverted
+	case !base.Red():
+		return greenOnBoth
+	case slices.ContainsFunc(base.Story.Controllers, func(c story.Controller) bool { return failsToStart(&c, base, head) }):
+		return notStarted
+	case !sawViolation(base, head):
+		return notExercised
+	}
+	return proven
+}
+
+// failsToStart reports whether a process has not begun its work on the base. The run on the working tree shows whether that
+// work includes a watch.
+func failsToStart(c *story.Controller, base, head *simrun.Result) bool {
+	watches := func(r *simrun.Result, processes ...string) bool {
+		return slices.ContainsFunc(r.Trace.Steps, func(s engine.Step) bool {
+			return s.Point.Verb == "watch" && slices.Contains(processes, s.Point.Process)
+		})
+	}
+	replicas := append([]string{c.Name}, base.Story.Replicas()[c.Lease]...) // only the leader has to watch
+	if watches(head, replicas...) && !watches(base, replicas...) {
+		return true
+	}
+	sendsAny := slices.ContainsFunc(base.Trace.Steps, func(s engine.Step) bool { return s.Point.Process == c.Name && s.Point.Verb != engine.VerbStart })
+	return slices.ContainsFunc(base.Exits, func(e simrun.Exit) bool {
+		// A panic after the first request may be the reaction to an initial object.
+		givesUpEarly := e.Stack == "" && len(base.Story.Timeline) > 0 && (len(base.Events) == 0 || e.At < base.Trace.Steps[min(base.Events[0].Step, len(base.Trace.Steps)-1)].At)
+		return e.Process == c.Name && (givesUpEarly || !sendsAny)
+	})
+}
+
+// sawViolation reports whether a check has failed on the base for what the operator did. If the scenario has not run as it
+// is written, a missing result shows nothing, and only a crash or a wrong request counts.
+func sawViolation(base, head *simrun.Result) bool {
+	ofSetup := func(name string) bool {
+		return slices.Contains([]string{check.ScheduleApplies, check.TimelineHappens, check.InformersApply, check.Unserved}, name)
+	}
+	rejectedOnlyOnBase := func(e simrun.Event) bool {
+		return e.Failed && !slices.ContainsFunc(base.Events, func(o simrun.Event) bool { return o.Index == e.Index && !o.Failed }) &&
+			slices.ContainsFunc(head.Events, func(o simrun.Event) bool { return o.Index == e.Index && !o.Failed })
+	}
+	asWritten := !slices.ContainsFunc(base.Failed(), ofSetup) && !slices.ContainsFunc(base.Events, rejectedOnlyOnBase)
+	return slices.ContainsFunc(base.Checks, func(c check.Result) bool {
+		return !c.OK && !c.Vacuous && !ofSetup(c.Name) && (asWritten || c.After != engine.Point{} || c.Name == check.NoPanic)
+	})
+}

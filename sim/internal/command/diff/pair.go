@@ -1,0 +1,207 @@
+package diff
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/upgrades"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
+	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/report"
+)
+
+// A pair holds the same scenarios, planned for the base and for the working tree.
+type pair struct {
+	base, head side
+	files      *revision.Copy
+	// leftOut holds the files of the selected scenarios that neither revision runs.
+	leftOut []string
+	// packNames holds the names of a pack's scenarios, by their temporary files.
+	packNames map[string]string
+	closers   []func()
+}
+
+// openPair builds both revisions for the scenarios that args name. The caller must close the pair.
+func (c *Change) openPair(ctx context.Context, args []string) (*pair, error) {
+	p := &pair{base: side{session: c.Search}, head: side{session: c.Search}, packNames: map[string]string{}}
+	open := p.discover
+	if c.Tree != nil {
+		open = p.bind
+	}
+	err := open(ctx, c)
+	if err == nil {
+		p.base.files = p.files
+		err = p.build(c, args)
+	}
+	if err != nil {
+		p.close()
+		return nil, err
+	}
+	return p, nil
+}
+
+func (p *pair) close() {
+	for _, release := range slices.Backward(p.closers) {
+		release()
+	}
+}
+
+// bind selects the tree that the user has described. Both revisions get the same binding.
+func (p *pair) bind(ctx context.Context, c *Change) (err error) {
+	if p.files, err = c.Repository.Copy(ctx, c.Base); err != nil {
+		return err
+	}
+	p.closers = append(p.closers, p.files.Remove)
+	p.head.selection, p.base.selection = c.Search.Selection, c.Search.Selection
+	p.base.selection.Trees.Folder = p.files.Path(workdir.Absolute(c.Tree.Tree.Dir))
+	return nil
+}
+
+// discover finds the operator in each revision, as try does.
+func (p *pair) discover(ctx context.Context, c *Change) error {
+	o := *c.Options
+	o.OnNotice, o.Choice.Kinds = nil, nil
+	head, err := pipeline.Open(ctx, &o, pipeline.Role{})
+	if err != nil {
+		return err
+	}
+	p.closers = append(p.closers, head.Close)
+	base, err := upgrades.OpenBase(head, c.Repository, c.Base)
+	if err != nil {
+		return fmt.Errorf("%w\nName a base that has this operator", err)
+	}
+	p.files, p.closers = base.Copy, append(p.closers, base.Close)
+
+	s := head.Scratch.Selection()
+	s.CRDs, s.Deprecations = c.Search.Selection.CRDs, c.Search.Selection.Deprecations
+	if len(s.CRDs)+len(head.Subject.Project.CRDs) == 0 && len(head.Subject.Operator.CRDs) > 0 {
+		s.CRDs = []string{filepath.Join(head.Scratch.Dir, workload.CRDFile)}
+	}
+	p.head.selection, p.base.selection = s, s
+	p.base.selection.Trees = base.Scratch.Selection().Trees
+	return errors.Join(p.head.install(head, base.Pipeline), p.base.install(base.Pipeline, head))
+}
+
+// build loads the scenarios from the working tree, and builds both revisions unless no scenario needs them.
+func (p *pair) build(c *Change, args []string) error {
+	paths, err := p.resolve(c, args)
+	if err != nil {
+		return err
+	}
+	loaded, err := p.head.selection.Load(paths)
+	if err != nil {
+		return err
+	}
+	paths = nil
+	for _, sc := range loaded {
+		if p.applies(sc) {
+			paths = append(paths, sc.Pos.File)
+		}
+	}
+	if len(paths) > 0 {
+		if err := p.plan(&p.head, paths); err != nil {
+			return err
+		}
+		p.base.selection.Trees.Warnings = nil
+		if err := p.plan(&p.base, paths); err != nil {
+			return fmt.Errorf("cannot run the scenarios on %s:\n%s\nName a base that builds, also with the binding if there is one", c.Base, p.files.Relative(err.Error()))
+		}
+	}
+	for _, sc := range loaded {
+		if !slices.ContainsFunc(p.head.cases, func(k plan.Case) bool { return k.Scenario.Pos.File == sc.Pos.File }) {
+			p.leftOut = append(p.leftOut, sc.Pos.File)
+		}
+	}
+	return nil
+}
+
+// applies reports whether a scenario can run the discovered operator. Other arguments may change the behaviour that init
+// has recorded.
+func (p *pair) applies(sc *simrun.Story) bool {
+	if p.head.operator == nil {
+		return true
+	}
+	subject := p.head.operator.Subject
+	origin, _ := generated.OriginOf(sc.Pos.File) // the file has just been read
+	return subject.RunsOperator(sc) && (origin != generated.Generated || len(subject.Choice.Args) == 0)
+}
+
+func (p *pair) plan(s *side, paths []string) error {
+	planned, err := s.selection.Plan(paths)
+	if err != nil {
+		return err
+	}
+	p.closers = append(p.closers, planned.Close)
+	s.cases = slices.DeleteFunc(planned.Cases, func(c plan.Case) bool { return c.Runner == nil })
+	return nil
+}
+
+// resolve replaces the names of the project's and the pack's scenarios with their files.
+func (p *pair) resolve(c *Change, args []string) ([]string, error) {
+	paths := slices.Clone(args)
+	for i, arg := range args {
+		if _, err := os.Stat(arg); err == nil || filepath.Base(arg) != arg || filepath.Ext(arg) == ".yaml" {
+			continue // loading reports a missing file
+		}
+		var err error
+		if paths[i], err = p.fileOf(c, arg); err != nil {
+			return nil, err
+		}
+	}
+	return paths, nil
+}
+
+func (p *pair) fileOf(c *Change, name string) (string, error) {
+	own, err := c.ProjectScenarios()
+	if err != nil {
+		return "", err
+	}
+	var names []string
+	for _, path := range own {
+		if names = append(names, nameOf(path)); nameOf(path) == name {
+			return path, nil
+		}
+	}
+	if head := p.head.operator; head != nil && head.Subject.Operator.Profile != nil {
+		for _, sc := range head.Subject.Operator.Profile.Scenarios() {
+			if names = append(names, sc.Name); sc.Name == name {
+				path, err := head.Pack.Write(sc)
+				p.packNames[path] = name
+				return path, err
+			}
+		}
+	}
+	if len(names) == 0 {
+		return name, nil // it may be the folder of the built-in scenarios
+	}
+	return "", plan.Unknown("expected a file, a folder or a name", "scenario", name, names)
+}
+
+// path returns the argument by which other commands find the scenario of a case.
+func (p *pair) path(c *plan.Case) string {
+	if name, ofPack := p.packNames[c.Scenario.Pos.File]; ofPack {
+		return name
+	}
+	return c.Scenario.Pos.File
+}
+
+// showCommand returns the command that prints the run of a case on the working tree.
+func (p *pair) showCommand(c *plan.Case) string {
+	command := "vmreplay show " + report.Quote(p.path(c))
+	if p.head.operator == nil { // otherwise the flags name temporary files
+		command += " --variant " + c.Variant + c.Flags
+	}
+	if seed := p.head.session.Seed; seed != 1 {
+		command += fmt.Sprint(" --seed ", seed)
+	}
+	return command
+}

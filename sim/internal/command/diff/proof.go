@@ -1,0 +1,117 @@
+package diff
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/report/page"
+)
+
+// A Proof says whether each of some scenarios is red on the base and green on the working tree.
+type Proof struct {
+	// Base is the hash of the commit that was compared with.
+	Base      string  `json:"base"`
+	Proven    bool    `json:"proven"`
+	Scenarios []Trial `json:"scenarios"`
+	// Runs are the runs on the working tree, for the report files. A run that proves nothing is unexpected.
+	Runs    []page.Run     `json:"-"`
+	Verdict replay.Verdict `json:"-"`
+
+	baseName string
+	gaps     []string
+}
+
+// A Trial is one scenario on both revisions.
+type Trial struct {
+	Scenario string  `json:"scenario"`
+	Path     string  `json:"path"`
+	Outcome  outcome `json:"outcome"`
+	// Message explains the outcome, and says what to do.
+	Message string `json:"message"`
+	// OnBase and Here are the failed checks.
+	OnBase  []Failure `json:"onBase"`
+	Here    []Failure `json:"here"`
+	Remarks []string  `json:"remarks,omitempty"`
+	Replay  string    `json:"replay,omitempty"`
+}
+
+// A Failure is a failed check, or the reason why a run has no verdict.
+type Failure struct {
+	Check   string `json:"check"`
+	Message string `json:"message"`
+}
+
+// Prove runs the scenarios that args name on both revisions, without a search.
+func (c *Change) Prove(ctx context.Context, args []string) (*Proof, error) {
+	if len(args) == 0 || slices.Contains(args, "") {
+		return nil, errors.New("--prove: expected the file, folder or name of a scenario, found an empty argument: check the variable that should hold it")
+	}
+	if c.Repository.IsCheckedOut(ctx, c.Base) {
+		return nil, fmt.Errorf("--prove: expected a base without the fix, found that the working tree is %s: name the commit before the fix, such as HEAD~1", c.Base)
+	}
+	p, err := c.openPair(ctx, args)
+	if err != nil {
+		return nil, err
+	}
+	defer p.close()
+	proof := &Proof{Base: c.Base.Commit, baseName: c.Base.String(), gaps: p.files.Gaps()}
+	for i := range p.head.cases {
+		after, err := p.head.run(i, c.Search.Seed)
+		if err != nil {
+			return nil, err
+		}
+		of := &p.head.cases[i]
+		t := Trial{Scenario: of.Scenario.Metadata.Name, Path: p.path(of), Here: p.failures(after), Remarks: replay.UnappliedRemark(after), Replay: p.showCommand(of)}
+		if before, err := p.base.run(i, c.Search.Seed); err != nil {
+			t.Outcome, t.OnBase = unfit, []Failure{{"scenario", err.Error()}}
+		} else {
+			t.Outcome, t.OnBase = judge(before, after), p.failures(before)
+		}
+		if ctx.Err() != nil {
+			return nil, ctx.Err()
+		}
+		proof.add(t, c.Search.Reports.Run(after))
+	}
+	for _, path := range p.leftOut {
+		t := Trial{Scenario: nameOf(path), Path: path, Outcome: notRun, OnBase: []Failure{}, Here: []Failure{}}
+		proof.add(t, page.Run{Result: report.Result{Scenario: t.Scenario, Verdict: report.Fail}})
+	}
+	proof.Proven = proof.Verdict == replay.Passed
+	return proof, nil
+}
+
+func (p *Proof) add(t Trial, run page.Run) {
+	t.Message = explanations[t.Outcome]
+	run.Path, run.Replay, run.Expected, run.Unexpected = t.Path, t.Replay, report.Pass, t.Message
+	switch t.Outcome {
+	case proven:
+		run.Unexpected = ""
+	case noVerdict:
+		p.Verdict = replay.Inconclusive
+	default:
+		p.Verdict = max(p.Verdict, replay.Failed)
+	}
+	p.Scenarios, p.Runs = append(p.Scenarios, t), append(p.Runs, run)
+}
+
+func (p *pair) failures(r *simrun.Result) []Failure {
+	all := []Failure{}
+	if r.Status != simrun.Judged {
+		return append(all, Failure{string(r.Status), p.files.Relative(r.Detail)})
+	}
+	for _, c := range r.Checks {
+		if !c.OK {
+			all = append(all, Failure{c.Name, p.files.Relative(c.Message)})
+		}
+	}
+	if r.Red() && len(r.Remarks) > 0 { // such as an event that the API server has rejected
+		all = append(all, Failure{"note", p.files.Relative(strings.Join(r.Remarks, "\n"))})
+	}
+	return all
+}

@@ -1,0 +1,202 @@
+package diff
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/compare"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/triage"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// A comparison collects the outcomes of written scenarios on both revisions. Its findings are the scenarios that fail on
+// the working tree.
+type comparison struct {
+	explore.Result
+	behaviour.Comparison
+	*pair
+	change *Change
+	// fixed, failing and passing name the scenarios that fail only on the base, on both, and on neither. unjudged names
+	// those that pass on the working tree, and say nothing about the base.
+	fixed, failing, passing, unjudged []string
+	// unaccepted counts the scenarios that fail the command.
+	unaccepted  int
+	differences []finding.Section
+	reported    map[behaviour.Key]bool
+}
+
+// RunScenarios runs the scenarios in paths on both revisions, without a search.
+func (c *Change) RunScenarios(ctx context.Context, paths []string) (*compare.Result, error) {
+	written, err := c.compareScenarios(ctx, paths)
+	if err != nil {
+		return nil, err
+	}
+	return written.alone(), nil
+}
+
+func (c *Change) compareScenarios(ctx context.Context, paths []string) (*comparison, error) {
+	p, err := c.openPair(ctx, paths)
+	if err != nil {
+		return nil, err
+	}
+	defer p.close()
+	all := &comparison{pair: p, change: c, Comparison: behaviour.NewComparison(c.Base.Commit), reported: map[behaviour.Key]bool{}}
+	for i := 0; i < len(p.head.cases) && ctx.Err() == nil; i++ {
+		if err := all.compare(i); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+func (c *comparison) compare(i int) error {
+	seed, of := c.change.Search.Seed, &c.head.cases[i]
+	after, err := c.head.run(i, seed)
+	if err != nil || after.Status == simrun.Aborted {
+		return err
+	}
+	before, _ := c.base.run(i, seed) // the scenario of a new feature need not fit the base
+	baseIsJudged := before != nil && before.Status == simrun.Judged
+	name := of.Scenario.Metadata.Name
+	about := explore.SingleRun(name, c.path(of), of.Variant, seed)
+	about.Findings = []findings.Finding{}
+	c.Reports = append(c.Reports, about)
+
+	failed := slices.DeleteFunc(slices.Clone(after.Checks), func(k check.Result) bool { return k.OK })
+	broken := slices.IndexFunc(failed, func(k check.Result) bool { return baseIsJudged && !slices.Contains(before.Failed(), k.Name) })
+	unexpected := slices.IndexFunc(failed, func(k check.Result) bool { return !slices.Contains(after.Story.Expected(of.Variant), k.Name) })
+	switch {
+	case after.Status != simrun.Judged:
+		about.NoVerdict = append(about.NoVerdict, findings.NoVerdict{Status: string(after.Status), Detail: after.Detail, Schedule: fault.Schedule{}})
+	case c.change.Tree != nil && before != nil && !baseIsJudged && before.Status != simrun.Aborted: // nothing else compares the revisions
+		about.NoVerdict = append(about.NoVerdict, findings.NoVerdict{Status: string(before.Status), Detail: before.Detail, Schedule: fault.Schedule{}})
+	case broken >= 0:
+		c.report(about, of, after, &failed[broken], "The change breaks "+name)
+	case after.Red():
+		c.failing = append(c.failing, name+": "+strings.Join(after.Failed(), ", "))
+		if unexpected >= 0 {
+			c.report(about, of, after, &failed[unexpected], name+" passes on neither revision")
+		}
+	case baseIsJudged && !before.Red():
+		c.passing = append(c.passing, name)
+		if c.change.Tree != nil { // otherwise the search compares the behaviour
+			c.compareEnds(i, before, after)
+		}
+	case baseIsJudged:
+		c.Fixed = append(c.Fixed, behaviour.Fixed{Title: name})
+		c.fixed = append(c.fixed, name+": "+strings.Join(before.Failed(), ", "))
+	default:
+		c.unjudged = append(c.unjudged, name)
+	}
+	return nil
+}
+
+// report records a check that fails on the working tree. Its rank does not matter, because the project has chosen the check.
+func (c *comparison) report(about *findings.Report, of *plan.Case, r *simrun.Result, failed *check.Result, title string) {
+	cause := rootcause.Cause{Check: failed.Name, Why: about.Scenario}
+	f := findings.New(&findings.Evidence{
+		Run: r, Check: failed, Trigger: []string{"the scenario runs as it is written"}, Replay: c.showCommand(of),
+		Stated: &findings.Statement{ID: cause.ID(), Cause: cause, Account: finding.Account{Title: title + ": " + failed.Name + " fails"}},
+	})
+	session := *c.change.Search
+	session.FailOn = consequence.Unknown
+	set := findings.Set{Baseline: session.Options.Baseline}
+	group, _ := set.Add(about, f, about.Scenario)
+	if id, original, isSaved := triage.SavedAs(about.Scenario); isSaved { // the baseline knows the finding by that ID
+		set.Attribute(group, original, id)
+		f.Known, f.FormerIDs = group.Shown.Known, append(f.FormerIDs, id)
+	}
+	if f.Known == nil {
+		c.unaccepted++
+	}
+	about.Schedules.Red, about.Findings = 1, append(about.Findings, *f)
+	run := session.Reports.Run(r)
+	session.Describe(&run.Result, about, f)
+	c.Runs = append(c.Runs, run)
+}
+
+// compareEnds records the differences in the final state that no earlier scenario has shown.
+func (c *comparison) compareEnds(i int, before, after *simrun.Result) {
+	isReported := func(d oracle.Difference) bool { return c.reported[behaviour.KeyOf(d)] }
+	old, now := behaviour.Of(before), behaviour.Of(after)
+	if old == nil || now == nil || len(slices.DeleteFunc(behaviour.Differences(old.End(), now.End(), nil), isReported)) == 0 {
+		return
+	}
+	before, _ = c.base.run(i, c.change.Search.Seed+1) // the scenario has just run on both
+	after, _ = c.head.run(i, c.change.Search.Seed+1)
+	if before == nil || after == nil {
+		return
+	}
+	oldAgain, nowAgain := behaviour.Of(before), behaviour.Of(after)
+	if oldAgain == nil || nowAgain == nil {
+		return
+	}
+	stable := slices.DeleteFunc(behaviour.Stable([2]oracle.State{old.End(), oldAgain.End()}, [2]oracle.State{now.End(), nowAgain.End()}, nil), isReported)
+	for _, d := range stable {
+		c.reported[behaviour.KeyOf(d)] = true
+	}
+	if len(stable) > 0 {
+		c.Add(after.Story.Metadata.Name, stable)
+		c.differences = append(c.differences, finding.Section{Label: "behaviour", Text: "in " + after.Story.Metadata.Name + ":", Details: behaviour.YAML(stable), Listing: "diff"})
+	}
+}
+
+// alone returns the result of a command that searches nothing.
+func (c *comparison) alone() *compare.Result {
+	summary := &finding.Summary{
+		Nothing:  "the change fixes " + finding.Plural(len(c.fixed), "scenario") + " and breaks none",
+		Sections: finding.WithRole(finding.Outcome, baseSections(c.change.Base.String(), c.files.Gaps())),
+	}
+	r := &compare.Result{Result: &explore.Result{Reports: []*findings.Report{}, Summary: summary}, Comparison: behaviour.NewComparison(c.Base)}
+	c.addTo(r)
+	return r
+}
+
+// addTo adds the outcomes of the scenarios to a result, and announces their findings.
+func (c *comparison) addTo(r *compare.Result) {
+	r.Reports, r.Runs = append(r.Reports, c.Reports...), slices.Concat(c.Runs, r.Runs)
+	r.Fixed, r.Differences = append(r.Fixed, c.Fixed...), append(r.Differences, c.Differences...)
+	s, all := r.Summary, findings.Summarize(r.Reports)
+	for i := range all.Findings {
+		if f := &all.Findings[i]; f.Fails() && !slices.ContainsFunc(s.Findings, func(shown finding.Finding) bool { return shown.ID == f.ID }) {
+			c.change.OnFinding(f.Render(c.change.Search.Layout))
+		}
+	}
+	s.Searches, s.Findings, s.Scenarios, s.Schedules = all.Searches, all.Findings, all.Scenarios, all.Schedules
+	s.Sections = append(s.Sections, c.sections()...)
+	if c.unaccepted > 0 {
+		r.Shortfall = replay.Failed
+		s.Remarks = slices.Insert(s.Remarks, 0, fmt.Sprintf("%d of the project's %s failed", c.unaccepted, finding.Plural(len(c.Reports), "scenario")))
+		s.Next = slices.Insert(s.Next, 0, "make the failing scenarios pass; if the new behaviour is intended, edit them, or run vmreplay init for those that it recorded")
+	}
+	if len(c.leftOut) > 0 {
+		s.Remarks = append(s.Remarks, finding.Plural(len(c.leftOut), "scenario")+" did not run")
+	}
+}
+
+func (c *comparison) sections() (all []finding.Section) {
+	add := func(label, text string, names []string) {
+		if len(names) > 0 {
+			all = append(all, finding.Section{Label: label, Text: finding.Plural(len(names), "scenario") + text, Details: names, Listing: "text"})
+		}
+	}
+	add("fixed", ", with the checks that failed on the base", c.fixed)
+	add("failing", " on both revisions", c.failing)
+	add("passing", " here, without a verdict on the base", c.unjudged)
+	add(finding.LabelNotRun, " of another program, or recorded with other arguments", c.leftOut)
+	all = append(all, finding.Section{Label: "passing", Text: finding.Plural(len(c.passing), "scenario") + " on both revisions"})
+	return finding.WithRole(finding.Outcome, append(all, c.differences...))
+}

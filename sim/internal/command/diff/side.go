@@ -1,0 +1,154 @@
+package diff
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/triage"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
+	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/story"
+)
+
+// A side runs scenarios on one revision. The scenarios, their fixtures and the project's stubs always come from the
+// working tree, so that both revisions get the same test. The program, the CRDs and the installation are the side's own.
+type side struct {
+	session   *explore.Session
+	selection plan.Selection
+	cases     []plan.Case
+	// files is nil for the working tree.
+	files *revision.Copy
+
+	// operator is nil, and the rest is empty, if the user has described the tree.
+	operator *pipeline.Pipeline
+	// changedCRDs names the file with the CRDs that the other revision lacks or defines differently, if there are any.
+	changedCRDs []string
+	// own are the installed objects that only this revision has in that form, and foreign those of the other revision.
+	own, foreign []discover.Object
+	// installed holds the objects that either revision installs.
+	installed map[identity]bool
+}
+
+// run runs the scenario with the index i on this revision. An error means that the scenario does not fit the revision.
+func (s *side) run(i int, seed uint64) (*simrun.Result, error) {
+	c := &s.cases[i]
+	sc, err := s.adapt(c.Scenario)
+	if err != nil && s.files != nil {
+		err = errors.New(s.files.Relative(err.Error()))
+	}
+	if err != nil {
+		return nil, err
+	}
+	return sim.Judge(s.session.T, sc, c.Variant, s.session.Reports.Options(c.Options(seed))), nil
+}
+
+// install records how the installation of this revision differs from that of the other.
+func (s *side) install(own, other *pipeline.Pipeline) error {
+	ours, theirs := own.Subject.Operator.InitialObjects(), other.Subject.Operator.InitialObjects()
+	s.operator, s.own, s.foreign, s.installed = own, without(ours, theirs), without(theirs, ours), map[identity]bool{}
+	for _, o := range slices.Concat(ours, theirs) {
+		s.installed[identityOf(o.Object)] = true
+	}
+	crds := without(own.Subject.Operator.CRDs, other.Subject.Operator.CRDs)
+	if len(crds) == 0 {
+		return nil
+	}
+	dir := filepath.Join(own.Scratch.Dir, "changed")
+	s.changedCRDs = []string{filepath.Join(dir, workload.CRDFile)}
+	return workload.WriteCRDs(dir, crds)
+}
+
+func without(all, others []discover.Object) []discover.Object {
+	return slices.DeleteFunc(slices.Clone(all), func(o discover.Object) bool {
+		return slices.ContainsFunc(others, func(other discover.Object) bool { return reflect.DeepEqual(o.Object, other.Object) })
+	})
+}
+
+// adapt compiles a scenario of the working tree with the CRDs and the installation of this revision.
+func (s *side) adapt(loaded *simrun.Story) (_ *simrun.Story, err error) {
+	m := loaded.Simulator()
+	crds := slices.Concat(s.counterparts(m.CRDs()), s.changedCRDs)
+	if len(crds) > 0 && len(m.NamedCRDs()) == 0 { // With drops the default CRDs
+		if m, err = m.With(m.CRDs()...); err != nil {
+			return nil, err
+		}
+	}
+	for _, path := range crds { // one at a time, because a later definition replaces an earlier one
+		if m, err = m.With(path); err != nil {
+			return nil, err
+		}
+	}
+	sc := *loaded.Scenario
+	sc.Given.Objects = s.objects(&sc)
+	adapted, err := m.Compile(&sc)
+	if origin, _ := generated.OriginOf(sc.Pos.File); err == nil && s.operator != nil && (origin == generated.Generated || triage.IsSaved(sc.Metadata.Name)) {
+		s.operator.Subject.UseCurrentRoles(adapted)
+	}
+	return adapted, err
+}
+
+// counterparts returns this revision's versions of files and folders of the working tree, without unchanged files.
+func (s *side) counterparts(paths []string) (all []string) {
+	if s.files == nil {
+		return nil
+	}
+	for _, path := range paths {
+		own := s.files.Path(workdir.Absolute(path))
+		if _, err := os.Stat(own); err != nil || slices.Contains(all, own) {
+			continue
+		}
+		before, notAFile := os.ReadFile(own)
+		if after, _ := os.ReadFile(path); notAFile != nil || !bytes.Equal(before, after) {
+			all = append(all, own)
+		}
+	}
+	return all
+}
+
+// objects returns the initial objects of a scenario. If they include the installation, those that the change touches
+// are in the form of this revision. An object that the user wrote into the scenario itself stays.
+func (s *side) objects(sc *story.Scenario) (all []story.Object) {
+	changed := map[identity]bool{}
+	for _, o := range slices.Concat(s.own, s.foreign) {
+		changed[identityOf(o.Object)] = true
+	}
+	end := -1 // of the installation within all
+	for _, o := range sc.Given.Objects {
+		id := identityOf(o.Content)
+		isInstalled := s.installed[id] && (o.Pos.File != sc.Pos.File || triage.IsSaved(sc.Metadata.Name))
+		if !isInstalled || !changed[id] {
+			all = append(all, o)
+		}
+		if isInstalled {
+			end = len(all)
+		}
+	}
+	if end < 0 {
+		return all
+	}
+	for i, o := range s.own { // of two objects with the same name, the later one is loaded
+		all = slices.Insert(all, end+i, story.Object{Content: o.Object, Pos: sc.Pos})
+	}
+	return all
+}
+
+type identity struct{ group, kind, namespace, name string }
+
+func identityOf(content map[string]any) identity {
+	o := unstructured.Unstructured{Object: content}
+	return identity{o.GroupVersionKind().Group, o.GetKind(), o.GetNamespace(), o.GetName()}
+}
