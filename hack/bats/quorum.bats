@@ -15,7 +15,7 @@ search=(--budget 3 --histories 10 --jobs 1 --upgrade-from none)
 
 # In make test: grouping.bats has a doubtful finding, and tutorial.bats an operator that lacks an answer.
 # bats test_tags=night
-@test "quorum has no proven finding without its fake" {
+@test "quorum has at most doubtful findings without its fake" {
   vmreplay try "${search[@]}" --min-coverage 0 --format json
   assert_exit 0
   assert_equal "$(json 'd.flatMap(r => r.findings).filter(f => !f.doubt).length')" 0

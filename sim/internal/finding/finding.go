@@ -46,7 +46,7 @@ type Finding struct {
 
 	// Known reports that the baseline file accepts the finding.
 	Known bool
-	// Doubt names what the simulation lacks to prove the finding, or is empty. Remedy says how to settle the doubt.
+	// Doubt names what the simulation lacks to judge the finding, or is empty. Remedy says how to settle the doubt.
 	Doubt, Remedy string
 	// Inconclusive reports that this is not a bug, but a run that hung or was nondeterministic.
 	Inconclusive bool
@@ -142,7 +142,7 @@ func (f *Finding) notes() []string {
 	return append(f.DoubtLines(), f.Notes...)
 }
 
-// DoubtLines says what a doubtful finding needs, and how to settle the doubt. It returns nil for a proven finding.
+// DoubtLines says what a doubtful finding needs, and how to settle the doubt. It returns nil for any other finding.
 func (f *Finding) DoubtLines() []string {
 	if f.Doubt == "" {
 		return nil

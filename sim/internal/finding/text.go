@@ -74,8 +74,8 @@ func (f *Finding) Render(l Layout) string {
 	return f.renderBelow(f.head(l.columns()), l)
 }
 
-// RenderProven renders a finding that was printed as doubtful, with the evidence of the failure that proves it.
-func RenderProven(f *Finding, l Layout) string {
+// RenderSettled renders a finding that was printed as doubtful, with the evidence of the failure that settles the doubt.
+func RenderSettled(f *Finding, l Layout) string {
 	if rank := f.Consequence.String(); rank != "" {
 		return f.renderNews("is no longer doubtful, and is ranked "+rank, l)
 	}

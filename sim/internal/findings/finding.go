@@ -49,8 +49,8 @@ type Finding struct {
 	Consequence consequence.Level `json:"consequence,omitempty"`
 	// Rank orders the findings of one consequence by how long their effect lasts. A greater rank is worse.
 	Rank healing.Rank `json:"rank,omitempty"`
-	// Doubt names what the simulation lacks to prove the finding, such as an absent component or an answer. It is empty
-	// for a proven finding. A doubtful finding does not count as new, and Remedy says how to settle the doubt.
+	// Doubt names what the simulation lacks to judge the finding, such as an absent component or an answer. It is empty
+	// if it lacks nothing. A doubtful finding does not count as new, and Remedy says how to settle the doubt.
 	Doubt  string `json:"doubt,omitempty"`
 	Remedy string `json:"remedy,omitempty"`
 	// FormerIDs are the IDs that earlier releases gave to the failures of this finding. A baseline entry

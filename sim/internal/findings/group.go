@@ -70,24 +70,24 @@ func (g *Group) Merged() Finding {
 	return f
 }
 
-// merge adds a further failure, which leads to the bug by way w. A doubtful failure adds nothing to a proven finding.
+// merge adds a further failure, which leads to the bug by way w. A doubtful failure adds nothing to a finding without doubt.
 //
 // A finding takes the worst consequence of its failures. If it was announced with a milder one, it also takes the
 // evidence of the worse failure, because the evidence that the user has read does not show that consequence.
 func (g *Group) merge(r *Report, f *Finding, w way) Change {
-	switch proven, wasProven := f.Doubt == "", g.Shown.Doubt == ""; {
-	case proven && !wasProven:
+	switch undoubted, wasUndoubted := f.Doubt == "", g.Shown.Doubt == ""; {
+	case undoubted && !wasUndoubted:
 		g.others, g.seen = nil, nil
 		g.show(r, f, w)
-		return Proven
-	case proven && g.Shown.Account.Number > 0 && f.Graded() > g.Shown.Graded():
+		return DoubtSettled
+	case undoubted && g.Shown.Account.Number > 0 && f.Graded() > g.Shown.Graded():
 		g.others = slices.DeleteFunc(g.others, func(other listedWay) bool { return other.key == w })
 		if w != g.way {
 			g.list(g.scenario, &g.Shown, g.way)
 		}
 		g.show(r, f, w)
 		return Worse
-	case proven == wasProven:
+	case undoubted == wasUndoubted:
 		g.Shown.Consequence = max(g.Shown.Consequence, f.Consequence)
 		if !g.seen[w] {
 			g.seen[w] = true

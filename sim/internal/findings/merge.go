@@ -85,7 +85,7 @@ func (r *Report) joinPlan(o *Report) error {
 }
 
 // mergeFinding adds a finding. For a cause that several shards found, it keeps the one with the
-// lowest schedule number, unless only the other is proven.
+// lowest schedule number, unless only the other has no doubt.
 func (r *Report) mergeFinding(f Finding) {
 	i := slices.IndexFunc(r.Findings, func(o Finding) bool { return sameCause(&o, &f) })
 	if i < 0 {
@@ -93,8 +93,8 @@ func (r *Report) mergeFinding(f Finding) {
 		return
 	}
 	runs, earlier := r.Findings[i].Runs+f.Runs, r.Findings[i].Race
-	proven, wasProven := f.Doubt == "", r.Findings[i].Doubt == ""
-	if proven && !wasProven || proven == wasProven && f.First < r.Findings[i].First {
+	undoubted, wasUndoubted := f.Doubt == "", r.Findings[i].Doubt == ""
+	if undoubted && !wasUndoubted || undoubted == wasUndoubted && f.First < r.Findings[i].First {
 		r.Findings[i] = f
 	}
 	r.Findings[i].Runs, r.Findings[i].Race = runs, r.Findings[i].Race.with(earlier).with(f.Race)

@@ -26,8 +26,8 @@ const (
 	Repeated Change = iota
 	// Added means that the failure is the first of its finding.
 	Added
-	// Proven means that the failure proves a doubtful finding.
-	Proven
+	// DoubtSettled means that the failure settles the doubt about a finding.
+	DoubtSettled
 	// Worse means that the failure raises the rank with which its finding was announced.
 	Worse
 )

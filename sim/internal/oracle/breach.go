@@ -13,7 +13,7 @@ type Breach struct {
 	Title, Effect, Remedy string
 	// RejectingFixes reports that a schema or a webhook which rejects the user's edit is a fix too.
 	RejectingFixes bool
-	// Evident reports that the operator's requests prove the breach, whatever other systems would have answered.
+	// Evident reports that the operator's requests show the breach, whatever other systems would have answered.
 	Evident bool
 	// Harm, if set, replaces that of the oracle's Traits.
 	Harm Harm

@@ -41,7 +41,7 @@ type Checks struct {
 	Periodic []check.KeepsMaking
 	// Oracles adds the oracles.
 	Oracles bool
-	// Strict makes the oracles fail in spite of an excuse. Only triage can tell such a failure from a proven one.
+	// Strict makes the oracles fail in spite of an excuse. Only triage can tell such a failure from one without an excuse.
 	Strict bool
 	// Only, if not empty, leaves out all other checks.
 	Only string

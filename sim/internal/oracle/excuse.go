@@ -10,7 +10,7 @@ import (
 // Words never hide a finding. The histories of try therefore have strict checks, which fail in spite of an excuse, and the
 // finding is doubtful. In any other check, an excuse is an exemption.
 
-// An Excuse says what would prove a violation that words excuse. The zero value means that there is no excuse.
+// An Excuse says what would confirm a violation that words excuse. The zero value means that there is no excuse.
 type Excuse struct {
 	// Needs is a noun phrase, and Remedy tells the user how to settle the doubt.
 	Needs, Remedy string

@@ -85,7 +85,7 @@ func (c *Findings) failedAsWritten(r *findings.Report, f *findings.Finding, runs
 }
 
 // Repeats reports whether a cause is already part of a finding that was first seen elsewhere. The
-// search then need not shrink it again. A doubtful finding does not count, because this failure may prove it.
+// search then need not shrink it again. A doubtful finding does not count, because this failure may settle the doubt.
 func (c *Findings) Repeats(r *findings.Report, cause rootcause.Cause) bool {
 	id := cause.ID()
 	g := c.WithID(id)
@@ -96,7 +96,7 @@ func (c *Findings) Repeats(r *findings.Report, cause rootcause.Cause) bool {
 	return true
 }
 
-// needsNoControl reports whether a failure can neither prove a finding nor raise its rank.
+// needsNoControl reports whether a failure can neither settle a doubt nor raise a rank.
 func (c *Findings) needsNoControl(f *findings.Finding) bool {
 	g := c.WithID(f.ID)
 	return g != nil && g.Shown.Doubt == "" && g.Shown.Graded() >= f.Graded()
@@ -106,7 +106,7 @@ func (c *Findings) needsNoControl(f *findings.Finding) bool {
 func (c *Findings) add(r *findings.Report, f *findings.Finding, scenario string) (*findings.Group, findings.Change) {
 	c.entry(r)
 	g, change := c.Add(r, f, scenario)
-	if change == findings.Proven || change == findings.Worse {
+	if change == findings.DoubtSettled || change == findings.Worse {
 		delete(c.asWritten, g)
 		for _, e := range c.entries {
 			e.runs = slices.DeleteFunc(e.runs, func(run page.Run) bool { return run.Cause == g.Shown.ID })

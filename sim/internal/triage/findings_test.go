@@ -89,8 +89,8 @@ func TestSavedFindingJoinsByItsFormerID(t *testing.T) {
 	}
 }
 
-// A doubtful finding must not hide a later failure that proves the same mistake.
-func TestProvenFailureReplacesADoubtfulFinding(t *testing.T) {
+// A doubtful finding must not hide a later failure that shows the same mistake.
+func TestUndoubtedFailureReplacesADoubtfulFinding(t *testing.T) {
 	doubtful := func() *findings.Finding {
 		f := failureOf("stale", "ensure")
 		f.Doubt = "an answer"
@@ -106,6 +106,6 @@ func TestProvenFailureReplacesADoubtfulFinding(t *testing.T) {
 	c.addAll(second, failureOf("lost", "ensure"))
 	c.addAll(first, doubtful())
 	if r := c.reports(true); len(r[0].Findings) != 0 || r[1].New() != 1 || r[1].Findings[0].ID != f.ID || len(r[1].Findings[0].Also) != 0 {
-		t.Errorf("expected only the proven finding, with the same ID, found %+v and %+v", r[0].Findings, r[1].Findings)
+		t.Errorf("expected only the finding without doubt, with the same ID, found %+v and %+v", r[0].Findings, r[1].Findings)
 	}
 }

@@ -54,7 +54,7 @@ func (c Command) text(reached int) string {
 // A Candidate is a failure that is about to join the findings.
 type Candidate struct {
 	Finding *findings.Finding
-	// IsNew reports that the failure is the first of its finding, or the first that is proven.
+	// IsNew reports that the failure is the first of its finding, or the first that is not doubtful.
 	IsNew bool
 
 	draft workspace.Draft
@@ -106,8 +106,8 @@ func (t *Triage) publish(about *findings.Report, f *findings.Finding, scenario s
 	case f.Account.Number == 0:
 		t.Findings.announced++
 		f.Account.Number, render = t.Findings.announced, (*finding.Finding).Render
-	case change == findings.Proven:
-		render = finding.RenderProven
+	case change == findings.DoubtSettled:
+		render = finding.RenderSettled
 	}
 	about.Quote(f)
 	t.Settings.DropEditedSource(f)

@@ -187,7 +187,7 @@ func TestAFailureWithoutARunHasTheDoubtOfItsSample(t *testing.T) {
 	}
 }
 
-func TestAFailureWithoutARunIsProvenOnlyWithOneFault(t *testing.T) {
+func TestAFailureWithoutARunIsUndoubtedOnlyWithOneFault(t *testing.T) {
 	for faults, want := range []string{"", "", "more time to tell which of its faults it needs"} {
 		b := newBench(t)
 		b.stop()

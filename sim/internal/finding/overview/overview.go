@@ -30,7 +30,7 @@ type Finding struct {
 	// Rank names the consequence. Severe reports that it is an outage or drift, and Minor that it is minor.
 	Rank          string
 	Severe, Minor bool
-	// Doubt names what the simulation lacks to prove the finding, or is empty. Remedy says how to settle the doubt.
+	// Doubt names what the simulation lacks to judge the finding, or is empty. Remedy says how to settle the doubt.
 	Doubt, Remedy       string
 	Known, Inconclusive bool
 	// Check is the name of the check that fails.

@@ -112,6 +112,6 @@ func TestTheControlRunsOfARewindKeepTheLatencies(t *testing.T) {
 		return &simrun.Result{Status: simrun.Judged, Checks: []check.Result{{Name: finalState, OK: c.Latency.Jitter > 0}}}
 	}
 	if diagnosis.NeedsTiming(failsWithoutJitter, c, scenarioOf(operator), finalState) {
-		t.Error("want a failure that needs the state which its rewind selects to be proven")
+		t.Error("want a failure that needs the state which its rewind selects to have no doubt")
 	}
 }

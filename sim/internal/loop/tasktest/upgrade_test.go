@@ -70,7 +70,7 @@ func TestAnUpgradeIsComparedWithItsControl(t *testing.T) {
 		{name: "a hazard of the change", change: panics, control: harmless, hazards: []upgrade.Type{upgrade.Crashes}, takeovers: 2},
 		{name: "a hazard of every restart", change: panics, control: panics, takeovers: 2},
 		{name: "a known hazard needs no control", change: panics, control: harmless, known: true, takeovers: 1},
-		{name: "nothing is proven without a control", change: panics, control: hangs, takeovers: 2},
+		{name: "nothing is reported without a control", change: panics, control: hangs, takeovers: 2},
 		{name: "a loop that ends with the old pod", change: fights, control: harmless, overwrites: true, takeovers: 2},
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 
 // unlessExcused returns the differences that have no excuse. If there are none, it returns the others with the reason.
 func unlessExcused(all []state.Diff, reason simrun.Reason, isExcused func(state.Diff) bool) ([]state.Diff, simrun.Reason) {
-	if proven := state.Where(all, func(d state.Diff) bool { return !isExcused(d) }); len(proven) > 0 || len(all) == 0 {
-		return proven, ""
+	if undoubted := state.Where(all, func(d state.Diff) bool { return !isExcused(d) }); len(undoubted) > 0 || len(all) == 0 {
+		return undoubted, ""
 	}
 	return all, reason
 }

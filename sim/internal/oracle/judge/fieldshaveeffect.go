@@ -296,7 +296,7 @@ func describeLostField(d state.Difference) oracle.Breach {
 	kind := kindOf(d.Object)
 	b := oracle.Breach{Mistake: "lacks its effect " + d.Field, Evident: true, Culprit: oracle.NoCulprit}
 	if d.Change == ignoredField || d.Change == displacedField { // see PartingOf
-		b.Unconfirmable = "a field without effect is proven by two runs that are the same in every step, which real runs never are"
+		b.Unconfirmable = "a field without effect is shown by two runs that are the same in every step, which real runs never are"
 	}
 	switch d.Change {
 	case displacedField:

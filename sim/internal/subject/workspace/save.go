@@ -31,8 +31,8 @@ type Draft interface {
 // goes to the cache, because a regression test would fail the project's gate.
 func (w *Folders) Store(about *findings.Report, f *findings.Finding, draft Draft) error {
 	own := filepath.Join(w.Subject.Project.Findings, about.SavedName(f)+".yaml")
-	switch proven := f.Doubt == ""; {
-	case proven && w.Found != "":
+	switch undoubted := f.Doubt == ""; {
+	case undoubted && w.Found != "":
 		_, absent := os.Lstat(w.pathOf(about, f))
 		if err := w.save(about, f, draft); err != nil {
 			return err
@@ -41,7 +41,7 @@ func (w *Folders) Store(about *findings.Report, f *findings.Finding, draft Draft
 			w.created = append(w.created, f.File)
 		}
 		explore.Index(f, w.recordOf(f.File))
-	case proven && slices.Contains(plan.SavedFindings(w.Subject.Project), own):
+	case undoubted && slices.Contains(plan.SavedFindings(w.Subject.Project), own):
 		w.Adopt(f, own)
 	default:
 		w.Cache(f, func(cached *Folders) error { return cached.save(about, f, draft) })

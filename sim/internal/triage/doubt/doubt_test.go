@@ -94,7 +94,7 @@ func wrong(kind, field string, change state.Change) state.Difference {
 	return state.Difference{Object: engine.Ref{Kind: kind, Namespace: "default", Name: "one"}, Field: field, Change: change}
 }
 
-func TestProvenOrDoubtful(t *testing.T) {
+func TestUndoubtedOrDoubtful(t *testing.T) {
 	const (
 		noAnswer, noRealAnswer = "an answer from db", "an answer from guessed that is not guessed"
 		unsteady, unscheduled  = "a sample that comes to a steady state", "a cluster that can schedule the Pod default/one-0"
@@ -192,20 +192,20 @@ func TestAWrittenStatusMakesALaterPanicDoubtful(t *testing.T) {
 
 // The recorder attributes every write to line 15.
 func TestCodeThatRunsForAnotherObjectProvesNothing(t *testing.T) {
-	for written, proven := range map[string]bool{"one": true, "other": false} {
+	for written, undoubted := range map[string]bool{"one": true, "other": false} {
 		f := &doubt.Failure{
 			Run:   record(t, "user Site one spec: {} | GET db | enters Reconcile 10 | enters Reconcile 15 | operator Service "+written+" spec: {} | GET db"),
 			Check: oracle.PathIndependent, Mark: rootcause.Mark{File: file, Function: "Reconcile", Line: 15, Act: rootcause.Leaves},
 		}
 		f.Run.Violations = []simrun.Violation{{Check: f.Check, Oracle: f.Check, Differences: []state.Difference{wrong("Service", "spec.port", state.Changed)}}}
-		if d := assess(t, "GET db |"+unready, "").Judge(f); (d == doubt.Doubt{}) != proven {
-			t.Errorf("after a write of the Service %s, expected proven to be %t, found %+v", written, proven, d)
+		if d := assess(t, "GET db |"+unready, "").Judge(f); (d == doubt.Doubt{}) != undoubted {
+			t.Errorf("after a write of the Service %s, expected undoubted to be %t, found %+v", written, undoubted, d)
 		}
 	}
 }
 
 func TestOnlyACallOfTheMarkedReconcilerExcusesALostWakeUp(t *testing.T) {
-	for caller, proven := range map[string]bool{"ReconcileOther": true, "Reconcile": false} {
+	for caller, undoubted := range map[string]bool{"ReconcileOther": true, "Reconcile": false} {
 		f := &doubt.Failure{
 			Run: record(t, "user Site one spec: {} | enters Reconcile 10 | operator Site one status: {ready: false}",
 				"from "+caller+" | operator Cluster one spec: {} | GET db | returns Reconcile 20"),
@@ -213,13 +213,13 @@ func TestOnlyACallOfTheMarkedReconcilerExcusesALostWakeUp(t *testing.T) {
 			Healing: healing.Healing{Way: healing.Never},
 		}
 		f.Run.Violations = []simrun.Violation{{Check: f.Check, Oracle: f.Check, Differences: []state.Difference{wrong("Site", "status.ready", state.Changed)}}}
-		if d := assess(t, "GET db |"+unready, "").Judge(f); (d == doubt.Doubt{}) != proven {
-			t.Errorf("after a call from %s, expected proven to be %t, found %+v", caller, proven, d)
+		if d := assess(t, "GET db |"+unready, "").Judge(f); (d == doubt.Doubt{}) != undoubted {
+			t.Errorf("after a call from %s, expected undoubted to be %t, found %+v", caller, undoubted, d)
 		}
 	}
 }
 
-func TestAFailureBeforeTheFirstCallIsProven(t *testing.T) {
+func TestAFailureBeforeTheFirstCallIsUndoubted(t *testing.T) {
 	const creation = "at 1m | sees Pod | GET db |" + unready
 	run := record(t, created, creation)
 	run.Checks = []check.Result{{Name: oracle.NoMoreThanNeeded, At: run.Trace.Steps[0].At}}

@@ -41,7 +41,7 @@ type inquiry struct {
 	violation *simrun.Violation
 }
 
-// Judge returns the doubt about a failure of the reference's sample, or the zero value if the failure is proven.
+// Judge returns the doubt about a failure of the reference's sample, or the zero value if the failure is not doubtful.
 func (ref *Reference) Judge(f *Failure) Doubt {
 	q := &inquiry{Failure: f, ref: ref, run: ref.setting.run(f.Run)}
 	return cmp.Or(q.missingInput(), q.worseReference(), q.inventedPast(), q.exactTiming(), Doubt(f.Excuse))

@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
-// A Doubt says why a failure proves nothing. The zero value means that the failure is proven.
+// A Doubt says why a failure proves nothing. The zero value means that the failure is not doubtful.
 type Doubt struct {
 	// Needs is a noun phrase that names what the simulation lacks, such as "an answer from db:5432".
 	Needs string

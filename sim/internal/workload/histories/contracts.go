@@ -175,7 +175,7 @@ func (k *contractor) reportBreaches(t *loop.T, h history.History, r *simrun.Resu
 	}
 }
 
-// reportEvidence reports a breach that the plan of the named oracle has proven, unless its mistake is known.
+// reportEvidence reports a breach that the plan of the named oracle has shown, unless its mistake is known.
 func (k *contractor) reportEvidence(t *loop.T, name string, e oracle.Evidence) {
 	s, b := k.subject, k.breachOf(name, e.Difference)
 	b.mistake.child, b.Title = cmp.Or(e.Mistake, b.Mistake), cmp.Or(e.Title, b.Title)

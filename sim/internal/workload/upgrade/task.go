@@ -55,7 +55,7 @@ func (u *Test) Run(t *loop.T, takeover Takeover, converged bool) (o Outcome, _ e
 	if len(hazards) == 0 {
 		return o, nil
 	}
-	if control, err := u.Control.run(t, takeover, converged); err == nil { // without a control, nothing is proven
+	if control, err := u.Control.run(t, takeover, converged); err == nil { // without a control, nothing is reported
 		usual := control.Hazards()
 		o.Hazards = slices.DeleteFunc(hazards, func(h Hazard) bool {
 			return slices.ContainsFunc(usual, func(other Hazard) bool { return other.ID() == h.ID() })
