@@ -19,7 +19,7 @@ go_tools_pass() {
   GOPROXY=off go mod tidy -diff
 }
 
-# pull_request CODE SUMMARY runs the workflow's command in a fresh clone, as CI does.
+# pull_request CODE SUMMARY runs the search that init prints in a fresh clone, as CI does.
 pull_request() {
   go_tools_pass
   git add --all
@@ -47,8 +47,9 @@ pull_request() {
 
   vmreplay init --budget 3
   assert_exit 0
-  step=$(grep GITHUB_STEP_SUMMARY <<<"$output")
-  accept=$(grep -e --update-baseline <<<"$output")
+  step=$(grep '^  vmreplay try --baseline' <<<"$output")
+  accept="$step --update-baseline"
+  step+=' --fail-on wrong-status --report github --format summary >>"$GITHUB_STEP_SUMMARY"'
   assert_line --partial "go-version: \"$(go env GOVERSION | sed -E 's/go(1\.[0-9]+).*/\1/')\""
   assert_line --partial "sim/cmd/vmreplay@$release_version"
   pull_request 1 "1 new, 0 known, 0 gone"

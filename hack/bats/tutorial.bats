@@ -9,7 +9,7 @@ setup() {
   PATH=$BATS_TEST_TMPDIR/path:$PATH
   cd "$BATS_TEST_TMPDIR/vmreplay"
   cp -r "$checkout/fixtures/operator" fixtures/
-  # The test reads the logs in the cache, so it shares only the builds with other tests.
+  # The page saves a finding, so the test shares only the builds with other tests.
   export XDG_CACHE_HOME=$BATS_TEST_TMPDIR/cache
   mkdir -p "$XDG_CACHE_HOME/vmreplay"
   ln -s "$SHARED_BUILDS" "$XDG_CACHE_HOME/vmreplay/gate"
@@ -22,13 +22,11 @@ setup() {
 follow_tutorial() {
   local page=docs/start/tutorial.md check
   run_page "$page"
-  # The red check replayed the finding that --keep had saved.
-  assert grep -rq "still fails, as finding" "$XDG_CACHE_HOME/vmreplay/logs"
   # The commits hold every file that the check read, so CI would see the same repository.
   assert_equal "$(git status --porcelain)" ""
 
   # The red check and the green check are the command of the workflow that init printed.
-  check=$(sed -n 's/^ *\(vmreplay try .*\) >> "$GITHUB_STEP_SUMMARY"$/\1/p' "$checkout/$page")
+  check=$(sed -n 's/^ *\(vmreplay run --strict .*\)$/\1/p' "$checkout/$page")
   assert [ -n "$check" ]
   assert_equal "$(grep -cF "\$ $check" "$checkout/$page")" 2
 
@@ -48,8 +46,6 @@ follow_tutorial() {
   shrink_operator fixtures/operator
   cp "$checkout/fixtures/operator/config/samples/widget.yaml" fixtures/operator/config/samples/
   add_flags 'vmreplay try --budget' --scenario widget-created --jobs 1
-  # With --scenario, the checks would not replay the saved finding.
-  add_flags 'vmreplay try --baseline' --histories 0 --jobs 1
   follow_tutorial
 }
 
