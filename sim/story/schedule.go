@@ -22,7 +22,7 @@ type Fault struct {
 func (d *document) schedule(to *[]Fault) syntax.Field {
 	f := syntax.List(d.Reader, "schedule", "the faults to inject, each at one decision point", to, d.fault)
 	f = f.Explained(
-		`Every request, watch event and step of a fake is a named decision point. vmreplay show --points prints the names; "#2" means the second occurrence. A fault that never takes effect fails the run unless it is optional, and the report says why.`,
+		`Every request, watch event and step of a fake is a named decision point. vmreplay show --points prints the names; "#2" means the second occurrence. Except in a call, * in the object matches any text, and "owned by KIND NAME" before the number requires a direct or indirect owner; the number then counts the occurrences for all matching objects together. A fault that never takes effect fails the run unless it is optional, and the report says why.`,
 		`schedule:
   - point: "web-controller: deliver Pod default/web ADDED #1"
     delay: 1s

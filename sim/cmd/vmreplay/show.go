@@ -15,6 +15,8 @@ import (
 func (a *app) showCommand() *cobra.Command {
 	var s plan.Selection
 	var brief, points, code, steps bool
+	var objects []string
+	var at string
 	r := a.runner()
 	options := func() timeline.Options {
 		return timeline.Options{Notes: !brief && !points, Fields: !brief, Points: points, Code: code, Numbers: steps, Width: a.tableOptions(false).Width}
@@ -27,11 +29,18 @@ requests and the fields that they changed, watch events and their delay, work qu
 operations and log lines. The verdict follows. An ID names a finding that try or explore
 has saved; show then ends with that finding in full.
 
+With --object, show prints objects as YAML instead, as they are at the end of the run or at
+--at. It then exits with 0 whatever the verdict, and with 2 if there is no such object.
+
 For a finding of vmreplay test, by its ID or its file, show prints the steps of the failing
 test, and marks the faults and the operations that race.`,
-		Example: `  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none`,
-		Args:    exactlyOne(aFinding),
+		Example: `  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none
+  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none --object Pod --at 5s`,
+		Args: exactlyOne(aFinding),
 		RunE: func(_ *cobra.Command, paths []string) error {
+			if at != "" && len(objects) == 0 {
+				return fmt.Errorf("--at %s: expected --object too, which says what to print at that instant", at)
+			}
 			p, err := a.planFindings(&s, paths)
 			if err != nil {
 				return err
@@ -39,6 +48,9 @@ test, and marks the faults and the operations that race.`,
 			defer p.Close()
 			if len(p.Cases) != 1 {
 				return fmt.Errorf("%s: show takes one scenario and one variant, found %d runs: name a file", paths[0], len(p.Cases))
+			}
+			if len(objects) > 0 {
+				return r.ShowObjects(a.out, &p.Cases[0], objects, at)
 			}
 			result, err := r.Show(a.out, &p.Cases[0], options())
 			results := []report.Result{result}
@@ -63,6 +75,11 @@ test, and marks the faults and the operations that race.`,
 	c.Flags().BoolVar(&code, "code", false, "print the source line of each request")
 	c.Flags().BoolVar(&points, "points", false, "print the names of the decision points, for use in a scenario's schedule")
 	c.Flags().BoolVar(&steps, "steps", false, "number the steps, for vmreplay debug --at")
+	c.Flags().StringArrayVar(&objects, "object", nil, "print the `OBJECTS` 'KIND' or 'KIND NAMESPACE/NAME' as YAML; * matches any text (repeatable)")
+	c.Flags().StringVar(&at, "at", "", "the `INSTANT` for --object: a time such as 5s, or the name of a timeline event (default: the end)")
+	for _, ofTimeline := range []string{"brief", "code", "points", "steps"} {
+		c.MarkFlagsMutuallyExclusive("object", ofTimeline)
+	}
 	a.verbosityFlags(c.Flags(), "print the timeline without the verdict", "")
 	completeSelection(c)
 	a.takesScenarios(c, &s, false)

@@ -75,6 +75,9 @@ type Player struct {
 // A referenceRun is the run that others are compared with: the run without faults, or the passing
 // run most similar to a failing one.
 type referenceRun struct {
+	// selected holds the points that the patterns of the scenario's own faults have selected, in any order.
+	selected []string
+
 	faults   fault.Schedule
 	outcome  *Outcome
 	steps    []engine.Step
@@ -116,6 +119,9 @@ func newPlayer(t *loop.T, s Setting, simulate Simulator, lost *findings.NoVerdic
 // setReference makes r, which ran with the given faults, the reference run.
 func (p *Player) setReference(r *simrun.Result, faults fault.Schedule) {
 	w := referenceRun{faults: faults, steps: r.Trace.Steps, notes: r.Trace.Notes, index: map[string]int{}, ground: map[Ground]bool{}}
+	for pattern := range r.Trace.Matches {
+		w.selected = append(w.selected, simrun.ExactPoint(r.Trace, pattern))
+	}
 	for i := range w.steps {
 		st := &w.steps[i]
 		w.index[st.Point.String()] = i

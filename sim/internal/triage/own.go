@@ -39,7 +39,7 @@ func (t *Triage) ReportOwn(about *findings.Report, r *simrun.Result, recorded bo
 		processes = append(processes, c.Name)
 	}
 	f := t.findingOf(&Violation{Run: r, Check: &failed[0], Processes: processes})
-	for _, injected := range r.Story.Schedule {
+	for _, injected := range simrun.ExactSchedule(r) {
 		f.Story = append(f.Story, rootcause.DescribeFault(injected.Fault))
 		f.Schedule = append(f.Schedule, injected.Fault)
 	}

@@ -87,7 +87,7 @@ func (t *Triage) findingOf(v *Violation) *findings.Finding {
 // Diagnose finds the mistake behind a violation, without recording anything.
 func (t *Triage) Diagnose(v *Violation) rootcause.Diagnosis {
 	failure := rootcause.Failure{Run: v.Run, Check: v.Check, Passing: v.Passing, Typical: v.Typical, Source: rootcause.SourceIn(t.Subject.Module())}
-	for _, injected := range v.Run.Story.Schedule {
+	for _, injected := range simrun.ExactSchedule(v.Run) {
 		failure.Faults = append(failure.Faults, injected.Fault)
 	}
 	return rootcause.Diagnose(failure)

@@ -11,7 +11,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
 // evaluate returns the results of the scenario's checks, followed by the built-in checks that
@@ -89,9 +88,9 @@ func (w *World) whyUnapplied(point string) string {
 		}
 		return &steps[i]
 	}
-	reached := named(point)
+	reached := named(simrun.ExactPoint(w.Engine.Trace(), point))
 	if reached == nil {
-		return notReached(point, steps)
+		return notReached(point, w.Engine.Trace())
 	}
 	text := fmt.Sprintf("reached at %s, but the fault has no effect there", check.FormatTime(reached.At))
 	theft := engine.Point{Process: engine.User, Verb: engine.VerbSteal, Kind: "Lease", Object: "of " + reached.Point.Process, N: 1}
@@ -99,15 +98,4 @@ func (w *World) whyUnapplied(point string) string {
 		text += ": " + s.Outcome
 	}
 	return text
-}
-
-func notReached(point string, steps []engine.Step) string {
-	points := make([]string, len(steps))
-	for i := range steps {
-		points[i] = steps[i].Point.String()
-	}
-	if near := nearest.Word(point, points); near != "" {
-		return fmt.Sprintf("never reached (did you mean %q?)", near)
-	}
-	return "never reached (vmreplay show --points lists the decision points of a run)"
 }

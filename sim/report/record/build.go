@@ -104,7 +104,7 @@ func (b *builder) notes() {
 		note := Note{At: micros(n.At), After: n.After, Process: n.Process, Source: n.Source, Op: n.Op, Key: n.Key, Text: n.Text}
 		switch n.Source {
 		case lockstep.SourceLog, engine.SourceProcess:
-			note.Lane = b.lane(n.Process, LaneLog, "")
+			note.Lane, note.Worker = b.lane(n.Process, LaneLog, ""), n.Worker
 		default:
 			note.Lane = b.lane(n.Process, LaneQueue, n.Source)
 		}
@@ -124,7 +124,7 @@ func (b *builder) keys() {
 	for _, k := range check.Keys(b.source.Trace, b.source.Trace.End, b.source.Limiters...) {
 		key := len(b.out.Keys)
 		out := Key{Process: k.Process, Queue: k.Queue, Name: k.Name, Fate: k.Fate(), Lane: b.lane(k.Process, LaneQueue, k.Queue)}
-		if k.State() == check.KeyDropped && b.source.Unconverged {
+		if b.isDropped(k) {
 			out.Dropped = true
 			for _, deliveries := range k.Missed() {
 				out.Missed = append(out.Missed, deliveries[0])
@@ -139,16 +139,23 @@ func (b *builder) keys() {
 	b.wakes()
 }
 
+// isDropped reports whether a failed check blames a key that is still idle at the end of the run.
+func (b *builder) isDropped(k *check.Key) bool {
+	return b.source.Unconverged && k.State() == check.KeyDropped &&
+		slices.ContainsFunc(b.source.Checks, func(c check.Result) bool { return c.DroppedKey == [3]string{k.Process, k.Queue, k.Name} })
+}
+
 func (b *builder) attempt(key int, k *check.Key, i int) {
 	a := &k.Attempts[i]
 	out := Attempt{
 		Key: key, Number: i + 1, From: micros(a.Start), To: micros(a.End),
 		Delay: micros(a.Delay), Cap: micros(a.Cap), FirstStep: a.FirstStep, LastStep: a.LastStep,
+		Worker: b.source.Trace.Notes[a.FirstNote].Worker,
 	}
 	out.Result = b.result(k, a)
 	if out.Result == Done && i == len(k.Attempts)-1 {
 		out.Result = Finished
-		if k.State() == check.KeyDropped && b.source.Unconverged {
+		if b.isDropped(k) {
 			out.Result = Dropped
 		}
 	}

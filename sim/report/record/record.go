@@ -69,6 +69,10 @@ type Step struct {
 	// delays or pauses the informer that receives this watch event.
 	Fault string `json:"fault,omitempty"`
 	Held  bool   `json:"held,omitempty"`
+	// Worker is that of the Attempt that sent the request.
+	//
+	// Deprecated: Only vmreplay itself is meant to use this name.
+	Worker string `json:"worker,omitempty"`
 
 	// Only the run of a suite has the remaining fields. Name is the step's decision point within its test.
 	//
@@ -125,6 +129,10 @@ type Note struct {
 	Op      string  `json:"op"`
 	Key     string  `json:"key,omitempty"`
 	Text    string  `json:"text,omitempty"`
+	// Worker is that of the Attempt that logged the line.
+	//
+	// Deprecated: Only vmreplay itself is meant to use this name.
+	Worker string `json:"worker,omitempty"`
 }
 
 // The values of Attempt.Result.
@@ -134,8 +142,8 @@ const (
 	Later    = "later"    // requeued after a delay that the handler chose
 	Again    = "again"    // enqueued again while it was being processed
 	Running  = "running"  // still in progress when the run ended
-	Finished = "finished" // the key's last attempt, in a run that converged
-	Dropped  = "dropped"  // the key's last attempt, in a run that did not converge
+	Finished = "finished" // the key's last attempt, unless it is Dropped
+	Dropped  = "dropped"  // the key's last attempt, if a failed check blames the key
 )
 
 // An Attempt is one reconcile of a key, from the queue's Get to its Done.
@@ -152,6 +160,10 @@ type Attempt struct {
 	// The steps between Get and Done are the half-open range [FirstStep, LastStep).
 	FirstStep int `json:"firstStep"`
 	LastStep  int `json:"lastStep"`
+	// Worker tells the attempt's own steps and log lines from those of concurrent attempts.
+	//
+	// Deprecated: Only vmreplay itself is meant to use this name.
+	Worker string `json:"worker,omitempty"`
 }
 
 // A Key is one key of one work queue.
@@ -205,8 +217,8 @@ type Values struct {
 type Source struct {
 	Trace  *engine.Trace
 	Checks []check.Result
-	// Unconverged reports that an expected state was never reached. Only then does a key that is no
-	// longer reconciled count as dropped.
+	// Unconverged reports that an expected state was never reached. Only then does a key that a
+	// failed check blames count as dropped.
 	Unconverged bool
 	Limiters    []check.Limiter
 	// Schedule lists the faults of the run.

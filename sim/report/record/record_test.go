@@ -62,7 +62,7 @@ func sample() record.Source {
 	t.Notes = append(queue(2, 300*ms, lockstep.QueueAdd, lockstep.QueueGet), queue(3, 301*ms, lockstep.QueueForget, lockstep.QueueDone)...)
 	return record.Source{
 		Trace:  t,
-		Checks: []check.Result{{Name: "ready", Message: "never", At: 900 * ms}},
+		Checks: []check.Result{{Name: "ready", Message: "never", At: 900 * ms, DroppedKey: [3]string{process, "pods", t.Notes[0].Key}}},
 
 		Unconverged: true,
 		Schedule:    []engine.Fault{{Point: bound, Delay: 2 * time.Second}},
@@ -143,5 +143,13 @@ func TestRecordIsDeterministic(t *testing.T) {
 	}
 	if diff := cmp.Diff(text(), text()); diff != "" {
 		t.Errorf("a second record differs:\n%s", diff)
+	}
+}
+
+func TestAKeyThatNoCheckBlamesIsNotDropped(t *testing.T) {
+	s := sample()
+	s.Checks[0].DroppedKey[2] = "default/other"
+	if r := record.Of(s); r.Attempts[0].Result != record.Finished || r.Keys[0].Dropped {
+		t.Errorf("got the attempt %+v of the key %+v", r.Attempts[0], r.Keys[0])
 	}
 }

@@ -15,7 +15,7 @@ func (b *builder) step(i int) {
 	p := s.Point
 	out := Step{
 		At: micros(s.At), Raised: micros(s.Raised), Process: p.Process, Verb: p.Verb, Kind: p.Kind, Object: p.Object,
-		Detail: p.Detail, N: p.N, Outcome: s.Outcome, Failed: failed(s), Version: s.Version, State: -1,
+		Detail: p.Detail, N: p.N, Outcome: s.Outcome, Failed: failed(s), Version: s.Version, State: -1, Worker: s.Worker,
 	}
 	if f, ok := b.faults[p.String()]; ok {
 		out.Fault = fault.Text(f)

@@ -132,7 +132,7 @@ func (c *eventually) finish(m *Monitor, t *engine.Trace) Result {
 	if c.truth.known {
 		found = []string{fmt.Sprintf("true at %s, %s too late", FormatTime(c.truth.at), FormatTime(c.truth.at-deadline))}
 	}
-	return c.fails(decided, slices.Concat([]string{head}, found, explain(t, decided, m.spec.limiters))...)
+	return c.failsWithKeys(m, t, decided, slices.Concat([]string{head}, found))
 }
 
 // missedDeadline describes the deadline and where it comes from.

@@ -8,82 +8,105 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
 // Limits that keep an explanation short enough to read.
 const (
 	maxKeys       = 20
-	maxKeysOfMain = 3
+	maxKeysOfMain = 4
 	maxLogs       = 5
 	maxReads      = 5
 	maxDeliveries = 8
 )
 
-// explain describes the last attempt for every key of every work queue, for a run that went idle
-// without converging. For a dropped key it lists the attempt's logs and requests, and the later
-// watch events that enqueued nothing. For a key that waits, it gives the retry time.
+// failsWithKeys returns a failure whose message ends with the work queue keys that may explain it.
+func (c *eventually) failsWithKeys(m *Monitor, t *engine.Trace, at time.Duration, lines []string) Result {
+	programs := []*expr.Program{m.spec.programs[c.expr]}
+	if c.when >= 0 {
+		programs = append(programs, m.spec.programs[c.when])
+	}
+	keys, dropped := newConcern(t, c.trigger.at, at, programs...).explain(m.spec.limiters)
+	r := c.fails(at, append(lines, keys...)...)
+	r.DroppedKey = dropped
+	return r
+}
+
+// explain describes the last attempts of the keys that may have to do with the failure. For a key that is in no queue, it
+// lists the attempt's logs and requests, and the later watch events that enqueued nothing. For a key that waits, it gives the
+// retry time. It also returns the first key that it calls dropped.
 //
 // The lines are at most 160 columns wide. Details are indented below their key.
-func explain(t *engine.Trace, until time.Duration, limiters []Limiter) []string {
-	var lines []string
-	all := Keys(t, until, limiters...)
-	shown := mostTelling(t, until, all)
-	for _, k := range shown {
-		for _, line := range k.explain() {
+func (c *concern) explain(limiters []Limiter) (lines []string, dropped [3]string) {
+	all, most := c.suspects(limiters), maxKeys
+	if slices.ContainsFunc(all, func(k suspect) bool { return k.ofMain }) {
+		most = maxKeysOfMain
+	}
+	for _, k := range all[:min(len(all), most)] {
+		for _, line := range k.explain(c.missed(k.Key)) {
 			lines = append(lines, wrap(line)...)
 		}
+		if k.isBlamed && k.State() == KeyDropped {
+			dropped = cmp.Or(dropped, k.id())
+		}
 	}
-	if len(all) > len(shown) {
-		lines = append(lines, fmt.Sprintf("and %d more keys", len(all)-len(shown)))
+	if len(all) > most {
+		lines = append(lines, fmt.Sprintf("related keys that are not shown: %d", len(all)-most))
 	}
-	return lines
+	return lines, dropped
 }
 
-// mostTelling returns the keys to describe. A main function has dozens, most of which were done before the timeline began.
-// Its likeliest keys are those that an event of the timeline has woken, and that the latest event has not. Without such keys,
-// any key may be shown. The keys of the timeline's own objects come first, and then the most recently reconciled ones.
-func mostTelling(t *engine.Trace, until time.Duration, all []*Key) []*Key {
-	var events []time.Duration
-	ofTimeline := map[string]int{}
-	for i := range t.Steps {
-		if s := &t.Steps[i]; s.Point.Process == engine.User && s.At <= until {
-			events, ofTimeline[s.Point.Object] = append(events, s.At), 1
+// A suspect is a key that an explanation may show.
+type suspect struct {
+	*Key
+	bearing  bearing
+	isBlamed bool // the key concerns the check, and has left its queue with work to do
+}
+
+// suspects returns the keys that concern the check, the likeliest cause first. If there is none, it returns the scenario's
+// other keys, because a trace does not show what a reconcile should have written.
+func (c *concern) suspects(limiters []Limiter) []suspect {
+	var all, others []suspect
+	for _, k := range Keys(c.trace, c.until, limiters...) {
+		state := k.State()
+		if state == "" {
+			continue
+		}
+		switch b := c.bearingOf(k); {
+		case b >= touchesSubject:
+			all = append(all, suspect{k, b, state == KeyLost && k.wasPending || state == KeyDropped && c.hasWorkLeft(k)})
+		case b == ofScenario:
+			others = append(others, suspect{k, b, false})
 		}
 	}
-	var shown, ofMain, leftBehind []*Key
-	for _, k := range all {
-		switch {
-		case !k.ofMain:
-			shown = append(shown, k)
-		case len(events) > 0 && events[0] <= k.Last() && k.Last() < events[len(events)-1]:
-			leftBehind = append(leftBehind, k)
-		default:
-			ofMain = append(ofMain, k)
-		}
+	if len(all) == 0 {
+		all = others
 	}
-	if len(leftBehind) > 0 {
-		ofMain = leftBehind
-	}
-	slices.SortStableFunc(ofMain, func(a, b *Key) int {
-		return cmp.Or(cmp.Compare(ofTimeline[b.Name], ofTimeline[a.Name]), cmp.Compare(b.Last(), a.Last()))
+	urgency := func(k suspect) int { return slices.Index([]bool{k.isBlamed, !k.gone(), true}, true) }
+	slices.SortStableFunc(all, func(a, b suspect) int {
+		return cmp.Or(cmp.Compare(urgency(a), urgency(b)), cmp.Compare(b.bearing, a.bearing), cmp.Compare(b.Last(), a.Last()))
 	})
-	return slices.Concat(shown[:min(len(shown), maxKeys)], ofMain[:min(len(ofMain), maxKeysOfMain)])
+	return all
 }
 
-func (k *Key) explain() []string {
+func (k suspect) explain(missed [][]int) []string {
 	fate := k.Fate()
-	if fate == "" {
-		return nil
+	if k.isBlamed && k.State() == KeyLost {
+		fate = fmt.Sprintf("%s was lost when the process stopped at %s", k.Name, FormatTime(k.lost.at))
+	} else if k.isBlamed {
+		fate = k.Name + " was dropped: " + k.lastAttempt()
 	}
 	lines := []string{fmt.Sprintf("%s (%s, queue %s)", fate, k.Process, k.Queue)}
-	for _, n := range lastOf(k.Logs(), maxLogs) {
+	logs := slices.DeleteFunc(k.Logs(), func(n engine.Note) bool { return !k.sent(n.Process, n.Worker) })
+	for _, n := range lastOf(logs, maxLogs) {
 		lines = append(lines, fmt.Sprintf("  %s: %s", n.Op, n.Text))
 	}
 	if !k.gone() {
 		return lines
 	}
-	lines = append(lines, lastOf(k.requests(), maxReads)...)
-	missed := k.Missed()
+	for _, s := range lastOf(k.requests(k.last()), maxReads) {
+		lines = append(lines, fmt.Sprintf("  request: %s at %s: %s", s.Point.Action(), FormatTime(s.At), s.Outcome))
+	}
 	for _, of := range missed[:min(len(missed), maxDeliveries)] {
 		first := &k.trace.Steps[of[0]]
 		line := fmt.Sprintf("  later %s at %s enqueued nothing", first.Point.Action(), FormatTime(first.At))
@@ -104,19 +127,6 @@ func (k *Key) explain() []string {
 }
 
 func lastOf[T any](all []T, n int) []T { return all[max(0, len(all)-n):] }
-
-// requests describes the requests that the process made during the last attempt.
-func (k *Key) requests() []string {
-	var lines []string
-	a := k.last()
-	for i := a.FirstStep; i < a.LastStep; i++ {
-		s := &k.trace.Steps[i]
-		if s.Point.Process == k.Process && (isRequest(s.Point.Verb) || s.Point.Verb == engine.VerbCall) {
-			lines = append(lines, fmt.Sprintf("  request: %s at %s: %s", s.Point.Action(), FormatTime(s.At), s.Outcome))
-		}
-	}
-	return lines
-}
 
 // oneLine replaces control characters with spaces, so that a log message fits on one line.
 func oneLine(s string) string {

@@ -70,7 +70,7 @@ func droppedKeyTrace() *engine.Trace {
 	y.queue(61*s, "default/widget", lockstep.QueueAdd, lockstep.QueueGet)
 	y.request(61*s+ms, "get", "Widget", "default/widget", "200")
 	y.log(61*s+ms, "info", "widget is scheduling")
-	y.request(61*s+2*ms, "get", "Gadget", "default/gadget", "200")
+	y.request(61*s+2*ms, "get", "Pod", "default/target", "404 NotFound")
 	y.log(61*s+2*ms, "warning", "no pod with label example.com/widget=u-1 in the cache\n"+strings.Repeat("more ", 40))
 	y.queue(61*s+2*ms, "default/widget", lockstep.QueueForget, lockstep.QueueDone)
 	y.deliver(61*s+4*ms, "Pod", "default/target", engine.Added)
@@ -90,7 +90,7 @@ func droppedKeyTrace() *engine.Trace {
 }
 
 func TestDroppedKeyIsExplained(t *testing.T) {
-	lines := explain(droppedKeyTrace(), time.Hour, nil)
+	lines := explainFor(t, "default/target", droppedKeyTrace(), time.Hour, nil)
 	for _, line := range lines {
 		if n := len([]rune(line)); n > 160 {
 			t.Errorf("a line of %d columns: %s", n, line)
@@ -118,20 +118,20 @@ func TestExplainKeyStates(t *testing.T) {
 		{"no queue operations", nil, func(y *traceBuilder) {}, nil},
 		{"a fake that records only failures", nil, func(y *traceBuilder) { y.queue(ms, key, lockstep.QueueRateLimited) }, nil},
 		{"done without forget or requeue", nil, func(y *traceBuilder) { y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueDone) },
-			[]string{"d/m was dropped: attempt 1, from 1ms to 1ms, did not requeue it (web-controller, queue widgets)"}},
+			[]string{"d/m is idle: attempt 1, from 1ms to 1ms, did not requeue it (web-controller, queue widgets)"}},
 		{"logs of an attempt without steps", nil, func(y *traceBuilder) {
 			y.Notes = append(y.Notes, engine.Note{At: ms, Process: process, Source: lockstep.SourceLog, Op: "info", Text: "not ready"})
 			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueForget, lockstep.QueueDone)
 		}, []string{
-			"d/m was dropped: attempt 1, from 1ms to 1ms, did not requeue it (web-controller, queue widgets)",
+			"d/m is idle: attempt 1, from 1ms to 1ms, did not requeue it (web-controller, queue widgets)",
 			"  info: not ready",
 		}},
-		{"an attempt that wrote may be done", nil, func(y *traceBuilder) {
+		{"an attempt that wrote", nil, func(y *traceBuilder) {
 			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet)
 			y.Steps = append(y.Steps, engine.Step{Point: engine.Point{Process: process, Verb: "update", Kind: "Pod", Object: "d/p", N: 1}, At: 2 * ms, Outcome: "200", Changes: []engine.Change{{}}})
 			y.queue(2*ms, key, lockstep.QueueForget, lockstep.QueueDone)
 		}, []string{
-			"d/m is done, or was dropped: attempt 1, from 1ms to 2ms, wrote something and did not requeue it (web-controller, queue widgets)",
+			"d/m is idle: attempt 1, from 1ms to 2ms, did not requeue it (web-controller, queue widgets)",
 			"  request: update Pod d/p at 2ms: 200",
 		}},
 		{"queued", nil, func(y *traceBuilder) { y.queue(ms, key, lockstep.QueueAdd); y.queue(2*ms, key, lockstep.QueueAdd) },
@@ -144,30 +144,30 @@ func TestExplainKeyStates(t *testing.T) {
 		{"the first retry", nil, func(y *traceBuilder) {
 			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
 		},
-			[]string{"d/m waits for its retry at 6ms: attempt 1 failed at 1ms (web-controller, queue widgets)"}},
+			[]string{"d/m is due at 6ms: attempt 1 requeued it at 1ms with a back-off of 5ms (web-controller, queue widgets)"}},
 		{"a retry after a success", nil, func(y *traceBuilder) {
 			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
 			y.queue(6*ms, key, lockstep.QueueGet, lockstep.QueueForget, lockstep.QueueDone)
 			y.queue(s, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
-		}, []string{"d/m waits for its retry at 1.005s: attempt 3 failed at 1s (web-controller, queue widgets)"}},
+		}, []string{"d/m is due at 1.005s: attempt 3 requeued it at 1s with a back-off of 5ms (web-controller, queue widgets)"}},
 		{"a retry with the queue's limiter", []Limiter{{Process: "x", First: 7 * s}, {Queue: "widgets", First: 2 * s}},
 			func(y *traceBuilder) {
 				y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
 			},
-			[]string{"d/m waits for its retry at 2.001s: attempt 1 failed at 1ms (web-controller, queue widgets)"}},
+			[]string{"d/m is due at 2.001s: attempt 1 requeued it at 1ms with a back-off of 2s (web-controller, queue widgets)"}},
 		{"a retry that came earlier than thought", nil, func(y *traceBuilder) {
 			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
 			y.queue(2*ms, key, lockstep.QueueGet, lockstep.QueueForget, lockstep.QueueDone)
-		}, []string{"d/m was dropped: attempt 2, from 2ms to 2ms, did not requeue it (web-controller, queue widgets)"}},
+		}, []string{"d/m is idle: attempt 2, from 2ms to 2ms, did not requeue it (web-controller, queue widgets)"}},
 		{"a retry that an event overtook", nil, func(y *traceBuilder) {
 			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
 			y.queue(2*ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueForget, lockstep.QueueDone)
-		}, []string{"d/m waits for its retry at 6ms: attempt 2 failed at 2ms (web-controller, queue widgets)"}},
+		}, []string{"d/m is due at 6ms: attempt 1 requeued it at 1ms with a back-off of 5ms (web-controller, queue widgets)"}},
 		{"requeue after a delay", nil, func(y *traceBuilder) {
 			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueForget)
 			y.Notes = append(y.Notes, engine.Note{At: ms, Process: process, Source: "widgets", Op: lockstep.QueueAddAfter, Key: key, Text: "1m30s"})
 			y.queue(ms, key, lockstep.QueueDone)
-		}, []string{"d/m is requeued for 90.001s (web-controller, queue widgets)"}},
+		}, []string{"d/m is due at 90.001s: attempt 1 requeued it at 1ms with a delay of 90s (web-controller, queue widgets)"}},
 		{"lost in a crash", nil, func(y *traceBuilder) {
 			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
 			y.Steps = append(y.Steps, engine.Step{Point: engine.Point{Process: "user", Verb: "crash", Object: process}, At: 2 * ms})
@@ -176,7 +176,7 @@ func TestExplainKeyStates(t *testing.T) {
 			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet)
 			y.Steps = append(y.Steps, engine.Step{Point: engine.Point{Process: process, Verb: engine.VerbStop}, At: 2 * ms})
 			y.queue(3*ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueForget, lockstep.QueueDone)
-		}, []string{"d/m was dropped: attempt 2, from 3ms to 3ms, did not requeue it (web-controller, queue widgets)"}},
+		}, []string{"d/m is idle: attempt 2, from 3ms to 3ms, did not requeue it (web-controller, queue widgets)"}},
 		{"every process stops at the end", nil, func(y *traceBuilder) {
 			y.queue(ms, key, lockstep.QueueAdd)
 			y.Notes = append(y.Notes, engine.Note{At: 100 * s, Process: process, Source: engine.SourceProcess, Op: engine.OpExit})
@@ -187,7 +187,7 @@ func TestExplainKeyStates(t *testing.T) {
 			var y traceBuilder
 			tt.play(&y)
 			y.End = 100 * s
-			if diff := cmp.Diff(tt.want, explain(&y.Trace, y.End, tt.limiters)); diff != "" {
+			if diff := cmp.Diff(tt.want, explainFor(t, key, &y.Trace, y.End, tt.limiters)); diff != "" {
 				t.Errorf("explanation (-want +got):\n%s", diff)
 			}
 		})
@@ -204,20 +204,23 @@ func TestDroppedNamesOnlyDeliveriesThatEnqueuedNothing(t *testing.T) {
 		}
 	}
 	y.End = s
-	got := explain(&y.Trace, y.End, nil)
-	want := []string{"d/m was dropped: attempt 1, from 0s to 0s, did not requeue it (web-controller, queue widgets)"}
+	got := explainFor(t, "d/p", &y.Trace, y.End, nil)
+	want := []string{
+		"d/x has been queued since 1ms (web-controller, queue widgets)",
+		"d/m is idle: attempt 1, from 0s to 0s, did not requeue it (web-controller, queue widgets)",
+	}
 	for _, line := range []string{"d/a ADDED at 0s", "d/c ADDED at 2ms", "d/d ADDED at 3ms", "d/e ADDED at 4ms",
 		"d/f ADDED at 5ms", "d/g ADDED at 6ms", "d/h ADDED at 7ms", "d/i ADDED at 8ms"} {
 		want = append(want, "  later deliver Pod "+line+" enqueued nothing")
 	}
-	want = append(want, "  watch events for 2 more objects also enqueued nothing", "d/x has been queued since 1ms (web-controller, queue widgets)")
+	want = append(want, "  watch events for 2 more objects also enqueued nothing")
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("explanation (-want +got):\n%s", diff)
 	}
 }
 
 // A whole program has many keys, and enqueues one of them for nearly every event.
-func TestExplainNamesTheKeyOfAMainFunctionThatTheLastEventLeftBehind(t *testing.T) {
+func TestExplainNamesTheKeysOfAMainFunctionThatConcernTheCheck(t *testing.T) {
 	var y traceBuilder
 	reconcile := func(at time.Duration, queue, key string) {
 		for _, n := range []engine.Note{{Op: lockstep.QueueAdd}, {Op: lockstep.QueueGet, Text: "main"}, {Op: lockstep.QueueDone}} {
@@ -235,22 +238,20 @@ func TestExplainNamesTheKeyOfAMainFunctionThatTheLastEventLeftBehind(t *testing.
 	happens(30*s, "Pod", "default/target")
 	reconcile(30*s+ms, "pods", "default/target")
 	want := []string{
-		"default/widget was dropped: attempt 1, from 20.001s to 20.001s, did not requeue it (web-controller, queue widgets)",
-		"  later deliver Pod default/target ADDED at 30.001s enqueued nothing in that queue",
-		"and 2 more keys",
+		"default/target is idle: attempt 1, from 30.001s to 30.001s, did not requeue it (web-controller, queue pods)",
 	}
-	if diff := cmp.Diff(want, explain(&y.Trace, 40*s, nil)); diff != "" {
+	if diff := cmp.Diff(want, explainFor(t, "default/target", &y.Trace, 40*s, nil)); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 
-	// With a single event, no key is left behind, and the key of the event's object comes before later ones.
+	// If no key concerns the check, those of the timeline's objects are shown.
 	y = traceBuilder{}
 	happens(20*s, "Widget", "default/widget")
 	reconcile(20*s+ms, "widgets", "default/widget")
 	for _, node := range []string{"a", "b", "c"} {
 		reconcile(30*s, "nodes", node)
 	}
-	if got := explain(&y.Trace, 40*s, nil); got[0] != want[0] {
-		t.Errorf("want the widget's key first, got %q", got)
+	if got := explainFor(t, "d/p", &y.Trace, 40*s, nil); len(got) != 1 || !strings.HasPrefix(got[0], "default/widget is idle") {
+		t.Errorf("want only the widget's key, got %q", got)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	clusterstate "github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/valuediff"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -51,7 +52,7 @@ func (e *Ends) watch(c *compiled) state { return atEnd{c, e.evaluate} }
 func (e *Ends) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 	var lines []string
 	for _, d := range e.Mismatches(m.world.Object) {
-		lines = append(lines, d.String())
+		lines = append(lines, d.lines()...)
 	}
 	if len(lines) > 0 {
 		return c.fails(t.End, lines...)
@@ -78,6 +79,37 @@ func (d Mismatch) String() string {
 		return fmt.Sprintf("%s.%s: expected %v, found none", d.Object, d.Field, d.Expected)
 	}
 	return fmt.Sprintf("%s.%s: expected %v, found %v", d.Object, d.Field, d.Expected, cmp.Or(d.Found, "nothing"))
+}
+
+// lines is like String, but reduces long values to the parts that differ.
+func (d Mismatch) lines() (all []string) {
+	if !valuediff.Helps(d.Expected, d.Found) {
+		return []string{d.String()}
+	}
+	add := func(field string, expected, found any) {
+		for _, p := range valuediff.Of(expected, found) {
+			all = append(all, fmt.Sprintf("%s.%s%s: expected %s, found %s", d.Object, field, p.Path, p.Left, p.Right))
+		}
+	}
+	want, isList := d.Expected.([]any)
+	if !isList {
+		add(d.Field, d.Expected, d.Found)
+		return all
+	}
+	found, _ := d.Found.([]any)
+	all = []string{fmt.Sprintf("%s.%s: expected a list of %d, found one of %d", d.Object, d.Field, len(want), len(found))}
+	for _, p := range valuediff.Unmatched(want, found, func(w, f any) bool { return len(fieldDiffs("", w, f)) == 0 }) {
+		item := fmt.Sprintf("%s[%d]", d.Field, p.Index)
+		if p.Left == nil || p.Right == nil {
+			add(item, p.Left, p.Right)
+			continue
+		}
+		for _, inner := range fieldDiffs(item, p.Left, p.Right) {
+			inner.Object = d.Object
+			all = append(all, inner.lines()...)
+		}
+	}
+	return all
 }
 
 // Mismatches compares the expected objects with those that lookup returns, which is nil for an

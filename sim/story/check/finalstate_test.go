@@ -1,8 +1,12 @@
 package check
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -61,5 +65,23 @@ func TestEndsOfNames(t *testing.T) {
 	}
 	if lines := fieldDiffs("env", []any{item("a", "1"), item("a", "2")}, []any{item("a", "2"), item("a", "1")}); len(lines) != 2 {
 		t.Errorf("want the order of equal names to count, got %v", lines)
+	}
+}
+
+func TestAMismatchOfLongValuesShowsThePartThatDiffers(t *testing.T) {
+	type m = map[string]any
+	long := strings.Repeat("x", 900)
+	d := Mismatch{
+		Object: engine.Ref{Kind: "Pod", Name: "p"}, Field: "env",
+		Expected: []any{m{"value": long}, m{"name": "gone"}, m{"name": "file", "value": long + "\nport=1"}},
+		Found:    []any{m{"value": long, "ignored": true}, m{"name": "file", "value": long + "\nport=2"}},
+	}
+	want := []string{
+		"Pod p.env: expected a list of 3, found one of 2",
+		`Pod p.env[1]: expected {"name":"gone"}, found nothing`,
+		`Pod p.env[2].value, line 2: expected "port=1", found "port=2"`,
+	}
+	if diff := cmp.Diff(want, d.lines()); diff != "" {
+		t.Errorf("-want +got:\n%s", diff)
 	}
 }

@@ -14,14 +14,16 @@ type Key struct {
 	Process, Queue, Name string
 	Attempts             []Attempt
 
-	trace    *engine.Trace
-	until    time.Duration
-	limiter  Limiter
-	failures int     // rate-limited requeues since the last Forget
-	queued   instant // when the key was enqueued, if it is in the queue
-	retry    delayedAdd
-	lost     instant // when the key's process stopped, discarding the queue
-	ofMain   bool    // the queue is one of the many that a main function may have
+	trace      *engine.Trace
+	until      time.Duration
+	limiter    Limiter
+	failures   int     // rate-limited requeues since the last Forget
+	queued     instant // when the key was enqueued, if it is in the queue
+	retry      delayedAdd
+	lost       instant // when the key's process stopped, discarding the queue
+	ofMain     bool    // the queue is one of the many that a main function may have
+	wasPending bool    // the key was queued, waiting or in work when its process stopped
+	worker     string  // marks the requests and log lines of the key's reconciles, as in engine.Step
 }
 
 // An Attempt is one reconcile of a key, from the queue's Get to its Done.
@@ -42,6 +44,8 @@ type delayedAdd struct {
 	known   bool
 	due     time.Duration
 	limited bool // added by AddRateLimited, not by AddAfter
+	added   time.Duration
+	attempt int // the number of the attempt that added the key, or 0 if other code did
 }
 
 // last returns the latest attempt, or nil.
@@ -102,9 +106,10 @@ func (h *historyBuilder) passSteps(before int) {
 // stopped discards the queue state of a process but keeps its past attempts.
 func (h *historyBuilder) stopped(process string, at time.Duration) {
 	for _, k := range h.all {
-		if k.Process != process {
+		if k.Process != process || k.lost.known {
 			continue
 		}
+		k.wasPending = k.State() != KeyDropped
 		if a := k.last(); a != nil && a.Running {
 			a.Running, a.End, a.LastNote, a.LastStep = false, at, a.FirstNote, a.FirstStep
 		}
@@ -133,13 +138,13 @@ func (h *historyBuilder) note(i int) {
 		}
 	case lockstep.QueueAddAfter:
 		delay, _ := time.ParseDuration(n.Text)
-		k.wait(n.At+delay, false)
+		k.wait(n, delay, false)
 	case lockstep.QueueRateLimited:
 		delay, err := time.ParseDuration(n.Text)
 		if err != nil { // only the queue of a main function reports its delay
 			delay = k.limiter.Delay(k.failures)
 		}
-		k.wait(n.At+delay, true)
+		k.wait(n, delay, true)
 		k.failures++
 	case lockstep.QueueForget:
 		k.failures = 0
@@ -168,21 +173,25 @@ func (h *historyBuilder) key(n *engine.Note) *Key {
 }
 
 // wait schedules a delayed add. Like client-go's delaying queue, it keeps the earlier due time.
-func (k *Key) wait(due time.Duration, limited bool) {
-	if !k.retry.known || due < k.retry.due {
-		k.retry = delayedAdd{true, due, limited}
+func (k *Key) wait(n *engine.Note, delay time.Duration, limited bool) {
+	if k.retry.known && k.retry.due <= n.At+delay {
+		return
+	}
+	k.retry = delayedAdd{known: true, due: n.At + delay, limited: limited, added: n.At}
+	if k.State() == KeyInWork && k.sent(n.Process, n.Worker) {
+		k.retry.attempt = len(k.Attempts)
 	}
 }
 
 func (k *Key) get(i int, n *engine.Note) {
 	a := Attempt{Start: n.At, Running: true, FirstNote: i, FirstStep: n.After}
-	k.ofMain = n.Text != ""
+	k.ofMain, k.worker = n.Text != "", n.Worker
 	if k.failures > 0 {
 		a.Delay, a.Cap = k.limiter.Delay(k.failures-1), k.limiter.Cap
 	}
 	k.Attempts = append(k.Attempts, a)
 	// If the key was not added directly, it came from the delaying queue.
-	if k.retry.due <= n.At || !k.queued.known {
+	if k.retry.due <= n.At || !k.queued.known || n.Text == lockstep.GetByPriority {
 		k.retry = delayedAdd{}
 	}
 	k.queued = instant{}

@@ -41,39 +41,58 @@ func (k *Key) State() State {
 	return ""
 }
 
-// Fate describes the state of the key in a sentence. It returns "" if the key has no state.
+// Fate describes the state of the key in a sentence, without saying whether that state is a mistake. It returns "" if the key
+// has no state.
 func (k *Key) Fate() string {
-	n, last := len(k.Attempts), k.last()
 	switch k.State() {
 	case KeyInWork:
-		return fmt.Sprintf("%s has been reconciling since %s (attempt %d)", k.Name, FormatTime(last.Start), n)
+		return fmt.Sprintf("%s has been reconciling since %s (attempt %d)", k.Name, FormatTime(k.last().Start), len(k.Attempts))
 	case KeyLost:
-		return fmt.Sprintf("%s was lost when the process stopped at %s", k.Name, FormatTime(k.lost.at))
+		if k.wasPending {
+			return fmt.Sprintf("%s was pending when the process stopped at %s", k.Name, FormatTime(k.lost.at))
+		}
+		return fmt.Sprintf("%s finished at %s, and has not been enqueued since the process stopped at %s", k.Name, FormatTime(k.Last()), FormatTime(k.lost.at))
 	case KeyQueued:
 		return fmt.Sprintf("%s has been queued since %s", k.Name, FormatTime(k.queued.at))
 	case KeyWaits:
-		if k.retry.limited {
-			return fmt.Sprintf("%s waits for its retry at %s: attempt %d failed at %s", k.Name, FormatTime(k.retry.due), n, FormatTime(last.End))
-		}
-		return fmt.Sprintf("%s is requeued for %s", k.Name, FormatTime(k.retry.due))
+		return k.Name + " " + k.retry.String()
 	case KeyDropped:
-		fate, wrote := "was dropped", ""
-		if k.wrote(last) {
-			fate, wrote = "is done, or was dropped", "wrote something and "
-		}
-		return fmt.Sprintf("%s %s: attempt %d, from %s to %s, %sdid not requeue it", k.Name, fate, n, FormatTime(last.Start), FormatTime(last.End), wrote)
+		return k.Name + " is idle: " + k.lastAttempt()
 	}
 	return ""
 }
 
-// wrote reports whether the process changed an object during the attempt.
-func (k *Key) wrote(a *Attempt) bool {
+// lastAttempt describes the last attempt of an idle key.
+func (k *Key) lastAttempt() string {
+	return fmt.Sprintf("attempt %d, from %s to %s, did not requeue it", len(k.Attempts), FormatTime(k.last().Start), FormatTime(k.last().End))
+}
+
+// String does not say that an attempt has failed, because a successful one may ask for a back-off too.
+func (d delayedAdd) String() string {
+	who, delay := "it was enqueued", "delay"
+	if d.attempt > 0 {
+		who = fmt.Sprintf("attempt %d requeued it", d.attempt)
+	}
+	if d.limited {
+		delay = "back-off"
+	}
+	return fmt.Sprintf("is due at %s: %s at %s with a %s of %s", FormatTime(d.due), who, FormatTime(d.added), delay, FormatTime(d.due-d.added))
+}
+
+func (k *Key) id() [3]string { return [3]string{k.Process, k.Queue, k.Name} }
+
+// sent reports whether a request or note comes from a reconcile of the key. A run in real time names no workers, so there
+// the whole process counts.
+func (k *Key) sent(process, worker string) bool { return process == k.Process && worker == k.worker }
+
+// requests returns the requests and calls of an attempt.
+func (k *Key) requests(a *Attempt) (all []*engine.Step) {
 	for i := a.FirstStep; i < a.LastStep; i++ {
-		if s := &k.trace.Steps[i]; s.Point.Process == k.Process && len(s.Changes) > 0 {
-			return true
+		if s := &k.trace.Steps[i]; k.sent(s.Point.Process, s.Worker) && (isRequest(s.Point.Verb) || s.Point.Verb == engine.VerbCall) {
+			all = append(all, s)
 		}
 	}
-	return false
+	return all
 }
 
 // Logs returns the log lines of the process during the last attempt, or nil if that is still
@@ -168,7 +187,7 @@ func (k *Key) enqueuing() map[int]bool {
 		if n.Process != k.Process || k.ofMain && n.Source != k.Queue {
 			continue
 		}
-		if n.Op == lockstep.QueueAdd || n.Op == lockstep.QueueAddAfter || n.Op == lockstep.QueueRateLimited {
+		if enqueues(n) {
 			steps[n.After] = true
 		}
 	}

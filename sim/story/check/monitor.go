@@ -172,6 +172,9 @@ func (m *Monitor) valueLines(program int) []string {
 	for _, v := range m.spec.programs[program].Values(m.world) {
 		lines = append(lines, "  "+v.String())
 	}
+	for _, line := range m.spec.programs[program].Differences(m.world) {
+		lines = append(lines, "  "+line)
+	}
 	return lines
 }
 

@@ -28,6 +28,10 @@ type Result struct {
 	Pos syntax.Pos
 	// Symptom tells the failures of an Oracle apart. It holds no names or values.
 	Symptom string `json:",omitempty"`
+	// DroppedKey holds the process, the queue and the name of the first key that Message calls dropped.
+	//
+	// Deprecated: Only vmreplay itself is meant to use this name.
+	DroppedKey [3]string `json:"-"`
 }
 
 // FormatTime formats a virtual time exactly and compactly: "15m0s" for whole minutes, "5ms" below

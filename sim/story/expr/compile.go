@@ -43,6 +43,7 @@ func (e *Env) Compile(source string) (*Program, error) {
 	if err != nil {
 		return nil, &Error{Line: 1, Column: 1, Message: err.Error()}
 	}
+	program.compiler = e
 	return program, nil
 }
 

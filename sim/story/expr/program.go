@@ -18,6 +18,8 @@ import (
 // A Program is one compiled expression. It keeps no state, so it may be shared
 // between runs and goroutines.
 type Program struct {
+	compiler *Env // evaluates parts of the expression for Differences
+
 	source string
 	cel    cel.Program
 	loops  bool

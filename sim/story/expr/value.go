@@ -1,11 +1,11 @@
 package expr
 
 import (
-	"encoding/json"
-	"fmt"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/valuediff"
 )
 
 // A Value is the current value of one part of an expression that reads objects.
@@ -59,15 +59,7 @@ func names(objects []map[string]any) string {
 	return shorten("[" + strings.Join(keys, " ") + "]")
 }
 
-func encode(value any) string {
-	var b strings.Builder
-	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false)
-	if err := e.Encode(value); err != nil {
-		return shorten(fmt.Sprint(value))
-	}
-	return shorten(strings.TrimSuffix(b.String(), "\n"))
-}
+func encode(value any) string { return shorten(valuediff.JSON(value)) }
 
 func shorten(s string) string {
 	if letters := []rune(s); len(letters) > maxText {

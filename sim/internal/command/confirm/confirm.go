@@ -87,7 +87,7 @@ func (o *Options) onRealServers(ctx context.Context, p *plan.Plan, simulated *si
 	r := &replayer{Options: o, simulated: simulated}
 	config := realtime.Config{Assets: o.Assets, Story: simulated.Story, Kinds: kindsOf(simulated), Started: r.started, Stepped: r.stepped}
 	var points []string
-	for _, f := range simulated.Story.Schedule {
+	for _, f := range simrun.ExactSchedule(simulated) {
 		points = append(points, f.Point)
 	}
 	config.Aliases = realserver.AliasesFor(simulated.Trace, points)

@@ -34,7 +34,7 @@ const retargets = 2
 // are about time. An error may have to be logged for minutes, and a shortened wait may skip the Job that meets a
 // deadline. With an error, replay returns the outcome of the last run that has ended, or nil.
 func (r *replayer) replay() (outcome *Outcome, _ error) {
-	original := stretched(r.simulated.Story.Schedule)
+	original := stretched(simrun.ExactSchedule(r.simulated))
 	schedule, tried := original, map[string]bool{}
 	for attempt := 0; ; attempt++ {
 		actual, err := r.run(schedule)

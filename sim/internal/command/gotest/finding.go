@@ -15,7 +15,7 @@ import (
 func (t *Test) findings(r *simrun.Result) (all []*finding.Finding) {
 	failure := rootcause.Failure{Run: sim.Run(t.T, r.Story, tree.None, sim.Options{Seed: r.Seed, Runner: t.ensemble().Run, Exchanges: true})}
 	failure.Source = rootcause.SourceIn(moduleFolder())
-	for _, injected := range r.Story.Schedule {
+	for _, injected := range simrun.ExactSchedule(r) {
 		failure.Faults = append(failure.Faults, injected.Fault)
 	}
 	about := findings.Report{Scenario: r.Story.Metadata.Name, Variant: tree.None, Module: moduleFolder()}

@@ -2,7 +2,6 @@ package replay
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/export"
@@ -73,19 +72,6 @@ func oracleDifference(d oracle.Difference) overview.Difference {
 
 // finalObjects returns a function that looks up an object as it is at the end of a run.
 func finalObjects(t *engine.Trace) func(kind, key string) map[string]any {
-	changes := slices.Clone(t.Given)
-	for i := range t.Steps {
-		changes = append(changes, t.Steps[i].Changes...)
-	}
-	last := map[engine.Ref]engine.Change{}
-	for _, c := range changes {
-		last[c.Ref] = c
-	}
-	return func(kind, key string) map[string]any {
-		c := last[engine.ParseKey(kind, key)]
-		if c.After == nil || c.Type == engine.Deleted {
-			return nil
-		}
-		return c.After.Content()
-	}
+	state := stateAfter(t, len(t.Steps))
+	return func(kind, key string) map[string]any { return state[engine.ParseKey(kind, key)].content }
 }

@@ -51,7 +51,7 @@ func (o *Reports) Run(r *simrun.Result, schedule ...engine.Fault) page.Run {
 
 func recordOf(r *simrun.Result, schedule []engine.Fault) *record.Record {
 	s := record.Source{Trace: r.Trace, Checks: r.Checks, Limiters: check.Limiters(r.Story.Expect), Schedule: schedule}
-	for _, f := range r.Story.Schedule {
+	for _, f := range simrun.ExactSchedule(r) {
 		s.Schedule = append(s.Schedule, f.Fault)
 	}
 	for _, c := range r.Story.Informers {

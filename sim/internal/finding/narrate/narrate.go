@@ -36,7 +36,7 @@ type Failure struct {
 // AsWritten describes a check that fails in a scenario as it is written. mark may be zero.
 func AsWritten(r *simrun.Result, failed *check.Result, mark rootcause.Mark) finding.Account {
 	failure := Failure{Run: r, Check: failed, Mark: mark}
-	for _, injected := range r.Story.Schedule {
+	for _, injected := range simrun.ExactSchedule(r) {
 		failure.Faults = append(failure.Faults, injected.Fault)
 	}
 	return failure.Account()

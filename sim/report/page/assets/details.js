@@ -109,8 +109,8 @@ class Details {
 
   attempt(a) {
     const r = this.record, k = a.k;
-    const own = r.steps.slice(a.firstStep, a.lastStep).filter((s) => s.process === k.process && s.verb !== 'deliver');
-    const logs = r.notes.filter((n) => n.source === 'log' && n.process === k.process && n.after >= a.firstStep && n.after <= a.lastStep && n.at >= a.from && n.at <= a.to);
+    const own = r.steps.slice(a.firstStep, a.lastStep).filter((s) => s.process === k.process && s.worker === a.worker && s.verb !== 'deliver');
+    const logs = r.notes.filter((n) => n.source === 'log' && n.process === k.process && n.worker === a.worker && n.after >= a.firstStep && n.after <= a.lastStep && n.at >= a.from && n.at <= a.to);
     return [
       el('h3', { class: 'mono' }, `${k.process}: ${k.name}, attempt ${a.number} (queue ${k.queue})`),
       this.facts([

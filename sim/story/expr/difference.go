@@ -1,0 +1,86 @@
+package expr
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/google/cel-go/cel"
+	"github.com/google/cel-go/common/ast"
+	"github.com/google/cel-go/common/operators"
+	"github.com/google/cel-go/common/types"
+	"github.com/google/cel-go/common/types/ref"
+	"github.com/google/cel-go/common/types/traits"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/valuediff"
+)
+
+// maxParts limits the differences that are listed for one comparison.
+const maxParts = 5
+
+// Differences describes where the two sides of each == and != differ in w, if they are too long to compare by eye. It omits a
+// comparison that uses the variable of a loop.
+//
+// Deprecated: Only vmreplay itself is meant to use this name.
+func (p *Program) Differences(w World) (lines []string) {
+	for _, node := range ast.MatchDescendants(ast.NavigateAST(p.tree), ast.KindMatcher(ast.CallKind)) {
+		call := node.AsCall()
+		if call.FunctionName() != operators.Equals && call.FunctionName() != operators.NotEquals {
+			continue
+		}
+		left, right := p.valueOf(call.Args()[0], w), p.valueOf(call.Args()[1], w)
+		if !valuediff.Helps(left, right) {
+			continue
+		}
+		parts := valuediff.Of(left, right)
+		if len(parts) > 0 {
+			lines = append(lines, "the sides of "+shorten(strings.Join(strings.Fields(p.part(node.ID())), " "))+" differ:")
+		}
+		for _, d := range parts[:min(len(parts), maxParts)] {
+			lines = append(lines, fmt.Sprintf("  %s: %s on the left, %s on the right", cmp.Or(strings.TrimLeft(d.Path, "., "), "the text"), d.Left, d.Right))
+		}
+		if len(parts) > maxParts {
+			lines = append(lines, fmt.Sprintf("  and in %d more", len(parts)-maxParts))
+		}
+	}
+	return lines
+}
+
+// valueOf evaluates a part of the expression to decoded JSON. It returns nil if that fails.
+func (p *Program) valueOf(node ast.Expr, w World) any {
+	tree := ast.NewCheckedAST(ast.NewAST(node, p.tree.SourceInfo()), p.tree.TypeMap(), p.tree.ReferenceMap())
+	reads, err := p.compiler.reads(tree)
+	if err != nil {
+		return nil
+	}
+	part := Program{loops: p.loops}
+	if part.cel, err = p.compiler.cel.PlanProgram(tree, cel.CustomDecorator(plan(reads)), cel.InterruptCheckFrequency(maxRounds)); err != nil {
+		return nil
+	}
+	value, err := part.eval(map[string]any{worldName: w})
+	if err != nil {
+		return nil
+	}
+	return decoded(value)
+}
+
+func decoded(value ref.Val) any {
+	switch v := value.(type) {
+	case types.Null:
+		return nil
+	case traits.Mapper:
+		fields := map[string]any{}
+		for keys := v.Iterator(); keys.HasNext() == types.True; {
+			key := keys.Next()
+			fields[fmt.Sprint(key.Value())] = decoded(v.Get(key))
+		}
+		return fields
+	case traits.Lister:
+		list := []any{}
+		for items := v.Iterator(); items.HasNext() == types.True; {
+			list = append(list, decoded(items.Next()))
+		}
+		return list
+	}
+	return value.Value()
+}
