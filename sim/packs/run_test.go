@@ -84,6 +84,16 @@ func TestDroppedKeyIsExplained(t *testing.T) {
 	)
 }
 
+// The binding of a pod is work for the key that missed it. A status update that a predicate filters is not.
+func TestOnlyAMissedChangeOfASpecDropsAKey(t *testing.T) {
+	for name, want := range map[string]string{
+		"ovn/target-pod-bound-late.yaml":            "default/migration was dropped",
+		"deckhouse/node-selector-edited-after.yaml": "default/vm is idle",
+	} {
+		wantLines(t, summary(sim.Run(t, loadScenario(t, name), "none", sim.Options{})), want)
+	}
+}
+
 // TestBackOffIsExact checks the delays between the end of one attempt and the start of the next: 5,
 // 10, 20 ms and so on up to 40.96 s. The successful attempt starts 81.9 s after the first one and
 // 21.9 s after the pod is bound.

@@ -185,8 +185,8 @@ func (c *concern) missed(k *Key) (all [][]int) {
 }
 
 // hasWorkLeft reports whether the trace shows that an idle key is not finished. Either the last request of its last attempt
-// failed, or that attempt changed nothing and the key then missed news. A later update does not count unless it is the
-// trigger, because controllers filter most updates on purpose.
+// failed, or that attempt changed nothing and the key then missed news. An update counts only if it is the trigger or changes
+// a spec, because controllers filter other updates on purpose.
 func (c *concern) hasWorkLeft(k *Key) bool {
 	requests := k.requests(k.last())
 	for _, s := range lastOf(requests, 1) {
@@ -200,6 +200,15 @@ func (c *concern) hasWorkLeft(k *Key) bool {
 	}
 	return slices.ContainsFunc(slices.Concat(c.missed(k)...), func(i int) bool {
 		event := &c.trace.Steps[i]
-		return c.isNews(k, event) && (event.Point.Detail != engine.Modified || event.Raised <= k.Last() || event.Raised == c.trigger)
+		return c.isNews(k, event) && (event.Point.Detail != engine.Modified || event.Raised == c.trigger || c.changesSpec(event))
+	})
+}
+
+// changesSpec reports whether the write of a watch event has changed the object's spec.
+func (c *concern) changesSpec(event *engine.Step) bool {
+	ref := objectOfStep(event)
+	writer := c.writers[objectAt{ref, event.Raised}]
+	return writer != nil && slices.ContainsFunc(writer.Changes, func(w engine.Change) bool {
+		return w.Ref == ref && w.Before != nil && w.After != nil && !jsonobj.Equal(w.Before.Content()["spec"], w.After.Content()["spec"])
 	})
 }

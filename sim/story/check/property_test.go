@@ -180,9 +180,9 @@ func TestTheSameRunGivesTheSameResults(t *testing.T) {
 			rt.Fatalf("the same run gave two results:\n%s", diff)
 		}
 	})
-	first := explain(droppedKeyTrace(), time.Hour, nil)
+	first := explainFor(t, "default/target", droppedKeyTrace(), time.Hour, nil)
 	for range 50 {
-		if diff := cmp.Diff(first, explain(droppedKeyTrace(), time.Hour, nil)); diff != "" {
+		if diff := cmp.Diff(first, explainFor(t, "default/target", droppedKeyTrace(), time.Hour, nil)); diff != "" {
 			t.Fatalf("the same trace gave two explanations:\n%s", diff)
 		}
 	}
