@@ -43,7 +43,7 @@ func TestAKeyIsBlamedOnlyIfItConcernsTheCheckAndHasWorkLeft(t *testing.T) {
 		has, lacks string
 	}{
 		"a success":                 {func(y *traceBuilder) { y.work("d/k", nil, "update d/p 200") }, "d/k is idle", "dropped"},
-		"a swallowed error":         {func(y *traceBuilder) { y.work("d/k", nil, "update d/p 409") }, "d/k was dropped", "idle"},
+		"a swallowed error":         {func(y *traceBuilder) { y.work("d/p", nil); y.work("d/k", nil, "update d/p 409") }, "d/k was dropped", "idle"},
 		"an error that was retried": {func(y *traceBuilder) { y.work("d/k", nil, "update d/p 409", "update d/p 200") }, "d/k is idle", "dropped"},
 		"another object's error":    {func(y *traceBuilder) { y.work("d/k", nil, "update d/q 409") }, "", "d/k"},
 		"an object that appears later": {func(y *traceBuilder) {

@@ -82,6 +82,9 @@ func (c *concern) suspects(limiters []Limiter) []suspect {
 	if len(all) == 0 {
 		all = others
 	}
+	if slices.ContainsFunc(all, func(k suspect) bool { return k.isBlamed }) { // finished keys would only distract
+		all = slices.DeleteFunc(all, func(k suspect) bool { return k.gone() && !k.isBlamed })
+	}
 	urgency := func(k suspect) int { return slices.Index([]bool{k.isBlamed, !k.gone(), true}, true) }
 	slices.SortStableFunc(all, func(a, b suspect) int {
 		return cmp.Or(cmp.Compare(urgency(a), urgency(b)), cmp.Compare(b.bearing, a.bearing), cmp.Compare(b.Last(), a.Last()))
