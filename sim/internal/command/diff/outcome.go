@@ -88,6 +88,6 @@ func sawViolation(base, head *simrun.Result) bool {
 	}
 	asWritten := !slices.ContainsFunc(base.Failed(), ofSetup) && !slices.ContainsFunc(base.Events, rejectedOnlyOnBase)
 	return slices.ContainsFunc(base.Checks, func(c check.Result) bool {
-		return !c.OK && !c.Vacuous && !ofSetup(c.Name) && (asWritten || c.After != engine.Point{} || c.Name == check.NoPanic)
+		return !c.OK && !c.Vacuous && !ofSetup(c.Name) && c.Name != check.ExpressionsFitSchemas && (asWritten || c.After != engine.Point{} || c.Name == check.NoPanic)
 	})
 }

@@ -40,6 +40,7 @@ func TestOnlyAViolationOnTheBaseProvesAFix(t *testing.T) {
 		"a timeout without the fault":    {runWith(noFault, ready), notExercised},
 		"a trigger that never came true": {runWith(check.Result{Name: "ready", Vacuous: true}), notExercised},
 		"a rejected event":               {red(func(r *simrun.Result) { r.Events[0].Failed = true }), notExercised},
+		"a field that the base lacks":    {runWith(check.Result{Name: check.ExpressionsFitSchemas}), notExercised},
 		"a hang":                         {red(func(r *simrun.Result) { r.Status = simrun.Hung }), noVerdict},
 	} {
 		if got := judge(c.base, runWith()); got != c.want {
