@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 	"strconv"
 
 	"go.yaml.in/yaml/v3"
@@ -47,14 +48,14 @@ func (d *document) given(g *Given) syntax.Field {
 	var fixtures []syntax.Name
 	var own []Object
 	var works *Pos // the position of "fakes: cluster", if present
-	f := d.Mapping("given", "the initial state of the cluster", syntax.Mapping{What: "given", Fields: append(syntax.Fields{
+	f := d.Mapping("given", "the initial state of the cluster", syntax.Mapping{What: "given", Fields: slices.Concat(d.operatorFields(), syntax.Fields{
 		d.Names("crds", "files and directories with CRDs to install, relative to the scenario file. If the scenario, the project file and --crds name none, the CRDs in a source tree's config/crd, crds, charts/*/crds, deploy and api are installed; [] disables that", "path", new([]string), func([]syntax.Name) {}),
 		d.later(&g.Later),
 		d.Names("fixtures", "shared files of objects: base/two-nodes refers to fixtures/base/two-nodes.yaml", "fixture", &g.Fixtures, func(all []syntax.Name) { fixtures = all }),
 		d.Objects("objects", "objects to create after those of the fixtures; their status, UID and deletionTimestamp are preserved", &own),
 		d.fakes(&g.StandIns, &works),
 		d.Settings(&g.Settings),
-	}, d.around(&g.Around)...)})
+	}, d.around(&g.Around))})
 	f = f.Explained(
 		`Other objects in CRD files are ignored. Objects are written as for kubectl apply -f, and each may appear only once. If the API server would reject one, the error points to its line. Fixtures are looked up in the nearest directory named "fixtures" next to or above the scenario, then among those built into vmreplay. A fixture may include others, and each is loaded once.`,
 		`given:

@@ -28,10 +28,11 @@ func Load(fsys fs.FS, file string, fixtures fs.FS, cat Catalog) (*Scenario, erro
 	if r := l.Open(fsys, file); r != nil && r.IsA(APIVersion, KindScenario) {
 		s = &Scenario{Pos: r.Pos(r.Root)}
 		d := &document{Reader: r, load: l, name: strings.TrimSuffix(path.Base(file), path.Ext(file))}
-		s.Given.CRDs, s.Given.Settings = d.crds(), maps.Clone(cat.Usual)
+		s.Given.Settings = maps.Clone(cat.Usual)
 		d.FrontEnds = s.Given.FrontEnds()
-		d.laterKinds()
-		r.Read(r.Root, d.scenario(s))
+		if d.expand(s) {
+			r.Read(r.Root, d.scenario(s))
+		}
 	}
 	if err := l.Finish(syntax.Display(fsys, file)); err != nil {
 		return nil, err

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"bytes"
 	"embed"
 	"errors"
 	"io/fs"
@@ -10,6 +11,10 @@ import (
 	"slices"
 	"strings"
 
+	"go.yaml.in/yaml/v3"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
+	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -122,7 +127,7 @@ func absolute(p string) string {
 }
 
 // find returns the scenarios below the directory root, sorted by path, or root itself if it is a
-// file. It skips directories named "fixtures" or starting with "." or "_". It fails if a directory
+// file. It skips directories named "fixtures" or starting with "." or "_", and manifests such as CRDs. It fails if a directory
 // has no scenarios.
 func find(fsys fs.FS, root string, fixtures func(file string) fs.FS) ([]Source, error) {
 	source := func(name string) Source {
@@ -143,7 +148,7 @@ func find(fsys fs.FS, root string, fixtures func(file string) fs.FS) ([]Source, 
 			report(name, "the folder cannot be read: "+err.Error())
 		case entry.IsDir() && name != root && (entry.Name() == "fixtures" || strings.ContainsAny(entry.Name()[:1], "._")):
 			return fs.SkipDir
-		case entry.IsDir():
+		case entry.IsDir() || holdsManifests(fsys, name):
 		case path.Ext(name) == ".yaml":
 			// vmreplay test saves the findings of a suite as testdata/vmreplay/ID.yaml.
 			isID, _ := path.Match(strings.Repeat("[0-9a-f]", 8)+".yaml", entry.Name())
@@ -161,4 +166,21 @@ func find(fsys fs.FS, root string, fixtures func(file string) fs.FS) ([]Source, 
 	}
 	slices.SortFunc(all, func(a, b Source) int { return strings.Compare(a.Name, b.Name) })
 	return all, errs.OrNil()
+}
+
+// holdsManifests reports whether a YAML file has only objects of other APIs. A scenario with a mistake in its apiVersion or its kind
+// does not count, so that loading reports the mistake.
+func holdsManifests(fsys fs.FS, name string) bool {
+	if info, err := fs.Stat(fsys, name); err != nil || !info.Mode().IsRegular() || path.Ext(name) != ".yaml" && path.Ext(name) != ".yml" {
+		return false
+	}
+	text, err := fs.ReadFile(fsys, name)
+	if err != nil || bytes.Contains(text, []byte(APIVersion)) {
+		return false
+	}
+	objects, err := manifest.Objects(name, text)
+	return err == nil && len(objects) > 0 && !slices.ContainsFunc(objects, func(o *yaml.Node) bool {
+		kind := yamledit.Text(o, "kind")
+		return yamledit.Text(o, "apiVersion") == "" || kind == "" || kind == KindScenario || yamledit.Field(o, "expect") != nil
+	})
 }

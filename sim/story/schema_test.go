@@ -87,7 +87,7 @@ func TestSchemaHasEveryField(t *testing.T) {
 	for _, w := range slices.Concat(fault.Words.Words(), check.Words.Words(), event.Words.Words()) {
 		text = append(text, "\n"+w.Example...)
 	}
-	text = append(text, fullRBAC...)
+	text = append(text, fullRBAC+withOperator...)
 	for _, topic := range story.Topics(catalog()) {
 		if topic.Name == "applications" || topic.Name == "neighbours" {
 			text = append(text, topic.Example...)

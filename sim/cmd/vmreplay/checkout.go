@@ -1,12 +1,15 @@
 package main
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // scenariosOf returns the scenarios that a command runs: paths, or else the project's, or else those that a pack has
@@ -17,12 +20,24 @@ func (a *app) scenariosOf(c *cobra.Command, s *plan.Selection, paths []string, f
 		if err != nil {
 			return nil, err
 		}
-		if paths = p.Scenarios; findings {
-			paths = slices.Concat(paths, plan.SavedFindings(p))
+		if findings {
+			paths = plan.SavedFindings(p)
+		}
+		if len(paths)+len(p.Scenarios) > 0 {
+			paths = slices.Concat(checkout.Scenarios(p), paths)
 		}
 	}
 	if s == nil {
 		return &checkout.Checkout{Paths: paths}, nil
 	}
-	return checkout.Open(c.Context(), a.tryOptions(), s, paths)
+	o := a.tryOptions()
+	o.BuildProgress, o.OnNotice = a.buildProgress(), func(n notice.Notice) {
+		if n.Topic == notice.Question || n.Topic == notice.Warning {
+			fmt.Fprint(a.err, report.Printable(n.String()))
+		}
+	}
+	if c.Name() == "validate" || c.Name() == "list" {
+		return checkout.Inspect(c.Context(), o, s, paths)
+	}
+	return checkout.Open(c.Context(), o, s, paths)
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/command/explain"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/packs"
@@ -28,7 +29,10 @@ Without a keyword it lists them all. Given a family, such as events, it lists it
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			return explain.Names(explain.Topics(packs.Simulator())), cobra.ShellCompDirectiveNoFileComp
 		},
-		RunE: func(_ *cobra.Command, args []string) error {
+		RunE: func(c *cobra.Command, args []string) error {
+			if len(source.CRDs) == 0 && explain.ConcernsKinds(args) {
+				defer checkout.AddKinds(c.Context(), a.tryOptions(), &source).Close()
+			}
 			m, err := source.Simulator()
 			if err != nil {
 				return err

@@ -130,5 +130,6 @@ func (a *app) workerCommand() *cobra.Command {
 	a.treeFlags(c, &s.Selection)
 	a.sourceFlags(c.Flags(), &s.Selection.Source)
 	c.Flags().StringVar(&s.Selection.ProjectDir, "of", "", "the folder whose vmreplay.yaml applies")
+	c.Flags().StringVar(&s.Selection.Setups, "setups", "", "the folder in which the operator is prepared")
 	return c
 }

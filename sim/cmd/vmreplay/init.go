@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/command/initialize"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
 	"github.com/vmreplay/vmreplay/sim/project"
 )
 
@@ -20,7 +21,8 @@ func (a *app) initCommand() *cobra.Command {
 		Long: `init discovers and builds the operator as try does, and runs each generated scenario
 without faults to learn its checks. It writes ` + project.Name + `, the scenarios, an empty
 baseline and, for your review, vmreplay.guesses.yaml, and prints a GitHub workflow. After
-that, no command needs a flag in the repository.
+that, no command needs a flag in the repository. It then runs the scenarios that it wrote, and
+exits with 1 if one fails, or with 2 if the operator does not run.
 
 Run it again whenever the operator changes on purpose. It updates what it generated and
 keeps everything that you edited. Arguments after "--" are passed to the operator.
@@ -38,13 +40,21 @@ See docs/guides/ci.md.`,
 		a.calmScreen(c.Name(), a.out, o)
 		ctx, stop := a.untilSignal()
 		defer stop()
-		setup, err := initialize.Run(ctx, o, folder)
+		setup, failed, err := initialize.Run(ctx, o, folder)
 		if ctx.Err() != nil {
 			fmt.Fprintln(a.err, "interrupted: run vmreplay init again")
 			return exit(exitInconclusive)
 		}
 		if err != nil {
 			return err
+		}
+		if len(failed) > 0 {
+			a.screen.Close("\n")
+			if err := a.table(a.out, failed); err != nil {
+				return err
+			}
+			fmt.Fprintln(a.err, "the files are written, but these scenarios do not pass: fix the operator or answer its question, and run vmreplay init again")
+			return exitFor(replay.VerdictOf(failed))
 		}
 		a.screen.Close("\n" + setup.Instructions())
 		return nil

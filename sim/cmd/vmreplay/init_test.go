@@ -125,7 +125,7 @@ func TestTryAppliesTheRecordedChecks(t *testing.T) {
 		r.write("cmd/broken.go", "package main\n\nvar _ = missing\n")
 		defer os.Remove(r.path("cmd/broken.go"))
 		before := r.files()
-		expect(t, []string{"init", r.dir}, exitOK, "the operator did not run", "undefined: missing")
+		expect(t, []string{"init", r.dir}, exitBadInput, "the operator did not run", "undefined: missing")
 		if diff := cmp.Diff(before, r.files()); diff != "" {
 			t.Errorf("files changed:\n%s", diff)
 		}
@@ -159,7 +159,18 @@ func TestInitOfChart(t *testing.T) {
 	if err := os.CopyFS(dir, os.DirFS("../../internal/operator/discover/testdata/charted")); err != nil {
 		t.Fatal(err)
 	}
-	expect(t, []string{"init", dir}, exitOK, "Spring (synthesized)")
+	expect(t, []string{"init", dir}, exitBadInput, "the operator did not run", "Spring (synthesized)")
 	t.Chdir(dir)
-	expect(t, []string{"validate", "vmreplay/stories"}, exitOK)
+	expect(t, []string{"validate", "vmreplay/scenarios"}, exitOK)
+}
+
+func TestInitFailsIfItsScenariosDo(t *testing.T) {
+	r := newPlainRepository(t, "")
+	t.Chdir(r.dir)
+	r.write("vmreplay.yaml", "apiVersion: vmreplay/v1alpha1\nkind: Project\ncrds: []\n")
+	r.replace("cmd/widgets.go", "for i := range size {", "for i := range size {\n_ = []int{}[i]")
+	expect(t, []string{"init"}, exitFailed, "widget-created", "these scenarios do not pass")
+	if text := r.read("vmreplay.yaml"); !strings.Contains(text, "crds: [config/crd]") {
+		t.Errorf("want the CRDs added to the list, got\n%s", text)
+	}
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
 	"regexp"
@@ -9,7 +10,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/command/skeleton"
+	"github.com/vmreplay/vmreplay/sim/internal/command/starter"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -31,18 +36,43 @@ func (a *app) newCommand() *cobra.Command {
 			return plan.Unknown("new", "thing", args[0], []string{"scenario"})
 		},
 	}
-	var controller, process string
+	var controller, process, kind string
+	o := a.tryOptions()
 	s := &cobra.Command{
 		Use:   "scenario NAME",
 		Short: "write a commented scenario to start from",
-		Long: `new scenario writes a valid scenario with one event and one check, and comments on what
-else it can contain. NAME may be a path; the file is NAME.yaml. An existing file is never
-overwritten.`,
-		Example: `  vmreplay new scenario pod-comes-late
-  vmreplay new scenario scenarios/pod-comes-late --controller tree`,
+		Long: `In an operator's repository, new scenario builds the operator and gets it running as try
+does. It writes a short scenario that creates the sample of one kind, by default as
+vmreplay/scenarios/NAME.yaml, and stores its guesses in vmreplay.guesses.yaml. The scenario
+needs no init, and copies nothing: see docs/guides/scenarios.md.
+
+Elsewhere, or with --process or a built-in --controller, it writes NAME.yaml with one event,
+one check, and comments on what else a scenario can contain.
+
+NAME may be a path. An existing file is never overwritten.`,
+		Example: `  vmreplay new scenario secret-comes-late --kind Backup
+  vmreplay new scenario scenarios/pod-comes-late --controller tree --process mover`,
 		Args: cobra.ExactArgs(1),
-		RunE: func(_ *cobra.Command, args []string) error { return a.newScenario(args[0], controller, process) },
+		RunE: func(_ *cobra.Command, args []string) error {
+			path := strings.TrimSuffix(strings.TrimSuffix(args[0], ".yaml"), ".yml") + ".yaml"
+			name := strings.TrimSuffix(filepath.Base(path), ".yaml")
+			if !scenarioName.MatchString(name) {
+				return fmt.Errorf("%q: expected a name of lower-case letters, digits, dots and dashes", name)
+			}
+			chosen := kind+o.Choice.Main+o.Choice.Installation != ""
+			if process == "" && (controller == "" || controller == sim.TypeTree) {
+				if err := a.newStarter(o, path, kind); chosen || !errors.Is(err, starter.ErrNoOperator) {
+					return err
+				}
+			} else if chosen {
+				return errors.New("--kind, --main and --installation apply to the repository's operator: leave out --controller and --process")
+			}
+			return a.newSkeleton(path, name, controller, process)
+		},
 	}
+	s.Flags().StringVar(&kind, "kind", "", "the kind whose sample the scenario creates (default: the first that the operator reads)")
+	s.Flags().StringVar(&o.Choice.Main, "main", "", "the folder of the operator's main package, if the guess is wrong")
+	s.Flags().StringVar(&o.Choice.Installation, "installation", "", "the kustomization, chart, OLM bundle or manifest that installs the operator, if the guess is wrong")
 	s.Flags().StringVar(&controller, "controller", "", "the type of controller: "+strings.Join(plan.ControllerTypes(), ", ")+", or "+sim.TypeTree+" for one in its own source tree; none by default")
 	s.Flags().StringVar(&process, "process", "", "the name of the controller's process; for a source tree, a name that its binding serves")
 	completeWords(s, "controller", append(plan.ControllerTypes(), sim.TypeTree)...)
@@ -50,12 +80,32 @@ overwritten.`,
 	return c
 }
 
-func (a *app) newScenario(path, controller, process string) error {
-	path = strings.TrimSuffix(strings.TrimSuffix(path, ".yaml"), ".yml") + ".yaml"
-	name := strings.TrimSuffix(filepath.Base(path), ".yaml")
-	if !scenarioName.MatchString(name) {
-		return fmt.Errorf("%q: expected a name of lower-case letters, digits, dots and dashes", name)
+// newStarter writes a scenario for the operator around the working directory.
+func (a *app) newStarter(o *pipeline.Options, file, kind string) error {
+	if o.Dir = checkout.Repository(); o.Dir == "" {
+		return starter.ErrNoOperator
 	}
+	a.calmScreen("new", a.out, o)
+	ctx, stop := a.untilSignal()
+	defer stop()
+	path, err := starter.Write(ctx, o, file, kind)
+	a.pulse.stop()
+	if ctx.Err() != nil {
+		fmt.Fprintln(a.err, "interrupted: run the command again")
+		return exit(exitInconclusive)
+	} else if err != nil {
+		return err
+	}
+	if path != file {
+		file = strings.TrimSuffix(file, ".yaml")
+	}
+	o.OnNotice(notice.Notice{Topic: notice.Wrote, Text: path})
+	next := notice.Notice{Topic: notice.Next, Text: "add the steps of the bug and a check, until this fails: vmreplay run " + report.Quote(file)}
+	a.screen.Close(next.String())
+	return nil
+}
+
+func (a *app) newSkeleton(path, name, controller, process string) error {
 	variants, known := packs.Simulator().Catalog().Controllers[controller]
 	if !known && controller != "" {
 		return plan.Unknown("--controller", "type of controller", controller, append(plan.ControllerTypes(), sim.TypeTree))

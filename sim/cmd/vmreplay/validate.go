@@ -13,10 +13,14 @@ import (
 )
 
 func (a *app) validateCommand() *cobra.Command {
-	var source plan.Source
+	var s plan.Selection
+	source := &s.Source
 	c := &cobra.Command{
-		Use:     "validate PATH...",
-		Short:   "check scenario files without running them",
+		Use:   "validate PATH...",
+		Short: "check scenario files without running them",
+		Long: `validate loads scenarios with the kinds and CRDs that run has. It builds the operator only if
+a scenario with given.operator does not load otherwise, because only a run shows which CRDs
+of its dependencies the operator needs.`,
 		Example: `  vmreplay validate scenarios/ovn`,
 		Args:    atLeastOne(aScenario),
 		RunE: func(_ *cobra.Command, paths []string) error {
@@ -31,10 +35,10 @@ func (a *app) validateCommand() *cobra.Command {
 			return err
 		},
 	}
-	a.sourceFlags(c.Flags(), &source)
+	a.sourceFlags(c.Flags(), source)
 	treesFileFlag(c.Flags(), &source.Trees)
 	a.verbosityFlags(c.Flags(), "print only errors", "also name each scenario that is valid")
-	a.takesScenarios(c, nil, true)
+	a.takesScenarios(c, &s, true)
 	return c
 }
 

@@ -29,6 +29,9 @@ type ProjectFiles struct {
 	Searcher *Searcher
 	Triage   *triage.Triage
 
+	// Setups is the folder in which the operator is prepared for the scenarios with given.operator, or "" if there are none.
+	Setups string
+
 	// written holds the searches of the scenarios that the user wrote, and that pass as they are written.
 	written []loop.Task
 }
@@ -37,13 +40,14 @@ type ProjectFiles struct {
 // that the user wrote or edited, and the saved findings. No time limit may end it, because a regression test that is
 // left out would pass.
 func (pf *ProjectFiles) Replay(t *loop.T) {
-	if !pf.Subject.HasProjectFiles() || t.Stopped() {
+	if !pf.Subject.HasProjectFiles() && pf.Setups == "" || t.Stopped() {
 		return
 	}
-	if !pf.Subject.ProjectIsCurrent() && len(pf.Subject.Choice.Args) == 0 {
+	if pf.Subject.Tree != nil && !pf.Subject.ProjectIsCurrent() && len(pf.Subject.Choice.Args) == 0 {
 		pf.Log.Notifyf(notice.Warning, "the installation has changed since init, so vmreplay run starts the operator differently; vmreplay init updates %s", pf.Subject.Project.Path)
 	}
 	selection := pf.Scratch.Selection()
+	selection.Setups = pf.Setups
 	if len(pf.Subject.Project.CRDs) == 0 {
 		source := pf.Subject.SourceTree()
 		selection.CRDs = source.KindFiles()
@@ -71,7 +75,7 @@ func (pf *ProjectFiles) Search(t *loop.T) {
 // projectScenarios returns the project's scenario files, except those that this search has just
 // generated.
 func (pf *ProjectFiles) projectScenarios() (paths []string) {
-	for _, dir := range pf.Subject.Project.Scenarios {
+	for _, dir := range plan.ScenariosOf(pf.Subject.Project, pf.Subject.Operator.Dir) {
 		sources, err := packs.Simulator().Sources(dir)
 		if err != nil {
 			pf.Triage.Unusable(dir, err)

@@ -72,7 +72,7 @@ func overlapping(p *faults.Player, n int) (runner faults.Runner) {
 }
 
 func (s *Session) workerCommand() (*exec.Cmd, error) {
-	cmd, err := Self(append([]string{WorkerCommand, "--of", s.Selection.ProjectDir}, s.Selection.Args()...)...)
+	cmd, err := Self(append([]string{WorkerCommand, "--of", s.Selection.ProjectDir, "--setups", s.Selection.Setups}, s.Selection.Args()...)...)
 	if err != nil {
 		return nil, err
 	}

@@ -47,6 +47,9 @@ func (s *Search) Render(f *findings.Finding, source story.Source, path string) (
 	if err != nil {
 		return nil, err
 	}
+	if expanded := s.player.Story.Expanded; expanded != nil {
+		text = expanded
+	}
 	doc, err := yamledit.Parse(text)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", source.Path(), err)

@@ -49,3 +49,9 @@ type loader interface {
 	// scenario name is listed once.
 	NamedCRDs() []string
 }
+
+// WithSetups returns a simulator that finds the setups of given.operator in a folder. It is no method, because the methods
+// are public. Call it last.
+func WithSetups(m *Simulator, dir string) *Simulator {
+	return m.loader.(interface{ WithSetups(string) *Simulator }).WithSetups(dir)
+}

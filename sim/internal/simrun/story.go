@@ -38,6 +38,9 @@ func WithText(s *Story, text []byte) *Story {
 
 // TextOf returns the text of a Story's file.
 func TextOf(s *Story) ([]byte, error) {
+	if s.Expanded != nil {
+		return s.Expanded, nil
+	}
 	if s.text != nil {
 		return s.text, nil
 	}

@@ -48,6 +48,13 @@ func (s *simulator) Usually(settings map[string]string, around story.Around) (*s
 	return publicOf(more.build())
 }
 
+// WithSetups implements simrun.WithSetups.
+func (s *simulator) WithSetups(dir string) *simrun.Simulator {
+	more := *s
+	more.public, more.catalog.Setups = simrun.NewSimulator(&more), dir
+	return more.public
+}
+
 // clone copies the simulator's inputs. The caller modifies the copy and then calls build.
 func (s *simulator) clone() *simulator {
 	return &simulator{packs: slices.Clone(s.packs), custom: slices.Clone(s.custom), crds: slices.Clone(s.crds), without: s.without, defaults: s.defaults, around: s.around, real: s.real}

@@ -10,7 +10,7 @@ type Apply struct{ Object *syntax.Object }
 
 var _ = syntax.Add[Apply](Words, syntax.Word{
 	Name:  "apply",
-	About: "Creates an object or replaces the existing one, including its status. Like kubectl apply, it keeps the labels, annotations, finalizers and owners that others have added. A stated list of finalizers or owners replaces the existing list.",
+	About: "Creates an object or replaces the existing one, including its status. Like kubectl apply, it keeps the labels, annotations, finalizers and owners that others have added. A stated list of finalizers or owners replaces the existing list. With given.operator, {sample: KIND} or {sample: FILE} stands for a sample of the repository, and further fields are merged over that sample.",
 	Example: `at: 7s
 apply:
   apiVersion: v1

@@ -32,6 +32,8 @@ type Catalog struct {
 	// Expecting returns a catalog that also has a kind whose CRD is created during the run. It may
 	// be nil.
 	Expecting func(Later) (Catalog, error)
+	// Setups is the folder in which a command has prepared the operator for given.operator, or "".
+	Setups string
 	// Renames translates the names of an earlier release.
 	Renames Renames
 }

@@ -72,11 +72,12 @@ func (r *Reader) Objects(name, about string, to *[]Object) Field {
 
 func (c *Catalog) objectSchema() Schema {
 	metadata := Schema{"type": "object", "required": []string{"name"}, "properties": map[string]Schema{"name": textSchema(), "namespace": textSchema()}}
-	return Schema{
+	whole := Schema{
 		"type":       "object",
 		"required":   []string{"apiVersion", "kind", "metadata"},
 		"properties": map[string]Schema{"apiVersion": textSchema(), "kind": Words(c.objectKinds()), "metadata": metadata},
 	}
+	return Schema{"anyOf": []Schema{whole, {"type": "object", "required": []string{"sample"}, "properties": map[string]Schema{"sample": textSchema()}}}}
 }
 
 // Tree returns a field for an arbitrary mapping, decoded as JSON.
@@ -129,6 +130,10 @@ func (r *Reader) positions(all map[string]Pos, path string, n *yaml.Node) {
 
 // identify validates the apiVersion, kind, name and namespace of an object, and returns its kind.
 func (r *Reader) identify(n *yaml.Node) string {
+	if sample := r.Field(n, "sample"); sample != nil && r.Field(n, "apiVersion") == nil {
+		r.Errorf(r.Pos(sample), "a sample comes from the operator's repository: add operator: KIND under given")
+		return ""
+	}
 	version, kind := r.member(n, "an object", "apiVersion"), r.member(n, "an object", "kind")
 	if kind.Text == "List" {
 		r.Errorf(kind.Pos, "a List is not supported here: write its items as separate objects")

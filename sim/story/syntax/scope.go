@@ -54,7 +54,7 @@ func extend[T any](s *Scope, by func(T) (Catalog, error), more T) error {
 	}
 	cat, err := by(more)
 	if err == nil {
-		cat.Renames = s.Catalog.Renames
+		cat.Renames, cat.Setups = s.Catalog.Renames, s.Catalog.Setups
 		s.Catalog = cat
 	}
 	return err

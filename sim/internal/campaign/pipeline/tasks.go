@@ -59,6 +59,9 @@ func (p *Pipeline) CreateSamples(end time.Duration) (created campaign.Created, e
 
 // RunProjectFiles replays the project's own files, and then searches those that the user wrote until the time limit.
 func (p *Pipeline) RunProjectFiles() error {
+	if err := p.prepareProjectFiles(); err != nil {
+		return err
+	}
 	if err := p.DoAll(p.ProjectFiles.Replay); err != nil {
 		return err
 	}

@@ -1,5 +1,5 @@
-// Package checkout lets run, gate and the other commands that take scenarios work in a checkout that a pack knows,
-// without a project file. It writes the files that init would into the user's cache, and builds nothing.
+// Package checkout lets run, gate and the other commands that take scenarios work in an operator's repository without a
+// project file. It writes the files that init would into the user's cache.
 package checkout
 
 import (
@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
@@ -21,9 +22,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
-	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
-	"github.com/vmreplay/vmreplay/sim/packs"
+	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
@@ -33,20 +33,48 @@ type Checkout struct {
 	Paths []string
 	// Unrated reports that some scenarios are the pack's, which do not say what this revision is expected to fail.
 	Unrated bool
-	held    io.Closer
+	held    []io.Closer
 }
 
 // Close lets the cache remove the files.
 func (c *Checkout) Close() {
-	if c.held != nil {
-		c.held.Close()
+	for _, folder := range c.held {
+		folder.Close()
 	}
 }
 
 // Open makes s run the program of the checkout that contains the working directory, or that --tree names. args are the
-// user's paths, or names of the pack's scenarios; none means all of those. Open changes nothing if no pack knows the
-// checkout, if the user has described a tree, or if args need none. o holds the settings of try.
+// user's paths, or names of the scenarios of the project or of a pack; none means all of those. o holds the settings of try.
 func Open(ctx context.Context, o *pipeline.Options, s *plan.Selection, args []string) (*Checkout, error) {
+	return open(ctx, o, s, args, false)
+}
+
+// Inspect is Open for a command that loads the scenarios, and does not run them.
+func Inspect(ctx context.Context, o *pipeline.Options, s *plan.Selection, args []string) (*Checkout, error) {
+	return open(ctx, o, s, args, true)
+}
+
+func open(ctx context.Context, o *pipeline.Options, s *plan.Selection, args []string, onlyLoads bool) (*Checkout, error) {
+	args, err := Resolve(args)
+	if err != nil {
+		return nil, err
+	}
+	c, err := openPack(ctx, o, s, args)
+	if err != nil {
+		return nil, err
+	}
+	if p, err := plan.Project("."); err == nil && len(args) == 0 { // the command reports the error
+		c.Paths = append(c.Paths, Scenarios(p)...)
+	}
+	if err := c.prepare(ctx, o, s, onlyLoads); err != nil {
+		c.Close()
+		return nil, err
+	}
+	return c, nil
+}
+
+// openPack changes nothing if no pack knows the checkout, if the user has described a tree, or if args need none.
+func openPack(ctx context.Context, o *pipeline.Options, s *plan.Selection, args []string) (*Checkout, error) {
 	c := &Checkout{Paths: args}
 	dir, known := find(s)
 	if known == nil {
@@ -68,10 +96,10 @@ func Open(ctx context.Context, o *pipeline.Options, s *plan.Selection, args []st
 	}
 	usesPack := len(args) == 0 || slices.ContainsFunc(args, ofPack)
 	if !usesPack && !slices.ContainsFunc(args, needsTree) {
-		return c, nil
+		return c, checkModels(ctx, o, s, args)
 	}
 	withVerdicts := len(s.Trees.As) > 0
-	folder, err := c.hold(dir, withVerdicts)
+	folder, err := c.hold(dir, strconv.FormatBool(withVerdicts))
 	if err != nil {
 		return nil, err
 	}
@@ -92,6 +120,9 @@ func Open(ctx context.Context, o *pipeline.Options, s *plan.Selection, args []st
 	}
 	if len(args) == 0 {
 		c.Paths = []string{workspace.ScenariosIn(folder)}
+		if len(s.CRDs) == 0 && len(plan.ScenariosOf(&project.File{}, dir)) > 0 {
+			s.CRDs = []string{filepath.Join(folder, workload.CRDFile)}
+		}
 	}
 	return c, nil
 }
@@ -116,14 +147,8 @@ func find(s *plan.Selection) (dir string, _ *profile.Profile) {
 
 // needsTree reports whether a path has a scenario that runs a source tree. A saved finding comes with its own.
 func needsTree(path string) bool {
-	sources, _ := packs.Simulator().Sources(path) // loading reports every error
-	for _, source := range sources {
-		text, _ := os.ReadFile(source.Path())
-		doc, err := yamledit.Parse(text)
-		if err != nil || triage.IsSaved(strings.TrimSuffix(filepath.Base(source.Name), ".yaml")) {
-			continue
-		}
-		if all := yamledit.Field(doc.Root, "controllers"); all != nil && len(all.Content) > 0 && yamledit.Text(all.Content[0], "type") == simrun.TypeTree {
+	for file, root := range plan.Documents([]string{path}) {
+		if kind := controllerType(root); kind != nil && kind.Value == simrun.TypeTree && !triage.IsSaved(strings.TrimSuffix(filepath.Base(file), ".yaml")) {
 			return true
 		}
 	}
@@ -131,19 +156,26 @@ func needsTree(path string) bool {
 }
 
 // hold returns the folder of a checkout in the cache. It outlasts the command, whose replay commands name it.
-func (c *Checkout) hold(dir string, withVerdicts bool) (string, error) {
+func (c *Checkout) hold(dir, variant string) (string, error) {
 	root, err := diskcache.Root()
 	if err != nil {
 		return "", err
 	}
-	folder := filepath.Join(root, diskcache.Checkouts, fmt.Sprintf("%.4x", sha256.Sum256(fmt.Append(nil, workdir.Absolute(dir), withVerdicts))))
+	folder := filepath.Join(root, diskcache.Checkouts, fmt.Sprintf("%s%.4x", prefixOf(dir), sha256.Sum256([]byte(variant))))
+	var held io.Closer
 	if err = os.MkdirAll(folder, 0o700); err == nil { // an installation may hold Secrets
-		c.held, err = diskcache.Hold(folder)
+		held, err = diskcache.Hold(folder)
 	}
 	if err != nil {
-		return "", fmt.Errorf("expected a writable cache for the scenarios of the pack: %w: set XDG_CACHE_HOME, or run vmreplay init", err)
+		return "", fmt.Errorf("expected a writable cache for the files that the scenarios need: %w: set XDG_CACHE_HOME", err)
 	}
+	c.held = append(c.held, held)
 	return folder, nil
+}
+
+// prefixOf returns how the names of a checkout's folders in the cache begin.
+func prefixOf(dir string) string {
+	return fmt.Sprintf("%.4x-", sha256.Sum256([]byte(workdir.Absolute(dir))))
 }
 
 // export discovers the program, and saves the pack's scenarios with their CRDs and trees in the folder o.Keep.

@@ -45,6 +45,15 @@ func Keyword(word string, all []story.Topic) (string, error) {
 	return "", fmt.Errorf("explain: unknown keyword %q: expected one of those that vmreplay explain lists", word)
 }
 
+// ConcernsKinds reports whether the text for some keywords may depend on an operator's CRDs, which take seconds to discover.
+func ConcernsKinds(words []string) bool {
+	if len(words) == 0 || words[0] == "kinds" || words[0] != strings.ToLower(words[0]) && !slices.Contains(Names(story.Topics(packs.Simulator().Catalog())), words[0]) {
+		return true
+	}
+	_, err := Keyword(words[0], Topics(packs.Simulator()))
+	return err != nil
+}
+
 // Names returns the names of the topics and of their fields.
 func Names(all []story.Topic) []string {
 	var names []string

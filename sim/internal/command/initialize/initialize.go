@@ -5,6 +5,7 @@ package initialize
 import (
 	"context"
 	"errors"
+	"fmt"
 	"path/filepath"
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
@@ -12,32 +13,47 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/findings/baseline"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
+	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // Run sets up a repository: it writes or updates vmreplay.yaml and, in folder, the scenarios with
-// their learned checks and an empty baseline.
-func Run(ctx context.Context, o *pipeline.Options, folder string) (*Setup, error) {
+// their learned checks and an empty baseline. failed are the runs of those scenarios that do not pass.
+func Run(ctx context.Context, o *pipeline.Options, folder string) (_ *Setup, failed []report.Result, _ error) {
 	p, err := pipeline.OpenBest(ctx, o, pipeline.Role{InitFolder: folder})
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	defer p.Close()
 	installer := &workspace.Installer{Subject: p.Subject, Folders: p.Folders, Installation: o.Choice.Installation}
+	if ctx.Err() == nil && p.Subject.Tree == nil { // learning takes minutes, and its scenarios are useless without the project file
+		if err := installer.WriteProject(); err != nil {
+			return nil, nil, err
+		}
+	}
 	unlearned := strategy.CreateAndSearch(p, 0)
 	if ctx.Err() != nil {
-		return nil, ctx.Err()
+		if len(p.Folders.Exported) > 0 {
+			return nil, nil, errors.Join(ctx.Err(), installer.WriteProject())
+		}
+		return nil, nil, ctx.Err()
 	}
 	if unlearned != nil {
-		p.Log.Notify(notice.Warning, "the operator did not run, so new scenarios lack their learned checks; run vmreplay init again once it does", unlearned.Error())
 		if err := installer.ExportUnlearned(); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 	}
 	p.Usage.Report()
 	known := filepath.Join(p.Folders.Keep, workspace.BaselineFile)
 	if err := errors.Join(installer.WriteProject(), installer.RelocateFindings(), workspace.CreateIfMissing(known, baseline.Empty)); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	p.Log.Notifyf(notice.Wrote, "%s, the scenarios in %s, and %s", p.Subject.ProjectPath(), workspace.ScenariosIn(p.Folders.Keep), known)
-	return setupOf(p, known), errors.Join(p.Triage.Findings.Unsaved, p.Chooser.Store(!o.Write), p.Stubs.Report())
+	if err := errors.Join(p.Triage.Findings.Unsaved, p.Chooser.Store(!o.Write), p.Stubs.Report()); err != nil {
+		return nil, nil, err
+	}
+	if unlearned != nil {
+		return nil, nil, fmt.Errorf("%w\nthe operator did not run, so new scenarios lack their learned checks; run vmreplay init again once it does", unlearned)
+	}
+	failed, err = verify(ctx, p)
+	return setupOf(p, known), failed, err
 }

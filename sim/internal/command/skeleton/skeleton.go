@@ -34,15 +34,15 @@ func Scenario(name, controller, process string, variants []string) ([]byte, erro
 	s := contentFor(controller)
 	var b bytes.Buffer
 	err = t.Execute(&b, map[string]any{
-		"Name": scalar(name), "Type": controller, "Process": scalar(cmp.Or(process, s.Process)), "Variants": strings.Join(variants, ", "),
-		"Fixtures": strings.Join(s.Fixtures, ", "), "Event": strings.ReplaceAll(s.Event, "\n", "\n    "), "Seen": scalar(s.Seen),
+		"Name": Scalar(name), "Type": controller, "Process": Scalar(cmp.Or(process, s.Process)), "Variants": strings.Join(variants, ", "),
+		"Fixtures": strings.Join(s.Fixtures, ", "), "Event": strings.ReplaceAll(s.Event, "\n", "\n    "), "Seen": Scalar(s.Seen),
 		"Events": syntax.Either(event.Words.Names()), "Checks": syntax.Either(check.Words.Names()),
 	})
 	return b.Bytes(), err
 }
 
-// scalar encodes text as a YAML string, quoted if it would otherwise be a number or a boolean.
-func scalar(text string) string {
+// Scalar encodes text as a YAML string, quoted if it would otherwise be a number or a boolean.
+func Scalar(text string) string {
 	b, err := yaml.Marshal(text)
 	if err != nil {
 		panic(err) // every string can be encoded

@@ -30,6 +30,9 @@ func Readiness(s *discover.Sample, run *engine.Trace) coverage.Readiness {
 			}
 		}
 	}
+	if DeletedByOperator(s, run) && !HasChildren(s, run) { // an operator may delete a request that it has served
+		return coverage.Readiness{State: coverage.NeverReady, Evidence: "the operator deletes it"}
+	}
 	if problem := StatusProblem(s, run); last.Evidence != "" {
 		return coverage.Readiness{State: coverage.NeverReady, Evidence: cmp.Or(problem, shorten(last.Evidence))}
 	} else if !works(s, run) {

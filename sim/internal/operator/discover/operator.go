@@ -2,6 +2,7 @@ package discover
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -130,6 +131,9 @@ func completePods(o *Operator, args []string) {
 	}
 }
 
+// ErrNoProgram means that a folder has no main function.
+var ErrNoProgram = errors.New("expected the repository of an operator in Go")
+
 // selectProgram puts the program in the folder main first, if main is set. It fails if there is no
 // such program, or none at all in dir.
 func selectProgram(programs []Program, dir, main string, hasChart bool) error {
@@ -142,9 +146,9 @@ func selectProgram(programs []Program, dir, main string, hasChart bool) error {
 		}
 		moveToFront(programs, i)
 	case len(programs) == 0 && hasChart:
-		return fmt.Errorf("%s: expected the repository of an operator in Go, found only a Helm chart and no main function: vmreplay needs the operator's Go source", dir)
+		return fmt.Errorf("%s: %w, found only a Helm chart and no main function: vmreplay needs the operator's Go source", dir, ErrNoProgram)
 	case len(programs) == 0:
-		return fmt.Errorf("%s: expected the repository of an operator in Go, found no main function: pass the folder that holds the operator's go.mod", dir)
+		return fmt.Errorf("%s: %w, found no main function: pass the folder that holds the operator's go.mod", dir, ErrNoProgram)
 	}
 	return nil
 }

@@ -24,6 +24,8 @@ type Source struct {
 	// If it is set, scenarios must list their own CRDs.
 	ProjectDir string
 	Trees      Trees
+	// Setups is the folder in which the operator is prepared for scenarios with given.operator, or "".
+	Setups string
 	// Deprecations, if not nil, reports the old names in the scenarios that are loaded.
 	Deprecations *Deprecations
 }
@@ -36,6 +38,14 @@ func Project(dir string) (*project.File, error) {
 // Simulator returns the simulator with all packs, the project's settings, and the CRDs of the
 // project and the flags. If neither names a CRD, it takes those of the source tree.
 func (s *Source) Simulator() (*simrun.Simulator, error) {
+	m, err := s.withCRDs()
+	if err != nil || s.Setups == "" {
+		return m, err
+	}
+	return simrun.WithSetups(m, s.Setups), nil
+}
+
+func (s *Source) withCRDs() (*simrun.Simulator, error) {
 	p, err := Project(s.ProjectDir)
 	if err != nil {
 		return nil, err

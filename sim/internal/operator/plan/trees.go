@@ -48,6 +48,21 @@ type Trees struct {
 	Isolation isolation.Settings
 	// Context, if set, stops builds and runs: see package stop.
 	Context context.Context
+
+	// stated holds the user's own flags, if Imply has changed them.
+	stated *Trees
+}
+
+// Imply selects a tree of a generated file, with the options of the project's entry own, which may be nil. A replay command
+// does not name that file, so that the replay generates it again.
+func (t *Trees) Imply(file, name string, own *project.Tree) {
+	t.stated = cmp.Or(t.stated, new(*t))
+	if t.File = file; t.Dir != "" {
+		t.Dir = name
+	}
+	if own != nil {
+		t.Patches, t.ModFile, t.Isolate = cmp.Or(t.Patches, own.Patches), cmp.Or(t.ModFile, own.Tree.ModFile), t.Isolate || own.Isolate
+	}
 }
 
 // Stoppable returns a runner whose runs Context can abandon.
@@ -59,7 +74,7 @@ func (t *Trees) Stoppable(run simrun.Runner) simrun.Runner {
 }
 
 // Flags returns the flags that select the same trees, quoted for a shell.
-func (t *Trees) Flags() string { return ShellArgs(t.args()) }
+func (t *Trees) Flags() string { return ShellArgs(cmp.Or(t.stated, t).args()) }
 
 func (t *Trees) args() []string {
 	var args []string

@@ -88,12 +88,14 @@ const maxDistance = 8
 func (e *evidence) preceding() *suspect {
 	logged := callstack.ParseAll(e.failure.Callers)
 	for _, at := range append([]callstack.Frame{e.site}, logged[:min(len(logged), 2)]...) { // a helper may do the logging
-		if s := e.first(func(s *suspect) bool {
-			return (s.Direct || s.Type == reads.Object && !s.installed) && slices.ContainsFunc(s.Callers[:min(len(s.Callers), maxFrames)], func(read callstack.Frame) bool {
-				return read.File == at.File && read.Declaration() == at.Declaration() && read.Line <= at.Line && at.Line <= read.Line+maxDistance
-			})
-		}); s != nil {
-			return s
+		for line := at.Line; line >= at.Line-maxDistance; line-- { // the operator has got past any earlier read
+			if s := e.first(func(s *suspect) bool {
+				return (s.Direct || s.Type == reads.Object && !s.installed) && slices.ContainsFunc(s.Callers[:min(len(s.Callers), maxFrames)], func(read callstack.Frame) bool {
+					return read.File == at.File && read.Declaration() == at.Declaration() && read.Line == line
+				})
+			}); s != nil {
+				return s
+			}
 		}
 	}
 	return nil

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
@@ -73,6 +74,7 @@ func (e *evidence) suspectOf(r reads.Read) suspect {
 	s := suspect{Read: r}
 	if r.Type == reads.Object {
 		e.findObject(&s)
+		s.Missing = s.Missing || e.isEmptyList(&r)
 		return s
 	}
 	for _, a := range prepare.AnswersOf(e.subject).List {
@@ -92,6 +94,14 @@ func (e *evidence) suspectOf(r reads.Read) suspect {
 		}
 	}
 	return s
+}
+
+// isEmptyList reports whether a read is a list that found nothing for an operator that does not start.
+func (e *evidence) isEmptyList(r *reads.Read) bool {
+	selector, err := labels.Parse(r.Selector)
+	return err == nil && e.stage == guess.Exits && r.Name == "" && !r.FillsCache && !slices.ContainsFunc(e.initial, func(o discover.Object) bool {
+		return o.GetKind() == r.Kind && (r.Namespace == "" || r.Namespace == o.GetNamespace()) && selector.Matches(labels.Set(o.GetLabels()))
+	})
 }
 
 // stubLine returns the line of the user's stub or application that may have answered a callee, or 0. A trace does not

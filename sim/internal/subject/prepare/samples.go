@@ -93,11 +93,15 @@ func (ch *Chooser) FirstAttempt(t *loop.T, sample *discover.Sample) (Attempt, er
 	if a, done := ch.Attempts[sample]; done || ch.Err != nil {
 		return a, ch.Err
 	}
+	ch.allocate()
+	ch.Attempts[sample], ch.Err = ch.firstAttempt(t, sample)
+	return ch.Attempts[sample], ch.Err
+}
+
+func (ch *Chooser) allocate() {
 	if ch.Attempts == nil {
 		ch.Attempts, ch.originals, ch.restored = map[*discover.Sample]Attempt{}, map[*discover.Sample]Attempt{}, map[*discover.Sample]bool{}
 	}
-	ch.Attempts[sample], ch.Err = ch.firstAttempt(t, sample)
-	return ch.Attempts[sample], ch.Err
 }
 
 func (ch *Chooser) firstAttempt(t *loop.T, sample *discover.Sample) (Attempt, error) {

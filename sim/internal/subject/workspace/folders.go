@@ -161,6 +161,8 @@ func (w *Folders) exportText(name string, text []byte) error {
 	}
 	if w.Exported == nil {
 		w.Exported = map[string]string{}
+	}
+	if len(w.Exported) == 0 && !w.Subject.Installing && w.Subject.Tree == nil { // without a project file, scripts name the folder
 		// The link fails if the former folder exists, or if the file system has no links.
 		_ = os.Symlink(prepare.ScenariosFolder, filepath.Join(w.Keep, prepare.FormerScenariosFolder))
 	}

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 
 	"go.yaml.in/yaml/v3"
 
@@ -32,6 +33,9 @@ type Installer struct {
 	Folders *Folders
 	// Installation is the installation that the user has chosen with a flag, or "". It becomes an answer.
 	Installation string
+
+	// original returns the project file as it was before this command.
+	original func() ([]byte, error)
 }
 
 // ExportUnlearned saves the scenarios that have no file yet. Existing files keep the checks that
@@ -86,14 +90,17 @@ func CreateIfMissing(path, text string) error {
 }
 
 // WriteProject writes vmreplay.yaml. An existing file keeps its keys and comments: it gets the
-// keys that it lacks, and the pods that have changed.
+// keys that it lacks, and the pods that have changed. A second call replaces what the first has added.
 func (in *Installer) WriteProject() error {
 	path := in.Subject.ProjectPath()
 	wanted, err := in.sketch(filepath.Dir(path))
 	if err != nil {
 		return err
 	}
-	text, err := os.ReadFile(path)
+	if in.original == nil {
+		in.original = sync.OnceValues(func() ([]byte, error) { return os.ReadFile(path) })
+	}
+	text, err := in.original()
 	merged := wanted
 	if err == nil {
 		if merged, err = in.mergeProject(text, wanted); err != nil {
@@ -174,6 +181,8 @@ func (in *Installer) mergeProject(text, wanted []byte) ([]byte, error) {
 			doc.Root.Content, changed = append(doc.Root.Content, pair...), true
 		case key == "trees":
 			changed = in.mergeTrees(have, value) || changed
+		case key == "crds":
+			changed = addPaths(have, value) || changed
 		case key == "scenarios" && !in.listsScenarios():
 			have.Content, changed = append(have.Content, value.Content...), true
 		}
@@ -182,6 +191,16 @@ func (in *Installer) mergeProject(text, wanted []byte) ([]byte, error) {
 		return text, nil
 	}
 	return doc.Bytes()
+}
+
+// addPaths appends the wanted paths that no listed path contains, such as the CRDs of a new dependency.
+func addPaths(have, want *yaml.Node) (changed bool) {
+	for _, path := range want.Content {
+		if !slices.ContainsFunc(have.Content, func(listed *yaml.Node) bool { return filepath.IsLocal(simrun.SeenFrom(listed.Value, path.Value)) }) {
+			have.Content, changed = append(have.Content, path), true
+		}
+	}
+	return changed
 }
 
 // listsScenarios reports whether the project already includes the generated scenarios.

@@ -1,0 +1,92 @@
+package checkout
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
+	"github.com/vmreplay/vmreplay/sim/packs"
+	"github.com/vmreplay/vmreplay/sim/project"
+	"github.com/vmreplay/vmreplay/sim/story"
+)
+
+// ownModule has operators only as fixtures, so its checkout is not an operator's repository.
+const ownModule = "github.com/vmreplay/vmreplay"
+
+// Repository returns the folder around the working directory in which to look for an operator, or "". A folder that has
+// vmreplay's files takes precedence over a nested Go module.
+func Repository() string {
+	here := workdir.Absolute(".")
+	has := func(dir string, patterns ...string) bool {
+		return slices.ContainsFunc(patterns, func(pattern string) bool {
+			found, _ := fs.Glob(os.DirFS(dir), pattern) // the patterns are valid
+			return len(found) > 0
+		})
+	}
+	module := source.ModuleOf(here)
+	if module != "" && source.ModulePath(module) == ownModule {
+		return ""
+	}
+	for dir := here; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if !has(dir, "go.mod", ".git") {
+			continue
+		}
+		if has(dir, prepare.GuessesFile, plan.DefaultScenarios) && !has(dir, "vmreplay/go.mod") || module == "" && has(dir, "*/go.mod", "*/*/go.mod") {
+			return dir
+		}
+		if has(dir, ".git") {
+			break
+		}
+	}
+	return module
+}
+
+// Scenarios returns the files and folders with the project's scenarios.
+func Scenarios(p *project.File) []string {
+	if dir := Repository(); dir != "" {
+		return plan.ScenariosOf(p, dir)
+	}
+	return p.Scenarios
+}
+
+// Resolve replaces each name of one of the project's scenarios with the path of its file.
+func Resolve(args []string) ([]string, error) {
+	args = slices.Clone(args)
+	for i, arg := range args {
+		info, absent := os.Stat(arg)
+		if absent == nil && !info.IsDir() || filepath.Base(arg) != arg {
+			continue
+		}
+		p, err := plan.Project(".")
+		if err != nil {
+			return nil, err
+		}
+		own := Scenarios(p)
+		if len(own) == 0 {
+			break
+		}
+		sources, _ := packs.Simulator().Sources(own...) // loading reports every error
+		var found []string
+		for _, s := range sources {
+			if filepath.Base(s.Name) == strings.TrimSuffix(arg, ".yaml")+".yaml" {
+				found = append(found, s.Path())
+			}
+		}
+		switch {
+		case absent == nil && slices.ContainsFunc(sources, func(s story.Source) bool { return filepath.IsLocal(simrun.SeenFrom(arg, s.Path())) }):
+		case len(found) > 1:
+			return nil, fmt.Errorf("%s: expected one scenario with this name, found %s: pass its path", arg, strings.Join(found, " and "))
+		case len(found) == 1:
+			args[i] = found[0]
+		}
+	}
+	return args, nil
+}

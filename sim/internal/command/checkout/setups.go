@@ -1,0 +1,156 @@
+package checkout
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/story"
+)
+
+// prepare completes s for the scenarios that have given.operator. With onlyLoads, it builds the operator only if the
+// scenarios do not load otherwise.
+func (c *Checkout) prepare(ctx context.Context, o *pipeline.Options, s *plan.Selection, onlyLoads bool) error {
+	kinds, needed := plan.OperatorKinds(c.Paths)
+	t := &s.Trees
+	if !needed && !c.lacksTree(t) {
+		return nil
+	}
+	implied, dir := t.File+t.Binding == "", Repository()
+	o.Choice.Main = t.Package
+	if tree, err := t.Config(); err == nil {
+		dir, o.Choice.Main = tree.Tree.Dir, ""
+	} else if t.Dir != "" {
+		dir = t.Dir
+	}
+	if dir == "" { // loading says so
+		return nil
+	}
+	o.Dir, o.BuildProgress = dir, cmp.Or(t.Progress, o.BuildProgress)
+	write := func(setups func(context.Context, *pipeline.Options, []string, string) (*prepare.Subject, error), variant string) error {
+		folder, err := c.hold(dir, fmt.Sprint(variant, kinds))
+		if err != nil {
+			return err
+		}
+		subject, err := setups(ctx, o, kinds, folder)
+		if err != nil {
+			return err
+		}
+		if s.Setups = folder; implied && !subject.ProjectIsCurrent() {
+			t.Imply(filepath.Join(folder, prepare.TreesFile), subject.TreeName(), subject.Tree)
+		}
+		return nil
+	}
+	if onlyLoads {
+		if err := write(pipeline.SketchSetups, "sketch"); err != nil {
+			return err
+		}
+		if _, err := s.Load(c.Paths); err == nil {
+			return nil
+		}
+	}
+	return write(pipeline.WriteSetups, "setups")
+}
+
+// lacksTree reports whether a scenario runs a source tree that nothing describes, in a repository with its own scenarios.
+func (c *Checkout) lacksTree(t *plan.Trees) bool {
+	p, err := plan.Project(".")
+	return err == nil && t.Dir+t.File+t.Binding+t.Package == "" && len(p.Trees) == 0 && len(Scenarios(p)) > 0 && slices.ContainsFunc(c.Paths, func(path string) bool {
+		return needsTree(path) || isExpanded(path)
+	})
+}
+
+// isExpanded reports whether a path has a finding that explore has saved from a scenario with given.operator. Such a file has
+// its CRDs in the cache, and comes without trees.
+func isExpanded(path string) bool {
+	cache, err := diskcache.Root()
+	if err != nil {
+		return false
+	}
+	for file, root := range plan.Documents([]string{path}) {
+		for _, crds := range cmp.Or(yamledit.Field(yamledit.Field(root, "given"), "crds"), &yaml.Node{}).Content {
+			if filepath.IsLocal(simrun.SeenFrom(filepath.Join(cache, diskcache.Checkouts), filepath.Join(filepath.Dir(file), crds.Value))) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// AddKinds adds the CRDs of the operator around the working directory to s, if there is one. It builds nothing, so the
+// CRDs of dependencies are those that earlier runs have needed. The caller must close the result.
+func AddKinds(ctx context.Context, o *pipeline.Options, s *plan.Source) *Checkout {
+	c := &Checkout{}
+	if o.Dir = Repository(); o.Dir == "" {
+		return c
+	}
+	folder, err := c.hold(o.Dir, "kinds")
+	if err != nil {
+		return c
+	}
+	p, err := pipeline.OpenForSetups(ctx, o, nil)
+	if err != nil { // not every Go module has an operator
+		return c
+	}
+	defer p.Close()
+	cache, operator := filepath.Dir(folder), p.Subject.Operator
+	earlier, _ := fs.Glob(os.DirFS(cache), prefixOf(o.Dir)+"*/"+workload.CRDFile) // the pattern is valid
+	for _, file := range earlier {
+		if file = filepath.Join(cache, file); !strings.HasPrefix(file, folder) {
+			operator.AddCRDFiles([]string{file})
+		}
+	}
+	if len(operator.CRDs) > 0 && workload.WriteCRDs(folder, operator.CRDs) == nil {
+		s.CRDs = []string{filepath.Join(folder, workload.CRDFile)}
+	}
+	return c
+}
+
+// checkModels explains the scenarios that use the kinds of a pack's checkout, but run the pack's model of the controller.
+func checkModels(ctx context.Context, o *pipeline.Options, s *plan.Selection, paths []string) error {
+	loads := func(from plan.Source, path string) bool {
+		_, err := from.Load([]string{path})
+		return err == nil
+	}
+	var problems story.Errors
+	for path, root := range plan.Documents(paths) {
+		kind := controllerType(root)
+		if kind == nil || !slices.Contains(plan.ControllerTypes(), kind.Value) || loads(s.Source, path) {
+			continue
+		}
+		with := s.Source
+		c := AddKinds(ctx, o, &with)
+		if loads(with, path) {
+			problems = append(problems, &story.Error{
+				Pos: story.Pos{File: path, Line: kind.Line, Column: kind.Column},
+				Message: fmt.Sprintf("the type %s is a built-in model, which lacks kinds that this scenario uses: to run the controller of this checkout, write {name: %s, type: %s}",
+					kind.Value, profile.Process, simrun.TypeTree),
+			})
+		}
+		c.Close()
+	}
+	return problems.OrNil()
+}
+
+// controllerType returns the type of a scenario's first controller, or nil.
+func controllerType(root *yaml.Node) *yaml.Node {
+	if all := yamledit.Field(root, "controllers"); all != nil && len(all.Content) > 0 {
+		return yamledit.Field(all.Content[0], "type")
+	}
+	return nil
+}

@@ -1,0 +1,152 @@
+// Package starter wires up "vmreplay new scenario" in an operator's repository. It gets the operator running as try does,
+// stores the guesses that this took, and writes a scenario that refers to everything else.
+package starter
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/report/wholefile"
+)
+
+// ErrNoOperator means that the folder is not the repository of an operator.
+var ErrNoOperator = errors.New("expected the repository of an operator, found no Go program with CRDs or samples")
+
+// Write writes a scenario for a kind, and returns its path. If kind is "", it takes the first that the operator reads. A file
+// without a folder goes to the project's scenarios.
+func Write(ctx context.Context, o *pipeline.Options, file, kind string) (string, error) {
+	p, err := open(ctx, o, kind)
+	if err != nil {
+		return "", err
+	}
+	if filepath.Base(file) == file {
+		file = filepath.Join(plan.ScenarioFolder(p.Subject.Project, p.Subject.Operator.Dir), file)
+	}
+	if err := checkChoice(p, file, kind); err != nil {
+		p.Close()
+		return "", err
+	}
+	if p, err = p.WithBestInstallation(0); err != nil {
+		return "", err
+	}
+	defer p.Close()
+	d := &draft{Pipeline: p, kind: p.Setups().Spelling(kind)}
+	if err := cmp.Or(p.DoAll(d.probe), ctx.Err()); err != nil {
+		return "", err
+	}
+	if d.attempt.Stage == guess.Exits {
+		return "", fmt.Errorf("no scenario was written, because the operator does not start: %s", cmp.Or(p.Asker.Step(), d.attempt.Shortfall()[0]))
+	}
+	text, err := d.render(strings.TrimSuffix(filepath.Base(file), ".yaml"))
+	if err != nil {
+		return "", err
+	}
+	if err := wholefile.Folder(filepath.Dir(file)); err != nil {
+		return "", err
+	}
+	if err := wholefile.Create(file, text); err != nil {
+		return "", err
+	}
+	return file, d.store(o.Choice)
+}
+
+// open discovers the operator. It holds back the notices until it is clear that there is one.
+func open(ctx context.Context, o *pipeline.Options, kind string) (*pipeline.Pipeline, error) {
+	var held []notice.Notice
+	quiet := *o
+	quiet.OnNotice = func(n notice.Notice) {
+		if n.Topic == notice.Repository { // discovery starts over
+			held = nil
+		}
+		held = append(held, n)
+	}
+	p, err := pipeline.OpenForSetups(ctx, &quiet, strings.Fields(kind))
+	if errors.Is(err, discover.ErrNoProgram) {
+		return nil, ErrNoOperator
+	} else if err != nil {
+		return nil, err
+	}
+	if bound := p.Subject.Tree == nil && len(p.Subject.Project.Trees) > 0; bound && kind == "" || len(p.Setups().Kinds()) == 0 {
+		p.Close()
+		return nil, ErrNoOperator
+	}
+	p.Log.OnNotice = o.OnNotice
+	for _, n := range held {
+		p.Log.Send(n)
+	}
+	return p, nil
+}
+
+// checkChoice reports bad input before the build takes its minutes.
+func checkChoice(p *pipeline.Pipeline, file, kind string) error {
+	if _, err := os.Lstat(file); err == nil {
+		return fmt.Errorf("%s already exists: choose another name, or delete the file", file)
+	}
+	if kind != "" && p.Setups().Spelling(kind) == "" {
+		return plan.Unknown("--kind", "kind", kind, p.Setups().Kinds())
+	}
+	return nil
+}
+
+// A draft is a kind and the run of its sample.
+type draft struct {
+	*pipeline.Pipeline
+	kind    string
+	attempt prepare.Attempt
+}
+
+// probe is the task that gets the operator running, and says what still stands in the way.
+func (d *draft) probe(t *loop.T) {
+	setups := d.Setups()
+	if d.kind == "" {
+		first, _ := d.Chooser.InitialAttempt(t) // Settle returns the error
+		d.kind = cmp.Or(first.Sample.GetKind(), setups.Kinds()[0])
+	}
+	own, sample := setups.Sample(d.kind), setups.Probe(d.kind)
+	if own == nil {
+		d.Log.Notifyf(notice.Warning, "the repository has no valid %s, so fill in the spec in the scenario", d.kind)
+	}
+	if sample == nil {
+		return
+	}
+	var err error
+	if d.attempt, err = setups.Settle(t, sample); !t.Check(err) {
+		return
+	}
+	switch a := &d.attempt; {
+	case a.Stage == guess.Exits || own != nil && a.IsUnhandled(d.Subject.Operator):
+		d.Asker.Insist(t, sample, a)
+	case own != nil && !a.Ready():
+		d.Asker.Ask(t, sample, a)
+		d.Log.Notify(notice.Warning, "the "+d.kind+" does not become ready; the scenario can change it, and add objects and stubs under given", a.Shortfall()...)
+	case own != nil && a.Failed > 0:
+		d.Log.Notify(notice.Warning, "creating the "+d.kind+" already fails these built-in checks: "+strings.Join(a.Result.Failed(), ", "))
+	}
+}
+
+// store saves the guesses and the user's flags, so that every run and every revision starts from the same ones.
+func (d *draft) store(flags discover.Options) error {
+	for _, g := range []prepare.Guess{
+		{Kind: prepare.GuessedProgram, Value: flags.Main, Text: "the program " + flags.Main, Why: "which --main has named"},
+		{Kind: prepare.GuessedInstallation, Value: flags.Installation, Text: "the installation " + flags.Installation, Why: "which --installation has named"},
+	} {
+		if g.Value != "" {
+			g.Value = filepath.Clean(g.Value)
+			d.Guesses.All = append(d.Guesses.All, g)
+		}
+	}
+	d.Subject.Choice.Kinds = []string{d.kind} // the entries of other kinds stay
+	return d.Chooser.Store(true)
+}
