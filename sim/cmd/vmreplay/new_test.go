@@ -72,3 +72,15 @@ func TestSearchesTakeAStarter(t *testing.T) {
 	r.replace(starterFile, "> 1", "> 0")
 	r.try("--budget 1", exitFailed, "The check one-part fails")
 }
+
+// The fix changes only a manifest, so each revision has to run with its own.
+func TestProveTakesAStarter(t *testing.T) {
+	r := newPlainRepository(t, "")
+	r.commitAll()
+	r.replace("config/samples/widget.yaml", "{name: example}", "{name: example, labels: {fixed: here}}")
+	expect(t, []string{"new", "scenario", "mine"}, exitOK)
+	prove := []string{"diff", "HEAD", "--prove", "mine"}
+	expect(t, prove, exitFailed, "green on both")
+	r.write(starterFile, r.read(starterFile)+`  - {name: labelled, eventually: 'has(widget("default/example").metadata.labels)', within: 1m}`+"\n")
+	expect(t, prove, exitOK, "the fix is proven")
+}

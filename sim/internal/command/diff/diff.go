@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/compare"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
@@ -42,7 +43,7 @@ func (c *Change) ProjectScenarios() (files []string, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, path := range p.Scenarios {
+	for _, path := range plan.ScenariosOf(p, cmp.Or(c.Dir, checkout.Repository(), dir)) {
 		if entries, err := os.ReadDir(path); err == nil && !slices.ContainsFunc(entries, isVisible) {
 			continue
 		}

@@ -40,7 +40,7 @@ func (c *Change) openPair(ctx context.Context, args []string) (*pair, error) {
 	err := open(ctx, c)
 	if err == nil {
 		p.base.files = p.files
-		err = p.build(c, args)
+		err = p.build(ctx, c, args)
 	}
 	if err != nil {
 		p.close()
@@ -92,9 +92,12 @@ func (p *pair) discover(ctx context.Context, c *Change) error {
 }
 
 // build loads the scenarios from the working tree, and builds both revisions unless no scenario needs them.
-func (p *pair) build(c *Change, args []string) error {
+func (p *pair) build(ctx context.Context, c *Change, args []string) error {
 	paths, err := p.resolve(c, args)
 	if err != nil {
+		return err
+	}
+	if err := p.writeSetups(ctx, c, paths); err != nil {
 		return err
 	}
 	loaded, err := p.head.selection.Load(paths)

@@ -32,6 +32,8 @@ type side struct {
 	cases     []plan.Case
 	// files is nil for the working tree.
 	files *revision.Copy
+	// setups is the folder in which this revision is prepared for given.operator, or "".
+	setups string
 
 	// operator is nil, and the rest is empty, if the user has described the tree.
 	operator *pipeline.Pipeline
@@ -80,6 +82,9 @@ func without(all, others []discover.Object) []discover.Object {
 
 // adapt compiles a scenario of the working tree with the CRDs and the installation of this revision.
 func (s *side) adapt(loaded *simrun.Story) (_ *simrun.Story, err error) {
+	if loaded.Expanded != nil {
+		return s.withOwnSetups(loaded)
+	}
 	m := loaded.Simulator()
 	crds := slices.Concat(s.counterparts(m.CRDs()), s.changedCRDs)
 	if len(crds) > 0 && len(m.NamedCRDs()) == 0 { // With drops the default CRDs
