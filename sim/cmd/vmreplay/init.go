@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -49,10 +50,11 @@ See docs/guides/ci.md.`,
 			return err
 		}
 		if len(failed) > 0 {
-			a.screen.Close("\n")
-			if err := a.table(a.out, failed); err != nil {
+			var table strings.Builder
+			if err := a.table(&table, failed); err != nil {
 				return err
 			}
+			a.screen.Close("\n" + table.String())
 			fmt.Fprintln(a.err, "the files are written, but these scenarios do not pass: fix the operator or answer its question, and run vmreplay init again")
 			return exitFor(replay.VerdictOf(failed))
 		}

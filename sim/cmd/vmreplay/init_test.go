@@ -159,7 +159,7 @@ func TestInitOfChart(t *testing.T) {
 	if err := os.CopyFS(dir, os.DirFS("../../internal/operator/discover/testdata/charted")); err != nil {
 		t.Fatal(err)
 	}
-	expect(t, []string{"init", dir}, exitBadInput, "the operator did not run", "Spring (synthesized)")
+	expect(t, []string{"init", dir}, exitBadInput, "the operator did not run", "a sample of Spring")
 	t.Chdir(dir)
 	expect(t, []string{"validate", "vmreplay/scenarios"}, exitOK)
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/util/links"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
 
@@ -34,7 +35,7 @@ func Write(ctx context.Context, o *pipeline.Options, file, kind string) (string,
 	if filepath.Base(file) == file {
 		file = filepath.Join(plan.ScenarioFolder(p.Subject.Project, p.Subject.Operator.Dir), file)
 	}
-	if err := checkChoice(p, file, kind); err != nil {
+	if err := cmp.Or(checkChoice(p, file, kind), checkFlags(ctx, p)); err != nil {
 		p.Close()
 		return "", err
 	}
@@ -100,6 +101,25 @@ func checkChoice(p *pipeline.Pipeline, file, kind string) error {
 	return nil
 }
 
+// checkFlags refuses a program or an installation other than the stored one, with which all scenarios run.
+func checkFlags(ctx context.Context, p *pipeline.Pipeline) error {
+	o := *p.Options
+	if !p.Subject.HasStoredChoices() || o.Choice.Main+o.Choice.Installation == "" {
+		return nil
+	}
+	o.Choice, o.OnNotice = discover.Options{}, nil
+	usual, err := pipeline.OpenForSetups(ctx, &o, nil)
+	if err != nil {
+		return err
+	}
+	defer usual.Close()
+	if was, is := usual.Subject.Operator, p.Subject.Operator; was.Source != is.Source || was.Programs[0].Dir != is.Programs[0].Dir {
+		return fmt.Errorf("%s has the guesses for the program %s, installed by %s, and all scenarios share them: delete that file to choose again",
+			p.Subject.GuessesPath(), was.Programs[0].Dir, cmp.Or(was.Source, "nothing"))
+	}
+	return nil
+}
+
 // A draft is a kind and the run of its sample.
 type draft struct {
 	*pipeline.Pipeline
@@ -138,9 +158,15 @@ func (d *draft) probe(t *loop.T) {
 
 // store saves the guesses and the user's flags, so that every run and every revision starts from the same ones.
 func (d *draft) store(flags discover.Options) error {
+	if sample := d.Setups().Probe(d.kind); sample != nil && d.Setups().Recall(sample) { // other scenarios rely on that entry
+		return nil
+	}
+	if o := d.Subject.Operator; o.Dir != links.Resolve(d.Options.Dir) { // later commands start in o.Dir, which may have more modules
+		flags.Main = o.Programs[0].Dir
+	}
 	for _, g := range []prepare.Guess{
-		{Kind: prepare.GuessedProgram, Value: flags.Main, Text: "the program " + flags.Main, Why: "which --main has named"},
-		{Kind: prepare.GuessedInstallation, Value: flags.Installation, Text: "the installation " + flags.Installation, Why: "which --installation has named"},
+		{Kind: prepare.GuessedProgram, Value: flags.Main, Text: "the program " + flags.Main, Why: "with which a scenario was created"},
+		{Kind: prepare.GuessedInstallation, Value: flags.Installation, Text: "the installation " + flags.Installation, Why: "with which a scenario was created"},
 	} {
 		if g.Value != "" {
 			g.Value = filepath.Clean(g.Value)

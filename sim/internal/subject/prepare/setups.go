@@ -10,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
 
@@ -98,7 +99,7 @@ func (ss Setups) Write(dir string, kinds []string) error {
 		}
 		text, err := workload.SetupYAML(o, kind, ss.Sample(kind))
 		if err == nil {
-			text, err = ss.Chooser.Loader.Scratch.adapt(text)
+			text, err = ss.adapt(text)
 		}
 		if err != nil {
 			return err
@@ -106,4 +107,19 @@ func (ss Setups) Write(dir string, kinds []string) error {
 		errs = append(errs, workload.WriteFile(dir, strings.ToLower(kind)+".yaml", text))
 	}
 	return errors.Join(errs...)
+}
+
+// adapt makes a setup select the operator's tree, and restrict the programs that the operator starts as preparation did.
+func (ss Setups) adapt(text []byte) ([]byte, error) {
+	scratch := ss.Chooser.Loader.Scratch
+	text, err := scratch.adapt(text)
+	if err != nil {
+		return nil, err
+	}
+	doc, err := yamledit.Parse(text)
+	if err != nil {
+		return nil, err
+	}
+	scratch.Isolation.Programs.Mark(doc.Root)
+	return doc.Bytes()
 }
