@@ -12,6 +12,6 @@ func (c *Cluster) FailContainers(pod string) bool {
 	if k == nil || !k.Runs(pod) {
 		return false
 	}
-	k.Exit(pod, false)
+	k.Fail(pod)
 	return true
 }

@@ -101,7 +101,12 @@ func (g *group) started() {
 	g.reportRunning(h.started == 0, h.ready == 0)
 	g.scheduleProbes(h)
 	if exit := g.plannedExit(is); exit != nil {
-		g.timer("end", exit.After, func() { g.exit(exit.Code) })
+		g.timer("end", exit.After, func() {
+			g.exit(exit.Code)
+			if g.role() == regular && !w.runs() {
+				w.notifyExit(!w.failed())
+			}
+		})
 	}
 }
 

@@ -30,8 +30,8 @@ type Network interface {
 type Programs interface {
 	// Started is called when the kubelet has started the containers of a pod.
 	Started(pod *standin.Pod)
-	// Exited is called when the kubelet stops a pod's containers or the pod is force-deleted,
-	// before the change is written to the API.
+	// Exited is called when the kubelet stops a pod's containers, the scenario makes them exit, or the
+	// pod is force-deleted, before the change is written to the API.
 	Exited(pod *standin.Pod, succeeded bool)
 }
 
@@ -190,5 +190,14 @@ func (k *Kubelet) Exit(pod string, succeeded bool) {
 		if g.role() == regular && g.stage == running {
 			g.exit(map[bool]int{true: 0, false: 1}[succeeded])
 		}
+	}
+}
+
+// Fail makes the containers of a running pod exit with an error. Unlike Exit, Fail notifies the
+// Programs, because they did not cause the exit. It is not for users.
+func (k *Kubelet) Fail(pod string) {
+	if k.Runs(pod) {
+		k.Exit(pod, false)
+		k.workers[pod].notifyExit(false)
 	}
 }
