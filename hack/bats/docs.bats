@@ -65,6 +65,14 @@ setup() {
   assert_line --partial '5 passed, 0 failed'
 }
 
+@test "docs/guides/regression-tests.md, and its test fails when the bug returns" {
+  run_page docs/guides/regression-tests.md
+  git checkout --quiet internal/controller/webapp.go
+  vmreplay run --strict
+  assert_exit 1
+  assert_output --partial "found red by annotation-goes"
+}
+
 @test "docs/guides/reproduce.md" {
   run_page docs/guides/reproduce.md
 }

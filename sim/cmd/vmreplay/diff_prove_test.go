@@ -75,6 +75,12 @@ func TestProveUsesTheManifestsOfEachRevision(t *testing.T) {
 	r.replace(crdFile, "note: {type: string}", "note: {type: string, default: fragile}")
 	expect(t, []string{"diff", "HEAD", "--prove", r.guard("defaulted", `has(widget("default/example").spec.note)`)}, exitOK)
 
+	// Only the working tree has the field label, and only the base has the field note.
+	r.replace(crdFile, "note: {", "label: {")
+	const spec = `widget("default/example").spec`
+	expect(t, []string{"diff", "HEAD", "--prove", r.guard("renamed", "has("+spec+".label) && !has("+spec+".note)")}, exitOK)
+	expect(t, []string{"diff", "HEAD", "--prove", r.guard("renamed", "has("+spec+".label) && !has("+spec+".notte)")}, exitFailed, `no field "notte"`)
+
 	r.replace(managerFile, "args: [", "args: [-unknown, ")
 	r.commitAll()
 	r.replace(managerFile, "-unknown, ", "")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -100,6 +101,7 @@ func (a *app) replay(r *replay.Runner, s *plan.Selection, paths []string, write 
 	if err := a.prepareReports(&r.Reports); err != nil {
 		return err
 	}
+	r.WholeProject, r.Inputs = checkout.CoversProject(p.Cases), s.Inputs
 	runs := r.RunUntil(ctx, p.Cases)
 	a.onSignal(finish)
 	results := page.Results(runs)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
 )
 
 func (a *app) validateCommand() *cobra.Command {
@@ -20,13 +22,16 @@ func (a *app) validateCommand() *cobra.Command {
 		Short: "check scenario files without running them",
 		Long: `validate loads scenarios with the kinds and CRDs that run has. It builds the operator only if
 a scenario with given.operator does not load otherwise, because only a run shows which CRDs
-of its dependencies the operator needs.`,
+of its dependencies the operator needs.
+
+It also rejects an expression that names a field which the schema lacks, or that compares
+different types.`,
 		Example: `  vmreplay validate scenarios/ovn`,
 		Args:    atLeastOne(aScenario),
 		RunE: func(_ *cobra.Command, paths []string) error {
 			scenarios, err := source.Load(paths)
 			if err == nil {
-				err = source.Trees.CheckNames(scenarios)
+				err = errors.Join(source.Trees.CheckNames(scenarios), world.CheckExpressions(scenarios...))
 			}
 			if err != nil {
 				return err

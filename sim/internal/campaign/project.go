@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
@@ -98,7 +99,7 @@ func (pf *ProjectFiles) runOwn(t *loop.T, selection plan.Selection, path string)
 		return err
 	}
 	name := l.Story.Metadata.Name
-	isSaved := triage.IsSaved(name)
+	isSaved := ids.IsSaved(name)
 	origin, _ := generated.OriginOf(path)
 	recorded := origin == generated.Generated
 	if isSaved || recorded {

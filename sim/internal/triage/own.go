@@ -3,28 +3,17 @@ package triage
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
-
-// savedName matches the names that findings.Report.SavedName gives to findings of a source tree.
-var savedName = regexp.MustCompile(`^(.+?)-(?:none|all)-.+-([0-9a-f]{8})$`)
-
-// SavedAs returns the ID and the original scenario of a saved finding.
-func SavedAs(name string) (id, scenario string, ok bool) {
-	if parts := savedName.FindStringSubmatch(name); parts != nil {
-		return parts[2], parts[1], true
-	}
-	return "", "", false
-}
 
 // ReportOwn records a file of the project that does not go as it expects. recorded reports that
 // vmreplay generated the file.
@@ -44,7 +33,7 @@ func (t *Triage) ReportOwn(about *findings.Report, r *simrun.Result, recorded bo
 		f.Schedule = append(f.Schedule, injected.Fault)
 	}
 	scenario := about.Scenario
-	if id, original, isSaved := SavedAs(about.Scenario); isSaved {
+	if id, original, isSaved := ids.SavedAs(about.Scenario); isSaved {
 		if strings.HasSuffix(about.Scenario, "-"+f.Cause.Check+"-"+id) { // otherwise this is another bug
 			f.ID, scenario = id, original
 		}
@@ -76,6 +65,3 @@ func (t *Triage) Unusable(path string, err error) {
 	t.Findings.Blocked = true
 	t.Findings.Unsaved = errors.Join(t.Findings.Unsaved, fmt.Errorf("%s\n%s cannot be run: correct or delete it; vmreplay init updates the generated scenarios", err.Error(), path))
 }
-
-// IsSaved reports whether a scenario has the name of a saved finding.
-func IsSaved(scenario string) bool { return savedName.MatchString(scenario) }

@@ -2,6 +2,7 @@ package workload
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"sigs.k8s.io/yaml"
@@ -18,6 +19,11 @@ func SetupYAML(o *discover.Operator, kind string, sample *discover.Sample) ([]by
 	given := s.given(script)
 	delete(given, "fixtures")
 	delete(given, "crds")
+	for _, keyword := range []string{"systems", "applications", "exec", "logs"} {
+		if stubs := o.Stubs[keyword]; len(stubs) > 0 {
+			given[keyword] = optional(stubs)
+		}
+	}
 	var installed []any
 	for _, object := range o.InitialObjects() {
 		installed = append(installed, object.Object)
@@ -40,4 +46,23 @@ func SetupYAML(o *discover.Operator, kind string, sample *discover.Sample) ([]by
 		setup["sample"] = sample.Manifest()
 	}
 	return yaml.Marshal(setup)
+}
+
+// optional returns a copy of guessed stubs, or of their routes, that a scenario need not use.
+func optional(stubs []any) (all []any) {
+	for _, stub := range stubs {
+		fields, isMapping := stub.(map[string]any)
+		if !isMapping { // loading reports it
+			all = append(all, stub)
+			continue
+		}
+		fields = maps.Clone(fields)
+		if routes, has := fields["routes"].([]any); has {
+			fields["routes"] = optional(routes)
+		} else {
+			fields["optional"] = true
+		}
+		all = append(all, fields)
+	}
+	return all
 }

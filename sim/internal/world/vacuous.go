@@ -7,8 +7,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// Review says which checks and stubs a run has exercised.
-func Review(r *simrun.Result) vacuity.Review { return compiledOf(r.Story).sim.vacuity.Review(r) }
+// Review says which checks and stubs a run has exercised: see vacuity.Analysis.Review.
+func Review(r *simrun.Result, generated bool) vacuity.Review {
+	return compiledOf(r.Story).sim.vacuity.Review(r, generated)
+}
 
 // CheckExpressions returns the parts of the scenarios' expressions that the schemas rule out, as story.Errors. A scenario
 // with such a part loads, because the schemas of another revision may allow it, but each of its runs fails.

@@ -132,7 +132,7 @@ func TestChecksThatCannotFail(t *testing.T) {
 			}
 			s := scenarios[0]
 			r, again := sim.Run(t, s, s.Variants()[0], sim.Options{}), sim.Run(t, s, s.Variants()[0], sim.Options{})
-			if diff := cmp.Diff(r.Checks, again.Checks) + cmp.Diff(world.Review(r), world.Review(again)); diff != "" {
+			if diff := cmp.Diff(r.Checks, again.Checks) + cmp.Diff(world.Review(r, false), world.Review(again, false)); diff != "" {
 				t.Errorf("two runs differ:\n%s", diff)
 			}
 			if mistake := messageOf(r, check.ExpressionsFitSchemas); r.Red() != (tc.mistake != "") || !strings.Contains(mistake, tc.mistake) {
@@ -141,7 +141,7 @@ func TestChecksThatCannotFail(t *testing.T) {
 			if err := world.CheckExpressions(s); (err != nil) != (tc.mistake != "") || err != nil && !strings.Contains(err.Error(), "rack.yaml:20:") {
 				t.Errorf("without a run, got %v, want the mistake %q at line 20", err, tc.mistake)
 			}
-			if got := world.Review(r).Warnings; (got != nil) != (tc.warning != "") || got != nil && !strings.Contains(got[0].Message, tc.warning) {
+			if got := world.Review(r, false).Warnings; (got != nil) != (tc.warning != "") || got != nil && !strings.Contains(got[0].Message, tc.warning) {
 				t.Errorf("got the warnings %v, want %q", got, tc.warning)
 			}
 		})
@@ -169,8 +169,11 @@ expect: [{name: c, settles: 5s}]
 		do(0, "GET", "http://cloud.example/v2/disks", "")
 		do(0, "GET", "http://db.example/ready", "")
 	})
+	if got := world.Review(r, true).Warnings; got != nil {
+		t.Errorf("want no warning about the stubs of a generated scenario, got %v", got)
+	}
 	var got []string
-	for _, w := range world.Review(r).Warnings {
+	for _, w := range world.Review(r, false).Warnings {
 		problem, _, _ := strings.Cut(strings.TrimPrefix(w.Message, "nothing used the "), ";")
 		got = append(got, problem)
 	}

@@ -27,6 +27,7 @@ type Result struct {
 	At  time.Duration
 	Pos syntax.Pos
 	// Symptom tells the failures of an Oracle apart. It holds no names or values.
+	// For ExpressionsFitSchemas, it identifies the part of the expression.
 	Symptom string `json:",omitempty"`
 	// DroppedKey holds the process, the queue and the name of the first key that Message calls dropped.
 	//

@@ -14,13 +14,13 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
-	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/project"
@@ -148,7 +148,7 @@ func find(s *plan.Selection) (dir string, _ *profile.Profile) {
 // needsTree reports whether a path has a scenario that runs a source tree. A saved finding comes with its own.
 func needsTree(path string) bool {
 	for file, root := range plan.Documents([]string{path}) {
-		if kind := controllerType(root); kind != nil && kind.Value == simrun.TypeTree && !triage.IsSaved(strings.TrimSuffix(filepath.Base(file), ".yaml")) {
+		if kind := controllerType(root); kind != nil && kind.Value == simrun.TypeTree && !ids.IsSaved(strings.TrimSuffix(filepath.Base(file), ".yaml")) {
 			return true
 		}
 	}

@@ -57,6 +57,20 @@ func Scenarios(p *project.File) []string {
 	return p.Scenarios
 }
 
+// CoversProject reports whether the cases include every scenario of the project.
+func CoversProject(cases []plan.Case) bool {
+	p, err := plan.Project(".")
+	if err != nil {
+		return false
+	}
+	for file := range plan.Documents(slices.Concat(Scenarios(p), plan.SavedFindings(p))) {
+		if !slices.ContainsFunc(cases, func(c plan.Case) bool { return workdir.Absolute(c.Scenario.Pos.File) == workdir.Absolute(file) }) {
+			return false
+		}
+	}
+	return true
+}
+
 // Resolve replaces each name of one of the project's scenarios with the path of its file.
 func Resolve(args []string) ([]string, error) {
 	args = slices.Clone(args)

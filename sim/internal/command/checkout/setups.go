@@ -17,6 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/ask"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
@@ -51,7 +52,8 @@ func (c *Checkout) prepare(ctx context.Context, o *pipeline.Options, s *plan.Sel
 		if err != nil {
 			return err
 		}
-		if s.Setups = folder; implied && !subject.ProjectIsCurrent() {
+		s.Setups, s.Inputs = folder, ask.Inputs(subject)
+		if implied && !subject.ProjectIsCurrent() {
 			t.Imply(filepath.Join(folder, prepare.TreesFile), subject.TreeName(), subject.Tree)
 		}
 		return nil

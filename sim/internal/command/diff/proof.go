@@ -66,9 +66,12 @@ func (c *Change) Prove(ctx context.Context, args []string) (*Proof, error) {
 		if err != nil {
 			return nil, err
 		}
+		before, err := p.base.run(i, c.Search.Seed)
+		allowEitherSchema(before, after)
 		of := &p.head.cases[i]
-		t := Trial{Scenario: of.Scenario.Metadata.Name, Path: p.path(of), Here: p.failures(after), Remarks: replay.UnappliedRemark(after), Replay: p.showCommand(of)}
-		if before, err := p.base.run(i, c.Search.Seed); err != nil {
+		t := Trial{Scenario: of.Scenario.Metadata.Name, Path: p.path(of), Here: p.failures(after), Replay: p.showCommand(of)}
+		t.Remarks = slices.Concat(replay.UnappliedRemark(after), replay.WarningsOf(after))
+		if err != nil {
 			t.Outcome, t.OnBase = unfit, []Failure{{"scenario", err.Error()}}
 		} else {
 			t.Outcome, t.OnBase = judge(before, after), p.failures(before)

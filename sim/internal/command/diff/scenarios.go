@@ -11,12 +11,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -32,6 +32,8 @@ type comparison struct {
 	// fixed, failing and passing name the scenarios that fail only on the base, on both, and on neither. unjudged names
 	// those that pass on the working tree, and say nothing about the base.
 	fixed, failing, passing, unjudged []string
+	// warnings are about the checks and stubs that tested nothing on the working tree.
+	warnings []string
 	// unaccepted counts the scenarios that fail the command.
 	unaccepted  int
 	differences []finding.Section
@@ -69,6 +71,8 @@ func (c *comparison) compare(i int) error {
 		return err
 	}
 	before, _ := c.base.run(i, seed) // the scenario of a new feature need not fit the base
+	allowEitherSchema(before, after)
+	c.warnings = append(c.warnings, replay.WarningsOf(after)...)
 	baseIsJudged := before != nil && before.Status == simrun.Judged
 	name := of.Scenario.Metadata.Name
 	about := explore.SingleRun(name, c.path(of), of.Variant, seed)
@@ -115,7 +119,7 @@ func (c *comparison) report(about *findings.Report, of *plan.Case, r *simrun.Res
 	session.FailOn = consequence.Unknown
 	set := findings.Set{Baseline: session.Options.Baseline}
 	group, _ := set.Add(about, f, about.Scenario)
-	if id, original, isSaved := triage.SavedAs(about.Scenario); isSaved { // the baseline knows the finding by that ID
+	if id, original, isSaved := ids.SavedAs(about.Scenario); isSaved { // the baseline knows the finding by that ID
 		set.Attribute(group, original, id)
 		f.Known, f.FormerIDs = group.Shown.Known, append(f.FormerIDs, id)
 	}
@@ -182,6 +186,9 @@ func (c *comparison) addTo(r *compare.Result) {
 		s.Remarks = slices.Insert(s.Remarks, 0, fmt.Sprintf("%d of the project's %s failed", c.unaccepted, finding.Plural(len(c.Reports), "scenario")))
 		s.Next = slices.Insert(s.Next, 0, "make the failing scenarios pass; if the new behaviour is intended, edit them, or run vmreplay init for those that it recorded")
 	}
+	if len(c.warnings) > 0 {
+		s.Remarks = append(s.Remarks, "the scenarios have "+finding.Plural(len(c.warnings), "warning"))
+	}
 	if len(c.leftOut) > 0 {
 		s.Remarks = append(s.Remarks, finding.Plural(len(c.leftOut), "scenario")+" did not run")
 	}
@@ -197,6 +204,9 @@ func (c *comparison) sections() (all []finding.Section) {
 	add("failing", " on both revisions", c.failing)
 	add("passing", " here, without a verdict on the base", c.unjudged)
 	add(finding.LabelNotRun, " of another program, or recorded with other arguments", c.leftOut)
+	if len(c.warnings) > 0 {
+		all = append(all, finding.Section{Label: "untested", Text: "vmreplay run --strict fails on these warnings", Details: c.warnings, Listing: "text"})
+	}
 	all = append(all, finding.Section{Label: "passing", Text: finding.Plural(len(c.passing), "scenario") + " on both revisions"})
 	return finding.WithRole(finding.Outcome, append(all, c.differences...))
 }

@@ -13,11 +13,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
-	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
@@ -100,7 +100,7 @@ func (s *side) adapt(loaded *simrun.Story) (_ *simrun.Story, err error) {
 	sc := *loaded.Scenario
 	sc.Given.Objects = s.objects(&sc)
 	adapted, err := m.Compile(&sc)
-	if origin, _ := generated.OriginOf(sc.Pos.File); err == nil && s.operator != nil && (origin == generated.Generated || triage.IsSaved(sc.Metadata.Name)) {
+	if origin, _ := generated.OriginOf(sc.Pos.File); err == nil && s.operator != nil && (origin == generated.Generated || ids.IsSaved(sc.Metadata.Name)) {
 		s.operator.Subject.UseCurrentRoles(adapted)
 	}
 	return adapted, err
@@ -134,7 +134,7 @@ func (s *side) objects(sc *story.Scenario) (all []story.Object) {
 	end := -1 // of the installation within all
 	for _, o := range sc.Given.Objects {
 		id := identityOf(o.Content)
-		isInstalled := s.installed[id] && (o.Pos.File != sc.Pos.File || triage.IsSaved(sc.Metadata.Name))
+		isInstalled := s.installed[id] && (o.Pos.File != sc.Pos.File || ids.IsSaved(sc.Metadata.Name))
 		if !isInstalled || !changed[id] {
 			all = append(all, o)
 		}

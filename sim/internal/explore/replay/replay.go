@@ -11,7 +11,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/internal/world/vacuity"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
@@ -29,9 +28,11 @@ type Runner struct {
 	Reports Reports
 	// Strict makes a run with a warning fail.
 	Strict bool
-	// WholeProject reports that the cases cover all scenarios of the project. Only then is a stub of the project file
+	// WholeProject reports that the cases cover all scenarios of the project. Only then is an entry of the project file
 	// known to be unused.
 	WholeProject bool
+	// Inputs are the answers of the project that some run should use.
+	Inputs []vacuity.Input
 	// Progress, if set, is called before n cases run. It returns functions to call after each
 	// case and after the last.
 	Progress func(n int) (step, done func())
@@ -55,7 +56,8 @@ func (r *Runner) RunUntil(ctx context.Context, cases []plan.Case) (finished []pa
 			for i := next.Add(1) - 1; i < int64(len(cases)) && ctx.Err() == nil; i = next.Add(1) - 1 {
 				c := &cases[i]
 				if result := r.evaluate(ctx, c, r.Reports.Options(c.Options(r.Seed))); result != nil {
-					runs[i], reviews[i] = new(r.report(c, result)), world.Review(result)
+					runs[i], reviews[i] = new(r.report(c, result)), Review(result)
+					reviews[i].AddInputs(r.Inputs, result)
 				}
 				step()
 			}

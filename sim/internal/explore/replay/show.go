@@ -5,7 +5,9 @@ import (
 	"io"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/world/vacuity"
 	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
 
@@ -14,5 +16,7 @@ func (r *Runner) Show(w io.Writer, c *plan.Case, o timeline.Options) (report.Res
 	run := c.Options(r.Seed)
 	run.Exchanges = o.Code
 	result := r.evaluate(context.Background(), c, run)
-	return r.report(c, result).Result, timeline.Print(w, result.Trace, o)
+	shown := r.report(c, result)
+	r.addWarnings([]*page.Run{&shown}, []vacuity.Review{Review(result)})
+	return shown.Result, timeline.Print(w, result.Trace, o)
 }

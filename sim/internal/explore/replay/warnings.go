@@ -1,13 +1,34 @@
 package replay
 
 import (
+	"fmt"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/internal/world/vacuity"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
+
+// Review says which checks and stubs a run has exercised.
+func Review(r *simrun.Result) vacuity.Review {
+	origin, _ := generated.OriginOf(r.Story.Pos.File) // a built-in scenario has no file
+	return world.Review(r, origin == generated.Generated || origin == generated.Edited || ids.IsSaved(r.Story.Metadata.Name))
+}
+
+// WarningsOf returns the warnings about the scenario of a single run, as lines of text.
+func WarningsOf(r *simrun.Result) (lines []string) {
+	for _, w := range Review(r).Warnings {
+		if w.Pos.File == r.Story.Pos.File {
+			lines = append(lines, fmt.Sprintf("%s: warning: %s", w.Pos, w.Message))
+		}
+	}
+	return lines
+}
 
 // addWarnings gives each run the warnings of its review that no other run has refuted. A run that is nil did not end.
 func (r *Runner) addWarnings(runs []*page.Run, reviews []vacuity.Review) {

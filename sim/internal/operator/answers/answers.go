@@ -34,6 +34,8 @@ type Answer struct {
 	ChartValues            map[string]any
 	Installation, Main     string
 	Object, Sample         Manifests
+	// Optional turns off the warning that no run has used the answer.
+	Optional bool `json:",omitempty"`
 }
 
 // Manifests are written in the answer, or else in a file of the repository.

@@ -65,6 +65,7 @@ func (d reader) answer(a *Answer) syntax.Mapping {
 		d.path("main", "the folder of the operator's main package", &a.Main),
 		d.manifests("object", "an object that exists, with its status, before the operator starts; or a file of such objects or CRDs", &a.Object),
 		d.manifests("sample", "the sample of its kind, or a file with that sample and the objects that come with it", &a.Sample),
+		d.r.Bool("optional", "a run need not use the answer; without this, an unused variable, file or object gets a warning", &a.Optional),
 	}, Rules: []syntax.Rule{
 		syntax.ExactlyOne("what it adds", "args", "env", "file", "chartValues", "installation", "main", "object", "sample"),
 		syntax.GoesWith("value", "env", "file"), syntax.GoesWith("from", "file"), syntax.AtMostOne("the content", "value", "from"),

@@ -11,6 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/links"
+	"github.com/vmreplay/vmreplay/sim/internal/world/vacuity"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -26,6 +27,8 @@ type Source struct {
 	Trees      Trees
 	// Setups is the folder in which the operator is prepared for scenarios with given.operator, or "".
 	Setups string
+	// Inputs are what the project's answers have added to the setups.
+	Inputs []vacuity.Input
 	// Deprecations, if not nil, reports the old names in the scenarios that are loaded.
 	Deprecations *Deprecations
 }

@@ -7,14 +7,15 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/answers"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/reads"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/world/vacuity"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // Usage finds the user's answers that no run uses. Such an answer usually has a typo, or is left over.
@@ -23,18 +24,9 @@ type Usage struct {
 	Subject *prepare.Subject
 
 	// unused is nil until the first run.
-	unused []usable
+	unused []vacuity.Input
 	// lacked holds the names of the variables and files that runs did not find, for suggestions.
 	lacked []string
-}
-
-// A usable is an input that an answer supplies.
-type usable struct {
-	pos  syntax.Pos
-	what string
-	// name is what the operator would ask for, or "".
-	name string
-	used func(*simrun.Result) bool
 }
 
 // maxLacked bounds Usage.lacked.
@@ -46,9 +38,9 @@ func (u *Usage) Observe(r *simrun.Result) {
 		return
 	}
 	if u.unused == nil {
-		u.unused = u.usables()
+		u.unused = append(Inputs(u.Subject), u.hostStubs()...)
 	}
-	u.unused = slices.DeleteFunc(u.unused, func(one usable) bool { return one.used(r) })
+	u.unused = slices.DeleteFunc(u.unused, func(one vacuity.Input) bool { return one.Used(r) })
 	for _, read := range r.Reads {
 		if len(u.unused) > 0 && len(u.lacked) < maxLacked && !read.Found && read.Name != "" && !slices.Contains(u.lacked, read.Name) {
 			u.lacked = append(u.lacked, read.Name)
@@ -56,25 +48,33 @@ func (u *Usage) Observe(r *simrun.Result) {
 	}
 }
 
-func (u *Usage) usables() []usable {
-	all, o := []usable{}, u.Subject.Operator
+// Inputs returns the variables, files and objects that the answers supply, without those of optional answers.
+func Inputs(s *prepare.Subject) []vacuity.Input {
+	all, o := []vacuity.Input{}, s.Operator
 	processes := diagnose.Processes(o)
-	for _, a := range prepare.AnswersOf(u.Subject).List {
+	for _, a := range prepare.AnswersOf(s).List {
 		if a.Env != "" && !slices.Contains(discover.DeclaredVariables(o), a.Env) {
-			all = append(all, usable{a.Pos, "the variable " + a.Env, a.Env, readsPath(reads.Variable, a.Env)})
+			all = append(all, vacuity.Input{Pos: a.Pos, What: "the variable " + a.Env, Name: a.Env, Used: readsPath(reads.Variable, a.Env)})
 		} else if a.File != "" {
-			all = append(all, usable{a.Pos, "the file " + a.File, a.File, readsPath(reads.File, a.File)})
+			all = append(all, vacuity.Input{Pos: a.Pos, What: "the file " + a.File, Name: a.File, Used: readsPath(reads.File, a.File)})
 		}
 	}
-	for _, a := range u.Subject.Answered {
-		all = append(all, usable{pos: a.Pos, what: "the " + a.Ref().String(), used: func(r *simrun.Result) bool {
+	for _, a := range s.Answered {
+		all = append(all, vacuity.Input{Pos: a.Pos, What: "the " + a.Ref().String(), Used: func(r *simrun.Result) bool {
 			return a.GetKind() == "Namespace" || a.GetKind() == "Node" || a.IsRBAC() || diagnose.Read(processes, r, a.Ref()) // the cluster itself uses these
 		}})
 	}
+	return slices.DeleteFunc(all, func(input vacuity.Input) bool {
+		return slices.ContainsFunc(prepare.AnswersOf(s).List, func(a answers.Answer) bool { return a.Optional && a.Pos == input.Pos })
+	})
+}
+
+// hostStubs returns the stubs that the project file has for hosts.
+func (u *Usage) hostStubs() (all []vacuity.Input) {
 	for _, s := range u.Subject.Project.Systems {
 		if s.Host != "" {
 			stub := simrun.Advice{Kind: simrun.UnansweredHost, Subject: s.Host}
-			all = append(all, usable{pos: s.Pos, what: "the stub for " + s.Host, used: func(r *simrun.Result) bool {
+			all = append(all, vacuity.Input{Pos: s.Pos, What: "the stub for " + s.Host, Used: func(r *simrun.Result) bool {
 				return slices.ContainsFunc(r.Trace.Steps, func(step engine.Step) bool { return stub.Covers(step.Point) })
 			}})
 		}
@@ -97,8 +97,8 @@ func (u *Usage) Report() {
 		return
 	}
 	for _, one := range u.unused {
-		text := fmt.Sprintf("%s: no run used %s", one.pos, one.what)
-		if meant := nearest.Word(one.name, u.lacked); one.name != "" && meant != "" && meant != one.name {
+		text := fmt.Sprintf("%s: no run used %s", one.Pos, one.What)
+		if meant := nearest.Word(one.Name, u.lacked); one.Name != "" && meant != "" && meant != one.Name {
 			text += "; the operator looked for " + meant
 		}
 		u.Log.Notify(notice.Warning, text)

@@ -79,7 +79,7 @@ func (a *Analysis) Mistakes(s *story.Scenario, run *engine.Trace) (all []check.R
 			if !p.impossible {
 				continue
 			}
-			mistake := check.Result{Name: check.ExpressionsFitSchemas, Message: what + ": " + p.never, At: run.End, Pos: e.Pos, Vacuous: true}
+			mistake := check.Result{Name: check.ExpressionsFitSchemas, Message: what + ": " + p.never, At: run.End, Pos: e.Pos, Vacuous: true, Symptom: p.test}
 			if _, held := a.firstTrue(&recording{run}, p.test); !held && !slices.Contains(all, mistake) {
 				all = append(all, mistake)
 			}

@@ -47,15 +47,16 @@ func Combine(reviews []Review) {
 	}
 }
 
-// Review examines the checks and stubs of a finished run.
-func (a *Analysis) Review(r *simrun.Result) (review Review) {
+// Review examines the checks and stubs of a finished run. generated reports that vmreplay wrote the scenario, and so
+// gave it all the oracles and stubs that might apply.
+func (a *Analysis) Review(r *simrun.Result, generated bool) (review Review) {
 	if r.Status != simrun.Judged || slices.Contains(r.Failed(), check.ExpressionsFitSchemas) {
 		return review
 	}
 	for i := range r.Story.Expect {
 		c := &r.Story.Expect[i]
 		at := slices.IndexFunc(r.Checks, func(result check.Result) bool { return result.Name == c.Name })
-		if at < 0 || c.AllowAbsent {
+		if at < 0 || c.AllowAbsent || generated && c.Demand.Traits().Condition.Source == "" {
 			continue
 		}
 		problem := a.problemOf(c, r.Checks[at], r)
@@ -64,7 +65,7 @@ func (a *Analysis) Review(r *simrun.Result) (review Review) {
 		}
 		review.Add(c.Pos, problem)
 	}
-	reviewStubs(&review, r)
+	reviewStubs(&review, r, generated)
 	return review
 }
 
@@ -80,8 +81,8 @@ func (a *Analysis) problemOf(c *check.Check, result check.Result, r *simrun.Resu
 		return ""
 	}
 	run, source := &recording{r.Trace}, c.Demand.Traits().Condition.Source
-	if r.Story.Grace > 0 && (source == "" || result.Vacuous && !c.Demand.Traits().End) {
-		return "" // a search writes such a scenario with all checks that might apply
+	if r.Story.Grace > 0 && result.Vacuous && !c.Demand.Traits().End {
+		return "" // with a grace period, the faults may keep a check from applying
 	}
 	if source == "" {
 		return problemWithoutExpression(c.Demand, result, run)

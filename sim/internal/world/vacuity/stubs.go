@@ -11,21 +11,46 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
+const ifOptional = "; if that is meant, add optional: true to it"
+
+// An Input is something that an answer in the project file supplies to the operator.
+type Input struct {
+	Pos  story.Pos
+	What string
+	// Name is what the operator would ask for, or "".
+	Name string
+	Used func(*simrun.Result) bool
+}
+
+// AddInputs records which inputs a run has used.
+func (r *Review) AddInputs(inputs []Input, run *simrun.Result) {
+	if run.Status != simrun.Judged {
+		return
+	}
+	for _, input := range inputs {
+		problem := ""
+		if !input.Used(run) {
+			problem = "nothing used the answer with " + input.What + ifOptional
+		}
+		r.Add(input.Pos, problem)
+	}
+}
+
 // reviewStubs adds the stubs of a run to its review. A stub that matches nothing often hides the bug: the request falls
 // through to a general route, and never gets the answer that the scenario is about.
-func reviewStubs(review *Review, r *simrun.Result) {
+func reviewStubs(review *Review, r *simrun.Result, generated bool) {
 	use, given := simrun.StubUseOf(r), &r.Story.Given
 	add := func(at story.Pos, optional bool, what, pattern string) {
 		switch {
 		case slices.Contains(use.Used, at):
 			review.Add(at, "")
-		case optional || pattern == "*" || r.Story.Grace > 0: // a search saves a finding with all the stubs that it had
+		case optional || pattern == "*" || generated && at.File == r.Story.Pos.File:
 		default:
 			hint := ""
 			if near := nearest.Word(pattern, use.Asked); near != "" {
 				hint = fmt.Sprintf(" (the nearest request was %q)", near)
 			}
-			review.Add(at, fmt.Sprintf("nothing used %s %q%s; if that is meant, add optional: true to it", what, pattern, hint))
+			review.Add(at, fmt.Sprintf("nothing used %s %q%s%s", what, pattern, hint, ifOptional))
 		}
 	}
 	addRoute := func(route *story.Route) {
