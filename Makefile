@@ -127,7 +127,7 @@ run: build ## run a few example scenarios, then all of them into out/report.html
 	@bin/vmreplay run --label tour
 	@echo
 	@echo "Running every scenario under every variant for the HTML report:"
-	@bin/vmreplay run --quiet --report html=out/report.html
+	@bin/vmreplay run --strict --quiet --report html=out/report.html
 	@echo "Open out/report.html in a browser. Next: bin/vmreplay list, bin/vmreplay run, bin/vmreplay --help"
 
 .PHONY: matrix

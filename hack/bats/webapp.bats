@@ -13,8 +13,27 @@ setup() {
 }
 
 @test "webapp passes all of its scenarios without a mistake" {
-  vmreplay run scenarios --trees test/trees.yaml --tree correct
+  vmreplay run scenarios --trees test/trees.yaml --tree correct --strict
   assert_exit 0
+}
+
+@test "a check that cannot fail is reported with its mistake" {
+  local tree=(--trees test/trees.yaml --tree correct)
+  vmreplay run test/vacuous "${tree[@]}" --strict
+  assert_exit 1
+  assert_line --regexp 'empty-list.yaml:12:5: warning: .* statefulsets\(\) was always empty'
+  assert_line --regexp 'misspelled-field.yaml:12:22: .* \(did you mean "readyReplicas"\?\)'
+  assert_line --regexp 'misspelled-name.yaml:12:5: warning: .* \(did you mean "default/shop"\?\)'
+  assert_line --regexp 'wrong-type.yaml:12:25: .* is a number, but is compared with "1"'
+  assert_line '4 runs: 0 as expected, 4 unexpected; 2 warnings'
+  vmreplay run test/vacuous "${tree[@]}"
+  assert_line '4 runs: 2 as expected, 2 unexpected; 2 warnings'
+  vmreplay explore test/vacuous/misspelled-field.yaml "${tree[@]}"
+  assert_exit 2
+  assert_stderr --partial 'has no field "readyReplica"'
+  vmreplay validate test/vacuous --trees test/trees.yaml
+  assert_exit 2
+  assert_stderr --partial 'has no field "readyReplica"'
 }
 
 # In make test: the test above; leaders.bats repeats a run on controller-runtime.

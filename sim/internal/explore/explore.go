@@ -20,6 +20,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/loop/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/upgrade"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
@@ -143,6 +144,11 @@ func (s *Session) Run(ctx context.Context, paths []string, strategy Strategy) (*
 		return nil, err
 	}
 	defer done()
+	for i := range starts {
+		if err := world.CheckExpressions(starts[i].Scenario); err != nil { // the search would find nothing
+			return nil, err
+		}
+	}
 	result, searched := Result{BaselineScope: baseline.PerScenario}, 0
 	for i := range starts {
 		searched++

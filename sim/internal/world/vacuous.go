@@ -1,10 +1,13 @@
 package world
 
 import (
+	"slices"
+
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/vacuity"
 	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/event"
 )
 
 // Review says which checks and stubs a run has exercised: see vacuity.Analysis.Review.
@@ -17,9 +20,17 @@ func Review(r *simrun.Result, generated bool) vacuity.Review {
 func CheckExpressions(scenarios ...*simrun.Story) error {
 	var problems story.Errors
 	for _, s := range scenarios {
+		if slices.ContainsFunc(s.Timeline, appliesCRD) { // only a run has the new schema
+			continue
+		}
 		for _, mistake := range compiledOf(s).sim.vacuity.Mistakes(s.Scenario, &engine.Trace{}) {
 			problems = append(problems, &story.Error{Pos: mistake.Pos, Message: mistake.Message})
 		}
 	}
 	return problems.OrNil()
+}
+
+func appliesCRD(e story.Event) bool {
+	apply, ok := e.Do.(*event.Apply)
+	return ok && apply.Object.Kind == "CustomResourceDefinition"
 }

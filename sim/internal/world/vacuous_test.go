@@ -185,3 +185,19 @@ expect: [{name: c, settles: 5s}]
 		t.Errorf("warnings (-want +got):\n%s", diff)
 	}
 }
+
+func TestRunOverrulesAReplacedSchema(t *testing.T) {
+	upgrade := "timeline:\n  - at: 500ms\n    apply:\n      " + strings.NewReplacer("unset:", "added:", "\n", "\n      ").Replace(rackCRD) + "\n"
+	text := strings.Replace(rackScenario, "timeline:\n", upgrade, 1) + `stays: 'rack("default/top").spec.added == "a"'}`
+	text = strings.Replace(text, "until:", "  - {at: 4s, patch: {kind: Rack, name: default/top, merge: {spec: {added: a}}}}\nuntil:", 1)
+	scenarios, err := toySimulator(t).Load(filepath.Join(testfiles.New(t, map[string]string{"rack.yaml": text, "crd.yaml": rackCRD}), "rack.yaml"))
+	if err == nil {
+		err = world.CheckExpressions(scenarios...)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r := sim.Run(t, scenarios[0], scenarios[0].Variants()[0], sim.Options{}); r.Red() {
+		t.Errorf("want the added field to be readable, got %+v", r.Checks)
+	}
+}

@@ -53,6 +53,7 @@ class Viewer {
     const parts = [
       this.lost ? el('p', { class: 'warn', id: 'lost' }, `This report has no run named ${this.lost}: its scenario or variant was renamed or not run. Another run is shown instead.`) : null,
       this.title(run), run.description ? el('p', { id: 'about' }, run.description) : null, this.explanation(run),
+      (run.warnings || []).map((w) => el('p', { class: 'warn' }, `${w.file}:${w.line}: warning: ${w.message}`)),
     ].flat().filter(Boolean);
     if (!run.record || run.record.steps.length === 0) {
       this.root.replaceChildren(...parts, el('p', {}, 'This run has no timeline.'));
