@@ -43,6 +43,7 @@ func Render(vmi *facts.VMI, container, image string) *Template {
 	t.Labels[facts.LabelVMName] = vmi.Ref.Name
 	t.Annotations[facts.AnnotationDomain] = vmi.Ref.Name
 	t.Annotations[facts.AnnotationTransportUnix] = "true"
+	t.addNetworks()
 	t.Spec = map[string]any{
 		"restartPolicy":                 "Never",
 		"terminationGracePeriodSeconds": vmi.GracePeriod() + graceMargin,
