@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 
 	registration "k8s.io/api/admissionregistration/v1"
@@ -92,6 +93,9 @@ type (
 	version    = apiextensionsv1.CustomResourceDefinitionVersion
 )
 
+// internalSuffix ends the group of a CRD that describes a table of an external system. See kind.Resource.Internal.
+const internalSuffix = ".vmreplay"
+
 // resourceOf builds a kind from d, which may lack its schemas. whole returns the CRD with schemas;
 // it is called when the kind is first written or its OpenAPI document is needed.
 func resourceOf(d *definition, whole func() (*definition, error)) (kind.Resource, error) {
@@ -121,6 +125,9 @@ func resourceOf(d *definition, whole func() (*definition, error)) (kind.Resource
 			return builder.BuildOpenAPIV3(d, v.Name, builder.Options{})
 		}
 		addRules(one, v == stored, shared)
+		if strings.HasSuffix(one.Group, internalSuffix) { // the external system validates its rows, whose names may be any text
+			one.Internal, one.Rules = true, kind.NewRules(schema.GroupVersionResource{}, func() *kind.Code { return &kind.Code{} })
+		}
 		return one, err
 	}
 	storage, err := inVersion(stored)

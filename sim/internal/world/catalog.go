@@ -49,6 +49,7 @@ func (s *simulator) newCatalog() story.Catalog {
 	}
 	slices.Sort(c.StandIns)
 	c.Cluster.StandIns, c.Cluster.Objects = cluster.Working()
+	c.Cluster.StandIns = slices.Concat(c.Cluster.StandIns, installedAgents(s.packs))
 	for _, setting := range s.Settings() {
 		c.Settings[setting.Key] = setting.Check
 	}

@@ -3,6 +3,7 @@ package world
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
@@ -21,7 +22,10 @@ type Pack struct {
 	Funcs map[string]string
 	// StandIns are fakes of the product's components that are not under test.
 	StandIns []standin.Definition
-	Systems  []System
+	// Agents names the StandIns that "fakes: cluster" includes where the real product is installed, which is where
+	// CRDs define its internal kinds.
+	Agents  []string
+	Systems []System
 	// Controllers are the programs that scenarios can run.
 	Controllers []simrun.Subject
 	// Bindings holds, by name, the source of the test files that run the product's real controllers
@@ -49,6 +53,16 @@ type System struct {
 	// IsRead reports whether a real client answers the operation from its local cache. Such a call
 	// takes no virtual time.
 	IsRead func(op string) bool
+}
+
+// installedAgents returns the Agents of the packs whose product is installed.
+func installedAgents(packs []Pack) (names []string) {
+	for _, p := range packs {
+		if slices.ContainsFunc(p.Kinds, func(r apiserver.Resource) bool { return r.Internal && r.Definition != nil }) {
+			names = append(names, p.Agents...)
+		}
+	}
+	return names
 }
 
 // validate reports names that two packs both define, and kinds that lack a schema.

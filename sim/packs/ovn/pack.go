@@ -16,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/codec"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/packs/internal/ovncni"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovsdbstore"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/migration"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
@@ -33,7 +34,8 @@ func Pack() sim.Pack {
 		Name:     "ovn",
 		Kinds:    northbound.Resources(),
 		Funcs:    map[string]string{northbound.Kind: "port"},
-		StandIns: []standin.Definition{northbound.StandIn},
+		StandIns: []standin.Definition{northbound.StandIn, ovncni.StandIn},
+		Agents:   []string{ovncni.Name},
 		Systems: []sim.System{{
 			Name:   northbound.System,
 			IsRead: northbound.IsRead,

@@ -45,13 +45,25 @@ func addProfileCluster(o *Operator) {
 	if o.Profile == nil {
 		return
 	}
-	for _, object := range concreteObjects(profileSource(o.Profile), []byte(o.Profile.Cluster)) {
+	for _, object := range concreteObjects(profileSource(o.Profile), []byte(o.Profile.Cluster+profileTables(o))) {
 		if object.GetKind() == crdKind {
 			o.CRDs, _ = appendCRDs(o.CRDs, []Object{object})
 			continue
 		}
 		o.Installed = append(slices.DeleteFunc(o.Installed, func(other Object) bool { return other.Ref() == object.Ref() }), object)
 	}
+}
+
+// profileTables returns the CRDs of the product's tables, as further documents of a manifest.
+func profileTables(o *Operator) string {
+	if o.Profile.Tables == nil {
+		return ""
+	}
+	manifest, err := o.Profile.Tables(o.Dir)
+	if err != nil {
+		o.Missing = append(o.Missing, fmt.Sprintf("the tables of %s, without which no check sees their rows: %v", o.Profile.Product, err))
+	}
+	return manifest
 }
 
 // profileSource takes the place of a file name in messages.

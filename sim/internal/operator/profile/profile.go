@@ -54,6 +54,9 @@ type Profile struct {
 	// Cluster is a manifest with what the product's platform provides, such as nodes and the CRDs of other projects. Its
 	// objects replace those of the installation that have the same name.
 	Cluster string
+	// Tables, if set, returns a manifest with a CRD for each table of the product's databases, as the checkout in dir
+	// declares them. Their group ends in ".vmreplay", which makes the kinds internal.
+	Tables func(dir string) (string, error)
 	// StandIns name the fakes that generated scenarios need, in addition to those of a working cluster.
 	StandIns []string
 	// Scenarios returns the scenarios with the user's actions that no schema suggests. It is a function because

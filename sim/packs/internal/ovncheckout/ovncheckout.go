@@ -17,6 +17,8 @@ var (
 	binding string
 	//go:embed samples.yaml.txt
 	samples string
+	//go:embed cluster.yaml.txt
+	cluster string
 	//go:embed additions scenarios
 	files embed.FS
 )
@@ -25,11 +27,11 @@ var (
 func Profile() *profile.Profile {
 	return &profile.Profile{
 		Product: "Kube-OVN",
-		Marks:   []string{"cmd/controller/controller.go", "pkg/controller/kubevirt.go", "pkg/ovsdb/ovnnb/model.go", "pkg/ovsdb/ovnsb/model.go"},
+		Marks:   []string{"cmd/controller/controller.go", "pkg/controller/kubevirt.go", northboundModel, southboundModel},
 		Program: "cmd/controller", Command: "kube-ovn-controller",
 		Args:    []string{"--ovn-nb-addr=tcp:127.0.0.1:6641", "--ovn-sb-addr=tcp:127.0.0.1:6641"},
 		Binding: binding, Module: "github.com/kubeovn/kube-ovn", Fakes: "the OVN databases and KubeVirt",
-		Samples: samples, Scenarios: sync.OnceValue(realScenarios),
+		Cluster: cluster, Tables: tables, Samples: samples, Scenarios: sync.OnceValue(realScenarios),
 	}
 }
 

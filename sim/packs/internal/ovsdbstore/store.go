@@ -8,12 +8,7 @@ import (
 	"maps"
 	"slices"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
-	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
 )
 
 // System is the name by which an OVSDB server in a controller's process addresses the Store in Env.Call.
@@ -21,15 +16,18 @@ const System = "ovsdb"
 
 // Operations of the Store.
 const (
-	// opTransact takes the name of the decision point, an ID, and the changed rows as a JSON list.
+	// opTransact takes the name of the decision point, an ID, and the changed rows as a JSON list. It returns the
+	// rows that other programs have added, which the server has to insert.
 	opTransact = "transact"
 	// opStored takes an ID, and tells a server that got no reply whether its transaction was stored.
 	opStored = "stored"
+	// opAdded takes an ID, and repeats the reply to that transaction.
+	opAdded = "added"
 	// opRows returns all rows.
 	opRows = "rows"
 )
 
-const databaseName, portTable = "OVN_Northbound", "Logical_Switch_Port"
+const databaseName, southboundName, portTable = "OVN_Northbound", "OVN_Southbound", "Logical_Switch_Port"
 
 // A Row is a row of any table. Its columns are in the notation of RFC 7047.
 type Row struct {
@@ -38,17 +36,23 @@ type Row struct {
 	Deleted               bool                       `json:",omitempty"`
 }
 
-// A Store is the disk of the OVSDB server that runs beside the real controller, for one run. It copies the logical
-// switch ports to the API server, where checks and the fake ovn-controllers see them. Nothing is copied back.
+// A Store is the disk of the OVSDB server that runs beside the real controller, for one run. It copies the rows to the
+// API server. Nothing is copied back.
 type Store struct {
-	api    standin.API
-	rows   map[string]Row  // by UUID
-	stored map[string]bool // the IDs of the transactions
+	api     standin.API
+	mirror  mirror
+	rows    map[string]Row     // by UUID
+	replies map[string][]Row   // by the ID of the transaction
+	chassis map[string]chassis // by node
+	issued  int                // the number of UUIDs that newRow has used
 }
 
 // New returns an empty store.
 func New(api standin.API) *Store {
-	return &Store{api: api, rows: map[string]Row{}, stored: map[string]bool{}}
+	return &Store{
+		api: api, mirror: mirror{api: api, tables: map[string]*table{}},
+		rows: map[string]Row{}, replies: map[string][]Row{}, chassis: map[string]chassis{},
+	}
 }
 
 // IsRead reports whether an operation of the Store changes nothing.
@@ -56,108 +60,58 @@ func IsRead(op string) bool { return op != opTransact }
 
 // Call executes one operation.
 func (s *Store) Call(op string, args []string) ([]byte, error) {
-	if len(s.rows) == 0 {
+	answer, err := s.answer(op, args)
+	if err != nil {
+		return nil, fmt.Errorf("%s %s: %w", System, op, err)
+	}
+	return json.Marshal(answer)
+}
+
+func (s *Store) answer(op string, args []string) (any, error) {
+	if s.issued == 0 {
 		if err := s.addInitialRows(); err != nil {
-			return nil, fmt.Errorf("%s: %w", System, err)
+			return nil, err
 		}
 	}
 	switch {
 	case op == opTransact && len(args) == 3:
-		return nil, s.transact(args[1], args[2])
+		return s.transact(args[1], args[2])
 	case op == opStored && len(args) == 1:
-		return json.Marshal(s.stored[args[0]])
+		_, stored := s.replies[args[0]]
+		return stored, nil
+	case op == opAdded && len(args) == 1:
+		return s.replies[args[0]], nil
 	case op == opRows && len(args) == 0:
-		return json.Marshal(slices.SortedFunc(maps.Values(s.rows), func(a, b Row) int { return cmp.Compare(a.UUID, b.UUID) }))
+		_, err := s.registerChassis()
+		return slices.SortedFunc(maps.Values(s.rows), func(a, b Row) int { return cmp.Compare(a.UUID, b.UUID) }), err
 	}
-	return nil, fmt.Errorf("%s: expected %s NAME ID ROWS, %s ID or %s, found %s with %d arguments", System, opTransact, opStored, opRows, op, len(args))
+	return nil, fmt.Errorf("expected %s NAME ID ROWS, %s ID, %s ID or %s, found %s with %d arguments", opTransact, opStored, opAdded, opRows, op, len(args))
 }
 
-func (s *Store) transact(id, text string) error {
+func (s *Store) transact(id, text string) ([]Row, error) {
 	var changed []Row
 	if err := json.Unmarshal([]byte(text), &changed); err != nil {
-		return fmt.Errorf("%s %s: expected a list of rows: %w", System, opTransact, err)
+		return nil, fmt.Errorf("expected a list of rows: %w", err)
 	}
-	if err := s.copyPorts(changed); err != nil {
-		return fmt.Errorf("%s %s: %w", System, opTransact, err)
+	if err := s.commit(changed); err != nil {
+		return nil, err
+	}
+	added, err := s.registerChassis()
+	s.replies[id] = added
+	return added, err
+}
+
+func (s *Store) commit(changed []Row) error {
+	if len(changed) == 0 {
+		return nil
+	}
+	if err := s.mirror.apply(changed); err != nil {
+		return err
 	}
 	for _, row := range changed {
 		if s.rows[row.UUID] = row; row.Deleted {
 			delete(s.rows, row.UUID)
 		}
 	}
-	s.stored[id] = true
 	return nil
-}
-
-// copyPorts writes the changed ports in the order of their names. One transaction may replace a port with another of
-// the same name.
-func (s *Store) copyPorts(changed []Row) error {
-	ports := map[string]*Row{}
-	for i, row := range changed {
-		if row.Database != databaseName || row.Table != portTable {
-			continue
-		}
-		var name string
-		if err := json.Unmarshal(row.Columns["name"], &name); err != nil {
-			return fmt.Errorf("expected a name in the port %s: %w", row.UUID, err)
-		}
-		if ports[name] == nil || !row.Deleted {
-			ports[name] = &changed[i]
-		}
-	}
-	for _, name := range slices.Sorted(maps.Keys(ports)) {
-		if err := s.copyPort(name, ports[name]); err != nil {
-			return fmt.Errorf("the port %s: %w", name, err)
-		}
-	}
-	return nil
-}
-
-// copyPort keeps the chassis of an existing object, which the fake ovn-controllers own.
-func (s *Store) copyPort(name string, row *Row) error {
-	if row.Deleted {
-		if err := s.api.Delete(engine.Ref{Kind: northbound.Kind, Name: name}, metav1.DeleteOptions{}); !apierrors.IsNotFound(err) {
-			return err
-		}
-		return nil
-	}
-	content := map[string]any{"apiVersion": northbound.APIVersion, "kind": northbound.Kind, "metadata": map[string]any{"name": name}}
-	old, absent := s.api.Get(engine.Ref{Kind: northbound.Kind, Name: name})
-	if absent == nil {
-		content = standin.Edit(old.Content())
-	} else if !apierrors.IsNotFound(absent) {
-		return absent
-	}
-	for field, column := range map[string]string{"externalIDs": "external_ids", "options": "options"} {
-		entries, err := mapColumn(row.Columns[column])
-		if err != nil {
-			return fmt.Errorf("expected a map in the column %s: %w", column, err)
-		}
-		if content[field] = entries; len(entries) == 0 {
-			delete(content, field)
-		}
-	}
-	var err error
-	if absent == nil {
-		_, err = s.api.Update(content, "")
-	} else {
-		_, err = s.api.Create(content)
-	}
-	return err
-}
-
-// mapColumn decodes ["map", [[KEY, VALUE], ...]]. A row omits a column that is empty.
-func mapColumn(column json.RawMessage) (map[string]any, error) {
-	if column == nil {
-		return nil, nil
-	}
-	var pairs [][2]string
-	if err := json.Unmarshal(column, &[]any{new(string), &pairs}); err != nil {
-		return nil, err
-	}
-	entries := map[string]any{}
-	for _, pair := range pairs {
-		entries[pair[0]] = pair[1]
-	}
-	return entries, nil
 }

@@ -70,7 +70,7 @@ func TestStoreStartsWithTheGivenPorts(t *testing.T) {
 	}
 }
 
-func TestStoreRegistersTheNodesThatExistAtFirst(t *testing.T) {
+func TestStoreRegistersEachNodeOnce(t *testing.T) {
 	s := clustertest.New(t, []apiserver.Resource{northbound.Resource()})
 	s.Load("{apiVersion: v1, kind: Node, metadata: {name: early}}")
 	store := ovsdbstore.New(s.API)
@@ -79,8 +79,15 @@ func TestStoreRegistersTheNodesThatExistAtFirst(t *testing.T) {
 		t.Fatalf("want a chassis that the node names, found %s, %v", first, err)
 	}
 	s.Load("{apiVersion: v1, kind: Node, metadata: {name: late}}")
-	if again, _ := store.Call("rows", nil); string(again) != string(first) { // otherwise a restart would change the cluster
-		t.Errorf("want the same rows again, found %s", again)
+	reply, _ := store.Call("transact", []string{"", "first", "[]"})
+	if !strings.Contains(string(reply), `"hostname":"late"`) || strings.Contains(string(reply), "early") {
+		t.Errorf("want only the chassis of the new node, found %s", reply)
+	}
+	if next, _ := store.Call("transact", []string{"", "second", "[]"}); string(next) != "null" {
+		t.Errorf("want no further chassis, found %s", next)
+	}
+	if again, _ := store.Call("added", []string{"first"}); string(again) != string(reply) {
+		t.Errorf("want the lost reply again, found %s", again)
 	}
 }
 

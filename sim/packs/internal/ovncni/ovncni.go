@@ -1,0 +1,94 @@
+// Package ovncni is a fake of what Kube-OVN's CNI servers write to the API server.
+//
+// The controller may allocate an address before the pod has a node. The CNI server of the node completes the IP object
+// when it sets up the pod. Without that write, a restarted controller would seem to find work that it had missed.
+package ovncni
+
+import (
+	"cmp"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
+)
+
+// Name is the name of the fake and of its process.
+const Name = "kube-ovn-cni"
+
+const (
+	ipKind    = "IP"
+	nodeLabel = "ovn.kubernetes.io/node-name"
+	// byWorkload indexes by the "namespace/name" of a pod, or of the VM whose pods share their addresses.
+	byWorkload = "workload"
+)
+
+// StandIn defines the fake for use in scenarios.
+var StandIn = standin.Define(standin.Definition{Name: Name, Process: Name, Stage: standin.Network}, struct{}{}, start)
+
+type address struct {
+	ref           engine.Ref
+	uid, workload string
+}
+
+func readAddress(r engine.Revision) *address {
+	c := r.Content()
+	return &address{r.Ref(), standin.String(c, "metadata", "uid"), standin.String(c, "spec", "namespace") + "/" + standin.String(c, "spec", "podName")}
+}
+
+func workloadOf(p *standin.Pod) string {
+	return p.Sibling(cmp.Or(p.Label(facts.LabelVMName), p.Ref.Name))
+}
+
+type servers struct {
+	*standin.StandIn
+	pods      *standin.View[standin.Pod]
+	addresses *standin.View[address]
+	done      map[[2]string]bool // by the UIDs of the pod and the IP, because a pod is set up once
+}
+
+func start(site *standin.Site, _ struct{}) (_ standin.Process, err error) {
+	s := &servers{StandIn: standin.New(site.Host, Name), done: map[[2]string]bool{}}
+	s.addresses, err = standin.Watch(s.StandIn, ipKind, apiserver.WatchOptions{}, readAddress, func(ev standin.Event[address]) {
+		s.setUp(cmp.Or(ev.New, ev.Old).workload)
+	})
+	if err != nil {
+		return s, nil //nolint:nilerr // a cluster without the kind IP leaves nothing to write
+	}
+	s.pods, err = standin.Watch(s.StandIn, standin.KindPod, apiserver.WatchOptions{}, standin.ReadPod, func(ev standin.Event[standin.Pod]) {
+		s.setUp(workloadOf(cmp.Or(ev.New, ev.Old)))
+	})
+	if err != nil {
+		return nil, err
+	}
+	s.addresses.Index(byWorkload, func(a *address) string { return a.workload })
+	s.pods.Index(byWorkload, workloadOf)
+	return s, nil
+}
+
+func (s *servers) setUp(workload string) {
+	for _, pod := range s.pods.By(byWorkload, workload) {
+		if pod.NodeName == "" || pod.Deleting || pod.Phase == corev1.PodSucceeded || pod.Phase == corev1.PodFailed {
+			continue
+		}
+		for _, a := range s.addresses.By(byWorkload, workload) {
+			if key := [2]string{pod.UID, a.uid}; !s.done[key] {
+				s.done[key] = true
+				s.Run([]standin.Write{s.setNode(a, pod.NodeName)}, nil)
+			}
+		}
+	}
+}
+
+func (s *servers) setNode(a *address, node string) standin.Write {
+	return s.PatchLive(a.ref, a.uid, "", func(content map[string]any) bool {
+		if standin.String(content, "spec", "nodeName") == node {
+			return false
+		}
+		standin.Set(content, node, "spec", "nodeName")
+		standin.Set(content, node, "metadata", "labels", nodeLabel)
+		return true
+	})
+}
