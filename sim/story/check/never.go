@@ -9,7 +9,8 @@ var _ = syntax.Add[Never](Words, syntax.Word{
 	Name:  "never",
 	About: "The expression must be false after every write of the run.",
 	Example: `name: no-third-pod
-never: pods().size() > 2`,
+never: pods().size() > 2
+allowAbsent: true # optional: the run need not have any pod`,
 })
 
 // Fields implements syntax.Part.
