@@ -42,6 +42,7 @@ func TestShowObjects(t *testing.T) {
 		{"PODS", "", 0, `\A# Pod default/shop-.*\n---\n# Pod default/shop-`},
 		{"replica* shop-*", "", 0, `\nkind: ReplicaSet\n`},
 		{"port", "0s", 0, `vm.default at 0s, unchanged since the start`},
+		{"namespace default", "", 0, `\A# Namespace default at 20s, unchanged since the start`},
 		{"cm note", "noted", 0, `a: first`},
 		{"cm note", "1s", 0, `a: second`},
 		{"cm note", "", 2, `no such object at 20s: ConfigMap default/note is created at 1s, deleted at 2s`},

@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/kubelet"
 	"github.com/vmreplay/vmreplay/sim/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/vacuity"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -96,7 +97,7 @@ func (s *simulator) build() (*simulator, error) {
 	if s.catalog.Env, err = expr.NewEnv(s.catalog.Kinds); err != nil {
 		return nil, fmt.Errorf("declaring the kinds for CEL expressions: %w", err)
 	}
-	s.vacuity = vacuity.New(s.catalog, s.resources)
+	s.vacuity = vacuity.New(s.catalog, s.resources, func(kind string) []engine.Change { return BootstrapObjects(s.resources, kind) })
 	return s, nil
 }
 

@@ -52,7 +52,6 @@ metadata: {name: rack}
 given:
   crds: [crd.yaml]
   objects:
-    - {apiVersion: v1, kind: Namespace, metadata: {name: default}}
     - {apiVersion: v1, kind: Pod, metadata: {name: web, namespace: default, labels: {app: web}}, spec: {containers: [{name: a, image: a}]}}
 timeline:
   - at: 1s
@@ -106,6 +105,12 @@ func TestChecksThatCannotFail(t *testing.T) {
 		{check: `never: 'RACK.spec.conditions.exists(c, c.type == "Raedy")'`, warning: `(did you mean "Ready"?)`},
 		{check: `never: 'RACK.spec.conditions.exists(c, c.status == "true")'`, warning: `(did you mean "True"?)`},
 		{check: `notAtEnd: 'RACK.spec.size.startsWith("1")'`, warning: `cannot be evaluated`},
+		{check: `never: 'RACK.spec.?phase.orValue("") == "Shut"', allowAbsent: true`, warning: `the schema allows Open, Closed`},
+		{check: `never: 'RACK.spec.unset == null'`, warning: `write !has(`},
+		{check: `never: 'RACK.spec.conditions[1].status == "False"'`, warning: `conditions[1] was never set`},
+		{check: `never: 'pod("default/web").spec.os.name != "linux"'`, warning: `spec.os was never set`},
+		{check: `notAtEnd: 'rack("production/top").spec.ready'`, warning: `(did you mean "default/top"?)`},
+		{check: `eventually: 'pods().filter(p, p.metadata.name == "shop").size() == 0', of: 5s, within: 5s`, warning: `was always empty`},
 		{check: `always: true`, warning: `reads no object`},
 		{check: `atMost: [{count: 1, kind: Job, under: Rack}]`, warning: `no Job ever existed`},
 		{check: `rate: {kind: Pod, object: default/wep, atMost: 0, per: 1s}`, warning: `(did you mean "default/web"?)`},
@@ -113,6 +118,11 @@ func TestChecksThatCannotFail(t *testing.T) {
 		// Sound checks, of which CEL's type checker would reject several.
 		{check: `never: 'secret("default/a") != null', allowAbsent: true`},
 		{check: `never: 'secret("default/a").type == "b"', allowAbsent: true`},
+		{check: `eventually: 'secret("default/a") == null', within: 5s, allowAbsent: true`},
+		{check: `never: 'dyn(RACK.spec.phase) == "Shut"'`},
+		{check: `never: 'pods().exists(p, has(p.spec.os) && p.spec.os.name != "linux" || p.spec.?affinity.nodeAffinity.hasValue())'`},
+		{check: `always: 'pods().filter(p, p.status.phase == "Failed").size() == 0'`},
+		{check: `eventually: 'RACK != null && !pods().exists(p, p.status.phase == "Failed")', within: 5s`},
 		{check: `never: 'has(dyn(RACK.spec).later)', allowAbsent: true`},
 		{check: `never: 'RACK.spec.unset == "a" || RACK.spec.phase == "Closed"'`},
 		{check: `never: 'RACK.spec.conditions.exists(c, c.type == "NotReady")'`},
@@ -138,8 +148,8 @@ func TestChecksThatCannotFail(t *testing.T) {
 			if mistake := messageOf(r, check.ExpressionsFitSchemas); r.Red() != (tc.mistake != "") || !strings.Contains(mistake, tc.mistake) {
 				t.Errorf("got the checks %+v, want the mistake %q", r.Checks, tc.mistake)
 			}
-			if err := world.CheckExpressions(s); (err != nil) != (tc.mistake != "") || err != nil && !strings.Contains(err.Error(), "rack.yaml:20:") {
-				t.Errorf("without a run, got %v, want the mistake %q at line 20", err, tc.mistake)
+			if err := world.CheckExpressions(s); (err != nil) != (tc.mistake != "") || err != nil && !strings.Contains(err.Error(), "rack.yaml:19:") {
+				t.Errorf("without a run, got %v, want the mistake %q at line 19", err, tc.mistake)
 			}
 			if got := world.Review(r, false).Warnings; (got != nil) != (tc.warning != "") || got != nil && !strings.Contains(got[0].Message, tc.warning) {
 				t.Errorf("got the warnings %v, want %q", got, tc.warning)

@@ -18,6 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wildcard"
+	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
@@ -38,10 +39,17 @@ func (r *Runner) ShowObjects(w io.Writer, c *plan.Case, selectors []string, at s
 	if err != nil {
 		return fmt.Errorf("--at: %w", err)
 	}
-	state := stateAfter(run.Trace, steps)
+	trace, simulator := *run.Trace, run.Story.Simulator()
+	for _, selector := range selectors { // a pattern of kinds leaves out the hundreds of objects that every cluster has
+		kind, _, _ := strings.Cut(strings.TrimSpace(selector), " ")
+		for _, k := range expr.Called(kind, simulator.Catalog().Kinds) {
+			trace.Given = append(world.BootstrapObjects(simulator.Resources(), k.Name), trace.Given...)
+		}
+	}
+	state := stateAfter(&trace, steps)
 	var documents []string
 	for _, selector := range selectors {
-		refs, err := state.find(selector, run.Story.Simulator().Catalog().Kinds, instant)
+		refs, err := state.find(selector, simulator.Catalog().Kinds, instant)
 		if err != nil {
 			return fmt.Errorf("--object %q: %w", selector, err)
 		}

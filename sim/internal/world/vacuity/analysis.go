@@ -20,14 +20,15 @@ type Analysis struct {
 	env       *expr.Env
 	kinds     []expr.Kind
 	resources []kind.Resource
+	bootstrap func(kind string) []engine.Change
 
 	premises sync.Map // source text -> []premise
 	programs sync.Map // source text -> *expr.Program
 }
 
-// New returns the Analysis for the kinds of a simulator.
-func New(c story.Catalog, resources []kind.Resource) *Analysis {
-	return &Analysis{env: c.Env, kinds: c.Kinds, resources: resources}
+// New returns the Analysis for the kinds of a simulator. bootstrap creates the objects that a cluster has without any write.
+func New(c story.Catalog, resources []kind.Resource, bootstrap func(kind string) []engine.Change) *Analysis {
+	return &Analysis{env: c.Env, kinds: c.Kinds, resources: resources, bootstrap: bootstrap}
 }
 
 func (a *Analysis) typeOf(name string) *kindType {
@@ -80,7 +81,7 @@ func (a *Analysis) Mistakes(s *story.Scenario, run *engine.Trace) (all []check.R
 				continue
 			}
 			mistake := check.Result{Name: check.ExpressionsFitSchemas, Message: what + ": " + p.never, At: run.End, Pos: e.Pos, Vacuous: true, Symptom: p.test}
-			if _, held := a.firstTrue(&recording{run}, p.test); !held && !slices.Contains(all, mistake) {
+			if _, held := a.firstTrue(a.recordingOf(run), p.test); !held && !slices.Contains(all, mistake) {
 				all = append(all, mistake)
 			}
 		}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/google/cel-go/common/ast"
 	"github.com/google/cel-go/common/operators"
@@ -21,10 +20,12 @@ type premise struct {
 	never, notYet string
 	// impossible is set if the schema rules the premise out.
 	impossible bool
+	// slip is set if the premise is about a wrong value or type, which a declared absence does not excuse.
+	slip bool
 	// onlyIf, if not empty, is an expression that must have held at some time for the premise to matter.
 	onlyIf string
-	// awaited is set for a premise that matters only to a check that waits: "no item matches" is a sound invariant, but
-	// nothing to wait for if no item ever matched.
+	// awaited is set for a premise that matters only to a check that waits for an expression which was never false: "no item
+	// matches" is a sound invariant, but nothing to wait for if no item ever matched.
 	awaited bool
 	// hint returns a correction from the objects of a run, or "". It may be nil. With needsHint, the premise matters only
 	// if there is a correction.
@@ -35,8 +36,9 @@ type premise struct {
 // A premiseFinder collects the premises of an expression. Those of a part come before those of the whole.
 type premiseFinder struct {
 	*typedExpr
-	loops []ast.ComprehensionExpr // the macros around the current node, outermost first
-	found []premise
+	loops   []ast.ComprehensionExpr // the macros around the current node, outermost first
+	guarded []string                // the fields whose presence the expression has tested so far
+	found   []premise
 }
 
 func premisesOf(t *typedExpr) []premise {
@@ -56,7 +58,12 @@ func (f *premiseFinder) visit(e ast.NavigableExpr) {
 	if r, ok := f.reads[e.ID()]; ok {
 		f.read(e, r)
 	} else if operand, field, ok := selection(e); ok {
+		f.parent(e, operand, field)
 		f.field(operand, field)
+	} else if args := argumentsOf(e, operators.Index); args != nil && args[1].Kind() == ast.LiteralKind {
+		f.isSet(e)
+	} else if args := argumentsOf(e, operators.Equals); args != nil && isNull(args[1]) && args[0].Kind() == ast.SelectKind {
+		f.add(premise{test: f.text(e), slip: true, never: fmt.Sprintf("%s was never true, because a missing field is not null: write !has(%s)", f.text(e), f.text(args[0]))})
 	} else if args := argumentsOf(e, operators.In); args != nil {
 		f.membership(args[0], args[1])
 	} else if args := argumentsOf(e, operators.Equals, operators.NotEquals); args != nil {
@@ -94,8 +101,39 @@ func (f *premiseFinder) loop(e ast.NavigableExpr) {
 	switch call.AsCall().FunctionName() {
 	case operators.Filter:
 		f.notEmpty(e)
+		f.found[len(f.found)-1].awaited = isTestedForEmptiness(e)
 	case operators.Exists:
 		f.add(premise{test: f.text(e), never: f.text(e) + " was never true", notYet: f.text(e) + " had not been true yet", awaited: true})
+	}
+}
+
+// isTestedForEmptiness reports whether the size of a list is compared with 0, which is another way to write exists.
+func isTestedForEmptiness(list ast.NavigableExpr) bool {
+	size, ok := list.Parent()
+	if !ok || size.Kind() != ast.CallKind || size.AsCall().FunctionName() != "size" {
+		return false
+	}
+	comparison, ok := size.Parent()
+	if !ok {
+		return false
+	}
+	args := argumentsOf(comparison, operators.Equals, operators.NotEquals, operators.Greater)
+	return args != nil && args[1].Kind() == ast.LiteralKind && args[1].AsLiteral() == types.IntZero
+}
+
+// parent adds the premise that the field from which e selects is set, unless the expression allows for its absence.
+func (f *premiseFinder) parent(e, operand ast.Expr, field string) {
+	if isPresenceTest(e) {
+		f.guarded = append(f.guarded, f.text(operand)+"."+field)
+	}
+	if operand.Kind() == ast.SelectKind && !slices.Contains(f.guarded, f.text(operand)) {
+		f.isSet(operand)
+	}
+}
+
+func (f *premiseFinder) isSet(e ast.Expr) {
+	if f.classOf(e) != anOptional {
+		f.add(premise{test: "dyn(" + f.text(e) + ") != null", never: f.text(e) + " was never set"})
 	}
 }
 
@@ -113,7 +151,7 @@ func (f *premiseFinder) read(call ast.Expr, r read) {
 	key, _ := stringOf(args[len(args)-1])
 	f.add(premise{
 		test: text + " != null", never: text + " never existed", notYet: text + " did not exist yet",
-		hint: func(run *recording) string { return suggestion(key, run.keysOf(r.kind), "the run had") },
+		hint: func(run *recording) string { return keySuggestion(key, run.keysOf(r.kind)) },
 	})
 }
 
@@ -145,91 +183,4 @@ func fieldName(e ast.Expr) string {
 	}
 	_, name, _ := selection(e)
 	return name
-}
-
-func (f *premiseFinder) membership(item, container ast.Expr) {
-	name, isText := stringOf(item)
-	of, _ := f.typeOf(container)
-	switch is := f.classOf(container); {
-	case container.Kind() == ast.ListKind:
-		for _, other := range container.AsList().Elements() {
-			f.equality(item, other)
-		}
-	case is == anObject && isText:
-		f.field(container, name)
-	case is == aList && differ(f.classOf(item), classes[of.Parameters()[0].Kind()]):
-		f.add(premise{
-			test: fmt.Sprintf("(%s) in dyn(%s)", f.text(item), f.text(container)), impossible: true,
-			never: fmt.Sprintf("%s is %s, but each item of %s is %s", f.text(item), f.classOf(item), f.text(container), classes[of.Parameters()[0].Kind()]),
-		})
-	case isText: // such as a finalizer
-		f.add(premise{
-			test: fmt.Sprintf("%q in (%s)", name, f.text(container)), never: fmt.Sprintf("%s never contained %q", f.text(container), name),
-			hint: func(run *recording) string {
-				return suggestion(name, slices.Concat(run.valuesOf(f.reads, fieldName(container)), run.namesIn(f.reads, fieldName(container))), "")
-			},
-		})
-	}
-}
-
-func differ(a, b class) bool { return a != b && a != unknown && b != unknown }
-
-// comparison adds the premise that two values have the same type.
-func (f *premiseFinder) comparison(left, right ast.Expr) {
-	a, b, classA, classB := f.text(left), f.text(right), f.classOf(left), f.classOf(right)
-	same := fmt.Sprintf("type(dyn(%[1]s)) == type(dyn(%[2]s)) || type(dyn(%[1]s)) in [int, uint, double] && type(dyn(%[2]s)) in [int, uint, double]", a, b)
-	switch {
-	case differ(classA, classB):
-		f.add(premise{test: same, impossible: true, never: fmt.Sprintf("%s is %s, but is compared with %s, which is %s", a, classA, b, classB)})
-	case (classA == unknown || classB == unknown) && !isNull(left) && !isNull(right):
-		f.add(premise{test: same, onlyIf: fmt.Sprintf("dyn(%s) != null && dyn(%s) != null", a, b), never: fmt.Sprintf("%s never had the type of %s", a, b)})
-	}
-}
-
-func isNull(e ast.Expr) bool { return e.Kind() == ast.LiteralKind && e.AsLiteral() == types.NullValue }
-
-// fallback adds the premise that the default of orValue has the type of the field. Otherwise a comparison would fit
-// only the default, as in x.?replicas.orValue("") == "1".
-func (f *premiseFinder) fallback(optional, value ast.Expr) {
-	of, _ := f.typeOf(optional)
-	if is := classes[of.Kind()]; differ(is, f.classOf(value)) {
-		f.add(premise{test: "false", never: fmt.Sprintf("%s is %s, but its default %s is %s", f.text(optional), is, f.text(value), f.classOf(value))})
-	}
-}
-
-// equality adds the premises of a comparison, and that a string to which a field is compared is not misspelled.
-func (f *premiseFinder) equality(field, literal ast.Expr) {
-	f.comparison(field, literal)
-	if field.Kind() == ast.LiteralKind {
-		field, literal = literal, field
-	}
-	value, _ := stringOf(literal)
-	name := fieldName(field)
-	if value == "" || name == "" {
-		return
-	}
-	p := premise{
-		test: fmt.Sprintf("dyn(%s) == %q", f.text(field), value), never: fmt.Sprintf("%s was never %q", f.text(field), value), needsHint: true,
-		hint: func(run *recording) string { return misspelling(value, run.valuesOf(f.reads, name)) },
-	}
-	if allowed := f.enumOf(field); slices.Contains(allowed, value) {
-		return
-	} else if allowed != nil {
-		p.hint = func(*recording) string { return " (the schema allows " + strings.Join(allowed, ", ") + ")" }
-	}
-	f.add(p)
-}
-
-// enumOf returns the values to which the schema limits a field, or nil.
-func (f *premiseFinder) enumOf(field ast.Expr) (allowed []string) {
-	operand, name, ok := selection(field)
-	if !ok {
-		return nil
-	}
-	if declared := f.fieldsOf(operand)[name]; declared != nil {
-		for _, value := range declared.EnumValues() {
-			allowed = append(allowed, fmt.Sprint(value.Value()))
-		}
-	}
-	return allowed
 }

@@ -12,19 +12,38 @@ import (
 )
 
 // A recording answers questions about the objects that a finished run has had.
-type recording struct{ *engine.Trace }
+type recording struct {
+	*engine.Trace
+	bootstrap func(kind string) []engine.Change
+	// bootstrapped caches the results of bootstrap.
+	bootstrapped map[string][]engine.Change
+}
+
+func (a *Analysis) recordingOf(t *engine.Trace) *recording {
+	return &recording{Trace: t, bootstrap: a.bootstrap, bootstrapped: map[string][]engine.Change{}}
+}
 
 // beforeSteps is the time of the initial objects. It tells them from the writes at the instant 0.
 const beforeSteps time.Duration = -1
 
-// writes yields the changes of each step with its time, beginning with the initial objects.
-func (r *recording) writes(yield func(time.Duration, []engine.Change) bool) {
-	if !yield(beforeSteps, r.Given) {
-		return
+// writes yields the changes of each step with its time. It begins with the initial objects, which are complete for the given kinds.
+func (r *recording) writes(kinds ...string) iter.Seq2[time.Duration, []engine.Change] {
+	var initial []engine.Change
+	for _, kind := range kinds {
+		if _, known := r.bootstrapped[kind]; !known {
+			r.bootstrapped[kind] = r.bootstrap(kind)
+		}
+		initial = append(initial, r.bootstrapped[kind]...)
 	}
-	for i := range r.Steps {
-		if s := &r.Steps[i]; len(s.Changes) > 0 && !yield(s.At, s.Changes) {
+	initial = append(initial, r.Given...)
+	return func(yield func(time.Duration, []engine.Change) bool) {
+		if !yield(beforeSteps, initial) {
 			return
+		}
+		for i := range r.Steps {
+			if s := &r.Steps[i]; len(s.Changes) > 0 && !yield(s.At, s.Changes) {
+				return
+			}
 		}
 	}
 }
@@ -32,7 +51,7 @@ func (r *recording) writes(yield func(time.Duration, []engine.Change) bool) {
 // firstTrue returns the first time at which an expression was true.
 func (r *recording) firstTrue(p *expr.Program) (time.Duration, bool) {
 	objects := state.Objects{}
-	for at, changes := range r.writes {
+	for at, changes := range r.writes(p.Kinds()...) {
 		objects.Apply(changes)
 		if at != beforeSteps && !slices.ContainsFunc(changes, func(c engine.Change) bool { return p.Reads(c.Ref.Kind, c.Ref.Key()) }) {
 			continue
@@ -44,10 +63,10 @@ func (r *recording) firstTrue(p *expr.Program) (time.Duration, bool) {
 	return 0, false
 }
 
-// end returns the objects at the end of the run.
-func (r *recording) end() state.Objects {
+// end returns the objects of some kinds at the end of the run.
+func (r *recording) end(kinds []string) state.Objects {
 	objects := state.Objects{}
-	for _, changes := range r.writes {
+	for _, changes := range r.writes(kinds...) {
 		objects.Apply(changes)
 	}
 	return objects
@@ -56,7 +75,7 @@ func (r *recording) end() state.Objects {
 // revisions yields all revisions of the objects of a kind.
 func (r *recording) revisions(kind string) iter.Seq[engine.Revision] {
 	return func(yield func(engine.Revision) bool) {
-		for _, changes := range r.writes {
+		for _, changes := range r.writes(kind) {
 			for _, c := range changes {
 				if c.Ref.Kind == kind && c.After != nil && !yield(c.After) {
 					return

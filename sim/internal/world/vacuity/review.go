@@ -56,7 +56,7 @@ func (a *Analysis) Review(r *simrun.Result, generated bool) (review Review) {
 	for i := range r.Story.Expect {
 		c := &r.Story.Expect[i]
 		at := slices.IndexFunc(r.Checks, func(result check.Result) bool { return result.Name == c.Name })
-		if at < 0 || c.AllowAbsent || generated && c.Demand.Traits().Condition.Source == "" {
+		if at < 0 || (c.AllowAbsent || generated) && c.Demand.Traits().Condition.Source == "" {
 			continue
 		}
 		problem := a.problemOf(c, r.Checks[at], r)
@@ -80,16 +80,15 @@ func (a *Analysis) problemOf(c *check.Check, result check.Result, r *simrun.Resu
 	if _, onlyReports := c.Demand.(*check.Sometimes); onlyReports || !result.OK {
 		return ""
 	}
-	run, source := &recording{r.Trace}, c.Demand.Traits().Condition.Source
+	run, source := a.recordingOf(r.Trace), c.Demand.Traits().Condition.Source
 	if r.Story.Grace > 0 && result.Vacuous && !c.Demand.Traits().End {
 		return "" // with a grace period, the faults may keep a check from applying
 	}
 	if source == "" {
 		return problemWithoutExpression(c.Demand, result, run)
 	}
-	waiting, _ := c.Demand.(*check.Eventually)
 	for _, p := range a.premisesOf(source) {
-		if problem := a.unmet(p, run, waiting, result); problem != "" {
+		if problem := a.unmet(p, run, c, result); problem != "" {
 			return problem
 		}
 	}
@@ -97,13 +96,16 @@ func (a *Analysis) problemOf(c *check.Check, result check.Result, r *simrun.Resu
 	if len(program.Kinds()) == 0 {
 		return "the expression reads no object, so its value is the same in every run"
 	}
+	if c.AllowAbsent {
+		return ""
+	}
 	switch demand := c.Demand.(type) {
 	case *check.Eventually:
 		if at, _ := run.firstTrue(program); at == beforeSteps && !demand.Lasting && demand.Of.Event == "" && demand.Of.Offset == 0 && demand.OfWhen.Source == "" {
 			return "the expression was true before the run began" + tooEarly
 		}
 	case *check.Never, *check.NotAtEnd: // an error makes these pass
-		_, err := program.Eval(run.end())
+		_, err := program.Eval(run.end(program.Kinds()))
 		if _, absent := errors.AsType[*expr.Absent](err); err != nil && !absent {
 			return fmt.Sprintf("the expression cannot be evaluated at the end of the run: %v%s", err, ifMeant)
 		}
@@ -111,15 +113,19 @@ func (a *Analysis) problemOf(c *check.Check, result check.Result, r *simrun.Resu
 	return ""
 }
 
-// unmet describes how a run failed to meet a premise of a check that passed, or returns "". waiting is nil unless the check is eventually.
-func (a *Analysis) unmet(p premise, run *recording, waiting *check.Eventually, result check.Result) string {
-	if p.awaited && waiting == nil {
+// unmet describes how a run failed to meet a premise of a check that passed, or returns "".
+func (a *Analysis) unmet(p premise, run *recording, c *check.Check, result check.Result) string {
+	waiting, _ := c.Demand.(*check.Eventually)
+	if p.awaited && (waiting == nil || a.hasWaited(run, waiting, result)) {
 		return ""
 	}
 	if at, held := a.firstTrue(run, p.test); held {
 		if waiting != nil && !waiting.Lasting && at > result.At && p.notYet != "" {
 			return fmt.Sprintf("it passed at %s, when %s%s", check.FormatTime(result.At), p.notYet, tooEarly)
 		}
+		return ""
+	}
+	if c.AllowAbsent && !p.slip {
 		return ""
 	}
 	if p.onlyIf != "" {
@@ -131,10 +137,19 @@ func (a *Analysis) unmet(p premise, run *recording, waiting *check.Eventually, r
 	if p.hint != nil {
 		hint = p.hint(run)
 	}
-	if hint == "" && p.needsHint {
+	switch {
+	case hint == "" && p.needsHint:
 		return ""
+	case p.slip:
+		return p.never + hint
 	}
 	return p.never + hint + ifMeant
+}
+
+// hasWaited reports whether the expression of a check was false before the check passed.
+func (a *Analysis) hasWaited(run *recording, c *check.Eventually, result check.Result) bool {
+	at, wasFalse := a.firstTrue(run, "!("+c.Expr.Source+"\n)") // the source may end with a comment
+	return wasFalse && at <= result.At
 }
 
 func problemWithoutExpression(demand check.Demand, result check.Result, run *recording) string {
@@ -153,7 +168,7 @@ func problemWithoutExpression(demand check.Demand, result check.Result, run *rec
 		}
 	case *check.Rate: // with a limit above 0, the check itself fails if no request matches
 		if keys := run.keysOf(demand.Kind); demand.AtMost == 0 && demand.Kind != "" && demand.Object != "" && !slices.Contains(keys, demand.Object) {
-			return fmt.Sprintf("%s %s never existed%s%s", demand.Kind, demand.Object, suggestion(demand.Object, keys, "the run had"), ifMeant)
+			return fmt.Sprintf("%s %s never existed%s%s", demand.Kind, demand.Object, keySuggestion(demand.Object, keys), ifMeant)
 		}
 	}
 	return ""

@@ -2,6 +2,7 @@ package vacuity
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"unicode"
@@ -25,6 +26,14 @@ func suggestion(name string, known []string, listedAs string) string {
 		known = append(slices.Clone(known[:maxListed]), "...")
 	}
 	return fmt.Sprintf(" (%s %s)", listedAs, strings.Join(known, ", "))
+}
+
+// keySuggestion is suggestion for the key of an object. It prefers an object of the same name in another namespace.
+func keySuggestion(key string, known []string) string {
+	if i := slices.IndexFunc(known, func(other string) bool { return path.Base(other) == path.Base(key) }); i >= 0 {
+		return fmt.Sprintf(" (did you mean %q?)", known[i])
+	}
+	return suggestion(key, known, "the run had")
 }
 
 // misspelling suggests the value of a run that differs from an expected value only in case, or by one slip in a word.
