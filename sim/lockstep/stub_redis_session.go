@@ -38,10 +38,15 @@ func (s *redisSession) reply(command []string) []byte {
 	return []byte("+QUEUED\r\n")
 }
 
-// commit executes the queued commands and returns their replies, unless the stub has its own answer to EXEC.
+// commit executes the queued commands and returns their replies, unless the stub has its own answer to EXEC. The stub
+// gets EXEC first, because a transaction that is refused or aborted must apply nothing.
 func (s *redisSession) commit(exec []string) []byte {
 	queued := s.queued
 	s.inTransaction, s.queued = false, nil
+	answer := s.execute(exec)
+	if len(answer) == 0 || answer[0] == '-' || isRedisNull(answer) {
+		return answer
+	}
 	replies := fmt.Appendf(nil, "*%d\r\n", len(queued))
 	for _, command := range queued {
 		reply := s.execute(command)
@@ -50,8 +55,8 @@ func (s *redisSession) commit(exec []string) []byte {
 		}
 		replies = append(replies, reply...)
 	}
-	if reply := s.execute(exec); !isRedisOK(reply) {
-		return reply
+	if !isRedisOK(answer) {
+		return answer
 	}
 	return replies
 }
@@ -59,4 +64,9 @@ func (s *redisSession) commit(exec []string) []byte {
 // isRedisOK reports whether a reply is that of a route without an answer, or with the answer OK.
 func isRedisOK(reply []byte) bool {
 	return string(reply) == redisOK || string(reply) == "$2\r\nOK\r\n"
+}
+
+// isRedisNull reports whether a reply is null in RESP2 or RESP3, which is how EXEC says that a watched key has changed.
+func isRedisNull(reply []byte) bool {
+	return string(reply) == "*-1\r\n" || string(reply) == "$-1\r\n" || string(reply) == "_\r\n"
 }

@@ -69,11 +69,14 @@ func TestRedisTransaction(t *testing.T) {
 		answers              map[string]string // "" means that the server is gone
 		sent, executed, want string
 	}{
-		{map[string]string{"INCR": ":1\r\n"}, "multi SET INCR exec INCR", "multi SET INCR exec INCR", "+OK +QUEUED +QUEUED *2 +OK :1 :1"},
+		{map[string]string{"INCR": ":1\r\n"}, "multi SET INCR exec INCR", "multi exec SET INCR INCR", "+OK +QUEUED +QUEUED *2 +OK :1 :1"},
 		{nil, "MULTI SET DISCARD MULTI EXEC", "MULTI DISCARD MULTI EXEC", "+OK +QUEUED +OK +OK *0"},
-		{map[string]string{"EXEC": "*1\r\n:7\r\n"}, "MULTI INCR EXEC", "MULTI INCR EXEC", "+OK +QUEUED *1 :7"},
+		{map[string]string{"EXEC": "*1\r\n:7\r\n"}, "MULTI INCR EXEC", "MULTI EXEC INCR", "+OK +QUEUED *1 :7"},
+		{map[string]string{"EXEC": "-ERR\r\n"}, "MULTI INCR EXEC", "MULTI EXEC", "+OK +QUEUED -ERR"},
+		{map[string]string{"EXEC": "$-1\r\n"}, "MULTI INCR EXEC", "MULTI EXEC", "+OK +QUEUED $-1"},
+		{map[string]string{"EXEC": ""}, "MULTI INCR EXEC", "MULTI EXEC", "+OK +QUEUED"},
 		{map[string]string{"MULTI": "-ERR\r\n"}, "MULTI SET", "MULTI SET", "-ERR +OK"},
-		{map[string]string{"SET": ""}, "MULTI SET INCR EXEC", "MULTI SET", "+OK +QUEUED +QUEUED"},
+		{map[string]string{"SET": ""}, "MULTI SET INCR EXEC", "MULTI EXEC SET", "+OK +QUEUED +QUEUED"},
 	} {
 		var executed, got []string
 		s := redisSession{execute: func(command []string) []byte {
