@@ -1,11 +1,13 @@
 package findings
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
@@ -36,5 +38,16 @@ func TestASearchedFailureNamesTheKeyThatTheMarkedLineDrops(t *testing.T) {
 	})
 	if got := strings.Join(f.Account.Conduct, "\n"); !strings.Contains(got, "default/move") || !strings.Contains(got, "the new Pod target") {
 		t.Errorf("want the dropped key and the late event, got %q", got)
+	}
+}
+
+func TestAPanicWithAMistakeKeepsItsReleasedIDs(t *testing.T) {
+	now, former := rootcause.Mistake{Class: ids.Panics, Where: "c probe"}, rootcause.Mistake{Class: ids.Panics, Where: "c main"}
+	for released, d := range map[string]*rootcause.Diagnosis{"ca94ded9": {Mistake: now}, former.ID(): {Mistake: now, Former: former}} {
+		f := &Finding{ID: "ca94ded9"}
+		f.Diagnosis = d
+		if NameAfterMistake(f); f.ID != now.ID() || !slices.Contains(f.FormerIDs, released) {
+			t.Errorf("want %s, formerly %s, got %s, formerly %v", now.ID(), released, f.ID, f.FormerIDs)
+		}
 	}
 }

@@ -27,8 +27,21 @@ func (q *inquiry) crash() Diagnosis {
 		if f := q.program.firstOwnFrame(q.Run.Exits[0].Stack, q.Source); f.File != "" {
 			d.Mark, d.Mistake = f.mark(Panics), Mistake{Class: ids.Panics, Where: f.name()}
 		}
+		if former := q.program.formerPanic(q.Run.Exits[0].Stack); former != d.Mistake {
+			d.Former = former
+		}
 	}
 	return d
+}
+
+// formerPanic returns the mistake that released baselines hold for a dump: the first own position of any goroutine. If there
+// is none, they hold the ID of the cause, which every finding keeps as a former ID.
+func (p *program) formerPanic(dump string) Mistake {
+	asOneGoroutine := strings.ReplaceAll(dump, "\n\n", "\n")
+	if f := p.firstOwnFrame(asOneGoroutine, nil); f.File != "" {
+		return Mistake{Class: ids.Panics, Where: f.name()}
+	}
+	return Mistake{}
 }
 
 // firstOwnFrame returns the first position of a goroutine dump that is in the program's module. A process that

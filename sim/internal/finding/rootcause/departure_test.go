@@ -140,4 +140,11 @@ func TestFirstOwnFrameOfANewGoroutine(t *testing.T) {
 	if f := p.firstOwnFrame(dump, nil); f.File != "" {
 		t.Errorf("want no line of another goroutine, got %+v", f)
 	}
+	if m := p.formerPanic(dump); m.Where != "c start" {
+		t.Errorf("want the first own function below the root that the other goroutine shows, got %+v", m)
+	}
+	inLibrary := strings.ReplaceAll(dump, "/home/op/c/probe.go", "/home/go/lib/run.go")
+	if m := p.formerPanic(inLibrary); m.Where != "c createJobs" {
+		t.Errorf("want the other goroutine's function, which released baselines hold, got %+v", m)
+	}
 }
