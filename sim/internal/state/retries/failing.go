@@ -61,19 +61,22 @@ func StillFailing(t *engine.Trace) (all []Failing) {
 	return all
 }
 
-// errorOf returns the error of the reconcile between two notes, or "". Many workers log the error just after they are done.
+// errorOf returns the error of the reconcile between two notes, or "". Many workers log the error just after they are done,
+// when the log names no worker.
 func errorOf(t *engine.Trace, get, done int) string {
 	first, last := &t.Notes[get], &t.Notes[done]
-	text := ""
-	for _, n := range t.Notes[get+1:] {
-		if n.At > last.At || n.After > last.After {
-			break
-		}
-		if n.Process == first.Process && n.Source == lockstep.SourceLog && n.Op == "error" && (n.Key == "" || n.Key == first.Key) {
+	text, justDone := "", false
+	for i := get + 1; i < len(t.Notes) && t.Notes[i].At <= last.At && t.Notes[i].After <= last.After; i++ {
+		switch n := &t.Notes[i]; {
+		case n.Process != first.Process:
+		case n.Op == lockstep.QueueDone:
+			justDone = i == done
+		case n.Source != lockstep.SourceLog || n.Op != "error" || n.Key != "" && n.Key != first.Key:
+		case n.Worker == first.Worker, n.Worker == "" && (justDone || n.Key == first.Key):
 			text = n.Text
 		}
 	}
-	if i := lastFailure(t, first.Process, first.After, last.After); text == "" && i >= 0 {
+	if i := lastFailure(t, first, last.After); text == "" && i >= 0 {
 		return t.Steps[i].Point.Action() + ": " + t.Steps[i].Outcome
 	}
 	return text

@@ -31,3 +31,28 @@ func TestStillFailing(t *testing.T) {
 		}
 	}
 }
+
+func TestAPollingKeyInheritsNoFailureOfAnotherWorker(t *testing.T) {
+	run := func(requeue, failing string) *engine.Trace {
+		trace := &engine.Trace{}
+		note := func(source, op, key, worker string) {
+			trace.Notes = append(trace.Notes, engine.Note{After: len(trace.Steps), Process: "p", Source: source, Op: op, Key: key, Text: "no oil", Worker: worker})
+		}
+		for range Count + 1 {
+			note("q", lockstep.QueueGet, "a", "q a")
+			trace.Steps = append(trace.Steps, engine.Step{Point: engine.Point{Process: "p", Verb: "update"}, Outcome: "500", Worker: failing})
+			note(lockstep.SourceLog, "error", "", failing)
+			note("q", requeue, "a", "q a")
+			note("q", lockstep.QueueDone, "a", "")
+			note("q", lockstep.QueueDone, "b", "")
+			note(lockstep.SourceLog, "error", "", "")
+		}
+		return trace
+	}
+	for failing, want := range map[string]bool{"q a": true, "q b": false} {
+		still, burst := StillFailing(run(lockstep.QueueRateLimited, failing)), FirstBurst(run(lockstep.QueueAddAfter, failing))
+		if (still != nil) != want || (burst != nil) != want {
+			t.Errorf("%s fails: got %v and the burst %v", failing, still, burst)
+		}
+	}
+}

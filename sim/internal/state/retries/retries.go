@@ -32,8 +32,9 @@ type Burst struct {
 
 // An attempt is the latest reconcile of a key.
 type attempt struct {
-	// firstStep is the number of steps before the attempt, and failed the step of its last failed request, or -1.
-	firstStep, failed int
+	get *engine.Note
+	// failed is the step of the attempt's last failed request, or -1.
+	failed int
 	// requeued reports that the key was added with a delay since the attempt began, limited that the rate limiter has chosen
 	// that delay, and woken that the key was added at once.
 	requeued, limited, woken bool
@@ -50,7 +51,7 @@ func FirstBurst(t *engine.Trace) *Burst {
 		a := latest[key]
 		switch {
 		case n.Op == lockstep.QueueGet:
-			next := &attempt{firstStep: n.After, failed: -1}
+			next := &attempt{get: n, failed: -1}
 			if a != nil && (a.limited || a.failed >= 0 && a.requeued) && !a.woken {
 				next.starts = a.starts[max(0, len(a.starts)-Count):]
 			}
@@ -64,17 +65,18 @@ func FirstBurst(t *engine.Trace) *Burst {
 		case n.Op == lockstep.QueueAddAfter || n.Op == lockstep.QueueRateLimited:
 			a.requeued, a.limited = true, n.Op == lockstep.QueueRateLimited
 		case n.Op == lockstep.QueueDone:
-			a.failed = lastFailure(t, n.Process, a.firstStep, n.After)
+			a.failed = lastFailure(t, a.get, n.After)
 		}
 	}
 	return nil
 }
 
-// lastFailure returns the last step in a range at which a request of a process fails, or -1. That an object is not found is an
-// ordinary answer to a read.
-func lastFailure(t *engine.Trace, process string, from, to int) int {
-	for i := min(to, len(t.Steps)) - 1; i >= from; i-- {
-		if s := &t.Steps[i]; s.Point.Process == process && s.Failed() && s.Point.Verb != "watch" && s.Status() != http.StatusNotFound {
+// lastFailure returns the last step before to at which a request fails for the reconcile that began with get, or -1. That an
+// object is not found is an ordinary answer to a read. A run in real time names no workers, so there the whole process counts.
+func lastFailure(t *engine.Trace, get *engine.Note, to int) int {
+	for i := min(to, len(t.Steps)) - 1; i >= get.After; i-- {
+		s := &t.Steps[i]
+		if s.Point.Process == get.Process && s.Worker == get.Worker && s.Failed() && s.Point.Verb != "watch" && s.Status() != http.StatusNotFound {
 			return i
 		}
 	}
