@@ -82,6 +82,9 @@ const maxNamesakes = 1000
 
 func (k *itemKeys) of(item any) string {
 	text := keyOf(item)
+	if _, isText := item.(string); isText { // equal texts are one item
+		return text
+	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	at, known := slices.BinarySearchFunc(k.byText, text, func(n namesakes, text string) int { return strings.Compare(n.text, text) })

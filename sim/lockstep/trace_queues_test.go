@@ -1,6 +1,10 @@
 package lockstep
 
-import "testing"
+import (
+	"context"
+	"runtime/pprof"
+	"testing"
+)
 
 type namedItem struct{ name string }
 
@@ -45,4 +49,18 @@ func TestItemsShareAKeyOnlyIfTheQueueTakesThemForEqual(t *testing.T) {
 			t.Errorf("item %d: got %q, want %q", i, got, c.want)
 		}
 	}
+}
+
+func TestWorkersKeepOneCopyOfTheLabelsForEachKey(t *testing.T) {
+	pprof.Do(t.Context(), pprof.Labels("process", "p"), func(ctx context.Context) {
+		w := workers{labelled: ctx}
+		for _, key := range []string{"b", "a", "b", "a"} {
+			w.begin("q", key)
+			during := w.current()
+			w.end("q", key)
+			if during != "q "+key || w.current() != "" || !w.includesCaller() || len(w.known) > 2 {
+				t.Errorf("%s: got %q, then %q, with %d copies", key, during, w.current(), len(w.known))
+			}
+		}
+	})
 }

@@ -4,12 +4,13 @@ import (
 	"context"
 	"runtime/pprof"
 	"slices"
+	"strings"
 	"sync"
 	"unsafe"
 )
 
-// workers knows for which key of which queue each goroutine of a process works. A goroutine that takes a key gets a copy of
-// the process's pprof labels. The goroutines that it starts inherit that copy, so its address identifies the reconcile.
+// workers knows for which key of which queue each goroutine of a process works. A goroutine that takes a key gets that key's copy of
+// the process's pprof labels. The goroutines that it starts inherit that copy, so its address identifies the key.
 // All copies have the same content, because the report of leaks groups goroutines by their labels.
 //
 // The type has no map, because creating one draws a random number, which would change the run.
@@ -18,13 +19,14 @@ type workers struct {
 
 	mu      sync.Mutex
 	running []worker
-	copies  []unsafe.Pointer // also those of finished reconciles, whose goroutines may live on
+	known   []worker // one for each key, sorted by name, because the goroutines of a finished reconcile may live on
 }
 
-// A worker is a reconcile in progress.
+// A worker stands for the reconciles of one key.
 type worker struct {
-	name   string // as in Arrival.Worker
-	labels unsafe.Pointer
+	name     string // as in Arrival.Worker
+	labelled context.Context
+	labels   unsafe.Pointer
 }
 
 func workerName(queue, key string) string { return queue + " " + key }
@@ -34,11 +36,16 @@ func (w *workers) begin(queue, key string) {
 	if goroutineLabels() == nil { // a fake's goroutine, which must stay without labels
 		return
 	}
-	pprof.SetGoroutineLabels(pprof.WithLabels(w.labelled, pprof.Labels()))
+	name := workerName(queue, key)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.running = append(w.running, worker{workerName(queue, key), goroutineLabels()})
-	w.copies = append(w.copies, goroutineLabels())
+	at, found := slices.BinarySearchFunc(w.known, name, func(r worker, name string) int { return strings.Compare(r.name, name) })
+	if !found {
+		w.known = slices.Insert(w.known, at, worker{name: name, labelled: pprof.WithLabels(w.labelled, pprof.Labels())})
+	}
+	pprof.SetGoroutineLabels(w.known[at].labelled)
+	w.known[at].labels = goroutineLabels()
+	w.running = append(w.running, w.known[at])
 }
 
 // end records that a key is done.
@@ -65,5 +72,6 @@ func (w *workers) current() string {
 func (w *workers) includesCaller() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return slices.Contains(w.copies, goroutineLabels())
+	isCaller := func(r worker) bool { return r.labels == goroutineLabels() }
+	return slices.ContainsFunc(w.running, isCaller) || slices.ContainsFunc(w.known, isCaller)
 }

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/google/cel-go/cel"
 	"github.com/google/cel-go/common"
@@ -43,7 +44,7 @@ func (e *Env) Compile(source string) (*Program, error) {
 	if err != nil {
 		return nil, &Error{Line: 1, Column: 1, Message: err.Error()}
 	}
-	program.compiler = e
+	program.comparisons = sync.OnceValue(func() []comparison { return e.comparisonsIn(program) })
 	return program, nil
 }
 

@@ -23,18 +23,14 @@ const maxParts = 5
 //
 // Deprecated: Only vmreplay itself is meant to use this name.
 func (p *Program) Differences(w World) (lines []string) {
-	for _, node := range ast.MatchDescendants(ast.NavigateAST(p.tree), ast.KindMatcher(ast.CallKind)) {
-		call := node.AsCall()
-		if call.FunctionName() != operators.Equals && call.FunctionName() != operators.NotEquals {
-			continue
-		}
-		left, right := p.valueOf(call.Args()[0], w), p.valueOf(call.Args()[1], w)
+	for _, c := range p.comparisons() {
+		left, right := c.left.valueIn(w), c.right.valueIn(w)
 		if !valuediff.Helps(left, right) {
 			continue
 		}
 		parts := valuediff.Of(left, right)
 		if len(parts) > 0 {
-			lines = append(lines, "the sides of "+shorten(strings.Join(strings.Fields(p.part(node.ID())), " "))+" differ:")
+			lines = append(lines, "the sides of "+shorten(strings.Join(strings.Fields(p.part(c.node)), " "))+" differ:")
 		}
 		for _, d := range parts[:min(len(parts), maxParts)] {
 			lines = append(lines, fmt.Sprintf("  %s: %s on the left, %s on the right", cmp.Or(strings.TrimLeft(d.Path, "., "), "the text"), d.Left, d.Right))
@@ -46,18 +42,42 @@ func (p *Program) Differences(w World) (lines []string) {
 	return lines
 }
 
-// valueOf evaluates a part of the expression to decoded JSON. It returns nil if that fails.
-func (p *Program) valueOf(node ast.Expr, w World) any {
+// A comparison is an == or != of an expression, with a program for each side.
+type comparison struct {
+	node        int64
+	left, right *Program
+}
+
+func (e *Env) comparisonsIn(p *Program) (all []comparison) {
+	for _, node := range ast.MatchDescendants(ast.NavigateAST(p.tree), ast.KindMatcher(ast.CallKind)) {
+		call := node.AsCall()
+		if call.FunctionName() != operators.Equals && call.FunctionName() != operators.NotEquals {
+			continue
+		}
+		if left, right := e.planPart(p, call.Args()[0]), e.planPart(p, call.Args()[1]); left != nil && right != nil {
+			all = append(all, comparison{node.ID(), left, right})
+		}
+	}
+	return all
+}
+
+// planPart returns a program for a part of an expression, or nil if that fails.
+func (e *Env) planPart(p *Program, node ast.Expr) *Program {
 	tree := ast.NewCheckedAST(ast.NewAST(node, p.tree.SourceInfo()), p.tree.TypeMap(), p.tree.ReferenceMap())
-	reads, err := p.compiler.reads(tree)
+	reads, err := e.reads(tree)
 	if err != nil {
 		return nil
 	}
 	part := Program{loops: p.loops}
-	if part.cel, err = p.compiler.cel.PlanProgram(tree, cel.CustomDecorator(plan(reads)), cel.InterruptCheckFrequency(maxRounds)); err != nil {
+	if part.cel, err = e.cel.PlanProgram(tree, cel.CustomDecorator(plan(reads)), cel.InterruptCheckFrequency(maxRounds)); err != nil {
 		return nil
 	}
-	value, err := part.eval(map[string]any{worldName: w})
+	return &part
+}
+
+// valueIn evaluates the program to decoded JSON. It returns nil if that fails.
+func (p *Program) valueIn(w World) any {
+	value, err := p.eval(map[string]any{worldName: w})
 	if err != nil {
 		return nil
 	}

@@ -18,7 +18,7 @@ import (
 // A Program is one compiled expression. It keeps no state, so it may be shared
 // between runs and goroutines.
 type Program struct {
-	compiler *Env // evaluates parts of the expression for Differences
+	comparisons func() []comparison // plans them once, when Differences first needs them
 
 	source string
 	cel    cel.Program
