@@ -142,7 +142,7 @@ func (b *builder) keys() {
 // isDropped reports whether a failed check blames a key that is still idle at the end of the run.
 func (b *builder) isDropped(k *check.Key) bool {
 	return b.source.Unconverged && k.State() == check.KeyDropped &&
-		slices.ContainsFunc(b.source.Checks, func(c check.Result) bool { return c.DroppedKey == [3]string{k.Process, k.Queue, k.Name} })
+		slices.ContainsFunc(b.source.Checks, func(c check.Result) bool { return c.DroppedKeys.Has(k.Process, k.Queue, k.Name) })
 }
 
 func (b *builder) attempt(key int, k *check.Key, i int) {

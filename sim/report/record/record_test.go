@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/keyset"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/report/record"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -62,7 +63,7 @@ func sample() record.Source {
 	t.Notes = append(queue(2, 300*ms, lockstep.QueueAdd, lockstep.QueueGet), queue(3, 301*ms, lockstep.QueueForget, lockstep.QueueDone)...)
 	return record.Source{
 		Trace:  t,
-		Checks: []check.Result{{Name: "ready", Message: "never", At: 900 * ms, DroppedKey: [3]string{process, "pods", t.Notes[0].Key}}},
+		Checks: []check.Result{{Name: "ready", Message: "never", At: 900 * ms, DroppedKeys: otherKey.With(process, "pods", t.Notes[0].Key)}},
 
 		Unconverged: true,
 		Schedule:    []engine.Fault{{Point: bound, Delay: 2 * time.Second}},
@@ -146,9 +147,11 @@ func TestRecordIsDeterministic(t *testing.T) {
 	}
 }
 
+var otherKey = keyset.Set("").With(process, "pods", "default/other")
+
 func TestAKeyThatNoCheckBlamesIsNotDropped(t *testing.T) {
 	s := sample()
-	s.Checks[0].DroppedKey[2] = "default/other"
+	s.Checks[0].DroppedKeys = otherKey
 	if r := record.Of(s); r.Attempts[0].Result != record.Finished || r.Keys[0].Dropped {
 		t.Errorf("got the attempt %+v of the key %+v", r.Attempts[0], r.Keys[0])
 	}

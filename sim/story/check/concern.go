@@ -85,9 +85,13 @@ func enqueues(n *engine.Note) bool {
 func (c *concern) index(s *engine.Step) {
 	for _, change := range s.Changes {
 		c.writers[objectAt{change.Ref, s.At}] = s
-		if change.After != nil {
-			c.latest[change.Ref], c.byUID[jsonobj.String(change.After.Content(), "metadata", "uid")] = change.After, change.Ref
+		if change.After == nil {
+			continue
 		}
+		if change.Before == nil || c.latest[change.Ref] == nil { // an update keeps the UID
+			c.byUID[jsonobj.String(change.After.Content(), "metadata", "uid")] = change.Ref
+		}
+		c.latest[change.Ref] = change.After
 	}
 }
 
@@ -186,7 +190,7 @@ func (c *concern) missed(k *Key) (all [][]int) {
 
 // hasWorkLeft reports whether the trace shows that an idle key is not finished. Either the last request of its last attempt
 // failed, or that attempt changed nothing and the key then missed news. An update counts only if it is the trigger or changes
-// a spec, because controllers filter other updates on purpose.
+// a spec after the trigger. Controllers filter other updates on purpose, and the check does not ask about earlier ones.
 func (c *concern) hasWorkLeft(k *Key) bool {
 	requests := k.requests(k.last())
 	for _, s := range lastOf(requests, 1) {
@@ -200,7 +204,7 @@ func (c *concern) hasWorkLeft(k *Key) bool {
 	}
 	return slices.ContainsFunc(slices.Concat(c.missed(k)...), func(i int) bool {
 		event := &c.trace.Steps[i]
-		return c.isNews(k, event) && (event.Point.Detail != engine.Modified || event.Raised == c.trigger || c.changesSpec(event))
+		return c.isNews(k, event) && (event.Point.Detail != engine.Modified || event.Raised == c.trigger || event.At >= c.trigger && c.changesSpec(event))
 	})
 }
 

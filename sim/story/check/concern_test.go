@@ -79,3 +79,46 @@ func TestAKeyIsBlamedOnlyIfItConcernsTheCheckAndHasWorkLeft(t *testing.T) {
 		}
 	}
 }
+
+func TestEveryDroppedKeyIsReturned(t *testing.T) {
+	program, err := testEnv(t).Compile(`pod("d/p") == null`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var y traceBuilder
+	y.work("d/finished", nil, "update d/p 200")
+	for i := range maxKeysOfMain + 1 {
+		y.work(strings.Repeat("k", i+1), nil, "update d/p 409")
+	}
+	_, dropped := newConcern(&y.Trace, 0, time.Minute, program).explain(nil)
+	for _, k := range Keys(&y.Trace, time.Minute) {
+		if want := k.Name != "d/finished"; dropped.Has(k.Process, k.Queue, k.Name) != want {
+			t.Errorf("%s: want dropped to be %t, got %s", k.Name, want, dropped)
+		}
+	}
+}
+
+type specRevision struct {
+	engine.Revision
+	spec string
+}
+
+func (r specRevision) Content() map[string]any { return map[string]any{"spec": r.spec} }
+
+func TestAnUpdateBeforeTheTriggerLeavesNoWork(t *testing.T) {
+	program, err := testEnv(t).Compile(`pod("d/p") == null`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var y traceBuilder
+	y.work("d/p", nil)
+	y.request(2*s, "update", "Pod", "d/p", "200")
+	y.Steps[0].Changes = []engine.Change{{Ref: engine.ParseKey("Pod", "d/p"), Before: specRevision{spec: "a"}, After: specRevision{spec: "b"}}}
+	y.deliver(2*s, "Pod", "d/p", engine.Modified)
+	y.Steps[1].Raised = 2 * s
+	for trigger, want := range map[time.Duration]bool{s: true, 3 * s: false} {
+		if lines, dropped := newConcern(&y.Trace, trigger, time.Minute, program).explain(nil); (dropped != "") != want {
+			t.Errorf("trigger at %s: got %q", trigger, lines)
+		}
+	}
+}

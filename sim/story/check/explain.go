@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/keyset"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
@@ -28,16 +29,16 @@ func (c *eventually) failsWithKeys(m *Monitor, t *engine.Trace, at time.Duration
 	}
 	keys, dropped := newConcern(t, c.trigger.at, at, programs...).explain(m.spec.limiters)
 	r := c.fails(at, append(lines, keys...)...)
-	r.DroppedKey = dropped
+	r.DroppedKeys = dropped
 	return r
 }
 
 // explain describes the last attempts of the keys that may have to do with the failure. For a key that is in no queue, it
 // lists the attempt's logs and requests, and the later watch events that enqueued nothing. For a key that waits, it gives the
-// retry time. It also returns the first key that it calls dropped.
+// retry time. It also returns all dropped keys.
 //
 // The lines are at most 160 columns wide. Details are indented below their key.
-func (c *concern) explain(limiters []Limiter) (lines []string, dropped [3]string) {
+func (c *concern) explain(limiters []Limiter) (lines []string, dropped keyset.Set) {
 	all, most := c.suspects(limiters), maxKeys
 	if slices.ContainsFunc(all, func(k suspect) bool { return k.ofMain }) {
 		most = maxKeysOfMain
@@ -46,8 +47,10 @@ func (c *concern) explain(limiters []Limiter) (lines []string, dropped [3]string
 		for _, line := range k.explain(c.missed(k.Key)) {
 			lines = append(lines, wrap(line)...)
 		}
+	}
+	for _, k := range all {
 		if k.isBlamed && k.State() == KeyDropped {
-			dropped = cmp.Or(dropped, k.id())
+			dropped = dropped.With(k.Process, k.Queue, k.Name)
 		}
 	}
 	if len(all) > most {
@@ -61,6 +64,17 @@ type suspect struct {
 	*Key
 	bearing  bearing
 	isBlamed bool // the key concerns the check, and has left its queue with work to do
+}
+
+// rank puts blamed keys first, then those that are still in a queue, then finished ones.
+func (k suspect) rank() int {
+	switch {
+	case k.isBlamed:
+		return 0
+	case !k.gone():
+		return 1
+	}
+	return 2
 }
 
 // suspects returns the keys that concern the check, the likeliest cause first. If there is none, it returns the scenario's
@@ -85,9 +99,8 @@ func (c *concern) suspects(limiters []Limiter) []suspect {
 	if slices.ContainsFunc(all, func(k suspect) bool { return k.isBlamed }) { // finished keys would only distract
 		all = slices.DeleteFunc(all, func(k suspect) bool { return k.gone() && !k.isBlamed })
 	}
-	urgency := func(k suspect) int { return slices.Index([]bool{k.isBlamed, !k.gone(), true}, true) }
 	slices.SortStableFunc(all, func(a, b suspect) int {
-		return cmp.Or(cmp.Compare(urgency(a), urgency(b)), cmp.Compare(b.bearing, a.bearing), cmp.Compare(b.Last(), a.Last()))
+		return cmp.Or(cmp.Compare(a.rank(), b.rank()), cmp.Compare(b.bearing, a.bearing), cmp.Compare(b.Last(), a.Last()))
 	})
 	return all
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/keyset"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -29,10 +30,10 @@ type Result struct {
 	// Symptom tells the failures of an Oracle apart. It holds no names or values.
 	// For ExpressionsFitSchemas, it identifies the part of the expression.
 	Symptom string `json:",omitempty"`
-	// DroppedKey holds the process, the queue and the name of the first key that Message calls dropped.
+	// DroppedKeys holds the keys that concern the check and were dropped with work left, also those that Message omits.
 	//
 	// Deprecated: Only vmreplay itself is meant to use this name.
-	DroppedKey [3]string `json:"-"`
+	DroppedKeys keyset.Set `json:"-"`
 }
 
 // FormatTime formats a virtual time exactly and compactly: "15m0s" for whole minutes, "5ms" below

@@ -1,0 +1,20 @@
+// Package keyset holds work queue keys in a value that == compares by content.
+package keyset
+
+import (
+	"fmt"
+	"strings"
+)
+
+// A Set has one line for each key. The zero value is empty.
+type Set string
+
+// With returns a set that also has the given key.
+func (s Set) With(process, queue, name string) Set { return s + Set(line(process, queue, name)) }
+
+// Has reports whether the set has the given key.
+func (s Set) Has(process, queue, name string) bool {
+	return strings.Contains("\n"+string(s), "\n"+line(process, queue, name))
+}
+
+func line(process, queue, name string) string { return fmt.Sprintf("%q %q %q\n", process, queue, name) }
