@@ -34,6 +34,12 @@ func TestWhyNothingWasChanged(t *testing.T) {
 			"a watch fault on a list", "{point: 'kube-ovn-controller: list Pod #1', break: again}",
 			"kube-ovn-controller: list Pod #1: reached at 1ms, but the fault has no effect there",
 		},
+		{
+			"two patterns for one decision",
+			"{point: 'kube-ovn-controller: deliver Pod * ADDED #1', delay: 1s}\n  - {point: 'kube-ovn-controller: deliver Pod */* ADDED #1', delay: 2s}\n" +
+				"timeline: [{at: 5s, apply: {apiVersion: v1, kind: Pod, metadata: {name: p, namespace: default}, spec: {containers: [{name: c, image: i}]}}}]",
+			`and "kube-ovn-controller: deliver Pod * ADDED #1" has selected the same decision`,
+		},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {

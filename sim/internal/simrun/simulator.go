@@ -51,7 +51,7 @@ type loader interface {
 }
 
 // WithSetups returns a simulator that finds the setups of given.operator in a folder. It is no method, because the methods
-// are public. Call it last.
+// are public.
 func WithSetups(m *Simulator, dir string) *Simulator {
 	return m.loader.(interface{ WithSetups(string) *Simulator }).WithSetups(dir)
 }

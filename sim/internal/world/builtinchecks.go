@@ -93,6 +93,11 @@ func (w *World) whyUnapplied(point string) string {
 		return notReached(point, w.Engine.Trace())
 	}
 	text := fmt.Sprintf("reached at %s, but the fault has no effect there", check.FormatTime(reached.At))
+	for _, f := range w.Story.Schedule {
+		if simrun.ExactPoint(w.Engine.Trace(), f.Point) == reached.Point.String() && !slices.Contains(w.Engine.Unapplied(), f.Point) {
+			return fmt.Sprintf("%s: a decision takes one fault, and %q has selected the same decision", text, f.Point)
+		}
+	}
 	theft := engine.Point{Process: engine.User, Verb: engine.VerbSteal, Kind: "Lease", Object: "of " + reached.Point.Process, N: 1}
 	if s := named(theft.String()); s != nil && s.Class() != engine.ClassOK {
 		text += ": " + s.Outcome

@@ -25,7 +25,7 @@ func (s *simulator) withCRDs(crds []string) (*simulator, error) {
 		return nil, err
 	}
 	more := cmp.Or(s.without, s).clone()
-	more.crds, more.real = append(more.crds, crds...), s.real
+	more.crds, more.real, more.setups = append(more.crds, crds...), s.real, s.setups
 	for _, r := range defined {
 		more.define(r)
 	}
@@ -51,13 +51,16 @@ func (s *simulator) Usually(settings map[string]string, around story.Around) (*s
 // WithSetups implements simrun.WithSetups.
 func (s *simulator) WithSetups(dir string) *simrun.Simulator {
 	more := *s
-	more.public, more.catalog.Setups = simrun.NewSimulator(&more), dir
+	more.public, more.setups, more.catalog.Setups = simrun.NewSimulator(&more), dir, dir
 	return more.public
 }
 
 // clone copies the simulator's inputs. The caller modifies the copy and then calls build.
 func (s *simulator) clone() *simulator {
-	return &simulator{packs: slices.Clone(s.packs), custom: slices.Clone(s.custom), crds: slices.Clone(s.crds), without: s.without, defaults: s.defaults, around: s.around, real: s.real}
+	return &simulator{
+		packs: slices.Clone(s.packs), custom: slices.Clone(s.custom), crds: slices.Clone(s.crds),
+		without: s.without, defaults: s.defaults, around: s.around, real: s.real, setups: s.setups,
+	}
 }
 
 // CRDs implements the method of simrun.Simulator.

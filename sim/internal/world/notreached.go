@@ -3,7 +3,6 @@ package world
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -36,8 +35,15 @@ func likeliestPoint(point string, steps []engine.Step) string {
 		if p.Process != process || !strings.EqualFold(p.Kind, kind) {
 			continue
 		}
-		isAlike := p.Verb == verb || isEdit(p.Verb) && isEdit(verb)
-		agreements := len(slices.DeleteFunc([]bool{p.Verb == verb, isAlike, wildcard.Match(object, p.Object)}, func(agrees bool) bool { return !agrees }))
+		agreements := 0
+		if p.Verb == verb {
+			agreements = 2
+		} else if isEdit(p.Verb) && isEdit(verb) {
+			agreements = 1
+		}
+		if wildcard.Match(object, p.Object) {
+			agreements++
+		}
 		if agreements > most {
 			most, best = agreements, nil
 		}

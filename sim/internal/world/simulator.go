@@ -30,6 +30,7 @@ type simulator struct {
 	defaults  map[string]string // default settings
 	around    story.Around      // stubs and pod behaviour added to every loaded scenario
 	real      []realProgram
+	setups    string // the folder with the setups of given.operator
 	catalog   story.Catalog
 	resources []apiserver.Resource
 	fakes     []standin.Definition
@@ -93,6 +94,7 @@ func (s *simulator) build() (*simulator, error) {
 	s.resources = append(s.resources, s.custom...)
 	s.fakes = cluster.InOrder(s.fakes)
 	s.catalog = s.newCatalog()
+	s.catalog.Setups = s.setups
 	var err error
 	if s.catalog.Env, err = expr.NewEnv(s.catalog.Kinds); err != nil {
 		return nil, fmt.Errorf("declaring the kinds for CEL expressions: %w", err)

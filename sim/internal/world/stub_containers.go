@@ -1,7 +1,6 @@
 package world
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -9,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/util/wildcard"
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
@@ -21,7 +21,7 @@ func (w *World) exec(pod map[string]any, command []string) any {
 		return result
 	}
 	for _, e := range w.Story.Given.Exec {
-		if selects(e.Match, pod) && matchesWildcard(e.Command, text) {
+		if selects(e.Match, pod) && wildcard.Match(e.Command, text) {
 			w.stubUse.Answer(e.Pos)
 			return map[string]any{"stdout": e.Stdout, "stderr": e.Stderr, "exitCode": e.ExitCode}
 		}
@@ -54,22 +54,11 @@ func (w *World) log(pod map[string]any, container string) string {
 	return ""
 }
 
-// Every request to a stub is matched against the same few selectors and patterns.
-var (
-	parsedSelectors   recent.Memo[string, labels.Selector]
-	compiledWildcards recent.Memo[string, *regexp.Regexp]
-)
+// Every request to a stub is matched against the same few selectors.
+var parsedSelectors recent.Memo[string, labels.Selector]
 
 func selects(match string, pod map[string]any) bool {
 	selector, err := parsedSelectors.Get(match, func() (labels.Selector, error) { return labels.Parse(match) })
 	of := unstructured.Unstructured{Object: pod}
 	return err == nil && selector.Matches(labels.Set(of.GetLabels()))
-}
-
-// matchesWildcard reports whether text matches a pattern in which * stands for any text.
-func matchesWildcard(pattern, text string) bool {
-	like, err := compiledWildcards.Get(pattern, func() (*regexp.Regexp, error) {
-		return regexp.Compile("(?s)^" + strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, ".*") + "$")
-	})
-	return err == nil && like.MatchString(text)
 }

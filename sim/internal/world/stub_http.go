@@ -16,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/wildcard"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -176,7 +177,7 @@ func routeReply(route *story.Route, content any) *engine.Response {
 // matchesRoute reports whether a route matches the path, SQL statement or command of a request.
 func matchesRoute(route story.Route, at string) bool {
 	if lockstep.IsText(route.Method) || route.Method == lockstep.MethodExec {
-		return matchesWildcard(strings.ToLower(strings.Join(strings.Fields(route.Path), " ")), strings.ToLower(at))
+		return wildcard.Match(strings.ToLower(strings.Join(strings.Fields(route.Path), " ")), strings.ToLower(at))
 	}
 	same, err := path.Match(route.Path, at)
 	return same && err == nil
