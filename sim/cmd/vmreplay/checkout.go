@@ -12,15 +12,24 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
+// A scenarioUse says what a command does with the project's scenarios.
+type scenarioUse int
+
+const (
+	runScenarios scenarioUse = iota // without the saved findings
+	runWithFindings
+	loadWithFindings // nothing runs, so the operator need not be built
+)
+
 // scenariosOf returns the scenarios that a command runs: paths, or else the project's, or else those that a pack has
-// for the checkout. With findings, the project's saved findings count too. The caller must close the result.
-func (a *app) scenariosOf(c *cobra.Command, s *plan.Selection, paths []string, findings bool) (*checkout.Checkout, error) {
+// for the checkout. The caller must close the result.
+func (a *app) scenariosOf(c *cobra.Command, s *plan.Selection, paths []string, use scenarioUse) (*checkout.Checkout, error) {
 	if len(paths) == 0 {
 		p, err := plan.Project(".")
 		if err != nil {
 			return nil, err
 		}
-		if findings {
+		if use != runScenarios {
 			paths = plan.SavedFindings(p)
 		}
 		if len(paths)+len(p.Scenarios) > 0 {
@@ -36,7 +45,7 @@ func (a *app) scenariosOf(c *cobra.Command, s *plan.Selection, paths []string, f
 			fmt.Fprint(a.err, report.Printable(n.String()))
 		}
 	}
-	if c.Name() == "validate" || c.Name() == "list" {
+	if use == loadWithFindings {
 		return checkout.Inspect(c.Context(), o, s, paths)
 	}
 	return checkout.Open(c.Context(), o, s, paths)

@@ -50,6 +50,6 @@ hung or was nondeterministic.`,
 	a.allTreesFlags(c, &s, plan.All)
 	a.verbosityFlags(c.Flags(), "print only the runs that differ", "")
 	completeSelection(c)
-	a.takesScenarios(c, nil, false)
+	a.takesScenarios(c, nil, runScenarios)
 	return c
 }

@@ -79,7 +79,7 @@ func (a *app) exploreCommand() *cobra.Command {
 	a.sourceFlags(f, &s.Selection.Source)
 	a.verbosityFlags(f, "do not print progress or the names of written files", verboseSearch)
 	completeVariants(c)
-	a.takesScenarios(c, &s.Selection, false)
+	a.takesScenarios(c, &s.Selection, runScenarios)
 	return c
 }
 

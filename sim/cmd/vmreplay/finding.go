@@ -1,9 +1,12 @@
 package main
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -46,6 +49,11 @@ func (a *app) planFindings(s *plan.Selection, args []string) (*plan.Plan, error)
 	p, err := s.Plan(paths)
 	if err != nil && !slices.Equal(paths, args) {
 		return nil, fmt.Errorf("%w\nfinding %s cannot be replayed until that is corrected, because a replay builds and runs the current code; the finding stays saved", err, args[0])
+	} else if err != nil {
+		return nil, err
 	}
-	return p, err
+	if err := checkout.UseCurrentRoles(cmp.Or(s.Trees.Context, context.Background()), a.tryOptions(), &s.Trees, p.Cases); err != nil {
+		fmt.Fprintln(a.err, "warning: saved scenarios run with their copies of the roles, which may be outdated:", onOneLine(err.Error()))
+	}
+	return p, nil
 }

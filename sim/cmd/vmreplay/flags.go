@@ -98,14 +98,14 @@ func (a *app) treeFlags(c *cobra.Command, s *plan.Selection) {
 }
 
 // takesScenarios makes a command run the scenarios of scenariosOf. s is nil if a pack's scenarios do not apply.
-func (a *app) takesScenarios(c *cobra.Command, s *plan.Selection, findings bool) {
+func (a *app) takesScenarios(c *cobra.Command, s *plan.Selection, use scenarioUse) {
 	validate, run := c.Args, c.RunE
 	c.Args = cobra.ArbitraryArgs // validated below, once the defaults are filled in
 	c.RunE = func(c *cobra.Command, paths []string) error {
 		if err := refuseRaces("scenarios", paths...); err != nil {
 			return err
 		}
-		chosen, err := a.scenariosOf(c, s, paths, findings)
+		chosen, err := a.scenariosOf(c, s, paths, use)
 		if err != nil {
 			return err
 		}

@@ -52,7 +52,7 @@ func (a *app) gateCommand() *cobra.Command {
 			return cobra.NoArgs(c, args)
 		},
 		RunE: func(c *cobra.Command, _ []string) error {
-			chosen, err := a.scenariosOf(c, &s, g.Scenarios, true)
+			chosen, err := a.scenariosOf(c, &s, g.Scenarios, runWithFindings)
 			if err != nil {
 				return err
 			}

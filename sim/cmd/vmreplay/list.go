@@ -44,7 +44,7 @@ func (a *app) listCommand() *cobra.Command {
 	a.filterFlags(c.Flags(), &s)
 	c.Flags().BoolVar(&variants, "variants", false, "list the variants of the controllers instead")
 	completeSelection(c)
-	a.takesScenarios(c, &s, true)
+	a.takesScenarios(c, &s, loadWithFindings)
 	return c
 }
 

@@ -50,7 +50,7 @@ fails without it.`,
 	a.verbosityFlags(c.Flags(), quietRuns, verboseRuns)
 	completeSelection(c)
 	completeWords(c, "format", "table", "json")
-	a.takesScenarios(c, &s, true)
+	a.takesScenarios(c, &s, runWithFindings)
 	return c
 }
 

@@ -46,8 +46,9 @@ does. It writes a short scenario that creates the sample of one kind, by default
 vmreplay/scenarios/NAME.yaml, and stores its guesses in vmreplay.guesses.yaml. The scenario
 needs no init, and copies nothing: see docs/guides/scenarios.md.
 
-Elsewhere, or with --process or a built-in --controller, it writes NAME.yaml with one event,
-one check, and comments on what else a scenario can contain.
+Elsewhere, or with --process or --controller, it writes NAME.yaml with one event, one check,
+and comments on what else a scenario can contain. In a checkout that a pack knows, or with
+--kind, --main or --installation, --controller tree means the repository's operator.
 
 NAME may be a path. An existing file is never overwritten.`,
 		Example: `  vmreplay new scenario secret-comes-late --kind Backup
@@ -60,7 +61,8 @@ NAME may be a path. An existing file is never overwritten.`,
 				return fmt.Errorf("%q: expected a name of lower-case letters, digits, dots and dashes", name)
 			}
 			chosen := kind+o.Choice.Main+o.Choice.Installation != ""
-			if process == "" && (controller == "" || controller == sim.TypeTree) {
+			_, pack := checkout.OfPack() // its checkout has no binding for the skeleton
+			if process == "" && (controller == "" || controller == sim.TypeTree && (chosen || pack != nil)) {
 				if err := a.newStarter(o, path, kind); chosen || !errors.Is(err, starter.ErrNoOperator) {
 					return err
 				}

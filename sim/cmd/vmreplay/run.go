@@ -4,7 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"runtime"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -37,6 +39,7 @@ it, and fails until the bug is fixed.
 A run fails if an expression names a field that the schema lacks, or compares different
 types. A check about an object that never existed or a list that was always empty gets a
 warning, and so does a stub that nothing used. With --strict, a warning fails the run.
+--strict also refuses to fall back on the built-in scenarios in a repository that has none.
 
 A failing run is repeated. If the two runs differ, it is reported as nondeterministic.`,
 		Example: `  vmreplay run
@@ -45,9 +48,12 @@ A failing run is repeated. If the two runs differ, it is reported as nondetermin
   vmreplay run 3f9a12c4
   vmreplay run --label tour
   vmreplay run --variant both --repeat 200 --format json`,
-		RunE: func(_ *cobra.Command, paths []string) error {
+		RunE: func(c *cobra.Command, paths []string) error {
 			write, err := checkFlags()
 			if err != nil {
+				return err
+			}
+			if err := a.checkTested(c, paths, r.Strict); err != nil {
 				return err
 			}
 			return a.replay(r, &s, paths, write)
@@ -63,7 +69,7 @@ A failing run is repeated. If the two runs differ, it is reported as nondetermin
 	a.verbosityFlags(c.Flags(), quietRuns, verboseRuns)
 	completeSelection(c)
 	completeWords(c, "format", "table", "json", "junit")
-	a.takesScenarios(c, &s, true)
+	a.takesScenarios(c, &s, runWithFindings)
 	a.takesRace(c, &s, []string{"repeat", "strict", "jobs", "format", "report", "quiet", "verbose"}, func(f namedRace) error {
 		write, err := checkFlags()
 		if err != nil {
@@ -75,6 +81,20 @@ A failing run is repeated. If the two runs differ, it is reported as nondetermin
 		return a.runRace(f, r, write)
 	})
 	return c
+}
+
+// checkTested reports that the built-in scenarios would run only because the repository has none.
+func (a *app) checkTested(c *cobra.Command, paths []string, strict bool) error {
+	selecting := []string{"controller", "label", "variant", "tree", "trees", "real"}
+	if len(paths) > 0 || slices.ContainsFunc(selecting, c.Flags().Changed) || checkout.Repository() == "" {
+		return nil
+	}
+	const advice = "write one with vmreplay new scenario NAME, or list yours under scenarios in vmreplay.yaml"
+	if strict {
+		return fmt.Errorf("--strict: expected a scenario in %s, found none: %s", filepath.Join(checkout.Repository(), plan.DefaultScenarios), advice)
+	}
+	fmt.Fprintln(a.err, "warning: your operator is not tested, because this repository has no scenario and only the built-in ones run:", advice)
+	return nil
 }
 
 // runner returns a runner with a progress bar. It sets GOMAXPROCS for each batch of runs.

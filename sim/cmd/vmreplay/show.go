@@ -82,7 +82,7 @@ test, and marks the faults and the operations that race.`,
 	}
 	a.verbosityFlags(c.Flags(), "print the timeline without the verdict", "")
 	completeSelection(c)
-	a.takesScenarios(c, &s, false)
+	a.takesScenarios(c, &s, runScenarios)
 	a.takesRace(c, &s, []string{"brief", "code", "points", "steps", "quiet"}, func(f namedRace) error { return a.showRace(f, options()) })
 	return c
 }

@@ -43,7 +43,7 @@ different types.`,
 	a.sourceFlags(c.Flags(), source)
 	treesFileFlag(c.Flags(), &source.Trees)
 	a.verbosityFlags(c.Flags(), "print only errors", "also name each scenario that is valid")
-	a.takesScenarios(c, &s, true)
+	a.takesScenarios(c, &s, loadWithFindings)
 	return c
 }
 

@@ -48,7 +48,7 @@ until it is fixed. Ctrl-C stops it with exit code 0.`,
 	a.treeFlags(c, &w.Selection)
 	c.Flags().StringVar(&listen, "listen", "127.0.0.1:0", "the loopback address to serve the report on; port 0 picks a free port")
 	completeSelection(c)
-	a.takesScenarios(c, &w.Selection, true)
+	a.takesScenarios(c, &w.Selection, runWithFindings)
 	return c
 }
 

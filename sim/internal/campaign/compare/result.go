@@ -59,6 +59,9 @@ func (c *Comparison) result(takeovers int, fixed []*findings.Finding) *Result {
 	}
 	r.Summary.Sections = slices.Concat(sections, changedSection(ran, r.NeverRan), sum.CoverageSections(false), c.head.Guesses.Sections())
 	r.Summary.Nothing, r.Summary.Next = strings.Replace(r.Summary.Nothing, "nothing was found", "nothing new was found", 1), nil
+	if c.behaviour.compared == 0 {
+		r.Summary.Remarks = append(r.Summary.Remarks, "no behaviour was compared")
+	}
 	if takeovers == 0 && !c.head.Scope.Interrupted() && r.Shortfall == replay.Passed {
 		r.Shortfall, r.Summary.Nothing = replay.Inconclusive, "no verdict: no upgrade could run"
 	}

@@ -139,6 +139,11 @@ func find(s *plan.Selection) (dir string, _ *profile.Profile) {
 	if t.Dir != "" {
 		return t.Dir, profile.Of(t.Dir)
 	}
+	return OfPack()
+}
+
+// OfPack returns the checkout around the working directory and its profile, which is nil if no pack knows the checkout.
+func OfPack() (dir string, _ *profile.Profile) {
 	for dir = workdir.Absolute("."); profile.Of(dir) == nil && dir != filepath.Dir(dir); {
 		dir = filepath.Dir(dir)
 	}

@@ -73,17 +73,27 @@ func CoversProject(cases []plan.Case) bool {
 
 // Resolve replaces each name of one of the project's scenarios with the path of its file.
 func Resolve(args []string) ([]string, error) {
+	return ResolveAmong(args, func() ([]string, error) {
+		p, err := plan.Project(".")
+		if err != nil {
+			return nil, err
+		}
+		return Scenarios(p), nil
+	})
+}
+
+// ResolveAmong is Resolve for the files and folders that scenarios returns. It calls scenarios only if an argument may be a name.
+func ResolveAmong(args []string, scenarios func() ([]string, error)) ([]string, error) {
 	args = slices.Clone(args)
 	for i, arg := range args {
 		info, absent := os.Stat(arg)
 		if absent == nil && !info.IsDir() || filepath.Base(arg) != arg {
 			continue
 		}
-		p, err := plan.Project(".")
+		own, err := scenarios()
 		if err != nil {
 			return nil, err
 		}
-		own := Scenarios(p)
 		if len(own) == 0 {
 			break
 		}

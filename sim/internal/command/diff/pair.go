@@ -10,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/upgrades"
+	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
@@ -150,29 +151,30 @@ func (p *pair) plan(s *side, paths []string) error {
 
 // resolve replaces the names of the project's and the pack's scenarios with their files.
 func (p *pair) resolve(c *Change, args []string) ([]string, error) {
-	paths := slices.Clone(args)
-	for i, arg := range args {
+	paths, err := checkout.ResolveAmong(args, c.ProjectScenarios)
+	if err != nil {
+		return nil, err
+	}
+	for i, arg := range paths {
 		if _, err := os.Stat(arg); err == nil || filepath.Base(arg) != arg || filepath.Ext(arg) == ".yaml" {
 			continue // loading reports a missing file
 		}
-		var err error
-		if paths[i], err = p.fileOf(c, arg); err != nil {
+		if paths[i], err = p.packFile(c, arg); err != nil {
 			return nil, err
 		}
 	}
 	return paths, nil
 }
 
-func (p *pair) fileOf(c *Change, name string) (string, error) {
+// packFile writes the pack's scenario with a name. Its error suggests the project's scenarios too.
+func (p *pair) packFile(c *Change, name string) (string, error) {
 	own, err := c.ProjectScenarios()
 	if err != nil {
 		return "", err
 	}
 	var names []string
 	for _, path := range own {
-		if names = append(names, nameOf(path)); nameOf(path) == name {
-			return path, nil
-		}
+		names = append(names, nameOf(path))
 	}
 	if head := p.head.operator; head != nil && head.Subject.Operator.Profile != nil {
 		for _, sc := range head.Subject.Operator.Profile.Scenarios() {

@@ -25,6 +25,7 @@ type Proof struct {
 
 	baseName string
 	gaps     []string
+	warnings int
 }
 
 // A Trial is one scenario on both revisions.
@@ -70,7 +71,9 @@ func (c *Change) Prove(ctx context.Context, args []string) (*Proof, error) {
 		allowEitherSchema(before, after)
 		of := &p.head.cases[i]
 		t := Trial{Scenario: of.Scenario.Metadata.Name, Path: p.path(of), Here: p.failures(after), Replay: p.showCommand(of)}
-		t.Remarks = slices.Concat(replay.UnappliedRemark(after), replay.WarningsOf(after))
+		warnings := replay.WarningsOf(after)
+		proof.warnings += len(warnings)
+		t.Remarks = slices.Concat(replay.UnappliedRemark(after), warnings)
 		if err != nil {
 			t.Outcome, t.OnBase = unfit, []Failure{{"scenario", err.Error()}}
 		} else {

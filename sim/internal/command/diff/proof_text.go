@@ -43,7 +43,11 @@ func (p *Proof) headline() string {
 	if p.Proven {
 		verdict = "the fix is proven"
 	}
-	return fmt.Sprintf("%s: %d of %s saw the bug on the base and passed here", verdict, n, finding.Plural(len(p.Scenarios), "scenario"))
+	text := fmt.Sprintf("%s: %d of %s saw the bug on the base and passed here", verdict, n, finding.Plural(len(p.Scenarios), "scenario"))
+	if p.warnings > 0 {
+		text += "; " + finding.Plural(p.warnings, "warning") + ", on which run --strict fails"
+	}
+	return text
 }
 
 func (p *Proof) sections() []finding.Section {

@@ -18,6 +18,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
+// sampleReference is a keyword that no declaration has, because given.operator replaces it before the file is read.
+var sampleReference = story.Topic{
+	Name: "sample", Family: "reference to an object",
+	Text: "With given.operator, {sample: KIND} or {sample: FILE} stands for a sample of the repository, under apply or given.objects. " +
+		"Further fields are merged over the sample: null removes a field, and a list replaces the whole list.",
+	Example: "apply: {sample: Backup, spec: {keep: 3}}",
+}
+
 // Keyword explains the topics with the given name. If there is none, it explains the fields with
 // that name, or else lists the family with that name.
 func Keyword(word string, all []story.Topic) (string, error) {
@@ -30,6 +38,9 @@ func Keyword(word string, all []story.Topic) (string, error) {
 	}
 	if len(texts) == 0 {
 		texts = fieldsCalled(all, word)
+	}
+	if word == sampleReference.Name {
+		texts = slices.Insert(texts, 0, describe(sampleReference))
 	}
 	if len(texts) == 0 || word == "fakes" { // both a field and a family
 		family := strings.TrimSuffix(strings.ToLower(word), "s")

@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
@@ -16,10 +18,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/util/links"
+	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
+	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
+	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // ErrNoOperator means that the folder is not the repository of an operator.
@@ -60,7 +66,26 @@ func Write(ctx context.Context, o *pipeline.Options, file, kind string) (string,
 	if err := wholefile.Create(file, text); err != nil {
 		return "", err
 	}
+	warnIfUnlisted(p, file)
 	return file, d.store(o.Choice)
+}
+
+// warnIfUnlisted says how to make file one of the project's scenarios, unless it is one.
+func warnIfUnlisted(p *pipeline.Pipeline, file string) {
+	own, dir := p.Subject.Project, p.Subject.Operator.Dir
+	if plan.Includes(slices.Concat(plan.ScenariosOf(own, dir), plan.SavedFindings(own)), file) {
+		return
+	}
+	path := cmp.Or(own.Path, workdir.Relative(filepath.Join(dir, project.Name)))
+	var entries, lines []string
+	for _, entry := range append(slices.Clone(own.Scenarios), file) { // the file's folder may hold other YAML files
+		entries = append(entries, strconv.Quote(simrun.SeenFrom(filepath.Dir(path), entry)))
+	}
+	if own.Path == "" {
+		lines = []string{"apiVersion: " + story.APIVersion, "kind: Project"}
+	}
+	p.Log.Notify(notice.Warning, "run and diff leave out "+file+" unless you name it; to include it, write in "+path+":",
+		append(lines, "scenarios: ["+strings.Join(entries, ", ")+"]")...)
 }
 
 // open discovers the operator. It holds back the notices until it is clear that there is one.
@@ -150,7 +175,7 @@ func (d *draft) probe(t *loop.T) {
 		d.Asker.Insist(t, sample, a)
 	case own != nil && !a.Ready():
 		d.Asker.Ask(t, sample, a)
-		d.Log.Notify(notice.Warning, "the "+d.kind+" does not become ready; the scenario can change it, and add objects and stubs under given", a.Shortfall()...)
+		d.Log.Notify(notice.Warning, "the "+d.kind+" does not become ready; the scenario can change it, add objects and stubs under given, and set args and env under controllers", a.Shortfall()...)
 	case own != nil && a.Failed > 0:
 		d.Log.Notify(notice.Warning, "creating the "+d.kind+" already fails these built-in checks: "+strings.Join(a.Result.Failed(), ", "))
 	}

@@ -2,14 +2,18 @@ package plan
 
 import (
 	"cmp"
+	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
+	"github.com/vmreplay/vmreplay/sim/internal/util/links"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/packs"
@@ -18,7 +22,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// DefaultScenarios is the folder of scenarios in a repository whose project file lists none.
+// DefaultScenarios is the folder whose scenarios count even if no project file lists it.
 const DefaultScenarios = "vmreplay/scenarios"
 
 // ScenarioFolder returns the folder for a new scenario of the repository in dir. The folder may not exist.
@@ -34,18 +38,47 @@ func ScenarioFolder(p *project.File, dir string) string {
 // ScenariosOf returns the files and folders with the scenarios of the repository in dir. In a folder that the project
 // file does not list, only the user's own files count, because those of try --keep need their own flags.
 func ScenariosOf(p *project.File, dir string) []string {
-	all, folder := slices.Clone(p.Scenarios), ScenarioFolder(p, dir)
-	if _, err := os.Stat(folder); err != nil || slices.Contains(all, folder) {
+	all, folder := slices.Clone(p.Scenarios), workdir.Relative(filepath.Join(dir, DefaultScenarios))
+	if _, err := os.Lstat(folder); errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
 		return all
 	}
-	sources, _ := packs.Simulator().Sources(folder) // the folder may be empty
+	listed := filesIn(all)
+	if listed[canonical(folder)] {
+		return all
+	}
+	sources, err := packs.Simulator().Sources(folder)
+	problems, _ := errors.AsType[story.Errors](err)
+	_, unreadable := os.ReadDir(folder)
+	for _, problem := range problems { // the only problem of a readable folder itself is that it is empty
+		if at := canonical(problem.Pos.File); unreadable != nil || at != canonical(folder) && !listed[at] {
+			return append(all, folder) // loading reports the problem
+		}
+	}
 	for _, s := range sources {
-		if was, _ := generated.OriginOf(s.Path()); was != generated.Generated {
+		if was, _ := generated.OriginOf(s.Path()); was != generated.Generated && !listed[canonical(s.Path())] {
 			all = append(all, s.Path())
 		}
 	}
 	return all
 }
+
+// Includes reports whether a scenario file is among those of paths.
+func Includes(paths []string, file string) bool { return filesIn(paths)[canonical(file)] }
+
+// filesIn returns the canonical names of paths and of the scenario files in them.
+func filesIn(paths []string) map[string]bool {
+	all := map[string]bool{}
+	for _, path := range paths {
+		all[canonical(path)] = true
+		sources, _ := packs.Simulator().Sources(path) // loading reports every error
+		for _, s := range sources {
+			all[canonical(s.Path())] = true
+		}
+	}
+	return all
+}
+
+func canonical(path string) string { return links.Resolve(workdir.Absolute(path)) }
 
 // Documents returns the root node of each file in paths. It skips what cannot be parsed, which loading reports.
 func Documents(paths []string) map[string]*yaml.Node {
