@@ -16,7 +16,7 @@ import (
 
 // operatorFields returns the fields of given that expansion consumes before the file is read.
 func (d *document) operatorFields() syntax.Fields {
-	operator := d.Texts("operator", "runs the repository's operator as vmreplay try does, with its CRDs, its installation, and the objects that the samples of these kinds need at 20s; "+
+	operator := d.Texts("operator", "runs the repository's operator as vmreplay try does, with its CRDs, its installation, and the objects that the samples of these kinds need, from 20s on; "+
 		"an object can then be written as {sample: KIND} or {sample: FILE}, with further fields to merge over the sample", "kind", new([]string))
 	list := operator.Schema
 	operator.Type = "a kind, or a list of kinds"

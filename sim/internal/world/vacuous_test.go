@@ -123,6 +123,7 @@ func TestChecksThatCannotFail(t *testing.T) {
 		{check: `never: 'pods().exists(p, has(p.spec.os) && p.spec.os.name != "linux" || p.spec.?affinity.nodeAffinity.hasValue())'`},
 		{check: `always: 'pods().filter(p, p.status.phase == "Failed").size() == 0'`},
 		{check: `eventually: 'RACK != null && !pods().exists(p, p.status.phase == "Failed")', within: 5s`},
+		{check: `stays: 'string(base64.decode("T3Blbg==")) == RACK.spec.phase'`},
 		{check: `never: 'has(dyn(RACK.spec).later)', allowAbsent: true`},
 		{check: `never: 'RACK.spec.unset == "a" || RACK.spec.phase == "Closed"'`},
 		{check: `never: 'RACK.spec.conditions.exists(c, c.type == "NotReady")'`},

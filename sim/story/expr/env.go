@@ -59,6 +59,7 @@ var standard = sync.OnceValues(func() (*cel.Env, error) {
 		cel.OptionalTypes(),
 		cel.CrossTypeNumericComparisons(true), // decoded JSON mixes int64 and float64
 		ext.Strings(),
+		ext.Encoders(), // for the data of Secrets
 	)
 })
 

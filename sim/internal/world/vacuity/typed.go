@@ -24,7 +24,7 @@ import (
 // language has the functions of package expr, except those that read objects. It remembers the calls of macros, so that
 // each part of an expression can be printed.
 var language = sync.OnceValues(func() (*cel.Env, error) {
-	return cel.NewEnv(cel.OptionalTypes(), ext.Strings(), cel.EnableMacroCallTracking())
+	return cel.NewEnv(cel.OptionalTypes(), ext.Strings(), ext.Encoders(), cel.EnableMacroCallTracking())
 })
 
 // A typedExpr is an expression with the types that the schemas give its parts.
