@@ -133,7 +133,7 @@ func TestChecksThatCannotFail(t *testing.T) {
 		{check: `stays: 'RACK.spec.size == 1.0 && RACK.spec["max-load"] == 2 && RACK.spec.port == 80 && RACK.spec.since < "2021" && RACK.spec.ready != null'`},
 		{check: `stays: 'RACK.spec.conditions == [{"type": "Ready", "status": "True"}] && RACK.spec.exists(key, key == "size") && size(RACK.spec) > 1'`},
 		{check: `stays: 'RACK.?spec.orValue({}).?size.optMap(n, n + 1) == optional.of(2) && RACK.metadata.namespace == "default"'`},
-		{check: `stays: 'namespaces().exists(n, n.metadata.creationTimestamp != "") && pod("default/web").metadata.?labels[?"app"].hasValue()'`},
+		{check: `stays: 'namespaces().filter(n, n.metadata.creationTimestamp == pod("default/web").metadata.creationTimestamp).size() > 1 && pod("default/web").metadata.?labels[?"app"].hasValue()'`},
 	} {
 		t.Run(tc.check, func(t *testing.T) {
 			text := rackScenario + strings.ReplaceAll(tc.check, "RACK", `rack("default/top")`) + "}\n"

@@ -159,18 +159,20 @@ func (c *concern) bearingOf(k *Key) bearing {
 }
 
 // isNews reports whether a watch event tells a key something: the event's object is the key's own, refers to it, or was requested
-// by the last attempt. An event of the key's own object that another queue has taken is no news.
+// by the last attempt. An event of the key's own object is news only if the check is about that object and no other queue has
+// taken the event, because objects of several kinds may have the key's name.
 func (c *concern) isNews(k *Key, event *engine.Step) bool {
 	ref := objectOfStep(event)
-	isOwn := func(r engine.Ref) bool { return slices.Contains(strings.Fields(k.Name), r.Key()) }
 	switch {
-	case slices.ContainsFunc(c.referents(ref), isOwn):
+	case slices.ContainsFunc(c.referents(ref), k.names):
 		return true
-	case isOwn(ref):
-		return !c.heeded[event]
+	case k.names(ref):
+		return c.isAbout(ref) && !c.heeded[event]
 	}
 	return slices.ContainsFunc(k.requests(k.last()), func(s *engine.Step) bool { return objectOfStep(s) == ref })
 }
+
+func (k *Key) names(r engine.Ref) bool { return slices.Contains(strings.Fields(k.Name), r.Key()) }
 
 // missed is Key.Missed without the events of the key's own writes. A main function receives the events of all its controllers,
 // so its events must also have to do with the key or the check.
@@ -202,7 +204,13 @@ func (c *concern) hasWorkLeft(k *Key) bool {
 	if slices.ContainsFunc(requests, func(s *engine.Step) bool { return len(s.Changes) > 0 }) {
 		return false
 	}
-	return slices.ContainsFunc(slices.Concat(c.missed(k)...), func(i int) bool {
+	missed := slices.Concat(c.missed(k)...)
+	for _, i := range missed {
+		if event := &c.trace.Steps[i]; event.Point.Detail == engine.Deleted && k.names(objectOfStep(event)) && !c.isNews(k, event) {
+			return false // the key's object is gone, and another queue cleans up after it
+		}
+	}
+	return slices.ContainsFunc(missed, func(i int) bool {
 		event := &c.trace.Steps[i]
 		return c.isNews(k, event) && (event.Point.Detail != engine.Modified || event.Raised == c.trigger || event.At >= c.trigger && c.changesSpec(event))
 	})

@@ -51,6 +51,17 @@ func TestAKeyIsBlamedOnlyIfItConcernsTheCheckAndHasWorkLeft(t *testing.T) {
 			y.deliver(2*s, "Pod", "d/p", engine.Added)
 			y.deliver(2*s, "Pod", "d/q", engine.Added)
 		}, "d/k was dropped", "d/q"},
+		"an object of another kind with the same name": {func(y *traceBuilder) {
+			y.work("d/p", nil)
+			y.deliver(2*s, "Secret", "d/p", engine.Added)
+		}, "d/p is idle", "dropped"},
+		"a deletion that another queue has taken": {func(y *traceBuilder) {
+			y.work("d/p", nil, "get d/q 200")
+			y.deliver(2*s, "Pod", "d/p", engine.Deleted)
+			y.queue(2*s, "d/p", lockstep.QueueAdd)
+			y.Notes[len(y.Notes)-1].Source = "deletions"
+			y.deliver(3*s, "Pod", "d/q", engine.Deleted)
+		}, "d/p is idle", "dropped"},
 		"the event of its own write": {func(y *traceBuilder) {
 			y.work("d/k", nil, "create d/p 201")
 			y.Steps[0].Changes = []engine.Change{{Ref: engine.ParseKey("Pod", "d/p")}}

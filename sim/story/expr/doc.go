@@ -9,6 +9,5 @@
 // An expression is compiled once and evaluated after every write to a kind that it reads, so
 // evaluation fetches objects lazily.
 //
-// The only package of this module that expr imports is nearest. The caller supplies kinds and
-// objects.
+// The caller supplies kinds and objects.
 package expr

@@ -1,17 +1,21 @@
 package expr
 
 import (
+	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/valuediff"
 )
 
 // A Value is the current value of one part of an expression that reads objects.
 type Value struct {
 	Source string // the source text, such as widget("default/blue").status.phase
-	Text   string // JSON, or "absent"; for a list of objects, their names
+	Text   string // JSON, or "absent"; for a list of objects, their names; for many conditions, a summary
 }
 
 func (v Value) String() string { return v.Source + " = " + v.Text }
@@ -59,7 +63,22 @@ func names(objects []map[string]any) string {
 	return shorten("[" + strings.Join(keys, " ") + "]")
 }
 
-func encode(value any) string { return shorten(valuediff.JSON(value)) }
+// encode formats a value as JSON. A long list of conditions is summarized instead, because its JSON would be cut before the first type.
+func encode(value any) string {
+	text, conditions := valuediff.JSON(value), state.Conditions(value)
+	if len(text) <= maxText || len(conditions) == 0 {
+		return shorten(text)
+	}
+	var items []string
+	for _, name := range slices.Sorted(maps.Keys(conditions)) {
+		item := fmt.Sprint(name, "=", conditions[name]["status"])
+		if reason, _ := conditions[name]["reason"].(string); reason != "" {
+			item += " (" + reason + ")"
+		}
+		items = append(items, item)
+	}
+	return "[" + strings.Join(items, ", ") + "]"
+}
 
 func shorten(s string) string {
 	if letters := []rune(s); len(letters) > maxText {

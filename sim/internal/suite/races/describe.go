@@ -79,7 +79,7 @@ func sideOf(run []*suite.Operation, o *suite.Operation) Side {
 	return Side{Text: text, Stack: o.Stack}
 }
 
-// writerOf returns the write that a watch event tells of, or nil.
+// writerOf returns the write that a watch event reports, or nil.
 func writerOf(run []*suite.Operation, event *suite.Operation) *suite.Operation {
 	return last(run, func(w *suite.Operation) bool {
 		return w.At <= event.Raised && slices.ContainsFunc(w.Changes, func(c engine.Change) bool { return c.Ref == event.Object })
