@@ -212,7 +212,18 @@ func (c *concern) hasWorkLeft(k *Key) bool {
 	}
 	return slices.ContainsFunc(missed, func(i int) bool {
 		event := &c.trace.Steps[i]
+		if !c.isAbout(objectOfStep(event)) && c.isTakenAfter(k, event.At) {
+			return false
+		}
 		return c.isNews(k, event) && (event.Point.Detail != engine.Modified || event.Raised == c.trigger || event.At >= c.trigger && c.changesSpec(event))
+	})
+}
+
+// isTakenAfter reports whether a controller of the same process has reconciled an idle key's name after some time. Of several
+// controllers of one kind, only one has to look after each child.
+func (c *concern) isTakenAfter(k *Key, at time.Duration) bool {
+	return slices.ContainsFunc(c.trace.Notes, func(n engine.Note) bool {
+		return n.Op == lockstep.QueueGet && n.Key == k.Name && n.Source != k.Queue && n.Process == k.Process && n.At >= at && n.At <= c.until
 	})
 }
 

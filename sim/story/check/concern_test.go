@@ -62,6 +62,12 @@ func TestAKeyIsBlamedOnlyIfItConcernsTheCheckAndHasWorkLeft(t *testing.T) {
 			y.Notes[len(y.Notes)-1].Source = "deletions"
 			y.deliver(3*s, "Pod", "d/q", engine.Deleted)
 		}, "d/p is idle", "dropped"},
+		"an object that another controller of the key looks after": {func(y *traceBuilder) {
+			y.work("d/p", nil, "get d/q 200")
+			y.deliver(2*s, "Pod", "d/q", engine.Deleted)
+			y.queue(3*s, "d/p", lockstep.QueueGet)
+			y.Notes[len(y.Notes)-1].Source = "other"
+		}, "d/p is idle", "dropped"},
 		"the event of its own write": {func(y *traceBuilder) {
 			y.work("d/k", nil, "create d/p 201")
 			y.Steps[0].Changes = []engine.Change{{Ref: engine.ParseKey("Pod", "d/p")}}

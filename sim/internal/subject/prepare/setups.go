@@ -21,7 +21,9 @@ type Setups struct{ Chooser *Chooser }
 func (ss Setups) Kinds() (all []string) {
 	o := ss.Chooser.Subject.Operator
 	for i := range o.Samples {
-		all = append(all, o.Samples[i].GetKind())
+		if kind := o.Samples[i].GetKind(); !slices.Contains(all, kind) { // several groups may have the kind
+			all = append(all, kind)
+		}
 	}
 	for _, d := range o.CRDs {
 		if kind, _, _ := unstructured.NestedString(d.Object, "spec", "names", "kind"); !slices.Contains(all, kind) {
