@@ -23,7 +23,7 @@ func (a *app) initCommand() *cobra.Command {
 without faults to learn its checks. It writes ` + project.Name + `, the scenarios, an empty
 baseline and, for your review, vmreplay.guesses.yaml, and prints a GitHub workflow. After
 that, no command needs a flag in the repository. It then runs the scenarios that it wrote, and
-exits with 1 if one fails, or with 2 if the operator does not run.
+exits with 1 if one fails, or with 2 if the operator does not start.
 
 Run it again whenever the operator changes on purpose. It updates what it generated and
 keeps everything that you edited. Arguments after "--" are passed to the operator.

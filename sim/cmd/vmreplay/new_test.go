@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -64,8 +65,14 @@ func TestSearchesTakeAStarter(t *testing.T) {
 	r := newPlainRepository(t, "stale")
 	t.Chdir(r.dir)
 	expect(t, []string{"new", "scenario", "mine"}, exitOK)
+	const sample = "config/samples/widget.yaml" // the shrinker drops the creation of the Secret
+	r.write(sample, r.read(sample)+"---\n{apiVersion: v1, kind: Secret, metadata: {name: spare}}\n")
 	r.replace(starterFile, "expect:\n", "expect:\n  - {name: one-part, never: 'size(configmaps().filter(c, has(c.metadata.ownerReferences))) > 1'}\n")
 	expect(t, []string{"explore", "mine", "--budget", "20", "--jobs", "1", "--out", "found"}, exitFailed, "one-part")
+	found, _ := filepath.Glob("found/*")
+	if saved := r.read(found[0]); !strings.Contains(saved, "operator: Widget") || !strings.Contains(saved, "- Secret/spare") || strings.Contains(saved, "crds:") {
+		t.Errorf("want a finding without the Secret that refers to nothing in the cache, got\n%s", saved)
+	}
 	if _, out, err := call(t, "run", "found", "--verbose"); !strings.Contains(out, "one-part") {
 		t.Errorf("want the finding replayed, got\n%s%s", out, err)
 	}

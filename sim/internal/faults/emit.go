@@ -27,7 +27,7 @@ import (
 // was searched.
 func (s *Search) Write(f *findings.Finding, source story.Source, dir string) error {
 	path := filepath.Join(dir, s.report.SavedName(f)+".yaml")
-	text, err := s.Render(f, source, path)
+	text, err := s.render(f, source, path, !isInCache(dir))
 	if err != nil {
 		return err
 	}
@@ -41,13 +41,18 @@ func (s *Search) Write(f *findings.Finding, source story.Source, dir string) err
 	return s.Verify(f)
 }
 
-// Render returns the text that Write would save at path.
+// Render returns the text that Write would save at path, with given.operator spelled out.
 func (s *Search) Render(f *findings.Finding, source story.Source, path string) ([]byte, error) {
+	return s.render(f, source, path, false)
+}
+
+func (s *Search) render(f *findings.Finding, source story.Source, path string, keepOperator bool) ([]byte, error) {
 	text, err := fs.ReadFile(source.FS, source.Name)
 	if err != nil {
 		return nil, err
 	}
-	if expanded := s.player.Story.Expanded; expanded != nil {
+	expanded := s.player.Story.Expanded
+	if expanded != nil && !keepOperator {
 		text = expanded
 	}
 	doc, err := yamledit.Parse(text)
@@ -57,8 +62,12 @@ func (s *Search) Render(f *findings.Finding, source story.Source, path string) (
 	root := doc.Root
 	doc.Node.HeadComment, root.HeadComment = "", ""
 	reduced := originOf(f).reduced
+	events, crds := reduced.events, s.player.Story.Simulator().NamedCRDs()
+	if expanded != nil && keepOperator {
+		events, crds = s.dropOperatorEvents(root, events), slices.DeleteFunc(crds, isInCache)
+	}
 	for name, dropped := range map[string][]int{
-		"timeline": reduced.events, "informerDelays": reduced.clocks, "informerClock": reduced.clocks,
+		"timeline": events, "informerDelays": reduced.clocks, "informerClock": reduced.clocks,
 		"expect": append(s.player.unsearched(), reduced.checks...),
 	} {
 		list := yamledit.Field(root, name)
@@ -72,7 +81,7 @@ func (s *Search) Render(f *findings.Finding, source story.Source, path string) (
 	if !sameEverywhere(s.player.Story.Given.Fixtures, source.Fixtures, s.o.Fixtures) {
 		s.inline(yamledit.Field(root, "given"))
 	}
-	s.setFilePaths(root, filepath.Dir(path))
+	s.setFilePaths(root, filepath.Dir(path), crds)
 	yamledit.Append(root, "schedule", f.Schedule, "until")
 	yamledit.Set(root, "seed", s.report.Seed, "until")
 	yamledit.Set(root, "grace", s.report.Bound, "until")
@@ -109,13 +118,13 @@ func (s *Search) setVerdicts(root *yaml.Node, f *findings.Finding) error {
 
 // setFilePaths makes the paths of the scenario's CRDs, KWOK stages and RBAC manifests relative to
 // dir.
-func (s *Search) setFilePaths(root *yaml.Node, dir string) {
+func (s *Search) setFilePaths(root *yaml.Node, dir string, crds []string) {
 	name := func(field string, paths []string) {
 		if len(paths) > 0 {
 			yamledit.Set(given(root), field, seenFrom(dir, paths), "")
 		}
 	}
-	name("crds", s.player.Story.Simulator().NamedCRDs())
+	name("crds", crds)
 	name("stages", syntax.Texts(s.player.Story.Given.Stages))
 	if rbac := yamledit.Field(yamledit.Field(root, "given"), "rbac"); yamledit.Field(rbac, "manifests") != nil {
 		yamledit.Set(rbac, "manifests", seenFrom(dir, syntax.Texts(s.player.Story.Given.RBAC.Manifests)), "")

@@ -16,7 +16,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/ask"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
@@ -72,26 +71,7 @@ func (c *Checkout) prepare(ctx context.Context, o *pipeline.Options, s *plan.Sel
 // lacksTree reports whether a scenario runs a source tree that nothing describes, in a repository with its own scenarios.
 func (c *Checkout) lacksTree(t *plan.Trees) bool {
 	p, err := plan.Project(".")
-	return err == nil && t.Dir+t.File+t.Binding+t.Package == "" && len(p.Trees) == 0 && len(Scenarios(p)) > 0 && slices.ContainsFunc(c.Paths, func(path string) bool {
-		return needsTree(path) || isExpanded(path)
-	})
-}
-
-// isExpanded reports whether a path has a finding that explore has saved from a scenario with given.operator. Such a file has
-// its CRDs in the cache, and comes without trees.
-func isExpanded(path string) bool {
-	cache, err := diskcache.Root()
-	if err != nil {
-		return false
-	}
-	for file, root := range plan.Documents([]string{path}) {
-		for _, crds := range cmp.Or(yamledit.Field(yamledit.Field(root, "given"), "crds"), &yaml.Node{}).Content {
-			if filepath.IsLocal(simrun.SeenFrom(filepath.Join(cache, diskcache.Checkouts), filepath.Join(filepath.Dir(file), crds.Value))) {
-				return true
-			}
-		}
-	}
-	return false
+	return err == nil && t.Dir+t.File+t.Binding+t.Package == "" && len(p.Trees) == 0 && len(Scenarios(p)) > 0 && slices.ContainsFunc(c.Paths, needsTree)
 }
 
 // AddKinds adds the CRDs of the operator around the working directory to s, if there is one. It builds nothing, so the

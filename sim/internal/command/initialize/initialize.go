@@ -51,8 +51,11 @@ func Run(ctx context.Context, o *pipeline.Options, folder string) (_ *Setup, fai
 	if err := errors.Join(p.Triage.Findings.Unsaved, p.Chooser.Store(!o.Write), p.Stubs.Report()); err != nil {
 		return nil, nil, err
 	}
-	if unlearned != nil {
-		return nil, nil, fmt.Errorf("%w\nthe operator did not run, so new scenarios lack their learned checks; run vmreplay init again once it does", unlearned)
+	const lacksChecks = "the operator did not run, so new scenarios lack their learned checks; run vmreplay init again once it does"
+	if unlearned != nil && !p.Subject.Started {
+		return nil, nil, fmt.Errorf("%w\n%s", unlearned, lacksChecks)
+	} else if unlearned != nil { // the program starts, so its scenarios can pass
+		p.Log.Notify(notice.Warning, lacksChecks, unlearned.Error())
 	}
 	failed, err = verify(ctx, p)
 	return setupOf(p, known), failed, err
