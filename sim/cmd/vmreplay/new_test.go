@@ -62,7 +62,7 @@ func TestNewScenarioInTheCheckoutOfAPack(t *testing.T) {
 }
 
 func TestSearchesTakeAStarter(t *testing.T) {
-	r := newPlainRepository(t, "stale")
+	r := newRepository(t, "stale").withoutEdits().withSwitchesOff()
 	t.Chdir(r.dir)
 	expect(t, []string{"new", "scenario", "mine"}, exitOK)
 	const sample = "config/samples/widget.yaml" // the shrinker drops the creation of the Secret
