@@ -189,7 +189,8 @@ expect: [{name: c, settles: 5s}]
 		got = append(got, problem)
 	}
 	want := []string{
-		`route get: "/v1/quotas" (the nearest request was "/v1/quota")`, `collection "/other"`, `route get: "/ready" (the nearest request was "/ready")`,
+		`route get: "/v1/quotas" (the nearest request was "/v1/quota")`, `collection "/other"`,
+		`route get: "/ready" (that request was sent, but another field of this entry did not match, or an earlier entry answered)`,
 		`stub of the command "dbctl status"`, `stub of the log of "db"`, `stub of the webhook "guard.example"`,
 	}
 	if diff := cmp.Diff(want, got); diff != "" {

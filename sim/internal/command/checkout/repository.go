@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
+	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -57,18 +58,38 @@ func Scenarios(p *project.File) []string {
 	return p.Scenarios
 }
 
-// CoversProject reports whether the cases include every scenario of the project.
+// CoversProject reports whether the cases include every scenario of the project. If the project lists none, the scenarios
+// beside those of the cases count.
 func CoversProject(cases []plan.Case) bool {
 	p, err := plan.Project(".")
 	if err != nil {
 		return false
 	}
-	for file := range plan.Documents(slices.Concat(Scenarios(p), plan.SavedFindings(p))) {
-		if !slices.ContainsFunc(cases, func(c plan.Case) bool { return workdir.Absolute(c.Scenario.Pos.File) == workdir.Absolute(file) }) {
+	paths := slices.Concat(Scenarios(p), plan.SavedFindings(p))
+	if len(paths) == 0 {
+		paths = filesBeside(cases)
+	}
+	for file, root := range plan.Documents(paths) {
+		if yamledit.Text(root, "kind") == story.KindScenario && !slices.ContainsFunc(cases, func(c plan.Case) bool { return workdir.Absolute(c.Scenario.Pos.File) == workdir.Absolute(file) }) {
 			return false
 		}
 	}
 	return true
+}
+
+// filesBeside returns the YAML files in the folders of the cases' scenarios.
+func filesBeside(cases []plan.Case) (files []string) {
+	folders := map[string]bool{}
+	for _, c := range cases {
+		folders[filepath.Dir(c.Scenario.Pos.File)] = true
+	}
+	for dir := range folders {
+		names, _ := fs.Glob(os.DirFS(dir), "*.yaml") // the pattern is valid
+		for _, name := range names {
+			files = append(files, filepath.Join(dir, name))
+		}
+	}
+	return files
 }
 
 // Resolve replaces each name of one of the project's scenarios with the path of its file.

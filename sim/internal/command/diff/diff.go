@@ -76,13 +76,13 @@ func (c *Change) Run(ctx context.Context, scenarios []string) (*compare.Result, 
 		return nil, err
 	}
 	if ctx.Err() != nil {
-		return written.alone(), nil
+		return written.alone(), nil //nolint:nilerr // the command reports the interruption with the results so far
 	}
 	result, err := c.search(ctx)
 	if err != nil { // the scenarios may run although no sample does
 		result = written.alone()
 		result.Unsaved, result.Summary.Remarks = err, append(result.Summary.Remarks, "the search could not run")
-		return result, nil
+		return result, nil //nolint:nilerr // Unsaved fails the command after the scenarios are reported
 	}
 	written.addTo(result)
 	return result, nil

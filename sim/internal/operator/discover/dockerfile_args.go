@@ -116,7 +116,7 @@ func makeExpander(makefile string) func(string) string {
 
 // withoutQuotes removes the quotes around a value, or the one that closes "NAME=VALUE".
 func withoutQuotes(value string) string {
-	if len(value) > 1 && value[0] == value[len(value)-1] && strings.Contains(`"'`, value[:1]) {
+	if len(value) > 1 && value[0] == value[len(value)-1] && strings.ContainsAny(value[:1], `"'`) {
 		return value[1 : len(value)-1]
 	}
 	return strings.TrimRight(value, `"'`)

@@ -60,17 +60,28 @@ func (f *premiseFinder) visit(e ast.NavigableExpr) {
 	} else if operand, field, ok := selection(e); ok {
 		f.parent(e, operand, field)
 		f.field(operand, field)
-	} else if args := argumentsOf(e, operators.Index); args != nil && args[1].Kind() == ast.LiteralKind {
-		f.isSet(e)
-	} else if args := argumentsOf(e, operators.Equals); args != nil && isNull(args[1]) && args[0].Kind() == ast.SelectKind {
-		f.add(premise{test: f.text(e), slip: true, never: fmt.Sprintf("%s was never true, because a missing field is not null: write !has(%s)", f.text(e), f.text(args[0]))})
-	} else if args := argumentsOf(e, operators.In); args != nil {
+	} else if e.Kind() == ast.CallKind {
+		f.call(e)
+	}
+}
+
+// call adds the premises of an operator or a function.
+func (f *premiseFinder) call(e ast.Expr) {
+	switch function, args := e.AsCall().FunctionName(), e.AsCall().Args(); function {
+	case operators.Index:
+		if args[1].Kind() == ast.LiteralKind {
+			f.isSet(e)
+		}
+	case operators.In:
 		f.membership(args[0], args[1])
-	} else if args := argumentsOf(e, operators.Equals, operators.NotEquals); args != nil {
+	case operators.Equals, operators.NotEquals:
 		f.equality(args[0], args[1])
-	} else if args := argumentsOf(e, operators.Less, operators.LessEquals, operators.Greater, operators.GreaterEquals); args != nil {
+		if function == operators.Equals && isNull(args[1]) && args[0].Kind() == ast.SelectKind {
+			f.add(premise{test: f.text(e), slip: true, never: fmt.Sprintf("%s was never true, because a missing field is not null: write !has(%s)", f.text(e), f.text(args[0]))})
+		}
+	case operators.Less, operators.LessEquals, operators.Greater, operators.GreaterEquals:
 		f.comparison(args[0], args[1])
-	} else if args := argumentsOf(e, "orValue"); len(args) == 1 {
+	case "orValue":
 		f.fallback(e.AsCall().Target(), args[0])
 	}
 }

@@ -47,7 +47,9 @@ func reviewStubs(review *Review, r *simrun.Result, generated bool) {
 		case optional || pattern == "*" || generated && at.File == r.Story.Pos.File:
 		default:
 			hint := ""
-			if near := nearest.Word(pattern, use.Asked); near != "" {
+			if near := nearest.Word(pattern, use.Asked); near == pattern {
+				hint = " (that request was sent, but another field of this entry did not match, or an earlier entry answered)"
+			} else if near != "" {
 				hint = fmt.Sprintf(" (the nearest request was %q)", near)
 			}
 			review.Add(at, fmt.Sprintf("nothing used %s %q%s%s", what, pattern, hint, ifOptional))
