@@ -36,6 +36,8 @@ type Program struct {
 	controllers []*controller
 	info        types.Info
 	values      values
+	// functions is the result of DeclaredFunctions, or nil.
+	functions []*Function
 }
 
 type file struct {

@@ -20,6 +20,7 @@ type Copy struct {
 	Unfiltered []string
 
 	root           string // of the working tree
+	changed        []string
 	removed, added Lines
 	lasting        bool // the folder is not temporary: see Exported
 }

@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -38,6 +39,11 @@ func (l Lines) Touches(file string, first, last int) bool {
 		}
 	}
 	return false
+}
+
+// Has reports whether any of the lines first to last of a file is in l.
+func (l Lines) Has(file string, first, last int) bool {
+	return slices.ContainsFunc(l[file], func(s Span) bool { return max(s.First, first) <= min(s.Last, last) })
 }
 
 // hunk matches the header of a hunk of a unified diff.
@@ -69,7 +75,7 @@ func changedLines(ctx context.Context, oldDir, newDir string) (removed, added Li
 	return removed, added, nil
 }
 
-// compareFiles adds the lines in which two Go files differ, other than in their layout. A missing file counts as empty.
+// compareFiles adds the lines in which two Go files differ, other than in layout and comments. A missing file counts as empty.
 func compareFiles(ctx context.Context, oldFile, newFile string, removed, added Lines) error {
 	before, _ := os.ReadFile(oldFile)
 	after, _ := os.ReadFile(newFile)
@@ -87,7 +93,7 @@ func compareFiles(ctx context.Context, oldFile, newFile string, removed, added L
 		}
 	}
 	out, err := Command(ctx, temp, "diff", "--no-index", "--no-ext-diff", "--no-textconv", "--no-color", "--text",
-		"--unified=0", "--inter-hunk-context=0", "--", "old", "new").Output()
+		"--ignore-blank-lines", "--unified=0", "--inter-hunk-context=0", "--", "old", "new").Output()
 	if exit, ok := errors.AsType[*exec.ExitError](err); err != nil && (!ok || exit.ExitCode() != 1) { // 1 means that they differ
 		return fmt.Errorf("cannot compare %s with its base: %w", newFile, err)
 	}
@@ -98,7 +104,7 @@ func compareFiles(ctx context.Context, oldFile, newFile string, removed, added L
 }
 
 // withoutLayout returns the tokens of a Go file, each on its line and followed by one space. The white space within
-// a string stays, because the program sees it.
+// a string stays, because the program sees it. Of the comments, only the compiler's directives stay.
 func withoutLayout(text []byte) (out []byte) {
 	file := token.NewFileSet().AddFile("", -1, len(text))
 	var tokens scanner.Scanner
@@ -112,8 +118,10 @@ func withoutLayout(text []byte) (out []byte) {
 			return append(out, '\n')
 		case kind == token.SEMICOLON && literal == "\n": // the scanner has inserted it
 			continue
-		case kind == token.COMMENT:
-			literal = strings.NewReplacer(" ", "", "\t", "").Replace(literal)
+		case kind == token.COMMENT && !strings.HasPrefix(literal, "//go:"):
+			continue
+		case kind == token.STRING: // git must not ignore a blank line within a string
+			literal = strings.ReplaceAll(literal, "\n", "\n|")
 		}
 		for ; line < file.PositionFor(pos, false).Line; line++ {
 			out = append(out, '\n')

@@ -17,6 +17,8 @@ import (
 type Run struct {
 	Trace     *engine.Trace
 	Processes []string
+	// Blocks holds the IDs of the blocks of statements that ran.
+	Blocks []uint64
 }
 
 // Of returns the run of a result, or nil if there is no result or it has no verdict.
@@ -24,7 +26,7 @@ func Of(r *simrun.Result) *Run {
 	if r == nil || r.Status != simrun.Judged || len(r.Trace.Steps) == 0 {
 		return nil
 	}
-	run := &Run{Trace: r.Trace}
+	run := &Run{Trace: r.Trace, Blocks: r.Blocks}
 	for _, c := range r.Story.Controllers {
 		if c.Type == simrun.TypeTree {
 			run.Processes = append(run.Processes, c.Name)

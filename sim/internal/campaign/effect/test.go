@@ -1,0 +1,26 @@
+package effect
+
+// A Test is a spec, a Go test or a scenario that the change adds or edits.
+type Test struct {
+	Name string `json:"name"`
+	// File is relative to the operator's module.
+	File  string `json:"file"`
+	Line  int    `json:"line,omitempty"`
+	Guard Guard  `json:"outcome"`
+	// Detail is the failure, the compiler's first message, or the reason why the test did not run.
+	Detail string `json:"detail,omitempty"`
+	// Flaky is set if a short search has made a new spec fail on the working tree. It says how, and which command shows that.
+	Flaky string `json:"flaky,omitempty"`
+}
+
+// A Guard says what a test does with the base's code. The values appear in JSON.
+type Guard string
+
+// Only a test that fails on the base, and passes on the working tree, is known to guard the change.
+const (
+	FailsOnBase    Guard = "fails-on-base"
+	PassesOnBase   Guard = "passes-on-base"
+	NotBuiltOnBase Guard = "not-built-on-base"
+	FailsHere      Guard = "fails-here"
+	TestNotRun     Guard = "not-run"
+)
