@@ -19,6 +19,22 @@ type Run struct {
 	Processes []string
 	// Blocks holds the IDs of the blocks of statements that ran.
 	Blocks []uint64
+	// From and To limit the comparison to Trace.Steps[From:To], such as the steps of one spec. A To of 0 means the end.
+	// The steps of a spec's own requests should have the process engine.User.
+	From, To int
+	// Outcomes has the result of a spec, or of each check of a written scenario.
+	Outcomes []Outcome
+	// Unapplied lists the faults of the schedule that had no effect. Such a run is not compared.
+	Unapplied []string
+}
+
+// An Outcome says whether a spec or a check has passed.
+type Outcome struct {
+	// Name is "the spec", or "the check NAME".
+	Name   string
+	Failed bool
+	// Message describes the failure. It is shown, but not compared.
+	Message string
 }
 
 // Of returns the run of a result, or nil if there is no result or it has no verdict.
@@ -26,7 +42,7 @@ func Of(r *simrun.Result) *Run {
 	if r == nil || r.Status != simrun.Judged || len(r.Trace.Steps) == 0 {
 		return nil
 	}
-	run := &Run{Trace: r.Trace, Blocks: r.Blocks}
+	run := &Run{Trace: r.Trace, Blocks: r.Blocks, Unapplied: r.Unapplied}
 	for _, c := range r.Story.Controllers {
 		if c.Type == simrun.TypeTree {
 			run.Processes = append(run.Processes, c.Name)
