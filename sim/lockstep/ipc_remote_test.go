@@ -109,6 +109,8 @@ var inChild = map[string]lockstep.Program{
 		if err != nil {
 			return err
 		}
+		// Without a later use, the garbage collector could close the listener, which would end the request.
+		defer l.Close()
 		_, err = http.Get("http://" + l.Addr().String()) // the kernel accepts the connection, but nothing responds
 		return err
 	},

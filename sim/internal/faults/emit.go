@@ -64,7 +64,7 @@ func (s *Search) render(f *findings.Finding, source story.Source, path string, k
 	reduced := originOf(f).reduced
 	events, crds := reduced.events, s.player.Story.Simulator().NamedCRDs()
 	if expanded != nil && keepOperator {
-		events, crds = s.dropOperatorEvents(root, events), slices.DeleteFunc(crds, isInCache)
+		events, crds = dropOperatorEvents(root, s.player.Story.Scenario, events), slices.DeleteFunc(crds, isInCache)
 	}
 	for name, dropped := range map[string][]int{
 		"timeline": events, "informerDelays": reduced.clocks, "informerClock": reduced.clocks,
@@ -79,9 +79,9 @@ func (s *Search) render(f *findings.Finding, source story.Source, path string, k
 	yamledit.Set(metadata, "name", s.report.SavedName(f), "")
 	yamledit.Delete(metadata, "control")
 	if !sameEverywhere(s.player.Story.Given.Fixtures, source.Fixtures, s.o.Fixtures) {
-		s.inline(yamledit.Field(root, "given"))
+		inline(yamledit.Field(root, "given"), s.player.Story.Given.Objects)
 	}
-	s.setFilePaths(root, filepath.Dir(path), crds)
+	setFilePaths(root, s.player.Story.Scenario, filepath.Dir(path), crds)
 	yamledit.Append(root, "schedule", f.Schedule, "until")
 	yamledit.Set(root, "seed", s.report.Seed, "until")
 	yamledit.Set(root, "grace", s.report.Bound, "until")
@@ -118,16 +118,16 @@ func (s *Search) setVerdicts(root *yaml.Node, f *findings.Finding) error {
 
 // setFilePaths makes the paths of the scenario's CRDs, KWOK stages and RBAC manifests relative to
 // dir.
-func (s *Search) setFilePaths(root *yaml.Node, dir string, crds []string) {
+func setFilePaths(root *yaml.Node, sc *story.Scenario, dir string, crds []string) {
 	name := func(field string, paths []string) {
 		if len(paths) > 0 {
 			yamledit.Set(given(root), field, seenFrom(dir, paths), "")
 		}
 	}
 	name("crds", crds)
-	name("stages", syntax.Texts(s.player.Story.Given.Stages))
+	name("stages", syntax.Texts(sc.Given.Stages))
 	if rbac := yamledit.Field(yamledit.Field(root, "given"), "rbac"); yamledit.Field(rbac, "manifests") != nil {
-		yamledit.Set(rbac, "manifests", seenFrom(dir, syntax.Texts(s.player.Story.Given.RBAC.Manifests)), "")
+		yamledit.Set(rbac, "manifests", seenFrom(dir, syntax.Texts(sc.Given.RBAC.Manifests)), "")
 	}
 }
 
@@ -251,9 +251,9 @@ func sameEverywhere(names []string, in, everywhere fs.FS) bool {
 }
 
 // inline writes the objects of the fixtures into the scenario.
-func (s *Search) inline(given *yaml.Node) {
+func inline(given *yaml.Node, initial []story.Object) {
 	var objects []map[string]any
-	for _, o := range s.player.Story.Given.Objects {
+	for _, o := range initial {
 		objects = append(objects, o.Content)
 	}
 	yamledit.Delete(given, "fixtures")

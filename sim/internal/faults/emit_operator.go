@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
+	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 )
 
@@ -22,8 +23,8 @@ func isInCache(dir string) bool {
 
 // dropOperatorEvents handles the events that given.operator puts before those of a scenario's file. It lists the objects
 // of the dropped ones under given.without, and returns the indexes that the other dropped events have in the file.
-func (s *Search) dropOperatorEvents(root *yaml.Node, dropped []int) (own []int) {
-	timeline := s.player.Story.Timeline
+func dropOperatorEvents(root *yaml.Node, sc *story.Scenario, dropped []int) (own []int) {
+	timeline := sc.Timeline
 	added := len(timeline) - len(cmp.Or(yamledit.Field(root, "timeline"), &yaml.Node{}).Content)
 	var without []string
 	for _, i := range dropped {
