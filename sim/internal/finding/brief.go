@@ -58,7 +58,7 @@ func (s *Summary) Brief(l Layout, details string) string {
 	if len(s.Next) > 0 {
 		next = Section{Label: "next", Text: s.Next[0]}.Shortened(l, 3)
 	}
-	head := Section{Label: "done", Text: s.Headline()}.Shortened(l, 4)
+	head := Section{Label: "done", Text: s.Headline()}.Shortened(l, 6)
 	room -= strings.Count(head+next, "\n")
 
 	// Each part in turn takes the lines that it wants, as long as there are any.

@@ -120,6 +120,9 @@ func (s *Summary) WriteMarkdownAs(w io.Writer, l Layout) error {
 		}
 	}
 	lines := []string{fmt.Sprintf("%d new, %d known, %d gone, in %s%s", len(fresh), len(known), len(gone), Plural(s.Schedules, "schedule"), s.withRemarks(early))}
+	if s.Lead != "" {
+		lines = slices.Insert(lines, 0, markdownf("**%s**\n", s.Lead))
+	}
 	items := slices.Concat(fresh, inconclusive, gone, doubtful, unevaluated, known)
 	lines = append(lines, items[:min(len(items), maxSummaryItems)]...)
 	if more := len(items) - maxSummaryItems; more > 0 {

@@ -16,6 +16,8 @@ type Summary struct {
 	Findings []Finding
 	// Scenarios and Schedules count what ran.
 	Scenarios, Schedules int
+	// Lead, if set, begins the headline. It is the answer of a command whose findings come second, such as diff.
+	Lead string
 	// Nothing, if set, replaces the headline "nothing was found". A search that did not exercise everything
 	// sets it.
 	Nothing string
@@ -159,6 +161,9 @@ func (s *Summary) Headline() string {
 	}
 	if slices.ContainsFunc(s.Searches, func(s Search) bool { return len(s.Inconclusive) > 0 }) {
 		text += ", but some runs were inconclusive"
+	}
+	if s.Lead != "" {
+		return s.Lead + "; " + s.withRemarks(strings.TrimSpace(text+" "+s.Stopped))
 	}
 	return fmt.Sprintf("%s (%s, %s)", s.withRemarks(strings.TrimSpace(text+" "+s.Stopped)), Plural(s.Scenarios, "scenario"), Plural(s.Schedules, "schedule"))
 }

@@ -1,0 +1,152 @@
+package effect
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
+)
+
+// A Report is the answer about a change. It appears in JSON, and the terminal and Markdown are rendered from it.
+type Report struct {
+	Headline  string     `json:"headline"`
+	Lines     LineCount  `json:"lines"`
+	Functions []Function `json:"functions"`
+	// Examples are sorted by size, so the first example of a function is its smallest.
+	Examples []ReportedExample `json:"examples"`
+	Tests    []Test            `json:"tests"`
+	Gaps     []Gap             `json:"gaps"`
+	// Unmapped is as in changed.Code.
+	Unmapped []string `json:"unmapped"`
+}
+
+// A LineCount counts the added and the deleted lines that have statements, and how many of them ran.
+type LineCount struct {
+	Changed int `json:"changed"`
+	Ran     int `json:"ran"`
+}
+
+// Reaches reports whether at least a percentage of the lines ran. That holds for a change without such lines.
+func (c LineCount) Reaches(percent float64) bool {
+	return 100*float64(c.Ran) >= percent*float64(c.Changed)
+}
+
+// An Outcome is the answer for a changed function. The values appear in JSON.
+type Outcome string
+
+// NotCompared means that changed lines ran, but in no case that both revisions completed.
+const (
+	Differs      Outcome = "differs"
+	NoDifference Outcome = "no-difference"
+	NotCompared  Outcome = "not-compared"
+	NotRun       Outcome = "not-run"
+)
+
+// A Function is the answer for one changed function.
+type Function struct {
+	Name string `json:"name"`
+	// Position is in the base if the function is Removed.
+	coverage.Position
+	Removed bool `json:"removed,omitempty"`
+	// Reads names the changed constants, variables, fields and files that the function reads on unchanged lines.
+	Reads   []string  `json:"reads,omitempty"`
+	Outcome Outcome   `json:"outcome"`
+	Lines   LineCount `json:"lines"`
+	// Cases counts the cases that executed a changed line of the function, and were compared.
+	Cases int `json:"cases"`
+	// Examples holds values of ReportedExample.Number.
+	Examples []int      `json:"examples,omitempty"`
+	Untested []Untested `json:"untested,omitempty"`
+}
+
+// Untested are changed lines that the same obstacle has kept from running.
+type Untested struct {
+	File  string `json:"file"`
+	Lines []int  `json:"lines"`
+	// Deleted reports that the lines are those of the base.
+	Deleted bool     `json:"deleted,omitempty"`
+	Needs   Obstacle `json:"needs"`
+}
+
+// A ReportedExample is an Example with its number, which counts from 1.
+type ReportedExample struct {
+	Number      int               `json:"number"`
+	Source      Source            `json:"source"`
+	Input       string            `json:"input"`
+	Faults      string            `json:"faults,omitempty"`
+	Differences []behaviour.Entry `json:"differences"`
+
+	lines    []string
+	suspects []*changed.Function
+}
+
+// Report returns what the sheet has collected so far.
+func (s *Sheet) Report() *Report {
+	r := &Report{
+		Functions: []Function{}, Examples: []ReportedExample{},
+		Tests: append([]Test{}, s.Tests...), Gaps: append([]Gap{}, s.Gaps...), Unmapped: append([]string{}, s.Code.Unmapped...),
+	}
+	bySize := func(a, b *Example) int { return cmp.Compare(a.Case.Input().Size, b.Case.Input().Size) }
+	for i, e := range slices.SortedStableFunc(slices.Values(s.Examples), bySize) {
+		in := e.Case.Input()
+		r.Examples = append(r.Examples, ReportedExample{
+			Number: i + 1, Source: in.Source, Input: in.Text, Faults: in.Faults, Differences: e.Delta.Entries(in.Text),
+			lines: e.Delta.Lines(), suspects: s.suspects(e),
+		})
+	}
+	for _, f := range s.Code.Functions {
+		answer := s.answer(f, r.Examples)
+		r.Lines.Changed, r.Lines.Ran = r.Lines.Changed+answer.Lines.Changed, r.Lines.Ran+answer.Lines.Ran
+		r.Functions = append(r.Functions, answer)
+	}
+	r.Headline = r.headline()
+	return r
+}
+
+func (s *Sheet) answer(f *changed.Function, examples []ReportedExample) Function {
+	a := Function{Name: f.Name, Position: f.Position, Removed: f.Versions[changed.Head] == nil, Outcome: NotRun}
+	for _, b := range f.Blocks {
+		a.Reads = append(a.Reads, b.Through...)
+		a.Lines.Changed += len(b.Lines)
+		if s.ran[b] {
+			a.Lines.Ran, a.Outcome = a.Lines.Ran+len(b.Lines), NotCompared
+		} else if len(b.Lines) > 0 {
+			a.addUntested(b, cmp.Or(s.obstacles[b], unexplained))
+		}
+	}
+	slices.Sort(a.Reads)
+	a.Reads = slices.Compact(a.Reads)
+	for _, c := range s.compared {
+		if len(c[f]) > 0 {
+			a.Cases, a.Outcome = a.Cases+1, NoDifference
+		}
+	}
+	for _, e := range examples {
+		if slices.Contains(e.suspects, f) {
+			a.Examples, a.Outcome = append(a.Examples, e.Number), Differs
+		}
+	}
+	return a
+}
+
+// unexplained is the obstacle of a block at which no search has aimed.
+var unexplained = Obstacle{Text: "no case leads there", Next: writeScenario}
+
+const writeScenario = "add a spec or a scenario for the change, which diff then runs on both revisions; vmreplay new scenario NAME writes a start"
+
+func (f *Function) addUntested(b *changed.Block, o Obstacle) {
+	deleted := b.Side == changed.Base
+	i := slices.IndexFunc(f.Untested, func(u Untested) bool { return u.Deleted == deleted && u.Needs.Text == o.Text })
+	if i < 0 {
+		i, f.Untested = len(f.Untested), append(f.Untested, Untested{File: b.File(), Deleted: deleted, Needs: o})
+	}
+	f.Untested[i].Lines = append(f.Untested[i].Lines, b.Lines...)
+	slices.Sort(f.Untested[i].Lines)
+}
+
+// with returns the functions that have an outcome.
+func (r *Report) with(outcome Outcome) []Function {
+	return slices.DeleteFunc(slices.Clone(r.Functions), func(f Function) bool { return f.Outcome != outcome })
+}
