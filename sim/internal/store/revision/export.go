@@ -90,7 +90,11 @@ func (r *Repository) checkOut(ctx context.Context, rev Revision, entries []entry
 	if err != nil {
 		return nil, err
 	}
-	stored, err := r.takeUnchanged(entries, changed, dir)
+	hidden, err := r.hiddenEdits(ctx)
+	if err != nil {
+		return nil, err
+	}
+	stored, err := r.takeUnchanged(entries, append(changed, hidden...), dir)
 	if err != nil {
 		return nil, err
 	}

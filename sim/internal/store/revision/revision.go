@@ -75,7 +75,8 @@ func (r *Repository) Resolve(ctx context.Context, name string) (Revision, error)
 	return Revision{}, fmt.Errorf("expected a git revision, found %q, which is no commit, branch or tag in %s: check its spelling, or run git fetch", name, r.Root)
 }
 
-const deepen = `run "git fetch --unshallow --tags", or set "fetch-depth: 0" for actions/checkout`
+// deepen names all branches, because a shallow clone tracks only one.
+const deepen = `run "git fetch --unshallow --tags origin '+refs/heads/*:refs/remotes/origin/*'", or set "fetch-depth: 0" for actions/checkout`
 
 func (r *Repository) commit(ctx context.Context, name string) (commit string, ok bool) {
 	commit, err := git(ctx, r.Root).line("rev-parse", "--quiet", "--verify", "--end-of-options", name+"^{commit}")
@@ -138,6 +139,10 @@ func (r *Repository) IsCheckedOut(ctx context.Context, rev Revision) bool {
 	if head, _ := r.commit(ctx, "HEAD"); head != rev.Commit {
 		return false
 	}
-	status, err := git(ctx, r.Root).output("status", "--porcelain", "--untracked-files=normal")
-	return err == nil && status == ""
+	status, err := git(ctx, r.Root).output("status", "--porcelain", "--untracked-files=normal", "--ignore-submodules=none")
+	if err != nil || status != "" {
+		return false
+	}
+	hidden, err := r.hiddenEdits(ctx)
+	return err == nil && len(hidden) == 0
 }
