@@ -100,6 +100,9 @@ func (b *builder) buildSet(set Set, series []Patch, out string) error {
 	if err != nil {
 		return err
 	}
+	if b.compileAtOrigin(changes, maps.Clone(replace), out) {
+		return nil
+	}
 	overlay, err := b.compile(replace, out)
 	if err != nil && overlay != "" && !diskcache.IsFull(err) {
 		return cmp.Or(b.checkPatchedRuntime(overlay), b.plainError(changes), errors.New(restoreFileNames(err.Error(), names)))
@@ -134,6 +137,11 @@ func (b *builder) compileOnce(replace map[string]string, out string) (overlay st
 	if err := b.editDependencies(replace); err != nil {
 		return "", err
 	}
+	return b.runCompiler(replace, out)
+}
+
+// runCompiler runs the go command with a complete overlay.
+func (b *builder) runCompiler(replace map[string]string, out string) (overlay string, err error) {
 	if overlay, err = b.overlay(replace); err != nil {
 		return "", err
 	}

@@ -56,20 +56,29 @@ func (b *builder) binaryKey(patches []Patch) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	in, err := b.inputs()
-	if len(changes) > 0 && (err != nil || slices.ContainsFunc(changes, in.mayGrowBy)) {
-		in, err = b.patchedInputs(changes)
-	}
+	in, err := b.inputsWith(changes)
 	if err != nil {
 		return "", err
 	}
 	h := sha256.New()
 	fmt.Fprintln(h, b.key, in.digest)
+	if b.needsItsFolder() {
+		fmt.Fprintln(h, b.tree.Dir)
+	}
 	b.hashRuntime(h)
 	for _, p := range patches {
 		fmt.Fprintf(h, "%x\n", sha256.Sum256(p.text))
 	}
 	return hex.EncodeToString(h.Sum(nil)[:16]), nil
+}
+
+// inputsWith returns the inputs of a build with some files patched. It lists them again only if the patches may add some.
+func (b *builder) inputsWith(changes []patchedFile) (inputs, error) {
+	in, err := b.inputs()
+	if len(changes) > 0 && (err != nil || slices.ContainsFunc(changes, in.mayGrowBy)) {
+		return b.patchedInputs(changes)
+	}
+	return in, err
 }
 
 // patchedInputs lists the inputs of the build with some files patched.

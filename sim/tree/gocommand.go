@@ -42,6 +42,9 @@ func (t *Tree) goCommand(ctx context.Context, args ...string) *exec.Cmd {
 	if t.goroot != "" || t.localToolchain {
 		overrides = append(overrides, "GOTOOLCHAIN=local")
 	}
+	if t.workFile != "" {
+		overrides = append(overrides, "GOWORK="+t.workFile)
+	}
 	if t.experiment != "" {
 		overrides = append(overrides, "GOEXPERIMENT="+strings.Trim(cmp.Or(t.goEnv["GOEXPERIMENT"], os.Getenv("GOEXPERIMENT"))+","+t.experiment, ","))
 	}

@@ -27,6 +27,10 @@ type inputs struct {
 	packages map[string]bool
 	// ofFakes holds the imports of the files of fakes, which the go command ignores because of their constraint.
 	ofFakes []string
+	// paths are the files outside the module cache. Some may not exist.
+	paths []string
+	// includesFiles reports that the tree's own code has C or assembly, which may include files that are not among the paths.
+	includesFiles bool
 }
 
 // mayGrowBy reports whether a patched file can make the build read a file that is not among the inputs.
@@ -78,6 +82,7 @@ func (t *Tree) listInputsWith(b *binding, added, flags []string) (inputs, error)
 			versions[p.Module.Path+" "+m.Path+"@"+m.Version] = true
 			continue
 		}
+		in.includesFiles = in.includesFiles || m.Version == "" && len(p.CgoFiles)+len(p.SFiles) > 0
 		if m.GoMod != "" {
 			files["module "+p.Module.Path] = m.GoMod
 		}
@@ -87,6 +92,7 @@ func (t *Tree) listInputsWith(b *binding, added, flags []string) (inputs, error)
 			files["package "+p.ImportPath+" "+name] = filepath.Join(p.Dir, name)
 		}
 	}
+	in.paths = slices.Collect(maps.Values(files))
 	in.digest, err = t.digest(slices.Sorted(maps.Keys(versions)), files)
 	return in, err
 }

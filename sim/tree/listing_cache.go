@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 )
 
 // A listingCache keeps one answer of go list in the cache. Every command needs such an answer to find its binary, and the
@@ -27,6 +28,9 @@ type listingCache struct {
 	tree *Tree
 	// path is the cache's file, and root the folder of the main module.
 	path, root string
+	// ofWorkingTree is set for a copy of a revision, and has the answer if the change leaves the outline alone. The root is
+	// then the folder of the copy, with which all packages below it move.
+	ofWorkingTree *listingCache
 }
 
 // A storedListing is the content of the file.
@@ -60,7 +64,12 @@ func (t *Tree) cachedListing(args []string) listingCache {
 	delete(env, "GOMOD")
 	fmt.Fprintf(key, "%q %q %s\n", args, env, modules)
 	key.addPackage(t.packageDir()) // so that two revisions of a program can each have an entry
-	return listingCache{t, stored.buildFile(key.String() + ".listing"), key.root}
+	usual := listingCache{tree: t, path: stored.buildFile(key.String() + ".listing"), root: key.root}
+	if files := revision.CopyContaining(key.root); files != nil { // the revisions must not overwrite each other's entry
+		fmt.Fprintln(key, files.Revision.Commit, files.Origin(key.root))
+		return listingCache{t, stored.buildFile(key.String() + ".listing"), files.Dir, &usual}
+	}
+	return usual
 }
 
 // load returns the cached packages, if they are those that go list would print now.
@@ -68,11 +77,14 @@ func (c listingCache) load() (_ []listedPackage, isCurrent bool) {
 	var stored storedListing
 	text, err := os.ReadFile(c.path)
 	if err != nil || json.Unmarshal(text, &stored) != nil {
+		if c.ofWorkingTree != nil {
+			return c.ofWorkingTree.load()
+		}
 		return nil, false
 	}
 	for i := range stored.Packages {
-		if p := &stored.Packages[i]; p.Module != nil && p.Module.Main {
-			for _, path := range []*string{&p.Dir, &p.Module.Dir, &p.Module.GoMod} {
+		if p := &stored.Packages[i]; p.Module != nil && c.moves(p) {
+			for _, path := range append(p.Module.paths(), &p.Dir) {
 				if rel, err := filepath.Rel(stored.Root, *path); err == nil && filepath.IsLocal(rel) {
 					*path = filepath.Join(c.root, rel)
 				}
@@ -84,6 +96,17 @@ func (c listingCache) load() (_ []listedPackage, isCurrent bool) {
 	}
 	_ = os.Chtimes(c.path, time.Time{}, time.Now()) // on failure, the entry is only trimmed sooner
 	return stored.Packages, true
+}
+
+// moves reports whether another checkout has a package of a module at the same place below its root.
+func (c listingCache) moves(p *listedPackage) bool { return p.Module.Main || c.ofWorkingTree != nil }
+
+// paths returns the fields that hold paths, also those of the replacement.
+func (m *listedModule) paths() []*string {
+	if m == nil {
+		return nil
+	}
+	return append(m.Replace.paths(), &m.Dir, &m.GoMod)
 }
 
 // save caches the answer of a go command that began at a given time. A failure only makes the next command slower.
@@ -110,7 +133,7 @@ func (c listingCache) outlineOf(packages []listedPackage) *outline {
 			_, err := os.Stat(p.Dir) // the user may have cleaned the module cache
 			fmt.Fprintln(o, err == nil)
 		default:
-			if !p.Module.Main { // only the packages of the main module move with the checkout
+			if !c.moves(p) {
 				fmt.Fprintln(o, c.root)
 			}
 			fmt.Fprintf(o, "%q\n", o.read(p.source().GoMod))

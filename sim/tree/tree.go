@@ -49,6 +49,8 @@ type Tree struct {
 	forceReadOnly bool
 	// goroot, if set, is the alternative path through which the toolchain is used.
 	goroot string
+	// workFile, if set, is the value of GOWORK.
+	workFile string
 	// experiment is a GOEXPERIMENT value that the tree needs.
 	experiment string
 	// localToolchain makes the go command ignore the toolchain line of go.mod.

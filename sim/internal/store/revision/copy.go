@@ -44,6 +44,7 @@ func (r *Repository) Copy(ctx context.Context, rev Revision) (*Copy, error) {
 		c.Remove()
 		return nil, err
 	}
+	copies.Store(c.Dir, c)
 	return c, nil
 }
 
@@ -62,6 +63,7 @@ func (c *Copy) Gaps() (all []string) {
 // Remove deletes the copy.
 func (c *Copy) Remove() {
 	if !c.lasting {
+		copies.Delete(c.Dir)
 		_ = os.RemoveAll(filepath.Dir(c.Dir)) // a leftover temporary folder changes no result
 	}
 }
