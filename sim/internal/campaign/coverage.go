@@ -105,7 +105,7 @@ func (cv *Coverage) Report(samples []*SampleHistories, health *Health) *coverage
 			k.State = coverage.Steady
 		}
 	}
-	if len(cv.Subject.Choice.Kinds) > 0 { // the other controllers were not asked for
+	if len(cv.Subject.Choice.Kinds) > 0 || cv.Subject.Choice.Focus.Only { // the other controllers were not asked for
 		cv.Subject.Code().Narrow(cv.ran)
 	}
 	cv.report = cv.Subject.Code().Report(cv.ran, cv.misses)

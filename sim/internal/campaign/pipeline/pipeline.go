@@ -101,6 +101,7 @@ func Open(ctx context.Context, o *Options, role Role) (*Pipeline, error) {
 	}
 	p.Chooser.Restore()
 	p.Subject.AddForeignKinds()
+	o.Choice.Focus.Apply(p.Subject.Operator)
 	if err := p.Scratch.WriteInputs(); err != nil {
 		p.Close()
 		return nil, err

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
@@ -18,7 +19,7 @@ func OpenForSetups(ctx context.Context, o *Options, kinds []string) (*Pipeline, 
 	settings := *o.Search
 	settings.Out, settings.For, settings.Resume, settings.Seed, settings.Reports.Files = "", 0, false, 1, nil
 	own := &Options{Dir: o.Dir, Choice: o.Choice, RBAC: o.RBAC, Search: &settings, BuildProgress: o.BuildProgress, OnNotice: o.OnNotice}
-	own.Choice.Kinds = kinds
+	own.Choice.Kinds, own.Choice.UsualSamples, own.Choice.Focus = kinds, true, discover.Focus{}
 	role := Role{Decide: func(triage.Candidate) triage.Decision { return triage.Drop }}
 	p, err := Open(ctx, own, role)
 	if err != nil && len(kinds) > 0 { // discovery refuses a kind without a sample, but a scenario may write out its object

@@ -8,6 +8,9 @@ import (
 
 // leftOut returns the clause of the headline that counts what the choice of kinds leaves out, if it leaves out anything.
 func (s *Summary) leftOut() []string {
+	if s.subject.Choice.Focus.Only && len(s.subject.Choice.Focus.Kinds) > 0 { // the other kinds do not lead to the change
+		return nil
+	}
 	var parts []string
 	o, chooser := s.subject.Operator, "--kind"
 	if len(o.Unselected) > 0 {

@@ -85,6 +85,18 @@ func TestUnattendedLoadBalancer(t *testing.T) {
 	}
 }
 
+func TestASampleThatTheOperatorOnlyDeletesIsNotExercised(t *testing.T) {
+	for write, want := range map[string]bool{gearStatus("teeth: 1"): false, "kind: ConfigMap, metadata: {name: c}": true} {
+		run := afterCreation(write)
+		created := run.Steps[0].Changes[0]
+		deletion := engine.Change{Ref: created.Ref, Before: created.After}
+		run.Steps = append(run.Steps, engine.Step{Point: engine.Point{Process: discover.ProgramName}, Outcome: "200", Changes: []engine.Change{deletion}})
+		if got := Readiness(gear(""), run); got.State.Exercised() != want {
+			t.Errorf("after %s: got %s", write, got)
+		}
+	}
+}
+
 func TestUnreachedPhase(t *testing.T) {
 	run := afterCreation(gearStatus("phase: Assembled"))
 	for goal, want := range map[string]string{"Ready": "phase: Assembled, never Ready", "Dismantled": ""} {

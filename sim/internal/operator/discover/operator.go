@@ -41,7 +41,7 @@ type Operator struct {
 	Absent []string
 	// Samples has one sample for each kind that has any.
 	Samples []Sample
-	// Unselected names the kinds that have a sample, but that Options.Kinds or the Profile leaves out.
+	// Unselected names the kinds that have a sample, but that Options.Kinds, the Profile or a Focus leaves out.
 	Unselected []string
 	// Missing has a message for each thing that was not found or was left out. Each is a noun phrase
 	// that completes "missing ...", usually followed by what to do.
@@ -63,7 +63,8 @@ type Operator struct {
 	ownObjects  []Object // the operator's own Pod and its owners, which InstallOwnObjects may install
 	settings    []Object // configuration objects, such as ConfigMaps, that InstallSettings may install
 	classes     []Object // the repository's StorageClasses, which samples may name
-	builtinCRDs []Object // CRD-like descriptions of the samples' built-in kinds, if the operator has no CRDs
+	builtinCRDs []Object // CRD-like descriptions of the samples' built-in kinds
+	spare       []Sample // the samples of the Unselected kinds
 
 	chosen        []Object          // all objects of the installation, as the repository has them
 	initFolders   []string          // the folders that init containers fill
@@ -167,6 +168,9 @@ func (o *Operator) findSamples(ctx context.Context, own, installed []Object, opt
 		o.Samples, o.builtinCRDs = repo.builtinSamples()
 	}
 	repo.code.enableFeatures(&o.Pod, o.Samples)
+	if !options.UsualSamples {
+		o.Samples = withSamplesOf(o, o.Samples, options.Kinds)
+	}
 	unusable := repo.unusableSamples(own, o.Samples, kinds)
 	if len(kinds) > 0 && len(o.Samples) > 0 { // selectKinds then accepts only kinds that have a sample
 		withoutSample = nil
@@ -175,7 +179,7 @@ func (o *Operator) findSamples(ctx context.Context, own, installed []Object, opt
 	if err != nil {
 		return err
 	}
-	o.Samples, o.Unselected = selected, unselectedKinds(o.Samples, selected)
+	setSamples(o, o.Samples, selected)
 	o.Missing = append(o.Missing, sampleMessages(o.Samples, unusable, withoutSample)...)
 
 	// The objects of a bug report replace the repository's samples, and may accompany each other.

@@ -18,6 +18,10 @@ type Options struct {
 	Deployment string   // the name of the Deployment or StatefulSet that runs the operator
 	Args       []string // arguments in addition to those of the installation
 	Kinds      []string // the kinds whose samples to use; empty for all
+	// UsualSamples adds no sample for one of Kinds that would have none otherwise, such as a built-in kind.
+	UsualSamples bool
+	// Focus is for the caller of Find, which applies it after the user's answers.
+	Focus Focus
 	// Installation is the folder or file that installs the operator, relative to the repository.
 	Installation string
 	// Values are merged over the values of the installation's Helm chart. With them, Find prefers a chart to other

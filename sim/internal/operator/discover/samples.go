@@ -28,7 +28,9 @@ func (repo *repository) samples(own, crds []Object) (all []Sample, withoutSample
 			for _, o := range found[1:] {
 				s.alternatives = append(s.alternatives, Sample{Object: o, Related: repo.relatedObjects(o, crds)})
 			}
-		} else if s.Object, s.Synthesized = synthesize(kind); !s.Synthesized {
+		} else if invented, ok := inventedSample(repo, kind, crds); ok {
+			s = invented
+		} else {
 			name, _, _ := unstructured.NestedString(kind.Object, "spec", "names", "kind")
 			withoutSample = append(withoutSample, name)
 			continue

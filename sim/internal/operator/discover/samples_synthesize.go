@@ -17,12 +17,15 @@ import (
 
 type schema = apiextensionsv1.JSONSchemaProps
 
-// maxAttempts is how many objects synthesize tries for a kind.
-const maxAttempts = 24
+// maxAttempts is how many objects synthesize tries for a kind. After plainAttempts, it also takes values from validation rules.
+const plainAttempts, maxAttempts synthesizer = 24, 48
 
 // synthesize returns the smallest valid object that it can derive from a CRD's schema. If
 // validation rules require one of several fields, it tries each.
-func synthesize(kind Object) (o Object, ok bool) {
+func synthesize(kind Object) (o Object, ok bool) { return synthesizeWithin(kind, 0, maxAttempts) }
+
+// synthesizeWithin makes the attempts from first up to, but without, end.
+func synthesizeWithin(kind Object, first, end synthesizer) (o Object, ok bool) {
 	var d apiextensionsv1.CustomResourceDefinition
 	r, err := crd.Define(kind.Object)
 	if err != nil || runtime.DefaultUnstructuredConverter.FromUnstructured(kind.Object, &d) != nil {
@@ -39,9 +42,9 @@ func synthesize(kind Object) (o Object, ok bool) {
 	if _, has := whole.Properties["spec"]; has && !slices.Contains(whole.Required, "spec") {
 		whole.Required = append(whole.Required, "spec")
 	}
-	for attempt := range maxAttempts {
+	for attempt := first; attempt < end; attempt++ {
 		o = Object{}
-		o.SetUnstructuredContent(synthesizer(attempt).object(whole))
+		o.SetUnstructuredContent(attempt.object(whole))
 		o.SetGroupVersionKind(r.GVK())
 		o.SetName("example")
 		if validateCustom(kind, o) == nil {
@@ -68,6 +71,8 @@ func (a synthesizer) minimal(s *schema) any {
 			}
 		}
 		return value
+	case a >= plainAttempts && a.fromRules(s) != nil:
+		return a.fromRules(s)
 	case s.XIntOrString:
 		return int64(1)
 	}
@@ -106,6 +111,11 @@ func (a synthesizer) object(s *schema) map[string]any {
 			fields[name] = a.minimal(&field)
 		}
 	}
+	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
+		if a >= plainAttempts && int64(len(fields)) < deref(s.MinProperties) {
+			fields[name] = a.minimal(new(s.Properties[name]))
+		}
+	}
 	if s.AdditionalProperties != nil && s.AdditionalProperties.Schema != nil {
 		for i := range deref(s.MinProperties) {
 			fields[fmt.Sprintf("example-%d", i+1)] = a.minimal(s.AdditionalProperties.Schema)
@@ -125,7 +135,7 @@ func (a synthesizer) optionalFields(s *schema) (names []string) {
 			names = append(names, choices[int(a)%len(choices)].Required...)
 		}
 	}
-	if len(s.XValidations) == 0 || a == 0 {
+	if len(s.XValidations) == 0 || a%plainAttempts == 0 {
 		return names
 	}
 	var all []string
@@ -135,6 +145,9 @@ func (a synthesizer) optionalFields(s *schema) (names []string) {
 		}
 	}
 	all = append(all, slices.Sorted(maps.Keys(s.Properties))...)
+	if len(all) == 0 { // a map with rules
+		return names
+	}
 	return append(names, all[int(a-1)%len(all):][:1]...)
 }
 

@@ -29,6 +29,9 @@ func Install(o *Operator, object Object) error {
 	for i := range o.Samples {
 		o.Samples[i].leaveOut(&object)
 	}
+	for i := range o.spare {
+		o.spare[i].leaveOut(&object)
+	}
 	return nil
 }
 
