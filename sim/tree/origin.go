@@ -29,7 +29,13 @@ func (b *builder) compileAtOrigin(changes []patchedFile, replace map[string]stri
 	if err != nil || in.includesFiles || files.Path(files.Dir) != "" || slices.ContainsFunc(in.paths, isInWorkingTree) {
 		return false
 	}
-	work := b.tree.moduleFiles(b.tree.goEnv)["go.work"]
+	modules := b.tree.moduleFiles(b.tree.goEnv)
+	if vendored, err := os.ReadFile(modules["modules.txt"]); err == nil { // the go command reads this file without the overlay
+		if other, _ := os.ReadFile(files.Origin(modules["modules.txt"])); !bytes.Equal(vendored, other) {
+			return false
+		}
+	}
+	work := modules["go.work"]
 	moved := *b.tree
 	moved.Dir, moved.workFile = files.Origin(b.tree.Dir), cmp.Or(files.Origin(work), work, "off")
 	// The go command selects its toolchain before it reads the overlay.

@@ -92,7 +92,7 @@ func TestACopyIsCompiledAtItsOrigin(t *testing.T) {
 			})
 			newCopy := committed(t, dir)
 			write(map[string]string{
-				"go.mod": tinyMod, "go.work": "go 1.22\nuse .\n", "vendor/modules.txt": "", test.lib + "/lib.go": "package lib\nconst Name = `new`\n",
+				"go.mod": tinyMod, "go.work": "go 1.22\nuse .\n", test.lib + "/lib.go": "package lib\nconst Name = `new`\n",
 				"ctl/ctl.go": tinyCode, "ctl/new.go": "package ctl\nfunc init() { added = `new` }\n", "ctl/new_test.go": ownTests,
 				"ctl/text/a": "new", "ctl/text/b": "new", "ctl/text/more/c": "new", "ctl/settings": "new",
 			})

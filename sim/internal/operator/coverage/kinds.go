@@ -127,7 +127,7 @@ func (t *Triggers) Kinds(functions []Position) (kinds []string, complete bool) {
 // kindsOf searches the callers of a function, the nearest first.
 func (t *Triggers) kindsOf(target *triggered) []string {
 	// A call of an interface seems to reach every method of that shape. Code that imports the target is the likelier caller.
-	var importing, others []string
+	var importing, others, onTheWay []string
 	// below holds the kind that the last function on the way has named first, for each function that has been queued.
 	below := map[*triggered]string{target: ""}
 	for queue := []*triggered{target}; len(queue) > 0; queue = queue[1:] {
@@ -137,6 +137,9 @@ func (t *Triggers) kindsOf(target *triggered) []string {
 		kinds, isEntry := t.entryKinds(f, first)
 		if !isEntry && !target.reconciles && below[f] == "" && f.isTask(named) {
 			kinds = append(kinds, named...)
+		}
+		if !isEntry || f == target {
+			onTheWay = append(onTheWay, named...)
 		}
 		if dependsOnPackage(f.pkg, target.pkg, map[*types.Package]bool{}) {
 			importing = appendNew(importing, kinds...)
@@ -150,9 +153,11 @@ func (t *Triggers) kindsOf(target *triggered) []string {
 		}
 	}
 	if len(importing) == 0 {
-		return others
+		importing = others
 	}
-	return importing
+	// Of the controllers that share a generic step, the one whose kind is named on the way comes first.
+	named := slices.DeleteFunc(slices.Clone(importing), func(kind string) bool { return !slices.Contains(onTheWay, kind) })
+	return appendNew(named, importing...)
 }
 
 // maxTaskKinds is the number of kinds above which a function is taken to set up the whole program.

@@ -69,12 +69,28 @@ func (k *kindNames) ofType(e ast.Expr) string {
 	return ""
 }
 
+// groupClient matches the method of a generated clientset that returns the client of an API group, such as CoreV1.
+var groupClient = regexp.MustCompile(`V\d+((alpha|beta)\d+)?$`)
+
+// ofClient returns the kind in an expression such as CoreV1().Pods, or "".
+func (k *kindNames) ofClient(e *ast.SelectorExpr) string {
+	if group, is := e.X.(*ast.CallExpr); !is || !groupClient.MatchString(source.TypeName(group.Fun)) {
+		return ""
+	}
+	for _, ending := range [][2]string{{"s", ""}, {"es", ""}, {"ies", "y"}} {
+		if stem, is := strings.CutSuffix(e.Sel.Name, ending[0]); is && k.isServed(stem+ending[1]) {
+			return stem + ending[1]
+		}
+	}
+	return ""
+}
+
 // in returns the kinds that some code names, in the order of the text.
 func (k *kindNames) in(code ast.Node) (kinds []string) {
 	ast.Inspect(code, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.SelectorExpr:
-			kinds = appendNew(kinds, k.ofType(n))
+			kinds = appendNew(kinds, k.ofType(n), k.ofClient(n))
 		case *ast.Ident:
 			kinds = appendNew(kinds, k.ofType(n), k.declared[k.program.object(n)])
 		}
@@ -86,7 +102,7 @@ func (k *kindNames) in(code ast.Node) (kinds []string) {
 // asserted returns the kinds to which a function converts its parameters, as event handlers and webhooks do.
 func (k *kindNames) asserted(f *ast.FuncDecl) (kinds []string) {
 	for _, assertion := range source.Nodes[*ast.TypeAssertExpr](f) {
-		if v, is := k.program.object(assertion.X).(*types.Var); is && v.Kind() == types.ParamVar && assertion.Type != nil {
+		if v, is := k.program.object(assertion.X).(*types.Var); is && v.Kind() == types.ParamVar && v.Pos() < f.Type.End() && assertion.Type != nil {
 			kinds = appendNew(kinds, k.ofType(assertion.Type))
 		}
 	}

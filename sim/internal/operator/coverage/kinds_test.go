@@ -42,7 +42,7 @@ func (c *Controller) syncNode(key string) { c.nodes.Get(key) }
 func (c *Controller) place() { c.nodes.List() }
 func (c *Controller) onNode(obj any) { _ = obj.(*core.Node); enqueue() }
 func enqueue() { println() }
-func (c *Controller) collect() { c.pods.List() }
+func (c *Controller) collect() { client.CoreV1().Pods("").List() }
 func flags() { println() }
 
 func main() {
@@ -52,6 +52,7 @@ func main() {
 	work(nil, c.syncPod)
 	work(nil, c.syncNode)
 	watch(c.onNode)
+	watch(func(obj any) { _ = obj.(*core.Pod) })
 	c.collect()
 }
 `

@@ -23,7 +23,7 @@ func (a synthesizer) fromRules(s *schema) any {
 			}
 		}
 	}
-	if len(values) == 0 {
+	if len(values) == 0 || a < plainAttempts {
 		return nil
 	}
 	return values[int(a-plainAttempts)%len(values)]

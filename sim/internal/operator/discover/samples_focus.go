@@ -63,7 +63,7 @@ func withSamplesOf(o *Operator, samples []Sample, kinds []string) []Sample {
 		if !ok {
 			continue
 		}
-		if object.From == "" {
+		if object.GetName() == "" {
 			object.SetName("example")
 		}
 		if s, valid := o.SampleFrom(object); valid {

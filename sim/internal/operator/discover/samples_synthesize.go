@@ -50,6 +50,11 @@ func synthesizeWithin(kind Object, first, end synthesizer) (o Object, ok bool) {
 		if validateCustom(kind, o) == nil {
 			return o, true
 		}
+		if name, is := attempt.fromRules(&schema{Type: "string", XValidations: whole.XValidations}).(string); is { // of a singleton
+			if o.SetName(name); validateCustom(kind, o) == nil {
+				return o, true
+			}
+		}
 	}
 	return o, false
 }
@@ -71,7 +76,7 @@ func (a synthesizer) minimal(s *schema) any {
 			}
 		}
 		return value
-	case a >= plainAttempts && a.fromRules(s) != nil:
+	case a.fromRules(s) != nil:
 		return a.fromRules(s)
 	case s.XIntOrString:
 		return int64(1)
