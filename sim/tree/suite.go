@@ -24,7 +24,7 @@ import (
 
 func ServeSuite(programs map[string]Program) error { return serveSuite(synctest.Run, programs) }
 
-var EnterSuite, ReportProgress, ReportRecoveredPanics = enterSuite, reportProgress, reportRecoveredPanics
+var EnterSuite, ReportProgress, ReportRecoveredPanics, TakeBlocks = enterSuite, reportProgress, reportRecoveredPanics, takeBlocks
 
 //go:linkname initsLateHook runtime.vmreplayInitsLate
 var initsLateHook = initsLate
@@ -44,7 +44,8 @@ const libraryFolder = "vmreplay"
 //
 // Deprecated: Only vmreplay itself is meant to use this name.
 func GoTest(t Tree, library map[string][]byte) (_ *exec.Cmd, done func(), _ error) {
-	b, err := suiteBuilder(&t)
+	// go test prints a failed build at once, so there is no second attempt without an edit that removes a name.
+	b, err := suiteBuilder(&t, func(e dependencyEdit) bool { return e.removes != nil })
 	if err != nil {
 		return nil, nil, err
 	}
@@ -60,7 +61,7 @@ func GoTest(t Tree, library map[string][]byte) (_ *exec.Cmd, done func(), _ erro
 	}
 	overlay := filepath.Join(dir, "overlay.json")
 	if err == nil {
-		err = b.writeSuiteOverlay(overlay, library)
+		err = cmp.Or(b.writeSuiteOverlay(overlay, library, map[string]string{}), b.checkEnvtest())
 	}
 	if err != nil {
 		done()
@@ -70,7 +71,7 @@ func GoTest(t Tree, library map[string][]byte) (_ *exec.Cmd, done func(), _ erro
 	return t.goCommand(t.context(), slices.Concat([]string{"test", "-overlay=" + overlay, "-vet=off"}, t.leanFlags(), t.buildFlags())...), done, nil
 }
 
-func suiteBuilder(t *Tree) (*builder, error) {
+func suiteBuilder(t *Tree, omits func(dependencyEdit) bool) (*builder, error) {
 	if err := t.check(); err != nil {
 		return nil, err
 	}
@@ -86,21 +87,19 @@ func suiteBuilder(t *Tree) (*builder, error) {
 		return nil, err
 	}
 	stored.progress = t.Progress
-	// go test prints a failed build at once, so there is no second attempt without an edit that removes a name.
-	edits := slices.DeleteFunc(slices.Concat(dependencyEdits, suiteEdits), func(e dependencyEdit) bool { return e.removes != nil })
+	edits := slices.DeleteFunc(slices.Concat(dependencyEdits, suiteEdits), omits)
 	s := &Subject{builder: &builder{tree: t, cache: stored, edits: edits}}
 	return s.builder, s.patchRuntime(env)
 }
 
-// writeSuiteOverlay writes the overlay file, and the library's files beside it.
-func (b *builder) writeSuiteOverlay(overlay string, library map[string][]byte) error {
+// writeSuiteOverlay writes the overlay file, and the library's files beside it. It adds to replace.
+func (b *builder) writeSuiteOverlay(overlay string, library map[string][]byte, replace map[string]string) error {
 	src := filepath.Join(cmp.Or(b.tree.goroot, b.env["GOROOT"]), "src")
 	files, err := suiteLockstep(src)
 	if err != nil {
 		return err
 	}
 	maps.Copy(files, library)
-	replace := map[string]string{}
 	// Go 1.25 finds a package that exists only in the overlay through its index, which skips files that have just changed.
 	old := time.Now().Add(-time.Minute)
 	for name, text := range files {
@@ -118,13 +117,18 @@ func (b *builder) writeSuiteOverlay(overlay string, library map[string][]byte) e
 	if err := b.editDependencies(replace); err != nil {
 		return err
 	}
-	for _, e := range []dependencyEdit{serversEdit, environmentEdit} { // without these, a suite would use real servers
+	return os.WriteFile(overlay, overlayJSON(replace), 0o600)
+}
+
+// checkEnvtest fails if the overlay lacks an edit without which a suite would use real servers.
+func (b *builder) checkEnvtest() error {
+	for _, e := range []dependencyEdit{serversEdit, environmentEdit} {
 		found := b.editedPackages[e.packagePath()]
-		if text, _ := os.ReadFile(filepath.Join(found.dir, filepath.Base(e.file))); e.filesFor(string(text)) == nil {
+		if text, _ := os.ReadFile(filepath.Join(found.dir, filepath.Base(e.file))); e.filesFor(string(text)) == nil || slices.Contains(b.unedited, e.packagePath()) {
 			return fmt.Errorf("expected envtest as in %s 0.19 to 0.25, found another %s in version %s: use one of those versions, or list the package under realEnvtest in vmreplay.yaml", e.module, e.file, found.version)
 		}
 	}
-	return os.WriteFile(overlay, overlayJSON(replace), 0o600)
+	return nil
 }
 
 // suiteLockstep returns lockstep's files for the standard library in src.

@@ -163,6 +163,9 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 	if err := json.Unmarshal([]byte(args[0]), &e); err != nil {
 		return nil, err
 	}
+	if d.recorder != nil {
+		d.recorder.count(e.Blocks)
+	}
 	switch {
 	case e.Progress != nil:
 		d.progress.observe(*e.Progress)
@@ -185,6 +188,9 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 	case e.Remark != nil:
 		if d.progress.remark(*e.Remark); e.Remark.Kind == wire.SharedSetUp && d.runner != nil {
 			d.runner.leaveAllToFirst()
+		}
+		if e.Remark.Kind == wire.ExistingCluster && d.Plan != nil && d.Plan.Confined {
+			d.fail("the suite asks for an existing cluster")
 		}
 	case e.Loop != nil:
 		d.progress.loop(*e.Loop)
@@ -224,6 +230,7 @@ func (d *driver) result() *Result {
 	r.Hash = d.hash.Sum64()
 	if d.recorder != nil {
 		r.Tests, r.Order, r.Operations, r.Storms = d.recorder.tests, d.recorder.order, d.recorder.operations, d.recorder.storms.places
+		r.Listed = d.recorder.listed
 		if d.recorder.isDone {
 			r.Ending, r.Unfinished = Finished, nil
 		}

@@ -19,7 +19,7 @@ import (
 
 //go:linkname mainHook runtime.vmreplayMain
 var mainHook = func(initialize, main func()) {
-	Main(Lockstep{lockstep.ServeSuite, lockstep.EnterSuite, lockstep.ReportProgress, lockstep.ReportRecoveredPanics}, initialize, main)
+	Main(Lockstep{lockstep.ServeSuite, lockstep.EnterSuite, lockstep.ReportProgress, lockstep.ReportRecoveredPanics, lockstep.TakeBlocks}, initialize, main)
 }
 `
 

@@ -23,6 +23,10 @@ type Plan struct {
 	Until string
 	// MaxOperations, if not 0, abandons a longer run.
 	MaxOperations int
+	// Enough, if not 0, ends the run with the first test that ends after that many operations.
+	Enough int
+	// FailsAny lets a fault fail any request, whatever Operation.MayFail says.
+	FailsAny bool
 	// KeepsPassed keeps the operations of the tests that pass too, and KeepsTrace sets TestRun.Trace.
 	KeepsPassed, KeepsTrace bool
 }
@@ -49,6 +53,8 @@ type TestRun struct {
 	Faults fault.Schedule
 	// Trace is the whole trace of the cluster that the test has used last.
 	Trace *engine.Trace
+	// Blocks holds the blocks of statements that ran during the test and the set-up before it, if the binary has counters.
+	Blocks []uint64
 }
 
 // VerbRead is the verb of a get or list that controller-runtime's cache has served. It takes no fault.
@@ -64,6 +70,8 @@ type Operation struct {
 	Point engine.Point
 	// Step is the point of the same operation in TestRun.Trace.
 	Step engine.Point
+	// Cluster is the trace of the cluster that has served the operation, if Plan.KeepsTrace is set. A read from a cache has none.
+	Cluster *engine.Trace
 	// Object has no name for a list, and for a create that generates one.
 	Object engine.Ref
 	// Origin is never nil. It is empty for a watch event.

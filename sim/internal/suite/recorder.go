@@ -25,6 +25,9 @@ type recorder struct {
 	order      [][]string
 	untilEnded int
 	isDone     bool
+	// listed is Result.Listed, and setUp holds the blocks that ran outside the tests.
+	listed []wire.Test
+	setUp  []uint64
 }
 
 // A scope is a test that has not ended.
@@ -52,6 +55,9 @@ func (r *recorder) observe(p wire.Progress, now time.Duration) {
 	}
 	s := r.take(p.Test)
 	if s == nil && p.State != wire.Running {
+		if p.Kind == wire.Spec && p.State == wire.Passed {
+			r.listed = append(r.listed, p.Test)
+		}
 		return // a filter has left out a spec
 	}
 	if s == nil {
@@ -80,10 +86,11 @@ func (r *recorder) take(t wire.Test) *scope {
 }
 
 func (r *recorder) begin(t wire.Test, now time.Duration) *scope {
-	s := &scope{TestRun: &TestRun{Test: t, State: wire.Running, Start: now}, counts: map[engine.Point]int{}, schedule: map[string]engine.Fault{}}
+	s := &scope{TestRun: &TestRun{Test: t, State: wire.Running, Start: now, Blocks: r.setUp}, counts: map[engine.Point]int{}, schedule: map[string]engine.Fault{}}
 	for _, outer := range r.running {
 		if contains(outer.Test, t) {
 			s.Parents, outer.HasSpecs = append(s.Parents, outer.Name), outer.HasSpecs || t.Kind != wire.GoTest
+			s.Blocks = union(s.Blocks, outer.Blocks)
 		}
 	}
 	for _, f := range r.Faults[t.Name] {
@@ -108,6 +115,7 @@ func (r *recorder) end(s *scope, state wire.State, now time.Duration) {
 	if s.Failure == nil && !r.KeepsPassed {
 		s.Operations = nil
 	}
+	r.isDone = r.isDone || r.Enough > 0 && r.operations > r.Enough && s.Kind != wire.SuiteNode
 	if s.Name == r.Until { // the entries of a table may share their text
 		r.untilEnded++
 		namesakes := slices.DeleteFunc(slices.Concat(r.order...), func(name string) bool { return name != s.Name })
@@ -149,7 +157,7 @@ func (r *recorder) raise(s *scope, o *Operation) {
 	if rule := r.Rules[s.Name]; rule != nil && !isListed {
 		f = rule(o)
 	}
-	if f != (engine.Fault{}) && (o.MayFail() || !IsError(f)) {
+	if f != (engine.Fault{}) && (r.FailsAny || o.MayFail() || !IsError(f)) {
 		f.Point = point
 		o.Fault, s.Faults = f, append(s.Faults, f)
 	}
@@ -163,4 +171,17 @@ func (r *recorder) read(object, origin string, now time.Duration) {
 		o.Point = engine.Point{Process: o.Actor, Verb: VerbRead, Kind: kind}
 		r.raise(s, o)
 	}
+}
+
+// count assigns blocks to the running test, or to the set-up. Those that follow a test's failure belong to neither.
+func (r *recorder) count(blocks []uint64) {
+	if s := r.current(); s != nil {
+		s.Blocks = union(s.Blocks, blocks)
+	} else if len(r.running) == 0 || r.running[len(r.running)-1].Failure == nil {
+		r.setUp = union(r.setUp, blocks)
+	}
+}
+
+func union(a, b []uint64) []uint64 {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
 }

@@ -74,6 +74,8 @@ type Result struct {
 	Order      [][]string `json:"-"`
 	Operations int
 	Storms     []wire.Frame
+	// Listed holds the specs that -ginkgo.dry-run has reported in the run of a Plan.
+	Listed []wire.Test `json:"-"`
 
 	// passed holds the tests of Case.Control that have passed.
 	passed []wire.Test

@@ -41,6 +41,7 @@ func (t *tap) inject(p engine.Point, request *engine.Request) engine.Fault {
 	t.raise(s, o)
 	if t.pending[p] = o; t.KeepsTrace {
 		s.Trace = t.environment.engine.Trace()
+		o.Cluster = s.Trace
 	}
 	return o.Fault
 }

@@ -99,16 +99,21 @@ func (s *session) forgetCluster() error {
 
 // provideAssets sets KUBEBUILDER_ASSETS, without which some suites skip their tests. The servers there are never started.
 func (s *session) provideAssets() error {
-	const variable = "KUBEBUILDER_ASSETS"
-	if os.Getenv(variable) != "" {
+	if os.Getenv(envAssets) != "" {
 		return nil
 	}
 	dir, err := os.MkdirTemp(s.dir, "assets")
 	if err != nil {
 		return err
 	}
+	return cmp.Or(writeAssets(dir), os.Setenv(envAssets, dir))
+}
+
+const envAssets = "KUBEBUILDER_ASSETS"
+
+func writeAssets(dir string) error {
 	for _, name := range []string{"etcd", "kube-apiserver"} {
-		script := "#!/bin/sh\necho 'vmreplay test simulates " + name + " only for envtest: set " + variable + " to start the real one' >&2\nexit 1\n"
+		script := "#!/bin/sh\necho 'vmreplay test simulates " + name + " only for envtest: set " + envAssets + " to start the real one' >&2\nexit 1\n"
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(script), 0o700); err != nil {
 			return err
 		}
@@ -118,7 +123,7 @@ func (s *session) provideAssets() error {
 			return err
 		}
 	}
-	return os.Setenv(variable, dir)
+	return nil
 }
 
 // otherKubernetes returns the version of the Kubernetes libraries in the working directory, or "" if it is the simulated

@@ -71,7 +71,7 @@ func classify(all []listedPackage, realEnvtest []string) (s selection) {
 			s.broken = append(s.broken, p.ImportPath)
 		case !slices.Contains(all[binary].Deps, envtestPackage):
 			s.ordinary = append(s.ordinary, p.ImportPath)
-		case slices.ContainsFunc(realEnvtest, func(pattern string) bool { return matchesFolder(pattern, p.Dir) }):
+		case MatchesAny(realEnvtest, p.Dir):
 			s.onRealEnvtest = append(s.onRealEnvtest, p.ImportPath)
 		default:
 			s.suites = append(s.suites, p.ImportPath)

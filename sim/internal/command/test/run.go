@@ -155,11 +155,16 @@ var clusterVariables = []string{"KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_P
 // environment returns the variables of all commands in the session.
 func (s *session) environment(user []string) ([]string, error) {
 	self, err := os.Executable()
-	kubeconfig := filepath.Join(s.dir, "kubeconfig")
+	env, unwritten := withoutCluster(user, s.dir)
+	return append(env, envSession+"="+s.dir, wire.EnvHost+"="+self, suite.RunnerProtocol), errors.Join(err, unwritten)
+}
+
+// withoutCluster returns variables that lead to no cluster. It writes their kubeconfig into dir.
+func withoutCluster(user []string, dir string) ([]string, error) {
+	kubeconfig := filepath.Join(dir, "kubeconfig")
 	env := slices.DeleteFunc(slices.Clone(user), func(variable string) bool {
 		name, _, _ := strings.Cut(variable, "=")
 		return slices.Contains(clusterVariables, name)
 	})
-	env = append(env, "KUBECONFIG="+kubeconfig, envSession+"="+s.dir, wire.EnvHost+"="+self, suite.RunnerProtocol)
-	return env, errors.Join(err, os.WriteFile(kubeconfig, []byte(nowhere), 0o600))
+	return append(env, "KUBECONFIG="+kubeconfig), os.WriteFile(kubeconfig, []byte(nowhere), 0o600)
 }

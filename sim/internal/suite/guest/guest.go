@@ -53,6 +53,7 @@ type Lockstep struct {
 	Enter          func(env *lockstep.Env, isolated, privateFiles bool)
 	ReportProgress func(*lockstep.Env)
 	ReportPanics   func()
+	TakeBlocks     func() []uint64
 }
 
 // Main runs in place of a test binary's main function, when only the standard library is initialized. Outside vmreplay
@@ -105,12 +106,15 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 		enterSuite(time.Until(s.Start), clockTick, timerResolution, extraClockReads)
 		distinctKeys = true
 		l.Enter(env, s.Isolated, s.PrivateFiles)
-		h := &host{Env: env}
+		h := &host{Env: env, takeBlocks: l.TakeBlocks}
 		n := installNetwork(h, s.FirstPort)
 		installPrograms(h, out, newBridge(h, n, s.Isolated), func() { l.ReportProgress(env) })
 		queues := installLoops(h)
 		if s.Search != nil {
 			installSearch(h, s.Search, queues)
+		}
+		if s.Search != nil && s.Search.Confined && !s.Isolated {
+			refusePrograms()
 		}
 		installEnvtest(h, queues, s.Runner)
 		installTests(h, func() { out.do(stopProfile) })
@@ -143,12 +147,17 @@ type host struct {
 	origins *origins
 	waits   wire.Waits
 	crds    crdFolder
+	// takeBlocks returns nothing unless the binary has counters.
+	takeBlocks func() []uint64
 }
 
 // tell returns when the host has handled the event. That takes no virtual time.
 func (h *host) tell(e wire.Event) error {
 	if goroutine() == 0 {
 		return nil
+	}
+	if e.Progress != nil || e.Failure != nil {
+		e.Blocks = h.takeBlocks()
 	}
 	text, err := json.Marshal(e)
 	if err == nil {

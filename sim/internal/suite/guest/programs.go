@@ -2,6 +2,7 @@ package guest
 
 import (
 	"bytes"
+	"errors"
 	"maps"
 	"os"
 	"path/filepath"
@@ -50,6 +51,12 @@ type programs struct {
 	awaited map[int]bool
 	ticks   int
 	pacing  bool
+}
+
+func refusePrograms() {
+	startHook = func(string, []string, *syscall.ProcAttr, starter) (int, error) {
+		return 0, errors.New("vmreplay diff starts no program on a system without network namespaces")
+	}
 }
 
 func installPrograms(h *host, o *outside, b *bridge, progress func()) {

@@ -2,7 +2,10 @@ package guest
 
 import (
 	"slices"
+	"strings"
 	_ "unsafe" // for go:linkname
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
 //go:linkname skipHook testing.vmreplaySkips
@@ -21,7 +24,8 @@ func installSelection(tests []string, announce func(groups [][]string)) {
 	warmUp := installWarmUp()
 	skipHook = func(name string) bool {
 		warmUp()
-		return tests != nil && !slices.Contains(tests, name)
+		top, _, _ := strings.Cut(name, "/")
+		return tests != nil && !slices.Contains(tests, name) && !slices.Contains(tests, top+wire.WithSubtests)
 	}
 	orderHook = func(groups [][]int, text func(int) string) [][]int {
 		warmUp()

@@ -14,7 +14,13 @@ type Search struct {
 	ResyncAt time.Duration
 	// Folder is where the runs of one binary share work.
 	Folder string
+	// Confined is for a suite that the user has not chosen to run. The run ends if the suite asks for an existing cluster, and
+	// the suite can start programs only if those have no network.
+	Confined bool `json:",omitempty"`
 }
+
+// WithSubtests, after the name of a top-level Go test in Search.Tests, also selects all its subtests.
+const WithSubtests = "/..."
 
 // HeaderOrigin holds the Origin of an API request, as JSON.
 const HeaderOrigin = "Vmreplay-Origin"

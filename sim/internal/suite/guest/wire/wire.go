@@ -58,7 +58,7 @@ const (
 	ActorController = "controller"
 )
 
-// An Event is the JSON argument of a lockstep call. Exactly one field is set.
+// An Event is the JSON argument of a lockstep call. Exactly one field is set, apart from Blocks.
 type Event struct {
 	Progress *Progress `json:",omitempty"`
 	Server   *Server   `json:",omitempty"`
@@ -70,6 +70,8 @@ type Event struct {
 	Order [][]string `json:",omitempty"`
 	// Await is a path of Settings.Runner. The call fails for as long as a request for that path would come too early.
 	Await string `json:",omitempty"`
+	// Blocks accompanies a Progress or a Failure. It holds the blocks of statements that have run since the last of those.
+	Blocks []uint64 `json:",omitempty"`
 }
 
 // A Test is a Go test, a Ginkgo spec, or a part of Ginkgo's set-up such as BeforeSuite.

@@ -1,0 +1,120 @@
+package specs
+
+import (
+	"fmt"
+	"slices"
+	"sort"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
+)
+
+// A specCase is the effect.Case of one spec or subtest.
+type specCase struct {
+	batch *batch
+	name  string
+	size  int
+	// beforeCleanUp ends the case before the deletions with which the test ends, because those may remove all that differs.
+	beforeCleanUp bool
+}
+
+// compare gives the sheet each part of a spec that reaches the change, and reports whether there is one.
+func (b *batch) compare(t *loop.T, s *spec) (found bool) {
+	sheet, base, head := b.tester.sheet, b.run(t, changed.Base, 0), b.run(t, changed.Head, 0)
+	if base == nil || head == nil {
+		return false
+	}
+	for _, part := range head.partsOf(s) {
+		other := base.Test(part.Name)
+		if other == nil || !sheet.Code.MayReach(part.Blocks) || !usesCluster(part) && (part.Failure == nil) == (other.Failure == nil) {
+			continue
+		}
+		c := specCase{batch: b, name: part.Name, size: 1 + len(part.Faults)}
+		for _, o := range part.Operations {
+			if o.IsWrite() && !b.tester.byOperator(o) {
+				c.size++
+			}
+		}
+		known := len(sheet.Examples)
+		if c.beforeCleanUp = true; c.Run(t, changed.Base, 0) != nil && c.Run(t, changed.Head, 0) != nil {
+			sheet.Compare(t, c, nil, nil)
+		}
+		if c.beforeCleanUp, found = false, true; len(sheet.Examples) == known {
+			sheet.Compare(t, c, nil, nil)
+		}
+	}
+	return found
+}
+
+// Input implements effect.Case.
+func (c specCase) Input() effect.Input {
+	in := effect.Input{Source: effect.Spec, Text: c.name, Size: c.size}
+	for _, f := range c.batch.plan.Faults[c.name] {
+		in.Faults = fmt.Sprintf("%s fails with %d", f.Point, refusal)
+	}
+	return in
+}
+
+// Run implements effect.Case.
+func (c specCase) Run(t *loop.T, side changed.Side, attempt uint64) *behaviour.Run {
+	p, r := c.batch.tester, c.batch.run(t, side, attempt)
+	if r == nil {
+		return nil
+	}
+	part := r.Test(c.name)
+	if part == nil || part.Failure == nil && part.State != wire.Passed || len(part.Faults) < len(c.batch.plan.Faults[c.name]) {
+		return nil
+	}
+	made := &behaviour.Run{
+		Trace: &engine.Trace{}, Processes: []string{wire.ActorController}, Blocks: part.Blocks,
+		Outcomes: []behaviour.Outcome{{Name: "the " + string(part.Kind), Failed: part.Failure != nil, Message: p.failureOf([]*suite.TestRun{part})}},
+	}
+	if usesCluster(part) {
+		whole := *p.traceOf(r, c.batch.run(t, changed.Head, 0), clusterOf(part))
+		after := func(at time.Duration) int {
+			return sort.Search(len(whole.Steps), func(i int) bool { return whole.Steps[i].At > at })
+		}
+		made.Trace, made.From, made.To, whole.End = &whole, after(part.Start), after(part.End), part.End
+	}
+	if c.beforeCleanUp {
+		n := cleanUpIn(made.Trace.Steps[made.From:made.To])
+		if made.To = made.From + n; n == 0 || part.Failure != nil {
+			return nil
+		}
+	}
+	return made
+}
+
+// clusterOf returns the trace of the cluster to which a test writes first.
+func clusterOf(part *suite.TestRun) *engine.Trace {
+	if i := slices.IndexFunc(part.Operations, func(o *suite.Operation) bool { return o.ByTest() && o.IsWrite() }); i >= 0 {
+		return part.Operations[i].Cluster
+	}
+	return part.Trace
+}
+
+// cleanUpIn returns the index of the step from which on a test only deletes objects and removes finalizers, or 0.
+func cleanUpIn(steps []engine.Step) (first int) {
+	for i, step := range slices.Backward(steps) {
+		if step.Point.Process != engine.User || len(step.Changes) == 0 {
+			continue
+		}
+		if c := step.Changes[0]; c.After != nil {
+			after := unstructured.Unstructured{Object: c.After.Content()}
+			releases := c.Before != nil && len(after.GetFinalizers()) < len((&unstructured.Unstructured{Object: c.Before.Content()}).GetFinalizers())
+			if after.GetDeletionTimestamp() == nil && !releases {
+				break
+			}
+		}
+		first = i
+	}
+	return first
+}

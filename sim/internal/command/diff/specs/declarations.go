@@ -1,0 +1,220 @@
+package specs
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"go/ast"
+	"go/parser"
+	"go/scanner"
+	"go/token"
+	"go/types"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+)
+
+// A declaration is the source of a top-level Go test, or a call of It or Entry, which may make several specs.
+type declaration struct {
+	// title is the name of a Go test, or the text of a spec without that of its containers.
+	title       string
+	file        string
+	first, last int
+	// runsSpecs reports that a Go test calls RunSpecs.
+	isSpec, runsSpecs bool
+	// own holds its tokens. digest also covers its set-up, and what both use of the package's test files.
+	own    []string
+	digest [sha256.Size]byte
+
+	edit edit
+	// nearness is high if the test is likely to reach the change.
+	nearness float64
+}
+
+// An edit says what a change does to a test.
+type edit int
+
+const (
+	unedited edit = iota
+	setUpEdited
+	bodyEdited
+	isNew
+)
+
+// markEdits compares tests with those of the base. A test that was only moved, formatted or commented is not edited.
+func markEdits(head, base []*declaration) {
+	for _, d := range head {
+		switch {
+		case d.runsSpecs || d.isAmong(base):
+		case slices.ContainsFunc(base, func(old *declaration) bool { return slices.Equal(old.own, d.own) }):
+			d.edit = setUpEdited
+		case slices.ContainsFunc(base, func(old *declaration) bool { return old.title == d.title && old.file == d.file }):
+			d.edit = bodyEdited
+		default:
+			d.edit = isNew
+		}
+	}
+}
+
+func (d *declaration) isAmong(all []*declaration) bool {
+	return slices.ContainsFunc(all, func(other *declaration) bool { return other.digest == d.digest })
+}
+
+// A reader finds the tests of one package.
+type reader struct {
+	positions *token.FileSet
+	texts     map[string][]byte
+	globals   scope
+	// holdsSpec has each spec, and each node around one.
+	holdsSpec map[ast.Node]bool
+	scanned   map[ast.Node][]string
+}
+
+// A scope holds the definitions of each name.
+type scope map[string][]ast.Node
+
+// define adds the names that a node defines, and reports whether it is a definition.
+func (s scope) define(n ast.Node) bool {
+	add := func(name string, n ast.Node) {
+		if name != "_" {
+			s[name] = append(s[name], n)
+		}
+	}
+	switch n := n.(type) {
+	case *ast.DeclStmt:
+		s.define(n.Decl)
+	case *ast.GenDecl:
+		for _, one := range n.Specs {
+			s.define(one)
+		}
+	case *ast.ValueSpec:
+		for _, name := range n.Names {
+			add(name.Name, n)
+		}
+	case *ast.FuncDecl:
+		if add(n.Name.Name, n); n.Recv.NumFields() == 1 && strings.HasPrefix(n.Name.Name, "Test") { // testify finds it by reflection
+			add(source.TypeName(n.Recv.List[0].Type), n)
+		}
+	case *ast.AssignStmt:
+		for _, name := range n.Lhs {
+			add(source.TypeName(name), n)
+		}
+		return n.Tok == token.DEFINE
+	default:
+		return false
+	}
+	return true
+}
+
+// declarationsIn returns the tests in the test files of a package, given by their names.
+func declarationsIn(texts map[string][]byte) (all []*declaration) {
+	r := &reader{positions: token.NewFileSet(), texts: texts, globals: scope{}, holdsSpec: map[ast.Node]bool{}, scanned: map[ast.Node][]string{}}
+	var found [][]ast.Node // each test, after the nodes around it
+	for _, name := range slices.Sorted(maps.Keys(texts)) {
+		file, err := parser.ParseFile(r.positions, name, string(texts[name]), parser.SkipObjectResolution)
+		if err != nil { // the file is missing, or the build reports the error
+			continue
+		}
+		for _, d := range file.Decls {
+			r.globals.define(d)
+		}
+		ast.PreorderStack(file, nil, func(n ast.Node, around []ast.Node) bool {
+			if isGoTest(n) {
+				found = append(found, []ast.Node{n})
+			} else if isSpec(n, around) {
+				found = append(found, append(slices.Clone(around), n))
+				for _, outer := range found[len(found)-1] {
+					r.holdsSpec[outer] = true
+				}
+				return false
+			}
+			return true
+		})
+	}
+	for _, nodes := range found {
+		all = append(all, r.declare(nodes[len(nodes)-1], nodes[:len(nodes)-1]))
+	}
+	return all
+}
+
+func isGoTest(n ast.Node) bool {
+	f, ok := n.(*ast.FuncDecl)
+	return ok && f.Recv == nil && strings.HasPrefix(f.Name.Name, "Test") && f.Type.Params.NumFields() == 1 && source.TypeName(f.Type.Params.List[0].Type) == "T"
+}
+
+func isSpec(n ast.Node, around []ast.Node) bool {
+	name := ginkgoName(n)
+	return name == "It" || name == "Specify" || name == "Entry" && ginkgoName(around[len(around)-1]) != "DescribeTableSubtree"
+}
+
+// ginkgoName returns the function that a node calls, without the prefix of a focused or pending node.
+func ginkgoName(n ast.Node) string {
+	if call, ok := n.(*ast.CallExpr); ok && len(call.Args) > 0 {
+		return strings.TrimLeft(source.TypeName(call.Fun), "FPX")
+	}
+	return ""
+}
+
+func (r *reader) declare(n ast.Node, around []ast.Node) *declaration {
+	at := r.positions.PositionFor(n.Pos(), false)
+	d := &declaration{file: at.Filename, first: at.Line, last: r.positions.PositionFor(n.End(), false).Line, own: r.tokens(n)}
+	if call, ok := n.(*ast.CallExpr); ok {
+		d.isSpec, d.title = true, cmp.Or(source.StringOf(call.Args[0]), types.ExprString(call.Args[0]))
+	} else {
+		d.title = n.(*ast.FuncDecl).Name.Name
+	}
+	parts, locals := r.setUp(around)
+	hash, seen := sha256.New(), map[string]bool{}
+	for parts = append(parts, n); len(parts) > 0; parts = parts[1:] {
+		for _, word := range r.tokens(parts[0]) {
+			if hash.Write([]byte(word + " ")); !seen[word] {
+				seen[word], parts = true, append(append(parts, locals[word]...), r.globals[word]...)
+			}
+		}
+	}
+	d.digest, d.runsSpecs = [sha256.Size]byte(hash.Sum(nil)), !d.isSpec && seen["RunSpecs"]
+	return d
+}
+
+// setUp returns what the containers of a spec hold besides specs: the parts that always count, such as a BeforeEach or the
+// body of a table, and the definitions, which count only if they are used.
+func (r *reader) setUp(around []ast.Node) (parts []ast.Node, locals scope) {
+	locals = scope{}
+	add := func(n ast.Node) {
+		if _, isText := n.(*ast.BasicLit); !isText && !r.holdsSpec[n] && !locals.define(n) {
+			parts = append(parts, n)
+		}
+	}
+	for _, outer := range around {
+		switch outer := outer.(type) {
+		case *ast.BlockStmt:
+			for _, statement := range outer.List {
+				add(statement)
+			}
+		case *ast.CallExpr:
+			for _, arg := range outer.Args {
+				add(arg)
+			}
+		case *ast.RangeStmt:
+			add(outer.X)
+		}
+	}
+	return parts, locals
+}
+
+// tokens leaves out commas and semicolons, which depend on the line breaks.
+func (r *reader) tokens(n ast.Node) []string {
+	if r.scanned[n] == nil {
+		file := r.positions.File(n.Pos())
+		text := r.texts[file.Name()][file.Offset(n.Pos()):file.Offset(n.End())]
+		var s scanner.Scanner
+		s.Init(token.NewFileSet().AddFile("", -1, len(text)), text, nil, 0)
+		for _, kind, literal := s.Scan(); kind != token.EOF; _, kind, literal = s.Scan() {
+			if kind != token.COMMA && kind != token.SEMICOLON {
+				r.scanned[n] = append(r.scanned[n], cmp.Or(literal, kind.String()))
+			}
+		}
+	}
+	return r.scanned[n]
+}

@@ -1,0 +1,173 @@
+package specs
+
+import (
+	"path"
+	"path/filepath"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+)
+
+// A tester compares the revisions with the tests of one binary.
+type tester struct {
+	*comparison
+	*binary
+	// declared holds the tests that the binary owns, and runners names the Go tests that run Ginkgo.
+	declared []*declaration
+	runners  []string
+	suites   [2]*races.Suite
+	// onBase holds the tests of the base's binary, and rejections says why it lacks others.
+	onBase     []*declaration
+	rejections []message
+	// specs are in the order in which the suite runs them.
+	specs []*spec
+	// skipped says why the remaining tests have not run.
+	skipped  string
+	compared int
+}
+
+// newTester returns nil if the tests of a binary do not matter to the change.
+func (c *comparison) newTester(b *binary) *tester {
+	p := &tester{comparison: c, binary: b}
+	if !p.mayAnswer() && !slices.ContainsFunc(c.code.Tests, func(name string) bool { return path.Dir(name) == b.dir }) {
+		return nil
+	}
+	for _, d := range p.declarations(c.files) {
+		if d.runsSpecs {
+			p.runners = append(p.runners, d.title)
+		}
+		if b.owns[d.file] {
+			p.declared = append(p.declared, d)
+		}
+	}
+	if len(p.declared) == 0 {
+		return nil
+	}
+	markEdits(p.declared, p.declarations(nil))
+	return p
+}
+
+// mayAnswer reports whether the binary is a suite that links a changed function for which no difference is known.
+func (p *tester) mayAnswer() bool {
+	return (p.isChosen || p.isSuite() && len(p.Suites) == 0) && slices.ContainsFunc(p.sheet.Unanswered(), func(f *changed.Function) bool { return p.imports[f.Package] })
+}
+
+func (p *tester) hasEdits() bool {
+	return slices.ContainsFunc(p.declared, func(d *declaration) bool { return d.edit != unedited })
+}
+
+// compare is the task of one binary.
+func (p *tester) compare(t *loop.T) {
+	if !p.mayAnswer() && !p.hasEdits() || !p.mayRun(t) {
+		return
+	}
+	var err error
+	if p.suites[changed.Head], err = p.build(t.Context(), changed.Head, nil); err != nil {
+		p.failBuild(t, changed.Head, err)
+		return
+	}
+	if !p.list(t) {
+		return
+	}
+	for size := firstBatch; p.skipped == "" && !t.Stopped(); size = min(3*size, len(p.specs)) {
+		next := p.next(size)
+		if len(next) == 0 {
+			break
+		}
+		p.compareBatch(t, next)
+	}
+	if p.skipped == "" {
+		p.failRequests(t)
+		p.conclude(t)
+	}
+	if p.isSuite() {
+		p.spent += buildCost
+	}
+}
+
+// mayRun reports whether the binary is to be built, and otherwise records the reason.
+func (p *tester) mayRun(t *loop.T) bool {
+	switch {
+	case len(p.Suites) > 0 && !p.isChosen:
+		p.skipped = "--suites leaves out " + p.String()
+	case p.isEndToEnd() && !(p.isChosen && p.isSuite()):
+		p.skip("are end-to-end tests", "if they need only envtest, "+p.choice())
+	case !p.isSuite() && !p.isChosen && !p.module.linked[path.Join(p.module.path, p.dir)] && !slices.Contains(p.changedFolders(), p.dir):
+		p.skipped = p.String() + " is neither an envtest suite nor a package of the operator"
+	case p.sandbox.OnRealEnvtest(filepath.Join(p.module.dir, p.dir)):
+		p.skip("need real envtest", "remove the package from realEnvtest in vmreplay.yaml")
+	case p.needsCluster():
+		p.skipExistingCluster()
+	case t.Stopped() || !p.hasEdits() && !p.affords(budget):
+		p.skipForTime(t)
+	}
+	return p.skipped == ""
+}
+
+// firstBatch is how many specs run first. Each batch is three times as large as the last, because the nearest specs often answer.
+const firstBatch = 6
+
+// next returns the nearest specs that are still worth a run.
+func (p *tester) next(size int) []*spec {
+	wantsAll, wantsEdited := p.mayAnswer() && p.affords(budget), p.affords(2*budget) || size == firstBatch
+	open := slices.DeleteFunc(slices.Clone(p.specs), func(s *spec) bool { return s.isDone || !wantsAll && (s.edit == unedited || !wantsEdited) })
+	slices.SortStableFunc(open, func(a, b *spec) int { return nearerFirst(a.declaration, b.declaration) })
+	for size < len(open) && open[size].edit != unedited {
+		size++
+	}
+	return open[:min(size, len(open))]
+}
+
+// hasBase builds the base's binary when it is first needed.
+func (p *tester) hasBase(t *loop.T) bool {
+	if p.suites[changed.Base] == nil && p.skipped == "" {
+		if err := p.buildBase(t.Context()); err != nil {
+			p.failBuild(t, changed.Base, err)
+		}
+	}
+	return p.skipped == ""
+}
+
+// compareBatch runs some specs on the working tree, and compares those that matter with the base. It finishes at least one
+// spec or widens what one needs, and leaves those open whose runs an earlier spec has spoiled or prevented.
+func (p *tester) compareBatch(t *loop.T, specs []*spec) {
+	b := p.newBatch(specs)
+	head := b.run(t, changed.Head, 0)
+	if !p.started(t, changed.Head, head) {
+		return
+	}
+	begun := slices.DeleteFunc(slices.Clone(b.specs), func(s *spec) bool { return head.Test(s.name) == nil })
+	if len(begun) == 0 {
+		for _, s := range specs {
+			s.isDone = true
+		}
+	}
+	matter := slices.DeleteFunc(begun, func(s *spec) bool { return !s.takeHead(head) })
+	if len(matter) == 0 || !p.hasBase(t) {
+		return
+	}
+	matter = slices.DeleteFunc(matter, func(s *spec) bool { return !s.isOnBase() })
+	if len(matter) == 0 {
+		return
+	}
+	b = b.narrow(t, matter)
+	base := b.run(t, changed.Base, 0)
+	if !p.started(t, changed.Base, base) {
+		return
+	}
+	isSpoiled := false
+	for i, s := range matter {
+		if isSpoiled || i > 0 && base.Test(s.name) == nil {
+			s.isDone = false
+			continue
+		}
+		s.runs[changed.Base] = base.partsOf(s)
+		if b.compare(t, s) {
+			p.compared++
+		}
+		// A failure leaves objects behind, and shifts the clock for the later specs.
+		isSpoiled = s.state(changed.Base) != s.state(changed.Head) && slices.ContainsFunc(s.runs[changed.Base], usesCluster)
+	}
+}
