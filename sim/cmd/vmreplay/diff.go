@@ -110,8 +110,9 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	if err != nil {
 		return err
 	}
+	defer change.Close()
 	run := change.Run
-	if change.Tree != nil || len(o.scenarios) > 0 {
+	if len(o.scenarios) > 0 {
 		run = change.RunScenarios
 	}
 	if len(o.scenarios) == 0 {
@@ -139,11 +140,16 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	if err != nil {
 		return a.searchError(err)
 	}
+	answer := result.Sheet.Report()
+	answer.AddTo(result.Summary)
+	for _, e := range answer.Examples {
+		result.Differences = append(result.Differences, e.Differences...)
+	}
 	if o.failOnBehaviour && len(result.Differences) > 0 {
 		result.Shortfall = max(result.Shortfall, replay.Failed)
 	}
 	result.Summary.Sections = append(result.Summary.Sections, baseline.Unused(accepted, result.Reports)...)
-	defer a.annotateNeverRan(result.NeverRan, result.Runs)
+	defer a.annotateNeverRan(result.NeverRan(), result.Runs)
 	o.Search.Reports.Files = o.Search.Reports.Files.WithMarkdown(result.Summary.WriteMarkdown)
 	return a.concludeOnScreen(o.Search, result.Result, ctx.Err() != nil, o.writer(write, result.Comparison))
 }

@@ -17,7 +17,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
-	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
@@ -35,10 +34,7 @@ type Learner struct {
 	Chooser   *prepare.Chooser
 	Folders   *workspace.Folders
 	FaultFree *FaultFree
-	Coverage  *Coverage
 	Triage    *triage.Triage
-	// Changed, if not empty, limits the search for faults to the scenarios that run the functions with these lines.
-	Changed revision.Lines
 
 	lessons map[*workload.Scenario]*lesson
 	// kindsChecked reports that the samples of kinds which the operator never reads have been skipped.
@@ -204,7 +200,6 @@ func (l *Learner) learn(t *loop.T, sc *workload.Scenario) (ok bool, err error) {
 	if sc.OnlyCreates() {
 		l.Subject.Idle[sc.Sample] = !diagnose.Acts(sc.Sample, runs[0])
 	}
-	l.noteFocus(sc, first.Last)
 	l.noteReference(sc, runs[0])
 	process := sc.Sample.Process()
 	bounds, tightened := check.Highest(process, runs, sc.Period), false

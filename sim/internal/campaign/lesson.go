@@ -2,19 +2,15 @@ package campaign
 
 import (
 	"hash/fnv"
-	"path/filepath"
 	"slices"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -31,8 +27,6 @@ type lesson struct {
 	basis            basis
 	// wrong lists the kinds that end up wrong without any fault, and so cannot be compared.
 	wrong []string
-	// outOfFocus reports that the run without faults enters no changed function.
-	outOfFocus bool
 	// suspects are the schedules with which a search begins.
 	suspects []fault.Schedule
 	// shared is the end of the prefix that the scenario has in common with its sample's creation, or 0.
@@ -108,7 +102,7 @@ func (l *Learner) noteReference(sc *workload.Scenario, run *engine.Trace) {
 	known.shared, known.suspects, known.searches = 0, nil, &searches{}
 	prefix := hashBefore(run, workload.FirstAction)
 	switch creation, searched := l.creations[sc.Sample]; {
-	case sc.OnlyCreates() && (known.outOfFocus || l.Folders.ReplacedByUser(sc.Name)):
+	case sc.OnlyCreates() && l.Folders.ReplacedByUser(sc.Name):
 		delete(l.creations, sc.Sample)
 	case sc.OnlyCreates():
 		l.creations[sc.Sample] = prefix
@@ -146,25 +140,4 @@ func (l *Learner) suspectLateReplies(sc *workload.Scenario, r *simrun.Result) {
 	if len(late) > 0 {
 		l.lessonOf(sc).suspects = []fault.Schedule{late}
 	}
-}
-
-// noteFocus records whether the run r of a scenario enters none of the changed functions. No scenario is left out while
-// some changed function has never run, because a fault in any scenario may lead to that function.
-func (l *Learner) noteFocus(sc *workload.Scenario, r *simrun.Result) {
-	if len(l.Changed) == 0 {
-		return
-	}
-	functions, elsewhere := changedFunctions(l.Subject, l.Changed)
-	for id := range functions {
-		elsewhere = elsewhere || !l.Coverage.faultFree[id]
-	}
-	l.lessonOf(sc).outOfFocus = len(functions) > 0 && !elsewhere && !slices.ContainsFunc(r.Blocks, func(id uint64) bool { return functions[id] })
-}
-
-// changedFunctions is coverage.Program.Functions for the lines of a change.
-func changedFunctions(s *prepare.Subject, changed revision.Lines) (entries coverage.Set, elsewhere bool) {
-	module := s.Module()
-	return s.Code().Functions(func(path string, first, last int) bool {
-		return changed.Touches(filepath.Join(module, path), first, last)
-	})
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
@@ -31,12 +30,7 @@ type PackScenarios struct {
 	Runner   *runner.Runner
 	Searcher *Searcher
 	Triage   *triage.Triage
-	Coverage *Coverage
-	// Changed holds the changed lines of a comparison in which nothing but Go code differs. Otherwise it is nil.
-	Changed revision.Lines
 
-	// ran holds the blocks of the runs without faults.
-	ran []uint64
 	// Passing are the scenarios that pass without faults.
 	Passing []*PackScenario
 }
@@ -100,7 +94,6 @@ func (ps *PackScenarios) RunOne(t *loop.T, of profile.Scenario) (*PackScenario, 
 	if r.Status == simrun.Aborted {
 		return nil, nil, nil
 	}
-	ps.ran = append(ps.ran, r.Blocks...)
 	exit := slices.IndexFunc(r.Exits, func(e simrun.Exit) bool { return e.Process == profile.Process && !e.Panicked && e.At < sc.SearchFrom })
 	switch {
 	case r.Status != simrun.Judged:
@@ -120,21 +113,6 @@ func (ps *PackScenarios) RunOne(t *loop.T, of profile.Scenario) (*PackScenario, 
 		ps.Passing = append(ps.Passing, sc)
 	}
 	return sc, r, err
-}
-
-// Suffice reports whether the scenarios enter every changed function, and the creations of the samples enter none. The
-// caller has run both, and has not searched yet.
-func (ps *PackScenarios) Suffice() bool {
-	if len(ps.Changed) == 0 || len(ps.ran) == 0 {
-		return false
-	}
-	functions, elsewhere := changedFunctions(ps.Subject, ps.Changed)
-	for id := range functions {
-		if ps.Coverage.faultFree[id] || !slices.Contains(ps.ran, id) {
-			return false
-		}
-	}
-	return len(functions) > 0 && !elsewhere
 }
 
 // Search gives a passing scenario a round with a budget.

@@ -108,24 +108,23 @@ func (s *Searcher) isWorthSearching(sc *workload.Scenario) bool {
 		s.Triage.Findings.Blocked = true // an accepted bug that nobody looked for is not gone
 		return false
 	}
-	return !s.Subject.Installing && !s.Folders.ReplacedByUser(sc.Name) && !s.Learner.lessonOf(sc).outOfFocus
+	return !s.Subject.Installing && !s.Folders.ReplacedByUser(sc.Name)
 }
 
-// SearchNovel gives a novel history of a sample its quick search. It returns false if the history runs no changed function.
-func (s *Searcher) SearchNovel(t *loop.T, k *SampleHistories, novel *histories.NovelHistory) (inFocus bool) {
+// SearchNovel gives a novel history of a sample its quick search.
+func (s *Searcher) SearchNovel(t *loop.T, k *SampleHistories, novel *histories.NovelHistory) {
 	k.Subject.Novel.Shrink(t, novel)
-	return s.SearchWorld(t, k, novel)
+	s.SearchWorld(t, k, novel)
 }
 
 // SearchWorld is like SearchNovel, but searches the history as it is. The corpus has already split the candidate of a world.
-func (s *Searcher) SearchWorld(t *loop.T, k *SampleHistories, novel *histories.NovelHistory) (inFocus bool) {
+func (s *Searcher) SearchWorld(t *loop.T, k *SampleHistories, novel *histories.NovelHistory) {
 	sc := k.scenario(novel.History)
 	sc.SearchFrom, s.Learner.lessonOf(sc).wrong = novel.From, novel.Wrong
 	if s.Division != nil {
 		s.Division.novel[sc.Name] = true
 	}
 	s.Search(t, sc, Round{Budget: s.Quick()})
-	return !s.Learner.lessonOf(sc).outOfFocus
 }
 
 // Writes returns how many places in the source write in the runs of some scenarios, and how many have had a fault.

@@ -1,6 +1,10 @@
-// Package compare finds out what a change does, by searching the working tree and a base revision in the same way.
+// Package compare finds out what a change does to an operator that runs from its main function.
 //
-// Suppose that a change drops a label from a Service, and fixes a race. Each history runs on both revisions, so the
-// label appears as a difference in behaviour. The search of the base finds the race, and that finding's scenario passes
-// on the working tree, so the race is listed as fixed. A finding that both revisions have is only counted.
+// Suppose that a change drops a label from a Service, and fixes a race. Only the working tree is prepared and searched. Each of its
+// runs that executes changed code is repeated on the base, so the label appears as a difference. The search for differences ends
+// there, because the changed function has an example. The few cases that reach the change are the leads. They get oracles and
+// faults, and the base tells whether a finding is new. After the upgrade test, the leads get the same faults on the base. That finds
+// the race, whose scenario passes on the working tree, so the race is listed as fixed.
+//
+// Comparison.Search has the order of the work, and limits.go its bounds.
 package compare

@@ -7,6 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
@@ -25,30 +26,80 @@ const (
 	replayUnfit
 )
 
-// withholdShared withholds a finding if the base has it too: either the base's own search has found it, or its scenario
-// fails on the base. There is no such replay once runs are abandoned.
-func (c *Comparison) withholdShared(candidate triage.Candidate) triage.Decision {
-	f := candidate.Finding
-	if !candidate.IsNew { // the first failure of its finding has decided
-		return triage.Announce
-	}
-	_, shared := c.base.Found[f.ID]
-	if !shared && (stop.Aborted(c.head.Scope.Context()) || replayOn(c.base.Pipeline, candidate.Scenario(), f) != replayFails) {
-		return triage.Announce
-	}
-	c.shared[f.ID], f.Known = true, &findings.Known{ID: f.ID}
-	return triage.Withhold
+// A novelty says whether the change has introduced a finding.
+type novelty int
+
+const (
+	introduced novelty = iota
+	inherited
+	undecided
+)
+
+// evidence is what is known about a finding of the working tree.
+type evidence struct {
+	// onBase is the outcome of the replay on the base. searched reports that the base has had the same search, with its own checks.
+	onBase   replayOutcome
+	searched bool
+	// unrelated reports that the failing run executes no changed code, and marked that the line at fault is a changed one.
+	unrelated, marked bool
 }
 
-// fixed returns the findings of the base that the search of the working tree lacks, and whose replay passes on it.
-func (c *Comparison) fixed() (all []*findings.Finding) {
-	for _, g := range c.base.Triage.Findings.Groups {
-		f := &g.Shown
-		if !c.head.Scope.Interrupted() && f.Doubt == "" && c.head.Triage.Findings.WithID(f.ID) == nil && replayOn(c.head, c.base.Found[f.ID], f) == replayPasses {
-			all = append(all, f)
-		}
+func (e evidence) novelty() novelty {
+	switch {
+	case e.onBase == replayFails, e.unrelated && e.onBase == replayUnfit:
+		return inherited
+	case !e.unrelated && (e.onBase == replayPasses || e.searched || e.marked):
+		return introduced
 	}
-	return all
+	return undecided
+}
+
+// decide withholds a finding that the base has too, and makes one doubtful of which the base cannot tell that.
+func (c *Comparison) decide(candidate triage.Candidate) triage.Decision {
+	f, found := candidate.Finding, introduced
+	if c.shared[f.ID] {
+		found = inherited
+	} else if candidate.IsNew { // otherwise the first failure of its finding has decided
+		found = c.examine(candidate).novelty()
+	}
+	switch {
+	case found == inherited:
+		c.shared[f.ID], f.Known = true, &findings.Known{ID: f.ID}
+		return triage.Withhold
+	case found == introduced || f.Doubt != "":
+	case c.Head.Scope.Interrupted():
+		findings.DoubtNovelty(f)
+	default:
+		f.Doubt, f.Remedy = "a run of the base that tells whether it is new", "check whether vmreplay try reports it on the base too"
+	}
+	return triage.Announce
+}
+
+// examine asks the base about a failure. A schedule may miss a bug of the base only because the change has moved a request, so the
+// base also gets the search that has found the schedule.
+func (c *Comparison) examine(candidate triage.Candidate) evidence {
+	f := candidate.Finding
+	e := evidence{onBase: replayUnfit}
+	var from *lead
+	if f.Diagnosis != nil {
+		e.unrelated = !c.tracker.wide && !c.Sheet.Code.MayReach(f.Diagnosis.Run.Blocks)
+		from = c.leadNamed(f.Diagnosis.Run.Story.Metadata.Name)
+	}
+	if !stop.Aborted(c.Head.Scope.Context()) && c.mirrorInputs() == nil {
+		e.onBase = replayOn(c.Base, candidate.Scenario(), f)
+	}
+	if e.onBase != replayFails && len(f.Schedule) > 0 && from != nil {
+		_ = c.Base.DoAll(func(t *loop.T) { e.searched = c.searchBase(t, from, c.round) }) // an error leaves the search incomplete
+	}
+	if _, has := c.base.Found[f.ID]; has {
+		e.onBase = replayFails
+	}
+	e.marked = !c.Head.Scope.Interrupted() && slices.ContainsFunc(c.Sheet.Code.Functions, func(in *changed.Function) bool {
+		return slices.ContainsFunc(in.Blocks, func(b *changed.Block) bool {
+			return b.Side == changed.Head && b.File() == f.Marked.File && slices.Contains(b.Lines, f.Marked.Line)
+		})
+	})
+	return e
 }
 
 // replayOn runs the scenario of another revision's finding with the pipeline's operator, CRDs and roles.

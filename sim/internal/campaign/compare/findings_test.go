@@ -36,3 +36,19 @@ func TestOnlyAReplayWithFaultsNeedsAControl(t *testing.T) {
 		}
 	}
 }
+
+func TestAFindingIsNewOnlyOnEvidence(t *testing.T) {
+	for e, want := range map[evidence]novelty{
+		{onBase: replayPasses}:                  introduced,
+		{onBase: replayFails, marked: true}:     inherited,
+		{onBase: replayUnfit}:                   undecided,
+		{onBase: replayUnfit, searched: true}:   introduced,
+		{onBase: replayUnfit, marked: true}:     introduced,
+		{onBase: replayUnfit, unrelated: true}:  inherited,
+		{onBase: replayPasses, unrelated: true}: undecided,
+	} {
+		if got := e.novelty(); got != want {
+			t.Errorf("%+v: got %d, want %d", e, got, want)
+		}
+	}
+}

@@ -14,9 +14,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
 )
 
-// baseResults keeps the results of the base's runs on disk. A later comparison with the same base repeats the base's
-// search as the merge of shards does, and makes only the runs that it does not find. The stored results can therefore
-// save time, but cannot change a finding.
+// baseResults keeps the results of the base's runs on disk. A later comparison with the same base makes only the runs that it
+// does not find. The stored results can therefore save time, but cannot change an answer.
 type baseResults struct {
 	cache  *shard.Cache
 	memory runner.Memory

@@ -157,7 +157,7 @@ func (p *Pipeline) connect() {
 		Folders: p.Folders, Loader: p.Loader, Coverage: p.Coverage, Triage: p.Triage,
 	}
 	p.Learner = &campaign.Learner{
-		Log: log, Subject: subject, Chooser: p.Chooser, Folders: p.Folders, FaultFree: p.FaultFree, Coverage: p.Coverage, Triage: p.Triage,
+		Log: log, Subject: subject, Chooser: p.Chooser, Folders: p.Folders, FaultFree: p.FaultFree, Triage: p.Triage,
 	}
 	p.Searcher = &campaign.Searcher{
 		Log: log, Subject: subject, Guesses: p.Guesses, Scratch: p.Scratch, Folders: p.Folders,
@@ -171,7 +171,7 @@ func (p *Pipeline) connect() {
 	}
 	p.Pack = &campaign.PackScenarios{
 		Log: log, Subject: subject, Scratch: p.Scratch, Folders: p.Folders,
-		Runner: p.Runner, Searcher: p.Searcher, Triage: p.Triage, Coverage: p.Coverage,
+		Runner: p.Runner, Searcher: p.Searcher, Triage: p.Triage,
 	}
 	p.ProjectFiles = &campaign.ProjectFiles{
 		Log: log, Clock: p.Clock, Subject: subject, Scratch: p.Scratch, Folders: p.Folders,

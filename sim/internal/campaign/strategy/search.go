@@ -38,14 +38,12 @@ type search struct {
 	passing []*workload.Scenario
 }
 
-// Search returns the task of try, init and diff, whose samples have been created. It spawns one task for the faults of
+// Search returns the task of try and init, whose samples have been created. It spawns one task for the faults of
 // each scenario, and those for the histories. The loop gives both their shares, so neither waits for the other.
 func Search(p *pipeline.Pipeline, created campaign.Created) loop.Task {
 	return func(t *loop.T) {
 		s := &search{Pipeline: p}
-		if onlyPack := s.searchPack(t); onlyPack {
-			return
-		}
+		s.searchPack(t)
 		p.Histories.Add(created, p.Searcher.Budget)
 		for i, sc := range slices.Concat(created.Passing, created.Others) {
 			s.spawnScenario(t, sc, i, i < len(created.Passing))
@@ -80,16 +78,12 @@ func CreateAndSearch(p *pipeline.Pipeline, end time.Duration) error {
 }
 
 // searchPack gives a pack's scenarios their quick round before all other work, because they are known to matter, and
-// spawns their later rounds. It reports whether nothing else needs to be searched.
-func (s *search) searchPack(t *loop.T) (onlyPack bool) {
+// spawns their later rounds.
+func (s *search) searchPack(t *loop.T) {
 	for _, sc := range s.Subject.PackScenarios() {
 		s.deal(sc.Name)
 	}
 	s.Pack.Run(t)
-	if onlyPack = s.Pack.Suffice(); onlyPack {
-		s.Coverage.WithoutSamples = true
-		s.Log.Notify(notice.Skipped, "the histories of the samples, because only the pack's scenarios run the changed functions; --kind selects samples instead")
-	}
 	for i, sc := range s.Pack.Passing {
 		t.Spawn(loop.Order{Turn: i}, func(t *loop.T) {
 			priority := laterRounds
@@ -102,7 +96,6 @@ func (s *search) searchPack(t *loop.T) (onlyPack bool) {
 			}
 		})
 	}
-	return onlyPack
 }
 
 func (s *search) deal(scenario string) {
@@ -197,11 +190,7 @@ func (s *search) searchNovel(t *loop.T, k *campaign.SampleHistories) {
 			order.Priority = replicasQuick
 		}
 		order.Turn++
-		t.Spawn(order, func(t *loop.T) {
-			for novel != nil && !s.Searcher.SearchNovel(t, k, novel) {
-				novel = k.Subject.Novel.Take()
-			}
-		})
+		t.Spawn(order, func(t *loop.T) { s.Searcher.SearchNovel(t, k, novel) })
 	}
 }
 

@@ -38,9 +38,17 @@ func OpenBase(p *pipeline.Pipeline, repository *revision.Repository, rev revisio
 	for _, gap := range files.Gaps() {
 		p.Log.Notify(notice.Missing, gap)
 	}
+	b, err := OpenIn(p, files)
+	if err != nil {
+		files.Remove()
+	}
+	return b, err
+}
+
+// OpenIn is OpenBase for a copy that exists.
+func OpenIn(p *pipeline.Pipeline, files *revision.Copy) (_ *Base, err error) {
 	b := &Base{Copy: files, Found: map[string][]byte{}}
 	if b.Pipeline, err = openCopy(p, b); err != nil {
-		files.Remove()
 		return nil, b.Explain(err)
 	}
 	return b, nil

@@ -1,4 +1,5 @@
-// Package diff wires up "vmreplay diff". It runs written scenarios on two revisions, and has package compare search them.
+// Package diff wires up "vmreplay diff". It runs the project's scenarios and specs on two revisions, and then has package compare
+// generate further cases. All of them answer on one effect.Sheet.
 package diff
 
 import (
@@ -11,7 +12,9 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/approach"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/compare"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
@@ -19,18 +22,21 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
+	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // DefaultBudget is the default number of schedules per scenario.
 const DefaultBudget = campaign.QuickBudget
 
-// A Change is the difference between the working tree and a revision of its repository.
+// A Change is the difference between the working tree and a revision of its repository. The caller must close it.
 type Change struct {
 	*pipeline.Options
 	Repository *revision.Repository
 	Base       revision.Revision
 	// Tree is the tree that the user has described, for example with a binding. If it is nil, the operator is discovered.
 	Tree *project.Tree
+
+	revisions
 }
 
 // ProjectScenarios returns the files of the project's scenarios and saved findings.
@@ -62,41 +68,72 @@ func isVisible(e os.DirEntry) bool { return !strings.HasPrefix(e.Name(), ".") }
 
 func nameOf(path string) string { return strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)) }
 
-// Run runs the scenarios on both revisions, which no time limit ends, and then searches both until ctx ends.
+// Run compares the revisions, with what the author has written first: the scenarios, the specs, and then generated cases.
 func (c *Change) Run(ctx context.Context, scenarios []string) (*compare.Result, error) {
 	if err := c.Cover.Check(); err != nil {
 		return nil, err
 	}
 	c.OnNotice(notice.Notice{Topic: notice.Base, Text: c.Base.String()})
-	if len(scenarios) == 0 {
-		return c.search(ctx)
+	if err := c.open(ctx, c.Options); err != nil {
+		return nil, err
 	}
-	written, err := c.compareScenarios(ctx, scenarios)
+	for _, gap := range c.files.Gaps() {
+		c.OnNotice(notice.Notice{Topic: notice.Missing, Text: gap})
+	}
+	var written *comparison
+	var err error
+	if c.operator == nil {
+		written, err = c.compareWritten(ctx, scenarios)
+	} else {
+		c.operator.Head.Clock.Pause(func() { written, err = c.compareWritten(ctx, scenarios) })
+	}
 	if err != nil {
 		return nil, err
 	}
-	if ctx.Err() != nil {
-		return written.alone(), nil //nolint:nilerr // the command reports the interruption with the results so far
+	defer approach.Explain(written.sheet)
+	var result *compare.Result
+	if c.operator != nil && c.unusable == nil && ctx.Err() == nil {
+		result, c.unusable = c.operator.Search(written.sheet)
 	}
-	result, err := c.search(ctx)
-	if err != nil { // the scenarios may run although no sample does
-		result = written.alone()
-		result.Unsaved, result.Summary.Remarks = err, append(result.Summary.Remarks, "the search could not run")
-		return result, nil //nolint:nilerr // Unsaved fails the command after the scenarios are reported
+	switch {
+	case c.unusable != nil:
+		return c.withoutOperator(written, len(scenarios) > 0)
+	case result == nil:
+		return written.alone(), nil
 	}
 	written.addTo(result)
 	return result, nil
 }
 
-func (c *Change) search(ctx context.Context) (*compare.Result, error) {
-	both, err := compare.Open(ctx, c.Options, c.Repository, c.Base)
+// compareWritten compares the scenarios, which no time limit ends, and then the specs.
+func (c *Change) compareWritten(ctx context.Context, scenarios []string) (*comparison, error) {
+	written, err := c.newComparison(ctx)
+	if err == nil && c.unusable == nil && (len(scenarios) > 0 || c.Tree != nil) {
+		err = written.run(ctx, scenarios)
+	}
+	if _, isBuild := errors.AsType[*tree.BuildError](err); isBuild || errors.Is(err, errOnBase) {
+		c.unusable, err = err, nil
+	}
 	if err != nil {
 		return nil, err
 	}
-	if err := both.Search(); err != nil && ctx.Err() == nil { // a signal may have killed a build, which is not an error
-		return nil, errors.Join(err, both.Close())
+	return written, nil
+}
+
+// withoutOperator returns what scenarios and specs have shown of an operator that cannot be discovered or built, or the reason
+// if they have shown nothing.
+func (c *Change) withoutOperator(written *comparison, hasScenarios bool) (*compare.Result, error) {
+	if shown := written.sheet.Report(); len(written.Reports)+len(shown.Tests)+len(shown.Examples)+shown.Lines.Ran == 0 {
+		return nil, c.unusable
 	}
-	result := both.Conclude()
-	result.Unsaved = errors.Join(result.Unsaved, both.Close())
+	result := compare.Unsearched(written.sheet, c.Base)
+	gap := effect.Gap{Text: "the search could not run"}
+	if c.operator == nil && c.Tree == nil && !hasScenarios { // a library of controllers has specs, but no main function
+		gap.Details = strings.Split(c.unusable.Error(), "\n")
+	} else {
+		result.Unsaved = c.unusable // it fails the command after the rest is reported
+	}
+	result.AddGap(gap)
+	written.addTo(result)
 	return result, nil
 }

@@ -8,8 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/upgrades"
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
@@ -31,23 +29,20 @@ type pair struct {
 	closers   []func()
 }
 
-// openPair builds both revisions for the scenarios that args name. The caller must close the pair.
+// errOnBase marks an error with which no scenario can run on the base.
+var errOnBase = errors.New("cannot run the scenarios")
+
+// openPair builds both revisions for the scenarios that args name. Closing the change closes the pair.
 func (c *Change) openPair(ctx context.Context, args []string) (*pair, error) {
-	p := &pair{base: side{session: c.Search}, head: side{session: c.Search}, packNames: map[string]string{}}
-	open := p.discover
-	if c.Tree != nil {
-		open = p.bind
-	}
-	err := open(ctx, c)
-	if err == nil {
-		p.base.files = p.files
-		err = p.build(ctx, c, args)
-	}
-	if err != nil {
-		p.close()
+	p := &pair{base: side{session: c.Search, files: c.files}, head: side{session: c.Search}, files: c.files, packNames: map[string]string{}}
+	c.closers = append(c.closers, p.close)
+	if c.Tree != nil { // both revisions get the same binding
+		p.head.selection, p.base.selection = c.Search.Selection, c.Search.Selection
+		p.base.selection.Trees.Folder = p.files.Path(workdir.Absolute(c.Tree.Tree.Dir))
+	} else if err := p.selectOperator(c); err != nil {
 		return nil, err
 	}
-	return p, nil
+	return p, p.build(ctx, c, args)
 }
 
 func (p *pair) close() {
@@ -56,32 +51,9 @@ func (p *pair) close() {
 	}
 }
 
-// bind selects the tree that the user has described. Both revisions get the same binding.
-func (p *pair) bind(ctx context.Context, c *Change) (err error) {
-	if p.files, err = c.Repository.Copy(ctx, c.Base); err != nil {
-		return err
-	}
-	p.closers = append(p.closers, p.files.Remove)
-	p.head.selection, p.base.selection = c.Search.Selection, c.Search.Selection
-	p.base.selection.Trees.Folder = p.files.Path(workdir.Absolute(c.Tree.Tree.Dir))
-	return nil
-}
-
-// discover finds the operator in each revision, as try does.
-func (p *pair) discover(ctx context.Context, c *Change) error {
-	o := *c.Options
-	o.OnNotice, o.Choice.Kinds = nil, nil
-	head, err := pipeline.Open(ctx, &o, pipeline.Role{})
-	if err != nil {
-		return err
-	}
-	p.closers = append(p.closers, head.Close)
-	base, err := upgrades.OpenBase(head, c.Repository, c.Base)
-	if err != nil {
-		return fmt.Errorf("%w\nName a base that has this operator", err)
-	}
-	p.files, p.closers = base.Copy, append(p.closers, base.Close)
-
+// selectOperator selects the operator that was discovered in each revision.
+func (p *pair) selectOperator(c *Change) error {
+	head, base := c.operator.Head, c.operator.Base
 	s := head.Scratch.Selection()
 	s.CRDs, s.Deprecations = c.Search.Selection.CRDs, c.Search.Selection.Deprecations
 	if len(s.CRDs)+len(head.Subject.Project.CRDs) == 0 && len(head.Subject.Operator.CRDs) > 0 {
@@ -89,7 +61,9 @@ func (p *pair) discover(ctx context.Context, c *Change) error {
 	}
 	p.head.selection, p.base.selection = s, s
 	p.base.selection.Trees = base.Scratch.Selection().Trees
-	return errors.Join(p.head.install(head, base.Pipeline), p.base.install(base.Pipeline, head))
+	// The scenarios keep their own processes, because they may have other handlers and arguments than the search.
+	p.head.selection.Trees.Shared, p.base.selection.Trees.Shared = nil, nil
+	return errors.Join(p.head.install(head, base), p.base.install(base, head))
 }
 
 // build loads the scenarios from the working tree, and builds both revisions unless no scenario needs them.
@@ -117,7 +91,7 @@ func (p *pair) build(ctx context.Context, c *Change, args []string) error {
 		}
 		p.base.selection.Trees.Warnings = nil
 		if err := p.plan(&p.base, paths); err != nil {
-			return fmt.Errorf("cannot run the scenarios on %s:\n%s\nName a base that builds, also with the binding if there is one", c.Base, p.files.Relative(err.Error()))
+			return fmt.Errorf("%w on %s:\n%s\nName a base that builds, also with the binding if there is one", errOnBase, c.Base, p.files.Relative(err.Error()))
 		}
 	}
 	for _, sc := range loaded {

@@ -56,11 +56,14 @@ func (c *Change) Prove(ctx context.Context, args []string) (*Proof, error) {
 	if c.Repository.IsCheckedOut(ctx, c.Base) {
 		return nil, fmt.Errorf("--prove: expected a base without the fix, found that the working tree is %s: name the commit before the fix, such as HEAD~1", c.Base)
 	}
+	defer c.Close()
+	if err := c.openQuietly(ctx); err != nil {
+		return nil, err
+	}
 	p, err := c.openPair(ctx, args)
 	if err != nil {
 		return nil, err
 	}
-	defer p.close()
 	proof := &Proof{Base: c.Base.Commit, baseName: c.Base.String(), gaps: p.files.Gaps()}
 	for i := range p.head.cases {
 		after, err := p.head.run(i, c.Search.Seed)

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/approach"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/compare"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
@@ -14,8 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -29,42 +31,54 @@ type comparison struct {
 	behaviour.Comparison
 	*pair
 	change *Change
+	sheet  *effect.Sheet
 	// fixed, failing and passing name the scenarios that fail only on the base, on both, and on neither. unjudged names
 	// those that pass on the working tree, and say nothing about the base.
 	fixed, failing, passing, unjudged []string
 	// warnings are about the checks and stubs that tested nothing on the working tree.
 	warnings []string
 	// unaccepted counts the scenarios that fail the command.
-	unaccepted  int
-	differences []finding.Section
-	reported    map[behaviour.Key]bool
+	unaccepted int
 }
 
 // RunScenarios runs the scenarios in paths on both revisions, without a search.
 func (c *Change) RunScenarios(ctx context.Context, paths []string) (*compare.Result, error) {
-	written, err := c.compareScenarios(ctx, paths)
+	if err := c.openQuietly(ctx); err != nil {
+		return nil, err
+	}
+	written, err := c.newComparison(ctx)
+	if err == nil {
+		err = written.run(ctx, paths)
+	}
 	if err != nil {
 		return nil, err
 	}
-	return written.alone(), nil
+	approach.Explain(written.sheet)
+	r := written.alone()
+	r.Summary.Sections = append(finding.WithRole(finding.Outcome, baseSections(c.Base.String(), c.files.Gaps())), r.Summary.Sections...)
+	return r, nil
 }
 
-func (c *Change) compareScenarios(ctx context.Context, paths []string) (*comparison, error) {
-	p, err := c.openPair(ctx, paths)
+func (c *Change) newComparison(ctx context.Context) (*comparison, error) {
+	sheet, err := c.newSheet(ctx)
+	return &comparison{pair: &pair{}, change: c, sheet: sheet}, err
+}
+
+// run runs the scenarios in paths on both revisions.
+func (c *comparison) run(ctx context.Context, paths []string) error {
+	p, err := c.change.openPair(ctx, paths)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	defer p.close()
-	all := &comparison{pair: p, change: c, Comparison: behaviour.NewComparison(c.Base.Commit), reported: map[behaviour.Key]bool{}}
-	for i := 0; i < len(p.head.cases) && ctx.Err() == nil; i++ {
-		if err := all.compare(i); err != nil {
-			return nil, err
+	c.pair = p
+	return new(loop.Loop).Do(ctx, func(t *loop.T) {
+		for i := 0; i < len(p.head.cases) && !t.Stopped(); i++ {
+			t.Check(c.compare(t, i))
 		}
-	}
-	return all, nil
+	})
 }
 
-func (c *comparison) compare(i int) error {
+func (c *comparison) compare(t *loop.T, i int) error {
 	seed, of := c.change.Search.Seed, &c.head.cases[i]
 	after, err := c.head.run(i, seed)
 	if err != nil || after.Status == simrun.Aborted {
@@ -72,6 +86,7 @@ func (c *comparison) compare(i int) error {
 	}
 	before, _ := c.base.run(i, seed) // the scenario of a new feature need not fit the base
 	allowEitherSchema(before, after)
+	c.addToSheet(t, i, before, after)
 	c.warnings = append(c.warnings, replay.WarningsOf(after)...)
 	baseIsJudged := before != nil && before.Status == simrun.Judged
 	name := of.Scenario.Metadata.Name
@@ -96,9 +111,6 @@ func (c *comparison) compare(i int) error {
 		}
 	case baseIsJudged && !before.Red():
 		c.passing = append(c.passing, name)
-		if c.change.Tree != nil { // otherwise the search compares the behaviour
-			c.compareEnds(i, before, after)
-		}
 	case baseIsJudged:
 		c.Fixed = append(c.Fixed, behaviour.Fixed{Title: name})
 		c.fixed = append(c.fixed, name+": "+strings.Join(before.Failed(), ", "))
@@ -132,47 +144,23 @@ func (c *comparison) report(about *findings.Report, of *plan.Case, r *simrun.Res
 	c.Runs = append(c.Runs, run)
 }
 
-// compareEnds records the differences in the final state that no earlier scenario has shown.
-func (c *comparison) compareEnds(i int, before, after *simrun.Result) {
-	isReported := func(d oracle.Difference) bool { return c.reported[behaviour.KeyOf(d)] }
-	old, now := behaviour.Of(before), behaviour.Of(after)
-	if old == nil || now == nil || len(slices.DeleteFunc(behaviour.Differences(old.End(), now.End(), nil), isReported)) == 0 {
-		return
-	}
-	before, _ = c.base.run(i, c.change.Search.Seed+1) // the scenario has just run on both
-	after, _ = c.head.run(i, c.change.Search.Seed+1)
-	if before == nil || after == nil {
-		return
-	}
-	oldAgain, nowAgain := behaviour.Of(before), behaviour.Of(after)
-	if oldAgain == nil || nowAgain == nil {
-		return
-	}
-	stable := slices.DeleteFunc(behaviour.Stable([2]oracle.State{old.End(), oldAgain.End()}, [2]oracle.State{now.End(), nowAgain.End()}, nil), isReported)
-	for _, d := range stable {
-		c.reported[behaviour.KeyOf(d)] = true
-	}
-	if len(stable) > 0 {
-		c.Add(after.Story.Metadata.Name, stable)
-		c.differences = append(c.differences, finding.Section{Label: "behaviour", Text: "in " + after.Story.Metadata.Name + ":", Details: behaviour.YAML(stable), Listing: "diff"})
-	}
-}
-
 // alone returns the result of a command that searches nothing.
 func (c *comparison) alone() *compare.Result {
-	summary := &finding.Summary{
-		Nothing:  "the change fixes " + finding.Plural(len(c.fixed), "scenario") + " and breaks none",
-		Sections: finding.WithRole(finding.Outcome, baseSections(c.change.Base.String(), c.files.Gaps())),
+	r := compare.Unsearched(c.sheet, c.change.Base)
+	if len(c.Reports) > 0 {
+		r.Summary.Nothing = "the change fixes " + finding.Plural(len(c.fixed), "scenario") + " and breaks none"
 	}
-	r := &compare.Result{Result: &explore.Result{Reports: []*findings.Report{}, Summary: summary}, Comparison: behaviour.NewComparison(c.Base)}
 	c.addTo(r)
 	return r
 }
 
 // addTo adds the outcomes of the scenarios to a result, and announces their findings.
 func (c *comparison) addTo(r *compare.Result) {
+	if len(c.Reports)+len(c.leftOut) == 0 {
+		return
+	}
 	r.Reports, r.Runs = append(r.Reports, c.Reports...), slices.Concat(c.Runs, r.Runs)
-	r.Fixed, r.Differences = append(r.Fixed, c.Fixed...), append(r.Differences, c.Differences...)
+	r.Fixed = append(r.Fixed, c.Fixed...)
 	s, all := r.Summary, findings.Summarize(r.Reports)
 	for i := range all.Findings {
 		if f := &all.Findings[i]; f.Fails() && !slices.ContainsFunc(s.Findings, func(shown finding.Finding) bool { return shown.ID == f.ID }) {
@@ -208,5 +196,5 @@ func (c *comparison) sections() (all []finding.Section) {
 		all = append(all, finding.Section{Label: "untested", Text: "vmreplay run --strict fails on these warnings", Details: c.warnings, Listing: "text"})
 	}
 	all = append(all, finding.Section{Label: "passing", Text: finding.Plural(len(c.passing), "scenario") + " on both revisions"})
-	return finding.WithRole(finding.Outcome, append(all, c.differences...))
+	return finding.WithRole(finding.Outcome, all)
 }

@@ -50,14 +50,11 @@ func TestOwners(t *testing.T) {
 	}
 }
 
-func TestTargetsOfAChange(t *testing.T) {
+func TestBlockingFields(t *testing.T) {
 	p, _ := load(map[string]string{"a.go": twoControllers})
-	targets := p.Targets(func(_ string, first, last int) bool { return first <= 19 && 19 <= last }, 1)
+	target := p.Target(Position{File: "a.go", Line: 19})
 	entry := []uint64{p.Target(Position{File: "a.go", Line: 9}).block.id}
-	if len(targets) != 1 || targets[0].Ran(entry) || !slices.Equal(BlockingFields(targets[0].Blocker(entry)), []string{"spec.oiled"}) {
-		t.Errorf("want one target behind spec.oiled, found %+v", targets)
-	}
-	if all := p.Targets(func(string, int, int) bool { return true }, 1); all != nil {
-		t.Errorf("want no target for a change above the limit, found %d", len(all))
+	if target.Ran(entry) || !slices.Equal(BlockingFields(target.Blocker(entry)), []string{"spec.oiled"}) {
+		t.Errorf("want a target behind spec.oiled, found %+v", target)
 	}
 }

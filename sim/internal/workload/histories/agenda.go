@@ -9,12 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
-const (
-	// besides is the priority of a task whose runs do not count towards the limit.
-	besides history.Priority = -1
-	// lateness is added to the priorities of a late subject.
-	lateness = int(history.Chains) + 2
-)
+// besides is the priority of a task whose runs do not count towards the limit.
+const besides history.Priority = -1
 
 // maxInconclusive is the number of hung runs after which a subject gets no more. Each costs the time of
 // the watchdog.
@@ -55,13 +51,9 @@ func (s *Subject) later(priority history.Priority, task loop.Task) {
 func (s *Subject) nextTurn(priority history.Priority) loop.Order {
 	s.agenda.turns[priority]++
 	order := loop.Order{Class: loop.Histories, Priority: int(priority), Turn: s.agenda.turns[priority]}
-	if s.Late {
-		order.Priority += lateness
-	}
 	switch {
 	case priority == history.Chains:
 		order.Class = loop.Filler
-	case s.Late:
 	case isOfInputs(priority):
 		order.Class = loop.Worlds
 	case priority < history.Fields:

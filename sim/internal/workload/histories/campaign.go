@@ -52,8 +52,6 @@ type Subject struct {
 	Surroundings Surroundings
 	Tally        Tally
 	Novel        NovelQueue
-	// Late makes the subject's tasks wait for those of other subjects. diff sets it for the kinds that are far from a change.
-	Late bool
 
 	world    loop.World
 	campaign *Campaign

@@ -3,7 +3,6 @@ package histories
 import (
 	"fmt"
 	"iter"
-	"reflect"
 	"slices"
 	"time"
 
@@ -106,8 +105,6 @@ type NovelQueue struct {
 	subject *Subject
 	// A shard knows only its own runs, so the histories that it finds novel are provisional.
 	certain, provisional []*NovelHistory
-	// favoured are the histories that come first. See Favour.
-	favoured []history.History
 }
 
 // follow queues a passing history if it reaches new code.
@@ -157,9 +154,6 @@ func (q *NovelQueue) addIfNovel(h history.History, units []unit) {
 		}
 	}
 	if novel.score > 0 && !h.OnlyCreates() {
-		if slices.ContainsFunc(q.favoured, func(other history.History) bool { return reflect.DeepEqual(other, h) }) {
-			novel.score += favouredScore
-		}
 		q.keep(novel)
 	}
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 )
 
 // maxSteered bounds the fields, or the actions, for which one call queues histories.
@@ -30,14 +30,18 @@ func (s *Subject) ContinueFirst(h history.History) {
 	}
 }
 
-// EditBesides makes the next histories set and remove a field, and set the first fields below it. These histories do
-// not count towards the limit, so they displace no others.
-func (s *Subject) EditBesides(path string) {
-	for i, probes := range probesWithin(s.Fields, path) {
-		s.tryLater(besides, Shard{}, history.Transition{To: probes[0].states[0]}.History(), func(*simrun.Result) {})
-		if i == 0 {
-			s.tryLater(besides, Shard{}, history.Transition{From: probes[0].states[0]}.History(), func(*simrun.Result) {})
-		}
+// Judge runs a history of the caller's choice, and reports its failures. The history does not count towards the limit, so it
+// displaces no other.
+func (s *Subject) Judge(t *loop.T, h history.History) {
+	if s.creation.Trace != nil {
+		s.try(t, besides, Shard{}, h)
+	}
+}
+
+// End leaves out the histories that have not run yet. The failures so far are still analysed.
+func (c *Campaign) End() {
+	for _, s := range c.Subjects {
+		s.agenda.budget.Limit = 0
 	}
 }
 
@@ -50,9 +54,3 @@ func probesWithin(fields []delta.Field, path string) (all [][]probe) {
 	}
 	return all
 }
-
-// favouredScore outweighs all that a history can reach.
-const favouredScore = 1 << 20
-
-// Favour puts the history that has just run before the other novel histories, if it turns out to be novel.
-func (q *NovelQueue) Favour(h history.History) { q.favoured = append(q.favoured, h) }

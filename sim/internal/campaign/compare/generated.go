@@ -1,0 +1,123 @@
+package compare
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/approach"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/paired"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
+)
+
+// creations returns the scenario that creates each sample that runs, whether or not it passes its checks.
+func (c *Comparison) creations(created campaign.Created) []*workload.Scenario {
+	var all []*workload.Scenario
+	for _, sc := range created.Others { // each sample has a restart, which is to end like its creation
+		if sc.Like != nil && sc.Sample.Base == nil && !c.Head.Subject.Skipped[sc.Sample] && !slices.Contains(all, sc.Like) {
+			all = append(all, sc.Like)
+		}
+	}
+	return all
+}
+
+// compareNamed compares the creations, and then the other named scenarios, such as the deletion and the restart.
+func (c *Comparison) compareNamed(t *loop.T, creations, others []*workload.Scenario) {
+	p, leads := c.Head, map[*workload.Scenario]*lead{}
+	visit := func(t *loop.T, sc *workload.Scenario) {
+		if p.Subject.LeftOut(sc) {
+			return
+		}
+		series, err := p.FaultFree.Run(t, sc, campaign.Conditions{Seeds: 1})
+		if t.Check(errors.Join(err, c.mirrorInputs())) && series.Last != nil {
+			p.Coverage.AddBlocks(series.Last.Blocks)
+			leads[sc] = &lead{scenario: sc, fails: series.Traces == nil, interest: c.tracker.follow(t, c.History(sc, nil), behaviour.Of(series.Last))}
+		}
+	}
+	inTurn(t, creations, never, visit)
+	for _, sc := range creations {
+		c.addLead(leads[sc])
+	}
+	from := c.tracker.spent
+	others = slices.Clone(others)
+	slices.SortStableFunc(others, func(a, b *workload.Scenario) int { return cmp.Compare(c.interestOf(b.Sample), c.interestOf(a.Sample)) })
+	inTurn(t, others, func() bool { return c.tracker.spent-from >= c.limits.named }, func(t *loop.T, sc *workload.Scenario) {
+		if !c.tracker.isAnswered() || c.interestOf(sc.Sample) > unrelated { // the change may break the deletion too
+			visit(t, sc)
+		}
+	})
+	for _, sc := range others {
+		c.addLead(leads[sc])
+	}
+}
+
+// approach searches for the cases that reach the changed blocks which no case has executed.
+func (c *Comparison) approach(t *loop.T, creations []*workload.Scenario) {
+	if len(c.Sheet.Unanswered())+len(c.Sheet.Missed()) == 0 {
+		return
+	}
+	var starts []approach.Start
+	for _, sc := range creations {
+		starts = append(starts, approach.Start{Scenario: sc})
+	}
+	for _, reaching := range approach.Search(t, &c.Revisions, starts) {
+		switch sc, _ := paired.ScenarioOf(reaching); {
+		case sc == nil:
+		case sc.History.OnlyCreates(): // a fault leads to the change
+			if i := slices.IndexFunc(creations, func(other *workload.Scenario) bool { return other.Sample == sc.Sample }); i >= 0 {
+				c.addLead(&lead{scenario: creations[i], interest: takesNewPath})
+			}
+		default:
+			c.addHistory(sc, takesNewPath)
+		}
+	}
+}
+
+// comparing is the order of a task that compares a history with the base. It goes before further histories, because it
+// holds a whole run.
+var comparing = loop.Order{Class: loop.First}
+
+// compareHistories lets the oracles judge the leads. Unless the change is answered, it then compares the histories and worlds of try.
+func (c *Comparison) compareHistories(t *loop.T, created campaign.Created) {
+	p := c.Head
+	if !slices.ContainsFunc(c.Sheet.Code.Functions, c.hasNotRun) { // otherwise any kind may lead to that function
+		isUnrelated := func(sc *workload.Scenario) bool { return c.interestOf(sc.Sample) == unrelated }
+		created.Passing = slices.DeleteFunc(slices.Clone(created.Passing), isUnrelated)
+		created.Duplicating = slices.DeleteFunc(slices.Clone(created.Duplicating), isUnrelated)
+		p.Coverage.WithoutSamples = p.Coverage.Own && len(created.Passing)+len(created.Duplicating) == 0
+	}
+	// The named scenarios report first, so that a failure which a history shows too keeps the ID that baselines know.
+	inTurn(t, c.leads, never, func(t *loop.T, l *lead) {
+		if l.fails && !l.scenario.OnlyCreates() && !p.FaultFree.IsStalled(l.scenario) {
+			_, err := p.Learner.Ensure(t, l.scenario)
+			t.Check(err)
+		}
+	})
+	observe, isOver := t.Observe, never
+	defer func() { t.Observe = observe }()
+	campaign.FollowHistories(t, func(t *loop.T, sc *workload.Scenario, r *simrun.Result) {
+		if isOver() || p.Clock.Limit > 0 && p.Clock.Elapsed() > c.differencesEnd() {
+			p.Histories.Campaign.End()
+		}
+		t.Spawn(comparing, func(t *loop.T) {
+			found := c.tracker.follow(t, c.History(sc, nil), behaviour.Of(r))
+			if sc.Checks.Oracles && sc.History.Oracle == "" && !sc.History.OnlyCreates() && r.Status == simrun.Judged && !r.Red() {
+				c.addHistory(sc, found).passesOracles = true
+			}
+		})
+	})
+	newHunter(p).judge(t, created, c.leads)
+	if isOver = c.tracker.until(c.limits.histories); !isOver() {
+		p.Histories.Campaign.Start()
+	}
+	t.Await(never) // until all histories have ended
+}
+
+func (c *Comparison) hasNotRun(f *changed.Function) bool {
+	return !slices.ContainsFunc(f.Blocks, c.Sheet.Ran)
+}

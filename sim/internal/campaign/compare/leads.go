@@ -1,0 +1,98 @@
+package compare
+
+import (
+	"cmp"
+	"reflect"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
+	"github.com/vmreplay/vmreplay/sim/internal/workload"
+)
+
+// A lead is a case that reaches the change, and so deserves a search for findings. It has either a scenario or pack.
+type lead struct {
+	scenario *workload.Scenario
+	pack     *profile.Scenario
+	interest interest
+	// fails reports that a named scenario fails a general check on the working tree.
+	fails bool
+	// passesOracles reports that a generated history has one right end on the working tree, which a search for faults can expect.
+	passesOracles bool
+}
+
+func (l *lead) name() string {
+	if l.pack != nil {
+		return l.pack.Name
+	}
+	return l.scenario.Name
+}
+
+func (l *lead) isHistory() bool { return l.pack == nil && l.scenario.Generated }
+
+// addLead adds a lead, which may be nil, unless it is unrelated or known.
+func (c *Comparison) addLead(l *lead) {
+	if l != nil && l.interest > unrelated && c.leadNamed(l.name()) == nil {
+		c.leads = append(c.leads, l)
+	}
+}
+
+func (c *Comparison) leadNamed(name string) *lead {
+	if i := slices.IndexFunc(c.leads, func(l *lead) bool { return l.name() == name }); i >= 0 {
+		return c.leads[i]
+	}
+	return nil
+}
+
+// maxHistories bounds the generated histories among the leads.
+const maxHistories = 6
+
+// addHistory returns the lead of a generated history, and adds it if it takes a new path. Its faults begin at its last action.
+func (c *Comparison) addHistory(of *workload.Scenario, found interest) *lead {
+	sc, count := of.With(of.History), 0
+	sc.History.Interval = 0 // the oracles need each action to wait for convergence
+	for _, l := range c.leads {
+		if !l.isHistory() {
+			continue
+		}
+		if count++; l.scenario.Sample == sc.Sample && reflect.DeepEqual(l.scenario.History, sc.History) {
+			return l
+		}
+	}
+	l := &lead{scenario: sc, interest: found}
+	if found < takesNewPath || count >= maxHistories {
+		return l
+	}
+	script := sc.Script()
+	sc.Name = c.Head.Histories.Names.New(sc.Prefix(), script)
+	if n := len(script.Starts); n > 0 {
+		sc.SearchFrom = script.Starts[n-1]
+	}
+	c.addLead(l)
+	return l
+}
+
+// interestOf returns the greatest interest among the leads of a sample.
+func (c *Comparison) interestOf(sample *discover.Sample) (most interest) {
+	for _, l := range c.leads {
+		if l.pack == nil && l.scenario.Sample == cmp.Or(sample.Base, sample) {
+			most = max(most, l.interest)
+		}
+	}
+	return most
+}
+
+// bestLeads returns the most interesting leads, of which at most n get faults.
+func (c *Comparison) bestLeads(n int) []*lead {
+	all := slices.SortedStableFunc(slices.Values(c.leads), func(a, b *lead) int { return cmp.Compare(b.interest, a.interest) })
+	return slices.DeleteFunc(all, func(l *lead) bool {
+		switch {
+		case l.pack != nil && l.pack.Unsearched:
+			return false
+		case l.pack == nil && l.scenario.Slow, l.isHistory() && !l.passesOracles:
+			return true
+		}
+		n--
+		return n < 0
+	})
+}

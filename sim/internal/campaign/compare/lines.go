@@ -1,0 +1,29 @@
+package compare
+
+import (
+	"path/filepath"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
+	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
+)
+
+// Lines are the lines First to Last of a file, whose path is absolute or relative to the working directory.
+type Lines struct {
+	File string
+	revision.Span
+}
+
+// NeverRan returns the changed lines of the working tree that no run has executed.
+func (r *Result) NeverRan() (all []Lines) {
+	for _, f := range r.Sheet.Report().Functions {
+		for _, u := range slices.DeleteFunc(f.Untested, func(u effect.Untested) bool { return u.Deleted }) {
+			for _, span := range u.Spans() {
+				all = append(all, Lines{workdir.Relative(filepath.Join(r.Sheet.Code.Modules[changed.Head], u.File)), span})
+			}
+		}
+	}
+	return all
+}

@@ -1,0 +1,60 @@
+package diff
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
+)
+
+// A scenarioCase is one of the scenarios of a pair. It implements effect.Case.
+type scenarioCase struct {
+	*pair
+	index int
+}
+
+func (c scenarioCase) Input() effect.Input {
+	sc := c.head.cases[c.index].Scenario
+	return effect.Input{Source: effect.Scenario, Text: sc.Metadata.Name, Size: len(sc.Timeline) + len(sc.Schedule)}
+}
+
+func (c scenarioCase) Run(_ *loop.T, of changed.Side, attempt uint64) *behaviour.Run {
+	s := [2]*side{changed.Base: &c.base, changed.Head: &c.head}[of]
+	r, _ := s.run(c.index, s.session.Seed+attempt) // there is no run if the revision rejects the scenario
+	return behaviour.Of(r)
+}
+
+// addToSheet compares the runs of a scenario. before is nil if the base rejects the scenario.
+func (c *comparison) addToSheet(t *loop.T, i int, before, after *simrun.Result) {
+	c.sheet.AddRun(changed.Head, after.Blocks)
+	if base, head := behaviour.Of(before), behaviour.Of(after); base != nil && head != nil {
+		c.sheet.Compare(t, scenarioCase{c.pair, i}, base, head)
+	}
+	code, sc := c.sheet.Code, c.head.cases[i].Scenario
+	file, _ := filepath.Rel(code.Modules[changed.Head], workdir.Absolute(sc.Pos.File)) // both are absolute
+	if file = filepath.ToSlash(file); !slices.Contains(code.Others, file) && !slices.Contains(code.Tests, file) {
+		return
+	}
+	code.Others = slices.DeleteFunc(code.Others, func(other string) bool { return other == file }) // the operator does not read it
+	test, found := effect.Test{Name: sc.Metadata.Name, File: file}, unfit
+	if before != nil {
+		found = judge(before, after)
+	}
+	switch {
+	case after.Red():
+		test.Guard, test.Detail = effect.FailsHere, strings.Join(after.Failed(), ", ")
+	case found == proven:
+		test.Guard, test.Detail = effect.FailsOnBase, strings.Join(before.Failed(), ", ")
+	case found == greenOnBoth:
+		test.Guard = effect.PassesOnBase
+	default:
+		test.Guard, test.Detail = effect.TestNotRun, explanations[found]
+	}
+	c.sheet.Tests = append(c.sheet.Tests, test)
+}
