@@ -13,6 +13,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 )
 
 // A builder builds the test binaries of a source tree, one for each patch set.
@@ -47,7 +48,11 @@ func (b *builder) build(set Set, series []Patch) (binary string, made bool, err 
 	if set.Name == None {
 		which = ""
 	}
-	binary, made, err = b.cache.binary(key, filepath.Join(b.tree.Dir, b.tree.Package), which, create)
+	what := b.tree.packageDir()
+	if files := revision.CopyContaining(what); files != nil {
+		what, which = files.Origin(what), " at "+files.Revision.Label()+which
+	}
+	binary, made, err = b.cache.binary(key, what, which, create)
 	if diskcache.IsFull(err) { // not the fault of the tree
 		return "", false, err
 	}

@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
+	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
 // readText reads a file and normalizes its text.
@@ -67,12 +68,15 @@ func ParseObjects(from string, text []byte) []Object {
 	return all
 }
 
+// splitTexts caches the documents of manifests. One command may discover several revisions and installations, which share most files.
+var splitTexts recent.Memo[recent.Hash, [][]byte]
+
 // ParseManifest is like ParseObjects, but also returns the first syntax error.
 func ParseManifest(from string, text []byte) (all []Object, syntaxErr error) {
 	if !bytes.Contains(text, []byte("apiVersion")) {
 		return nil, nil
 	}
-	contents, syntaxErr := splitDocuments(substituteVariables(text))
+	contents, syntaxErr := splitTexts.Get(recent.Text(text), func() ([][]byte, error) { return splitDocuments(substituteVariables(text)) })
 	for _, content := range contents {
 		o := Object{From: from}
 		if o.UnmarshalJSON(content) != nil || o.GetAPIVersion() == "" {

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
 var (
@@ -15,11 +17,18 @@ var (
 	pipedInput = regexp.MustCompile(`(?ms)<<-?\s*['"]?EOF['"]?[^\n]*\n(.*?)^[ \t]*EOF|\becho\s+['"](\s*(?:apiVersion|kind):.*?)['"]\s*\|`)
 )
 
+// codeBlocks caches the matches of codeBlock, for the same reason as splitTexts.
+var codeBlocks recent.Memo[recent.Hash, [][]int]
+
 // markdownObjects returns the objects in the code blocks of a Markdown file. Each block counts as a
 // file of its own, named "file:line", so that a sample is created together with only the objects of
 // its own block.
 func markdownObjects(from string, text []byte) (all []Object) {
-	for _, at := range codeBlock.FindAllSubmatchIndex(text, -1) {
+	if !bytes.Contains(text, []byte("apiVersion:")) {
+		return nil
+	}
+	blocks, _ := codeBlocks.Get(recent.Text(text), func() ([][]int, error) { return codeBlock.FindAllSubmatchIndex(text, -1), nil })
+	for _, at := range blocks {
 		indent, block := text[at[2]:at[3]], text[at[4]:at[5]]
 		if !bytes.Contains(block, []byte("apiVersion:")) {
 			continue

@@ -36,7 +36,7 @@ func (h *gitHistory) findPreviousSpecs(ctx context.Context, samples []Sample, cr
 		s := &samples[i]
 		kind := crds[slices.IndexFunc(crds, func(k Object) bool { return definesKindOf(k, s.Object) })]
 		old := h.sampleAt(ctx, s, release, kind)
-		if old == nil {
+		if old == nil || len(s.completed) > 0 { // an outdated sample says nothing about the objects of that release
 			continue
 		}
 		if err := validateCustom(kind, *old); err != nil {

@@ -42,10 +42,13 @@ func (code *goCode) module() string { return source.ModulePath(code.dir) }
 // addGoFile records a Go file's feature gates and imports, and whether it creates a manager.
 func (code *goCode) addGoFile(folder string, text []byte) {
 	code.hasGatesFlag = code.hasGatesFlag || bytes.Contains(text, []byte(`"feature-gates"`))
-	for _, found := range featureDeclaration.FindAllSubmatch(text, -1) {
-		code.featureGates = append(code.featureGates, string(found[1]))
+	if bytes.Contains(text, []byte("Feature")) {
+		for _, found := range featureDeclaration.FindAllSubmatch(text, -1) {
+			code.featureGates = append(code.featureGates, string(found[1]))
+		}
 	}
-	if newManager.Match(text) && !slices.Contains(code.managers, folder) {
+	mayCreate := bytes.Contains(text, []byte(".New(")) || bytes.Contains(text, []byte(".NewManager(")) // much faster than the pattern
+	if mayCreate && newManager.Match(text) && !slices.Contains(code.managers, folder) {
 		code.managers = append(code.managers, folder)
 	}
 	pkg, imported, err := source.Header(text)

@@ -80,7 +80,7 @@ func UseSample(o *Operator, object Object, file []Object, add bool) error {
 	case i >= 0:
 		o.Samples[i] = s
 	case s.Builtin:
-		return fmt.Errorf("%s is a built-in kind, and the operator has no sample of it to replace", s.GetKind())
+		return fmt.Errorf("%s is a built-in kind, and the operator has no sample of it to replace: select the kind with --kind", s.GetKind())
 	case add:
 		o.Samples = append(o.Samples, s)
 	}
