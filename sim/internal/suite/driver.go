@@ -136,7 +136,9 @@ func (d *driver) note(a *lockstep.Arrival, now time.Duration) {
 	switch {
 	case a.Process != wire.Process:
 	case a.Source == lockstep.SourceRecovered:
-		d.progress.recovered(a.Text, a.Callers)
+		if d.progress.recovered(a.Text, a.Callers); !onTestGoroutine(a.Callers) && d.Plan != nil && d.Plan.KeepsPanics {
+			d.trace(a)
+		}
 	case a.Source == wire.SourceCache:
 		d.recorder.read(a.Op, a.Text, now)
 		d.trace(a) // for the order of the read among the steps of its instant

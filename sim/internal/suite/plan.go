@@ -29,6 +29,8 @@ type Plan struct {
 	FailsAny bool
 	// KeepsPassed keeps the operations of the tests that pass too, and KeepsTrace sets TestRun.Trace.
 	KeepsPassed, KeepsTrace bool
+	// KeepsPanics adds the recovered panics of controllers to that trace.
+	KeepsPanics bool
 }
 
 // A Rule returns the fault of an operation that has just been raised, without its Point. It returns the zero value for none.

@@ -137,7 +137,7 @@ func (p *progress) loop(l wire.Loop) {
 
 // recovered keeps the first panic at each line. It ignores the goroutines of tests, because Ginkgo fails a spec with a panic.
 func (p *progress) recovered(value string, callers []string) {
-	if len(callers) > 0 && strings.Contains(callers[len(callers)-1], "_test.go:") {
+	if onTestGoroutine(callers) {
 		return
 	}
 	found := Panic{Value: value}
@@ -147,6 +147,10 @@ func (p *progress) recovered(value string, callers []string) {
 	if !slices.ContainsFunc(p.Panics, func(known Panic) bool { return known.Place == found.Place }) {
 		p.Panics = append(p.Panics, found)
 	}
+}
+
+func onTestGoroutine(callers []string) bool {
+	return len(callers) > 0 && strings.Contains(callers[len(callers)-1], "_test.go:")
 }
 
 // result returns the result of a binary that has ended by itself.

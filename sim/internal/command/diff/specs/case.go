@@ -6,8 +6,6 @@ import (
 	"sort"
 	"time"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
@@ -22,8 +20,6 @@ type specCase struct {
 	batch *batch
 	name  string
 	size  int
-	// beforeCleanUp ends the case before the deletions with which the test ends, because those may remove all that differs.
-	beforeCleanUp bool
 }
 
 // compare gives the sheet each part of a spec that reaches the change, and reports whether there is one.
@@ -43,13 +39,8 @@ func (b *batch) compare(t *loop.T, s *spec) (found bool) {
 				c.size++
 			}
 		}
-		known := len(sheet.Examples)
-		if c.beforeCleanUp = true; c.Run(t, changed.Base, 0) != nil && c.Run(t, changed.Head, 0) != nil {
-			sheet.Compare(t, c, nil, nil)
-		}
-		if c.beforeCleanUp, found = false, true; len(sheet.Examples) == known {
-			sheet.Compare(t, c, nil, nil)
-		}
+		sheet.Compare(t, c, nil, nil)
+		found = true
 	}
 	return found
 }
@@ -78,17 +69,12 @@ func (c specCase) Run(t *loop.T, side changed.Side, attempt uint64) *behaviour.R
 		Outcomes: []behaviour.Outcome{{Name: "the " + string(part.Kind), Failed: part.Failure != nil, Message: p.failureOf([]*suite.TestRun{part})}},
 	}
 	if usesCluster(part) {
-		whole := *p.traceOf(r, c.batch.run(t, changed.Head, 0), clusterOf(part))
+		whole := *p.traceOf(r, clusterOf(part))
 		after := func(at time.Duration) int {
 			return sort.Search(len(whole.Steps), func(i int) bool { return whole.Steps[i].At > at })
 		}
-		made.Trace, made.From, made.To, whole.End = &whole, after(part.Start), after(part.End), part.End
-	}
-	if c.beforeCleanUp {
-		n := cleanUpIn(made.Trace.Steps[made.From:made.To])
-		if made.To = made.From + n; n == 0 || part.Failure != nil {
-			return nil
-		}
+		whole.Steps, whole.End = whole.Steps[:after(part.End)], part.End // the run of the other side may end here
+		made.Trace, made.From = &whole, after(part.Start)
 	}
 	return made
 }
@@ -99,22 +85,4 @@ func clusterOf(part *suite.TestRun) *engine.Trace {
 		return part.Operations[i].Cluster
 	}
 	return part.Trace
-}
-
-// cleanUpIn returns the index of the step from which on a test only deletes objects and removes finalizers, or 0.
-func cleanUpIn(steps []engine.Step) (first int) {
-	for i, step := range slices.Backward(steps) {
-		if step.Point.Process != engine.User || len(step.Changes) == 0 {
-			continue
-		}
-		if c := step.Changes[0]; c.After != nil {
-			after := unstructured.Unstructured{Object: c.After.Content()}
-			releases := c.Before != nil && len(after.GetFinalizers()) < len((&unstructured.Unstructured{Object: c.Before.Content()}).GetFinalizers())
-			if after.GetDeletionTimestamp() == nil && !releases {
-				break
-			}
-		}
-		first = i
-	}
-	return first
 }

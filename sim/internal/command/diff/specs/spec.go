@@ -98,19 +98,10 @@ func stateOf(parts ...*suite.TestRun) wire.State {
 // isOnBase reports whether the base's binary has the same test. Otherwise the two sides would get different inputs.
 func (s *spec) isOnBase() bool { return s.own == nil || s.isAmong(s.tester.onBase) }
 
-// takeHead records a run on the working tree, and reports whether the spec is to run on the base. An edited spec that fails
-// stays open once, because it may rely on the specs before it.
+// takeHead records a run on the working tree, and reports whether the spec is to run on the base.
 func (s *spec) takeHead(r *run) bool {
 	p := s.tester
 	s.runs[changed.Head], s.isDone = r.partsOf(s), true
-	if s.edit != unedited && s.state(changed.Head) == wire.Failed && !s.isWidened {
-		s.isWidened = true
-		earlier := slices.DeleteFunc(slices.Clone(p.specs[:slices.Index(p.specs, s)]), func(other *spec) bool { return other.file != s.file })
-		if slices.ContainsFunc(earlier, func(other *spec) bool { return r.Test(other.name) == nil }) {
-			s.needs, s.isDone = slices.Concat(s.needs, earlier), false
-			return false
-		}
-	}
 	if s.edit == isNew && s.state(changed.Head) == wire.Passed && !slices.Contains(p.added, s) {
 		p.added = append(p.added, s)
 	}
@@ -122,6 +113,19 @@ func (s *spec) takeHead(r *run) bool {
 		matters = matters || (usesCluster(part) || part.Failure != nil) && p.code.MayReach(part.Blocks)
 	}
 	return matters
+}
+
+// widen opens a spec again that has failed in a run and has not passed on the base, because it may rely on the earlier specs
+// of its file. It does so once.
+func (s *spec) widen(r *run) {
+	if s.isWidened || !s.isDone || s.state(changed.Head) != wire.Failed || s.state(changed.Base) == wire.Passed {
+		return
+	}
+	all := s.tester.specs
+	earlier := slices.DeleteFunc(slices.Clone(all[:slices.Index(all, s)]), func(other *spec) bool { return other.file != s.file })
+	if slices.ContainsFunc(earlier, func(other *spec) bool { return r.Test(other.name) == nil }) {
+		s.needs, s.isWidened, s.isDone = slices.Concat(s.needs, earlier), true, false
+	}
 }
 
 // usesCluster reports whether a test shows more than its own verdict.

@@ -47,9 +47,9 @@ type Options struct {
 // Costs are counted in the steps of the simulation.
 const (
 	// budget is the cost after which only new and edited tests begin. Those end at twice as much.
-	budget = 60_000
+	budget = 40_000
 	// startCost stands for the start of a test binary and the installation of its CRDs, and buildCost for a build.
-	startCost, buildCost = 2000, 10_000
+	startCost, buildCost = 1500, 10_000
 )
 
 // A comparison is the state of one call of Compare.

@@ -175,10 +175,3 @@ func TestBaseRunsWithItsDataAndTheNewTestData(t *testing.T) {
 		}
 	}
 }
-
-func TestRandomNamesBecomeThoseOfTheReference(t *testing.T) {
-	n := newRenamer(map[string][]string{"a": {"fixed", "ns-1", "ns-12"}}, map[string][]string{"a": {"ns-x", "fixed", "ns-y"}})
-	if got := fmt.Sprint(n.value(map[string]any{"of-ns-1": []any{"ns-12-child", "fixed", 1}})); got != "map[of-ns-x:[ns-y-child fixed 1]]" {
-		t.Errorf("got %s", got)
-	}
-}

@@ -71,7 +71,7 @@ func (p *tester) compare(t *loop.T) {
 	if !p.list(t) {
 		return
 	}
-	for size := firstBatch; p.skipped == "" && !t.Stopped(); size = min(3*size, len(p.specs)) {
+	for size := firstBatch; p.skipped == "" && !t.Stopped(); size = min(3*size, firstBatch+len(p.specs)) {
 		next := p.next(size)
 		if len(next) == 0 {
 			break
@@ -138,6 +138,11 @@ func (p *tester) compareBatch(t *loop.T, specs []*spec) {
 	if !p.started(t, changed.Head, head) {
 		return
 	}
+	defer func() {
+		for _, s := range specs {
+			s.widen(head)
+		}
+	}()
 	begun := slices.DeleteFunc(slices.Clone(b.specs), func(s *spec) bool { return head.Test(s.name) == nil })
 	if len(begun) == 0 {
 		for _, s := range specs {
