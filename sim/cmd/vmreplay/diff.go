@@ -50,6 +50,7 @@ type diffOptions struct {
 	accept          []string
 	scenarios       []string
 	prove           []string
+	suites          []string
 	failOnBehaviour bool
 }
 
@@ -77,6 +78,7 @@ func (a *app) diffCommand() *cobra.Command {
 	f.BoolVar(&o.failOnBehaviour, "fail-on-behaviour", false, "exit with 1 if any input gives other objects than on the base")
 	f.StringArrayVar(&o.scenarios, "scenarios", nil, "a scenario file or folder to run on both revisions, instead of the project's scenarios and the search; may be repeated")
 	f.StringArrayVar(&o.prove, "prove", nil, "the file, folder or name of a `scenario` that must be red on the base and green here; may be repeated")
+	f.StringSliceVar(&o.suites, "suites", nil, "the only `packages` whose tests run, without a budget, such as ./internal/...; or none (default: those near the change)")
 	f.IntVar(&o.Search.Histories, "histories", 0, historiesUsage)
 	f.Uint64Var(&o.Search.Seed, "seed", 1, seedUsage)
 	f.Lookup("for").Usage = "stop after this time for each revision, not counting the builds"
@@ -111,6 +113,7 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 		return err
 	}
 	defer change.Close()
+	change.Suites, change.Env = o.suites, a.scratch.UserEnviron()
 	run := change.Run
 	if len(o.scenarios) > 0 {
 		run = change.RunScenarios

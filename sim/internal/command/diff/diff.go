@@ -17,6 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/command/diff/specs"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
@@ -35,6 +36,8 @@ type Change struct {
 	Base       revision.Revision
 	// Tree is the tree that the user has described, for example with a binding. If it is nil, the operator is discovered.
 	Tree *project.Tree
+	// Suites and Env are as in specs.Options.
+	Suites, Env []string
 
 	revisions
 }
@@ -87,6 +90,9 @@ func (c *Change) Run(ctx context.Context, scenarios []string) (*compare.Result, 
 	} else {
 		c.operator.Head.Clock.Pause(func() { written, err = c.compareWritten(ctx, scenarios) })
 	}
+	if err == nil && ctx.Err() == nil {
+		err = c.compareSpecs(ctx, written.sheet)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -105,7 +111,7 @@ func (c *Change) Run(ctx context.Context, scenarios []string) (*compare.Result, 
 	return result, nil
 }
 
-// compareWritten compares the scenarios, which no time limit ends, and then the specs.
+// compareWritten compares the scenarios, which no time limit ends.
 func (c *Change) compareWritten(ctx context.Context, scenarios []string) (*comparison, error) {
 	written, err := c.newComparison(ctx)
 	if err == nil && c.unusable == nil && (len(scenarios) > 0 || c.Tree != nil) {
@@ -118,6 +124,17 @@ func (c *Change) compareWritten(ctx context.Context, scenarios []string) (*compa
 		return nil, err
 	}
 	return written, nil
+}
+
+func (c *Change) compareSpecs(ctx context.Context, sheet *effect.Sheet) error {
+	o := specs.Options{
+		T: c.Search.T, Root: c.Repository.Root, Base: c.files, Suites: c.Suites, Seed: c.Search.Seed, Jobs: c.Search.Jobs,
+		Clock: campaign.NewClock(c.Search.For), Env: c.Env, Progress: c.BuildProgress, OnNotice: c.OnNotice,
+	}
+	if c.operator != nil {
+		o.Clock = c.operator.Head.Clock
+	}
+	return specs.Compare(ctx, o, sheet)
 }
 
 // withoutOperator returns what scenarios and specs have shown of an operator that cannot be discovered or built, or the reason

@@ -129,6 +129,7 @@ func (c *comparison) simulate(t *loop.T, cases ...suite.Case) []*run {
 	for i, r := range runs {
 		if !t.Check(errs[i]) || r.Ending == suite.Interrupted {
 			runs[i] = nil
+			t.Stop()
 		} else if c.spent += r.Operations; r.Operations > 0 {
 			c.spent += startCost
 		}
@@ -138,6 +139,8 @@ func (c *comparison) simulate(t *loop.T, cases ...suite.Case) []*run {
 
 // runConfined is the races.Runner of all runs. They share their decoded CRDs.
 func (c *comparison) runConfined(ctx context.Context, one suite.Case) (*suite.Result, error) {
+	ctx, cancel := c.inTime(ctx)
+	defer cancel()
 	plan := *one.Plan
 	plan.Confined, plan.Folder, one.Plan = true, c.sandbox.Dir, &plan
 	return races.Simulate(c.T)(ctx, one)

@@ -43,7 +43,9 @@ func (p *tester) build(ctx context.Context, side changed.Side, fromHead []string
 	// Without envtest, nothing else would link the simulation.
 	files[filepath.Join(root, p.dir, "vmreplay_guest_test.go")] = fmt.Appendf(nil, "package %s\n\nimport _ \"vmreplay/guest\"\n", p.tests[0].clause)
 	t := tree.Tree{Dir: root, Package: p.String(), Progress: p.Progress, Context: ctx, Flags: p.buildFlags()}
-	built, err := p.sandbox.Build(t, files, fmt.Sprint(filepath.Join(p.module.dir, p.dir), side))
+	var built string
+	var err error
+	p.Clock.Pause(func() { built, err = p.sandbox.Build(t, files, fmt.Sprint(filepath.Join(p.module.dir, p.dir), side)) })
 	if err != nil {
 		return nil, err
 	}

@@ -66,6 +66,8 @@ const maxSearched, flakeRounds = 3, 6
 
 // searchFlakes runs new specs under delays.
 func (c *comparison) searchFlakes(ctx context.Context) error {
+	ctx, cancel := c.inTime(ctx)
+	defer cancel()
 	added := slices.DeleteFunc(c.added, func(s *spec) bool { return !slices.ContainsFunc(s.runs[changed.Head], usesCluster) })
 	searched := added[:min(len(added), maxSearched)]
 	for _, s := range searched {

@@ -5,6 +5,7 @@
 package specs
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -14,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/command/test"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
@@ -37,6 +39,8 @@ type Options struct {
 	Suites []string
 	Seed   uint64
 	Jobs   int
+	// Clock, if set, ends the runs at half its limit, which leaves the rest to generated cases.
+	Clock *campaign.Clock
 	// Env is the user's environment. The default is that of the process.
 	Env []string
 	// Progress receives messages about slow builds, and OnNotice a line for each package. Both may be nil.
@@ -78,6 +82,7 @@ func Compare(ctx context.Context, o Options, sheet *effect.Sheet) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
+	o.Clock = cmp.Or(o.Clock, campaign.NewClock(0))
 	c := &comparison{Options: o, sheet: sheet, code: sheet.Code, start: time.Now().UTC().Truncate(24 * time.Hour)}
 	packages, err := c.open(ctx, dir)
 	if err != nil {
@@ -141,6 +146,14 @@ func (c *comparison) open(ctx context.Context, dir string) (all []*tester, _ err
 
 // affords reports whether the cost so far is below a limit, or the user has lifted the limits.
 func (c *comparison) affords(limit int) bool { return len(c.Suites) > 0 || c.spent < limit }
+
+// inTime returns the context of runs that begin now.
+func (c *comparison) inTime(ctx context.Context) (context.Context, context.CancelFunc) {
+	if c.Clock.Limit == 0 {
+		return context.WithCancel(ctx)
+	}
+	return context.WithTimeout(ctx, c.Clock.Limit/2-c.Clock.Elapsed())
+}
 
 // read returns a file of one revision by its path in the module, or nil.
 func (c *comparison) read(side changed.Side, name string) []byte {
