@@ -20,6 +20,8 @@ type Report struct {
 	Gaps     []Gap             `json:"gaps"`
 	// Unmapped is as in changed.Code.
 	Unmapped []string `json:"unmapped"`
+
+	permissions []string
 }
 
 // A LineCount counts the added and the deleted lines that have statements, and how many of them ran.
@@ -88,8 +90,7 @@ func (s *Sheet) Report() *Report {
 		Functions: []Function{}, Examples: []ReportedExample{},
 		Tests: append([]Test{}, s.Tests...), Gaps: append([]Gap{}, s.Gaps...), Unmapped: append([]string{}, s.Code.Unmapped...),
 	}
-	bySize := func(a, b *Example) int { return cmp.Compare(a.Case.Input().Size, b.Case.Input().Size) }
-	for i, e := range slices.SortedStableFunc(slices.Values(s.Examples), bySize) {
+	for i, e := range s.examplesBySize() {
 		in := e.Case.Input()
 		r.Examples = append(r.Examples, ReportedExample{
 			Number: i + 1, Source: in.Source, Input: in.Text, Faults: in.Faults, Differences: e.Delta.Entries(in.Text),
@@ -101,7 +102,7 @@ func (s *Sheet) Report() *Report {
 		r.Lines.Changed, r.Lines.Ran = r.Lines.Changed+answer.Lines.Changed, r.Lines.Ran+answer.Lines.Ran
 		r.Functions = append(r.Functions, answer)
 	}
-	r.Headline = r.headline()
+	r.Headline, r.permissions = r.headline(), s.permissions()
 	return r
 }
 

@@ -45,6 +45,9 @@ func (r *Report) exampleSections() (all []finding.Section) {
 	if more := len(r.Examples) - len(all); more > 0 {
 		all = append(all, finding.Section{Text: "--format json has " + finding.Plural(more, "more example")})
 	}
+	for _, line := range r.permissions {
+		all = append(all, finding.Section{Label: "requests", Text: line})
+	}
 	return all
 }
 

@@ -2,22 +2,31 @@
 package paired
 
 import (
-	"cmp"
+	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
+	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // Revisions are the pipelines of the base and of the working tree, and the sheet of the change between them.
 type Revisions struct {
 	Base, Head *pipeline.Pipeline
 	Sheet      *effect.Sheet
+
+	// recordsBodies is set once the operator has called another system. Runs with bodies are slower, and are not cached.
+	recordsBodies bool
 }
 
 func (r *Revisions) of(side changed.Side) *pipeline.Pipeline {
@@ -26,7 +35,7 @@ func (r *Revisions) of(side changed.Side) *pipeline.Pipeline {
 
 // History returns the case of a scenario that was generated for the working tree.
 func (r *Revisions) History(sc *workload.Scenario, schedule fault.Schedule) effect.Case {
-	return &generated{r, sc, schedule}
+	return &generated{scheduled{r, schedule}, sc}
 }
 
 // ScenarioOf returns the scenario and the schedule of a case from History, also after shrinking. It returns nil for other cases.
@@ -39,46 +48,75 @@ func ScenarioOf(c effect.Case) (*workload.Scenario, fault.Schedule) {
 
 // Written returns the case of a scenario whose text fits the pipelines' temporary folders, such as that of a pack.
 func (r *Revisions) Written(name string, text []byte, schedule fault.Schedule) effect.Case {
-	return &written{r, name, text, schedule}
+	return &written{scheduled{r, schedule}, name, text}
 }
 
-type generated struct {
+// A scheduled is what both types of cases have.
+type scheduled struct {
 	revisions *Revisions
-	scenario  *workload.Scenario
 	schedule  fault.Schedule
 }
 
-func (g *generated) Input() effect.Input {
-	text := cmp.Or(strings.Join(g.scenario.Script().Sentences, "; then "), "the user creates the sample "+g.scenario.Sample.GetKind())
-	return effect.Input{Source: effect.History, Text: text, Size: len(g.scenario.History.Steps) + len(g.schedule)}
+// RecordBodies implements effect.Recorder.
+func (s scheduled) RecordBodies() { s.revisions.recordsBodies = true }
+
+func (s scheduled) input(source effect.Source, text string, actions int) effect.Input {
+	var faults []string
+	for _, f := range s.schedule {
+		faults = append(faults, f.Point+" "+fault.Text(f))
+	}
+	return effect.Input{Source: source, Text: text, Faults: strings.Join(faults, "; "), Size: actions + len(s.schedule)}
 }
 
-func (g *generated) Run(t *loop.T, side changed.Side, attempt uint64) *behaviour.Run {
-	c := g.revisions.of(side).Loader.Adapted(g.scenario, g.revisions.Head.Runner.Seed+attempt)
-	c.Schedule = g.schedule
-	return behaviour.Of(t.One(c).Result)
-}
-
-type written struct {
-	revisions *Revisions
-	name      string
-	text      []byte
-	schedule  fault.Schedule
-}
-
-func (w *written) Input() effect.Input {
-	return effect.Input{Source: effect.Scenario, Text: w.name, Size: len(w.schedule)}
-}
-
-func (w *written) Run(t *loop.T, side changed.Side, attempt uint64) *behaviour.Run {
-	p := w.revisions.of(side)
-	path, err := p.Scratch.WriteText(w.name, w.text)
-	if !t.Check(err) {
+func (s scheduled) run(t *loop.T, w loop.World, attempt uint64) *behaviour.Run {
+	head := s.revisions.Head
+	c := loop.Case{World: w, Schedule: s.schedule, Seed: head.Runner.Seed + attempt, Latency: behaviour.LatencyOf(attempt), Stacks: s.revisions.recordsBodies}
+	if len(s.schedule) > 0 {
+		c.Extra = history.SettleTime
+	}
+	if attempt > 0 {
+		c.Schedule = forAnySeed(s.schedule)
+	}
+	run := behaviour.Of(t.One(c).Result)
+	if run == nil {
 		return nil
 	}
-	loaded, err := p.Runner.Load(p.Scratch.Selection(), path)
-	if err != nil {
-		return nil
+	if !c.Stacks && run.LacksBodies() {
+		s.RecordBodies()
+		return s.run(t, w, attempt)
 	}
-	return behaviour.Of(t.One(loop.Case{World: loaded, Schedule: w.schedule, Seed: w.revisions.Head.Runner.Seed + attempt}).Result)
+	run.Redact = prepare.AnswersOf(head.Subject).Redact
+	return run
+}
+
+// forAnySeed replaces the generated names in a schedule with patterns, which calls do not have.
+func forAnySeed(schedule fault.Schedule) fault.Schedule {
+	general := slices.Clone(schedule)
+	for i, f := range general {
+		if process, action, _ := strings.Cut(f.Point, ": "); f.Verb() != engine.VerbCall {
+			general[i].Point = process + ": " + state.Role(action)
+		}
+	}
+	return general
+}
+
+// fewerFaults returns the schedule without the faults that a difference does not need. It tries no faults first.
+func (s scheduled) fewerFaults(keeps func(scheduled) bool) scheduled {
+	if none := (scheduled{revisions: s.revisions}); len(s.schedule) == 0 || keeps(none) {
+		return none
+	}
+	for i := len(s.schedule) - 1; i >= 0 && len(s.schedule) > 1; i-- {
+		if fewer := (scheduled{s.revisions, slices.Delete(slices.Clone(s.schedule), i, i+1)}); keeps(fewer) {
+			s = fewer
+		}
+	}
+	return s
+}
+
+// addTo writes the schedule and the length of a run into its scenario.
+func (s scheduled) addTo(doc *yamledit.Document, head *behaviour.Run) {
+	yamledit.Set(doc.Root, "until", syntax.ShortDuration(head.Trace.End), "expect")
+	if len(s.schedule) > 0 {
+		yamledit.Append(doc.Root, "schedule", forAnySeed(s.schedule), "until")
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
@@ -24,11 +25,24 @@ func (c scenarioCase) Input() effect.Input {
 	return effect.Input{Source: effect.Scenario, Text: sc.Metadata.Name, Size: len(sc.Timeline) + len(sc.Schedule)}
 }
 
-func (c scenarioCase) Run(_ *loop.T, of changed.Side, attempt uint64) *behaviour.Run {
+func (c scenarioCase) Run(t *loop.T, of changed.Side, attempt uint64) *behaviour.Run {
 	s := [2]*side{changed.Base: &c.base, changed.Head: &c.head}[of]
-	r, _ := s.run(c.index, s.session.Seed+attempt) // there is no run if the revision rejects the scenario
-	return behaviour.Of(r)
+	one := &s.cases[c.index]
+	sc, err := s.adapt(one.Scenario)
+	if err != nil || t.Stopped() { // there is no run if the revision rejects the scenario
+		return nil
+	}
+	if seed := sc.Seed; seed != nil && len(sc.Schedule) == 0 { // it overrides the options; faults may need its generated names
+		sc.Seed = new(*seed + attempt)
+		defer func() { sc.Seed = seed }()
+	}
+	o := one.Options(s.session.Seed + attempt)
+	o.Latency, o.Exchanges = behaviour.LatencyOf(attempt), true
+	return behaviour.Of(sim.Run(s.session.T, sc, one.Variant, o))
 }
+
+// RecordBodies implements effect.Recorder. Run always records them.
+func (scenarioCase) RecordBodies() {}
 
 // addToSheet compares the runs of a scenario. before is nil if the base rejects the scenario.
 func (c *comparison) addToSheet(t *loop.T, i int, before, after *simrun.Result) {

@@ -2,13 +2,16 @@ package behaviour
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // A Request is a type of API request. Each needs its own permission.
@@ -21,19 +24,12 @@ func (r Request) String() string {
 // Requests counts API requests by type.
 type Requests map[Request]int
 
-// Add counts the requests that the processes of a run send from the given time on. Lists and watches always
-// count, because an informer may start with the process or at its first use.
-func (all Requests) Add(r *Run, from time.Duration) {
-	for i := range r.Trace.Steps {
-		step := &r.Trace.Steps[i]
-		p := step.Point
-		if !slices.Contains(r.Processes, p.Process) || p.Kind == "" {
-			continue
-		}
-		if p.Verb == "list" || p.Verb == "watch" {
-			all[Request{Verb: p.Verb, Kind: p.Kind}]++
-		} else if step.At >= from && (engine.IsWrite(p.Verb) || p.Verb == "get") {
-			all[Request{p.Verb, p.Kind, p.Detail}]++
+// Add counts the requests of a run. Those before its compared steps count too, because an informer may start with the process
+// or at its first use.
+func (all Requests) Add(r *Run) {
+	for i := range r.to() {
+		if request, is := r.requestOf(&r.Trace.Steps[i]); is {
+			all[request]++
 		}
 	}
 }
@@ -49,82 +45,99 @@ func (all Requests) sorted() []Request {
 	})
 }
 
-// An Effort is a change in what it takes to handle one input.
-type Effort struct {
-	Requests []Count
-	// Before and After are the times to converge. Both are 0 if they are alike.
-	Before, After time.Duration
-}
-
-// A Count is how often each revision sends a type of request.
-type Count struct {
-	Request
-	Before, After int
-}
-
-// A time to converge has changed if it differs by minSlowdown and by a factor of slowdownFactor. A number of
-// requests has changed if it differs by a factor of requestFactor: how often a status is written depends on
-// the timing of events.
-const (
-	minSlowdown    = time.Second
-	slowdownFactor = 1.25
-	requestFactor  = 1.25
+var (
+	// slowdown is the tolerance of the time to converge.
+	slowdown = tolerance{int64(time.Second), 1.25}
+	// repetitions is the tolerance of a number of requests. How often a status is written depends on the timing of events.
+	repetitions = tolerance{3, 1.5}
+	// presence is the tolerance of a request that one side never sends.
+	presence = tolerance{1, 1}
 )
 
-// CompareEffort compares runs of one input with several seeds, from the time at which the input begins. It
-// reports only what differs between every run of base and every run of head.
-func CompareEffort(base, head []*Run, from time.Duration) (e Effort) {
-	types := Requests{}
-	measure := func(runs []*Run) (counts []Requests, times []time.Duration) {
-		for _, r := range runs {
-			count := Requests{}
-			count.Add(r, from)
-			maps.Copy(types, count)
-			counts, times = append(counts, count), append(times, r.converged(from))
+// compareTimes compares how long the cluster takes to converge after each action.
+func (p *pair) compareTimes() {
+	old, now := p.sides[base], p.sides[head]
+	for i := range p.common {
+		before, after := old.convergence(i), now.convergence(i)
+		if !old.phases[i].end.isIdle || !now.phases[i].end.isIdle || !slowdown.separates(int64(before), int64(after)) {
+			continue
 		}
-		return counts, times
-	}
-	countsBefore, timesBefore := measure(base)
-	countsAfter, timesAfter := measure(head)
-	for _, r := range types.sorted() {
-		of := func(counts []Requests) (all []int) {
-			for _, c := range counts {
-				all = append(all, c[r])
-			}
-			return all
+		subject := "after the start"
+		if i > 0 {
+			_, action := now.action(i - 1)
+			subject = "after the user's " + action
 		}
-		if before, after := of(countsBefore), of(countsAfter); r.Kind != "Lease" && apart(before, after, 1, requestFactor) {
-			e.Requests = append(e.Requests, Count{r, before[0], after[0]})
+		text := func(d time.Duration) string {
+			return "converges in " + syntax.ShortDuration(d.Round(10*time.Millisecond))
 		}
+		d := described(Time, subject, [2]string{text(before), text(after)})
+		d.Key, d.At = fmt.Sprint(Time, ": slower ", after > before), now.phases[i].end.at
+		d.amounts = &amounts{[2]int64{int64(before), int64(after)}, slowdown}
+		limit := ((before + after) / 2).Round(100 * time.Millisecond)
+		if i == len(now.phases)-1 && after < before && now.isQuietAfter(now.phases[i].start+limit) {
+			d.pin = fixed(map[string]any{"settles": syntax.ShortDuration(limit)})
+		}
+		p.add(strconv.Itoa(i), d)
 	}
-	if apart(timesBefore, timesAfter, minSlowdown, slowdownFactor) {
-		e.Before, e.After = timesBefore[0], timesAfter[0]
-	}
-	return e
 }
 
-// apart reports whether all values of one list exceed all of the other, by a gap and by a factor.
-func apart[T int | time.Duration](a, b []T, gap T, factor float64) bool {
-	exceeds := func(high, low T) bool { return high-low >= gap && float64(high) >= factor*float64(low) }
-	return exceeds(slices.Min(a), slices.Max(b)) || exceeds(slices.Min(b), slices.Max(a))
-}
-
-// converged returns how long after from the last object changes, apart from heartbeats.
-func (r *Run) converged(from time.Duration) time.Duration {
-	for _, step := range slices.Backward(r.Trace.Steps) {
-		if slices.ContainsFunc(step.Changes, func(c engine.Change) bool { return c.After == nil || !check.Heartbeat(c.Ref, c.After.Content()) }) {
-			return max(step.At-from, 0)
+// convergence returns how long after the start of a phase the last object changes in more than a timestamp.
+func (r *recording) convergence(i int) time.Duration {
+	for _, step := range slices.Backward(r.Trace.Steps[r.phases[i].from:r.phases[i].end.step]) {
+		if slices.ContainsFunc(step.Changes, func(c engine.Change) bool {
+			return isLasting(c) && state.Fingerprint(c.Before) != state.Fingerprint(c.After)
+		}) {
+			return step.At - r.phases[i].start
 		}
 	}
 	return 0
 }
 
-// Created returns the time at which an object is first written, or the end of the run.
-func (r *Run) Created(ref engine.Ref) time.Duration {
-	for _, step := range r.Trace.Steps {
-		if slices.ContainsFunc(step.Changes, func(c engine.Change) bool { return c.Ref == ref }) {
-			return step.At
+func (r *recording) isQuietAfter(at time.Duration) bool {
+	return !slices.ContainsFunc(r.Trace.Steps, func(s engine.Step) bool { return s.At > at && slices.ContainsFunc(s.Changes, isLasting) })
+}
+
+// compareRequests compares how often each type of request is sent.
+func (p *pair) compareRequests() {
+	// sent has all requests, and certain those that are evidence and have not lost a race.
+	sent, certain, types := [2]Requests{{}, {}}, [2]Requests{{}, {}}, Requests{}
+	for side, r := range p.sides {
+		for i := r.From; i < r.to(); i++ {
+			s := &r.Trace.Steps[i]
+			request, is := r.requestOf(s)
+			if !is || request.Kind == "Lease" || request.Kind == "Event" || request.Verb == "watch" || p.isWaived(request.Kind, "") {
+				continue
+			}
+			if sent[side][request]++; p.isEvidence(side, i) && !hasLostRace(s) {
+				certain[side][request]++
+				types[request]++
+			}
 		}
 	}
-	return r.Trace.End
+	for _, request := range types.sorted() {
+		more, within := base, repetitions
+		if sent[head][request] > sent[base][request] {
+			more = head
+		}
+		var counts [2]int64
+		if counts[more], counts[1-more] = int64(certain[more][request]), int64(sent[1-more][request]); counts[1-more] == 0 {
+			within = presence
+		}
+		if counts[more] < counts[1-more] || !within.separates(counts[base], counts[head]) {
+			continue
+		}
+		d := described(APIRequests, "the request "+request.String(), [2]string{times(sent[base][request]), times(sent[head][request])})
+		d.amounts, d.Incidental = &amounts{counts, within}, !engine.IsWrite(request.Verb)
+		d.pin = p.pinNoRequest(request)
+		p.add(fmt.Sprint(request, " ", more, " ", within == presence), d)
+	}
+}
+
+// requestOf returns the type of a step's request, if the step is a request of the operator.
+func (r *Run) requestOf(s *engine.Step) (_ Request, is bool) {
+	p := s.Point
+	if is = r.isOperator(p.Process) && p.Kind != ""; p.Verb == "list" || p.Verb == "watch" {
+		return Request{Verb: p.Verb, Kind: p.Kind}, is
+	}
+	return Request{p.Verb, p.Kind, p.Detail}, is && (engine.IsWrite(p.Verb) || p.Verb == "get")
 }

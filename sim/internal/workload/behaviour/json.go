@@ -1,6 +1,8 @@
 package behaviour
 
-import "github.com/vmreplay/vmreplay/sim/internal/oracle"
+import (
+	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+)
 
 // A Comparison is the part of the result of vmreplay diff that is no finding, as JSON has it.
 type Comparison struct {
@@ -25,18 +27,12 @@ type Fixed struct {
 
 // An Entry is one difference, with the input that shows it.
 type Entry struct {
-	Input  string        `json:"input"`
+	Input  string `json:"input"`
+	Aspect Aspect `json:"aspect"`
+	// Object names the object, or for another aspect the call, the key, the check or the action.
 	Object string        `json:"object"`
 	Field  string        `json:"field,omitempty"`
 	Change oracle.Change `json:"change"`
 	Before any           `json:"before,omitempty"`
 	After  any           `json:"after,omitempty"`
-}
-
-// Add adds the differences that an input shows.
-func (c *Comparison) Add(input string, differences []oracle.Difference) {
-	for _, d := range differences {
-		d = redacted(d)
-		c.Differences = append(c.Differences, Entry{input, d.Object.String(), d.Field, d.Change, d.Expected, d.Found})
-	}
 }

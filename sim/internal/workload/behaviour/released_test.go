@@ -28,16 +28,19 @@ func TestComparisonKeepsItsReleasedJSON(t *testing.T) {
 
 	configMap := func(name string) engine.Ref { return engine.Ref{Kind: "ConfigMap", Namespace: "default", Name: name} }
 	comparison := behaviour.NewComparison("465c0b069151d88b926ac39cb8c2feef4c93cbc9")
-	comparison.Add("the user creates the sample Widget", []oracle.Difference{
-		{Object: configMap("example-0"), Change: oracle.Missing},
-		{Object: configMap("example-j6q29"), Change: oracle.Extra},
-	})
+	comparison.Differences = behaviour.Delta{
+		{Aspect: behaviour.Objects, Difference: oracle.Difference{Object: configMap("example-0"), Change: oracle.Missing}},
+		{Aspect: behaviour.Objects, Difference: oracle.Difference{Object: configMap("example-j6q29"), Change: oracle.Extra}},
+	}.Entries("the user creates the sample Widget")
 	text, err := json.Marshal(comparison)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := json.Unmarshal(text, &current); err != nil {
 		t.Fatal(err)
+	}
+	for _, entry := range released["differences"].([]any) { // that release compared only objects
+		entry.(map[string]any)["aspect"] = "objects"
 	}
 	for key, want := range released {
 		if diff := cmp.Diff(want, current[key]); diff != "" {

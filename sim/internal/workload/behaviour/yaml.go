@@ -23,6 +23,8 @@ func YAML(differences []oracle.Difference) (lines []string) {
 		switch d := own[0]; {
 		case d.Change == oracle.Stuck:
 			lines = append(lines, fmt.Sprintf("  %s: # stays %v", object, d.Found))
+		case d.Change == oracle.Recreated:
+			lines = append(lines, "  "+object.String()+":", fmt.Sprint("-   ", d.Expected), fmt.Sprint("+   ", d.Found))
 		case d.Field == "" && d.Change == oracle.Missing:
 			lines = append(lines, "- "+object.String())
 		case d.Field == "":

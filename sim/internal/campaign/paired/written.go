@@ -1,0 +1,78 @@
+package paired
+
+import (
+	"errors"
+	"strconv"
+	"time"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
+	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
+)
+
+// A written is the case of a scenario that somebody has written. Only its schedule shrinks.
+type written struct {
+	scheduled
+	name string
+	text []byte
+}
+
+func (w *written) Input() effect.Input {
+	var content struct{ Timeline []any }
+	_ = yaml.Unmarshal(w.text, &content) // an invalid scenario has no runs, and so is no example
+	return w.input(effect.Scenario, w.name, len(content.Timeline))
+}
+
+func (w *written) Run(t *loop.T, side changed.Side, attempt uint64) *behaviour.Run {
+	p := w.revisions.of(side)
+	text, err := w.textOf(attempt)
+	if err != nil || t.Stopped() {
+		return nil
+	}
+	path, err := p.Scratch.WriteText(w.name+"-compared", text) // a search may be reading the scenario's own file
+	if !t.Check(err) {
+		return nil
+	}
+	loaded, err := p.Runner.Load(p.Scratch.Selection(), path)
+	if err != nil { // the scenario of a new feature need not fit the base
+		return nil
+	}
+	return w.run(t, loaded, attempt)
+}
+
+// textOf changes the scenario's own seed, which overrides that of a run.
+func (w *written) textOf(attempt uint64) ([]byte, error) {
+	doc, err := yamledit.Parse(w.text)
+	if err != nil {
+		return nil, err
+	}
+	if seed, err := strconv.ParseUint(yamledit.Text(doc.Root, "seed"), 10, 64); err == nil {
+		yamledit.Set(doc.Root, "seed", seed+attempt, "")
+	}
+	return doc.Bytes()
+}
+
+// Shrink implements effect.Shrinkable.
+func (w *written) Shrink(_ time.Duration, keeps func(effect.Case) bool) {
+	w.fewerFaults(func(s scheduled) bool { return keeps(&written{s, w.name, w.text}) })
+}
+
+// Scenario implements effect.Savable. In a checkout that a pack knows, a scenario gets the CRDs without naming them.
+func (w *written) Scenario(head *behaviour.Run) (*yamledit.Document, error) {
+	if w.revisions.Head.Subject.Operator.Profile == nil {
+		return nil, errors.New("it needs the temporary files of this comparison")
+	}
+	doc, err := yamledit.Parse(w.text)
+	if err != nil {
+		return nil, err
+	}
+	yamledit.Expand(doc.Root)
+	yamledit.Delete(yamledit.Field(doc.Root, "given"), "crds")
+	yamledit.Delete(doc.Root, "verdicts")
+	w.addTo(doc, head)
+	return doc, nil
+}
