@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 )
 
 // A batch is some specs that run together, once for each side and attempt.
@@ -95,21 +96,15 @@ func (b *batch) narrow(t *loop.T, specs []*spec) *batch {
 	return smaller
 }
 
-// run returns nil if the command has stopped. A later attempt is always wanted for both sides, so those run side by side.
+// run returns nil if the command has stopped.
 func (b *batch) run(t *loop.T, side changed.Side, number uint64) *run {
 	if b.runs[attempt{side, number}] == nil {
-		sides := changed.Sides[:]
-		if number == 0 {
-			sides = []changed.Side{side}
+		plan := b.plan
+		c := b.tester.suites[side].Case(b.tester.Seed+number, &plan)
+		if number >= behaviour.Attempts { // a slow test gives the operator the time to win every race against it
+			c.Timing = suite.SlowTest
 		}
-		var cases []suite.Case
-		for _, one := range sides {
-			plan := b.plan
-			cases = append(cases, b.tester.suites[one].Case(b.tester.Seed+number, &plan))
-		}
-		for i, r := range b.tester.simulate(t, cases...) {
-			b.runs[attempt{sides[i], number}] = r
-		}
+		b.runs[attempt{side, number}] = b.tester.simulate(t, c)[0]
 	}
 	return b.runs[attempt{side, number}]
 }
