@@ -118,6 +118,10 @@ func TestCompare(t *testing.T) {
 			}
 			s.user("Site a", "-")
 		}},
+		"written by the cluster": {run: func(s *script) {
+			s.operator("Job j", "status: {active: 0}")
+			s.write("job-controller", "Job j", "status: {active: "+s.either("0", "1")+"}")
+		}},
 		"before the window": {run: func(s *script) {
 			s.operator("Service "+s.either("s", "t"), "")
 			s.From = len(s.Trace.Steps)

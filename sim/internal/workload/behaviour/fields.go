@@ -94,13 +94,21 @@ func (p *pair) isIssued(objects [2]*state.Object, field string, before, after an
 // aspectOf says who answers for a field that differs. It returns "" if the field is the cluster's or the installation's.
 func (p *pair) aspectOf(m *match, field string) Aspect {
 	var aspect Aspect
+	var isClusters bool
 	for _, o := range m.objects {
 		switch by, isLater := o.Writer(field); {
-		case by == state.ByOperator:
+		case by == state.ByOperator && isLater:
 			return Objects
+		case by == state.ByOperator:
+			aspect = Objects
+		case by == state.ByCluster && isLater: // the other side may still have the zero value of its creation
+			isClusters = true
 		case by == state.ByUser && p.isAligned && o.Created() != state.BeforeStart && (o.Custom || !isLater) && !state.IsStatus(field):
 			aspect = Admission
 		}
+	}
+	if isClusters {
+		return ""
 	}
 	return aspect
 }
