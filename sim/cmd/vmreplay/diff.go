@@ -4,23 +4,22 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io"
 	"os"
 	"slices"
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/diff"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/findings/baseline"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
@@ -28,20 +27,25 @@ const diffHelp = `diff shows what the working tree changes, compared with the gi
 the merge base with the default branch. It needs no configuration, and only reads the
 repository. Uncommitted and untracked files are part of the change.
 
-It runs the same histories on both revisions and shows how the resulting objects differ.
-It lets the new operator take over from the old one, and reports pods that restart, writes
+It answers for each changed function: the function behaves differently, with the smallest
+example; or it ran, with no difference seen; or it did not run, and needs some input. The cases
+are the project's scenarios, its envtest specs, and histories that aim at the changed lines.
+Each case that reaches the change runs on the base too, and so do the new and edited tests.
+
+It also lets the new operator take over from the old one, and reports pods that restart, writes
 that are refused, objects that the new CRDs reject or prune, and children that are left
 behind. It searches the changed code for bugs, and reports those that are new or fixed.
 
-It always runs the project's scenarios on both revisions, and fails if one fails here. For
-a tree with a binding, or with --scenarios, it runs nothing else.
+A scenario of the project that fails here always fails the command. With --scenarios, diff runs
+nothing else.
 
 --prove checks a fix. It runs only the scenarios that it names, and passes only if each is
 red on the base, because a check saw the bug, and green here. See docs/guides/diff.md.
 
 Exit codes: 0 no new finding, 1 a failing scenario, a new finding, an upgrade hazard or no
 proof, 2 bad input or a revision that does not build, 3 no verdict. With --fail-on, a finding
-or hazard of a lower rank does not count.`
+or hazard of a lower rank does not count. A difference fails the command only with
+--fail-on-behaviour, and an untested change only with --min-changed-lines.`
 
 // diffOptions are the flags of diff that try does not have.
 type diffOptions struct {
@@ -52,16 +56,19 @@ type diffOptions struct {
 	prove           []string
 	suites          []string
 	failOnBehaviour bool
+	minChangedLines float64
+	save            string
 }
 
 func (a *app) diffCommand() *cobra.Command {
 	o := &diffOptions{Options: a.tryOptions()}
 	c := &cobra.Command{
 		Use:   "diff [BASE] [-- ARGS]",
-		Short: "show what a change does to running clusters, and which bugs it adds or fixes",
+		Short: "show what each changed function does now, and whether a test guards it",
 		Long:  diffHelp,
 		Example: `  vmreplay diff
   vmreplay diff HEAD~1 --prove vmreplay/scenarios/secret-deleted.yaml
+  vmreplay diff --min-changed-lines 80 --save vmreplay/scenarios
   vmreplay diff v1.4.0 --rollback
   vmreplay diff --format summary --report github
   vmreplay diff HEAD~1 --tree . --package ./pkg/controller --binding binding_test.go --scenarios scenarios`,
@@ -76,6 +83,8 @@ func (a *app) diffCommand() *cobra.Command {
 	f.BoolVar(&o.Upgrade.Rollback, "rollback", false, "also let the base take over again after the upgrade")
 	f.StringSliceVar(&o.accept, "accept", nil, "the `ID` of a finding that is intended, such as a restart; so is the trailer "+baseline.AcceptTrailer+" of a commit")
 	f.BoolVar(&o.failOnBehaviour, "fail-on-behaviour", false, "exit with 1 if any input gives other objects than on the base")
+	percentFlag(f, "min-changed-lines", "exit with 1 unless this `percent` of the changed lines ran", func(percent float64) { o.minChangedLines = percent })
+	f.StringVar(&o.save, "save", "", "write each difference into this `folder`, as a scenario that is green here and red on the base")
 	f.StringArrayVar(&o.scenarios, "scenarios", nil, "a scenario file or folder to run on both revisions, instead of the project's scenarios and the search; may be repeated")
 	f.StringArrayVar(&o.prove, "prove", nil, "the file, folder or name of a `scenario` that must be red on the base and green here; may be repeated")
 	f.StringSliceVar(&o.suites, "suites", nil, "the only `packages` whose tests run, without a budget, such as ./internal/...; or none (default: those near the change)")
@@ -100,6 +109,9 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	}
 	if _, err := os.Stat(o.Search.Baseline); o.Search.Baseline != "" && err != nil {
 		return fmt.Errorf("--baseline: expected a baseline file, found none at %s: vmreplay try --update-baseline writes one, and --accept needs none", o.Search.Baseline)
+	}
+	if info, err := os.Stat(o.save); err == nil && !info.IsDir() {
+		return fmt.Errorf("--save: expected a folder, found the file %s: name a folder such as vmreplay/scenarios", o.save)
 	}
 	write, err := a.prepareTry(c, o.Options, o.format)
 	if err != nil {
@@ -127,7 +139,7 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 		fmt.Fprintf(a.screen.Out, "nothing to compare: the working tree is %s. vmreplay diff HEAD~1 shows what its last commit does\n", onOneLine(change.Base.String()))
 		if run = change.RunScenarios; len(o.scenarios) == 0 {
 			empty := &explore.Result{Reports: []*search.Report{}, Summary: search.Summarize(nil)}
-			return o.writer(write, behaviour.NewComparison(change.Base.Commit))(a.out, empty)
+			return o.writer(write, behaviour.NewComparison(change.Base.Commit), effect.NewSheet(&changed.Code{}).Report())(a.out, empty)
 		}
 	}
 	accepted, err := baseline.Accepted(ctx, o.accept, change.Repository, change.Base, func(text string) { o.OnNotice(notice.Notice{Topic: notice.Warning, Text: text}) })
@@ -143,31 +155,11 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	if err != nil {
 		return a.searchError(err)
 	}
-	answer := result.Sheet.Report()
-	answer.AddTo(result.Summary)
-	for _, e := range answer.Examples {
-		result.Differences = append(result.Differences, e.Differences...)
-	}
-	if o.failOnBehaviour && len(result.Differences) > 0 {
-		result.Shortfall = max(result.Shortfall, replay.Failed)
-	}
+	answer := o.answer(result)
 	result.Summary.Sections = append(result.Summary.Sections, baseline.Unused(accepted, result.Reports)...)
 	defer a.annotateNeverRan(result.NeverRan(), result.Runs)
 	o.Search.Reports.Files = o.Search.Reports.Files.WithMarkdown(result.Summary.WriteMarkdown)
-	return a.concludeOnScreen(o.Search, result.Result, ctx.Err() != nil, o.writer(write, result.Comparison))
-}
-
-// writer returns the writer of the result. It is write, unless the format is JSON, which has the comparison too.
-func (o *diffOptions) writer(write func(io.Writer, *explore.Result) error, c behaviour.Comparison) func(io.Writer, *explore.Result) error {
-	if o.format != "json" {
-		return write
-	}
-	return func(w io.Writer, r *explore.Result) error {
-		return report.WriteJSON(w, struct {
-			behaviour.Comparison
-			Reports []*search.Report `json:"reports"`
-		}{c, r.Reports})
-	}
+	return a.concludeOnScreen(o.Search, result.Result, ctx.Err() != nil, o.writer(write, result.Comparison, answer))
 }
 
 // boundTree returns the tree with a binding that the flags or the project select, or nil for an operator that try runs.

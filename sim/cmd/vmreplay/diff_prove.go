@@ -12,7 +12,7 @@ import (
 
 // prove carries out diff --prove.
 func (a *app) prove(c *cobra.Command, o *diffOptions) error {
-	for _, name := range []string{"scenarios", "kind", "for", "budget", "histories", "rollback", "accept", "baseline", "fail-on", "fail-on-behaviour", "out"} {
+	for _, name := range []string{"scenarios", "kind", "for", "budget", "histories", "rollback", "accept", "baseline", "fail-on", "fail-on-behaviour", "min-changed-lines", "save", "suites", "out"} {
 		if c.Flags().Changed(name) {
 			return fmt.Errorf("--%s does not apply to --prove, which only runs the scenarios that it names: leave out one of the two", name)
 		}

@@ -1,0 +1,73 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/compare"
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
+// answer adds the answer about the change to a result, and applies the flags that judge or save that answer.
+func (o *diffOptions) answer(result *compare.Result) *effect.Report {
+	answer, summary := result.Sheet.Report(), result.Summary
+	answer.AddTo(summary)
+	for _, e := range answer.Examples {
+		ofObjects := slices.DeleteFunc(slices.Clone(e.Differences), func(d behaviour.Entry) bool { return d.Aspect != behaviour.Objects })
+		result.Differences = append(result.Differences, ofObjects...)
+	}
+	if o.failOnBehaviour && len(result.Differences) > 0 {
+		result.Shortfall = max(result.Shortfall, replay.Failed)
+	}
+	if lines := answer.Lines; !lines.Reaches(o.minChangedLines) {
+		result.Shortfall = max(result.Shortfall, replay.Failed)
+		summary.Sections = append(summary.Sections, finding.Section{
+			Label: "short", Role: finding.Outcome,
+			Text: fmt.Sprintf("--min-changed-lines: expected at least %g%% of the changed lines to run, found %d of %d", o.minChangedLines, lines.Ran, lines.Changed),
+		})
+	}
+	if o.save != "" {
+		o.saveExamples(result)
+	}
+	return answer
+}
+
+func (o *diffOptions) saveExamples(result *compare.Result) {
+	paths, skipped, err := result.Sheet.Save(o.save)
+	if err != nil {
+		result.Unsaved = errors.Join(result.Unsaved, fmt.Errorf("--save: %w", err))
+	}
+	s := result.Summary
+	add := func(label, text string, details []string) {
+		s.Sections = append(s.Sections, finding.Section{Label: label, Text: text, Details: details, Listing: "text", Role: finding.Outcome})
+	}
+	if len(paths) > 0 {
+		add("saved", finding.Plural(len(paths), "scenario")+" with the behaviour of the working tree", paths)
+		s.Next = slices.Insert(s.Next, 0, "if you intend the differences above, commit the saved scenarios; vmreplay run "+report.Quote(o.save)+" runs them")
+	}
+	if len(skipped) > 0 {
+		add("not saved", finding.Plural(len(skipped), "example"), skipped)
+	}
+}
+
+// writer returns the writer of the result. It is write, unless the format is JSON, which has the comparison and the answer too.
+func (o *diffOptions) writer(write func(io.Writer, *explore.Result) error, c behaviour.Comparison, answer *effect.Report) func(io.Writer, *explore.Result) error {
+	if o.format != "json" {
+		return write
+	}
+	return func(w io.Writer, r *explore.Result) error {
+		return report.WriteJSON(w, struct {
+			behaviour.Comparison
+			Change  *effect.Report   `json:"change"`
+			Reports []*search.Report `json:"reports"`
+		}{c, answer, r.Reports})
+	}
+}
