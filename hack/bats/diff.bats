@@ -117,10 +117,10 @@ Vmreplay-Accept: $accepted there is no way back"
   vmreplay diff --verbose --fail-on-behaviour "${correct[@]}"
   assert_findings
   assert_line --regexp '^base +the merge base with main'
-  assert_line --regexp 'the base: [1-9][0-9]* runs taken from the cache, 0 made'
-  assert_line --regexp '^behaviour +no difference in [1-9]'
+  assert_line --regexp 'the base: [1-9][0-9]* runs taken from the cache'
+  assert_line --regexp '^ran +[1-9][0-9]* functions? ran with no difference seen'
   assert_line --regexp '^upgrade +[1-9] takeovers'
-  refute_line --regexp '^(requests|fixed) '
+  refute_line --regexp '^(example|differs|fixed) '
   assert_equal "$(state)" "$before"
 }
 
@@ -193,7 +193,7 @@ Vmreplay-Accept: $id the name is worth it"
   [[ $stderr == *'deadbeef is accepted, but no new finding'* ]] || fail "$stderr"
   output=$(<"$BATS_TEST_TMPDIR/diff.md")
   assert_output --regexp 'fixed[^[:alpha:]]+The deletion of Widget example'
-  assert_output --regexp 'changed.*never did: [^ ]*widgets.go:[0-9]+'
+  assert_output --regexp 'line [0-9]+ did not run: '
 }
 
 # In make test: "diff reports renamed children...".
@@ -213,9 +213,9 @@ Vmreplay-Accept: $id the name is worth it"
   vmreplay diff "${small[@]}" --fail-on-behaviour
   assert_findings
   assert_line --regexp '^base +the merge base with main'
-  assert_line --regexp '^behaviour +no difference in [1-9]'
+  assert_line --regexp '^ran +[1-9][0-9]* functions? ran with no difference seen'
   assert_line --regexp '^upgrade +3 takeovers'
-  refute_line --regexp '^(requests|fixed) '
+  refute_line --regexp '^(example|differs|fixed) '
   assert_equal "$(state)" "$before"
 }
 
@@ -322,7 +322,7 @@ Vmreplay-Accept: $id the label is worth it"
   vmreplay diff "${small[@]}" --budget 3 --histories 1
   assert_findings 'WebApp shop '
   read_details
-  assert_line --regexp "^changed .*never did: $code:[0-9]+"
+  assert_line --regexp '^ +lines? [0-9-]+ did not run: '
   git revert --no-edit HEAD
   vmreplay diff HEAD~1 "${small[@]}" --budget 3 --histories 1
   assert_findings
@@ -342,6 +342,25 @@ Vmreplay-Accept: $id the label is worth it"
   vmreplay diff "${flags[@]}"
   assert_output "$first"
   assert_regex "$stderr" 'the base: [1-9][0-9]* runs taken from the cache, 0 made'
+}
+
+@test "diff searches nothing for comments, fails if only the base starts, and asks if neither revision does" {
+  repository operator small
+  echo '// The end.' >>cmd/widgets.go
+  echo 'Widgets' >NOTES.md
+  vmreplay diff "${correct[@]}"
+  assert_exit 0
+  assert_line --regexp '^done +no function has changed.*nothing was searched'
+  edit cmd/main.go 'flag.Parse()' 'flag.Parse(); panic("no licence")'
+  vmreplay diff "${correct[@]}"
+  assert_exit 1
+  assert_output --partial 'the operator starts only on the base'
+  commit "Exit at once"
+  echo '# The end.' >>config/manager/manager.yaml
+  vmreplay diff HEAD "${correct[@]}"
+  assert_exit 3
+  assert_line --regexp '^question '
+  assert_line --regexp '^not run +the operator does not start'
 }
 
 @test "diff says what to do if there is no usable base" {

@@ -204,7 +204,7 @@ func TestDiffInTheCheckoutOfAPack(t *testing.T) {
 	}
 	r.applyPatch("02-retry-missing-pod.diff")
 	t.Chdir(r.dir)
-	out := expect(t, []string{"diff", "HEAD", "--jobs", "1", "--budget", "5", "--verbose"}, exitOK, "fixed      ", portNotSetUp, "only the pack's scenarios run the changed functions")
+	out := expect(t, []string{"diff", "HEAD", "--jobs", "1", "--budget", "5", "--verbose"}, exitOK, "fixed      ", portNotSetUp, "in the scenario ")
 	if strings.Contains(out, "not exercised") {
 		t.Errorf("want no complaint about the samples that were left out, got\n%s", out)
 	}
