@@ -87,12 +87,16 @@ func (r Result) cost() int {
 	if r.Cost > 0 {
 		return r.Cost
 	}
-	cost := CostOf(len(r.Trace.Steps))
+	return CostOf(len(r.Trace.Steps)) * r.Runs()
+}
+
+// Runs returns about how many runs the result has taken, with those of the oracles.
+func (r Result) Runs() int {
 	isOracle := func(c check.Check) bool { _, is := c.Demand.(*check.Oracle); return is }
 	if r.Story != nil && slices.ContainsFunc(r.Story.Expect, isOracle) {
-		cost *= oracleRuns
+		return oracleRuns
 	}
-	return cost
+	return 1
 }
 
 // A key identifies the run of a case.

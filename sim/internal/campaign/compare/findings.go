@@ -82,7 +82,7 @@ func (c *Comparison) examine(candidate triage.Candidate) evidence {
 	e := evidence{onBase: replayUnfit}
 	var from *lead
 	if f.Diagnosis != nil {
-		e.unrelated = !c.tracker.wide && !c.Sheet.Code.MayReach(f.Diagnosis.Run.Blocks)
+		e.unrelated = c.tracker.isUnrelated(f.Diagnosis.Run)
 		from = c.leadNamed(f.Diagnosis.Run.Story.Metadata.Name)
 	}
 	if !stop.Aborted(c.Head.Scope.Context()) && c.mirrorInputs() == nil {

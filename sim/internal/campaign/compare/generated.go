@@ -111,6 +111,7 @@ func (c *Comparison) compareHistories(t *loop.T, created campaign.Created) {
 			}
 		})
 	})
+	p.Histories.Campaign.Ignores = c.tracker.isUnrelated
 	newHunter(p).judge(t, created, c.leads)
 	if isOver = c.tracker.until(c.limits.histories); !isOver() {
 		p.Histories.Campaign.Start()

@@ -17,7 +17,7 @@ func costOf(r loop.Result) int {
 	if r.Aborted() {
 		return 0
 	}
-	return runCost + max(r.Cost, len(r.Trace.Steps))
+	return (runCost + max(r.Cost, len(r.Trace.Steps))) * r.Runs()
 }
 
 // limits bound the work on a change that stays unanswered, as a refactoring does.

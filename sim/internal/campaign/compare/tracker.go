@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 )
 
@@ -55,6 +56,11 @@ func (k *tracker) until(limit int) func() bool {
 // mayAnswer reports whether a case with these blocks may be the first example of some part of the change.
 func (k *tracker) mayAnswer(blocks []uint64) bool {
 	return k.wide || (&changed.Code{Functions: k.sheet.Unanswered()}).MayReach(blocks)
+}
+
+// isUnrelated reports whether the change cannot have affected a run of the working tree.
+func (k *tracker) isUnrelated(r *simrun.Result) bool {
+	return !k.wide && len(r.Blocks) > 0 && !k.sheet.Code.MayReach(r.Blocks) // a process that has crashed may report no blocks
 }
 
 // entered returns the changed functions that a run has entered, whether or not it has come to a changed line.

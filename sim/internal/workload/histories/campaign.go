@@ -27,6 +27,9 @@ type Campaign struct {
 	// Wants, if set, limits the runs whose failures are investigated. reproduce, for example, wants only the runs that
 	// log the lines of its bug report. Other runs count as passing.
 	Wants func(*simrun.Result) bool
+	// Ignores, if set, makes some runs count as passing too, but unlike Wants it leaves out no history. diff ignores the runs
+	// that execute no changed code.
+	Ignores func(*simrun.Result) bool
 	// Subjects are in the order in which they were added.
 	Subjects []*Subject
 	// Waived holds the IDs that the failures would have which the waivers hide.

@@ -134,7 +134,7 @@ func (k *contractor) breachesOf(violations ...simrun.Violation) (all []breach) {
 // breachesIn returns the breaches of a run that happened as planned.
 func (k *contractor) breachesIn(r *simrun.Result) []breach {
 	s := k.subject
-	if skipReason(r) != "" || hasFatalFailure(r) || s.campaign.Wants != nil && !s.campaign.Wants(r) {
+	if skipReason(r) != "" || hasFatalFailure(r) || s.campaign.passesOver(r) {
 		return nil
 	}
 	return k.breachesOf(r.Violations...)

@@ -7,6 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
 // maxSteered bounds the fields, or the actions, for which one call queues histories.
@@ -53,4 +54,9 @@ func probesWithin(fields []delta.Field, path string) (all [][]probe) {
 		}
 	}
 	return all
+}
+
+// passesOver reports whether the failures of a run are not investigated.
+func (c *Campaign) passesOver(r *simrun.Result) bool {
+	return c.Wants != nil && !c.Wants(r) || c.Ignores != nil && c.Ignores(r)
 }

@@ -17,3 +17,10 @@ func TestJudgeDisplacesNoHistory(t *testing.T) {
 		t.Errorf("want one history besides %q, found %q", usual, h.ids())
 	}
 }
+
+func TestEndLeavesOutTheRemainingHistories(t *testing.T) {
+	h := textFields(3, operator{}).start(t)
+	if h.search(100, func(*loop.T) { h.campaign.End() }); len(h.runs) != 1 {
+		t.Errorf("want only the creation, found %q", h.ids())
+	}
+}

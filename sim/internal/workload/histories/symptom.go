@@ -32,7 +32,7 @@ var derivedKinds = []string{"Pod", "ReplicaSet", "ControllerRevision", "Endpoint
 
 // symptomsOf returns what is wrong with a run, without what follows from the rest.
 func (s *Subject) symptomsOf(r *simrun.Result) (all []symptom) {
-	if wants := s.campaign.Wants; wants != nil && r != nil && !wants(r) {
+	if r != nil && s.campaign.passesOver(r) {
 		return nil
 	}
 	if r != nil && Recreates(r) { // which often ends in a hot loop
