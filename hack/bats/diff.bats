@@ -94,7 +94,7 @@ Vmreplay-Accept: $accepted there is no way back"
   vmreplay diff --verbose --rollback --report "github,markdown=$BATS_TEST_TMPDIR/diff.md" "${correct[@]}"
   assert_exit 1
   refute_line --regexp '^warning'
-  assert_line --regexp '^done +1 new finding, 1 known'
+  assert_line --regexp '^done .*make behaves differently; 1 new finding, 1 known'
   assert_line --regexp '^[0-9]\. The upgrade leaves ConfigMap example-0 behind'
   assert_line --regexp '^  - ConfigMap default/example-0$'
   [[ $stderr == *" file=cmd/widgets.go,line="* ]] || fail "expected an annotation in: $stderr"
@@ -401,7 +401,7 @@ Vmreplay-Accept: $id the label is worth it"
   rm ../scenarios/target.yaml
   vmreplay diff HEAD~1 "${flags[@]}"
   assert_findings
-  assert_line --regexp '^done +the change fixes 1 scenario and breaks none'
+  assert_line --regexp '^done +Source behaves differently; the change fixes 1 scenario and breaks none'
   vmreplay diff HEAD~1 "${flags[@]/--scenarios/--prove}"
   assert_exit 0
   assert_line --regexp '^proven +source: red on the base'

@@ -33,7 +33,7 @@ func (w *written) Run(t *loop.T, side changed.Side, attempt uint64) *behaviour.R
 	if err != nil || t.Stopped() {
 		return nil
 	}
-	path, err := p.Scratch.WriteText(w.name+"-compared", text) // a search may be reading the scenario's own file
+	path, err := p.Scratch.WriteText(w.fileName(), text)
 	if !t.Check(err) {
 		return nil
 	}
@@ -44,6 +44,9 @@ func (w *written) Run(t *loop.T, side changed.Side, attempt uint64) *behaviour.R
 	return w.run(t, loaded, attempt)
 }
 
+// fileName differs from the name of the scenario, whose own file a search may be reading.
+func (w *written) fileName() string { return w.name + "-compared" }
+
 // textOf changes the scenario's own seed, which overrides that of a run.
 func (w *written) textOf(attempt uint64) ([]byte, error) {
 	doc, err := yamledit.Parse(w.text)
@@ -53,6 +56,7 @@ func (w *written) textOf(attempt uint64) ([]byte, error) {
 	if seed, err := strconv.ParseUint(yamledit.Text(doc.Root, "seed"), 10, 64); err == nil {
 		yamledit.Set(doc.Root, "seed", seed+attempt, "")
 	}
+	yamledit.Set(yamledit.Field(doc.Root, "metadata"), "name", w.fileName(), "")
 	return doc.Bytes()
 }
 
