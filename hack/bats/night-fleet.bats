@@ -59,3 +59,27 @@ finds_once() {
 @test "a search reports digest-omits-field once" {
   finds_once digest-omits-field 'ConfigMap main-trust is not updated'
 }
+
+@test "a search reports labels-unwatched once" {
+  finds_once labels-unwatched 'metadata.labels.tier'
+}
+
+@test "a search reports namespace-unwatched once" {
+  finds_once namespace-unwatched 'in the Namespace default'
+}
+
+@test "a search reports conflict-final once" {
+  finds_once conflict-final 'exists, under another owner'
+}
+
+@test "a search reports first-campaign once" {
+  finds_once first-campaign 'the user creates a second Campaign'
+}
+
+@test "a search reports no-ports once" {
+  finds_once no-ports 'sets spec.ports to [] in the Relay'
+}
+
+@test "a search reports token-unwatched once" {
+  finds_once token-unwatched 'reports it as ready with results'
+}

@@ -77,7 +77,7 @@ func (h History) JudgedBy(oracle string) History {
 type Priority int
 
 // The priorities. The edits of fields, which package histories plans, come at Fields, MoreFields and
-// FieldDetails, and the variations of inputs at Inputs and MoreInputs. An Urgent history confirms a suspicion.
+// FieldDetails, and the variations of inputs at Inputs, MoreInputs and UndoneInputs. An Urgent history confirms a suspicion.
 const (
 	Urgent Priority = iota
 	Dependencies
@@ -91,6 +91,7 @@ const (
 	OtherSamples
 	MoreInputs
 	MoreFields
+	UndoneInputs
 	FieldDetails
 	Timings
 	Rare

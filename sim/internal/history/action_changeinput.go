@@ -25,7 +25,10 @@ var _ = register(func(s *Subject) (all []Proposal) {
 	return all
 })
 
-func (c ChangeInput) perform(s *Script) {
+func (c ChangeInput) perform(s *Script) { c.lead(s, Changed) }
+
+// lead performs the change, which leads to the given state.
+func (c ChangeInput) lead(s *Script, state State) {
 	in, edited := c.Input, delta.Apply(c.Input.Manifest, c.Changes...)
 	changes := changedFields("", in.Manifest, edited)
 	if s.Unusable = s.Unusable || len(changes) == 0; !s.exists() {
@@ -37,7 +40,8 @@ func (c ChangeInput) perform(s *Script) {
 	}
 	s.need(c.Changes)
 	s.emit(eventName, patchOf(in.Manifest, delta.MergePatch(in.Manifest, edited)))
-	s.vary(in.Manifest, Changed)
+	s.inputs[in.String()] = edited
+	s.vary(in.Manifest, state)
 	s.say(name+in.Kind(), "another client %s in the %s", describeEdit(changes), in)
 }
 

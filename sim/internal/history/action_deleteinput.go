@@ -54,6 +54,7 @@ func (d DeleteInput) perform(s *Script) {
 		for _, e := range creationOf(in.Manifest) {
 			s.emit("reference-restored", e)
 		}
+		s.vary(in.Manifest, Undone)
 		s.say("restored", "the user creates it again")
 	}
 }

@@ -16,6 +16,16 @@ type Status struct {
 	Regress *Status
 }
 
+// Results are what the controller of an input reports once it has done its work.
+type Results struct {
+	// Ready has a value for each result that the operator's code reads. Its Fields are nil if the input cannot get a status.
+	Ready Status
+	// AreNew reports that neither the input nor a status that only says "ready" has these values.
+	AreNew bool
+	// Later are the changes of the results that may follow.
+	Later []Status
+}
+
 func (a SetStatus) perform(s *Script) {
 	s.emit("status-written", statusPatchOf(a.Input.Manifest, a.Status.Fields))
 	s.vary(a.Input.Manifest, State("status: "+a.Status.Name))

@@ -15,6 +15,12 @@ type Input struct {
 	// Borrowed reports that the operator writes the object although someone else has created it, as it does when it
 	// cordons a Node.
 	Borrowed bool
+	// Listed reports that a list of the operator yields an object of someone else.
+	Listed bool
+	// NamedBy is the kind of the object of another controller that has a status and names the input, or "".
+	NamedBy string
+	// Keys are those that the operator has looked up in any Secret or ConfigMap, if the input is one.
+	Keys []string
 }
 
 // Kind returns the kind of the input.
@@ -40,6 +46,11 @@ const (
 	Occupied    State = "under another owner"
 	Changed     State = "changed"
 	Failed      State = "failed"
+	Selected    State = "selected"
+	Unselected  State = "unselected"
+	SecondItem  State = "a second item"
+	EmptyList   State = "an empty list"
+	Undone      State = "undone"
 )
 
 // A Variation is one state of one input. The coverage report lists those that have run.

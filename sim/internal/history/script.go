@@ -87,12 +87,15 @@ type Script struct {
 	delay    time.Duration    // the time from the last event to the next
 	prefix   string           // the start of the next sentence
 	names    []string
+
+	// inputs holds the latest manifest of each input that is supplied or changed, by Input.String.
+	inputs map[string]map[string]any
 }
 
 // Script returns the script of h for a target.
 func (h *History) Script(t *Target) *Script {
 	s := &Script{target: t, Initial: delta.Apply(t.Manifest, h.Initial...), absolute: h.Interval != 0, now: t.Created, last: t.CreatedBy}
-	s.current = s.Initial
+	s.current, s.inputs = s.Initial, map[string]map[string]any{}
 	for _, supply := range h.Supplies {
 		s.supply(supply)
 	}

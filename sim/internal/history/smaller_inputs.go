@@ -40,6 +40,10 @@ func (h History) plainerInputs() (all []History) {
 			replace(DeleteInput{Input: action.Input})
 		case DeleteHeld:
 			replace(Delete{})
+		case Departure:
+			for _, changes := range delta.Fewer(action.Changes) {
+				replace(Departure{action.Input, action.State, changes})
+			}
 		case ChangeInput:
 			for _, changes := range delta.Fewer(action.Changes) {
 				replace(ChangeInput{action.Input, changes})

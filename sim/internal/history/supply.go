@@ -45,12 +45,19 @@ type Need struct {
 // supplyLead is how long before the target a supply is created.
 const supplyLead = 5 * time.Second
 
-// With returns h with further supplies. Each replaces an earlier supply of the same object.
+// With returns h with further supplies. Each takes the place of an earlier supply of the same object, and keeps what that
+// supply refers to.
 func (h History) With(supplies ...Supply) History {
-	h.Supplies = slices.DeleteFunc(slices.Clone(h.Supplies), func(old Supply) bool {
-		return slices.ContainsFunc(supplies, func(s Supply) bool { return jsonobj.SameObject(s.Manifest, old.Manifest) })
-	})
-	h.Supplies = append(h.Supplies, supplies...)
+	h.Supplies = slices.Clone(h.Supplies)
+	for _, supply := range supplies {
+		i := slices.IndexFunc(h.Supplies, func(old Supply) bool { return jsonobj.SameObject(supply.Manifest, old.Manifest) })
+		if i < 0 {
+			h.Supplies = append(h.Supplies, supply)
+			continue
+		}
+		supply.Objects = slices.Concat(h.Supplies[i].Objects, supply.Objects)
+		h.Supplies[i] = supply
+	}
 	return h
 }
 
@@ -88,7 +95,7 @@ func (s *Script) supply(supply Supply) {
 	manifest := delta.Apply(supply.Manifest, supply.Changes...)
 	s.Unusable = s.Unusable || s.target.Created < supplyLead
 	s.leaveOut(manifest)
-	s.supplied = append(s.supplied, manifest)
+	s.supplied, s.inputs[nameOf(manifest)] = append(s.supplied, manifest), manifest
 	for _, related := range supply.Objects {
 		if state.IsCustom(related) && !s.Withholds(related) {
 			s.supply(Supply{Manifest: related})

@@ -30,6 +30,7 @@ const (
 	complains                    // it runs further code, and keeps logging an error
 	prunes                       // it deletes the object, which an oracle reports
 	clings                       // like uses, but the deletion of the Shop hangs after that of the object
+	copies                       // like uses, and it writes a child after each action
 	rejects                      // its webhook rejects every candidate
 	rejectsFirst                 // its webhook rejects the first candidate, and it uses the second
 )
@@ -48,6 +49,10 @@ type reader struct {
 	guesses bool
 	// varies gives the objects fields and statuses to vary, and makes their reads lists.
 	varies bool
+	// selects lets the objects leave a selector.
+	selects bool
+	// awaits makes it follow the references of an object only once that object is ready.
+	awaits bool
 }
 
 // readerOf returns an operator for which only the Shop refers to other kinds.
@@ -129,6 +134,9 @@ func (r *readerRun) perform(action history.Action) {
 	case history.HoldInput:
 		r.perform(history.DeleteInput{Input: action.Input})
 	case history.DeleteInput:
+		if action.Restored {
+			return
+		}
 		ref := refOfManifest(action.Input.Manifest)
 		if r.Content(ref) == nil {
 			r.rejected = true
@@ -155,7 +163,9 @@ func (r *readerRun) reconcile() {
 			}
 			seen[kind] = true
 			if content := r.Get(operator, inputRef(kind)); content != nil {
-				found, queue = found+1, append(queue, kind)
+				if found++; !r.awaits || jsonobj.Bool(content, "status", "ready") {
+					queue = append(queue, kind)
+				}
 				r.react(kind, content)
 			} else if r.insists && queue[0] != shop.Kind {
 				r.errors = append(r.errors, "a reference leads nowhere")
@@ -173,6 +183,9 @@ func (r *readerRun) react(kind string, content map[string]any) {
 		return
 	case complains:
 		r.errors = append(r.errors, "cannot use the "+kind)
+	case copies:
+		child := refOf("ConfigMap", "copy")
+		r.Write(operator, "patch", child, object(child, "data", map[string]any{}))
 	case prunes:
 		r.Write(operator, "delete", inputRef(kind), nil)
 		if r.Case.History.Oracle == "" { // the oracles of the variations do not look for such a deletion
@@ -207,7 +220,7 @@ func (s *surroundings) Inputs(script *history.Script, run *simrun.Result) (all [
 	var kinds []string
 	for _, manifest := range script.Accompanying() {
 		if kinds = append(kinds, jsonobj.KindOf(manifest)); end.Content(refOfManifest(manifest)) != nil {
-			all = append(all, history.Input{Manifest: manifest})
+			all = append(all, history.Input{Manifest: manifest, Listed: s.varies})
 		}
 	}
 	s.joined = append(s.joined, strings.Join(kinds, " "))
@@ -242,6 +255,22 @@ func (s *surroundings) Statuses(history.Input) []history.Status {
 	}
 	unready := history.Status{Name: "unready", Fields: map[string]any{"ready": false}}
 	return []history.Status{{Name: "ready", Fields: map[string]any{"ready": true}, Regress: &unready}}
+}
+
+func (*surroundings) Results(history.Input) history.Results { return history.Results{} }
+
+func (*surroundings) Departures(history.Input) []history.Departure { return nil }
+
+func (*surroundings) Resized(history.Input, []delta.Field) []history.Departure { return nil }
+
+func (s *surroundings) Relabellings(script *history.Script, _ *simrun.Result) (all []history.Departure) {
+	for _, manifest := range script.Accompanying() {
+		if s.selects {
+			skip := delta.Change{Path: delta.PathOf("metadata", "labels", "skip"), Value: "true"}
+			all = append(all, history.Departure{Input: history.Input{Manifest: manifest, Listed: true}, State: history.Unselected, Changes: []delta.Change{skip}})
+		}
+	}
+	return all
 }
 
 // A worldSearch is a finished campaign for a reader.

@@ -17,7 +17,7 @@ func TestASupplyThatReachesNewCodeGetsDeletionsAndVariations(t *testing.T) {
 	op := readerOf("Queue")
 	op.varies = true
 	s := op.search(t, 1)
-	wantEqual(t, []string{plainWorld, "Queue"}, s.joined)
+	wantEqual(t, []string{plainWorld, "Queue", "Queue"}, s.joined) // the second Queue is ready
 	wantEqual(t, setOf([]string{
 		"given-queue",
 		"given-queue referenced-values-arrive",
@@ -29,11 +29,17 @@ func TestASupplyThatReachesNewCodeGetsDeletionsAndVariations(t *testing.T) {
 		"given-queue-change-queue-delete cleans-up",
 		"given-queue-queue-ready restart-changes-nothing",
 		"given-queue-queue-ready-queue-unready restart-changes-nothing",
+		"given-queue-queue-ready-delete cleans-up",
+		"given-queue-given-queue",
+		"given-queue-late-queue restart-changes-nothing",
+		"given-queue-undo restart-changes-nothing",
+		"given-queue-without-queue restart-changes-nothing",
+		"given-queue-without-queue-restored",
 		"late-queue restart-changes-nothing",
 	}), setOf(s.historiesWith("Queue")))
 	wantEqual(t, []coverage.Input{
-		{Name: "Queue default/input", States: []string{"changed", "deleted", "late", "status: ready", "status: unready", "supplied", "terminating"}},
-		{Name: "Queue default/input-2", States: []string{"supplied"}},
+		{Name: "Queue default/input", States: []string{"changed", "deleted", "late", "status: ready", "status: unready", "supplied", "terminating", "undone"}},
+		{Name: "Queue default/input-2", States: []string{"late", "supplied"}},
 		{Name: "Shop default/shop", States: []string{"terminating"}},
 	}, s.subject.Tally.AddInputsTo(nil))
 	wantEqual(t, nil, s.findings())
@@ -109,7 +115,7 @@ func TestReferencesThatFormACycleAreFollowedOnce(t *testing.T) {
 // The bounds of the corpus of one subject.
 const (
 	maxWorlds     = 24
-	maxDepth      = 4
+	maxDepth      = 6
 	maxCandidates = 120
 )
 

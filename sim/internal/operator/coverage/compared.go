@@ -27,13 +27,25 @@ const ConditionTypes = "conditions"
 type Uses struct {
 	// Selected holds the names of the fields that the code selects.
 	Selected map[string]bool
+	// Indexed holds the names of the fields of which the code takes an item or a part, also through a variable.
+	Indexed map[string]bool
+	// Quoted holds the literals that the code passes to functions, as in unstructured.NestedString(o, "status", "url").
+	Quoted map[string]bool
 	// Compared holds the distinct constants with which the code compares each field, in the order of the source.
 	Compared map[string][]Constant
 }
 
+// Reads reports whether the code may read a field, in a typed or in an unstructured object.
+func (u *Uses) Reads(name string) bool { return u.Selected[name] || u.Quoted[name] }
+
 // UsesIn returns what the code that controllers can reach does with fields.
 func UsesIn(p *Program) Uses {
-	u := Uses{Selected: map[string]bool{}, Compared: map[string][]Constant{}}
+	u := Uses{Selected: map[string]bool{}, Indexed: map[string]bool{}, Quoted: map[string]bool{}, Compared: map[string][]Constant{}}
+	index := func(list ast.Expr) {
+		for _, origin := range p.origins(list) {
+			u.Indexed[strings.ToLower(strings.TrimPrefix(source.ValueName(origin), "Get"))] = true
+		}
+	}
 	compare := func(field string, with ...ast.Expr) {
 		field = strings.ToLower(field)
 		for _, c := range constantsIn(p, with) {
@@ -46,6 +58,10 @@ func UsesIn(p *Program) Uses {
 		switch e := syntax.(type) {
 		case *ast.SelectorExpr:
 			u.Selected[strings.ToLower(e.Sel.Name)] = true
+		case *ast.IndexExpr:
+			index(e.X)
+		case *ast.SliceExpr:
+			index(e.X)
 		case *ast.BinaryExpr:
 			if e.Op == token.EQL || e.Op == token.NEQ {
 				compare(source.Name(unconverted(e.X)), e.Y)
@@ -56,6 +72,11 @@ func UsesIn(p *Program) Uses {
 				compare(source.Name(unconverted(e.Tag)), clause.(*ast.CaseClause).List...)
 			}
 		case *ast.CallExpr:
+			for _, argument := range e.Args {
+				if text, is := source.StringLiteral(argument); is {
+					u.Quoted[strings.ToLower(text)] = true
+				}
+			}
 			if isAboutConditions(e) {
 				compare(ConditionTypes, e.Args...)
 			}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
@@ -92,6 +93,9 @@ func fold(s *story.Scenario, events []simrun.Event, l *state.Ledger) *userHistor
 		if _, isMark := ev.Do.(*event.Mark); e.Failed {
 			h.refused = true
 		} else if !isMark {
+			if ev.Name == history.UndoEvent {
+				h.undo(ev.Do, e.Step)
+			}
 			h.add(ev.Do, at, e.Step)
 			h.lastStep = e.Step
 		}
@@ -156,6 +160,19 @@ func (h *userHistory) add(do event.Action, at time.Duration, step int) {
 			h.disturb(ref, step, false)
 		} else {
 			h.kept = append(h.kept, keptEvent{at: at, do: do})
+		}
+	}
+}
+
+// undo drops the patch that an event undoes, if the reference run would repeat that patch. The patches of a manifest need no
+// such help, because the reference run gets their result.
+func (h *userHistory) undo(do event.Action, step int) {
+	own := do.Point("")
+	for i, e := range slices.Backward(h.kept) {
+		_, isPatch := e.do.(*event.Patch)
+		if p := e.do.Point(""); isPatch && e.object == nil && p.Kind == own.Kind && p.Object == own.Object && p.Detail == own.Detail {
+			h.kept, h.edits, h.differs = slices.Delete(h.kept, i, i+1), append(h.edits, step), true
+			return
 		}
 	}
 }

@@ -92,6 +92,9 @@ func (op *siteOperator) derive(ctx context.Context, site *unstructured.Unstructu
 	}
 	ensure := func(name string, runtime object) error {
 		return op.ensure(ctx, site, "Site", name, true, func(child *unstructured.Unstructured, _ bool) {
+			if op.has("keeps-address") && jsonobj.String(child.Object, "spec", "address") != "" {
+				return
+			}
 			child.Object["spec"] = object{"runtime": runtime, "address": jsonobj.String(base.Object, "status", "address")}
 		})
 	}

@@ -65,7 +65,7 @@ func (s *Subject) nextTurn(priority history.Priority) loop.Order {
 }
 
 func isOfInputs(priority history.Priority) bool {
-	return priority == history.Inputs || priority == history.MoreInputs
+	return priority == history.Inputs || priority == history.MoreInputs || priority == history.UndoneInputs
 }
 
 // caseOf returns the case of a history whose run does not count towards the limit.

@@ -19,9 +19,11 @@ import (
 //
 //   - an object for a read that found nothing (worlds_supply.go);
 //   - a field that makes the operator read or create another object, an optional block, or a long wait (worlds_seeds.go);
-//   - a status that another controller writes (worlds_vary.go).
+//   - a status that another controller writes (worlds_status.go);
+//   - labels with which an object enters a selector (worlds_select.go).
 //
-// A world that joins has its inputs varied, and gets edits, deletions and faults (worlds_follow.go).
+// A world that joins has its inputs varied (worlds_vary.go, worlds_undo.go), and gets edits,
+// deletions and faults (worlds_follow.go).
 
 // Surroundings tell what an operator reads around a subject. Package inputs implements the interface.
 type Surroundings interface {
@@ -31,12 +33,20 @@ type Surroundings interface {
 	Inputs(*history.Script, *simrun.Result) []history.Input
 	// Needs returns the reads that have found nothing.
 	Needs(*simrun.Result) []history.Need
-	// Contents returns the needs for other data in the script's Secrets and ConfigMaps.
+	// Contents returns the needs for other data in the script's Secrets and ConfigMaps, and for statuses.
 	Contents(*history.Script, *simrun.Result) []history.Need
 	// Changes returns new values for the fields that the code reads in an input, and the values that decide a branch.
 	Changes(history.Input) (generated, decisive []delta.Change)
 	// Statuses returns what the input's own controller may report.
 	Statuses(history.Input) []history.Status
+	// Results returns what that controller reports once it has done its work.
+	Results(history.Input) history.Results
+	// Departures returns further states of the input's content, such as other lengths of its lists.
+	Departures(history.Input) []history.Departure
+	// Resized returns other lengths for the lists among some fields of an object.
+	Resized(history.Input, []delta.Field) []history.Departure
+	// Relabellings returns the changes of labels by which objects enter or leave a selector.
+	Relabellings(*history.Script, *simrun.Result) []history.Departure
 }
 
 // A world is a history that leads to a state of the inputs, with its run.
@@ -45,13 +55,15 @@ type world struct {
 	run *simrun.Result
 	// depth counts the worlds from which this one is derived.
 	depth int
+	// selection names the objects that have got labels to enter a selector. An input may matter only then, and is varied again.
+	selection string
 }
 
 // The bounds of one subject's corpus. They end the work for an operator that reads every kind, and for references that
 // form a cycle.
 const (
 	maxWorlds = 24
-	maxDepth  = 4
+	maxDepth  = 6
 	// maxWorldProbes bounds the runs of candidates.
 	maxWorldProbes = 120
 )
@@ -68,6 +80,7 @@ type worldCorpus struct {
 	// names are the texts by which the operator asks for objects when the sample is created.
 	names          map[string]bool
 	worlds, probes int
+	visitor        visitor
 	// heldKinds counts the kinds of children that have been kept terminating.
 	heldKinds int
 	// forFaults holds the worlds that deserve a search for faults, in the order in which they have joined.
@@ -83,6 +96,7 @@ func (c *worldCorpus) plan() {
 		return
 	}
 	c.reached, c.done, c.names = coverage.Set{}, map[string]bool{}, s.Surroundings.Names(s.creation.run)
+	c.visitor.corpus = c
 	c.usual = state.NewLedger(s.creation.Trace, s.Processes).End()
 	s.later(history.Inputs, func(*loop.T) {
 		c.join(world{run: s.creation.run})
@@ -111,7 +125,7 @@ func (c *worldCorpus) probe(t *loop.T, priority history.Priority, from world, h 
 		s.Tally.Histories++
 		s.Tally.Skipped[skipReason(r)]++
 	}
-	return world{History: h, run: r, depth: from.depth + 1}, skipReason(r) == ""
+	return world{History: h, run: r, depth: from.depth + 1, selection: from.selection}, skipReason(r) == ""
 }
 
 // judge reports the failures of a candidate, and returns whether its run has an end state.
@@ -133,8 +147,12 @@ func (c *worldCorpus) works(w world) bool {
 	if hasFatalFailure(w.run) || slices.ContainsFunc(troubles, func(t state.Trouble) bool { return !t.OfPods() }) {
 		return false
 	}
+	since := s.Created + state.Transient
+	if len(statusesIn(w)) > 0 { // the operator may rightly have complained until then
+		since = c.lastAction(w)
+	}
 	for i := range run.Notes {
-		if text := s.observer().loggedError(&run.Notes[i]); text != "" && !s.creation.Errors[text] && run.Notes[i].At > s.Created+state.Transient {
+		if text := s.observer().loggedError(&run.Notes[i]); text != "" && !s.creation.Errors[text] && run.Notes[i].At > since {
 			return false
 		}
 	}
@@ -167,7 +185,9 @@ func (c *worldCorpus) join(w world) {
 	c.follow(w, inputs)
 	for _, in := range inputs {
 		c.vary(w, in, end.Holding(in.Manifest))
+		c.visitor.varyResults(w, in, inputs, end.Holding(in.Manifest))
 	}
+	c.visitor.relabel(w, inputs)
 }
 
 // isServed reports whether the operator's work in a world may be for the sample, which is nil if it is gone. If all children

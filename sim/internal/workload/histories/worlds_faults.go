@@ -2,7 +2,6 @@ package histories
 
 import (
 	"iter"
-	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
@@ -19,8 +18,7 @@ func (c *worldCorpus) offerForFaults(w world, borrows bool) {
 		c.forFaults = append(c.forFaults, &NovelHistory{History: w.Then(history.Delete{}), WholeLife: true})
 		return
 	}
-	isWritten := slices.ContainsFunc(w.Steps, func(step history.Step) bool { _, is := step.Action.(history.SetStatus); return is })
-	if !isWritten && (len(w.Supplies) == 0 || len(w.Steps) > 0) { // an edit alone is a novel history of the surveys
+	if len(statusesIn(w)) == 0 && (len(w.Supplies) == 0 || len(w.Steps) > 0) { // an edit alone is a novel history of the surveys
 		return
 	}
 	script, novel := w.Script(&s.Target), &NovelHistory{History: w.History}

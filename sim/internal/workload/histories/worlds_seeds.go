@@ -15,7 +15,7 @@ import (
 // referencesPerWorld is how many fields that refer to other objects one candidate sets.
 const referencesPerWorld = 8
 
-// seed spawns the candidates that need no survey: the other samples, the immutable references, and a long wait.
+// seed spawns the candidates that need no survey: the other samples, the immutable references, lists, selectors and a long wait.
 func (c *worldCorpus) seed() {
 	s := c.subject
 	var references []delta.Change
@@ -28,8 +28,35 @@ func (c *worldCorpus) seed() {
 	for _, sample := range s.Samples {
 		c.consider(history.Inputs, [][]delta.Change{sample})
 	}
+	c.seedLists()
+	c.seedSelectors()
 	if wait, ok := history.TimerWait(s.Subject); ok {
 		s.later(history.Inputs, func(t *loop.T) { c.awaitTimers(t, wait) })
+	}
+}
+
+// seedLists creates the sample with other lengths of the lists that it has. The surveys get to those lengths late, and only
+// for a field whose first edit has had an effect.
+func (c *worldCorpus) seedLists() {
+	s := c.subject
+	fields := slices.DeleteFunc(slices.Clone(s.Fields), func(f delta.Field) bool { return !f.Present && f.Default == nil })
+	for _, d := range s.Surroundings.Resized(history.Input{Manifest: s.Manifest}, fields) {
+		c.consider(history.UndoneInputs, slices.Collect(slices.Chunk(d.Changes, 1)))
+	}
+}
+
+// maxSeededSelectors is how many selectors that the sample lacks are candidates.
+const maxSeededSelectors = 2
+
+// seedSelectors spawns a candidate for each label selector that the sample lacks. If the operator matches the labels itself,
+// no request shows followReferences that the field selects anything.
+func (c *worldCorpus) seedSelectors() {
+	left := maxSeededSelectors
+	for _, f := range c.subject.Fields {
+		if value, _ := f.Values[0].Value.(map[string]any); value["matchLabels"] != nil && !f.Present && !f.Embedded && left > 0 {
+			left--
+			c.consider(history.UndoneInputs, [][]delta.Change{f.Values[:1]})
+		}
 	}
 }
 

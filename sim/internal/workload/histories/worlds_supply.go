@@ -61,6 +61,7 @@ func (c *worldCorpus) supplyTogether(from world, needs []history.Need) {
 // gets furthest may have revealed the next need, such as a key of a Secret.
 func (c *worldCorpus) supplyOne(t *loop.T, from world, need history.Need) {
 	var furthest *world
+	var obstacle history.Supply
 	for _, candidate := range need.Candidates() {
 		w, ok := c.probe(t, history.Inputs, from, from.With(candidate))
 		switch {
@@ -74,11 +75,12 @@ func (c *worldCorpus) supplyOne(t *loop.T, from world, need history.Need) {
 			}
 			return
 		case c.isNovel(w) && (furthest == nil || len(w.run.Blocks) > len(furthest.run.Blocks)):
-			furthest = &w
+			furthest, obstacle = &w, candidate
 		}
 	}
 	if furthest != nil {
 		c.complete(*furthest)
+		c.visitor.withdraw(from, *furthest, need, obstacle)
 	}
 }
 
@@ -88,6 +90,7 @@ func (c *worldCorpus) complete(w world) {
 	for _, need := range slices.Concat(s.Surroundings.Needs(w.run), s.Surroundings.Contents(w.Script(&s.Target), w.run)) {
 		c.supply(w, []history.Need{need})
 	}
+	c.visitor.relabel(w, nil)
 }
 
 // isOwn reports whether the operator treats a supply as a stray child: it deletes or adopts the object, or removes one of
@@ -101,11 +104,9 @@ func (c *worldCorpus) isOwn(w world, need history.Need, supply history.Supply) b
 	})
 }
 
-// varySupply spawns the histories in which a supply that has led from one world to another arrives late, or has a twin.
+// varySupply spawns the histories in which a supply that has led from one world to another arrives late, or goes away.
 func (c *worldCorpus) varySupply(from, w world, need history.Need, supply history.Supply) {
 	s := c.subject
 	s.queueHistory(history.MoreInputs, from.Then(history.Arrive{Supply: supply}).JudgedBy(oracle.RestartChangesNothing))
-	if need.IsList && jsonobj.KindOf(supply.Manifest) != "Node" { // a copy of a Node would have the same address
-		s.queueHistory(history.Inputs, w.With(supply.Second()).Then(history.Delete{}).JudgedBy(oracle.CleansUp))
-	}
+	c.visitor.withdraw(from, w, need, supply)
 }

@@ -1,12 +1,12 @@
 package histories
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
@@ -26,20 +26,61 @@ const (
 // things hold all the same: a restart must find no work left, and the deletion of the sample must finish.
 func (c *worldCorpus) vary(w world, in history.Input, o *state.Object) {
 	s := c.subject
-	if in.Kind() == "Node" || !c.first("input", in) { // follow removes a Node, and the actions of the cluster do the rest
+	isHome := in.Kind() == "Namespace" && o.Ref.Name == cmp.Or(jsonobj.String(s.Manifest, "metadata", "namespace"), "default")
+	if in.Kind() == "Node" || isHome { // follow removes a Node, and the actions of the cluster do the rest
+		return
+	}
+	if in.IsChild {
+		c.varyChild(w, in, o)
+		return
+	}
+	if !c.first("input", in, in.NamedBy, w.selection) {
 		return
 	}
 	c.varyStatus(w, in, o)
-	if in.IsChild {
-		if history.IsRestorable(in.Manifest) && c.heldKinds < maxHeldKinds && c.first("child", in.Kind()) {
-			c.heldKinds++
-			s.queueHistory(history.MoreInputs, w.Then(history.HoldInput{Input: in}).JudgedBy(oracle.Repairs))
+	c.remove(w, in, jsonobj.Field(o.Content(), "metadata", "finalizers") == nil)
+	// The sample's own references are changed and restored by the actions of package history.
+	if in.NamedBy != "" || !slices.ContainsFunc(s.References, func(other map[string]any) bool { return jsonobj.SameObject(other, in.Manifest) }) {
+		c.varyFields(w, in, o)
+		if isRemovable(o) {
+			c.visitor.roundTrip(w.Then(history.DeleteInput{Input: in, Restored: true}))
 		}
+	}
+	if in.Listed {
+		c.visitor.double(w, in, o)
+	}
+	for _, d := range s.Surroundings.Departures(in) {
+		if d.Changes = ofOthers(d.Changes, o); len(d.Changes) > 0 {
+			c.visitor.depart(w, d)
+		}
+	}
+}
+
+// varyChild is vary for a child.
+func (c *worldCorpus) varyChild(w world, in history.Input, o *state.Object) {
+	if !c.first("input", in) {
 		return
 	}
-	c.remove(w, in, jsonobj.Field(o.Content(), "metadata", "finalizers") == nil)
-	if !slices.ContainsFunc(s.References, func(other map[string]any) bool { return jsonobj.SameObject(other, in.Manifest) }) {
-		c.varyFields(w, in, o)
+	c.varyStatus(w, in, o)
+	if history.IsRestorable(in.Manifest) && c.heldKinds < maxHeldKinds && c.first("child", in.Kind()) {
+		c.heldKinds++
+		c.subject.queueHistory(history.MoreInputs, w.Then(history.HoldInput{Input: in}).JudgedBy(oracle.Repairs))
+		c.visitor.vacate(w, in)
+	}
+}
+
+// depart queues the histories that bring an input into a state and out of it.
+func (v *visitor) depart(w world, d history.Departure) {
+	v.notice(history.MoreInputs, w.Then(d), func() {
+		v.roundTrip(w.Then(d, history.Undo{Input: d.Input}))
+		v.share(w, d.Input, d)
+		if d.State == history.SecondItem { // the order of two items may differ between reconciles, and each item needs its clean-up
+			v.corpus.subject.queueHistory(history.UndoneInputs, w.StartingWith(d))
+			v.corpus.thenDelete(history.UndoneInputs, w, d)
+		}
+	})
+	if d.State != history.Changed { // the end of that state is just another change
+		v.undoFromStart(w, d, nil)
 	}
 }
 
@@ -62,76 +103,54 @@ func (c *worldCorpus) thenDelete(priority history.Priority, w world, actions ...
 	c.subject.queueHistory(priority, w.Then(actions...).Then(history.Delete{}).JudgedBy(oracle.CleansUp))
 }
 
-// varyFields changes many fields of an input at once. It leaves out the fields that the operator writes, because the
-// operator may rightly undo such a change.
-func (c *worldCorpus) varyFields(w world, in history.Input, o *state.Object) {
-	packs := func(changes []delta.Change, limit int) [][]delta.Change {
-		all := history.PackChanges(slices.DeleteFunc(slices.Clone(changes), func(change delta.Change) bool {
-			by, _ := o.Writer(change.Path.String())
-			return by == state.ByOperator
-		}), maxBatch)
-		return all[:min(len(all), limit)]
-	}
-	generated, decisive := c.subject.Surroundings.Changes(in)
-	for _, pack := range packs(generated, 1) {
-		c.change(pack, func(changes []delta.Change) history.History {
-			return w.Then(history.ChangeInput{Input: in, Changes: changes}).JudgedBy(oracle.RestartChangesNothing)
-		})
-	}
-	for _, pack := range packs(decisive, maxDecisiveRuns) {
-		c.change(pack, func(changes []delta.Change) history.History {
-			return w.Then(history.ChangeInput{Input: in, Changes: changes}, history.Delete{}).JudgedBy(oracle.CleansUp)
-		})
-	}
-}
-
-// change queues the history that makes some changes of an input. If the API server rejects them, each half gets a history.
-func (c *worldCorpus) change(changes []delta.Change, historyOf func([]delta.Change) history.History) {
-	c.subject.tryLater(history.Inputs, Shard{}, historyOf(changes), func(r *simrun.Result) {
-		if r == nil && len(changes) > 1 && c.probes < maxWorldProbes {
-			c.probes++
-			c.change(changes[:len(changes)/2], historyOf)
-			c.change(changes[len(changes)/2:], historyOf)
-		}
+// ofOthers leaves out the changes of the fields that the operator writes, because the operator may rightly undo those.
+func ofOthers(changes []delta.Change, o *state.Object) []delta.Change {
+	return slices.DeleteFunc(slices.Clone(changes), func(change delta.Change) bool {
+		by, _ := o.Writer(change.Path.String())
+		return by == state.ByOperator
 	})
 }
 
-// varyStatus spawns the candidates in which a Job fails, or in which the absent controller of a custom input reports a status.
-func (c *worldCorpus) varyStatus(w world, in history.Input, o *state.Object) {
-	if in.IsChild && o.Ref.Kind == "Job" && len(w.Steps) == 0 && c.first("job") {
-		c.proceed(w, in, history.FailJob{Key: o.Ref.Key()})
+// varyFields changes many fields of an input at once, and undoes that.
+func (c *worldCorpus) varyFields(w world, in history.Input, o *state.Object) {
+	packs := func(changes []delta.Change, limit int) [][]delta.Change {
+		all := history.PackChanges(ofOthers(changes, o), maxBatch)
+		return all[:min(len(all), limit)]
 	}
-	if o.Custom && !hasStatusOfOperator(o) && c.first("status", in.Kind()) {
-		for _, status := range c.subject.Surroundings.Statuses(in) {
-			c.proceed(w, in, history.SetStatus{Input: in, Status: status})
-		}
+	generated, decisive := c.subject.Surroundings.Changes(in)
+	undo := history.Undo{Input: in}
+	for _, pack := range packs(generated, 1) {
+		c.change(history.Departure{Input: in, State: history.Changed, Changes: pack}, func(d history.Departure) history.History {
+			return w.Then(d).JudgedBy(oracle.RestartChangesNothing)
+		}, func(d history.Departure, changed world) {
+			if c.reacts(changed) {
+				c.visitor.roundTrip(w.Then(d, undo))
+				c.visitor.undoFromStart(w, d, nil)
+				c.visitor.share(w, in, d)
+			}
+		})
+	}
+	for _, pack := range packs(decisive, maxDecisiveRuns) {
+		c.change(history.Departure{Input: in, State: history.Changed, Changes: pack}, func(d history.Departure) history.History {
+			return w.Then(d, history.Delete{}).JudgedBy(oracle.CleansUp)
+		}, func(d history.Departure, _ world) {
+			c.visitor.undoFromStart(w, d, nil)
+			c.visitor.visit(history.UndoneInputs, w.History, d, undo)
+		})
 	}
 }
 
-// hasStatusOfOperator reports whether the operator has changed an object's status, and so is its controller.
-func hasStatusOfOperator(o *state.Object) bool {
-	for i, r := range o.Revisions[1:] {
-		if r.By == state.ByOperator && !jsonobj.Equal(r.Content["status"], o.Revisions[i].Content["status"]) {
-			return true
-		}
-	}
-	return false
-}
-
-// proceed spawns the task that continues a world with a change of an input's status. If that makes the operator run new
-// code for a child, the result is a world.
-func (c *worldCorpus) proceed(from world, in history.Input, action history.Action) {
-	s := c.subject
-	s.later(history.Inputs, func(t *loop.T) {
-		w, ok := c.probe(t, history.Inputs, from, from.Then(action).JudgedBy(oracle.RestartChangesNothing))
-		if !ok || !c.judge(w) || !c.isNovel(w) {
-			return
-		}
-		if set, _ := action.(history.SetStatus); set.Status.Regress != nil {
-			s.queueHistory(history.Inputs, w.Then(history.SetStatus{Input: in, Status: *set.Status.Regress}))
-		}
-		if in.IsChild {
-			c.join(w)
+// change queues the history that makes some changes of an input, and passes its run to then. If the API server rejects the
+// changes, each half gets a history.
+func (c *worldCorpus) change(d history.Departure, historyOf func(history.Departure) history.History, then func(history.Departure, world)) {
+	c.subject.tryLater(history.Inputs, Shard{}, historyOf(d), func(r *simrun.Result) {
+		if r != nil {
+			then(d, world{History: historyOf(d), run: r})
+		} else if n := len(d.Changes); n > 1 && c.probes < maxWorldProbes {
+			c.probes++
+			for _, half := range [][]delta.Change{d.Changes[:n/2], d.Changes[n/2:]} {
+				c.change(history.Departure{Input: d.Input, State: d.State, Changes: half}, historyOf, then)
+			}
 		}
 	})
 }

@@ -20,9 +20,7 @@ func (s *Surroundings) Changes(in history.Input) (generated, decisive []delta.Ch
 	if change, hasData := history.Rotation(in.Manifest); hasData {
 		return []delta.Change{change}, nil
 	}
-	manifest := maps.Clone(in.Manifest)
-	delete(manifest, "status")
-	leaves := (&history.Subject{Fields: s.fieldsOf(manifest)}).LeafFields()
+	leaves := (&history.Subject{Fields: s.fieldsOf(withoutStatus(in.Manifest))}).LeafFields()
 	// An optional field brings the required fields of its block along, such as the name of a variable with its value.
 	optional := slices.DeleteFunc(slices.Clone(leaves), func(f *delta.Field) bool { return f.Required })
 	for _, f := range slices.Concat(optional, slices.DeleteFunc(leaves, func(f *delta.Field) bool { return !f.Required })) {
@@ -73,4 +71,10 @@ func (s *Surroundings) comparedValues(f *delta.Field) (all []delta.Change) {
 		}
 	}
 	return all
+}
+
+func withoutStatus(manifest map[string]any) map[string]any {
+	manifest = maps.Clone(manifest)
+	delete(manifest, "status")
+	return manifest
 }

@@ -3,28 +3,30 @@ package inputs
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // Contents returns a need for other data in each Secret and ConfigMap that a script adds, for a run in which the operator
-// does not work. The candidates have the keys that the code of that run has looked up.
+// does not work. The candidates have the keys that the code of that run has looked up. A custom object of another
+// controller needs to be ready, with its results.
 func (s *Surroundings) Contents(script *history.Script, run *simrun.Result) (all []history.Need) {
-	var keys []string
-	for _, lookup := range s.Code().Lookups(run.Blocks, "Data") {
-		if discover.IsDataKey(lookup.Key) {
-			keys = append(keys, lookup.Key)
-		}
-	}
+	keys, end := s.dataKeys(run), s.readingOf(run).ledger.End()
 	for _, in := range s.Inputs(script, run) {
 		object := objectOf(in.Manifest)
 		isUsual := slices.ContainsFunc(s.target.Dependencies, func(d history.Dependency) bool { return jsonobj.SameObject(d.Manifest, in.Manifest) })
+		if !in.IsChild && !isUsual && !end.Holding(in.Manifest).IsWrittenByOperator() {
+			all = append(all, s.readiness(in)...)
+		}
 		if in.IsChild || isUsual || !object.HoldsData() {
 			continue
 		}
@@ -33,6 +35,49 @@ func (s *Surroundings) Contents(script *history.Script, run *simrun.Result) (all
 		})})
 	}
 	return all
+}
+
+// readiness returns the need of an input for a status with results, unless the input has that status or cannot get one.
+func (s *Surroundings) readiness(in history.Input) []history.Need {
+	results := s.Results(in)
+	if results.Ready.Fields == nil || in.Manifest["status"] != nil && !results.AreNew {
+		return nil
+	}
+	supply := history.Supply{Manifest: jsonobj.WithKey(in.Manifest, "status", results.Ready.Fields), Note: results.Ready.Name}
+	return []history.Need{{Key: fmt.Sprint("ready ", in), Candidates: func() []history.Supply { return []history.Supply{supply} }}}
+}
+
+// dataKeys returns the keys that the code of a run has looked up in Secrets and ConfigMaps.
+func (s *Surroundings) dataKeys(run *simrun.Result) (keys []string) {
+	for _, lookup := range s.Code().Lookups(run.Blocks, "Data") {
+		if discover.IsDataKey(lookup.Key) {
+			keys = append(keys, lookup.Key)
+		}
+	}
+	return keys
+}
+
+// renewal returns the departure that gives each key of a Secret or ConfigMap a new value, also those that the code looks up
+// in vain. Unlike history.Rotation, it keeps a certificate, a document or a number valid.
+func renewal(in history.Input) []history.Departure {
+	object := objectOf(in.Manifest).WithKeys(in.Keys...)
+	data := object.Data()
+	for key, text := range data {
+		_, notNumber := strconv.Atoi(text)
+		switch {
+		case strings.HasPrefix(text, pemStart+"CERTIFICATE"):
+			data[key] = strings.TrimSpace(text) + "\n" + text
+		case notNumber != nil && json.Valid([]byte(text)) || strings.Contains(text, "\n"):
+			data[key] += "\n"
+		default:
+			data[key] += "0"
+		}
+	}
+	d, renewed := history.Departure{Input: in, State: history.Changed}, object.WithData(data)
+	for _, key := range slices.Sorted(maps.Keys(data)) {
+		d.Changes = append(d.Changes, delta.Change{Path: delta.PathOf("data", key), Value: jsonobj.Field(renewed.Object, "data", key)})
+	}
+	return []history.Departure{d}
 }
 
 // contentsOf returns a Secret or ConfigMap with some more keys: with placeholders, with a certificate in every key that

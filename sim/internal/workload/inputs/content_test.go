@@ -48,8 +48,8 @@ func TestContentsHaveTheKeysThatTheRunLooksUp(t *testing.T) {
 	r.Blocks = []uint64{block.FirstID(codeFile, []byte(program))}
 
 	needs := s.Contents(script, r.Result)
-	if len(needs) != 1 {
-		t.Fatalf("got %d needs, want one for the Secret login", len(needs))
+	if len(needs) != 2 || needs[1].Candidates()[0].Note != "ready" {
+		t.Fatalf("got %d needs, want one for the Secret login and one for a ready Task", len(needs))
 	}
 	var notes []string
 	var data []map[string]string

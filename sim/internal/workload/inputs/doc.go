@@ -7,6 +7,9 @@
 //   - Inputs returns the Task, and the Deployment once it is supplied.
 //   - Changes proposes replicas: 0 for the Deployment, because the operator's source selects the field Replicas.
 //   - Statuses proposes the condition Failed for the Task, because the source compares its conditions with TaskFailed.
+//   - Results proposes a ready Task with a status.logSecret, because the source selects that field.
+//   - Relabellings proposes that the Deployment loses its label.
+//   - Departures proposes a second container for the Deployment, if the source selects the field Containers.
 //
 // docs/concepts/inputs.md describes the method.
 package inputs

@@ -38,10 +38,14 @@ func (s *Surroundings) Needs(run *simrun.Result) []history.Need {
 		if !kind.Cluster {
 			want.Namespace = cmp.Or(read.Namespace, s.sample.NamespaceOrDefault())
 		}
-		isGiven := slices.ContainsFunc(texts, func(text string) bool { return given[text] })
+		isResult := r.namer(read.Name) != nil // such an object may matter only now, so an earlier supply says nothing
+		isGiven := isResult || slices.ContainsFunc(texts, func(text string) bool { return given[text] })
 		need := history.Need{
 			Key: fmt.Sprint(kind, want, read.Fields), IsList: read.Name == "", MayBeOwn: len(texts) > 0 && !isGiven,
 			Candidates: sync.OnceValue(func() []history.Supply { return s.candidates(want, read.Fields) }),
+		}
+		if isResult {
+			need.Key += " as a result"
 		}
 		switch {
 		case seen[need.Key] || need.MayBeOwn && r.seeksChild(&read):

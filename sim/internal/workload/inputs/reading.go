@@ -70,9 +70,12 @@ const maxInputsPerKind = 2
 
 // Inputs returns the objects that exist at the end of a script's run and that the operator reads: first those of others,
 // and then its children. The objects of the installation are no inputs.
-func (s *Surroundings) Inputs(script *history.Script, run *simrun.Result) (all []history.Input) {
-	r, count := s.readingOf(run), map[string]int{}
-	end := r.ledger.End()
+func (s *Surroundings) Inputs(script *history.Script, run *simrun.Result) []history.Input {
+	return s.readingOf(run).inputs(script, run)
+}
+
+func (r *reading) inputs(script *history.Script, run *simrun.Result) (all []history.Input) {
+	end, count := r.ledger.End(), map[string]int{}
 	add := func(in history.Input) {
 		if count[in.Kind()]++; count[in.Kind()] <= maxInputsPerKind {
 			all = append(all, in)
@@ -80,7 +83,7 @@ func (s *Surroundings) Inputs(script *history.Script, run *simrun.Result) (all [
 	}
 	for _, manifest := range script.Accompanying() {
 		if o := end.Holding(manifest); o != nil && o.Ref.Kind != "Node" && (r.isRead(o) || o.IsWrittenByOperator()) {
-			add(history.Input{Manifest: manifest, Borrowed: o.IsWrittenByOperator() && !o.Custom})
+			add(r.inputOf(manifest, o, run))
 		}
 	}
 	if node := r.node(end); node != nil {
@@ -93,6 +96,23 @@ func (s *Surroundings) Inputs(script *history.Script, run *simrun.Result) (all [
 		}
 	}
 	return all
+}
+
+// inputOf describes an object of someone else.
+func (r *reading) inputOf(manifest map[string]any, o *state.Object, run *simrun.Result) history.Input {
+	in := history.Input{Manifest: manifest, Borrowed: o.IsWrittenByOperator() && !o.Custom}
+	// An informer's list counts only if nothing shows that the operator asks for the object by its name.
+	isNamed := r.textsOfSpecs()[o.Ref.Name] || slices.ContainsFunc(r.reads, func(read reads.Read) bool { return read.Name != "" && covers(&read, o) })
+	in.Listed = slices.ContainsFunc(r.reads, func(read reads.Read) bool {
+		return read.Name == "" && (!read.FillsCache || !isNamed) && covers(&read, o)
+	})
+	if namer := r.namer(o.Ref.Name); namer != nil {
+		in.NamedBy = jsonobj.KindOf(namer.Content())
+	}
+	if object := objectOf(manifest); object.HoldsData() {
+		in.Keys = r.dataKeys(run)
+	}
+	return in
 }
 
 // node returns the Node that matters most to the operator, or nil if the operator reads none. That is a Node which the

@@ -19,12 +19,10 @@ const maxOutcomes = 4
 func (s *Surroundings) Statuses(in history.Input) (all []history.Status) {
 	object := objectOf(in.Manifest)
 	kind := object.GroupVersionKind().GroupKind()
-	ready := s.Operator.ReadyStatus(kind)
-	if ready == nil || !s.hasStatusSubresource(in.Manifest) {
+	ready, generation := s.readyStatus(in), max(object.GetGeneration(), 1)
+	if ready == nil {
 		return nil
 	}
-	generation := max(object.GetGeneration(), 1)
-	observe(ready, generation)
 	unready := history.Status{Name: "not ready", Fields: notReady(ready)}
 
 	if _, hasConditions := ready["conditions"]; hasConditions {
@@ -51,6 +49,17 @@ func (s *Surroundings) Statuses(in history.Input) (all []history.Status) {
 		return append(all, unready)
 	}
 	return append(all, history.Status{Name: "ready", Fields: ready, Regress: &unready})
+}
+
+// readyStatus returns the smallest status that says that an input is ready, or nil if no controller can write one.
+func (s *Surroundings) readyStatus(in history.Input) map[string]any {
+	object := objectOf(in.Manifest)
+	ready := s.Operator.ReadyStatus(object.GroupVersionKind().GroupKind())
+	if ready == nil || !s.hasStatusSubresource(in.Manifest) {
+		return nil
+	}
+	observe(ready, max(object.GetGeneration(), 1))
+	return ready
 }
 
 // outcomes returns the constants with which the code compares some fields of a status, except the conditions for
