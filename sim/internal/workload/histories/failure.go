@@ -127,6 +127,10 @@ func (in *investigator) investigate(t *loop.T, h history.History, r *simrun.Resu
 		}
 		left--
 		in.report(t, h, r, sym)
+		if h.Oracle == oracle.RestartChangesNothing { // one missed change of an input leaves all that follows from it outdated
+			s.explained = append(s.explained, symptoms...)
+			return
+		}
 		// The class of this symptom is known now, and the remaining ones of that class may have a mistake of their own.
 		maps.Copy(places, in.newPlaces(t, h, script, symptoms[i+1:]))
 	}

@@ -86,12 +86,25 @@ func (v *visitor) roundTrip(h history.History) {
 // judgeUndone reports the failures of a history that undoes a state. A state may rightly end the sample's work for good,
 // and only a restart judges the history then.
 func (v *visitor) judgeUndone(w world) {
-	if w.run.Red() && hasEnded(v.corpus.endOf(w).Holding(v.corpus.subject.Manifest)) {
-		v.corpus.subject.Tally.Histories++
+	s := v.corpus.subject
+	switch {
+	case w.run.Red() && hasEnded(v.corpus.endOf(w).Holding(s.Manifest)):
+		s.Tally.Histories++
 		v.notice(history.UndoneInputs, w.History, nil)
-	} else {
+	case v.repeatsComplaint(w):
+		s.Tally.Histories++
+	default:
 		v.corpus.judge(w)
 	}
+}
+
+// repeatsComplaint reports whether a status still misses a restored object because of a known mistake, such as a condition
+// that never changes back.
+func (v *visitor) repeatsComplaint(w world) bool {
+	s := v.corpus.subject
+	differences := s.observer().differencesOf(w.run.Violations...)
+	return FailedCheck(w.run, oracle.ComplaintsEnd) != nil && !hasFatalFailure(w.run) && len(differences) > 0 &&
+		slices.ContainsFunc(s.explained, func(known symptom) bool { return known.explains(differences[0]) })
 }
 
 func (c *worldCorpus) endOf(w world) state.Snapshot {
