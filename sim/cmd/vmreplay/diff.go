@@ -20,6 +20,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 	"github.com/vmreplay/vmreplay/sim/project"
+	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
@@ -110,8 +111,10 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	if _, err := os.Stat(o.Search.Baseline); o.Search.Baseline != "" && err != nil {
 		return fmt.Errorf("--baseline: expected a baseline file, found none at %s: vmreplay try --update-baseline writes one, and --accept needs none", o.Search.Baseline)
 	}
-	if info, err := os.Stat(o.save); err == nil && !info.IsDir() {
-		return fmt.Errorf("--save: expected a folder, found the file %s: name a folder such as vmreplay/scenarios", o.save)
+	if o.save != "" {
+		if err := wholefile.CheckFolder(o.save); err != nil {
+			return fmt.Errorf("--save: %w", err)
+		}
 	}
 	write, err := a.prepareTry(c, o.Options, o.format)
 	if err != nil {
