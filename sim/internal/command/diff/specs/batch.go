@@ -96,15 +96,26 @@ func (b *batch) narrow(t *loop.T, specs []*spec) *batch {
 	return smaller
 }
 
-// run returns nil if the command has stopped.
+// run returns nil if the command has stopped. A later attempt is always wanted for both sides, but tasks execute one at a time,
+// so the first that asks makes both runs side by side.
 func (b *batch) run(t *loop.T, side changed.Side, number uint64) *run {
 	if b.runs[attempt{side, number}] == nil {
-		plan := b.plan
-		c := b.tester.suites[side].Case(b.tester.Seed+number, &plan)
-		if number >= behaviour.Attempts { // a slow test gives the operator the time to win every race against it
-			c.Timing = suite.SlowTest
+		sides := changed.Sides[:]
+		if number == 0 {
+			sides = []changed.Side{side}
 		}
-		b.runs[attempt{side, number}] = b.tester.simulate(t, c)[0]
+		var cases []suite.Case
+		for _, one := range sides {
+			plan := b.plan
+			c := b.tester.suites[one].Case(b.tester.Seed+number, &plan)
+			if number >= behaviour.Attempts { // a slow test gives the operator the time to win every race against it
+				c.Timing = suite.SlowTest
+			}
+			cases = append(cases, c)
+		}
+		for i, r := range b.tester.simulate(t, cases...) {
+			b.runs[attempt{sides[i], number}] = r
+		}
 	}
 	return b.runs[attempt{side, number}]
 }

@@ -21,6 +21,8 @@ type declaration struct {
 	title       string
 	file        string
 	first, last int
+	// container identifies the top-level declaration that is or holds the test.
+	container token.Pos
 	// runsSpecs reports that a Go test calls RunSpecs.
 	isSpec, runsSpecs bool
 	// own holds its tokens. digest also covers its set-up, and what both use of the package's test files.
@@ -158,8 +160,9 @@ func ginkgoName(n ast.Node) string {
 
 func (r *reader) declare(n ast.Node, around []ast.Node) *declaration {
 	at := r.positions.PositionFor(n.Pos(), false)
-	d := &declaration{file: at.Filename, first: at.Line, last: r.positions.PositionFor(n.End(), false).Line, own: r.tokens(n)}
+	d := &declaration{file: at.Filename, first: at.Line, last: r.positions.PositionFor(n.End(), false).Line, own: r.tokens(n), container: n.Pos()}
 	if call, ok := n.(*ast.CallExpr); ok {
+		d.container = around[1].Pos() // the first is the file
 		d.isSpec, d.title = true, cmp.Or(source.StringOf(call.Args[0]), types.ExprString(call.Args[0]))
 	} else {
 		d.title = n.(*ast.FuncDecl).Name.Name

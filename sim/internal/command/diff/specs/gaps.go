@@ -118,7 +118,7 @@ func (p *tester) conclude(t *loop.T) {
 	var broken []string
 	for _, s := range p.specs {
 		switch state := s.state(changed.Head); {
-		case !s.isDone || len(s.runs[changed.Head]) == 0:
+		case !s.isDone && !s.isWidened || len(s.runs[changed.Head]) == 0:
 			left++
 		case state == wire.Running || state == wire.Failed && s.state(changed.Base) != wire.Passed:
 			broken = append(broken, s.name+": "+cmp.Or(p.failureOf(s.runs[changed.Head]), unfinished))

@@ -2,6 +2,7 @@ package specs
 
 import (
 	"cmp"
+	"go/token"
 	"maps"
 	"math"
 	"os"
@@ -17,10 +18,13 @@ import (
 // word matches a word of prose or of an identifier.
 var word = regexp.MustCompile(`[A-Z]?[a-z]{3,}|[A-Z]{3,}`)
 
+// stem is how many letters of a word count, so that "expire" matches "expiration".
+const stem = 5
+
 func wordsOf(texts ...string) map[string]bool {
 	words := map[string]bool{}
 	for _, w := range word.FindAllString(strings.Join(texts, " "), -1) {
-		words[strings.ToLower(w)] = true
+		words[strings.ToLower(w[:min(len(w), stem)])] = true
 	}
 	return words
 }
@@ -48,9 +52,9 @@ func rate(tests []*declaration, code *changed.Code) {
 		sum, title := 1.0, wordsOf(d.title)
 		for _, w := range wanted {
 			if rarity := math.Log(float64(len(tests)) / max(users[w], 1)); title[w] {
-				sum += 3 * rarity
-			} else if words[i][w] {
 				sum += rarity
+			} else if words[i][w] {
+				sum += rarity / math.Sqrt(float64(len(words[i]))) // a long test shares many words by chance
 			}
 		}
 		d.nearness = sum * (1 + beside[path.Dir(d.file)] + beside[d.file])
@@ -70,6 +74,21 @@ func linesOf(code *changed.Code, side changed.Side, file string, numbers ...int)
 
 func nearerFirst(a, b *declaration) int {
 	return cmp.Or(cmp.Compare(b.edit, a.edit), cmp.Compare(b.nearness, a.nearness))
+}
+
+// promise rates each top-level container by its specs that have run: 1 if any has reached the change, and otherwise -1.
+func (p *tester) promise() map[token.Pos]int {
+	rates := map[token.Pos]int{}
+	for _, s := range p.specs {
+		for _, part := range s.runs[changed.Head] {
+			if p.code.MayReach(part.Blocks) {
+				rates[s.container] = 1
+			} else if rates[s.container] == 0 {
+				rates[s.container] = -1
+			}
+		}
+	}
+	return rates
 }
 
 func trueFirst(a, b bool) int {

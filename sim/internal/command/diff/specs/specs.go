@@ -147,6 +147,11 @@ func (c *comparison) open(ctx context.Context, dir string) (all []*tester, _ err
 // affords reports whether the cost so far is below a limit, or the user has lifted the limits.
 func (c *comparison) affords(limit int) bool { return len(c.Suites) > 0 || c.spent < limit }
 
+// affordsUnedited reports whether tests that the change leaves alone may begin. They get less once a difference is known.
+func (c *comparison) affordsUnedited() bool {
+	return c.affords(budget/3) || len(c.sheet.Examples) == 0 && c.affords(budget)
+}
+
 // inTime returns the context of runs that begin now.
 func (c *comparison) inTime(ctx context.Context) (context.Context, context.CancelFunc) {
 	if c.Clock.Limit == 0 {

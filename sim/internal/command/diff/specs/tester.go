@@ -1,6 +1,7 @@
 package specs
 
 import (
+	"cmp"
 	"path"
 	"path/filepath"
 	"slices"
@@ -49,9 +50,14 @@ func (c *comparison) newTester(b *binary) *tester {
 	return p
 }
 
-// mayAnswer reports whether the binary is a suite that links a changed function for which no difference is known.
+// mayAnswer reports whether the binary is a suite that links a changed function for which no difference is known. A fake
+// that has changed along with the operator is not worth further runs.
 func (p *tester) mayAnswer() bool {
-	return (p.isChosen || p.isSuite() && len(p.Suites) == 0) && slices.ContainsFunc(p.sheet.Unanswered(), func(f *changed.Function) bool { return p.imports[f.Package] })
+	open, isFake := p.sheet.Unanswered(), func(f *changed.Function) bool { return p.module.servesTests(f.File) }
+	if slices.ContainsFunc(p.code.Functions, func(f *changed.Function) bool { return !isFake(f) }) && !p.isChosen {
+		open = slices.DeleteFunc(open, isFake)
+	}
+	return (p.isChosen || p.isSuite() && len(p.Suites) == 0) && slices.ContainsFunc(open, func(f *changed.Function) bool { return p.imports[f.Package] })
 }
 
 func (p *tester) hasEdits() bool {
@@ -100,7 +106,7 @@ func (p *tester) mayRun(t *loop.T) bool {
 		p.skip("need real envtest", "remove the package from realEnvtest in vmreplay.yaml")
 	case p.needsCluster():
 		p.skipExistingCluster()
-	case t.Stopped() || !p.hasEdits() && !p.affords(budget):
+	case t.Stopped() || !p.hasEdits() && !p.affordsUnedited():
 		p.skipForTime(t)
 	}
 	return p.skipped == ""
@@ -111,9 +117,12 @@ const firstBatch = 6
 
 // next returns the nearest specs that are still worth a run.
 func (p *tester) next(size int) []*spec {
-	wantsAll, wantsEdited := p.mayAnswer() && p.affords(budget), p.affords(2*budget) || size == firstBatch
+	wantsAll, wantsEdited := p.mayAnswer() && p.affordsUnedited(), p.affords(2*budget) || size == firstBatch
 	open := slices.DeleteFunc(slices.Clone(p.specs), func(s *spec) bool { return s.isDone || !wantsAll && (s.edit == unedited || !wantsEdited) })
-	slices.SortStableFunc(open, func(a, b *spec) int { return nearerFirst(a.declaration, b.declaration) })
+	promise := p.promise()
+	slices.SortStableFunc(open, func(a, b *spec) int {
+		return cmp.Or(cmp.Compare(b.edit, a.edit), promise[b.container]-promise[a.container], cmp.Compare(b.nearness, a.nearness))
+	})
 	for size < len(open) && open[size].edit != unedited {
 		size++
 	}
