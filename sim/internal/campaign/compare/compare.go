@@ -119,6 +119,7 @@ func (c *Comparison) searchHead() error {
 	if err := c.install(); err != nil {
 		return err
 	}
+	c.Head.Coverage.Own = comparesEveryFunction(c.Sheet) // scenarios and specs then give a verdict, even if no sample works
 	if err := c.do(c.differencesEnd(), c.comparePack); err != nil {
 		return err
 	}

@@ -41,7 +41,7 @@ func (c *Comparison) comparePack(t *loop.T) {
 			c.addLead(sc.lead)
 		}
 	}
-	p.Coverage.Own = len(c.leads) > 0
+	p.Coverage.Own = p.Coverage.Own || len(c.leads) > 0
 }
 
 func (c *Comparison) runOfPack(t *loop.T, sc *profile.Scenario) (_ *behaviour.Run, fails bool) {

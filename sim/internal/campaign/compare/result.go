@@ -35,10 +35,14 @@ func Unsearched(sheet *effect.Sheet, base revision.Revision) *Result {
 // function.
 func (r *Result) AddGap(gap effect.Gap) {
 	r.Sheet.Gaps = append(r.Sheet.Gaps, gap)
-	functions := r.Sheet.Report().Functions
-	if len(functions) == 0 || slices.ContainsFunc(functions, func(f effect.Function) bool { return f.Cases == 0 }) {
+	if !comparesEveryFunction(r.Sheet) {
 		r.Shortfall, r.Summary.Nothing = replay.Inconclusive, "no verdict: nothing was searched"
 	}
+}
+
+func comparesEveryFunction(sheet *effect.Sheet) bool {
+	functions := sheet.Report().Functions
+	return len(functions) > 0 && !slices.ContainsFunc(functions, func(f effect.Function) bool { return f.Cases == 0 })
 }
 
 // result returns what the comparison has found.
