@@ -72,7 +72,9 @@ func (c *Comparison) result(takeovers int, fixed []*findings.Finding) *Result {
 	r.Summary.Sections = slices.Concat(sections, sum.CoverageSections(false), p.Guesses.Sections())
 	r.Summary.Nothing, r.Summary.Next = strings.Replace(r.Summary.Nothing, "nothing was found", "nothing new was found", 1), nil
 	if c.tracker.compared == 0 && (c.tracker.rejected > 0 || c.tracker.wide) {
-		r.Summary.Remarks = append(r.Summary.Remarks, "no behaviour was compared in the search")
+		c.Sheet.Gaps = append(c.Sheet.Gaps, effect.Gap{
+			Text: "no behaviour was compared in the search", Next: "add a sample that both revisions accept, or give --for more time",
+		})
 	}
 	if takeovers == 0 && !p.Scope.Interrupted() && r.Shortfall == replay.Passed {
 		r.Shortfall, r.Summary.Nothing = replay.Inconclusive, "no verdict: no upgrade could run"
