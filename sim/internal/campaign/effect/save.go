@@ -34,7 +34,7 @@ func draftOf(e *Example, head *behaviour.Run) draft {
 	case head.FailedBuiltIn() != "":
 		return draft{whyNot: "the working tree fails the built-in check " + head.FailedBuiltIn() + " in it, so its scenario could not pass"}
 	case len(added)+len(existing) == 0:
-		return draft{whyNot: "no check of a scenario can require this difference in " + string(e.Delta[0].Aspect) + "; a spec or a unit test can"}
+		return draft{whyNot: "diff can write no check for this difference in " + string(e.Delta[0].Aspect) + "; guard it with a spec or a unit test"}
 	}
 	doc, err := savable.Scenario(head)
 	if err != nil {
