@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/logmatch"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/directed"
 	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -45,7 +45,7 @@ func (l *line) fit(f engine.Fault, step *engine.Step) float64 {
 		points -= pointsForLast
 	}
 	switch {
-	case l.causedBy(f, step):
+	case directed.Causes(f, step, l.APIError()):
 		return float64(points + pointsForEffect)
 	case l.APIError() != "":
 		return float64(points)
@@ -107,25 +107,6 @@ func isCommon(f engine.Fault, step *engine.Step) bool {
 		return engine.IsWrite(step.Point.Verb)
 	}
 	return false
-}
-
-// causedBy reports whether a fault usually leads to the line's class of error.
-func (l *line) causedBy(f engine.Fault, step *engine.Step) bool {
-	status, _ := f.Effect.(fault.Status)
-	_, lost := f.Effect.(fault.Lost)
-	_, concurrent := f.Effect.(fault.ConcurrentWrite)
-	late := f.Effect == nil && step.Point.Verb == engine.VerbDeliver
-	switch l.APIError() {
-	case logmatch.Conflict:
-		return concurrent || status == http.StatusConflict
-	case logmatch.AlreadyExists: // the write after a create may fail too, which repeats the create
-		return late && step.Point.Detail == engine.Added || step.Point.Verb == "create" && (lost || status >= http.StatusInternalServerError)
-	case logmatch.NotFound:
-		return late
-	case "", logmatch.Forbidden:
-		return false
-	}
-	return status >= http.StatusInternalServerError || lost
 }
 
 // A feature is what faults have in common that probably have similar effects on the log.

@@ -2,11 +2,11 @@ package reproduce
 
 import (
 	"math"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/directed"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -14,20 +14,10 @@ import (
 // These weights decide which schedule runs next, together with the points of a fault's fit.
 const (
 	pointsPerLine = 24
-	// pointsForGain go to the faults that are like one which has brought a run nearer.
-	pointsForGain = 10
 	// pointsForLast go to a fault at the last occurrence of its decision point: no later event repairs what it causes.
 	pointsForLast = 2
-	// costOfRepeat is taken for each fault of the same feature that a node has tried.
-	costOfRepeat = 1.5
-	// costOfMiss is taken for each fault of the same feature that has brought no run nearer, from any node.
-	costOfMiss = 0.75
 	// costOfStart is taken from the nodes that are not open whenever the number of open starts doubles.
 	costOfStart = 2.5
-	// costOfDoubling is taken whenever the number of a node's runs doubles, so that no node starves.
-	costOfDoubling = 3
-	// costOfDepth is taken for each fault that a node already has.
-	costOfDepth = 6
 )
 
 // runsToOpen is about how many runs a start needs before it can be searched.
@@ -35,74 +25,27 @@ const runsToOpen = 4
 
 // A node is a run to which the search adds faults.
 type node struct {
+	directed.Node[fault.Schedule]
 	start    *Start
 	schedule fault.Schedule
 	progress *Progress
 	// root is the progress of the start's run without faults.
 	root *Progress
-	// depth counts the steps from the start's node.
-	depth int
 	// estimate stands for the points of the best candidate until the node is opened.
-	estimate   float64
-	opened     bool
-	candidates []candidate
-	runs       int
-	tried      map[feature]int
-}
-
-// A candidate is one or more faults to add to a node's schedule.
-type candidate struct {
-	faults  fault.Schedule
-	feature feature
-	points  float64
-}
-
-// experience is what the faults so far have done, by their features.
-type experience struct {
-	gains  map[feature]bool
-	misses map[feature]int
-}
-
-// best returns the index and the points of the node's most promising candidate. The index is -1 if none is left.
-func (n *node) best(e *experience) (index int, points float64) {
-	index = -1
-	for i := range n.candidates {
-		c := &n.candidates[i]
-		p := c.points - costOfRepeat*float64(n.tried[c.feature])
-		if e.gains[c.feature] {
-			p += pointsForGain
-		} else {
-			p -= costOfMiss * float64(e.misses[c.feature])
-		}
-		if index < 0 || p > points {
-			index, points = i, p
-		}
-	}
-	return index, points
+	estimate float64
 }
 
 // next returns the node from which to run the next schedule, or nil.
-func (s *Search) next() (chosen *node) {
-	highest := 0.0
-	for _, n := range s.nodes {
-		i, points := n.best(&s.experience)
-		if !n.opened {
-			points = n.estimate - costOfStart*math.Log2(float64(1+s.starts))
-		} else if i < 0 {
-			continue
-		}
-		points += pointsPerLine*s.promise(n) - costOfDoubling*math.Log2(float64(1+n.runs)) - costOfDepth*float64(n.depth)
-		if chosen == nil || points > highest {
-			chosen, highest = n, points
-		}
-	}
-	return chosen
+func (s *Search) next() *node {
+	return directed.Next(s.nodes, func(n *node) (float64, bool) {
+		return n.Rate(s.experience, pointsPerLine*s.promise(n), n.estimate-costOfStart*math.Log2(float64(1+s.starts)))
+	})
 }
 
 // promise returns the value of a node's run. A start shares it with the best node that descends from it,
 // because a similar first fault may fail where that node's recovers.
 func (s *Search) promise(n *node) float64 {
-	if n.depth > 0 {
+	if n.Depth > 0 {
 		return n.progress.value()
 	}
 	return max(n.progress.value(), s.reachedFrom[n.start], s.reachedFromAny*shareOfOthers)
@@ -161,7 +104,7 @@ func (g *Goal) rate(n *node, r *simrun.Result, schedules []fault.Schedule) {
 	}
 	hints := g.hints(n)
 	for rank, faults := range schedules {
-		c := candidate{faults: faults, points: -1}
+		c := directed.Candidate[fault.Schedule]{Move: faults, Points: -1}
 		for _, f := range faults {
 			step := steps[f.Point]
 			if step == nil { // a retry, which only the fault before it leads to
@@ -175,21 +118,11 @@ func (g *Goal) rate(n *node, r *simrun.Result, schedules []fault.Schedule) {
 			if last[step.Point.Name()] == step.Point.N {
 				points += pointsForLast
 			}
-			if points > c.points {
-				c.points, c.feature = points, featureOf(f, step)
+			if points > c.Points {
+				c.Points, c.Feature = points, featureOf(f, step)
 			}
 		}
-		c.points -= math.Log2(float64(2 + rank))
-		n.candidates = append(n.candidates, c)
+		c.Points -= math.Log2(float64(2 + rank))
+		n.Candidates = append(n.Candidates, c)
 	}
-}
-
-// take removes and returns the node's most promising candidate.
-func (n *node) take(e *experience) candidate {
-	i, _ := n.best(e)
-	c := n.candidates[i]
-	n.candidates = slices.Delete(n.candidates, i, i+1)
-	n.tried[c.feature]++
-	n.runs++
-	return c
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/explore/directed"
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
@@ -45,8 +46,8 @@ type Search struct {
 
 	nodes []*node
 	// known counts the nodes of each signature.
-	known map[string]int
-	experience
+	known      map[string]int
+	experience directed.Experience
 	// reachedFrom holds the highest value of the runs of each start, and reachedFromAny the highest of those.
 	reachedFrom    map[*Start]float64
 	reachedFromAny float64
@@ -106,7 +107,7 @@ const (
 // NewSearch returns a search without starts.
 func NewSearch(g *Goal) *Search {
 	return &Search{
-		Goal: g, known: map[string]int{}, experience: experience{map[feature]bool{}, map[feature]int{}}, reachedFrom: map[*Start]float64{},
+		Goal: g, known: map[string]int{}, experience: directed.NewExperience(), reachedFrom: map[*Start]float64{},
 		unrelated: map[string]int{}, confirmed: map[string]bool{},
 	}
 }
@@ -136,7 +137,8 @@ func (s *Search) Observe(start *Start, r *simrun.Result) (nearer bool) {
 	nearer = s.nearest.progress != nil && p.passed > s.nearest.progress.passed && p.passed < len(s.Goal.followed)
 	s.note(attempt{start: start, progress: p, failed: r.Red()})
 	s.ordinary = s.ordinary || p.Complete() && !r.Red() && len(start.Trigger) == 0 && s.Goal.Symptom == ""
-	n := &node{start: start, progress: p, root: p, runs: runsToOpen}
+	n := &node{start: start, progress: p, root: p}
+	n.Runs = runsToOpen
 	var from faults.Window
 	if windows := start.Limits.Windows; len(windows) > 0 {
 		from = windows[0]
@@ -207,7 +209,7 @@ func (s *Search) Run(t *loop.T, moreHistories func(*loop.T) bool) error {
 			s.historiesLeft = moreHistories(t)
 		case n == nil:
 			return nil
-		case !n.opened:
+		case !n.Opened:
 			err = s.open(t, n)
 		default:
 			err = s.extend(t, n)
@@ -231,8 +233,8 @@ func (s *Search) historiesAreDue() bool {
 
 // open repeats a node's run with call stacks, and rates the faults that can be added to it.
 func (s *Search) open(t *loop.T, n *node) (err error) {
-	n.opened, n.tried = true, map[feature]int{}
-	if n.depth == 0 {
+	n.Opened = true
+	if n.Depth == 0 {
 		s.starts++
 		if n.start.player, err = n.start.Open(t); n.start.player == nil || s.Done() {
 			return err
@@ -243,7 +245,7 @@ func (s *Search) open(t *loop.T, n *node) (err error) {
 		return nil
 	}
 	s.Goal.rate(n, r, n.start.player.Next(r, n.schedule, n.start.Limits))
-	if n.depth == 0 && cause != "" && s.Goal.Wants(r) {
+	if n.Depth == 0 && cause != "" && s.Goal.Wants(r) {
 		t.Analyse(func() { err = s.examine(t, n, nil, cause) })
 		return err
 	}
@@ -258,8 +260,9 @@ func (s *Search) probe(start *Start, schedule fault.Schedule, detailed bool) (r 
 
 // extend runs a node's schedule with its best candidate. A run that comes nearer becomes a node.
 func (s *Search) extend(t *loop.T, n *node) (err error) {
-	c := n.take(&s.experience)
-	schedule := slices.Concat(n.schedule, c.faults)
+	c := n.Take(s.experience)
+	n.Charge(c)
+	schedule := slices.Concat(n.schedule, c.Move)
 	r, cause := s.probe(n.start, schedule, false)
 	if r.Status != simrun.Judged {
 		return nil
@@ -268,14 +271,15 @@ func (s *Search) extend(t *loop.T, n *node) (err error) {
 	s.noteSymptom(r)
 	s.note(attempt{n.start, schedule, p, cause != ""})
 	if p.value() > n.progress.value() {
-		s.gains[c.feature] = s.gains[c.feature] || p.passed > n.progress.passed || p.similarity > n.progress.similarity
-		if key := fmt.Sprintf("%p %s", n.start, p.signature()); s.known[key] < maxAlike && n.depth < maxDepth && cause == "" {
-			child := &node{start: n.start, schedule: schedule, progress: p, root: n.root, depth: n.depth + 1, runs: len(c.faults)}
+		s.experience.Gains[c.Feature] = s.experience.Gains[c.Feature] || p.passed > n.progress.passed || p.similarity > n.progress.similarity
+		if key := fmt.Sprintf("%p %s", n.start, p.signature()); s.known[key] < maxAlike && n.Depth < maxDepth && cause == "" {
+			child := &node{start: n.start, schedule: schedule, progress: p, root: n.root}
+			child.Depth, child.Runs = n.Depth+1, len(c.Move)
 			child.estimate = s.Goal.estimateOf(child, r, 0) + pointsForFunction // its run has no call stacks
 			s.known[key], s.nodes = s.known[key]+1, append(s.nodes, child)
 		}
 	} else {
-		s.misses[c.feature]++
+		s.experience.Misses[c.Feature]++
 	}
 	if cause != "" && s.Goal.Wants(r) && !s.confirmed[cause] && s.unrelated[cause] < maxUnrelated {
 		t.Analyse(func() { err = s.examine(t, n, schedule, cause) })

@@ -120,17 +120,25 @@ func (t *tracer) follow(e ast.Node, hops int) {
 
 func (t *tracer) followCall(call *ast.CallExpr, hops int) {
 	t.calls = append(t.calls, call)
-	switch name := source.TypeName(call.Fun); {
-	case (name == "Getenv" || name == "LookupEnv") && len(call.Args) == 1:
-		t.inputs = append(t.inputs, Need{NeedsVariable, t.constant(call.Args[0])})
-	case returnsFlag.MatchString(name) && len(call.Args) >= 3 && t.constant(call.Args[0]) != "":
-		t.inputs = append(t.inputs, Need{NeedsFlag, "--" + t.constant(call.Args[0])})
+	if setting := settingReadBy(t.Program, call); setting.Type != "" {
+		t.inputs = append(t.inputs, setting)
 	}
 	if entry := t.entries[t.object(call.Fun)]; entry != nil && len(entry.Statements) == 1 { // a predicate or a getter
 		if result, is := entry.last().(*ast.ReturnStmt); is {
 			t.follow(result, hops-1)
 		}
 	}
+}
+
+// settingReadBy returns the variable or the flag that a call reads, or the zero Need.
+func settingReadBy(p *Program, call *ast.CallExpr) Need {
+	switch name := source.TypeName(call.Fun); {
+	case (name == "Getenv" || name == "LookupEnv") && len(call.Args) == 1:
+		return Need{NeedsVariable, p.constant(call.Args[0])}
+	case returnsFlag.MatchString(name) && len(call.Args) >= 3 && p.constant(call.Args[0]) != "":
+		return Need{NeedsFlag, "--" + p.constant(call.Args[0])}
+	}
+	return Need{}
 }
 
 // followVariable follows a variable or field that is read at a position.
@@ -202,9 +210,7 @@ func (p *Program) caused(call *ast.CallExpr, m Miss) bool {
 		return m.Kind != "" && p.reads(call, m.Kind, 2)
 	}
 	first, last := p.position(call.Pos()), p.position(call.End())
-	return slices.ContainsFunc(m.Callers, func(at callstack.Frame) bool {
-		return at.File == first.File && first.Line <= at.Line && at.Line <= last.Line
-	})
+	return Call{first.File, first.Line, last.Line}.IsIn(m.Callers)
 }
 
 // reads reports whether a call is a Get or List of a kind, or leads to one through at most depth functions.
