@@ -1,11 +1,22 @@
-// Package approach searches for the cases that reach a change, and that show what the change does.
 package approach
 
 import (
+	"sync"
+
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/paired"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/inputs"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
 // A Start is a sample from which the search derives its cases.
@@ -15,17 +26,81 @@ type Start struct {
 }
 
 // Search compares the starts, and the cases that it derives from them, until the change is answered or the budget is spent. It
-// takes that budget from the options of the working tree's pipeline, and calls Explain. It returns the cases that were the first to
-// reach some changed block, or that show a difference. paired.ScenarioOf gives their scenarios.
+// takes that budget from the options of the working tree's pipeline, and explains the missed blocks. It returns the cases that were
+// the first to reach some changed block, or that show a difference. paired.ScenarioOf gives their scenarios.
 func Search(t *loop.T, r *paired.Revisions, starts []Start) (reaching []effect.Case) {
-	for _, start := range starts {
-		c := r.History(start.Scenario, nil)
-		if _, head := r.Sheet.Compare(t, c, nil, nil); head != nil && r.Sheet.Code.MayReach(head.Blocks) {
-			reaching = append(reaching, c)
+	o, options := r.Head.Subject.Operator, r.Head.Options.Search
+	s := newSearch(r.Sheet, budgetOf(options.Options.Budget, options.Histories, len(starts), len(r.Sheet.Unanswered())))
+	s.switches = sync.OnceValues(func() ([]discover.Mode, []discover.Flag) { return o.Modes(), discover.DeclaredFlags(o) })
+	s.repair = func(side changed.Side, result loop.Result) bool {
+		p := r.Head
+		if side == changed.Base {
+			p = r.Base
 		}
+		return p.Histories.Repairer.AddCRDs(result) && t.Check(p.Scratch.WriteInputs())
 	}
-	return reaching
+	s.run(t, samplesOf(r, starts))
+	explain(r.Sheet, s.misses(t, o))
+	if s.isCut {
+		r.Head.Log.Notifyf(notice.Searched, "%s aimed at the change, which used up the budget; a higher %s tries more", finding.Plural(s.budget.cases, "case"), s.budget.flag)
+	}
+	return s.reaching
 }
 
-// Explain gives an obstacle to each missed block that has none. It needs no run, so call it last, also if Search has not run.
-func Explain(*effect.Sheet) {}
+// A sample is the object of some cases.
+type sample struct {
+	kind   string
+	caseOf func(plan) effect.Case
+	// subject is called on demand, because the values of a large schema take seconds.
+	subject func() *subject
+	// ran holds the blocks of the sample's trials on each revision.
+	ran [2]coverage.Set
+	// cost is that of the run which only creates the sample.
+	cost int
+}
+
+// A subject holds what can be varied in a sample and around it.
+type subject struct {
+	*history.Subject
+	// others are the kind's other samples, as changes of this one.
+	others [][]delta.Change
+	// around may be nil.
+	around histories.Surroundings
+	// fieldsOf returns the fields of any other object.
+	fieldsOf func(manifest map[string]any) []delta.Field
+}
+
+// maxOtherSamples is how many samples of a kind are candidates besides the first.
+const maxOtherSamples = 32
+
+func samplesOf(r *paired.Revisions, starts []Start) (all []*sample) {
+	catalogue := sync.OnceValue(func() *inputs.Catalogue {
+		o := r.Head.Subject.Operator
+		return &inputs.Catalogue{Operator: o, Corpus: values.Collect(o), Code: r.Head.Subject.Code}
+	})
+	for _, start := range starts {
+		all = append(all, &sample{
+			kind:    start.Scenario.Sample.GetKind(),
+			caseOf:  func(p plan) effect.Case { return r.History(scenarioOf(start.Scenario, p), p.schedule) },
+			subject: sync.OnceValue(func() *subject { return subjectOf(start.Scenario, catalogue()) }),
+		})
+	}
+	return all
+}
+
+func scenarioOf(creation *workload.Scenario, p plan) *workload.Scenario {
+	sc := creation.With(p.History)
+	if p.mode != nil {
+		sc.Sample = sc.Sample.InMode(combined(sc.Sample.Mode, *p.mode))
+	}
+	return sc
+}
+
+func subjectOf(creation *workload.Scenario, catalogue *inputs.Catalogue) *subject {
+	s := &subject{Subject: creation.Subject(catalogue.Corpus), fieldsOf: inputs.FieldCache(catalogue)}
+	s.around = catalogue.Around(creation.Sample, &s.Target)
+	for _, other := range catalogue.Corpus.Samples(creation.Sample, maxOtherSamples) {
+		s.others = append(s.others, creation.ChangesTo(&other))
+	}
+	return s
+}

@@ -21,6 +21,8 @@ type Sheet struct {
 	Gaps []Gap
 
 	ran map[*changed.Block]bool
+	// executed holds all blocks that ran on each revision, changed or not.
+	executed [2]coverage.Set
 	// compared holds the changed blocks of each case that ran on both revisions, and alike those of the cases without a difference.
 	compared, alike []footprint
 	obstacles       map[*changed.Block]Obstacle
@@ -55,7 +57,7 @@ type Obstacle struct {
 
 // NewSheet returns the sheet of a change of which nothing has run.
 func NewSheet(code *changed.Code) *Sheet {
-	return &Sheet{Code: code, ran: map[*changed.Block]bool{}, obstacles: map[*changed.Block]Obstacle{}}
+	return &Sheet{Code: code, ran: map[*changed.Block]bool{}, executed: [2]coverage.Set{{}, {}}, obstacles: map[*changed.Block]Obstacle{}}
 }
 
 // A footprint holds the changed blocks that a case has executed, by function.
@@ -66,6 +68,7 @@ func (s *Sheet) record(blocks [2][]uint64) footprint {
 	ran, found := [2]coverage.Set{{}, {}}, footprint{}
 	for _, side := range changed.Sides {
 		ran[side].Add(blocks[side])
+		s.executed[side].Add(blocks[side])
 	}
 	for _, f := range s.Code.Functions {
 		for _, b := range f.Blocks {
@@ -101,6 +104,12 @@ func (s *Sheet) addExample(c Case, delta behaviour.Delta, base, head *behaviour.
 
 // Explain records why a block has not run. It replaces an earlier explanation.
 func (s *Sheet) Explain(b *changed.Block, o Obstacle) { s.obstacles[b] = o }
+
+// IsExplained reports whether a block has an obstacle.
+func (s *Sheet) IsExplained(b *changed.Block) bool { return s.obstacles[b].Text != "" }
+
+// Executed returns all blocks that ran on each revision, changed or not. The caller must not modify them.
+func (s *Sheet) Executed() [2]coverage.Set { return s.executed }
 
 // Ran reports whether any case has executed a block.
 func (s *Sheet) Ran(b *changed.Block) bool { return s.ran[b] }

@@ -21,6 +21,8 @@ type Clues struct {
 	Fields, Names Weights
 	// Texts holds the values of string constants, Flags the names of flags without dashes, and Variables environment variables.
 	Texts, Flags, Variables Weights
+	// Compared holds the texts with which the code compares the fields and variables of each name in lower case.
+	Compared map[string]Weights
 	// Numbers holds the integers with which the code compares something.
 	Numbers []int64
 	// Calls are the calls whose errors the code itself tests or passes on.
@@ -41,7 +43,7 @@ func (w Weights) Sorted() []string {
 	return slices.SortedFunc(maps.Keys(w), func(a, b string) int { return cmp.Or(cmp.Compare(w[b], w[a]), cmp.Compare(a, b)) })
 }
 
-// Containing returns the highest weight of a name that contains any of some parts in lower case.
+// Containing returns the highest weight of a name that contains any of some parts, whatever their case.
 func (w Weights) Containing(parts ...string) (highest float64) {
 	for _, part := range parts {
 		part = strings.ToLower(part)
@@ -85,7 +87,8 @@ type slicer struct {
 }
 
 func newSlicer(p *Program) *slicer {
-	return &slicer{p, Clues{Fields: Weights{}, Names: Weights{}, Texts: Weights{}, Flags: Weights{}, Variables: Weights{}}, map[ast.Node]float64{}}
+	clues := Clues{Fields: Weights{}, Names: Weights{}, Texts: Weights{}, Flags: Weights{}, Variables: Weights{}, Compared: map[string]Weights{}}
+	return &slicer{p, clues, map[ast.Node]float64{}}
 }
 
 // CluesOf returns what the changed lines of some blocks read. Their surroundings get lower weights. The edits may belong to
@@ -142,6 +145,13 @@ func (s *slicer) followControl(n *node, weight float64) {
 }
 
 func (s *slicer) followGuard(g guard, weight float64) {
+	if clause, is := g.at.(*ast.CaseClause); is {
+		if choice, is := g.in.last().(*ast.SwitchStmt); is {
+			for _, value := range clause.List {
+				s.compare(choice.Tag, value, weight)
+			}
+		}
+	}
 	for _, e := range conditionOf(g) {
 		s.follow(e, weight)
 	}
@@ -179,8 +189,8 @@ func (s *slicer) visit(n ast.Node, weight float64) {
 		s.Texts.add(p.constant(n), weight)
 	case *ast.BinaryExpr:
 		if n.Op.Precedence() == token.EQL.Precedence() && weight >= throughControl {
-			s.addNumber(n.X)
-			s.addNumber(n.Y)
+			s.compare(n.X, n.Y, weight)
+			s.compare(n.Y, n.X, weight)
 		}
 	case *ast.CallExpr:
 		s.visitCall(n, weight)
@@ -193,7 +203,17 @@ func (s *slicer) visit(n ast.Node, weight float64) {
 	}
 }
 
-func (s *slicer) addNumber(e ast.Expr) {
+// compare records that the code compares an operand with e, if e is a constant.
+func (s *slicer) compare(operand, e ast.Expr, weight float64) {
+	if text := s.program.constant(unconverted(e)); text != "" {
+		for _, origin := range s.program.origins(unconverted(operand)) {
+			name := strings.ToLower(source.TypeName(unconverted(origin)))
+			if s.Compared[name] == nil {
+				s.Compared[name] = Weights{}
+			}
+			s.Compared[name].add(text, weight)
+		}
+	}
 	value := constant.MakeUnknown()
 	if literal, is := e.(*ast.BasicLit); is {
 		value = constant.MakeFromLiteral(literal.Value, literal.Kind, 0)
@@ -252,23 +272,18 @@ func (s *slicer) followVariable(v *types.Var, at token.Pos, weight float64) {
 		if s.followed[value] < weight {
 			s.follow(value, weight)
 			if len(sources) > 1 {
-				s.followControl(blockAt(p, value.Pos()), weight*throughValue)
+				s.followControl(blockOf(p, value.Pos()), weight*throughValue)
 			}
 		}
 	}
 }
 
-// blockAt returns the innermost block at a position, or nil.
-func blockAt(p *Program, at token.Pos) (innermost *node) {
+// blockOf is blockAt for a position in any file.
+func blockOf(p *Program, at token.Pos) *node {
 	for _, f := range p.files {
-		if at < f.syntax.FileStart || at > f.syntax.FileEnd {
-			continue
-		}
-		for _, n := range f.nodes {
-			if n.Start <= at && at < n.End && (innermost == nil || n.Start > innermost.Start) {
-				innermost = n
-			}
+		if f.syntax.FileStart <= at && at <= f.syntax.FileEnd {
+			return blockAt(f, at)
 		}
 	}
-	return innermost
+	return nil
 }

@@ -23,12 +23,12 @@ type Fork struct {
 // EntryOf returns the target for the first block of one of a program's functions.
 func EntryOf(p *Program, f *Function) *Target { return p.targetOf(f.nodes[0], p.callers()) }
 
-// IsIn reports whether the target is among some blocks.
-func (t *Target) IsIn(ran Set) bool { return ran[t.block.id] }
+// IsReconcileCode reports whether a controller can reach the target.
+func (t *Target) IsReconcileCode() bool { return t.block.reachable }
 
 // Forks returns the forks of a run, the nearest first. There are none if the run has executed the target.
 func (t *Target) Forks(ran Set) (all []Fork) {
-	if t.IsIn(ran) {
+	if ran[t.block.id] {
 		return nil
 	}
 	for id, w := range t.ways {

@@ -1,0 +1,81 @@
+package approach
+
+import (
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+)
+
+// An action gets up to pointsForSubject if the code deals with what the action affects. The rest of its points say how often
+// such an action matters anyway.
+const pointsForSubject = 12
+
+// actions proposes what the user, the cluster and the operator's process can do next.
+func (p *proposer) actions(sc *scene) {
+	add := func(usual, weight float64, name string, actions ...history.Action) {
+		p.addPlan(usual+pointsForSubject*weight, name, p.from.then(actions...))
+	}
+	deletion := max(p.Names.Containing("deletion", "finaliz"), 0.8*p.Names.Containing("delete", "cleanup"))
+	add(10, deletion, "delete", history.Delete{})
+	add(5, deletion, "delete held", history.DeleteHeld{})
+	p.addPlan(7+pointsForSubject*deletion, "delete while down", p.from.continued(history.Step{Action: history.Delete{}, Down: true}))
+	add(10, p.ofStartUp(), "restart", history.Restart{})
+	p.add(9+pointsForSubject/2*p.ofUpdates(), "edit", func() plan { return p.from.edited(history.OrdinaryChanges(p.subject.Subject)...) })
+
+	lists, taken := p.Names.Containing("list", "selector"), history.ChildNames(&sc.Subject)
+	add(7, 0.8*lists, "peer", history.CreatePeer{Taken: taken}, history.DeletePeer{})
+	if jsonobj.String(sc.Manifest, "metadata", "namespace") != "" {
+		add(6, 0.8*max(lists, p.Names.Containing("clusterrole"), 0.8*p.Fields["namespace"]), "namesake", history.CreatePeer{Namesake: true}, history.DeletePeer{})
+	}
+	if loss, possible := history.LossOfPods(&sc.Subject); possible {
+		readiness := max(p.Names.Containing("ready", "available", "phase", "condition"), 0.8*p.Fields["status"])
+		add(8, readiness, "lose pods", loss)
+		p.add(4+pointsForSubject*readiness, "edit unready", func() plan {
+			return p.from.then(history.EditUnready{Loss: loss, Changes: history.OrdinaryChanges(p.subject.Subject)})
+		})
+	}
+	for _, proposal := range sc.Proposals() {
+		p.proposal(sc, proposal, deletion)
+	}
+}
+
+// ofStartUp is high for code that runs outside of the controllers. Such code often sees existing objects only after a restart.
+func (p *proposer) ofStartUp() float64 {
+	if p.lead.blocks[0].IsReconcileCode() {
+		return 0
+	}
+	return strongWeight
+}
+
+// proposal adds a history that the search of try would run too.
+func (p *proposer) proposal(sc *scene, proposal history.Proposal, deletion float64) {
+	if len(proposal.Steps) == 0 {
+		return
+	}
+	script, weight := proposal.Script(&sc.Target), 0.0
+	for _, v := range script.Varied {
+		kind, _, _ := strings.Cut(v.Input, " ")
+		weight = max(weight, p.ofKind(kind))
+	}
+	switch proposal.Steps[0].Action.(type) {
+	case history.Wait:
+		weight = max(p.Names["time"], p.Names.Containing("expir", "duration"))
+	case history.FailPod, history.EvictPod:
+		weight = p.ofKind("Pod")
+	case history.LoseNode, history.DrainNode:
+		weight = 0.8 * p.ofKind("Node")
+	case history.Recreate:
+		weight = deletion
+	}
+	if script.Final() == nil {
+		weight = (weight + deletion) / 2
+	}
+	points := 6 - 3*float64(proposal.Priority)/float64(history.Rare) + pointsForSubject*weight
+	p.addPlan(points, script.Name, p.from.continued(proposal.Steps...))
+	if proposal.Racy {
+		for _, h := range sc.OtherTimings(proposal.History) {
+			p.addPlan(points-3, script.Name, p.from.continued(h.Steps...))
+		}
+	}
+}

@@ -1,0 +1,20 @@
+package inputs
+
+import (
+	"fmt"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+)
+
+// FieldCache returns a function that gives the fields of an object, with values that its schema accepts. The function generates
+// the values once for each manifest.
+func FieldCache(c *Catalogue) func(manifest map[string]any) []delta.Field {
+	known := map[string][]delta.Field{}
+	return func(manifest map[string]any) []delta.Field {
+		key := fmt.Sprint(manifest)
+		if _, has := known[key]; !has {
+			known[key] = c.fieldsOf(manifest)
+		}
+		return known[key]
+	}
+}
