@@ -107,7 +107,7 @@ func (b *batch) run(t *loop.T, side changed.Side, number uint64) *run {
 		var cases []suite.Case
 		for _, one := range sides {
 			plan := b.plan
-			c := b.tester.suites[one].Case(b.tester.Seed+number, &plan)
+			c := b.tester.builder.suites[one].Case(b.tester.Seed+number, &plan)
 			if number >= behaviour.Attempts { // a slow test gives the operator the time to win every race against it
 				c.Timing = suite.SlowTest
 			}

@@ -69,7 +69,7 @@ func (c specCase) Run(t *loop.T, side changed.Side, attempt uint64) *behaviour.R
 		Outcomes: []behaviour.Outcome{{Name: "the " + string(part.Kind), Failed: part.Failure != nil, Message: p.failureOf([]*suite.TestRun{part})}},
 	}
 	if usesCluster(part) {
-		whole := *p.traceOf(r, clusterOf(part))
+		whole := *r.traceOf(clusterOf(part), p.byOperator)
 		after := func(at time.Duration) int {
 			return sort.Search(len(whole.Steps), func(i int) bool { return whole.Steps[i].At > at })
 		}

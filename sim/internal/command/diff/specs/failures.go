@@ -55,7 +55,7 @@ func (p *tester) requestBefore(block *changed.Block) (found *spec, name, point s
 			if !leads || part.State != wire.Passed || slices.Compare(rank, best) >= 0 {
 				continue
 			}
-			if o := p.requestOf(block.Side, block.Blocker(part.Blocks), part); o != nil {
+			if o := requestOf(p.code.Modules[block.Side], block.Blocker(part.Blocks), part); o != nil {
 				best, found, name, point = rank, s, part.Name, o.Point.String()
 			}
 		}
@@ -64,7 +64,7 @@ func (p *tester) requestBefore(block *changed.Block) (found *spec, name, point s
 }
 
 // requestOf returns a test's first request within the call whose error a condition awaits, or nil.
-func (p *tester) requestOf(side changed.Side, condition *coverage.Blocker, part *suite.TestRun) *suite.Operation {
+func requestOf(module string, condition *coverage.Blocker, part *suite.TestRun) *suite.Operation {
 	if condition == nil {
 		return nil
 	}
@@ -73,7 +73,7 @@ func (p *tester) requestOf(side changed.Side, condition *coverage.Blocker, part 
 		return nil
 	}
 	line := 0 // of the last such call that begins before the condition's end
-	for _, file := range source.Valid(source.Read(filepath.Join(p.code.Modules[side], condition.File))) {
+	for _, file := range source.Valid(source.Read(filepath.Join(module, condition.File))) {
 		for _, call := range source.Nodes[*ast.CallExpr](file.File) {
 			if source.Line(call.Pos()) <= condition.Line && types.ExprString(call.Fun) == condition.Needs[i].Name {
 				line = source.Line(call.Lparen)

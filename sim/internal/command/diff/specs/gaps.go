@@ -38,7 +38,7 @@ func (p *tester) choice() string { return "add --suites " + report.Quote(p.Strin
 
 // command returns the command that runs the binary's tests from the working directory.
 func (p *tester) command(args ...string) string {
-	words := slices.Concat([]string{p.String()}, p.buildFlags(), args)
+	words := slices.Concat([]string{p.String()}, p.builder.buildFlags(), args)
 	if dir := workdir.Relative(p.module.dir); dir != "." {
 		words = append([]string{"-C", dir}, words...)
 	}
@@ -70,7 +70,7 @@ func (p *tester) failBuild(t *loop.T, side changed.Side, err error) {
 		t.Check(err)
 	}
 	detail := test.Gist(p.Base.Relative(err.Error()), 2*maxDetail)
-	if all := p.compilerMessages(side, err); len(all) > 0 {
+	if all := p.builder.compilerMessages(side, err); len(all) > 0 {
 		detail = all[0].text
 	}
 	p.skip("do not build"+onSide[side], "make "+p.command()+" pass"+onSide[side], detail)

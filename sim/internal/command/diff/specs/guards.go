@@ -47,8 +47,8 @@ func (s *spec) guard() (_ effect.Guard, detail string) {
 		return effect.FailsOnBase, p.failureOf(s.runs[changed.Base])
 	case head == wire.Passed && base == wire.Passed:
 		return effect.PassesOnBase, ""
-	case head == wire.Passed && len(p.rejections) > 0 && !s.isOnBase():
-		return effect.NotBuiltOnBase, p.rejections[max(0, slices.IndexFunc(p.rejections, func(m message) bool { return m.file == s.file }))].text
+	case head == wire.Passed && len(p.builder.rejections) > 0 && !s.isOnBase():
+		return effect.NotBuiltOnBase, p.builder.rejections[max(0, slices.IndexFunc(p.builder.rejections, func(m message) bool { return m.file == s.file }))].text
 	case p.skipped != "":
 		return effect.TestNotRun, p.skipped
 	case !s.isDone:
@@ -73,7 +73,7 @@ func (c *comparison) searchFlakes(ctx context.Context) error {
 	for _, s := range searched {
 		part := slices.MaxFunc(s.runs[changed.Head], func(a, b *suite.TestRun) int { return len(a.Operations) - len(b.Operations) })
 		goal := &races.Goal{Tests: append(slices.Clip(part.Parents), part.Name), Matches: func(*wire.Failure) bool { return true }}
-		reports, err := races.Search(ctx, s.tester.suites[changed.Head:], races.Options{Run: c.runConfined, Jobs: c.Jobs, Budget: flakeRounds / len(searched), Goal: goal})
+		reports, err := races.Search(ctx, s.tester.builder.suites[changed.Head:], races.Options{Run: c.runConfined, Jobs: c.Jobs, Budget: flakeRounds / len(searched), Goal: goal})
 		if err != nil {
 			return err
 		}

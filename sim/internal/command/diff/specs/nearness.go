@@ -76,12 +76,12 @@ func nearerFirst(a, b *declaration) int {
 	return cmp.Or(cmp.Compare(b.edit, a.edit), cmp.Compare(b.nearness, a.nearness))
 }
 
-// promise rates each top-level container by its specs that have run: 1 if any has reached the change, and otherwise -1.
-func (p *tester) promise() map[token.Pos]int {
+// promiseOf rates each top-level container by its specs that have run: 1 if any has reached the change, and otherwise -1.
+func promiseOf(specs []*spec, code *changed.Code) map[token.Pos]int {
 	rates := map[token.Pos]int{}
-	for _, s := range p.specs {
+	for _, s := range specs {
 		for _, part := range s.runs[changed.Head] {
-			if p.code.MayReach(part.Blocks) {
+			if code.MayReach(part.Blocks) {
 				rates[s.container] = 1
 			} else if rates[s.container] == 0 {
 				rates[s.container] = -1

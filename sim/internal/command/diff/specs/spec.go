@@ -35,7 +35,7 @@ func (p *tester) list(t *loop.T) bool {
 	if len(p.runners) == 0 {
 		return true
 	}
-	c := p.suites[changed.Head].Case(p.Seed, &suite.Plan{})
+	c := p.builder.suites[changed.Head].Case(p.Seed, &suite.Plan{})
 	c.Args = suite.Args{"-test.run=^" + p.runners[0] + "$", "-ginkgo.dry-run"}
 	r := p.simulate(t, c)[0]
 	if !p.started(t, changed.Head, r) {
@@ -96,7 +96,7 @@ func stateOf(parts ...*suite.TestRun) wire.State {
 }
 
 // isOnBase reports whether the base's binary has the same test. Otherwise the two sides would get different inputs.
-func (s *spec) isOnBase() bool { return s.own == nil || s.isAmong(s.tester.onBase) }
+func (s *spec) isOnBase() bool { return s.own == nil || s.isAmong(s.tester.builder.onBase) }
 
 // takeHead records a run on the working tree, and reports whether the spec is to run on the base.
 func (s *spec) takeHead(r *run) bool {

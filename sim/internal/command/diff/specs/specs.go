@@ -133,7 +133,7 @@ func (c *comparison) open(ctx context.Context, dir string) (all []*tester, _ err
 	}
 	var declared []*declaration
 	for _, b := range binaries {
-		if p := c.newTester(b); p != nil {
+		if p := newTester(c, b); p != nil {
 			all, declared = append(all, p), append(declared, p.declared...)
 		}
 	}

@@ -18,10 +18,7 @@ type tester struct {
 	// declared holds the tests that the binary owns, and runners names the Go tests that run Ginkgo.
 	declared []*declaration
 	runners  []string
-	suites   [2]*races.Suite
-	// onBase holds the tests of the base's binary, and rejections says why it lacks others.
-	onBase     []*declaration
-	rejections []message
+	builder  *builder
 	// specs are in the order in which the suite runs them.
 	specs []*spec
 	// skipped says why the remaining tests have not run.
@@ -30,12 +27,12 @@ type tester struct {
 }
 
 // newTester returns nil if the tests of a binary do not matter to the change.
-func (c *comparison) newTester(b *binary) *tester {
-	p := &tester{comparison: c, binary: b}
+func newTester(c *comparison, b *binary) *tester {
+	p := &tester{comparison: c, binary: b, builder: &builder{comparison: c, binary: b}}
 	if !p.mayAnswer() && !slices.ContainsFunc(c.code.Tests, func(name string) bool { return path.Dir(name) == b.dir }) {
 		return nil
 	}
-	for _, d := range p.declarations(c.files) {
+	for _, d := range p.builder.declarations(c.files) {
 		if d.runsSpecs {
 			p.runners = append(p.runners, d.title)
 		}
@@ -46,7 +43,7 @@ func (c *comparison) newTester(b *binary) *tester {
 	if len(p.declared) == 0 {
 		return nil
 	}
-	markEdits(p.declared, p.declarations(nil))
+	markEdits(p.declared, p.builder.declarations(nil))
 	return p
 }
 
@@ -70,7 +67,7 @@ func (p *tester) compare(t *loop.T) {
 		return
 	}
 	var err error
-	if p.suites[changed.Head], err = p.build(t.Context(), changed.Head, nil); err != nil {
+	if p.builder.suites[changed.Head], err = p.builder.build(t.Context(), changed.Head, nil); err != nil {
 		p.failBuild(t, changed.Head, err)
 		return
 	}
@@ -119,7 +116,7 @@ const firstBatch = 6
 func (p *tester) next(size int) []*spec {
 	wantsAll, wantsEdited := p.mayAnswer() && p.affordsUnedited(), p.affords(2*budget) || size == firstBatch
 	open := slices.DeleteFunc(slices.Clone(p.specs), func(s *spec) bool { return s.isDone || !wantsAll && (s.edit == unedited || !wantsEdited) })
-	promise := p.promise()
+	promise := promiseOf(p.specs, p.code)
 	slices.SortStableFunc(open, func(a, b *spec) int {
 		return cmp.Or(cmp.Compare(b.edit, a.edit), promise[b.container]-promise[a.container], cmp.Compare(b.nearness, a.nearness))
 	})
@@ -131,8 +128,8 @@ func (p *tester) next(size int) []*spec {
 
 // hasBase builds the base's binary when it is first needed.
 func (p *tester) hasBase(t *loop.T) bool {
-	if p.suites[changed.Base] == nil && p.skipped == "" {
-		if err := p.buildBase(t.Context()); err != nil {
+	if p.builder.suites[changed.Base] == nil && p.skipped == "" {
+		if err := p.builder.buildBase(t.Context()); err != nil {
 			p.failBuild(t, changed.Base, err)
 		}
 	}

@@ -17,7 +17,7 @@ func (c *comparison) byOperator(o *suite.Operation) bool {
 }
 
 // traceOf returns the trace of one of a run's clusters as a scenario would have it: the test's writes are the user's.
-func (c *comparison) traceOf(r *run, cluster *engine.Trace) *engine.Trace {
+func (r *run) traceOf(cluster *engine.Trace, byOperator func(*suite.Operation) bool) *engine.Trace {
 	if r.traces[cluster] != nil {
 		return r.traces[cluster]
 	}
@@ -25,7 +25,7 @@ func (c *comparison) traceOf(r *run, cluster *engine.Trace) *engine.Trace {
 	for _, part := range r.Tests {
 		for _, o := range part.Operations {
 			if o.Cluster == cluster {
-				ofOperator[o.Step] = c.byOperator(o)
+				ofOperator[o.Step] = byOperator(o)
 			}
 		}
 	}
