@@ -8,7 +8,6 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
 // A tester compares the revisions with the tests of one binary.
