@@ -53,11 +53,11 @@ func (r *recorder) observe(p wire.Progress, now time.Duration) {
 	if s := r.current(); s != nil && s.Waits == (wire.Waits{}) {
 		s.Waits = p.Waits
 	}
+	if p.Kind == wire.Spec && p.State == wire.Passed {
+		r.listed = append(r.listed, p.Test)
+	}
 	s := r.take(p.Test)
 	if s == nil && p.State != wire.Running {
-		if p.Kind == wire.Spec && p.State == wire.Passed {
-			r.listed = append(r.listed, p.Test)
-		}
 		return // a filter has left out a spec
 	}
 	if s == nil {

@@ -74,7 +74,7 @@ type Result struct {
 	Order      [][]string `json:"-"`
 	Operations int
 	Storms     []wire.Frame
-	// Listed holds the specs that -ginkgo.dry-run has reported in the run of a Plan.
+	// Listed holds the specs that have passed in the run of a Plan. With -ginkgo.dry-run all do, and most never begin.
 	Listed []wire.Test `json:"-"`
 
 	// passed holds the tests of Case.Control that have passed.

@@ -78,6 +78,7 @@ func TestSpecsAreComparedAndJudgedAsGuards(t *testing.T) {
 }
 
 // Setup adds`)
+	replace("controller/suite_test.go", "var _ = Before", "var _ = ReportAfterEach(func(SpecReport) {}) // it runs in a dry run too\nvar _ = Before")
 	commit(t, dir)
 	replace("controller/controller.go", "Name: pass.Name}", `Name: pass.Name, Labels: map[string]string{"tier": "gold"}}`,
 		"return err // retried", "return client.IgnoreNotFound(err)")
