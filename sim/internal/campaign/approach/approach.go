@@ -1,6 +1,7 @@
 package approach
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
@@ -30,6 +31,7 @@ type Start struct {
 // the first to reach some changed block, or that show a difference. paired.ScenarioOf gives their scenarios.
 func Search(t *loop.T, r *paired.Revisions, starts []Start) (reaching []effect.Case) {
 	o, options := r.Head.Subject.Operator, r.Head.Options.Search
+	starts = slices.Concat(starts, unwatched(r))
 	s := newSearch(r.Sheet, budgetOf(options.Options.Budget, options.Histories, len(starts), len(r.Sheet.Unanswered())))
 	s.switches = sync.OnceValues(func() ([]discover.Mode, []discover.Flag) { return o.Modes(), discover.DeclaredFlags(o) })
 	s.repair = func(side changed.Side, result loop.Result) bool {
@@ -45,6 +47,17 @@ func Search(t *loop.T, r *paired.Revisions, starts []Start) (reaching []effect.C
 		r.Head.Log.Notifyf(notice.Searched, "%s aimed at the change, which used up the budget; a higher %s tries more", finding.Plural(s.budget.cases, "case"), s.budget.flag)
 	}
 	return s.reaching
+}
+
+// unwatched returns the samples that were chosen for the change, but skipped. A flag may make the operator watch their kinds.
+func unwatched(r *paired.Revisions) (all []Start) {
+	s := r.Head.Subject
+	for i := range s.Operator.Samples {
+		if one := &s.Operator.Samples[i]; s.Skipped[one] && (len(s.Choice.Kinds) > 0 || slices.Contains(s.Choice.Focus.Kinds, one.GetKind())) {
+			all = append(all, Start{workload.Creation(s.Operator, one)})
+		}
+	}
+	return all
 }
 
 // A sample is the object of some cases.

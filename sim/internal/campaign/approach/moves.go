@@ -14,8 +14,8 @@ type move func() plan
 const (
 	// pointsForClue go to a move that varies exactly what the code names. The points of all moves are on this scale.
 	pointsForClue = 20
-	// pointsForKind go to all moves of a sample whose kind the code names.
-	pointsForKind = 3
+	// costOfOtherKind is taken from all moves of a sample if the code names the kind of another sample instead.
+	costOfOtherKind = 10
 )
 
 // A proposer lists the moves of one lead.
@@ -24,8 +24,8 @@ type proposer struct {
 	lead    *lead
 	from    plan
 	subject *subject
-	// bonus is added to the points of each move.
-	bonus float64
+	// handicap is taken from the points of each move.
+	handicap float64
 }
 
 // open lists the moves of a lead.
@@ -38,7 +38,9 @@ func (s *search) open(t *loop.T, l *lead) {
 		}
 		return
 	}
-	p.bonus = pointsForKind * p.ofKind(l.sample.kind)
+	for _, other := range s.samples {
+		p.handicap = max(p.handicap, costOfOtherKind*(p.ofKind(other.kind)-p.ofKind(l.sample.kind)))
+	}
 	p.fields()
 	p.otherSamples()
 	p.switches(s.switches())
@@ -47,7 +49,7 @@ func (s *search) open(t *loop.T, l *lead) {
 }
 
 func (p *proposer) add(points float64, feature string, m move) {
-	p.lead.Candidates = append(p.lead.Candidates, directed.Candidate[move]{Move: m, Feature: feature, Points: points + p.bonus})
+	p.lead.Candidates = append(p.lead.Candidates, directed.Candidate[move]{Move: m, Feature: feature, Points: points - p.handicap})
 }
 
 func (p *proposer) addPlan(points float64, feature string, next plan) {

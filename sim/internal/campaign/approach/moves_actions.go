@@ -19,9 +19,10 @@ func (p *proposer) actions(sc *scene) {
 	deletion := max(p.Names.Containing("deletion", "finaliz"), 0.8*p.Names.Containing("delete", "cleanup"))
 	add(10, deletion, "delete", history.Delete{})
 	add(5, deletion, "delete held", history.DeleteHeld{})
-	p.addPlan(7+pointsForSubject*deletion, "delete while down", p.from.continued(history.Step{Action: history.Delete{}, Down: true}))
+	// The first restart lets the operator finish any work that is left, whose events would reveal the deletion.
+	p.addPlan(8+pointsForSubject*deletion, "delete while down", p.from.then(history.Restart{}).continued(history.Step{Action: history.Delete{}, Down: true}))
 	add(10, p.ofStartUp(), "restart", history.Restart{})
-	p.add(9+pointsForSubject/2*p.ofUpdates(), "edit", func() plan { return p.from.edited(history.OrdinaryChanges(p.subject.Subject)...) })
+	p.add(9+pointsForSubject*0.75*p.ofUpdates(), "edit", func() plan { return p.from.edited(history.OrdinaryChanges(p.subject.Subject)...) })
 
 	lists, taken := p.Names.Containing("list", "selector"), history.ChildNames(&sc.Subject)
 	add(7, 0.8*lists, "peer", history.CreatePeer{Taken: taken}, history.DeletePeer{})

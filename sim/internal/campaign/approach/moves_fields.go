@@ -25,9 +25,10 @@ func (p *proposer) fields() {
 	for _, f := range relevant(all, maxSingles) {
 		p.field(f, forEdits)
 	}
-	// A switch that is turned off, or the name of something that does not exist, would hide the effects of its whole pack.
+	// A switch that is turned off, a label that pauses the operator, or the name of something that does not exist would hide the
+	// effects of its whole pack.
 	all = slices.DeleteFunc(all, func(f ratedField) bool {
-		return f.Values[0].Value == false || f.Source == delta.Guessed && f.relevance < strongWeight
+		return f.Values[0].Value == false || f.Source == delta.FromCode || f.Source == delta.Guessed && f.relevance < strongWeight
 	})
 	if top := relevant(all, packSize); len(top) > 1 {
 		best := top[0]

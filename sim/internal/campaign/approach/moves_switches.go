@@ -25,9 +25,9 @@ func (p *proposer) switches(modes []discover.Mode, flags []discover.Flag) {
 		add(p.ofSwitch(m.Switch), m)
 	}
 	for _, f := range flags {
-		for _, arg := range p.argumentsFor(f) {
+		for i, arg := range p.argumentsFor(f) {
 			weight := p.ofSwitch(f.Name)
-			if f.Type != "Bool" {
+			if f.Type != "Bool" || i > 0 {
 				weight *= inherited
 			}
 			add(weight, discover.Mode{Switch: f.Name, Args: []string{arg}})

@@ -38,6 +38,9 @@ func (p *proposer) rated(fields []delta.Field) (all []ratedField) {
 				continue
 			}
 			own := max(p.Fields[strings.ToLower(segment.Key)], p.Texts[segment.Key])
+			if f.Source == delta.FromCode { // the code that looks up one label says nothing about another
+				relevance = 0
+			}
 			relevance = max(inherited*relevance, own*(around+(1-around)/math.Sqrt(float64(1+namesakes[segment.Key]))))
 			around, depth = (around*depth+own)/(depth+1), depth+1
 		}
@@ -58,18 +61,18 @@ const foreignKey = "example.com/team"
 // metadataFields returns the labels and annotations that the code may look up, and one of each that it can only copy.
 func (p *proposer) metadataFields() (all []delta.Field) {
 	for _, in := range []string{"annotations", "labels"} {
-		add := func(key string, texts ...string) {
-			f := delta.Field{Path: delta.PathOf("metadata", in, key), Source: delta.FromCode}
+		add := func(key string, source delta.Source, texts ...string) {
+			f := delta.Field{Path: delta.PathOf("metadata", in, key), Source: source}
 			for _, text := range texts {
 				f.Values = append(f.Values, delta.Change{Path: f.Path, Value: text})
 			}
 			all = append(all, f)
 		}
-		add(foreignKey, "blue", "green")
+		add(foreignKey, delta.FromType, "blue", "green")
 		for _, key := range p.Texts.Sorted() {
-			isKey := strings.Contains(key, "/") || p.Texts[key] == 1 && p.Fields[in] == 1
+			isKey := strings.Contains(key, "/") && p.Texts[key] >= strongWeight || p.Texts[key] == 1 && p.Fields[in] == 1
 			if isKey && p.Names.Containing(strings.TrimSuffix(in, "s")) > 0 && len(validation.IsQualifiedName(key)) == 0 {
-				add(key, "true", "1")
+				add(key, delta.FromCode, "true", "1")
 			}
 		}
 	}

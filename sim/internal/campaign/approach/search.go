@@ -20,6 +20,7 @@ type search struct {
 	// repair adds what a run has lacked to the cluster of its revision, and reports whether there was anything.
 	repair func(changed.Side, loop.Result) bool
 
+	samples []*sample
 	goals   []*goal
 	leads   []*lead
 	planned map[planKey]bool
@@ -42,6 +43,7 @@ func newSearch(sheet *effect.Sheet, b budget) *search {
 }
 
 func (s *search) run(t *loop.T, samples []*sample) {
+	s.samples = samples
 	var wave []*trial
 	for _, one := range samples {
 		one.ran = [2]coverage.Set{{}, {}}

@@ -109,3 +109,10 @@ func TestExplainNeedsOnlyBlocks(t *testing.T) {
 		}
 	}
 }
+
+func TestMovesPreferTheKindThatAHandlerStates(t *testing.T) {
+	o := guarded("obj.(*Gear).DeletionTimestamp != nil", func(p *pass) bool { return p.plan.sample.kind == "Gear" && p.object == nil })
+	if s, tried := o.search(t, 1, 1, "Gear"); len(s.sheet.Examples) != 1 {
+		t.Errorf("expected the one case to delete the Gear, found %q", tried)
+	}
+}

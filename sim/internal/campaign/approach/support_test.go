@@ -136,18 +136,22 @@ func app() *subject {
 }
 
 // search returns a finished search with a budget of some cases, and the texts of all its cases.
-func (o operator) search(t *testing.T, jobs, cases int) (s *search, tried []string) {
+func (o operator) search(t *testing.T, jobs, cases int, otherKinds ...string) (s *search, tried []string) {
 	code, blocks := o.load()
 	s = newSearch(effect.NewSheet(code), budgetOf(1, cases, 1, 1))
 	s.repair = func(changed.Side, loop.Result) bool { return false }
 	s.switches = func() ([]discover.Mode, []discover.Flag) {
 		return nil, []discover.Flag{{Name: "other", Type: "Bool", Zero: true}, {Name: "prune", Type: "Bool", Zero: true}}
 	}
-	start := &sample{kind: "App", subject: sync.OnceValue(app), caseOf: func(p plan) effect.Case {
+	caseOf := func(p plan) effect.Case {
 		c := &scriptedCase{o, p, blocks}
 		tried = append(tried, c.Input().Text)
 		return c
-	}}
-	looptest.Do(t, jobs, func(t *loop.T) { s.run(t, []*sample{start}) })
+	}
+	var samples []*sample
+	for _, kind := range append([]string{"App"}, otherKinds...) {
+		samples = append(samples, &sample{kind: kind, subject: sync.OnceValue(app), caseOf: caseOf})
+	}
+	looptest.Do(t, jobs, func(t *loop.T) { s.run(t, samples) })
 	return s, tried
 }

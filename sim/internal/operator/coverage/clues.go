@@ -131,6 +131,9 @@ func (s *slicer) followFunction(entry *node) {
 		for _, param := range f.Type.Params.List {
 			s.follow(param.Type, throughControl)
 		}
+		for _, assertion := range source.Nodes[*ast.TypeAssertExpr](f) { // an event handler states its kind in this way
+			s.Names.add(strings.ToLower(source.TypeName(assertion.Type)), 1)
+		}
 	}
 	s.follow(entry.Owner, nearby)
 }
