@@ -59,7 +59,7 @@ func (p *tester) newBatch(specs []*spec) *batch {
 			b.plan.Tests = append(b.plan.Tests, s.name+wire.WithSubtests)
 		}
 	}
-	if len(p.Suites) == 0 && !slices.ContainsFunc(specs, func(s *spec) bool { return s.edit != unedited }) {
+	if len(p.Suites) == 0 && !slices.ContainsFunc(specs, func(s *spec) bool { return s.edit != unedited && !s.isWidened }) {
 		b.plan.Enough, b.plan.MaxOperations = budget/4, budget
 	}
 	return b

@@ -116,14 +116,15 @@ func (s *spec) takeHead(r *run) bool {
 }
 
 // widen opens a spec again that has failed in a run and has not passed on the base, because it may rely on the earlier specs
-// of its file. It does so once.
+// of its file. It does so once, and only if those specs are cheap, judging by that run.
 func (s *spec) widen(r *run) {
 	if s.isWidened || !s.isDone || s.state(changed.Head) != wire.Failed || s.state(changed.Base) == wire.Passed {
 		return
 	}
 	all := s.tester.specs
 	earlier := slices.DeleteFunc(slices.Clone(all[:slices.Index(all, s)]), func(other *spec) bool { return other.file != s.file })
-	if slices.ContainsFunc(earlier, func(other *spec) bool { return r.Test(other.name) == nil }) {
+	isCheap := len(s.tester.Suites) > 0 || r.Operations*len(earlier) <= budget/2*len(r.Tests)
+	if isCheap && slices.ContainsFunc(earlier, func(other *spec) bool { return r.Test(other.name) == nil }) {
 		s.needs, s.isWidened, s.isDone = slices.Concat(s.needs, earlier), true, false
 	}
 }
