@@ -121,7 +121,7 @@ func (s *Summary) WriteMarkdownAs(w io.Writer, l Layout) error {
 	}
 	lines := []string{fmt.Sprintf("%d new, %d known, %d gone, in %s%s", len(fresh), len(known), len(gone), Plural(s.Schedules, "schedule"), s.withRemarks(early))}
 	if s.Lead != "" {
-		lines = slices.Insert(lines, 0, markdownf("**%s**\n", s.Lead))
+		lines[0] = markdownf("**%s**; ", s.Lead) + lines[0]
 	}
 	items := slices.Concat(fresh, inconclusive, gone, doubtful, unevaluated, known)
 	lines = append(lines, items[:min(len(items), maxSummaryItems)]...)

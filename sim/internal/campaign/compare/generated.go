@@ -113,7 +113,11 @@ func (c *Comparison) compareHistories(t *loop.T, created campaign.Created) {
 	})
 	p.Histories.Campaign.Ignores = c.tracker.isUnrelated
 	newHunter(p).judge(t, created, c.leads)
-	if isOver = c.tracker.until(c.limits.histories); !isOver() {
+	limit := c.limits.histories
+	if len(c.Sheet.Examples) > 0 { // the user has a difference to look at, and the directed search has aimed at the rest
+		limit /= 3
+	}
+	if isOver = c.tracker.until(limit); !isOver() {
 		p.Histories.Campaign.Start()
 	}
 	t.Await(never) // until all histories have ended
