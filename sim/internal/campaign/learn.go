@@ -29,6 +29,9 @@ import (
 // A Learner derives the checks of generated scenarios from their runs without faults. A search for faults then
 // requires the same of every schedule.
 type Learner struct {
+	// HasEnough, if set, reports that no further sample is worth its preparation. The first sample is always prepared.
+	HasEnough func() bool
+
 	Log       *notice.Log
 	Subject   *prepare.Subject
 	Chooser   *prepare.Chooser
@@ -67,6 +70,10 @@ func (l *Learner) CreateSamples(t *loop.T) (c Created, _ error) {
 	var lifecycles, references, idleLifecycles []*workload.Scenario
 	var names []string
 	for i := 0; !t.Stopped(); i++ {
+		if i > 0 && l.HasEnough != nil && l.HasEnough() {
+			l.skip(samples[i:])
+			break
+		}
 		if i == len(samples) {
 			inModes, err := l.Chooser.ChooseModes(t, samples)
 			if err != nil {
@@ -121,6 +128,15 @@ func (l *Learner) CreateSamples(t *loop.T) (c Created, _ error) {
 		names = append(names, sc.Name)
 	}
 	return c, prepare.CheckSelection(l.Subject, names)
+}
+
+func (l *Learner) skip(samples []*discover.Sample) {
+	for _, sample := range samples {
+		if !l.Subject.Skipped[sample] {
+			l.Subject.Skipped[sample] = true
+			l.Log.Notifyf(notice.Skipped, "the preparation of the %s, to save time; --kind %[1]s selects it", sample.GetKind())
+		}
+	}
 }
 
 // askIfNothingWorks asks about the first sample if the operator works on none, and no question says why.

@@ -17,6 +17,8 @@ type Loop struct {
 	Jobs int
 	// Runs counts the cases that have run, in all calls of Do.
 	Runs int
+	// Cost is the cost of those runs.
+	Cost int
 }
 
 // An execution is the state of one call of Loop.Do.
@@ -92,7 +94,7 @@ func (l *Loop) Do(ctx context.Context, first Task) error {
 		e.cache.remember(job)
 		e.queue.charge(due.order.Class, job.result.cost())
 		if !job.result.Aborted() && job.result.cost() >= startCost { // a cheaper result has come from a journal
-			l.Runs++
+			l.Runs, l.Cost = l.Runs+1, l.Cost+job.result.cost()
 		}
 	}
 }

@@ -69,7 +69,7 @@ func (s *search) nextWave(t *loop.T) (wave []*trial) {
 	}
 	for len(wave) < width && !t.Stopped() {
 		l := directed.Next(s.leads, s.rate)
-		if l == nil || s.budget.isSpent() {
+		if l == nil || s.budget.isSpent(len(s.sheet.Examples) > 0) {
 			s.isCut = l != nil && len(unanswered) > 0
 			break
 		}

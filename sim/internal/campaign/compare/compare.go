@@ -42,7 +42,8 @@ type Comparison struct {
 
 	limits  limits
 	tracker *tracker
-	leads   []*lead
+	ends    deadlines
+	leads   leadList
 	onBase  *hunter
 	// round is the number of schedules that each lead has in the current round of faults.
 	round int
@@ -52,7 +53,7 @@ type Comparison struct {
 
 // Open discovers the operator in the working tree. The caller must close the comparison.
 func Open(ctx context.Context, o *pipeline.Options) (_ *Comparison, err error) {
-	c := &Comparison{limits: limitsOf(o.Search), shared: map[string]bool{}}
+	c := &Comparison{limits: limitsOf(o.Search), ends: deadlinesOf(o.Search.For), shared: map[string]bool{}}
 	if c.Head, err = pipeline.Open(ctx, o, pipeline.Role{Decide: c.decide}); err != nil {
 		return nil, err
 	}
@@ -120,10 +121,14 @@ func (c *Comparison) searchHead() error {
 		return err
 	}
 	c.Head.Coverage.Own = comparesEveryFunction(c.Sheet) // scenarios and specs then give a verdict, even if no sample works
-	if err := c.do(c.differencesEnd(), c.comparePack); err != nil {
+	if err := c.do(c.ends.differences, c.tracker.within(c.limits.pack, "the pack's scenarios", c.comparePack)); err != nil {
 		return err
 	}
-	created, err := c.Head.CreateSamples(c.searchEnd())
+	from := c.Head.Loop.Cost
+	c.Head.Learner.HasEnough = func() bool {
+		return !c.tracker.wide && !c.Head.Subject.Selected.IsNarrow() && c.Head.Loop.Cost-from >= c.limits.samples
+	}
+	created, err := c.Head.CreateSamples(c.ends.search)
 	if err != nil {
 		return err
 	}
@@ -135,14 +140,15 @@ func (c *Comparison) searchHead() error {
 		c.compareSamplesOfBase,
 		func(t *loop.T) { c.approach(t, creations) },
 	} {
-		if err := c.do(max(c.differencesEnd(), c.Head.Clock.Preparation+c.Head.Clock.Limit/campaign.UpgradeShare), step); err != nil {
+		if err := c.do(max(c.ends.differences, c.Head.Clock.Preparation+c.Head.Clock.Limit/campaign.UpgradeShare), step); err != nil {
 			return err
 		}
 	}
-	return c.do(c.searchEnd(), func(t *loop.T) {
-		c.compareHistories(t, created)
-		c.hunt(t, created.Passing)
-	})
+	histories := c.tracker.within(c.limits.histories, "the general histories", func(t *loop.T) { c.compareHistories(t, created) })
+	if err := c.do(c.ends.search, histories); err != nil {
+		return err
+	}
+	return c.do(c.ends.search, c.tracker.within(c.limits.faults, "the faults", func(t *loop.T) { c.hunt(t, created.Passing) }))
 }
 
 // do executes a task on both revisions until the clock shows end. The base gets what a run adds to the working tree.
@@ -182,10 +188,11 @@ func (c *Comparison) testUpgrade() (takeovers int) {
 	if c.Head.Scope.Interrupted() {
 		return 0
 	}
-	end := max(c.end(), c.Head.Clock.Elapsed()+campaign.MinCreationTime)
+	end := max(c.ends.command, c.Head.Clock.Elapsed()+campaign.MinCreationTime)
 	_ = c.do(end, func(t *loop.T) { // without a takeover there is no verdict
+		c.base.OnlyConverged = c.tracker.exceeds(c.limits.upgrade)
 		takeovers = upgrades.FindHazards(t, c.Head, c.base, append(c.editedSamples(t), inputs...))
-		if !c.tracker.isAnswered() {
+		if slices.ContainsFunc(c.Sheet.Code.Functions, c.tracker.hasNotRun) {
 			c.Head.Coverage.Explain(t)
 		}
 	})

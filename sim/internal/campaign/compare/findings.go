@@ -83,7 +83,7 @@ func (c *Comparison) examine(candidate triage.Candidate) evidence {
 	var from *lead
 	if f.Diagnosis != nil {
 		e.unrelated = c.tracker.isUnrelated(f.Diagnosis.Run)
-		from = c.leadNamed(f.Diagnosis.Run.Story.Metadata.Name)
+		from = c.leads.named(f.Diagnosis.Run.Story.Metadata.Name)
 	}
 	if !stop.Aborted(c.Head.Scope.Context()) && c.mirrorInputs() == nil {
 		e.onBase = replayOn(c.Base, candidate.Scenario(), f)

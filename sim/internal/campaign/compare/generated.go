@@ -1,7 +1,6 @@
 package compare
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 
@@ -9,7 +8,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/approach"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/paired"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
@@ -41,18 +39,17 @@ func (c *Comparison) compareNamed(t *loop.T, creations, others []*workload.Scena
 	}
 	inTurn(t, creations, never, visit)
 	for _, sc := range creations {
-		c.addLead(leads[sc])
+		c.leads.add(leads[sc])
 	}
-	from := c.tracker.spent
 	others = slices.Clone(others)
-	slices.SortStableFunc(others, func(a, b *workload.Scenario) int { return cmp.Compare(c.interestOf(b.Sample), c.interestOf(a.Sample)) })
-	inTurn(t, others, func() bool { return c.tracker.spent-from >= c.limits.named }, func(t *loop.T, sc *workload.Scenario) {
-		if !c.tracker.isAnswered() || c.interestOf(sc.Sample) > unrelated { // the change may break the deletion too
+	slices.SortStableFunc(others, func(a, b *workload.Scenario) int { return c.leads.byInterest(b, a) })
+	inTurn(t, others, c.tracker.exceeds(c.limits.named), func(t *loop.T, sc *workload.Scenario) {
+		if !c.tracker.isAnswered() || c.leads.interestOf(sc.Sample) > unrelated { // the change may break the deletion too
 			visit(t, sc)
 		}
 	})
 	for _, sc := range others {
-		c.addLead(leads[sc])
+		c.leads.add(leads[sc])
 	}
 }
 
@@ -65,12 +62,18 @@ func (c *Comparison) approach(t *loop.T, creations []*workload.Scenario) {
 	for _, sc := range creations {
 		starts = append(starts, approach.Start{Scenario: sc})
 	}
-	for _, reaching := range approach.Search(t, &c.Revisions, starts) {
+	found := approach.Search(t, &c.Revisions, starts)
+	for _, e := range c.Sheet.Examples { // these are shrunk, and the likeliest to have a new finding
+		if sc, _ := paired.ScenarioOf(e.Case); sc != nil && sc.Generated && !sc.History.OnlyCreates() {
+			c.addHistory(sc, differs)
+		}
+	}
+	for _, reaching := range found {
 		switch sc, _ := paired.ScenarioOf(reaching); {
 		case sc == nil:
 		case sc.History.OnlyCreates(): // a fault leads to the change
 			if i := slices.IndexFunc(creations, func(other *workload.Scenario) bool { return other.Sample == sc.Sample }); i >= 0 {
-				c.addLead(&lead{scenario: creations[i], interest: takesNewPath})
+				c.leads.add(&lead{scenario: creations[i], interest: takesNewPath})
 			}
 		default:
 			c.addHistory(sc, takesNewPath)
@@ -85,11 +88,15 @@ var comparing = loop.Order{Class: loop.First}
 // compareHistories lets the oracles judge the leads. Unless the change is answered, it then compares the histories and worlds of try.
 func (c *Comparison) compareHistories(t *loop.T, created campaign.Created) {
 	p := c.Head
-	if !slices.ContainsFunc(c.Sheet.Code.Functions, c.hasNotRun) { // otherwise any kind may lead to that function
-		isUnrelated := func(sc *workload.Scenario) bool { return c.interestOf(sc.Sample) == unrelated }
+	if !slices.ContainsFunc(c.Sheet.Code.Functions, c.tracker.hasNotRun) { // otherwise any kind may lead to that function
+		isUnrelated := func(sc *workload.Scenario) bool { return c.leads.interestOf(sc.Sample) == unrelated }
 		created.Passing = slices.DeleteFunc(slices.Clone(created.Passing), isUnrelated)
 		created.Duplicating = slices.DeleteFunc(slices.Clone(created.Duplicating), isUnrelated)
 		p.Coverage.WithoutSamples = p.Coverage.Own && len(created.Passing)+len(created.Duplicating) == 0
+	}
+	if c.limits.histories != unlimited && len(created.Passing) > 1 { // the creations of other kinds would use up the limit
+		most := c.leads.interestOf(slices.MaxFunc(created.Passing, c.leads.byInterest).Sample)
+		created.Passing = slices.DeleteFunc(slices.Clone(created.Passing), func(sc *workload.Scenario) bool { return c.leads.interestOf(sc.Sample) < most })
 	}
 	// The named scenarios report first, so that a failure which a history shows too keeps the ID that baselines know.
 	inTurn(t, c.leads, never, func(t *loop.T, l *lead) {
@@ -101,7 +108,7 @@ func (c *Comparison) compareHistories(t *loop.T, created campaign.Created) {
 	observe, isOver := t.Observe, never
 	defer func() { t.Observe = observe }()
 	campaign.FollowHistories(t, func(t *loop.T, sc *workload.Scenario, r *simrun.Result) {
-		if isOver() || p.Clock.Limit > 0 && p.Clock.Elapsed() > c.differencesEnd() {
+		if isOver() || p.Clock.Limit > 0 && p.Clock.Elapsed() > c.ends.differences {
 			p.Histories.Campaign.End()
 		}
 		t.Spawn(comparing, func(t *loop.T) {
@@ -113,16 +120,12 @@ func (c *Comparison) compareHistories(t *loop.T, created campaign.Created) {
 	})
 	p.Histories.Campaign.Ignores = c.tracker.isUnrelated
 	newHunter(p).judge(t, created, c.leads)
-	limit := c.limits.histories
-	if len(c.Sheet.Examples) > 0 { // the user has a difference to look at, and the directed search has aimed at the rest
-		limit /= 3
+	// By default, a user who has a difference to look at does not wait for these, because the directed search has aimed at the rest.
+	isOver = func() bool {
+		return c.tracker.isAnswered() || c.limits.histories != unlimited && !c.tracker.wide && len(c.Sheet.Examples) > 0
 	}
-	if isOver = c.tracker.until(limit); !isOver() {
+	if !isOver() {
 		p.Histories.Campaign.Start()
 	}
 	t.Await(never) // until all histories have ended
-}
-
-func (c *Comparison) hasNotRun(f *changed.Function) bool {
-	return !slices.ContainsFunc(f.Blocks, c.Sheet.Ran)
 }

@@ -53,10 +53,10 @@ func (h *hunter) creationOf(sample *discover.Sample) *workload.Scenario {
 }
 
 // judge lets the oracles judge the creations, and the generated histories among some leads.
-func (h *hunter) judge(t *loop.T, created campaign.Created, leads []*lead) {
+func (h *hunter) judge(t *loop.T, created campaign.Created, leads leadList) {
 	h.Histories.Add(created, h.Searcher.Budget)
 	h.Histories.Campaign.Create(t, h.Histories.Limit())
-	inTurn(t, leads, never, func(t *loop.T, l *lead) {
+	inTurn(t, leads.sorted(), never, func(t *loop.T, l *lead) {
 		if l.pack != nil || l.scenario.History.OnlyCreates() || !l.isHistory() && l.interest < takesNewPath {
 			return
 		}
@@ -87,16 +87,16 @@ func (h *hunter) search(t *loop.T, l *lead, schedules int) (passes bool) {
 
 // hunt searches the best leads for faults on the working tree. Only an unanswered change gets more than the first round.
 func (c *Comparison) hunt(t *loop.T, creations []*workload.Scenario) {
-	if slices.ContainsFunc(c.Sheet.Code.Functions, c.hasNotRun) { // a fault may lead there
+	if slices.ContainsFunc(c.Sheet.Code.Functions, c.tracker.hasNotRun) { // a fault may lead there
 		for _, sc := range creations {
-			if c.leadNamed(sc.Name) == nil {
+			if c.leads.named(sc.Name) == nil {
 				c.leads = append(c.leads, &lead{scenario: sc})
 			}
 		}
 	}
 	h := newHunter(c.Head)
 	for c.round = range campaign.Budgets(c.limits.schedules) {
-		inTurn(t, c.bestLeads(c.limits.leads), never, func(t *loop.T, l *lead) {
+		inTurn(t, c.leads.best(c.limits.leads), never, func(t *loop.T, l *lead) {
 			for _, schedule := range c.tracker.schedulesOf(t, l.interest, func() { h.search(t, l, c.round) }) {
 				c.compareWithFaults(t, l, schedule)
 			}
@@ -155,8 +155,8 @@ func (c *Comparison) findFixed() (fixed []*findings.Finding) {
 	if c.Head.Scope.Interrupted() {
 		return nil
 	}
-	leads := slices.DeleteFunc(c.bestLeads(c.limits.leadsOfBase), func(l *lead) bool { return l.interest == unrelated })
-	_, _ = c.Base.Do(c.end(), func(t *loop.T) { // a base that cannot be searched has no fixed bugs to show
+	leads := slices.DeleteFunc(c.leads.best(c.limits.leadsOfBase), func(l *lead) bool { return l.interest == unrelated })
+	_, _ = c.Base.Do(c.ends.command, c.tracker.within(c.limits.fixed, "the search for fixed bugs", func(t *loop.T) { // a base that cannot be searched has no fixed bugs to show
 		var created campaign.Created
 		inTurn(t, leads, never, func(t *loop.T, l *lead) {
 			c.searchBase(t, l, min(c.limits.schedules, campaign.QuickBudget))
@@ -173,6 +173,6 @@ func (c *Comparison) findFixed() (fixed []*findings.Finding) {
 				fixed = append(fixed, f)
 			}
 		}
-	}, c.Head)
+	}), c.Head)
 	return fixed
 }

@@ -30,16 +30,19 @@ func (l *lead) name() string {
 
 func (l *lead) isHistory() bool { return l.pack == nil && l.scenario.Generated }
 
-// addLead adds a lead, which may be nil, unless it is unrelated or known.
-func (c *Comparison) addLead(l *lead) {
-	if l != nil && l.interest > unrelated && c.leadNamed(l.name()) == nil {
-		c.leads = append(c.leads, l)
+// leadList holds the leads in the order in which they were found.
+type leadList []*lead
+
+// add adds a lead, which may be nil, unless it is unrelated or known.
+func (all *leadList) add(l *lead) {
+	if l != nil && l.interest > unrelated && all.named(l.name()) == nil {
+		*all = append(*all, l)
 	}
 }
 
-func (c *Comparison) leadNamed(name string) *lead {
-	if i := slices.IndexFunc(c.leads, func(l *lead) bool { return l.name() == name }); i >= 0 {
-		return c.leads[i]
+func (all *leadList) named(name string) *lead {
+	if i := slices.IndexFunc(*all, func(l *lead) bool { return l.name() == name }); i >= 0 {
+		return (*all)[i]
 	}
 	return nil
 }
@@ -68,13 +71,13 @@ func (c *Comparison) addHistory(of *workload.Scenario, found interest) *lead {
 	if n := len(script.Starts); n > 0 {
 		sc.SearchFrom = script.Starts[n-1]
 	}
-	c.addLead(l)
+	c.leads.add(l)
 	return l
 }
 
 // interestOf returns the greatest interest among the leads of a sample.
-func (c *Comparison) interestOf(sample *discover.Sample) (most interest) {
-	for _, l := range c.leads {
+func (all *leadList) interestOf(sample *discover.Sample) (most interest) {
+	for _, l := range *all {
 		if l.pack == nil && l.scenario.Sample == cmp.Or(sample.Base, sample) {
 			most = max(most, l.interest)
 		}
@@ -82,10 +85,18 @@ func (c *Comparison) interestOf(sample *discover.Sample) (most interest) {
 	return most
 }
 
-// bestLeads returns the most interesting leads, of which at most n get faults.
-func (c *Comparison) bestLeads(n int) []*lead {
-	all := slices.SortedStableFunc(slices.Values(c.leads), func(a, b *lead) int { return cmp.Compare(b.interest, a.interest) })
-	return slices.DeleteFunc(all, func(l *lead) bool {
+func (all *leadList) byInterest(a, b *workload.Scenario) int {
+	return cmp.Compare(all.interestOf(a.Sample), all.interestOf(b.Sample))
+}
+
+// sorted returns the leads, the most interesting first.
+func (all *leadList) sorted() []*lead {
+	return slices.SortedStableFunc(slices.Values(*all), func(a, b *lead) int { return cmp.Compare(b.interest, a.interest) })
+}
+
+// best returns the most interesting leads, of which at most n get faults.
+func (all *leadList) best(n int) []*lead {
+	return slices.DeleteFunc(all.sorted(), func(l *lead) bool {
 		switch {
 		case l.pack != nil && l.pack.Unsearched:
 			return false

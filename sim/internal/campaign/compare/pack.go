@@ -38,7 +38,7 @@ func (c *Comparison) comparePack(t *loop.T) {
 	c.tracker.surveyPack(t, all)
 	for _, sc := range all {
 		if !sc.lead.pack.Unsearched || sc.lead.interest == differs {
-			c.addLead(sc.lead)
+			c.leads.add(sc.lead)
 		}
 	}
 	p.Coverage.Own = p.Coverage.Own || len(c.leads) > 0

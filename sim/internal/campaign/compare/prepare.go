@@ -24,7 +24,7 @@ func (c *Comparison) install() error {
 	if err := c.build(); err != nil {
 		return err
 	}
-	best, err := c.Head.WithBestInstallation(c.searchEnd())
+	best, err := c.Head.WithBestInstallation(c.ends.search)
 	if err != nil || best == c.Head {
 		return err
 	}
@@ -169,7 +169,7 @@ func (c *Comparison) withoutStart() *Result {
 	sc, baseStarts := c.unstarted(), false
 	a := c.Head.Chooser.Attempts[sc.Sample]
 	c.Sheet.AddRun(changed.Head, a.Result.Blocks)
-	_ = c.do(c.Head.Clock.CreationEnd(c.end()), func(t *loop.T) { // after an error, the base counts as not starting
+	_ = c.do(c.Head.Clock.CreationEnd(c.ends.command), func(t *loop.T) { // after an error, the base counts as not starting
 		if baseStarts = c.startBase(t); baseStarts {
 			c.tracker.compare(t, c.History(sc, nil), nil)
 		}

@@ -56,6 +56,9 @@ func (c *Comparison) result(takeovers int, fixed []*findings.Finding) *Result {
 	p.Triage.Findings.Blocked = true // this search is too narrow to call a baseline entry gone
 	sum := summary.New(p)
 	r := &Result{Result: sum.Result(), Comparison: behaviour.NewComparison(c.base.Copy.Revision.Commit), Sheet: c.Sheet}
+	for _, about := range r.Reports { // a default limit is the planned end of a search
+		about.Interrupted = about.Interrupted && (len(c.tracker.cut) == 0 || p.Clock.Expired || p.Scope.Interrupted())
+	}
 	sum.AddCoverage(r.Result)
 	sum.Summarize(r.Result)
 	r.Unsaved = errors.Join(r.Unsaved, p.CloseJournals(true))
@@ -69,6 +72,9 @@ func (c *Comparison) result(takeovers int, fixed []*findings.Finding) *Result {
 	}
 	sections = finding.WithRole(finding.Outcome, sections)
 	sections = append(sections, finding.Section{Label: string(notice.Upgrades), Text: finding.Plural(takeovers, "takeover") + " from " + c.base.Copy.Revision.String()})
+	if len(c.tracker.cut) > 0 {
+		sections = append(sections, finding.Section{Label: "limits", Text: "the default limits ended " + summary.Listed(c.tracker.cut) + "; --for 5m searches longer"})
+	}
 	r.Summary.Sections = slices.Concat(sections, sum.CoverageSections(false), p.Guesses.Sections())
 	r.Summary.Nothing, r.Summary.Next = strings.Replace(r.Summary.Nothing, "nothing was found", "nothing new was found", 1), nil
 	if c.tracker.compared == 0 && (c.tracker.rejected > 0 || c.tracker.wide) {

@@ -19,6 +19,8 @@ type tracker struct {
 	wide bool
 	// spent is the cost of all runs so far.
 	spent int
+	// cut names the steps that their limits have stopped.
+	cut []string
 	// compared counts the cases that ran on both revisions, and rejected those that only the working tree can run.
 	compared, rejected int
 
@@ -47,10 +49,14 @@ const (
 // isAnswered reports whether further cases could only add more examples of the same functions.
 func (k *tracker) isAnswered() bool { return !k.wide && len(k.sheet.Unanswered()) == 0 }
 
-// until returns a function that reports whether the change is answered, or the runs from now on have cost as much as the limit.
-func (k *tracker) until(limit int) func() bool {
+// exceeds returns a function that reports whether the runs from now on have cost as much as the limit.
+func (k *tracker) exceeds(limit int) func() bool {
 	from := k.spent
-	return func() bool { return k.spent-from >= limit || k.isAnswered() }
+	return func() bool { return k.spent-from >= limit }
+}
+
+func (k *tracker) hasNotRun(f *changed.Function) bool {
+	return !slices.ContainsFunc(f.Blocks, k.sheet.Ran)
 }
 
 // mayAnswer reports whether a case with these blocks may be the first example of some part of the change.
@@ -114,7 +120,9 @@ func (k *tracker) follow(t *loop.T, c effect.Case, head *behaviour.Run) interest
 func (k *tracker) compare(t *loop.T, c effect.Case, head *behaviour.Run) (isExample bool) {
 	base := c.Run(t, changed.Base, 0)
 	if base == nil {
-		k.rejected++
+		if !t.Stopped() {
+			k.rejected++
+		}
 		return false
 	}
 	t.Await(func() bool { return !k.comparing }) // one at a time, because the example of one case often explains the next

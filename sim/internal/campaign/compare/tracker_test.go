@@ -124,7 +124,7 @@ func TestAnAnswerOrTheLimitEndsTheCases(t *testing.T) {
 			for i := range 50 {
 				all = append(all, &scriptedCase{b, fmt.Sprint("case", i, suffix), []int{4, 6}})
 			}
-			looptest.Do(t, jobs, func(task *loop.T) { inTurn(task, all, b.until(limit), b.visit) })
+			looptest.Do(t, jobs, b.within(limit, "the cases", func(task *loop.T) { inTurn(task, all, b.isAnswered, b.visit) }))
 			ran = append(ran, b.ran[changed.Head])
 		}
 		if n := len(ran[0]); n == 0 || n > 3*width || !slices.Equal(ran[0], ran[1]) {

@@ -28,10 +28,13 @@ type trial struct {
 	first, delta behaviour.Delta
 }
 
-// Shrinking tries firstShrinks versions of a function's first example, and laterShrinks of any other.
+// Shrinking tries firstShrinks versions of a function's first example, and laterShrinks of any other. A long run gets only as many as
+// fit into shrinkSteps, but at least minShrinks.
 const (
 	firstShrinks = 14
 	laterShrinks = 6
+	minShrinks   = 4
+	shrinkSteps  = 8000
 )
 
 func (e *examination) trialOf(c Case, runs behaviour.Attempt) *trial {
@@ -154,6 +157,7 @@ func (e *examination) shrink(lead *behaviour.Difference) *trial {
 	if s.runsUnanswered(e.original.footprint) {
 		left = firstShrinks
 	}
+	left = min(left, max(minShrinks, shrinkSteps/(1+len(e.original.attempts[0][changed.Head].Trace.Steps))))
 	shrinkable.Shrink(lead.At, func(c Case) bool {
 		if left--; left < 0 || e.t.Stopped() {
 			return false

@@ -24,7 +24,9 @@ import (
 // A Base is the operator at an earlier revision. Its pipeline prints and saves nothing.
 type Base struct {
 	*pipeline.Pipeline
-	Copy *revision.Copy
+	// OnlyConverged, if set, reports that no further takeover is to interrupt the old operator's work.
+	OnlyConverged func() bool
+	Copy          *revision.Copy
 	// Found holds the scenario of each of its findings, by ID.
 	Found map[string][]byte
 }

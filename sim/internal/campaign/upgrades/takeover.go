@@ -56,7 +56,9 @@ func FindHazards(task *loop.T, p *pipeline.Pipeline, b *Base, more []*workload.S
 			takeovers = append(takeovers, midWork(old, sc.Sample)...)
 		}
 		for _, t := range takeovers {
-			u.test(task, sc, t, t.At == old.Trace.End)
+			if converged := t.At == old.Trace.End; converged || b.OnlyConverged == nil || !b.OnlyConverged() {
+				u.test(task, sc, t, converged)
+			}
 		}
 	}
 	for i := range schema {

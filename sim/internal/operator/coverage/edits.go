@@ -85,7 +85,7 @@ func (p *Program) Counterpart(of *Function) *Function {
 
 // Edits returns the blocks that a patch affects, by function. mapped holds the files whose changes have led to a block.
 func (p *Program) Edits(patch Patch) (edits map[*Function][]Edit, mapped map[string]bool) {
-	m := &mapper{Program: p, Patch: patch, mapped: map[string]bool{}, origins: map[types.Object][]origin{}}
+	m := &mapper{program: p, Patch: patch, mapped: map[string]bool{}, origins: map[types.Object][]origin{}}
 	m.findChangedDeclarations()
 	edits = map[*Function][]Edit{}
 	callers := p.callers()
@@ -100,9 +100,9 @@ func (p *Program) Edits(patch Patch) (edits map[*Function][]Edit, mapped map[str
 
 // A mapper maps one patch to the blocks of one revision.
 type mapper struct {
-	*Program
 	Patch
-	mapped map[string]bool
+	program *Program
+	mapped  map[string]bool
 	// origins holds the changes on which the value of a constant, a package-level variable or a field depends.
 	origins map[types.Object][]origin
 }

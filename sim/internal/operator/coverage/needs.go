@@ -148,6 +148,9 @@ func (t *tracer) followVariable(v *types.Var, at token.Pos, hops int) {
 		return
 	}
 	value := t.valueOf(v, at)
+	if call, is := value.(*ast.CallExpr); is && v.IsField() && v.Type() == types.Typ[types.Invalid] && t.entries[t.object(call.Fun)] != nil {
+		return // the settings of a queue or a client rarely decide a condition that uses it
+	}
 	if call, is := value.(*ast.CallExpr); is && isErrorName(v.Name()) { // the arguments rarely decide about an error
 		t.calls, t.failing = append(t.calls, call), cmp.Or(t.failing, call)
 	} else if _, isBasic := v.Type().Underlying().(*types.Basic); value != nil && (isBasic || v.Kind() != types.ParamVar) {

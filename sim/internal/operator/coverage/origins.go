@@ -35,7 +35,7 @@ func (d *declaration) value() string {
 	return ""
 }
 
-func (p *Program) declarations() (all []*declaration) {
+func declarationsOf(p *Program) (all []*declaration) {
 	for _, f := range p.files {
 		add := func(prefix string, names []*ast.Ident, syntax ast.Node, doc *ast.CommentGroup) {
 			for _, name := range names {
@@ -63,10 +63,10 @@ func (p *Program) declarations() (all []*declaration) {
 // findChangedDeclarations fills in m.origins.
 func (m *mapper) findChangedDeclarations() {
 	others := map[string]*declaration{}
-	for _, d := range m.Other.declarations() {
+	for _, d := range declarationsOf(m.Other) {
 		others[d.key()] = d
 	}
-	all := m.declarations()
+	all := declarationsOf(m.program)
 	for _, d := range all {
 		m.origins[d.object] = m.embeddedBy(d)
 		if m.differs(d, others[d.key()]) {
@@ -118,7 +118,7 @@ func outsideFunctions(root ast.Node, visit func(ast.Node)) {
 // originsOf returns the changes that an identifier refers to, or the changed files that a string names.
 func (m *mapper) originsOf(n ast.Node) (all []origin) {
 	if name, is := n.(*ast.Ident); is {
-		return m.origins[m.info.Uses[name]]
+		return m.origins[m.program.info.Uses[name]]
 	}
 	if text, is := source.StringLiteral(n); is && strings.ContainsAny(text, "./") { // a single word is rarely a path
 		for _, file := range m.Data {

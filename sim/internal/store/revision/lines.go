@@ -31,16 +31,6 @@ func (s Span) String() string {
 // Lines holds spans of lines, by the absolute path of their file.
 type Lines map[string][]Span
 
-// Touches reports whether any of the lines first to last of a file is in l, or lines were removed between them.
-func (l Lines) Touches(file string, first, last int) bool {
-	for _, s := range l[file] {
-		if s.First <= last && s.Last >= first {
-			return true
-		}
-	}
-	return false
-}
-
 // Has reports whether any of the lines first to last of a file is in l.
 func (l Lines) Has(file string, first, last int) bool {
 	return slices.ContainsFunc(l[file], func(s Span) bool { return max(s.First, first) <= min(s.Last, last) })
