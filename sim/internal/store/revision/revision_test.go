@@ -140,7 +140,7 @@ func TestChangedLines(t *testing.T) {
 	if diff := cmp.Diff(want, added); diff != "" {
 		t.Error(diff)
 	}
-	if added.Touches(file, 2, 3) || !added.Touches(file, 3, 4) || !added.Touches(file, 6, 9) {
+	if added.Has(file, 2, 3) || added.Has(file, 3, 4) || !added.Has(file, 6, 9) {
 		t.Error("got the wrong answer for unchanged lines, lines around a removal, or added lines")
 	}
 }
