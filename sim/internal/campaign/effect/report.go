@@ -59,8 +59,10 @@ type Function struct {
 	// Cases counts the cases that executed a changed line of the function, and were compared.
 	Cases int `json:"cases"`
 	// Examples holds values of ReportedExample.Number.
-	Examples []int      `json:"examples,omitempty"`
-	Untested []Untested `json:"untested,omitempty"`
+	Examples []int `json:"examples,omitempty"`
+	// AlsoRunsIn holds the other examples that execute its changed lines. Their differences are attributed to other functions.
+	AlsoRunsIn []int      `json:"alsoRunsIn,omitempty"`
+	Untested   []Untested `json:"untested,omitempty"`
 }
 
 // Untested are changed lines that the same obstacle has kept from running.
@@ -80,8 +82,9 @@ type ReportedExample struct {
 	Faults      string            `json:"faults,omitempty"`
 	Differences []behaviour.Entry `json:"differences"`
 
-	lines    []string
-	suspects []*changed.Function
+	lines     []string
+	suspects  []*changed.Function
+	footprint footprint
 }
 
 // Report returns what the sheet has collected so far.
@@ -94,7 +97,7 @@ func (s *Sheet) Report() *Report {
 		in := e.Case.Input()
 		r.Examples = append(r.Examples, ReportedExample{
 			Number: i + 1, Source: in.Source, Input: in.Text, Faults: in.Faults, Differences: e.Delta.Entries(in.Text),
-			lines: e.Delta.Lines(), suspects: s.suspects(e),
+			lines: e.Delta.Lines(), suspects: s.suspects(e), footprint: e.footprint,
 		})
 	}
 	for _, f := range s.Code.Functions {
@@ -127,6 +130,8 @@ func (s *Sheet) answer(f *changed.Function, examples []ReportedExample) Function
 	for _, e := range examples {
 		if slices.Contains(e.suspects, f) {
 			a.Examples, a.Outcome = append(a.Examples, e.Number), Differs
+		} else if e.footprint.has(f) {
+			a.AlsoRunsIn = append(a.AlsoRunsIn, e.Number)
 		}
 	}
 	return a

@@ -83,7 +83,7 @@ func TestEveryFormatAnswersForEachFunction(t *testing.T) {
 	}
 
 	const headline = "of 3 changed functions, 1 behaves differently, 1 ran with no difference seen and 1 did not run; 2 of 6 changed lines are untested"
-	prose := []string{headline, "resize (app.go:19): example 1", "setUp (app.go:9): 1 case", "lines 30-31 did not run: it needs spec.tls"}
+	prose := []string{headline, "resize (app.go:19): example 1", "setUp (app.go:9): 1 case; it also runs in example 1", "lines 30-31 did not run: it needs spec.tls"}
 	for text, wants := range map[string][]string{
 		summary.Render(finding.Layout{}): append(slices.Clone(prose), "example 1  when the user edits spec.size:", "set spec.tls"),
 		markdown.String():                prose,

@@ -87,6 +87,9 @@ func (f *Function) describe() []string {
 	} else if f.Cases > 0 {
 		text += ": " + finding.Plural(f.Cases, "case")
 	}
+	if len(f.Examples) == 0 && len(f.AlsoRunsIn) > 0 {
+		text += "; it also runs in example " + strconv.Itoa(f.AlsoRunsIn[0])
+	}
 	lines := []string{text}
 	for _, u := range f.Untested[:min(len(f.Untested), maxShownObstacles)] {
 		lines = append(lines, "  "+u.place()+" did not run: "+u.Needs.Text)

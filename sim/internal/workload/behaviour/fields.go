@@ -48,6 +48,9 @@ func (p *pair) compareFields(m *match) {
 func (p *pair) addField(m *match, aspect Aspect, found oracle.Difference, guard pin) {
 	d := &Difference{Aspect: aspect, Difference: found, At: m.when[head].at, pin: guard}
 	d.texts = [2]string{p.sides[base].plain(found.Expected), p.sides[head].plain(found.Found)}
+	if before, after := isGenerationOf(m.objects[base], found.Expected), isGenerationOf(m.objects[head], found.Found); before != after && strings.HasSuffix(d.Field, ".observedGeneration") {
+		d.texts = [2]string{fmt.Sprint(before), fmt.Sprint(after)} // the numbers may vary with the seed, but not whether they are current
+	}
 	// A number or a digest outside the spec may count reconciles, or measure a time.
 	shape := func(text string) string { return digits.ReplaceAllString(digest.ReplaceAllString(text, ""), "") }
 	mayCount := (!strings.HasPrefix(d.Field, "spec.") || strings.Contains(d.Field, ".annotations.")) && shape(d.texts[base]) == shape(d.texts[head])
@@ -73,15 +76,11 @@ func (p *pair) differingFields(objects [2]*state.Object) (all []string) {
 // isIssued reports whether two values are numbers that the API server has issued for the same thing.
 func (p *pair) isIssued(objects [2]*state.Object, field string, before, after any) bool {
 	old, now := p.sides[base], p.sides[head]
-	generation := func(o *state.Object) any {
-		metadata, _ := o.Content()["metadata"].(map[string]any)
-		return metadata["generation"]
-	}
 	switch name := strings.ToLower(field); {
 	case strings.HasSuffix(name, "resourceversion"):
 		return true
 	case strings.HasSuffix(name, "generation"):
-		return state.Equal(before, generation(objects[base])) && state.Equal(after, generation(objects[head]))
+		return isGenerationOf(objects[base], before) && isGenerationOf(objects[head], after)
 	case strings.HasSuffix(name, "nodeport"):
 		return !old.requested.Has(fmt.Sprint(before)) && !now.requested.Has(fmt.Sprint(after))
 	}
@@ -89,6 +88,11 @@ func (p *pair) isIssued(objects [2]*state.Object, field string, before, after an
 	b, _ := after.(string)
 	isSameWrite := func(x, y string) bool { return x == y || old.versions[x] != "" && old.versions[x] == now.versions[y] }
 	return a != "" && slices.Equal(digits.Split(a, -1), digits.Split(b, -1)) && slices.EqualFunc(digits.FindAllString(a, -1), digits.FindAllString(b, -1), isSameWrite)
+}
+
+func isGenerationOf(o *state.Object, value any) bool {
+	metadata, _ := o.Content()["metadata"].(map[string]any)
+	return state.Equal(value, metadata["generation"])
 }
 
 // aspectOf says who answers for a field that differs. It returns "" if the field is the cluster's or the installation's.
