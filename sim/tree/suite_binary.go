@@ -11,12 +11,14 @@ import (
 )
 
 // GoTestBinary builds the tests of the tree's package, which must import envtest or vmreplay/guest. library is as for
-// GoTest. files replaces files by their absolute paths, and nil removes one. A failure of the go command is a *BuildError.
+// GoTest. files replaces files by their absolute paths, and nil removes one. title names a slow build for the user.
+// A failure of the go command is a *BuildError.
 //
-// The build shares all its dependencies with that of the operator's main function. It therefore cannot enqueue keys again.
+// To share all compiled dependencies with the operator's main function, the build omits reconcilesEdit. The binary
+// therefore cannot repeat a reconcile.
 //
 // Deprecated: Only vmreplay itself is meant to use this name.
-func GoTestBinary(t Tree, library, files map[string][]byte, out string) (err error) {
+func GoTestBinary(t Tree, library, files map[string][]byte, title, out string) error {
 	b, err := suiteBuilder(&t, func(e dependencyEdit) bool { return e.file == reconcilesEdit.file })
 	if err != nil {
 		return err
@@ -37,8 +39,8 @@ func GoTestBinary(t Tree, library, files map[string][]byte, out string) (err err
 		}
 		names[filepath.Base(replace[path])] = path
 	}
-	built := b.cache.announceBuild("the tests of "+t.packageDir(), "")
-	defer func() { built(err == nil) }()
+	cancel := b.cache.announceIfSlow(title) // without a duration, which depends on what other builds have compiled
+	defer cancel()
 	for {
 		if err = b.compileSuite(library, maps.Clone(replace), out); err == nil || diskcache.IsFull(err) {
 			return err

@@ -47,7 +47,7 @@ func MatchesAny(patterns []string, dir string) bool {
 }
 
 // Build returns the binary of tree.GoTestBinary. The cache keeps the last binary for each key.
-func (s *Sandbox) Build(t tree.Tree, files map[string][]byte, key string) (binary string, _ error) {
+func (s *Sandbox) Build(t tree.Tree, files map[string][]byte, title, key string) (binary string, _ error) {
 	library, err := suite.Library()
 	if err != nil {
 		return "", err
@@ -60,10 +60,10 @@ func (s *Sandbox) Build(t tree.Tree, files map[string][]byte, key string) (binar
 	binary = filepath.Join(own, name)
 	cached, release := binariesFolder(parseGoArgs(t.Flags), []string{key})
 	if cached == "" {
-		return binary, tree.GoTestBinary(t, library, files, binary)
+		return binary, tree.GoTestBinary(t, library, files, title, binary)
 	}
 	defer release()
-	if err := tree.GoTestBinary(t, library, files, filepath.Join(cached, name)); err != nil {
+	if err := tree.GoTestBinary(t, library, files, title, filepath.Join(cached, name)); err != nil {
 		return "", err
 	}
 	return binary, linkOrCopy(filepath.Join(cached, name), binary)

@@ -53,9 +53,10 @@ func (b *builder) build(ctx context.Context, side changed.Side, fromHead []strin
 	// Without envtest, nothing else would link the simulation.
 	files[filepath.Join(root, b.dir, "vmreplay_guest_test.go")] = fmt.Appendf(nil, "package %s\n\nimport _ \"vmreplay/guest\"\n", b.tests[0].clause)
 	t := tree.Tree{Dir: root, Package: b.String(), Progress: b.Progress, Context: ctx, Flags: b.buildFlags()}
+	title, key := "the tests of "+b.String()+onSide[side], fmt.Sprint(filepath.Join(b.module.dir, b.dir), side)
 	var built string
 	var err error
-	b.Clock.Pause(func() { built, err = b.sandbox.Build(t, files, fmt.Sprint(filepath.Join(b.module.dir, b.dir), side)) })
+	b.Clock.Pause(func() { built, err = b.sandbox.Build(t, files, title, key) })
 	if err != nil {
 		return nil, err
 	}
