@@ -1,7 +1,6 @@
 package specs
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -61,11 +60,14 @@ func (b *builder) build(ctx context.Context, side changed.Side, fromHead []strin
 		return nil, err
 	}
 	dir, err := b.mirror(side)
+	if err != nil {
+		return nil, err
+	}
 	dir = filepath.Join(dir, b.dir)
 	return &races.Suite{
 		Options: suite.Options{Seed: b.Seed, Start: b.start, Stuck: test.DefaultStuck},
 		Binary:  built, Dir: dir, Env: append(slices.Clip(b.sandbox.Env), "PWD="+dir), Module: suite.Module{Path: b.module.path, Dir: root},
-	}, cmp.Or(err, os.MkdirAll(dir, 0o755))
+	}, os.MkdirAll(dir, 0o755)
 }
 
 func (b *builder) buildFlags() []string {

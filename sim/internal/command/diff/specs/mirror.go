@@ -29,8 +29,11 @@ func (c *comparison) mirror(side changed.Side) (string, error) {
 			m.changed[name] = max(m.changed[name], from)
 		}
 	}
+	if err := m.copy("."); err != nil {
+		return "", err
+	}
 	c.mirrors[side] = filepath.Join(to, inRepository)
-	return c.mirrors[side], m.copy(".")
+	return c.mirrors[side], nil
 }
 
 type mirror struct {
@@ -47,6 +50,8 @@ func (m *mirror) copy(name string) error {
 	from, to := filepath.Join(m.roots[side], name), filepath.Join(m.to, name)
 	info, err := os.Lstat(from)
 	switch {
+	case path.Base(name) == ".git":
+		return writeEmptyRepository(to)
 	case info == nil && isChanged:
 		return nil
 	case err != nil:
@@ -72,4 +77,13 @@ func (m *mirror) copy(name string) error {
 		err = cmp.Or(err, m.copy(entry))
 	}
 	return err
+}
+
+// writeEmptyRepository writes a .git folder. A test finds the root by it, and its git commands cannot change the user's repository.
+func writeEmptyRepository(dir string) error {
+	return cmp.Or(
+		os.MkdirAll(filepath.Join(dir, "objects"), 0o755),
+		os.MkdirAll(filepath.Join(dir, "refs"), 0o755),
+		os.WriteFile(filepath.Join(dir, "HEAD"), []byte("ref: refs/heads/main\n"), 0o644),
+	)
 }

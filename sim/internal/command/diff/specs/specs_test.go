@@ -160,14 +160,14 @@ var _ = Describe("all", func() {
 func TestBaseRunsWithItsDataAndTheNewTestData(t *testing.T) {
 	base, head := t.TempDir(), t.TempDir()
 	write(base, map[string]string{"crd/a": "old", "gone/a": "old", "testdata/a": "old"})
-	write(head, map[string]string{"crd/a": "new", "added/a": "new", "testdata/a": "new", "bin/a": "ignored"})
+	write(head, map[string]string{"crd/a": "new", "added/a": "new", "testdata/a": "new", "bin/a": "ignored", ".git/index": "private"})
 	c := &comparison{
 		Options: Options{Root: head, Base: &revision.Copy{Dir: base}}, sandbox: &test.Sandbox{Dir: t.TempDir()}, module: &module{dir: head},
 		files: []string{"crd/a", "gone/a", "added/a", "testdata/a"}, code: &changed.Code{Tests: []string{"testdata/a"}},
 	}
-	for side, want := range []string{"old,old,,new,ignored,", "new,,new,new,ignored,"} {
+	for side, want := range []string{"old,old,,new,ignored,,", "new,,new,new,ignored,,"} {
 		got := ""
-		for _, name := range append(c.files, "bin/a") {
+		for _, name := range append(c.files, "bin/a", ".git/index") {
 			text, _ := os.ReadFile(filepath.Join(must(c.mirror(changed.Side(side))), name))
 			got += string(text) + ","
 		}
