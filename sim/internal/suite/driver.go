@@ -165,7 +165,7 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 	if err := json.Unmarshal([]byte(args[0]), &e); err != nil {
 		return nil, err
 	}
-	if d.recorder != nil {
+	if d.recorder != nil && len(e.Blocks) > 0 {
 		d.recorder.count(e.Blocks)
 	}
 	switch {
