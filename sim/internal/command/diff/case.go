@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/util/links"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 )
@@ -51,7 +52,7 @@ func (c *comparison) addToSheet(t *loop.T, i int, before, after *simrun.Result) 
 		c.sheet.Compare(t, scenarioCase{c.pair, i}, base, head)
 	}
 	code, sc := c.sheet.Code, c.head.cases[i].Scenario
-	file, _ := filepath.Rel(code.Modules[changed.Head], workdir.Absolute(sc.Pos.File)) // both are absolute
+	file, _ := filepath.Rel(code.Modules[changed.Head], links.Resolve(workdir.Absolute(sc.Pos.File))) // both are absolute
 	if file = filepath.ToSlash(file); !slices.Contains(code.Others, file) && !slices.Contains(code.Tests, file) {
 		return
 	}

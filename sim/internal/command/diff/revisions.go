@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/util/links"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 )
 
@@ -68,11 +69,12 @@ func (c *Change) newSheet(ctx context.Context) (*effect.Sheet, error) {
 	} else if c.operator != nil {
 		dir = c.operator.Head.Subject.Module()
 	}
-	module := source.ModuleOf(workdir.Absolute(dir))
+	dir = links.Resolve(workdir.Absolute(dir)) // git has resolved the links in the paths of the changed files
+	module := source.ModuleOf(dir)
 	if module == "" && c.unusable != nil {
 		return nil, c.unusable
 	}
-	code, err := changed.Read(ctx, c.files, cmp.Or(module, workdir.Absolute(dir)))
+	code, err := changed.Read(ctx, c.files, cmp.Or(module, dir))
 	if err != nil {
 		return nil, err
 	}
