@@ -21,8 +21,13 @@ var repositoryEnv = regexp.MustCompile(`^GIT_(DIR|WORK_TREE|COMMON_DIR|INDEX_FIL
 func Command(ctx context.Context, dir string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, "git", append([]string{"--no-pager", "-c", "core.fsmonitor=false", "-c", "core.hooksPath=" + os.DevNull}, args...)...)
 	cmd.Dir = dir
-	cmd.Env = append(slices.DeleteFunc(os.Environ(), repositoryEnv.MatchString), "GIT_OPTIONAL_LOCKS=0", "GIT_NO_LAZY_FETCH=1", "GIT_ALLOW_PROTOCOL=none")
+	cmd.Env = append(WithoutRepository(os.Environ()), "GIT_OPTIONAL_LOCKS=0", "GIT_NO_LAZY_FETCH=1", "GIT_ALLOW_PROTOCOL=none")
 	return cmd
+}
+
+// WithoutRepository returns env without the variables that tie git to one repository, whatever its working directory.
+func WithoutRepository(env []string) []string {
+	return slices.DeleteFunc(slices.Clone(env), repositoryEnv.MatchString)
 }
 
 // A runner runs git in one folder.

@@ -115,7 +115,7 @@ func (c *comparison) open(ctx context.Context, dir string) (all []*tester, _ err
 	if c.Env == nil {
 		c.Env = os.Environ()
 	}
-	if c.sandbox, err = test.NewSandbox(ctx, dir, root, c.Env); err != nil {
+	if c.sandbox, err = test.NewSandbox(ctx, dir, root, revision.WithoutRepository(c.Env)); err != nil {
 		return nil, err
 	}
 	c.module = readModule(root, c.sandbox.Tags)
