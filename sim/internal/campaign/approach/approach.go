@@ -89,7 +89,7 @@ const maxOtherSamples = 32
 func samplesOf(r *paired.Revisions, starts []Start) (all []*sample) {
 	catalogue := sync.OnceValue(func() *inputs.Catalogue {
 		o := r.Head.Subject.Operator
-		return &inputs.Catalogue{Operator: o, Corpus: values.Collect(o), Code: r.Head.Subject.Code}
+		return &inputs.Catalogue{Operator: o, Corpus: values.Collect(o), Code: r.Head.Subject.Code, SuppliesLeftovers: true}
 	})
 	for _, start := range starts {
 		all = append(all, &sample{

@@ -186,6 +186,7 @@ func (c *Comparison) withoutStart() *Result {
 	if baseStarts {
 		gap.Text, gap.Next = "the operator starts only on the base", "correct the change, or the installation if the operator needs more; otherwise "+gap.Next
 	}
+	c.Sheet.Unblock = gap.Next
 	if r.AddGap(gap); baseStarts {
 		r.Shortfall, r.Summary.Nothing = replay.Failed, "the change keeps the operator from starting"
 	}

@@ -21,6 +21,8 @@ type Report struct {
 	// Unmapped is as in changed.Code.
 	Unmapped []string `json:"unmapped"`
 
+	unblock string
+
 	permissions []string
 }
 

@@ -19,6 +19,8 @@ type Sheet struct {
 	Tests []Test
 	// Gaps are the sources of cases that could not be used.
 	Gaps []Gap
+	// Unblock is the step that gets the operator or its sample working, or "". No scenario of the user would get further before that.
+	Unblock string
 
 	ran map[*changed.Block]bool
 	// executed holds all blocks that ran on each revision, changed or not.

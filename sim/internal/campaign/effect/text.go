@@ -21,11 +21,11 @@ const (
 func (r *Report) AddTo(s *finding.Summary) {
 	s.Lead = r.Headline
 	s.Sections = append(finding.WithRole(finding.Outcome, slices.Concat(r.exampleSections(), r.functionSections(), r.testSections(), r.gapSections())), s.Sections...)
+	first, later := r.nextSteps(), s.Next
 	if fresh, _, _ := s.Counts(); fresh > 0 {
-		s.Next = append(s.Next, r.nextSteps()...)
-	} else {
-		s.Next = append(r.nextSteps(), s.Next...)
+		first, later = later, first
 	}
+	s.Next = slices.Concat(first, slices.DeleteFunc(later, func(step string) bool { return slices.Contains(first, step) }))
 }
 
 func (r *Report) exampleSections() (all []finding.Section) {
@@ -186,6 +186,9 @@ func (r *Report) nextSteps() (steps []string) {
 	}
 	if len(r.Examples) > 0 {
 		add("check that you intend the differences above; --save FOLDER keeps them as scenarios")
+	}
+	if len(r.with(NotRun)) > 0 {
+		add(r.unblock)
 	}
 	for _, f := range slices.Concat(r.with(NotRun), r.with(NoDifference), r.with(NotCompared)) {
 		if len(f.Untested) > 0 {

@@ -46,7 +46,7 @@ func NewTriggers(p *Program, isServed, hasSample func(kind string) bool) *Trigge
 			}
 		}
 		if root := of[c.roots[0]]; root != nil && reconcilesObjects(root.FuncDecl) {
-			t.reconciled[c.owner] = cmp.Or(p.kindOf(c), cmp.Or(t.names.in(root.FuncDecl)...))
+			t.reconciled[c.owner] = cmp.Or(c.kindIn(p), cmp.Or(t.names.in(root.FuncDecl)...))
 		}
 	}
 	return t

@@ -25,7 +25,7 @@ func (t *Target) Owners() (all []Owner) {
 	}
 	for _, c := range t.program.controllers {
 		if c.owner != nil && slices.Contains(c.reach, t.block) {
-			all = append(all, Owner{c.name, t.program.kindOf(c), c})
+			all = append(all, Owner{c.name, c.kindIn(t.program), c})
 		}
 	}
 	return all
@@ -58,8 +58,8 @@ func (o Owner) Ran(blocks []uint64) bool {
 	return slices.ContainsFunc(o.controller.roots, func(n *node) bool { return slices.Contains(blocks, n.id) })
 }
 
-// kindOf returns the kind in the calls For(&v1.Kind{}) by which the methods of a controller set it up, if that is one.
-func (p *Program) kindOf(c *controller) string {
+// kindIn returns the kind in the calls For(&v1.Kind{}) by which the methods of a controller set it up, if that is one.
+func (c *controller) kindIn(p *Program) string {
 	var kinds []string
 	for _, f := range p.files {
 		for _, decl := range f.syntax.Decls {

@@ -15,6 +15,10 @@ import (
 
 // A Catalogue holds what an operator's repository says about the objects that the operator may read.
 type Catalogue struct {
+	// SuppliesLeftovers also supplies a child that the operator gets by name but never creates, as an earlier version may have left
+	// it. An oracle cannot judge such a world, but two revisions can be compared in it.
+	SuppliesLeftovers bool
+
 	Operator *discover.Operator
 	Corpus   *values.Corpus
 	// Code returns the operator's source code.

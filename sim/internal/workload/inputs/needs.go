@@ -48,7 +48,7 @@ func (s *Surroundings) Needs(run *simrun.Result) []history.Need {
 			need.Key += " as a result"
 		}
 		switch {
-		case seen[need.Key] || need.MayBeOwn && r.seeksChild(&read):
+		case seen[need.Key] || need.MayBeOwn && r.seeksChild(&read) && (!s.SuppliesLeftovers || need.IsList):
 		case isGiven:
 			named = append(named, need)
 		default:
