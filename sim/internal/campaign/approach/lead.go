@@ -125,6 +125,8 @@ func (g *goal) leadsFrom(tr *trial, isNotable bool) (all []*lead) {
 const (
 	// pointsForFork go to a lead that may execute a block for the first time.
 	pointsForFork = 2
+	// pointsForUntested go to the leads of a function of which no changed line has run.
+	pointsForUntested = 10
 	// costOfCase is taken for each case that the function has had, so that every function gets its turn.
 	costOfCase = 2
 	// costOfDetour is taken whenever the distance doubles by which another trial has come nearer.
@@ -153,6 +155,9 @@ func (s *search) rate(l *lead) (points float64, ok bool) {
 	}
 	if isMissed {
 		points += pointsForFork
+	}
+	if !slices.ContainsFunc(g.Blocks, s.sheet.Ran) {
+		points += pointsForUntested
 	}
 	if l.fork != nil {
 		points -= costOfDetour * math.Log2(float64(1+l.fork.Distance-g.nearest[l.target]))

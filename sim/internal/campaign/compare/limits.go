@@ -34,7 +34,7 @@ const unlimited = math.MaxInt32
 
 // defaultLimits let an ordinary operator be answered in about a minute on two cores.
 var defaultLimits = limits{
-	samples: 20_000, named: 15_000, upgrade: 8000, pack: 50_000, histories: 30_000, faults: 20_000, fixed: 10_000,
+	samples: 20_000, named: 15_000, upgrade: 8000, pack: 30_000, histories: 30_000, faults: 20_000, fixed: 10_000,
 	leads: 3, leadsOfBase: 1, schedules: 10,
 }
 

@@ -56,8 +56,10 @@ func (c *Comparison) result(takeovers int, fixed []*findings.Finding) *Result {
 	p.Triage.Findings.Blocked = true // this search is too narrow to call a baseline entry gone
 	// A sample that never becomes ready may still have answered the change.
 	p.Coverage.Own = p.Coverage.Own || len(c.Sheet.Examples) > 0 || len(c.Sheet.Missed()) == 0 && comparesEveryFunction(c.Sheet)
-	c.Sheet.Unblock = p.Asker.Step()
 	sum := summary.New(p)
+	if !sum.Coverage().Exercised() {
+		c.Sheet.Unblock = p.Asker.Step()
+	}
 	r := &Result{Result: sum.Result(), Comparison: behaviour.NewComparison(c.base.Copy.Revision.Commit), Sheet: c.Sheet}
 	for _, about := range r.Reports { // a default limit is the planned end of a search
 		about.Interrupted = about.Interrupted && (len(c.tracker.cut) == 0 || p.Clock.Expired || p.Scope.Interrupted())

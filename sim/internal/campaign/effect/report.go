@@ -107,7 +107,7 @@ func (s *Sheet) Report() *Report {
 		r.Lines.Changed, r.Lines.Ran = r.Lines.Changed+answer.Lines.Changed, r.Lines.Ran+answer.Lines.Ran
 		r.Functions = append(r.Functions, answer)
 	}
-	r.Headline, r.permissions = r.headline(), s.permissions()
+	r.Headline, r.permissions, r.unblock = r.headline(), s.permissions(), s.Unblock
 	return r
 }
 

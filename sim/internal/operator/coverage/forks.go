@@ -3,6 +3,7 @@ package coverage
 import (
 	"cmp"
 	"go/ast"
+	"go/types"
 	"path"
 	"slices"
 )
@@ -12,7 +13,7 @@ type Fork struct {
 	// Next is the ID of the block on that way which the run has not entered, and Distance is as in Target.Distance.
 	Next     uint64
 	Distance int
-	// NeedsError reports that the block handles an error.
+	// NeedsError reports that the block handles an error, or a failed type assertion.
 	NeedsError bool
 
 	target *Target
@@ -38,12 +39,29 @@ func (t *Target) Forks(ran Set) (all []Fork) {
 		f := Fork{Next: w.next.id, Distance: w.length, target: t}
 		if w.next.parent != nil {
 			g, isOrdinary := guardOf(w.next, ran)
-			f.guard, f.NeedsError = g, g.at != nil && !isOrdinary
+			f.guard, f.NeedsError = g, g.at != nil && !isOrdinary || g.handlesWrongType(t.program)
 		}
 		all = append(all, f)
 	}
 	slices.SortFunc(all, func(a, b Fork) int { return cmp.Or(cmp.Compare(a.Distance, b.Distance), cmp.Compare(a.Next, b.Next)) })
 	return slices.Compact(all)
+}
+
+// handlesWrongType reports whether the guard is "if !ok" after a type assertion, and was never true.
+func (g guard) handlesWrongType(p *Program) bool {
+	branch, is := g.at.(*ast.IfStmt)
+	if !is || g.outcome != NeverTrue {
+		return false
+	}
+	negation, is := branch.Cond.(*ast.UnaryExpr)
+	if !is {
+		return false
+	}
+	ok, is := p.object(negation.X).(*types.Var)
+	if is {
+		_, is = p.valueOf(ok, negation.Pos()).(*ast.TypeAssertExpr)
+	}
+	return is
 }
 
 // Position returns where the block Next begins.
