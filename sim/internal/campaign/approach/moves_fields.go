@@ -50,6 +50,9 @@ func (p *proposer) field(f ratedField, forEdits float64) {
 	if f.Enumerated && len(choices) > 1 { // the condition may need any value but the one that it names
 		p.add(points, "choose "+name, func() plan { return p.from.created(choices[1]) })
 	}
+	if none, isSelector := selectingNothing(choices[0]); isSelector {
+		p.add(max(points, 9+pointsForSubject*p.Names.Containing("selector")), "select nothing", func() plan { return p.from.created(none) })
+	}
 	if f.Immutable {
 		return
 	}
@@ -67,6 +70,17 @@ func (p *proposer) field(f ratedField, forEdits float64) {
 	for _, bad := range f.Bad {
 		p.add(points-4, string(bad.Reason), func() plan { return p.from.created(bad.Change).then(history.Revert{}) })
 	}
+}
+
+// selectingNothing turns the change of a label selector into one that no object matches. Generated values always select something.
+func selectingNothing(c delta.Change) (_ delta.Change, isSelector bool) {
+	const key = "matchLabels"
+	labels := map[string]any{foreignKey: "none"}
+	if i := slices.IndexFunc(c.Path, func(s delta.Segment) bool { return s.Key == key }); i >= 0 {
+		return delta.Change{Path: c.Path[:i+1], Value: labels, With: c.With}, true
+	}
+	selector, _ := c.Value.(map[string]any)
+	return delta.Change{Path: c.Path, Value: map[string]any{key: labels}, With: c.With}, selector[key] != nil
 }
 
 func given(changes ...*delta.Change) (all []delta.Change) {
