@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -114,5 +115,21 @@ func TestMovesPreferTheKindThatAHandlerStates(t *testing.T) {
 	o := guarded("obj.(*Gear).DeletionTimestamp != nil", func(p *pass) bool { return p.plan.sample.kind == "Gear" && p.object == nil })
 	if s, tried := o.search(t, 1, 1, "Gear"); len(s.sheet.Examples) != 1 {
 		t.Errorf("expected the one case to delete the Gear, found %q", tried)
+	}
+}
+
+func TestSelectorsCanSelectNothing(t *testing.T) {
+	want := map[string]any{"nodes": map[string]any{"matchLabels": map[string]any{foreignKey: "none"}}}
+	for _, c := range []delta.Change{
+		{Path: delta.PathOf("nodes", "matchLabels", "os"), Value: "linux"},
+		{Path: delta.PathOf("nodes"), Value: map[string]any{"matchLabels": map[string]any{"os": "linux"}}},
+	} {
+		none, isSelector := selectingNothing(c)
+		if got := delta.ApplyShared(map[string]any{}, c, none); !isSelector || !jsonobj.Equal(got, want) {
+			t.Errorf("%v gives %v, want %v", c, got, want)
+		}
+	}
+	if _, isSelector := selectingNothing(delta.Change{Path: delta.PathOf("size"), Value: int64(1)}); isSelector {
+		t.Error("a number was taken for a selector")
 	}
 }

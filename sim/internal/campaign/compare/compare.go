@@ -124,10 +124,7 @@ func (c *Comparison) searchHead() error {
 	if err := c.do(c.ends.differences, c.tracker.within(c.limits.pack, "the pack's scenarios", c.comparePack)); err != nil {
 		return err
 	}
-	from := c.Head.Loop.Cost
-	c.Head.Learner.HasEnough = func() bool {
-		return !c.tracker.wide && !c.Head.Subject.Selected.IsNarrow() && c.Head.Loop.Cost-from >= c.limits.samples
-	}
+	c.limitSamples()
 	created, err := c.Head.CreateSamples(c.ends.search)
 	if err != nil {
 		return err

@@ -34,7 +34,7 @@ const unlimited = math.MaxInt32
 
 // defaultLimits let an ordinary operator be answered in about a minute on two cores.
 var defaultLimits = limits{
-	samples: 20_000, named: 15_000, upgrade: 8000, pack: 30_000, histories: 30_000, faults: 20_000, fixed: 10_000,
+	samples: 24_000, named: 15_000, upgrade: 8000, pack: 30_000, histories: 30_000, faults: 20_000, fixed: 10_000,
 	leads: 3, leadsOfBase: 1, schedules: 10,
 }
 
@@ -51,6 +51,18 @@ func limitsOf(s *explore.Session) limits {
 		l.histories = unlimited
 	}
 	return l
+}
+
+// limitSamples bounds the preparation of the kinds that the user has not chosen. A change that may affect any kind gets twice as much.
+func (c *Comparison) limitSamples() {
+	p, limit := c.Head, float64(c.limits.samples)
+	if c.tracker.wide {
+		limit *= 2
+	}
+	spent := func() float64 { return float64(p.Loop.Cost + runCost*p.Loop.Runs) }
+	if from := spent(); !p.Subject.Selected.IsNarrow() {
+		p.Learner.HasEnough = func() bool { return spent()-from >= limit }
+	}
 }
 
 // deadlines are what the clock shows when some steps must end.
