@@ -36,7 +36,7 @@ type sighting struct {
 // Examinations begin until they have made usualRuns runs, and for a function without an example until maxRuns. A difference is
 // taken for chance after maxRefutations cases with the same changed lines.
 const (
-	usualRuns      = 30
+	usualRuns      = 32
 	maxRuns        = 300
 	maxRefutations = 2
 )
