@@ -51,7 +51,11 @@ func (o *diffOptions) saveExamples(result *compare.Result) {
 	}
 	if len(paths) > 0 {
 		add("saved", finding.Plural(len(paths), "scenario")+" with the behaviour of the working tree", paths)
-		s.Next = slices.Insert(s.Next, 0, "if you intend the differences above, commit the saved scenarios; vmreplay run "+report.Quote(o.save)+" runs them")
+		step := "if you intend the differences above, commit the saved scenarios; vmreplay run " + report.Quote(o.save) + " runs them"
+		if fresh, _, _ := s.Counts(); fresh > 0 {
+			step = "fix or accept the new findings before you commit the saved scenarios, because those may expect the wrong behaviour"
+		}
+		s.Next = slices.Insert(s.Next, 0, step)
 	}
 	if len(skipped) > 0 {
 		add("not saved", finding.Plural(len(skipped), "example"), skipped)

@@ -146,7 +146,7 @@ func (s *Sheet) permissions() (lines []string) {
 			names = append(names, r.String())
 		}
 		if len(names) > 0 {
-			lines = append(lines, "the operator "+[2]string{"no longer", "now"}[side]+" needs permission to "+strings.Join(names, ", "))
+			lines = append(lines, [2]string{"in the compared cases, only the base has to ", "the operator now needs permission to "}[side]+strings.Join(names, ", "))
 		}
 	}
 	return lines

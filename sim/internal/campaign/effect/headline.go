@@ -38,6 +38,9 @@ func (r *Report) headline() string {
 	}
 	clauses = append(clauses, r.aboutTests()...)
 	for _, gap := range r.Gaps {
+		if gap.Summary != "" && slices.ContainsFunc(r.Gaps, func(other Gap) bool { return other.Summary == gap.Summary && other.Text != gap.Text }) {
+			gap.Text = gap.Summary
+		}
 		if !slices.Contains(clauses, gap.Text) {
 			clauses = append(clauses, gap.Text)
 		}

@@ -45,6 +45,8 @@ type Gap struct {
 	Text    string   `json:"text"`
 	Details []string `json:"details,omitempty"`
 	Next    string   `json:"next,omitempty"`
+	// Summary, if set, stands in the headline for several gaps that have it.
+	Summary string `json:"-"`
 }
 
 // An Obstacle is what kept the nearest case from a changed block.

@@ -67,14 +67,14 @@ func (r *Report) functionSections() (all []finding.Section) {
 		}
 		section := finding.Section{Label: o.label, Text: finding.Plural(len(functions), "function") + " " + byNumber(len(functions), o.one, o.several), Listing: "text"}
 		for i := range functions {
-			section.Details = append(section.Details, functions[i].describe()...)
+			section.Details = append(section.Details, functions[i].describe(r.Examples)...)
 		}
 		all = append(all, section)
 	}
 	return all
 }
 
-func (f *Function) describe() []string {
+func (f *Function) describe(examples []ReportedExample) []string {
 	text := fmt.Sprintf("%s (%s:%d)", f.Name, f.File, f.Line)
 	if f.Removed {
 		text += ", removed"
@@ -84,6 +84,9 @@ func (f *Function) describe() []string {
 	}
 	if len(f.Examples) > 0 {
 		text += ": example " + strconv.Itoa(f.Examples[0])
+		if others := len(examples[f.Examples[0]-1].suspects) - 1; others > 0 {
+			text += ", which " + finding.Plural(others, "other function") + " may explain too"
+		}
 	} else if f.Cases > 0 {
 		text += ": " + finding.Plural(f.Cases, "case")
 	}
@@ -91,8 +94,14 @@ func (f *Function) describe() []string {
 		text += "; it also runs in example " + strconv.Itoa(f.AlsoRunsIn[0])
 	}
 	lines := []string{text}
-	for _, u := range f.Untested[:min(len(f.Untested), maxShownObstacles)] {
+	for i, u := range f.Untested[:min(len(f.Untested), maxShownObstacles)] {
 		lines = append(lines, "  "+u.place()+" did not run: "+u.Needs.Text)
+		if u.Needs.Blocker != nil {
+			lines = append(lines, "    "+u.Needs.Blocker.Source)
+		}
+		if i == 0 && u.Needs.Next != "" {
+			lines = append(lines, "    to get there: "+u.Needs.Next)
+		}
 	}
 	if more := len(f.Untested) - maxShownObstacles; more > 0 {
 		lines = append(lines, "  --format json has "+finding.Plural(more, "more place"))
@@ -135,7 +144,11 @@ func (r *Report) testSections() (all []finding.Section) {
 			}
 		}
 		if n := len(lines); n > 0 {
-			all = append(all, finding.Section{Label: "tests", Text: finding.Plural(n, "new or edited test") + " " + byNumber(n, g.one, g.several), Details: lines, Listing: "text"})
+			label := "tests"
+			if g.Guard == FailsOnBase {
+				label = "guarded"
+			}
+			all = append(all, finding.Section{Label: label, Text: finding.Plural(n, "new or edited test") + " " + byNumber(n, g.one, g.several), Details: lines, Listing: "text"})
 		}
 	}
 	if len(flaky) > 0 {
@@ -187,9 +200,7 @@ func (r *Report) nextSteps() (steps []string) {
 	if len(r.Examples) > 0 {
 		add("check that you intend the differences above; --save FOLDER keeps them as scenarios")
 	}
-	if len(r.with(NotRun)) > 0 {
-		add(r.unblock)
-	}
+	add(r.unblock)
 	for _, f := range slices.Concat(r.with(NotRun), r.with(NoDifference), r.with(NotCompared)) {
 		if len(f.Untested) > 0 {
 			add(f.Untested[0].Needs.Next)

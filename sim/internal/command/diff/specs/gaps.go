@@ -28,7 +28,7 @@ var onSide = [2]string{changed.Base: " on the base"}
 // skip ends the work on a binary. predicate continues "the tests of ./controller".
 func (p *tester) skip(predicate, next string, details ...string) {
 	if p.skipped = "the tests of " + p.String() + " " + predicate; p.isSuite() || p.isChosen {
-		p.sheet.Gaps = append(p.sheet.Gaps, effect.Gap{Text: p.skipped, Details: details, Next: next})
+		p.sheet.Gaps = append(p.sheet.Gaps, effect.Gap{Text: p.skipped, Summary: "some suites " + predicate, Details: details, Next: next})
 	} else if len(details) > 0 {
 		p.skipped += ": " + details[0]
 	}

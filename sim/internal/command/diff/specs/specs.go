@@ -24,7 +24,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 )
 
-// None, as the only element of Options.Suites, runs no test.
+// None runs no test if it is the only element of Options.Suites.
 const None = "none"
 
 // Options are the settings of Compare.
