@@ -14,7 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 )
 
-// A written is the case of a scenario that somebody has written. Only its schedule shrinks.
+// A written is the case of a scenario file. Only its schedule shrinks.
 type written struct {
 	scheduled
 	name string

@@ -58,7 +58,7 @@ func (s *Surroundings) dataKeys(run *simrun.Result) (keys []string) {
 }
 
 // renewal returns the departure that gives each key of a Secret or ConfigMap a new value, also those that the code looks up
-// in vain. Unlike history.Rotation, it keeps a certificate, a document or a number valid.
+// and does not find. Unlike history.Rotation, it keeps a certificate, a document or a number valid.
 func renewal(in history.Input) []history.Departure {
 	object := objectOf(in.Manifest).WithKeys(in.Keys...)
 	data := object.Data()
