@@ -16,14 +16,14 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - id: list
-        run: echo "targets=$(make night-parts | jq --raw-input --null-input --compact-output '[inputs]')" >>"$GITHUB_OUTPUT"
+        run: echo "targets=$(make --no-print-directory night-parts | jq --raw-input --null-input --compact-output '[inputs]')" >>"$GITHUB_OUTPUT"
 
   night:
     name: ${{ matrix.target }}
     needs: parts
     runs-on: ubuntu-24.04
-    # A part is sized for an hour. The rest is for setting up the runner and for an empty cache.
-    timeout-minutes: 90
+    # With empty caches, night-builds compiles Kubernetes for four sets of module versions and for a release.
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:

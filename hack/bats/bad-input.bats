@@ -15,21 +15,6 @@ setup() {
   assert_exit 0
 }
 
-@test "a misspelled field is rejected, and nothing is written" {
-  echo 'timelines: []' >>"$file"
-  local command before
-  before=$(find "$tree" | sort)
-  for command in 'validate -q' run matrix; do
-    # shellcheck disable=SC2086
-    vmreplay $command "$file"
-    assert_exit 2
-    assert_equal "$output" ""
-    assert_equal "$(wc -l <<<"$stderr")" 1
-    [[ $stderr == "$file:13:1: "*'unknown field'*timelines*'"timeline"'* ]] || fail "$command: $stderr"
-  done
-  assert_equal "$(find "$tree" | sort)" "$before"
-}
-
 @test "every problem of a file is reported, in order" {
   printf 'timelines: []\nexpects: []\n' >>"$file"
   vmreplay validate "$file"

@@ -42,29 +42,6 @@ ids() { sed -nE 's/^ *- \{?id: "?([0-9a-f]{8}).*/\1/p' "$1"; }
   assert_line --partial "1 new finding, 1 known"
 }
 
-# In make test: the test above, with findings that need no fault.
-# bats test_tags=night
-@test "with a baseline, only new findings fail the search" {
-  scenario=$(ovn_scenario live-migration)
-  budget=30 # enough for the two findings of the variant none
-  explore none --format json
-  assert_exit 1
-  {
-    printf 'apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses:\n'
-    json 'd[0].findings.map(f => `  - {id: "${f.id}", scenario: live-migration, reason: known, owner: network}`)'
-    echo "  - {id: 0badc0de, scenario: live-migration, budget: $budget, depth: 1, reason: known, owner: storage}"
-    echo '  - {id: 0ddba115, scenario: live-migration, reason: rare, owner: storage}'
-  } >known.yaml
-  explore none --baseline known.yaml
-  assert_exit 0
-  assert_line --partial "0 new findings, 2 known"
-  assert_line --partial "gone: 0badc0de, known (storage): --update-baseline removes it"
-  assert_line --partial "not found: 0ddba115, rare (storage): search with budget 2000 and depth 2"
-  sed -i 4d known.yaml
-  explore none --baseline known.yaml
-  assert_exit 1
-}
-
 @test "an entry without a scenario accepts its finding in every scenario" {
   sed 's/name: target-pod-not-created$/name: copy/' "$scenario" >copy.yaml
   explore none --format json
@@ -116,52 +93,4 @@ ids() { sed -nE 's/^ *- \{?id: "?([0-9a-f]{8}).*/\1/p' "$1"; }
   cmp old.yaml link.yaml # a write in place, which a kill could cut, would change the hard link
   [[ $stderr == *"updated known.yaml: 0 findings added, 1 removed"* ]] || fail "$stderr"
   assert_equal "$(sed '1,/^causes:/d' known.yaml)" $'  # see the tracker\n  - {id: 0ddba115, scenario: target-pod-not-created, reason: rare, owner: storage}'
-}
-
-# kill_at_change N FOLDER COMMAND... runs the command and kills it at the Nth file system event in
-# FOLDER. It prints "killed", or the exit code if the command ended first.
-kill_at_change() {
-  node -e '
-    let [n, folder, command, ...args] = process.argv.slice(1);
-    const watcher = require("fs").watch(folder, () => { if (--n === 0) child.kill("SIGKILL"); });
-    const child = require("child_process").spawn(command, args, { stdio: "ignore" });
-    child.on("exit", (code, signal) => { watcher.close(); console.log(signal ? "killed" : code); });
-  ' "$@"
-}
-
-# In make test: "--update-baseline creates the file..." shows that the file is replaced and not written in place, and
-# "a full disk keeps the old baseline" in disk.bats has a write that ends early.
-# bats test_tags=night
-@test "a process killed during --update-baseline leaves the old file or the new one" {
-  mkdir folder
-  baseline '{id: 0ddba115, reason: rare}' '{id: 0badc0de, scenario: target-pod-not-created, reason: fixed, budget: 1, depth: 1}' >old.yaml
-  local update=("$VMREPLAY" explore "$(ovn_scenario target-pod-not-created)" --variant none
-    --budget 1 --jobs 1 --baseline folder/known.yaml --update-baseline)
-  cp old.yaml folder/known.yaml
-  "${update[@]}"
-  cp folder/known.yaml new.yaml
-  refute cmp -s old.yaml new.yaml
-
-  # The events come from the check that the folder is writable, then from creating, writing and
-  # renaming the new file.
-  local n result interrupted=0
-  for n in 1 2 3 4 5 6 7 8; do
-    rm folder/known.yaml
-    cp old.yaml folder/known.yaml
-    ln -f folder/known.yaml link.yaml
-    result=$(kill_at_change $n folder "${update[@]}")
-    if [[ $result == killed ]] && cmp -s old.yaml folder/known.yaml; then
-      interrupted=$((interrupted + 1))
-    else
-      cmp new.yaml folder/known.yaml || fail "event $n, $result: $(cat folder/known.yaml)"
-    fi
-    # A write in place would change the hard link, even if the signal came too late to cut it.
-    cmp old.yaml link.yaml
-  done
-  assert [ $interrupted -gt 0 ]
-
-  # Temporary files of the killed processes do not affect the next update.
-  cp old.yaml folder/known.yaml
-  "${update[@]}"
-  cmp new.yaml folder/known.yaml
 }

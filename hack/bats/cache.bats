@@ -1,14 +1,10 @@
 # fixtures/cache is an operator with mistakes that a fresh object has too. It has the module versions of
-# fixtures/webapp, so both share their compiled dependencies. night-cache.bats has the whole searches.
+# fixtures/webapp, so both share their compiled dependencies. mistakes.bats has the whole searches.
 
 setup() {
   load helpers
   load gate
   cd "$checkout/fixtures/cache"
-}
-
-@test "cache has the module versions of the webapp fixture" {
-  assert_equal "$(tail -n +2 go.mod)" "$(tail -n +2 ../webapp/go.mod)"
 }
 
 @test "a claim that stays small after an edit fails later-work-follows, and one that grows passes" {
@@ -35,15 +31,13 @@ END
   assert_exit 0
 }
 
-# In make test: the same test of webapp.bats, and the correct operators in contracts_test.go of sim/internal/oracle/judge.
-# bats test_tags=night
+# bats test_tags=night,mistakes
 @test "cache passes all of its scenarios without a mistake" {
   vmreplay run scenarios test/contracts.yaml --trees test/trees.yaml --tree correct
   assert_exit 0
 }
 
-# In make test: "a claim that stays small...", and the scenarios of three mistakes in webapp.bats.
-# bats test_tags=night
+# bats test_tags=night,mistakes
 @test "each mistake of cache fails its own scenario" {
   local file mistake
   for file in scenarios/*.yaml; do
@@ -54,8 +48,7 @@ END
   done
 }
 
-# In make test: "a claim that stays small...", TestStatusIsTrue, TestInputStays and TestLeavesOthersAlone.
-# bats test_tags=night
+# bats test_tags=night,mistakes
 @test "the oracles of contracts work as the checks of a scenario" {
   local pair
   for pair in duplicate-condition:status-is-true false-is-unset:input-stays other-namespace:leaves-others-alone claim-not-grown:later-work-follows; do

@@ -74,14 +74,6 @@ setup() { load helpers; }
   assert_line --regexp '^same-node +kube-ovn +tour,control +[A-Z]'
 }
 
-# In make test: "the base scenario of these tests is valid" in bad-input.bats. The suite in scenarios loads them all.
-# bats test_tags=night
-@test "validate accepts the built-in scenarios" {
-  vmreplay validate "$checkout/scenarios"
-  assert_exit 0
-  assert_equal "$stderr" ""
-}
-
 @test "show prints the run's steps in the order of virtual time" {
   vmreplay show "$(ovn_scenario target-pod-not-created)" --variant none
   assert_exit 0

@@ -24,8 +24,7 @@ assert_same_report() {
 }
 
 # The Deployment involves Kubernetes' own controllers, whose runs then overlap.
-# In make test: the test above, and histories.bats, which searches webapp with several jobs.
-# bats test_tags=night
+# bats test_tags=night,repeat
 @test "--jobs does not change the report of try for an operator with a Deployment" {
   cd "$checkout/fixtures/webapp"
   assert_same_report --kind WebApp --budget 3 --histories 8 -- --mistake=unwatched-child

@@ -63,8 +63,8 @@ add_pod_label() {
 # rename_parts gives the ConfigMaps of fixtures/operator other names.
 rename_parts() { edit cmd/widgets.go '"%s-%d", w.Metadata.Name' '"%s-part%d", w.Metadata.Name'; }
 
-# In make test: "one diff reports a new mistake...", TestAnUpgradeThatReplacesPods and TestAnUpgradeWhoseWriteIsRefused.
-# bats test_tags=night
+# Only this test has the hazards of a Deployment and a Service.
+# bats test_tags=night,commands
 @test "one diff reports each of several changes, and begins with the field that leads to one of them" {
   repository webapp
   add_pod_label
@@ -124,34 +124,6 @@ Vmreplay-Accept: $accepted there is no way back"
   assert_equal "$(state)" "$before"
 }
 
-# In make test: the test above.
-# bats test_tags=night
-@test "a commit accepts a finding, and a second diff reuses the runs of the base" {
-  repository operator small
-  rename_parts
-  commit "Rename the parts"
-  mkdir -p scenarios/own
-  printf 'apiVersion: vmreplay/v1alpha1\nkind: Project\nscenarios: [scenarios/own]\n' >vmreplay.yaml # the base lacks both
-  behind_links
-  vmreplay diff --verbose --rollback --report github "${correct[@]}"
-  refute_line --regexp '^warning'
-  assert_findings 'The upgrade leaves ConfigMap example-0 behind' 'The rollback leaves ConfigMap example-part0 behind'
-  assert_line --regexp '^  - ConfigMap default/example-0$'
-  [[ $stderr == *" file=cmd/widgets.go,line="* ]] || fail "expected an annotation in: $stderr"
-
-  local id
-  id=$(grep -m1 '^[0-9]\. The upgrade' <<<"$output" | grep -oE '[0-9a-f]{8}$')
-  commit "Accept the leftover
-
-Vmreplay-Accept: $id the name is worth it"
-  vmreplay diff --verbose --format summary --report "markdown=$BATS_TEST_TMPDIR/diff.md" "${correct[@]}"
-  assert_exit 0
-  assert_output "$(<"$BATS_TEST_TMPDIR/diff.md")"
-  assert_line --regexp "^- known .*leaves ConfigMap example-0 behind.*$id"
-  assert_line '```diff'
-  assert_regex "$stderr" 'the base: [1-9][0-9]* runs taken from the cache, 0 made'
-}
-
 @test "try reports a hazard of the upgrade from the last release" {
   repository operator # not small, so that one upgrade has a webhook
   git tag v1.0.0
@@ -196,8 +168,8 @@ Vmreplay-Accept: $id the name is worth it"
   assert_output --regexp 'line [0-9]+ did not run: '
 }
 
-# In make test: "diff reports renamed children...".
-# bats test_tags=night
+# Kubernetes' own controllers must not cause a difference.
+# bats test_tags=night,commands
 @test "diff reports no difference for a refactoring, and leaves the repository alone" {
   repository webapp
   edit "$code" 'r.budget(ctx, app)' 'r.ensureBudget(ctx, app)'
@@ -219,118 +191,7 @@ Vmreplay-Accept: $id the name is worth it"
   assert_equal "$(state)" "$before"
 }
 
-# In make test: TestAnUpgradeThatReplacesPods and "diff reports renamed children...".
-# bats test_tags=night
-@test "diff reports that a new pod label restarts the pods, unless a commit accepts that" {
-  repository webapp
-  add_pod_label
-  commit "Label the pods"
-  vmreplay diff "${small[@]}" --report github
-  assert_findings 'The upgrade restarts the pods of Deployment shop'
-  assert_line --regexp '^  \+ +spec.template.metadata.labels.tier: web$'
-  local id line first=$output
-  id=$(grep -m1 -oE '[0-9a-f]{8}$' <<<"$(grep '^1\. ' <<<"$output")")
-  line=$(grep -n '"tier"' "$code" | cut -d: -f1)
-  [[ $stderr == *"::error file=$code,line=$line,"* ]] || fail "expected an annotation on line $line in: $stderr"
-  # A checkout and temporary files behind symbolic links give the same output.
-  behind_links
-  vmreplay diff "${small[@]}" --report github
-  assert_output "$first"
-  [[ $stderr == *"::error file=$code,line=$line,"* ]] || fail "expected an annotation on line $line in: $stderr"
-  commit "Accept the restart
-
-Vmreplay-Accept: $id the label is worth it"
-  vmreplay diff "${small[@]}" --format summary --report "markdown=$BATS_TEST_TMPDIR/diff.md"
-  assert_exit 0
-  assert_output "$(<"$BATS_TEST_TMPDIR/diff.md")"
-  assert_line --regexp "^- known .*restarts the pods.*$id"
-  assert_line '```diff'
-}
-
-# In make test: "try reports a hazard of the upgrade from the last release".
-# bats test_tags=night
-@test "try tests the upgrade from the last release" {
-  repository webapp
-  git tag v1.0.0
-  add_pod_label
-  commit "Label the pods"
-  vmreplay try "${small[@]}" --histories 0
-  assert_findings 'The upgrade restarts the pods of Deployment shop'
-  assert_line --regexp '^   Replay +vmreplay diff v1.0.0 --kind WebApp$'
-}
-
-# In make test: TestAnUpgradeWhoseWriteIsRefused and "one diff reports a new mistake...".
-# bats test_tags=night
-@test "diff reports that a changed selector is refused" {
-  repository webapp
-  edit "$code" '"web.example.com/app": app.Name' '"web.example.com/name": app.Name'
-  commit "Rename the label"
-  cd internal
-  vmreplay diff "${small[@]}" --format json --accept deadbeef
-  assert_exit 1
-  assert_equal "$(json 'd.reports.flatMap(r => r.findings).map(f => `${f.cause.check} ${f.cause.why}`)')" 'write-refused spec.selector'
-  assert_equal "$(json 'd.differences.find(e => e.field == "spec.selector.matchLabels.web.example.com/name").after')" shop
-  [[ $stderr == *'deadbeef is accepted, but no new finding'* ]] || fail "$stderr"
-}
-
-# In make test: "diff reports renamed children...".
-# bats test_tags=night
-@test "diff reports that a renamed child is left behind, also by a rollback" {
-  repository webapp
-  edit "$code" 'r.ensure(ctx, app, app.Name, pdb,' 'r.ensure(ctx, app, app.Name+"-budget", pdb,'
-  commit "Rename the budget"
-  mkdir scenarios/own
-  printf 'apiVersion: vmreplay/v1alpha1\nkind: Project\nscenarios: [scenarios/own]\n' >vmreplay.yaml # the base lacks both
-  vmreplay diff "${small[@]}" --rollback
-  refute_line --regexp '^warning'
-  assert_findings 'The upgrade leaves PodDisruptionBudget shop behind' 'The rollback leaves PodDisruptionBudget shop-budget behind'
-  assert_line --regexp '^  - PodDisruptionBudget default/shop$'
-}
-
-# In make test: "try reports a hazard of the upgrade from the last release".
-# bats test_tags=night
-@test "diff reports that a new required field rejects stored objects" {
-  repository webapp
-  edit config/crd/webapps.yaml 'required: [image]' 'required: [image, replicas]'
-  edit config/samples/webapp.yaml 'spec:' $'spec:\n  replicas: 1'
-  commit "Require the replicas"
-  vmreplay diff "${small[@]}"
-  assert_findings 'The new CRD rejects WebApp objects'
-  assert_output --partial 'spec.replicas is now required'
-}
-
-# In make test: "one diff reports a new mistake...", and the denied requests of webapp.bats.
-# bats test_tags=night
-@test "diff reports a missing permission" {
-  repository webapp
-  edit config/rbac/role.yaml '[poddisruptionbudgets], verbs: [list, watch, create, update]' '[poddisruptionbudgets], verbs: [list, watch, update]'
-  commit "Narrow the role"
-  vmreplay diff "${small[@]}"
-  assert_findings 'The operator lacks the permission to create'
-  assert_output --partial 'resources: [poddisruptionbudgets]'
-}
-
-# In make test: "one diff reports a new mistake...".
-# bats test_tags=night
-@test "diff reports a new race and the lines that never ran, and later its fix" {
-  repository webapp
-  edit "$code" 'return r.result(client.IgnoreNotFound(r.Status().Update(ctx, app)))' 'if err := r.Status().Update(ctx, app); apierrors.IsGone(err) {
-		return ctrl.Result{}, err
-	}
-	return ctrl.Result{}, nil'
-  commit "Ignore most errors of the status"
-  vmreplay diff "${small[@]}" --budget 3 --histories 1
-  assert_findings 'WebApp shop '
-  read_details
-  assert_line --regexp '^ +lines? [0-9-]+ did not run: '
-  git revert --no-edit HEAD
-  vmreplay diff HEAD~1 "${small[@]}" --budget 3 --histories 1
-  assert_findings
-  assert_line --regexp '^fixed +WebApp shop '
-}
-
-# In make test: "one diff reports a new mistake..." and "diff reports renamed children...".
-# bats test_tags=night
+# bats test_tags=night,repeat
 @test "diff begins with the field that leads to a change, and a second diff reuses the runs of the base" {
   repository webapp
   edit "$code" '"web.example.com/issuer", tls.Issuer.Name' '"web.example.com/issuer", "issuer/"+tls.Issuer.Name'

@@ -28,54 +28,6 @@ assert_no_files() { assert_equal "$(find "$out" -type f -not -path '*/vmreplay/c
   [[ $stderr == *"no space left on device"* ]] || fail "$stderr"
 }
 
-# In make test: the test above, and TestEveryCommandReportsAFullStdout in sim/cmd/vmreplay with the same commands.
-# bats test_tags=night
-@test "every command reports a full stdout and exits with 2" {
-  export GOCACHE=$out # measuring the real one takes seconds
-  local line
-  while read -ra line; do
-    run --separate-stderr bash -c 'exec "$@" >/dev/full' bash "$VMREPLAY" "${line[@]}"
-    assert_exit 2
-    [[ $stderr == *"no space left on device"* ]] || fail "${line[*]}: $stderr"
-  done <<END
-run $file
-run $file --format json
-run $file --format junit
-matrix $file
-show $file --variant none
-validate $file
-explore $file --variant wake --budget 3 --jobs 1
-explain
-explain backoff
-schema
-cache
-version
---version
-completion bash
-
-help
-help run
-explore --help
-completion --help
-new
-version --help
-__complete run --variant
-END
-}
-
-# In make test: "a full disk keeps the old report and leaves no partial one" in report.bats, with one format.
-# bats test_tags=night
-@test "a full disk leaves no partial report" {
-  # Unexpected verdicts make even the Markdown summary larger than the limit.
-  local format
-  impossible_check >>"$file"
-  for format in html junit trace markdown json; do
-    on_full_disk run "$(ovn_scenario same-node)" "$file" --quiet --report "$format=$out/report"
-    assert_not_written "$out/report"
-    assert_no_files
-  done
-}
-
 @test "a full disk leaves no partial scenario skeleton" {
   cd "$out"
   on_full_disk new scenario my-scenario
@@ -122,6 +74,27 @@ END
   assert_not_written "$out/known.yaml"
   assert_equal "$(ls -A "$out")" known.yaml
   cmp "$BATS_TEST_TMPDIR/before.yaml" "$out/known.yaml"
+}
+
+@test "a read-only repository can be searched, and init says that it cannot write" {
+  local as=()
+  load gate
+  cp -r "$checkout/fixtures/operator" "$out"
+  cd "$out/operator"
+  git init --quiet
+  shrink_operator .
+  chmod -R a-w .
+  if [[ $(id -u) == 0 ]]; then # root ignores permissions unless it drops this capability
+    as=(setpriv --bounding-set=-dac_override --inh-caps=-dac_override)
+  fi
+  run --separate-stderr "${as[@]}" "$VMREPLAY" try --budget 2 --scenario widget-created --jobs 1
+  local searched=$status
+  run --separate-stderr "${as[@]}" "$VMREPLAY" init
+  chmod -R u+w .
+  assert_equal "$searched" 1
+  assert_exit 2
+  [[ $stderr == "init needs a writable repository: "*"permission denied" ]] || fail "$stderr"
+  assert [ ! -e vmreplay ]
 }
 
 @test "an unwritable --out is reported before the search starts" {

@@ -53,23 +53,6 @@ replay() { run --separate-stderr bash -c "$(tail -n 1 "$1" | sed "s|^# vmreplay|
   assert_equal "$(json 'd.results.map(r => r.verdict)')" $'pass\npass'
 }
 
-# In make test: "a scenario that fails without faults is a finding...".
-# bats test_tags=night
-@test "--expect-red saves findings whose replay expects the failure" {
-  explore none --out found --expect-red
-  assert_exit 1
-  local file
-  for file in found/*.yaml; do
-    replay "$file"
-    assert_exit 0
-    assert_line --partial "fail as expected"
-    assert_line --partial "is-set-up: not true by"
-  done
-  vmreplay run found --repeat 2
-  assert_exit 0
-  assert_line "10 runs: 10 as expected, 0 unexpected"
-}
-
 @test "a search that finds nothing exits with 0, saves nothing, and prints its progress to standard error" {
   explore wake --budget 5 --out found
   assert_exit 0
@@ -155,24 +138,6 @@ assert_failed_call_fixed() {
   assert_failed_call_fixed
 }
 
-# In make test: the test above.
-# bats test_tags=night
-@test "a bug added to the source is one new finding, and its regression test passes once it is fixed" {
-  load gate
-  scenario=$portmover_scenarios/already-scheduled.yaml
-  cp -r "$checkout/fixtures/tree" tree
-  local source=(--tree tree --package ./migration --binding "$checkout/fixtures/bindings/portmover_test.go.txt")
-  local flags=("${source[@]}" --jobs 1 --baseline known.yaml --format summary)
-  echo '{apiVersion: vmreplay/v1alpha1, kind: Baseline, causes: []}' >known.yaml
-  sed -i.orig 's/return fmt.Errorf("move port .*/return nil/' tree/migration/reconcile.go
-  explore none "${flags[@]}" --out found
-  assert_failed_call_saved
-
-  mv tree/migration/reconcile.go{.orig,}
-  explore none "${flags[@]}"
-  assert_failed_call_fixed
-}
-
 @test "--resume continues a search that was killed" {
   "$VMREPLAY" explore "$scenario" --variant none --budget $budget --depth 1 --jobs 1 --out found >/dev/null 2>&1 3>&- &
   local pid=$!
@@ -241,17 +206,6 @@ interrupt() {
   set +m
 }
 
-# In make test: the next test, with a tree in place of a built-in controller.
-# bats test_tags=night
-@test "a signal to the process group stops the search without failing the runs in progress" {
-  local signal
-  for signal in INT TERM; do
-    interrupt $signal --variant wake
-    ((status == 3)) || fail "$signal: exit $status: $(cat report errors)"
-    grep -q "variant wake: .*, 0 failed, ended early" report || fail "$signal: $(cat report errors)"
-  done
-}
-
 @test "a signal to the process group stops the search of a small tree without failing the runs in progress" {
   retrying_tree
   local signal
@@ -259,19 +213,6 @@ interrupt() {
     interrupt $signal "${source[@]}" --variant none
     ((status == 3)) || fail "$signal: exit $status: $(cat report errors)"
     grep -q "variant none: .*, 0 failed, ended early" report || fail "$signal: $(cat report errors)"
-  done
-}
-
-# In make test: the test above.
-# bats test_tags=night
-@test "a signal to the process group stops the search of a source tree without failing the runs in progress" {
-  load gate
-  scenario=$portmover_scenarios/same-node.yaml
-  local signal
-  for signal in INT TERM; do
-    interrupt $signal "${portmover[@]}" --variant all
-    ((status == 3)) || fail "$signal: exit $status: $(cat report errors)"
-    grep -q "variant all: .*, 0 failed, ended early" report || fail "$signal: $(cat report errors)"
   done
 }
 
@@ -290,60 +231,13 @@ interrupt() {
   assert_exit 0
 }
 
-# In make test: the test above, and "a bug added to a small tree..." for a finding that needs a fault.
-# bats test_tags=night
-@test "a finding in a patched source tree is saved as a regression test" {
-  load gate
-  scenario=$portmover_scenarios/target-pod-not-created.yaml
-  explore all "${portmover[@]}" --budget 20 --jobs 2 --out found --verbose
-  assert_exit 1
-  assert_line --partial "done       1 new finding, 0 known"
-  assert_line --partial "there is no target pod"
-  grep -q "^# .*vmreplay explore .*--tree .*--patches " found/*.yaml
-  replay found/*.yaml
-  assert_exit 1
-  assert_line --partial "variant all: fail, expected pass"
-  vmreplay run found "${portmover[@]}" --variant without-retry-missing-pod
-  assert_exit 0
-}
-
-# In make test: "a scenario that fails without faults is a finding...", and "a finding in a small patched tree...".
-# bats test_tags=night
-@test "--expect-red saves a finding in a source tree whose replay expects the failure" {
-  load gate
-  scenario=$portmover_scenarios/target-pod-not-created.yaml
-  explore all "${portmover[@]}" --budget 20 --jobs 2 --out found --expect-red
-  assert_exit 1
-  vmreplay run found "${portmover[@]}"
-  assert_exit 0
-  vmreplay run found "${portmover[@]}" --variant without-retry-missing-pod
-  assert_exit 0
-  replay found/*.yaml
-  assert_exit 0
-  assert_line --partial "fail as expected"
-}
-
-# In make test: "--jobs does not change the results", with a built-in controller.
-# bats test_tags=night
-@test "--jobs does not change the results for a source tree" {
-  local one
-  load gate
-  scenario=$portmover_scenarios/target-pod-not-created.yaml
-  explore all "${portmover[@]}" --budget 20 --format json --jobs 1
-  assert_exit 1
-  one=$output
-  explore all "${portmover[@]}" --budget 20 --format json --jobs 3
-  assert_exit 1
-  assert_equal "$output" "$one"
-}
-
 @test "an unknown patch set" {
   load gate
   rejects 'did you mean "all"?' -- "$portmover_scenarios" "${portmover[@]}" --variant al
 }
 
-# In make test: TestCoverage in sim/internal/explore, on a recorded profile. This test links a second vmreplay.
-# bats test_tags=night
+# This test links a second vmreplay.
+# bats test_tags=night,builds
 @test "--coverage lists the same unreached code for one and two jobs" {
   make -C "$checkout" build-cover
   VMREPLAY=$checkout/bin/vmreplay-cover

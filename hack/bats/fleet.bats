@@ -1,5 +1,8 @@
 # fixtures/fleet is an operator whose mistakes need something around the sample. It has the module versions of
-# fixtures/webapp, so both share their compiled dependencies. night-fleet.bats has a whole search for each mistake.
+# fixtures/webapp, so both share their compiled dependencies. try reports each mistake exactly once, under a title that
+# names it, and nothing else.
+
+# bats file_tags=night,mistakes-fleet
 
 setup() {
   load helpers
@@ -7,21 +10,11 @@ setup() {
   cd "$checkout/fixtures/fleet"
 }
 
-@test "fleet has the module versions of the webapp fixture" {
-  assert_equal "$(tail -n +2 go.mod)" "$(tail -n +2 ../webapp/go.mod)"
-}
-
-# In make test: the same test of webapp.bats.
-# bats test_tags=night
 @test "fleet passes all of its scenarios without a mistake" {
   vmreplay run scenarios --trees test/trees.yaml --tree correct
   assert_exit 0
 }
 
-# In make test: the search of a node in histories.bats varies inputs and lists them. The tests of worlds in
-# sim/internal/loop/tasktest write the statuses that TestStatusesAreThoseThatTheCodeOrTheSchemaNames derives, and
-# input_test.go in sim/internal/history has the wording.
-# bats test_tags=night
 @test "a search plays the controller of a foreign child, and says what it has varied" {
   vmreplay try --kind Campaign --budget 1 --histories 60 --upgrade-from none --verbose -- --mistake=failed-restarts
   assert_exit 1
@@ -30,3 +23,37 @@ setup() {
   assert_output --partial 'Task default/main: deleted, status: Completed, status: Failed'
   assert_output --regexp 'Deployment default/selected-1: [a-z, ]*supplied'
 }
+
+search=(--kind Campaign --budget 30 --upgrade-from none)
+
+# finds_once MISTAKE TEXT expects that the mistake fails its own scenario, and that a search has exactly one finding, with
+# the text in the output.
+finds_once() {
+  vmreplay run "scenarios/$1.yaml" --trees test/trees.yaml --tree "$1"
+  assert_exit 1
+  vmreplay try "${search[@]}" -- "--mistake=$1"
+  assert_exit 1
+  assert_line --regexp '^done +1 new finding,'
+  assert_output --partial "$2"
+}
+
+@test "a search finds nothing in the correct fleet" {
+  vmreplay try "${search[@]}"
+  assert_exit 0
+}
+
+@test "fleet: second-finalizer" { finds_once second-finalizer 'is changed again after the operator has removed its finalizer'; }
+@test "fleet: failed-restarts" { finds_once failed-restarts 'runs again after its Task is deleted'; }
+@test "fleet: node-gone" { finds_once node-gone 'another client deletes the Node'; }
+@test "fleet: lost-original" { finds_once lost-original 'ends with the wrong spec.replicas'; }
+@test "fleet: profile-dropped" { finds_once profile-dropped 'does not reach DaemonSet main-collector'; }
+@test "fleet: dependency-scaled-down" { finds_once dependency-scaled-down 'another client sets spec.replicas to 0 in the Relay'; }
+@test "fleet: degraded-sticks" { finds_once degraded-sticks 'the server rejects the marked request to patch Campaign status'; }
+@test "fleet: invalid-update" { finds_once invalid-update 'update of Task main as invalid'; }
+@test "fleet: digest-omits-field" { finds_once digest-omits-field 'ConfigMap main-trust is not updated'; }
+@test "fleet: labels-unwatched" { finds_once labels-unwatched 'metadata.labels.tier'; }
+@test "fleet: namespace-unwatched" { finds_once namespace-unwatched 'in the Namespace default'; }
+@test "fleet: conflict-final" { finds_once conflict-final 'exists, under another owner'; }
+@test "fleet: first-campaign" { finds_once first-campaign 'the user creates a second Campaign'; }
+@test "fleet: no-ports" { finds_once no-ports 'sets spec.ports to [] in the Relay'; }
+@test "fleet: token-unwatched" { finds_once token-unwatched 'reports it as ready with results'; }

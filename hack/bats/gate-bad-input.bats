@@ -70,22 +70,6 @@ setup() {
   assert_rejected 'patch set none' broken.go:3:13 'cannot use "text"'
 }
 
-# In make test: "a tree that does not compile", and TestFailures in sim/tree for this message.
-# bats test_tags=night
-@test "a patch that breaks compilation" {
-  sed -i 's/+\treturn "node-b"/+\treturn 7/' "$work/patches/0002-target.diff"
-  small_gate
-  assert_rejected 'patch set only-target' 'ctl/ctl.go (patched):10:9' 'cannot use 7'
-}
-
-# In make test: "a tree that does not compile", and TestFailures in sim/tree for this message.
-# bats test_tags=night
-@test "a binding that names a missing symbol" {
-  sed -i 's/Source()/Origin()/' "$work/binding_test.go"
-  small_gate
-  assert_rejected 'patch set none' binding_test.go:15 'undefined: Origin'
-}
-
 @test "a binding without a test" {
   sed -i 's/TestSmall/small/' "$work/binding_test.go"
   small_gate

@@ -5,29 +5,7 @@
 setup() {
   load helpers
   load gate
-  load versions
-}
-
-# night-versions.bats covers the newer versions.
-# In make test: "with election.Of in the binding..." repeats runs of this controller, and gate.bats has the patch sets of
-# another tree.
-# bats test_tags=night
-@test "controller-runtime 0.22" { check_manager; }
-
-# In make test: as for the test above.
-# bats test_tags=night
-@test "two patches of the manager each own a scenario, and the third is an inert refactoring" {
-  gate "${manager[@]}" --binding "$binding" --patches "$series" --scenarios "$scenarios" --variants none,each-out,all
-  assert_exit 1
-  assert_line --regexp '^bound-later +green +green +green +green +green$'
-  assert_line --regexp '^node-unknown +red +red +green +green +green$'
-  assert_line --regexp '^note-removed +red +green +red +green +green$'
-  assert_line --regexp '^retry-unknown-node +node-unknown$'
-  assert_line --regexp '^watch-the-notes +note-removed$'
-  assert_line --regexp '^name-the-writing +nothing: inert'
-  gate "${manager[@]}" --binding "$binding" --patches "$series" --scenarios "$scenarios" --variants none,each-out,all \
-    --allow-inert name-the-writing
-  assert_exit 0
+  load manager
 }
 
 @test "with election.Of in the binding, only the leader works, and the other replica takes over after a crash" {

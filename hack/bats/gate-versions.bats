@@ -1,10 +1,9 @@
 # Source trees with several go.mod files, one for each supported version of client-go.
-# night-versions.bats runs the fixtures with each of them.
+# versions.bats runs the fixtures with each of them.
 
 setup() {
   load helpers
   load gate
-  load versions
 }
 
 @test "--modfile selects another go.mod" {
@@ -14,18 +13,6 @@ setup() {
   vmreplay run "${small_flags[@]}" --modfile other.mod "$work/scenarios" --verbose
   assert_exit 0
   assert_line --regexp '^source +all +pass +expected'
-}
-
-# Each controller has its own module, client-go version and process. They share one clock.
-# The test compiles controller-runtime 0.25 with the patched runtime, which takes minutes.
-# bats test_tags=night
-@test "controllers on client-go 0.34 and 0.37 share one cluster, and 200 runs are identical" {
-  cd "$checkout/sim/cmd/vmreplay/testdata/lines"
-  vmreplay run moved-and-noted.yaml --repeat 200 --verbose
-  assert_exit 0
-  assert_line --regexp '^moved-and-noted +all +pass +expected'
-  vmreplay matrix moved-and-noted.yaml
-  assert_line --regexp '^moved-and-noted .*red'
 }
 
 @test "each go.mod requires the client-go version in its file name" {

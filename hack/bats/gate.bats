@@ -12,35 +12,6 @@ cells() { json 'd.runs.map(r => `${r.scenario} ${r.set} ${r.green ? "green" : "r
 # red_sets SCENARIO prints, on one line, the patch sets with which the scenario fails.
 red_sets() { cells | awk -v s="$1" '$1 == s && $3 == "red" { print $2 }' | xargs; }
 
-# In make test: "464d807: gate prints the verdicts in its README" in upgrade.bats, with five of these
-# eight patch sets, and the tests of the small tree below.
-# bats test_tags=night
-@test "the fixture tree has the same ownership matrix as the built-in Kube-OVN scenarios" {
-  gate "${portmover[@]}" --scenarios "$portmover_scenarios" --allow-inert name-the-phase --format json
-  assert_exit 0
-  local node='none only-retry-missing-pod only-name-the-phase without-retry-unknown-node'
-  assert_equal "$(red_sets target-pod-not-created)" 'none only-retry-unknown-node only-name-the-phase without-retry-missing-pod'
-  assert_equal "$(red_sets source-node-unknown)" "$node"
-  assert_equal "$(red_sets target-node-unknown)" "$node"
-  assert_equal "$(red_sets both-nodes-unknown)" "$node"
-  assert_equal "$(red_sets already-scheduled)" ''
-  assert_equal "$(red_sets same-node)" ''
-  assert_equal "$(json 'd.patches.map(p => p.patch + ": " + p.owns.join(" "))')" \
-    'retry-unknown-node: both-nodes-unknown source-node-unknown target-node-unknown
-retry-missing-pod: target-pod-not-created
-name-the-phase: '
-}
-
-# In make test: the next test, with the small tree.
-# bats test_tags=night
-@test "a refactoring is inert, and fails the gate unless --allow-inert lists it" {
-  gate "${portmover[@]}" --scenarios "$portmover_scenarios/same-node.yaml" --scenarios "$portmover_scenarios/source-node-unknown.yaml" \
-    --scenarios "$portmover_scenarios/target-pod-not-created.yaml"
-  assert_exit 1
-  assert_line --regexp '^name-the-phase +nothing: inert$'
-  assert_line --regexp '^inert-patch: .*0003-name-the-phase.diff changes no verdict'
-}
-
 @test "a patch without a scenario is inert, and fails the gate unless --allow-inert lists it" {
   gate "${small_flags[@]}" --scenarios "$work/scenarios/source.yaml"
   assert_exit 1

@@ -115,18 +115,6 @@ hashes() { go test -count=1 -v -short . | grep -o 'hash [0-9a-f]*'; }
   assert_equal "$(wc -l <<<"$first")" 2
 }
 
-# In make test: the test above, with 10 schedules after the fix.
-# bats test_tags=night
-@test "the guide's test passes go vet, and all its schedules once the bug is fixed" {
-  add_replaytest
-  run_page docs/guides/go-test.md 'It('
-  go mod tidy
-  go vet ./...
-  fix_bug
-  run go test .
-  assert_success
-}
-
 @test "go test -v shows once what a controller prints and logs" {
   use_compiled_example
   compiled_test Widgets -test.v -test.short
@@ -157,8 +145,8 @@ hashes() { go test -count=1 -v -short . | grep -o 'hash [0-9a-f]*'; }
   refute_output --partial "as written"
 }
 
-# In make test: the test above, without Ginkgo, which would be compiled again for the patched runtime.
-# bats test_tags=night
+# This test compiles Ginkgo for the patched runtime.
+# bats test_tags=night,guides
 @test "a Ginkgo spec finds the bug too, and its controllers need no BeforeSuite" {
   # Use this repository's version of Ginkgo, which is in the module cache.
   { echo "module widgets.example" && grep -v '^module ' "$checkout/go.mod"; } >go.mod

@@ -1,4 +1,4 @@
-# Helpers for the tests of grouping.bats and night-grouping.bats.
+# Helpers for the tests of grouping.bats and mistakes.bats.
 
 # copy_fixture NAME enters a copy of a fixture.
 copy_fixture() {

@@ -1,4 +1,4 @@
-# One mistake is one finding, with an ID that lasts. night-grouping.bats has all mistakes, seeds and budgets.
+# One mistake is one finding, with an ID that lasts. mistakes.bats has all mistakes.
 
 setup() {
   load helpers

@@ -1,5 +1,5 @@
 # try finds the mistakes of fixtures/webapp with generated histories. Each search is just large enough
-# for its mistake, and runs to its end. night-histories.bats has the default budget.
+# for its mistake, and runs to its end. mistakes.bats has the other mistakes.
 
 setup() {
   load helpers
@@ -40,61 +40,12 @@ assert_exports() {
   assert_stderr --partial 'add --format ginkgo'
 }
 
-# In make test: the search of a node and the README's search in docs.bats find nothing but their mistakes.
-# bats test_tags=night
-@test "try finds nothing in the histories of the correct webapp" {
-  vmreplay try "${webapp[@]}" --histories 24
-  assert_exit 0
-  read_details
-  assert_line --regexp '^histories +WebApp: [0-9]+ runs without faults'
-  vmreplay try "${noderule[@]}"
-  assert_exit 0
-  read_details
-  assert_line --regexp '^searched +noderule-.*node'
-}
-
-# In make test: TestCleansUp has the mistake, and "try finds a child that..." runs histories.
-# bats test_tags=night
-@test "try finds children that are created again during a deletion in the foreground" {
-  vmreplay try "${webapp[@]}" --histories 4 --verbose -- --mistake=foreground
-  assert_one_finding 'deletes the WebApp in the foreground' 'is created again while its owner is being deleted'
-}
-
-# In make test: TestPathIndependent has a child that stays, and "try finds a child that..." has export.
-# bats test_tags=night
+# bats test_tags=night,commands
 @test "try finds the child that a rename leaves behind, and export and the page give its steps" {
   local page=$BATS_TEST_TMPDIR/page.html
   vmreplay try "${webapp[@]}" --histories 18 --verbose --report "html=$page" -- --mistake=renamed-child
   assert_one_finding 'spec.service' 'is left behind after WebApp shop changes' ' minor   '
   assert_exports 'Service .* is deleted' "$page"
-}
-
-# In make test: the README's search in docs.bats.
-# bats test_tags=night
-@test "try finds the field that is never removed" {
-  vmreplay try "${webapp[@]}" --histories 18 -- --mistake=sticky-field
-  assert_one_finding 'spec.podAnnotations' 'Deployment shop keeps an old value'
-}
-
-# In make test: TestPathIndependent has an ignored edit, and the README's search in docs.bats runs the histories.
-# bats test_tags=night
-@test "try finds the field whose update is ignored" {
-  vmreplay try "${webapp[@]}" --histories 18 -- --mistake=ignored-update
-  assert_one_finding 'spec.tolerations' 'Deployment shop is not updated after the WebApp changes'
-}
-
-# In make test: webapp.bats has the scenario of the mistake, and the README's search in docs.bats runs the histories.
-# bats test_tags=night
-@test "try finds the panic for an optional field" {
-  vmreplay try "${webapp[@]}" --histories 12 -- --mistake=nil-field
-  assert_one_finding 'spec.tls' 'nil pointer dereference'
-}
-
-# In make test: webapp.bats has the scenario of the mistake, and the README's search in docs.bats runs the histories.
-# bats test_tags=night
-@test "try finds the verb that only the removal of a field needs" {
-  vmreplay try "${webapp[@]}" --histories 18 -- --mistake=missing-verb
-  assert_one_finding 'spec.config' 'deletecollection configmaps'
 }
 
 @test "try finds the dropped error by searching the history of a node, and says what it has varied" {
@@ -135,16 +86,6 @@ enter_operator() {
   assert_one_finding 'ConfigMap example-0 is not restored'
   assert_exports 'ConfigMap example-0 .*' "$page"
   assert_kept "$keep" order
-}
-
-# In make test: the test above, and TestRecordedMistakes/unwatched-child.
-# bats test_tags=night
-@test "try finds the unwatched child once, export gives its steps, and --keep saves a regression test" {
-  local keep=$BATS_TEST_TMPDIR/keep page=$BATS_TEST_TMPDIR/page.html
-  vmreplay try "${webapp[@]}" --histories 8 --jobs 3 --verbose --keep "$keep" --report "html=$page" -- --mistake=unwatched-child
-  assert_one_finding 'PodDisruptionBudget shop is not restored' ' minor   '
-  assert_exports 'PodDisruptionBudget shop .*' "$page"
-  assert_kept "$keep" unwatched-child
 }
 
 @test "an ignore entry in vmreplay.yaml silences a finding" {

@@ -10,15 +10,6 @@ release_version=v1.0.999
 untagged_commit=0123456789ab
 pseudo_version=v0.0.0-20260101000000-$untagged_commit
 
-# install_vmreplay [VERSION] prints the path of a binary that `go install` built at VERSION:
-# $release_version (the default) or $untagged_commit. It builds once per bats run.
-install_vmreplay() {
-  local version=${1:-$release_version}
-  local bin=$BATS_SUITE_TMPDIR/install/bin-$version
-  once "bin-$version" with_module_proxy env GOBIN="$bin" go install "$vmreplay_module/sim/cmd/vmreplay@$version" || return
-  echo "$bin/vmreplay"
-}
-
 # planned_build_info prints the build information that `go install` at $release_version would put into the binary. The
 # dry run finds every package and embedded file in the module's zip file, but compiles nothing. It runs once per bats run.
 planned_build_info() {
@@ -92,22 +83,4 @@ link_except() {
     [[ " $* " == *" ${entry##*/} "* ]] || entries+=("$entry")
   done
   mkdir -p "$to" && if ((${#entries[@]})); then ln -s "${entries[@]}" "$to"; fi
-}
-
-# assert_same_runs BINARY TIMES runs all built-in scenarios TIMES times with BINARY, and
-# compares the hashes with those of $VMREPLAY. Call it outside the checkout.
-assert_same_runs() {
-  local expected=$BATS_SUITE_TMPDIR/install/hashes i
-  once hashes write_hashes "$VMREPLAY" "$expected"
-  assert [ "$(wc -l <"$expected")" -gt 1000 ]
-  for ((i = 0; i < $2; i++)); do
-    write_hashes "$1" "$BATS_TEST_TMPDIR/hashes"
-    diff "$expected" "$BATS_TEST_TMPDIR/hashes"
-  done
-}
-
-# write_hashes BINARY FILE writes the scenario, variant and hash of each built-in run.
-write_hashes() {
-  local output
-  output=$("$1" run --format json) && json 'd.results.map(r => [r.scenario, r.variant, r.hash].join(" "))' >"$2"
 }

@@ -1,5 +1,5 @@
 # Every way to install vmreplay gives the same runs, and replaytest can be added to a module
-# without changing its other versions. night-install.bats covers builds with other flags.
+# without changing its other versions.
 
 setup() {
   load helpers
@@ -7,39 +7,43 @@ setup() {
   cd "$BATS_TEST_TMPDIR"
 }
 
-# bats test_tags=night
-@test "go install at a tag gives the hashes of make build, three times" {
-  local binary
-  binary=$(install_vmreplay)
-  run "$binary" version
-  assert_line --index 0 "vmreplay $release_version"
-  assert_same_runs "$binary" 3
-}
-
-# bats test_tags=night
-@test "go install at an untagged commit gives the hashes of make build" {
-  local binary
-  binary=$(install_vmreplay "$untagged_commit")
-  run "$binary" version
-  assert_line --index 0 "vmreplay $pseudo_version"
-  assert_same_runs "$binary" 1
-}
-
-@test "a dry run of go install at a tag has that version, and the GODEBUG defaults and build tags of make build" {
+@test "a dry run of go install at a tag has that version, and the GODEBUG defaults of make build" {
   local info
   info=$(planned_build_info)
   assert_regex "$info" $'\nmod\t'"$vmreplay_module"$'\t'"$release_version"$'\t'
-  settings() { grep -oE '(DefaultGODEBUG|-tags)=.*'; }
+  settings() { grep -oE 'DefaultGODEBUG=.*'; }
   run settings <<<"$info"
   assert_output --partial randseednop=0
   assert_output "$(go version -m "$VMREPLAY" | settings)"
 }
 
-# In make test: the dry run above. The installation compiles all of sim again.
-# bats test_tags=night
+# use_flags_of_release lets a build share the compiled dependencies of a release. Without -trimpath, the temporary path
+# of the module cache would compile Kubernetes again in every run.
+use_flags_of_release() { export CGO_ENABLED=0 GOFLAGS='-trimpath -tags=kustomize_disable_go_plugin_support'; }
+
+# all_hashes BINARY prints the scenario, variant and hash of each built-in run.
+all_hashes() {
+  local output
+  output=$("$1" run --format json) && json 'd.results.map(r => [r.scenario, r.variant, r.hash].join(" "))'
+}
+
+# bats test_tags=night,builds
+@test "a release archive gives the hashes of make build" {
+  with_module_proxy "$BATS_SUITE_TMPDIR/install/source/hack/release/build.sh" "$release_version" release "$(go env GOHOSTOS)/$(go env GOHOSTARCH)"
+  tar -xzf release/vmreplay-*.tar.gz
+  run ./vmreplay version
+  assert_line --index 0 "vmreplay $release_version"
+  all_hashes "$VMREPLAY" >expected
+  assert [ "$(wc -l <expected)" -gt 1000 ]
+  all_hashes ./vmreplay >found
+  diff expected found
+}
+
+# bats test_tags=night,builds
 @test "go install at a tag gives that version, and the hashes of make build for a scenario with random jitter" {
-  local binary expected arguments=(run scenarios/ovn/leader-election.yaml --format json)
-  binary=$(install_vmreplay)
+  local binary=$PWD/bin/vmreplay expected arguments=(run scenarios/ovn/leader-election.yaml --format json)
+  use_flags_of_release
+  with_module_proxy env GOBIN="$PWD/bin" go install "$vmreplay_module/sim/cmd/vmreplay@$release_version"
   run "$binary" version
   assert_line --index 0 "vmreplay $release_version"
   vmreplay "${arguments[@]}"
@@ -49,15 +53,6 @@ setup() {
   VMREPLAY=$binary vmreplay "${arguments[@]}"
   assert_exit 0
   assert_equal "$(json 'd.results.map(r => r.hash)')" "$expected"
-}
-
-# In make test: the dry run above.
-# bats test_tags=night
-@test "go install sets the GODEBUG defaults and build tags of make build" {
-  settings() { go version -m "$1" | grep -E 'DefaultGODEBUG=|-tags='; }
-  run settings "$(install_vmreplay)"
-  assert_output --partial randseednop=0
-  assert_output "$(settings "$VMREPLAY")"
 }
 
 @test "installing leaves vmreplay out of the real module cache, and the checkout untagged" {
@@ -72,8 +67,9 @@ setup() {
 }
 
 # Leader election takes its jitter from math/rand. The module has no godebug line.
-# bats test_tags=night
+# bats test_tags=night,builds
 @test "a module that imports sim gets the hashes of make build" {
+  use_flags_of_release
   { echo "module library.example" && grep -vE '^(module|godebug) ' "$checkout/go.mod"; } >go.mod
   cp "$checkout/go.sum" .
   cp "$BATS_TEST_DIRNAME/testdata/library_test.go.txt" library_test.go

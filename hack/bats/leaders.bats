@@ -22,6 +22,5 @@ assert_no_finding() {
   assert_no_finding 1 --scenario webapp-deleted --jobs 1
 }
 
-# In make test: the test above, and the takeover in gate-manager.bats.
-# bats test_tags=night
+# bats test_tags=night,mistakes
 @test "a manager that exits when it loses the Lease gives no finding" { assert_no_finding 7; }

@@ -100,8 +100,7 @@ passed() {
 
 @test "the page of three scenarios is below 400 kB" { (($(stat -c %s "$BATS_FILE_TMPDIR/pages/pack.html") < 400000)); }
 
-# In make test: the test above, and the same checks of the page of three scenarios below.
-# bats test_tags=night
+# bats test_tags=night,commands
 @test "the page of all built-in scenarios is below 5 MB, opens, fits a narrow screen and is accessible" {
   local checks=(opens opens-a-run-from-the-matrix keyboard narrow accessible accessible-in-the-dark) name browser=$BATS_TEST_DIRNAME/../browser
   cd "$BATS_TEST_TMPDIR"
@@ -140,9 +139,7 @@ passed() {
 @test "the page fits a narrow screen" { passed narrow; }
 @test "axe-core has no serious finding" { passed accessible; }
 
-# In make test: "axe-core has no serious finding" with the light theme, and "the page of a search fits a phone..." with
-# both themes.
-# bats test_tags=night
+# bats test_tags=night,commands
 @test "axe-core has no serious finding in the dark theme, or on the wide page of a search" {
   local checks=(accessible-in-the-dark wide-search-fits-and-is-accessible) name
   cd "$BATS_TEST_TMPDIR"

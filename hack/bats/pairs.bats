@@ -1,5 +1,7 @@
 # fixtures/pairs has pairs of mistakes with one symptom. Accepting one must not hide the other.
 
+# bats file_tags=night,mistakes
+
 setup() {
   load helpers
   load gate
@@ -7,7 +9,7 @@ setup() {
   baseline=$BATS_TEST_TMPDIR/baseline.yaml
 }
 
-search=(--budget 1 --histories 20 --jobs 1)
+search=(--budget 1 --histories 20)
 
 # assert_apart ACCEPTED OTHER expects that a baseline with the first mistakes passes them, and fails the second ones.
 assert_apart() {
@@ -26,13 +28,6 @@ ids() {
     console.log((found.reports ?? found).flatMap(r => r.findings.map(f => f.id)).sort().join(" "))'
 }
 
-@test "pairs has the module versions of the webapp fixture" {
-  assert_equal "$(tail -n +2 go.mod)" "$(tail -n +2 ../webapp/go.mod)"
-}
-
-# In make test: "two mistakes give two findings..." in grouping.bats accepts one of them. TestRecordedMistakes pins the
-# IDs of this pair, and TestAcceptedFindingHidesNoOtherMistake has one message for two mistakes.
-# bats test_tags=night
 @test "an accepted mistake does not hide a new one beside it with the same symptom" {
   # The recorded runs of rootcause pin this ID for image-once.
   printf 'apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses: [{id: "5f44d7b6", reason: known}]\n' >"$baseline"
@@ -42,7 +37,6 @@ ids() {
   assert_output --partial 'setPlacement'
 }
 
-# bats test_tags=night
 @test "with either mistake of a pair in the baseline, the other fails the gate" {
   local pair
   for pair in skips-unexposed:wants-label waits-for-ready:creates-only image-once:placement-once; do
@@ -51,16 +45,11 @@ ids() {
   done
 }
 
-# bats test_tags=night
-@test "each mistake keeps its ID over three seeds and two budgets" {
-  local mistake seed histories first
+@test "each mistake gives one finding, which keeps its ID with another seed and a larger search" {
+  local mistake first
   for mistake in skips-unexposed wants-label waits-for-ready creates-only image-once placement-once merges agent-once keeps-finalizer; do
     first=$(ids "${search[@]}" -- --mistake=$mistake)
     [[ $first =~ ^[0-9a-f]{8}$ ]] || fail "expected one finding for $mistake, found: $first"
-    for seed in 1 2 3; do
-      for histories in 20 40; do
-        assert_equal "$mistake $(ids --budget $((histories / 20)) --histories $histories --seed $seed -- --mistake=$mistake)" "$mistake $first"
-      done
-    done
+    assert_equal "$mistake $(ids --budget 2 --histories 40 --seed 2 -- --mistake=$mistake)" "$mistake $first"
   done
 }

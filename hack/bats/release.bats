@@ -1,6 +1,6 @@
 # The files that `make release` builds, and the GitHub action. These tests release
 # a one-line program, because building vmreplay takes minutes for each platform.
-# night-install.bats releases the real one.
+# install.bats releases the real one.
 
 # release FOLDER builds the release. Even Go's runtime takes ten seconds to compile for another platform, so a fake go
 # command writes the name of such a platform in place of its binary.
@@ -61,8 +61,7 @@ setup() {
   diff SHA256SUMS "$BATS_TEST_TMPDIR/SHA256SUMS"
 }
 
-# In make test: the two tests above, which compile only for this machine.
-# bats test_tags=night
+# bats test_tags=night,builds
 @test "the binaries of all four platforms compile, reproducibly" {
   cd "$BATS_TEST_TMPDIR"
   "$BATS_FILE_TMPDIR/checkout/hack/release/build.sh" v1.2.3 first
@@ -108,11 +107,7 @@ v1.2.3 linux arm64 arm64 /usr/local/bin/vmreplay"
 # environment variables. The installed binary is $BATS_TEST_TMPDIR/bin/vmreplay.
 action_install() {
   rm -rf "$BATS_TEST_TMPDIR/bin"
-  # The action replaces GOFLAGS. Without the Makefile's flag for the compiler, Go's runtime would be compiled again.
-  mkdir -p "$BATS_TEST_TMPDIR/flags"
-  printf '#!/bin/sh\nGOFLAGS="$GOFLAGS -gcflags=all=-dwarf=false" exec "%s" "$@"\n' "$(command -v go)" >"$BATS_TEST_TMPDIR/flags/go"
-  chmod +x "$BATS_TEST_TMPDIR/flags/go"
-  run env PATH="$BATS_TEST_TMPDIR/flags:$PATH" FOLDER="$BATS_TEST_TMPDIR/bin" CACHE="$BATS_TEST_TMPDIR/cache" GITHUB_PATH="$BATS_TEST_TMPDIR/path" \
+  run env FOLDER="$BATS_TEST_TMPDIR/bin" CACHE="$BATS_TEST_TMPDIR/cache" GITHUB_PATH="$BATS_TEST_TMPDIR/path" \
     RELEASES="file://$BATS_FILE_TMPDIR/releases" VERSION= GOPROXY=off "$@" "${action_checkout:-$BATS_FILE_TMPDIR/checkout}/hack/action/install.sh"
 }
 

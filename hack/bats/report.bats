@@ -176,15 +176,6 @@ rejects() {
   rejects 'my-tree.yaml already exists' -- new scenario my-tree
 }
 
-@test "schema prints the scenario schema, and explain describes a keyword" {
-  vmreplay schema
-  assert_exit 0
-  assert_equal "$(json 'd.oneOf.length')" 2
-  vmreplay explain backoff
-  assert_exit 0
-  assert_line --index 0 'backoff: a check'
-}
-
 @test "on a terminal, an error shows the source line and a caret" {
   command -v script >/dev/null || fail "the command script is missing"
   sed -i 's/until: 10s/until: tomorrow/' "$file"

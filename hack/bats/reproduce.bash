@@ -1,4 +1,4 @@
-# Helpers for the tests of reproduce.bats and night-reproduce.bats.
+# Helpers for the tests of reproduce.bats and reproduce-reports.bats.
 
 # reproduce PROGRAM REPORT MISTAKE ARGUMENT... searches a fixture with a mistake, which may be '', for a report.
 # $programs may name a folder with changed copies of the fixtures.

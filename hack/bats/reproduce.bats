@@ -1,4 +1,4 @@
-# reproduce on fixtures/operator. night-reproduce.bats has the other reports.
+# reproduce on fixtures/operator. reproduce-reports.bats has the other reports.
 
 setup_file() {
   load helpers
@@ -19,22 +19,6 @@ setup() {
   reproduce operator half half --budget 10 --format json
   assert_exit 1
   assert_equal "$output" "$reproduced"
-}
-
-# In make test: the test above.
-# bats test_tags=night
-@test "a larger search does not reproduce that report without its mistake" { only_with_mistake operator half; }
-
-# In make test: the first test, with another report.
-# bats test_tags=night
-@test "the same search gives the same result" {
-  reproduce operator forgets forgets --format json
-  assert_exit 1
-  assert_equal "$(json d.verdict)" reproduced
-  local first=$output
-  reproduce operator forgets forgets --format json
-  assert_exit 1
-  assert_equal "$output" "$first"
 }
 
 @test "no value of a Secret reaches the output, a saved file or the page" {
@@ -106,20 +90,5 @@ setup() {
   vmreplay reproduce "$checkout/fixtures/reports/forgets.md" --scenario kept/scenarios/widget-created.yaml --trees kept/trees.yaml --out kept/found
   assert_exit 1
   vmreplay run kept/found --trees kept/trees.yaml
-  assert_exit 1
-}
-
-# In make test: the test above, and TestInit.
-# bats test_tags=night
-@test "a scenario of init is a start, and its finding is kept as a test" {
-  cp -r "$checkout/fixtures/operator" operator
-  cd operator
-  shrink_operator .
-  sed -i 's/value: stale/value: forgets/' config/manager/manager.yaml
-  vmreplay init --budget 1
-  assert_exit 0
-  vmreplay reproduce "$checkout/fixtures/reports/forgets.md" --scenario vmreplay/scenarios/widget-created.yaml --out vmreplay/found
-  assert_exit 1
-  vmreplay run vmreplay/found
   assert_exit 1
 }

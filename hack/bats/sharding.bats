@@ -1,5 +1,5 @@
 # vmreplay bundle, try --shard and merge, and the examples in hack/ci-examples that use them.
-# night-sharding.bats has larger searches.
+# sharding-large.bats has larger searches.
 
 setup_file() {
   load helpers
@@ -46,37 +46,30 @@ assert_refused() {
   [[ $stderr == *"$1"* ]] || fail "expected \"$1\" in: $stderr"
 }
 
-# assert_shards_merge N BUDGET RELEASE [FLAG...] runs N shards of the workflow, kills the second and continues it, and
-# expects that the merge gives the result of one run. RELEASE is the one whose upgrade both test, or none. The flags make
-# every search smaller.
+# assert_shards_merge runs two shards of the workflow, kills the second and continues it, and expects that the merge gives
+# the result of one run. No flag narrows the search, because only a whole search calls an entry of a baseline gone.
 assert_shards_merge() {
   cd "$widgets"
   printf 'apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses: [{id: "00000000", reason: fixed, budget: 1}]\n' >"$BATS_TEST_TMPDIR/baseline.yaml"
-  local flags=(--jobs 1 --out found --format json --baseline "$BATS_TEST_TMPDIR/baseline.yaml") n=$1 budget=$2 one pid i
-  [[ $3 != none ]] || flags+=(--upgrade-from none)
-  vmreplay try --budget $budget "${flags[@]}" "${@:4}"
+  local flags=(--jobs 1 --out found --format json --upgrade-from none --baseline "$BATS_TEST_TMPDIR/baseline.yaml") one pid
+  vmreplay try --budget 2 "${flags[@]}"
   assert_exit 1
-  [[ $3 == none ]] || assert_regex "$stderr" "upgrade +from $3"
-  # Only a whole search calls an entry gone.
-  local gone=00000000
-  (($# == 3)) || gone=''
-  assert_equal "$(json 'd.flatMap(r => r.gone ?? []).map(k => k.id)')" "$gone" || fail "$stderr"
+  assert_equal "$(json 'd.flatMap(r => r.gone ?? []).map(k => k.id)')" 00000000 || fail "$stderr"
   one=$output
   mv found "$BATS_TEST_TMPDIR/one"
 
   cd "$BATS_TEST_TMPDIR"
   cp "$bundle" .
-  printf '#!/bin/sh\nexec "%s" "$@" %s\n' "$(realpath "$VMREPLAY")" "${*:4}" >vmreplay
-  chmod +x vmreplay
-  ./vmreplay try operator.bundle --shard "2/$n" --out shards --budget $budget --verbose >killed.log 2>&1 3>&- &
+  ln -s "$(realpath "$VMREPLAY")" vmreplay
+  ./vmreplay try operator.bundle --shard 2/2 --out shards --budget 2 --verbose >killed.log 2>&1 3>&- &
   pid=$!
   until grep -q '^searched' killed.log || ! kill -0 $pid; do sleep 0.05; done
   kill -KILL $pid
   wait $pid || true
-  for i in 1 $(seq 3 "$n"); do SHARD=$i/$n BUDGET=$budget SEED=1 workflow_step shard; done
+  SHARD=1/2 BUDGET=2 SEED=1 workflow_step shard
   vmreplay merge shards --operator "$widgets"
-  assert_refused "shard 2/$n has not finished"
-  SHARD=2/$n BUDGET=$budget SEED=1 run workflow_step shard
+  assert_refused "shard 2/2 has not finished"
+  SHARD=2/2 BUDGET=2 SEED=1 run workflow_step shard
   assert_success
   assert_line --regexp '^shards +[1-9][0-9]+ runs taken from the journal'
 
@@ -113,7 +106,7 @@ assert_other_searches_refused() {
 }
 
 @test "two shards of the workflow, one of them killed, merge into the result of one run, and into no other search" {
-  assert_shards_merge 2 2 none --histories 3
+  assert_shards_merge
 
   # With the bundle, a merge, its test of the upgrade and a replay need neither Go nor git.
   cd "$BATS_TEST_TMPDIR"
@@ -131,12 +124,7 @@ assert_other_searches_refused() {
   assert_other_searches_refused
 }
 
-# In make test: the test above.
-# bats test_tags=night
-@test "four shards of the workflow, one of them killed, merge into the result of one run" { assert_shards_merge 4 4 v1.0.0; }
-
-# In make test: "two shards..." and "a full disk..." run these commands without Go, and release.bats has the image.
-# bats test_tags=night
+# bats test_tags=night,commands
 @test "the Jobs' commands run from the files of the release image, without Go" {
   # build.sh makes the image, with the vmreplay under test in place of a new build.
   mkdir -p release/hack fakes root/search

@@ -24,7 +24,7 @@ setup() {
 }
 
 # use_compiled_versions gives the example controller the module versions that other tests have compiled. Only that of logr
-# differs, and nearly every library imports it. The nightly tests keep the old version.
+# differs, and nearly every library imports it. The nightly test keeps the old version.
 use_compiled_versions() {
   cp "$checkout"/fixtures/tree/go.{mod,sum} fixtures/tree/
   cp "$checkout"/fixtures/tree/go.{mod,sum} "$HOME/portmover/"
@@ -63,14 +63,6 @@ assert_note() {
 @test "464d807: matrix prints the verdicts in its README" {
   old_command 'bin/vmreplay matrix scenarios/vmim/' 0
   assert_rows 'bin/vmreplay matrix scenarios/vmim/' 6
-}
-
-# In make test: the test above, with another pack. TestExitCodes in sim/cmd/vmreplay has --value, and
-# TestSampledVerdictsOfOldRelease the old scenarios of this pack.
-# bats test_tags=night
-@test "464d807: matrix prints the values in its README" {
-  old_command 'bin/vmreplay matrix scenarios/kvvm/' 0
-  assert_rows 'bin/vmreplay matrix scenarios/kvvm/' 4
 }
 
 @test "464d807: run and show explain the dropped key" {
@@ -142,16 +134,6 @@ assert_note() {
   old_command 'vmreplay explore scenarios/ --tree ' 1 '--budget 20 --jobs 1'
 }
 
-# In make test: the test above, and the next one, which runs all six scenarios.
-# bats test_tags=night
-@test "464d807: bind, run and explore work on a source tree" {
-  cp -r fixtures/tree/scenarios fixtures/patches .
-  old_command 'vmreplay bind ' 0
-  cp fixtures/bindings/portmover_test.go.txt binding_test.go
-  old_command 'vmreplay run --tree ' 0
-  old_command 'vmreplay explore scenarios/ --tree ' 1 '--budget 20 --jobs 1'
-}
-
 @test "464d807: gate prints the verdicts in its README" {
   use_compiled_versions
   # The name of a binding is part of a binary. With one name, all commands share their binaries.
@@ -163,7 +145,8 @@ assert_note() {
   grep -q retry-missing-pod gate.md
 }
 
-# bats test_tags=night
+# This test compiles that release's module versions.
+# bats test_tags=night,builds
 @test "464d807: its controller-runtime binding gives the written verdicts" {
   vmreplay gate --tree fixtures/manager --package ./annotate --binding fixtures/bindings/nodenote_test.go.txt \
     --patches 'fixtures/manager/patches/*.diff' --scenarios fixtures/manager/scenarios \

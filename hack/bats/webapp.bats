@@ -7,9 +7,13 @@ setup() {
   cd "$checkout/fixtures/webapp"
 }
 
-@test "webapp has the module versions of the manager fixture" {
+@test "the operators on controller-runtime have the module versions of the manager fixture" {
   versions() { awk '$2 ~ /^v/ { print $1, $2 }' "$1" | sort; }
   assert_equal "$(versions go.mod)" "$(versions ../manager/go.mod)"
+  local fixture
+  for fixture in cache fleet gateway pairs quorum; do
+    assert_equal "$(tail -n +2 "../$fixture/go.mod")" "$(tail -n +2 go.mod)"
+  done
 }
 
 @test "webapp passes all of its scenarios without a mistake" {
@@ -36,8 +40,7 @@ setup() {
   assert_stderr --partial 'has no field "readyReplica"'
 }
 
-# In make test: the test above; leaders.bats repeats a run on controller-runtime.
-# bats test_tags=night
+# bats test_tags=night,repeat
 @test "each scenario of webapp gives the same run twice" {
   vmreplay run scenarios --trees test/trees.yaml --tree correct --repeat 2
   assert_exit 0
@@ -73,9 +76,7 @@ setup() {
   assert_output --partial '{apiGroups: [""], resources: [configmaps], verbs: [deletecollection]}'
 }
 
-# In make test: the tests of nil-field, missing-verb and conflict-event-dropped in this file, and the search for
-# node-error-dropped in histories.bats.
-# bats test_tags=night
+# bats test_tags=night,mistakes
 @test "each other mistake fails its own scenario" {
   local mistake
   for mistake in foreground unwatched-child renamed-child sticky-field ignored-update node-error-dropped conflict-event-dropped; do
@@ -91,10 +92,9 @@ setup() {
   assert_exit 1
 }
 
-# In make test: the test above, and "explore reports one mistake once..." in grouping.bats.
-# bats test_tags=night
+# bats test_tags=night,mistakes
 @test "returning nil on a conflict is a finding only if a predicate drops the event" {
-  vmreplay explore scenarios/conflict-returns-nil.yaml --trees test/trees.yaml --tree conflict-returns-nil --budget 30
+  vmreplay explore scenarios/conflict-returns-nil.yaml --trees test/trees.yaml --tree conflict-returns-nil --budget 200
   assert_exit 0
   vmreplay explore scenarios/conflict-returns-nil.yaml --trees test/trees.yaml --tree conflict-event-dropped --budget 30
   assert_exit 1
@@ -152,45 +152,6 @@ END
   assert_output --partial 'The operator lacks the permission to get configmaps'
   assert_output --regexp 'cmd/widgets.go:[0-9]+ in \(\*operator\).has'
   vmreplay run found/deep/*no-forbidden*.yaml
-  assert_exit 1
-  assert_output --partial 'no-forbidden: operator lacks'
-}
-
-# In make test: "try reports a denied request...".
-# bats test_tags=night
-@test "try reports a missing verb once, goes on, and sees the fix" {
-  cp -r . "$BATS_TEST_TMPDIR/webapp"
-  cd "$BATS_TEST_TMPDIR/webapp"
-  sed -i '/poddisruptionbudgets/s/create, //' config/rbac/role.yaml
-  vmreplay init --kind WebApp --budget 1
-  vmreplay try --kind WebApp --budget 1 --keep vmreplay --unused-permissions
-  assert_exit 1
-  assert_line 'rbac       enforced for the ServiceAccount webapp-system/webapp-controller-manager'
-  read_details
-  assert_line 'upgrade    not tested without --upgrade-from: the operator is not in a git repository'
-  assert_output --partial 'The operator lacks the permission to create poddisruptionbudgets.policy'
-  assert_line --regexp '^searched +webapp-deleted'
-  assert_line '  ClusterRole webapp-manager-role: nodes: patch'
-  assert_output --partial '1 new finding'
-
-  cp "$checkout/fixtures/webapp/config/rbac/role.yaml" config/rbac/role.yaml
-  vmreplay try --budget 1
-  assert_exit 0
-  read_details
-  assert_line --regexp '^ran .*no-forbidden.*: as expected'
-}
-
-# In make test: "try reports a denied request...".
-# bats test_tags=night
-@test "a search finds a verb that only an error path needs, and saves a finding that replays" {
-  cp -r . "$BATS_TEST_TMPDIR/webapp"
-  cd "$BATS_TEST_TMPDIR/webapp"
-  sed -i '/^func (r \*WebApps) result/a if apierrors.IsInternalError(err) { _ = r.DeleteAllOf(context.TODO(), &corev1.Service{}, client.InNamespace("default")) }' internal/controller/webapp.go
-  vmreplay explore scenarios/missing-verb.yaml --trees test/trees.yaml --tree correct --budget 60 --out found/deep
-  assert_exit 1
-  assert_output --partial 'The operator lacks the permission to deletecollection services'
-  assert_output --regexp 'internal/controller/webapp.go:[0-9]+ in \(\*WebApps\).result'
-  vmreplay run found/deep/*no-forbidden*.yaml --trees test/trees.yaml --tree correct
   assert_exit 1
   assert_output --partial 'no-forbidden: operator lacks'
 }

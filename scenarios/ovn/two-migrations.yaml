@@ -91,7 +91,7 @@ expect:
       vmim("default/second").status.phase == "Scheduling" && pods().exists(p,
         p.metadata.?labels[?"kubevirt.io/migrationJobUID"].orValue("") == "migration-2" && p.spec.?nodeName.orValue("") != "")
   # KubeVirt deletes the migrations of a VMI that is deleted, so the check ends with the VMI.
-  # No variant passes it if the reset after a failed migration is slow (hack/night-baseline.yaml).
+  # No variant passes it if the reset after a failed migration is slow (hack/night/baseline.yaml).
   - name: options-hold
     stays: |
       !vmis().exists(v, v.metadata.uid == "vmi-1" && !has(v.metadata.deletionTimestamp)) ||

@@ -1,5 +1,7 @@
 # confirm shows every planted mistake on real servers, and none in the correct operators.
 
+# bats file_tags=night,confirm
+
 setup_file() {
   KUBEBUILDER_ASSETS=$("$BATS_TEST_DIRNAME/../envtest/build.sh")
   export KUBEBUILDER_ASSETS

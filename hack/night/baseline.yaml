@@ -1,4 +1,4 @@
-# The known limits of the fixed variants, which hack/night.sh accepts.
+# The known limits of the fixed variants, which search.sh accepts.
 apiVersion: vmreplay/v1alpha1
 kind: Baseline
 causes:

@@ -1,5 +1,7 @@
 # Sharded searches that take minutes. See also sharding.bats.
 
+# bats file_tags=night,commands
+
 setup() {
   load helpers
   export CGO_ENABLED=0
