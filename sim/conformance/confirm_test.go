@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/world/realserver"
 )
 
-// TestConfirm is a quick sample of night-confirm.bats: each scenario is confirmed with its mistake, and not without.
+// TestConfirm is a quick sample of hack/bats/confirm.bats: each scenario is confirmed with its mistake, and not without.
 func TestConfirm(t *testing.T) {
 	t.Parallel()
 	assets, err := realserver.FindAssets()

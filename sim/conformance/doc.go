@@ -53,7 +53,8 @@
 // `make conformance` builds the real servers once and runs all comparisons. Where cases repeat
 // others with another field, kind, workload or seed, it takes a sample: a fifth of such API cases,
 // each action on one workload of each kind, and 75 of 300 random clusters.
-// `make night-conformance` passes -all-scenarios, which selects all of them.
+// `make night-conformance` passes -all-scenarios, which selects all of them, and as many scenarios
+// as fit into a quarter of an hour. `make conformance SCENARIO_TIME=0` runs every scenario, for hours.
 //
 // Plain `go test` needs no real server. It checks that the cases are well-formed, that the
 // simulated server is deterministic and passes the cases of servedKinds, and the rules that select

@@ -22,6 +22,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
 )
 
@@ -137,6 +138,7 @@ func startNorthbound(t *testing.T) *ovnServer {
 		t.Fatalf("ovsdb-tool: %v\n%s", err, out)
 	}
 	server := exec.Command("ovsdb-server", "--remote=punix:"+socket, "--unixctl="+filepath.Join(dir, "ctl"), file)
+	server.SysProcAttr = proctree.DiesWithParent()
 	if err := server.Start(); err != nil {
 		t.Fatal(err)
 	}

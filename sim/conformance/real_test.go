@@ -7,12 +7,16 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
+	"syscall"
 	"testing"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
 )
 
 // controllerBackedPlugins are admission plug-ins that rely on a controller to finish their work.
@@ -22,14 +26,11 @@ var controllerBackedPlugins = []string{"StorageObjectInUseProtection", "TaintNod
 // start runs a real kube-apiserver and its etcd until the test ends. change adjusts the configuration.
 func start(tb testing.TB, change func(*envtest.Environment)) (*envtest.Environment, *rest.Config) {
 	tb.Helper()
-	assets := os.Getenv("KUBEBUILDER_ASSETS")
-	for _, program := range []string{"kube-apiserver", "etcd"} {
-		if _, err := os.Stat(filepath.Join(assets, program)); assets == "" || err != nil {
-			tb.Fatalf("%s is not in KUBEBUILDER_ASSETS=%q: run `make conformance`, which builds it", program, assets)
-		}
-	}
 	env := &envtest.Environment{
-		ControlPlane:             envtest.ControlPlane{APIServer: &envtest.APIServer{}},
+		ControlPlane: envtest.ControlPlane{
+			APIServer: &envtest.APIServer{Path: launcher(tb, "kube-apiserver")},
+			Etcd:      &envtest.Etcd{Path: launcher(tb, "etcd")},
+		},
 		CRDDirectoryPaths:        crdFolders,
 		ErrorIfCRDPathMissing:    true,
 		ControlPlaneStartTimeout: 2 * time.Minute,
@@ -47,6 +48,29 @@ func start(tb testing.TB, change func(*envtest.Environment)) (*envtest.Environme
 		tb.Fatalf("starting kube-apiserver: %v", err)
 	}
 	return env, config
+}
+
+// launcher returns a script that runs a server of KUBEBUILDER_ASSETS, and has the kernel kill the server when its parent
+// ends. envtest gives a server its own process group, so the server would outlive Ctrl-C and the timeout of go test.
+func launcher(tb testing.TB, name string) string {
+	tb.Helper()
+	assets := os.Getenv("KUBEBUILDER_ASSETS")
+	program, err := filepath.Abs(filepath.Join(assets, name))
+	if err == nil {
+		_, err = os.Stat(program)
+	}
+	if assets == "" || err != nil {
+		tb.Fatalf("%s is not in KUBEBUILDER_ASSETS=%q: run `make conformance`, which builds it", name, assets)
+	}
+	script := filepath.Join(tb.TempDir(), name)
+	text := "#!/bin/sh\nexec setpriv --pdeathsig KILL '" + strings.ReplaceAll(program, "'", `'\''`) + "' \"$@\"\n"
+	// A process that is forked during the write would hold the file open, and starting the script would fail as "busy".
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
+	if err := os.WriteFile(script, []byte(text), 0o700); err != nil {
+		tb.Fatal(err)
+	}
+	return script
 }
 
 // withoutCRDs makes a server start faster, for tests that need only built-in kinds.
@@ -107,7 +131,7 @@ func startProgram(t *testing.T, env *envtest.Environment, name string, args ...s
 	}
 	command := exec.Command(program, append(args, "--kubeconfig="+file, "--authentication-kubeconfig="+file,
 		"--authorization-kubeconfig="+file, "--leader-elect=false", "--secure-port=0")...)
-	command.Stdout, command.Stderr = log, log
+	command.Stdout, command.Stderr, command.SysProcAttr = log, log, proctree.DiesWithParent()
 	if err := command.Start(); err != nil {
 		t.Fatal(err)
 	}

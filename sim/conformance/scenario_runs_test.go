@@ -2,7 +2,6 @@ package conformance
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"sync"
 	"testing"
@@ -15,7 +14,7 @@ import (
 // controllers are the built-in controllers whose scenarios also run on a real server.
 var controllers = []string{"kube-ovn", "deckhouse"}
 
-// sampleRuns are the runs that `make conformance` makes on real servers. `make night` makes all.
+// sampleRuns are the runs that `make conformance` makes on real servers.
 var sampleRuns = []string{
 	"kube-ovn/live-migration/wake",
 	"kube-ovn/restart-in-running/none",
@@ -39,42 +38,6 @@ func builtinScenarios(tb testing.TB, controller string) []*sim.Story {
 
 // loadBuiltin compiles the built-in scenarios once, because that takes most of a second.
 var loadBuiltin = sync.OnceValues(func() ([]*sim.Story, error) { return packs.Simulator().Load() })
-
-// dealTo returns a function that reports whether the next run belongs to a part, such as "2/6". Runs are dealt in turn,
-// so that the variants of a long scenario go to different parts.
-func dealTo(part string) (func() bool, error) {
-	var index, parts, dealt int
-	if _, err := fmt.Sscanf(part, "%d/%d", &index, &parts); err != nil || index < 1 || index > parts {
-		return nil, fmt.Errorf("-part: expected i/n with i from 1 to n, found %q", part)
-	}
-	return func() bool {
-		dealt++
-		return (dealt-1)%parts == index-1
-	}, nil
-}
-
-func TestEachRunIsDealtToOnePart(t *testing.T) {
-	var owners [7]int
-	for part := 1; part <= 3; part++ {
-		inPart, err := dealTo(fmt.Sprintf("%d/3", part))
-		if err != nil {
-			t.Fatal(err)
-		}
-		for i := range owners {
-			if inPart() {
-				owners[i] = 10*owners[i] + part
-			}
-		}
-	}
-	if want := [7]int{1, 2, 3, 1, 2, 3, 1}; owners != want {
-		t.Errorf("want the parts %v, found %v", want, owners)
-	}
-	for _, bad := range []string{"", "0/3", "4/3", "half"} {
-		if _, err := dealTo(bad); err == nil {
-			t.Errorf("want an error for the part %q", bad)
-		}
-	}
-}
 
 // A scenarioRun is one scenario under one variant (version of the controller), to be run on a real
 // server.

@@ -16,7 +16,6 @@ var (
 	serverCount  = flag.Int("servers", 6, "the largest number of real servers that run scenarios concurrently")
 	scenarioTime = flag.Duration("scenario-time", 0, "time limit for the scenarios on each server; 0 means no limit")
 	onlyScenario = flag.String("scenario", "", "in place of the sample, make the runs that match this regular expression: kube-ovn/same-node/none")
-	part         = flag.String("part", "1/1", "with -all-scenarios, make only this share of the runs: 2/6 is the second of six")
 )
 
 // TestScenarios runs scenarios on real servers in real time, with the built-in controllers and the
@@ -28,11 +27,7 @@ func TestScenarios(t *testing.T) {
 	}
 	wanted, sample := inSample, !*allScenarios && *onlyScenario == ""
 	if !sample {
-		inPart, err := dealTo(*part)
-		if err != nil {
-			t.Fatal(err)
-		}
-		wanted = func(p *scenarioRun) bool { return pattern.MatchString(p.name()) && inPart() }
+		wanted = func(p *scenarioRun) bool { return pattern.MatchString(p.name()) }
 	}
 	tallies := map[string]*tally{}
 	var all []*scenarioRun

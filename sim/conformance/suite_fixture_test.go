@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
 )
 
 // inSuiteFixture runs a command in fixtures/suite, and returns its output and how long it took.
@@ -17,7 +19,9 @@ func inSuiteFixture(tb testing.TB, folder string, command ...string) (string, ti
 	tb.Helper()
 	cmd := exec.Command(command[0], command[1:]...)
 	cmd.Dir = filepath.Join("../../fixtures/suite", folder)
-	cmd.Env = append(cmd.Environ(), "KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=2m", "KUBEBUILDER_CONTROLPLANE_STOP_TIMEOUT=1m")
+	cmd.Env = append(cmd.Environ(), "KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=2m", "KUBEBUILDER_CONTROLPLANE_STOP_TIMEOUT=1m",
+		"TEST_ASSET_KUBE_APISERVER="+launcher(tb, "kube-apiserver"), "TEST_ASSET_ETCD="+launcher(tb, "etcd"))
+	cmd.SysProcAttr = proctree.DiesWithParent()
 	began := time.Now()
 	out, err := cmd.CombinedOutput()
 	if err != nil {
