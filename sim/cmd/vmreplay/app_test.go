@@ -13,7 +13,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
-	_ "github.com/vmreplay/vmreplay/sim/internal/oracle/judge" // registers the oracles
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 

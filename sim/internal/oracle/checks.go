@@ -84,7 +84,7 @@ func (c *Checks) general(timing Timing) []map[string]any {
 
 // oracles returns the entries for the oracles that suit a scenario.
 func (c *Checks) oracles(timing Timing) (all []map[string]any) {
-	for _, o := range registered() {
+	for _, o := range oracles {
 		if (!timing.Periodic || o.SuitsCron) && (!o.Traits.NeedsEvidence || o.Name == c.Only) {
 			entry := Entry(o.Name)
 			if c.Strict && o.HasExcuses {

@@ -1,13 +1,12 @@
 package oracle
 
 import (
-	"cmp"
-	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // The names of the oracles that compare runs. Other packages know an oracle of a contract only by its Traits.
@@ -19,12 +18,10 @@ const (
 	RestartChangesNothing = check.RestartChangesNothing
 )
 
-// A Definition is what other packages may know of an oracle. Package judge has its check.
+// A Definition is one oracle: its wording, the histories that it needs, and its check.
 type Definition struct {
 	// Name appears in the IDs of findings, and must not change.
 	Name string
-	// Order is lower for a more specific oracle. If two oracles see the same difference, the more specific one reports it.
-	Order int
 	// Holds is the message if nothing is found, and Fails the first line of the message otherwise.
 	Holds, Fails string
 	// SuitsCron is true if the oracle also applies to a sample with a cron schedule, whose children come and go.
@@ -39,35 +36,15 @@ type Definition struct {
 	Plan func(*Pass)
 	// Traits tell other packages how to treat a violation.
 	Traits Traits
-}
 
-// definitions lists the oracles by their order.
-var definitions []Definition
-
-// Register adds an oracle. Package judge calls it while it is initialized.
-func Register(d Definition) {
-	definitions = append(definitions, d)
-	slices.SortFunc(definitions, func(a, b Definition) int { return cmp.Compare(a.Order, b.Order) })
-}
-
-// registered returns the definitions of all oracles.
-func registered() []Definition {
-	needJudge()
-	return definitions
-}
-
-// named returns the oracle with a name, or the zero value for the name of any other check.
-func named(name string) Definition {
-	if i := slices.IndexFunc(definitions, func(d Definition) bool { return d.Name == name }); i >= 0 {
-		return definitions[i]
-	}
-	if evaluate == nil && slices.ContainsFunc(check.Words.Words(), func(w syntax.Word) bool {
-		o, is := w.New().(*check.Oracle)
-		return is && o.Name == name
-	}) {
-		needJudge()
-	}
-	return Definition{}
+	// suspects returns the differences that the oracle objects to, or why it cannot tell. It passes them through
+	// judge.unclaimed, to skip those of the more specific oracles.
+	suspects func(*judge) ([]state.Diff, simrun.Reason)
+	// ifUnfinished, if set, replaces suspects for a run that has no end state.
+	ifUnfinished func(*judge) []state.Diff
+	// spoilsReference, if set, reports that a reference run has a breach which the end of the judged run lacks. The two
+	// states then differ only as a consequence, so no oracle compares them.
+	spoilsReference func(j *judge, fresh, end state.Snapshot) bool
 }
 
 // Summary returns a sentence that says what a violation of the named oracle means, or "" if there is no such oracle.

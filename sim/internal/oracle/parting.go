@@ -15,8 +15,8 @@ import (
 // LifeOf returns the history that creates the object with some changes, and then deletes it. PartingOf compares two such
 // lives.
 func LifeOf(initial []delta.Change) history.History {
-	i := slices.IndexFunc(registered(), func(d Definition) bool { return d.Traits.ComparesLives })
-	return history.Sequence(history.Delete{}).From(initial...).JudgedBy(definitions[i].Name)
+	i := slices.IndexFunc(oracles, func(d Definition) bool { return d.Traits.ComparesLives })
+	return history.Sequence(history.Delete{}).From(initial...).JudgedBy(oracles[i].Name)
 }
 
 // A Parting is the first difference between two runs that differ only in the spec of one object.

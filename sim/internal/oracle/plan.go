@@ -127,7 +127,7 @@ type Evidence struct {
 func Plans() iter.Seq2[string, func(*Pass)] {
 	return func(yield func(string, func(*Pass)) bool) {
 		for _, long := range []bool{false, true} {
-			for _, o := range registered() {
+			for _, o := range oracles {
 				if o.Plan != nil && o.Traits.WaitsForTimers == long && !yield(o.Name, o.Plan) {
 					return
 				}
@@ -138,7 +138,7 @@ func Plans() iter.Seq2[string, func(*Pass)] {
 
 // Proposals returns the proposals of all oracles for s, those of the most general oracle first.
 func Proposals(s *history.Subject) (all []history.Proposal) {
-	for _, o := range slices.Backward(registered()) {
+	for _, o := range slices.Backward(oracles) {
 		if o.Proposals == nil {
 			continue
 		}

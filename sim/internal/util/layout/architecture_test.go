@@ -33,7 +33,7 @@ var layers = []struct {
 	{"scheduling", []string{"lockstep", "election", "engine"}},
 	{"simulation", []string{
 		".", "apiserver", "cluster", "story", "internal/state", "internal/simrun", "internal/history", "internal/history/delta",
-		"internal/oracle", "internal/oracle/judge", "internal/world",
+		"internal/oracle", "internal/world",
 	}},
 	{"analysis", []string{
 		"project", "report", "search", "tree", "internal/bugreport", "internal/finding", "internal/findings", "internal/workload",
@@ -231,7 +231,7 @@ func TestRestrictedImports(t *testing.T) {
 // heavyModules, so a test binary that needs only these packages links several times faster.
 var lightPackages = []string{
 	"internal/util/jsonobj", "internal/simrun", "internal/simrun/grant", "internal/simrun/setting",
-	"internal/history", "internal/history/delta", "internal/oracle", "internal/oracle/judge", "internal/world/stop", "internal/operator/source",
+	"internal/history", "internal/history/delta", "internal/oracle", "internal/world/stop", "internal/operator/source",
 	"internal/finding", "internal/finding/consequence", "internal/finding/healing", "internal/finding/narrate",
 	"internal/finding/ids", "internal/finding/notice", "internal/finding/rootcause",
 	"internal/loop", "internal/findings", "internal/findings/baseline", "internal/faults", "internal/triage/diagnosis",

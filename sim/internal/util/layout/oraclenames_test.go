@@ -8,13 +8,12 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	_ "github.com/vmreplay/vmreplay/sim/internal/oracle/judge" // registers the oracles
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// TestContractOraclesAreNamedInTwoFiles checks the code and the comments of all Go files but the tests. It ignores case,
+// TestContractOraclesAreNamedInThreeFiles checks the code and the comments of all Go files but the tests. It ignores case,
 // so the keyword statusIsTrue also stands for a constant StatusIsTrue.
-func TestContractOraclesAreNamedInTwoFiles(t *testing.T) {
+func TestContractOraclesAreNamedInThreeFiles(t *testing.T) {
 	keywords, files := map[string]string{}, map[string][]string{}
 	for _, word := range check.Words.Words() {
 		if o, is := word.New().(*check.Oracle); is && oracle.IsContract(o.Name) {
@@ -41,18 +40,8 @@ func TestContractOraclesAreNamedInTwoFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, keyword := range keywords {
-		if want := []string{"internal/oracle/judge/" + keyword + ".go", "story/check/oracles.go"}; !slices.Equal(files[name], want) {
+		if want := slices.Sorted(slices.Values([]string{"internal/oracle/" + keyword + ".go", "internal/oracle/list.go", "story/check/oracles.go"})); !slices.Equal(files[name], want) {
 			t.Errorf("%s is named in %v, want only %v: declare a property in oracle.Traits or oracle.Breach instead", name, files[name], want)
-		}
-	}
-}
-
-// A program that imports only one public package must still get the oracles, if that package can reach them.
-func TestPublicPackagesLinkTheOracles(t *testing.T) {
-	for dir, p := range listPackages(t) {
-		isPublic := !slices.Contains(strings.Split(dir, "/"), "internal")
-		if isPublic && slices.Contains(p.Deps, simPath+"/internal/oracle") && !slices.Contains(p.Deps, simPath+"/internal/oracle/judge") {
-			t.Errorf("sim/%s depends on package oracle, but not on oracle/judge: import that as sim/oracles.go does", dir)
 		}
 	}
 }

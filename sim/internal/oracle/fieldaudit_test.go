@@ -1,0 +1,86 @@
+package oracle
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/state"
+)
+
+func TestUnreadFieldsOfACostlySubjectShareAHistory(t *testing.T) {
+	s := siteWith(t, "")
+	for _, name := range []string{"color", "shape", "weight"} {
+		path := delta.PathOf("spec", name)
+		s.Fields = append(s.Fields, delta.Field{Path: path, Values: []delta.Change{{Path: path, Value: "first"}}})
+	}
+	for _, test := range []struct {
+		costly bool
+		// effective is a field that changes something, although the source does not show that.
+		effective string
+		want      []string
+	}{
+		{true, "", []string{"try color shape weight", "report color", "report shape", "report weight"}},
+		{true, "shape", []string{"try color shape weight", "try color", "report color", "try shape", "try weight", "report weight"}},
+		{false, "", []string{"try color", "report color", "try shape", "report shape", "try weight", "report weight"}},
+	} {
+		var got []string
+		note := func(verb string, h history.History) (o Outcome) {
+			isIdle := true
+			for _, c := range h.Changes() {
+				verb, isIdle = verb+" "+c.Path[1].Key, isIdle && c.Path[1].Key != test.effective
+				o.Found = append(o.Found, state.Difference{Field: c.Path.String(), Change: ignoredField})
+			}
+			if got = append(got, verb); !isIdle {
+				return Outcome{}
+			}
+			return o
+		}
+		task := &Task{Try: func(h history.History) Outcome { return note("try", h) }, Report: func(e Evidence) { note("report", e.History) }}
+		a := fieldAuditor{Pass: &Pass{
+			Subject: s, Costly: test.costly,
+			Spawn: func(_ history.Priority, run func(*Task)) { run(task) },
+			UseOf: func(p delta.Path) FieldUse {
+				return FieldUse{Unread: true, Declared: Line{File: p[1].Key + ".go"}}
+			},
+		}}
+		a.planUnread(history.Urgent)
+		if diff := cmp.Diff(test.want, got); diff != "" {
+			t.Errorf("costly %t, effective %q (-want +got):\n%s", test.costly, test.effective, diff)
+		}
+	}
+}
+
+func TestTheTitleNamesTheFieldOfAnItem(t *testing.T) {
+	f := &delta.Field{Path: append(delta.PathOf("spec", "plugins"), delta.Segment{Item: true}, delta.Segment{Key: "checksum"})}
+	e := Evidence{Difference: state.Difference{Object: engine.Ref{Kind: "Site"}, Field: "spec.plugins", Change: ignoredField}}
+	if got, want := titledAfter(f, e).Title, "the field spec.plugins[0].checksum of the Site has no effect"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestADescriptionOnlyMakesAnUnreadFieldDoubtful(t *testing.T) {
+	s, got := siteWith(t, ""), map[string]bool{}
+	for name, description := range map[string]string{"plain": "The color.", "memory": "The memory that is reserved for future pods."} {
+		path := delta.PathOf("spec", name)
+		s.Fields = append(s.Fields, delta.Field{Path: path, Description: description, Values: []delta.Change{{Path: path, Value: "first"}}})
+	}
+	task := &Task{
+		Try: func(h history.History) Outcome {
+			return Outcome{Found: []state.Difference{{Field: h.Paths()[0], Change: ignoredField}}}
+		},
+		Report: func(e Evidence) { got[e.Difference.Field] = e.Excuse.Needs != "" },
+	}
+	(&fieldAuditor{Pass: &Pass{
+		Subject: s, Spawn: func(_ history.Priority, run func(*Task)) { run(task) },
+		UseOf: func(p delta.Path) FieldUse {
+			return FieldUse{Unread: true, Declared: Line{File: p[1].Key + ".go"}}
+		},
+	}}).planUnread(history.Urgent)
+	if diff := cmp.Diff(map[string]bool{"spec.plain": false, "spec.memory": true}, got); diff != "" {
+		t.Errorf("whether each finding has an excuse (-want +got):\n%s", diff)
+	}
+}

@@ -1,3 +1,0 @@
-package histories_test
-
-import _ "github.com/vmreplay/vmreplay/sim/internal/oracle/judge" // registers the oracles
