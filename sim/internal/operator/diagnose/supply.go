@@ -1,16 +1,13 @@
 package diagnose
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/http"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
 // A Reason says why Supply made an Addition.
@@ -131,10 +128,6 @@ func existed(run *engine.Trace) func(engine.Ref) bool {
 	return func(ref engine.Ref) bool { return all[ref] }
 }
 
-// notFoundError matches Kubernetes' errors, such as `pods "one" not found` and, in a structured log,
-// `Deployment.apps \"one\" not found`.
-var notFoundError = regexp.MustCompile(`(?i)(\w+)(?:\.\S+)? \\?"([^"\\]+)\\?" not found`)
-
 // notFound returns a function that reports whether a process failed to find an object. The evidence is
 // a 404 response, a log line, or a status that the process wrote; a read from a cache sends no request.
 func notFound(process string, run *engine.Trace) func(engine.Ref) bool {
@@ -144,20 +137,8 @@ func notFound(process string, run *engine.Trace) func(engine.Ref) bool {
 		return [2]string{strings.TrimRight(strings.ToLower(kind), "s"), name}
 	}
 	all := map[[2]string]bool{}
-	scan := func(text string) {
-		if !strings.Contains(strings.ToLower(text), `" not found`) { // the expression is far slower, and a poll logs thousands of lines
-			return
-		}
-		for _, found := range notFoundError.FindAllStringSubmatch(text, -1) {
-			all[key(found[1], found[2])] = true
-		}
-	}
-	for _, n := range run.Notes {
-		scan(n.Text)
-	}
-	for _, content := range state.Written(process, run) {
-		status, _ := json.Marshal(content["status"]) // cannot fail: the content was decoded from JSON
-		scan(string(status))
+	for _, ref := range ReportedMissing(process, run) {
+		all[key(ref.Kind, ref.Name)] = true
 	}
 	for _, step := range run.Steps {
 		if p := step.Point; p.Process == process && step.Status() == http.StatusNotFound {

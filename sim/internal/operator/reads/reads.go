@@ -50,6 +50,9 @@ type Read struct {
 	Kind, Group, Namespace, Selector, Fields string
 	// FillsCache reports that an informer has made the list. The operator's code may never look at its objects.
 	FillsCache bool
+	// IsCached reports that controller-runtime's cache has served the Object, so the trace has no request for it.
+	// IsHit reports that the cache has returned an object, which the trace may lack, as it lacks the Namespace default.
+	IsCached, IsHit bool
 	// Stub describes a Call that a stub could answer.
 	Stub simrun.Advice
 	// Missing reports that the read got nothing. An object that exists at any time of the run is not missing, because an
@@ -186,6 +189,7 @@ func lookups(r *simrun.Result, existed map[engine.Ref]bool) (all []Read) {
 				ref.Namespace = ""
 			}
 			read.Missing, read.Direct = read.Missing && !existed[ref], false
+			read.IsCached, read.IsHit = true, l.Found
 		}
 		all = append(all, read)
 	}

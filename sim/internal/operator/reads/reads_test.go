@@ -92,7 +92,7 @@ func TestObjectsHaveTheSelectorsOfLists(t *testing.T) {
 		{Type: Object, Kind: "Task", Group: "example.com"},
 		{Type: Object, Kind: "Task", Group: "example.com", FillsCache: true},
 		{Type: Object, Kind: "Node", FillsCache: true},
-		{Type: Object, Kind: "Task", Group: "example.com", Namespace: "shop", Selector: "a=b", Fields: "queue=main", Missing: true},
+		{Type: Object, Kind: "Task", Group: "example.com", Namespace: "shop", Selector: "a=b", Fields: "queue=main", IsCached: true, Missing: true},
 	}
 	if diff := cmp.Diff(want, Objects(&discover.Operator{}, r, 0), cmpopts.EquateEmpty()); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

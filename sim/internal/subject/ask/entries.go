@@ -18,6 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/reads"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/inputs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -106,12 +107,7 @@ func identityOf(content map[string]any) map[string]any {
 // blankData returns a blank for each key of a Secret or ConfigMap. The keys that the operator's code looks up replace
 // those of a placeholder, and those that the error names are the likeliest of them.
 func (e *evidence) blankData(o *discover.Object) any {
-	var keys []string
-	if len(e.run.Blocks) > 0 {
-		for _, lookup := range e.subject.Code().Lookups(e.run.Blocks, "Data") {
-			keys = append(keys, lookup.Key)
-		}
-	}
+	keys := inputs.DataKeys(e.subject.Code, e.run)
 	if named := slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return !e.words[key] }); len(named) > 0 {
 		keys = named
 	}

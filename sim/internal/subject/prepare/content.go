@@ -1,16 +1,15 @@
 package prepare
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/inputs"
 )
 
 // A complaint is what an operator says about a sample that is not healthy. It tells which content the guessed objects
@@ -37,33 +36,14 @@ func (p *proposer) complaintAbout(t *trial) *complaint {
 	return c
 }
 
-// lookups returns the keys that the run has looked up in a field of any object.
-func (c *complaint) lookups(field string) []coverage.Lookup {
-	if len(c.trial.Result.Blocks) == 0 {
-		return nil
-	}
-	return c.subject.Code().Lookups(c.trial.Result.Blocks, field)
-}
-
-// keys returns the keys of Secrets and ConfigMaps that the run has looked up, and those of them that the complaint names.
-func (c *complaint) keys() (all, named []string) {
-	for _, lookup := range c.lookups("Data") {
-		all = append(all, lookup.Key)
-		if c.words[lookup.Key] {
-			named = append(named, lookup.Key)
-		}
-	}
-	return all, named
-}
-
 // namedContent returns the need for the type, keys or values that the complaint names. The repository's own Secrets
 // and ConfigMaps are tried before any of these is invented.
 func (c *complaint) namedContent() []need {
-	_, named := c.keys()
-	invented := slices.Concat(c.change(c.withType), c.change(withKeys(named)))
+	named := slices.DeleteFunc(inputs.DataKeys(c.subject.Code, c.trial.Result), func(key string) bool { return !c.words[key] })
+	invented := slices.Concat(c.change(inputs.WithType(c.words)), c.change(inputs.WithKeys(named)))
 	if len(invented) == 0 { // the objects have the named keys, so a value is wrong
 		for _, value := range discover.OtherValues {
-			invented = append(invented, c.change(withValue(named, value))...)
+			invented = append(invented, c.change(inputs.WithValue(named, value))...)
 		}
 	}
 	if len(invented) == 0 {
@@ -74,17 +54,14 @@ func (c *complaint) namedContent() []need {
 
 // unnamedContent returns the need for other content, for an operator whose complaint names none.
 func (c *complaint) unnamedContent() []need {
-	all, _ := c.keys()
+	all := inputs.DataKeys(c.subject.Code, c.trial.Result)
 	return []need{{Key: fmt.Sprint("content ", all), Speculative: true, Candidates: func() []candidate {
-		return append(c.substitutes(), c.change(withKeys(all))...)
+		return append(c.substitutes(), c.change(inputs.WithKeys(all))...)
 	}}}
 }
 
-// An edit changes a copy of a guessed object, and describes the change. The description is "" if nothing changes.
-type edit func(discover.Object) (_ discover.Object, description string)
-
 // change returns the candidate in which an edit is applied to the guessed objects, if it changes any.
-func (c *complaint) change(apply edit) []candidate {
+func (c *complaint) change(apply inputs.Edit) []candidate {
 	next := c.trial.setup
 	var changes []string
 	for _, o := range c.guessed {
@@ -101,46 +78,6 @@ func (c *complaint) change(apply edit) []candidate {
 	}
 	next.invented = true
 	return []candidate{{What: strings.Join(changes, ", "), Setup: next}}
-}
-
-func (c *complaint) withType(o discover.Object) (discover.Object, string) {
-	secretType, keys := discover.SecretTypeNamed(c.words)
-	if o.GetKind() != "Secret" || secretType == "" || o.Object["type"] == secretType {
-		return o, ""
-	}
-	o = o.WithKeys(keys...)
-	o.Object["type"] = secretType
-	return o, "the type " + secretType
-}
-
-func withKeys(keys []string) edit {
-	return func(o discover.Object) (discover.Object, string) {
-		present := o.Data()
-		lacking := slices.DeleteFunc(slices.Clone(keys), func(key string) bool {
-			_, has := present[key]
-			return has || !discover.IsDataKey(key)
-		})
-		if !o.HoldsData() || len(lacking) == 0 {
-			return o, ""
-		}
-		return o.WithKeys(lacking...), "the keys " + strings.Join(lacking, ", ")
-	}
-}
-
-// withValue gives a value to those of the keys that still have a placeholder.
-func withValue(keys []string, value string) edit {
-	return func(o discover.Object) (discover.Object, string) {
-		values := map[string]string{}
-		for _, key := range keys {
-			if o.HoldsData() && o.HasPlaceholder(key) {
-				values[key] = value
-			}
-		}
-		if len(values) == 0 {
-			return o, ""
-		}
-		return o.WithData(values), "the value " + value + " of " + strings.Join(slices.Sorted(maps.Keys(values)), ", ")
-	}
 }
 
 // substitutes returns the candidates in which the repository's objects replace the placeholders. A candidate replaces
@@ -164,9 +101,9 @@ func (c *complaint) substitutes() (all []candidate) {
 // labels returns the need for the labels that the complaint names, on the guessed objects or else on the sample.
 func (c *complaint) labels() []need {
 	named := map[string]string{}
-	for _, lookup := range c.lookups("Labels") {
-		if c.words[lookup.Key] {
-			named[lookup.Key] = cmp.Or(lookup.Value, "true")
+	for key, value := range inputs.LabelsInCode(c.subject.Code, c.trial.Result) {
+		if c.words[key] {
+			named[key] = value
 		}
 	}
 	withLabels := func(o discover.Object) (discover.Object, string) {

@@ -62,7 +62,8 @@ type Guess struct {
 	Stub simrun.Advice
 	// Always marks a guess on which every run depends, such as a flag.
 	Always bool
-	// Used reports whether a run depends on any other kind of guess.
+	// Used reports whether a run depends on a guess that Object, Stub and Always cannot describe. A run depends on a
+	// neighbour, for example, if the neighbour writes an object.
 	Used func(*simrun.Result) bool
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
+	"github.com/vmreplay/vmreplay/sim/internal/workload/inputs"
 )
 
 const (
@@ -38,11 +39,13 @@ func (p *proposer) needs(t *trial) []need {
 	if t.Stage == guess.NoVerdict {
 		return all
 	}
+	lacked := inputs.Prerequisites(p.subject.Operator, &t.Sample, t.Result)
+	objects := p.objects(t, lacked)
 	if t.Healthy() {
-		return slices.Concat(p.nodes(t), p.tasks(t), p.objects(t), p.neighbours(t), p.optionalObjects(t))
+		return slices.Concat(p.nodes(t), p.tasks(t), objects, p.neighbours(t), p.optionalObjects(t, lacked))
 	}
 	c := p.complaintAbout(t)
-	return slices.Concat(all, p.inherited(t), p.nodes(t), p.tasks(t), c.namedContent(), c.labels(), p.objects(t), p.neighbours(t), c.unnamedContent(), []need{omissions(t, c.suspects())})
+	return slices.Concat(all, p.inherited(t), p.nodes(t), p.tasks(t), c.namedContent(), c.labels(), objects, p.neighbours(t), c.unnamedContent(), []need{omissions(t, c.suspects())})
 }
 
 // inherited returns the need for the guesses that another kind's sample has got, if that sample accompanies this one.
@@ -62,24 +65,34 @@ func (p *proposer) inherited(t *trial) []need {
 	}}}
 }
 
-// objects returns the needs for the objects that the sample refers to, and for those that a stuck operator looked for.
-func (p *proposer) objects(t *trial) (all []need) {
-	for _, want := range diagnose.Wants(p.subject.Operator, &t.Sample, t.Result, !t.Healthy()) {
-		all = append(all, need{Key: fmt.Sprint(want.Kind, want.Namespace, want), Candidates: func() []candidate { return p.supplies(t, want, 0) }})
+// objects returns the needs for the objects that a run has lacked. Only a sample that is not healthy needs the optional ones.
+func (p *proposer) objects(t *trial, lacked []inputs.Need) (all []need) {
+	for _, n := range lacked {
+		if !n.IsOptional || !t.Healthy() {
+			all = append(all, need{Key: keyOf(n.Want), Candidates: func() []candidate { return p.supplies(t, n.Want, 0) }})
+		}
 	}
 	return all
 }
 
+func keyOf(want discover.Want) string { return fmt.Sprint(want.Kind, want.Namespace, want) }
+
 // optionalObjects returns the needs for the objects that the operator looked for, although the sample is healthy without
 // them. Custom objects and workloads come first, because they usually switch on a whole feature.
-func (p *proposer) optionalObjects(t *trial) (all []need) {
-	required := diagnose.Wants(p.subject.Operator, &t.Sample, t.Result, false)
-	wants := slices.DeleteFunc(diagnose.Wants(p.subject.Operator, &t.Sample, t.Result, true), func(w discover.Want) bool { return slices.Contains(required, w) })
-	isFeature := func(w discover.Want) bool { return w.Kind.Custom || w.Name == "" && w.Selector == "" }
-	features := slices.DeleteFunc(slices.Clone(wants), func(w discover.Want) bool { return !isFeature(w) })
-	wants = slices.Concat(features, slices.DeleteFunc(wants, isFeature))
+func (p *proposer) optionalObjects(t *trial, lacked []inputs.Need) (all []need) {
+	var features, others []discover.Want
+	for _, n := range lacked {
+		switch {
+		case !n.IsOptional:
+		case n.Kind.Custom || n.Name == "" && n.Selector == "":
+			features = append(features, n.Want)
+		default:
+			others = append(others, n.Want)
+		}
+	}
+	wants := slices.Concat(features, others)
 	for _, want := range wants[:min(len(wants), maxOptional)] {
-		all = append(all, need{Key: fmt.Sprint(want.Kind, want.Namespace, want), Speculative: true, Candidates: func() []candidate {
+		all = append(all, need{Key: keyOf(want), Speculative: true, Candidates: func() []candidate {
 			found := p.supplies(t, want, minOptionalGain)
 			return found[:min(len(found), 1)]
 		}})

@@ -20,7 +20,7 @@ import (
 // does not work. The candidates have the keys that the code of that run has looked up. A custom object of another
 // controller needs to be ready, with its results.
 func (s *Surroundings) Contents(script *history.Script, run *simrun.Result) (all []history.Need) {
-	keys, end := s.dataKeys(run), s.readingOf(run).ledger.End()
+	keys, end := DataKeys(s.Code, run), s.readingOf(run).ledger.End()
 	for _, in := range s.Inputs(script, run) {
 		object := objectOf(in.Manifest)
 		isUsual := slices.ContainsFunc(s.target.Dependencies, func(d history.Dependency) bool { return jsonobj.SameObject(d.Manifest, in.Manifest) })
@@ -45,16 +45,6 @@ func (s *Surroundings) readiness(in history.Input) []history.Need {
 	}
 	supply := history.Supply{Manifest: jsonobj.WithKey(in.Manifest, "status", results.Ready.Fields), Note: results.Ready.Name}
 	return []history.Need{{Key: fmt.Sprint("ready ", in), Candidates: func() []history.Supply { return []history.Supply{supply} }}}
-}
-
-// dataKeys returns the keys that the code of a run has looked up in Secrets and ConfigMaps.
-func (s *Surroundings) dataKeys(run *simrun.Result) (keys []string) {
-	for _, lookup := range s.Code().Lookups(run.Blocks, "Data") {
-		if discover.IsDataKey(lookup.Key) {
-			keys = append(keys, lookup.Key)
-		}
-	}
-	return keys
 }
 
 // renewal returns the departure that gives each key of a Secret or ConfigMap a new value, also those that the code looks up
@@ -83,9 +73,9 @@ func renewal(in history.Input) []history.Departure {
 // contentsOf returns a Secret or ConfigMap with some more keys: with placeholders, with a certificate in every key that
 // has plain text, and with a URL in those.
 func (s *Surroundings) contentsOf(object discover.Object, keys []string) (all []history.Supply) {
-	complete := object.WithKeys(keys...)
-	if len(complete.Data()) > len(object.Data()) {
-		all = append(all, history.Supply{Manifest: complete.Manifest(), Note: "with the keys " + strings.Join(keys, ", ")})
+	complete, added := WithKeys(keys)(object)
+	if added != "" {
+		all = append(all, history.Supply{Manifest: complete.Manifest(), Note: "with " + added})
 	}
 	for _, content := range []struct{ note, value string }{{"with a valid certificate", s.validCertificate()}, {"with a URL", discover.OtherValues[0]}} {
 		data := complete.Data()

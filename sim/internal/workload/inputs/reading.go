@@ -2,6 +2,7 @@ package inputs
 
 import (
 	"slices"
+	"time"
 
 	"k8s.io/apimachinery/pkg/labels"
 
@@ -20,8 +21,13 @@ type reading struct {
 	reads  []reads.Read
 }
 
+// readingOf reads a run from the creation of the sample on. A supply is created too late for an earlier request.
 func (s *Surroundings) readingOf(r *simrun.Result) *reading {
-	all := reads.Objects(s.Operator, r, s.target.Created)
+	return s.readingSince(s.target.Created, r)
+}
+
+func (s *Surroundings) readingSince(since time.Duration, r *simrun.Result) *reading {
+	all := reads.Objects(s.Operator, r, since)
 	// client-go's listers report no reads. An operator that uses them is taken to read all that its informers hold.
 	if len(r.CacheReads) > 0 {
 		all = slices.DeleteFunc(all, func(read reads.Read) bool { return read.FillsCache })
@@ -110,7 +116,7 @@ func (r *reading) inputOf(manifest map[string]any, o *state.Object, run *simrun.
 		in.NamedBy = jsonobj.KindOf(namer.Content())
 	}
 	if object := objectOf(manifest); object.HoldsData() {
-		in.Keys = r.dataKeys(run)
+		in.Keys = DataKeys(r.Code, run)
 	}
 	return in
 }

@@ -105,13 +105,13 @@ func (r *reading) selectorsInCode(run *simrun.Result) (all []string) {
 	all = slices.DeleteFunc(all, func(selector string) bool {
 		return slices.ContainsFunc(r.reads, func(read reads.Read) bool { return read.Selector == selector })
 	})
-	for _, lookup := range r.Code().Lookups(run.Blocks, "Labels") {
-		all = append(all, lookup.Key+"="+cmp.Or(lookup.Value, "true"))
+	for key, value := range LabelsInCode(r.Code, run) {
+		all = append(all, key+"="+value)
 	}
 	return all
 }
 
-// selectorsIn returns the label selectors at any depth of a field, in both forms that Kubernetes' API conventions have.
+// selectorsIn returns the label selectors at any depth of a field.
 func selectorsIn(name string, value any) (all []string) {
 	switch v := value.(type) {
 	case []any:
@@ -119,24 +119,29 @@ func selectorsIn(name string, value any) (all []string) {
 			all = append(all, selectorsIn(name, item)...)
 		}
 	case map[string]any:
-		forms := []map[string]any{v}
-		if strings.HasSuffix(strings.ToLower(name), "selector") {
-			forms = append(forms, map[string]any{"matchLabels": v})
-		}
-		for _, form := range forms {
-			var typed metav1.LabelSelector
-			if runtime.DefaultUnstructuredConverter.FromUnstructured(form, &typed) != nil {
-				continue
-			}
-			if selector, err := metav1.LabelSelectorAsSelector(&typed); err == nil && !selector.Empty() {
-				return []string{selector.String()}
-			}
+		if selector := selectorOf(v, strings.HasSuffix(strings.ToLower(name), "selector")); selector != "" {
+			return []string{selector}
 		}
 		for _, key := range slices.Sorted(maps.Keys(v)) {
 			all = append(all, selectorsIn(key, v[key])...)
 		}
 	}
 	return all
+}
+
+// selectorOf returns a label selector in the syntax of kubectl's --selector, or "" if the value is none or is empty.
+// mayBeLabels also accepts a map of labels, which is the other form in Kubernetes' API conventions.
+func selectorOf(value map[string]any, mayBeLabels bool) string {
+	var typed metav1.LabelSelector
+	if runtime.DefaultUnstructuredConverter.FromUnstructured(value, &typed) == nil {
+		if selector, err := metav1.LabelSelectorAsSelector(&typed); err == nil && !selector.Empty() {
+			return selector.String()
+		}
+	}
+	if mayBeLabels {
+		return selectorOf(map[string]any{"matchLabels": value}, false)
+	}
+	return ""
 }
 
 // crossing returns the smallest change of labels with which an input leaves a selector that it matches, or else enters the
