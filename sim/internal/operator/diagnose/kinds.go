@@ -55,20 +55,6 @@ func MissingKinds(run *engine.Trace) (all []apischema.GroupResource) {
 	return all
 }
 
-// BlockingKinds returns the kinds for which the operator's log says that the API server has no match, unless the operator
-// works without them.
-func BlockingKinds(s *discover.Sample, run *engine.Trace) (all []apischema.GroupVersionKind) {
-	if run == nil || Readiness(s, run).State.Exercised() {
-		return nil
-	}
-	for _, n := range run.Notes {
-		if kind, ok := crlog.MissingKind(n.Text); ok && n.Process == s.Process() && n.Op != "info" && !slices.Contains(all, kind) {
-			all = append(all, kind)
-		}
-	}
-	return all
-}
-
 // discoveredGroup returns the API group whose kinds the operator asks for at a point, or "".
 func discoveredGroup(p engine.Point) string {
 	parts := strings.Split(p.Kind+p.Object, "/") // "", "apis", group, version

@@ -33,26 +33,3 @@ func TestMissingKinds(t *testing.T) {
 		t.Error("want no result without a trace")
 	}
 }
-
-func TestBlockingKindsGetValidCRDs(t *testing.T) {
-	note := func(process, level, kind string) engine.Note {
-		return engine.Note{Process: process, Op: level, Text: `no matches for kind "` + kind + `" in version "wheels.example/v1beta1"`}
-	}
-	run := &engine.Trace{Notes: []engine.Note{
-		note(discover.ProgramName, "info", "Spoke"), note(discover.ProgramName, "error", "Rim"), note(discover.ProgramName, "error", "Rim"), note("other", "error", "Hub"),
-	}}
-	kinds := BlockingKinds(gear(""), run)
-	if diff := cmp.Diff([]apischema.GroupVersionKind{{Group: "wheels.example", Version: "v1beta1", Kind: "Rim"}}, kinds); diff != "" {
-		t.Fatalf("(-want +got)\n%s", diff)
-	}
-	added := new(discover.Operator).AddCRDs([]map[string]any{discover.SchemalessCRD(kinds[0])})
-	if diff := cmp.Diff([]string{"rims.wheels.example"}, added); diff != "" {
-		t.Errorf("the CRDs that the API server accepts (-want +got)\n%s", diff)
-	}
-
-	ready := revision{content: gear("status: {conditions: [{type: Ready, status: 'True'}]}").Object.Object}
-	run.Steps = []engine.Step{{Point: engine.Point{Process: discover.ProgramName}, Changes: []engine.Change{{Ref: engine.Ref{Kind: "Gear", Namespace: "default", Name: "one"}, After: ready}}}}
-	if kinds := BlockingKinds(gear(""), run); kinds != nil {
-		t.Errorf("got %v, want no kind if the sample is ready without them", kinds)
-	}
-}

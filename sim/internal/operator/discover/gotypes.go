@@ -42,13 +42,6 @@ func CRDFromGoTypes(folders []string, resource apischema.GroupResource) map[stri
 	return nil
 }
 
-// SchemalessCRD returns a CRD for a kind of which only the name is known. An operator uses such a kind through
-// unstructured objects. The kind is taken to be namespaced and to have a status subresource, as most kinds are and do.
-func SchemalessCRD(kind apischema.GroupVersionKind) map[string]any {
-	d := goKind{kind: kind.Kind, versions: []string{kind.Version}, status: true}
-	return d.toCRD(apischema.GroupResource{Group: kind.Group, Resource: Plural(kind.Kind)})
-}
-
 // versionFolder matches the name of a package that holds one API version.
 var versionFolder = regexp.MustCompile(`^v\d+((alpha|beta)\d+)?$`)
 

@@ -30,9 +30,8 @@ func (d *declarations) addEnvironment(node ast.Node) {
 }
 
 // VariableValues proposes values for an environment variable by the rules of FlagValues: first those that the
-// repository's other workloads set, and then one that fits the name. A variable about namespaces may list those that the
-// operator serves, so it also gets the namespace of the sample. Arg has the form NAME=VALUE.
-func VariableValues(o *Operator, name, sampleNamespace string) (all []FlagValue) {
+// repository's other workloads set, and then one that fits the name. Arg has the form NAME=VALUE.
+func VariableValues(o *Operator, name string) (all []FlagValue) {
 	f := Flag{Name: strings.ToLower(name)}
 	if isPath(f) {
 		return nil
@@ -53,8 +52,5 @@ func VariableValues(o *Operator, name, sampleNamespace string) (all []FlagValue)
 		}
 	}
 	add(typicalFlagValue(f, o.Pod.Namespace), "from its name")
-	if hasWord(f.Name, "namespace", "namespaces") {
-		add(sampleNamespace, "the namespace of the sample")
-	}
 	return all
 }

@@ -13,14 +13,14 @@ func TestVariableValues(t *testing.T) {
 	}
 	var got []string
 	for _, name := range []string{"BROKER_URL", "KEY_FILE", "SITE_NAME", "WATCHED_NAMESPACES"} {
-		for _, v := range VariableValues(o, name, "shop") {
+		for _, v := range VariableValues(o, name) {
 			got = append(got, v.Arg+" "+v.From)
 		}
 	}
 	want := []string{
 		"BROKER_URL=amqp://amqp.default.svc:5672 as in dev.yaml", "BROKER_URL=http://broker-url.default.svc from its name",
 		"SITE_NAME=north as in dev.yaml", "SITE_NAME=example from its name",
-		"WATCHED_NAMESPACES=example from its name", "WATCHED_NAMESPACES=shop the namespace of the sample",
+		"WATCHED_NAMESPACES=example from its name",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

@@ -8,7 +8,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
@@ -38,20 +37,7 @@ func (rp *Repairer) Repair(sc *workload.Scenario, r loop.Result) bool {
 // supply is Repair for a sample that may yet be replaced. It announces nothing about that sample.
 func (rp *Repairer) supply(sc *workload.Scenario, r loop.Result) bool {
 	return diagnose.ExtendStubs(rp.Subject.Operator, r.Advice) || rp.addObjects(sc, r.Result) || rp.dropUnknownFlags(r.Result) || rp.dropFailedCompanions(r.Result) || rp.AddCRDs(r) ||
-		rp.addCRDs(r, diagnose.UnmappedKinds(rp.Subject.Operator, sc.Sample, r.Trace)) || rp.addSchemalessCRDs(sc, r)
-}
-
-// addSchemalessCRDs is the last resort for the kinds that block the operator, and that have neither a file nor a Go type.
-func (rp *Repairer) addSchemalessCRDs(sc *workload.Scenario, r loop.Result) bool {
-	var crds []map[string]any
-	for _, kind := range diagnose.BlockingKinds(sc.Sample, r.Trace) {
-		crds = append(crds, discover.SchemalessCRD(kind))
-	}
-	names := rp.Subject.Operator.AddCRDs(crds)
-	if len(names) > 0 {
-		rp.Log.Notify(notice.Added, "the CRDs "+strings.Join(names, ", ")+", of which the operator knows only the names; their objects are namespaced and not validated")
-	}
-	return len(names) > 0
+		rp.addCRDs(r, diagnose.UnmappedKinds(rp.Subject.Operator, sc.Sample, r.Trace))
 }
 
 func (rp *Repairer) addObjects(sc *workload.Scenario, r *simrun.Result) bool {

@@ -115,11 +115,9 @@ func setsFlag(args []string, arg string) bool {
 	if !strings.HasPrefix(arg, "-") {
 		return len(args) > 0 && !strings.HasPrefix(args[0], "-")
 	}
-	name := func(arg string) string {
-		name, _, _ := strings.Cut(strings.TrimLeft(arg, "-"), "=")
-		return name
-	}
-	return slices.ContainsFunc(args, func(other string) bool { return strings.HasPrefix(other, "-") && name(other) == name(arg) })
+	return slices.ContainsFunc(args, func(other string) bool {
+		return strings.HasPrefix(other, "-") && answers.FlagName(other) == answers.FlagName(arg)
+	})
 }
 
 // restoreGuess records a stored guess, unless the user has confirmed it by deleting its text.

@@ -18,7 +18,7 @@ func (p *proposer) variable(t *trial, read *reads.Read, named bool) need {
 		usable = nil
 	}
 	return need{Key: read.String(), Speculative: !named, Candidates: func() (all []candidate) {
-		for _, v := range discover.VariableValues(p.subject.Operator, read.Name, t.Sample.NamespaceOrDefault()) {
+		for _, v := range discover.VariableValues(p.subject.Operator, read.Name) {
 			g := Guess{Kind: GuessedVariable, Value: v.Arg, Text: "the variable " + v.Arg, Why: v.From + ", because the operator " + t.failing() + " without it", Always: true}
 			next := t.setup
 			next.pod.Env, next.guesses = withVariable(next.pod.Env, v.Arg), slices.Concat(next.guesses, []Guess{g})
