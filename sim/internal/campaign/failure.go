@@ -7,7 +7,6 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
-	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
@@ -22,10 +21,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// reportFailure handles a generated scenario that fails without any fault, in the run of the case c that v has. retry reports
+// reportFailure handles a generated scenario that fails without any fault, in the run that v has. retry reports
 // that the failing checks were removed, so that the scenario can be searched with the others. It returns an
 // error if the operator does not even start.
-func (ff *FaultFree) reportFailure(t *loop.T, sc *workload.Scenario, c loop.Case, v triage.Violation) (retry bool, _ error) {
+func (ff *FaultFree) reportFailure(t *loop.T, sc *workload.Scenario, v loop.Violation) (retry bool, _ error) {
 	about, r := v.About, v.Run
 	if r.Status != simrun.Judged {
 		ff.Triage.Inconclusive(about, r)
@@ -49,7 +48,7 @@ func (ff *FaultFree) reportFailure(t *loop.T, sc *workload.Scenario, c loop.Case
 	}
 	var names []string
 	allKnown, doubtful := true, false
-	for _, one := range triage.Primary(failed) {
+	for _, one := range triage.Primary(r) {
 		if h := ff.histories[sc.Sample]; h != nil {
 			h.Reported(&one)
 		}
@@ -57,13 +56,12 @@ func (ff *FaultFree) reportFailure(t *loop.T, sc *workload.Scenario, c loop.Case
 		if ff.Folders.ReplacedByUser(sc.Name) {
 			continue
 		}
-		v.Check = &one
-		f, err := ff.reportCheck(t, sc, c, new(v))
-		if err != nil {
-			return false, err
+		verdict := ff.reportCheck(t, sc, v, &one)
+		if verdict.Unsaved != nil {
+			return false, verdict.Unsaved
 		}
-		allKnown = allKnown && (f == nil || f.Known != nil)
-		doubtful = doubtful || f != nil && f.Doubt != ""
+		allKnown = allKnown && (verdict.ID == "" || verdict.Known)
+		doubtful = doubtful || verdict.Doubtful
 	}
 	retry = sc.SkipChecks(names)
 	if !retry && !allKnown {
@@ -77,7 +75,7 @@ func (ff *FaultFree) reportFailure(t *loop.T, sc *workload.Scenario, c loop.Case
 
 // startError says that the operator exits before it reads any sample. A question that the user has seen quotes the log.
 func (ff *FaultFree) startError(message string, run *engine.Trace) error {
-	lines := []string{"the operator does not start: " + prepare.WithoutHarness(message)}
+	lines := []string{"the operator does not start: " + triage.WithoutHarness(message)}
 	if step := ff.Asker.Step(); step != "" {
 		lines = append(lines, step)
 	} else {
@@ -88,29 +86,30 @@ func (ff *FaultFree) startError(message string, run *engine.Trace) error {
 	return errors.New(prepare.AnswersOf(ff.Subject).Redact(strings.Join(lines, "\n")))
 }
 
-// reportCheck completes and reports the violation of one check in a named scenario. The finding is nil if the fault
+// reportCheck completes and reports the violation of one check in a named scenario. The verdict has no ID if the fault
 // lies with the reference run instead, or with the check.
-func (ff *FaultFree) reportCheck(t *loop.T, sc *workload.Scenario, c loop.Case, v *triage.Violation) (*findings.Finding, error) {
-	if v.Check.Name == oracle.SameEnd && sc.Like != nil {
-		if blamed, err := ff.blameReference(t, sc.Like, v.About, rootcause.FaultFreeCause(v.Check), v.Run); blamed || err != nil {
-			return nil, err
+func (ff *FaultFree) reportCheck(t *loop.T, sc *workload.Scenario, v loop.Violation, failed *check.Result) loop.Verdict {
+	v.Check = failed.Name
+	if v.Check == oracle.SameEnd && sc.Like != nil {
+		if blamed, err := ff.blameReference(t, sc.Like, v.About, rootcause.FaultFreeCause(failed), v.Run); blamed || err != nil {
+			return loop.Verdict{Unsaved: err}
 		}
 		if _, passing := ff.runDetailed(t, sc.Like); passing != nil && !passing.Red() {
 			v.Passing = passing
 		}
 	}
-	if v.Check.Name == oracle.NoMoreThanNeeded && isAnotherTick(v.Run, state.NewLedger(v.Run.Trace, diagnose.Processes(ff.Subject.Operator))) {
-		return nil, nil
+	if v.Check == oracle.NoMoreThanNeeded && isAnotherTick(v.Run, state.NewLedger(v.Run.Trace, diagnose.Processes(ff.Subject.Operator))) {
+		return loop.Verdict{}
 	}
 	v.Processes, v.Trigger, v.Notes = []string{sc.Sample.Process()}, TriggerOf(sc), ff.Guesses.Notes(sc, v.Run)
-	v.Study, v.Reference = diagnosis.Examine(t, c, v.Run, v.Check.Name, true), ff.reference(sc)
+	v.Study, v.Judge = diagnosis.Examine(t, v.Case, v.Run, v.Check, true), ff.judgeOf(sc)
 	if len(v.Trigger) == 0 { // without a fault, the user's actions are the trigger
 		v.Trigger = append(v.Trigger, sc.Script().Sentences...)
 	}
-	if v.Check.Name == oracle.NoMoreThanNeeded {
+	if v.Check == oracle.NoMoreThanNeeded {
 		v.Why = "With a cache that never lags behind its own writes, the operator stays within this bound."
 	}
-	return ff.Triage.Report(v)
+	return t.Report(v)
 }
 
 // TriggerOf describes what is special about a generated scenario.

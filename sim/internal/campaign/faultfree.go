@@ -12,14 +12,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/ask"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
-	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/triage/diagnosis"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // Conditions are the settings of a series of runs without faults.
@@ -56,17 +51,8 @@ type Series struct {
 // FaultFree runs scenarios without faults. It has the Repairer add what a run lacks, and passes the checks that
 // still fail to Triage.
 type FaultFree struct {
-	Subject     *prepare.Subject
-	Guesses     *prepare.Guesses
-	Stubs       *prepare.Stubs
-	Permissions *prepare.Permissions
-	Repairer    *prepare.Repairer
-	Asker       *ask.Asker
-	Folders     *workspace.Folders
-	Loader      *prepare.Loader
-	Coverage    *Coverage
-	Triage      *triage.Triage
-	Health      Health
+	*Stages
+	Health Health
 
 	// histories holds the generated histories of each sample. They need not report what a named scenario has shown.
 	histories map[*discover.Sample]*histories.Subject
@@ -161,7 +147,11 @@ func (ff *FaultFree) confirm(t *loop.T, sc *workload.Scenario, c loop.Case, r *s
 		return sc.SkipChecks(r.Failed()), nil
 	}
 	r, confirmed := diagnosis.Confirm(t, c, r)
-	return ff.reportFailure(t, sc, c, triage.Violation{About: ff.Triage.NewReport(sc), Run: r, Unconfirmed: !confirmed})
+	v := loop.Violation{Case: c, About: ff.NewReport(sc), Run: r}
+	if !confirmed {
+		v.Omitted = findings.Confirmation
+	}
+	return ff.reportFailure(t, sc, v)
 }
 
 // slowStart is how long an operator may take for its first reconciles when each request takes a second.
@@ -176,20 +166,6 @@ func isOnlySlow(t *loop.T, c loop.Case, r *simrun.Result) bool {
 	c.Extra, c.Confirm = slowStart, false
 	longer := t.One(c)
 	return longer.Status == simrun.Judged && !longer.Red()
-}
-
-// ReportDenial is triage for a violation of prepare.Permissions.Grant.
-func (ff *FaultFree) ReportDenial(sc *workload.Scenario, r *simrun.Result) error {
-	if ff.Folders.ReplacedByUser(sc.Name) {
-		return nil
-	}
-	d, failed := prepare.FirstDenial(r), *histories.FailedCheck(r, check.NoForbidden)
-	failed.Message = d.Text() // the other denials follow, one by one
-	_, err := ff.Triage.Report(&triage.Violation{
-		About: ff.Triage.NewReport(sc), Run: r, Check: &failed, Processes: []string{d.Process},
-		Trigger: TriggerOf(sc), Notes: append(prepare.SampleNotes(sc.Sample), ff.Permissions.GrantedNote()),
-	})
-	return err
 }
 
 // runDetailed runs a scenario without faults and with call stacks, and returns the case with its run. The run is nil if

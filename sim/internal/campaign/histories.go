@@ -10,8 +10,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
-	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/inputs"
@@ -34,15 +32,8 @@ const (
 // Histories runs the generated histories of the samples without faults. Package histories decides which ones, and
 // shrinks those that fail.
 type Histories struct {
-	Log         *notice.Log
-	Subject     *prepare.Subject
-	Guesses     *prepare.Guesses
-	Permissions *prepare.Permissions
-	Repairer    *prepare.Repairer
-	Loader      *prepare.Loader
-	Coverage    *Coverage
-	FaultFree   *FaultFree
-	Triage      *triage.Triage
+	*Stages
+	FaultFree *FaultFree
 	// Count is the user's number of histories per kind, or HistoriesByBudget.
 	Count int
 
@@ -147,7 +138,7 @@ func (k *SampleHistories) scenario(h history.History) *workload.Scenario {
 
 // Report says for each kind what its histories exercised.
 func (hs *Histories) Report() {
-	if hs.Triage.Settings.Layout.Verbose {
+	if hs.Settings.Layout.Verbose {
 		noteMasked(hs.Log, "the oracles", oracle.MaskedIn(hs.Loader.References()))
 	}
 	for _, k := range hs.Samples {

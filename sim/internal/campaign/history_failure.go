@@ -4,20 +4,20 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
-	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/triage/diagnosis"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
-// Report is triage for a history of the sample. It runs the failing history twice more, the second time in a fresh
-// process, and reports the violation.
-func (k *SampleHistories) Report(t *loop.T, seen loop.Violation) loop.Verdict {
+// report completes the violation of a history of the sample, and passes it to Triage. It runs the failing history twice
+// more, the second time in a fresh process.
+func (k *SampleHistories) report(t *loop.T, seen loop.Violation) loop.Verdict {
 	hs, h := k.all, seen.Case.History
 	unshrunk := stop.Hurried(t.Context()) && !h.OnlyCreates()
 	sc := k.scenario(*h)
@@ -28,13 +28,15 @@ func (k *SampleHistories) Report(t *loop.T, seen loop.Violation) loop.Verdict {
 	}
 	c := loop.Case{World: loaded, Seed: seen.Case.Seed}
 	r, confirmed := diagnosis.Confirm(t, c, seen.Run)
-	v := &triage.Violation{
-		About: hs.Triage.NewReport(sc), Run: r, Check: histories.FailedCheck(r, seen.Check), Unconfirmed: !confirmed,
-		Unshrunk: unshrunk, Class: seen.Claim, Reference: hs.FaultFree.reference(sc),
+	v := &loop.Violation{Case: c, Run: r, Check: seen.Check, Claim: seen.Claim, About: hs.NewReport(sc), Judge: hs.FaultFree.judgeOf(sc)}
+	if !confirmed {
+		v.Omitted = findings.Confirmation
+	} else if unshrunk {
+		v.Omitted = findings.Shrinking
 	}
 	v.About.Budget = k.budgetReaching() // a baseline entry needs the budget that runs this history
 	switch {
-	case v.Check != nil:
+	case histories.FailedCheck(r, seen.Check) != nil:
 	case r.Status == simrun.Judged && (!confirmed || !haveSameInputs(r.Story, seen.Run.Story)):
 		return loop.Verdict{Provisional: true}
 	case r.Status == simrun.Judged:
@@ -44,21 +46,19 @@ func (k *SampleHistories) Report(t *loop.T, seen loop.Violation) loop.Verdict {
 		hs.Triage.Inconclusive(v.About, r)
 		return loop.Verdict{}
 	}
-	seen.Claim.Wrong.PutFirst(r)
+	if seen.Claim != nil {
+		seen.Claim.Wrong.PutFirst(r)
+	}
 	if h.OnlyCreates() && !oracle.IsContract(seen.Check) {
 		hs.Subject.Distrusted[sc.Sample] = true
 	}
-	k.complete(t, sc, c, v)
-	f, err := hs.Triage.Report(v)
-	if !t.Check(err) {
+	k.complete(t, sc, v)
+	verdict := hs.Report(t, *v)
+	if !t.Check(verdict.Unsaved) {
 		return loop.Verdict{}
 	}
 	// All histories of an unhealthy sample have the same doubt. A mistake that keeps an annotation may keep an image too.
-	isOpen := f.Doubt != "" && !hs.FaultFree.isUnhealthy(sc) || consequence.IsAboutAnnotations(r, seen.Check)
-	verdict := loop.Verdict{ID: f.ID, Provisional: isOpen}
-	if g := hs.Triage.Findings.WithID(f.ID); g != nil {
-		verdict.Affects = g.AddFields
-	}
+	verdict.Provisional = verdict.Doubtful && !hs.FaultFree.isUnhealthy(sc) || consequence.IsAboutAnnotations(r, seen.Check)
 	return verdict
 }
 
@@ -68,23 +68,23 @@ func haveSameInputs(a, b *simrun.Story) bool {
 	return len(a.Simulator().Resources()) == len(b.Simulator().Resources()) && len(a.Given.RBAC.Allow) == len(b.Given.RBAC.Allow)
 }
 
-// complete adds to the violation of a history what further runs of its case c show.
-func (k *SampleHistories) complete(t *loop.T, sc *workload.Scenario, c loop.Case, v *triage.Violation) {
+// complete adds to the violation of a history what further runs of its case show.
+func (k *SampleHistories) complete(t *loop.T, sc *workload.Scenario, v *loop.Violation) {
 	hs, r := k.all, v.Run
 	v.Processes, v.Trigger, v.Notes = []string{sc.Sample.Process()}, TriggerOf(sc), prepare.SampleNotes(sc.Sample)
-	traits := oracle.TraitsOf(v.Check.Name)
+	traits := oracle.TraitsOf(v.Check)
 	// Creating an object again and again is an event, which cannot heal.
 	isState := !histories.Recreates(r) && traits.Fix != oracle.UnknownFix
-	if len(r.Violations) > 0 && isState && !oracle.IsContract(v.Check.Name) {
+	if len(r.Violations) > 0 && isState && !oracle.IsContract(v.Check) {
 		v.Typical = k.typicalRun(t)
 	}
-	if !v.Class.Evident {
+	if v.Claim == nil || !v.Claim.Evident {
 		v.Notes = hs.Guesses.Notes(sc, r)
 	}
-	if d := prepare.FirstDenial(r); d != nil && hs.Permissions.Allow(d) {
+	if d := simrun.FirstDenial(r); d != nil && hs.Permissions.Allow(d) {
 		v.Message, v.Notes = d.Text(), append(v.Notes, hs.Permissions.GrantedNote())
 	}
-	v.Study = diagnosis.Examine(t, c, r, v.Check.Name, isState)
+	v.Study = diagnosis.Examine(t, v.Case, r, v.Check, isState)
 	if traits.IfRestartHeals != "" && v.Healing.Way == healing.AtRestart {
 		v.Why = traits.IfRestartHeals
 	}

@@ -89,13 +89,13 @@ func (hs *Histories) Observe(t *loop.T, c loop.Case, r loop.Result) (again bool)
 		}
 		return false
 	case r.Status != simrun.Judged:
-		hs.Triage.Inconclusive(hs.Triage.NewReport(run.of.scenario(*c.History)), r.Result)
+		hs.Triage.Inconclusive(hs.NewReport(run.of.scenario(*c.History)), r.Result)
 		return false
 	}
 	run.of.creationSteps = cmp.Or(run.of.creationSteps, len(r.Trace.Steps))
 	hs.Coverage.addFaultFree(r.Blocks)
 	hs.Permissions.Observe(r.Result)
-	if d := prepare.FirstDenial(r.Result); d != nil && hs.Permissions.Excuses(d) && hs.Permissions.Allow(d) {
+	if d := simrun.FirstDenial(r.Result); d != nil && hs.Permissions.Excuses(d) && hs.Permissions.Allow(d) {
 		return true
 	}
 	return run.of.Subject.Spent() <= CommonHistories && hs.Repairer.AddCRDs(run.result) && t.Check(hs.Loader.Scratch.WriteInputs())

@@ -19,8 +19,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
-	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -29,15 +27,11 @@ import (
 // A Learner derives the checks of generated scenarios from their runs without faults. A search for faults then
 // requires the same of every schedule.
 type Learner struct {
+	*Stages
 	// HasEnough, if set, reports that no further sample is worth its preparation. The first sample is always prepared.
 	HasEnough func() bool
 
-	Log       *notice.Log
-	Subject   *prepare.Subject
-	Chooser   *prepare.Chooser
-	Folders   *workspace.Folders
 	FaultFree *FaultFree
-	Triage    *triage.Triage
 
 	lessons map[*workload.Scenario]*lesson
 	// kindsChecked reports that the samples of kinds which the operator never reads have been skipped.
@@ -242,13 +236,13 @@ func (l *Learner) learn(t *loop.T, sc *workload.Scenario) (ok bool, err error) {
 		sc.Checks.FinalState = nil
 	default:
 		sc.Checks.FinalState = oracle.WithoutWaived(state.FinalState(process, runs), l.waivers(sc))
-		if l.Triage.Settings.Layout.Verbose {
+		if l.Settings.Layout.Verbose {
 			noteMasked(l.Log, oracle.SameEnd, state.MaskedInFinalState(process, runs[0]))
 		}
 	}
 	sc.SetBounds(l.withCreation(sc, bounds), steady, packs.Simulator().Catalog().Kinds)
 	l.Log.Notify(notice.Ran, fmt.Sprintf("%s: %d steps, %s", sc.Name, len(runs[0].Steps), outcomeOf(sc)), l.remarks(sc, runs[0])...)
-	l.Triage.Passed(l.Triage.NewReport(sc), first.Last)
+	l.Triage.Passed(l.NewReport(sc), first.Last)
 	if tightened { // the normal runs exceed the new bounds: this reports them
 		again, err := l.FaultFree.Run(t, sc, normal)
 		return again.Traces != nil, err

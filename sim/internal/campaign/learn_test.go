@@ -15,7 +15,7 @@ func TestNoOpUpdatesAreReportedOnce(t *testing.T) {
 	for range 9 {
 		run.Steps = append(run.Steps, engine.Step{Point: engine.Point{Process: discover.ProgramName, Verb: "update", Kind: "Service", Object: "a/b"}, Outcome: "200"})
 	}
-	l, sc := &Learner{Log: &notice.Log{}}, &workload.Scenario{Name: "gear-created", Sample: &discover.Sample{}}
+	l, sc := &Learner{Stages: &Stages{Log: &notice.Log{}}}, &workload.Scenario{Name: "gear-created", Sample: &discover.Sample{}}
 	if first, second := l.remarks(sc, &run), l.remarks(sc, &run); len(first) != 1 || !strings.Contains(first[0], "no-op updates of the same Service") || second != nil {
 		t.Errorf("got %q and %q", first, second)
 	}

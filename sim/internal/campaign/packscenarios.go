@@ -15,21 +15,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // PackScenarios runs and searches the scenarios that a pack has for the operator's repository.
 type PackScenarios struct {
-	Log      *notice.Log
-	Subject  *prepare.Subject
-	Scratch  *prepare.Scratch
-	Folders  *workspace.Folders
-	Runner   *runner.Runner
+	*Stages
 	Searcher *Searcher
-	Triage   *triage.Triage
 
 	// Passing are the scenarios that pass without faults.
 	Passing []*PackScenario
@@ -47,12 +40,12 @@ type PackScenario struct {
 func (sc *PackScenario) Windows() []faults.Window { return []faults.Window{{From: sc.SearchFrom}} }
 
 // bugShownBy returns the bug that a check shows if it fails without faults, or nil if other scenarios may share it.
-func (sc *PackScenario) bugShownBy(failed *check.Result) *loop.Claim {
-	if !slices.Contains(sc.Distinct, failed.Name) {
+func (sc *PackScenario) bugShownBy(failed string) *findings.Claim {
+	if !slices.Contains(sc.Distinct, failed) {
 		return nil
 	}
-	cause := rootcause.Cause{Check: failed.Name, Why: sc.Name}
-	return &loop.Claim{ID: cause.ID(), Cause: cause}
+	cause := rootcause.Cause{Check: failed, Why: sc.Name}
+	return &findings.Claim{ID: cause.ID(), Cause: cause}
 }
 
 // Run calls RunOne for each scenario, side by side.
@@ -89,7 +82,7 @@ func (ps *PackScenarios) RunOne(t *loop.T, of profile.Scenario) (*PackScenario, 
 		return nil, nil, err
 	}
 	shown := filepath.Join(workspace.ScenariosIn(ps.Folders.Keep), of.Name+".yaml")
-	sc := &PackScenario{Scenario: of, Path: path, about: ps.Triage.FaultFreeReport(of.Name, shown)}
+	sc := &PackScenario{Scenario: of, Path: path, about: ps.FaultFreeReport(of.Name, shown)}
 	r := t.One(loop.Case{World: l, Seed: ps.Runner.Seed, Confirm: true, Stacks: true}).Result
 	if r.Status == simrun.Aborted {
 		return nil, nil, nil
@@ -102,12 +95,11 @@ func (ps *PackScenarios) RunOne(t *loop.T, of profile.Scenario) (*PackScenario, 
 		return nil, nil, fmt.Errorf("the operator does not start in the scenario %s of the pack for %s: %s", sc.Name, ps.Subject.Operator.Profile.Product,
 			strings.Join(prepare.WithLog(r.Exits[exit].Summary(), r.Trace, profile.Process), "\n"))
 	case r.Red():
-		failed := slices.DeleteFunc(slices.Clone(r.Checks), func(c check.Result) bool { return c.OK })
-		primary := &triage.Primary(failed)[0]
-		_, err = ps.Triage.Report(&triage.Violation{
+		primary := triage.Primary(r)[0].Name
+		err = t.Report(loop.Violation{
 			About: sc.about, Run: r, Check: primary, Processes: diagnose.Processes(ps.Subject.Operator),
-			Trigger: []string{r.Story.Description}, Class: sc.bugShownBy(primary),
-		})
+			Trigger: []string{r.Story.Description}, Claim: sc.bugShownBy(primary),
+		}).Unsaved
 	default:
 		ps.Log.Notifyf(notice.Ran, "%s: %d steps", sc.Name, len(r.Trace.Steps))
 		ps.Passing = append(ps.Passing, sc)

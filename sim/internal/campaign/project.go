@@ -1,18 +1,17 @@
 package campaign
 
 import (
+	"errors"
 	"maps"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
@@ -21,14 +20,8 @@ import (
 
 // ProjectFiles runs the scenarios and the saved findings that the repository has.
 type ProjectFiles struct {
-	Log      *notice.Log
-	Clock    *Clock
-	Subject  *prepare.Subject
-	Scratch  *prepare.Scratch
-	Folders  *workspace.Folders
-	Runner   *runner.Runner
+	*Stages
 	Searcher *Searcher
-	Triage   *triage.Triage
 
 	// Setups is the folder in which the operator is prepared for the scenarios with given.operator, or "" if there are none.
 	Setups string
@@ -106,12 +99,13 @@ func (pf *ProjectFiles) runOwn(t *loop.T, selection plan.Selection, path string)
 		pf.Subject.UseCurrentRoles(l.Story)
 	}
 	r := t.One(loop.Case{World: l, Seed: 1, Confirm: true, Stacks: true}).Result
-	about := pf.Triage.FaultFreeReport(name, path)
+	about := pf.FaultFreeReport(name, path)
 	switch {
 	case r.Status != simrun.Judged:
 		pf.Triage.Inconclusive(about, r)
 	case r.Surprise() != "":
-		pf.Triage.ReportOwn(about, r, recorded)
+		verdict := t.Report(surpriseOf(about, r, recorded))
+		pf.Triage.Findings.Unsaved = errors.Join(pf.Triage.Findings.Unsaved, verdict.Unsaved)
 	case isSaved || r.Red(): // the run fails only if the scenario expects that
 		pf.Triage.Passed(about, r)
 		pf.Log.Notify(notice.Ran, path+": as expected", replay.UnappliedRemark(r)...)
@@ -123,6 +117,21 @@ func (pf *ProjectFiles) runOwn(t *loop.T, selection plan.Selection, path string)
 		})
 	}
 	return nil
+}
+
+// surpriseOf returns the violation of a file that does not go as it expects. recorded reports that init generated the file.
+func surpriseOf(about *findings.Report, r *simrun.Result, recorded bool) loop.Violation {
+	v := loop.Violation{About: about, Origin: loop.FromProject, Run: r, Check: "verdicts", Message: r.Surprise()}
+	if failed := triage.Primary(r, r.Story.Expected(r.Variant)...); len(failed) > 0 {
+		v.Check, v.Message = failed[0].Name, ""
+	}
+	if recorded {
+		v.Origin = loop.FromInit
+	}
+	for _, c := range r.Story.Controllers {
+		v.Processes = append(v.Processes, c.Name)
+	}
+	return v
 }
 
 // projectBudget returns the number of schedules for each scenario that the user wrote. A time limit is spent

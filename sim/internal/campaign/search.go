@@ -15,12 +15,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
-	"github.com/vmreplay/vmreplay/sim/internal/triage"
+	"github.com/vmreplay/vmreplay/sim/internal/triage/diagnosis"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
+	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
+	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -30,16 +29,9 @@ const QuickBudget = 30
 
 // A Searcher searches scenarios for schedules of faults that make a check fail, and passes the failures to Triage.
 type Searcher struct {
-	Log       *notice.Log
-	Subject   *prepare.Subject
-	Guesses   *prepare.Guesses
-	Scratch   *prepare.Scratch
-	Folders   *workspace.Folders
-	Runner    *runner.Runner
-	Coverage  *Coverage
+	*Stages
 	FaultFree *FaultFree
 	Learner   *Learner
-	Triage    *triage.Triage
 
 	// Session runs the schedules and keeps their journals. Its Options apply to every search.
 	Session *explore.Session
@@ -202,7 +194,7 @@ func (s *Searcher) searchGenerated(t *loop.T, sc *workload.Scenario, one *faultS
 	if err != nil {
 		return err
 	}
-	one.scenario, one.about, one.windows = sc, s.Triage.NewReport(sc), WindowsOf(sc)
+	one.scenario, one.about, one.windows = sc, s.NewReport(sc), WindowsOf(sc)
 	one.earlier = s.Learner.lessonOf(sc).searches
 	return s.searchFile(t, s.Scratch.Selection(), path, one)
 }
@@ -256,7 +248,11 @@ func (one *faultSearch) report(running *faults.Search, f *findings.Finding) erro
 		f.Story = append(TriggerOf(sc), f.Story...)
 	}
 	one.reported = true
-	return s.Triage.ReportSearched(one.about, f, s.FaultFree.reference(sc), running, one.start)
+	v := loop.Violation{About: one.about, Check: f.Cause.Check, Finding: f, Draft: searchedDraft{running, one.start}, Judge: s.FaultFree.judgeOf(sc)}
+	if s.FaultFree.reference(sc) != nil && f.Diagnosis != nil && !s.Triage.Findings.NeedsNoControl(f) && !stop.Hurried(s.Scope.Context()) {
+		v.NeedsTiming = diagnosis.NeedsTiming(faults.Rerun(f), loop.Case{Schedule: f.Schedule}, f.Diagnosis.Run.Story, f.Cause.Check)
+	}
+	return one.task.Report(v).Unsaved
 }
 
 // searchFile searches the scenario at path.
@@ -294,7 +290,7 @@ func (s *Searcher) searchFile(t *loop.T, selection plan.Selection, path string, 
 	}
 	one.earlier.schedules, s.Triage.Budget = r.Schedules, max(s.Triage.Budget, one.round.Budget)
 	r.Path, r.Sample, r.Flags = one.about.Path, one.about.Sample, ""
-	s.Triage.Searched(r, s.Session, q.Start)
+	s.Triage.Searched(r, func(found *findings.Report) []page.Run { return s.Session.Runs(q.Start, found) })
 	if !one.round.SweepOnly && !one.round.BatchesOnly || t.Stopped() {
 		s.announceSearch(r)
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
-	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/triage/diagnosis"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
@@ -78,20 +77,17 @@ func (ff *FaultFree) reportStuck(t *loop.T, sc *workload.Scenario, checks oracle
 	if r == nil || histories.FailedCheck(r, checks.Only) == nil {
 		return nil, nil
 	}
-	v := &triage.Violation{
-		About: ff.Triage.NewReport(&alone), Run: r, Check: histories.FailedCheck(r, checks.Only), Processes: []string{sc.Sample.Process()},
-		Reference: ff.reference(sc), Passing: further, NoFormerID: further != nil,
+	v := loop.Violation{
+		About: ff.NewReport(&alone), Run: r, Check: checks.Only, Processes: []string{sc.Sample.Process()},
+		Judge: ff.judgeOf(sc), Passing: further, NoFormerID: further != nil,
 		Trigger: TriggerOf(sc), Notes: ff.Guesses.Notes(sc, r), Study: diagnosis.Examine(t, c, r, checks.Only, true),
 		Why: "The run without faults is stuck: a run with a fault or a restart gets further.",
 	}
 	v.About.Budget = max(ff.Triage.Budget, 1) // a smaller search may not examine the reference run
-	i := slices.IndexFunc(r.Violations, func(other simrun.Violation) bool { return other.Check == v.Check.Name })
+	i := slices.IndexFunc(r.Violations, func(other simrun.Violation) bool { return other.Check == v.Check })
 	if further == nil && i >= 0 {
-		v.Class = histories.MissedWork(sc.Sample.GetKind(), r.Violations[i].Differences[0].Object.Kind)
+		v.Claim = histories.MissedWork(sc.Sample.GetKind(), r.Violations[i].Differences[0].Object.Kind)
 	}
-	f, err := ff.Triage.Report(v)
-	if err != nil {
-		return nil, err
-	}
-	return ff.Triage.Findings.WithID(f.ID), nil
+	verdict := t.Report(v)
+	return ff.Triage.Findings.WithID(verdict.ID), verdict.Unsaved
 }

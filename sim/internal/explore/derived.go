@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/fixtures"
+
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
@@ -65,7 +66,7 @@ type Addition struct {
 	// Sentences describe the actions. They open the trigger of each finding.
 	Sentences []string
 	// Failure is set if the history fails without faults. It identifies the finding.
-	Failure *loop.Claim
+	Failure *findings.Claim
 }
 
 func (a Addition) describe(f *findings.Finding) {

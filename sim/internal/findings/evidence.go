@@ -11,7 +11,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
-	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -30,7 +29,7 @@ type Evidence struct {
 	// Processes are the programs whose code may be at fault in a scenario as it is written.
 	Processes []string
 	// Claim, if set, is what the histories know about the failure. Its ID applies unless Diagnosis has a mistake.
-	Claim *loop.Claim
+	Claim *Claim
 	// Searched is set if a search has injected the faults, and Stated if a comparison of two revisions has shown the failure.
 	Searched *Searched
 	Stated   *Statement
@@ -178,7 +177,7 @@ func (f *Finding) describeSearched(e *Evidence) {
 }
 
 // addClaim adds what the histories know about a failure beyond its own run.
-func (f *Finding) addClaim(known *loop.Claim) {
+func (f *Finding) addClaim(known *Claim) {
 	f.ID, f.Cause = known.ID, known.Cause
 	NameAfterMistake(f)
 	if known.Title != "" {
@@ -221,4 +220,12 @@ func mistakeIDs(d *rootcause.Diagnosis) (all []string) {
 // it had shrunk and diagnosed the failure. As a new finding, it could fail a gate for a bug that is accepted.
 func DoubtNovelty(f *Finding) {
 	f.Doubt, f.Remedy = "more time to tell whether it is new", "give --for more time, or let the command finish"
+}
+
+// A Draft is the failing scenario of a finding, before it is saved.
+type Draft interface {
+	// Render returns the scenario as a file at path has to give it.
+	Render(f *Finding, path string) ([]byte, error)
+	// Verify checks that the saved file of f fails as expected.
+	Verify(f *Finding) error
 }

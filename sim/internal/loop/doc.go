@@ -1,11 +1,10 @@
 // Package loop is the one search loop. It owns the queue of runs, the workers, the budgets and the deadline.
 //
 // A search is a set of tasks. A task is straight-line code that asks for runs and waits for their results. This one
-// fails each write of a creation, and reports the schedules that break a check:
+// runs some histories of a sample, and reports those that break a check:
 //
-//	func failEachWrite(t *loop.T, w loop.World) {
-//		creation := t.One(loop.Case{World: w})
-//		for c, r := range t.Each(casesThatFailAWrite(w, creation)) {
+//	func runHistories(t *loop.T, cases iter.Seq[loop.Case]) {
+//		for c, r := range t.Each(cases) {
 //			if r.Red() {
 //				t.Report(loop.Violation{Case: c, Run: r.Result, Check: r.Failed()[0]})
 //			}

@@ -2,6 +2,7 @@ package simrun
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -60,4 +61,12 @@ func (d *Denial) Text() string {
 		return strings.Join(append(lines, fmt.Sprintf("add the permissions that are not held to %s, or add this rule: %s", role, d.Permission.Rule())), "\n")
 	}
 	return strings.Join(append(lines, fmt.Sprintf("add this rule to %s: %s", role, d.Permission.Rule())), "\n")
+}
+
+// FirstDenial returns the denial that fails the no-forbidden check of a run, or nil.
+func FirstDenial(r *Result) *Denial {
+	if i := slices.IndexFunc(r.Denials, func(d Denial) bool { return !d.Tolerated }); i >= 0 && r.Status == Judged {
+		return &r.Denials[i]
+	}
+	return nil
 }

@@ -1,37 +1,22 @@
 package triage
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
-	"github.com/vmreplay/vmreplay/sim/internal/triage/doubt"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
-// grounds are what other runs than the failing one contribute to a doubt. The fields are as in Violation.
-type grounds struct {
-	reference   *doubt.Reference
-	needsTiming bool
-	// claim may be nil.
-	claim *loop.Claim
-}
-
 // collect decides whether the failure of a search is doubtful, and records it.
-func (t *Triage) collect(about *findings.Report, f *findings.Finding, g grounds, draft workspace.Draft) error {
+func (t *Triage) collect(v *loop.Violation, f *findings.Finding) error {
+	about, draft := v.About, v.Draft
 	t.Findings.joinKin(f)
-	t.judge(f, g)
-	if g.reference != nil {
-		t.weigh(f, about.Scenario, g.reference.NeverReady)
-	}
+	v.Judge(v, f)
 	if f.Doubt == "" && t.mayBeKnown(f) {
 		findings.DoubtNovelty(f)
 	}
@@ -47,44 +32,25 @@ func (t *Triage) collect(about *findings.Report, f *findings.Finding, g grounds,
 	}
 	_, _, err := t.publish(about, f, about.Scenario, func() error {
 		f.Account.Search = t.Command.text(max(about.Budget, t.Budget))
-		return t.Folders.Store(about, f, draft)
+		return t.Workspace.Store(about, f, draft)
 	})
 	return err
 }
 
-// judge sets the doubt of a failure. A doubtful failure keeps the ID of its mistake, which thus stays the same
-// when the user settles the doubt. Only the deletions that wait for one absent program share an ID, because no
-// mistake of the operator is involved.
-func (t *Triage) judge(f *findings.Finding, g grounds) {
-	if f.Diagnosis == nil {
-		if g.reference != nil && stop.Hurried(t.Scope.Context()) {
-			d := g.reference.JudgeUnfinished(len(f.Schedule))
-			f.Doubt, f.Remedy = d.Needs, d.Remedy
-		}
+// collectStated records the hazard of an upgrade. It saves no scenario, because a replay needs the old revision too.
+func (t *Triage) collectStated(v *loop.Violation, f *findings.Finding) {
+	if _, change, _ := t.publish(v.About, f, v.About.Scenario, func() error { return nil }); change == findings.Repeated {
 		return
 	}
-	run := f.Diagnosis.Run
-	if program := t.Subject.AbsentComponent(run); program != "" && healing.Applies(run.Story, f.Cause.Check) {
-		f.Doubt, f.Remedy = program, "run that program too, or add a neighbour that removes its finalizer"
-		findings.Rename(f, ids.OfMistake(ids.AbsentComponent, program, ""))
-		return
+	runs := []page.Run{{Result: report.Result{Scenario: v.About.Scenario, Variant: v.About.Variant}}}
+	if v.Run != nil {
+		runs = t.Workspace.PageRuns(v.Run)
 	}
-	failure := &doubt.Failure{Run: run, Check: f.Cause.Check, Faulted: len(f.Schedule) > 0, Mark: f.Diagnosis.Writer, Healing: f.Healing, NeedsTiming: g.needsTiming}
-	if !oracle.TraitsOf(f.Cause.Check).NeedsEvidence { // otherwise the plan has decided
-		failure.Excuse = oracle.ExcuseFor(run, f.Cause.Check)
-	}
-	if g.claim != nil {
-		failure.Excuse = cmp.Or(failure.Excuse, g.claim.Excuse)
-	}
-	d := doubt.BackOff(diagnose.Processes(t.Subject.Operator), failure)
-	if g.reference != nil {
-		d = cmp.Or(d, g.reference.Judge(failure))
-	}
-	f.Doubt, f.Remedy = d.Needs, d.Remedy
+	t.Findings.failedAsWritten(v.About, f, runs)
 }
 
-// weigh lowers the rank of a failure in a generated scenario if its trigger is unlikely or its effect slight, and says why.
-func (t *Triage) weigh(f *findings.Finding, scenario string, neverReady bool) {
+// Weigh lowers the rank of a failure in a generated scenario if its trigger is unlikely or its effect slight, and says why.
+func (t *Triage) Weigh(f *findings.Finding, scenario string, neverReady bool) {
 	if f.Diagnosis == nil {
 		return
 	}

@@ -96,8 +96,8 @@ func (c *Findings) Repeats(r *findings.Report, cause rootcause.Cause) bool {
 	return true
 }
 
-// needsNoControl reports whether a failure can neither settle a doubt nor raise a rank.
-func (c *Findings) needsNoControl(f *findings.Finding) bool {
+// NeedsNoControl reports whether a failure can neither settle a doubt nor raise a rank.
+func (c *Findings) NeedsNoControl(f *findings.Finding) bool {
 	g := c.WithID(f.ID)
 	return g != nil && g.Shown.Doubt == "" && g.Shown.Graded() >= f.Graded()
 }

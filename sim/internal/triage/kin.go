@@ -8,8 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -29,7 +29,7 @@ func kinshipOf(f *findings.Finding) (_ kinship, ok bool) {
 	m, run := f.Marked, f.Diagnosis.Run
 	position := fmt.Sprintf("%s:%d", m.File, m.Line)
 	writer, kept := f.Diagnosis.Writer, keptAfterRemoval(f)
-	switch d := prepare.FirstDenial(run); {
+	switch d := simrun.FirstDenial(run); {
 	case kept != "" && writer.File != "" && m.Act != rootcause.IgnoresEvent && m.Act != rootcause.Skips:
 		// The marked lines build the fields, but the one update that they all pass is what fails to remove them.
 		return kinship{ids.RemovalIgnored, fmt.Sprintf("%s:%d", writer.File, writer.Line), kept}, true

@@ -10,8 +10,8 @@ import (
 func (t *Triage) layout() finding.Layout {
 	for _, g := range t.Findings.Groups {
 		if f := &g.Shown; f.Known == nil && f.Doubt == "" && f.Consequence > consequence.Minor {
-			return finding.BesideWorse(t.Settings.Layout, t.Settings.FailOn)
+			return finding.BesideWorse(t.Layout, t.FailOn)
 		}
 	}
-	return t.Settings.Layout
+	return t.Layout
 }

@@ -3,26 +3,27 @@ package triage
 import (
 	"fmt"
 
-	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
+	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
 // Triage passes the failures of a campaign to package findings, and handles what comes of them: it diagnoses a failure,
 // decides whether the failure is doubtful, and saves and announces what is new.
 type Triage struct {
-	Log     *notice.Log
-	Scope   *stop.Scope
-	Subject *prepare.Subject
-	Scratch *prepare.Scratch
-	Folders *workspace.Folders
-	// Settings are the user's settings of the search.
-	Settings *explore.Session
-	Findings *Findings
+	Log       *notice.Log
+	Scope     *stop.Scope
+	Workspace Workspace
+	Findings  *Findings
+	// TempDir is deleted when the command ends, so no finding may cite a file in there.
+	TempDir string
+	// Layout says how findings are printed, and FailOn is the mildest consequence that fails the command.
+	Layout finding.Layout
+	FailOn consequence.Level
 	// Command repeats the search in another checkout.
 	Command Command
 	// Quiet withholds every finding of a search. A shard leaves them to the merge, for example.
@@ -33,6 +34,23 @@ type Triage struct {
 	FollowsReport bool
 	// Budget is the number of schedules of the latest search for faults, or 0 before the first.
 	Budget int
+}
+
+// A Workspace has the operator's source, and the files in which findings outlast the command.
+type Workspace interface {
+	// Module returns the folder of the operator's Go module.
+	Module() string
+	// DropEditedSource removes the source lines of a finding if their file was edited after the search began.
+	DropEditedSource(*findings.Finding)
+	// Store saves a new finding, and Adopt makes a file of the project the saved scenario of a finding.
+	Store(about *findings.Report, f *findings.Finding, draft findings.Draft) error
+	Adopt(f *findings.Finding, path string)
+	// Discard removes a file that Store has added.
+	Discard(path string) error
+	// ReplayPath returns the temporary file from which the scenario of a Candidate can run.
+	ReplayPath() string
+	// PageRuns converts a run for the report files. It returns nil if none were requested.
+	PageRuns(*simrun.Result) []page.Run
 }
 
 // A Command holds the words of the command that repeats a search.
@@ -57,7 +75,7 @@ type Candidate struct {
 	// IsNew reports that the failure is the first of its finding, or the first that is not doubtful.
 	IsNew bool
 
-	draft workspace.Draft
+	draft findings.Draft
 	path  string
 }
 
@@ -80,7 +98,7 @@ const (
 )
 
 // decide returns what becomes of a failure of the report about.
-func (t *Triage) decide(about *findings.Report, f *findings.Finding, draft workspace.Draft) Decision {
+func (t *Triage) decide(about *findings.Report, f *findings.Finding, draft findings.Draft) Decision {
 	switch {
 	case t.Quiet:
 		return Withhold
@@ -88,7 +106,7 @@ func (t *Triage) decide(about *findings.Report, f *findings.Finding, draft works
 		return Announce
 	}
 	g := t.Findings.GroupOf(f, about.Scenario)
-	return t.Decide(Candidate{Finding: f, IsNew: g == nil || g.Shown.Doubt != "" && f.Doubt == "", draft: draft, path: t.Scratch.ReplayPath()})
+	return t.Decide(Candidate{Finding: f, IsNew: g == nil || g.Shown.Doubt != "" && f.Doubt == "", draft: draft, path: t.Workspace.ReplayPath()})
 }
 
 // publish adds a failure to the findings, as in Set.Add. If a finding then shows the failure, publish calls save and
@@ -110,11 +128,11 @@ func (t *Triage) publish(about *findings.Report, f *findings.Finding, scenario s
 		render = finding.RenderSettled
 	}
 	about.Quote(f)
-	t.Settings.DropEditedSource(f)
-	explore.DropTemporaryText(f, t.Scratch.Dir)
+	t.Workspace.DropEditedSource(f)
+	dropTemporaryText(f, t.TempDir)
 	err := save()
 	if err == nil && replaced != f.File {
-		err = t.Folders.Discard(replaced)
+		err = t.Workspace.Discard(replaced)
 	}
 	g.Shown = *f
 	t.Log.Finding(render(about.View(f), t.layout()))

@@ -57,7 +57,7 @@ func (c *Comparison) result(takeovers int, fixed []*findings.Finding) *Result {
 	// A sample that never becomes ready may still have answered the change.
 	p.Coverage.Own = p.Coverage.Own || len(c.Sheet.Examples) > 0 || len(c.Sheet.Missed()) == 0 && comparesEveryFunction(c.Sheet)
 	sum := summary.New(p)
-	if !sum.Coverage().Exercised() {
+	if !sum.Covered().Exercised() {
 		c.Sheet.Unblock = p.Asker.Step()
 	}
 	r := &Result{Result: sum.Result(), Comparison: behaviour.NewComparison(c.base.Copy.Revision.Commit), Sheet: c.Sheet}

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"sigs.k8s.io/yaml"
+
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
@@ -48,7 +50,9 @@ func ScenarioOf(c effect.Case) (*workload.Scenario, fault.Schedule) {
 
 // Written returns the case of a scenario whose text fits the pipelines' temporary folders, such as that of a pack.
 func (r *Revisions) Written(name string, text []byte, schedule fault.Schedule) effect.Case {
-	return &written{scheduled{r, schedule}, name, text}
+	var content struct{ Timeline []any }
+	_ = yaml.Unmarshal(text, &content) // an invalid scenario has no runs, and so is no example
+	return &written{scheduled{r, schedule}, name, text, len(content.Timeline)}
 }
 
 // A scheduled is what both types of cases have.

@@ -5,8 +5,6 @@ import (
 	"strconv"
 	"time"
 
-	"sigs.k8s.io/yaml"
-
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
@@ -19,13 +17,11 @@ type written struct {
 	scheduled
 	name string
 	text []byte
+	// events counts the entries of the timeline.
+	events int
 }
 
-func (w *written) Input() effect.Input {
-	var content struct{ Timeline []any }
-	_ = yaml.Unmarshal(w.text, &content) // an invalid scenario has no runs, and so is no example
-	return w.input(effect.Scenario, w.name, len(content.Timeline))
-}
+func (w *written) Input() effect.Input { return w.input(effect.Scenario, w.name, w.events) }
 
 func (w *written) Run(t *loop.T, side changed.Side, attempt uint64) *behaviour.Run {
 	p := w.revisions.of(side)
@@ -62,7 +58,7 @@ func (w *written) textOf(attempt uint64) ([]byte, error) {
 
 // Shrink implements effect.Shrinkable.
 func (w *written) Shrink(_ time.Duration, keeps func(effect.Case) bool) {
-	w.fewerFaults(func(s scheduled) bool { return keeps(&written{s, w.name, w.text}) })
+	w.fewerFaults(func(s scheduled) bool { return keeps(&written{s, w.name, w.text, w.events}) })
 }
 
 // Scenario implements effect.Savable. In a checkout that a pack knows, a scenario gets the CRDs without naming them.

@@ -36,7 +36,7 @@ func OpenBest(ctx context.Context, o *Options, role Role) (*Pipeline, error) {
 func (p *Pipeline) WithBestInstallation(end time.Duration) (*Pipeline, error) {
 	p.Build()
 	var c *candidate
-	if _, err := p.Do(p.Clock.CreationEnd(end), func(t *loop.T) { c = p.betterInstallation(t) }); err != nil {
+	if _, err := p.Do(p.Clock.CreationEnd(end), func(t *loop.T) { c = installer{p}.betterInstallation(t) }); err != nil {
 		p.Close()
 		return nil, err
 	}
@@ -62,9 +62,12 @@ func (p *Pipeline) WithBestInstallation(end time.Duration) (*Pipeline, error) {
 	return better, nil
 }
 
+// An installer tries the other ways to install the operator of a pipeline.
+type installer struct{ *Pipeline }
+
 // betterInstallation returns a candidate that is a clear gain over the pipeline's installation, or nil. It looks
 // for one only if the first sample does not become ready, or needs an object that had to be guessed.
-func (p *Pipeline) betterInstallation(t *loop.T) (better *candidate) {
+func (p installer) betterInstallation(t *loop.T) (better *candidate) {
 	if p.Subject.HasStoredChoices() {
 		return nil
 	}
@@ -103,7 +106,7 @@ func (p *Pipeline) betterInstallation(t *loop.T) (better *candidate) {
 
 // programThatReads returns another program of the repository that reads the kind of a sample, or nil. It looks for none
 // if the user has chosen the program.
-func (p *Pipeline) programThatReads(sample *discover.Sample) *candidate {
+func (p installer) programThatReads(sample *discover.Sample) *candidate {
 	o := p.Subject.Operator
 	if p.Subject.Choice.Main != "" || p.Subject.Tree != nil || o.Profile != nil {
 		return nil
@@ -122,7 +125,7 @@ func (p *Pipeline) programThatReads(sample *discover.Sample) *candidate {
 }
 
 // candidates returns the other settings and, unless the user has chosen one, the other installations.
-func (p *Pipeline) candidates() (all []candidate) {
+func (p installer) candidates() (all []candidate) {
 	if p.Subject.Operator.Profile != nil { // the pack is made for the usual installation
 		return nil
 	}
@@ -148,7 +151,7 @@ func (p *Pipeline) candidates() (all []candidate) {
 
 // attemptInstallation runs the sample of a kind with another installation, in a pipeline that prints and saves
 // nothing. If that fails, the attempt has no steps.
-func (p *Pipeline) attemptInstallation(choice discover.Options, like *discover.Sample) (_ prepare.Attempt, guessed []discover.Object) {
+func (p installer) attemptInstallation(choice discover.Options, like *discover.Sample) (_ prepare.Attempt, guessed []discover.Object) {
 	options, settings, role := *p.Options, *p.Options.Search, p.role
 	options.Choice, options.Search = choice, &settings
 	options.Keep, settings.Out, role.InitFolder = "", "", ""
@@ -180,7 +183,7 @@ func (p *Pipeline) attemptInstallation(choice discover.Options, like *discover.S
 
 // OtherChoices returns the choices of discovery that WithBestInstallation may prefer.
 func (p *Pipeline) OtherChoices() (all []discover.Options) {
-	for _, c := range p.candidates() {
+	for _, c := range (installer{p}).candidates() {
 		all = append(all, c.choice)
 	}
 	return all

@@ -21,29 +21,12 @@ import (
 // A Pipeline holds the stages that test one revision of an operator with one installation. It has no logic of its
 // own: the tasks of a command call the stages.
 type Pipeline struct {
+	*campaign.Stages
 	Options *Options
-	Log     *notice.Log
-	Scope   *stop.Scope
-	Clock   *campaign.Clock
 	Loop    *loop.Loop
+	Usage   *ask.Usage
 
-	// The operator, and the stages that get it running.
-	Subject     *prepare.Subject
-	Guesses     *prepare.Guesses
-	Stubs       *prepare.Stubs
-	Permissions *prepare.Permissions
-	Chooser     *prepare.Chooser
-	Asker       *ask.Asker
-	Usage       *ask.Usage
-
-	Scratch *prepare.Scratch
-	Folders *workspace.Folders
-	Triage  *triage.Triage
-
-	// The stages that run the operator.
-	Runner       *runner.Runner
-	Loader       *prepare.Loader
-	Coverage     *campaign.Coverage
+	// The tasks that run the operator.
 	FaultFree    *campaign.FaultFree
 	Learner      *campaign.Learner
 	Searcher     *campaign.Searcher
@@ -85,10 +68,8 @@ func Open(ctx context.Context, o *Options, role Role) (*Pipeline, error) {
 	if role.Clock == nil {
 		role.Clock = campaign.NewClock(o.Search.For)
 	}
-	p := &Pipeline{
-		Options: o, Log: &notice.Log{OnNotice: o.OnNotice, OnFinding: o.OnFinding}, Scope: stop.NewScope(ctx), Clock: role.Clock,
-		role: role,
-	}
+	log := &notice.Log{OnNotice: o.OnNotice, OnFinding: o.OnFinding}
+	p := &Pipeline{Stages: &campaign.Stages{Log: log, Scope: stop.NewScope(ctx), Clock: role.Clock, Settings: o.Search}, Options: o, role: role}
 	if err := p.openSubject(); err != nil {
 		return nil, err
 	}
@@ -140,43 +121,24 @@ func (p *Pipeline) connect() {
 	settings, log, scope, subject := p.Options.Search, p.Log, p.Scope, p.Subject
 	session := campaign.NewSession(settings, p.Scratch.Dir)
 	p.Triage = &triage.Triage{
-		Log: log, Scope: scope, Subject: subject, Scratch: p.Scratch, Folders: p.Folders, Settings: settings,
+		Log: log, Scope: scope, Workspace: workspace.Output{Folders: p.Folders, Settings: settings}, TempDir: p.Scratch.Dir,
 		Findings: &triage.Findings{Set: findings.Set{Baseline: settings.Options.Baseline}},
-		Command:  p.Options.command(), Quiet: p.role.Quiet, Decide: p.role.Decide,
+		Layout:   settings.Layout, FailOn: settings.FailOn, Command: p.Options.command(), Quiet: p.role.Quiet, Decide: p.role.Decide,
 	}
 	p.Loop = &loop.Loop{Jobs: session.Jobs}
 	p.Runner = &runner.Runner{T: settings.T, Reports: &settings.Reports, Seed: session.Seed, ListsGrants: p.Permissions.ListUnused, Memory: p.role.memory}
 	p.Loader = &prepare.Loader{Log: log, Scope: scope, Subject: subject, Scratch: p.Scratch, Runner: p.Runner}
-	repairer := &prepare.Repairer{Log: log, Subject: subject, Guesses: p.Guesses, Stubs: p.Stubs}
-	p.Chooser = &prepare.Chooser{Log: log, Scope: scope, Subject: subject, Guesses: p.Guesses, Repairer: repairer, Loader: p.Loader, Permissions: p.Permissions}
+	p.Repairer = &prepare.Repairer{Log: log, Subject: subject, Guesses: p.Guesses, Stubs: p.Stubs}
+	p.Chooser = &prepare.Chooser{Log: log, Scope: scope, Subject: subject, Guesses: p.Guesses, Repairer: p.Repairer, Loader: p.Loader, Permissions: p.Permissions}
 	p.Asker = &ask.Asker{Log: log, Subject: subject, Guesses: p.Guesses, Loader: p.Loader}
 	p.Usage = &ask.Usage{Log: log, Subject: subject}
 	p.Coverage = &campaign.Coverage{Log: log, Subject: subject, Loader: p.Loader}
-	p.FaultFree = &campaign.FaultFree{
-		Subject: subject, Guesses: p.Guesses, Stubs: p.Stubs, Permissions: p.Permissions, Repairer: repairer, Asker: p.Asker,
-		Folders: p.Folders, Loader: p.Loader, Coverage: p.Coverage, Triage: p.Triage,
-	}
-	p.Learner = &campaign.Learner{
-		Log: log, Subject: subject, Chooser: p.Chooser, Folders: p.Folders, FaultFree: p.FaultFree, Triage: p.Triage,
-	}
-	p.Searcher = &campaign.Searcher{
-		Log: log, Subject: subject, Guesses: p.Guesses, Scratch: p.Scratch, Folders: p.Folders,
-		Runner: p.Runner, Coverage: p.Coverage, FaultFree: p.FaultFree, Learner: p.Learner, Triage: p.Triage,
-		Session: session, Budget: settings.Options.Budget,
-	}
-	p.Histories = &campaign.Histories{
-		Log: log, Subject: subject, Guesses: p.Guesses, Permissions: p.Permissions, Repairer: repairer,
-		Loader: p.Loader, Coverage: p.Coverage, FaultFree: p.FaultFree, Triage: p.Triage,
-		Count: settings.Histories, Names: history.Names{},
-	}
-	p.Pack = &campaign.PackScenarios{
-		Log: log, Subject: subject, Scratch: p.Scratch, Folders: p.Folders,
-		Runner: p.Runner, Searcher: p.Searcher, Triage: p.Triage,
-	}
-	p.ProjectFiles = &campaign.ProjectFiles{
-		Log: log, Clock: p.Clock, Subject: subject, Scratch: p.Scratch, Folders: p.Folders,
-		Runner: p.Runner, Searcher: p.Searcher, Triage: p.Triage,
-	}
+	p.FaultFree = &campaign.FaultFree{Stages: p.Stages}
+	p.Learner = &campaign.Learner{Stages: p.Stages, FaultFree: p.FaultFree}
+	p.Searcher = &campaign.Searcher{Stages: p.Stages, FaultFree: p.FaultFree, Learner: p.Learner, Session: session, Budget: settings.Options.Budget}
+	p.Histories = &campaign.Histories{Stages: p.Stages, FaultFree: p.FaultFree, Count: settings.Histories, Names: history.Names{}}
+	p.Pack = &campaign.PackScenarios{Stages: p.Stages, Searcher: p.Searcher}
+	p.ProjectFiles = &campaign.ProjectFiles{Stages: p.Stages, Searcher: p.Searcher}
 }
 
 // Follow narrows the pipeline to a target. A pipeline with another installation inherits the target.

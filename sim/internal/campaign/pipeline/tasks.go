@@ -5,7 +5,6 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
@@ -34,15 +33,7 @@ func (p *Pipeline) Attach(t *loop.T) {
 		p.Usage.Observe(r.Result)
 		return p.Histories.Observe(t, c, r)
 	}
-	t.Triage = func(t *loop.T, v loop.Violation) loop.Verdict {
-		switch w := v.Case.World.(type) {
-		case *campaign.SampleHistories:
-			return w.Report(t, v)
-		case prepare.World:
-			t.Check(p.FaultFree.ReportDenial(w.Scenario, v.Run))
-		}
-		return loop.Verdict{}
-	}
+	t.Triage = p.Report
 }
 
 // CreateSamples chooses and creates the samples, for a search that ends when the clock shows end. Preparation may restart

@@ -39,7 +39,7 @@ func (s *search) searchReplicas(t *loop.T) error {
 		return err
 	}
 	s.Log.Notifyf(notice.Ran, "%s: %d steps, two replicas compete for the Lease %s", sc.Name, len(runs.Traces[0].Steps), sc.Election.Lease)
-	s.Triage.Passed(s.Triage.NewReport(sc), runs.Last)
+	s.Triage.Passed(s.NewReport(sc), runs.Last)
 	if err := s.Folders.ExportScenario(sc); err != nil {
 		return err
 	}

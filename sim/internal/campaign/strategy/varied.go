@@ -170,7 +170,7 @@ func (v *variedSearch) searchNovel(t *loop.T) {
 }
 
 // searchHistory searches the variation with a script and with the given checks. failure may be nil.
-func (v *variedSearch) searchHistory(script *history.Script, expect []map[string]any, o faults.Options, failure *loop.Claim) error {
+func (v *variedSearch) searchHistory(script *history.Script, expect []map[string]any, o faults.Options, failure *findings.Claim) error {
 	name := v.names.New(v.derivation.Scenario.Metadata.Name, script)
 	text, err := v.derivation.YAML(name, script, expect)
 	if err != nil {

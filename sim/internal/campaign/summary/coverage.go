@@ -12,16 +12,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
 
 // AddCoverage adds the coverage to a result, writes the profile, and proposes stubs.
 func (s *Summary) AddCoverage(result *explore.Result) {
-	report := s.Coverage()
+	report := s.Covered()
 	if len(result.Reports) > 0 {
 		result.Reports[0].Exercised = report
 	}
-	result.Unsaved = errors.Join(result.Unsaved, s.stubs.Report())
+	result.Unsaved = errors.Join(result.Unsaved, s.Stubs.Report())
 	if s.options.Cover.Profile != "" {
 		if err := wholefile.Replace(s.options.Cover.Profile, s.profileOf(report)); err != nil {
 			result.Unsaved = errors.Join(result.Unsaved, fmt.Errorf("--coverprofile: %w", err))
@@ -31,9 +32,9 @@ func (s *Summary) AddCoverage(result *explore.Result) {
 
 // profileOf returns the cover profile, with the blocks of the operator's Go if this machine has it.
 func (s *Summary) profileOf(report *coverage.Report) []byte {
-	profile, err := report.ProfileWith(coverage.GoCoverTool(s.scope.Context(), s.subject.Module()))
+	profile, err := report.ProfileWith(coverage.GoCoverTool(s.Scope.Context(), s.Subject.Module()))
 	if err != nil {
-		s.log.Notifyf(notice.Warning, "--coverprofile has the blocks of Go 1.26, and does not merge with a profile of Go 1.27: %v", err)
+		s.Log.Notifyf(notice.Warning, "--coverprofile has the blocks of Go 1.26, and does not merge with a profile of Go 1.27: %v", err)
 		profile = report.Profile()
 	}
 	return profile
@@ -41,15 +42,15 @@ func (s *Summary) profileOf(report *coverage.Report) []byte {
 
 // exercised reports whether the runs tested any of the operator's work.
 func (s *Summary) exercised() bool {
-	report := s.Coverage()
-	return report.Exercised() || s.coverage.Own && report.Covered > 0
+	report := s.Covered()
+	return report.Exercised() || s.Coverage.Own && report.Covered > 0
 }
 
 // shortfall returns the verdict that the coverage alone gives, and why if it is not Passed.
 func (s *Summary) shortfall() (verdict replay.Verdict, why string) {
-	switch least, percent := s.options.Cover.Minimum, s.Coverage().Percent(); {
-	case s.scope.Interrupted(): // the command says that its results are incomplete
-	case least == nil && !s.exercised() && s.clock.Expired && lacksTime(s.Coverage().Kinds):
+	switch least, percent := s.options.Cover.Minimum, s.Covered().Percent(); {
+	case s.Scope.Interrupted(): // the command says that its results are incomplete
+	case least == nil && !s.exercised() && s.Clock.Expired && lacksTime(s.Covered().Kinds):
 		return replay.Inconclusive, "no kind was exercised within the time limit, so this is not a pass; give --for more time"
 	case least != nil && percent < *least:
 		return replay.Failed, fmt.Sprintf("--min-coverage: expected at least %v%% of the reconcile statements to run, found %v%%", *least, math.Floor(10*percent)/10)
@@ -71,7 +72,7 @@ func (s *Summary) verdictWithoutFindings() string {
 		return "no verdict: nothing was exercised"
 	}
 	var gaps []string
-	switch kinds := s.Coverage().NotExercised(); {
+	switch kinds := s.Covered().NotExercised(); {
 	case len(kinds) > 2:
 		gaps = []string{finding.Plural(len(kinds), "kind") + " were not exercised"}
 	case len(kinds) == 2:
@@ -79,10 +80,10 @@ func (s *Summary) verdictWithoutFindings() string {
 	case len(kinds) == 1:
 		gaps = []string{kinds[0] + " was not exercised"}
 	}
-	if step := failingStep(s.health.Samples, s.Coverage().Blockers); step != "" {
+	if step := failingStep(s.health.Samples, s.Covered().Blockers); step != "" {
 		gaps = append(gaps, step)
 	}
-	if len(s.subject.Selected.Scenarios) > 0 {
+	if len(s.Subject.Selected.Scenarios) > 0 {
 		gaps = append(gaps, "only the scenarios of --scenario were searched")
 	}
 	if len(gaps) == 0 {
@@ -94,7 +95,7 @@ func (s *Summary) verdictWithoutFindings() string {
 // gaps returns what a brief summary says in place of the details of the coverage: the kinds that were not exercised, and
 // the step that failed in every run. The headline of a search without findings names that step itself.
 func (s *Summary) gaps(hasFindings bool) (all []finding.Section) {
-	report := s.Coverage()
+	report := s.Covered()
 	if kinds := report.NotExercised(); len(kinds) > 0 {
 		all = append(all, finding.Section{Label: "untested", Text: "not exercised: " + Listed(kinds)})
 	}
@@ -105,17 +106,17 @@ func (s *Summary) gaps(hasFindings bool) (all []finding.Section) {
 	return all
 }
 
-// Coverage returns what the runs have exercised.
-func (s *Summary) Coverage() *coverage.Report {
-	return s.coverage.Report(s.histories.Samples, s.health)
+// Covered returns what the runs have exercised.
+func (s *Summary) Covered() *coverage.Report {
+	return s.Coverage.Report(s.histories.Samples, s.health)
 }
 
 // CoverageSections says how much the runs have exercised, and whether that is too little. With blockers, it also says
 // what kept them from the rest.
 func (s *Summary) CoverageSections(blockers bool) []finding.Section {
-	report := s.Coverage()
+	report := s.Covered()
 	all := []finding.Section{notice.Section(notice.Coverage, report.Headline(), report.Lines()...)}
-	if kinds := s.subject.Operator.Unselected; len(kinds) > 0 {
+	if kinds := s.Subject.Operator.Unselected; len(kinds) > 0 {
 		all[0].Text += fmt.Sprintf(", %d more not selected", len(kinds))
 		all[0].Details = append(all[0].Details, "not selected: "+strings.Join(kinds, ", "))
 	}

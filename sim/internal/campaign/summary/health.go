@@ -13,7 +13,7 @@ func (s *Summary) unhealthySections() (all []finding.Section) {
 	for _, h := range s.health.Samples {
 		section := finding.Section{Label: finding.LabelUnhealthy}
 		switch {
-		case s.subject.Skipped[h.Sample]:
+		case s.Subject.Skipped[h.Sample]:
 			continue
 		case h.Stalled != "":
 			section.Text = h.Sample.GetKind() + " gets no histories and no faults, because every reconcile fails: " + h.Stalled

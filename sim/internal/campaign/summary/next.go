@@ -14,8 +14,8 @@ const suggestInit = "vmreplay init sets up a CI check for pull requests"
 
 // stepWithoutNewFindings returns the most useful step after a search that has no new finding to show.
 func (s *Summary) stepWithoutNewFindings(summary *finding.Summary) string {
-	if s.options.Search.UpdateBaseline {
-		return "give each new entry of " + report.Quote(s.options.Search.Baseline) + " a reason, and commit the file"
+	if s.Settings.UpdateBaseline {
+		return "give each new entry of " + report.Quote(s.Settings.Baseline) + " a reason, and commit the file"
 	}
 	if step := s.Unblock(); step != "" {
 		return step
@@ -25,7 +25,7 @@ func (s *Summary) stepWithoutNewFindings(summary *finding.Summary) string {
 			return fmt.Sprintf("to settle finding %d, %s", f.Number, f.Remedy)
 		}
 	}
-	if s.subject.Tree == nil && !s.endedEarly() {
+	if s.Subject.Tree == nil && !s.endedEarly() {
 		return suggestInit
 	}
 	return s.searchLonger()
@@ -33,22 +33,22 @@ func (s *Summary) stepWithoutNewFindings(summary *finding.Summary) string {
 
 // Unblock returns the step that lets a search reach what this one did not, or "" if it has no such gap.
 func (s *Summary) Unblock() string {
-	if s.scope.Interrupted() && !s.clock.Expired {
+	if s.Scope.Interrupted() && !s.Clock.Expired {
 		return "run the command again and let it finish, or limit its time with --for"
 	}
-	if step := s.asker.Step(); step != "" {
+	if step := s.Asker.Step(); step != "" {
 		return step
 	}
 	for _, h := range s.health.Samples {
-		if h.Obstacle != nil && !s.subject.Skipped[h.Sample] {
+		if h.Obstacle != nil && !s.Subject.Skipped[h.Sample] {
 			return "to take the " + h.Sample.GetKind() + " further, " + h.Obstacle.Remedy
 		}
 	}
-	covered := s.Coverage()
+	covered := s.Covered()
 	for _, k := range covered.Kinds {
 		switch {
 		case k.State.Exercised():
-		case k.State == coverage.NotRun && s.clock.Expired:
+		case k.State == coverage.NotRun && s.Clock.Expired:
 			return s.searchLonger()
 		case k.State == coverage.NotRun:
 			return "put a working " + k.Name + " in config/samples; the details say why its sample did not run"
@@ -85,7 +85,7 @@ func passBlocker(b *coverage.Blocker) string {
 }
 
 func (s *Summary) searchLonger() string {
-	if s.clock.Limit > 0 {
+	if s.Clock.Limit > 0 {
 		return "give --for more time, to search further"
 	}
 	return "raise --budget, or replace it with a time such as --for 30m, to search further"

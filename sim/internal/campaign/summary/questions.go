@@ -10,7 +10,7 @@ import (
 
 // Blocked returns the result of a search that an error has ended after a question, or nil if there was no question.
 func (s *Summary) Blocked() *explore.Result {
-	if len(s.asker.Asked) == 0 {
+	if len(s.Asker.Asked) == 0 {
 		return nil
 	}
 	return s.withQuestions(&explore.Result{})
@@ -18,21 +18,21 @@ func (s *Summary) Blocked() *explore.Result {
 
 // withQuestions adds the questions to the first report of a result. If nothing has run, that report is an empty one.
 func (s *Summary) withQuestions(result *explore.Result) *explore.Result {
-	if len(s.asker.Asked) == 0 {
+	if len(s.Asker.Asked) == 0 {
 		return result
 	}
 	if len(result.Reports) == 0 {
-		empty := s.triage.NewReport(workload.Creation(s.subject.Operator, &s.subject.Operator.Samples[0]))
+		empty := s.NewReport(workload.Creation(s.Subject.Operator, &s.Subject.Operator.Samples[0]))
 		empty.Schedules, empty.Interrupted = findings.Counts{}, true
 		result.Reports = []*findings.Report{empty}
 	}
-	result.Reports[0].Questions = s.asker.Asked
+	result.Reports[0].Questions = s.Asker.Asked
 	return result
 }
 
 func (s *Summary) questionSections() (all []finding.Section) {
-	for i := range s.asker.Asked {
-		all = append(all, question.Section(&s.asker.Asked[i]))
+	for i := range s.Asker.Asked {
+		all = append(all, question.Section(&s.Asker.Asked[i]))
 	}
 	return all
 }

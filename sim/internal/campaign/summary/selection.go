@@ -8,15 +8,15 @@ import (
 
 // leftOut returns the clause of the headline that counts what the choice of kinds leaves out, if it leaves out anything.
 func (s *Summary) leftOut() []string {
-	if s.subject.Choice.Focus.Only && len(s.subject.Choice.Focus.Kinds) > 0 { // the other kinds do not lead to the change
+	if s.Subject.Choice.Focus.Only && len(s.Subject.Choice.Focus.Kinds) > 0 { // the other kinds do not lead to the change
 		return nil
 	}
 	var parts []string
-	o, chooser := s.subject.Operator, "--kind"
+	o, chooser := s.Subject.Operator, "--kind"
 	if len(o.Unselected) > 0 {
 		parts = append(parts, finding.Plural(len(o.Unselected), "kind"))
 	}
-	if len(s.subject.Selected.Kinds) == 0 {
+	if len(s.Subject.Selected.Kinds) == 0 {
 		chooser = "the pack's default for --kind"
 	} else if o.Profile != nil && len(o.Profile.Searched()) > 0 {
 		parts = append(parts, finding.Plural(len(o.Profile.Searched()), "scenario")+" of the pack")

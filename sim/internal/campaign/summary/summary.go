@@ -12,27 +12,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/ask"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
-	"github.com/vmreplay/vmreplay/sim/internal/triage"
-	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // A Summary concludes the search of a pipeline.
 type Summary struct {
+	*campaign.Stages
 	options   *pipeline.Options
-	log       *notice.Log
-	scope     *stop.Scope
-	clock     *campaign.Clock
-	subject   *prepare.Subject
-	guesses   *prepare.Guesses
-	stubs     *prepare.Stubs
-	asker     *ask.Asker
-	folders   *workspace.Folders
-	triage    *triage.Triage
-	coverage  *campaign.Coverage
 	histories *campaign.Histories
 	health    *campaign.Health
 	searcher  *campaign.Searcher
@@ -41,42 +28,39 @@ type Summary struct {
 
 // New returns the summary of a pipeline.
 func New(p *pipeline.Pipeline) *Summary {
-	return &Summary{
-		options: p.Options, log: p.Log, scope: p.Scope, clock: p.Clock, subject: p.Subject,
-		guesses: p.Guesses, stubs: p.Stubs, asker: p.Asker, folders: p.Folders, triage: p.Triage, coverage: p.Coverage,
-		histories: p.Histories, health: &p.FaultFree.Health, searcher: p.Searcher, loop: p.Loop,
-	}
+	return &Summary{Stages: p.Stages, options: p.Options, histories: p.Histories, health: &p.FaultFree.Health, searcher: p.Searcher, loop: p.Loop}
 }
 
 // Result returns the reports of the search, and the runs for the report files.
 func (s *Summary) Result() *explore.Result {
-	stopped := s.scope.Interrupted() || s.clock.Expired
-	return s.withQuestions(s.triage.Result(!stopped && !s.narrowed(), stopped))
+	stopped := s.Scope.Interrupted() || s.Clock.Expired
+	reports, runs := s.Triage.Result(!stopped && !s.narrowed(), stopped, s.Settings.Describe)
+	return s.withQuestions(&explore.Result{Reports: reports, Runs: explore.NewFirst(runs), Unsaved: s.Triage.Findings.Unsaved})
 }
 
 // narrowed reports whether the user has left out some kinds, scenarios or histories.
 func (s *Summary) narrowed() bool {
-	return s.subject.Selected.IsNarrow() || s.histories.Count != campaign.HistoriesByBudget
+	return s.Subject.Selected.IsNarrow() || s.histories.Count != campaign.HistoriesByBudget
 }
 
 // Summarize sets the summary of a result: the findings by rank, the coverage, the guesses, and what to do next.
 func (s *Summary) Summarize(result *explore.Result) {
 	summary := findings.Summarize(result.Reports)
-	result.Summary, summary.Stopped = summary, explore.StoppedBy(s.scope.Interrupted() && !s.clock.Expired, s.clock.Expired)
+	result.Summary, summary.Stopped = summary, explore.StoppedBy(s.Scope.Interrupted() && !s.Clock.Expired, s.Clock.Expired)
 	// This drops the sections of single scenarios, which are about checks that the user did not write.
-	summary.Sections = slices.Concat(s.CoverageSections(true), s.questionSections(), s.guesses.Sections(), s.keptEntries(), s.exported())
+	summary.Sections = slices.Concat(s.CoverageSections(true), s.questionSections(), s.Guesses.Sections(), s.keptEntries(), s.exported())
 	summary.Nothing, summary.Remarks = s.verdictWithoutFindings(), s.leftOut()
 	result.Shortfall, _ = s.shortfall()
 	summary.Condensed = s.gaps(len(summary.Findings) > 0)
-	if fresh, _, _ := summary.Counts(); fresh == 0 || s.options.Search.UpdateBaseline {
+	if fresh, _, _ := summary.Counts(); fresh == 0 || s.Settings.UpdateBaseline {
 		summary.Next = []string{s.stepWithoutNewFindings(summary)}
 		return
 	}
 	summary.SuggestReplay(true)
 	s.SuggestKeeping(result)
-	if s.options.Search.Baseline != "" {
+	if s.Settings.Baseline != "" {
 		summary.Next = append(summary.Next, "fix the new findings, or accept them with --update-baseline")
-	} else if s.subject.Tree == nil {
+	} else if s.Subject.Tree == nil {
 		summary.Next = append(summary.Next, suggestInit)
 	}
 }
@@ -89,12 +73,12 @@ func (s *Summary) SuggestKeeping(result *explore.Result) {
 
 // suggestKeep adds the flag that keeps new findings to the summary, unless they are kept.
 func (s *Summary) suggestKeep(result *explore.Result) {
-	if s.folders.Found != "" || !slices.ContainsFunc(result.Reports, hasUnkeptFinding) {
+	if s.Folders.Found != "" || !slices.ContainsFunc(result.Reports, hasUnkeptFinding) {
 		return
 	}
 	folder := "vmreplay"
-	if s.subject.Project.Findings != "" {
-		folder = s.subject.Home
+	if s.Subject.Project.Findings != "" {
+		folder = s.Subject.Home
 	}
 	result.Summary.Next = append(result.Summary.Next, "add --keep "+report.Quote(folder)+" to keep each finding as a regression test")
 }
@@ -102,15 +86,15 @@ func (s *Summary) suggestKeep(result *explore.Result) {
 // suggestKeptTest adds the command that runs the kept findings to the summary, if vmreplay run alone does not start
 // the operator as the search did.
 func (s *Summary) suggestKeptTest(result *explore.Result) {
-	if s.folders.Found == "" || s.subject.Installing || s.subject.ProjectIsCurrent() || len(result.Summary.Findings) == 0 {
+	if s.Folders.Found == "" || s.Subject.Installing || s.Subject.ProjectIsCurrent() || len(result.Summary.Findings) == 0 {
 		return
 	}
-	text := s.folders.ReplayCommand(s.folders.Found) + " runs the kept regression tests"
-	if s.folders.Found == s.options.Search.Out { // that folder has other files too
-		text = s.folders.ReplayCommand("FILE") + " runs a regression test of " + s.folders.Found
+	text := s.Folders.ReplayCommand(s.Folders.Found) + " runs the kept regression tests"
+	if s.Folders.Found == s.Settings.Out { // that folder has other files too
+		text = s.Folders.ReplayCommand("FILE") + " runs a regression test of " + s.Folders.Found
 	}
-	if s.subject.Tree != nil {
-		text += "; without --trees, the operator starts as " + s.subject.Project.Path + " says, and they may pass"
+	if s.Subject.Tree != nil {
+		text += "; without --trees, the operator starts as " + s.Subject.Project.Path + " says, and they may pass"
 	}
 	result.Summary.Next = append(result.Summary.Next, text)
 }
@@ -122,8 +106,8 @@ func hasUnkeptFinding(r *findings.Report) bool {
 // keptEntries names the baseline entries that were not found by a search which cannot call them gone.
 func (s *Summary) keptEntries() []finding.Section {
 	var ids []string
-	for _, k := range s.triage.Findings.Baseline {
-		if k.Scenario == "" && !s.triage.Findings.Found(k) {
+	for _, k := range s.Triage.Findings.Baseline {
+		if k.Scenario == "" && !s.Triage.Findings.Found(k) {
 			ids = append(ids, k.ID)
 		}
 	}
@@ -136,11 +120,11 @@ func (s *Summary) keptEntries() []finding.Section {
 
 // exported says where the scenarios were saved, and how to run them.
 func (s *Summary) exported() []finding.Section {
-	if len(s.folders.Exported) == 0 {
+	if len(s.Folders.Exported) == 0 {
 		return nil
 	}
-	dir := workspace.ScenariosIn(s.folders.Keep)
-	section := notice.Section(notice.Wrote, "the scenarios to "+dir+"; to run them:", s.folders.ReplayCommand(dir))
+	dir := workspace.ScenariosIn(s.Folders.Keep)
+	section := notice.Section(notice.Wrote, "the scenarios to "+dir+"; to run them:", s.Folders.ReplayCommand(dir))
 	section.Brief, section.Role = "the scenarios to "+dir, finding.Background
 	return []finding.Section{section}
 }

@@ -29,11 +29,11 @@ func (s *Summary) tested() finding.Section {
 func (s *Summary) endedEarly() bool {
 	fields, changed := s.fields()
 	faulted, writes := s.searcher.Writes((*workload.Scenario).OnlyCreates)
-	return s.clock.Expired && (fields > 0 && changed == 0 || faulted < writes)
+	return s.Clock.Expired && (fields > 0 && changed == 0 || faulted < writes)
 }
 
 func (s *Summary) fields() (all, changed int) {
-	for _, k := range s.Coverage().Kinds {
+	for _, k := range s.Covered().Kinds {
 		all, changed = all+k.Fields, changed+k.FieldsTried
 	}
 	return all, changed

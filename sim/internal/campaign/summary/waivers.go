@@ -14,24 +14,24 @@ import (
 // ReportWaivers names the baseline entries whose failures the project's ignore entries hide, and the ignore
 // entries for a kind that the cluster does not have.
 func (s *Summary) ReportWaivers() {
-	for _, k := range s.triage.Findings.Baseline {
-		if s.triage.Findings.Waived[k.ID] && !s.triage.Findings.Found(k) {
-			s.log.Notifyf(notice.Warning, "the baseline's entry %s is not fixed, but hidden by ignore in %s: remove one of the two", k.ID, s.subject.ProjectPath())
+	for _, k := range s.Triage.Findings.Baseline {
+		if s.Triage.Findings.Waived[k.ID] && !s.Triage.Findings.Found(k) {
+			s.Log.Notifyf(notice.Warning, "the baseline's entry %s is not fixed, but hidden by ignore in %s: remove one of the two", k.ID, s.Subject.ProjectPath())
 		}
 	}
-	if len(s.subject.Project.Ignore) == 0 {
+	if len(s.Subject.Project.Ignore) == 0 {
 		return
 	}
 	var kinds []string
 	for _, k := range packs.Simulator().Catalog().Kinds {
 		kinds = append(kinds, k.Kind)
 	}
-	for _, crd := range s.subject.Operator.CRDs {
+	for _, crd := range s.Subject.Operator.CRDs {
 		kinds = append(kinds, jsonobj.String(crd.Object, "spec", "names", "kind"))
 	}
-	for _, w := range s.subject.Project.Ignore {
+	for _, w := range s.Subject.Project.Ignore {
 		if hint, unknown := unknownKind(w, kinds); unknown {
-			s.log.Notifyf(notice.Warning, "ignore in %s names the kind %q, which the cluster does not have%s", s.subject.ProjectPath(), w.Kind, hint)
+			s.Log.Notifyf(notice.Warning, "ignore in %s names the kind %q, which the cluster does not have%s", s.Subject.ProjectPath(), w.Kind, hint)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
@@ -15,13 +16,13 @@ import (
 
 func TestReportWaivers(t *testing.T) {
 	var out strings.Builder
-	s := &Summary{
-		log:     &notice.Log{OnNotice: func(n notice.Notice) { out.WriteString(n.String()) }},
-		subject: &prepare.Subject{Operator: &discover.Operator{Dir: t.TempDir()}, Project: &project.File{}},
-		triage:  &triage.Triage{Findings: &triage.Findings{}},
-	}
-	s.subject.Project.Ignore = []oracle.Waiver{{Kind: "ConfigMapp"}, {Kind: "deployment.apps"}, {Kind: "Pod*"}, {Field: "data"}}
-	s.triage.Findings.Baseline, s.triage.Findings.Waived = []findings.Known{{ID: "0000000a"}, {ID: "0000000b"}}, map[string]bool{"0000000a": true}
+	s := &Summary{Stages: &campaign.Stages{
+		Log:     &notice.Log{OnNotice: func(n notice.Notice) { out.WriteString(n.String()) }},
+		Subject: &prepare.Subject{Operator: &discover.Operator{Dir: t.TempDir()}, Project: &project.File{}},
+		Triage:  &triage.Triage{Findings: &triage.Findings{}},
+	}}
+	s.Subject.Project.Ignore = []oracle.Waiver{{Kind: "ConfigMapp"}, {Kind: "deployment.apps"}, {Kind: "Pod*"}, {Field: "data"}}
+	s.Triage.Findings.Baseline, s.Triage.Findings.Waived = []findings.Known{{ID: "0000000a"}, {ID: "0000000b"}}, map[string]bool{"0000000a": true}
 	s.ReportWaivers()
 	if got := out.String(); strings.Count(got, "\n") != 2 || !strings.Contains(got, "did you mean ConfigMap?") || !strings.Contains(got, "0000000a is not fixed") {
 		t.Errorf("got\n%s", got)

@@ -3,23 +3,43 @@ package upgrades
 import (
 	"slices"
 	"strconv"
+	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/upgrade"
 	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 )
 
-// record passes a hazard to Triage. r is the run that shows the hazard, or nil if the CRDs alone do.
-func (u *upgrader) record(h *upgrade.Hazard, trigger []string, r *simrun.Result) {
-	hazard := &triage.Hazard{Hazard: h, Trigger: trigger, Run: r, Command: u.upgradeCommand()}
-	if r != nil {
-		hazard.Code = u.blame(h, r)
+// record reports a hazard. r is the run that shows the hazard, or nil if the CRDs alone do.
+func (u *upgrader) record(t *loop.T, h *upgrade.Hazard, trigger []string, r *simrun.Result) {
+	stated := &findings.Statement{
+		ID: h.ID(), Cause: rootcause.Cause{Check: string(h.Type), Why: h.Field}, Rank: h.Rank, Consequence: consequenceOf(h, r),
+		Account: finding.Account{Title: h.Title, Effect: h.Effect, Conduct: h.Cause},
 	}
-	u.head.Triage.ReportHazard(hazard)
+	if at := u.blame(h, r); at != "" {
+		stated.Code = rootcause.Code{{What: "the code that makes the difference", At: []string{at}}}
+	}
+	t.Report(loop.Violation{
+		About: u.head.FaultFreeReport(upgrade.Name, u.head.Subject.CRDFile(h.Object.Kind)), Run: r, Stated: stated,
+		Trigger: trigger, Message: strings.Join(h.Effect, "\n"), Replay: u.upgradeCommand(),
+	})
+}
+
+// consequenceOf ranks a hazard. A restart of the pods and a hot loop are not minor, because the upgrade brings them to
+// every cluster that runs the operator.
+func consequenceOf(h *upgrade.Hazard, r *simrun.Result) consequence.Level {
+	if h.Type == upgrade.Orphaned && r != nil {
+		return consequence.OfLeftover(r, h.Object)
+	}
+	return max(consequence.Estimate(string(h.Type), h.Rank), consequence.Drift)
 }
 
 // upgradeCommand returns the command that repeats the upgrades.
@@ -44,6 +64,9 @@ const (
 // blame returns the likely cause of a hazard as a frame of a call stack, or "". That is a changed line that ran, or
 // else the line that made the request.
 func (u *upgrader) blame(h *upgrade.Hazard, r *simrun.Result) string {
+	if r == nil {
+		return ""
+	}
 	_, added, err := u.base.Copy.ChangedLines(u.head.Scope.Context())
 	if err != nil || h.Rollback { // the old code is not in the working tree
 		return ""

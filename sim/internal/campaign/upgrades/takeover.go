@@ -39,6 +39,7 @@ type upgrader struct {
 // inputs. It records the hazards as findings, and returns the number of takeovers that ran.
 func FindHazards(task *loop.T, p *pipeline.Pipeline, b *Base, more []*workload.Scenario) (runs int) {
 	u := &upgrader{head: p, base: b, change: succession{from: b.Pipeline, to: p}, control: succession{from: b.Pipeline, to: b.Pipeline}}
+	task.Triage = p.Report // the task may have prepared the base, whose findings are withheld
 	defer u.change.trees.Close()
 	defer u.control.trees.Close()
 	schema := upgrade.SchemaHazards(prepare.Contents(b.Subject.Operator.CRDs), prepare.Contents(p.Subject.Operator.CRDs))
@@ -62,7 +63,7 @@ func FindHazards(task *loop.T, p *pipeline.Pipeline, b *Base, more []*workload.S
 		}
 	}
 	for i := range schema {
-		u.record(&schema[i], []string{"the CRDs of " + b.Copy.Revision.String() + " are replaced"}, nil)
+		u.record(task, &schema[i], []string{"the CRDs of " + b.Copy.Revision.String() + " are replaced"}, nil)
 	}
 	return u.runs
 }
@@ -116,7 +117,7 @@ func (u *upgrader) test(task *loop.T, sc *workload.Scenario, t upgrade.Takeover,
 	u.runs++
 	u.head.Coverage.AddBlocks(outcome.Run.Blocks)
 	for i := range outcome.Hazards {
-		u.record(&outcome.Hazards[i], u.trigger(sc, t, converged), outcome.Run)
+		u.record(task, &outcome.Hazards[i], u.trigger(sc, t, converged), outcome.Run)
 	}
 }
 

@@ -35,7 +35,7 @@ func TestAFailureIsConfirmedInARunOfItsOwnUnlessNoTimeIsLeft(t *testing.T) {
 }
 
 // examine studies a check that fails in a world, and returns the number of further runs too.
-func examine(t *testing.T, name string, isState bool, script func(*looptest.Run)) (s diagnosis.Study, runs int) {
+func examine(t *testing.T, name string, isState bool, script func(*looptest.Run)) (s loop.Study, runs int) {
 	t.Helper()
 	w := &looptest.World{Story: scenarioOf(operator), Script: script}
 	runs = looptest.Do(t, 1, func(task *loop.T) {

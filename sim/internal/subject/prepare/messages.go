@@ -1,21 +1,11 @@
 package prepare
 
 import (
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
-
-// harnessFrames matches the frames of the generated test in a Go stack trace.
-var harnessFrames = regexp.MustCompile(`(?m)^.*\bTestVMReplay\b.*\n\s.*\n?`)
-
-// WithoutHarness removes the frames of the generated test from a message with a stack trace.
-func WithoutHarness(message string) string {
-	return strings.TrimSpace(harnessFrames.ReplaceAllString(message, ""))
-}
 
 // maxLogLines is how many log lines a notice quotes.
 const maxLogLines = 5

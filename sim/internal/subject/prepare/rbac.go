@@ -98,21 +98,13 @@ func (pm *Permissions) Observe(r *simrun.Result) {
 	pm.Observable = pm.Observable || slices.ContainsFunc(r.Denials, func(d simrun.Denial) bool { return d.Tolerated }) || slices.ContainsFunc(r.Trace.Steps, isReview)
 }
 
-// FirstDenial returns the denial that fails the no-forbidden check of a run, or nil.
-func FirstDenial(r *simrun.Result) *simrun.Denial {
-	if i := slices.IndexFunc(r.Denials, func(d simrun.Denial) bool { return !d.Tolerated }); i >= 0 && r.Status == simrun.Judged {
-		return &r.Denials[i]
-	}
-	return nil
-}
-
 // Grant reports the first permission that the run r in a world lacked. It grants the permission in all later runs, so
 // that the denial hides no other bug. again reports that the world has changed, so that r has to be repeated.
 func (pm *Permissions) Grant(t *loop.T, w World, seed uint64, r *simrun.Result) (again bool) {
 	if pm.Subject.Operator.RBAC == nil {
 		return false
 	}
-	if pm.Observe(r); FirstDenial(r) == nil {
+	if pm.Observe(r); simrun.FirstDenial(r) == nil {
 		return false
 	}
 	before := w.Identify(nil)
@@ -122,7 +114,7 @@ func (pm *Permissions) Grant(t *loop.T, w World, seed uint64, r *simrun.Result) 
 		}
 		c := loop.Case{World: w, Seed: seed, Confirm: true, Stacks: true} // a saved finding has to fail under the normal conditions
 		denied := t.One(c).Result
-		if d := FirstDenial(denied); d != nil && pm.Allow(d) && !pm.Excuses(d) {
+		if d := simrun.FirstDenial(denied); d != nil && pm.Allow(d) && !pm.Excuses(d) {
 			t.Report(loop.Violation{Case: c, Run: denied, Check: check.NoForbidden})
 		}
 	})

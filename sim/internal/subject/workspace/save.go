@@ -18,18 +18,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// A Draft is the failing scenario of a finding, before it is saved.
-type Draft interface {
-	// Render returns the scenario as a file at path has to give it.
-	Render(f *findings.Finding, path string) ([]byte, error)
-	// Verify checks that the saved file of f fails as expected.
-	Verify(f *findings.Finding) error
-}
-
 // Store saves a new finding where the user will look for it, and lets commands find it by its ID. Without --keep and
 // --out, that place is the project's own file for the finding, or else the user's cache. A doubtful finding always
 // goes to the cache, because a regression test would fail the project's gate.
-func (w *Folders) Store(about *findings.Report, f *findings.Finding, draft Draft) error {
+func (w *Folders) Store(about *findings.Report, f *findings.Finding, draft findings.Draft) error {
 	own := filepath.Join(w.Subject.Project.Findings, about.SavedName(f)+".yaml")
 	switch undoubted := f.Doubt == ""; {
 	case undoubted && w.Found != "":
@@ -95,7 +87,7 @@ func (w *Folders) recordOf(path string) saved.Record {
 
 // save writes a finding as a regression test. It keeps only the check that fails, so that the
 // operator can change in other ways without breaking the test.
-func (w *Folders) save(about *findings.Report, f *findings.Finding, draft Draft) error {
+func (w *Folders) save(about *findings.Report, f *findings.Finding, draft findings.Draft) error {
 	path := w.pathOf(about, f)
 	text, err := draft.Render(f, path)
 	if err != nil {

@@ -1,7 +1,7 @@
 // Package diagnosis is the task that makes the further runs from which triage describes a violation.
 //
 // Suppose that a history ends without a Service. Confirm runs the history twice more, with call stacks and the second
-// time in a fresh process. Study then continues the run for hours, and also restarts the operator, and so finds that
+// time in a fresh process. Examine then continues the run for hours, and also restarts the operator, and so finds that
 // only the restart brings the Service back.
 package diagnosis
 
@@ -24,17 +24,9 @@ func Confirm(t *loop.T, c loop.Case, seen *simrun.Result) (_ *simrun.Result, con
 	return seen, false
 }
 
-// A Study is what further runs show about a check that fails in a case.
-type Study struct {
-	// Healing says how long the failure lasts.
-	Healing healing.Healing
-	// NeedsTiming reports that the check passes in every control run: see control.go.
-	NeedsTiming bool
-}
-
 // Examine studies the named check, which fails in the run r of a case. isState is false for a failure that is an event,
 // and thus cannot heal.
-func Examine(t *loop.T, c loop.Case, r *simrun.Result, name string, isState bool) (s Study) {
+func Examine(t *loop.T, c loop.Case, r *simrun.Result, name string, isState bool) (s loop.Study) {
 	c.Confirm, c.Stacks, c.ForReports = false, false, false
 	if isState && healing.Applies(r.Story, name) {
 		s.Healing = healing.Of(func(a simrun.Aftermath) *simrun.Result {

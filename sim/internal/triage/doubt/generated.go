@@ -6,8 +6,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
@@ -16,7 +16,7 @@ import (
 // unknownResource doubts the denial of a resource that the cluster does not serve and that the spec names. A generated
 // reference may pair the group of one resource with the name of another, and no role needs a rule for that.
 func (q *inquiry) unknownResource() Doubt {
-	d := prepare.FirstDenial(q.Run)
+	d := simrun.FirstDenial(q.Run)
 	if d == nil || d.Point.Kind != "" || d.Permission.Resource == "" {
 		return Doubt{}
 	}

@@ -15,8 +15,8 @@ import (
 
 // folders lists the folders of sim/internal from the bottom up. docs/contributing/architecture.md says what each holds.
 var folders = []string{
-	"util", "store", "state", "simrun", "history", "oracle", "world", "bugreport", "operator", "finding", "loop", "workload",
-	"findings", "faults", "explore", "suite", "subject", "triage", "campaign", "command",
+	"util", "store", "state", "simrun", "history", "oracle", "world", "bugreport", "operator", "finding", "findings", "loop",
+	"workload", "faults", "explore", "suite", "subject", "triage", "campaign", "command",
 }
 
 // rankOf returns the index in folders of the folder that holds a directory of sim, or -1.

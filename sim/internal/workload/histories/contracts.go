@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
@@ -187,7 +188,7 @@ func (k *contractor) reportEvidence(t *loop.T, name string, e oracle.Evidence) {
 		return
 	}
 	f := k.failureOf(e.History.JudgedBy(name), b)
-	f.Title, f.Conduct, f.Wrong, f.Excuse = e.Title, e.Conduct, loop.WrongOf(e.Difference), e.Excuse
+	f.Title, f.Conduct, f.Wrong, f.Excuse = e.Title, e.Conduct, findings.WrongOf(e.Difference), e.Excuse
 	if e.Origin.File != "" && e.Excuse == (oracle.Excuse{}) {
 		k.origins[e.Origin] = f
 	}
@@ -199,7 +200,7 @@ func (k *contractor) reportEvidence(t *loop.T, name string, e oracle.Evidence) {
 
 // failureOf records the mistake of a breach, which a history shows.
 func (k *contractor) failureOf(h history.History, b breach) *failure {
-	f := &failure{Claim: loop.Claim{ID: b.mistake.id(), Cause: rootcause.Cause{Check: b.check, Why: b.Title}, Evident: b.Evident}, history: h}
+	f := &failure{Claim: findings.Claim{ID: b.mistake.id(), Cause: rootcause.Cause{Check: b.check, Why: b.Title}, Evident: b.Evident}, history: h}
 	k.subject.campaign.mistakes[b.mistake] = f
 	return f
 }

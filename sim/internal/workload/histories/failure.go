@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
@@ -18,7 +19,7 @@ import (
 
 // A failure is one mistake of the operator, with the smallest history that shows it.
 type failure struct {
-	loop.Claim
+	findings.Claim
 	history history.History
 	// fields are the fields of the child that the same mistake gets wrong in other histories.
 	fields []string
@@ -35,7 +36,7 @@ type failure struct {
 
 // newFailure returns the failure of a mistake that the named check sees in a history.
 func newFailure(m mistake, check string, h history.History) *failure {
-	return &failure{Claim: loop.Claim{ID: m.id(), Cause: m.describe(check), Evident: m.isEvident()}, history: h}
+	return &failure{Claim: findings.Claim{ID: m.id(), Cause: m.describe(check), Evident: m.isEvident()}, history: h}
 }
 
 // place returns the ID of the place in the code at which the runs part, or "" if the diagnosis has seen none.
@@ -103,7 +104,7 @@ func (in *investigator) investigate(t *loop.T, h history.History, r *simrun.Resu
 	s, left := in.subject, maxInvestigations
 	script := h.Script(&s.Target)
 	symptoms := s.symptomsOf(r)
-	places := map[loop.Wrong]string{}
+	places := map[findings.Wrong]string{}
 	maps.Copy(places, in.newPlaces(t, h, script, symptoms))
 	for i, sym := range symptoms {
 		if place := places[sym.wrong()]; place != "" && s.campaign.known(s.observer().classify(sym, script), sym.change) != nil {

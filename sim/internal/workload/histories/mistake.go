@@ -7,8 +7,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -126,7 +126,7 @@ func (m mistake) describe(name string) rootcause.Cause {
 
 // MissedWork returns the claim about an object that, once created, needs a restart of the operator to get a
 // child of the given kind right.
-func MissedWork(subject, child string) *loop.Claim {
+func MissedWork(subject, child string) *findings.Claim {
 	m := mistake{class: ids.NeedsRestart, subject: subject, child: child}
-	return &loop.Claim{ID: m.id(), Cause: m.describe(oracle.RestartChangesNothing)}
+	return &findings.Claim{ID: m.id(), Cause: m.describe(oracle.RestartChangesNothing)}
 }

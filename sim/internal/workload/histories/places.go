@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
@@ -19,14 +20,14 @@ const maxLocated = 12
 // A locator finds out which further symptoms of a known class have a mistake of their own.
 type locator struct {
 	// seen holds what has been located, and places the IDs of the places that have been reported or shrunk.
-	seen   map[loop.Wrong]bool
+	seen   map[findings.Wrong]bool
 	places map[string]*failure
 	runs   int
 }
 
 // newPlaces returns the places of the symptoms of a history that seem to belong to a known mistake. It is nil if there is
 // no new symptom of that sort.
-func (in *investigator) newPlaces(t *loop.T, h history.History, script *history.Script, all []symptom) map[loop.Wrong]string {
+func (in *investigator) newPlaces(t *loop.T, h history.History, script *history.Script, all []symptom) map[findings.Wrong]string {
 	s, l := in.subject, &in.locator
 	isNew := false
 	for _, sym := range all {
@@ -47,19 +48,19 @@ const maxPlaces = 8
 
 // locate runs a failing history with call stacks. For each object and field that the oracles find wrong, it returns
 // the ID of the mistake at which the runs part. It leaves out those for which no such place is seen.
-func (in *investigator) locate(t *loop.T, h history.History) map[loop.Wrong]string {
+func (in *investigator) locate(t *loop.T, h history.History) map[findings.Wrong]string {
 	c := in.subject.caseOf(h)
 	c.Stacks = true
-	r, source, places := t.One(c).Result, rootcause.SourceIn(in.subject.campaign.Module), map[loop.Wrong]string{}
+	r, source, places := t.One(c).Result, rootcause.SourceIn(in.subject.campaign.Module), map[findings.Wrong]string{}
 	for _, v := range r.Violations {
 		failed := FailedCheck(r, v.Check)
 		if failed == nil || oracle.IsContract(v.Oracle) {
 			continue
 		}
 		for _, d := range slices.Clone(v.Differences[:min(len(v.Differences), maxPlaces)]) {
-			loop.WrongOf(d).PutFirst(r)
+			findings.WrongOf(d).PutFirst(r)
 			if m := rootcause.Diagnose(rootcause.Failure{Run: r, Check: failed, Source: source}).Mistake; m != (rootcause.Mistake{}) {
-				places[loop.WrongOf(d)] = m.ID()
+				places[findings.WrongOf(d)] = m.ID()
 			}
 		}
 	}
@@ -68,7 +69,7 @@ func (in *investigator) locate(t *loop.T, h history.History) map[loop.Wrong]stri
 
 func (l *locator) see(sym symptom) {
 	if l.seen == nil {
-		l.seen = map[loop.Wrong]bool{}
+		l.seen = map[findings.Wrong]bool{}
 	}
 	l.seen[sym.wrong()] = true
 }
@@ -83,7 +84,7 @@ func (l *locator) note(place string, f *failure) {
 	}
 }
 
-func (a symptom) wrong() loop.Wrong { return loop.Wrong{Object: a.object, Field: a.field} }
+func (a symptom) wrong() findings.Wrong { return findings.Wrong{Object: a.object, Field: a.field} }
 
 // reportPlace handles a symptom of a known class whose place in the code has been located. If the place is new, it
 // shrinks and reports the history. Triage merges the failure if the smallest history ends at a known place.

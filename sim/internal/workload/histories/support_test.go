@@ -22,6 +22,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
@@ -215,7 +216,7 @@ type run struct {
 
 // A failure is a violation that a campaign has reported.
 type failure struct {
-	*loop.Claim
+	*findings.Claim
 	History history.History
 	// Fields are the further fields that the mistake gets wrong.
 	Fields []string
