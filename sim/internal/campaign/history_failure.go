@@ -53,7 +53,7 @@ func (k *SampleHistories) report(t *loop.T, seen loop.Violation) loop.Verdict {
 		hs.Subject.Distrusted[sc.Sample] = true
 	}
 	k.complete(t, sc, v)
-	verdict := hs.Report(t, *v)
+	verdict := t.Report(*v)
 	if !t.Check(verdict.Unsaved) {
 		return loop.Verdict{}
 	}

@@ -96,7 +96,7 @@ func (d *Derivation) save(running *faults.Search, start *Start, added Addition, 
 	described := *f // the running search knows the finding by its own ID
 	added.describe(&described)
 	described.Account.Search = d.command
-	DropTemporaryText(&described, d.Dir)
+	findings.DropTemporaryText(&described, d.Dir)
 	err := d.session.save(running, start, &described)
 	described.ID, described.Cause, described.Story = f.ID, f.Cause, f.Story
 	*f = described
@@ -115,7 +115,7 @@ func (d *Derivation) AddTo(result *Result, derived *Start, r *findings.Report, u
 // relocate makes the result of a copy refer to the user's scenario.
 func (d *Derivation) relocate(r *report.Result) {
 	r.Path = d.Scenario.Pos.File
-	DropTemporary(r, d.Dir)
+	findings.DropTemporary(r, d.Dir)
 	for i := range r.Checks {
 		c := &r.Checks[i]
 		for _, own := range d.Scenario.Expect {

@@ -36,7 +36,7 @@ func (t *Triage) Result(complete, stopped bool, describe func(*report.Result, *f
 		runs = append(runs, e.runs...)
 	}
 	for i := range runs {
-		dropTemporary(&runs[i].Result, t.TempDir)
+		findings.DropTemporary(&runs[i].Result, t.TempDir)
 	}
 	return reports, runs
 }

@@ -129,7 +129,7 @@ func (t *Triage) publish(about *findings.Report, f *findings.Finding, scenario s
 	}
 	about.Quote(f)
 	t.Workspace.DropEditedSource(f)
-	dropTemporaryText(f, t.TempDir)
+	findings.DropTemporaryText(f, t.TempDir)
 	err := save()
 	if err == nil && replaced != f.File {
 		err = t.Workspace.Discard(replaced)

@@ -1,4 +1,4 @@
-package triage
+package findings
 
 import (
 	"path/filepath"
@@ -6,12 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
-// dropTemporary removes from a result what cites a file in the folder temp, which is deleted when the command ends.
-func dropTemporary(r *report.Result, temp string) {
+// DropTemporary removes from a result what cites a file in the folder temp, which is deleted when the command ends.
+func DropTemporary(r *report.Result, temp string) {
 	cites := func(text string) bool { return strings.Contains(text, filepath.Base(temp)) } // the path may be relative
 	if cites(r.Replay) {
 		r.Replay = ""
@@ -25,8 +24,8 @@ func dropTemporary(r *report.Result, temp string) {
 	}
 }
 
-// dropTemporaryText removes the folder temp from the texts of a finding.
-func dropTemporaryText(f *findings.Finding, temp string) {
+// DropTemporaryText removes the folder temp from the texts of a finding.
+func DropTemporaryText(f *Finding, temp string) {
 	f.Message, f.Account.Effect = withoutFolder(f.Message, temp), slices.Clone(f.Account.Effect)
 	for i, line := range f.Account.Effect {
 		f.Account.Effect[i] = withoutFolder(line, temp)
@@ -40,12 +39,4 @@ func withoutFolder(text, temp string) string {
 		return text
 	}
 	return regexp.MustCompile(`(`+regexp.QuoteMeta(temp+"/")+`|[\w./-]*`+regexp.QuoteMeta(name)+`)`).ReplaceAllString(text, "")
-}
-
-// harnessFrames matches the frames of the generated test in a Go stack trace.
-var harnessFrames = regexp.MustCompile(`(?m)^.*\bTestVMReplay\b.*\n\s.*\n?`)
-
-// WithoutHarness removes the frames of the generated test from a message with a stack trace.
-func WithoutHarness(message string) string {
-	return strings.TrimSpace(harnessFrames.ReplaceAllString(message, ""))
 }
