@@ -4,19 +4,14 @@ import (
 	"maps"
 	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// isKind reports whether a kind in a trace is that of the sample. A trace appends the group to a kind
-// that several groups have.
-func isKind(s *discover.Sample, kind string) bool {
-	kind, _, _ = strings.Cut(kind, ".")
-	return kind == s.GetKind()
-}
+// isKind reports whether a kind in a trace is that of the sample.
+func isKind(s *discover.Sample, kind string) bool { return bareKind(kind) == s.GetKind() }
 
 func isSample(s *discover.Sample, ref engine.Ref) bool {
 	return isKind(s, ref.Kind) && ref.Name == s.GetName()
@@ -70,13 +65,11 @@ func Acts(s *discover.Sample, run *engine.Trace) bool {
 
 // DeletedByOperator reports whether the last change to the sample was its deletion by the operator.
 func DeletedByOperator(s *discover.Sample, run *engine.Trace) (deleted bool) {
-	for _, step := range run.Steps {
-		for _, c := range step.Changes {
-			if isSample(s, c.Ref) {
-				deleted = c.After == nil && step.Point.Process == s.Process()
-			}
+	eachChange(run, func(process string, c *engine.Change) {
+		if isSample(s, c.Ref) {
+			deleted = c.After == nil && process == s.Process()
 		}
-	}
+	})
 	return deleted
 }
 

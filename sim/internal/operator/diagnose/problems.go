@@ -2,7 +2,6 @@ package diagnose
 
 import (
 	"cmp"
-	"encoding/json"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -32,25 +32,22 @@ func statusProblem(s *discover.Sample, run *engine.Trace) string {
 
 // lastWarning returns the reason and message of the last Event about the sample if that is a warning.
 func lastWarning(s *discover.Sample, run *engine.Trace) (warning string) {
-	for _, step := range run.Steps {
-		for _, c := range step.Changes {
-			if step.Point.Process != s.Process() || !strings.HasPrefix(c.Ref.Kind, "Event") || c.After == nil {
-				continue
-			}
-			var event struct { // the fields of both Event APIs
-				InvolvedObject, Regarding   struct{ Kind, Name string }
-				Type, Reason, Message, Note string
-			}
-			text, _ := json.Marshal(c.After.Content()) // cannot fail: the content was decoded from JSON
-			err := json.Unmarshal(text, &event)
-			if about := cmp.Or(event.InvolvedObject, event.Regarding); err != nil || about.Kind != s.GetKind() || about.Name != s.GetName() {
-				continue
-			}
-			if warning = ""; event.Type == "Warning" {
-				warning = event.Reason + ": " + cmp.Or(event.Message, event.Note)
-			}
+	eachChange(run, func(process string, c *engine.Change) {
+		if process != s.Process() || !strings.HasPrefix(c.Ref.Kind, "Event") || c.After == nil {
+			return
 		}
-	}
+		event := c.After.Content()
+		about := jsonobj.Map(event, "involvedObject")
+		if about == nil { // the API events.k8s.io has other names for the object and the message
+			about = jsonobj.Map(event, "regarding")
+		}
+		if about["kind"] != s.GetKind() || about["name"] != s.GetName() {
+			return
+		}
+		if warning = ""; event["type"] == "Warning" {
+			warning = jsonobj.String(event, "reason") + ": " + cmp.Or(jsonobj.String(event, "message"), jsonobj.String(event, "note"))
+		}
+	})
 	return warning
 }
 
@@ -90,8 +87,7 @@ func repeatedError(s *discover.Sample, run *engine.Trace) string {
 	}
 	var logged []engine.Note
 	for _, n := range run.Notes {
-		if n.After > worked && n.Process == s.Process() && n.Source == lockstep.SourceLog && strings.Contains(n.Text, s.GetName()) &&
-			(n.Op == "error" || mentionsError.MatchString(n.Text)) {
+		if n.After > worked && n.Process == s.Process() && n.Source == lockstep.SourceLog && strings.Contains(n.Text, s.GetName()) && isError(n) {
 			logged = append(logged, n)
 		}
 	}

@@ -26,7 +26,7 @@ const maxCandidates = 3
 func (o *Operator) Candidates(s *Sample, w Want) (best []Object) {
 	var ofKind, peers []Object
 	for _, example := range o.Examples() {
-		switch kind := example.GroupVersionKind().GroupKind(); {
+		switch kind := groupKind(example); {
 		case kind == w.Kind.GroupKind:
 			ofKind = append(ofKind, example)
 		case kind == s.GroupVersionKind().GroupKind():
@@ -152,9 +152,9 @@ func asCreated(o Object, crds []Object) (_ Object, ok bool) {
 	o.SetUID("")
 	o.SetResourceVersion("")
 	o.SetOwnerReferences(nil)
-	if i := slices.IndexFunc(crds, func(d Object) bool { return definesKindOf(d, o) }); i >= 0 {
-		o = toStorageVersion(crds[i], o)
-		return o, validateCustom(crds[i], o) == nil
+	if d, custom := crdFor(crds, o); custom {
+		o = toStorageVersion(d, o)
+		return o, validateCustom(d, o) == nil
 	}
 	o = encodeSecretData(o)
 	return o, builtinResource(o) != nil && validateBuiltin(o) == nil

@@ -81,29 +81,14 @@ func (p prerequisites) classNames(prefix string, objects []Object) (names []stri
 		objects = slices.Concat(objects, []Object{sample.Object}, sample.Related)
 	}
 	for _, object := range objects {
-		names = append(names, classesIn(prefix, object.Object)...)
+		for field, value := range fieldsIn(object.Object) {
+			if name, _ := value.(string); name != "" && strings.HasPrefix(strings.ToLower(field), prefix) {
+				names = append(names, name)
+			}
+		}
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
-}
-
-// classesIn returns the string values, at any depth, of the fields whose lower-case names start
-// with prefix.
-func classesIn(prefix string, value any) (names []string) {
-	switch v := value.(type) {
-	case map[string]any:
-		for key, inner := range v {
-			if name, ok := inner.(string); ok && name != "" && strings.HasPrefix(strings.ToLower(key), prefix) {
-				names = append(names, name)
-			}
-			names = append(names, classesIn(prefix, inner)...)
-		}
-	case []any:
-		for _, inner := range v {
-			names = append(names, classesIn(prefix, inner)...)
-		}
-	}
-	return names
 }
 
 // podClasses returns the PriorityClasses and RuntimeClasses that the samples and the installation

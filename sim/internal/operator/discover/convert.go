@@ -5,8 +5,9 @@ import (
 	"maps"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	apischema "k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // toStorageVersion converts a sample to the storage version of its CRD, because a scenario can
@@ -17,15 +18,10 @@ func toStorageVersion(kind, o Object) Object {
 		return o
 	}
 	o.Unstructured = *o.DeepCopy()
-	listed, _, _ := unstructured.NestedFieldNoCopy(kind.Object, "spec", "versions") // the schemas can have megabytes
-	versions, _ := listed.([]any)
-	for _, v := range versions {
-		if version, _ := v.(map[string]any); version["storage"] == true {
-			name, _ := version["name"].(string)
-			o.SetAPIVersion(o.GroupVersionKind().Group + "/" + name)
-			found, _, _ := unstructured.NestedFieldNoCopy(version, "schema", schemaKey)
-			schema, _ := found.(map[string]any)
-			convertReferences(o.Object, schema)
+	for _, version := range jsonobj.Items(kind.Object, "spec", "versions") {
+		if version["storage"] == true {
+			o.SetAPIVersion(groupKind(o).Group + "/" + jsonobj.String(version, "name"))
+			convertReferences(o.Object, jsonobj.Map(version, "schema", schemaKey))
 		}
 	}
 	annotations := o.GetAnnotations()

@@ -14,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	apischema "k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
 )
@@ -57,14 +56,7 @@ func (repo *repository) crds(installed []Object) (all []Object, rejected []strin
 
 // SameKind reports whether two CRDs define the same group and kind. An API server serves only the
 // first.
-func SameKind(a, b Object) bool {
-	same := func(path ...string) bool {
-		x, _, _ := unstructured.NestedString(a.Object, path...)
-		y, _, _ := unstructured.NestedString(b.Object, path...)
-		return x == y
-	}
-	return same("spec", "group") && same("spec", "names", "kind")
-}
+func SameKind(a, b Object) bool { return definedKind(a) == definedKind(b) }
 
 // isValidCRD reports whether an object is a CRD that the API server accepts.
 func isValidCRD(o Object) bool {
@@ -115,50 +107,49 @@ func (repo *repository) addKustomizeLabels(crds []Object) {
 const crdKind = "CustomResourceDefinition"
 
 // countCRDs returns how many of the objects are CRDs.
-func countCRDs(all []Object) (n int) {
-	for _, object := range all {
-		if object.GetKind() == crdKind {
-			n++
-		}
-	}
-	return n
+func countCRDs(all []Object) int {
+	return len(filterObjects(all, func(o Object) bool { return o.GetKind() == crdKind }))
 }
 
 // definesKindOf reports whether a CRD defines the kind of an object.
 func definesKindOf(d, object Object) bool {
-	kind, _, _ := unstructured.NestedString(d.Object, "spec", "names", "kind")
-	return object.GetKind() == kind && hasGroupOf(d, object)
+	return specText(d, "names", "kind") == object.GetKind() && specText(d, "group") == groupKind(object).Group
 }
 
-// hasGroupOf reports whether a CRD belongs to the API group of an object.
-func hasGroupOf(d, object Object) bool {
-	group, _, _ := unstructured.NestedString(d.Object, "spec", "group")
-	return object.GroupVersionKind().Group == group
-}
+// crdFor returns the CRD that defines the kind of an object, or false if there is none.
+func crdFor(crds []Object, o Object) (Object, bool) { return findCRD(crds, groupKind(o)) }
 
 // kindNames returns the kinds that CRDs define, separated by commas.
 func kindNames(crds []Object) string {
 	names := make([]string, 0, len(crds))
 	for _, d := range crds {
-		name, _, _ := unstructured.NestedString(d.Object, "spec", "names", "kind")
-		names = append(names, name)
+		names = append(names, definedKind(d).Kind)
 	}
 	return strings.Join(names, ", ")
 }
 
-// SpecSchema returns the schema of spec in the sample's version of a CRD, or nil.
-func SpecSchema(kind, sample Object) *apiextensionsv1.JSONSchemaProps {
+// findVersion returns the first version of a CRD that matches, or nil if there is none or it has no schema.
+func findVersion(kind Object, matches func(apiextensionsv1.CustomResourceDefinitionVersion) bool) *apiextensionsv1.CustomResourceDefinitionVersion {
 	var d apiextensionsv1.CustomResourceDefinition
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(kind.Object, &d); err != nil {
+	if runtime.DefaultUnstructuredConverter.FromUnstructured(kind.Object, &d) != nil {
 		return nil
 	}
-	for _, v := range d.Spec.Versions {
-		if d.Spec.Group+"/"+v.Name == sample.GetAPIVersion() && v.Schema != nil && v.Schema.OpenAPIV3Schema != nil {
-			spec := v.Schema.OpenAPIV3Schema.Properties["spec"]
-			return &spec
-		}
+	i := slices.IndexFunc(d.Spec.Versions, matches)
+	if i < 0 || d.Spec.Versions[i].Schema == nil || d.Spec.Versions[i].Schema.OpenAPIV3Schema == nil {
+		return nil
 	}
-	return nil
+	return &d.Spec.Versions[i]
+}
+
+// SpecSchema returns the schema of spec in the sample's version of a CRD, or nil.
+func SpecSchema(kind, sample Object) *apiextensionsv1.JSONSchemaProps {
+	version := findVersion(kind, func(v apiextensionsv1.CustomResourceDefinitionVersion) bool {
+		return definedKind(kind).Group+"/"+v.Name == sample.GetAPIVersion()
+	})
+	if version == nil {
+		return nil
+	}
+	return new(version.Schema.OpenAPIV3Schema.Properties["spec"])
 }
 
 // AddCRDFiles adds the CRDs in files of other projects, with their kustomize patches, and returns the names of those that are new.
@@ -233,13 +224,12 @@ func (repo *repository) uninstalledCRDs(crds []Object) (fromExamples, fromGoType
 	sampled := map[apischema.GroupKind]bool{}
 	groups := map[string]bool{}
 	for _, o := range repo.objects {
-		groupKind := o.GroupVersionKind().GroupKind()
-		if sampled[groupKind] || !strings.Contains(groupKind.Group, ".") || !repo.locateObject(o).isExample() || repo.locateObject(o).isProposal() || hasGroup(nil, groupKind.Group) || isServed(crds, o) {
+		kind, at := groupKind(o), repo.locateObject(o)
+		if sampled[kind] || !strings.Contains(kind.Group, ".") || !at.isExample() || at.isProposal() || isBuiltinGroup(kind.Group) || isServed(crds, o) {
 			continue
 		}
-		sampled[groupKind] = true
+		sampled[kind], groups[kind.Group] = true, true
 		fromExamples = append(fromExamples, repo.exampleCRD(o)...)
-		groups[groupKind.Group] = true
 	}
 	for _, group := range slices.Sorted(maps.Keys(groups)) {
 		var defined []Object // the group's CRDs, anywhere in the repository
@@ -265,9 +255,5 @@ func (repo *repository) uninstalledCRDs(crds []Object) (fromExamples, fromGoType
 
 // hasGroup reports whether an API group is built in or belongs to one of the CRDs.
 func hasGroup(crds []Object, group string) bool {
-	return slices.ContainsFunc(apiserver.Builtin(), func(r apiserver.Resource) bool { return r.Group == group }) ||
-		slices.ContainsFunc(crds, func(k Object) bool {
-			declared, _, _ := unstructured.NestedString(k.Object, "spec", "group")
-			return declared == group
-		})
+	return isBuiltinGroup(group) || slices.ContainsFunc(crds, func(d Object) bool { return definedKind(d).Group == group })
 }

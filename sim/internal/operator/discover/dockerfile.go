@@ -79,7 +79,7 @@ func (repo *repository) addImageFiles(p *lockstep.Pod, program string) {
 // findImageStage returns the Dockerfile and the stage that produce a program's image. It prefers a
 // Dockerfile that builds the program over one that only names it, or names the command of its container.
 func findImageStage(repo *repository, program, command string) (file *dockerfile, best *stage) {
-	name, module, most := filepath.Base(program), repo.module(), 0
+	name, module, most := filepath.Base(program), repo.code.module(), 0
 	if program == "." {
 		name = path.Base(module)
 	}

@@ -29,7 +29,7 @@ var (
 // imageBuildCommand returns the command with which a Dockerfile builds a program, with its variables expanded, or "".
 func imageBuildCommand(repo *repository, program string) string {
 	byDepth := func(a, b *dockerfile) int { return compareDepth(a.path, b.path) }
-	module := repo.module()
+	module := repo.code.module()
 	for _, d := range slices.SortedFunc(slices.Values(repo.dockerfiles), byDepth) {
 		if !strings.Contains(d.text, "ldflags") {
 			continue

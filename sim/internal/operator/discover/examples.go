@@ -105,15 +105,15 @@ func (o *Operator) GoSources() (paths []string) {
 // SampleFrom returns one of the Examples as a sample with its related objects, or false if the API
 // server would reject it.
 func (o *Operator) SampleFrom(example Object) (Sample, bool) {
-	i := slices.IndexFunc(o.CRDs, func(kind Object) bool { return definesKindOf(kind, example) })
-	s := Sample{Builtin: i < 0}
+	d, custom := crdFor(o.CRDs, example)
+	s := Sample{Builtin: !custom}
 	if s.Builtin {
 		s.Object = withSelector(example)
 		if builtinResource(example) == nil || validateBuiltin(s.Object) != nil {
 			return s, false
 		}
 		s.Related = replicationSources(s.Object)
-	} else if s.Object = toStorageVersion(o.CRDs[i], example); validateCustom(o.CRDs[i], s.Object) != nil {
+	} else if s.Object = toStorageVersion(d, example); validateCustom(d, s.Object) != nil {
 		return s, false
 	}
 	s.Unstructured = *s.DeepCopy()

@@ -75,20 +75,10 @@ func (code *goCode) importsOf(folder string) []string {
 
 // closure returns the folders of the repository that a program is built from.
 func (code *goCode) closure(program string) map[string]bool {
-	module, all := code.module(), map[string]bool{}
-	var visit func(folder string)
-	visit = func(folder string) {
-		if all[folder] {
-			return
-		}
+	all := map[string]bool{}
+	for _, folder := range code.importedBy(filepath.Clean(program)) {
 		all[folder] = true
-		for _, imported := range code.importsOf(folder) {
-			if own, isOwn := strings.CutPrefix(imported+"/", module+"/"); isOwn && module != "" {
-				visit(filepath.Clean(own))
-			}
-		}
 	}
-	visit(filepath.Clean(program))
 	return all
 }
 

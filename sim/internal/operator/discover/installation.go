@@ -162,10 +162,8 @@ func (repo *repository) dropSamples(i *installation) {
 func dropRejected(installed, crds []Object) (kept []Object, missing, incomplete []string) {
 	kept = slices.DeleteFunc(installed, func(object Object) bool {
 		err := validateBuiltin(object)
-		for _, kind := range crds {
-			if definesKindOf(kind, object) {
-				err = validateCustom(kind, object)
-			}
+		if d, custom := crdFor(crds, object); custom {
+			err = validateCustom(d, object)
 		}
 		if err != nil {
 			missing = append(missing, fmt.Sprintf("%s %s of the installation, which the API server rejects: %v", object.GetKind(), object.GetName(), err))

@@ -31,7 +31,7 @@ func linkerFlags(repo *repository, program, image string) []string {
 	flags, isSet := "", map[string]bool{}
 	set := func(variable, value string) {
 		if name, isMain := strings.CutPrefix(variable, "main."); isMain { // in a test binary, package main has its import path
-			variable = path.Join(repo.module(), filepath.ToSlash(program)) + "." + name
+			variable = path.Join(repo.code.module(), filepath.ToSlash(program)) + "." + name
 		}
 		flag := "-X=" + variable + "=" + value
 		if value == "" || isSet[variable] || strings.ContainsAny(flag, unknownValue+"`'\"\\") {

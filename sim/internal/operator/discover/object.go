@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	apischema "k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -54,6 +55,8 @@ func (o *Object) moveTo(from, to string) {
 	o.SetNamespace(to)
 }
 
+func groupKind(o Object) apischema.GroupKind { return o.GroupVersionKind().GroupKind() }
+
 // containsObject reports whether all has an object with the kind, namespace and name of o.
 func containsObject(all []Object, o *Object) bool {
 	return slices.ContainsFunc(all, func(other Object) bool { return other.Ref() == o.Ref() })
@@ -77,17 +80,14 @@ func isClusterScoped(crds []Object, o Object) bool {
 	if served := builtinResource(o); served != nil {
 		return !served.Namespaced
 	}
-	i := slices.IndexFunc(crds, func(k Object) bool { return definesKindOf(k, o) })
-	if i < 0 {
-		return false
-	}
-	scope, _, _ := unstructured.NestedString(crds[i].Object, "spec", "scope")
-	return scope == "Cluster"
+	d, _ := crdFor(crds, o)
+	return specText(d, "scope") == "Cluster"
 }
 
 // isServed reports whether the kind of an object is built in or defined by one of the CRDs.
 func isServed(crds []Object, o Object) bool {
-	return slices.ContainsFunc(crds, func(k Object) bool { return definesKindOf(k, o) }) || builtinResource(o) != nil
+	_, custom := crdFor(crds, o)
+	return custom || builtinResource(o) != nil
 }
 
 func size(o Object) int {

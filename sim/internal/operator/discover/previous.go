@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
-	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -34,7 +33,7 @@ func (h *gitHistory) findPreviousSpecs(ctx context.Context, samples []Sample, cr
 	}
 	for i := range samples {
 		s := &samples[i]
-		kind := crds[slices.IndexFunc(crds, func(k Object) bool { return definesKindOf(k, s.Object) })]
+		kind, _ := crdFor(crds, s.Object)
 		old := h.sampleAt(ctx, s, release, kind)
 		if old == nil || len(s.completed) > 0 { // an outdated sample says nothing about the objects of that release
 			continue
@@ -67,17 +66,12 @@ func (h *gitHistory) sampleAt(ctx context.Context, s *Sample, release string, ki
 		case !definesKindOf(kind, other) || other.GetName() != s.GetName() || other.Object["spec"] == nil:
 		case reflect.DeepEqual(other.Object["spec"], s.Object.Object["spec"]):
 			return nil
-		case now.GetAPIVersion() != other.GetAPIVersion() && hasConversionWebhook(kind): // skip it: the conversion webhook's result is unknown
+		case now.GetAPIVersion() != other.GetAPIVersion() && specText(kind, "conversion", "strategy") == "Webhook": // skip it: the conversion webhook's result is unknown
 		case old == nil:
 			old = &now
 		}
 	}
 	return old
-}
-
-func hasConversionWebhook(kind Object) bool {
-	strategy, _, _ := unstructured.NestedString(kind.Object, "spec", "conversion", "strategy")
-	return strategy == "Webhook"
 }
 
 // previousSpec returns the spec of an old sample as the current CRD prunes and defaults it, or nil

@@ -78,7 +78,7 @@ func useProfileSamples(repo *repository, p *profile.Profile, chosen []string) (k
 	samples := concreteObjects(profileSource(p), []byte(p.Samples))
 	for _, s := range samples {
 		repo.objects = slices.DeleteFunc(slices.Clone(repo.objects), func(other Object) bool {
-			return other.GroupVersionKind().GroupKind() == s.GroupVersionKind().GroupKind()
+			return groupKind(other) == s.GroupVersionKind().GroupKind()
 		})
 		kinds = append(kinds, strings.ToLower(s.GetKind()))
 	}

@@ -80,7 +80,7 @@ var toolWords = []string{"hack", "test", "e2e", "example", "docs", "tools", "gen
 
 // rankPrograms returns the main packages, the most likely operator first.
 func (repo *repository) rankPrograms() (all []Program) {
-	module := repo.module()
+	module := repo.code.module()
 	for folder, imports := range repo.code.mains {
 		p := Program{Dir: folder}
 		rate := func(points int, why string, found bool) {

@@ -42,7 +42,7 @@ func (o *Operator) RBACProblems(pod lockstep.Pod) []string {
 	}
 	namespace, name := ServiceAccountOf(pod)
 	problems := []string{"the installation has no roles"}
-	if slices.ContainsFunc(o.Installed, func(object Object) bool { return object.IsRBAC() }) {
+	if hasRoles(o.Installed) {
 		initial, user := o.InitialObjects(), serviceaccount.MakeUsername(namespace, name)
 		problems = bindingProblems(initial, user)
 		if broken := o.BrokenBindings(pod); len(broken) > 0 {
@@ -101,7 +101,7 @@ func (ic *installedChart) roleSwitches(installed []Object) (all []string) {
 		return nil // unreachable: the chart was already rendered without an error
 	}
 	count := func(objects []Object) int {
-		return len(slices.DeleteFunc(slices.Clone(objects), func(object Object) bool { return !object.IsRBAC() }))
+		return len(filterObjects(objects, func(object Object) bool { return object.IsRBAC() }))
 	}
 	for _, value := range switches("", c.Values, "rbac", "role", "serviceaccount") {
 		if r, err := renderOnce(ic.dir, ic.folder, ic.values, value); err == nil && count(r.objects) > count(installed) {

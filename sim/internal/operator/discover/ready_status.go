@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	apischema "k8s.io/apimachinery/pkg/runtime/schema"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
@@ -16,15 +15,10 @@ import (
 // storageVersion returns the stored version of a custom kind, or nil if there is none with a schema.
 func storageVersion(crds []Object, kind apischema.GroupKind) *apiextensionsv1.CustomResourceDefinitionVersion {
 	d, custom := findCRD(crds, kind)
-	var typed apiextensionsv1.CustomResourceDefinition
-	if !custom || runtime.DefaultUnstructuredConverter.FromUnstructured(d.Object, &typed) != nil {
+	if !custom {
 		return nil
 	}
-	i := slices.IndexFunc(typed.Spec.Versions, func(v apiextensionsv1.CustomResourceDefinitionVersion) bool { return v.Storage })
-	if i < 0 || typed.Spec.Versions[i].Schema == nil || typed.Spec.Versions[i].Schema.OpenAPIV3Schema == nil {
-		return nil
-	}
-	return &typed.Spec.Versions[i]
+	return findVersion(d, func(v apiextensionsv1.CustomResourceDefinitionVersion) bool { return v.Storage })
 }
 
 // StatusEnum returns the strings to which the schema of a custom kind restricts a field of its status.

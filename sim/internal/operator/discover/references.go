@@ -71,18 +71,10 @@ type reference struct {
 
 // referencesIn returns the references at any depth of a value.
 func referencesIn(value any) (all []reference) {
-	switch v := value.(type) {
-	case map[string]any:
-		for _, key := range slices.Sorted(maps.Keys(v)) {
-			fields, _ := v[key].(map[string]any)
-			if name, _ := fields["name"].(string); name != "" && readsField.MatchString(key) && !writesField.MatchString(key) {
-				all = append(all, reference{key, fields})
-			}
-			all = append(all, referencesIn(v[key])...)
-		}
-	case []any:
-		for _, inner := range v {
-			all = append(all, referencesIn(inner)...)
+	for key, inner := range fieldsIn(value) {
+		fields, _ := inner.(map[string]any)
+		if name, _ := fields["name"].(string); name != "" && readsField.MatchString(key) && !writesField.MatchString(key) {
+			all = append(all, reference{key, fields})
 		}
 	}
 	return all

@@ -43,7 +43,7 @@ func scanRepository(dir string) (*repository, error) {
 	if err != nil {
 		return nil, err
 	}
-	repo.projectNames = []string{filepath.Base(absolute), path.Base(majorVersion.ReplaceAllString(repo.module(), ""))}
+	repo.projectNames = []string{filepath.Base(absolute), path.Base(majorVersion.ReplaceAllString(repo.code.module(), ""))}
 	err = walkFiles(dir, repo.addFile)
 	repo.objects = repo.withoutAssertions(repo.objects)
 	return repo, err
@@ -141,6 +141,3 @@ func (repo *repository) addManifest(file string, text []byte) {
 		repo.workloadErrors = append(repo.workloadErrors, message(string(kind[1])))
 	}
 }
-
-// module returns the module path of the repository, or "" for the root of a Go workspace, which has no go.mod.
-func (repo *repository) module() string { return source.ModulePath(repo.dir) }

@@ -22,8 +22,8 @@ func (o *Operator) Validate(stored map[string]any) error {
 	object := Object{Unstructured: *(&unstructured.Unstructured{Object: stored}).DeepCopy()}
 	delete(object.Object, "status")
 	object.Object["metadata"] = map[string]any{"name": object.GetName(), "namespace": object.GetNamespace()}
-	if i := slices.IndexFunc(o.CRDs, func(crd Object) bool { return definesKindOf(crd, object) }); i >= 0 {
-		return validateCustom(o.CRDs[i], object)
+	if d, custom := crdFor(o.CRDs, object); custom {
+		return validateCustom(d, object)
 	}
 	return nil
 }
@@ -32,7 +32,7 @@ func (o *Operator) Validate(stored map[string]any) error {
 // operator's main package.
 func (o *Operator) CRDFile(kind string) string {
 	for _, crd := range o.manifests {
-		if name, _, _ := unstructured.NestedString(crd.Object, "spec", "names", "kind"); name == kind && kind != "" {
+		if definedKind(crd).Kind == kind && kind != "" {
 			file, _, _ := strings.Cut(crd.From, ":")
 			return file
 		}

@@ -31,8 +31,7 @@ func (repo *repository) samples(own, crds []Object) (all []Sample, withoutSample
 		} else if invented, ok := inventedSample(repo, kind, crds); ok {
 			s = invented
 		} else {
-			name, _, _ := unstructured.NestedString(kind.Object, "spec", "names", "kind")
-			withoutSample = append(withoutSample, name)
+			withoutSample = append(withoutSample, definedKind(kind).Kind)
 			continue
 		}
 		s.setScope(crds)
@@ -127,7 +126,7 @@ func (repo *repository) otherScopeSample(kind Object, crds []Object, foreign map
 func (repo *repository) relatedObjects(sample Object, crds []Object) (all []Object) {
 	text, _ := sample.MarshalJSON() // cannot fail: the object was decoded from JSON
 	add := func(o Object) {
-		same := o.GroupVersionKind().GroupKind() == sample.GroupVersionKind().GroupKind()
+		same := groupKind(o) == groupKind(sample)
 		named := o.GetName() != sample.GetName() && bytes.Contains(text, fmt.Appendf(nil, "%q", o.GetName()))
 		near := filepath.Dir(o.From) == filepath.Dir(sample.From) && named && (builtinResource(o) != nil || !same && sample.RefersTo(o))
 		if !near && o.From != sample.From || repo.locateObject(o).isInvalid() && o.From != sample.From || same && !named || containsObject(all, &o) {

@@ -3,6 +3,7 @@ package discover
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	apischema "k8s.io/apimachinery/pkg/runtime/schema"
@@ -56,11 +57,11 @@ func (o *Operator) SetForeignOwners() {
 		all := s.Foreign
 		s.Foreign = nil
 		for _, f := range all {
-			i := slices.IndexFunc(o.CRDs, func(kind Object) bool { return definesKindOf(kind, f) })
-			if i < 0 {
+			d, custom := crdFor(o.CRDs, f)
+			if !custom {
 				continue
 			}
-			f, err := asStored(o.CRDs[i], f)
+			f, err := asStored(d, f)
 			if err != nil {
 				continue
 			}
@@ -110,18 +111,7 @@ func setOwner(owner Object, o *Object) {
 
 // hasReference reports whether a value contains, at any depth, a map with the given kind and name.
 func hasReference(value any, kind, name string) bool {
-	switch v := value.(type) {
-	case map[string]any:
-		if v["kind"] == kind && v["name"] == name {
-			return true
-		}
-		for _, inner := range v {
-			if hasReference(inner, kind, name) {
-				return true
-			}
-		}
-	case []any:
-		return slices.ContainsFunc(v, func(inner any) bool { return hasReference(inner, kind, name) })
-	}
-	return false
+	return slices.ContainsFunc(mentionsIn("", value, nil), func(m mention) bool {
+		return m.value == name && strings.HasSuffix(m.path, ".name") && m.siblings["kind"] == kind
+	})
 }

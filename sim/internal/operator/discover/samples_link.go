@@ -41,7 +41,7 @@ func linkSamples(samples []Sample, crds []Object) {
 			visit(&samples[i])
 			return &samples[i]
 		})
-		if i := slices.IndexFunc(crds, func(k Object) bool { return definesKindOf(k, s.Object) }); i >= 0 && validateCustom(crds[i], next.Object) == nil {
+		if d, custom := crdFor(crds, s.Object); custom && validateCustom(d, next.Object) == nil {
 			*s = next
 		}
 	}

@@ -15,7 +15,7 @@ func (repo *repository) unusableSamples(crds []Object, samples []Sample, chosen 
 			continue
 		}
 		for _, o := range repo.objects {
-			if !hasGroupOf(kind, o) || !repo.locateObject(o).isSamples() || repo.locateObject(o).isInvalid() {
+			if definedKind(kind).Group != groupKind(o).Group || !repo.locateObject(o).isSamples() || repo.locateObject(o).isInvalid() {
 				continue
 			}
 			if len(chosen) > 0 && !slices.ContainsFunc(chosen, func(name string) bool { return strings.EqualFold(name, o.GetKind()) }) {

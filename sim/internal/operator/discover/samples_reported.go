@@ -26,8 +26,8 @@ func reportedSamples(reported []Object, known []Sample, crds []Object, sampleFro
 // rejection says why the API server would reject an object.
 func rejection(crds []Object, object Object) string {
 	err := validateBuiltin(object)
-	if i := slices.IndexFunc(crds, func(kind Object) bool { return definesKindOf(kind, object) }); i >= 0 {
-		err = validateCustom(crds[i], toStorageVersion(crds[i], object))
+	if d, custom := crdFor(crds, object); custom {
+		err = validateCustom(d, toStorageVersion(d, object))
 	}
 	if err == nil {
 		return "its version is not served"

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/utils/ptr"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 )
@@ -26,16 +26,15 @@ func synthesize(kind Object) (o Object, ok bool) { return synthesizeWithin(kind,
 
 // synthesizeWithin makes the attempts from first up to, but without, end.
 func synthesizeWithin(kind Object, first, end synthesizer) (o Object, ok bool) {
-	var d apiextensionsv1.CustomResourceDefinition
 	r, err := crd.Define(kind.Object)
-	if err != nil || runtime.DefaultUnstructuredConverter.FromUnstructured(kind.Object, &d) != nil {
+	if err != nil {
 		return o, false
 	}
-	i := slices.IndexFunc(d.Spec.Versions, func(v apiextensionsv1.CustomResourceDefinitionVersion) bool { return v.Name == r.Version })
-	if i < 0 || d.Spec.Versions[i].Schema == nil || d.Spec.Versions[i].Schema.OpenAPIV3Schema == nil {
+	version := findVersion(kind, func(v apiextensionsv1.CustomResourceDefinitionVersion) bool { return v.Name == r.Version })
+	if version == nil {
 		return o, false
 	}
-	whole := d.Spec.Versions[i].Schema.OpenAPIV3Schema
+	whole := version.Schema.OpenAPIV3Schema
 	if len(whole.Properties) == 0 && whole.XPreserveUnknownFields != nil { // the schema accepts anything and describes nothing
 		return o, false
 	}
@@ -86,7 +85,7 @@ func (a synthesizer) minimal(s *schema) any {
 		return a.object(s)
 	case "array":
 		items := []any{}
-		for range deref(s.MinItems) {
+		for range ptr.Deref(s.MinItems, 0) {
 			items = append(items, a.minimal(s.Items.Schema))
 		}
 		return items
@@ -100,13 +99,6 @@ func (a synthesizer) minimal(s *schema) any {
 	return matchingString(s)
 }
 
-func deref(n *int64) int64 {
-	if n == nil {
-		return 0
-	}
-	return *n
-}
-
 // object returns a map with the required and the selected optional fields, except those that have a
 // default.
 func (a synthesizer) object(s *schema) map[string]any {
@@ -117,12 +109,12 @@ func (a synthesizer) object(s *schema) map[string]any {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
-		if a >= plainAttempts && int64(len(fields)) < deref(s.MinProperties) {
+		if a >= plainAttempts && int64(len(fields)) < ptr.Deref(s.MinProperties, 0) {
 			fields[name] = a.minimal(new(s.Properties[name]))
 		}
 	}
 	if s.AdditionalProperties != nil && s.AdditionalProperties.Schema != nil {
-		for i := range deref(s.MinProperties) {
+		for i := range ptr.Deref(s.MinProperties, 0) {
 			fields[fmt.Sprintf("example-%d", i+1)] = a.minimal(s.AdditionalProperties.Schema)
 		}
 	}
@@ -153,7 +145,7 @@ func (a synthesizer) optionalFields(s *schema) (names []string) {
 	if len(all) == 0 { // a map with rules
 		return names
 	}
-	return append(names, all[int(a-1)%len(all):][:1]...)
+	return append(names, all[int(a-1)%len(all)])
 }
 
 // minimalNumber returns 1, or the nearest number that the schema allows.
@@ -188,10 +180,10 @@ func matchingString(s *schema) string {
 	}
 	pattern, err := regexp.Compile(s.Pattern)
 	for _, text := range candidateStrings {
-		long := int64(len(text)) >= deref(s.MinLength) && (s.MaxLength == nil || int64(len(text)) <= *s.MaxLength)
+		long := int64(len(text)) >= ptr.Deref(s.MinLength, 0) && (s.MaxLength == nil || int64(len(text)) <= *s.MaxLength)
 		if err == nil && pattern.MatchString(text) && long {
 			return text
 		}
 	}
-	return strings.Repeat("x", int(max(1, deref(s.MinLength))))
+	return strings.Repeat("x", int(max(1, ptr.Deref(s.MinLength, 0))))
 }

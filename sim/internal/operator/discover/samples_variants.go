@@ -45,21 +45,6 @@ func (s *Sample) ReferenceVariants(kind Object) (all []*Sample) {
 	return all
 }
 
-// hasField reports whether a value has the named field at any depth.
-func hasField(value any, field string) bool {
-	var children []any
-	switch v := value.(type) {
-	case map[string]any:
-		if v[field] != nil {
-			return true
-		}
-		children = slices.Collect(maps.Values(v))
-	case []any:
-		children = v
-	}
-	return slices.ContainsFunc(children, func(child any) bool { return hasField(child, field) })
-}
-
 // withSpec returns a copy of the sample with another spec, and with those related objects that the
 // new spec names.
 func (s *Sample) withSpec(spec map[string]any) *Sample {

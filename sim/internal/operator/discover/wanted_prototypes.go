@@ -60,7 +60,7 @@ func (p prototypes) referredTo(object Object) []Object {
 func (p prototypes) namesakes(kind Kind, name string) []Object {
 	var exact, prefixed []Object
 	for _, m := range p.manifests {
-		if m.GroupVersionKind().GroupKind() != kind.GroupKind || m.GetName() != name && !strings.HasSuffix(name, "-"+m.GetName()) {
+		if groupKind(m) != kind.GroupKind || m.GetName() != name && !strings.HasSuffix(name, "-"+m.GetName()) {
 			continue
 		}
 		switch m = encodeSecretData(m); {

@@ -45,7 +45,7 @@ var operatorWords = []string{"manager", "operator", "controller"}
 
 func (repo *repository) namesOf(p *Program) *programNames {
 	n := &programNames{project: words(filepath.Base(repo.dir))}
-	n.project = append(n.project, words(repo.module())...)
+	n.project = append(n.project, words(repo.code.module())...)
 	for _, word := range words(path.Base(filepath.ToSlash(p.Dir))) {
 		if !slices.Contains(genericFolders, word) {
 			n.own = append(n.own, word)
