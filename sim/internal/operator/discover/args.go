@@ -1,26 +1,21 @@
 package discover
 
 import (
-	"bytes"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 )
 
-// DropUnknownFlag removes a flag that the program rejected from the pod's arguments. Such a flag suggests that the
-// Deployment belongs to another program, so every flag whose name appears nowhere in the repository's Go code is
-// removed too. It returns the removed arguments, or nil if the pod does not set the rejected flag.
+// DropUnknownFlag removes a flag that the program rejected from the pod's arguments. It returns the removed
+// arguments, or nil if the pod does not set the flag.
 func (o *Operator) DropUnknownFlag(unknown string) (dropped []string) {
 	if unknown == "" || !setsFlag(o.Pod.Args, unknown) {
 		return nil
 	}
-	inSource := flagsInSource(o.Dir, o.Pod.Args)
 	var kept []string
 	awaitsValue := false
 	for _, arg := range o.Pod.Args {
 		name := flagName(arg)
-		if name == "" && !awaitsValue || name != "" && name != unknown && inSource[name] {
+		if name == "" && !awaitsValue || name != "" && name != unknown {
 			kept, awaitsValue = append(kept, arg), false
 			continue
 		}
@@ -38,24 +33,6 @@ func flagName(arg string) string {
 	}
 	name, _, _ = strings.Cut(strings.TrimPrefix(name, "-"), "=")
 	return name
-}
-
-// flagsInSource returns the flags among args whose names appear as string literals in the Go code below dir.
-func flagsInSource(dir string, args []string) map[string]bool {
-	all := map[string]bool{}
-	_ = walkFiles(dir, func(file string) error { // errors are ignored: Find has already read these folders
-		if filepath.Ext(file) != ".go" {
-			return nil
-		}
-		text, _ := os.ReadFile(filepath.Join(dir, file))
-		for _, arg := range args {
-			if name := flagName(arg); name != "" && bytes.Contains(text, []byte(`"`+name+`"`)) {
-				all[name] = true
-			}
-		}
-		return nil
-	})
-	return all
 }
 
 // flagOverrides are flag values that replace the ones in the operator's manifests. Without them,

@@ -6,15 +6,13 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/lockstep"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// Dropping an unknown flag also drops the flags that the repository's code does not mention.
+// An unknown flag is dropped together with its value.
 func TestDropUnknownFlag(t *testing.T) {
-	dir := testfiles.New(t, map[string]string{"main.go": "package main\n\nvar _ = []string{\"teeth\", \"axle\"}\n"})
 	args := []string{"run", "--teeth=12", "--brake", "hard", "--oil=much"}
-	for unknown, want := range map[string][]string{"brake": {"run", "--teeth=12"}, "teeth": {"run"}, "wheel": args, "axle": args, "": args} {
-		o := &Operator{Dir: dir, Pod: lockstep.Pod{Args: args}}
+	for unknown, want := range map[string][]string{"brake": {"run", "--teeth=12", "--oil=much"}, "teeth": {"run", "--brake", "hard", "--oil=much"}, "wheel": args, "": args} {
+		o := &Operator{Pod: lockstep.Pod{Args: args}}
 		if dropped := o.DropUnknownFlag(unknown); !slices.Equal(o.Pod.Args, want) || len(dropped) != len(args)-len(want) {
 			t.Errorf("%q: want the arguments %v, got %v without %v", unknown, want, o.Pod.Args, dropped)
 		}

@@ -20,7 +20,7 @@ func TestCRDOfADependencyHasItsPatches(t *testing.T) {
 			"crd/kustomization.yaml": "resources: [bases/gears.yaml]\npatches: [{path: patches/scope.yaml, target: {name: gears.gears.example}}]\n",
 		})
 		o, files := &Operator{}, []string{filepath.Join(dir, "crd/bases/gears.yaml")}
-		if len(o.AddCRDFiles(files)) != 1 || jsonobj.String(o.CRDs[0].Object, "spec", "scope") != want || hasConversionWebhook(o.CRDs[0]) {
+		if len(o.AddCRDFiles(files)) != 1 || jsonobj.String(o.CRDs[0].Object, "spec", "scope") != want || specText(o.CRDs[0], "conversion", "strategy") == "Webhook" {
 			t.Errorf("%s: want the scope %s and no webhook, got %v", text, want, o.CRDs)
 		}
 		if got := WithPatchFiles(files); len(got) != 3 {

@@ -106,18 +106,16 @@ func (o *Operator) GoSources() (paths []string) {
 // server would reject it.
 func (o *Operator) SampleFrom(example Object) (Sample, bool) {
 	d, custom := crdFor(o.CRDs, example)
-	s := Sample{Builtin: !custom}
+	s := Sample{Object: example, Builtin: !custom}
 	if s.Builtin {
-		s.Object = withSelector(example)
-		if builtinResource(example) == nil || validateBuiltin(s.Object) != nil {
+		if builtinResource(example) == nil || validateBuiltin(example) != nil {
 			return s, false
 		}
-		s.Related = replicationSources(s.Object)
 	} else if s.Object = toStorageVersion(d, example); validateCustom(d, s.Object) != nil {
 		return s, false
 	}
 	s.Unstructured = *s.DeepCopy()
-	s.Related = append(o.repo.relatedObjects(s.Object, o.CRDs), s.Related...)
+	s.Related = o.repo.relatedObjects(s.Object, o.CRDs)
 	s.setScope(o.CRDs)
 	for k := range o.Samples {
 		if other := &o.Samples[k]; other.GetKind() != s.GetKind() && s.dependsOn(other) {

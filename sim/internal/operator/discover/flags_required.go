@@ -76,11 +76,8 @@ type FlagValue struct {
 // maxFlagValues limits the result of FlagValues.
 const maxFlagValues = 3
 
-// usageExample matches an example in the usage text of a flag.
-var usageExample = regexp.MustCompile(`(?i)(?:e\.g\.|example|such as|one of)[:,]? +["'\x60\[(]?([\w:/@.=-]*\w)`)
-
 // FlagValues proposes values for a flag, the best first: those in the repository's documents and manifests,
-// an example in its usage text, and one that fits its name. Hosts are replaced by names in the simulated
+// and one that fits its name. Hosts are replaced by names in the simulated
 // cluster. It proposes no path, because that would be one of this machine.
 func (o *Operator) FlagValues(f Flag) (all []FlagValue) {
 	add := func(value, from string) {
@@ -104,9 +101,6 @@ func (o *Operator) FlagValues(f Flag) (all []FlagValue) {
 			}
 		}
 	})
-	if found := usageExample.FindStringSubmatch(f.Usage); found != nil && len(all) < maxFlagValues-1 {
-		add(found[1], "as in its usage text")
-	}
 	add(typicalFlagValue(f, o.Pod.Namespace), "from its name and type")
 	return all
 }

@@ -4,9 +4,7 @@ import (
 	"fmt"
 	"io"
 	"log"
-	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -15,7 +13,6 @@ import (
 	"helm.sh/helm/v3/pkg/chartutil"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/internal/util/links"
 )
 
 // addDependencies adds the charts that a chart depends on if the repository has them. It returns a
@@ -54,41 +51,9 @@ func capabilities() *chartutil.Capabilities {
 	return &chartutil.Capabilities{KubeVersion: *version, APIVersions: served, HelmVersion: chartutil.DefaultCapabilities.HelmVersion}
 }
 
-// releasePlaceholder matches the placeholders that a release script fills in.
-var releasePlaceholder = regexp.MustCompile(`\{\{.*?\}\}|\$\{\w+\}`)
-
-// loadChart reads a chart. Some projects generate Chart.yaml at release time and have only a
-// Chart.template.yaml.
+// loadChart reads the chart in a folder.
 func loadChart(folder string) (*chart.Chart, error) {
 	defer log.SetOutput(log.Writer())
 	log.SetOutput(io.Discard) // Helm logs each symbolic link that it follows
-	if _, err := os.Stat(filepath.Join(folder, "Chart.yaml")); err == nil {
-		return loader.LoadDir(folder)
-	}
-	var files []*loader.BufferedFile
-	err := links.WalkDir(folder, func(path string, entry os.DirEntry, err error) error {
-		if err != nil || !entry.Type().IsRegular() {
-			return err
-		}
-		name, err := filepath.Rel(folder, path)
-		if err != nil {
-			return err
-		}
-		text, err := os.ReadFile(path)
-		if isChartFile(name) {
-			name, text = "Chart.yaml", releasePlaceholder.ReplaceAll(text, []byte("0.0.0"))
-		}
-		files = append(files, &loader.BufferedFile{Name: filepath.ToSlash(name), Data: text})
-		return err
-	})
-	if err != nil {
-		return nil, err
-	}
-	return loader.LoadFiles(files)
-}
-
-// isChartFile reports whether a file name is Chart.yaml or a template for it, such as
-// Chart.template.yaml.
-func isChartFile(name string) bool {
-	return strings.HasPrefix(name, "Chart.") && strings.Contains(name, ".yaml")
+	return loader.LoadDir(folder)
 }

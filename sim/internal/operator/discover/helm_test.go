@@ -201,3 +201,10 @@ func TestMissingLibraryChart(t *testing.T) {
 		t.Errorf("want a partial chart with one message about the chart common, got %t and %q", r.partial, r.missing)
 	}
 }
+
+func TestChartWithoutItsFileIsReported(t *testing.T) {
+	o := findIn(t, map[string]string{"chart/Chart.template.yaml": "{apiVersion: v2, name: gears}", "chart/templates/operator.yaml": "{{ .Values.workload }}"})
+	if want := "the chart chart, which cannot be rendered: Chart.yaml file is missing"; !strings.Contains(strings.Join(o.Missing, "\n"), want) {
+		t.Errorf("want %q, got %q", want, o.Missing)
+	}
+}

@@ -207,11 +207,7 @@ func (s installationSearch) plainInstallations() (own, fallbacks []*installation
 		if w == nil {
 			continue
 		}
-		folder := s.repo.folderManifests(file)
-		i := &installation{source: file, objects: s.repo.withFolder(w, folder, byFile[file]), workload: w, plain: true}
-		if with := w.takeExtendedArgs(folder); with != "" {
-			i.source += " with " + with
-		}
+		i := &installation{source: file, objects: s.repo.withFolder(w, s.repo.folderManifests(file), byFile[file]), workload: w, plain: true}
 		if s.repo.locate(file).isExample() || w.hasShellVariables() {
 			fallbacks = append(fallbacks, i)
 		} else {
@@ -233,26 +229,6 @@ func (repo *repository) folderManifests(file string) []Object {
 	return slices.DeleteFunc(slices.Clone(repo.objects), func(o Object) bool {
 		return filepath.Dir(o.From) != filepath.Dir(file) || !isManifest(o.From)
 	})
-}
-
-// takeExtendedArgs looks in the folder for a file that holds only the same Deployment with
-// additional arguments; such a file is meant to be applied after the first. It adopts those
-// arguments and returns the file's name, or "".
-func (w *workload) takeExtendedArgs(folder []Object) (with string) {
-	for _, other := range workloads(folder) {
-		from := other.object.From
-		if from == w.object.From || other.deployment.Name != w.deployment.Name || other.container.Name != w.container.Name {
-			continue
-		}
-		more := len(other.container.Args) > len(w.container.Args) && !slices.ContainsFunc(w.container.Args, func(arg string) bool {
-			return !slices.Contains(other.container.Args, arg)
-		})
-		hasOtherKinds := slices.ContainsFunc(folder, func(o Object) bool { return o.From == from && o.GetKind() != other.object.GetKind() })
-		if more && !hasOtherKinds {
-			w.container.Args, with = other.container.Args, filepath.Base(from)
-		}
-	}
-	return with
 }
 
 // withFolder adds the built-in objects of the folder's other manifests, such as settings and other

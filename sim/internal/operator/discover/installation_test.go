@@ -48,8 +48,8 @@ spec: {template: {spec: {containers: [{name: gear-operator, image: gear-operator
 	}
 }
 
-// If a second file repeats the Deployment with additional arguments, those arguments are used.
-func TestExtendedArgs(t *testing.T) {
+// A file with the same Deployment and more arguments is another installation, which the user can select.
+func TestVariantWithMoreArguments(t *testing.T) {
 	const (
 		namespace  = "apiVersion: v1\nkind: Namespace\nmetadata: {name: gears}\n---\n"
 		deployment = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: gear-operator, namespace: gears}\n" +
@@ -63,8 +63,12 @@ func TestExtendedArgs(t *testing.T) {
 		"k8s/operator-all.yaml": namespace + strings.Replace(deployment, "-v", "-v, --teeth, --one-namespace", 1),
 	})
 	o, err := Find(dir, Options{})
-	if err != nil || o.Source != "k8s/operator.yaml with with-teeth.yaml" || !slices.Equal(o.Pod.Args, []string{"-v", "--teeth"}) {
-		t.Errorf("want the additional argument --teeth, got %v, %q from %q", err, o.Pod.Args, o.Source)
+	if err != nil || o.Source != "k8s/operator.yaml" || !slices.Equal(o.Pod.Args, []string{"-v"}) {
+		t.Fatalf("want the main manifest's arguments, got %v, %+v", err, o)
+	}
+	o, err = Find(dir, Options{Installation: "k8s/with-teeth.yaml"})
+	if err != nil || !slices.Equal(o.Pod.Args, []string{"-v", "--teeth"}) {
+		t.Errorf("want the variant's arguments, got %v, %+v", err, o)
 	}
 }
 

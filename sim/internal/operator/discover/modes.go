@@ -33,6 +33,8 @@ func (m *Mode) String() string {
 	return strings.Join(append(all, m.Args...), " ")
 }
 
+const gatesFlag = "--feature-gates"
+
 // unsafeSwitches mark the switches that are never proposed. A run cannot tell that they turn correctness off:
 // the code that they reach is new, and its failures are intended.
 var unsafeSwitches = []string{

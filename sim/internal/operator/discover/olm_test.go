@@ -145,7 +145,7 @@ func TestBundleGetsWhatOLMSupplies(t *testing.T) {
 		t.Errorf("got %+v", o.Pod)
 	}
 	service := jsonobj.Map(o.CRDs[1].Object, "spec", "conversion", "webhook", "clientConfig", "service")
-	if service["name"] != "gears-operator-service" || service["namespace"] != "mill" || service["path"] != "/convert" || hasConversionWebhook(o.CRDs[0]) {
+	if service["name"] != "gears-operator-service" || service["namespace"] != "mill" || service["path"] != "/convert" || specText(o.CRDs[0], "conversion", "strategy") == "Webhook" {
 		t.Errorf("want a conversion webhook for Gear alone, got %v", o.CRDs)
 	}
 }

@@ -167,7 +167,6 @@ func (o *Operator) findSamples(ctx context.Context, own, installed []Object, opt
 	if len(own) == 0 {
 		o.Samples, o.builtinCRDs = repo.builtinSamples()
 	}
-	repo.code.enableFeatures(&o.Pod, o.Samples)
 	if !options.UsualSamples {
 		o.Samples = withSamplesOf(o, o.Samples, options.Kinds)
 	}

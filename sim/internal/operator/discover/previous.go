@@ -35,7 +35,7 @@ func (h *gitHistory) findPreviousSpecs(ctx context.Context, samples []Sample, cr
 		s := &samples[i]
 		kind, _ := crdFor(crds, s.Object)
 		old := h.sampleAt(ctx, s, release, kind)
-		if old == nil || len(s.completed) > 0 { // an outdated sample says nothing about the objects of that release
+		if old == nil {
 			continue
 		}
 		if err := validateCustom(kind, *old); err != nil {

@@ -32,21 +32,15 @@ type goCode struct {
 	mains        map[string][]string // the imports of each main package, by folder
 	packages     map[string][]string // the imports of each other package, by folder
 	managers     []string            // the folders of the packages that create a controller-runtime manager
-	featureGates []string            // the names of the declared feature gates
 	hasGatesFlag bool                // some Go file mentions the flag --feature-gates
 }
 
 // module returns the module path, or "" for the root of a Go workspace, which has no go.mod.
 func (code *goCode) module() string { return source.ModulePath(code.dir) }
 
-// addGoFile records a Go file's feature gates and imports, and whether it creates a manager.
+// addGoFile records a Go file's imports, and whether it creates a manager or has the flag --feature-gates.
 func (code *goCode) addGoFile(folder string, text []byte) {
 	code.hasGatesFlag = code.hasGatesFlag || bytes.Contains(text, []byte(`"feature-gates"`))
-	if bytes.Contains(text, []byte("Feature")) {
-		for _, found := range featureDeclaration.FindAllSubmatch(text, -1) {
-			code.featureGates = append(code.featureGates, string(found[1]))
-		}
-	}
 	mayCreate := bytes.Contains(text, []byte(".New(")) || bytes.Contains(text, []byte(".NewManager(")) // much faster than the pattern
 	if mayCreate && newManager.Match(text) && !slices.Contains(code.managers, folder) {
 		code.managers = append(code.managers, folder)

@@ -78,7 +78,7 @@ func (repo *repository) addFile(file string) error {
 	switch folder, name := filepath.Dir(file), filepath.Base(file); {
 	case name == "Kustomization" || strings.HasPrefix(name, "kustomization.y"):
 		repo.kustomizations = append(repo.kustomizations, folder)
-	case isChartFile(name):
+	case strings.HasPrefix(name, "Chart.") && strings.Contains(name, ".yaml"): // also Chart.template.yaml, so that the user hears why its chart is not rendered
 		repo.charts = append(repo.charts, folder)
 	case source.IsCode(name):
 		repo.goFiles = append(repo.goFiles, file)

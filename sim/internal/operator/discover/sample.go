@@ -37,7 +37,6 @@ type Sample struct {
 
 	Handler      string   // the name of the secondary process that reconciles the sample, or "" for the operator's main process
 	RuntimeCRD   *Object  // a placeholder for the sample's CRD if the operator creates it at run time; see Operator.SampleOfRuntimeKind
-	completed    []string // the required fields that the repository's sample lacks; see completedSample
 	alternatives []Sample // other samples of its kind; see Next
 }
 

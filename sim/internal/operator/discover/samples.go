@@ -9,8 +9,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
 // samples returns the best valid sample of each of the own kinds among crds. If the repository has none it synthesizes
@@ -19,17 +17,13 @@ func (repo *repository) samples(own, crds []Object) (all []Sample, withoutSample
 	foreign := repo.foreignObjects(crds)
 	for _, kind := range own {
 		var s Sample
-		found := repo.candidates(kind, foreign)
-		if len(found) == 0 {
-			found = repo.otherScopeSample(kind, crds, foreign)
-		}
-		if len(found) > 0 {
+		if found := repo.candidates(kind, foreign); len(found) > 0 {
 			s.Object, s.Related, s.Foreign = found[0], repo.relatedObjects(found[0], crds), foreign[found[0].From]
 			for _, o := range found[1:] {
 				s.alternatives = append(s.alternatives, Sample{Object: o, Related: repo.relatedObjects(o, crds)})
 			}
-		} else if invented, ok := inventedSample(repo, kind, crds); ok {
-			s = invented
+		} else if invented, ok := synthesize(kind); ok {
+			s = Sample{Object: invented, Synthesized: true}
 		} else {
 			withoutSample = append(withoutSample, definedKind(kind).Kind)
 			continue
@@ -76,10 +70,6 @@ func (repo *repository) candidates(kind Object, foreign map[string][]Object) (be
 				o.Unstructured = *o.DeepCopy()
 				delete(o.Object, "status")
 			}
-			if name := strings.ToLower(o.GetName()); name != o.GetName() { // a page may use a name that no server accepts
-				o.Unstructured = *o.DeepCopy()
-				o.SetName(name)
-			}
 			found = append(found, o)
 		}
 	}
@@ -94,29 +84,6 @@ func (repo *repository) candidates(kind Object, foreign map[string][]Object) (be
 		}
 	}
 	return best
-}
-
-// otherScopeSample derives a sample from the kind's namespaced or cluster-scoped twin, such as a
-// ClusterIssuer from an Issuer, if the result is valid.
-func (repo *repository) otherScopeSample(kind Object, crds []Object, foreign map[string][]Object) []Object {
-	const prefix = "Cluster"
-	name, _, _ := unstructured.NestedString(kind.Object, "spec", "names", "kind")
-	group, _, _ := unstructured.NestedString(kind.Object, "spec", "group")
-	for _, other := range crds {
-		otherName, _, _ := unstructured.NestedString(other.Object, "spec", "names", "kind")
-		if otherGroup, _, _ := unstructured.NestedString(other.Object, "spec", "group"); otherGroup != group || otherName != prefix+name && name != prefix+otherName {
-			continue
-		}
-		if best := repo.candidates(other, foreign); len(best) > 0 {
-			o := Object{Unstructured: *best[0].DeepCopy(), From: best[0].From}
-			o.SetKind(name)
-			o.SetNamespace("")
-			if o = toStorageVersion(kind, o); validateCustom(kind, o) == nil {
-				return []Object{o}
-			}
-		}
-	}
-	return nil
 }
 
 // relatedObjects returns the other objects in a sample's file, and those in its folder that the

@@ -3,14 +3,10 @@ package discover
 import (
 	"bytes"
 	"cmp"
-	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
-
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
 // commonKeyDomains are prefixes of label and annotation keys that are not addressed to an operator.
@@ -38,10 +34,10 @@ func (repo *repository) builtinSamples() (all []Sample, crds []Object) {
 	})
 	for _, o := range found {
 		addressed := slices.ContainsFunc(operatorKeys(o), func(key string) bool { return keys[key] })
-		if o = withSelector(o); !addressed || validateBuiltin(o) != nil {
+		if !addressed || validateBuiltin(o) != nil {
 			continue
 		}
-		s := Sample{Object: o, Builtin: true, Related: append(repo.relatedObjects(o, nil), replicationSources(o)...)}
+		s := Sample{Object: o, Builtin: true, Related: repo.relatedObjects(o, nil)}
 		s.setScope(nil)
 		if i := slices.IndexFunc(crds, func(d Object) bool { return definesKindOf(d, o) }); i < 0 {
 			all, crds = append(all, s), append(crds, builtinCRD(o))
@@ -65,23 +61,6 @@ func operatorKeys(o Object) (keys []string) {
 	return keys
 }
 
-var sourceReference = regexp.MustCompile(`^([a-z0-9-]+)/([a-z0-9.-]+)$`)
-
-// replicationSources returns placeholders for the objects that a Secret or ConfigMap is to be
-// copied from. They have the same kind, and an annotation names them as "namespace/name".
-func replicationSources(o Object) (all []Object) {
-	if o.Object["spec"] != nil {
-		return nil
-	}
-	annotations := o.GetAnnotations()
-	for _, key := range slices.Sorted(maps.Keys(annotations)) {
-		if named := sourceReference.FindStringSubmatch(annotations[key]); named != nil {
-			all = append(all, placeholderObject(o.GetKind(), named[2], named[1], nil))
-		}
-	}
-	return all
-}
-
 // findKeysInSource sets each key to true whose domain starts a string literal in the repository's
 // Go code.
 func (repo *repository) findKeysInSource(keys map[string]bool) {
@@ -95,19 +74,6 @@ func (repo *repository) findKeysInSource(keys map[string]bool) {
 			keys[key] = known || bytes.Contains(text, []byte(`"`+domain+`"`)) || bytes.Contains(text, []byte(`"`+domain+`/`))
 		}
 	}
-}
-
-// withSelector gives a workload a selector for its pod template if it has none. Documentation often
-// omits it.
-func withSelector(o Object) Object {
-	pods, found, _ := unstructured.NestedStringMap(o.Object, "spec", "template", "metadata", "labels")
-	_, hasSelector, _ := unstructured.NestedMap(o.Object, "spec", "selector")
-	if hasSelector || !found || o.GroupVersionKind().Group != "apps" {
-		return o
-	}
-	o.Unstructured = *o.DeepCopy()
-	_ = unstructured.SetNestedStringMap(o.Object, pods, "spec", "selector", "matchLabels") // cannot fail: spec is a map
-	return o
 }
 
 // builtinCRD returns an object shaped like a CRD that has the names and scope of a built-in kind.

@@ -48,7 +48,7 @@ func TestSamplesForValidationRules(t *testing.T) {
     subject: {type: object, minProperties: 1, maxProperties: 1, properties: {all: {type: boolean}, one: {type: string}}}}}}`
 	for _, c := range []struct{ sample, claim, message string }{
 		{"", "example", "synthesized a minimal one"},
-		{"{apiVersion: example.com/v1, kind: Gear, metadata: {name: big}, spec: {claim: data}}", "data", "spec.expire, spec.size, spec.subject in the Gear"},
+		{"{apiVersion: example.com/v1, kind: Gear, metadata: {name: big}, spec: {claim: data}}", "example", "a valid sample of Gear: the one in config/samples/gear.yaml is invalid"},
 	} {
 		o := findInFiles(t, map[string]string{
 			"cmd/main.go": mainFile, "config/samples/gear.yaml": c.sample,

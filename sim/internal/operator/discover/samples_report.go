@@ -40,10 +40,6 @@ func (repo *repository) unusableSamples(crds []Object, samples []Sample, chosen 
 func sampleMessages(samples []Sample, unusable, withoutSample []string) (missing []string) {
 	var synthesized []string
 	for _, s := range samples {
-		if len(s.completed) > 0 {
-			missing = append(missing, fmt.Sprintf("%s in the %s of %s, which its CRD requires: vmreplay took minimal values from the schema. Update the sample",
-				strings.Join(s.completed, ", "), s.GetKind(), s.From))
-		}
 		if s.Synthesized {
 			synthesized = append(synthesized, s.GetKind())
 		}

@@ -7,6 +7,7 @@ import (
 	"math"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -22,10 +23,7 @@ const plainAttempts, maxAttempts synthesizer = 24, 48
 
 // synthesize returns the smallest valid object that it can derive from a CRD's schema. If
 // validation rules require one of several fields, it tries each.
-func synthesize(kind Object) (o Object, ok bool) { return synthesizeWithin(kind, 0, maxAttempts) }
-
-// synthesizeWithin makes the attempts from first up to, but without, end.
-func synthesizeWithin(kind Object, first, end synthesizer) (o Object, ok bool) {
+func synthesize(kind Object) (o Object, ok bool) {
 	r, err := crd.Define(kind.Object)
 	if err != nil {
 		return o, false
@@ -41,7 +39,7 @@ func synthesizeWithin(kind Object, first, end synthesizer) (o Object, ok bool) {
 	if _, has := whole.Properties["spec"]; has && !slices.Contains(whole.Required, "spec") {
 		whole.Required = append(whole.Required, "spec")
 	}
-	for attempt := first; attempt < end; attempt++ {
+	for attempt := range maxAttempts {
 		o = Object{}
 		o.SetUnstructuredContent(attempt.object(whole))
 		o.SetGroupVersionKind(r.GVK())
@@ -146,6 +144,28 @@ func (a synthesizer) optionalFields(s *schema) (names []string) {
 		return names
 	}
 	return append(names, all[int(a-1)%len(all)])
+}
+
+// ruleLiteral matches a string or an integer in a CEL validation rule.
+var ruleLiteral = regexp.MustCompile(`'([^'\\]*)'|"([^"\\]*)"|\b(\d+)\b`)
+
+// fromRules returns a value that the validation rules of a string or an integer name, such as 24h for
+// self >= duration('24h'), or nil.
+func (a synthesizer) fromRules(s *schema) any {
+	var values []any
+	for _, rule := range s.XValidations {
+		for _, found := range ruleLiteral.FindAllStringSubmatch(rule.Rule, -1) {
+			if n, err := strconv.ParseInt(found[3], 10, 64); err == nil && s.Type == "integer" {
+				values = append(values, n, n+1)
+			} else if text := found[1] + found[2]; text != "" && s.Type == "string" {
+				values = append(values, text, text+"example")
+			}
+		}
+	}
+	if len(values) == 0 || a < plainAttempts {
+		return nil
+	}
+	return values[int(a-plainAttempts)%len(values)]
 }
 
 // minimalNumber returns 1, or the nearest number that the schema allows.

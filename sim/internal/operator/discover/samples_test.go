@@ -7,34 +7,6 @@ import (
 	"testing"
 )
 
-// The sample of a ClusterGear is derived from that of a Gear.
-func TestSampleOfAnotherScope(t *testing.T) {
-	const definition = `apiVersion: apiextensions.k8s.io/v1
-kind: CustomResourceDefinition
-metadata: {name: gears.gears.example}
-spec:
-  group: gears.example
-  scope: Namespaced
-  names: {kind: Gear, plural: gears, singular: gear, listKind: GearList}
-  versions:
-    - name: v1
-      served: true
-      storage: true
-      schema: {openAPIV3Schema: {type: object, properties: {spec: {type: object, properties: {teeth: {type: integer}}}}}}`
-	wide := strings.NewReplacer("Namespaced", "Cluster", "gears.gears", "clustergears.gears", "kind: Gear,", "kind: ClusterGear,", "plural: gears", "plural: clustergears",
-		"singular: gear", "singular: clustergear", "GearList", "ClusterGearList").Replace(definition)
-	kinds := ParseObjects("", []byte(definition+"\n---\n"+wide))
-	found := &repository{objects: ParseObjects("docs/gear.yaml", []byte("{apiVersion: gears.example/v1, kind: Gear, metadata: {name: one, namespace: here}, spec: {teeth: 12}}"))}
-	all, withoutSample := found.samples(kinds, kinds)
-	if len(all) != 2 || len(withoutSample) > 0 {
-		t.Fatalf("want samples of both kinds, got %v, and none of %v", all, withoutSample)
-	}
-	s := all[1]
-	if spec, _ := s.Object.Object["spec"].(map[string]any); s.GetKind() != "ClusterGear" || s.Synthesized || !s.Cluster || s.GetNamespace() != "" || spec["teeth"] != int64(12) {
-		t.Errorf("want a ClusterGear that is like the Gear, got %+v", s)
-	}
-}
-
 // A proposal may never have been implemented, so any other file is a better source of samples.
 func TestProposalsRankLast(t *testing.T) {
 	o := func(from string) Object { return Object{From: from} }

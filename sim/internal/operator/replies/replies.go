@@ -2,9 +2,25 @@
 // operator's source: the type that the reply is decoded into, the text that the code looks for, and the
 // replies in its tests. It works on syntax alone, so it may be wrong; a run decides among the proposals.
 //
-// The pods of a replicated application do not all give the same reply. If the code compares the field State with
-// the constant LEADER, one proposal is therefore a template in which the first pod says LEADER and the others say
-// FOLLOWER, the next constant of that type.
+// The pods of a replicated application do not all give the same reply: if three pods all claimed to be the leader,
+// the operator would see a split brain. A reply to an HTTP request or to Redis's INFO may therefore depend on the pod:
+//
+//   - If the code compares a field with a constant, the first pod has that value. The others have another constant of
+//     the field's type, or "other".
+//   - If the code reads a boolean, the first pod differs from the others.
+//   - If the code reads a list, the list has an item for each running pod.
+//   - If the code compares a number with a length or with the replicas, the number is that of the running pods.
+//   - If the code compares a field with a name or an IP address, the field names the first pod, or the pod that answers.
+//
+// Such a reply is a template for a fake application, so it stays correct when the object is scaled. In the template,
+// peers holds the running pods that have the same top-level owner, sorted by name:
+//
+//	{role: "${pod.metadata.name == peers[0].metadata.name ? 'leader' : 'follower'}"}
+//
+// A reply does not react to commands, so an operator that moves the leader and waits for the result needs a written
+// fake. The fields of a reply are looked for only in the packages that send the request. A command in a pod has the
+// same output in all pods, and gRPC and SQL get no proposal. The caller limits the runs that try the proposals, and
+// derives nothing for a port at which the project file has an application.
 package replies
 
 import (

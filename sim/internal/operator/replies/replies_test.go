@@ -67,8 +67,7 @@ func TestVersion(t *testing.T) {
 		w.Write([]byte(` + "`" + `{"version": "failed"}` + "`" + `))
 		json.NewEncoder(w).Encode(map[string]string{"version": "8.1"})
 	})
-}
-const replica = "role:slave\r\nlag:0\r\n"`,
+}`,
 	"client/testdata/cluster.json": `{"color": "green", "ready": true, "shards": [7]}`,
 	"client/testdata/other.json":   `{"color": "red", "wheels": 4, "doors": 2}`,
 	"client/broken.go":             `package client; func "/api/version"`,
@@ -93,7 +92,7 @@ func TestFor(t *testing.T) {
 		"searched output":        {Request{Exec, "sh -c dbctl members list", nil}, "the text that joined looks for", []string{`"state: joined\n"`}},
 		"compared output":        {Request{Exec, "dbping", nil}, "the text that ping looks for", []string{`"PONG"`}},
 		"INFO": {Request{Redis, "info *", nil}, "the fields that stable reads", []string{
-			`"loading:0\r\nmaster_link_status:up\r\nrole:master\r\n"`, `"loading:0\r\nmaster_link_status:up\r\nrole:slave\r\n"`, `"role:slave\r\nlag:0\r\n"`,
+			`"loading:0\r\nmaster_link_status:up\r\nrole:master\r\n"`, `"loading:0\r\nmaster_link_status:up\r\nrole:slave\r\n"`,
 		}},
 		"nothing is known": {Request{"get", "/", nil}, "", nil},
 	} {

@@ -143,16 +143,3 @@ func literalValue(e ast.Expr) any {
 	}
 	return nil
 }
-
-// testInfo returns the outputs of Redis's INFO command in the tests.
-func (s *Source) testInfo() (all []Reply) {
-	for _, f := range containing(s.tests, []string{"role:"}) {
-		for _, literal := range source.Nodes[*ast.BasicLit](f.File) {
-			text := source.StringOf(literal)
-			if len(all) < maxFromTests && len(text) <= maxTestReply && strings.Contains(text, "\n") && (strings.Contains(text, "role:master") || strings.Contains(text, "role:slave")) {
-				all = append(all, Reply{Answer: text, From: "a reply in the tests (" + s.place(literal) + ")"})
-			}
-		}
-	}
-	return all
-}

@@ -229,7 +229,7 @@ func (s *Source) infoReplies() []Reply {
 	}
 	fields["master_host"], fields["connected_slaves"] = "${"+firstPod+addressField+"}", "${size(peers) - 1}"
 	group := Reply{Answer: info(fmt.Sprint(template(ifFirst("pod", "master", "slave")))), From: from, PerPod: true}
-	return append([]Reply{master, group, replica}, s.testInfo()...)
+	return []Reply{master, group, replica}
 }
 
 func isInfoKey(subject string) bool {

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: gears
-version: {{VERSION}}
+version: 1.0.0
 dependencies:
   - {name: door, version: 1.0.0, repository: "file://../door"}
   - {name: database, version: 1.0.0, repository: "https://charts.example"}
