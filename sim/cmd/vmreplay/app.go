@@ -93,8 +93,13 @@ func (a *app) main(args []string) int {
 }
 
 const manual = `vmreplay runs real Kubernetes controller code against a simulated cluster in virtual time.
-It searches for schedules of faults that break the controller, and replays them
-deterministically. Start with "vmreplay try" in an operator's repository.
+It injects stale caches, failed requests and crashes, and repeats any run exactly.
+In your operator's repository:
+
+    Run your tests fast   vmreplay test ./...
+    Reproduce a race      vmreplay test ./... --for 1m, or vmreplay reproduce job.log
+    Keep a bug fixed      vmreplay new scenario NAME, then vmreplay run
+    Check a patch         vmreplay diff
 
 PATH is a scenario file or a folder of scenarios. The default is the scenarios that
 vmreplay.yaml lists, or else the built-in ones.
@@ -118,14 +123,15 @@ func (a *app) root() *cobra.Command {
 	root.SetErr(a.err)
 	versionFlag(root)
 	a.profiler.addFlag(root.PersistentFlags())
-	addGroup(root, "Run your tests in seconds", a.testCommand())
-	addGroup(root, "Find bugs in an operator", a.tryCommand(), a.fieldsCommand(), a.fakeCommand(), a.reproduceCommand())
-	addGroup(root, "Check a change before it is merged", a.diffCommand(), a.gateCommand(), a.compareCommand())
-	addGroup(root, "Keep bugs fixed", a.initCommand(), a.runCommand(), a.matrixCommand(), a.listCommand())
+	addGroup(root, "Run your tests fast", a.testCommand())
+	addGroup(root, "Reproduce a race", a.reproduceCommand(), a.exploreCommand())
+	addGroup(root, "Keep a bug fixed", a.newCommand(), a.runCommand(), a.initCommand())
+	addGroup(root, "Check a patch", a.diffCommand(), a.gateCommand(), a.compareCommand())
+	addGroup(root, "Look for bugs with nothing written", a.tryCommand(), a.fieldsCommand(), a.fakeCommand())
 	addGroup(root, "Understand a failing run", a.showCommand(), a.debugCommand())
 	addGroup(root, "Convince a maintainer", a.confirmCommand(), a.exportCommand())
-	addGroup(root, "Write and search your own scenarios",
-		a.newCommand(), a.bindCommand(), a.explainCommand(), a.schemaCommand(), a.validateCommand(), a.watchCommand(), a.exploreCommand())
+	addGroup(root, "Work on scenarios",
+		a.explainCommand(), a.schemaCommand(), a.validateCommand(), a.watchCommand(), a.listCommand(), a.matrixCommand(), a.bindCommand())
 	addGroup(root, "Search on several machines", a.bundleCommand(), a.mergeCommand())
 	addGroup(root, "Use the simulated cluster from other tools", a.serveCommand())
 	root.AddCommand(a.cacheCommand(), a.versionCommand(), a.workerCommand(), a.goTestCommand())
