@@ -1,5 +1,14 @@
 // Package effect answers for each function that a change touches: it behaves differently, it ran with no difference seen, or it
 // did not run. Scenarios, specs and generated histories all give their cases to one Sheet.
+//
+// A difference must show with three seeds. A name that only one seed gives is taken as random, so specs may draw their names.
+// Of a value that varies with the seed, only the constant words count.
+//
+// One more read can change who wins a race, which another seed does not. An example therefore needs two more attempts with
+// other latencies, unless it has a crash, an outcome, or a converged object that differs in more than a counter or an order.
+//
+// Each difference gets one example, and a smaller case replaces a larger one. After 32 runs for confirming and shrinking,
+// only the cases of functions without an example are examined, and after 300 none.
 package effect
 
 import (

@@ -12,4 +12,16 @@
 //     in the same helper join it.
 //
 // All of that are tasks of one loop.Loop. Replay runs the schedule of a saved Race again, and others near it.
+//
+// These rules keep the search from raising false alarms:
+//
+//   - BeforeSuite, AfterSuite, envtest's own requests, discovery and Leases get no fault.
+//   - Only a write within a reconcile from a work queue can fail. The test's requests never do, even if the test calls Reconcile.
+//   - A delay is 300 ms, or slightly more than the test's polling interval, and at most about 30% of the test's shortest
+//     Eventually. Between two writes of the test, the delays add up to less than two thirds of that limit. A test that does
+//     not wait with Gomega is taken to have a limit of 3 seconds.
+//   - A failure that still has more than eight faults after shrinking is excused.
+//
+// Shrinking shortens each delay to within a third of the shortest that suffices. A spec that needs several earlier steps of
+// its Ordered container keeps them all.
 package races
