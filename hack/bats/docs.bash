@@ -51,6 +51,21 @@ run_page() {
   ((ran > 0)) || fail "$page: expected a block to run, found none"
 }
 
+# run_part PAGE FROM TO [START...] is run_page for the part of a page from the heading FROM up to the heading TO.
+# An empty FROM is the start of the page, and an empty TO its end.
+run_part() {
+  local part
+  part=$(mktemp -d "$BATS_TEST_TMPDIR/part.XXXXXX")/${1##*/}
+  # The other lines become empty, so that a failure names the line of the page.
+  awk -v from="$2" -v to="$3" '
+    BEGIN { started = from == "" }
+    /^#+ / { title = $0; sub(/^#+ /, "", title); if (title == from) started = 1; if (started && title == to) ended = 1 }
+    { print (started && !ended ? $0 : "") }
+    END { exit !(started && (ended || to == "")) }
+  ' "$checkout/$1" >"$part" || fail "$1: expected the heading '$2', and after it '$3'" || return
+  run_page "$part" "${@:4}"
+}
+
 # run_block FILE runs or saves one block.
 run_block() {
   local block_lines line command='' shown=''
@@ -102,6 +117,7 @@ run_command() {
   "cd "* | "export "*) eval "$1" && status=0 output='' stderr='' || return ;;
   "vmreplay watch "*) run --separate-stderr watch_once "$1" ;;
   "make test "*) run --separate-stderr make --dry-run test ;; # make test runs this suite
+  "go test -short ./... "*) run --separate-stderr go list ./... ;; # and these tests too
   *) run --separate-stderr bash -o pipefail -c "$1" ;;
   esac
   assert_exit "$want" || fail "command: $1"

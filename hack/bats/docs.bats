@@ -1,5 +1,6 @@
 # The commands in the README and the guides run, and print what the pages show. docs.bash describes
-# the format. gotest.bats runs docs/guides/go-test.md, and scenarios-guide.bats runs docs/guides/scenarios.md.
+# the format. gotest.bats runs docs/guides/go-test.md, and scenarios-guide.bats the first part of
+# docs/guides/scenarios.md. A page with independent examples has one test for each part.
 
 setup() {
   load helpers
@@ -17,7 +18,6 @@ setup() {
   local first='$ vmreplay try fixtures/webapp'
   # 18 histories change every field. The next test runs the commands without these flags.
   add_flags 'vmreplay try fixtures/webapp' --scenario webapp-created --budget 1 --histories 18 --jobs 1
-  add_flags 'vmreplay try fixtures/operator' --scenario widget-created --jobs 1
   page_block README.md "$first" >"$BATS_TEST_TMPDIR/block.console"
   run_block "$BATS_TEST_TMPDIR/block.console"
   assert_line --regexp '^done +1 new finding,' # no oracle objects to the rest of the operator
@@ -33,7 +33,7 @@ setup() {
 
 # In make test: "the README's examples...". The Ginkgo suite in scenarios has the runs of `make run`, and page.bats
 # its page.
-# bats test_tags=night
+# bats test_tags=night,guides
 @test "the README's commands for a checkout" {
   cd "$checkout"
   rm -f out/report.html
@@ -42,7 +42,7 @@ setup() {
 }
 
 # In make test: tutorial.bats, which runs these commands with a smaller budget.
-# bats test_tags=night
+# bats test_tags=night,guides
 @test "the README's commands for an operator's repository" {
   cd fixtures/operator
   page_block README.md 'vmreplay init' >"$BATS_TEST_TMPDIR/block.sh"
@@ -51,9 +51,9 @@ setup() {
   assert_output --partial "still fails, as finding"
 }
 
-# bats test_tags=night
-@test "docs/start/try.md" {
-  run_page docs/start/try.md
+# bats test_tags=night,guides
+@test "docs/start/try.md, after its tutorial" {
+  run_part docs/start/try.md 'Questions and answers' ''
   assert [ -s found.html ]
 }
 
@@ -77,7 +77,7 @@ setup() {
   run_page docs/guides/reproduce.md
 }
 
-# bats test_tags=night
+# bats test_tags=night,guides
 @test "docs/guides/diff.md, and the same through the action" {
   run_page docs/guides/diff.md
   cd "$BATS_TEST_TMPDIR/webapp"
@@ -88,9 +88,9 @@ setup() {
 }
 
 # In make test: tutorial.bats has init, the check, the reports and the action; grouping.bats has --update-baseline.
-# bats test_tags=night
+# bats test_tags=night,guides
 @test "docs/guides/ci.md, and the command of its workflow for the action" {
-  run_page docs/guides/ci.md
+  run_part docs/guides/ci.md '' Sharding
   assert_equal "$(ls out)" "$(printf '%s\n' junit.xml report.html summary.md)"
   RUN=$(sed -n 's/^ *run: //p' .github/workflows/vmreplay.yaml) SUMMARY=true GITHUB_STEP_SUMMARY=$PWD/summary.md \
     RUNNER_TEMP=$BATS_TEST_TMPDIR run --separate-stderr "$checkout/hack/action/run.sh"
@@ -98,12 +98,12 @@ setup() {
   assert grep -q "0 new, 1 known, 0 gone" summary.md
 }
 
-# bats test_tags=night
-@test "docs/concepts/histories.md" {
-  run_page docs/concepts/histories.md
+# bats test_tags=night,guides
+@test "docs/reference/oracles.md: histories" {
+  run_part docs/reference/oracles.md Histories Inputs
 }
 
-@test "docs/guides/fields.md, with fewer fields" {
+@test "docs/reference/output.md: the map of fields, with fewer fields" {
   # The script takes the other fields out of the spec's schema. The sample needs image and replicas, and
   # networkPolicy has the longest path, which sets the width of the first column.
   awk '
@@ -112,22 +112,23 @@ setup() {
     /^              [a-zA-Z]+:$/ { other = in_spec && $1 !~ /^(eviction|image|networkPolicy|replicas|storage|threads):/ }
     !(in_spec && other)
   ' "$checkout/fixtures/cache/config/crd/caches.yaml" >fixtures/cache/config/crd/caches.yaml
-  run_page docs/guides/fields.md
+  run_part docs/reference/output.md 'The map of fields' export
 }
 
 # In make test: the test above.
-# bats test_tags=night
-@test "docs/guides/fields.md" {
-  run_page docs/guides/fields.md
+# bats test_tags=night,guides
+@test "docs/reference/output.md: the map of fields" {
+  run_part docs/reference/output.md 'The map of fields' export
 }
 
-@test "docs/guides/cache.md" {
+@test "docs/reference/output.md: the cache" {
   # The page trims, so it must not see the cache that the other tests share.
-  HOME=$BATS_TEST_TMPDIR XDG_CACHE_HOME=$BATS_TEST_TMPDIR/cache GOCACHE=$BATS_TEST_TMPDIR/go-build run_page docs/guides/cache.md
+  HOME=$BATS_TEST_TMPDIR XDG_CACHE_HOME=$BATS_TEST_TMPDIR/cache GOCACHE=$BATS_TEST_TMPDIR/go-build \
+    run_part docs/reference/output.md 'Builds and the cache' ''
   assert_output --regexp '^removed 0 B, .* left$'
 }
 
-@test "docs/guides/fakes.md" { run_page docs/guides/fakes.md; }
+@test "docs/guides/fakes.md: applications" { run_part docs/guides/fakes.md '' 'Faking functions'; }
 
 @test "fake writes a fake for a call that gets no answer, and keeps it" {
   cd fixtures/store
@@ -142,34 +143,34 @@ setup() {
 }
 
 # In make test: the test above, and TestReleasedFiles/c0e0abd2/functions, which runs fakes that have state and see the pods.
-# bats test_tags=night
-@test "docs/guides/fake-functions.md" {
-  run_page docs/guides/fake-functions.md
+# bats test_tags=night,guides
+@test "docs/guides/fakes.md: functions" {
+  run_part docs/guides/fakes.md 'Faking functions' ''
   vmreplay fake --function member.call
   assert_success
   assert_output --partial "replaced   by the fakes in internal/controller/vmreplay_fakes.go, and so not tested: member.promote, member.call"
   assert_output --partial "kept       the fake of controller.member.call"
 }
 
-# bats test_tags=night
-@test "docs/guides/sharding.md" { CGO_ENABLED=0 run_page docs/guides/sharding.md; }
+# bats test_tags=night,guides
+@test "docs/guides/ci.md: sharding" { CGO_ENABLED=0 run_part docs/guides/ci.md Sharding ''; }
 
-@test "docs/guides/search.md" { run_page docs/guides/search.md; }
+@test "docs/guides/scenarios.md: running and searching" { run_part docs/guides/scenarios.md 'Running and viewing a scenario' ''; }
 
-# bats test_tags=night
-@test "docs/guides/patches.md" { run_page docs/guides/patches.md; }
+# bats test_tags=night,guides
+@test "docs/guides/patches.md: a pack" { run_part docs/guides/patches.md '' 'Running a source tree with a binding'; }
 
-@test "docs/guides/bindings.md, without the gate" { run_page docs/guides/bindings.md '$ vmreplay gate'; }
+@test "docs/guides/patches.md: a binding, without the gate" { run_part docs/guides/patches.md 'Running a source tree with a binding' '' '$ vmreplay gate'; }
 
 # In make test: the test above. "464d807: gate prints the verdicts in its README" in upgrade.bats has the same table, and
 # sim/cmd/vmreplay/project_test.go a gate that takes its tree from vmreplay.yaml.
-# bats test_tags=night
-@test "docs/guides/bindings.md" { run_page docs/guides/bindings.md; }
+# bats test_tags=night,guides
+@test "docs/guides/patches.md: a binding" { run_part docs/guides/patches.md 'Running a source tree with a binding' ''; }
 
-@test "docs/guides/troubleshooting.md" { run_page docs/guides/troubleshooting.md; }
+@test "docs/start/install.md: troubleshooting" { run_part docs/start/install.md Troubleshooting ''; }
 
 # serve.bats runs real envtest suites. Here a small test and a fake kubectl check what they are given.
-@test "docs/guides/serve.md" {
+@test "docs/reference/cluster.md: serving" {
   mkdir ../operator
   cd ../operator
   printf 'module operator.example\n\ngo 1.25\n' >go.mod
@@ -195,12 +196,12 @@ server=$(grep -o 'https://127\.0\.0\.1:[0-9]*' "$KUBECONFIG") && test "$1" = get
 EOF
   chmod +x ../path/kubectl
   export GOFLAGS="$GOFLAGS -vet=off" # go test would analyze the standard library
-  run_page docs/guides/serve.md
+  run_part docs/reference/cluster.md 'Serving the simulated cluster' 'Fake clientsets'
   assert_output --partial node-a
 }
 
 # The test releases a one-line program, because building vmreplay for a release takes minutes.
-@test "docs/start/install.md and docs/contributing/releases.md" {
+@test "docs/start/install.md and the release of docs/contributing/compatibility.md" {
   grep -qF "manual_commands 'go mod download'" "$BATS_TEST_DIRNAME/install.bats"
   grep -qF "manual_commands ../vmreplay/" "$BATS_TEST_DIRNAME/install.bats"
   mkdir -p ../release/{hack,sim/cmd/vmreplay}
@@ -216,7 +217,7 @@ EOF
   git -c commit.gpgsign=false commit --quiet --message release
   # install.bats runs the first two blocks that are skipped. The third is a Dockerfile, which needs a registry.
   # The fourth records a release, which needs the real vmreplay.
-  cat "$checkout/docs/start/install.md" "$checkout/docs/contributing/releases.md" >"$BATS_TEST_TMPDIR/pages.md"
+  sed '/^## Troubleshooting$/,$d' "$checkout/docs/start/install.md" | cat - "$checkout/docs/contributing/compatibility.md" >"$BATS_TEST_TMPDIR/pages.md"
   SYSTEMS=linux/amd64 run_page "$BATS_TEST_TMPDIR/pages.md" 'go mod download' ../vmreplay/ 'FROM ' release=
   assert [ -s out/release/SHA256SUMS ]
 }

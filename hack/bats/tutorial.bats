@@ -1,4 +1,4 @@
-# The commands of docs/start/tutorial.md run, and print what the page shows.
+# The commands of the tutorial in docs/start/try.md run, and print what the page shows.
 
 setup() {
   load helpers
@@ -20,8 +20,8 @@ setup() {
 }
 
 follow_tutorial() {
-  local page=docs/start/tutorial.md check
-  run_page "$page"
+  local page=docs/start/try.md check
+  run_part "$page" '' 'Questions and answers'
   # The commits hold every file that the check read, so CI would see the same repository.
   assert_equal "$(git status --porcelain)" ""
 
@@ -50,5 +50,5 @@ follow_tutorial() {
 }
 
 # In make test: the test above.
-# bats test_tags=night
+# bats test_tags=night,guides
 @test "the tutorial leads from a first try to a green pull request" { follow_tutorial; }

@@ -8,9 +8,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestPageShowsExample checks that the Go block of docs/guides/fake-clientset.md is example_test.go.
+// TestPageShowsExample checks that the Go block of docs/reference/cluster.md is example_test.go.
 func TestPageShowsExample(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/guides/fake-clientset.md")
+	page, err := os.ReadFile("../../../docs/reference/cluster.md")
 	if err != nil {
 		t.Fatal(err)
 	}
