@@ -22,8 +22,6 @@ type dependencyEdit struct {
 	added string
 	// substitute, if set, holds files that take the place of the whole package of file, by their names in the module.
 	substitute map[string]string
-	// removes lists the exported names that the edit takes away. A tree that uses one is built without the edit.
-	removes []string
 	// without says what a build without the edit lacks.
 	without string
 	// isMissed reports that users would notice the lack of the edit, so a build warns of a version that the edit does not fit.
@@ -37,7 +35,7 @@ type insertion struct{ after, text, before string }
 
 // dependencyEdits apply to every build with the patched runtime.
 var dependencyEdits = []dependencyEdit{
-	k8sJSONEdit, cacheReadsEdit, workQueueEdit, priorityQueueEdit, leaseCandidatesEdit, lockClientsEdit,
+	k8sJSONEdit, cacheReadsEdit, workQueueEdit, priorityQueueEdit,
 	watcherEdit("github.com/fsnotify/fsnotify"), watcherEdit("gopkg.in/fsnotify.v1"),
 }
 
@@ -146,21 +144,11 @@ func (b *builder) dropFailedEdit(buildErr error) bool {
 		// An edit can fit the text of a version and still not compile. The go command prints this heading above a package's errors.
 		if strings.Contains(buildErr.Error(), "\n# "+e.packagePath()+"\n") || e.substituteLacksName(buildErr) {
 			b.warnWithout(&e, "does not compile with vmreplay's edit")
-		} else if !e.removesMissingName(buildErr) {
-			continue
+			b.unedited = append(b.unedited, e.packagePath())
+			return true
 		}
-		b.unedited = append(b.unedited, e.packagePath())
-		return true
 	}
 	return false
-}
-
-// removesMissingName reports whether the compiler has missed a name that the edit removes.
-func (e *dependencyEdit) removesMissingName(buildErr error) bool {
-	return slices.ContainsFunc(strings.Split(buildErr.Error(), "\n"), func(line string) bool {
-		_, undefined, _ := strings.Cut(line, ": undefined: ")
-		return slices.Contains(e.removes, undefined[strings.LastIndexByte(undefined, '.')+1:])
-	})
 }
 
 // substituteLacksName reports whether the compiler has missed a name of a substituted package, as a fork or a later version may have.

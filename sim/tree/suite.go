@@ -44,8 +44,7 @@ const libraryFolder = "vmreplay"
 //
 // Deprecated: Only vmreplay itself is meant to use this name.
 func GoTest(t Tree, library map[string][]byte) (_ *exec.Cmd, done func(), _ error) {
-	// go test prints a failed build at once, so there is no second attempt without an edit that removes a name.
-	b, err := suiteBuilder(&t, func(e dependencyEdit) bool { return e.removes != nil })
+	b, err := suiteBuilder(&t, slices.Concat(dependencyEdits, suiteEdits))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -71,7 +70,7 @@ func GoTest(t Tree, library map[string][]byte) (_ *exec.Cmd, done func(), _ erro
 	return t.goCommand(t.context(), slices.Concat([]string{"test", "-overlay=" + overlay, "-vet=off"}, t.leanFlags(), t.buildFlags())...), done, nil
 }
 
-func suiteBuilder(t *Tree, omits func(dependencyEdit) bool) (*builder, error) {
+func suiteBuilder(t *Tree, edits []dependencyEdit) (*builder, error) {
 	if err := t.check(); err != nil {
 		return nil, err
 	}
@@ -87,7 +86,6 @@ func suiteBuilder(t *Tree, omits func(dependencyEdit) bool) (*builder, error) {
 		return nil, err
 	}
 	stored.progress = t.Progress
-	edits := slices.DeleteFunc(slices.Concat(dependencyEdits, suiteEdits), omits)
 	s := &Subject{builder: &builder{tree: t, cache: stored, edits: edits}}
 	return s.builder, s.patchRuntime(env)
 }

@@ -19,7 +19,8 @@ import (
 //
 // Deprecated: Only vmreplay itself is meant to use this name.
 func GoTestBinary(t Tree, library, files map[string][]byte, title, out string) error {
-	b, err := suiteBuilder(&t, func(e dependencyEdit) bool { return e.file == reconcilesEdit.file })
+	edits := slices.DeleteFunc(slices.Concat(dependencyEdits, suiteEdits), func(e dependencyEdit) bool { return e.file == reconcilesEdit.file })
+	b, err := suiteBuilder(&t, edits)
 	if err != nil {
 		return err
 	}
