@@ -3,8 +3,7 @@
 version: "2"
 
 run:
-  # The second tag matches the Makefile's, so that the linter shares its build cache.
-  build-tags: [conformance, kustomize_disable_go_plugin_support]
+  build-tags: [conformance, tools]
 
 linters:
   default: standard

@@ -35,8 +35,7 @@ step "lint of ${#packages[@]} changed packages"
 ((${#packages[@]} == 0)) || "$linter" run "${packages[@]/#/./}"
 
 step "unit tests"
-# go vet has already run, and linking takes half as long without the symbol table.
-go list ./... | grep -vE "$slow" | xargs go test -vet=off -ldflags='-s -w'
+go list ./... | grep -vE "$slow" | xargs go test -short
 
 step "one scenario per pack"
 scenarios=()

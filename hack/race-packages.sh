@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Prints the packages that `make test-race` runs with the race detector: those whose code or tests start
 # a goroutine. It leaves out those that import the API server or Kubernetes' controllers, which
-# would take a quarter of an hour to compile again. `make night-race` covers all packages.
+# would take a quarter of an hour to compile again.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 

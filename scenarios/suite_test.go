@@ -51,6 +51,9 @@ var _ = Describe("built-in scenarios", func() {
 })
 
 func TestVariantsWithTheSameRun(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: TestScenarios makes each distinct run under one variant")
+	}
 	useOneThread(t)
 	released := releasedHashes(NewWithT(t))
 	for i, scenario := range builtIn() {

@@ -17,17 +17,6 @@ for library in "$BATS_TEST_DIRNAME"/node_modules/bats-{support,assert}/src/*.bas
 done
 unset library
 
-# The hooks record the CPU time of each test and file for `make times`, unless the file has its own.
-load ../times/record
-IFS= read -rd '' suite_text <"$BATS_TEST_FILENAME" || true
-if [[ $suite_text != *$'\nteardown()'* ]]; then
-  teardown() { record_cpu_time test "${BATS_TEST_FILENAME##*/}: $BATS_TEST_DESCRIPTION"; }
-fi
-if [[ $suite_text != *$'\nteardown_file()'* ]]; then
-  teardown_file() { record_cpu_time file "${BATS_TEST_FILENAME##*/}"; }
-fi
-unset suite_text
-
 # The scenarios for the two Kube-OVN patches, in the order of the ownership matrix.
 patch_scenarios=(
   target-pod-not-created

@@ -10,9 +10,12 @@ if [[ ! -x $VMREPLAY ]]; then
   echo "run.sh: no program at $VMREPLAY: run 'make build' first, or set VMREPLAY" >&2
   exit 2
 fi
-# gate.bash links this folder into the cache of the run.
-SHARED_BUILDS=$("$here/../shared-builds.sh")
-export SHARED_BUILDS
+# The operators that the tests build outlast the run. gate.bash and the tests of sim/cmd/vmreplay link to this folder.
+export SHARED_BUILDS=${XDG_CACHE_HOME:-$HOME/.cache}/vmreplay-tests/builds
+mkdir -p "$SHARED_BUILDS"
+# Tests that set HOME or XDG_CACHE_HOME must not compile everything again in an empty cache.
+GOCACHE=$(go env GOCACHE)
+export GOCACHE
 # Colours, the terminal width and the calling make must not affect the output that
 # tests compare.
 export NO_COLOR=1 LC_ALL=C

@@ -1,4 +1,4 @@
-# The scripts that prepare `make test` and divide `make night` into parts.
+# The scripts behind `make test`.
 
 setup() {
   load helpers
@@ -50,18 +50,21 @@ usual=(go git npm curl gzip tar xmllint flock setpriv script pgrep)
   refute grep apt-get calls
 }
 
-@test "the log of a test's inputs keeps each variable and each file of the checkout once" {
-  printf '%s\n' '# test log' 'getenv A' 'getenv A' 'open own.txt' 'open /my repo/a' 'open /my repo/a' 'stat /link/b' 'stat /my repo/.git' \
-    'open /my repo2/c' 'chdir /tmp/x' 'open other.txt' 'getenv B' 'chdir /my repo/sub' 'open own.txt' >log
-  CHECKOUT='/my repo' LINKED=/link run awk -f "$checkout/hack/times/trim-testlog.awk" log
-  assert_output "$(printf '%s\n' '# test log' 'getenv A' 'open own.txt' 'open /my repo/a' 'stat /link/b' 'chdir /tmp/x' 'getenv B' \
-    'chdir /my repo/sub' 'open own.txt')"
-}
-
-@test "a command with coarse timers passes them on, and keeps its arguments and exit code" {
-  echo 50000 >/proc/self/timerslack_ns # make test has changed the default already
-  run -3 "$checkout/hack/coarse-timers.sh" sh -c 'cat /proc/self/timerslack_ns; echo "$1"; exit 3' sh 'a b'
-  assert_output $'4000000\na b'
+@test "only a skip that begins with nightly: is accepted" {
+  event() { printf '{"Action":"%s","Package":"%s","Test":"%s",%s}\n' "$@"; }
+  {
+    event output a TestA/slow '"Output":"    a_test.go:9: nightly: slow\n"'
+    event skip a TestA/slow '"Elapsed":0'
+    echo '{"Action":"skip","Package":"without/tests","Elapsed":0}'
+  } >events
+  run -0 "$checkout/hack/unexpected-skips.sh" events
+  {
+    event output b TestA/slow '"Output":"    b_test.go:9: not nightly: no server\n"'
+    event skip b TestA/slow '"Elapsed":0'
+  } >>events
+  run -1 "$checkout/hack/unexpected-skips.sh" events
+  assert_output --partial '"Package":"b","Test":"TestA/slow"'
+  refute_output --partial '"Package":"a"'
 }
 
 @test "make test checks the programs before it compiles anything" {
@@ -89,26 +92,13 @@ usual=(go git npm curl gzip tar xmllint flock setpriv script pgrep)
   assert_output --regexp "helper' in file [^ ]*fails.bats, line 4,.*fails.bats, line 7"
 }
 
-@test "every nightly bats test is in exactly one part" {
-  local part files=("$checkout"/hack/bats/night-*.bats) others nightly
-  mapfile -t others < <(printf '%s\n' "$checkout"/hack/bats/*.bats | grep -v /night-)
-  nightly=$(($(cat "${files[@]}" | grep -c '^@test ') + $(cat "${others[@]}" | grep -c '^# bats test_tags=night$')))
-  for part in 1 2 3; do "$checkout/hack/night-bats.sh" --list $part 3; done >dealt
-  assert_equal "$(wc -l <dealt) $(sort -u dealt | wc -l)" "$nightly $nightly"
-}
-
-@test "every Go test is in exactly one part" {
-  local part name
-  for part in 1 2 3; do "$checkout/hack/night-go.sh" $part 3 | tr -d '^$()' | tr '|' '\n'; done >dealt
-  assert_equal "$(sort dealt | uniq -d)" ''
-  # These include all the tests that only the night runs.
-  for name in TestScenarios Example $(sed -n 's|^\(Test[^/]*\).*|\1|p' "$checkout/hack/night-tests.txt"); do
-    assert grep -qx "$name" dealt
-  done
-}
-
-@test "a part that does not exist is an error, not an empty pass" {
-  run -2 "$checkout/hack/night-bats.sh" 4 3
-  run -2 "$checkout/hack/night-go.sh"
-  PART=5/4 run -2 "$checkout/hack/night.sh"
+@test "the night selects the Go tests that have a nightly skip" {
+  git init -q . && mkdir a b
+  printf 'func TestQuick(t *testing.T) {\n}\nfunc TestSlow(t *testing.T) {\n\tt.Skip("nightly: slow")\n}\n' >a/a_test.go
+  printf 'func TestOther(t *testing.T) {\n}\n' >b/b_test.go
+  run -0 "$checkout/hack/nightly-tests.sh"
+  assert_output '-run=^(TestSlow)$ ./a'
+  printf 'func helper(t *testing.T) {\n\tt.Skip("nightly: slow")\n}\n' >>b/b_test.go
+  run -1 "$checkout/hack/nightly-tests.sh"
+  assert_output --partial 'b/b_test.go:4: expected'
 }

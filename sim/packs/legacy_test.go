@@ -48,7 +48,12 @@ var corrections = map[string]correction{
 
 // TestVerdictsOfOldRelease runs every variant of the 110 scenarios of the built-in controllers.
 // hack/bats/upgrade.bats runs those that need a source tree.
-func TestVerdictsOfOldRelease(t *testing.T) { checkOldRelease(t, false) }
+func TestVerdictsOfOldRelease(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: TestSampledVerdictsOfOldRelease runs a sample")
+	}
+	checkOldRelease(t, false)
+}
 
 // TestSampledVerdictsOfOldRelease loads all of those scenarios with both sets of fixtures. It runs the corrected
 // ones, and a third of the others.

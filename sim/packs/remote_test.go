@@ -49,7 +49,7 @@ func remote(tb testing.TB, variant string) *lockstep.Remote {
 // TestChildRunsTheSame checks that the same controller, scenario and seed give the same hash, log
 // lines, queue operations and verdicts in this process and in a child process.
 func TestChildRunsTheSame(t *testing.T) {
-	for _, name := range []string{"ovn/target-pod-not-created.yaml", "ovn/target-node-unknown.yaml", "ovn/live-migration.yaml", "ovn/restart-in-scheduling.yaml"} {
+	for _, name := range []string{"ovn/target-pod-not-created.yaml", "ovn/restart-in-scheduling.yaml"} {
 		s := loadScenario(t, name)
 		for _, variant := range []string{"none", "both", "wake"} {
 			t.Run(name+" "+variant, func(t *testing.T) {

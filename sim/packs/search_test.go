@@ -105,6 +105,9 @@ func TestRacesOfMigrations(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.variant, func(t *testing.T) {
+			if testing.Short() && strings.HasSuffix(test.variant, "-retry") {
+				t.Skip("nightly: the variants none and both have the same two races")
+			}
 			r := searched(t, "scenarios/ovn/live-migration.yaml", test.variant, search.Options{Budget: 45, Depth: 1})
 			for _, why := range test.whys {
 				state, text, _ := strings.Cut(why, " ")
@@ -164,6 +167,9 @@ func TestSearchesOfReplicasRepeat(t *testing.T) {
 // simple scenario. In it, a node selector that matches no node is corrected after all components
 // have seen that the VM is unschedulable.
 func TestRacesOfPlacement(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: two searches of 1,000 schedules")
+	}
 	const (
 		path      = "scenarios/deckhouse/node-selector-edited-after.yaml"
 		starting  = "which is Starting: none of them takes a restart"

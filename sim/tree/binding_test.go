@@ -28,6 +28,9 @@ func TestBindCompiles(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.style, func(t *testing.T) {
+			if testing.Short() && test.plain {
+				t.Skip("nightly: compiles a package of this module; gate-manager.bats covers another version of controller-runtime")
+			}
 			text, err := Bind(test.tree, test.style, lockstep.Pod{})
 			if err != nil {
 				t.Fatal(err)

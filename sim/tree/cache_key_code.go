@@ -5,7 +5,6 @@ import (
 	"embed"
 	"fmt"
 	"io/fs"
-	"strings"
 	"sync"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage/block"
@@ -29,7 +28,7 @@ func codeDigest(packages ...fs.FS) string {
 	for _, files := range packages {
 		names, _ := fs.Glob(files, "*.go") // embedded files can always be read
 		for _, name := range names {
-			if !strings.Contains(name, "_test.") { // hack/testbundle gives tests another ending
+			if !isTest(name) {
 				text, _ := fs.ReadFile(files, name)
 				fmt.Fprintf(h, "%q %x\n", name, sha256.Sum256(text))
 			}

@@ -137,6 +137,9 @@ func (s *stubEngine) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lo
 
 // Stubs answer a program's SQL and gRPC calls as they do its HTTP requests.
 func TestSQLAndGRPCStubs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: compiles the gRPC library with the patched runtime")
+	}
 	own, err := os.ReadFile("../../go.mod")
 	if err != nil {
 		t.Fatal(err)

@@ -71,6 +71,9 @@ func TestSubjectRunsEverySet(t *testing.T) {
 
 // A change to any input of a binary causes a rebuild.
 func TestChangesAreBuilt(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: links ten binaries; TestKeyFollowsPatchesBindingAndFlags covers the key")
+	}
 	tests := []struct {
 		name   string
 		change func(t *testing.T, c *Config)
@@ -111,6 +114,9 @@ func TestChangesAreBuilt(t *testing.T) {
 
 // A change to an embedded file causes a rebuild, whatever its name.
 func TestEmbeddedFilesAreBuilt(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: TestKeyFollowsTheFilesOfTheBuild covers the key without a build")
+	}
 	c := tiny(t)
 	c.Kinds, c.Patches = []string{None}, ""
 	testfiles.Write(t, filepath.Join(c.Tree.Dir, "ctl/embed.go"), "package ctl\n\nimport _ \"embed\"\n\n//go:embed text.txt\nvar Text string\n")
@@ -155,7 +161,7 @@ func TestWaysToBuild(t *testing.T) {
 			testfiles.Write(t, filepath.Join(c.Tree.Dir, "lib/go.mod"), "module lib.example\n\ngo 1.22\n")
 			testfiles.Write(t, filepath.Join(c.Tree.Dir, "lib/lib.go"), "package lib\n\nconst Name = \"lib\"\n")
 			testfiles.Write(t, c.Binding, strings.Replace(strings.Replace(tinyBinding, "Third()", "lib.Name", 1), "\"testing\"\n", "\"testing\"\n\n\t\"lib.example\"\n", 1))
-			t.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -mod=mod") // without the other flags, the standard library is compiled again
+			t.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -mod=mod")
 		}, "first second lib"},
 		{"workspace", func(t *testing.T, c *Config) {
 			root := filepath.Dir(c.Tree.Dir)
@@ -173,6 +179,9 @@ func TestWaysToBuild(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
+			if testing.Short() && (test.name == "workspace" || test.name == "vendor folder") {
+				t.Skip("nightly: TestKubernetesJSONIsCached builds in the same layout")
+			}
 			c := tiny(t)
 			c.Kinds = []string{All}
 			test.change(t, &c)

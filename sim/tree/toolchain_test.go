@@ -56,6 +56,9 @@ func TestGoAndToolchainLines(t *testing.T) {
 		"a missing toolchain":      "go 1.24.0\ntoolchain go1.999.0",
 	} {
 		t.Run(name, func(t *testing.T) {
+			if testing.Short() && name != "only a missing toolchain" {
+				t.Skip("nightly: each language version compiles lockstep again")
+			}
 			requests := useProxy(t, http.NotFound)
 			t.Setenv("GOTOOLCHAIN", "auto")
 			dir := testfiles.New(t, map[string]string{

@@ -64,6 +64,9 @@ func firstFinding(t *testing.T, code string) *search.Report {
 // If a fault leads into a new branch, the search soon adds a second fault there, and does so
 // deterministically.
 func TestBranchesLeadTheSearch(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: two searches for a pair of faults")
+	}
 	var found [2]string
 	for i := range found {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {

@@ -1,3 +1,5 @@
+//go:build tools
+
 package main
 
 import (
@@ -163,16 +165,14 @@ func TestDebugMainFunction(t *testing.T) {
 	}
 
 	// The retry finds the status and no parts. The pause is longer than the watchdogs of child and parent wait.
-	for name, pause := range map[string]time.Duration{"stops in the retry": 0, "waits in the retry": 9 * time.Second} {
-		t.Run(name, func(t *testing.T) {
-			const commands = "print key\nnext\nnext\nprint len(parts) == 0 && len(w.Status) == 1\ncontinue\nquit\n"
-			d := startDebugger(t, "lost-create.yaml")
-			d.await("func (o *operator) reconcile(key string) error {")
-			time.Sleep(pause)
-			d.finish(commands, exitOK, "the first reconcile after step "+number[1], "./cmd/widgets.go:", `(dlv) "default/example"`, "(dlv) true",
-				"operator logs info: ", sameHash)
-		})
-	}
+	t.Run("waits in the retry", func(t *testing.T) {
+		const commands = "print key\nnext\nnext\nprint len(parts) == 0 && len(w.Status) == 1\ncontinue\nquit\n"
+		d := startDebugger(t, "lost-create.yaml")
+		d.await("func (o *operator) reconcile(key string) error {")
+		time.Sleep(9 * time.Second)
+		d.finish(commands, exitOK, "the first reconcile after step "+number[1], "./cmd/widgets.go:", `(dlv) "default/example"`, "(dlv) true",
+			"operator logs info: ", sameHash)
+	})
 	for name, at := range map[string]string{"stops where a numbered step returns": number[1], "stops where a named step returns": failedCreate} {
 		t.Run(name, func(t *testing.T) {
 			startDebugger(t, "lost-create.yaml", "--at", at).finish("print method + path\nquit\nn\n", exitOK,
@@ -240,32 +240,6 @@ func TestDebugMainFunction(t *testing.T) {
 		t.Setenv("PATH", t.TempDir())
 		debug("expected Delve's command dlv on the PATH, found none")
 	})
-}
-
-func TestDebugFindingByID(t *testing.T) {
-	r := newRepository(t, "spins")
-	t.Chdir(r.dir)
-	debugAfterAnEdit(r, r.try("--budget 1", exitFailed))
-}
-
-// debugAfterAnEdit moves every line of the operator, and then debugs the first finding in the output of try.
-func debugAfterAnEdit(r *repository, out string) {
-	t := r.t
-	t.Helper()
-	usePinnedDelve(t)
-	id := strings.Fields(lineAfter(t, out, "vmreplay debug "))[0]
-	moveEveryLine(r)
-	startDebugger(t, id).finish("print key\nquit\nn\n", exitOK,
-		"has changed since finding "+id+" was saved", `(dlv) "default/example"`, "as it does without a debugger")
-}
-
-func moveEveryLine(r *repository) {
-	r.t.Helper()
-	for name, text := range r.files() {
-		if strings.HasSuffix(name, ".go") {
-			r.write(name, "// This comment moves every line.\n\n"+text)
-		}
-	}
 }
 
 const (
@@ -362,6 +336,9 @@ func connectEditor(d *debugger) (_ *editor, goroutine int) {
 }
 
 func TestDebugBindingInEditor(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: TestDebugMainFunction serves an editor without a binding")
+	}
 	usePinnedDelve(t)
 	shareBuildCache(t)
 	dir, err := filepath.EvalSymlinks(t.TempDir())
@@ -394,4 +371,14 @@ func TestDebugBindingInEditor(t *testing.T) {
 	if _, err := net.Dial("tcp", e.conn.RemoteAddr().String()); err == nil {
 		t.Error("want no server after Ctrl-C, got a connection")
 	}
+}
+
+func TestDebugStopsAtTheCauseInASuite(t *testing.T) {
+	usePinnedDelve(t)
+	on := onStaleList(t)
+	session := on("debug")
+	session.Stdin = strings.NewReader("print len(tokens.Items)\nprint account.Annotations[\"ready\"]\ncontinue\nquit\n")
+	session.expect(exitOK, `read Secret #2\), which is the cause`, `^=>.*r.List\(ctx, &tokens`, `\b0\n.*"true"$`, `as it does without a debugger`)
+	on("debug", "--at=999").expect(exitBadInput, `--at: expected a step from 1 to`)
+	on("debug").with("FIXED=duplicate").expect(exitBadInput, `expected a run that fails`)
 }

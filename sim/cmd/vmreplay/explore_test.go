@@ -63,6 +63,9 @@ func TestJournalsOfSeveralScenarios(t *testing.T) {
 
 // A write that breaks a check is one cause, whether a late event or a crash led to it.
 func TestOneWriteIsOneCause(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: TestOneRaceFourChecks covers a smaller controller")
+	}
 	_, out, err := call(t, "explore", "scenarios/ovn/two-migrations.yaml", "--variant=both", "--budget=44", "--depth=1", "--jobs=1", "--verbose")
 	if strings.Count(out, ", check options-hold\n") != 1 {
 		t.Errorf("want one cause for options-hold:\n%s%s", out, err)

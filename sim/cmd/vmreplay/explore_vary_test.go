@@ -67,6 +67,9 @@ func TestVaryFindsTheDroppedMigration(t *testing.T) {
 }
 
 func TestVaryFindsTheUnschedulableVM(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: TestVaryFindsTheDroppedMigration covers another pack")
+	}
 	const line, cause = "scenarios/deckhouse/plain-vm.yaml --histories=12 --budget=1 --jobs=1", "the VirtualMachine does not recover"
 	found := varyFindings(t, exitFailed, line, "--variant=none", "--out", t.TempDir())
 	f := findingWithCause(found, cause)
@@ -123,6 +126,9 @@ func TestVaryWithWorkersAndReports(t *testing.T) {
 		"fails with faults": "scenarios/ovn/plain-migration.yaml --variant=none --histories=1 --budget=12",
 	} {
 		t.Run(name, func(t *testing.T) {
+			if testing.Short() && line != failsAsWritten {
+				t.Skip("nightly: two searches with faults")
+			}
 			alone := ids(varyFindings(t, exitFailed, line, "--jobs=1"))
 			together := ids(varyFindings(t, exitFailed, line, "--jobs=2", "--report", "html="+page, "--report", "junit="+junit))
 			if !slices.Equal(alone, together) {

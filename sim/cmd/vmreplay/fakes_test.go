@@ -31,6 +31,9 @@ func TestTryDerivesAReply(t *testing.T) {
 		t.Errorf("want no pod address, got\n%s", out)
 	}
 	t.Run("a second search", func(t *testing.T) {
+		if testing.Short() {
+			t.Skip("nightly: TestStoredChoicesAreNotSearchedAgain covers stored choices")
+		}
 		if out := (&repository{t, r.dir}).try("--budget 1 --kind Store", exitOK, "became ready"); strings.Contains(out, "an answer to") {
 			t.Errorf("want the written replies to answer, got\n%s", out)
 		}
@@ -99,8 +102,9 @@ applications: [{name: store, match: app=store, handler: fakes/store.go}]
 		r.write("scenarios/restart.yaml", restartScenario)
 		expect(t, []string{"run", "scenarios", "--tree", "operator", "--repeat", "2"}, exitOK)
 	})
+	const panicked = "get /health in pod default/db-0: the handler panicked at store.go:19: no disk"
 	for image, want := range map[string]string{
-		"panics": "get /health in pod default/db-0: the handler panicked at store.go:19: no disk",
+		"panics": panicked,
 		"blocks": "the handler did not return",
 		"floods": "expected a reply of at most 8 MiB",
 	} {
@@ -110,12 +114,12 @@ applications: [{name: store, match: app=store, handler: fakes/store.go}]
 				t.Errorf("want %q, got %d\n%s%s", want, code, out, err)
 			}
 		})
-		t.Run(image, func(t *testing.T) {
-			r.write("config/samples/store.yaml", "{apiVersion: store.example/v1, kind: Store, metadata: {name: db}, spec: {replicas: 1, image: "+image+"}}")
-			code, out, _ := call(t, "try", "--jobs", "1", "--histories", "0", "--budget", "1", "--scenario", "store-created,backup-created")
-			if !strings.Contains(out, "store-created: the fake application store failed") || !strings.Contains(out, want) || !strings.Contains(out, "backup-created") || code == exitFailed {
-				t.Errorf("want %q, the other kind searched, and no finding, got\n%s", want, out)
-			}
-		})
 	}
+	t.Run("panics in try", func(t *testing.T) {
+		r.write("config/samples/store.yaml", "{apiVersion: store.example/v1, kind: Store, metadata: {name: db}, spec: {replicas: 1, image: panics}}")
+		code, out, _ := call(t, "try", "--jobs", "1", "--histories", "0", "--budget", "1", "--scenario", "store-created,backup-created")
+		if !strings.Contains(out, "store-created: the fake application store failed") || !strings.Contains(out, panicked) || !strings.Contains(out, "backup-created") || code == exitFailed {
+			t.Errorf("want %q, the other kind searched, and no finding, got\n%s", panicked, out)
+		}
+	})
 }

@@ -76,13 +76,3 @@ func TestOtherCommandsRefuseTheFindingOfASuite(t *testing.T) {
 	on("run", "other.yaml").expect(exitBadInput, `pass it alone`)
 	on("show", "--seed=2").expect(exitBadInput, `--seed: .* remove the flag`)
 }
-
-func TestDebugStopsAtTheCauseInASuite(t *testing.T) {
-	usePinnedDelve(t)
-	on := onStaleList(t)
-	session := on("debug")
-	session.Stdin = strings.NewReader("print len(tokens.Items)\nprint account.Annotations[\"ready\"]\ncontinue\nquit\n")
-	session.expect(exitOK, `read Secret #2\), which is the cause`, `^=>.*r.List\(ctx, &tokens`, `\b0\n.*"true"$`, `as it does without a debugger`)
-	on("debug", "--at=999").expect(exitBadInput, `--at: expected a step from 1 to`)
-	on("debug").with("FIXED=duplicate").expect(exitBadInput, `expected a run that fails`)
-}

@@ -35,11 +35,21 @@ func TestInit(t *testing.T) {
 	if diff := cmp.Diff(run("1"), run("3")); diff != "" {
 		t.Errorf("the results differ (-1 job +3 jobs):\n%s", diff)
 	}
-	t.Run("again without arguments", func(t *testing.T) { expect(t, []string{"init"}, exitOK) })
+	t.Run("again without arguments", func(t *testing.T) {
+		if testing.Short() {
+			t.Skip("nightly: the next line repeats init with its arguments")
+		}
+		expect(t, []string{"init"}, exitOK)
+	})
 	expect(t, []string{"init", "..", "--", "-hooks=false"}, exitOK)
 	keep := []string{"try", "--jobs", "1", "--histories", "0", "--budget", "1", "--keep", "../vmreplay"}
 	expect(t, append(keep, "--scenario", "widget-created"), exitOK)
-	t.Run("try keeps all scenarios", func(t *testing.T) { expect(t, keep, exitOK) })
+	t.Run("try keeps all scenarios", func(t *testing.T) {
+		if testing.Short() {
+			t.Skip("nightly: the previous line keeps one scenario")
+		}
+		expect(t, keep, exitOK)
+	})
 	if diff := cmp.Diff(first, r.files()); diff != "" {
 		t.Errorf("repeating init and try changed files:\n%s", diff)
 	}
@@ -49,6 +59,9 @@ func TestInit(t *testing.T) {
 func TestInitAndKeepInAnyOrder(t *testing.T) {
 	for _, name := range []string{"keep first", "init first"} {
 		t.Run(name, func(t *testing.T) {
+			if testing.Short() && name == "init first" {
+				t.Skip("nightly: searches every scenario")
+			}
 			r := newSmallRepository(t, "stale")
 			t.Chdir(r.dir)
 			const keep = "--budget 3 --keep vmreplay"
@@ -63,6 +76,9 @@ func TestInitAndKeepInAnyOrder(t *testing.T) {
 				r.try(keep, exitFailed)
 			}
 			t.Run("the go command", func(t *testing.T) {
+				if testing.Short() {
+					t.Skip("nightly: go vet analyzes the standard library")
+				}
 				shell(t, "go test -vet=off ./... && go vet ./... && GOFLAGS=-mod=mod GOPROXY=off go mod tidy -diff", exitOK)
 			})
 			expect(t, []string{"run"}, exitFailed, "no-more-than-needed")
@@ -133,6 +149,9 @@ func TestTryAppliesTheRecordedChecks(t *testing.T) {
 	r.replace("cmd/widgets.go", "for i := range size {", "for i := range size - 1 {")
 	r.try("--budget 1", exitFailed, "ConfigMap example-0 is never created", "the operator no longer behaves as init recorded")
 	t.Run("until init records others", func(t *testing.T) {
+		if testing.Short() {
+			t.Skip("nightly: TestInit also runs try after init")
+		}
 		if err := os.RemoveAll("vmreplay"); err != nil {
 			t.Fatal(err)
 		}

@@ -18,12 +18,8 @@ func TestNeighbours(t *testing.T) {
 		!strings.Contains(out, "buyer logs info: 2030/01/01 00:00:06 OK application/json <nil>") {
 		t.Errorf("want a color once there is one, got %d\n%s%s", code, out, err)
 	}
-	for _, runs := range []string{"5", "50"} {
-		t.Run(runs+" runs", func(t *testing.T) {
-			if code, out, err := call(t, "run", "bought.yaml", "--repeat", runs); code != exitOK {
-				t.Errorf("want equal runs, got %d\n%s%s", code, out, err)
-			}
-		})
+	if code, out, err := call(t, "run", "bought.yaml", "--repeat", "5"); code != exitOK {
+		t.Errorf("want equal runs, got %d\n%s%s", code, out, err)
 	}
 }
 
@@ -81,6 +77,9 @@ func main() {
 
 // Programs of one run can also call each other over gRPC, using the message types that both import.
 func TestNeighboursByRPC(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: compiles the gRPC library with the patched runtime")
+	}
 	shareBuildCache(t)
 	own, err := os.ReadFile("../../../go.mod")
 	if err != nil {

@@ -12,20 +12,18 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
 )
 
-// shareBuildCache lets a test reuse the operators that other tests have built. Under make, those include the
-// bats tests; see hack/shared-builds.sh. Findings stay apart, because tests that run at the same time save
-// different ones under the same ID.
+// userCache is read before any test changes XDG_CACHE_HOME.
+var userCache, userCacheErr = os.UserCacheDir()
+
+// shareBuildCache lets a test reuse the operators that other tests have built, including the bats tests. Findings stay
+// apart, because tests that run at the same time save different ones under the same ID.
 func shareBuildCache(t testing.TB) {
 	t.Helper()
-	builds := os.Getenv("SHARED_BUILDS")
-	if builds == "" {
-		t.Setenv("XDG_CACHE_HOME", filepath.Join(os.TempDir(), "vmreplay-test-cache"))
-		return
-	}
+	builds := filepath.Join(userCache, "vmreplay-tests", "builds")
 	cache := t.TempDir()
 	t.Setenv("XDG_CACHE_HOME", cache)
 	root := filepath.Join(cache, "vmreplay")
-	if err := errors.Join(os.Mkdir(root, 0o700), os.Symlink(builds, filepath.Join(root, diskcache.Builds))); err != nil {
+	if err := errors.Join(userCacheErr, os.MkdirAll(builds, 0o700), os.Mkdir(root, 0o700), os.Symlink(builds, filepath.Join(root, diskcache.Builds))); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -201,4 +199,13 @@ func readFile(t *testing.T, path string) string {
 		t.Fatal(err)
 	}
 	return string(text)
+}
+
+func moveEveryLine(r *repository) {
+	r.t.Helper()
+	for name, text := range r.files() {
+		if strings.HasSuffix(name, ".go") {
+			r.write(name, "// This comment moves every line.\n\n"+text)
+		}
+	}
 }

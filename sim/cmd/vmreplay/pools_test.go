@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"os"
-	"os/exec"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -12,8 +11,11 @@ import (
 
 // TestWorkerPools drives every worker pool: parallel runs in one process, the worker processes
 // of a search with its journal, and the child processes of a source tree. Each must give the
-// same report with several jobs as with one. `make night-race` runs it with the race detector.
+// same report with several jobs as with one. It is most useful with the race detector.
 func TestWorkerPools(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: faster tests compare the results of each pool, but not under load")
+	}
 	t.Setenv("GORACE", "halt_on_error=1") // workers are killed, so a race must end them at once
 	vmreplay := func(t *testing.T, want int, args ...string) []byte {
 		t.Helper()
@@ -38,11 +40,6 @@ func TestWorkerPools(t *testing.T) {
 		sameReport(t, 1, "explore", "scenarios/ovn/live-migration.yaml", "--variant", "scheduling-retry", "--budget", "30", "--out", t.TempDir())
 	})
 	t.Run("source tree", func(t *testing.T) {
-		goCache, err := exec.CommandContext(t.Context(), "go", "env", "GOCACHE").Output()
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Setenv("GOCACHE", string(bytes.TrimSpace(goCache)))
 		t.Setenv("XDG_CACHE_HOME", t.TempDir())
 		dir := t.TempDir()
 		if err := os.CopyFS(dir, os.DirFS("../../../fixtures/operator")); err != nil {

@@ -86,6 +86,9 @@ func TestPlantedRacesAreFoundKeptAndFixed(t *testing.T) {
 }
 
 func TestPlantedRacesDoNotDependOnJobs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: TestTheNumberOfJobsChangesNoRace covers scripted runs")
+	}
 	search := func(jobs string) *findings.Report {
 		return vmreplayTest(t, suiteFixture, plantedSuite, "-ginkgo.focus=region|may read", "--budget=6", "--jobs", jobs).searched(exitFailed)
 	}
@@ -103,6 +106,9 @@ func TestPlantedRacesDoNotDependOnJobs(t *testing.T) {
 func TestFixedSuiteHasNoFinding(t *testing.T) {
 	for _, rounds := range []int{16, 1000} {
 		t.Run(fmt.Sprint(rounds, " rounds"), func(t *testing.T) {
+			if testing.Short() && rounds > 16 {
+				t.Skip("nightly: a long search for a false finding")
+			}
 			r := vmreplayTest(t, suiteFixture, plantedSuite, fmt.Sprint("--budget=", rounds)).with("FIXED=all").searched(exitOK)
 			expectPlanted(t, r)
 			if s := r.Suite; r.Schedules.Total() != rounds || s.Tests != 6 || s.Stuck > 0 || len(s.Notes) > 0 {

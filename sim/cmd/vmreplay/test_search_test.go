@@ -71,7 +71,7 @@ func TestSuiteFindingsAreReportedAndKept(t *testing.T) {
 
 	saved := contentOf(t, file)
 	write(file, saved+"accepted: next week\n")
-	run("--budget=1", "--", "make", "test", "PACKAGES="+pkg+" -ginkgo.focus=may.read").expect(exitOK, `0 new findings, 1 known`)
+	run("--budget=1", "--", "sh", "-c", "go test "+pkg+" -ginkgo.focus=may.read").expect(exitOK, `0 new findings, 1 known`)
 	write(file, strings.ReplaceAll(saved, "may read", "might read"))
 	run(pkg, focus).expect(exitOK, id+` was not replayed, because "An account might read \w+" is gone`)
 	write(file, saved+"acepted: x\n")

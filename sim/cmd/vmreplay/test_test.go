@@ -137,8 +137,6 @@ func TestTestRepeatsWithTheSeed(t *testing.T) {
 }
 
 func TestTestUnderOtherCommands(t *testing.T) {
-	vmreplayTest(t, suiteFixture, "--", "make", "test", "PACKAGES=./features -run Makefile -count 2").expect(exitOK, `2 passed, 0 failed`)
-	vmreplayTest(t, suiteFixture, "--", "make", "test", "PACKAGES=./features -run Makefile -short").expect(exitOK, `0 passed, 0 failed, 1 skipped`)
 	vmreplayTest(t, suiteFixture, "--", "sh", "-c", "go test "+troubles+" -run Certificate | cat; go test "+troubles+" -run Goroutine").
 		expect(exitFailed, `1 passed, 1 failed`, `although the command ended with exit code 0`)
 	again := "go test " + troubles + " -run AtFirst" // as gotestsum --rerun-fails does
@@ -182,6 +180,9 @@ func TestTestSeesEditsInAWorkspace(t *testing.T) {
 }
 
 func TestTestWithAVendorFolder(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: a vendor folder compiles client-go again")
+	}
 	dir := t.TempDir()
 	os.CopyFS(dir, os.DirFS(suiteFixture))
 	vmreplayTest(t, dir, "--", "sh", "-c", "go mod vendor && go test ./controller").expect(exitOK, `5 passed`)

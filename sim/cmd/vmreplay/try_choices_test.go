@@ -116,6 +116,9 @@ func TestTryChoosesANameOrAnInstallation(t *testing.T) {
 }
 
 func TestInitChoosesANameOrAnInstallation(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: TestTryChoosesANameOrAnInstallation covers the same choices in try")
+	}
 	r := newChoosyRepository(t, "picky")
 	initialize := func(flags string, texts ...string) string {
 		return expect(t, append([]string{"init", r.dir}, strings.Fields(flags+noModes)...), exitOK, texts...)

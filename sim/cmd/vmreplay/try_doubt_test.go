@@ -108,6 +108,9 @@ func newStampingRepository(t *testing.T, condition, statement string) *repositor
 }
 
 func TestTryDoubtsAHotLoopThatNeedsConstantLag(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: four searches of an operator that is in a hot loop")
+	}
 	for name, c := range map[string]struct {
 		condition, statement, flags string
 		exit                        int

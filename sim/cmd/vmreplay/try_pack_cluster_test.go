@@ -46,6 +46,9 @@ func TestTryRunsInTheClusterOfAPack(t *testing.T) {
 }
 
 func TestDiffSaysWhichBugOfAPackIsFixed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: TestDiffInTheCheckoutOfAPack covers another pack")
+	}
 	r := newMachinesRepository(t)
 	r.replace(machinesModule+"pkg/controller/vm/vm_controller.go", "followsNodeSelector = false", "followsNodeSelector = true")
 	t.Chdir(r.dir)
@@ -56,6 +59,9 @@ func TestDiffSaysWhichBugOfAPackIsFixed(t *testing.T) {
 }
 
 func TestRevisionLacksAFlagOfItsPack(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: TestCheckoutThatDoesNotFitAPack covers another pack")
+	}
 	r := newMachinesRepository(t)
 	r.replace(machinesModule+"cmd/virtualization-controller/main.go", `"leader-election"`, `"verbose"`)
 	t.Chdir(r.dir)

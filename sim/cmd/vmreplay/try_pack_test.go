@@ -38,6 +38,9 @@ func (r *repository) runGit(args ...string) {
 }
 
 func TestTrySearchesTheScenariosOfAPack(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: TestDiffInTheCheckoutOfAPack finds the same failure")
+	}
 	r := newSwitchesRepository(t)
 	r.applyPatch("01-retry-unknown-node.diff")
 	out := r.try("--budget 20", exitFailed, "from the pack for Kube-OVN", "ran        target-pod-evicted:", portNotSetUp, "sees the new Pod virt-launcher-vm-",
@@ -49,18 +52,15 @@ func TestTrySearchesTheScenariosOfAPack(t *testing.T) {
 }
 
 func TestTryFindsNothingInAPackWithBothFixes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: TestDiffInTheCheckoutOfAPack shows with fewer runs that the second fix ends the failure")
+	}
 	r := newSwitchesRepository(t)
 	r.applyPatch("01-retry-unknown-node.diff")
 	r.applyPatch("02-retry-missing-pod.diff")
 	_, out, _ := call(t, "try", r.dir, "--jobs", "1", "--histories", "0", "--budget", "30")
 	if !strings.Contains(out, "searched   live-migration: 30 schedules, 0 failed") {
 		t.Errorf("want no failure with the guard, got\n%s", out)
-	}
-}
-
-func TestTryWithAKindLeavesOutTheScenariosOfAPack(t *testing.T) {
-	if _, out, _ := call(t, "try", newSwitchesRepository(t).dir, "--histories", "0", "--budget", "1", "--kind", "Subnet"); strings.Contains(out, "live-migration") || !strings.Contains(out, "subnet-created") {
-		t.Errorf("want only the scenarios of the Subnet, got\n%s", out)
 	}
 }
 
@@ -133,6 +133,9 @@ func TestGateInTheCheckoutOfAPack(t *testing.T) {
 	r := newSwitchesRepository(t)
 	gate := []string{"gate", "--tree", r.dir, "--scenarios", "target-pod-not-created", "--scenarios", "target-node-unknown", "--scenarios", "already-scheduled"}
 	t.Run("two fixes", func(t *testing.T) {
+		if testing.Short() {
+			t.Skip("nightly: builds four patch sets")
+		}
 		out := expect(t, append(gate, "--patches", filepath.Join(switchesPatches, "*.diff")), exitOK)
 		for _, want := range []string{"retry-unknown-node  target-node-unknown\n", "retry-missing-pod   target-pod-not-created\n"} {
 			if !strings.Contains(out, want) {

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"os"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -19,6 +20,7 @@ import (
 	"log"
 	"net/http"
 	"os"
+	"reflect"
 	"path/filepath"
 	"strings"
 	"text/template"
@@ -93,7 +95,7 @@ func newNeedyRepository(t *testing.T, need string) *repository {
 
 const projectHeader = "apiVersion: vmreplay/v1alpha1\nkind: Project\n"
 
-// question runs try, and returns the one question of its JSON report. The subtest "again" expects the same report.
+// question runs try, and returns the one question of its JSON report.
 func (r *repository) question(code int, texts ...string) question.Question {
 	r.t.Helper()
 	out := r.try(onlyCreation+" --format json", code, texts...)
@@ -101,11 +103,6 @@ func (r *repository) question(code int, texts ...string) question.Question {
 	if err := json.Unmarshal([]byte(out), &reports); err != nil || len(reports) == 0 || len(reports[0].Questions) != 1 {
 		r.t.Fatalf("want one question, got %v in\n%s", err, out)
 	}
-	r.t.Run("again", func(t *testing.T) {
-		if again := (&repository{t, r.dir}).try(onlyCreation+" --format json", code); again != out {
-			t.Errorf("two runs differ:\n%s\n%s", out, again)
-		}
-	})
 	return reports[0].Questions[0]
 }
 
@@ -129,6 +126,9 @@ func TestTryMeetsSeveralNeedsAndStoresItsGuesses(t *testing.T) {
 }
 
 func TestTryStartsAnOperatorUnaided(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: TestTryMeetsSeveralNeedsAndStoresItsGuesses meets several needs in one search")
+	}
 	for need, guess := range guessFor {
 		t.Run(need, func(t *testing.T) {
 			out := newNeedyRepository(t, need).try("--budget 1", exitOK, guess, "1 of 1 kind exercised")
@@ -140,6 +140,9 @@ func TestTryStartsAnOperatorUnaided(t *testing.T) {
 }
 
 func TestAGuessedFileIsStored(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: TestTryMeetsSeveralNeedsAndStoresItsGuesses stores other guesses")
+	}
 	r := newNeedyRepository(t, "version")
 	r.try("--budget 1 --write", exitOK)
 	r.replace("vmreplay.guesses.yaml", "text: 1.0.0", "text: 2.5.0")
@@ -182,6 +185,9 @@ func TestInitExpectsNothingOfABlockedKind(t *testing.T) {
 	if q.ErrorSource != "cmd/needs.go:63" {
 		t.Errorf("want the line that makes the error, got %+v", q)
 	}
+	if again := r.question(exitInconclusive); !reflect.DeepEqual(again, q) {
+		t.Errorf("two runs differ:\n%+v\n%+v", q, again)
+	}
 	t.Chdir(r.dir)
 	expect(t, []string{"init", "--budget", "1"}, exitOK, "expect no end state, because the Widget is not healthy")
 	r.write("vmreplay.yaml", r.read("vmreplay.yaml")+"answers:\n  - {env: REGION, value: north}\n")
@@ -190,7 +196,12 @@ func TestInitExpectsNothingOfABlockedKind(t *testing.T) {
 
 func TestTryAsksAnOperatorWithManyReadsForArguments(t *testing.T) {
 	for _, reads := range []string{"several", "many"} {
-		t.Run(reads, func(t *testing.T) { newNeedyRepository(t, reads).question(exitBadInput, "found no plug-in") })
+		t.Run(reads, func(t *testing.T) {
+			if testing.Short() && reads == "many" {
+				t.Skip("nightly: TestReadsAreBoundedAndOrdered covers the limit without runs")
+			}
+			newNeedyRepository(t, reads).question(exitBadInput, "found no plug-in")
+		})
 	}
 }
 

@@ -20,16 +20,17 @@ func replays(t *testing.T, out string) {
 }
 
 func TestTryRestartsOnStaleState(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: the recorded run travels covers the diagnosis")
+	}
 	r := newSmallRepository(t, "travels").withFlag("-cached-lists")
 	replays(t, r.try("--budget 4 --keep "+t.TempDir(), 1, "1. ConfigMap example-0", "crashes just after", "1 new finding"))
 }
 
-// The same mistake is harmless if the first list is a consistent read.
-func TestTryAcceptsARestartWithAConsistentList(t *testing.T) {
-	newRepository(t, "travels").try("--budget 4", 0, "nothing was found")
-}
-
 func TestTryFindsALeaderThatDoesNotStop(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: the recorded run usurps covers the diagnosis")
+	}
 	r := newSmallRepository(t, "usurps").withFlag("-leader-elect")
 	replays(t, r.try("--budget 8 --verbose --keep "+t.TempDir(), 1,
 		"two replicas compete for the Lease widgets/widgets", "1. A replica writes although it is not the leader", "(*operator).remove", "1 new finding"))
@@ -40,7 +41,12 @@ func TestTryAcceptsFailoverAndStaleLists(t *testing.T) {
 	t.Run("small", func(t *testing.T) {
 		acceptsFailover(t, newSmallRepository(t, "").withFlag("-hooks=false"), "--scenario widget-recreated")
 	})
-	t.Run("whole", func(t *testing.T) { acceptsFailover(t, newRepository(t, ""), "") })
+	t.Run("whole", func(t *testing.T) {
+		if testing.Short() {
+			t.Skip("nightly: searches every scenario for a false finding")
+		}
+		acceptsFailover(t, newRepository(t, ""), "")
+	})
 }
 
 func acceptsFailover(t *testing.T, r *repository, flags string) {

@@ -34,6 +34,9 @@ func TestTryReportsAnExitWithARequestPending(t *testing.T) {
 }
 
 func TestTryNamesTheProgramAsItsImageDoes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: TestCommandLineOfTheProgram covers the rule without a run")
+	}
 	r := newScriptedRepository(t)
 	r.write("Dockerfile", "FROM golang\nRUN go build -o /widget-operator ./cmd\nENTRYPOINT [\"/widget-operator\"]\n")
 	r.try("--budget 1", exitOK, "ran        widget-created:")
@@ -58,6 +61,9 @@ func TestTryReadsAStartScriptAndAssumesEmptyAnswers(t *testing.T) {
 }
 
 func TestTryFollowsAStartScript(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: TestTryReadsAStartScriptAndAssumesEmptyAnswers covers the script without a search")
+	}
 	out := newScriptedRepository(t).withStartScript().try("--budget 10", exitFailed, "-mistake= -mistake=stale", "one ConfigMap too many")
 	shell(t, lineAfter(t, out, replayLabel)+" --repeat 2", exitFailed)
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -11,11 +10,6 @@ import (
 // The operator needs an object by name, one by label, one with a status and two absent controllers, and
 // shows that only in its cache reads. What try adds is saved with the scenarios, and replays.
 func TestTrySuppliesWhatTheOperatorLooksFor(t *testing.T) {
-	goCache, err := exec.Command("go", "env", "GOCACHE").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Setenv("GOCACHE", strings.TrimSpace(string(goCache))) // shareBuildCache would move it, and Kubernetes would be compiled again
 	shareBuildCache(t)
 	r, kept := &repository{t, filepath.Join(t.TempDir(), "backups")}, t.TempDir()
 	if err := os.CopyFS(r.dir, os.DirFS("testdata/backups")); err != nil {

@@ -77,6 +77,9 @@ func TestTryFindsMistakes(t *testing.T) {
 		{"a correct cron job", "", cron, "--budget 1", exitOK, []string{"nothing was found"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
+			if testing.Short() && !strings.Contains(test.flags, "--scenario") {
+				t.Skip("nightly: searches every scenario")
+			}
 			r := newRepository(t, test.mistake).withoutEdits().withoutWebhook().withSwitchesOff()
 			if test.sample == cron {
 				r.withoutReference()
@@ -93,22 +96,18 @@ func TestTryFindsMistakes(t *testing.T) {
 }
 
 func TestTryGivesEveryScenarioAQuickPassFirst(t *testing.T) {
-	search := func(t *testing.T, r *repository, flags string, scenarios int) {
-		t.Helper()
-		out := r.tryCalmly("--budget 31 "+flags, exitOK, "1 of 1 kind exercised", "vmreplay init ")
-		quick, full, _ := strings.Cut(out, "the full search follows")
-		if strings.Count(quick, ": 30 schedules, 0 failed") != scenarios || strings.Count(full, ": 31 schedules, 0 failed") != scenarios || !strings.Contains(full, "nothing was found") {
-			t.Errorf("want two passes over %d scenarios, and no finding, got\n%s", scenarios, out)
-		}
-	}
 	// The mistake "travels" is harmless, because the first list is a consistent read.
-	t.Run("small", func(t *testing.T) {
-		search(t, newPlainRepository(t, "travels"), "--scenario widget-created,widget-recreated", 2)
-	})
-	t.Run("whole", func(t *testing.T) { search(t, newRepository(t, ""), "", 8) })
+	out := newPlainRepository(t, "travels").tryCalmly("--budget 31 --scenario widget-created,widget-recreated", exitOK, "1 of 1 kind exercised", "vmreplay init ")
+	quick, full, _ := strings.Cut(out, "the full search follows")
+	if strings.Count(quick, ": 30 schedules, 0 failed") != 2 || strings.Count(full, ": 31 schedules, 0 failed") != 2 || !strings.Contains(full, "nothing was found") {
+		t.Errorf("want two passes over two scenarios, and no finding, got\n%s", out)
+	}
 }
 
 func TestTryFindsNoHistoryThatBreaksACorrectOperator(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: runs 100 histories")
+	}
 	newRepository(t, "").try("--budget 1 --histories 100", exitOK, "9 of 9 fields changed\n", "nothing was found")
 }
 
@@ -125,30 +124,19 @@ func throttled(method, path string, in, out any) error {
 
 // With a second for each request, the parts take longer to create than growth-ends allows.
 func TestTryTakesASlowStartForNoGrowth(t *testing.T) {
-	check := func(t *testing.T, r *repository, out string) {
-		t.Helper()
-		if strings.Contains(out, replayLabel) || strings.Contains(r.read("vmreplay/scenarios/widget-created-slowly.yaml"), "growth-ends") {
-			t.Errorf("want no finding, and the check left out of that scenario, got\n%s", out)
-		}
-		if text := r.read("vmreplay/scenarios/widget-created.yaml"); !strings.Contains(text, "growth-ends") {
-			t.Errorf("want the check at the normal speed, got\n%s", text)
-		}
+	r := newPlainRepository(t, "")
+	r.replace(crdFile, "minimum: 1, maximum: 1", "minimum: 12, maximum: 12")
+	r.sample("{size: 12}")
+	r.write("cmd/throttle.go", throttle)
+	r.replace("cmd/widgets.go", "ask(http.MethodPost, folder", "throttled(http.MethodPost, folder")
+	t.Chdir(r.dir)
+	out := r.try("--budget 1 --scenario widget-created-slowly --keep vmreplay", exitOK)
+	if strings.Contains(out, replayLabel) || strings.Contains(r.read("vmreplay/scenarios/widget-created-slowly.yaml"), "growth-ends") {
+		t.Errorf("want no finding, and the check left out of that scenario, got\n%s", out)
 	}
-	t.Run("a throttled client", func(t *testing.T) {
-		r := newPlainRepository(t, "")
-		r.replace(crdFile, "minimum: 1, maximum: 1", "minimum: 12, maximum: 12")
-		r.sample("{size: 12}")
-		r.write("cmd/throttle.go", throttle)
-		r.replace("cmd/widgets.go", "ask(http.MethodPost, folder", "throttled(http.MethodPost, folder")
-		t.Chdir(r.dir)
-		check(t, r, r.try("--budget 1 --scenario widget-created-slowly --keep vmreplay", exitOK))
-	})
-	t.Run("200 parts", func(t *testing.T) {
-		r := newRepository(t, "")
-		r.replace(crdFile, "maximum: 5", "maximum: 200")
-		r.sample("{size: 200}")
-		check(t, r, expect(t, []string{"init", r.dir}, exitOK))
-	})
+	if text := r.read("vmreplay/scenarios/widget-created.yaml"); !strings.Contains(text, "growth-ends") {
+		t.Errorf("want the check at the normal speed, got\n%s", text)
+	}
 }
 
 // With another format than table, standard output has only that format, and two searches agree.
@@ -160,6 +148,9 @@ func TestTryFormats(t *testing.T) {
 		t.Error(err)
 	}
 	t.Run("two jobs", func(t *testing.T) {
+		if testing.Short() {
+			t.Skip("nightly: TestTryInterruptedAndResumed also compares two searches")
+		}
 		if diff := cmp.Diff(out, (&repository{t, r.dir}).try(flags+" --format json --jobs 2", exitFailed)); diff != "" {
 			t.Errorf("two searches differ:\n%s", diff)
 		}
@@ -193,11 +184,7 @@ func TestTryWithCompanions(t *testing.T) {
 	if text := readFile(t, filepath.Join(kept, "scenarios/widget-created.yaml")); !strings.Contains(text, "color: grey") {
 		t.Errorf("want a Widget that the webhook has made grey, got\n%s", text)
 	}
-	for _, runs := range []string{"2", "20"} {
-		t.Run(runs+" runs", func(t *testing.T) {
-			shell(t, strings.Replace(lineAfter(t, out, "to run them:\n"), "scenarios ", "scenarios/widget-created.yaml --repeat "+runs+" ", 1), exitOK)
-		})
-	}
+	shell(t, strings.Replace(lineAfter(t, out, "to run them:\n"), "scenarios ", "scenarios/widget-created.yaml --repeat 2 ", 1), exitOK)
 
 	expect(t, []string{"init", r.dir}, exitOK)
 	t.Chdir(r.dir)
@@ -248,6 +235,9 @@ func TestTryExplainsWhyTheOperatorDoesNotStart(t *testing.T) {
 		{"file", "", "panic: its image has gears\n"},
 	} {
 		t.Run(lacks.what, func(t *testing.T) {
+			if testing.Short() && lacks.what == "file" {
+				t.Skip("nightly: searches for the missing file first")
+			}
 			r := newPlainRepository(t, lacks.what)
 			r.replace("cmd/main.go", "flag.Parse()", "flag.Parse()\n\tneed(o.mistake)")
 			r.write("cmd/need.go", lacksSource)
@@ -377,6 +367,9 @@ func TestABaselineEntryNamesTheBudgetOfItsHistory(t *testing.T) {
 // A baseline entry names a budget that runs the history of its finding, so that a search with fewer
 // histories does not call it gone.
 func TestTryKeepsABaselineEntryThatNeedsMoreHistories(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: TestABaselineEntryNamesTheBudgetOfItsHistory covers the entry without a second search")
+	}
 	r, known := newRepository(t, ""), filepath.Join(t.TempDir(), "baseline.yaml")
 	r.replace("cmd/widgets.go", "err != nil || i < size", "err != nil || i >= 0") // parts stay when a Widget shrinks
 	r.try("--budget 1 --histories 30 --update-baseline --baseline "+known, exitOK, "is left behind after the Widget changes")

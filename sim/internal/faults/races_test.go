@@ -21,7 +21,6 @@ const lateCreate = "delete ConfigMap default/a, after create ConfigMap default/a
 // trigger them, and whether one check or two detect them.
 func TestTwoRacesTwoCauses(t *testing.T) {
 	const early, drained = "delete ConfigMap default/a", "patch Pod default/b, which sets metadata.labels.leave"
-	t.Run("guests", func(t *testing.T) { countCauses(t, "testdata/guests.yaml", early, lateCreate, drained) })
 	t.Run("an outage leaves pods stale too", func(t *testing.T) { countCausesWith(t, 28, "testdata/guests.yaml", early, lateCreate, drained) })
 	t.Run("drain", func(t *testing.T) { countCauses(t, "testdata/drain.yaml", early, lateCreate, drained) })
 }

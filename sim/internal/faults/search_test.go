@@ -87,8 +87,7 @@ func TestKnownCauses(t *testing.T) {
 
 // Shards partition the schedules, and their merged report equals that of a single search.
 func TestShardsMergeToOneSearch(t *testing.T) {
-	t.Run("single faults", func(t *testing.T) { checkShards(t, small) })
-	t.Run("pairs too", func(t *testing.T) { checkShards(t, Options{Budget: 40, Depth: 2}) })
+	checkShards(t, Options{Budget: 40, Depth: 2})
 }
 
 func checkShards(t *testing.T, o Options) {

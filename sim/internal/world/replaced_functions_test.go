@@ -123,11 +123,7 @@ func joining(t *testing.T) tree.Config {
 		"go.mod": "module joining.example\n\ngo 1.21\n", "main.go": joiningMain, "joining.yaml": joiningScenario,
 		"db/db.go": joiningDB, "db/vmreplay_fakes.go": joiningFakes, "limits/limits.go": "package limits\n\nconst Members = 3\n",
 	})
-	cache := os.Getenv("SHARED_BUILDS") // see hack/shared-builds.sh
-	if cache == "" {
-		cache = t.TempDir()
-	}
-	return tree.Config{Tree: tree.Tree{Dir: dir, Package: "."}, Main: &lockstep.Pod{}, Cache: cache}
+	return tree.Config{Tree: tree.Tree{Dir: dir, Package: "."}, Main: &lockstep.Pod{}, Cache: t.TempDir()}
 }
 
 func openTree(t *testing.T, c tree.Config) *tree.Subject {

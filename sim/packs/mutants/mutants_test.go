@@ -73,6 +73,9 @@ func TestMutantsApply(t *testing.T) {
 // A default search finds the mutants, and finds nothing when none is enabled. Each search stops
 // at the first failing schedule.
 func TestMutants(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: builds the command again, and searches once for each mutant")
+	}
 	root, err := filepath.Abs("../../..")
 	if err != nil {
 		t.Fatal(err)

@@ -30,6 +30,9 @@ func TestPointerKeysAcrossProcesses(t *testing.T) {
 	overlay := overlayFlag(t)
 	for _, mode := range []string{"exe", "pie"} {
 		t.Run(mode, func(t *testing.T) {
+			if testing.Short() && mode == "pie" {
+				t.Skip("nightly: compiles the standard library again")
+			}
 			binary := filepath.Join(t.TempDir(), mode)
 			output(t, "go", "build", "-buildmode="+mode, "-ldflags=-s -w", overlay, "-o", binary, "./testdata/keys")
 			var first string

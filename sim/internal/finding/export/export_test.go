@@ -117,6 +117,9 @@ func TestPlansPassAfterAFix(t *testing.T) {
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			if testing.Short() && c.name == "hot loop" {
+				t.Skip("nightly: the case loops has the same writes, but fewer of them")
+			}
 			r, p := c.sharedPlan(t)
 			script, err := p.Script(OwnNamespaces)
 			if err != nil || p.claim != c.claim || !strings.Contains(script, c.has) || c.lacks != "" && strings.Contains(script, c.lacks) {

@@ -12,8 +12,6 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
-
-	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
 )
 
 // The files that a release wrote keep their meaning. Each txtar file of a release holds such
@@ -25,7 +23,24 @@ func TestReleasedFiles(t *testing.T) {
 		if len(scripts) == 0 {
 			t.Fatalf("expected txtar files next to %s, found none", listing)
 		}
-		run(t, filepath.Base(filepath.Dir(listing)), scripts)
+		release := filepath.Base(filepath.Dir(listing))
+		var quick, slow []string
+		for _, script := range scripts {
+			if name := strings.TrimSuffix(filepath.Base(script), ".txtar"); fewerRuns[release][name] != nil || name == "diff" {
+				slow = append(slow, script)
+			} else {
+				quick = append(quick, script)
+			}
+		}
+		run(t, release, quick)
+		if len(slow) > 0 {
+			t.Run("with many runs", func(t *testing.T) {
+				if testing.Short() {
+					t.Skip("nightly: TestReleasedFilesWithFewerRuns and TestComparisonKeepsItsReleasedJSON cover the same formats")
+				}
+				run(t, release, slow)
+			})
+		}
 	})
 }
 
@@ -41,7 +56,6 @@ func scriptRunner(t *testing.T) func(t *testing.T, release string, scripts []str
 	if err := json.Unmarshal(goEnv, &vars); err != nil {
 		t.Fatal(err)
 	}
-	shareBuilds(t, vars["HOME"])
 	skipListedKeywords(t)
 	return func(t *testing.T, release string, scripts []string) {
 		testscript.Run(t, testscript.Params{
@@ -58,19 +72,6 @@ func scriptRunner(t *testing.T) func(t *testing.T, release string, scripts []str
 				"copydir": cmdCopydir, "says": cmdSays, "unbase64": cmdUnbase64, "usecache": cmdUsecache, "zip": cmdZip,
 			},
 		})
-	}
-}
-
-// shareBuilds makes the cache in a home directory use the operators that other tests have built, if make names their folder.
-func shareBuilds(t *testing.T, home string) {
-	t.Helper()
-	builds := os.Getenv("SHARED_BUILDS")
-	if builds == "" {
-		return
-	}
-	root := filepath.Join(cacheDirIn(home), "vmreplay")
-	if err := errors.Join(os.MkdirAll(root, 0o700), os.Symlink(builds, filepath.Join(root, diskcache.Builds))); err != nil {
-		t.Fatal(err)
 	}
 }
 

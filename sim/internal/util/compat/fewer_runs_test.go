@@ -24,7 +24,7 @@ var oneVariant = edit{"exits 0 vmreplay run scenarios\n", "exits 0 vmreplay run 
 var otherBlockers = edit{`,"needs":[{"type":"flag","name":"--mistake"}]`, ""}
 
 // fewerRuns holds, by release and script, the edits after which a script opens the same formats with fewer runs.
-// hack/night-tests.txt leaves the unedited form of these scripts to the night.
+// TestReleasedFiles leaves the unedited form of these scripts to the night.
 var fewerRuns = map[string]map[string][]edit{
 	"1c90397": {
 		"scenarios": {oneVariant},

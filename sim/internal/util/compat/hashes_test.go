@@ -17,7 +17,12 @@ import (
 // Every built-in scenario of a release gives the released trace hash with every controller variant,
 // unless corrections.txt lists the new hash and the correction to the simulation that changed it.
 // The suite in scenarios compares the same hashes in its own process.
-func TestReleasedHashes(t *testing.T) { compareHashes(t) }
+func TestReleasedHashes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: TestSampleOfReleasedHashes runs a sample")
+	}
+	compareHashes(t)
+}
 
 // The command gives the released hashes for every fiftieth scenario.
 func TestSampleOfReleasedHashes(t *testing.T) {

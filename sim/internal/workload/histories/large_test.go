@@ -11,7 +11,12 @@ import (
 // A run with more than 2,000 objects is too large.
 func TestOperatorThatCreatesTooManyObjects(t *testing.T) { checkTooLarge(t, 2_050) }
 
-func TestOperatorThatCreatesTenThousandObjects(t *testing.T) { checkTooLarge(t, 10_000) }
+func TestOperatorThatCreatesTenThousandObjects(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: TestOperatorThatCreatesTooManyObjects is the small form")
+	}
+	checkTooLarge(t, 10_000)
+}
 
 func checkTooLarge(t *testing.T, objects int) {
 	h := setting{schema: "{type: object, properties: {replicas: {type: integer}}}", operator: operator{shards: objects}}.start(t)

@@ -36,7 +36,12 @@ func TestPreservedUnknownFields(t *testing.T) {
 
 func TestHundredsOfFields(t *testing.T) { checkManyFields(t, 400) }
 
-func TestThousandsOfFields(t *testing.T) { checkManyFields(t, *manyFields) }
+func TestThousandsOfFields(t *testing.T) {
+	if testing.Short() {
+		t.Skip("nightly: TestHundredsOfFields is the small form")
+	}
+	checkManyFields(t, *manyFields)
+}
 
 func checkManyFields(t *testing.T, fields int) {
 	h := textFields(fields, operator{}).start(t)

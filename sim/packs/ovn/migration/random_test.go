@@ -20,7 +20,12 @@ import (
 // must fail, or the test would prove nothing.
 func TestRandomLifecycles(t *testing.T) {
 	for _, runs := range []int{25, 100} {
-		t.Run(fmt.Sprint(runs, " seeds"), func(t *testing.T) { checkLifecycles(t, runs) })
+		t.Run(fmt.Sprint(runs, " seeds"), func(t *testing.T) {
+			if testing.Short() && runs > 25 {
+				t.Skip("nightly: more seeds")
+			}
+			checkLifecycles(t, runs)
+		})
 	}
 }
 
