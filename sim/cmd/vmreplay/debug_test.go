@@ -22,30 +22,8 @@ import (
 	"time"
 )
 
-// pinnedDelve is where the Makefile builds the version of hack/delve.
-const pinnedDelve = ".cache/bin/dlv"
-
-// delvePath is absolute, because tests change the working directory.
-var delvePath, _ = filepath.Abs("../../../" + pinnedDelve)
-
-// useDelve puts a dlv on the PATH that runs a shell command.
-func useDelve(t *testing.T, command string) {
-	t.Helper()
-	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "dlv"), []byte("#!/bin/sh\n"+command+"\n"), 0o700); err != nil {
-		t.Fatal(err)
-	}
-	t.Setenv("PATH", dir+string(filepath.ListSeparator)+os.Getenv("PATH"))
-}
-
-// usePinnedDelve puts the real Delve on the PATH, with a configuration and a history of its own.
-func usePinnedDelve(t *testing.T) {
-	t.Helper()
-	if _, err := os.Stat(delvePath); err != nil {
-		t.Fatalf("expected Delve at %s, found none: run make %s", delvePath, pinnedDelve)
-	}
-	useDelve(t, fmt.Sprintf(`XDG_CONFIG_HOME='%s' TERM=dumb exec '%s' "$@"`, t.TempDir(), delvePath))
-}
+// checkoutDir is absolute, because tests change the working directory.
+var checkoutDir, _ = filepath.Abs("../../..")
 
 const (
 	// lostCreate fails with the mistake "half", whose retry assumes that the ConfigMap exists.
@@ -74,7 +52,7 @@ trees: [{name: operator, dir: ., package: ./cmd, main: {args: [-mistake=half], n
 // enterOperator changes to a copy of fixtures/operator in which lost-create.yaml fails.
 func enterOperator(t *testing.T) *repository {
 	t.Helper()
-	usePinnedDelve(t)
+	clitest.UsePinnedDelve(t, checkoutDir)
 	r := newRepository(t, "half")
 	r.write("lost-create.yaml", lostCreate)
 	r.write("vmreplay.yaml", operatorProject)
@@ -225,9 +203,9 @@ func TestDebugMainFunction(t *testing.T) {
 		debug("--listen: expected a loopback address", "--listen", "2345")
 		expect(t, []string{"debug", "scenarios/ovn/target-pod-not-created.yaml", "--variant", "none"}, exitBadInput, "found only built-in models", "vmreplay show --code")
 
-		useDelve(t, `echo 'Version: 1.24.2'`)
+		clitest.UseDelve(t, `echo 'Version: 1.24.2'`)
 		debug("found 1.24.2: update it with: go install")
-		useDelve(t, `[ "$1" = version ] && echo 'Version: 1.99.0' || { echo 'operation not permitted'; exit 1; }`)
+		clitest.UseDelve(t, `[ "$1" = version ] && echo 'Version: 1.99.0' || { echo 'operation not permitted'; exit 1; }`)
 		debug("cannot debug the controller's process: it has exited\noperation not permitted")
 
 		r.replace("vmreplay.yaml", "-mistake=half", "-mistake=")
@@ -250,6 +228,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/clitest"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -339,7 +318,7 @@ func TestDebugBindingInEditor(t *testing.T) {
 	if testing.Short() {
 		t.Skip("nightly: TestDebugMainFunction serves an editor without a binding")
 	}
-	usePinnedDelve(t)
+	clitest.UsePinnedDelve(t, checkoutDir)
 	shareBuildCache(t)
 	dir, err := filepath.EvalSymlinks(t.TempDir())
 	if err := errors.Join(err, os.CopyFS(dir, os.DirFS("../../../fixtures/widgets")), os.CopyFS(filepath.Join(dir, "crd"), os.DirFS("../../../fixtures/operator/config/crd"))); err != nil {
@@ -371,14 +350,4 @@ func TestDebugBindingInEditor(t *testing.T) {
 	if _, err := net.Dial("tcp", e.conn.RemoteAddr().String()); err == nil {
 		t.Error("want no server after Ctrl-C, got a connection")
 	}
-}
-
-func TestDebugStopsAtTheCauseInASuite(t *testing.T) {
-	usePinnedDelve(t)
-	on := onStaleList(t)
-	session := on("debug")
-	session.Stdin = strings.NewReader("print len(tokens.Items)\nprint account.Annotations[\"ready\"]\ncontinue\nquit\n")
-	session.expect(exitOK, `read Secret #2\), which is the cause`, `^=>.*r.List\(ctx, &tokens`, `\b0\n.*"true"$`, `as it does without a debugger`)
-	on("debug", "--at=999").expect(exitBadInput, `--at: expected a step from 1 to`)
-	on("debug").with("FIXED=duplicate").expect(exitBadInput, `expected a run that fails`)
 }

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/clitest"
 )
 
 // noted is a project whose program creates one ConfigMap once a cloud API has answered.
@@ -108,7 +110,7 @@ func TestProject(t *testing.T) {
 		t.Errorf("a flag wins over the file: want exit code 2 for a binding that is not there, got %d\n%s", code, err)
 	}
 	text, problem := yaml.YAMLToJSON([]byte(noted["vmreplay.yaml"]))
-	if err := errors.Join(problem, fitsSchema(schemas["project"](), text)); err != nil {
+	if err := errors.Join(problem, clitest.FitsSchema(schemas["project"](), text)); err != nil {
 		t.Error(err)
 	}
 	write(t, dir, map[string]string{"vmreplay.yaml": "apiVersion: vmreplay/v1alpha1\nkind: Project\ntreees: []\n"})

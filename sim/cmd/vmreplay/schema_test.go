@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/clitest"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
@@ -34,7 +35,7 @@ func TestJSONMatchesItsSchema(t *testing.T) {
 			if code != test.code {
 				t.Fatalf("exit code %d, want %d: %s", code, test.code, err)
 			}
-			if err := fitsSchema([]byte(schema), []byte(out)); err != nil {
+			if err := clitest.FitsSchema([]byte(schema), []byte(out)); err != nil {
 				t.Error(err)
 			}
 		})
@@ -63,7 +64,7 @@ func TestFullResultsMatchTheirSchema(t *testing.T) {
 			if err := write(&text); err != nil {
 				t.Fatal(err)
 			}
-			if err := fitsSchema(schemas[schema](), text.Bytes()); err != nil {
+			if err := clitest.FitsSchema(schemas[schema](), text.Bytes()); err != nil {
 				t.Error(err)
 			}
 		})
@@ -82,7 +83,7 @@ func TestJSONReportsMatchTheirSchema(t *testing.T) {
 			if failed != nil {
 				t.Fatal(failed)
 			}
-			if err := fitsSchema(schemas["results"](), text); err != nil {
+			if err := clitest.FitsSchema(schemas["results"](), text); err != nil {
 				t.Error(err)
 			}
 			if !strings.Contains(err, "wrote "+file) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/clitest"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
@@ -144,7 +145,7 @@ func TestTryFormats(t *testing.T) {
 	r := newPlainRepository(t, "stale")
 	const flags = "--budget 3 --scenario widget-created"
 	out := r.try(flags+" --format json", exitFailed, duplicate)
-	if err := fitsSchema(schemas["explore"](), []byte(out)); err != nil {
+	if err := clitest.FitsSchema(schemas["explore"](), []byte(out)); err != nil {
 		t.Error(err)
 	}
 	t.Run("two jobs", func(t *testing.T) {

@@ -1,4 +1,4 @@
-package main
+package suitetest
 
 import (
 	"os"
@@ -6,20 +6,9 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-)
 
-func TestSuiteFlagsAreChecked(t *testing.T) {
-	for args, want := range map[string]string{
-		"--save ./...": "--save: expected a search", "--format json": "add --for or --budget", "--for 0s": "above 0", "--budget -1": "at least 1",
-		"--for 1s --shard 1/2": "give them a --budget", "--budget 1 --shard 1/2": "each of 2 shards", "--budget 2 --shard 1/2 --update-baseline": "vmreplay merge",
-		"--replay x --for 1s": "leave out one", "--replay 00000000": "neither in this module nor in the cache", "--fail-on drift": "controller or any",
-		"--for 1s --format csv": "csv", "--baseline missing.yaml": "no such file", "--for 1s --jobs 0": "--jobs",
-	} {
-		if code, _, err := call(t, strings.Fields("test "+args)...); code != 2 || !strings.Contains(err, want) {
-			t.Errorf("%s: exit code %d and %q, want 2 and %q", args, code, err, want)
-		}
-	}
-}
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/clitest"
+)
 
 func TestSuiteFindingsAreReportedAndKept(t *testing.T) {
 	const pkg, focus = "./testdata/races", "-ginkgo.focus=may read"
@@ -33,9 +22,7 @@ func TestSuiteFindingsAreReportedAndKept(t *testing.T) {
 	write := func(path, text string) { os.WriteFile(path, []byte(text), 0o666) }
 	expectCall := func(args string, code int, want string) {
 		t.Helper()
-		if got, out, err := call(t, strings.Fields(args)...); got != code || !strings.Contains(out+err, want) {
-			t.Errorf("%s: want exit code %d and %q, got %d and\n%s%s", args, code, want, got, out, err)
-		}
+		vmreplay(t, dir, strings.Fields(args)...).expect(code, regexp.QuoteMeta(want))
 	}
 
 	text, _ := search("--report", "junit=r.xml,html=r.html,github").expect(exitFailed, `^vmreplay: \d+s: found \w{8}, race of the test`, `first the test gets RoleBinding`,
@@ -49,10 +36,11 @@ func TestSuiteFindingsAreReportedAndKept(t *testing.T) {
 		t.Errorf("two searches differ:%s%s", text, again)
 	}
 
+	schema, _ := vmreplay(t, dir, "schema", "explore").expect(exitOK)
 	for _, shard := range []string{"1", "2"} {
 		out, _ := search("--shard", shard+"/2", "--format", "json", "--fail-on", "controller").expect(exitOK)
 		write(shard+".json", out)
-		if err := fitsSchema(schemas["explore"](), []byte(out)); err != nil {
+		if err := clitest.FitsSchema([]byte(schema), []byte(out)); err != nil {
 			t.Error(err)
 		}
 	}

@@ -1,4 +1,4 @@
-package main
+package suitetest
 
 import (
 	"fmt"
@@ -44,9 +44,7 @@ func onStaleList(t *testing.T) func(command string, flags ...string) testRun {
 		t.Fatal(err)
 	}
 	return func(command string, flags ...string) testRun {
-		r := vmreplayTest(t, suiteFixture)
-		r.Args = append([]string{r.Args[0], command, path}, flags...)
-		return r
+		return vmreplay(t, suiteFixture, append([]string{command, path}, flags...)...)
 	}
 }
 

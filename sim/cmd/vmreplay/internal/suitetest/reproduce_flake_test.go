@@ -1,4 +1,4 @@
-package main
+package suitetest
 
 import (
 	"encoding/json"

@@ -1,0 +1,105 @@
+package suitetest
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"sync"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/testfiles"
+)
+
+// The exit codes of the command.
+const (
+	exitOK = iota
+	exitFailed
+	exitBadInput
+	exitInconclusive
+)
+
+// checkout is absolute, because tests change the working directory.
+var checkout, _ = filepath.Abs("../../../../..")
+
+// binary is the path of the command. TestMain builds the command unless make has.
+var binary = os.Getenv("VMREPLAY_UNDER_TEST")
+
+func TestMain(m *testing.M) {
+	if binary == "" {
+		dir, err := os.MkdirTemp("", "vmreplay-suitetest")
+		if err != nil {
+			panic(err)
+		}
+		defer os.RemoveAll(dir)
+		binary = filepath.Join(dir, "vmreplay")
+		if out, err := exec.Command("go", "build", "-ldflags=-s -w", "-o", binary, "../..").CombinedOutput(); err != nil {
+			panic(fmt.Sprintf("build vmreplay: %v\n%s", err, out))
+		}
+	}
+	m.Run()
+}
+
+// dependOnSources lists the sources of the command and of the fixture. go test does not see what a child process reads,
+// and would otherwise reuse a result after an edit.
+var dependOnSources = sync.OnceValue(func() error {
+	_, err := os.Stat(filepath.Join(checkout, "go.mod"))
+	for _, dir := range []string{"sim", "fixtures/suite"} {
+		err = errors.Join(err, filepath.WalkDir(filepath.Join(checkout, dir), func(_ string, _ fs.DirEntry, err error) error { return err }))
+	}
+	return err
+})
+
+// A testRun is vmreplay in a process of its own, on a machine without envtest's servers.
+type testRun struct {
+	*exec.Cmd
+	t *testing.T
+}
+
+func vmreplayTest(t *testing.T, dir string, args ...string) testRun {
+	return vmreplay(t, dir, append([]string{"test", "--date=2026-05-01"}, args...)...)
+}
+
+func vmreplay(t *testing.T, dir string, args ...string) testRun {
+	if err := dependOnSources(); err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.Command(binary, args...)
+	cmd.Dir = dir
+	cmd.Env = append(cmd.Environ(), "KUBEBUILDER_ASSETS=", "MAKEFLAGS=")
+	return testRun{cmd, t}
+}
+
+func (r testRun) with(variables ...string) testRun {
+	r.Env = append(r.Env, variables...)
+	return r
+}
+
+// expect runs the command, checks its exit code and that each pattern matches its output, and returns that output.
+func (r testRun) expect(code int, patterns ...string) (stdout, stderr string) {
+	r.t.Helper()
+	var out, err bytes.Buffer
+	r.Stdout, r.Stderr = &out, &err
+	r.Run()
+	all := out.String() + err.String()
+	if got := r.ProcessState.ExitCode(); got != code {
+		r.t.Fatalf("%q: exit code %d, want %d\n%s", r.Args[1:], got, code, all)
+	}
+	for _, pattern := range patterns {
+		if !regexp.MustCompile("(?m)" + pattern).MatchString(all) {
+			r.t.Errorf("%q: nothing matches %s in\n%s", r.Args[1:], pattern, all)
+		}
+	}
+	return out.String(), err.String()
+}
+
+func write(t *testing.T, dir string, files map[string]string) {
+	t.Helper()
+	for name, text := range files {
+		testfiles.Write(t, filepath.Join(dir, name), text)
+	}
+}
