@@ -21,15 +21,15 @@ func TestBindCompiles(t *testing.T) {
 	tests := []struct {
 		style, program string
 		tree           Tree
-		plain          bool // build without the patched runtime, to reuse this module's build cache
+		plain          bool // build without the patched runtime and vmreplay's compiler flags, to reuse this module's build cache
 	}{
 		{"client-go", "migration", Tree{Dir: withWebappModules(t, "", map[string]string{"migration/doc.go": "package migration\n"}), Package: "./migration"}, false},
-		{"controller-runtime", "nearest", Tree{Dir: "../..", Package: "./sim/story/nearest"}, true},
+		{"controller-runtime", "nearest", Tree{Dir: "../..", Package: "./sim/story/nearest", Flags: []string{"-gcflags="}}, true},
 	}
 	for _, test := range tests {
 		t.Run(test.style, func(t *testing.T) {
 			if testing.Short() && test.plain {
-				t.Skip("nightly: compiles a package of this module; gate-manager.bats covers another version of controller-runtime")
+				t.Skip("nightly: gate-manager.bats covers another version of controller-runtime")
 			}
 			text, err := Bind(test.tree, test.style, lockstep.Pod{})
 			if err != nil {
