@@ -18,7 +18,7 @@ export GOTOOLCHAIN ?= local
 SHORT = $(if $(filter file,$(origin PACKAGES)),-short)
 BATS_FILTER = $(if $(filter file,$(origin BATS_FILES)),--filter-tags '!night')
 PACKAGES ?= ./...
-BATS_FILES ?= $(filter-out hack/bats/night-%,$(shell grep -L '^. bats file_tags=night' hack/bats/*.bats))
+BATS_FILES ?= $(shell grep -L '^. bats file_tags=night' hack/bats/*.bats)
 # The number of bats files that run at a time.
 JOBS ?= 3
 ROWS ?= 15
@@ -180,7 +180,7 @@ bench-conformance: servers ## measure how much faster a scenario and a suite run
 fuzz: ## run every fuzz target briefly (FUZZ_TIME=10s)
 	hack/fuzz.sh $(FUZZ_TIME)
 
--include hack/night/night.mk
+include hack/night/night.mk
 
 .PHONY: release
 release: ## build the release artifacts of a tagged commit into out/release (VERSION=v1.2.3 SYSTEMS="linux/amd64 darwin/arm64")

@@ -12,12 +12,11 @@ setup_file() {
     --quiet --report "html=$pages/pack.html" 2>"$BATS_FILE_TMPDIR/stderr"
   "$VMREPLAY" explore scenarios/ovn/live-migration.yaml --variant scheduling-retry --budget 5 --jobs 1 --quiet --report "html=$pages/found.html" >"$BATS_FILE_TMPDIR/found.out" || [[ $? == 1 ]]
   tried_page "$BATS_FILE_TMPDIR" "$pages/tried.html"
-  cd "$BATS_FILE_TMPDIR" # with relative paths, the pages are the same in every run
+  cd "$BATS_FILE_TMPDIR"
   differs_page . pages/differs.html
   hostile_page . pages/hostile.html
   large_page . pages/large.html
-  # A check runs again only if its pages have changed, and the version changes with every commit.
-  sed -i 's|<footer><p>vmreplay [^,]*|<footer><p>vmreplay under test|' "$pages"/*.html
+  touch "$BATS_FILE_TMPDIR/started"
   node "$browser/run.mjs" "$pages" "$OUTCOMES" "$BATS_TEST_DIRNAME/../../.cache/screenshots"
 }
 
@@ -152,7 +151,7 @@ passed() {
 @test "screenshots, load times and frame times are saved for CI" {
   local kept=$BATS_TEST_DIRNAME/../../.cache/screenshots name
   for name in open.png compare.png dropped.png difference.png dark.png narrow.png replicas.png hostile.png large.png open.json frames.json; do
-    grep -qF "\"$name\"" "$kept"/.*.passed && [[ -s $kept/$name ]] || { echo "no check that has passed has saved $name"; return 1; }
+    [[ -s $kept/$name && $kept/$name -nt $BATS_FILE_TMPDIR/started ]] || { echo "no check has saved $name"; return 1; }
   done
 }
 @test "with ten thousand events, each frame draws once and draws few elements" { passed ten-thousand-events-stay-smooth; }

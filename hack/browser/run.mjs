@@ -1,13 +1,11 @@
 // Runs the checks of checks.mjs and search.mjs in one browser. It writes a file named after each check,
 // which is empty if the check passed and holds the error otherwise. A nightly check runs only if it is named.
-// A check that has passed on the same pages does not run again: see passed.mjs.
 // usage: node run.mjs PAGES OUTCOMES SCREENSHOTS [CHECK...]
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { launch } from './browser.mjs';
 import { checks, nightlyChecks } from './checks.mjs';
-import { passedChecks } from './passed.mjs';
 import { nightlySearchChecks, searchChecks } from './search.mjs';
 
 const [pages, outcomes, screenshots] = process.argv.slice(2, 5).map((p) => resolve(p));
@@ -15,13 +13,7 @@ const chosen = process.argv.slice(5);
 for (const folder of [outcomes, screenshots]) mkdirSync(folder, { recursive: true });
 
 const usual = { ...checks, ...searchChecks }, all = { ...usual, ...nightlyChecks, ...nightlySearchChecks };
-const passed = passedChecks(pages, screenshots);
-const due = [];
-for (const name of chosen.length ? chosen : Object.keys(usual)) {
-  if (passed.has(name)) writeFileSync(join(outcomes, name), '');
-  else due.push(name);
-}
-if (due.length === 0) process.exit();
+const due = chosen.length ? chosen : Object.keys(usual);
 
 const { context, close } = await launch();
 const problemsSeen = []; // console errors, exceptions, dialogs and network requests
@@ -62,16 +54,14 @@ async function open(name, { hash = '', width = 1440, height = 1100, scheme = 'li
 const settled = (page) => page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
 
 for (const name of due) {
-  const before = problemsSeen.length, opened = [], files = [];
-  const save = (file) => { files.push(file); return join(screenshots, file); };
+  const before = problemsSeen.length;
   let wrong = '';
-  passed.forget(name);
   try {
     await all[name]({
-      open: (page, options) => { opened.push(page); return open(page, options); },
+      open,
       settled,
-      keep: (file, text) => writeFileSync(save(file), text),
-      shot: (page, title, o) => page.screenshot({ path: save(`${title}.png`), ...o }),
+      keep: (file, text) => writeFileSync(join(screenshots, file), text),
+      shot: (page, title, o) => page.screenshot({ path: join(screenshots, `${title}.png`), ...o }),
     });
   } catch (e) {
     wrong = e.stack;
@@ -79,7 +69,6 @@ for (const name of due) {
   }
   wrong = [wrong, ...problemsSeen.slice(before)].filter(Boolean).join('\n');
   writeFileSync(join(outcomes, name), wrong);
-  if (!wrong) passed.add(name, opened, files);
   used = 0;
 }
 await close();
