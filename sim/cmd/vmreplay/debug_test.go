@@ -20,6 +20,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/clitest"
 )
 
 // checkoutDir is absolute, because tests change the working directory.
@@ -228,7 +230,6 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/clitest"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
