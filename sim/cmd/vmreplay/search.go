@@ -11,6 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/findings/baseline"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -161,7 +162,7 @@ func (a *app) publishSearch(s *explore.Session, result *explore.Result, verdict 
 // searchError prints the failure of a worker process, which makes the search inconclusive. Other
 // errors are bad input.
 func (a *app) searchError(err error) error {
-	if _, ok := errors.AsType[explore.WorkerError](err); ok {
+	if _, ok := errors.AsType[faults.WorkerError](err); ok {
 		a.fail(err)
 		return exit(exitInconclusive)
 	}

@@ -65,8 +65,7 @@ type Round struct {
 
 // searches is what the rounds of one scenario share.
 type searches struct {
-	course   faults.Course
-	failures faults.Carryover
+	course faults.Course
 	// schedules counts those of the longest round.
 	schedules findings.Counts
 }
@@ -186,7 +185,8 @@ func (s *Searcher) Player(t *loop.T, path string) (*faults.Player, error) {
 		return nil, err
 	}
 	done() // the programs belong to the Scratch, and stay
-	return s.Session.Player(t, &starts[0])
+	q := s.Session.Query(&starts[0], s.Session.Options)
+	return faults.Open(t, q.Setting, q.Simulate)
 }
 
 func (s *Searcher) searchGenerated(t *loop.T, sc *workload.Scenario, one *faultSearch) error {
@@ -199,14 +199,19 @@ func (s *Searcher) searchGenerated(t *loop.T, sc *workload.Scenario, one *faultS
 	return s.searchFile(t, s.Scratch.Selection(), path, one)
 }
 
-// query returns the settings of the search, without its start.
-func (one *faultSearch) query(t *loop.T) *explore.Query {
+// query returns the settings of the search.
+func (one *faultSearch) query() *faults.Query {
 	s := one.searcher
-	q := &explore.Query{Options: s.Session.Options, Found: one.report, Task: t, Course: &one.earlier.course}
+	q := s.Session.Query(one.start, s.Session.Options)
+	q.Task, q.Course = one.task, &one.earlier.course
+	q.Found = func(running *faults.Search, f *findings.Finding) {
+		err := one.report(running, f)
+		s.Triage.Findings.Unsaved = errors.Join(s.Triage.Findings.Unsaved, err)
+	}
 	q.Course.SweepOnly = one.round.SweepOnly
 	o := &q.Options
 	o.Budget, o.Windows, o.BatchesOnly, o.Guided = one.round.Budget, one.windows, one.round.BatchesOnly, one.guided
-	o.Known, o.KnownMistake, o.Ran, o.Carryover = one.repeats, s.Triage.Findings.HasFinding, s.Coverage.AddBlocks, &one.earlier.failures
+	o.Known, o.KnownMistake, o.Ran = one.repeats, s.Triage.Findings.HasFinding, s.Coverage.AddBlocks
 	if sc := one.scenario; sc != nil {
 		known := s.Learner.lessonOf(sc)
 		o.Shared, o.Suspects = known.shared, known.suspects
@@ -269,16 +274,15 @@ func (s *Searcher) searchFile(t *loop.T, selection plan.Selection, path string, 
 		return err
 	}
 	defer done()
-	q := one.query(t)
-	q.Start, one.start = &starts[0], &starts[0]
-	if s.Division != nil && !s.Division.divide(q.Start, &q.Options) {
+	one.start = &starts[0]
+	q := one.query()
+	if s.Division != nil && !s.Division.divide(one.start, &q.Options) {
 		return nil
 	}
-	r, err := s.Session.Search(t.Context(), q)
-	if r == nil {
+	r, err := faults.Drive(t.Context(), q)
+	if err != nil {
 		return err
 	}
-	s.Triage.Findings.Unsaved = errors.Join(s.Triage.Findings.Unsaved, err)
 	// Every scenario has a round that waits for its turn when the time is up. Its report replaces a longer one only
 	// if it has something to add.
 	if longest := one.earlier.schedules; t.Stopped() && r.Schedules.Total() <= longest.Total() {
@@ -290,7 +294,7 @@ func (s *Searcher) searchFile(t *loop.T, selection plan.Selection, path string, 
 	}
 	one.earlier.schedules, s.Triage.Budget = r.Schedules, max(s.Triage.Budget, one.round.Budget)
 	r.Path, r.Sample, r.Flags = one.about.Path, one.about.Sample, ""
-	s.Triage.Searched(r, func(found *findings.Report) []page.Run { return s.Session.Runs(q.Start, found) })
+	s.Triage.Searched(r, func(found *findings.Report) []page.Run { return s.Session.Runs(one.start, found) })
 	if !one.round.SweepOnly && !one.round.BatchesOnly || t.Stopped() {
 		s.announceSearch(r)
 	}

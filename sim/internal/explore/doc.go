@@ -1,10 +1,10 @@
-// Package explore searches scenario files for faults. It adds to package search what a command needs: worker processes,
-// journals for --resume, saved findings and the baseline.
+// Package explore searches scenario files for faults. It adds to package faults what a command needs: the loading of the
+// files and their source trees, saved findings, the baseline and the summary.
 //
-// For "vmreplay explore gear.yaml", a Session loads the file as a Start, and runs one Query for it. The search plays
-// schedules such as "the response to the second create is lost", and the Session saves each one that fails a check. The
-// Strategy of --vary also searches copies of the file with other histories, through a Derivation. Package campaign uses
-// the same Session for generated scenarios, and receives the findings itself, through Query.Found.
+// For "vmreplay explore gear.yaml", a Session loads the file as a Start, and passes one Query for it to faults.Drive. The
+// search plays schedules such as "the response to the second create is lost", and the Session saves each one that fails a
+// check. A Strategy may make other searches instead, as that of --vary does. Package campaign uses the same Session for
+// generated scenarios, and receives the findings itself.
 //
 // The subfolders also work on scenario files: replay runs them as they are, and reproduce steers a search towards a bug
 // report.

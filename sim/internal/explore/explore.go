@@ -16,12 +16,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/findings/baseline"
-	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/loop/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/upgrade"
 	"github.com/vmreplay/vmreplay/sim/internal/world"
-	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
@@ -69,32 +67,9 @@ type Session struct {
 	// and its end.
 	Meter func(scenario string, limit time.Duration) (show func(faults.Progress), done func())
 
-	prepared   time.Time // when Prepare ran, which is before any build
-	journals   []journal
-	unfinished bool // a time limit or a signal ended a search
+	prepared time.Time // when Prepare ran, which is before any build
+	journals faults.Journals
 }
-
-// A WorkerError reports that a search could not run its schedules, so its result is unknown.
-type WorkerError struct{ error }
-
-// A Query is the search of one scenario for faults.
-type Query struct {
-	Start   *Start
-	Options faults.Options
-	// MaxJobs, if not 0, lowers the session's number of jobs.
-	MaxJobs int
-	// Task, if set, makes the search part of that task, beside the others of its loop. Course is then as in faults.Run.
-	Task   *loop.T
-	Course *faults.Course
-	// Quiet hides the progress of the search.
-	Quiet bool
-	// Found, if set, receives each finding of the running search, which the session then does not save.
-	Found func(running *faults.Search, f *findings.Finding) error
-	// Recall, if set, returns workers that pass a schedule on to the given ones only if it has not run elsewhere.
-	Recall func(*faults.Player, faults.Runner) faults.Runner
-}
-
-func (e WorkerError) Unwrap() error { return e.error }
 
 // Prepare reads the baseline, and checks before any search that the findings can be saved.
 func (s *Session) Prepare() (err error) {
@@ -201,82 +176,43 @@ type AsWritten struct{ Session *Session }
 // Search implements Strategy.
 func (w AsWritten) Search(ctx context.Context, start *Start, result *Result) error {
 	s := w.Session
-	r, err := s.Search(ctx, &Query{Start: start, Options: s.Options})
-	if r == nil {
+	q := s.Query(start, s.Options)
+	var unsaved error
+	q.Found = func(running *faults.Search, f *findings.Finding) {
+		if unsaved == nil { // report a full disk once
+			unsaved = s.Save(running, start, f)
+		}
+	}
+	r, err := faults.Drive(ctx, q)
+	if err != nil {
 		return err
 	}
-	result.Reports, result.Unsaved = append(result.Reports, r), errors.Join(result.Unsaved, err)
+	result.Reports, result.Unsaved = append(result.Reports, r), errors.Join(result.Unsaved, unsaved)
 	result.Runs = append(result.Runs, s.Runs(start, r)...)
 	return nil
 }
 
-// Search searches one scenario and saves its findings. If only saving fails, it returns both a
-// report and an error.
-func (s *Session) Search(ctx context.Context, q *Query) (*findings.Report, error) {
-	o, start := q.Options, q.Start
-	ctx, release := stop.After(ctx, s.For)
-	defer release()
-	player, err := s.Player(q.Task, start.stoppedBy(ctx))
-	if err != nil && (stop.Aborted(ctx) || q.Task != nil && q.Task.Stopped()) {
-		s.unfinished = true
-		return start.unsearched(s.SeedOf(start)), nil
-	} else if err != nil {
-		return nil, err
-	}
-	runner, closeRunner, err := s.runner(ctx, player, q)
-	if err != nil {
-		return nil, err
-	}
-	defer closeRunner()
-	if q.Recall != nil {
-		runner = q.Recall(player, runner)
+// Query returns the search of a scenario with the session's seed, time limit, workers, journals and meter. The caller
+// says what becomes of the findings, and passes the query to faults.Drive.
+func (s *Session) Query(start *Start, o faults.Options) *faults.Query {
+	o.Fixtures = fixtures.FS
+	q := &faults.Query{
+		Setting:  faults.Setting{Story: start.Scenario, Variant: start.Variant, Seed: s.SeedOf(start), Bound: s.Bound, Tree: start.Tree},
+		Simulate: simulate.Programs(s.T), Options: o, For: s.For,
+		Workers: faults.Workers{Jobs: s.Jobs, Command: s.workerCommand, WriteCoverage: s.Coverage != "", Warnings: s.Selection.Trees.Warnings},
 	}
 	if s.Out != "" {
-		journal, err := s.openJournal(player)
-		if err != nil {
-			return nil, err
-		}
-		defer journal.Forget()
-		runner = journal.Runner(runner)
+		s.journals.Dir, s.journals.Resume = s.Out, s.Resume
+		q.Journals = &s.journals
 	}
-	o.Fixtures = fixtures.FS
-	if s.Meter != nil && !q.Quiet {
-		var done func()
-		o.Progress, done = s.Meter(start.Scenario.Metadata.Name, s.For)
-		defer done()
+	if s.Meter != nil {
+		q.Meter = func() (func(faults.Progress), func()) { return s.Meter(start.Scenario.Metadata.Name, s.For) }
 	}
-	var unsaved error
-	var running *faults.Search
-	o.Found = func(f *findings.Finding) {
-		switch {
-		case q.Found != nil:
-			unsaved = errors.Join(unsaved, q.Found(running, f))
-		case unsaved == nil: // report a full disk once
-			unsaved = s.save(running, start, f)
-		}
-	}
-	running = faults.NewSearch(player, runner, o)
-	report, err := q.do(ctx, running)
-	if err != nil {
-		return nil, WorkerError{err}
-	}
-	s.unfinished = s.unfinished || ctx.Err() != nil
-	return report, unsaved
+	return q
 }
 
-// do runs the search of a query.
-func (q *Query) do(ctx context.Context, running *faults.Search) (*findings.Report, error) {
-	if q.Task == nil {
-		return running.Do(ctx)
-	}
-	return faults.Run(q.Task, running, q.Course)
-}
-
-// Player runs a scenario without further faults, and returns the player of its schedules. t is as in faults.Open.
-func (s *Session) Player(t *loop.T, start *Start) (*faults.Player, error) {
-	setting := faults.Setting{Story: start.Scenario, Variant: start.Variant, Seed: s.SeedOf(start), Bound: s.Bound, Tree: start.Tree}
-	return faults.Open(t, setting, simulate.Programs(s.T))
-}
+// Close closes the journals of the session's searches, as faults.Journals.Close does.
+func (s *Session) Close(complete bool) error { return s.journals.Close(complete) }
 
 // SeedOf returns the scenario's own seed, or else the session's.
 func (s *Session) SeedOf(start *Start) uint64 {

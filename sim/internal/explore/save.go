@@ -10,12 +10,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 )
 
-// save writes a finding to Out, or else to the user's cache, and indexes it. Only a failure to write to Out is
+// Save writes a finding to Out, or else to the user's cache, and indexes it. Only a failure to write to Out is
 // an error.
-func (s *Session) save(running *faults.Search, start *Start, f *findings.Finding) error {
+func (s *Session) Save(running *faults.Search, start *Start, f *findings.Finding) error {
 	running.Quote(f)
 	s.DropEditedSource(f)
-	record := s.recordOf(start)
+	record := s.RecordOf(start)
 	if s.Out != "" {
 		if err := running.Write(f, start.Source, s.Out); err != nil {
 			return err
@@ -32,8 +32,8 @@ func (s *Session) save(running *faults.Search, start *Start, f *findings.Finding
 	return nil
 }
 
-// recordOf returns how to replay a scenario that is derived from start, without its file.
-func (s *Session) recordOf(start *Start) saved.Record {
+// RecordOf returns how to replay a scenario that is derived from start, without its file.
+func (s *Session) RecordOf(start *Start) saved.Record {
 	record := saved.Record{Repository: finding.RepositoryRoot("."), Variant: start.Variant, CRDs: s.Selection.CRDs, Trees: saved.TreesOf(&s.Selection.Trees)}
 	if p, err := plan.Project(s.Selection.ProjectDir); err == nil { // the search has read the same file
 		record.Project = p.Path
@@ -54,6 +54,14 @@ func Cache(f *findings.Finding, repository string, write func(dir string) (saved
 		return
 	}
 	Index(f, record)
+}
+
+// IndexedID returns the ID of a finding if commands can find it by that, and otherwise "".
+func IndexedID(f *findings.Finding) string {
+	if !f.Account.Indexed {
+		return ""
+	}
+	return f.ID
 }
 
 // Index lets commands find a saved finding by its ID. If that fails, they still find its file.

@@ -1,15 +1,12 @@
 package explore
 
 import (
-	"context"
 	"errors"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
-	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -21,18 +18,6 @@ type Start struct {
 	Source   story.Source
 	Variant  string
 	Tree     *faults.Tree // nil for built-in controllers
-}
-
-// stoppedBy returns a copy of the start whose runs ctx can abandon.
-func (s Start) stoppedBy(ctx context.Context) *Start {
-	if original := s.Tree; original != nil {
-		s.Tree = new(*original)
-		s.Tree.Runner = func(set string) (simrun.Runner, error) {
-			run, err := original.Runner(set)
-			return stop.Runner(ctx, run), err
-		}
-	}
-	return &s
 }
 
 var errOutAs = errors.New("--out: a scenario of a built-in controller has no verdicts for sets of patches: leave out --as or --out, or search with --real (see: vmreplay compare --help)")
@@ -105,11 +90,4 @@ func (s *Session) castTree(cast tree.Cast, c plan.Case) *faults.Tree {
 			return s.Selection.Trees.Stoppable(e.Run), err
 		},
 	}
-}
-
-// unsearched returns the report of a search that was stopped during its run without faults.
-func (s *Start) unsearched(seed uint64) *findings.Report {
-	r := SingleRun(s.Scenario.Metadata.Name, s.Scenario.Pos.File, s.Variant, seed)
-	r.Schedules, r.Findings, r.Interrupted = findings.Counts{}, []findings.Finding{}, true
-	return r
 }

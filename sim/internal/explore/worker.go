@@ -1,9 +1,6 @@
 package explore
 
 import (
-	"cmp"
-	"context"
-	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -12,7 +9,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/loop/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
-	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
 // WorkerCommand is the hidden command with which vmreplay starts itself as a worker process.
@@ -28,47 +24,6 @@ func (s *Session) Serve(in io.Reader, out io.Writer) error {
 		}
 		return starts[0].Scenario, starts[0].Tree, nil
 	})
-}
-
-// schedulesPerWorker is the share of a search from which a worker process pays. It takes about as long to
-// start, and to fill its caches, as twenty schedules take to run.
-const schedulesPerWorker = 100
-
-// runner returns the workers that run the schedules of one search. The caller must call done.
-func (s *Session) runner(ctx context.Context, p *faults.Player, q *Query) (runner faults.Runner, done func(), err error) {
-	jobs := min(s.Jobs, cmp.Or(q.MaxJobs, s.Jobs))
-	if q.Task != nil { // many searches are open at a time, and the loop decides how many runs overlap
-		return overlapping(p, jobs+1), func() {}, nil
-	}
-	if jobs > 1 && p.Tree != nil && p.Story.CanOverlap() && q.Options.Budget < schedulesPerWorker*jobs {
-		return overlapping(p, jobs), func() {}, nil
-	}
-	workers := jobs
-	if jobs == 1 || p.Tree != nil { // this process has already started the tree's programs
-		runner = p.Runner()
-		workers--
-	}
-	pool, err := faults.NewPool(workers, p.Task(), s.workerCommand)
-	if err != nil {
-		return nil, nil, err
-	}
-	runner = append(runner, pool.Runner()...)
-	keep := stop.OnAbort(ctx, pool.Kill)
-	return runner, func() {
-		if !keep() || s.Coverage == "" {
-			pool.Close()
-		} else if err := pool.Finish(); err != nil && s.Selection.Trees.Warnings != nil {
-			fmt.Fprintln(s.Selection.Trees.Warnings, "warning: a worker process did not write its coverage counters:", err)
-		}
-	}, nil
-}
-
-// overlapping returns n workers that run in this process, and share its caches.
-func overlapping(p *faults.Player, n int) (runner faults.Runner) {
-	for range n {
-		runner = append(runner, p.Runner()...)
-	}
-	return runner
 }
 
 func (s *Session) workerCommand() (*exec.Cmd, error) {

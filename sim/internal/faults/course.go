@@ -24,7 +24,8 @@ type Course struct {
 	// Outdated, if set, ends a search as soon as it returns true, because the scenario has to be learned again.
 	Outdated func() bool
 
-	sweep []fault.Schedule
+	sweep    []fault.Schedule
+	failures Carryover
 	// places numbers the decision points of the writes by their place in the source, and faulted says for each place
 	// whether a fault has hit it.
 	places  map[string]int

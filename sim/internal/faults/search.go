@@ -131,15 +131,7 @@ func NewSearch(p *Player, runner Runner, o Options) *Search {
 	return &Search{
 		player: p, runner: runner, o: o, pct: pct, stopped: never, aborted: never,
 		faulted: map[string]bool{}, failures: map[string]*failure{}, covered: map[Ground]bool{},
-		report: &findings.Report{
-			Scenario: p.Story.Metadata.Name, Path: p.Story.Pos.File, Variant: p.Variant, Flags: p.flags(), Module: p.module(),
-			Seed: p.Seed, Budget: o.Budget, Depth: o.Depth, Bound: p.Bound.String(),
-			Shards: []int{o.Shard}, Of: o.Shards, PCT: pct.PCT,
-			NeverApplied: []string{}, Findings: []findings.Finding{}, NoVerdict: []findings.NoVerdict{},
-			Coverage: findings.Coverage{
-				PerturbedPoints: []string{}, Decisions: []string{}, Rules: []string{}, States: []string{}, Judged: []string{}, NeverJudged: []string{}, NeverReached: []string{},
-			},
-		},
+		report: p.emptyReport(&o, pct.PCT),
 	}
 }
 
@@ -154,13 +146,12 @@ func (s *Search) Quote(f *findings.Finding) { s.report.Quote(f) }
 func (s *Search) Do(ctx context.Context) (*findings.Report, error) {
 	return s.report, (&loop.Loop{Jobs: len(s.runner)}).Do(ctx, func(t *loop.T) {
 		t.Reorder(loop.Order{Class: loop.Faults})
-		_, err := Run(t, s, nil)
-		t.Check(err)
+		t.Check(s.runIn(t, nil))
 	})
 }
 
-// Run is Search.Do as part of a task. course is nil unless the search is one of several of its scenario.
-func Run(t *loop.T, s *Search, course *Course) (_ *findings.Report, err error) {
+// runIn is Do as part of a task. course is nil unless the search is one of several of its scenario.
+func (s *Search) runIn(t *loop.T, course *Course) (err error) {
 	// Only a copy of the player asks the task for its runs, because a worker of the caller may use the original.
 	original, inTask := s.player, *s.player
 	s.task, inTask.task, s.player, s.course = t, t, &inTask, course
@@ -170,6 +161,9 @@ func Run(t *loop.T, s *Search, course *Course) (_ *findings.Report, err error) {
 	if s.o.Guided != nil {
 		t.Analyse(func() { s.confirm(s.o.Guided) })
 	} else {
+		if course != nil {
+			s.o.Carryover = &course.failures
+		}
 		s.o.Carryover.restore(s)
 		err = s.search()
 		s.o.Carryover.keep(s)
@@ -178,7 +172,7 @@ func Run(t *loop.T, s *Search, course *Course) (_ *findings.Report, err error) {
 	s.report.Interrupted = t.Stopped() || s.over() && s.done < s.total
 	s.finishReport()
 	s.report.Compare(s.o.Baseline)
-	return s.report, err
+	return err
 }
 
 // capDelays limits delays to Options.Longest, and drops the duplicates that result.

@@ -1,6 +1,7 @@
 package strategy
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,7 +39,7 @@ type Varied struct{ Session *explore.Session }
 // A variedSearch is the work of Varied on one scenario.
 type variedSearch struct {
 	session    *explore.Session
-	derivation *explore.Derivation
+	derivation *Derivation
 	result     *explore.Result
 	// ctx ends at the time limit. stopHistories ends the histories, but no search for faults.
 	ctx           context.Context
@@ -70,7 +71,7 @@ func (vd Varied) Search(ctx context.Context, start *explore.Start, result *explo
 		campaign: histories.Campaign{Seed: s.SeedOf(start), Waivers: start.Scenario.Given.Ignore},
 		findings: findings.Set{Baseline: s.Options.Baseline},
 	}
-	if v.derivation, err = s.Derive(start, dir, vd.command(start)); err != nil {
+	if v.derivation, err = Derive(s, start, dir, vd.command(start)); err != nil {
 		return err
 	}
 	if start.Tree != nil {
@@ -88,7 +89,7 @@ func (vd Varied) Search(ctx context.Context, start *explore.Start, result *explo
 	if err != nil {
 		return err
 	}
-	if err := v.search(start.Scenario.Metadata.Name, probed, s.Options, explore.Addition{}); err != nil {
+	if err := v.search(start.Scenario.Metadata.Name, probed, s.Options, Addition{}); err != nil {
 		return err
 	}
 	return new(loop.Loop).Do(v.ctx, v.searchNovel)
@@ -127,7 +128,7 @@ func (v *variedSearch) runHistories(start *explore.Start) error {
 	err := new(loop.Loop).Do(untilFirst, func(t *loop.T) { // runs of built-in controllers cannot overlap in one process
 		t.Triage = reportVariation
 		t.Observe = func(t *loop.T, _ loop.Case, r loop.Result) (again bool) {
-			if _, invalid := errors.AsType[explore.UnloadableError](r.Err); !invalid {
+			if _, invalid := errors.AsType[unloadableError](r.Err); !invalid {
 				t.Check(r.Err)
 			}
 			return false
@@ -176,11 +177,11 @@ func (v *variedSearch) searchHistory(script *history.Script, expect []map[string
 	if err != nil {
 		return err
 	}
-	return v.search(name, text, o, explore.Addition{Sentences: script.Sentences, Failure: failure})
+	return v.search(name, text, o, Addition{Sentences: script.Sentences, Failure: failure})
 }
 
 // search searches a variation for faults. A history gets a report only if its search has something to say.
-func (v *variedSearch) search(name string, text []byte, o faults.Options, added explore.Addition) error {
+func (v *variedSearch) search(name string, text []byte, o faults.Options, added Addition) error {
 	original := v.derivation.Scenario
 	start, err := v.derivation.Load(name, text)
 	if err != nil {
@@ -189,7 +190,12 @@ func (v *variedSearch) search(name string, text []byte, o faults.Options, added 
 	isHistory := name != original.Metadata.Name
 	// A search with a budget of one has to report its only run, even if an earlier search has shown the same cause.
 	o.Known = func(c *rootcause.Cause) bool { return o.Budget > 1 && v.findings.WithID(c.ID()) != nil }
-	r, err := v.derivation.Search(v.ctx, explore.Query{Start: start, Options: o, MaxJobs: o.Budget, Quiet: isHistory}, added)
+	q := v.session.Query(start, o)
+	q.Workers.Jobs = min(q.Workers.Jobs, cmp.Or(o.Budget, findings.DefaultBudget))
+	if isHistory {
+		q.Meter = nil
+	}
+	r, err := v.derivation.Search(v.ctx, start, q, added)
 	if r == nil {
 		return err
 	}

@@ -22,11 +22,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/loop/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
@@ -103,7 +103,7 @@ func (t *Test) Run(path string) (replay.Verdict, error) {
 
 // Serve runs the schedules that the parent process requests on in, until in is closed.
 func (t *Test) Serve(in io.Reader, out io.Writer) error {
-	return search.Serve(t.T, in, out, func(task *faults.Task) (*simrun.Story, *faults.Tree, error) {
+	return faults.Serve(simulate.Programs(t.T), in, out, func(task *faults.Task) (*simrun.Story, *faults.Tree, error) {
 		s, err := t.open(task.Path)
 		return s, t.tree(), err
 	})
@@ -177,32 +177,24 @@ func (t *Test) explain(r *simrun.Result) (replay.Verdict, error) {
 
 // search runs schedules until one fails, and saves that one beside the scenario.
 func (t *Test) search(s *simrun.Story, source story.Source) (replay.Verdict, error) {
-	setting := faults.Setting{Story: s, Variant: tree.None, Seed: 1, Bound: explore.OperatorBound, Tree: t.tree()}
-	if s.Seed != nil {
-		setting.Seed = *s.Seed
-	}
-	player, err := search.NewPlayer(t.T, setting)
-	if err != nil {
-		return replay.Failed, err
-	}
-	pool, err := faults.NewPool(runtime.NumCPU()-1, player.Task(), func() (*exec.Cmd, error) {
-		return explore.Self(append([]string{Command, "--worker", s.Pos.File, "--"}, t.Argv...)...)
-	})
-	if err != nil {
-		return replay.Failed, err
-	}
-	defer pool.Close()
-	var running *faults.Search
 	var unsaved error
-	running = faults.NewSearch(player, append(player.Runner(), pool.Runner()...), faults.Options{
-		Budget: t.Budget, First: true, Fixtures: fixtures.FS,
-		Found: func(f *findings.Finding) {
+	q := &faults.Query{
+		Setting:  faults.Setting{Story: s, Variant: tree.None, Seed: 1, Bound: explore.OperatorBound, Tree: t.tree()},
+		Simulate: simulate.Programs(t.T),
+		Options:  faults.Options{Budget: t.Budget, First: true, Fixtures: fixtures.FS},
+		Workers: faults.Workers{Jobs: runtime.NumCPU(), Command: func() (*exec.Cmd, error) {
+			return explore.Self(append([]string{Command, "--worker", s.Pos.File, "--"}, t.Argv...)...)
+		}},
+		Found: func(running *faults.Search, f *findings.Finding) {
 			if unsaved = running.Write(f, source, filepath.Dir(s.Pos.File)); f.File != "" {
 				f.Replay = t.replayCommand(f.File)
 			}
 		},
-	})
-	found, err := running.Do(context.Background())
+	}
+	if s.Seed != nil {
+		q.Setting.Seed = *s.Seed
+	}
+	found, err := faults.Drive(context.Background(), q)
 	if err != nil {
 		return replay.Failed, err
 	}

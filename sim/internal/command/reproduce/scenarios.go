@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/campaign/strategy"
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
@@ -112,7 +113,7 @@ func (w *written) add(t *loop.T, original *explore.Start) (err error) {
 		return err
 	}
 	s := &writtenScenario{written: w, builtIn: original.Tree == nil && len(w.session.Selection.Trees.Real) == 0}
-	if s.derivation, err = w.session.Derive(original, w.temp, w.Goal.Command); err != nil {
+	if s.derivation, err = strategy.Derive(w.session, original, w.temp, w.Goal.Command); err != nil {
 		return err
 	}
 	doc, err := s.amended(s.derivation.Variations)
@@ -126,7 +127,7 @@ func (w *written) add(t *loop.T, original *explore.Start) (err error) {
 	if s.start, err = s.derivation.Load(original.Scenario.Metadata.Name, text); err != nil {
 		return err
 	}
-	if s.player, err = s.derivation.Player(t, s.start); err != nil {
+	if s.player, err = s.query(t).Open(t.Context()); err != nil {
 		return err
 	}
 	r, _ := s.player.Probe(nil, false)
@@ -139,7 +140,7 @@ type writtenScenario struct {
 	written *written
 	// builtIn reports that only built-in controllers run, which start no programs.
 	builtIn    bool
-	derivation *explore.Derivation
+	derivation *strategy.Derivation
 	start      *explore.Start
 	player     *faults.Player
 }
@@ -162,10 +163,17 @@ func (s *writtenScenario) amended(v workload.Variations) (*yamledit.Document, er
 
 func (s *writtenScenario) Open(*loop.T) (*faults.Player, error) { return s.player, nil }
 
+// query returns the search of the scenario as part of a task.
+func (s *writtenScenario) query(t *loop.T) *faults.Query {
+	q := s.written.session.Query(s.start, s.written.session.Options)
+	q.Task, q.Workers.Jobs, q.Meter = t, 1, nil
+	return q
+}
+
 func (s *writtenScenario) Confirm(t *loop.T, g *faults.Guided) (bool, error) {
-	q := explore.Query{Start: s.start, Options: s.written.session.Options, Task: t, MaxJobs: 1, Quiet: true}
+	q := s.query(t)
 	q.Options.Guided = g
-	r, err := s.derivation.Search(t.Context(), q, explore.Addition{})
+	r, err := s.derivation.Search(t.Context(), s.start, q, strategy.Addition{})
 	if r == nil {
 		return false, err
 	}

@@ -78,13 +78,14 @@ func (op creator) create(r *looptest.Run, child engine.Ref, line int) (ok bool) 
 
 func (op creator) world() *looptest.World { return &looptest.World{Script: op.script} }
 
-// open returns the player of a world.
-func open(t *loop.T, w *looptest.World) (*faults.Player, error) {
-	return faults.Open(t, faults.Setting{Story: scenarioOf(operator)}, func(s *simrun.Story, _ string, _ []simrun.Subject, _ simrun.Runner, c loop.Case) *simrun.Result {
+// queryOf returns the search of a world as part of a task.
+func queryOf(t *loop.T, w *looptest.World) *faults.Query {
+	simulate := func(s *simrun.Story, _ string, _ []simrun.Subject, _ simrun.Runner, c loop.Case) *simrun.Result {
 		r := w.Load(c)().Result
 		r.Story = s
 		return r
-	})
+	}
+	return &faults.Query{Task: t, Setting: faults.Setting{Story: scenarioOf(operator)}, Simulate: simulate}
 }
 
 // A faultSearch is a series of searches for faults in one world.
@@ -99,16 +100,12 @@ type faultSearch struct {
 func (s *faultSearch) search(workers int, o faults.Options) loop.Task {
 	return func(t *loop.T) {
 		t.Reorder(loop.Order{Class: loop.Faults})
-		p, err := open(t, s.world)
+		q := queryOf(t, s.world)
+		q.Options, q.Course, q.Workers.Jobs = o, &s.Course, workers-1 // the case that is due has a worker of its own
+		report, err := faults.Drive(t.Context(), q)
 		if !t.Check(err) {
 			return
 		}
-		var runner faults.Runner
-		for range workers {
-			runner = append(runner, p.Runner()...)
-		}
-		report, err := faults.Run(t, faults.NewSearch(p, runner, o), &s.Course)
-		t.Check(err)
 		s.found = nil
 		for _, f := range report.Findings {
 			s.found = append(s.found, describeSchedule(f.Schedule))

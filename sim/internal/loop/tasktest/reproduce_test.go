@@ -22,7 +22,9 @@ type reported struct {
 	kept      string
 }
 
-func (s *reported) Open(t *loop.T) (*faults.Player, error) { return open(t, s.world) }
+func (s *reported) Open(t *loop.T) (*faults.Player, error) {
+	return queryOf(t, s.world).Open(t.Context())
+}
 
 func (s *reported) Confirm(t *loop.T, g *faults.Guided) (bool, error) {
 	search := &faultSearch{world: s.world}

@@ -1,4 +1,4 @@
-package explore
+package strategy
 
 import (
 	"context"
@@ -8,11 +8,10 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/fixtures"
-
+	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
-	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -23,14 +22,14 @@ import (
 type Derivation struct {
 	workload.Variations
 
-	session  *Session
-	original *Start
+	session  *explore.Session
+	original *explore.Start
 	// command finds the findings again.
 	command string
 }
 
 // Derive returns a Derivation whose copies are written to dir.
-func (s *Session) Derive(original *Start, dir, command string) (*Derivation, error) {
+func Derive(s *explore.Session, original *explore.Start, dir, command string) (*Derivation, error) {
 	text, err := fs.ReadFile(original.Source.FS, original.Source.Name)
 	if err != nil {
 		return nil, err
@@ -39,26 +38,21 @@ func (s *Session) Derive(original *Start, dir, command string) (*Derivation, err
 	return &Derivation{Variations: variations, session: s, original: original, command: command}, nil
 }
 
-// An UnloadableError reports that a copy is not a valid scenario.
-type UnloadableError struct{ error }
+// An unloadableError reports that a copy is not a valid scenario.
+type unloadableError struct{ error }
 
 // Load writes a copy and loads it.
-func (d *Derivation) Load(name string, text []byte) (*Start, error) {
+func (d *Derivation) Load(name string, text []byte) (*explore.Start, error) {
 	file := name + ".yaml"
 	if err := workload.WriteFile(d.Dir, file, text); err != nil {
 		return nil, err
 	}
 	loaded, err := d.session.Selection.Load([]string{filepath.Join(d.Dir, file)})
 	if err != nil {
-		return nil, UnloadableError{err}
+		return nil, unloadableError{err}
 	}
 	source := story.Source{FS: story.OnDisk(d.Dir), Name: file, Fixtures: fixtures.FS}
-	return &Start{Scenario: loaded[0], Source: source, Variant: d.original.Variant, Tree: d.original.Tree}, nil
-}
-
-// Player returns a player for a copy, for a caller that chooses the schedules itself.
-func (d *Derivation) Player(t *loop.T, derived *Start) (*faults.Player, error) {
-	return d.session.Player(t, derived.stoppedBy(t.Context()))
+	return &explore.Start{Scenario: loaded[0], Source: source, Variant: d.original.Variant, Tree: d.original.Tree}, nil
 }
 
 // An Addition is the history that a copy adds to the user's scenario. The zero value stands for no history.
@@ -77,34 +71,38 @@ func (a Addition) describe(f *findings.Finding) {
 	}
 }
 
-// Search is Session.Search for a copy.
-func (d *Derivation) Search(ctx context.Context, q Query, added Addition) (*findings.Report, error) {
-	q.Found = func(running *faults.Search, f *findings.Finding) error { return d.save(running, q.Start, added, f) }
-	r, err := d.session.Search(ctx, &q)
-	if r == nil {
+// Search drives the query of the copy start, and saves the findings. If only saving fails, Search returns both a report
+// and an error.
+func (d *Derivation) Search(ctx context.Context, start *explore.Start, q *faults.Query, added Addition) (*findings.Report, error) {
+	var unsaved error
+	q.Found = func(running *faults.Search, f *findings.Finding) {
+		unsaved = errors.Join(unsaved, d.save(running, start, added, f))
+	}
+	r, err := faults.Drive(ctx, q)
+	if err != nil {
 		return nil, err
 	}
 	for i := range r.Findings {
 		added.describe(&r.Findings[i])
 	}
 	r.Path = d.Scenario.Pos.File
-	return r, err
+	return r, unsaved
 }
 
 // save saves a finding of the copy start.
-func (d *Derivation) save(running *faults.Search, start *Start, added Addition, f *findings.Finding) error {
+func (d *Derivation) save(running *faults.Search, start *explore.Start, added Addition, f *findings.Finding) error {
 	described := *f // the running search knows the finding by its own ID
 	added.describe(&described)
 	described.Account.Search = d.command
 	findings.DropTemporaryText(&described, d.Dir)
-	err := d.session.save(running, start, &described)
+	err := d.session.Save(running, start, &described)
 	described.ID, described.Cause, described.Story = f.ID, f.Cause, f.Story
 	*f = described
 	return err
 }
 
 // AddTo adds the search of a copy to a result. unsaved is the error that Search has returned with the report.
-func (d *Derivation) AddTo(result *Result, derived *Start, r *findings.Report, unsaved error) {
+func (d *Derivation) AddTo(result *explore.Result, derived *explore.Start, r *findings.Report, unsaved error) {
 	result.Reports, result.Unsaved = append(result.Reports, r), errors.Join(result.Unsaved, unsaved)
 	for _, run := range d.session.Runs(derived, r) {
 		d.relocate(&run.Result)
@@ -129,8 +127,8 @@ func (d *Derivation) relocate(r *report.Result) {
 // Keep saves a copy as a file of the user's cache, and returns the ID of entry, or "" if that fails. render gets the
 // Variations for the file's folder, because a copy has relative paths.
 func (d *Derivation) Keep(entry *findings.Finding, file string, render func(workload.Variations) ([]byte, error)) string {
-	record := d.session.recordOf(d.original)
-	Cache(entry, record.Repository, func(dir string) (saved.Record, error) {
+	record := d.session.RecordOf(d.original)
+	explore.Cache(entry, record.Repository, func(dir string) (saved.Record, error) {
 		there := d.Variations
 		there.Dir, record.Scenario = dir, filepath.Join(dir, file)
 		text, err := render(there)
@@ -139,13 +137,5 @@ func (d *Derivation) Keep(entry *findings.Finding, file string, render func(work
 		}
 		return record, workload.WriteFile(dir, file, text)
 	})
-	return IndexedID(entry)
-}
-
-// IndexedID returns the ID of a finding if commands can find it by that, and otherwise "".
-func IndexedID(f *findings.Finding) string {
-	if !f.Account.Indexed {
-		return ""
-	}
-	return f.ID
+	return explore.IndexedID(entry)
 }
