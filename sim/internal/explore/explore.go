@@ -14,11 +14,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/findings/baseline"
 	"github.com/vmreplay/vmreplay/sim/internal/loop/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/upgrade"
 	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
@@ -239,7 +239,7 @@ func VerdictOf(reports []*findings.Report, gate consequence.Level) (v replay.Ver
 func fails(r *findings.Report, f *findings.Finding, gate consequence.Level) bool {
 	reaches := f.Graded().Reaches(gate)
 	if gate == consequence.Regression {
-		reaches = findings.IsGuarded(f) || r.Scenario == upgrade.Name && f.Graded().Reaches(consequence.WrongStatus)
+		reaches = findings.IsGuarded(f) || r.Scenario == ids.UpgradeScenario && f.Graded().Reaches(consequence.WrongStatus)
 	}
 	return f.Known == nil && f.Doubt == "" && reaches
 }

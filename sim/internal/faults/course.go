@@ -170,7 +170,7 @@ func (c *Course) costs(steps int) func(fault.Schedule) int {
 		if len(earlier) > 0 && earlier[digest(s)] {
 			return 1
 		}
-		return loop.CostOf(steps)
+		return loop.CostOf(loop.OperatorStart, steps)
 	}
 }
 

@@ -76,10 +76,10 @@ func (h History) JudgedBy(oracle string) History {
 // A Priority orders histories: the lower it is, the likelier the history finds a bug for its cost.
 type Priority int
 
-// The priorities. The edits of fields, which package histories plans, come at Fields, MoreFields and
-// FieldDetails, and the variations of inputs at Inputs, MoreInputs and UndoneInputs. An Urgent history confirms a suspicion.
+// The priorities. The table historyPlaces of package loop has the meaning of each, and the reason for its position.
 const (
-	Urgent Priority = iota
+	Uncounted Priority = iota - 1
+	Urgent
 	Dependencies
 	Deletions
 	Children

@@ -56,9 +56,9 @@ func (c *cache) remember(j *job) {
 	if !j.key.isShared() || j.result.Status != simrun.Judged {
 		return
 	}
-	c.recent, c.cost = append(c.recent, j), c.cost+CostOf(len(j.result.Trace.Steps))
+	c.recent, c.cost = append(c.recent, j), c.cost+CostOf(OperatorStart, len(j.result.Trace.Steps))
 	for c.cost > maxRemembered {
-		c.cost -= CostOf(len(c.recent[0].result.Trace.Steps))
+		c.cost -= CostOf(OperatorStart, len(c.recent[0].result.Trace.Steps))
 		c.recent = slices.Delete(c.recent, 0, 1)
 	}
 }

@@ -2,13 +2,11 @@ package loop
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // A World is what a run starts from: a built operator with its installation, a sample and the guesses around it, or a
@@ -71,33 +69,6 @@ func Skipped(err error) Result {
 
 // Aborted reports whether the case has not run, or not to its end.
 func (r Result) Aborted() bool { return r.Status == simrun.Aborted }
-
-// Costs are counted in steps, so that the order of the tasks is the same on every machine.
-const (
-	// startCost stands for the start of the operator.
-	startCost = 100
-	// oracleRuns is about how many runs of the same length a case takes if oracles judge it.
-	oracleRuns = 3
-)
-
-// CostOf returns the cost of a run with the given number of steps that no oracle judges.
-func CostOf(steps int) int { return startCost + steps }
-
-func (r Result) cost() int {
-	if r.Cost > 0 {
-		return r.Cost
-	}
-	return CostOf(len(r.Trace.Steps)) * r.Runs()
-}
-
-// Runs returns about how many runs the result has taken, with those of the oracles.
-func (r Result) Runs() int {
-	isOracle := func(c check.Check) bool { _, is := c.Demand.(*check.Oracle); return is }
-	if r.Story != nil && slices.ContainsFunc(r.Story.Expect, isOracle) {
-		return oracleRuns
-	}
-	return 1
-}
 
 // A key identifies the run of a case.
 type key struct{ inputs, options string }

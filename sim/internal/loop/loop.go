@@ -93,7 +93,7 @@ func (l *Loop) Do(ctx context.Context, first Task) error {
 		due.result = job.result
 		e.cache.remember(job)
 		e.queue.charge(due.order.Class, job.result.cost())
-		if !job.result.Aborted() && job.result.cost() >= startCost { // a cheaper result has come from a journal
+		if !job.result.Aborted() && job.result.cost() >= leastCost {
 			l.Runs, l.Cost = l.Runs+1, l.Cost+job.result.cost()
 		}
 	}

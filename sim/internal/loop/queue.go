@@ -5,49 +5,11 @@ import (
 	"slices"
 )
 
-// A Class is a type of work that has its own share of a search.
-type Class int
-
-// The classes. The shares are in the table below.
-const (
-	// First has no share, and goes before all others. It is for work that the others need, such as preparation.
-	First Class = iota
-	// Analysis shrinks and diagnoses a failure: see T.Analyse.
-	Analysis
-	// Fields changes every field once, and tests the contracts.
-	Fields
-	// Actions are the histories that find most for their cost, such as the deletion of a child.
-	Actions
-	// Worlds supplies and varies the objects that the operator reads.
-	Worlds
-	// Faults runs schedules, and the runs without faults that they are compared with.
-	Faults
-	// Upgrades lets the operator take over from its last release.
-	Upgrades
-	// Histories are all further planned histories. They wait while Fields or Actions has a case.
-	Histories
-	// Filler is work that never runs out, such as random chains of actions.
-	Filler
-	classes
-)
-
-// shares says how the classes that have cases divide the cost. While the fields get their first pass, and nothing
-// fails, they have half, the worlds a quarter and the faults an eighth. Beside Histories alone, the faults have 40 %. The share of Analysis
-// is a minimum: see queue.shareOf.
-var shares = [classes]float64{Analysis: 6, Fields: 24, Actions: 6, Worlds: 12, Faults: 6, Upgrades: 8, Histories: 9, Filler: 1}
-
-// An Order is a task's place in the queue. Within its class, the lowest Priority goes first, then the lowest Turn, and
-// then the case that was asked for first.
-type Order struct {
-	Class          Class
-	Priority, Turn int
-}
-
 func (r *request) compare(other *request) int {
 	return cmp.Or(r.order.Priority-other.order.Priority, r.order.Turn-other.order.Turn, r.number-other.number)
 }
 
-// A queue holds the tasks that wait for a result.
+// A queue holds the tasks that wait for a result. Their classes, shares and places are in order.go.
 //
 // It is a stride scheduler. Each class has a clock, which every run advances by its cost divided by the class's share,
 // and the class with the earliest clock is due. A class without cases saves nothing up for later.
@@ -74,16 +36,9 @@ func (q *queue) add(t *T) {
 	q.waiting[class] = slices.Insert(q.waiting[class], i, t)
 }
 
-// competes reports whether a class takes part in the division, if has tells which classes have cases.
-func competes(class Class, has func(Class) bool) bool {
-	return has(class) && (class != Histories || !has(Fields) && !has(Actions))
-}
-
 func (q *queue) has(class Class) bool { return len(q.waiting[class]) > 0 }
 
-// shareOf returns the current share of a class. An analysis gets a third of the cost, or more if few classes compete.
-// Most of its runs depend on the one before, so it can use only one core, and with a larger share the other core would
-// wait for it.
+// shareOf returns the current share of a class.
 func (q *queue) shareOf(class Class) float64 {
 	if class != Analysis {
 		return shares[class]
@@ -94,7 +49,7 @@ func (q *queue) shareOf(class Class) float64 {
 			others += shares[other]
 		}
 	}
-	return max(shares[Analysis], others/2)
+	return analysisShare(others)
 }
 
 // due returns the class whose turn it is, among those for which has is true. ok is false if there is none.
@@ -195,7 +150,7 @@ func (q *queue) forecast(next []*request, n int) (all []*request) {
 		}
 		all, lists[class] = append(all, lists[class][0]), lists[class][1:]
 		if class != First {
-			clocks[class] = max(clocks[class], q.now) + float64(max(q.lastCost[class], startCost))/q.shareOf(class)
+			clocks[class] = max(clocks[class], q.now) + float64(max(q.lastCost[class], leastCost))/q.shareOf(class)
 		}
 	}
 	return all

@@ -167,7 +167,7 @@ func TestRunsCountsNoResultFromAJournalAndNoAbortedRun(t *testing.T) {
 	l := &loop.Loop{Runs: 5}
 	var results []loop.Result
 	err := l.Do(t.Context(), func(t *loop.T) {
-		results = t.Run(loop.Case{World: costing(1)}, loop.Case{World: broken}, loop.Case{World: costing(loop.CostOf(0))})
+		results = t.Run(loop.Case{World: costing(1)}, loop.Case{World: broken}, loop.Case{World: costing(loop.CostOf(loop.OperatorStart, 0))})
 	})
 	if err != nil || l.Runs != 6 || !errors.Is(results[1].Err, invalid) || results[2].Aborted() {
 		t.Errorf("got %d runs, %+v and %v, want one more run, and the error only in its result", l.Runs, results, err)

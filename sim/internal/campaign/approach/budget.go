@@ -8,8 +8,6 @@ import (
 
 // Costs are counted in steps, each of which takes an ordinary operator about a millisecond.
 const (
-	// startCost stands for loading a scenario and starting the operator.
-	startCost = 250
 	// quickCost and quickCases apply to one function with campaign.QuickBudget. A slow operator gets the cases at any cost.
 	quickCost, quickCases = 50_000, 12
 	// manyFunctions is the number of further functions that doubles the budget. More than these do not raise it.
@@ -38,7 +36,7 @@ func budgetOf(schedules, perKind, kinds, functions int) budget {
 	return budget{maxCost: factor * quickCost, minCases: factor * quickCases, flag: "--budget", isDefault: schedules == campaign.QuickBudget}
 }
 
-func costOf(r loop.Result) int { return startCost + len(r.Trace.Steps) }
+func costOf(r loop.Result) int { return loop.CostOf(loop.ApproachStart, len(r.Trace.Steps)) }
 
 func (b *budget) pay(r loop.Result) { b.cost += costOf(r) }
 

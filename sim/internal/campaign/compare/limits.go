@@ -9,15 +9,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 )
 
-// runCost stands for the start of an operator, in steps. A cost is the same on every machine.
-const runCost = 500
-
 // costOf returns the cost of a result.
 func costOf(r loop.Result) int {
 	if r.Aborted() {
 		return 0
 	}
-	return (runCost + max(r.Cost, len(r.Trace.Steps))) * r.Runs()
+	return loop.CostOf(loop.ComparisonStart, max(r.Cost, len(r.Trace.Steps))) * r.Runs()
 }
 
 // limits bound the steps of a comparison, so that a change which stays unanswered, as a refactoring does, takes no longer than others.
@@ -59,7 +56,7 @@ func (c *Comparison) limitSamples() {
 	if c.tracker.wide {
 		limit *= 2
 	}
-	spent := func() float64 { return float64(p.Loop.Cost + runCost*p.Loop.Runs) }
+	spent := func() float64 { return float64(p.Loop.Cost + int(loop.ComparisonStart)*p.Loop.Runs) }
 	if from := spent(); !p.Subject.Selected.IsNarrow() {
 		p.Learner.HasEnough = func() bool { return spent()-from >= limit }
 	}

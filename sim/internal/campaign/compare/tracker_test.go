@@ -116,7 +116,7 @@ func TestTheBaseRunsOnlyWhatCanAddToTheAnswer(t *testing.T) {
 }
 
 func TestAnAnswerOrTheLimitEndsTheCases(t *testing.T) {
-	for suffix, limit := range map[string]int{"!": math.MaxInt32, "": 10 * runCost} {
+	for suffix, limit := range map[string]int{"!": math.MaxInt32, "": 10 * loop.CostOf(loop.ComparisonStart, 0)} {
 		var ran [][]string
 		for _, jobs := range []int{1, 3} {
 			b := newBench(6)

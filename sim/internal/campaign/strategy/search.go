@@ -13,20 +13,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 )
 
-// These are the priorities of the rounds within the class loop.Faults.
-const (
-	creationSweep = iota
-	creationBatches
-	otherSweep
-	creationQuick
-	otherQuick
-	replicasQuick
-	// The operator writes nothing for an idle sample, so its scenarios come last.
-	idleQuick
-	// laterRounds is the priority of the first round after the quick one. Each further round has the next.
-	laterRounds
-)
-
 // A search is the state that the tasks of Search share.
 type search struct {
 	*pipeline.Pipeline
@@ -61,7 +47,7 @@ func Search(p *pipeline.Pipeline, created campaign.Created) loop.Task {
 		}
 
 		t.Await(func() bool { return s.unsearched == 0 })
-		t.Reorder(loop.Order{Class: loop.Faults, Priority: replicasQuick})
+		t.Reorder(loop.DerivedQuick)
 		if t.Check(s.searchReplicas(t)) && !t.Stopped() {
 			t.Check(s.endQuickRounds())
 		}
@@ -85,14 +71,14 @@ func (s *search) searchPack(t *loop.T) {
 	}
 	s.Pack.Run(t)
 	for i, sc := range s.Pack.Passing {
-		t.Spawn(loop.Order{Turn: i}, func(t *loop.T) {
-			priority := laterRounds
+		t.Spawn(loop.PackQuick.InTurn(i), func(t *loop.T) {
+			round := 0
 			for budget := range campaign.Budgets(s.Searcher.Budget) {
 				if s.Pack.Search(t, sc, budget); t.Stopped() {
 					return
 				}
-				t.Reorder(loop.Order{Class: loop.Faults, Priority: priority, Turn: i - len(s.Pack.Passing)})
-				priority++
+				t.Reorder(loop.LaterRound(round).InTurn(i - len(s.Pack.Passing))) // before the named scenarios
+				round++
 			}
 		})
 	}
@@ -109,13 +95,15 @@ func (s *search) spawnScenario(t *loop.T, sc *workload.Scenario, turn int, isCre
 	if !s.Subject.Selected.Has(sc.Name) || s.Subject.Skipped[sc.Sample] || !isCreation && s.FaultFree.IsStalled(sc) {
 		return
 	}
-	getsFaults := !sc.Slow && sc.Sample.Base == nil // other scenarios have the same schedules
-	// A scenario that is left out now still gets its task, because the run of another may show what its sample refers to.
+	// A slow scenario, and one whose sample is derived from another sample, would only repeat the schedules of other scenarios.
+	getsFaults := !sc.Slow && sc.Sample.Base == nil
+	// LeftOut may still change: the run of another scenario can show which object this one's sample refers to, and this
+	// scenario is then worth running. So a scenario that is left out gets a task, but no turn among the shards.
 	if getsFaults && !s.Subject.LeftOut(sc) {
 		s.deal(sc.Name)
 	}
 	s.unrun, s.unsearched = s.unrun+1, s.unsearched+1
-	t.Spawn(loop.Order{Class: loop.Actions, Turn: turn}, func(t *loop.T) {
+	t.Spawn(loop.NamedRun.InTurn(turn), func(t *loop.T) {
 		if !isCreation {
 			s.runOnce(t, sc)
 		}
@@ -125,7 +113,7 @@ func (s *search) spawnScenario(t *loop.T, sc *workload.Scenario, turn int, isCre
 		if getsFaults {
 			passes = s.quickRounds(t, sc, turn, isCreation)
 		} else {
-			t.Reorder(loop.Order{Class: loop.Faults, Priority: otherQuick, Turn: turn})
+			t.Reorder(loop.OtherQuick.InTurn(turn))
 			_, err := s.Learner.Ensure(t, sc)
 			t.Check(err)
 		}
@@ -151,31 +139,31 @@ func (s *search) runOnce(t *loop.T, sc *workload.Scenario) {
 
 // quickRounds gives a scenario its rounds up to the quick one, and reports whether the scenario passes without faults.
 func (s *search) quickRounds(t *loop.T, sc *workload.Scenario, turn int, isCreation bool) (passes bool) {
-	round := func(priority int, round campaign.Round) bool {
-		t.Reorder(loop.Order{Class: loop.Faults, Priority: priority, Turn: turn})
+	round := func(place loop.Order, round campaign.Round) bool {
+		t.Reorder(place.InTurn(turn))
 		round.Budget = s.Searcher.Quick()
 		return s.Searcher.Search(t, sc, round)
 	}
 	isShort := s.Searcher.Budget < campaign.QuickBudget // each round costs a run, which only a long search makes up for
 	switch {
 	case s.Subject.Idle[sc.Sample]:
-		return round(idleQuick, campaign.Round{})
+		return round(loop.IdleQuick, campaign.Round{})
 	case isCreation:
-		return (isShort || round(creationSweep, campaign.Round{SweepOnly: true}) && round(creationBatches, campaign.Round{BatchesOnly: true})) &&
-			round(creationQuick, campaign.Round{})
+		return (isShort || round(loop.CreationSweep, campaign.Round{SweepOnly: true}) && round(loop.CreationBatches, campaign.Round{BatchesOnly: true})) &&
+			round(loop.CreationQuick, campaign.Round{})
 	}
-	return (isShort || round(otherSweep, campaign.Round{SweepOnly: true})) && round(otherQuick, campaign.Round{})
+	return (isShort || round(loop.OtherSweep, campaign.Round{SweepOnly: true})) && round(loop.OtherQuick, campaign.Round{})
 }
 
 // laterRounds gives a scenario the rounds that follow the quick one.
 func (s *search) laterRounds(t *loop.T, sc *workload.Scenario, turn int) {
-	priority := laterRounds
+	round := 0
 	for budget := range campaign.Budgets(s.Searcher.Budget) {
 		if budget <= campaign.QuickBudget {
 			continue
 		}
-		t.Reorder(loop.Order{Class: loop.Faults, Priority: priority, Turn: turn})
-		if priority++; !s.Searcher.Search(t, sc, campaign.Round{Budget: budget}) || t.Stopped() {
+		t.Reorder(loop.LaterRound(round).InTurn(turn))
+		if round++; !s.Searcher.Search(t, sc, campaign.Round{Budget: budget}) || t.Stopped() {
 			return
 		}
 	}
@@ -183,27 +171,26 @@ func (s *search) laterRounds(t *loop.T, sc *workload.Scenario, turn int) {
 
 // searchNovel spawns a search for faults for each novel history of a sample, as it becomes due.
 func (s *search) searchNovel(t *loop.T, k *campaign.SampleHistories) {
-	order := loop.Order{Class: loop.Faults, Priority: creationQuick, Turn: len(s.Subject.Operator.Samples)}
-	n := 0
+	place, n, afterCreations := loop.CreationQuick, 0, len(s.Subject.Operator.Samples)
 	for novel := range k.Subject.Novel.Due(t, s.Histories.Limit()/histories.RunsPerNovel) {
 		if n++; n > earlyNovel {
-			order.Priority = replicasQuick
+			place = loop.DerivedQuick
 		}
-		order.Turn++
-		t.Spawn(order, func(t *loop.T) { s.Searcher.SearchNovel(t, k, novel) })
+		t.Spawn(place.InTurn(afterCreations+n), func(t *loop.T) { s.Searcher.SearchNovel(t, k, novel) })
 	}
 }
 
 // searchWorlds spawns a search for faults for each world of a sample that deserves one. Only the life of a world can show
 // that a fault loses something of another client's object, so those come first.
 func (s *search) searchWorlds(t *loop.T, k *campaign.SampleHistories) {
-	order := loop.Order{Class: loop.Faults, Turn: len(s.Subject.Operator.Samples)}
+	turn := len(s.Subject.Operator.Samples)
 	for world := range k.Subject.Novel.DueWorlds(t, s.Histories.Limit()/histories.RunsPerNovel) {
-		if order.Priority = replicasQuick; world.WholeLife {
-			order.Priority = creationQuick
+		place := loop.DerivedQuick
+		if world.WholeLife {
+			place = loop.CreationQuick
 		}
-		order.Turn++
-		t.Spawn(order, func(t *loop.T) { s.Searcher.SearchWorld(t, k, world) })
+		turn++
+		t.Spawn(place.InTurn(turn), func(t *loop.T) { s.Searcher.SearchWorld(t, k, world) })
 	}
 }
 

@@ -57,7 +57,7 @@ func (s *search) file(t *loop.T, found *suspect) {
 		return
 	}
 	s.analysts++
-	t.Spawn(loop.Order{Class: loop.Analysis}, func(t *loop.T) {
+	t.Spawn(loop.NewSuspect, func(t *loop.T) {
 		defer func() { s.analysts-- }()
 		for len(s.waiting) > 0 && !stop.Hurried(t.Context()) {
 			if next := s.takeSuspect(); s.analysed[next.symptom] < maxAnalyses || s.meetsGoal(next) {
@@ -87,13 +87,16 @@ func (s *search) takeSuspect() *suspect {
 
 // settle analyses a suspect, and adds the outcome to the report.
 func (s *search) settle(t *loop.T, found *suspect) {
-	t.Reorder(loop.Order{Class: loop.Analysis, Priority: min(s.familiarity(found), 1)})
+	t.Reorder(loop.NewSuspect)
+	if s.familiarity(found) > 0 {
+		t.Reorder(loop.FamiliarSuspect)
+	}
 	s.analysed[found.line]++
 	s.analysed[found.symptom]++
 	if s.meetsGoal(found) {
 		s.atGoal++
 		defer func() { s.atGoal-- }()
-		t.Reorder(loop.Order{Class: loop.Analysis, Priority: -1})
+		t.Reorder(loop.WantedSuspect)
 	}
 	a := newAnalysis(t, s, found)
 	if !a.shrink() {

@@ -35,7 +35,7 @@ func Search(ctx context.Context, suites []*Suite, o Options) ([]*Report, error) 
 			if searches = append(searches, one); len(suites) > 1 {
 				one.stint = sharedStint
 			}
-			t.Spawn(loop.Order{Class: loop.Faults}, one.explore)
+			t.Spawn(loop.SuiteRound, one.explore)
 		}
 	})
 	reports := make([]*Report, len(searches))
@@ -77,7 +77,7 @@ func (s *search) explore(t *loop.T) {
 		return
 	}
 	for !t.Stopped() && s.hasBudget() {
-		t.Reorder(loop.Order{Class: loop.Faults, Turn: s.cost})
+		t.Reorder(loop.SuiteRound.InTurn(s.cost))
 		var asked []round
 		cases := func(yield func(loop.Case) bool) {
 			for n := 0; n < s.stint && s.hasBudget(); {
@@ -125,7 +125,7 @@ func (s *search) prepare(t *loop.T) bool {
 		}
 		if test.Kind != wire.SuiteNode && !test.HasSpecs && len(s.Broken) < maxUnprovoked {
 			found := newSuspect(round{seed: s.Suite.Seed, plan: &suite.Plan{}}, r, test, len(s.Broken) > 0)
-			t.Spawn(loop.Order{Class: loop.Filler}, func(t *loop.T) { s.settleUnprovoked(t, found) })
+			t.Spawn(loop.UnprovokedSuspect, func(t *loop.T) { s.settleUnprovoked(t, found) })
 		}
 		s.Broken = append(s.Broken, failedOf(test, ""))
 	}

@@ -92,9 +92,6 @@ func Simulate(t *testing.T) Runner {
 	}
 }
 
-// startCost stands for the start of a test binary and the installation of its CRDs, in steps.
-const startCost = 2000
-
 // caseFor returns the case with which a task of the loop asks for a run. resultOf gives that run's result.
 func (s *search) caseFor(t *loop.T, c suite.Case) loop.Case {
 	c.Plan.MaxOperations = s.maxOperations
@@ -106,7 +103,7 @@ func (s *search) caseFor(t *loop.T, c suite.Case) loop.Case {
 		if err != nil || r.Ending == suite.Interrupted {
 			return loop.Skipped(err)
 		}
-		return loop.Result{Result: &simrun.Result{Status: simrun.Judged, Trace: &engine.Trace{}}, Digest: r, Cost: startCost + r.Operations}
+		return loop.Result{Result: &simrun.Result{Status: simrun.Judged, Trace: &engine.Trace{}}, Digest: r, Cost: loop.CostOf(loop.SuiteStart, r.Operations)}
 	})}
 }
 

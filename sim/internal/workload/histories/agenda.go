@@ -9,9 +9,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
-// besides is the priority of a task whose runs do not count towards the limit.
-const besides history.Priority = -1
-
 // maxInconclusive is the number of hung runs after which a subject gets no more. Each costs the time of
 // the watchdog.
 const maxInconclusive = 2
@@ -26,7 +23,7 @@ type agenda struct {
 }
 
 func (a *agenda) hasTasksBefore(priority history.Priority) bool {
-	for p := besides; p < priority; p++ {
+	for p := history.Uncounted; p < priority; p++ {
 		if a.pending[p] > 0 {
 			return true
 		}
@@ -50,22 +47,11 @@ func (s *Subject) later(priority history.Priority, task loop.Task) {
 // take turns within a priority.
 func (s *Subject) nextTurn(priority history.Priority) loop.Order {
 	s.agenda.turns[priority]++
-	order := loop.Order{Class: loop.Histories, Priority: int(priority), Turn: s.agenda.turns[priority]}
-	switch {
-	case priority == history.Chains:
-		order.Class = loop.Filler
-	case isOfInputs(priority):
-		order.Class = loop.Worlds
-	case priority < history.Fields:
-		order.Class = loop.Actions
-	case priority <= history.Contracts:
-		order.Class = loop.Fields
-	}
-	return order
+	return loop.HistoryPlace(priority).InTurn(s.agenda.turns[priority])
 }
 
 func isOfInputs(priority history.Priority) bool {
-	return priority == history.Inputs || priority == history.MoreInputs || priority == history.UndoneInputs
+	return loop.HistoryPlace(priority).Class == loop.Worlds
 }
 
 // caseOf returns the case of a history whose run does not count towards the limit.

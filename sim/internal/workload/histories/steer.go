@@ -35,7 +35,7 @@ func (s *Subject) ContinueFirst(h history.History) {
 // displaces no other.
 func (s *Subject) Judge(t *loop.T, h history.History) {
 	if s.creation.Trace != nil {
-		s.try(t, besides, Shard{}, h)
+		s.try(t, history.Uncounted, Shard{}, h)
 	}
 }
 

@@ -40,7 +40,7 @@ func (s *Subject) try(t *loop.T, priority history.Priority, shard Shard, h histo
 func (s *Subject) attempt(t *loop.T, priority history.Priority, shard Shard, h history.History) (_ *simrun.Result, leftOut bool) {
 	c := s.counted(h, 1)
 	switch {
-	case priority == besides:
+	case priority == history.Uncounted:
 		c.Budget = nil
 	case h.Oracle != "" || priority == history.Contracts || isOfInputs(priority):
 		c.Units = 0 // a baseline promises that its budget reaches a history, and released baselines know none of these
@@ -90,7 +90,7 @@ func (s *Subject) evaluate(priority history.Priority, h history.History, script 
 // analyseLater spawns the task that finds the mistakes behind a failing run.
 func (s *Subject) analyseLater(h history.History, r *simrun.Result) {
 	inputs := s.world.Identify(&h)
-	s.later(besides, func(t *loop.T) {
+	s.later(history.Uncounted, func(t *loop.T) {
 		t.Analyse(func() {
 			s.contractor.reportBreaches(t, h, r)
 			s.investigator.investigate(t, h, r)

@@ -12,11 +12,12 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // Name is the name of the scenario of an upgrade.
-const Name = "upgrade"
+const Name = ids.UpgradeScenario
 
 // OldPrefix starts the names of the old release's processes and source trees.
 const OldPrefix = "old-"

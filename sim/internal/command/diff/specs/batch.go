@@ -69,11 +69,11 @@ func (p *tester) newBatch(specs []*spec) *batch {
 // it returns b, whose further runs end after the last of those specs.
 func (b *batch) narrow(t *loop.T, specs []*spec) *batch {
 	head, smaller := b.runs[attempt{side: changed.Head}], b.tester.newBatch(specs)
-	cost, until := startCost, ""
+	steps, until := 0, ""
 	for _, one := range head.Tests {
 		top, _, _ := strings.Cut(one.Name, "/")
 		if slices.Contains(smaller.plan.Tests, one.Name) || slices.Contains(smaller.plan.Tests, top+wire.WithSubtests) {
-			cost += len(one.Operations)
+			steps += len(one.Operations)
 		}
 		for _, s := range specs { // of a Go test that Plan.Enough has cut short, the last subtest
 			if one.Name == s.name || top == s.name && s.state(changed.Head) == wire.Running {
@@ -82,7 +82,7 @@ func (b *batch) narrow(t *loop.T, specs []*spec) *batch {
 		}
 	}
 	b.plan.Enough, b.plan.Until, smaller.plan.Enough, smaller.plan.Until = 0, until, 0, until
-	if 2*cost > head.Operations {
+	if 2*loop.CostOf(loop.SpecsStart, steps) > head.Operations {
 		return b
 	}
 	again := smaller.run(t, changed.Head, 0)
@@ -136,8 +136,8 @@ func (c *comparison) simulate(t *loop.T, cases ...suite.Case) []*run {
 		if !t.Check(errs[i]) || r.Ending == suite.Interrupted {
 			runs[i] = nil
 			t.Stop()
-		} else if c.spent += r.Operations; r.Operations > 0 {
-			c.spent += startCost
+		} else if r.Operations > 0 {
+			c.spent += loop.CostOf(loop.SpecsStart, r.Operations)
 		}
 	}
 	return runs

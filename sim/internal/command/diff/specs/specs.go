@@ -52,8 +52,8 @@ type Options struct {
 const (
 	// budget is the cost after which only new and edited tests begin. Those end at twice as much.
 	budget = 40_000
-	// startCost stands for the start of a test binary and the installation of its CRDs, and buildCost for a build.
-	startCost, buildCost = 1500, 10_000
+	// buildCost stands for the build of a test binary.
+	buildCost = 10_000
 )
 
 // A comparison is the state of one call of Compare.
