@@ -11,12 +11,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/findings/baseline"
 	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/upgrade"
 )
 
 // The labels of the sections of a comparison's summary.
@@ -99,7 +99,7 @@ func (c *Comparison) suggest(r *Result, unblock string) {
 	s := r.Summary
 	switch fresh, _, _ := s.Counts(); {
 	case fresh > 0:
-		if s.Findings[0].Scenario != upgrade.Name {
+		if s.Findings[0].Scenario != ids.UpgradeScenario {
 			s.SuggestReplay(true)
 		}
 		s.Next = append(s.Next, fmt.Sprintf("to accept what you intend, end a commit message with \"%s: ID\", or pass --accept ID", baseline.AcceptTrailer))

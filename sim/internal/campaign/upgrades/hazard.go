@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
 	"github.com/vmreplay/vmreplay/sim/internal/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
@@ -28,7 +29,7 @@ func (u *upgrader) record(t *loop.T, h *upgrade.Hazard, trigger []string, r *sim
 		stated.Code = rootcause.Code{{What: "the code that makes the difference", At: []string{at}}}
 	}
 	t.Report(loop.Violation{
-		About: u.head.FaultFreeReport(upgrade.Name, u.head.Subject.CRDFile(h.Object.Kind)), Run: r, Stated: stated,
+		About: u.head.FaultFreeReport(ids.UpgradeScenario, u.head.Subject.CRDFile(h.Object.Kind)), Run: r, Stated: stated,
 		Trigger: trigger, Message: strings.Join(h.Effect, "\n"), Replay: u.upgradeCommand(),
 	})
 }

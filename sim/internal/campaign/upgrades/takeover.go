@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
@@ -184,7 +185,7 @@ func (c *succession) write(sc *workload.Scenario, t upgrade.Takeover) (path stri
 		return "", selection, err
 	}
 	temp := c.from.Scratch.Dir
-	path = filepath.Join(temp, prepare.ScenariosFolder, upgrade.Name+".yaml")
+	path = filepath.Join(temp, prepare.ScenariosFolder, ids.UpgradeScenario+".yaml")
 	selection.ProjectDir, selection.Trees.File, selection.Trees.Shared = c.from.Subject.Operator.Dir, filepath.Join(temp, "upgrade-"+prepare.TreesFile), &c.trees
 	if err := wholefile.Replace(selection.Trees.File, trees); err != nil {
 		return "", selection, err

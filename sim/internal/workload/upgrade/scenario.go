@@ -16,9 +16,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Name is the name of the scenario of an upgrade.
-const Name = ids.UpgradeScenario
-
 // OldPrefix starts the names of the old release's processes and source trees.
 const OldPrefix = "old-"
 
@@ -89,7 +86,7 @@ func Scenario(from, to *Release, t Takeover) ([]byte, error) {
 	if t.Rollback {
 		d.Timeline = append(d.Timeline, t.handover(to, from, fresh, old, t.At+settleTime)...)
 	}
-	d.Metadata["name"], d.Until = Name, syntax.ShortDuration(t.Last()+Overlap+settleTime)
+	d.Metadata["name"], d.Until = ids.UpgradeScenario, syntax.ShortDuration(t.Last()+Overlap+settleTime)
 	d.Expect = slices.DeleteFunc(d.Expect, func(check map[string]any) bool { return check["deletionsComplete"] == nil })
 	return yaml.Marshal(d)
 }
