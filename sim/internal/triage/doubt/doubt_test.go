@@ -100,8 +100,6 @@ func TestUndoubtedOrDoubtful(t *testing.T) {
 		unsteady, unscheduled  = "a sample that comes to a steady state", "a cluster that can schedule the Pod default/one-0"
 		unanswered             = "GET db |" + unready
 		guessed                = "GET guessed |" + ready
-		delegates              = "operator Cluster one spec: {size: 1} | sees Cluster |" + ready
-		updatesCluster         = "at 119s | operator Cluster one spec: {size: 2} |" + edited
 	)
 	port, image := wrong("Service", "spec.port", state.Changed), wrong("StatefulSet", "spec.template", state.Changed)
 	for _, test := range []struct {
@@ -145,12 +143,8 @@ func TestUndoubtedOrDoubtful(t *testing.T) {
 		{name: "a pod without a place is replaced", creation: ready, then: join(edited, refused, "operator deletes Pod one-0", refused), check: "flapping-ends", needs: unscheduled},
 		{name: "a pod without a place stays after a correction", creation: ready, then: join(refused, edited), check: oracle.Recovers, difference: wrong("Pod", "", state.Stuck)},
 
-		{name: "an absent controller would wake the operator", creation: delegates, then: updatesCluster, check: oracle.SameEnd, heals: healing.AtRestart, needs: "the controller of Cluster.example.com"},
-		{name: "no reconcile would help", creation: delegates, then: updatesCluster, check: oracle.SameEnd, heals: healing.Never},
-		{name: "the absent controller would long be done", creation: delegates, then: edited, check: oracle.SameEnd, heals: healing.AtRestart},
-		{name: "the controller runs", creation: delegates + "| other Cluster one status: {ready: true}", then: updatesCluster, check: oracle.SameEnd, heals: healing.AtRestart},
-
 		{name: "a sample that is never ready reaches the code", creation: unready, then: join(edited, syncs), difference: port},
+		{name: "a restart applies the edit although the sample is never ready", creation: unready, then: edited + "| returns Reconcile 12", difference: port, heals: healing.AtRestart},
 		{name: "a sample that is never ready holds an edit back", creation: unready, then: edited + "| returns Reconcile 12", difference: port, needs: "a Site that becomes ready"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -204,18 +198,33 @@ func TestCodeThatRunsForAnotherObjectProvesNothing(t *testing.T) {
 	}
 }
 
+// Reconcile leaves a Site unready until the operator restarts. A call without an answer can explain that only if Reconcile
+// itself makes the call.
 func TestOnlyACallOfTheMarkedReconcilerExcusesALostWakeUp(t *testing.T) {
-	for caller, undoubted := range map[string]bool{"ReconcileOther": true, "Reconcile": false} {
-		f := &doubt.Failure{
-			Run: record(t, "user Site one spec: {} | enters Reconcile 10 | operator Site one status: {ready: false}",
-				"from "+caller+" | operator Cluster one spec: {} | GET db | returns Reconcile 20"),
-			Check: oracle.RestartChangesNothing, Mark: rootcause.Mark{File: file, Function: "Reconcile", Line: 20, Act: rootcause.Skips},
-			Healing: healing.Healing{Way: healing.Never},
-		}
-		f.Run.Violations = []simrun.Violation{{Check: f.Check, Oracle: f.Check, Differences: []state.Difference{wrong("Site", "status.ready", state.Changed)}}}
-		if d := assess(t, "GET db |"+unready, "").Judge(f); (d == doubt.Doubt{}) != undoubted {
-			t.Errorf("after a call from %s, expected undoubted to be %t, found %+v", caller, undoubted, d)
-		}
+	for _, test := range []struct{ name, caller, needs string }{
+		{name: "the marked reconciler calls", caller: "Reconcile", needs: "an answer from db"},
+		{name: "another reconciler calls", caller: "ReconcileOther"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			run := record(t,
+				"user Site one spec: {}",
+				"enters Reconcile 10",
+				unready,
+				"from "+test.caller,
+				"operator Cluster one spec: {}", // a write shows that the caller is a reconciler
+				"GET db",
+				"returns Reconcile 20",
+			)
+			const name = oracle.RestartChangesNothing
+			run.Violations = []simrun.Violation{{Check: name, Oracle: name, Differences: []state.Difference{wrong("Site", "status.ready", state.Changed)}}}
+			earlyReturn := rootcause.Mark{File: file, Function: "Reconcile", Line: 20, Act: rootcause.Skips}
+
+			d := assess(t, join("GET db", unready), "").Judge(&doubt.Failure{Run: run, Check: name, Mark: earlyReturn})
+
+			if d.Needs != test.needs {
+				t.Errorf("expected the need %q, found %+v", test.needs, d)
+			}
+		})
 	}
 }
 
@@ -228,12 +237,22 @@ func TestAFailureBeforeTheFirstCallIsUndoubted(t *testing.T) {
 	}
 }
 
+// Each call without an answer fails a reconcile and so lengthens the back-off. That can delay a recovery, but not prevent it.
 func TestAMissingAnswerExplainsALateRecovery(t *testing.T) {
-	needs := func(run *simrun.Result, way healing.Way) string {
-		return doubt.BackOff([]string{"operator"}, &doubt.Failure{Run: run, Healing: healing.Healing{Way: way}}).Needs
-	}
-	calls := record(t, created, "GET db")
-	if needs(calls, healing.ByItself) == "" || needs(calls, healing.Never) != "" || needs(record(t, created), healing.ByItself) != "" {
-		t.Error("expected a doubt only for a run with a call that heals by itself")
+	for _, test := range []struct {
+		name, then string
+		heals      healing.Way
+		needs      string
+	}{
+		{name: "the state heals late after a call", then: "GET db", heals: healing.ByItself, needs: "an answer from db"},
+		{name: "the state never heals after a call", then: "GET db", heals: healing.Never},
+		{name: "the state heals late without a call", heals: healing.ByItself},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			f := &doubt.Failure{Run: record(t, created, test.then), Healing: healing.Healing{Way: test.heals}}
+			if d := doubt.BackOff([]string{"operator"}, f); d.Needs != test.needs {
+				t.Errorf("expected the need %q, found %+v", test.needs, d)
+			}
+		})
 	}
 }

@@ -44,7 +44,10 @@ type inquiry struct {
 // Judge returns the doubt about a failure of the reference's sample, or the zero value if the failure is not doubtful.
 func (ref *Reference) Judge(f *Failure) Doubt {
 	q := &inquiry{Failure: f, ref: ref, run: ref.setting.run(f.Run)}
-	return cmp.Or(q.missingInput(), q.worseReference(), q.inventedPast(), q.exactTiming(), Doubt(f.Excuse))
+	if i := slices.IndexFunc(f.Run.Violations, func(v simrun.Violation) bool { return v.Check == f.Check }); i >= 0 {
+		q.violation = &f.Run.Violations[i]
+	}
+	return cmp.Or(q.missingInput(), q.exactTiming(), Doubt(f.Excuse))
 }
 
 // JudgeUnfinished is like Judge for a failure that a stopped search has neither shrunk nor repeated. Nothing then shows that
@@ -61,26 +64,15 @@ func (ref *Reference) JudgeUnfinished(faults int) Doubt {
 
 // missingInput doubts a failure that may be due to what the simulation lacks or guesses.
 func (q *inquiry) missingInput() Doubt {
-	f := q.Failure
-	if i := slices.IndexFunc(f.Run.Violations, func(v simrun.Violation) bool { return v.Check == f.Check }); i >= 0 {
-		q.violation = &f.Run.Violations[i]
-	}
 	switch {
-	case f.Check == check.NoForbidden:
-		return q.unknownResource()
-	case q.is(oracle.CleansUp) && q.violation.Differences[0].Change == state.Recreated:
+	case q.Check == check.NoForbidden, q.is(oracle.CleansUp) && q.violation.Differences[0].Change == state.Recreated:
 		return Doubt{} // the operator has sent a wrong request, whatever it was told
 	case q.violation != nil && oracle.BreachOf(q.violation.Oracle, q.violation.Differences[0]).Evident:
 		return Doubt{}
-	case f.Check == check.NoPanic:
+	case q.Check == check.NoPanic:
 		return cmp.Or(q.guessBeforePanic(), q.statusBeforePanic())
 	}
-	for _, rule := range []func() Doubt{q.missingAnswer, q.unhealthyReference, q.unscheduledPod, q.missingWakeUp, q.waitsForReadiness} {
-		if d := rule(); d != (Doubt{}) {
-			return d
-		}
-	}
-	return Doubt{}
+	return cmp.Or(q.missingAnswer(), q.unhealthyReference(), q.unscheduledPod(), q.waitsForReadiness())
 }
 
 // BackOff returns the doubt about a failure that heals by itself while some system does not answer the operator's
@@ -190,21 +182,6 @@ func (q *inquiry) unscheduledPod() Doubt {
 		return o.Doubt
 	}
 	return Doubt{}
-}
-
-// missingWakeUp doubts a failure that another reconcile may correct, if an absent controller would have caused one.
-func (q *inquiry) missingWakeUp() Doubt {
-	if q.Healing.Way == healing.Never || !healing.Applies(q.Run.Story, q.Check) {
-		return Doubt{}
-	}
-	kind := q.run.absentController()
-	if kind == "" {
-		return Doubt{}
-	}
-	return Doubt{
-		Needs:  "the controller of " + kind,
-		Remedy: "check whether a change of that kind's status starts a reconcile, which would correct the state",
-	}
 }
 
 // waitsForReadiness doubts that an edit is ignored if the sample never becomes ready, and the reconcile does not get as

@@ -20,10 +20,6 @@ import (
 
 const (
 	sample = "{apiVersion: example.com/v1, kind: Site, metadata: {name: one, namespace: default}}"
-	// Another project's controller would write the status of a Cluster.
-	clusterCRD = `{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: clusters.example.com},
-spec: {group: example.com, names: {kind: Cluster, plural: clusters}, scope: Namespaced, versions: [{name: v1, storage: true, served: true,
-schema: {openAPIV3Schema: {type: object, properties: {status: {type: object, properties: {ready: {type: boolean}}}}}}}]}}`
 	// guessedHost has a guessed stub. Nothing answers for any other host.
 	guessedHost = "guessed"
 	file        = "site.go"
@@ -31,7 +27,7 @@ schema: {openAPIV3Schema: {type: object, properties: {status: {type: object, pro
 
 func setting() doubt.Setting {
 	return doubt.Setting{
-		Operator: &discover.Operator{CRDs: discover.ParseObjects("", []byte(clusterCRD))},
+		Operator: &discover.Operator{},
 		Sample:   &discover.Sample{Object: discover.ParseObjects("", []byte(sample))[0]},
 		Guesses:  &prepare.Guesses{All: []prepare.Guess{{Stub: simrun.Advice{Kind: simrun.UnansweredHost, Subject: guessedHost}}}},
 	}
