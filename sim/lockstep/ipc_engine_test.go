@@ -74,23 +74,37 @@ func readQueries(t *testing.T, parent *wire) []query {
 	}
 }
 
-// A child queries the engine eventually, whatever Turn.Lookahead allows, so the engine can end a
-// process that logs forever. More messages bring the query sooner.
+// A child that only logs must still query the engine now and then, whatever Turn.Lookahead allows. Otherwise the engine
+// could not end a process that logs forever.
 func TestRemoteEngineQueriesEventually(t *testing.T) {
-	for _, test := range []struct{ arrivals, unasked int }{{1, maxUnreported}, {100 * maxUnreported, 1}} {
-		var toParent, toChild bytes.Buffer
-		parent, e := newWire(&toParent, &toChild), &remoteEngine{link: newWire(&toChild, &toParent)}
-		for _, turn := range []Turn{{Until: time.Hour, Lookahead: time.Millisecond}, {Done: true}} {
-			if err := parent.send(&frame{Turn: &turn}); err != nil {
-				t.Fatal(err)
+	for _, test := range []struct {
+		name string
+		// logLines is the size of each batch, and wantSilent the number of batches that the child sends before it queries.
+		logLines, wantSilent int
+	}{
+		{name: "after many small batches", logLines: 1, wantSilent: maxUnreported},
+		{name: "after one large batch", logLines: 100 * maxUnreported, wantSilent: 1},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			var toParent, toChild bytes.Buffer
+			parent, child := newWire(&toParent, &toChild), &remoteEngine{link: newWire(&toChild, &toParent)}
+			// The answer to the first query lets the child run for an hour. The answer to the second ends the run.
+			for _, answer := range []Turn{{Until: time.Hour, Lookahead: time.Millisecond}, {Done: true}} {
+				if err := parent.send(&frame{Turn: &answer}); err != nil {
+					t.Fatal(err)
+				}
 			}
-		}
-		e.Quiesced(0, nil)
-		for i := range test.unasked + 1 {
-			now := time.Duration(i+1) * time.Second
-			if turn := e.Quiesced(now, slices.Repeat([]Arrival{{Kind: Note}}, test.arrivals)); turn.Done != (i == test.unasked) {
-				t.Fatalf("%d arrivals each: at quiescent point %d Done is %t", test.arrivals, i, turn.Done)
+			child.Quiesced(0, nil) // the first query
+
+			batch, silent := slices.Repeat([]Arrival{{Kind: Note}}, test.logLines), 0
+			for now := time.Second; !child.Quiesced(now, batch).Done; now += time.Second {
+				if silent++; silent > test.wantSilent {
+					t.Fatalf("expected a query after %d batches, found none", test.wantSilent)
+				}
 			}
-		}
+			if silent < test.wantSilent {
+				t.Errorf("expected a query after %d batches, found one after %d", test.wantSilent, silent)
+			}
+		})
 	}
 }

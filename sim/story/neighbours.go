@@ -8,9 +8,10 @@ type Neighbour struct {
 	// APIVersion tells kinds of the same name apart. It may be "".
 	APIVersion string
 	Pos        syntax.Pos
-	// Status holds the status fields that it sets. It may be nil.
+	// Status holds the status fields that the neighbour writes after each change of an object's spec, such as the address
+	// of a load balancer. Status is nil if the neighbour removes a finalizer instead.
 	Status map[string]any
-	// RemovesFinalizer is the finalizer that it removes, or "".
+	// RemovesFinalizer is the finalizer that the neighbour removes from an object that is being deleted, or "".
 	RemovesFinalizer string
 }
 

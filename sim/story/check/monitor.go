@@ -178,8 +178,8 @@ func (m *Monitor) valueLines(program int) []string {
 	return lines
 }
 
-// endLines is like valueLines at the end of the run, and adds the evaluation error if there is one.
-// It omits an error about something absent that the values already show.
+// endLines formats the values that an expression reads at the end of the run, and the expression's error, if any.
+// An error that only reports a missing object or field is left out if there are values, because they show the same.
 func (m *Monitor) endLines(program int) []string {
 	lines := m.valueLines(program)
 	if err := m.slots[program].err; err != nil && (len(lines) == 0 || !isAbsent(err)) {
