@@ -29,7 +29,7 @@ func (p *Player) neighbour(failing *simrun.Result, schedule fault.Schedule) *Pla
 		other := *p
 		other.setReference(r, less)
 		same := commonHead(failing.Trace.Steps, r.Trace.Steps)
-		if _, ok := other.analyzer.Difference(failing); ok && same >= longest {
+		if _, ok := other.analyzer.Compare(failing); ok && same >= longest {
 			nearest, longest = &other, same
 		}
 	}

@@ -40,7 +40,7 @@ func (r *Report) Answers(f *Finding, checks []report.Check, baseline string) *re
 		}
 	}
 	if fix := rootcause.TypicalFix(f.Cause, f.difference); fix != "" {
-		say(&a.Change, fix)
+		say(&a.Change, "Typical fix: "+fix+".")
 	}
 	for _, place := range f.Code {
 		say(&a.Change, place.What+":", place.At...)

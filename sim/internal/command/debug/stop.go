@@ -131,7 +131,7 @@ func (c *chooser) wrongReconcile(reference *simrun.Result) (Stop, error) {
 	if rootcause.IsBuiltIn(failed.Name) {
 		return c.lastBefore(failed)
 	}
-	d, differs := analyzer.Divergence(c.run)
+	d, differs := analyzer.Compare(c.run)
 	broke := slices.IndexFunc(t.Steps, func(s engine.Step) bool { return s.Point == failed.After && c.isController(&s) && s.Exchange != nil })
 	switch {
 	case broke >= 0 && (!differs || d.Step >= broke):
@@ -139,7 +139,7 @@ func (c *chooser) wrongReconcile(reference *simrun.Result) (Stop, error) {
 	case differs && !d.Omitted:
 		return c.making(d.Step, "a write that the run without faults does not make")
 	case differs:
-		return c.omitting(d, c.code.stack(&reference.Trace.Steps[d.ReferenceStep]))
+		return c.omitting(d, c.code.stack(d.Request))
 	}
 	return c.reacting(failed)
 }

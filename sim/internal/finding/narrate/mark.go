@@ -6,13 +6,12 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // Cause returns what the operator was seen to do wrong, what it does at the marked line, and the fix if that follows.
 func Cause(a *finding.Account, c rootcause.Cause, m rootcause.Mark) []string {
 	lines := slices.Clone(a.Conduct)
-	fix := cmp.Or(remedyOfAct[m.Act], a.Remedy, remedy(c))
+	fix := cmp.Or(remedyOfAct[m.Act], a.Remedy, rootcause.TypicalFix(c, *cmp.Or(c.Difference, &rootcause.Difference{})))
 	if a.Partial != "" && m.Act != rootcause.DropsError {
 		lines = append(lines, "just before the failure, it had succeeded in "+a.Partial)
 	}
@@ -113,7 +112,7 @@ var sentenceOfAct = map[rootcause.Act]string{
 	rootcause.SetsField:     "the marked line is the last to set the field before the object is written",
 	rootcause.MergesOnly:    "the marked request is a merge patch of the desired object, which keeps each field that the object leaves out",
 	rootcause.FindsNoChange: "the reconcile gets to the marked call after the change, but leaves the field as it is, and so sends no request",
-	rootcause.Fails:         "the error with which the reconcile fails arises at the marked line",
+	rootcause.Fails:         "the error with which the reconcile fails was followed back to the marked line",
 	rootcause.Leaves:        "no place was seen where the runs part; as a last resort, the marked line is a write of the object",
 	rootcause.Panics:        "the marked line panics",
 	rootcause.IsDenied:      "the marked line sends a request that the roles do not allow",
@@ -125,24 +124,4 @@ var remedyOfAct = map[rootcause.Act]string{
 	rootcause.Requeues:   "return the error, or requeue through the rate limiter, so that the delay grows",
 	rootcause.MergesOnly: "update the object, or compute the patch from the existing one",
 	rootcause.Blocks:     "do not wait inside a reconcile: return, and let an event or a requeue continue",
-}
-
-// remedy suggests the change that fixes most races with this cause, or returns "".
-func remedy(c rootcause.Cause) string {
-	d := cmp.Or(c.Difference, &rootcause.Difference{})
-	switch {
-	case c.Check == check.HotLoop:
-		return "requeue with back-off, also after a conflict"
-	case c.State == check.KeyWaits:
-		return "watch the object that the reconcile waits for, instead of relying on the back-off"
-	case d.Unheard != "":
-		return "reconcile from the current state, not from an event, which may never arrive"
-	case d.Omitted && d.Unknown != "":
-		return "enqueue the key when the cache receives " + d.Unknown
-	case d.Omitted && d.Failed != "":
-		return "retry after the failure, and let the retry complete the partial work"
-	case d.Unknown != "" || d.Failed != "":
-		return "use a fixed name or a resourceVersion precondition, so that such a write fails"
-	}
-	return ""
 }

@@ -59,9 +59,14 @@ func (a *Analyzer) Clone() *Analyzer {
 	return &clone
 }
 
-// Difference returns the first write in which a failing run differs from the reference run. ok is
-// false if there is none, or if the reference run fails too.
-func (a *Analyzer) Difference(failing *simrun.Result) (d Difference, ok bool) {
-	d, _, ok = a.compare(failing)
-	return d, ok
+// Difference is like Compare, without the position in the runs.
+func (a *Analyzer) Difference(failing *simrun.Result) (_ Difference, ok bool) {
+	d, ok := a.Compare(failing)
+	return d.Difference, ok
+}
+
+// DifferingWrite returns the step of the write that Difference describes, or nil.
+func (a *Analyzer) DifferingWrite(failing *simrun.Result) (step *engine.Step, omitted bool) {
+	d, _ := a.Compare(failing)
+	return d.Request, d.Omitted
 }

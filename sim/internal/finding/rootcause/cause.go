@@ -2,7 +2,6 @@ package rootcause
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -45,6 +44,9 @@ func (c Cause) isLogged() bool { return c.Difference == nil && c.Key != "" && c.
 // String describes the cause in one line.
 func (c Cause) String() string { return c.frozen().String() }
 
+// outlivedLease is the Cause.Why of a leader that does not stop. It enters the IDs of findings.
+const outlivedLease = "a leader does not stop when it loses the lease"
+
 // Cause returns why a run fails, independently of which check detected it.
 //   - An extra write is itself the cause.
 //   - An omitted write can have many reasons, so the key's last log line identifies the cause, if
@@ -60,36 +62,31 @@ func (a *Analyzer) Cause(r *simrun.Result) Cause {
 	if a.outlivesLease(r) {
 		return Cause{Check: failed.Name, Why: outlivedLease}
 	}
-	d, at, differs := a.compare(r)
+	d, differs := a.Compare(r)
 	var c Cause
 	switch broke := stepOf(r.Trace.Steps, failed.After); {
 	case !a.underTest[failed.After.Process]:
 		c = a.keyCause(r.Trace, failed, failed.At)
-	case differs && d.Omitted && (at.step < broke || at.failedForGood):
+	case differs && d.Omitted && (d.Step < broke || d.failedForGood):
 		c = a.keyCause(r.Trace, failed, r.Trace.End) // the reconcile is still in progress when the check fails
 	default:
 		c = a.stepCause(r.Trace, failed)
-		differs = differs && (c.Key == "" || at.step <= broke)
+		differs = differs && (c.Key == "" || d.Step <= broke)
 	}
-	if differs && d.Omitted && at.failedForGood && c.State != check.KeyWaits {
+	if differs && d.Omitted && d.failedForGood && c.State != check.KeyWaits {
 		c.Why = ""
 	}
 	if !differs || d.Omitted && c.isLogged() {
 		return c
 	}
-	if demand := a.demand(c.Check); demand != nil && demand.Traits().Recurs {
-		d.Write = strings.TrimSuffix(d.Write, at.ordinal) // drop the ", number N" suffix, which varies if the controller creates objects periodically
+	if demand := demandOf(a.scenario, c.Check); demand != nil && demand.Traits().Recurs {
+		d.Write = strings.TrimSuffix(d.Write, d.ordinal) // drop the ", number N" suffix, which varies if the controller creates objects periodically
 	}
-	c.Difference = &d
+	c.Difference = new(d.Difference) // a copy, so that a cause keeps no run alive
 	if c.Key == "" {
 		c.Process = d.Process
 	}
 	return c
-}
-
-// stepOf returns the index of the step at the given decision point, or -1.
-func stepOf(steps []engine.Step, point engine.Point) int {
-	return slices.IndexFunc(steps, func(s engine.Step) bool { return s.Point == point })
 }
 
 // FaultFreeCause returns the cause that a search reports for a check that fails without any fault.
@@ -137,7 +134,3 @@ func Normalize(text string) string {
 	text = versions.ReplaceAllString(state.WithoutSuffixesAndTimes(text), "$1*")
 	return valued.ReplaceAllString(quoted.ReplaceAllString(text, `"*"`), "=*")
 }
-
-// PointName returns the name of a decision point without its occurrence number, and with generated
-// name suffixes replaced by a wildcard.
-func PointName(p engine.Point) string { return state.WithoutSuffixesAndTimes(p.Name()) }

@@ -18,7 +18,7 @@ func (a *Analyzer) Violations(r *simrun.Result) []string {
 
 // checksFinalState reports whether the named check is about the state at the end of the run.
 func (a *Analyzer) checksFinalState(name string) bool {
-	demand := a.demand(name)
+	demand := demandOf(a.scenario, name)
 	return demand != nil && demand.Traits().End
 }
 
@@ -65,12 +65,33 @@ func IsBuiltIn(name string) bool {
 	return false
 }
 
-// demand returns the assertion of the named check, or nil.
-func (a *Analyzer) demand(name string) check.Demand {
-	for i := range a.scenario.Expect {
-		if c := &a.scenario.Expect[i]; c.Name == name {
+// demandOf returns the assertion of the named check, or nil.
+func demandOf(scenario *simrun.Story, name string) check.Demand {
+	for i := range scenario.Expect {
+		if c := &scenario.Expect[i]; c.Name == name {
 			return c.Demand
 		}
 	}
 	return nil
+}
+
+// violationOf returns the differences that the named check has found, or nil if the check is no violated oracle.
+func violationOf(all []simrun.Violation, name string) *simrun.Violation {
+	if i := slices.IndexFunc(all, func(v simrun.Violation) bool { return v.Check == name }); i >= 0 {
+		return &all[i]
+	}
+	return nil
+}
+
+// checksLease reports whether the named check asserts that a former leader stops writing.
+func checksLease(scenario *simrun.Story, name string) bool {
+	_, is := demandOf(scenario, name).(*check.LeaderStops)
+	return is
+}
+
+// outlivesLease reports whether a run fails because a former leader keeps writing. Comparing its
+// writes with the reference run would only show that another replica took over.
+func (a *Analyzer) outlivesLease(r *simrun.Result) bool {
+	failed := a.FirstFailed(r)
+	return failed != nil && checksLease(a.scenario, failed.Name)
 }

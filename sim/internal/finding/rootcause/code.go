@@ -78,17 +78,17 @@ func (a *Analyzer) places(failing *simrun.Result, detailed *engine.Trace, refere
 	if written := CodeOfViolation(detailed, failing.Violations, a.FirstFailed(failing).Name, a.underTest); written != nil && len(schedule) == 0 {
 		return written
 	}
-	d, at, ok := a.compare(failing)
+	d, ok := a.Compare(failing)
 	if !ok || directCause(detailed, until) != nil {
 		return CodeAt(detailed, until, a.underTest)
 	}
 	if !d.Omitted {
-		c.add(requestStack, requestFrames(detailed, at.write), maxRequestFrames)
-		c.add("The key being reconciled was enqueued at", enqueuedAt(detailed, at.write), 1)
+		c.add(requestStack, requestFrames(detailed, d.requestIndex), maxRequestFrames)
+		c.add("The key being reconciled was enqueued at", enqueuedAt(detailed, d.requestIndex), 1)
 		return c
 	}
-	passing := callStack(reference(), at.write)
-	c.add("On the code path to the skipped write, the failing run gets no further than", reached(detailed, at.step, passing), 1)
+	passing := callStack(reference(), d.requestIndex)
+	c.add("On the code path to the skipped write, the failing run gets no further than", reached(detailed, d.Step, passing), 1)
 	c.add("Call stack of the write in the passing run, innermost first", onePerFunction(passing), maxRequestFrames)
 	for _, f := range schedule {
 		i := slices.IndexFunc(detailed.Steps, func(s engine.Step) bool { return s.Point.String() == f.Point })
@@ -103,6 +103,21 @@ func (a *Analyzer) places(failing *simrun.Result, detailed *engine.Trace, refere
 		}
 	}
 	return append(c, lastReconcile(detailed, until, a.underTest)...)
+}
+
+// CodeOfViolation returns the code that last wrote the object that the named check finds wrong. The result
+// is nil if the check is not a violated oracle, or if none of the processes wrote the object. The trace t
+// must have call stacks.
+func CodeOfViolation(t *engine.Trace, violations []simrun.Violation, name string, processes map[string]bool) (c Code) {
+	v := violationOf(violations, name)
+	if v == nil {
+		return nil
+	}
+	object := v.Differences[0].Object
+	if i := lastIndex(t.Steps, func(s engine.Step) bool { return processes[s.Point.Process] && changes(&s, object) }); i >= 0 {
+		c.add("The operator's last write of "+object.String()+" ("+t.Steps[i].Point.Verb+") came from", requestFrames(t, i), maxRequestFrames)
+	}
+	return c
 }
 
 // directCause returns the call stack of a panic that was recovered, or of a request that was denied, at the

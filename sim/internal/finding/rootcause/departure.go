@@ -1,7 +1,6 @@
 package rootcause
 
 import (
-	"iter"
 	"slices"
 	"strings"
 
@@ -71,7 +70,7 @@ func (d *departure) doesNothing() bool {
 // function is never called.
 func lastReconcileOf(reconciler frame, visits []visit) []visit {
 	for i, v := range slices.Backward(visits) {
-		if v.Kind == engine.EntersFunction && reconciler.has(v.Waypoint) {
+		if v.enters(reconciler) {
 			return visits[i:]
 		}
 	}
@@ -130,7 +129,7 @@ func (p *program) origin(reconcile []visit, i int) *departure {
 // innermost.
 func (p *program) guardOf(visits []visit, i int) int {
 	guard := -1
-	for j := range guardsOf(visits, i) {
+	for _, j := range guardsOf(visits, i) {
 		block := visits[j].Waypoint
 		if guard < 0 || !p.writesIn(func(f frame) bool { return f.has(block) && encloses(block, f.Line) }) {
 			guard = j
@@ -139,19 +138,18 @@ func (p *program) guardOf(visits []visit, i int) int {
 	return guard
 }
 
-// guardsOf yields the indexes of the blocks around the return statement visits[i], from the innermost to the outermost.
-func guardsOf(visits []visit, i int) iter.Seq[int] {
-	return func(yield func(int) bool) {
-		returns := frameAt(visits[i].Waypoint)
-		for j, v := range slices.Backward(visits[:i]) {
-			if !returns.has(v.Waypoint) {
-				continue
-			}
-			if v.Kind == engine.EntersFunction || encloses(v.Waypoint, returns.Line) && !yield(j) {
-				return
-			}
+// guardsOf returns the indexes of the blocks around the return statement visits[i], from the innermost to the outermost.
+func guardsOf(visits []visit, i int) (all []int) {
+	returns := frameAt(visits[i].Waypoint)
+	for j, v := range slices.Backward(visits[:i]) {
+		if v.enters(returns) {
+			break
+		}
+		if returns.has(v.Waypoint) && encloses(v.Waypoint, returns.Line) {
+			all = append(all, j)
 		}
 	}
+	return all
 }
 
 // handling returns the place at which a reconcile drops the error of a failed request. after holds the
@@ -186,13 +184,4 @@ func blockedIn(reconcile []visit, request []frame) (f frame, ok bool) {
 		return f, false
 	}
 	return request[slices.IndexFunc(request, func(f frame) bool { return !returns(f) })], true
-}
-
-func lastIndex[T any](list []T, is func(T) bool) int {
-	for i, item := range slices.Backward(list) {
-		if is(item) {
-			return i
-		}
-	}
-	return -1
 }

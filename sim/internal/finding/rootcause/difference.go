@@ -1,7 +1,6 @@
 package rootcause
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,9 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 	"github.com/vmreplay/vmreplay/sim/internal/state"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // A Difference distinguishes a failing run from a passing one: the first write that only one of
@@ -136,74 +133,6 @@ func firstUnmatched(all, others []write) *write {
 	return nil
 }
 
-// compare finds the difference between a failing run and the reference run. ok is false if the
-// reference run fails too, or if both make the same writes and differ only in timing.
-func (a *Analyzer) compare(failing *simrun.Result) (d Difference, at decision, ok bool) {
-	return a.compareWrites(failing, func(ours, _ []write) []write { return ours })
-}
-
-// withoutSharedDeletions drops as many deletions of each object as the other run makes too. If only one run has
-// the object in the end, a later creation or deletion is what differs.
-func withoutSharedDeletions(ours, theirs []write) []write {
-	shared := map[engine.Ref]int{}
-	for _, w := range theirs {
-		if w.change == engine.Deleted {
-			shared[w.ref]++
-		}
-	}
-	var rest []write
-	for _, w := range ours {
-		if w.change == engine.Deleted && shared[w.ref] > 0 {
-			shared[w.ref]--
-		} else {
-			rest = append(rest, w)
-		}
-	}
-	return rest
-}
-
-// compareWrites is like compare. suspects selects the writes of one run that the other may lack.
-func (a *Analyzer) compareWrites(failing *simrun.Result, suspects func(ours, theirs []write) []write) (d Difference, at decision, ok bool) {
-	if !a.reference.passes || a.outlivesLease(failing) {
-		return d, at, false
-	}
-	if a.reference.end == nil {
-		a.reference.writes, a.reference.end = a.writes(a.reference.steps)
-	}
-	passing, steps := a.reference.steps, failing.Trace.Steps
-	ours, end := a.writes(steps)
-	theirs, right := a.reference.writes, a.reference.end
-	omitted := firstMissing(suspects(theirs, ours), ours, end)
-	made := firstMissing(slices.DeleteFunc(slices.Clone(suspects(ours, theirs)), func(d write) bool { return d.change == engine.Modified }), theirs, right)
-	if made == nil && omitted == nil { // the final states agree, so look for a transient difference
-		made, omitted = firstUnmatched(ours, theirs), firstUnmatched(theirs, ours)
-	}
-	if slices.ContainsFunc(failing.Failed(), endsRun) { // the run ended early, so later writes are missing anyway
-		omitted = nil
-	}
-	switch {
-	case made == nil && omitted == nil:
-		return d, at, false
-	case omitted == nil || made != nil && steps[made.step].At < passing[omitted.step].At:
-		d.Process, d.Write = steps[made.step].Point.Process, made.name
-		at = decision{ordinal: made.ordinal, step: made.step, write: made.step, unknown: staleObjects(steps[:made.step], d.Process)}
-	default:
-		d.Process = passing[omitted.step].Point.Process
-		d.Write = omitted.name
-		d.Omitted = true
-		at = a.omission(steps, d.Process, omitted.step)
-		at.ordinal = omitted.ordinal
-	}
-	d.Write = strings.TrimPrefix(d.Write, d.Process+": ")
-	d.Unheard = at.unheard
-	at.narrow(passing)
-	d.Unknown = kindsOf(at.unknown)
-	if d.Unknown == "" {
-		d.Failed, at.failedForGood = a.firstFailure(steps, d.Process)
-	}
-	return d, at, true
-}
-
 // String describes the difference in the words that the ID of a Cause digests.
 func (d Difference) String() string { return ids.Difference(d).String() }
 
@@ -219,9 +148,3 @@ func Widens(wide, narrow *Difference) bool {
 
 // kindSeparator joins the entries of Difference.Unknown, which is a released field and therefore no list.
 const kindSeparator = " and "
-
-// IsHeartbeat reports whether a write is routine noise, such as an Event or a Lease renewal.
-func IsHeartbeat(c engine.Change) bool {
-	r := cmp.Or(c.After, c.Before)
-	return r != nil && check.Heartbeat(c.Ref, r.Content())
-}

@@ -21,7 +21,7 @@ func (q evidence) addEvidence(m *Mark) {
 		return
 	}
 	m.Values = q.valuesOf(m.Condition)
-	if q.Passing != nil || q.violation() != nil { // otherwise no passing run tells which lines are usual
+	if q.Passing != nil || q.violation != nil { // otherwise no passing run tells which lines are usual
 		m.Logged = q.unusualLine(*m)
 	}
 }
@@ -78,7 +78,7 @@ func (q evidence) reconcilers() map[string]bool {
 	all := map[string]bool{}
 	for i := range q.steps {
 		if s := &q.steps[i]; q.program.isRequest(s) {
-			all[q.program.reconciler(q.program.stack(s)).name()] = true
+			all[q.program.reconcilerOf(s).name()] = true
 		}
 	}
 	return all
@@ -89,7 +89,7 @@ func (q evidence) passingRuns() (all []*engine.Trace) {
 	if q.Passing != nil {
 		all = append(all, q.Passing.Trace)
 	}
-	if v := q.violation(); v != nil {
+	if v := q.violation; v != nil {
 		all = append(all, v.Fresh)
 	}
 	return slices.DeleteFunc(append(all, q.Typical), func(t *engine.Trace) bool { return t == nil })
@@ -101,8 +101,8 @@ func (q evidence) valuesOf(condition string) string {
 	var values []string
 	for _, path := range selectedPaths(condition) {
 		var found []string
-		for ref, leaves := range q.finalFields() {
-			for field, value := range leaves {
+		for ref, r := range q.finalObjects() {
+			for field, value := range state.Flatten(r.Content()).Leaves {
 				if strings.EqualFold(field, path) {
 					found = append(found, fmt.Sprintf("%s of %s %s is %s", field, strings.Split(ref.Kind, ".")[0], ref.Name, state.AsJSON(value)))
 				}
@@ -113,23 +113,6 @@ func (q evidence) valuesOf(condition string) string {
 		}
 	}
 	return strings.Join(values, ", ")
-}
-
-// finalFields returns the fields of each object when the check fails.
-func (q evidence) finalFields() map[engine.Ref]map[string]any {
-	last := map[engine.Ref]engine.Revision{}
-	for _, s := range slices.Concat([]engine.Step{{Changes: q.Run.Trace.Given}}, q.steps) {
-		for _, c := range s.Changes {
-			last[c.Ref] = c.After
-		}
-	}
-	all := map[engine.Ref]map[string]any{}
-	for ref, r := range last {
-		if r != nil {
-			all[ref] = state.Flatten(r.Content()).Leaves
-		}
-	}
-	return all
 }
 
 // selectedPaths returns the chains of selectors in Go code from Spec or Status onwards: "Spec.Size" for "c.Spec.Size > 0".

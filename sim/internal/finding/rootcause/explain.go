@@ -36,15 +36,15 @@ func (a *Analyzer) Explain(failing *simrun.Result, schedule fault.Schedule, caus
 func (a *Analyzer) explainDifference(failing *simrun.Result, cause Cause) (lines []string) {
 	say := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
 	steps := failing.Trace.Steps
-	d, at, ok := a.compare(failing)
+	d, ok := a.Compare(failing)
 	if !ok {
 		if last := len(steps) - 1; a.FirstFailed(failing).Name == check.HotLoop && last >= 0 && a.underTest[steps[last].Point.Process] {
-			return explainUnknown(steps, decision{step: last, unknown: staleObjects(steps, steps[last].Point.Process)})
+			return explainUnknown(steps, Divergence{Step: last, unknown: staleObjects(steps, steps[last].Point.Process)})
 		}
 		return nil
 	}
-	if len(a.reference.faults) == 0 && cause.Difference != nil && *cause.Difference == d {
-		return explainUnknown(steps, at) // describe only the cache; Cause.Summary describes the rest
+	if len(a.reference.faults) == 0 && cause.Difference != nil && *cause.Difference == d.Difference {
+		return explainUnknown(steps, d) // describe only the cache; Cause.Summary describes the rest
 	}
 	when := "in a run without faults"
 	if others := a.reference.faults; len(others) > 0 {
@@ -55,7 +55,7 @@ func (a *Analyzer) explainDifference(failing *simrun.Result, cause Cause) (lines
 	} else {
 		say("%s makes a write that it does not make %s: %s.", d.Process, when, d.Write)
 	}
-	lines = append(lines, explainUnknown(steps, at)...)
+	lines = append(lines, explainUnknown(steps, d)...)
 	if d.Unheard != "" {
 		say("In the passing run, that write follows a watch event that the failing run never delivers: %s.", d.Unheard)
 	}
@@ -67,10 +67,10 @@ func (a *Analyzer) explainDifference(failing *simrun.Result, cause Cause) (lines
 
 // explainUnknown describes the objects that were stale or missing in the cache when the process
 // decided to make or skip a write.
-func explainUnknown(steps []engine.Step, at decision) (lines []string) {
-	refs := slices.SortedFunc(maps.Keys(at.unknown), func(a, b engine.Ref) int { return cmp.Compare(a.String(), b.String()) })
+func explainUnknown(steps []engine.Step, d Divergence) (lines []string) {
+	refs := slices.SortedFunc(maps.Keys(d.unknown), func(a, b engine.Ref) int { return cmp.Compare(a.String(), b.String()) })
 	for _, ref := range refs[:min(len(refs), maxUnknown)] {
-		lines = append(lines, fmt.Sprintf("When the controller acted at %s, %s.", check.FormatTime(steps[at.step].At), cacheState(steps[:at.step+1], ref, at.unknown[ref])))
+		lines = append(lines, fmt.Sprintf("When the controller acted at %s, %s.", check.FormatTime(steps[d.Step].At), cacheState(steps[:d.Step+1], ref, d.unknown[ref])))
 	}
 	return lines
 }
@@ -145,22 +145,22 @@ var keyStates = map[check.State]string{
 	check.KeyInWork: "is being reconciled", check.KeyLost: "is lost when its process exits",
 }
 
-// TypicalFix suggests the change that fixes most bugs of this kind, or returns "". d is the
-// difference from the nearest passing run.
+// TypicalFix suggests the change that fixes most races with a cause, or returns "". d is the difference from the
+// nearest passing run.
 func TypicalFix(c Cause, d Difference) string {
 	switch {
 	case c.Check == check.HotLoop:
-		return "Typical fix: requeue with back-off, also after a conflict. The watch event that updates the cache still triggers a reconcile sooner."
+		return "requeue with back-off, also after a conflict"
 	case c.State == check.KeyWaits:
-		return "Typical fix: watch the object that the reconcile waits for. By the time that object is ready, the key's back-off has grown too long."
+		return "watch the object that the reconcile waits for, instead of relying on the back-off"
 	case d.Unheard != "":
-		return "Typical fix: reconcile from the current state, not from an event, which may never be delivered."
+		return "reconcile from the current state, not from an event, which may never arrive"
 	case d.Omitted && d.Unknown != "":
-		return "Typical fix: add a watch that enqueues the key when the cache receives " + d.Unknown + "."
+		return "enqueue the key when the cache receives " + d.Unknown
 	case d.Omitted && d.Failed != "":
-		return "Typical fix: retry after the failure, and complete or undo the partial work."
+		return "retry after the failure, and let the retry complete the partial work"
 	case d.Unknown != "" || d.Failed != "":
-		return "Typical fix: use a deterministic object name or a resourceVersion precondition, so that the API server rejects a duplicate or stale write."
+		return "use a fixed name or a resourceVersion precondition, so that such a write fails"
 	}
 	return ""
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // reached shows how far a run gets, after a step, along chain, which is the call stack of a write in
@@ -89,12 +88,6 @@ func lastReconcileFunctions(t *engine.Trace, until time.Duration, processes map[
 		}
 	}
 	return functions
-}
-
-// isHeartbeatStep reports whether a step concerns a Lease or an Event. Such steps say nothing about
-// a failure.
-func isHeartbeatStep(s *engine.Step) bool {
-	return check.Heartbeat(engine.ParseKey(s.Point.Kind, s.Point.Object), nil)
 }
 
 // rarestFirst sorts functions by how often they ran, because code that runs all the time also ran

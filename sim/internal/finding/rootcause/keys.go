@@ -39,7 +39,7 @@ type checkSource string
 
 // sourceOf returns the source text of the named check, if it is an eventually check.
 func (a *Analyzer) sourceOf(name string) string {
-	if e, ok := a.demand(name).(*check.Eventually); ok {
+	if e, ok := demandOf(a.scenario, name).(*check.Eventually); ok {
 		return e.Expr.Source + e.OfWhen.Source
 	}
 	return ""

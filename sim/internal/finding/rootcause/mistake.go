@@ -78,6 +78,8 @@ type inquiry struct {
 	program  *program
 	listing  *listing
 	analyzer *Analyzer // its reference is Passing, or else Run
+	// violation is nil unless the failed check is an oracle.
+	violation *simrun.Violation
 	// steps and path end when the check fails.
 	steps []engine.Step
 	path  []visit
@@ -85,13 +87,13 @@ type inquiry struct {
 
 // Diagnose finds the mistake behind a failure, and the line that makes it.
 func Diagnose(f Failure) Diagnosis {
-	q := &inquiry{Failure: f, analyzer: New(f.Run, nil)}
+	q := &inquiry{Failure: f, analyzer: New(cmp.Or(f.Passing, f.Run), nil), violation: violationOf(f.Run.Violations, f.Check.Name)}
 	var passing *engine.Trace
 	if f.Passing != nil {
-		q.analyzer, passing = New(f.Passing, nil), f.Passing.Trace
+		passing = f.Passing.Trace
 	}
 	traces := []*engine.Trace{f.Run.Trace, passing, f.Typical}
-	if v := q.violation(); v != nil && v.Probe != nil {
+	if v := q.violation; v != nil && v.Probe != nil {
 		traces = append(traces, v.Probe.Trace)
 	} else if v != nil {
 		traces = append(traces, v.Fresh)
@@ -124,7 +126,7 @@ func (q *inquiry) diagnose() Diagnosis {
 	case check.NoForbidden:
 		return q.denial()
 	}
-	if v := q.violation(); v != nil {
+	if v := q.violation; v != nil {
 		diagnose := stateInquiry{q}.wrongEnd
 		if oracle.IsContract(v.Oracle) {
 			diagnose = contractInquiry{q}.breach
@@ -133,14 +135,14 @@ func (q *inquiry) diagnose() Diagnosis {
 		d.Affects = strings.TrimSpace(v.Differences[0].Object.Kind + " " + v.Differences[0].Path())
 		return d
 	}
-	if slices.ContainsFunc(q.Run.Failed(), func(name string) bool { _, is := q.demand(name).(*check.LeaderStops); return is }) {
+	if slices.ContainsFunc(q.Run.Failed(), func(name string) bool { return checksLease(q.Run.Story, name) }) {
 		return q.usurpation()
 	}
 	broke := stepOf(q.steps, q.Check.After)
 	if broke >= 0 && !q.program.isRequest(&q.steps[broke]) {
 		broke = -1
 	}
-	switch q.demand(q.Check.Name).(type) {
+	switch demandOf(q.Run.Story, q.Check.Name).(type) {
 	case *check.AtMost, *check.GrowthEnds:
 		if broke >= 0 {
 			return q.surplus(broke)
@@ -154,10 +156,6 @@ func (q *inquiry) diagnose() Diagnosis {
 		return q.withoutBackOff(q.loop())
 	}
 	return omissionInquiry{q}.wrongState(broke)
-}
-
-func (q *inquiry) demand(name string) check.Demand {
-	return (&Analyzer{scenario: q.Run.Story}).demand(name)
 }
 
 // denial identifies a missing permission by its resource, because one rule of a role grants all verbs.
@@ -205,17 +203,11 @@ func (m Mark) about(s *engine.Step) Mark {
 // Deprecated: Only vmreplay itself is meant to use this name.
 func (m Mark) IsAbout(s *engine.Step) bool { return m.Request == requestName(s) }
 
-// requestName describes the request of a step without the name of its object, as in "update Pod status".
-func requestName(s *engine.Step) string {
-	p := s.Point.Requested()
-	return strings.Join(strings.Fields(p.Verb+" "+p.Kind+" "+p.Detail), " ")
-}
-
 // lastPosition is the fallback if no diagnosis yields a mark. It finds the reconciler that made the last
 // write, and marks the return statement that ends the last reconcile of that reconciler. If there is no
 // such statement, it marks the write.
 func (q *inquiry) lastPosition() Mark {
-	i := lastIndex(q.steps, func(s engine.Step) bool { return q.program.isWrite(&s) })
+	i := q.program.lastWrite(q.steps, anyStep)
 	if i < 0 {
 		return Mark{}
 	}
@@ -224,7 +216,7 @@ func (q *inquiry) lastPosition() Mark {
 
 // endOfReconcile is like lastPosition for the reconciler that makes the request of step i.
 func (q *inquiry) endOfReconcile(i int) Mark {
-	reconciler := q.program.reconciler(q.program.stack(&q.steps[i]))
+	reconciler := q.program.reconcilerOf(&q.steps[i])
 	reconcile := lastReconcileOf(reconciler, q.path)
 	if last := lastIndex(reconcile, func(v visit) bool { return reconciler.has(v.Waypoint) && isReturn(v.Waypoint) }); last >= 0 {
 		return returnAt(reconcile, q.program.origin(reconcile, last).at).mark(RunsLast)

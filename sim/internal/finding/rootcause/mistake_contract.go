@@ -3,7 +3,6 @@ package rootcause
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
@@ -17,11 +16,9 @@ type contractInquiry struct{ *inquiry }
 // breach diagnoses the violation of a contract. The oracle has named the mistake, so only the line is left to find.
 func (q contractInquiry) breach(v *simrun.Violation) Diagnosis {
 	d, wrong := Diagnosis{Rank: healing.Violates}, v.Differences[0]
-	touches := func(s *engine.Step) bool {
-		return q.program.isWrite(s) && slices.ContainsFunc(s.Changes, func(c engine.Change) bool { return c.Ref == wrong.Object })
-	}
+	touches := func(s *engine.Step) bool { return changes(s, wrong.Object) }
 	changesIt := func(c engine.Change) bool { return c.Ref == wrong.Object && changesField(c, wrong.Field) }
-	last := lastIndex(q.steps, func(s engine.Step) bool { return touches(&s) })
+	last := q.program.lastWrite(q.steps, touches)
 	act := Leaves
 	switch oracle.BreachOf(v.Oracle, wrong).Culprit {
 	case oracle.NoCulprit:
@@ -36,21 +33,21 @@ func (q contractInquiry) breach(v *simrun.Violation) Diagnosis {
 		}
 		return d
 	case oracle.Webhook:
-		d.Mark = cmp.Or(q.setter(q.path, wrong), q.defaulter())
+		d.Mark = q.setter(q.path, wrong)
 		return d
 	case oracle.RejectedWrite:
 		last, act = slices.IndexFunc(q.steps, func(s engine.Step) bool {
 			return s.Invalid[wrong.Field] != "" && engine.ParseKey(s.Point.Kind, s.Point.Object) == wrong.Object
 		}), Writes
 	case oracle.SpecWrite:
-		last, act = lastIndex(q.steps, func(s engine.Step) bool { return touches(&s) && s.Point.Detail != "status" }), Writes
+		last, act = q.program.lastWrite(q.steps, func(s *engine.Step) bool { return touches(s) && s.Point.Detail != "status" }), Writes
 	case oracle.FieldWrite:
-		if i := lastIndex(q.steps, func(s engine.Step) bool { return touches(&s) && slices.ContainsFunc(s.Changes, changesIt) }); i >= 0 {
+		if i := q.program.lastWrite(q.steps, func(s *engine.Step) bool { return slices.ContainsFunc(s.Changes, changesIt) }); i >= 0 {
 			last = i
 		}
 		act = Writes
 	case oracle.Creator: // the last reconcile shows why it does not get to the creation
-		last, act = lastIndex(q.steps, func(s engine.Step) bool { return touches(&s) && created(&s) != nil }), RunsLast
+		last, act = q.program.lastWrite(q.steps, func(s *engine.Step) bool { return touches(s) && created(s) != nil }), RunsLast
 		if last >= 0 && wrong.Field == "" {
 			d.Mark = omissionInquiry(q).skipped(&q.steps[last]).Mark
 			d.Mark.Failed = "" // a request that has failed on the way is not the reason
@@ -61,17 +58,6 @@ func (q contractInquiry) breach(v *simrun.Violation) Diagnosis {
 		d.Mark = q.program.markRequest(&q.steps[last], act)
 	}
 	return d
-}
-
-// defaulter marks the last mutating webhook that has run. By controller-runtime's convention, that is a method Default.
-func (q contractInquiry) defaulter() Mark {
-	i := lastIndex(q.path, func(v visit) bool {
-		return v.Kind == engine.EntersFunction && strings.HasSuffix(v.Function, ".Default")
-	})
-	if i < 0 {
-		return Mark{}
-	}
-	return frameAt(q.path[i].Waypoint).mark(RunsLast)
 }
 
 // setter marks the last place at which a path sets the wrong field, if there is one.
@@ -86,7 +72,7 @@ func (q contractInquiry) errorOrigin() Mark {
 	if last < 0 {
 		return Mark{}
 	}
-	reconciler := q.program.reconciler(q.program.stack(&q.steps[last]))
+	reconciler := q.program.reconcilerOf(&q.steps[last])
 	reconcile := lastReconcileOf(reconciler, q.path)
 	i := lastIndex(reconcile, func(v visit) bool { return reconciler.has(v.Waypoint) })
 	if i < 0 || !q.listing.failsAt(reconcile[i].Waypoint) {
@@ -94,4 +80,14 @@ func (q contractInquiry) errorOrigin() Mark {
 	}
 	i = q.listing.originOf(reconcile, i)
 	return returnAt(reconcile[:i], reconcile[i].Waypoint).mark(Fails)
+}
+
+// originOf follows the error of the return statement path[i] back through the functions that wrap it or pass it on. It
+// returns the index of the return statement at which the error starts. The error of a call is followed only if the
+// innermost block around the return statement begins directly after that call.
+func (l *listing) originOf(path []visit, i int) int {
+	if guards := guardsOf(path, i); len(guards) > 0 && guards[0] > 0 && l.failsAt(path[guards[0]-1].Waypoint) {
+		return l.originOf(path, guards[0]-1)
+	}
+	return i
 }

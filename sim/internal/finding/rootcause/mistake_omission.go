@@ -19,11 +19,11 @@ type omissionInquiry struct{ *inquiry }
 func (q omissionInquiry) wrongState(broke int) Diagnosis {
 	var omitted *engine.Step
 	if q.Passing != nil {
-		switch d, at, differs := q.analyzer.compareWrites(q.Run, withoutSharedDeletions); {
-		case differs && !d.Omitted && (broke < 0 || at.write <= broke):
-			return q.extraWrite(at.write)
-		case differs && d.Omitted && (broke < 0 || at.step < broke):
-			omitted = &q.Passing.Trace.Steps[at.write]
+		switch d, differs := q.analyzer.compareWrites(q.Run, withoutSharedDeletions); {
+		case differs && !d.Omitted && (broke < 0 || d.Step <= broke):
+			return q.extraWrite(d.Step)
+		case differs && d.Omitted && (broke < 0 || d.Step < broke):
+			omitted = d.Request
 		}
 	}
 	if omitted == nil && broke >= 0 {
@@ -77,7 +77,7 @@ func (q omissionInquiry) unfinished(omitted *engine.Step) (Diagnosis, bool) {
 	if missed == nil {
 		return d, dropped
 	}
-	reconciler := q.program.reconciler(q.program.stack(request))
+	reconciler := q.program.reconcilerOf(request)
 	if !dropped {
 		d = q.skipped(omitted)
 	}
@@ -89,21 +89,21 @@ func (q omissionInquiry) unfinished(omitted *engine.Step) (Diagnosis, bool) {
 // isOvertaken reports whether the failed request of a step cannot be why an oracle finds an object wrong: the request is
 // about another kind, and either writes a status that is right in the end, or its reconciler has run again since.
 func (q omissionInquiry) isOvertaken(step int) bool {
-	s, v := &q.Run.Trace.Steps[step], q.violation()
+	s, v := &q.Run.Trace.Steps[step], q.violation
 	if v == nil || v.Differences[0].Object.Kind == s.Point.Kind {
 		return false
 	}
 	if s.Point.Detail == "status" && !slices.ContainsFunc(v.Differences, func(d oracle.Difference) bool { return d.Object.Kind == s.Point.Kind }) {
 		return true
 	}
-	again := lastReconcileOf(q.program.reconciler(q.program.stack(s)), q.path)
+	again := lastReconcileOf(q.program.reconcilerOf(s), q.path)
 	return again != nil && again[0].after > step
 }
 
 // blocked diagnoses a reconcile that never returns from the function that made its last request.
 func (q omissionInquiry) blocked() (Diagnosis, bool) {
 	const patience = time.Minute
-	i := lastIndex(q.steps, func(s engine.Step) bool { return q.program.isWrite(&s) })
+	i := q.program.lastWrite(q.steps, anyStep)
 	if i < 0 || q.Check.At-q.steps[i].At < patience {
 		return Diagnosis{}, false
 	}
@@ -134,10 +134,8 @@ func (q omissionInquiry) newFailure(before int) *engine.Step {
 			return ref != nil && ref.Kind == s.Point.Kind && ref.Key() == s.Point.Object && !q.program.processes[later.Point.Process]
 		})
 		isNew := q.isFaulted(s) || s.Status() == http.StatusConflict && s.Point.Verb != "create" && !eventuallySucceeds(steps[i:]) && !q.isOvertaken(i)
-		if at, there := q.analyzer.reference.index[s.Point]; q.Passing != nil && s.Status() != http.StatusNotFound {
-			isNew = isNew || !there || !q.Passing.Trace.Steps[at].Failed()
-		}
-		if early || isNew {
+		passesThere := q.Passing != nil && s.Status() != http.StatusNotFound && !q.analyzer.failsInReference(s)
+		if early || isNew || passesThere {
 			return s
 		}
 	}
@@ -152,14 +150,14 @@ func (q *inquiry) isFaulted(s *engine.Step) bool {
 // reconcile that a later watch event starts does not count, because it is probably about another object.
 func (q omissionInquiry) isRetried(failed *engine.Step) bool {
 	const soon = 2 * time.Second
-	reconciler, i := q.program.reconciler(q.program.stack(failed)), stepOf(q.steps, failed.Point)
+	reconciler, i := q.program.reconcilerOf(failed), stepOf(q.steps, failed.Point)
 	if reconciler.start == 0 { // without a path, only the requests show a retry
 		return slices.ContainsFunc(q.steps[i+1:], func(s engine.Step) bool {
-			return q.program.isRequest(&s) && q.program.reconciler(q.program.stack(&s)).name() == reconciler.name()
+			return q.program.isRequest(&s) && q.program.isFrom(&s, reconciler)
 		})
 	}
 	return slices.ContainsFunc(q.path, func(v visit) bool {
-		if v.after <= i || v.Kind != engine.EntersFunction || !reconciler.has(v.Waypoint) {
+		if v.after <= i || !v.enters(reconciler) {
 			return false
 		}
 		return v.at-failed.At <= soon || q.Run.Trace.Steps[v.after-1].At < v.at
@@ -179,10 +177,10 @@ func (q omissionInquiry) failsInEveryRetry(failed *engine.Step) bool {
 // isRetriedLate reports whether the reconciler of a failed request waits for a back-off: it has failed so
 // often that the intervals between its reconciles have doubled many times.
 func (q omissionInquiry) isRetriedLate(failed *engine.Step) bool {
-	reconciler := q.program.reconciler(q.program.stack(failed))
+	reconciler := q.program.reconcilerOf(failed)
 	var starts []time.Duration
 	for _, v := range q.path {
-		if v.Kind == engine.EntersFunction && reconciler.has(v.Waypoint) && v.after > 0 && q.Run.Trace.Steps[v.after-1].At < v.at {
+		if v.enters(reconciler) && v.after > 0 && q.Run.Trace.Steps[v.after-1].At < v.at {
 			starts = append(starts, v.at)
 		}
 	}
@@ -198,7 +196,7 @@ func (q omissionInquiry) isRetriedLate(failed *engine.Step) bool {
 
 // lateRetry diagnoses a failed request whose retry comes after the check's deadline.
 func (q omissionInquiry) lateRetry(failed *engine.Step) Diagnosis {
-	d := Diagnosis{Mistake: Mistake{Class: ids.BacksOff, Where: q.program.reconciler(q.program.stack(failed)).name()}, Mark: q.program.markRequest(failed, RunsLast)}
+	d := Diagnosis{Mistake: Mistake{Class: ids.BacksOff, Where: q.program.reconcilerOf(failed).name()}, Mark: q.program.markRequest(failed, RunsLast)}
 	d.Mark.Failed = d.Mark.Request
 	return d
 }
@@ -209,7 +207,7 @@ func (q omissionInquiry) droppedError(failed *engine.Step) Diagnosis {
 	reconciler := q.program.reconciler(stack)
 	var after []visit
 	for _, v := range q.path {
-		if v.after > i && v.Kind == engine.EntersFunction && reconciler.has(v.Waypoint) {
+		if v.after > i && v.enters(reconciler) {
 			break
 		}
 		if v.after > i && q.followsResponse(v, reconciler) {
@@ -228,7 +226,7 @@ func (q omissionInquiry) droppedError(failed *engine.Step) Diagnosis {
 // followsResponse reports whether a visit is the reaction of a reconciler to a response.
 func (q omissionInquiry) followsResponse(v visit, reconciler frame) bool {
 	s := &q.Run.Trace.Steps[v.after-1]
-	return s.At == v.at && q.program.isRequest(s) && q.program.reconciler(q.program.stack(s)).name() == reconciler.name()
+	return s.At == v.at && q.program.isRequest(s) && q.program.isFrom(s, reconciler)
 }
 
 // missedEvent returns the watch event that arrives too late for the last reconcile, and starts no further
@@ -236,7 +234,7 @@ func (q omissionInquiry) followsResponse(v visit, reconciler frame) bool {
 // fails. For example, an update fails with a conflict, and the event with the newer version then enqueues
 // nothing.
 func (q omissionInquiry) missedEvent(request *engine.Step, failed bool) *engine.Step {
-	reconcile := lastReconcileOf(q.program.reconciler(q.program.stack(request)), q.path)
+	reconcile := lastReconcileOf(q.program.reconcilerOf(request), q.path)
 	if reconcile == nil || failed && request.Status() != http.StatusConflict {
 		return nil
 	}
@@ -291,9 +289,7 @@ func (d *Diagnosis) nameWrite(stack []frame, site frame, block *engine.Waypoint)
 
 // rejectedIn returns the last write of a reconcile if it fails, or else nil.
 func (q omissionInquiry) rejectedIn(reconcile []visit, reconciler frame) *engine.Step {
-	i := lastIndex(q.steps, func(s engine.Step) bool {
-		return q.program.isWrite(&s) && q.program.reconciler(q.program.stack(&s)).name() == reconciler.name()
-	})
+	i := q.program.lastWrite(q.steps, func(s *engine.Step) bool { return q.program.isFrom(s, reconciler) })
 	if reconcile == nil || i < reconcile[0].after || !q.steps[i].Failed() {
 		return nil
 	}

@@ -11,17 +11,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
-
-// violation returns the differences that the failed check found, or nil if it is no oracle.
-func (f *Failure) violation() *simrun.Violation {
-	if i := slices.IndexFunc(f.Run.Violations, func(v simrun.Violation) bool { return v.Check == f.Check.Name }); i >= 0 {
-		return &f.Run.Violations[i]
-	}
-	return nil
-}
 
 // A stateInquiry looks for the code that is responsible for a wrong final state.
 type stateInquiry struct{ *inquiry }
@@ -97,7 +89,7 @@ func (q stateInquiry) keptFinalizer(object engine.Ref) (Mistake, Mark) {
 		return Mistake{}, m
 	}
 	m.Act, m.Request = Skips, "remove the finalizer"
-	return Mistake{ids.Decides, frame{Frame: callstack.Frame{File: m.File, Function: m.Function}}.name(), m.Condition}, m
+	return Mistake{ids.Decides, m.functionName(), m.Condition}, m
 }
 
 // writeOf returns a write of the operator whose call stack shows which code is responsible for the first
@@ -133,7 +125,7 @@ func (q stateInquiry) duplicateOf(write *engine.Step) int {
 		return -1
 	}
 	site := q.program.site(q.program.stack(write))
-	reconciler := q.program.reconciler(q.program.stack(write))
+	reconciler := q.program.reconcilerOf(write)
 	first := -1
 	for i := range q.steps {
 		s := &q.steps[i]
@@ -141,7 +133,7 @@ func (q stateInquiry) duplicateOf(write *engine.Step) int {
 			continue
 		}
 		if first >= 0 && slices.ContainsFunc(q.path, func(v visit) bool {
-			return first < v.after && v.after <= i && v.Kind == engine.EntersFunction && reconciler.has(v.Waypoint) && !q.hasSeen(v.after, &q.steps[first])
+			return first < v.after && v.after <= i && v.enters(reconciler) && !q.hasSeen(v.after, &q.steps[first])
 		}) && sameOwner(s, &q.steps[first]) {
 			return i
 		}
@@ -161,8 +153,7 @@ func (q stateInquiry) hasSeen(steps int, creation *engine.Step) bool {
 // sameOwner reports whether two steps create objects with the same owners.
 func sameOwner(a, b *engine.Step) bool {
 	owners := func(s *engine.Step) any {
-		metadata, _ := s.Changes[0].After.Content()["metadata"].(map[string]any)
-		return metadata["ownerReferences"]
+		return jsonobj.Field(s.Changes[0].After.Content(), "metadata", "ownerReferences")
 	}
 	return a.Changes[0].After != nil && b.Changes[0].After != nil && reflect.DeepEqual(owners(a), owners(b))
 }
@@ -173,12 +164,11 @@ func (q stateInquiry) recreation(wrong oracle.Difference) Diagnosis {
 	if slices.Contains(q.Run.Failed(), check.HotLoop) || wrong.Field != "" { // the deletion does not end, or nothing undoes the write
 		d.Rank = healing.NeverRecovers
 	}
-	if i := lastIndex(q.steps, func(s engine.Step) bool {
-		ref := created(&s)
-		setsField := slices.ContainsFunc(s.Changes, func(c engine.Change) bool { return wrong.Field != "" && c.Ref == wrong.Object })
-		return (setsField || ref != nil && *ref == wrong.Object) && q.program.isWrite(&s)
-	}); i >= 0 {
-		d.Mark = q.program.reconciler(q.program.stack(&q.steps[i])).mark(Writes).about(&q.steps[i])
+	undoes := func(s *engine.Step) bool {
+		return creates(s, wrong.Object) || wrong.Field != "" && changes(s, wrong.Object)
+	}
+	if i := q.program.lastWrite(q.steps, undoes); i >= 0 {
+		d.Mark = q.program.reconcilerOf(&q.steps[i]).mark(Writes).about(&q.steps[i])
 	}
 	return d
 }
@@ -186,27 +176,20 @@ func (q stateInquiry) recreation(wrong oracle.Difference) Diagnosis {
 // byEffect diagnoses a wrong state for which no passing run shows a missing write. It identifies the mistake
 // by what is wrong, and keeps a failure that needs faults apart from one that does not.
 func (q stateInquiry) byEffect() (d Diagnosis) {
-	end := map[engine.Ref]engine.Revision{}
-	var place Mistake        // where the runs part, if that is known
-	var deleted []engine.Ref // in the order in which their deletions began
-	for _, s := range slices.Concat([]engine.Step{{Changes: q.Run.Trace.Given}}, q.steps) {
-		for _, c := range s.Changes {
-			end[c.Ref] = c.After
-			if c.After != nil && isTerminating(c.After) {
-				deleted = append(deleted, c.Ref)
-			}
-		}
-	}
-	switch demand := q.demand(q.Check.Name).(type) {
+	end := q.finalObjects()
+	var place Mistake // where the runs part, if that is known
+	switch demand := demandOf(q.Run.Story, q.Check.Name).(type) {
 	case *check.DeletionsEnd:
-		if i := slices.IndexFunc(deleted, func(ref engine.Ref) bool { return end[ref] != nil && isTerminating(end[ref]) }); i >= 0 {
-			d.Mistake = Mistake{Class: ids.DeletionHangs, Where: deleted[i].Kind}
-			place, d.Mark = q.keptFinalizer(deleted[i])
+		for c := range q.allChanges { // the deletion that began first is to blame
+			if isTerminating(c.After) && isTerminating(end[c.Ref]) {
+				d.Mistake = Mistake{Class: ids.DeletionHangs, Where: c.Ref.Kind}
+				place, d.Mark = q.keptFinalizer(c.Ref)
+				break
+			}
 		}
 	case *check.ComplaintsEnd:
 		d.Mark = q.lastPosition()
-		last := frame{Frame: callstack.Frame{File: d.Mark.File, Function: d.Mark.Function}}
-		d.Mistake = Mistake{Class: ids.Complains, Where: last.name()}
+		d.Mistake = Mistake{Class: ids.Complains, Where: d.Mark.functionName()}
 	case *check.Ends:
 		all := demand.Mismatches(func(kind, key string) map[string]any {
 			if r := end[engine.ParseKey(kind, key)]; r != nil {
@@ -236,7 +219,7 @@ func (q stateInquiry) byEffect() (d Diagnosis) {
 	return d
 }
 
+// isTerminating reports whether the deletion of an object has begun. r may be nil.
 func isTerminating(r engine.Revision) bool {
-	metadata, _ := r.Content()["metadata"].(map[string]any)
-	return metadata["deletionTimestamp"] != nil
+	return r != nil && jsonobj.Field(r.Content(), "metadata", "deletionTimestamp") != nil
 }

@@ -38,9 +38,7 @@ func (q *inquiry) withoutBackOff(d Diagnosis) Diagnosis {
 // earlier, and the place is the first block that it enters after the failure.
 func requeueIn(after []visit, stack []frame) *departure {
 	isOnStack := func(v visit) bool { return slices.ContainsFunc(stack, func(f frame) bool { return f.has(v.Waypoint) }) }
-	if next := slices.IndexFunc(after, func(v visit) bool {
-		return v.Kind == engine.EntersFunction && len(stack) > 0 && stack[len(stack)-1].has(v.Waypoint)
-	}); next >= 0 {
+	if next := slices.IndexFunc(after, func(v visit) bool { return len(stack) > 0 && v.enters(stack[len(stack)-1]) }); next >= 0 {
 		after = after[:next]
 	}
 	last := lastIndex(after, func(v visit) bool { return isReturn(v.Waypoint) && isOnStack(v) })

@@ -29,14 +29,6 @@ func (q *inquiry) extraWrite(i int) Diagnosis {
 	return d
 }
 
-// created returns the object that a step creates, or nil.
-func created(s *engine.Step) *engine.Ref {
-	if i := slices.IndexFunc(s.Changes, func(c engine.Change) bool { return c.Before == nil }); i >= 0 {
-		return &s.Changes[i].Ref
-	}
-	return nil
-}
-
 // surplus diagnoses the step broke, after which there are too many objects of a kind. The object of that
 // step may be a needed one that merely came last. If the operator has created several objects with
 // generated names, surplus therefore blames the newest of those.
@@ -106,8 +98,8 @@ func (q *inquiry) createsInTwoSteps(site frame, kind string) bool {
 		switch s := &q.Passing.Trace.Steps[i]; {
 		case !q.program.isWrite(s):
 		case created(s) != nil && s.Point.Kind == kind && q.program.site(q.program.stack(s)) == site:
-			reconciler = q.program.reconciler(q.program.stack(s))
-		case reconciler.File != "" && q.program.reconciler(q.program.stack(s)).name() == reconciler.name():
+			reconciler = q.program.reconcilerOf(s)
+		case reconciler.File != "" && q.program.isFrom(s, reconciler):
 			return created(s) != nil
 		}
 	}
@@ -158,7 +150,7 @@ func (q *inquiry) loop() Diagnosis {
 	if 2*r.creates > r.count && byName["delete "+s.Point.Kind] == nil {
 		return q.duplicate(r.last)
 	}
-	m := Mistake{ids.Repeats, q.program.reconciler(q.program.stack(s)).name(), r.name}
+	m := Mistake{ids.Repeats, q.program.reconcilerOf(s).name(), r.name}
 	if order(r) == 2 {
 		m.Class = ids.RepeatsNoOp
 	}

@@ -2,7 +2,6 @@ package rootcause
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
@@ -33,19 +32,14 @@ func (q *inquiry) missingWatch(reconciler frame) (_ Mistake, ok bool) {
 // since. The passing run then repairs the child only by chance, for example at a restart, and the mistake is the missing
 // watch that the oracle repairs finds without any fault.
 func (q omissionInquiry) unnoticed(omitted *engine.Step, d Diagnosis) Diagnosis {
-	reconciler := q.program.reconciler(q.program.stack(omitted))
+	reconciler := q.program.reconcilerOf(omitted)
 	mistake, ok := q.missingWatch(reconciler)
 	if !ok || len(omitted.Changes) == 0 {
 		return d
 	}
 	child := omitted.Changes[0].Ref
-	isChild := slices.ContainsFunc(q.steps, func(s engine.Step) bool {
-		ref := created(&s)
-		return ref != nil && *ref == child && q.program.isWrite(&s)
-	})
-	edit := lastIndex(q.steps, func(s engine.Step) bool {
-		return s.Point.Process == engine.User && slices.ContainsFunc(s.Changes, func(c engine.Change) bool { return c.Ref == child })
-	})
+	isChild := q.program.lastWrite(q.steps, func(s *engine.Step) bool { return creates(s, child) }) >= 0
+	edit := lastIndex(q.steps, func(s engine.Step) bool { return s.Point.Process == engine.User && changes(&s, child) })
 	if !isChild || !startsNoReconcile(edit, lastReconcileOf(reconciler, q.path)) {
 		return d
 	}

@@ -77,12 +77,12 @@ func TestAnErrorIsFollowedToItsStart(t *testing.T) {
 		lines []int
 		want  int
 	}{
-		"wrapped":                           {[]int{14, 21, 22, 23, 15, 16}, 23},
-		"passed on by a closure":            {[]int{28, 29, 30, 21, 22, 23, 32, 33}, 23},
-		"wrapped in a closure":              {[]int{38, 39, 21, 22, 23, 40, 41, 45, 46}, 23},
-		"wrapped in a nested block":         {[]int{51, 52, 21, 22, 23, 53, 54}, 23},
-		"returned after the status":         {[]int{3, 14, 21, 22, 23, 15, 16, 6}, 23},
-		"dropped, and a later call returns": {[]int{9, 14, 21, 22, 23, 15, 16, 11}, 11},
+		"wrapped":                              {[]int{14, 21, 22, 23, 15, 16}, 23},
+		"passed on by a closure":               {[]int{28, 29, 30, 21, 22, 23, 32, 33}, 23},
+		"wrapped in a closure":                 {[]int{38, 39, 21, 22, 23, 40, 41, 45, 46}, 23},
+		"wrapped in a nested block":            {[]int{51, 52, 21, 22, 23, 53, 54}, 23},
+		"kept in a variable, and not followed": {[]int{3, 14, 21, 22, 23, 15, 16, 6}, 6},
+		"dropped, and a later call returns":    {[]int{9, 14, 21, 22, 23, 15, 16, 11}, 11},
 	} {
 		var path []visit
 		for _, line := range test.lines {

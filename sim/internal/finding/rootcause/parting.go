@@ -95,22 +95,6 @@ func (p *program) lastSetting(t *engine.Trace, object engine.Ref, field string) 
 	return i
 }
 
-// changesField reports whether an update changes a field or one below it.
-func changesField(c engine.Change, field string) bool {
-	if c.Before == nil || c.After == nil || field == "" {
-		return false
-	}
-	before, after := state.Flatten(c.Before.Content()).Leaves, state.Flatten(c.After.Content()).Leaves
-	for _, leaves := range []map[string]any{before, after} {
-		for path := range leaves {
-			if rest, below := strings.CutPrefix(path, field); below && (rest == "" || rest[0] == '.' || rest[0] == '[') && !state.Equal(before[path], after[path]) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
 // wrongField follows a wrong value to where it is built, compared or written.
 func (p *parting) wrongField() Diagnosis {
 	written := p.writeAfterChange()

@@ -35,6 +35,11 @@ func (f frame) mark(act Act) Mark {
 	return Mark{File: f.File, Line: f.Line, Function: f.Function, Act: act}
 }
 
+// functionName is like frame.name for the function of a mark.
+func (m Mark) functionName() string {
+	return frame{Frame: callstack.Frame{File: m.File, Function: m.Function}}.name()
+}
+
 // A visit records that a process passed a waypoint: a function's entry, a conditional block or a return
 // statement. at is the virtual time, and after is the number of steps that the run had taken by then.
 type visit struct {
@@ -42,6 +47,9 @@ type visit struct {
 	at    time.Duration
 	after int
 }
+
+// enters reports whether the visit begins a call of a frame's function.
+func (v visit) enters(f frame) bool { return v.Kind == engine.EntersFunction && f.has(v.Waypoint) }
 
 // A program is what some traced runs show of the code under test.
 type program struct {
@@ -142,6 +150,13 @@ func (p *program) isWrite(s *engine.Step) bool {
 	return p.isRequest(s) && (verb == engine.VerbCall && len(s.Changes) > 0 || slices.Contains([]string{"create", "update", "patch", "delete", "deletecollection"}, verb))
 }
 
+// lastWrite returns the index of the last step that satisfies both isWrite and is, or -1.
+func (p *program) lastWrite(steps []engine.Step, is func(*engine.Step) bool) int {
+	return lastIndex(steps, func(s engine.Step) bool { return p.isWrite(&s) && is(&s) })
+}
+
+func anyStep(*engine.Step) bool { return true }
+
 // stack returns the call stack of a step, innermost first. If some of it is instrumented, it leaves out
 // the rest, such as a generated client.
 func (p *program) stack(s *engine.Step) []frame {
@@ -216,6 +231,14 @@ func (p *program) reconciler(stack []frame) frame {
 		return frame{}
 	}
 	return stack[len(stack)-1]
+}
+
+// reconcilerOf returns the frame of the function with which the reconcile begins that makes the request of a step.
+func (p *program) reconcilerOf(s *engine.Step) frame { return p.reconciler(p.stack(s)) }
+
+// isFrom reports whether a reconcile that begins with the function reconciler makes the request of a step.
+func (p *program) isFrom(s *engine.Step, reconciler frame) bool {
+	return p.reconcilerOf(s).name() == reconciler.name()
 }
 
 // writesIn reports whether any source position that satisfies the predicate has led to a write.

@@ -34,7 +34,7 @@ func LossOf(steps []engine.Step, wrong oracle.Difference, isOperator func(proces
 // reconcilesAfter returns the path of each call of a reconciler that begins after a step.
 func (q *inquiry) reconcilesAfter(step int, reconciler frame) (all [][]visit) {
 	for _, v := range q.path {
-		if v.after > step && v.Kind == engine.EntersFunction && reconciler.has(v.Waypoint) {
+		if v.after > step && v.enters(reconciler) {
 			all = append(all, nil)
 		}
 		if last := len(all) - 1; last >= 0 {
@@ -60,16 +60,40 @@ func fullest(reconciles [][]visit) (path []visit) {
 	return path
 }
 
-// content returns an object as it last was in the failing run, or nil.
-func (q *inquiry) content(ref engine.Ref) map[string]any {
-	for _, s := range slices.Backward(slices.Concat([]engine.Step{{Changes: q.Run.Trace.Given}}, q.steps)) {
+// allChanges yields the changes of the failing run until the check fails, beginning with the given objects.
+func (q *inquiry) allChanges(yield func(engine.Change) bool) {
+	for _, s := range slices.Concat([]engine.Step{{Changes: q.Run.Trace.Given}}, q.steps) {
 		for _, c := range s.Changes {
-			if c.Ref == ref && c.After != nil {
-				return c.After.Content()
+			if !yield(c) {
+				return
 			}
 		}
 	}
-	return nil
+}
+
+// finalObjects returns the objects that exist when the check fails.
+func (q *inquiry) finalObjects() map[engine.Ref]engine.Revision {
+	all := map[engine.Ref]engine.Revision{}
+	for c := range q.allChanges {
+		if all[c.Ref] = c.After; c.After == nil {
+			delete(all, c.Ref)
+		}
+	}
+	return all
+}
+
+// content returns an object as it last was in the failing run, or nil.
+func (q *inquiry) content(ref engine.Ref) map[string]any {
+	var last engine.Revision
+	for c := range q.allChanges {
+		if c.Ref == ref && c.After != nil {
+			last = c.After
+		}
+	}
+	if last == nil {
+		return nil
+	}
+	return last.Content()
 }
 
 // ownerOf returns the controlling owner of an object, or the zero value.

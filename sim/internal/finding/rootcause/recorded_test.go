@@ -248,7 +248,8 @@ func (r *runs) describe() string {
 	section("cause", cause.ID(), cause.String())
 
 	failure := narrate.Failure{Run: r.failing, Check: analyzer.FirstFailed(r.failing), Faults: faults, Cause: cause, Mark: d.Mark}
-	failure.Write, failure.Omitted = analyzer.DifferingWrite(r.failing)
+	differs, _ := analyzer.Compare(r.failing)
+	failure.Write, failure.Omitted = differs.Request, differs.Omitted
 	account := failure.Account()
 	section("title", account.Title)
 	section("faults", account.Faults...)

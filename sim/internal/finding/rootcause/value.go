@@ -71,17 +71,15 @@ func (r *routine) assignmentsOf(name string) (all []assignment) {
 // reconcile, or else from the start of that reconcile.
 func (p *program) buildOf(t *engine.Trace, write int) []visit {
 	path := p.reconcileOf(t, write)
-	reconciler := p.reconciler(p.stack(&t.Steps[write]))
-	previous := lastIndex(t.Steps[:write], func(s engine.Step) bool {
-		return p.isWrite(&s) && p.reconciler(p.stack(&s)).name() == reconciler.name()
-	})
+	reconciler := p.reconcilerOf(&t.Steps[write])
+	previous := p.lastWrite(t.Steps[:write], func(s *engine.Step) bool { return p.isFrom(s, reconciler) })
 	return slices.DeleteFunc(path, func(v visit) bool { return v.after <= previous })
 }
 
 // reconcileOf returns the path of the reconcile that makes a write, up to that write.
 func (p *program) reconcileOf(t *engine.Trace, write int) []visit {
 	path := slices.DeleteFunc(p.visits(t, t.Steps[write].At), func(v visit) bool { return v.after > write })
-	return lastReconcileOf(p.reconciler(p.stack(&t.Steps[write])), path)
+	return lastReconcileOf(p.reconcilerOf(&t.Steps[write]), path)
 }
 
 // skippedAssignment returns where a reconcile turns away from all the given assignments, or nil. It ignores a turn that
