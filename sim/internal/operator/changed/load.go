@@ -2,8 +2,6 @@ package changed
 
 import (
 	"go/build"
-	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,41 +10,25 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
-// A goPackage is one package of a module, without its tests.
-type goPackage struct {
-	sources []coverage.Source
-	imports []string
-	isMain  bool
-}
-
 // load reads the packages of a module. helpers holds the files of the packages that only serve tests: no program imports
-// them, and they import a test framework.
+// them, and they import a test framework. Files that need build tags are left out, so a change of one is listed as unmapped.
 func load(module string) (_ *coverage.Program, helpers map[string]bool) {
-	packages := readPackages(module)
-	linked := map[*goPackage]bool{nil: true}
-	var link func(*goPackage)
-	link = func(p *goPackage) {
-		if !linked[p] {
-			linked[p] = true
-			for _, name := range p.imports {
-				link(packages[name])
-			}
-		}
+	isBuilt := func(f *source.ModuleFile) bool {
+		matches, _ := build.Default.MatchFile(filepath.Split(filepath.Join(module, f.Name))) // a file with a malformed header is not built
+		return matches && !source.IsTest(f.Name)
 	}
-	for _, p := range packages {
-		if p.isMain {
-			link(p)
-		}
-	}
+	packages, linked := source.ReadPackages(module, func(folder string) bool { return folder == "testdata" }, isBuilt), map[string]bool{}
+	packages.Link(linked, func(*source.ModuleFile) bool { return true }, packages.Programs()...)
 	var sources []coverage.Source
 	helpers = map[string]bool{}
-	for _, p := range packages {
-		if linked[p] || !slices.ContainsFunc(p.imports, isTestFramework) {
-			sources = append(sources, p.sources...)
-			continue
-		}
-		for _, s := range p.sources {
-			helpers[s.Path] = true
+	for importPath, files := range packages {
+		servesTests := !linked[importPath] && slices.ContainsFunc(files, func(f *source.ModuleFile) bool { return slices.ContainsFunc(f.Imports, isTestFramework) })
+		for _, f := range files {
+			if servesTests {
+				helpers[f.Name] = true
+			} else {
+				sources = append(sources, coverage.Source{Name: f.Name, Path: f.Name, AbsolutePath: filepath.Join(module, f.Name), Package: importPath, Text: f.Text})
+			}
 		}
 	}
 	return coverage.Load(sources), helpers
@@ -54,30 +36,4 @@ func load(module string) (_ *coverage.Program, helpers map[string]bool) {
 
 func isTestFramework(importPath string) bool {
 	return importPath == "testing" || strings.HasPrefix(importPath, "github.com/onsi/")
-}
-
-// readPackages returns the packages of a module by import path. It leaves out the files that cannot be read or that need
-// build tags, so a change of one is listed as unmapped.
-func readPackages(module string) map[string]*goPackage {
-	packages, prefix := map[string]*goPackage{}, source.ModulePath(module)
-	files, _ := source.List(module, func(folder string) bool { return folder == "testdata" })
-	for _, file := range files {
-		if !source.IsCode(file) || source.ModuleOf(filepath.Dir(file)) != module {
-			continue
-		}
-		text, err := os.ReadFile(file)
-		if isBuilt, _ := build.Default.MatchFile(filepath.Split(file)); err != nil || !isBuilt {
-			continue
-		}
-		name := filepath.ToSlash(strings.TrimPrefix(file, module+string(filepath.Separator)))
-		importPath := path.Join(prefix, path.Dir(name))
-		if packages[importPath] == nil {
-			packages[importPath] = &goPackage{}
-		}
-		p := packages[importPath]
-		clause, imports, _ := source.Header(text) // the build reports a syntax error
-		p.isMain, p.imports = clause == "main", append(p.imports, imports...)
-		p.sources = append(p.sources, coverage.Source{Name: name, Path: name, AbsolutePath: file, Package: importPath, Text: text})
-	}
-	return packages
 }

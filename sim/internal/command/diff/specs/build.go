@@ -50,7 +50,7 @@ func (b *builder) build(ctx context.Context, side changed.Side, fromHead []strin
 		}
 	}
 	// Without envtest, nothing else would link the simulation.
-	files[filepath.Join(root, b.dir, "vmreplay_guest_test.go")] = fmt.Appendf(nil, "package %s\n\nimport _ \"vmreplay/guest\"\n", b.tests[0].clause)
+	files[filepath.Join(root, b.dir, "vmreplay_guest_test.go")] = fmt.Appendf(nil, "package %s\n\nimport _ \"vmreplay/guest\"\n", b.tests[0].Clause)
 	t := tree.Tree{Dir: root, Package: b.String(), Progress: b.Progress, Context: ctx, Flags: b.buildFlags()}
 	title, key := "the tests of "+b.String()+onSide[side], fmt.Sprint(filepath.Join(b.module.dir, b.dir), side)
 	var built string
@@ -99,7 +99,7 @@ func (c *comparison) changedFolders() (dirs []string) {
 // buildBase builds the base's code with as many of the working tree's tests as compile there. After a failure, it first adds
 // the working tree's fakes, and then goes back to the base's version of each file that the compiler rejects.
 func (b *builder) buildBase(ctx context.Context) (err error) {
-	fromHead := slices.DeleteFunc(slices.Clone(b.code.Tests), func(name string) bool { return isTestFile(name) && path.Dir(name) != b.dir })
+	fromHead := slices.DeleteFunc(slices.Clone(b.code.Tests), func(name string) bool { return source.IsTest(name) && path.Dir(name) != b.dir })
 	fakes := b.changedFakes()
 	for {
 		b.suites[changed.Base], err = b.build(ctx, changed.Base, fromHead)
@@ -155,11 +155,11 @@ func (b *builder) compilerMessages(side changed.Side, err error) (all []message)
 func (b *builder) declarations(fromHead []string) []*declaration {
 	texts := map[string][]byte{}
 	for _, f := range b.tests {
-		texts[f.name] = f.text
+		texts[f.Name] = f.Text
 	}
 	for _, name := range b.files {
-		if isTestFile(name) && path.Dir(name) == b.dir && !slices.Contains(fromHead, name) {
-			if texts[name] = b.read(changed.Base, name); !b.module.builds(&goFile{name: name, text: texts[name]}, b.tags) {
+		if source.IsTest(name) && path.Dir(name) == b.dir && !slices.Contains(fromHead, name) {
+			if texts[name] = b.read(changed.Base, name); !b.module.builds(&source.ModuleFile{Name: name, Text: texts[name]}, b.tags) {
 				delete(texts, name)
 			}
 		}

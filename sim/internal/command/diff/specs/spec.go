@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -74,7 +75,7 @@ func (p *tester) declarationAt(place string) *declaration {
 	if i := slices.IndexFunc(p.declared, func(d *declaration) bool { return d.isSpec && d.file == file && d.first <= line && line <= d.last }); i >= 0 {
 		return p.declared[i]
 	}
-	if !p.owns[file] && slices.ContainsFunc(p.tests, func(f *goFile) bool { return f.name == file }) {
+	if !p.owns[file] && slices.ContainsFunc(p.tests, func(f *source.ModuleFile) bool { return f.Name == file }) {
 		return nil
 	}
 	return &declaration{isSpec: true, file: file, first: line}
