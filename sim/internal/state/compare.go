@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // A Comparison finds the differences between two states.
@@ -30,7 +31,7 @@ type Comparison struct {
 // RoleOf returns an object's name without its generated parts.
 func RoleOf(o *Object) engine.Ref {
 	role := o.Ref
-	if prefix := textAt(o.Content(), "metadata", "generateName"); prefix != "" {
+	if prefix := jsonobj.String(o.Content(), "metadata", "generateName"); prefix != "" {
 		role.Name = prefix + "*"
 	}
 	role.Name = Role(role.Name)
@@ -134,7 +135,7 @@ func (c *Comparison) existenceCounts(d Diff) bool {
 		return false
 	}
 	role := RoleOf(o)
-	if role == o.Ref || !hasRevisions(o.Ref.Kind) && valueAt(o.Content(), "metadata", "generateName") != nil {
+	if role == o.Ref || !hasRevisions(o.Ref.Kind) && jsonobj.Field(o.Content(), "metadata", "generateName") != nil {
 		return true
 	}
 	// An old revision is one of several objects with the same role.

@@ -8,57 +8,18 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
-
-// valueAt returns the field of an object at a path, or nil.
-func valueAt(content map[string]any, path ...string) any {
-	var value any = content
-	for _, name := range path {
-		fields, _ := value.(map[string]any)
-		value = fields[name]
-	}
-	return value
-}
-
-func textAt(content map[string]any, path ...string) string {
-	text, _ := valueAt(content, path...).(string)
-	return text
-}
-
-func mapAt(content map[string]any, path ...string) map[string]any {
-	fields, _ := valueAt(content, path...).(map[string]any)
-	return fields
-}
-
-func itemsAt(content map[string]any, path ...string) (items []map[string]any) {
-	list, _ := valueAt(content, path...).([]any)
-	for _, item := range list {
-		if fields, ok := item.(map[string]any); ok {
-			items = append(items, fields)
-		}
-	}
-	return items
-}
 
 // numberAt returns the number at a path, or 0.
 func numberAt(content map[string]any, path ...string) int64 {
-	switch n := valueAt(content, path...).(type) {
-	case int64:
-		return n
-	case float64:
-		return int64(n)
-	}
-	return 0
+	n, _ := jsonobj.Int(content, path...)
+	return n
 }
 
 // conditionStatus returns the status of one of an object's conditions, or "".
 func conditionStatus(content map[string]any, name string) string {
-	for _, c := range itemsAt(content, "status", "conditions") {
-		if c["type"] == name {
-			return textAt(c, "status")
-		}
-	}
-	return ""
+	return jsonobj.String(jsonobj.Condition(content, name), "status")
 }
 
 // Conditions indexes a list of status conditions by type. It returns nil if an item is not a condition.
@@ -67,8 +28,8 @@ func Conditions(list any) map[string]map[string]any {
 	found := make(map[string]map[string]any, len(items))
 	for _, item := range items {
 		c, _ := item.(map[string]any)
-		name := textAt(c, "type")
-		if name == "" || textAt(c, "status") == "" {
+		name := jsonobj.String(c, "type")
+		if name == "" || jsonobj.String(c, "status") == "" {
 			return nil
 		}
 		found[name] = c
@@ -82,12 +43,12 @@ func IsHeartbeat(ref engine.Ref, content map[string]any) bool {
 	if ref.Kind != "ConfigMap" && ref.Kind != "Endpoints" {
 		return ref.Kind == "Lease" || ref.Kind == "Event"
 	}
-	return valueAt(content, "metadata", "annotations", "control-plane.alpha.kubernetes.io/leader") != nil
+	return jsonobj.Field(content, "metadata", "annotations", "control-plane.alpha.kubernetes.io/leader") != nil
 }
 
 // IsCustom reports whether an object's kind is not one of Kubernetes' own.
 func IsCustom(content map[string]any) bool {
-	group, _, _ := strings.Cut(textAt(content, "apiVersion"), "/")
+	group, _, _ := strings.Cut(jsonobj.String(content, "apiVersion"), "/")
 	prefix, official := strings.CutSuffix(group, ".k8s.io")
 	builtIn := []string{
 		"admissionregistration", "apiextensions", "apiregistration", "certificates", "coordination", "discovery", "events",
@@ -103,7 +64,7 @@ func Fingerprint(r engine.Revision) string {
 		return ""
 	}
 	content := maps.Clone(r.Content())
-	if metadata := maps.Clone(mapAt(content, "metadata")); metadata != nil {
+	if metadata := maps.Clone(jsonobj.Map(content, "metadata")); metadata != nil {
 		maps.DeleteFunc(metadata, func(key string, _ any) bool { return Flapping.hidesField("", "metadata."+key) })
 		content["metadata"] = metadata
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // FinalState returns the objects that a process wrote and that exist at the end of every run, reduced to the fields
@@ -35,7 +36,7 @@ func FinalState(process string, runs []*engine.Trace) (all []map[string]any) {
 			agreed, _ = both.(map[string]any)
 		}
 		if agreed["kind"] != nil {
-			agreed["metadata"] = withIdentity(ref, mapAt(agreed, "metadata"))
+			agreed["metadata"] = withIdentity(ref, jsonobj.Map(agreed, "metadata"))
 			all = append(all, agreed)
 		}
 	}
@@ -110,7 +111,7 @@ func (s Snapshot) lastingMetadata(o *Object) map[string]any {
 	if owners := s.lastingOwners(o); owners != nil && o.hasEntryOfOperator("metadata.ownerReferences") {
 		metadata["ownerReferences"] = owners
 	}
-	finalizers := valueAt(o.Content(), "metadata", "finalizers")
+	finalizers := jsonobj.Field(o.Content(), "metadata", "finalizers")
 	if text := fmt.Sprint(finalizers); Blur(text) == text && o.hasEntryOfOperator("metadata.finalizers") {
 		metadata["finalizers"] = finalizers
 	}
@@ -134,7 +135,7 @@ func (o *Object) hasEntryOfOperator(list string) bool {
 // bookkeeping, the name of a node, and the labels by which a pod is marked as the leader or otherwise after its creation.
 func (s Snapshot) lastingLabels(o *Object) map[string]any {
 	labels := map[string]any{}
-	for key, value := range mapAt(o.Content(), "metadata", "labels") {
+	for key, value := range jsonobj.Map(o.Content(), "metadata", "labels") {
 		field, text := "metadata.labels."+key, fmt.Sprint(value)
 		by, later := o.Writer(field)
 		switch {
@@ -155,7 +156,7 @@ func (s Snapshot) lastingLabels(o *Object) map[string]any {
 func (s Snapshot) lastingOwners(o *Object) (owners []any) {
 	all, named := o.Owners(), map[string]bool{}
 	for _, reference := range all {
-		kind, name := textAt(reference, "kind"), textAt(reference, "name")
+		kind, name := jsonobj.String(reference, "kind"), jsonobj.String(reference, "name")
 		ofKind := slices.DeleteFunc(slices.Collect(maps.Values(s.Objects)), func(other *Object) bool { return other.Content()["kind"] != kind })
 		isGenerated := Blur(name) != name || slices.ContainsFunc(ofKind, func(owner *Object) bool {
 			return owner.Ref.Name == name && RoleOf(owner) != owner.Ref
@@ -179,7 +180,7 @@ func (s Snapshot) lastingOwners(o *Object) (owners []any) {
 // scope EndState, which depend on timing and event order even for a correct operator.
 func Common(a, b any) (any, bool) {
 	content, _ := a.(map[string]any)
-	return common(textAt(content, "kind"), "", a, b)
+	return common(jsonobj.String(content, "kind"), "", a, b)
 }
 
 func common(kind, path string, a, b any) (any, bool) {
@@ -238,7 +239,7 @@ func isLog(items []any) bool {
 	for _, item := range items {
 		fields, _ := item.(map[string]any)
 		for key := range fields {
-			if moment.MatchString(textAt(fields, key)) {
+			if moment.MatchString(jsonobj.String(fields, key)) {
 				return true
 			}
 		}
@@ -267,7 +268,7 @@ func SameItems(a, b any) bool { return Alike(a, b, func(text string) string { re
 func Aligned(as, list []any) []any {
 	nameOf := func(item any) string {
 		fields, _ := item.(map[string]any)
-		return textAt(fields, "name")
+		return jsonobj.String(fields, "name")
 	}
 	aligned := make([]any, len(as))
 	for i, item := range as {

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // A Trouble is a sign that an object does not work.
@@ -72,15 +74,15 @@ func (s Snapshot) NewTroubles(other Snapshot) []Trouble {
 
 // podTrouble describes why a pod that has not finished is not ready, or returns "".
 func podTrouble(pod map[string]any) (what string, definite bool) {
-	phase := textAt(pod, "status", "phase")
+	phase := jsonobj.String(pod, "status", "phase")
 	if phase == "Succeeded" || phase == "Failed" || conditionStatus(pod, "Ready") == "True" {
 		return "", false
 	}
 	if conditionStatus(pod, "PodScheduled") == "False" {
 		return "Pending and unschedulable", true
 	}
-	for _, c := range slices.Concat(itemsAt(pod, "status", "initContainerStatuses"), itemsAt(pod, "status", "containerStatuses")) {
-		if reason := textAt(c, "state", "waiting", "reason"); reason == "ErrImagePull" || reason == "ImagePullBackOff" {
+	for _, c := range slices.Concat(jsonobj.Items(pod, "status", "initContainerStatuses"), jsonobj.Items(pod, "status", "containerStatuses")) {
+		if reason := jsonobj.String(c, "state", "waiting", "reason"); reason == "ErrImagePull" || reason == "ImagePullBackOff" {
 			return "unable to pull its image", true
 		} else if MeaningOf(reason) == Failed {
 			return "in " + reason, true
@@ -94,17 +96,17 @@ func podTrouble(pod map[string]any) (what string, definite bool) {
 
 // lacksPods reports whether the controller of a workload has seen it and has not created its pods.
 func lacksPods(o *Object) bool {
-	seen := valueAt(o.Content(), "status", "observedGeneration") != nil
+	seen := jsonobj.Field(o.Content(), "status", "observedGeneration") != nil
 	return IsWorkload(o) && seen && numberAt(o.Content(), "status", "replicas") == 0 && numberAt(o.Content(), "spec", "replicas") > 0
 }
 
 // IsWorkload reports whether an object has a pod template.
-func IsWorkload(o *Object) bool { return mapAt(o.Content(), "spec", "template") != nil }
+func IsWorkload(o *Object) bool { return jsonobj.Map(o.Content(), "spec", "template") != nil }
 
 func statusTroubles(o *Object) (all []Trouble) {
-	for _, c := range itemsAt(o.Content(), "status", "conditions") {
-		name, status := textAt(c, "type"), textAt(c, "status")
-		failed := status == "False" && MeaningOf(textAt(c, "reason")) == Failed
+	for _, c := range jsonobj.Items(o.Content(), "status", "conditions") {
+		name, status := jsonobj.String(c, "type"), jsonobj.String(c, "status")
+		failed := status == "False" && MeaningOf(jsonobj.String(c, "reason")) == Failed
 		if isBadCondition(name) {
 			failed = status == "True"
 		}
@@ -112,12 +114,12 @@ func statusTroubles(o *Object) (all []Trouble) {
 			all = append(all, Trouble{o, name, failed})
 		}
 	}
-	status := mapAt(o.Content(), "status")
+	status := jsonobj.Map(o.Content(), "status")
 	for _, name := range slices.Sorted(maps.Keys(status)) {
 		if !isPhaseField(name) {
 			continue
 		}
-		if meaning := MeaningOf(textAt(status, name)); meaning == Failed || meaning == Waiting {
+		if meaning := MeaningOf(jsonobj.String(status, name)); meaning == Failed || meaning == Waiting {
 			all = append(all, Trouble{o, name, meaning == Failed})
 		}
 	}
@@ -143,7 +145,7 @@ func IsFinished(o *Object) bool {
 	content := o.Content()
 	switch {
 	case o.Ref.Kind == "Pod":
-		phase := textAt(content, "status", "phase")
+		phase := jsonobj.String(content, "status", "phase")
 		return phase == "Succeeded" || phase == "Failed"
 	case o.Ref.Kind == "Job":
 		return conditionStatus(content, "Complete") == "True" || conditionStatus(content, "Failed") == "True"
@@ -164,7 +166,7 @@ func HasFailed(o *Object) bool {
 }
 
 func hasPhase(o *Object, is func(string) bool) bool {
-	for name, value := range mapAt(o.Content(), "status") {
+	for name, value := range jsonobj.Map(o.Content(), "status") {
 		if text, _ := value.(string); isPhaseField(name) && is(text) {
 			return true
 		}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/util/ownerref"
 )
 
@@ -69,7 +70,7 @@ func (o *Object) Creator() Actor { return o.Revisions[0].By }
 func (o *Object) Created() int { return o.Revisions[0].Step }
 
 // UID returns the object's UID.
-func (o *Object) UID() string { return textAt(o.Content(), "metadata", "uid") }
+func (o *Object) UID() string { return jsonobj.String(o.Content(), "metadata", "uid") }
 
 // IsWrittenByOperator reports whether the operator has created or changed the object.
 func (o *Object) IsWrittenByOperator() bool { return o.touched != Never }
@@ -85,7 +86,7 @@ func (o *Object) Terminating() bool { return isTerminating(o.Content()) }
 
 // Owners returns the object's owner references.
 func (o *Object) Owners() []map[string]any {
-	return itemsAt(o.Content(), "metadata", "ownerReferences")
+	return jsonobj.Items(o.Content(), "metadata", "ownerReferences")
 }
 
 // OwnedBy reports whether the object has an owner with the given UID.
@@ -98,7 +99,7 @@ func (o *Object) OwnedBy(uid string) bool {
 func (o *Object) IsSpec() bool { return o.Custom && o.Creator() == ByUser }
 
 func isTerminating(content map[string]any) bool {
-	return valueAt(content, "metadata", "deletionTimestamp") != nil
+	return jsonobj.Field(content, "metadata", "deletionTimestamp") != nil
 }
 
 // Writer returns who last set, changed or removed a field. later is false if that was at the
@@ -183,7 +184,7 @@ func (l *Ledger) add(alive map[engine.Ref]*Object, c engine.Change, by Actor, st
 	}
 	if o == nil {
 		o = &Object{Ref: c.Ref, touched: Never, Deleted: Never, Custom: IsCustom(content)}
-		o.Startup = by == ByOperator && step < l.FirstUser && valueAt(content, "metadata", "ownerReferences") == nil
+		o.Startup = by == ByOperator && step < l.FirstUser && jsonobj.Field(content, "metadata", "ownerReferences") == nil
 		alive[c.Ref], l.Objects = o, append(l.Objects, o)
 	}
 	if by == ByOperator {

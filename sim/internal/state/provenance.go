@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // This file decides by who wrote a value, or who is in charge of a field. That overrules what the value looks like.
@@ -68,7 +69,7 @@ func (s Snapshot) usersTexts() (all []string) {
 // hasIssued reports whether the cluster has given an address to a pod or a Service, which may be the user's by chance.
 func (s Snapshot) hasIssued(address string) bool {
 	for _, o := range s.Objects {
-		if textAt(o.Content(), "status", "podIP") == address || textAt(o.Content(), "spec", "clusterIP") == address {
+		if jsonobj.String(o.Content(), "status", "podIP") == address || jsonobj.String(o.Content(), "spec", "clusterIP") == address {
 			return true
 		}
 	}
@@ -82,11 +83,11 @@ const replicasField = "spec.replicas"
 // An autoscaler that the operator itself implements does not count, because the replicas are then the operator's work.
 func (s Snapshot) scaleTargets() (targets []engine.Ref) {
 	for _, o := range s.Objects {
-		target := mapAt(o.Content(), "spec", "scaleTargetRef")
+		target := jsonobj.Map(o.Content(), "spec", "scaleTargetRef")
 		if target == nil || o.IsSpec() && o.touched != Never {
 			continue
 		}
-		kind := cmp.Or(textAt(target, "kind"), "Deployment") // the default of autoscalers in which the kind is optional
+		kind := cmp.Or(jsonobj.String(target, "kind"), "Deployment") // the default of autoscalers in which the kind is optional
 		for ref, other := range s.Objects {
 			if ref.Namespace == o.Ref.Namespace && ref.Name == target["name"] && other.Content()["kind"] == kind && !other.IsSpec() {
 				targets = append(targets, ref)
@@ -103,7 +104,7 @@ func (c *Comparison) findAutoscaled() []engine.Ref {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Concat(c.Expected.scaleTargets(), c.Found.scaleTargets()), func(ref engine.Ref) bool {
-		return Equal(valueAt(c.Expected.Content(ref), "spec", "replicas"), valueAt(c.Found.Content(ref), "spec", "replicas"))
+		return Equal(jsonobj.Field(c.Expected.Content(ref), "spec", "replicas"), jsonobj.Field(c.Found.Content(ref), "spec", "replicas"))
 	})
 }
 
@@ -126,10 +127,10 @@ func mayCountReplicas(field, text string) bool {
 func withoutReplicas(o *Object, content map[string]any, targets []engine.Ref) {
 	isTarget := slices.Contains(targets, o.Ref)
 	if isTarget {
-		content["spec"] = without(mapAt(content, "spec"), func(name string, _ any) bool { return name == "replicas" })
+		content["spec"] = without(jsonobj.Map(content, "spec"), func(name string, _ any) bool { return name == "replicas" })
 	}
 	if isTarget || o.Custom && len(targets) > 0 {
-		content["status"] = without(mapAt(content, "status"), func(name string, value any) bool {
+		content["status"] = without(jsonobj.Map(content, "status"), func(name string, value any) bool {
 			return mayCountReplicas("status."+name, fmt.Sprint(value))
 		})
 	}

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // A Readiness is what a status says about whether its object works.
@@ -22,7 +24,7 @@ type Readiness struct {
 // ReadinessOf reads the most explicit part of the status of a custom resource: the condition Ready or Available, the
 // flag ready, the phase, the number of ready replicas, and last the conditions of its parts.
 func ReadinessOf(content map[string]any) Readiness {
-	status := mapAt(content, "status")
+	status := jsonobj.Map(content, "status")
 	conditions := Conditions(status["conditions"])
 	return cmp.Or(byReadyCondition(conditions), byFlag(status), byPhase(status), byReplicas(content), byParts(conditions))
 }
@@ -49,7 +51,7 @@ func byFlag(status map[string]any) Readiness {
 
 func byPhase(status map[string]any) Readiness {
 	for _, name := range PhaseFields {
-		phase := textAt(status, name)
+		phase := jsonobj.String(status, name)
 		if meaning := MeaningOf(phase); meaning != Silent {
 			return Readiness{Ready: meaning == Working, Evidence: name + ": " + phase}
 		}
@@ -60,7 +62,7 @@ func byPhase(status map[string]any) Readiness {
 func byReplicas(content map[string]any) Readiness {
 	wanted := max(numberAt(content, "spec", "replicas"), numberAt(content, "status", "replicas"), 1)
 	for _, name := range []string{"readyReplicas", "availableReplicas"} {
-		if valueAt(content, "status", name) != nil {
+		if jsonobj.Field(content, "status", name) != nil {
 			ready := numberAt(content, "status", name)
 			return Readiness{Ready: ready >= wanted, Evidence: fmt.Sprintf("%s: %d of %d", name, ready, wanted)}
 		}
@@ -85,7 +87,7 @@ func byParts(conditions map[string]map[string]any) (found Readiness) {
 
 // HasAnyPhase reports whether an object's status has a phase, whatever its word.
 func HasAnyPhase(content map[string]any) bool {
-	return slices.ContainsFunc(PhaseFields, func(name string) bool { return textAt(content, "status", name) != "" })
+	return slices.ContainsFunc(PhaseFields, func(name string) bool { return jsonobj.String(content, "status", name) != "" })
 }
 
 // WorkloadKinds says, for each kind that runs containers, whether an object of the kind is ready.
@@ -100,7 +102,7 @@ var WorkloadKinds = map[string]func(content map[string]any) bool{
 		return numberAt(o, "status", "succeeded")+numberAt(o, "status", "ready") > 0
 	},
 	"Pod": func(o map[string]any) bool {
-		return textAt(o, "status", "phase") == "Succeeded" || conditionStatus(o, "Ready") == "True"
+		return jsonobj.String(o, "status", "phase") == "Succeeded" || conditionStatus(o, "Ready") == "True"
 	},
 }
 
@@ -130,7 +132,7 @@ func (p *problems) collect(value any) {
 	switch value := value.(type) {
 	case map[string]any:
 		for _, name := range slices.Sorted(maps.Keys(value)) {
-			switch text := strings.TrimSpace(textAt(value, name)); {
+			switch text := strings.TrimSpace(jsonobj.String(value, name)); {
 			case text != "" && errorField.MatchString(name):
 				p.errorField = cmp.Or(p.errorField, name+": "+text)
 			case errorValue.MatchString(text):
@@ -143,7 +145,7 @@ func (p *problems) collect(value any) {
 		for _, name := range slices.Sorted(maps.Keys(conditions)) {
 			c := conditions[name]
 			if c["status"] == "True" && isBadCondition(name) || c["status"] == "False" && isGoodCondition(name, outcomeConditions...) {
-				why := cmp.Or(textAt(c, "message"), textAt(c, "reason"), "no reason given")
+				why := cmp.Or(jsonobj.String(c, "message"), jsonobj.String(c, "reason"), "no reason given")
 				p.condition = cmp.Or(p.condition, fmt.Sprintf("%s is %v: %s", name, c["status"], why))
 			}
 		}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"net/http"
 	"net/url"
 	"strings"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
@@ -213,27 +213,9 @@ func patched(state, template, variables map[string]any) (map[string]any, error) 
 	if err != nil {
 		return nil, err
 	}
-	state = mergePatch(state, patch.(map[string]any))
+	state = mergepatch.Apply(state, patch.(map[string]any))
 	text, err := json.Marshal(state)
 	return state, cmp.Or(err, checkSize("state", len(text)))
-}
-
-// mergePatch returns the result of a JSON merge patch (RFC 7386), and changes neither argument.
-func mergePatch(state, patch map[string]any) map[string]any {
-	merged := map[string]any{}
-	maps.Copy(merged, state)
-	for name, value := range patch {
-		switch value := value.(type) {
-		case nil:
-			delete(merged, name)
-		case map[string]any:
-			inner, _ := merged[name].(map[string]any)
-			merged[name] = mergePatch(inner, value)
-		default:
-			merged[name] = value
-		}
-	}
-	return merged
 }
 
 // exec answers a command in a pod with an application, and returns nil if none serves it.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -84,7 +85,7 @@ func (u user) admit(object map[string]any) error {
 
 func (u user) Patch(ref engine.Ref, subresource string, merge map[string]any) error {
 	if stored, err := u.state.Get(ref); err == nil && subresource == "" { // the server reports a missing object
-		if err := u.admit(mergePatch(stored.Content(), merge)); err != nil {
+		if err := u.admit(mergepatch.Apply(stored.Content(), merge)); err != nil {
 			return err
 		}
 	}
@@ -93,7 +94,7 @@ func (u user) Patch(ref engine.Ref, subresource string, merge map[string]any) er
 		return err
 	}
 	if _, err = u.API.Patch(ref, types.MergePatchType, data, subresource); err == nil && subresource == "" {
-		u.manifests.set(ref, mergePatch(u.lastWritten(ref), merge))
+		u.manifests.set(ref, mergepatch.Apply(u.lastWritten(ref), merge))
 	}
 	return err
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
 )
 
 // manifests holds what the timeline has written to each object, like the annotation in which kubectl apply keeps the
@@ -57,7 +58,7 @@ func withOthersMetadata(stated, previous, live map[string]any) map[string]any {
 			delete(kept, key)
 		}
 		if len(kept) > 0 {
-			next[field] = mergePatch(kept, jsonobj.Map(stated, field))
+			next[field] = mergepatch.Apply(kept, jsonobj.Map(stated, field))
 		}
 	}
 	for _, field := range []string{"finalizers", "ownerReferences"} {

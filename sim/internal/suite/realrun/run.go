@@ -90,7 +90,7 @@ func Run(ctx context.Context, c Case) (*Result, error) {
 // command returns the command that starts the test binary, with dir as its temporary folder.
 func (c *Case) command(ctx context.Context, dir string) (*exec.Cmd, error) {
 	cmd := exec.CommandContext(ctx, c.Suite.Binary, c.Suite.ReplayArgs()...)
-	if cmd.SysProcAttr = isolatedProcess(); cmd.SysProcAttr == nil {
+	if cmd.SysProcAttr = suite.IsolatedProcessTree(); cmd.SysProcAttr == nil {
 		return nil, ErrNoNamespaces
 	}
 	defaults := map[string]string{"ginkgo.seed": strconv.FormatInt(int64(c.Seed), 10), "ginkgo.no-color": "true", "test.parallel": "1"}
