@@ -166,13 +166,14 @@ func (f *Finding) describeSearched(e *Evidence) {
 		NameAfterMistake(f)
 	}
 	near := s.Nearest
-	f.difference, _ = near.Difference(r)
+	differs, _ := near.Compare(r)
+	f.difference = differs.Difference
 	f.Code, f.Why = s.Code, near.Explain(r, s.Schedule, s.Cause, s.Code, e.Omitted == 0)
 	failure := narrate.Failure{Run: r, Check: near.FirstFailed(r), Faults: s.Schedule, Cause: near.Cause(r), Mark: f.Marked}
 	if e.Diagnosis != nil {
 		failure.Detailed = e.Diagnosis.Run
 	}
-	failure.Write, failure.Omitted = near.DifferingWrite(r)
+	failure.Write, failure.Omitted = differs.Request, differs.Omitted
 	f.Account, f.replacedTitle = failure.Account(), failure.ReplacedTitle()
 }
 

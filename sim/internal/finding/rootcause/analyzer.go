@@ -58,15 +58,3 @@ func (a *Analyzer) Clone() *Analyzer {
 	clone.reference.end = nil // end caches its results, so clones must not share it
 	return &clone
 }
-
-// Difference is like Compare, without the position in the runs.
-func (a *Analyzer) Difference(failing *simrun.Result) (_ Difference, ok bool) {
-	d, ok := a.Compare(failing)
-	return d.Difference, ok
-}
-
-// DifferingWrite returns the step of the write that Difference describes, or nil.
-func (a *Analyzer) DifferingWrite(failing *simrun.Result) (step *engine.Step, omitted bool) {
-	d, _ := a.Compare(failing)
-	return d.Request, d.Omitted
-}
