@@ -91,7 +91,7 @@ func (p installer) betterInstallation(t *loop.T) (better *candidate) {
 		hasGuessed := slices.ContainsFunc(guessed, func(o discover.Object) bool {
 			return slices.Contains(c.more, engine.Ref{Kind: o.GetKind(), Name: o.GetName()})
 		})
-		if p.Scope.Interrupted() || !hasGuessed && (best.Ready() || explained && c.guess.Kind == prepare.GuessedInstallation) {
+		if p.Scope.Interrupted() || !hasGuessed && (best.Ready() || explained) {
 			continue
 		}
 		a, itsGuesses := p.attemptInstallation(c.choice, &best.Sample)
@@ -124,18 +124,13 @@ func (p installer) programThatReads(sample *discover.Sample) *candidate {
 	return nil
 }
 
-// candidates returns the other settings and, unless the user has chosen one, the other installations.
+// candidates returns the other installations, unless the user has chosen one.
 func (p installer) candidates() (all []candidate) {
 	if p.Subject.Operator.Profile != nil { // the pack is made for the usual installation
 		return nil
 	}
-	for _, folder := range p.Subject.Operator.OtherSettings() {
-		c := candidate{choice: p.Subject.Choice, guess: prepare.Guess{Kind: prepare.GuessedSettings, Value: folder, Text: "the settings in " + folder, Why: "with which the operator gets further; with the first:"}}
-		c.choice.Settings = folder
-		all = append(all, c)
-	}
 	if prepare.AnswersOf(p.Subject).InstallationIsChosen() || p.Subject.Operator.Source == "" {
-		return all
+		return nil
 	}
 	for _, other := range p.Subject.Operator.OtherInstallations() {
 		c := candidate{choice: p.Subject.Choice, more: other.More, guess: prepare.Guess{

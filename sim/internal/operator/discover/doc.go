@@ -4,8 +4,8 @@
 // Find reads the repository's files and its git history. It runs none of the repository's code,
 // writes nothing and does not use the network. docs/reference/discovery.md describes how it chooses.
 //
-// Where the files allow several choices, Find makes the most likely one. Modes, FlagValues, ProposeNames,
-// OtherInstallations and OtherSettings propose others, among which package prepare decides by running the operator.
+// Where the files allow several choices, Find makes the most likely one. Modes, FlagValues, ProposeNames
+// and OtherInstallations propose others, among which package prepare decides by running the operator.
 //
 // Some missing prerequisites are visible only when the operator runs. Package diagnose finds them
 // in a trace and calls the methods of Operator and Sample that add them.

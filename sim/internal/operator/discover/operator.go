@@ -66,12 +66,11 @@ type Operator struct {
 	builtinCRDs []Object // CRD-like descriptions of the samples' built-in kinds
 	spare       []Sample // the samples of the Unselected kinds
 
-	chosen        []Object          // all objects of the installation, as the repository has them
-	initFolders   []string          // the folders that init containers fill
-	otherSettings []string          // see OtherSettings
-	gitAnswers    map[string][]byte // see GitAnswers
-	testData      *[]Object         // the objects in testdata folders; nil until Examples has read them
-	declarations  *declarations     // see declared
+	chosen       []Object          // all objects of the installation, as the repository has them
+	initFolders  []string          // the folders that init containers fill
+	gitAnswers   map[string][]byte // see GitAnswers
+	testData     *[]Object         // the objects in testdata folders; nil until Examples has read them
+	declarations *declarations     // see declared
 }
 
 // Stubs holds the entries of a scenario's given.systems, given.exec and given.logs, by keyword.

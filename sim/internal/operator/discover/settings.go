@@ -2,7 +2,6 @@ package discover
 
 import (
 	"path/filepath"
-	"reflect"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -28,16 +27,6 @@ func (repo *repository) settings(preferred string) []Object {
 	return append(first, others...)
 }
 
-// maxOtherSettings limits the result of OtherSettings.
-const maxOtherSettings = 2
-
-// OtherSettings proposes values for Options.Settings: the folders that have a different version of an object
-// that InstallSettings was asked for.
-func (o *Operator) OtherSettings() []string {
-	folders := withoutDuplicates(o.otherSettings)
-	return folders[:min(len(folders), maxOtherSettings)]
-}
-
 // InstallSettings adds an object that the repository has outside the chosen installation to Installed,
 // together with the other settings of its folder: some projects are installed from several folders.
 // It returns the folder and the number of added objects. The folder is "" if there is no such object.
@@ -47,11 +36,6 @@ func (o *Operator) InstallSettings(wanted engine.Ref) (folder string, added int)
 		return "", 0
 	}
 	folder = filepath.Dir(o.settings[i].From)
-	for _, other := range o.settings[i+1:] {
-		if at := filepath.Dir(other.From); other.Ref() == wanted && at != folder && !reflect.DeepEqual(other.Object, o.settings[i].Object) {
-			o.otherSettings = append(o.otherSettings, at)
-		}
-	}
 	o.settings = slices.DeleteFunc(o.settings, func(setting Object) bool {
 		if filepath.Dir(setting.From) != folder {
 			return false
