@@ -56,7 +56,7 @@ func TestVersionFlags(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		testfiles.Write(t, filepath.Join(dir, "go.mod"), "module gears.example\n")
-		if got := linkerFlags(&repository{dir: dir, buildScripts: c.builds}, "cmd", c.image); !slices.Equal(got, c.want) {
+		if got := linkerFlags(&repository{dir: dir, code: goCode{dir: dir}, buildScripts: c.builds}, "cmd", c.image); !slices.Equal(got, c.want) {
 			t.Errorf("%s with %s: want %q, got %q", c.builds, c.image, c.want, got)
 		}
 	}
