@@ -12,20 +12,20 @@ import (
 // Compile makes a scenario from scenario.Load ready to run.
 //
 // Deprecated: Use [Simulator.Load] or [Simulator.Compile] of packs.Simulator().
-func Compile(s *story.Scenario) (*Story, error) { return legacy.Simulator().Compile(s) }
+func Compile(s *story.Scenario) (*Story, error) { return legacy.BuiltinSimulator().Compile(s) }
 
 // Subjects returns the built-in controllers, sorted by type. Each appears under its current type
 // and under the type that it had in release 464d807.
 //
 // Deprecated: Use [Simulator.Subjects] of packs.Simulator().
-func Subjects() []Subject { return legacy.Simulator().Subjects() }
+func Subjects() []Subject { return legacy.BuiltinSimulator().Subjects() }
 
 // Catalog returns the controllers, kinds, fakes and settings that scenarios can refer to.
 //
 // Deprecated: Use [Simulator.Catalog] of packs.Simulator().
-func Catalog() story.Catalog { return legacy.Simulator().Catalog() }
+func Catalog() story.Catalog { return legacy.BuiltinSimulator().Catalog() }
 
 // Conditions returns the environment that compiles the expressions of scenarios.
 //
 // Deprecated: Use the Env field of packs.Simulator().Catalog().
-func Conditions() *expr.Env { return legacy.Simulator().Catalog().Env }
+func Conditions() *expr.Env { return legacy.BuiltinSimulator().Catalog().Env }

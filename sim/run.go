@@ -45,7 +45,7 @@ func Programs(story *Story, variant string) map[string]lockstep.Program {
 
 // A World is the simulated cluster of one run: its Story, Variant, API and Engine. Run creates and drives
 // one. Code that drives a World itself calls Quiesced until the run is done, and then Conclude.
-type World = world.World
+type World = world.SimulatedCluster
 
 // NewWorld builds the initial state of a scenario, with the processes' clocks at start. It fails if the
 // API server rejects one of the scenario's objects, or if a fake cannot be built.

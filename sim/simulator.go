@@ -35,7 +35,7 @@ type System = world.System
 
 // A Subject is a controller that scenarios can run. Type is its name in scenarios, Variants are its sets
 // of patches, and Run runs one process of it.
-type Subject = simrun.Subject
+type Subject = simrun.RunnableController
 
 // A Skeleton is the template from which `vmreplay new` writes a scenario for a Subject.
 type Skeleton = simrun.Skeleton

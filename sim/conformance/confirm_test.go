@@ -22,7 +22,7 @@ func TestConfirm(t *testing.T) {
 	}
 	for _, c := range []struct {
 		scenario, tree string
-		want           confirm.Verdict
+		want           confirm.RealVerdict
 		evidence       string
 	}{
 		{"node-error-dropped", "node-error-dropped", confirm.Confirmed, "the proxy applied the fault at operator: patch Node node-b #1"},

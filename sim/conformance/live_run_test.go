@@ -50,7 +50,7 @@ func runLive(ctx context.Context, p *controlPlane, scenario *sim.Story, variant 
 	start := time.Now()
 	h.world, err = sim.NewWorld(scenario, variant, start, sim.Options{Server: func(clock engine.Clock) (sim.API, sim.State) {
 		h.api = newLiveAPI(ctx, p, h, clock, start)
-		return h.api, realserver.State{API: h.api.API}
+		return h.api, realserver.EtcdState{ServerAPI: h.api.ServerAPI}
 	}})
 	if err != nil {
 		return nil, err

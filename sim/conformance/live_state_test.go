@@ -26,7 +26,7 @@ const jsonType = "application/json"
 // liveAPI connects a scenario run (sim.World) to a real API server. It differs from the API that
 // confirm uses in how it stores the scenario's objects.
 type liveAPI struct {
-	*realserver.API
+	*realserver.ServerAPI
 	ctx   context.Context //nolint:containedctx // it lives as long as the run
 	plane *controlPlane
 	start time.Time
@@ -34,7 +34,7 @@ type liveAPI struct {
 }
 
 func newLiveAPI(ctx context.Context, p *controlPlane, host *liveHost, clock engine.Clock, start time.Time) *liveAPI {
-	return &liveAPI{ctx: ctx, plane: p, start: start, API: realserver.New(ctx, realserver.Config{
+	return &liveAPI{ctx: ctx, plane: p, start: start, ServerAPI: realserver.New(ctx, realserver.ServerConfig{
 		Plane: &realserver.Plane{URL: p.config.Host, Transport: p.client.Transport, Etcd: p.etcd}, Host: host, Clock: clock, Kinds: p.kinds,
 		Memory: apiserver.New(apiserver.Options{Clock: clock, Seed: 1, Resources: packs.Simulator().Resources()}),
 	})}
@@ -42,7 +42,7 @@ func newLiveAPI(ctx context.Context, p *controlPlane, host *liveHost, clock engi
 
 // known returns an object as the run has last seen it, or nil.
 func (a *liveAPI) known(ref engine.Ref) *apiserver.Object {
-	o, _ := realserver.State{API: a.API}.Get(ref)
+	o, _ := realserver.EtcdState{ServerAPI: a.ServerAPI}.Get(ref)
 	return o
 }
 

@@ -36,7 +36,7 @@ func TestSandbox(t *testing.T) {
 		echo own >/file
 		exit 7`, secret, onHost.Addr().(*net.TCPAddr).Port)
 	var out strings.Builder
-	box, err := sandbox.Create(&sandbox.Spec{Root: root, Program: "/bin/bash", Args: []string{"bash", "-c", script}, Hostname: "pod", Output: &out})
+	box, err := sandbox.CreateSandbox(&sandbox.SandboxSpec{Root: root, Program: "/bin/bash", Args: []string{"bash", "-c", script}, Hostname: "pod", Output: &out})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -66,7 +66,7 @@ func TestSandbox(t *testing.T) {
 }
 
 func TestTheSandboxReportsTheCPUTimeOfItsProgram(t *testing.T) {
-	box, err := sandbox.Create(&sandbox.Spec{Root: t.TempDir(), Program: "/bin/bash", Args: []string{"bash", "-c", "while :; do :; done"}, Hostname: "pod", Output: io.Discard})
+	box, err := sandbox.CreateSandbox(&sandbox.SandboxSpec{Root: t.TempDir(), Program: "/bin/bash", Args: []string{"bash", "-c", "while :; do :; done"}, Hostname: "pod", Output: io.Discard})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -60,8 +60,8 @@ func loadScenarios(tb testing.TB, path string) []*sim.Story {
 	return all
 }
 
-// run runs a scenario in the benchmark's loop and reports the cost per simulation step.
-func run(b *testing.B, s *sim.Story, variant string) {
+// runScenario runs a scenario in the benchmark's loop and reports the cost per simulation step.
+func runScenario(b *testing.B, s *sim.Story, variant string) {
 	b.Helper()
 	b.ReportAllocs()
 	steps := 0
@@ -92,7 +92,7 @@ func BenchmarkOneMinute(b *testing.B) {
 		{"retries", "ovn/target-pod-not-created.yaml"},
 	} {
 		s := loadScenario(b, bench.scenario)
-		b.Run(bench.name+"/gate", func(b *testing.B) { run(b, s, "both") })
+		b.Run(bench.name+"/gate", func(b *testing.B) { runScenario(b, s, "both") })
 		b.Run(bench.name+"/floor", func(b *testing.B) {
 			b.ReportAllocs()
 			inTest(b, func(t *testing.T) {
@@ -108,26 +108,28 @@ func BenchmarkOneMinute(b *testing.B) {
 // BenchmarkDeadLock measures a migration that deadlocks until KubeVirt's timeout: 900 virtual
 // seconds with all fake components.
 func BenchmarkDeadLock(b *testing.B) {
-	run(b, loadScenario(b, "ovn/dead-lock-until-the-time-out.yaml"), "none")
+	runScenario(b, loadScenario(b, "ovn/dead-lock-until-the-time-out.yaml"), "none")
 }
 
 // BenchmarkLiveMigration measures a complete live migration with all fake components.
-func BenchmarkLiveMigration(b *testing.B) { run(b, loadScenario(b, "ovn/live-migration.yaml"), "none") }
+func BenchmarkLiveMigration(b *testing.B) {
+	runScenario(b, loadScenario(b, "ovn/live-migration.yaml"), "none")
+}
 
 // BenchmarkVM measures the Deckhouse model, with controller-runtime's cache and queue and all fake
 // components. The cases are a VM whose placement is corrected, a VM that starts normally, the same
 // limited to one minute, and the same left idle for a day.
 func BenchmarkVM(b *testing.B) {
 	corrected := loadScenario(b, "deckhouse/node-selector-edited-after.yaml")
-	b.Run("corrected", func(b *testing.B) { run(b, corrected, "level") })
+	b.Run("corrected", func(b *testing.B) { runScenario(b, corrected, "level") })
 	normal := loadScenario(b, "deckhouse/scheduled-normally.yaml")
-	b.Run("normal", func(b *testing.B) { run(b, normal, "level") })
+	b.Run("normal", func(b *testing.B) { runScenario(b, normal, "level") })
 	minute := *normal
 	minute.Until = time.Minute
-	b.Run("normal for a minute", func(b *testing.B) { run(b, &minute, "level") })
+	b.Run("normal for a minute", func(b *testing.B) { runScenario(b, &minute, "level") })
 	day := *normal
 	day.Until = 24 * time.Hour
-	b.Run("settled for a day", func(b *testing.B) { run(b, &day, "level") })
+	b.Run("settled for a day", func(b *testing.B) { runScenario(b, &day, "level") })
 }
 
 // BenchmarkPack runs every scenario of a pack under every variant of its controller.

@@ -26,7 +26,7 @@ func All() []sim.Pack {
 	}
 }
 
-func init() { profile.Register(profiles) }
+func init() { profile.RegisterProfile(profiles) }
 
 var profiles = sync.OnceValue(func() []*profile.Profile {
 	return []*profile.Profile{deckhousecheckout.Profile(), ovncheckout.Profile()}

@@ -20,7 +20,7 @@ func TestSearchedChecksOfCheckoutsHavePlainWords(t *testing.T) {
 	}
 }
 
-func checkPlainWords(t *testing.T, sc profile.Scenario) {
+func checkPlainWords(t *testing.T, sc profile.ProfileScenario) {
 	t.Helper()
 	var file struct {
 		Expect []struct {

@@ -35,7 +35,7 @@ type File struct {
 	// RealEnvtest lists the folders of the packages that vmreplay test does not simulate. Each may end in "/...".
 	RealEnvtest []string
 	// Answers add to what vmreplay try discovers about the operator.
-	Answers answers.Section
+	Answers answers.AnswerSection
 	story.Around
 }
 

@@ -81,7 +81,7 @@ exec: [{command: ls}]
 			}},
 		},
 	}
-	if diff := cmp.Diff(want, got, cmpopts.IgnoreTypes(syntax.Pos{}), cmpopts.IgnoreUnexported(tree.Tree{}), cmp.AllowUnexported(answers.Section{})); diff != "" {
+	if diff := cmp.Diff(want, got, cmpopts.IgnoreTypes(syntax.Pos{}), cmpopts.IgnoreUnexported(tree.Tree{}), cmp.AllowUnexported(answers.AnswerSection{})); diff != "" {
 		t.Errorf("project (-want +got):\n%s", diff)
 	}
 }

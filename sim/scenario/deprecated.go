@@ -15,7 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
-func init() { legacy.Simulator = sync.OnceValue(withOldTypes) }
+func init() { legacy.BuiltinSimulator = sync.OnceValue(withOldTypes) }
 
 // withOldTypes returns a simulator that also has the built-in controllers under their old types.
 // Scenarios keep those types, so that they match the ones in a caller's sim.Options.Subjects.

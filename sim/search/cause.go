@@ -17,15 +17,15 @@ type Cause = rootcause.Cause
 
 // A Difference is the first Write that only one of a failing and a passing run makes, and what was
 // stale or missing in the cache of the Process when it decided.
-type Difference = rootcause.Difference
+type Difference = rootcause.WriteDifference
 
 // Code lists the places in the code under test to look at, the likeliest first. Its Tell method
 // returns one sentence for each.
-type Code = rootcause.Code
+type Code = rootcause.Suspects
 
 // A Place is one action of the code under test (What), such as a request, with its source positions
 // (At).
-type Place = rootcause.Place
+type Place = rootcause.CodeAction
 
 // A Mark is the source line at which the operator decides wrongly, and what it does there.
 type Mark = rootcause.Mark
@@ -34,7 +34,7 @@ type Mark = rootcause.Mark
 type Diagnosis = rootcause.Diagnosis
 
 // A Rank orders findings by how long their effect lasts. A greater rank is worse, and its String method describes it.
-type Rank = healing.Rank
+type Rank = healing.HealingRank
 
 // A Consequence is what a finding does to the users of the operator: minor, wrong-status, drift or outage, as its
 // String method says. A greater one is worse. People see it as the rank of the finding.

@@ -11,7 +11,7 @@ import (
 )
 
 // A Setting holds the inputs that all runs of a search share.
-type Setting = faults.Setting
+type Setting = faults.RunSetting
 
 // A Tree describes controllers that are built from a source tree. Their variants are patch sets.
 type Tree = faults.Tree
@@ -20,13 +20,13 @@ type Tree = faults.Tree
 type Player = faults.Player
 
 // A Runner is a set of workers that run concurrently, each one schedule at a time.
-type Runner = faults.Runner
+type Runner = faults.WorkerSet
 
 // Played is a schedule and its outcome.
 type Played = faults.Played
 
 // An Outcome holds what a search needs to know about one run.
-type Outcome = faults.Outcome
+type Outcome = faults.ScheduleOutcome
 
 // Reach is the coverage of a run that no earlier run of the same Player had.
 type Reach = faults.Reach
@@ -41,10 +41,10 @@ type Ground = faults.Ground
 type Pool = faults.Pool
 
 // A Task tells a worker process which scenario to run.
-type Task = faults.Task
+type Task = faults.Assignment
 
 // A Journal records the outcome of each schedule on disk, so that a search can resume.
-type Journal = faults.Journal
+type Journal = faults.ScheduleJournal
 
 // ErrOther means that a journal belongs to a different search.
 var ErrOther = faults.ErrOther

@@ -14,25 +14,25 @@ import (
 type Report = findings.Report
 
 // Counts holds the number of schedules that ran, by phase.
-type Counts = findings.Counts
+type Counts = findings.PhaseCounts
 
 // Pruned counts the pairs of single faults: all of them, those pruned for each reason, and those kept.
 type Pruned = findings.Pruned
 
 // Skipped counts the single faults that a search did not try because they are redundant, by reason.
-type Skipped = findings.Skipped
+type Skipped = findings.SkippedFaults
 
 // PCT holds the parameters from which the schedules of probabilistic concurrency testing are generated.
 type PCT = findings.PCT
 
 // Coverage describes what a search exercised.
-type Coverage = findings.Coverage
+type Coverage = findings.SearchCoverage
 
 // A Finding is one cause of failing runs, with its smallest schedule.
 type Finding = findings.Finding
 
 // A Way is a further failure that has the same cause as a finding.
-type Way = findings.Way
+type Way = findings.Variant
 
 // An Account is what the failing run says about a finding, in words for people.
 type Account = finding.Account

@@ -13,13 +13,13 @@ type Options = faults.Options
 type Search = faults.Search
 
 // Progress describes how far a search has come.
-type Progress = faults.Progress
+type Progress = faults.SearchProgress
 
 // A Window is a period of virtual time in the run without faults, to which faults can be limited.
 type Window = faults.Window
 
 // Guided holds a failing schedule that the caller has found itself, with Player.Probe and Player.Next.
-type Guided = faults.Guided
+type Guided = faults.GuidedFailure
 
 // A Carryover passes the failures of one search on to the next search of the same scenario, variant and seed.
 type Carryover = faults.Carryover

@@ -52,7 +52,7 @@ func TestVMReplay(t *testing.T) {
 // loadBinding reads the binding file, or generates a binding if c.Main is set.
 func (c *Config) loadBinding() (*binding, error) {
 	if c.Main != nil {
-		if p := profile.Of(c.Tree.Dir); p != nil && p.Binding != "" && p.Runs(c.Tree.Package) { // the pack adds its fakes
+		if p := profile.ProfileOf(c.Tree.Dir); p != nil && p.Binding != "" && p.Runs(c.Tree.Package) { // the pack adds its fakes
 			return parseBinding(mainBindingName, p.BindingFor(c.Tree.Dir))
 		}
 		return parseBinding(mainBindingName, fmt.Appendf(nil, defaultMainBinding, lockstepPath, discover.ProgramName))

@@ -64,7 +64,7 @@ func (b *builder) build(set Set, series []Patch) (binary string, made bool, err 
 
 // explainPackBinding adds to compiler messages about a binding that a pack has supplied, which the user has never seen.
 func (b *builder) explainPackBinding(err error) error {
-	p := profile.Of(b.tree.Dir)
+	p := profile.ProfileOf(b.tree.Dir)
 	if p == nil || p.Binding == "" || b.binding.path != mainBindingName || !strings.Contains(err.Error(), mainBindingName+":") {
 		return err
 	}

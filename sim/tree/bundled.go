@@ -20,14 +20,14 @@ func (t *Tree) isBundled() bool {
 }
 
 // bundled returns the program of a tree that is part of a bundle. With an error, the program is empty.
-func (t *Tree) bundled() (*bundle.Program, error) {
+func (t *Tree) bundled() (*bundle.BundledProgram, error) {
 	dir, err := filepath.Abs(t.packageDir())
 	if err != nil {
-		return &bundle.Program{}, err
+		return &bundle.BundledProgram{}, err
 	}
 	p, err := bundle.Containing(t.Dir).Program(dir)
 	if err != nil {
-		return &bundle.Program{}, err
+		return &bundle.BundledProgram{}, err
 	}
 	return p, nil
 }
@@ -96,7 +96,7 @@ func (s *Subject) Fingerprint() (string, error) {
 }
 
 // Program builds the subject without starting it, and returns what a bundle needs of it, with absolute paths.
-func (s *Subject) Program() (p bundle.Program, err error) {
+func (s *Subject) Program() (p bundle.BundledProgram, err error) {
 	t := s.builder.tree
 	if p.Dir = t.packageDir(); len(s.Patches) > 0 {
 		return p, fmt.Errorf("%s: expected a tree without patches, found %s: apply them first", p.Dir, s.Patches[0].Path)
@@ -112,7 +112,7 @@ func (s *Subject) Program() (p bundle.Program, err error) {
 		return p, err
 	}
 	for _, f := range sources {
-		p.Sources = append(p.Sources, bundle.Source(f))
+		p.Sources = append(p.Sources, bundle.BundledFile(f))
 	}
 	p.Modules = t.modules()
 	for _, dir := range p.Modules {

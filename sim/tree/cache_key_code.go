@@ -19,7 +19,7 @@ var ownCode embed.FS
 // builderDigest hashes the code that instruments a tree and calls the compiler, so that no version of vmreplay uses a binary
 // that it would build differently. A hash of vmreplay's executable would discard all binaries after any change.
 var builderDigest = sync.OnceValue(func() string {
-	return codeDigest(ownCode, block.OwnCode, fakes.OwnCode, source.OwnCode, debuginfo.OwnCode)
+	return codeDigest(ownCode, block.BlockCode, fakes.OwnCode, source.OwnCode, debuginfo.DebugInfoCode)
 })
 
 // codeDigest hashes the embedded files of some packages, without their tests.

@@ -114,7 +114,7 @@ func importPathOf(dir string, modules map[string]string) (importPath string) {
 
 // substituteDescribed compiles some dependencies with debug information, and returns the flag that makes the linker use them.
 func (b *builder) substituteDescribed(flags []string) (string, error) {
-	entries, err := debuginfo.Compile(b.tree.run, flags)
+	entries, err := debuginfo.CompileWithDebugInfo(b.tree.run, flags)
 	if err != nil {
 		return "", err
 	}

@@ -11,7 +11,7 @@ import (
 // An environment holds what a subject's processes get of the user's machine.
 type environment struct {
 	settings isolation.Settings
-	view     *isolation.View // nil for a binding, which is the user's own test
+	view     *isolation.PodView // nil for a binding, which is the user's own test
 }
 
 func (s *Subject) newEnvironment(c *Config) environment {

@@ -31,7 +31,7 @@ func Traced(text []byte, path, from string) []byte {
 		t.function = "init"
 		ast.Inspect(decl, t.visit)
 	}
-	t.countBlocks(block.Split(t.files, file, text), block.FirstID(path, text))
+	t.countBlocks(block.SplitBlocks(t.files, file, text), block.FirstBlockID(path, text))
 	markPath(t.added, t.files, file, text, path)
 	if len(t.added) == 0 {
 		return text

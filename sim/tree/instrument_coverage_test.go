@@ -149,9 +149,9 @@ func TestCoverageEqualsThatOfGoTest(t *testing.T) {
 	if err != nil || len(files) != 1 {
 		t.Fatalf("expected one source file, found %v, error %v", files, err)
 	}
-	ran := coverage.Set{}
+	ran := coverage.BlockSet{}
 	ran.Add(first.Blocks)
-	report := coverage.Load([]coverage.Source{{Name: files[0].Name, Path: files[0].Name, Package: files[0].Package, Text: []byte(countedCode)}}).Report(ran, nil)
+	report := coverage.Load([]coverage.SourceFile{{Name: files[0].Name, Path: files[0].Name, Package: files[0].Package, Text: []byte(countedCode)}}).Report(ran, nil)
 
 	path := filepath.Join(t.TempDir(), "cover.out")
 	goIn(t, c.Tree.Dir, "test", "-vet=off", "-coverprofile="+path, "./ctl")
@@ -173,7 +173,7 @@ func TestCoverageEqualsThatOfGoTest(t *testing.T) {
 
 	blocker := coverage.Blocker{
 		Position: coverage.Position{File: "ctl/ctl.go", Line: 20}, Source: "if req.Spec.TLS {", Outcome: coverage.NeverTrue, Statements: 7,
-		Needs: []coverage.Need{{Type: coverage.NeedsField, Name: "spec.tls"}},
+		Needs: []coverage.Prerequisite{{Type: coverage.NeedsField, Name: "spec.tls"}},
 	}
 	if len(report.Blockers) == 0 || !cmp.Equal(report.Blockers[0], blocker) {
 		t.Errorf("expected the first blocker to be %+v, found %+v", blocker, report.Blockers)

@@ -146,7 +146,7 @@ func TestIsolation(t *testing.T) {
 		}
 		files[filepath.Base(path)] = string(text)
 	}
-	m, log, mounts := newMachine(t), &isolation.Log{}, allowsMounts(t)
+	m, log, mounts := newMachine(t), &isolation.UsageLog{}, allowsMounts(t)
 	keepGoSettings(t)
 	for name, value := range map[string]string{
 		"HOME": m.dir + "/home", "KUBECONFIG": m.dir + "/kubeconfig",

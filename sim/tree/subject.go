@@ -102,7 +102,7 @@ func Open(c Config) (*Subject, error) {
 			return nil, err
 		}
 	}
-	if p := profile.Of(c.Tree.Dir); p == nil || !p.Runs(c.Tree.Package) {
+	if p := profile.ProfileOf(c.Tree.Dir); p == nil || !p.Runs(c.Tree.Package) {
 		s.main = c.Main
 	}
 	env, err := tree.environment()

@@ -32,14 +32,14 @@ type app struct {
 	quiet, verbose bool
 	reportSpecs    []string // the values of --report
 	deprecations   plan.Deprecations
-	uses           isolation.Log
+	uses           isolation.UsageLog
 	profiler       profiler
 
 	// stderr is the standard error of the process, which receives the progress of builds even in tests.
 	stderr  io.Writer
 	pulse   *pulse
 	screen  *notice.Screen // nil unless the command takes an operator
-	scratch *scratch.Folder
+	scratch *scratch.Scratch
 	signals signalState
 	// exiting is held by whichever goroutine ends the process.
 	exiting sync.Mutex
@@ -88,7 +88,7 @@ func (a *app) main(args []string) int {
 	if a.screen != nil {
 		a.screen.Reveal()
 	}
-	a.fail(scratch.Explain(err))
+	a.fail(scratch.ExplainNoSpace(err))
 	return exitBadInput
 }
 

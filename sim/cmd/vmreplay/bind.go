@@ -31,7 +31,7 @@ A style that is named after a product is a complete binding for that product's c
 				return errors.New("--tree: expected the folder of a controller's source, found nothing")
 			}
 			source.Progress = a.buildProgress()
-			text, err := skeleton.Binding(source, style)
+			text, err := skeleton.BindingSkeleton(source, style)
 			if err != nil {
 				return err
 			}

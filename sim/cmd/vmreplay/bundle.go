@@ -38,7 +38,7 @@ func (a *app) bundleCommand() *cobra.Command {
 		a.logTo(a.out, o)
 		ctx, stop := a.untilSignal()
 		defer stop()
-		return bundle.Run(ctx, o, file)
+		return bundle.Bundle(ctx, o, file)
 	})
 	c.Flags().StringVar(&file, "out", "operator.bundle", "the `file` to write")
 	upgradeFromFlag(c, o)

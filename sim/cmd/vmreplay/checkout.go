@@ -41,7 +41,7 @@ func (a *app) scenariosOf(c *cobra.Command, s *plan.Selection, paths []string, u
 	}
 	o := a.tryOptions()
 	o.BuildProgress, o.OnNotice = a.buildProgress(), func(n notice.Notice) {
-		if n.Topic == notice.Question || n.Topic == notice.Warning {
+		if n.Topic == notice.QuestionTopic || n.Topic == notice.Warning {
 			fmt.Fprint(a.err, report.Printable(n.String()))
 		}
 	}

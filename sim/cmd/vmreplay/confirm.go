@@ -75,7 +75,7 @@ func (a *app) confirmCommand() *cobra.Command {
 		} else if file != nil {
 			return a.confirmRace(c, o, file, steps)
 		}
-		s.Source.Deprecations, s.DefaultVariant = &a.deprecations, !c.Flags().Changed("variant")
+		s.CodeSource.Deprecations, s.DefaultVariant = &a.deprecations, !c.Flags().Changed("variant")
 		s.Trees.Warnings, s.Trees.Progress, s.Trees.Isolation.Log = a.err, a.buildProgress(), &a.uses
 		return a.confirmFinding(o, &s, argument, steps)
 	})
@@ -134,7 +134,7 @@ func (a *app) confirmFinding(o *confirm.Options, s *plan.Selection, argument str
 	return a.printConfirmation(outcome)
 }
 
-func (a *app) confirmRace(c *cobra.Command, o *confirm.Options, file *racefile.File, steps bool) error {
+func (a *app) confirmRace(c *cobra.Command, o *confirm.Options, file *racefile.RaceFile, steps bool) error {
 	for _, name := range []string{"settle", "trees", "tree", "variant"} {
 		if c.Flags().Changed(name) {
 			return fmt.Errorf("--%s does not apply to the finding of a suite: remove it", name)
@@ -159,7 +159,7 @@ func (a *app) confirmRace(c *cobra.Command, o *confirm.Options, file *racefile.F
 }
 
 // printConfirmation returns the verdict's exit code as an error.
-func (a *app) printConfirmation(outcome *confirm.Outcome) error {
+func (a *app) printConfirmation(outcome *confirm.Confirmation) error {
 	heading := string(outcome.Verdict)
 	if outcome.Server != "" {
 		heading += " on kube-apiserver " + outcome.Server
@@ -187,7 +187,7 @@ func (a *app) confirmSamples(o *confirm.Options, discovery *pipeline.Options, st
 		}
 	}
 	var status error
-	err := confirm.Samples(context.Background(), o, discovery, func(s *confirm.Sample) {
+	err := confirm.Samples(context.Background(), o, discovery, func(s *confirm.SampleAgreement) {
 		if steps && s.Trace != nil {
 			_ = timeline.Print(a.out, s.Trace, a.realTimeline()) // fails only if the output is closed
 		}

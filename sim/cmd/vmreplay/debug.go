@@ -49,7 +49,7 @@ same hash as without a debugger; if not, debug says so and exits with code 3.`,
 	completeSelection(c)
 	a.takesRace(c, &o.Selection, []string{"at", "listen"}, func(f namedRace) error {
 		ctx, stop := a.untilSignal()
-		r, err := debug.PrepareRace(ctx, o, f.File, f.build)
+		r, err := debug.PrepareRace(ctx, o, f.RaceFile, f.build)
 		stop() // from here on, Ctrl-C is for Delve
 		if err != nil {
 			return err

@@ -79,7 +79,7 @@ func (a *app) diffCommand() *cobra.Command {
 	failOnFlag(c, o.Search, true)
 	a.treeFlags(c, &o.Search.Selection)
 	f := c.Flags()
-	a.sourceFlags(f, &o.Search.Selection.Source)
+	a.sourceFlags(f, &o.Search.Selection.CodeSource)
 	f.StringVar(&o.Dir, "dir", "", "the operator's folder (default: the working directory)")
 	f.BoolVar(&o.Upgrade.Rollback, "rollback", false, "also let the base take over again after the upgrade")
 	f.StringSliceVar(&o.accept, "accept", nil, "the `ID` of a finding that is intended, such as a restart; so is the trailer "+baseline.AcceptTrailer+" of a commit")
@@ -141,8 +141,8 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	if change.Repository.IsCheckedOut(ctx, change.Base) {
 		fmt.Fprintf(a.screen.Out, "nothing to compare: the working tree is %s. vmreplay diff HEAD~1 shows what its last commit does\n", onOneLine(change.Base.String()))
 		if run = change.RunScenarios; len(o.scenarios) == 0 {
-			empty := &explore.Result{Reports: []*search.Report{}, Summary: search.Summarize(nil)}
-			return o.writer(write, behaviour.NewComparison(change.Base.Commit), effect.NewSheet(&changed.Code{}).Report())(a.out, empty)
+			empty := &explore.SessionResult{Reports: []*search.Report{}, Summary: search.Summarize(nil)}
+			return o.writer(write, behaviour.NewComparison(change.Base.Commit), effect.NewSheet(&changed.ChangedCode{}).Report())(a.out, empty)
 		}
 	}
 	accepted, err := baseline.Accepted(ctx, o.accept, change.Repository, change.Base, func(text string) { o.OnNotice(notice.Notice{Topic: notice.Warning, Text: text}) })
@@ -162,7 +162,7 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	result.Summary.Sections = append(result.Summary.Sections, baseline.Unused(accepted, result.Reports)...)
 	defer a.annotateNeverRan(result.NeverRan(), result.Runs)
 	o.Search.Reports.Files = o.Search.Reports.Files.WithMarkdown(result.Summary.WriteMarkdown)
-	return a.concludeOnScreen(o.Search, result.Result, ctx.Err() != nil, o.writer(write, result.Comparison, answer))
+	return a.concludeOnScreen(o.Search, result.SessionResult, ctx.Err() != nil, o.writer(write, result.Changes, answer))
 }
 
 // boundTree returns the tree with a binding that the flags or the project select, or nil for an operator that try runs.
@@ -183,9 +183,9 @@ func (o *diffOptions) boundTree() (*project.Tree, error) {
 }
 
 // change returns the repository of the operator or the tree, with the revision to compare it with.
-func (o *diffOptions) change(ctx context.Context) (c *diff.Change, err error) {
+func (o *diffOptions) change(ctx context.Context) (c *diff.WorkingChange, err error) {
 	o.Search.Selection.Trees.Context = ctx
-	c = &diff.Change{Options: o.Options}
+	c = &diff.WorkingChange{Options: o.Options}
 	if c.Tree, err = o.boundTree(); err != nil {
 		return nil, err
 	}

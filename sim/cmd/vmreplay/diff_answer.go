@@ -17,11 +17,11 @@ import (
 )
 
 // answer adds the answer about the change to a result, and applies the flags that judge or save that answer.
-func (o *diffOptions) answer(result *compare.Result) *effect.Report {
+func (o *diffOptions) answer(result *compare.DiffResult) *effect.ChangeReport {
 	answer, summary := result.Sheet.Report(), result.Summary
 	answer.AddTo(summary)
 	for _, e := range answer.Examples {
-		ofObjects := slices.DeleteFunc(slices.Clone(e.Differences), func(d behaviour.Entry) bool { return d.Aspect != behaviour.Objects })
+		ofObjects := slices.DeleteFunc(slices.Clone(e.Differences), func(d behaviour.ShownDifference) bool { return d.Aspect != behaviour.Objects })
 		result.Differences = append(result.Differences, ofObjects...)
 	}
 	if o.failOnBehaviour && len(result.Differences) > 0 {
@@ -40,7 +40,7 @@ func (o *diffOptions) answer(result *compare.Result) *effect.Report {
 	return answer
 }
 
-func (o *diffOptions) saveExamples(result *compare.Result) {
+func (o *diffOptions) saveExamples(result *compare.DiffResult) {
 	paths, skipped, err := result.Sheet.Save(o.save)
 	if err != nil {
 		result.Unsaved = errors.Join(result.Unsaved, fmt.Errorf("--save: %w", err))
@@ -63,15 +63,15 @@ func (o *diffOptions) saveExamples(result *compare.Result) {
 }
 
 // writer returns the writer of the result. It is write, unless the format is JSON, which has the comparison and the answer too.
-func (o *diffOptions) writer(write func(io.Writer, *explore.Result) error, c behaviour.Comparison, answer *effect.Report) func(io.Writer, *explore.Result) error {
+func (o *diffOptions) writer(write func(io.Writer, *explore.SessionResult) error, c behaviour.Changes, answer *effect.ChangeReport) func(io.Writer, *explore.SessionResult) error {
 	if o.format != "json" {
 		return write
 	}
-	return func(w io.Writer, r *explore.Result) error {
+	return func(w io.Writer, r *explore.SessionResult) error {
 		return report.WriteJSON(w, struct {
-			behaviour.Comparison
-			Change  *effect.Report   `json:"change"`
-			Reports []*search.Report `json:"reports"`
+			behaviour.Changes
+			Change  *effect.ChangeReport `json:"change"`
+			Reports []*search.Report     `json:"reports"`
 		}{c, answer, r.Reports})
 	}
 }

@@ -13,7 +13,7 @@ import (
 
 func (a *app) explainCommand() *cobra.Command {
 	var all bool
-	var source plan.Source
+	var source plan.CodeSource
 	c := &cobra.Command{
 		Use:   "explain [KEYWORD]",
 		Short: "explain a keyword of the scenario language: a check, an event, a fault, a kind",
@@ -27,7 +27,7 @@ Without a keyword it lists them all. Given a family, such as events, it lists it
   vmreplay explain --all > reference.md`,
 		Args: cobra.MaximumNArgs(1),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-			return explain.Names(explain.Topics(packs.Simulator())), cobra.ShellCompDirectiveNoFileComp
+			return explain.KeywordNames(explain.Topics(packs.Simulator())), cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(source.CRDs) == 0 && explain.ConcernsKinds(args) {
@@ -40,11 +40,11 @@ Without a keyword it lists them all. Given a family, such as events, it lists it
 			text, topics := "", explain.Topics(m)
 			switch {
 			case all:
-				text = explain.Markdown(topics)
+				text = explain.ReferenceMarkdown(topics)
 			case len(args) == 0:
-				text = explain.List(topics)
+				text = explain.ListKeywords(topics)
 			default:
-				text, err = explain.Keyword(args[0], topics)
+				text, err = explain.ExplainKeyword(args[0], topics)
 			}
 			if err != nil {
 				return err

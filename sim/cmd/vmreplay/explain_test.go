@@ -10,12 +10,12 @@ import (
 
 // Every keyword that explain lists or completes has an explanation.
 func TestExplainKnowsItsKeywords(t *testing.T) {
-	words := explain.Names(explain.Topics(packs.Simulator()))
+	words := explain.KeywordNames(explain.Topics(packs.Simulator()))
 	if len(words) < 100 {
 		t.Errorf("only %d words", len(words))
 	}
 	for _, word := range words {
-		if text, err := explain.Keyword(word, explain.Topics(packs.Simulator())); err != nil || len(text) < 20 {
+		if text, err := explain.ExplainKeyword(word, explain.Topics(packs.Simulator())); err != nil || len(text) < 20 {
 			t.Errorf("%s is listed and not explained: %v\n%s", word, err, text)
 		}
 	}
@@ -63,7 +63,7 @@ func TestExplain(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.word, func(t *testing.T) {
-			text, err := explain.Keyword(test.word, explain.Topics(packs.Simulator()))
+			text, err := explain.ExplainKeyword(test.word, explain.Topics(packs.Simulator()))
 			for _, part := range test.has {
 				if !strings.Contains(text, part) {
 					t.Errorf("expected %q in:\n%s%v", part, text, err)

@@ -76,7 +76,7 @@ func (a *app) exploreCommand() *cobra.Command {
 	f.BoolVar(&expectRed, "expect-red", false, "save findings with verdicts that expect the failure, so that their replay passes while the bug is there")
 	f.StringVar(&s.Coverage, "coverage", "", "an empty folder for coverage counters; lists the code that no schedule reached (needs make build-cover)")
 	a.treeFlags(c, &s.Selection)
-	a.sourceFlags(f, &s.Selection.Source)
+	a.sourceFlags(f, &s.Selection.CodeSource)
 	a.verbosityFlags(f, "do not print progress or the names of written files", verboseSearch)
 	completeVariants(c)
 	a.takesScenarios(c, &s.Selection, runScenarios)
@@ -128,7 +128,7 @@ func (a *app) workerCommand() *cobra.Command {
 		RunE:   func(*cobra.Command, []string) error { return s.Serve(os.Stdin, a.out) },
 	}
 	a.treeFlags(c, &s.Selection)
-	a.sourceFlags(c.Flags(), &s.Selection.Source)
+	a.sourceFlags(c.Flags(), &s.Selection.CodeSource)
 	c.Flags().StringVar(&s.Selection.ProjectDir, "of", "", "the folder whose vmreplay.yaml applies")
 	c.Flags().StringVar(&s.Selection.Setups, "setups", "", "the folder in which the operator is prepared")
 	return c

@@ -36,7 +36,7 @@ kubectl cannot see it, export writes nothing, says why, and exits with code 2.`,
 			if output == "-" {
 				output = ""
 			}
-			render, err := a.exportFormat(format, output, export.Scope(clusterScoped))
+			render, err := a.exportFormat(format, output, export.ScriptScope(clusterScoped))
 			if err != nil {
 				return err
 			}
@@ -74,20 +74,20 @@ kubectl cannot see it, export writes nothing, says why, and exits with code 2.`,
 	c.Flags().StringVar(&s.Variant, "variant", "", oneVariantUsage)
 	c.Flags().Uint64Var(&seed, "seed", 1, seedUsage)
 	a.treeFlags(c, &s)
-	a.sourceFlags(c.Flags(), &s.Source)
+	a.sourceFlags(c.Flags(), &s.CodeSource)
 	completeWords(c, "format", "script", "ginkgo")
 	completeSelection(c)
 	return c
 }
 
 // exportFormat returns the renderer that --format names. It reports a wrong --out before anything is built.
-func (a *app) exportFormat(format, output string, scope export.Scope) (render func(*export.Plan) (string, error), err error) {
+func (a *app) exportFormat(format, output string, scope export.ScriptScope) (render func(*export.ExportPlan) (string, error), err error) {
 	suite := export.Scaffold
 	switch {
 	case format == "script" && strings.HasSuffix(output, ".go"):
 		return nil, fmt.Errorf("--out: expected the name of a bash script, found %q: add --format ginkgo for a spec", output)
 	case format == "script":
-		return func(p *export.Plan) (string, error) { return p.Script(scope) }, nil
+		return func(p *export.ExportPlan) (string, error) { return p.Script(scope) }, nil
 	case format != "ginkgo":
 		return nil, plan.Unknown("--format", "format", format, []string{"ginkgo", "script"})
 	case output == "":
@@ -101,5 +101,5 @@ func (a *app) exportFormat(format, output string, scope export.Scope) (render fu
 			fmt.Fprintln(a.err, "warning: the spec needs running controllers, and the suite creates no manager: start one in its BeforeSuite, as docs/guides/export.md shows")
 		}
 	}
-	return func(p *export.Plan) (string, error) { return p.Spec(suite) }, nil
+	return func(p *export.ExportPlan) (string, error) { return p.Spec(suite) }, nil
 }

@@ -31,7 +31,7 @@ func failOnFlag(c *cobra.Command, s *explore.Session, runsProject bool) {
 }
 
 // explainGate says why the new findings of a result that passes do not fail the command.
-func (a *app) explainGate(result *explore.Result, gate consequence.Level) {
+func (a *app) explainGate(result *explore.SessionResult, gate consequence.Level) {
 	switch fresh, _, _ := result.Summary.Counts(); {
 	case fresh == 0 || a.quiet || result.Shortfall == replay.Failed:
 	case gate == consequence.Regression:

@@ -19,9 +19,9 @@ where that value goes, whether an edit is applied, whether it restarts pods, and
 taking it back restores the earlier state. Arguments after "--" are passed to the operator.
 See docs/guides/fields.md.`
 
-var fieldFormats = formats[*fieldmap.Map]{
+var fieldFormats = formats[*fieldmap.FieldMap]{
 	"table": fieldmap.WriteTable, "markdown": fieldmap.WriteMarkdown, "html": fieldmap.WriteHTML,
-	"json": func(w io.Writer, m *fieldmap.Map) error { return report.WriteJSON(w, m) },
+	"json": func(w io.Writer, m *fieldmap.FieldMap) error { return report.WriteJSON(w, m) },
 }
 
 func (a *app) fieldsCommand() *cobra.Command {
@@ -50,7 +50,7 @@ func (a *app) fieldsCommand() *cobra.Command {
 		a.hideRuns(o)
 		ctx, stop := a.untilSignal()
 		defer stop()
-		m, err := fields.Run(ctx, o)
+		m, err := fields.Fields(ctx, o)
 		if err != nil {
 			return err
 		}

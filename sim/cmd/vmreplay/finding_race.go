@@ -25,7 +25,7 @@ import (
 
 // A namedRace is the finding of a suite that a command's argument names.
 type namedRace struct {
-	*racefile.File
+	*racefile.RaceFile
 	argument string
 	build    test.Options
 }
@@ -74,10 +74,10 @@ func refuseRaces(expected string, args ...string) error {
 }
 
 // withRace builds a finding's suite, replays the finding and calls use.
-func (a *app) withRace(f namedRace, use func(context.Context, *races.Suite, *raceview.View) error) error {
+func (a *app) withRace(f namedRace, use func(context.Context, *races.BuiltSuite, *raceview.View) error) error {
 	ctx, stop := a.untilSignal()
 	defer stop()
-	s, release, err := test.Open(ctx, f.File, f.build)
+	s, release, err := test.Open(ctx, f.RaceFile, f.build)
 	if err != nil {
 		return err
 	}
@@ -90,14 +90,14 @@ func (a *app) withRace(f namedRace, use func(context.Context, *races.Suite, *rac
 }
 
 // describe returns the finding with a command that works even if only its file is at hand.
-func (f namedRace) describe(s *races.Suite) *finding.Finding {
+func (f namedRace) describe(s *races.BuiltSuite) *finding.Description {
 	told := test.Describe(s, &f.Race)
 	told.Replay = finding.ReplayByID(report.Quote(f.argument))
 	return told
 }
 
 // printRace prints the finding if its run still fails in the same way, and otherwise what has changed.
-func (a *app) printRace(f namedRace, s *races.Suite, v *raceview.View, r report.Result) (err error) {
+func (a *app) printRace(f namedRace, s *races.BuiltSuite, v *raceview.View, r report.Result) (err error) {
 	o := a.tableOptions(false)
 	if r.Remark != "" {
 		fmt.Fprintln(a.out, report.Printable(r.Remark))
@@ -110,7 +110,7 @@ func (a *app) printRace(f namedRace, s *races.Suite, v *raceview.View, r report.
 }
 
 func (a *app) showRace(f namedRace, o timeline.Options) error {
-	return a.withRace(f, func(_ context.Context, s *races.Suite, v *raceview.View) error {
+	return a.withRace(f, func(_ context.Context, s *races.BuiltSuite, v *raceview.View) error {
 		result, err := v.Result(), v.Print(a.out, o)
 		if result.Replay = ""; err == nil && !a.quiet {
 			fmt.Fprintln(a.out)
@@ -124,11 +124,11 @@ func (a *app) showRace(f namedRace, o timeline.Options) error {
 }
 
 // runRace replays a finding and writes the reports. If write is nil, it prints the finding.
-func (a *app) runRace(f namedRace, r *replay.Runner, write func(io.Writer, []report.Result) error) error {
+func (a *app) runRace(f namedRace, r *replay.PlanRunner, write func(io.Writer, []report.Result) error) error {
 	if err := a.prepareReports(&r.Reports); err != nil {
 		return err
 	}
-	return a.withRace(f, func(ctx context.Context, s *races.Suite, v *raceview.View) error {
+	return a.withRace(f, func(ctx context.Context, s *races.BuiltSuite, v *raceview.View) error {
 		err := v.Repeat(ctx, races.Simulate(a.t), r.Repeat)
 		runs := []page.Run{{Result: v.Result()}}
 		if err == nil && r.Reports.Files.NeedsRecords() {
@@ -140,8 +140,8 @@ func (a *app) runRace(f namedRace, r *replay.Runner, write func(io.Writer, []rep
 		a.onSignal(finish)
 		runs[0].Replay = "vmreplay show " + report.Quote(f.argument)
 		if v.FailsAsFound() && runs[0].Status == "" {
-			summary := &finding.Summary{Scenarios: 1, Schedules: 1, Findings: []finding.Finding{*f.describe(s)}}
-			r.Reports.Search = (&explore.Result{Summary: summary, Runs: runs}).Overview()
+			summary := &finding.Summary{Scenarios: 1, Schedules: 1, Findings: []finding.Description{*f.describe(s)}}
+			r.Reports.Search = (&explore.SessionResult{Summary: summary, Runs: runs}).Overview()
 		}
 		results := page.Results(runs[:1])
 		return a.conclude(&r.Reports, runs, replay.VerdictOf(results), func() error {

@@ -20,13 +20,13 @@ const (
 )
 
 // sourceFlags adds --crds, and makes s report the old names in the scenarios that it loads.
-func (a *app) sourceFlags(f *pflag.FlagSet, s *plan.Source) {
+func (a *app) sourceFlags(f *pflag.FlagSet, s *plan.CodeSource) {
 	s.Deprecations = &a.deprecations
 	crdFlag(f, s)
 }
 
 // crdFlag adds --crds.
-func crdFlag(f *pflag.FlagSet, s *plan.Source) {
+func crdFlag(f *pflag.FlagSet, s *plan.CodeSource) {
 	f.StringArrayVar(&s.CRDs, "crds", nil, "a file or folder with CRDs to install; may be repeated (default: the source tree's; see vmreplay explain crds)")
 }
 
@@ -34,7 +34,7 @@ func crdFlag(f *pflag.FlagSet, s *plan.Source) {
 func (a *app) filterFlags(f *pflag.FlagSet, s *plan.Selection) {
 	f.StringVar(&s.Controller, "controller", "", "only scenarios for this type of controller: "+strings.Join(plan.ControllerTypes(), ", "))
 	f.StringVar(&s.Label, "label", "", "only scenarios with this label (see: vmreplay list)")
-	a.sourceFlags(f, &s.Source)
+	a.sourceFlags(f, &s.CodeSource)
 }
 
 // selectionFlags adds the flags that select scenarios, a variant and a seed.

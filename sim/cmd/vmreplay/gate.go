@@ -60,12 +60,12 @@ func (a *app) gateCommand() *cobra.Command {
 			if chosen.Unrated && s.Trees.Patches == "" { // every failure would count as one of the unpatched tree
 				return errors.New("--patches: expected the patches to check, found none; vmreplay run runs the pack's scenarios on the checkout as it is")
 			}
-			g.Source, g.Scenarios, g.Unrated = s.Source, chosen.Paths, chosen.Unrated
+			g.CodeSource, g.Scenarios, g.Unrated = s.CodeSource, chosen.Paths, chosen.Unrated
 			return a.gate(r, &g, format, output)
 		},
 	}
 	a.treeFlags(c, &s)
-	a.sourceFlags(c.Flags(), &s.Source)
+	a.sourceFlags(c.Flags(), &s.CodeSource)
 	c.Flags().StringArrayVar(&g.Scenarios, "scenarios", nil, "a scenario file or a folder of scenarios; may be repeated")
 	c.Flags().StringSliceVar(&g.Sets, "variants", tree.Kinds(), "the patch sets to run")
 	c.Flags().StringSliceVar(&g.AllowInert, "allow-inert", nil, "patches that need not change any verdict, such as refactorings")
@@ -80,7 +80,7 @@ func (a *app) gateCommand() *cobra.Command {
 	return c
 }
 
-func (a *app) gate(r *replay.Runner, g *replay.Gate, format, output string) error {
+func (a *app) gate(r *replay.PlanRunner, g *replay.Gate, format, output string) error {
 	write, err := writer(format, formats[*tree.Ownership]{
 		"table":    a.ownership,
 		"json":     func(w io.Writer, o *tree.Ownership) error { return o.JSON(w) },

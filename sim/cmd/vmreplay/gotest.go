@@ -11,10 +11,10 @@ import (
 
 // goTestCommand is the command that package replaytest starts from a Go test.
 func (a *app) goTestCommand() *cobra.Command {
-	t := gotest.Test{T: a.t, Inputs: a.out, Log: a.err}
+	t := gotest.ScenarioTest{T: a.t, Inputs: a.out, Log: a.err}
 	var worker bool
 	c := &cobra.Command{
-		Use:    gotest.Command + " SCENARIO -- COMMAND",
+		Use:    gotest.TestCommand + " SCENARIO -- COMMAND",
 		Hidden: true,
 		Args:   cobra.MinimumNArgs(2),
 		RunE: func(_ *cobra.Command, args []string) error {

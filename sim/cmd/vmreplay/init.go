@@ -41,7 +41,7 @@ See docs/guides/ci.md.`,
 		a.calmScreen(c.Name(), a.out, o)
 		ctx, stop := a.untilSignal()
 		defer stop()
-		setup, failed, err := initialize.Run(ctx, o, folder)
+		setup, failed, err := initialize.Init(ctx, o, folder)
 		if ctx.Err() != nil {
 			fmt.Fprintln(a.err, "interrupted: run vmreplay init again")
 			return exit(exitInconclusive)

@@ -26,7 +26,7 @@ func main() {
 	args := os.Args[1:]
 	os.Args = os.Args[:1] // testing.Main would try to parse the arguments as test flags
 	program := func(t *testing.T) {
-		app := &app{t: t, out: os.Stdout, err: os.Stderr, scratch: scratch.Enter()}
+		app := &app{t: t, out: os.Stdout, err: os.Stderr, scratch: scratch.EnterScratch()}
 		app.guardProcess()
 		code := app.main(args)
 		app.exiting.Lock()

@@ -142,8 +142,8 @@ func (a *app) mergeJournals(c *cobra.Command, o *pipeline.Options, paths []strin
 		return err
 	}
 	defer shards.Close()
-	o.AdoptSettings(&shards.Settings)
-	return a.searchOperator(c, o, format, func(ctx context.Context, o *pipeline.Options) (*explore.Result, error) {
+	o.AdoptSettings(&shards.SearchFlags)
+	return a.searchOperator(c, o, format, func(ctx context.Context, o *pipeline.Options) (*explore.SessionResult, error) {
 		return try.Merge(ctx, o, shards)
 	})
 }
@@ -153,7 +153,7 @@ func (a *app) mergeReports(merged []*search.Report, format string, gate search.C
 	if err != nil {
 		return err
 	}
-	result := &explore.Result{Reports: merged, Summary: search.Summarize(merged)}
+	result := &explore.SessionResult{Reports: merged, Summary: search.Summarize(merged)}
 	result.Summary.SuggestReplay(false)
 	if err := write(a.out, result); err != nil {
 		return err

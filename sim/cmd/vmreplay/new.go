@@ -90,7 +90,7 @@ func (a *app) newStarter(o *pipeline.Options, file, kind string) error {
 	a.calmScreen("new", a.out, o)
 	ctx, stop := a.untilSignal()
 	defer stop()
-	path, err := starter.Write(ctx, o, file, kind)
+	path, err := starter.WriteStarter(ctx, o, file, kind)
 	a.pulse.stop()
 	if ctx.Err() != nil {
 		fmt.Fprintln(a.err, "interrupted: run the command again")
@@ -120,7 +120,7 @@ func (a *app) newSkeleton(path, name, controller, process string) error {
 	if process != "" && !scenarioName.MatchString(process) {
 		return fmt.Errorf("--process: %q: expected a name of lower-case letters, digits, dots and dashes", process)
 	}
-	text, err := skeleton.Scenario(name, controller, process, variants)
+	text, err := skeleton.ScenarioSkeleton(name, controller, process, variants)
 	if err != nil {
 		return err
 	}

@@ -53,13 +53,13 @@ func TestReferencePages(t *testing.T) {
 }
 
 func scenarioPage(topics []story.Topic) string {
-	_, sections, _ := strings.Cut(explain.Markdown(topics), "\n## ")
+	_, sections, _ := strings.Cut(explain.ReferenceMarkdown(topics), "\n## ")
 	return "# Scenario reference\n\nThis page lists every keyword of a scenario. `vmreplay explain KEYWORD` prints one entry, and\n" +
 		"[Writing scenarios](../guides/scenarios.md) teaches the language by example.\n\n## " + sections
 }
 
 func projectPage(topic story.Topic) string {
-	_, text, _ := strings.Cut(explain.Markdown([]story.Topic{topic}), "### "+topic.Name+"\n")
+	_, text, _ := strings.Cut(explain.ReferenceMarkdown([]story.Topic{topic}), "### "+topic.Name+"\n")
 	return "# " + topic.Name + "\n\n[`vmreplay init`](../guides/ci.md#setting-up) writes this file for an operator.\n" + text
 }
 

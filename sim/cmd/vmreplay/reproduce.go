@@ -47,12 +47,12 @@ was nondeterministic, the test cannot be searched, or a signal stopped the searc
 // reproduceOptions are the flags of reproduce that try does not have.
 type reproduceOptions struct {
 	*pipeline.Options
-	reproduce.Request
+	reproduce.LogQuery
 	format        string
 	scenarios     []string
 	allowPrograms bool
 	operator      bool
-	flake         flake.Options
+	flake         flake.FlakeOptions
 	date          string
 }
 
@@ -84,7 +84,7 @@ func (a *app) reproduceCommand() *cobra.Command {
 	a.searchFlags(c, o.Search, reproduce.DefaultBudget, &o.format)
 	a.treeFlags(c, &o.Search.Selection)
 	f := c.Flags()
-	a.sourceFlags(f, &o.Search.Selection.Source)
+	a.sourceFlags(f, &o.Search.Selection.CodeSource)
 	f.StringVar(&o.Dir, "dir", "", "the operator's folder (default: the working directory)")
 	f.StringVar(&o.Keep, "keep", "", "save the finding and the generated scenarios in this folder")
 	f.StringArrayVar(&o.scenarios, "scenario", nil, "a scenario file or folder to start from, instead of the samples; may be repeated")
@@ -138,7 +138,7 @@ func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) e
 			return fmt.Errorf("--%s does not apply to reproduce: see vmreplay reproduce --help", name)
 		}
 	}
-	in := &bugreport.Input{Paths: files, Options: bugreport.Options{Stdin: os.Stdin}}
+	in := &bugreport.ReportFiles{Paths: files, Options: bugreport.Options{Stdin: os.Stdin}}
 	defer in.Close()
 	if choice, err := a.chooseFlake(c, o, in); err != nil {
 		return err
@@ -151,7 +151,7 @@ func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) e
 	return a.reproduceReport(c, o, in)
 }
 
-func (a *app) reproduceReport(c *cobra.Command, o *reproduceOptions, in *bugreport.Input) error {
+func (a *app) reproduceReport(c *cobra.Command, o *reproduceOptions, in *bugreport.ReportFiles) error {
 	if !o.allowPrograms {
 		o.Search.Selection.Trees.Isolation.Programs = isolation.Refused
 	}
@@ -185,14 +185,14 @@ func (a *app) reproduceReport(c *cobra.Command, o *reproduceOptions, in *bugrepo
 		}
 	}
 	if o.format == "json" {
-		write = func(w io.Writer, r *explore.Result) error {
+		write = func(w io.Writer, r *explore.SessionResult) error {
 			return report.WriteJSON(w, struct {
-				reproduce.Outcome
+				reproduce.Reproduction
 				Reports []*search.Report `json:"reports"`
 			}{result.Outcome, r.Reports})
 		}
 	}
-	return a.concludeOnScreen(o.Search, result.Result, ctx.Err() != nil, write)
+	return a.concludeOnScreen(o.Search, result.SessionResult, ctx.Err() != nil, write)
 }
 
 // chooseScenarios decides between written scenarios and the samples. A project whose trees all have bindings has
@@ -232,13 +232,13 @@ func (o *reproduceOptions) meterFromFirstRun() (done func()) {
 	return func() { end() }
 }
 
-func (o *reproduceOptions) run(ctx context.Context, file string) (*reproducecmd.Result, error) {
+func (o *reproduceOptions) run(ctx context.Context, file string) (*reproducecmd.ReproduceResult, error) {
 	if len(o.scenarios) == 0 {
 		o.Search.Histories = campaign.HistoriesByBudget
-		return reproducecmd.Run(ctx, o.Options, &o.Request, file)
+		return reproducecmd.Reproduce(ctx, o.Options, &o.LogQuery, file)
 	}
 	o.Search.Bound, o.Search.Options.Regression, o.Search.Options.ByMistake = search.DefaultBound, true, true
-	return reproducecmd.FromScenarios(ctx, o.Search, o.scenarios, &o.Request)
+	return reproducecmd.ReproduceFromScenarios(ctx, o.Search, o.scenarios, &o.LogQuery)
 }
 
 // progressStep is how much of a large log is read between two lines of progress.

@@ -42,11 +42,11 @@ func operatorFlag(c *cobra.Command) (name string) {
 }
 
 // chooseFlake returns the failed test that the input is about, or nil if it is about an operator. It may set o.Report.
-func (a *app) chooseFlake(c *cobra.Command, o *reproduceOptions, in *bugreport.Input) (*flake.Choice, error) {
+func (a *app) chooseFlake(c *cobra.Command, o *reproduceOptions, in *bugreport.ReportFiles) (*flake.ChosenFailure, error) {
 	if o.operator {
 		return nil, nil
 	}
-	var log testlog.Log
+	var log testlog.TestLog
 	if err := in.Preview(log.Add); err != nil || !log.HasTests {
 		return nil, err
 	}
@@ -65,7 +65,7 @@ func (a *app) chooseFlake(c *cobra.Command, o *reproduceOptions, in *bugreport.I
 	}
 	// An issue may quote any test, and the log of an end-to-end test may include the operator's.
 	if (log.HasOtherText || errors.Is(err, flake.ErrNoSuite)) && !slices.ContainsFunc(onlyForTests, c.Flags().Changed) {
-		isLogged := func(l bugreport.Line) bool { return !l.Bare || len(log.Failures) == 0 } // a failure's message is bare too
+		isLogged := func(l bugreport.LogLine) bool { return !l.Bare || len(log.Failures) == 0 } // a failure's message is bare too
 		if r, unread := in.Report(); unread == nil && (len(r.Manifests)+len(r.Dump) > 0 || slices.ContainsFunc(r.Lines, isLogged)) {
 			note := finding.Section{Label: "note", Text: "no test of this report can be searched, so the search is for its log lines"}
 			if len(log.Failures) > 0 {
@@ -79,7 +79,7 @@ func (a *app) chooseFlake(c *cobra.Command, o *reproduceOptions, in *bugreport.I
 	return nil, fmt.Errorf("%w\nTo search for the lines that an operator has logged instead, add --operator", err)
 }
 
-func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *flake.Choice) error {
+func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *flake.ChosenFailure) error {
 	if args := o.Choice.Args; len(args) > 0 && !strings.HasPrefix(args[0], "-") {
 		return fmt.Errorf(`expected flags of go test after "--", found %s: name a package with --package`, args[0])
 	}
@@ -91,7 +91,7 @@ func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *flak
 	}
 	screen := a.err
 	if o.format == "table" {
-		screen, write = a.out, func(io.Writer, *explore.Result) error { return nil }
+		screen, write = a.out, func(io.Writer, *explore.SessionResult) error { return nil }
 	}
 	f.Test.Seed, f.Test.Start, f.Test.Stuck = s.Seed, start, test.DefaultStuck
 	f.Search = races.Options{Run: races.Simulate(a.t), Jobs: s.Jobs, Budget: s.Options.Budget}
@@ -101,7 +101,7 @@ func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *flak
 	}
 	ctx, release := a.untilSignal()
 	defer release()
-	r, err := flake.Run(ctx, choice, f)
+	r, err := flake.Reproduce(ctx, choice, f)
 	if a.pulse.stop(); err != nil && ctx.Err() != nil {
 		return exit(exitInconclusive)
 	} else if err != nil {
@@ -122,17 +122,17 @@ func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *flak
 	}
 	return cmp.Or(r.Unsaved, a.conclude(&s.Reports, r.Runs, flakeVerdict(r.Outcome.Verdict, ctx.Err() != nil), func() error {
 		if o.format != "json" {
-			return write(a.out, &r.Result)
+			return write(a.out, &r.SessionResult)
 		}
 		return report.WriteJSON(a.out, struct {
-			flake.Outcome
+			flake.FlakeOutcome
 			Reports []*search.Report `json:"reports"`
 		}{r.Outcome, r.Reports})
 	}))
 }
 
 // flakeVerdict decides the exit code. Only the log's own failure counts, so that git bisect can use it.
-func flakeVerdict(v flake.Verdict, interrupted bool) replay.Verdict {
+func flakeVerdict(v flake.FlakeVerdict, interrupted bool) replay.Verdict {
 	switch {
 	case v == flake.Reproduced || v == flake.FailsWithoutFaults:
 		return replay.Failed

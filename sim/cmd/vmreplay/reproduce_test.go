@@ -31,7 +31,7 @@ func TestReproduceOnAModel(t *testing.T) {
 		report, variant string
 		flags           []string
 		code            int
-		want            reproduce.Verdict
+		want            reproduce.ReportVerdict
 	}{
 		"the bug":                    {cniReport, "none", nil, exitFailed, reproduce.Reproduced},
 		"the fix":                    {cniReport, "wake", nil, exitOK, reproduce.Recovers},
@@ -44,7 +44,7 @@ func TestReproduceOnAModel(t *testing.T) {
 			}, test.flags...)
 			code, out, log := call(t, args...)
 			var got struct {
-				reproduce.Outcome
+				reproduce.Reproduction
 				Reports []struct{ Findings []struct{ ID string } }
 			}
 			if err := json.Unmarshal([]byte(out), &got); err != nil || code != test.code || got.Verdict != test.want {

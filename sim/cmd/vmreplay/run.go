@@ -98,8 +98,8 @@ func (a *app) checkTested(c *cobra.Command, paths []string, strict bool) error {
 }
 
 // runner returns a runner with a progress bar. It sets GOMAXPROCS for each batch of runs.
-func (a *app) runner() *replay.Runner {
-	r := &replay.Runner{T: a.t, Jobs: runtime.NumCPU()}
+func (a *app) runner() *replay.PlanRunner {
+	r := &replay.PlanRunner{T: a.t, Jobs: runtime.NumCPU()}
 	r.Progress = func(n int) (step, done func()) {
 		setMaxProcs(min(r.Jobs, n))
 		bar := a.progress(n)
@@ -109,7 +109,7 @@ func (a *app) runner() *replay.Runner {
 }
 
 // replay runs the selected cases and prints their results with write.
-func (a *app) replay(r *replay.Runner, s *plan.Selection, paths []string, write func(io.Writer, []report.Result) error) error {
+func (a *app) replay(r *replay.PlanRunner, s *plan.Selection, paths []string, write func(io.Writer, []report.Result) error) error {
 	ctx, stop := a.untilSignal()
 	defer stop()
 	s.Trees.Context = ctx

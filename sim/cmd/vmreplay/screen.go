@@ -68,7 +68,7 @@ func (a *app) hideRuns(o *pipeline.Options) {
 
 // concludeOnScreen is concludeSearch for a command with a screen. The summary follows all other messages, so that the
 // next step is the last line.
-func (a *app) concludeOnScreen(s *explore.Session, result *explore.Result, interrupted bool, write func(io.Writer, *explore.Result) error) error {
+func (a *app) concludeOnScreen(s *explore.Session, result *explore.SessionResult, interrupted bool, write func(io.Writer, *explore.SessionResult) error) error {
 	a.pulse.stop()
 	err := a.concludeSearch(s, result, interrupted, write)
 	a.deprecations.Flush()

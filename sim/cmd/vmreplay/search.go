@@ -90,31 +90,33 @@ func (a *app) layout() finding.Layout {
 var searchFormats = []struct {
 	// remark follows the name in the help.
 	name, remark string
-	write        func(io.Writer, *explore.Result, finding.Layout) error
+	write        func(io.Writer, *explore.SessionResult, finding.Layout) error
 }{
-	{"table", "", func(w io.Writer, r *explore.Result, layout finding.Layout) error {
+	{"table", "", func(w io.Writer, r *explore.SessionResult, layout finding.Layout) error {
 		_, err := io.WriteString(w, r.Summary.RenderAll(layout))
 		return err
 	}},
-	{"json", "", func(w io.Writer, r *explore.Result, _ finding.Layout) error { return report.WriteJSON(w, r.Reports) }},
-	{"summary", " (Markdown for a pull request)", func(w io.Writer, r *explore.Result, layout finding.Layout) error {
+	{"json", "", func(w io.Writer, r *explore.SessionResult, _ finding.Layout) error {
+		return report.WriteJSON(w, r.Reports)
+	}},
+	{"summary", " (Markdown for a pull request)", func(w io.Writer, r *explore.SessionResult, layout finding.Layout) error {
 		return r.Summary.WriteMarkdownAs(w, layout)
 	}},
-	{"sarif", "", func(w io.Writer, r *explore.Result, _ finding.Layout) error { return search.SARIF(w, r.Reports) }},
+	{"sarif", "", func(w io.Writer, r *explore.SessionResult, _ finding.Layout) error { return search.SARIF(w, r.Reports) }},
 }
 
 // searchWriter returns the writer for the result of searches.
-func (a *app) searchWriter(format string) (func(io.Writer, *explore.Result) error, error) {
-	known := formats[*explore.Result]{}
+func (a *app) searchWriter(format string) (func(io.Writer, *explore.SessionResult) error, error) {
+	known := formats[*explore.SessionResult]{}
 	for _, f := range searchFormats {
-		known[f.name] = func(w io.Writer, r *explore.Result) error { return f.write(w, r, a.layout()) }
+		known[f.name] = func(w io.Writer, r *explore.SessionResult) error { return f.write(w, r, a.layout()) }
 	}
 	return writer(format, known)
 }
 
 // concludeSearch writes the results of a session, updates the baseline if asked to, and returns
 // the exit code.
-func (a *app) concludeSearch(s *explore.Session, result *explore.Result, interrupted bool, write func(io.Writer, *explore.Result) error) error {
+func (a *app) concludeSearch(s *explore.Session, result *explore.SessionResult, interrupted bool, write func(io.Writer, *explore.SessionResult) error) error {
 	verdict := explore.VerdictOf(result.Reports, s.FailOn)
 	if verdict == replay.Passed && !s.UpdateBaseline {
 		verdict = result.Shortfall
@@ -127,10 +129,10 @@ func (a *app) concludeSearch(s *explore.Session, result *explore.Result, interru
 }
 
 // publishSearch is concludeSearch for a caller that has its own verdict.
-func (a *app) publishSearch(s *explore.Session, result *explore.Result, verdict replay.Verdict, interrupted bool, write func(io.Writer, *explore.Result) error) error {
+func (a *app) publishSearch(s *explore.Session, result *explore.SessionResult, verdict replay.Verdict, interrupted bool, write func(io.Writer, *explore.SessionResult) error) error {
 	a.onSignal(finish)
 	failure := result.Unsaved
-	var change baseline.Change
+	var change baseline.BaselineUpdate
 	var notUpdated error
 	if s.UpdateBaseline {
 		change, notUpdated = baseline.Update(s.Baseline, result.Reports, result.BaselineScope)

@@ -30,7 +30,7 @@ const (
 
 // serveFlags select the cluster to serve, and how to serve it.
 type serveFlags struct {
-	source                     plan.Source
+	source                     plan.CodeSource
 	scenario, time, kubeconfig string
 	at, length                 time.Duration
 	port                       int

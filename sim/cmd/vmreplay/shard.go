@@ -69,7 +69,7 @@ func (a *app) tryShard(c *cobra.Command, o *pipeline.Options, shard string) erro
 	}
 	ctx, stop := a.untilSignal()
 	defer stop()
-	finished, err := try.RunShard(ctx, o, index, count)
+	finished, err := try.TryShard(ctx, o, index, count)
 	if err != nil || finished {
 		return a.searchError(err)
 	}

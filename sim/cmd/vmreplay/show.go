@@ -69,7 +69,7 @@ test, and marks the faults and the operations that race.`,
 	}
 	c.Flags().StringVar(&s.Variant, "variant", "", oneVariantUsage)
 	a.treeFlags(c, &s)
-	a.sourceFlags(c.Flags(), &s.Source)
+	a.sourceFlags(c.Flags(), &s.CodeSource)
 	c.Flags().Uint64Var(&r.Seed, "seed", 1, seedUsage)
 	c.Flags().BoolVar(&brief, "brief", false, "one line per step, without queue operations, logs and fields")
 	c.Flags().BoolVar(&code, "code", false, "print the source line of each request")

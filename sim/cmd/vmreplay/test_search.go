@@ -104,7 +104,7 @@ func (a *app) testSuites(f *pflag.FlagSet, o test.Options, s *suiteFlags) (err e
 		o.Stdout = o.Stderr
 	}
 	return a.exitWith(func(ctx context.Context) (int, error) {
-		var out *test.Outcome
+		var out *test.SearchOutcome
 		switch {
 		case s.searches():
 			out, err = test.Search(ctx, o, s.limits)
@@ -123,16 +123,16 @@ func (a *app) testSuites(f *pflag.FlagSet, o test.Options, s *suiteFlags) (err e
 	})
 }
 
-func (a *app) publishSuites(s *explore.Session, out *test.Outcome, format string, interrupted bool) error {
+func (a *app) publishSuites(s *explore.Session, out *test.SearchOutcome, format string, interrupted bool) error {
 	write, err := a.searchWriter(format)
 	if err != nil {
 		return err
 	}
 	if format == searchFormats[0].name {
-		write = func(w io.Writer, _ *explore.Result) error {
+		write = func(w io.Writer, _ *explore.SessionResult) error {
 			_, err := io.WriteString(w, out.Text())
 			return err
 		}
 	}
-	return a.publishSearch(s, &out.Result, out.Verdict(), interrupted, write)
+	return a.publishSearch(s, &out.SessionResult, out.Verdict(), interrupted, write)
 }

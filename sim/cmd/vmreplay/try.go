@@ -52,7 +52,7 @@ func (a *app) tryCommand() *cobra.Command {
 		if c.Flags().Changed("scenario") && len(o.Scenarios) == 0 {
 			return errors.New("--scenario: expected a name, found none: leave the flag out to search every scenario")
 		}
-		return a.searchOperator(c, o, format, try.Run)
+		return a.searchOperator(c, o, format, try.Try)
 	})
 	c.Flags().StringVar(&shard, "shard", "", shardUsage)
 	scenarioFlag(c, o)
@@ -116,7 +116,7 @@ func discoveryFlags(f *pflag.FlagSet, o *pipeline.Options) {
 
 // prepareTry validates the flags of a command that searches an operator. It opens the screen, and returns the
 // writer of the result.
-func (a *app) prepareTry(c *cobra.Command, o *pipeline.Options, format string) (write func(io.Writer, *explore.Result) error, err error) {
+func (a *app) prepareTry(c *cobra.Command, o *pipeline.Options, format string) (write func(io.Writer, *explore.SessionResult) error, err error) {
 	if write, err = a.searchWriter(format); err != nil {
 		return nil, err
 	}
@@ -128,14 +128,14 @@ func (a *app) prepareTry(c *cobra.Command, o *pipeline.Options, format string) (
 	}
 	log := a.err
 	if format == "table" { // findings are printed as they are found, and the summary follows them
-		log, write = a.out, func(io.Writer, *explore.Result) error { return nil }
+		log, write = a.out, func(io.Writer, *explore.SessionResult) error { return nil }
 	}
 	a.calmScreen(c.Name(), log, o)
 	return write, nil
 }
 
 // searchOperator searches a checkout or a bundle with run, and prints the result.
-func (a *app) searchOperator(c *cobra.Command, o *pipeline.Options, format string, run func(context.Context, *pipeline.Options) (*explore.Result, error)) error {
+func (a *app) searchOperator(c *cobra.Command, o *pipeline.Options, format string, run func(context.Context, *pipeline.Options) (*explore.SessionResult, error)) error {
 	release, err := o.OpenBundle()
 	if err != nil {
 		return err

@@ -24,7 +24,7 @@ func TestTryDoesNotPassAnOperatorThatDoesNothing(t *testing.T) {
 func TestTryMeasuresCoverage(t *testing.T) {
 	r := newPlainRepository(t, "")
 	profile := filepath.Join(t.TempDir(), "cover.out")
-	measure := func(flags string, code int, texts ...string) *coverage.Report {
+	measure := func(flags string, code int, texts ...string) *coverage.Measurement {
 		reports, err := search.ReadReports([]byte(r.try("--scenario widget-created --format json "+flags, code, texts...)))
 		if err != nil || reports[0].Exercised == nil {
 			t.Fatalf("want coverage in the first report: %v", err)

@@ -139,12 +139,12 @@ func TestTryDoubtsAHotLoopThatNeedsConstantLag(t *testing.T) {
 func TestAHotLoopIsDoubtfulOnlyIfItNeedsConstantLag(t *testing.T) {
 	widget := discover.ParseObjects("", []byte("{apiVersion: operator.example/v1, kind: Widget, metadata: {name: example}}"))[0]
 	run := &simrun.Result{Story: &simrun.Story{Scenario: &story.Scenario{}}, Trace: &engine.Trace{}}
-	reference := doubt.Assess(doubt.Setting{Operator: &discover.Operator{}, Sample: &discover.Sample{Object: widget}, Guesses: &prepare.Guesses{}}, run)
+	reference := doubt.Assess(doubt.SampleSetting{Operator: &discover.Operator{}, Sample: &discover.Sample{RepositoryObject: widget}, Guesses: &prepare.Guesses{}}, run)
 	for needsTiming, want := range map[bool]doubt.Doubt{
 		false: {},
 		true:  {Needs: "a cache that lags behind every write of the operator", Remedy: "replay it on real servers with vmreplay confirm"},
 	} {
-		if got := reference.Judge(&doubt.Failure{Run: run, Check: check.HotLoop, NeedsTiming: needsTiming}); got != want {
+		if got := reference.Judge(&doubt.SampleFailure{Run: run, Check: check.HotLoop, NeedsTiming: needsTiming}); got != want {
 			t.Errorf("with NeedsTiming: %t, expected %+v, found %+v", needsTiming, want, got)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 
 func (a *app) validateCommand() *cobra.Command {
 	var s plan.Selection
-	source := &s.Source
+	source := &s.CodeSource
 	c := &cobra.Command{
 		Use:   "validate PATH...",
 		Short: "check scenario files without running them",

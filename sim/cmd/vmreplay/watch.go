@@ -12,7 +12,7 @@ import (
 
 func (a *app) watchCommand() *cobra.Command {
 	w := watch.Watcher{
-		Runner: replay.Runner{T: a.t}, OnError: a.fail,
+		Runner: replay.PlanRunner{T: a.t}, OnError: a.fail,
 		OnListen: func(address net.Addr) error {
 			_, err := fmt.Fprintf(a.out, "the report is at http://%s/\n", address)
 			return err

@@ -18,7 +18,7 @@ type block struct {
 
 // A record is one log message, which may span lines.
 type record struct {
-	origin Origin
+	origin ReportPosition
 	pieces []string
 	size   int
 	bare   bool
@@ -36,7 +36,7 @@ func (b *block) inObject() bool { return b.object != nil }
 func (b *block) continuesObject(line string) bool { return b.object != nil && b.object.continues(line) }
 
 // add consumes a line and reports whether it was more than prose.
-func (b *block) add(at Origin, line string, in setting) bool {
+func (b *block) add(at ReportPosition, line string, in setting) bool {
 	if b.continuesObject(line) {
 		if b.object.add(line); b.object.size > MaxObjectBytes {
 			b.skipObject()
@@ -76,7 +76,7 @@ func (b *block) add(at Origin, line string, in setting) bool {
 	return true
 }
 
-func (b *block) start(at Origin, text string, bare bool) {
+func (b *block) start(at ReportPosition, text string, bare bool) {
 	b.endRecord()
 	b.table = false
 	b.record = &record{origin: at, bare: bare}

@@ -9,13 +9,13 @@ import (
 const (
 	// MaxInputBytes is the largest total size of the input. Read refuses more.
 	MaxInputBytes = 1 << 30
-	// MaxLines is the largest number of log lines in a Report. The last quarter is reserved for errors.
+	// MaxLines is the largest number of log lines in a BugReport. The last quarter is reserved for errors.
 	MaxLines = 2000
 	// MaxObjectBytes is the largest total size of the YAML and JSON that Read decodes into objects.
 	MaxObjectBytes = 4 << 20
 
 	maxLineBytes   = 1 << 20 // a longer line is cut off
-	maxKeptBytes   = 4 << 20 // the total size of the lines in a Report
+	maxKeptBytes   = 4 << 20 // the total size of the lines in a BugReport
 	maxSecretBytes = 4 << 20 // the total size of the values to redact
 	maxProblems    = 100
 )
@@ -28,31 +28,31 @@ type Options struct {
 	Progress func(read, total int64)
 }
 
-// A Report is the content of a bug report.
-type Report struct {
+// A BugReport is the content of a bug report.
+type BugReport struct {
 	// Lines are the log lines in the order in which they were written, or reversed where a log is newest first.
-	Lines []Line
+	Lines []LogLine
 	// Manifests are objects as a user applies them. Dump holds live objects, which have a status, a UID or a
 	// resource version.
-	Manifests, Dump []Object
+	Manifests, Dump []ReportedObject
 	// Problems describe the parts of the input that were left out.
 	Problems []Problem
 	// Omitted is the number of log lines that did not fit into Lines.
 	Omitted int
 }
 
-// A Line is one log message or panic.
-type Line struct {
-	Origin Origin
+// A LogLine is one log message or panic.
+type LogLine struct {
+	Origin ReportPosition
 	// Text is the line as reported, unwrapped, redacted and without colour codes.
 	Text string
 	// Message and Error are the logger's message and its field "err" or "error". Fields are the others.
 	Message, Error string
-	Fields         []Field
+	Fields         []LogField
 	// Body is the message with its error. For a logger without fields, it is all that follows the header.
 	Body string
 	// Level is empty if the line has none.
-	Level Level
+	Level Severity
 	// Severe is set for a warning, an error or a panic.
 	Severe bool
 	// Caller has the form "file.go:12", or is empty.
@@ -64,19 +64,19 @@ type Line struct {
 	Panic *Panic
 }
 
-// A Level is the severity of a Line.
-type Level string
+// A Severity is the severity of a LogLine.
+type Severity string
 
 // The values of Level. LevelError includes fatal errors.
 const (
-	LevelDebug   Level = "debug"
-	LevelInfo    Level = "info"
-	LevelWarning Level = "warning"
-	LevelError   Level = "error"
+	LevelDebug   Severity = "debug"
+	LevelInfo    Severity = "info"
+	LevelWarning Severity = "warning"
+	LevelError   Severity = "error"
 )
 
-// A Field is a key and value of a structured log line.
-type Field struct{ Key, Value string }
+// A LogField is a key and value of a structured log line.
+type LogField struct{ Key, Value string }
 
 // A Panic is a Go panic, recovered or not.
 type Panic struct {
@@ -87,37 +87,37 @@ type Panic struct {
 	Lines []int
 }
 
-// An Origin is a position in the input.
-type Origin struct {
+// A ReportPosition is a position in the input.
+type ReportPosition struct {
 	File string
 	Line int
 }
 
 // String returns the position as "file:line".
-func (o Origin) String() string { return fmt.Sprintf("%s:%d", o.File, o.Line) }
+func (o ReportPosition) String() string { return fmt.Sprintf("%s:%d", o.File, o.Line) }
 
-// An Object is a Kubernetes object. Whole numbers in Content are int64.
-type Object struct {
-	Origin  Origin
+// A ReportedObject is a Kubernetes object. Whole numbers in Content are int64.
+type ReportedObject struct {
+	Origin  ReportPosition
 	Content map[string]any
 }
 
 // A Problem is a part of the input that Read left out, such as a truncated manifest.
 type Problem struct {
-	Origin Origin
+	Origin ReportPosition
 	Text   string
 }
 
 // A collector accumulates the content of all inputs.
 type collector struct {
 	lines       lineSet
-	objects     []Object
+	objects     []ReportedObject
 	objectBytes int
 	problems    []Problem
 	secrets     redactor
 }
 
-func (c *collector) problem(at Origin, format string, args ...any) {
+func (c *collector) problem(at ReportPosition, format string, args ...any) {
 	if len(c.problems) < maxProblems {
 		c.problems = append(c.problems, Problem{at, fmt.Sprintf(format, args...)})
 	}
@@ -125,12 +125,12 @@ func (c *collector) problem(at Origin, format string, args ...any) {
 
 // Read reads the files of one report. The path "-" stands for o.Stdin. A report without log lines is not
 // an error.
-func Read(paths []string, o Options) (*Report, error) {
-	return (&Input{Paths: paths, Options: o}).Report()
+func Read(paths []string, o Options) (*BugReport, error) {
+	return (&ReportFiles{Paths: paths, Options: o}).Report()
 }
 
-// Report is Read for an Input.
-func (in *Input) Report() (*Report, error) {
+// Report is Read for a ReportFiles.
+func (in *ReportFiles) Report() (*BugReport, error) {
 	c := &collector{}
 	if err := in.each(c.readFile); err != nil {
 		return nil, err
@@ -139,7 +139,7 @@ func (in *Input) Report() (*Report, error) {
 }
 
 // finish redacts what was collected. That happens last, since a Secret may follow the line that quotes it.
-func (c *collector) finish() (*Report, error) {
+func (c *collector) finish() (*BugReport, error) {
 	for _, o := range c.objects {
 		c.secrets.names.learn(o.Content)
 	}
@@ -152,7 +152,7 @@ func (c *collector) finish() (*Report, error) {
 	if c.secrets.size > maxSecretBytes {
 		return nil, fmt.Errorf("the report holds more than %d MiB of secret values, too many to redact: remove the Secrets from it", maxSecretBytes>>20)
 	}
-	r := &Report{Omitted: c.lines.omitted}
+	r := &BugReport{Omitted: c.lines.omitted}
 	for _, l := range c.lines.ordered() {
 		r.Lines = append(r.Lines, c.secrets.line(l))
 	}

@@ -9,7 +9,7 @@
 //
 // Read removes the Markdown, joins lines that a terminal has wrapped, and drops the prose. The Secret goes
 // into Report.Manifests; an object with a status, a UID or a resource version would go into Report.Dump.
-// The log line becomes a Line with the Level "error", the Caller "db.go:42" and the Message "Login failed".
+// The log line becomes a LogLine with the Level "error", the Caller "db.go:42" and the Message "Login failed".
 // Redaction comes last, because a Secret may follow the line that quotes it: the password becomes a dummy
 // such as "redacted1" wherever it occurs.
 //

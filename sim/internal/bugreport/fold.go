@@ -12,7 +12,7 @@ import (
 // line of the same shape (see shapeOf) if that is the previous line, or if the shape was already kept
 // twice. The second copy is kept because it shows that the program returned to that message.
 type lineSet struct {
-	kept    []Line
+	kept    []LogLine
 	stamps  []string
 	blocks  []int // the indexes in kept at which blocks end
 	shapes  map[uint64]occurrence
@@ -52,7 +52,7 @@ func (s *lineSet) shapeOf(text string, frames []string) uint64 {
 	return maphash.Bytes(shapeSeed, b)
 }
 
-func (s *lineSet) add(at Origin, text string, bare bool, trace *stack) {
+func (s *lineSet) add(at ReportPosition, text string, bare bool, trace *stack) {
 	shape := s.shapeOf(text, trace.functions)
 	seen, ok := s.shapes[shape]
 	full := s.full(len(text), 4)
@@ -104,7 +104,7 @@ func (s *lineSet) endBlock() {
 }
 
 // ordered returns the lines, with each block that is newest first reversed.
-func (s *lineSet) ordered() []Line {
+func (s *lineSet) ordered() []LogLine {
 	start := 0
 	for _, end := range s.blocks {
 		if newestFirst(s.stamps[start:end]) {

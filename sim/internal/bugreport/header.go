@@ -7,7 +7,7 @@ import (
 
 // A header is what a logger, a container runtime and kubectl put before a message. Reporters delete any part of it.
 type header struct {
-	level      Level
+	level      Severity
 	caller     string
 	date, time string
 	klog       bool
@@ -20,16 +20,16 @@ func (h header) certain() bool {
 	return h.klog || h.prefixed || h.date != "" && h.time != "" || h.level != "" && (h.time != "" || h.caller != "")
 }
 
-var levels = map[string]Level{
+var levels = map[string]Severity{
 	"TRACE": LevelDebug, "DEBUG": LevelDebug, "DEBU": LevelDebug, "DBG": LevelDebug,
 	"INFO": LevelInfo, "INF": LevelInfo,
 	"WARNING": LevelWarning, "WARN": LevelWarning, "WRN": LevelWarning,
 	"ERROR": LevelError, "ERRO": LevelError, "ERR": LevelError, "FATAL": LevelError, "FATA": LevelError, "PANIC": LevelError, "DPANIC": LevelError,
 }
 
-var klogLevels = map[byte]Level{'I': LevelInfo, 'W': LevelWarning, 'E': LevelError, 'F': LevelError}
+var klogLevels = map[byte]Severity{'I': LevelInfo, 'W': LevelWarning, 'E': LevelError, 'F': LevelError}
 
-func levelOf(word string) Level {
+func levelOf(word string) Severity {
 	word = strings.ToUpper(word)
 	if strings.HasPrefix(word, "LEVEL(-") || strings.HasPrefix(word, "DEBUG") && len(word) == len("DEBUG+1") {
 		return LevelDebug

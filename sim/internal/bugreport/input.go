@@ -72,8 +72,8 @@ func (m *meter) report() {
 	}
 }
 
-// An Input is the files of one report. The path "-" stands for Options.Stdin.
-type Input struct {
+// A ReportFiles is the files of one report. The path "-" stands for Options.Stdin.
+type ReportFiles struct {
 	Paths []string
 	Options
 	// copies holds what Preview has read from pipes, by the index in Paths.
@@ -82,19 +82,19 @@ type Input struct {
 
 // Preview passes the text of each file to visit, which reads it to its end. The text is not redacted. Report can follow, even
 // if a file is a pipe. The caller must call Close.
-func (in *Input) Preview(visit func(name string, text io.Reader) error) error {
+func (in *ReportFiles) Preview(visit func(name string, text io.Reader) error) error {
 	in.copies = map[int]*os.File{}
 	return in.each(visit)
 }
 
 // Close releases the copies of pipes.
-func (in *Input) Close() {
+func (in *ReportFiles) Close() {
 	for _, f := range in.copies {
 		f.Close()
 	}
 }
 
-func (in *Input) each(visit func(name string, text io.Reader) error) error {
+func (in *ReportFiles) each(visit func(name string, text io.Reader) error) error {
 	total, err := totalSize(in.Paths)
 	if err != nil {
 		return err
@@ -123,7 +123,7 @@ func (in *Input) each(visit func(name string, text io.Reader) error) error {
 	return nil
 }
 
-func (in *Input) open(i int) (io.ReadCloser, error) {
+func (in *ReportFiles) open(i int) (io.ReadCloser, error) {
 	switch {
 	case in.copies[i] != nil:
 		return io.NopCloser(io.NewSectionReader(in.copies[i], 0, MaxInputBytes)), nil
@@ -140,7 +140,7 @@ func (in *Input) open(i int) (io.ReadCloser, error) {
 }
 
 // copying returns a reader that copies a pipe during Preview. The copy has no name, because it may hold secrets.
-func (in *Input) copying(i int, from io.Reader) (io.Reader, error) {
+func (in *ReportFiles) copying(i int, from io.Reader) (io.Reader, error) {
 	if size, err := totalSize(in.Paths[i : i+1]); err != nil || size > 0 || in.copies == nil || in.copies[i] != nil {
 		return from, err
 	}
@@ -155,7 +155,7 @@ func (in *Input) copying(i int, from io.Reader) (io.Reader, error) {
 func (c *collector) readFile(name string, text io.Reader) error {
 	doc := markdown{block: block{collector: c}, plain: filepath.Ext(name) == ".log"}
 	defer doc.block.end()
-	return EachLine(text, func(n int, line string) { doc.add(Origin{name, n}, Clean(line)) })
+	return EachLine(text, func(n int, line string) { doc.add(ReportPosition{name, n}, Clean(line)) })
 }
 
 // EachLine calls visit with each line and its number. It cuts off a line after a megabyte.

@@ -8,7 +8,7 @@ import (
 
 func TestAPipeCanBeReadAfterItsPreview(t *testing.T) {
 	const log = "E0102 15:04:05.000000 1 db.go:42] Login failed"
-	in := Input{Paths: []string{"-"}, Options: Options{Stdin: strings.NewReader(log)}}
+	in := ReportFiles{Paths: []string{"-"}, Options: Options{Stdin: strings.NewReader(log)}}
 	defer in.Close()
 	var seen []byte
 	if err := in.Preview(func(_ string, text io.Reader) (err error) {

@@ -8,17 +8,17 @@ import (
 )
 
 // ParseLine parses one log line of klog, zap, slog, logrus or package log, whole or cut down. If the text has no
-// sign of a logger, ParseLine returns false and a Line that is Bare. It does not redact.
-func ParseLine(text string) (Line, bool) {
+// sign of a logger, ParseLine returns false and a LogLine that is Bare. It does not redact.
+func ParseLine(text string) (LogLine, bool) {
 	l, _ := parseLine(strings.TrimSpace(Clean(text)))
 	return l, !l.Bare
 }
 
 // parseLine also returns the time of the line, as the logger printed it.
-func parseLine(text string) (l Line, stamp string) {
+func parseLine(text string) (l LogLine, stamp string) {
 	h, body := parseHeader(text)
-	l = Line{Text: text, Level: h.level, Caller: h.caller, Count: 1, Bare: !startsRecord(text, inCode)}
-	var fields []Field
+	l = LogLine{Text: text, Level: h.level, Caller: h.caller, Count: 1, Bare: !startsRecord(text, inCode)}
+	var fields []LogField
 	structured := true
 	switch {
 	case isJSONRecord(body):
@@ -59,7 +59,7 @@ func parseLine(text string) (l Line, stamp string) {
 }
 
 // setFields distributes the fields over the line and returns the value of the one that holds the time.
-func (l *Line) setFields(fields []Field) (stamp string) {
+func (l *LogLine) setFields(fields []LogField) (stamp string) {
 	for _, f := range fields {
 		switch key := f.Key; {
 		case (key == "msg" || key == "message") && l.Message == "":
@@ -82,7 +82,7 @@ func (l *Line) setFields(fields []Field) (stamp string) {
 	return stamp
 }
 
-func valueOf(fields []Field, key string) string {
+func valueOf(fields []LogField, key string) string {
 	for _, f := range fields {
 		if f.Key == key {
 			return f.Value
@@ -94,7 +94,7 @@ func valueOf(fields []Field, key string) string {
 var dottedName = regexp.MustCompile(`^[A-Za-z][\w-]*(\.[A-Za-z][\w-]*)+$`)
 
 // cutLogger removes the logger's name and the caller, which zap's console format prints before the message.
-func (l *Line) cutLogger(body string) string {
+func (l *LogLine) cutLogger(body string) string {
 	for range 2 {
 		word, rest := cutWord(body)
 		gap := body[len(word) : len(body)-len(rest)]
@@ -105,7 +105,7 @@ func (l *Line) cutLogger(body string) string {
 		case callerOf(word) != "":
 			l.Caller = callerOf(word)
 		case gap != " " && !strings.HasSuffix(word, ":") || dottedName.MatchString(word) && rest[0] != '"':
-			l.Fields = append(l.Fields, Field{"logger", word})
+			l.Fields = append(l.Fields, LogField{"logger", word})
 		default:
 			return body
 		}
@@ -124,7 +124,7 @@ func jsonSuffix(body string) int {
 }
 
 // cutFields splits text into a message and the key=value pairs that end it.
-func cutFields(text string) (string, []Field) {
+func cutFields(text string) (string, []LogField) {
 	for rest, tries := text, 0; rest != "" && tries < 8; {
 		_, rest = cutWord(rest)
 		word, _ := cutWord(rest)
@@ -148,7 +148,7 @@ func isKey(s string) bool {
 }
 
 // logfmtFields returns the key=value pairs in s, and whether s has nothing else.
-func logfmtFields(s string) (fields []Field, all bool) {
+func logfmtFields(s string) (fields []LogField, all bool) {
 	all = true
 	for s = strings.TrimSpace(s); s != ""; s = strings.TrimLeft(s, " \t") {
 		word, rest := cutWord(s)
@@ -159,7 +159,7 @@ func logfmtFields(s string) (fields []Field, all bool) {
 		}
 		s = s[len(key)+1:]
 		end := ValueEnd(s)
-		fields = append(fields, Field{strings.Trim(key, `"`), unquoteValue(s[:end])})
+		fields = append(fields, LogField{strings.Trim(key, `"`), unquoteValue(s[:end])})
 		s = s[end:]
 	}
 	return fields, all
@@ -167,7 +167,7 @@ func logfmtFields(s string) (fields []Field, all bool) {
 
 // jsonFields returns the members of a JSON object in order. Unlike encoding/json, it accepts an object that is cut
 // off or has an ellipsis for some members.
-func jsonFields(s string) (fields []Field) {
+func jsonFields(s string) (fields []LogField) {
 	for s = strings.TrimPrefix(s, "{"); ; {
 		i := strings.IndexByte(s, '"')
 		if i < 0 {
@@ -186,7 +186,7 @@ func jsonFields(s string) (fields []Field) {
 				end = i
 			}
 		}
-		fields = append(fields, Field{key, unquoteValue(s[:end])})
+		fields = append(fields, LogField{key, unquoteValue(s[:end])})
 		s = s[end:]
 	}
 }

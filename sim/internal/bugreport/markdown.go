@@ -38,7 +38,7 @@ type markdown struct {
 	comment  bool // in an HTML comment
 }
 
-func (m *markdown) add(at Origin, line string) {
+func (m *markdown) add(at ReportPosition, line string) {
 	switch {
 	case m.fence != "":
 		line, _ = unquote(line, m.quotes)
@@ -68,7 +68,7 @@ func unquote(line string, limit int) (string, int) {
 	return line, n
 }
 
-func (m *markdown) addFenced(at Origin, line string) {
+func (m *markdown) addFenced(at ReportPosition, line string) {
 	closed := false
 	if m.fence == "<pre>" {
 		closed = strings.Contains(strings.ToLower(line), "</pre>")
@@ -86,7 +86,7 @@ func (m *markdown) addFenced(at Origin, line string) {
 }
 
 // open starts a fenced block if the line opens one.
-func (m *markdown) open(at Origin, line string) bool {
+func (m *markdown) open(at ReportPosition, line string) bool {
 	if strings.Contains(line, "<pre") && preTag.MatchString(line) {
 		m.block.end()
 		m.fence, m.setting = "<pre>", inCode
@@ -118,7 +118,7 @@ func (m *markdown) open(at Origin, line string) bool {
 	return true
 }
 
-func (m *markdown) addUnfenced(at Origin, line string) {
+func (m *markdown) addUnfenced(at ReportPosition, line string) {
 	afterText := m.text
 	m.text = strings.TrimSpace(line) != ""
 	if startsRecord(line, inProse) {
@@ -152,7 +152,7 @@ func (m *markdown) addUnfenced(at Origin, line string) {
 }
 
 // addSpans passes on the inline code of a line of prose.
-func (m *markdown) addSpans(at Origin, line string) {
+func (m *markdown) addSpans(at ReportPosition, line string) {
 	for _, groups := range codeSpan.FindAllStringSubmatch(line, -1) {
 		span := strings.TrimSpace(groups[1] + groups[2] + groups[3] + html.UnescapeString(groups[4]))
 		m.block.secrets.learnText(span)

@@ -12,7 +12,7 @@ import (
 
 // A document is the text of one YAML or JSON value.
 type document struct {
-	origin     Origin
+	origin     ReportPosition
 	lines      []string
 	size       int
 	indent     int
@@ -35,7 +35,7 @@ func startsDocument(line string) bool {
 	return text == "{" || strings.HasPrefix(text, "{") && strings.Contains(text, "apiVersion") || documentStart.MatchString(text)
 }
 
-func newDocument(at Origin, line string) *document {
+func newDocument(at ReportPosition, line string) *document {
 	d := &document{origin: at, indent: indentOf(line), json: strings.HasPrefix(strings.TrimSpace(line), "{")}
 	d.add(line)
 	return d
@@ -151,7 +151,7 @@ func withNumbers(value any) any {
 // addValue adds an object, or the items of a list. cut means that the text was truncated. A truncated live
 // object is kept, because its remaining fields are still true. A truncated manifest is dropped, because it
 // would be applied as if it were complete.
-func (c *collector) addValue(at Origin, value any, cut bool) {
+func (c *collector) addValue(at ReportPosition, value any, cut bool) {
 	if items, ok := value.([]any); ok {
 		for _, item := range items {
 			c.addValue(at, item, cut)
@@ -179,7 +179,7 @@ func (c *collector) addValue(at Origin, value any, cut bool) {
 	case cut && !isLive(o):
 		c.problem(at, "this %s is left out: it is truncated", kind)
 	default:
-		c.objects = append(c.objects, Object{at, o})
+		c.objects = append(c.objects, ReportedObject{at, o})
 		return
 	}
 	c.secrets.learnObject("", o)

@@ -17,7 +17,7 @@ var (
 )
 
 // panicOf returns the panic that a line reports, or nil.
-func panicOf(l *Line, fields []Field) *Panic {
+func panicOf(l *LogLine, fields []LogField) *Panic {
 	p := &Panic{}
 	if strings.HasPrefix(l.Message, "Observed a panic") && valueOf(fields, "panic") != "" {
 		p.Value = valueOf(fields, "panic")

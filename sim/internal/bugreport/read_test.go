@@ -17,7 +17,7 @@ import (
 )
 
 // read reads text in which ´ stands for a backquote.
-func read(t testing.TB, text string) *Report {
+func read(t testing.TB, text string) *BugReport {
 	t.Helper()
 	r, err := Read([]string{"-"}, Options{Stdin: strings.NewReader(strings.ReplaceAll(text, "´", "`"))})
 	if err != nil {
@@ -26,7 +26,7 @@ func read(t testing.TB, text string) *Report {
 	return r
 }
 
-func bodies(r *Report) string {
+func bodies(r *BugReport) string {
 	var all []string
 	for _, l := range r.Lines {
 		all = append(all, l.Body)

@@ -127,7 +127,7 @@ func (r *redactor) replaceKnown(s string, keepOrdinary bool) string {
 }
 
 // line redacts every part of a line. The parts are unescaped, so they can show a value that Text hides.
-func (r *redactor) line(l Line) Line {
+func (r *redactor) line(l LogLine) LogLine {
 	if text := r.text(l.Text); text != l.Text {
 		parsed, _ := parseLine(text)
 		l.Text, l.Message, l.Error, l.Body, l.Fields, l.Caller = text, parsed.Message, parsed.Error, parsed.Body, parsed.Fields, parsed.Caller

@@ -15,7 +15,7 @@ import (
 // kindProgress is the furthest that the operator got with the creation of a kind's sample.
 type kindProgress struct {
 	name string
-	coverage.Readiness
+	coverage.KindReadiness
 	// missed are the first scenarios in each of which the operator had a new unmet request.
 	missed []*workload.Scenario
 }
@@ -23,10 +23,10 @@ type kindProgress struct {
 // maxMissed bounds the scenarios of a kind that are repeated to explain blockers.
 const maxMissed = 3
 
-// Coverage adds up how much of the operator the runs have exercised.
-type Coverage struct {
+// CoverageTotal adds up how much of the operator the runs have exercised.
+type CoverageTotal struct {
 	Log     *notice.Log
-	Subject *prepare.Subject
+	Subject *prepare.OperatorUnderTest
 	Loader  *prepare.Loader
 	// Own reports that a scenario which the user wrote was searched.
 	Own bool
@@ -35,25 +35,25 @@ type Coverage struct {
 
 	// ran holds the blocks of the runs whose failure would have been a finding, and faultFree those of them that ran
 	// without a fault.
-	ran, faultFree coverage.Set
+	ran, faultFree coverage.BlockSet
 	// misses holds the unmet requests that Explain has located.
 	misses []coverage.Miss
 	kinds  []*kindProgress
-	report *coverage.Report
+	report *coverage.Measurement
 }
 
 // AddBlocks counts some blocks of statements as covered.
-func (cv *Coverage) AddBlocks(blocks []uint64) {
+func (cv *CoverageTotal) AddBlocks(blocks []uint64) {
 	if cv.ran == nil {
-		cv.ran = coverage.Set{}
+		cv.ran = coverage.BlockSet{}
 	}
 	cv.ran.Add(blocks)
 }
 
 // addFaultFree is AddBlocks for a run without faults.
-func (cv *Coverage) addFaultFree(blocks []uint64) {
+func (cv *CoverageTotal) addFaultFree(blocks []uint64) {
 	if cv.faultFree == nil {
-		cv.faultFree = coverage.Set{}
+		cv.faultFree = coverage.BlockSet{}
 	}
 	cv.faultFree.Add(blocks)
 	cv.AddBlocks(blocks)
@@ -61,7 +61,7 @@ func (cv *Coverage) addFaultFree(blocks []uint64) {
 
 // addRun adds a run without faults to the coverage. Only the bare creation of a sample decides about its
 // readiness: an object that is scaled to zero or deleted is ready without any work.
-func (cv *Coverage) addRun(sc *workload.Scenario, r *simrun.Result) {
+func (cv *CoverageTotal) addRun(sc *workload.Scenario, r *simrun.Result) {
 	cv.addFaultFree(r.Blocks)
 	if r.Status != simrun.Judged {
 		return
@@ -69,33 +69,33 @@ func (cv *Coverage) addRun(sc *workload.Scenario, r *simrun.Result) {
 	k := cv.progressOf(sc.Sample.GetKind())
 	if sc.OnlyCreates() {
 		if now := cv.Subject.Readiness(sc.Sample, r.Trace); !k.State.Better(now.State) {
-			k.Readiness = now
+			k.KindReadiness = now
 		}
 	}
-	for _, m := range reads.Misses(reads.Of(cv.Subject.Operator, r)) {
+	for _, m := range reads.Misses(reads.ReadsOf(cv.Subject.Operator, r)) {
 		if cv.Log.FirstTime([2]any{k, m.Need}) && len(k.missed) < maxMissed && !slices.Contains(k.missed, sc) {
 			k.missed = append(k.missed, sc)
 		}
 	}
 }
 
-func (cv *Coverage) progressOf(kind string) *kindProgress {
+func (cv *CoverageTotal) progressOf(kind string) *kindProgress {
 	i := slices.IndexFunc(cv.kinds, func(k *kindProgress) bool { return k.name == kind })
 	if i < 0 {
-		i, cv.kinds = len(cv.kinds), append(cv.kinds, &kindProgress{name: kind, Readiness: coverage.Readiness{State: coverage.NotRun}})
+		i, cv.kinds = len(cv.kinds), append(cv.kinds, &kindProgress{name: kind, KindReadiness: coverage.KindReadiness{State: coverage.NotRun}})
 	}
 	return cv.kinds[i]
 }
 
 // Report returns what has been exercised. It is first called when all runs are over, and then keeps its result.
-func (cv *Coverage) Report(samples []*SampleHistories, health *Health) *coverage.Report {
+func (cv *CoverageTotal) Report(samples []*SampleHistories, health *Health) *coverage.Measurement {
 	if cv.report != nil {
 		return cv.report
 	}
 	for i := range cv.Subject.Operator.Samples {
 		sample := &cv.Subject.Operator.Samples[i]
 		if k := cv.progressOf(sample.GetKind()); cv.Subject.Skipped[sample] && !k.State.Better(coverage.Idle) {
-			k.Readiness = coverage.Readiness{State: coverage.NotRun, Evidence: "it was skipped"}
+			k.KindReadiness = coverage.KindReadiness{State: coverage.NotRun, Evidence: "it was skipped"}
 		} else if k.State == coverage.NotRun && health.of(sample) == nil && len(cv.Subject.PackScenarios()) == 0 {
 			k.Evidence = "the search ended while the samples were being prepared"
 		}
@@ -113,15 +113,15 @@ func (cv *Coverage) Report(samples []*SampleHistories, health *Health) *coverage
 		if cv.WithoutSamples && !k.State.Exercised() {
 			continue
 		}
-		kind := coverage.Kind{Name: k.name, Readiness: k.Readiness}
-		var inputs []coverage.Input
+		kind := coverage.KindProgress{Name: k.name, KindReadiness: k.KindReadiness}
+		var inputs []coverage.VariedInput
 		for _, h := range samples {
 			if h.creation.Sample.GetKind() != k.name {
 				continue
 			}
 			kind.Histories += h.Subject.Tally.Histories
 			if kind.State == coverage.Idle && h.Subject.Tally.ActsInSomeWorld {
-				kind.Readiness = coverage.Readiness{State: coverage.Unreported, Evidence: "the operator acts only after a long wait, or with other objects"}
+				kind.KindReadiness = coverage.KindReadiness{State: coverage.Unreported, Evidence: "the operator acts only after a long wait, or with other objects"}
 			}
 			inputs = h.Subject.Tally.AddInputsTo(inputs)
 			if h.Subject.FieldsTried() >= kind.FieldsTried {
@@ -138,11 +138,11 @@ func (cv *Coverage) Report(samples []*SampleHistories, health *Health) *coverage
 }
 
 // Explain is the task that repeats some scenarios, to learn where in its code the operator makes its unmet requests.
-func (cv *Coverage) Explain(t *loop.T) {
+func (cv *CoverageTotal) Explain(t *loop.T) {
 	for _, k := range cv.kinds {
 		for _, sc := range k.missed {
 			if r, _ := cv.Loader.Inspect(t, sc); r != nil { // the scenario has run before, and blockers are useful without misses too
-				cv.misses = append(cv.misses, reads.Misses(reads.Of(cv.Subject.Operator, r))...)
+				cv.misses = append(cv.misses, reads.Misses(reads.ReadsOf(cv.Subject.Operator, r))...)
 			}
 		}
 	}

@@ -27,7 +27,7 @@ func NewDivision(index, count int) *Division {
 func (d *Division) Deal(scenario string) { d.turns[scenario] = len(d.turns) }
 
 // divide limits a search to the shard's part. It returns false if the whole search is left to other shards.
-func (d *Division) divide(start *explore.Start, o *faults.Options) bool {
+func (d *Division) divide(start *explore.Seed, o *faults.Options) bool {
 	// The merge shrinks the failures.
 	o.Known = func(*rootcause.Cause) bool { return true }
 	if d.novel[start.Scenario.Metadata.Name] {

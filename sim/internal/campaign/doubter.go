@@ -46,11 +46,11 @@ func (j doubter) doubtAbout(v *loop.Violation, f *findings.Finding) doubt.Doubt 
 		return doubt.Doubt{Needs: f.Doubt, Remedy: f.Remedy}
 	}
 	run := f.Diagnosis.Run
-	if program := st.Subject.AbsentComponent(run); program != "" && healing.Applies(run.Story, f.Cause.Check) {
+	if program := st.Subject.AbsentComponent(run); program != "" && healing.HealingApplies(run.Story, f.Cause.Check) {
 		findings.Rename(f, ids.OfMistake(ids.AbsentComponent, program, ""))
 		return doubt.Doubt{Needs: program, Remedy: "run that program too, or add a neighbour that removes its finalizer"}
 	}
-	failure := &doubt.Failure{Run: run, Check: f.Cause.Check, Faulted: len(f.Schedule) > 0, Mark: f.Diagnosis.Writer, Healing: f.Healing, NeedsTiming: v.NeedsTiming}
+	failure := &doubt.SampleFailure{Run: run, Check: f.Cause.Check, Faulted: len(f.Schedule) > 0, Mark: f.Diagnosis.Writer, Healing: f.Healing, NeedsTiming: v.NeedsTiming}
 	if !oracle.TraitsOf(f.Cause.Check).NeedsEvidence { // otherwise the plan has decided
 		failure.Excuse = oracle.ExcuseFor(run, f.Cause.Check)
 	}

@@ -88,18 +88,18 @@ func (ff *FaultFree) startError(message string, run *engine.Trace) error {
 
 // reportCheck completes and reports the violation of one check in a named scenario. The verdict has no ID if the fault
 // lies with the reference run instead, or with the check.
-func (ff *FaultFree) reportCheck(t *loop.T, sc *workload.Scenario, v loop.Violation, failed *check.Result) loop.Verdict {
+func (ff *FaultFree) reportCheck(t *loop.T, sc *workload.Scenario, v loop.Violation, failed *check.Result) loop.Disposition {
 	v.Check = failed.Name
 	if v.Check == oracle.SameEnd && sc.Like != nil {
 		if blamed, err := ff.blameReference(t, sc.Like, v.About, rootcause.FaultFreeCause(failed), v.Run); blamed || err != nil {
-			return loop.Verdict{Unsaved: err}
+			return loop.Disposition{Unsaved: err}
 		}
 		if _, passing := ff.runDetailed(t, sc.Like); passing != nil && !passing.Red() {
 			v.Passing = passing
 		}
 	}
 	if v.Check == oracle.NoMoreThanNeeded && isAnotherTick(v.Run, state.NewLedger(v.Run.Trace, diagnose.Processes(ff.Subject.Operator))) {
-		return loop.Verdict{}
+		return loop.Disposition{}
 	}
 	v.Processes, v.Trigger, v.Notes = []string{sc.Sample.Process()}, TriggerOf(sc), ff.Guesses.Notes(sc, v.Run)
 	v.Study, v.Judge = diagnosis.Examine(t, v.Case, v.Run, v.Check, true), ff.judgeOf(sc)

@@ -55,7 +55,7 @@ type FaultFree struct {
 	Health Health
 
 	// histories holds the generated histories of each sample. They need not report what a named scenario has shown.
-	histories map[*discover.Sample]*histories.Subject
+	histories map[*discover.Sample]*histories.SampleSearch
 	// stuck holds, for each scenario whose reference run was examined, the finding that blames that run, or nil.
 	stuck map[string]*findings.Group
 	// inconclusive holds the scenarios that fail without proving a bug: their finding is doubtful, or the user's

@@ -58,7 +58,7 @@ func (ff *FaultFree) assess(t *loop.T, sc *workload.Scenario, c loop.Case, r *si
 // assessCreation assesses the run r of a creation, and continues the run if that is needed to see a steady state. A
 // sample with a cron schedule has no such state, and a hot loop is a finding of its own.
 func (ff *FaultFree) assessCreation(t *loop.T, sc *workload.Scenario, c loop.Case, r *simrun.Result) *SampleHealth {
-	ref := doubt.Assess(doubt.Setting{Operator: ff.Subject.Operator, Sample: sc.Sample, Guesses: ff.Guesses}, r)
+	ref := doubt.Assess(doubt.SampleSetting{Operator: ff.Subject.Operator, Sample: sc.Sample, Guesses: ff.Guesses}, r)
 	if sc.Period == 0 && !slices.Contains(r.Failed(), check.HotLoop) && ref.MayBeUnsteady(r) {
 		longer := t.One(loop.Case{World: c.World, Seed: c.Seed, Extra: doubt.Observation, Limits: engine.Limits{Steps: maxObservedSteps}})
 		if longer.Status == simrun.Judged {

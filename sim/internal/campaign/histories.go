@@ -50,7 +50,7 @@ type Histories struct {
 // SampleHistories holds the histories of one sample. It implements loop.World.
 type SampleHistories struct {
 	// Subject holds what the sample's histories have shown.
-	Subject *histories.Subject
+	Subject *histories.SampleSearch
 
 	all *Histories
 	// creation is the scenario that only creates the sample, and creationSteps the length of its run.
@@ -69,7 +69,7 @@ func (hs *Histories) Add(created Created, budget int) {
 	}
 	c := &hs.Campaign
 	c.Seed, c.Waivers, c.Module = hs.Loader.Runner.Seed, hs.Subject.Project.Ignore, hs.Subject.Module()
-	hs.FaultFree.histories = map[*discover.Sample]*histories.Subject{}
+	hs.FaultFree.histories = map[*discover.Sample]*histories.SampleSearch{}
 	corpus := values.Collect(hs.Subject.Operator)
 	catalogue := &inputs.Catalogue{Operator: hs.Subject.Operator, Corpus: corpus, Code: hs.Subject.Code}
 	var kinds []string

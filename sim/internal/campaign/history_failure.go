@@ -17,14 +17,14 @@ import (
 
 // report completes the violation of a history of the sample, and passes it to Triage. It runs the failing history twice
 // more, the second time in a fresh process.
-func (k *SampleHistories) report(t *loop.T, seen loop.Violation) loop.Verdict {
+func (k *SampleHistories) report(t *loop.T, seen loop.Violation) loop.Disposition {
 	hs, h := k.all, seen.Case.History
 	unshrunk := stop.Hurried(t.Context()) && !h.OnlyCreates()
 	sc := k.scenario(*h)
 	sc.Checks.Oracles, sc.Checks.Strict, sc.Checks.Only = true, true, seen.Check
 	loaded, err := hs.Loader.Load(sc) // all runs of the diagnosis need the same inputs
 	if t.Check(err); loaded == nil {
-		return loop.Verdict{}
+		return loop.Disposition{}
 	}
 	c := loop.Case{World: loaded, Seed: seen.Case.Seed}
 	r, confirmed := diagnosis.Confirm(t, c, seen.Run)
@@ -38,13 +38,13 @@ func (k *SampleHistories) report(t *loop.T, seen loop.Violation) loop.Verdict {
 	switch {
 	case histories.FailedCheck(r, seen.Check) != nil:
 	case r.Status == simrun.Judged && (!confirmed || !haveSameInputs(r.Story, seen.Run.Story)):
-		return loop.Verdict{Provisional: true}
+		return loop.Disposition{Provisional: true}
 	case r.Status == simrun.Judged:
 		r.Status, r.Detail = simrun.Nondeterministic, "the check "+seen.Check+" failed in one run, and passes in the next"
 		fallthrough
 	default:
 		hs.Triage.Inconclusive(v.About, r)
-		return loop.Verdict{}
+		return loop.Disposition{}
 	}
 	if seen.Claim != nil {
 		seen.Claim.Wrong.PutFirst(r)
@@ -55,7 +55,7 @@ func (k *SampleHistories) report(t *loop.T, seen loop.Violation) loop.Verdict {
 	k.complete(t, sc, v)
 	verdict := t.Report(*v)
 	if !t.Check(verdict.Unsaved) {
-		return loop.Verdict{}
+		return loop.Disposition{}
 	}
 	// All histories of an unhealthy sample have the same doubt. A mistake that keeps an annotation may keep an image too.
 	verdict.Provisional = verdict.Doubtful && !hs.FaultFree.isUnhealthy(sc) || consequence.IsAboutAnnotations(r, seen.Check)

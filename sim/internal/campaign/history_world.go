@@ -20,11 +20,11 @@ type historyRun struct {
 	of       *SampleHistories
 	scenario *workload.Scenario
 	// result has the digest of the scenario's own world.
-	result loop.Result
+	result loop.CaseResult
 }
 
 // worldOf returns the world in which a history runs without faults.
-func (k *SampleHistories) worldOf(h *history.History) prepare.World {
+func (k *SampleHistories) worldOf(h *history.History) prepare.SampleWorld {
 	sc := k.creation.With(*h)
 	sc.Name, sc.Checks.Oracles, sc.Checks.Only = sc.Prefix()+"-history", h.Interval == 0, h.Oracle
 	sc.Checks.Strict = true
@@ -37,12 +37,12 @@ func (k *SampleHistories) Identify(h *history.History) string {
 }
 
 // Load implements loop.World.
-func (k *SampleHistories) Load(c loop.Case) func() loop.Result {
+func (k *SampleHistories) Load(c loop.Case) func() loop.CaseResult {
 	h, w := c.History, k.worldOf(c.History)
 	c.Stacks, c.Limits = c.Stacks || k.all.Loader.Runner.NeedsStacks && w.Scenario.Checks.Oracles, h.Limits
 	loaded, err := w.Loaded()
 	if err != nil {
-		return func() loop.Result {
+		return func() loop.CaseResult {
 			r := loop.Skipped(err)
 			r.Digest = historyRun{k, w.Scenario, r}
 			return r
@@ -51,7 +51,7 @@ func (k *SampleHistories) Load(c loop.Case) func() loop.Result {
 	whole, steps := loaded.Load(c), k.expectedSteps(h)
 	c.Limits.Steps = steps
 	short := loaded.Load(c)
-	return func() loop.Result {
+	return func() loop.CaseResult {
 		r := short()
 		if steps > 0 && h.Limits.Steps == 0 && len(r.Trace.Steps) >= steps && !histories.Recreates(r.Result) {
 			r = whole() // the short run has not shown what is wrong
@@ -78,7 +78,7 @@ func (k *SampleHistories) expectedSteps(h *history.History) int {
 
 // Observe is the loop's observer of the runs of histories. again reports that a run lacked a CRD or a permission, which
 // later runs get.
-func (hs *Histories) Observe(t *loop.T, c loop.Case, r loop.Result) (again bool) {
+func (hs *Histories) Observe(t *loop.T, c loop.Case, r loop.CaseResult) (again bool) {
 	run, isHistory := r.Digest.(historyRun)
 	switch {
 	case !isHistory || c.Stacks:
@@ -105,7 +105,7 @@ func (hs *Histories) Observe(t *loop.T, c loop.Case, r loop.Result) (again bool)
 // example, compares the run with that of its base.
 func FollowHistories(t *loop.T, follow func(*loop.T, *workload.Scenario, *simrun.Result)) {
 	observe := t.Observe
-	t.Observe = func(t *loop.T, c loop.Case, r loop.Result) bool {
+	t.Observe = func(t *loop.T, c loop.Case, r loop.CaseResult) bool {
 		again := observe(t, c, r)
 		if run, isHistory := r.Digest.(historyRun); isHistory && !again && !c.Stacks && !r.Aborted() && !histories.IsCutShort(*c.History, r.Result) {
 			follow(t, run.scenario, r.Result)

@@ -30,7 +30,7 @@ type PackScenarios struct {
 
 // A PackScenario is a scenario of a pack in the temporary folder.
 type PackScenario struct {
-	profile.Scenario
+	profile.ProfileScenario
 	Path     string
 	about    *findings.Report
 	searches searches
@@ -61,7 +61,7 @@ func (ps *PackScenarios) Run(t *loop.T) {
 }
 
 // Write writes a scenario into the temporary folder, and saves it in the folder of --keep.
-func (ps *PackScenarios) Write(sc profile.Scenario) (path string, err error) {
+func (ps *PackScenarios) Write(sc profile.ProfileScenario) (path string, err error) {
 	if path, err = ps.Scratch.WriteText(sc.Name, sc.Text); err != nil {
 		return "", err
 	}
@@ -69,7 +69,7 @@ func (ps *PackScenarios) Write(sc profile.Scenario) (path string, err error) {
 }
 
 // RunOne writes a scenario, runs it without faults, and reports a failure. The result is nil if it has not run.
-func (ps *PackScenarios) RunOne(t *loop.T, of profile.Scenario) (*PackScenario, *simrun.Result, error) {
+func (ps *PackScenarios) RunOne(t *loop.T, of profile.ProfileScenario) (*PackScenario, *simrun.Result, error) {
 	if t.Stopped() || ps.Folders.ReplacedByUser(of.Name) {
 		return nil, nil, nil
 	}
@@ -82,7 +82,7 @@ func (ps *PackScenarios) RunOne(t *loop.T, of profile.Scenario) (*PackScenario, 
 		return nil, nil, err
 	}
 	shown := filepath.Join(workspace.ScenariosIn(ps.Folders.Keep), of.Name+".yaml")
-	sc := &PackScenario{Scenario: of, Path: path, about: ps.FaultFreeReport(of.Name, shown)}
+	sc := &PackScenario{ProfileScenario: of, Path: path, about: ps.FaultFreeReport(of.Name, shown)}
 	r := t.One(loop.Case{World: l, Seed: ps.Runner.Seed, Confirm: true, Stacks: true}).Result
 	if r.Status == simrun.Aborted {
 		return nil, nil, nil
@@ -115,7 +115,7 @@ func (ps *PackScenarios) Search(t *loop.T, sc *PackScenario, budget int) {
 }
 
 // Confirm is Searcher.Confirm for a scenario of a pack.
-func (ps *PackScenarios) Confirm(t *loop.T, sc *PackScenario, g *faults.Guided) error {
+func (ps *PackScenarios) Confirm(t *loop.T, sc *PackScenario, g *faults.GuidedFailure) error {
 	return ps.search(t, sc, &faultSearch{round: Round{Budget: 1}, guided: g})
 }
 

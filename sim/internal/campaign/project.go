@@ -75,7 +75,7 @@ func (pf *ProjectFiles) projectScenarios() (paths []string) {
 			pf.Triage.Unusable(dir, err)
 		}
 		for _, source := range sources {
-			was, _ := generated.OriginOf(source.Path())
+			was, _ := generated.AuthorOf(source.Path())
 			fresh := slices.ContainsFunc(slices.Collect(maps.Values(pf.Folders.Exported)), func(path string) bool { return workdir.Absolute(path) == workdir.Absolute(source.Path()) })
 			if was != generated.Generated || !fresh && len(pf.Subject.Choice.Args) == 0 { // other arguments may change the recorded behavior
 				paths = append(paths, source.Path())
@@ -93,7 +93,7 @@ func (pf *ProjectFiles) runOwn(t *loop.T, selection plan.Selection, path string)
 	}
 	name := l.Story.Metadata.Name
 	isSaved := ids.IsSaved(name)
-	origin, _ := generated.OriginOf(path)
+	origin, _ := generated.AuthorOf(path)
 	recorded := origin == generated.Generated
 	if isSaved || recorded {
 		pf.Subject.UseCurrentRoles(l.Story)

@@ -14,7 +14,7 @@ import (
 )
 
 // Report is the loop.T.Triage of a campaign. It completes a violation, and passes it to Triage.
-func (st *Stages) Report(t *loop.T, v loop.Violation) loop.Verdict {
+func (st *Stages) Report(t *loop.T, v loop.Violation) loop.Disposition {
 	if v.About == nil {
 		return st.reportCase(t, v)
 	}
@@ -28,18 +28,18 @@ func (st *Stages) Report(t *loop.T, v loop.Violation) loop.Verdict {
 }
 
 // reportCase reports a violation of which the task knows only the case.
-func (st *Stages) reportCase(t *loop.T, v loop.Violation) loop.Verdict {
+func (st *Stages) reportCase(t *loop.T, v loop.Violation) loop.Disposition {
 	if k, isHistory := v.Case.World.(*SampleHistories); isHistory && len(v.Case.Schedule) == 0 {
 		return k.report(t, v)
 	}
-	w, isScenario := v.Case.World.(prepare.World)
+	w, isScenario := v.Case.World.(prepare.SampleWorld)
 	switch {
 	case !isScenario || v.Check != check.NoForbidden:
 		t.Check(fmt.Errorf("the check %s fails in a %T with %d faults: expected a history without faults, a denied permission, or the report of a scenario; "+
 			"this is a bug of vmreplay, please report it", v.Check, v.Case.World, len(v.Case.Schedule)))
-		return loop.Verdict{}
+		return loop.Disposition{}
 	case st.Folders.ReplacedByUser(w.Scenario.Name): // the user's own file runs in place of this scenario
-		return loop.Verdict{}
+		return loop.Disposition{}
 	}
 	sc, d := w.Scenario, simrun.FirstDenial(v.Run) // the other denials follow, one by one
 	v.About, v.Processes, v.Trigger, v.Message = st.NewReport(sc), []string{d.Process}, TriggerOf(sc), d.Text()
@@ -62,7 +62,7 @@ func (writtenDraft) Verify(*findings.Finding) error { return nil }
 // A searchedDraft is a scenario with the schedule that a search for faults has found.
 type searchedDraft struct {
 	running *faults.Search
-	start   *explore.Start
+	start   *explore.Seed
 }
 
 func (d searchedDraft) Render(f *findings.Finding, path string) ([]byte, error) {

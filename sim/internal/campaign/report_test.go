@@ -42,7 +42,7 @@ func TestAFailureWithoutARunIsUndoubtedOnlyWithOneFault(t *testing.T) {
 }
 
 func TestAViolationThatNothingCanDescribeFailsTheSearch(t *testing.T) {
-	for _, w := range []loop.World{loop.Fixed(nil), prepare.World{}} {
+	for _, w := range []loop.World{loop.FixedWorld(nil), prepare.SampleWorld{}} {
 		err := new(loop.Loop).Do(t.Context(), func(task *loop.T) {
 			task.Triage = new(Stages).Report
 			task.Report(loop.Violation{Case: loop.Case{World: w}, Check: "one-pod"})

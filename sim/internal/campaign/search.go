@@ -67,7 +67,7 @@ type Round struct {
 type searches struct {
 	course faults.Course
 	// schedules counts those of the longest round.
-	schedules findings.Counts
+	schedules findings.PhaseCounts
 }
 
 // Search gives a generated scenario one round. It first learns the scenario's checks unless they are up to date, and
@@ -142,9 +142,9 @@ type faultSearch struct {
 	// windows are the parts of the run that get faults, or nil for all of it.
 	windows []faults.Window
 	// guided, if set, replaces the search with one given schedule.
-	guided *faults.Guided
+	guided *faults.GuidedFailure
 	// start is the loaded scenario.
-	start *explore.Start
+	start *explore.Seed
 	// reported is set once Triage has received a failure of this search.
 	reported bool
 }
@@ -173,7 +173,7 @@ const DefaultBudget = 200
 const MaxDelay = 20 * time.Second
 
 // Confirm shrinks, explains and reports a failing schedule that the caller has found with the scenario's Player.
-func (s *Searcher) Confirm(t *loop.T, sc *workload.Scenario, g *faults.Guided) error {
+func (s *Searcher) Confirm(t *loop.T, sc *workload.Scenario, g *faults.GuidedFailure) error {
 	return s.searchGenerated(t, sc, &faultSearch{round: Round{Budget: 1}, guided: g})
 }
 
@@ -302,15 +302,15 @@ func (s *Searcher) searchFile(t *loop.T, selection plan.Selection, path string, 
 }
 
 // recall returns workers that take the outcomes of schedules from the Memory, or add them there.
-func (s *Searcher) recall(p *faults.Player, workers faults.Runner) (all faults.Runner) {
+func (s *Searcher) recall(p *faults.Player, workers faults.WorkerSet) (all faults.WorkerSet) {
 	scenario, err := s.Scratch.Key(p.Story.Pos.File)
 	if err != nil {
 		return workers
 	}
 	for _, play := range workers {
-		all = append(all, func(schedule fault.Schedule) (*faults.Outcome, error) {
+		all = append(all, func(schedule fault.Schedule) (*faults.ScheduleOutcome, error) {
 			key := shard.KeyOf([]byte("schedule"), scenario[:], []byte(p.Identify(schedule)))
-			o, err := s.Runner.Memory.Outcome(key, func() (*faults.Outcome, error) { return play(schedule) })
+			o, err := s.Runner.Memory.Outcome(key, func() (*faults.ScheduleOutcome, error) { return play(schedule) })
 			if err == nil && s.Division != nil { // the merge tells the causes apart, which takes further runs
 				o.Cause = rootcause.Cause{}
 			}

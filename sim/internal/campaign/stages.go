@@ -28,7 +28,7 @@ type Stages struct {
 	// Settings are the user's settings of the search.
 	Settings *explore.Session
 
-	Subject     *prepare.Subject
+	Subject     *prepare.OperatorUnderTest
 	Guesses     *prepare.Guesses
 	Stubs       *prepare.Stubs
 	Permissions *prepare.Permissions
@@ -36,12 +36,12 @@ type Stages struct {
 	Chooser     *prepare.Chooser
 	Asker       *ask.Asker
 
-	Scratch *prepare.Scratch
+	Scratch *prepare.RunFolder
 	Folders *workspace.Folders
-	Runner  *runner.Runner
+	Runner  *runner.CaseSettings
 	Loader  *prepare.Loader
 
-	Coverage *Coverage
+	Coverage *CoverageTotal
 	Triage   *triage.Triage
 }
 

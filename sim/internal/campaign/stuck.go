@@ -84,7 +84,7 @@ func (ff *FaultFree) reportStuck(t *loop.T, sc *workload.Scenario, checks oracle
 		Why: "The run without faults is stuck: a run with a fault or a restart gets further.",
 	}
 	v.About.Budget = max(ff.Triage.Budget, 1) // a smaller search may not examine the reference run
-	i := slices.IndexFunc(r.Violations, func(other simrun.Violation) bool { return other.Check == v.Check })
+	i := slices.IndexFunc(r.Violations, func(other simrun.OracleFailure) bool { return other.Check == v.Check })
 	if further == nil && i >= 0 {
 		v.Claim = histories.MissedWork(sc.Sample.GetKind(), r.Violations[i].Differences[0].Object.Kind)
 	}

@@ -43,7 +43,7 @@ func newBench(t *testing.T) *bench {
 	b := &bench{t: t, stop: cancel}
 	log := &notice.Log{OnFinding: func(text string) { b.printed = append(b.printed, text) }}
 	operator := &discover.Operator{Dir: t.TempDir(), Programs: []discover.Program{{}}}
-	subject, scratch := &prepare.Subject{Operator: operator, Project: &project.File{}, Installing: true}, &prepare.Scratch{Dir: t.TempDir()}
+	subject, scratch := &prepare.OperatorUnderTest{Operator: operator, Project: &project.File{}, Installing: true}, &prepare.RunFolder{Dir: t.TempDir()}
 	b.Folders = &workspace.Folders{Log: log, Subject: subject, Scratch: scratch, Permissions: &prepare.Permissions{}, Found: t.TempDir()}
 	b.Triage = &triage.Triage{
 		Log: log, Scope: stop.NewScope(ctx), Workspace: workspace.Output{Folders: b.Folders, Settings: &explore.Session{}}, TempDir: scratch.Dir,
@@ -157,7 +157,7 @@ func TestAFailureAfterTheStopIsReported(t *testing.T) {
 			[]string{"1 0000000b No pod runs outage" + needsTime},
 		},
 		{
-			"the base of a comparison may have it", func(b *bench) { b.Decide = func(triage.Candidate) triage.Decision { return triage.Announce } },
+			"the base of a comparison may have it", func(b *bench) { b.Decide = func(triage.Arrival) triage.Decision { return triage.Announce } },
 			[]string{"1 0000000b No pod runs outage" + needsTime},
 		},
 		{
@@ -185,7 +185,7 @@ func TestDecisions(t *testing.T) {
 	for decision, want := range map[triage.Decision][3]int{triage.Announce: {1, 1, 1}, triage.Withhold: {1, 0, 0}, triage.Drop: {0, 0, 0}} {
 		b := newBench(t)
 		var isNew []bool
-		b.Decide = func(c triage.Candidate) triage.Decision {
+		b.Decide = func(c triage.Arrival) triage.Decision {
 			isNew = append(isNew, c.IsNew)
 			return decision
 		}

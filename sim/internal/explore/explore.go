@@ -65,7 +65,7 @@ type Session struct {
 	Layout finding.Layout
 	// Meter, if set, is called before each search. It returns functions that show its progress
 	// and its end.
-	Meter func(scenario string, limit time.Duration) (show func(faults.Progress), done func())
+	Meter func(scenario string, limit time.Duration) (show func(faults.SearchProgress), done func())
 
 	prepared time.Time // when Prepare ran, which is before any build
 	journals faults.Journals
@@ -89,8 +89,8 @@ func (s *Session) Prepare() (err error) {
 	return prepareCoverage(s.Coverage)
 }
 
-// A Result holds the reports of a session.
-type Result struct {
+// A SessionResult holds the reports of a session.
+type SessionResult struct {
 	Reports []*findings.Report
 	// Runs are what the report files show, if any were requested.
 	Runs []page.Run
@@ -103,7 +103,7 @@ type Result struct {
 	// nothing was exercised.
 	Shortfall replay.Verdict
 	// BaselineScope is the scope of the entries that an update of the baseline adds.
-	BaselineScope baseline.Scope
+	BaselineScope baseline.BaselineScope
 
 	// Sections are what a Strategy adds to the summary, and Unreported counts the schedules of its searches that
 	// have no report.
@@ -113,7 +113,7 @@ type Result struct {
 
 // Run searches the scenarios in paths until ctx ends. The project may have other scenarios, so
 // Run never calls a baseline entry without a scenario gone, and asks for entries that name one.
-func (s *Session) Run(ctx context.Context, paths []string, strategy Strategy) (*Result, error) {
+func (s *Session) Run(ctx context.Context, paths []string, strategy Strategy) (*SessionResult, error) {
 	starts, done, err := s.Starts(paths)
 	if err != nil {
 		return nil, err
@@ -124,7 +124,7 @@ func (s *Session) Run(ctx context.Context, paths []string, strategy Strategy) (*
 			return nil, err
 		}
 	}
-	result, searched := Result{BaselineScope: baseline.PerScenario}, 0
+	result, searched := SessionResult{BaselineScope: baseline.PerScenario}, 0
 	for i := range starts {
 		searched++
 		before := len(result.Reports)
@@ -144,7 +144,7 @@ func (s *Session) Run(ctx context.Context, paths []string, strategy Strategy) (*
 }
 
 // summarize sets the summary of a result.
-func (s *Session) summarize(result *Result, searched []Start) {
+func (s *Session) summarize(result *SessionResult, searched []Seed) {
 	summary := findings.Summarize(result.Reports)
 	summary.Scenarios, summary.Schedules = len(searched), summary.Schedules+result.Unreported
 	summary.Sections = append(summary.Sections, result.Sections...)
@@ -167,14 +167,14 @@ func (s *Session) summarize(result *Result, searched []Start) {
 // A Strategy decides which searches a scenario file gets.
 type Strategy interface {
 	// Search makes the searches of one scenario, and adds their reports to result.
-	Search(ctx context.Context, start *Start, result *Result) error
+	Search(ctx context.Context, start *Seed, result *SessionResult) error
 }
 
 // AsWritten is the strategy that searches only the scenario itself.
 type AsWritten struct{ Session *Session }
 
 // Search implements Strategy.
-func (w AsWritten) Search(ctx context.Context, start *Start, result *Result) error {
+func (w AsWritten) Search(ctx context.Context, start *Seed, result *SessionResult) error {
 	s := w.Session
 	q := s.Query(start, s.Options)
 	var unsaved error
@@ -194,10 +194,10 @@ func (w AsWritten) Search(ctx context.Context, start *Start, result *Result) err
 
 // Query returns the search of a scenario with the session's seed, time limit, workers, journals and meter. The caller
 // says what becomes of the findings, and passes the query to faults.Drive.
-func (s *Session) Query(start *Start, o faults.Options) *faults.Query {
+func (s *Session) Query(start *Seed, o faults.Options) *faults.Query {
 	o.Fixtures = fixtures.FS
 	q := &faults.Query{
-		Setting:  faults.Setting{Story: start.Scenario, Variant: start.Variant, Seed: s.SeedOf(start), Bound: s.Bound, Tree: start.Tree},
+		Setting:  faults.RunSetting{Story: start.Scenario, Variant: start.Variant, Seed: s.SeedOf(start), Bound: s.Bound, Tree: start.Tree},
 		Simulate: simulate.Programs(s.T), Options: o, For: s.For,
 		Workers: faults.Workers{Jobs: s.Jobs, Command: s.workerCommand, WriteCoverage: s.Coverage != "", Warnings: s.Selection.Trees.Warnings},
 	}
@@ -206,7 +206,7 @@ func (s *Session) Query(start *Start, o faults.Options) *faults.Query {
 		q.Journals = &s.journals
 	}
 	if s.Meter != nil {
-		q.Meter = func() (func(faults.Progress), func()) { return s.Meter(start.Scenario.Metadata.Name, s.For) }
+		q.Meter = func() (func(faults.SearchProgress), func()) { return s.Meter(start.Scenario.Metadata.Name, s.For) }
 	}
 	return q
 }
@@ -215,7 +215,7 @@ func (s *Session) Query(start *Start, o faults.Options) *faults.Query {
 func (s *Session) Close(complete bool) error { return s.journals.Close(complete) }
 
 // SeedOf returns the scenario's own seed, or else the session's.
-func (s *Session) SeedOf(start *Start) uint64 {
+func (s *Session) SeedOf(start *Seed) uint64 {
 	if own := start.Scenario.Seed; own != nil {
 		return *own
 	}

@@ -20,9 +20,9 @@ const (
 )
 
 // Overview returns what the HTML page shows of the result.
-func (r *Result) Overview() *overview.Search {
+func (r *SessionResult) Overview() *overview.PageSearch {
 	s := r.Summary
-	o := &overview.Search{Scenarios: s.Scenarios, Schedules: s.Schedules, Stopped: s.Stopped, Next: s.Next}
+	o := &overview.PageSearch{Scenarios: s.Scenarios, Schedules: s.Schedules, Stopped: s.Stopped, Next: s.Next}
 	if s.Nothing != finding.NothingFound {
 		o.Nothing = s.Nothing
 	}
@@ -55,8 +55,8 @@ func (r *Result) Overview() *overview.Search {
 	return o
 }
 
-func (r *Result) overviewFinding(f finding.Finding) overview.Finding {
-	out := overview.Finding{
+func (r *SessionResult) overviewFinding(f finding.Description) overview.PageFinding {
+	out := overview.PageFinding{
 		Number: f.Number, ID: f.ID, Title: f.Title,
 		Rank: finding.RankOf(&f), Severe: f.Consequence >= consequence.Drift, Minor: f.Consequence == consequence.Minor,
 		Doubt: f.Doubt, Remedy: f.Remedy, Known: f.Known, Inconclusive: f.Inconclusive, Check: f.Check,
@@ -75,7 +75,7 @@ func (r *Result) overviewFinding(f finding.Finding) overview.Finding {
 }
 
 // scriptOf returns the script that shows a finding with kubectl, or "".
-func (r *Result) scriptOf(f *finding.Finding) string {
+func (r *SessionResult) scriptOf(f *finding.Description) string {
 	for _, run := range r.Runs {
 		if f.ID == "" || run.Cause != f.ID || run.Evidence == nil {
 			continue
@@ -91,8 +91,8 @@ func (r *Result) scriptOf(f *finding.Finding) string {
 
 // widen adds the lines around an excerpt, within the same declaration. It returns no lines if the file does
 // not hold the code that ran.
-func widen(e *finding.Excerpt) *overview.Excerpt {
-	out := &overview.Excerpt{File: e.File, Function: e.Function, Marked: e.Line}
+func widen(e *finding.Excerpt) *overview.PageExcerpt {
+	out := &overview.PageExcerpt{File: e.File, Function: e.Function, Marked: e.Line}
 	text, err := os.ReadFile(e.File)
 	lines := strings.Split(strings.ReplaceAll(string(text), "\r\n", "\n"), "\n")
 	if err != nil || len(e.Lines) == 0 || e.Changed() || e.Line > len(lines) {
@@ -109,24 +109,24 @@ func widen(e *finding.Excerpt) *overview.Excerpt {
 	return out
 }
 
-func overviewCoverage(c *coverage.Report) *overview.Coverage {
+func overviewCoverage(c *coverage.Measurement) *overview.PageCoverage {
 	share := func(c coverage.Count) overview.Share {
 		return overview.Share{Reached: c.Covered, Statements: c.Statements}
 	}
-	out := &overview.Coverage{Share: share(c.Count), Inputs: coverage.InputLines(c.Inputs)}
+	out := &overview.PageCoverage{Share: share(c.Count), Inputs: coverage.InputLines(c.Inputs)}
 	for _, controller := range c.Controllers {
-		out.Controllers = append(out.Controllers, overview.Controller{Name: controller.Name, Share: share(controller.Count)})
+		out.Controllers = append(out.Controllers, overview.PageController{Name: controller.Name, Share: share(controller.Count)})
 	}
 	for _, k := range c.Kinds {
-		out.Kinds = append(out.Kinds, overview.Kind{Name: k.Name, State: k.Readiness.String(), Exercised: k.State.Exercised(), Fields: k.Fields, FieldsTried: k.FieldsTried})
+		out.Kinds = append(out.Kinds, overview.PageKind{Name: k.Name, State: k.KindReadiness.String(), Exercised: k.State.Exercised(), Fields: k.Fields, FieldsTried: k.FieldsTried})
 	}
 	for _, b := range c.Blockers {
-		out.Blockers = append(out.Blockers, overview.Blocker{File: b.File, Line: b.Line, Statements: b.Statements, Source: b.Source, Outcome: b.Outcome.Text(), Needs: b.NeedsText()})
+		out.Blockers = append(out.Blockers, overview.PageBlocker{File: b.File, Line: b.Line, Statements: b.Statements, Source: b.Source, Outcome: b.Outcome.Text(), Needs: b.NeedsText()})
 	}
 	for _, f := range c.Files {
-		file := overview.File{Name: f.Path, Text: string(f.Text)}
-		for _, b := range slices.DeleteFunc(slices.Clone(f.Blocks), func(b coverage.Block) bool { return !b.Reachable }) {
-			file.Blocks = append(file.Blocks, overview.Block{
+		file := overview.PageFile{Name: f.Path, Text: string(f.Text)}
+		for _, b := range slices.DeleteFunc(slices.Clone(f.Blocks), func(b coverage.CoveredBlock) bool { return !b.Reachable }) {
+			file.Blocks = append(file.Blocks, overview.PageBlock{
 				StartLine: b.StartLine, StartColumn: b.StartColumn, EndLine: b.EndLine, EndColumn: b.EndColumn, Statements: b.Statements, Reached: b.Covered,
 			})
 		}
@@ -138,10 +138,10 @@ func overviewCoverage(c *coverage.Report) *overview.Coverage {
 }
 
 // notExercised describes the kinds, fields and controllers that the runs say nothing about.
-func notExercised(c *coverage.Report) (lines []string) {
+func notExercised(c *coverage.Measurement) (lines []string) {
 	for _, k := range c.Kinds {
 		if !k.State.Exercised() {
-			lines = append(lines, k.Name+": "+k.Readiness.String())
+			lines = append(lines, k.Name+": "+k.KindReadiness.String())
 		} else if k.FieldsTried < k.Fields {
 			lines = append(lines, fmt.Sprintf("%s: no history changed %d of its %s", k.Name, k.Fields-k.FieldsTried, finding.Plural(k.Fields, "field")))
 		}

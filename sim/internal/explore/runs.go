@@ -14,7 +14,7 @@ import (
 
 // Runs returns the runs that the report files show for one search: the run without faults, and
 // the smallest schedule of each finding. It returns nil if no report file was requested.
-func (s *Session) Runs(start *Start, found *findings.Report) []page.Run {
+func (s *Session) Runs(start *Seed, found *findings.Report) []page.Run {
 	if len(s.Reports.Files) == 0 {
 		return nil
 	}
@@ -85,7 +85,7 @@ func SingleRun(scenario, path, variant string, seed uint64) *findings.Report {
 	none := []string{}
 	return &findings.Report{
 		Scenario: scenario, Path: path, Variant: variant, Seed: seed, Budget: 1, Depth: 1, Bound: OperatorBound.String(), Shards: []int{1}, Of: 1,
-		Schedules: findings.Counts{Written: 1}, PCT: findings.PCT{Depth: 1}, NeverApplied: none, NoVerdict: []findings.NoVerdict{},
-		Coverage: findings.Coverage{PerturbedPoints: none, Decisions: none, Rules: none, States: none, Judged: none, NeverJudged: none, NeverReached: none},
+		Schedules: findings.PhaseCounts{Written: 1}, PCT: findings.PCT{Depth: 1}, NeverApplied: none, NoVerdict: []findings.NoVerdict{},
+		Coverage: findings.SearchCoverage{PerturbedPoints: none, Decisions: none, Rules: none, States: none, Judged: none, NeverJudged: none, NeverReached: none},
 	}
 }

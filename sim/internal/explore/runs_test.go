@@ -18,7 +18,7 @@ func TestInconclusiveRunsAreReported(t *testing.T) {
 
 func TestAnnotationAtTheCode(t *testing.T) {
 	r := report.Result{Checks: []report.Check{{File: "web.yaml", Line: 7}}}
-	new(Session).Describe(&r, &findings.Report{Module: "op"}, &findings.Finding{Code: rootcause.Code{{At: []string{"ctl/page.go:88 (*R).make"}}}})
+	new(Session).Describe(&r, &findings.Report{Module: "op"}, &findings.Finding{Code: rootcause.Suspects{{At: []string{"ctl/page.go:88 (*R).make"}}}})
 	var b strings.Builder
 	if err := report.Annotations(&b, []report.Result{r}); err != nil || !strings.HasPrefix(b.String(), "::error file=op/ctl/page.go,line=88,") {
 		t.Errorf("error %v: %s", err, &b)

@@ -12,7 +12,7 @@ import (
 
 // Save writes a finding to Out, or else to the user's cache, and indexes it. Only a failure to write to Out is
 // an error.
-func (s *Session) Save(running *faults.Search, start *Start, f *findings.Finding) error {
+func (s *Session) Save(running *faults.Search, start *Seed, f *findings.Finding) error {
 	running.Quote(f)
 	s.DropEditedSource(f)
 	record := s.RecordOf(start)
@@ -33,7 +33,7 @@ func (s *Session) Save(running *faults.Search, start *Start, f *findings.Finding
 }
 
 // RecordOf returns how to replay a scenario that is derived from start, without its file.
-func (s *Session) RecordOf(start *Start) saved.Record {
+func (s *Session) RecordOf(start *Seed) saved.Record {
 	record := saved.Record{Repository: finding.RepositoryRoot("."), Variant: start.Variant, CRDs: s.Selection.CRDs, Trees: saved.TreesOf(&s.Selection.Trees)}
 	if p, err := plan.Project(s.Selection.ProjectDir); err == nil { // the search has read the same file
 		record.Project = p.Path

@@ -12,8 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
-// A Start is a scenario to search from.
-type Start struct {
+// A Seed is a scenario to search from.
+type Seed struct {
 	Scenario *simrun.Story
 	Source   story.Source
 	Variant  string
@@ -23,7 +23,7 @@ type Start struct {
 var errOutAs = errors.New("--out: a scenario of a built-in controller has no verdicts for sets of patches: leave out --as or --out, or search with --real (see: vmreplay compare --help)")
 
 // Starts loads the scenarios in paths and builds their source trees. The caller must call done.
-func (s *Session) Starts(paths []string) (starts []Start, done func(), err error) {
+func (s *Session) Starts(paths []string) (starts []Seed, done func(), err error) {
 	if s.Out != "" && len(s.Selection.Trees.As) > 0 {
 		return nil, nil, errOutAs
 	}
@@ -35,12 +35,12 @@ func (s *Session) Starts(paths []string) (starts []Start, done func(), err error
 	if err != nil {
 		return nil, nil, err
 	}
-	if s.Selection.Variant == plan.All && p.Subject == nil && slices.ContainsFunc(p.Cases, func(c plan.Case) bool { return len(c.Scenario.Variants()) > 1 }) {
+	if s.Selection.Variant == plan.All && p.Subject == nil && slices.ContainsFunc(p.Cases, func(c plan.PlannedRun) bool { return len(c.Scenario.Variants()) > 1 }) {
 		p.Close()
 		return nil, nil, errors.New("--variant: a search is of one variant: vmreplay list --variants names them")
 	}
 	for _, c := range p.Cases {
-		start := Start{Scenario: c.Scenario, Variant: c.Variant}
+		start := Seed{Scenario: c.Scenario, Variant: c.Variant}
 		switch {
 		case p.Cast != nil:
 			start.Tree = s.castTree(p.Cast, c)
@@ -78,9 +78,9 @@ func (s *Session) subjectTree(subject *tree.Subject, scenario *simrun.Story) *fa
 }
 
 // castTree runs real programs for the variants that they replace, and models for the others.
-func (s *Session) castTree(cast tree.Cast, c plan.Case) *faults.Tree {
+func (s *Session) castTree(cast tree.Cast, c plan.PlannedRun) *faults.Tree {
 	models := slices.DeleteFunc(slices.Clone(c.Scenario.Variants()), func(variant string) bool {
-		_, ok := (&plan.Case{Scenario: c.Scenario, Variant: variant}).RunsOn(cast)
+		_, ok := (&plan.PlannedRun{Scenario: c.Scenario, Variant: variant}).RunsOn(cast)
 		return ok
 	})
 	return &faults.Tree{

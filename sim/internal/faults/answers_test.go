@@ -14,7 +14,7 @@ import (
 func TestAnswers(t *testing.T) {
 	r := searched(t, "none", Options{Budget: 8, First: true})
 	f := &r.Findings[0]
-	f.Code = rootcause.Code{{What: "Call stack", At: []string{"web.go:7 serve"}}}
+	f.Code = rootcause.Suspects{{What: "Call stack", At: []string{"web.go:7 serve"}}}
 	f.Why = append(f.Why, f.Code.Tell()...)
 	a := r.Answers(f, []report.Check{{Name: "is-served", File: "web.yaml", Line: 46, At: time.Second}}, "known.yaml")
 	for want, in := range map[string]any{

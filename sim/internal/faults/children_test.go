@@ -24,7 +24,7 @@ import (
 // trusts its cache: it creates a second Pod if the first is not cached yet, and never revisits a
 // set whose Secret arrives late. It reports neither queue operations nor logs. Variant "wrapped"
 // adds an instrumented queue, and "logs" adds log lines too.
-var children = simrun.Subject{Type: simrun.TypeTree, Variants: []string{"none", "wrapped", "logs", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
+var children = simrun.RunnableController{Type: simrun.TypeTree, Variants: []string{"none", "wrapped", "logs", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
 	client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 	if err != nil {
 		return err

@@ -28,8 +28,8 @@ const ticketsScenario = "testdata/tickets.yaml"
 type script func(ctx context.Context, maps corev1client.ConfigMapInterface, variant string)
 
 // subject returns a controller that runs the script whenever it starts.
-func (s script) subject() simrun.Subject {
-	return simrun.Subject{Type: simrun.TypeTree, Variants: []string{"none", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
+func (s script) subject() simrun.RunnableController {
+	return simrun.RunnableController{Type: simrun.TypeTree, Variants: []string{"none", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
 		client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 		if err == nil {
 			s(ctx, client.CoreV1().ConfigMaps("default"), variant)

@@ -135,7 +135,7 @@ func withEffect(points []engine.Point, effect engine.Effect) (s fault.Schedule) 
 }
 
 // record takes note of a schedule that has a verdict. c may be nil, as in the methods below.
-func (c *Course) record(s fault.Schedule, o *Outcome) {
+func (c *Course) record(s fault.Schedule, o *ScheduleOutcome) {
 	if c == nil {
 		return
 	}

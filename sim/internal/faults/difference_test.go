@@ -73,7 +73,7 @@ func TestOneRaceFourChecks(t *testing.T) {
 	}
 	for _, c := range []struct {
 		path, variant, late string
-		subject             simrun.Subject
+		subject             simrun.RunnableController
 		checks              []string
 	}{
 		{"testdata/children.yaml", "none", "set-controller: deliver Pod default/a-47gv8 ADDED #1", children, twins},

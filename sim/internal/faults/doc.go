@@ -4,7 +4,7 @@
 // Drive is the one driver of a search: every command fills in a Query, and receives the findings and the report.
 //
 // A Player knows the scenario's run without faults, and derives schedules from that run. A Search asks the loop for
-// the runs of those schedules. Workers reduce each run to an Outcome, which is small enough for a journal and for the
+// the runs of those schedules. Workers reduce each run to a ScheduleOutcome, which is small enough for a journal and for the
 // pipe from another process. The Search then analyses each failure that has a new cause: it shrinks the schedule,
 // removes needless events from the scenario, and compares the run with the nearest one that passes. Package findings
 // makes a finding of that evidence.

@@ -12,7 +12,7 @@ import (
 
 // A Query asks Drive for the search of one scenario. Only Setting and Simulate are required.
 type Query struct {
-	Setting  Setting
+	Setting  RunSetting
 	Simulate Simulator
 	// Options configure the search. Drive sets their Found, and with a Meter their Progress.
 	Options Options
@@ -27,10 +27,10 @@ type Query struct {
 	// Journals record the outcomes, and return those of an earlier search.
 	Journals *Journals
 	// Recall returns workers that pass a schedule on to the given ones only if the schedule has not run elsewhere.
-	Recall func(*Player, Runner) Runner
+	Recall func(*Player, WorkerSet) WorkerSet
 
 	// Meter is called when the schedules begin to run. It returns functions that show the progress and the end of the search.
-	Meter func() (show func(Progress), done func())
+	Meter func() (show func(SearchProgress), done func())
 	// Found receives each finding as soon as the finding is shrunk, with the search that can save it.
 	Found func(*Search, *findings.Finding)
 }
@@ -107,20 +107,20 @@ func (q *Query) Open(ctx context.Context) (*Player, error) {
 }
 
 // unsearchedReport returns the report of a search that was stopped during its run without faults.
-func (s *Setting) unsearchedReport() *findings.Report {
+func (s *RunSetting) unsearchedReport() *findings.Report {
 	r := s.emptyReport(&Options{Budget: 1, Depth: 1, Shard: 1, Shards: 1}, findings.PCT{Depth: 1})
 	r.Interrupted = true
 	return r
 }
 
 // emptyReport returns the report of a search before its first schedule. Its lists are not nil, because JSON shows them.
-func (s *Setting) emptyReport(o *Options, pct findings.PCT) *findings.Report {
+func (s *RunSetting) emptyReport(o *Options, pct findings.PCT) *findings.Report {
 	return &findings.Report{
 		Scenario: s.Story.Metadata.Name, Path: s.Story.Pos.File, Variant: s.Variant, Flags: s.flags(), Module: s.module(),
 		Seed: s.Seed, Budget: o.Budget, Depth: o.Depth, Bound: s.Bound.String(),
 		Shards: []int{o.Shard}, Of: o.Shards, PCT: pct,
 		NeverApplied: []string{}, Findings: []findings.Finding{}, NoVerdict: []findings.NoVerdict{},
-		Coverage: findings.Coverage{
+		Coverage: findings.SearchCoverage{
 			PerturbedPoints: []string{}, Decisions: []string{}, Rules: []string{}, States: []string{}, Judged: []string{}, NeverJudged: []string{}, NeverReached: []string{},
 		},
 	}

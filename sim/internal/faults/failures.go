@@ -20,7 +20,7 @@ type failure struct {
 
 // recordFailure processes a failing schedule whose cause the search has not seen. A new cause becomes a finding immediately, so that it
 // survives an interrupt.
-func (s *Search) recordFailure(number int, schedule fault.Schedule, o *Outcome) {
+func (s *Search) recordFailure(number int, schedule fault.Schedule, o *ScheduleOutcome) {
 	defer s.reportLostRun(number, len(s.report.NoVerdict))
 	if o.Cause.Difference != nil && len(schedule) > 1 {
 		if known := s.subsumingFailure(schedule); known != nil {
@@ -83,7 +83,7 @@ func (s *Search) simplerFailure(schedule fault.Schedule, c *rootcause.Cause) (kn
 // narrow reduces a large schedule to the few faults that it needs to fail in any way, because the
 // side effects of the others would make it look like a new cause. Small schedules are left alone:
 // their faults have been tried singly.
-func (s *Search) narrow(schedule fault.Schedule, o *Outcome) (fault.Schedule, *Outcome) {
+func (s *Search) narrow(schedule fault.Schedule, o *ScheduleOutcome) (fault.Schedule, *ScheduleOutcome) {
 	if len(schedule) <= s.o.Depth {
 		return schedule, o
 	}

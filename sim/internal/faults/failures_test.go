@@ -24,7 +24,7 @@ func TestFirstWithBaseline(t *testing.T) {
 // With Options.First, a further cause of an accepted mistake must not end the search.
 func TestAcceptedCauseCoversItsMistake(t *testing.T) {
 	causeOf := func(mistake, write string) findings.Finding {
-		c := rootcause.Cause{Check: "ready", Difference: &rootcause.Difference{Write: write}}
+		c := rootcause.Cause{Check: "ready", Difference: &rootcause.WriteDifference{Write: write}}
 		f := findings.Finding{ID: mistake, Cause: c, FormerIDs: []string{c.ID()}}
 		findings.Attach(&f, origin{causeID: c.ID()})
 		return f

@@ -188,14 +188,14 @@ func (s *Search) placeUnshrunk(f *findings.Finding) (repeats bool) {
 
 // diagnose repeats the failing run of a schedule with call stacks, and returns what they show. The diagnosis is nil if
 // that run does not fail. If runs are abandoned, the diagnosis has the rank of the failure, but no place in the code.
-func (p *Player) diagnose(failing *simrun.Result, s fault.Schedule, c rootcause.Cause) (rootcause.Code, *rootcause.Diagnosis) {
+func (p *Player) diagnose(failing *simrun.Result, s fault.Schedule, c rootcause.Cause) (rootcause.Suspects, *rootcause.Diagnosis) {
 	detailed := p.replay(s, true)
 	if detailed.Status == simrun.Aborted {
-		rank := rootcause.Diagnose(rootcause.Failure{Run: failing, Check: p.analyzer.FirstFailed(failing), Faults: s}).Rank
-		return rootcause.Code{}, &rootcause.Diagnosis{Run: failing, Rank: rank}
+		rank := rootcause.Diagnose(rootcause.TracedFailure{Run: failing, Check: p.analyzer.FirstFailed(failing), Faults: s}).Rank
+		return rootcause.Suspects{}, &rootcause.Diagnosis{Run: failing, Rank: rank}
 	}
 	code := p.analyzer.Locate(failing, detailed.Trace, func() *engine.Trace { return p.detailedReference().Trace }, s, c)
-	failure := rootcause.Failure{Run: detailed, Check: p.analyzer.FirstFailed(detailed), Faults: s, Source: rootcause.SourceIn(p.module())}
+	failure := rootcause.TracedFailure{Run: detailed, Check: p.analyzer.FirstFailed(detailed), Faults: s, Source: rootcause.SourceIn(p.module())}
 	if detailed.Status != simrun.Judged || failure.Check == nil {
 		return code, nil
 	}
@@ -207,10 +207,10 @@ func (p *Player) diagnose(failing *simrun.Result, s fault.Schedule, c rootcause.
 
 // healing finds out how long the failure of a check under a schedule lasts.
 func (p *Player) healing(s fault.Schedule, name string) healing.Healing {
-	if !healing.Applies(p.Story, name) {
+	if !healing.HealingApplies(p.Story, name) {
 		return healing.Healing{}
 	}
-	return healing.Of(func(a simrun.Aftermath) *simrun.Result { return p.execute(loop.Case{Schedule: s, Aftermath: a}) }, name)
+	return healing.HealingOf(func(a simrun.Aftermath) *simrun.Result { return p.execute(loop.Case{Schedule: s, Aftermath: a}) }, name)
 }
 
 // unconfirmed describes a failing schedule whose second run differs from the first.

@@ -25,7 +25,7 @@ func abandonedAfter(t *testing.T, runs int, o Options) (*Search, *findings.Repor
 	defer abandon()
 	p := player(t, "none")
 	play, simulate, failed := p.Runner()[0], p.simulate, false
-	p.simulate = func(s *simrun.Story, variant string, builtIn []simrun.Subject, programs simrun.Runner, c loop.Case) *simrun.Result {
+	p.simulate = func(s *simrun.Story, variant string, builtIn []simrun.RunnableController, programs simrun.Runner, c loop.Case) *simrun.Result {
 		if stop.Aborted(ctx) {
 			t.Error("a run begins although runs are abandoned")
 		}
@@ -39,7 +39,7 @@ func abandonedAfter(t *testing.T, runs int, o Options) (*Search, *findings.Repor
 		return loop.Skipped(nil).Result
 	}
 	o.Budget = 1000
-	s := NewSearch(p, Runner{func(schedule fault.Schedule) (*Outcome, error) {
+	s := NewSearch(p, WorkerSet{func(schedule fault.Schedule) (*ScheduleOutcome, error) {
 		outcome, err := play(schedule)
 		failed = failed || outcome.Red
 		return outcome, err
@@ -79,7 +79,7 @@ func TestAFailureIsReportedAndSavedAfterRunsAreAbandoned(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if again := sim.Run(t, saved, "none", sim.Options{Subjects: []simrun.Subject{web}}); !slices.Contains(again.Failed(), f.Cause.Check) {
+			if again := sim.Run(t, saved, "none", sim.Options{Subjects: []simrun.RunnableController{web}}); !slices.Contains(again.Failed(), f.Cause.Check) {
 				t.Errorf("the saved scenario fails %v, want %s", again.Failed(), f.Cause.Check)
 			}
 		})

@@ -7,9 +7,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// Guided holds a failing schedule that the caller has found itself, by trying the results of Player.Next in
+// GuidedFailure holds a failing schedule that the caller has found itself, by trying the results of Player.Next in
 // an order of its own.
-type Guided struct {
+type GuidedFailure struct {
 	Schedule fault.Schedule
 	// Keeps reports whether a run still shows what the caller was looking for. Shrinking preserves that.
 	Keeps func(*simrun.Result) bool
@@ -56,7 +56,7 @@ func sharePoint(a, b fault.Schedule) bool {
 }
 
 // confirm makes a finding of a guided schedule, instead of searching.
-func (s *Search) confirm(g *Guided) {
+func (s *Search) confirm(g *GuidedFailure) {
 	s.player.keeps = g.Keeps
 	o := s.player.PlayOne(g.Schedule)
 	s.report.Schedules.Written, s.done, s.total = 1, 1, 1

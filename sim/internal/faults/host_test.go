@@ -20,7 +20,7 @@ import (
 // drained node so that they leave. It has two races. It creates the record before it adds its
 // finalizer, so the record of a pod that is deleted early leaks. Node events trigger no reconcile,
 // so it misses a node that is drained late. Only variant "logs" logs anything.
-var host = simrun.Subject{Type: simrun.TypeTree, Variants: []string{"none", "logs", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
+var host = simrun.RunnableController{Type: simrun.TypeTree, Variants: []string{"none", "logs", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
 	client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 	if err != nil {
 		return err

@@ -14,21 +14,21 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A Journal records the outcome of each schedule on disk, so that a search can resume after an
+// A ScheduleJournal records the outcome of each schedule on disk, so that a search can resume after an
 // interrupt or a machine crash. This works because the same search always generates the same
 // schedules.
-type Journal struct {
+type ScheduleJournal struct {
 	file     *os.File
 	mutex    sync.Mutex
-	known    map[string]*Outcome
+	known    map[string]*ScheduleOutcome
 	writeErr error // the first write error; the search continues without the journal
 }
 
 // An entry is one line of a journal. The first line holds the hash of the run without faults, which
 // detects a journal for other code or another scenario.
 type entry struct {
-	Schedule string   `json:"schedule"`
-	Outcome  *Outcome `json:"outcome"`
+	Schedule string           `json:"schedule"`
+	Outcome  *ScheduleOutcome `json:"outcome"`
 }
 
 // journalFormat must be incremented whenever Outcome changes.
@@ -39,9 +39,9 @@ var ErrOther = errors.New("belongs to another search")
 
 // OpenJournal opens the journal of a search. With resume it loads the recorded outcomes, and
 // otherwise it starts empty.
-func OpenJournal(path string, p *Player, resume bool) (*Journal, error) {
-	j := &Journal{known: map[string]*Outcome{}}
-	head := entry{fmt.Sprintf("%s, variant %s, seed %d, bound %s, format %d", p.Story.Metadata.Name, p.Variant, p.Seed, p.Bound, journalFormat), &Outcome{Hash: p.reference.outcome.Hash}}
+func OpenJournal(path string, p *Player, resume bool) (*ScheduleJournal, error) {
+	j := &ScheduleJournal{known: map[string]*ScheduleOutcome{}}
+	head := entry{fmt.Sprintf("%s, variant %s, seed %d, bound %s, format %d", p.Story.Metadata.Name, p.Variant, p.Seed, p.Bound, journalFormat), &ScheduleOutcome{Hash: p.reference.outcome.Hash}}
 	var whole int64
 	var err error
 	if resume {
@@ -65,7 +65,7 @@ func OpenJournal(path string, p *Player, resume bool) (*Journal, error) {
 }
 
 // read loads the complete lines of a journal, and returns their length in bytes.
-func (j *Journal) read(path string, head entry) (whole int64, err error) {
+func (j *ScheduleJournal) read(path string, head entry) (whole int64, err error) {
 	file, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return 0, nil // there is nothing to resume
@@ -90,7 +90,7 @@ func (j *Journal) read(path string, head entry) (whole int64, err error) {
 	}
 }
 
-func (j *Journal) add(e entry) {
+func (j *ScheduleJournal) add(e entry) {
 	if j.writeErr != nil {
 		return
 	}
@@ -101,10 +101,10 @@ func (j *Journal) add(e entry) {
 }
 
 // Runner wraps r so that it returns recorded outcomes, and runs and records the other schedules.
-func (j *Journal) Runner(r Runner) Runner {
-	var all Runner
+func (j *ScheduleJournal) Runner(r WorkerSet) WorkerSet {
+	var all WorkerSet
 	for _, play := range r {
-		all = append(all, func(s fault.Schedule) (*Outcome, error) {
+		all = append(all, func(s fault.Schedule) (*ScheduleOutcome, error) {
 			id := Identify(s)
 			j.mutex.Lock()
 			o := j.known[id]
@@ -131,7 +131,7 @@ func (p *Player) Identify(s fault.Schedule) string {
 
 // Close closes the journal. If the search is complete, it removes the file, and its directory if
 // that is then empty. Otherwise it returns an error if some outcomes could not be written.
-func (j *Journal) Close(complete bool) error {
+func (j *ScheduleJournal) Close(complete bool) error {
 	err := errors.Join(j.writeErr, j.file.Close())
 	if complete {
 		_ = os.Remove(j.file.Name())
@@ -144,7 +144,7 @@ func (j *Journal) Close(complete bool) error {
 }
 
 // Forget frees the outcomes that were loaded, once the search has ended. The file keeps them.
-func (j *Journal) Forget() {
+func (j *ScheduleJournal) Forget() {
 	j.mutex.Lock()
 	defer j.mutex.Unlock()
 	j.known = nil

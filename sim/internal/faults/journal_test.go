@@ -24,7 +24,7 @@ func TestResume(t *testing.T) {
 			t.Fatal(err)
 		}
 		played = 0
-		counting := Runner{func(s fault.Schedule) (*Outcome, error) {
+		counting := WorkerSet{func(s fault.Schedule) (*ScheduleOutcome, error) {
 			played++
 			return p.Runner()[0](s)
 		}}

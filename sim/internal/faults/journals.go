@@ -19,12 +19,12 @@ type Journals struct {
 }
 
 type scenarioJournal struct {
-	*Journal
+	*ScheduleJournal
 	scenarioFile, name string
 }
 
 // open opens the journal for a search. A second search of the same scenario continues from the first.
-func (js *Journals) open(p *Player) (*Journal, error) {
+func (js *Journals) open(p *Player) (*ScheduleJournal, error) {
 	file, name := p.Story.Pos.File, p.Story.Metadata.Name+"-"+p.Variant
 	earlier := slices.IndexFunc(js.all, func(j scenarioJournal) bool { return j.scenarioFile == file })
 	if earlier >= 0 {

@@ -22,7 +22,7 @@ import (
 
 // rollback creates a Secret and then a ConfigMap. If the second create fails, it deletes the Secret
 // and ignores any error that the API server returns.
-var rollback = simrun.Subject{Type: simrun.TypeTree, Variants: []string{"none", "all"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+var rollback = simrun.RunnableController{Type: simrun.TypeTree, Variants: []string{"none", "all"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 	client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 	if err != nil {
 		return err

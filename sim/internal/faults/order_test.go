@@ -14,7 +14,7 @@ import (
 // Trying faults in priority order finds a duplicate Pod and a missed reconcile either immediately,
 // or in at most half of the schedules that chronological order needs.
 func TestPriorityOrderFindsBugsSooner(t *testing.T) {
-	for path, subject := range map[string]simrun.Subject{"testdata/children.yaml": children, webScenario: web} {
+	for path, subject := range map[string]simrun.RunnableController{"testdata/children.yaml": children, webScenario: web} {
 		p := playerFor(t, path, "none", subject)
 		ours := p.generator().singleFaults(nil)
 		plain := slices.Clone(ours)

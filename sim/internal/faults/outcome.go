@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// An Outcome holds what a search needs to know about one run.
-type Outcome struct {
+// A ScheduleOutcome holds what a search needs to know about one run.
+type ScheduleOutcome struct {
 	// Status is empty for a conclusive run. Otherwise it is simrun.Hung or sim.Nondeterministic, and
 	// Detail explains it.
 	Status, Detail string
@@ -53,7 +53,7 @@ type Reach struct {
 // shows reports whether the run, which has a shrunk schedule, still fails for cause c. If c names a
 // work queue key, the same check must fail too, because the key's state was observed when that
 // check failed.
-func (o *Outcome) shows(c rootcause.Cause) bool {
+func (o *ScheduleOutcome) shows(c rootcause.Cause) bool {
 	return o.Red && !o.strays && o.Cause.ID() == c.ID() && (c.Key == "" || o.Cause.Check == c.Check)
 }
 

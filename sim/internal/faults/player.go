@@ -15,8 +15,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A Setting holds the inputs that all runs of a search share.
-type Setting struct {
+// A RunSetting holds the inputs that all runs of a search share.
+type RunSetting struct {
 	Story   *simrun.Story
 	Variant string
 	// Seed determines the randomness within a run, so that generated names are the same in all
@@ -26,7 +26,7 @@ type Setting struct {
 	// Zero means DefaultBound.
 	Bound time.Duration
 	// Subjects, if set, are the controller implementations to run instead of the built-in ones.
-	Subjects []simrun.Subject
+	Subjects []simrun.RunnableController
 	// Tree is set if the controllers are built from a source tree.
 	Tree *Tree
 
@@ -52,11 +52,11 @@ type Tree struct {
 }
 
 // A Simulator runs a case on a scenario, with the built-in controllers or the programs that it is given.
-type Simulator = func(scenario *simrun.Story, variant string, builtIn []simrun.Subject, programs simrun.Runner, c loop.Case) *simrun.Result
+type Simulator = func(scenario *simrun.Story, variant string, builtIn []simrun.RunnableController, programs simrun.Runner, c loop.Case) *simrun.Result
 
 // A Player runs schedules one at a time in this process.
 type Player struct {
-	Setting
+	RunSetting
 	simulate Simulator
 	// task asks the loop for the player's runs. It is nil outside the loop, as on a worker, which makes the runs itself.
 	task      *loop.T
@@ -79,7 +79,7 @@ type referenceRun struct {
 	selected []string
 
 	faults   fault.Schedule
-	outcome  *Outcome
+	outcome  *ScheduleOutcome
 	steps    []engine.Step
 	notes    []engine.Note
 	hashes   []uint64       // one hash for each step
@@ -92,15 +92,15 @@ type referenceRun struct {
 
 // Open executes a scenario without added faults, and fails if that run hangs or is nondeterministic. Only the task t may
 // use the player. If t is nil, the player makes its runs outside the loop.
-func Open(t *loop.T, s Setting, simulate Simulator) (*Player, error) {
+func Open(t *loop.T, s RunSetting, simulate Simulator) (*Player, error) {
 	return newPlayer(t, s, simulate, &findings.NoVerdict{})
 }
 
-func newPlayer(t *loop.T, s Setting, simulate Simulator, lost *findings.NoVerdict) (*Player, error) {
+func newPlayer(t *loop.T, s RunSetting, simulate Simulator, lost *findings.NoVerdict) (*Player, error) {
 	if s.Bound == 0 {
 		s.Bound = findings.DefaultBound
 	}
-	p := &Player{task: t, simulate: simulate, Setting: s, lost: lost, underTest: map[string]bool{}, elects: map[string]bool{}, seen: map[string]bool{}, met: map[engine.Point]bool{}, ran: map[uint64]bool{}, recurring: map[int]bool{}}
+	p := &Player{task: t, simulate: simulate, RunSetting: s, lost: lost, underTest: map[string]bool{}, elects: map[string]bool{}, seen: map[string]bool{}, met: map[engine.Point]bool{}, ran: map[uint64]bool{}, recurring: map[int]bool{}}
 	for _, c := range s.Story.Controllers {
 		p.underTest[c.Name], p.elects[c.Name] = true, c.Lease != ""
 	}
@@ -138,7 +138,7 @@ func (p *Player) setReference(r *simrun.Result, faults fault.Schedule) {
 }
 
 // PlayOne runs one schedule.
-func (p *Player) PlayOne(s fault.Schedule) *Outcome {
+func (p *Player) PlayOne(s fault.Schedule) *ScheduleOutcome {
 	r := p.runWarm(s)
 	o := p.outcome(r)
 	if len(s) == 1 && r.Status == simrun.Judged && !o.Red { // only single faults that pass are later combined into pairs
@@ -160,8 +160,8 @@ func (p *Player) replay(s fault.Schedule, exchanges bool) *simrun.Result {
 // execute runs a case with the player's scenario and bound. The seed of the case is added to the player's.
 func (p *Player) execute(c loop.Case) *simrun.Result {
 	c.Seed, c.Extra = p.Seed+c.Seed, p.Bound
-	c.World = loop.Fixed(func(c loop.Case) loop.Result {
-		return loop.Result{Result: p.simulate(p.Story, p.Variant, p.Subjects, p.runner, c)}
+	c.World = loop.FixedWorld(func(c loop.Case) loop.CaseResult {
+		return loop.CaseResult{Result: p.simulate(p.Story, p.Variant, p.Subjects, p.runner, c)}
 	})
 	if p.task == nil {
 		return c.World.Load(c)().Result
@@ -180,7 +180,7 @@ func (p *Player) detailedReference() *simrun.Result {
 }
 
 // runnerOf returns the runner for a variant, or nil if its controllers run in this process.
-func (s *Setting) runnerOf(variant string) (simrun.Runner, error) {
+func (s *RunSetting) runnerOf(variant string) (simrun.Runner, error) {
 	if s.Tree == nil {
 		return nil, nil
 	}
@@ -188,7 +188,7 @@ func (s *Setting) runnerOf(variant string) (simrun.Runner, error) {
 }
 
 // flags returns Tree.Flags, or "" if the controllers are not built from a source tree.
-func (s *Setting) flags() string {
+func (s *RunSetting) flags() string {
 	if s.Tree == nil {
 		return ""
 	}
@@ -196,7 +196,7 @@ func (s *Setting) flags() string {
 }
 
 // module returns Tree.Module, or "" if the controllers are not built from a source tree.
-func (s *Setting) module() string {
+func (s *RunSetting) module() string {
 	if s.Tree == nil {
 		return ""
 	}
@@ -204,7 +204,7 @@ func (s *Setting) module() string {
 }
 
 // test returns the go test command that runs a scenario, or "" if there is none.
-func (s *Setting) test(path string) string {
+func (s *RunSetting) test(path string) string {
 	if s.Tree == nil || s.Tree.Test == nil {
 		return ""
 	}
@@ -212,8 +212,8 @@ func (s *Setting) test(path string) string {
 }
 
 // outcome extracts what a search needs from the result of a run.
-func (p *Player) outcome(r *simrun.Result) *Outcome {
-	o := &Outcome{Status: string(r.Status), Detail: r.Detail, Hash: r.Trace.Hash}
+func (p *Player) outcome(r *simrun.Result) *ScheduleOutcome {
+	o := &ScheduleOutcome{Status: string(r.Status), Detail: r.Detail, Hash: r.Trace.Hash}
 	if r.Status != simrun.Judged {
 		return o
 	}

@@ -15,8 +15,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A Task tells a worker process which scenario to run.
-type Task struct {
+// An Assignment tells a worker process which scenario to run.
+type Assignment struct {
 	Path    string // the scenario's file
 	Variant string
 	Seed    uint64
@@ -24,15 +24,17 @@ type Task struct {
 }
 
 // Task returns the Task from which a worker process recreates s.
-func (s *Setting) Task() Task { return Task{s.Story.Pos.File, s.Variant, s.Seed, s.Bound} }
+func (s *RunSetting) Task() Assignment {
+	return Assignment{s.Story.Pos.File, s.Variant, s.Seed, s.Bound}
+}
 
 // Serve is the main loop of a worker process. It runs the schedules that it reads from in, and
 // writes their outcomes to out, until in is closed. open loads the task's scenario and its source
 // tree, if any. subjects replace the built-in controllers, as in Setting.
-func Serve(simulate Simulator, in io.Reader, out io.Writer, open func(*Task) (*simrun.Story, *Tree, error), subjects ...simrun.Subject) error {
+func Serve(simulate Simulator, in io.Reader, out io.Writer, open func(*Assignment) (*simrun.Story, *Tree, error), subjects ...simrun.RunnableController) error {
 	decoder, buffered := gob.NewDecoder(in), bufio.NewWriter(out)
 	encoder := gob.NewEncoder(buffered)
-	var task Task
+	var task Assignment
 	if err := decoder.Decode(&task); err != nil {
 		return fmt.Errorf("worker process: reading the task: %w", err)
 	}
@@ -40,7 +42,7 @@ func Serve(simulate Simulator, in io.Reader, out io.Writer, open func(*Task) (*s
 	if err != nil {
 		return err
 	}
-	p, err := Open(nil, Setting{Story: s, Variant: task.Variant, Seed: task.Seed, Bound: task.Bound, Subjects: subjects, Tree: source}, simulate)
+	p, err := Open(nil, RunSetting{Story: s, Variant: task.Variant, Seed: task.Seed, Bound: task.Bound, Subjects: subjects, Tree: source}, simulate)
 	if err != nil {
 		return err
 	}
@@ -63,7 +65,7 @@ func Serve(simulate Simulator, in io.Reader, out io.Writer, open func(*Task) (*s
 // A Pool is a set of worker processes. Concurrent runs in one process would share math/rand's
 // global source and lose their determinism.
 type Pool struct {
-	task    Task
+	task    Assignment
 	command func() (*exec.Cmd, error)
 	workers []*worker
 	// temporary is the TMPDIR of the workers and their children, so that the files of killed
@@ -75,7 +77,7 @@ type Pool struct {
 }
 
 // NewPool starts worker processes, each of which runs Serve.
-func NewPool(n int, task Task, command func() (*exec.Cmd, error)) (*Pool, error) {
+func NewPool(n int, task Assignment, command func() (*exec.Cmd, error)) (*Pool, error) {
 	temporary, err := os.MkdirTemp("", "vmreplay")
 	if err != nil {
 		return nil, err
@@ -94,10 +96,10 @@ func NewPool(n int, task Task, command func() (*exec.Cmd, error)) (*Pool, error)
 }
 
 // Runner returns a runner that uses all of the pool's workers.
-func (p *Pool) Runner() Runner {
-	var r Runner
+func (p *Pool) Runner() WorkerSet {
+	var r WorkerSet
 	for i := range p.workers {
-		r = append(r, func(s fault.Schedule) (*Outcome, error) { return p.play(i, s) })
+		r = append(r, func(s fault.Schedule) (*ScheduleOutcome, error) { return p.play(i, s) })
 	}
 	return r
 }
@@ -129,7 +131,7 @@ func (p *Pool) Finish() error {
 
 // play runs one schedule on worker i. After a hung run the worker is replaced, because it still has
 // that run's goroutines.
-func (p *Pool) play(i int, s fault.Schedule) (*Outcome, error) {
+func (p *Pool) play(i int, s fault.Schedule) (*ScheduleOutcome, error) {
 	o, err := p.workers[i].play(s)
 	if err != nil || o.Status != string(simrun.Hung) {
 		return o, err
@@ -174,14 +176,14 @@ func (p *Pool) start() (*worker, error) {
 	return w, nil
 }
 
-func (w *worker) play(s fault.Schedule) (*Outcome, error) {
+func (w *worker) play(s fault.Schedule) (*ScheduleOutcome, error) {
 	if s == nil {
 		s = fault.Schedule{}
 	}
 	if err := w.encoder.Encode(s); err != nil {
 		return nil, fmt.Errorf("a worker process exited unexpectedly: %w", err)
 	}
-	o := &Outcome{}
+	o := &ScheduleOutcome{}
 	if err := w.decoder.Decode(o); err != nil {
 		return nil, fmt.Errorf("a worker process exited unexpectedly: %w", err)
 	}

@@ -45,7 +45,7 @@ func countCausesWith(t *testing.T, seed uint64, path string, want ...string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := NewPlayer(t, Setting{Story: story, Variant: "none", Seed: seed, Subjects: []simrun.Subject{host}})
+	p, err := NewPlayer(t, RunSetting{Story: story, Variant: "none", Seed: seed, Subjects: []simrun.RunnableController{host}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -74,12 +74,12 @@ func endsBefore(f engine.Fault, s *engine.Step, workEnd, limit time.Duration) bo
 }
 
 // skipped counts the redundant faults that are left out if only the first few are tried.
-func (r *ranking) skipped(tried int) findings.Skipped {
+func (r *ranking) skipped(tried int) findings.SkippedFaults {
 	var n [sameState + 1]int
 	for _, why := range r.why[tried:] {
 		n[why]++
 	}
-	return findings.Skipped{Of: len(r.faults), Shared: n[sharedPrefix], Unread: n[unreadEvent], NoOp: n[noOpWrite], SameState: n[sameState]}
+	return findings.SkippedFaults{Of: len(r.faults), Shared: n[sharedPrefix], Unread: n[unreadEvent], NoOp: n[noOpWrite], SameState: n[sameState]}
 }
 
 // A class is a set of equivalent faults.

@@ -67,7 +67,7 @@ func (b *sketch) queue(ms int, op string) {
 // reasons ranks faults, and returns the redundancy of each in the given order.
 func (b *sketch) reasons(faults fault.Schedule, shared time.Duration) (all []redundancy) {
 	p := &Player{
-		Setting: Setting{Story: &simrun.Story{Scenario: &story.Scenario{Until: 5 * time.Minute}}}, underTest: map[string]bool{"ctl": true},
+		RunSetting: RunSetting{Story: &simrun.Story{Scenario: &story.Scenario{Until: 5 * time.Minute}}}, underTest: map[string]bool{"ctl": true},
 		reference: referenceRun{steps: b.steps, notes: b.notes, index: map[string]int{}},
 	}
 	for i := range b.steps {
@@ -192,9 +192,9 @@ func TestRedundantFaultsFindNothingNew(t *testing.T) {
 func TestSharedPrefix(t *testing.T) {
 	p := playerFor(t, scenarioFile(t, twoPagesApart), "all", web)
 	search := func(budget int) (played []fault.Schedule, r *findings.Report) {
-		r, err := NewSearch(p, Runner{func(s fault.Schedule) (*Outcome, error) {
+		r, err := NewSearch(p, WorkerSet{func(s fault.Schedule) (*ScheduleOutcome, error) {
 			played = append(played, s)
-			return &Outcome{}, nil
+			return &ScheduleOutcome{}, nil
 		}}, Options{Budget: budget, Shared: 2 * time.Minute, Longest: 20 * time.Second}).Do(context.Background())
 		if err != nil {
 			t.Fatal(err)

@@ -27,17 +27,17 @@ func TestWorkersRunAhead(t *testing.T) {
 	const n = 10
 	var played atomic.Int32
 	others := make(chan bool)
-	play := func(fault.Schedule) (*Outcome, error) {
+	play := func(fault.Schedule) (*ScheduleOutcome, error) {
 		switch played.Add(1) {
 		case 1:
 			<-others // block, so that the first schedule finishes last
 		case n:
 			close(others)
 		}
-		return &Outcome{}, nil
+		return &ScheduleOutcome{}, nil
 	}
 	var told []int
-	for p := range (Runner{play, play}).Play(t.Context(), numbered(n)) {
+	for p := range (WorkerSet{play, play}).Play(t.Context(), numbered(n)) {
 		told = append(told, p.Number)
 	}
 	if want := []int{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}; !slices.Equal(told, want) {
@@ -49,7 +49,7 @@ func TestWorkersRunAhead(t *testing.T) {
 // outcome.
 func TestOnePlayerWaits(t *testing.T) {
 	played := 0
-	alone := Runner{func(fault.Schedule) (*Outcome, error) { played++; return &Outcome{}, nil }}
+	alone := WorkerSet{func(fault.Schedule) (*ScheduleOutcome, error) { played++; return &ScheduleOutcome{}, nil }}
 	for p := range alone.Play(t.Context(), numbered(5)) {
 		if played != p.Number+1 {
 			t.Errorf("%d schedules were played when number %d was yielded", played, p.Number)
@@ -61,12 +61,12 @@ func TestOnePlayerWaits(t *testing.T) {
 func TestPlayEnds(t *testing.T) {
 	for players := 1; players < 4; players++ {
 		failure, running := errors.New("the process has ended"), atomic.Int32{}
-		play := func(fault.Schedule) (*Outcome, error) {
+		play := func(fault.Schedule) (*ScheduleOutcome, error) {
 			running.Add(1)
 			defer running.Add(-1)
 			return nil, failure
 		}
-		r := slices.Repeat(Runner{play}, players)
+		r := slices.Repeat(WorkerSet{play}, players)
 		for p := range r.Play(t.Context(), numbered(100)) {
 			if p.Number != 0 || !errors.Is(p.Err, failure) {
 				t.Errorf("%d players: got number %d with error %v, want 0 with %v", players, p.Number, p.Err, failure)

@@ -69,13 +69,13 @@ type Options struct {
 	// to pass, so the replay fails until the bug is fixed. Otherwise the file expects the failure.
 	Regression bool
 	// Guided, if set, is the only schedule that runs.
-	Guided *Guided
+	Guided *GuidedFailure
 	// Progress is called after every schedule. It may be nil.
-	Progress func(Progress)
+	Progress func(SearchProgress)
 }
 
-// Progress describes how far a search has come.
-type Progress struct {
+// SearchProgress describes how far a search has come.
+type SearchProgress struct {
 	Phase       string // the current phase, such as "single faults"
 	Done, Total int    // how many of this shard's schedules have run, and how many there are
 	Points      int    // decision points of the run without faults that have had a fault
@@ -87,7 +87,7 @@ type Progress struct {
 // A Search looks for schedules that make one variant of one scenario fail.
 type Search struct {
 	player *Player
-	runner Runner
+	runner WorkerSet
 	o      Options
 	task   *loop.T
 	course *Course
@@ -114,7 +114,7 @@ const maxNoVerdicts = 5
 
 // NewSearch prepares a search. p executes, in this process, the runs that plan the search and that
 // shrink findings. runner executes all others.
-func NewSearch(p *Player, runner Runner, o Options) *Search {
+func NewSearch(p *Player, runner WorkerSet, o Options) *Search {
 	if o.Budget == 0 {
 		o.Budget = findings.DefaultBudget
 	}
@@ -202,7 +202,7 @@ type phase struct {
 	count *int // the report's counter for this phase
 	n     int
 	make  func(i int) fault.Schedule
-	each  func(i int, o *Outcome) // called for every outcome, including those of other shards
+	each  func(i int, o *ScheduleOutcome) // called for every outcome, including those of other shards
 }
 
 func (s *Search) search() error {
@@ -372,7 +372,7 @@ func (s *Search) over() bool {
 }
 
 // recordSingle records the outcome of a single fault, for pairing.
-func (s *Search) recordSingle(i int, o *Outcome) {
+func (s *Search) recordSingle(i int, o *ScheduleOutcome) {
 	c := s.choices.faults[i]
 	if len(o.Unapplied) > 0 || o.Status != "" {
 		return
@@ -391,7 +391,7 @@ func (s *Search) recordSingle(i int, o *Outcome) {
 }
 
 // record adds the outcome of one of this shard's schedules to the report.
-func (s *Search) record(number int, schedule fault.Schedule, o *Outcome) {
+func (s *Search) record(number int, schedule fault.Schedule, o *ScheduleOutcome) {
 	r := s.report
 	if o.Status != string(simrun.Judged) {
 		r.NoVerdict = append(r.NoVerdict, findings.NoVerdict{Number: number, Status: o.Status, Detail: o.Detail, Schedule: schedule})
@@ -430,7 +430,7 @@ func (s *Search) record(number int, schedule fault.Schedule, o *Outcome) {
 
 func (s *Search) progress(phase string) {
 	if s.o.Progress != nil {
-		s.o.Progress(Progress{
+		s.o.Progress(SearchProgress{
 			Phase: phase, Done: s.done, Total: s.total, Points: len(s.faulted), Of: len(s.player.reference.index),
 			Red: s.report.Schedules.Red, Causes: len(s.failures),
 		})

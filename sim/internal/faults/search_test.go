@@ -57,7 +57,7 @@ func TestReportsRepeat(t *testing.T) {
 		t.Errorf("a second search gives another report (-first +second):\n%s", cmp.Diff(want, again))
 	}
 	p := player(t, "none")
-	pool, err := NewPool(3, Task{Path: webScenario, Variant: "none", Seed: 1}, workerProcess())
+	pool, err := NewPool(3, Assignment{Path: webScenario, Variant: "none", Seed: 1}, workerProcess())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -133,7 +133,7 @@ func TestWrittenScenario(t *testing.T) {
 	}
 	source.FS = fstest.MapFS{source.Name: {Data: text}}
 	t.Chdir(t.TempDir())
-	p, err := NewPlayer(t, Setting{Story: s, Variant: "none", Seed: 1, Subjects: []simrun.Subject{web}})
+	p, err := NewPlayer(t, RunSetting{Story: s, Variant: "none", Seed: 1, Subjects: []simrun.RunnableController{web}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -167,7 +167,7 @@ func TestWrittenScenario(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i := range 10 {
-		if o := sim.Run(t, replayed, "none", sim.Options{Seed: uint64(i), Subjects: []simrun.Subject{web}}); o.Trace.Hash != originOf(f).hash || o.Surprise() != "" {
+		if o := sim.Run(t, replayed, "none", sim.Options{Seed: uint64(i), Subjects: []simrun.RunnableController{web}}); o.Trace.Hash != originOf(f).hash || o.Surprise() != "" {
 			t.Fatalf("replay %d: hash %016x, want %016x; %s", i, o.Trace.Hash, originOf(f).hash, o.Surprise())
 		}
 	}
@@ -200,7 +200,7 @@ func TestInterrupted(t *testing.T) {
 	p := player(t, "none")
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	o := Options{Budget: 1000, Progress: func(g Progress) {
+	o := Options{Budget: 1000, Progress: func(g SearchProgress) {
 		if g.Done >= 32 {
 			cancel()
 		}
@@ -221,7 +221,7 @@ func TestStoppedAtAFinding(t *testing.T) {
 	defer cancel()
 	var failed fault.Schedule
 	play := p.Runner()[0]
-	runner := Runner{func(s fault.Schedule) (*Outcome, error) {
+	runner := WorkerSet{func(s fault.Schedule) (*ScheduleOutcome, error) {
 		o, err := play(s)
 		if o.Red && slices.ContainsFunc(s, func(f engine.Fault) bool { return fault.Shorter(f) > 0 }) {
 			failed = s

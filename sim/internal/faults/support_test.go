@@ -44,13 +44,13 @@ func read(path string) (*simrun.Story, story.Source, error) {
 
 func player(t *testing.T, variant string) *Player { return playerFor(t, webScenario, variant, web) }
 
-func playerFor(t *testing.T, path, variant string, subject simrun.Subject) *Player {
+func playerFor(t *testing.T, path, variant string, subject simrun.RunnableController) *Player {
 	t.Helper()
 	s, _, err := read(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := NewPlayer(t, Setting{Story: s, Variant: variant, Seed: 1, Subjects: []simrun.Subject{subject}})
+	p, err := NewPlayer(t, RunSetting{Story: s, Variant: variant, Seed: 1, Subjects: []simrun.RunnableController{subject}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -86,7 +86,7 @@ func TestServe(t *testing.T) {
 	if os.Getenv(workerVariable) == "" {
 		return
 	}
-	err := Serve(simulate.Programs(t), os.Stdin, os.Stdout, func(task *Task) (*simrun.Story, *Tree, error) {
+	err := Serve(simulate.Programs(t), os.Stdin, os.Stdout, func(task *Assignment) (*simrun.Story, *Tree, error) {
 		s, _, err := read(task.Path)
 		if os.Getenv(childVariable) != "" {
 			return s, childTree(t), err
@@ -108,4 +108,6 @@ func workerProcess(env ...string) func() (*exec.Cmd, error) {
 }
 
 // NewPlayer is the function of package search, which these tests cannot import.
-func NewPlayer(t *testing.T, s Setting) (*Player, error) { return Open(nil, s, simulate.Programs(t)) }
+func NewPlayer(t *testing.T, s RunSetting) (*Player, error) {
+	return Open(nil, s, simulate.Programs(t))
+}

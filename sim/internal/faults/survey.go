@@ -208,7 +208,7 @@ func watchedOwners(steps []engine.Step) owners {
 	all := owners{}
 	for i := range steps {
 		if delivered := steps[i].Revision; delivered != nil {
-			for _, uid := range ownerref.UIDs(delivered.Content()) {
+			for _, uid := range ownerref.OwnerUIDs(delivered.Content()) {
 				all[owner{steps[i].Point.Process, uid}] = true
 			}
 		}

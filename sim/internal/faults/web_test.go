@@ -21,7 +21,7 @@ import (
 // web is the controller that these tests search. For each new page (a ConfigMap) it labels the pod
 // of the same name. Variant "none" drops a page whose pod is not in its cache yet, and variant
 // "all" requeues it.
-var web = simrun.Subject{Type: simrun.TypeTree, Variants: []string{"none", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
+var web = simrun.RunnableController{Type: simrun.TypeTree, Variants: []string{"none", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
 	client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 	if err != nil {
 		return err

@@ -15,7 +15,7 @@ func TestWindows(t *testing.T) {
 	p := player(t, "none")
 	in := windows{{From: p.reference.lastUser}}
 	var played []fault.Schedule
-	runner := Runner{func(s fault.Schedule) (*Outcome, error) {
+	runner := WorkerSet{func(s fault.Schedule) (*ScheduleOutcome, error) {
 		played = append(played, s)
 		o := p.PlayOne(s)
 		o.Red = false // shrinking is not under test

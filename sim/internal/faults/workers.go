@@ -25,7 +25,7 @@ type Workers struct {
 const schedulesPerWorker = 100
 
 // startWorkers returns the workers that run the schedules of one search. The caller must call done.
-func (q *Query) startWorkers(ctx context.Context, p *Player) (runner Runner, done func(), err error) {
+func (q *Query) startWorkers(ctx context.Context, p *Player) (runner WorkerSet, done func(), err error) {
 	w := q.Workers
 	if q.Task != nil { // many searches are open at a time, and the loop decides how many runs overlap
 		return p.overlapping(w.Jobs + 1), func() {}, nil
@@ -51,7 +51,7 @@ func (q *Query) startWorkers(ctx context.Context, p *Player) (runner Runner, don
 }
 
 // overlapping returns n workers that run in this process, and share its caches.
-func (p *Player) overlapping(n int) (runner Runner) {
+func (p *Player) overlapping(n int) (runner WorkerSet) {
 	for range n {
 		runner = append(runner, p.Runner()...)
 	}

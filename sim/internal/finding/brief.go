@@ -17,12 +17,12 @@ const (
 	maxListed = 10
 )
 
-// A Role says where a section appears beside a brief summary. The full summary has every section.
-type Role int
+// A SectionRole says where a section appears beside a brief summary. The full summary has every section.
+type SectionRole int
 
 const (
 	// Caveat is the role of a section that limits the verdict. It takes precedence over the list of findings.
-	Caveat Role = iota
+	Caveat SectionRole = iota
 	// Background is the role of a section that gets a line only if there is room.
 	Background
 	// Outcome is the role of a section that the command was run for, such as a difference in behaviour. Like a
@@ -31,7 +31,7 @@ const (
 )
 
 // WithRole gives the sections a role, and returns them.
-func WithRole(role Role, sections []Section) []Section {
+func WithRole(role SectionRole, sections []Section) []Section {
 	for i := range sections {
 		sections[i].Role = role
 	}
@@ -69,7 +69,7 @@ func (s *Summary) Brief(l Layout, details string) string {
 			*text, room = longer, room-more
 		}
 	}
-	grow := func(role Role, n int) {
+	grow := func(role SectionRole, n int) {
 		for i, section := range sections {
 			if section.Role == role {
 				take(&texts[i], section.Shortened(l, n))

@@ -12,7 +12,7 @@ func TestABriefSummaryFitsTheScreen(t *testing.T) {
 		for _, width := range []int{60, 80, 120} {
 			s := &Summary{Next: []string{"do this", "then that"}}
 			for i := range count {
-				s.Findings = append(s.Findings, Finding{Number: i + 1, ID: fmt.Sprintf("%08x", i), Title: long})
+				s.Findings = append(s.Findings, Description{Number: i + 1, ID: fmt.Sprintf("%08x", i), Title: long})
 			}
 			for _, label := range []string{"guessed", "skipped", "missing", "blocked"} {
 				s.Sections = append(s.Sections, Section{Label: label, Text: long, Details: []string{"a detail"}, Role: Background})

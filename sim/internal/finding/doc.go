@@ -2,7 +2,7 @@
 // prints a finding through this package.
 //
 // Suppose that an operator creates a second Pod when the watch event for its first Pod is late. The
-// subpackages turn that failing run into the parts of a Finding:
+// subpackages turn that failing run into the parts of a Description:
 //   - rootcause compares the run with a passing one, and yields the ID and the line that creates the Pod
 //     (Source).
 //   - narrate writes an Account, which supplies the Title ("Widget a gets one Pod too many"), the Trigger
@@ -12,6 +12,6 @@
 //   - ids holds the frozen computation of the ID, and saved indexes the findings, so that "vmreplay run ID"
 //     works (Replay).
 //
-// A Search holds the findings of one scenario, and a Summary ranks and numbers those of a whole command.
+// A SearchSummary holds the findings of one scenario, and a Summary ranks and numbers those of a whole command.
 // Texts may come from the code under test, so each renderer escapes them for its format.
 package finding

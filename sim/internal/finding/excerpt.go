@@ -59,7 +59,7 @@ func (e *Excerpt) Changed() bool {
 
 // DropOutdatedSource replaces the source lines with a note if their file has changed since. It keeps them if the
 // file does not exist, as where reports are merged without a checkout.
-func (f *Finding) DropOutdatedSource() {
+func (f *Description) DropOutdatedSource() {
 	if f.Source == nil || !f.Source.Changed() {
 		return
 	}

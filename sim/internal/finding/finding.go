@@ -10,9 +10,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 )
 
-// A Finding is one bug, in the words and the order in which people read it. All its texts are plain
+// A Description is one bug, in the words and the order in which people read it. All its texts are plain
 // text, which may come from the code under test.
-type Finding struct {
+type Description struct {
 	// Number is the finding's number in the output of one command, or 0.
 	Number int
 	// ID identifies the finding in a baseline file. It is empty for an inconclusive run.
@@ -21,7 +21,7 @@ type Finding struct {
 	Title string
 	// Consequence is the rank that people see. Rank orders the findings of one consequence by how long they last.
 	Consequence consequence.Level
-	Rank        healing.Rank
+	Rank        healing.HealingRank
 	// Class is set for the finding of a suite, such as "race of the test". People see it in place of Consequence. Of two
 	// such findings, the one that needs less BadLuck is likelier.
 	Class   string
@@ -70,20 +70,20 @@ type Location struct {
 }
 
 // Inconclusive describes a run of a scenario that hung or was nondeterministic, which is its status.
-func Inconclusive(scenario, status, detail string, trigger []string) *Finding {
-	return &Finding{
+func Inconclusive(scenario, status, detail string, trigger []string) *Description {
+	return &Description{
 		Title: "A run of " + scenario + " is " + status, Scenario: scenario, Check: status, Inconclusive: true,
 		Trigger: trigger, Effect: strings.Split(detail, "\n"),
 	}
 }
 
 // Fails reports whether the finding fails a search: it is neither known nor doubtful.
-func (f *Finding) Fails() bool { return !f.Known && f.Doubt == "" }
+func (f *Description) Fails() bool { return !f.Known && f.Doubt == "" }
 
 // When returns the trigger as a clause: "when the create fails".
-func (f *Finding) When() string { return "when " + strings.Join(f.trigger(), ", and ") }
+func (f *Description) When() string { return "when " + strings.Join(f.trigger(), ", and ") }
 
-func (f *Finding) trigger() []string {
+func (f *Description) trigger() []string {
 	if len(f.Trigger) == 0 {
 		return []string{"no fault is injected"}
 	}
@@ -91,7 +91,7 @@ func (f *Finding) trigger() []string {
 }
 
 // heading returns the number and the title.
-func (f *Finding) heading() string {
+func (f *Description) heading() string {
 	if f.Number == 0 {
 		return f.Title
 	}
@@ -99,7 +99,7 @@ func (f *Finding) heading() string {
 }
 
 // standing returns the rank, and whether the finding is known or doubtful.
-func (f *Finding) standing() string {
+func (f *Description) standing() string {
 	switch {
 	case f.Inconclusive:
 		return "inconclusive"
@@ -112,10 +112,10 @@ func (f *Finding) standing() string {
 }
 
 // RankOf returns the rank or the class of a finding, as people see it.
-func RankOf(f *Finding) string { return cmp.Or(f.Class, f.Consequence.String()) }
+func RankOf(f *Description) string { return cmp.Or(f.Class, f.Consequence.String()) }
 
 // EffectLines returns the effect, followed by how long it lasts.
-func (f *Finding) EffectLines() []string {
+func (f *Description) EffectLines() []string {
 	if f.Lasts == "" {
 		return f.Effect
 	}
@@ -124,7 +124,7 @@ func (f *Finding) EffectLines() []string {
 
 // affected names as many of the other affected fields as fit into width columns, and counts the rest. It returns ""
 // if there are none.
-func (f *Finding) affected(width int) (line string) {
+func (f *Description) affected(width int) (line string) {
 	for n := range f.Affects {
 		longer := oneLine("also affects " + strings.Join(f.Affects[:n+1], ", "))
 		if more := len(f.Affects) - n - 1; more > 0 {
@@ -138,12 +138,12 @@ func (f *Finding) affected(width int) (line string) {
 }
 
 // notes returns the doubt and the notes.
-func (f *Finding) notes() []string {
+func (f *Description) notes() []string {
 	return append(f.DoubtLines(), f.Notes...)
 }
 
 // DoubtLines says what a doubtful finding needs, and how to settle the doubt. It returns nil for any other finding.
-func (f *Finding) DoubtLines() []string {
+func (f *Description) DoubtLines() []string {
 	if f.Doubt == "" {
 		return nil
 	}
@@ -154,8 +154,8 @@ func (f *Finding) DoubtLines() []string {
 	return lines
 }
 
-// A Search is the result of searching one scenario.
-type Search struct {
+// A SearchSummary is the result of searching one scenario.
+type SearchSummary struct {
 	Scenario, Variant string
 	// File is where a finding without a source location is reported.
 	File string
@@ -164,12 +164,12 @@ type Search struct {
 	Schedules   int
 	Failed      int
 	Interrupted bool
-	Findings    []Finding
+	Findings    []Description
 	// Inconclusive lists the runs that hung or were nondeterministic.
-	Inconclusive []Finding
+	Inconclusive []Description
 	// Gone lists the baseline entries that the search no longer finds. Unconfirmed lists those
 	// that only a larger search could call gone.
-	Gone, Unconfirmed []Entry
+	Gone, Unconfirmed []BaselineEntry
 	// NeverEvaluated lists the checks whose precondition never held, and NeverTrue the
 	// "sometimes" conditions that held in no run.
 	NeverEvaluated, NeverTrue []string
@@ -177,14 +177,14 @@ type Search struct {
 	Statistics []string
 }
 
-// An Entry is an entry of a baseline file. Its fields are those of search.Known.
-type Entry struct {
+// A BaselineEntry is an entry of a baseline file. Its fields are those of search.Known.
+type BaselineEntry struct {
 	ID, Scenario, Reason, Owner string
 	Budget, Depth               int
 }
 
 // Label returns the entry's reason, and its owner if it has one.
-func (e Entry) Label() string {
+func (e BaselineEntry) Label() string {
 	if e.Owner == "" {
 		return e.Reason
 	}
@@ -192,7 +192,7 @@ func (e Entry) Label() string {
 }
 
 // BaselineNotes describes the baseline entries that the search did not find, one line each.
-func (s *Search) BaselineNotes() (lines []string) {
+func (s *SearchSummary) BaselineNotes() (lines []string) {
 	for _, e := range s.Gone {
 		lines = append(lines, fmt.Sprintf("gone: %s, %s: --update-baseline removes it from the baseline", e.ID, e.Label()))
 	}

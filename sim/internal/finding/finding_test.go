@@ -27,7 +27,7 @@ func sourceFile(t *testing.T, text string) string {
 
 func TestText(t *testing.T) {
 	t.Chdir(filepath.Dir(sourceFile(t, createCode)))
-	f := Finding{
+	f := Description{
 		Number: 1, ID: "3f9a12c4", Title: `TestRun sample stays "initialized"`, Consequence: consequence.Drift,
 		Lasts: "the state never recovers", Affects: []string{"Job spec.parallelism", "Job spec.suspend"},
 		Trigger: []string{"creating Job sample-4 fails once with 500"}, Effect: []string{"Job sample-4 is missing"},
@@ -54,7 +54,7 @@ func TestText(t *testing.T) {
 }
 
 func TestAffectedFieldsTakeOneLine(t *testing.T) {
-	f := Finding{ID: "a", Effect: []string{"it is old"}, Lasts: "it stays", Affects: []string{"spec.instances", "spec.resources", "spec.storage"}}
+	f := Description{ID: "a", Effect: []string{"it is old"}, Lasts: "it stays", Affects: []string{"spec.instances", "spec.resources", "spec.storage"}}
 	if text := f.Render(Layout{Width: 52}); !strings.Contains(text, " also affects spec.instances and 2 more\n") {
 		t.Errorf("want the fields that fit, and the number of the others:\n%s", text)
 	}
@@ -64,14 +64,14 @@ func TestAffectedFieldsTakeOneLine(t *testing.T) {
 }
 
 func TestMinorFindingsBesideWorseOnesTakeOneLine(t *testing.T) {
-	f := Finding{Number: 1, ID: "3f9a12c4", Title: "Service shop is left behind after the WebApp changes", Consequence: consequence.Minor}
+	f := Description{Number: 1, ID: "3f9a12c4", Title: "Service shop is left behind after the WebApp changes", Consequence: consequence.Minor}
 	if got, want := f.Render(BesideWorse(Layout{Width: 50, FoldMinor: true}, consequence.Drift)), "1. Service shop is left behind …  minor   3f9a12c4\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	for _, verbose := range []bool{false, true} {
 		l := BesideWorse(Layout{FoldMinor: true, Verbose: verbose}, consequence.Drift)
 		var markdown strings.Builder
-		if err := Summarize([]Search{{Findings: []Finding{f}}}).WriteMarkdownAs(&markdown, l); err != nil {
+		if err := Summarize([]SearchSummary{{Findings: []Description{f}}}).WriteMarkdownAs(&markdown, l); err != nil {
 			t.Fatal(err)
 		}
 		for _, text := range []string{f.Render(l), markdown.String()} {
@@ -84,16 +84,16 @@ func TestMinorFindingsBesideWorseOnesTakeOneLine(t *testing.T) {
 
 func TestSARIFLevelFollowsTheConsequence(t *testing.T) {
 	for level, want := range map[consequence.Level]string{consequence.Minor: "note", consequence.WrongStatus: "warning", consequence.Drift: "error", consequence.Outage: "error"} {
-		if r := sarifResults(t, Finding{ID: "a", Consequence: consequence.Minor}, Finding{ID: "a", Consequence: level}); len(r) != 1 || r[0].Level != want {
+		if r := sarifResults(t, Description{ID: "a", Consequence: consequence.Minor}, Description{ID: "a", Consequence: level}); len(r) != 1 || r[0].Level != want {
 			t.Errorf("%s: got %+v, want one %s", level, r, want)
 		}
 	}
 }
 
 // filledWith returns a finding that has a text in every place that the code under test can reach.
-func filledWith(text string) *Finding {
+func filledWith(text string) *Description {
 	many := slices.Repeat([]string{text}, 40)
-	return &Finding{
+	return &Description{
 		Number: 1234, ID: "3f9a12c4", Title: text, Consequence: consequence.WrongStatus, Lasts: text, Affects: many, Known: true, Doubt: text, Remedy: text, Scenario: text,
 		Trigger: many, Effect: many, Cause: many, Notes: many, Replay: "vmreplay run 3f9a12c4",
 		Source: &Excerpt{File: text, Line: 12345, Function: text, Lines: []SourceLine{{12344, text}, {12345, text}}},
@@ -151,13 +151,13 @@ type sarifResult struct {
 	Message struct{ Text, Markdown string }
 }
 
-func sarifResults(t *testing.T, findings ...Finding) []sarifResult {
+func sarifResults(t *testing.T, findings ...Description) []sarifResult {
 	t.Helper()
 	var text strings.Builder
 	var log struct {
 		Runs []struct{ Results []sarifResult }
 	}
-	if err := WriteSARIF(&text, []Search{{Findings: findings}}); err != nil {
+	if err := WriteSARIF(&text, []SearchSummary{{Findings: findings}}); err != nil {
 		t.Fatal(err)
 	}
 	if err := json.Unmarshal([]byte(text.String()), &log); err != nil {
@@ -167,7 +167,7 @@ func sarifResults(t *testing.T, findings ...Finding) []sarifResult {
 }
 
 func TestSARIFHasAReplayForAnotherMachine(t *testing.T) {
-	r := sarifResults(t, Finding{ID: "a", Replay: "here", Elsewhere: "anywhere"}, Finding{ID: "b", Doubt: "a sidecar"})
+	r := sarifResults(t, Description{ID: "a", Replay: "here", Elsewhere: "anywhere"}, Description{ID: "b", Doubt: "a sidecar"})
 	if m := r[0].Message; r[0].Level != "error" || !strings.HasSuffix(m.Text, "Replay   anywhere\n") || !strings.Contains(m.Markdown, "\nanywhere\n") || r[1].Level != "note" {
 		t.Errorf("want an error with the portable command, and a note: %+v", r)
 	}
@@ -191,9 +191,9 @@ func TestSARIFPathsAreRelativeToTheRepositoryOfTheSource(t *testing.T) {
 	} {
 		t.Chdir(filepath.Join(dir, test.from))
 		file := filepath.Join(test.module, "cmd/main.go")
-		f := Finding{ID: "a", Source: &Excerpt{File: file, Line: 7}, Locations: []Location{{file, 7}}}
+		f := Description{ID: "a", Source: &Excerpt{File: file, Line: 7}, Locations: []Location{{file, 7}}}
 		var text strings.Builder
-		if err := WriteSARIF(&text, []Search{{File: filepath.Join(test.module, "go.mod"), Module: test.module, Findings: []Finding{f}}}); err != nil {
+		if err := WriteSARIF(&text, []SearchSummary{{File: filepath.Join(test.module, "go.mod"), Module: test.module, Findings: []Description{f}}}); err != nil {
 			t.Fatal(err)
 		}
 		if got := text.String(); !strings.Contains(got, `"uri": "`+test.want+`"`) || !strings.Contains(got, " "+test.want+":7") || strings.Contains(got, "../") || strings.Contains(got, dir) {
@@ -215,7 +215,7 @@ func TestQuoteShowsNoWrongLine(t *testing.T) {
 	if e := Quote(path, 8, "create"); len(e.Lines) != 1 || e.Lines[0].Number != 8 {
 		t.Errorf("got %v, want the line without the closing brace before it", e.Lines)
 	}
-	f := Finding{Source: Quote(path, 6, "(*R).create.func1")}
+	f := Description{Source: Quote(path, 6, "(*R).create.func1")}
 	if f.DropOutdatedSource(); len(f.Source.Lines) != 2 || len(f.Notes) > 0 {
 		t.Fatalf("want two lines and no note:\n%s", f.Text())
 	}
@@ -228,13 +228,13 @@ func TestQuoteShowsNoWrongLine(t *testing.T) {
 }
 
 func TestSummary(t *testing.T) {
-	s := Summarize([]Search{
-		{Schedules: 3, Findings: []Finding{
+	s := Summarize([]SearchSummary{
+		{Schedules: 3, Findings: []Description{
 			{Number: 1, ID: "a", Title: "Doubt", Consequence: consequence.Outage, Doubt: "a sidecar", Remedy: "run it"},
 			{Number: 2, ID: "b", Title: "Mild", Consequence: consequence.Minor, Rank: healing.NeverRecovers},
 			{ID: "c", Title: "Accepted", Consequence: consequence.Outage, Known: true},
 		}},
-		{Schedules: 4, Findings: []Finding{{ID: "b", Title: "Mild", Consequence: consequence.Minor, Known: true}, {ID: "d", Title: "Bad", Consequence: consequence.Drift, Rank: healing.UntilResync, Replay: ReplayByID("d")}}},
+		{Schedules: 4, Findings: []Description{{ID: "b", Title: "Mild", Consequence: consequence.Minor, Known: true}, {ID: "d", Title: "Bad", Consequence: consequence.Drift, Rank: healing.UntilResync, Replay: ReplayByID("d")}}},
 	})
 	s.SuggestReplay(true)
 	want := `done       2 new findings, 1 known, 1 doubtful (2 scenarios, 7 schedules)

@@ -30,7 +30,7 @@ const (
 )
 
 // Markdown renders the finding for an issue or a pull request. Its replay command works in any checkout.
-func (f *Finding) Markdown() string {
+func (f *Description) Markdown() string {
 	var b strings.Builder
 	b.WriteString(markdownf("### %s\n\n", f.heading()))
 	if f.ID != "" {
@@ -75,7 +75,7 @@ func MarkdownSteps(script string) string {
 	return "\n**Steps with kubectl:** save this as `repro.sh`, and run `bash repro.sh`.\n\n" + fenced("bash", strings.TrimSuffix(script, "\n"))
 }
 
-func (f *Finding) portableReplay() string { return cmp.Or(f.Elsewhere, f.Replay) }
+func (f *Description) portableReplay() string { return cmp.Or(f.Elsewhere, f.Replay) }
 
 // fenced returns a code block whose fence is longer than any run of backticks in it.
 func fenced(language string, lines ...string) string {
@@ -158,13 +158,13 @@ func (s Section) Markdown() string {
 }
 
 // item returns the finding as an item of a list. state is Markdown.
-func (f *Finding) item(state string) string {
+func (f *Description) item(state string) string {
 	rank := strings.TrimPrefix(RankOf(f)+", ", ", ")
 	return "- " + state + markdownf(" in %s: %s (", f.Scenario, f.heading()) + rank + markdownf("`%s`)", f.ID)
 }
 
 // markdownDoubt continues the item of a doubtful finding.
-func (f *Finding) markdownDoubt() string {
+func (f *Description) markdownDoubt() string {
 	text := markdownf(": it needs %s, and does not fail the search", f.Doubt)
 	if f.Remedy != "" {
 		text += markdownf("; to settle it, %s", f.Remedy)

@@ -16,9 +16,9 @@ import (
 // WriteSARIF writes the findings as SARIF 2.1.0 for code scanning. Each ID is one rule with one
 // result. Baseline entries that are gone are left out: GitHub ignores baselineState, and closes an
 // alert when its result is missing.
-func WriteSARIF(w io.Writer, searches []Search) error {
+func WriteSARIF(w io.Writer, searches []SearchSummary) error {
 	rules, results := []any{}, []map[string]any{}
-	index, shown := map[string]int{}, map[string]*Finding{}
+	index, shown := map[string]int{}, map[string]*Description{}
 	for _, s := range searches {
 		for i := range s.Findings {
 			f := &s.Findings[i]
@@ -40,7 +40,7 @@ func WriteSARIF(w io.Writer, searches []Search) error {
 	})
 }
 
-func (f *Finding) rule() any {
+func (f *Description) rule() any {
 	help := "Replay the finding, fix the controller, and replay it again. To accept it, add " + f.ID + " to the baseline with --update-baseline."
 	return map[string]any{
 		"id": f.ID, "name": f.Check,
@@ -49,7 +49,7 @@ func (f *Finding) rule() any {
 }
 
 // level returns the SARIF level of the finding.
-func (f *Finding) level() string {
+func (f *Description) level() string {
 	switch {
 	case !f.Fails() || f.Consequence == consequence.Minor:
 		return "note"
@@ -59,7 +59,7 @@ func (f *Finding) level() string {
 	return "error"
 }
 
-func (f *Finding) result(s *Search) map[string]any {
+func (f *Description) result(s *SearchSummary) map[string]any {
 	state := "new"
 	if f.Known {
 		state = "unchanged"
@@ -68,14 +68,14 @@ func (f *Finding) result(s *Search) map[string]any {
 	portable.Number, portable.Replay = 0, f.portableReplay()
 	if f.Source != nil {
 		source := *f.Source
-		source.File = repopath.Of(source.File, s.Module)
+		source.File = repopath.InRepository(source.File, s.Module)
 		portable.Source = &source
 	}
 	message := sarifText(portable.Text())
 	message["markdown"] = portable.Markdown()
 	var locations []any
 	for _, l := range append(slices.Clone(f.Locations), Location{s.File, 1}) {
-		uri := url.URL{Path: repopath.Of(l.File, s.Module)}
+		uri := url.URL{Path: repopath.InRepository(l.File, s.Module)}
 		locations = append(locations, map[string]any{"physicalLocation": map[string]any{
 			"artifactLocation": map[string]any{"uri": uri.String()}, "region": map[string]any{"startLine": l.Line},
 		}})
@@ -105,5 +105,5 @@ func RepositoryRoot(dir string) string {
 	if err != nil {
 		return dir
 	}
-	return cmp.Or(repopath.Root(start), start)
+	return cmp.Or(repopath.RepositoryRoot(start), start)
 }

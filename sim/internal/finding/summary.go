@@ -11,9 +11,9 @@ import (
 
 // A Summary is the outcome of all searches of one command.
 type Summary struct {
-	Searches []Search
+	Searches []SearchSummary
 	// Findings has one finding for each ID: the new ones, the known ones and the doubtful ones, each by rank.
-	Findings []Finding
+	Findings []Description
 	// Scenarios and Schedules count what ran.
 	Scenarios, Schedules int
 	// Lead, if set, begins the headline. It is the answer of a command whose findings come second, such as diff.
@@ -44,7 +44,7 @@ type Section struct {
 	Listing string
 	// Brief, if set, replaces Text where Details are left out.
 	Brief string
-	Role  Role
+	Role  SectionRole
 }
 
 // The labels of the sections that this package and explore add. Those of try are the topics of its notices.
@@ -71,9 +71,9 @@ func (s Section) String() string {
 
 // Summarize sorts the findings of searches, and numbers those that have no number. Findings with the same
 // ID get the same number.
-func Summarize(searches []Search) *Summary {
+func Summarize(searches []SearchSummary) *Summary {
 	s := &Summary{Searches: searches, Scenarios: len(searches)}
-	var all []*Finding
+	var all []*Description
 	last := 0
 	for i := range searches {
 		search := &searches[i]
@@ -82,7 +82,7 @@ func Summarize(searches []Search) *Summary {
 			s.Stopped = "before the search was stopped"
 		}
 		s.Sections = append(s.Sections, search.gaps()...)
-		slices.SortStableFunc(search.Findings, func(a, b Finding) int { return compare(&a, &b) })
+		slices.SortStableFunc(search.Findings, func(a, b Description) int { return compare(&a, &b) })
 		for j := range search.Findings {
 			all = append(all, &search.Findings[j])
 			last = max(last, search.Findings[j].Number)
@@ -107,8 +107,8 @@ func Summarize(searches []Search) *Summary {
 
 // compare orders findings for a summary: new before known before doubtful, then the worst rank first, then
 // by number.
-func compare(a, b *Finding) int {
-	class := func(f *Finding) int {
+func compare(a, b *Description) int {
+	class := func(f *Description) int {
 		switch {
 		case f.Fails():
 			return 0
@@ -124,7 +124,7 @@ func compare(a, b *Finding) int {
 }
 
 // gaps describes what the search did not exercise.
-func (s *Search) gaps() (sections []Section) {
+func (s *SearchSummary) gaps() (sections []Section) {
 	if len(s.NeverEvaluated) > 0 {
 		sections = append(sections, Section{Label: LabelNotRun, Text: s.Scenario + ": checks that were never evaluated: " + strings.Join(s.NeverEvaluated, ", ")})
 	}
@@ -159,7 +159,7 @@ func (s *Summary) Headline() string {
 	if doubtful > 0 {
 		text += fmt.Sprintf(", %d doubtful", doubtful)
 	}
-	if slices.ContainsFunc(s.Searches, func(s Search) bool { return len(s.Inconclusive) > 0 }) {
+	if slices.ContainsFunc(s.Searches, func(s SearchSummary) bool { return len(s.Inconclusive) > 0 }) {
 		text += ", but some runs were inconclusive"
 	}
 	if s.Lead != "" {

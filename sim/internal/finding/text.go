@@ -51,7 +51,7 @@ func BesideWorse(l Layout, gate consequence.Level) Layout {
 func (l Layout) columns() int { return min(max(cmp.Or(l.Width, MaxColumns), minColumns), MaxColumns) }
 
 // folds reports whether the layout shows only the head of a finding.
-func (l Layout) folds(f *Finding) bool {
+func (l Layout) folds(f *Description) bool {
 	return l.FoldMinor && !l.Verbose && f.Consequence == consequence.Minor && (l.foldsNew || !f.Fails())
 }
 
@@ -64,10 +64,10 @@ type section struct {
 }
 
 // Text renders the finding for a terminal, without the details.
-func (f *Finding) Text() string { return f.Render(Layout{}) }
+func (f *Description) Text() string { return f.Render(Layout{}) }
 
 // Render renders the finding for a terminal.
-func (f *Finding) Render(l Layout) string {
+func (f *Description) Render(l Layout) string {
 	if l.folds(f) {
 		return f.line(l.columns()) + "\n"
 	}
@@ -75,7 +75,7 @@ func (f *Finding) Render(l Layout) string {
 }
 
 // RenderSettled renders a finding that was printed as doubtful, with the evidence of the failure that settles the doubt.
-func RenderSettled(f *Finding, l Layout) string {
+func RenderSettled(f *Description, l Layout) string {
 	if rank := f.Consequence.String(); rank != "" {
 		return f.renderNews("is no longer doubtful, and is ranked "+rank, l)
 	}
@@ -83,12 +83,12 @@ func RenderSettled(f *Finding, l Layout) string {
 }
 
 // RenderWorse renders a finding that was printed with a milder rank, with the evidence of the failure that has this rank.
-func RenderWorse(f *Finding, l Layout) string {
+func RenderWorse(f *Description, l Layout) string {
 	return f.renderNews("is now ranked "+f.Consequence.String(), l)
 }
 
 // renderNews is like Render, but begins with a sentence instead of a heading, so that it does not read as a further finding.
-func (f *Finding) renderNews(news string, l Layout) string {
+func (f *Description) renderNews(news string, l Layout) string {
 	sentence := oneLine(fmt.Sprintf("finding %d (%s) %s: %s", f.Number, f.ID, news, f.Title))
 	head := limit(wrap(sentence, l.columns(), "   "), maxTitleLines+1, l.columns())
 	if l.folds(f) {
@@ -98,7 +98,7 @@ func (f *Finding) renderNews(news string, l Layout) string {
 }
 
 // renderBelow returns the lines of a head, followed by the sections of the finding.
-func (f *Finding) renderBelow(lines []string, l Layout) string {
+func (f *Description) renderBelow(lines []string, l Layout) string {
 	width := l.columns() - labelColumns
 	prose := func(texts ...string) (lines []string) {
 		for _, text := range texts {
@@ -134,7 +134,7 @@ func (f *Finding) renderBelow(lines []string, l Layout) string {
 	return strings.Join(lines, "\n") + "\n"
 }
 
-func (f *Finding) details() []string {
+func (f *Description) details() []string {
 	if f.Class != "" {
 		return f.Details
 	}
@@ -142,19 +142,19 @@ func (f *Finding) details() []string {
 }
 
 // tail returns the rank and the ID.
-func (f *Finding) tail() string {
+func (f *Description) tail() string {
 	return strings.TrimSpace(f.standing() + "   " + clip(oneLine(f.ID), minColumns/2))
 }
 
 // line is like head, but cuts the title so that one line holds everything.
-func (f *Finding) line(width int) string {
+func (f *Description) line(width int) string {
 	room := max(width-columns(f.tail())-2, 1)
 	title := clip(oneLine(f.heading()), room)
 	return title + strings.Repeat(" ", max(room-columns(title), 0)+2) + f.tail()
 }
 
 // head returns the title, with the rank and the ID at the right margin.
-func (f *Finding) head(width int) []string {
+func (f *Description) head(width int) []string {
 	tail := f.tail()
 	room := width - columns(tail) - 2
 	if room < minTitleColumns {
@@ -224,7 +224,7 @@ func limit(lines []string, n, width int) []string {
 }
 
 // Render renders the search and its findings for a terminal.
-func (s *Search) Render(l Layout) string {
+func (s *SearchSummary) Render(l Layout) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s, variant %s: %s, %d failed%s\n", s.Scenario, s.Variant, Plural(s.Schedules, "schedule"), s.Failed, s.early())
 	if l.Verbose {
@@ -239,7 +239,7 @@ func (s *Search) Render(l Layout) string {
 	return text
 }
 
-func (s *Search) early() string {
+func (s *SearchSummary) early() string {
 	if s.Interrupted {
 		return ", ended early"
 	}

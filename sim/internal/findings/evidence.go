@@ -34,7 +34,7 @@ type Evidence struct {
 	Searched *Searched
 	Stated   *Statement
 	// Omitted is the step of the analysis for which no time was left.
-	Omitted Step
+	Omitted AnalysisStep
 
 	// Trigger says what the user or the cluster did, one step per line.
 	Trigger []string
@@ -54,7 +54,7 @@ type Searched struct {
 	// First, Dropped and Code are as in Finding, and Until is the length of the run.
 	First   int
 	Dropped []string
-	Code    rootcause.Code
+	Code    rootcause.Suspects
 	Until   time.Duration
 	// Nearest compares the failing run with the most similar one that passes.
 	Nearest *rootcause.Analyzer
@@ -66,25 +66,25 @@ type Searched struct {
 type Statement struct {
 	ID          string
 	Cause       rootcause.Cause
-	Rank        healing.Rank
+	Rank        healing.HealingRank
 	Consequence consequence.Level
 	Account     finding.Account
-	Code        rootcause.Code
+	Code        rootcause.Suspects
 }
 
-// A Step is a part of the analysis of a failure.
-type Step int
+// An AnalysisStep is a part of the analysis of a failure.
+type AnalysisStep int
 
 // The steps that the end of a search can prevent. The zero value stands for none.
 const (
 	// Shrinking removes the actions and the faults that the failure does not need.
-	Shrinking Step = iota + 1
+	Shrinking AnalysisStep = iota + 1
 	// Confirmation repeats the failing run.
 	Confirmation
 )
 
 // notesOnOmitted holds what a finding says about each step that was omitted.
-var notesOnOmitted = map[Step]string{
+var notesOnOmitted = map[AnalysisStep]string{
 	Shrinking:    "the search ended before this failure was shrunk, so it may not need all of its trigger",
 	Confirmation: "the search ended before this failure was confirmed by a second run",
 }
@@ -93,7 +93,7 @@ var notesOnOmitted = map[Step]string{
 func New(e *Evidence) *Finding {
 	f := &Finding{
 		Runs: 1, Until: "0s", Message: e.Message, Healing: e.Healing, Notes: e.Notes, Replay: e.Replay, Diagnosis: e.Diagnosis,
-		Schedule: fault.Schedule{}, Story: append([]string{}, e.Trigger...), Why: []string{}, Code: rootcause.Code{},
+		Schedule: fault.Schedule{}, Story: append([]string{}, e.Trigger...), Why: []string{}, Code: rootcause.Suspects{},
 	}
 	if e.Run != nil {
 		f.Until = e.Run.Story.Until.String()
@@ -167,9 +167,9 @@ func (f *Finding) describeSearched(e *Evidence) {
 	}
 	near := s.Nearest
 	differs, _ := near.Compare(r)
-	f.difference = differs.Difference
+	f.difference = differs.WriteDifference
 	f.Code, f.Why = s.Code, near.Explain(r, s.Schedule, s.Cause, s.Code, e.Omitted == 0)
-	failure := narrate.Failure{Run: r, Check: near.FirstFailed(r), Faults: s.Schedule, Cause: near.Cause(r), Mark: f.Marked}
+	failure := narrate.FailingRun{Run: r, Check: near.FirstFailed(r), Faults: s.Schedule, Cause: near.Cause(r), Mark: f.Marked}
 	if e.Diagnosis != nil {
 		failure.Detailed = e.Diagnosis.Run
 	}

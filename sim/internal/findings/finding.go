@@ -30,7 +30,7 @@ type Finding struct {
 	// Why explains in sentences how the failing run differs from a passing one.
 	Why []string `json:"why"`
 	// Code lists the places in the code under test to look at.
-	Code rootcause.Code `json:"code"`
+	Code rootcause.Suspects `json:"code"`
 	// Known is the baseline entry that accepts the finding, or nil if the finding is new.
 	Known *Known `json:"known,omitempty"`
 	// KnownUnder names another scenario for which the baseline file accepts this cause.
@@ -48,7 +48,7 @@ type Finding struct {
 	// Consequence is the worst that was observed of the finding's failures, or zero. Graded also works without it.
 	Consequence consequence.Level `json:"consequence,omitempty"`
 	// Rank orders the findings of one consequence by how long their effect lasts. A greater rank is worse.
-	Rank healing.Rank `json:"rank,omitempty"`
+	Rank healing.HealingRank `json:"rank,omitempty"`
 	// Doubt names what the simulation lacks to judge the finding, such as an absent component or an answer. It is empty
 	// if it lacks nothing. A doubtful finding does not count as new, and Remedy says how to settle the doubt.
 	Doubt  string `json:"doubt,omitempty"`
@@ -57,28 +57,28 @@ type Finding struct {
 	// with one of them accepts the finding.
 	FormerIDs []string `json:"formerIDs,omitempty"`
 	// Also lists the other ways to the same bug.
-	Also []Way `json:"also,omitempty"`
+	Also []Variant `json:"also,omitempty"`
 	// Marked is the one source line to show. Its File is empty if none is known.
 	Marked rootcause.Mark `json:"marked,omitzero"`
 	// Account describes the failing run for people.
 	Account finding.Account `json:"account,omitzero"`
 	// Race is set for the finding of an envtest suite.
-	Race *Race `json:"race,omitempty"`
+	Race *RaceDetails `json:"race,omitempty"`
 	// Diagnosis is set while Options.Found is called, unless the search was stopped before it had repeated the run.
 	Diagnosis *rootcause.Diagnosis `json:"-"`
 
 	// mistakeIDs are the IDs that "vmreplay try" gives and gave to a failure of a search for faults.
 	mistakeIDs []string
 	// difference is how the failing run differs from the most similar passing run.
-	difference rootcause.Difference
+	difference rootcause.WriteDifference
 	attachment any
 	guarded    bool
 	// replacedTitle is the title that the run suggests, if the check has its own title.
 	replacedTitle string
 }
 
-// A Way is a further failure that has the same cause as a finding.
-type Way struct {
+// A Variant is a further failure that has the same cause as a finding.
+type Variant struct {
 	Scenario string `json:"scenario,omitempty"`
 	Check    string `json:"check,omitempty"`
 	// Trigger describes the user's actions and the faults. It is empty if only Fields are known.

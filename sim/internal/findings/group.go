@@ -36,7 +36,7 @@ type way struct {
 }
 
 type listedWay struct {
-	Way
+	Variant
 	key way
 }
 
@@ -60,7 +60,7 @@ func (g *Group) Merged() Finding {
 	f := g.Shown
 	f.Also, f.FormerIDs = nil, nil
 	for _, other := range g.others {
-		f.Also = append(f.Also, other.Way)
+		f.Also = append(f.Also, other.Variant)
 	}
 	for _, m := range g.members {
 		if m.id != f.ID {
@@ -74,7 +74,7 @@ func (g *Group) Merged() Finding {
 //
 // A finding takes the worst consequence of its failures. If it was announced with a milder one, it also takes the
 // evidence of the worse failure, because the evidence that the user has read does not show that consequence.
-func (g *Group) merge(r *Report, f *Finding, w way) Change {
+func (g *Group) merge(r *Report, f *Finding, w way) SetUpdate {
 	switch undoubted, wasUndoubted := f.Doubt == "", g.Shown.Doubt == ""; {
 	case undoubted && !wasUndoubted:
 		g.others, g.seen = nil, nil
@@ -113,7 +113,7 @@ func (g *Group) list(scenario string, f *Finding, w way) {
 		g.AddFields(w.affects)
 		return
 	}
-	other := Way{Scenario: scenario, Check: f.Cause.Check, Trigger: f.trigger()}
+	other := Variant{Scenario: scenario, Check: f.Cause.Check, Trigger: f.trigger()}
 	if w.affects != "" {
 		other.Fields = []string{w.affects}
 	}

@@ -11,7 +11,7 @@ import (
 
 // causeOf returns the finding of one cause of a mistake.
 func causeOf(mistake, write string, first int) Finding {
-	c := rootcause.Cause{Check: "ready", Difference: &rootcause.Difference{Write: write}}
+	c := rootcause.Cause{Check: "ready", Difference: &rootcause.WriteDifference{Write: write}}
 	return Finding{ID: mistake, Cause: c, FormerIDs: []string{c.ID()}, First: first, Runs: 1, Story: []string{write + " fails"}, mistakeIDs: []string{mistake}}
 }
 

@@ -112,7 +112,7 @@ func union(a, b []string) []string {
 	return slices.Compact(all)
 }
 
-func (c *Counts) add(o Counts) {
+func (c *PhaseCounts) add(o PhaseCounts) {
 	c.Written += o.Written
 	c.Together += o.Together
 	c.Singles += o.Singles
@@ -122,7 +122,7 @@ func (c *Counts) add(o Counts) {
 	c.Red += o.Red
 }
 
-func (c *Coverage) join(o Coverage) {
+func (c *SearchCoverage) join(o SearchCoverage) {
 	c.PerturbedPoints = union(c.PerturbedPoints, o.PerturbedPoints)
 	c.Perturbed = len(c.PerturbedPoints)
 	c.Decisions, c.Rules = union(c.Decisions, o.Decisions), union(c.Rules, o.Rules)

@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 )
 
-// A Race is what only the finding of an envtest suite has.
-type Race struct {
+// A RaceDetails is what only the finding of an envtest suite has.
+type RaceDetails struct {
 	// Class is "controller", "test" or "undecided". Cause.Check has it in words.
 	Class string `json:"class"`
 	// Test is the name of the Go test, or the full text of the spec, that fails at FailsAt.
@@ -28,7 +28,7 @@ type Race struct {
 // bug does, so people see the class of a race. Its level serves only the order, the gate and SARIF.
 const ControllerBugLevel = consequence.Drift
 
-func (r *Race) level() consequence.Level {
+func (r *RaceDetails) level() consequence.Level {
 	if r.Class == "controller" {
 		return ControllerBugLevel
 	}
@@ -39,7 +39,7 @@ func (r *Race) level() consequence.Level {
 const maxOtherTests = 2
 
 // completeRace adds to the view of a finding what only a race has.
-func (f *Finding) completeRace(view *finding.Finding) {
+func (f *Finding) completeRace(view *finding.Description) {
 	view.Class, view.BadLuck, view.Faults, view.Elsewhere = f.Cause.Check, f.Race.BadLuck, 0, f.Replay
 	if f.Account.Search != "" {
 		view.Elsewhere = f.Account.Search + "; vmreplay test --replay " + f.ID
@@ -60,7 +60,7 @@ func (f *Finding) completeRace(view *finding.Finding) {
 }
 
 // with returns the race with the tests that another shard has seen fail. Both may be nil.
-func (r *Race) with(o *Race) *Race {
+func (r *RaceDetails) with(o *RaceDetails) *RaceDetails {
 	if r == nil || o == nil {
 		return r
 	}

@@ -44,7 +44,7 @@ func (r *Report) NoVerdictText(n *NoVerdict) string { return r.noVerdictView(n).
 
 // Baseline describes the baseline entries that the search did not find, one line each.
 func (r *Report) Baseline() []string {
-	s := finding.Search{Gone: entries(r.Gone), Unconfirmed: entries(r.unconfirmed())}
+	s := finding.SearchSummary{Gone: entries(r.Gone), Unconfirmed: entries(r.unconfirmed())}
 	return s.BaselineNotes()
 }
 
@@ -52,7 +52,7 @@ func (r *Report) Baseline() []string {
 func (f *Finding) Baseline() []string {
 	switch {
 	case f.Known != nil:
-		return []string{"known: " + finding.Entry(*f.Known).Label()}
+		return []string{"known: " + finding.BaselineEntry(*f.Known).Label()}
 	case f.KnownUnder != "":
 		return []string{fmt.Sprintf("the baseline lists %s only for the scenario %s: remove the entry's scenario to accept it everywhere", f.ID, f.KnownUnder)}
 	}
@@ -65,11 +65,11 @@ func (f *Finding) Summary() string { return cmp.Or(f.Account.Title, f.Cause.Summ
 // Title describes the finding and its trigger in one line.
 func (f *Finding) Title() string { return f.Summary() + ", " + (&Report{}).View(f).When() }
 
-func views(reports []*Report) []finding.Search {
-	all := make([]finding.Search, len(reports))
+func views(reports []*Report) []finding.SearchSummary {
+	all := make([]finding.SearchSummary, len(reports))
 	for i, r := range reports {
 		s := &all[i]
-		*s = finding.Search{
+		*s = finding.SearchSummary{
 			Scenario: r.Scenario, Variant: r.Variant, File: cmp.Or(r.Sample, r.Path), Module: r.Module,
 			Schedules: r.Schedules.Total(), Failed: r.Schedules.Red, Interrupted: r.Interrupted,
 			Gone: entries(r.Gone), Unconfirmed: entries(r.unconfirmed()), Statistics: r.statistics(),
@@ -87,22 +87,22 @@ func views(reports []*Report) []finding.Search {
 	return all
 }
 
-func entries(known []Known) (all []finding.Entry) {
+func entries(known []Known) (all []finding.BaselineEntry) {
 	for _, k := range known {
-		all = append(all, finding.Entry(k))
+		all = append(all, finding.BaselineEntry(k))
 	}
 	return all
 }
 
 // View returns a finding of the report in the shape that every format shows.
-func (r *Report) View(f *Finding) *finding.Finding {
+func (r *Report) View(f *Finding) *finding.Description {
 	if f.Account.Source == nil {
 		quoted := *f
 		r.Quote(&quoted)
 		f = &quoted
 	}
 	a, m := &f.Account, r.mark(f)
-	view := &finding.Finding{
+	view := &finding.Description{
 		Number: a.Number, ID: f.ID, Title: f.Summary(), Rank: f.Rank, Known: f.Known != nil, Doubt: f.Doubt, Remedy: f.Remedy,
 		Trigger: f.trigger(), Effect: a.Effect, Cause: narrate.Cause(a, f.Cause, m), Source: a.Source, Notes: slices.Concat(f.Notes, f.Baseline()),
 		Consequence: f.Graded(), Lasts: f.lasts(), Faults: len(f.Schedule),
@@ -155,7 +155,7 @@ func (r *Report) details(f *Finding) []string {
 }
 
 // text describes another way to a bug in one line.
-func (w *Way) text() string {
+func (w *Variant) text() string {
 	var parts []string
 	if len(w.Trigger) > 0 {
 		parts = append(parts, "when "+strings.Join(w.Trigger, ", and "))
@@ -169,7 +169,7 @@ func (w *Way) text() string {
 	return strings.Join(parts, "; ")
 }
 
-func (r *Report) noVerdictView(n *NoVerdict) *finding.Finding {
+func (r *Report) noVerdictView(n *NoVerdict) *finding.Description {
 	return finding.Inconclusive(r.Scenario, n.Status, n.Detail, n.Story())
 }
 

@@ -48,11 +48,11 @@ type Report struct {
 	// findings, because the search ended first.
 	Unfinished []string `json:"unfinished,omitempty"`
 
-	Schedules Counts `json:"schedules"`
-	Pairs     Pruned `json:"pairs"`
-	PCT       PCT    `json:"pct"`
+	Schedules PhaseCounts `json:"schedules"`
+	Pairs     Pruned      `json:"pairs"`
+	PCT       PCT         `json:"pct"`
 	// Skipped counts the single faults that the search left out as redundant.
-	Skipped Skipped `json:"skipped,omitzero"`
+	Skipped SkippedFaults `json:"skipped,omitzero"`
 	// Unapplied is the number of runs in which a fault had no effect. NeverApplied lists the single
 	// faults that had none.
 	Unapplied    int      `json:"unapplied"`
@@ -60,15 +60,15 @@ type Report struct {
 	// Unplayed is the number of runs whose only problem was a timeline event that failed or never happened.
 	Unplayed int `json:"unplayed"`
 
-	Coverage Coverage  `json:"coverage"`
-	Findings []Finding `json:"findings"`
+	Coverage SearchCoverage `json:"coverage"`
+	Findings []Finding      `json:"findings"`
 	// Exercised says how much of the operator all scenarios together exercised. Only the first
 	// report of try has it.
-	Exercised *coverage.Report `json:"exercised,omitempty"`
+	Exercised *coverage.Measurement `json:"exercised,omitempty"`
 	// Questions name what blocks the kinds that did not get running. Only the first report of try has them.
 	Questions []question.Question `json:"questions,omitempty"`
 	// Suite is set in the reports of vmreplay test.
-	Suite *Suite `json:"suite,omitempty"`
+	Suite *SuiteDetails `json:"suite,omitempty"`
 	// Gone lists the baseline file's entries that the search no longer finds. Missed lists those
 	// that it did not find, but that another shard or a larger budget still may.
 	Gone      []Known     `json:"gone,omitempty"`
@@ -76,8 +76,8 @@ type Report struct {
 	NoVerdict []NoVerdict `json:"noVerdict"`
 }
 
-// Counts holds the number of schedules that ran, by phase.
-type Counts struct {
+// PhaseCounts holds the number of schedules that ran, by phase.
+type PhaseCounts struct {
 	Written  int `json:"written"`
 	Together int `json:"together"` // schedules with many faults of one type
 	Singles  int `json:"singles"`
@@ -88,7 +88,9 @@ type Counts struct {
 }
 
 // Total returns the number of schedules in all phases.
-func (c Counts) Total() int { return c.Written + c.Together + c.Singles + c.Pairs + c.PCT + c.Random }
+func (c PhaseCounts) Total() int {
+	return c.Written + c.Together + c.Singles + c.Pairs + c.PCT + c.Random
+}
 
 // Pruned counts the pairs of single faults: all of them, those pruned for each reason, and those
 // kept.
@@ -100,8 +102,8 @@ type Pruned struct {
 	Kept        int `json:"kept"`
 }
 
-// Skipped counts the single faults that a search did not try because they are redundant, by reason.
-type Skipped struct {
+// SkippedFaults counts the single faults that a search did not try because they are redundant, by reason.
+type SkippedFaults struct {
 	// Of is the number of all single faults.
 	Of        int `json:"of"`
 	Shared    int `json:"shared"`    // in a prefix that is searched in another scenario
@@ -111,7 +113,7 @@ type Skipped struct {
 }
 
 // Total returns the number of skipped faults.
-func (s Skipped) Total() int { return s.Shared + s.Unread + s.NoOp + s.SameState }
+func (s SkippedFaults) Total() int { return s.Shared + s.Unread + s.NoOp + s.SameState }
 
 // PCT holds the parameters from which PCT schedules are generated.
 type PCT struct {
@@ -125,8 +127,8 @@ type PCT struct {
 	Probability float64 `json:"probability"`
 }
 
-// Coverage describes what a search exercised.
-type Coverage struct {
+// SearchCoverage describes what a search exercised.
+type SearchCoverage struct {
 	// Points is the number of decision points in the run without faults, and Perturbed the number at
 	// which a fault took effect.
 	Points          int      `json:"points"`

@@ -17,13 +17,13 @@ type Set struct {
 	ofOneSearch bool
 }
 
-// A Change is what a failure does to a Set.
-type Change int
+// A SetUpdate is what a failure does to a Set.
+type SetUpdate int
 
 // With each change but Repeated, the finding shows the failure that was added.
 const (
 	// Repeated means that the failure is at most another way to a finding.
-	Repeated Change = iota
+	Repeated SetUpdate = iota
 	// Added means that the failure is the first of its finding.
 	Added
 	// DoubtSettled means that the failure settles the doubt about a finding.
@@ -49,7 +49,7 @@ func GroupByID(r *Report) {
 
 // Add records a failure of the report r, and gives it the baseline entry of its finding. A baseline names the failure
 // by scenario, which differs from the scenario of r if r is about a saved finding.
-func (s *Set) Add(r *Report, f *Finding, scenario string) (*Group, Change) {
+func (s *Set) Add(r *Report, f *Finding, scenario string) (*Group, SetUpdate) {
 	w, id, known := wayOf(f), f.ID, f.Known
 	if s.ofOneSearch {
 		w = way{cause: f.Cause.ID()}

@@ -15,7 +15,7 @@ import (
 func failureOf(write string, level consequence.Level) *Finding {
 	f := &Finding{ID: "m", Cause: rootcause.Cause{Check: "same-end"}, Consequence: level}
 	if write != "" {
-		f.Cause.Difference, f.Schedule, f.Story = &rootcause.Difference{Write: write}, fault.Schedule{{Point: write}}, []string{write}
+		f.Cause.Difference, f.Schedule, f.Story = &rootcause.WriteDifference{Write: write}, fault.Schedule{{Point: write}}, []string{write}
 	}
 	return f
 }
@@ -44,19 +44,19 @@ func TestAnAnnouncedFindingShowsItsWorstFailure(t *testing.T) {
 	a, b := &Report{Scenario: "a"}, &Report{Scenario: "b"}
 	g, _ := s.Add(a, failureOf("", consequence.Minor), "a")
 	g.Shown.Account.Number = 3
-	var changes []Change
+	var changes []SetUpdate
 	for _, f := range []*Finding{failureOf("stale", consequence.Minor), failureOf("lost", consequence.Outage), failureOf("late", consequence.Drift)} {
 		_, change := s.Add(b, f, "b")
 		changes = append(changes, change)
 	}
-	if want := []Change{Repeated, Worse, Repeated}; !slices.Equal(changes, want) {
+	if want := []SetUpdate{Repeated, Worse, Repeated}; !slices.Equal(changes, want) {
 		t.Errorf("expected the changes %v, found %v", want, changes)
 	}
 	f := g.Merged()
 	if !g.IsIn(b) || f.Account.Number != 3 || f.Consequence != consequence.Outage || !slices.Equal(f.Story, []string{"lost"}) {
 		t.Errorf("expected finding 3 with the evidence of the outage, found %+v", f)
 	}
-	if diff := cmp.Diff([]Way{{Scenario: "a", Check: "same-end"}}, f.Also); diff != "" {
+	if diff := cmp.Diff([]Variant{{Scenario: "a", Check: "same-end"}}, f.Also); diff != "" {
 		t.Errorf("the other ways (-want +got):\n%s", diff)
 	}
 }

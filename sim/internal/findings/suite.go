@@ -4,9 +4,9 @@ import (
 	"slices"
 )
 
-// A Suite is what only the report of an envtest suite has. The schedules of such a report are rounds, each of which runs
+// A SuiteDetails is what only the report of an envtest suite has. The schedules of such a report are rounds, each of which runs
 // all selected tests.
-type Suite struct {
+type SuiteDetails struct {
 	// Command repeats the search, or is empty if there was none.
 	Command string `json:"command,omitempty"`
 	// Tests counts the tests that have run under faults, and Stuck the rounds that had no verdict.
@@ -29,11 +29,11 @@ type Note struct {
 }
 
 // with returns the sum of two shards. Both may be nil.
-func (s *Suite) with(o *Suite) *Suite {
+func (s *SuiteDetails) with(o *SuiteDetails) *SuiteDetails {
 	if s == nil || o == nil {
 		return s
 	}
-	sum := &Suite{Command: s.Command, Tests: max(s.Tests, o.Tests), Stuck: s.Stuck + o.Stuck, Trials: max(s.Trials, o.Trials), Tried: s.Tried + o.Tried}
+	sum := &SuiteDetails{Command: s.Command, Tests: max(s.Tests, o.Tests), Stuck: s.Stuck + o.Stuck, Trials: max(s.Trials, o.Trials), Tried: s.Tried + o.Tried}
 	for _, n := range slices.Concat(s.Notes, o.Notes) {
 		if !slices.Contains(sum.Notes, n) {
 			sum.Notes = append(sum.Notes, n)

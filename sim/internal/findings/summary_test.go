@@ -16,12 +16,12 @@ import (
 func reviewed() []*Report {
 	r := &Report{
 		Scenario: "web", Path: "scenarios/web.yaml", Module: "my op", Variant: "none", Seed: 1, Budget: 40, Depth: 2, Bound: DefaultBound.String(),
-		Schedules: Counts{Singles: 40}, Gone: []Known{{"c", "web", "slow", "bob", 40, 2}},
+		Schedules: PhaseCounts{Singles: 40}, Gone: []Known{{"c", "web", "slow", "bob", 40, 2}},
 	}
 	r.Coverage.NeverJudged = []string{"ends"}
 	r.Findings = []Finding{
 		{ID: "a", Cause: rootcause.Cause{Check: "is-served"}, Known: &Known{"a", "web", "harmless", "ann", 40, 2}},
-		{ID: "b", Runs: 3, Cause: rootcause.Cause{Check: "one-child"}, Story: []string{"it is late"}, Why: []string{"It does this."}, Code: rootcause.Code{{What: "In the code", At: []string{"ctl/page.go:88 (*R).make", "ctl/page.go:40 (*R).Reconcile"}}}},
+		{ID: "b", Runs: 3, Cause: rootcause.Cause{Check: "one-child"}, Story: []string{"it is late"}, Why: []string{"It does this."}, Code: rootcause.Suspects{{What: "In the code", At: []string{"ctl/page.go:88 (*R).make", "ctl/page.go:40 (*R).Reconcile"}}}},
 	}
 	return []*Report{r}
 }

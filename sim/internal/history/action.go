@@ -28,9 +28,9 @@ type Step struct {
 // A History is what happens to an object, beginning with its creation. The zero value only creates it.
 type History struct {
 	// Supplies are the objects of others that exist when the object is created, beyond those that always accompany it.
-	Supplies []Supply
+	Supplies []SuppliedObject
 	// Initial are the changes with which the object is created.
-	Initial []delta.Change
+	Initial []delta.FieldChange
 	Steps   []Step
 	// Interval, if not 0, gives the steps fixed times that far apart. A step then happens even if an
 	// earlier one was rejected.
@@ -62,7 +62,7 @@ func (h History) Then(actions ...Action) History {
 func (h History) OnlyCreates() bool { return len(h.Supplies)+len(h.Initial)+len(h.Steps) == 0 }
 
 // From returns h for an object that is created with the given changes.
-func (h History) From(initial ...delta.Change) History {
+func (h History) From(initial ...delta.FieldChange) History {
 	h.Initial = initial
 	return h
 }

@@ -6,12 +6,12 @@ import (
 )
 
 // Arrive is the creation of an input after the operator has looked for it. The input does not exist before.
-type Arrive struct{ Supply Supply }
+type Arrive struct{ Supply SuppliedObject }
 
 func (a Arrive) perform(s *Script) {
 	manifest := delta.Apply(a.Supply.Manifest, a.Supply.Changes...)
 	s.leaveOut(manifest)
-	s.need([]delta.Change{{Objects: a.Supply.Objects}})
+	s.need([]delta.FieldChange{{Objects: a.Supply.Objects}})
 	for i, e := range creationOf(manifest) {
 		s.emit([]string{LateEvent, "becomes-ready"}[i], e)
 	}

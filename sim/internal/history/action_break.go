@@ -5,11 +5,11 @@ import "github.com/vmreplay/vmreplay/sim/internal/history/delta"
 // Invalid values that are invalid for the same reason mostly take the same path through an operator, so
 // only the first of them gets a high priority.
 var _ = register(func(s *Subject) (all []Proposal) {
-	tried := map[delta.Reason]int{}
+	tried := map[delta.Flaw]int{}
 	for _, f := range s.Fields {
 		for _, bad := range f.Bad {
-			created := Proposal{History: Sequence(Revert{}).From(bad.Change), Priority: FieldDetails}
-			edited := Proposal{History: Sequence(Edit{[]delta.Change{bad.Change}}, Revert{}), Priority: Rare}
+			created := Proposal{History: Sequence(Revert{}).From(bad.FieldChange), Priority: FieldDetails}
+			edited := Proposal{History: Sequence(Edit{[]delta.FieldChange{bad.FieldChange}}, Revert{}), Priority: Rare}
 			tried[bad.Reason]++
 			switch tried[bad.Reason] {
 			case 1:

@@ -11,7 +11,7 @@ import (
 // ChangeInput is another client's change of some fields of an object that the operator reads.
 type ChangeInput struct {
 	Input   Input
-	Changes []delta.Change
+	Changes []delta.FieldChange
 }
 
 var _ = register(func(s *Subject) (all []Proposal) {
@@ -19,7 +19,7 @@ var _ = register(func(s *Subject) (all []Proposal) {
 	for _, child := range s.Children {
 		if c, ok := drift(child); ok && !kinds[jsonobj.KindOf(child)] {
 			kinds[jsonobj.KindOf(child)] = true
-			all = append(all, Proposal{History: Sequence(ChangeInput{Input{Manifest: child, IsChild: true}, []delta.Change{c}}), Priority: Environment})
+			all = append(all, Proposal{History: Sequence(ChangeInput{Input{Manifest: child, IsChild: true}, []delta.FieldChange{c}}), Priority: Environment})
 		}
 	}
 	return all
@@ -28,7 +28,7 @@ var _ = register(func(s *Subject) (all []Proposal) {
 func (c ChangeInput) perform(s *Script) { c.lead(s, Changed) }
 
 // lead performs the change, which leads to the given state.
-func (c ChangeInput) lead(s *Script, state State) {
+func (c ChangeInput) lead(s *Script, state InputState) {
 	in, edited := c.Input, delta.Apply(c.Input.Manifest, c.Changes...)
 	changes := changedFields("", in.Manifest, edited)
 	if s.Unusable = s.Unusable || len(changes) == 0; !s.exists() {
@@ -46,17 +46,17 @@ func (c ChangeInput) lead(s *Script, state State) {
 }
 
 // drift returns the change of one mutable field of a child. ok is false if drift knows of none.
-func drift(child map[string]any) (_ delta.Change, ok bool) {
+func drift(child map[string]any) (_ delta.FieldChange, ok bool) {
 	for _, name := range []string{"replicas", "maxUnavailable", "minAvailable", "maxReplicas"} {
 		if n, has := jsonobj.Field(child, "spec", name).(int64); has {
-			return delta.Change{Path: delta.PathOf("spec", name), Value: n + 1}, true
+			return delta.FieldChange{Path: delta.PathOf("spec", name), Value: n + 1}, true
 		}
 	}
 	switch data := jsonobj.Map(child, "data"); {
 	case jsonobj.KindOf(child) == "Service" && len(jsonobj.Items(child, "spec", "ports")) > 0:
-		return delta.Change{Path: delta.PathOf("spec", "ports").Index(0).Key("targetPort"), Value: int64(4242)}, true
+		return delta.FieldChange{Path: delta.PathOf("spec", "ports").Index(0).Key("targetPort"), Value: int64(4242)}, true
 	case jsonobj.KindOf(child) == "ConfigMap" && len(data) > 0:
-		return delta.Change{Path: delta.PathOf("data", slices.Min(slices.Collect(maps.Keys(data)))), Value: "edited"}, true
+		return delta.FieldChange{Path: delta.PathOf("data", slices.Min(slices.Collect(maps.Keys(data)))), Value: "edited"}, true
 	}
-	return delta.Change{Path: delta.PathOf("rules"), Remove: true}, len(jsonobj.Items(child, "rules")) > 0
+	return delta.FieldChange{Path: delta.PathOf("rules"), Remove: true}, len(jsonobj.Items(child, "rules")) > 0
 }

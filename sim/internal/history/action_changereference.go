@@ -43,13 +43,13 @@ func (c ChangeReference) perform(s *Script) {
 }
 
 // Rotation returns the change of the first key of a Secret or ConfigMap. ok is false if the object has no data.
-func Rotation(object map[string]any) (_ delta.Change, ok bool) {
+func Rotation(object map[string]any) (_ delta.FieldChange, ok bool) {
 	data, value := jsonobj.Map(object, "data"), "changed"
 	if len(data) == 0 {
-		return delta.Change{}, false
+		return delta.FieldChange{}, false
 	}
 	if jsonobj.KindOf(object) == "Secret" {
 		value = base64.StdEncoding.EncodeToString([]byte(value))
 	}
-	return delta.Change{Path: delta.PathOf("data", slices.Min(slices.Collect(maps.Keys(data)))), Value: value}, true
+	return delta.FieldChange{Path: delta.PathOf("data", slices.Min(slices.Collect(maps.Keys(data)))), Value: value}, true
 }

@@ -9,15 +9,15 @@ import (
 // start: see History.StartingWith.
 type Departure struct {
 	Input   Input
-	State   State
-	Changes []delta.Change
+	State   InputState
+	Changes []delta.FieldChange
 }
 
 func (d Departure) perform(s *Script) { ChangeInput{d.Input, d.Changes}.lead(s, d.State) }
 
 // StartingWith returns h with an input that is created in another state.
 func (h History) StartingWith(d Departure) History {
-	return h.With(Supply{Manifest: d.Input.Manifest, Changes: d.Changes, State: d.State})
+	return h.With(SuppliedObject{Manifest: d.Input.Manifest, Changes: d.Changes, State: d.State})
 }
 
 // UndoEvent is the name of a timeline event that undoes the previous patch of the same object, or of its status. The
@@ -31,7 +31,7 @@ func (u Undo) perform(s *Script) {
 	current, original := s.inputs[u.Input.String()], u.Input.Manifest
 	if jsonobj.Map(current, "metadata", "labels") != nil && jsonobj.Map(original, "metadata", "labels") == nil {
 		// A patch that removes the whole map would remove the operator's labels too.
-		original = delta.Apply(original, delta.Change{Path: delta.PathOf("metadata", "labels"), Value: map[string]any{}})
+		original = delta.Apply(original, delta.FieldChange{Path: delta.PathOf("metadata", "labels"), Value: map[string]any{}})
 	}
 	if current == nil || jsonobj.Equal(current, original) {
 		s.Unusable = true

@@ -10,7 +10,7 @@ import (
 
 func TestUndoTakesBackOnlyWhatTheHistoryHasChanged(t *testing.T) {
 	in := Input{Manifest: manifestOf("Task", "build")}
-	d := Departure{in, Selected, []delta.Change{{Path: delta.PathOf("metadata", "labels", "tier"), Value: "batch"}}}
+	d := Departure{in, Selected, []delta.FieldChange{{Path: delta.PathOf("metadata", "labels", "tier"), Value: "batch"}}}
 	for _, h := range []History{Sequence(d, Undo{in}), History{}.StartingWith(d).Then(Undo{in})} {
 		script := h.Script(shopTarget())
 		const want = `{"metadata":{"labels":{"tier":null}}}`

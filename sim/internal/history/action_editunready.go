@@ -10,7 +10,7 @@ import (
 // operator may rightly hold the edit back until then.
 type EditUnready struct {
 	Loss    LosePods
-	Changes []delta.Change
+	Changes []delta.FieldChange
 }
 
 // unreadyTime is how long the pods are unready before the edit, and after it.

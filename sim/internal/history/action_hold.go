@@ -31,7 +31,7 @@ func (d DeleteHeld) perform(s *Script) {
 	// same reason, the finalizer is not removed until it is the only one.
 	object, path := s.current, delta.PathOf("metadata", "finalizers")
 	own, _ := jsonobj.Field(s.Initial, "metadata", "finalizers").([]any)
-	s.Initial = delta.Apply(s.Initial, delta.Change{Path: path, Value: append(slices.Clone(own), ForeignFinalizer)})
+	s.Initial = delta.Apply(s.Initial, delta.FieldChange{Path: path, Value: append(slices.Clone(own), ForeignFinalizer)})
 	s.emit("deleted", event{"delete": identify(object)})
 	s.vary(object, Terminating)
 	s.say("delete-held", "the user deletes the %s, which has the finalizer of another controller", s.target.Kind())

@@ -18,11 +18,11 @@ type CreatePeer struct {
 	Namesake bool
 	Taken    []string
 	// Changes are what the peer's spec differs in.
-	Changes []delta.Change
+	Changes []delta.FieldChange
 }
 
 // EditPeer is the user's edit of the peer.
-type EditPeer struct{ Changes []delta.Change }
+type EditPeer struct{ Changes []delta.FieldChange }
 
 // DeletePeer is the user's deletion of the peer.
 type DeletePeer struct{}
@@ -36,7 +36,7 @@ const maxOrdinaryChanges = 8
 
 // OrdinaryChanges returns changes of the texts and numbers that the sample sets, which can be made together and need
 // no other object. These are the fields that users edit most, such as the image, the replicas and the size of a volume.
-func OrdinaryChanges(s *Subject) (all []delta.Change) {
+func OrdinaryChanges(s *Subject) (all []delta.FieldChange) {
 	for i := range s.Fields {
 		f := &s.Fields[i]
 		if !f.Present || f.Immutable || f.Source == delta.Guessed || len(all) == maxOrdinaryChanges {
@@ -56,7 +56,7 @@ func OrdinaryChanges(s *Subject) (all []delta.Change) {
 
 // isOrdinary reports whether a change sets a text, a number or the requests of a claim. A name does not count, because it
 // identifies something, and webhooks often refuse to change it.
-func isOrdinary(c delta.Change) bool {
+func isOrdinary(c delta.FieldChange) bool {
 	switch v := c.Value.(type) {
 	case string, int64:
 		return !strings.HasSuffix(strings.ToLower(c.Path[len(c.Path)-1].Key), "name")

@@ -47,7 +47,7 @@ func (w Withhold) perform(s *Script) {
 	}
 	other := s.target.Dependencies[w.Index].Manifest
 	if w.Late {
-		Arrive{Supply{Manifest: other}}.perform(s)
+		Arrive{SuppliedObject{Manifest: other}}.perform(s)
 		return
 	}
 	s.leaveOut(other)

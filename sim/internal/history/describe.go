@@ -122,7 +122,7 @@ func brief(value any) string {
 var notForNames = regexp.MustCompile(`[^a-z0-9]+`)
 
 // fieldName returns a word for the names of scenarios: the changed field, or "fields".
-func fieldName(changes []delta.Change) string {
+func fieldName(changes []delta.FieldChange) string {
 	if len(changes) != 1 {
 		return "fields"
 	}

@@ -33,35 +33,35 @@ func nameOf(manifest map[string]any) string {
 	return jsonobj.KindOf(manifest) + " " + jsonobj.KeyOf(manifest)
 }
 
-// A State is a condition into which a history brings an input.
-type State string
+// An InputState is a condition into which a history brings an input.
+type InputState string
 
 // The states. An input that gets a status has the state "status: " followed by Status.Name.
 const (
-	Supplied    State = "supplied"
-	Absent      State = "absent"
-	Late        State = "late"
-	Deleted     State = "deleted"
-	Terminating State = "terminating"
-	Occupied    State = "under another owner"
-	Changed     State = "changed"
-	Failed      State = "failed"
-	Selected    State = "selected"
-	Unselected  State = "unselected"
-	SecondItem  State = "a second item"
-	EmptyList   State = "an empty list"
-	Undone      State = "undone"
+	Supplied    InputState = "supplied"
+	Absent      InputState = "absent"
+	Late        InputState = "late"
+	Deleted     InputState = "deleted"
+	Terminating InputState = "terminating"
+	Occupied    InputState = "under another owner"
+	Changed     InputState = "changed"
+	Failed      InputState = "failed"
+	Selected    InputState = "selected"
+	Unselected  InputState = "unselected"
+	SecondItem  InputState = "a second item"
+	EmptyList   InputState = "an empty list"
+	Undone      InputState = "undone"
 )
 
 // A Variation is one state of one input. The coverage report lists those that have run.
 type Variation struct {
 	// Input is as from Input.String.
 	Input string
-	State State
+	State InputState
 }
 
 // vary records that the script brings an object into a state.
-func (s *Script) vary(manifest map[string]any, state State) {
+func (s *Script) vary(manifest map[string]any, state InputState) {
 	s.Varied = append(s.Varied, Variation{nameOf(manifest), state})
 }
 

@@ -28,14 +28,14 @@ func namesOf(manifests []map[string]any) (all []string) {
 func TestActionsOnInputsAreDescribed(t *testing.T) {
 	const name = "Task default/build"
 	task := manifestOf("Task", "build")
-	in, paused := Input{Manifest: task}, []delta.Change{setSpec("paused", true)}
+	in, paused := Input{Manifest: task}, []delta.FieldChange{setSpec("paused", true)}
 	for _, c := range []struct {
 		history   History
 		sentences []string
 		varied    []Variation
 	}{
 		{
-			History{}.With(Supply{Manifest: task, Changes: paused, Note: "with labels that match tier=batch"}),
+			History{}.With(SuppliedObject{Manifest: task, Changes: paused, Note: "with labels that match tier=batch"}),
 			[]string{"the Task default/build exists, with labels that match tier=batch, with spec.paused: true", "the user creates the Shop"},
 			[]Variation{{name, Supplied}},
 		},
@@ -45,7 +45,7 @@ func TestActionsOnInputsAreDescribed(t *testing.T) {
 			[]Variation{{name, Occupied}},
 		},
 		{
-			Sequence(Arrive{Supply{Manifest: task}}),
+			Sequence(Arrive{SuppliedObject{Manifest: task}}),
 			[]string{"the user creates the Task default/build, which has been missing until then"},
 			[]Variation{{name, Late}},
 		},
@@ -65,7 +65,7 @@ func TestActionsOnInputsAreDescribed(t *testing.T) {
 			[]Variation{{name, Changed}},
 		},
 		{
-			Sequence(SetStatus{in, Status{Name: "Failed"}}),
+			Sequence(SetStatus{in, InputStatus{Name: "Failed"}}),
 			[]string{"the controller of the Task default/build reports it as Failed"},
 			[]Variation{{name, "status: Failed"}},
 		},
@@ -94,7 +94,7 @@ func TestUnusableActionsOnInputs(t *testing.T) {
 			t.Errorf("%s: got the usable script %q", name, script.Sentences)
 		}
 	}
-	early, h := shopTarget(), History{}.With(Supply{Manifest: task})
+	early, h := shopTarget(), History{}.With(SuppliedObject{Manifest: task})
 	early.Created = supplyLead - time.Second
 	if !h.Script(early).Unusable {
 		t.Error("got a usable script for a supply that would be created before the run begins")
@@ -104,8 +104,8 @@ func TestUnusableActionsOnInputs(t *testing.T) {
 func TestASupplyReplacesAnObjectOfTheSameName(t *testing.T) {
 	target, task, secret := shopTarget(), manifestOf("Task", "build"), manifestOf("Secret", "login")
 	secret["apiVersion"], target.Dependencies = "v1", []Dependency{{Manifest: task}, {Manifest: manifestOf("Queue", "build")}}
-	first := History{}.With(Supply{Manifest: task, Note: "first"})
-	second := Supply{Manifest: task, Note: "second", Changes: []delta.Change{setSpec("paused", true)}, Objects: []map[string]any{secret}}
+	first := History{}.With(SuppliedObject{Manifest: task, Note: "first"})
+	second := SuppliedObject{Manifest: task, Note: "second", Changes: []delta.FieldChange{setSpec("paused", true)}, Objects: []map[string]any{secret}}
 	h := first.With(second).With(second.Second())
 	all := h.Script(target).Accompanying()
 	want := []string{"Task default/build", "Task default/build-2", "Secret default/login", "Queue default/build"}
@@ -119,7 +119,7 @@ func TestASupplyReplacesAnObjectOfTheSameName(t *testing.T) {
 
 // A webhook must get to see every custom object.
 func TestACustomObjectThatASupplyRefersToIsSuppliedFirst(t *testing.T) {
-	h := History{}.With(Supply{Manifest: manifestOf("Task", "build"), Objects: []map[string]any{manifestOf("Queue", "builds")}})
+	h := History{}.With(SuppliedObject{Manifest: manifestOf("Task", "build"), Objects: []map[string]any{manifestOf("Queue", "builds")}})
 	script := h.Script(shopTarget())
 	var created []map[string]any
 	for _, e := range script.Events {
@@ -134,7 +134,7 @@ func TestACustomObjectThatASupplyRefersToIsSuppliedFirst(t *testing.T) {
 func TestAnArrivingObjectIsAbsentAtFirst(t *testing.T) {
 	task, reference := manifestOf("Task", "build"), setSpec("task", "build")
 	reference.Objects = []map[string]any{task}
-	h := Sequence(Arrive{Supply{Manifest: task, Objects: []map[string]any{manifestOf("Secret", "login")}}}).From(reference)
+	h := Sequence(Arrive{SuppliedObject{Manifest: task, Objects: []map[string]any{manifestOf("Secret", "login")}}}).From(reference)
 	if diff := cmp.Diff([]string{"Secret default/login"}, namesOf(h.Script(shopTarget()).Accompanying())); diff != "" {
 		t.Errorf("the objects at the start (-want +got):\n%s", diff)
 	}
@@ -142,14 +142,14 @@ func TestAnArrivingObjectIsAbsentAtFirst(t *testing.T) {
 
 func TestOccupyKeepsOnlyTheNameAndTheContent(t *testing.T) {
 	child := delta.Apply(manifestOf("Task", "build"), setSpec("image", "task:1"),
-		delta.Change{Path: delta.PathOf("status", "phase"), Value: "Ready"},
-		delta.Change{Path: delta.PathOf("metadata", "labels", "app"), Value: "shop"},
-		delta.Change{Path: delta.PathOf("metadata", "resourceVersion"), Value: "7"},
-		delta.Change{Path: delta.PathOf("metadata", "ownerReferences"), Value: []any{map[string]any{"kind": "Shop", "name": "shop", "controller": true}}},
+		delta.FieldChange{Path: delta.PathOf("status", "phase"), Value: "Ready"},
+		delta.FieldChange{Path: delta.PathOf("metadata", "labels", "app"), Value: "shop"},
+		delta.FieldChange{Path: delta.PathOf("metadata", "resourceVersion"), Value: "7"},
+		delta.FieldChange{Path: delta.PathOf("metadata", "ownerReferences"), Value: []any{map[string]any{"kind": "Shop", "name": "shop", "controller": true}}},
 	)
 	before := delta.Apply(child)
 	owner := map[string]any{"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRole", "name": OtherOwner, "uid": OtherOwner, "controller": true}
-	want := delta.Apply(manifestOf("Task", "build"), setSpec("image", "task:1"), delta.Change{Path: delta.PathOf("metadata", "ownerReferences"), Value: []any{owner}})
+	want := delta.Apply(manifestOf("Task", "build"), setSpec("image", "task:1"), delta.FieldChange{Path: delta.PathOf("metadata", "ownerReferences"), Value: []any{owner}})
 	if diff := cmp.Diff(want, Occupy(child).Manifest); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

@@ -201,7 +201,7 @@ func (s *Script) exists() bool {
 }
 
 // need adds to the script the objects that the new values of changes refer to.
-func (s *Script) need(changes []delta.Change) {
+func (s *Script) need(changes []delta.FieldChange) {
 	for _, c := range changes {
 		for _, o := range c.Objects {
 			same := func(other map[string]any) bool {

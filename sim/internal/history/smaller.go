@@ -45,8 +45,8 @@ func (h History) fewerActions() (all []History) {
 }
 
 // Changes returns all changes of fields in h.
-func (h History) Changes() (all []delta.Change) {
-	h.mapChanges(func(c delta.Change) []delta.Change {
+func (h History) Changes() (all []delta.FieldChange) {
+	h.mapChanges(func(c delta.FieldChange) []delta.FieldChange {
 		all = append(all, c)
 		return nil
 	})
@@ -70,9 +70,9 @@ func (h History) Only(paths []string) History {
 	for _, path := range paths {
 		keep[path] = true
 	}
-	return h.mapChanges(func(c delta.Change) []delta.Change {
+	return h.mapChanges(func(c delta.FieldChange) []delta.FieldChange {
 		if keep[c.Path.String()] {
-			return []delta.Change{c}
+			return []delta.FieldChange{c}
 		}
 		return nil
 	})
@@ -121,12 +121,12 @@ func (h History) smallerValues() (all []History) {
 		candidates := delta.Smaller(change)
 		for _, smaller := range candidates[:min(len(candidates), maxSmallerValues)] {
 			n := -1
-			all = append(all, h.mapChanges(func(c delta.Change) []delta.Change {
+			all = append(all, h.mapChanges(func(c delta.FieldChange) []delta.FieldChange {
 				n++
 				if n == i {
 					c = smaller
 				}
-				return []delta.Change{c}
+				return []delta.FieldChange{c}
 			}))
 		}
 	}
@@ -135,8 +135,8 @@ func (h History) smallerValues() (all []History) {
 
 // mapChanges returns h with each change replaced by what f returns for it. An edit without changes is
 // left out.
-func (h History) mapChanges(f func(delta.Change) []delta.Change) History {
-	each := func(changes []delta.Change) (all []delta.Change) {
+func (h History) mapChanges(f func(delta.FieldChange) []delta.FieldChange) History {
+	each := func(changes []delta.FieldChange) (all []delta.FieldChange) {
 		for _, c := range changes {
 			all = append(all, f(c)...)
 		}

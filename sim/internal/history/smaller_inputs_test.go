@@ -12,15 +12,15 @@ import (
 )
 
 func TestSmallerFindsTheSuppliesThatMatter(t *testing.T) {
-	var supplies []Supply
+	var supplies []SuppliedObject
 	for i := range 16 {
-		supplies = append(supplies, Supply{Manifest: manifestOf("Task", fmt.Sprint("t", i))})
+		supplies = append(supplies, SuppliedObject{Manifest: manifestOf("Task", fmt.Sprint("t", i))})
 	}
-	for _, needed := range [][]Supply{nil, {supplies[0]}, {supplies[13]}, {supplies[2], supplies[15]}} {
+	for _, needed := range [][]SuppliedObject{nil, {supplies[0]}, {supplies[13]}, {supplies[2], supplies[15]}} {
 		h, candidates := shrinkWhile(t, History{}.With(supplies...), func(h History) bool {
 			return len(h.With(needed...).Supplies) == len(h.Supplies)
 		})
-		if !slices.EqualFunc(needed, h.Supplies, func(a, b Supply) bool { return cmp.Equal(a, b) }) || len(needed) == 1 && candidates > 10 {
+		if !slices.EqualFunc(needed, h.Supplies, func(a, b SuppliedObject) bool { return cmp.Equal(a, b) }) || len(needed) == 1 && candidates > 10 {
 			t.Errorf("got %v after %d candidates, want %v, and a single supply by halving", h.Supplies, candidates, needed)
 		}
 	}
@@ -29,15 +29,15 @@ func TestSmallerFindsTheSuppliesThatMatter(t *testing.T) {
 func TestSmallerMakesInputsPlainer(t *testing.T) {
 	task, changes := manifestOf("Task", "build"), manyChanges(20)
 	in, needed := Input{Manifest: task}, changes[17:18]
-	hasNeeded := func(all []delta.Change) bool {
-		return slices.ContainsFunc(all, func(c delta.Change) bool { return slices.Equal(c.Path, needed[0].Path) })
+	hasNeeded := func(all []delta.FieldChange) bool {
+		return slices.ContainsFunc(all, func(c delta.FieldChange) bool { return slices.Equal(c.Path, needed[0].Path) })
 	}
 	for name, c := range map[string]struct {
 		from, want History
 		fails      func(History) bool
 	}{
 		"one field of a supply": {
-			History{}.With(Supply{Manifest: task, Changes: changes}), History{}.With(Supply{Manifest: task, Changes: needed}),
+			History{}.With(SuppliedObject{Manifest: task, Changes: changes}), History{}.With(SuppliedObject{Manifest: task, Changes: needed}),
 			func(h History) bool { return len(h.Supplies) > 0 && hasNeeded(h.Supplies[0].Changes) },
 		},
 		"one field of a change": {
@@ -57,7 +57,7 @@ func TestSmallerMakesInputsPlainer(t *testing.T) {
 			func(h History) bool { return len(h.Steps) > 0 && h.Steps[0].After != 0 },
 		},
 		"a supply stays while the fields of the sample go": {
-			History{}.With(Supply{Manifest: task}).From(changes...), History{}.With(Supply{Manifest: task}).From(needed...),
+			History{}.With(SuppliedObject{Manifest: task}).From(changes...), History{}.With(SuppliedObject{Manifest: task}).From(needed...),
 			func(h History) bool { return len(h.Supplies) > 0 && hasNeeded(h.Initial) },
 		},
 	} {

@@ -29,7 +29,7 @@ func shrinkWhile(t *testing.T, h History, fails func(History) bool) (_ History, 
 	return h, candidates
 }
 
-func manyChanges(n int) (all []delta.Change) {
+func manyChanges(n int) (all []delta.FieldChange) {
 	for i := range n {
 		all = append(all, setSpec(fmt.Sprint("f", i), true))
 	}
@@ -97,8 +97,8 @@ func TestNothingIsSmallerThanTheCreation(t *testing.T) {
 	}
 }
 
-func setSpec(field string, value any) delta.Change {
-	return delta.Change{Path: delta.PathOf("spec", field), Value: value}
+func setSpec(field string, value any) delta.FieldChange {
+	return delta.FieldChange{Path: delta.PathOf("spec", field), Value: value}
 }
 
-func editOf(changes ...delta.Change) Edit { return Edit{Changes: changes} }
+func editOf(changes ...delta.FieldChange) Edit { return Edit{Changes: changes} }

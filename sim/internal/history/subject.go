@@ -23,8 +23,8 @@ import (
 type Subject struct {
 	Target
 	// Fields are the fields that the user can change, and Skipped those for which there are no values.
-	Fields  []delta.Field
-	Skipped []delta.Skipped
+	Fields  []delta.FieldChanges
+	Skipped []delta.SkippedField
 	// Movable reports that a scenario can put the object into another namespace.
 	Movable bool
 

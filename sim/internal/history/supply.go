@@ -12,29 +12,29 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A Supply is an object that another client creates shortly before the target. It replaces any object of the same name
+// A SuppliedObject is an object that another client creates shortly before the target. It replaces any object of the same name
 // that would accompany the target.
 //
 // A supply is created through the API server, and gets its status in a second request. A webhook can thus reject the
 // object, so no run has a state that no real client could write.
-type Supply struct {
+type SuppliedObject struct {
 	Manifest map[string]any
 	// Changes are made to Manifest before the object is created. Shrinking leaves out those that do not matter.
-	Changes []delta.Change
+	Changes []delta.FieldChange
 	// Objects are what the object refers to. The custom ones are supplied too, and the others exist from the start.
 	Objects []map[string]any
 	// Note says what matters about the object, such as "with the labels tier=batch". It may be "".
 	Note string
 	// State is Supplied unless it is set.
-	State State
+	State InputState
 }
 
-// A Need is a read that has found nothing, or an object whose content the operator does not accept.
-type Need struct {
+// An Offer is a read that has found nothing, or an object whose content the operator does not accept.
+type Offer struct {
 	// Key identifies the need in different runs.
 	Key string
 	// Candidates returns the objects that may satisfy the need, the likeliest first.
-	Candidates func() []Supply
+	Candidates func() []SuppliedObject
 	// IsList reports that the read would return several objects.
 	IsList bool
 	// MayBeOwn reports that nothing of the user has given the operator the name or the selector. The operator may then
@@ -47,10 +47,10 @@ const supplyLead = 5 * time.Second
 
 // With returns h with further supplies. Each takes the place of an earlier supply of the same object, and keeps what that
 // supply refers to.
-func (h History) With(supplies ...Supply) History {
+func (h History) With(supplies ...SuppliedObject) History {
 	h.Supplies = slices.Clone(h.Supplies)
 	for _, supply := range supplies {
-		i := slices.IndexFunc(h.Supplies, func(old Supply) bool { return jsonobj.SameObject(supply.Manifest, old.Manifest) })
+		i := slices.IndexFunc(h.Supplies, func(old SuppliedObject) bool { return jsonobj.SameObject(supply.Manifest, old.Manifest) })
 		if i < 0 {
 			h.Supplies = append(h.Supplies, supply)
 			continue
@@ -62,9 +62,9 @@ func (h History) With(supplies ...Supply) History {
 }
 
 // Second returns a supply of the same object under another name.
-func (supply Supply) Second() Supply {
+func (supply SuppliedObject) Second() SuppliedObject {
 	name := jsonobj.String(supply.Manifest, "metadata", "name") + secondSuffix
-	supply.Manifest = delta.Apply(supply.Manifest, delta.Change{Path: delta.PathOf("metadata", "name"), Value: name})
+	supply.Manifest = delta.Apply(supply.Manifest, delta.FieldChange{Path: delta.PathOf("metadata", "name"), Value: name})
 	return supply
 }
 
@@ -73,7 +73,7 @@ func (supply Supply) Second() Supply {
 const OtherOwner = "another-owner"
 
 // Occupy returns the supply of an object that has the name and the content of a child, but belongs to someone else.
-func Occupy(child map[string]any) Supply {
+func Occupy(child map[string]any) SuppliedObject {
 	const apiVersion, kind = "rbac.authorization.k8s.io/v1", "ClusterRole"
 	manifest := asNew(child)
 	delete(manifest, "status")
@@ -87,21 +87,21 @@ func Occupy(child map[string]any) Supply {
 	}
 	manifest["metadata"] = metadata
 	owner := map[string]any{"apiVersion": apiVersion, "kind": kind, "metadata": map[string]any{"name": OtherOwner, "uid": OtherOwner}}
-	return Supply{Manifest: manifest, Objects: []map[string]any{owner}, Note: "under another owner", State: Occupied}
+	return SuppliedObject{Manifest: manifest, Objects: []map[string]any{owner}, Note: "under another owner", State: Occupied}
 }
 
 // supply adds the events that create a supply before the target, and before it the custom objects that it refers to.
-func (s *Script) supply(supply Supply) {
+func (s *Script) supply(supply SuppliedObject) {
 	manifest := delta.Apply(supply.Manifest, supply.Changes...)
 	s.Unusable = s.Unusable || s.target.Created < supplyLead
 	s.leaveOut(manifest)
 	s.supplied, s.inputs[nameOf(manifest)] = append(s.supplied, manifest), manifest
 	for _, related := range supply.Objects {
 		if state.IsCustom(related) && !s.Withholds(related) {
-			s.supply(Supply{Manifest: related})
+			s.supply(SuppliedObject{Manifest: related})
 		}
 	}
-	s.need(append(slices.Clone(supply.Changes), delta.Change{Objects: supply.Objects}))
+	s.need(append(slices.Clone(supply.Changes), delta.FieldChange{Objects: supply.Objects}))
 	for i, e := range creationOf(manifest) {
 		if i == 0 {
 			e["at"] = syntax.ShortDuration(s.target.Created - supplyLead)

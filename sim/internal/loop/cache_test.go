@@ -15,7 +15,7 @@ import (
 func TestEqualCasesRunOnce(t *testing.T) {
 	forJobs(t, func(t *testing.T, jobs int) {
 		var j journal
-		w := &looptest.World{Inputs: "a sample"}
+		w := &looptest.ScriptedWorld{Inputs: "a sample"}
 		runs := looptest.Do(t, jobs, func(t *loop.T) {
 			t.All(j.asks("one", loop.Case{World: w}, 3), j.asks("other", loop.Case{World: w}, 3))
 			j.asks("later", loop.Case{World: w}, 3)(t)
@@ -37,7 +37,7 @@ func TestCasesThatDifferGetTheirOwnRuns(t *testing.T) {
 		{Schedule: with(fault.Status(500))}, {Schedule: with(fault.Lost(true))}, {Schedule: with(fault.ConcurrentWrite(true))},
 		{Confirm: true}, {Confirm: true}, {Stacks: true}, {Stacks: true},
 	}
-	w := &looptest.World{Inputs: "a sample"}
+	w := &looptest.ScriptedWorld{Inputs: "a sample"}
 	for i, c := range cases {
 		cases[i].World = w
 		if runs := looptest.Do(t, 1, func(t *loop.T) { t.Run(cases[:i+1]...) }); runs != i+1 {
@@ -49,7 +49,7 @@ func TestCasesThatDifferGetTheirOwnRuns(t *testing.T) {
 func TestOnlyRecentVerdictsAreRemembered(t *testing.T) {
 	forJobs(t, func(t *testing.T, jobs int) {
 		const hangs = 1000
-		w := &looptest.World{Inputs: "a sample", Script: func(r *looptest.Run) {
+		w := &looptest.ScriptedWorld{Inputs: "a sample", Script: func(r *looptest.ScriptedRun) {
 			if r.Case.Seed == hangs {
 				r.Result.Status = simrun.Hung
 			}
@@ -69,8 +69,8 @@ func TestOnlyRecentVerdictsAreRemembered(t *testing.T) {
 }
 
 // withInputs returns a world whose results have the inputs of their runs as their digests.
-func withInputs(inputs string) *looptest.World {
-	return &looptest.World{Inputs: inputs, Script: func(r *looptest.Run) {
+func withInputs(inputs string) *looptest.ScriptedWorld {
+	return &looptest.ScriptedWorld{Inputs: inputs, Script: func(r *looptest.ScriptedRun) {
 		time.Sleep(time.Second)
 		r.Result.Digest = r.Inputs
 	}}
@@ -97,7 +97,7 @@ func TestAnObserverHasACaseRunAgain(t *testing.T) {
 		var j journal
 		w, budget := withInputs("without the CRD"), &loop.Budget{Limit: 1}
 		looptest.Do(t, jobs, func(t *loop.T) {
-			t.Observe = func(_ *loop.T, _ loop.Case, r loop.Result) (again bool) {
+			t.Observe = func(_ *loop.T, _ loop.Case, r loop.CaseResult) (again bool) {
 				j = append(j, "observed "+r.Digest.(string))
 				again, w.Inputs = w.Inputs != "with the CRD", "with the CRD"
 				return again

@@ -18,7 +18,7 @@ type World interface {
 	Identify(h *history.History) string
 	// Load returns the function that makes the run. A worker calls that function, so the function must not read
 	// anything that a task changes.
-	Load(Case) func() Result
+	Load(Case) func() CaseResult
 }
 
 // A Case describes one run.
@@ -50,8 +50,8 @@ type Case struct {
 // claim on it, whatever their Class.
 type Budget struct{ Limit, Spent int }
 
-// A Result is the outcome of a case.
-type Result struct {
+// A CaseResult is the outcome of a case.
+type CaseResult struct {
 	// Result is never nil. Its status is simrun.Aborted if the case has not run, or not to its end.
 	*simrun.Result
 	// Err says why the world could not make the run.
@@ -63,12 +63,12 @@ type Result struct {
 }
 
 // Skipped returns the result of a case that has not run. err may be nil.
-func Skipped(err error) Result {
-	return Result{Result: &simrun.Result{Status: simrun.Aborted, Trace: &engine.Trace{}}, Err: err}
+func Skipped(err error) CaseResult {
+	return CaseResult{Result: &simrun.Result{Status: simrun.Aborted, Trace: &engine.Trace{}}, Err: err}
 }
 
 // Aborted reports whether the case has not run, or not to its end.
-func (r Result) Aborted() bool { return r.Status == simrun.Aborted }
+func (r CaseResult) Aborted() bool { return r.Status == simrun.Aborted }
 
 // A key identifies the run of a case.
 type key struct{ inputs, options string }
@@ -88,11 +88,11 @@ func keyOf(c *Case) key {
 
 func (k key) isShared() bool { return k.options != "" }
 
-// Fixed is a world whose inputs never change. A worker calls it for each case.
-type Fixed func(Case) Result
+// FixedWorld is a world whose inputs never change. A worker calls it for each case.
+type FixedWorld func(Case) CaseResult
 
 // Identify returns "", so every case gets a run of its own.
-func (Fixed) Identify(*history.History) string { return "" }
+func (FixedWorld) Identify(*history.History) string { return "" }
 
 // Load implements World.
-func (run Fixed) Load(c Case) func() Result { return func() Result { return run(c) } }
+func (run FixedWorld) Load(c Case) func() CaseResult { return func() CaseResult { return run(c) } }

@@ -34,7 +34,7 @@ const leastCost = int(OperatorStart)
 const oracleRuns = 3
 
 // Runs returns about how many runs the result has taken, with those of the oracles.
-func (r Result) Runs() int {
+func (r CaseResult) Runs() int {
 	isOracle := func(c check.Check) bool { _, is := c.Demand.(*check.Oracle); return is }
 	if r.Story != nil && slices.ContainsFunc(r.Story.Expect, isOracle) {
 		return oracleRuns
@@ -43,7 +43,7 @@ func (r Result) Runs() int {
 }
 
 // cost returns what the class of a case pays for its result.
-func (r Result) cost() int {
+func (r CaseResult) cost() int {
 	if r.Cost > 0 {
 		return r.Cost
 	}

@@ -24,8 +24,8 @@ func newTimed(t *testing.T) timed {
 }
 
 // world returns a world whose runs take some time, unless they are abandoned.
-func (s timed) world(length time.Duration) *looptest.World {
-	return &looptest.World{Script: func(r *looptest.Run) {
+func (s timed) world(length time.Duration) *looptest.ScriptedWorld {
+	return &looptest.ScriptedWorld{Script: func(r *looptest.ScriptedRun) {
 		aborted := make(chan struct{})
 		defer stop.OnAbort(s.ctx, func() { close(aborted) })()
 		select {
@@ -77,7 +77,7 @@ func TestAfterTheDeadlineOnlyAnAnalysisGoesOnUntilTheAbort(t *testing.T) {
 			})
 		})
 		j.want(t, "failure", "no further", "analysis", "analysis", "no analysis", "no analysis")
-		if begun := len(c.World.(*looptest.World).Begun()); begun != 3 {
+		if begun := len(c.World.(*looptest.ScriptedWorld).Begun()); begun != 3 {
 			t.Errorf("got %d runs of the analysis, want two whole ones and the abandoned one", begun)
 		}
 	})
@@ -116,7 +116,7 @@ func TestACallerThatIsNoTaskGetsARunUntilTheAbort(t *testing.T) {
 		s := newTimed(t)
 		for range 2 {
 			time.Sleep(30 * time.Second)
-			j.note("run", loop.Run(s.ctx, loop.Case{World: &looptest.World{}}))
+			j.note("run", loop.Run(s.ctx, loop.Case{World: &looptest.ScriptedWorld{}}))
 		}
 		j.want(t, "run", "no run")
 	})

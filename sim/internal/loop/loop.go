@@ -100,7 +100,7 @@ func (l *Loop) Do(ctx context.Context, first Task) error {
 }
 
 // Run runs one case in a loop of its own, for a caller that is no task.
-func Run(ctx context.Context, c Case) (r Result) {
+func Run(ctx context.Context, c Case) (r CaseResult) {
 	_ = new(Loop).Do(ctx, func(t *T) { t.Analyse(func() { r = t.One(c) }) }) // the task reports no error
 	return r
 }

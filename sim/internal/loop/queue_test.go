@@ -76,7 +76,7 @@ func TestFirstPrecedesAllOtherClasses(t *testing.T) {
 func TestAClassGoesByPriorityThenTurnThenArrival(t *testing.T) {
 	forJobs(t, func(t *testing.T, jobs int) {
 		var j journal
-		c := loop.Case{World: &looptest.World{}}
+		c := loop.Case{World: &looptest.ScriptedWorld{}}
 		looptest.Do(t, jobs, func(t *loop.T) {
 			t.Spawn(loop.Order{Class: loop.Faults, Priority: 2}, j.asks("last", c, 1))
 			t.Spawn(loop.Order{Class: loop.Faults, Priority: 1, Turn: 7}, j.asks("asked first", c, 2))
@@ -91,7 +91,7 @@ func TestAClassGoesByPriorityThenTurnThenArrival(t *testing.T) {
 func TestReorderAppliesFromTheNextCall(t *testing.T) {
 	forJobs(t, func(t *testing.T, jobs int) {
 		var j journal
-		c := loop.Case{World: &looptest.World{}}
+		c := loop.Case{World: &looptest.ScriptedWorld{}}
 		looptest.Do(t, jobs, func(t *loop.T) {
 			t.Spawn(loop.Order{Priority: 1}, j.asks("other", c, 1))
 			for _, r := range t.Each(seeds(c, 0, 3)) {
@@ -107,7 +107,7 @@ func TestReorderAppliesFromTheNextCall(t *testing.T) {
 func TestABudgetLimitsItsCases(t *testing.T) {
 	forJobs(t, func(t *testing.T, jobs int) {
 		var j journal
-		w, budget := &looptest.World{}, &loop.Budget{Limit: 5}
+		w, budget := &looptest.ScriptedWorld{}, &loop.Budget{Limit: 5}
 		runs := looptest.Do(t, jobs, func(t *loop.T) {
 			j.asks("paid", loop.Case{World: w, Budget: budget, Units: 2}, 4)(t)
 			j.asks("free", loop.Case{World: w}, 1)(t)
@@ -128,7 +128,7 @@ func TestALowerOrderHasTheFirstClaimOnABudget(t *testing.T) {
 			want  []string
 		}{{1, false, []string{"no late", "urgent"}}, {2, false, []string{"late", "urgent"}}, {1, true, []string{"late", "no urgent"}}} {
 			var j journal
-			late := loop.Case{World: &looptest.World{}, Budget: &loop.Budget{Limit: test.limit}, Units: 1}
+			late := loop.Case{World: &looptest.ScriptedWorld{}, Budget: &loop.Budget{Limit: test.limit}, Units: 1}
 			urgent := late
 			urgent.Moot = func() bool { return test.moot }
 			looptest.Do(t, jobs, func(t *loop.T) {
@@ -143,7 +143,7 @@ func TestALowerOrderHasTheFirstClaimOnABudget(t *testing.T) {
 func TestAMootCaseGetsNoResultAndCostsNothing(t *testing.T) {
 	forJobs(t, func(t *testing.T, jobs int) {
 		var j journal
-		c := loop.Case{World: &looptest.World{}, Budget: &loop.Budget{Limit: 9}, Units: 1, Moot: func() bool { return len(j) >= 2 }}
+		c := loop.Case{World: &looptest.ScriptedWorld{}, Budget: &loop.Budget{Limit: 9}, Units: 1, Moot: func() bool { return len(j) >= 2 }}
 		runs := looptest.Do(t, jobs, j.asks("run", c, 4))
 		j.want(t, "run", "run", "no run", "no run")
 		if c.Budget.Spent != 2 || runs != 2 {

@@ -33,8 +33,8 @@ func seeds(c loop.Case, first, n int) iter.Seq[loop.Case] {
 }
 
 // costing returns a world whose runs all have the same cost.
-func costing(cost int) *looptest.World {
-	return &looptest.World{Script: func(r *looptest.Run) { r.Result.Cost = cost }}
+func costing(cost int) *looptest.ScriptedWorld {
+	return &looptest.ScriptedWorld{Script: func(r *looptest.ScriptedRun) { r.Result.Cost = cost }}
 }
 
 // A journal has an entry for each result that a task has received, in their order.
@@ -49,7 +49,7 @@ func (j *journal) asks(name string, c loop.Case, n int) loop.Task {
 	}
 }
 
-func (j *journal) note(name string, r loop.Result) {
+func (j *journal) note(name string, r loop.CaseResult) {
 	if r.Aborted() {
 		name = "no " + name
 	}

@@ -13,10 +13,10 @@ type Task func(*T)
 // A T is a task's handle on the loop.
 type T struct {
 	// Triage turns a violation into a finding. A spawned task inherits it.
-	Triage func(*T, Violation) Verdict
+	Triage func(*T, Violation) Disposition
 	// Observe, if set, sees each result before the task does. It returns true to have the case run again, because the
 	// world has gained what the run lacked. A spawned task inherits it.
-	Observe func(*T, Case, Result) (again bool)
+	Observe func(*T, Case, CaseResult) (again bool)
 
 	loop  *execution
 	order Order
@@ -38,7 +38,7 @@ type request struct {
 	number int
 	// job is nil until the case is loaded.
 	job    *job
-	result Result
+	result CaseResult
 }
 
 func (r *request) isMoot() bool { return r.Moot != nil && r.Moot() }
@@ -71,11 +71,11 @@ func (t *T) All(tasks ...Task) {
 func (t *T) Reorder(order Order) { t.order = order }
 
 // One runs a case.
-func (t *T) One(c Case) Result { return t.Run(c)[0] }
+func (t *T) One(c Case) CaseResult { return t.Run(c)[0] }
 
 // Run runs cases side by side, and returns a result for each.
-func (t *T) Run(cases ...Case) []Result {
-	results := make([]Result, 0, len(cases))
+func (t *T) Run(cases ...Case) []CaseResult {
+	results := make([]CaseResult, 0, len(cases))
 	for _, r := range t.Each(slices.Values(cases)) {
 		results = append(results, r)
 	}
@@ -87,8 +87,8 @@ func (t *T) Run(cases ...Case) []Result {
 
 // Each runs cases side by side, and yields each with its result, in their order. It reads cases ahead of their results,
 // so the sequence must not depend on those. After a stop, it ends at the first case that has no complete run.
-func (t *T) Each(cases iter.Seq[Case]) iter.Seq2[Case, Result] {
-	return func(yield func(Case, Result) bool) {
+func (t *T) Each(cases iter.Seq[Case]) iter.Seq2[Case, CaseResult] {
+	return func(yield func(Case, CaseResult) bool) {
 		next, release := iter.Pull(cases)
 		defer release()
 		outer, order, number := t.asked, t.order, t.loop.queue.nextNumber()
@@ -116,7 +116,7 @@ func (t *T) Each(cases iter.Seq[Case]) iter.Seq2[Case, Result] {
 }
 
 // wait returns the result of a request, with which the observer is content.
-func (t *T) wait(r *request) Result {
+func (t *T) wait(r *request) CaseResult {
 	for {
 		others := t.asked
 		t.asked = slices.Concat([]*request{r}, others)
@@ -159,7 +159,7 @@ func (t *T) Analyse(work func()) {
 func (t *T) IsAnalysing() bool { return t.loop.analyst != nil }
 
 // Report passes a violation to triage.
-func (t *T) Report(v Violation) (verdict Verdict) {
+func (t *T) Report(v Violation) (verdict Disposition) {
 	t.Analyse(func() { verdict = t.Triage(t, v) })
 	return verdict
 }

@@ -15,7 +15,7 @@ func TestAwaitReturnsAsSoonAsItsConditionHolds(t *testing.T) {
 	forJobs(t, func(t *testing.T, jobs int) {
 		var j journal
 		looptest.Do(t, jobs, func(t *loop.T) {
-			t.Spawn(in(loop.Fields), j.asks("run", loop.Case{World: &looptest.World{}}, 3))
+			t.Spawn(in(loop.Fields), j.asks("run", loop.Case{World: &looptest.ScriptedWorld{}}, 3))
 			holds := t.Await(func() bool { return len(j) == 2 })
 			j = append(j, fmt.Sprint(holds))
 		})
@@ -35,7 +35,7 @@ func TestTheLastTaskGivesUpFirstWhenNoneCanGoOn(t *testing.T) {
 		t.Spawn(in(loop.Fields), awaits("never", func() bool { return false }))
 		t.Spawn(in(loop.Fields), awaits("the last", func() bool { return len(j) > 1 }))
 		t.Spawn(in(loop.Fields), awaits("last", func() bool { return false }))
-		t.Spawn(in(loop.Filler), j.asks("run", loop.Case{World: &looptest.World{}}, 1))
+		t.Spawn(in(loop.Filler), j.asks("run", loop.Case{World: &looptest.ScriptedWorld{}}, 1))
 	})
 	j.want(t, "run", "last false", "the last true", "never false")
 }
@@ -43,7 +43,7 @@ func TestTheLastTaskGivesUpFirstWhenNoneCanGoOn(t *testing.T) {
 func TestAllRunsTasksInTheCallersPlaceAndWaitsForThem(t *testing.T) {
 	forJobs(t, func(t *testing.T, jobs int) {
 		var j journal
-		c := loop.Case{World: &looptest.World{}}
+		c := loop.Case{World: &looptest.ScriptedWorld{}}
 		looptest.Do(t, jobs, func(t *loop.T) {
 			t.Spawn(loop.Order{Class: loop.Faults, Priority: 1}, j.asks("before", c, 1))
 			t.Spawn(loop.Order{Class: loop.Faults, Priority: 3}, j.asks("after", c, 1))
@@ -61,7 +61,7 @@ func TestAllRunsTasksInTheCallersPlaceAndWaitsForThem(t *testing.T) {
 func TestACallerMayAskForRunsWithinEachAndLeaveIt(t *testing.T) {
 	forJobs(t, func(t *testing.T, jobs int) {
 		var j journal
-		w := &looptest.World{Script: func(r *looptest.Run) { time.Sleep(time.Duration(200-r.Case.Seed) * time.Second) }}
+		w := &looptest.ScriptedWorld{Script: func(r *looptest.ScriptedRun) { time.Sleep(time.Duration(200-r.Case.Seed) * time.Second) }}
 		runs := looptest.Do(t, jobs, func(t *loop.T) {
 			for c, r := range t.Each(seeds(loop.Case{World: w}, 0, 50)) {
 				inner := t.One(loop.Case{World: w, Seed: 100 + c.Seed})
@@ -80,7 +80,7 @@ func TestACallerMayAskForRunsWithinEachAndLeaveIt(t *testing.T) {
 func TestOneFailureIsAnalysedAtATime(t *testing.T) {
 	forJobs(t, func(t *testing.T, jobs int) {
 		var j journal
-		var triage looptest.Triage
+		var triage looptest.TriageLog
 		c := loop.Case{World: costing(900)}
 		analyses := func(name string) loop.Task {
 			return func(t *loop.T) {
@@ -129,7 +129,7 @@ func TestAnAnalysisThatWaitsInVainEndsBeforeTheNextBegins(t *testing.T) {
 
 func TestCheckStopsTheLoopWithTheFirstError(t *testing.T) {
 	var j journal
-	first, c := errors.New("the build fails"), loop.Case{World: &looptest.World{}}
+	first, c := errors.New("the build fails"), loop.Case{World: &looptest.ScriptedWorld{}}
 	err := new(loop.Loop).Do(t.Context(), func(t *loop.T) {
 		for _, err := range []error{nil, first, errors.New("a consequence")} {
 			j.note(fmt.Sprint(t.Check(err), t.Stopped()), t.One(c))
@@ -144,7 +144,7 @@ func TestCheckStopsTheLoopWithTheFirstError(t *testing.T) {
 func TestAfterStopOnlyAnAnalysisGetsResults(t *testing.T) {
 	forJobs(t, func(t *testing.T, jobs int) {
 		var j journal
-		slow, quick := loop.Case{World: withInputs("")}, loop.Case{World: &looptest.World{}}
+		slow, quick := loop.Case{World: withInputs("")}, loop.Case{World: &looptest.ScriptedWorld{}}
 		runs := looptest.Do(t, jobs, func(t *loop.T) {
 			t.Spawn(in(loop.Fields), func(t *loop.T) {
 				for _, r := range t.Run(quick, quick) {
@@ -163,9 +163,9 @@ func TestAfterStopOnlyAnAnalysisGetsResults(t *testing.T) {
 
 func TestRunsCountsNoResultFromAJournalAndNoAbortedRun(t *testing.T) {
 	invalid := errors.New("the scenario is invalid")
-	broken := loop.Fixed(func(loop.Case) loop.Result { return loop.Skipped(invalid) })
+	broken := loop.FixedWorld(func(loop.Case) loop.CaseResult { return loop.Skipped(invalid) })
 	l := &loop.Loop{Runs: 5}
-	var results []loop.Result
+	var results []loop.CaseResult
 	err := l.Do(t.Context(), func(t *loop.T) {
 		results = t.Run(loop.Case{World: costing(1)}, loop.Case{World: broken}, loop.Case{World: costing(loop.CostOf(loop.OperatorStart, 0))})
 	})
@@ -181,7 +181,7 @@ func TestThePanicOfATaskNamesItsFunction(t *testing.T) {
 		"the first task": failingTask,
 		"a spawned task": func(t *loop.T) { t.Spawn(in(loop.Fields), failingTask) },
 		"after a run": func(t *loop.T) {
-			t.One(loop.Case{World: &looptest.World{}})
+			t.One(loop.Case{World: &looptest.ScriptedWorld{}})
 			failingTask(t)
 		},
 	} {

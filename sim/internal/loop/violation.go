@@ -22,7 +22,7 @@ type Violation struct {
 
 	// About is the report of the scenario, and Origin says who wrote the scenario.
 	About  *findings.Report
-	Origin Origin
+	Origin ScenarioOrigin
 	// Draft is the scenario to save. If Draft is nil, the scenario of Run is saved as it is.
 	Draft findings.Draft
 	// Judge sets the doubt about the finding, and may lower its rank. If Judge is nil, no sample is consulted.
@@ -36,7 +36,7 @@ type Violation struct {
 
 	Study
 	// Omitted is the step of the analysis for which no time was left. Run may lack call stacks if it was not confirmed.
-	Omitted findings.Step
+	Omitted findings.AnalysisStep
 	// Processes are the programs whose code may be at fault.
 	Processes []string
 	// Passing is a similar run that passes the check, and Typical the creation of the sample. The diagnosis looks for
@@ -55,12 +55,12 @@ type Violation struct {
 	Notes []string
 }
 
-// An Origin says where a failing scenario comes from.
-type Origin int
+// A ScenarioOrigin says where a failing scenario comes from.
+type ScenarioOrigin int
 
 const (
 	// FromSearch is a scenario or a schedule that this command has made. Its finding is saved as a new file.
-	FromSearch Origin = iota
+	FromSearch ScenarioOrigin = iota
 	// FromProject is a file of the project that the user wrote, or a saved finding.
 	FromProject
 	// FromInit is a file of the project that vmreplay init has recorded.
@@ -75,8 +75,8 @@ type Study struct {
 	NeedsTiming bool
 }
 
-// A Verdict is what triage has made of a violation.
-type Verdict struct {
+// A Disposition is what triage has made of a violation.
+type Disposition struct {
 	// ID is that of the finding, or "" if there is none.
 	ID string
 	// Known reports that the baseline accepts the finding, and Doubtful that the violation proves no bug.

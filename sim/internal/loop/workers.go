@@ -10,11 +10,11 @@ import (
 // A job is the run of one case.
 type job struct {
 	key key
-	run func() Result
+	run func() CaseResult
 	// begun is guarded by the mutex of the workers. result is valid once done is true.
 	begun  bool
 	done   atomic.Bool
-	result Result
+	result CaseResult
 }
 
 func (j *job) isDone() bool { return j.done.Load() }

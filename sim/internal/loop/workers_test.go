@@ -38,7 +38,7 @@ func TestWorkersRunOnlySoFarAhead(t *testing.T) {
 		w, ahead := withInputs(""), 0
 		looptest.Do(t, jobs, func(t *loop.T) {
 			t.Spawn(in(loop.Fields), new(journal).asks("field", loop.Case{World: w}, 200))
-			t.One(loop.Case{World: &looptest.World{Script: func(*looptest.Run) { time.Sleep(time.Hour) }}})
+			t.One(loop.Case{World: &looptest.ScriptedWorld{Script: func(*looptest.ScriptedRun) { time.Sleep(time.Hour) }}})
 			ahead = len(w.Begun())
 		})
 		if want := map[int]int{1: 0, 2: 48, 8: 64}[jobs]; ahead != want {
@@ -56,7 +56,7 @@ type record struct {
 // A busySearch has tasks of all classes that share cases, a budget, and a world that changes.
 type busySearch struct {
 	record
-	world  *looptest.World
+	world  *looptest.ScriptedWorld
 	budget loop.Budget
 
 	mu sync.Mutex
@@ -65,7 +65,7 @@ type busySearch struct {
 	running, most int
 }
 
-func (s *busySearch) script(r *looptest.Run) {
+func (s *busySearch) script(r *looptest.ScriptedRun) {
 	s.mu.Lock()
 	s.running++
 	s.most = max(s.most, s.running)
@@ -80,7 +80,7 @@ func (s *busySearch) script(r *looptest.Run) {
 }
 
 // observe records a result. Some results show that the world lacks something.
-func (s *busySearch) observe(_ *loop.T, c loop.Case, r loop.Result) (again bool) {
+func (s *busySearch) observe(_ *loop.T, c loop.Case, r loop.CaseResult) (again bool) {
 	s.Results = append(s.Results, fmt.Sprint(c.Seed, r.Status, r.Digest))
 	if again = !r.Aborted() && c.Seed%97 == 50 && len(s.world.Inputs) < 3; again {
 		s.world.Inputs += "+"
@@ -106,11 +106,11 @@ func (s *busySearch) tries(c loop.Case, first, n int) loop.Task {
 
 func (s *busySearch) do(t *loop.T) {
 	t.Observe = s.observe
-	t.Triage = func(t *loop.T, v loop.Violation) loop.Verdict {
+	t.Triage = func(t *loop.T, v loop.Violation) loop.Disposition {
 		if s.Findings = append(s.Findings, v.Check); len(s.Findings) == 9 {
 			t.Stop()
 		}
-		return loop.Verdict{}
+		return loop.Disposition{}
 	}
 	free := loop.Case{World: s.world}
 	paid := loop.Case{World: s.world, Budget: &s.budget, Units: 1}
@@ -129,7 +129,7 @@ func TestASearchIsTheSameWithAnyNumberOfJobs(t *testing.T) {
 	for i, jobs := range []int{1, 2, 2, 2, 8, 8, 8} {
 		synctest.Test(t, func(t *testing.T) {
 			s := &busySearch{budget: loop.Budget{Limit: 120}, lengths: rand.New(rand.NewPCG(uint64(i), 0))}
-			s.world = &looptest.World{Inputs: "+", Script: s.script}
+			s.world = &looptest.ScriptedWorld{Inputs: "+", Script: s.script}
 			s.Runs = looptest.Do(t, jobs, s.do)
 			if jobs == 1 {
 				want = s.record

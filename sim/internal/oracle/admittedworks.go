@@ -16,7 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-var admittedWorksOracle = Definition{
+var admittedWorksOracle = Oracle{
 	Name:       "admitted-works",
 	Holds:      "the operator does not keep failing",
 	Fails:      "the object is admitted, but the operator fails for ever:",
@@ -191,10 +191,10 @@ const (
 
 // A form is a way to write a part of the spec.
 type form struct {
-	changes []delta.Change
+	changes []delta.FieldChange
 	// control, if set, is a form that differs only in what this one is about, and title says what that is. Otherwise
 	// the controls are the sample for a removal, and the form with one more optional field for anything else.
-	control []delta.Change
+	control []delta.FieldChange
 	title   string
 	// isAllowed reports that a validation rule of the CRD is about this very form, and allows it.
 	isAllowed bool
@@ -211,10 +211,10 @@ func planForms(p *Pass) {
 			continue
 		}
 		if f.Minimal != nil && !f.Present && f.Source != delta.FromShape && len(f.Path) <= maxBlockDepth && !a.isReference(f) {
-			blocks = append(blocks, form{changes: []delta.Change{*f.Minimal}})
+			blocks = append(blocks, form{changes: []delta.FieldChange{*f.Minimal}})
 		}
 		if f.Present && !f.Required {
-			removals = append(removals, form{changes: []delta.Change{{Path: f.Path, Remove: true}}})
+			removals = append(removals, form{changes: []delta.FieldChange{{Path: f.Path, Remove: true}}})
 		}
 	}
 	for i, forms := range [][]form{blocks, a.equalBounds(), removals, a.renamedItems()} {
@@ -230,16 +230,18 @@ func planForms(p *Pass) {
 
 // isReference reports whether a block has an optional name. Kubernetes' own types of references have one for historical
 // reasons, and mean nothing without it.
-func (a *admitter) isReference(f *delta.Field) bool {
-	return slices.ContainsFunc(a.Fields, func(other delta.Field) bool { return !other.Required && slices.Equal(other.Path, f.Path.Key("name")) })
+func (a *admitter) isReference(f *delta.FieldChanges) bool {
+	return slices.ContainsFunc(a.Fields, func(other delta.FieldChanges) bool {
+		return !other.Required && slices.Equal(other.Path, f.Path.Key("name"))
+	})
 }
 
 // groupForms returns groups of forms that do not interfere.
 func groupForms(forms []form) (groups [][]form) {
 	for _, f := range forms {
 		i := slices.IndexFunc(groups, func(group []form) bool {
-			return len(group) < formsPerCreation && !slices.ContainsFunc(changesOf(group), func(c delta.Change) bool {
-				return slices.ContainsFunc(f.changes, func(own delta.Change) bool { return delta.Conflict(c, own) })
+			return len(group) < formsPerCreation && !slices.ContainsFunc(changesOf(group), func(c delta.FieldChange) bool {
+				return slices.ContainsFunc(f.changes, func(own delta.FieldChange) bool { return delta.Conflict(c, own) })
 			})
 		})
 		if i >= 0 {
@@ -251,7 +253,7 @@ func groupForms(forms []form) (groups [][]form) {
 	return groups
 }
 
-func changesOf(forms []form) (all []delta.Change) {
+func changesOf(forms []form) (all []delta.FieldChange) {
 	for _, f := range forms {
 		all = append(all, f.changes...)
 	}
@@ -262,13 +264,15 @@ func changesOf(forms []form) (all []delta.Change) {
 func (a *admitter) equalBounds() (all []form) {
 	for _, low := range a.Fields {
 		name, isLow := strings.CutPrefix(low.Path[len(low.Path)-1].Key, "min")
-		i := slices.IndexFunc(a.Fields, func(f delta.Field) bool { return isLow && slices.Equal(f.Path, low.Path.Parent().Key("max"+name)) })
+		i := slices.IndexFunc(a.Fields, func(f delta.FieldChanges) bool {
+			return isLow && slices.Equal(f.Path, low.Path.Parent().Key("max"+name))
+		})
 		n, isNumber := low.Values[0].Value.(int64)
 		if i < 0 || !isNumber {
 			continue
 		}
-		bounds := func(high int64) []delta.Change {
-			return []delta.Change{low.Values[0], {Path: a.Fields[i].Path, Value: high}}
+		bounds := func(high int64) []delta.FieldChange {
+			return []delta.FieldChange{low.Values[0], {Path: a.Fields[i].Path, Value: high}}
 		}
 		reversed := history.History{Initial: bounds(n)}
 		reversed.Initial[0].Value = n + 1
@@ -288,7 +292,7 @@ func (a *admitter) renamedItems() (all []form) {
 		if c := f.Values[0]; isName && f.Present && len(c.Objects) == 0 && f.Source != delta.Guessed &&
 			strings.Count(state.AsJSON(a.Manifest["spec"]), state.AsJSON(name)) == 1 {
 			all = append(all, form{
-				changes: []delta.Change{c}, control: []delta.Change{{Path: f.Path, Value: name}}, title: fmt.Sprintf("whose %s is not %s", f.Path, state.AsJSON(name)),
+				changes: []delta.FieldChange{c}, control: []delta.FieldChange{{Path: f.Path, Value: name}}, title: fmt.Sprintf("whose %s is not %s", f.Path, state.AsJSON(name)),
 			})
 		}
 	}
@@ -296,7 +300,7 @@ func (a *admitter) renamedItems() (all []form) {
 }
 
 // suspect spawns the creation with an edit after which a survey has seen a new error.
-func (a *admitter) suspect(changes []delta.Change, cause string) {
+func (a *admitter) suspect(changes []delta.FieldChange, cause string) {
 	if len(changes) != 1 || a.causes[cause] {
 		return
 	}
@@ -311,12 +315,12 @@ func (a *admitter) suspect(changes []delta.Change, cause string) {
 // spawn spawns the task that tries some forms, unless the subject has had its share.
 func (a *admitter) spawn(priority history.Priority, forms []form) {
 	if a.runs++; a.runs <= maxAdmissionRuns {
-		a.Spawn(priority, func(t *Task) { a.try(t, priority, forms) })
+		a.Spawn(priority, func(t *PlanTask) { a.try(t, priority, forms) })
 	}
 }
 
 // try creates an object with some forms. Unless that object works, each half of the forms gets its own.
-func (a *admitter) try(t *Task, priority history.Priority, forms []form) {
+func (a *admitter) try(t *PlanTask, priority history.Priority, forms []form) {
 	o := t.Try(history.History{Initial: changesOf(forms)})
 	refused := a.isRefused(o)
 	switch {
@@ -333,7 +337,7 @@ func (a *admitter) try(t *Task, priority history.Priority, forms []form) {
 }
 
 // isRefused reports whether the status of an object seems to refuse its spec, unlike that of the sample.
-func (a *admitter) isRefused(o Outcome) bool {
+func (a *admitter) isRefused(o TryResult) bool {
 	return o.Run != nil && !a.Creation.Troubled && slices.ContainsFunc(o.Run.NotCompared, func(e simrun.Exemption) bool { return e.Reason == RefusedInStatus })
 }
 
@@ -351,7 +355,7 @@ func (a *admitter) hasNewErrors(r *simrun.Result) bool {
 }
 
 // examine reports a form with which the operator fails for ever, if a control works.
-func (a *admitter) examine(t *Task, f form, o Outcome) {
+func (a *admitter) examine(t *PlanTask, f form, o TryResult) {
 	i := slices.IndexFunc(o.Found, func(d state.Difference) bool { return kindOf(d.Object) == a.Kind() })
 	if i < 0 || !keepsFailing(o.Found[i]) && !f.isAllowed {
 		return
@@ -374,7 +378,7 @@ func (a *admitter) examine(t *Task, f form, o Outcome) {
 	if what == "" {
 		return
 	}
-	e := Evidence{Difference: d, Run: o.Run, History: history.History{Initial: f.changes}}
+	e := BreachEvidence{Difference: d, Run: o.Run, History: history.History{Initial: f.changes}}
 	e.Title = fmt.Sprintf("the %s %s is admitted, but never works", a.Kind(), what)
 	if a.isRefused(o) && !f.isAllowed {
 		e.Excuse = ExcuseOf(RefusedInStatus)
@@ -385,7 +389,7 @@ func (a *admitter) examine(t *Task, f form, o Outcome) {
 
 // firstWorking tries some controls in turn, and returns the title of the first that works, or "". A finding waits for
 // them, so they run even if the subject has had its share.
-func (a *admitter) firstWorking(t *Task, controls []form) string {
+func (a *admitter) firstWorking(t *PlanTask, controls []form) string {
 	for _, control := range controls {
 		a.runs++
 		t.Requeue(history.Urgent)
@@ -408,7 +412,7 @@ func (a *admitter) awaitsOthers(r *simrun.Result) bool {
 
 // completions returns a change together with one more optional field beside or below it. The fields that the error
 // mentions come first. A boolean is no completion, because it may switch the whole feature off.
-func (a *admitter) completions(c delta.Change, d state.Difference) (all []form) {
+func (a *admitter) completions(c delta.FieldChange, d state.Difference) (all []form) {
 	block := c.Path.Parent()
 	manifest := delta.Apply(a.Manifest, c)
 	switch c.Value.(type) {
@@ -424,9 +428,9 @@ func (a *admitter) completions(c delta.Change, d state.Difference) (all []form) 
 			continue
 		}
 		// The form's own values must stay, so only the siblings that the object lacks are added.
-		more.With = slices.DeleteFunc(slices.Clone(more.With), func(with delta.Change) bool { _, has := with.Path.Get(manifest); return has })
+		more.With = slices.DeleteFunc(slices.Clone(more.With), func(with delta.FieldChange) bool { _, has := with.Path.Get(manifest); return has })
 		title := fmt.Sprintf("with %s but without %s", c.Path, f.Path.OutermostAbsent(manifest))
-		all = append(all, form{changes: []delta.Change{c, more}, title: title})
+		all = append(all, form{changes: []delta.FieldChange{c, more}, title: title})
 	}
 	said := state.Words(fmt.Sprint(d.Found))
 	mentions := func(f form) (n int) {

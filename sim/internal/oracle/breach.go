@@ -44,7 +44,7 @@ const (
 	ErrorOrigin
 	// RejectedWrite is the first write of the object that the API server rejects as invalid.
 	RejectedWrite
-	// NoCulprit means that no line of a run is at fault. The oracle's plan may know one: see Evidence.
+	// NoCulprit means that no line of a run is at fault. The oracle's plan may know one: see BreachEvidence.
 	NoCulprit
 )
 

@@ -10,10 +10,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// A Run is what the oracles need to know of a run.
-type Run struct {
+// A JudgedRun is what the oracles need to know of a run.
+type JudgedRun struct {
 	Trace  *engine.Trace
-	Events []simrun.Event
+	Events []simrun.DoneEvent
 	// Broken is true if the run has no end state: it hung or ended early, or a process keeps exiting or
 	// is in a loop.
 	Broken bool
@@ -34,16 +34,16 @@ type Repeat struct {
 // A Rerunner makes the further runs that the oracles need to judge a run.
 type Rerunner interface {
 	// Again repeats the run.
-	Again(Repeat) Run
+	Again(Repeat) JudgedRun
 	// Fresh runs a folded scenario without faults. The second reference run has another seed and other latencies.
-	Fresh(folded *story.Scenario, second bool) Run
+	Fresh(folded *story.Scenario, second bool) JudgedRun
 	// Recorded is like the first reference run, and also records the content of requests and calls.
-	Recorded(folded *story.Scenario) Run
+	Recorded(folded *story.Scenario) JudgedRun
 }
 
-// A Case is a run to evaluate, with the means to make further ones.
-type Case struct {
-	Run
+// A Hearing is a run to evaluate, with the means to make further ones.
+type Hearing struct {
+	JudgedRun
 	Scenario *story.Scenario
 	// Checks are the scenario's checks that apply to the run. Only those of oracles are evaluated.
 	Checks []check.Check
@@ -64,9 +64,9 @@ type Case struct {
 	Setting    any
 }
 
-// A Verdict is the result of all oracles for one run.
-type Verdict struct {
+// A Judgement is the result of all oracles for one run.
+type Judgement struct {
 	Results     []check.Result
-	Violations  []simrun.Violation
+	Violations  []simrun.OracleFailure
 	NotCompared []simrun.Exemption
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-var cleansUpOracle = Definition{
+var cleansUpOracle = Oracle{
 	Name:      CleansUp,
 	Holds:     "no deletion has left anything behind",
 	Fails:     "the deletion is not cleaned up:",
@@ -181,7 +181,7 @@ func (j *judge) recreationsAfter(d deletion) (all []state.Diff) {
 	had := map[engine.Ref]bool{}
 	for _, o := range j.ledger.Objects {
 		switch role := state.RoleOf(o); {
-		case o.Creator() != state.ByOperator || !slices.Contains(ownerref.UIDs(o.Revisions[0].Content), d.object.UID()):
+		case o.Creator() != state.ByOperator || !slices.Contains(ownerref.OwnerUIDs(o.Revisions[0].Content), d.object.UID()):
 		case o.Created() < d.step:
 			had[role] = had[role] || o.Deleted > d.step && o.Ref.Kind != "Job"
 		case had[role] && j.Trace.Steps[o.Created()].Point.Verb != engine.VerbCommit && knows(j.Trace, d, o.Created()):

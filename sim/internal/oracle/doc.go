@@ -19,7 +19,7 @@
 //
 // # Adding an oracle
 //
-// Declare a Definition in a file that is named after the oracle, as requestsarevalid.go does. Add it to list.go, and
+// Declare an Oracle in a file that is named after the oracle, as requestsarevalid.go does. Add it to list.go, and
 // add its keyword to story/check/oracles.go. Generated histories then include the oracle.
 //
 //   - suspects is the check.

@@ -37,7 +37,7 @@ const maxDocumented = 2
 var orderingWords = []string{"first", "last", "only one", "single", "fallback", "order"}
 
 // excuseOf returns the excuse that the description of a field gives for a difference.
-func (a *fieldAuditor) excuseOf(f *delta.Field, d state.Difference) Excuse {
+func (a *fieldAuditor) excuseOf(f *delta.FieldChanges, d state.Difference) Excuse {
 	isOrdered := slices.ContainsFunc(orderingWords, func(word string) bool { return state.HasWord(strings.ToLower(f.Description), word, nil) })
 	if d.Change == oneItem && isOrdered || a.IsIdleByDesign(f) {
 		return Excuse{Needs: "the meaning of the field's description", Remedy: "check whether the description allows this" + IgnoreIt}
@@ -51,7 +51,7 @@ func planFieldEffects(p *Pass) {
 	a.planLookalikes()
 	a.planLists()
 	p.OnFieldEdit((&twinSurvey{fieldAuditor: a}).note)
-	p.Spawn(history.FieldDetails, func(t *Task) {
+	p.Spawn(history.FieldDetails, func(t *PlanTask) {
 		t.AwaitBefore(history.MoreFields) // by then the runs have reached more of the code
 		a.planUnread(history.FieldDetails)
 	})
@@ -59,7 +59,7 @@ func planFieldEffects(p *Pass) {
 
 // planUnread spawns an edit of each outermost field that the code does not read.
 func (a *fieldAuditor) planUnread(priority history.Priority) {
-	var fresh []*delta.Field
+	var fresh []*delta.FieldChanges
 	for i := range a.Fields {
 		f := &a.Fields[i]
 		if len(a.unread) == maxUnread || slices.ContainsFunc(slices.Concat(a.unread, a.documented), f.Path.HasPrefix) || !a.UseOf(f.Path).IsUnused() {
@@ -68,7 +68,7 @@ func (a *fieldAuditor) planUnread(priority history.Priority) {
 		if a.IsIdleByDesign(f) { // such a finding is at most doubtful, so it waits
 			if len(a.documented) < maxDocumented {
 				a.documented = append(a.documented, f.Path)
-				a.confirmEach(history.FieldDetails, []*delta.Field{f})
+				a.confirmEach(history.FieldDetails, []*delta.FieldChanges{f})
 			}
 			continue
 		}
@@ -78,59 +78,59 @@ func (a *fieldAuditor) planUnread(priority history.Priority) {
 			fresh = append(fresh, f)
 			continue
 		}
-		a.Spawn(max(priority, history.Contracts), func(t *Task) {
+		a.Spawn(max(priority, history.Contracts), func(t *PlanTask) {
 			t.AwaitBefore(history.Dependencies)
 			a.confirm(t, f, nil, f.Values[0])
 		})
 	}
 	if a.Costly && len(fresh) > 1 {
-		a.Spawn(priority, func(t *Task) { a.confirmTogether(t, priority, fresh) })
+		a.Spawn(priority, func(t *PlanTask) { a.confirmTogether(t, priority, fresh) })
 	} else {
 		a.confirmEach(priority, fresh)
 	}
 }
 
-func (a *fieldAuditor) confirmEach(priority history.Priority, unread []*delta.Field) {
+func (a *fieldAuditor) confirmEach(priority history.Priority, unread []*delta.FieldChanges) {
 	for _, f := range unread {
-		a.Spawn(priority, func(t *Task) { a.confirm(t, f, nil, f.Values[0]) })
+		a.Spawn(priority, func(t *PlanTask) { a.confirm(t, f, nil, f.Values[0]) })
 	}
 }
 
 // confirmTogether edits several unread fields in one history, because each confirmation costs three runs. A field that this
 // history leaves open gets one of its own.
-func (a *fieldAuditor) confirmTogether(t *Task, priority history.Priority, unread []*delta.Field) {
-	var initial, edits []delta.Change
+func (a *fieldAuditor) confirmTogether(t *PlanTask, priority history.Priority, unread []*delta.FieldChanges) {
+	var initial, edits []delta.FieldChange
 	for _, f := range unread {
 		initial, edits = append(initial, a.Isolated(f, f.Values[0])...), append(edits, withoutEnablers(f.Values[0]))
 	}
 	o := t.Try(history.Sequence(history.Edit{Changes: edits}).From(initial...))
-	a.confirmEach(priority, slices.DeleteFunc(unread, func(f *delta.Field) bool {
+	a.confirmEach(priority, slices.DeleteFunc(unread, func(f *delta.FieldChanges) bool {
 		i := slices.IndexFunc(o.Found, func(d state.Difference) bool { return d.Change == ignoredField && d.Field == f.Path.String() })
 		if i >= 0 {
-			a.report(t, f, Evidence{Difference: o.Found[i], Run: o.Run, History: a.editOf(f, nil, f.Values[0])})
+			a.report(t, f, BreachEvidence{Difference: o.Found[i], Run: o.Run, History: a.editOf(f, nil, f.Values[0])})
 		}
 		return i >= 0
 	}))
 }
 
-func withoutEnablers(c delta.Change) delta.Change {
-	return delta.Change{Path: c.Path, Value: c.Value, Objects: c.Objects}
+func withoutEnablers(c delta.FieldChange) delta.FieldChange {
+	return delta.FieldChange{Path: c.Path, Value: c.Value, Objects: c.Objects}
 }
 
 // editOf returns the history that makes only one change, in an object that is created with some others.
-func (a *fieldAuditor) editOf(f *delta.Field, others []delta.Change, c delta.Change) history.History {
-	return history.Sequence(history.Edit{Changes: []delta.Change{withoutEnablers(c)}}).From(slices.Concat(others, a.Isolated(f, c))...)
+func (a *fieldAuditor) editOf(f *delta.FieldChanges, others []delta.FieldChange, c delta.FieldChange) history.History {
+	return history.Sequence(history.Edit{Changes: []delta.FieldChange{withoutEnablers(c)}}).From(slices.Concat(others, a.Isolated(f, c))...)
 }
 
 // confirm tries that history, and reports the field if it lacks its effect.
-func (a *fieldAuditor) confirm(t *Task, f *delta.Field, others []delta.Change, c delta.Change) {
+func (a *fieldAuditor) confirm(t *PlanTask, f *delta.FieldChanges, others []delta.FieldChange, c delta.FieldChange) {
 	h := a.editOf(f, others, c)
 	o := t.Try(h)
 	if len(o.Found) == 0 {
 		return
 	}
 	if d := o.Found[0]; d.Change == displacedField || d.Change == ignoredField && a.UseOf(f.Path).IsUnused() {
-		a.report(t, f, Evidence{Difference: d, Run: o.Run, History: h})
+		a.report(t, f, BreachEvidence{Difference: d, Run: o.Run, History: h})
 	}
 }
 
@@ -139,7 +139,7 @@ func (a *fieldAuditor) confirm(t *Task, f *delta.Field, others []delta.Change, c
 func (a *fieldAuditor) planLookalikes() {
 	queued := 0
 	var words []string
-	byWord := map[string][]*delta.Field{}
+	byWord := map[string][]*delta.FieldChanges{}
 	for _, f := range a.LeafFields() {
 		_, isBoolean := f.Values[0].Value.(bool)
 		if name := state.Words(f.Path[len(f.Path)-1].Key); len(name) > 0 && !isBoolean && f.Path[0].Key == "spec" && f.Source != delta.Guessed {
@@ -157,19 +157,19 @@ func (a *fieldAuditor) planLookalikes() {
 				if queued++; queued <= earlyLookalikes {
 					priority = history.Environment
 				}
-				fields := append([]*delta.Field{all[0]}, all[2*round+1:min(2*round+3, len(all))]...)
-				a.Spawn(priority, func(t *Task) { a.compare(t, fields) })
+				fields := append([]*delta.FieldChanges{all[0]}, all[2*round+1:min(2*round+3, len(all))]...)
+				a.Spawn(priority, func(t *PlanTask) { a.compare(t, fields) })
 			}
 		}
 	}
 }
 
 // compare tries the creation with a different value in each of some fields.
-func (a *fieldAuditor) compare(t *Task, fields []*delta.Field) {
-	var changes []delta.Change
+func (a *fieldAuditor) compare(t *PlanTask, fields []*delta.FieldChanges) {
+	var changes []delta.FieldChange
 	for _, f := range fields {
-		i := slices.IndexFunc(f.Values, func(c delta.Change) bool {
-			return !slices.ContainsFunc(changes, func(other delta.Change) bool {
+		i := slices.IndexFunc(f.Values, func(c delta.FieldChange) bool {
+			return !slices.ContainsFunc(changes, func(other delta.FieldChange) bool {
 				return reflect.DeepEqual(c.Value, other.Value) || delta.Conflict(c, other)
 			})
 		})
@@ -185,7 +185,7 @@ func (a *fieldAuditor) compare(t *Task, fields []*delta.Field) {
 	places, manifest := placesIn(state.NewLedger(o.Run.Trace, a.Processes).End()), delta.Apply(a.Manifest, changes...)
 	for i, c := range changes {
 		if f := a.FieldAt(c.Path.String()); displacing(leaf{c.Path.String(), c.Value}, manifest, places) != nil {
-			a.Spawn(history.Urgent, func(t *Task) { a.confirm(t, f, slices.Delete(slices.Clone(changes), i, i+1), c) })
+			a.Spawn(history.Urgent, func(t *PlanTask) { a.confirm(t, f, slices.Delete(slices.Clone(changes), i, i+1), c) })
 		}
 	}
 	a.reportMixUps(t, h, o)
@@ -197,19 +197,19 @@ func (a *fieldAuditor) planLists() {
 	for _, f := range a.Fields {
 		if f.Grow != nil && f.Source != delta.Guessed {
 			if _, isList := f.Grow.Value.([]any); isList {
-				edits = append(edits, history.Transition{From: []delta.Change{*f.Grow}})
+				edits = append(edits, history.Transition{From: []delta.FieldChange{*f.Grow}})
 			}
 		}
 	}
 	groups := history.Pack(edits, listsPerCreation)
 	for _, group := range groups[:min(len(groups), maxListCreations)] {
 		h := history.History{Initial: group.From}
-		a.Spawn(history.MoreFields, func(t *Task) { a.reportMixUps(t, h, t.Try(h)) })
+		a.Spawn(history.MoreFields, func(t *PlanTask) { a.reportMixUps(t, h, t.Try(h)) })
 	}
 }
 
 // reportMixUps reports the swapped values and the shortened lists of a creation.
-func (a *fieldAuditor) reportMixUps(t *Task, h history.History, o Outcome) {
+func (a *fieldAuditor) reportMixUps(t *PlanTask, h history.History, o TryResult) {
 	for _, d := range o.Found {
 		f := a.FieldAt(d.Field)
 		// The code may pair the items with replicas, of which the sample has only one.
@@ -221,12 +221,12 @@ func (a *fieldAuditor) reportMixUps(t *Task, h history.History, o Outcome) {
 			paths = append(paths, other.Path.String())
 		}
 		mistake := describeLostField(state.Difference{Field: f.Path.String()}).Mistake
-		a.report(t, f, Evidence{Difference: d, Run: o.Run, History: h.Only(paths), Mistake: mistake})
+		a.report(t, f, BreachEvidence{Difference: d, Run: o.Run, History: h.Only(paths), Mistake: mistake})
 	}
 }
 
 // report reports a breach, with the line of the source code that is about its field.
-func (a *fieldAuditor) report(t *Task, f *delta.Field, e Evidence) {
+func (a *fieldAuditor) report(t *PlanTask, f *delta.FieldChanges, e BreachEvidence) {
 	use := a.UseOf(f.Path)
 	e.Excuse = a.excuseOf(f, e.Difference)
 	if e.Marked = use.Shown; use.IsUnused() {
@@ -242,7 +242,7 @@ func (a *fieldAuditor) report(t *Task, f *delta.Field, e Evidence) {
 }
 
 // titledAfter returns evidence whose title names an ignored field in an item of a list. The difference names only the list.
-func titledAfter(f *delta.Field, e Evidence) Evidence {
+func titledAfter(f *delta.FieldChanges, e BreachEvidence) BreachEvidence {
 	if d := e.Difference; d.Change == ignoredField && strings.HasPrefix(f.Path.String(), d.Field+"[") {
 		d.Field = f.Path.String()
 		e.Title = describeLostField(d).Title

@@ -15,7 +15,7 @@ func TestUnreadFieldsOfACostlySubjectShareAHistory(t *testing.T) {
 	s := siteWith(t, "")
 	for _, name := range []string{"color", "shape", "weight"} {
 		path := delta.PathOf("spec", name)
-		s.Fields = append(s.Fields, delta.Field{Path: path, Values: []delta.Change{{Path: path, Value: "first"}}})
+		s.Fields = append(s.Fields, delta.FieldChanges{Path: path, Values: []delta.FieldChange{{Path: path, Value: "first"}}})
 	}
 	for _, test := range []struct {
 		costly bool
@@ -28,23 +28,23 @@ func TestUnreadFieldsOfACostlySubjectShareAHistory(t *testing.T) {
 		{false, "", []string{"try color", "report color", "try shape", "report shape", "try weight", "report weight"}},
 	} {
 		var got []string
-		note := func(verb string, h history.History) (o Outcome) {
+		note := func(verb string, h history.History) (o TryResult) {
 			isIdle := true
 			for _, c := range h.Changes() {
 				verb, isIdle = verb+" "+c.Path[1].Key, isIdle && c.Path[1].Key != test.effective
 				o.Found = append(o.Found, state.Difference{Field: c.Path.String(), Change: ignoredField})
 			}
 			if got = append(got, verb); !isIdle {
-				return Outcome{}
+				return TryResult{}
 			}
 			return o
 		}
-		task := &Task{Try: func(h history.History) Outcome { return note("try", h) }, Report: func(e Evidence) { note("report", e.History) }}
+		task := &PlanTask{Try: func(h history.History) TryResult { return note("try", h) }, Report: func(e BreachEvidence) { note("report", e.History) }}
 		a := fieldAuditor{Pass: &Pass{
 			Subject: s, Costly: test.costly,
-			Spawn: func(_ history.Priority, run func(*Task)) { run(task) },
-			UseOf: func(p delta.Path) FieldUse {
-				return FieldUse{Unread: true, Declared: Line{File: p[1].Key + ".go"}}
+			Spawn: func(_ history.Priority, run func(*PlanTask)) { run(task) },
+			UseOf: func(p delta.Path) FieldFacts {
+				return FieldFacts{Unread: true, Declared: CodeLine{File: p[1].Key + ".go"}}
 			},
 		}}
 		a.planUnread(history.Urgent)
@@ -55,8 +55,8 @@ func TestUnreadFieldsOfACostlySubjectShareAHistory(t *testing.T) {
 }
 
 func TestTheTitleNamesTheFieldOfAnItem(t *testing.T) {
-	f := &delta.Field{Path: append(delta.PathOf("spec", "plugins"), delta.Segment{Item: true}, delta.Segment{Key: "checksum"})}
-	e := Evidence{Difference: state.Difference{Object: engine.Ref{Kind: "Site"}, Field: "spec.plugins", Change: ignoredField}}
+	f := &delta.FieldChanges{Path: append(delta.PathOf("spec", "plugins"), delta.Segment{Item: true}, delta.Segment{Key: "checksum"})}
+	e := BreachEvidence{Difference: state.Difference{Object: engine.Ref{Kind: "Site"}, Field: "spec.plugins", Change: ignoredField}}
 	if got, want := titledAfter(f, e).Title, "the field spec.plugins[0].checksum of the Site has no effect"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -66,18 +66,18 @@ func TestADescriptionOnlyMakesAnUnreadFieldDoubtful(t *testing.T) {
 	s, got := siteWith(t, ""), map[string]bool{}
 	for name, description := range map[string]string{"plain": "The color.", "memory": "The memory that is reserved for future pods."} {
 		path := delta.PathOf("spec", name)
-		s.Fields = append(s.Fields, delta.Field{Path: path, Description: description, Values: []delta.Change{{Path: path, Value: "first"}}})
+		s.Fields = append(s.Fields, delta.FieldChanges{Path: path, Description: description, Values: []delta.FieldChange{{Path: path, Value: "first"}}})
 	}
-	task := &Task{
-		Try: func(h history.History) Outcome {
-			return Outcome{Found: []state.Difference{{Field: h.Paths()[0], Change: ignoredField}}}
+	task := &PlanTask{
+		Try: func(h history.History) TryResult {
+			return TryResult{Found: []state.Difference{{Field: h.Paths()[0], Change: ignoredField}}}
 		},
-		Report: func(e Evidence) { got[e.Difference.Field] = e.Excuse.Needs != "" },
+		Report: func(e BreachEvidence) { got[e.Difference.Field] = e.Excuse.Needs != "" },
 	}
 	(&fieldAuditor{Pass: &Pass{
-		Subject: s, Spawn: func(_ history.Priority, run func(*Task)) { run(task) },
-		UseOf: func(p delta.Path) FieldUse {
-			return FieldUse{Unread: true, Declared: Line{File: p[1].Key + ".go"}}
+		Subject: s, Spawn: func(_ history.Priority, run func(*PlanTask)) { run(task) },
+		UseOf: func(p delta.Path) FieldFacts {
+			return FieldFacts{Unread: true, Declared: CodeLine{File: p[1].Key + ".go"}}
 		},
 	}}).planUnread(history.Urgent)
 	if diff := cmp.Diff(map[string]bool{"spec.plain": false, "spec.memory": true}, got); diff != "" {

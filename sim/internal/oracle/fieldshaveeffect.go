@@ -17,7 +17,7 @@ import (
 
 const fieldsHaveEffect = "fields-have-effect"
 
-var fieldsHaveEffectOracle = Definition{
+var fieldsHaveEffectOracle = Oracle{
 	Name:      fieldsHaveEffect,
 	Holds:     "each edit has an effect, and each value lands in its own place",
 	Fails:     "a field does not have its effect:",
@@ -73,7 +73,7 @@ func (h *userHistory) withManifest(m *manifest, final map[string]any) *userHisto
 
 // ignoredFields returns the fields that the user has edited, if the edits together change nothing: neither in the run,
 // nor in the whole life of an object that is created with the new values.
-func (j *judge) ignoredFields(m *manifest, places []Place) (all []state.Diff, _ simrun.Reason) {
+func (j *judge) ignoredFields(m *manifest, places []ValuePlace) (all []state.Diff, _ simrun.Reason) {
 	if len(m.edits) == 0 {
 		return nil, ""
 	}
@@ -86,9 +86,9 @@ func (j *judge) ignoredFields(m *manifest, places []Place) (all []state.Diff, _ 
 	// An operator that is still working, or that backs off, catches up at any edit. So a change of the state proves no
 	// effect, and each life then includes the edit to the values of the other.
 	withEdit := len(j.compare(&state.Comparison{Expected: before, Found: j.end, Later: true})) > 0
-	lives := []Run{j.life(m, m.initial, m.final, withEdit), j.life(m, m.final, m.initial, withEdit)}
+	lives := []JudgedRun{j.life(m, m.initial, m.final, withEdit), j.life(m, m.final, m.initial, withEdit)}
 	for _, life := range lives {
-		if life.Broken || slices.ContainsFunc(life.Events, func(e simrun.Event) bool { return e.Failed }) {
+		if life.Broken || slices.ContainsFunc(life.Events, func(e simrun.DoneEvent) bool { return e.Failed }) {
 			return nil, InvalidInput
 		}
 	}
@@ -106,7 +106,7 @@ func (j *judge) ignoredFields(m *manifest, places []Place) (all []state.Diff, _ 
 }
 
 // life returns the run in which the user creates an object with one manifest, may edit it to another, and deletes it.
-func (j *judge) life(m *manifest, first, other map[string]any, withEdit bool) Run {
+func (j *judge) life(m *manifest, first, other map[string]any, withEdit bool) JudgedRun {
 	s := j.history.withManifest(m, first).folded(0)
 	s.Until = max(s.Until+referenceTime, j.Trace.End)
 	then := func(do event.Action) {
@@ -141,14 +141,14 @@ func editedFields(field string, from, to any) (all []leaf) {
 // A usurper is a field whose value is in the place of another field.
 type usurper struct {
 	leaf
-	place Place
+	place ValuePlace
 	// marker is the value of the other field. It suits the usurper too if the two are mixed up.
 	marker any
 }
 
 // follows reports whether a place gets the given value in a fresh object in which some recognisable values are replaced.
 // One value may be in a place by chance, as a 1 is in an image's tag. So a claim about where a value goes needs a second one.
-func (j *judge) follows(m *manifest, place Place, replacements map[any]any, value any) bool {
+func (j *judge) follows(m *manifest, place ValuePlace, replacements map[any]any, value any) bool {
 	manifest := maps.Clone(m.final)
 	manifest["spec"] = replaced(manifest["spec"], replacements)
 	fresh := j.referenceOf(j.history.withManifest(m, manifest), false)
@@ -178,7 +178,7 @@ func replaced(value any, replacements map[any]any) any {
 }
 
 // displacing returns the field of a manifest whose value seems to be in the place of an ignored field, or nil.
-func displacing(ignored leaf, manifest map[string]any, places []Place) *usurper {
+func displacing(ignored leaf, manifest map[string]any, places []ValuePlace) *usurper {
 	for _, own := range leavesOf(ignored.field, ignored.value) {
 		landed := own.landings(places)
 		if len(landed) > 0 && len(fmt.Sprint(own.value)) >= shortestQuote {
@@ -186,11 +186,11 @@ func displacing(ignored leaf, manifest map[string]any, places []Place) *usurper 
 		}
 		for _, other := range recognisable(manifest) {
 			if strings.HasPrefix(other.field, ignored.field) || reflect.TypeOf(own.value) != reflect.TypeOf(other.value) ||
-				slices.ContainsFunc(landed, func(p Place) bool { return p.Suits(own.field, other.field) }) {
+				slices.ContainsFunc(landed, func(p ValuePlace) bool { return p.Suits(own.field, other.field) }) {
 				continue
 			}
 			landings := other.landings(places)
-			if i := slices.IndexFunc(landings, func(p Place) bool {
+			if i := slices.IndexFunc(landings, func(p ValuePlace) bool {
 				return p.Suits(own.field, other.field) && p.Suits(own.field[strings.LastIndex(own.field, ".")+1:], "")
 			}); i >= 0 {
 				other.field = strings.TrimSuffix(other.field, strings.TrimPrefix(own.field, ignored.field))
@@ -203,14 +203,14 @@ func displacing(ignored leaf, manifest map[string]any, places []Place) *usurper 
 
 // swappedFields returns the fields whose value lands only in places that are named after another field, while that
 // field's value lands only in places that are named after the first.
-func (j *judge) swappedFields(m *manifest, places []Place) (all []state.Diff) {
+func (j *judge) swappedFields(m *manifest, places []ValuePlace) (all []state.Diff) {
 	leaves := recognisable(m.final)
-	landings := make([][]Place, len(leaves))
+	landings := make([][]ValuePlace, len(leaves))
 	for i, l := range leaves {
 		landings[i] = l.landings(places)
 	}
 	landsLike := func(value, name, other int) bool {
-		return slices.ContainsFunc(landings[value], func(p Place) bool { return p.Suits(leaves[name].field, leaves[other].field) })
+		return slices.ContainsFunc(landings[value], func(p ValuePlace) bool { return p.Suits(leaves[name].field, leaves[other].field) })
 	}
 	for a := range leaves {
 		for b := a + 1; b < len(leaves); b++ {
@@ -218,7 +218,7 @@ func (j *judge) swappedFields(m *manifest, places []Place) (all []state.Diff) {
 				continue
 			}
 			exchange := map[any]any{leaves[a].value: leaves[b].value, leaves[b].value: leaves[a].value}
-			if slices.ContainsFunc(landings[a], func(p Place) bool { return j.follows(m, p, exchange, leaves[b].value) }) {
+			if slices.ContainsFunc(landings[a], func(p ValuePlace) bool { return j.follows(m, p, exchange, leaves[b].value) }) {
 				all = append(all, breach(j.end.Objects[m.ref], leaves[a].field, swappedField, nil, leaves[b].field))
 			}
 		}
@@ -228,7 +228,7 @@ func (j *judge) swappedFields(m *manifest, places []Place) (all []state.Diff) {
 
 // shortenedLists returns the lists of which only the first item lands anywhere, or only the last. The position must be
 // the reason, so a fresh object with the reversed list must show the item from the other end.
-func (j *judge) shortenedLists(m *manifest, places []Place) (all []state.Diff) {
+func (j *judge) shortenedLists(m *manifest, places []ValuePlace) (all []state.Diff) {
 	for _, list := range listsOf("spec", m.final["spec"], func(spec any) any { return spec }) {
 		last := len(list.items) - 1
 		landed := landedItems(list.field, m.final, places)
@@ -279,7 +279,7 @@ func listsOf(field string, value any, replace func(any) any) (all []list) {
 }
 
 // landedItems returns the indexes of the items of a list that have a recognisable value in some place.
-func landedItems(field string, manifest map[string]any, places []Place) (indexes []int) {
+func landedItems(field string, manifest map[string]any, places []ValuePlace) (indexes []int) {
 	for _, l := range recognisable(manifest) {
 		var i int
 		rest, isItem := strings.CutPrefix(l.field, field)

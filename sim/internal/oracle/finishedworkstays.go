@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
-var finishedWorkStaysOracle = Definition{
+var finishedWorkStaysOracle = Oracle{
 	Name:     "finished-work-stays",
 	Holds:    "no finished work has begun again",
 	Fails:    "work that had ended begins again:",
@@ -70,7 +70,7 @@ func describeRepeatedWork(d state.Difference) Breach {
 func planFinishedWork(p *Pass) {
 	standsForWork := false
 	var waiting []history.History
-	p.OnWorld(func(w *World) {
+	p.OnWorld(func(w *InputWorld) {
 		sample := w.End.Holding(p.Manifest)
 		i := slices.IndexFunc(w.Inputs, func(in history.Input) bool { return in.IsChild && hasEnded(w.End.Holding(in.Manifest)) })
 		if !hasEnded(sample) || i < 0 {
@@ -81,9 +81,9 @@ func planFinishedWork(p *Pass) {
 			return
 		}
 		for _, h := range waiting {
-			p.Spawn(history.Inputs, func(t *Task) {
+			p.Spawn(history.Inputs, func(t *PlanTask) {
 				if o := t.Try(h); len(o.Found) > 0 {
-					t.Report(Evidence{Difference: o.Found[0], Run: o.Run, History: h})
+					t.Report(BreachEvidence{Difference: o.Found[0], Run: o.Run, History: h})
 				}
 			})
 		}

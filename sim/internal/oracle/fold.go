@@ -70,7 +70,7 @@ type userHistory struct {
 }
 
 // fold sorts the events of a run into manifests, deletions and disturbances.
-func fold(s *story.Scenario, events []simrun.Event, l *state.Ledger) *userHistory {
+func fold(s *story.Scenario, events []simrun.DoneEvent, l *state.Ledger) *userHistory {
 	h := &userHistory{scenario: s, ledger: l, manifests: map[engine.Ref]*manifest{}, lastStep: state.BeforeStart}
 	h.addGiven()
 	times := map[string]time.Duration{}
@@ -138,7 +138,7 @@ func (h *userHistory) add(do event.Action, at time.Duration, step int) {
 		if keep.object != nil && keep.object.deleted && setsOnlyFinalizers(e.Merge) {
 			return // the removal of a finalizer completes a deletion
 		} else if e.Subresource == "" {
-			h.edit(keep, ref, step, func(old map[string]any) map[string]any { return mergepatch.Apply(old, e.Merge) })
+			h.edit(keep, ref, step, func(old map[string]any) map[string]any { return mergepatch.MergePatch(old, e.Merge) })
 		} else if ref.Kind == "Pod" {
 			h.disturb(ref, step, false)
 		} else {
@@ -188,7 +188,7 @@ func setsOnlyFinalizers(merge map[string]any) bool {
 // is later replaced or edited would describe another object there.
 func (h *userHistory) statusLasts(ref engine.Ref, step int) bool {
 	o := h.ledger.Find(ref, step)
-	return o != nil && o.Custom && o.Deleted == state.Never && !slices.ContainsFunc(o.Revisions, func(r *state.Revision) bool {
+	return o != nil && o.Custom && o.Deleted == state.Never && !slices.ContainsFunc(o.Revisions, func(r *state.ObjectVersion) bool {
 		return !jsonobj.Equal(r.Content["spec"], o.Content()["spec"])
 	})
 }

@@ -288,7 +288,7 @@ func (j *judge) freshPath(name string) *engine.Trace {
 // isSpoiled reports whether an oracle among the scenario's checks objects to a reference run. A scenario without that
 // oracle has to keep failing.
 func (j *judge) isSpoiled(r *reference, end state.Snapshot) bool {
-	return slices.ContainsFunc(oracles, func(o Definition) bool {
+	return slices.ContainsFunc(oracles, func(o Oracle) bool {
 		return o.spoilsReference != nil && len(j.checksOf(o.Name)) > 0 && o.spoilsReference(j, r.state, end)
 	})
 }

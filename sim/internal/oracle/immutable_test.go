@@ -22,12 +22,12 @@ func stored(t *testing.T, name string, content map[string]any) *state.Object {
 	if r.Namespaced {
 		metadata["namespace"] = "default"
 	}
-	result, err := r.Rules.Create(mergepatch.Apply(content, map[string]any{"apiVersion": r.GVK().GroupVersion().String(), "kind": name, "metadata": metadata}), nil)
+	result, err := r.Rules.Create(mergepatch.MergePatch(content, map[string]any{"apiVersion": r.GVK().GroupVersion().String(), "kind": name, "metadata": metadata}), nil)
 	if err != nil {
 		t.Fatal(name, err)
 	}
-	content = mergepatch.Apply(result.Content, map[string]any{"metadata": metadata, "status": content["status"]})
-	return &state.Object{Ref: engine.Ref{Kind: name, Name: "a"}, Revisions: []*state.Revision{{Content: content}}}
+	content = mergepatch.MergePatch(result.Content, map[string]any{"metadata": metadata, "status": content["status"]})
+	return &state.Object{Ref: engine.Ref{Kind: name, Name: "a"}, Revisions: []*state.ObjectVersion{{Content: content}}}
 }
 
 func TestImmutableFields(t *testing.T) {
@@ -42,7 +42,7 @@ func TestImmutableFields(t *testing.T) {
 		volume   = "spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /a}}"
 		binding  = "roleRef: {kind: ClusterRole, name: a}"
 	)
-	j := &judge{Case: &Case{Builtin: builtin.Resources}}
+	j := &judge{Hearing: &Hearing{Builtin: builtin.Resources}}
 	classes := state.StateAt(statetest.Trace(t, "user StorageClass elastic allowVolumeExpansion: true | user StorageClass rigid"), nil, 0)
 	for _, test := range []struct {
 		kind, found, edit string
@@ -88,7 +88,7 @@ func TestImmutableFields(t *testing.T) {
 		{"ResourceQuota", "spec: {scopes: [Terminating]}", "spec: {scopes: [NotTerminating]}", true},
 	} {
 		content := statetest.Decode(t, test.found)
-		found, expected := stored(t, test.kind, content), stored(t, test.kind, mergepatch.Apply(content, statetest.Decode(t, test.edit)))
+		found, expected := stored(t, test.kind, content), stored(t, test.kind, mergepatch.MergePatch(content, statetest.Decode(t, test.edit)))
 		differences := 0
 		for _, o := range []*state.Object{found, expected} {
 			for field := range o.Last().Fields().Leaves {

@@ -14,7 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
-var inputStaysOracle = Definition{
+var inputStaysOracle = Oracle{
 	Name:            "input-stays",
 	Holds:           "each false, 0 and empty text of the user has stayed",
 	Fails:           "a value that the user wrote is taken for a missing one:",
@@ -79,7 +79,7 @@ func lossOf(z zero, o *state.Object) state.Change {
 	switch {
 	case o.Revisions[last].By == state.ByOperator && hadZero:
 		return overwritten
-	case slices.ContainsFunc(o.Revisions[last:], func(r *state.Revision) bool { return r.By == state.ByUser }):
+	case slices.ContainsFunc(o.Revisions[last:], func(r *state.ObjectVersion) bool { return r.By == state.ByUser }):
 		return lostAtAdmission
 	case o.Revisions[last].By == state.ByOperator:
 		return overwritten
@@ -228,7 +228,7 @@ func planZeros(p *Pass) {
 		if f.Zero == nil || f.Path[0].Key != "spec" {
 			continue
 		}
-		switch e := (history.Transition{From: []delta.Change{*f.Zero}}); {
+		switch e := (history.Transition{From: []delta.FieldChange{*f.Zero}}); {
 		case !slices.Contains([]any{false, int64(0), ""}, f.Zero.Value):
 		case f.Default == true: // shrinking keeps the first, and a boolean shows the mistake best
 			defaulted = slices.Insert(defaulted, 0, e)

@@ -22,7 +22,7 @@ const maxDifferences = 5
 
 // A judge evaluates one run. It makes further runs only when they are needed, and each once.
 type judge struct {
-	*Case
+	*Hearing
 	ledger      *state.Ledger
 	history     *userHistory
 	end         state.Snapshot
@@ -36,7 +36,7 @@ type judge struct {
 }
 
 // Evaluate holds a run against the oracles among its checks.
-func Evaluate(c *Case) (v Verdict) {
+func Evaluate(c *Hearing) (v Judgement) {
 	j := newJudge(c)
 	for _, o := range oracles {
 		checks := j.checksOf(o.Name)
@@ -64,14 +64,14 @@ func Evaluate(c *Case) (v Verdict) {
 			waivers := slices.Concat(c.Scenario.Given.Ignore, listed.Demand.(*check.Oracle).Ignore)
 			if found := state.Ranked(Unwaived(diffs, waivers)); len(found) > 0 {
 				r.OK, r.Message, r.Symptom = false, j.message(o, found), found[0].Symptom()
-				v.Violations = append(v.Violations, simrun.Violation{
+				v.Violations = append(v.Violations, simrun.OracleFailure{
 					Check: listed.Name, Oracle: o.Name, Differences: found, Probe: j.correction, Fresh: j.freshPath(o.Name), Expected: expectedObjects(diffs),
 				})
 			} else if reason != "" {
 				r.Message, r.Vacuous = "not compared: "+string(reason), true
 			}
 			if r.OK && len(diffs) > 0 {
-				hidden := &simrun.Violation{Check: listed.Name, Oracle: o.Name, Differences: state.Ranked(diffs)}
+				hidden := &simrun.OracleFailure{Check: listed.Name, Oracle: o.Name, Differences: state.Ranked(diffs)}
 				v.NotCompared = append(v.NotCompared, simrun.Exemption{Oracle: o.Name, Reason: Waived, Hidden: hidden})
 			}
 			v.Results = append(v.Results, r)
@@ -98,12 +98,12 @@ func expectedObjects(diffs []state.Diff) map[string]map[string]any {
 	return all
 }
 
-func newJudge(c *Case) *judge {
+func newJudge(c *Hearing) *judge {
 	var processes []string
 	for _, controller := range c.Scenario.Controllers {
 		processes = append(processes, controller.Name)
 	}
-	j := &judge{Case: c, ledger: state.NewLedger(c.Trace, processes)}
+	j := &judge{Hearing: c, ledger: state.NewLedger(c.Trace, processes)}
 	j.history, j.end = fold(c.Scenario, c.Events, j.ledger), j.ledger.End()
 	j.fresh = sync.OnceValue(j.compareWithFresh)
 	j.switchedOff = sync.OnceValue(j.runWithoutSwitches)
@@ -134,7 +134,7 @@ func (j *judge) compare(c *state.Comparison) []state.Diff {
 
 // isDown reports whether the timeline has crashed a controller for good.
 func (j *judge) isDown() bool {
-	return slices.ContainsFunc(j.Events, func(e simrun.Event) bool {
+	return slices.ContainsFunc(j.Events, func(e simrun.DoneEvent) bool {
 		crash, ok := j.Scenario.Timeline[e.Index].Do.(*event.Crash)
 		return ok && j.ledger.ActorOf(crash.Process) == state.ByOperator && !slices.ContainsFunc(j.Trace.Steps[e.Step:], func(s engine.Step) bool {
 			return s.Point.Process == crash.Process && s.Point.Verb == engine.VerbStart
@@ -150,7 +150,7 @@ func (j *judge) unclaimed(diffs []state.Diff) []state.Diff {
 	})
 }
 
-func (j *judge) message(o Definition, found []state.Difference) string {
+func (j *judge) message(o Oracle, found []state.Difference) string {
 	lines := []string{o.Fails}
 	for _, d := range found[:min(len(found), maxDifferences)] {
 		if o.Describe != nil {

@@ -11,7 +11,7 @@ import (
 // This file finds the places in which the values of a spec land.
 
 // placesIn returns the places of all children, without their statuses.
-func placesIn(s state.Snapshot) (all []Place) {
+func placesIn(s state.Snapshot) (all []ValuePlace) {
 	for _, o := range s.Children() {
 		leaves := o.Last().Fields().Leaves
 		for _, field := range slices.Sorted(maps.Keys(leaves)) {
@@ -59,7 +59,7 @@ func recognisable(manifest map[string]any) []leaf {
 }
 
 // landings returns the places that hold a leaf's value.
-func (l leaf) landings(all []Place) (found []Place) {
+func (l leaf) landings(all []ValuePlace) (found []ValuePlace) {
 	for _, p := range all {
 		if p.Holds(l.value) {
 			found = append(found, p)

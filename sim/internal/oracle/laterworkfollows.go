@@ -17,7 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
-var laterWorkFollowsOracle = Definition{
+var laterWorkFollowsOracle = Oracle{
 	Name:       "later-work-follows",
 	Holds:      "later Jobs and existing claims follow the spec",
 	Fails:      "later Jobs or existing claims do not follow the spec:",
@@ -234,14 +234,14 @@ func planSchedules(p *Pass) {
 			continue
 		}
 		for _, schedule := range spellingsLike(cmp.Or(own, f.Default, f.Values[0].Value)) {
-			h := history.History{Initial: []delta.Change{f.Values[0]}}
+			h := history.History{Initial: []delta.FieldChange{f.Values[0]}}
 			h.Initial[0].Value = schedule
 			if text, _ := own.(string); slices.Contains(everyMinute, text) {
 				h.Initial = nil
 			}
 			if !h.Script(&p.Target).Unusable {
 				left--
-				p.Spawn(history.Contracts, func(t *Task) { disturbSchedule(p, t, h, f) })
+				p.Spawn(history.Contracts, func(t *PlanTask) { disturbSchedule(p, t, h, f) })
 				break
 			}
 		}
@@ -278,7 +278,7 @@ func isSchedule(value any) bool {
 }
 
 // disturbSchedule tries a creation. If that shows a series of Jobs, it queues a failure of a Job and an edit.
-func disturbSchedule(p *Pass, t *Task, h history.History, schedule *delta.Field) {
+func disturbSchedule(p *Pass, t *PlanTask, h history.History, schedule *delta.FieldChanges) {
 	created := t.Try(h)
 	if !created.IsJudged() {
 		return
@@ -297,16 +297,16 @@ func disturbSchedule(p *Pass, t *Task, h history.History, schedule *delta.Field)
 }
 
 // jobEdits returns changes that probably reach a Job: the ordinary ones, and those of the texts beside its schedule.
-func jobEdits(p *Pass, initial []delta.Change, schedule *delta.Field) []delta.Change {
+func jobEdits(p *Pass, initial []delta.FieldChange, schedule *delta.FieldChanges) []delta.FieldChange {
 	manifest := delta.Apply(p.Manifest, initial...)
-	all := slices.DeleteFunc(history.OrdinaryChanges(p.Subject), func(c delta.Change) bool { return slices.Equal(c.Path, schedule.Path) })
+	all := slices.DeleteFunc(history.OrdinaryChanges(p.Subject), func(c delta.FieldChange) bool { return slices.Equal(c.Path, schedule.Path) })
 	for _, f := range p.Fields {
 		old, _ := f.Path.Get(manifest)
 		if _, isText := old.(string); !isText || f.Present || f.Immutable || isSchedule(old) || !slices.Equal(f.Path.Parent(), schedule.Path.Parent()) {
 			continue
 		}
-		if i := slices.IndexFunc(f.Values, func(c delta.Change) bool { return c.Value != old }); i >= 0 {
-			all = append(all, delta.Change{Path: f.Path, Value: f.Values[i].Value, Objects: f.Values[i].Objects})
+		if i := slices.IndexFunc(f.Values, func(c delta.FieldChange) bool { return c.Value != old }); i >= 0 {
+			all = append(all, delta.FieldChange{Path: f.Path, Value: f.Values[i].Value, Objects: f.Values[i].Objects})
 		}
 	}
 	return all

@@ -15,7 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
-var leavesOthersAloneOracle = Definition{
+var leavesOthersAloneOracle = Oracle{
 	Name:      "leaves-others-alone",
 	Holds:     "each object ends as it would alone",
 	Fails:     "the operator does not leave other objects alone:",
@@ -210,14 +210,14 @@ func losesNamespace(alone *state.Object, l *state.Ledger, namespace string) bool
 		return false
 	}
 	// A ServiceAccount may have the name of its namespace, as "default" does.
-	mentions := func(r *state.Revision) int {
+	mentions := func(r *state.ObjectVersion) int {
 		return strings.Count(state.AsJSON(r.Fields().Leaves), state.AsJSON(namespace))
 	}
 	needed := mentions(alone.Last())
-	names := func(r *state.Revision) bool { return mentions(r) >= needed }
+	names := func(r *state.ObjectVersion) bool { return mentions(r) >= needed }
 	return needed > 0 && slices.ContainsFunc(l.Objects, func(o *state.Object) bool {
 		first := slices.IndexFunc(o.Revisions, names)
-		return o.Ref == alone.Ref && first >= 0 && slices.ContainsFunc(o.Revisions[first:], func(r *state.Revision) bool { return !names(r) })
+		return o.Ref == alone.Ref && first >= 0 && slices.ContainsFunc(o.Revisions[first:], func(r *state.ObjectVersion) bool { return !names(r) })
 	})
 }
 
@@ -348,7 +348,7 @@ func (j *judge) takeovers() (all []state.Diff) {
 		if o.Creator() == state.ByOperator {
 			continue
 		}
-		i := slices.IndexFunc(o.Revisions, func(r *state.Revision) bool {
+		i := slices.IndexFunc(o.Revisions, func(r *state.ObjectVersion) bool {
 			return r.By == state.ByOperator && r.Step > j.ledger.FirstUser && appliesAll(r) != ""
 		})
 		if i < 1 || appliesAll(o.Revisions[i-1]) != "" || len(o.Owners()) > len(jsonobj.Items(o.Revisions[0].Content, "metadata", "ownerReferences")) {
@@ -364,7 +364,7 @@ func (j *judge) takeovers() (all []state.Diff) {
 }
 
 // appliesAll returns the field manager that has applied every field of a revision's spec, or "".
-func appliesAll(r *state.Revision) string {
+func appliesAll(r *state.ObjectVersion) string {
 	keys := slices.Collect(maps.Keys(jsonobj.Map(r.Content, "spec")))
 	for _, entry := range jsonobj.Items(r.Content, "metadata", "managedFields") {
 		owned := jsonobj.Map(entry, "fieldsV1", "f:spec")

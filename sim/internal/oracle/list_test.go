@@ -14,7 +14,7 @@ func TestEachOracleHasAKeyword(t *testing.T) {
 	want, got := map[string]map[string]any{}, map[string]map[string]any{}
 	for i, o := range oracles {
 		want[o.Name] = Entry(o.Name)
-		if slices.IndexFunc(oracles, func(d Definition) bool { return d.Name == o.Name }) != i {
+		if slices.IndexFunc(oracles, func(d Oracle) bool { return d.Name == o.Name }) != i {
 			t.Errorf("%s is listed twice", o.Name)
 		}
 	}

@@ -18,8 +18,8 @@ const (
 	RestartChangesNothing = check.RestartChangesNothing
 )
 
-// A Definition is one oracle: its wording, the histories that it needs, and its check.
-type Definition struct {
+// An Oracle is one oracle: its wording, the histories that it needs, and its check.
+type Oracle struct {
 	// Name appears in the IDs of findings, and must not change.
 	Name string
 	// Holds is the message if nothing is found, and Fails the first line of the message otherwise.

@@ -14,8 +14,8 @@ import (
 
 // LifeOf returns the history that creates the object with some changes, and then deletes it. PartingOf compares two such
 // lives.
-func LifeOf(initial []delta.Change) history.History {
-	i := slices.IndexFunc(oracles, func(d Definition) bool { return d.Traits.ComparesLives })
+func LifeOf(initial []delta.FieldChange) history.History {
+	i := slices.IndexFunc(oracles, func(d Oracle) bool { return d.Traits.ComparesLives })
 	return history.Sequence(history.Delete{}).From(initial...).JudgedBy(oracles[i].Name)
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
-var pathIndependentOracle = Definition{
+var pathIndependentOracle = Oracle{
 	Name:       PathIndependent,
 	Holds:      "the end state does not depend on the way to it",
 	Fails:      "the end state differs from that of creating the same objects afresh:",

@@ -11,8 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
-// A Place is a value in a child: a field, or one line of a field that holds text or a list.
-type Place struct {
+// A ValuePlace is a value in a child: a field, or one line of a field that holds text or a list.
+type ValuePlace struct {
 	Object engine.Ref
 	Field  string
 	// Text is the value or the line. IsLine reports the latter.
@@ -21,7 +21,7 @@ type Place struct {
 }
 
 // PlacesOf returns the places of one field of an object.
-func PlacesOf(object engine.Ref, field string, value any) (all []Place) {
+func PlacesOf(object engine.Ref, field string, value any) (all []ValuePlace) {
 	text, isText := value.(string)
 	if decoded, err := base64.StdEncoding.DecodeString(text); err == nil && object.Kind == "Secret" && strings.HasPrefix(field, "data.") {
 		text = string(decoded)
@@ -31,22 +31,22 @@ func PlacesOf(object engine.Ref, field string, value any) (all []Place) {
 	case value == nil:
 	case isList:
 		for _, item := range items {
-			all = append(all, Place{object, field, state.AsJSON(item), true})
+			all = append(all, ValuePlace{object, field, state.AsJSON(item), true})
 		}
 	case isText && strings.ContainsAny(text, "\n =:"):
 		for line := range strings.Lines(text) {
-			all = append(all, Place{object, field, strings.TrimSpace(line), true})
+			all = append(all, ValuePlace{object, field, strings.TrimSpace(line), true})
 		}
 	case isText:
-		all = append(all, Place{object, field, text, false})
+		all = append(all, ValuePlace{object, field, text, false})
 	default:
-		all = append(all, Place{object, field, fmt.Sprint(value), false})
+		all = append(all, ValuePlace{object, field, fmt.Sprint(value), false})
 	}
 	return all
 }
 
 // Holds reports whether a place has a value, alone or within other text. A number may have got a unit.
-func (p Place) Holds(value any) bool {
+func (p ValuePlace) Holds(value any) bool {
 	if text, isText := value.(string); isText {
 		return state.HasWord(p.Text, text, nil)
 	}
@@ -55,12 +55,14 @@ func (p Place) Holds(value any) bool {
 }
 
 // IsAt reports whether another place is the same field of the same object, whatever its text is.
-func (p Place) IsAt(other Place) bool { return p.Object == other.Object && p.Field == other.Field }
+func (p ValuePlace) IsAt(other ValuePlace) bool {
+	return p.Object == other.Object && p.Field == other.Field
+}
 
 // Suits reports whether a place is named after a field of a spec rather than after another: it has all words in which
 // the field's path differs from the other's. The place containers[exporter].image suits spec.exporter.image rather than
 // spec.image.
-func (p Place) Suits(field, other string) bool {
+func (p ValuePlace) Suits(field, other string) bool {
 	name := p.Object.Name + " " + p.Field
 	if p.IsLine {
 		name += " " + p.Text

@@ -18,7 +18,7 @@ type Pass struct {
 	// Costly reports that the first pass over the subject's fields takes long.
 	Costly bool
 	// UseOf returns how the operator's code uses a field, as far as the runs so far tell.
-	UseOf func(delta.Path) FieldUse
+	UseOf func(delta.Path) FieldFacts
 
 	// Queue adds a history on whose result nothing depends. Its breaches are shrunk and reported.
 	Queue func(history.Priority, history.History)
@@ -26,27 +26,27 @@ type Pass struct {
 	// gets a history.
 	QueueCombined func(history.Priority, history.History)
 	// Spawn adds a task, which looks at the results of its histories.
-	Spawn func(history.Priority, func(*Task))
+	Spawn func(history.Priority, func(*PlanTask))
 	// OnFailingEdit adds a function that learns of each edit of a survey after which the operator keeps logging an
 	// error. cause is as from CauseOf.
-	OnFailingEdit func(func(changes []delta.Change, cause string))
+	OnFailingEdit func(func(changes []delta.FieldChange, cause string))
 	// OnFieldEdit adds a function that learns of each accepted edit of a survey that gives one field its first value.
-	OnFieldEdit func(func(f *delta.Field, before, after State))
+	OnFieldEdit func(func(f *delta.FieldChanges, before, after State))
 	// OnWorld adds a function that learns of each world that joins the corpus, beginning with that of the plain sample.
-	OnWorld func(func(*World))
+	OnWorld func(func(*InputWorld))
 	// Remark tells the user what is worth knowing, but no mistake.
 	Remark func(string)
 }
 
-// A World is the sample with one state of the objects that the operator reads.
-type World struct {
+// An InputWorld is the sample with one state of the objects that the operator reads.
+type InputWorld struct {
 	// History leads to the world, and End is the state of the cluster after that history.
 	history.History
 	End State
 	// Inputs are the objects that the operator reads, its children included.
 	Inputs []history.Input
 	// Generated returns a new value for each field that the code reads in an input.
-	Generated func(history.Input) []delta.Change
+	Generated func(history.Input) []delta.FieldChange
 }
 
 // A Creation is what the run shows that only creates the sample.
@@ -58,40 +58,40 @@ type Creation struct {
 	Troubled bool
 }
 
-// A FieldUse is the part of a coverage.FieldUse that plans need. The zero value means that the use is unknown.
-type FieldUse struct {
+// A FieldFacts is the part of a coverage.FieldUse that plans need. The zero value means that the use is unknown.
+type FieldFacts struct {
 	// Unread reports that no code reads the field, and Indexed that the code picks an item of it by a variable.
 	Unread, Indexed bool
 	// DisabledBy is the condition that keeps every read from running.
 	DisabledBy string
 	// Declared is where the field is declared, and Shown the line to show for it.
-	Declared, Shown Line
+	Declared, Shown CodeLine
 }
 
 // IsUnused reports whether no code that can run reads the field.
-func (u FieldUse) IsUnused() bool { return u.Unread || u.DisabledBy != "" }
+func (u FieldFacts) IsUnused() bool { return u.Unread || u.DisabledBy != "" }
 
-// A Line is a place in the operator's source code. Function may be empty.
-type Line struct {
+// A CodeLine is a place in the operator's source code. Function may be empty.
+type CodeLine struct {
 	File, Function string
 	Number         int
 }
 
-// A Task is a plan's handle on the search. Other tasks execute while one of its functions waits.
-type Task struct {
+// A PlanTask is a plan's handle on the search. Other tasks execute while one of its functions waits.
+type PlanTask struct {
 	// Try runs a history. Every shard runs it, because later histories depend on the result. Its breaches are reported
 	// as those of Pass.Queue are, unless the oracle has the trait NeedsEvidence.
-	Try func(history.History) Outcome
+	Try func(history.History) TryResult
 	// Requeue puts the task behind the other tasks of a priority.
 	Requeue func(history.Priority)
 	// AwaitBefore waits until the subject has no task whose priority comes before the given one.
 	AwaitBefore func(history.Priority)
 	// Report reports a breach, unless its mistake is known.
-	Report func(Evidence)
+	Report func(BreachEvidence)
 }
 
-// An Outcome is the result of Task.Try.
-type Outcome struct {
+// A TryResult is the result of PlanTask.Try.
+type TryResult struct {
 	// Run is nil unless the history has happened as planned.
 	Run *simrun.Result
 	// LeftOut reports that the history has got no run, for lack of budget or time.
@@ -103,10 +103,10 @@ type Outcome struct {
 }
 
 // IsJudged reports whether the history has happened as planned, and the oracle could judge its run.
-func (o Outcome) IsJudged() bool { return o.Run != nil && !o.Fatal }
+func (o TryResult) IsJudged() bool { return o.Run != nil && !o.Fatal }
 
-// Evidence is a breach, with what further runs or the source code have shown about it.
-type Evidence struct {
+// BreachEvidence is a breach, with what further runs or the source code have shown about it.
+type BreachEvidence struct {
 	Difference Difference
 	// Run has the difference, and History is the smallest history that is known to have it.
 	Run     *simrun.Result
@@ -114,13 +114,13 @@ type Evidence struct {
 	// Mistake and Title, if set, replace those of the Breach.
 	Mistake, Title string
 	// Marked, if set, is the line at fault, and Conduct says what the operator does there.
-	Marked  Line
+	Marked  CodeLine
 	Conduct string
 	// Excuse, if set, makes the finding doubtful.
 	Excuse Excuse
 	// Origin, if set, is a line that causes the breach. A further breach with the same origin only adds its field to the
 	// finding of the first.
-	Origin Line
+	Origin CodeLine
 }
 
 // Plans yields the name and the plan of each oracle that has one, in the order in which their histories are queued.

@@ -12,15 +12,15 @@ import (
 )
 
 // wantPlanned fails the test unless a plan queues or tries just the given histories when the worlds join the corpus.
-func wantPlanned(t *testing.T, plan func(*Pass), s *history.Subject, worlds []*World, want ...history.History) {
+func wantPlanned(t *testing.T, plan func(*Pass), s *history.Subject, worlds []*InputWorld, want ...history.History) {
 	t.Helper()
 	var got []history.History
-	try := func(h history.History) Outcome { got = append(got, h); return Outcome{} }
+	try := func(h history.History) TryResult { got = append(got, h); return TryResult{} }
 	plan(&Pass{
 		Subject: s,
 		Queue:   func(_ history.Priority, h history.History) { try(h) },
-		Spawn:   func(_ history.Priority, task func(*Task)) { task(&Task{Try: try}) },
-		OnWorld: func(watch func(*World)) {
+		Spawn:   func(_ history.Priority, task func(*PlanTask)) { task(&PlanTask{Try: try}) },
+		OnWorld: func(watch func(*InputWorld)) {
 			for _, w := range worlds {
 				watch(w)
 			}
@@ -43,44 +43,44 @@ func endOf(t *testing.T, writes string) state.Snapshot {
 // A lasting object may report Failed until the user deletes its failed Job, and rightly tries again then.
 func TestOnlyAKindThatCanSucceedFailsForGood(t *testing.T) {
 	job := history.Input{Manifest: statetest.Decode(t, "kind: Job, metadata: {name: j}"), IsChild: true}
-	world := func(phase, condition string) *World {
-		return &World{
-			History: history.Sequence(history.SetStatus{Input: job, Status: history.Status{Name: condition}}), Inputs: []history.Input{job},
+	world := func(phase, condition string) *InputWorld {
+		return &InputWorld{
+			History: history.Sequence(history.SetStatus{Input: job, Status: history.InputStatus{Name: condition}}), Inputs: []history.Input{job},
 			End: endOf(t, "user Site s | op Site s status: {phase: "+phase+"} | op Job j status: {conditions: [{type: "+condition+", status: 'True'}]}"),
 		}
 	}
 	failed, succeeded, deletion := world("Failed", "Failed"), world("Succeeded", "Complete"), history.DeleteInput{Input: job}
 	s := siteWith(t, "")
-	wantPlanned(t, planFinishedWork, s, []*World{failed, world("Ready", "Complete"), world("Succeeded", "Suspended")})
-	wantPlanned(t, planFinishedWork, s, []*World{failed, succeeded}, failed.Then(deletion), succeeded.Then(deletion))
-	wantPlanned(t, planFinishedWork, s, []*World{succeeded, failed}, succeeded.Then(deletion), failed.Then(deletion))
+	wantPlanned(t, planFinishedWork, s, []*InputWorld{failed, world("Ready", "Complete"), world("Succeeded", "Suspended")})
+	wantPlanned(t, planFinishedWork, s, []*InputWorld{failed, succeeded}, failed.Then(deletion), succeeded.Then(deletion))
+	wantPlanned(t, planFinishedWork, s, []*InputWorld{succeeded, failed}, succeeded.Then(deletion), failed.Then(deletion))
 }
 
 func TestOnlyANumberBesideAScheduleIsShortened(t *testing.T) {
-	field := func(value any, path ...string) delta.Field {
-		return delta.Field{Path: delta.PathOf(path...), Values: []delta.Change{{Value: value}}}
+	field := func(value any, path ...string) delta.FieldChanges {
+		return delta.FieldChanges{Path: delta.PathOf(path...), Values: []delta.FieldChange{{Value: value}}}
 	}
 	deadline, immutable := field(int64(200), "spec", "deadline"), field(int64(2), "spec", "shards")
 	immutable.Immutable = true
 	scheduled, plain := siteWith(t, "schedule: '* * * * *'"), siteWith(t, "")
-	scheduled.Fields = []delta.Field{field(true, "spec", "suspend"), field(int64(2), "spec", "job", "parallelism"), immutable, deadline}
+	scheduled.Fields = []delta.FieldChanges{field(true, "spec", "suspend"), field(int64(2), "spec", "job", "parallelism"), immutable, deadline}
 	plain.Fields = scheduled.Fields
-	wantPlanned(t, planTicks, scheduled, nil, history.Sequence(history.Edit{Changes: []delta.Change{{Path: deadline.Path, Value: int64(shortDeadline)}}}))
+	wantPlanned(t, planTicks, scheduled, nil, history.Sequence(history.Edit{Changes: []delta.FieldChange{{Path: deadline.Path, Value: int64(shortDeadline)}}}))
 	wantPlanned(t, planTicks, plain, nil)
 }
 
 func TestOnlyACustomInputOfSomeoneElseIsFilled(t *testing.T) {
 	profile := statetest.Decode(t, "apiVersion: example.com/v1, kind: Profile, metadata: {name: p}")
-	changes := []delta.Change{{Path: delta.PathOf("spec", "image"), Value: "nginx"}, {Path: delta.PathOf("spec", "zone"), Value: "north"}}
-	w := &World{
+	changes := []delta.FieldChange{{Path: delta.PathOf("spec", "image"), Value: "nginx"}, {Path: delta.PathOf("spec", "zone"), Value: "north"}}
+	w := &InputWorld{
 		Inputs: []history.Input{
 			{Manifest: statetest.Decode(t, "apiVersion: v1, kind: Secret")},
 			{Manifest: statetest.Decode(t, "apiVersion: example.com/v1, kind: Worker"), IsChild: true},
 			{Manifest: profile},
 		},
-		Generated: func(history.Input) []delta.Change { return changes },
+		Generated: func(history.Input) []delta.FieldChange { return changes },
 	}
-	wantPlanned(t, planReferencedValues, siteWith(t, ""), []*World{w, w}, w.With(history.Supply{Manifest: profile, Changes: changes, State: history.Changed}))
+	wantPlanned(t, planReferencedValues, siteWith(t, ""), []*InputWorld{w, w}, w.With(history.SuppliedObject{Manifest: profile, Changes: changes, State: history.Changed}))
 }
 
 func TestOtherOwnersGetAFinalizerAndAChildOfEachKind(t *testing.T) {
@@ -89,13 +89,13 @@ func TestOtherOwnersGetAFinalizerAndAChildOfEachKind(t *testing.T) {
 	}
 	const controlled = "ownerReferences: [{kind: Site, name: s, controller: true}]"
 	service := child("Service", "a", controlled)
-	w := &World{
+	w := &InputWorld{
 		End: endOf(t, "user Site s"),
 		Inputs: []history.Input{
 			child("ClusterRole", "shared", ""), child("ConfigMap", "a-x7k2p", "generateName: a-, "+controlled), service, child("Service", "b", controlled),
 		},
 	}
-	wantPlanned(t, planOtherOwners, siteWith(t, ""), []*World{w}, w.With(history.Occupy(service.Manifest)))
-	finalized := &World{End: endOf(t, "user Site s | op Site s metadata: {finalizers: [example.com/site]}")}
-	wantPlanned(t, planOtherOwners, siteWith(t, ""), []*World{finalized}, history.Sequence(history.DeleteHeld{Forever: true}))
+	wantPlanned(t, planOtherOwners, siteWith(t, ""), []*InputWorld{w}, w.With(history.Occupy(service.Manifest)))
+	finalized := &InputWorld{End: endOf(t, "user Site s | op Site s metadata: {finalizers: [example.com/site]}")}
+	wantPlanned(t, planOtherOwners, siteWith(t, ""), []*InputWorld{finalized}, history.Sequence(history.DeleteHeld{Forever: true}))
 }

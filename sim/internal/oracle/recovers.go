@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
-var recoversOracle = Definition{
+var recoversOracle = Oracle{
 	Name:     Recovers,
 	Holds:    "no bad spec has left a trace",
 	Fails:    "the spec was corrected, but the object does not end like one that was always good:",

@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
-var referencedValuesArriveOracle = Definition{
+var referencedValuesArriveOracle = Oracle{
 	Name:      "referenced-values-arrive",
 	Holds:     "each child that takes the values of a referenced object takes all its lists",
 	Fails:     "a value of a referenced object does not reach a child:",
@@ -35,7 +35,7 @@ func (j *judge) droppedLists() (all []state.Diff, _ simrun.Reason) {
 	if len(j.history.edits)+len(j.history.disturbances) > 0 { // an operator may rightly read a referenced object only once
 		return nil, ""
 	}
-	specs, places := j.specs(), sync.OnceValue(func() []Place { return placesIn(j.end) })
+	specs, places := j.specs(), sync.OnceValue(func() []ValuePlace { return placesIn(j.end) })
 	for _, referenced := range specs {
 		i := slices.IndexFunc(specs, func(m *manifest) bool { return m.refersTo(referenced) })
 		if i < 0 {
@@ -51,14 +51,14 @@ func (j *judge) droppedLists() (all []state.Diff, _ simrun.Reason) {
 type tracing struct {
 	*judge
 	source *manifest
-	places []Place
+	places []ValuePlace
 	// known is the text of the object that refers to the source. The places of its words prove nothing.
 	known string
 }
 
 // landings returns the places that hold a text of a value. isTraceable is false if the value has no text of its own that
 // is long enough to be recognised.
-func (t *tracing) landings(value any) (all []Place, isTraceable bool) {
+func (t *tracing) landings(value any) (all []ValuePlace, isTraceable bool) {
 	for _, l := range leavesOf("", value) {
 		if text, _ := l.value.(string); len(text) >= shortestQuote && !state.HasWord(t.known, text, nil) {
 			all, isTraceable = append(all, l.landings(t.places)...), true
@@ -101,15 +101,15 @@ func (t *tracing) takesTheRest(child *state.Object, block map[string]any, list, 
 		if !isIn(landed, child) {
 			return false
 		}
-		takes = takes || landsElsewhere || slices.ContainsFunc(landed, func(p Place) bool {
+		takes = takes || landsElsewhere || slices.ContainsFunc(landed, func(p ValuePlace) bool {
 			return p.Object == child.Ref && strings.HasPrefix(p.Field, strings.TrimSuffix(own, list)+name+"[")
 		})
 	}
 	return takes
 }
 
-func isIn(places []Place, child *state.Object) bool {
-	return slices.ContainsFunc(places, func(p Place) bool { return p.Object == child.Ref })
+func isIn(places []ValuePlace, child *state.Object) bool {
+	return slices.ContainsFunc(places, func(p ValuePlace) bool { return p.Object == child.Ref })
 }
 
 // listNamed returns the path of the first list with a name in a child's spec, or "".
@@ -138,7 +138,7 @@ func describeDroppedList(d state.Difference) Breach {
 // shows where each value lands.
 func planReferencedValues(p *Pass) {
 	filled := map[string]bool{}
-	p.OnWorld(func(w *World) {
+	p.OnWorld(func(w *InputWorld) {
 		for _, in := range w.Inputs {
 			if in.IsChild || !state.IsCustom(in.Manifest) || filled[in.Kind()] || len(w.Steps) > 0 {
 				continue
@@ -146,7 +146,7 @@ func planReferencedValues(p *Pass) {
 			filled[in.Kind()] = true
 			if changes := w.Generated(in); len(changes) > 0 {
 				filling := history.PackChanges(changes, len(changes))[0]
-				p.Queue(history.Inputs, w.With(history.Supply{Manifest: in.Manifest, Changes: filling, State: history.Changed}))
+				p.Queue(history.Inputs, w.With(history.SuppliedObject{Manifest: in.Manifest, Changes: filling, State: history.Changed}))
 			}
 		}
 	})

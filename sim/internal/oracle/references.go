@@ -53,7 +53,7 @@ func (j *judge) referenceOf(h *userHistory, second bool) *reference {
 	return CachedReference(j.References, referenceKey{j.Setting, digest(s, second)}, func() (*reference, bool) {
 		run := j.Fresh(s, second)
 		l := state.NewLedger(run.Trace, j.ledger.Processes)
-		failed := len(run.Events) < len(s.Timeline) || slices.ContainsFunc(run.Events, func(e simrun.Event) bool { return e.Failed })
+		failed := len(run.Events) < len(s.Timeline) || slices.ContainsFunc(run.Events, func(e simrun.DoneEvent) bool { return e.Failed })
 		from := 0
 		if len(run.Events) > 0 {
 			from = run.Events[len(run.Events)-1].Step

@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
-var repairsOracle = Definition{
+var repairsOracle = Oracle{
 	Name:     Repairs,
 	Holds:    "nothing that was damaged stays so",
 	Fails:    "the earlier state does not come back:",

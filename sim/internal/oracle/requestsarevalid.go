@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
-var requestsAreValidOracle = Definition{
+var requestsAreValidOracle = Oracle{
 	Name:      "requests-are-valid",
 	Holds:     "the API server has rejected no request of the operator as invalid",
 	Fails:     "the operator sends a request that is invalid whatever the spec is:",

@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
-var respectsOwnersOracle = Definition{
+var respectsOwnersOracle = Oracle{
 	Name:      "respects-owners",
 	Holds:     "the operator has taken nothing from another controller",
 	Fails:     "the operator takes what belongs to another controller:",
@@ -30,13 +30,13 @@ const (
 // them, and those from which it has removed history.ForeignFinalizer. Of any other owner or finalizer, the run does not
 // tell whether it is the operator's own.
 func (j *judge) takenFromOthers() (all []state.Diff, _ simrun.Reason) {
-	isOthers := func(r *state.Revision) bool { return jsonobj.OwnerOf(r.Content).Name == history.OtherOwner }
-	isHeld := func(r *state.Revision) bool {
+	isOthers := func(r *state.ObjectVersion) bool { return jsonobj.OwnerOf(r.Content).Name == history.OtherOwner }
+	isHeld := func(r *state.ObjectVersion) bool {
 		return slices.Contains(jsonobj.Texts(jsonobj.Field(r.Content, "metadata", "finalizers")), history.ForeignFinalizer)
 	}
 	for _, o := range j.ledger.Objects {
-		loses := func(has func(*state.Revision) bool) bool {
-			i := slices.IndexFunc(o.Revisions, func(r *state.Revision) bool { return !has(r) })
+		loses := func(has func(*state.ObjectVersion) bool) bool {
+			i := slices.IndexFunc(o.Revisions, func(r *state.ObjectVersion) bool { return !has(r) })
 			return i > 0 && o.Revisions[i].By == state.ByOperator
 		}
 		// An object disappears in the write that removes its last finalizer.
@@ -71,7 +71,7 @@ const maxOccupied = 3
 // planOtherOwners deletes the sample while it has a foreign finalizer, and creates it while the name of a child is taken.
 func planOtherOwners(p *Pass) {
 	occupied := map[string]bool{}
-	p.OnWorld(func(w *World) {
+	p.OnWorld(func(w *InputWorld) {
 		if w.OnlyCreates() && len(operatorsFinalizers(w.End.Holding(p.Manifest))) > 0 {
 			p.Queue(history.Inputs, history.Sequence(history.DeleteHeld{Forever: true}))
 		}

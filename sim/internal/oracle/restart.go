@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
-var restartChangesNothingOracle = Definition{
+var restartChangesNothingOracle = Oracle{
 	Name:     RestartChangesNothing,
 	Holds:    "a restart changes nothing",
 	Fails:    "the controller had work left that only a restart made it do:",
@@ -62,7 +62,7 @@ func (j *judge) beforeTimeout() time.Duration {
 // changesSpec reports whether a step, or one that follows within a lull, changes a custom resource of the user.
 func (j *judge) changesSpec(from *engine.Step) bool {
 	return slices.ContainsFunc(j.ledger.Objects, func(o *state.Object) bool {
-		return o.IsSpec() && slices.ContainsFunc(o.Revisions, func(r *state.Revision) bool {
+		return o.IsSpec() && slices.ContainsFunc(o.Revisions, func(r *state.ObjectVersion) bool {
 			return r.Step > state.BeforeStart && j.Trace.Steps[r.Step].At >= from.At && j.Trace.Steps[r.Step].At < from.At+lull
 		})
 	})

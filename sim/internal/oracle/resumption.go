@@ -11,7 +11,7 @@ import (
 // makes again. That happens if the operator has removed its finalizer, but another finalizer keeps the deleted object in
 // the cluster. Nothing undoes the change a second time.
 func (j *judge) resumptionsAfter(d deletion) (all []state.Diff) {
-	released := slices.IndexFunc(d.object.Revisions, func(r *state.Revision) bool {
+	released := slices.IndexFunc(d.object.Revisions, func(r *state.ObjectVersion) bool {
 		return r.Step > d.step && len(operatorsFinalizers(j.ledger.Before(r.Step + 1).Objects[d.object.Ref])) == 0
 	})
 	hasPeer := slices.ContainsFunc(j.history.live(), func(m *manifest) bool { return m.ref.Kind == d.object.Ref.Kind })

@@ -176,7 +176,7 @@ func TestHealing(t *testing.T) {
 		if r := run(simrun.Aftermath{}); !slices.Contains(r.Failed(), test.check) {
 			t.Fatalf("%s: want %s to fail:\n%s", test.quirks, test.check, messagesOf(r))
 		}
-		if got := healing.Of(run, test.check).String(); got != test.want {
+		if got := healing.HealingOf(run, test.check).String(); got != test.want {
 			t.Errorf("%s, %s: got %q, want %q", test.quirks, test.check, got, test.want)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
-var statusIsTrueOracle = Definition{
+var statusIsTrueOracle = Oracle{
 	Name:       "status-is-true",
 	Holds:      "each status agrees with the cluster",
 	Fails:      "the status is not true:",
@@ -168,7 +168,7 @@ func falseReadiness(l *state.Ledger, o *state.Object, pods podCount) (state.Diff
 	if field == "" || pods.wanted == 0 || pods.ready > 0 {
 		return state.Diff{}, false
 	}
-	first := o.Revisions[slices.IndexFunc(o.Revisions, func(r *state.Revision) bool { said, _ := readyField(r); return said == field })]
+	first := o.Revisions[slices.IndexFunc(o.Revisions, func(r *state.ObjectVersion) bool { said, _ := readyField(r); return said == field })]
 	then := l.Before(first.Step)
 	if owner := then.Objects[o.Ref]; owner == nil || podsOf(then, owner).ready == 0 {
 		return state.Diff{}, false
@@ -178,7 +178,7 @@ func falseReadiness(l *state.Ledger, o *state.Object, pods podCount) (state.Diff
 
 // readyField returns the field by which a revision says that the whole object is ready, or "". A phase such as Running
 // does not say that: a pod keeps that phase while it crashes.
-func readyField(r *state.Revision) (field string, value any) {
+func readyField(r *state.ObjectVersion) (field string, value any) {
 	for _, name := range state.ReadyConditions {
 		if c := jsonobj.Condition(r.Content, name); c != nil {
 			if c["status"] != "True" {

@@ -17,7 +17,7 @@ import (
 )
 
 var simulator = sync.OnceValues(func() (*simrun.Simulator, error) {
-	s, err := sim.New(sim.Pack{Name: "sites", Controllers: []simrun.Subject{{Type: "sites", Variants: []string{"none"}, Run: runSiteOperator}}})
+	s, err := sim.New(sim.Pack{Name: "sites", Controllers: []simrun.RunnableController{{Type: "sites", Variants: []string{"none"}, Run: runSiteOperator}}})
 	if err != nil {
 		return nil, err
 	}

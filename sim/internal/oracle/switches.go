@@ -31,7 +31,7 @@ const deleteValue = "Delete"
 
 // switchesIn returns the changes that turn the switches of an object off. A switch that keeps counts only if the object is
 // deleted. schema may be nil.
-func switchesIn(content, schema map[string]any, isDeleted bool) (all []delta.Change) {
+func switchesIn(content, schema map[string]any, isDeleted bool) (all []delta.FieldChange) {
 	var visit func(path delta.Path, value any, schema map[string]any)
 	visit = func(path delta.Path, value any, schema map[string]any) {
 		switch v := value.(type) {
@@ -45,7 +45,7 @@ func switchesIn(content, schema map[string]any, isDeleted bool) (all []delta.Cha
 			}
 		default:
 			if off := offValue(path, value, schema, isDeleted); off != nil {
-				all = append(all, delta.Change{Path: path, Value: off})
+				all = append(all, delta.FieldChange{Path: path, Value: off})
 			}
 		}
 	}
@@ -92,7 +92,7 @@ func (j *judge) isPaused(o *state.Object) bool {
 	}
 	return since != state.Never && !slices.ContainsFunc(j.ledger.Objects, func(other *state.Object) bool {
 		return other.Ref != o.Ref && !other.Startup &&
-			slices.ContainsFunc(other.Revisions, func(r *state.Revision) bool { return r.By == state.ByOperator && r.Step > since })
+			slices.ContainsFunc(other.Revisions, func(r *state.ObjectVersion) bool { return r.By == state.ByOperator && r.Step > since })
 	})
 }
 
@@ -106,7 +106,7 @@ type switchControl struct {
 
 // runWithoutSwitches repeats the history with its switches off. It returns nil if the history has none.
 func (j *judge) runWithoutSwitches() *switchControl {
-	h, off := j.history, map[engine.Ref][]delta.Change{}
+	h, off := j.history, map[engine.Ref][]delta.FieldChange{}
 	for _, o := range j.end.Specs() {
 		off[o.Ref] = switchesIn(o.Content(), nil, false)
 	}
@@ -115,7 +115,9 @@ func (j *judge) runWithoutSwitches() *switchControl {
 			off[d.object.Ref] = switchesIn(d.object.Content(), j.schemaOf(d.object.Content()), true)
 		}
 	}
-	maps.DeleteFunc(off, func(ref engine.Ref, changes []delta.Change) bool { return len(changes) == 0 || h.manifests[ref] == nil })
+	maps.DeleteFunc(off, func(ref engine.Ref, changes []delta.FieldChange) bool {
+		return len(changes) == 0 || h.manifests[ref] == nil
+	})
 	if len(off) == 0 {
 		return nil
 	}
@@ -125,7 +127,7 @@ func (j *judge) runWithoutSwitches() *switchControl {
 	}
 	c := &switchControl{fresh: func() *reference { return j.referenceOf(unswitched, false) }}
 	run := j.Fresh(j.repeatedWith(off), false)
-	if !run.Broken && !slices.ContainsFunc(run.Events, func(e simrun.Event) bool { return e.Failed }) {
+	if !run.Broken && !slices.ContainsFunc(run.Events, func(e simrun.DoneEvent) bool { return e.Failed }) {
 		c.repeated = state.NewLedger(run.Trace, j.ledger.Processes)
 	}
 	return c
@@ -133,7 +135,7 @@ func (j *judge) runWithoutSwitches() *switchControl {
 
 // repeatedWith returns the scenario in which the user does the same at the same times, but with some changes in each
 // manifest and patch of the given objects.
-func (j *judge) repeatedWith(changes map[engine.Ref][]delta.Change) *story.Scenario {
+func (j *judge) repeatedWith(changes map[engine.Ref][]delta.FieldChange) *story.Scenario {
 	changed := func(ref engine.Ref, content map[string]any, isWhole bool) map[string]any {
 		for _, c := range changes[ref] {
 			value, _ := c.Path.Get(content)

@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
-var ticksGiveWorkOracle = Definition{
+var ticksGiveWorkOracle = Oracle{
 	Name:      "ticks-give-work",
 	Holds:     "each schedule gives work",
 	Fails:     "a schedule gives no work, and the status does not say why:",
@@ -91,10 +91,10 @@ func planTicks(p *Pass) {
 			continue
 		}
 		left--
-		h := history.Sequence(history.Edit{Changes: []delta.Change{{Path: f.Path, Value: int64(shortDeadline)}}})
-		p.Spawn(history.Contracts, func(t *Task) {
+		h := history.Sequence(history.Edit{Changes: []delta.FieldChange{{Path: f.Path, Value: int64(shortDeadline)}}})
+		p.Spawn(history.Contracts, func(t *PlanTask) {
 			if o := t.Try(h); len(o.Found) > 0 {
-				t.Report(Evidence{Difference: o.Found[0], Run: o.Run, History: h, Marked: p.UseOf(f.Path).Shown})
+				t.Report(BreachEvidence{Difference: o.Found[0], Run: o.Run, History: h, Marked: p.UseOf(f.Path).Shown})
 			}
 		})
 	}

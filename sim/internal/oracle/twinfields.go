@@ -18,13 +18,13 @@ const maxIdleTwins = 6
 type twinSurvey struct {
 	*fieldAuditor
 	// landed are the fields whose values have reached a child. idle are the others, until they get a history.
-	landed, idle []*delta.Field
+	landed, idle []*delta.FieldChanges
 	// confirming counts the fields that have got a history.
 	confirming int
 }
 
 // note records the edit of a field, and spawns a history for each idle field that has become suspicious.
-func (s *twinSurvey) note(f *delta.Field, before, after state.Snapshot) {
+func (s *twinSurvey) note(f *delta.FieldChanges, before, after state.Snapshot) {
 	values := leavesOf("", f.Values[0].Value)
 	if len(values) == 0 || s.confirming == maxIdleTwins {
 		return
@@ -35,21 +35,21 @@ func (s *twinSurvey) note(f *delta.Field, before, after state.Snapshot) {
 	} else {
 		s.idle = append(s.idle, f)
 	}
-	s.idle = slices.DeleteFunc(s.idle, func(f *delta.Field) bool {
+	s.idle = slices.DeleteFunc(s.idle, func(f *delta.FieldChanges) bool {
 		twin := s.landedTwin(f)
 		if twin == nil || s.confirming == maxIdleTwins {
 			return false
 		}
 		s.confirming++
-		s.Spawn(history.Contracts, func(t *Task) { s.confirmTwin(t, f, twin) })
+		s.Spawn(history.Contracts, func(t *PlanTask) { s.confirmTwin(t, f, twin) })
 		return true
 	})
 }
 
 // landedTwin returns a twin of an idle field whose value has reached a child, or nil. A neighbour of the idle field must
 // have reached a child too, because the whole block may belong to a feature that the sample does not use.
-func (s *twinSurvey) landedTwin(f *delta.Field) *delta.Field {
-	if !slices.ContainsFunc(s.landed, func(other *delta.Field) bool { return slices.Equal(other.Path.Parent(), f.Path.Parent()) }) {
+func (s *twinSurvey) landedTwin(f *delta.FieldChanges) *delta.FieldChanges {
+	if !slices.ContainsFunc(s.landed, func(other *delta.FieldChanges) bool { return slices.Equal(other.Path.Parent(), f.Path.Parent()) }) {
 		return nil
 	}
 	for _, other := range s.landed {
@@ -64,15 +64,15 @@ func (s *twinSurvey) landedTwin(f *delta.Field) *delta.Field {
 }
 
 // confirmTwin reports an idle field if none of its values changes anything. One value might be the default in the code.
-func (s *twinSurvey) confirmTwin(t *Task, f, twin *delta.Field) {
-	var e Evidence
+func (s *twinSurvey) confirmTwin(t *PlanTask, f, twin *delta.FieldChanges) {
+	var e BreachEvidence
 	for _, c := range slices.Backward(f.Values[:min(len(f.Values), 2)]) {
 		h := s.editOf(f, nil, c)
 		o := t.Try(h)
 		if len(o.Found) == 0 || o.Found[0].Change != ignoredField {
 			return
 		}
-		e = Evidence{Difference: o.Found[0], Run: o.Run, History: h}
+		e = BreachEvidence{Difference: o.Found[0], Run: o.Run, History: h}
 	}
 	e.Conduct = "the code reads the marked field only for other blocks: the value of " + twin.Path.String() + " reaches a child"
 	e.Marked, e.Excuse = s.UseOf(f.Path).Declared, s.excuseOf(f, e.Difference)

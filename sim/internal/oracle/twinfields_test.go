@@ -28,20 +28,20 @@ func TestAnIdleTwinIsReported(t *testing.T) {
 		{name: "the first value is the default", edits: "agent.zone +agent.image +server.zone", effective: "second"},
 	} {
 		var got []string
-		task := &Task{
-			Try: func(h history.History) Outcome {
+		task := &PlanTask{
+			Try: func(h history.History) TryResult {
 				if c := h.Steps[0].Action.(history.Edit).Changes[0]; c.Value != test.effective {
-					return Outcome{Found: []state.Difference{{Field: c.Path.String(), Change: ignoredField}}}
+					return TryResult{Found: []state.Difference{{Field: c.Path.String(), Change: ignoredField}}}
 				}
-				return Outcome{}
+				return TryResult{}
 			},
-			Report: func(e Evidence) { got = append(got, e.Difference.Field) },
+			Report: func(e BreachEvidence) { got = append(got, e.Difference.Field) },
 		}
 		s := twinSurvey{fieldAuditor: &fieldAuditor{Pass: &Pass{
 			Subject: siteWith(t, ""),
-			Spawn:   func(_ history.Priority, run func(*Task)) { run(task) },
-			UseOf: func(p delta.Path) FieldUse {
-				return FieldUse{Declared: Line{File: p[2].Key + ".go", Number: strings.Count(p[1].Key, "other")}}
+			Spawn:   func(_ history.Priority, run func(*PlanTask)) { run(task) },
+			UseOf: func(p delta.Path) FieldFacts {
+				return FieldFacts{Declared: CodeLine{File: p[2].Key + ".go", Number: strings.Count(p[1].Key, "other")}}
 			},
 		}}}
 		for edit := range strings.FieldsSeq(test.edits) {
@@ -50,7 +50,7 @@ func TestAnIdleTwinIsReported(t *testing.T) {
 			if lands {
 				end = after
 			}
-			s.note(&delta.Field{Path: path, Values: []delta.Change{{Path: path, Value: "first"}, {Path: path, Value: "second"}}}, before, end)
+			s.note(&delta.FieldChanges{Path: path, Values: []delta.FieldChange{{Path: path, Value: "first"}, {Path: path, Value: "second"}}}, before, end)
 		}
 		if !slices.Equal(got, test.want) {
 			t.Errorf("%s: got %v, want %v", test.name, got, test.want)

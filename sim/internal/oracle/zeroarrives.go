@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
-var zeroArrivesOracle = Definition{
+var zeroArrivesOracle = Oracle{
 	Name:      "zero-arrives",
 	Holds:     "each explicit 0 reaches the child that other numbers reach",
 	Fails:     "an explicit 0 is taken for a missing value:",
@@ -53,14 +53,14 @@ func isNumber(value any) bool {
 }
 
 // placesOfNumber returns the fields of children that have each marker if a fresh object has that marker in the place of a zero.
-func (j *judge) placesOfNumber(m *manifest, z zero) (all []Place) {
+func (j *judge) placesOfNumber(m *manifest, z zero) (all []ValuePlace) {
 	for i, marker := range markers {
-		fresh := j.referenceOf(j.history.withManifest(m, delta.Apply(m.final, delta.Change{Path: z.deltaPath(), Value: marker})), false)
-		landed := slices.DeleteFunc(placesIn(fresh.state), func(p Place) bool { return p.IsLine || p.Text != fmt.Sprint(marker) })
+		fresh := j.referenceOf(j.history.withManifest(m, delta.Apply(m.final, delta.FieldChange{Path: z.deltaPath(), Value: marker})), false)
+		landed := slices.DeleteFunc(placesIn(fresh.state), func(p ValuePlace) bool { return p.IsLine || p.Text != fmt.Sprint(marker) })
 		if i == 0 {
 			all = landed
 		}
-		all = slices.DeleteFunc(slices.Clone(all), func(p Place) bool { return fresh.broken || !slices.ContainsFunc(landed, p.IsAt) })
+		all = slices.DeleteFunc(slices.Clone(all), func(p ValuePlace) bool { return fresh.broken || !slices.ContainsFunc(landed, p.IsAt) })
 		if len(all) == 0 {
 			return nil
 		}
@@ -85,7 +85,7 @@ const maxZeroArrivals = 6
 // planZeroArrival creates the object with a 0 in each number whose value a survey has seen in a child.
 func planZeroArrival(p *Pass) {
 	left := maxZeroArrivals
-	p.OnFieldEdit(func(f *delta.Field, _, after state.Snapshot) {
+	p.OnFieldEdit(func(f *delta.FieldChanges, _, after state.Snapshot) {
 		if left == 0 || f.Zero == nil || f.Zero.Value != int64(0) || f.Embedded {
 			return
 		}
@@ -93,11 +93,11 @@ func planZeroArrival(p *Pass) {
 			return
 		}
 		left--
-		p.Spawn(history.Contracts, func(t *Task) {
-			h := history.History{Initial: []delta.Change{*f.Zero}}
+		p.Spawn(history.Contracts, func(t *PlanTask) {
+			h := history.History{Initial: []delta.FieldChange{*f.Zero}}
 			o := t.Try(h)
 			if i := slices.IndexFunc(o.Found, func(d state.Difference) bool { return d.Expected == f.Path.String() }); i >= 0 {
-				t.Report(Evidence{Difference: o.Found[i], Run: o.Run, History: h})
+				t.Report(BreachEvidence{Difference: o.Found[i], Run: o.Run, History: h})
 			}
 		})
 	})

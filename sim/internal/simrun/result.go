@@ -61,11 +61,11 @@ type Result struct {
 	// Reads are the variables, files, programs and cached objects that those controllers looked up.
 	Reads []lockstep.Read
 	// Violations describes the failed checks of oracles, and NotCompared why oracles did not apply.
-	Violations  []Violation
+	Violations  []OracleFailure
 	NotCompared []Exemption
 
 	// Events are the timeline events that the run has carried out, in order.
-	Events []Event
+	Events []DoneEvent
 
 	stubs StubUse
 }
@@ -138,8 +138,8 @@ func lineOf(t *engine.Trace, i int) string {
 	return fmt.Sprintf("%v %s: %s rv %d", s.At, s.Point, s.Outcome, s.Version)
 }
 
-// An Event is a timeline event that was carried out.
-type Event struct {
+// A DoneEvent is a timeline event that was carried out.
+type DoneEvent struct {
 	Index  int // in the scenario's timeline
 	Step   int // in the trace
 	Failed bool

@@ -40,7 +40,7 @@ type loader interface {
 	// Resources returns the kinds that the simulated API server knows.
 	Resources() []kind.Resource
 	// Subjects returns the controllers that scenarios can run, sorted by type.
-	Subjects() []Subject
+	Subjects() []RunnableController
 	// Settings returns the settings that scenarios may set, sorted by key.
 	Settings() []setting.Setting
 	// CRDs returns the files and directories from which the simulator loaded CRDs.

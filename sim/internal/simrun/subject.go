@@ -7,8 +7,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// A Subject is a controller that scenarios can run.
-type Subject struct {
+// A RunnableController is a controller that scenarios can run.
+type RunnableController struct {
 	// Type is the controller's name in scenarios.
 	Type string
 	// Variants names the sets of patches that the controller can run with. The first is unpatched.

@@ -5,8 +5,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
-// A Violation is the failure of an oracle.
-type Violation struct {
+// An OracleFailure is the failure of an oracle.
+type OracleFailure struct {
 	// Check is the name of the check in the scenario, and Oracle that of the oracle.
 	Check, Oracle string
 	// Differences are ordered with the most telling first.
@@ -26,7 +26,7 @@ type Exemption struct {
 	Oracle string
 	Reason Reason
 	// Hidden is what the oracle would report, if the reason is "waived".
-	Hidden *Violation
+	Hidden *OracleFailure
 }
 
 // A Reason is a circumstance in which a difference proves nothing. Package oracle lists the reasons.

@@ -29,8 +29,8 @@ const (
 	Never       = math.MaxInt
 )
 
-// A Revision is one version of an object, and the step that wrote it.
-type Revision struct {
+// An ObjectVersion is one version of an object, and the step that wrote it.
+type ObjectVersion struct {
 	Content map[string]any
 	By      Actor
 	Step    int
@@ -39,7 +39,7 @@ type Revision struct {
 }
 
 // Fields returns the flattened content, which is computed on demand.
-func (r *Revision) Fields() *Flat {
+func (r *ObjectVersion) Fields() *Flat {
 	r.once.Do(func() { r.flat = Flatten(r.Content) })
 	return r.flat
 }
@@ -48,7 +48,7 @@ func (r *Revision) Fields() *Flat {
 // object.
 type Object struct {
 	Ref       engine.Ref
-	Revisions []*Revision
+	Revisions []*ObjectVersion
 	touched   int   // the first step in which the operator wrote the object, or never
 	Deleted   int   // the step that removed it, or never
 	deleter   Actor // who removed it
@@ -58,7 +58,7 @@ type Object struct {
 }
 
 // Last returns the latest revision.
-func (o *Object) Last() *Revision { return o.Revisions[len(o.Revisions)-1] }
+func (o *Object) Last() *ObjectVersion { return o.Revisions[len(o.Revisions)-1] }
 
 // Content returns the content of the latest revision.
 func (o *Object) Content() map[string]any { return o.Last().Content }
@@ -77,7 +77,7 @@ func (o *Object) IsWrittenByOperator() bool { return o.touched != Never }
 
 // IsDeletedByOperator reports whether the operator has deleted the object, or has begun its deletion.
 func (o *Object) IsDeletedByOperator() bool {
-	i := slices.IndexFunc(o.Revisions, func(r *Revision) bool { return isTerminating(r.Content) })
+	i := slices.IndexFunc(o.Revisions, func(r *ObjectVersion) bool { return isTerminating(r.Content) })
 	return i < 0 && o.deleter == ByOperator || i >= 0 && o.Revisions[i].By == ByOperator
 }
 
@@ -91,7 +91,7 @@ func (o *Object) Owners() []map[string]any {
 
 // OwnedBy reports whether the object has an owner with the given UID.
 func (o *Object) OwnedBy(uid string) bool {
-	return slices.Contains(ownerref.UIDs(o.Content()), uid)
+	return slices.Contains(ownerref.OwnerUIDs(o.Content()), uid)
 }
 
 // IsSpec reports whether the object is a custom resource of the user, whose status is the
@@ -121,7 +121,7 @@ func (o *Object) Writer(field string) (by Actor, later bool) {
 type Ledger struct {
 	Trace     *engine.Trace
 	Processes []string
-	scope     Scope
+	scope     Purpose
 	Objects   []*Object // in the order of their creation
 	FirstUser int       // the first step of the timeline, or 0 if there is none
 	// prompted is the time of the latest change that the operator did not make.
@@ -133,7 +133,7 @@ func NewLedger(t *engine.Trace, processes []string) *Ledger {
 	return readLedger(t, processes, Oracles)
 }
 
-func readLedger(t *engine.Trace, processes []string, scope Scope) *Ledger {
+func readLedger(t *engine.Trace, processes []string, scope Purpose) *Ledger {
 	l := &Ledger{Trace: t, Processes: processes, scope: scope}
 	l.FirstUser = max(0, slices.IndexFunc(t.Steps, func(s engine.Step) bool { return IsUserAction(&s) }))
 	alive := map[engine.Ref]*Object{}
@@ -190,7 +190,7 @@ func (l *Ledger) add(alive map[engine.Ref]*Object, c engine.Change, by Actor, st
 	if by == ByOperator {
 		o.touched = min(o.touched, step)
 	}
-	o.Revisions = append(o.Revisions, &Revision{Content: content, By: by, Step: step})
+	o.Revisions = append(o.Revisions, &ObjectVersion{Content: content, By: by, Step: step})
 	l.note(by, step)
 	if by == ByOperator && len(o.Revisions) == 1 {
 		o.record = l.isRecord(o, l.Trace.Steps[step].At)

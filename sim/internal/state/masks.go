@@ -7,12 +7,12 @@ import (
 	"strings"
 )
 
-// A Scope is a purpose for which states are compared. Masks differ by scope only where a purpose needs it.
-type Scope uint8
+// A Purpose is a purpose for which states are compared. Masks differ by scope only where a purpose needs it.
+type Purpose uint8
 
 const (
 	// Oracles is the scope of Comparison, which the oracles and the comparison of two revisions use.
-	Oracles Scope = 1 << iota
+	Oracles Purpose = 1 << iota
 	// EndState is the scope of FinalState. Its runs have the same history, so a hash or an ID is evidence there.
 	EndState
 	// Causes is the scope of FieldsByIndex. The first field that differs enters the ID of a finding, so the masks
@@ -26,7 +26,7 @@ const (
 // A mask hides something that differs between two correct runs. It selects objects, fields or text.
 type mask struct {
 	name, reason string
-	in           Scope
+	in           Purpose
 	// kinds hides whole objects. Together with path, it limits the mask to the fields of these kinds.
 	kinds []string
 	// names and endings hide the fields, at any depth, whose name is or ends in one of these. They are in lower case.
@@ -154,7 +154,7 @@ func (m Masked) String() string {
 }
 
 // hidesKind reports whether the scope leaves out all objects of a kind.
-func (s Scope) hidesKind(kind string) bool {
+func (s Purpose) hidesKind(kind string) bool {
 	for i := range masks {
 		if m := &masks[i]; m.in&s != 0 && m.path == nil && slices.Contains(m.kinds, kind) {
 			return true
@@ -164,12 +164,12 @@ func (s Scope) hidesKind(kind string) bool {
 }
 
 // hidesField reports whether the scope leaves out a field, given its value in each state that has it.
-func (s Scope) hidesField(kind, path string, values ...any) bool {
+func (s Purpose) hidesField(kind, path string, values ...any) bool {
 	return s.maskOfField(kind, path, values...) != nil
 }
 
 // maskOfField returns the first mask of the scope that hides a field, or nil.
-func (s Scope) maskOfField(kind, path string, values ...any) *mask {
+func (s Purpose) maskOfField(kind, path string, values ...any) *mask {
 	name := strings.ToLower(path[strings.LastIndex(path, ".")+1:])
 	for i := range masks {
 		if m := &masks[i]; m.in&s != 0 && (m.selects(kind, path, name) && m.accepts(path, values) || m.where != nil && m.where(path, values)) {
@@ -180,7 +180,7 @@ func (s Scope) maskOfField(kind, path string, values ...any) *mask {
 }
 
 // maskOfText returns the first mask of the scope that hides a part of a text, or nil.
-func (s Scope) maskOfText(text string) *mask {
+func (s Purpose) maskOfText(text string) *mask {
 	for i := range masks {
 		if m := &masks[i]; m.in&s != 0 && m.text != nil && m.text.MatchString(text) {
 			return m
@@ -215,9 +215,9 @@ func (m *mask) accepts(path string, values []any) bool {
 }
 
 // maskedText holds, for each scope that masks text, one pattern for all that text.
-var maskedText = map[Scope]*regexp.Regexp{Oracles: textPattern(Oracles), EndState: textPattern(EndState), Flapping: textPattern(Flapping)}
+var maskedText = map[Purpose]*regexp.Regexp{Oracles: textPattern(Oracles), EndState: textPattern(EndState), Flapping: textPattern(Flapping)}
 
-func textPattern(s Scope) *regexp.Regexp {
+func textPattern(s Purpose) *regexp.Regexp {
 	var alternatives []string
 	for _, m := range masks {
 		if m.in&s != 0 && m.text != nil {

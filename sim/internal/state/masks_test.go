@@ -101,7 +101,7 @@ func TestMasks(t *testing.T) {
 	}
 	for _, m := range masks {
 		for i, example := range examples[m.name] {
-			for _, scope := range []Scope{Oracles, EndState, Causes, Flapping} {
+			for _, scope := range []Purpose{Oracles, EndState, Causes, Flapping} {
 				if m.in&scope != 0 && hides(scope, m, example) != (i == 0) {
 					t.Errorf("%s in the scope %d: want %q hidden: %t", m.name, scope, example, i == 0)
 				}
@@ -113,7 +113,7 @@ func TestMasks(t *testing.T) {
 	}
 }
 
-func hides(scope Scope, m mask, example string) bool {
+func hides(scope Purpose, m mask, example string) bool {
 	if m.text != nil {
 		return maskedText[scope].MatchString(example)
 	}

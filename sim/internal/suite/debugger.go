@@ -16,21 +16,21 @@ const (
 	OriginFunction = OriginPackage + ".(*origins).current"
 )
 
-// A Debugger prepares the run of a Plan for Delve. It serves one run.
+// A Debugger prepares the run of a FaultPlan for Delve. It serves one run.
 type Debugger struct {
 	// Pause, if set, is called once, shortly before the binary makes Call. The run stands still until it returns.
 	Pause func(pid int)
-	Call  Call
+	Call  OriginCall
 
 	// GoVersion is that of the binary, once the run has ended.
 	GoVersion string
 
-	calls map[*wire.Origin]Call
+	calls map[*wire.Origin]OriginCall
 	pid   int
 }
 
-// A Call identifies one call of OriginFunction in all equal runs.
-type Call struct {
+// An OriginCall identifies one call of OriginFunction in all equal runs.
+type OriginCall struct {
 	// before counts the calls up to the pause.
 	before int
 	// Skip counts the calls between the pause and this one whose stacks have its innermost line.
@@ -38,7 +38,7 @@ type Call struct {
 }
 
 // CallOf returns the call of an operation of the run. The operation must have a stack.
-func (d *Debugger) CallOf(o *Operation) Call { return d.calls[o.Origin] }
+func (d *Debugger) CallOf(o *Operation) OriginCall { return d.calls[o.Origin] }
 
 // A debugDriver is the lockstep.Engine of a case with a Debugger.
 type debugDriver struct{ *driver }
@@ -56,7 +56,7 @@ func (d debugDriver) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lo
 	g := d.Debugger
 	before, seen := len(g.calls), map[string]int{}
 	distinct := func(text string) string {
-		own, call := new(*d.recorder.decodeOrigin(text)), Call{before: before}
+		own, call := new(*d.recorder.decodeOrigin(text)), OriginCall{before: before}
 		for i, f := range own.Stack {
 			if i == 0 {
 				call.Skip = seen[f.String()]
@@ -88,6 +88,6 @@ func (d *driver) lockstepEngine() lockstep.Engine {
 	if d.Debugger == nil {
 		return d
 	}
-	d.Debugger.calls = map[*wire.Origin]Call{}
+	d.Debugger.calls = map[*wire.Origin]OriginCall{}
 	return debugDriver{d}
 }

@@ -37,9 +37,9 @@ func discardTrace(e *engine.Engine) {
 
 // A driver is the lockstep.Engine of a suite. It passes each message to the engine of its environment.
 type driver struct {
-	*Case
+	*Invocation
 	progress progress
-	recorder *recorder // nil unless the case has a Plan
+	recorder *recorder // nil unless the case has a FaultPlan
 	// outer answers what belongs to no environment: events, and requests that leave the simulation or find no server.
 	outer        *engine.Engine
 	environments []*environment // in the order of their starts
@@ -56,12 +56,12 @@ type driver struct {
 	actions    []lockstep.Action
 }
 
-func newDriver(c *Case, roles map[string]lockstep.Role) *driver {
-	d := &driver{Case: c, roles: roles, hash: fnv.New64a(), progress: progress{Result: Result{TopLevel: map[string]bool{}}, awaited: slices.Clone(c.Control)}}
+func newDriver(c *Invocation, roles map[string]lockstep.Role) *driver {
+	d := &driver{Invocation: c, roles: roles, hash: fnv.New64a(), progress: progress{SuiteResult: SuiteResult{TopLevel: map[string]bool{}}, awaited: slices.Clone(c.Control)}}
 	timeout, _ := time.ParseDuration(c.Args.Value("test.timeout")) // the binary reports a bad value
 	d.hasTimeout = timeout > 0
 	if c.Plan != nil {
-		d.recorder = &recorder{Plan: c.Plan, module: c.Module, origins: map[string]*wire.Origin{}, storms: storms{streaks: map[attempt]streak{}}}
+		d.recorder = &recorder{FaultPlan: c.Plan, module: c.Module, origins: map[string]*wire.Origin{}, storms: storms{streaks: map[attempt]streak{}}}
 	}
 	config := engine.Config{Call: d.handle, Local: func(_, _ string) bool { return true }}
 	if d.runner = runnerOf(c.Args); d.runner != nil {
@@ -159,9 +159,9 @@ func (d *driver) trace(a *lockstep.Arrival) {
 
 func (d *driver) fail(detail string) { d.done, d.progress.Detail = true, detail }
 
-// handle executes a call, whose argument is a wire.Event.
+// handle executes a call, whose argument is a wire.GuestEvent.
 func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
-	var e wire.Event
+	var e wire.GuestEvent
 	if err := json.Unmarshal([]byte(args[0]), &e); err != nil {
 		return nil, err
 	}
@@ -206,7 +206,7 @@ func (d *driver) changeServer(s *wire.Server) error {
 	i := slices.IndexFunc(d.environments, func(e *environment) bool { return e.name == s.Cluster })
 	switch {
 	case s.Change == wire.APIServerStarts && i < 0:
-		e, err := newEnvironment(s, setting{Case: d.Case, number: d.created, roles: d.roles, post: d.post, remark: d.progress.remark, recorder: d.recorder}, d.outer.Elapsed())
+		e, err := newEnvironment(s, setting{Invocation: d.Invocation, number: d.created, roles: d.roles, post: d.post, remark: d.progress.remark, recorder: d.recorder}, d.outer.Elapsed())
 		if err != nil {
 			return err
 		}
@@ -224,7 +224,7 @@ func (d *driver) changeServer(s *wire.Server) error {
 	return nil
 }
 
-func (d *driver) result() *Result {
+func (d *driver) result() *SuiteResult {
 	for _, e := range d.environments {
 		fmt.Fprint(d.hash, e.engine.Trace().Hash)
 	}

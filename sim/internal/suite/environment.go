@@ -17,13 +17,13 @@ import (
 
 // A setting is what an environment gets from its run.
 type setting struct {
-	*Case
+	*Invocation
 	// number counts the environments of the run, from 0.
 	number int
 	roles  map[string]lockstep.Role
 	post   lockstep.Post
 	remark func(wire.Remark)
-	// recorder is nil unless the case has a Plan.
+	// recorder is nil unless the case has a FaultPlan.
 	recorder *recorder
 }
 

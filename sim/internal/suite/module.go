@@ -30,17 +30,17 @@ func (m Module) Absolute(file string) string {
 
 // Locate makes the files of a failure relative. If the suite's output names a line of a library, as for a nil pointer or an
 // assertion with too large an offset, the place becomes the innermost line of the module.
-func (m Module) Locate(f *wire.Failure) {
+func (m Module) Locate(f *wire.FailedAssertion) {
 	f.Place.File, f.Stack = m.Relative(f.Place.File), m.own(f.Stack)
-	isOwn := !filepath.IsAbs(f.Place.File) && len(m.own([]wire.Frame{f.Place})) > 0
+	isOwn := !filepath.IsAbs(f.Place.File) && len(m.own([]wire.StackLine{f.Place})) > 0
 	if !isOwn && len(f.Stack) > 0 {
-		f.Place = wire.Frame{File: f.Stack[0].File, Line: f.Stack[0].Line}
+		f.Place = wire.StackLine{File: f.Stack[0].File, Line: f.Stack[0].Line}
 	}
 }
 
 // own makes the files of a stack relative, and leaves out those of dependencies. The guest goes by the names of functions,
 // and the compiler names a library's function literal after the user's function into which it has inlined it.
-func (m Module) own(stack []wire.Frame) (kept []wire.Frame) {
+func (m Module) own(stack []wire.StackLine) (kept []wire.StackLine) {
 	for _, f := range stack {
 		if f.File = m.Relative(f.File); !strings.Contains(f.File, "@v") && !strings.HasPrefix(f.File, "vendor/") {
 			kept = append(kept, f)

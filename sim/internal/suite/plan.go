@@ -10,9 +10,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A Plan makes a Case a run of a search. In such a run one test runs at a time, so each operation belongs to one test.
-type Plan struct {
-	wire.Search
+// A FaultPlan makes an Invocation a run of a search. In such a run one test runs at a time, so each operation belongs to one test.
+type FaultPlan struct {
+	wire.SearchSettings
 	// Goroutines, if not 0, seeds a random order of goroutines.
 	Goroutines uint64
 	// Faults holds the schedule of each test, by name. Its points are those of Operation.Point.
@@ -44,10 +44,10 @@ type TestRun struct {
 	// HasSpecs reports that this is the Go test which runs Ginkgo.
 	HasSpecs bool
 	// State is wire.Running if the run has ended before the test has.
-	State wire.State
+	State wire.TestState
 	// End is the time of the failure, if there is one.
 	Start, End time.Duration
-	Failure    *wire.Failure
+	Failure    *wire.FailedAssertion
 	Waits      wire.Waits
 	// Operations are in the order in which they were raised.
 	Operations []*Operation
@@ -109,7 +109,7 @@ func IsError(f engine.Fault) bool {
 }
 
 // Test returns the run of the test with a name, or nil. Of several tests with one name, it prefers one that has failed.
-func (r *Result) Test(name string) *TestRun {
+func (r *SuiteResult) Test(name string) *TestRun {
 	i := slices.IndexFunc(r.Tests, func(t *TestRun) bool { return t.Name == name && t.Failure != nil })
 	if i < 0 {
 		i = slices.IndexFunc(r.Tests, func(t *TestRun) bool { return t.Name == name })
@@ -120,4 +120,4 @@ func (r *Result) Test(name string) *TestRun {
 	return r.Tests[i]
 }
 
-func (c *Case) keepsTrace() bool { return c.Plan != nil && c.Plan.KeepsTrace }
+func (c *Invocation) keepsTrace() bool { return c.Plan != nil && c.Plan.KeepsTrace }

@@ -21,9 +21,9 @@ const parallelTests = "8"
 const envProfile = "VMREPLAY_PROFILE"
 
 // command returns the command that starts the test binary as a child.
-func (c *Case) command() (*exec.Cmd, error) {
+func (c *Invocation) command() (*exec.Cmd, error) {
 	seed := strconv.FormatInt(int64(c.Seed), 10)
-	s := wire.Settings{
+	s := wire.BinarySettings{
 		Args: c.Args.Without("test.cpuprofile"), Start: c.Start, PrivateFiles: !c.isFirstRun(), FirstPort: c.firstPort(),
 		Defaults: map[string]string{"ginkgo.seed": seed, "test.parallel": parallelTests},
 		Unset:    []string{wire.EnvSettings, wire.EnvHost, "VMREPLAY_CHILD", envProfile, lockstep.EnvVisits},
@@ -32,7 +32,7 @@ func (c *Case) command() (*exec.Cmd, error) {
 		s.Args = Args(s.Args).with("test.shuffle", seed)
 	}
 	if c.Plan != nil {
-		s.Search, s.Defaults["test.parallel"] = &c.Plan.Search, "1"
+		s.Search, s.Defaults["test.parallel"] = &c.Plan.SearchSettings, "1"
 	}
 	if r := runnerOf(c.Args); r != nil {
 		// Ginkgo's usual way to collect output blocks in a system call once its pipe is full.
@@ -62,11 +62,11 @@ func (c *Case) command() (*exec.Cmd, error) {
 }
 
 // isFirstRun reports whether this is the run that the user sees, whose files and profiles stay.
-func (c *Case) isFirstRun() bool { return c.Control == nil && c.Plan == nil }
+func (c *Invocation) isFirstRun() bool { return c.Control == nil && c.Plan == nil }
 
 // firstPort returns a port that is the same in every run of a binary. Other binaries get others, because started programs
 // need real ports, which suites share on a system without namespaces. The range lies below that of ephemeral ports.
-func (c *Case) firstPort() int {
+func (c *Invocation) firstPort() int {
 	h := fnv.New32a()
 	if info, err := buildinfo.ReadFile(c.Binary); err == nil {
 		h.Write([]byte(info.Path + c.Args.Value("ginkgo.parallel.process")))

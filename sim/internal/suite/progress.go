@@ -7,22 +7,22 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-// Counts are the numbers of specs and tests that have ended. A test with subtests or specs counts only if it fails by itself.
-type Counts struct {
+// Totals are the numbers of specs and tests that have ended. A test with subtests or specs counts only if it fails by itself.
+type Totals struct {
 	Passed, Failed, Skipped int
 	// SelectedTests and SelectedSpecs count what the filters have let through, even if it has then skipped itself.
 	SelectedTests, SelectedSpecs int
 }
 
-// A Failure is a test that has failed.
-type Failure struct {
+// A FailedTest is a test that has failed.
+type FailedTest struct {
 	wire.Test
 	// Remarks are those from the time during which the test ran.
 	Remarks []wire.Remark
 	// PassesWith is another timing with which the test passes, if CheckTiming has found one. FailsWith lists the other
 	// timings with which it fails too.
-	PassesWith Timing
-	FailsWith  []Timing
+	PassesWith Slowness
+	FailsWith  []Slowness
 	// PassesAgain reports that the test passes in a control run with the usual timing.
 	PassesAgain bool
 }
@@ -30,9 +30,9 @@ type Failure struct {
 // maxRemarks bounds the remarks of one kind, whose subjects may be generated names.
 const maxRemarks = 8
 
-// progress collects the events of a test binary into a Result. Its size does not grow with the specs and subtests that pass.
+// progress collects the events of a test binary into a SuiteResult. Its size does not grow with the specs and subtests that pass.
 type progress struct {
-	Result
+	SuiteResult
 	active []*activeTest
 	// awaited holds the tests of Case.Control that have not ended.
 	awaited []wire.Test
@@ -41,7 +41,7 @@ type progress struct {
 
 // An activeTest has begun and not ended.
 type activeTest struct {
-	Failure
+	FailedTest
 	paused, hasSpecs, partFailed bool
 }
 
@@ -55,11 +55,11 @@ func contains(outer, inner wire.Test) bool {
 	return outer.Kind == wire.GoTest && (inner.Kind != wire.GoTest || strings.HasPrefix(inner.Name, outer.Name+"/"))
 }
 
-func (p *progress) observe(change wire.Progress) {
+func (p *progress) observe(change wire.TestProgress) {
 	i := slices.IndexFunc(p.active, func(a *activeTest) bool { return a.Test == change.Test })
 	began := i >= 0
 	if !began {
-		i, p.active = len(p.active), append(p.active, &activeTest{Failure: Failure{Test: change.Test}})
+		i, p.active = len(p.active), append(p.active, &activeTest{FailedTest: FailedTest{Test: change.Test}})
 	}
 	a := p.active[i]
 	if a.paused = change.State == wire.Paused; a.paused || change.State == wire.Running {
@@ -83,7 +83,7 @@ func (p *progress) observe(change wire.Progress) {
 	}
 }
 
-func (p *progress) count(a *activeTest, end wire.Progress, began bool) {
+func (p *progress) count(a *activeTest, end wire.TestProgress, began bool) {
 	switch {
 	case a.Kind == wire.GoTest && !end.HasSubtests:
 		p.Counts.SelectedTests++
@@ -93,7 +93,7 @@ func (p *progress) count(a *activeTest, end wire.Progress, began bool) {
 	switch {
 	case end.State == wire.Failed && !a.partFailed:
 		p.Counts.Failed++
-		p.Failures = append(p.Failures, a.Failure)
+		p.Failures = append(p.Failures, a.FailedTest)
 	case end.HasSubtests || a.hasSpecs || a.Kind == wire.SuiteNode:
 	case end.State == wire.Passed:
 		p.Counts.Passed++
@@ -129,8 +129,8 @@ func Subjects(remarks []wire.Remark, kind wire.RemarkKind) (subjects []string) {
 }
 
 // loop keeps the first key that loops at each line.
-func (p *progress) loop(l wire.Loop) {
-	if !slices.ContainsFunc(p.Loops, func(known wire.Loop) bool { return known.Queue == l.Queue && known.Place == l.Place }) {
+func (p *progress) loop(l wire.HotKey) {
+	if !slices.ContainsFunc(p.Loops, func(known wire.HotKey) bool { return known.Queue == l.Queue && known.Place == l.Place }) {
 		p.Loops = append(p.Loops, l)
 	}
 }
@@ -140,11 +140,11 @@ func (p *progress) recovered(value string, callers []string) {
 	if onTestGoroutine(callers) {
 		return
 	}
-	found := Panic{Value: value}
+	found := RecoveredPanic{Value: value}
 	if len(callers) > 0 {
 		found.Place, _, _ = strings.Cut(callers[0], " ")
 	}
-	if !slices.ContainsFunc(p.Panics, func(known Panic) bool { return known.Place == found.Place }) {
+	if !slices.ContainsFunc(p.Panics, func(known RecoveredPanic) bool { return known.Place == found.Place }) {
 		p.Panics = append(p.Panics, found)
 	}
 }
@@ -154,8 +154,8 @@ func onTestGoroutine(callers []string) bool {
 }
 
 // result returns the result of a binary that has ended by itself.
-func (p *progress) result() *Result {
-	r := p.Result
+func (p *progress) result() *SuiteResult {
+	r := p.SuiteResult
 	for _, a := range p.active {
 		if !a.paused && !slices.ContainsFunc(p.active, func(inner *activeTest) bool { return !inner.paused && a.contains(inner.Test) }) {
 			r.Unfinished = append(r.Unfinished, a.Test)

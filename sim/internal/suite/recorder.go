@@ -10,9 +10,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-// A recorder carries out a Plan. It assigns each operation to the running test, names it, and chooses its fault.
+// A recorder carries out a FaultPlan. It assigns each operation to the running test, names it, and chooses its fault.
 type recorder struct {
-	*Plan
+	*FaultPlan
 	module Module
 	tests  []*TestRun
 	// running holds the tests that have begun and not ended, innermost last. paused holds those that wait for their turn.
@@ -49,7 +49,7 @@ func (r *recorder) current() *scope {
 	return nil
 }
 
-func (r *recorder) observe(p wire.Progress, now time.Duration) {
+func (r *recorder) observe(p wire.TestProgress, now time.Duration) {
 	if s := r.current(); s != nil && s.Waits == (wire.Waits{}) {
 		s.Waits = p.Waits
 	}
@@ -100,7 +100,7 @@ func (r *recorder) begin(t wire.Test, now time.Duration) *scope {
 	return s
 }
 
-func (r *recorder) end(s *scope, state wire.State, now time.Duration) {
+func (r *recorder) end(s *scope, state wire.TestState, now time.Duration) {
 	if s.State = state; s.Failure == nil {
 		s.End = now
 	}
@@ -109,7 +109,7 @@ func (r *recorder) end(s *scope, state wire.State, now time.Duration) {
 			outer.partFailed = outer.partFailed || contains(outer.Test, s.Test)
 		}
 		if s.Failure == nil && !s.partFailed && !s.HasSpecs {
-			s.Failure = &wire.Failure{Message: "the test has failed without a failed assertion, as when it exceeds its own timeout"}
+			s.Failure = &wire.FailedAssertion{Message: "the test has failed without a failed assertion, as when it exceeds its own timeout"}
 		}
 	}
 	if s.Failure == nil && !r.KeepsPassed {
@@ -124,7 +124,7 @@ func (r *recorder) end(s *scope, state wire.State, now time.Duration) {
 }
 
 // fail records the first failure of the running test.
-func (r *recorder) fail(f *wire.Failure, now time.Duration) {
+func (r *recorder) fail(f *wire.FailedAssertion, now time.Duration) {
 	if len(r.running) == 0 {
 		return
 	}

@@ -16,7 +16,7 @@ import (
 
 var (
 	fromTest       = wire.Origin{Actor: wire.ActorTest}
-	fromReconciler = wire.Origin{Actor: wire.ActorController, Reconciles: true, Queue: "web", Stack: []wire.Frame{{File: "/src/web.go", Line: 7}}}
+	fromReconciler = wire.Origin{Actor: wire.ActorController, Reconciles: true, Queue: "web", Stack: []wire.StackLine{{File: "/src/web.go", Line: 7}}}
 
 	delayed = engine.Fault{Delay: time.Second}
 	refused = engine.Fault{Effect: fault.Status(http.StatusInternalServerError)}
@@ -29,17 +29,17 @@ type recording struct {
 	steps int
 }
 
-func newRecording(p Plan) *recording {
+func newRecording(p FaultPlan) *recording {
 	return &recording{tap: &tap{
-		recorder:    newDriver(&Case{Plan: &p, Module: Module{Path: "example.com/web", Dir: "/src"}}, nil).recorder,
+		recorder:    newDriver(&Invocation{Plan: &p, Module: Module{Path: "example.com/web", Dir: "/src"}}, nil).recorder,
 		environment: &environment{engine: newEngine(engine.Config{}), server: &server{}},
 		pending:     map[engine.Point]*Operation{}, creators: map[engine.Ref]*TestRun{},
 	}}
 }
 
-func (r *recording) report(kind wire.TestKind, name string, states ...wire.State) {
+func (r *recording) report(kind wire.TestKind, name string, states ...wire.TestState) {
 	for _, state := range states {
-		r.observe(wire.Progress{Test: wire.Test{Kind: kind, Name: name}, State: state}, r.now)
+		r.observe(wire.TestProgress{Test: wire.Test{Kind: kind, Name: name}, State: state}, r.now)
 	}
 }
 
@@ -57,7 +57,7 @@ func (r *recording) send(from wire.Origin, verb, kind, name string, status int) 
 	return f
 }
 
-func (r *recording) test(name string) *TestRun { return (&Result{Tests: r.tests}).Test(name) }
+func (r *recording) test(name string) *TestRun { return (&SuiteResult{Tests: r.tests}).Test(name) }
 
 func (r *recording) points(name string) (all []string) {
 	for _, o := range r.test(name).Operations {
@@ -76,7 +76,7 @@ func expectEqual[T any](t *testing.T, what string, got, want T) {
 }
 
 func TestPointsIgnoreNamesAndEarlierTests(t *testing.T) {
-	r := newRecording(Plan{})
+	r := newRecording(FaultPlan{})
 	r.report(wire.Spec, "earlier", wire.Running)
 	r.send(fromTest, "create", "Pod", "old", 201)
 	r.send(fromReconciler, "update", "Pod", "old", 200)
@@ -111,7 +111,7 @@ func TestWhichRequestsTakeWhichFaults(t *testing.T) {
 		"a fake":                      {wire.Origin{Actor: "garbage-collector"}, "delete", "Pod", false, false},
 	} {
 		for f, want := range map[engine.Fault]bool{delayed: c.isLate, {Effect: fault.LateReply(time.Second)}: c.isLate, refused: c.fails} {
-			r := newRecording(Plan{Rules: map[string]Rule{"spec": always(f)}})
+			r := newRecording(FaultPlan{Rules: map[string]Rule{"spec": always(f)}})
 			r.report(wire.Spec, "spec", wire.Running)
 			expectEqual(t, fmt.Sprint(name, " takes ", f), r.send(c.from, c.verb, c.kind, "x", 200) != engine.Fault{}, want)
 		}
@@ -119,7 +119,7 @@ func TestWhichRequestsTakeWhichFaults(t *testing.T) {
 }
 
 func TestSetUpAndCleanUpAfterAFailureTakeNoFaults(t *testing.T) {
-	r := newRecording(Plan{Rules: map[string]Rule{"TestAll": always(delayed), "BeforeSuite": always(delayed), "spec": always(delayed)}})
+	r := newRecording(FaultPlan{Rules: map[string]Rule{"TestAll": always(delayed), "BeforeSuite": always(delayed), "spec": always(delayed)}})
 	expectDelay := func(when string, want time.Duration) {
 		t.Helper()
 		expectEqual(t, "delay "+when, r.send(fromTest, "get", "Pod", "x", 200).Delay, want)
@@ -132,12 +132,12 @@ func TestSetUpAndCleanUpAfterAFailureTakeNoFaults(t *testing.T) {
 	expectDelay("between specs", 0)
 	r.report(wire.Spec, "spec", wire.Running)
 	expectDelay("in a spec", delayed.Delay)
-	r.fail(&wire.Failure{}, r.now)
+	r.fail(&wire.FailedAssertion{}, r.now)
 	expectDelay("after its failure", 0)
 }
 
 func TestRecordedFaultsRepeatTheChoicesOfARule(t *testing.T) {
-	run := func(p Plan) (given []engine.Fault, recorded fault.Schedule) {
+	run := func(p FaultPlan) (given []engine.Fault, recorded fault.Schedule) {
 		r := newRecording(p)
 		r.report(wire.Spec, "spec", wire.Running)
 		for range 3 {
@@ -146,16 +146,16 @@ func TestRecordedFaultsRepeatTheChoicesOfARule(t *testing.T) {
 		}
 		return given, r.test("spec").Faults
 	}
-	chosen, recorded := run(Plan{Rules: map[string]Rule{"spec": func(o *Operation) engine.Fault { return []engine.Fault{delayed, {}, refused}[o.Point.N-1] }}})
+	chosen, recorded := run(FaultPlan{Rules: map[string]Rule{"spec": func(o *Operation) engine.Fault { return []engine.Fault{delayed, {}, refused}[o.Point.N-1] }}})
 	expectEqual(t, "schedule", recorded, fault.Schedule{{Point: "controller: update Pod #1", Delay: time.Second}, {Point: "controller: update Pod #3", Effect: refused.Effect}})
-	repeated, _ := run(Plan{Faults: map[string]fault.Schedule{"spec": recorded}})
+	repeated, _ := run(FaultPlan{Faults: map[string]fault.Schedule{"spec": recorded}})
 	expectEqual(t, "faults", repeated, chosen)
-	mixed, _ := run(Plan{Faults: map[string]fault.Schedule{"spec": recorded}, Rules: map[string]Rule{"spec": always(engine.Fault{Delay: time.Hour})}})
+	mixed, _ := run(FaultPlan{Faults: map[string]fault.Schedule{"spec": recorded}, Rules: map[string]Rule{"spec": always(engine.Fault{Delay: time.Hour})}})
 	expectEqual(t, "faults of a schedule and a rule", mixed, []engine.Fault{chosen[0], {Point: "controller: update Pod #2", Delay: time.Hour}, chosen[2]})
 }
 
 func TestParallelSubtestsKeepTheirOwnOperations(t *testing.T) {
-	r := newRecording(Plan{KeepsPassed: true})
+	r := newRecording(FaultPlan{KeepsPassed: true})
 	r.report(wire.GoTest, "TestA", wire.Running)
 	r.report(wire.GoTest, "TestA/one", wire.Running)
 	r.send(fromTest, "get", "Pod", "x", 200)
@@ -175,21 +175,21 @@ func TestParallelSubtestsKeepTheirOwnOperations(t *testing.T) {
 }
 
 func TestTheFirstFailureCountsAndEndsTheRun(t *testing.T) {
-	r := newRecording(Plan{Until: "last"})
+	r := newRecording(FaultPlan{Until: "last"})
 	r.report(wire.Spec, "filtered", wire.Skipped)
 	r.report(wire.Spec, "other", wire.Running, wire.Failed)
 	r.report(wire.Spec, "last", wire.Running)
 	expectEqual(t, "done before the failure", r.isDone, false)
-	r.fail(&wire.Failure{Message: "first", Place: wire.Frame{File: "/src/a_test.go"}, Stack: []wire.Frame{{File: "example.com/web/b/b.go"}, {File: "/src2/c.go"}}}, time.Second)
-	r.fail(&wire.Failure{Message: "second"}, time.Minute)
+	r.fail(&wire.FailedAssertion{Message: "first", Place: wire.StackLine{File: "/src/a_test.go"}, Stack: []wire.StackLine{{File: "example.com/web/b/b.go"}, {File: "/src2/c.go"}}}, time.Second)
+	r.fail(&wire.FailedAssertion{Message: "second"}, time.Minute)
 	expectEqual(t, "done", r.isDone, true)
-	expectEqual(t, "failure", r.test("last").Failure, &wire.Failure{Message: "first", Place: wire.Frame{File: "a_test.go"}, Stack: []wire.Frame{{File: "b/b.go"}, {File: "/src2/c.go"}}})
+	expectEqual(t, "failure", r.test("last").Failure, &wire.FailedAssertion{Message: "first", Place: wire.StackLine{File: "a_test.go"}, Stack: []wire.StackLine{{File: "b/b.go"}, {File: "/src2/c.go"}}})
 	expectEqual(t, "end", r.test("last").End, time.Second)
 	expectEqual(t, "a filtered spec is recorded", r.test("filtered") != nil, false)
 }
 
 func TestARunLastsUntilTheLastSpecWithOneText(t *testing.T) {
-	r := newRecording(Plan{Until: "entry"})
+	r := newRecording(FaultPlan{Until: "entry"})
 	r.order = [][]string{{"entry"}, {"other"}, {"entry"}}
 	for _, want := range []bool{false, true} {
 		r.report(wire.Spec, "entry", wire.Running, wire.Passed)
@@ -213,7 +213,7 @@ func TestRetriesWithoutBackOff(t *testing.T) {
 		"an object that exists":     {fromReconciler, []int{409}, 1, false, false},
 		"a test that polls a write": {wire.Origin{Actor: wire.ActorTest, Stack: fromReconciler.Stack}, []int{500}, 1, false, false},
 	} {
-		r := newRecording(Plan{})
+		r := newRecording(FaultPlan{})
 		r.report(wire.Spec, "spec", wire.Running)
 		for i := range 200 {
 			r.send(c.from, "create", "Pod", fmt.Sprint("pod-", i%c.objects), c.statuses[i%len(c.statuses)])
@@ -221,9 +221,9 @@ func TestRetriesWithoutBackOff(t *testing.T) {
 				r.now += 5 * time.Millisecond << min(i, 17)
 			}
 		}
-		var want []wire.Frame
+		var want []wire.StackLine
 		if c.storm {
-			want = []wire.Frame{{File: "web.go", Line: 7}}
+			want = []wire.StackLine{{File: "web.go", Line: 7}}
 		}
 		expectEqual(t, name, r.storms.places, want)
 	}

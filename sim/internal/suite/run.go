@@ -22,8 +22,8 @@ type Options struct {
 	Stuck time.Duration
 }
 
-// A Case is one run of a test binary.
-type Case struct {
+// An Invocation is one run of a test binary.
+type Invocation struct {
 	Options
 	// Binary was built by tree.GoTest.
 	Binary string
@@ -32,19 +32,19 @@ type Case struct {
 	Dir            string
 	Env            []string
 	Stdout, Stderr io.Writer
-	Timing         Timing
+	Timing         Slowness
 	// Control, if not nil, makes this a control run. Such a run changes none of the user's files, and ends when these
 	// tests have ended, each as often as it is listed.
 	Control []wire.Test
 	// Plan, if not nil, makes this the run of a search, which changes no files either. Its frames are relative to Module.
-	Plan   *Plan
+	Plan   *FaultPlan
 	Module Module
 	// Debugger may be set if Plan is.
 	Debugger *Debugger
 }
 
-// A Result is what a run has shown.
-type Result struct {
+// A SuiteResult is what a run has shown.
+type SuiteResult struct {
 	Ending Ending
 	// ExitCode is that of the test binary, if it has ended by itself.
 	ExitCode int
@@ -53,14 +53,14 @@ type Result struct {
 	// Unfinished lists the innermost tests that were running at the end, and Places the lines at which they were.
 	Unfinished []wire.Test
 	Places     []string
-	Counts     Counts
-	Failures   []Failure
+	Counts     Totals
+	Failures   []FailedTest
 	// TopLevel says for each top-level Go test that was not skipped whether it has failed.
 	TopLevel map[string]bool
 	// Remarks are in the order of their first occurrences.
 	Remarks []wire.Remark
-	Loops   []wire.Loop
-	Panics  []Panic
+	Loops   []wire.HotKey
+	Panics  []RecoveredPanic
 	// Isolated reports that started programs had no network.
 	Isolated bool
 	// Elapsed is the virtual time that the run has taken.
@@ -68,21 +68,21 @@ type Result struct {
 	// Hash covers the traces of all clusters, and the verdict of each test.
 	Hash uint64
 
-	// The run of a Plan also has its tests in the order of their starts, Ginkgo's order as in wire.Event, the number of
+	// The run of a FaultPlan also has its tests in the order of their starts, Ginkgo's order as in wire.GuestEvent, the number of
 	// its steps, and the lines that retry a failed write without back-off.
 	Tests      []*TestRun `json:"-"`
 	Order      [][]string `json:"-"`
 	Operations int
-	Storms     []wire.Frame
-	// Listed holds the specs that have passed in the run of a Plan. With -ginkgo.dry-run all do, and most never begin.
+	Storms     []wire.StackLine
+	// Listed holds the specs that have passed in the run of a FaultPlan. With -ginkgo.dry-run all do, and most never begin.
 	Listed []wire.Test `json:"-"`
 
 	// passed holds the tests of Case.Control that have passed.
 	passed []wire.Test
 }
 
-// A Panic is one that a library has recovered, as controller-runtime does in a reconcile.
-type Panic struct {
+// A RecoveredPanic is one that a library has recovered, as controller-runtime does in a reconcile.
+type RecoveredPanic struct {
 	Value string
 	// Place is the innermost line of the user's module, relative to that module, or "".
 	Place string
@@ -110,13 +110,13 @@ const (
 )
 
 // HasVerdict reports whether the suite has passed or failed by itself.
-func (r *Result) HasVerdict() bool { return r.Ending < Hung }
+func (r *SuiteResult) HasVerdict() bool { return r.Ending < Hung }
 
 // Passed reports whether the suite has run to its end and passed.
-func (r *Result) Passed() bool { return r.Ending == Finished && r.ExitCode == 0 }
+func (r *SuiteResult) Passed() bool { return r.Ending == Finished && r.ExitCode == 0 }
 
 // Run runs a case. It uses t only to create synctest bubbles. An error means that the binary has not started.
-func Run(ctx context.Context, t *testing.T, c Case) (*Result, error) {
+func Run(ctx context.Context, t *testing.T, c Invocation) (*SuiteResult, error) {
 	cmd, err := c.command()
 	if err != nil {
 		return nil, err

@@ -19,7 +19,7 @@ const (
 // storms finds the lines at which a controller retries a failed write without back-off.
 type storms struct {
 	streaks map[attempt]streak
-	places  []wire.Frame
+	places  []wire.StackLine
 }
 
 type attempt struct {

@@ -32,17 +32,17 @@ const (
 	newCRDDelay = 2 * time.Second
 )
 
-// A Timing says who is slower than on an idle machine.
-type Timing string
+// A Slowness says who is slower than on an idle machine.
+type Slowness string
 
 // The values of Timing.
 const (
-	Usual          Timing = ""
-	SlowTest       Timing = wire.ActorTest
-	SlowController Timing = wire.ActorController
+	Usual          Slowness = ""
+	SlowTest       Slowness = wire.ActorTest
+	SlowController Slowness = wire.ActorController
 )
 
-// slowdown is what a Timing adds to each request and watch event of the slower side. Loaded CI machines add as much.
+// slowdown is what a Slowness adds to each request and watch event of the slower side. Loaded CI machines add as much.
 const slowdown = 10 * time.Millisecond
 
 // controlLimit is the real time that a control run may take. It keeps the result of a long suite from waiting.
@@ -50,21 +50,21 @@ const controlLimit = 20 * time.Second
 
 // CheckTiming repeats a failed case with the other timings, and fills in Failure.PassesWith. The result stays a failure.
 // Each control run starts at the first test, because a test may depend on those before it.
-func CheckTiming(ctx context.Context, t *testing.T, c Case, r *Result) {
+func CheckTiming(ctx context.Context, t *testing.T, c Invocation, r *SuiteResult) {
 	if runnerOf(c.Args) != nil { // the ginkgo command would take the reports of a control run for the real ones
 		return
 	}
 	if os.Getenv("GOMAXPROCS") == "" {
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
 	}
-	timings := [...]Timing{SlowTest, SlowController}
+	timings := [...]Slowness{SlowTest, SlowController}
 	var controls [len(timings)]map[wire.Test]bool
 	var running sync.WaitGroup
 	for i, timing := range timings {
 		running.Go(func() { controls[i] = control(ctx, t, c, timing, r.Failures) })
 	}
 	running.Wait()
-	var sensitive []Failure
+	var sensitive []FailedTest
 	for i := range r.Failures {
 		f := &r.Failures[i]
 		for k, timing := range timings {
@@ -84,7 +84,7 @@ func CheckTiming(ctx context.Context, t *testing.T, c Case, r *Result) {
 }
 
 // control makes a control run, and reports for each failed test that it reaches whether that test passes now.
-func control(ctx context.Context, t *testing.T, c Case, timing Timing, failures []Failure) map[wire.Test]bool {
+func control(ctx context.Context, t *testing.T, c Invocation, timing Slowness, failures []FailedTest) map[wire.Test]bool {
 	count, _ := strconv.Atoi(c.Args.Value("test.count")) // the binary has accepted it
 	for _, f := range failures {
 		if !slices.Contains(c.Control, f.Test) {

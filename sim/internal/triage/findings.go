@@ -103,7 +103,7 @@ func (c *Findings) NeedsNoControl(f *findings.Finding) bool {
 }
 
 // add is Set.Add. If the failure replaces the evidence of a finding, add forgets the runs of the earlier evidence.
-func (c *Findings) add(r *findings.Report, f *findings.Finding, scenario string) (*findings.Group, findings.Change) {
+func (c *Findings) add(r *findings.Report, f *findings.Finding, scenario string) (*findings.Group, findings.SetUpdate) {
 	c.entry(r)
 	g, change := c.Add(r, f, scenario)
 	if change == findings.DoubtSettled || change == findings.Worse {

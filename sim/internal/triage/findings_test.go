@@ -16,7 +16,7 @@ import (
 func failureOf(write, function string) *findings.Finding {
 	f := &findings.Finding{Cause: rootcause.Cause{Check: "same-end"}, Message: "two pods", Diagnosis: &rootcause.Diagnosis{}}
 	if write != "" {
-		f.Cause.Difference, f.Schedule = &rootcause.Difference{Write: write}, []engine.Fault{{Point: write}}
+		f.Cause.Difference, f.Schedule = &rootcause.WriteDifference{Write: write}, []engine.Fault{{Point: write}}
 	}
 	if function != "" {
 		f.Diagnosis.Mistake = rootcause.Mistake{Class: "decides", Where: function}

@@ -48,7 +48,7 @@ func TestFieldsThatOneUpdateNeverRemovesAreOneFinding(t *testing.T) {
 	}{{40, nil}, {40, nil}, {70, nil}, {40, "another value"}} {
 		f := failureOf("", fmt.Sprint("builder", i))
 		d := oracle.Difference{Object: engine.Ref{Kind: "Deployment"}, Field: fmt.Sprint("spec.field", i), Expected: test.expected, Found: "old"}
-		f.Diagnosis.Run = &simrun.Result{Violations: []simrun.Violation{{Check: f.Cause.Check, Oracle: oracle.PathIndependent, Differences: []oracle.Difference{d}}}}
+		f.Diagnosis.Run = &simrun.Result{Violations: []simrun.OracleFailure{{Check: f.Cause.Check, Oracle: oracle.PathIndependent, Differences: []oracle.Difference{d}}}}
 		f.Marked, f.Diagnosis.Writer = rootcause.Mark{File: "pods.go", Line: i, Act: rootcause.SetsField}, rootcause.Mark{File: "sync.go", Line: test.writer}
 		c.joinKin(f)
 		c.addAll(&findings.Report{Scenario: "edit"}, f)

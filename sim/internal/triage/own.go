@@ -27,7 +27,7 @@ func (t *Triage) collectOwn(v *loop.Violation, f *findings.Finding) error {
 		if strings.HasSuffix(about.Scenario, "-"+f.Cause.Check+"-"+id) { // otherwise this is another bug
 			f.ID, scenario = id, original
 		}
-		if len(f.Story) == 0 && slices.ContainsFunc(r.Violations, func(other simrun.Violation) bool { return other.Check == f.Cause.Check }) {
+		if len(f.Story) == 0 && slices.ContainsFunc(r.Violations, func(other simrun.OracleFailure) bool { return other.Check == f.Cause.Check }) {
 			f.Story = []string{strings.TrimSpace(r.Story.Description)}
 		}
 		f.Notes = []string{"this is a saved finding; if the operator's new behavior is intended, update or delete the file"}

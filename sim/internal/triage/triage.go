@@ -29,7 +29,7 @@ type Triage struct {
 	// Quiet withholds every finding of a search. A shard leaves them to the merge, for example.
 	Quiet bool
 	// Decide, if set, is asked about each failure of a search, before the failure joins the findings.
-	Decide func(Candidate) Decision
+	Decide func(Arrival) Decision
 	// FollowsReport reports that the search is for the failure of a bug report, which states what is wrong.
 	FollowsReport bool
 	// Budget is the number of schedules of the latest search for faults, or 0 before the first.
@@ -47,7 +47,7 @@ type Workspace interface {
 	Adopt(f *findings.Finding, path string)
 	// Discard removes a file that Store has added.
 	Discard(path string) error
-	// ReplayPath returns the temporary file from which the scenario of a Candidate can run.
+	// ReplayPath returns the temporary file from which the scenario of an Arrival can run.
 	ReplayPath() string
 	// PageRuns converts a run for the report files. It returns nil if none were requested.
 	PageRuns(*simrun.Result) []page.Run
@@ -69,8 +69,8 @@ func (c Command) text(reached int) string {
 	return c.Start + c.End
 }
 
-// A Candidate is a failure that is about to join the findings.
-type Candidate struct {
+// An Arrival is a failure that is about to join the findings.
+type Arrival struct {
 	Finding *findings.Finding
 	// IsNew reports that the failure is the first of its finding, or the first that is not doubtful.
 	IsNew bool
@@ -80,12 +80,12 @@ type Candidate struct {
 }
 
 // Scenario returns the text of the failing scenario, or nil if it cannot be rendered.
-func (c Candidate) Scenario() []byte {
+func (c Arrival) Scenario() []byte {
 	text, _ := c.draft.Render(c.Finding, c.path)
 	return text
 }
 
-// A Decision is what becomes of a Candidate.
+// A Decision is what becomes of an Arrival.
 type Decision int
 
 const (
@@ -106,12 +106,12 @@ func (t *Triage) decide(about *findings.Report, f *findings.Finding, draft findi
 		return Announce
 	}
 	g := t.Findings.GroupOf(f, about.Scenario)
-	return t.Decide(Candidate{Finding: f, IsNew: g == nil || g.Shown.Doubt != "" && f.Doubt == "", draft: draft, path: t.Workspace.ReplayPath()})
+	return t.Decide(Arrival{Finding: f, IsNew: g == nil || g.Shown.Doubt != "" && f.Doubt == "", draft: draft, path: t.Workspace.ReplayPath()})
 }
 
 // publish adds a failure to the findings, as in Set.Add. If a finding then shows the failure, publish calls save and
 // prints the finding. A finding gets one number and one heading; a later failure that changes it gets a notice.
-func (t *Triage) publish(about *findings.Report, f *findings.Finding, scenario string, save func() error) (*findings.Group, findings.Change, error) {
+func (t *Triage) publish(about *findings.Report, f *findings.Finding, scenario string, save func() error) (*findings.Group, findings.SetUpdate, error) {
 	var replaced string
 	if g := t.Findings.GroupOf(f, scenario); g != nil {
 		replaced = g.Shown.File
@@ -123,7 +123,7 @@ func (t *Triage) publish(about *findings.Report, f *findings.Finding, scenario s
 		return g, change, nil
 	case f.Account.Number == 0:
 		t.Findings.announced++
-		f.Account.Number, render = t.Findings.announced, (*finding.Finding).Render
+		f.Account.Number, render = t.Findings.announced, (*finding.Description).Render
 	case change == findings.DoubtSettled:
 		render = finding.RenderSettled
 	}

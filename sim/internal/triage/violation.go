@@ -14,7 +14,7 @@ import (
 
 // Report is the one way into triage. A task reaches it through loop.T.Report. The violation must have About, and a
 // violation from a search must have Draft and Judge too.
-func (t *Triage) Report(v *loop.Violation) loop.Verdict {
+func (t *Triage) Report(v *loop.Violation) loop.Disposition {
 	f := v.Finding
 	if f == nil {
 		f = findings.New(t.evidenceOf(v))
@@ -33,7 +33,7 @@ func (t *Triage) Report(v *loop.Violation) loop.Verdict {
 			t.Findings.failedAsWritten(v.About, f, t.Workspace.PageRuns(v.Run))
 		}
 	}
-	verdict := loop.Verdict{ID: f.ID, Known: f.Known != nil, Doubtful: f.Doubt != "", Unsaved: err}
+	verdict := loop.Disposition{ID: f.ID, Known: f.Known != nil, Doubtful: f.Doubt != "", Unsaved: err}
 	if g := t.Findings.WithID(f.ID); g != nil {
 		verdict.Affects = g.AddFields
 	}
@@ -53,7 +53,7 @@ func (t *Triage) evidenceOf(v *loop.Violation) *findings.Evidence {
 	if i := slices.IndexFunc(v.Run.Checks, func(c check.Result) bool { return !c.OK && c.Name == v.Check }); i >= 0 {
 		e.Check = &v.Run.Checks[i]
 	}
-	failure := rootcause.Failure{Run: v.Run, Check: e.Check, Passing: v.Passing, Typical: v.Typical, Source: rootcause.SourceIn(t.Workspace.Module())}
+	failure := rootcause.TracedFailure{Run: v.Run, Check: e.Check, Passing: v.Passing, Typical: v.Typical, Source: rootcause.SourceIn(t.Workspace.Module())}
 	for _, injected := range simrun.ExactSchedule(v.Run) {
 		failure.Faults = append(failure.Faults, injected.Fault)
 	}

@@ -72,11 +72,11 @@ func TestActionsOnInputsHappen(t *testing.T) {
 	const held = "held by [" + history.ForeignFinalizer + "]"
 	v, s := shopWithTasks(t)
 	task := statetest.Decode(t, "apiVersion: example.com/v1, kind: Task, metadata: {name: build, namespace: default}, spec: {}")
-	supply := history.Supply{Manifest: task, Changes: []delta.Change{setSpec("paused", true)}}
+	supply := history.SuppliedObject{Manifest: task, Changes: []delta.FieldChange{setSpec("paused", true)}}
 	given, in := history.History{}.With(supply), history.Input{Manifest: task}
 	ready := supply
 	ready.Manifest = jsonobj.WithKey(task, "status", map[string]any{"phase": "Ready"})
-	failed := history.Status{Name: "Failed", Fields: map[string]any{"phase": "Failed"}}
+	failed := history.InputStatus{Name: "Failed", Fields: map[string]any{"phase": "Failed"}}
 	configMap, deployment := s.Children[0], s.Children[1]
 	for _, c := range []struct {
 		history   history.History
@@ -113,7 +113,7 @@ func TestActionsOnInputsHappen(t *testing.T) {
 // The patch that removes the foreign finalizer replaces the whole list, so it would hide a deletion that hangs.
 func TestDeleteHeldRemovesNoOtherFinalizer(t *testing.T) {
 	v, s := shopWithTasks(t)
-	own := delta.Change{Path: delta.PathOf("metadata", "finalizers"), Value: []any{"example.com/shop"}}
+	own := delta.FieldChange{Path: delta.PathOf("metadata", "finalizers"), Value: []any{"example.com/shop"}}
 	scenario := derive(t, v, s, history.Sequence(history.DeleteHeld{}).From(own))
 	r := simrun.Confirm(sim.Run(t, scenario, "none", sim.Options{Seed: 1}), sim.Run(t, scenario, "none", sim.Options{Seed: 1}))
 	want := []string{"6s exists", "30s held by [example.com/shop " + history.ForeignFinalizer + "]"}
@@ -124,7 +124,7 @@ func TestDeleteHeldRemovesNoOtherFinalizer(t *testing.T) {
 
 func TestASupplyIsCreatedInsteadOfARelatedObject(t *testing.T) {
 	secret := statetest.Decode(t, "apiVersion: v1, kind: Secret, metadata: {name: named, namespace: default}, data: {token: YQ==}")
-	sc := dependentWidget(t).With(history.History{}.With(history.Supply{Manifest: secret}))
+	sc := dependentWidget(t).With(history.History{}.With(history.SuppliedObject{Manifest: secret}))
 	var got []map[string]any
 	for _, e := range sc.timeline(sc.Script()) {
 		if o := jsonobj.Map(e, "apply"); jsonobj.SameObject(o, secret) {

@@ -12,7 +12,7 @@ import (
 // speedUpSchedule sets the cron schedule of a sample, and of its previous spec, to every minute. It
 // returns that period, or 0 if the sample has no schedule.
 func speedUpSchedule(s *discover.Sample) time.Duration {
-	if spec, _ := s.Object.Object["spec"].(map[string]any); !setEveryMinute(spec) {
+	if spec, _ := s.RepositoryObject.Object["spec"].(map[string]any); !setEveryMinute(spec) {
 		return 0
 	}
 	if s.Previous != nil && setEveryMinute(s.Previous.Spec) {

@@ -12,10 +12,10 @@ import (
 // dependenciesOf returns the objects that a sample may need, those that it names first. It leaves out what the
 // sample cannot exist without, such as its namespace and its owner, and the objects that depend on the sample.
 func dependenciesOf(sample *discover.Sample) []history.Dependency {
-	initial := slices.DeleteFunc(slices.Clone(sample.Foreign), func(o discover.Object) bool {
+	initial := slices.DeleteFunc(slices.Clone(sample.Foreign), func(o discover.RepositoryObject) bool {
 		return o.GetUID() == "" || slices.ContainsFunc(sample.GetOwnerReferences(), func(owner metav1.OwnerReference) bool { return owner.UID == o.GetUID() })
 	})
-	referenced := slices.DeleteFunc(slices.Clone(sample.Related), func(o discover.Object) bool { return !sample.RefersTo(o) })
+	referenced := slices.DeleteFunc(slices.Clone(sample.Related), func(o discover.RepositoryObject) bool { return !sample.RefersTo(o) })
 	var named, others []history.Dependency
 	for _, o := range slices.Concat(sample.Related, initial) {
 		d := history.Dependency{Manifest: o.Manifest(), TestedLate: len(referenced) == 1 && referenced[0].Ref() == o.Ref()}
@@ -24,7 +24,7 @@ func dependenciesOf(sample *discover.Sample) []history.Dependency {
 		case o.GetKind() == "StorageClass": // the installation has the classes that a sample names
 		case sample.RefersTo(o):
 			named = append(named, d)
-		case !o.RefersTo(sample.Object):
+		case !o.RefersTo(sample.RepositoryObject):
 			others = append(others, d)
 		}
 	}

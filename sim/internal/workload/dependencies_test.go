@@ -17,7 +17,7 @@ func dependentWidget(t *testing.T) *Scenario {
 	t.Helper()
 	o := findWidgets(t)
 	sample := &o.Samples[0]
-	sample.Object.Object["spec"].(map[string]any)["token"] = "named"
+	sample.RepositoryObject.Object["spec"].(map[string]any)["token"] = "named"
 	sample.Related = discover.ParseObjects("", []byte(`
 {apiVersion: v1, kind: Namespace, metadata: {name: other}}
 ---

@@ -18,9 +18,9 @@ const (
 )
 
 // TidyCRDs returns the first CRD of each kind, without the mistakes for which vmreplay would reject a CRD file.
-func TidyCRDs(crds []discover.Object) (all []map[string]any, _ error) {
+func TidyCRDs(crds []discover.RepositoryObject) (all []map[string]any, _ error) {
 	for i, d := range crds {
-		if slices.ContainsFunc(crds[:i], func(first discover.Object) bool { return discover.SameKind(first, d) }) {
+		if slices.ContainsFunc(crds[:i], func(first discover.RepositoryObject) bool { return discover.SameKind(first, d) }) {
 			continue
 		}
 		tidy, err := crd.Tidy(d.Object)
@@ -33,7 +33,7 @@ func TidyCRDs(crds []discover.Object) (all []map[string]any, _ error) {
 }
 
 // CRDYAML returns the content of CRDFile.
-func CRDYAML(crds []discover.Object) (text []byte, _ error) {
+func CRDYAML(crds []discover.RepositoryObject) (text []byte, _ error) {
 	tidy, err := TidyCRDs(crds)
 	for _, d := range tidy {
 		document, err := yaml.Marshal(d)
@@ -55,7 +55,7 @@ func InstallationYAML(o *discover.Operator) ([]byte, error) {
 }
 
 // WriteCRDs writes CRDFile below dir.
-func WriteCRDs(dir string, crds []discover.Object) error {
+func WriteCRDs(dir string, crds []discover.RepositoryObject) error {
 	text, err := CRDYAML(crds)
 	if err != nil {
 		return err

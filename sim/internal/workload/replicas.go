@@ -11,11 +11,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
-// ReplicaNames are the operator's processes in a scenario with an Election.
+// ReplicaNames are the operator's processes in a scenario with a Replicas.
 var ReplicaNames = []string{discover.ProgramName, discover.ProgramName + "-2"}
 
-// An Election describes the leader election of a scenario with two replicas of the operator.
-type Election struct {
+// A Replicas describes the leader election of a scenario with two replicas of the operator.
+type Replicas struct {
 	// Lease is the key of the Lease that the replicas compete for.
 	Lease string
 	// Kinds are the kinds that only the leader writes. Without any, the election is not checked.
@@ -26,7 +26,7 @@ type Election struct {
 // a trace, and known are the kinds that every scenario has.
 func (s *Scenario) Replicated(lease string, kinds []string, known []expr.Kind) *Scenario {
 	twin := *s
-	twin.Name, twin.Election = s.Name+"-replicated", &Election{Lease: lease}
+	twin.Name, twin.Election = s.Name+"-replicated", &Replicas{Lease: lease}
 	for _, kind := range kinds {
 		twin.Election.Kinds = append(twin.Election.Kinds, s.qualify(kind, known))
 	}
@@ -59,9 +59,9 @@ func (s *Scenario) withReplicas(own map[string]any) map[string]any {
 	return own
 }
 
-// withLeaderChecks returns the checks of a scenario with an Election: a former leader stops, and its
+// withLeaderChecks returns the checks of a scenario with a Replicas: a former leader stops, and its
 // successor finishes the work. The other checks would repeat the findings of the scenario with one
-// replica. Without an Election it returns all.
+// replica. Without a Replicas it returns all.
 func (s *Scenario) withLeaderChecks(all []map[string]any) []map[string]any {
 	if s.Election == nil {
 		return all
@@ -73,7 +73,7 @@ func (s *Scenario) withLeaderChecks(all []map[string]any) []map[string]any {
 	return slices.Insert(all, 0, map[string]any{"name": "old-leader-stops", "leaderStops": s.Election.Lease, "kinds": s.Election.Kinds})
 }
 
-// describeReplicas extends the description of a scenario with an Election.
+// describeReplicas extends the description of a scenario with a Replicas.
 func (s *Scenario) describeReplicas(text string) string {
 	if s.Election == nil {
 		return text

@@ -41,12 +41,12 @@ type Scenario struct {
 	// Period is the interval of the sample's cron schedule, or 0 if it has none.
 	Period time.Duration
 	// Election is set if two replicas of the operator run.
-	Election *Election
+	Election *Replicas
 	// Checks holds the expectations that were derived from the runs without faults.
 	Checks oracle.Checks
 
-	crd  discover.Object // the CRD of the sample's kind
-	then string          // the end of the description of a named scenario
+	crd  discover.RepositoryObject // the CRD of the sample's kind
+	then string                    // the end of the description of a named scenario
 }
 
 // Scenarios are the scenarios of one sample, in the order in which to run them. Creation comes first,
@@ -111,7 +111,7 @@ func ForSample(o *discover.Operator, sample *discover.Sample) (all Scenarios) {
 		if len(change.Path) > 2 {
 			place = name + " under " + place
 		}
-		add(&all.Lifecycle, strings.ToLower(name)+"-changed", ", then changes "+place, history.Edit{Changes: []delta.Change{change}})
+		add(&all.Lifecycle, strings.ToLower(name)+"-changed", ", then changes "+place, history.Edit{Changes: []delta.FieldChange{change}})
 	}
 	for _, variant := range sample.ReferenceVariants(created.crd) {
 		field := strings.ToLower(variant.ReferenceField[strings.LastIndex(variant.ReferenceField, ".")+1:])
@@ -123,7 +123,7 @@ func ForSample(o *discover.Operator, sample *discover.Sample) (all Scenarios) {
 }
 
 // usualEdits returns the edits of the sample that get a named scenario. A kind without a CRD has none.
-func (s *Scenario) usualEdits() []delta.Change {
+func (s *Scenario) usualEdits() []delta.FieldChange {
 	kind, err := values.NewKind(s.crd.Object, s.Sample.GroupVersionKind().Version)
 	if err != nil {
 		return nil

@@ -102,7 +102,7 @@ func TestBuiltinKind(t *testing.T) {
 		t.Fatal(err)
 	}
 	never := func(engine.Ref) bool { return false }
-	o.Samples[0].AddMissingReferences([]any{o.Samples[0].Object.Object["spec"]}, never, never)
+	o.Samples[0].AddMissingReferences([]any{o.Samples[0].RepositoryObject.Object["spec"]}, never, never)
 	all := render(t, o)
 	wantAll(t, all["deployment-reference-changed"], "kind: Secret\n    merge:\n      data:\n        password: Y2hhbmdlZA==\n    name: default/login")
 	wantAll(t, all["deployment-recreated"], `object("deployments.apps", "default/web") == null`)
@@ -126,7 +126,7 @@ func TestForeignObjectsAreGiven(t *testing.T) {
 func TestNamePrefix(t *testing.T) {
 	o := discover.Operator{}
 	for _, of := range []string{"apiVersion: gears.example/v1, kind: Gear", "apiVersion: meta.gears.example/v1, kind: Gear", "apiVersion: gears.example/v1, kind: Mill"} {
-		o.Samples = append(o.Samples, discover.Sample{Object: discover.ParseObjects("", []byte("{"+of+", metadata: {name: one}}"))[0]})
+		o.Samples = append(o.Samples, discover.Sample{RepositoryObject: discover.ParseObjects("", []byte("{"+of+", metadata: {name: one}}"))[0]})
 	}
 	for i, want := range []string{"gear-gears-example", "gear-meta-gears-example", "mill"} {
 		if got := namePrefix(&o, &o.Samples[i]); got != want {
@@ -137,7 +137,7 @@ func TestNamePrefix(t *testing.T) {
 
 // Pods start even if nothing creates the Secrets that they mount.
 func TestPodsStartWithoutSecrets(t *testing.T) {
-	sample := &discover.Sample{Object: discover.ParseObjects("", []byte("{apiVersion: v1, kind: ConfigMap, metadata: {name: one}}"))[0]}
+	sample := &discover.Sample{RepositoryObject: discover.ParseObjects("", []byte("{apiVersion: v1, kind: ConfigMap, metadata: {name: one}}"))[0]}
 	text, err := (&Scenario{Operator: &discover.Operator{}, Sample: sample}).YAML()
 	if err != nil || !strings.Contains(string(text), "- startWithout:\n    - '*'") {
 		t.Errorf("want pods to start without their Secrets, got %v:\n%s", err, text)

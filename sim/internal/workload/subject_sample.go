@@ -59,10 +59,10 @@ func (s *Scenario) Prefix() string { return namePrefix(s.Operator, s.Sample) }
 
 // ChangesTo returns the changes that give the scenario's sample the spec of another, one for each field
 // of the spec.
-func (s *Scenario) ChangesTo(other *discover.Sample) (all []delta.Change) {
+func (s *Scenario) ChangesTo(other *discover.Sample) (all []delta.FieldChange) {
 	var objects []map[string]any
 	for _, related := range other.Related {
-		if other.RefersTo(related) && !slices.ContainsFunc(s.Sample.Related, func(own discover.Object) bool { return own.Ref() == related.Ref() }) {
+		if other.RefersTo(related) && !slices.ContainsFunc(s.Sample.Related, func(own discover.RepositoryObject) bool { return own.Ref() == related.Ref() }) {
 			objects = append(objects, related.Manifest())
 		}
 	}
@@ -72,7 +72,7 @@ func (s *Scenario) ChangesTo(other *discover.Sample) (all []delta.Change) {
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
 		if value, has := theirs[name]; !reflect.DeepEqual(own[name], value) {
-			all = append(all, delta.Change{Path: delta.PathOf("spec", name), Value: value, Remove: !has, Objects: objects})
+			all = append(all, delta.FieldChange{Path: delta.PathOf("spec", name), Value: value, Remove: !has, Objects: objects})
 		}
 	}
 	return all
@@ -81,14 +81,14 @@ func (s *Scenario) ChangesTo(other *discover.Sample) (all []delta.Change) {
 // inNamespace returns a copy of the scenario whose sample is in another namespace.
 func (s *Scenario) inNamespace(namespace string) *Scenario {
 	moved, sample := *s, *s.Sample
-	sample.Object = copyOf([]discover.Object{sample.Object})[0]
+	sample.RepositoryObject = copyOf([]discover.RepositoryObject{sample.RepositoryObject})[0]
 	sample.Related, sample.Foreign = copyOf(sample.Related), copyOf(sample.Foreign)
 	sample.MoveTo(namespace)
 	moved.Sample = &sample
 	return &moved
 }
 
-func copyOf(objects []discover.Object) []discover.Object {
+func copyOf(objects []discover.RepositoryObject) []discover.RepositoryObject {
 	objects = slices.Clone(objects)
 	for i := range objects {
 		objects[i].Unstructured = *objects[i].DeepCopy()

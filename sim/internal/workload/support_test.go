@@ -102,7 +102,7 @@ func runIdle(ctx context.Context, _ *lockstep.Env, _ string) error {
 }
 
 var shopSimulator = sync.OnceValues(func() (*simrun.Simulator, error) {
-	return sim.New(sim.Pack{Name: "shops", Controllers: []simrun.Subject{
+	return sim.New(sim.Pack{Name: "shops", Controllers: []simrun.RunnableController{
 		{Type: "shops", Variants: []string{"none"}, Run: runShops}, {Type: "idle", Variants: []string{"none"}, Run: runIdle},
 	}})
 })
@@ -185,8 +185,8 @@ func lastOf(run *engine.Trace, kind, key string) (last map[string]any) {
 	return last
 }
 
-func setSpec(field string, value any) delta.Change {
-	return delta.Change{Path: delta.PathOf("spec", field), Value: value}
+func setSpec(field string, value any) delta.FieldChange {
+	return delta.FieldChange{Path: delta.PathOf("spec", field), Value: value}
 }
 
-func editOf(changes ...delta.Change) history.Edit { return history.Edit{Changes: changes} }
+func editOf(changes ...delta.FieldChange) history.Edit { return history.Edit{Changes: changes} }

@@ -70,13 +70,13 @@ func (s *Scenario) relatedEvents(script *history.Script) (others, dependents []e
 		}
 		namespace := other.NamespaceOrDefault()
 		e := event{"at": at.related, "apply": other.Manifest()}
-		if !other.Cluster && slices.ContainsFunc(s.Sample.Related, func(o discover.Object) bool { return o.CreatesNamespace(namespace) }) {
+		if !other.Cluster && slices.ContainsFunc(s.Sample.Related, func(o discover.RepositoryObject) bool { return o.CreatesNamespace(namespace) }) {
 			e["at"] = at.inNamespace
 		}
 		switch referenced := s.Sample.RefersTo(other); {
 		case s.SampleFirst && referenced || s.Sample.CreatesNamespace(namespace):
 			e["at"] = syntax.ShortDuration(FirstAction)
-		case !referenced && other.RefersTo(s.Sample.Object):
+		case !referenced && other.RefersTo(s.Sample.RepositoryObject):
 			e["at"] = at.dependents
 			dependents = append(dependents, e)
 			continue

@@ -15,7 +15,7 @@ func TestNamespaceCreatedByTheOperator(t *testing.T) {
 ---
 {apiVersion: v1, kind: ConfigMap, metadata: {name: b, namespace: mill}}`))
 	all[0].Cluster = true
-	sample := discover.Sample{Object: all[0], Related: all[1:]}
+	sample := discover.Sample{RepositoryObject: all[0], Related: all[1:]}
 	o := &discover.Operator{Samples: []discover.Sample{sample}}
 	if found := o.InitialObjects(); len(found) != 2 || found[0].GetName() != "default" {
 		t.Errorf("want only the namespace default and the node, got %v", found)
@@ -24,7 +24,7 @@ func TestNamespaceCreatedByTheOperator(t *testing.T) {
 	if err != nil || !strings.Contains(string(text), "namespace: mill\n  at: 2m") {
 		t.Errorf("want the ConfigMap after the tenant, got %v\n%s", err, text)
 	}
-	within := discover.Sample{Object: all[1], Related: all}
+	within := discover.Sample{RepositoryObject: all[1], Related: all}
 	if text, err = (&Scenario{Name: "map", Sample: &within, Operator: o}).YAML(); err != nil || !strings.Contains(string(text), "name: mill\n  at: 20s") || !strings.Contains(string(text), "namespace: mill\n  at: 25s") {
 		t.Errorf("want the ConfigMap to be created after the Tenant, got %v\n%s", err, text)
 	}
@@ -38,7 +38,7 @@ func TestOrderOfRelatedObjects(t *testing.T) {
 {apiVersion: v1, kind: Secret, metadata: {name: castor}}
 ---
 {apiVersion: gears.example/v1, kind: Mill, metadata: {name: mill}, spec: {gears: [{ref: {name: small}}]}}`))
-	text, err := (&Scenario{Name: "gear", Sample: &discover.Sample{Object: all[0], Related: all[1:]}, Operator: &discover.Operator{}}).YAML()
+	text, err := (&Scenario{Name: "gear", Sample: &discover.Sample{RepositoryObject: all[0], Related: all[1:]}, Operator: &discover.Operator{}}).YAML()
 	if err != nil {
 		t.Fatal(err)
 	}

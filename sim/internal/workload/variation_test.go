@@ -104,7 +104,7 @@ func TestUserTextStaysText(t *testing.T) {
 	for _, text := range []string{
 		"\"a\" 'b' \\n\nuntil: 1s\n- {x: *y} # %s %d $(true) {{.}}\n", "  indented\n\ttab\r\n", "null", "no", "010", "2030-01-01", "<<", strings.Repeat("é", 100),
 	} {
-		key := delta.Change{Path: delta.PathOf("spec", "nodeSelector", text), Value: text}
+		key := delta.FieldChange{Path: delta.PathOf("spec", "nodeSelector", text), Value: text}
 		h := history.Sequence(editOf(setSpec("motto", text), key)).From(setSpec("image", text))
 		script, derived := h.Script(&s.Target), derive(t, v, s, h)
 		shop := lastOf(runTwice(t, derived).Trace, "Shop", "default/shop")

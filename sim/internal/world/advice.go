@@ -22,7 +22,7 @@ func adviceAbout(t story.Target) simrun.Advice {
 }
 
 // advice collects the advice of a finished run.
-func (w *World) advice() []simrun.Advice {
+func (w *SimulatedCluster) advice() []simrun.Advice {
 	containers := slices.SortedFunc(slices.Values(w.missingStubs), func(a, b simrun.Advice) int { return strings.Compare(a.Problem(), b.Problem()) })
 	return slices.Concat(w.compiled.ignoredSettings, w.skippedWebhooks(), w.applications.advice(), w.systems.advice(), containers, w.rbacAdvice())
 }

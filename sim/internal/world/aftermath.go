@@ -34,7 +34,7 @@ const (
 )
 
 // proceed is called when the engine has reached its end. It reports whether it has extended the run.
-func (w *World) proceed() bool {
+func (w *SimulatedCluster) proceed() bool {
 	e := &w.ending
 	o, steps := &e.options, w.Engine.Trace().Steps
 	switch {
@@ -65,14 +65,14 @@ func (w *World) proceed() bool {
 	return true
 }
 
-func (w *World) controllers() (names []string) {
+func (w *SimulatedCluster) controllers() (names []string) {
 	for _, c := range w.Story.Controllers {
 		names = append(names, c.Name)
 	}
 	return names
 }
 
-func (w *World) restartControllers() {
+func (w *SimulatedCluster) restartControllers() {
 	for _, process := range w.controllers() {
 		w.Engine.After(engine.Point{Process: process, Verb: engine.VerbStop}, 0, func() engine.Outcome {
 			w.stopController(process)
@@ -84,7 +84,7 @@ func (w *World) restartControllers() {
 
 // restartTime returns how long restarted controllers may take to do their work. They first have to wait
 // until the Lease of their predecessor expires.
-func (w *World) restartTime() time.Duration {
+func (w *SimulatedCluster) restartTime() time.Duration {
 	var lease int64
 	for _, o := range w.Objects("Lease") {
 		if seconds, _ := standin.Int(o, "spec", "leaseDurationSeconds"); standin.String(o, "metadata", "namespace") != "kube-node-lease" {
@@ -96,7 +96,7 @@ func (w *World) restartTime() time.Duration {
 
 // isBroken reports whether the run has no end state: it has ended early, a process keeps exiting, or a
 // controller is in a loop.
-func (w *World) isBroken() bool {
+func (w *SimulatedCluster) isBroken() bool {
 	return w.Engine.Stopped().Cause != "" || len(w.exits()) > 0 || w.isLooping()
 }
 
@@ -104,7 +104,7 @@ func (w *World) isBroken() bool {
 // that up for two seconds.
 const loopWrites = 20
 
-func (w *World) isLooping() bool {
+func (w *SimulatedCluster) isLooping() bool {
 	var writes [2]int
 	for _, s := range slices.Backward(w.Engine.Trace().Steps) {
 		second := int((w.Engine.Elapsed() - s.At) / time.Second)
@@ -119,17 +119,17 @@ func (w *World) isLooping() bool {
 }
 
 // finish fills in the result of a run that has ended.
-func (w *World) finish(r *outcome) {
+func (w *SimulatedCluster) finish(r *outcome) {
 	e := &w.ending
 	if e.result == nil {
 		w.result(r.Result, &e.options)
-		r.run = oracle.Run{Trace: r.Trace, Events: w.timeline.done, Broken: w.isBroken()}
+		r.run = oracle.JudgedRun{Trace: r.Trace, Events: w.timeline.done, Broken: w.isBroken()}
 		return
 	}
 	e.result.Story, e.result.Variant, e.result.Seed = r.Story, r.Variant, r.Seed
 	*r.Result = *e.result
-	events := slices.DeleteFunc(slices.Clone(w.timeline.done), func(ev simrun.Event) bool { return ev.Step >= e.probe.First })
-	r.run = oracle.Run{Trace: r.Trace, Events: events, Probed: true}
+	events := slices.DeleteFunc(slices.Clone(w.timeline.done), func(ev simrun.DoneEvent) bool { return ev.Step >= e.probe.First })
+	r.run = oracle.JudgedRun{Trace: r.Trace, Events: events, Probed: true}
 	e.probe.Trace = w.Engine.Trace()
 	if e.probe.Second == 0 {
 		e.probe.Second = len(e.probe.Trace.Steps)
@@ -140,7 +140,7 @@ func (w *World) finish(r *outcome) {
 }
 
 // grace returns how far the deadlines of the checks are extended, if they are.
-func (w *World) grace() (g check.Grace, ok bool) {
+func (w *SimulatedCluster) grace() (g check.Grace, ok bool) {
 	if w.ending.waited {
 		return check.Grace{Healed: w.Engine.Elapsed() - time.Millisecond}, true
 	}

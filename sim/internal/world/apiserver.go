@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
-// API is the interface through which the engine, the fakes and the timeline use a World's API
+// API is the interface through which the engine, the fakes and the timeline use a SimulatedCluster's API
 // server. *apiserver.Server implements it, and so can a client of a real server. All methods are
 // called from the engine's goroutine.
 type API interface {
@@ -37,7 +37,7 @@ type State interface {
 }
 
 // server creates the API server of a run.
-func (o *Options) server(clock engine.Clock, w *World) (API, State) {
+func (o *Options) server(clock engine.Clock, w *SimulatedCluster) (API, State) {
 	if o.Server != nil {
 		return o.Server(clock)
 	}
@@ -65,7 +65,7 @@ func (o *Options) servesProtobuf(s *compiled) bool {
 
 // Conclude evaluates the checks of a run that was not driven by Run. The world's engine must have
 // seen all of its steps, whose times may be off by up to jitter.
-func (w *World) Conclude(jitter time.Duration) *simrun.Result {
+func (w *SimulatedCluster) Conclude(jitter time.Duration) *simrun.Result {
 	w.monitor.Jitter(jitter)
 	r := &simrun.Result{Story: w.Story, Variant: w.Variant}
 	w.result(r, &Options{})

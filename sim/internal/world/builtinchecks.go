@@ -15,7 +15,7 @@ import (
 
 // evaluate returns the results of the scenario's checks, followed by the built-in checks that
 // failed.
-func (w *World) evaluate(find func(schema.GroupResource) string) []check.Result {
+func (w *SimulatedCluster) evaluate(find func(schema.GroupResource) string) []check.Result {
 	if g, ok := w.grace(); ok {
 		w.monitor.Forgive(g)
 	}
@@ -57,7 +57,7 @@ func (w *World) evaluate(find func(schema.GroupResource) string) []check.Result 
 
 // addUnapplied adds a failed check if a fault that is not optional had no effect. The result points
 // at the first such fault in the file.
-func (w *World) addUnapplied(results []check.Result) []check.Result {
+func (w *SimulatedCluster) addUnapplied(results []check.Result) []check.Result {
 	left := slices.DeleteFunc(slices.Clone(w.Engine.Unapplied()), func(point string) bool {
 		return slices.ContainsFunc(w.Story.Schedule, func(f story.Fault) bool { return f.Point == point && f.Optional })
 	})
@@ -79,7 +79,7 @@ func (w *World) addUnapplied(results []check.Result) []check.Result {
 
 // whyUnapplied explains why a fault had no effect: the request or event that point names never
 // occurred, or the fault does not apply to it.
-func (w *World) whyUnapplied(point string) string {
+func (w *SimulatedCluster) whyUnapplied(point string) string {
 	steps := w.Engine.Trace().Steps
 	named := func(name string) *engine.Step {
 		i := slices.IndexFunc(steps, func(s engine.Step) bool { return s.Point.String() == name })

@@ -13,7 +13,7 @@ import (
 )
 
 // lastWords returns the last line that a process has logged so far, or "".
-func (w *World) lastWords(process string) string {
+func (w *SimulatedCluster) lastWords(process string) string {
 	for _, n := range slices.Backward(w.Engine.Trace().Notes) {
 		if n.Process == process && n.Source == lockstep.SourceLog {
 			return n.Text
@@ -44,7 +44,7 @@ func panicExit(stop engine.Stop, at time.Duration) simrun.Exit {
 }
 
 // exits returns the process that panicked, if any, and those that exited and did not recover.
-func (w *World) exits() []simrun.Exit {
+func (w *SimulatedCluster) exits() []simrun.Exit {
 	var all []simrun.Exit
 	end := w.Engine.Trace().End
 	if stop := w.Engine.Stopped(); stop.Cause == engine.StopPanic {

@@ -55,7 +55,7 @@ verdicts:
 func labelledScenario(t *testing.T) *simrun.Story {
 	t.Helper()
 	files := fstest.MapFS{"labelled.yaml": {Data: []byte(labelled)}}
-	simulator, err := sim.New(sim.Pack{Name: "toy", Controllers: []simrun.Subject{labeller(configClient)}})
+	simulator, err := sim.New(sim.Pack{Name: "toy", Controllers: []simrun.RunnableController{labeller(configClient)}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,8 +81,8 @@ func configClient(env *lockstep.Env) (kubernetes.Interface, error) {
 }
 
 // labeller returns a controller that labels pods and retries on failure.
-func labeller(clientOf func(*lockstep.Env) (kubernetes.Interface, error)) simrun.Subject {
-	return simrun.Subject{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+func labeller(clientOf func(*lockstep.Env) (kubernetes.Interface, error)) simrun.RunnableController {
+	return simrun.RunnableController{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 		client, err := clientOf(env)
 		if err != nil {
 			return err
@@ -126,7 +126,7 @@ func labelPod(ctx context.Context, client kubernetes.Interface, name string) err
 
 func runLabeller(t *testing.T, clientOf func(*lockstep.Env) (kubernetes.Interface, error), schedule ...engine.Fault) *simrun.Result {
 	t.Helper()
-	return sim.Run(t, labelledScenario(t), "none", sim.Options{Seed: 1, Schedule: schedule, Subjects: []simrun.Subject{labeller(clientOf)}})
+	return sim.Run(t, labelledScenario(t), "none", sim.Options{Seed: 1, Schedule: schedule, Subjects: []simrun.RunnableController{labeller(clientOf)}})
 }
 
 func pointsOf(r *simrun.Result) []string {

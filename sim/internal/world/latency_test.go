@@ -42,7 +42,7 @@ expect: [{name: rests, settles: 1s}]
 		<-ctx.Done()
 		return answer.Body.Close()
 	}
-	r := sim.Run(t, scenarios[0], "none", sim.Options{Subjects: []simrun.Subject{{Type: "toy", Variants: []string{"none"}, Run: asks}}})
+	r := sim.Run(t, scenarios[0], "none", sim.Options{Subjects: []simrun.RunnableController{{Type: "toy", Variants: []string{"none"}, Run: asks}}})
 	if r.Red() || took != 2*time.Second {
 		t.Errorf("want an answer after 2s, got it after %v: %+v", took, r.Checks)
 	}

@@ -73,7 +73,7 @@ func awaitsCRD(server State, kinds []apiserver.Resource, object map[string]any) 
 
 // laterKindProblems describes the kinds whose CRD should have been created during the run but never
 // was, or was created with another scope. Checks on their objects would pass vacuously.
-func (w *World) laterKindProblems() (all []string) {
+func (w *SimulatedCluster) laterKindProblems() (all []string) {
 	for _, r := range w.compiled.sim.custom {
 		if !r.Undefined() {
 			continue

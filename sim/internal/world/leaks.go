@@ -11,7 +11,7 @@ import (
 
 // leaks describes the goroutines that outlived their process, except those that the scenario
 // allows.
-func (w *World) leaks(all []string) string {
+func (w *SimulatedCluster) leaks(all []string) string {
 	left := slices.DeleteFunc(slices.Clone(all), func(leak string) bool { return lockstep.Stays(leak, w.Story.Given.Leaks) })
 	if len(left) == 0 {
 		return ""

@@ -17,12 +17,12 @@ import (
 // A goroutine that outlives its process fails the run, unless the scenario has the line that the
 // message suggests.
 func TestAllowedLeaks(t *testing.T) {
-	leaky := simrun.Subject{Type: "leaky", Variants: []string{"none"}, Run: func(ctx context.Context, _ *lockstep.Env, _ string) error {
+	leaky := simrun.RunnableController{Type: "leaky", Variants: []string{"none"}, Run: func(ctx context.Context, _ *lockstep.Env, _ string) error {
 		go func() { select {} }()
 		<-ctx.Done()
 		return nil
 	}}
-	m, err := sim.New(sim.Pack{Name: "leaky", Controllers: []simrun.Subject{leaky}})
+	m, err := sim.New(sim.Pack{Name: "leaky", Controllers: []simrun.RunnableController{leaky}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,7 +16,7 @@ import (
 // steal hands a process's leader lease to the next replica, as a manual edit of the Lease would.
 // The old leader notices when it next renews, and keeps working until its renew deadline passes.
 // The errors become step outcomes, which are hashed, so their text must not change.
-func (w *World) steal(process string) error {
+func (w *SimulatedCluster) steal(process string) error {
 	c, election := w.electionOf(process)
 	if election == nil {
 		return fmt.Errorf("%s elects no leader", process)
@@ -43,7 +43,7 @@ func (w *World) steal(process string) error {
 
 // electionOf returns the controller that runs as a process, and the current state of its leader
 // election. The election is nil if it has none.
-func (w *World) electionOf(process string) (story.Controller, *lease.Election) {
+func (w *SimulatedCluster) electionOf(process string) (story.Controller, *lease.Election) {
 	for _, c := range w.Story.Controllers {
 		if c.Name == process && c.Lease != "" {
 			return c, lease.After(w.Engine.Trace(), c.Lease, w.Story.Replicas()[c.Lease])
@@ -53,14 +53,14 @@ func (w *World) electionOf(process string) (story.Controller, *lease.Election) {
 }
 
 // lostLease reports whether a process that runs its own leader election has lost the Lease.
-func (w *World) lostLease(process string, now time.Duration) bool {
+func (w *SimulatedCluster) lostLease(process string, now time.Duration) bool {
 	c, election := w.electionOf(process)
 	return c.ElectsItself() && election.Lost(process, now)
 }
 
 // excusePanics turns the panic of a process that has lost its Lease into an exit. Some programs panic
 // on purpose there, to stop at once.
-func (w *World) excusePanics(now time.Duration, arrivals []lockstep.Arrival) []lockstep.Arrival {
+func (w *SimulatedCluster) excusePanics(now time.Duration, arrivals []lockstep.Arrival) []lockstep.Arrival {
 	for i := range arrivals {
 		if a := &arrivals[i]; a.Kind == lockstep.Panic && w.lostLease(a.Process, now) {
 			a.Kind = lockstep.Exit

@@ -25,7 +25,7 @@ import (
 // controllers run while the clock does.
 type Live struct {
 	*httpapi.Handler
-	*World
+	*SimulatedCluster
 	started time.Time     // when Run was called
 	before  time.Duration // the virtual time that had passed before Run
 	waiting []string      // names of the cluster components that are due to start
@@ -42,7 +42,7 @@ func NewLive(story *simrun.Story, at time.Duration, o Options) (*Live, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &Live{World: w, before: at}
+	l := &Live{SimulatedCluster: w, before: at}
 	// Webhook certificates belong to the client under test, and are not verified.
 	l.mail.Client = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 	w.Connect(l.post)

@@ -22,7 +22,7 @@ import (
 
 // keeper is a controller-runtime manager that creates a Secret for each ConfigMap and recreates it
 // if it is deleted. It watches both kinds through unmodified caches.
-var keeper = simrun.Subject{Type: "keeper", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+var keeper = simrun.RunnableController{Type: "keeper", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 	mgr, err := ctrl.NewManager(sim.RESTConfig(env), ctrl.Options{
 		Metrics:    metricsserver.Options{BindAddress: "0"},
 		Controller: config.Controller{SkipNameValidation: ptr.To(true)},
@@ -66,7 +66,7 @@ until: 20s
 
 // A manager that watches two kinds runs in this process, without the patched runtime.
 func TestManagerOfTwoKinds(t *testing.T) {
-	m, err := sim.New(sim.Pack{Name: "keeper", Controllers: []simrun.Subject{keeper}})
+	m, err := sim.New(sim.Pack{Name: "keeper", Controllers: []simrun.RunnableController{keeper}})
 	if err != nil {
 		t.Fatal(err)
 	}

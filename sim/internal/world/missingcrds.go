@@ -56,7 +56,7 @@ func awaitedKinds(notes []engine.Note) (all []schema.GroupVersionResource) {
 // unserved returns the message of the unserved check: the requested kinds that the cluster lacks,
 // with the fix, and the informers that never synced. Without this check, a controller that is stuck
 // waiting for its caches would pass, because it does nothing wrong.
-func (w *World) unserved(find func(schema.GroupResource) string) string {
+func (w *SimulatedCluster) unserved(find func(schema.GroupResource) string) string {
 	var lines []string
 	if server, ok := w.API.(interface {
 		Unserved() []schema.GroupVersionResource
@@ -71,7 +71,7 @@ func (w *World) unserved(find func(schema.GroupResource) string) string {
 	return strings.Join(append(lines, neverSynced(w.Engine.Trace().Steps)...), "\n")
 }
 
-func (w *World) missing(of schema.GroupVersionResource, find func(schema.GroupResource) string) string {
+func (w *SimulatedCluster) missing(of schema.GroupVersionResource, find func(schema.GroupResource) string) string {
 	name := of.GroupResource().String()
 	if !strings.Contains(of.Group, ".") { // the group of a CRD has a dot
 		return fmt.Sprintf("a process requests %s of version %s, which Kubernetes does not have", name, of.Version)

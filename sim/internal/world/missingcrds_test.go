@@ -37,7 +37,7 @@ func runProgram(t *testing.T, o sim.Options, program func(ctx context.Context, e
 	if err != nil {
 		t.Fatal(err)
 	}
-	o.Subjects = []simrun.Subject{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+	o.Subjects = []simrun.RunnableController{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 		if err := program(ctx, env); err != nil {
 			return err
 		}

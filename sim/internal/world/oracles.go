@@ -27,7 +27,7 @@ type referenceSetting struct {
 	repeats int // Limits.PerKey
 	// These fields distinguish the searches that share searchReferences.
 	story   *simrun.Story
-	subject *simrun.Subject
+	subject *simrun.RunnableController
 	remote  bool
 }
 
@@ -50,8 +50,8 @@ func needsProbe(c check.Check) bool {
 func (r *outcome) consult(t *testing.T, checks []check.Check, o Options) {
 	o.Value, o.Grants = nil, false
 	s := compiledOf(r.Story)
-	c := &oracle.Case{
-		Run: r.run, Scenario: r.Story.Scenario, Checks: checks, Impatient: o.Aftermath.Wait > 0 || o.inRealTime(),
+	c := &oracle.Hearing{
+		JudgedRun: r.run, Scenario: r.Story.Scenario, Checks: checks, Impatient: o.Aftermath.Wait > 0 || o.inRealTime(),
 		Unanswered: slices.ContainsFunc(r.Advice, func(a simrun.Advice) bool {
 			return slices.Contains([]simrun.AdviceKind{simrun.UnansweredHost, simrun.UnsupportedProtocol, simrun.UnansweredExec, simrun.UnansweredLog, simrun.BrokenApplication}, a.Kind)
 		}),
@@ -97,7 +97,7 @@ type rerunner struct {
 	options Options
 }
 
-func (re rerunner) Again(how oracle.Repeat) oracle.Run {
+func (re rerunner) Again(how oracle.Repeat) oracle.JudgedRun {
 	r, o := re.result, re.options
 	again := o
 	again.end, again.probe, again.Exchanges = how.End, how.Probe, o.Exchanges && how.Probe
@@ -110,13 +110,15 @@ func (re rerunner) Again(how oracle.Repeat) oracle.Run {
 	return r.further(runOnce(re.t, compiledOf(r.Story), r.Variant, again))
 }
 
-func (re rerunner) Fresh(folded *story.Scenario, second bool) oracle.Run {
+func (re rerunner) Fresh(folded *story.Scenario, second bool) oracle.JudgedRun {
 	return re.fresh(folded, second, false)
 }
 
-func (re rerunner) Recorded(folded *story.Scenario) oracle.Run { return re.fresh(folded, false, true) }
+func (re rerunner) Recorded(folded *story.Scenario) oracle.JudgedRun {
+	return re.fresh(folded, false, true)
+}
 
-func (re rerunner) fresh(folded *story.Scenario, second, exchanges bool) oracle.Run {
+func (re rerunner) fresh(folded *story.Scenario, second, exchanges bool) oracle.JudgedRun {
 	r, o := re.result, re.options
 	s := compiledOf(r.Story)
 	s.Story, s.spec, s.whens = simrun.NewStory(folded, s.Simulator(), s), &check.Spec{}, nil
@@ -131,7 +133,7 @@ func (re rerunner) fresh(folded *story.Scenario, second, exchanges bool) oracle.
 }
 
 // further returns a run that an oracle has asked for. If that run was aborted, the oracle's verdict is void.
-func (r *outcome) further(other *outcome) oracle.Run {
+func (r *outcome) further(other *outcome) oracle.JudgedRun {
 	if other.Status == simrun.Aborted {
 		r.Status, r.Detail = simrun.Aborted, other.Detail
 	}

@@ -27,7 +27,7 @@ type Pack struct {
 	Agents  []string
 	Systems []System
 	// Controllers are the programs that scenarios can run.
-	Controllers []simrun.Subject
+	Controllers []simrun.RunnableController
 	// Bindings holds, by name, the source of the test files that run the product's real controllers
 	// from a user's source tree.
 	Bindings map[string]string

@@ -60,7 +60,7 @@ func toy() sim.Pack {
 		Name:     "toy",
 		Kinds:    []apiserver.Resource{toyKind("Widget"), toyKind("Box")},
 		StandIns: []standin.Definition{painter},
-		Controllers: []simrun.Subject{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+		Controllers: []simrun.RunnableController{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 			client, err := dynamic.NewForConfig(sim.RESTConfig(env))
 			if err != nil {
 				return err

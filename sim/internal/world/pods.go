@@ -54,7 +54,7 @@ func exitOf(f *story.Failure) *kubelet.Exit {
 }
 
 // unusedPodRules describes the entries of given.pods that matched no pod or container.
-func (w *World) unusedPodRules() (all []string) {
+func (w *SimulatedCluster) unusedPodRules() (all []string) {
 	behaviours := behavioursOf(w.Story.Given.Pods)
 	for i, p := range w.Story.Given.Pods {
 		if p.Pos.File != w.Story.Pos.File {
@@ -87,7 +87,7 @@ func whichPods(p story.Pods) string {
 }
 
 // podsSeen returns every revision of every pod in the trace.
-func (w *World) podsSeen() (all []map[string]any) {
+func (w *SimulatedCluster) podsSeen() (all []map[string]any) {
 	trace := w.Engine.Trace()
 	see := func(changes []engine.Change) {
 		for _, c := range changes {

@@ -28,7 +28,7 @@ func (s *compiled) skipsPolls() bool {
 }
 
 // driver returns the engine that lockstep runs.
-func (w *World) driver() lockstep.Engine {
+func (w *SimulatedCluster) driver() lockstep.Engine {
 	if !w.compiled.skipsPolls() || w.ending.options.inRealTime() {
 		return w
 	}
@@ -38,21 +38,21 @@ func (w *World) driver() lockstep.Engine {
 
 // Of returns the World behind the engine that a Runner has created, or nil if the scenario's initial state is invalid.
 // The function paused returns the processes that are paused, which an engine that wraps e must pass on.
-func Of(e lockstep.Engine) (w *World, paused func() []string) {
+func Of(e lockstep.Engine) (w *SimulatedCluster, paused func() []string) {
 	if skipping, ok := e.(skippingWorld); ok {
-		return skipping.World, skipping.Paused
+		return skipping.SimulatedCluster, skipping.Paused
 	}
-	w, _ = e.(*World)
+	w, _ = e.(*SimulatedCluster)
 	return w, func() []string { return nil }
 }
 
-// A skippingWorld is a World whose controllers are paused while they only poll.
-type skippingWorld struct{ *World }
+// A skippingWorld is a SimulatedCluster whose controllers are paused while they only poll.
+type skippingWorld struct{ *SimulatedCluster }
 
 // Quiesced implements lockstep.Engine.
 func (w skippingWorld) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
 	w.skipper.Arrived(arrivals)
-	turn := w.World.Quiesced(now, arrivals)
+	turn := w.SimulatedCluster.Quiesced(now, arrivals)
 	turn.Until = w.skipper.Plan(now, &turn)
 	return turn
 }
@@ -62,7 +62,7 @@ func (w skippingWorld) Paused() []string { return w.skipper.Paused() }
 
 // Connect implements lockstep.Caller.
 func (w skippingWorld) Connect(post lockstep.Post) {
-	w.World.Connect(func(request lockstep.Letter) (*lockstep.Letter, error) {
+	w.SimulatedCluster.Connect(func(request lockstep.Letter) (*lockstep.Letter, error) {
 		if request.Method != lockstep.MethodFunc { // a fake written in Go answers the poll itself
 			w.skipper.ResumeAll()
 		}
@@ -74,8 +74,8 @@ func (w skippingWorld) Connect(post lockstep.Post) {
 // They apply even without those checks, so that a finding that is saved with only one check has the same run.
 var usualAllowances = []time.Duration{90 * time.Second, 2 * time.Minute, 3 * time.Minute}
 
-// deadlines implements polling.Run.
-type deadlines struct{ world *World }
+// deadlines implements polling.PollingTimes.
+type deadlines struct{ world *SimulatedCluster }
 
 func (d deadlines) Healed() time.Duration { return d.world.Engine.Healed() }
 

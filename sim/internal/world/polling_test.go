@@ -59,7 +59,7 @@ func runPoller(t *testing.T, skip bool, scenario string, program func(poller)) *
 		<-ctx.Done()
 		return nil
 	}
-	simulator, err := sim.New(sim.Pack{Name: "poller", Controllers: []simrun.Subject{{Type: "poller", Variants: []string{"none"}, Run: run}}})
+	simulator, err := sim.New(sim.Pack{Name: "poller", Controllers: []simrun.RunnableController{{Type: "poller", Variants: []string{"none"}, Run: run}}})
 	if err != nil {
 		t.Fatal(err)
 	}

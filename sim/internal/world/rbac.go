@@ -71,7 +71,7 @@ func (s *compiled) rbacOptions() *apiserver.RBAC {
 
 // rbacAdvice reports the denials that the processes tolerated, and a configuration that applied to no
 // request.
-func (w *World) rbacAdvice() (all []simrun.Advice) {
+func (w *SimulatedCluster) rbacAdvice() (all []simrun.Advice) {
 	server, simulated := w.API.(*apiserver.Server)
 	if !simulated || !w.Story.Given.RBAC.Enforced() {
 		return nil

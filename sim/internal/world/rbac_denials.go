@@ -19,7 +19,7 @@ const (
 )
 
 // denials returns the denials of a run in order, one for each process and permission.
-func (w *World) denials() (all []simrun.Denial) {
+func (w *SimulatedCluster) denials() (all []simrun.Denial) {
 	if !w.Story.Given.RBAC.Enforced() {
 		return nil
 	}
@@ -78,7 +78,7 @@ func isReported(d *simrun.Denial, notes []engine.Note) bool {
 }
 
 // addForbidden adds a failed no-forbidden check if a process did not tolerate a denial.
-func (w *World) addForbidden(results []check.Result) []check.Result {
+func (w *SimulatedCluster) addForbidden(results []check.Result) []check.Result {
 	denials := slices.DeleteFunc(w.denials(), func(d simrun.Denial) bool { return d.Tolerated })
 	if len(denials) == 0 {
 		return results

@@ -56,14 +56,14 @@ func (c webClient) delete(namespace string) error {
 
 func loadRBAC(t *testing.T, rbac string, program func(webClient) error) ([]*simrun.Story, error) {
 	t.Helper()
-	web := simrun.Subject{Type: "web", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+	web := simrun.RunnableController{Type: "web", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 		if err := program(webClient{kubernetes.NewForConfigOrDie(sim.RESTConfig(env)), ctx, logr.FromSlogHandler(env.LogHandler())}); err != nil {
 			return err
 		}
 		<-ctx.Done()
 		return nil
 	}}
-	m, err := sim.New(sim.Pack{Name: "web", Controllers: []simrun.Subject{web}})
+	m, err := sim.New(sim.Pack{Name: "web", Controllers: []simrun.RunnableController{web}})
 	if err != nil {
 		t.Fatal(err)
 	}

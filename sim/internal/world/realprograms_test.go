@@ -15,7 +15,7 @@ import (
 
 // A real program that replaces a fake receives watch events later by that fake's latency.
 func TestRealProgramHasTheLatencyOfItsFake(t *testing.T) {
-	m, err := sim.New(sim.Pack{Name: "keeper", Controllers: []simrun.Subject{keeper}})
+	m, err := sim.New(sim.Pack{Name: "keeper", Controllers: []simrun.RunnableController{keeper}})
 	if err == nil {
 		m, err = m.WithReal("scheduler")
 	}
@@ -35,7 +35,7 @@ func TestRealProgramHasTheLatencyOfItsFake(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		steps := sim.Run(t, scenarios[0], "none", sim.Options{Subjects: []simrun.Subject{keeper, asScheduler}}).Trace.Steps
+		steps := sim.Run(t, scenarios[0], "none", sim.Options{Subjects: []simrun.RunnableController{keeper, asScheduler}}).Trace.Steps
 		for process, want := range map[string]time.Duration{"keeper": 2 * time.Millisecond, "kube-scheduler": want} {
 			i := slices.IndexFunc(steps, func(s engine.Step) bool {
 				return s.Point.Process == process && s.Point.Verb == engine.VerbDeliver && s.Point.Kind == "ConfigMap"

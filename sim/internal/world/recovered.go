@@ -14,7 +14,7 @@ const maxPanicFrames = 5
 // addRecovered adds a failed no-panic check if a library recovered a panic. Such a panic does not
 // end the run. The first line of the message is hashed into the IDs of findings, so it names the
 // function but not the line number, and must not change.
-func (w *World) addRecovered(results []check.Result) []check.Result {
+func (w *SimulatedCluster) addRecovered(results []check.Result) []check.Result {
 	all := w.Engine.Trace().Recovered
 	if len(all) == 0 {
 		return results

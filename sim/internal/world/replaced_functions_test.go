@@ -223,7 +223,7 @@ func TestReplacedFunctions(t *testing.T) {
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("(-want +got)\n%s", diff)
 		}
-		if !slices.Contains(r.Blocks, block.FirstID("main.go", []byte(joiningMain))) || slices.Contains(r.Blocks, block.FirstID("db/db.go", []byte(joiningDB))) {
+		if !slices.Contains(r.Blocks, block.FirstBlockID("main.go", []byte(joiningMain))) || slices.Contains(r.Blocks, block.FirstBlockID("db/db.go", []byte(joiningDB))) {
 			t.Errorf("want main covered and the replaced Add not, got the blocks %x", r.Blocks)
 		}
 	})

@@ -25,7 +25,7 @@ type exitHistory struct {
 }
 
 // exited restarts a process that exited on its own, and drops its pending requests and watches.
-func (w *World) exited(process, text string) {
+func (w *SimulatedCluster) exited(process, text string) {
 	now := w.Engine.Elapsed()
 	e := w.exitHistories[process]
 	if e == nil || now-e.last-e.restartDelay >= backoffReset {

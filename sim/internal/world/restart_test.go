@@ -24,7 +24,7 @@ func TestRestartOvertakesThatOfACrash(t *testing.T) {
 		<-ctx.Done()
 		return nil
 	}
-	simulator, err := sim.New(sim.Pack{Name: "reader", Controllers: []simrun.Subject{{Type: "reader", Variants: []string{"none"}, Run: run}}})
+	simulator, err := sim.New(sim.Pack{Name: "reader", Controllers: []simrun.RunnableController{{Type: "reader", Variants: []string{"none"}, Run: run}}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -43,7 +43,7 @@ type Options struct {
 	// Grants fills in Result.Grants.
 	Grants bool
 	// Subjects replaces the controllers of the packs.
-	Subjects []simrun.Subject
+	Subjects []simrun.RunnableController
 	// Runner replaces lockstep.Run. A lockstep.Remote or Ensemble runs controllers in child
 	// processes. Programs that those children lack run in this process.
 	Runner simrun.Runner
@@ -131,13 +131,13 @@ func Judge(t *testing.T, story *simrun.Story, variant string, o Options) *simrun
 // An outcome is the result of one run before its oracles are evaluated, with the run as the oracles see it.
 type outcome struct {
 	*simrun.Result
-	run oracle.Run
+	run oracle.JudgedRun
 }
 
 func runOnce(t *testing.T, story *compiled, variant string, o Options) *outcome {
-	r := &outcome{Result: &simrun.Result{Story: story.Story, Variant: variant, Seed: o.Seed}, run: oracle.Run{Trace: &engine.Trace{}, Broken: true}}
+	r := &outcome{Result: &simrun.Result{Story: story.Story, Variant: variant, Seed: o.Seed}, run: oracle.JudgedRun{Trace: &engine.Trace{}, Broken: true}}
 	defer story.lockGlobalRand(o.schedule(story, variant))()
-	var w *World
+	var w *SimulatedCluster
 	var broken error
 	report := o.runner()(func(start time.Time) lockstep.Engine {
 		w, broken = NewWorld(story.Story, variant, start, o)
@@ -167,7 +167,7 @@ func runOnce(t *testing.T, story *compiled, variant string, o Options) *outcome 
 }
 
 // result fills in the result of the run so far. Later steps do not change it.
-func (w *World) result(r *simrun.Result, o *Options) {
+func (w *SimulatedCluster) result(r *simrun.Result, o *Options) {
 	r.Trace = new(*w.Engine.Trace())
 	r.Checks = w.evaluate(o.Definition)
 	r.Value = w.value(o.Value)
@@ -186,7 +186,7 @@ func (w *World) result(r *simrun.Result, o *Options) {
 }
 
 // addReport adds to a result what is known only when the processes have ended.
-func (w *World) addReport(r *simrun.Result, report lockstep.Report) {
+func (w *SimulatedCluster) addReport(r *simrun.Result, report lockstep.Report) {
 	r.Branches, r.Shared, r.Blocks = report.Branches, report.Shared, report.Blocks
 	r.CacheReads, r.Reads = report.CacheReads, report.Reads
 	if w.ending.result != nil {
@@ -282,7 +282,7 @@ func programs(story *compiled, variant string, o Options) map[string]lockstep.Pr
 }
 
 // value evaluates an expression on the final state, and strips the JSON quotes from the result.
-func (w *World) value(p *expr.Program) string {
+func (w *SimulatedCluster) value(p *expr.Program) string {
 	if p == nil {
 		return ""
 	}

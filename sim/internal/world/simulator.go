@@ -110,12 +110,12 @@ func (s *simulator) Catalog() story.Catalog { return s.catalog }
 func (s *simulator) Resources() []apiserver.Resource { return s.resources }
 
 // Subjects implements the method of simrun.Simulator.
-func (s *simulator) Subjects() []simrun.Subject {
-	var all []simrun.Subject
+func (s *simulator) Subjects() []simrun.RunnableController {
+	var all []simrun.RunnableController
 	for _, p := range s.packs {
 		all = append(all, p.Controllers...)
 	}
-	slices.SortFunc(all, func(a, b simrun.Subject) int { return cmp.Compare(a.Type, b.Type) })
+	slices.SortFunc(all, func(a, b simrun.RunnableController) int { return cmp.Compare(a.Type, b.Type) })
 	return all
 }
 

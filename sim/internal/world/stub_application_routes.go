@@ -213,7 +213,7 @@ func patched(state, template, variables map[string]any) (map[string]any, error) 
 	if err != nil {
 		return nil, err
 	}
-	state = mergepatch.Apply(state, patch.(map[string]any))
+	state = mergepatch.MergePatch(state, patch.(map[string]any))
 	text, err := json.Marshal(state)
 	return state, cmp.Or(err, checkSize("state", len(text)))
 }

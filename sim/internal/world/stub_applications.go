@@ -21,7 +21,7 @@ import (
 
 // applications runs the stateful fakes of given.applications.
 type applications struct {
-	world       *World
+	world       *SimulatedCluster
 	all         []*application
 	journal     lockstep.HandlerJournal
 	connections map[string]*instance // the connections that Go handlers serve
@@ -46,7 +46,7 @@ type instance struct {
 	contacts int            // the number of calls to its Go handler
 }
 
-func newApplications(w *World) *applications {
+func newApplications(w *SimulatedCluster) *applications {
 	a := &applications{world: w, connections: map[string]*instance{}}
 	for i := range w.Story.Given.Applications {
 		a.all = append(a.all, &application{Application: &w.Story.Given.Applications[i], instances: map[string]*instance{}})
@@ -118,7 +118,7 @@ func queryOf(r *engine.Request) url.Values {
 }
 
 // callee returns the name of the faked pod that a request is for, or "".
-func (w *World) callee(r *engine.Request) string {
+func (w *SimulatedCluster) callee(r *engine.Request) string {
 	if len(w.applications.all) == 0 {
 		return ""
 	}
@@ -134,7 +134,7 @@ func (w *World) callee(r *engine.Request) string {
 }
 
 // restartCallee makes the containers of the faked pod that a request is for exit, and reports whether it did.
-func (w *World) restartCallee(r *engine.Request) bool {
+func (w *SimulatedCluster) restartCallee(r *engine.Request) bool {
 	_, in := w.applications.find(r, w.systems.resolve(r))
 	if in == nil || in.pod == nil || podOf(in.pod).Spec.RestartPolicy != corev1.RestartPolicyAlways {
 		return false
@@ -144,7 +144,7 @@ func (w *World) restartCallee(r *engine.Request) bool {
 
 // failContainers makes the containers of a pod exit, and reports whether they were running. Their
 // applications stop at once, before the kubelet notices.
-func (w *World) failContainers(ref engine.Ref) bool {
+func (w *SimulatedCluster) failContainers(ref engine.Ref) bool {
 	if !w.cluster.FailContainers(ref.Key()) {
 		return false
 	}

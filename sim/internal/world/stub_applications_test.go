@@ -60,7 +60,7 @@ func runCalls(t *testing.T, given, events string, edit func(*simrun.Story), sche
 		edit(scenarios[0])
 	}
 	var got []call
-	o := sim.Options{Seed: 1, Schedule: schedule, Subjects: []simrun.Subject{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+	o := sim.Options{Seed: 1, Schedule: schedule, Subjects: []simrun.RunnableController{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 		start := time.Now()
 		got = slices.Clone(calls)
 		for i := range got {

@@ -14,7 +14,7 @@ import (
 
 // exec answers a command in a pod from given.applications or given.exec. If nothing matches, it
 // records advice and returns nil.
-func (w *World) exec(pod map[string]any, command []string) any {
+func (w *SimulatedCluster) exec(pod map[string]any, command []string) any {
 	text := strings.Join(command, " ")
 	w.stubUse.Ask(text)
 	if result := w.applications.exec(pod, command); result != nil {
@@ -35,7 +35,7 @@ func (w *World) exec(pod map[string]any, command []string) any {
 
 // recordMissingStub adds advice about an exec or log request that no stub answered, once for each
 // command or container.
-func (w *World) recordMissingStub(kind simrun.AdviceKind, subject string) {
+func (w *SimulatedCluster) recordMissingStub(kind simrun.AdviceKind, subject string) {
 	if !slices.ContainsFunc(w.missingStubs, func(a simrun.Advice) bool { return a.Kind == kind && a.Subject == subject }) {
 		w.missingStubs = append(w.missingStubs, simrun.Advice{Kind: kind, Subject: subject})
 	}
@@ -43,7 +43,7 @@ func (w *World) recordMissingStub(kind simrun.AdviceKind, subject string) {
 
 // log returns a container's log from given.logs. If no stub matches, it records advice and returns
 // "".
-func (w *World) log(pod map[string]any, container string) string {
+func (w *SimulatedCluster) log(pod map[string]any, container string) string {
 	for _, l := range w.Story.Given.Logs {
 		if selects(l.Match, pod) && (l.Container == "" || l.Container == container) {
 			w.stubUse.Answer(l.Pos)

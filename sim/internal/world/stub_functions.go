@@ -15,7 +15,7 @@ import (
 // replacedFunctions serves the calls of the operator's functions that the user has replaced with fakes. A fake runs
 // in the operator's process, but its state is kept here.
 type replacedFunctions struct {
-	world *World
+	world *SimulatedCluster
 	state lockstep.FakeState
 	// pods caches the JSON list of all pods. It is nil after a pod has changed.
 	pods []byte
@@ -23,7 +23,7 @@ type replacedFunctions struct {
 	failure string
 }
 
-func newReplacedFunctions(w *World) *replacedFunctions {
+func newReplacedFunctions(w *SimulatedCluster) *replacedFunctions {
 	f := &replacedFunctions{world: w}
 	w.API.Observe(func(c engine.Change) {
 		if c.Ref.Kind == standin.KindPod {
@@ -34,7 +34,7 @@ func newReplacedFunctions(w *World) *replacedFunctions {
 }
 
 // serveExternal answers a request that is not for the API server.
-func (w *World) serveExternal(r *engine.Request) *engine.Response {
+func (w *SimulatedCluster) serveExternal(r *engine.Request) *engine.Response {
 	if r.Method == lockstep.MethodFunc || r.Method == lockstep.MethodFuncNoError {
 		return w.functions.serve(r)
 	}

@@ -24,7 +24,7 @@ import (
 // systemStubs answers requests to the external systems that a scenario declares under
 // given.systems.
 type systemStubs struct {
-	world   *World
+	world   *SimulatedCluster
 	history recordHistory
 	// unanswered holds the requests that no stub answered.
 	unanswered map[story.Target][]simrun.Route
@@ -33,7 +33,7 @@ type systemStubs struct {
 	deleted    map[string][]*apiserver.Object // the deleted objects, by kind
 }
 
-func newSystemStubs(w *World) *systemStubs {
+func newSystemStubs(w *SimulatedCluster) *systemStubs {
 	s := &systemStubs{world: w, history: recordHistory{}, unanswered: map[story.Target][]simrun.Route{}, behind: map[story.Target]story.Target{}, peers: map[string]bool{}, deleted: map[string][]*apiserver.Object{}}
 	w.API.Observe(func(c engine.Change) {
 		if c.Ref.Kind == recordKind {
@@ -216,7 +216,7 @@ func (s *systemStubs) advice() (all []simrun.Advice) {
 
 // forwardToPeer sends the request to the process of this run that serves its host. It returns nil
 // if there is none.
-func (w *World) forwardToPeer(r *engine.Request) *engine.Response {
+func (w *SimulatedCluster) forwardToPeer(r *engine.Request) *engine.Response {
 	if w.post == nil {
 		return nil
 	}

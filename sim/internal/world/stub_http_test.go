@@ -50,7 +50,7 @@ func runRequests(t *testing.T, text string, o sim.Options, requests func(do func
 		t.Fatal(err)
 	}
 	var answers []string
-	o.Subjects = []simrun.Subject{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+	o.Subjects = []simrun.RunnableController{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 		client := http.Client{Transport: env.Systems()}
 		requests(func(wait time.Duration, method, url, body string) {
 			time.Sleep(wait)

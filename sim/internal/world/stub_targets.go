@@ -128,7 +128,7 @@ func (d *destination) podPort(pod *corev1.Pod) int {
 
 // reach reports whether a request is for a target. For a target that selects pods it also returns those that
 // can receive the request, which may be none.
-func (w *World) reach(t story.Target, container string, d *destination) (pods []*apiserver.Object, matches bool) {
+func (w *SimulatedCluster) reach(t story.Target, container string, d *destination) (pods []*apiserver.Object, matches bool) {
 	switch {
 	case t.Host != "":
 		return nil, simrun.MatchesHost(t.Host, d.host)
@@ -160,7 +160,7 @@ func isEndpoint(service *corev1.Service, pod *corev1.Pod) bool {
 
 // containerOf returns the status of a pod's container, by default the first, and whether it runs and can be
 // reached. A pod that a scenario declares as running needs no container statuses.
-func (w *World) containerOf(pod *corev1.Pod, name string) (status corev1.ContainerStatus, running bool) {
+func (w *SimulatedCluster) containerOf(pod *corev1.Pod, name string) (status corev1.ContainerStatus, running bool) {
 	if name == "" && len(pod.Spec.Containers) > 0 {
 		name = pod.Spec.Containers[0].Name
 	}

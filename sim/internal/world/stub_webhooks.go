@@ -27,7 +27,7 @@ import (
 
 // webhook implements apiserver.Webhooks. It answers from the scenario's stub if there is one, and
 // otherwise calls the process that serves the webhook.
-func (w *World) webhook(to kind.Webhook, review []byte) ([]byte, error) {
+func (w *SimulatedCluster) webhook(to kind.Webhook, review []byte) ([]byte, error) {
 	all := w.Story.Given.Webhooks
 	w.stubUse.Ask(to.Name)
 	if i := slices.IndexFunc(all, func(told story.Webhook) bool { return told.Name == to.Name }); i >= 0 {
@@ -60,7 +60,7 @@ func CallWebhook(post lockstep.Post, to kind.Webhook, review []byte) ([]byte, er
 }
 
 // Connect implements lockstep.Caller.
-func (w *World) Connect(post lockstep.Post) { w.post = post }
+func (w *SimulatedCluster) Connect(post lockstep.Post) { w.post = post }
 
 func stubWebhook(w *story.Webhook, review []byte) ([]byte, error) {
 	if w.Down {
@@ -117,7 +117,7 @@ func convert(body []byte) ([]byte, error) {
 
 // skippedWebhooks returns advice about the webhooks that the API server skipped because nothing
 // serves them.
-func (w *World) skippedWebhooks() []simrun.Advice {
+func (w *SimulatedCluster) skippedWebhooks() []simrun.Advice {
 	server, ok := w.API.(interface{ Skipped() []string })
 	if !ok || len(server.Skipped()) == 0 {
 		return nil

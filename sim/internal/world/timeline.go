@@ -17,14 +17,14 @@ import (
 
 // A timeline runs a scenario's events and applies its informer delays.
 type timeline struct {
-	world    *World
+	world    *SimulatedCluster
 	waiting  []int  // indexes of the events whose condition has not been true yet
 	tried    []bool // whether each event has been attempted
 	failures []problem
-	rejected []string        // a remark for each event that was rejected and may be
-	done     []simrun.Event  // the events that were carried out, in order
-	last     time.Duration   // the time of the last event
-	planned  []time.Duration // the times for which events have been scheduled
+	rejected []string           // a remark for each event that was rejected and may be
+	done     []simrun.DoneEvent // the events that were carried out, in order
+	last     time.Duration      // the time of the last event
+	planned  []time.Duration    // the times for which events have been scheduled
 	delays   []informerDelay
 	// queued holds, for each object, a rejected event that will be retried and the events waiting
 	// behind it.
@@ -45,7 +45,7 @@ func joinProblems(problems []problem) string {
 	return strings.Join(lines, "\n")
 }
 
-func newTimeline(w *World) *timeline {
+func newTimeline(w *SimulatedCluster) *timeline {
 	s := &timeline{world: w, tried: make([]bool, len(w.Story.Timeline)), queued: map[engine.Ref][]int{}}
 	for _, c := range w.Story.Informers {
 		s.delays = append(s.delays, informerDelay{InformerClock: c})
@@ -105,7 +105,7 @@ func (s *timeline) schedule(i int, at time.Duration) {
 			out.Text = err.Error()
 		}
 		if err == nil || !again {
-			s.done = append(s.done, simrun.Event{Index: i, Step: len(s.world.Engine.Trace().Steps), Failed: err != nil})
+			s.done = append(s.done, simrun.DoneEvent{Index: i, Step: len(s.world.Engine.Trace().Steps), Failed: err != nil})
 		}
 		switch {
 		case again:

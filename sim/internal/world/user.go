@@ -14,16 +14,16 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// user implements event.World: it performs the timeline's events on a World. Its errors become step
+// user implements event.World: it performs the timeline's events on a SimulatedCluster. Its errors become step
 // outcomes, which are hashed, so their text must not change.
 type user struct {
-	*World
+	*SimulatedCluster
 	// repeats reports that a fault makes the user repeat the event.
 	repeats bool
 }
 
 // perform executes a timeline event. The outcome holds the resourceVersion that it wrote, if any.
-func (w *World) perform(ev *story.Event, repeats bool) (engine.Outcome, error) {
+func (w *SimulatedCluster) perform(ev *story.Event, repeats bool) (engine.Outcome, error) {
 	before := w.API.Version()
 	if err := ev.Do.Do(user{w, repeats}); err != nil {
 		return engine.Outcome{}, err
@@ -85,7 +85,7 @@ func (u user) admit(object map[string]any) error {
 
 func (u user) Patch(ref engine.Ref, subresource string, merge map[string]any) error {
 	if stored, err := u.state.Get(ref); err == nil && subresource == "" { // the server reports a missing object
-		if err := u.admit(mergepatch.Apply(stored.Content(), merge)); err != nil {
+		if err := u.admit(mergepatch.MergePatch(stored.Content(), merge)); err != nil {
 			return err
 		}
 	}
@@ -94,7 +94,7 @@ func (u user) Patch(ref engine.Ref, subresource string, merge map[string]any) er
 		return err
 	}
 	if _, err = u.API.Patch(ref, types.MergePatchType, data, subresource); err == nil && subresource == "" {
-		u.manifests.set(ref, mergepatch.Apply(u.lastWritten(ref), merge))
+		u.manifests.set(ref, mergepatch.MergePatch(u.lastWritten(ref), merge))
 	}
 	return err
 }

@@ -58,7 +58,7 @@ func withOthersMetadata(stated, previous, live map[string]any) map[string]any {
 			delete(kept, key)
 		}
 		if len(kept) > 0 {
-			next[field] = mergepatch.Apply(kept, jsonobj.Map(stated, field))
+			next[field] = mergepatch.MergePatch(kept, jsonobj.Map(stated, field))
 		}
 	}
 	for _, field := range []string{"finalizers", "ownerReferences"} {

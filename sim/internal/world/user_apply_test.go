@@ -55,7 +55,7 @@ func TestApplyKeepsWhatOthersHaveAdded(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		o := sim.Options{Seed: 1, Subjects: []simrun.Subject{{Type: "toy", Variants: []string{"none"}, Run: controller}}}
+		o := sim.Options{Seed: 1, Subjects: []simrun.RunnableController{{Type: "toy", Variants: []string{"none"}, Run: controller}}}
 		if r := simrun.Confirm(sim.Run(t, scenarios[0], "none", o), sim.Run(t, scenarios[0], "none", o)); r.Surprise() != "" {
 			t.Errorf("%s: %s: %+v", name, r.Surprise(), r.Checks)
 		}

@@ -17,9 +17,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// A World is the simulated cluster of one run. The engine drives it, and it does not depend on the
+// A SimulatedCluster is the simulated cluster of one run. The engine drives it, and it does not depend on the
 // synctest bubble.
-type World struct {
+type SimulatedCluster struct {
 	Story   *simrun.Story
 	Variant string
 	API     API
@@ -54,7 +54,7 @@ func (w *engineClock) Elapsed() time.Duration { return w.engine.Elapsed() }
 func (w *engineClock) Wall() time.Time        { return w.engine.Wall() }
 
 // gate returns the engine as the fakes and the timeline use it.
-func (w *World) gate() engine.Gate {
+func (w *SimulatedCluster) gate() engine.Gate {
 	if w.ending.options.inRealTime() {
 		return machineGate{w.Engine}
 	}
@@ -63,9 +63,9 @@ func (w *World) gate() engine.Gate {
 
 // NewWorld builds the initial state of a scenario, with the processes' clocks at start. It fails if
 // the API server rejects one of the scenario's objects, or if a fake cannot be built.
-func NewWorld(s *simrun.Story, variant string, start time.Time, o Options) (*World, error) {
+func NewWorld(s *simrun.Story, variant string, start time.Time, o Options) (*SimulatedCluster, error) {
 	story := compiledOf(s)
-	w := &World{Story: s, Variant: variant, compiled: story, bound: o.Bound, exitHistories: map[string]*exitHistory{}, running: map[string]bool{}, ending: ending{options: o}}
+	w := &SimulatedCluster{Story: s, Variant: variant, compiled: story, bound: o.Bound, exitHistories: map[string]*exitHistory{}, running: map[string]bool{}, ending: ending{options: o}}
 	w.ending.at = cmp.Or(o.end, story.Until+extraTime(story, variant, o))
 	clock := &engineClock{}
 	w.API, w.state = o.server(clock, w)
@@ -104,7 +104,7 @@ func NewWorld(s *simrun.Story, variant string, start time.Time, o Options) (*Wor
 }
 
 // Quiesced implements lockstep.Engine.
-func (w *World) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+func (w *SimulatedCluster) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
 	turn := w.Engine.Quiesced(now, w.excusePanics(now, arrivals))
 	if w.functions.failure != "" {
 		return lockstep.Turn{Done: true}
@@ -116,25 +116,25 @@ func (w *World) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockste
 }
 
 // Foresee implements lockstep.Foreseer.
-func (w *World) Foresee(idle func(process string) bool) (lockstep.Action, bool) {
+func (w *SimulatedCluster) Foresee(idle func(process string) bool) (lockstep.Action, bool) {
 	return w.Engine.Foresee(func(process string) bool { return w.isController(process) && idle(process) }) // only controllers: a source tree's program may share its name with a fake component
 }
 
 // pureReads reports whether reads are free of side effects, which holds if none needs a conversion
 // webhook.
-func (w *World) pureReads() bool {
+func (w *SimulatedCluster) pureReads() bool {
 	server, simulated := w.API.(*apiserver.Server)
 	return simulated && !server.Converts()
 }
 
 // Discover implements lockstep.Discoverer.
-func (w *World) Discover(a *lockstep.Arrival) lockstep.Action {
+func (w *SimulatedCluster) Discover(a *lockstep.Arrival) lockstep.Action {
 	r := w.API.Serve(&engine.Request{Process: a.Process, Method: a.Method, Path: a.Path, Header: a.Header})
 	return lockstep.Action{Kind: lockstep.Respond, Status: r.Status, Header: r.Header, Body: r.Body}
 }
 
 // startAfter starts the process of a controller or a fake after the given delay.
-func (w *World) startAfter(process string, after time.Duration) {
+func (w *SimulatedCluster) startAfter(process string, after time.Duration) {
 	w.Engine.After(engine.Point{Process: process, Verb: engine.VerbStart}, after, func() engine.Outcome {
 		if w.isController(process) {
 			if !w.running[process] { // a restart may overtake the one that follows a crash
@@ -149,7 +149,7 @@ func (w *World) startAfter(process string, after time.Duration) {
 }
 
 // stop kills the process of a controller or a fake.
-func (w *World) stop(process string) error {
+func (w *SimulatedCluster) stop(process string) error {
 	if !w.isController(process) {
 		return w.cluster.Crash(process)
 	}
@@ -157,13 +157,13 @@ func (w *World) stop(process string) error {
 	return nil
 }
 
-func (w *World) stopController(process string) {
+func (w *SimulatedCluster) stopController(process string) {
 	delete(w.running, process)
 	w.Engine.StopProcess(process)
 }
 
 // kill stops a process and restarts it after the given delay.
-func (w *World) kill(process string, restart time.Duration) error {
+func (w *SimulatedCluster) kill(process string, restart time.Duration) error {
 	if err := w.stop(process); err != nil {
 		return err
 	}
@@ -171,15 +171,15 @@ func (w *World) kill(process string, restart time.Duration) error {
 	return nil
 }
 
-func (w *World) isController(process string) bool {
+func (w *SimulatedCluster) isController(process string) bool {
 	return slices.ContainsFunc(w.Story.Controllers, func(c story.Controller) bool { return c.Name == process })
 }
 
 // healed returns the time at which the last timeline event or fault ended.
-func (w *World) healed() time.Duration { return max(w.timeline.last, w.Engine.Healed()) }
+func (w *SimulatedCluster) healed() time.Duration { return max(w.timeline.last, w.Engine.Healed()) }
 
 // Object implements expr.World.
-func (w *World) Object(kind, key string) map[string]any {
+func (w *SimulatedCluster) Object(kind, key string) map[string]any {
 	o, err := w.state.Get(engine.ParseKey(kind, key))
 	if err != nil {
 		return nil
@@ -188,7 +188,7 @@ func (w *World) Object(kind, key string) map[string]any {
 }
 
 // Objects implements expr.World.
-func (w *World) Objects(kind string) []map[string]any {
+func (w *SimulatedCluster) Objects(kind string) []map[string]any {
 	list := w.state.List(kind, "")
 	out := make([]map[string]any, 0, len(list))
 	for _, o := range list {
@@ -197,7 +197,7 @@ func (w *World) Objects(kind string) []map[string]any {
 	return out
 }
 
-func (w *World) call(_, system, op string, args []string) ([]byte, error) {
+func (w *SimulatedCluster) call(_, system, op string, args []string) ([]byte, error) {
 	if start := w.compiled.sim.systems[system].Start; start != nil && w.started[system] == nil {
 		if w.started == nil {
 			w.started = map[string]func(string, []string) ([]byte, error){}
@@ -211,13 +211,13 @@ func (w *World) call(_, system, op string, args []string) ([]byte, error) {
 }
 
 // local reports whether a call is answered from the client's cache, and so takes no virtual time.
-func (w *World) local(system, op string) bool {
+func (w *SimulatedCluster) local(system, op string) bool {
 	s, ok := w.compiled.sim.systems[system]
 	return ok && s.IsRead(op)
 }
 
 // observe is called after every step.
-func (w *World) observe(step *engine.Step) {
+func (w *SimulatedCluster) observe(step *engine.Step) {
 	if w.skipper != nil {
 		w.skipper.Observe(step)
 	}

@@ -16,9 +16,9 @@ func writeAnnotations(w io.Writer, results []report.Result) error {
 	failures, notices := 0, 0
 	for i := range results {
 		r := &results[i]
-		r.Path, r.CodeFile, r.Checks = repopath.Of(r.Path, ""), repopath.Of(r.CodeFile, ""), slices.Clone(r.Checks)
+		r.Path, r.CodeFile, r.Checks = repopath.InRepository(r.Path, ""), repopath.InRepository(r.CodeFile, ""), slices.Clone(r.Checks)
 		for j := range r.Checks {
-			r.Checks[j].File = repopath.Of(r.Checks[j].File, "")
+			r.Checks[j].File = repopath.InRepository(r.Checks[j].File, "")
 		}
 		if !r.AsExpected() {
 			failures++
@@ -29,6 +29,6 @@ func writeAnnotations(w io.Writer, results []report.Result) error {
 	if err := report.Annotations(w, results); err != nil {
 		return err
 	}
-	_, err := io.WriteString(w, annotation.Overflow(failures, annotation.Limit, "failures")+annotation.Overflow(notices, annotation.Limit, "remarks on the baseline"))
+	_, err := io.WriteString(w, annotation.AnnotationOverflow(failures, annotation.AnnotationLimit, "failures")+annotation.AnnotationOverflow(notices, annotation.AnnotationLimit, "remarks on the baseline"))
 	return err
 }

@@ -17,7 +17,7 @@ const (
 
 // A coverageView is the coverage section of a search's page.
 type coverageView struct {
-	*overview.Coverage
+	*overview.PageCoverage
 	// Sources are ordered by the number of statements that did not run, the highest first.
 	Sources []sourceView
 	// Packed holds the lines of the files, which the script draws when a file is opened.
@@ -49,16 +49,16 @@ const (
 
 // newCoverageView embeds the source files until they exceed limit bytes. The files of the blockers come
 // first, then those with the most statements that did not run.
-func newCoverageView(c *overview.Coverage, limit int) (_ *coverageView, err error) {
-	v := &coverageView{Coverage: c}
+func newCoverageView(c *overview.PageCoverage, limit int) (_ *coverageView, err error) {
+	v := &coverageView{PageCoverage: c}
 	files := slices.Clone(c.Files)
-	missed := func(f overview.File) int { s := shareOf(f); return s.Statements - s.Reached }
-	slices.SortStableFunc(files, func(a, b overview.File) int { return cmp.Compare(missed(b), missed(a)) })
+	missed := func(f overview.PageFile) int { s := shareOf(f); return s.Statements - s.Reached }
+	slices.SortStableFunc(files, func(a, b overview.PageFile) int { return cmp.Compare(missed(b), missed(a)) })
 	v.Sources = make([]sourceView, len(files))
 	lines := make([][][]segment, len(files))
 	for _, blocking := range []bool{true, false} {
 		for i, f := range files {
-			if slices.ContainsFunc(c.Blockers, func(b overview.Blocker) bool { return b.File == f.Name }) != blocking {
+			if slices.ContainsFunc(c.Blockers, func(b overview.PageBlocker) bool { return b.File == f.Name }) != blocking {
 				continue
 			}
 			v.Sources[i] = sourceView{Name: f.Name, Share: shareOf(f)}
@@ -76,7 +76,7 @@ func newCoverageView(c *overview.Coverage, limit int) (_ *coverageView, err erro
 }
 
 // Link returns the URL fragment of a blocker's line, or "" if the page lacks its source.
-func (v *coverageView) Link(b overview.Blocker) string {
+func (v *coverageView) Link(b overview.PageBlocker) string {
 	i := slices.IndexFunc(v.Sources, func(s sourceView) bool { return s.Name == b.File && s.Problem == "" })
 	if i < 0 {
 		return ""
@@ -84,7 +84,7 @@ func (v *coverageView) Link(b overview.Blocker) string {
 	return fmt.Sprintf("source-%d-L%d", i, b.Line)
 }
 
-func shareOf(f overview.File) (s overview.Share) {
+func shareOf(f overview.PageFile) (s overview.Share) {
 	for _, b := range f.Blocks {
 		if s.Statements += b.Statements; b.Reached {
 			s.Reached += b.Statements
@@ -95,7 +95,7 @@ func shareOf(f overview.File) (s overview.Share) {
 
 // annotate splits the lines of a file at the boundaries of its blocks. It returns nil if a block lies outside
 // of the text.
-func annotate(text string, blocks []overview.Block) (all [][]segment) {
+func annotate(text string, blocks []overview.PageBlock) (all [][]segment) {
 	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
 	starts := make([]int, len(lines))
 	for i := 1; i < len(lines); i++ {

@@ -11,7 +11,7 @@ import (
 
 func TestAnnotate(t *testing.T) {
 	const text = "func é() {\r\n\tif x { y() }\r\n\r\n}"
-	got := annotate(text, []overview.Block{
+	got := annotate(text, []overview.PageBlock{
 		{StartLine: 1, StartColumn: 11, EndLine: 2, EndColumn: 7, Statements: 1, Reached: true},
 		{StartLine: 2, StartColumn: 7, EndLine: 2, EndColumn: 14, Statements: 1},
 	})
@@ -28,12 +28,12 @@ func TestAnnotate(t *testing.T) {
 
 // The source of a blocker is kept first, then that of the files with the most statements that did not run.
 func TestSourceIsBounded(t *testing.T) {
-	file := func(name string, missed, endLine int) overview.File {
-		return overview.File{Name: name, Text: strings.Repeat("x", 100), Blocks: []overview.Block{{StartLine: 1, StartColumn: 1, EndLine: endLine, EndColumn: 9, Statements: missed}}}
+	file := func(name string, missed, endLine int) overview.PageFile {
+		return overview.PageFile{Name: name, Text: strings.Repeat("x", 100), Blocks: []overview.PageBlock{{StartLine: 1, StartColumn: 1, EndLine: endLine, EndColumn: 9, Statements: missed}}}
 	}
-	c := &overview.Coverage{
-		Files:    []overview.File{file("blocking", 1, 1), file("little", 2, 1), file("much", 3, 1), file("changed", 4, 2)},
-		Blockers: []overview.Blocker{{File: "blocking", Line: 1}},
+	c := &overview.PageCoverage{
+		Files:    []overview.PageFile{file("blocking", 1, 1), file("little", 2, 1), file("much", 3, 1), file("changed", 4, 2)},
+		Blockers: []overview.PageBlocker{{File: "blocking", Line: 1}},
 	}
 	v, err := newCoverageView(c, 250)
 	if err != nil {
@@ -46,7 +46,7 @@ func TestSourceIsBounded(t *testing.T) {
 	if diff := cmp.Diff(want, v.Sources); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
-	if kept, lost := v.Link(c.Blockers[0]), v.Link(overview.Blocker{File: "little"}); kept != "source-3-L1" || lost != "" {
+	if kept, lost := v.Link(c.Blockers[0]), v.Link(overview.PageBlocker{File: "little"}); kept != "source-3-L1" || lost != "" {
 		t.Errorf("want a link only to source that the page has, found %q and %q", kept, lost)
 	}
 }

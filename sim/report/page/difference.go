@@ -50,7 +50,7 @@ type valueLine struct {
 }
 
 // newComparison groups differences by object. It returns nil if there are none.
-func newComparison(all []overview.Difference) *comparison {
+func newComparison(all []overview.PageDifference) *comparison {
 	if len(all) == 0 {
 		return nil
 	}

@@ -26,7 +26,7 @@ type Run struct {
 	report.Result
 	Record *record.Record
 	// Evidence explains a failing run on the page of a search. It may be nil.
-	Evidence *overview.Evidence
+	Evidence *overview.PageEvidence
 }
 
 // Options configure a page.
@@ -40,7 +40,7 @@ type Options struct {
 	Problem string
 
 	// Search, if set, makes the page open on the findings of a search instead of the matrix of the runs.
-	Search *overview.Search
+	Search *overview.PageSearch
 
 	limit int // overrides maxTimelineBytes in tests
 }

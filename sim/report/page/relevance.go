@@ -34,7 +34,7 @@ const (
 type selection struct {
 	*record.Record
 	operators []string
-	failure   overview.Failure
+	failure   overview.PageFailure
 	at        float64 // when the check fails
 	// end is the number of steps up to the failure, and trigger the step from which the run goes wrong.
 	end, trigger int
@@ -48,7 +48,7 @@ type selection struct {
 
 // selectSteps picks the steps that explain a check that fails at the given time. If they do not fit, it
 // follows only the first object that differs.
-func selectSteps(r *record.Record, operators []string, failure overview.Failure, at float64) *selection {
+func selectSteps(r *record.Record, operators []string, failure overview.PageFailure, at float64) *selection {
 	s := pickAll(r, operators, failure, at)
 	if len(s.picked) > maxSteps && len(failure.Differences) > 1 {
 		failure.Differences = failure.Differences[:1]
@@ -58,7 +58,7 @@ func selectSteps(r *record.Record, operators []string, failure overview.Failure,
 	return s
 }
 
-func pickAll(r *record.Record, operators []string, failure overview.Failure, at float64) *selection {
+func pickAll(r *record.Record, operators []string, failure overview.PageFailure, at float64) *selection {
 	s := &selection{
 		Record: r, operators: operators, failure: failure, at: at,
 		subjects: map[engine.Ref]bool{}, touched: map[engine.Ref]bool{}, picked: map[int]relevance{}, repeats: map[int]int{},

@@ -12,7 +12,7 @@ import (
 
 // A searchView is what the page of a search shows instead of the failures and the matrix.
 type searchView struct {
-	*overview.Search
+	*overview.PageSearch
 	// Searched is the noun for what Scenarios counts.
 	Searched string
 	// Each finding is in exactly one of these lists.
@@ -25,7 +25,7 @@ type searchView struct {
 
 // A findingView is a finding with what its run shows.
 type findingView struct {
-	overview.Finding
+	overview.PageFinding
 	// Open reports that the entry is expanded when the page opens.
 	Open bool
 	// Timeline is the anchor of the finding's run, or "" if the page lacks its timeline.
@@ -45,13 +45,13 @@ type sourceLine struct {
 }
 
 // newSearchView joins the findings of a search with their runs. entries[i] belongs to runs[i].
-func newSearchView(s *overview.Search, runs []Run, entries []entry) (v *searchView, err error) {
-	v = &searchView{Search: s, Searched: "scenario"}
+func newSearchView(s *overview.PageSearch, runs []Run, entries []entry) (v *searchView, err error) {
+	v = &searchView{PageSearch: s, Searched: "scenario"}
 	if slices.ContainsFunc(runs, isOfSuite) {
 		v.Searched = "suite"
 	}
 	for _, f := range s.Findings {
-		view, list := &findingView{Finding: f, Open: len(s.Findings) == 1}, &v.New
+		view, list := &findingView{PageFinding: f, Open: len(s.Findings) == 1}, &v.New
 		switch {
 		case f.Inconclusive:
 			list = &v.Inconclusive
@@ -97,7 +97,7 @@ func (f *findingView) addRun(r Run, e entry) {
 	if r.Evidence == nil || len(r.Evidence.Failures) == 0 {
 		return
 	}
-	failure := r.Evidence.Failures[max(slices.IndexFunc(r.Evidence.Failures, func(c overview.Failure) bool { return c.Check == f.Check }), 0)]
+	failure := r.Evidence.Failures[max(slices.IndexFunc(r.Evidence.Failures, func(c overview.PageFailure) bool { return c.Check == f.Check }), 0)]
 	f.Comparison = newComparison(failure.Differences)
 	if r.Record == nil {
 		return

@@ -16,24 +16,24 @@ import (
 func searchPage(t *testing.T, text string) string {
 	t.Helper()
 	texts := []string{text}
-	bug := overview.Finding{
+	bug := overview.PageFinding{
 		Number: 1, ID: "new", Title: text, Rank: text, Check: text, Trigger: texts, Effect: texts, Cause: texts, Notes: texts, Also: texts, Details: texts,
-		Source: &overview.Excerpt{File: text, Function: text, First: 1, Marked: 1, Lines: texts}, Replay: text, Debug: text, Markdown: text,
+		Source: &overview.PageExcerpt{File: text, Function: text, First: 1, Marked: 1, Lines: texts}, Replay: text, Debug: text, Markdown: text,
 	}
 	doubtful, known := bug, bug
 	doubtful.ID, doubtful.Doubt, known.ID, known.Known = "doubtful", text, "known", true
 	runs := sample(text)
 	runs[1].Cause, runs[1].Record.Steps[0].Fault = bug.ID, text
 	runs[1].Record.Checks[0].At = 2
-	runs[1].Evidence = &overview.Evidence{Operators: texts, Failures: []overview.Failure{{Check: text, Differences: []overview.Difference{
+	runs[1].Evidence = &overview.PageEvidence{Operators: texts, Failures: []overview.PageFailure{{Check: text, Differences: []overview.PageDifference{
 		{Object: engine.Ref{Kind: text, Name: text}, Field: text, Expected: overview.Value{JSON: "<b>"}, Found: overview.Value{State: text}},
 	}}}}
 	var b bytes.Buffer
-	err := Write(&b, runs, Options{Search: &overview.Search{
-		Findings: []overview.Finding{doubtful, known, bug}, Stopped: text, Remarks: texts, NotExercised: texts, Guesses: texts, Baseline: texts, Next: texts,
-		Coverage: &overview.Coverage{
-			Controllers: []overview.Controller{{Name: text}}, Kinds: []overview.Kind{{Name: text, State: text}},
-			Files: []overview.File{{Name: text, Text: text}}, Blockers: []overview.Blocker{{File: text, Source: text, Outcome: text, Needs: text}},
+	err := Write(&b, runs, Options{Search: &overview.PageSearch{
+		Findings: []overview.PageFinding{doubtful, known, bug}, Stopped: text, Remarks: texts, NotExercised: texts, Guesses: texts, Baseline: texts, Next: texts,
+		Coverage: &overview.PageCoverage{
+			Controllers: []overview.PageController{{Name: text}}, Kinds: []overview.PageKind{{Name: text, State: text}},
+			Files: []overview.PageFile{{Name: text, Text: text}}, Blockers: []overview.PageBlocker{{File: text, Source: text, Outcome: text, Needs: text}},
 		},
 	}})
 	if err != nil {
@@ -75,7 +75,7 @@ func TestComparisonOfLongValues(t *testing.T) {
 	value := func(middle string) overview.Value {
 		return overview.Value{JSON: strings.Repeat("same\n", 50) + middle + strings.Repeat("\nsame", 50)}
 	}
-	c := newComparison([]overview.Difference{{Field: "data.config", Expected: value("new"), Found: value("old")}, {Expected: overview.Value{State: "exists"}}})
+	c := newComparison([]overview.PageDifference{{Field: "data.config", Expected: value("new"), Found: value("old")}, {Expected: overview.Value{State: "exists"}}})
 	lines := c.Objects[0].Fields[0].Found.Lines
 	if len(lines) != maxValueLines+2 || lines[0].Text != "… 48 equal lines" || lines[1].Differs || lines[1+valueContext] != (valueLine{"  old", true}) {
 		t.Errorf("want the changed line with its context, found %v", lines)

@@ -35,7 +35,7 @@ func (r *fakeRun) deliver(process string, write int) *record.Step {
 }
 
 // diagram returns the lanes and the messages of the diagram for a failure at the end of the run.
-func (r *fakeRun) diagram(f overview.Failure) []string {
+func (r *fakeRun) diagram(f overview.PageFailure) []string {
 	at := float64(len(r.Steps)) * 1e6
 	d := newSequence(selectSteps(&r.Record, []string{"op"}, f, at))
 	lines := []string{strings.Join(d.Lanes, " | ")}
@@ -45,8 +45,8 @@ func (r *fakeRun) diagram(f overview.Failure) []string {
 	return lines
 }
 
-func missing(kind, name string) overview.Failure {
-	return overview.Failure{Differences: []overview.Difference{{Object: engine.Ref{Kind: kind, Name: name}, Expected: overview.Value{State: "exists"}}}}
+func missing(kind, name string) overview.PageFailure {
+	return overview.PageFailure{Differences: []overview.PageDifference{{Object: engine.Ref{Kind: kind, Name: name}, Expected: overview.Value{State: "exists"}}}}
 }
 
 func TestSequenceOfAnUnwatchedChild(t *testing.T) {
@@ -86,7 +86,7 @@ func TestSequenceOfAStaleCache(t *testing.T) {
 		"2s op > API server: create Pod b",
 		"3s API server > op: ADDED Pod a (comes 3s late)",
 	}
-	if diff := cmp.Diff(want, r.diagram(overview.Failure{After: after})[:len(want)]); diff != "" {
+	if diff := cmp.Diff(want, r.diagram(overview.PageFailure{After: after})[:len(want)]); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
@@ -102,7 +102,7 @@ func TestSequenceOfAFaultThatEndsAfterTheFailure(t *testing.T) {
 	after := pointOf(r.do("op create Pod b"))
 	late := r.deliver("op", 2)
 	late.Fault, late.Raised = "comes 3s late", 2e6
-	selected := selectSteps(&r.Record, []string{"op"}, overview.Failure{After: after}, 4e6)
+	selected := selectSteps(&r.Record, []string{"op"}, overview.PageFailure{After: after}, 4e6)
 	if diff := cmp.Diff([]int{1, 2, 4, 5}, selected.steps()); diff != "" {
 		t.Errorf("steps (-want +got):\n%s", diff)
 	}

@@ -147,7 +147,7 @@ func TestRecordIsDeterministic(t *testing.T) {
 	}
 }
 
-var otherKey = keyset.Set("").With(process, "pods", "default/other")
+var otherKey = keyset.KeySet("").With(process, "pods", "default/other")
 
 func TestAKeyThatNoCheckBlamesIsNotDropped(t *testing.T) {
 	s := sample()

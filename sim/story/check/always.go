@@ -26,7 +26,7 @@ func (a *Always) Fields(r *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (a *Always) Traits() Traits { return Traits{Condition: a.Expr} }
 
-func (a *Always) watch(c *compiled) state { return &invariant{compiled: c, wanted: true} }
+func (a *Always) watch(c *compiled) checkState { return &invariant{compiled: c, wanted: true} }
 
 // An invariant tracks an always or never check. It fails the first time that the condition differs
 // from wanted, which is true for always and false for never.

@@ -62,7 +62,7 @@ func (a *AtMost) Fields(r *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (a *AtMost) Traits() Traits { return Traits{} }
 
-func (a *AtMost) watch(c *compiled) state { return atEnd{c, a.evaluate} }
+func (a *AtMost) watch(c *compiled) checkState { return atEnd{c, a.evaluate} }
 
 func (a *AtMost) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 	allowed := map[Bound]*Bound{}

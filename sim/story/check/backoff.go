@@ -98,7 +98,7 @@ func (b *Backoff) Fields(r *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (b *Backoff) Traits() Traits { return Traits{Exact: true} }
 
-func (b *Backoff) watch(c *compiled) state { return atEnd{c, b.evaluate} }
+func (b *Backoff) watch(c *compiled) checkState { return atEnd{c, b.evaluate} }
 
 func (b *Backoff) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 	var attempts []Attempt

@@ -30,7 +30,7 @@ type Demand interface {
 	syntax.Part
 	Traits() Traits
 	// watch returns the object that evaluates the assertion during one run.
-	watch(*compiled) state
+	watch(*compiled) checkState
 }
 
 // Words is the table of check keywords.
@@ -65,8 +65,8 @@ func (c *Check) MadeFor(variant string) bool {
 	return len(c.Variants) == 0 || slices.Contains(c.Variants, variant)
 }
 
-// A state holds the progress of one check during a run.
-type state interface {
+// A checkState holds the progress of one check during a run.
+type checkState interface {
 	// update is called at the start of the run, with a nil step, and after each step that may have
 	// changed a condition or that ran a timeline event.
 	update(m *Monitor, at time.Duration, step *engine.Step)

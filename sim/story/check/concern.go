@@ -112,7 +112,7 @@ func (c *concern) referents(ref engine.Ref) (all []engine.Ref) {
 	}
 	content := c.latest[ref].Content()
 	metadata := jsonobj.Map(content, "metadata")
-	for _, uid := range slices.Concat(ownerref.UIDs(content), jsonobj.Texts(metadata["labels"]), jsonobj.Texts(metadata["annotations"])) {
+	for _, uid := range slices.Concat(ownerref.OwnerUIDs(content), jsonobj.Texts(metadata["labels"]), jsonobj.Texts(metadata["annotations"])) {
 		if other, known := c.byUID[uid]; known && uid != "" {
 			all = append(all, other)
 		}

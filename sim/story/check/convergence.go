@@ -21,7 +21,7 @@ type settledPeriod struct {
 
 // afterSettling returns the state of a convergence check. It calls evaluate with the part of the run
 // that begins the given time after the last timeline event.
-func (c *compiled) afterSettling(within time.Duration, evaluate func(*settledPeriod) Result) state {
+func (c *compiled) afterSettling(within time.Duration, evaluate func(*settledPeriod) Result) checkState {
 	return atEnd{c, func(c *compiled, m *Monitor, t *engine.Trace) Result {
 		cause := time.Duration(0)
 		for i := range t.Steps {

@@ -29,7 +29,7 @@ func (d *DeletionsEnd) Fields(r *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (d *DeletionsEnd) Traits() Traits { return Traits{Lasts: d.Within} }
 
-func (d *DeletionsEnd) watch(c *compiled) state { return atEnd{c, d.evaluate} }
+func (d *DeletionsEnd) watch(c *compiled) checkState { return atEnd{c, d.evaluate} }
 
 func (d *DeletionsEnd) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 	since := map[engine.Ref]time.Duration{} // when each object started terminating

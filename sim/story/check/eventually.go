@@ -61,7 +61,7 @@ func (e *Eventually) Traits() Traits {
 	return Traits{Condition: e.Expr, From: e.Of, Cause: e.OfWhen, Lasts: e.Within}
 }
 
-func (e *Eventually) watch(c *compiled) state { return &eventually{compiled: c, demand: e} }
+func (e *Eventually) watch(c *compiled) checkState { return &eventually{compiled: c, demand: e} }
 
 // eventually tracks an Eventually check: it waits for the trigger, then for the condition.
 type eventually struct {

@@ -47,7 +47,7 @@ func (e *Ends) Fields(r *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (e *Ends) Traits() Traits { return Traits{End: true} }
 
-func (e *Ends) watch(c *compiled) state { return atEnd{c, e.evaluate} }
+func (e *Ends) watch(c *compiled) checkState { return atEnd{c, e.evaluate} }
 
 func (e *Ends) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 	var lines []string
@@ -83,11 +83,11 @@ func (d Mismatch) String() string {
 
 // lines is like String, but reduces long values to the parts that differ.
 func (d Mismatch) lines() (all []string) {
-	if !valuediff.Helps(d.Expected, d.Found) {
+	if !valuediff.PartsHelp(d.Expected, d.Found) {
 		return []string{d.String()}
 	}
 	add := func(field string, expected, found any) {
-		for _, p := range valuediff.Of(expected, found) {
+		for _, p := range valuediff.DifferingParts(expected, found) {
 			all = append(all, fmt.Sprintf("%s.%s%s: expected %s, found %s", d.Object, field, p.Path, p.Left, p.Right))
 		}
 	}
@@ -98,7 +98,7 @@ func (d Mismatch) lines() (all []string) {
 	}
 	found, _ := d.Found.([]any)
 	all = []string{fmt.Sprintf("%s.%s: expected a list of %d, found one of %d", d.Object, d.Field, len(want), len(found))}
-	for _, p := range valuediff.Unmatched(want, found, func(w, f any) bool { return len(fieldDiffs("", w, f)) == 0 }) {
+	for _, p := range valuediff.UnmatchedItems(want, found, func(w, f any) bool { return len(fieldDiffs("", w, f)) == 0 }) {
 		item := fmt.Sprintf("%s[%d]", d.Field, p.Index)
 		if p.Left == nil || p.Right == nil {
 			add(item, p.Left, p.Right)

@@ -34,7 +34,7 @@ func (f *FlappingEnds) Fields(r *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (f *FlappingEnds) Traits() Traits { return Traits{Lasts: f.Within} }
 
-func (f *FlappingEnds) watch(c *compiled) state { return c.afterSettling(f.Within, f.evaluate) }
+func (f *FlappingEnds) watch(c *compiled) checkState { return c.afterSettling(f.Within, f.evaluate) }
 
 func (f *FlappingEnds) evaluate(a *settledPeriod) Result {
 	type past struct {

@@ -31,7 +31,7 @@ func (g *GrowthEnds) Fields(r *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (g *GrowthEnds) Traits() Traits { return Traits{Lasts: g.Within} }
 
-func (g *GrowthEnds) watch(c *compiled) state { return c.afterSettling(g.Within, g.evaluate) }
+func (g *GrowthEnds) watch(c *compiled) checkState { return c.afterSettling(g.Within, g.evaluate) }
 
 func (g *GrowthEnds) evaluate(a *settledPeriod) Result {
 	type sort struct{ process, kind string }

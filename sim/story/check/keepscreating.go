@@ -40,7 +40,7 @@ func (k *KeepsMaking) Fields(r *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (k *KeepsMaking) Traits() Traits { return Traits{Lasts: k.Every, End: true, Recurs: true} }
 
-func (k *KeepsMaking) watch(c *compiled) state { return atEnd{c, k.evaluate} }
+func (k *KeepsMaking) watch(c *compiled) checkState { return atEnd{c, k.evaluate} }
 
 func (k *KeepsMaking) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 	made := k.creations(t)

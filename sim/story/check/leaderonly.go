@@ -37,11 +37,11 @@ func leaseField(r *syntax.Reader, keyword string, to *string) syntax.Field {
 // Traits implements Demand.
 func (l *LeaderOnly) Traits() Traits { return Traits{} }
 
-func (l *LeaderOnly) watch(c *compiled) state { return atEnd{c, l.evaluate} }
+func (l *LeaderOnly) watch(c *compiled) checkState { return atEnd{c, l.evaluate} }
 
 func (l *LeaderOnly) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 	replicas := m.spec.replicas[l.Lease]
-	election, led := lease.Begin(t, l.Lease, replicas), 0
+	election, led := lease.BeginElection(t, l.Lease, replicas), 0
 	for i := range t.Steps {
 		s := &t.Steps[i]
 		if slices.Contains(replicas, s.Point.Process) && changesOther(s, election.Ref) {

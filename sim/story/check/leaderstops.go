@@ -42,10 +42,10 @@ func (l *LeaderStops) Fields(r *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (l *LeaderStops) Traits() Traits { return Traits{} }
 
-func (l *LeaderStops) watch(c *compiled) state { return atEnd{c, l.evaluate} }
+func (l *LeaderStops) watch(c *compiled) checkState { return atEnd{c, l.evaluate} }
 
 func (l *LeaderStops) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
-	election := lease.Begin(t, l.Lease, m.spec.replicas[l.Lease])
+	election := lease.BeginElection(t, l.Lease, m.spec.replicas[l.Lease])
 	for i := range t.Steps {
 		s := &t.Steps[i]
 		within := l.Within

@@ -15,7 +15,7 @@ import (
 type Monitor struct {
 	spec   *Spec
 	world  expr.World // the current objects of the cluster
-	states []state
+	states []checkState
 	slots  []slot             // the current value of each expression, indexed like Spec.programs
 	events map[string]instant // the timeline events that have happened
 	caused bool               // a timeline event happened since the last call of Observe

@@ -21,4 +21,4 @@ func (n *Never) Fields(r *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (n *Never) Traits() Traits { return Traits{Condition: n.Expr} }
 
-func (n *Never) watch(c *compiled) state { return &invariant{compiled: c} }
+func (n *Never) watch(c *compiled) checkState { return &invariant{compiled: c} }

@@ -24,7 +24,7 @@ func (n *NotAtEnd) Fields(r *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (n *NotAtEnd) Traits() Traits { return Traits{Condition: n.Expr, End: true} }
 
-func (n *NotAtEnd) watch(c *compiled) state { return atEnd{c, n.evaluate} }
+func (n *NotAtEnd) watch(c *compiled) checkState { return atEnd{c, n.evaluate} }
 
 func (*NotAtEnd) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 	if err := m.slots[c.expr].err; isAbsent(err) {

@@ -86,7 +86,7 @@ func (c *objectCounter) groupsOf(ref engine.Ref, r engine.Revision) (all []objec
 	if maker := c.makers[ref]; maker != "" {
 		all = append(all, objectGroup{kind: ref.Kind, by: maker})
 	}
-	for _, uid := range ownerref.UIDs(r.Content()) {
+	for _, uid := range ownerref.OwnerUIDs(r.Content()) {
 		if owner, known := c.uids[uid]; known {
 			all = append(all, objectGroup{kind: ref.Kind, owner: owner})
 		}

@@ -82,7 +82,7 @@ func (o *Oracle) Fields(r *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (o *Oracle) Traits() Traits { return Traits{End: true} }
 
-func (o *Oracle) watch(c *compiled) state {
+func (o *Oracle) watch(c *compiled) checkState {
 	return atEnd{c, func(c *compiled, _ *Monitor, t *engine.Trace) Result {
 		return c.untested(t.End, "not evaluated: the check needs further runs")
 	}}

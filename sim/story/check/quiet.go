@@ -41,7 +41,7 @@ func (q *Quiet) Fields(r *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (q *Quiet) Traits() Traits { return Traits{From: q.From, Exact: true} }
 
-func (q *Quiet) watch(c *compiled) state { return atEnd{c, q.evaluate} }
+func (q *Quiet) watch(c *compiled) checkState { return atEnd{c, q.evaluate} }
 
 func (q *Quiet) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 	from := m.begins(c.from, t.End)

@@ -49,7 +49,7 @@ func (r *Rate) Fields(in *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (r *Rate) Traits() Traits { return Traits{Exact: true} }
 
-func (r *Rate) watch(c *compiled) state { return atEnd{c, r.evaluate} }
+func (r *Rate) watch(c *compiled) checkState { return atEnd{c, r.evaluate} }
 
 func (r *Rate) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 	var matched []int

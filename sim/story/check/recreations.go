@@ -29,7 +29,7 @@ func (r *Recreated) Fields(in *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (r *Recreated) Traits() Traits { return Traits{} }
 
-func (r *Recreated) watch(c *compiled) state { return atEnd{c, r.evaluate} }
+func (r *Recreated) watch(c *compiled) checkState { return atEnd{c, r.evaluate} }
 
 func (r *Recreated) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 	type place struct{ process, kind, owner string }
@@ -46,7 +46,7 @@ func (r *Recreated) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 				delete(made, change.Ref)
 				empty[at] = empty[at] || at.process == s.Point.Process
 			case change.Type == engine.Added && isSignificant(change):
-				at = place{s.Point.Process, change.Ref.Kind, strings.Join(ownerref.UIDs(change.After.Content()), " ")}
+				at = place{s.Point.Process, change.Ref.Kind, strings.Join(ownerref.OwnerUIDs(change.After.Content()), " ")}
 				if made[change.Ref] = at; empty[at] {
 					empty[at] = false
 					again[at]++

@@ -28,7 +28,7 @@ func (f *Refused) Fields(r *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (f *Refused) Traits() Traits { return Traits{} }
 
-func (f *Refused) watch(c *compiled) state { return atEnd{c, f.evaluate} }
+func (f *Refused) watch(c *compiled) checkState { return atEnd{c, f.evaluate} }
 
 func (f *Refused) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 	inARow := map[string]int{}

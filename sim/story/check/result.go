@@ -33,7 +33,7 @@ type Result struct {
 	// DroppedKeys holds the keys that concern the check and were dropped with work left, also those that Message omits.
 	//
 	// Deprecated: Only vmreplay itself is meant to use this name.
-	DroppedKeys keyset.Set `json:"-"`
+	DroppedKeys keyset.KeySet `json:"-"`
 }
 
 // FormatTime formats a virtual time exactly and compactly: "15m0s" for whole minutes, "5ms" below

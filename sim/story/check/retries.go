@@ -27,7 +27,7 @@ func (*RetriesBackOff) Fields(r *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (*RetriesBackOff) Traits() Traits { return Traits{} }
 
-func (*RetriesBackOff) watch(c *compiled) state {
+func (*RetriesBackOff) watch(c *compiled) checkState {
 	return atEnd{c, func(c *compiled, _ *Monitor, t *engine.Trace) Result {
 		b := retries.FirstBurst(t)
 		if b == nil {

@@ -27,7 +27,7 @@ func (s *Settles) Fields(r *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (s *Settles) Traits() Traits { return Traits{Lasts: s.Within} }
 
-func (s *Settles) watch(c *compiled) state { return c.afterSettling(s.Within, s.evaluate) }
+func (s *Settles) watch(c *compiled) checkState { return c.afterSettling(s.Within, s.evaluate) }
 
 func (s *Settles) evaluate(a *settledPeriod) Result {
 	var late []int

@@ -27,7 +27,7 @@ func (s *Sometimes) Fields(r *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (s *Sometimes) Traits() Traits { return Traits{Condition: s.Expr} }
 
-func (s *Sometimes) watch(c *compiled) state { return &sometimes{compiled: c} }
+func (s *Sometimes) watch(c *compiled) checkState { return &sometimes{compiled: c} }
 
 type sometimes struct {
 	*compiled

@@ -35,7 +35,7 @@ func (d *ComplaintsEnd) Fields(r *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (d *ComplaintsEnd) Traits() Traits { return Traits{Lasts: d.Within} }
 
-func (d *ComplaintsEnd) watch(c *compiled) state { return atEnd{c, d.evaluate} }
+func (d *ComplaintsEnd) watch(c *compiled) checkState { return atEnd{c, d.evaluate} }
 
 // A notFoundReport records that a status condition of one object (the field by) reports another
 // object as not found.

@@ -34,7 +34,7 @@ func (s *Stays) Fields(r *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (s *Stays) Traits() Traits { return Traits{Condition: s.Expr, Lasts: s.For} }
 
-func (s *Stays) watch(c *compiled) state { return &stays{compiled: c, demand: s} }
+func (s *Stays) watch(c *compiled) checkState { return &stays{compiled: c, demand: s} }
 
 // stays tracks a Stays check: it waits for the condition to become true, then to become false.
 type stays struct {

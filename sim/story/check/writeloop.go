@@ -30,7 +30,7 @@ func (l *LoopsEnd) Fields(r *syntax.Reader) syntax.Fields {
 // Traits implements Demand.
 func (l *LoopsEnd) Traits() Traits { return Traits{Lasts: l.Within} }
 
-func (l *LoopsEnd) watch(c *compiled) state { return c.afterSettling(l.Within, l.evaluate) }
+func (l *LoopsEnd) watch(c *compiled) checkState { return c.afterSettling(l.Within, l.evaluate) }
 
 func (l *LoopsEnd) evaluate(a *settledPeriod) Result {
 	recent := map[string][]time.Duration{} // the times of the writes in the last minute, by decision point name

@@ -25,10 +25,10 @@ const maxParts = 5
 func (p *Program) Differences(w World) (lines []string) {
 	for _, c := range p.comparisons() {
 		left, right := c.left.valueIn(w), c.right.valueIn(w)
-		if !valuediff.Helps(left, right) {
+		if !valuediff.PartsHelp(left, right) {
 			continue
 		}
-		parts := valuediff.Of(left, right)
+		parts := valuediff.DifferingParts(left, right)
 		if len(parts) > 0 {
 			lines = append(lines, "the sides of "+shorten(strings.Join(strings.Fields(p.part(c.node)), " "))+" differ:")
 		}

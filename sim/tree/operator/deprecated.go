@@ -40,7 +40,7 @@ const (
 
 type (
 	// An Object is a Kubernetes object from a manifest.
-	Object = discover.Object
+	Object = discover.RepositoryObject
 	// A Program is a main package.
 	Program = discover.Program
 	// A Process is an additional process that the operator's manifests start, such as a webhook
@@ -49,7 +49,7 @@ type (
 	// Older is the spec that a sample had in the previous release.
 	Older = discover.PreviousSpec
 	// Answers are the stubs of a scenario, by keyword.
-	Answers = discover.Stubs
+	Answers = discover.StubEntries
 )
 
 // A Choice overrides the guesses of Find.
@@ -295,12 +295,12 @@ type Sample struct {
 // get converts s. To keep changes to the result, pass it to set.
 func (s *Sample) get() *discover.Sample {
 	n := s.state
-	n.Object, n.Synthesized, n.Builtin, n.ReferenceField, n.Related, n.Foreign, n.Previous = s.Object, s.MadeUp, s.Marked, s.Field, s.With, s.Foreign, s.Before
+	n.RepositoryObject, n.Synthesized, n.Builtin, n.ReferenceField, n.Related, n.Foreign, n.Previous = s.Object, s.MadeUp, s.Marked, s.Field, s.With, s.Foreign, s.Before
 	return &n
 }
 
 func (s *Sample) set(n *discover.Sample) *Sample {
-	*s = Sample{Object: n.Object, MadeUp: n.Synthesized, Marked: n.Builtin, Field: n.ReferenceField, Of: s.Of, With: n.Related, Foreign: n.Foreign, Before: n.Previous, state: *n}
+	*s = Sample{Object: n.RepositoryObject, MadeUp: n.Synthesized, Marked: n.Builtin, Field: n.ReferenceField, Of: s.Of, With: n.Related, Foreign: n.Foreign, Before: n.Previous, state: *n}
 	return s
 }
 

@@ -14,7 +14,7 @@ type specs struct {
 	shuffle Shuffle
 	state   state
 	// current is the spec that the next failure belongs to.
-	current *Failure
+	current *LoggedFailure
 	// heading is what has been read of a spec's texts. With -vv, each container has a line, which its place follows.
 	heading string
 	// pending is a line that belongs to the heading if a place follows.
@@ -22,7 +22,7 @@ type specs struct {
 	// mentioned is a spec that an excerpt names, and whose failure may follow.
 	mentioned string
 	// early holds the messages that precede their spec's heading, as with -v.
-	early Failure
+	early LoggedFailure
 	open  *Message
 	// hasFailed reports that a spec has failed, and that the Go test around it, named runner, has not ended yet.
 	hasFailed bool
@@ -114,7 +114,7 @@ func (s *specs) readMarked(text string) bool {
 		if s.current != nil && s.current.Name == "" { // with -vv, the failure precedes the heading
 			s.early.Messages = s.current.Messages
 		}
-		s.state, s.heading, s.pending, s.current = inHeading, "", "", &Failure{TimedOut: m[1] == "TIMEDOUT"}
+		s.state, s.heading, s.pending, s.current = inHeading, "", "", &LoggedFailure{TimedOut: m[1] == "TIMEDOUT"}
 		return true
 	}
 	if m := shortFailure.find(text); m != nil {
@@ -122,7 +122,7 @@ func (s *specs) readMarked(text string) bool {
 			cmp.Or(s.current, &s.early).note(&Message{Place: place, IsFailure: true})
 		}
 	} else if m := summaryEntry.find(text); m != nil && (nodeMark.MatchString(m[2]) || suiteNode.MatchString(m[2])) {
-		s.current, s.early.Messages = &Failure{TimedOut: m[1] == "TIMEDOUT"}, nil
+		s.current, s.early.Messages = &LoggedFailure{TimedOut: m[1] == "TIMEDOUT"}, nil
 		s.name(m[2])
 		s.state = inSummary
 	} else if m := failurePlace.find(text); m != nil {
@@ -186,7 +186,7 @@ func (s *specs) endHeading() {
 
 // name adds the current spec to the log.
 func (s *specs) name(heading string) {
-	f := cmp.Or(s.current, &Failure{})
+	f := cmp.Or(s.current, &LoggedFailure{})
 	f.Origin, f.Package, f.Shuffle = s.at, cmp.Or(s.pkg, s.folder), s.shuffle
 	f.Kind, f.Name = Spec, strings.TrimSpace(nodeMark.ReplaceAllString(heading, ""))
 	if m := suiteNode.FindStringSubmatch(heading); m != nil {

@@ -9,9 +9,9 @@ import (
 // goTests reads the output of package testing. A test's messages follow its verdict, but precede it under -v.
 type goTests struct {
 	*stream
-	running map[string]*Failure
+	running map[string]*LoggedFailure
 	// current is the test that the next message belongs to.
-	current *Failure
+	current *LoggedFailure
 	// verdicts holds the failed tests around the current line, for the messages of a test that follow those of its subtests.
 	verdicts []verdict
 	// open is the message that lines with more than indent continue.
@@ -26,7 +26,7 @@ type goTests struct {
 }
 
 type verdict struct {
-	test   *Failure
+	test   *LoggedFailure
 	indent int
 }
 
@@ -90,13 +90,13 @@ func (g *goTests) enter(name string) {
 		if len(g.running) >= maxRunning {
 			clear(g.running)
 		}
-		g.running[name] = &Failure{Name: name}
+		g.running[name] = &LoggedFailure{Name: name}
 	}
 	g.current, g.open, g.verdicts = g.running[name], nil, nil
 }
 
 func (g *goTests) fail(name, pkg string) {
-	f := &Failure{Origin: g.at, Name: name, Package: pkg}
+	f := &LoggedFailure{Origin: g.at, Name: name, Package: pkg}
 	if g.current != nil && g.current.Name == name && pkg == "" { // gotestsum has named the package
 		f.Package = g.current.Package
 	}
@@ -138,7 +138,7 @@ func (g *goTests) readVerdict(text string, indent int) bool {
 		g.enter(words[2])
 	case words[1] == "PASS:" || words[1] == "SKIP:":
 		delete(g.running, words[2])
-		g.current, g.open, g.verdicts = &Failure{Name: words[2]}, nil, nil
+		g.current, g.open, g.verdicts = &LoggedFailure{Name: words[2]}, nil, nil
 	default:
 		return false
 	}

@@ -27,14 +27,14 @@ func isJUnit(text *bufio.Reader) bool {
 
 // junit reads the JUnit files of Ginkgo, go-junit-report and gotestsum. The text of a failure is the runner's usual output.
 type junit struct {
-	log             *Log
+	log             *TestLog
 	suite, testCase xml.StartElement
 	shuffle         Shuffle
 	// failure reads the text of the current element, if that is a failure.
 	failure *stream
 }
 
-func (l *Log) addJUnit(name string, text io.Reader) error {
+func (l *TestLog) addJUnit(name string, text io.Reader) error {
 	l.HasTests = true
 	j := junit{log: l}
 	d := xml.NewDecoder(transform.NewReader(text, runes.Map(func(r rune) rune {
@@ -54,7 +54,7 @@ func (l *Log) addJUnit(name string, text io.Reader) error {
 		}
 		switch t := token.(type) {
 		case xml.StartElement:
-			j.begin(t, bugreport.Origin{File: name, Line: line})
+			j.begin(t, bugreport.ReportPosition{File: name, Line: line})
 		case xml.CharData:
 			if j.failure != nil {
 				for line := range bytes.Lines(t) {
@@ -67,7 +67,7 @@ func (l *Log) addJUnit(name string, text io.Reader) error {
 	}
 }
 
-func (j *junit) begin(e xml.StartElement, at bugreport.Origin) {
+func (j *junit) begin(e xml.StartElement, at bugreport.ReportPosition) {
 	switch e.Name.Local {
 	case "testsuite":
 		j.suite, j.shuffle = e, Shuffle{}
@@ -84,7 +84,7 @@ func (j *junit) begin(e xml.StartElement, at bugreport.Origin) {
 	}
 }
 
-func (j *junit) beginFailure(state string, at bugreport.Origin) {
+func (j *junit) beginFailure(state string, at bugreport.ReportPosition) {
 	name, class := attribute(j.testCase, "name"), attribute(j.testCase, "classname")
 	s := j.log.newStream(cmp.Or(attribute(j.suite, "package"), attribute(j.suite, "name"), class))
 	s.at, j.failure = at, s
@@ -99,7 +99,7 @@ func (j *junit) beginFailure(state string, at bugreport.Origin) {
 		s.tests.fail(name, s.pkg)
 		s.tests.running[name] = s.tests.current
 	default:
-		s.specs.shuffle, s.specs.current = j.shuffle, &Failure{TimedOut: state == "timedout"}
+		s.specs.shuffle, s.specs.current = j.shuffle, &LoggedFailure{TimedOut: state == "timedout"}
 		s.specs.name(name)
 	}
 }

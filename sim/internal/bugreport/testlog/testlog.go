@@ -13,10 +13,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
 )
 
-// A Log is what the files of a report say about tests.
-type Log struct {
+// A TestLog is what the files of a report say about tests.
+type TestLog struct {
 	// Failures has one entry for each test, in the order of the log.
-	Failures []*Failure
+	Failures []*LoggedFailure
 	// HasTests reports that there is output of a test runner. HasOtherText reports that there is also Markdown, or a file
 	// without such output.
 	HasTests, HasOtherText bool
@@ -24,16 +24,16 @@ type Log struct {
 	Unbuilt, FailedPackage string
 }
 
-// A Failure is a failed test. An excerpt may lack any part.
-type Failure struct {
-	Origin bugreport.Origin
-	Kind   Kind
+// A LoggedFailure is a failed test. An excerpt may lack any part.
+type LoggedFailure struct {
+	Origin bugreport.ReportPosition
+	Kind   FailureKind
 	// Name is that of a Go test, or the full text of a spec, which its labels may follow in brackets.
 	Name string
 	// Package is an import path, or a folder of the machine that ran the test.
 	Package string
 	// Declared is the line of the spec, or of its node that has failed.
-	Declared Place
+	Declared LogPlace
 	// Messages has one entry for each line. Those of a Go test include what it has only logged, since both look the same.
 	Messages []*Message
 	// TimedOut reports that the time limit of the spec or of go test has ended the test.
@@ -41,12 +41,12 @@ type Failure struct {
 	Shuffle
 }
 
-// A Kind says what has failed.
-type Kind int
+// A FailureKind says what has failed.
+type FailureKind int
 
 // The values of Kind.
 const (
-	GoTest Kind = iota
+	GoTest FailureKind = iota
 	Spec
 	// SuiteNode is a part of Ginkgo's set-up, such as BeforeSuite.
 	SuiteNode
@@ -60,21 +60,21 @@ type Shuffle struct {
 
 // A Message is what a test has printed about a line. Its text is not redacted.
 type Message struct {
-	Place Place
+	Place LogPlace
 	Text  string
 	// Stack is innermost first, and may repeat Place.
-	Stack []Place
+	Stack []LogPlace
 	// IsFailure reports that the format is that of an assertion or a panic.
 	IsFailure bool
 }
 
-// A Place is a line of a file, whose path has slashes.
-type Place struct {
+// A LogPlace is a line of a file, whose path has slashes.
+type LogPlace struct {
 	File string
 	Line int
 }
 
-func (p Place) String() string { return p.File + ":" + strconv.Itoa(p.Line) }
+func (p LogPlace) String() string { return p.File + ":" + strconv.Itoa(p.Line) }
 
 // These limits bound the memory for any log.
 const (
@@ -84,7 +84,7 @@ const (
 )
 
 // Add reads one file.
-func (l *Log) Add(name string, text io.Reader) (err error) {
+func (l *TestLog) Add(name string, text io.Reader) (err error) {
 	hadTests, buffered := l.HasTests, bufio.NewReaderSize(text, 64<<10)
 	l.HasTests = false
 	if isJUnit(buffered) {
@@ -98,7 +98,7 @@ func (l *Log) Add(name string, text io.Reader) (err error) {
 }
 
 // add adds a failure, or returns the entry that its test already has. Runners repeat each failure in a summary.
-func (l *Log) add(f *Failure) *Failure {
+func (l *TestLog) add(f *LoggedFailure) *LoggedFailure {
 	if l.HasTests = true; len(l.Failures) >= maxFailures {
 		return f
 	}
@@ -122,12 +122,12 @@ func Unlabelled(name string) string {
 }
 
 // withoutNameless gives the messages of a spec without a name to the named one that fails at the same line.
-func withoutNameless(all []*Failure) []*Failure {
-	return slices.DeleteFunc(slices.Clone(all), func(nameless *Failure) bool {
+func withoutNameless(all []*LoggedFailure) []*LoggedFailure {
+	return slices.DeleteFunc(slices.Clone(all), func(nameless *LoggedFailure) bool {
 		if nameless.Name != "" || len(nameless.Messages) == 0 {
 			return false
 		}
-		i := slices.IndexFunc(all, func(f *Failure) bool {
+		i := slices.IndexFunc(all, func(f *LoggedFailure) bool {
 			return f.Name != "" && len(f.Messages) > 0 && f.Messages[0].Place == nameless.Messages[0].Place
 		})
 		if i >= 0 && all[i].Messages[0].Text == "" {
@@ -138,10 +138,10 @@ func withoutNameless(all []*Failure) []*Failure {
 }
 
 // withoutParents removes the Go tests that fail with a subtest. A subtest that has used its parent's T gets the messages.
-func withoutParents(all []*Failure) []*Failure {
-	return slices.DeleteFunc(slices.Clone(all), func(parent *Failure) bool {
+func withoutParents(all []*LoggedFailure) []*LoggedFailure {
+	return slices.DeleteFunc(slices.Clone(all), func(parent *LoggedFailure) bool {
 		prefix := parent.Name + "/"
-		i := slices.IndexFunc(all, func(f *Failure) bool {
+		i := slices.IndexFunc(all, func(f *LoggedFailure) bool {
 			return f.Kind == GoTest && f.Package == parent.Package && strings.HasPrefix(f.Name, prefix)
 		})
 		if i >= 0 && !slices.ContainsFunc(all[i].Messages, func(m *Message) bool { return m.Place.File != "testing.go" }) {
@@ -152,7 +152,7 @@ func withoutParents(all []*Failure) []*Failure {
 }
 
 // note adds a message, unless its line has one.
-func (f *Failure) note(m *Message) {
+func (f *LoggedFailure) note(m *Message) {
 	if !slices.ContainsFunc(f.Messages, func(known *Message) bool { return known.Place == m.Place }) {
 		f.Messages = append(f.Messages[max(len(f.Messages)+1-maxMessages, 0):], m)
 	}
@@ -177,14 +177,14 @@ func (m *Message) addFrame(line string) bool {
 const digits = "0123456789"
 
 // cutPlace splits a text that starts with "file.go:12". Only an absolute path may have spaces.
-func cutPlace(text string) (_ Place, rest string, ok bool) {
+func cutPlace(text string) (_ LogPlace, rest string, ok bool) {
 	file, after, found := strings.Cut(text, ".go:")
 	if !found || strings.ContainsAny(file, " \t") && file[0] != '/' {
-		return Place{}, "", false
+		return LogPlace{}, "", false
 	}
 	rest = strings.TrimLeft(after, digits)
 	line, err := strconv.Atoi(after[:len(after)-len(rest)])
-	return Place{strings.ReplaceAll(file, `\`, "/") + ".go", line}, rest, err == nil
+	return LogPlace{strings.ReplaceAll(file, `\`, "/") + ".go", line}, rest, err == nil
 }
 
 // A pattern is a regular expression with a text that each match contains. Looking for that text is a hundred times faster.

@@ -9,9 +9,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func read(t *testing.T, text string) *Log {
+func read(t *testing.T, text string) *TestLog {
 	t.Helper()
-	var l Log
+	var l TestLog
 	if err := l.Add("ci.log", strings.NewReader(text)); err != nil {
 		t.Fatal(err)
 	}
@@ -19,7 +19,7 @@ func read(t *testing.T, text string) *Log {
 }
 
 // described has one line for each failure.
-func described(l *Log) (all []string) {
+func described(l *TestLog) (all []string) {
 	for _, f := range l.Failures {
 		text := []string{"test", "spec", "set-up"}[f.Kind] + " " + f.Name + " in " + f.Package + " " + f.Seed
 		if f.TimedOut {
@@ -195,13 +195,13 @@ func TestJUnit(t *testing.T) {
 			t.Error(diff)
 		}
 	}
-	if err := new(Log).Add("junit.xml", strings.NewReader(file[:100])); err == nil {
+	if err := new(TestLog).Add("junit.xml", strings.NewReader(file[:100])); err == nil {
 		t.Error("a file that ends before any failure counts as passed")
 	}
 }
 
 func TestLogsWithoutFailures(t *testing.T) {
-	for text, want := range map[string]Log{
+	for text, want := range map[string]TestLog{
 		"ok  \texample.com/a\t0.1s":                    {HasTests: true},
 		"a.go:3:1: undefined\nFAIL\ta [build failed]":  {HasTests: true, Unbuilt: "a"},
 		"```\n--- PASS: TestA (0.00s)\n```":            {HasTests: true, HasOtherText: true},

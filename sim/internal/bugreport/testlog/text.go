@@ -11,8 +11,8 @@ import (
 
 // A stream is the output of one package, or of several that follow each other.
 type stream struct {
-	log *Log
-	at  bugreport.Origin
+	log *TestLog
+	at  bugreport.ReportPosition
 	// pkg is set if the format names the package in advance.
 	pkg   string
 	tests goTests
@@ -21,9 +21,9 @@ type stream struct {
 	partial string
 }
 
-func (l *Log) newStream(pkg string) *stream {
+func (l *TestLog) newStream(pkg string) *stream {
 	s := &stream{log: l, pkg: pkg}
-	s.tests, s.specs = goTests{stream: s, running: map[string]*Failure{}}, specs{stream: s}
+	s.tests, s.specs = goTests{stream: s, running: map[string]*LoggedFailure{}}, specs{stream: s}
 	return s
 }
 
@@ -45,12 +45,12 @@ func (s *stream) read(line string) {
 // An event is a line of go test -json.
 type event struct{ Action, Package, Test, Output string }
 
-func (l *Log) addText(name string, text io.Reader) error {
+func (l *TestLog) addText(name string, text io.Reader) error {
 	plain := l.newStream("")
 	defer plain.specs.endHeading()
 	packages := map[string]*stream{}
 	return bugreport.EachLine(text, func(n int, line string) {
-		line, plain.at = withoutPrefix(line), bugreport.Origin{File: name, Line: n}
+		line, plain.at = withoutPrefix(line), bugreport.ReportPosition{File: name, Line: n}
 		e, isEvent := parseEvent(line)
 		if !isEvent {
 			plain.read(line)

@@ -20,8 +20,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/workload/values"
 )
 
-// A Start is a sample from which the search derives its cases.
-type Start struct {
+// A StartSample is a sample from which the search derives its cases.
+type StartSample struct {
 	// Scenario only creates the sample. It need not pass any check.
 	Scenario *workload.Scenario
 }
@@ -29,12 +29,12 @@ type Start struct {
 // Search compares the starts, and the cases that it derives from them, until the change is answered or the budget is spent. It
 // takes that budget from the options of the working tree's pipeline, and explains the missed blocks. It returns the cases that were
 // the first to reach some changed block, or that show a difference. paired.ScenarioOf gives their scenarios.
-func Search(t *loop.T, r *paired.Revisions, starts []Start) (reaching []effect.Case) {
+func Search(t *loop.T, r *paired.Revisions, starts []StartSample) (reaching []effect.SharedCase) {
 	o, options := r.Head.Subject.Operator, r.Head.Options.Search
 	starts = slices.Concat(starts, unwatched(r))
 	s := newSearch(r.Sheet, budgetOf(options.Options.Budget, options.Histories, len(starts), len(r.Sheet.Unanswered())))
 	s.switches = sync.OnceValues(func() ([]discover.Mode, []discover.Flag) { return o.Modes(), discover.DeclaredFlags(o) })
-	s.repair = func(side changed.Side, result loop.Result) bool {
+	s.repair = func(side changed.Side, result loop.CaseResult) bool {
 		p := r.Head
 		if side == changed.Base {
 			p = r.Base
@@ -50,11 +50,11 @@ func Search(t *loop.T, r *paired.Revisions, starts []Start) (reaching []effect.C
 }
 
 // unwatched returns the samples that were chosen for the change, but skipped. A flag may make the operator watch their kinds.
-func unwatched(r *paired.Revisions) (all []Start) {
+func unwatched(r *paired.Revisions) (all []StartSample) {
 	s := r.Head.Subject
 	for i := range s.Operator.Samples {
 		if one := &s.Operator.Samples[i]; s.Skipped[one] && (len(s.Choice.Kinds) > 0 || slices.Contains(s.Choice.Focus.Kinds, one.GetKind())) {
-			all = append(all, Start{workload.Creation(s.Operator, one)})
+			all = append(all, StartSample{workload.Creation(s.Operator, one)})
 		}
 	}
 	return all
@@ -63,11 +63,11 @@ func unwatched(r *paired.Revisions) (all []Start) {
 // A sample is the object of some cases.
 type sample struct {
 	kind   string
-	caseOf func(plan) effect.Case
+	caseOf func(plan) effect.SharedCase
 	// subject is called on demand, because the values of a large schema take seconds.
 	subject func() *subject
 	// ran holds the blocks of the sample's trials on each revision.
-	ran [2]coverage.Set
+	ran [2]coverage.BlockSet
 	// cost is that of the run which only creates the sample.
 	cost int
 }
@@ -76,17 +76,17 @@ type sample struct {
 type subject struct {
 	*history.Subject
 	// others are the kind's other samples, as changes of this one.
-	others [][]delta.Change
+	others [][]delta.FieldChange
 	// around may be nil.
 	around histories.Surroundings
 	// fieldsOf returns the fields of any other object.
-	fieldsOf func(manifest map[string]any) []delta.Field
+	fieldsOf func(manifest map[string]any) []delta.FieldChanges
 }
 
 // maxOtherSamples is how many samples of a kind are candidates besides the first.
 const maxOtherSamples = 32
 
-func samplesOf(r *paired.Revisions, starts []Start) (all []*sample) {
+func samplesOf(r *paired.Revisions, starts []StartSample) (all []*sample) {
 	catalogue := sync.OnceValue(func() *inputs.Catalogue {
 		o := r.Head.Subject.Operator
 		return &inputs.Catalogue{Operator: o, Corpus: values.Collect(o), Code: r.Head.Subject.Code, SuppliesLeftovers: true}
@@ -94,7 +94,7 @@ func samplesOf(r *paired.Revisions, starts []Start) (all []*sample) {
 	for _, start := range starts {
 		all = append(all, &sample{
 			kind:    start.Scenario.Sample.GetKind(),
-			caseOf:  func(p plan) effect.Case { return r.History(scenarioOf(start.Scenario, p), p.schedule) },
+			caseOf:  func(p plan) effect.SharedCase { return r.History(scenarioOf(start.Scenario, p), p.schedule) },
 			subject: sync.OnceValue(func() *subject { return subjectOf(start.Scenario, catalogue()) }),
 		})
 	}

@@ -36,9 +36,9 @@ func budgetOf(schedules, perKind, kinds, functions int) budget {
 	return budget{maxCost: factor * quickCost, minCases: factor * quickCases, flag: "--budget", isDefault: schedules == campaign.QuickBudget}
 }
 
-func costOf(r loop.Result) int { return loop.CostOf(loop.ApproachStart, len(r.Trace.Steps)) }
+func costOf(r loop.CaseResult) int { return loop.CostOf(loop.ApproachStart, len(r.Trace.Steps)) }
 
-func (b *budget) pay(r loop.Result) { b.cost += costOf(r) }
+func (b *budget) pay(r loop.CaseResult) { b.cost += costOf(r) }
 
 // isSpent reports whether the search must end. The default budget is smaller once the user has a difference to look at.
 func (b *budget) isSpent(hasExample bool) bool {

@@ -45,7 +45,7 @@ func (s *search) misses(t *loop.T, o *discover.Operator) (all [2][]coverage.Miss
 			continue
 		}
 		if r := s.withStacks(t, l.from, l.side); r.Status == simrun.Judged {
-			all[l.side] = append(all[l.side], reads.Misses(reads.Of(o, r))...)
+			all[l.side] = append(all[l.side], reads.Misses(reads.ReadsOf(o, r))...)
 		}
 		done[key] = true
 	}
@@ -53,10 +53,10 @@ func (s *search) misses(t *loop.T, o *discover.Operator) (all [2][]coverage.Miss
 }
 
 // obstacleOf says what has kept all runs of a revision from a target.
-func obstacleOf(target *coverage.Target, side changed.Side, ran coverage.Set, misses []coverage.Miss) effect.Obstacle {
+func obstacleOf(target *coverage.TargetLine, side changed.Side, ran coverage.BlockSet, misses []coverage.Miss) effect.Hindrance {
 	where := [2]string{" of the base", ""}[side]
 	if len(ran) == 0 {
-		return effect.Obstacle{Text: "no code" + where + " ran", Next: "vmreplay try asks for what the operator needs to start"}
+		return effect.Hindrance{Text: "no code" + where + " ran", Next: "vmreplay try asks for what the operator needs to start"}
 	}
 	scenario, owners, forks := "vmreplay new scenario NAME", target.Owners(), target.Forks(ran)
 	if len(owners) > 0 && owners[0].Kind != "" {
@@ -68,32 +68,32 @@ func obstacleOf(target *coverage.Target, side changed.Side, ran coverage.Set, mi
 			if needs := b.NeedsText(); needs != "" {
 				text += " (" + needs + ")"
 			}
-			return effect.Obstacle{Text: text, Blocker: b, Next: remedy(b, scenario)}
+			return effect.Hindrance{Text: text, Blocker: b, Next: remedy(b, scenario)}
 		}
 	}
 	blocks := slices.Collect(maps.Keys(ran))
-	isIdle := len(owners) > 0 && !slices.ContainsFunc(owners, func(o coverage.Owner) bool { return o.Ran(blocks) })
+	isIdle := len(owners) > 0 && !slices.ContainsFunc(owners, func(o coverage.ReachingController) bool { return o.Ran(blocks) })
 	switch folders, hasCaller := target.MainFolders(); {
 	case len(forks) == 0 && len(folders) > 0:
-		return effect.Obstacle{
+		return effect.Hindrance{
 			Text: "it belongs to the program in " + strings.Join(folders, " and ") + ", which did not run",
 			Next: "if that program is a controller, add --main " + strings.TrimSuffix("./"+folders[0], "/.") + "; otherwise write a Go test",
 		}
 	case isIdle:
-		return effect.Obstacle{Text: "its controller " + owners[0].Name + " never reconciled an object", Next: scenario + ", and create such an object in it"}
+		return effect.Hindrance{Text: "its controller " + owners[0].Name + " never reconciled an object", Next: scenario + ", and create such an object in it"}
 	case len(forks) > 0:
-		return effect.Obstacle{
+		return effect.Hindrance{
 			Text: fmt.Sprintf("the function at %s%s was never called", forks[0].Position(), where), Next: scenario + ", and add the event that this function handles",
 		}
 	case !hasCaller:
-		return effect.Obstacle{Text: "nothing in the module calls it by name", Next: "write a Go test that calls it"}
+		return effect.Hindrance{Text: "nothing in the module calls it by name", Next: "write a Go test that calls it"}
 	}
-	return effect.Obstacle{Text: "none of its callers ran", Next: scenario + ", or write a Go test that calls it"}
+	return effect.Hindrance{Text: "none of its callers ran", Next: scenario + ", or write a Go test that calls it"}
 }
 
 // remedy says how the user can give a condition its other outcome. scenario is the command that starts a scenario.
 func remedy(b *coverage.Blocker, scenario string) string {
-	var need coverage.Need
+	var need coverage.Prerequisite
 	if len(b.Needs) > 0 {
 		need = b.Needs[0]
 	}

@@ -12,9 +12,9 @@ import (
 
 // A goal is the search for one changed function.
 type goal struct {
-	*changed.Function
+	*changed.ChangedFunction
 	// entry is the function's first block in the working tree, or nil.
-	entry      *coverage.Target
+	entry      *coverage.TargetLine
 	experience directed.Experience
 	isAnswered bool
 	// cases counts the goal's trials, and lateCases those since the function has had an example.
@@ -22,14 +22,14 @@ type goal struct {
 	// alike counts the leads of each key.
 	alike map[leadKey]int
 	// nearest holds the least distance of a trial from each target.
-	nearest map[*coverage.Target]int
+	nearest map[*coverage.TargetLine]int
 }
 
-func newGoal(code *changed.Code, f *changed.Function) *goal {
-	return &goal{Function: f, entry: entryOf(code, f), experience: directed.NewExperience(), alike: map[leadKey]int{}, nearest: map[*coverage.Target]int{}}
+func newGoal(code *changed.ChangedCode, f *changed.ChangedFunction) *goal {
+	return &goal{ChangedFunction: f, entry: entryOf(code, f), experience: directed.NewExperience(), alike: map[leadKey]int{}, nearest: map[*coverage.TargetLine]int{}}
 }
 
-func entryOf(code *changed.Code, f *changed.Function) *coverage.Target {
+func entryOf(code *changed.ChangedCode, f *changed.ChangedFunction) *coverage.TargetLine {
 	if f.Versions[changed.Head] == nil {
 		return nil
 	}
@@ -38,11 +38,11 @@ func entryOf(code *changed.Code, f *changed.Function) *coverage.Target {
 
 // aimAt returns what runs have to reach next, to get to a block. The working tree can show the way to the function of a deleted
 // line, which saves runs of the base.
-func aimAt(b *changed.Block, entry *coverage.Target, ran [2]coverage.Set) (*coverage.Target, changed.Side) {
+func aimAt(b *changed.ChangedBlock, entry *coverage.TargetLine, ran [2]coverage.BlockSet) (*coverage.TargetLine, changed.Side) {
 	if b.Side == changed.Base && entry != nil && !b.Function.Versions[changed.Base].Entered(ran[changed.Base]) && len(entry.Forks(ran[changed.Head])) > 0 {
 		return entry, changed.Head
 	}
-	return b.Target, b.Side
+	return b.TargetLine, b.Side
 }
 
 func (g *goal) charge() {
@@ -51,8 +51,8 @@ func (g *goal) charge() {
 	}
 }
 
-func (g *goal) executedIn(tr *trial) []*changed.Block {
-	return slices.DeleteFunc(slices.Clone(g.Blocks), func(b *changed.Block) bool { return !tr.ran[b.Side][b.ID] })
+func (g *goal) executedIn(tr *trial) []*changed.ChangedBlock {
+	return slices.DeleteFunc(slices.Clone(g.Blocks), func(b *changed.ChangedBlock) bool { return !tr.ran[b.Side][b.ID] })
 }
 
 // A lead is a trial to extend for a goal: either to pass a fork, or to vary what the changed lines read.
@@ -62,10 +62,10 @@ type lead struct {
 	goal *goal
 	from *trial
 	// blocks are the changed blocks behind the fork, or those that the trial has executed.
-	blocks []*changed.Block
+	blocks []*changed.ChangedBlock
 	// fork is on the way to target. Both are nil for variations.
 	fork   *coverage.Fork
-	target *coverage.Target
+	target *coverage.TargetLine
 	// rank counts the earlier leads with the same key.
 	rank int
 }
@@ -105,7 +105,7 @@ func (g *goal) leadsFrom(tr *trial, isNotable bool) (all []*lead) {
 		forks := target.Forks(tr.ran[side])
 		for _, f := range forks[:min(len(forks), maxForks)] {
 			g.nearest[target] = min(cmp.Or(g.nearest[target], f.Distance), f.Distance)
-			l := lead{leadKey: leadKey{side: side, place: f.Next}, blocks: []*changed.Block{b}, fork: &f, target: target}
+			l := lead{leadKey: leadKey{side: side, place: f.Next}, blocks: []*changed.ChangedBlock{b}, fork: &f, target: target}
 			add(l, false)
 			add(l, true)
 		}
@@ -144,7 +144,7 @@ const (
 // rate returns the points of a lead's next move. ok is false if the lead is exhausted or has become pointless.
 func (s *search) rate(l *lead) (points float64, ok bool) {
 	g := l.goal
-	isMissed := slices.ContainsFunc(l.blocks, func(b *changed.Block) bool { return !s.sheet.Ran(b) })
+	isMissed := slices.ContainsFunc(l.blocks, func(b *changed.ChangedBlock) bool { return !s.sheet.Ran(b) })
 	if g.isAnswered && (!isMissed || g.lateCases >= maxLateCases) || s.isPassed(l) {
 		return 0, false
 	}
@@ -175,7 +175,7 @@ func (s *search) rate(l *lead) (points float64, ok bool) {
 
 // isPassed reports whether later trials have got beyond a lead's fork.
 func (s *search) isPassed(l *lead) bool {
-	isOpen := func(b *changed.Block) bool { return !s.reached[b] }
+	isOpen := func(b *changed.ChangedBlock) bool { return !s.reached[b] }
 	return l.fork != nil && (l.sample.ran[l.side][l.fork.Next] || !slices.ContainsFunc(l.blocks, isOpen))
 }
 
@@ -183,10 +183,10 @@ func (l *lead) clues() *coverage.Clues {
 	if l.fork != nil {
 		return l.fork.Clues()
 	}
-	var edits []coverage.Edit
+	var edits []coverage.PatchedBlock
 	for _, b := range l.blocks {
 		if !l.injects || b.Side == l.side { // a call stack has the lines of one revision
-			edits = append(edits, b.Edit)
+			edits = append(edits, b.PatchedBlock)
 		}
 	}
 	return coverage.CluesOf(edits...)

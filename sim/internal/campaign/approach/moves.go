@@ -49,7 +49,7 @@ func (s *search) open(t *loop.T, l *lead) {
 }
 
 func (p *proposer) add(points float64, feature string, m move) {
-	p.lead.Candidates = append(p.lead.Candidates, directed.Candidate[move]{Move: m, Feature: feature, Points: points - p.handicap})
+	p.lead.Candidates = append(p.lead.Candidates, directed.UntriedMove[move]{Move: m, Feature: feature, Points: points - p.handicap})
 }
 
 func (p *proposer) addPlan(points float64, feature string, next plan) {

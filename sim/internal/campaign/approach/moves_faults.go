@@ -77,7 +77,7 @@ func failures(run *engine.Trace, clues *coverage.Clues) (all fault.Schedule) {
 			continue
 		}
 		stack := callstack.ParseAll(step.Exchange.Callers)
-		if slices.ContainsFunc(clues.Calls, func(c coverage.Call) bool { return c.IsIn(stack) }) {
+		if slices.ContainsFunc(clues.Calls, func(c coverage.CallSite) bool { return c.IsIn(stack) }) {
 			name := step.Point.Name()
 			requests, first[name], last[name] = append(requests, step), cmp.Or(first[name], step.Point.N), step.Point.N
 		}

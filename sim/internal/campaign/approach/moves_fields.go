@@ -43,7 +43,7 @@ func (p *proposer) fields() {
 // an update, so a pack cannot replace these moves.
 func (p *proposer) field(f ratedField, forEdits float64) {
 	points, name, choices := f.points(), f.Path.String(), p.valuesOf(f)
-	removal := delta.Change{Path: f.Path, Remove: true}
+	removal := delta.FieldChange{Path: f.Path, Remove: true}
 	for i, c := range slices.Concat(choices[:1], given(&removal, f.Grow, f.Zero, f.Minimal), choices[1:]) {
 		p.add(points-min(float64(i), 2), "create "+name, func() plan { return p.from.created(c) })
 	}
@@ -59,7 +59,7 @@ func (p *proposer) field(f ratedField, forEdits float64) {
 	p.add(points+forEdits, "edit "+name, func() plan {
 		next := p.from.created(choices[0])
 		others := choices[1:min(len(choices), maxTourValues)]
-		block := delta.Change{Path: f.Path.OutermostAbsent(p.subject.Manifest), Remove: true}
+		block := delta.FieldChange{Path: f.Path.OutermostAbsent(p.subject.Manifest), Remove: true}
 		for _, c := range slices.Concat(others, given(f.Grow), choices[:1], given(&removal, &block), choices[:1]) {
 			next = next.edited(c)
 		}
@@ -68,22 +68,22 @@ func (p *proposer) field(f ratedField, forEdits float64) {
 	p.add(points+forEdits-1, "edit "+name, func() plan { return p.from.edited(choices[0]).edited(given(f.Zero)...) })
 	p.add(points-6, "delete with "+name, func() plan { return p.from.created(choices[0]).then(history.Restart{}, history.Delete{}) })
 	for _, bad := range f.Bad {
-		p.add(points-4, string(bad.Reason), func() plan { return p.from.created(bad.Change).then(history.Revert{}) })
+		p.add(points-4, string(bad.Reason), func() plan { return p.from.created(bad.FieldChange).then(history.Revert{}) })
 	}
 }
 
 // selectingNothing turns the change of a label selector into one that no object matches. Generated values always select something.
-func selectingNothing(c delta.Change) (_ delta.Change, isSelector bool) {
+func selectingNothing(c delta.FieldChange) (_ delta.FieldChange, isSelector bool) {
 	const key = "matchLabels"
 	labels := map[string]any{foreignKey: "none"}
 	if i := slices.IndexFunc(c.Path, func(s delta.Segment) bool { return s.Key == key }); i >= 0 {
-		return delta.Change{Path: c.Path[:i+1], Value: labels, With: c.With}, true
+		return delta.FieldChange{Path: c.Path[:i+1], Value: labels, With: c.With}, true
 	}
 	selector, _ := c.Value.(map[string]any)
-	return delta.Change{Path: c.Path, Value: map[string]any{key: labels}, With: c.With}, selector[key] != nil
+	return delta.FieldChange{Path: c.Path, Value: map[string]any{key: labels}, With: c.With}, selector[key] != nil
 }
 
-func given(changes ...*delta.Change) (all []delta.Change) {
+func given(changes ...*delta.FieldChange) (all []delta.FieldChange) {
 	for _, c := range changes {
 		if c != nil {
 			all = append(all, *c)
@@ -94,13 +94,13 @@ func given(changes ...*delta.Change) (all []delta.Change) {
 
 // pack proposes to set several fields at once, and also to edit and remove them at once.
 func (p *proposer) pack(fields []ratedField, points, forEdits float64) {
-	nth := func(n int) (all []delta.Change) {
+	nth := func(n int) (all []delta.FieldChange) {
 		for _, f := range fields {
 			if choices := p.valuesOf(f); n < len(choices) {
 				all = append(all, choices[n])
 			}
 		}
-		slices.SortStableFunc(all, func(a, b delta.Change) int { return len(a.Path) - len(b.Path) }) // a block before its fields
+		slices.SortStableFunc(all, func(a, b delta.FieldChange) int { return len(a.Path) - len(b.Path) }) // a block before its fields
 		return all
 	}
 	if forEdits < 0 {
@@ -108,10 +108,10 @@ func (p *proposer) pack(fields []ratedField, points, forEdits float64) {
 		return
 	}
 	p.add(points+forEdits, "pack", func() plan {
-		var removals []delta.Change
+		var removals []delta.FieldChange
 		for _, f := range fields {
 			if !f.Present {
-				removals = append(removals, delta.Change{Path: f.Path, Remove: true})
+				removals = append(removals, delta.FieldChange{Path: f.Path, Remove: true})
 			}
 		}
 		return p.from.created(nth(0)...).edited(nth(1)...).edited(removals...).edited(nth(0)...)

@@ -25,7 +25,7 @@ func (p *proposer) objects(sc *scene) {
 	for _, child := range sc.Children {
 		in := history.Input{Manifest: child, IsChild: true}
 		deletions = append(deletions, history.DeleteInput{Input: in})
-		marks = append(marks, history.ChangeInput{Input: in, Changes: []delta.Change{
+		marks = append(marks, history.ChangeInput{Input: in, Changes: []delta.FieldChange{
 			{Path: delta.PathOf("metadata", "labels", foreignKey), Value: "red"}, {Path: delta.PathOf("metadata", "annotations", foreignKey), Value: "red"},
 		}})
 	}
@@ -37,8 +37,8 @@ func (p *proposer) objects(sc *scene) {
 }
 
 // supplies proposes objects for the reads that have found nothing: each alone, twice, late, and all together.
-func (p *proposer) supplies(needs []history.Need) {
-	var together []history.Supply
+func (p *proposer) supplies(needs []history.Offer) {
+	var together []history.SuppliedObject
 	for _, need := range needs {
 		for i, supply := range need.Candidates() {
 			kind := jsonobj.KindOf(supply.Manifest)
@@ -92,17 +92,17 @@ func (p *proposer) input(in history.Input) {
 		points, change := (pointsForClue-1)*f.relevance*math.Sqrt(weight), p.valuesOf(f)[0]
 		if !f.Immutable {
 			p.changeInput(in, points, change)
-			p.changeInput(in, points-1, delta.Change{Path: f.Path, Remove: true})
+			p.changeInput(in, points-1, delta.FieldChange{Path: f.Path, Remove: true})
 		}
 		if !in.IsChild && kind != "Node" {
-			p.addPlan(points, "supply "+kind, p.from.supplied(history.Supply{Manifest: in.Manifest, Changes: []delta.Change{change}}))
+			p.addPlan(points, "supply "+kind, p.from.supplied(history.SuppliedObject{Manifest: in.Manifest, Changes: []delta.FieldChange{change}}))
 		}
 	}
 }
 
 // changeInput proposes an edit of an object. A restart follows, so that the code sees the edit even without a watch.
-func (p *proposer) changeInput(in history.Input, points float64, c delta.Change) {
-	p.addPlan(points, "change "+in.Kind(), p.from.then(history.ChangeInput{Input: in, Changes: []delta.Change{c}}, history.Restart{}))
+func (p *proposer) changeInput(in history.Input, points float64, c delta.FieldChange) {
+	p.addPlan(points, "change "+in.Kind(), p.from.then(history.ChangeInput{Input: in, Changes: []delta.FieldChange{c}}, history.Restart{}))
 }
 
 // bare returns an object without its status, and with only its name in the metadata.
@@ -127,7 +127,7 @@ func (p *proposer) statuses(in history.Input) {
 	}
 	all := p.subject.around.Statuses(in)
 	if results := p.subject.around.Results(in); results.Ready.Fields != nil {
-		all = slices.Concat([]history.Status{results.Ready}, all, results.Later)
+		all = slices.Concat([]history.InputStatus{results.Ready}, all, results.Later)
 	}
 	for _, status := range all {
 		p.addPlan(points+2*p.Names.Containing(status.Name), "status "+in.Kind(), p.from.then(history.SetStatus{Input: in, Status: status}))

@@ -70,20 +70,20 @@ func (p plan) then(actions ...history.Action) plan {
 	return p.continued(history.Sequence(actions...).Steps...)
 }
 
-func (p plan) supplied(supplies ...history.Supply) plan {
+func (p plan) supplied(supplies ...history.SuppliedObject) plan {
 	p.History = p.With(supplies...)
 	return p
 }
 
 // created creates the sample with as many of some changes as are valid together.
-func (p plan) created(changes ...delta.Change) plan {
+func (p plan) created(changes ...delta.FieldChange) plan {
 	s := p.sample.subject()
 	p.Initial = slices.Concat(p.Initial, s.fitting(delta.ApplyShared(s.Manifest, p.Initial...), nil, changes))
 	return p
 }
 
 // edited adds one edit with as many of some changes as are valid together, unless none is.
-func (p plan) edited(changes ...delta.Change) plan {
+func (p plan) edited(changes ...delta.FieldChange) plan {
 	target := p.sample.subject().Target
 	target.Valid = nil // the earlier edits have been validated
 	before := p.alive()
@@ -95,16 +95,16 @@ func (p plan) edited(changes ...delta.Change) plan {
 }
 
 // fitting returns the changes that alter an object, keep it valid, and undo none before them. old is nil at creation.
-func (s *subject) fitting(object, old map[string]any, changes []delta.Change) (kept []delta.Change) {
+func (s *subject) fitting(object, old map[string]any, changes []delta.FieldChange) (kept []delta.FieldChange) {
 	for _, c := range changes {
 		// With was made for the sample, so it would reset the blocks that other changes have added.
-		c.With = slices.DeleteFunc(slices.Clone(c.With), func(with delta.Change) bool {
+		c.With = slices.DeleteFunc(slices.Clone(c.With), func(with delta.FieldChange) bool {
 			_, isSet := with.Path.Get(object)
 			_, inSample := with.Path.Get(s.Manifest)
 			return isSet && !inSample && !with.Remove && with.Value != true
 		})
 		next := delta.ApplyShared(object, c)
-		undoes := slices.ContainsFunc(kept, func(earlier delta.Change) bool { return earlier.Path.HasPrefix(c.Path) })
+		undoes := slices.ContainsFunc(kept, func(earlier delta.FieldChange) bool { return earlier.Path.HasPrefix(c.Path) })
 		if !undoes && !jsonobj.Equal(next, object) && (s.Valid == nil || s.Valid(next, old) == nil) {
 			object, kept = next, append(kept, c)
 		}

@@ -14,7 +14,7 @@ import (
 
 // A ratedField is a field with its relevance to some code, between 0 and 1.
 type ratedField struct {
-	delta.Field
+	delta.FieldChanges
 	relevance float64
 }
 
@@ -26,7 +26,7 @@ const inherited = 0.6
 
 // rated returns some fields, the most relevant first. The types of dependencies are unknown, so fields are matched by name. If
 // many fields have a name, the names of the blocks around them decide.
-func (p *proposer) rated(fields []delta.Field) (all []ratedField) {
+func (p *proposer) rated(fields []delta.FieldChanges) (all []ratedField) {
 	namesakes := map[string]int{}
 	for i := range fields {
 		namesakes[fields[i].Path[len(fields[i].Path)-1].Key]++
@@ -59,12 +59,12 @@ func relevant(fields []ratedField, n int) []ratedField {
 const foreignKey = "example.com/team"
 
 // metadataFields returns the labels and annotations that the code may look up, and one of each that it can only copy.
-func (p *proposer) metadataFields() (all []delta.Field) {
+func (p *proposer) metadataFields() (all []delta.FieldChanges) {
 	for _, in := range []string{"annotations", "labels"} {
-		add := func(key string, source delta.Source, texts ...string) {
-			f := delta.Field{Path: delta.PathOf("metadata", in, key), Source: source}
+		add := func(key string, source delta.ValueSource, texts ...string) {
+			f := delta.FieldChanges{Path: delta.PathOf("metadata", in, key), Source: source}
 			for _, text := range texts {
-				f.Values = append(f.Values, delta.Change{Path: f.Path, Value: text})
+				f.Values = append(f.Values, delta.FieldChange{Path: f.Path, Value: text})
 			}
 			all = append(all, f)
 		}
@@ -80,11 +80,11 @@ func (p *proposer) metadataFields() (all []delta.Field) {
 }
 
 // valuesOf returns the distinct changes that set a field. The values that the code names come first.
-func (p *proposer) valuesOf(f ratedField) []delta.Change {
+func (p *proposer) valuesOf(f ratedField) []delta.FieldChange {
 	all := slices.Clone(f.Values)
 	add := func(value any) {
-		if !f.Enumerated && f.relevance >= strongWeight && !slices.ContainsFunc(all, func(c delta.Change) bool { return c.Value == value }) {
-			all = append(all, delta.Change{Path: f.Path, Value: value, With: f.Values[0].With})
+		if !f.Enumerated && f.relevance >= strongWeight && !slices.ContainsFunc(all, func(c delta.FieldChange) bool { return c.Value == value }) {
+			all = append(all, delta.FieldChange{Path: f.Path, Value: value, With: f.Values[0].With})
 		}
 	}
 	switch value := f.Values[0].Value.(type) {
@@ -103,7 +103,7 @@ func (p *proposer) valuesOf(f ratedField) []delta.Change {
 			}
 		}
 	}
-	weight := func(c delta.Change) float64 {
+	weight := func(c delta.FieldChange) float64 {
 		if text, _ := c.Value.(string); f.Enumerated && text != "" { // a dependency's constant is named after its value
 			return max(p.Texts[text], inherited*p.Names.Containing(text))
 		} else if p.Compared[strings.ToLower(f.Path[len(f.Path)-1].Key)][text] > 0 || f.Source == delta.FromCode && text != f.Path[len(f.Path)-1].Key {
@@ -111,7 +111,7 @@ func (p *proposer) valuesOf(f ratedField) []delta.Change {
 		}
 		return 0
 	}
-	slices.SortStableFunc(all, func(a, b delta.Change) int { return cmp.Compare(weight(b), weight(a)) })
+	slices.SortStableFunc(all, func(a, b delta.FieldChange) int { return cmp.Compare(weight(b), weight(a)) })
 	return all
 }
 

@@ -18,15 +18,15 @@ type search struct {
 	// switches returns the operator's modes and flags.
 	switches func() ([]discover.Mode, []discover.Flag)
 	// repair adds what a run has lacked to the cluster of its revision, and reports whether there was anything.
-	repair func(changed.Side, loop.Result) bool
+	repair func(changed.Side, loop.CaseResult) bool
 
 	samples []*sample
 	goals   []*goal
 	leads   []*lead
 	planned map[planKey]bool
 	// reached holds the changed blocks that a trial has executed. The sheet also counts specs, which no move can extend.
-	reached  map[*changed.Block]bool
-	reaching []effect.Case
+	reached  map[*changed.ChangedBlock]bool
+	reaching []effect.SharedCase
 	// isCut reports that the budget has ended the search of a function without an example.
 	isCut bool
 }
@@ -35,7 +35,7 @@ type search struct {
 const width = 2
 
 func newSearch(sheet *effect.Sheet, b budget) *search {
-	s := &search{sheet: sheet, budget: b, planned: map[planKey]bool{}, reached: map[*changed.Block]bool{}}
+	s := &search{sheet: sheet, budget: b, planned: map[planKey]bool{}, reached: map[*changed.ChangedBlock]bool{}}
 	for _, f := range sheet.Code.Functions {
 		s.goals = append(s.goals, newGoal(sheet.Code, f))
 	}
@@ -46,7 +46,7 @@ func (s *search) run(t *loop.T, samples []*sample) {
 	s.samples = samples
 	var wave []*trial
 	for _, one := range samples {
-		one.ran = [2]coverage.Set{{}, {}}
+		one.ran = [2]coverage.BlockSet{{}, {}}
 		wave = append(wave, &trial{plan: plan{sample: one}})
 	}
 	for ; len(wave) > 0; wave = s.nextWave(t) {
@@ -65,7 +65,7 @@ func (s *search) run(t *loop.T, samples []*sample) {
 func (s *search) nextWave(t *loop.T) (wave []*trial) {
 	unanswered := s.sheet.Unanswered()
 	for _, g := range s.goals {
-		g.isAnswered = !slices.Contains(unanswered, g.Function)
+		g.isAnswered = !slices.Contains(unanswered, g.ChangedFunction)
 	}
 	for len(wave) < width && !t.Stopped() {
 		l := directed.Next(s.leads, s.rate)

@@ -120,7 +120,7 @@ func TestMovesPreferTheKindThatAHandlerStates(t *testing.T) {
 
 func TestSelectorsCanSelectNothing(t *testing.T) {
 	want := map[string]any{"nodes": map[string]any{"matchLabels": map[string]any{foreignKey: "none"}}}
-	for _, c := range []delta.Change{
+	for _, c := range []delta.FieldChange{
 		{Path: delta.PathOf("nodes", "matchLabels", "os"), Value: "linux"},
 		{Path: delta.PathOf("nodes"), Value: map[string]any{"matchLabels": map[string]any{"os": "linux"}}},
 	} {
@@ -129,7 +129,7 @@ func TestSelectorsCanSelectNothing(t *testing.T) {
 			t.Errorf("%v gives %v, want %v", c, got, want)
 		}
 	}
-	if _, isSelector := selectingNothing(delta.Change{Path: delta.PathOf("size"), Value: int64(1)}); isSelector {
+	if _, isSelector := selectingNothing(delta.FieldChange{Path: delta.PathOf("size"), Value: int64(1)}); isSelector {
 		t.Error("a number was taken for a selector")
 	}
 }

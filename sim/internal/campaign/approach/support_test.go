@@ -31,7 +31,7 @@ type operator struct {
 
 // A pass is one reconcile of a scripted run.
 type pass struct {
-	*looptest.Run
+	*looptest.ScriptedRun
 	plan   plan
 	isBase bool
 	// object is nil once the sample is deleted, and old is the object in the pass before.
@@ -62,8 +62,8 @@ func (p *pass) deleted(condition bool) {
 }
 
 // load returns the change, and the labelled blocks of each revision.
-func (o operator) load() (_ *changed.Code, blocks [2]map[string]uint64) {
-	code, lines := &changed.Code{}, strings.Split("package op\n"+o.source, "\n")
+func (o operator) load() (_ *changed.ChangedCode, blocks [2]map[string]uint64) {
+	code, lines := &changed.ChangedCode{}, strings.Split("package op\n"+o.source, "\n")
 	for _, side := range changed.Sides {
 		own := slices.Clone(lines)
 		for i := range own {
@@ -71,7 +71,7 @@ func (o operator) load() (_ *changed.Code, blocks [2]map[string]uint64) {
 				own[i] = ""
 			}
 		}
-		code.Programs[side] = coverage.Load([]coverage.Source{{Name: "a.go", Path: "a.go", Package: "op", Text: []byte(strings.Join(own, "\n"))}})
+		code.Programs[side] = coverage.Load([]coverage.SourceFile{{Name: "a.go", Path: "a.go", Package: "op", Text: []byte(strings.Join(own, "\n"))}})
 	}
 	for _, side := range changed.Sides {
 		blocks[side] = map[string]uint64{}
@@ -82,8 +82,8 @@ func (o operator) load() (_ *changed.Code, blocks [2]map[string]uint64) {
 					_, label, _ := strings.Cut(lines[line-1], "// ")
 					if blocks[side][label] = e.ID; label == "old" {
 						head := code.Programs[changed.Head].Counterpart(declared)
-						f := &changed.Function{Function: head, Versions: [2]*coverage.Function{declared, head}}
-						f.Blocks = []*changed.Block{{Edit: coverage.Edit{Target: e.Target, ID: e.ID, Lines: []int{line}}, Side: side, Function: f}}
+						f := &changed.ChangedFunction{Callable: head, Versions: [2]*coverage.Callable{declared, head}}
+						f.Blocks = []*changed.ChangedBlock{{PatchedBlock: coverage.PatchedBlock{TargetLine: e.TargetLine, ID: e.ID, Lines: []int{line}}, Side: side, Function: f}}
 						code.Functions = append(code.Functions, f)
 					}
 				}
@@ -99,13 +99,13 @@ type scriptedCase struct {
 	blocks [2]map[string]uint64
 }
 
-func (c scriptedCase) Input() effect.Input {
-	return effect.Input{Source: effect.History, Text: fmt.Sprint(c.plan.script().Sentences, c.plan.mode, c.plan.schedule)}
+func (c scriptedCase) Input() effect.CaseInput {
+	return effect.CaseInput{Source: effect.History, Text: fmt.Sprint(c.plan.script().Sentences, c.plan.mode, c.plan.schedule)}
 }
 
-func (c scriptedCase) Run(t *loop.T, side changed.Side, attempt uint64) *behaviour.Run {
-	r := t.One(loop.Case{Seed: attempt, Schedule: c.plan.schedule, World: &looptest.World{Script: func(r *looptest.Run) {
-		p := &pass{Run: r, plan: c.plan, isBase: side == changed.Base, blocks: c.blocks[side]}
+func (c scriptedCase) Run(t *loop.T, side changed.Side, attempt uint64) *behaviour.Observation {
+	r := t.One(loop.Case{Seed: attempt, Schedule: c.plan.schedule, World: &looptest.ScriptedWorld{Script: func(r *looptest.ScriptedRun) {
+		p := &pass{ScriptedRun: r, plan: c.plan, isBase: side == changed.Base, blocks: c.blocks[side]}
 		r.WaitUntil(time.Minute)
 		for n := range len(c.plan.Steps) + 1 {
 			p.plan.Steps = c.plan.Steps[:n]
@@ -115,7 +115,7 @@ func (c scriptedCase) Run(t *loop.T, side changed.Side, attempt uint64) *behavio
 		}
 		r.WaitUntil(time.Hour)
 	}}})
-	return &behaviour.Run{Trace: r.Trace, Processes: []string{"operator"}, Blocks: r.Blocks}
+	return &behaviour.Observation{Trace: r.Trace, Processes: []string{"operator"}, Blocks: r.Blocks}
 }
 
 // app has many fields that no code reads, before those that matter.
@@ -124,7 +124,7 @@ func app() *subject {
 	s.Manifest = map[string]any{"apiVersion": "example.com/v1", "kind": "App", "metadata": map[string]any{"name": "a", "namespace": "default"}, "spec": map[string]any{}}
 	add := func(name string, first, second any) {
 		at := delta.PathOf(strings.Split("spec."+name, ".")...)
-		s.Fields = append(s.Fields, delta.Field{Path: at, Values: []delta.Change{{Path: at, Value: first}, {Path: at, Value: second}}})
+		s.Fields = append(s.Fields, delta.FieldChanges{Path: at, Values: []delta.FieldChange{{Path: at, Value: first}, {Path: at, Value: second}}})
 	}
 	for i := range 100 {
 		add(fmt.Sprintf("other%d.port", i), int64(1), int64(2))
@@ -139,11 +139,11 @@ func app() *subject {
 func (o operator) search(t *testing.T, jobs, cases int, otherKinds ...string) (s *search, tried []string) {
 	code, blocks := o.load()
 	s = newSearch(effect.NewSheet(code), budgetOf(1, cases, 1, 1))
-	s.repair = func(changed.Side, loop.Result) bool { return false }
+	s.repair = func(changed.Side, loop.CaseResult) bool { return false }
 	s.switches = func() ([]discover.Mode, []discover.Flag) {
 		return nil, []discover.Flag{{Name: "other", Type: "Bool", Zero: true}, {Name: "prune", Type: "Bool", Zero: true}}
 	}
-	caseOf := func(p plan) effect.Case {
+	caseOf := func(p plan) effect.SharedCase {
 		c := &scriptedCase{o, p, blocks}
 		tried = append(tried, c.Input().Text)
 		return c

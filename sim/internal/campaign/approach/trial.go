@@ -23,11 +23,11 @@ type trial struct {
 	lead    *lead
 	feature directed.Feature
 
-	input   effect.Case
-	runs    [2]*behaviour.Run
-	ran     [2]coverage.Set
+	input   effect.SharedCase
+	runs    [2]*behaviour.Observation
+	ran     [2]coverage.BlockSet
 	cases   [2]loop.Case
-	results [2]loop.Result
+	results [2]loop.CaseResult
 	// detailed holds the runs with call stacks, and seen the result of scene. Both are made on demand.
 	detailed [2]*simrun.Result
 	seen     *scene
@@ -47,7 +47,7 @@ func (s *search) execute(t *loop.T, tr *trial) {
 func (s *search) runOn(t *loop.T, tr *trial, side changed.Side) {
 	observe := t.Observe
 	defer func() { t.Observe = observe }()
-	t.Observe = func(t *loop.T, c loop.Case, r loop.Result) bool {
+	t.Observe = func(t *loop.T, c loop.Case, r loop.CaseResult) bool {
 		if tr.cases[side], tr.results[side] = c, r; tr.lead != nil {
 			s.budget.pay(r)
 		}
@@ -57,7 +57,7 @@ func (s *search) runOn(t *loop.T, tr *trial, side changed.Side) {
 	if run == nil || tr.mode != nil && tr.fails(side, check.NoExit) { // a revision may not know a flag, or may reject its value
 		return
 	}
-	tr.runs[side], tr.ran[side] = run, coverage.Set{}
+	tr.runs[side], tr.ran[side] = run, coverage.BlockSet{}
 	tr.ran[side].Add(run.Blocks)
 }
 
@@ -101,7 +101,7 @@ type scene struct {
 	// Subject has the children and the pods, but no fields.
 	history.Subject
 	inputs       []history.Input
-	needs        []history.Need
+	needs        []history.Offer
 	relabellings []history.Departure
 }
 

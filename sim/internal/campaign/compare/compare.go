@@ -23,15 +23,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 )
 
-// A Result is what a change does. Its findings are the new ones and the hazards of the upgrade.
-type Result struct {
-	*explore.Result
-	behaviour.Comparison
+// A DiffResult is what a change does. Its findings are the new ones and the hazards of the upgrade.
+type DiffResult struct {
+	*explore.SessionResult
+	behaviour.Changes
 	Sheet *effect.Sheet
 }
 
-// A Comparison holds the operator of the working tree and that of a base revision.
-type Comparison struct {
+// An Operators holds the operator of the working tree and that of a base revision.
+type Operators struct {
 	paired.Revisions
 	base *upgrades.Base
 	// results is nil if the base's results cannot be stored.
@@ -52,8 +52,8 @@ type Comparison struct {
 }
 
 // Open discovers the operator in the working tree. The caller must close the comparison.
-func Open(ctx context.Context, o *pipeline.Options) (_ *Comparison, err error) {
-	c := &Comparison{limits: limitsOf(o.Search), ends: deadlinesOf(o.Search.For), shared: map[string]bool{}}
+func Open(ctx context.Context, o *pipeline.Options) (_ *Operators, err error) {
+	c := &Operators{limits: limitsOf(o.Search), ends: deadlinesOf(o.Search.For), shared: map[string]bool{}}
 	if c.Head, err = pipeline.Open(ctx, o, pipeline.Role{Decide: c.decide}); err != nil {
 		return nil, err
 	}
@@ -61,7 +61,7 @@ func Open(ctx context.Context, o *pipeline.Options) (_ *Comparison, err error) {
 }
 
 // OpenBase discovers the same operator in the copy of the base, which the caller keeps until the comparison is closed.
-func (c *Comparison) OpenBase(files *revision.Copy) (err error) {
+func (c *Operators) OpenBase(files *revision.Copy) (err error) {
 	c.closeBase()
 	if c.base, err = upgrades.OpenIn(c.Head, files); err != nil {
 		return adviseBase(err)
@@ -75,12 +75,12 @@ func adviseBase(err error) error {
 }
 
 // Close ends the processes of both revisions, and removes their temporary files.
-func (c *Comparison) Close() {
+func (c *Operators) Close() {
 	c.Head.Close()
 	c.closeBase()
 }
 
-func (c *Comparison) closeBase() {
+func (c *Operators) closeBase() {
 	if c.Base != nil {
 		_ = c.Base.CloseJournals(true) // its journals are temporary
 		c.Base.Close()
@@ -93,7 +93,7 @@ func (c *Comparison) closeBase() {
 
 // Search adds the pack's scenarios and generated histories to a sheet, and tests the upgrade. The result is nil if the change cannot
 // affect the operator. If the operator does not start, the sheet gets a gap. An error means bad input, or a revision that does not build.
-func (c *Comparison) Search(sheet *effect.Sheet) (*Result, error) {
+func (c *Operators) Search(sheet *effect.Sheet) (*DiffResult, error) {
 	c.Sheet, c.tracker = sheet, newTracker(sheet, c.mayAffectAnyCase(sheet.Code))
 	if len(sheet.Code.Functions) == 0 && !c.tracker.wide {
 		return nil, nil
@@ -116,7 +116,7 @@ func (c *Comparison) Search(sheet *effect.Sheet) (*Result, error) {
 }
 
 // searchHead does the work on the working tree. Each step that looks for differences does nothing once the change is answered.
-func (c *Comparison) searchHead() error {
+func (c *Operators) searchHead() error {
 	if err := c.install(); err != nil {
 		return err
 	}
@@ -149,13 +149,13 @@ func (c *Comparison) searchHead() error {
 }
 
 // do executes a task on both revisions until the clock shows end. The base gets what a run adds to the working tree.
-func (c *Comparison) do(end time.Duration, task loop.Task) error {
+func (c *Operators) do(end time.Duration, task loop.Task) error {
 	if err := c.mirrorSamples(); err != nil {
 		return err
 	}
 	_, err := c.Head.Do(end, func(t *loop.T) {
 		observe := t.Observe
-		t.Observe = func(t *loop.T, of loop.Case, r loop.Result) bool {
+		t.Observe = func(t *loop.T, of loop.Case, r loop.CaseResult) bool {
 			c.tracker.spent += costOf(r)
 			again := observe(t, of, r)
 			if again {
@@ -173,7 +173,7 @@ const maxUpgradeInputs = 6
 
 // testUpgrade lets the working tree take over from the base, and returns the number of takeovers. If a change only affects objects
 // with a certain field, the bare sample would show no hazard, so the examples that set fields are upgraded too.
-func (c *Comparison) testUpgrade() (takeovers int) {
+func (c *Operators) testUpgrade() (takeovers int) {
 	var inputs []*workload.Scenario
 	isOther := func(step history.Step) bool { _, is := step.Action.(history.Edit); return !is }
 	for _, e := range c.Sheet.Examples {

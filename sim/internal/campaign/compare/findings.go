@@ -55,7 +55,7 @@ func (e evidence) novelty() novelty {
 }
 
 // decide withholds a finding that the base has too, and makes one doubtful of which the base cannot tell that.
-func (c *Comparison) decide(candidate triage.Candidate) triage.Decision {
+func (c *Operators) decide(candidate triage.Arrival) triage.Decision {
 	f, found := candidate.Finding, introduced
 	if c.shared[f.ID] {
 		found = inherited
@@ -77,7 +77,7 @@ func (c *Comparison) decide(candidate triage.Candidate) triage.Decision {
 
 // examine asks the base about a failure. A schedule may miss a bug of the base only because the change has moved a request, so the
 // base also gets the search that has found the schedule.
-func (c *Comparison) examine(candidate triage.Candidate) evidence {
+func (c *Operators) examine(candidate triage.Arrival) evidence {
 	f := candidate.Finding
 	e := evidence{onBase: replayUnfit}
 	var from *lead
@@ -94,8 +94,8 @@ func (c *Comparison) examine(candidate triage.Candidate) evidence {
 	if _, has := c.base.Found[f.ID]; has {
 		e.onBase = replayFails
 	}
-	e.marked = !c.Head.Scope.Interrupted() && slices.ContainsFunc(c.Sheet.Code.Functions, func(in *changed.Function) bool {
-		return slices.ContainsFunc(in.Blocks, func(b *changed.Block) bool {
+	e.marked = !c.Head.Scope.Interrupted() && slices.ContainsFunc(c.Sheet.Code.Functions, func(in *changed.ChangedFunction) bool {
+		return slices.ContainsFunc(in.Blocks, func(b *changed.ChangedBlock) bool {
 			return b.Side == changed.Head && b.File() == f.Marked.File && slices.Contains(b.Lines, f.Marked.Line)
 		})
 	})

@@ -14,7 +14,7 @@ import (
 )
 
 // creations returns the scenario that creates each sample that runs, whether or not it passes its checks.
-func (c *Comparison) creations(created campaign.Created) []*workload.Scenario {
+func (c *Operators) creations(created campaign.Created) []*workload.Scenario {
 	var all []*workload.Scenario
 	for _, sc := range created.Others { // each sample has a restart, which is to end like its creation
 		if sc.Like != nil && sc.Sample.Base == nil && !c.Head.Subject.Skipped[sc.Sample] && !slices.Contains(all, sc.Like) {
@@ -25,7 +25,7 @@ func (c *Comparison) creations(created campaign.Created) []*workload.Scenario {
 }
 
 // compareNamed compares the creations, and then the other named scenarios, such as the deletion and the restart.
-func (c *Comparison) compareNamed(t *loop.T, creations, others []*workload.Scenario) {
+func (c *Operators) compareNamed(t *loop.T, creations, others []*workload.Scenario) {
 	p, leads := c.Head, map[*workload.Scenario]*lead{}
 	visit := func(t *loop.T, sc *workload.Scenario) {
 		if p.Subject.LeftOut(sc) {
@@ -54,13 +54,13 @@ func (c *Comparison) compareNamed(t *loop.T, creations, others []*workload.Scena
 }
 
 // approach searches for the cases that reach the changed blocks which no case has executed.
-func (c *Comparison) approach(t *loop.T, creations []*workload.Scenario) {
+func (c *Operators) approach(t *loop.T, creations []*workload.Scenario) {
 	if len(c.Sheet.Unanswered())+len(c.Sheet.Missed()) == 0 {
 		return
 	}
-	var starts []approach.Start
+	var starts []approach.StartSample
 	for _, sc := range creations {
-		starts = append(starts, approach.Start{Scenario: sc})
+		starts = append(starts, approach.StartSample{Scenario: sc})
 	}
 	found := approach.Search(t, &c.Revisions, starts)
 	for _, e := range c.Sheet.Examples { // these are shrunk, and the likeliest to have a new finding
@@ -86,7 +86,7 @@ func (c *Comparison) approach(t *loop.T, creations []*workload.Scenario) {
 var comparing = loop.Order{Class: loop.First}
 
 // compareHistories lets the oracles judge the leads. Unless the change is answered, it then compares the histories and worlds of try.
-func (c *Comparison) compareHistories(t *loop.T, created campaign.Created) {
+func (c *Operators) compareHistories(t *loop.T, created campaign.Created) {
 	p := c.Head
 	if !slices.ContainsFunc(c.Sheet.Code.Functions, c.tracker.hasNotRun) { // otherwise any kind may lead to that function
 		isUnrelated := func(sc *workload.Scenario) bool { return c.leads.interestOf(sc.Sample) == unrelated }

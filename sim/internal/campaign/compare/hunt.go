@@ -86,7 +86,7 @@ func (h *hunter) search(t *loop.T, l *lead, schedules int) (passes bool) {
 }
 
 // hunt searches the best leads for faults on the working tree. Only an unanswered change gets more than the first round.
-func (c *Comparison) hunt(t *loop.T, creations []*workload.Scenario) {
+func (c *Operators) hunt(t *loop.T, creations []*workload.Scenario) {
 	if slices.ContainsFunc(c.Sheet.Code.Functions, c.tracker.hasNotRun) { // a fault may lead there
 		for _, sc := range creations {
 			if c.leads.named(sc.Name) == nil {
@@ -107,11 +107,11 @@ func (c *Comparison) hunt(t *loop.T, creations []*workload.Scenario) {
 	}
 }
 
-func (c *Comparison) compareWithFaults(t *loop.T, l *lead, schedule fault.Schedule) {
+func (c *Operators) compareWithFaults(t *loop.T, l *lead, schedule fault.Schedule) {
 	if c.tracker.isAnswered() || !t.Check(c.mirrorInputs()) {
 		return
 	}
-	var faulted effect.Case
+	var faulted effect.SharedCase
 	if l.pack != nil {
 		faulted = c.Written(l.pack.Name, l.pack.Text, schedule)
 	} else {
@@ -129,7 +129,7 @@ const firstSchedules = 2
 func (k *tracker) schedulesOf(t *loop.T, found interest, search func()) (all []fault.Schedule) {
 	observe := t.Observe
 	defer func() { t.Observe = observe }()
-	t.Observe = func(t *loop.T, c loop.Case, r loop.Result) bool {
+	t.Observe = func(t *loop.T, c loop.Case, r loop.CaseResult) bool {
 		if played, is := r.Digest.(faults.Played); is && played.Outcome != nil {
 			if isNew := k.add(played.Outcome.Reach.Blocks); len(played.Schedule) > 0 && (isNew || found > unrelated && len(all) < firstSchedules) {
 				all = append(all, played.Schedule)
@@ -142,7 +142,7 @@ func (k *tracker) schedulesOf(t *loop.T, found interest, search func()) (all []f
 }
 
 // searchBase gives a lead the same round on the base, and reports whether that round was complete.
-func (c *Comparison) searchBase(t *loop.T, l *lead, schedules int) bool {
+func (c *Operators) searchBase(t *loop.T, l *lead, schedules int) bool {
 	if l.pack == nil { // the creation tells whether a finding is doubtful
 		_, err := c.Base.Learner.Ensure(t, c.onBase.creationOf(l.scenario.Sample))
 		t.Check(err)
@@ -151,7 +151,7 @@ func (c *Comparison) searchBase(t *loop.T, l *lead, schedules int) bool {
 }
 
 // findFixed searches the best leads on the base. It returns the findings that the working tree lacks, and whose replay passes there.
-func (c *Comparison) findFixed() (fixed []*findings.Finding) {
+func (c *Operators) findFixed() (fixed []*findings.Finding) {
 	if c.Head.Scope.Interrupted() {
 		return nil
 	}

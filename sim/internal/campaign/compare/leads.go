@@ -13,7 +13,7 @@ import (
 // A lead is a case that reaches the change, and so deserves a search for findings. It has either a scenario or pack.
 type lead struct {
 	scenario *workload.Scenario
-	pack     *profile.Scenario
+	pack     *profile.ProfileScenario
 	interest interest
 	// fails reports that a named scenario fails a general check on the working tree.
 	fails bool
@@ -51,7 +51,7 @@ func (all *leadList) named(name string) *lead {
 const maxHistories = 6
 
 // addHistory returns the lead of a generated history, and adds it if it takes a new path. Its faults begin at its last action.
-func (c *Comparison) addHistory(of *workload.Scenario, found interest) *lead {
+func (c *Operators) addHistory(of *workload.Scenario, found interest) *lead {
 	sc, count := of.With(of.History), 0
 	sc.History.Interval = 0 // the oracles need each action to wait for convergence
 	for _, l := range c.leads {

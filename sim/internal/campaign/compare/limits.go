@@ -10,7 +10,7 @@ import (
 )
 
 // costOf returns the cost of a result.
-func costOf(r loop.Result) int {
+func costOf(r loop.CaseResult) int {
 	if r.Aborted() {
 		return 0
 	}
@@ -51,7 +51,7 @@ func limitsOf(s *explore.Session) limits {
 }
 
 // limitSamples bounds the preparation of the kinds that the user has not chosen. A change that may affect any kind gets twice as much.
-func (c *Comparison) limitSamples() {
+func (c *Operators) limitSamples() {
 	p, limit := c.Head, float64(c.limits.samples)
 	if c.tracker.wide {
 		limit *= 2
@@ -81,7 +81,7 @@ func deadlinesOf(limit time.Duration) deadlines {
 func (k *tracker) within(limit int, name string, task loop.Task) loop.Task {
 	return func(t *loop.T) {
 		observe, spent := t.Observe, 0
-		t.Observe = func(t *loop.T, of loop.Case, r loop.Result) bool {
+		t.Observe = func(t *loop.T, of loop.Case, r loop.CaseResult) bool {
 			if spent += costOf(r); spent >= limit && !k.comparing && !t.Stopped() {
 				k.cut = append(k.cut, name)
 				t.Stop()

@@ -10,18 +10,18 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
 )
 
-// Lines are the lines First to Last of a file, whose path is absolute or relative to the working directory.
-type Lines struct {
+// FileLines are the lines First to Last of a file, whose path is absolute or relative to the working directory.
+type FileLines struct {
 	File string
 	revision.Span
 }
 
 // NeverRan returns the changed lines of the working tree that no run has executed.
-func (r *Result) NeverRan() (all []Lines) {
+func (r *DiffResult) NeverRan() (all []FileLines) {
 	for _, f := range r.Sheet.Report().Functions {
 		for _, u := range slices.DeleteFunc(f.Untested, func(u effect.Untested) bool { return u.Deleted }) {
 			for _, span := range u.Spans() {
-				all = append(all, Lines{workdir.Relative(filepath.Join(r.Sheet.Code.Modules[changed.Head], u.File)), span})
+				all = append(all, FileLines{workdir.Relative(filepath.Join(r.Sheet.Code.Modules[changed.Head], u.File)), span})
 			}
 		}
 	}

@@ -14,25 +14,25 @@ import (
 
 // A packCase is a scenario of a pack.
 type packCase struct {
-	effect.Case
+	effect.SharedCase
 	// run runs the scenario on the working tree. fails reports that one of its checks fails.
-	run func(*loop.T) (_ *behaviour.Run, fails bool)
+	run func(*loop.T) (_ *behaviour.Observation, fails bool)
 	// kinds are those of the objects that the scenario names.
 	kinds []string
 	lead  *lead
 }
 
 // comparePack compares the scenarios of a pack, unless the user has chosen kinds.
-func (c *Comparison) comparePack(t *loop.T) {
+func (c *Operators) comparePack(t *loop.T) {
 	p := c.Head
 	if p.Subject.Operator.Profile == nil || p.Subject.Selected.IsNarrow() || c.unstarted() != nil {
 		return
 	}
 	var all []*packCase
 	for _, sc := range p.Subject.Operator.Profile.Scenarios() {
-		run := func(t *loop.T) (*behaviour.Run, bool) { return c.runOfPack(t, &sc) }
+		run := func(t *loop.T) (*behaviour.Observation, bool) { return c.runOfPack(t, &sc) }
 		if !p.Folders.ReplacedByUser(sc.Name) {
-			all = append(all, &packCase{Case: c.Written(sc.Name, sc.Text, nil), run: run, kinds: kindsIn(sc.Text), lead: &lead{pack: &sc}})
+			all = append(all, &packCase{SharedCase: c.Written(sc.Name, sc.Text, nil), run: run, kinds: kindsIn(sc.Text), lead: &lead{pack: &sc}})
 		}
 	}
 	c.tracker.surveyPack(t, all)
@@ -44,7 +44,7 @@ func (c *Comparison) comparePack(t *loop.T) {
 	p.Coverage.Own = p.Coverage.Own || len(c.leads) > 0
 }
 
-func (c *Comparison) runOfPack(t *loop.T, sc *profile.Scenario) (_ *behaviour.Run, fails bool) {
+func (c *Operators) runOfPack(t *loop.T, sc *profile.ProfileScenario) (_ *behaviour.Observation, fails bool) {
 	p := c.Head
 	path, err := p.Scratch.WriteText(sc.Name, sc.Text)
 	if !t.Check(err) {
@@ -78,7 +78,7 @@ func (k *tracker) surveyPack(t *loop.T, all []*packCase) {
 		}
 		named = append(named, sc.kinds...)
 	}
-	entered := map[*packCase][]*changed.Function{}
+	entered := map[*packCase][]*changed.ChangedFunction{}
 	visit := func(t *loop.T, sc *packCase) {
 		head, fails := sc.run(t)
 		if head == nil {
@@ -86,7 +86,7 @@ func (k *tracker) surveyPack(t *loop.T, all []*packCase) {
 		}
 		found := k.rate(head.Blocks)
 		isDistinct := fails || !slices.Contains(others, sc)
-		if (found == takesNewPath || isDistinct && k.mayAnswer(head.Blocks)) && k.compare(t, sc.Case, head) {
+		if (found == takesNewPath || isDistinct && k.mayAnswer(head.Blocks)) && k.compare(t, sc.SharedCase, head) {
 			found = differs
 		}
 		entered[sc], sc.lead.interest = k.entered(head.Blocks...), found

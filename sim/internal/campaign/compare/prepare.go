@@ -20,7 +20,7 @@ import (
 )
 
 // install builds both revisions, with the installation with which the working tree gets furthest.
-func (c *Comparison) install() error {
+func (c *Operators) install() error {
 	if err := c.build(); err != nil {
 		return err
 	}
@@ -36,7 +36,7 @@ func (c *Comparison) install() error {
 }
 
 // build builds both revisions while the clock is paused, and lets the base follow the preparation of the working tree.
-func (c *Comparison) build() (err error) {
+func (c *Operators) build() (err error) {
 	for side, p := range [2]*pipeline.Pipeline{changed.Base: c.Base, changed.Head: c.Head} {
 		p.Searcher.Session.Options.LastWrites, c.discovered[side] = true, nil
 		for i := range p.Subject.Operator.Samples {
@@ -68,7 +68,7 @@ func copyOf(sample *discover.Sample) *discover.Sample {
 }
 
 // mirrorInputs gives the base what the working tree has gained, such as a CRD or a stub.
-func (c *Comparison) mirrorInputs() error {
+func (c *Operators) mirrorInputs() error {
 	if !c.mirror.Update() {
 		return nil
 	}
@@ -76,7 +76,7 @@ func (c *Comparison) mirrorInputs() error {
 }
 
 // mirrorSamples is mirrorInputs with the samples too, which decide about the namespaces and about what is upgraded.
-func (c *Comparison) mirrorSamples() error {
+func (c *Operators) mirrorSamples() error {
 	base, head := c.Base.Subject, c.Head.Subject
 	base.Operator.Samples = slices.Clone(head.Operator.Samples)
 	for i := range head.Operator.Samples {
@@ -88,7 +88,7 @@ func (c *Comparison) mirrorSamples() error {
 
 // startBase supplies what only the base needs in order to start, such as the CRD of a kind that the change stops watching. It reports
 // whether the base starts.
-func (c *Comparison) startBase(t *loop.T) bool {
+func (c *Operators) startBase(t *loop.T) bool {
 	all := c.Base.Subject.Creations()
 	if len(all) == 0 {
 		return false
@@ -101,7 +101,7 @@ func (c *Comparison) startBase(t *loop.T) bool {
 }
 
 // prepareOnBase looks for the guesses with which a sample gets furthest on the base.
-func (c *Comparison) prepareOnBase(t *loop.T, sample *discover.Sample) *prepare.Attempt {
+func (c *Operators) prepareOnBase(t *loop.T, sample *discover.Sample) *prepare.Attempt {
 	t.All(func(t *loop.T) {
 		c.Base.Attach(t)
 		_, _ = c.Base.Chooser.ChooseSample(t, sample) // after an error the attempt is empty
@@ -110,7 +110,7 @@ func (c *Comparison) prepareOnBase(t *loop.T, sample *discover.Sample) *prepare.
 }
 
 // asDiscovered returns a copy of the sample that a revision has for the kind of another sample, or nil.
-func (c *Comparison) asDiscovered(side changed.Side, like *discover.Sample) *discover.Sample {
+func (c *Operators) asDiscovered(side changed.Side, like *discover.Sample) *discover.Sample {
 	for i := range c.discovered[side] {
 		if s := &c.discovered[side][i]; s.GroupVersionKind().GroupKind() == like.GroupVersionKind().GroupKind() {
 			return copyOf(s)
@@ -121,7 +121,7 @@ func (c *Comparison) asDiscovered(side changed.Side, like *discover.Sample) *dis
 
 // compareSamplesOfBase prepares on the base the kinds whose first sample does not become ready on the working tree. If the change
 // breaks a sample, preparation replaces that sample or withdraws its guesses, and so hides the very case that differs.
-func (c *Comparison) compareSamplesOfBase(t *loop.T) {
+func (c *Operators) compareSamplesOfBase(t *loop.T) {
 	for _, sc := range c.Head.Subject.Creations() {
 		a, sample := c.Head.Chooser.Attempts[sc.Sample], c.asDiscovered(changed.Head, sc.Sample)
 		if sample == nil || a.Result == nil || c.tracker.isAnswered() || t.Stopped() {
@@ -144,7 +144,7 @@ func (c *Comparison) compareSamplesOfBase(t *loop.T) {
 }
 
 // editedSamples returns the creations of the base's versions of the samples that the change edits. A cluster that is upgraded has those.
-func (c *Comparison) editedSamples(t *loop.T) (all []*workload.Scenario) {
+func (c *Operators) editedSamples(t *loop.T) (all []*workload.Scenario) {
 	for _, sc := range c.Head.Subject.Creations() {
 		old, now := c.asDiscovered(changed.Base, sc.Sample), c.asDiscovered(changed.Head, sc.Sample)
 		if old != nil && now != nil && !reflect.DeepEqual(old.Manifest(), now.Manifest()) && c.prepareOnBase(t, old).IsRead() {
@@ -155,7 +155,7 @@ func (c *Comparison) editedSamples(t *loop.T) (all []*workload.Scenario) {
 }
 
 // unstarted returns the creation of a sample with which the working tree's operator exits at its start, or nil.
-func (c *Comparison) unstarted() *workload.Scenario {
+func (c *Operators) unstarted() *workload.Scenario {
 	for _, sc := range c.Head.Subject.Creations() {
 		if a, has := c.Head.Chooser.Attempts[sc.Sample]; has && a.Stage == guess.Exits {
 			return sc
@@ -165,7 +165,7 @@ func (c *Comparison) unstarted() *workload.Scenario {
 }
 
 // withoutStart returns the result for an operator that does not start. That is a regression if the base starts.
-func (c *Comparison) withoutStart() *Result {
+func (c *Operators) withoutStart() *DiffResult {
 	sc, baseStarts := c.unstarted(), false
 	a := c.Head.Chooser.Attempts[sc.Sample]
 	c.Sheet.AddRun(changed.Head, a.Result.Blocks)
@@ -175,7 +175,7 @@ func (c *Comparison) withoutStart() *Result {
 		}
 	})
 	r := Unsearched(c.Sheet, c.base.Copy.Revision)
-	if blocked := summary.New(c.Head).Blocked(); blocked != nil {
+	if blocked := summary.Conclude(c.Head).Blocked(); blocked != nil {
 		r.Reports = blocked.Reports
 	}
 	gap := effect.Gap{Text: "the operator does not start", Details: []string{prepare.AnswersOf(c.Head.Subject).Redact(a.Shortfall()[0])}}

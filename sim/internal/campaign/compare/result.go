@@ -26,14 +26,14 @@ const (
 )
 
 // Unsearched returns the result of a command that has generated no history.
-func Unsearched(sheet *effect.Sheet, base revision.Revision) *Result {
-	empty := &explore.Result{Reports: []*findings.Report{}, Summary: &finding.Summary{Nothing: "nothing was searched"}}
-	return &Result{Result: empty, Comparison: behaviour.NewComparison(base.Commit), Sheet: sheet}
+func Unsearched(sheet *effect.Sheet, base revision.Revision) *DiffResult {
+	empty := &explore.SessionResult{Reports: []*findings.Report{}, Summary: &finding.Summary{Nothing: "nothing was searched"}}
+	return &DiffResult{SessionResult: empty, Changes: behaviour.NewComparison(base.Commit), Sheet: sheet}
 }
 
 // AddGap records why the operator could not be searched. There is a verdict only if scenarios and specs have compared every changed
 // function.
-func (r *Result) AddGap(gap effect.Gap) {
+func (r *DiffResult) AddGap(gap effect.Gap) {
 	r.Sheet.Gaps = append(r.Sheet.Gaps, gap)
 	if !comparesEveryFunction(r.Sheet) {
 		r.Shortfall, r.Summary.Nothing = replay.Inconclusive, "no verdict: nothing was searched"
@@ -42,11 +42,11 @@ func (r *Result) AddGap(gap effect.Gap) {
 
 func comparesEveryFunction(sheet *effect.Sheet) bool {
 	functions := sheet.Report().Functions
-	return len(functions) > 0 && !slices.ContainsFunc(functions, func(f effect.Function) bool { return f.Cases == 0 })
+	return len(functions) > 0 && !slices.ContainsFunc(functions, func(f effect.FunctionAnswer) bool { return f.Cases == 0 })
 }
 
 // result returns what the comparison has found.
-func (c *Comparison) result(takeovers int, fixed []*findings.Finding) *Result {
+func (c *Operators) result(takeovers int, fixed []*findings.Finding) *DiffResult {
 	p := c.Head
 	if c.results != nil {
 		recalled, made := c.results.memory.Counts()
@@ -56,20 +56,20 @@ func (c *Comparison) result(takeovers int, fixed []*findings.Finding) *Result {
 	p.Triage.Findings.Blocked = true // this search is too narrow to call a baseline entry gone
 	// A sample that never becomes ready may still have answered the change.
 	p.Coverage.Own = p.Coverage.Own || len(c.Sheet.Examples) > 0 || len(c.Sheet.Missed()) == 0 && comparesEveryFunction(c.Sheet)
-	sum := summary.New(p)
+	sum := summary.Conclude(p)
 	if !sum.Covered().Exercised() {
 		c.Sheet.Unblock = p.Asker.Step()
 	}
-	r := &Result{Result: sum.Result(), Comparison: behaviour.NewComparison(c.base.Copy.Revision.Commit), Sheet: c.Sheet}
+	r := &DiffResult{SessionResult: sum.Result(), Changes: behaviour.NewComparison(c.base.Copy.Revision.Commit), Sheet: c.Sheet}
 	for _, about := range r.Reports { // a default limit is the planned end of a search
 		about.Interrupted = about.Interrupted && (len(c.tracker.cut) == 0 || p.Clock.Expired || p.Scope.Interrupted())
 	}
-	sum.AddCoverage(r.Result)
-	sum.Summarize(r.Result)
+	sum.AddCoverage(r.SessionResult)
+	sum.Summarize(r.SessionResult)
 	r.Unsaved = errors.Join(r.Unsaved, p.CloseJournals(true))
 	var sections []finding.Section
 	for _, f := range fixed {
-		r.Fixed = append(r.Fixed, behaviour.Fixed{ID: f.ID, Title: f.Summary()})
+		r.Fixed = append(r.Fixed, behaviour.FixedFailure{ID: f.ID, Title: f.Summary()})
 		sections = append(sections, finding.Section{Label: labelFixed, Text: f.Summary() + " (" + f.ID + ")"})
 	}
 	if n := len(c.shared); n > 0 {
@@ -95,7 +95,7 @@ func (c *Comparison) result(takeovers int, fixed []*findings.Finding) *Result {
 }
 
 // suggest adds the next steps that concern the search. unblock is the one that would take a sample further, or "".
-func (c *Comparison) suggest(r *Result, unblock string) {
+func (c *Operators) suggest(r *DiffResult, unblock string) {
 	s := r.Summary
 	switch fresh, _, _ := s.Counts(); {
 	case fresh > 0:

@@ -17,7 +17,7 @@ import (
 // baseResults keeps the results of the base's runs on disk. A later comparison with the same base makes only the runs that it
 // does not find. The stored results can therefore save time, but cannot change an answer.
 type baseResults struct {
-	cache  *shard.Cache
+	cache  *shard.ResultCache
 	memory runner.Memory
 	// signal ends at Ctrl-C.
 	signal context.Context
@@ -40,19 +40,19 @@ func openResults(b *upgrades.Base) (*baseResults, error) {
 
 // keyOfBase covers what the runs of a base depend on, apart from the scenario, CRDs, installation and options that the
 // key of each run covers. The commit would not be enough, because the copy gets settings and fakes from the working tree.
-func keyOfBase(b *upgrades.Base) (shard.Key, error) {
+func keyOfBase(b *upgrades.Base) (shard.RunKey, error) {
 	version, err := bundle.Version()
 	if err != nil {
-		return shard.Key{}, err
+		return shard.RunKey{}, err
 	}
 	program, err := b.Scratch.OpenProgram(b.Subject.TreeName())
 	if err != nil {
-		return shard.Key{}, err
+		return shard.RunKey{}, err
 	}
 	defer program.Close()
 	build, err := program.Fingerprint() // it covers the Go version, the build flags and the dependencies
 	if err != nil {
-		return shard.Key{}, err
+		return shard.RunKey{}, err
 	}
 	files, err := hashOfFiles(b.Copy.Dir)
 	return shard.KeyOf(files, fmt.Appendln(nil, version, bundle.Platform, build, b.Scratch.Isolation.Policy(), b.Copy.Relative(b.Subject.Operator.Dir))), err
@@ -83,7 +83,7 @@ func hashOfFiles(dir string) ([]byte, error) {
 }
 
 // Put implements runner.Recorder.
-func (r *baseResults) Put(key shard.Key, value []byte) {
+func (r *baseResults) Put(key shard.RunKey, value []byte) {
 	if r.signal.Err() == nil { // a signal may have disturbed the run
 		r.cache.Put(key, value)
 	}

@@ -12,9 +12,11 @@ import (
 
 // mayAffectAnyCase reports whether a case that executes no changed block may behave differently all the same. It must precede
 // preparation.
-func (c *Comparison) mayAffectAnyCase(code *changed.Code) bool {
+func (c *Operators) mayAffectAnyCase(code *changed.ChangedCode) bool {
 	old, now := c.Base.Subject, c.Head.Subject
-	sameObjects := func(a, b []discover.Object) bool { return reflect.DeepEqual(prepare.Contents(a), prepare.Contents(b)) }
+	sameObjects := func(a, b []discover.RepositoryObject) bool {
+		return reflect.DeepEqual(prepare.Contents(a), prepare.Contents(b))
+	}
 	if len(code.Unmapped) > 0 || !reflect.DeepEqual(old.Programs(""), now.Programs("")) ||
 		!sameObjects(old.Operator.CRDs, now.Operator.CRDs) || !sameObjects(old.Operator.Installed, now.Operator.Installed) {
 		return true

@@ -55,13 +55,13 @@ func (k *tracker) exceeds(limit int) func() bool {
 	return func() bool { return k.spent-from >= limit }
 }
 
-func (k *tracker) hasNotRun(f *changed.Function) bool {
+func (k *tracker) hasNotRun(f *changed.ChangedFunction) bool {
 	return !slices.ContainsFunc(f.Blocks, k.sheet.Ran)
 }
 
 // mayAnswer reports whether a case with these blocks may be the first example of some part of the change.
 func (k *tracker) mayAnswer(blocks []uint64) bool {
-	return k.wide || (&changed.Code{Functions: k.sheet.Unanswered()}).MayReach(blocks)
+	return k.wide || (&changed.ChangedCode{Functions: k.sheet.Unanswered()}).MayReach(blocks)
 }
 
 // isUnrelated reports whether the change cannot have affected a run of the working tree.
@@ -70,10 +70,10 @@ func (k *tracker) isUnrelated(r *simrun.Result) bool {
 }
 
 // entered returns the changed functions that a run has entered, whether or not it has come to a changed line.
-func (k *tracker) entered(blocks ...uint64) []*changed.Function {
-	ran := coverage.Set{}
+func (k *tracker) entered(blocks ...uint64) []*changed.ChangedFunction {
+	ran := coverage.BlockSet{}
 	ran.Add(blocks)
-	return slices.DeleteFunc(slices.Clone(k.sheet.Code.Functions), func(f *changed.Function) bool { return f.Versions[changed.Head] == nil || !f.Entered(ran) })
+	return slices.DeleteFunc(slices.Clone(k.sheet.Code.Functions), func(f *changed.ChangedFunction) bool { return f.Versions[changed.Head] == nil || !f.Entered(ran) })
 }
 
 // add records some blocks of the working tree, and reports whether one of a changed function is new.
@@ -105,7 +105,7 @@ func (k *tracker) rate(blocks []uint64) interest {
 
 // follow records the working tree's run of a case, which may be nil, and compares the case if that may add to the answer. A known
 // path is compared too, because the same statements may compute another value.
-func (k *tracker) follow(t *loop.T, c effect.Case, head *behaviour.Run) interest {
+func (k *tracker) follow(t *loop.T, c effect.SharedCase, head *behaviour.Observation) interest {
 	if head == nil {
 		return unrelated
 	}
@@ -117,7 +117,7 @@ func (k *tracker) follow(t *loop.T, c effect.Case, head *behaviour.Run) interest
 }
 
 // compare runs a case on the base, and on the working tree if head is nil. It reports whether the case gives a new example.
-func (k *tracker) compare(t *loop.T, c effect.Case, head *behaviour.Run) (isExample bool) {
+func (k *tracker) compare(t *loop.T, c effect.SharedCase, head *behaviour.Observation) (isExample bool) {
 	base := c.Run(t, changed.Base, 0)
 	if base == nil {
 		if !t.Stopped() {

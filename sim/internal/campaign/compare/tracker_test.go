@@ -46,14 +46,14 @@ type bench struct {
 }
 
 func newBench(changedLines ...int) *bench {
-	p := coverage.Load([]coverage.Source{{Name: "shop.go", Path: "shop.go", Package: "shop", Text: []byte(shop)}})
-	b, code := &bench{blocks: map[int]uint64{}}, &changed.Code{Programs: [2]*coverage.Program{p, p}}
+	p := coverage.Load([]coverage.SourceFile{{Name: "shop.go", Path: "shop.go", Package: "shop", Text: []byte(shop)}})
+	b, code := &bench{blocks: map[int]uint64{}}, &changed.ChangedCode{Programs: [2]*coverage.Blocks{p, p}}
 	for _, line := range []int{4, 6, 10, 12} {
 		edits, _ := p.Edits(coverage.Patch{Other: coverage.Load(nil), Touches: func(_ string, first, last int) bool { return first <= line && line <= last }})
 		for declared, all := range edits {
 			if b.blocks[line] = all[0].ID; slices.Contains(changedLines, line) {
-				f := &changed.Function{Function: declared, Versions: [2]*coverage.Function{declared, declared}}
-				f.Blocks, code.Functions = []*changed.Block{{Edit: all[0], Side: changed.Head, Function: f}}, append(code.Functions, f)
+				f := &changed.ChangedFunction{Callable: declared, Versions: [2]*coverage.Callable{declared, declared}}
+				f.Blocks, code.Functions = []*changed.ChangedBlock{{PatchedBlock: all[0], Side: changed.Head, Function: f}}, append(code.Functions, f)
 			}
 		}
 	}
@@ -68,20 +68,20 @@ type scriptedCase struct {
 	lines []int
 }
 
-func (c *scriptedCase) Input() effect.Input { return effect.Input{Text: c.name} }
+func (c *scriptedCase) Input() effect.CaseInput { return effect.CaseInput{Text: c.name} }
 
-func (c *scriptedCase) Run(t *loop.T, side changed.Side, attempt uint64) *behaviour.Run {
+func (c *scriptedCase) Run(t *loop.T, side changed.Side, attempt uint64) *behaviour.Observation {
 	if attempt == 0 && !slices.Contains(c.bench.ran[side], c.name) {
 		c.bench.ran[side] = append(c.bench.ran[side], c.name)
 	}
-	r := t.One(loop.Case{World: &looptest.World{Script: func(r *looptest.Run) {
+	r := t.One(loop.Case{World: &looptest.ScriptedWorld{Script: func(r *looptest.ScriptedRun) {
 		r.Write("operator", "create", engine.Ref{Kind: "ConfigMap", Namespace: "default", Name: "shop"}, map[string]any{
 			"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "shop", "namespace": "default"},
 			"data": map[string]any{c.name: fmt.Sprint(side == changed.Head && strings.HasSuffix(c.name, "!"))},
 		})
 	}}})
 	c.bench.spent += costOf(r)
-	run := &behaviour.Run{Trace: r.Trace, Processes: []string{"operator"}}
+	run := &behaviour.Observation{Trace: r.Trace, Processes: []string{"operator"}}
 	for _, line := range c.lines {
 		run.Blocks = append(run.Blocks, c.bench.blocks[line])
 	}
@@ -139,8 +139,8 @@ func TestOnlyTheVariationsOfANearScoutRun(t *testing.T) {
 	add := func(name, kind string, lines ...int) {
 		c := &scriptedCase{b, name, lines}
 		all = append(all, &packCase{
-			Case: c, kinds: kindsIn([]byte("timeline: [{apply: {kind: " + kind + "}}]")), lead: &lead{pack: &profile.Scenario{Unsearched: true}},
-			run: func(t *loop.T) (*behaviour.Run, bool) { return c.Run(t, changed.Head, 0), false },
+			SharedCase: c, kinds: kindsIn([]byte("timeline: [{apply: {kind: " + kind + "}}]")), lead: &lead{pack: &profile.ProfileScenario{Unsearched: true}},
+			run: func(t *loop.T) (*behaviour.Observation, bool) { return c.Run(t, changed.Head, 0), false },
 		})
 	}
 	add("secret", "Secret", 10)
@@ -162,9 +162,9 @@ func TestTheFirstSchedulesAndThoseWithNewBlocksAreCompared(t *testing.T) {
 	looptest.Do(t, 1, func(task *loop.T) {
 		search := func() {
 			for i, line := range []int{4, 4, 4, 10, 6, 6} {
-				played := faults.Played{Schedule: fault.Schedule{{Point: strconv.Itoa(i)}}, Outcome: &faults.Outcome{}}
+				played := faults.Played{Schedule: fault.Schedule{{Point: strconv.Itoa(i)}}, Outcome: &faults.ScheduleOutcome{}}
 				played.Outcome.Reach.Blocks = []uint64{b.blocks[line]}
-				task.One(loop.Case{World: &looptest.World{Script: func(r *looptest.Run) { r.Result.Digest = played }}})
+				task.One(loop.Case{World: &looptest.ScriptedWorld{Script: func(r *looptest.ScriptedRun) { r.Result.Digest = played }}})
 			}
 		}
 		for _, schedule := range b.schedulesOf(task, reaches, search) {

@@ -29,7 +29,7 @@ type comparer struct {
 
 // A sighting is a difference, and the example that accounts for it.
 type sighting struct {
-	*behaviour.Difference
+	*behaviour.RevisionDifference
 	example *Example
 }
 
@@ -44,12 +44,12 @@ const (
 // Compare compares the first attempt of a case on both revisions, and adds an example for each new difference that further attempts
 // confirm. It makes the runs for which the caller passes nil, and returns both. It compares nothing unless both revisions have a
 // run in which all faults took effect.
-func (s *Sheet) Compare(t *loop.T, c Case, base, head *behaviour.Run) (_, _ *behaviour.Run) {
+func (s *Sheet) Compare(t *loop.T, c SharedCase, base, head *behaviour.Observation) (_, _ *behaviour.Observation) {
 	if s.known == nil {
 		s.known, s.refuted, s.drafts = map[string][]sighting{}, map[string][]footprint{}, map[*Example]draft{}
 		s.requests = [2]behaviour.Requests{{}, {}}
 	}
-	runs := s.firstAttempt(t, c, behaviour.Attempt{base, head})
+	runs := s.firstAttempt(t, c, behaviour.SeededPair{base, head})
 	if base, head = runs[changed.Base], runs[changed.Head]; !isComparable(runs) {
 		return base, head
 	}
@@ -64,19 +64,19 @@ func (s *Sheet) Compare(t *loop.T, c Case, base, head *behaviour.Run) (_, _ *beh
 		s.isExamining = false
 	}
 	if !e.isUndecided {
-		s.addPair(base, head, !slices.ContainsFunc(e.original.delta, func(d *behaviour.Difference) bool { return !d.Incidental && len(s.known[d.Key]) > 0 }))
+		s.addPair(base, head, !slices.ContainsFunc(e.original.delta, func(d *behaviour.RevisionDifference) bool { return !d.Incidental && len(s.known[d.Key]) > 0 }))
 	}
 	return base, head
 }
 
-func (s *Sheet) firstAttempt(t *loop.T, c Case, runs behaviour.Attempt) behaviour.Attempt {
+func (s *Sheet) firstAttempt(t *loop.T, c SharedCase, runs behaviour.SeededPair) behaviour.SeededPair {
 	for side, r := range runs {
-		if recorder, can := c.(Recorder); can && r.Comparable() && r.LacksBodies() {
+		if recorder, can := c.(RecordingCase); can && r.Comparable() && r.LacksBodies() {
 			recorder.RecordBodies()
 			runs[side] = nil
 		}
 	}
-	if !slices.ContainsFunc(runs[:], func(r *behaviour.Run) bool { return r != nil && !r.Comparable() }) {
+	if !slices.ContainsFunc(runs[:], func(r *behaviour.Observation) bool { return r != nil && !r.Comparable() }) {
 		t.All(missingRuns(c, 0, &runs)...)
 	}
 	for _, side := range changed.Sides {
@@ -88,7 +88,7 @@ func (s *Sheet) firstAttempt(t *loop.T, c Case, runs behaviour.Attempt) behaviou
 }
 
 // missingRuns returns the tasks that complete an attempt.
-func missingRuns(c Case, attempt int, runs *behaviour.Attempt) (tasks []loop.Task) {
+func missingRuns(c SharedCase, attempt int, runs *behaviour.SeededPair) (tasks []loop.Task) {
 	for _, side := range changed.Sides {
 		if runs[side] == nil {
 			tasks = append(tasks, func(t *loop.T) { runs[side] = c.Run(t, side, uint64(attempt)) })
@@ -97,29 +97,29 @@ func missingRuns(c Case, attempt int, runs *behaviour.Attempt) (tasks []loop.Tas
 	return tasks
 }
 
-func isComparable(runs behaviour.Attempt) bool {
+func isComparable(runs behaviour.SeededPair) bool {
 	return runs[changed.Base].Comparable() && runs[changed.Head].Comparable()
 }
 
 // accountsFor reports whether some example explains a difference in a case. An example does not if the case runs none of its
 // functions, or if the case has other values and runs a function that has no example.
-func (s *Sheet) accountsFor(d *behaviour.Difference, in footprint) bool {
+func (s *Sheet) accountsFor(d *behaviour.RevisionDifference, in footprint) bool {
 	return slices.ContainsFunc(s.known[d.Key], func(k sighting) bool {
-		return !s.runsUnanswered(in) || d.HasValuesOf(k.Difference) && slices.ContainsFunc(s.suspects(k.example), in.has) || k.example.footprint.covers(in)
+		return !s.runsUnanswered(in) || d.HasValuesOf(k.RevisionDifference) && slices.ContainsFunc(s.suspects(k.example), in.has) || k.example.footprint.covers(in)
 	})
 }
 
-func (s *Sheet) isChance(d *behaviour.Difference, in footprint) bool {
+func (s *Sheet) isChance(d *behaviour.RevisionDifference, in footprint) bool {
 	return len(slices.DeleteFunc(slices.Clone(s.refuted[d.Key]), func(other footprint) bool { return !other.covers(in) })) >= maxRefutations
 }
 
 func (s *Sheet) runsUnanswered(in footprint) bool { return slices.ContainsFunc(s.Unanswered(), in.has) }
 
-func (p footprint) has(f *changed.Function) bool { return len(p[f]) > 0 }
+func (p footprint) has(f *changed.ChangedFunction) bool { return len(p[f]) > 0 }
 
 func (p footprint) covers(other footprint) bool {
 	for f, blocks := range other {
-		if slices.ContainsFunc(blocks, func(b *changed.Block) bool { return !slices.Contains(p[f], b) }) {
+		if slices.ContainsFunc(blocks, func(b *changed.ChangedBlock) bool { return !slices.Contains(p[f], b) }) {
 			return false
 		}
 	}
@@ -127,7 +127,7 @@ func (p footprint) covers(other footprint) bool {
 }
 
 // noteUnexamined tells the user of a case whose differences are neither confirmed nor refuted.
-func (s *Sheet) noteUnexamined(c Case, why string) {
+func (s *Sheet) noteUnexamined(c SharedCase, why string) {
 	const text, maxDetails = "some differences were not examined", 3
 	i := slices.IndexFunc(s.Gaps, func(g Gap) bool { return g.Text == text && g.Next == why })
 	if i < 0 {

@@ -23,19 +23,19 @@ import (
 type scripted struct {
 	t       *testing.T
 	actions []string
-	source  Source
+	source  CaseSource
 	runs    *int
 	// unapplied is the first attempt in which a fault has no effect on the base.
 	unapplied uint64
 }
 
-func (c scripted) Input() Input {
-	return Input{Source: c.source, Text: strings.Join(c.actions, " "), Size: len(c.actions)}
+func (c scripted) Input() CaseInput {
+	return CaseInput{Source: c.source, Text: strings.Join(c.actions, " "), Size: len(c.actions)}
 }
 
-func (c scripted) Run(_ *loop.T, side changed.Side, attempt uint64) *behaviour.Run {
+func (c scripted) Run(_ *loop.T, side changed.Side, attempt uint64) *behaviour.Observation {
 	*c.runs++
-	r, data := &behaviour.Run{Processes: []string{"operator"}}, map[string]string{}
+	r, data := &behaviour.Observation{Processes: []string{"operator"}}, map[string]string{}
 	for _, action := range c.actions {
 		setting, line, _ := strings.Cut(action, "@")
 		field, value, _ := strings.Cut(setting, "=")
@@ -54,7 +54,7 @@ func (c scripted) Run(_ *loop.T, side changed.Side, attempt uint64) *behaviour.R
 	return r
 }
 
-func (c scripted) Shrink(_ time.Duration, keeps func(Case) bool) {
+func (c scripted) Shrink(_ time.Duration, keeps func(SharedCase) bool) {
 	for i := len(c.actions) - 1; i >= 0 && c.source == History; i-- {
 		fewer := c
 		if fewer.actions = slices.Delete(slices.Clone(c.actions), i, i+1); keeps(fewer) {
@@ -63,12 +63,12 @@ func (c scripted) Shrink(_ time.Duration, keeps func(Case) bool) {
 	}
 }
 
-func (scripted) Scenario(*behaviour.Run) (*yamledit.Document, error) {
+func (scripted) Scenario(*behaviour.Observation) (*yamledit.Document, error) {
 	return yamledit.Parse([]byte("metadata: {}\nexpect: [{name: unrelated}]"))
 }
 
 // compareAll compares cases side by side, and returns the sheet and the number of runs.
-func compareAll(t *testing.T, source Source, unapplied uint64, cases ...string) (s *Sheet, runs int) {
+func compareAll(t *testing.T, source CaseSource, unapplied uint64, cases ...string) (s *Sheet, runs int) {
 	s = sheetOfFunctions("f", "g")
 	var tasks []loop.Task
 	for _, actions := range cases {
@@ -84,7 +84,7 @@ func compareAll(t *testing.T, source Source, unapplied uint64, cases ...string) 
 
 func TestCompareExaminesEachDifferenceOnce(t *testing.T) {
 	for name, c := range map[string]struct {
-		source      Source
+		source      CaseSource
 		cases, want []string
 		runs        int
 	}{

@@ -19,10 +19,10 @@ type examination struct {
 
 // A trial is a case with its attempts so far.
 type trial struct {
-	Case
+	SharedCase
 	footprint footprint
 	// attempts holds those of the made attempts that can be compared.
-	attempts []behaviour.Attempt
+	attempts []behaviour.SeededPair
 	made     int
 	// first has the differences of the first attempt, and delta those of all.
 	first, delta behaviour.Delta
@@ -37,8 +37,8 @@ const (
 	shrinkSteps  = 8000
 )
 
-func (e *examination) trialOf(c Case, runs behaviour.Attempt) *trial {
-	tr := &trial{Case: c, attempts: []behaviour.Attempt{runs}, made: 1}
+func (e *examination) trialOf(c SharedCase, runs behaviour.SeededPair) *trial {
+	tr := &trial{SharedCase: c, attempts: []behaviour.SeededPair{runs}, made: 1}
 	tr.footprint = e.sheet.record([2][]uint64{runs[changed.Base].Blocks, runs[changed.Head].Blocks})
 	tr.first = behaviour.Compare(tr.attempts, e.sheet.Waivers)
 	tr.delta = tr.first
@@ -51,13 +51,13 @@ func (e *examination) repeat(tr *trial, n int) {
 		return
 	}
 	var tasks []loop.Task
-	more := make([]behaviour.Attempt, n-tr.made)
+	more := make([]behaviour.SeededPair, n-tr.made)
 	for i := range more {
-		tasks = append(tasks, missingRuns(tr.Case, tr.made+i, &more[i])...)
+		tasks = append(tasks, missingRuns(tr.SharedCase, tr.made+i, &more[i])...)
 	}
 	e.t.All(tasks...)
 	e.sheet.spent, tr.made = e.sheet.spent+len(tasks), n
-	tr.attempts = append(tr.attempts, slices.DeleteFunc(more, func(runs behaviour.Attempt) bool { return !isComparable(runs) })...)
+	tr.attempts = append(tr.attempts, slices.DeleteFunc(more, func(runs behaviour.SeededPair) bool { return !isComparable(runs) })...)
 	tr.delta = behaviour.Compare(tr.attempts, e.sheet.Waivers)
 }
 
@@ -65,8 +65,8 @@ func (e *examination) repeat(tr *trial, n int) {
 func (e *examination) news(tr *trial) behaviour.Delta {
 	s := e.sheet
 	explainsEffort := !s.runsUnanswered(tr.footprint) &&
-		slices.ContainsFunc(tr.delta, func(d *behaviour.Difference) bool { return !d.IsEffort() && len(s.known[d.Key]) > 0 })
-	return tr.delta.Where(func(d *behaviour.Difference) bool {
+		slices.ContainsFunc(tr.delta, func(d *behaviour.RevisionDifference) bool { return !d.IsEffort() && len(s.known[d.Key]) > 0 })
+	return tr.delta.Where(func(d *behaviour.RevisionDifference) bool {
 		return !d.Incidental && !(d.IsEffort() && explainsEffort) && !s.accountsFor(d, tr.footprint) && !s.isChance(d, tr.footprint)
 	})
 }
@@ -75,7 +75,7 @@ func (e *examination) examine() {
 	s, tr := e.sheet, e.original
 	suspected, tried := e.news(tr), map[string]bool{}
 	pending := func() behaviour.Delta {
-		return e.news(tr).Where(func(d *behaviour.Difference) bool { return !tried[d.Key] })
+		return e.news(tr).Where(func(d *behaviour.RevisionDifference) bool { return !tried[d.Key] })
 	}
 	for len(pending()) > 0 {
 		if s.spent >= maxRuns || s.spent >= usualRuns && !s.runsUnanswered(tr.footprint) && len(s.Examples) > 0 {
@@ -100,7 +100,7 @@ func (e *examination) examine() {
 	e.replaceLargerExamples()
 }
 
-func isFirm(d *behaviour.Difference) bool { return !d.Fragile }
+func isFirm(d *behaviour.RevisionDifference) bool { return !d.Fragile }
 
 func (e *examination) giveUp(why string) {
 	e.isUndecided = true
@@ -129,7 +129,7 @@ func (e *examination) confirm(wanted func() behaviour.Delta) bool {
 }
 
 // addExample adds the smallest version of the case that shows a confirmed difference.
-func (e *examination) addExample(lead *behaviour.Difference) {
+func (e *examination) addExample(lead *behaviour.RevisionDifference) {
 	s, tr := e.sheet, e.shrink(lead)
 	if tr != e.original {
 		e.repeat(tr, 2) // the original has confirmed the difference, so this only tells the random parts from the rest
@@ -137,10 +137,10 @@ func (e *examination) addExample(lead *behaviour.Difference) {
 			tr = e.original
 		}
 	}
-	shown := tr.delta.Where(func(d *behaviour.Difference) bool {
+	shown := tr.delta.Where(func(d *behaviour.RevisionDifference) bool {
 		return d.Key == lead.Key || e.original.delta.Find(d.Key) != nil && !s.accountsFor(d, tr.footprint)
 	})
-	s.addExample(tr.Case, shown, tr.attempts[0][changed.Base], tr.attempts[0][changed.Head])
+	s.addExample(tr.SharedCase, shown, tr.attempts[0][changed.Base], tr.attempts[0][changed.Head])
 	example := s.Examples[len(s.Examples)-1]
 	s.drafts[example] = draftOf(example, tr.attempts[0][changed.Head])
 	for _, d := range shown {
@@ -148,9 +148,9 @@ func (e *examination) addExample(lead *behaviour.Difference) {
 	}
 }
 
-func (e *examination) shrink(lead *behaviour.Difference) *trial {
+func (e *examination) shrink(lead *behaviour.RevisionDifference) *trial {
 	s, smallest, left := e.sheet, e.original, laterShrinks
-	shrinkable, is := e.original.Case.(Shrinkable)
+	shrinkable, is := e.original.SharedCase.(Shrinkable)
 	if !is || e.original.first.Find(lead.Key) == nil {
 		return smallest
 	}
@@ -158,11 +158,11 @@ func (e *examination) shrink(lead *behaviour.Difference) *trial {
 		left = firstShrinks
 	}
 	left = min(left, max(minShrinks, shrinkSteps/(1+len(e.original.attempts[0][changed.Head].Trace.Steps))))
-	shrinkable.Shrink(lead.At, func(c Case) bool {
+	shrinkable.Shrink(lead.At, func(c SharedCase) bool {
 		if left--; left < 0 || e.t.Stopped() {
 			return false
 		}
-		var runs behaviour.Attempt
+		var runs behaviour.SeededPair
 		e.t.All(missingRuns(c, 0, &runs)...)
 		if s.spent += len(runs); !isComparable(runs) {
 			return false
@@ -184,18 +184,18 @@ func (e *examination) replaceLargerExamples() {
 	s, tr := e.sheet, e.original
 	for _, example := range s.Examples {
 		showsAll := func() bool {
-			return !slices.ContainsFunc(example.Delta, func(d *behaviour.Difference) bool {
+			return !slices.ContainsFunc(example.Delta, func(d *behaviour.RevisionDifference) bool {
 				return (d == example.Delta[0] || !d.IsEffort()) && tr.delta.Find(d.Key) == nil
 			})
 		}
-		runsAll := !slices.ContainsFunc(s.suspects(example), func(f *changed.Function) bool { return !tr.footprint.has(f) })
+		runsAll := !slices.ContainsFunc(s.suspects(example), func(f *changed.ChangedFunction) bool { return !tr.footprint.has(f) })
 		if tr.Input().Size >= example.Case.Input().Size || !runsAll || !showsAll() || s.spent >= maxRuns {
 			continue
 		}
 		if e.repeat(tr, 2); len(tr.attempts) < 2 || !showsAll() {
 			continue
 		}
-		example.Case, example.Delta = tr.Case, tr.delta.Where(func(d *behaviour.Difference) bool { return example.Delta.Find(d.Key) != nil })
+		example.Case, example.Delta = tr.SharedCase, tr.delta.Where(func(d *behaviour.RevisionDifference) bool { return example.Delta.Find(d.Key) != nil })
 		if own := draftOf(example, tr.attempts[0][changed.Head]); own.doc != nil || s.drafts[example].doc == nil {
 			s.drafts[example] = own
 		}

@@ -10,7 +10,7 @@ import (
 
 // outcomes lists the outcomes of functions in the order in which a summary shows them.
 var outcomes = []struct {
-	Outcome
+	Effect
 	label string
 	// one and several complete a sentence about one function, and about several.
 	one, several string
@@ -22,7 +22,7 @@ var outcomes = []struct {
 }
 
 // headline says what the change does, how much of it is untested, and whether its tests guard it.
-func (r *Report) headline() string {
+func (r *ChangeReport) headline() string {
 	clauses := []string{r.aboutFunctions()}
 	switch missed := r.Lines.Changed - r.Lines.Ran; {
 	case len(r.Functions) > 0 && len(r.with(Differs))+len(r.with(NoDifference)) == 0:
@@ -48,10 +48,10 @@ func (r *Report) headline() string {
 	return strings.Join(clauses, "; ")
 }
 
-func (r *Report) aboutFunctions() string {
+func (r *ChangeReport) aboutFunctions() string {
 	var counts []string
 	for _, o := range outcomes {
-		switch n := len(r.with(o.Outcome)); {
+		switch n := len(r.with(o.Effect)); {
 		case n == 0:
 		case len(r.Functions) == 1:
 			return r.Functions[0].Name + " " + o.one
@@ -67,7 +67,7 @@ func (r *Report) aboutFunctions() string {
 	return fmt.Sprintf("of %d changed functions, %s and %s", len(r.Functions), strings.Join(counts[:len(counts)-1], ", "), counts[len(counts)-1])
 }
 
-func (r *Report) aboutTests() (clauses []string) {
+func (r *ChangeReport) aboutTests() (clauses []string) {
 	if len(r.Tests) == 0 {
 		return nil
 	}

@@ -9,16 +9,16 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 )
 
-// A Report is the answer about a change. It appears in JSON, and the terminal and Markdown are rendered from it.
-type Report struct {
-	Headline  string     `json:"headline"`
-	Lines     LineCount  `json:"lines"`
-	Functions []Function `json:"functions"`
+// A ChangeReport is the answer about a change. It appears in JSON, and the terminal and Markdown are rendered from it.
+type ChangeReport struct {
+	Headline  string           `json:"headline"`
+	Lines     LineCount        `json:"lines"`
+	Functions []FunctionAnswer `json:"functions"`
 	// Examples are sorted by size, so the first example of a function is its smallest.
 	Examples []ReportedExample `json:"examples"`
-	Tests    []Test            `json:"tests"`
+	Tests    []ChangedTest     `json:"tests"`
 	Gaps     []Gap             `json:"gaps"`
-	// Unmapped is as in changed.Code.
+	// Unmapped is as in changed.ChangedCode.
 	Unmapped []string `json:"unmapped"`
 
 	unblock string
@@ -37,26 +37,26 @@ func (c LineCount) Reaches(percent float64) bool {
 	return 100*float64(c.Ran) >= percent*float64(c.Changed)
 }
 
-// An Outcome is the answer for a changed function. The values appear in JSON.
-type Outcome string
+// An Effect is the answer for a changed function. The values appear in JSON.
+type Effect string
 
 // NotCompared means that changed lines ran, but in no case that both revisions completed.
 const (
-	Differs      Outcome = "differs"
-	NoDifference Outcome = "no-difference"
-	NotCompared  Outcome = "not-compared"
-	NotRun       Outcome = "not-run"
+	Differs      Effect = "differs"
+	NoDifference Effect = "no-difference"
+	NotCompared  Effect = "not-compared"
+	NotRun       Effect = "not-run"
 )
 
-// A Function is the answer for one changed function.
-type Function struct {
+// A FunctionAnswer is the answer for one changed function.
+type FunctionAnswer struct {
 	Name string `json:"name"`
 	// Position is in the base if the function is Removed.
 	coverage.Position
 	Removed bool `json:"removed,omitempty"`
 	// Reads names the changed constants, variables, fields and files that the function reads on unchanged lines.
 	Reads   []string  `json:"reads,omitempty"`
-	Outcome Outcome   `json:"outcome"`
+	Outcome Effect    `json:"outcome"`
 	Lines   LineCount `json:"lines"`
 	// Cases counts the cases that executed a changed line of the function, and were compared.
 	Cases int `json:"cases"`
@@ -72,28 +72,28 @@ type Untested struct {
 	File  string `json:"file"`
 	Lines []int  `json:"lines"`
 	// Deleted reports that the lines are those of the base.
-	Deleted bool     `json:"deleted,omitempty"`
-	Needs   Obstacle `json:"needs"`
+	Deleted bool      `json:"deleted,omitempty"`
+	Needs   Hindrance `json:"needs"`
 }
 
 // A ReportedExample is an Example with its number, which counts from 1.
 type ReportedExample struct {
-	Number      int               `json:"number"`
-	Source      Source            `json:"source"`
-	Input       string            `json:"input"`
-	Faults      string            `json:"faults,omitempty"`
-	Differences []behaviour.Entry `json:"differences"`
+	Number      int                         `json:"number"`
+	Source      CaseSource                  `json:"source"`
+	Input       string                      `json:"input"`
+	Faults      string                      `json:"faults,omitempty"`
+	Differences []behaviour.ShownDifference `json:"differences"`
 
 	lines     []string
-	suspects  []*changed.Function
+	suspects  []*changed.ChangedFunction
 	footprint footprint
 }
 
 // Report returns what the sheet has collected so far.
-func (s *Sheet) Report() *Report {
-	r := &Report{
-		Functions: []Function{}, Examples: []ReportedExample{},
-		Tests: append([]Test{}, s.Tests...), Gaps: append([]Gap{}, s.Gaps...), Unmapped: append([]string{}, s.Code.Unmapped...),
+func (s *Sheet) Report() *ChangeReport {
+	r := &ChangeReport{
+		Functions: []FunctionAnswer{}, Examples: []ReportedExample{},
+		Tests: append([]ChangedTest{}, s.Tests...), Gaps: append([]Gap{}, s.Gaps...), Unmapped: append([]string{}, s.Code.Unmapped...),
 	}
 	for i, e := range s.examplesBySize() {
 		in := e.Case.Input()
@@ -111,8 +111,8 @@ func (s *Sheet) Report() *Report {
 	return r
 }
 
-func (s *Sheet) answer(f *changed.Function, examples []ReportedExample) Function {
-	a := Function{Name: f.Name, Position: f.Position, Removed: f.Versions[changed.Head] == nil, Outcome: NotRun}
+func (s *Sheet) answer(f *changed.ChangedFunction, examples []ReportedExample) FunctionAnswer {
+	a := FunctionAnswer{Name: f.Name, Position: f.Position, Removed: f.Versions[changed.Head] == nil, Outcome: NotRun}
 	for _, b := range f.Blocks {
 		a.Reads = append(a.Reads, b.Through...)
 		a.Lines.Changed += len(b.Lines)
@@ -140,11 +140,11 @@ func (s *Sheet) answer(f *changed.Function, examples []ReportedExample) Function
 }
 
 // unexplained is the obstacle of a block at which no search has aimed.
-var unexplained = Obstacle{Text: "no case leads there", Next: writeScenario}
+var unexplained = Hindrance{Text: "no case leads there", Next: writeScenario}
 
 const writeScenario = "add a spec or a scenario for the change, which diff then runs on both revisions; vmreplay new scenario NAME writes a start"
 
-func (f *Function) addUntested(b *changed.Block, o Obstacle) {
+func (f *FunctionAnswer) addUntested(b *changed.ChangedBlock, o Hindrance) {
 	deleted := b.Side == changed.Base
 	i := slices.IndexFunc(f.Untested, func(u Untested) bool { return u.Deleted == deleted && u.Needs.Text == o.Text })
 	if i < 0 {
@@ -155,6 +155,6 @@ func (f *Function) addUntested(b *changed.Block, o Obstacle) {
 }
 
 // with returns the functions that have an outcome.
-func (r *Report) with(outcome Outcome) []Function {
-	return slices.DeleteFunc(slices.Clone(r.Functions), func(f Function) bool { return f.Outcome != outcome })
+func (r *ChangeReport) with(outcome Effect) []FunctionAnswer {
+	return slices.DeleteFunc(slices.Clone(r.Functions), func(f FunctionAnswer) bool { return f.Outcome != outcome })
 }

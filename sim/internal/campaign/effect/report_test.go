@@ -14,13 +14,13 @@ import (
 
 // sheetOfFunctions returns a sheet whose nth function has the changed lines 10n and 10n+1. The ID of a block is its line.
 func sheetOfFunctions(names ...string) *Sheet {
-	code := &changed.Code{}
+	code := &changed.ChangedCode{}
 	for i, name := range names {
 		line := 10 * (i + 1)
-		declared := &coverage.Function{Name: name, Position: coverage.Position{File: "app.go", Line: line - 1}}
-		f := &changed.Function{Function: declared, Versions: [2]*coverage.Function{declared, declared}}
+		declared := &coverage.Callable{Name: name, Position: coverage.Position{File: "app.go", Line: line - 1}}
+		f := &changed.ChangedFunction{Callable: declared, Versions: [2]*coverage.Callable{declared, declared}}
 		for _, n := range []int{line, line + 1} {
-			f.Blocks = append(f.Blocks, &changed.Block{Edit: coverage.Edit{ID: uint64(n), Lines: []int{n}}, Side: changed.Head, Function: f})
+			f.Blocks = append(f.Blocks, &changed.ChangedBlock{PatchedBlock: coverage.PatchedBlock{ID: uint64(n), Lines: []int{n}}, Side: changed.Head, Function: f})
 		}
 		code.Functions = append(code.Functions, f)
 	}
@@ -28,18 +28,18 @@ func sheetOfFunctions(names ...string) *Sheet {
 }
 
 type describedCase struct {
-	Case
-	input Input
+	SharedCase
+	input CaseInput
 }
 
-func (c describedCase) Input() Input { return c.input }
+func (c describedCase) Input() CaseInput { return c.input }
 
 func noteAlike(s *Sheet, lines ...uint64) {
-	s.addPair(&behaviour.Run{}, &behaviour.Run{Blocks: lines}, true)
+	s.addPair(&behaviour.Observation{}, &behaviour.Observation{Blocks: lines}, true)
 }
 
 func noteDifference(s *Sheet, text string, lines ...uint64) {
-	s.addExample(describedCase{input: Input{Source: History, Text: text, Size: len(text)}}, behaviour.Delta{}, &behaviour.Run{}, &behaviour.Run{Blocks: lines})
+	s.addExample(describedCase{input: CaseInput{Source: History, Text: text, Size: len(text)}}, behaviour.Delta{}, &behaviour.Observation{}, &behaviour.Observation{Blocks: lines})
 }
 
 func TestHeadlineIsAboutTheChange(t *testing.T) {
@@ -53,7 +53,7 @@ func TestHeadlineIsAboutTheChange(t *testing.T) {
 		"the change is untested: sync did not run; the revisions differ in 1 example": func(s *Sheet) { noteDifference(s, "a") },
 		"sync ran with no difference seen; 2 new or edited tests fail on the base, 1 passes on the base too, 1 is flaky; a suite did not run": func(s *Sheet) {
 			noteAlike(s, 10, 11)
-			s.Tests, s.Gaps = []Test{{Guard: PassesOnBase, Flaky: "late"}, {Guard: FailsOnBase}, {Guard: FailsOnBase}}, []Gap{{Text: "a suite did not run"}}
+			s.Tests, s.Gaps = []ChangedTest{{Guard: PassesOnBase, Flaky: "late"}, {Guard: FailsOnBase}, {Guard: FailsOnBase}}, []Gap{{Text: "a suite did not run"}}
 		},
 	} {
 		s := sheetOfFunctions("sync")
@@ -69,7 +69,7 @@ func TestEveryFormatAnswersForEachFunction(t *testing.T) {
 	noteDifference(s, "the user edits spec.size twice", 10, 11, 20, 21)
 	noteDifference(s, "the user edits spec.size", 10, 11, 20)
 	for _, b := range s.Missed() {
-		s.Explain(b, Obstacle{Text: "it needs spec.tls", Next: "set spec.tls"})
+		s.Explain(b, Hindrance{Text: "it needs spec.tls", Next: "set spec.tls"})
 	}
 	r, summary := s.Report(), &finding.Summary{}
 	r.AddTo(summary)

@@ -21,7 +21,7 @@ type draft struct {
 	whyNot string
 }
 
-func draftOf(e *Example, head *behaviour.Run) draft {
+func draftOf(e *Example, head *behaviour.Observation) draft {
 	savable, is := e.Case.(Savable)
 	added, existing := e.Delta.Checks()
 	switch source := e.Case.Input().Source; {

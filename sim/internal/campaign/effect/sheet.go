@@ -21,28 +21,28 @@ import (
 
 // A Sheet collects what the runs of both revisions show about a change. One task or goroutine may use it at a time.
 type Sheet struct {
-	Code *changed.Code
+	Code *changed.ChangedCode
 	// Examples are in the order in which they were found.
 	Examples []*Example
 	// Tests are the change's new and edited tests.
-	Tests []Test
+	Tests []ChangedTest
 	// Gaps are the sources of cases that could not be used.
 	Gaps []Gap
 	// Unblock is the step that gets the operator or its sample working, or "". No scenario of the user would get further before that.
 	Unblock string
 
-	ran map[*changed.Block]bool
+	ran map[*changed.ChangedBlock]bool
 	// executed holds all blocks that ran on each revision, changed or not.
-	executed [2]coverage.Set
+	executed [2]coverage.BlockSet
 	// compared holds the changed blocks of each case that ran on both revisions, and alike those of the cases without a difference.
 	compared, alike []footprint
-	obstacles       map[*changed.Block]Obstacle
+	obstacles       map[*changed.ChangedBlock]Hindrance
 	comparer
 }
 
 // An Example is a case on which the revisions differ.
 type Example struct {
-	Case  Case
+	Case  SharedCase
 	Delta behaviour.Delta
 
 	footprint footprint
@@ -58,8 +58,8 @@ type Gap struct {
 	Summary string `json:"-"`
 }
 
-// An Obstacle is what kept the nearest case from a changed block.
-type Obstacle struct {
+// A Hindrance is what kept the nearest case from a changed block.
+type Hindrance struct {
 	// Text is a clause such as "it needs spec.tls, which webapp.go:40 tests".
 	Text string `json:"text"`
 	// Blocker is nil if no condition decides, for example because the function's controller never started.
@@ -69,16 +69,16 @@ type Obstacle struct {
 }
 
 // NewSheet returns the sheet of a change of which nothing has run.
-func NewSheet(code *changed.Code) *Sheet {
-	return &Sheet{Code: code, ran: map[*changed.Block]bool{}, executed: [2]coverage.Set{{}, {}}, obstacles: map[*changed.Block]Obstacle{}}
+func NewSheet(code *changed.ChangedCode) *Sheet {
+	return &Sheet{Code: code, ran: map[*changed.ChangedBlock]bool{}, executed: [2]coverage.BlockSet{{}, {}}, obstacles: map[*changed.ChangedBlock]Hindrance{}}
 }
 
 // A footprint holds the changed blocks that a case has executed, by function.
-type footprint map[*changed.Function][]*changed.Block
+type footprint map[*changed.ChangedFunction][]*changed.ChangedBlock
 
 // record marks the changed blocks among those of a case's runs as executed, and returns them.
 func (s *Sheet) record(blocks [2][]uint64) footprint {
-	ran, found := [2]coverage.Set{{}, {}}, footprint{}
+	ran, found := [2]coverage.BlockSet{{}, {}}, footprint{}
 	for _, side := range changed.Sides {
 		ran[side].Add(blocks[side])
 		s.executed[side].Add(blocks[side])
@@ -103,7 +103,7 @@ func (s *Sheet) AddRun(side changed.Side, blocks []uint64) (isFirst bool) {
 }
 
 // addPair records a case that ran on both revisions. isAlike reports that it shows no difference, not even a known one.
-func (s *Sheet) addPair(base, head *behaviour.Run, isAlike bool) {
+func (s *Sheet) addPair(base, head *behaviour.Observation, isAlike bool) {
 	found := s.record([2][]uint64{base.Blocks, head.Blocks})
 	if s.compared = append(s.compared, found); isAlike {
 		s.alike = append(s.alike, found)
@@ -111,24 +111,24 @@ func (s *Sheet) addPair(base, head *behaviour.Run, isAlike bool) {
 }
 
 // addExample records a confirmed difference, with the runs of the smallest case that shows it.
-func (s *Sheet) addExample(c Case, delta behaviour.Delta, base, head *behaviour.Run) {
+func (s *Sheet) addExample(c SharedCase, delta behaviour.Delta, base, head *behaviour.Observation) {
 	s.Examples = append(s.Examples, &Example{Case: c, Delta: delta, footprint: s.record([2][]uint64{base.Blocks, head.Blocks})})
 }
 
 // Explain records why a block has not run. It replaces an earlier explanation.
-func (s *Sheet) Explain(b *changed.Block, o Obstacle) { s.obstacles[b] = o }
+func (s *Sheet) Explain(b *changed.ChangedBlock, o Hindrance) { s.obstacles[b] = o }
 
 // IsExplained reports whether a block has an obstacle.
-func (s *Sheet) IsExplained(b *changed.Block) bool { return s.obstacles[b].Text != "" }
+func (s *Sheet) IsExplained(b *changed.ChangedBlock) bool { return s.obstacles[b].Text != "" }
 
 // Executed returns all blocks that ran on each revision, changed or not. The caller must not modify them.
-func (s *Sheet) Executed() [2]coverage.Set { return s.executed }
+func (s *Sheet) Executed() [2]coverage.BlockSet { return s.executed }
 
 // Ran reports whether any case has executed a block.
-func (s *Sheet) Ran(b *changed.Block) bool { return s.ran[b] }
+func (s *Sheet) Ran(b *changed.ChangedBlock) bool { return s.ran[b] }
 
 // Missed returns the changed blocks that no case has executed.
-func (s *Sheet) Missed() (all []*changed.Block) {
+func (s *Sheet) Missed() (all []*changed.ChangedBlock) {
 	for _, f := range s.Code.Functions {
 		all = append(all, slices.DeleteFunc(slices.Clone(f.Blocks), s.Ran)...)
 	}
@@ -136,19 +136,19 @@ func (s *Sheet) Missed() (all []*changed.Block) {
 }
 
 // Unanswered returns the changed functions that have no example of a difference.
-func (s *Sheet) Unanswered() []*changed.Function {
+func (s *Sheet) Unanswered() []*changed.ChangedFunction {
 	open := slices.Clone(s.Code.Functions)
 	for _, e := range s.Examples {
 		suspects := s.suspects(e)
-		open = slices.DeleteFunc(open, func(f *changed.Function) bool { return slices.Contains(suspects, f) })
+		open = slices.DeleteFunc(open, func(f *changed.ChangedFunction) bool { return slices.Contains(suspects, f) })
 	}
 	return open
 }
 
 // suspects returns the functions to which an example's difference is attributed: those whose changed lines it has executed. A
 // function is left out if the same lines also ran in a case without a difference, as start-up code does, unless none would remain.
-func (s *Sheet) suspects(e *Example) []*changed.Function {
-	var all, distinct []*changed.Function
+func (s *Sheet) suspects(e *Example) []*changed.ChangedFunction {
+	var all, distinct []*changed.ChangedFunction
 	for _, f := range s.Code.Functions {
 		if len(e.footprint[f]) == 0 {
 			continue

@@ -1,7 +1,7 @@
 package effect
 
-// A Test is a spec, a Go test or a scenario that the change adds or edits.
-type Test struct {
+// A ChangedTest is a spec, a Go test or a scenario that the change adds or edits.
+type ChangedTest struct {
 	Name string `json:"name"`
 	// File is relative to the operator's module.
 	File  string `json:"file"`

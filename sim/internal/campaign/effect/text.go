@@ -18,7 +18,7 @@ const (
 )
 
 // AddTo puts the report at the start of a summary. The next steps about new findings stay the first.
-func (r *Report) AddTo(s *finding.Summary) {
+func (r *ChangeReport) AddTo(s *finding.Summary) {
 	s.Lead = r.Headline
 	s.Sections = append(finding.WithRole(finding.Outcome, slices.Concat(r.exampleSections(), r.functionSections(), r.testSections(), r.gapSections())), s.Sections...)
 	first, later := r.nextSteps(), s.Next
@@ -28,7 +28,7 @@ func (r *Report) AddTo(s *finding.Summary) {
 	s.Next = slices.Concat(first, slices.DeleteFunc(later, func(step string) bool { return slices.Contains(first, step) }))
 }
 
-func (r *Report) exampleSections() (all []finding.Section) {
+func (r *ChangeReport) exampleSections() (all []finding.Section) {
 	smallest := map[int]bool{}
 	for _, f := range r.with(Differs) {
 		smallest[f.Examples[0]] = true
@@ -52,16 +52,16 @@ func (r *Report) exampleSections() (all []finding.Section) {
 }
 
 func (e *ReportedExample) describe() string {
-	text := map[Source]string{Scenario: "in the scenario ", Spec: "in the spec ", History: "when "}[e.Source] + e.Input
+	text := map[CaseSource]string{Scenario: "in the scenario ", Spec: "in the spec ", History: "when "}[e.Source] + e.Input
 	if e.Faults != "" {
 		text += ", with the faults " + e.Faults
 	}
 	return text
 }
 
-func (r *Report) functionSections() (all []finding.Section) {
+func (r *ChangeReport) functionSections() (all []finding.Section) {
 	for _, o := range outcomes {
-		functions := r.with(o.Outcome)
+		functions := r.with(o.Effect)
 		if len(functions) == 0 {
 			continue
 		}
@@ -74,7 +74,7 @@ func (r *Report) functionSections() (all []finding.Section) {
 	return all
 }
 
-func (f *Function) describe(examples []ReportedExample) []string {
+func (f *FunctionAnswer) describe(examples []ReportedExample) []string {
 	text := fmt.Sprintf("%s (%s:%d)", f.Name, f.File, f.Line)
 	if f.Removed {
 		text += ", removed"
@@ -130,7 +130,7 @@ func (u *Untested) place() string {
 	return text
 }
 
-func (r *Report) testSections() (all []finding.Section) {
+func (r *ChangeReport) testSections() (all []finding.Section) {
 	var flaky []string
 	for _, g := range guards {
 		var lines []string
@@ -157,7 +157,7 @@ func (r *Report) testSections() (all []finding.Section) {
 	return all
 }
 
-func (t *Test) describe(detail string) string {
+func (t *ChangedTest) describe(detail string) string {
 	place := t.File
 	if t.Line > 0 {
 		place += ":" + strconv.Itoa(t.Line)
@@ -165,7 +165,7 @@ func (t *Test) describe(detail string) string {
 	return strings.TrimSuffix(t.Name+" ("+place+"): "+strings.Join(strings.Fields(detail), " "), ": ")
 }
 
-func (r *Report) gapSections() (all []finding.Section) {
+func (r *ChangeReport) gapSections() (all []finding.Section) {
 	if n := len(r.Unmapped); n > 0 {
 		const maxShown = 5 // an update of vendored code changes hundreds of files
 		text := finding.Plural(n, "changed file") + " may affect any function"
@@ -188,13 +188,13 @@ func (r *Report) gapSections() (all []finding.Section) {
 }
 
 // nextSteps returns what the user can do, the most useful first.
-func (r *Report) nextSteps() (steps []string) {
+func (r *ChangeReport) nextSteps() (steps []string) {
 	add := func(step string) {
 		if step != "" && !slices.Contains(steps, step) {
 			steps = append(steps, step)
 		}
 	}
-	if slices.ContainsFunc(r.Tests, func(t Test) bool { return t.Guard == FailsHere }) {
+	if slices.ContainsFunc(r.Tests, func(t ChangedTest) bool { return t.Guard == FailsHere }) {
 		add("make the new and edited tests pass")
 	}
 	if len(r.Examples) > 0 {

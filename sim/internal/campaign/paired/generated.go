@@ -21,7 +21,7 @@ type generated struct {
 	scenario *workload.Scenario
 }
 
-func (g *generated) Input() effect.Input {
+func (g *generated) Input() effect.CaseInput {
 	sc, h := g.scenario, g.scenario.History
 	text := strings.Join(sc.Script().Sentences, "; then ")
 	if text == "" || sc.SampleFirst || sc.Slow || sc.Sample.ReferenceField != "" {
@@ -42,12 +42,12 @@ func (g *generated) on(side changed.Side) *workload.Scenario {
 	return sc
 }
 
-func (g *generated) Run(t *loop.T, side changed.Side, attempt uint64) *behaviour.Run {
+func (g *generated) Run(t *loop.T, side changed.Side, attempt uint64) *behaviour.Observation {
 	return g.run(t, g.revisions.of(side).Loader.World(g.on(side)), attempt)
 }
 
 // Shrink implements effect.Shrinkable.
-func (g *generated) Shrink(at time.Duration, keeps func(effect.Case) bool) {
+func (g *generated) Shrink(at time.Duration, keeps func(effect.SharedCase) bool) {
 	s := g.fewerFaults(func(s scheduled) bool { return keeps(&generated{s, g.scenario}) })
 	shrinker := histories.Shrinker{
 		Script: func(h history.History) *history.Script { return g.scenario.With(h).Script() },
@@ -71,7 +71,7 @@ func (g *generated) Shrink(at time.Duration, keeps func(effect.Case) bool) {
 }
 
 // Scenario implements effect.Savable.
-func (g *generated) Scenario(head *behaviour.Run) (*yamledit.Document, error) {
+func (g *generated) Scenario(head *behaviour.Observation) (*yamledit.Document, error) {
 	p, kind := g.revisions.Head, g.scenario.Sample.GetKind()
 	whole, err := g.on(changed.Head).YAML()
 	if err != nil {

@@ -36,12 +36,12 @@ func (r *Revisions) of(side changed.Side) *pipeline.Pipeline {
 }
 
 // History returns the case of a scenario that was generated for the working tree.
-func (r *Revisions) History(sc *workload.Scenario, schedule fault.Schedule) effect.Case {
+func (r *Revisions) History(sc *workload.Scenario, schedule fault.Schedule) effect.SharedCase {
 	return &generated{scheduled{r, schedule}, sc}
 }
 
 // ScenarioOf returns the scenario and the schedule of a case from History, also after shrinking. It returns nil for other cases.
-func ScenarioOf(c effect.Case) (*workload.Scenario, fault.Schedule) {
+func ScenarioOf(c effect.SharedCase) (*workload.Scenario, fault.Schedule) {
 	if g, is := c.(*generated); is {
 		return g.scenario, g.schedule
 	}
@@ -49,7 +49,7 @@ func ScenarioOf(c effect.Case) (*workload.Scenario, fault.Schedule) {
 }
 
 // Written returns the case of a scenario whose text fits the pipelines' temporary folders, such as that of a pack.
-func (r *Revisions) Written(name string, text []byte, schedule fault.Schedule) effect.Case {
+func (r *Revisions) Written(name string, text []byte, schedule fault.Schedule) effect.SharedCase {
 	var content struct{ Timeline []any }
 	_ = yaml.Unmarshal(text, &content) // an invalid scenario has no runs, and so is no example
 	return &written{scheduled{r, schedule}, name, text, len(content.Timeline)}
@@ -61,18 +61,18 @@ type scheduled struct {
 	schedule  fault.Schedule
 }
 
-// RecordBodies implements effect.Recorder.
+// RecordBodies implements effect.RecordingCase.
 func (s scheduled) RecordBodies() { s.revisions.recordsBodies = true }
 
-func (s scheduled) input(source effect.Source, text string, actions int) effect.Input {
+func (s scheduled) input(source effect.CaseSource, text string, actions int) effect.CaseInput {
 	var faults []string
 	for _, f := range s.schedule {
 		faults = append(faults, f.Point+" "+fault.Text(f))
 	}
-	return effect.Input{Source: source, Text: text, Faults: strings.Join(faults, "; "), Size: actions + len(s.schedule)}
+	return effect.CaseInput{Source: source, Text: text, Faults: strings.Join(faults, "; "), Size: actions + len(s.schedule)}
 }
 
-func (s scheduled) run(t *loop.T, w loop.World, attempt uint64) *behaviour.Run {
+func (s scheduled) run(t *loop.T, w loop.World, attempt uint64) *behaviour.Observation {
 	head := s.revisions.Head
 	c := loop.Case{World: w, Schedule: s.schedule, Seed: head.Runner.Seed + attempt, Latency: behaviour.LatencyOf(attempt), Stacks: s.revisions.recordsBodies}
 	if len(s.schedule) > 0 {
@@ -118,7 +118,7 @@ func (s scheduled) fewerFaults(keeps func(scheduled) bool) scheduled {
 }
 
 // addTo writes the schedule and the length of a run into its scenario.
-func (s scheduled) addTo(doc *yamledit.Document, head *behaviour.Run) {
+func (s scheduled) addTo(doc *yamledit.Document, head *behaviour.Observation) {
 	yamledit.Set(doc.Root, "until", syntax.ShortDuration(head.Trace.End), "expect")
 	if len(s.schedule) > 0 {
 		yamledit.Append(doc.Root, "schedule", forAnySeed(s.schedule), "until")

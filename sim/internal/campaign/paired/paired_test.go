@@ -38,7 +38,7 @@ func TestAScheduleShrinksAndFitsOtherSeeds(t *testing.T) {
 	needed := engine.Fault{Point: "operator: delete Pod default/web-x7k2p #1", Effect: fault.Status(500)}
 	s := scheduled{schedule: fault.Schedule{{Point: "a"}, needed, {Point: "b"}}}.fewerFaults(func(s scheduled) bool { return slices.Contains(s.schedule, needed) })
 	doc, _ := yamledit.Parse([]byte("until: 1m"))
-	s.addTo(doc, &behaviour.Run{Trace: &engine.Trace{End: 2 * time.Minute}})
+	s.addTo(doc, &behaviour.Observation{Trace: &engine.Trace{End: 2 * time.Minute}})
 	text, _ := doc.Bytes()
 	if len(s.schedule) != 1 || !regexp.MustCompile(`(?s)default/web-\* #1.*status: 500.*until: 2m`).Match(text) {
 		t.Errorf("got %s", text)

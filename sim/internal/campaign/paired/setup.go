@@ -23,7 +23,7 @@ type sections struct {
 
 // withoutSetup returns a generated scenario with given.operator in the place of all that the setup of its kind has. The sample stays
 // written out, so that an edit of the repository's sample does not change the test.
-func withoutSetup(scenario, setup []byte, stubs discover.Stubs, installed int) (*yamledit.Document, error) {
+func withoutSetup(scenario, setup []byte, stubs discover.StubEntries, installed int) (*yamledit.Document, error) {
 	var own, usual sections
 	doc, err := yamledit.Parse(scenario)
 	if err := errors.Join(err, own.read(scenario), usual.read(setup)); err != nil {
@@ -54,7 +54,7 @@ func (s *sections) read(text []byte) error {
 	return doc.Root.Decode(s)
 }
 
-func (s *sections) givenBeyond(usual *sections, stubs discover.Stubs) map[string]any {
+func (s *sections) givenBeyond(usual *sections, stubs discover.StubEntries) map[string]any {
 	given := map[string]any{"operator": usual.Kind}
 	for key, value := range s.Given {
 		switch v := value.(type) {

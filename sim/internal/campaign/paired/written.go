@@ -21,9 +21,9 @@ type written struct {
 	events int
 }
 
-func (w *written) Input() effect.Input { return w.input(effect.Scenario, w.name, w.events) }
+func (w *written) Input() effect.CaseInput { return w.input(effect.Scenario, w.name, w.events) }
 
-func (w *written) Run(t *loop.T, side changed.Side, attempt uint64) *behaviour.Run {
+func (w *written) Run(t *loop.T, side changed.Side, attempt uint64) *behaviour.Observation {
 	p := w.revisions.of(side)
 	text, err := w.textOf(attempt)
 	if err != nil || t.Stopped() {
@@ -57,12 +57,12 @@ func (w *written) textOf(attempt uint64) ([]byte, error) {
 }
 
 // Shrink implements effect.Shrinkable.
-func (w *written) Shrink(_ time.Duration, keeps func(effect.Case) bool) {
+func (w *written) Shrink(_ time.Duration, keeps func(effect.SharedCase) bool) {
 	w.fewerFaults(func(s scheduled) bool { return keeps(&written{s, w.name, w.text, w.events}) })
 }
 
 // Scenario implements effect.Savable. In a checkout that a pack knows, a scenario gets the CRDs without naming them.
-func (w *written) Scenario(head *behaviour.Run) (*yamledit.Document, error) {
+func (w *written) Scenario(head *behaviour.Observation) (*yamledit.Document, error) {
 	if w.revisions.Head.Subject.Operator.Profile == nil {
 		return nil, errors.New("it needs the temporary files of this comparison")
 	}

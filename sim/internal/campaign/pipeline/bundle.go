@@ -38,13 +38,13 @@ func isFile(path string) bool {
 }
 
 // BundleChoice returns the flags with which the user has corrected discovery.
-func (o *Options) BundleChoice() bundle.Choice {
+func (o *Options) BundleChoice() bundle.Overrides {
 	c := &o.Choice
-	return bundle.Choice{Main: c.Main, Deployment: c.Deployment, Installation: c.Installation, RBAC: strings.TrimPrefix(o.RBAC, prepare.RBACAuto), Kinds: c.Kinds, Args: c.Args}
+	return bundle.Overrides{Main: c.Main, Deployment: c.Deployment, Installation: c.Installation, RBAC: strings.TrimPrefix(o.RBAC, prepare.RBACAuto), Kinds: c.Kinds, Args: c.Args}
 }
 
 // adoptChoice sets those of the flags that the user has not set.
-func (o *Options) adoptChoice(other *bundle.Choice) {
+func (o *Options) adoptChoice(other *bundle.Overrides) {
 	c := &o.Choice
 	c.Main, c.Deployment, c.Installation = cmp.Or(c.Main, other.Main), cmp.Or(c.Deployment, other.Deployment), cmp.Or(c.Installation, other.Installation)
 	o.RBAC = cmp.Or(o.BundleChoice().RBAC, other.RBAC, prepare.RBACAuto)

@@ -1,7 +1,7 @@
 // Package pipeline connects the stages that try, diff, reproduce and init share.
 //
-//	repository -> prepare.Subject
-//	loop.Task -> loop.Case -> runner.Loaded -> loop.Result -> loop.Violation -> triage.Triage -> finding
+//	repository -> prepare.OperatorUnderTest
+//	loop.Task -> loop.Case -> runner.Loaded -> loop.CaseResult -> loop.Violation -> triage.Triage -> finding
 //
 // A command opens a pipeline, executes its tasks, and summarizes the result:
 //
@@ -9,7 +9,7 @@
 //	defer p.Close()
 //	created, err := p.CreateSamples(p.Clock.Limit)
 //	_, err = p.Do(p.Clock.Limit, strategy.Search(p, created))
-//	result := summary.New(p).Result()
+//	result := summary.Conclude(p).Result()
 //
 // A pipeline tests one revision with one installation. If another installation gets the operator further, OpenBest
 // returns a pipeline for that one. diff and the upgrade test open a second pipeline for the earlier revision.

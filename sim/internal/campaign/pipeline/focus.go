@@ -14,7 +14,7 @@ import (
 
 // Focus selects the kinds that lead to the changed code, unless the user has chosen kinds or scenarios. It must precede every
 // run. A pipeline with another installation inherits the selection, and so does a base that is opened afterwards.
-func (p *Pipeline) Focus(code *changed.Code) {
+func (p *Pipeline) Focus(code *changed.ChangedCode) {
 	s := p.Subject
 	if s.Selected.IsNarrow() {
 		return
@@ -39,7 +39,7 @@ func (p *Pipeline) Focus(code *changed.Code) {
 }
 
 // focusOf returns the kinds that lead to the changed functions. Other kinds stay if the change may affect them too.
-func focusOf(o *discover.Operator, code *changed.Code) discover.Focus {
+func focusOf(o *discover.Operator, code *changed.ChangedCode) discover.Focus {
 	focus := discover.Focus{Only: len(code.Unmapped) == 0 && !slices.ContainsFunc(code.Others, mayInstall)}
 	var functions [2][]coverage.Position
 	for _, f := range code.Functions {

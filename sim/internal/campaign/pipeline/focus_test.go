@@ -18,9 +18,9 @@ func TestFocusSelectsTheKindsOfAChange(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	program := coverage.Load([]coverage.Source{{Name: file, Path: file, Package: "controller", Text: text}})
+	program := coverage.Load([]coverage.SourceFile{{Name: file, Path: file, Package: "controller", Text: text}})
 	all := program.DeclaredFunctions()
-	f := all[slices.IndexFunc(all, func(f *coverage.Function) bool { return f.Name == "selector" })]
+	f := all[slices.IndexFunc(all, func(f *coverage.Callable) bool { return f.Name == "selector" })]
 	for name, c := range map[string]struct {
 		chosen, others []string
 		first          string
@@ -36,9 +36,9 @@ func TestFocusSelectsTheKindsOfAChange(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer p.Close()
-			p.Focus(&changed.Code{
-				Programs: [2]*coverage.Program{program, program}, Others: c.others,
-				Functions: []*changed.Function{{Function: f, Versions: [2]*coverage.Function{f, f}}},
+			p.Focus(&changed.ChangedCode{
+				Programs: [2]*coverage.Blocks{program, program}, Others: c.others,
+				Functions: []*changed.ChangedFunction{{Callable: f, Versions: [2]*coverage.Callable{f, f}}},
 			})
 			heir, err := p.OpenQuietly(dir, p.Subject.Choice)
 			if err != nil {

@@ -123,15 +123,15 @@ func (o *Options) OperatorArgs() []string {
 }
 
 // Settings returns the options that decide which runs a search makes.
-func (o *Options) Settings() shard.Settings {
-	return shard.Settings{
+func (o *Options) Settings() shard.SearchFlags {
+	return shard.SearchFlags{
 		Seed: max(o.Search.Seed, 1), Budget: o.Search.Options.Budget, Histories: o.Search.Histories,
 		Choice: o.BundleChoice(), UnusedPermissions: o.UnusedPermissions,
 	}
 }
 
 // AdoptSettings gives o the settings of a sharded search.
-func (o *Options) AdoptSettings(s *shard.Settings) {
+func (o *Options) AdoptSettings(s *shard.SearchFlags) {
 	o.Search.Seed, o.Search.Options.Budget, o.Search.Histories, o.UnusedPermissions = s.Seed, s.Budget, s.Histories, s.UnusedPermissions
 	o.adoptChoice(&s.Choice)
 }

@@ -24,7 +24,7 @@ type Pipeline struct {
 	*campaign.Stages
 	Options *Options
 	Loop    *loop.Loop
-	Usage   *ask.Usage
+	Usage   *ask.AnswerUsage
 
 	// The tasks that run the operator.
 	FaultFree    *campaign.FaultFree
@@ -45,21 +45,21 @@ type Role struct {
 	Clock *campaign.Clock
 	// Quiet and Decide are as in triage.Triage.
 	Quiet  bool
-	Decide func(triage.Candidate) triage.Decision
+	Decide func(triage.Arrival) triage.Decision
 
 	// target is set by Follow, and memory by Remember.
-	target *Target
+	target *ReportTarget
 	memory *runner.Memory
 }
 
-// A Target narrows a pipeline to the failure of a bug report.
-type Target struct {
+// A ReportTarget narrows a pipeline to the failure of a bug report.
+type ReportTarget struct {
 	// Amendment adds the failure's symptom to every scenario.
 	Amendment amendment.Amendment
 	// Command is the user's own command line, which finds the failure again.
 	Command string
 	// Decide drops the other failures. It replaces Role.Decide.
-	Decide func(triage.Candidate) triage.Decision
+	Decide func(triage.Arrival) triage.Decision
 }
 
 // Open discovers the operator, prepares the files of its runs, and connects the stages. It builds nothing. The caller
@@ -93,14 +93,14 @@ func Open(ctx context.Context, o *Options, role Role) (*Pipeline, error) {
 // openSubject discovers the operator, and applies the user's project file and flags to it.
 func (p *Pipeline) openSubject() error {
 	o, log, initFolder := p.Options, p.Log, p.role.InitFolder
-	subject := &prepare.Subject{Log: log, Scope: p.Scope, Progress: o.BuildProgress, Choice: o.Choice, Installing: initFolder != ""}
-	subject.Selected = prepare.Selection{Kinds: o.Choice.Kinds, Scenarios: o.Scenarios}
+	subject := &prepare.OperatorUnderTest{Log: log, Scope: p.Scope, Progress: o.BuildProgress, Choice: o.Choice, Installing: initFolder != ""}
+	subject.Selected = prepare.SampleSelection{Kinds: o.Choice.Kinds, Scenarios: o.Scenarios}
 	subject.Storing = subject.Installing || o.Write
 	p.Subject = subject
 	p.Guesses = &prepare.Guesses{Log: log, Subject: subject}
 	p.Stubs = &prepare.Stubs{Log: log, Subject: subject, Write: o.Write}
 	p.Permissions = &prepare.Permissions{Log: log, Subject: subject, Mode: o.RBAC, ListUnused: o.UnusedPermissions}
-	p.Scratch = &prepare.Scratch{Scope: p.Scope, Subject: subject, Isolation: o.Search.Selection.Trees.Isolation}
+	p.Scratch = &prepare.RunFolder{Scope: p.Scope, Subject: subject, Isolation: o.Search.Selection.Trees.Isolation}
 	p.Folders = &workspace.Folders{Log: log, Subject: subject, Permissions: p.Permissions, Scratch: p.Scratch}
 
 	if err := subject.Find(o.Dir, initFolder); err != nil {
@@ -126,13 +126,13 @@ func (p *Pipeline) connect() {
 		Layout:   settings.Layout, FailOn: settings.FailOn, Command: p.Options.command(), Quiet: p.role.Quiet, Decide: p.role.Decide,
 	}
 	p.Loop = &loop.Loop{Jobs: session.Jobs}
-	p.Runner = &runner.Runner{T: settings.T, Reports: &settings.Reports, Seed: session.Seed, ListsGrants: p.Permissions.ListUnused, Memory: p.role.memory}
+	p.Runner = &runner.CaseSettings{T: settings.T, Reports: &settings.Reports, Seed: session.Seed, ListsGrants: p.Permissions.ListUnused, Memory: p.role.memory}
 	p.Loader = &prepare.Loader{Log: log, Scope: scope, Subject: subject, Scratch: p.Scratch, Runner: p.Runner}
 	p.Repairer = &prepare.Repairer{Log: log, Subject: subject, Guesses: p.Guesses, Stubs: p.Stubs}
 	p.Chooser = &prepare.Chooser{Log: log, Scope: scope, Subject: subject, Guesses: p.Guesses, Repairer: p.Repairer, Loader: p.Loader, Permissions: p.Permissions}
 	p.Asker = &ask.Asker{Log: log, Subject: subject, Guesses: p.Guesses, Loader: p.Loader}
-	p.Usage = &ask.Usage{Log: log, Subject: subject}
-	p.Coverage = &campaign.Coverage{Log: log, Subject: subject, Loader: p.Loader}
+	p.Usage = &ask.AnswerUsage{Log: log, Subject: subject}
+	p.Coverage = &campaign.CoverageTotal{Log: log, Subject: subject, Loader: p.Loader}
 	p.FaultFree = &campaign.FaultFree{Stages: p.Stages}
 	p.Learner = &campaign.Learner{Stages: p.Stages, FaultFree: p.FaultFree}
 	p.Searcher = &campaign.Searcher{Stages: p.Stages, FaultFree: p.FaultFree, Learner: p.Learner, Session: session, Budget: settings.Options.Budget}
@@ -142,7 +142,7 @@ func (p *Pipeline) connect() {
 }
 
 // Follow narrows the pipeline to a target. A pipeline with another installation inherits the target.
-func (p *Pipeline) Follow(target *Target) {
+func (p *Pipeline) Follow(target *ReportTarget) {
 	p.role.target = target
 	p.Scratch.Amendment, p.Runner.NeedsStacks = target.Amendment, true
 	p.Triage.Command, p.Triage.Decide, p.Triage.FollowsReport = triage.Command{Start: target.Command}, target.Decide, true

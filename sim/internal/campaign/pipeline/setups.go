@@ -20,7 +20,7 @@ func OpenForSetups(ctx context.Context, o *Options, kinds []string) (*Pipeline, 
 	settings.Out, settings.For, settings.Resume, settings.Seed, settings.Reports.Files = "", 0, false, 1, nil
 	own := &Options{Dir: o.Dir, Choice: o.Choice, RBAC: o.RBAC, Search: &settings, BuildProgress: o.BuildProgress, OnNotice: o.OnNotice}
 	own.Choice.Kinds, own.Choice.UsualSamples, own.Choice.Focus = kinds, true, discover.Focus{}
-	role := Role{Decide: func(triage.Candidate) triage.Decision { return triage.Drop }}
+	role := Role{Decide: func(triage.Arrival) triage.Decision { return triage.Drop }}
 	p, err := Open(ctx, own, role)
 	if err != nil && len(kinds) > 0 { // discovery refuses a kind without a sample, but a scenario may write out its object
 		own.Choice.Kinds = nil
@@ -34,7 +34,7 @@ func (p *Pipeline) Setups() prepare.Setups { return prepare.Setups{Chooser: p.Ch
 
 // WriteSetups builds the operator, gets it running for some kinds, and writes their setups into dir. If the operator does not
 // start, it asks a question but does not fail, because a scenario may test just that.
-func WriteSetups(ctx context.Context, o *Options, kinds []string, dir string) (*prepare.Subject, error) {
+func WriteSetups(ctx context.Context, o *Options, kinds []string, dir string) (*prepare.OperatorUnderTest, error) {
 	p, err := OpenForSetups(ctx, o, kinds)
 	if err != nil {
 		return nil, err
@@ -71,7 +71,7 @@ func WriteSetups(ctx context.Context, o *Options, kinds []string, dir string) (*
 }
 
 // SketchSetups is WriteSetups without a build. The setups lack what only a run shows, such as the CRDs of dependencies.
-func SketchSetups(ctx context.Context, o *Options, kinds []string, dir string) (*prepare.Subject, error) {
+func SketchSetups(ctx context.Context, o *Options, kinds []string, dir string) (*prepare.OperatorUnderTest, error) {
 	p, err := OpenForSetups(ctx, o, kinds)
 	if err != nil {
 		return nil, err

@@ -29,7 +29,7 @@ func (p *Pipeline) DoAll(task loop.Task) error {
 
 // Attach makes the pipeline the observer and the triage of a task, and of those that it spawns.
 func (p *Pipeline) Attach(t *loop.T) {
-	t.Observe = func(t *loop.T, c loop.Case, r loop.Result) bool {
+	t.Observe = func(t *loop.T, c loop.Case, r loop.CaseResult) bool {
 		p.Usage.Observe(r.Result)
 		return p.Histories.Observe(t, c, r)
 	}

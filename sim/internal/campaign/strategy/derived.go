@@ -23,13 +23,13 @@ type Derivation struct {
 	workload.Variations
 
 	session  *explore.Session
-	original *explore.Start
+	original *explore.Seed
 	// command finds the findings again.
 	command string
 }
 
 // Derive returns a Derivation whose copies are written to dir.
-func Derive(s *explore.Session, original *explore.Start, dir, command string) (*Derivation, error) {
+func Derive(s *explore.Session, original *explore.Seed, dir, command string) (*Derivation, error) {
 	text, err := fs.ReadFile(original.Source.FS, original.Source.Name)
 	if err != nil {
 		return nil, err
@@ -42,7 +42,7 @@ func Derive(s *explore.Session, original *explore.Start, dir, command string) (*
 type unloadableError struct{ error }
 
 // Load writes a copy and loads it.
-func (d *Derivation) Load(name string, text []byte) (*explore.Start, error) {
+func (d *Derivation) Load(name string, text []byte) (*explore.Seed, error) {
 	file := name + ".yaml"
 	if err := workload.WriteFile(d.Dir, file, text); err != nil {
 		return nil, err
@@ -52,18 +52,18 @@ func (d *Derivation) Load(name string, text []byte) (*explore.Start, error) {
 		return nil, unloadableError{err}
 	}
 	source := story.Source{FS: story.OnDisk(d.Dir), Name: file, Fixtures: fixtures.FS}
-	return &explore.Start{Scenario: loaded[0], Source: source, Variant: d.original.Variant, Tree: d.original.Tree}, nil
+	return &explore.Seed{Scenario: loaded[0], Source: source, Variant: d.original.Variant, Tree: d.original.Tree}, nil
 }
 
-// An Addition is the history that a copy adds to the user's scenario. The zero value stands for no history.
-type Addition struct {
+// An AddedHistory is the history that a copy adds to the user's scenario. The zero value stands for no history.
+type AddedHistory struct {
 	// Sentences describe the actions. They open the trigger of each finding.
 	Sentences []string
 	// Failure is set if the history fails without faults. It identifies the finding.
 	Failure *findings.Claim
 }
 
-func (a Addition) describe(f *findings.Finding) {
+func (a AddedHistory) describe(f *findings.Finding) {
 	if a.Failure != nil {
 		f.ID, f.Cause, f.Story = a.Failure.ID, a.Failure.Cause, a.Sentences
 	} else if len(a.Sentences) > 0 {
@@ -73,7 +73,7 @@ func (a Addition) describe(f *findings.Finding) {
 
 // Search drives the query of the copy start, and saves the findings. If only saving fails, Search returns both a report
 // and an error.
-func (d *Derivation) Search(ctx context.Context, start *explore.Start, q *faults.Query, added Addition) (*findings.Report, error) {
+func (d *Derivation) Search(ctx context.Context, start *explore.Seed, q *faults.Query, added AddedHistory) (*findings.Report, error) {
 	var unsaved error
 	q.Found = func(running *faults.Search, f *findings.Finding) {
 		unsaved = errors.Join(unsaved, d.save(running, start, added, f))
@@ -90,7 +90,7 @@ func (d *Derivation) Search(ctx context.Context, start *explore.Start, q *faults
 }
 
 // save saves a finding of the copy start.
-func (d *Derivation) save(running *faults.Search, start *explore.Start, added Addition, f *findings.Finding) error {
+func (d *Derivation) save(running *faults.Search, start *explore.Seed, added AddedHistory, f *findings.Finding) error {
 	described := *f // the running search knows the finding by its own ID
 	added.describe(&described)
 	described.Account.Search = d.command
@@ -102,7 +102,7 @@ func (d *Derivation) save(running *faults.Search, start *explore.Start, added Ad
 }
 
 // AddTo adds the search of a copy to a result. unsaved is the error that Search has returned with the report.
-func (d *Derivation) AddTo(result *explore.Result, derived *explore.Start, r *findings.Report, unsaved error) {
+func (d *Derivation) AddTo(result *explore.SessionResult, derived *explore.Seed, r *findings.Report, unsaved error) {
 	result.Reports, result.Unsaved = append(result.Reports, r), errors.Join(result.Unsaved, unsaved)
 	for _, run := range d.session.Runs(derived, r) {
 		d.relocate(&run.Result)

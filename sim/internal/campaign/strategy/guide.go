@@ -12,7 +12,7 @@ import (
 // A Guide narrows a pipeline to the failure that a bug report describes.
 type Guide struct {
 	// Search measures how near each run comes to the report, and chooses the schedules.
-	Search *reproduce.Search
+	Search *reproduce.LogSearch
 
 	// owners are the controllers that can log the report's lines.
 	owners []reproduce.Owners
@@ -22,9 +22,9 @@ type Guide struct {
 
 // NewGuide matches a report against the operator's source, and checks the report's symptom. It builds nothing, so a
 // mistake in the request is reported at once.
-func NewGuide(p *pipeline.Pipeline, request *reproduce.Request) (*Guide, error) {
+func NewGuide(p *pipeline.Pipeline, request *reproduce.LogQuery) (*Guide, error) {
 	operator := p.Subject.Operator
-	goal, err := reproduce.NewGoal(request, reproduce.Source{Dir: operator.Dir, Module: workdir.Absolute(p.Subject.Module()), Program: p.Subject.Code()})
+	goal, err := reproduce.NewGoal(request, reproduce.CodeUnderTest{Dir: operator.Dir, Module: workdir.Absolute(p.Subject.Module()), Program: p.Subject.Code()})
 	if err != nil {
 		return nil, err
 	}
@@ -43,13 +43,13 @@ func NewGuide(p *pipeline.Pipeline, request *reproduce.Request) (*Guide, error) 
 }
 
 // Target returns what a pipeline needs to follow the report.
-func (g *Guide) Target() *pipeline.Target {
+func (g *Guide) Target() *pipeline.ReportTarget {
 	goal := g.Search.Goal
-	return &pipeline.Target{Amendment: goal.Amendment(), Command: goal.Command, Decide: g.decide}
+	return &pipeline.ReportTarget{Amendment: goal.Amendment(), Command: goal.Command, Decide: g.decide}
 }
 
 // decide drops a failure unless it is the first that shows what the report does.
-func (g *Guide) decide(c triage.Candidate) triage.Decision {
+func (g *Guide) decide(c triage.Arrival) triage.Decision {
 	d := c.Finding.Diagnosis
 	if d == nil || !g.Wants(d.Run) {
 		return triage.Drop

@@ -12,26 +12,26 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
 
-// Guided is the strategy of reproduce. It continues from the runs that come nearest to a bug report.
-type Guided struct {
+// GuidedStrategy is the strategy of reproduce. It continues from the runs that come nearest to a bug report.
+type GuidedStrategy struct {
 	*pipeline.Pipeline
 
 	guide *Guide
 	// created holds the named scenarios that have not been used yet.
 	created campaign.Created
 	// ofPack holds the pack's scenarios that have not been used yet.
-	ofPack []profile.Scenario
+	ofPack []profile.ProfileScenario
 	// started reports that the generated histories have been spawned.
 	started bool
 }
 
 // NewGuided returns the strategy for a pipeline that follows guide.
-func NewGuided(p *pipeline.Pipeline, guide *Guide) *Guided {
-	return &Guided{Pipeline: p, guide: guide, ofPack: p.Subject.PackScenarios()}
+func NewGuided(p *pipeline.Pipeline, guide *Guide) *GuidedStrategy {
+	return &GuidedStrategy{Pipeline: p, guide: guide, ofPack: p.Subject.PackScenarios()}
 }
 
 // Prepare is the task that creates the samples which come nearest to the report.
-func (gd *Guided) Prepare(t *loop.T) {
+func (gd *GuidedStrategy) Prepare(t *loop.T) {
 	gd.guide.sortSamples(gd.Subject.Operator.Samples) // another installation comes with its own samples
 	err := gd.keepNearestSamples(t)
 	if err == nil {
@@ -42,7 +42,7 @@ func (gd *Guided) Prepare(t *loop.T) {
 
 // Search is the task that runs histories and schedules until a run shows what the report does. It keeps the class
 // loop.First, so the histories get their turns only while it waits for them.
-func (gd *Guided) Search(t *loop.T) {
+func (gd *GuidedStrategy) Search(t *loop.T) {
 	defer t.Stop()
 	g := gd.guide.Search
 	if g.Done() || t.Stopped() {
@@ -70,7 +70,7 @@ func (gd *Guided) Search(t *loop.T) {
 }
 
 // follow continues a history first if its run comes nearer to the report than earlier runs.
-func (gd *Guided) follow(t *loop.T, sc *workload.Scenario, r *simrun.Result) {
+func (gd *GuidedStrategy) follow(t *loop.T, sc *workload.Scenario, r *simrun.Result) {
 	if !t.Stopped() && sc.Checks.Oracles && gd.guide.Search.Observe(gd.startOf(new(*sc), false), r) { // a survey of fields has no checks
 		gd.Histories.Of(sc).Subject.ContinueFirst(sc.History)
 	}
@@ -78,7 +78,7 @@ func (gd *Guided) follow(t *loop.T, sc *workload.Scenario, r *simrun.Result) {
 
 // runMore runs the next scenario of the pack, or else the next named one, or else waits for the next generated history.
 // It returns false if none is left.
-func (gd *Guided) runMore(t *loop.T) bool {
+func (gd *GuidedStrategy) runMore(t *loop.T) bool {
 	g, hs := gd.guide.Search, gd.Histories
 	if len(gd.ofPack) > 0 {
 		sc := gd.ofPack[0]

@@ -10,10 +10,10 @@ import (
 )
 
 // runPackScenario runs a scenario of a pack without faults, and offers it to the guided search as a start.
-func (gd *Guided) runPackScenario(t *loop.T, of profile.Scenario) error {
+func (gd *GuidedStrategy) runPackScenario(t *loop.T, of profile.ProfileScenario) error {
 	sc, r, err := gd.Pack.RunOne(t, of)
 	if r != nil {
-		start := &reproduce.Start{Action: sc.Name, Trigger: []string{r.Story.Description}, Scenario: guidedPackScenario{gd, sc, !r.Red()}}
+		start := &reproduce.Injectable{Action: sc.Name, Trigger: []string{r.Story.Description}, Searchable: guidedPackScenario{gd, sc, !r.Red()}}
 		start.Limits = faults.Options{Windows: sc.Windows(), Longest: campaign.MaxDelay}
 		gd.guide.Search.Observe(start, r)
 	}
@@ -21,9 +21,9 @@ func (gd *Guided) runPackScenario(t *loop.T, of profile.Scenario) error {
 }
 
 // A guidedPackScenario is a scenario of a pack that the guided search may inject faults into. It implements
-// reproduce.Scenario.
+// reproduce.Searchable.
 type guidedPackScenario struct {
-	strategy *Guided
+	strategy *GuidedStrategy
 	scenario *campaign.PackScenario
 	passes   bool
 }
@@ -35,7 +35,7 @@ func (s guidedPackScenario) Open(t *loop.T) (*faults.Player, error) {
 	return s.strategy.Searcher.Player(t, s.scenario.Path)
 }
 
-func (s guidedPackScenario) Confirm(t *loop.T, g *faults.Guided) (bool, error) {
+func (s guidedPackScenario) Confirm(t *loop.T, g *faults.GuidedFailure) (bool, error) {
 	gd := s.strategy
 	before := gd.guide.selected
 	err := gd.Pack.Confirm(t, s.scenario, g)

@@ -38,7 +38,7 @@ func (g *Guide) idleOwners(runs []*simrun.Result) []reproduce.Owners {
 // keepNearestSamples skips the samples that the report does not seem to be about. It keeps the kinds that own a line,
 // those that the report names, and those whose creation comes nearest. Getting a sample to run takes many runs, so if
 // the first two groups make all owners run, the other samples are not even tried.
-func (gd *Guided) keepNearestSamples(t *loop.T) error {
+func (gd *GuidedStrategy) keepNearestSamples(t *loop.T) error {
 	samples, goal := gd.Subject.Operator.Samples, gd.guide.Search.Goal
 	runs := make([]*simrun.Result, len(samples))
 	var kinds, left []string
@@ -70,7 +70,7 @@ func (gd *Guided) keepNearestSamples(t *loop.T) error {
 
 // warnOfIdleOwner says at once if the controller that owns a line has not run for the sample of its own kind. why
 // describes the run of that sample.
-func (gd *Guided) warnOfIdleOwner(kind string, runs []*simrun.Result, why []string) {
+func (gd *GuidedStrategy) warnOfIdleOwner(kind string, runs []*simrun.Result, why []string) {
 	for _, o := range gd.guide.idleOwners(runs) {
 		if o.Kind() == kind && gd.Log.FirstTime(o.Names()) {
 			gd.Log.Notify(notice.Warning, o.Names()+", which logs the line at "+o.Line+", does not run for the sample "+kind, why...)
@@ -81,7 +81,7 @@ func (gd *Guided) warnOfIdleOwner(kind string, runs []*simrun.Result, why []stri
 // ownersCanRun reports whether a search can reach the report's lines, after all samples and modes have been created.
 // It cannot if a controller that owns a line has not run, although a sample of its kind was tried. A controller
 // without a sample, such as one for Nodes, may still run in a later history.
-func (gd *Guided) ownersCanRun() bool {
+func (gd *GuidedStrategy) ownersCanRun() bool {
 	var runs []*simrun.Result
 	for _, a := range gd.Chooser.Attempts {
 		runs = append(runs, a.Result)

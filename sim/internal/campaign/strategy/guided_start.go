@@ -16,9 +16,9 @@ import (
 )
 
 // startOf returns a scenario as a start of the guided search. learned reports that it has its checks.
-func (gd *Guided) startOf(sc *workload.Scenario, learned bool) *reproduce.Start {
+func (gd *GuidedStrategy) startOf(sc *workload.Scenario, learned bool) *reproduce.Injectable {
 	script := sc.Script()
-	start := &reproduce.Start{Action: sc.Name, Trigger: campaign.TriggerOf(sc), Scenario: guidedScenario{gd, sc, learned}}
+	start := &reproduce.Injectable{Action: sc.Name, Trigger: campaign.TriggerOf(sc), Searchable: guidedScenario{gd, sc, learned}}
 	if len(start.Trigger) == 0 {
 		start.Trigger = script.Sentences
 	}
@@ -34,9 +34,9 @@ func (gd *Guided) startOf(sc *workload.Scenario, learned bool) *reproduce.Start 
 }
 
 // A guidedScenario is a generated scenario that the guided search may inject faults into. It implements
-// reproduce.Scenario.
+// reproduce.Searchable.
 type guidedScenario struct {
-	strategy *Guided
+	strategy *GuidedStrategy
 	scenario *workload.Scenario
 	// learned reports that the scenario has its checks.
 	learned bool
@@ -60,7 +60,7 @@ func (s guidedScenario) Open(t *loop.T) (*faults.Player, error) {
 	return gd.Searcher.Player(t, path)
 }
 
-func (s guidedScenario) Confirm(t *loop.T, g *faults.Guided) (bool, error) {
+func (s guidedScenario) Confirm(t *loop.T, g *faults.GuidedFailure) (bool, error) {
 	gd := s.strategy
 	before := gd.guide.selected
 	err := gd.Searcher.Confirm(t, s.scenario, g)
@@ -75,8 +75,8 @@ func (s guidedScenario) Keep(schedule fault.Schedule) string {
 	return s.strategy.keep(path, schedule)
 }
 
-// keep implements reproduce.Scenario's Keep for a scenario in the temporary folder.
-func (gd *Guided) keep(path string, schedule fault.Schedule) string {
+// keep implements reproduce.Searchable's Keep for a scenario in the temporary folder.
+func (gd *GuidedStrategy) keep(path string, schedule fault.Schedule) string {
 	entry := gd.guide.Search.Goal.NearestRecord()
 	gd.Folders.Cache(entry, func(cached *workspace.Folders) error {
 		text, err := os.ReadFile(path)

@@ -97,7 +97,7 @@ func (s *search) skipReplicas(sc *workload.Scenario, runs campaign.Series) {
 // leaderKinds returns the kinds that only the leader may write. The leader writes them after the user's first action,
 // and no replica writes them earlier or without the Lease. That leaves out certificates, and what webhooks write.
 func leaderKinds(run *engine.Trace, key string) []string {
-	election := lease.Begin(run, key, workload.ReplicaNames)
+	election := lease.BeginElection(run, key, workload.ReplicaNames)
 	led, exempt, userActed := map[string]bool{}, map[string]bool{}, false
 	for i := range run.Steps {
 		step := &run.Steps[i]

@@ -33,10 +33,10 @@ func (t *Tracing) Task(p *pipeline.Pipeline, created campaign.Created) loop.Task
 }
 
 // Map returns what has been traced so far.
-func (t *Tracing) Map() *fieldmap.Map {
-	m := &fieldmap.Map{Kinds: []fieldmap.Kind{}}
+func (t *Tracing) Map() *fieldmap.FieldMap {
+	m := &fieldmap.FieldMap{Kinds: []fieldmap.KindTable{}}
 	for i, tracer := range t.tracers {
-		m.Kinds = append(m.Kinds, fieldmap.Kind{Name: t.kinds[i], Fields: tracer.Sorted(), Untraced: tracer.Untraced()})
+		m.Kinds = append(m.Kinds, fieldmap.KindTable{Name: t.kinds[i], Fields: tracer.Sorted(), Untraced: tracer.Untraced()})
 	}
 	return m
 }

@@ -40,7 +40,7 @@ type Varied struct{ Session *explore.Session }
 type variedSearch struct {
 	session    *explore.Session
 	derivation *Derivation
-	result     *explore.Result
+	result     *explore.SessionResult
 	// ctx ends at the time limit. stopHistories ends the histories, but no search for faults.
 	ctx           context.Context
 	stopHistories context.CancelFunc
@@ -56,7 +56,7 @@ type variedSearch struct {
 }
 
 // Search varies and searches one scenario.
-func (vd Varied) Search(ctx context.Context, start *explore.Start, result *explore.Result) error {
+func (vd Varied) Search(ctx context.Context, start *explore.Seed, result *explore.SessionResult) error {
 	s := vd.Session
 	if len(start.Scenario.Controllers) == 0 {
 		return fmt.Errorf("%s: --vary: expected a scenario with a controller to test, found none: add one under controllers", start.Scenario.Pos.File)
@@ -89,14 +89,14 @@ func (vd Varied) Search(ctx context.Context, start *explore.Start, result *explo
 	if err != nil {
 		return err
 	}
-	if err := v.search(start.Scenario.Metadata.Name, probed, s.Options, Addition{}); err != nil {
+	if err := v.search(start.Scenario.Metadata.Name, probed, s.Options, AddedHistory{}); err != nil {
 		return err
 	}
 	return new(loop.Loop).Do(v.ctx, v.searchNovel)
 }
 
 // command returns the command that repeats the whole search of a scenario.
-func (vd Varied) command(start *explore.Start) string {
+func (vd Varied) command(start *explore.Seed) string {
 	s := vd.Session
 	flags := s.Selection.Trees.Flags()
 	if s.Bound != findings.DefaultBound {
@@ -113,12 +113,12 @@ func (vd Varied) command(start *explore.Start) string {
 }
 
 // run runs the scenario or one of its variations without faults.
-func (v *variedSearch) run(start *explore.Start, c loop.Case) *simrun.Result {
+func (v *variedSearch) run(start *explore.Seed, c loop.Case) *simrun.Result {
 	return simulate.Case(v.session.T, start.Scenario, start.Variant, sim.Options{Runner: v.programs, References: v.references}, c)
 }
 
 // runHistories runs the histories of the scenario's objects, and says in the result what they exercised.
-func (v *variedSearch) runHistories(start *explore.Start) error {
+func (v *variedSearch) runHistories(start *explore.Seed) error {
 	for _, subject := range v.derivation.Subjects(v.run(start, loop.Case{Seed: v.campaign.Seed}).Trace) {
 		v.campaign.Add(subject, variedObject{v, subject})
 	}
@@ -127,7 +127,7 @@ func (v *variedSearch) runHistories(start *explore.Start) error {
 	v.stopHistories = cancel
 	err := new(loop.Loop).Do(untilFirst, func(t *loop.T) { // runs of built-in controllers cannot overlap in one process
 		t.Triage = reportVariation
-		t.Observe = func(t *loop.T, _ loop.Case, r loop.Result) (again bool) {
+		t.Observe = func(t *loop.T, _ loop.Case, r loop.CaseResult) (again bool) {
 			if _, invalid := errors.AsType[unloadableError](r.Err); !invalid {
 				t.Check(r.Err)
 			}
@@ -177,11 +177,11 @@ func (v *variedSearch) searchHistory(script *history.Script, expect []map[string
 	if err != nil {
 		return err
 	}
-	return v.search(name, text, o, Addition{Sentences: script.Sentences, Failure: failure})
+	return v.search(name, text, o, AddedHistory{Sentences: script.Sentences, Failure: failure})
 }
 
 // search searches a variation for faults. A history gets a report only if its search has something to say.
-func (v *variedSearch) search(name string, text []byte, o faults.Options, added Addition) error {
+func (v *variedSearch) search(name string, text []byte, o faults.Options, added AddedHistory) error {
 	original := v.derivation.Scenario
 	start, err := v.derivation.Load(name, text)
 	if err != nil {
@@ -220,32 +220,32 @@ type variedObject struct {
 
 func (variedObject) Identify(*history.History) string { return "" }
 
-func (o variedObject) Load(c loop.Case) func() loop.Result {
+func (o variedObject) Load(c loop.Case) func() loop.CaseResult {
 	var expect []map[string]any
 	if c.History.Interval == 0 {
 		expect = (&oracle.Checks{Oracles: true, Only: c.History.Oracle}).Expect(oracle.Timing{})
 	}
 	d := o.search.derivation
-	var start *explore.Start
+	var start *explore.Seed
 	text, err := d.YAML("history", c.History.Script(&o.subject.Target), expect)
 	if err == nil {
 		start, err = d.Load("history", text)
 	}
-	return func() loop.Result {
+	return func() loop.CaseResult {
 		if err != nil {
 			return loop.Skipped(err)
 		}
-		return loop.Result{Result: o.search.run(start, c)}
+		return loop.CaseResult{Result: o.search.run(start, c)}
 	}
 }
 
 // reportVariation is triage for a history of a variedObject. It searches the history with a budget of one, which confirms,
 // explains and saves the failure.
-func reportVariation(t *loop.T, v loop.Violation) loop.Verdict {
+func reportVariation(t *loop.T, v loop.Violation) loop.Disposition {
 	o := v.Case.World.(variedObject)
 	options := o.search.session.Options
 	options.Budget, options.ByMistake = 1, false // the failure has its ID already
 	expect := (&oracle.Checks{Oracles: true, Only: v.Check}).Expect(oracle.Timing{})
 	t.Check(o.search.searchHistory(v.Case.History.Script(&o.subject.Target), expect, options, v.Claim))
-	return loop.Verdict{ID: v.Claim.ID}
+	return loop.Disposition{ID: v.Claim.ID}
 }

@@ -16,7 +16,7 @@ import (
 )
 
 // AddCoverage adds the coverage to a result, writes the profile, and proposes stubs.
-func (s *Summary) AddCoverage(result *explore.Result) {
+func (s *Conclusion) AddCoverage(result *explore.SessionResult) {
 	report := s.Covered()
 	if len(result.Reports) > 0 {
 		result.Reports[0].Exercised = report
@@ -30,7 +30,7 @@ func (s *Summary) AddCoverage(result *explore.Result) {
 }
 
 // profileOf returns the cover profile, with the blocks of the operator's Go if this machine has it.
-func (s *Summary) profileOf(report *coverage.Report) []byte {
+func (s *Conclusion) profileOf(report *coverage.Measurement) []byte {
 	profile, err := report.ProfileWith(coverage.GoCoverTool(s.Scope.Context(), s.Subject.Module()))
 	if err != nil {
 		s.Log.Notifyf(notice.Warning, "--coverprofile has the blocks of Go 1.26, and does not merge with a profile of Go 1.27: %v", err)
@@ -40,13 +40,13 @@ func (s *Summary) profileOf(report *coverage.Report) []byte {
 }
 
 // exercised reports whether the runs tested any of the operator's work.
-func (s *Summary) exercised() bool {
+func (s *Conclusion) exercised() bool {
 	report := s.Covered()
 	return report.Exercised() || s.Coverage.Own && report.Covered > 0
 }
 
 // shortfall returns the verdict that the coverage alone gives, and why if it is not Passed.
-func (s *Summary) shortfall() (verdict replay.Verdict, why string) {
+func (s *Conclusion) shortfall() (verdict replay.Verdict, why string) {
 	switch least, percent := s.options.Cover.Minimum, s.Covered().Percent(); {
 	case s.Scope.Interrupted(): // the command says that its results are incomplete
 	case least == nil && !s.exercised() && s.Clock.Expired && lacksTime(s.Covered().Kinds):
@@ -61,12 +61,12 @@ func (s *Summary) shortfall() (verdict replay.Verdict, why string) {
 
 // lacksTime reports whether a longer search might exercise a kind. More time does not help a sample that has run and
 // waits for something that the simulation lacks.
-func lacksTime(kinds []coverage.Kind) bool {
-	return len(kinds) == 0 || slices.ContainsFunc(kinds, func(k coverage.Kind) bool { return k.State == coverage.NotRun })
+func lacksTime(kinds []coverage.KindProgress) bool {
+	return len(kinds) == 0 || slices.ContainsFunc(kinds, func(k coverage.KindProgress) bool { return k.State == coverage.NotRun })
 }
 
 // verdictWithoutFindings returns the verdict of a search that has no finding.
-func (s *Summary) verdictWithoutFindings() string {
+func (s *Conclusion) verdictWithoutFindings() string {
 	if !s.exercised() {
 		return "no verdict: nothing was exercised"
 	}
@@ -93,7 +93,7 @@ func (s *Summary) verdictWithoutFindings() string {
 
 // gaps returns what a brief summary says in place of the details of the coverage: the kinds that were not exercised, and
 // the step that failed in every run. The headline of a search without findings names that step itself.
-func (s *Summary) gaps(hasFindings bool) (all []finding.Section) {
+func (s *Conclusion) gaps(hasFindings bool) (all []finding.Section) {
 	report := s.Covered()
 	if kinds := report.NotExercised(); len(kinds) > 0 {
 		all = append(all, finding.Section{Label: "untested", Text: "not exercised: " + Listed(kinds)})
@@ -106,15 +106,15 @@ func (s *Summary) gaps(hasFindings bool) (all []finding.Section) {
 }
 
 // Covered returns what the runs have exercised.
-func (s *Summary) Covered() *coverage.Report {
+func (s *Conclusion) Covered() *coverage.Measurement {
 	return s.Coverage.Report(s.histories.Samples, s.health)
 }
 
 // CoverageSections says how much the runs have exercised, and whether that is too little. With blockers, it also says
 // what kept them from the rest.
-func (s *Summary) CoverageSections(blockers bool) []finding.Section {
+func (s *Conclusion) CoverageSections(blockers bool) []finding.Section {
 	report := s.Covered()
-	all := []finding.Section{notice.Section(notice.Coverage, report.Headline(), report.Lines()...)}
+	all := []finding.Section{notice.SectionNotice(notice.Coverage, report.Headline(), report.Lines()...)}
 	if kinds := s.Subject.Operator.Unselected; len(kinds) > 0 {
 		all[0].Text += fmt.Sprintf(", %d more not selected", len(kinds))
 		all[0].Details = append(all[0].Details, "not selected: "+strings.Join(kinds, ", "))
@@ -125,12 +125,12 @@ func (s *Summary) CoverageSections(blockers bool) []finding.Section {
 		all = append(all, varied)
 	}
 	if blockers && len(report.Blockers) > 0 {
-		blocked := notice.Section(notice.Blocked, report.BlockerHeadline(), report.BlockerLines()...)
+		blocked := notice.SectionNotice(notice.Blocked, report.BlockerHeadline(), report.BlockerLines()...)
 		blocked.Role = finding.Background
 		all = append(all, blocked)
 	}
 	if _, why := s.shortfall(); why != "" {
-		all = append(all, notice.Section(notice.Short, why))
+		all = append(all, notice.SectionNotice(notice.Short, why))
 	}
 	return all
 }

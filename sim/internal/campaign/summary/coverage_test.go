@@ -7,15 +7,15 @@ import (
 )
 
 func TestOnlyAKindThatHasNotRunLacksTime(t *testing.T) {
-	waiting := coverage.Kind{Readiness: coverage.Readiness{State: coverage.NeverReady}}
-	notRun := coverage.Kind{Readiness: coverage.Readiness{State: coverage.NotRun}}
+	waiting := coverage.KindProgress{KindReadiness: coverage.KindReadiness{State: coverage.NeverReady}}
+	notRun := coverage.KindProgress{KindReadiness: coverage.KindReadiness{State: coverage.NotRun}}
 	for name, c := range map[string]struct {
-		kinds []coverage.Kind
+		kinds []coverage.KindProgress
 		want  bool
 	}{
 		"no sample was chosen yet": {nil, true},
-		"the only sample waits":    {[]coverage.Kind{waiting}, false},
-		"another kind got no run":  {[]coverage.Kind{waiting, notRun}, true},
+		"the only sample waits":    {[]coverage.KindProgress{waiting}, false},
+		"another kind got no run":  {[]coverage.KindProgress{waiting, notRun}, true},
 	} {
 		if got := lacksTime(c.kinds); got != c.want {
 			t.Errorf("%s: expected %v, found %v", name, c.want, got)

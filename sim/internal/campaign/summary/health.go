@@ -9,7 +9,7 @@ import (
 )
 
 // unhealthySections names the samples that are stalled or not healthy, and says what would take them further.
-func (s *Summary) unhealthySections() (all []finding.Section) {
+func (s *Conclusion) unhealthySections() (all []finding.Section) {
 	for _, h := range s.health.Samples {
 		section := finding.Section{Label: finding.LabelUnhealthy}
 		switch {

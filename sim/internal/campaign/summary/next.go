@@ -13,7 +13,7 @@ import (
 const suggestInit = "vmreplay init sets up a CI check for pull requests"
 
 // stepWithoutNewFindings returns the most useful step after a search that has no new finding to show.
-func (s *Summary) stepWithoutNewFindings(summary *finding.Summary) string {
+func (s *Conclusion) stepWithoutNewFindings(summary *finding.Summary) string {
 	if s.Settings.UpdateBaseline {
 		return "give each new entry of " + report.Quote(s.Settings.Baseline) + " a reason, and commit the file"
 	}
@@ -32,7 +32,7 @@ func (s *Summary) stepWithoutNewFindings(summary *finding.Summary) string {
 }
 
 // Unblock returns the step that lets a search reach what this one did not, or "" if it has no such gap.
-func (s *Summary) Unblock() string {
+func (s *Conclusion) Unblock() string {
 	if s.Scope.Interrupted() && !s.Clock.Expired {
 		return "run the command again and let it finish, or limit its time with --for"
 	}
@@ -71,7 +71,7 @@ func (s *Summary) Unblock() string {
 // waitsForInput reports whether a blocker needs something that the simulation lacks. A condition on a flag or a field
 // usually guards an optional feature instead, and does not explain why a sample is stuck.
 func waitsForInput(b coverage.Blocker) bool {
-	return slices.ContainsFunc(b.Needs, func(n coverage.Need) bool {
+	return slices.ContainsFunc(b.Needs, func(n coverage.Prerequisite) bool {
 		return n.Type == coverage.NeedsAnswer || n.Type == coverage.NeedsObject || n.Type == coverage.NeedsFile || n.Type == coverage.NeedsCall
 	})
 }
@@ -84,7 +84,7 @@ func passBlocker(b *coverage.Blocker) string {
 	return text
 }
 
-func (s *Summary) searchLonger() string {
+func (s *Conclusion) searchLonger() string {
 	if s.Clock.Limit > 0 {
 		return "give --for more time, to search further"
 	}

@@ -9,30 +9,30 @@ import (
 )
 
 // Blocked returns the result of a search that an error has ended after a question, or nil if there was no question.
-func (s *Summary) Blocked() *explore.Result {
+func (s *Conclusion) Blocked() *explore.SessionResult {
 	if len(s.Asker.Asked) == 0 {
 		return nil
 	}
-	return s.withQuestions(&explore.Result{})
+	return s.withQuestions(&explore.SessionResult{})
 }
 
 // withQuestions adds the questions to the first report of a result. If nothing has run, that report is an empty one.
-func (s *Summary) withQuestions(result *explore.Result) *explore.Result {
+func (s *Conclusion) withQuestions(result *explore.SessionResult) *explore.SessionResult {
 	if len(s.Asker.Asked) == 0 {
 		return result
 	}
 	if len(result.Reports) == 0 {
 		empty := s.NewReport(workload.Creation(s.Subject.Operator, &s.Subject.Operator.Samples[0]))
-		empty.Schedules, empty.Interrupted = findings.Counts{}, true
+		empty.Schedules, empty.Interrupted = findings.PhaseCounts{}, true
 		result.Reports = []*findings.Report{empty}
 	}
 	result.Reports[0].Questions = s.Asker.Asked
 	return result
 }
 
-func (s *Summary) questionSections() (all []finding.Section) {
+func (s *Conclusion) questionSections() (all []finding.Section) {
 	for i := range s.Asker.Asked {
-		all = append(all, question.Section(&s.Asker.Asked[i]))
+		all = append(all, question.QuestionSection(&s.Asker.Asked[i]))
 	}
 	return all
 }

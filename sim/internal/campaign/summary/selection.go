@@ -7,7 +7,7 @@ import (
 )
 
 // leftOut returns the clause of the headline that counts what the choice of kinds leaves out, if it leaves out anything.
-func (s *Summary) leftOut() []string {
+func (s *Conclusion) leftOut() []string {
 	if s.Subject.Choice.Focus.Only && len(s.Subject.Choice.Focus.Kinds) > 0 { // the other kinds do not lead to the change
 		return nil
 	}

@@ -16,8 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
-// A Summary concludes the search of a pipeline.
-type Summary struct {
+// A Conclusion concludes the search of a pipeline.
+type Conclusion struct {
 	*campaign.Stages
 	options   *pipeline.Options
 	histories *campaign.Histories
@@ -26,25 +26,25 @@ type Summary struct {
 	loop      *loop.Loop
 }
 
-// New returns the summary of a pipeline.
-func New(p *pipeline.Pipeline) *Summary {
-	return &Summary{Stages: p.Stages, options: p.Options, histories: p.Histories, health: &p.FaultFree.Health, searcher: p.Searcher, loop: p.Loop}
+// Conclude returns the summary of a pipeline.
+func Conclude(p *pipeline.Pipeline) *Conclusion {
+	return &Conclusion{Stages: p.Stages, options: p.Options, histories: p.Histories, health: &p.FaultFree.Health, searcher: p.Searcher, loop: p.Loop}
 }
 
 // Result returns the reports of the search, and the runs for the report files.
-func (s *Summary) Result() *explore.Result {
+func (s *Conclusion) Result() *explore.SessionResult {
 	stopped := s.Scope.Interrupted() || s.Clock.Expired
 	reports, runs := s.Triage.Result(!stopped && !s.narrowed(), stopped, s.Settings.Describe)
-	return s.withQuestions(&explore.Result{Reports: reports, Runs: explore.NewFirst(runs), Unsaved: s.Triage.Findings.Unsaved})
+	return s.withQuestions(&explore.SessionResult{Reports: reports, Runs: explore.NewFirst(runs), Unsaved: s.Triage.Findings.Unsaved})
 }
 
 // narrowed reports whether the user has left out some kinds, scenarios or histories.
-func (s *Summary) narrowed() bool {
+func (s *Conclusion) narrowed() bool {
 	return s.Subject.Selected.IsNarrow() || s.histories.Count != campaign.HistoriesByBudget
 }
 
 // Summarize sets the summary of a result: the findings by rank, the coverage, the guesses, and what to do next.
-func (s *Summary) Summarize(result *explore.Result) {
+func (s *Conclusion) Summarize(result *explore.SessionResult) {
 	summary := findings.Summarize(result.Reports)
 	result.Summary, summary.Stopped = summary, explore.StoppedBy(s.Scope.Interrupted() && !s.Clock.Expired, s.Clock.Expired)
 	// This drops the sections of single scenarios, which are about checks that the user did not write.
@@ -66,13 +66,13 @@ func (s *Summary) Summarize(result *explore.Result) {
 }
 
 // SuggestKeeping tells the user how to keep the findings as regression tests, or how to run those tests.
-func (s *Summary) SuggestKeeping(result *explore.Result) {
+func (s *Conclusion) SuggestKeeping(result *explore.SessionResult) {
 	s.suggestKeep(result)
 	s.suggestKeptTest(result)
 }
 
 // suggestKeep adds the flag that keeps new findings to the summary, unless they are kept.
-func (s *Summary) suggestKeep(result *explore.Result) {
+func (s *Conclusion) suggestKeep(result *explore.SessionResult) {
 	if s.Folders.Found != "" || !slices.ContainsFunc(result.Reports, hasUnkeptFinding) {
 		return
 	}
@@ -85,7 +85,7 @@ func (s *Summary) suggestKeep(result *explore.Result) {
 
 // suggestKeptTest adds the command that runs the kept findings to the summary, if vmreplay run alone does not start
 // the operator as the search did.
-func (s *Summary) suggestKeptTest(result *explore.Result) {
+func (s *Conclusion) suggestKeptTest(result *explore.SessionResult) {
 	if s.Folders.Found == "" || s.Subject.Installing || s.Subject.ProjectIsCurrent() || len(result.Summary.Findings) == 0 {
 		return
 	}
@@ -104,7 +104,7 @@ func hasUnkeptFinding(r *findings.Report) bool {
 }
 
 // keptEntries names the baseline entries that were not found by a search which cannot call them gone.
-func (s *Summary) keptEntries() []finding.Section {
+func (s *Conclusion) keptEntries() []finding.Section {
 	var ids []string
 	for _, k := range s.Triage.Findings.Baseline {
 		if k.Scenario == "" && !s.Triage.Findings.Found(k) {
@@ -115,16 +115,16 @@ func (s *Summary) keptEntries() []finding.Section {
 		return nil
 	}
 	text := Listed(ids) + " in the baseline, though not found: only a search without --kind, --scenario and --histories calls an entry gone"
-	return []finding.Section{notice.Section(notice.Kept, text)}
+	return []finding.Section{notice.SectionNotice(notice.Kept, text)}
 }
 
 // exported says where the scenarios were saved, and how to run them.
-func (s *Summary) exported() []finding.Section {
+func (s *Conclusion) exported() []finding.Section {
 	if len(s.Folders.Exported) == 0 {
 		return nil
 	}
 	dir := workspace.ScenariosIn(s.Folders.Keep)
-	section := notice.Section(notice.Wrote, "the scenarios to "+dir+"; to run them:", s.Folders.ReplayCommand(dir))
+	section := notice.SectionNotice(notice.Wrote, "the scenarios to "+dir+"; to run them:", s.Folders.ReplayCommand(dir))
 	section.Brief, section.Role = "the scenarios to "+dir, finding.Background
 	return []finding.Section{section}
 }

@@ -10,7 +10,7 @@ import (
 
 // tested returns the section that says how much the search has tested, such as "412 runs; 171 of 180 fields changed; 14 of
 // 15 writes of the creation got a fault".
-func (s *Summary) tested() finding.Section {
+func (s *Conclusion) tested() finding.Section {
 	parts := []string{finding.Plural(s.loop.Runs, "run")}
 	if fields, changed := s.fields(); fields > 0 {
 		parts = append(parts, fmt.Sprintf("%d of %s changed", changed, finding.Plural(fields, "field")))
@@ -26,13 +26,13 @@ func (s *Summary) tested() finding.Section {
 }
 
 // endedEarly reports that the time was up before any field was changed, or before each write of the creation had a fault.
-func (s *Summary) endedEarly() bool {
+func (s *Conclusion) endedEarly() bool {
 	fields, changed := s.fields()
 	faulted, writes := s.searcher.Writes((*workload.Scenario).OnlyCreates)
 	return s.Clock.Expired && (fields > 0 && changed == 0 || faulted < writes)
 }
 
-func (s *Summary) fields() (all, changed int) {
+func (s *Conclusion) fields() (all, changed int) {
 	for _, k := range s.Covered().Kinds {
 		all, changed = all+k.Fields, changed+k.FieldsTried
 	}

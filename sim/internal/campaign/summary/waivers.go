@@ -13,7 +13,7 @@ import (
 
 // ReportWaivers names the baseline entries whose failures the project's ignore entries hide, and the ignore
 // entries for a kind that the cluster does not have.
-func (s *Summary) ReportWaivers() {
+func (s *Conclusion) ReportWaivers() {
 	for _, k := range s.Triage.Findings.Baseline {
 		if s.Triage.Findings.Waived[k.ID] && !s.Triage.Findings.Found(k) {
 			s.Log.Notifyf(notice.Warning, "the baseline's entry %s is not fixed, but hidden by ignore in %s: remove one of the two", k.ID, s.Subject.ProjectPath())

@@ -16,9 +16,9 @@ import (
 
 func TestReportWaivers(t *testing.T) {
 	var out strings.Builder
-	s := &Summary{Stages: &campaign.Stages{
+	s := &Conclusion{Stages: &campaign.Stages{
 		Log:     &notice.Log{OnNotice: func(n notice.Notice) { out.WriteString(n.String()) }},
-		Subject: &prepare.Subject{Operator: &discover.Operator{Dir: t.TempDir()}, Project: &project.File{}},
+		Subject: &prepare.OperatorUnderTest{Operator: &discover.Operator{Dir: t.TempDir()}, Project: &project.File{}},
 		Triage:  &triage.Triage{Findings: &triage.Findings{}},
 	}}
 	s.Subject.Project.Ignore = []oracle.Waiver{{Kind: "ConfigMapp"}, {Kind: "deployment.apps"}, {Kind: "Pod*"}, {Field: "data"}}

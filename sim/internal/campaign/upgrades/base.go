@@ -155,7 +155,7 @@ func (b *Base) prepare(t *loop.T) error {
 }
 
 // withhold remembers the scenario of every finding, for a replay on the working tree.
-func (b *Base) withhold(c triage.Candidate) triage.Decision {
+func (b *Base) withhold(c triage.Arrival) triage.Decision {
 	if c.IsNew {
 		b.Found[c.Finding.ID] = c.Scenario()
 	}

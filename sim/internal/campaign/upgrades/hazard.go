@@ -26,7 +26,7 @@ func (u *upgrader) record(t *loop.T, h *upgrade.Hazard, trigger []string, r *sim
 		Account: finding.Account{Title: h.Title, Effect: h.Effect, Conduct: h.Cause},
 	}
 	if at := u.blame(h, r); at != "" {
-		stated.Code = rootcause.Code{{What: "the code that makes the difference", At: []string{at}}}
+		stated.Code = rootcause.Suspects{{What: "the code that makes the difference", At: []string{at}}}
 	}
 	t.Report(loop.Violation{
 		About: u.head.FaultFreeReport(ids.UpgradeScenario, u.head.Subject.CRDFile(h.Object.Kind)), Run: r, Stated: stated,
@@ -72,7 +72,7 @@ func (u *upgrader) blame(h *upgrade.Hazard, r *simrun.Result) string {
 	if err != nil || h.Rollback { // the old code is not in the working tree
 		return ""
 	}
-	program, ran := u.head.Subject.Code(), coverage.Set{}
+	program, ran := u.head.Subject.Code(), coverage.BlockSet{}
 	ran.Add(r.Blocks)
 	spans, _ := ChangedLines(program.Report(ran, nil), u.head.Subject.Module(), added)
 	for i, caller := range h.Callers {

@@ -15,7 +15,7 @@ type FileSpan struct {
 }
 
 // ChangedLines returns the added lines with statements that ran, and those with statements that did not.
-func ChangedLines(r *coverage.Report, module string, added revision.Lines) (ran, never []FileSpan) {
+func ChangedLines(r *coverage.Measurement, module string, added revision.Lines) (ran, never []FileSpan) {
 	extend := func(spans []FileSpan, file string, line int) []FileSpan {
 		if n := len(spans) - 1; n >= 0 && spans[n].File == file && spans[n].Last == line-1 {
 			spans[n].Last = line
@@ -26,7 +26,9 @@ func ChangedLines(r *coverage.Report, module string, added revision.Lines) (ran,
 	for _, f := range r.Files {
 		for _, span := range added[filepath.Join(module, f.Path)] {
 			for line := span.First; line <= span.Last; line++ {
-				i := slices.IndexFunc(f.Blocks, func(b coverage.Block) bool { return b.Statements > 0 && b.StartLine <= line && line <= b.EndLine })
+				i := slices.IndexFunc(f.Blocks, func(b coverage.CoveredBlock) bool {
+					return b.Statements > 0 && b.StartLine <= line && line <= b.EndLine
+				})
 				switch {
 				case i < 0:
 				case f.Blocks[i].Covered:

@@ -59,8 +59,8 @@ func bundledRelease(p *pipeline.Pipeline, b *bundle.Bundle) (*revision.Repositor
 	return revision.Exported(r.Of, r.Dir), r.Revision, nil
 }
 
-// A Release is the test of the upgrade from a release. A release that does not run is skipped: nobody can change it.
-type Release struct {
+// A ReleaseTest is the test of the upgrade from a release. A release that does not run is skipped: nobody can change it.
+type ReleaseTest struct {
 	*Base
 	head      *pipeline.Pipeline
 	takeovers int
@@ -71,7 +71,7 @@ type Release struct {
 
 // OpenRelease builds a release and chooses its installation. If the upgrade is not going to be tested, OpenRelease says
 // why and returns nil. Otherwise the caller must call Conclude.
-func OpenRelease(p *pipeline.Pipeline, repository *revision.Repository, release revision.Revision) *Release {
+func OpenRelease(p *pipeline.Pipeline, repository *revision.Repository, release revision.Revision) *ReleaseTest {
 	if repository == nil {
 		return nil
 	}
@@ -89,7 +89,7 @@ func OpenRelease(p *pipeline.Pipeline, repository *revision.Repository, release 
 	b, err := OpenBase(p, repository, release)
 	if err == nil {
 		if err = b.ChooseInstallation(min(c.Elapsed()+c.Limit/campaign.UpgradeShare, c.Limit)); err == nil {
-			return &Release{Base: b, head: p}
+			return &ReleaseTest{Base: b, head: p}
 		}
 		b.Close()
 	}
@@ -107,7 +107,7 @@ func reportFailure(p *pipeline.Pipeline, release revision.Revision, err error) {
 }
 
 // Test is the task that prepares the release, and lets the working tree's operator take over from it.
-func (r *Release) Test(t *loop.T) {
+func (r *ReleaseTest) Test(t *loop.T) {
 	t.Reorder(loop.Order{Class: loop.Upgrades})
 	if err := r.prepare(t); err == nil {
 		r.takeovers = FindHazards(t, r.head, r.Base, nil)
@@ -118,7 +118,7 @@ func (r *Release) Test(t *loop.T) {
 }
 
 // Conclude says what has been tested, and closes the release.
-func (r *Release) Conclude() {
+func (r *ReleaseTest) Conclude() {
 	defer r.Close()
 	switch log, release := r.head.Log, r.Copy.Revision; {
 	case r.err != nil:

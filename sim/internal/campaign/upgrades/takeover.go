@@ -70,7 +70,7 @@ func FindHazards(task *loop.T, p *pipeline.Pipeline, b *Base, more []*workload.S
 }
 
 // rejections validates the stored sample with the new CRD, which also applies its patterns, limits and rules.
-func (u *upgrader) rejections(sc *workload.Scenario, old *behaviour.Run, known []upgrade.Hazard) []upgrade.Hazard {
+func (u *upgrader) rejections(sc *workload.Scenario, old *behaviour.Observation, known []upgrade.Hazard) []upgrade.Hazard {
 	kind, stored := sc.Sample.GetKind(), old.End().Content(sc.Sample.Ref())
 	if stored == nil || slices.ContainsFunc(known, func(h upgrade.Hazard) bool { return h.Object.Kind == kind }) || u.base.Subject.Operator.Validate(stored) != nil {
 		return nil
@@ -83,7 +83,7 @@ func (u *upgrader) rejections(sc *workload.Scenario, old *behaviour.Run, known [
 
 // midWork returns two takeovers that interrupt the old operator while it sets up a sample: one just after its first
 // write, and one after half of its writes.
-func midWork(run *behaviour.Run, sample *discover.Sample) (all []upgrade.Takeover) {
+func midWork(run *behaviour.Observation, sample *discover.Sample) (all []upgrade.Takeover) {
 	var writes []time.Duration
 	created := run.Created(sample.Ref())
 	for _, step := range run.Trace.Steps {
@@ -103,7 +103,7 @@ func (u *upgrader) test(task *loop.T, sc *workload.Scenario, t upgrade.Takeover,
 		return
 	}
 	t.Apart = u.head.Subject.Operator.Recreates()
-	test := upgrade.Test{Change: u.change.with(sc), Control: u.control.with(sc)}
+	test := upgrade.UpgradeTest{Change: u.change.with(sc), Control: u.control.with(sc)}
 	test.Known = func(id string) bool { return u.head.Triage.Findings.WithID(id) != nil }
 	outcome, err := test.Run(task, t, converged)
 	if outcome.Overwrites && u.head.Log.FirstTime(notice.Upgrades) {
@@ -194,12 +194,12 @@ func (c *succession) write(sc *workload.Scenario, t upgrade.Takeover) (path stri
 }
 
 // releaseOf returns a scenario as the pipeline's operator runs it, with what it installs.
-func releaseOf(p *pipeline.Pipeline, sc *workload.Scenario) (*upgrade.Release, error) {
+func releaseOf(p *pipeline.Pipeline, sc *workload.Scenario) (*upgrade.Deployed, error) {
 	text, err := p.Scratch.ScenarioText(p.Subject.Adapt(sc))
 	if err != nil {
 		return nil, err
 	}
 	crds, err := workload.TidyCRDs(p.Subject.Operator.CRDs)
 	installed := slices.Concat(crds, prepare.Contents(p.Subject.Operator.InitialObjects()))
-	return &upgrade.Release{Scenario: text, Tree: p.Subject.TreeName(), Installed: installed}, err
+	return &upgrade.Deployed{Scenario: text, Tree: p.Subject.TreeName(), Installed: installed}, err
 }

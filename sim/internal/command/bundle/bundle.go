@@ -36,9 +36,9 @@ type bundler struct {
 	root string
 }
 
-// Run builds the operator, and writes it to a file with all that a search of it reads. It starts no program,
+// Bundle builds the operator, and writes it to a file with all that a search of it reads. It starts no program,
 // so GOOS and GOARCH may name another platform.
-func Run(ctx context.Context, o *pipeline.Options, file string) error {
+func Bundle(ctx context.Context, o *pipeline.Options, file string) error {
 	if err := wholefile.Check(file); err != nil {
 		return err
 	}
@@ -119,7 +119,7 @@ func (b *bundler) addPrograms(p *pipeline.Pipeline) error {
 
 func (b *bundler) addOwnPrograms(p *pipeline.Pipeline) error {
 	for i, built := range p.Subject.Programs("") {
-		if slices.ContainsFunc(b.manifest.Programs, func(known bundle.Program) bool {
+		if slices.ContainsFunc(b.manifest.Programs, func(known bundle.BundledProgram) bool {
 			return known.Dir == filepath.Join(p.Subject.Operator.Dir, built.Package)
 		}) {
 			continue
@@ -150,7 +150,7 @@ func (b *bundler) addRelease() (done func(), _ error) {
 		return done, err
 	}
 	b.head.Log.Notifyf(notice.Upgrades, "building %s too; --upgrade-from=%s leaves it out", rev, pipeline.NoUpgrade)
-	release, programs := &bundle.Release{Revision: rev}, len(b.manifest.Programs)
+	release, programs := &bundle.BundledRelease{Revision: rev}, len(b.manifest.Programs)
 	b.manifest.Release = release
 	old, err := upgrades.OpenBase(b.head, repository, rev)
 	if err == nil {

@@ -137,17 +137,17 @@ func find(s *plan.Selection) (dir string, _ *profile.Profile) {
 		return "", nil
 	}
 	if t.Dir != "" {
-		return t.Dir, profile.Of(t.Dir)
+		return t.Dir, profile.ProfileOf(t.Dir)
 	}
 	return OfPack()
 }
 
 // OfPack returns the checkout around the working directory and its profile, which is nil if no pack knows the checkout.
 func OfPack() (dir string, _ *profile.Profile) {
-	for dir = workdir.Absolute("."); profile.Of(dir) == nil && dir != filepath.Dir(dir); {
+	for dir = workdir.Absolute("."); profile.ProfileOf(dir) == nil && dir != filepath.Dir(dir); {
 		dir = filepath.Dir(dir)
 	}
-	return dir, profile.Of(dir)
+	return dir, profile.ProfileOf(dir)
 }
 
 // needsTree reports whether a path has a scenario that runs a source tree. A saved finding comes with its own.

@@ -60,7 +60,7 @@ func Scenarios(p *project.File) []string {
 
 // CoversProject reports whether the cases include every scenario of the project. If the project lists none, the scenarios
 // beside those of the cases count.
-func CoversProject(cases []plan.Case) bool {
+func CoversProject(cases []plan.PlannedRun) bool {
 	p, err := plan.Project(".")
 	if err != nil {
 		return false
@@ -70,7 +70,7 @@ func CoversProject(cases []plan.Case) bool {
 		paths = filesBeside(cases)
 	}
 	for file, root := range plan.Documents(paths) {
-		if yamledit.Text(root, "kind") == story.KindScenario && !slices.ContainsFunc(cases, func(c plan.Case) bool { return workdir.Absolute(c.Scenario.Pos.File) == workdir.Absolute(file) }) {
+		if yamledit.Text(root, "kind") == story.KindScenario && !slices.ContainsFunc(cases, func(c plan.PlannedRun) bool { return workdir.Absolute(c.Scenario.Pos.File) == workdir.Absolute(file) }) {
 			return false
 		}
 	}
@@ -78,7 +78,7 @@ func CoversProject(cases []plan.Case) bool {
 }
 
 // filesBeside returns the YAML files in the folders of the cases' scenarios.
-func filesBeside(cases []plan.Case) (files []string) {
+func filesBeside(cases []plan.PlannedRun) (files []string) {
 	folders := map[string]bool{}
 	for _, c := range cases {
 		folders[filepath.Dir(c.Scenario.Pos.File)] = true

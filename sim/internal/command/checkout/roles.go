@@ -14,7 +14,7 @@ import (
 
 // UseCurrentRoles gives the project's generated scenarios and saved findings the roles that the installation has today.
 // After an error, the cases can still run with their copies of the roles.
-func UseCurrentRoles(ctx context.Context, o *pipeline.Options, trees *plan.Trees, cases []plan.Case) error {
+func UseCurrentRoles(ctx context.Context, o *pipeline.Options, trees *plan.Trees, cases []plan.PlannedRun) error {
 	file, err := plan.Project(".")
 	if err != nil || len(file.Trees) == 0 {
 		return err
@@ -25,7 +25,7 @@ func UseCurrentRoles(ctx context.Context, o *pipeline.Options, trees *plan.Trees
 		if sc.Type() != simrun.TypeTree || !sc.Given.RBAC.Enforced() || slices.Contains(copies, sc) || !filepath.IsLocal(simrun.SeenFrom(filepath.Dir(file.Path), sc.Pos.File)) {
 			continue
 		}
-		if origin, _ := generated.OriginOf(sc.Pos.File); origin == generated.Generated || ids.IsSaved(sc.Metadata.Name) {
+		if origin, _ := generated.AuthorOf(sc.Pos.File); origin == generated.Generated || ids.IsSaved(sc.Metadata.Name) {
 			copies = append(copies, sc)
 		}
 	}

@@ -42,7 +42,7 @@ func (c *Checkout) prepare(ctx context.Context, o *pipeline.Options, s *plan.Sel
 		return nil
 	}
 	o.Dir, o.BuildProgress = dir, cmp.Or(t.Progress, o.BuildProgress)
-	write := func(setups func(context.Context, *pipeline.Options, []string, string) (*prepare.Subject, error), variant string) error {
+	write := func(setups func(context.Context, *pipeline.Options, []string, string) (*prepare.OperatorUnderTest, error), variant string) error {
 		folder, err := c.hold(dir, fmt.Sprint(variant, kinds))
 		if err != nil {
 			return err
@@ -76,7 +76,7 @@ func (c *Checkout) lacksTree(t *plan.Trees) bool {
 
 // AddKinds adds the CRDs of the operator around the working directory to s, if there is one. It builds nothing, so the
 // CRDs of dependencies are those that earlier runs have needed. The caller must close the result.
-func AddKinds(ctx context.Context, o *pipeline.Options, s *plan.Source) *Checkout {
+func AddKinds(ctx context.Context, o *pipeline.Options, s *plan.CodeSource) *Checkout {
 	c := &Checkout{}
 	if o.Dir = Repository(); o.Dir == "" {
 		return c
@@ -105,17 +105,17 @@ func AddKinds(ctx context.Context, o *pipeline.Options, s *plan.Source) *Checkou
 
 // checkModels explains the scenarios that use the kinds of a pack's checkout, but run the pack's model of the controller.
 func checkModels(ctx context.Context, o *pipeline.Options, s *plan.Selection, paths []string) error {
-	loads := func(from plan.Source, path string) bool {
+	loads := func(from plan.CodeSource, path string) bool {
 		_, err := from.Load([]string{path})
 		return err == nil
 	}
 	var problems story.Errors
 	for path, root := range plan.Documents(paths) {
 		kind := controllerType(root)
-		if kind == nil || !slices.Contains(plan.ControllerTypes(), kind.Value) || loads(s.Source, path) {
+		if kind == nil || !slices.Contains(plan.ControllerTypes(), kind.Value) || loads(s.CodeSource, path) {
 			continue
 		}
-		with := s.Source
+		with := s.CodeSource
 		c := AddKinds(ctx, o, &with)
 		if loads(with, path) {
 			problems = append(problems, &story.Error{

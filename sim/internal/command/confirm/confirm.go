@@ -24,7 +24,7 @@ import (
 type Options struct {
 	// T is needed only to create synctest bubbles.
 	T      *testing.T
-	Assets realserver.Assets
+	Assets realserver.Binaries
 	// Quiet is how long nothing must happen, beyond the operator's own timers, until the cluster counts as converged.
 	Quiet time.Duration
 	// Limit bounds the real time of one finding or sample, without the build.
@@ -48,7 +48,7 @@ type untriableError struct{ error }
 
 // Finding replays the only case of a plan on real servers. The error is about the input or the machine, not about the
 // finding.
-func Finding(ctx context.Context, o *Options, p *plan.Plan) (*Outcome, error) {
+func Finding(ctx context.Context, o *Options, p *plan.Plan) (*Confirmation, error) {
 	c := &p.Cases[0]
 	simulated := world.Run(o.T, c.Scenario, c.Variant, c.Options(1))
 	if simulated.Status != simrun.Judged {
@@ -58,7 +58,7 @@ func Finding(ctx context.Context, o *Options, p *plan.Plan) (*Outcome, error) {
 	if why := whyUnconfirmable(simulated); why != "" {
 		return untried(why), nil
 	}
-	var outcome *Outcome
+	var outcome *Confirmation
 	err := o.onRealServers(ctx, p, simulated, func(r *replayer) (err error) {
 		outcome, err = r.replay()
 		return err
@@ -115,7 +115,7 @@ func (o *Options) onRealServers(ctx context.Context, p *plan.Plan, simulated *si
 	switch err := use(r); {
 	case err != nil && limited.Err() != nil:
 		return context.Cause(limited)
-	case errors.Is(err, sandbox.ErrUnavailable):
+	case errors.Is(err, sandbox.ErrNoSandbox):
 		return untriableError{err}
 	default:
 		return err
@@ -123,8 +123,8 @@ func (o *Options) onRealServers(ctx context.Context, p *plan.Plan, simulated *si
 }
 
 // build builds the operators of a plan as ordinary programs.
-func build(p *plan.Plan) (map[string]*realtime.Program, error) {
-	c, programs, replicas := &p.Cases[0], map[string]*realtime.Program{}, map[string]int{}
+func build(p *plan.Plan) (map[string]*realtime.RealProgram, error) {
+	c, programs, replicas := &p.Cases[0], map[string]*realtime.RealProgram{}, map[string]int{}
 	if p.Subject == nil || p.Cast != nil {
 		return nil, untriableError{fmt.Errorf("%w, found a built-in model", tree.ErrNoMain)}
 	}
@@ -142,7 +142,7 @@ func build(p *plan.Plan) (map[string]*realtime.Program, error) {
 		if controller.ElectsItself() {
 			replicas[controller.Lease]++
 		}
-		programs[controller.Name] = &realtime.Program{Binary: built.Binary, Dir: built.Dir, Pod: built.Pod.As(mode, replicas[controller.Lease])}
+		programs[controller.Name] = &realtime.RealProgram{Binary: built.Binary, Dir: built.Dir, Pod: built.Pod.As(mode, replicas[controller.Lease])}
 	}
 	return programs, nil
 }
@@ -163,7 +163,7 @@ func (o *Options) paceOf(simulated *simrun.Result) (realtime.Pace, error) {
 		}
 	}
 	// A reference run that skipped the timer of a schedule would have no Job to compare.
-	if len(simulated.Violations) > 0 && !slices.ContainsFunc(simulated.Violations, func(v simrun.Violation) bool { return oracle.TraitsOf(v.Oracle).WaitsForTimers }) {
+	if len(simulated.Violations) > 0 && !slices.ContainsFunc(simulated.Violations, func(v simrun.OracleFailure) bool { return oracle.TraitsOf(v.Oracle).WaitsForTimers }) {
 		limit = longestOracleWait
 	}
 	timer := realtime.LongestTimer(simulated.Trace, until, limit)

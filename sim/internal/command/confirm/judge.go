@@ -12,19 +12,19 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// A Verdict says what became of a finding on real servers.
-type Verdict string
+// A RealVerdict says what became of a finding on real servers.
+type RealVerdict string
 
 // The verdicts.
 const (
-	Confirmed    Verdict = "confirmed"
-	NotConfirmed Verdict = "not confirmed"
-	Untried      Verdict = "cannot be tried"
+	Confirmed    RealVerdict = "confirmed"
+	NotConfirmed RealVerdict = "not confirmed"
+	Untried      RealVerdict = "cannot be tried"
 )
 
-// An Outcome is a verdict and its evidence.
-type Outcome struct {
-	Verdict  Verdict
+// A Confirmation is a verdict and its evidence.
+type Confirmation struct {
+	Verdict  RealVerdict
 	Evidence []string
 	// Server is the version of kube-apiserver, and Trace the real run. They are empty if there was none.
 	Server string
@@ -35,7 +35,9 @@ type Outcome struct {
 	Quiet time.Duration
 }
 
-func untried(why string) *Outcome { return &Outcome{Verdict: Untried, Evidence: []string{why}} }
+func untried(why string) *Confirmation {
+	return &Confirmation{Verdict: Untried, Evidence: []string{why}}
+}
 
 // failures returns the checks that a run fails, without those that only say that the run differs from its scenario.
 func failures(r *simrun.Result) []string {
@@ -43,8 +45,8 @@ func failures(r *simrun.Result) []string {
 }
 
 // judge compares a real run with the simulated one.
-func judge(simulated, actual *simrun.Result) *Outcome {
-	o := &Outcome{Verdict: NotConfirmed, Trace: actual.Trace}
+func judge(simulated, actual *simrun.Result) *Confirmation {
+	o := &Confirmation{Verdict: NotConfirmed, Trace: actual.Trace}
 	expected, found := failures(simulated), failures(actual)
 	var passing, others []string
 	for _, c := range actual.Checks {
@@ -96,7 +98,7 @@ func isSameFailure(c *check.Result, simulated, actual *simrun.Result) bool {
 
 // symptoms returns those of an oracle's differences, the most telling first.
 func symptoms(name string, r *simrun.Result) (all []string) {
-	if i := slices.IndexFunc(r.Violations, func(v simrun.Violation) bool { return v.Check == name }); i >= 0 {
+	if i := slices.IndexFunc(r.Violations, func(v simrun.OracleFailure) bool { return v.Check == name }); i >= 0 {
 		for _, d := range r.Violations[i].Differences {
 			all = append(all, d.Symptom())
 		}
@@ -129,7 +131,7 @@ func obstacles(simulated, actual *simrun.Result) (all []string) {
 		}
 	}
 	for _, e := range simulated.Events {
-		if !slices.ContainsFunc(actual.Events, func(other simrun.Event) bool { return other.Index == e.Index }) {
+		if !slices.ContainsFunc(actual.Events, func(other simrun.DoneEvent) bool { return other.Index == e.Index }) {
 			all = append(all, "the real run never came to the step "+simulated.Trace.Steps[e.Step].Point.Action())
 		}
 	}

@@ -17,7 +17,7 @@ import (
 func recorded(field string, edits ...func(*simrun.Result)) *simrun.Result {
 	r := &simrun.Result{Story: &simrun.Story{Scenario: &story.Scenario{}}, Trace: &engine.Trace{}, Checks: []check.Result{{Name: "repairs", OK: field == "", Message: "about " + field}}}
 	if field != "" {
-		r.Violations = []simrun.Violation{{Check: "repairs", Differences: []oracle.Difference{{Object: engine.Ref{Kind: "Service"}, Field: field, Change: state.Missing}}}}
+		r.Violations = []simrun.OracleFailure{{Check: "repairs", Differences: []oracle.Difference{{Object: engine.Ref{Kind: "Service"}, Field: field, Change: state.Missing}}}}
 	}
 	for _, edit := range edits {
 		edit(r)
@@ -39,7 +39,7 @@ func TestJudge(t *testing.T) {
 	answered, refused := withStep("op", engine.VerbCall, "db", "200"), withStep("op", engine.VerbCall, "db", "connection refused")
 	for name, c := range map[string]struct {
 		simulated, actual *simrun.Result
-		want              Verdict
+		want              RealVerdict
 		evidence          string
 	}{
 		"the same difference":         {recorded("spec.ports"), recorded("spec.ports"), Confirmed, "repairs fails: about spec.ports"},
@@ -64,7 +64,7 @@ func TestJudge(t *testing.T) {
 			recorded("spec.ports"), recorded("", func(r *simrun.Result) { r.Checks[0].Vacuous = true }), Untried, "repairs has no result on the real servers",
 		},
 		"a step that never happens": {
-			recorded("spec.ports", withStep(engine.User, "patch", "Site", "ok"), func(r *simrun.Result) { r.Events = []simrun.Event{{}} }), recorded(""), Untried, "never came to the step patch Site",
+			recorded("spec.ports", withStep(engine.User, "patch", "Site", "ok"), func(r *simrun.Result) { r.Events = []simrun.DoneEvent{{}} }), recorded(""), Untried, "never came to the step patch Site",
 		},
 		"an unapplied fault": {
 			recorded("spec.ports"), recorded("", func(r *simrun.Result) { r.Unapplied = []string{"op: get Pod #2"} }), Untried, "never came to the fault at op: get Pod #2",

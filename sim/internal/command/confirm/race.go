@@ -22,11 +22,11 @@ import (
 )
 
 // Race runs the finding of a suite on real envtest. The error is about the input or the machine, not about the finding.
-func Race(ctx context.Context, o *Options, s *races.Suite, race *races.Race) (*Outcome, error) {
+func Race(ctx context.Context, o *Options, s *races.BuiltSuite, race *races.Race) (*Confirmation, error) {
 	klog.SetLogger(logr.Discard()) // the libraries of the simulated API server log
 	ctx, cancel := context.WithTimeoutCause(ctx, o.Limit, untriableError{fmt.Errorf("the real runs did not end within %v: give a longer --for", o.Limit)})
 	defer cancel()
-	var outcome Outcome
+	var outcome Confirmation
 	t, err := o.newTrial(ctx, s, race)
 	if err == nil {
 		err = t.decide(&outcome)
@@ -42,7 +42,7 @@ func Race(ctx context.Context, o *Options, s *races.Suite, race *races.Race) (*O
 }
 
 // endWith turns an error that says why a finding cannot be tried into that verdict. It returns any other error.
-func (o *Outcome) endWith(err error) error {
+func (o *Confirmation) endWith(err error) error {
 	if _, is := errors.AsType[untriableError](err); !is && !errors.Is(err, realrun.ErrNoNamespaces) {
 		return err
 	}
@@ -51,7 +51,7 @@ func (o *Outcome) endWith(err error) error {
 }
 
 // newTrial learns from the simulation what the real runs need.
-func (o *Options) newTrial(ctx context.Context, s *races.Suite, race *races.Race) (*trial, error) {
+func (o *Options) newTrial(ctx context.Context, s *races.BuiltSuite, race *races.Race) (*trial, error) {
 	schedule, name := race.Schedule, race.Schedule.Last().Name
 	faults, err := realrun.FaultsOf(schedule)
 	if err != nil {
@@ -67,16 +67,16 @@ func (o *Options) newTrial(ctx context.Context, s *races.Suite, race *races.Race
 	if err != nil {
 		return nil, err
 	}
-	c := realrun.Case{Suite: s, Assets: string(o.Assets), Seed: schedule.Seed, Tests: plan.Tests, Kinds: realrun.KindsOf(simulated, reference)}
+	c := realrun.RealCase{Suite: s, Assets: string(o.Assets), Seed: schedule.Seed, Tests: plan.Tests, Kinds: realrun.KindsOf(simulated, reference)}
 	for _, test := range reference.Tests {
 		if test.Name == name {
 			c.Namesakes++
 		}
 	}
 	t := &trial{Options: o, expected: race.Failure, faults: faults, waits: reference.Test(name).Waits, lacks: lacksOf(s, schedule)}
-	t.run = func(faults []wire.Fault) (*realrun.Result, error) {
+	t.run = func(faults []wire.Fault) (*realrun.RealResult, error) {
 		c.Faults = faults
-		return realrun.Run(ctx, c)
+		return realrun.RunReal(ctx, c)
 	}
 	if f := simulated.Test(name).Failure; f != nil { // an edit may have moved the line since the finding was saved
 		t.expected, t.failsInSimulation, t.crashes = *f, true, simulated.Ending != suite.Finished
@@ -93,7 +93,7 @@ func (o *Options) newTrial(ctx context.Context, s *races.Suite, race *races.Race
 }
 
 // simulate returns a run that has the plan's last test.
-func (o *Options) simulate(ctx context.Context, s *races.Suite, seed uint64, p *suite.Plan) (*suite.Result, error) {
+func (o *Options) simulate(ctx context.Context, s *races.BuiltSuite, seed uint64, p *suite.FaultPlan) (*suite.SuiteResult, error) {
 	p.KeepsTrace = true
 	r, err := races.Simulate(o.T)(ctx, s.Case(seed, p))
 	if err := cmp.Or(context.Cause(ctx), err); err != nil {
@@ -112,7 +112,7 @@ func (o *Options) simulate(ctx context.Context, s *races.Suite, seed uint64, p *
 const usualSeed = 1
 
 // lacksOf describes the parts of a finding that no real run has.
-func lacksOf(s *races.Suite, schedule races.Schedule) (all []string) {
+func lacksOf(s *races.BuiltSuite, schedule races.Schedule) (all []string) {
 	if schedule.Goroutines != 0 {
 		all = append(all, "the finding's order of goroutines cannot be imposed on real envtest")
 	}

@@ -14,25 +14,25 @@ import (
 )
 
 func TestRaceVerdicts(t *testing.T) {
-	failure := func(innermost int) *wire.Failure {
-		return &wire.Failure{Place: wire.Frame{File: "a_test.go", Line: 7}, Stack: []wire.Frame{{File: "a_test.go", Line: innermost}}}
+	failure := func(innermost int) *wire.FailedAssertion {
+		return &wire.FailedAssertion{Place: wire.StackLine{File: "a_test.go", Line: 7}, Stack: []wire.StackLine{{File: "a_test.go", Line: innermost}}}
 	}
 	late := wire.Fault{Test: "spec", Point: "test: get Pod #1", Delay: time.Millisecond}
-	applied := []wire.Report{{Test: late.Test, Applied: late.Point}}
-	results := map[string]*realrun.Result{
+	applied := []wire.RealEvent{{Test: late.Test, Applied: late.Point}}
+	results := map[string]*realrun.RealResult{
 		"pass":   {State: wire.Passed, Reports: applied},
 		"miss":   {State: wire.Passed},
 		"same":   {State: wire.Failed, Reports: applied, Failure: failure(7)},
 		"other":  {State: wire.Failed, Reports: applied, Failure: failure(30)},
-		"absent": {Reports: []wire.Report{{Test: "BeforeSuite", Failure: failure(7)}}},
+		"absent": {Reports: []wire.RealEvent{{Test: "BeforeSuite", Failure: failure(7)}}},
 	}
 	ordered := func(s races.Schedule) func(*trial) {
-		return func(t *trial) { t.faults, t.lacks = nil, lacksOf(&races.Suite{}, s) }
+		return func(t *trial) { t.faults, t.lacks = nil, lacksOf(&races.BuiltSuite{}, s) }
 	}
 	for _, c := range []struct {
 		runs     string
 		change   func(*trial)
-		want     Verdict
+		want     RealVerdict
 		evidence string
 	}{
 		{"pass same", nil, Confirmed, "with the saved faults: the test fails at a_test.go:7, as in"},
@@ -47,14 +47,14 @@ func TestRaceVerdicts(t *testing.T) {
 	} {
 		runs := strings.Fields(c.runs)
 		tr := &trial{Options: &Options{Notify: func(notice.Notice) {}}, faults: []wire.Fault{late}, expected: *failure(7), failsInSimulation: true}
-		tr.run = func([]wire.Fault) (r *realrun.Result, _ error) {
+		tr.run = func([]wire.Fault) (r *realrun.RealResult, _ error) {
 			r, runs = results[runs[0]], runs[1:]
 			return r, nil
 		}
 		if c.change != nil {
 			c.change(tr)
 		}
-		var got Outcome
+		var got Confirmation
 		if err := got.endWith(tr.decide(&got)); err != nil {
 			t.Fatal(err)
 		}

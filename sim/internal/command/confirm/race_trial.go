@@ -12,11 +12,11 @@ import (
 // A trial makes and judges the real runs for the finding of a suite.
 type trial struct {
 	*Options
-	run    func([]wire.Fault) (*realrun.Result, error)
+	run    func([]wire.Fault) (*realrun.RealResult, error)
 	faults []wire.Fault
 	waits  wire.Waits
 	// expected is the failure of the simulated run, or else the saved one. crashes reports that it ends the binary.
-	expected                   wire.Failure
+	expected                   wire.FailedAssertion
 	failsInSimulation, crashes bool
 	// lacks is the result of lacksOf.
 	lacks []string
@@ -26,7 +26,7 @@ type trial struct {
 const controlRuns = 3
 
 // decide fills in an outcome. After an error, that has the evidence so far.
-func (t *trial) decide(o *Outcome) error {
+func (t *trial) decide(o *Confirmation) error {
 	defer func() { o.Evidence = append(o.Evidence, t.lacks...) }()
 	if err := t.control(o); err != nil {
 		return err
@@ -55,7 +55,7 @@ func (t *trial) decide(o *Outcome) error {
 }
 
 // control returns nil if the test can pass without faults.
-func (t *trial) control(o *Outcome) error {
+func (t *trial) control(o *Confirmation) error {
 	if len(t.faults) == 0 {
 		o.Evidence = append(o.Evidence, "the finding has no delays or errors, so there is no control run")
 		return nil
@@ -69,7 +69,7 @@ func (t *trial) control(o *Outcome) error {
 }
 
 // try makes one run, in which the test passes or fails, and adds it to the evidence.
-func (t *trial) try(o *Outcome, name string, faults []wire.Fault) (*realrun.Result, error) {
+func (t *trial) try(o *Confirmation, name string, faults []wire.Fault) (*realrun.RealResult, error) {
 	t.notifyf(topicReal, "%s", name)
 	r, err := t.run(faults)
 	if err != nil {
@@ -85,7 +85,7 @@ func (t *trial) try(o *Outcome, name string, faults []wire.Fault) (*realrun.Resu
 
 // isExpected reports whether a run fails at the finding's line. That line may call a helper with several assertions, so
 // the innermost line must be the same too.
-func (t *trial) isExpected(r *realrun.Result) bool {
+func (t *trial) isExpected(r *realrun.RealResult) bool {
 	if r.Failure == nil || r.Failure.Place.String() != t.expected.Place.String() || t.failsInSimulation && r.Crashed != t.crashes {
 		return false
 	}

@@ -33,7 +33,7 @@ const retargets = 2
 // replay tries to repeat the simulated run. Only a run with all its waits may contradict that run, because some checks
 // are about time. An error may have to be logged for minutes, and a shortened wait may skip the Job that meets a
 // deadline. With an error, replay returns the outcome of the last run that has ended, or nil.
-func (r *replayer) replay() (outcome *Outcome, _ error) {
+func (r *replayer) replay() (outcome *Confirmation, _ error) {
 	original := stretched(simrun.ExactSchedule(r.simulated))
 	schedule, tried := original, map[string]bool{}
 	for attempt := 0; ; attempt++ {
@@ -114,7 +114,7 @@ func (r *replayer) started(version string) {
 	}
 	r.cluster.Pace.Unhurried = r.unhurried && !isReference
 	r.notifyf(topicReal, "run %d, on a new kube-apiserver %s: %s", r.runs, version, what)
-	if r.runs < r.first+2 && slices.ContainsFunc(r.simulated.Violations, func(v simrun.Violation) bool { return oracle.JudgesEdits(v.Oracle) }) {
+	if r.runs < r.first+2 && slices.ContainsFunc(r.simulated.Violations, func(v simrun.OracleFailure) bool { return oracle.JudgesEdits(v.Oracle) }) {
 		r.cluster.Prefetch() // such an oracle makes two reference runs
 	}
 }

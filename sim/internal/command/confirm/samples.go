@@ -16,8 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/workload"
 )
 
-// A Sample is the result of creating one sample in the simulation and on real servers.
-type Sample struct {
+// A SampleAgreement is the result of creating one sample in the simulation and on real servers.
+type SampleAgreement struct {
 	Name string
 	// Untried says why there was no real run, or is empty.
 	Untried string
@@ -31,7 +31,7 @@ type Sample struct {
 }
 
 // Samples creates each sample as try does, then again on real servers, and passes the comparison to report.
-func Samples(ctx context.Context, o *Options, discovery *pipeline.Options, report func(*Sample)) error {
+func Samples(ctx context.Context, o *Options, discovery *pipeline.Options, report func(*SampleAgreement)) error {
 	p, err := pipeline.OpenBest(ctx, discovery, pipeline.Role{Quiet: true})
 	if err != nil {
 		return err
@@ -53,7 +53,7 @@ func Samples(ctx context.Context, o *Options, discovery *pipeline.Options, repor
 		} else if loaded == nil {
 			continue
 		}
-		result := &Sample{Name: creation.Name}
+		result := &SampleAgreement{Name: creation.Name}
 		err = o.compare(ctx, loaded, result)
 		if why, is := errors.AsType[untriableError](err); is {
 			result.Untried = why.Error()
@@ -69,7 +69,7 @@ func Samples(ctx context.Context, o *Options, discovery *pipeline.Options, repor
 	return ctx.Err()
 }
 
-func (o *Options) compare(ctx context.Context, loaded *runner.Loaded, result *Sample) error {
+func (o *Options) compare(ctx context.Context, loaded *runner.Loaded, result *SampleAgreement) error {
 	simulated, reseeded := loop.Run(ctx, loop.Case{World: loaded, Seed: 1}).Result, loop.Run(ctx, loop.Case{World: loaded, Seed: 2}).Result
 	if simulated.Status != simrun.Judged {
 		return untriableError{fmt.Errorf("the simulated run is %s", simulated.Status)}

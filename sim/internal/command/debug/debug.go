@@ -116,7 +116,7 @@ func (r *Replay) plan(s plan.Selection) (*plan.Plan, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case !slices.ContainsFunc(p.Cases, func(c plan.Case) bool { return c.Runner != nil }):
+	case !slices.ContainsFunc(p.Cases, func(c plan.PlannedRun) bool { return c.Runner != nil }):
 		err = fmt.Errorf("%s: expected a controller from a source tree, found only built-in models, which run inside vmreplay: read their steps and source lines with vmreplay show --code, or debug the real controller with --real or --tree", path)
 	case len(p.Cases) != 1:
 		err = fmt.Errorf("%s: debug takes one scenario and one variant, found %d runs: name a file, and a variant with --variant", path, len(p.Cases))

@@ -127,7 +127,7 @@ func TestWrongReconcile(t *testing.T) {
 			Story:      &simrun.Story{Scenario: &story.Scenario{Controllers: []story.Controller{{Name: "op"}}}},
 			Trace:      &engine.Trace{Steps: steps, Ran: []engine.Ran{{Functions: []string{reconcile}}}},
 			Checks:     []check.Result{test.failed},
-			Violations: []simrun.Violation{{Check: "same", Differences: []oracle.Difference{{Object: pod}}}},
+			Violations: []simrun.OracleFailure{{Check: "same", Differences: []oracle.Difference{{Object: pod}}}},
 		}
 		stop, err := (&chooser{run, newCodeMap(run.Trace), visits}).wrongReconcile(run)
 		if err != nil || stop.visit != test.want {

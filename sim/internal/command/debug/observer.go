@@ -36,7 +36,7 @@ type observer struct {
 	// log, if set, receives the controllers' log lines.
 	log func(at time.Duration, line *lockstep.Arrival)
 
-	world  *world.World
+	world  *world.SimulatedCluster
 	engine lockstep.Engine // the world, as lockstep runs it
 	paused func() []string
 	visits []visit
@@ -102,7 +102,7 @@ type scenarioTarget struct {
 	at     visit
 }
 
-func (t *scenarioTarget) run(pause func(pid int), output io.Writer) (Outcome, error) {
+func (t *scenarioTarget) run(pause func(pid int), output io.Writer) (SessionEnd, error) {
 	r := t.replay
 	want := r.visits[r.Stop.visit]
 	seen := &observer{watched: r.watched}
@@ -116,7 +116,7 @@ func (t *scenarioTarget) run(pause func(pid int), output io.Writer) (Outcome, er
 		fmt.Fprintf(output, "%s %s logs %s: %s\n", timeline.Time(at), line.Process, line.Op, report.Printable(line.Text))
 	}
 	result := r.observe(seen)
-	return Outcome{Finished: result.Status == simrun.Judged, Hash: result.Trace.Hash}, nil
+	return SessionEnd{Finished: result.Status == simrun.Judged, Hash: result.Trace.Hash}, nil
 }
 
 func (t *scenarioTarget) locate(net.Conn, func()) (visit, error) { return t.at, nil }

@@ -17,16 +17,16 @@ import (
 
 // A raceTarget is the finding of a suite. The user gets its process when one of its operations returns.
 type raceTarget struct {
-	suite  *races.Suite
+	suite  *races.BuiltSuite
 	race   *races.Race
-	runner races.Runner
+	runner races.CaseRunner
 	// call is that operation, and line its innermost one.
-	call suite.Call
-	line wire.Frame
+	call suite.OriginCall
+	line wire.StackLine
 }
 
 // PrepareRace is like Prepare, for the finding of a suite. Of the options it uses T, At and Listen.
-func PrepareRace(ctx context.Context, o Options, f *racefile.File, build test.Options) (_ *Replay, err error) {
+func PrepareRace(ctx context.Context, o Options, f *racefile.RaceFile, build test.Options) (_ *Replay, err error) {
 	r, err := newReplay(o)
 	if err != nil {
 		return nil, err
@@ -85,7 +85,7 @@ func (t *raceTarget) rehearse(ctx context.Context, r *Replay, normal *raceview.V
 	if err != nil {
 		return false, err
 	}
-	v, err := raceview.New(t.suite, t.race, result)
+	v, err := raceview.NewView(t.suite, t.race, result)
 	if err != nil {
 		return false, err
 	}
@@ -109,14 +109,14 @@ func (t *raceTarget) rehearse(ctx context.Context, r *Replay, normal *raceview.V
 	return true, r.delve.supports(c.Debugger.GoVersion)
 }
 
-func (t *raceTarget) run(pause func(pid int), output io.Writer) (Outcome, error) {
+func (t *raceTarget) run(pause func(pid int), output io.Writer) (SessionEnd, error) {
 	c := raceview.Case(t.suite, t.race)
 	c.Debugger, c.Stuck, c.Stdout, c.Stderr = &suite.Debugger{Pause: pause, Call: t.call}, forever, output, output
 	result, err := t.runner(context.Background(), c) // a session ends the run by killing its process
 	if err != nil {
-		return Outcome{}, err
+		return SessionEnd{}, err
 	}
-	return Outcome{Finished: result.HasVerdict(), Hash: result.Hash}, nil
+	return SessionEnd{Finished: result.HasVerdict(), Hash: result.Hash}, nil
 }
 
 func (t *raceTarget) locate(conn net.Conn, resume func()) (visit, error) {

@@ -18,7 +18,7 @@ import (
 
 // buildSuite builds a suite for a debugger, and returns its binary in dir. It compiles only the suite's module, with
 // gcflags, and the packages of debuginfo. flags are the user's further flags of go test.
-func buildSuite(ctx context.Context, s *races.Suite, flags []string, gcflags, dir string) (string, error) {
+func buildSuite(ctx context.Context, s *races.BuiltSuite, flags []string, gcflags, dir string) (string, error) {
 	library, err := suite.Library()
 	if err != nil {
 		return "", err
@@ -41,7 +41,7 @@ func buildSuite(ctx context.Context, s *races.Suite, flags []string, gcflags, di
 		}
 		return out, nil
 	}
-	entries, err := debuginfo.Compile(run, common, suite.OriginPackage) // the first breakpoint is there
+	entries, err := debuginfo.CompileWithDebugInfo(run, common, suite.OriginPackage) // the first breakpoint is there
 	if err != nil {
 		return "", err
 	}

@@ -24,7 +24,7 @@ func canStopAt(v *raceview.View, r *raceview.Row) bool {
 }
 
 // causeOf chooses the operation at which a failing run stops, and says why.
-func causeOf(v *raceview.View, cause wire.Frame) (_ *raceview.Row, why string, _ error) {
+func causeOf(v *raceview.View, cause wire.StackLine) (_ *raceview.Row, why string, _ error) {
 	for _, choice := range []struct {
 		why string
 		is  func(*raceview.Row) bool
@@ -80,7 +80,7 @@ const maxFrames = 128
 
 // approach lets a paused binary run until a line makes a request or reads from a cache, skipping that many earlier calls. It
 // returns the visit at which the call returns to the line.
-func approach(conn net.Conn, module suite.Module, line wire.Frame, skip int) (v visit, _ error) {
+func approach(conn net.Conn, module suite.Module, line wire.StackLine, skip int) (v visit, _ error) {
 	const name = "origin"
 	if err := call(conn, "CreateBreakpoint", fields{"Breakpoint": fields{"name": name, "functionName": suite.OriginFunction}}, nil); err != nil {
 		return v, err

@@ -31,8 +31,8 @@ type Console struct {
 	Listening func(address string)
 }
 
-// An Outcome says how a session ended.
-type Outcome struct {
+// A SessionEnd says how a session ended.
+type SessionEnd struct {
 	// Finished is true if the run reached its end. Hash is then its hash.
 	Finished bool
 	Hash     uint64
@@ -62,7 +62,7 @@ func (o *output) sendTo(w io.Writer) {
 // A target is what a session runs.
 type target interface {
 	// run makes the run, and calls pause at the stop or shortly before it. output receives the program's logs.
-	run(pause func(pid int), output io.Writer) (Outcome, error)
+	run(pause func(pid int), output io.Writer) (SessionEnd, error)
 	// locate returns the stop. If it needs to run the process for that, it calls resume, which ends the pause.
 	locate(delve net.Conn, resume func()) (visit, error)
 }
@@ -74,7 +74,7 @@ type session struct {
 	pid     int
 	resume  func()
 	ended   chan struct{} // closed when the run has ended
-	outcome Outcome       // valid once ended is closed
+	outcome SessionEnd    // valid once ended is closed
 	server  *server
 	dir     string      // holds the sockets and the client's first command
 	talking atomic.Bool // the terminal client is running
@@ -82,18 +82,18 @@ type session struct {
 
 // Debug runs the scenario up to the stop and hands the controller's process to Delve. It returns when the
 // user has quit or, with Options.Listen, when the run has ended. It leaves no process behind.
-func (r *Replay) Debug(c Console) (_ Outcome, err error) {
+func (r *Replay) Debug(c Console) (_ SessionEnd, err error) {
 	s := &session{Replay: r, Console: c, ended: make(chan struct{})}
 	ctx, release := s.untilSignal()
 	defer release()
 	if err := s.runToStop(); err != nil {
-		return Outcome{}, err
+		return SessionEnd{}, err
 	}
 	if err = s.debug(ctx); ctx.Err() != nil {
 		err = nil
 	}
 	s.end()
-	return Outcome{Finished: s.outcome.Finished && ctx.Err() == nil && err == nil, Hash: s.outcome.Hash}, err
+	return SessionEnd{Finished: s.outcome.Finished && ctx.Err() == nil && err == nil, Hash: s.outcome.Hash}, err
 }
 
 // untilSignal returns a context that a signal cancels.

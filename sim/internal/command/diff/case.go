@@ -15,18 +15,18 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 )
 
-// A scenarioCase is one of the scenarios of a pair. It implements effect.Case.
+// A scenarioCase is one of the scenarios of a pair. It implements effect.SharedCase.
 type scenarioCase struct {
 	*pair
 	index int
 }
 
-func (c scenarioCase) Input() effect.Input {
+func (c scenarioCase) Input() effect.CaseInput {
 	sc := c.head.cases[c.index].Scenario
-	return effect.Input{Source: effect.Scenario, Text: sc.Metadata.Name, Size: len(sc.Timeline) + len(sc.Schedule)}
+	return effect.CaseInput{Source: effect.Scenario, Text: sc.Metadata.Name, Size: len(sc.Timeline) + len(sc.Schedule)}
 }
 
-func (c scenarioCase) Run(t *loop.T, of changed.Side, attempt uint64) *behaviour.Run {
+func (c scenarioCase) Run(t *loop.T, of changed.Side, attempt uint64) *behaviour.Observation {
 	s := [2]*side{changed.Base: &c.base, changed.Head: &c.head}[of]
 	one := &s.cases[c.index]
 	sc, err := s.adapt(one.Scenario)
@@ -42,7 +42,7 @@ func (c scenarioCase) Run(t *loop.T, of changed.Side, attempt uint64) *behaviour
 	return behaviour.Of(sim.Run(s.session.T, sc, one.Variant, o))
 }
 
-// RecordBodies implements effect.Recorder. Run always records them.
+// RecordBodies implements effect.RecordingCase. Run always records them.
 func (scenarioCase) RecordBodies() {}
 
 // addToSheet compares the runs of a scenario. before is nil if the base rejects the scenario.
@@ -57,7 +57,7 @@ func (c *comparison) addToSheet(t *loop.T, i int, before, after *simrun.Result) 
 		return
 	}
 	code.Others = slices.DeleteFunc(code.Others, func(other string) bool { return other == file }) // the operator does not read it
-	test, found := effect.Test{Name: sc.Metadata.Name, File: file}, unfit
+	test, found := effect.ChangedTest{Name: sc.Metadata.Name, File: file}, unfit
 	if before != nil {
 		found = judge(before, after)
 	}

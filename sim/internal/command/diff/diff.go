@@ -29,8 +29,8 @@ import (
 // DefaultBudget is the default number of schedules per scenario.
 const DefaultBudget = campaign.QuickBudget
 
-// A Change is the difference between the working tree and a revision of its repository. The caller must close it.
-type Change struct {
+// A WorkingChange is the difference between the working tree and a revision of its repository. The caller must close it.
+type WorkingChange struct {
 	*pipeline.Options
 	Repository *revision.Repository
 	Base       revision.Revision
@@ -43,7 +43,7 @@ type Change struct {
 }
 
 // ProjectScenarios returns the files of the project's scenarios and saved findings.
-func (c *Change) ProjectScenarios() (files []string, _ error) {
+func (c *WorkingChange) ProjectScenarios() (files []string, _ error) {
 	dir := "."
 	if c.Tree == nil {
 		dir = cmp.Or(c.Dir, dir)
@@ -72,7 +72,7 @@ func isVisible(e os.DirEntry) bool { return !strings.HasPrefix(e.Name(), ".") }
 func nameOf(path string) string { return strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)) }
 
 // Run compares the revisions, with what the author has written first: the scenarios, the specs, and then generated cases.
-func (c *Change) Run(ctx context.Context, scenarios []string) (*compare.Result, error) {
+func (c *WorkingChange) Run(ctx context.Context, scenarios []string) (*compare.DiffResult, error) {
 	if err := c.Cover.Check(); err != nil {
 		return nil, err
 	}
@@ -97,7 +97,7 @@ func (c *Change) Run(ctx context.Context, scenarios []string) (*compare.Result, 
 		return nil, err
 	}
 	defer approach.Explain(written.sheet)
-	var result *compare.Result
+	var result *compare.DiffResult
 	if c.operator != nil && c.unusable == nil && ctx.Err() == nil {
 		result, c.unusable = c.operator.Search(written.sheet)
 	}
@@ -112,7 +112,7 @@ func (c *Change) Run(ctx context.Context, scenarios []string) (*compare.Result, 
 }
 
 // compareWritten compares the scenarios, which no time limit ends.
-func (c *Change) compareWritten(ctx context.Context, scenarios []string) (*comparison, error) {
+func (c *WorkingChange) compareWritten(ctx context.Context, scenarios []string) (*comparison, error) {
 	written, err := c.newComparison(ctx)
 	if err == nil && c.unusable == nil && (len(scenarios) > 0 || c.Tree != nil) {
 		err = written.run(ctx, scenarios)
@@ -126,7 +126,7 @@ func (c *Change) compareWritten(ctx context.Context, scenarios []string) (*compa
 	return written, nil
 }
 
-func (c *Change) compareSpecs(ctx context.Context, sheet *effect.Sheet) error {
+func (c *WorkingChange) compareSpecs(ctx context.Context, sheet *effect.Sheet) error {
 	o := specs.Options{
 		T: c.Search.T, Root: c.Repository.Root, Base: c.files, Suites: c.Suites, Seed: c.Search.Seed, Jobs: c.Search.Jobs,
 		Clock: campaign.NewClock(c.Search.For), Env: c.Env, Progress: c.BuildProgress, OnNotice: c.OnNotice,
@@ -139,7 +139,7 @@ func (c *Change) compareSpecs(ctx context.Context, sheet *effect.Sheet) error {
 
 // withoutOperator returns what scenarios and specs have shown of an operator that cannot be discovered or built, or the reason
 // if they have shown nothing.
-func (c *Change) withoutOperator(written *comparison, hasScenarios bool) (*compare.Result, error) {
+func (c *WorkingChange) withoutOperator(written *comparison, hasScenarios bool) (*compare.DiffResult, error) {
 	if shown := written.sheet.Report(); len(written.Reports)+len(shown.Tests)+len(shown.Examples)+shown.Lines.Ran == 0 {
 		return nil, c.unusable
 	}

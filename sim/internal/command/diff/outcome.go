@@ -82,9 +82,9 @@ func sawViolation(base, head *simrun.Result) bool {
 	ofSetup := func(name string) bool {
 		return slices.Contains([]string{check.ScheduleApplies, check.TimelineHappens, check.InformersApply, check.Unserved}, name)
 	}
-	rejectedOnlyOnBase := func(e simrun.Event) bool {
-		return e.Failed && !slices.ContainsFunc(base.Events, func(o simrun.Event) bool { return o.Index == e.Index && !o.Failed }) &&
-			slices.ContainsFunc(head.Events, func(o simrun.Event) bool { return o.Index == e.Index && !o.Failed })
+	rejectedOnlyOnBase := func(e simrun.DoneEvent) bool {
+		return e.Failed && !slices.ContainsFunc(base.Events, func(o simrun.DoneEvent) bool { return o.Index == e.Index && !o.Failed }) &&
+			slices.ContainsFunc(head.Events, func(o simrun.DoneEvent) bool { return o.Index == e.Index && !o.Failed })
 	}
 	asWritten := !slices.ContainsFunc(base.Failed(), ofSetup) && !slices.ContainsFunc(base.Events, rejectedOnlyOnBase)
 	return slices.ContainsFunc(base.Checks, func(c check.Result) bool {

@@ -14,7 +14,7 @@ import (
 func runWith(failed ...check.Result) *simrun.Result {
 	sc := &story.Scenario{Controllers: []story.Controller{{Name: "operator"}}, Timeline: make([]story.Event, 1)}
 	steps := []engine.Step{{Point: engine.Point{Process: "operator", Verb: "watch"}}, {Point: engine.Point{Process: engine.User}, At: 30 * time.Second}}
-	return &simrun.Result{Story: simrun.NewStory(sc, nil, nil), Trace: &engine.Trace{Steps: steps}, Events: []simrun.Event{{Step: 1}}, Checks: failed}
+	return &simrun.Result{Story: simrun.NewStory(sc, nil, nil), Trace: &engine.Trace{Steps: steps}, Events: []simrun.DoneEvent{{Step: 1}}, Checks: failed}
 }
 
 func TestOnlyAViolationOnTheBaseProvesAFix(t *testing.T) {

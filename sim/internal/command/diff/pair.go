@@ -33,7 +33,7 @@ type pair struct {
 var errOnBase = errors.New("cannot run the scenarios")
 
 // openPair builds both revisions for the scenarios that args name. Closing the change closes the pair.
-func (c *Change) openPair(ctx context.Context, args []string) (*pair, error) {
+func (c *WorkingChange) openPair(ctx context.Context, args []string) (*pair, error) {
 	p := &pair{base: side{session: c.Search, files: c.files}, head: side{session: c.Search}, files: c.files, packNames: map[string]string{}}
 	c.closers = append(c.closers, p.close)
 	if c.Tree != nil { // both revisions get the same binding
@@ -52,7 +52,7 @@ func (p *pair) close() {
 }
 
 // selectOperator selects the operator that was discovered in each revision.
-func (p *pair) selectOperator(c *Change) error {
+func (p *pair) selectOperator(c *WorkingChange) error {
 	head, base := c.operator.Head, c.operator.Base
 	s := head.Scratch.Selection()
 	s.CRDs, s.Deprecations = c.Search.Selection.CRDs, c.Search.Selection.Deprecations
@@ -67,7 +67,7 @@ func (p *pair) selectOperator(c *Change) error {
 }
 
 // build loads the scenarios from the working tree, and builds both revisions unless no scenario needs them.
-func (p *pair) build(ctx context.Context, c *Change, args []string) error {
+func (p *pair) build(ctx context.Context, c *WorkingChange, args []string) error {
 	paths, err := p.resolve(c, args)
 	if err != nil {
 		return err
@@ -95,7 +95,7 @@ func (p *pair) build(ctx context.Context, c *Change, args []string) error {
 		}
 	}
 	for _, sc := range loaded {
-		if !slices.ContainsFunc(p.head.cases, func(k plan.Case) bool { return k.Scenario.Pos.File == sc.Pos.File }) {
+		if !slices.ContainsFunc(p.head.cases, func(k plan.PlannedRun) bool { return k.Scenario.Pos.File == sc.Pos.File }) {
 			p.leftOut = append(p.leftOut, sc.Pos.File)
 		}
 	}
@@ -109,7 +109,7 @@ func (p *pair) applies(sc *simrun.Story) bool {
 		return true
 	}
 	subject := p.head.operator.Subject
-	origin, _ := generated.OriginOf(sc.Pos.File) // the file has just been read
+	origin, _ := generated.AuthorOf(sc.Pos.File) // the file has just been read
 	return subject.RunsOperator(sc) && (origin != generated.Generated || len(subject.Choice.Args) == 0)
 }
 
@@ -119,12 +119,12 @@ func (p *pair) plan(s *side, paths []string) error {
 		return err
 	}
 	p.closers = append(p.closers, planned.Close)
-	s.cases = slices.DeleteFunc(planned.Cases, func(c plan.Case) bool { return c.Runner == nil })
+	s.cases = slices.DeleteFunc(planned.Cases, func(c plan.PlannedRun) bool { return c.Runner == nil })
 	return nil
 }
 
 // resolve replaces the names of the project's and the pack's scenarios with their files.
-func (p *pair) resolve(c *Change, args []string) ([]string, error) {
+func (p *pair) resolve(c *WorkingChange, args []string) ([]string, error) {
 	paths, err := checkout.ResolveAmong(args, c.ProjectScenarios)
 	if err != nil {
 		return nil, err
@@ -141,7 +141,7 @@ func (p *pair) resolve(c *Change, args []string) ([]string, error) {
 }
 
 // packFile writes the pack's scenario with a name. Its error suggests the project's scenarios too.
-func (p *pair) packFile(c *Change, name string) (string, error) {
+func (p *pair) packFile(c *WorkingChange, name string) (string, error) {
 	own, err := c.ProjectScenarios()
 	if err != nil {
 		return "", err
@@ -166,7 +166,7 @@ func (p *pair) packFile(c *Change, name string) (string, error) {
 }
 
 // path returns the argument by which other commands find the scenario of a case.
-func (p *pair) path(c *plan.Case) string {
+func (p *pair) path(c *plan.PlannedRun) string {
 	if name, ofPack := p.packNames[c.Scenario.Pos.File]; ofPack {
 		return name
 	}
@@ -174,7 +174,7 @@ func (p *pair) path(c *plan.Case) string {
 }
 
 // showCommand returns the command that prints the run of a case on the working tree.
-func (p *pair) showCommand(c *plan.Case) string {
+func (p *pair) showCommand(c *plan.PlannedRun) string {
 	command := "vmreplay show " + report.Quote(p.path(c))
 	if p.head.operator == nil { // otherwise the flags name temporary files
 		command += " --variant " + c.Variant + c.Flags

@@ -16,9 +16,9 @@ import (
 // A Proof says whether each of some scenarios is red on the base and green on the working tree.
 type Proof struct {
 	// Base is the hash of the commit that was compared with.
-	Base      string  `json:"base"`
-	Proven    bool    `json:"proven"`
-	Scenarios []Trial `json:"scenarios"`
+	Base      string         `json:"base"`
+	Proven    bool           `json:"proven"`
+	Scenarios []ScenarioPair `json:"scenarios"`
 	// Runs are the runs on the working tree, for the report files. A run that proves nothing is unexpected.
 	Runs    []page.Run     `json:"-"`
 	Verdict replay.Verdict `json:"-"`
@@ -28,28 +28,28 @@ type Proof struct {
 	warnings int
 }
 
-// A Trial is one scenario on both revisions.
-type Trial struct {
+// A ScenarioPair is one scenario on both revisions.
+type ScenarioPair struct {
 	Scenario string  `json:"scenario"`
 	Path     string  `json:"path"`
 	Outcome  outcome `json:"outcome"`
 	// Message explains the outcome, and says what to do.
 	Message string `json:"message"`
 	// OnBase and Here are the failed checks.
-	OnBase  []Failure `json:"onBase"`
-	Here    []Failure `json:"here"`
-	Remarks []string  `json:"remarks,omitempty"`
-	Replay  string    `json:"replay,omitempty"`
+	OnBase  []FailedScenario `json:"onBase"`
+	Here    []FailedScenario `json:"here"`
+	Remarks []string         `json:"remarks,omitempty"`
+	Replay  string           `json:"replay,omitempty"`
 }
 
-// A Failure is a failed check, or the reason why a run has no verdict.
-type Failure struct {
+// A FailedScenario is a failed check, or the reason why a run has no verdict.
+type FailedScenario struct {
 	Check   string `json:"check"`
 	Message string `json:"message"`
 }
 
 // Prove runs the scenarios that args name on both revisions, without a search.
-func (c *Change) Prove(ctx context.Context, args []string) (*Proof, error) {
+func (c *WorkingChange) Prove(ctx context.Context, args []string) (*Proof, error) {
 	if len(args) == 0 || slices.Contains(args, "") {
 		return nil, errors.New("--prove: expected the file, folder or name of a scenario, found an empty argument: check the variable that should hold it")
 	}
@@ -73,12 +73,12 @@ func (c *Change) Prove(ctx context.Context, args []string) (*Proof, error) {
 		before, err := p.base.run(i, c.Search.Seed)
 		allowEitherSchema(before, after)
 		of := &p.head.cases[i]
-		t := Trial{Scenario: of.Scenario.Metadata.Name, Path: p.path(of), Here: p.failures(after), Replay: p.showCommand(of)}
+		t := ScenarioPair{Scenario: of.Scenario.Metadata.Name, Path: p.path(of), Here: p.failures(after), Replay: p.showCommand(of)}
 		warnings := replay.WarningsOf(after)
 		proof.warnings += len(warnings)
 		t.Remarks = slices.Concat(replay.UnappliedRemark(after), warnings)
 		if err != nil {
-			t.Outcome, t.OnBase = unfit, []Failure{{"scenario", err.Error()}}
+			t.Outcome, t.OnBase = unfit, []FailedScenario{{"scenario", err.Error()}}
 		} else {
 			t.Outcome, t.OnBase = judge(before, after), p.failures(before)
 		}
@@ -88,14 +88,14 @@ func (c *Change) Prove(ctx context.Context, args []string) (*Proof, error) {
 		proof.add(t, c.Search.Reports.Run(after))
 	}
 	for _, path := range p.leftOut {
-		t := Trial{Scenario: nameOf(path), Path: path, Outcome: notRun, OnBase: []Failure{}, Here: []Failure{}}
+		t := ScenarioPair{Scenario: nameOf(path), Path: path, Outcome: notRun, OnBase: []FailedScenario{}, Here: []FailedScenario{}}
 		proof.add(t, page.Run{Result: report.Result{Scenario: t.Scenario, Verdict: report.Fail}})
 	}
 	proof.Proven = proof.Verdict == replay.Passed
 	return proof, nil
 }
 
-func (p *Proof) add(t Trial, run page.Run) {
+func (p *Proof) add(t ScenarioPair, run page.Run) {
 	t.Message = explanations[t.Outcome]
 	run.Path, run.Replay, run.Expected, run.Unexpected = t.Path, t.Replay, report.Pass, t.Message
 	switch t.Outcome {
@@ -109,18 +109,18 @@ func (p *Proof) add(t Trial, run page.Run) {
 	p.Scenarios, p.Runs = append(p.Scenarios, t), append(p.Runs, run)
 }
 
-func (p *pair) failures(r *simrun.Result) []Failure {
-	all := []Failure{}
+func (p *pair) failures(r *simrun.Result) []FailedScenario {
+	all := []FailedScenario{}
 	if r.Status != simrun.Judged {
-		return append(all, Failure{string(r.Status), p.files.Relative(r.Detail)})
+		return append(all, FailedScenario{string(r.Status), p.files.Relative(r.Detail)})
 	}
 	for _, c := range r.Checks {
 		if !c.OK {
-			all = append(all, Failure{c.Name, p.files.Relative(c.Message)})
+			all = append(all, FailedScenario{c.Name, p.files.Relative(c.Message)})
 		}
 	}
 	if r.Red() && len(r.Remarks) > 0 { // such as an event that the API server has rejected
-		all = append(all, Failure{"note", p.files.Relative(strings.Join(r.Remarks, "\n"))})
+		all = append(all, FailedScenario{"note", p.files.Relative(strings.Join(r.Remarks, "\n"))})
 	}
 	return all
 }

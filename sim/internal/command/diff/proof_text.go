@@ -79,7 +79,7 @@ func baseSections(name string, gaps []string) []finding.Section {
 	return all
 }
 
-func brief(where string, failures []Failure) (all []string) {
+func brief(where string, failures []FailedScenario) (all []string) {
 	for _, f := range failures {
 		lines := strings.Split(f.Message, "\n")
 		all = append(all, where+", "+f.Check+": "+lines[0])

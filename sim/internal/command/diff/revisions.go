@@ -20,14 +20,14 @@ import (
 type revisions struct {
 	files *revision.Copy
 	// operator is nil if the user has described the tree, or if the working tree has no operator that discovery can find.
-	operator *compare.Comparison
+	operator *compare.Operators
 	// unusable says why the operator of some revision cannot be discovered or built. Specs can still run then.
 	unusable error
 	closers  []func()
 }
 
 // open copies the base, and discovers the operator in both revisions unless the user has described the tree.
-func (c *Change) open(ctx context.Context, o *pipeline.Options) (err error) {
+func (c *WorkingChange) open(ctx context.Context, o *pipeline.Options) (err error) {
 	if c.files, err = c.Repository.Copy(ctx, c.Base); err != nil {
 		return err
 	}
@@ -44,7 +44,7 @@ func (c *Change) open(ctx context.Context, o *pipeline.Options) (err error) {
 }
 
 // openQuietly is open for a command that only runs scenarios, whatever their kinds.
-func (c *Change) openQuietly(ctx context.Context) error {
+func (c *WorkingChange) openQuietly(ctx context.Context) error {
 	o := *c.Options
 	o.OnNotice, o.Choice.Kinds = nil, nil
 	if err := c.open(ctx, &o); err != nil {
@@ -54,7 +54,7 @@ func (c *Change) openQuietly(ctx context.Context) error {
 }
 
 // Close ends the processes of both revisions, and removes their files. The cases of a result can run until then.
-func (c *Change) Close() {
+func (c *WorkingChange) Close() {
 	for _, release := range slices.Backward(c.closers) {
 		release()
 	}
@@ -62,7 +62,7 @@ func (c *Change) Close() {
 }
 
 // newSheet maps the change to the code of the operator's module.
-func (c *Change) newSheet(ctx context.Context) (*effect.Sheet, error) {
+func (c *WorkingChange) newSheet(ctx context.Context) (*effect.Sheet, error) {
 	dir := cmp.Or(c.Dir, ".")
 	if c.Tree != nil {
 		dir = filepath.Join(c.Tree.Tree.Dir, c.Tree.Tree.Package)

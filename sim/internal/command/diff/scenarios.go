@@ -27,10 +27,10 @@ import (
 // A comparison collects the outcomes of written scenarios on both revisions. Its findings are the scenarios that fail on
 // the working tree.
 type comparison struct {
-	explore.Result
-	behaviour.Comparison
+	explore.SessionResult
+	behaviour.Changes
 	*pair
-	change *Change
+	change *WorkingChange
 	sheet  *effect.Sheet
 	// fixed, failing and passing name the scenarios that fail only on the base, on both, and on neither. unjudged names
 	// those that pass on the working tree, and say nothing about the base.
@@ -42,7 +42,7 @@ type comparison struct {
 }
 
 // RunScenarios runs the scenarios in paths on both revisions, without a search.
-func (c *Change) RunScenarios(ctx context.Context, paths []string) (*compare.Result, error) {
+func (c *WorkingChange) RunScenarios(ctx context.Context, paths []string) (*compare.DiffResult, error) {
 	if err := c.openQuietly(ctx); err != nil {
 		return nil, err
 	}
@@ -59,7 +59,7 @@ func (c *Change) RunScenarios(ctx context.Context, paths []string) (*compare.Res
 	return r, nil
 }
 
-func (c *Change) newComparison(ctx context.Context) (*comparison, error) {
+func (c *WorkingChange) newComparison(ctx context.Context) (*comparison, error) {
 	sheet, err := c.newSheet(ctx)
 	return &comparison{pair: &pair{}, change: c, sheet: sheet}, err
 }
@@ -112,7 +112,7 @@ func (c *comparison) compare(t *loop.T, i int) error {
 	case baseIsJudged && !before.Red():
 		c.passing = append(c.passing, name)
 	case baseIsJudged:
-		c.Fixed = append(c.Fixed, behaviour.Fixed{Title: name})
+		c.Fixed = append(c.Fixed, behaviour.FixedFailure{Title: name})
 		c.fixed = append(c.fixed, name+": "+strings.Join(before.Failed(), ", "))
 	default:
 		c.unjudged = append(c.unjudged, name)
@@ -121,7 +121,7 @@ func (c *comparison) compare(t *loop.T, i int) error {
 }
 
 // report records a check that fails on the working tree. Its rank does not matter, because the project has chosen the check.
-func (c *comparison) report(about *findings.Report, of *plan.Case, r *simrun.Result, failed *check.Result, title string) {
+func (c *comparison) report(about *findings.Report, of *plan.PlannedRun, r *simrun.Result, failed *check.Result, title string) {
 	cause := rootcause.Cause{Check: failed.Name, Why: about.Scenario}
 	f := findings.New(&findings.Evidence{
 		Run: r, Check: failed, Trigger: []string{"the scenario runs as it is written"}, Replay: c.showCommand(of),
@@ -145,7 +145,7 @@ func (c *comparison) report(about *findings.Report, of *plan.Case, r *simrun.Res
 }
 
 // alone returns the result of a command that searches nothing.
-func (c *comparison) alone() *compare.Result {
+func (c *comparison) alone() *compare.DiffResult {
 	r := compare.Unsearched(c.sheet, c.change.Base)
 	if len(c.Reports) > 0 {
 		r.Summary.Nothing = "the change fixes " + finding.Plural(len(c.fixed), "scenario") + " and breaks none"
@@ -155,7 +155,7 @@ func (c *comparison) alone() *compare.Result {
 }
 
 // addTo adds the outcomes of the scenarios to a result, and announces their findings.
-func (c *comparison) addTo(r *compare.Result) {
+func (c *comparison) addTo(r *compare.DiffResult) {
 	if len(c.Reports)+len(c.leftOut) == 0 {
 		return
 	}
@@ -163,7 +163,7 @@ func (c *comparison) addTo(r *compare.Result) {
 	r.Fixed = append(r.Fixed, c.Fixed...)
 	s, all := r.Summary, findings.Summarize(r.Reports)
 	for i := range all.Findings {
-		if f := &all.Findings[i]; f.Fails() && !slices.ContainsFunc(s.Findings, func(shown finding.Finding) bool { return shown.ID == f.ID }) {
+		if f := &all.Findings[i]; f.Fails() && !slices.ContainsFunc(s.Findings, func(shown finding.Description) bool { return shown.ID == f.ID }) {
 			c.change.OnFinding(f.Render(c.change.Search.Layout))
 		}
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // writeSetups gets the operator of each revision running, if some scenario in paths has given.operator.
-func (p *pair) writeSetups(ctx context.Context, c *Change, paths []string) error {
+func (p *pair) writeSetups(ctx context.Context, c *WorkingChange, paths []string) error {
 	kinds, needed := plan.OperatorKinds(paths)
 	if !needed {
 		return nil
@@ -59,7 +59,7 @@ func (s *side) withOwnSetups(loaded *simrun.Story) (*simrun.Story, error) {
 	if s.setups == s.selection.Setups {
 		return loaded, nil
 	}
-	from := s.selection.Source
+	from := s.selection.CodeSource
 	from.Setups = s.setups
 	own, err := from.Load([]string{loaded.Pos.File})
 	if err != nil {

@@ -29,7 +29,7 @@ import (
 type side struct {
 	session   *explore.Session
 	selection plan.Selection
-	cases     []plan.Case
+	cases     []plan.PlannedRun
 	// files is nil for the working tree.
 	files *revision.Copy
 	// setups is the folder in which this revision is prepared for given.operator, or "".
@@ -40,7 +40,7 @@ type side struct {
 	// changedCRDs names the file with the CRDs that the other revision lacks or defines differently, if there are any.
 	changedCRDs []string
 	// own are the installed objects that only this revision has in that form, and foreign those of the other revision.
-	own, foreign []discover.Object
+	own, foreign []discover.RepositoryObject
 	// installed holds the objects that either revision installs.
 	installed map[identity]bool
 }
@@ -74,9 +74,9 @@ func (s *side) install(own, other *pipeline.Pipeline) error {
 	return workload.WriteCRDs(dir, crds)
 }
 
-func without(all, others []discover.Object) []discover.Object {
-	return slices.DeleteFunc(slices.Clone(all), func(o discover.Object) bool {
-		return slices.ContainsFunc(others, func(other discover.Object) bool { return reflect.DeepEqual(o.Object, other.Object) })
+func without(all, others []discover.RepositoryObject) []discover.RepositoryObject {
+	return slices.DeleteFunc(slices.Clone(all), func(o discover.RepositoryObject) bool {
+		return slices.ContainsFunc(others, func(other discover.RepositoryObject) bool { return reflect.DeepEqual(o.Object, other.Object) })
 	})
 }
 
@@ -100,7 +100,7 @@ func (s *side) adapt(loaded *simrun.Story) (_ *simrun.Story, err error) {
 	sc := *loaded.Scenario
 	sc.Given.Objects = s.objects(&sc)
 	adapted, err := m.Compile(&sc)
-	if origin, _ := generated.OriginOf(sc.Pos.File); err == nil && s.operator != nil && (origin == generated.Generated || ids.IsSaved(sc.Metadata.Name)) {
+	if origin, _ := generated.AuthorOf(sc.Pos.File); err == nil && s.operator != nil && (origin == generated.Generated || ids.IsSaved(sc.Metadata.Name)) {
 		s.operator.Subject.UseCurrentRoles(adapted)
 	}
 	return adapted, err

@@ -11,13 +11,13 @@ import (
 )
 
 func TestARevisionRunsWithItsOwnRoles(t *testing.T) {
-	role := func(name, rules string) discover.Object {
-		return discover.Object{Unstructured: unstructured.Unstructured{Object: map[string]any{"kind": "Role", "metadata": map[string]any{"name": name}, "rules": rules}}}
+	role := func(name, rules string) discover.RepositoryObject {
+		return discover.RepositoryObject{Unstructured: unstructured.Unstructured{Object: map[string]any{"kind": "Role", "metadata": map[string]any{"name": name}, "rules": rules}}}
 	}
 	same, before, after, added := role("a", "same"), role("b", "before"), role("b", "after"), role("c", "added")
-	base := &side{own: []discover.Object{before}, foreign: []discover.Object{after, added}, installed: map[identity]bool{}}
+	base := &side{own: []discover.RepositoryObject{before}, foreign: []discover.RepositoryObject{after, added}, installed: map[identity]bool{}}
 	sc := &story.Scenario{Pos: story.Pos{File: "scenario.yaml"}}
-	for _, o := range []discover.Object{same, after, added} {
+	for _, o := range []discover.RepositoryObject{same, after, added} {
 		base.installed[identityOf(o.Object)] = true
 		sc.Given.Objects = append(sc.Given.Objects, story.Object{Content: o.Object, Pos: story.Pos{File: "installation.yaml"}})
 	}

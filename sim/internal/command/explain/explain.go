@@ -26,9 +26,9 @@ var sampleReference = story.Topic{
 	Example: "apply: {sample: Backup, spec: {keep: 3}}",
 }
 
-// Keyword explains the topics with the given name. If there is none, it explains the fields with
+// ExplainKeyword explains the topics with the given name. If there is none, it explains the fields with
 // that name, or else lists the family with that name.
-func Keyword(word string, all []story.Topic) (string, error) {
+func ExplainKeyword(word string, all []story.Topic) (string, error) {
 	var texts []string
 	word = currentName(word)
 	for _, t := range all {
@@ -45,12 +45,12 @@ func Keyword(word string, all []story.Topic) (string, error) {
 	if len(texts) == 0 || word == "fakes" { // both a field and a family
 		family := strings.TrimSuffix(strings.ToLower(word), "s")
 		named := slices.DeleteFunc(slices.Clone(all), func(t story.Topic) bool { return !slices.Contains(strings.Fields(t.Family), family) })
-		texts = append(texts, List(named))
+		texts = append(texts, ListKeywords(named))
 	}
 	if texts[0] != "" {
 		return strings.Join(texts, "\n"), nil
 	}
-	if near := nearest.Word(word, Names(all)); near != "" {
+	if near := nearest.Word(word, KeywordNames(all)); near != "" {
 		return "", fmt.Errorf("explain: unknown keyword %q (did you mean %q?)", word, near)
 	}
 	return "", fmt.Errorf("explain: unknown keyword %q: expected one of those that vmreplay explain lists", word)
@@ -58,15 +58,15 @@ func Keyword(word string, all []story.Topic) (string, error) {
 
 // ConcernsKinds reports whether the text for some keywords may depend on an operator's CRDs, which take seconds to discover.
 func ConcernsKinds(words []string) bool {
-	if len(words) == 0 || words[0] == "kinds" || words[0] != strings.ToLower(words[0]) && !slices.Contains(Names(story.Topics(packs.Simulator().Catalog())), words[0]) {
+	if len(words) == 0 || words[0] == "kinds" || words[0] != strings.ToLower(words[0]) && !slices.Contains(KeywordNames(story.Topics(packs.Simulator().Catalog())), words[0]) {
 		return true
 	}
-	_, err := Keyword(words[0], Topics(packs.Simulator()))
+	_, err := ExplainKeyword(words[0], Topics(packs.Simulator()))
 	return err != nil
 }
 
-// Names returns the names of the topics and of their fields.
-func Names(all []story.Topic) []string {
+// KeywordNames returns the names of the topics and of their fields.
+func KeywordNames(all []story.Topic) []string {
 	var names []string
 	for _, t := range all {
 		names = append(names, t.Name)

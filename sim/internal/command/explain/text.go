@@ -71,8 +71,8 @@ func fieldsCalled(all []story.Topic, name string) []string {
 	return texts
 }
 
-// List returns the names of the topics, grouped by family.
-func List(all []story.Topic) string {
+// ListKeywords returns the names of the topics, grouped by family.
+func ListKeywords(all []story.Topic) string {
 	var b strings.Builder
 	family := ""
 	for _, t := range all {
@@ -95,8 +95,8 @@ func plural(family string) string {
 	return family + "s"
 }
 
-// Markdown renders the topics as a reference page.
-func Markdown(all []story.Topic) string {
+// ReferenceMarkdown renders the topics as a reference page.
+func ReferenceMarkdown(all []story.Topic) string {
 	var b strings.Builder
 	b.WriteString("# Scenario reference\n\nThis page is the output of `vmreplay explain --all`.\n")
 	family := ""

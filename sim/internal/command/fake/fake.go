@@ -28,7 +28,7 @@ func Run(ctx context.Context, o *pipeline.Options, names []string) error {
 		return err
 	}
 	defer p.Close()
-	var calls []propose.Call
+	var calls []propose.UnansweredCall
 	if len(names) == 0 {
 		err := p.DoAll(func(t *loop.T) {
 			var err error
@@ -43,7 +43,7 @@ func Run(ctx context.Context, o *pipeline.Options, names []string) error {
 			return nil
 		}
 	}
-	program, err := load(ctx, p)
+	program, err := loadOperator(ctx, p)
 	if err != nil {
 		return err
 	}
@@ -62,7 +62,7 @@ func Run(ctx context.Context, o *pipeline.Options, names []string) error {
 }
 
 // unansweredCalls prepares each sample, and runs it once more without the replies that preparation has guessed.
-func unansweredCalls(t *loop.T, p *pipeline.Pipeline) (calls []propose.Call, _ error) {
+func unansweredCalls(t *loop.T, p *pipeline.Pipeline) (calls []propose.UnansweredCall, _ error) {
 	operator := p.Subject.Operator
 	for i := range operator.Samples {
 		if _, err := p.Chooser.ChooseSample(t, &operator.Samples[i]); err != nil {
@@ -89,8 +89,8 @@ func unansweredCalls(t *loop.T, p *pipeline.Pipeline) (calls []propose.Call, _ e
 	return propose.Blocking(calls, p.Subject.Code().Report(nil, nil).Files), p.Scope.Context().Err()
 }
 
-// load type-checks the operator and its companions.
-func load(ctx context.Context, p *pipeline.Pipeline) (*propose.Program, error) {
+// loadOperator type-checks the operator and its companions.
+func loadOperator(ctx context.Context, p *pipeline.Pipeline) (*propose.TypedModule, error) {
 	var folders []string
 	programs := p.Subject.Programs("")
 	for _, program := range programs {
@@ -99,7 +99,7 @@ func load(ctx context.Context, p *pipeline.Pipeline) (*propose.Program, error) {
 	return propose.Load(ctx, p.Subject.Module(), programs[0].Flags, folders...)
 }
 
-func choose(program *propose.Program, names []string, calls []propose.Call, log *notice.Log) ([]*propose.Function, error) {
+func choose(program *propose.TypedModule, names []string, calls []propose.UnansweredCall, log *notice.Log) ([]*propose.Fakeable, error) {
 	functions, left := program.Choose(calls)
 	for _, why := range left {
 		log.Notify(notice.Skipped, why)
@@ -117,7 +117,7 @@ func choose(program *propose.Program, names []string, calls []propose.Call, log 
 	return functions, nil
 }
 
-func announce(log *notice.Log, change propose.Change) {
+func announce(log *notice.Log, change propose.FileUpdate) {
 	path := workdir.Relative(change.Path)
 	var added []string
 	for _, f := range change.Added {

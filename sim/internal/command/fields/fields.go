@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/workload/fieldmap"
 )
 
-// Run creates the samples as try does, and traces their fields until all are done, the time is up or ctx ends.
-func Run(ctx context.Context, o *pipeline.Options) (*fieldmap.Map, error) {
+// Fields creates the samples as try does, and traces their fields until all are done, the time is up or ctx ends.
+func Fields(ctx context.Context, o *pipeline.Options) (*fieldmap.FieldMap, error) {
 	p, err := pipeline.OpenBest(ctx, o, pipeline.Role{Quiet: true})
 	if err != nil {
 		return nil, err

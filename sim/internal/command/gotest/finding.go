@@ -12,8 +12,8 @@ import (
 
 // findings describes each check that fails in a scenario as it is written. It repeats the run with call
 // stacks, to find the source lines.
-func (t *Test) findings(r *simrun.Result) (all []*finding.Finding) {
-	failure := rootcause.Failure{Run: sim.Run(t.T, r.Story, tree.None, sim.Options{Seed: r.Seed, Runner: t.ensemble().Run, Exchanges: true})}
+func (t *ScenarioTest) findings(r *simrun.Result) (all []*finding.Description) {
+	failure := rootcause.TracedFailure{Run: sim.Run(t.T, r.Story, tree.None, sim.Options{Seed: r.Seed, Runner: t.ensemble().Run, Exchanges: true})}
 	failure.Source = rootcause.SourceIn(moduleFolder())
 	for _, injected := range simrun.ExactSchedule(r) {
 		failure.Faults = append(failure.Faults, injected.Fault)

@@ -33,11 +33,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
-// Command is the hidden command that package replaytest runs.
-const Command = "beside"
+// TestCommand is the hidden command that package replaytest runs.
+const TestCommand = "beside"
 
-// A Test is one scenario of a user's Go test.
-type Test struct {
+// A ScenarioTest is one scenario of a user's Go test.
+type ScenarioTest struct {
 	// T is needed only to create synctest bubbles.
 	T *testing.T
 	// Argv starts the user's test binary as a controller process.
@@ -59,7 +59,7 @@ type Test struct {
 
 // Run rebuilds the test binary with the patched runtime, runs the scenario at path as written,
 // and then searches from it.
-func (t *Test) Run(path string) (replay.Verdict, error) {
+func (t *ScenarioTest) Run(path string) (replay.Verdict, error) {
 	binary, warning, err := tree.Rebuild(t.Argv[0], t.Log)
 	if err != nil {
 		return replay.Failed, err
@@ -102,16 +102,16 @@ func (t *Test) Run(path string) (replay.Verdict, error) {
 }
 
 // Serve runs the schedules that the parent process requests on in, until in is closed.
-func (t *Test) Serve(in io.Reader, out io.Writer) error {
-	return faults.Serve(simulate.Programs(t.T), in, out, func(task *faults.Task) (*simrun.Story, *faults.Tree, error) {
+func (t *ScenarioTest) Serve(in io.Reader, out io.Writer) error {
+	return faults.Serve(simulate.Programs(t.T), in, out, func(task *faults.Assignment) (*simrun.Story, *faults.Tree, error) {
 		s, err := t.open(task.Path)
 		return s, t.tree(), err
 	})
 }
 
 // open loads a scenario and assigns its controllers of type tree to the test binary.
-func (t *Test) open(path string) (*simrun.Story, error) {
-	scenarios, err := new(plan.Source).Load([]string{path})
+func (t *ScenarioTest) open(path string) (*simrun.Story, error) {
+	scenarios, err := new(plan.CodeSource).Load([]string{path})
 	if err != nil {
 		return nil, err
 	}
@@ -134,7 +134,7 @@ func (t *Test) open(path string) (*simrun.Story, error) {
 }
 
 // listInputs writes the files, other than the scenario, that a run depends on.
-func (t *Test) listInputs(s *simrun.Story, source story.Source) error {
+func (t *ScenarioTest) listInputs(s *simrun.Story, source story.Source) error {
 	p, err := plan.Project(".")
 	if err != nil {
 		return err
@@ -147,16 +147,16 @@ func (t *Test) listInputs(s *simrun.Story, source story.Source) error {
 	return nil
 }
 
-func (t *Test) tree() *faults.Tree {
+func (t *ScenarioTest) tree() *faults.Tree {
 	return &faults.Tree{Runner: func(string) (simrun.Runner, error) { return t.ensemble().Run, nil }, Test: t.replayCommand}
 }
 
-func (t *Test) ensemble() *lockstep.Ensemble {
+func (t *ScenarioTest) ensemble() *lockstep.Ensemble {
 	return &lockstep.Ensemble{Remotes: []*lockstep.Remote{t.remote}, Roles: t.roles}
 }
 
 // explain prints why a scenario fails as it is written.
-func (t *Test) explain(r *simrun.Result) (replay.Verdict, error) {
+func (t *ScenarioTest) explain(r *simrun.Result) (replay.Verdict, error) {
 	if t.Verbose {
 		if err := timeline.Print(t.Log, r.Trace, timeline.Options{Notes: true, Fields: true}); err != nil {
 			return replay.Failed, err
@@ -176,14 +176,14 @@ func (t *Test) explain(r *simrun.Result) (replay.Verdict, error) {
 }
 
 // search runs schedules until one fails, and saves that one beside the scenario.
-func (t *Test) search(s *simrun.Story, source story.Source) (replay.Verdict, error) {
+func (t *ScenarioTest) search(s *simrun.Story, source story.Source) (replay.Verdict, error) {
 	var unsaved error
 	q := &faults.Query{
-		Setting:  faults.Setting{Story: s, Variant: tree.None, Seed: 1, Bound: explore.OperatorBound, Tree: t.tree()},
+		Setting:  faults.RunSetting{Story: s, Variant: tree.None, Seed: 1, Bound: explore.OperatorBound, Tree: t.tree()},
 		Simulate: simulate.Programs(t.T),
 		Options:  faults.Options{Budget: t.Budget, First: true, Fixtures: fixtures.FS},
 		Workers: faults.Workers{Jobs: runtime.NumCPU(), Command: func() (*exec.Cmd, error) {
-			return explore.Self(append([]string{Command, "--worker", s.Pos.File, "--"}, t.Argv...)...)
+			return explore.Self(append([]string{TestCommand, "--worker", s.Pos.File, "--"}, t.Argv...)...)
 		}},
 		Found: func(running *faults.Search, f *findings.Finding) {
 			if unsaved = running.Write(f, source, filepath.Dir(s.Pos.File)); f.File != "" {
@@ -207,9 +207,9 @@ func (t *Test) search(s *simrun.Story, source story.Source) (replay.Verdict, err
 	return explore.VerdictOf([]*findings.Report{found}, 0), unsaved
 }
 
-func (t *Test) layout() finding.Layout { return finding.Layout{Verbose: t.Verbose} }
+func (t *ScenarioTest) layout() finding.Layout { return finding.Layout{Verbose: t.Verbose} }
 
 // replayCommand returns the go test command for the scenario at path.
-func (t *Test) replayCommand(path string) string {
+func (t *ScenarioTest) replayCommand(path string) string {
 	return strings.ReplaceAll(t.Replay, "SCENARIO", strings.TrimSuffix(filepath.Base(path), ".yaml"))
 }

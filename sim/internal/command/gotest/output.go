@@ -47,7 +47,7 @@ func (o *output) printTo(w io.Writer) {
 
 // recording returns a runner whose first run has a process of its own, which writes to out. The later
 // runs, such as those of oracles, would only repeat that output.
-func (t *Test) recording(out *output) simrun.Runner {
+func (t *ScenarioTest) recording(out *output) simrun.Runner {
 	remote := &lockstep.Remote{Command: t.remote.Command, Output: out}
 	next := &lockstep.Ensemble{Roles: map[string]lockstep.Role{}, Alone: true}
 	for process, role := range t.roles {
@@ -62,7 +62,7 @@ func (t *Test) recording(out *output) simrun.Runner {
 }
 
 // printLogs writes the log lines of the processes that the test runs, with their virtual times.
-func (t *Test) printLogs(trace *engine.Trace) {
+func (t *ScenarioTest) printLogs(trace *engine.Trace) {
 	for i := range trace.Notes {
 		n := &trace.Notes[i]
 		if _, own := t.roles[n.Process]; own && n.Source == lockstep.SourceLog {

@@ -16,9 +16,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
-// Run sets up a repository: it writes or updates vmreplay.yaml and, in folder, the scenarios with
+// Init sets up a repository: it writes or updates vmreplay.yaml and, in folder, the scenarios with
 // their learned checks and an empty baseline. failed are the runs of those scenarios that do not pass.
-func Run(ctx context.Context, o *pipeline.Options, folder string) (_ *Setup, failed []report.Result, _ error) {
+func Init(ctx context.Context, o *pipeline.Options, folder string) (_ *InitSetup, failed []report.Result, _ error) {
 	p, err := pipeline.OpenBest(ctx, o, pipeline.Role{InitFolder: folder})
 	if err != nil {
 		return nil, nil, err

@@ -32,8 +32,8 @@ import (
 //go:embed setup.txt
 var setupText string
 
-// A Setup describes how CI runs vmreplay in a repository that init has set up.
-type Setup struct {
+// An InitSetup describes how CI runs vmreplay in a repository that init has set up.
+type InitSetup struct {
 	// Test runs the envtest suites, and Diff compares a pull request with its base. Try searches all of the code.
 	Test, Diff, Try string
 	// Scenarios is the folder of the generated scenarios, quoted for a shell. It leaves out the saved
@@ -51,7 +51,7 @@ type Setup struct {
 	Branches string
 }
 
-func setupOf(p *pipeline.Pipeline, baseline string) *Setup {
+func setupOf(p *pipeline.Pipeline, baseline string) *InitSetup {
 	dir := p.Subject.Operator.Dir
 	args := []string{"--baseline", simrun.SeenFrom(dir, baseline)}
 	if p.Searcher.Budget != campaign.DefaultBudget {
@@ -71,7 +71,7 @@ func setupOf(p *pipeline.Pipeline, baseline string) *Setup {
 	if folder := simrun.SeenFrom(dir, module); folder != "." {
 		test += plan.ShellArgs([]string{"-C", folder})
 	}
-	return &Setup{
+	return &InitSetup{
 		Test: test + " --suites ./...", Diff: "vmreplay diff" + plan.ShellArgs(args) + " --fail-on " + consequence.Regression.String(),
 		Try: "vmreplay try" + plan.ShellArgs(args), Dir: simrun.SeenFrom(root, dir),
 		Scenarios: report.Quote(simrun.SeenFrom(dir, workspace.ScenariosIn(p.Folders.Keep))),
@@ -111,7 +111,7 @@ func ownVersion() string {
 }
 
 // Instructions returns the GitHub workflow and the pre-commit hook for the user to add.
-func (s *Setup) Instructions() string {
+func (s *InitSetup) Instructions() string {
 	var b strings.Builder
 	// A workflow uses double braces for its own expressions, in which a string has single quotes.
 	expression := func(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }

@@ -20,7 +20,7 @@ type workflowStep struct {
 }
 
 // printedSteps returns the steps of the workflow that init prints.
-func printedSteps(t *testing.T, s *Setup) []workflowStep {
+func printedSteps(t *testing.T, s *InitSetup) []workflowStep {
 	t.Helper()
 	var workflow struct {
 		Jobs map[string]struct{ Steps []workflowStep }
@@ -32,7 +32,7 @@ func printedSteps(t *testing.T, s *Setup) []workflowStep {
 }
 
 func TestWorkflowSavesWhatItRestores(t *testing.T) {
-	steps := printedSteps(t, &Setup{Dir: "it's: #1", GoMod: "it's: #1/go.mod", Version: "latest", Branches: "main"})
+	steps := printedSteps(t, &InitSetup{Dir: "it's: #1", GoMod: "it's: #1/go.mod", Version: "latest", Branches: "main"})
 	var keys []string
 	for i, restore := range steps {
 		if !strings.HasPrefix(restore.Uses, "actions/cache/restore@") {
@@ -52,7 +52,7 @@ func TestWorkflowSavesWhatItRestores(t *testing.T) {
 
 func TestWorkflowSavesTheBuildAfterAFinding(t *testing.T) {
 	for code, want := range []string{"built=true\n", "built=true\n", ""} {
-		steps := printedSteps(t, &Setup{Diff: "check() { return $CODE; }; check", Dir: "op"})
+		steps := printedSteps(t, &InitSetup{Diff: "check() { return $CODE; }; check", Dir: "op"})
 		check, save := steps[len(steps)-2], steps[len(steps)-1]
 		output := filepath.Join(t.TempDir(), "output")
 		cmd := exec.Command("bash", "-ec", check.Run)
@@ -76,7 +76,7 @@ func TestWorkflowRunsOnTheDefaultBranch(t *testing.T) {
 	); err != nil {
 		t.Fatal(err)
 	}
-	if got := (&Setup{Branches: defaultBranches(t.Context(), dir)}).Instructions(); unknown != "main, master" || !strings.Contains(got, `push: {branches: ["trunk"]}`) {
+	if got := (&InitSetup{Branches: defaultBranches(t.Context(), dir)}).Instructions(); unknown != "main, master" || !strings.Contains(got, `push: {branches: ["trunk"]}`) {
 		t.Errorf("got %q without a remote, and with one:\n%s", unknown, got)
 	}
 }

@@ -17,7 +17,7 @@ import (
 // verify runs the generated scenarios from their saved files, as vmreplay run --strict does, and returns those that do not pass.
 func verify(ctx context.Context, p *pipeline.Pipeline) ([]report.Result, error) {
 	paths := slices.DeleteFunc(slices.Sorted(maps.Values(p.Folders.Exported)), func(path string) bool {
-		was, _ := generated.OriginOf(path) // the file has just been written
+		was, _ := generated.AuthorOf(path) // the file has just been written
 		return was != generated.Generated
 	})
 	if len(paths) == 0 && p.Subject.Tree != nil && p.Subject.Started { // the files of the user or of an earlier init stay
@@ -33,7 +33,7 @@ func verify(ctx context.Context, p *pipeline.Pipeline) ([]report.Result, error) 
 		return nil, err
 	}
 	defer planned.Close()
-	r := &replay.Runner{T: p.Options.Search.T, Seed: 1, Repeat: 1, Jobs: p.Loop.Jobs, Strict: true}
+	r := &replay.PlanRunner{T: p.Options.Search.T, Seed: 1, Repeat: 1, Jobs: p.Loop.Jobs, Strict: true}
 	return slices.DeleteFunc(page.Results(r.RunUntil(ctx, planned.Cases)), func(result report.Result) bool {
 		return replay.VerdictOf([]report.Result{result}) == replay.Passed
 	}), nil

@@ -14,11 +14,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 )
 
-// Run searches the operator's histories and schedules for a run that fails as a report says. from is the
+// Reproduce searches the operator's histories and schedules for a run that fails as a report says. from is the
 // report's file.
-func Run(ctx context.Context, o *pipeline.Options, request *reproduce.Request, from string) (*Result, error) {
+func Reproduce(ctx context.Context, o *pipeline.Options, request *reproduce.LogQuery, from string) (*ReproduceResult, error) {
 	for _, manifest := range request.Manifests() {
-		o.Choice.Reported = append(o.Choice.Reported, discover.Object{Unstructured: manifest, From: from})
+		o.Choice.Reported = append(o.Choice.Reported, discover.RepositoryObject{Unstructured: manifest, From: from})
 	}
 	p, err := pipeline.Open(ctx, o, pipeline.Role{})
 	if err != nil {
@@ -42,7 +42,7 @@ func Run(ctx context.Context, o *pipeline.Options, request *reproduce.Request, f
 	if err != nil && ctx.Err() == nil {
 		return nil, errors.Join(err, p.CloseJournals(false))
 	}
-	sum := summary.New(p)
+	sum := summary.Conclude(p)
 	reports := sum.Result()
 	reports.Reports = slices.DeleteFunc(reports.Reports, func(r *findings.Report) bool { return len(r.Findings)+len(r.NoVerdict) == 0 })
 	reports.Unsaved = errors.Join(reports.Unsaved, p.CloseJournals(true))

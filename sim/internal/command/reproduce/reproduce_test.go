@@ -47,8 +47,8 @@ func guidedRuns(t *testing.T, program, mistake string) int {
 	if err != nil {
 		t.Fatal(err)
 	}
-	request := &reproduce.Request{Report: report, Budget: reproduce.DefaultBudget, OnSection: func(finding.Section) {}, OnProgress: func(faults.Progress) {}}
-	result, err := Run(t.Context(), optionsFor(t, program, mistake), request, file)
+	request := &reproduce.LogQuery{Report: report, Budget: reproduce.DefaultBudget, OnSection: func(finding.Section) {}, OnProgress: func(faults.SearchProgress) {}}
+	result, err := Reproduce(t.Context(), optionsFor(t, program, mistake), request, file)
 	if err != nil || result.Outcome.Verdict != reproduce.Reproduced {
 		t.Fatalf("%s: got %+v, %v", mistake, result, err)
 	}
@@ -78,7 +78,7 @@ func unguidedRuns(t *testing.T, program, mistake string) int {
 	if ctx.Err() == nil {
 		t.Fatalf("%s: no finding, %v", mistake, err)
 	}
-	return histories + findings.Summarize(summary.New(s).Result().Reports).Schedules
+	return histories + findings.Summarize(summary.Conclude(s).Result().Reports).Schedules
 }
 
 // BenchmarkReproduce reports the median number of runs to a reported bug, as a share of the median of try.

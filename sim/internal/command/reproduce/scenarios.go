@@ -23,8 +23,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// FromScenarios searches written scenarios, on built-in controllers or on the session's source tree.
-func FromScenarios(ctx context.Context, session *explore.Session, paths []string, r *reproduce.Request) (*Result, error) {
+// ReproduceFromScenarios searches written scenarios, on built-in controllers or on the session's source tree.
+func ReproduceFromScenarios(ctx context.Context, session *explore.Session, paths []string, r *reproduce.LogQuery) (*ReproduceResult, error) {
 	starts, done, err := session.Starts(paths)
 	if err != nil {
 		return nil, err
@@ -49,7 +49,7 @@ func FromScenarios(ctx context.Context, session *explore.Session, paths []string
 	defer os.RemoveAll(temp)
 	untimed := *session
 	untimed.For = 0 // the limit applies to all scenarios together
-	w := &written{Search: reproduce.NewSearch(goal), session: &untimed, temp: temp, result: &explore.Result{Reports: []*findings.Report{}}}
+	w := &written{LogSearch: reproduce.NewSearch(goal), session: &untimed, temp: temp, result: &explore.SessionResult{Reports: []*findings.Report{}}}
 	limited, release := stop.After(ctx, session.For)
 	defer release()
 	err = new(loop.Loop).Do(limited, func(t *loop.T) {
@@ -67,31 +67,31 @@ func FromScenarios(ctx context.Context, session *explore.Session, paths []string
 	if err = errors.Join(err, untimed.Close(true)); err != nil {
 		return nil, err
 	}
-	return conclude(ctx, w.Search, w.result, limited.Err() != nil), nil
+	return conclude(ctx, w.LogSearch, w.result, limited.Err() != nil), nil
 }
 
 // sourceOf returns the source of the tree that runs a scenario, if one tree does.
-func sourceOf(session *explore.Session, start *explore.Start) (reproduce.Source, error) {
+func sourceOf(session *explore.Session, start *explore.Seed) (reproduce.CodeUnderTest, error) {
 	if start.Tree == nil || len(session.Selection.Trees.Real) > 0 {
-		return reproduce.Source{}, nil
+		return reproduce.CodeUnderTest{}, nil
 	}
 	config, err := session.Selection.Trees.Config()
 	if err != nil {
-		return reproduce.Source{}, err
+		return reproduce.CodeUnderTest{}, err
 	}
 	module, err := filepath.Abs(start.Tree.Module)
 	if err != nil {
-		return reproduce.Source{}, err
+		return reproduce.CodeUnderTest{}, err
 	}
 	files, err := plan.ReadSources(module, config.Tree)
-	return reproduce.Source{Dir: module, Module: module, Program: coverage.Load(files)}, err
+	return reproduce.CodeUnderTest{Dir: module, Module: module, Program: coverage.Load(files)}, err
 }
 
 // fakeLogs returns examples of the lines that the fakes of some scenarios log.
-func fakeLogs(starts []explore.Start) (lines []string) {
+func fakeLogs(starts []explore.Seed) (lines []string) {
 	for _, pack := range packs.All() {
 		for _, fake := range pack.StandIns {
-			if slices.ContainsFunc(starts, func(s explore.Start) bool { return slices.Contains(s.Scenario.Given.StandIns, fake.Name) }) {
+			if slices.ContainsFunc(starts, func(s explore.Seed) bool { return slices.Contains(s.Scenario.Given.StandIns, fake.Name) }) {
 				lines = append(lines, fake.Logs...)
 			}
 		}
@@ -101,14 +101,14 @@ func fakeLogs(starts []explore.Start) (lines []string) {
 
 // written is the search of written scenarios.
 type written struct {
-	*reproduce.Search
+	*reproduce.LogSearch
 	session *explore.Session
 	temp    string
-	result  *explore.Result
+	result  *explore.SessionResult
 }
 
 // add runs a scenario without further faults, and makes it a start.
-func (w *written) add(t *loop.T, original *explore.Start) (err error) {
+func (w *written) add(t *loop.T, original *explore.Seed) (err error) {
 	if err := w.Goal.CheckSymptom(original.Scenario); err != nil {
 		return err
 	}
@@ -131,17 +131,17 @@ func (w *written) add(t *loop.T, original *explore.Start) (err error) {
 		return err
 	}
 	r, _ := s.player.Probe(nil, false)
-	w.Observe(&reproduce.Start{Action: original.Scenario.Pos.File, Scenario: s}, r)
+	w.Observe(&reproduce.Injectable{Action: original.Scenario.Pos.File, Searchable: s}, r)
 	return nil
 }
 
-// A writtenScenario is the amended copy of a scenario that the user wrote. It implements reproduce.Scenario.
+// A writtenScenario is the amended copy of a scenario that the user wrote. It implements reproduce.Searchable.
 type writtenScenario struct {
 	written *written
 	// builtIn reports that only built-in controllers run, which start no programs.
 	builtIn    bool
 	derivation *strategy.Derivation
-	start      *explore.Start
+	start      *explore.Seed
 	player     *faults.Player
 }
 
@@ -170,10 +170,10 @@ func (s *writtenScenario) query(t *loop.T) *faults.Query {
 	return q
 }
 
-func (s *writtenScenario) Confirm(t *loop.T, g *faults.Guided) (bool, error) {
+func (s *writtenScenario) Confirm(t *loop.T, g *faults.GuidedFailure) (bool, error) {
 	q := s.query(t)
 	q.Options.Guided = g
-	r, err := s.derivation.Search(t.Context(), s.start, q, strategy.Addition{})
+	r, err := s.derivation.Search(t.Context(), s.start, q, strategy.AddedHistory{})
 	if r == nil {
 		return false, err
 	}

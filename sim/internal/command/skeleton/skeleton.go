@@ -22,12 +22,12 @@ import (
 )
 
 //go:embed scenario.yaml
-var scenario string
+var scenarioTemplate string
 
-// Scenario returns a valid scenario for a type of controller, which may be empty, with comments on
+// ScenarioSkeleton returns a valid scenario for a type of controller, which may be empty, with comments on
 // what else it can contain.
-func Scenario(name, controller, process string, variants []string) ([]byte, error) {
-	t, err := template.New("skeleton").Parse(scenario)
+func ScenarioSkeleton(name, controller, process string, variants []string) ([]byte, error) {
+	t, err := template.New("skeleton").Parse(scenarioTemplate)
 	if err != nil {
 		return nil, err
 	}
@@ -69,8 +69,8 @@ func BindingStyles() []string {
 	return slices.Concat(tree.Styles(), slices.Sorted(maps.Keys(packBindings())))
 }
 
-// Binding returns a binding of the given style for a source tree.
-func Binding(source tree.Tree, style string) ([]byte, error) {
+// BindingSkeleton returns a binding of the given style for a source tree.
+func BindingSkeleton(source tree.Tree, style string) ([]byte, error) {
 	if text, ok := packBindings()[style]; ok {
 		return tree.Fit(source, text)
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 func TestScenarioNamesEveryCheck(t *testing.T) {
-	text, err := Scenario("a", "tree", "ctl", []string{"none"})
+	text, err := ScenarioSkeleton("a", "tree", "ctl", []string{"none"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -31,9 +31,9 @@ import (
 // ErrNoOperator means that the folder is not the repository of an operator.
 var ErrNoOperator = errors.New("expected the repository of an operator, found no Go program with CRDs or samples")
 
-// Write writes a scenario for a kind, and returns its path. If kind is "", it takes the first that the operator reads. A file
+// WriteStarter writes a scenario for a kind, and returns its path. If kind is "", it takes the first that the operator reads. A file
 // without a folder goes to the project's scenarios.
-func Write(ctx context.Context, o *pipeline.Options, file, kind string) (string, error) {
+func WriteStarter(ctx context.Context, o *pipeline.Options, file, kind string) (string, error) {
 	p, err := open(ctx, o, kind)
 	if err != nil {
 		return "", err

@@ -45,7 +45,7 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 		limited, cancel = context.WithTimeout(ctx, timeout+realTimeGrace)
 		defer cancel()
 	}
-	c := suite.Case{Options: s.Options, Binary: binary, Args: args, Stdout: streams.Stdout, Stderr: streams.Stderr}
+	c := suite.Invocation{Options: s.Options, Binary: binary, Args: args, Stdout: streams.Stdout, Stderr: streams.Stderr}
 	r, err := suite.Run(limited, t, c)
 	if err != nil {
 		return 0, err
@@ -61,7 +61,7 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 			record.Kubernetes = otherKubernetes(ctx)
 		}
 	}
-	record.Result = *r
+	record.SuiteResult = *r
 	if !r.HasVerdict() { // the binary itself has printed nothing about its end
 		fmt.Fprintf(streams.Stderr, "\nvmreplay: %s\n", strings.TrimSpace(describeEnding(r, s.WorkDir)+"\n"+r.Detail))
 	}

@@ -8,6 +8,6 @@
 //   - Binary takes the place of each test binary that links envtest, and runs that binary with package suite.
 //
 // Search and Replay let go test only build the binaries, and run them in the command's own process, as Run does for saved
-// findings. A ledger turns the results of package races into the findings.Report of one suite. An Outcome derives the
+// findings. A ledger turns the results of package races into the findings.Report of one suite. A SearchOutcome derives the
 // text, the report files and the exit code from those reports alone, so Merge gives the same for shards.
 package test

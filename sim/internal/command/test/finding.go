@@ -21,19 +21,19 @@ import (
 const maxTriggers, maxMessage = 4, 300
 
 // Finding returns a race as the reports have it.
-func Finding(s *races.Suite, r *races.Race) *findings.Finding {
+func Finding(s *races.BuiltSuite, r *races.Race) *findings.Finding {
 	message := racefile.Portable(r.Failure.Message, s.Module.Dir)
 	stated := &findings.Statement{
 		ID: r.ID, Cause: rootcause.Cause{Check: r.Class.Text()},
 		Account: finding.Account{Title: titleOf(r), Effect: []string{failureOf(r.Test, &r.Failure), Gist(racefile.Brief(message), maxMessage)}, Conduct: conductOf(r)},
 	}
 	if c := r.Cause; c.File != "" {
-		stated.Code = rootcause.Code{{What: "the cause", At: positions(c)}}
+		stated.Code = rootcause.Suspects{{What: "the cause", At: positions(c)}}
 		stated.Account.Source = finding.Quote(workdir.Relative(s.Module.Absolute(c.File)), c.Line, c.Function)
 	}
 	for _, side := range r.Sides {
 		if len(side.Stack) > 0 {
-			stated.Code = append(stated.Code, rootcause.Place{What: side.Text, At: positions(side.Stack...)})
+			stated.Code = append(stated.Code, rootcause.CodeAction{What: side.Text, At: positions(side.Stack...)})
 		}
 	}
 	e := &findings.Evidence{Stated: stated, Trigger: r.Trigger, Message: message, Replay: replayCommand(r.ID)}
@@ -51,7 +51,7 @@ func Finding(s *races.Suite, r *races.Race) *findings.Finding {
 			f.Why = append(f.Why, place.What+" at "+strings.Join(place.At, ", called at "))
 		}
 	}
-	f.Race = &findings.Race{
+	f.Race = &findings.RaceDetails{
 		Class: string(r.Class), Test: r.Test.Name, OtherTests: slices.Sorted(slices.Values(r.Also)), BadLuck: r.Schedule.BadLuck().Seconds(), YAML: racefile.Of(s, r).Text(),
 	}
 	if r.Failure.Place.File != "" {
@@ -61,20 +61,20 @@ func Finding(s *races.Suite, r *races.Race) *findings.Finding {
 }
 
 // Describe returns a race as people read it.
-func Describe(s *races.Suite, r *races.Race) *finding.Finding {
+func Describe(s *races.BuiltSuite, r *races.Race) *finding.Description {
 	return newReport(s).View(Finding(s, r))
 }
 
 // newReport returns the report of a suite in which nothing was found.
-func newReport(s *races.Suite) *findings.Report {
+func newReport(s *races.BuiltSuite) *findings.Report {
 	r := explore.SingleRun(s.Package(), relativeTo(workdir.Absolute("."), s.Dir), variantOf(s), s.Seed)
-	r.Suite = new(findings.Suite)
-	r.Module, r.Bound, r.Schedules, r.Findings = workdir.Relative(s.Module.Dir), "0s", findings.Counts{}, []findings.Finding{}
+	r.Suite = new(findings.SuiteDetails)
+	r.Module, r.Bound, r.Schedules, r.Findings = workdir.Relative(s.Module.Dir), "0s", findings.PhaseCounts{}, []findings.Finding{}
 	return r
 }
 
 // Report returns the search for one test of a suite, which command repeats. It has no notes.
-func Report(found *races.Report, name, command string) *findings.Report {
+func Report(found *races.SuiteReport, name, command string) *findings.Report {
 	r := newReport(found.Suite)
 	r.Variant = name
 	countSearch(r, found, command)
@@ -86,7 +86,7 @@ func Report(found *races.Report, name, command string) *findings.Report {
 	return r
 }
 
-func countSearch(r *findings.Report, found *races.Report, command string) {
+func countSearch(r *findings.Report, found *races.SuiteReport, command string) {
 	s := r.Suite
 	r.Schedules.Random, s.Command = found.Rounds, command
 	s.Tests, s.Stuck, s.Trials, s.Tried = len(found.Searched), found.Stuck, found.Trials, found.Tried
@@ -96,7 +96,7 @@ func countSearch(r *findings.Report, found *races.Report, command string) {
 const allTests = "all"
 
 // variantOf returns the filters of a suite. They tell two searches of one package apart.
-func variantOf(s *races.Suite) string {
+func variantOf(s *races.BuiltSuite) string {
 	others := s.ReplayArgs()
 	filters := slices.DeleteFunc(s.SearchArgs(), func(arg string) bool { return slices.Contains(others, arg) && flagName(arg) != "test.short" })
 	return cmp.Or(strings.Join(filters, " "), allTests)
@@ -110,7 +110,7 @@ const maxTitle = 110
 func titleOf(r *races.Race) string { return `"` + Gist(r.Test.Name, maxTitle) + `" fails` }
 
 // failureOf says where a test fails. It repeats the name if the title has only a part of it.
-func failureOf(t wire.Test, f *wire.Failure) string {
+func failureOf(t wire.Test, f *wire.FailedAssertion) string {
 	subject := "the " + string(cmp.Or(t.Kind, wire.GoTest))
 	if Gist(t.Name, maxTitle) != t.Name {
 		subject += ` "` + t.Name + `"`
@@ -118,7 +118,7 @@ func failureOf(t wire.Test, f *wire.Failure) string {
 	return subject + " fails" + at(f.Place)
 }
 
-func at(place wire.Frame) string {
+func at(place wire.StackLine) string {
 	if place.File == "" {
 		return ""
 	}
@@ -142,7 +142,7 @@ func conductOf(r *races.Race) (lines []string) {
 	return lines
 }
 
-func positions(stack ...wire.Frame) (all []string) {
+func positions(stack ...wire.StackLine) (all []string) {
 	for _, f := range stack {
 		all = append(all, strings.TrimSpace(f.String()+" "+f.Function))
 	}

@@ -35,8 +35,8 @@ const maxNoteMessage = 120
 type ledger struct {
 	options *Options
 	// built is nil for a report that was merged from shards.
-	built  *races.Suite
-	kept   []*racefile.File
+	built  *races.BuiltSuite
+	kept   []*racefile.RaceFile
 	report *findings.Report
 	// unsaved is the error that kept findings from being written.
 	unsaved error
@@ -44,16 +44,16 @@ type ledger struct {
 
 // A failingRun is attached to each finding that can be run again.
 type failingRun struct {
-	suite *races.Suite
+	suite *races.BuiltSuite
 	race  *races.Race
 }
 
-func newLedger(o *Options, s *races.Suite) *ledger {
+func newLedger(o *Options, s *races.BuiltSuite) *ledger {
 	return &ledger{options: o, built: s, report: newReport(s)}
 }
 
 // openLedgers returns a ledger with the saved findings for each suite.
-func openLedgers(o *Options, built []*races.Suite) (all []*ledger, err error) {
+func openLedgers(o *Options, built []*races.BuiltSuite) (all []*ledger, err error) {
 	for _, s := range built {
 		l := newLedger(o, s)
 		if l.kept, err = racefile.Saved(s.Dir); err != nil {
@@ -90,7 +90,7 @@ func (l *ledger) noteNotRun(all invocation) {
 }
 
 // addSearch enters the result of the suite's search.
-func (l *ledger) addSearch(found *races.Report, limits Limits, interrupted bool) {
+func (l *ledger) addSearch(found *races.SuiteReport, limits Limits, interrupted bool) {
 	r := l.report
 	r.Budget, r.Shards, r.Of = cmp.Or(limits.Budget, found.Rounds, 1), []int{max(limits.Shard, 1)}, max(limits.Shards, 1)
 	r.Interrupted = interrupted || found.Trials > 0 && found.Rounds < limits.rounds()
@@ -153,7 +153,7 @@ func (l *ledger) addRace(r *races.Race) {
 }
 
 // save writes a finding into the package's testdata, and returns the path, or "" after an error.
-func (l *ledger) save(f *racefile.File) string {
+func (l *ledger) save(f *racefile.RaceFile) string {
 	path, err := f.Save()
 	if err != nil {
 		l.unsaved = errors.Join(l.unsaved, fmt.Errorf("--save: finding %s is not saved: %w", f.Race.ID, err))
@@ -172,8 +172,8 @@ func (l *ledger) add(f *findings.Finding, run failingRun) {
 }
 
 // fileOf returns the saved finding with an ID, or nil.
-func (l *ledger) fileOf(id string) *racefile.File {
-	if i := slices.IndexFunc(l.kept, func(f *racefile.File) bool { return f.Race.ID == id }); i >= 0 {
+func (l *ledger) fileOf(id string) *racefile.RaceFile {
+	if i := slices.IndexFunc(l.kept, func(f *racefile.RaceFile) bool { return f.Race.ID == id }); i >= 0 {
 		return l.kept[i]
 	}
 	return nil

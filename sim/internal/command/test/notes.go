@@ -16,7 +16,7 @@ func (r *binaryRun) notes(workDir string) (notes []string) {
 	add := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
 	if r.Ending != suite.Finished {
 		cause, _, _ := strings.Cut(r.Detail, "\n")
-		add("%s", strings.TrimSuffix(describeEnding(&r.Result, workDir)+": "+cause, ": "))
+		add("%s", strings.TrimSuffix(describeEnding(&r.SuiteResult, workDir)+": "+cause, ": "))
 	}
 	unchecked := 0
 	for _, f := range r.Failures {
@@ -88,7 +88,7 @@ func (r *binaryRun) doubts(workDir string) (doubts []string) {
 			doubts = append(doubts, fmt.Sprintf(d.format, subjects))
 		}
 	}
-	rejected := slices.DeleteFunc(slices.Clone(r.Failures), func(f suite.Failure) bool { return listed(f.Remarks, wire.Rejected) == "" })
+	rejected := slices.DeleteFunc(slices.Clone(r.Failures), func(f suite.FailedTest) bool { return listed(f.Remarks, wire.Rejected) == "" })
 	if len(rejected) > 0 && r.Kubernetes != "" {
 		doubts = append(doubts, fmt.Sprintf("the API server has the validation and the wording of Kubernetes %s, not of %s, and rejects an object in %s, such as %s",
 			simulatedKubernetes, r.Kubernetes, finding.Plural(len(rejected), "failed test"), describeTest(rejected[0].Test, workDir)))
@@ -110,7 +110,7 @@ func listed(remarks []wire.Remark, kind wire.RemarkKind) string {
 }
 
 // describeEnding says how and where a run has ended early.
-func describeEnding(r *suite.Result, workDir string) string {
+func describeEnding(r *suite.SuiteResult, workDir string) string {
 	text := map[suite.Ending]string{
 		suite.Exited: "os.Exit was called", suite.Crashed: "the test binary crashed", suite.TimedOut: "-timeout passed in virtual time",
 		suite.Hung: "no verdict: the run got stuck", suite.Abandoned: "no verdict: the run was abandoned", suite.Interrupted: "no verdict: the run was interrupted",

@@ -19,7 +19,7 @@ const DefaultStuck = 20 * time.Second
 
 // Open builds the package of a finding, and returns its suite with the finding's settings. o gives the streams, the
 // environment, and further flags of go test in Args. If o.Command is set, that command has to build the package.
-func Open(ctx context.Context, f *racefile.File, o Options) (_ *races.Suite, release func(), err error) {
+func Open(ctx context.Context, f *racefile.RaceFile, o Options) (_ *races.BuiltSuite, release func(), err error) {
 	o.Stuck = cmp.Or(o.Stuck, DefaultStuck)
 	if extra := parseGoArgs(o.Args).packages; extra != nil {
 		return nil, nil, fmt.Errorf("expected only flags of go test, found %s: finding %s names its own package", strings.Join(extra, " "), f.Race.ID)
@@ -33,7 +33,7 @@ func Open(ctx context.Context, f *racefile.File, o Options) (_ *races.Suite, rel
 	if err != nil {
 		return nil, nil, err
 	}
-	i := slices.IndexFunc(all, func(s *races.Suite) bool { return s.Package() == relativeTo(moduleOf(f.Dir).Dir, f.Dir) })
+	i := slices.IndexFunc(all, func(s *races.BuiltSuite) bool { return s.Package() == relativeTo(moduleOf(f.Dir).Dir, f.Dir) })
 	if i < 0 {
 		release()
 		return nil, nil, fmt.Errorf("expected the command to test %s, the package of finding %s, found only other suites", f.Package, f.Race.ID)

@@ -26,7 +26,7 @@ import (
 
 // Judging says how a command treats findings. Only Run, Search, Replay and Merge need it.
 type Judging struct {
-	Runner races.Runner
+	Runner races.CaseRunner
 	Jobs   int
 	// Save writes the findings into the testdata of their packages.
 	Save     bool
@@ -39,14 +39,14 @@ type Judging struct {
 	Files files.Set
 }
 
-// An Outcome is the result of a search or a replay, for every format.
-type Outcome struct {
-	explore.Result
+// A SearchOutcome is the result of a search or a replay, for every format.
+type SearchOutcome struct {
+	explore.SessionResult
 	judging *Judging
 }
 
 // Merge returns the outcome of the merged reports of shards. In a checkout, it puts their findings into the cache.
-func Merge(ctx context.Context, j Judging, reports []*findings.Report) (*Outcome, error) {
+func Merge(ctx context.Context, j Judging, reports []*findings.Report) (*SearchOutcome, error) {
 	var all []*ledger
 	for _, r := range reports {
 		if r.Suite == nil || slices.ContainsFunc(r.Findings, func(f findings.Finding) bool { return f.Race == nil }) {
@@ -64,8 +64,8 @@ func Merge(ctx context.Context, j Judging, reports []*findings.Report) (*Outcome
 }
 
 // conclude applies the baseline, and completes the outcome while the suites can still be run.
-func conclude(ctx context.Context, o *Options, all []*ledger) *Outcome {
-	out := &Outcome{Result: explore.Result{BaselineScope: baseline.PerScenario}, judging: &o.Judging}
+func conclude(ctx context.Context, o *Options, all []*ledger) *SearchOutcome {
+	out := &SearchOutcome{SessionResult: explore.SessionResult{BaselineScope: baseline.PerScenario}, judging: &o.Judging}
 	for _, l := range all {
 		settle(l.report, o.Baseline)
 		out.Reports, out.Unsaved = append(out.Reports, l.report), errors.Join(out.Unsaved, l.unsaved)
@@ -109,7 +109,7 @@ func isComplete(r *findings.Report) bool {
 }
 
 // Verdict returns the verdict. A failure outweighs a suite without a verdict.
-func (out *Outcome) Verdict() replay.Verdict {
+func (out *SearchOutcome) Verdict() replay.Verdict {
 	switch {
 	case out.hasNote(exitFailed) || !out.judging.AcceptsAll && explore.VerdictOf(out.Reports, out.judging.FailOn) == replay.Failed:
 		return replay.Failed
@@ -119,18 +119,18 @@ func (out *Outcome) Verdict() replay.Verdict {
 	return replay.Passed
 }
 
-func (out *Outcome) exitCode() int {
+func (out *SearchOutcome) exitCode() int {
 	return map[replay.Verdict]int{replay.Passed: exitPassed, replay.Failed: exitFailed, replay.Inconclusive: exitNoVerdict}[out.Verdict()]
 }
 
-func (out *Outcome) hasNote(exitCode int) bool {
+func (out *SearchOutcome) hasNote(exitCode int) bool {
 	return slices.ContainsFunc(out.Reports, func(r *findings.Report) bool {
 		return slices.ContainsFunc(r.Suite.Notes, func(n findings.Note) bool { return n.ExitCode == exitCode })
 	})
 }
 
 // runs returns what the report files list: each suite, each finding, and each note that decides the exit code.
-func (out *Outcome) runs(ctx context.Context) (all []page.Run) {
+func (out *SearchOutcome) runs(ctx context.Context) (all []page.Run) {
 	gate := explore.Session{FailOn: out.judging.FailOn}
 	for _, r := range out.Reports {
 		whole := report.Result{Scenario: r.Scenario, Path: r.Path, Controller: "suite", Variant: r.Variant, Verdict: report.Pass, Expected: report.Pass}
@@ -167,7 +167,7 @@ func (out *Outcome) runs(ctx context.Context) (all []page.Run) {
 
 // runsOf returns the failing run of a finding. If a report file needs timelines and the suite is at hand, that run has one,
 // and the run without faults follows.
-func (out *Outcome) runsOf(ctx context.Context, f *findings.Finding) []page.Run {
+func (out *SearchOutcome) runsOf(ctx context.Context, f *findings.Finding) []page.Run {
 	failing, isAtHand := findings.Attachment(f).(failingRun)
 	if !isAtHand || !out.judging.Files.NeedsRecords() {
 		return make([]page.Run, 1)

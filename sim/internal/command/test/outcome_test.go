@@ -18,14 +18,14 @@ func sampleLedger(t *testing.T, j Judging) *ledger {
 	t.Setenv("HOME", t.TempDir())
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	dir := t.TempDir()
-	return newLedger(&Options{Judging: j}, &races.Suite{Dir: dir + "/till", Module: suite.Module{Dir: dir}})
+	return newLedger(&Options{Judging: j}, &races.BuiltSuite{Dir: dir + "/till", Module: suite.Module{Dir: dir}})
 }
 
-func sampleRace(id string, class races.Class, delay time.Duration) *races.Race {
+func sampleRace(id string, class races.RaceClass, delay time.Duration) *races.Race {
 	const name = "rings\x1b[2J\n::error::"
 	return &races.Race{
-		ID: id, Class: class, Test: wire.Test{Name: name}, Failure: wire.Failure{Message: "error:\n    no\n    {\n        Code: 404,\n    }\noccurred"},
-		Schedule: races.Schedule{Entries: []races.Entry{{Name: name, Faults: fault.Schedule{{Point: "controller: create Pod #1", Delay: delay}}}}},
+		ID: id, Class: class, Test: wire.Test{Name: name}, Failure: wire.FailedAssertion{Message: "error:\n    no\n    {\n        Code: 404,\n    }\noccurred"},
+		Schedule: races.Schedule{Entries: []races.FaultedTest{{Name: name, Faults: fault.Schedule{{Point: "controller: create Pod #1", Delay: delay}}}}},
 	}
 }
 
@@ -43,24 +43,24 @@ func TestOutcomeOfASearch(t *testing.T) {
 	failed, afterError := []races.Failed{{Test: bug.Test, Reason: "it counts calls"}}, []races.Failed{{NeedsError: true}}
 	onlyBugs, known := Judging{FailOn: findings.ControllerBugLevel}, Judging{Baseline: []findings.Known{{ID: bug.ID, Scenario: "./till", Budget: 2}}}
 	for _, c := range []struct {
-		found   races.Report
+		found   races.SuiteReport
 		judging Judging
 		code    int
 		pattern string
 	}{
-		{races.Report{Rounds: 2, Tried: 2, Stuck: 1}, Judging{}, 0, "1 got stuck; tried 2 of the 9 .* nothing was found$"},
-		{races.Report{}, Judging{}, 3, "no round with faults has finished"},
-		{races.Report{Rounds: 2, Stuck: 2}, Judging{}, 3, "every round"},
-		{races.Report{NoVerdict: "it spins"}, Judging{}, 3, "no verdict it spins"},
-		{races.Report{Rounds: 2, Broken: failed}, Judging{AcceptsAll: true}, 1, "without any fault, and was not searched"},
-		{races.Report{Rounds: 2, Unsettled: failed}, known, 3, "^unsettled .* done no verdict$"},
-		{races.Report{Rounds: 2, Unrepeatable: failed}, Judging{}, 3, "^not again"},
-		{races.Report{Rounds: 2, Unsettled: afterError, Excused: failed, Advice: []races.Advice{{Text: "a loop"}}}, Judging{}, 0, "injected error.*it counts calls.*advice a loop"},
-		{races.Report{Rounds: 2, Races: []*races.Race{rare, likely, bug}, Unsettled: failed}, onlyBugs, 1, "controller c{8}.*error: no occurred.*undecided race b{8}.*race of the test a{8}"},
-		{races.Report{Rounds: 2, Races: []*races.Race{rare, likely}}, onlyBugs, 0, "lets other races pass"},
-		{races.Report{Rounds: 2, Races: []*races.Race{bug}}, known, 0, "0 new findings, 1 known"},
-		{races.Report{Rounds: 2}, known, 0, "gone: c{8}"},
-		{races.Report{Rounds: 1}, known, 0, "not found: c{8}"},
+		{races.SuiteReport{Rounds: 2, Tried: 2, Stuck: 1}, Judging{}, 0, "1 got stuck; tried 2 of the 9 .* nothing was found$"},
+		{races.SuiteReport{}, Judging{}, 3, "no round with faults has finished"},
+		{races.SuiteReport{Rounds: 2, Stuck: 2}, Judging{}, 3, "every round"},
+		{races.SuiteReport{NoVerdict: "it spins"}, Judging{}, 3, "no verdict it spins"},
+		{races.SuiteReport{Rounds: 2, Broken: failed}, Judging{AcceptsAll: true}, 1, "without any fault, and was not searched"},
+		{races.SuiteReport{Rounds: 2, Unsettled: failed}, known, 3, "^unsettled .* done no verdict$"},
+		{races.SuiteReport{Rounds: 2, Unrepeatable: failed}, Judging{}, 3, "^not again"},
+		{races.SuiteReport{Rounds: 2, Unsettled: afterError, Excused: failed, Advice: []races.Caution{{Text: "a loop"}}}, Judging{}, 0, "injected error.*it counts calls.*advice a loop"},
+		{races.SuiteReport{Rounds: 2, Races: []*races.Race{rare, likely, bug}, Unsettled: failed}, onlyBugs, 1, "controller c{8}.*error: no occurred.*undecided race b{8}.*race of the test a{8}"},
+		{races.SuiteReport{Rounds: 2, Races: []*races.Race{rare, likely}}, onlyBugs, 0, "lets other races pass"},
+		{races.SuiteReport{Rounds: 2, Races: []*races.Race{bug}}, known, 0, "0 new findings, 1 known"},
+		{races.SuiteReport{Rounds: 2}, known, 0, "gone: c{8}"},
+		{races.SuiteReport{Rounds: 1}, known, 0, "not found: c{8}"},
 	} {
 		l := sampleLedger(t, c.judging)
 		c.found.Trials, c.found.Searched = 9, []string{"rings"}

@@ -24,7 +24,7 @@ import (
 
 // Replay builds the package of one finding, and replays that finding with the suite's own output. o.Start, if it is set,
 // replaces the finding's date.
-func Replay(ctx context.Context, o Options, idOrFile string) (*Outcome, error) {
+func Replay(ctx context.Context, o Options, idOrFile string) (*SearchOutcome, error) {
 	f, err := racefile.Find(idOrFile)
 	if err != nil {
 		return nil, err
@@ -38,7 +38,7 @@ func Replay(ctx context.Context, o Options, idOrFile string) (*Outcome, error) {
 	defer release()
 	s.Start = cmp.Or(o.Start, s.Start)
 	l := newLedger(&o, s)
-	l.kept = []*racefile.File{f}
+	l.kept = []*racefile.RaceFile{f}
 	r, err := l.replay(ctx, s, f)
 	if err != nil {
 		return nil, err
@@ -62,7 +62,7 @@ func Replay(ctx context.Context, o Options, idOrFile string) (*Outcome, error) {
 var outputFlags = strings.Fields("test.v ginkgo.v ginkgo.vv ginkgo.no-color")
 
 // runAloud runs a schedule to the end of the binary, because a suite prints a failure only after its test.
-func runAloud(ctx context.Context, o *Options, s *races.Suite, schedule races.Schedule) error {
+func runAloud(ctx context.Context, o *Options, s *races.BuiltSuite, schedule races.Schedule) error {
 	c := s.Case(schedule.Seed, schedule.Plan())
 	c.Plan.Until, c.Stdout, c.Stderr = "", o.Stdout, o.Stderr
 	for _, arg := range s.Args {
@@ -108,7 +108,7 @@ func (s *session) replayAfterTests(ctx context.Context, o *Options) (int, error)
 func replaySaved(ctx context.Context, all []*ledger) error {
 	replayed := map[string]bool{}
 	for i, l := range all {
-		waiting := slices.DeleteFunc(slices.Clone(l.kept), func(f *racefile.File) bool { return replayed[f.Path] })
+		waiting := slices.DeleteFunc(slices.Clone(l.kept), func(f *racefile.RaceFile) bool { return replayed[f.Path] })
 		chosen, err := l.selected(ctx, waiting)
 		if err != nil {
 			return err
@@ -128,12 +128,12 @@ func replaySaved(ctx context.Context, all []*ledger) error {
 
 // selected returns the findings whose tests the user's arguments select, and those whose specs are gone. Only the binary
 // can evaluate Ginkgo's filters, so it runs the findings' tests with them.
-func (l *ledger) selected(ctx context.Context, files []*racefile.File) (chosen []*racefile.File, _ error) {
+func (l *ledger) selected(ctx context.Context, files []*racefile.RaceFile) (chosen []*racefile.RaceFile, _ error) {
 	args := l.built.SearchArgs()
 	if len(files) == 0 || len(args) == 0 {
 		return files, nil
 	}
-	plan := new(suite.Plan)
+	plan := new(suite.FaultPlan)
 	for _, f := range files {
 		plan.Tests = append(plan.Tests, f.Race.Schedule.Plan().Tests...)
 	}
@@ -154,7 +154,7 @@ func (l *ledger) selected(ctx context.Context, files []*racefile.File) (chosen [
 }
 
 // replay enters what has become of a finding. s has the finding's settings.
-func (l *ledger) replay(ctx context.Context, s *races.Suite, f *racefile.File) (races.Replayed, error) {
+func (l *ledger) replay(ctx context.Context, s *races.BuiltSuite, f *racefile.RaceFile) (races.Replayed, error) {
 	r, err := races.Replay(ctx, s, &f.Race, races.Options{Run: l.options.Runner, Jobs: l.options.Jobs})
 	if err == nil {
 		l.addReplayed(s, f, r)
@@ -162,7 +162,7 @@ func (l *ledger) replay(ctx context.Context, s *races.Suite, f *racefile.File) (
 	return r, err
 }
 
-func (l *ledger) addReplayed(s *races.Suite, f *racefile.File, r races.Replayed) {
+func (l *ledger) addReplayed(s *races.BuiltSuite, f *racefile.RaceFile, r races.Replayed) {
 	switch id := f.Race.ID; r.Outcome {
 	case races.Inconclusive:
 		l.note(noteNoVerdict, exitNoVerdict, "the replay of %s got stuck or was interrupted, or the suite's set-up fails: %s prints the suite's output", id, replayCommand(id))
@@ -196,7 +196,7 @@ func (l *ledger) addReplayed(s *races.Suite, f *racefile.File, r races.Replayed)
 }
 
 // raceNow returns a saved race with the failure that its replay has shown.
-func raceNow(f *racefile.File, r races.Replayed) *races.Race {
+func raceNow(f *racefile.RaceFile, r races.Replayed) *races.Race {
 	race := f.Race
 	if race.Failure, race.Schedule = *r.Failure, r.Schedule; r.Outcome == races.FailsNearby && len(r.Schedule.Faults()) > 0 {
 		race.Trigger = rootcause.DescribeFaults(r.Schedule.Faults())
@@ -204,13 +204,13 @@ func raceNow(f *racefile.File, r races.Replayed) *races.Race {
 	if !slices.EqualFunc(f.Race.Schedule.Faults(), r.Schedule.Faults(), func(a, b engine.Fault) bool { return a.Point == b.Point }) {
 		race.Sides = nil
 		for _, side := range f.Race.Sides { // their points may name other operations now
-			race.Sides = append(race.Sides, races.Side{Text: side.Text, Stack: side.Stack})
+			race.Sides = append(race.Sides, races.Contender{Text: side.Text, Stack: side.Stack})
 		}
 	}
 	return &race
 }
 
-func absence(s *races.Suite, f *racefile.File) string {
+func absence(s *races.BuiltSuite, f *racefile.RaceFile) string {
 	remedy := "correct the name in " + workdir.Relative(f.Path) + ", or delete that file"
 	if entries := f.Race.Schedule.Entries; len(entries) > 1 {
 		remedy = "correct its name or that of " + entries[0].Name + " in " + workdir.Relative(f.Path) + ", or delete that file"

@@ -22,7 +22,7 @@ type Limits struct {
 }
 
 // Search builds the suites, replays their saved findings, and searches their tests. After a signal it returns what it has.
-func Search(ctx context.Context, o Options, l Limits) (*Outcome, error) {
+func Search(ctx context.Context, o Options, l Limits) (*SearchOutcome, error) {
 	p, release, err := begin(ctx, &o, buildsOnly)
 	if err != nil {
 		return nil, err
@@ -57,19 +57,19 @@ func Search(ctx context.Context, o Options, l Limits) (*Outcome, error) {
 	return conclude(ctx, &o, all), nil
 }
 
-func searchFor(ctx context.Context, o *Options, l Limits, built []*races.Suite) ([]*races.Report, error) {
+func searchFor(ctx context.Context, o *Options, l Limits, built []*races.BuiltSuite) ([]*races.SuiteReport, error) {
 	say(o.Stderr, "searching "+finding.Plural(len(built), "suite"))
 	ctx, release := stop.After(ctx, l.For)
 	defer release()
 	began := time.Now()
-	announce := func(s *races.Suite, r *races.Race) {
+	announce := func(s *races.BuiltSuite, r *races.Race) {
 		_ = racefile.Remember(s, r) // the ID works at once; ledger.addRace tries again and reports an error
 		say(o.Stderr, fmt.Sprintf("%.0fs: found %s, %s: %s%s", time.Since(began).Seconds(), r.ID, r.Class.Text(), titleOf(r), at(r.Failure.Place)))
 	}
 	return races.Search(ctx, built, races.Options{Run: o.Runner, Jobs: o.Jobs, Budget: l.Budget, Shard: l.Shard, Shards: l.Shards, Found: announce})
 }
 
-func selectsTests(r *races.Report) bool {
+func selectsTests(r *races.SuiteReport) bool {
 	return r.NoVerdict != "" || r.Trials+r.Rounds+len(r.Broken) > 0
 }
 

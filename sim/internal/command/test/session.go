@@ -21,7 +21,7 @@ const (
 	settingsFile = "settings.json"
 	invocations  = "invocations" // a file for each invocation
 	runs         = "runs"        // a file for each binaryRun
-	suites       = "suites"      // a file for each races.Suite
+	suites       = "suites"      // a file for each races.BuiltSuite
 )
 
 // A mode says what a session does with each test binary.
@@ -69,7 +69,7 @@ type invocation struct {
 
 // A binaryRun is the record of one simulated test binary.
 type binaryRun struct {
-	suite.Result
+	suite.SuiteResult
 	// Package is the binary's folder, relative to session.WorkDir.
 	Package    string
 	Invocation string // the value of envInvocation

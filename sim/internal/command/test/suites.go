@@ -29,7 +29,7 @@ func (s *session) keep(binary string, args suite.Args) error {
 	if err != nil {
 		return err
 	}
-	kept := races.Suite{Options: s.Options, Binary: filepath.Join(dir, filepath.Base(binary)), Args: args, Dir: here, Env: os.Environ(), Module: moduleOf(here)}
+	kept := races.BuiltSuite{Options: s.Options, Binary: filepath.Join(dir, filepath.Base(binary)), Args: args, Dir: here, Env: os.Environ(), Module: moduleOf(here)}
 	if tags := buildTags(binary); tags != "" {
 		kept.BuildFlags = []string{"-tags=" + tags}
 	}
@@ -40,21 +40,21 @@ func (s *session) keep(binary string, args suite.Args) error {
 }
 
 // keptSuites returns one suite for each package and choice of tests, however many processes have run it.
-func (s *session) keptSuites() ([]*races.Suite, error) {
-	all, err := load[*races.Suite](s, suites)
+func (s *session) keptSuites() ([]*races.BuiltSuite, error) {
+	all, err := load[*races.BuiltSuite](s, suites)
 	if err != nil {
 		return nil, err
 	}
-	compare := func(a, b *races.Suite) int {
+	compare := func(a, b *races.BuiltSuite) int {
 		return cmp.Or(cmp.Compare(a.Dir, b.Dir), slices.Compare(a.SearchArgs(), b.SearchArgs()))
 	}
 	slices.SortStableFunc(all, compare)
-	return slices.CompactFunc(all, func(a, b *races.Suite) bool { return compare(a, b) == 0 }), nil
+	return slices.CompactFunc(all, func(a, b *races.BuiltSuite) bool { return compare(a, b) == 0 }), nil
 }
 
 // Build builds the suites that o.Args or o.Command select, and runs none of their tests. The output of go test is printed
 // only if it fails. The suites can be run until release is called.
-func Build(ctx context.Context, o Options) (_ []*races.Suite, release func(), _ error) {
+func Build(ctx context.Context, o Options) (_ []*races.BuiltSuite, release func(), _ error) {
 	p, release, err := begin(ctx, &o, buildsOnly)
 	if err != nil {
 		return nil, nil, err
@@ -67,7 +67,7 @@ func Build(ctx context.Context, o Options) (_ []*races.Suite, release func(), _ 
 	return all, release, nil
 }
 
-func (p *process) build(ctx context.Context, o *Options) ([]*races.Suite, error) {
+func (p *process) build(ctx context.Context, o *Options) ([]*races.BuiltSuite, error) {
 	var output bytes.Buffer
 	p.Stdout = &output
 	code, err := p.start(ctx, o)

@@ -127,7 +127,7 @@ func (s *summary) anySuiteEndsFailed() bool {
 
 // rejectsFlags reports whether a binary has ended as package flag ends it.
 func rejectsFlags(r binaryRun) bool {
-	return r.Ending == suite.Finished && r.ExitCode == 2 && r.Counts == suite.Counts{}
+	return r.Ending == suite.Finished && r.ExitCode == 2 && r.Counts == suite.Totals{}
 }
 
 // emptySpecFilter returns Ginkgo's filters, if they have selected no spec of any suite.
@@ -147,7 +147,7 @@ func (s *summary) emptySpecFilter() (filter []string) {
 }
 
 func (s *summary) headline(all invocation) string {
-	var counts suite.Counts
+	var counts suite.Totals
 	var elapsed time.Duration
 	packages, unfinished := map[string]bool{}, 0
 	for _, r := range s.runs {

@@ -20,7 +20,7 @@ const maxNotes = 3
 func say(w io.Writer, line string) { fmt.Fprintln(w, "vmreplay:", finding.OnOneLine(line)) }
 
 // Text renders the findings and the summary for a terminal.
-func (out *Outcome) Text() string {
+func (out *SearchOutcome) Text() string {
 	var b strings.Builder
 	s, layout := out.Summary, out.judging.Layout
 	var sections []finding.Section
@@ -49,7 +49,7 @@ func (out *Outcome) Text() string {
 }
 
 // sections describes all that is not a finding, and ends with the headline.
-func (out *Outcome) sections() (all []finding.Section) {
+func (out *SearchOutcome) sections() (all []finding.Section) {
 	for _, kind := range noteKinds {
 		texts := out.notes(kind)
 		if more := len(texts) - maxNotes; more > 1 && kind != noteSaved && !out.judging.Layout.Verbose {
@@ -68,7 +68,7 @@ func (out *Outcome) sections() (all []finding.Section) {
 }
 
 // notes returns the texts of one kind. Those that decide the exit code come first.
-func (out *Outcome) notes(kind string) []string {
+func (out *SearchOutcome) notes(kind string) []string {
 	texts := map[bool][]string{}
 	for _, r := range out.Reports {
 		for _, n := range r.Suite.Notes {
@@ -99,10 +99,10 @@ func extent(r *findings.Report) string {
 	return text + fmt.Sprintf("; tried %d of the %d schedules that cover each place once", s.Tried, s.Trials)
 }
 
-func (out *Outcome) hasSearched() bool { return out.Reports[0].Suite.Command != "" }
+func (out *SearchOutcome) hasSearched() bool { return out.Reports[0].Suite.Command != "" }
 
 // nothing is the headline if there is no finding.
-func (out *Outcome) nothing() string {
+func (out *SearchOutcome) nothing() string {
 	switch {
 	case out.hasNote(exitFailed):
 		return "no race was found, but a test fails without any fault"
@@ -114,7 +114,7 @@ func (out *Outcome) nothing() string {
 	return "no replayed finding fails"
 }
 
-func (out *Outcome) headline() string {
+func (out *SearchOutcome) headline() string {
 	text := out.nothing()
 	fresh, known, doubtful := out.Summary.Counts()
 	switch {
@@ -140,7 +140,7 @@ func (out *Outcome) headline() string {
 }
 
 // next says what the user can do about the first finding.
-func (out *Outcome) next() []string {
+func (out *SearchOutcome) next() []string {
 	all := out.Summary.Findings
 	if len(all) == 0 || !all[0].Fails() || out.judging.AcceptsAll || all[0].Replay != replayCommand(all[0].ID) {
 		return nil

@@ -20,12 +20,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
-// RunShard runs the index-th of count parts of a search, and records the results in a journal in Search.Out. It
+// TryShard runs the index-th of count parts of a search, and records the results in a journal in Search.Out. It
 // continues a journal that is there. finished is false if ctx ends first. Only Merge reports findings.
-func RunShard(ctx context.Context, o *pipeline.Options, index, count int) (finished bool, _ error) {
+func TryShard(ctx context.Context, o *pipeline.Options, index, count int) (finished bool, _ error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	header := &shard.Header{Index: index, Count: count, Settings: o.Settings()}
+	header := &shard.Header{Index: index, Count: count, SearchFlags: o.Settings()}
 	own, settings := *o, *o.Search
 	settings.Out, settings.Resume = "", false
 	own.Search, own.OnFinding = &settings, nil
@@ -34,7 +34,7 @@ func RunShard(ctx context.Context, o *pipeline.Options, index, count int) (finis
 		return false, err
 	}
 	defer p.Close()
-	header.Subject, err = p.Scratch.Identity()
+	header.Identity, err = p.Scratch.Identity()
 	if p.Scope.Interrupted() { // the signal may have killed a build too
 		return false, nil
 	} else if err != nil {
@@ -62,11 +62,11 @@ func RunShard(ctx context.Context, o *pipeline.Options, index, count int) (finis
 // A recorder writes the results of a shard to its journal. It calls stop if the journal cannot be written.
 type recorder struct {
 	ctx     context.Context
-	journal *shard.Journal
+	journal *shard.ShardJournal
 	stop    func()
 }
 
-func (r recorder) Put(key shard.Key, value []byte) {
+func (r recorder) Put(key shard.RunKey, value []byte) {
 	if r.ctx.Err() != nil { // a signal may have disturbed the run
 		return
 	}
@@ -96,7 +96,7 @@ func reportMemory(p *pipeline.Pipeline, journals string) {
 }
 
 // useShards lets a merge use the journals, if they are about its operator.
-func useShards(p *pipeline.Pipeline, shards *shard.Set) error {
+func useShards(p *pipeline.Pipeline, shards *shard.ShardJournals) error {
 	if shards == nil {
 		return nil
 	}
@@ -106,7 +106,7 @@ func useShards(p *pipeline.Pipeline, shards *shard.Set) error {
 	} else if err != nil {
 		return err
 	}
-	recorded := &shards.Subject
+	recorded := &shards.Identity
 	if recorded.Version != own.Version {
 		err = repeatShards(p, &own, recorded)
 	} else if err = own.Accepts(recorded); err == nil {
@@ -120,7 +120,7 @@ func useShards(p *pipeline.Pipeline, shards *shard.Set) error {
 
 // repeatShards checks that the shards of an earlier version are about the pipeline's operator. The merge takes their
 // settings but none of their results, because this version may simulate the same run differently.
-func repeatShards(p *pipeline.Pipeline, own, recorded *shard.Subject) error {
+func repeatShards(p *pipeline.Pipeline, own, recorded *shard.Identity) error {
 	own.Code = ""
 	if b := bundle.Containing(p.Subject.Operator.Dir); b != nil && b.Version == recorded.Version {
 		program, err := b.Program(filepath.Join(p.Subject.Operator.Dir, p.Subject.Operator.Programs[0].Dir))

@@ -19,14 +19,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
 )
 
-// Run searches the operator until ctx ends. What was found until then is returned. If an error follows a
+// Try searches the operator until ctx ends. What was found until then is returned. If an error follows a
 // question, the result has only the questions.
-func Run(ctx context.Context, o *pipeline.Options) (*explore.Result, error) {
+func Try(ctx context.Context, o *pipeline.Options) (*explore.SessionResult, error) {
 	return Merge(ctx, o, nil)
 }
 
 // Merge is Run with the results that shards have recorded, if there are any. The caller has given o their settings.
-func Merge(ctx context.Context, o *pipeline.Options, shards *shard.Set) (*explore.Result, error) {
+func Merge(ctx context.Context, o *pipeline.Options, shards *shard.ShardJournals) (*explore.SessionResult, error) {
 	if err := o.Cover.Check(); err != nil {
 		return nil, err
 	}
@@ -48,10 +48,10 @@ func Merge(ctx context.Context, o *pipeline.Options, shards *shard.Set) (*explor
 	}
 	if err != nil && ctx.Err() == nil { // a signal may have killed a build, which is not an error
 		p.Usage.Report()
-		return summary.New(p).Blocked(), errors.Join(err, p.CloseJournals(false))
+		return summary.Conclude(p).Blocked(), errors.Join(err, p.CloseJournals(false))
 	}
 	_, _ = p.Do(p.Clock.Limit, p.Coverage.Explain) // the task reports no error
-	sum := summary.New(p)
+	sum := summary.Conclude(p)
 	result := sum.Result()
 	sum.AddCoverage(result)
 	result.Unsaved = errors.Join(result.Unsaved, p.CloseJournals(ctx.Err() == nil || o.Search.Out == ""))

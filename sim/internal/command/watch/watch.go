@@ -22,7 +22,7 @@ const pollInterval = 300 * time.Millisecond
 type Watcher struct {
 	Selection plan.Selection
 	Paths     []string
-	Runner    replay.Runner
+	Runner    replay.PlanRunner
 	// Versions are shown at the bottom of the page.
 	Versions []string
 	// OnReplay is called when the page changes: fresh of total runs were repeated.

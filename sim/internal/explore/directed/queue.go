@@ -25,7 +25,7 @@ const (
 type Node[M any] struct {
 	// Opened reports that the search has listed the Candidates, which may take a run.
 	Opened     bool
-	Candidates []Candidate[M]
+	Candidates []UntriedMove[M]
 	// Runs counts the runs that the node has cost, and Depth how often faults were added to get to it.
 	Runs, Depth int
 
@@ -35,8 +35,8 @@ type Node[M any] struct {
 // A Feature is a comparable value. Moves with the same feature probably have similar effects.
 type Feature any
 
-// A Candidate is a move that has not been tried.
-type Candidate[M any] struct {
+// A UntriedMove is a move that has not been tried.
+type UntriedMove[M any] struct {
 	Move    M
 	Feature Feature
 	Points  float64
@@ -81,7 +81,7 @@ func (n *Node[M]) Rate(e Experience, promise, estimate float64) (points float64,
 }
 
 // Take removes and returns the node's most promising candidate.
-func (n *Node[M]) Take(e Experience) Candidate[M] {
+func (n *Node[M]) Take(e Experience) UntriedMove[M] {
 	i, _ := n.best(e)
 	c := n.Candidates[i]
 	n.Candidates = slices.Delete(n.Candidates, i, i+1)
@@ -89,7 +89,7 @@ func (n *Node[M]) Take(e Experience) Candidate[M] {
 }
 
 // Charge records that a candidate gets a run.
-func (n *Node[M]) Charge(c Candidate[M]) {
+func (n *Node[M]) Charge(c UntriedMove[M]) {
 	if n.tried == nil {
 		n.tried = map[Feature]int{}
 	}

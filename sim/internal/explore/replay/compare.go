@@ -11,7 +11,7 @@ import (
 
 // Compare runs each selected scenario twice, with the models and with the real programs that
 // replace them. The verdict is Failed if different checks fail in the two runs.
-func (r *Runner) Compare(s *plan.Selection, paths []string) ([]report.Pair, Verdict, error) {
+func (r *PlanRunner) Compare(s *plan.Selection, paths []string) ([]report.Pair, Verdict, error) {
 	p, err := s.PlanReal(paths)
 	if err != nil {
 		return nil, Failed, err
@@ -21,11 +21,11 @@ func (r *Runner) Compare(s *plan.Selection, paths []string) ([]report.Pair, Verd
 	if err != nil {
 		return nil, Failed, err
 	}
-	var cases []plan.Case
+	var cases []plan.PlannedRun
 	for _, c := range p.Cases {
 		i := slices.IndexFunc(models, func(sc *simrun.Story) bool { return sc.Pos == c.Scenario.Pos })
 		c.Cast = "" // the table names the trees
-		cases = append(cases, plan.Case{Scenario: models[i], Variant: c.Variant, Flags: s.ModelFlags()}, c)
+		cases = append(cases, plan.PlannedRun{Scenario: models[i], Variant: c.Variant, Flags: s.ModelFlags()}, c)
 	}
 	results := page.Results(r.Run(cases))
 	pairs := make([]report.Pair, len(p.Cases))

@@ -13,18 +13,18 @@ import (
 
 // evidenceOf returns the failed checks of a run with the objects that they object to, or nil if no check fails.
 // injected reports that the run has faults besides those of its scenario.
-func evidenceOf(r *simrun.Result, injected bool) *overview.Evidence {
+func evidenceOf(r *simrun.Result, injected bool) *overview.PageEvidence {
 	if !r.Red() {
 		return nil
 	}
-	var e overview.Evidence
+	var e overview.PageEvidence
 	for _, c := range r.Story.Controllers {
 		e.Operators = append(e.Operators, c.Name)
 		e.FromSource = e.FromSource || c.Type == simrun.TypeTree
 	}
 	for _, c := range r.Checks {
 		if !c.OK {
-			failure := overview.Failure{Check: c.Name, After: c.After, Differences: differencesOf(r, c.Name)}
+			failure := overview.PageFailure{Check: c.Name, After: c.After, Differences: differencesOf(r, c.Name)}
 			if !injected {
 				failure.Script = export.ScriptOf(r, c.Name)
 			}
@@ -35,7 +35,7 @@ func evidenceOf(r *simrun.Result, injected bool) *overview.Evidence {
 }
 
 // differencesOf returns the differences that the named check found, if it is an oracle or a finalState check.
-func differencesOf(r *simrun.Result, name string) (all []overview.Difference) {
+func differencesOf(r *simrun.Result, name string) (all []overview.PageDifference) {
 	for _, v := range r.Violations {
 		if v.Check == name {
 			for _, d := range v.Differences {
@@ -46,15 +46,15 @@ func differencesOf(r *simrun.Result, name string) (all []overview.Difference) {
 	for _, c := range r.Story.Expect {
 		if ends, ok := c.Demand.(*check.Ends); ok && c.Name == name && c.MadeFor(r.Variant) {
 			for _, d := range ends.Mismatches(finalObjects(r.Trace)) {
-				all = append(all, overview.Difference{Object: d.Object, Field: d.Field, Expected: overview.Value{JSON: d.Expected}, Found: overview.Value{JSON: d.Found}})
+				all = append(all, overview.PageDifference{Object: d.Object, Field: d.Field, Expected: overview.Value{JSON: d.Expected}, Found: overview.Value{JSON: d.Found}})
 			}
 		}
 	}
 	return all
 }
 
-func oracleDifference(d oracle.Difference) overview.Difference {
-	out := overview.Difference{Object: d.Object, Field: d.Field}
+func oracleDifference(d oracle.Difference) overview.PageDifference {
+	out := overview.PageDifference{Object: d.Object, Field: d.Field}
 	switch {
 	case d.Change == oracle.Stuck:
 		out.Expected.State, out.Found.State = "makes progress", fmt.Sprintf("stays %v", d.Found)

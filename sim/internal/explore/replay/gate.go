@@ -11,7 +11,7 @@ import (
 
 // A Gate checks a series of patches against scenarios.
 type Gate struct {
-	plan.Source
+	plan.CodeSource
 	Scenarios []string
 	// Sets are the kinds of patch set to run, such as "each-out".
 	Sets []string
@@ -30,7 +30,7 @@ type GateResult struct {
 }
 
 // Gate runs the scenarios under each patch set.
-func (r *Runner) Gate(g *Gate) (*GateResult, error) {
+func (r *PlanRunner) Gate(g *Gate) (*GateResult, error) {
 	p, sets, err := g.PlanGate(g.Scenarios, g.Sets)
 	if err != nil {
 		return nil, err
@@ -108,7 +108,7 @@ func passingUnpatched(scenarios []string, runs []page.Run) []string {
 }
 
 // controls returns the names of the control scenarios, which must pass under every patch set.
-func controls(cases []plan.Case) []string {
+func controls(cases []plan.PlannedRun) []string {
 	var names []string
 	for _, c := range cases {
 		if c.Scenario.Metadata.Control {

@@ -27,7 +27,7 @@ import (
 
 // ShowObjects runs one case, and writes objects to w as YAML. A selector is "KIND" or "KIND [NAMESPACE/]NAME", with "*" for any
 // text. at is a time, the name of a timeline event, or "" for the end of the run.
-func (r *Runner) ShowObjects(w io.Writer, c *plan.Case, selectors []string, at string) error {
+func (r *PlanRunner) ShowObjects(w io.Writer, c *plan.PlannedRun, selectors []string, at string) error {
 	run := r.evaluate(context.Background(), c, c.Options(r.Seed))
 	switch {
 	case run == nil:

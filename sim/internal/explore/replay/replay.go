@@ -16,8 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
-// A Runner runs cases.
-type Runner struct {
+// A PlanRunner runs cases.
+type PlanRunner struct {
 	// T is needed only to create synctest bubbles.
 	T    *testing.T
 	Seed uint64
@@ -32,17 +32,19 @@ type Runner struct {
 	// known to be unused.
 	WholeProject bool
 	// Inputs are the answers of the project that some run should use.
-	Inputs []vacuity.Input
+	Inputs []vacuity.AnswerInput
 	// Progress, if set, is called before n cases run. It returns functions to call after each
 	// case and after the last.
 	Progress func(n int) (step, done func())
 }
 
 // Run runs the cases and returns their results in the same order.
-func (r *Runner) Run(cases []plan.Case) []page.Run { return r.RunUntil(context.Background(), cases) }
+func (r *PlanRunner) Run(cases []plan.PlannedRun) []page.Run {
+	return r.RunUntil(context.Background(), cases)
+}
 
 // RunUntil is like Run, but leaves out the cases that have not ended when ctx does.
-func (r *Runner) RunUntil(ctx context.Context, cases []plan.Case) (finished []page.Run) {
+func (r *PlanRunner) RunUntil(ctx context.Context, cases []plan.PlannedRun) (finished []page.Run) {
 	step, done := func() {}, func() {}
 	if r.Progress != nil {
 		step, done = r.Progress(len(cases))
@@ -75,7 +77,7 @@ func (r *Runner) RunUntil(ctx context.Context, cases []plan.Case) (finished []pa
 }
 
 // evaluate runs a case as often as Repeat says. It returns nil if ctx ends first.
-func (r *Runner) evaluate(ctx context.Context, c *plan.Case, o sim.Options) *simrun.Result {
+func (r *PlanRunner) evaluate(ctx context.Context, c *plan.PlannedRun, o sim.Options) *simrun.Result {
 	result := sim.Judge(r.T, c.Scenario, c.Variant, o)
 	for i := 1; i < r.Repeat && result.Status == simrun.Judged; i++ {
 		if ctx.Err() != nil {
@@ -89,7 +91,7 @@ func (r *Runner) evaluate(ctx context.Context, c *plan.Case, o sim.Options) *sim
 	return result
 }
 
-func (r *Runner) report(c *plan.Case, result *simrun.Result) page.Run {
+func (r *PlanRunner) report(c *plan.PlannedRun, result *simrun.Result) page.Run {
 	run := r.Reports.Run(result)
 	run.Replay += c.Flags
 	run.Cast = c.Cast

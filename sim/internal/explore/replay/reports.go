@@ -26,7 +26,7 @@ type Reports struct {
 	// Value is the expression of matrix --value, or nil.
 	Value *expr.Program
 	// Search is what the HTML page of a search opens on. It is nil for other commands.
-	Search *overview.Search
+	Search *overview.PageSearch
 }
 
 // Options adds what the reports need to the options of a run.

@@ -12,7 +12,7 @@ import (
 )
 
 // Show runs one case, writes its timeline to w and returns its result.
-func (r *Runner) Show(w io.Writer, c *plan.Case, o timeline.Options) (report.Result, error) {
+func (r *PlanRunner) Show(w io.Writer, c *plan.PlannedRun, o timeline.Options) (report.Result, error) {
 	run := c.Options(r.Seed)
 	run.Exchanges = o.Code
 	result := r.evaluate(context.Background(), c, run)

@@ -16,7 +16,7 @@ import (
 
 // Review says which checks and stubs a run has exercised.
 func Review(r *simrun.Result) vacuity.Review {
-	origin, _ := generated.OriginOf(r.Story.Pos.File) // a built-in scenario has no file
+	origin, _ := generated.AuthorOf(r.Story.Pos.File) // a built-in scenario has no file
 	return world.Review(r, origin == generated.Generated || origin == generated.Edited || ids.IsSaved(r.Story.Metadata.Name))
 }
 
@@ -31,7 +31,7 @@ func WarningsOf(r *simrun.Result) (lines []string) {
 }
 
 // addWarnings gives each run the warnings of its review that no other run has refuted. A run that is nil did not end.
-func (r *Runner) addWarnings(runs []*page.Run, reviews []vacuity.Review) {
+func (r *PlanRunner) addWarnings(runs []*page.Run, reviews []vacuity.Review) {
 	vacuity.Combine(reviews)
 	judgesProject := r.WholeProject && !slices.Contains(runs, nil)
 	reported := map[story.Pos]bool{}

@@ -13,7 +13,7 @@ import (
 )
 
 // warned returns the results of two variants of a.yaml and of one run of b.yaml.
-func warned(r *Runner) []report.Result {
+func warned(r *PlanRunner) []report.Result {
 	reviews := make([]vacuity.Review, 3)
 	reviews[0].Add(story.Pos{File: "a.yaml", Line: 1}, "")
 	reviews[1].Add(story.Pos{File: "a.yaml", Line: 1}, "the other variant exercises this")
@@ -31,12 +31,12 @@ func warned(r *Runner) []report.Result {
 
 func TestWhichWarningsFailARun(t *testing.T) {
 	for _, tc := range []struct {
-		runner Runner
+		runner PlanRunner
 		want   []bool
 	}{
-		{Runner{WholeProject: true}, []bool{true, true, true}},
-		{Runner{Strict: true}, []bool{true, true, false}},
-		{Runner{Strict: true, WholeProject: true}, []bool{false, true, false}},
+		{PlanRunner{WholeProject: true}, []bool{true, true, true}},
+		{PlanRunner{Strict: true}, []bool{true, true, false}},
+		{PlanRunner{Strict: true, WholeProject: true}, []bool{false, true, false}},
 	} {
 		var got []bool
 		for _, r := range warned(&tc.runner) {
@@ -50,7 +50,7 @@ func TestWhichWarningsFailARun(t *testing.T) {
 
 func TestReportsShowWarnings(t *testing.T) {
 	for _, strict := range []bool{false, true} {
-		results := warned(&Runner{Strict: strict})
+		results := warned(&PlanRunner{Strict: strict})
 		var table, annotations, markdown, json strings.Builder
 		report.Table(&table, results, report.TableOptions{Quiet: true})
 		report.Annotations(&annotations, results)

@@ -26,7 +26,7 @@ type endState struct {
 const deletionFact = "being deleted"
 
 // endStates returns the distinct end states of a dump. Most objects, such as a ConfigMap, say nothing.
-func endStates(dump []bugreport.Object) (all []endState) {
+func endStates(dump []bugreport.ReportedObject) (all []endState) {
 	for _, o := range dump {
 		object := unstructured.Unstructured{Object: o.Content}
 		e := endState{object.GetKind(), object.GetName(), factsOf(o.Content)}
@@ -76,7 +76,7 @@ func (e *endState) differences(content map[string]any) (all []string) {
 }
 
 // compareEnds fills in how the end of a run differs from each end state.
-func (g *Goal) compareEnds(r *simrun.Result, p *Progress) {
+func (g *Goal) compareEnds(r *simrun.Result, p *Nearness) {
 	if len(g.ends) == 0 {
 		return
 	}

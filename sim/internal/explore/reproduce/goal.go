@@ -23,11 +23,11 @@ const maxFollowed = 12
 // ofAPIServer matches signs that an error comes from a request to the API server, and not from another program.
 var ofAPIServer = regexp.MustCompile(`(?i)reconciler error|/apis?/|operation cannot be fulfilled|the server|etcdserver|admission webhook|\w \\*"[^" ]+" (not found|already exists|is forbidden)`)
 
-// Source is the code under test. Its zero value stands for built-in controllers, whose source is not at hand.
-type Source struct {
+// CodeUnderTest is the code under test. Its zero value stands for built-in controllers, whose source is not at hand.
+type CodeUnderTest struct {
 	// Dir is searched for logging calls. The paths of Program are relative to Module.
 	Dir, Module string
-	Program     *coverage.Program
+	Program     *coverage.Blocks
 	// FakeLogs has an example of each line that the fakes of the scenarios log.
 	FakeLogs []string
 }
@@ -49,24 +49,24 @@ type line struct {
 	logmatch.Pattern
 	use Use
 	// targets holds, for each text of the line, the places that have this text.
-	targets [][]*coverage.Target
+	targets [][]*coverage.TargetLine
 }
 
 // A Goal is what a run has to show in order to reproduce a report.
 type Goal struct {
-	*Request
-	source   Source
+	*LogQuery
+	source   CodeUnderTest
 	lines    []*line
 	followed []*line
 	ends     []endState
 
 	// measured is the last run that was measured, and progress the result.
 	measured *simrun.Result
-	progress *Progress
+	progress *Nearness
 }
 
 // NewGoal matches a report against the source, and announces the result. It fails if nothing is left to search for.
-func NewGoal(r *Request, source Source) (*Goal, error) {
+func NewGoal(r *LogQuery, source CodeUnderTest) (*Goal, error) {
 	var dirs []string
 	if source.Dir != "" {
 		dirs = append(dirs, source.Dir)
@@ -75,7 +75,7 @@ func NewGoal(r *Request, source Source) (*Goal, error) {
 	if err != nil {
 		return nil, err
 	}
-	g := &Goal{Request: r, source: source}
+	g := &Goal{LogQuery: r, source: source}
 	for _, reported := range r.Report.Lines {
 		l := &line{Pattern: index.Match(reported)}
 		l.use = g.useOf(l)
@@ -102,7 +102,7 @@ func (g *Goal) useOf(l *line) Use {
 		return Library
 	case l.APIError() != "" && ofAPIServer.MatchString(l.Line.Text):
 		return Followed
-	case g.source.Dir == "" && (!l.Line.Bare || !slices.ContainsFunc(g.Report.Lines, func(other bugreport.Line) bool { return !other.Bare })):
+	case g.source.Dir == "" && (!l.Line.Bare || !slices.ContainsFunc(g.Report.Lines, func(other bugreport.LogLine) bool { return !other.Bare })):
 		return Followed
 	}
 	return Unmatched

@@ -51,8 +51,8 @@ func goalOf(t *testing.T, text string) (*Goal, error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	code := coverage.Load([]coverage.Source{{Name: "main.go", Path: "main.go", Package: "op", Text: []byte(program)}})
-	return NewGoal(&Request{Report: report, OnSection: func(finding.Section) {}}, Source{Dir: dir, Module: dir, Program: code})
+	code := coverage.Load([]coverage.SourceFile{{Name: "main.go", Path: "main.go", Package: "op", Text: []byte(program)}})
+	return NewGoal(&LogQuery{Report: report, OnSection: func(finding.Section) {}}, CodeUnderTest{Dir: dir, Module: dir, Program: code})
 }
 
 func mustGoal(t *testing.T, lines ...string) *Goal {

@@ -18,7 +18,7 @@ const (
 )
 
 // NearestRecord returns the entry under which the user's cache keeps the nearest run. The same command replaces it.
-func (r *Request) NearestRecord() *findings.Finding {
+func (r *LogQuery) NearestRecord() *findings.Finding {
 	sum := sha256.Sum256([]byte(r.Command))
 	stated := &findings.Statement{ID: hex.EncodeToString(sum[:4]), Account: finding.Account{Title: "the run that came nearest to a report"}}
 	return findings.New(&findings.Evidence{Stated: stated})

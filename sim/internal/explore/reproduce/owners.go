@@ -12,7 +12,7 @@ import (
 type Owners struct {
 	// Line is the place of the line in the report.
 	Line        string
-	Controllers []coverage.Owner
+	Controllers []coverage.ReachingController
 }
 
 // Owners returns the owners of the followed lines. It leaves out a line that code outside the controllers can log too.
@@ -29,7 +29,7 @@ func (g *Goal) Owners() (all []Owners) {
 }
 
 // ownersOf returns the controllers that can reach any of some places, or nil if a place belongs to none.
-func ownersOf(places []*coverage.Target) (all []coverage.Owner) {
+func ownersOf(places []*coverage.TargetLine) (all []coverage.ReachingController) {
 	for _, t := range places {
 		owners := t.Owners()
 		if len(owners) == 0 {
@@ -47,7 +47,7 @@ func ownersOf(places []*coverage.Target) (all []coverage.Owner) {
 // Kind returns the kind that all the controllers reconcile, or "" if there is no such kind.
 func (o Owners) Kind() string {
 	kind := o.Controllers[0].Kind
-	if slices.ContainsFunc(o.Controllers, func(c coverage.Owner) bool { return c.Kind != kind }) {
+	if slices.ContainsFunc(o.Controllers, func(c coverage.ReachingController) bool { return c.Kind != kind }) {
 		return ""
 	}
 	return kind
@@ -65,6 +65,6 @@ func (o Owners) Names() string {
 // RanIn reports whether one of the controllers has run in one of some runs, which may be nil.
 func (o Owners) RanIn(runs []*simrun.Result) bool {
 	return slices.ContainsFunc(runs, func(r *simrun.Result) bool {
-		return r != nil && slices.ContainsFunc(o.Controllers, func(c coverage.Owner) bool { return c.Ran(r.Blocks) })
+		return r != nil && slices.ContainsFunc(o.Controllers, func(c coverage.ReachingController) bool { return c.Ran(r.Blocks) })
 	})
 }

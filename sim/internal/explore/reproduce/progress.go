@@ -13,8 +13,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// Progress says how near a run came to the goal.
-type Progress struct {
+// Nearness says how near a run came to the goal.
+type Nearness struct {
 	// sightings has one entry for each followed line.
 	sightings []sighting
 	// passed counts the followed lines that the run passed, and inOrder the most that it passed in the reported order.
@@ -40,17 +40,17 @@ type sighting struct {
 const notPrinted = "(the call ran, but the log level hides its line)"
 
 // Complete reports whether the run passed all followed lines and reached the end state.
-func (p *Progress) Complete() bool {
+func (p *Nearness) Complete() bool {
 	return p.passed == len(p.sightings) && !slices.ContainsFunc(p.differences, func(d []string) bool { return len(d) > 0 })
 }
 
 // value orders runs. One more followed line outweighs order and nearness together.
-func (p *Progress) value() float64 {
+func (p *Nearness) value() float64 {
 	return float64(p.passed) + p.similarity + 0.25*float64(p.inOrder)/float64(max(len(p.sightings), 1)) + 0.7*p.nearness
 }
 
 // signature is the same for runs that came equally near.
-func (p *Progress) signature() string {
+func (p *Nearness) signature() string {
 	var passed []bool
 	for _, s := range p.sightings {
 		passed = append(passed, s.text != "")
@@ -59,16 +59,16 @@ func (p *Progress) signature() string {
 }
 
 // firstMissing returns the index of the first followed line that the run did not pass, or -1.
-func (p *Progress) firstMissing() int {
+func (p *Nearness) firstMissing() int {
 	return slices.IndexFunc(p.sightings, func(s sighting) bool { return s.text == "" })
 }
 
 // Measure returns the progress of a run.
-func (g *Goal) Measure(r *simrun.Result) *Progress {
+func (g *Goal) Measure(r *simrun.Result) *Nearness {
 	if r == g.measured {
 		return g.progress
 	}
-	p := &Progress{sightings: make([]sighting, len(g.followed)), blocks: r.Blocks}
+	p := &Nearness{sightings: make([]sighting, len(g.followed)), blocks: r.Blocks}
 	chains := make([]int, len(g.followed)) // for each followed line, the longest chain in order that ends with it
 	matches := map[[2]string][]int{}       // a run repeats most of its lines
 	printsVerbose := false
@@ -157,7 +157,7 @@ func (l *line) nearness(blocks []uint64) (mean float64) {
 }
 
 // nearest returns the target that is nearest to the blocks, and its distance. That is -1 if they lead to none.
-func nearest(targets []*coverage.Target, blocks []uint64) (best *coverage.Target, distance int) {
+func nearest(targets []*coverage.TargetLine, blocks []uint64) (best *coverage.TargetLine, distance int) {
 	distance = -1
 	for _, t := range targets {
 		if d, leads := t.Distance(blocks); leads && (best == nil || d < distance) {

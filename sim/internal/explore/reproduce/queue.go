@@ -26,17 +26,17 @@ const runsToOpen = 4
 // A node is a run to which the search adds faults.
 type node struct {
 	directed.Node[fault.Schedule]
-	start    *Start
+	start    *Injectable
 	schedule fault.Schedule
-	progress *Progress
+	progress *Nearness
 	// root is the progress of the start's run without faults.
-	root *Progress
+	root *Nearness
 	// estimate stands for the points of the best candidate until the node is opened.
 	estimate float64
 }
 
 // next returns the node from which to run the next schedule, or nil.
-func (s *Search) next() *node {
+func (s *LogSearch) next() *node {
 	return directed.Next(s.nodes, func(n *node) (float64, bool) {
 		return n.Rate(s.experience, pointsPerLine*s.promise(n), n.estimate-costOfStart*math.Log2(float64(1+s.starts)))
 	})
@@ -44,7 +44,7 @@ func (s *Search) next() *node {
 
 // promise returns the value of a node's run. A start shares it with the best node that descends from it,
 // because a similar first fault may fail where that node's recovers.
-func (s *Search) promise(n *node) float64 {
+func (s *LogSearch) promise(n *node) float64 {
 	if n.Depth > 0 {
 		return n.progress.value()
 	}
@@ -57,7 +57,7 @@ const shareOfOthers = 0.75
 // hints returns the followed lines that the faults of a node should aim at: those that it lacks, or else those
 // that only faults have led to, or else all.
 func (g *Goal) hints(n *node) []*line {
-	for _, p := range []*Progress{n.progress, n.root} {
+	for _, p := range []*Nearness{n.progress, n.root} {
 		var missing []*line
 		for i, s := range p.sightings {
 			if s.text == "" {
@@ -104,7 +104,7 @@ func (g *Goal) rate(n *node, r *simrun.Result, schedules []fault.Schedule) {
 	}
 	hints := g.hints(n)
 	for rank, faults := range schedules {
-		c := directed.Candidate[fault.Schedule]{Move: faults, Points: -1}
+		c := directed.UntriedMove[fault.Schedule]{Move: faults, Points: -1}
 		for _, f := range faults {
 			step := steps[f.Point]
 			if step == nil { // a retry, which only the fault before it leads to

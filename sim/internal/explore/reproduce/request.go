@@ -24,9 +24,9 @@ const DefaultBudget = 1000
 // symptomCheck is the name of the check that Request.Symptom adds to every scenario.
 const symptomCheck = "symptom"
 
-// A Request is what the user asks for.
-type Request struct {
-	Report *bugreport.Report
+// A LogQuery is what the user asks for.
+type LogQuery struct {
+	Report *bugreport.BugReport
 	// Symptom, if set, is a CEL condition that is true at the end of a run that shows the bug.
 	Symptom string
 	// FromDump makes the report's live objects the state to start from, instead of the end state to reach.
@@ -39,12 +39,12 @@ type Request struct {
 	Command string
 	// OnSection receives what the user should know before the search ends, and OnProgress is called after each run.
 	OnSection  func(finding.Section)
-	OnProgress func(faults.Progress)
+	OnProgress func(faults.SearchProgress)
 }
 
 // Manifests returns the objects that the reporter has applied: the manifests, and the live objects that no
 // other object owns, without what the cluster has added to them.
-func (r *Request) Manifests() (all []unstructured.Unstructured) {
+func (r *LogQuery) Manifests() (all []unstructured.Unstructured) {
 	first, second := r.Report.Manifests, r.Report.Dump
 	if r.FromDump { // applying a manifest would change the state
 		first, second = second, first
@@ -78,7 +78,7 @@ func same(a, b *unstructured.Unstructured) bool {
 }
 
 // Amendment returns the symptom and the state to start from, as entries for every scenario.
-func (r *Request) Amendment() (a amendment.Amendment) {
+func (r *LogQuery) Amendment() (a amendment.Amendment) {
 	if r.Symptom != "" {
 		a.Checks = []any{map[string]any{"name": symptomCheck, "notAtEnd": r.Symptom}}
 	}
@@ -91,7 +91,7 @@ func (r *Request) Amendment() (a amendment.Amendment) {
 }
 
 // CheckSymptom fails if the symptom is not a valid condition on the kinds of a scenario.
-func (r *Request) CheckSymptom(scenario *simrun.Story) error {
+func (r *LogQuery) CheckSymptom(scenario *simrun.Story) error {
 	if r.Symptom == "" {
 		return nil
 	}

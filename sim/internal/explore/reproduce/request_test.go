@@ -17,9 +17,9 @@ func parse(t *testing.T, text string) (content map[string]any) {
 	return content
 }
 
-func dumpOf(t *testing.T, texts ...string) (all []bugreport.Object) {
+func dumpOf(t *testing.T, texts ...string) (all []bugreport.ReportedObject) {
 	for _, text := range texts {
-		all = append(all, bugreport.Object{Content: parse(t, text)})
+		all = append(all, bugreport.ReportedObject{Content: parse(t, text)})
 	}
 	return all
 }
@@ -31,14 +31,14 @@ const (
 )
 
 func TestManifestsOfADump(t *testing.T) {
-	got := (&Request{Report: &bugreport.Report{Dump: dumpOf(t, liveGear, livePod)}}).Manifests()
+	got := (&LogQuery{Report: &bugreport.BugReport{Dump: dumpOf(t, liveGear, livePod)}}).Manifests()
 	if len(got) != 1 || !cmp.Equal(got[0].Object, parse(t, "{kind: Gear, metadata: {name: a}, spec: {teeth: 3}}")) {
 		t.Errorf("got %v", got)
 	}
 }
 
 func TestAmend(t *testing.T) {
-	r := &Request{Report: &bugreport.Report{Dump: dumpOf(t, `{kind: Pod, metadata: {name: a, resourceVersion: "7"}, status: {phase: Failed}}`)}, Symptom: "true", FromDump: true}
+	r := &LogQuery{Report: &bugreport.BugReport{Dump: dumpOf(t, `{kind: Pod, metadata: {name: a, resourceVersion: "7"}, status: {phase: Failed}}`)}, Symptom: "true", FromDump: true}
 	text, err := r.Amendment().Apply([]byte("given: {objects: [{kind: Pod, metadata: {name: a}}, {kind: Pod, metadata: {name: b}}]}\nexpect: [{name: own}]\n"))
 	if err != nil {
 		t.Fatal(err)

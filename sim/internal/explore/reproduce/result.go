@@ -14,33 +14,33 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A Verdict says whether a report was reproduced.
-type Verdict string
+// A ReportVerdict says whether a report was reproduced.
+type ReportVerdict string
 
 // The verdicts.
 const (
 	// Reproduced means that a run shows all that the report does, and fails a check.
-	Reproduced Verdict = "reproduced"
+	Reproduced ReportVerdict = "reproduced"
 	// Recovers means that runs show all that the report does, but none of them fails because of it.
-	Recovers Verdict = "recovers"
+	Recovers ReportVerdict = "recovers"
 	// NotReached means that no run shows all that the report does.
-	NotReached Verdict = "not-reached"
+	NotReached ReportVerdict = "not-reached"
 )
 
-// An Outcome is the result of a search, without its finding.
-type Outcome struct {
-	Verdict Verdict `json:"verdict"`
+// A Reproduction is the result of a search, without its finding.
+type Reproduction struct {
+	Verdict ReportVerdict `json:"verdict"`
 	// Interrupted reports that a signal or the time limit ended the search.
 	Interrupted bool `json:"interrupted"`
 	// Runs counts the histories and the schedules.
-	Runs  int    `json:"runs"`
-	Lines []Line `json:"lines"`
+	Runs  int           `json:"runs"`
+	Lines []MatchedLine `json:"lines"`
 	// Nearest is the run that came nearest. It is nil if the report was reproduced.
 	Nearest *Nearest `json:"nearest,omitempty"`
 }
 
-// A Line is a log line of the report, beside that of the failing or the nearest run.
-type Line struct {
+// A MatchedLine is a log line of the report, beside that of the failing or the nearest run.
+type MatchedLine struct {
 	// From is the file and line of the report.
 	From     string `json:"from"`
 	Reported string `json:"reported"`
@@ -64,8 +64,8 @@ type Nearest struct {
 
 // Conclude returns the outcome of a search whose loop has ended, and adds that outcome to the summary of its reports.
 // expired reports that the time limit has ended the search. sections follow those of the search.
-func (s *Search) Conclude(ctx context.Context, summary *finding.Summary, expired bool, sections ...finding.Section) Outcome {
-	o := Outcome{Verdict: Reproduced, Interrupted: ctx.Err() != nil || expired, Runs: s.Runs()}
+func (s *LogSearch) Conclude(ctx context.Context, summary *finding.Summary, expired bool, sections ...finding.Section) Reproduction {
+	o := Reproduction{Verdict: Reproduced, Interrupted: ctx.Err() != nil || expired, Runs: s.Runs()}
 	shown := s.found
 	if s.found == nil {
 		o.Verdict, o.Nearest = NotReached, s.describeNearest(ctx)
@@ -89,7 +89,7 @@ func (s *Search) Conclude(ctx context.Context, summary *finding.Summary, expired
 }
 
 // describeNearest shrinks, saves and describes the nearest run. It returns nil if no run was conclusive.
-func (s *Search) describeNearest(ctx context.Context) *Nearest {
+func (s *LogSearch) describeNearest(ctx context.Context) *Nearest {
 	a := &s.nearest
 	if a.progress == nil {
 		return nil
@@ -117,10 +117,10 @@ func (s *Search) describeNearest(ctx context.Context) *Nearest {
 }
 
 // linesBeside returns the report's lines with those of a run, whose progress may be nil.
-func (g *Goal) linesBeside(p *Progress) []Line {
-	all := []Line{}
+func (g *Goal) linesBeside(p *Nearness) []MatchedLine {
+	all := []MatchedLine{}
 	for _, l := range g.lines {
-		shown := Line{From: l.Line.Origin.String(), Reported: l.Line.Text, Use: l.use}
+		shown := MatchedLine{From: l.Line.Origin.String(), Reported: l.Line.Text, Use: l.use}
 		for _, site := range l.Sites {
 			shown.Sites = append(shown.Sites, g.position(site))
 		}

@@ -15,30 +15,30 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A Start is a scenario into which the search may inject faults.
-type Start struct {
+// An Injectable is a scenario into which the search may inject faults.
+type Injectable struct {
 	// Action is the same for scenarios that end with the same type of action. Trigger describes all actions.
 	Action  string
 	Trigger []string
 	// Limits holds the Windows and the Longest of the faults.
 	Limits faults.Options
-	Scenario
+	Searchable
 
 	player *faults.Player
 }
 
-// A Scenario is a written or a generated scenario, as far as the search needs to know it.
-type Scenario interface {
+// A Searchable is a written or a generated scenario, as far as the search needs to know it.
+type Searchable interface {
 	// Open prepares the scenario for faults. The player is nil if the scenario cannot be searched.
 	Open(*loop.T) (*faults.Player, error)
 	// Confirm makes a finding of a failing schedule, and reports whether it did.
-	Confirm(*loop.T, *faults.Guided) (bool, error)
+	Confirm(*loop.T, *faults.GuidedFailure) (bool, error)
 	// Keep saves the scenario with a schedule in the user's cache, and returns the ID of the saved file, or "".
 	Keep(fault.Schedule) string
 }
 
-// A Search runs schedules, the most promising first, until one shows the reported bug.
-type Search struct {
+// A LogSearch runs schedules, the most promising first, until one shows the reported bug.
+type LogSearch struct {
 	Goal *Goal
 
 	// historiesLeft reports that the histories of Run are not exhausted.
@@ -49,7 +49,7 @@ type Search struct {
 	known      map[string]int
 	experience directed.Experience
 	// reachedFrom holds the highest value of the runs of each start, and reachedFromAny the highest of those.
-	reachedFrom    map[*Start]float64
+	reachedFrom    map[*Injectable]float64
 	reachedFromAny float64
 	// unrelated counts, by cause, the failures that turned out not to need the reported lines.
 	unrelated map[string]int
@@ -68,15 +68,15 @@ type Search struct {
 	// ordinary reports that a run without faults shows everything that the report does, and passes.
 	ordinary bool
 	// found is the progress of the first failing run. incidental are the indexes of the followed lines that its failure does not need.
-	found      *Progress
+	found      *Nearness
 	incidental []int
 }
 
 // An attempt is one run of the search.
 type attempt struct {
-	start    *Start
+	start    *Injectable
 	schedule fault.Schedule
-	progress *Progress
+	progress *Nearness
 	failed   bool
 }
 
@@ -105,21 +105,21 @@ const (
 )
 
 // NewSearch returns a search without starts.
-func NewSearch(g *Goal) *Search {
-	return &Search{
-		Goal: g, known: map[string]int{}, experience: directed.NewExperience(), reachedFrom: map[*Start]float64{},
+func NewSearch(g *Goal) *LogSearch {
+	return &LogSearch{
+		Goal: g, known: map[string]int{}, experience: directed.NewExperience(), reachedFrom: map[*Injectable]float64{},
 		unrelated: map[string]int{}, confirmed: map[string]bool{},
 	}
 }
 
 // Done reports whether the bug has been reproduced, and no other is asked for.
-func (s *Search) Done() bool { return s.found != nil && !s.Goal.All }
+func (s *LogSearch) Done() bool { return s.found != nil && !s.Goal.All }
 
 // Runs returns the number of histories and schedules that have run.
-func (s *Search) Runs() int { return s.histories + s.schedules }
+func (s *LogSearch) Runs() int { return s.histories + s.schedules }
 
 // Accept takes note of a failing run that the goal wants, and that becomes a finding.
-func (s *Search) Accept(r *simrun.Result) {
+func (s *LogSearch) Accept(r *simrun.Result) {
 	if s.found == nil {
 		s.found = s.Goal.Measure(r)
 	}
@@ -127,7 +127,7 @@ func (s *Search) Accept(r *simrun.Result) {
 
 // Observe takes note of a start's run without faults. The start is searched if its run is unlike the earlier ones.
 // nearer reports that it passes more followed lines than any run before it, but not all.
-func (s *Search) Observe(start *Start, r *simrun.Result) (nearer bool) {
+func (s *LogSearch) Observe(start *Injectable, r *simrun.Result) (nearer bool) {
 	s.histories++
 	if s.announce("histories"); r.Status != simrun.Judged {
 		return false
@@ -151,10 +151,10 @@ func (s *Search) Observe(start *Start, r *simrun.Result) (nearer bool) {
 }
 
 // BlockingFields returns the fields, such as spec.tls, that keep the nearest run from its first missing followed line.
-func (s *Search) BlockingFields() []string { return coverage.BlockingFields(s.blocker()) }
+func (s *LogSearch) BlockingFields() []string { return coverage.BlockingFields(s.blocker()) }
 
 // blocker returns the condition that keeps the nearest run from its first missing followed line, or nil.
-func (s *Search) blocker() *coverage.Blocker {
+func (s *LogSearch) blocker() *coverage.Blocker {
 	p := s.nearest.progress
 	if p == nil || p.firstMissing() < 0 {
 		return nil
@@ -173,7 +173,7 @@ func writesOf(r *simrun.Result, w faults.Window) (all []string) {
 	return slices.Compact(all)
 }
 
-func (s *Search) note(a attempt) {
+func (s *LogSearch) note(a attempt) {
 	if a.beats(&s.nearest) {
 		s.nearest = a
 	}
@@ -184,7 +184,7 @@ func (s *Search) note(a attempt) {
 	s.reachedFromAny = max(s.reachedFromAny, a.progress.value())
 }
 
-func (s *Search) noteSymptom(r *simrun.Result) {
+func (s *LogSearch) noteSymptom(r *simrun.Result) {
 	for _, c := range r.Checks {
 		if c.Name == symptomCheck && c.Vacuous {
 			s.symptomGap = cmp.Or(s.symptomGap, c.Message)
@@ -194,13 +194,13 @@ func (s *Search) noteSymptom(r *simrun.Result) {
 	}
 }
 
-func (s *Search) announce(phase string) {
-	s.Goal.OnProgress(faults.Progress{Phase: phase, Done: s.Runs(), Total: max(s.Runs(), s.Goal.Budget)})
+func (s *LogSearch) announce(phase string) {
+	s.Goal.OnProgress(faults.SearchProgress{Phase: phase, Done: s.Runs(), Total: max(s.Runs(), s.Goal.Budget)})
 }
 
 // Run searches until the bug is reproduced, the budget is used, or the loop stops. moreHistories may be nil. It returns
 // when some histories have been passed to Observe, or returns false if none is left.
-func (s *Search) Run(t *loop.T, moreHistories func(*loop.T) bool) error {
+func (s *LogSearch) Run(t *loop.T, moreHistories func(*loop.T) bool) error {
 	s.historiesLeft = moreHistories != nil
 	for !t.Stopped() && !s.Done() && s.Runs() < s.Goal.Budget {
 		var err error
@@ -223,7 +223,7 @@ func (s *Search) Run(t *loop.T, moreHistories func(*loop.T) bool) error {
 
 // historiesAreDue divides the runs: two thirds go to schedules if the report has an error of a request, or
 // if some run has executed the code of all its lines, or of the first that is missing. Otherwise they go to histories.
-func (s *Search) historiesAreDue() bool {
+func (s *LogSearch) historiesAreDue() bool {
 	failedRequest := func(l *line) bool { return l.APIError() != "" && l.APIError() != logmatch.Forbidden }
 	if p := s.nearest.progress; slices.ContainsFunc(s.Goal.followed, failedRequest) || p != nil && (p.passed == len(s.Goal.followed) || p.nearness == 1) {
 		return s.schedules >= headStart+2*s.histories
@@ -232,7 +232,7 @@ func (s *Search) historiesAreDue() bool {
 }
 
 // open repeats a node's run with call stacks, and rates the faults that can be added to it.
-func (s *Search) open(t *loop.T, n *node) (err error) {
+func (s *LogSearch) open(t *loop.T, n *node) (err error) {
 	n.Opened = true
 	if n.Depth == 0 {
 		s.starts++
@@ -252,14 +252,14 @@ func (s *Search) open(t *loop.T, n *node) (err error) {
 	return nil
 }
 
-func (s *Search) probe(start *Start, schedule fault.Schedule, detailed bool) (r *simrun.Result, cause string) {
+func (s *LogSearch) probe(start *Injectable, schedule fault.Schedule, detailed bool) (r *simrun.Result, cause string) {
 	s.schedules++
 	s.announce("faults")
 	return start.player.Probe(schedule, detailed)
 }
 
 // extend runs a node's schedule with its best candidate. A run that comes nearer becomes a node.
-func (s *Search) extend(t *loop.T, n *node) (err error) {
+func (s *LogSearch) extend(t *loop.T, n *node) (err error) {
 	c := n.Take(s.experience)
 	n.Charge(c)
 	schedule := slices.Concat(n.schedule, c.Move)
@@ -289,7 +289,7 @@ func (s *Search) extend(t *loop.T, n *node) (err error) {
 
 // examine makes a finding of a failing schedule that shows the report, unless the smallest schedule for its
 // failure comes no nearer than the run without faults: one fault then logs the lines, and another fails.
-func (s *Search) examine(t *loop.T, n *node, schedule fault.Schedule, cause string) error {
+func (s *LogSearch) examine(t *loop.T, n *node, schedule fault.Schedule, cause string) error {
 	player := n.start.player
 	shrink := func(keeps func(r *simrun.Result, cause string) bool) (fault.Schedule, *simrun.Result) {
 		smallest := faults.Shrink(schedule, func(smaller fault.Schedule) bool {
@@ -319,7 +319,7 @@ func (s *Search) examine(t *loop.T, n *node, schedule fault.Schedule, cause stri
 	schedule = smallest // a fault may only change how the failure looks
 	smallest, r = shrink(func(r *simrun.Result, _ string) bool { return s.Goal.Wants(r) })
 	first := s.found == nil
-	confirmed, err := n.start.Confirm(t, &faults.Guided{Schedule: smallest, Keeps: s.Goal.Wants})
+	confirmed, err := n.start.Confirm(t, &faults.GuidedFailure{Schedule: smallest, Keeps: s.Goal.Wants})
 	if s.confirmed[cause] = confirmed; !confirmed {
 		s.unrelated[cause]++
 	} else if s.Accept(r); first {

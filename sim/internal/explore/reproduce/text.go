@@ -79,7 +79,7 @@ func (g *Goal) list(use Use) (count int, details []string) {
 }
 
 // sections describes an outcome. p is the progress of the failing or the nearest run, or nil.
-func (s *Search) sections(o *Outcome, p *Progress) []finding.Section {
+func (s *LogSearch) sections(o *Reproduction, p *Nearness) []finding.Section {
 	all := []finding.Section{{Label: "result", Text: s.headline(o, p)}}
 	if p == nil {
 		return all
@@ -115,7 +115,7 @@ func listingIf(details []string) string {
 	return listing
 }
 
-func (s *Search) headline(o *Outcome, p *Progress) string {
+func (s *LogSearch) headline(o *Reproduction, p *Nearness) string {
 	switch {
 	case o.Verdict == Reproduced:
 		return "reproduced, and an oracle fails"
@@ -134,7 +134,7 @@ func (s *Search) headline(o *Outcome, p *Progress) string {
 }
 
 // notes returns what limits the outcome.
-func (s *Search) notes(o *Outcome) (all []string) {
+func (s *LogSearch) notes(o *Reproduction) (all []string) {
 	if o.Verdict == Reproduced && s.ordinary {
 		all = append(all, "a run that passes shows the same lines, so they do not single out this failure; --symptom says what to look for")
 	}
@@ -154,7 +154,7 @@ func (s *Search) notes(o *Outcome) (all []string) {
 }
 
 // advice says what to try after a search without a finding.
-func (s *Search) advice(o *Outcome) string {
+func (s *LogSearch) advice(o *Reproduction) string {
 	if o.Verdict == Recovers {
 		return "if the reported state is wrong although no oracle objects, describe it with --symptom; --budget searches longer"
 	}

@@ -93,7 +93,7 @@ func TestViolations(t *testing.T) {
 		{"a fresh object never works", "admitted-works", "", all{differs("Site shop", "", "fails-for-ever")}, healing.Never, Outage},
 	} {
 		run := runOf(t, test.writes)
-		run.Violations = []simrun.Violation{{Check: test.oracle, Oracle: test.oracle, Differences: test.differences}, {Check: "mine", Oracle: test.oracle, Differences: test.differences}}
+		run.Violations = []simrun.OracleFailure{{Check: test.oracle, Oracle: test.oracle, Differences: test.differences}, {Check: "mine", Oracle: test.oracle, Differences: test.differences}}
 		if got := Of(run, test.oracle, healing.Violates, healing.Healing{Way: test.heals}); got != test.want {
 			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
 		}
@@ -146,7 +146,7 @@ func TestDenials(t *testing.T) {
 func TestEstimate(t *testing.T) {
 	for _, test := range []struct {
 		check string
-		rank  healing.Rank
+		rank  healing.HealingRank
 		want  Level
 	}{
 		{oracle.SameEnd, healing.Unranked, Unknown},

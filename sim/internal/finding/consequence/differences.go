@@ -19,7 +19,7 @@ var levelOfHarm = map[oracle.Harm]Level{oracle.Minor: Minor, oracle.WrongStatus:
 func declaredBy(name string) Level { return levelOfHarm[oracle.TraitsOf(name).Harm] }
 
 // ofViolation ranks the differences that an oracle has found.
-func (f *failure) ofViolation(v *simrun.Violation, heals healing.Healing) Level {
+func (f *failure) ofViolation(v *simrun.OracleFailure, heals healing.Healing) Level {
 	level := f.ofDifferences(v.Differences)
 	switch first := v.Differences[0]; {
 	case oracle.BreachOf(v.Oracle, first).Harm != oracle.AsObserved:
@@ -54,7 +54,7 @@ func (f *failure) ofFinalState(name string) Level {
 
 // differences returns what the named check finds wrong, if it is an oracle or lists a final state.
 func (f *failure) differences(name string) (all []oracle.Difference) {
-	if i := slices.IndexFunc(f.run.Violations, func(v simrun.Violation) bool { return v.Check == name }); i >= 0 {
+	if i := slices.IndexFunc(f.run.Violations, func(v simrun.OracleFailure) bool { return v.Check == name }); i >= 0 {
 		return f.run.Violations[i].Differences
 	}
 	for _, c := range f.run.Story.Expect {

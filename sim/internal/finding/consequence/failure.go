@@ -31,12 +31,12 @@ func newFailure(run *simrun.Result) *failure {
 
 // Of returns the consequence of the named check's failure in a run. rank is that of the diagnosis, and heals may be
 // zero. Only built-in and generated checks can be Minor, because nobody writes a check for what does not matter.
-func Of(run *simrun.Result, name string, rank healing.Rank, heals healing.Healing) Level {
+func Of(run *simrun.Result, name string, rank healing.HealingRank, heals healing.Healing) Level {
 	if rank == healing.DataLoss {
 		return Outage
 	}
 	f := newFailure(run)
-	if i := slices.IndexFunc(run.Violations, func(v simrun.Violation) bool { return v.Check == name }); i >= 0 {
+	if i := slices.IndexFunc(run.Violations, func(v simrun.OracleFailure) bool { return v.Check == name }); i >= 0 {
 		return f.ofViolation(&run.Violations[i], heals)
 	}
 	switch name {
@@ -66,7 +66,7 @@ func Of(run *simrun.Result, name string, rank healing.Rank, heals healing.Healin
 
 // Estimate returns the consequence of a finding that has none, such as one in the report of an earlier release. It
 // has only the name of the check and the rank to go by.
-func Estimate(name string, rank healing.Rank) Level {
+func Estimate(name string, rank healing.HealingRank) Level {
 	switch {
 	case rank == healing.Unranked:
 		return Unknown

@@ -21,7 +21,7 @@ import (
 type Circumstances struct {
 	Faults  []engine.Fault
 	Healing healing.Healing
-	Rank    healing.Rank
+	Rank    healing.HealingRank
 	// NeverReady reports that the sample does not become ready even without any fault or action.
 	NeverReady bool
 }
@@ -162,7 +162,7 @@ const longLag = 5 * time.Second
 // usually needs what its creation lacks. A crash or a denial does not depend on the sample's health, and without a fault
 // the sample's state is the very finding.
 func (w *weighing) needsBrokenSample() bool {
-	isOracle := slices.ContainsFunc(w.run.Violations, func(v simrun.Violation) bool { return v.Check == w.check })
+	isOracle := slices.ContainsFunc(w.run.Violations, func(v simrun.OracleFailure) bool { return v.Check == w.check })
 	hangs := w.check == oracle.CleansUp && w.onlyDiffers(func(d oracle.Difference) bool { return d.Change == oracle.Stuck })
 	isEvident := w.check == check.NoPanic || w.check == check.NoForbidden || w.check == oracle.SameEnd && !w.hasFault()
 	return w.NeverReady && (!isOracle || hangs) && !isEvident

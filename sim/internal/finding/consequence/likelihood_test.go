@@ -53,7 +53,7 @@ func TestUnlikelyAndSlightFailuresRankLower(t *testing.T) {
 		{"only a resync heals", "", port, Circumstances{Faults: faults{rejected}, Healing: after(10 * time.Hour)}, Drift, Drift},
 	} {
 		r := runOf(t, test.writes)
-		r.Violations = []simrun.Violation{{Check: "check", Differences: []oracle.Difference{test.difference}}}
+		r.Violations = []simrun.OracleFailure{{Check: "check", Differences: []oracle.Difference{test.difference}}}
 		if got, reason := Weigh(test.harm, r, "check", test.Circumstances); got != test.want || (reason == "") != (got == test.harm) {
 			t.Errorf("%s: got %v because %q, want %v", test.name, got, reason, test.want)
 		}
@@ -64,7 +64,7 @@ func TestAnotherOwnerIsMinorButNoOwnerIsNot(t *testing.T) {
 	for owners, want := range map[string]Level{"[{kind: Site, name: second}]": Minor, "[]": Drift} {
 		r := runOf(t, "| operator Service shop metadata: {ownerReferences: "+owners+"}")
 		lost := differs("Service shop", "metadata.ownerReferences[shop]", oracle.Missing)
-		r.Violations = []simrun.Violation{{Check: oracle.PathIndependent, Differences: []oracle.Difference{lost}}}
+		r.Violations = []simrun.OracleFailure{{Check: oracle.PathIndependent, Differences: []oracle.Difference{lost}}}
 		if got, _ := Weigh(Drift, r, oracle.PathIndependent, Circumstances{}); got != want {
 			t.Errorf("owners %s: got %v, want %v", owners, got, want)
 		}
@@ -82,7 +82,7 @@ func TestASampleThatNeverWorkedLowersALoopButNoPanic(t *testing.T) {
 func TestASampleThatNeverWorkedLowersAHangingDeletionButNoLeftover(t *testing.T) {
 	for change, want := range map[oracle.Change]Level{oracle.Stuck: Minor, oracle.Extra: Drift} {
 		r := runOf(t, "")
-		r.Violations = []simrun.Violation{{Check: oracle.CleansUp, Differences: []oracle.Difference{differs("Site shop", "", change)}}}
+		r.Violations = []simrun.OracleFailure{{Check: oracle.CleansUp, Differences: []oracle.Difference{differs("Site shop", "", change)}}}
 		if got, _ := Weigh(Drift, r, oracle.CleansUp, Circumstances{NeverReady: true}); got != want {
 			t.Errorf("%s: got %v, want %v", change, got, want)
 		}

@@ -9,13 +9,13 @@ import (
 // A script owns its namespaces and the cluster-scoped objects that it has created. It changes nothing that existed
 // before it, and deletes only what it owns.
 
-// A Scope says where a script may create objects.
-type Scope bool
+// A ScriptScope says where a script may create objects.
+type ScriptScope bool
 
 // The scopes.
 const (
-	OwnNamespaces Scope = false
-	ClusterWide   Scope = true
+	OwnNamespaces ScriptScope = false
+	ClusterWide   ScriptScope = true
 )
 
 // clusterScoped returns the cluster-scoped objects that the steps write, and those of them that the steps create. The

@@ -159,7 +159,7 @@ func TestGoldenFiles(t *testing.T) {
 			if page := ScriptOf(r, "check"); commandsOf(page) != commandsOf(script) {
 				t.Errorf("expected the same script for the page but for its pauses, found:\n%s", page)
 			}
-			spec, err := p.Spec(Suite{Package: "conformance", Client: "exportClient"})
+			spec, err := p.Spec(SpecPackage{Package: "conformance", Client: "exportClient"})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -226,7 +226,7 @@ func TestRefusals(t *testing.T) {
 }
 
 func TestRejectingTheEditFixesAClaimThatDoesNotGrow(t *testing.T) {
-	p := &planner{violation: &simrun.Violation{Oracle: "later-work-follows"}}
+	p := &planner{violation: &simrun.OracleFailure{Oracle: "later-work-follows"}}
 	p.difference.Change = "small-claim"
 	if edit, creation := p.rejectionFixes(mergePatch, true), p.rejectionFixes(create, false); !edit || creation {
 		t.Errorf("expected that only the edit may be rejected, found %v and %v for the creation", edit, creation)
@@ -255,7 +255,7 @@ func TestPathOf(t *testing.T) {
 
 func TestSuiteIn(t *testing.T) {
 	const start = "package web_test\nimport rt \"sigs.k8s.io/controller-runtime/pkg/client\"\n"
-	for source, want := range map[string]Suite{
+	for source, want := range map[string]SpecPackage{
 		start + "var kube rt.Client": {Package: "web_test", Client: "kube"},
 		start + "var (k8sClient rt.Client; other rt.Client)\nfunc init() { ctrl.NewManager(nil) }": {Package: "web_test", Client: "k8sClient", HasManager: true},
 		start + "// var k8sClient rt.Client\nfunc f() { var c rt.Client }":                         {},
@@ -265,7 +265,7 @@ func TestSuiteIn(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, "suite_test.go"), []byte(source), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := SuiteIn(dir); got != want || (err != nil) != (want == Suite{}) {
+		if got, err := SuiteIn(dir); got != want || (err != nil) != (want == SpecPackage{}) {
 			t.Errorf("%s: expected %+v, found %+v and %v", source, want, got, err)
 		}
 	}

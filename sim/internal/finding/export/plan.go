@@ -24,8 +24,8 @@ const (
 	longestWait = 15 * time.Minute
 )
 
-// A Plan is a finding as steps on a real cluster, and a check that fails until the bug is fixed.
-type Plan struct {
+// An ExportPlan is a finding as steps on a real cluster, and a check that fails until the bug is fixed.
+type ExportPlan struct {
 	about string
 	// namespaces are created before the steps, and deleted after them.
 	namespaces []string
@@ -146,7 +146,7 @@ type options struct {
 }
 
 // planOf returns the plan for a failed check of a run.
-func planOf(r *simrun.Result, o options) (*Plan, error) {
+func planOf(r *simrun.Result, o options) (*ExportPlan, error) {
 	switch {
 	case r.Status != simrun.Judged:
 		return nil, fmt.Errorf("expected a run with a verdict, found one that is %s", r.Status)
@@ -156,8 +156,8 @@ func planOf(r *simrun.Result, o options) (*Plan, error) {
 		return nil, errors.New("the finding needs an injected fault, which neither kubectl nor envtest can cause")
 	}
 	isWanted := func(name string) bool { return o.check == "" || name == o.check }
-	p := &planner{options: o, violation: &simrun.Violation{}}
-	if i := slices.IndexFunc(r.Violations, func(v simrun.Violation) bool { return isWanted(v.Check) }); i >= 0 {
+	p := &planner{options: o, violation: &simrun.OracleFailure{}}
+	if i := slices.IndexFunc(r.Violations, func(v simrun.OracleFailure) bool { return isWanted(v.Check) }); i >= 0 {
 		p.violation = &r.Violations[i]
 		return p.plan(r, p.expectValue, p.conclude)
 	}

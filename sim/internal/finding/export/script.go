@@ -31,12 +31,12 @@ holds() {
 `
 
 // Script returns the plan as a bash script that needs only kubectl.
-func (p *Plan) Script(scope Scope) (string, error) { return script{p}.text(scope) }
+func (p *ExportPlan) Script(scope ScriptScope) (string, error) { return script{p}.text(scope) }
 
 // A script writes a plan in bash.
-type script struct{ *Plan }
+type script struct{ *ExportPlan }
 
-func (p script) text(scope Scope) (string, error) {
+func (p script) text(scope ScriptScope) (string, error) {
 	_, created := p.clusterScoped()
 	if len(created) > 0 && scope != ClusterWide {
 		return "", fmt.Errorf("a script works only in a namespace of its own, and %s is cluster-scoped: allow that with --cluster-scoped", created[0])

@@ -233,7 +233,7 @@ func TestAScriptDeletesOnlyItsOwnClusterScopedObjects(t *testing.T) {
 
 func TestAScriptWithoutANamespaceCleansUp(t *testing.T) {
 	o := object{ref: engine.Ref{Name: "a b"}, kind: "Region", resource: "regions"}
-	p := &Plan{steps: []step{{verb: create, probe: probe{object: o}, body: map[string]any{"kind": o.kind}}}, expectation: expectation{want: exists(o)}}
+	p := &ExportPlan{steps: []step{{verb: create, probe: probe{object: o}, body: map[string]any{"kind": o.kind}}}, expectation: expectation{want: exists(o)}}
 	p.release = []step{{verb: mergePatch, probe: p.want, body: map[string]any{}}}
 	script, _ := p.Script(ClusterWide)
 	stub := overriding(`*metadata.uid*) [[ ! -e manifest ]] || echo own ;;`)

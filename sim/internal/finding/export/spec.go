@@ -68,7 +68,7 @@ const specRejection = `// To reject the input is a fix too.
 `
 
 // Spec returns the plan as a Go file with a Ginkgo spec for an envtest suite.
-func (p *Plan) Spec(suite Suite) (string, error) {
+func (p *ExportPlan) Spec(suite SpecPackage) (string, error) {
 	if p.noSpec != nil {
 		return "", p.noSpec
 	}

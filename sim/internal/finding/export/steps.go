@@ -21,13 +21,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/event"
 )
 
-// A planner turns the timeline of a failing run into a Plan.
+// A planner turns the timeline of a failing run into an ExportPlan.
 type planner struct {
 	recording
 	options options
 	// violation is empty for a panic or a loop.
-	violation *simrun.Violation
-	Plan
+	violation *simrun.OracleFailure
+	ExportPlan
 	// manifests holds what the user has written so far, for each object that exists.
 	manifests map[engine.Ref]map[string]any
 	// awaited is the latest value of the expectation that a step waits for.
@@ -43,7 +43,7 @@ type action struct {
 
 // plan turns the actions of a run into steps. begin returns the actions that the finding needs, and conclude adds what
 // follows the last one. Either may set the expectation.
-func (p *planner) plan(r *simrun.Result, begin func([]action) ([]action, error), conclude func(last action) error) (*Plan, error) {
+func (p *planner) plan(r *simrun.Result, begin func([]action) ([]action, error), conclude func(last action) error) (*ExportPlan, error) {
 	p.recording = record(r)
 	actions, err := p.actions()
 	if err == nil {
@@ -70,7 +70,7 @@ func (p *planner) plan(r *simrun.Result, begin func([]action) ([]action, error),
 	}
 	p.findLimits()
 	p.relocate(!p.options.inPlace)
-	return &p.Plan, nil
+	return &p.ExportPlan, nil
 }
 
 // expectValue states a difference of the violation, which needs all actions.
@@ -124,7 +124,7 @@ func (p *planner) carryGiven(actions []action) {
 		isTarget := slices.ContainsFunc(actions, func(a action) bool { return a.target == ref })
 		isBeside := slices.ContainsFunc(own, func(o *state.Object) bool { return o.Ref.Namespace == ref.Namespace })
 		isNamed := slices.ContainsFunc(own, func(o *state.Object) bool {
-			return slices.ContainsFunc(o.Revisions, func(r *state.Revision) bool { return r.By == state.ByUser && r.Fields().Names(ref.Name) })
+			return slices.ContainsFunc(o.Revisions, func(r *state.ObjectVersion) bool { return r.By == state.ByUser && r.Fields().Names(ref.Name) })
 		})
 		o, ok := p.locate(ref)
 		switch {
@@ -167,7 +167,7 @@ func (p *planner) add(a action, isLast bool) error {
 			return needsStatus(o)
 		}
 		if s.verb, s.body = mergePatch, e.Merge; before != nil {
-			p.manifests[a.target] = mergepatch.Apply(before, e.Merge)
+			p.manifests[a.target] = mergepatch.MergePatch(before, e.Merge)
 		}
 	case *event.Delete:
 		s.verb, s.selector, s.propagation, s.grace = remove, e.Selector, e.Propagation, e.GracePeriod
@@ -365,7 +365,7 @@ func (p *planner) holdOwner() error {
 	}
 	owner := &p.steps[creation]
 	finalizers, _ := jsonobj.Field(owner.body.(map[string]any), "metadata", "finalizers").([]any)
-	owner.body = mergepatch.Apply(owner.body.(map[string]any), map[string]any{"metadata": map[string]any{"finalizers": append([]any{holdFinalizer}, finalizers...)}})
+	owner.body = mergepatch.MergePatch(owner.body.(map[string]any), map[string]any{"metadata": map[string]any{"finalizers": append([]any{holdFinalizer}, finalizers...)}})
 	p.release = append(p.release, step{verb: jsonPatch, probe: owner.probe, body: []any{
 		map[string]any{"op": "test", "path": "/metadata/finalizers/0", "value": holdFinalizer}, map[string]any{"op": "remove", "path": "/metadata/finalizers/0"},
 	}})

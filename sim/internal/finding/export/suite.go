@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// A Suite is the Go package that a spec joins.
-type Suite struct {
+// A SpecPackage is the Go package that a spec joins.
+type SpecPackage struct {
 	// Package is its name, and Client that of its variable of the type client.Client.
 	Package, Client string
 	// HasManager reports that the package's tests create a manager.
@@ -20,10 +20,10 @@ type Suite struct {
 }
 
 // Scaffold is the suite that Kubebuilder generates.
-var Scaffold = Suite{Package: "controller", Client: "k8sClient"}
+var Scaffold = SpecPackage{Package: "controller", Client: "k8sClient"}
 
 // SuiteIn reads the suite in a folder.
-func SuiteIn(dir string) (s Suite, _ error) {
+func SuiteIn(dir string) (s SpecPackage, _ error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return s, err

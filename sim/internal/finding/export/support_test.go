@@ -24,7 +24,7 @@ var simulator = sync.OnceValues(func() (*simrun.Simulator, error) {
 	run := func(ctx context.Context, env *lockstep.Env, quirks string) error {
 		return exporttest.Run(ctx, sim.RESTConfig(env), sim.Logger(env), strings.Fields(quirks)...)
 	}
-	s, err := sim.New(sim.Pack{Name: "sites", Controllers: []simrun.Subject{{Type: "sites", Variants: []string{"none"}, Run: run}}})
+	s, err := sim.New(sim.Pack{Name: "sites", Controllers: []simrun.RunnableController{{Type: "sites", Variants: []string{"none"}, Run: run}}})
 	if err != nil {
 		return nil, err
 	}
@@ -85,11 +85,11 @@ func (b bug) story(t *testing.T) *simrun.Story {
 	return all[0]
 }
 
-func runner(t *testing.T, quirks string) Runner {
+func runner(t *testing.T, quirks string) ScenarioRunner {
 	return func(s *simrun.Story) *simrun.Result { return sim.Run(t, s, quirks, sim.Options{Seed: 1}) }
 }
 
-func (b bug) export(t *testing.T) (*simrun.Result, *Plan, error) {
+func (b bug) export(t *testing.T) (*simrun.Result, *ExportPlan, error) {
 	t.Helper()
 	run := runner(t, b.quirks)
 	r := run(b.story(t))
@@ -97,7 +97,7 @@ func (b bug) export(t *testing.T) (*simrun.Result, *Plan, error) {
 	return r, p, err
 }
 
-func (b bug) plan(t *testing.T) (*simrun.Result, *Plan) {
+func (b bug) plan(t *testing.T) (*simrun.Result, *ExportPlan) {
 	t.Helper()
 	r, p, err := b.export(t)
 	if err != nil {
@@ -108,13 +108,13 @@ func (b bug) plan(t *testing.T) (*simrun.Result, *Plan) {
 
 type planned struct {
 	result *simrun.Result
-	plan   *Plan
+	plan   *ExportPlan
 }
 
 var sharedPlans = map[string]planned{}
 
 // sharedPlan is like plan, but rehearses the bug of each name only once. Tests must not change the results.
-func (b bug) sharedPlan(t *testing.T) (*simrun.Result, *Plan) {
+func (b bug) sharedPlan(t *testing.T) (*simrun.Result, *ExportPlan) {
 	t.Helper()
 	shared, exists := sharedPlans[b.name]
 	if !exists {

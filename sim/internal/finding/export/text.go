@@ -96,7 +96,7 @@ func comment(marker string, texts ...string) string {
 }
 
 // heading returns the sentences at the top of a file. needs says where it runs.
-func (p *Plan) heading(needs ...string) (all []string) {
+func (p *ExportPlan) heading(needs ...string) (all []string) {
 	if p.about != "" {
 		all = append(all, p.about)
 	}

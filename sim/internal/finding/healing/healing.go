@@ -67,9 +67,9 @@ const (
 	maxProbes = 4
 )
 
-// Of returns the healing of the named check. run repeats the failing run with an aftermath, and need not record
+// HealingOf returns the healing of the named check. run repeats the failing run with an aftermath, and need not record
 // exchanges.
-func Of(run func(simrun.Aftermath) *simrun.Result, name string) Healing {
+func HealingOf(run func(simrun.Aftermath) *simrun.Result, name string) Healing {
 	s := &study{name: name, run: run}
 	wait := pastBackoff
 	short := s.run(simrun.Aftermath{Wait: wait})
@@ -101,9 +101,9 @@ func Of(run func(simrun.Aftermath) *simrun.Result, name string) Healing {
 	return Healing{way, metav1.Duration{Duration: wait}}
 }
 
-// Applies reports whether a check of a scenario is about a state that may heal, as opposed to something
+// HealingApplies reports whether a check of a scenario is about a state that may heal, as opposed to something
 // that happened, such as a panic.
-func Applies(s *simrun.Story, name string) bool {
+func HealingApplies(s *simrun.Story, name string) bool {
 	for _, c := range s.Expect {
 		switch c.Demand.(type) {
 		case *check.Oracle, *check.Ends, *check.Eventually, *check.NotAtEnd, *check.DeletionsEnd:
@@ -124,7 +124,7 @@ type study struct {
 // outcome reports whether the check holds after an aftermath, and whether the run can tell.
 func (s *study) outcome(r *simrun.Result) (healed, known bool) {
 	i := slices.IndexFunc(r.Checks, func(c check.Result) bool { return c.Name == s.name })
-	if r.Status != simrun.Judged || i < 0 || !Applies(r.Story, s.name) || r.Checks[i].Vacuous ||
+	if r.Status != simrun.Judged || i < 0 || !HealingApplies(r.Story, s.name) || r.Checks[i].Vacuous ||
 		slices.Contains(r.Failed(), check.HotLoop) || slices.ContainsFunc(r.Exits, func(e simrun.Exit) bool { return e.Panicked }) {
 		return false, false
 	}

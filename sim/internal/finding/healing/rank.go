@@ -5,13 +5,13 @@ import (
 	"slices"
 )
 
-// A Rank orders findings by their effect. A greater rank is worse.
-type Rank int
+// A HealingRank orders findings by their effect. A greater rank is worse.
+type HealingRank int
 
 // The ranks, from the mildest to the worst.
 const (
 	// Unranked means that the effect was not measured, as after an interrupt.
-	Unranked Rank = iota
+	Unranked HealingRank = iota
 	// Wasteful means that the state is right, but the operator does needless work.
 	Wasteful
 	// Violates means that an invariant is broken at some moment of the run.
@@ -35,22 +35,22 @@ var (
 )
 
 // String describes the rank in a few words. It is empty for Unranked.
-func (r Rank) String() string { return rankLabels[r] }
+func (r HealingRank) String() string { return rankLabels[r] }
 
 // MarshalText implements encoding.TextMarshaler.
-func (r Rank) MarshalText() ([]byte, error) { return []byte(rankNames[r]), nil }
+func (r HealingRank) MarshalText() ([]byte, error) { return []byte(rankNames[r]), nil }
 
 // UnmarshalText implements encoding.TextUnmarshaler.
-func (r *Rank) UnmarshalText(text []byte) error {
+func (r *HealingRank) UnmarshalText(text []byte) error {
 	i := slices.Index(rankNames, string(text))
 	if i < 0 {
 		return fmt.Errorf("rank: expected one of %q, found %q", rankNames[1:], text)
 	}
-	*r = Rank(i)
+	*r = HealingRank(i)
 	return nil
 }
 
 // Rank returns the rank of a failure that heals in this way.
-func (h Healing) Rank() Rank {
-	return map[Way]Rank{ByItself: UntilResync, AtRestart: UntilRestart, Never: NeverRecovers}[h.Way]
+func (h Healing) Rank() HealingRank {
+	return map[Way]HealingRank{ByItself: UntilResync, AtRestart: UntilRestart, Never: NeverRecovers}[h.Way]
 }

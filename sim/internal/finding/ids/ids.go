@@ -12,16 +12,16 @@ import (
 	"strings"
 )
 
-// A Difference is the first write that only one of a failing and a passing run makes. It has the fields of
-// rootcause.Difference.
-type Difference struct {
+// A DifferenceKey is the first write that only one of a failing and a passing run makes. It has the fields of
+// rootcause.WriteDifference.
+type DifferenceKey struct {
 	Process, Write           string
 	Omitted                  bool
 	Unknown, Failed, Unheard string
 }
 
-// String returns the text that the ID of a Cause digests.
-func (d Difference) String() string {
+// String returns the text that the ID of a CauseKey digests.
+func (d DifferenceKey) String() string {
 	text := d.Process + " makes one too many: " + d.Write
 	if d.Omitted {
 		text = d.Process + " leaves out: " + d.Write
@@ -37,14 +37,14 @@ func (d Difference) String() string {
 	return text
 }
 
-// A Cause holds the fields of a rootcause.Cause that identify it.
-type Cause struct {
+// A CauseKey holds the fields of a rootcause.Cause that identify it.
+type CauseKey struct {
 	Check, Queue, Key, State, Why string
-	Difference                    *Difference
+	Difference                    *DifferenceKey
 }
 
 // ID returns the ID of the failures that have the cause.
-func (c Cause) ID() string {
+func (c CauseKey) ID() string {
 	switch { // the same race gets the same ID, whichever check detects it
 	case c.Difference != nil:
 		return digest(c.Difference.String(), "")
@@ -55,7 +55,7 @@ func (c Cause) ID() string {
 }
 
 // String describes the cause in one line, which ID may digest.
-func (c Cause) String() string {
+func (c CauseKey) String() string {
 	if c.Difference != nil && c.Why == "" { // no single write violated the check
 		return c.Check + ": " + c.Difference.String()
 	}
@@ -68,7 +68,7 @@ func (c Cause) String() string {
 // OfMistake returns the ID of a mistake of some class. where is a function or a kind, and what distinguishes several
 // mistakes in that place.
 func OfMistake(class, where, what string) string {
-	return Cause{Check: class, Why: where + " " + what}.ID()
+	return CauseKey{Check: class, Why: where + " " + what}.ID()
 }
 
 // OfHazard returns the ID of a hazard of an upgrade or of its rollback, which concerns a field of some kind.

@@ -17,7 +17,7 @@ import (
 )
 
 // crash describes a panic or an exit.
-func (f *Failure) crash() (a finding.Account) {
+func (f *FailingRun) crash() (a finding.Account) {
 	panicked := f.Check.Name == check.NoPanic
 	if i := slices.IndexFunc(f.Run.Exits, func(e simrun.Exit) bool { return e.Panicked == panicked }); i >= 0 {
 		e := f.Run.Exits[i]
@@ -34,7 +34,7 @@ func (f *Failure) crash() (a finding.Account) {
 }
 
 // after returns the scenario's last change as a clause that starts with " after", or "".
-func (f *Failure) after() string {
+func (f *FailingRun) after() string {
 	if i := f.lastUserStep(); i < 0 || f.Run.Trace.Steps[i].At > f.Check.At {
 		return ""
 	}
@@ -42,7 +42,7 @@ func (f *Failure) after() string {
 }
 
 // denial describes the first request that RBAC denies.
-func (f *Failure) denial() finding.Account {
+func (f *FailingRun) denial() finding.Account {
 	i := slices.IndexFunc(f.Run.Denials, func(d simrun.Denial) bool { return !d.Tolerated })
 	if i < 0 {
 		return finding.Account{}
@@ -61,7 +61,7 @@ func (f *Failure) denial() finding.Account {
 }
 
 // duplicate describes the create that exceeds a bound on the number of objects.
-func (f *Failure) duplicate() finding.Account {
+func (f *FailingRun) duplicate() finding.Account {
 	i := f.lastStep(func(s *engine.Step) bool { return s.Point == f.Check.After && changes(s) && s.Changes[0].After != nil })
 	if i < 0 {
 		return finding.Account{}
@@ -100,7 +100,7 @@ func (f *Failure) duplicate() finding.Account {
 // unseenTwin explains a duplicate that the given step creates. It looks for an earlier object with the same
 // kind and generateName that the process had created, but not yet received from its watch. The result is
 // nil if there is no such object.
-func (f *Failure) unseenTwin(step int) []string {
+func (f *FailingRun) unseenTwin(step int) []string {
 	steps := f.Run.Trace.Steps
 	process, made := steps[step].Point.Process, steps[step].Changes[0]
 	seen, watched := map[string]bool{}, false
@@ -134,7 +134,7 @@ func ownerOf(r engine.Revision) string {
 }
 
 // stuckDeletion describes the objects that finalizers keep at the end of the run.
-func (f *Failure) stuckDeletion() (a finding.Account) {
+func (f *FailingRun) stuckDeletion() (a finding.Account) {
 	objects := f.objects(len(f.Run.Trace.Steps))
 	for _, ref := range slices.SortedFunc(maps.Keys(objects), func(a, b engine.Ref) int { return cmp.Compare(a.String(), b.String()) }) {
 		if m := metadata(objects[ref]); m.GetDeletionTimestamp() != nil && len(m.GetFinalizers()) > 0 {
@@ -149,7 +149,7 @@ func (f *Failure) stuckDeletion() (a finding.Account) {
 }
 
 // growth describes an operator that keeps creating objects.
-func (f *Failure) growth() (a finding.Account) {
+func (f *FailingRun) growth() (a finding.Account) {
 	if i := f.lastStep(func(s *engine.Step) bool {
 		return f.isTested(s.Point.Process) && changes(s) && s.Changes[0].Type == engine.Added
 	}); i >= 0 {
@@ -161,7 +161,7 @@ func (f *Failure) growth() (a finding.Account) {
 }
 
 // writeLoop describes an operator that keeps changing an object.
-func (f *Failure) writeLoop() (a finding.Account) {
+func (f *FailingRun) writeLoop() (a finding.Account) {
 	if s := f.mostFrequent(changes); s != nil {
 		a.Title = actor(s.Point.Process) + " never stops " + action(s)
 		a.Effect = []string{nameOf(s.Changes[0].Ref) + " keeps changing until the run ends, although the user changes nothing"}
@@ -174,7 +174,7 @@ func (f *Failure) writeLoop() (a finding.Account) {
 }
 
 // hotLoop describes an operator that repeats its work without a pause.
-func (f *Failure) hotLoop() finding.Account {
+func (f *FailingRun) hotLoop() finding.Account {
 	a := f.writeLoop()
 	s := cmp.Or(f.mostFrequent(changes), f.mostFrequent(func(s *engine.Step) bool { return gerunds[s.Point.Verb] != "" }))
 	// A loop may repeat several requests. The account is about the one whose line is marked.
@@ -203,7 +203,7 @@ const recentSteps = 200
 
 // mostFrequent returns the last instance of the step that the operator repeats most at the end of the run,
 // among those that satisfy is. It returns nil if none repeats.
-func (f *Failure) mostFrequent(is func(*engine.Step) bool) (most *engine.Step) {
+func (f *FailingRun) mostFrequent(is func(*engine.Step) bool) (most *engine.Step) {
 	steps := f.Run.Trace.Steps
 	counts := map[string]int{}
 	for i := max(len(steps)-recentSteps, 0); i < len(steps); i++ {

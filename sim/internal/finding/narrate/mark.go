@@ -11,7 +11,7 @@ import (
 // Cause returns what the operator was seen to do wrong, what it does at the marked line, and the fix if that follows.
 func Cause(a *finding.Account, c rootcause.Cause, m rootcause.Mark) []string {
 	lines := slices.Clone(a.Conduct)
-	fix := cmp.Or(remedyOfAct[m.Act], a.Remedy, rootcause.TypicalFix(c, *cmp.Or(c.Difference, &rootcause.Difference{})))
+	fix := cmp.Or(remedyOfAct[m.Act], a.Remedy, rootcause.TypicalFix(c, *cmp.Or(c.Difference, &rootcause.WriteDifference{})))
 	if a.Partial != "" && m.Act != rootcause.DropsError {
 		lines = append(lines, "just before the failure, it had succeeded in "+a.Partial)
 	}

@@ -15,8 +15,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// A Failure is a run with one of its failed checks.
-type Failure struct {
+// A FailingRun is a run with one of its failed checks.
+type FailingRun struct {
 	Run   *simrun.Result
 	Check *check.Result
 	// Faults are the faults to describe.
@@ -35,7 +35,7 @@ type Failure struct {
 
 // AsWritten describes a check that fails in a scenario as it is written. mark may be zero.
 func AsWritten(r *simrun.Result, failed *check.Result, mark rootcause.Mark) finding.Account {
-	failure := Failure{Run: r, Check: failed, Mark: mark}
+	failure := FailingRun{Run: r, Check: failed, Mark: mark}
 	for _, injected := range simrun.ExactSchedule(r) {
 		failure.Faults = append(failure.Faults, injected.Fault)
 	}
@@ -43,7 +43,7 @@ func AsWritten(r *simrun.Result, failed *check.Result, mark rootcause.Mark) find
 }
 
 // Account describes the failure.
-func (f *Failure) Account() finding.Account {
+func (f *FailingRun) Account() finding.Account {
 	a := f.describe()
 	if len(a.Effect) == 0 {
 		a.Effect = Paragraphs(f.Check.Message)
@@ -65,7 +65,7 @@ func (f *Failure) Account() finding.Account {
 
 // useAuthorsWords applies the title and the effect that the scenario has for the check. The effect replaces an
 // expression, but precedes what any other check has observed, such as the write that breaks a quiet period.
-func (f *Failure) useAuthorsWords(a *finding.Account) {
+func (f *FailingRun) useAuthorsWords(a *finding.Account) {
 	title, effect := f.authorsWords()
 	a.Title = cmp.Or(title, a.Title)
 	if effect == "" {
@@ -79,7 +79,7 @@ func (f *Failure) useAuthorsWords(a *finding.Account) {
 
 // authorsWords returns the title and the effect of the check, each as one line. Neither applies to a check that fails
 // because the run never exercised it.
-func (f *Failure) authorsWords() (title, effect string) {
+func (f *FailingRun) authorsWords() (title, effect string) {
 	c := f.declared()
 	if c == nil || f.Check.Vacuous {
 		return "", ""
@@ -89,7 +89,7 @@ func (f *Failure) authorsWords() (title, effect string) {
 
 // ReplacedTitle returns the title that the run alone suggests if the check has its own title, and otherwise "". Unlike
 // the check's title, the result tells different failures of one check apart.
-func (f *Failure) ReplacedTitle() string {
+func (f *FailingRun) ReplacedTitle() string {
 	if title, _ := f.authorsWords(); title == "" {
 		return ""
 	}
@@ -97,8 +97,8 @@ func (f *Failure) ReplacedTitle() string {
 }
 
 // describe returns what is specific to the type of the check.
-func (f *Failure) describe() finding.Account {
-	if i := slices.IndexFunc(f.Run.Violations, func(v simrun.Violation) bool { return v.Check == f.Check.Name && len(v.Differences) > 0 }); i >= 0 {
+func (f *FailingRun) describe() finding.Account {
+	if i := slices.IndexFunc(f.Run.Violations, func(v simrun.OracleFailure) bool { return v.Check == f.Check.Name && len(v.Differences) > 0 }); i >= 0 {
 		return f.violation(&f.Run.Violations[i])
 	}
 	var a finding.Account
@@ -142,7 +142,7 @@ func (f *Failure) describe() finding.Account {
 
 // generalTitle returns the title for a failure whose run shows no object to name, or "" if only the author of the
 // scenario knows what the check is for.
-func (f *Failure) generalTitle() string {
+func (f *FailingRun) generalTitle() string {
 	switch f.demand().(type) {
 	case *check.Ends:
 		return "the cluster ends in the wrong state"
@@ -163,7 +163,7 @@ func (f *Failure) generalTitle() string {
 
 // writtenCheck returns the title for a check that the scenario's author wrote without one. The purpose of such
 // a check is unknown, so the title names the check and the write that differs.
-func (f *Failure) writtenCheck() string {
+func (f *FailingRun) writtenCheck() string {
 	if f.Write == nil || len(f.Write.Changes) == 0 {
 		return "the check " + f.Check.Name + " fails"
 	}
@@ -177,14 +177,14 @@ func (f *Failure) writtenCheck() string {
 }
 
 // declared returns the scenario's declaration of the check, or nil for a built-in check.
-func (f *Failure) declared() *check.Check {
+func (f *FailingRun) declared() *check.Check {
 	if i := slices.IndexFunc(f.Run.Story.Expect, func(c check.Check) bool { return c.Name == f.Check.Name }); i >= 0 {
 		return &f.Run.Story.Expect[i]
 	}
 	return nil
 }
 
-func (f *Failure) demand() check.Demand {
+func (f *FailingRun) demand() check.Demand {
 	if c := f.declared(); c != nil {
 		return c.Demand
 	}
@@ -192,7 +192,7 @@ func (f *Failure) demand() check.Demand {
 }
 
 // isTested reports whether a process is a controller of the scenario.
-func (f *Failure) isTested(process string) bool {
+func (f *FailingRun) isTested(process string) bool {
 	for _, c := range f.Run.Story.Controllers {
 		if c.Name == process || strings.HasPrefix(process, c.Name+"-") { // replicas are numbered
 			return true
@@ -202,7 +202,7 @@ func (f *Failure) isTested(process string) bool {
 }
 
 // operator names the code under test as a whole.
-func (f *Failure) operator() string {
+func (f *FailingRun) operator() string {
 	if controllers := f.Run.Story.Controllers; len(controllers) == 1 {
 		return actor(controllers[0].Name)
 	}
@@ -210,7 +210,7 @@ func (f *Failure) operator() string {
 }
 
 // lastStep returns the index of the last step that satisfies is, or -1.
-func (f *Failure) lastStep(is func(*engine.Step) bool) int {
+func (f *FailingRun) lastStep(is func(*engine.Step) bool) int {
 	steps := f.Run.Trace.Steps
 	for i := len(steps) - 1; i >= 0; i-- {
 		if is(&steps[i]) {
@@ -224,7 +224,7 @@ func (f *Failure) lastStep(is func(*engine.Step) bool) int {
 func changes(s *engine.Step) bool { return len(s.Changes) > 0 && !rootcause.IsHeartbeat(s.Changes[0]) }
 
 // objects returns the objects that exist after the first n steps.
-func (f *Failure) objects(n int) map[engine.Ref]engine.Revision {
+func (f *FailingRun) objects(n int) map[engine.Ref]engine.Revision {
 	all := map[engine.Ref]engine.Revision{}
 	apply := func(changes []engine.Change) {
 		for _, c := range changes {

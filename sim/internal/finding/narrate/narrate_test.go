@@ -36,9 +36,9 @@ func update(process, kind, object string) engine.Step {
 	return s
 }
 
-func failure(t *engine.Trace, violations ...simrun.Violation) *Failure {
+func failure(t *engine.Trace, violations ...simrun.OracleFailure) *FailingRun {
 	scenario := &simrun.Story{Scenario: &story.Scenario{Controllers: []story.Controller{{Name: "operator"}}}}
-	return &Failure{Run: &simrun.Result{Story: scenario, Trace: t, Violations: violations}, Check: &check.Result{Name: "c", Message: "wrong"}}
+	return &FailingRun{Run: &simrun.Result{Story: scenario, Trace: t, Violations: violations}, Check: &check.Result{Name: "c", Message: "wrong"}}
 }
 
 func TestFaults(t *testing.T) {
@@ -80,7 +80,7 @@ func TestFaults(t *testing.T) {
 func TestAChangeOfANode(t *testing.T) {
 	wrong := oracle.Difference{Object: engine.ParseKey("Deployment", "default/shop"), Field: "spec.replicas", Change: oracle.Changed, Expected: 3, Found: 2}
 	trace := &engine.Trace{Steps: []engine.Step{update(engine.User, "Node", "node-a")}}
-	violation := simrun.Violation{Check: "c", Oracle: oracle.PathIndependent, Differences: []oracle.Difference{wrong}}
+	violation := simrun.OracleFailure{Check: "c", Oracle: oracle.PathIndependent, Differences: []oracle.Difference{wrong}}
 	if got := failure(trace, violation).Account(); got.Conduct != nil || got.Remedy != "" {
 		t.Errorf("a reconcile may send no request, so nothing is known without a traced queue; got %q and %q", got.Conduct, got.Remedy)
 	}
@@ -100,7 +100,7 @@ func TestAChangeOfANode(t *testing.T) {
 // The oracle expects the state before the restart, but that is the wrong one.
 func TestARestartShowsTheRightState(t *testing.T) {
 	created := oracle.Difference{Object: engine.ParseKey("Service", "default/shop"), Change: oracle.Extra}
-	got := failure(&engine.Trace{}, simrun.Violation{Check: "c", Oracle: oracle.RestartChangesNothing, Differences: []oracle.Difference{created}}).Account()
+	got := failure(&engine.Trace{}, simrun.OracleFailure{Check: "c", Oracle: oracle.RestartChangesNothing, Differences: []oracle.Difference{created}}).Account()
 	if diff := cmp.Diff([]string{"Service shop is missing"}, got.Effect); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // burst describes a key that is retried without back-off.
-func (f *Failure) burst() finding.Account {
+func (f *FailingRun) burst() finding.Account {
 	b := retries.FirstBurst(f.Run.Trace)
 	if b == nil {
 		return finding.Account{}
@@ -32,7 +32,7 @@ func (f *Failure) burst() finding.Account {
 
 // lostWakeUp sets the conduct and the remedy of an account if a traced queue shows that the reconcile with the marked line
 // has dropped its key, and that a delayed event has come too late for that reconcile and has enqueued nothing.
-func (f *Failure) lostWakeUp(a *finding.Account) {
+func (f *FailingRun) lostWakeUp(a *finding.Account) {
 	if f.Mark.Act != rootcause.Skips || len(f.Faults) == 0 {
 		return
 	}
@@ -49,7 +49,7 @@ func (f *Failure) lostWakeUp(a *finding.Account) {
 }
 
 // passesMark reports whether the marked function runs during an attempt.
-func (f *Failure) passesMark(a *check.Attempt) bool {
+func (f *FailingRun) passesMark(a *check.Attempt) bool {
 	return slices.ContainsFunc(cmp.Or(f.Detailed, f.Run).Trace.Ran, func(r engine.Ran) bool {
 		return a.FirstStep <= r.After && r.After <= a.LastStep && a.Start <= r.At && r.At <= a.End &&
 			slices.ContainsFunc(r.Path, func(w *engine.Waypoint) bool { return w.File == f.Mark.File && w.Function == f.Mark.Function })
@@ -57,7 +57,7 @@ func (f *Failure) passesMark(a *check.Attempt) bool {
 }
 
 // lateEvent returns the first watch event that a fault has delayed beyond the start of a key's last reconcile, or nil.
-func (f *Failure) lateEvent(k *check.Key) *engine.Step {
+func (f *FailingRun) lateEvent(k *check.Key) *engine.Step {
 	steps := f.Run.Trace.Steps
 	for i := k.Attempts[len(k.Attempts)-1].FirstStep; i < len(steps); i++ {
 		s := &steps[i]

@@ -13,7 +13,7 @@ import (
 
 // reaction says what the operator does about a wrong object after the scenario's last change, and suggests
 // a fix if the behaviour implies one. For a run with faults, the comparison with a passing run explains more.
-func (f *Failure) reaction(d oracle.Difference) (conduct []string, remedy string) {
+func (f *FailingRun) reaction(d oracle.Difference) (conduct []string, remedy string) {
 	wrong := d.Object
 	from := f.lastUserStep()
 	who := f.operator()
@@ -62,7 +62,7 @@ func (f *Failure) reaction(d oracle.Difference) (conduct []string, remedy string
 
 // rejectedWrite describes the operator's last write of an object if that comes after a step and the API server
 // rejects it as invalid, or returns "".
-func (f *Failure) rejectedWrite(object engine.Ref, after int) string {
+func (f *FailingRun) rejectedWrite(object engine.Ref, after int) string {
 	i := f.lastStep(func(s *engine.Step) bool {
 		return f.isTested(s.Point.Process) && s.Point.Kind == object.Kind && s.Point.Object == object.Key() &&
 			(changes(s) || s.Status() == http.StatusUnprocessableEntity)
@@ -75,7 +75,7 @@ func (f *Failure) rejectedWrite(object engine.Ref, after int) string {
 
 // reconcilesAfter reports whether the operator takes a key from a queue or sends a request after a step. A reconcile
 // may send no request, so only a traced queue shows that there is none: isSeen reports that the queue is traced.
-func (f *Failure) reconcilesAfter(step int) (reconciles, isSeen bool) {
+func (f *FailingRun) reconcilesAfter(step int) (reconciles, isSeen bool) {
 	for _, n := range f.Run.Trace.Notes {
 		if n.Op == lockstep.QueueGet && f.isTested(n.Process) {
 			reconciles, isSeen = reconciles || n.After > step, true

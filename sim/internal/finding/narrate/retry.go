@@ -16,7 +16,7 @@ const sameReconcile = time.Second
 
 // retry handles the case that a fault makes a request fail, and the operator never repeats the request. It
 // then sets the conduct and the remedy of the account.
-func (f *Failure) retry(a *finding.Account) {
+func (f *FailingRun) retry(a *finding.Account) {
 	steps := f.Run.Trace.Steps
 	failed := f.lastStep(func(s *engine.Step) bool {
 		return f.isTested(s.Point.Process) && gerunds[s.Point.Verb] != "" && s.Failed() && len(s.Changes) == 0 &&
@@ -45,7 +45,7 @@ const completeOnRetry = "skip work only if the cluster shows that all of it is d
 
 // earlierWrite describes the last write of the reconcile to which a step belongs, before that step. It returns ""
 // if there is none.
-func (f *Failure) earlierWrite(step int) string {
+func (f *FailingRun) earlierWrite(step int) string {
 	steps, first := f.Run.Trace.Steps, 0
 	for _, n := range f.Run.Trace.Notes {
 		if n.Op == lockstep.QueueGet && n.Process == steps[step].Point.Process && n.After <= step {
@@ -64,7 +64,7 @@ func (f *Failure) earlierWrite(step int) string {
 }
 
 // keyFate describes the last reconcile of the queue key that the failure is blamed on.
-func (f *Failure) keyFate() []string {
+func (f *FailingRun) keyFate() []string {
 	// With several controllers, the key may be another one's. The path of the code, where it is traced, knows better.
 	hasPath := f.Mark.Condition != "" || slices.ContainsFunc(f.Run.Trace.Ran, func(r engine.Ran) bool { return len(r.Path) > 0 })
 	if hasPath && f.Mark.Act != "" && f.Mark.Act != rootcause.RunsLast {

@@ -17,7 +17,7 @@ import (
 )
 
 // violation describes a state that an oracle rejects.
-func (f *Failure) violation(v *simrun.Violation) finding.Account {
+func (f *FailingRun) violation(v *simrun.OracleFailure) finding.Account {
 	if oracle.IsContract(v.Oracle) {
 		return breach(v)
 	}
@@ -80,7 +80,7 @@ func (f *Failure) violation(v *simrun.Violation) finding.Account {
 
 // mayBeOwned reports whether an owner reference to the object that the user has deleted last would do no harm to a leftover. The
 // operator must have created the leftover, and the garbage collector accepts no owner in another namespace.
-func (f *Failure) mayBeOwned(left engine.Ref) bool {
+func (f *FailingRun) mayBeOwned(left engine.Ref) bool {
 	created := f.lastStep(func(s *engine.Step) bool {
 		return slices.ContainsFunc(s.Changes, func(c engine.Change) bool { return c.Ref == left && c.Before == nil })
 	})
@@ -95,7 +95,7 @@ func (f *Failure) mayBeOwned(left engine.Ref) bool {
 }
 
 // breach describes the violation of a contract, in the words of its oracle.
-func breach(v *simrun.Violation) finding.Account {
+func breach(v *simrun.OracleFailure) finding.Account {
 	first := oracle.BreachOf(v.Oracle, v.Differences[0])
 	a := finding.Account{Title: first.Title, Remedy: first.Remedy}
 	for _, d := range v.Differences[:min(len(v.Differences), maxItems)] {
@@ -107,7 +107,7 @@ func breach(v *simrun.Violation) finding.Account {
 // lastEvent describes the last change that the scenario makes, as a clause: "Node a changes". named is the
 // name of an object that the sentence already mentions. If named starts with the name of the changed
 // object, the clause avoids the repetition: "the Node changes".
-func (f *Failure) lastEvent(named string) string {
+func (f *FailingRun) lastEvent(named string) string {
 	i := f.lastUserStep()
 	if i < 0 {
 		return "the start"
@@ -127,7 +127,7 @@ func (f *Failure) lastEvent(named string) string {
 	return object + " changes"
 }
 
-func (f *Failure) lastUserStep() int {
+func (f *FailingRun) lastUserStep() int {
 	return f.lastStep(func(s *engine.Step) bool { return s.Point.Process == engine.User && changes(s) })
 }
 
@@ -135,7 +135,7 @@ func (f *Failure) lastUserStep() int {
 const maxTitleField = 32
 
 // finalState describes an end state that differs from the recorded one.
-func (f *Failure) finalState(ends *check.Ends) finding.Account {
+func (f *FailingRun) finalState(ends *check.Ends) finding.Account {
 	objects := f.objects(len(f.Run.Trace.Steps))
 	var all []oracle.Difference
 	for _, m := range ends.Mismatches(func(kind, key string) map[string]any {

@@ -30,13 +30,13 @@ const (
 
 // The topics of inputs that the repository lacks.
 const (
-	Missing   Topic = "missing"
-	Added     Topic = "added"
-	Assumed   Topic = "assumed"
-	Replaced  Topic = "replaced"
-	Guessed   Topic = "guessed"
-	Configure Topic = "configure"
-	Question  Topic = "question"
+	Missing       Topic = "missing"
+	Added         Topic = "added"
+	Assumed       Topic = "assumed"
+	Replaced      Topic = "replaced"
+	Guessed       Topic = "guessed"
+	Configure     Topic = "configure"
+	QuestionTopic Topic = "question"
 )
 
 // The topics of the progress of a search.
@@ -98,8 +98,8 @@ func (n Notice) prose() string {
 	return text
 }
 
-// Section returns a section of the summary, which has the same layout as a notice.
-func Section(topic Topic, text string, details ...string) finding.Section {
+// SectionNotice returns a section of the summary, which has the same layout as a notice.
+func SectionNotice(topic Topic, text string, details ...string) finding.Section {
 	return finding.Section{Label: string(topic), Text: text, Details: details}
 }
 

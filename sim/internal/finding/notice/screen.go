@@ -36,14 +36,14 @@ var treatments = map[Topic]treatment{
 	Kept:       {first: 2},
 
 	// What the user must act on, or has asked for.
-	Question: {whole: true},
-	Warning:  {whole: true},
-	Blocked:  {whole: true},
-	Unused:   {whole: true},
-	Shards:   {whole: true},
-	Wrote:    {whole: true},
-	Done:     {whole: true},
-	Next:     {whole: true},
+	QuestionTopic: {whole: true},
+	Warning:       {whole: true},
+	Blocked:       {whole: true},
+	Unused:        {whole: true},
+	Shards:        {whole: true},
+	Wrote:         {whole: true},
+	Done:          {whole: true},
+	Next:          {whole: true},
 
 	Searching: {progress: true},
 	Searched:  {progress: true},
@@ -96,7 +96,7 @@ func (s *Screen) Notify(n Notice) {
 	defer s.mu.Unlock()
 	full, t := report.Printable(n.String()), treatments[n.Topic]
 	s.log.WriteString(full)
-	if n.Topic == Question { // like a finding, a question stands apart
+	if n.Topic == QuestionTopic { // like a finding, a question stands apart
 		s.write("\n")
 	}
 	switch shown := s.shown[n.Topic]; {

@@ -2,27 +2,27 @@ package overview
 
 import "github.com/vmreplay/vmreplay/sim/engine"
 
-// Evidence is what the page needs, besides the timeline, to explain a failing run.
-type Evidence struct {
+// PageEvidence is what the page needs, besides the timeline, to explain a failing run.
+type PageEvidence struct {
 	// Operators are the processes under test.
 	Operators []string
 	// FromSource reports that one of them is built from a source tree, and so can run under a debugger.
 	FromSource bool
-	Failures   []Failure
+	Failures   []PageFailure
 }
 
-// A Failure is a check that fails.
-type Failure struct {
+// A PageFailure is a check that fails.
+type PageFailure struct {
 	Check string
 	// After is the step that violated the check. It is zero unless the check is evaluated after each step.
 	After       engine.Point
-	Differences []Difference
+	Differences []PageDifference
 	// Script shows the failure with kubectl. It is empty if no script can.
 	Script string
 }
 
-// A Difference is an object or a field that is not as expected.
-type Difference struct {
+// A PageDifference is an object or a field that is not as expected.
+type PageDifference struct {
 	Object engine.Ref
 	// Field is a path such as status.phase, or "" for the whole object.
 	Field           string

@@ -2,17 +2,17 @@
 // page nor the packages that produce the values, because those depend on package report themselves.
 package overview
 
-// A Search is the outcome of all searches of one command.
-type Search struct {
+// A PageSearch is the outcome of all searches of one command.
+type PageSearch struct {
 	Scenarios, Schedules int
 	// Stopped says what ended the search early, such as "before the interrupt", or is empty.
 	Stopped string
 	// Nothing, if set, replaces the headline of a search without findings, and says what the search has missed.
 	Nothing string
 	// Findings are ordered by rank, the worst first.
-	Findings []Finding
+	Findings []PageFinding
 	// Coverage is nil if the statements of the code under test were not counted.
-	Coverage *Coverage
+	Coverage *PageCoverage
 	// NotExercised lists what the search says nothing about, and Guesses what it assumed.
 	NotExercised, Guesses []string
 	// Baseline describes the baseline entries that the search did not find.
@@ -21,8 +21,8 @@ type Search struct {
 	Remarks, Next []string
 }
 
-// A Finding is one bug, or one inconclusive run.
-type Finding struct {
+// A PageFinding is one bug, or one inconclusive run.
+type PageFinding struct {
 	// Number is the finding's number in the terminal, or 0.
 	Number int
 	// ID is the Cause of the run that shows the finding. It is empty for an inconclusive run.
@@ -37,7 +37,7 @@ type Finding struct {
 	Check                         string
 	Trigger, Effect, Cause, Notes []string
 	// Source is nil if no source line is known.
-	Source *Excerpt
+	Source *PageExcerpt
 	// Replay and Debug are commands. Either may be empty.
 	Replay, Debug string
 	// Also lists the other ways to the same bug, and Details the rest of the analysis.
@@ -46,8 +46,8 @@ type Finding struct {
 	Markdown string
 }
 
-// An Excerpt is the source around a marked line.
-type Excerpt struct {
+// A PageExcerpt is the source around a marked line.
+type PageExcerpt struct {
 	File, Function string
 	// Marked is the number of the marked line, and First that of Lines[0].
 	Marked, First int
@@ -55,13 +55,13 @@ type Excerpt struct {
 	Lines []string
 }
 
-// Coverage says which statements of the code under test ran.
-type Coverage struct {
+// PageCoverage says which statements of the code under test ran.
+type PageCoverage struct {
 	Share
-	Controllers []Controller
-	Kinds       []Kind
-	Files       []File
-	Blockers    []Blocker
+	Controllers []PageController
+	Kinds       []PageKind
+	Files       []PageFile
+	Blockers    []PageBlocker
 	// Inputs has a line for each object that histories have varied, with the states that were tried.
 	Inputs []string
 }
@@ -72,36 +72,36 @@ type Share struct{ Reached, Statements int }
 // Percent returns the share of the statements that ran, rounded down.
 func (s Share) Percent() int { return 100 * s.Reached / max(s.Statements, 1) }
 
-// A Controller is the code that one reconciler can reach.
-type Controller struct {
+// A PageController is the code that one reconciler can reach.
+type PageController struct {
 	Name string
 	Share
 }
 
-// A Kind says how far the operator got with the objects of one kind.
-type Kind struct {
+// A PageKind says how far the operator got with the objects of one kind.
+type PageKind struct {
 	Name, State         string
 	Exercised           bool
 	Fields, FieldsTried int
 }
 
-// A File is a source file with its counted blocks, which do not overlap.
-type File struct {
+// A PageFile is a source file with its counted blocks, which do not overlap.
+type PageFile struct {
 	Name, Text string
-	Blocks     []Block
+	Blocks     []PageBlock
 }
 
-// A Block is a range of statements that run together. Lines and columns count from 1, columns in bytes,
+// A PageBlock is a range of statements that run together. Lines and columns count from 1, columns in bytes,
 // and the end is exclusive, as in a Go cover profile.
-type Block struct {
+type PageBlock struct {
 	StartLine, StartColumn, EndLine, EndColumn int
 	Statements                                 int
 	Reached                                    bool
 }
 
-// A Blocker is a condition that guards statements which never ran.
-type Blocker struct {
-	// File is the Name of a File.
+// A PageBlocker is a condition that guards statements which never ran.
+type PageBlocker struct {
+	// File is the Name of a PageFile.
 	File       string
 	Line       int
 	Statements int

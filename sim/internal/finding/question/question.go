@@ -39,9 +39,9 @@ type Question struct {
 	Where string `json:"where,omitempty"`
 }
 
-// Notice renders a question for a terminal.
-func Notice(q *Question) notice.Notice {
-	n := notice.Notice{Topic: notice.Question, Text: q.Text, Listing: q.Lines}
+// QuestionNotice renders a question for a terminal.
+func QuestionNotice(q *Question) notice.Notice {
+	n := notice.Notice{Topic: notice.QuestionTopic, Text: q.Text, Listing: q.Lines}
 	add := func(label, text string) {
 		if text != "" {
 			n.Details = append(n.Details, fmt.Sprintf("%-8s %s", label, text))
@@ -59,7 +59,7 @@ func Notice(q *Question) notice.Notice {
 	return n
 }
 
-// Section returns a question for a summary.
-func Section(q *Question) finding.Section {
-	return finding.Section{Label: string(notice.Question), Text: q.Text, Role: finding.Background}
+// QuestionSection returns a question for a summary.
+func QuestionSection(q *Question) finding.Section {
+	return finding.Section{Label: string(notice.QuestionTopic), Text: q.Text, Role: finding.Background}
 }

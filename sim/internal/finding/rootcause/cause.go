@@ -26,7 +26,7 @@ type Cause struct {
 	Why   string      `json:"why,omitempty"`
 	// Difference is the first write that differs from the reference run. It identifies the cause,
 	// unless a write is omitted and the key's log says why.
-	Difference *Difference `json:"difference,omitempty"`
+	Difference *WriteDifference `json:"difference,omitempty"`
 }
 
 // ID returns a short identifier of the cause, which is the same in every scenario and search.
@@ -34,8 +34,8 @@ type Cause struct {
 func (c Cause) ID() string { return c.frozen().ID() }
 
 // frozen returns the cause as package ids digests it.
-func (c Cause) frozen() ids.Cause {
-	return ids.Cause{Check: c.Check, Queue: c.Queue, Key: c.Key, State: string(c.State), Why: c.Why, Difference: (*ids.Difference)(c.Difference)}
+func (c Cause) frozen() ids.CauseKey {
+	return ids.CauseKey{Check: c.Check, Queue: c.Queue, Key: c.Key, State: string(c.State), Why: c.Why, Difference: (*ids.DifferenceKey)(c.Difference)}
 }
 
 // isLogged reports whether a log line of the key is what identifies the cause.
@@ -82,7 +82,7 @@ func (a *Analyzer) Cause(r *simrun.Result) Cause {
 	if demand := demandOf(a.scenario, c.Check); demand != nil && demand.Traits().Recurs {
 		d.Write = strings.TrimSuffix(d.Write, d.ordinal) // drop the ", number N" suffix, which varies if the controller creates objects periodically
 	}
-	c.Difference = new(d.Difference) // a copy, so that a cause keeps no run alive
+	c.Difference = new(d.WriteDifference) // a copy, so that a cause keeps no run alive
 	if c.Key == "" {
 		c.Process = d.Process
 	}

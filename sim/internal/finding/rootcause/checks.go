@@ -76,8 +76,8 @@ func demandOf(scenario *simrun.Story, name string) check.Demand {
 }
 
 // violationOf returns the differences that the named check has found, or nil if the check is no violated oracle.
-func violationOf(all []simrun.Violation, name string) *simrun.Violation {
-	if i := slices.IndexFunc(all, func(v simrun.Violation) bool { return v.Check == name }); i >= 0 {
+func violationOf(all []simrun.OracleFailure, name string) *simrun.OracleFailure {
+	if i := slices.IndexFunc(all, func(v simrun.OracleFailure) bool { return v.Check == name }); i >= 0 {
 		return &all[i]
 	}
 	return nil

@@ -13,17 +13,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// Code lists the places in the code under test to look at, the likeliest first.
-type Code []Place
+// Suspects lists the places in the code under test to look at, the likeliest first.
+type Suspects []CodeAction
 
-// A Place is one action of the code under test, such as a request or a log call, with its source
+// A CodeAction is one action of the code under test, such as a request or a log call, with its source
 // positions. A position has the form "internal/controller/widget.go:88 (*Reconciler).ensure".
-type Place struct {
+type CodeAction struct {
 	What string   `json:"what"`
 	At   []string `json:"at"`
 }
 
-// These constants limit how many source positions a Place shows: of a request's call stack, of a queue
+// These constants limit how many source positions a CodeAction shows: of a request's call stack, of a queue
 // operation, of a log call, of event handlers, and of the functions of a reconcile.
 const (
 	maxRequestFrames      = 4
@@ -34,7 +34,7 @@ const (
 )
 
 // Tell returns one sentence for each place.
-func (c Code) Tell() (lines []string) {
+func (c Suspects) Tell() (lines []string) {
 	for _, p := range c {
 		lines = append(lines, p.What+": "+strings.Join(p.At, ", ")+".")
 	}
@@ -48,32 +48,32 @@ const requestStack = "Call stack of the request, innermost first"
 const lastLogLine = "The last log line comes from"
 
 // add appends a place with at most limit positions, unless there are none.
-func (c *Code) add(what string, at []string, limit int) {
+func (c *Suspects) add(what string, at []string, limit int) {
 	if len(at) > 0 {
-		*c = append(*c, Place{what, at[:min(len(at), limit)]})
+		*c = append(*c, CodeAction{what, at[:min(len(at), limit)]})
 	}
 }
 
 // Locate returns the code to look at for a failing run. detailed is the trace of the same run with
 // call stacks, and reference returns such a trace of the reference run. Recording call stacks is
 // slow, so the caller repeats the runs only for this.
-func (a *Analyzer) Locate(failing *simrun.Result, detailed *engine.Trace, reference func() *engine.Trace, schedule fault.Schedule, cause Cause) Code {
+func (a *Analyzer) Locate(failing *simrun.Result, detailed *engine.Trace, reference func() *engine.Trace, schedule fault.Schedule, cause Cause) Suspects {
 	c := a.places(failing, detailed, reference, schedule)
 	if !cause.isLogged() || cause.State == check.KeyWaits { // for a retried key the log line is no help: the error is logged far from where it arises
 		return c
 	}
 	for _, n := range slices.Backward(detailed.Notes) {
 		if n.Source == lockstep.SourceLog && n.Process == cause.Process && len(n.Callers) > 0 && Normalize(n.Text) == cause.Why {
-			var there Code
+			var there Suspects
 			there.add("The controller logs that line and gives up at", onePerFunction(n.Callers), maxLogFrames)
-			return append(there, slices.DeleteFunc(c, func(p Place) bool { return p.What == lastLogLine })...)
+			return append(there, slices.DeleteFunc(c, func(p CodeAction) bool { return p.What == lastLogLine })...)
 		}
 	}
 	return c
 }
 
 // places returns the code around the write in which a failing run differs from the reference run.
-func (a *Analyzer) places(failing *simrun.Result, detailed *engine.Trace, reference func() *engine.Trace, schedule fault.Schedule) (c Code) {
+func (a *Analyzer) places(failing *simrun.Result, detailed *engine.Trace, reference func() *engine.Trace, schedule fault.Schedule) (c Suspects) {
 	until := a.FirstFailed(failing).At
 	if written := CodeOfViolation(detailed, failing.Violations, a.FirstFailed(failing).Name, a.underTest); written != nil && len(schedule) == 0 {
 		return written
@@ -108,7 +108,7 @@ func (a *Analyzer) places(failing *simrun.Result, detailed *engine.Trace, refere
 // CodeOfViolation returns the code that last wrote the object that the named check finds wrong. The result
 // is nil if the check is not a violated oracle, or if none of the processes wrote the object. The trace t
 // must have call stacks.
-func CodeOfViolation(t *engine.Trace, violations []simrun.Violation, name string, processes map[string]bool) (c Code) {
+func CodeOfViolation(t *engine.Trace, violations []simrun.OracleFailure, name string, processes map[string]bool) (c Suspects) {
 	v := violationOf(violations, name)
 	if v == nil {
 		return nil
@@ -123,8 +123,8 @@ func CodeOfViolation(t *engine.Trace, violations []simrun.Violation, name string
 // directCause returns the call stack of a panic that was recovered, or of a request that was denied, at the
 // time of a failure. The result is nil if neither happened. It is empty but not nil if a library made the
 // request, because the operator's code is then not on the stack.
-func directCause(t *engine.Trace, at time.Duration) Code {
-	c := Code{}
+func directCause(t *engine.Trace, at time.Duration) Suspects {
+	c := Suspects{}
 	if len(t.Recovered) > 0 && t.Recovered[0].At == at {
 		c.add("Call stack of the panic, innermost first", onePerFunction(t.Recovered[0].Callers), maxRequestFrames)
 		return c
@@ -138,7 +138,7 @@ func directCause(t *engine.Trace, at time.Duration) Code {
 
 // CodeAt returns the code to look at when there is no passing run to compare with: what the
 // processes did last before the given time.
-func CodeAt(t *engine.Trace, until time.Duration, processes map[string]bool) (c Code) {
+func CodeAt(t *engine.Trace, until time.Duration, processes map[string]bool) (c Suspects) {
 	c = directCause(t, until)
 	if c != nil {
 		return c
@@ -174,7 +174,7 @@ func CodeAt(t *engine.Trace, until time.Duration, processes map[string]bool) (c 
 
 // lastReconcile describes how the last reconcile before the given time ended: its last queue
 // operation, its last log line and the functions that ran.
-func lastReconcile(t *engine.Trace, until time.Duration, processes map[string]bool) (c Code) {
+func lastReconcile(t *engine.Trace, until time.Duration, processes map[string]bool) (c Suspects) {
 	if n := lastQueueOp(t, until, processes); n != nil {
 		c.add("The last queue operation ("+n.Op+" "+n.Key+") was at", onePerFunction(n.Callers), maxQueueFrames)
 		until = n.At

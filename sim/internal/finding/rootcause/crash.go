@@ -13,14 +13,14 @@ import (
 
 // isFatalPanic reports whether the failure is a panic that has ended a process. Only its stack tells the line, because any
 // goroutine can panic, whatever the last reconcile did.
-func isFatalPanic(f *Failure) bool {
+func isFatalPanic(f *TracedFailure) bool {
 	return f.Check.Name == check.NoPanic && len(f.Run.Exits) > 0 && f.Run.Exits[0].Stack != ""
 }
 
 // crash marks the statement that panics.
 func (q *inquiry) crash() Diagnosis {
 	d := Diagnosis{Rank: healing.Crashes}
-	if all := q.Run.Trace.Recovered; len(all) > 0 && len(all[0].Callers) > 0 && !isFatalPanic(&q.Failure) {
+	if all := q.Run.Trace.Recovered; len(all) > 0 && len(all[0].Callers) > 0 && !isFatalPanic(&q.TracedFailure) {
 		d.Mark = q.program.resolve(all[0].Callers)[0].mark(Panics)
 	} else if len(q.Run.Exits) > 0 {
 		// The cause of a panic that ends the process names no function, so all such panics would have one ID.
@@ -46,7 +46,7 @@ func (p *program) formerPanic(dump string) Mistake {
 
 // firstOwnFrame returns the first position of a goroutine dump that is in the program's module. A process that
 // crashes does not report the functions that it has entered since its last request, so that position may be unknown.
-func (p *program) firstOwnFrame(dump string, read Source) frame {
+func (p *program) firstOwnFrame(dump string, read FileReader) frame {
 	stack := callstack.ParseDump(dump)
 	root, known := rootOf(stack, func(f callstack.Frame) bool { return p.locate(f).start > 0 })
 	if !known { // a new goroutine may have reported no function at all
@@ -73,9 +73,9 @@ func rootOf(stack []callstack.Frame, isOwn func(callstack.Frame) bool) (root str
 	return "", false
 }
 
-// isInSource reports whether the source has the frame's function at the frame's line. A Source also reads the folders
+// isInSource reports whether the source has the frame's function at the frame's line. A FileReader also reads the folders
 // above the module, so only the shortest such path counts. read may be nil.
-func isInSource(f callstack.Frame, read Source) bool {
+func isInSource(f callstack.Frame, read FileReader) bool {
 	declares := func(name string) bool {
 		text := read(name)
 		if len(text) == 0 {
@@ -91,7 +91,7 @@ func isInSource(f callstack.Frame, read Source) bool {
 }
 
 // sharesTopFolder reports whether a path begins like that of a file that ran. That tells the program's files from
-// the libraries that a Source finds above the module, as in ~/go.
+// the libraries that a FileReader finds above the module, as in ~/go.
 func (p *program) sharesTopFolder(file string) bool {
 	top, _, isNested := strings.Cut(file, "/")
 	for known := range p.places {

@@ -11,11 +11,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
-// A Difference distinguishes a failing run from a passing one: the first write that only one of
+// A WriteDifference distinguishes a failing run from a passing one: the first write that only one of
 // them makes, and what was stale or missing in the process's cache when it decided. It is computed
 // from API traffic alone, and needs no instrumented queue or log. Cause IDs are hashes of its
 // fields, so their wording must not change.
-type Difference struct {
+type WriteDifference struct {
 	Process string `json:"process,omitempty"`
 	// Write is the write that only one run makes, such as "create Pod".
 	Write string `json:"write,omitempty"`
@@ -134,10 +134,10 @@ func firstUnmatched(all, others []write) *write {
 }
 
 // String describes the difference in the words that the ID of a Cause digests.
-func (d Difference) String() string { return ids.Difference(d).String() }
+func (d WriteDifference) String() string { return ids.DifferenceKey(d).String() }
 
 // Widens reports whether wide is narrow with further kinds that were stale or missing. Either may be nil.
-func Widens(wide, narrow *Difference) bool {
+func Widens(wide, narrow *WriteDifference) bool {
 	if wide == nil || narrow == nil || narrow.Unknown == "" {
 		return false
 	}

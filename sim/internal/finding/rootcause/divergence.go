@@ -10,9 +10,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/simrun"
 )
 
-// A Divergence is a Difference with its position in the two runs.
+// A Divergence is a WriteDifference with its position in the two runs.
 type Divergence struct {
-	Difference
+	WriteDifference
 	// Step is the index, in the failing run, of the extra write, or of the watch event that should have
 	// led to the omitted write.
 	Step int
@@ -75,8 +75,8 @@ func (a *Analyzer) compareWrites(failing *simrun.Result, suspects func(ours, the
 func divergenceAt(w *write, steps []engine.Step) Divergence {
 	process := steps[w.step].Point.Process
 	return Divergence{
-		Difference: Difference{Process: process, Write: strings.TrimPrefix(w.name, process+": ")},
-		Request:    &steps[w.step], requestIndex: w.step, ordinal: w.ordinal,
+		WriteDifference: WriteDifference{Process: process, Write: strings.TrimPrefix(w.name, process+": ")},
+		Request:         &steps[w.step], requestIndex: w.step, ordinal: w.ordinal,
 	}
 }
 

@@ -4,7 +4,7 @@
 // Suppose that a controller lists Pods in its cache, and creates one with a generated name if it finds
 // none. A fault delays the watch event for the new Pod, so the next reconcile creates another. The package
 // describes this failure at three levels:
-//   - A Difference is the first write that only one of the runs makes, and what the controller's cache
+//   - A WriteDifference is the first write that only one of the runs makes, and what the controller's cache
 //     lacked at that point: here "create Pod, number 2", without knowing "a Pod". It needs only the API
 //     traffic.
 //   - A Cause adds the failed check and, where that helps, the state of the affected work queue key. Its ID

@@ -19,7 +19,7 @@ const maxUnknown = 3
 
 // Explain describes in sentences why a run fails, compared with the reference run. minimal is true
 // if shrinking has shown that no smaller schedule fails for the same cause.
-func (a *Analyzer) Explain(failing *simrun.Result, schedule fault.Schedule, cause Cause, code Code, minimal bool) []string {
+func (a *Analyzer) Explain(failing *simrun.Result, schedule fault.Schedule, cause Cause, code Suspects, minimal bool) []string {
 	lines := slices.Concat(a.explainDifference(failing, cause), a.explainBackoff(failing, cause), code.Tell())
 	for _, one := range schedule {
 		if less := fault.Shorter(one); less > 0 && minimal {
@@ -43,7 +43,7 @@ func (a *Analyzer) explainDifference(failing *simrun.Result, cause Cause) (lines
 		}
 		return nil
 	}
-	if len(a.reference.faults) == 0 && cause.Difference != nil && *cause.Difference == d.Difference {
+	if len(a.reference.faults) == 0 && cause.Difference != nil && *cause.Difference == d.WriteDifference {
 		return explainUnknown(steps, d) // describe only the cache; Cause.Summary describes the rest
 	}
 	when := "in a run without faults"
@@ -123,7 +123,7 @@ func Describe(c Cause) string {
 	return fmt.Sprintf("key %s of queue %s %s: %s", c.Key, c.Queue, keyStates[c.State], c.Why)
 }
 
-func (d Difference) explanation() string {
+func (d WriteDifference) explanation() string {
 	text := fmt.Sprintf("%s makes an extra write (%s)", d.Process, d.Write)
 	if d.Omitted {
 		text = fmt.Sprintf("%s skips a write (%s)", d.Process, d.Write)
@@ -147,7 +147,7 @@ var keyStates = map[check.State]string{
 
 // TypicalFix suggests the change that fixes most races with a cause, or returns "". d is the difference from the
 // nearest passing run.
-func TypicalFix(c Cause, d Difference) string {
+func TypicalFix(c Cause, d WriteDifference) string {
 	switch {
 	case c.Check == check.HotLoop:
 		return "requeue with back-off, also after a conflict"

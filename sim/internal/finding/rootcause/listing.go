@@ -11,11 +11,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
-// A Source returns the text of a file that a waypoint names, or nil.
-type Source func(file string) []byte
+// A FileReader returns the text of a file that a waypoint names, or nil.
+type FileReader func(file string) []byte
 
 // SourceIn returns the source of the module in dir. A nested module may also build files of a module above it.
-func SourceIn(dir string) Source {
+func SourceIn(dir string) FileReader {
 	return func(file string) []byte {
 		for at, _ := filepath.Abs(dir); dir != "" && at != filepath.Dir(at); at = filepath.Dir(at) {
 			if text, err := os.ReadFile(filepath.Join(at, file)); err == nil {
@@ -47,7 +47,7 @@ type listing struct {
 
 // newListing parses the files of a program. It leaves out a file that is not the one that was built, for example
 // because a patch or an edit has changed the file.
-func newListing(p *program, read Source) *listing {
+func newListing(p *program, read FileReader) *listing {
 	l := &listing{byStart: map[frame]*routine{}, byName: map[string][]*routine{}}
 	if read == nil {
 		return l

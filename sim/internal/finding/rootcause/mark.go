@@ -2,7 +2,7 @@ package rootcause
 
 // A Mark is the source line at which the operator decides wrongly, and what it does there.
 type Mark struct {
-	// File is relative to the module, like the positions of a Place.
+	// File is relative to the module, like the positions of a CodeAction.
 	File     string `json:"file"`
 	Line     int    `json:"line"`
 	Function string `json:"function"`

@@ -47,19 +47,19 @@ type Diagnosis struct {
 	Affects string
 	// Rank is the rank as far as the failing run alone shows it. RankWith also considers how the state
 	// heals.
-	Rank healing.Rank
+	Rank healing.HealingRank
 }
 
 // RankWith returns the rank of a failure that heals as h says.
-func (d *Diagnosis) RankWith(h healing.Healing) healing.Rank {
+func (d *Diagnosis) RankWith(h healing.Healing) healing.HealingRank {
 	if d.Rank == healing.DataLoss || h.Way == "" {
 		return d.Rank
 	}
 	return h.Rank()
 }
 
-// A Failure is a failed check of a run that has call stacks.
-type Failure struct {
+// A TracedFailure is a failed check of a run that has call stacks.
+type TracedFailure struct {
 	Run   *simrun.Result
 	Check *check.Result
 	// Faults are the faults that the failure needs.
@@ -69,25 +69,25 @@ type Failure struct {
 	// Typical is another run with call stacks, or nil. It shows where the code makes writes that Run lacks.
 	Typical *engine.Trace
 	// Source may be nil. Without it, a diagnosis knows only the code that some run has reached.
-	Source Source
+	Source FileReader
 }
 
 // An inquiry is the state of one diagnosis.
 type inquiry struct {
-	Failure
+	TracedFailure
 	program  *program
 	listing  *listing
 	analyzer *Analyzer // its reference is Passing, or else Run
 	// violation is nil unless the failed check is an oracle.
-	violation *simrun.Violation
+	violation *simrun.OracleFailure
 	// steps and path end when the check fails.
 	steps []engine.Step
 	path  []visit
 }
 
 // Diagnose finds the mistake behind a failure, and the line that makes it.
-func Diagnose(f Failure) Diagnosis {
-	q := &inquiry{Failure: f, analyzer: New(cmp.Or(f.Passing, f.Run), nil), violation: violationOf(f.Run.Violations, f.Check.Name)}
+func Diagnose(f TracedFailure) Diagnosis {
+	q := &inquiry{TracedFailure: f, analyzer: New(cmp.Or(f.Passing, f.Run), nil), violation: violationOf(f.Run.Violations, f.Check.Name)}
 	var passing *engine.Trace
 	if f.Passing != nil {
 		passing = f.Passing.Trace

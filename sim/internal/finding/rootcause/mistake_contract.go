@@ -14,7 +14,7 @@ import (
 type contractInquiry struct{ *inquiry }
 
 // breach diagnoses the violation of a contract. The oracle has named the mistake, so only the line is left to find.
-func (q contractInquiry) breach(v *simrun.Violation) Diagnosis {
+func (q contractInquiry) breach(v *simrun.OracleFailure) Diagnosis {
 	d, wrong := Diagnosis{Rank: healing.Violates}, v.Differences[0]
 	touches := func(s *engine.Step) bool { return changes(s, wrong.Object) }
 	changesIt := func(c engine.Change) bool { return c.Ref == wrong.Object && changesField(c, wrong.Field) }

@@ -47,8 +47,8 @@ func TestFailsInEveryRetry(t *testing.T) {
 				test.steps[i].Point.N = i + 1
 			}
 			q := omissionInquiry{&inquiry{
-				Failure: Failure{Check: &check.Result{At: test.checked * time.Second}},
-				program: newProgram(map[string]bool{"op": true}, &engine.Trace{Steps: test.steps}), steps: test.steps,
+				TracedFailure: TracedFailure{Check: &check.Result{At: test.checked * time.Second}},
+				program:       newProgram(map[string]bool{"op": true}, &engine.Trace{Steps: test.steps}), steps: test.steps,
 			}}
 			if got := q.failsInEveryRetry(&test.steps[len(test.steps)-1]); got != test.want {
 				t.Errorf("got %t, want %t", got, test.want)

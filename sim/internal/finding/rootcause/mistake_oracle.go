@@ -20,7 +20,7 @@ type stateInquiry struct{ *inquiry }
 
 // wrongEnd diagnoses a wrong final state that an oracle found. The result has no Mistake if the paths show no place at
 // which the runs part. The type of the difference and the kinds involved then identify the bug.
-func (q stateInquiry) wrongEnd(v *simrun.Violation) Diagnosis {
+func (q stateInquiry) wrongEnd(v *simrun.OracleFailure) Diagnosis {
 	wrong := v.Differences[0]
 	write := q.writeOf(v)
 	if wrong.Change == oracle.Recreated {
@@ -52,7 +52,7 @@ func (q stateInquiry) wrongEnd(v *simrun.Violation) Diagnosis {
 
 // byWrite completes the diagnosis of a wrong object from the call stack of one of its writes: no reconcile follows the
 // change, the reconcile returns before that write, or a helper for all kinds makes the write.
-func (q stateInquiry) byWrite(d Diagnosis, v *simrun.Violation, write *engine.Step) Diagnosis {
+func (q stateInquiry) byWrite(d Diagnosis, v *simrun.OracleFailure, write *engine.Step) Diagnosis {
 	wrong, stack := v.Differences[0], q.program.stack(write)
 	reconciler := q.program.reconciler(stack)
 	reconcile := lastReconcileOf(reconciler, q.path)
@@ -95,7 +95,7 @@ func (q stateInquiry) keptFinalizer(object engine.Ref) (Mistake, Mark) {
 // writeOf returns a write of the operator whose call stack shows which code is responsible for the first
 // wrong object of a violation, or nil. If a restart corrects the object, that is the correcting write.
 // Otherwise it is the first write of the object.
-func (q stateInquiry) writeOf(v *simrun.Violation) *engine.Step {
+func (q stateInquiry) writeOf(v *simrun.OracleFailure) *engine.Step {
 	wrong := v.Differences[0]
 	steps := q.steps
 	if v.Probe != nil {
@@ -202,7 +202,7 @@ func (q stateInquiry) byEffect() (d Diagnosis) {
 		}
 		first := all[max(0, slices.IndexFunc(all, func(m check.Mismatch) bool { return !strings.HasPrefix(m.Field, "status") }))]
 		wrong := oracle.Difference{Object: first.Object, Field: first.Field, Change: oracle.Changed}
-		d = q.wrongEnd(&simrun.Violation{Differences: []oracle.Difference{wrong}})
+		d = q.wrongEnd(&simrun.OracleFailure{Differences: []oracle.Difference{wrong}})
 		if d.Mistake != (Mistake{}) && (d.Writer == Mark{} || d.Mistake.Class == ids.SharedWriter) {
 			return d
 		}

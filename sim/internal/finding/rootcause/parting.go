@@ -32,7 +32,7 @@ type parting struct {
 }
 
 // part returns the diagnosis of a wrong object from the place where the runs part. ok is false if no such place is seen.
-func (q *inquiry) part(v *simrun.Violation) (_ Diagnosis, ok bool) {
+func (q *inquiry) part(v *simrun.OracleFailure) (_ Diagnosis, ok bool) {
 	p := &parting{inquiry: q, wrong: v.Differences[0]}
 	if p.right, p.model = q.modelOf(v); p.right == nil {
 		return Diagnosis{}, false
@@ -56,13 +56,13 @@ func (q *inquiry) part(v *simrun.Violation) (_ Diagnosis, ok bool) {
 }
 
 // isMissing reports whether the failing run lacks the object. For a restart, the oracle expects the state before it.
-func (p *parting) isMissing(v *simrun.Violation) bool {
+func (p *parting) isMissing(v *simrun.OracleFailure) bool {
 	return (p.wrong.Change == oracle.Missing) == (v.Probe == nil)
 }
 
 // modelOf returns the run and the step of the operator's write that shows which code is responsible for a wrong object.
 // Kubernetes creates most pods, so for a pod that is the write of the workload that owns it.
-func (q *inquiry) modelOf(v *simrun.Violation) (*engine.Trace, int) {
+func (q *inquiry) modelOf(v *simrun.OracleFailure) (*engine.Trace, int) {
 	wrong, runs := v.Differences[0], []*engine.Trace{v.Fresh, q.Run.Trace}
 	if v.Probe != nil {
 		runs[0] = v.Probe.Trace

@@ -19,7 +19,7 @@ func TestCallThatChangesAnObjectIsAWrite(t *testing.T) {
 	if q.program.isWrite(&trace.Steps[0]) {
 		t.Error("want a call without changes to be no write")
 	}
-	v := &simrun.Violation{Differences: []oracle.Difference{{Object: port}}, Probe: &simrun.Probe{Trace: trace, Second: 2}}
+	v := &simrun.OracleFailure{Differences: []oracle.Difference{{Object: port}}, Probe: &simrun.Probe{Trace: trace, Second: 2}}
 	if got := q.writeOf(v); got != &trace.Steps[1] {
 		t.Errorf("want the call that has changed the port, got %+v", got)
 	}

@@ -118,7 +118,7 @@ func TestMistakesWithOneSymptomHaveTwoIDs(t *testing.T) {
 
 // The run of "forgets" lacks a retry. If its queue shows a requeue, the retry is only late.
 func TestARequeuedErrorIsNotDropped(t *testing.T) {
-	loaded, err := new(plan.Source).Load([]string{filepath.Join(recordedDir, "forgets.yaml")})
+	loaded, err := new(plan.CodeSource).Load([]string{filepath.Join(recordedDir, "forgets.yaml")})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -142,7 +142,7 @@ func TestRecordedMistakes(t *testing.T) {
 	for _, m := range plantedMistakes {
 		paths = append(paths, filepath.Join(recordedDir, m.scenarioName()+".yaml"))
 	}
-	loaded, err := new(plan.Source).Load(slices.Compact(paths))
+	loaded, err := new(plan.CodeSource).Load(slices.Compact(paths))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -220,7 +220,7 @@ func (r *runs) analyzer() *rootcause.Analyzer {
 func (r *runs) diagnose() rootcause.Diagnosis {
 	failed := r.analyzer().FirstFailed(r.failing)
 	source := func(file string) []byte { return []byte(r.sources[file]) }
-	return rootcause.Diagnose(rootcause.Failure{Run: r.failing, Check: failed, Faults: faultsOf(r.failing.Story), Passing: r.passing, Source: source})
+	return rootcause.Diagnose(rootcause.TracedFailure{Run: r.failing, Check: failed, Faults: faultsOf(r.failing.Story), Passing: r.passing, Source: source})
 }
 
 // id returns the ID of the finding: that of the mistake or, as for a panic, that of the cause.
@@ -247,7 +247,7 @@ func (r *runs) describe() string {
 	section("rank", d.Rank.String())
 	section("cause", cause.ID(), cause.String())
 
-	failure := narrate.Failure{Run: r.failing, Check: analyzer.FirstFailed(r.failing), Faults: faults, Cause: cause, Mark: d.Mark}
+	failure := narrate.FailingRun{Run: r.failing, Check: analyzer.FirstFailed(r.failing), Faults: faults, Cause: cause, Mark: d.Mark}
 	differs, _ := analyzer.Compare(r.failing)
 	failure.Write, failure.Omitted = differs.Request, differs.Omitted
 	account := failure.Account()

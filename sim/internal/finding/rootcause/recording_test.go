@@ -56,7 +56,7 @@ func recordRuns(t *testing.T, m plantedMistake) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	root := repopath.Root(here)
+	root := repopath.RepositoryRoot(here)
 	args := strings.Join(append([]string{"-mistake=" + m.name}, m.args...), ", ")
 	project, fixture := fixtureProject, filepath.Join(root, "fixtures", "operator")
 	switch {
@@ -66,8 +66,8 @@ func recordRuns(t *testing.T, m plantedMistake) {
 		project, fixture, args = pairsProject, filepath.Join(root, "fixtures", "pairs"), strconv.Quote("-mistake="+m.name+","+m.beside)
 	}
 	dir := testfiles.New(t, map[string]string{"trees.yaml": fmt.Sprintf(project, fixture, args)})
-	selection := plan.Selection{Source: plan.Source{Trees: plan.Trees{File: filepath.Join(dir, "trees.yaml"), Dir: "operator"}}}
-	caseOf := func(name string) *plan.Case {
+	selection := plan.Selection{CodeSource: plan.CodeSource{Trees: plan.Trees{File: filepath.Join(dir, "trees.yaml"), Dir: "operator"}}}
+	caseOf := func(name string) *plan.PlannedRun {
 		p, err := selection.Plan([]string{filepath.Join(recordedDir, name+".yaml")})
 		if err != nil {
 			t.Fatal(err)
@@ -108,14 +108,14 @@ func recordRuns(t *testing.T, m plantedMistake) {
 	}
 }
 
-func withCallStacks(c *plan.Case) sim.Options {
+func withCallStacks(c *plan.PlannedRun) sim.Options {
 	o := c.Options(*c.Scenario.Seed)
 	o.Exchanges = true
 	return o
 }
 
 // runCase runs a scenario as it is written, and then without one fault at a time until it passes.
-func runCase(t *testing.T, c *plan.Case) *runs {
+func runCase(t *testing.T, c *plan.PlannedRun) *runs {
 	o := withCallStacks(c)
 	r := &runs{failing: sim.Judge(t, c.Scenario, c.Variant, o)}
 	if r.failing.Status != simrun.Judged || !r.failing.Red() {
@@ -160,7 +160,7 @@ type recordedRun struct {
 // These types embed the type of a run, and shadow those of its fields that JSON cannot hold.
 type (
 	recordedViolation struct {
-		simrun.Violation
+		simrun.OracleFailure
 		Probe *recordedProbe
 		Fresh *recordedTrace
 	}
@@ -212,7 +212,7 @@ func (rec *recording) addRun(r *simrun.Result) *recordedRun {
 	}
 	run := &recordedRun{Checks: r.Checks, Exits: r.Exits, Denials: r.Denials, Trace: rec.addTrace(r.Trace)}
 	for _, v := range r.Violations {
-		recorded := recordedViolation{Violation: v}
+		recorded := recordedViolation{OracleFailure: v}
 		if v.Probe != nil {
 			recorded.Probe = &recordedProbe{*v.Probe, rec.addTrace(v.Probe.Trace)}
 		}
@@ -283,12 +283,12 @@ func (rec *recording) run(run *recordedRun, scenario *simrun.Story) *simrun.Resu
 	r := &simrun.Result{Story: scenario, Status: simrun.Judged, Checks: run.Checks, Exits: run.Exits, Denials: run.Denials, Trace: rec.trace(run.Trace)}
 	for _, v := range run.Violations {
 		if v.Probe != nil {
-			v.Violation.Probe = &simrun.Probe{Trace: rec.trace(v.Probe.Trace), First: v.Probe.First, Second: v.Probe.Second}
+			v.OracleFailure.Probe = &simrun.Probe{Trace: rec.trace(v.Probe.Trace), First: v.Probe.First, Second: v.Probe.Second}
 		}
 		if v.Fresh != nil {
-			v.Violation.Fresh = rec.trace(*v.Fresh)
+			v.OracleFailure.Fresh = rec.trace(*v.Fresh)
 		}
-		r.Violations = append(r.Violations, v.Violation)
+		r.Violations = append(r.Violations, v.OracleFailure)
 	}
 	return r
 }

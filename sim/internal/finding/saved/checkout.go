@@ -13,9 +13,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/project"
 )
 
-// A Checkout identifies the code in which a finding was saved, so that another checkout of it can be recognized,
+// A SavedCheckout identifies the code in which a finding was saved, so that another checkout of it can be recognized,
 // also after this one is deleted.
-type Checkout struct {
+type SavedCheckout struct {
 	Root string `json:"root"`
 	// Module is the path of the Go module in ModuleDir, which is relative to Root.
 	Module    string `json:"module"`
@@ -32,7 +32,7 @@ func rootOf(dir string) string {
 }
 
 // checkout returns r.Checkout, or else reads it from the disk. It is nil if the code is not in a module.
-func (r *Record) checkout() *Checkout {
+func (r *Record) checkout() *SavedCheckout {
 	if r.Checkout != nil {
 		return r.Checkout
 	}
@@ -43,7 +43,7 @@ func (r *Record) checkout() *Checkout {
 	for _, dir := range dirs {
 		dir = source.ModuleOf(dir)
 		if dir != "" && filepath.IsLocal(simrun.SeenFrom(root, dir)) && source.ModulePath(dir) != "" {
-			return &Checkout{root, source.ModulePath(dir), simrun.SeenFrom(root, dir)}
+			return &SavedCheckout{root, source.ModulePath(dir), simrun.SeenFrom(root, dir)}
 		}
 	}
 	return nil

@@ -20,7 +20,7 @@ func Heading(path string) (string, error) {
 		if !isComment {
 			break
 		}
-		if !generated.IsHeader(comment) {
+		if !generated.IsGeneratedHeader(comment) {
 			lines = append(lines, strings.TrimPrefix(comment, " "))
 		}
 	}

@@ -50,7 +50,7 @@ func save(t *testing.T, r Record) string {
 func TestResolvePrefersTheRepositoryOfTheUser(t *testing.T) {
 	emptyCache(t)
 	one, two := t.TempDir(), t.TempDir()
-	first := save(t, Record{ID: id, Repository: one, Variant: "none", Trees: Trees{File: "trees.yaml"}})
+	first := save(t, Record{ID: id, Repository: one, Variant: "none", Trees: SavedTrees{File: "trees.yaml"}})
 	trees := workdir.Absolute("trees.yaml")
 	t.Chdir(t.TempDir())
 	s := plan.Selection{Variant: plan.All, DefaultVariant: true}
@@ -172,11 +172,11 @@ func TestAnotherCheckoutOfTheModuleIsReplayed(t *testing.T) {
 	sibling, nested, unrelated := checkout(workdir.Absolute("second"), "a.example"), checkout(first+"/worktree", "a.example"), checkout(workdir.Absolute("other"), "b.example")
 	trees := write(t, workdir.Absolute("trees.yaml"), "{apiVersion: vmreplay/v1alpha1, kind: Project, trees: [{name: operator, dir: first/operator, main: {}}]}")
 	t.Chdir(first)
-	scenario := save(t, Record{ID: id, Repository: "operator", Trees: Trees{File: trees}})
+	scenario := save(t, Record{ID: id, Repository: "operator", Trees: SavedTrees{File: trees}})
 	check := func(dir, arg string, chosen plan.Trees, want string, warns bool) {
 		t.Helper()
 		t.Chdir(dir)
-		s := plan.Selection{Source: plan.Source{Trees: chosen}}
+		s := plan.Selection{CodeSource: plan.CodeSource{Trees: chosen}}
 		_, r, err := Resolve(&s, arg)
 		if err != nil {
 			t.Fatal(err)

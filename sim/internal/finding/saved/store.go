@@ -44,28 +44,28 @@ type Record struct {
 	Repository string `json:"repository"`
 	Dir        string `json:"dir"`
 	// Checkout is set by Add. It is nil in the records of earlier releases.
-	Checkout *Checkout `json:"checkout,omitempty"`
+	Checkout *SavedCheckout `json:"checkout,omitempty"`
 	// Project is the vmreplay.yaml that applied, or "".
-	Project string   `json:"project,omitempty"`
-	Variant string   `json:"variant"`
-	CRDs    []string `json:"crds,omitempty"`
-	Trees   Trees    `json:"trees"`
+	Project string     `json:"project,omitempty"`
+	Variant string     `json:"variant"`
+	CRDs    []string   `json:"crds,omitempty"`
+	Trees   SavedTrees `json:"trees"`
 	// Source is the marked line as it was then, or nil.
 	Source *finding.Excerpt `json:"source,omitempty"`
 
 	saved time.Time
 }
 
-// Trees holds the flags of plan.Trees that a replay needs.
-type Trees struct {
+// SavedTrees holds the flags of plan.Trees that a replay needs.
+type SavedTrees struct {
 	Dir, Package, Binding, Patches, ModFile, File string
 	BuildFlags, As, Real                          []string
 	Isolate, PlainGo                              bool
 }
 
 // TreesOf returns the flags of t.
-func TreesOf(t *plan.Trees) Trees {
-	return Trees{t.Dir, t.Package, t.Binding, t.Patches, t.ModFile, t.File, t.BuildFlags, t.As, t.Real, t.Isolate, t.PlainGo}
+func TreesOf(t *plan.Trees) SavedTrees {
+	return SavedTrees{t.Dir, t.Package, t.Binding, t.Patches, t.ModFile, t.File, t.BuildFlags, t.As, t.Real, t.Isolate, t.PlainGo}
 }
 
 func root() (string, error) {

@@ -60,46 +60,46 @@ func MarkUnfound(entry findings.Known, reports []*findings.Report) {
 	r.Compare(nil)
 }
 
-// A Scope says for which scenarios a new entry holds.
-type Scope int
+// A BaselineScope says for which scenarios a new entry holds.
+type BaselineScope int
 
 const (
 	// AllScenarios suits a command that searches the whole project. Only such a command can later
 	// call the entry gone.
-	AllScenarios Scope = iota
+	AllScenarios BaselineScope = iota
 	// PerScenario adds one entry for each scenario that has the finding.
 	PerScenario
 )
 
-// A Change counts the entries that Update added and removed, and those whose former IDs it replaced.
-type Change struct{ Added, Removed, Migrated int }
+// A BaselineUpdate counts the entries that Update added and removed, and those whose former IDs it replaced.
+type BaselineUpdate struct{ Added, Removed, Migrated int }
 
 // Update adds the new findings of the reports to the baseline at path, and removes the entries
 // that are gone. An entry with a former ID of a finding gets the current one. Other entries and
 // comments stay. The file is replaced atomically.
-func Update(path string, reports []*findings.Report, scope Scope) (Change, error) {
+func Update(path string, reports []*findings.Report, scope BaselineScope) (BaselineUpdate, error) {
 	// Read the file again: it may have been edited during the search.
 	existing, err := Open(path, true)
 	if err != nil {
-		return Change{}, err
+		return BaselineUpdate{}, err
 	}
 	text, err := os.ReadFile(path)
 	missing := errors.Is(err, fs.ErrNotExist)
 	if missing {
 		text = []byte(Empty)
 	} else if err != nil {
-		return Change{}, err
+		return BaselineUpdate{}, err
 	}
 	doc, err := yamledit.Parse(text)
 	if err != nil {
-		return Change{}, fmt.Errorf("%s: %w", path, err)
+		return BaselineUpdate{}, fmt.Errorf("%s: %w", path, err)
 	}
 	list := yamledit.Field(doc.Root, "causes")
 	gone := goneEntries(existing, reports)
 	added := newEntries(existing, reports, scope)
 	migrated, merged := migrate(list, existing, reports, scope)
 	if len(gone)+len(added)+migrated == 0 && !missing {
-		return Change{}, nil
+		return BaselineUpdate{}, nil
 	}
 	yamledit.Remove(list, slices.Concat(gone, merged))
 	for _, k := range added {
@@ -107,9 +107,9 @@ func Update(path string, reports []*findings.Report, scope Scope) (Change, error
 		list.Style = 0
 	}
 	if text, err = doc.Bytes(); err != nil {
-		return Change{}, err
+		return BaselineUpdate{}, err
 	}
-	return Change{Added: len(added), Removed: len(gone), Migrated: migrated}, wholefile.Replace(path, text)
+	return BaselineUpdate{Added: len(added), Removed: len(gone), Migrated: migrated}, wholefile.Replace(path, text)
 }
 
 // goneEntries returns the indexes of the entries that a report calls gone.
@@ -124,7 +124,7 @@ func goneEntries(entries []findings.Known, reports []*findings.Report) (indexes 
 
 // newEntries returns an entry for each new finding. Whatever the scope, an entry names its scenario
 // if the ID says no more than which check failed: it would hide unrelated bugs elsewhere.
-func newEntries(existing []findings.Known, reports []*findings.Report, scope Scope) (added []findings.Known) {
+func newEntries(existing []findings.Known, reports []*findings.Report, scope BaselineScope) (added []findings.Known) {
 	for _, r := range reports {
 		for i := range r.Findings {
 			f := &r.Findings[i]

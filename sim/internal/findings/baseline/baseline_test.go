@@ -26,7 +26,7 @@ func searched(scenario string, found ...findings.Finding) *findings.Report {
 }
 
 var (
-	duplicate = findings.Finding{ID: "00000123", Cause: rootcause.Cause{Check: "once", Difference: &rootcause.Difference{Process: "op", Write: "create Pod"}}}
+	duplicate = findings.Finding{ID: "00000123", Cause: rootcause.Cause{Check: "once", Difference: &rootcause.WriteDifference{Process: "op", Write: "create Pod"}}}
 	faultFree = findings.Finding{ID: rootcause.Cause{Check: "same-end"}.ID(), Cause: rootcause.Cause{Check: "same-end"}}
 )
 
@@ -50,7 +50,7 @@ func TestUpdateKeepsEditsAndIsIdempotent(t *testing.T) {
 			for _, k := range entries {
 				MarkUnfound(k, reports)
 			}
-			for _, want := range []Change{{Added: 2, Removed: 1}, {}} {
+			for _, want := range []BaselineUpdate{{Added: 2, Removed: 1}, {}} {
 				if got, err := Update(path, reports, AllScenarios); got != want || err != nil {
 					t.Fatalf("got %+v, %v; want %+v", got, err, want)
 				}

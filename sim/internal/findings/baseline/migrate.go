@@ -14,7 +14,7 @@ import (
 // migrate replaces the former IDs in a baseline's list of entries with the current ones. It returns how many
 // entries had one, and the indexes of those that it merged into another entry, which the caller removes.
 // An entry that accepts several findings is copied. With PerScenario, entries of different scenarios stay apart.
-func migrate(list *yaml.Node, entries []findings.Known, reports []*findings.Report, scope Scope) (migrated int, merged []int) {
+func migrate(list *yaml.Node, entries []findings.Known, reports []*findings.Report, scope BaselineScope) (migrated int, merged []int) {
 	type key struct{ id, scenario string }
 	keyOf := func(id string, k findings.Known) key {
 		if scope == PerScenario {
@@ -55,7 +55,7 @@ func migrate(list *yaml.Node, entries []findings.Known, reports []*findings.Repo
 }
 
 // currentIDs returns the IDs of the known findings of which an entry has a former ID.
-func currentIDs(k findings.Known, reports []*findings.Report, scope Scope) (ids []string) {
+func currentIDs(k findings.Known, reports []*findings.Report, scope BaselineScope) (ids []string) {
 	for _, r := range reports {
 		for i := range r.Findings {
 			f := &r.Findings[i]

@@ -51,7 +51,7 @@ func TestUpdateReplacesFormerIDs(t *testing.T) {
 		{ID: "00000003", FormerIDs: []string{"0000000c"}, Known: &known[2]},
 		{ID: "00000004", Doubt: "sidecar"},
 	}}}
-	for _, want := range []Change{{Migrated: 3}, {}} {
+	for _, want := range []BaselineUpdate{{Migrated: 3}, {}} {
 		change, err := Update(path, reports, AllScenarios)
 		text, _ := os.ReadFile(path)
 		if diff := cmp.Diff(after, string(text)); diff != "" || err != nil || change != want {
@@ -87,7 +87,7 @@ func TestUpdateKeepsTheScenariosOfFormerIDs(t *testing.T) {
 	}
 	change, err := Update(path, reports, PerScenario)
 	text, _ := os.ReadFile(path)
-	if diff := cmp.Diff(after, string(text)); diff != "" || err != nil || change != (Change{Migrated: 3}) {
+	if diff := cmp.Diff(after, string(text)); diff != "" || err != nil || change != (BaselineUpdate{Migrated: 3}) {
 		t.Errorf("got %+v and the error %v (-want +got):\n%s", change, err, diff)
 	}
 }

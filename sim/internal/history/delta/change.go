@@ -7,15 +7,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
-// A Change sets or removes the value at a path. Changes share their values with each other and with
+// A FieldChange sets or removes the value at a path. Changes share their values with each other and with
 // the sample: copy a value before modifying it.
-type Change struct {
+type FieldChange struct {
 	Path   Path
 	Value  any
 	Remove bool
 	// With are the changes to other fields that enable this one, or that the schema requires next
 	// to it. They have no With or Objects of their own.
-	With []Change
+	With []FieldChange
 	// Objects are the manifests of what Value and With refer to, except what the sample refers to
 	// as well. Those of namespaced kinds are in the sample's namespace.
 	Objects []map[string]any
@@ -23,12 +23,12 @@ type Change struct {
 
 // Apply returns a copy of an object with the changes made in order, each after its With. It creates
 // missing parents. An index beyond the end of a list appends an item.
-func Apply(object map[string]any, changes ...Change) map[string]any {
+func Apply(object map[string]any, changes ...FieldChange) map[string]any {
 	return asMap(jsonobj.Clone(ApplyShared(object, changes...)))
 }
 
 // ApplyShared is like Apply, but the result shares its unchanged parts with object.
-func ApplyShared(object map[string]any, changes ...Change) map[string]any {
+func ApplyShared(object map[string]any, changes ...FieldChange) map[string]any {
 	for _, c := range changes {
 		object = ApplyShared(object, c.With...)
 		if _, has := c.Path.Get(object); len(c.Path) > 0 && (has || !c.Remove) {
@@ -39,7 +39,7 @@ func ApplyShared(object map[string]any, changes ...Change) map[string]any {
 }
 
 // write returns a shallow copy of parent with the change made at the relative path rest.
-func (c *Change) write(parent any, rest Path) any {
+func (c *FieldChange) write(parent any, rest Path) any {
 	if len(rest) == 0 {
 		return c.Value
 	}
@@ -64,7 +64,7 @@ func (c *Change) write(parent any, rest Path) any {
 
 // Conflict reports whether one of two changes, or of their With, overwrites a part of the other.
 // Changes that do not conflict can be made together, if the result is valid.
-func Conflict(a, b Change) bool {
+func Conflict(a, b FieldChange) bool {
 	for _, x := range append(slices.Clip(a.With), a) {
 		for _, y := range append(slices.Clip(b.With), b) {
 			same := len(x.Path) == len(y.Path) && x.Remove == y.Remove && reflect.DeepEqual(x.Value, y.Value)

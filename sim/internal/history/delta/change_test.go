@@ -46,10 +46,10 @@ func TestApplyAndMergePatch(t *testing.T) {
 	from := widget(t, `{a: 1, b: {c: 2, d: 3}, list: [x, z]}`)
 	item := PathOf("spec", "new").Index(0)
 	to := Apply(from,
-		Change{Path: PathOf("spec", "b", "c"), Remove: true},
-		Change{Path: PathOf("spec", "absent", "c"), Remove: true},
-		Change{Path: PathOf("spec", "list").Index(0), Remove: true},
-		Change{Path: item.Key("size"), Value: 2, With: []Change{{Path: item.Key("name"), Value: "x"}}})
+		FieldChange{Path: PathOf("spec", "b", "c"), Remove: true},
+		FieldChange{Path: PathOf("spec", "absent", "c"), Remove: true},
+		FieldChange{Path: PathOf("spec", "list").Index(0), Remove: true},
+		FieldChange{Path: item.Key("size"), Value: 2, With: []FieldChange{{Path: item.Key("name"), Value: "x"}}})
 	if diff := cmp.Diff(widget(t, `{a: 1, b: {d: 3}, list: [z], new: [{name: x, size: 2}]}`), to); diff != "" {
 		t.Error(diff)
 	}
@@ -62,22 +62,22 @@ func TestApplyAndMergePatch(t *testing.T) {
 }
 
 func TestConflict(t *testing.T) {
-	on := []Change{{Path: PathOf("tls", "enabled"), Value: true}}
-	a, b := Change{Path: PathOf("tls", "a"), Value: "x", With: on}, Change{Path: PathOf("tls", "b"), Value: "x", With: on}
+	on := []FieldChange{{Path: PathOf("tls", "enabled"), Value: true}}
+	a, b := FieldChange{Path: PathOf("tls", "a"), Value: "x", With: on}, FieldChange{Path: PathOf("tls", "b"), Value: "x", With: on}
 	if Conflict(a, b) {
 		t.Error("changes that share a sibling's value conflict")
 	}
-	if !Conflict(a, Change{Path: PathOf("tls"), Remove: true}) || !Conflict(Change{Path: on[0].Path, Value: false}, a) {
+	if !Conflict(a, FieldChange{Path: PathOf("tls"), Remove: true}) || !Conflict(FieldChange{Path: on[0].Path, Value: false}, a) {
 		t.Error("a change does not conflict with one that overwrites it")
 	}
 }
 
 func TestSmallerEndsAtWhatMatters(t *testing.T) {
-	c := Change{
+	c := FieldChange{
 		Path: PathOf("spec", "x"), Value: object(t, `{a: [1, 2, 3, 4, 5], b: {count: 40, c: text}}`),
-		With: []Change{{Path: PathOf("spec", "on"), Value: true}}, Objects: []map[string]any{{"kind": "Secret"}},
+		With: []FieldChange{{Path: PathOf("spec", "on"), Value: true}}, Objects: []map[string]any{{"kind": "Secret"}},
 	}
-	fails := func(c Change) bool {
+	fails := func(c FieldChange) bool {
 		n, _ := PathOf("b", "count").Get(asMap(c.Value))
 		count, _ := n.(int64)
 		return count > 0

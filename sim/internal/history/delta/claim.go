@@ -2,26 +2,26 @@ package delta
 
 import "reflect"
 
-// A Claim holds the paths that the changes of one history touch. The zero value holds none.
-type Claim struct {
+// A ClaimedPaths holds the paths that the changes of one history touch. The zero value holds none.
+type ClaimedPaths struct {
 	// Fields counts the fields that the changes stand for.
 	Fields int
 	// exact holds each path, with its change if that merely enables another.
-	exact map[string]*Change
+	exact map[string]*FieldChange
 	// above holds the ancestors of those paths.
 	above map[string]bool
 }
 
 // Add claims the paths of changes that stand for some fields.
-func (c *Claim) Add(changes []Change, fields int) {
+func (c *ClaimedPaths) Add(changes []FieldChange, fields int) {
 	if c.exact == nil {
-		c.exact, c.above = map[string]*Change{}, map[string]bool{}
+		c.exact, c.above = map[string]*FieldChange{}, map[string]bool{}
 	}
 	c.Fields += fields
 	c.add(changes, true)
 }
 
-func (c *Claim) add(changes []Change, own bool) {
+func (c *ClaimedPaths) add(changes []FieldChange, own bool) {
 	for i, change := range changes {
 		c.exact[change.Path.String()] = nil
 		if !own {
@@ -35,7 +35,7 @@ func (c *Claim) add(changes []Change, own bool) {
 }
 
 // Allows reports whether the changes touch no claimed path. Several may need the same sibling, though.
-func (c *Claim) Allows(changes []Change) bool {
+func (c *ClaimedPaths) Allows(changes []FieldChange) bool {
 	for _, change := range changes {
 		if c.touches(change.Path) {
 			return false
@@ -49,7 +49,7 @@ func (c *Claim) Allows(changes []Change) bool {
 	return true
 }
 
-func (c *Claim) touches(path Path) bool {
+func (c *ClaimedPaths) touches(path Path) bool {
 	for p := path; len(p) > 0; p = p.Parent() {
 		if _, claimed := c.exact[p.String()]; claimed {
 			return true

@@ -2,6 +2,6 @@
 // int64.
 //
 // For example, Change{Path: PathOf("spec", "replicas"), Value: int64(3)} scales an object. Apply makes the change, and
-// Smaller returns the same change with 0 and with 1. A Field lists the changes that suit one field of a sample, which
+// Smaller returns the same change with 0 and with 1. A FieldChanges lists the changes that suit one field of a sample, which
 // package workload/values generates.
 package delta

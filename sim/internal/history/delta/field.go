@@ -1,8 +1,8 @@
 package delta
 
-// A Field holds the changes that can be made to one field of a sample. The sample with any one of
+// A FieldChanges holds the changes that can be made to one field of a sample. The sample with any one of
 // them applied can be created. Each replaces the field's whole value.
-type Field struct {
+type FieldChanges struct {
 	Path Path
 	// Present is set if the sample has the field.
 	Present bool
@@ -13,21 +13,21 @@ type Field struct {
 	Immutable bool
 	// Values are one to three good values, or all values of an enum, the best first. They differ
 	// from the sample's, and from the default unless no other value exists.
-	Values []Change
+	Values []FieldChange
 	// Enumerated is set if the schema lists the values of the field.
 	Enumerated bool
 	// Zero sets "", 0, false, [] or {}. It is nil if that is invalid or is the sample's value.
-	Zero *Change
+	Zero *FieldChange
 	// Minimal sets a struct, or a list of one struct, that has only its required fields.
-	Minimal *Change
+	Minimal *FieldChange
 	// Grow and Shrink set a list or map that has one entry more, or one less, than the sample's
 	// value if Present, and else than Values[0]. Shrink removes the last entry, which may be the
 	// only one.
-	Grow, Shrink *Change
+	Grow, Shrink *FieldChange
 	// Bad are values that are valid but cannot work.
 	Bad []Bad
 	// Source is where Values[0] comes from.
-	Source Source
+	Source ValueSource
 	// Embedded is set if the field is a part of one of Kubernetes' types, such as the resources of a claim's spec.
 	Embedded bool
 	// Default and Description are those of the schema.
@@ -35,41 +35,41 @@ type Field struct {
 	Description string
 }
 
-// A Source says where a value comes from.
-type Source string
+// A ValueSource says where a value comes from.
+type ValueSource string
 
 // The sources of values, from the most to the least reliable.
 const (
-	FromRepository  Source = "repository"  // a sample, a document or a test
-	FromCode        Source = "code"        // a label or annotation that the operator reads
-	FromDescription Source = "description" // the field's example or description
-	FromShape       Source = "shape"       // the field has the shape or the name of one of Kubernetes'
-	FromType        Source = "type"        // the field's name, type, format, pattern and bounds
+	FromRepository  ValueSource = "repository"  // a sample, a document or a test
+	FromCode        ValueSource = "code"        // a label or annotation that the operator reads
+	FromDescription ValueSource = "description" // the field's example or description
+	FromShape       ValueSource = "shape"       // the field has the shape or the name of one of Kubernetes'
+	FromType        ValueSource = "type"        // the field's name, type, format, pattern and bounds
 	// Guessed is the name of something that cannot be created, so the value may not work.
-	Guessed Source = "guess"
+	Guessed ValueSource = "guess"
 )
 
 // A Bad is a valid change that cannot work.
 type Bad struct {
-	Change
-	Reason Reason
+	FieldChange
+	Reason Flaw
 }
 
-// A Reason says why a value cannot work. It completes "the value ...".
-type Reason string
+// A Flaw says why a value cannot work. It completes "the value ...".
+type Flaw string
 
 // The reasons of Bad values.
 const (
-	FitsNoNode     Reason = "fits no node"
-	NoSuchImage    Reason = "names an image that does not exist"
-	NoSuchSecret   Reason = "names a Secret that does not exist"
-	NoSuchConfig   Reason = "names a ConfigMap that does not exist"
-	NoSuchStorage  Reason = "names a StorageClass that does not exist"
-	NoSuchReferent Reason = "names something that does not exist"
+	FitsNoNode     Flaw = "fits no node"
+	NoSuchImage    Flaw = "names an image that does not exist"
+	NoSuchSecret   Flaw = "names a Secret that does not exist"
+	NoSuchConfig   Flaw = "names a ConfigMap that does not exist"
+	NoSuchStorage  Flaw = "names a StorageClass that does not exist"
+	NoSuchReferent Flaw = "names something that does not exist"
 )
 
-// A Skipped is a field for which there are no values.
-type Skipped struct {
+// A SkippedField is a field for which there are no values.
+type SkippedField struct {
 	Path   Path
 	Reason SkipReason
 }

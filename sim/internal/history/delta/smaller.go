@@ -15,21 +15,21 @@ const maxSmaller = 32
 // Smaller returns simpler versions of a change, the simplest first: with fewer With, Objects, keys
 // or items, or with smaller numbers. Each is strictly simpler, so repeated shrinking ends. They
 // may be invalid.
-func Smaller(c Change) (all []Change) {
+func Smaller(c FieldChange) (all []FieldChange) {
 	for _, with := range Fewer(c.With) {
-		all = append(all, Change{c.Path, c.Value, c.Remove, with, c.Objects})
+		all = append(all, FieldChange{c.Path, c.Value, c.Remove, with, c.Objects})
 	}
 	for _, objects := range Fewer(c.Objects) {
-		all = append(all, Change{c.Path, c.Value, c.Remove, c.With, objects})
+		all = append(all, FieldChange{c.Path, c.Value, c.Remove, c.With, objects})
 	}
 	for _, value := range smallerValues(c.Value) {
-		all = append(all, Change{c.Path, value, c.Remove, c.With, c.Objects})
+		all = append(all, FieldChange{c.Path, value, c.Remove, c.With, c.Objects})
 	}
-	slices.SortStableFunc(all, func(a, b Change) int { return cmp.Compare(weight(a), weight(b)) })
+	slices.SortStableFunc(all, func(a, b FieldChange) int { return cmp.Compare(weight(a), weight(b)) })
 	return all[:min(len(all), maxSmaller)]
 }
 
-func weight(c Change) int {
+func weight(c FieldChange) int {
 	const perObject = 64
 	n := len(kind.AppendJSON(nil, c.Value)) + perObject*len(c.Objects)
 	for _, with := range c.With {

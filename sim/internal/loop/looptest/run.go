@@ -16,13 +16,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A Run builds the result of a case. Each step takes a millisecond, and gets the fault that the case's schedule has for it.
-type Run struct {
+// A ScriptedRun builds the result of a case. Each step takes a millisecond, and gets the fault that the case's schedule has for it.
+type ScriptedRun struct {
 	Case loop.Case
 	// Inputs are those that the world had when the case was loaded.
 	Inputs string
 	// Result is the result so far. A script sets or replaces whatever has no method.
-	Result loop.Result
+	Result loop.CaseResult
 
 	now     time.Duration
 	version uint64
@@ -31,8 +31,8 @@ type Run struct {
 	counts map[string]int
 }
 
-func newRun(c loop.Case, s *simrun.Story, inputs string) *Run {
-	r := &Run{Case: c, Inputs: inputs, objects: map[engine.Ref]engine.Revision{}, counts: map[string]int{}}
+func newRun(c loop.Case, s *simrun.Story, inputs string) *ScriptedRun {
+	r := &ScriptedRun{Case: c, Inputs: inputs, objects: map[engine.Ref]engine.Revision{}, counts: map[string]int{}}
 	r.Result.Result = &simrun.Result{Story: s, Seed: c.Seed, Trace: &engine.Trace{}}
 	for _, f := range c.Schedule {
 		r.Result.Unapplied = append(r.Result.Unapplied, f.Point)
@@ -41,7 +41,7 @@ func newRun(c loop.Case, s *simrun.Story, inputs string) *Run {
 }
 
 // finish sets the end and the hash of the trace.
-func (r *Run) finish() loop.Result {
+func (r *ScriptedRun) finish() loop.CaseResult {
 	trace, hash := r.Result.Trace, fnv.New64a()
 	for i := range trace.Steps {
 		hash.Write(fmt.Append(trace.Steps[i].Identity(nil), trace.Steps[i].At))
@@ -51,10 +51,10 @@ func (r *Run) finish() loop.Result {
 }
 
 // WaitUntil advances the run's clock, unless that time has passed. The run ends at the time that its clock shows last.
-func (r *Run) WaitUntil(at time.Duration) { r.now = max(r.now, at) }
+func (r *ScriptedRun) WaitUntil(at time.Duration) { r.now = max(r.now, at) }
 
 // step adds a step, and returns it with the effect of its fault, which may be nil.
-func (r *Run) step(p engine.Point, outcome string) (*engine.Step, engine.Effect) {
+func (r *ScriptedRun) step(p engine.Point, outcome string) (*engine.Step, engine.Effect) {
 	r.counts[p.Name()]++
 	p.N = r.counts[p.Name()]
 	var f engine.Fault
@@ -73,7 +73,7 @@ func pointOf(process, verb string, ref engine.Ref) engine.Point {
 }
 
 // Get adds a read, and returns the content of the object, or nil. No fault fails a read.
-func (r *Run) Get(process string, ref engine.Ref) map[string]any {
+func (r *ScriptedRun) Get(process string, ref engine.Ref) map[string]any {
 	step, _ := r.step(pointOf(process, "get", ref), "200")
 	if r.objects[ref] == nil {
 		step.Outcome = "404 NotFound"
@@ -82,7 +82,7 @@ func (r *Run) Get(process string, ref engine.Ref) map[string]any {
 }
 
 // Content returns the content of an object, or nil, without a step.
-func (r *Run) Content(ref engine.Ref) map[string]any {
+func (r *ScriptedRun) Content(ref engine.Ref) map[string]any {
 	if o := r.objects[ref]; o != nil {
 		return o.Content()
 	}
@@ -91,7 +91,7 @@ func (r *Run) Content(ref engine.Ref) map[string]any {
 
 // Write adds a request that gives an object some content, or that deletes the object if the content is nil. Only a
 // fault.Status fails the request, and Write then returns false. The step has its callers if the case asks for stacks.
-func (r *Run) Write(process, verb string, ref engine.Ref, content map[string]any, callers ...string) (ok bool) {
+func (r *ScriptedRun) Write(process, verb string, ref engine.Ref, content map[string]any, callers ...string) (ok bool) {
 	step, effect := r.step(pointOf(process, verb, ref), "200")
 	if r.Case.Stacks {
 		step.Exchange = &engine.Exchange{Callers: callers}
@@ -117,7 +117,7 @@ func (r *Run) Write(process, verb string, ref engine.Ref, content map[string]any
 
 // Deliver adds a watch event for an object that exists, and returns how late a fault has made the event. eventType is
 // engine.Added or engine.Modified.
-func (r *Run) Deliver(process, eventType string, ref engine.Ref) (late time.Duration) {
+func (r *ScriptedRun) Deliver(process, eventType string, ref engine.Ref) (late time.Duration) {
 	p := pointOf(process, engine.VerbDeliver, ref)
 	p.Detail = eventType
 	step, _ := r.step(p, engine.OutcomeDelivered)
@@ -126,20 +126,20 @@ func (r *Run) Deliver(process, eventType string, ref engine.Ref) (late time.Dura
 }
 
 // LogError adds an error to the log of a process.
-func (r *Run) LogError(process, text string) {
+func (r *ScriptedRun) LogError(process, text string) {
 	trace := r.Result.Trace
 	trace.Notes = append(trace.Notes, engine.Note{At: r.now, Process: process, Source: lockstep.SourceLog, Op: "error", Text: text, After: len(trace.Steps)})
 }
 
 // Check adds the result of a check.
-func (r *Run) Check(name string, ok bool) {
+func (r *ScriptedRun) Check(name string, ok bool) {
 	r.Result.Checks = append(r.Result.Checks, check.Result{Name: name, OK: ok, At: r.now, Message: "the scripted check " + name})
 }
 
 // Judge adds the check of an oracle, which has the oracle's name. Any difference makes the check a violation.
-func (r *Run) Judge(oracle string, differences ...state.Difference) {
+func (r *ScriptedRun) Judge(oracle string, differences ...state.Difference) {
 	if r.Check(oracle, len(differences) == 0); len(differences) > 0 {
-		r.Result.Violations = append(r.Result.Violations, simrun.Violation{Check: oracle, Oracle: oracle, Differences: differences})
+		r.Result.Violations = append(r.Result.Violations, simrun.OracleFailure{Check: oracle, Oracle: oracle, Differences: differences})
 	}
 }
 

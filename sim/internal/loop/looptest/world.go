@@ -2,7 +2,7 @@
 //
 // This world has an operator that loses a ConfigMap if its one request fails:
 //
-//	&looptest.World{Script: func(r *looptest.Run) {
+//	&looptest.ScriptedWorld{Script: func(r *looptest.ScriptedRun) {
 //		created := r.Write("operator", "create", configMap, content, "main.go:12 sync")
 //		r.Check("final-state", created)
 //	}}
@@ -20,10 +20,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// A World is a loop.World whose runs are scripted.
-type World struct {
+// A ScriptedWorld is a loop.World whose runs are scripted.
+type ScriptedWorld struct {
 	// Script makes up a run. Workers call it side by side. If it is nil, every run passes without a step.
-	Script func(*Run)
+	Script func(*ScriptedRun)
 	// Story is the scenario of every result. It may be nil.
 	Story *simrun.Story
 	// Inputs stands for what the world has gained, such as a CRD, and a task may change it. If it is "", equal cases do not
@@ -35,7 +35,7 @@ type World struct {
 }
 
 // Identify implements loop.World.
-func (w *World) Identify(h *history.History) string {
+func (w *ScriptedWorld) Identify(h *history.History) string {
 	if w.Inputs == "" {
 		return ""
 	}
@@ -43,9 +43,9 @@ func (w *World) Identify(h *history.History) string {
 }
 
 // Load implements loop.World.
-func (w *World) Load(c loop.Case) func() loop.Result {
+func (w *ScriptedWorld) Load(c loop.Case) func() loop.CaseResult {
 	r := newRun(c, w.Story, w.Inputs)
-	return func() loop.Result {
+	return func() loop.CaseResult {
 		w.mu.Lock()
 		w.begun = append(w.begun, c)
 		w.mu.Unlock()
@@ -57,7 +57,7 @@ func (w *World) Load(c loop.Case) func() loop.Result {
 }
 
 // Begun returns the cases whose runs have begun. With several jobs, these include cases that no task has waited for.
-func (w *World) Begun() []loop.Case {
+func (w *ScriptedWorld) Begun() []loop.Case {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return slices.Clone(w.begun)

@@ -27,8 +27,8 @@ func Options(o world.Options, c loop.Case) world.Options {
 }
 
 // Programs returns Case in the form that package faults needs.
-func Programs(t *testing.T) func(*simrun.Story, string, []simrun.Subject, simrun.Runner, loop.Case) *simrun.Result {
-	return func(scenario *simrun.Story, variant string, builtIn []simrun.Subject, programs simrun.Runner, c loop.Case) *simrun.Result {
+func Programs(t *testing.T) func(*simrun.Story, string, []simrun.RunnableController, simrun.Runner, loop.Case) *simrun.Result {
+	return func(scenario *simrun.Story, variant string, builtIn []simrun.RunnableController, programs simrun.Runner, c loop.Case) *simrun.Result {
 		return Case(t, scenario, variant, world.Options{Subjects: builtIn, Runner: programs}, c)
 	}
 }

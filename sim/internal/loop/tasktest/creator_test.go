@@ -47,7 +47,7 @@ var children = []struct {
 	{refOf("Secret", "shop"), 30}, {refOf("Service", "shop"), 40},
 }
 
-func (op creator) script(r *looptest.Run) {
+func (op creator) script(r *looptest.ScriptedRun) {
 	if op.takes != nil {
 		time.Sleep(op.takes())
 	}
@@ -66,7 +66,7 @@ func (op creator) script(r *looptest.Run) {
 	r.Check(finalState, asExpected)
 }
 
-func (op creator) create(r *looptest.Run, child engine.Ref, line int) (ok bool) {
+func (op creator) create(r *looptest.ScriptedRun, child engine.Ref, line int) (ok bool) {
 	for !r.Write(operator, "create", child, object(child, "data", nil), "main.go:5 main.create", fmt.Sprintf("main.go:%d main.sync", line)) {
 		r.LogError(operator, "cannot create the "+child.Kind+": etcdserver: request timed out")
 		if child.Kind == op.drops {
@@ -76,22 +76,22 @@ func (op creator) create(r *looptest.Run, child engine.Ref, line int) (ok bool) 
 	return true
 }
 
-func (op creator) world() *looptest.World { return &looptest.World{Script: op.script} }
+func (op creator) world() *looptest.ScriptedWorld { return &looptest.ScriptedWorld{Script: op.script} }
 
 // queryOf returns the search of a world as part of a task.
-func queryOf(t *loop.T, w *looptest.World) *faults.Query {
-	simulate := func(s *simrun.Story, _ string, _ []simrun.Subject, _ simrun.Runner, c loop.Case) *simrun.Result {
+func queryOf(t *loop.T, w *looptest.ScriptedWorld) *faults.Query {
+	simulate := func(s *simrun.Story, _ string, _ []simrun.RunnableController, _ simrun.Runner, c loop.Case) *simrun.Result {
 		r := w.Load(c)().Result
 		r.Story = s
 		return r
 	}
-	return &faults.Query{Task: t, Setting: faults.Setting{Story: scenarioOf(operator)}, Simulate: simulate}
+	return &faults.Query{Task: t, Setting: faults.RunSetting{Story: scenarioOf(operator)}, Simulate: simulate}
 }
 
 // A faultSearch is a series of searches for faults in one world.
 type faultSearch struct {
 	faults.Course
-	world *looptest.World
+	world *looptest.ScriptedWorld
 	// found describes the schedule of each finding of the latest search.
 	found []string
 }
@@ -132,7 +132,7 @@ func describeSchedule(s fault.Schedule) string {
 }
 
 // schedulesIn describes the schedules with faults that have run in a world.
-func schedulesIn(w *looptest.World) (all []string) {
+func schedulesIn(w *looptest.ScriptedWorld) (all []string) {
 	for _, c := range w.Begun() {
 		all = append(all, describeSchedule(c.Schedule))
 	}

@@ -16,7 +16,7 @@ import (
 
 func TestAFailureIsConfirmedInARunOfItsOwnUnlessNoTimeIsLeft(t *testing.T) {
 	for _, hasTime := range []bool{true, false} {
-		w := &looptest.World{Inputs: "the Shop", Script: func(r *looptest.Run) {
+		w := &looptest.ScriptedWorld{Inputs: "the Shop", Script: func(r *looptest.ScriptedRun) {
 			if r.Check(finalState, false); r.Case.Confirm && !hasTime {
 				r.Result = loop.Skipped(nil)
 			}
@@ -35,9 +35,9 @@ func TestAFailureIsConfirmedInARunOfItsOwnUnlessNoTimeIsLeft(t *testing.T) {
 }
 
 // examine studies a check that fails in a world, and returns the number of further runs too.
-func examine(t *testing.T, name string, isState bool, script func(*looptest.Run)) (s loop.Study, runs int) {
+func examine(t *testing.T, name string, isState bool, script func(*looptest.ScriptedRun)) (s loop.Study, runs int) {
 	t.Helper()
-	w := &looptest.World{Story: scenarioOf(operator), Script: script}
+	w := &looptest.ScriptedWorld{Story: scenarioOf(operator), Script: script}
 	runs = looptest.Do(t, 1, func(task *loop.T) {
 		c := loop.Case{World: w, Confirm: true, Stacks: true}
 		s = diagnosis.Examine(task, c, task.One(c).Result, name, isState)
@@ -64,7 +64,7 @@ func TestADiagnosisFindsOutHowLongAFailureLasts(t *testing.T) {
 		{"nothing", true, func(simrun.Aftermath) bool { return false }, healing.Never, 3},
 		{"an event", false, func(simrun.Aftermath) bool { return false }, "", 0},
 	} {
-		s, runs := examine(t, finalState, test.isState, func(r *looptest.Run) {
+		s, runs := examine(t, finalState, test.isState, func(r *looptest.ScriptedRun) {
 			r.WaitUntil(time.Minute + r.Case.Aftermath.Wait)
 			r.Check(finalState, test.heals(r.Case.Aftermath))
 		})
@@ -76,7 +76,7 @@ func TestADiagnosisFindsOutHowLongAFailureLasts(t *testing.T) {
 
 func TestADiagnosisFindsOutWhetherALoopNeedsConstantLatencies(t *testing.T) {
 	for failsWithJitter, needsTiming := range map[string]bool{finalState: true, check.HotLoop: false, check.NoPanic: false} {
-		s, _ := examine(t, check.HotLoop, true, func(r *looptest.Run) {
+		s, _ := examine(t, check.HotLoop, true, func(r *looptest.ScriptedRun) {
 			if latency := r.Case.Latency; latency.Jitter > 0 && latency.Answer > 0 {
 				r.Check(failsWithJitter, false)
 			} else {
@@ -99,7 +99,7 @@ func TestOneFailingControlRunProvesAFailure(t *testing.T) {
 		"with its own seed": {func(c loop.Case) bool { return c.Seed == 0 }, false, 3},
 		"without jitter":    {func(c loop.Case) bool { return c.Latency.Jitter == 0 }, true, 3},
 	} {
-		s, runs := examine(t, finalState, false, func(r *looptest.Run) { r.Check(finalState, !test.fails(r.Case)) })
+		s, runs := examine(t, finalState, false, func(r *looptest.ScriptedRun) { r.Check(finalState, !test.fails(r.Case)) })
 		if s.NeedsTiming != test.needsTiming || runs != test.runs {
 			t.Errorf("a check that fails %s: got %+v in %d runs, want NeedsTiming: %t in %d", name, s, runs, test.needsTiming, test.runs)
 		}

@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-func sweep(t *testing.T, w *looptest.World) *faultSearch {
+func sweep(t *testing.T, w *looptest.ScriptedWorld) *faultSearch {
 	t.Helper()
 	s := &faultSearch{Course: faults.Course{SweepOnly: true}, world: w}
 	looptest.Do(t, 1, s.search(1, faults.Options{}))
@@ -46,7 +46,7 @@ func TestAFailingRunOfTheSweepIsSplitDownToTheFaultThatMatters(t *testing.T) {
 
 func TestOnlyAFaultThatAppliesInARunWithAVerdictCountsForItsPlace(t *testing.T) {
 	new(faultSearch).wantWrites(t, 0, 0)
-	s := sweep(t, &looptest.World{Script: func(r *looptest.Run) {
+	s := sweep(t, &looptest.ScriptedWorld{Script: func(r *looptest.ScriptedRun) {
 		creator{}.script(r)
 		for i, f := range r.Case.Schedule {
 			switch f.Effect.(type) {

@@ -71,7 +71,7 @@ func TestASmallLimitEndsTheHistories(t *testing.T) {
 func TestHistoriesEndAfterTwoRunsHaveHung(t *testing.T) {
 	op := newCopier()
 	c := op.campaign()
-	c.world.Script = func(r *looptest.Run) {
+	c.world.Script = func(r *looptest.ScriptedRun) {
 		if op.script(r); len(r.Case.History.Steps) > 0 {
 			r.Result.Status = simrun.Hung
 		}

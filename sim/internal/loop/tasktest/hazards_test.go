@@ -21,7 +21,7 @@ func deploymentWith(tier string) map[string]any {
 }
 
 // deploy creates the Shop, and lets a process create a Deployment for it, which gets one running pod.
-func deploy(r *looptest.Run, process, tier string) {
+func deploy(r *looptest.ScriptedRun, process, tier string) {
 	controlled := func(ref, owner engine.Ref, status map[string]any) {
 		content := object(ref, "status", status)
 		content["metadata"].(map[string]any)["ownerReferences"] = []any{map[string]any{"kind": owner.Kind, "name": owner.Name, "uid": owner.String(), "controller": true}}
@@ -35,11 +35,11 @@ func deploy(r *looptest.Run, process, tier string) {
 
 // hazardsOf describes the hazards of a takeover from an operator that labels the pods "old". next is what the new release
 // does then, and fresh what it does in a fresh installation.
-func hazardsOf(t *testing.T, converged bool, next, fresh func(*looptest.Run)) (all []string) {
+func hazardsOf(t *testing.T, converged bool, next, fresh func(*looptest.ScriptedRun)) (all []string) {
 	t.Helper()
-	u := &upgrade.Test{Control: succession(harmless), Known: func(string) bool { return false }}
+	u := &upgrade.UpgradeTest{Control: succession(harmless), Known: func(string) bool { return false }}
 	u.Change.Load = func(at upgrade.Takeover) (loop.World, error) {
-		return &looptest.World{Story: scenarioOf(upgrade.OldPrefix+operator, operator), Script: func(r *looptest.Run) {
+		return &looptest.ScriptedWorld{Story: scenarioOf(upgrade.OldPrefix+operator, operator), Script: func(r *looptest.ScriptedRun) {
 			deploy(r, upgrade.OldPrefix+operator, "old")
 			r.WaitUntil(at.Last())
 			next(r)
@@ -47,7 +47,7 @@ func hazardsOf(t *testing.T, converged bool, next, fresh func(*looptest.Run)) (a
 		}}, nil
 	}
 	u.Change.Fresh = func(upgrade.Takeover) []loop.Case {
-		w := &looptest.World{Story: scenarioOf(operator), Script: fresh}
+		w := &looptest.ScriptedWorld{Story: scenarioOf(operator), Script: fresh}
 		return []loop.Case{{World: w, Seed: 1}, {World: w, Seed: 2}}
 	}
 	looptest.Do(t, 1, func(task *loop.T) {
@@ -62,8 +62,8 @@ func hazardsOf(t *testing.T, converged bool, next, fresh func(*looptest.Run)) (a
 }
 
 func TestAnUpgradeThatReplacesPods(t *testing.T) {
-	fresh := func(r *looptest.Run) { deploy(r, operator, "new") }
-	relabel := func(r *looptest.Run) {
+	fresh := func(r *looptest.ScriptedRun) { deploy(r, operator, "new") }
+	relabel := func(r *looptest.ScriptedRun) {
 		r.Write(operator, "update", webDeployment, deploymentWith("new"), deployCallers...)
 		r.Write("kube-controller-manager", "delete", webPod, nil)
 	}
@@ -81,8 +81,8 @@ func TestAnUpgradeThatReplacesPods(t *testing.T) {
 }
 
 func TestAnUpgradeWhoseWriteIsRefused(t *testing.T) {
-	fresh := func(r *looptest.Run) { deploy(r, operator, "new") }
-	refused := func(r *looptest.Run) {
+	fresh := func(r *looptest.ScriptedRun) { deploy(r, operator, "new") }
+	refused := func(r *looptest.ScriptedRun) {
 		r.Get(operator, webDeployment) // a step that changes nothing
 		step := &r.Result.Trace.Steps[len(r.Result.Trace.Steps)-1]
 		step.Point.Verb, step.Outcome = "update", "422 Invalid"
@@ -97,14 +97,14 @@ func TestAnUpgradeWhoseWriteIsRefused(t *testing.T) {
 	}, hazardsOf(t, true, refused, fresh))
 
 	t.Run("is no hazard if the operator creates the object again", func(t *testing.T) {
-		wantEqual(t, nil, hazardsOf(t, true, func(r *looptest.Run) {
+		wantEqual(t, nil, hazardsOf(t, true, func(r *looptest.ScriptedRun) {
 			refused(r)
 			r.Write(operator, "delete", webDeployment, nil)
 			r.Write(operator, "create", webDeployment, deploymentWith("new"))
 		}, fresh))
 	})
 	t.Run("is no hazard if a fresh installation is refused too", func(t *testing.T) {
-		wantEqual(t, nil, hazardsOf(t, true, refused, func(r *looptest.Run) {
+		wantEqual(t, nil, hazardsOf(t, true, refused, func(r *looptest.ScriptedRun) {
 			deploy(r, operator, "old")
 			refused(r)
 		}))

@@ -16,7 +16,7 @@ type secrets = []string
 
 // probeWith returns the probe of an operator that looks for an optional Secret, and then for two that it needs.
 func probeWith(given secrets) (loop.Case, error) {
-	return loop.Case{World: &looptest.World{Script: func(r *looptest.Run) {
+	return loop.Case{World: &looptest.ScriptedWorld{Script: func(r *looptest.ScriptedRun) {
 		for _, name := range given {
 			r.Write(engine.User, "create", refOf("Secret", name), map[string]any{})
 		}
@@ -25,8 +25,8 @@ func probeWith(given secrets) (loop.Case, error) {
 	}}}, nil
 }
 
-func measure(_ secrets, r loop.Result) (*engine.Trace, guess.Outcome) {
-	o := guess.Outcome{Score: guess.Score{Stage: guess.Admitted, State: coverage.Ready}, Steps: len(r.Trace.Steps)}
+func measure(_ secrets, r loop.CaseResult) (*engine.Trace, guess.ProbeOutcome) {
+	o := guess.ProbeOutcome{Score: guess.Score{Stage: guess.Admitted, State: coverage.Ready}, Steps: len(r.Trace.Steps)}
 	if r.Red() {
 		o.State = coverage.NeverReady
 	}
@@ -34,10 +34,10 @@ func measure(_ secrets, r loop.Result) (*engine.Trace, guess.Outcome) {
 }
 
 // missingSecrets returns a need for each Secret that the operator has not found.
-func missingSecrets(given secrets, run *engine.Trace) (all []guess.Need[secrets, *engine.Trace]) {
+func missingSecrets(given secrets, run *engine.Trace) (all []guess.Lack[secrets, *engine.Trace]) {
 	for _, step := range run.Steps {
 		if name := engine.ParseKey(step.Point.Kind, step.Point.Object).Name; step.Failed() {
-			all = append(all, guess.Need[secrets, *engine.Trace]{Key: name, Candidates: func() []guess.Candidate[secrets, *engine.Trace] {
+			all = append(all, guess.Lack[secrets, *engine.Trace]{Key: name, Candidates: func() []guess.Candidate[secrets, *engine.Trace] {
 				return []guess.Candidate[secrets, *engine.Trace]{{What: name, Setup: append(slices.Clone(given), name)}}
 			}})
 		}
@@ -47,20 +47,20 @@ func missingSecrets(given secrets, run *engine.Trace) (all []guess.Need[secrets,
 
 func TestPreparationKeepsTheGuessesThatHelpBeforeAnyOtherTaskGetsARun(t *testing.T) {
 	for _, jobs := range []int{1, 2, 8} {
-		s := &guess.Search[secrets, *engine.Trace]{
+		s := &guess.GuessSearch[secrets, *engine.Trace]{
 			Case: probeWith, Measure: measure, Needs: missingSecrets, SideBySide: func(_, _ secrets) bool { return true }, Ledger: guess.NewLedger(1),
 		}
-		var best *guess.Trial[secrets, *engine.Trace]
+		var best *guess.ProbedSetup[secrets, *engine.Trace]
 		prepared := false
 		runs := looptest.Do(t, jobs, func(task *loop.T) {
 			task.Spawn(loop.Order{Class: loop.Fields}, func(task *loop.T) {
-				task.One(loop.Case{World: &looptest.World{}})
+				task.One(loop.Case{World: &looptest.ScriptedWorld{}})
 				prepared = best != nil
 			})
 			bare, _ := probeWith(nil)
 			trace, outcome := measure(nil, task.One(bare))
 			var err error
-			best, err = s.Improve(task, &guess.Trial[secrets, *engine.Trace]{Attempt: trace, Outcome: outcome})
+			best, err = s.Improve(task, &guess.ProbedSetup[secrets, *engine.Trace]{Attempt: trace, ProbeOutcome: outcome})
 			task.Check(err)
 		})
 		if !prepared || !best.Healthy() || runs != 5 {

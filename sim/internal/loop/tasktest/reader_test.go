@@ -81,7 +81,7 @@ func readerTarget() history.Target {
 // A readerRun is one run of a reader.
 type readerRun struct {
 	reader
-	*looptest.Run
+	*looptest.ScriptedRun
 	// errors are those of the latest reconcile.
 	errors []string
 	// hangs reports that the Shop cannot be deleted any more, and rejected that an event has not happened.
@@ -89,8 +89,8 @@ type readerRun struct {
 	wrong           []state.Difference
 }
 
-func (op reader) script(run *looptest.Run) {
-	r, h := &readerRun{reader: op, Run: run}, run.Case.History
+func (op reader) script(run *looptest.ScriptedRun) {
+	r, h := &readerRun{reader: op, ScriptedRun: run}, run.Case.History
 	target := readerTarget()
 	script := h.Script(&target)
 	for _, supply := range h.Supplies {
@@ -115,7 +115,7 @@ func (op reader) script(run *looptest.Run) {
 	r.Result.Blocks = slices.Compact(slices.Sorted(slices.Values(r.Result.Blocks)))
 }
 
-func (r *readerRun) create(supply history.Supply) {
+func (r *readerRun) create(supply history.SuppliedObject) {
 	reaction := r.reactions[jsonobj.KindOf(supply.Manifest)]
 	if reaction == rejects || reaction == rejectsFirst && supply.Note == "" {
 		r.rejected = true
@@ -213,7 +213,7 @@ type surroundings struct {
 
 func (*surroundings) Names(*simrun.Result) map[string]bool { return nil }
 
-func (*surroundings) Contents(*history.Script, *simrun.Result) []history.Need { return nil }
+func (*surroundings) Contents(*history.Script, *simrun.Result) []history.Offer { return nil }
 
 func (s *surroundings) Inputs(script *history.Script, run *simrun.Result) (all []history.Input) {
 	end := state.NewLedger(run.Trace, []string{operator}).End()
@@ -228,46 +228,46 @@ func (s *surroundings) Inputs(script *history.Script, run *simrun.Result) (all [
 }
 
 // Needs gives each get that has found nothing two candidates, of which the second has a note.
-func (s *surroundings) Needs(run *simrun.Result) (all []history.Need) {
+func (s *surroundings) Needs(run *simrun.Result) (all []history.Offer) {
 	for i := range run.Trace.Steps {
 		step := &run.Trace.Steps[i]
 		if step.Status() != http.StatusNotFound {
 			continue
 		}
-		all = append(all, history.Need{Key: step.Point.Kind, IsList: s.varies, MayBeOwn: s.guesses, Candidates: func() []history.Supply {
+		all = append(all, history.Offer{Key: step.Point.Kind, IsList: s.varies, MayBeOwn: s.guesses, Candidates: func() []history.SuppliedObject {
 			manifest := jsonobj.WithKey(object(inputRef(step.Point.Kind), "spec", map[string]any{}), "apiVersion", "other.example/v1")
-			return []history.Supply{{Manifest: manifest}, {Manifest: manifest, Note: "as the second candidate"}}
+			return []history.SuppliedObject{{Manifest: manifest}, {Manifest: manifest, Note: "as the second candidate"}}
 		}})
 	}
 	return all
 }
 
-func (s *surroundings) Changes(history.Input) (generated, decisive []delta.Change) {
+func (s *surroundings) Changes(history.Input) (generated, decisive []delta.FieldChange) {
 	if !s.varies {
 		return nil, nil
 	}
-	return []delta.Change{{Path: delta.PathOf("spec", "size"), Value: "large"}}, []delta.Change{{Path: delta.PathOf("spec", "paused"), Value: true}}
+	return []delta.FieldChange{{Path: delta.PathOf("spec", "size"), Value: "large"}}, []delta.FieldChange{{Path: delta.PathOf("spec", "paused"), Value: true}}
 }
 
-func (s *surroundings) Statuses(history.Input) []history.Status {
+func (s *surroundings) Statuses(history.Input) []history.InputStatus {
 	if !s.varies {
 		return nil
 	}
-	unready := history.Status{Name: "unready", Fields: map[string]any{"ready": false}}
-	return []history.Status{{Name: "ready", Fields: map[string]any{"ready": true}, Regress: &unready}}
+	unready := history.InputStatus{Name: "unready", Fields: map[string]any{"ready": false}}
+	return []history.InputStatus{{Name: "ready", Fields: map[string]any{"ready": true}, Regress: &unready}}
 }
 
 func (*surroundings) Results(history.Input) history.Results { return history.Results{} }
 
 func (*surroundings) Departures(history.Input) []history.Departure { return nil }
 
-func (*surroundings) Resized(history.Input, []delta.Field) []history.Departure { return nil }
+func (*surroundings) Resized(history.Input, []delta.FieldChanges) []history.Departure { return nil }
 
 func (s *surroundings) Relabellings(script *history.Script, _ *simrun.Result) (all []history.Departure) {
 	for _, manifest := range script.Accompanying() {
 		if s.selects {
-			skip := delta.Change{Path: delta.PathOf("metadata", "labels", "skip"), Value: "true"}
-			all = append(all, history.Departure{Input: history.Input{Manifest: manifest, Listed: true}, State: history.Unselected, Changes: []delta.Change{skip}})
+			skip := delta.FieldChange{Path: delta.PathOf("metadata", "labels", "skip"), Value: "true"}
+			all = append(all, history.Departure{Input: history.Input{Manifest: manifest, Listed: true}, State: history.Unselected, Changes: []delta.FieldChange{skip}})
 		}
 	}
 	return all
@@ -281,7 +281,7 @@ type worldSearch struct {
 
 func (op reader) search(t *testing.T, jobs int) worldSearch {
 	t.Helper()
-	s := worldSearch{&campaign{world: &looptest.World{Inputs: "the Shop", Script: op.script}}, &surroundings{reader: op}}
+	s := worldSearch{&campaign{world: &looptest.ScriptedWorld{Inputs: "the Shop", Script: op.script}}, &surroundings{reader: op}}
 	s.subject = s.Add(&history.Subject{Target: readerTarget()}, s.world)
 	s.subject.Surroundings = s.surroundings
 	if looptest.Do(t, jobs, s.upTo(ample)); !s.subject.Finished() {

@@ -14,9 +14,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A reported is the scenario of a bug report. It implements reproduce.Scenario.
+// A reported is the scenario of a bug report. It implements reproduce.Searchable.
 type reported struct {
-	world *looptest.World
+	world *looptest.ScriptedWorld
 	// confirmed describes the schedules that have become findings, and kept that of the nearest run.
 	confirmed []string
 	kept      string
@@ -26,7 +26,7 @@ func (s *reported) Open(t *loop.T) (*faults.Player, error) {
 	return queryOf(t, s.world).Open(t.Context())
 }
 
-func (s *reported) Confirm(t *loop.T, g *faults.Guided) (bool, error) {
+func (s *reported) Confirm(t *loop.T, g *faults.GuidedFailure) (bool, error) {
 	search := &faultSearch{world: s.world}
 	search.search(1, faults.Options{Guided: g})(t)
 	s.confirmed = append(s.confirmed, search.found...)
@@ -42,7 +42,7 @@ func (s *reported) Keep(schedule fault.Schedule) string {
 const guidedBudget = 40
 
 // reproduceLine searches for a failing run in which an operator logs an error.
-func reproduceLine(t *testing.T, op creator, line string) (*reported, reproduce.Outcome) {
+func reproduceLine(t *testing.T, op creator, line string) (*reported, reproduce.Reproduction) {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "report.md")
 	if err := os.WriteFile(file, []byte("```\nE0101 10:00:01.000000 1 main.go:6] "+line+"\n```\n"), 0o600); err != nil {
@@ -52,14 +52,14 @@ func reproduceLine(t *testing.T, op creator, line string) (*reported, reproduce.
 	if err != nil {
 		t.Fatal(err)
 	}
-	request := &reproduce.Request{Report: report, Budget: guidedBudget, OnSection: func(finding.Section) {}, OnProgress: func(faults.Progress) {}}
-	goal, err := reproduce.NewGoal(request, reproduce.Source{})
+	request := &reproduce.LogQuery{Report: report, Budget: guidedBudget, OnSection: func(finding.Section) {}, OnProgress: func(faults.SearchProgress) {}}
+	goal, err := reproduce.NewGoal(request, reproduce.CodeUnderTest{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	search, s := reproduce.NewSearch(goal), &reported{world: op.world()}
 	looptest.Do(t, 1, func(task *loop.T) {
-		search.Observe(&reproduce.Start{Action: "create", Scenario: s}, task.One(loop.Case{World: s.world}).Result)
+		search.Observe(&reproduce.Injectable{Action: "create", Searchable: s}, task.One(loop.Case{World: s.world}).Result)
 		task.Check(search.Run(task, nil))
 	})
 	return s, search.Conclude(t.Context(), &finding.Summary{}, false)

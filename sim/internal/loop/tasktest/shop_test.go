@@ -62,13 +62,13 @@ func (op copier) subject() *history.Subject {
 	}}
 	for _, name := range slices.Sorted(slices.Values(slices.Concat(op.children["ConfigMap"], op.children["Secret"], op.ignores))) {
 		path := delta.PathOf("spec", name)
-		s.Fields = append(s.Fields, delta.Field{Path: path, Values: []delta.Change{{Path: path, Value: "one " + name}, {Path: path, Value: "another " + name}}})
+		s.Fields = append(s.Fields, delta.FieldChanges{Path: path, Values: []delta.FieldChange{{Path: path, Value: "one " + name}, {Path: path, Value: "another " + name}}})
 	}
 	return s
 }
 
 // script runs a history. The operator survives every action other than an edit without a trace.
-func (op copier) script(r *looptest.Run) {
+func (op copier) script(r *looptest.ScriptedRun) {
 	h, target := r.Case.History, &op.subject().Target
 	script := h.Script(target)
 	manifest := script.Initial
@@ -108,7 +108,7 @@ func (op copier) dataOf(kind string, manifest map[string]any) map[string]any {
 	return data
 }
 
-func (op copier) reconcile(r *looptest.Run) {
+func (op copier) reconcile(r *looptest.ScriptedRun) {
 	compared := func(data map[string]any) map[string]any {
 		data = maps.Clone(data)
 		delete(data, op.forgets)
@@ -126,7 +126,7 @@ func (op copier) reconcile(r *looptest.Run) {
 }
 
 // staleFields returns how the children differ from those of a Shop that is created as it ends up.
-func (op copier) staleFields(r *looptest.Run) (all []state.Difference) {
+func (op copier) staleFields(r *looptest.ScriptedRun) (all []state.Difference) {
 	for _, kind := range slices.Sorted(maps.Keys(op.children)) {
 		child := refOf(kind, "shop")
 		expected, found := op.dataOf(kind, r.Content(shop)), jsonobj.Map(r.Content(child), "data")
@@ -152,9 +152,9 @@ func (op copier) ignoredEdits(script *history.Script) (all []state.Difference) {
 // A campaign is the search of the histories of one Shop.
 type campaign struct {
 	histories.Campaign
-	looptest.Triage
-	subject *histories.Subject
-	world   *looptest.World
+	looptest.TriageLog
+	subject *histories.SampleSearch
+	world   *looptest.ScriptedWorld
 	// received holds the histories whose runs the tasks have received.
 	received []history.History
 }
@@ -163,7 +163,7 @@ type campaign struct {
 const ample = 150
 
 func (op copier) campaign() *campaign {
-	c := &campaign{world: &looptest.World{Inputs: "the Shop", Script: op.script}}
+	c := &campaign{world: &looptest.ScriptedWorld{Inputs: "the Shop", Script: op.script}}
 	c.subject = c.Add(op.subject(), c.world)
 	return c
 }
@@ -172,7 +172,7 @@ func (op copier) campaign() *campaign {
 func (c *campaign) upTo(limit int) loop.Task {
 	return func(t *loop.T) {
 		t.Triage = c.Record
-		t.Observe = func(_ *loop.T, asked loop.Case, r loop.Result) (again bool) {
+		t.Observe = func(_ *loop.T, asked loop.Case, r loop.CaseResult) (again bool) {
 			if !r.Aborted() {
 				c.received = append(c.received, *asked.History)
 			}

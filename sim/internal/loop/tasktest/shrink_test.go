@@ -26,7 +26,7 @@ func TestAFailingHistoryIsShrunkToTheFieldThatMatters(t *testing.T) {
 	op := hiddenMotto()
 	c := op.campaign()
 	failing, reported := 0, 0 // the runs up to the first failure, and up to its report
-	c.world.Script = func(r *looptest.Run) {
+	c.world.Script = func(r *looptest.ScriptedRun) {
 		if op.script(r); failing == 0 && r.Result.Red() {
 			failing = len(c.world.Begun())
 			wantEqual(t, 16, len(r.Case.History.Paths()))
@@ -49,7 +49,7 @@ func TestAtTheDeadlineAFailureIsReportedAsItIs(t *testing.T) {
 		defer release()
 		op := hiddenMotto()
 		c := op.campaign()
-		c.world.Script = func(r *looptest.Run) {
+		c.world.Script = func(r *looptest.ScriptedRun) {
 			if op.script(r); r.Result.Red() {
 				time.Sleep(time.Minute + 2*time.Second) // the run ends when no time is left to shrink it
 			}

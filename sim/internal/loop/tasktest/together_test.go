@@ -31,7 +31,7 @@ func searchTogether(t *testing.T, jobs int) (w whole) {
 	}
 	op := hiddenMotto()
 	c := op.campaign()
-	c.world.Script = func(r *looptest.Run) {
+	c.world.Script = func(r *looptest.ScriptedRun) {
 		time.Sleep(takes())
 		op.script(r)
 	}

@@ -37,7 +37,7 @@ func TestASupplyThatReachesNewCodeGetsDeletionsAndVariations(t *testing.T) {
 		"given-queue-without-queue-restored",
 		"late-queue restart-changes-nothing",
 	}), setOf(s.historiesWith("Queue")))
-	wantEqual(t, []coverage.Input{
+	wantEqual(t, []coverage.VariedInput{
 		{Name: "Queue default/input", States: []string{"changed", "deleted", "late", "status: ready", "status: unready", "supplied", "terminating", "undone"}},
 		{Name: "Queue default/input-2", States: []string{"late", "supplied"}},
 		{Name: "Shop default/shop", States: []string{"terminating"}},
@@ -99,8 +99,8 @@ func TestASupplyThatAWebhookRejectsGivesNoFinding(t *testing.T) {
 	wantEqual(t, nil, s.findings())
 	wantEqual(t, []string{plainWorld, "Topic"}, s.joined)
 	wantEqual(t, []string{"given-queue-given-topic", "given-queue", "given-queue"}, s.historiesWith("Queue"))
-	wantEqual(t, map[histories.Reason]int{histories.Rejected: 4}, s.subject.Tally.Skipped)
-	if inputs := s.subject.Tally.AddInputsTo(nil); slices.ContainsFunc(inputs, func(in coverage.Input) bool { return strings.HasPrefix(in.Name, "Queue") }) {
+	wantEqual(t, map[histories.Exclusion]int{histories.Rejected: 4}, s.subject.Tally.Skipped)
+	if inputs := s.subject.Tally.AddInputsTo(nil); slices.ContainsFunc(inputs, func(in coverage.VariedInput) bool { return strings.HasPrefix(in.Name, "Queue") }) {
 		t.Errorf("got the varied inputs %v, want no Queue", inputs)
 	}
 }

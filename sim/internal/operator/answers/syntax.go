@@ -14,11 +14,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A Section holds the answers of a project file. It is opaque, because the project file is a part of the public API.
-type Section struct{ list List }
+// An AnswerSection holds the answers of a project file. It is opaque, because the project file is a part of the public API.
+type AnswerSection struct{ list List }
 
-// Of returns the answers in a section.
-func Of(s Section) List { return s.list }
+// AnswersOf returns the answers in a section.
+func AnswersOf(s AnswerSection) List { return s.list }
 
 // A reader reads the answers of a project file in the folder dir.
 type reader struct {
@@ -27,7 +27,7 @@ type reader struct {
 }
 
 // Field declares the answers of a project file in dir.
-func Field(r *syntax.Reader, dir string, to *Section) syntax.Field {
+func Field(r *syntax.Reader, dir string, to *AnswerSection) syntax.Field {
 	d := reader{r, dir}
 	about := "what the repository does not tell about the operator; each entry adds to what try discovers"
 	return syntax.List(r, Key, about, (*[]Answer)(&to.list), d.answer).Then(func(*yaml.Node) { d.checkConflicts(to.list) }).Explained(

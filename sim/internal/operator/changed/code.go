@@ -22,13 +22,13 @@ const (
 // Sides lists both sides.
 var Sides = [2]Side{Base, Head}
 
-// Code is what a change touches. Its paths are relative to the operator's module, with forward slashes.
-type Code struct {
+// ChangedCode is what a change touches. Its paths are relative to the operator's module, with forward slashes.
+type ChangedCode struct {
 	// Modules holds the folder of the module in each revision, and Programs all its packages apart from test code.
 	Modules  [2]string
-	Programs [2]*coverage.Program
+	Programs [2]*coverage.Blocks
 	// Functions are sorted by position.
-	Functions []*Function
+	Functions []*ChangedFunction
 	// Tests are the changed files of tests and of their helper packages, and the changed files in testdata folders.
 	Tests []string
 	// Unmapped are the changed files that may affect any function: go.mod, generated or vendored code, and declarations that no
@@ -38,32 +38,32 @@ type Code struct {
 	Others []string
 }
 
-// A Function is a function that has changed lines, or that reads a changed constant, variable, field or file.
-type Function struct {
+// A ChangedFunction is a function that has changed lines, or that reads a changed constant, variable, field or file.
+type ChangedFunction struct {
 	// Function is the version of the working tree, unless the change removes it.
-	*coverage.Function
+	*coverage.Callable
 	// Versions has nil for a revision that lacks the function.
-	Versions [2]*coverage.Function
-	Blocks   []*Block
+	Versions [2]*coverage.Callable
+	Blocks   []*ChangedBlock
 }
 
-// A Block is a changed block of statements in one revision. Only the runs of that revision can execute it.
-type Block struct {
-	coverage.Edit
+// A ChangedBlock is a changed block of statements in one revision. Only the runs of that revision can execute it.
+type ChangedBlock struct {
+	coverage.PatchedBlock
 	Side     Side
-	Function *Function
+	Function *ChangedFunction
 }
 
 // File returns the path of the block's file.
-func (b *Block) File() string { return b.Function.Versions[b.Side].File }
+func (b *ChangedBlock) File() string { return b.Function.Versions[b.Side].File }
 
 // MayReach reports whether a case may execute a changed block, given the blocks of its run on the working tree. Only the base
 // can tell whether the case executes deleted lines, so for those it is enough to enter their function.
-func (c *Code) MayReach(head []uint64) bool {
-	ran := coverage.Set{}
+func (c *ChangedCode) MayReach(head []uint64) bool {
+	ran := coverage.BlockSet{}
 	ran.Add(head)
-	return slices.ContainsFunc(c.Functions, func(f *Function) bool {
+	return slices.ContainsFunc(c.Functions, func(f *ChangedFunction) bool {
 		entered := f.Versions[Head] != nil && f.Entered(ran)
-		return entered && slices.ContainsFunc(f.Blocks, func(b *Block) bool { return b.Side == Base || ran[b.ID] })
+		return entered && slices.ContainsFunc(f.Blocks, func(b *ChangedBlock) bool { return b.Side == Base || ran[b.ID] })
 	})
 }

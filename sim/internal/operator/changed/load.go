@@ -10,16 +10,16 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
-// load reads the packages of a module. helpers holds the files of the packages that only serve tests: no program imports
+// loadRevision reads the packages of a module. helpers holds the files of the packages that only serve tests: no program imports
 // them, and they import a test framework. Files that need build tags are left out, so a change of one is listed as unmapped.
-func load(module string) (_ *coverage.Program, helpers map[string]bool) {
+func loadRevision(module string) (_ *coverage.Blocks, helpers map[string]bool) {
 	isBuilt := func(f *source.ModuleFile) bool {
 		matches, _ := build.Default.MatchFile(filepath.Split(filepath.Join(module, f.Name))) // a file with a malformed header is not built
 		return matches && !source.IsTest(f.Name)
 	}
 	packages, linked := source.ReadPackages(module, func(folder string) bool { return folder == "testdata" }, isBuilt), map[string]bool{}
 	packages.Link(linked, func(*source.ModuleFile) bool { return true }, packages.Programs()...)
-	var sources []coverage.Source
+	var sources []coverage.SourceFile
 	helpers = map[string]bool{}
 	for importPath, files := range packages {
 		servesTests := !linked[importPath] && slices.ContainsFunc(files, func(f *source.ModuleFile) bool { return slices.ContainsFunc(f.Imports, isTestFramework) })
@@ -27,7 +27,7 @@ func load(module string) (_ *coverage.Program, helpers map[string]bool) {
 			if servesTests {
 				helpers[f.Name] = true
 			} else {
-				sources = append(sources, coverage.Source{Name: f.Name, Path: f.Name, AbsolutePath: filepath.Join(module, f.Name), Package: importPath, Text: f.Text})
+				sources = append(sources, coverage.SourceFile{Name: f.Name, Path: f.Name, AbsolutePath: filepath.Join(module, f.Name), Package: importPath, Text: f.Text})
 			}
 		}
 	}

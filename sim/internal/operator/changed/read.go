@@ -14,7 +14,7 @@ import (
 )
 
 // Read compares a module of the working tree, given by its absolute path, with the same folder of the base.
-func Read(ctx context.Context, base *revision.Copy, module string) (*Code, error) {
+func Read(ctx context.Context, base *revision.Copy, module string) (*ChangedCode, error) {
 	files, err := base.ChangedFiles(ctx)
 	if err != nil {
 		return nil, err
@@ -23,11 +23,11 @@ func Read(ctx context.Context, base *revision.Copy, module string) (*Code, error
 	if lines[Base], lines[Head], err = base.ChangedLines(ctx); err != nil {
 		return nil, err
 	}
-	c := &Code{Modules: [2]string{base.Path(module), module}}
+	c := &ChangedCode{Modules: [2]string{base.Path(module), module}}
 	var helpers [2]map[string]bool
 	var loading sync.WaitGroup
 	for _, side := range Sides {
-		loading.Go(func() { c.Programs[side], helpers[side] = load(c.Modules[side]) })
+		loading.Go(func() { c.Programs[side], helpers[side] = loadRevision(c.Modules[side]) })
 	}
 	loading.Wait()
 
@@ -46,14 +46,16 @@ func Read(ctx context.Context, base *revision.Copy, module string) (*Code, error
 	for _, side := range []Side{Head, Base} {
 		c.mapSide(side, lines[side], data)
 	}
-	slices.SortStableFunc(c.Functions, func(a, b *Function) int { return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line)) })
+	slices.SortStableFunc(c.Functions, func(a, b *ChangedFunction) int {
+		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line))
+	})
 	return c, nil
 }
 
 func isBelow(file, folder string) bool { return strings.Contains("/"+file, "/"+folder+"/") }
 
 // mapSide adds the changed blocks of one revision, and removes the files that have led to a block from the lists of files.
-func (c *Code) mapSide(side Side, lines revision.Lines, data []string) {
+func (c *ChangedCode) mapSide(side Side, lines revision.Lines, data []string) {
 	own, other := c.Programs[side], c.Programs[1-side]
 	edits, mapped := own.Edits(coverage.Patch{Data: data, Other: other, Touches: func(file string, first, last int) bool {
 		return lines.Has(filepath.Join(c.Modules[side], file), first, last)
@@ -62,15 +64,15 @@ func (c *Code) mapSide(side Side, lines revision.Lines, data []string) {
 		if len(edits[declared]) == 0 {
 			continue
 		}
-		i := slices.IndexFunc(c.Functions, func(f *Function) bool { return f.Versions[side] == declared })
+		i := slices.IndexFunc(c.Functions, func(f *ChangedFunction) bool { return f.Versions[side] == declared })
 		if i < 0 {
-			f := &Function{}
+			f := &ChangedFunction{}
 			f.Versions[side], f.Versions[1-side] = declared, other.Counterpart(declared)
-			f.Function = cmp.Or(f.Versions[Head], declared)
+			f.Callable = cmp.Or(f.Versions[Head], declared)
 			i, c.Functions = len(c.Functions), append(c.Functions, f)
 		}
 		for _, e := range edits[declared] {
-			c.Functions[i].Blocks = append(c.Functions[i].Blocks, &Block{Edit: e, Side: side, Function: c.Functions[i]})
+			c.Functions[i].Blocks = append(c.Functions[i].Blocks, &ChangedBlock{PatchedBlock: e, Side: side, Function: c.Functions[i]})
 		}
 	}
 	isMapped := func(file string) bool { return mapped[file] }

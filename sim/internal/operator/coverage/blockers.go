@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	// maxBlockers is how many blockers a Report lists.
+	// maxBlockers is how many blockers a Measurement lists.
 	maxBlockers = 5
 	// minWeight is the number of statements that a blocker guards at least.
 	minWeight = 3
@@ -22,14 +22,14 @@ const (
 // A guard is a statement or clause that had one outcome in every run.
 type guard struct {
 	at      ast.Node
-	outcome Outcome
+	outcome BranchOutcome
 	// in is the block that ends with the guard.
 	in *node
 }
 
 // blockers returns the guards that keep the most reconcile statements from running. A statement counts for
 // a guard only if no other guard leads to that statement.
-func (p *Program) blockers(ran Set, misses []Miss) []Blocker {
+func (p *Blocks) blockers(ran BlockSet, misses []Miss) []Blocker {
 	var guards []guard
 	behind := map[guard][]*node{}
 	for _, n := range p.nodes {
@@ -56,7 +56,7 @@ func (p *Program) blockers(ran Set, misses []Miss) []Blocker {
 
 // guardOf returns what kept n from running, although its parent ran. ok is false for the handler of an error
 // that never occurred, and for a function literal that was never called.
-func guardOf(n *node, ran Set) (g guard, ok bool) {
+func guardOf(n *node, ran BlockSet) (g guard, ok bool) {
 	switch owner := n.Owner.(type) {
 	case nil:
 		return exitBefore(n, ran), true
@@ -98,7 +98,7 @@ func isErrorName(name string) bool {
 
 // exitBefore returns the condition that made every run leave the statement before n early. If there is none,
 // it returns that statement.
-func exitBefore(n *node, ran Set) guard {
+func exitBefore(n *node, ran BlockSet) guard {
 	stuck := guard{n.parent.last(), NeverCompleted, n.parent}
 	exit := lastExit(n.parent, ran)
 	if exit == nil {
@@ -126,7 +126,7 @@ func exitBefore(n *node, ran Set) guard {
 }
 
 // lastExit returns the last block below n that ran and ends with a jump, or nil.
-func lastExit(n *node, ran Set) *node {
+func lastExit(n *node, ran BlockSet) *node {
 	for _, child := range slices.Backward(n.children) {
 		if _, isFunction := child.Owner.(*ast.FuncLit); isFunction || !ran[child.id] {
 			continue
@@ -152,7 +152,7 @@ func lastExit(n *node, ran Set) *node {
 
 // inNestedTarget reports whether a break or continue at the end of n belongs to a loop or switch that was never
 // passed. Such a jump does not explain why.
-func inNestedTarget(n *node, jump token.Token, ran Set) bool {
+func inNestedTarget(n *node, jump token.Token, ran BlockSet) bool {
 	for ; n.parent != nil; n = n.parent {
 		switch n.Owner.(type) {
 		case *ast.CaseClause, *ast.CommClause:
@@ -169,7 +169,7 @@ func inNestedTarget(n *node, jump token.Token, ran Set) bool {
 }
 
 // weigh returns for each guard the reconcile statements that did not run, and that no other guard leads to.
-func weigh(guards []guard, behind map[guard][]*node, ran Set) map[guard]int {
+func weigh(guards []guard, behind map[guard][]*node, ran BlockSet) map[guard]int {
 	shared := guard{}
 	owners := map[*node]guard{}
 	var claim func(n *node, g guard)

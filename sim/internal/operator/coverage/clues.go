@@ -26,7 +26,7 @@ type Clues struct {
 	// Numbers holds the integers with which the code compares something.
 	Numbers []int64
 	// Calls are the calls whose errors the code itself tests or passes on.
-	Calls []Call
+	Calls []CallSite
 }
 
 // Weights are 1 for what the code itself names, and fall with each step away from the code.
@@ -56,14 +56,14 @@ func (w Weights) Containing(parts ...string) (highest float64) {
 	return highest
 }
 
-// A Call is the lines of a call expression.
-type Call struct {
+// A CallSite is the lines of a call expression.
+type CallSite struct {
 	File        string
 	First, Last int
 }
 
 // IsIn reports whether a call stack leads through the call.
-func (c Call) IsIn(stack []callstack.Frame) bool {
+func (c CallSite) IsIn(stack []callstack.Frame) bool {
 	return slices.ContainsFunc(stack, func(at callstack.Frame) bool { return at.File == c.File && c.First <= at.Line && at.Line <= c.Last })
 }
 
@@ -80,20 +80,20 @@ const fewSources = 4
 
 // A slicer collects clues.
 type slicer struct {
-	program *Program
+	program *Blocks
 	Clues
 	// followed holds the highest weight with which each syntax node has been followed.
 	followed map[ast.Node]float64
 }
 
-func newSlicer(p *Program) *slicer {
+func newSlicer(p *Blocks) *slicer {
 	clues := Clues{Fields: Weights{}, Names: Weights{}, Texts: Weights{}, Flags: Weights{}, Variables: Weights{}, Compared: map[string]Weights{}}
 	return &slicer{p, clues, map[ast.Node]float64{}}
 }
 
 // CluesOf returns what the changed lines of some blocks read. Their surroundings get lower weights. The edits may belong to
 // different revisions.
-func CluesOf(edits ...Edit) *Clues {
+func CluesOf(edits ...PatchedBlock) *Clues {
 	s := newSlicer(nil)
 	for _, e := range edits {
 		if s.program != e.program {
@@ -230,7 +230,7 @@ func (s *slicer) compare(operand, e ast.Expr, weight float64) {
 
 func (s *slicer) addCall(call *ast.CallExpr) {
 	at := s.program.position(call.Pos())
-	if c := (Call{at.File, at.Line, source.Line(call.End())}); !slices.Contains(s.Calls, c) {
+	if c := (CallSite{at.File, at.Line, source.Line(call.End())}); !slices.Contains(s.Calls, c) {
 		s.Calls = append(s.Calls, c)
 	}
 }
@@ -282,7 +282,7 @@ func (s *slicer) followVariable(v *types.Var, at token.Pos, weight float64) {
 }
 
 // blockOf is blockAt for a position in any file.
-func blockOf(p *Program, at token.Pos) *node {
+func blockOf(p *Blocks, at token.Pos) *node {
 	for _, f := range p.files {
 		if f.syntax.FileStart <= at && at <= f.syntax.FileEnd {
 			return blockAt(f, at)

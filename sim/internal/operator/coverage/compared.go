@@ -18,13 +18,13 @@ type Constant struct {
 	Value string
 }
 
-// ConditionTypes is the key of Uses.Compared for the constants that the code passes to the helpers for conditions, as in
+// ConditionTypes is the key of FieldUses.Compared for the constants that the code passes to the helpers for conditions, as in
 // meta.IsStatusConditionTrue(job.Status.Conditions, JobFailed).
 const ConditionTypes = "conditions"
 
-// Uses says which fields the reconcile code reads, in objects of any type. Its keys are names in lower case, so that the
+// FieldUses says which fields the reconcile code reads, in objects of any type. Its keys are names in lower case, so that the
 // JSON name of a field finds its Go name.
-type Uses struct {
+type FieldUses struct {
 	// Selected holds the names of the fields that the code selects.
 	Selected map[string]bool
 	// Indexed holds the names of the fields of which the code takes an item or a part, also through a variable.
@@ -36,11 +36,11 @@ type Uses struct {
 }
 
 // Reads reports whether the code may read a field, in a typed or in an unstructured object.
-func (u *Uses) Reads(name string) bool { return u.Selected[name] || u.Quoted[name] }
+func (u *FieldUses) Reads(name string) bool { return u.Selected[name] || u.Quoted[name] }
 
 // UsesIn returns what the code that controllers can reach does with fields.
-func UsesIn(p *Program) Uses {
-	u := Uses{Selected: map[string]bool{}, Indexed: map[string]bool{}, Quoted: map[string]bool{}, Compared: map[string][]Constant{}}
+func UsesIn(p *Blocks) FieldUses {
+	u := FieldUses{Selected: map[string]bool{}, Indexed: map[string]bool{}, Quoted: map[string]bool{}, Compared: map[string][]Constant{}}
 	index := func(list ast.Expr) {
 		for _, origin := range p.origins(list) {
 			u.Indexed[strings.ToLower(strings.TrimPrefix(source.ValueName(origin), "Get"))] = true
@@ -91,7 +91,7 @@ func UsesIn(p *Program) Uses {
 }
 
 // constantsIn returns the constants from which some expressions may get their values.
-func constantsIn(p *Program, expressions []ast.Expr) (all []Constant) {
+func constantsIn(p *Blocks, expressions []ast.Expr) (all []Constant) {
 	for _, e := range expressions {
 		for _, origin := range p.origins(unconverted(e)) {
 			origin = unconverted(origin)
@@ -104,7 +104,7 @@ func constantsIn(p *Program, expressions []ast.Expr) (all []Constant) {
 }
 
 // isOfDependency reports whether an expression names something that a dependency declares, such as batchv1.JobFailed.
-func isOfDependency(p *Program, e ast.Expr) bool {
+func isOfDependency(p *Blocks, e ast.Expr) bool {
 	selector, is := e.(*ast.SelectorExpr)
 	if !is || p.object(selector) != nil {
 		return false

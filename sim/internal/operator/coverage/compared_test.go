@@ -7,7 +7,7 @@ import (
 )
 
 // usesOf returns the uses of a program whose reconciler has the given statements.
-func usesOf(statements string) Uses {
+func usesOf(statements string) FieldUses {
 	p, _ := load(map[string]string{"ctl/ctl.go": `package ctl
 
 import (

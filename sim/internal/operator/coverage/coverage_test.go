@@ -14,12 +14,12 @@ import (
 )
 
 // load analyzes some files of the module "op". A block has run if its first line has the comment "// ran".
-func load(files map[string]string) (*Program, Set) {
-	var sources []Source
+func load(files map[string]string) (*Blocks, BlockSet) {
+	var sources []SourceFile
 	for name, text := range files {
-		sources = append(sources, Source{Name: name, Path: name, Package: path.Join("op", path.Dir(name)), Text: []byte(text)})
+		sources = append(sources, SourceFile{Name: name, Path: name, Package: path.Join("op", path.Dir(name)), Text: []byte(text)})
 	}
-	p, ran := Load(sources), Set{}
+	p, ran := Load(sources), BlockSet{}
 	for _, n := range p.nodes {
 		if strings.HasSuffix(lineOf(n.file.Text, p.position(n.Start).Line), "// ran") {
 			ran[n.id] = true
@@ -28,7 +28,7 @@ func load(files map[string]string) (*Program, Set) {
 	return p, ran
 }
 
-func statementsOf(r *Report) map[string]int {
+func statementsOf(r *Measurement) map[string]int {
 	all := map[string]int{}
 	for _, c := range r.Controllers {
 		all[c.Name] = c.Statements
@@ -106,8 +106,8 @@ func (a *A) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error
 func TestBlockers(t *testing.T) {
 	first := strings.Count(header+declarations, "\n") + 1
 	misses := []Miss{
-		{Need: Need{NeedsAnswer, "db:5432"}, Callers: []callstack.Frame{{File: "ctl/other.go", Line: first + 1}, {File: "ctl/ctl.go", Line: first}}},
-		{Need: Need{NeedsObject, "the Secret a/b"}, Kind: "Secret"},
+		{Need: Prerequisite{NeedsAnswer, "db:5432"}, Callers: []callstack.Frame{{File: "ctl/other.go", Line: first + 1}, {File: "ctl/ctl.go", Line: first}}},
+		{Need: Prerequisite{NeedsObject, "the Secret a/b"}, Kind: "Secret"},
 	}
 	for name, test := range map[string]struct{ code, want string }{
 		"a flag": {"if a.backups {\nwork()\n}", "0 never-true 4: depends on the flag --backups"},
@@ -153,7 +153,7 @@ func main() { // ran
 	}
 }`})
 	r := p.Report(ran, nil)
-	r.Kinds = []Kind{{Name: "Thing", Readiness: Readiness{NeverReady, "phase: Pending"}, Fields: 9, FieldsTried: 4}}
+	r.Kinds = []KindProgress{{Name: "Thing", KindReadiness: KindReadiness{NeverReady, "phase: Pending"}, Fields: 9, FieldsTried: 4}}
 	want := []string{
 		"40% of 5 reconcile statements ran; 0 of 1 kind exercised",
 		"A      100% of 2 statements",

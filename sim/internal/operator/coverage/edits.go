@@ -9,17 +9,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
-// A Patch says in what a program differs from another revision of itself. Its paths are those of a Report.
+// A Patch says in what a program differs from another revision of itself. Its paths are those of a Measurement.
 type Patch struct {
 	// Touches reports whether one of the lines first to last of a Go file is in this revision only.
 	Touches func(path string, first, last int) bool
 	// Data lists the changed files that are not Go code, such as templates.
 	Data  []string
-	Other *Program
+	Other *Blocks
 }
 
-// A Function is a declared function, or a package-level variable that holds function literals.
-type Function struct {
+// A Callable is a declared function, or a package-level variable that holds function literals.
+type Callable struct {
 	// Name is as in stack traces, and Package is an import path.
 	Name, Package string
 	Position
@@ -29,13 +29,13 @@ type Function struct {
 }
 
 // Entered reports whether a run has executed any of the function's blocks.
-func (f *Function) Entered(ran Set) bool {
+func (f *Callable) Entered(ran BlockSet) bool {
 	return slices.ContainsFunc(f.nodes, func(n *node) bool { return ran[n.id] })
 }
 
-// An Edit is a block that a patch affects.
-type Edit struct {
-	*Target
+// A PatchedBlock is a block that a patch affects.
+type PatchedBlock struct {
+	*TargetLine
 	ID uint64
 	// Lines are the block's changed lines in ascending order. A line that two blocks share belongs to the first.
 	Lines []int
@@ -44,13 +44,13 @@ type Edit struct {
 }
 
 // DeclaredFunctions returns the program's functions in the order of the source.
-func (p *Program) DeclaredFunctions() []*Function {
+func (p *Blocks) DeclaredFunctions() []*Callable {
 	if p.functions != nil {
 		return p.functions
 	}
 	for _, f := range p.files {
 		add := func(name string, syntax ast.Node) {
-			function := &Function{Name: name, Package: f.Package, Position: p.position(syntax.Pos()), syntax: syntax}
+			function := &Callable{Name: name, Package: f.Package, Position: p.position(syntax.Pos()), syntax: syntax}
 			for _, n := range f.nodes {
 				if syntax.Pos() <= n.Start && n.Start < syntax.End() {
 					function.nodes = append(function.nodes, n)
@@ -74,7 +74,7 @@ func (p *Program) DeclaredFunctions() []*Function {
 
 // Counterpart returns the program's version of another revision's function, or nil. The function may have moved within its
 // package, unless it is an init function, of which a package can have several.
-func (p *Program) Counterpart(of *Function) *Function {
+func (p *Blocks) Counterpart(of *Callable) *Callable {
 	for _, f := range p.DeclaredFunctions() {
 		if f.Name == of.Name && f.Package == of.Package && (f.Name != "init" || f.File == of.File) {
 			return f
@@ -84,14 +84,14 @@ func (p *Program) Counterpart(of *Function) *Function {
 }
 
 // Edits returns the blocks that a patch affects, by function. mapped holds the files whose changes have led to a block.
-func (p *Program) Edits(patch Patch) (edits map[*Function][]Edit, mapped map[string]bool) {
+func (p *Blocks) Edits(patch Patch) (edits map[*Callable][]PatchedBlock, mapped map[string]bool) {
 	m := &mapper{program: p, Patch: patch, mapped: map[string]bool{}, origins: map[types.Object][]origin{}}
 	m.findChangedDeclarations()
-	edits = map[*Function][]Edit{}
+	edits = map[*Callable][]PatchedBlock{}
 	callers := p.callers()
 	for _, f := range p.DeclaredFunctions() {
 		for _, e := range m.editsOf(f) {
-			e.Target = p.targetOf(p.byID[e.ID], callers)
+			e.TargetLine = p.targetOf(p.byID[e.ID], callers)
 			edits[f] = append(edits[f], e)
 		}
 	}
@@ -101,13 +101,13 @@ func (p *Program) Edits(patch Patch) (edits map[*Function][]Edit, mapped map[str
 // A mapper maps one patch to the blocks of one revision.
 type mapper struct {
 	Patch
-	program *Program
+	program *Blocks
 	mapped  map[string]bool
 	// origins holds the changes on which the value of a constant, a package-level variable or a field depends.
 	origins map[types.Object][]origin
 }
 
-func (m *mapper) editsOf(f *Function) (all []Edit) {
+func (m *mapper) editsOf(f *Callable) (all []PatchedBlock) {
 	isEdited := m.touches(f.File, f.syntax)
 	if isEdited {
 		m.mapped[f.File] = true
@@ -127,14 +127,14 @@ func (m *mapper) editsOf(f *Function) (all []Edit) {
 		all = append(all, e)
 	}
 	if isEdited && len(all) == 0 { // only the signature or a brace has changed
-		return []Edit{{ID: f.nodes[0].id, Lines: []int{f.Line}}}
+		return []PatchedBlock{{ID: f.nodes[0].id, Lines: []int{f.Line}}}
 	}
 	return all
 }
 
 // editOf returns the lines of a block that have changed, or that read something that has.
-func (m *mapper) editOf(n *node, isEdited bool) Edit {
-	e := Edit{ID: n.id}
+func (m *mapper) editOf(n *node, isEdited bool) PatchedBlock {
+	e := PatchedBlock{ID: n.id}
 	n.inspect(func(syntax ast.Node) {
 		origins := m.originsOf(syntax)
 		for _, o := range origins {
@@ -162,7 +162,7 @@ func (m *mapper) touches(path string, n ast.Node) bool {
 	return m.Touches(path, source.Line(n.Pos()), source.Line(n.End()))
 }
 
-func (f *Function) text() string { return f.nodes[0].file.textOf(f.syntax) }
+func (f *Callable) text() string { return f.nodes[0].file.textOf(f.syntax) }
 
 func (f *file) textOf(n ast.Node) string {
 	return string(f.Text[n.Pos()-f.syntax.FileStart : n.End()-f.syntax.FileStart])

@@ -41,7 +41,7 @@ func (u FieldUse) Position() Position {
 
 // A Fields is an index of the places at which a program reads and sets the fields of its structs.
 type Fields struct {
-	program *Program
+	program *Blocks
 	// reads holds the selectors of each field. A selector whose operand has the type of a dependency is held by its
 	// name, because it may stand for any field of that name.
 	reads map[any][]read
@@ -62,7 +62,7 @@ type read struct {
 }
 
 // IndexFields returns the index of a program's fields.
-func IndexFields(p *Program) *Fields {
+func IndexFields(p *Blocks) *Fields {
 	x := &Fields{program: p, reads: map[any][]read{}, sources: map[types.Object][]ast.Expr{}, indexed: map[types.Object]bool{}}
 	for _, f := range p.files {
 		for _, decl := range f.syntax.Decls {
@@ -134,7 +134,7 @@ func blockAt(f *file, at token.Pos) (found *node) {
 }
 
 // Use returns how the code uses the field of a kind that has the given keys in JSON. ran holds the blocks that have run.
-func (x *Fields) Use(kind string, keys []string, ran Set) (u FieldUse) {
+func (x *Fields) Use(kind string, keys []string, ran BlockSet) (u FieldUse) {
 	fields, siblings := x.resolve(kind, keys)
 	if len(fields) == 0 {
 		return u
@@ -230,7 +230,7 @@ func fieldAt(t types.Type, keys []string) (field *types.Var, siblings []*types.V
 
 // disablingGuard returns the if statement by which the way that the operator is started switches a block off, or nil.
 // A feature that has to be switched on does not count, because its fields are meant to be idle until then.
-func (x *Fields) disablingGuard(n *node, field string, ran Set) *ast.IfStmt {
+func (x *Fields) disablingGuard(n *node, field string, ran BlockSet) *ast.IfStmt {
 	if n == nil || ran[n.id] {
 		return nil
 	}

@@ -16,19 +16,19 @@ type Fork struct {
 	// NeedsError reports that the block handles an error, or a failed type assertion.
 	NeedsError bool
 
-	target *Target
+	target *TargetLine
 	// guard is zero if the block begins a function that was referred to, but not called.
 	guard guard
 }
 
 // EntryOf returns the target for the first block of one of a program's functions.
-func EntryOf(p *Program, f *Function) *Target { return p.targetOf(f.nodes[0], p.callers()) }
+func EntryOf(p *Blocks, f *Callable) *TargetLine { return p.targetOf(f.nodes[0], p.callers()) }
 
 // IsReconcileCode reports whether a controller can reach the target.
-func (t *Target) IsReconcileCode() bool { return t.block.reachable }
+func (t *TargetLine) IsReconcileCode() bool { return t.block.reachable }
 
 // Forks returns the forks of a run, the nearest first. There are none if the run has executed the target.
-func (t *Target) Forks(ran Set) (all []Fork) {
+func (t *TargetLine) Forks(ran BlockSet) (all []Fork) {
 	if ran[t.block.id] {
 		return nil
 	}
@@ -48,7 +48,7 @@ func (t *Target) Forks(ran Set) (all []Fork) {
 }
 
 // handlesWrongType reports whether the guard is "if !ok" after a type assertion, and was never true.
-func (g guard) handlesWrongType(p *Program) bool {
+func (g guard) handlesWrongType(p *Blocks) bool {
 	branch, is := g.at.(*ast.IfStmt)
 	if !is || g.outcome != NeverTrue {
 		return false
@@ -100,7 +100,7 @@ func (f Fork) Clues() *Clues {
 
 // MainFolders returns the folders of the programs whose main function leads to the target. hasCaller reports whether anything
 // refers to the target's function.
-func (t *Target) MainFolders() (folders []string, hasCaller bool) {
+func (t *TargetLine) MainFolders() (folders []string, hasCaller bool) {
 	for id := range t.ways {
 		n := t.program.byID[id]
 		hasCaller = hasCaller || n.entry() != t.block.entry()

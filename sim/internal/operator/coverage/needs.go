@@ -15,7 +15,7 @@ import (
 
 // A Miss is a request of the operator that got no answer, or a read of an object that never existed.
 type Miss struct {
-	Need Need
+	Need Prerequisite
 	// Callers is the call stack of the request. If it is not known, the Miss belongs to code that names Kind.
 	Callers []callstack.Frame
 	Kind    string
@@ -29,8 +29,8 @@ const (
 )
 
 // needs returns what a guard depends on: first what the runs lacked, then the inputs that its code names.
-func (p *Program) needs(g guard, misses []Miss) (all []Need) {
-	t := tracer{Program: p}
+func (p *Blocks) needs(g guard, misses []Miss) (all []Prerequisite) {
+	t := tracer{Blocks: p}
 	for _, e := range conditionOf(g) {
 		t.follow(e, maxHops)
 	}
@@ -40,11 +40,11 @@ func (p *Program) needs(g guard, misses []Miss) (all []Need) {
 		}
 	}
 	if branch, is := g.at.(*ast.IfStmt); is && len(all) == 0 && comparesError(branch.Cond, token.NEQ) && t.failing != nil {
-		if need := map[Outcome]NeedType{AlwaysTrue: NeedsCall, NeverTrue: NeedsFailure}[g.outcome]; need != "" {
-			all = append(all, Need{need, types.ExprString(t.failing.Fun)})
+		if need := map[BranchOutcome]NeedType{AlwaysTrue: NeedsCall, NeverTrue: NeedsFailure}[g.outcome]; need != "" {
+			all = append(all, Prerequisite{need, types.ExprString(t.failing.Fun)})
 		}
 	}
-	var distinct []Need
+	var distinct []Prerequisite
 	for _, need := range append(all, t.inputs...) {
 		if need.Name != "" && !slices.Contains(distinct, need) && !slices.ContainsFunc(t.inputs, need.encloses) && len(distinct) < maxNeeds {
 			distinct = append(distinct, need)
@@ -55,7 +55,7 @@ func (p *Program) needs(g guard, misses []Miss) (all []Need) {
 
 // encloses reports whether the field of n contains the field of other, as spec.tls contains
 // spec.tls.secretName. The inner field is then the more informative need.
-func (n Need) encloses(other Need) bool {
+func (n Prerequisite) encloses(other Prerequisite) bool {
 	return n.Type == NeedsField && other.Type == NeedsField && strings.HasPrefix(other.Name, n.Name+".")
 }
 
@@ -83,8 +83,8 @@ func conditionOf(g guard) []ast.Node {
 
 // A tracer follows the value of a condition back to where it comes from.
 type tracer struct {
-	*Program
-	inputs []Need
+	*Blocks
+	inputs []Prerequisite
 	// calls are those whose results the condition uses. failing is the first of them that returns its error.
 	calls   []*ast.CallExpr
 	failing *ast.CallExpr
@@ -102,7 +102,7 @@ func (t *tracer) follow(e ast.Node, hops int) {
 			t.followCall(n, hops)
 		case *ast.SelectorExpr:
 			if path := t.fieldPath(n); path != "" {
-				t.inputs = append(t.inputs, Need{NeedsField, path})
+				t.inputs = append(t.inputs, Prerequisite{NeedsField, path})
 				return false
 			}
 			if field, is := t.object(n).(*types.Var); is { // the field says more than the struct that has it
@@ -120,7 +120,7 @@ func (t *tracer) follow(e ast.Node, hops int) {
 
 func (t *tracer) followCall(call *ast.CallExpr, hops int) {
 	t.calls = append(t.calls, call)
-	if setting := settingReadBy(t.Program, call); setting.Type != "" {
+	if setting := settingReadBy(t.Blocks, call); setting.Type != "" {
 		t.inputs = append(t.inputs, setting)
 	}
 	if entry := t.entries[t.object(call.Fun)]; entry != nil && len(entry.Statements) == 1 { // a predicate or a getter
@@ -131,20 +131,20 @@ func (t *tracer) followCall(call *ast.CallExpr, hops int) {
 }
 
 // settingReadBy returns the variable or the flag that a call reads, or the zero Need.
-func settingReadBy(p *Program, call *ast.CallExpr) Need {
+func settingReadBy(p *Blocks, call *ast.CallExpr) Prerequisite {
 	switch name := source.TypeName(call.Fun); {
 	case (name == "Getenv" || name == "LookupEnv") && len(call.Args) == 1:
-		return Need{NeedsVariable, p.constant(call.Args[0])}
+		return Prerequisite{NeedsVariable, p.constant(call.Args[0])}
 	case returnsFlag.MatchString(name) && len(call.Args) >= 3 && p.constant(call.Args[0]) != "":
-		return Need{NeedsFlag, "--" + p.constant(call.Args[0])}
+		return Prerequisite{NeedsFlag, "--" + p.constant(call.Args[0])}
 	}
-	return Need{}
+	return Prerequisite{}
 }
 
 // followVariable follows a variable or field that is read at a position.
 func (t *tracer) followVariable(v *types.Var, at token.Pos, hops int) {
 	if flag := t.values.flags[v]; flag != "" {
-		t.inputs = append(t.inputs, Need{NeedsFlag, "--" + flag})
+		t.inputs = append(t.inputs, Prerequisite{NeedsFlag, "--" + flag})
 		return
 	}
 	value := t.valueOf(v, at)
@@ -160,7 +160,7 @@ func (t *tracer) followVariable(v *types.Var, at token.Pos, hops int) {
 
 // valueOf returns the expression that was last assigned to a local variable before a position, or the only one
 // that is ever assigned to another variable, or nil.
-func (p *Program) valueOf(v *types.Var, at token.Pos) ast.Expr {
+func (p *Blocks) valueOf(v *types.Var, at token.Pos) ast.Expr {
 	assigned := p.values.assigned[v]
 	if v.Kind() == types.LocalVar || v.Kind() == types.ResultVar {
 		for _, value := range slices.Backward(assigned) {
@@ -175,7 +175,7 @@ func (p *Program) valueOf(v *types.Var, at token.Pos) ast.Expr {
 }
 
 // fieldPath returns the path in JSON of a selector such as cluster.Spec.TLS, or "" if it is not below a spec or status.
-func (p *Program) fieldPath(selector *ast.SelectorExpr) string {
+func (p *Blocks) fieldPath(selector *ast.SelectorExpr) string {
 	var path, found []string
 	for is := true; is; selector, is = selector.X.(*ast.SelectorExpr) {
 		name := selector.Sel.Name
@@ -208,16 +208,16 @@ func usualJSONName(name string) string {
 }
 
 // caused reports whether a call led to a miss.
-func (p *Program) caused(call *ast.CallExpr, m Miss) bool {
+func (p *Blocks) caused(call *ast.CallExpr, m Miss) bool {
 	if len(m.Callers) == 0 {
 		return m.Kind != "" && p.reads(call, m.Kind, 2)
 	}
 	first, last := p.position(call.Pos()), p.position(call.End())
-	return Call{first.File, first.Line, last.Line}.IsIn(m.Callers)
+	return CallSite{first.File, first.Line, last.Line}.IsIn(m.Callers)
 }
 
 // reads reports whether a call is a Get or List of a kind, or leads to one through at most depth functions.
-func (p *Program) reads(call *ast.CallExpr, kind string, depth int) (found bool) {
+func (p *Blocks) reads(call *ast.CallExpr, kind string, depth int) (found bool) {
 	var scope []ast.Node
 	if entry := p.entries[p.object(call.Fun)]; entry != nil && depth > 0 {
 		ast.Inspect(entry.Owner, func(n ast.Node) bool {

@@ -7,8 +7,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
-// An Owner is a controller that can reach a Target.
-type Owner struct {
+// A ReachingController is a controller that can reach a TargetLine.
+type ReachingController struct {
 	// Name is that of the Controller.
 	Name string
 	// Kind is the kind that it reconciles, or "" unless its code states exactly one.
@@ -19,20 +19,20 @@ type Owner struct {
 
 // Owners returns the controllers that can reach the target. It returns none if other code, such as a webhook, can
 // reach the target too.
-func (t *Target) Owners() (all []Owner) {
+func (t *TargetLine) Owners() (all []ReachingController) {
 	if t.isReachedFromOutside() {
 		return nil
 	}
 	for _, c := range t.program.controllers {
 		if c.owner != nil && slices.Contains(c.reach, t.block) {
-			all = append(all, Owner{c.name, c.kindIn(t.program), c})
+			all = append(all, ReachingController{c.name, c.kindIn(t.program), c})
 		}
 	}
 	return all
 }
 
 // isReachedFromOutside reports whether some way to the target does not lead through a controller.
-func (t *Target) isReachedFromOutside() bool {
+func (t *TargetLine) isReachedFromOutside() bool {
 	callers, seen := t.program.callers(), map[*node]bool{}
 	for _, c := range t.program.controllers {
 		for _, root := range c.roots {
@@ -54,12 +54,12 @@ func (t *Target) isReachedFromOutside() bool {
 }
 
 // Ran reports whether the controller has reconciled anything in a run with the given blocks.
-func (o Owner) Ran(blocks []uint64) bool {
+func (o ReachingController) Ran(blocks []uint64) bool {
 	return slices.ContainsFunc(o.controller.roots, func(n *node) bool { return slices.Contains(blocks, n.id) })
 }
 
 // kindIn returns the kind in the calls For(&v1.Kind{}) by which the methods of a controller set it up, if that is one.
-func (c *controller) kindIn(p *Program) string {
+func (c *controller) kindIn(p *Blocks) string {
 	var kinds []string
 	for _, f := range p.files {
 		for _, decl := range f.syntax.Decls {

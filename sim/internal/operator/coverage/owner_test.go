@@ -34,7 +34,7 @@ func (r *Axles) Setup(b Builder) { b.For(&v1.Axle{}); b.For(&v1.Wheel{}) }
 
 func TestOwners(t *testing.T) {
 	p, _ := load(map[string]string{"a.go": twoControllers})
-	at := func(line int) *Target { return p.Target(Position{File: "a.go", Line: line}) }
+	at := func(line int) *TargetLine { return p.Target(Position{File: "a.go", Line: line}) }
 	for line, want := range map[int][]string{17: {"Axles ", "Gears Gear"}, 19: {"Gears Gear"}, 21: nil, 23: nil} {
 		var got []string
 		for _, o := range at(line).Owners() {

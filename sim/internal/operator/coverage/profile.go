@@ -12,7 +12,7 @@ import (
 type CoverTool func(text []byte) ([]byte, error)
 
 // Profile is ProfileWith the report's own blocks.
-func (r *Report) Profile() []byte {
+func (r *Measurement) Profile() []byte {
 	text, _ := r.ProfileWith(nil) // only a tool can fail
 	return text
 }
@@ -20,7 +20,7 @@ func (r *Report) Profile() []byte {
 // ProfileWith returns the coverage of all blocks, reachable or not, in the format of go test -coverprofile. Each
 // version of Go delimits blocks in its own way, and profiles merge only if their blocks are equal, so tool chooses
 // them. If tool is nil, they are the report's own.
-func (r *Report) ProfileWith(tool CoverTool) ([]byte, error) {
+func (r *Measurement) ProfileWith(tool CoverTool) ([]byte, error) {
 	text := []byte("mode: set\n")
 	for _, f := range r.Files {
 		blocks := f.Blocks
@@ -53,7 +53,7 @@ var (
 
 // blocksOf returns the blocks that go tool cover lists for the file. Each is a part of one of the file's own
 // blocks, and has its coverage.
-func (f *File) blocksOf(annotated []byte) (all []Block, _ error) {
+func (f *CoveredFile) blocksOf(annotated []byte) (all []CoveredBlock, _ error) {
 	var positions, statements [][]string
 	if tables := coverTables.FindStringSubmatch(string(annotated)); tables != nil {
 		positions, statements = positionRow.FindAllStringSubmatch(tables[1], -1), statementRow.FindAllStringSubmatch(tables[2], -1)
@@ -67,8 +67,8 @@ func (f *File) blocksOf(annotated []byte) (all []Block, _ error) {
 	}
 	for i, row := range positions {
 		columns := number(row[3])
-		b := Block{StartLine: number(row[1]), StartColumn: columns & 0xffff, EndLine: number(row[2]), EndColumn: columns >> 16, Statements: number(statements[i][1])}
-		own, startsThere := slices.BinarySearchFunc(f.Blocks, b, func(a, b Block) int {
+		b := CoveredBlock{StartLine: number(row[1]), StartColumn: columns & 0xffff, EndLine: number(row[2]), EndColumn: columns >> 16, Statements: number(statements[i][1])}
+		own, startsThere := slices.BinarySearchFunc(f.Blocks, b, func(a, b CoveredBlock) int {
 			return cmp.Or(cmp.Compare(a.StartLine, b.StartLine), cmp.Compare(a.StartColumn, b.StartColumn))
 		})
 		if !startsThere {

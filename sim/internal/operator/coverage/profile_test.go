@@ -8,7 +8,7 @@ import (
 
 // Go 1.27 leaves out the braces, and divides a block at a blank line. Each part has the coverage of its block.
 func TestProfileHasTheBlocksOfTheTool(t *testing.T) {
-	report := coverage.Report{Files: []coverage.File{{ImportPath: "p/a.go", Blocks: []coverage.Block{
+	report := coverage.Measurement{Files: []coverage.CoveredFile{{ImportPath: "p/a.go", Blocks: []coverage.CoveredBlock{
 		{StartLine: 3, StartColumn: 10, EndLine: 6, EndColumn: 7, Statements: 2, Covered: true},
 		{StartLine: 6, StartColumn: 7, EndLine: 8, EndColumn: 3, Statements: 1},
 	}}}}

@@ -13,9 +13,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
-// A Source is a Go file of the operator.
-type Source struct {
-	// Name is the path with which the file was instrumented, and Path the one that a Report shows.
+// A SourceFile is a Go file of the operator.
+type SourceFile struct {
+	// Name is the path with which the file was instrumented, and Path the one that a Measurement shows.
 	Name, Path string
 	// AbsolutePath, if set, lets Load share the syntax tree with the other stages that read the file.
 	AbsolutePath string
@@ -24,8 +24,8 @@ type Source struct {
 	Text    []byte
 }
 
-// A Program is the source code of an operator, divided into blocks.
-type Program struct {
+// A Blocks is the source code of an operator, divided into blocks.
+type Blocks struct {
 	// paths holds the Source.Path of each file, by its path in the index.
 	paths map[string]string
 	files []*file
@@ -37,11 +37,11 @@ type Program struct {
 	info        types.Info
 	values      values
 	// functions is the result of DeclaredFunctions, or nil.
-	functions []*Function
+	functions []*Callable
 }
 
 type file struct {
-	Source
+	SourceFile
 	syntax *ast.File
 	nodes  []*node
 }
@@ -63,14 +63,14 @@ type node struct {
 
 // Load analyzes the files of an operator's programs. It reads no other code: whatever a dependency declares
 // has an unknown type. A file that does not parse is left out.
-func Load(sources []Source) *Program {
-	p := &Program{
+func Load(sources []SourceFile) *Blocks {
+	p := &Blocks{
 		paths: map[string]string{}, byID: map[uint64]*node{}, entries: map[any]*node{},
 		info: types.Info{Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}},
 	}
-	sources = slices.SortedStableFunc(slices.Values(sources), func(a, b Source) int { return cmp.Compare(a.Path, b.Path) })
+	sources = slices.SortedStableFunc(slices.Values(sources), func(a, b SourceFile) int { return cmp.Compare(a.Path, b.Path) })
 	packages := checker{program: p, syntax: map[string][]*ast.File{}, checked: map[string]*types.Package{}}
-	for _, s := range slices.CompactFunc(sources, func(a, b Source) bool { return a.Path == b.Path }) {
+	for _, s := range slices.CompactFunc(sources, func(a, b SourceFile) bool { return a.Path == b.Path }) {
 		parsed := source.Parse(cmp.Or(s.AbsolutePath, s.Path), s.Text)
 		if parsed.Err != nil {
 			continue
@@ -80,7 +80,7 @@ func Load(sources []Source) *Program {
 		if ast.IsGenerated(syntax) {
 			syntax = withoutBodies(syntax)
 		} else {
-			p.files = append(p.files, &file{Source: s, syntax: syntax})
+			p.files = append(p.files, &file{SourceFile: s, syntax: syntax})
 		}
 		packages.syntax[s.Package] = append(packages.syntax[s.Package], syntax)
 	}
@@ -109,7 +109,7 @@ func withoutBodies(syntax *ast.File) *ast.File {
 
 // A checker resolves the identifiers of the program's own packages.
 type checker struct {
-	program *Program
+	program *Blocks
 	syntax  map[string][]*ast.File
 	checked map[string]*types.Package
 }
@@ -130,11 +130,11 @@ func (c checker) Import(name string) (*types.Package, error) {
 }
 
 // split adds the blocks of a file.
-func (p *Program) split(f *file) {
-	first := block.FirstID(f.Name, f.Text)
-	for i, b := range block.Split(source.Positions, f.syntax, f.Text) {
+func (p *Blocks) split(f *file) {
+	first := block.FirstBlockID(f.Name, f.Text)
+	for i, b := range block.SplitBlocks(source.Positions, f.syntax, f.Text) {
 		n := &node{Block: b, id: first + uint64(i), file: f}
-		if b.Parent != block.None {
+		if b.Parent != block.NoBlock {
 			n.parent = f.nodes[b.Parent]
 			n.parent.children = append(n.parent.children, n)
 		}
@@ -156,7 +156,7 @@ func (p *Program) split(f *file) {
 func (n *node) inspect(visit func(ast.Node)) {
 	for _, s := range n.Statements {
 		if _, bare := s.(*ast.BlockStmt); !bare {
-			block.Inspect(s, visit)
+			block.InspectBlocks(s, visit)
 		}
 	}
 }
@@ -174,7 +174,7 @@ func (n *node) last() ast.Stmt {
 }
 
 // object returns the variable, field, function or type that an identifier or a selector names, or nil.
-func (p *Program) object(e ast.Expr) types.Object {
+func (p *Blocks) object(e ast.Expr) types.Object {
 	switch e := ast.Unparen(e).(type) {
 	case *ast.SelectorExpr:
 		return p.object(e.Sel)
@@ -197,12 +197,12 @@ func (p *Program) object(e ast.Expr) types.Object {
 	return nil
 }
 
-func (p *Program) position(at token.Pos) Position {
+func (p *Blocks) position(at token.Pos) Position {
 	return Position{File: p.paths[source.PathOf(at)], Line: source.Line(at)}
 }
 
 // Reached returns how many of the statements that controllers can reach are in the given blocks.
-func (p *Program) Reached(blocks []uint64) (statements int) {
+func (p *Blocks) Reached(blocks []uint64) (statements int) {
 	for _, id := range blocks {
 		if n := p.byID[id]; n != nil && n.reachable {
 			statements += len(n.Statements)
@@ -212,14 +212,14 @@ func (p *Program) Reached(blocks []uint64) (statements int) {
 }
 
 // Blockers returns the blockers of the Report for one run.
-func (p *Program) Blockers(blocks []uint64, misses []Miss) []Blocker {
-	ran := Set{}
+func (p *Blocks) Blockers(blocks []uint64, misses []Miss) []Blocker {
+	ran := BlockSet{}
 	ran.Add(blocks)
 	return p.blockers(ran, misses)
 }
 
 // Executed reports whether a line is in one of the blocks.
-func (p *Program) Executed(blocks []uint64, at Position) bool {
+func (p *Blocks) Executed(blocks []uint64, at Position) bool {
 	return slices.ContainsFunc(blocks, func(id uint64) bool {
 		n := p.byID[id]
 		return n != nil && n.file.Path == at.File && source.Line(n.Start) <= at.Line && at.Line <= source.Line(n.End)
@@ -227,8 +227,8 @@ func (p *Program) Executed(blocks []uint64, at Position) bool {
 }
 
 // Report returns the coverage of the blocks that ran, without Kinds. misses explain the blockers.
-func (p *Program) Report(ran Set, misses []Miss) *Report {
-	r := &Report{Controllers: []Controller{}, Kinds: []Kind{}, Blockers: p.blockers(ran, misses)}
+func (p *Blocks) Report(ran BlockSet, misses []Miss) *Measurement {
+	r := &Measurement{Controllers: []Controller{}, Kinds: []KindProgress{}, Blockers: p.blockers(ran, misses)}
 	for _, c := range p.controllers {
 		counted := Controller{Name: c.name, Position: p.position(c.roots[0].Start)}
 		started := c.started(ran)
@@ -245,11 +245,11 @@ func (p *Program) Report(ran Set, misses []Miss) *Report {
 	return r
 }
 
-func (p *Program) count(f *file, ran Set) File {
-	counted := File{Path: f.Path, ImportPath: f.Package + "/" + path.Base(f.Path), Text: f.Text}
+func (p *Blocks) count(f *file, ran BlockSet) CoveredFile {
+	counted := CoveredFile{Path: f.Path, ImportPath: f.Package + "/" + path.Base(f.Path), Text: f.Text}
 	for _, n := range slices.SortedStableFunc(slices.Values(f.nodes), func(a, b *node) int { return cmp.Compare(a.Start, b.Start) }) {
 		start, end := source.Positions.PositionFor(n.Start, false), source.Positions.PositionFor(n.End, false)
-		counted.Blocks = append(counted.Blocks, Block{
+		counted.Blocks = append(counted.Blocks, CoveredBlock{
 			StartLine: start.Line, StartColumn: start.Column, EndLine: end.Line, EndColumn: end.Column,
 			Statements: len(n.Statements), Reachable: n.reachable, Covered: ran[n.id],
 		})

@@ -1,5 +1,5 @@
 // Package coverage measures how much of an operator's reconcile code ran, and finds the conditions that
-// guard the rest. A Program is the operator's source code; a Set holds the blocks of it that ran.
+// guard the rest. A Blocks is the operator's source code; a BlockSet holds the blocks of it that ran.
 //
 // Reconcile code is the code that a call graph reaches from a Reconcile method, or from a function that
 // drains a work queue. The graph is an estimate, because dependencies are not loaded: a reference to a
@@ -7,18 +7,18 @@
 // implementations.
 package coverage
 
-// A Report says how much of an operator a session exercised.
-type Report struct {
+// A Measurement says how much of an operator a session exercised.
+type Measurement struct {
 	// Count covers the statements that any controller can reach, each once.
 	Count
-	Controllers []Controller `json:"controllers"`
-	Kinds       []Kind       `json:"kinds"`
+	Controllers []Controller   `json:"controllers"`
+	Kinds       []KindProgress `json:"kinds"`
 	// Inputs are the objects that histories have varied, in the order of Kinds and then by name.
-	Inputs []Input `json:"inputs,omitempty"`
+	Inputs []VariedInput `json:"inputs,omitempty"`
 	// Blockers are sorted by the number of statements behind them, the largest first.
 	Blockers []Blocker `json:"blockers"`
 	// Files are all source files of the operator that are not generated, sorted by path.
-	Files []File `json:"-"`
+	Files []CoveredFile `json:"-"`
 }
 
 // A Count is a number of statements, and how many of them ran.
@@ -61,8 +61,8 @@ type Controller struct {
 // of the program's statements.
 const WholeProgram = "the whole program"
 
-// A File is a source file with its coverage.
-type File struct {
+// A CoveredFile is a source file with its coverage.
+type CoveredFile struct {
 	// Path is relative to the operator's module, with forward slashes. ImportPath is the name of the
 	// file in a cover profile.
 	Path, ImportPath string
@@ -71,12 +71,12 @@ type File struct {
 	// Count covers the reachable blocks.
 	Count
 	// Blocks are sorted by position and do not overlap.
-	Blocks []Block
+	Blocks []CoveredBlock
 }
 
-// A Block is a sequence of statements that run together, as package block delimits it. Lines and
+// A CoveredBlock is a sequence of statements that run together, as package block delimits it. Lines and
 // columns count from 1, columns in bytes, and the end is exclusive.
-type Block struct {
+type CoveredBlock struct {
 	StartLine, StartColumn, EndLine, EndColumn int
 	Statements                                 int
 	// Reachable reports that a controller can reach the block. Other blocks are in no Count.
@@ -84,10 +84,10 @@ type Block struct {
 	Covered   bool
 }
 
-// A Kind says how far the operator got with the samples of one kind.
-type Kind struct {
+// A KindProgress says how far the operator got with the samples of one kind.
+type KindProgress struct {
 	Name string `json:"name"`
-	Readiness
+	KindReadiness
 	// Fields is the number of fields that histories can change, and FieldsTried how many they did.
 	Fields      int `json:"fields"`
 	FieldsTried int `json:"fieldsTried"`
@@ -95,8 +95,8 @@ type Kind struct {
 	Histories int `json:"histories,omitempty"`
 }
 
-// An Input is an object that the operator reads, with the states in which histories have tried it.
-type Input struct {
+// A VariedInput is an object that the operator reads, with the states in which histories have tried it.
+type VariedInput struct {
 	// For is the kind whose histories have varied the object.
 	For string `json:"for"`
 	// Name has the kind and the key, as in "Secret default/token".
@@ -105,44 +105,44 @@ type Input struct {
 	States []string `json:"states"`
 }
 
-// Readiness is the State that an object reached, and what shows it.
-type Readiness struct {
-	State State `json:"state"`
+// KindReadiness is the State that an object reached, and what shows it.
+type KindReadiness struct {
+	State ObjectStage `json:"state"`
 	// Evidence is text for people, such as "Ready is False: no leader".
 	Evidence string `json:"evidence,omitempty"`
 }
 
-// A State says how far the operator got with an object.
-type State string
+// An ObjectStage says how far the operator got with an object.
+type ObjectStage string
 
 // The states, from worst to best.
 const (
 	// NotRun means that no run with the object had a verdict, or that the operator never reads its kind.
-	NotRun State = "not-run"
+	NotRun ObjectStage = "not-run"
 	// Idle means that the operator did nothing for the object.
-	Idle State = "idle"
+	Idle ObjectStage = "idle"
 	// NeverReady means that the object's status, or a workload that the operator created, never became ready.
-	NeverReady State = "never-ready"
+	NeverReady ObjectStage = "never-ready"
 	// Steady means that the object never became ready, but that the operator made its children, left them alone and
 	// lacked nothing that the simulation could have given it.
-	Steady State = "steady"
+	Steady ObjectStage = "steady"
 	// Unreported means that the status does not say whether the object is ready. The operator acted, and
 	// every workload that it created became ready.
-	Unreported State = "unreported"
+	Unreported ObjectStage = "unreported"
 	// Ready means that the object's status said so.
-	Ready State = "ready"
+	Ready ObjectStage = "ready"
 )
 
-var stateOrder = map[State]int{NotRun: 1, Idle: 2, NeverReady: 3, Steady: 4, Unreported: 5, Ready: 6}
+var stateOrder = map[ObjectStage]int{NotRun: 1, Idle: 2, NeverReady: 3, Steady: 4, Unreported: 5, Ready: 6}
 
 // Better reports whether s is further than other. Every state is further than the zero value.
-func (s State) Better(other State) bool { return stateOrder[s] > stateOrder[other] }
+func (s ObjectStage) Better(other ObjectStage) bool { return stateOrder[s] > stateOrder[other] }
 
 // Exercised reports whether runs that reach this state test the operator's work.
-func (s State) Exercised() bool { return s.Better(NeverReady) }
+func (s ObjectStage) Exercised() bool { return s.Better(NeverReady) }
 
 // NotExercised returns the names of the kinds that were not exercised.
-func (r *Report) NotExercised() (names []string) {
+func (r *Measurement) NotExercised() (names []string) {
 	for _, k := range r.Kinds {
 		if !k.State.Exercised() {
 			names = append(names, k.Name)
@@ -152,40 +152,40 @@ func (r *Report) NotExercised() (names []string) {
 }
 
 // Exercised reports whether any kind was exercised.
-func (r *Report) Exercised() bool { return len(r.NotExercised()) < len(r.Kinds) }
+func (r *Measurement) Exercised() bool { return len(r.NotExercised()) < len(r.Kinds) }
 
 // A Blocker is a condition that had the same outcome in every run, and thereby kept code from running.
 type Blocker struct {
 	Position
 	// Source is the text of the line.
-	Source  string  `json:"source"`
-	Outcome Outcome `json:"outcome"`
+	Source  string        `json:"source"`
+	Outcome BranchOutcome `json:"outcome"`
 	// Statements counts the reconcile code that did not run and that only the other outcome leads to,
 	// including called functions.
 	Statements int `json:"statements"`
 	// Needs lists what the condition depends on, as far as the code and the runs show it.
-	Needs []Need `json:"needs,omitempty"`
+	Needs []Prerequisite `json:"needs,omitempty"`
 }
 
-// An Outcome is what happened at a Blocker in every run.
-type Outcome string
+// A BranchOutcome is what happened at a Blocker in every run.
+type BranchOutcome string
 
 // The outcomes.
 const (
-	NeverTrue      Outcome = "never-true"      // the body of an if or a case never ran
-	AlwaysTrue     Outcome = "always-true"     // the else branch, or the code after an early return, never ran
-	NeverIterated  Outcome = "never-iterated"  // the body of a loop never ran
-	EndedLoop      Outcome = "ended-loop"      // the condition made the function return before a loop was over
-	NeverCompleted Outcome = "never-completed" // the statement blocked, panicked or always returned
+	NeverTrue      BranchOutcome = "never-true"      // the body of an if or a case never ran
+	AlwaysTrue     BranchOutcome = "always-true"     // the else branch, or the code after an early return, never ran
+	NeverIterated  BranchOutcome = "never-iterated"  // the body of a loop never ran
+	EndedLoop      BranchOutcome = "ended-loop"      // the condition made the function return before a loop was over
+	NeverCompleted BranchOutcome = "never-completed" // the statement blocked, panicked or always returned
 )
 
-// A Need is an input that a Blocker depends on.
-type Need struct {
+// A Prerequisite is an input that a Blocker depends on.
+type Prerequisite struct {
 	Type NeedType `json:"type"`
 	Name string   `json:"name"`
 }
 
-// A NeedType classifies a Need.
+// A NeedType classifies a Prerequisite.
 type NeedType string
 
 // The types of needs.
@@ -197,5 +197,5 @@ const (
 	NeedsFlag     NeedType = "flag"     // a command-line flag
 	NeedsVariable NeedType = "variable" // an environment variable
 	NeedsCall     NeedType = "call"     // a call that always returned an error
-	NeedsFailure  NeedType = "failure"  // a call that never returned an error; only a Target's blocker has one
+	NeedsFailure  NeedType = "failure"  // a call that never returned an error; only a TargetLine's blocker has one
 )

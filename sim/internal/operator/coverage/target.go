@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// A Target is a line of the program that a search wants to reach.
-type Target struct {
-	program *Program
+// A TargetLine is a line of the program that a search wants to reach.
+type TargetLine struct {
+	program *Blocks
 	block   *node
 	// ways holds each block from which the target can be reached, by its ID.
 	ways map[uint64]way
@@ -20,12 +20,12 @@ type way struct {
 }
 
 // HasFile reports whether the program is built from a file.
-func (p *Program) HasFile(path string) bool {
+func (p *Blocks) HasFile(path string) bool {
 	return slices.ContainsFunc(p.files, func(f *file) bool { return f.Path == path })
 }
 
 // Target returns the target for a line, or nil if no statement is there.
-func (p *Program) Target(at Position) *Target {
+func (p *Blocks) Target(at Position) *TargetLine {
 	var innermost *node
 	for _, n := range p.nodes {
 		if n.file.Path != at.File {
@@ -42,7 +42,7 @@ func (p *Program) Target(at Position) *Target {
 }
 
 // linesOf returns the first and the last line of a block's statements, or 0 and -1 if it has none.
-func (p *Program) linesOf(n *node) (first, last int) {
+func (p *Blocks) linesOf(n *node) (first, last int) {
 	if len(n.Statements) == 0 {
 		return 0, -1
 	}
@@ -50,7 +50,7 @@ func (p *Program) linesOf(n *node) (first, last int) {
 }
 
 // callers returns the blocks that lead to the first block of each function.
-func (p *Program) callers() map[*node][]*node {
+func (p *Blocks) callers() map[*node][]*node {
 	callers := map[*node][]*node{}
 	for _, n := range p.nodes {
 		for _, called := range slices.Concat(n.calls, n.builds) {
@@ -60,8 +60,8 @@ func (p *Program) callers() map[*node][]*node {
 	return callers
 }
 
-func (p *Program) targetOf(block *node, callers map[*node][]*node) *Target {
-	t := &Target{program: p, block: block}
+func (p *Blocks) targetOf(block *node, callers map[*node][]*node) *TargetLine {
+	t := &TargetLine{program: p, block: block}
 	t.ways = map[uint64]way{t.block.id: {}}
 	for queue := []*node{t.block}; len(queue) > 0; queue = queue[1:] {
 		n := queue[0]
@@ -79,10 +79,10 @@ func (p *Program) targetOf(block *node, callers map[*node][]*node) *Target {
 }
 
 // Ran reports whether the blocks of a run include the target.
-func (t *Target) Ran(blocks []uint64) bool { return slices.Contains(blocks, t.block.id) }
+func (t *TargetLine) Ran(blocks []uint64) bool { return slices.Contains(blocks, t.block.id) }
 
 // nearest returns the block of a run from which the way to the target is shortest, or nil.
-func (t *Target) nearest(blocks []uint64) (best *node) {
+func (t *TargetLine) nearest(blocks []uint64) (best *node) {
 	for _, id := range blocks {
 		if w, leads := t.ways[id]; leads && (best == nil || w.length < t.ways[best.id].length) {
 			best = t.program.byID[id]
@@ -93,7 +93,7 @@ func (t *Target) nearest(blocks []uint64) (best *node) {
 
 // Distance returns how many branches and calls lie between the blocks of a run and the target: 0 if the run
 // executed it. ok is false if no block of the run leads there.
-func (t *Target) Distance(blocks []uint64) (distance int, ok bool) {
+func (t *TargetLine) Distance(blocks []uint64) (distance int, ok bool) {
 	n := t.nearest(blocks)
 	if n == nil {
 		return 0, false
@@ -103,12 +103,12 @@ func (t *Target) Distance(blocks []uint64) (distance int, ok bool) {
 
 // Blocker returns the condition at which a run left the way to the target. It is nil if the run executed the
 // target, or if no condition decides.
-func (t *Target) Blocker(blocks []uint64) *Blocker {
+func (t *TargetLine) Blocker(blocks []uint64) *Blocker {
 	n := t.nearest(blocks)
 	if n == nil || n == t.block || t.ways[n.id].next.parent != n {
 		return nil
 	}
-	ran := Set{}
+	ran := BlockSet{}
 	ran.Add(blocks)
 	g, _ := guardOf(t.ways[n.id].next, ran) // the handler of an error counts too
 	return t.program.blockerAt(g)
@@ -116,8 +116,8 @@ func (t *Target) Blocker(blocks []uint64) *Blocker {
 
 // ReturnBlocker returns the condition that kept a run from the first return statement after the target that it did
 // not execute, or nil. It explains why an error was built, but not returned.
-func (t *Target) ReturnBlocker(blocks []uint64) *Blocker {
-	ran := Set{}
+func (t *TargetLine) ReturnBlocker(blocks []uint64) *Blocker {
+	ran := BlockSet{}
 	ran.Add(blocks)
 	var first *node
 	for _, n := range t.block.file.nodes {
@@ -155,7 +155,7 @@ func (n *node) entry() *node {
 }
 
 // blockerAt describes a guard, without its weight. It returns nil for the zero guard.
-func (p *Program) blockerAt(g guard) *Blocker {
+func (p *Blocks) blockerAt(g guard) *Blocker {
 	if g.at == nil {
 		return nil
 	}

@@ -25,7 +25,7 @@ func (p Position) String() string { return fmt.Sprintf("%s:%d", p.File, p.Line) 
 
 // Headline returns the report in one line, such as "61% of 1200 reconcile statements ran; 1 of 2 kinds
 // exercised".
-func (r *Report) Headline() string {
+func (r *Measurement) Headline() string {
 	code := "statements were not counted"
 	if r.Statements > 0 {
 		code = strings.Replace(r.Count.String(), " statement", " reconcile statement", 1) + " ran"
@@ -41,7 +41,7 @@ func (r *Report) Headline() string {
 }
 
 // Lines returns the details that belong below the Headline: one line for each controller and each kind.
-func (r *Report) Lines() (lines []string) {
+func (r *Measurement) Lines() (lines []string) {
 	width := 0
 	for _, c := range r.Controllers {
 		width = max(width, len(c.Name))
@@ -57,7 +57,7 @@ func (r *Report) Lines() (lines []string) {
 		lines = append(lines, fmt.Sprintf("%-*s  %s", width, c.Name, text))
 	}
 	for _, k := range r.Kinds {
-		text := k.Readiness.String()
+		text := k.KindReadiness.String()
 		if k.Fields > 0 {
 			text += fmt.Sprintf("; %d of %d fields tried", k.FieldsTried, k.Fields)
 		}
@@ -66,7 +66,7 @@ func (r *Report) Lines() (lines []string) {
 	return lines
 }
 
-var stateText = map[State]string{
+var stateText = map[ObjectStage]string{
 	NotRun:     "not exercised: it did not run",
 	Idle:       "not exercised: the operator did nothing for it",
 	NeverReady: "not exercised: it never became ready",
@@ -76,7 +76,7 @@ var stateText = map[State]string{
 }
 
 // String describes the state and its evidence.
-func (r Readiness) String() string {
+func (r KindReadiness) String() string {
 	if r.Evidence == "" {
 		return stateText[r.State]
 	}
@@ -84,7 +84,7 @@ func (r Readiness) String() string {
 }
 
 // BlockerHeadline returns the blockers in one line, or "" if there are none.
-func (r *Report) BlockerHeadline() string {
+func (r *Measurement) BlockerHeadline() string {
 	total := 0
 	for _, b := range r.Blockers {
 		total += b.Statements
@@ -100,7 +100,7 @@ func (r *Report) BlockerHeadline() string {
 
 // BlockerLines returns two or three lines for each blocker: its position and weight, its source line, and
 // what it needs.
-func (r *Report) BlockerLines() (lines []string) {
+func (r *Measurement) BlockerLines() (lines []string) {
 	for _, b := range r.Blockers {
 		lines = append(lines, fmt.Sprintf("%s %s, which keeps %s from running", b.Position, b.Outcome.Text(), statements(b.Statements)), "    "+b.Source)
 		if needs := b.NeedsText(); needs != "" {
@@ -110,7 +110,7 @@ func (r *Report) BlockerLines() (lines []string) {
 	return lines
 }
 
-var outcomeText = map[Outcome]string{
+var outcomeText = map[BranchOutcome]string{
 	NeverTrue:      "was never true",
 	AlwaysTrue:     "was always true",
 	NeverIterated:  "never iterated",
@@ -119,7 +119,7 @@ var outcomeText = map[Outcome]string{
 }
 
 // Text returns the outcome as a predicate, such as "was never true".
-func (o Outcome) Text() string { return outcomeText[o] }
+func (o BranchOutcome) Text() string { return outcomeText[o] }
 
 var needText = map[NeedType]string{
 	NeedsAnswer:   "waits for an answer from %s",
@@ -147,8 +147,8 @@ func (b *Blocker) NeedsText() string {
 
 // InputLines returns one line for each input, such as "Secret default/token: deleted, late". If the inputs are for several
 // kinds, each line begins with its kind.
-func InputLines(inputs []Input) (lines []string) {
-	hasSeveralKinds := slices.ContainsFunc(inputs, func(in Input) bool { return in.For != inputs[0].For })
+func InputLines(inputs []VariedInput) (lines []string) {
+	hasSeveralKinds := slices.ContainsFunc(inputs, func(in VariedInput) bool { return in.For != inputs[0].For })
 	for _, in := range inputs {
 		line := in.Name + ": " + strings.Join(in.States, ", ")
 		if hasSeveralKinds {

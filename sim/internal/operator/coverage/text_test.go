@@ -7,15 +7,15 @@ import (
 )
 
 func TestInputLinesNameTheKindOnlyIfSeveralHaveInputs(t *testing.T) {
-	shop := []Input{{"Shop", "Node node-a", []string{"deleted"}}, {"Shop", "Secret default/token", []string{"deleted", "late"}}}
-	depot := Input{"Depot", "Task default/build", []string{"status: Failed"}}
+	shop := []VariedInput{{"Shop", "Node node-a", []string{"deleted"}}, {"Shop", "Secret default/token", []string{"deleted", "late"}}}
+	depot := VariedInput{"Depot", "Task default/build", []string{"status: Failed"}}
 	for name, c := range map[string]struct {
-		inputs []Input
+		inputs []VariedInput
 		want   []string
 	}{
 		"none": {nil, nil},
 		"one":  {shop, []string{"Node node-a: deleted", "Secret default/token: deleted, late"}},
-		"two": {[]Input{shop[0], shop[1], depot}, []string{
+		"two": {[]VariedInput{shop[0], shop[1], depot}, []string{
 			"for the Shop, Node node-a: deleted", "for the Shop, Secret default/token: deleted, late", "for the Depot, Task default/build: status: Failed",
 		}},
 	} {

@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A Failure is what an operator says about a sample that does not become ready.
-type Failure struct {
+// A Complaint is what an operator says about a sample that does not become ready.
+type Complaint struct {
 	// Texts are the operator's own words, the most telling first. Each is one line.
 	Texts []string
 	// Callers is the call stack of the last log line, if the run recorded it.
@@ -22,7 +22,7 @@ type Failure struct {
 const maxLastWords = 3
 
 // FailureOf returns the error with which the operator exits, rejects the sample or last fails to reconcile it.
-func FailureOf(s *discover.Sample, r *simrun.Result) (f Failure) {
+func FailureOf(s *discover.Sample, r *simrun.Result) (f Complaint) {
 	var logged []engine.Note
 	if i := slices.IndexFunc(r.Exits, func(e simrun.Exit) bool { return e.Process == s.Process() }); i >= 0 {
 		f.add(r.Exits[i].Value)
@@ -42,7 +42,7 @@ func FailureOf(s *discover.Sample, r *simrun.Result) (f Failure) {
 }
 
 // add records the first line of a text. A structured log has the line breaks of a stack trace in escaped form.
-func (f *Failure) add(text string) {
+func (f *Complaint) add(text string) {
 	text, _, _ = strings.Cut(strings.TrimSpace(text), "\n")
 	if before, _, hasStack := strings.Cut(text, `\n\t`); hasStack {
 		text, _, _ = strings.Cut(before, `\n`)
@@ -101,7 +101,7 @@ func refusal(r *simrun.Result) string {
 }
 
 // Words returns the words of the texts.
-func (f Failure) Words() map[string]bool { return Words(strings.Join(f.Texts, "\n")) }
+func (f Complaint) Words() map[string]bool { return Words(strings.Join(f.Texts, "\n")) }
 
 // KeepsFailing reports whether the operator logs one error after another for a sample, until the end of a run.
 func KeepsFailing(s *discover.Sample, run *engine.Trace) bool { return repeatedError(s, run) != "" }

@@ -20,7 +20,7 @@ func TestStatusProblem(t *testing.T) {
 	} {
 		o := discover.ParseObjects("", []byte("{apiVersion: a/v1, kind: Gear, metadata: {name: one}, status: "+status+"}"))[0]
 		step := engine.Step{Point: engine.Point{Process: discover.ProgramName}, Changes: []engine.Change{{Ref: engine.Ref{Kind: "Gear", Name: "one"}, After: revision{content: o.Object}}}}
-		if got := StatusProblem(&discover.Sample{Object: o}, &engine.Trace{Steps: []engine.Step{step}}); got != want {
+		if got := StatusProblem(&discover.Sample{RepositoryObject: o}, &engine.Trace{Steps: []engine.Step{step}}); got != want {
 			t.Errorf("%s: want %q, got %q", status, want, got)
 		}
 	}

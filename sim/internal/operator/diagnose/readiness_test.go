@@ -65,7 +65,7 @@ func TestReadiness(t *testing.T) {
 
 // A sample without a status or workloads is not exercised if its reconciles keep failing.
 func TestReadinessWithRepeatedErrors(t *testing.T) {
-	for repeats, want := range map[int]coverage.State{minRepeats - 1: coverage.Unreported, minRepeats: coverage.NeverReady} {
+	for repeats, want := range map[int]coverage.ObjectStage{minRepeats - 1: coverage.Unreported, minRepeats: coverage.NeverReady} {
 		run := afterCreation("kind: ConfigMap, metadata: {name: c}")
 		note := engine.Note{Process: discover.ProgramName, Source: lockstep.SourceLog, Op: "info", Text: "error for one: no address", After: len(run.Steps)}
 		run.Notes = slices.Repeat([]engine.Note{note}, repeats)

@@ -12,7 +12,7 @@ import (
 // stub, and returns the entries of advice that it applied. It replaces o.Stubs with a new map, so
 // the caller can restore the previous one.
 func AddStubs(o *discover.Operator, advice []simrun.Advice) (followed []simrun.Advice) {
-	all := discover.Stubs{}
+	all := discover.StubEntries{}
 	maps.Copy(all, o.Stubs)
 	for _, a := range advice {
 		if key, entry := a.Stub(); key != "" {

@@ -29,7 +29,7 @@ func TestStubs(t *testing.T) {
 	stub := func(path string) any {
 		return map[string]any{"host": "bank", "routes": []any{map[string]any{"get": path, "answer": map[string]any{}}}}
 	}
-	if diff := cmp.Diff(discover.Stubs{"systems": {stub("/a"), stub("/b")}}, o.Stubs); diff != "" {
+	if diff := cmp.Diff(discover.StubEntries{"systems": {stub("/a"), stub("/b")}}, o.Stubs); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }

@@ -10,13 +10,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 )
 
-// A Reason says why Supply made an Addition.
-type Reason int
+// A Motive says why Supply made an Addition.
+type Motive int
 
 // The reasons for an Addition.
 const (
 	// WatchedNamespace means that the sample was moved to a namespace that the operator watches.
-	WatchedNamespace Reason = iota + 1
+	WatchedNamespace Motive = iota + 1
 	// OwnObject means that the operator looked for its own Pod or Deployment.
 	OwnObject
 	// Setting means that the operator requested a configuration object, such as a ConfigMap, that
@@ -28,7 +28,7 @@ const (
 
 // An Addition is one change that Supply made.
 type Addition struct {
-	Reason Reason
+	Reason Motive
 	// Object is the object that was added or moved. Reason and Object identify an addition.
 	Object engine.Ref
 	// SampleKind is the kind of the sample that refers to Object. It is set if Reason is Reference.
@@ -69,7 +69,7 @@ func Supply(o *discover.Operator, s *discover.Sample, previous *discover.Previou
 	if !FindHandler(o, s, run) {
 		return added
 	}
-	specs := []any{s.Object.Object["spec"]}
+	specs := []any{s.RepositoryObject.Object["spec"]}
 	if previous != nil {
 		specs = append(specs, previous.Spec)
 	}

@@ -15,7 +15,7 @@ func (r revision) Content() map[string]any { return r.content }
 
 // gear returns a sample named "one" with more fields in YAML flow style.
 func gear(fields string) *discover.Sample {
-	return &discover.Sample{Object: discover.ParseObjects("", []byte("{apiVersion: a/v1, kind: Gear, metadata: {name: one}, "+fields+"}"))[0]}
+	return &discover.Sample{RepositoryObject: discover.ParseObjects("", []byte("{apiVersion: a/v1, kind: Gear, metadata: {name: one}, "+fields+"}"))[0]}
 }
 
 // request returns a trace with one request.

@@ -40,7 +40,7 @@ func TestRead(t *testing.T) {
 		false: {{{Kind: "Secret", Namespace: "x", Name: "b", Found: true}}, {{Kind: "Secret", Labels: "role=lock", Found: true}}, {{Kind: "Pod", Found: true}}},
 	} {
 		for _, reads := range all {
-			if got := Read([]string{discover.ProgramName}, &simrun.Result{Trace: run, CacheReads: reads}, engine.Ref{Kind: "Secret", Namespace: "x", Name: "a"}); got != want {
+			if got := ReadUses([]string{discover.ProgramName}, &simrun.Result{Trace: run, CacheReads: reads}, engine.Ref{Kind: "Secret", Namespace: "x", Name: "a"}); got != want {
 				t.Errorf("%+v: got %v", reads, got)
 			}
 		}

@@ -12,7 +12,7 @@ var assertionKeys = []string{"assert", "error", "patch"}
 // withoutAssertions removes what the tests of kuttl and chainsaw expect to see. An assertion looks like an object, but
 // has only the fields that the test checks, often just a name and a status. The file of an assertion is named so, as
 // 01-assert.yaml is, or a step of a test in the same repository refers to it.
-func (repo *repository) withoutAssertions(all []Object) []Object {
+func (repo *repository) withoutAssertions(all []RepositoryObject) []RepositoryObject {
 	named := map[string]bool{}
 	for _, o := range all {
 		if strings.HasPrefix(o.GetKind(), "Test") || o.GetKind() == "StepTemplate" {
@@ -21,7 +21,7 @@ func (repo *repository) withoutAssertions(all []Object) []Object {
 			}
 		}
 	}
-	return slices.DeleteFunc(all, func(o Object) bool {
+	return slices.DeleteFunc(all, func(o RepositoryObject) bool {
 		if named[o.From] {
 			return true
 		}

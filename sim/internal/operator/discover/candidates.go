@@ -23,8 +23,8 @@ const maxCandidates = 3
 //  3. Other objects of the kind beside the sample, except Secrets and ConfigMaps, whose keys would be arbitrary.
 //
 // Each is a valid copy as a user would create it, under its own name and namespace. No two have the same spec or keys.
-func (o *Operator) Candidates(s *Sample, w Want) (best []Object) {
-	var ofKind, peers []Object
+func (o *Operator) Candidates(s *Sample, w Want) (best []RepositoryObject) {
+	var ofKind, peers []RepositoryObject
 	for _, example := range o.Examples() {
 		switch kind := groupKind(example); {
 		case kind == w.Kind.GroupKind:
@@ -34,16 +34,16 @@ func (o *Operator) Candidates(s *Sample, w Want) (best []Object) {
 		}
 	}
 	selector, err := labels.Parse(w.Selector)
-	matching := filterObjects(ofKind, func(c Object) bool {
+	matching := filterObjects(ofKind, func(c RepositoryObject) bool {
 		return c.GetName() == w.Name || w.Name == "" && w.Selector != "" && err == nil && selector.Matches(labels.Set(c.GetLabels()))
 	})
-	found := slices.Concat(beside(s.Object, matching), matching, counterparts(s.Object, w.Name, peers, ofKind))
+	found := slices.Concat(beside(s.RepositoryObject, matching), matching, counterparts(s.RepositoryObject, w.Name, peers, ofKind))
 	if !holdsData(w.Kind.Kind) {
-		found = append(found, beside(s.Object, ofKind)...)
+		found = append(found, beside(s.RepositoryObject, ofKind)...)
 	}
 	for _, c := range found {
 		c, ok := asCreated(c, o.CRDs)
-		same := func(other Object) bool { return reflect.DeepEqual(shapeOf(other), shapeOf(c)) }
+		same := func(other RepositoryObject) bool { return reflect.DeepEqual(shapeOf(other), shapeOf(c)) }
 		if ok && !slices.ContainsFunc(best, same) && !runsOperator(c, o.chosen) {
 			if best = append(best, c); len(best) == maxCandidates {
 				break
@@ -55,28 +55,28 @@ func (o *Operator) Candidates(s *Sample, w Want) (best []Object) {
 
 // runsOperator reports whether an object is a workload with an image of the installation. Such a workload is no
 // application for the operator to act on.
-func runsOperator(object Object, installation []Object) bool {
-	return slices.ContainsFunc(workloads([]Object{object}), func(w *workload) bool {
+func runsOperator(object RepositoryObject, installation []RepositoryObject) bool {
+	return slices.ContainsFunc(workloads([]RepositoryObject{object}), func(w *workload) bool {
 		return slices.ContainsFunc(workloads(installation), func(own *workload) bool { return own.container.Image == w.container.Image })
 	})
 }
 
-func filterObjects(all []Object, keep func(Object) bool) []Object {
-	return slices.DeleteFunc(slices.Clone(all), func(o Object) bool { return !keep(o) })
+func filterObjects(all []RepositoryObject, keep func(RepositoryObject) bool) []RepositoryObject {
+	return slices.DeleteFunc(slices.Clone(all), func(o RepositoryObject) bool { return !keep(o) })
 }
 
 // beside returns the objects in the file of o, and then the others in its folder. A Markdown page counts as one file.
-func beside(o Object, all []Object) []Object {
+func beside(o RepositoryObject, all []RepositoryObject) []RepositoryObject {
 	if o.From == "" {
 		return nil
 	}
-	file := func(o Object) string {
+	file := func(o RepositoryObject) string {
 		name, _, _ := strings.Cut(o.From, ":")
 		return name
 	}
 	return slices.Concat(
-		filterObjects(all, func(other Object) bool { return file(other) == file(o) }),
-		filterObjects(all, func(other Object) bool {
+		filterObjects(all, func(other RepositoryObject) bool { return file(other) == file(o) }),
+		filterObjects(all, func(other RepositoryObject) bool {
 			return file(other) != file(o) && filepath.Dir(other.From) == filepath.Dir(o.From)
 		}),
 	)
@@ -110,8 +110,8 @@ func mentionsIn(path string, value any, siblings map[string]any) (all []mention)
 
 // counterparts returns those of the objects that a peer names in a field in which the sample has the given name. The
 // objects of peers that agree with the sample in the neighbouring fields come first.
-func counterparts(sample Object, name string, peers, objects []Object) []Object {
-	var agreeing, others []Object
+func counterparts(sample RepositoryObject, name string, peers, objects []RepositoryObject) []RepositoryObject {
+	var agreeing, others []RepositoryObject
 	own := slices.DeleteFunc(mentionsIn("", sample.Object["spec"], nil), func(m mention) bool { return m.value != name || name == "" })
 	for _, peer := range peers {
 		for _, theirs := range mentionsIn("", peer.Object["spec"], nil) {
@@ -119,7 +119,7 @@ func counterparts(sample Object, name string, peers, objects []Object) []Object 
 			if i < 0 {
 				continue
 			}
-			named := beside(peer, filterObjects(objects, func(o Object) bool { return o.GetName() == theirs.value }))
+			named := beside(peer, filterObjects(objects, func(o RepositoryObject) bool { return o.GetName() == theirs.value }))
 			if reflect.DeepEqual(own[i].siblings, theirs.siblings) {
 				agreeing = append(agreeing, named...)
 			} else {
@@ -133,7 +133,7 @@ func counterparts(sample Object, name string, peers, objects []Object) []Object 
 func holdsData(kind string) bool { return kind == "Secret" || kind == "ConfigMap" }
 
 // shapeOf returns what makes a candidate worth a run of its own: the type and the keys of its data, or else its spec.
-func shapeOf(o Object) any {
+func shapeOf(o RepositoryObject) any {
 	if !holdsData(o.GetKind()) {
 		return o.Object["spec"]
 	}
@@ -144,7 +144,7 @@ func shapeOf(o Object) any {
 
 // asCreated returns a copy of an object as a user would create it: in the storage version, and without what only the
 // API server and controllers write. ok is false if the API server would not accept the copy.
-func asCreated(o Object, crds []Object) (_ Object, ok bool) {
+func asCreated(o RepositoryObject, crds []RepositoryObject) (_ RepositoryObject, ok bool) {
 	o.Unstructured = *o.DeepCopy()
 	if o.GetKind() != "Node" { // a node registers itself with its status
 		delete(o.Object, "status")

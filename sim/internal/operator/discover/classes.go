@@ -8,13 +8,13 @@ import (
 // storageClasses returns the StorageClasses that the samples and their related objects name, because the cluster
 // provisions volumes only for classes that exist. It prefers the repository's own, which have the provisioner that the
 // operator expects. The cluster's usual class is replaced only by one that accompanies a sample.
-func (p prerequisites) storageClasses(inRepository []Object) (all []Object) {
-	known := filterObjects(inRepository, func(o Object) bool { return o.GetName() != usualClass })
+func (p prerequisites) storageClasses(inRepository []RepositoryObject) (all []RepositoryObject) {
+	known := filterObjects(inRepository, func(o RepositoryObject) bool { return o.GetName() != usualClass })
 	for _, sample := range p.samples {
 		known = slices.Concat(sample.Related, known)
 	}
 	add := func(name string) {
-		isClass := func(object Object) bool { return isStorageClass(object) && object.GetName() == name }
+		isClass := func(object RepositoryObject) bool { return isStorageClass(object) && object.GetName() == name }
 		if slices.ContainsFunc(slices.Concat(all, p.installed), isClass) {
 			return
 		}
@@ -36,9 +36,9 @@ func (p prerequisites) storageClasses(inRepository []Object) (all []Object) {
 	if slices.ContainsFunc(slices.Concat(all, p.installed), isDefaultClass) {
 		return all
 	}
-	all = slices.DeleteFunc(all, func(o Object) bool { return o.GetName() == usualClass && o.From == "" })
+	all = slices.DeleteFunc(all, func(o RepositoryObject) bool { return o.GetName() == usualClass && o.From == "" })
 	class := newStorageClass(usualClass)
-	if slices.ContainsFunc(slices.Concat(all, p.installed), func(o Object) bool { return isStorageClass(o) && o.GetName() == usualClass }) {
+	if slices.ContainsFunc(slices.Concat(all, p.installed), func(o RepositoryObject) bool { return isStorageClass(o) && o.GetName() == usualClass }) {
 		class.SetName("cluster-default") // the repository's objects are not changed
 	}
 	class.SetAnnotations(map[string]string{defaultClassAnnotation: "true"})
@@ -50,25 +50,27 @@ const usualClass = "standard"
 
 const defaultClassAnnotation = "storageclass.kubernetes.io/is-default-class"
 
-func isStorageClass(o Object) bool { return o.GetKind() == "StorageClass" }
-func isDefaultClass(o Object) bool {
+func isStorageClass(o RepositoryObject) bool { return o.GetKind() == "StorageClass" }
+func isDefaultClass(o RepositoryObject) bool {
 	return isStorageClass(o) && o.GetAnnotations()[defaultClassAnnotation] == "true"
 }
 
-func newStorageClass(name string) (class Object) {
+func newStorageClass(name string) (class RepositoryObject) {
 	class.SetUnstructuredContent(map[string]any{"apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "metadata": map[string]any{"name": name},
 		"provisioner": "volumes.example", "allowVolumeExpansion": true})
 	return class
 }
 
 // storageClasses returns the repository's StorageClasses, including those in examples.
-func (repo *repository) storageClasses() []Object {
-	return filterObjects(repo.objects, func(o Object) bool { return isStorageClass(o) && !lacksDriver(o) && validateBuiltin(o) == nil })
+func (repo *repository) storageClasses() []RepositoryObject {
+	return filterObjects(repo.objects, func(o RepositoryObject) bool {
+		return isStorageClass(o) && !lacksDriver(o) && validateBuiltin(o) == nil
+	})
 }
 
 // lacksDriver reports whether an object is a StorageClass with a kubernetes.io provisioner. Its volumes would have to
 // be created by hand.
-func lacksDriver(o Object) bool {
+func lacksDriver(o RepositoryObject) bool {
 	provisioner, _ := o.Object["provisioner"].(string)
 	return isStorageClass(o) && strings.HasPrefix(provisioner, "kubernetes.io/")
 }
@@ -76,9 +78,9 @@ func lacksDriver(o Object) bool {
 // classNames returns the sorted names of the classes that the samples, their related objects and
 // the given objects use. prefix is the start of the field names in lower case, such as
 // "storageclass".
-func (p prerequisites) classNames(prefix string, objects []Object) (names []string) {
+func (p prerequisites) classNames(prefix string, objects []RepositoryObject) (names []string) {
 	for _, sample := range p.samples {
-		objects = slices.Concat(objects, []Object{sample.Object}, sample.Related)
+		objects = slices.Concat(objects, []RepositoryObject{sample.RepositoryObject}, sample.Related)
 	}
 	for _, object := range objects {
 		for field, value := range fieldsIn(object.Object) {
@@ -93,16 +95,16 @@ func (p prerequisites) classNames(prefix string, objects []Object) (names []stri
 
 // podClasses returns the PriorityClasses and RuntimeClasses that the samples and the installation
 // name. The API server rejects a pod whose class does not exist.
-func (p prerequisites) podClasses() []Object {
+func (p prerequisites) podClasses() []RepositoryObject {
 	return append(p.synthesizeClasses("scheduling.k8s.io/v1", "PriorityClass", "value", int64(1000)), p.synthesizeClasses("node.k8s.io/v1", "RuntimeClass", "handler", "runc")...)
 }
 
 // synthesizeClasses returns an object for each class of a kind that is named but not installed.
 // field is the kind's only required field.
-func (p prerequisites) synthesizeClasses(apiVersion, kind, field string, value any) (all []Object) {
+func (p prerequisites) synthesizeClasses(apiVersion, kind, field string, value any) (all []RepositoryObject) {
 	for _, name := range p.classNames(strings.ToLower(kind), p.installed) {
-		installed := func(object Object) bool { return object.GetKind() == kind && object.GetName() == name }
-		class := Object{}
+		installed := func(object RepositoryObject) bool { return object.GetKind() == kind && object.GetName() == name }
+		class := RepositoryObject{}
 		class.SetUnstructuredContent(map[string]any{"apiVersion": apiVersion, "kind": kind, "metadata": map[string]any{"name": name}, field: value})
 		if validateBuiltin(class) == nil && !slices.ContainsFunc(p.installed, installed) { // validation rejects the reserved system- names
 			all = append(all, class)

@@ -11,13 +11,13 @@ import (
 // volumes.
 func TestStorageClasses(t *testing.T) {
 	claims := []any{map[string]any{"spec": map[string]any{"storageClassName": "fast"}}}
-	sample := Object{Unstructured: unstructured.Unstructured{Object: map[string]any{
+	sample := RepositoryObject{Unstructured: unstructured.Unstructured{Object: map[string]any{
 		"spec": map[string]any{"storage": map[string]any{"storageClass": "slow"}, "backup": map[string]any{"storageClass": "slow"}, "claims": claims},
 	}}}
-	related := Object{Unstructured: unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"storageClassName": "own"}}}}
-	own := Object{Unstructured: unstructured.Unstructured{Object: map[string]any{"kind": "StorageClass", "metadata": map[string]any{"name": "own"}, "provisioner": "own.example"}}}
+	related := RepositoryObject{Unstructured: unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"storageClassName": "own"}}}}
+	own := RepositoryObject{Unstructured: unstructured.Unstructured{Object: map[string]any{"kind": "StorageClass", "metadata": map[string]any{"name": "own"}, "provisioner": "own.example"}}}
 	var names []string
-	for _, class := range (prerequisites{samples: []Sample{{Object: sample, Related: []Object{related}}}}).storageClasses([]Object{own}) {
+	for _, class := range (prerequisites{samples: []Sample{{RepositoryObject: sample, Related: []RepositoryObject{related}}}}).storageClasses([]RepositoryObject{own}) {
 		names = append(names, class.GetName()+" "+class.Object["provisioner"].(string))
 	}
 	if !slices.Equal(names, []string{"fast volumes.example", "own own.example", "slow volumes.example", "standard volumes.example"}) {
@@ -26,11 +26,11 @@ func TestStorageClasses(t *testing.T) {
 }
 
 func TestPodClasses(t *testing.T) {
-	naming := func(class string) Object {
-		return Object{Unstructured: unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"priorityClassName": class, "runtimeClassName": "box"}}}}
+	naming := func(class string) RepositoryObject {
+		return RepositoryObject{Unstructured: unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"priorityClassName": class, "runtimeClassName": "box"}}}}
 	}
 	var names []string
-	for _, class := range (prerequisites{samples: []Sample{{Object: naming("high")}}, installed: []Object{naming("system-node-critical"), naming("own")}}).podClasses() {
+	for _, class := range (prerequisites{samples: []Sample{{RepositoryObject: naming("high")}}, installed: []RepositoryObject{naming("system-node-critical"), naming("own")}}).podClasses() {
 		names = append(names, class.GetName())
 	}
 	if !slices.Equal(names, []string{"high", "own", "box"}) {
@@ -45,7 +45,7 @@ func TestUsualStorageClassStays(t *testing.T) {
 ---
 {apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: standard}, provisioner: other.example}`))
 	sample := ParseObjects("", []byte("{apiVersion: a.example/v1, kind: Gear, spec: {storageClassName: local}}"))[0]
-	all := (prerequisites{samples: []Sample{{Object: sample}}}).storageClasses(classes)
+	all := (prerequisites{samples: []Sample{{RepositoryObject: sample}}}).storageClasses(classes)
 	if len(all) != 2 || all[0].From != "other.yaml" || all[1].GetName() != "standard" || all[1].From != "" || !isDefaultClass(all[1]) {
 		t.Errorf("want the repository's class local and the cluster's default, got %v", all)
 	}

@@ -21,7 +21,7 @@ type Companion struct {
 
 // findCompanions returns the installation's processes other than the operator. It skips programs of
 // other projects, such as a database.
-func findCompanions(programs []Program, own *workload, all []Object) (processes []Companion) {
+func findCompanions(programs []Program, own *workload, all []RepositoryObject) (processes []Companion) {
 	for _, w := range workloads(all) {
 		replicas := w.deployment.Spec.Replicas
 		if w.deployment.Name == own.deployment.Name && w.namespace() == own.namespace() || replicas != nil && *replicas == 0 {

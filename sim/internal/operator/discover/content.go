@@ -36,10 +36,10 @@ var OtherValues = []string{"https://placeholder.example", "1", "{}"}
 func IsDataKey(key string) bool { return len(validation.IsConfigMapKey(key)) == 0 }
 
 // HoldsData reports whether the object is a Secret or a ConfigMap.
-func (o *Object) HoldsData() bool { return holdsData(o.GetKind()) }
+func (o *RepositoryObject) HoldsData() bool { return holdsData(o.GetKind()) }
 
 // Data returns the decoded data of a Secret or ConfigMap.
-func (o *Object) Data() map[string]string {
+func (o *RepositoryObject) Data() map[string]string {
 	all := map[string]string{}
 	data, _ := o.Manifest()["data"].(map[string]any)
 	for key, value := range data {
@@ -53,7 +53,7 @@ func (o *Object) Data() map[string]string {
 }
 
 // WithData returns a copy of a Secret or ConfigMap in which some keys have the given values.
-func (o Object) WithData(values map[string]string) Object {
+func (o RepositoryObject) WithData(values map[string]string) RepositoryObject {
 	o.Unstructured = *o.DeepCopy()
 	moveStringData(&o)
 	data, _ := o.Object["data"].(map[string]any)
@@ -71,7 +71,7 @@ func (o Object) WithData(values map[string]string) Object {
 }
 
 // WithKeys returns a copy of a Secret or ConfigMap with a placeholder for each of the keys that it lacks.
-func (o Object) WithKeys(keys ...string) Object {
+func (o RepositoryObject) WithKeys(keys ...string) RepositoryObject {
 	present, added := o.Data(), map[string]string{}
 	for _, key := range keys {
 		if _, has := present[key]; !has {
@@ -82,10 +82,10 @@ func (o Object) WithKeys(keys ...string) Object {
 }
 
 // HasPlaceholder reports whether a key of a Secret or ConfigMap has the value that stands for any text.
-func (o *Object) HasPlaceholder(key string) bool { return o.Data()[key] == placeholderText }
+func (o *RepositoryObject) HasPlaceholder(key string) bool { return o.Data()[key] == placeholderText }
 
 // WithLabels returns a copy of the object with further labels.
-func (o Object) WithLabels(added map[string]string) Object {
+func (o RepositoryObject) WithLabels(added map[string]string) RepositoryObject {
 	all := map[string]string{}
 	maps.Copy(all, o.GetLabels())
 	maps.Copy(all, added)
@@ -96,8 +96,8 @@ func (o Object) WithLabels(added map[string]string) Object {
 
 // WithReferencedKeys returns a Secret or ConfigMap with all the keys that the sample's references to it name. It
 // returns any other object as it is.
-func (s *Sample) WithReferencedKeys(o Object) Object {
-	for _, r := range referencesIn(s.Object.Object["spec"]) {
+func (s *Sample) WithReferencedKeys(o RepositoryObject) RepositoryObject {
+	for _, r := range referencesIn(s.RepositoryObject.Object["spec"]) {
 		if placeholder := r.placeholder(o.NamespaceOrDefault()); placeholder.Ref() == o.Ref() && len(referencedKeys(r.fields)) > 0 {
 			o = o.WithKeys(referencedKeys(r.fields)...)
 		}
@@ -107,13 +107,13 @@ func (s *Sample) WithReferencedKeys(o Object) Object {
 
 // Substitutes returns the repository's Secrets or ConfigMaps that could take the place of a guessed one, under its
 // name. The likeliest comes first.
-func Substitutes(o *Operator, s *Sample, guessed Object) (all []Object) {
+func Substitutes(o *Operator, s *Sample, guessed RepositoryObject) (all []RepositoryObject) {
 	kind, _ := o.KindCalled(guessed.GetKind())
 	for _, c := range o.Candidates(s, Want{Kind: kind, Namespace: guessed.NamespaceOrDefault(), Name: guessed.GetName()}) {
 		c.SetName(guessed.GetName())
 		c.SetNamespace(guessed.NamespaceOrDefault())
 		c.SetUID(guessed.GetUID())
-		c.Guess = &Guess{Text: guessed.Guess.Text, Why: guessed.Guess.Why}
+		c.Guess = &Accompaniment{Text: guessed.Guess.Text, Why: guessed.Guess.Why}
 		if c.From != guessed.From {
 			all = append(all, s.WithReferencedKeys(c.WithLabels(guessed.GetLabels())))
 		}

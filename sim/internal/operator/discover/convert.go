@@ -13,7 +13,7 @@ import (
 // toStorageVersion converts a sample to the storage version of its CRD, because a scenario can
 // apply only that version. It also removes ".../paused" annotations, with which some samples
 // suspend their controllers. It returns objects of other kinds unchanged.
-func toStorageVersion(kind, o Object) Object {
+func toStorageVersion(kind, o RepositoryObject) RepositoryObject {
 	if !definesKindOf(kind, o) {
 		return o
 	}
@@ -62,7 +62,7 @@ func convertReferences(value any, schema map[string]any) {
 
 // encodeSecretData base64-encodes the values of a Secret that are not valid base64, so that the API
 // server accepts it. Documentation often has placeholders such as "<base64 of the token>".
-func encodeSecretData(o Object) Object {
+func encodeSecretData(o RepositoryObject) RepositoryObject {
 	data, _ := o.Object["data"].(map[string]any)
 	if o.GetKind() != "Secret" || o.GetAPIVersion() != "v1" || data == nil {
 		return o

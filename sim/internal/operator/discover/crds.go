@@ -20,7 +20,7 @@ import (
 
 // findCRDs returns the CRDs of the operator's kinds, and messages for Operator.Missing. installed are the objects
 // of the installation.
-func (repo *repository) findCRDs(installed []Object) (crds []Object, missing []string) {
+func (repo *repository) findCRDs(installed []RepositoryObject) (crds []RepositoryObject, missing []string) {
 	valid, missing := repo.crds(installed)
 	fromExamples, fromGoTypes := repo.uninstalledCRDs(valid)
 	if len(fromGoTypes) > 0 {
@@ -33,11 +33,11 @@ func (repo *repository) findCRDs(installed []Object) (crds []Object, missing []s
 // crds returns the CRDs of the installation, and those elsewhere in the repository that the
 // installation lacks. It skips kustomize patches, which look like CRDs but have no spec.names.
 // rejected has a message for each CRD that the API server does not accept.
-func (repo *repository) crds(installed []Object) (all []Object, rejected []string) {
+func (repo *repository) crds(installed []RepositoryObject) (all []RepositoryObject, rejected []string) {
 	problems := map[string]string{}
 	for _, o := range append(slices.Clone(installed), repo.objects...) {
 		names, _, _ := unstructured.NestedMap(o.Object, "spec", "names")
-		same := func(other Object) bool { return other.GetName() == o.GetName() || SameKind(o, other) }
+		same := func(other RepositoryObject) bool { return other.GetName() == o.GetName() || SameKind(o, other) }
 		if o.GetKind() != crdKind || len(names) == 0 || slices.ContainsFunc(all, same) || repo.locateObject(o).isExample() {
 			continue
 		}
@@ -50,16 +50,16 @@ func (repo *repository) crds(installed []Object) (all []Object, rejected []strin
 		all = append(all, o)
 	}
 	repo.addKustomizeLabels(all)
-	slices.SortFunc(all, func(a, b Object) int { return strings.Compare(a.GetName(), b.GetName()) })
+	slices.SortFunc(all, func(a, b RepositoryObject) int { return strings.Compare(a.GetName(), b.GetName()) })
 	return all, slices.Sorted(maps.Values(problems))
 }
 
 // SameKind reports whether two CRDs define the same group and kind. An API server serves only the
 // first.
-func SameKind(a, b Object) bool { return definedKind(a) == definedKind(b) }
+func SameKind(a, b RepositoryObject) bool { return definedKind(a) == definedKind(b) }
 
 // isValidCRD reports whether an object is a CRD that the API server accepts.
-func isValidCRD(o Object) bool {
+func isValidCRD(o RepositoryObject) bool {
 	if o.GetKind() != crdKind {
 		return false
 	}
@@ -69,8 +69,8 @@ func isValidCRD(o Object) bool {
 
 // exampleCRD returns the CRD that tests or examples have for an object's kind, as a slice of at
 // most one.
-func (repo *repository) exampleCRD(o Object) []Object {
-	i := slices.IndexFunc(repo.objects, func(d Object) bool {
+func (repo *repository) exampleCRD(o RepositoryObject) []RepositoryObject {
+	i := slices.IndexFunc(repo.objects, func(d RepositoryObject) bool {
 		return definesKindOf(d, o) && !repo.locateObject(d).isProposal() && isValidCRD(d)
 	})
 	if i < 0 {
@@ -81,8 +81,8 @@ func (repo *repository) exampleCRD(o Object) []Object {
 
 // addKustomizeLabels gives CRDs that were read from files the labels that the kustomization of
 // their folder adds. Some operators read a kind's capabilities from those labels.
-func (repo *repository) addKustomizeLabels(crds []Object) {
-	built := map[string][]Object{}
+func (repo *repository) addKustomizeLabels(crds []RepositoryObject) {
+	built := map[string][]RepositoryObject{}
 	for i, d := range crds {
 		folder := path.Dir(filepath.ToSlash(d.From))
 		if path.Base(folder) == "bases" {
@@ -94,7 +94,7 @@ func (repo *repository) addKustomizeLabels(crds []Object) {
 		if _, known := built[folder]; !known {
 			built[folder], _, _ = buildKustomization(repo.dir, folder) // a folder that cannot be built adds no labels
 		}
-		same := func(o Object) bool { return o.GetKind() == crdKind && o.GetName() == d.GetName() }
+		same := func(o RepositoryObject) bool { return o.GetKind() == crdKind && o.GetName() == d.GetName() }
 		if at := slices.IndexFunc(built[folder], same); at >= 0 {
 			meta, _, _ := unstructured.NestedMap(d.Object, "metadata") // a copy
 			crds[i].Object = maps.Clone(d.Object)
@@ -107,20 +107,22 @@ func (repo *repository) addKustomizeLabels(crds []Object) {
 const crdKind = "CustomResourceDefinition"
 
 // countCRDs returns how many of the objects are CRDs.
-func countCRDs(all []Object) int {
-	return len(filterObjects(all, func(o Object) bool { return o.GetKind() == crdKind }))
+func countCRDs(all []RepositoryObject) int {
+	return len(filterObjects(all, func(o RepositoryObject) bool { return o.GetKind() == crdKind }))
 }
 
 // definesKindOf reports whether a CRD defines the kind of an object.
-func definesKindOf(d, object Object) bool {
+func definesKindOf(d, object RepositoryObject) bool {
 	return specText(d, "names", "kind") == object.GetKind() && specText(d, "group") == groupKind(object).Group
 }
 
 // crdFor returns the CRD that defines the kind of an object, or false if there is none.
-func crdFor(crds []Object, o Object) (Object, bool) { return findCRD(crds, groupKind(o)) }
+func crdFor(crds []RepositoryObject, o RepositoryObject) (RepositoryObject, bool) {
+	return findCRD(crds, groupKind(o))
+}
 
 // kindNames returns the kinds that CRDs define, separated by commas.
-func kindNames(crds []Object) string {
+func kindNames(crds []RepositoryObject) string {
 	names := make([]string, 0, len(crds))
 	for _, d := range crds {
 		names = append(names, definedKind(d).Kind)
@@ -129,7 +131,7 @@ func kindNames(crds []Object) string {
 }
 
 // findVersion returns the first version of a CRD that matches, or nil if there is none or it has no schema.
-func findVersion(kind Object, matches func(apiextensionsv1.CustomResourceDefinitionVersion) bool) *apiextensionsv1.CustomResourceDefinitionVersion {
+func findVersion(kind RepositoryObject, matches func(apiextensionsv1.CustomResourceDefinitionVersion) bool) *apiextensionsv1.CustomResourceDefinitionVersion {
 	var d apiextensionsv1.CustomResourceDefinition
 	if runtime.DefaultUnstructuredConverter.FromUnstructured(kind.Object, &d) != nil {
 		return nil
@@ -142,7 +144,7 @@ func findVersion(kind Object, matches func(apiextensionsv1.CustomResourceDefinit
 }
 
 // SpecSchema returns the schema of spec in the sample's version of a CRD, or nil.
-func SpecSchema(kind, sample Object) *apiextensionsv1.JSONSchemaProps {
+func SpecSchema(kind, sample RepositoryObject) *apiextensionsv1.JSONSchemaProps {
 	version := findVersion(kind, func(v apiextensionsv1.CustomResourceDefinitionVersion) bool {
 		return definedKind(kind).Group+"/"+v.Name == sample.GetAPIVersion()
 	})
@@ -154,8 +156,8 @@ func SpecSchema(kind, sample Object) *apiextensionsv1.JSONSchemaProps {
 
 // AddCRDFiles adds the CRDs in files of other projects, with their kustomize patches, and returns the names of those that are new.
 func (o *Operator) AddCRDFiles(files []string) (added []string) {
-	var found []Object
-	isUnwanted := func(d Object) bool { return d.GetKind() != crdKind || containsObject(o.CRDs, &d) }
+	var found []RepositoryObject
+	isUnwanted := func(d RepositoryObject) bool { return d.GetKind() != crdKind || containsObject(o.CRDs, &d) }
 	for _, file := range files {
 		text, _ := readText(file) // the error is ignored: the caller has just read this file
 		found = append(found, slices.DeleteFunc(concreteObjects(file, text), isUnwanted)...)
@@ -166,9 +168,9 @@ func (o *Operator) AddCRDFiles(files []string) (added []string) {
 // AddCRDs adds CRDs such as CRDFromGoTypes returns, and returns the names of those that are new. It leaves out a CRD
 // for a group of Kubernetes itself, and one that the API server would reject, because no scenario could run with it.
 func (o *Operator) AddCRDs(contents []map[string]any) (added []string) {
-	var all []Object
+	var all []RepositoryObject
 	for _, content := range contents {
-		d := Object{Unstructured: unstructured.Unstructured{Object: content}}
+		d := RepositoryObject{Unstructured: unstructured.Unstructured{Object: content}}
 		group := definedKind(d).Group
 		if strings.HasSuffix(group, ".k8s.io") || strings.HasSuffix(group, ".kubernetes.io") {
 			d.Unstructured = *d.DeepCopy()
@@ -182,8 +184,8 @@ func (o *Operator) AddCRDs(contents []map[string]any) (added []string) {
 }
 
 // addAcceptedCRDs adds the CRDs that the API server accepts and that are not Absent, and returns the names of the new ones.
-func addAcceptedCRDs(o *Operator, all []Object) (added []string) {
-	o.CRDs, added = appendCRDs(o.CRDs, slices.DeleteFunc(all, func(d Object) bool {
+func addAcceptedCRDs(o *Operator, all []RepositoryObject) (added []string) {
+	o.CRDs, added = appendCRDs(o.CRDs, slices.DeleteFunc(all, func(d RepositoryObject) bool {
 		if slices.Contains(o.Absent, d.GetName()) {
 			return true
 		}
@@ -194,10 +196,10 @@ func addAcceptedCRDs(o *Operator, all []Object) (added []string) {
 }
 
 // appendCRDs appends the CRDs whose names are new to known, and also returns those names.
-func appendCRDs(known, more []Object) (all []Object, added []string) {
+func appendCRDs(known, more []RepositoryObject) (all []RepositoryObject, added []string) {
 	all = known
 	for _, d := range more {
-		if !slices.ContainsFunc(all, func(other Object) bool { return other.GetName() == d.GetName() }) {
+		if !slices.ContainsFunc(all, func(other RepositoryObject) bool { return other.GetName() == d.GetName() }) {
 			all, added = append(all, d), append(added, d.GetName())
 		}
 	}
@@ -206,12 +208,12 @@ func appendCRDs(known, more []Object) (all []Object, added []string) {
 
 // CRDOf returns the CRD of a sample's kind. For a built-in kind it returns an equivalent object that
 // holds only the names and the scope. The sample must come from this operator.
-func (o *Operator) CRDOf(s *Sample) Object {
+func (o *Operator) CRDOf(s *Sample) RepositoryObject {
 	all := slices.Concat(o.CRDs, o.builtinCRDs)
 	if s.RuntimeCRD != nil {
 		all = append(all, *s.RuntimeCRD)
 	}
-	return all[slices.IndexFunc(all, func(d Object) bool { return definesKindOf(d, s.Object) })]
+	return all[slices.IndexFunc(all, func(d RepositoryObject) bool { return definesKindOf(d, s.RepositoryObject) })]
 }
 
 // uninstalledCRDs returns CRDs for the kinds that have samples but no installed CRD: only tests
@@ -220,7 +222,7 @@ func (o *Operator) CRDOf(s *Sample) Object {
 // fromExamples are CRDs found in tests or examples. fromGoTypes are synthesized from the Go types.
 // If a group has no CRD at all, fromGoTypes covers all of its kinds, including those without a
 // sample.
-func (repo *repository) uninstalledCRDs(crds []Object) (fromExamples, fromGoTypes []Object) {
+func (repo *repository) uninstalledCRDs(crds []RepositoryObject) (fromExamples, fromGoTypes []RepositoryObject) {
 	sampled := map[apischema.GroupKind]bool{}
 	groups := map[string]bool{}
 	for _, o := range repo.objects {
@@ -232,21 +234,21 @@ func (repo *repository) uninstalledCRDs(crds []Object) (fromExamples, fromGoType
 		fromExamples = append(fromExamples, repo.exampleCRD(o)...)
 	}
 	for _, group := range slices.Sorted(maps.Keys(groups)) {
-		var defined []Object // the group's CRDs, anywhere in the repository
+		var defined []RepositoryObject // the group's CRDs, anywhere in the repository
 		for _, o := range repo.objects {
-			if hasGroup([]Object{o}, group) && isValidCRD(o) {
+			if hasGroup([]RepositoryObject{o}, group) && isValidCRD(o) {
 				defined = append(defined, o)
 			}
 		}
 		declared := goKinds(repo.dir, group)
 		for _, resource := range slices.Sorted(maps.Keys(declared)) {
 			kind := apischema.GroupKind{Group: group, Kind: declared[resource].kind}
-			isDefined := slices.ContainsFunc(defined, func(d Object) bool { return definedKind(d) == kind || d.GetName() == resource+"."+group })
+			isDefined := slices.ContainsFunc(defined, func(d RepositoryObject) bool { return definedKind(d) == kind || d.GetName() == resource+"."+group })
 			if isDefined || len(defined) > 0 && !sampled[kind] {
 				continue
 			}
 			content := declared[resource].toCRD(apischema.GroupResource{Group: group, Resource: grantedPlural(roleRules(repo.objects), kind)})
-			fromGoTypes = append(fromGoTypes, Object{Unstructured: unstructured.Unstructured{Object: content}})
+			fromGoTypes = append(fromGoTypes, RepositoryObject{Unstructured: unstructured.Unstructured{Object: content}})
 		}
 	}
 	repo.addKustomizeLabels(fromExamples)
@@ -254,6 +256,6 @@ func (repo *repository) uninstalledCRDs(crds []Object) (fromExamples, fromGoType
 }
 
 // hasGroup reports whether an API group is built in or belongs to one of the CRDs.
-func hasGroup(crds []Object, group string) bool {
-	return isBuiltinGroup(group) || slices.ContainsFunc(crds, func(d Object) bool { return definedKind(d).Group == group })
+func hasGroup(crds []RepositoryObject, group string) bool {
+	return isBuiltinGroup(group) || slices.ContainsFunc(crds, func(d RepositoryObject) bool { return definedKind(d).Group == group })
 }

@@ -14,14 +14,14 @@ import (
 // withKustomizePatches returns the CRDs of other projects as the kustomizations beside their files build them. A
 // project patches what controller-gen cannot express, so the file alone may reject valid objects. The conversion stays
 // that of the file, because the other project's webhook does not run.
-func withKustomizePatches(crds []Object) (all []Object) {
-	built := map[string][]Object{}
+func withKustomizePatches(crds []RepositoryObject) (all []RepositoryObject) {
+	built := map[string][]RepositoryObject{}
 	for _, d := range crds {
 		folder := kustomizationOf(d.From)
 		if _, known := built[folder]; !known && folder != "" {
 			built[folder], _, _ = buildKustomization(folder, ".") // a folder that cannot be built patches nothing
 		}
-		if i := slices.IndexFunc(built[folder], func(o Object) bool { return o.Ref() == d.Ref() }); i >= 0 {
+		if i := slices.IndexFunc(built[folder], func(o RepositoryObject) bool { return o.Ref() == d.Ref() }); i >= 0 {
 			patched, spec := d, maps.Clone(jsonobj.Map(built[folder][i].Object, "spec"))
 			delete(spec, "conversion")
 			if conversion := jsonobj.Map(d.Object, "spec", "conversion"); conversion != nil {

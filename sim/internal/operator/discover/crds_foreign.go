@@ -11,8 +11,8 @@ import (
 // separateForeignCRDs tells the operator's own kinds from those of other projects, whose CRDs a repository keeps for
 // its tests. Only own kinds get samples. served has the own CRDs too, and lacks the CRDs in examples that the
 // operator has no permission to use. installed are the objects of the installation.
-func (repo *repository) separateForeignCRDs(crds, installed []Object) (own, served []Object) {
-	rules := roleRules(slices.Concat(installed, slices.DeleteFunc(slices.Clone(repo.objects), func(o Object) bool {
+func (repo *repository) separateForeignCRDs(crds, installed []RepositoryObject) (own, served []RepositoryObject) {
+	rules := roleRules(slices.Concat(installed, slices.DeleteFunc(slices.Clone(repo.objects), func(o RepositoryObject) bool {
 		return !o.IsRBAC() || repo.locateObject(o).isExample()
 	})))
 	ownGroups := map[string]bool{}
@@ -22,7 +22,7 @@ func (repo *repository) separateForeignCRDs(crds, installed []Object) (own, serv
 			ownGroups[group] = hasGroup(installed, group) || writesStatus(rules, group) || len(goKinds(repo.dir, group)) > 0
 		}
 	}
-	hasOwn := slices.ContainsFunc(crds, func(d Object) bool { return ownGroups[definedKind(d).Group] })
+	hasOwn := slices.ContainsFunc(crds, func(d RepositoryObject) bool { return ownGroups[definedKind(d).Group] })
 	for _, d := range crds {
 		group, isExample := definedKind(d).Group, repo.locateObject(d).isExample()
 		granted := slices.ContainsFunc(rules, func(r rbacv1.PolicyRule) bool {
@@ -49,7 +49,7 @@ func writesStatus(rules []rbacv1.PolicyRule, group string) bool {
 }
 
 // roleRules returns the rules of the Roles and ClusterRoles among the objects.
-func roleRules(objects []Object) (all []rbacv1.PolicyRule) {
+func roleRules(objects []RepositoryObject) (all []rbacv1.PolicyRule) {
 	for _, o := range objects {
 		var role rbacv1.ClusterRole
 		if strings.HasSuffix(o.GetKind(), "Role") && runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, &role) == nil {

@@ -13,7 +13,7 @@ import (
 
 // env returns the container's environment: literal values, values from ConfigMaps and Secrets, and
 // fields of the pod.
-func (w *workload) env(all []Object) map[string]string {
+func (w *workload) env(all []RepositoryObject) map[string]string {
 	env := map[string]string{}
 	for _, from := range w.container.EnvFrom {
 		data := map[string]string{}
@@ -31,7 +31,7 @@ func (w *workload) env(all []Object) map[string]string {
 		if value, known := w.value(e.ValueFrom, all); known {
 			env[e.Name] = value
 		} else if e.ValueFrom == nil {
-			env[e.Name] = expand(e.Value, env)
+			env[e.Name] = expandVariables(e.Value, env)
 		}
 	}
 	return env
@@ -39,7 +39,7 @@ func (w *workload) env(all []Object) map[string]string {
 
 // value resolves the valueFrom of a variable. It does not resolve resourceFieldRef, because no
 // resource limits apply here.
-func (w *workload) value(from *corev1.EnvVarSource, all []Object) (value string, known bool) {
+func (w *workload) value(from *corev1.EnvVarSource, all []RepositoryObject) (value string, known bool) {
 	switch {
 	case from == nil:
 	case from.FieldRef != nil:
@@ -62,9 +62,9 @@ func (w *workload) value(from *corev1.EnvVarSource, all []Object) (value string,
 	return value, known
 }
 
-// expand substitutes references such as "$(POD_NAMESPACE)". It replaces an installer's placeholder,
+// expandVariables substitutes references such as "$(POD_NAMESPACE)". It replaces an installer's placeholder,
 // such as "${DIAGNOSTICS:=:8443}", with its default.
-func expand(text string, env map[string]string) string {
+func expandVariables(text string, env map[string]string) string {
 	text = shellDefault.ReplaceAllString(text, "$1")
 	var pairs []string
 	for _, name := range slices.Sorted(maps.Keys(env)) {
@@ -76,7 +76,7 @@ func expand(text string, env map[string]string) string {
 var shellDefault = regexp.MustCompile(`\$\{\w+:?[=-]([^}]*)\}`)
 
 // dataOf returns the decoded data of an installed ConfigMap or Secret.
-func dataOf(kind, name string, all []Object) map[string]string {
+func dataOf(kind, name string, all []RepositoryObject) map[string]string {
 	data := map[string]string{}
 	for _, object := range all {
 		if object.GetKind() != kind || object.GetName() != name {

@@ -8,7 +8,7 @@ import (
 )
 
 func TestEnvFromAddsItsPrefix(t *testing.T) {
-	var settings, login Object
+	var settings, login RepositoryObject
 	settings.Object = map[string]any{"kind": "ConfigMap", "metadata": map[string]any{"name": "shop"}, "data": map[string]any{"HOST": "north"}}
 	login.Object = map[string]any{"kind": "Secret", "metadata": map[string]any{"name": "shop"}, "data": map[string]any{"USER": "bWU="}}
 	shop := corev1.LocalObjectReference{Name: "shop"}
@@ -16,7 +16,7 @@ func TestEnvFromAddsItsPrefix(t *testing.T) {
 		{Prefix: "SHOP_", ConfigMapRef: &corev1.ConfigMapEnvSource{LocalObjectReference: shop}},
 		{SecretRef: &corev1.SecretEnvSource{LocalObjectReference: shop}},
 	}}}
-	if got, want := w.env([]Object{settings, login}), map[string]string{"SHOP_HOST": "north", "USER": "me"}; !maps.Equal(got, want) {
+	if got, want := w.env([]RepositoryObject{settings, login}), map[string]string{"SHOP_HOST": "north", "USER": "me"}; !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

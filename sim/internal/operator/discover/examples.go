@@ -21,7 +21,7 @@ const (
 // Examples returns the objects in the repository's samples, docs, tests and test data, the best
 // sources first. Custom resources are in their storage version, and have no status. The objects are
 // not validated, but those that are meant to be rejected and those in proposals are left out.
-func (o *Operator) Examples() (all []Object) {
+func (o *Operator) Examples() (all []RepositoryObject) {
 	if o.repo == nil {
 		return nil
 	}
@@ -42,12 +42,12 @@ func (o *Operator) Examples() (all []Object) {
 		delete(example.Object, "status")
 		all = append(all, example)
 	}
-	slices.SortStableFunc(all, func(a, b Object) int { return cmp.Compare(ranks[a.From], ranks[b.From]) })
+	slices.SortStableFunc(all, func(a, b RepositoryObject) int { return cmp.Compare(ranks[a.From], ranks[b.From]) })
 	return all
 }
 
 // testData returns the objects in the testdata folders, which scanRepository skips.
-func (repo *repository) testData() (all []Object) {
+func (repo *repository) testData() (all []RepositoryObject) {
 	left := int64(maxTestData)
 	_ = fs.WalkDir(os.DirFS(repo.dir), ".", func(name string, entry fs.DirEntry, err error) error { // the callback never fails
 		switch {
@@ -104,18 +104,18 @@ func (o *Operator) GoSources() (paths []string) {
 
 // SampleFrom returns one of the Examples as a sample with its related objects, or false if the API
 // server would reject it.
-func (o *Operator) SampleFrom(example Object) (Sample, bool) {
+func (o *Operator) SampleFrom(example RepositoryObject) (Sample, bool) {
 	d, custom := crdFor(o.CRDs, example)
-	s := Sample{Object: example, Builtin: !custom}
+	s := Sample{RepositoryObject: example, Builtin: !custom}
 	if s.Builtin {
 		if builtinResource(example) == nil || validateBuiltin(example) != nil {
 			return s, false
 		}
-	} else if s.Object = toStorageVersion(d, example); validateCustom(d, s.Object) != nil {
+	} else if s.RepositoryObject = toStorageVersion(d, example); validateCustom(d, s.RepositoryObject) != nil {
 		return s, false
 	}
 	s.Unstructured = *s.DeepCopy()
-	s.Related = o.repo.relatedObjects(s.Object, o.CRDs)
+	s.Related = o.repo.relatedObjects(s.RepositoryObject, o.CRDs)
 	s.setScope(o.CRDs)
 	for k := range o.Samples {
 		if other := &o.Samples[k]; other.GetKind() != s.GetKind() && s.dependsOn(other) {

@@ -16,7 +16,7 @@ import (
 
 // A renderedChart is what `helm install` would create from a chart with its default values and the user's.
 type renderedChart struct {
-	objects []Object
+	objects []RepositoryObject
 	missing []string // messages about what could not be rendered
 	partial bool     // a template was left out or stubbed, so objects may be missing
 }
@@ -119,7 +119,7 @@ func renderOnce(dir, folder string, user map[string]any, set string) (*renderedC
 // isSkippedHook reports whether an object is a Helm hook that is not part of the installed product:
 // a Job or Pod that runs once, or any object that only a test, upgrade, rollback or deletion
 // creates.
-func isSkippedHook(o Object) bool {
+func isSkippedHook(o RepositoryObject) bool {
 	hooks := o.GetAnnotations()["helm.sh/hook"]
 	onInstall := slices.ContainsFunc(strings.Split(hooks, ","), func(hook string) bool {
 		return slices.Contains([]string{"pre-install", "post-install", "crd-install"}, strings.ToLower(strings.TrimSpace(hook)))

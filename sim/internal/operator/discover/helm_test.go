@@ -94,7 +94,7 @@ func TestSampleSources(t *testing.T) {
 	}
 	spring := o.Samples[3]
 	want := map[string]any{"teeth": int64(6), "size": "small", "metal": "EXAMPLE"}
-	if diff := cmp.Diff(want, spring.Object.Object["spec"]); diff != "" || !spring.Synthesized {
+	if diff := cmp.Diff(want, spring.RepositoryObject.Object["spec"]); diff != "" || !spring.Synthesized {
 		t.Errorf("want a synthesized Spring with its required fields (-want +got):\n%s", diff)
 	}
 	if missing := strings.Join(o.Missing, "\n"); !strings.Contains(missing, "a sample of Spring") {

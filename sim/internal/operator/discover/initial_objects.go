@@ -13,13 +13,13 @@ import (
 // example, a sample with storageClassName: fast in the namespace shop needs that class and that namespace.
 type prerequisites struct {
 	samples   []Sample
-	installed []Object
+	installed []RepositoryObject
 }
 
 // InitialObjects returns the objects that the cluster has before the operator starts: those of the
 // installation, the namespaces and classes that it and the samples need, and the operator's node.
 // It does not include the CRDs.
-func (o *Operator) InitialObjects() (all []Object) {
+func (o *Operator) InitialObjects() (all []RepositoryObject) {
 	needed := prerequisites{samples: o.Samples, installed: o.Installed}
 	for _, object := range slices.Concat(needed.namespaces(o.Pod.Namespace), needed.storageClasses(o.classes), needed.podClasses(), o.Installed) {
 		if !isServed(o.CRDs, object) {
@@ -36,7 +36,7 @@ func (o *Operator) InitialObjects() (all []Object) {
 		all = append(all, object)
 	}
 	node := kubenode.New(nodeName, kubenode.Address(1), kubenode.Capacity{CPU: "16", Memory: "64Gi", Pods: "110"}, nil)
-	if own := (Object{Unstructured: unstructured.Unstructured{Object: node}}); !containsObject(all, &own) {
+	if own := (RepositoryObject{Unstructured: unstructured.Unstructured{Object: node}}); !containsObject(all, &own) {
 		all = append(all, own)
 	}
 	return all
@@ -44,7 +44,7 @@ func (o *Operator) InitialObjects() (all []Object) {
 
 // namespaces returns the Namespaces that the pod, the samples and the installation use. It omits
 // those that the installation has, or that the operator creates for a sample.
-func (p prerequisites) namespaces(podNamespace string) (all []Object) {
+func (p prerequisites) namespaces(podNamespace string) (all []RepositoryObject) {
 	names := []string{"default", cmp.Or(podNamespace, "default")}
 	for _, s := range p.samples {
 		names = append(names, s.NamespaceOrDefault())
@@ -59,11 +59,11 @@ func (p prerequisites) namespaces(podNamespace string) (all []Object) {
 	}
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
-		installed := slices.ContainsFunc(p.installed, func(i Object) bool { return i.GetKind() == "Namespace" && i.GetName() == name })
+		installed := slices.ContainsFunc(p.installed, func(i RepositoryObject) bool { return i.GetKind() == "Namespace" && i.GetName() == name })
 		if !installed && !slices.ContainsFunc(p.samples, func(s Sample) bool {
-			return s.CreatesNamespace(name) || slices.ContainsFunc(s.Related, func(w Object) bool { return w.CreatesNamespace(name) })
+			return s.CreatesNamespace(name) || slices.ContainsFunc(s.Related, func(w RepositoryObject) bool { return w.CreatesNamespace(name) })
 		}) {
-			namespace := Object{}
+			namespace := RepositoryObject{}
 			namespace.SetUnstructuredContent(map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": name}})
 			all = append(all, namespace)
 		}

@@ -17,7 +17,7 @@ import (
 // An installation is what one kustomization, chart, manifest or OLM bundle of the repository installs.
 type installation struct {
 	source   string
-	objects  []Object
+	objects  []RepositoryObject
 	workload *workload // the container that runs the program
 	missing  []string  // messages for Operator.Missing
 	chart    string    // the folder of the Helm chart; empty for other installations
@@ -108,7 +108,7 @@ func (s installationSearch) chooseChart(programDir string) (best *installation, 
 // findInstallation chooses the installation, takes the pod and the other objects from it, and
 // returns all of its objects. If the container's command names another program of the repository,
 // that program becomes the operator.
-func (o *Operator) findInstallation(options Options) ([]Object, error) {
+func (o *Operator) findInstallation(options Options) ([]RepositoryObject, error) {
 	best, missing, err := chooseInstallation(o.repo, &o.Programs[0], options)
 	o.Missing = append(o.Missing, missing...)
 	if best == nil {
@@ -148,8 +148,8 @@ func (repo *repository) dropSamples(i *installation) {
 	if i.chart != "" {
 		return
 	}
-	i.objects = filterObjects(i.objects, func(o Object) bool {
-		return o.GetKind() == crdKind || builtinResource(o) != nil || !slices.ContainsFunc(repo.objects, func(sample Object) bool {
+	i.objects = filterObjects(i.objects, func(o RepositoryObject) bool {
+		return o.GetKind() == crdKind || builtinResource(o) != nil || !slices.ContainsFunc(repo.objects, func(sample RepositoryObject) bool {
 			return sample.GetKind() == o.GetKind() && strings.Contains(o.GetName(), sample.GetName()) && sample.From != o.From &&
 				isManifest(sample.From) && repo.locateObject(sample).has("sample", "samples", "example", "examples") &&
 				reflect.DeepEqual(sample.Object["spec"], o.Object["spec"])
@@ -159,8 +159,8 @@ func (repo *repository) dropSamples(i *installation) {
 
 // dropRejected removes the installed objects that the API server would reject. missing has a message for each
 // removed object, and incomplete another for each removed role or binding.
-func dropRejected(installed, crds []Object) (kept []Object, missing, incomplete []string) {
-	kept = slices.DeleteFunc(installed, func(object Object) bool {
+func dropRejected(installed, crds []RepositoryObject) (kept []RepositoryObject, missing, incomplete []string) {
+	kept = slices.DeleteFunc(installed, func(object RepositoryObject) bool {
 		err := validateBuiltin(object)
 		if d, custom := crdFor(crds, object); custom {
 			err = validateCustom(d, object)
@@ -194,7 +194,7 @@ func (i *installation) orBest(others []*installation, deployment string) *instal
 // other objects of its folder. fallbacks are those in examples and those that a script must fill
 // in; they are used only if nothing else matches.
 func (s installationSearch) plainInstallations() (own, fallbacks []*installation) {
-	byFile := map[string][]Object{}
+	byFile := map[string][]RepositoryObject{}
 	for _, object := range s.repo.objects {
 		byFile[object.From] = append(byFile[object.From], object)
 	}
@@ -225,8 +225,8 @@ func (w *workload) hasShellVariables() bool {
 }
 
 // folderManifests returns the objects of all manifests in the folder of a file.
-func (repo *repository) folderManifests(file string) []Object {
-	return slices.DeleteFunc(slices.Clone(repo.objects), func(o Object) bool {
+func (repo *repository) folderManifests(file string) []RepositoryObject {
+	return slices.DeleteFunc(slices.Clone(repo.objects), func(o RepositoryObject) bool {
 		return filepath.Dir(o.From) != filepath.Dir(file) || !isManifest(o.From)
 	})
 }
@@ -234,7 +234,7 @@ func (repo *repository) folderManifests(file string) []Object {
 // withFolder adds the built-in objects of the folder's other manifests, such as settings and other
 // programs. It skips custom resources, which are samples, and files that run the same program,
 // which are alternatives.
-func (repo *repository) withFolder(own *workload, folder, all []Object) []Object {
+func (repo *repository) withFolder(own *workload, folder, all []RepositoryObject) []RepositoryObject {
 	if slices.Contains(repo.kustomizations, filepath.Dir(own.object.From)) {
 		return all // add nothing, because some of the folder's other files are patches
 	}

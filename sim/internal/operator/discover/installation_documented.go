@@ -75,6 +75,6 @@ func (s installationSearch) preferDocumented(usual *installation) *installation 
 	return documented[0]
 }
 
-func hasRoles(objects []Object) bool {
-	return slices.ContainsFunc(objects, func(object Object) bool { return object.IsRBAC() })
+func hasRoles(objects []RepositoryObject) bool {
+	return slices.ContainsFunc(objects, func(object RepositoryObject) bool { return object.IsRBAC() })
 }

@@ -72,7 +72,7 @@ func isProjectName(repo *repository, name string) bool {
 // API group of one of the repository's CRDs. The role may be in a file that is applied separately.
 func hasRolesForCRDs(repo *repository, i *installation) bool {
 	objects := slices.Concat(i.objects, repo.objects)
-	crds := filterObjects(objects, func(o Object) bool { return o.GetKind() == crdKind })
+	crds := filterObjects(objects, func(o RepositoryObject) bool { return o.GetKind() == crdKind })
 	account := cmp.Or(i.workload.deployment.Spec.Template.Spec.ServiceAccountName, "default")
 	isAccount := func(s rbacv1.Subject) bool { return s.Kind == rbacv1.ServiceAccountKind && s.Name == account }
 	for _, o := range objects {
@@ -80,11 +80,11 @@ func hasRolesForCRDs(repo *repository, i *installation) bool {
 		if !o.IsRBAC() || runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, &binding) != nil || !slices.ContainsFunc(binding.Subjects, isAccount) {
 			continue
 		}
-		roles := filterObjects(objects, func(role Object) bool {
+		roles := filterObjects(objects, func(role RepositoryObject) bool {
 			return role.GetKind() == binding.RoleRef.Kind && role.GetName() == binding.RoleRef.Name
 		})
 		for _, rule := range roleRules(roles) {
-			if slices.ContainsFunc(crds, func(d Object) bool {
+			if slices.ContainsFunc(crds, func(d RepositoryObject) bool {
 				return definedKind(d).Group != "" && slices.Contains(rule.APIGroups, definedKind(d).Group)
 			}) {
 				return true

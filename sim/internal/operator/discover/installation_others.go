@@ -56,9 +56,9 @@ func (o *Operator) OtherInstallations() (others []Alternative) {
 }
 
 // missingFrom returns references to the objects for which have holds no object of the same kind and name.
-func missingFrom(have, objects []Object) (all []engine.Ref) {
+func missingFrom(have, objects []RepositoryObject) (all []engine.Ref) {
 	for _, o := range objects {
-		if !slices.ContainsFunc(have, func(h Object) bool { return h.GetKind() == o.GetKind() && h.GetName() == o.GetName() }) {
+		if !slices.ContainsFunc(have, func(h RepositoryObject) bool { return h.GetKind() == o.GetKind() && h.GetName() == o.GetName() }) {
 			all = append(all, engine.Ref{Kind: o.GetKind(), Name: o.GetName()})
 		}
 	}
@@ -67,8 +67,8 @@ func missingFrom(have, objects []Object) (all []engine.Ref) {
 
 // signature lists what an installation gives the operator: its objects, arguments and variables. An installation
 // whose signature is part of another is not worth a run.
-func (o *Operator) signature(objects []Object, names *programNames) (all []string) {
-	served := filterObjects(objects, func(object Object) bool { return object.GetKind() == crdKind || isServed(o.CRDs, object) })
+func (o *Operator) signature(objects []RepositoryObject, names *programNames) (all []string) {
+	served := filterObjects(objects, func(object RepositoryObject) bool { return object.GetKind() == crdKind || isServed(o.CRDs, object) })
 	for _, ref := range missingFrom(nil, served) {
 		if ref.Kind != "Namespace" {
 			all = append(all, ref.Kind+" "+ref.Name)

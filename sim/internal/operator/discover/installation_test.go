@@ -104,7 +104,7 @@ func TestCustomResourcesInTheInstallation(t *testing.T) {
 	if missing := o.Missing[len(o.Missing)-1]; !strings.Contains(missing, "Ring wrong of the installation, which the API server rejects: ") {
 		t.Errorf("want a message about the invalid Ring, got %s", missing)
 	}
-	rings := slices.DeleteFunc(o.InitialObjects(), func(o Object) bool { return o.GetKind() != "Ring" })
+	rings := slices.DeleteFunc(o.InitialObjects(), func(o RepositoryObject) bool { return o.GetKind() != "Ring" })
 	if len(rings) != 1 || rings[0].GetName() != "settings" {
 		t.Errorf("want only the valid Ring, got %v", rings)
 	}

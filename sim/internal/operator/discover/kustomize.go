@@ -66,7 +66,7 @@ func (s installationSearch) kustomizeInstallation() (best *installation, problem
 
 // buildKustomization builds a folder of the repository dir without using the network. omitted has a
 // message for each remote entry or Helm chart that was left out.
-func buildKustomization(dir, folder string) (all []Object, omitted []string, err error) {
+func buildKustomization(dir, folder string) (all []RepositoryObject, omitted []string, err error) {
 	if err := checkResourcesExist(dir, folder, map[string]bool{}); err != nil {
 		return nil, nil, err
 	}
@@ -85,7 +85,7 @@ func buildKustomization(dir, folder string) (all []Object, omitted []string, err
 
 // buildFolded builds the folder at path without showing kustomize the schemas of CRDs. It returns false if the result
 // could differ from that of a plain build.
-func buildFolded(disk filesys.FileSystem, path, folder string) ([]Object, bool) {
+func buildFolded(disk filesys.FileSystem, path, folder string) ([]RepositoryObject, bool) {
 	folding := &foldingFS{FileSystem: disk, patched: map[string]bool{}}
 	for known := -1; known < len(folding.patched); { // kustomize reads a patch after the CRD that it changes
 		known, folding.blocks = len(folding.patched), map[string][]byte{}

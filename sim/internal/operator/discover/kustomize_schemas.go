@@ -123,7 +123,7 @@ func entryLength(text []byte) int {
 // unfold returns the objects in kustomize's output with their schemas, which are shared and must not be modified.
 // It returns false unless every placeholder is there exactly as it went in: a generator may have read the CRD as
 // text, or a patch may have been merged with it.
-func (f *foldingFS) unfold(folder string, output []byte) ([]Object, bool) {
+func (f *foldingFS) unfold(folder string, output []byte) ([]RepositoryObject, bool) {
 	if len(f.blocks) > 0 && !bytes.Equal(substituteVariables(output), output) { // the schemas may have variables too
 		return nil, false
 	}

@@ -95,7 +95,7 @@ func (l *launch) follow(line []string) (next []string, isScript bool) {
 	if name == "" {
 		return nil, false
 	}
-	started, err := startscript.Read(text, args, l.pod.Env)
+	started, err := startscript.ReadStartScript(text, args, l.pod.Env)
 	if l.lastScript, l.err = name, err; err != nil {
 		return slices.Concat([]string{""}, args), true
 	}

@@ -40,14 +40,14 @@ func normalizeText(text []byte) []byte {
 }
 
 // concreteObjects returns the objects in a file of the repository, except unrendered templates.
-func concreteObjects(from string, text []byte) []Object {
+func concreteObjects(from string, text []byte) []RepositoryObject {
 	return withoutTemplates(ParseObjects(from, text))
 }
 
 // withoutTemplates removes the objects that contain template actions. The data of a ConfigMap may
 // contain templates for the program that reads it.
-func withoutTemplates(all []Object) []Object {
-	return slices.DeleteFunc(all, func(o Object) bool {
+func withoutTemplates(all []RepositoryObject) []RepositoryObject {
+	return slices.DeleteFunc(all, func(o RepositoryObject) bool {
 		content := maps.Clone(o.Object)
 		if o.GetKind() == "ConfigMap" {
 			delete(content, "data")
@@ -63,7 +63,7 @@ var templateAction = regexp.MustCompile(`(^|[^$])\{\{-?\s*([^A-Za-z\s]|\w+([^\w.
 
 // ParseObjects returns the Kubernetes objects in a YAML or JSON text. It skips other documents:
 // repositories are full of values files, templates and settings.
-func ParseObjects(from string, text []byte) []Object {
+func ParseObjects(from string, text []byte) []RepositoryObject {
 	all, _ := ParseManifest(from, text)
 	return all
 }
@@ -72,13 +72,13 @@ func ParseObjects(from string, text []byte) []Object {
 var splitTexts recent.Memo[recent.Hash, [][]byte]
 
 // ParseManifest is like ParseObjects, but also returns the first syntax error.
-func ParseManifest(from string, text []byte) (all []Object, syntaxErr error) {
+func ParseManifest(from string, text []byte) (all []RepositoryObject, syntaxErr error) {
 	if !bytes.Contains(text, []byte("apiVersion")) {
 		return nil, nil
 	}
 	contents, syntaxErr := splitTexts.Get(recent.Text(text), func() ([][]byte, error) { return splitDocuments(substituteVariables(text)) })
 	for _, content := range contents {
-		o := Object{From: from}
+		o := RepositoryObject{From: from}
 		if o.UnmarshalJSON(content) != nil || o.GetAPIVersion() == "" {
 			continue
 		}
@@ -91,7 +91,7 @@ func ParseManifest(from string, text []byte) (all []Object, syntaxErr error) {
 			continue
 		}
 		_ = o.EachListItem(func(item runtime.Object) error { // the callback never fails
-			all = append(all, Object{Unstructured: *item.(*unstructured.Unstructured), From: from})
+			all = append(all, RepositoryObject{Unstructured: *item.(*unstructured.Unstructured), From: from})
 			return nil
 		})
 	}

@@ -48,7 +48,7 @@ func TestManifestFormats(t *testing.T) {
 		}), Options{})
 		if err != nil || len(o.Samples) != 1 || len(o.Missing) > 0 || o.Source != filepath.Join("deploy", file) {
 			t.Errorf("%s: want an installation and one sample, got %+v, %v", file, o, err)
-		} else if diff := cmp.Diff(map[string]any{"teeth": int64(12)}, o.Samples[0].Object.Object["spec"]); diff != "" {
+		} else if diff := cmp.Diff(map[string]any{"teeth": int64(12)}, o.Samples[0].RepositoryObject.Object["spec"]); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", file, diff)
 		}
 	}

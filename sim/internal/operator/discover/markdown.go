@@ -23,7 +23,7 @@ var codeBlocks recent.Memo[recent.Hash, [][]int]
 // markdownObjects returns the objects in the code blocks of a Markdown file. Each block counts as a
 // file of its own, named "file:line", so that a sample is created together with only the objects of
 // its own block.
-func markdownObjects(from string, text []byte) (all []Object) {
+func markdownObjects(from string, text []byte) (all []RepositoryObject) {
 	if !bytes.Contains(text, []byte("apiVersion:")) {
 		return nil
 	}

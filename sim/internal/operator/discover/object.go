@@ -13,21 +13,21 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// An Object is a Kubernetes object from the repository.
-type Object struct {
+// A RepositoryObject is a Kubernetes object from the repository.
+type RepositoryObject struct {
 	unstructured.Unstructured
-	From    string // the file or folder that the object comes from; "file:line" for a Markdown block
-	Cluster bool   // the object's kind is cluster-scoped
-	Guess   *Guess // nil unless the object was added because a run lacked it
+	From    string         // the file or folder that the object comes from; "file:line" for a Markdown block
+	Cluster bool           // the object's kind is cluster-scoped
+	Guess   *Accompaniment // nil unless the object was added because a run lacked it
 }
 
 // NamespaceOrDefault returns the namespace of the object, or "default" if it has none.
-func (o *Object) NamespaceOrDefault() string { return cmp.Or(o.GetNamespace(), "default") }
+func (o *RepositoryObject) NamespaceOrDefault() string { return cmp.Or(o.GetNamespace(), "default") }
 
 // Manifest returns a copy of the object as a scenario applies it: with a namespace only if it is
 // namespaced, and with stringData moved to data.
-func (o *Object) Manifest() map[string]any {
-	applied := Object{Unstructured: *o.DeepCopy()}
+func (o *RepositoryObject) Manifest() map[string]any {
+	applied := RepositoryObject{Unstructured: *o.DeepCopy()}
 	applied.SetNamespace("")
 	if !o.Cluster {
 		applied.SetNamespace(o.NamespaceOrDefault())
@@ -37,17 +37,17 @@ func (o *Object) Manifest() map[string]any {
 }
 
 // Ref identifies the object. The namespace is "default" if the object has none.
-func (o *Object) Ref() engine.Ref {
+func (o *RepositoryObject) Ref() engine.Ref {
 	return engine.Ref{Kind: o.GetKind(), Namespace: o.NamespaceOrDefault(), Name: o.GetName()}
 }
 
 // CreatesNamespace reports whether the object is a cluster-scoped custom resource with the name of
 // a namespace, such as a project or tenant. Its operator is assumed to create that namespace.
-func (o *Object) CreatesNamespace(namespace string) bool {
+func (o *RepositoryObject) CreatesNamespace(namespace string) bool {
 	return o.Cluster && o.GetName() == namespace && builtinResource(*o) == nil
 }
 
-func (o *Object) moveTo(from, to string) {
+func (o *RepositoryObject) moveTo(from, to string) {
 	if o.Cluster || o.NamespaceOrDefault() != from {
 		return
 	}
@@ -55,15 +55,15 @@ func (o *Object) moveTo(from, to string) {
 	o.SetNamespace(to)
 }
 
-func groupKind(o Object) apischema.GroupKind { return o.GroupVersionKind().GroupKind() }
+func groupKind(o RepositoryObject) apischema.GroupKind { return o.GroupVersionKind().GroupKind() }
 
 // containsObject reports whether all has an object with the kind, namespace and name of o.
-func containsObject(all []Object, o *Object) bool {
-	return slices.ContainsFunc(all, func(other Object) bool { return other.Ref() == o.Ref() })
+func containsObject(all []RepositoryObject, o *RepositoryObject) bool {
+	return slices.ContainsFunc(all, func(other RepositoryObject) bool { return other.Ref() == o.Ref() })
 }
 
 // builtinResource returns the resource of an object whose kind is built into Kubernetes, or nil.
-func builtinResource(o Object) *apiserver.Resource {
+func builtinResource(o RepositoryObject) *apiserver.Resource {
 	all := apiserver.Builtin()
 	if i := slices.IndexFunc(all, func(r apiserver.Resource) bool { return r.GVK() == o.GroupVersionKind() }); i >= 0 {
 		return &all[i]
@@ -76,7 +76,7 @@ func isBuiltinGroup(group string) bool {
 }
 
 // isClusterScoped reports whether the kind of an object is cluster-scoped.
-func isClusterScoped(crds []Object, o Object) bool {
+func isClusterScoped(crds []RepositoryObject, o RepositoryObject) bool {
 	if served := builtinResource(o); served != nil {
 		return !served.Namespaced
 	}
@@ -85,18 +85,18 @@ func isClusterScoped(crds []Object, o Object) bool {
 }
 
 // isServed reports whether the kind of an object is built in or defined by one of the CRDs.
-func isServed(crds []Object, o Object) bool {
+func isServed(crds []RepositoryObject, o RepositoryObject) bool {
 	_, custom := crdFor(crds, o)
 	return custom || builtinResource(o) != nil
 }
 
-func size(o Object) int {
+func size(o RepositoryObject) int {
 	text, _ := o.MarshalJSON() // cannot fail: the object was decoded from JSON
 	return len(text)
 }
 
 // moveStringData encodes a Secret's stringData into its data, as the API server does.
-func moveStringData(o *Object) {
+func moveStringData(o *RepositoryObject) {
 	plain, _ := o.Object["stringData"].(map[string]any)
 	if o.GetKind() != "Secret" || plain == nil {
 		return

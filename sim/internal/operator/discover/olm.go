@@ -181,10 +181,10 @@ func (s installationSearch) bundle(v *serviceVersion) *installation {
 }
 
 // object returns an object that OLM creates for the bundle. fields are those besides the type and the metadata.
-func (v *serviceVersion) object(apiVersion, kind, name string, fields map[string]any) Object {
+func (v *serviceVersion) object(apiVersion, kind, name string, fields map[string]any) RepositoryObject {
 	content := map[string]any{"apiVersion": apiVersion, "kind": kind, "metadata": map[string]any{"name": name}}
 	maps.Copy(content, fields)
-	o := Object{From: v.file}
+	o := RepositoryObject{From: v.file}
 	text, _ := json.Marshal(content) // cannot fail, here or below: the fields were decoded from JSON
 	_ = o.UnmarshalJSON(text)
 	if served := builtinResource(o); served != nil && served.Namespaced {
@@ -194,7 +194,7 @@ func (v *serviceVersion) object(apiVersion, kind, name string, fields map[string
 }
 
 // deployments returns the bundle's Deployments, with the annotations, the variable and the certificate that OLM adds.
-func (v *serviceVersion) deployments() (all []Object) {
+func (v *serviceVersion) deployments() (all []RepositoryObject) {
 	targets, _ := v.targets()
 	for _, d := range v.Spec.Install.Spec.Deployments {
 		d.Spec = *d.Spec.DeepCopy()
@@ -214,7 +214,7 @@ func (v *serviceVersion) deployments() (all []Object) {
 
 // permissions returns the bundle's ServiceAccounts, roles and bindings. The rules for the operator's own namespace hold
 // in its target namespaces too. If those are all, OLM also lets the operator read namespaces.
-func (v *serviceVersion) permissions() (all []Object) {
+func (v *serviceVersion) permissions() (all []RepositoryObject) {
 	spec := v.Spec.Install.Spec
 	targets, _ := v.targets()
 	numbered := func(i int) string { return fmt.Sprintf("%s-%d", v.name(), i+1) }
@@ -245,7 +245,7 @@ func (v *serviceVersion) permissions() (all []Object) {
 }
 
 // grant returns ServiceAccounts of the operator's namespace, a role, and the binding between them.
-func (v *serviceVersion) grant(kind, namespace, name string, rules []rbacv1.PolicyRule, accounts ...string) (all []Object) {
+func (v *serviceVersion) grant(kind, namespace, name string, rules []rbacv1.PolicyRule, accounts ...string) (all []RepositoryObject) {
 	var subjects []rbacv1.Subject
 	for _, account := range accounts {
 		all = append(all, v.object("v1", rbacv1.ServiceAccountKind, account, nil))
@@ -260,7 +260,7 @@ func (v *serviceVersion) grant(kind, namespace, name string, rules []rbacv1.Poli
 }
 
 // addBundleSamples adds the alm-examples of the bundles to repo.objects, for the kinds that have no other valid sample.
-func addBundleSamples(repo *repository, crds []Object) {
+func addBundleSamples(repo *repository, crds []RepositoryObject) {
 	for _, v := range serviceVersions(repo) {
 		var examples []json.RawMessage
 		if json.Unmarshal([]byte(v.annotation("alm-examples")), &examples) != nil {
@@ -269,7 +269,7 @@ func addBundleSamples(repo *repository, crds []Object) {
 		for i, text := range examples {
 			// Each example has a place of its own, because the objects of one file are created together.
 			for _, example := range ParseObjects(fmt.Sprintf("%s:alm-examples[%d]", v.file, i), text) {
-				if slices.ContainsFunc(crds, func(kind Object) bool { return definesKindOf(kind, example) && !hasSample(repo, kind) }) {
+				if slices.ContainsFunc(crds, func(kind RepositoryObject) bool { return definesKindOf(kind, example) && !hasSample(repo, kind) }) {
 					repo.objects = append(repo.objects, example)
 				}
 			}
@@ -278,4 +278,6 @@ func addBundleSamples(repo *repository, crds []Object) {
 }
 
 // hasSample reports whether the repository has a valid object of the kind that a CRD defines.
-func hasSample(repo *repository, kind Object) bool { return len(repo.candidates(kind, nil)) > 0 }
+func hasSample(repo *repository, kind RepositoryObject) bool {
+	return len(repo.candidates(kind, nil)) > 0
+}

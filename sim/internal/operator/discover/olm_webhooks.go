@@ -40,7 +40,7 @@ func (w *olmWebhook) clientConfig(namespace string) admissionv1.WebhookClientCon
 
 // webhooks returns the configurations of the bundle's admission webhooks, and a Service for each Deployment that
 // serves any webhook.
-func (v *serviceVersion) webhooks() (all []Object) {
+func (v *serviceVersion) webhooks() (all []RepositoryObject) {
 	for _, d := range v.Spec.Install.Spec.Deployments {
 		ports := map[int32]any{}
 		for _, w := range v.Spec.WebhookDefinitions {
@@ -77,7 +77,7 @@ func (v *serviceVersion) targetSelector() *metav1.LabelSelector {
 }
 
 // withConversion points a CRD at the bundle's conversion webhook for it. It returns any other object unchanged.
-func (v *serviceVersion) withConversion(o Object) Object {
+func (v *serviceVersion) withConversion(o RepositoryObject) RepositoryObject {
 	for _, w := range v.Spec.WebhookDefinitions {
 		if o.GetKind() == crdKind && w.Type == "ConversionWebhook" && slices.Contains(w.ConversionCRDs, o.GetName()) {
 			hook := map[string]any{"clientConfig": w.clientConfig(v.namespace()), "conversionReviewVersions": w.AdmissionReviewVersions}

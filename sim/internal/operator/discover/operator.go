@@ -34,9 +34,9 @@ type Operator struct {
 	// Companions are the other processes of the repository that the installation starts.
 	Companions []Companion
 	// Installed are the objects of the installation, except CRDs and workloads.
-	Installed []Object
+	Installed []RepositoryObject
 	// CRDs define the operator's kinds, and any kinds of other projects that were added.
-	CRDs []Object
+	CRDs []RepositoryObject
 	// Absent names the CRDs that must not be added, because the operator only probes for their kinds.
 	Absent []string
 	// Samples has one sample for each kind that has any.
@@ -47,7 +47,7 @@ type Operator struct {
 	// that completes "missing ...", usually followed by what to do.
 	Missing []string
 	// Stubs answer the operator's requests to systems outside the API server.
-	Stubs Stubs
+	Stubs StubEntries
 	// ProjectSettings are the settings that vmreplay.yaml gives to all scenarios. Find leaves them nil.
 	ProjectSettings map[string]string
 	// RBAC is nil unless the scenarios enforce the installation's roles. Find leaves it nil.
@@ -59,22 +59,22 @@ type Operator struct {
 	plain       bool            // the installation consists of plain manifests
 	incomplete  []string        // reasons why the installation may lack RBAC roles or role bindings
 	repo        *repository
-	manifests   []Object // the objects in the repository's files
-	ownObjects  []Object // the operator's own Pod and its owners, which InstallOwnObjects may install
-	settings    []Object // configuration objects, such as ConfigMaps, that InstallSettings may install
-	classes     []Object // the repository's StorageClasses, which samples may name
-	builtinCRDs []Object // CRD-like descriptions of the samples' built-in kinds
-	spare       []Sample // the samples of the Unselected kinds
+	manifests   []RepositoryObject // the objects in the repository's files
+	ownObjects  []RepositoryObject // the operator's own Pod and its owners, which InstallOwnObjects may install
+	settings    []RepositoryObject // configuration objects, such as ConfigMaps, that InstallSettings may install
+	classes     []RepositoryObject // the repository's StorageClasses, which samples may name
+	builtinCRDs []RepositoryObject // CRD-like descriptions of the samples' built-in kinds
+	spare       []Sample           // the samples of the Unselected kinds
 
-	chosen       []Object          // all objects of the installation, as the repository has them
-	initFolders  []string          // the folders that init containers fill
-	gitAnswers   map[string][]byte // see GitAnswers
-	testData     *[]Object         // the objects in testdata folders; nil until Examples has read them
-	declarations *declarations     // see declared
+	chosen       []RepositoryObject  // all objects of the installation, as the repository has them
+	initFolders  []string            // the folders that init containers fill
+	gitAnswers   map[string][]byte   // see GitAnswers
+	testData     *[]RepositoryObject // the objects in testdata folders; nil until Examples has read them
+	declarations *declarations       // see declared
 }
 
-// Stubs holds the entries of a scenario's given.systems, given.exec and given.logs, by keyword.
-type Stubs map[string][]any
+// StubEntries holds the entries of a scenario's given.systems, given.exec and given.logs, by keyword.
+type StubEntries map[string][]any
 
 // Find examines the repository, or the module of a repository, in dir.
 func Find(dir string, options Options) (*Operator, error) {
@@ -154,7 +154,7 @@ func selectProgram(programs []Program, dir, main string, hasChart bool) error {
 }
 
 // findSamples sets Samples, restricted to the chosen kinds if there are any. own are the CRDs of the operator's own kinds.
-func (o *Operator) findSamples(ctx context.Context, own, installed []Object, options Options) error {
+func (o *Operator) findSamples(ctx context.Context, own, installed []RepositoryObject, options Options) error {
 	repo, kinds := o.repo, useProfileSamples(o.repo, o.Profile, options.Kinds)
 	repo.addChartSamples(own, installed)
 	addBundleSamples(repo, own)

@@ -30,7 +30,7 @@ type Options struct {
 	// Settings is the folder that InstallSettings prefers.
 	Settings string
 	// Reported are the objects of a bug report, which take the place of the repository's samples.
-	Reported []Object
+	Reported []RepositoryObject
 }
 
 // Resolve returns the folder to pass to Find. If folder holds a main package below the root of its
@@ -54,7 +54,7 @@ func (opts *Options) Resolve(folder string) string {
 // scan then reads the whole repository and sets Main to the module's program.
 func (opts *Options) scan(ctx context.Context, folder string) (*repository, error) {
 	repo, err := scanRepository(folder)
-	if err != nil || len(repo.code.mains) == 0 || len(repo.charts)+len(repo.kustomizations) > 0 || slices.ContainsFunc(repo.objects, func(o Object) bool { return o.GetKind() == crdKind }) {
+	if err != nil || len(repo.code.mains) == 0 || len(repo.charts)+len(repo.kustomizations) > 0 || slices.ContainsFunc(repo.objects, func(o RepositoryObject) bool { return o.GetKind() == crdKind }) {
 		return repo, err
 	}
 	file, _ := git(ctx, folder, "ls-files", "--full-name", "go.mod") // empty outside a git repository

@@ -53,7 +53,7 @@ func TestFindOutsideTheModule(t *testing.T) {
 
 func TestSelectKinds(t *testing.T) {
 	all := ParseObjects("", []byte("{apiVersion: a/v1, kind: Backup, metadata: {name: a}}\n---\n{apiVersion: a/v1, kind: Cluster, metadata: {name: b}}"))
-	samples := []Sample{{Object: all[0]}, {Object: all[1]}}
+	samples := []Sample{{RepositoryObject: all[0]}, {RepositoryObject: all[1]}}
 	samples, err := selectKinds(samples, nil)
 	if err != nil || len(samples) != 2 {
 		t.Errorf("want all samples if no kind is chosen, got %d, %v", len(samples), err)

@@ -13,8 +13,8 @@ import (
 // InstallOwnObjects adds the operator's own Deployment, ReplicaSet and Pod to Installed if wanted
 // reports true for any of them. Some operators read their image there, or make their Deployment an
 // owner. It returns the added objects.
-func (o *Operator) InstallOwnObjects(wanted func(engine.Ref) bool) (added []Object) {
-	if !slices.ContainsFunc(o.ownObjects, func(own Object) bool { return wanted(own.Ref()) }) {
+func (o *Operator) InstallOwnObjects(wanted func(engine.Ref) bool) (added []RepositoryObject) {
+	if !slices.ContainsFunc(o.ownObjects, func(own RepositoryObject) bool { return wanted(own.Ref()) }) {
 		return nil
 	}
 	added, o.ownObjects = o.ownObjects, nil
@@ -25,8 +25,8 @@ func (o *Operator) InstallOwnObjects(wanted func(engine.Ref) bool) (added []Obje
 // ownObjects returns the operator's Pod and its owners. They are set up so that the workload
 // controllers create no second pod: a Deployment already has its one replica, and a StatefulSet,
 // whose pod would have another name, is scaled to zero.
-func (w *workload) ownObjects() []Object {
-	own, pod := Object{Unstructured: *w.object.DeepCopy()}, Object{}
+func (w *workload) ownObjects() []RepositoryObject {
+	own, pod := RepositoryObject{Unstructured: *w.object.DeepCopy()}, RepositoryObject{}
 	own.SetNamespace(w.namespace())
 	own.SetUID("operator")
 	template, _, _ := unstructured.NestedMap(own.Object, "spec", "template")
@@ -46,10 +46,10 @@ func (w *workload) ownObjects() []Object {
 	}
 	if own.GetKind() != "Deployment" {
 		_ = unstructured.SetNestedField(own.Object, int64(0), "spec", "replicas") // cannot fail, here or below: spec is a map
-		return []Object{own, pod}
+		return []RepositoryObject{own, pod}
 	}
 	_ = unstructured.SetNestedField(own.Object, int64(1), "spec", "replicas")
-	set := Object{Unstructured: *own.DeepCopy()}
+	set := RepositoryObject{Unstructured: *own.DeepCopy()}
 	set.SetKind("ReplicaSet")
 	set.SetName(own.GetName() + "-1")
 	set.SetUID("operator-1")
@@ -58,5 +58,5 @@ func (w *workload) ownObjects() []Object {
 		return !slices.Contains([]string{"replicas", "selector", "template"}, field)
 	})
 	pod.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(&set, set.GroupVersionKind())})
-	return []Object{own, set, pod}
+	return []RepositoryObject{own, set, pod}
 }

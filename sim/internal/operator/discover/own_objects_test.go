@@ -22,7 +22,7 @@ spec:
 		t.Fatalf("want a Deployment, a ReplicaSet and a Pod, got %v", all)
 	}
 	// With different templates, the Deployment would create another ReplicaSet and replace the Pod.
-	template := func(of Object) any { return of.Object["spec"].(map[string]any)["template"] }
+	template := func(of RepositoryObject) any { return of.Object["spec"].(map[string]any)["template"] }
 	if diff := cmp.Diff(template(all[0]), template(all[1])); diff != "" {
 		t.Errorf("want the same template in both (-Deployment +ReplicaSet):\n%s", diff)
 	}

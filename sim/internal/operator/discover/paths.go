@@ -47,7 +47,7 @@ func (repo *repository) locate(path string) location {
 }
 
 // locateObject returns the location of the file that holds an object.
-func (repo *repository) locateObject(o Object) location {
+func (repo *repository) locateObject(o RepositoryObject) location {
 	group, resource := o.GroupVersionKind().Group, strings.ToLower(o.GetKind())
 	if o.GetKind() == crdKind {
 		group, _, _ = unstructured.NestedString(o.Object, "spec", "group")
@@ -115,7 +115,7 @@ func (l location) rank() int {
 
 // specificity counts the words in the path of an object beyond those of its kind and API version.
 // The plainest sample has the fewest: ray-cluster.yaml comes before ray-cluster.volcano.yaml.
-func specificity(o Object) (n int) {
+func specificity(o RepositoryObject) (n int) {
 	file, _, _ := strings.Cut(o.From, ":")
 	about := strings.ToLower(o.GetKind() + "." + o.GetAPIVersion())
 	for _, word := range words(file) {

@@ -25,7 +25,7 @@ const (
 
 // pod returns the command, arguments, environment and mounts of the container. Leader election is
 // off in it; elects reports whether the container turns it on.
-func (w *workload) pod(all []Object) (_ lockstep.Pod, elects bool) {
+func (w *workload) pod(all []RepositoryObject) (_ lockstep.Pod, elects bool) {
 	d, c := w.deployment, w.container
 	p := lockstep.Pod{
 		Namespace: w.namespace(), ServiceAccount: d.Spec.Template.Spec.ServiceAccountName,
@@ -38,7 +38,7 @@ func (w *workload) pod(all []Object) (_ lockstep.Pod, elects bool) {
 	command, _ = w.withoutInitFiles(command)
 	elects, _ = electionFlag(command)
 	for _, arg := range overrideFlags(command) {
-		p.Args = append(p.Args, expand(arg, p.Env))
+		p.Args = append(p.Args, expandVariables(arg, p.Env))
 	}
 	w.mountVolumes(&p, all)
 	elects = simplifyPod(&p) || elects
@@ -86,7 +86,7 @@ func withPodEnv(env map[string]string, namespace string) map[string]string {
 }
 
 // services maps the address of each Service that selects the pod to the container port behind it.
-func services(d *appsv1.Deployment, c *corev1.Container, all []Object) map[string]string {
+func services(d *appsv1.Deployment, c *corev1.Container, all []RepositoryObject) map[string]string {
 	ports := map[string]string{}
 	for _, object := range all {
 		var s corev1.Service

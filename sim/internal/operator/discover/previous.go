@@ -26,14 +26,14 @@ type PreviousSpec struct {
 
 // findPreviousSpecs sets Previous for each sample whose spec was different in the previous release. It returns a
 // message for each old sample that the current CRD rejects.
-func (h *gitHistory) findPreviousSpecs(ctx context.Context, samples []Sample, crds []Object) (missing []string) {
+func (h *gitHistory) findPreviousSpecs(ctx context.Context, samples []Sample, crds []RepositoryObject) (missing []string) {
 	release := h.lastRelease(ctx)
 	if release == "" {
 		return nil
 	}
 	for i := range samples {
 		s := &samples[i]
-		kind, _ := crdFor(crds, s.Object)
+		kind, _ := crdFor(crds, s.RepositoryObject)
 		old := h.sampleAt(ctx, s, release, kind)
 		if old == nil {
 			continue
@@ -50,7 +50,7 @@ func (h *gitHistory) findPreviousSpecs(ctx context.Context, samples []Sample, cr
 }
 
 // sampleAt returns a sample as a release had it, or nil if the release had the same spec or no such sample.
-func (h *gitHistory) sampleAt(ctx context.Context, s *Sample, release string, kind Object) (old *Object) {
+func (h *gitHistory) sampleAt(ctx context.Context, s *Sample, release string, kind RepositoryObject) (old *RepositoryObject) {
 	path, _, _ := strings.Cut(s.From, ":") // drop the ":line" suffix of a Markdown code block
 	if path == "" {
 		return nil // a synthesized sample has no file, and so no earlier version
@@ -64,7 +64,7 @@ func (h *gitHistory) sampleAt(ctx context.Context, s *Sample, release string, ki
 		now := toStorageVersion(kind, other)
 		switch {
 		case !definesKindOf(kind, other) || other.GetName() != s.GetName() || other.Object["spec"] == nil:
-		case reflect.DeepEqual(other.Object["spec"], s.Object.Object["spec"]):
+		case reflect.DeepEqual(other.Object["spec"], s.RepositoryObject.Object["spec"]):
 			return nil
 		case now.GetAPIVersion() != other.GetAPIVersion() && specText(kind, "conversion", "strategy") == "Webhook": // skip it: the conversion webhook's result is unknown
 		case old == nil:
@@ -76,7 +76,7 @@ func (h *gitHistory) sampleAt(ctx context.Context, s *Sample, release string, ki
 
 // previousSpec returns the spec of an old sample as the current CRD prunes and defaults it, or nil
 // if the CRD rejects the sample.
-func (s *Sample) previousSpec(old, kind Object) *PreviousSpec {
+func (s *Sample) previousSpec(old, kind RepositoryObject) *PreviousSpec {
 	r, err := crd.Define(kind.Object)
 	if err != nil {
 		return nil
@@ -86,11 +86,11 @@ func (s *Sample) previousSpec(old, kind Object) *PreviousSpec {
 		return nil
 	}
 	spec, _ := content["spec"].(map[string]any)
-	if validateCustom(kind, Object{Unstructured: unstructured.Unstructured{Object: content}}) != nil {
+	if validateCustom(kind, RepositoryObject{Unstructured: unstructured.Unstructured{Object: content}}) != nil {
 		return nil
 	}
 	var texts [3][]byte
-	for i, spec := range []any{old.Object["spec"], s.Object.Object["spec"], spec} {
+	for i, spec := range []any{old.Object["spec"], s.RepositoryObject.Object["spec"], spec} {
 		texts[i], _ = json.Marshal(spec) // cannot fail: the specs were decoded from JSON
 	}
 	b := &PreviousSpec{Spec: spec}

@@ -11,7 +11,7 @@ import (
 
 // adoptProfile selects the program of the profile that fits dir. It returns nil if the user has selected another program.
 func (opts *Options) adoptProfile(dir string) *profile.Profile {
-	p := profile.Of(dir)
+	p := profile.ProfileOf(dir)
 	if p == nil || opts.Main != "" && !p.Runs(opts.Main) {
 		return nil
 	}
@@ -47,10 +47,10 @@ func addProfileCluster(o *Operator) {
 	}
 	for _, object := range concreteObjects(profileSource(o.Profile), []byte(o.Profile.Cluster+profileTables(o))) {
 		if object.GetKind() == crdKind {
-			o.CRDs, _ = appendCRDs(o.CRDs, []Object{object})
+			o.CRDs, _ = appendCRDs(o.CRDs, []RepositoryObject{object})
 			continue
 		}
-		o.Installed = append(slices.DeleteFunc(o.Installed, func(other Object) bool { return other.Ref() == object.Ref() }), object)
+		o.Installed = append(slices.DeleteFunc(o.Installed, func(other RepositoryObject) bool { return other.Ref() == object.Ref() }), object)
 	}
 }
 
@@ -77,7 +77,7 @@ func useProfileSamples(repo *repository, p *profile.Profile, chosen []string) (k
 	}
 	samples := concreteObjects(profileSource(p), []byte(p.Samples))
 	for _, s := range samples {
-		repo.objects = slices.DeleteFunc(slices.Clone(repo.objects), func(other Object) bool {
+		repo.objects = slices.DeleteFunc(slices.Clone(repo.objects), func(other RepositoryObject) bool {
 			return groupKind(other) == s.GroupVersionKind().GroupKind()
 		})
 		kinds = append(kinds, strings.ToLower(s.GetKind()))

@@ -22,11 +22,11 @@ type RBAC struct {
 	// Allow lists the permissions that are granted in addition to the roles, as in given.rbac.allow.
 	Allow []string
 	// Broken are the BrokenBindings of all processes. A denial that one of them could explain is no finding.
-	Broken []Object
+	Broken []RepositoryObject
 }
 
 // IsRBAC reports whether the object is a role or a binding.
-func (o *Object) IsRBAC() bool { return o.GroupVersionKind().Group == rbacv1.GroupName }
+func (o *RepositoryObject) IsRBAC() bool { return o.GroupVersionKind().Group == rbacv1.GroupName }
 
 // ServiceAccountOf returns the namespace and the name of a pod's ServiceAccount.
 func ServiceAccountOf(pod lockstep.Pod) (namespace, name string) {
@@ -46,7 +46,7 @@ func (o *Operator) RBACProblems(pod lockstep.Pod) []string {
 		initial, user := o.InitialObjects(), serviceaccount.MakeUsername(namespace, name)
 		problems = bindingProblems(initial, user)
 		if broken := o.BrokenBindings(pod); len(broken) > 0 {
-			rest := filterObjects(initial, func(object Object) bool { return !containsObject(broken, &object) })
+			rest := filterObjects(initial, func(object RepositoryObject) bool { return !containsObject(broken, &object) })
 			if len(bindingProblems(rest, user)) == 0 {
 				problems = nil
 			}
@@ -67,21 +67,21 @@ func (o *Operator) RBACProblems(pod lockstep.Pod) []string {
 
 // BrokenBindings returns the bindings that look intended for a pod but grant it nothing, such as one whose role does
 // not exist. A ClusterRoleBinding has no namespace.
-func (o *Operator) BrokenBindings(pod lockstep.Pod) []Object {
+func (o *Operator) BrokenBindings(pod lockstep.Pod) []RepositoryObject {
 	initial, user := o.InitialObjects(), serviceaccount.MakeUsername(ServiceAccountOf(pod))
 	problems := bindingProblems(initial, user)
-	return filterObjects(initial, func(binding Object) bool {
+	return filterObjects(initial, func(binding RepositoryObject) bool {
 		if len(problems) == 0 || !binding.IsRBAC() || binding.Object["roleRef"] == nil {
 			return false
 		}
-		rest := filterObjects(initial, func(other Object) bool { return other.Ref() != binding.Ref() })
+		rest := filterObjects(initial, func(other RepositoryObject) bool { return other.Ref() != binding.Ref() })
 		return len(bindingProblems(rest, user)) < len(problems)
 	})
 }
 
 // bindingProblems loads the roles and bindings among the initial objects into an API server, and returns what is
 // wrong with the bindings of a user.
-func bindingProblems(initial []Object, user string) []string {
+func bindingProblems(initial []RepositoryObject, user string) []string {
 	server := apiserver.New(apiserver.Options{Cluster: true, RBAC: &apiserver.RBAC{}})
 	for _, object := range initial {
 		if !object.IsRBAC() && object.GetKind() != "ServiceAccount" {
@@ -95,13 +95,13 @@ func bindingProblems(initial []Object, user string) []string {
 }
 
 // roleSwitches describes the values that make the installation's chart create more roles or bindings.
-func (ic *installedChart) roleSwitches(installed []Object) (all []string) {
+func (ic *installedChart) roleSwitches(installed []RepositoryObject) (all []string) {
 	c, err := loadChart(filepath.Join(ic.dir, ic.folder))
 	if err != nil {
 		return nil // unreachable: the chart was already rendered without an error
 	}
-	count := func(objects []Object) int {
-		return len(filterObjects(objects, func(object Object) bool { return object.IsRBAC() }))
+	count := func(objects []RepositoryObject) int {
+		return len(filterObjects(objects, func(object RepositoryObject) bool { return object.IsRBAC() }))
 	}
 	for _, value := range switches("", c.Values, "rbac", "role", "serviceaccount") {
 		if r, err := renderOnce(ic.dir, ic.folder, ic.values, value); err == nil && count(r.objects) > count(installed) {
@@ -113,14 +113,14 @@ func (ic *installedChart) roleSwitches(installed []Object) (all []string) {
 
 // uninstalledBindings describes a binding of the ServiceAccount that an installation of plain
 // manifests lacks. Users may be told to apply its file too.
-func (repo *repository) uninstalledBindings(manifests, installed []Object, account string) []string {
+func (repo *repository) uninstalledBindings(manifests, installed []RepositoryObject, account string) []string {
 	for _, object := range manifests {
 		subjects, _, _ := unstructured.NestedSlice(object.Object, "subjects") // subjects is nil unless the object is a RoleBinding or ClusterRoleBinding
 		names := slices.ContainsFunc(subjects, func(subject any) bool {
 			s, _ := subject.(map[string]any)
 			return s["kind"] == rbacv1.ServiceAccountKind && s["name"] == account
 		})
-		same := func(other Object) bool {
+		same := func(other RepositoryObject) bool {
 			return other.GetKind() == object.GetKind() && other.GetName() == object.GetName()
 		}
 		if names && object.IsRBAC() && !repo.locate(object.From).isExample() && !slices.ContainsFunc(installed, same) {

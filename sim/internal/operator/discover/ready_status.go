@@ -13,7 +13,7 @@ import (
 )
 
 // storageVersion returns the stored version of a custom kind, or nil if there is none with a schema.
-func storageVersion(crds []Object, kind apischema.GroupKind) *apiextensionsv1.CustomResourceDefinitionVersion {
+func storageVersion(crds []RepositoryObject, kind apischema.GroupKind) *apiextensionsv1.CustomResourceDefinitionVersion {
 	d, custom := findCRD(crds, kind)
 	if !custom {
 		return nil

@@ -22,10 +22,10 @@ var (
 // Related: users have these objects, but repositories rarely publish them. exists reports whether
 // the cluster has an object already, notFound whether the operator looked for it without success.
 // It returns the added objects.
-func (s *Sample) AddMissingReferences(specs []any, exists, notFound func(engine.Ref) bool) (added []Object) {
+func (s *Sample) AddMissingReferences(specs []any, exists, notFound func(engine.Ref) bool) (added []RepositoryObject) {
 	for _, o := range append(referencedObjects(specs, s.NamespaceOrDefault()), s.referencesNotFound(specs, notFound)...) {
 		if !exists(o.Ref()) && !containsObject(s.Related, &o) && !containsObject(added, &o) && !s.omits(&o) {
-			o.Guess = &Guess{Text: o.Ref().String(), Why: "which the " + s.GetKind() + " refers to"}
+			o.Guess = &Accompaniment{Text: o.Ref().String(), Why: "which the " + s.GetKind() + " refers to"}
 			added = append(added, o)
 		}
 	}
@@ -36,7 +36,7 @@ func (s *Sample) AddMissingReferences(specs []any, exists, notFound func(engine.
 // referencesNotFound returns placeholders for the Secrets and ConfigMaps that any string field
 // names and that the operator did not find. An operator stops at the first missing object, so other
 // fields with the same name count too, if that name contains "secret" or "configmap".
-func (s *Sample) referencesNotFound(specs any, notFound func(engine.Ref) bool) (all []Object) {
+func (s *Sample) referencesNotFound(specs any, notFound func(engine.Ref) bool) (all []RepositoryObject) {
 	fields := map[string]bool{}
 	var visit func(field string, value any)
 	visit = func(field string, value any) {
@@ -80,16 +80,16 @@ func referencesIn(value any) (all []reference) {
 	return all
 }
 
-func (r reference) placeholder(namespace string) Object {
+func (r reference) placeholder(namespace string) RepositoryObject {
 	return placeholderObject(r.field, r.fields["name"].(string), namespace, r.fields)
 }
 
 // referencedObjects returns placeholders for the Secrets and ConfigMaps that a value refers to,
 // with every key that it reads.
-func referencedObjects(value any, namespace string) (all []Object) {
+func referencedObjects(value any, namespace string) (all []RepositoryObject) {
 	for _, r := range referencesIn(value) {
 		o := r.placeholder(namespace)
-		if i := slices.IndexFunc(all, func(known Object) bool { return known.Ref() == o.Ref() }); i >= 0 {
+		if i := slices.IndexFunc(all, func(known RepositoryObject) bool { return known.Ref() == o.Ref() }); i >= 0 {
 			all[i] = all[i].WithData(o.Data())
 		} else {
 			all = append(all, o)
@@ -101,8 +101,8 @@ func referencedObjects(value any, namespace string) (all []Object) {
 // placeholderObject returns a Secret or ConfigMap for a reference, depending on whether key
 // contains "secret". The real content is unknown, so it has dummy values for the referenced key, or
 // for "username" and "password".
-func placeholderObject(key, name, namespace string, field map[string]any) Object {
-	o := Object{}
+func placeholderObject(key, name, namespace string, field map[string]any) RepositoryObject {
+	o := RepositoryObject{}
 	o.SetUnstructuredContent(map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "data": map[string]any{}})
 	if strings.Contains(strings.ToLower(key), "secret") {
 		o.SetKind("Secret")
@@ -136,7 +136,7 @@ func referencedKeys(reference map[string]any) (keys []string) {
 
 // RefersTo reports whether o names another object, anywhere in its spec or as "namespace/name" in
 // an annotation. A user may create such an object after o.
-func (o *Object) RefersTo(other Object) bool {
+func (o *RepositoryObject) RefersTo(other RepositoryObject) bool {
 	isSource := slices.Contains(slices.Collect(maps.Values(o.GetAnnotations())), other.NamespaceOrDefault()+"/"+other.GetName())
 	return isSource || other.GetKind() != "Namespace" && mentions(o.Object["spec"], other.GetName())
 }

@@ -20,7 +20,7 @@ type repository struct {
 	goFiles        []string // the Go files that are not tests, relative to dir
 	code           goCode
 	generated      []string // the files that vmreplay wrote
-	objects        []Object
+	objects        []RepositoryObject
 	kustomizations []string // the folders that have a kustomization
 	charts         []string // the folders of Helm charts
 	buildScripts   string   // the text of all Dockerfiles and Makefiles

@@ -11,7 +11,7 @@ import (
 // Recreates reports whether the installation stops the operator's pod before it starts the next one, as a
 // StatefulSet and a Deployment with the strategy Recreate do.
 func (o *Operator) Recreates() bool {
-	return slices.ContainsFunc(slices.Concat(o.ownObjects, o.Installed), func(own Object) bool {
+	return slices.ContainsFunc(slices.Concat(o.ownObjects, o.Installed), func(own RepositoryObject) bool {
 		strategy, _, _ := unstructured.NestedString(own.Object, "spec", "strategy", "type")
 		return own.GetUID() == "operator" && (own.GetKind() == "StatefulSet" || strategy == "Recreate")
 	})
@@ -19,7 +19,7 @@ func (o *Operator) Recreates() bool {
 
 // Validate returns an error if the operator's CRDs would reject the spec of a stored object, or prune it.
 func (o *Operator) Validate(stored map[string]any) error {
-	object := Object{Unstructured: *(&unstructured.Unstructured{Object: stored}).DeepCopy()}
+	object := RepositoryObject{Unstructured: *(&unstructured.Unstructured{Object: stored}).DeepCopy()}
 	delete(object.Object, "status")
 	object.Object["metadata"] = map[string]any{"name": object.GetName(), "namespace": object.GetNamespace()}
 	if d, custom := crdFor(o.CRDs, object); custom {

@@ -9,7 +9,7 @@ import (
 
 // A Sample is an object that a user might create, with the objects that accompany it.
 type Sample struct {
-	Object
+	RepositoryObject
 	Synthesized bool // the sample was generated from the CRD's schema, because the repository has none
 	Builtin     bool // the sample is of a built-in kind and has a label or annotation that the operator acts on
 	// ReferenceField is set in a copy that ReferenceVariants made of the sample Base. It is the
@@ -18,10 +18,10 @@ type Sample struct {
 	Base           *Sample
 	// Related are the objects that are created together with the sample: other objects of its file,
 	// and objects that it refers to.
-	Related []Object
+	Related []RepositoryObject
 	// Foreign are the objects in the sample's file whose kinds belong to other projects; see
 	// Operator.SetForeignOwners. It also holds the initial objects that Sample.Add supplies.
-	Foreign []Object
+	Foreign []RepositoryObject
 	// Omitted are the kinds and names of the objects without which the sample gets further; see Omit.
 	Omitted []engine.Ref
 	// RenamedFrom is the name that the sample has in the repository, if ProposeNames has changed it. AddedLabels are
@@ -35,9 +35,9 @@ type Sample struct {
 	// Mode is the mode in which the sample's scenarios run the operator, or nil; see InMode.
 	Mode *Mode
 
-	Handler      string   // the name of the secondary process that reconciles the sample, or "" for the operator's main process
-	RuntimeCRD   *Object  // a placeholder for the sample's CRD if the operator creates it at run time; see Operator.SampleOfRuntimeKind
-	alternatives []Sample // other samples of its kind; see Next
+	Handler      string            // the name of the secondary process that reconciles the sample, or "" for the operator's main process
+	RuntimeCRD   *RepositoryObject // a placeholder for the sample's CRD if the operator creates it at run time; see Operator.SampleOfRuntimeKind
+	alternatives []Sample          // other samples of its kind; see Next
 }
 
 // Process returns the name of the process that reconciles the sample.
@@ -60,7 +60,7 @@ func (s *Sample) Next() bool {
 func (s *Sample) MoveTo(namespace string) {
 	from := s.NamespaceOrDefault()
 	s.Related, s.Foreign = slices.Clone(s.Related), slices.Clone(s.Foreign) // copies of the sample share these lists
-	for _, all := range [][]Object{s.Related, s.Foreign} {
+	for _, all := range [][]RepositoryObject{s.Related, s.Foreign} {
 		for i := range all {
 			all[i].moveTo(from, namespace)
 		}
@@ -69,8 +69,8 @@ func (s *Sample) MoveTo(namespace string) {
 }
 
 // setScope sets Cluster on the sample and its related objects.
-func (s *Sample) setScope(crds []Object) {
-	s.Cluster = isClusterScoped(crds, s.Object)
+func (s *Sample) setScope(crds []RepositoryObject) {
+	s.Cluster = isClusterScoped(crds, s.RepositoryObject)
 	for i := range s.Related {
 		s.Related[i].Cluster = isClusterScoped(crds, s.Related[i])
 	}

@@ -7,8 +7,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A Guess says why an object accompanies a sample although the repository does not state that it should.
-type Guess struct {
+// An Accompaniment says why an object accompanies a sample although the repository does not state that it should.
+type Accompaniment struct {
 	// Text names the object, such as "Secret default/key". Why continues Text: "which the Backup refers to".
 	Text, Why string
 	// Details say how the object's content was chosen.
@@ -16,18 +16,18 @@ type Guess struct {
 }
 
 // Accompanying returns the objects that come with the sample.
-func (s *Sample) Accompanying() []Object { return slices.Concat(s.Related, s.Foreign) }
+func (s *Sample) Accompanying() []RepositoryObject { return slices.Concat(s.Related, s.Foreign) }
 
-// Guessed returns the accompanying objects that have a Guess.
-func (s *Sample) Guessed() []Object {
-	return slices.DeleteFunc(s.Accompanying(), func(o Object) bool { return o.Guess == nil })
+// Guessed returns the accompanying objects that have an Accompaniment.
+func (s *Sample) Guessed() []RepositoryObject {
+	return slices.DeleteFunc(s.Accompanying(), func(o RepositoryObject) bool { return o.Guess == nil })
 }
 
 // Replace puts an object in the place of the accompanying object with the same name. Like Add, Omit and Inherit, it
 // does not change the lists that copies of the sample share.
-func (s *Sample) Replace(o Object) {
-	for _, list := range []*[]Object{&s.Related, &s.Foreign} {
-		if i := slices.IndexFunc(*list, func(other Object) bool { return other.Ref() == o.Ref() }); i >= 0 {
+func (s *Sample) Replace(o RepositoryObject) {
+	for _, list := range []*[]RepositoryObject{&s.Related, &s.Foreign} {
+		if i := slices.IndexFunc(*list, func(other RepositoryObject) bool { return other.Ref() == o.Ref() }); i >= 0 {
 			*list = slices.Clone(*list)
 			(*list)[i] = o
 		}
@@ -36,7 +36,7 @@ func (s *Sample) Replace(o Object) {
 
 // Omit removes the accompanying objects with a kind and a name, and keeps AddMissingReferences from adding one.
 func (s *Sample) Omit(kind, name string) {
-	is := func(o Object) bool { return o.GetKind() == kind && o.GetName() == name }
+	is := func(o RepositoryObject) bool { return o.GetKind() == kind && o.GetName() == name }
 	s.Related, s.Foreign = slices.DeleteFunc(slices.Clone(s.Related), is), slices.DeleteFunc(slices.Clone(s.Foreign), is)
 	s.Omitted = slices.Concat(s.Omitted, []engine.Ref{{Kind: kind, Name: name}})
 }
@@ -45,18 +45,18 @@ func (s *Sample) Omit(kind, name string) {
 func (s *Sample) AddLabels(labels map[string]string) {
 	all := maps.Clone(labels)
 	maps.Copy(all, s.AddedLabels)
-	s.Object, s.AddedLabels = s.WithLabels(labels), all
+	s.RepositoryObject, s.AddedLabels = s.WithLabels(labels), all
 }
 
-func (s *Sample) omits(o *Object) bool {
+func (s *Sample) omits(o *RepositoryObject) bool {
 	return slices.Contains(s.Omitted, engine.Ref{Kind: o.GetKind(), Name: o.GetName()})
 }
 
 // Inherit gives the sample the guessed objects of another one, and reports whether any is new. The other sample is
 // either one of its related objects, or its Base. An object that only the Base refers to is not inherited.
 func (s *Sample) Inherit(from *Sample) (changed bool) {
-	lacking := func(all []Object) []Object {
-		return slices.DeleteFunc(slices.Clone(all), func(o Object) bool {
+	lacking := func(all []RepositoryObject) []RepositoryObject {
+		return slices.DeleteFunc(slices.Clone(all), func(o RepositoryObject) bool {
 			return o.Guess == nil || s.Has(&o) || o.Ref() == s.Ref() || from == s.Base && from.RefersTo(o) && !s.RefersTo(o)
 		})
 	}

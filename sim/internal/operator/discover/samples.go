@@ -13,17 +13,17 @@ import (
 
 // samples returns the best valid sample of each of the own kinds among crds. If the repository has none it synthesizes
 // one; those come last. withoutSample are the kinds for which that fails too.
-func (repo *repository) samples(own, crds []Object) (all []Sample, withoutSample []string) {
+func (repo *repository) samples(own, crds []RepositoryObject) (all []Sample, withoutSample []string) {
 	foreign := repo.foreignObjects(crds)
 	for _, kind := range own {
 		var s Sample
 		if found := repo.candidates(kind, foreign); len(found) > 0 {
-			s.Object, s.Related, s.Foreign = found[0], repo.relatedObjects(found[0], crds), foreign[found[0].From]
+			s.RepositoryObject, s.Related, s.Foreign = found[0], repo.relatedObjects(found[0], crds), foreign[found[0].From]
 			for _, o := range found[1:] {
-				s.alternatives = append(s.alternatives, Sample{Object: o, Related: repo.relatedObjects(o, crds)})
+				s.alternatives = append(s.alternatives, Sample{RepositoryObject: o, Related: repo.relatedObjects(o, crds)})
 			}
 		} else if invented, ok := synthesize(kind); ok {
-			s = Sample{Object: invented, Synthesized: true}
+			s = Sample{RepositoryObject: invented, Synthesized: true}
 		} else {
 			withoutSample = append(withoutSample, definedKind(kind).Kind)
 			continue
@@ -53,16 +53,16 @@ const maxSamplesPerKind = 4
 // candidates returns the valid samples of a kind, the best first. The file of a sample may also hold the sample's
 // owner, of a kind from another project, which the operator may require. Such samples come first, and among them
 // the ones with the fewest objects of other projects. Then location, specificity and size decide.
-func (repo *repository) candidates(kind Object, foreign map[string][]Object) (best []Object) {
-	foreignCount := func(o Object) int {
-		if all := foreign[o.From]; slices.ContainsFunc(all, func(f Object) bool {
+func (repo *repository) candidates(kind RepositoryObject, foreign map[string][]RepositoryObject) (best []RepositoryObject) {
+	foreignCount := func(o RepositoryObject) int {
+		if all := foreign[o.From]; slices.ContainsFunc(all, func(f RepositoryObject) bool {
 			return repo.rbacGroups[f.GroupVersionKind().Group] && hasReference(f.Object["spec"], o.GetKind(), o.GetName())
 		}) {
 			return len(all)
 		}
 		return math.MaxInt
 	}
-	var found []Object
+	var found []RepositoryObject
 	for _, o := range repo.objects {
 		if definesKindOf(kind, o) && !repo.locateObject(o).isInvalid() {
 			o = toStorageVersion(kind, o)
@@ -73,11 +73,11 @@ func (repo *repository) candidates(kind Object, foreign map[string][]Object) (be
 			found = append(found, o)
 		}
 	}
-	slices.SortFunc(found, func(a, b Object) int {
+	slices.SortFunc(found, func(a, b RepositoryObject) int {
 		return cmp.Or(cmp.Compare(foreignCount(a), foreignCount(b)), cmp.Compare(repo.locateObject(a).rank(), repo.locateObject(b).rank()), cmp.Compare(specificity(a), specificity(b)), cmp.Compare(size(a), size(b)), strings.Compare(a.From, b.From))
 	})
 	for _, o := range found {
-		same := func(other Object) bool { return reflect.DeepEqual(other.Object["spec"], o.Object["spec"]) }
+		same := func(other RepositoryObject) bool { return reflect.DeepEqual(other.Object["spec"], o.Object["spec"]) }
 		another := len(best) == 0 || len(foreign[o.From]) == 0 && !repo.locateObject(o).isProposal() && !slices.ContainsFunc(best, same)
 		if len(best) < maxSamplesPerKind && another && validateCustom(kind, o) == nil {
 			best = append(best, o)
@@ -90,9 +90,9 @@ func (repo *repository) candidates(kind Object, foreign map[string][]Object) (be
 // sample names, such as a Secret or the steps of a workflow. It skips objects that the API server
 // does not serve or would reject. It also skips other objects of the sample's kind, unless the
 // sample names them: the effects of two samples could not be told apart. The objects have no status.
-func (repo *repository) relatedObjects(sample Object, crds []Object) (all []Object) {
+func (repo *repository) relatedObjects(sample RepositoryObject, crds []RepositoryObject) (all []RepositoryObject) {
 	text, _ := sample.MarshalJSON() // cannot fail: the object was decoded from JSON
-	add := func(o Object) {
+	add := func(o RepositoryObject) {
 		same := groupKind(o) == groupKind(sample)
 		named := o.GetName() != sample.GetName() && bytes.Contains(text, fmt.Appendf(nil, "%q", o.GetName()))
 		near := filepath.Dir(o.From) == filepath.Dir(sample.From) && named && (builtinResource(o) != nil || !same && sample.RefersTo(o))

@@ -14,9 +14,9 @@ var commonKeyDomains = []string{"app.kubernetes.io", "kubernetes.io", "kubectl.k
 
 // builtinSamples returns the samples of an operator that has no CRDs: example objects of built-in
 // kinds with a label or annotation whose domain appears in its code. crds describes their kinds.
-func (repo *repository) builtinSamples() (all []Sample, crds []Object) {
+func (repo *repository) builtinSamples() (all []Sample, crds []RepositoryObject) {
 	keys := map[string]bool{}
-	var found []Object
+	var found []RepositoryObject
 	for _, o := range repo.objects {
 		if own := operatorKeys(o); len(own) > 0 && repo.locateObject(o).isExample() && !repo.locateObject(o).isInvalid() && builtinResource(o) != nil {
 			found = append(found, o)
@@ -29,7 +29,7 @@ func (repo *repository) builtinSamples() (all []Sample, crds []Object) {
 		return nil, nil
 	}
 	repo.findKeysInSource(keys)
-	slices.SortStableFunc(found, func(a, b Object) int {
+	slices.SortStableFunc(found, func(a, b RepositoryObject) int {
 		return cmp.Or(cmp.Compare(repo.locateObject(a).rank(), repo.locateObject(b).rank()), cmp.Compare(specificity(a), specificity(b)))
 	})
 	for _, o := range found {
@@ -37,9 +37,9 @@ func (repo *repository) builtinSamples() (all []Sample, crds []Object) {
 		if !addressed || validateBuiltin(o) != nil {
 			continue
 		}
-		s := Sample{Object: o, Builtin: true, Related: repo.relatedObjects(o, nil)}
+		s := Sample{RepositoryObject: o, Builtin: true, Related: repo.relatedObjects(o, nil)}
 		s.setScope(nil)
-		if i := slices.IndexFunc(crds, func(d Object) bool { return definesKindOf(d, o) }); i < 0 {
+		if i := slices.IndexFunc(crds, func(d RepositoryObject) bool { return definesKindOf(d, o) }); i < 0 {
 			all, crds = append(all, s), append(crds, builtinCRD(o))
 		} else if len(all[i].alternatives) < maxSamplesPerKind-1 {
 			all[i].alternatives = append(all[i].alternatives, s)
@@ -50,7 +50,7 @@ func (repo *repository) builtinSamples() (all []Sample, crds []Object) {
 
 // operatorKeys returns the label and annotation keys of an object that could be addressed to an
 // operator.
-func operatorKeys(o Object) (keys []string) {
+func operatorKeys(o RepositoryObject) (keys []string) {
 	for _, some := range []map[string]string{o.GetAnnotations(), o.GetLabels()} {
 		for name := range some {
 			if domain, _, ok := strings.Cut(name, "/"); ok && !slices.Contains(commonKeyDomains, domain) {
@@ -77,8 +77,8 @@ func (repo *repository) findKeysInSource(keys map[string]bool) {
 }
 
 // builtinCRD returns an object shaped like a CRD that has the names and scope of a built-in kind.
-func builtinCRD(o Object) Object {
-	kind, d := builtinResource(o), Object{}
+func builtinCRD(o RepositoryObject) RepositoryObject {
+	kind, d := builtinResource(o), RepositoryObject{}
 	scope := "Cluster"
 	if kind.Namespaced {
 		scope = "Namespaced"

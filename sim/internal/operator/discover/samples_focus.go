@@ -60,7 +60,7 @@ func withSamplesOf(o *Operator, samples []Sample, kinds []string) []Sample {
 			continue
 		}
 		object, ok := prototypes{crds: o.CRDs, repo: o.repo}.prototype(kind, "example", -1) // supplied nodes count from 0
-		if i := slices.IndexFunc(o.repo.objects, func(m Object) bool {
+		if i := slices.IndexFunc(o.repo.objects, func(m RepositoryObject) bool {
 			at := o.repo.locateObject(m)
 			return !kind.Custom && m.GroupVersionKind().GroupKind() == kind.GroupKind && at.isSamples() && !at.isInvalid() && validateBuiltin(m) == nil
 		}); i >= 0 {

@@ -55,7 +55,7 @@ func TestSamplesForValidationRules(t *testing.T) {
 			"config/crd/gear.yaml": strings.Replace(crdYAML("Gear", "example.com"), "x-kubernetes-preserve-unknown-fields: true", spec, 1),
 		})
 		want := "map[claim:" + c.claim + " expire:24h size:3 subject:map[all:false]]"
-		if got := fmt.Sprint(sampleOf(t, o, "Gear").Object.Object["spec"]); got != want || !strings.Contains(fmt.Sprint(o.Missing), c.message) {
+		if got := fmt.Sprint(sampleOf(t, o, "Gear").RepositoryObject.Object["spec"]); got != want || !strings.Contains(fmt.Sprint(o.Missing), c.message) {
 			t.Errorf("got %s with %q, want %s with %q", got, o.Missing, want, c.message)
 		}
 	}

@@ -13,8 +13,8 @@ import (
 )
 
 // foreignObjects returns the objects whose kinds belong to other projects, by file.
-func (repo *repository) foreignObjects(crds []Object) map[string][]Object {
-	all := map[string][]Object{}
+func (repo *repository) foreignObjects(crds []RepositoryObject) map[string][]RepositoryObject {
+	all := map[string][]RepositoryObject{}
 	for _, o := range repo.objects {
 		if !isServed(crds, o) {
 			all[o.From] = append(all[o.From], o)
@@ -25,7 +25,7 @@ func (repo *repository) foreignObjects(crds []Object) map[string][]Object {
 
 // rbacGroups returns the API groups that the Roles and ClusterRoles among the objects grant access
 // to.
-func rbacGroups(objects []Object) map[string]bool {
+func rbacGroups(objects []RepositoryObject) map[string]bool {
 	groups := map[string]bool{}
 	for _, rule := range roleRules(objects) {
 		for _, group := range rule.APIGroups {
@@ -71,7 +71,7 @@ func (o *Operator) SetForeignOwners() {
 			}
 			f.SetUID(uidOf(f))
 			s.Foreign = append(s.Foreign, f)
-			setOwner(f, &s.Object)
+			setOwner(f, &s.RepositoryObject)
 			for k := range s.Related {
 				setOwner(f, &s.Related[k])
 			}
@@ -81,7 +81,7 @@ func (o *Operator) SetForeignOwners() {
 
 // asStored returns an object as the API server would store it, without the fields that only an
 // older version had.
-func asStored(kind, o Object) (Object, error) {
+func asStored(kind, o RepositoryObject) (RepositoryObject, error) {
 	r, err := crd.Define(kind.Object)
 	if err != nil {
 		return o, err
@@ -98,10 +98,12 @@ func asStored(kind, o Object) (Object, error) {
 	return o, validateCustom(kind, o)
 }
 
-func uidOf(f Object) types.UID { return types.UID(fmt.Sprintf("%s-%s", f.GetKind(), f.GetName())) }
+func uidOf(f RepositoryObject) types.UID {
+	return types.UID(fmt.Sprintf("%s-%s", f.GetKind(), f.GetName()))
+}
 
 // setOwner makes owner the controller of o if its spec refers to o.
-func setOwner(owner Object, o *Object) {
+func setOwner(owner RepositoryObject, o *RepositoryObject) {
 	if !hasReference(owner.Object["spec"], o.GetKind(), o.GetName()) {
 		return
 	}

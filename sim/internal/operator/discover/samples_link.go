@@ -10,7 +10,7 @@ import (
 // the Cluster of a Backup, so that they are created first. In a synthesized sample it first sets
 // the fields that are named after a kind, such as "stage", "clusterName" or "clusterRef", to that
 // kind's sample.
-func linkSamples(samples []Sample, crds []Object) {
+func linkSamples(samples []Sample, crds []RepositoryObject) {
 	done := map[*Sample]bool{}
 	var visit func(s *Sample)
 	visit = func(s *Sample) {
@@ -30,8 +30,8 @@ func linkSamples(samples []Sample, crds []Object) {
 			}
 			return
 		}
-		next := Sample{Object: Object{Unstructured: *s.DeepCopy(), From: s.From, Cluster: s.Cluster}, Synthesized: true, Related: slices.Clone(s.Related)}
-		next.setReferences(next.Object.Object["spec"], func(kind string) *Sample {
+		next := Sample{RepositoryObject: RepositoryObject{Unstructured: *s.DeepCopy(), From: s.From, Cluster: s.Cluster}, Synthesized: true, Related: slices.Clone(s.Related)}
+		next.setReferences(next.RepositoryObject.Object["spec"], func(kind string) *Sample {
 			i := slices.IndexFunc(samples, func(other Sample) bool {
 				return strings.EqualFold(other.GetKind(), kind) && !s.groupHasKind(&other, samples)
 			})
@@ -41,7 +41,7 @@ func linkSamples(samples []Sample, crds []Object) {
 			visit(&samples[i])
 			return &samples[i]
 		})
-		if d, custom := crdFor(crds, s.Object); custom && validateCustom(d, next.Object) == nil {
+		if d, custom := crdFor(crds, s.RepositoryObject); custom && validateCustom(d, next.RepositoryObject) == nil {
 			*s = next
 		}
 	}
@@ -55,9 +55,9 @@ func linkSamples(samples []Sample, crds []Object) {
 // keeperClusterRef is.
 func (s *Sample) dependsOn(other *Sample) bool {
 	if other.GetName() != s.GetName() {
-		return s.RefersTo(other.Object)
+		return s.RefersTo(other.RepositoryObject)
 	}
-	return other.GetKind() != s.GetKind() && slices.ContainsFunc(mentionsIn("", s.Object.Object["spec"], nil), func(m mention) bool {
+	return other.GetKind() != s.GetKind() && slices.ContainsFunc(mentionsIn("", s.RepositoryObject.Object["spec"], nil), func(m mention) bool {
 		return m.value == other.GetName() && (m.siblings["kind"] == other.GetKind() || strings.Contains(strings.ToLower(m.path), strings.ToLower(other.GetKind())))
 	})
 }
@@ -114,8 +114,8 @@ func (s *Sample) addRelated(other *Sample) bool {
 		}
 		s.SetNamespace(other.NamespaceOrDefault())
 	}
-	for _, o := range append(slices.Clone(other.Related), other.Object) {
-		if o.Ref() != s.Object.Ref() && !containsObject(s.Related, &o) {
+	for _, o := range append(slices.Clone(other.Related), other.RepositoryObject) {
+		if o.Ref() != s.RepositoryObject.Ref() && !containsObject(s.Related, &o) {
 			s.Related = append(s.Related, o)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 
 // A synthesized sample refers to the samples of other kinds and has them as related objects.
 func TestLinkSamples(t *testing.T) {
-	var kinds []Object
+	var kinds []RepositoryObject
 	for kind, fields := range map[string]string{
 		"Mill": "{}", "Gear": "{millName: {type: string}, of: {type: object, properties: {kind: {type: string, enum: [Mill]}, name: {type: string}}, required: [kind, name]}}",
 		"Wheel": "{gearRef: {type: object, properties: {name: {type: string}}, required: [name]}, size: {type: string}}",
@@ -22,7 +22,7 @@ func TestLinkSamples(t *testing.T) {
   versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, properties: {spec: {type: object, properties: %[3]s, required: %[4]s}}}}}]}}`,
 			kind, strings.ToLower(kind), fields, map[string]string{"Mill": "[]", "Press": "[]", "Gear": "[millName, of]", "Wheel": "[gearRef, size]"}[kind]))...)
 	}
-	slices.SortFunc(kinds, func(a, b Object) int { return strings.Compare(b.GetName(), a.GetName()) }) // the Wheel comes first
+	slices.SortFunc(kinds, func(a, b RepositoryObject) int { return strings.Compare(b.GetName(), a.GetName()) }) // the Wheel comes first
 	tree := &repository{objects: append(
 		ParseObjects("config/samples/mill.yaml", []byte(`{apiVersion: gears.example/v1, kind: Mill, metadata: {name: old, namespace: river}, spec: {}}`)),
 		ParseObjects("config/samples/press.yaml", []byte(`{apiVersion: gears.example/v1, kind: Press, metadata: {name: new}, spec: {at: old}}`))...)}
@@ -33,7 +33,7 @@ func TestLinkSamples(t *testing.T) {
 		for _, o := range s.Related {
 			with = append(with, o.Ref().Key())
 		}
-		found[s.GetKind()] = []any{s.NamespaceOrDefault(), s.Object.Object["spec"], with}
+		found[s.GetKind()] = []any{s.NamespaceOrDefault(), s.RepositoryObject.Object["spec"], with}
 	}
 	want := map[string]any{
 		"Mill":  []any{"river", map[string]any{}, []string(nil)},
@@ -49,7 +49,7 @@ func TestLinkSamples(t *testing.T) {
 // If every kind exists in an old and a new group, a sample is linked to the one of its own group.
 func TestLinkSamplesWithinAGroup(t *testing.T) {
 	sample := func(group, kind, name, spec string) Sample {
-		return Sample{Object: ParseObjects("", fmt.Appendf(nil, "{apiVersion: %s/v1, kind: %s, metadata: {name: %s}, spec: {%s}}", group, kind, name, spec))[0]}
+		return Sample{RepositoryObject: ParseObjects("", fmt.Appendf(nil, "{apiVersion: %s/v1, kind: %s, metadata: {name: %s}, spec: {%s}}", group, kind, name, spec))[0]}
 	}
 	samples := []Sample{
 		sample("old.example", "Mill", "river", ""), sample("new.example", "Mill", "river", ""),

@@ -16,7 +16,7 @@ const maxOtherNames = 2
 // complaint is what the operator said about the sample, and names that occur in the complaint come first. Other
 // names are proposed only if the operator ignored the sample.
 func (o *Operator) ProposeNames(s *Sample, complaint string, ignored bool) {
-	if len(s.Foreign) > 0 || slices.ContainsFunc(s.Related, func(other Object) bool { return other.RefersTo(s.Object) }) {
+	if len(s.Foreign) > 0 || slices.ContainsFunc(s.Related, func(other RepositoryObject) bool { return other.RefersTo(s.RepositoryObject) }) {
 		return // other objects depend on the name
 	}
 	var named, others []Sample
@@ -25,7 +25,7 @@ func (o *Operator) ProposeNames(s *Sample, complaint string, ignored bool) {
 			continue
 		}
 		renamed := s.Renamed(name)
-		if !s.Builtin && validateCustom(o.CRDOf(s), renamed.Object) != nil {
+		if !s.Builtin && validateCustom(o.CRDOf(s), renamed.RepositoryObject) != nil {
 			continue
 		}
 		if strings.Contains(phrase(complaint), phrase(name)) {

@@ -9,9 +9,9 @@ import (
 // unusableSamples explains why files in a samples folder were not used, for the kinds that have no
 // other sample. Otherwise their author could not tell why a sample was synthesized. If some kinds
 // are chosen, it leaves out the samples of others.
-func (repo *repository) unusableSamples(crds []Object, samples []Sample, chosen []string) (all []string) {
+func (repo *repository) unusableSamples(crds []RepositoryObject, samples []Sample, chosen []string) (all []string) {
 	for _, kind := range crds {
-		if slices.ContainsFunc(samples, func(s Sample) bool { return !s.Synthesized && definesKindOf(kind, s.Object) }) {
+		if slices.ContainsFunc(samples, func(s Sample) bool { return !s.Synthesized && definesKindOf(kind, s.RepositoryObject) }) {
 			continue
 		}
 		for _, o := range repo.objects {

@@ -8,7 +8,7 @@ import (
 // reportedSamples returns the objects of a bug report as samples: the first valid object of each kind that has a
 // sample in known. sampleFrom adds the objects that accompany each. missing names the objects that the API
 // server would reject.
-func reportedSamples(reported []Object, known []Sample, crds []Object, sampleFrom func(Object) (Sample, bool)) (samples []Sample, missing []string) {
+func reportedSamples(reported []RepositoryObject, known []Sample, crds []RepositoryObject, sampleFrom func(RepositoryObject) (Sample, bool)) (samples []Sample, missing []string) {
 	for _, object := range reported {
 		ofKind := func(s Sample) bool { return s.GroupVersionKind().GroupKind() == object.GroupVersionKind().GroupKind() }
 		if !slices.ContainsFunc(known, ofKind) || slices.ContainsFunc(samples, ofKind) {
@@ -24,7 +24,7 @@ func reportedSamples(reported []Object, known []Sample, crds []Object, sampleFro
 }
 
 // rejection says why the API server would reject an object.
-func rejection(crds []Object, object Object) string {
+func rejection(crds []RepositoryObject, object RepositoryObject) string {
 	err := validateBuiltin(object)
 	if d, custom := crdFor(crds, object); custom {
 		err = validateCustom(d, toStorageVersion(d, object))

@@ -19,34 +19,34 @@ import (
 func (o *Operator) SampleOfRuntimeKind(s *Sample, created map[string]any) *Sample {
 	createdKind, _, _ := unstructured.NestedString(created, "spec", "names", "kind")
 	scope, _, _ := unstructured.NestedString(created, "spec", "scope")
-	path, cluster := pathTo(s.Object.Object["spec"], createdKind), scope == "Cluster"
+	path, cluster := pathTo(s.RepositoryObject.Object["spec"], createdKind), scope == "Cluster"
 	if path == nil {
 		return nil
 	}
 	path = append([]string{"spec"}, path...)
-	var pairs [][2]Object // a sample that makes the operator create a CRD, and a sample of that CRD's kind
+	var pairs [][2]RepositoryObject // a sample that makes the operator create a CRD, and a sample of that CRD's kind
 	for _, definer := range o.manifests {
 		name, _, _ := unstructured.NestedString(definer.Object, path...)
 		if definer.GroupVersionKind() != s.GroupVersionKind() || name == "" || o.repo.locateObject(definer).isInvalid() || definer.Object["status"] != nil {
 			continue
 		}
-		if i := slices.IndexFunc(o.manifests, func(x Object) bool { return o.repo.isExampleOf(o.CRDs, name, definer, x) }); i >= 0 {
-			pairs = append(pairs, [2]Object{definer, o.manifests[i]})
+		if i := slices.IndexFunc(o.manifests, func(x RepositoryObject) bool { return o.repo.isExampleOf(o.CRDs, name, definer, x) }); i >= 0 {
+			pairs = append(pairs, [2]RepositoryObject{definer, o.manifests[i]})
 		}
 	}
 	if len(pairs) == 0 {
 		return nil
 	}
-	best := slices.MinFunc(pairs, func(a, b [2]Object) int {
+	best := slices.MinFunc(pairs, func(a, b [2]RepositoryObject) int {
 		return cmp.Or(cmp.Compare(embeddedRank(o.CRDs, a[0]), embeddedRank(o.CRDs, b[0])), cmp.Compare(o.repo.locateObject(a[0]).rank(), o.repo.locateObject(b[0]).rank()), cmp.Compare(size(a[0]), size(b[0])))
 	})
 	definer, example := best[0], best[1]
 	definer.Cluster, example.Cluster = s.Cluster, cluster
 	gvk := example.GroupVersionKind()
 	plural, _ := meta.UnsafeGuessKindToResource(gvk)
-	kind := &Object{}
+	kind := &RepositoryObject{}
 	kind.Object = (&goKind{kind: gvk.Kind, versions: []string{gvk.Version}, cluster: cluster}).toCRD(plural.GroupResource())
-	return &Sample{Object: example, Related: []Object{definer}, RuntimeCRD: kind}
+	return &Sample{RepositoryObject: example, Related: []RepositoryObject{definer}, RuntimeCRD: kind}
 }
 
 // pathTo returns the path of the first field whose value is text, or nil.
@@ -65,7 +65,7 @@ func pathTo(content any, text string) []string {
 
 // isExampleOf reports whether x is a usable sample of the kind that definer defines, in the same
 // folder.
-func (repo *repository) isExampleOf(crds []Object, kind string, definer, x Object) bool {
+func (repo *repository) isExampleOf(crds []RepositoryObject, kind string, definer, x RepositoryObject) bool {
 	return x.GetKind() == kind && filepath.Dir(x.From) == filepath.Dir(definer.From) && x.GetName() != "" && strings.Contains(x.GroupVersionKind().Group, ".") &&
 		x.Object["status"] == nil && !repo.locateObject(x).isInvalid() && !repo.locateObject(x).has("assert", "asserts", "assertion", "assertions") && !isServed(crds, x)
 }
@@ -73,7 +73,7 @@ func (repo *repository) isExampleOf(crds []Object, kind string, definer, x Objec
 // embeddedRank ranks a sample from which the operator creates a CRD by the objects embedded in its
 // spec; lower is better. Objects of kinds that the API server serves are best. With no embedded
 // objects the operator has little to do, and with objects of other projects it can do nothing.
-func embeddedRank(crds []Object, definer Object) int {
+func embeddedRank(crds []RepositoryObject, definer RepositoryObject) int {
 	const served, none, foreign = 0, 1, 2
 	rank := none
 	var visit func(any)
@@ -84,7 +84,7 @@ func embeddedRank(crds []Object, definer Object) int {
 				visit(item)
 			}
 		case map[string]any:
-			inner := Object{Unstructured: unstructured.Unstructured{Object: x}}
+			inner := RepositoryObject{Unstructured: unstructured.Unstructured{Object: x}}
 			switch {
 			case inner.GetKind() == "" || x["metadata"] == nil:
 				visit(slices.Collect(maps.Values(x)))

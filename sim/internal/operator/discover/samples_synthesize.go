@@ -23,7 +23,7 @@ const plainAttempts, maxAttempts synthesizer = 24, 48
 
 // synthesize returns the smallest valid object that it can derive from a CRD's schema. If
 // validation rules require one of several fields, it tries each.
-func synthesize(kind Object) (o Object, ok bool) {
+func synthesize(kind RepositoryObject) (o RepositoryObject, ok bool) {
 	r, err := crd.Define(kind.Object)
 	if err != nil {
 		return o, false
@@ -40,7 +40,7 @@ func synthesize(kind Object) (o Object, ok bool) {
 		whole.Required = append(whole.Required, "spec")
 	}
 	for attempt := range maxAttempts {
-		o = Object{}
+		o = RepositoryObject{}
 		o.SetUnstructuredContent(attempt.object(whole))
 		o.SetGroupVersionKind(r.GVK())
 		o.SetName("example")

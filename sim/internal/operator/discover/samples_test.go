@@ -9,7 +9,7 @@ import (
 
 // A proposal may never have been implemented, so any other file is a better source of samples.
 func TestProposalsRankLast(t *testing.T) {
-	o := func(from string) Object { return Object{From: from} }
+	o := func(from string) RepositoryObject { return RepositoryObject{From: from} }
 	for _, better := range []string{"config/samples/gear.yaml", "docs/gear.md:3", "deploy/gear.yaml", "test/gear.yaml"} {
 		if proposal := "docs/proposals/gear.md:8"; new(repository).locateObject(o(better)).rank() >= new(repository).locateObject(o(proposal)).rank() {
 			t.Errorf("want %s before %s", better, proposal)
@@ -33,7 +33,7 @@ func TestRelatedObjectsInTheFolder(t *testing.T) {
 
 // All objects of the operator's other kinds that a sample's spec names are found in its folder.
 func TestRelatedCustomResources(t *testing.T) {
-	kinds := []Object{ParseObjects("", []byte(crdYAML("Flow", "gears.example")))[0], ParseObjects("", []byte(crdYAML("Step", "gears.example")))[0]}
+	kinds := []RepositoryObject{ParseObjects("", []byte(crdYAML("Flow", "gears.example")))[0], ParseObjects("", []byte(crdYAML("Step", "gears.example")))[0]}
 	found := &repository{objects: slices.Concat(
 		ParseObjects("samples/flow.yaml", []byte("{apiVersion: gears.example/v1, kind: Flow, metadata: {name: all, labels: {of: c}}, spec: {steps: [a, b, other]}}")),
 		ParseObjects("samples/flows.yaml", []byte("{apiVersion: gears.example/v1, kind: Flow, metadata: {name: other}}")),

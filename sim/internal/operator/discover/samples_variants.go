@@ -15,14 +15,14 @@ const maxReferenceVariants = 6
 // ReferenceVariants returns copies of the sample that each refer to a Secret or ConfigMap in one
 // more field. An operator must watch what it reads, and deeply nested references are the easiest to
 // forget. So the deepest fields come first, and of sibling fields only one is used.
-func (s *Sample) ReferenceVariants(kind Object) (all []*Sample) {
-	spec := SpecSchema(kind, s.Object)
+func (s *Sample) ReferenceVariants(kind RepositoryObject) (all []*Sample) {
+	spec := SpecSchema(kind, s.RepositoryObject)
 	if spec == nil || s.Synthesized {
 		return nil
 	}
 	paths := referencePaths(spec, nil)
 	slices.SortStableFunc(paths, func(a, b []string) int { return cmp.Compare(len(b), len(a)) })
-	given, _, _ := unstructured.NestedMap(s.Object.Object, "spec")
+	given, _, _ := unstructured.NestedMap(s.RepositoryObject.Object, "spec")
 	tried := map[string]bool{}
 	for _, path := range paths {
 		field := path[len(path)-1]
@@ -37,7 +37,7 @@ func (s *Sample) ReferenceVariants(kind Object) (all []*Sample) {
 				fields[name] = value
 			}
 		}
-		if next := s.withSpec(fields); validateCustom(kind, next.Object) == nil {
+		if next := s.withSpec(fields); validateCustom(kind, next.RepositoryObject) == nil {
 			next.ReferenceField = "spec." + strings.Join(path, ".")
 			all, tried[field] = append(all, next), true
 		}
@@ -48,8 +48,8 @@ func (s *Sample) ReferenceVariants(kind Object) (all []*Sample) {
 // withSpec returns a copy of the sample with another spec, and with those related objects that the
 // new spec names.
 func (s *Sample) withSpec(spec map[string]any) *Sample {
-	next := &Sample{Object: Object{Unstructured: *s.DeepCopy(), Cluster: s.Cluster}, Base: s, Mode: s.Mode}
-	next.Object.Object["spec"] = spec
+	next := &Sample{RepositoryObject: RepositoryObject{Unstructured: *s.DeepCopy(), Cluster: s.Cluster}, Base: s, Mode: s.Mode}
+	next.RepositoryObject.Object["spec"] = spec
 	for _, other := range s.Related {
 		if next.RefersTo(other) {
 			next.Related = append(next.Related, other)

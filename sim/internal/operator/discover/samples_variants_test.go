@@ -41,7 +41,7 @@ spec:
                     required: [url]
                     properties: {url: {type: string}, keySecretRef: *ref, oldSecretRef: *ref}`
 	kind := ParseObjects("", []byte(definition))[0]
-	s := &Sample{Object: ParseObjects("", []byte("{apiVersion: gears.example/v1, kind: Gear, metadata: {name: one}, spec: {teeth: 12}}"))[0]}
+	s := &Sample{RepositoryObject: ParseObjects("", []byte("{apiVersion: gears.example/v1, kind: Gear, metadata: {name: one}, spec: {teeth: 12}}"))[0]}
 	all := s.ReferenceVariants(kind)
 	fields := make([]string, 0, len(all))
 	for _, other := range all {
@@ -50,19 +50,19 @@ spec:
 	if want := []string{"spec.stores.keySecretRef", "spec.tokenSecretRef"}; !slices.Equal(fields, want) {
 		t.Fatalf("want variants with %v, got %v", want, fields)
 	}
-	spec, _ := all[0].Object.Object["spec"].(map[string]any)
+	spec, _ := all[0].RepositoryObject.Object["spec"].(map[string]any)
 	if named := referencedObjects(spec, "default"); spec["teeth"] != int64(12) || len(named) != 1 || named[0].GetName() != "example-keysecretref" {
 		t.Errorf("want the teeth of the sample and one Secret, got %v", spec)
 	}
-	s.Object.Object["spec"] = spec
+	s.RepositoryObject.Object["spec"] = spec
 	if again := s.ReferenceVariants(kind); len(again) != 1 || again[0].ReferenceField != "spec.tokenSecretRef" {
 		t.Errorf("want no variant for a field that the sample has, got %d", len(again))
 	}
 	// If the sample sets just one of several mutually exclusive fields, the copy replaces that
 	// field.
 	free := ParseObjects("", []byte(strings.Replace(definition, "required: [teeth]", "nullable: false", 1)))[0]
-	s.Object.Object["spec"] = map[string]any{"pod": map[string]any{}}
-	other, _ := s.ReferenceVariants(free)[0].Object.Object["spec"].(map[string]any)
+	s.RepositoryObject.Object["spec"] = map[string]any{"pod": map[string]any{}}
+	other, _ := s.ReferenceVariants(free)[0].RepositoryObject.Object["spec"].(map[string]any)
 	if _, has := other["pod"]; has || other["stores"] == nil {
 		t.Errorf("want stores and no pod, got %v", other)
 	}

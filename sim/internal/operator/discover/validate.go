@@ -11,7 +11,7 @@ import (
 
 // validateCustom returns an error if the API server would reject a custom resource or prune any of
 // its fields. Documentation of older versions has fields that the operator no longer reads.
-func validateCustom(kind, o Object) error {
+func validateCustom(kind, o RepositoryObject) error {
 	r, err := crd.Define(kind.Object)
 	if err != nil {
 		return err
@@ -24,7 +24,7 @@ func validateCustom(kind, o Object) error {
 
 // validateBuiltin returns an error if the API server would reject an object of a built-in kind or
 // prune any of its fields. It returns nil for other kinds.
-func validateBuiltin(o Object) error {
+func validateBuiltin(o RepositoryObject) error {
 	served := builtinResource(o)
 	if served == nil {
 		return nil
@@ -34,7 +34,7 @@ func validateBuiltin(o Object) error {
 	return validateAs(served, o)
 }
 
-func validateAs(r *apiserver.Resource, o Object) (err error) {
+func validateAs(r *apiserver.Resource, o RepositoryObject) (err error) {
 	content := o.DeepCopy()
 	content.SetUID("any")
 	content.SetNamespace("")

@@ -16,7 +16,7 @@ import (
 var certificateFiles = []string{"tls.crt", "tls.key", "ca.crt", "ca.key"}
 
 // mountVolumes adds the container's mounts to the pod. As in a real pod, a mount hides what the mounts around it have there.
-func (w *workload) mountVolumes(p *lockstep.Pod, all []Object) {
+func (w *workload) mountVolumes(p *lockstep.Pod, all []RepositoryObject) {
 	mounts := slices.DeleteFunc(slices.Clone(w.container.VolumeMounts), func(m corev1.VolumeMount) bool { return m.MountPath == "" })
 	for _, mount := range mounts {
 		v := w.volume(mount.Name)
@@ -48,7 +48,7 @@ func (w *workload) volume(name string) corev1.VolumeSource {
 }
 
 // volumeFiles returns the files that the installation's ConfigMaps and Secrets put into a volume, by their paths in it.
-func volumeFiles(v corev1.VolumeSource, all []Object) (files map[string]string, hasSecret bool) {
+func volumeFiles(v corev1.VolumeSource, all []RepositoryObject) (files map[string]string, hasSecret bool) {
 	files = map[string]string{}
 	add := func(kind, name string, items []corev1.KeyToPath) {
 		data := withItems(dataOf(kind, name, all), items)

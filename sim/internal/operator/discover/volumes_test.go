@@ -22,7 +22,7 @@ func TestMountedVolumes(t *testing.T) {
 - {name: both, projected: {sources: [{configMap: {name: settings, items: [{key: b, path: c}]}}, {secret: {name: login}}]}}
 - {name: scratch, emptyDir: {}}
 `
-	all := make([]Object, 2)
+	all := make([]RepositoryObject, 2)
 	unmarshal := func(text string, into any) {
 		t.Helper()
 		if err := yaml.Unmarshal([]byte(text), into); err != nil {

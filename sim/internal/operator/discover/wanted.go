@@ -14,53 +14,53 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A Kind is a kind that the cluster serves.
-type Kind struct {
+// A ServedKind is a kind that the cluster serves.
+type ServedKind struct {
 	apischema.GroupKind
 	Cluster bool // the kind is cluster-scoped
 	Custom  bool // a CRD defines the kind
 }
 
 // KindCalled returns the served kind with a name or plural, in any case. A group may follow after a dot.
-func (o *Operator) KindCalled(name string) (Kind, bool) {
+func (o *Operator) KindCalled(name string) (ServedKind, bool) {
 	name, group, qualified := strings.Cut(name, ".")
 	is := func(kind, plural, of string) bool {
 		return (strings.EqualFold(name, kind) || strings.EqualFold(name, plural)) && (!qualified || group == of)
 	}
 	for _, r := range apiserver.Builtin() {
 		if is(r.Kind, r.Plural, r.Group) {
-			return Kind{GroupKind: r.GVK().GroupKind(), Cluster: !r.Namespaced}, true
+			return ServedKind{GroupKind: r.GVK().GroupKind(), Cluster: !r.Namespaced}, true
 		}
 	}
 	for _, d := range o.CRDs {
 		if kind := definedKind(d); is(kind.Kind, specText(d, "names", "plural"), kind.Group) {
-			return Kind{GroupKind: kind, Cluster: specText(d, "scope") == "Cluster", Custom: true}, true
+			return ServedKind{GroupKind: kind, Cluster: specText(d, "scope") == "Cluster", Custom: true}, true
 		}
 	}
-	return Kind{}, false
+	return ServedKind{}, false
 }
 
-func specText(o Object, path ...string) string {
+func specText(o RepositoryObject, path ...string) string {
 	text, _, _ := unstructured.NestedString(o.Object, append([]string{"spec"}, path...)...)
 	return text
 }
 
-func definedKind(d Object) apischema.GroupKind {
+func definedKind(d RepositoryObject) apischema.GroupKind {
 	return apischema.GroupKind{Group: specText(d, "group"), Kind: specText(d, "names", "kind")}
 }
 
 // findCRD returns the CRD that defines a kind, or false if there is none.
-func findCRD(crds []Object, kind apischema.GroupKind) (Object, bool) {
-	i := slices.IndexFunc(crds, func(d Object) bool { return definedKind(d) == kind })
+func findCRD(crds []RepositoryObject, kind apischema.GroupKind) (RepositoryObject, bool) {
+	i := slices.IndexFunc(crds, func(d RepositoryObject) bool { return definedKind(d) == kind })
 	if i < 0 {
-		return Object{}, false
+		return RepositoryObject{}, false
 	}
 	return crds[i], true
 }
 
 // A Want is an object that the operator looks for and that does not exist.
 type Want struct {
-	Kind Kind
+	Kind ServedKind
 	// Namespace is "" for a cluster-scoped kind.
 	Namespace string
 	// Name is the object's name. If it is "", any object that matches the label selector Selector will do.
@@ -78,12 +78,12 @@ func (w Want) String() string {
 	return fmt.Sprintf("a %s that matches %q", w.Kind.Kind, w.Selector)
 }
 
-// A Supply is an object that satisfies a Want.
-type Supply struct {
+// A WantedObject is an object that satisfies a Want.
+type WantedObject struct {
 	// Object is the object. Its From is "" if the repository has none like it.
-	Object Object
+	Object RepositoryObject
 	// Related are the objects that Object refers to.
-	Related []Object
+	Related []RepositoryObject
 	// Initial makes the objects exist before the operator starts, as they are. Otherwise the user creates
 	// them before the sample, which drops their status and calls the webhooks.
 	Initial bool
@@ -91,18 +91,18 @@ type Supply struct {
 
 // Supplies returns the ways to satisfy a want of a sample, the most realistic first. It returns none if it
 // cannot make a valid object, and an error if no object can match the selector.
-func (o *Operator) Supplies(s *Sample, w Want) (all []Supply, _ error) {
+func (o *Operator) Supplies(s *Sample, w Want) (all []WantedObject, _ error) {
 	name := w.Name
 	for n := 1; name == "" || w.Name == "" && s.hasNamed(w.Kind.Kind, name); n++ {
 		name = fmt.Sprintf("selected-%d", n)
 	}
 	maker := prototypes{crds: o.CRDs, manifests: o.manifests, repo: o.repo}
-	var found []Object
+	var found []RepositoryObject
 	if w.Kind.Kind != "Node" { // a node of a test has no usable address or capacity
 		found = o.Candidates(s, w)
 	}
 	usual, ok := maker.prototype(w.Kind, name, len(s.Foreign))
-	if ok && !slices.ContainsFunc(found, func(c Object) bool { return c.From == usual.From }) {
+	if ok && !slices.ContainsFunc(found, func(c RepositoryObject) bool { return c.From == usual.From }) {
 		found = append(found, usual)
 	}
 	for _, object := range found {
@@ -116,7 +116,7 @@ func (o *Operator) Supplies(s *Sample, w Want) (all []Supply, _ error) {
 }
 
 // suppliesOf returns the ways to satisfy a want with one object, which gets the given name.
-func suppliesOf(o *Operator, object Object, related []Object, w Want, name string) (all []Supply, _ error) {
+func suppliesOf(o *Operator, object RepositoryObject, related []RepositoryObject, w Want, name string) (all []WantedObject, _ error) {
 	object.Cluster = w.Kind.Cluster
 	for i := range related {
 		related[i].Cluster = isClusterScoped(o.CRDs, related[i])
@@ -143,31 +143,31 @@ func suppliesOf(o *Operator, object Object, related []Object, w Want, name strin
 		return nil, nil //nolint:nilerr // an object that the server would reject is no candidate
 	}
 	if object.GetKind() != "Node" { // a node registers itself, with its status
-		all = append(all, Supply{Object: object, Related: related})
+		all = append(all, WantedObject{Object: object, Related: related})
 	}
 	if status := o.ReadyStatus(w.Kind.GroupKind); status != nil {
 		object.Unstructured = *object.DeepCopy()
 		object.Object["status"] = status
 	}
-	return append(all, Supply{Object: object, Related: related, Initial: true}), nil
+	return append(all, WantedObject{Object: object, Related: related, Initial: true}), nil
 }
 
 func (s *Sample) hasNamed(kind, name string) bool {
-	return slices.ContainsFunc(slices.Concat(s.Related, s.Foreign), func(o Object) bool { return o.GetKind() == kind && o.GetName() == name })
+	return slices.ContainsFunc(slices.Concat(s.Related, s.Foreign), func(o RepositoryObject) bool { return o.GetKind() == kind && o.GetName() == name })
 }
 
 // Has reports whether an object accompanies the sample.
-func (s *Sample) Has(o *Object) bool {
+func (s *Sample) Has(o *RepositoryObject) bool {
 	return containsObject(s.Related, o) || containsObject(s.Foreign, o)
 }
 
 // Add makes a supply accompany the sample, and reports whether it is new. exists reports the objects that
 // the cluster has already. Add does not change the lists that copies of the sample share.
-func (s *Sample) Add(supply Supply, exists func(engine.Ref) bool) bool {
+func (s *Sample) Add(supply WantedObject, exists func(engine.Ref) bool) bool {
 	if s.Has(&supply.Object) {
 		return false
 	}
-	all := slices.DeleteFunc(slices.Clone(supply.Related), func(o Object) bool { return s.Has(&o) || o.Ref() == s.Ref() || exists(o.Ref()) })
+	all := slices.DeleteFunc(slices.Clone(supply.Related), func(o RepositoryObject) bool { return s.Has(&o) || o.Ref() == s.Ref() || exists(o.Ref()) })
 	all = append(all, supply.Object)
 	if !supply.Initial {
 		s.Related = slices.Concat(all, s.Related)

@@ -18,21 +18,21 @@ const firstSuppliedNode = 200
 // prototypes makes the objects that an operator looks for and that no sample brings along. For example, if the
 // operator waits for a ConfigMap named config, the repository's ConfigMap of that name is the prototype.
 type prototypes struct {
-	crds      []Object
-	manifests []Object // the objects in the repository's files
+	crds      []RepositoryObject
+	manifests []RepositoryObject // the objects in the repository's files
 	repo      *repository
 }
 
 // prototype returns a new object of a kind. It prefers the repository's object of that name, then the repository's
 // sample of a custom kind, then the smallest valid object. n tells several nodes apart.
-func (p prototypes) prototype(kind Kind, name string, n int) (object Object, ok bool) {
+func (p prototypes) prototype(kind ServedKind, name string, n int) (object RepositoryObject, ok bool) {
 	d, custom := findCRD(p.crds, kind.GroupKind)
 	found := p.namesakes(kind, name)
 	if custom {
 		for i := range found {
 			found[i] = toStorageVersion(d, found[i])
 		}
-		found = slices.DeleteFunc(found, func(f Object) bool { return validateCustom(d, f) != nil })
+		found = slices.DeleteFunc(found, func(f RepositoryObject) bool { return validateCustom(d, f) != nil })
 		found = append(found, p.repo.candidates(d, nil)...)
 	}
 	switch {
@@ -40,7 +40,7 @@ func (p prototypes) prototype(kind Kind, name string, n int) (object Object, ok 
 		object.Object = kubenode.New(name, kubenode.Address(firstSuppliedNode+n), kubenode.DefaultCapacity, nil)
 		return object, true
 	case len(found) > 0:
-		return asCreated(Object{Unstructured: found[0].Unstructured, From: found[0].From}, p.crds)
+		return asCreated(RepositoryObject{Unstructured: found[0].Unstructured, From: found[0].From}, p.crds)
 	case custom:
 		return smallestCustom(d)
 	}
@@ -48,17 +48,17 @@ func (p prototypes) prototype(kind Kind, name string, n int) (object Object, ok 
 }
 
 // referredTo returns the objects beside an object of the repository that it refers to.
-func (p prototypes) referredTo(object Object) []Object {
+func (p prototypes) referredTo(object RepositoryObject) []RepositoryObject {
 	if object.From == "" {
 		return nil
 	}
-	return slices.DeleteFunc(p.repo.relatedObjects(object, p.crds), func(other Object) bool { return !object.RefersTo(other) })
+	return slices.DeleteFunc(p.repo.relatedObjects(object, p.crds), func(other RepositoryObject) bool { return !object.RefersTo(other) })
 }
 
 // namesakes returns the repository's valid objects of a kind with the given name. After them come the objects that
 // get the name when kustomize adds a prefix: config is a namesake of shop-config.
-func (p prototypes) namesakes(kind Kind, name string) []Object {
-	var exact, prefixed []Object
+func (p prototypes) namesakes(kind ServedKind, name string) []RepositoryObject {
+	var exact, prefixed []RepositoryObject
 	for _, m := range p.manifests {
 		if groupKind(m) != kind.GroupKind || m.GetName() != name && !strings.HasSuffix(name, "-"+m.GetName()) {
 			continue
@@ -75,7 +75,7 @@ func (p prototypes) namesakes(kind Kind, name string) []Object {
 }
 
 // smallestCustom synthesizes an object from a CRD, also if its schema describes nothing.
-func smallestCustom(d Object) (o Object, ok bool) {
+func smallestCustom(d RepositoryObject) (o RepositoryObject, ok bool) {
 	if o, ok = synthesize(d); ok {
 		return o, true
 	}
@@ -83,14 +83,14 @@ func smallestCustom(d Object) (o Object, ok bool) {
 	if err != nil {
 		return o, false
 	}
-	o = Object{Unstructured: unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{}}}}
+	o = RepositoryObject{Unstructured: unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{}}}}
 	o.SetGroupVersionKind(r.GVK())
 	return o, true
 }
 
 // smallestBuiltin returns an object of a built-in kind with little more than the fields that it requires.
 // The object is invalid for a kind whose required fields are not known here.
-func smallestBuiltin(kind Kind, name string) (o Object, ok bool) {
+func smallestBuiltin(kind ServedKind, name string) (o RepositoryObject, ok bool) {
 	if kind.Group == "" && (kind.Kind == "Secret" || kind.Kind == "ConfigMap") {
 		return placeholderObject(kind.Kind, name, "", nil), true
 	}

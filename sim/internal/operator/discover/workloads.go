@@ -15,7 +15,7 @@ import (
 // A workload is one container of a Deployment or StatefulSet, and a candidate for running the
 // operator's program.
 type workload struct {
-	object     Object
+	object     RepositoryObject
 	deployment *appsv1.Deployment // a StatefulSet is decoded as a Deployment too; the fields used here are the same
 	container  *corev1.Container
 	score      int // how well the container matches the operator's program; above 0 is a match
@@ -55,7 +55,7 @@ func (repo *repository) namesOf(p *Program) *programNames {
 }
 
 // bestWorkload returns the container that most likely runs the program, or nil.
-func bestWorkload(all []Object, p *programNames) (best *workload) {
+func bestWorkload(all []RepositoryObject, p *programNames) (best *workload) {
 	for _, w := range workloads(all) {
 		if p.deployment != "" && p.deployment != w.deployment.Name {
 			p.skipped = append(p.skipped, w.deployment.Name)
@@ -70,7 +70,7 @@ func bestWorkload(all []Object, p *programNames) (best *workload) {
 }
 
 // workloads returns every container of the Deployments and StatefulSets among the objects.
-func workloads(all []Object) (found []*workload) {
+func workloads(all []RepositoryObject) (found []*workload) {
 	for _, object := range all {
 		if kind := object.GetKind(); kind != "Deployment" && kind != "StatefulSet" {
 			continue

@@ -9,7 +9,7 @@ import (
 func TestBestWorkload(t *testing.T) {
 	p := &programNames{project: []string{"gears"}}
 	for _, order := range [][]string{{"gears-cert-controller", "gears"}, {"gears", "gears-cert-controller"}, {"gears-access-manager", "gears"}} {
-		var all []Object
+		var all []RepositoryObject
 		for _, name := range order {
 			args := map[string]string{"gears": "--workers=1", "gears-cert-controller": "certcontroller", "gears-access-manager": "access"}[name]
 			all = append(all, ParseObjects("", []byte(`{apiVersion: apps/v1, kind: Deployment, metadata: {name: `+name+`},
@@ -24,7 +24,7 @@ func TestBestWorkload(t *testing.T) {
 // A workload that has all words of the program's name beats one with a simpler name.
 func TestBestWorkloadByFullName(t *testing.T) {
 	p := &programNames{own: []string{"gears", "mill", "manager"}, project: []string{"gears"}}
-	var all []Object
+	var all []RepositoryObject
 	for _, name := range []string{"gears-operator", "gears-mill-manager"} {
 		all = append(all, ParseObjects("", []byte(`{apiVersion: apps/v1, kind: Deployment, metadata: {name: `+name+`},
 			spec: {template: {spec: {containers: [{name: `+name+`, image: "example/`+name+`:v1"}]}}}}`))...)

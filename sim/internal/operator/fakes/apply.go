@@ -45,7 +45,7 @@ type original struct {
 
 // Apply replaces the functions of a package. files holds the text of the package's other Go files, by any key, and
 // lockstep is the import path of that package in the operator's module.
-func (f *File) Apply(files map[string][]byte, lockstep string) (*Overlay, error) {
+func (f *FakesFile) Apply(files map[string][]byte, lockstep string) (*Overlay, error) {
 	overlay := &Overlay{Fakes: f.withoutConstraint(lockstep), Changed: map[string][]byte{}}
 	missing := slices.Clone(f.Replacements)
 	var mistakes []error
@@ -89,7 +89,7 @@ func (f *File) Apply(files map[string][]byte, lockstep string) (*Overlay, error)
 
 // withoutConstraint returns the file of fakes as it is compiled: without its constraint, and with a function that
 // registers its variables.
-func (f *File) withoutConstraint(lockstep string) []byte {
+func (f *FakesFile) withoutConstraint(lockstep string) []byte {
 	text := slices.Clone(f.text)
 	offset := func(at token.Pos) int { return f.positions.PositionFor(at, false).Offset }
 	copy(text[offset(f.constraint.Pos()):], strings.Repeat(" ", len(f.constraint.Text)))

@@ -24,8 +24,8 @@ const (
 	PodsDirective = "//vmreplay:pods"
 )
 
-// A File is a parsed file of fakes.
-type File struct {
+// A FakesFile is a parsed file of fakes.
+type FakesFile struct {
 	// Name is the path that messages show: relative to the module, with forward slashes.
 	Name         string
 	Replacements []Replacement
@@ -54,8 +54,8 @@ type variable struct {
 }
 
 // Parse reads a file of fakes. The error lists every mistake with its line.
-func Parse(name string, text []byte) (*File, error) {
-	f := &File{Name: name, text: text, positions: token.NewFileSet()}
+func Parse(name string, text []byte) (*FakesFile, error) {
+	f := &FakesFile{Name: name, text: text, positions: token.NewFileSet()}
 	var err error
 	if f.syntax, err = parser.ParseFile(f.positions, name, text, parser.ParseComments|parser.SkipObjectResolution); err != nil {
 		return nil, err
@@ -94,9 +94,9 @@ func Parse(name string, text []byte) (*File, error) {
 }
 
 // Package returns the name of the file's package.
-func (f *File) Package() string { return f.syntax.Name.Name }
+func (f *FakesFile) Package() string { return f.syntax.Name.Name }
 
-func (f *File) at(n ast.Node) string {
+func (f *FakesFile) at(n ast.Node) string {
 	return fmt.Sprintf("%s:%d", f.Name, f.positions.PositionFor(n.Pos(), false).Line)
 }
 
@@ -112,7 +112,7 @@ func directivesIn(doc *ast.CommentGroup, directive string) (found []*ast.Comment
 	return found
 }
 
-func (f *File) addReplacement(directive *ast.Comment, fake *ast.FuncDecl) error {
+func (f *FakesFile) addReplacement(directive *ast.Comment, fake *ast.FuncDecl) error {
 	words := strings.Fields(directive.Text)
 	if len(words) != 2 || !token.IsIdentifier(words[1]) {
 		return fmt.Errorf("%s: expected one name after %s, without a package or a type, found %q: the fake of a method is a method of the same type",
@@ -129,7 +129,7 @@ func (f *File) addReplacement(directive *ast.Comment, fake *ast.FuncDecl) error 
 	return nil
 }
 
-func (f *File) addVariables(spec *ast.ValueSpec, holdsPods bool) {
+func (f *FakesFile) addVariables(spec *ast.ValueSpec, holdsPods bool) {
 	for _, name := range spec.Names {
 		if name.Name != "_" {
 			f.variables = append(f.variables, variable{name: name.Name, at: f.at(name), holdsPods: holdsPods})

@@ -10,7 +10,7 @@ import (
 
 // Find returns the files of fakes below a folder. Their names are relative to that folder. It leaves out a file with
 // mistakes, because the build reports those.
-func Find(root string) (found []*File) {
+func Find(root string) (found []*FakesFile) {
 	paths, _ := source.List(root, nil) // a folder that cannot be read holds no package of the build
 	for _, path := range paths {
 		if filepath.Base(path) != source.FakesFile {
@@ -27,7 +27,7 @@ func Find(root string) (found []*File) {
 
 // CopyTo gives the file to another revision of the module, which is in the folder root. A revision that has its own
 // file keeps it. The error says why the fakes do not fit the revision's functions.
-func (f *File) CopyTo(root string) error {
+func (f *FakesFile) CopyTo(root string) error {
 	path := filepath.Join(root, filepath.FromSlash(f.Name))
 	files := map[string][]byte{}
 	for _, code := range source.Read(source.Package(filepath.Dir(path))...) {

@@ -63,7 +63,7 @@ func (p Programs) Mark(scenario *yaml.Node) {
 type Settings struct {
 	Programs Programs
 	// Log, if not nil, collects what the controllers use.
-	Log *Log
+	Log *UsageLog
 }
 
 // Policy returns how programs run. A worker process inherits that from its parent.

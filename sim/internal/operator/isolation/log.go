@@ -6,15 +6,15 @@ import (
 	"sync"
 )
 
-// A Log collects what the controllers of a command use of the machine. Their processes record each use
+// A UsageLog collects what the controllers of a command use of the machine. Their processes record each use
 // as a file in one folder: see useLog in sim/lockstep. The zero value is an empty log.
-type Log struct {
+type UsageLog struct {
 	mu  sync.Mutex
 	dir string
 }
 
 // folder returns the log's folder, or "" if there is no log.
-func (l *Log) folder() string {
+func (l *UsageLog) folder() string {
 	if l == nil {
 		return ""
 	}
@@ -26,8 +26,8 @@ func (l *Log) folder() string {
 	return l.dir
 }
 
-// Uses are what controllers have used of the machine. The lists are sorted.
-type Uses struct {
+// MachineUses are what controllers have used of the machine. The lists are sorted.
+type MachineUses struct {
 	// Read and Withheld are the shell's variables that a controller has read, and those that it asked for but did not get.
 	Read, Withheld []string
 	// Started and Refused are the names of the programs that a controller has started, or has tried to.
@@ -37,7 +37,7 @@ type Uses struct {
 }
 
 // Close returns what the log has collected, and empties it.
-func (l *Log) Close() (u Uses) {
+func (l *UsageLog) Close() (u MachineUses) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	files, _ := os.ReadDir(l.dir) // there is no folder if no controller has run
@@ -60,7 +60,7 @@ func (l *Log) Close() (u Uses) {
 	return u
 }
 
-func (u *Uses) addVariable(name string) {
+func (u *MachineUses) addVariable(name string) {
 	value, set := os.LookupEnv(name)
 	switch f := fateOf(name, value); {
 	case set && f == passed:
@@ -71,7 +71,7 @@ func (u *Uses) addVariable(name string) {
 }
 
 // Notes describes the uses that were as intended, one sentence each.
-func (u *Uses) Notes() (notes []string) {
+func (u *MachineUses) Notes() (notes []string) {
 	add := func(before string, names []string, after string) {
 		if len(names) > 0 {
 			notes = append(notes, before+strings.Join(names, ", ")+after)
@@ -84,7 +84,7 @@ func (u *Uses) Notes() (notes []string) {
 }
 
 // Warnings describes the uses that the user must know about, one sentence each.
-func (u *Uses) Warnings() (warnings []string) {
+func (u *MachineUses) Warnings() (warnings []string) {
 	if len(u.Refused) > 0 {
 		warnings = append(warnings, "the operator was not allowed to start "+strings.Join(u.Refused, ", ")+", because a bug report's values could reach the arguments. "+
 			"If you trust the report, pass --allow-programs to vmreplay reproduce, or set \""+ScenarioKey+": "+string(Isolated)+"\" in a saved finding")

@@ -8,15 +8,15 @@ import (
 	"strings"
 )
 
-// A View is what a pod has of the user's variables and files.
-type View struct {
+// A PodView is what a pod has of the user's variables and files.
+type PodView struct {
 	removed map[string]bool // the names of the variables that the pod lacks
 	hidden  []string        // the files that the pod lacks
 }
 
 // NewView returns the view of a pod that needs the given files and folders, such as its source tree.
-func NewView(needed ...string) *View {
-	v := &View{removed: map[string]bool{}}
+func NewView(needed ...string) *PodView {
+	v := &PodView{removed: map[string]bool{}}
 	var private []string
 	for _, variable := range os.Environ() {
 		name, value, _ := strings.Cut(variable, "=")
@@ -75,7 +75,7 @@ func resolved(paths ...string) (all []string) {
 }
 
 // Environ turns the user's environment into the one in which a pod's process starts.
-func (v *View) Environ(env []string) []string {
+func (v *PodView) Environ(env []string) []string {
 	env = slices.DeleteFunc(slices.Clone(env), func(variable string) bool {
 		name, _, _ := strings.Cut(variable, "=")
 		return v.removed[name]

@@ -11,7 +11,7 @@ import (
 var nouns = setOf("claim cluster configmap container deployment job key name named namespace node pod pvc secret service statefulset volume")
 
 // constantWords makes a template of a line that has no source. Whatever looks like a name or a value is a hole.
-func constantWords(words []word, fields []bugreport.Field) *template {
+func constantWords(words []word, fields []bugreport.LogField) *template {
 	names := map[string]bool{}
 	for _, f := range fields {
 		if key := strings.ToLower(f.Key); key == "key" || nouns[key] {

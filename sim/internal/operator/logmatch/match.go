@@ -11,7 +11,7 @@ import (
 )
 
 // Match finds the source of a reported line.
-func (x *Index) Match(l bugreport.Line) Pattern {
+func (x *Index) Match(l bugreport.LogLine) Pattern {
 	w := Pattern{Line: l}
 	if l.Panic != nil {
 		x.matchPanic(&w)

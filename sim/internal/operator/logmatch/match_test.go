@@ -158,7 +158,7 @@ func TestLibraryAndAPIError(t *testing.T) {
 }
 
 func TestPanicSite(t *testing.T) {
-	w := testIndex(t).Match(bugreport.Line{Panic: &bugreport.Panic{
+	w := testIndex(t).Match(bugreport.LogLine{Panic: &bugreport.Panic{
 		Value:     "boom",
 		Functions: []string{"example.org/lib/shop.(*Orders).wait", "example.com/m/v2/shop.(*Orders).pay.func1", "example.com/m/v2/shop.(*Orders).Reconcile"},
 		Lines:     []int{1, 29, 22},

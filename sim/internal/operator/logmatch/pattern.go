@@ -10,7 +10,7 @@ import (
 // A Pattern is a log line of a bug report, prepared for the comparison with the log lines of runs. Its
 // methods are safe for concurrent use.
 type Pattern struct {
-	Line bugreport.Line
+	Line bugreport.LogLine
 	// Sites are the places in the source that produce the parts of the line, the outermost part first. A
 	// part has several sites if its text occurs more than once in the source.
 	Sites []Site

@@ -96,7 +96,7 @@ func (t *Trees) openOther(name string, handlers []tree.Handler) (*tree.Subject, 
 }
 
 // build compiles the patch sets and returns the cases of the scenarios under them.
-func (t *Trees) build(subject *tree.Subject, sets []tree.Set, scenarios []*simrun.Story) ([]Case, error) {
+func (t *Trees) build(subject *tree.Subject, sets []tree.Set, scenarios []*simrun.Story) ([]PlannedRun, error) {
 	c, err := t.Config()
 	if err != nil {
 		return nil, err
@@ -125,7 +125,7 @@ func (t *Trees) build(subject *tree.Subject, sets []tree.Set, scenarios []*simru
 	return t.cases(subject, sets, as, scenarios, c.Main != nil)
 }
 
-func (t *Trees) cases(subject *tree.Subject, sets []tree.Set, as map[string]string, scenarios []*simrun.Story, runsMain bool) (cases []Case, _ error) {
+func (t *Trees) cases(subject *tree.Subject, sets []tree.Set, as map[string]string, scenarios []*simrun.Story, runsMain bool) (cases []PlannedRun, _ error) {
 	var errs []error
 	skipped := map[string]int{} // number of scenarios, by patch set
 	for _, sc := range scenarios {
@@ -147,7 +147,7 @@ func (t *Trees) cases(subject *tree.Subject, sets []tree.Set, as map[string]stri
 			continue
 		}
 		for _, set := range expected {
-			cases = append(cases, Case{
+			cases = append(cases, PlannedRun{
 				Scenario: adapted, Variant: set.Name, Flags: t.Flags(),
 				Runner:     t.Stoppable(subject.Runner(set.Name, adapted.Controllers...)),
 				Isolated:   t.Stoppable(subject.Alone(set.Name, adapted.Controllers...)),

@@ -4,7 +4,7 @@ import "fmt"
 
 // PlanGate returns the cases of the scenarios under the given kinds of patch set. With --real the
 // cases have the variants of models, and sets holds the patch set of each case.
-func (s Source) PlanGate(paths, setKinds []string) (p *Plan, sets []string, err error) {
+func (s CodeSource) PlanGate(paths, setKinds []string) (p *Plan, sets []string, err error) {
 	p = &Plan{}
 	if len(s.Trees.Real) > 0 {
 		sets, err = s.planRealGate(p, paths, setKinds)
@@ -18,7 +18,7 @@ func (s Source) PlanGate(paths, setKinds []string) (p *Plan, sets []string, err 
 	return p, sets, nil
 }
 
-func (s Source) planTreeGate(p *Plan, paths, setKinds []string) error {
+func (s CodeSource) planTreeGate(p *Plan, paths, setKinds []string) error {
 	scenarios, err := s.Load(paths)
 	if err != nil {
 		return err
@@ -31,10 +31,10 @@ func (s Source) planTreeGate(p *Plan, paths, setKinds []string) error {
 }
 
 // planRealGate varies the patches of one of the source trees of --real.
-func (s Source) planRealGate(p *Plan, paths, setKinds []string) (sets []string, _ error) {
+func (s CodeSource) planRealGate(p *Plan, paths, setKinds []string) (sets []string, _ error) {
 	name := s.Trees.Dir
 	s.Trees.Dir = ""
-	all, err := (&Selection{Variant: All, Source: s}).selectReal(paths)
+	all, err := (&Selection{Variant: All, CodeSource: s}).selectReal(paths)
 	if err != nil {
 		return nil, err
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
-// A Case is one scenario under one variant, with the programs that run it.
-type Case struct {
+// A PlannedRun is one scenario under one variant, with the programs that run it.
+type PlannedRun struct {
 	Scenario *simrun.Story
 	Variant  string
 	// Runner is nil for built-in controllers. Isolated is the same runner with a fresh process
@@ -30,13 +30,13 @@ type Case struct {
 }
 
 // Options returns the options for one run of the case.
-func (c *Case) Options(seed uint64) sim.Options {
+func (c *PlannedRun) Options(seed uint64) sim.Options {
 	return sim.Options{Seed: seed, Runner: c.Runner, Second: c.Isolated, Definition: c.Definition}
 }
 
 // A Plan is the list of cases that a command line selects. The caller must close it.
 type Plan struct {
-	Cases   []Case
+	Cases   []PlannedRun
 	Subject *tree.Subject // nil for built-in controllers
 	Cast    tree.Cast     // the source trees of --real
 
@@ -55,8 +55,8 @@ func (p *Plan) SourceKey() (key string) {
 }
 
 // ByScenario yields the cases of one scenario at a time.
-func (p *Plan) ByScenario() iter.Seq[[]Case] {
-	return func(yield func([]Case) bool) {
+func (p *Plan) ByScenario() iter.Seq[[]PlannedRun] {
+	return func(yield func([]PlannedRun) bool) {
 		for rest := p.Cases; len(rest) > 0; {
 			n := 1
 			for n < len(rest) && rest[n].Scenario == rest[0].Scenario {

@@ -146,7 +146,7 @@ const namesOwnTrees = "skipped, because the scenario names its own trees"
 
 // castCases returns the cases that the source trees of --real can run. It warns about skipped
 // cases, and about controllers that remain models.
-func (s *Selection) castCases(cast tree.Cast, scenarios []*simrun.Story) (cases []Case, _ error) {
+func (s *Selection) castCases(cast tree.Cast, scenarios []*simrun.Story) (cases []PlannedRun, _ error) {
 	warnings := map[string]int{} // number of runs, by warning
 	for _, sc := range scenarios {
 		if sc.Type() == simrun.TypeTree {
@@ -172,7 +172,7 @@ func (s *Selection) castCases(cast tree.Cast, scenarios []*simrun.Story) (cases 
 		return nil, errors.New("expected a run that uses one of the trees, found none: all were skipped")
 	}
 	for _, a := range cast {
-		if !slices.ContainsFunc(cases, func(c Case) bool { return slices.Contains(c.Actors(cast), a) }) {
+		if !slices.ContainsFunc(cases, func(c PlannedRun) bool { return slices.Contains(c.Actors(cast), a) }) {
 			s.Trees.warn("the tree %s is not used by these scenarios", a.Name)
 		}
 	}
@@ -181,7 +181,7 @@ func (s *Selection) castCases(cast tree.Cast, scenarios []*simrun.Story) (cases 
 
 // RunsOn reports whether the source trees of --real can run the case. The warning, if any, is for
 // the user.
-func (c *Case) RunsOn(cast tree.Cast) (warning string, ok bool) {
+func (c *PlannedRun) RunsOn(cast tree.Cast) (warning string, ok bool) {
 	for _, process := range c.Scenario.Controllers {
 		actor, _ := cast.Of(process, c.Variant)
 		switch {
@@ -202,7 +202,7 @@ func (c *Case) RunsOn(cast tree.Cast) (warning string, ok bool) {
 }
 
 // Actors returns the source trees of --real that run in the case.
-func (c *Case) Actors(cast tree.Cast) (all []*tree.Actor) {
+func (c *PlannedRun) Actors(cast tree.Cast) (all []*tree.Actor) {
 	for _, process := range c.Scenario.Controllers {
 		if a, _ := cast.Of(process, c.Variant); a != nil && !slices.Contains(all, a) {
 			all = append(all, a)

@@ -17,7 +17,7 @@ const All = "all"
 
 // A Selection holds the flags that choose scenarios and variants.
 type Selection struct {
-	Source
+	CodeSource
 	Controller, Variant, Label string
 	// DefaultVariant reports that the user did not choose Variant.
 	DefaultVariant bool
@@ -184,13 +184,13 @@ func (s *Selection) matches(sc *simrun.Story) bool {
 }
 
 // modelCases returns the selected cases of a scenario for a built-in controller.
-func (s *Selection) modelCases(sc *simrun.Story) (cases []Case) {
+func (s *Selection) modelCases(sc *simrun.Story) (cases []PlannedRun) {
 	if !s.matches(sc) {
 		return nil
 	}
 	for _, variant := range sc.Variants() {
 		if s.Variant == All || s.Variant == variant {
-			cases = append(cases, Case{Scenario: sc, Variant: variant, Flags: s.ModelFlags()})
+			cases = append(cases, PlannedRun{Scenario: sc, Variant: variant, Flags: s.ModelFlags()})
 		}
 	}
 	return cases

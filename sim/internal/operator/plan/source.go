@@ -18,8 +18,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
-// A Source says where the CRDs, settings and controller code of a command come from.
-type Source struct {
+// A CodeSource says where the CRDs, settings and controller code of a command come from.
+type CodeSource struct {
 	CRDs []string
 	// ProjectDir is where the search for vmreplay.yaml starts; empty means the working directory.
 	// If it is set, scenarios must list their own CRDs.
@@ -28,7 +28,7 @@ type Source struct {
 	// Setups is the folder in which the operator is prepared for scenarios with given.operator, or "".
 	Setups string
 	// Inputs are what the project's answers have added to the setups.
-	Inputs []vacuity.Input
+	Inputs []vacuity.AnswerInput
 	// Deprecations, if not nil, reports the old names in the scenarios that are loaded.
 	Deprecations *Deprecations
 }
@@ -40,7 +40,7 @@ func Project(dir string) (*project.File, error) {
 
 // Simulator returns the simulator with all packs, the project's settings, and the CRDs of the
 // project and the flags. If neither names a CRD, it takes those of the source tree.
-func (s *Source) Simulator() (*simrun.Simulator, error) {
+func (s *CodeSource) Simulator() (*simrun.Simulator, error) {
 	m, err := s.withCRDs()
 	if err != nil || s.Setups == "" {
 		return m, err
@@ -48,7 +48,7 @@ func (s *Source) Simulator() (*simrun.Simulator, error) {
 	return simrun.WithSetups(m, s.Setups), nil
 }
 
-func (s *Source) withCRDs() (*simrun.Simulator, error) {
+func (s *CodeSource) withCRDs() (*simrun.Simulator, error) {
 	p, err := Project(s.ProjectDir)
 	if err != nil {
 		return nil, err
@@ -76,7 +76,7 @@ func (s *Source) withCRDs() (*simrun.Simulator, error) {
 
 // crdTree returns the tree of --tree, or the project's only tree, or nil. With several trees
 // there is no default, because two releases may have different schemas for one kind.
-func (s *Source) crdTree(p *project.File) *tree.Tree {
+func (s *CodeSource) crdTree(p *project.File) *tree.Tree {
 	t := &s.Trees
 	for i := range p.Trees {
 		if p.Trees[i].Name == t.Dir || t.Dir == "" && len(p.Trees) == 1 {
@@ -90,7 +90,7 @@ func (s *Source) crdTree(p *project.File) *tree.Tree {
 }
 
 // Load reads and compiles the scenarios in paths.
-func (s *Source) Load(paths []string) ([]*simrun.Story, error) {
+func (s *CodeSource) Load(paths []string) ([]*simrun.Story, error) {
 	if slices.Contains(paths, "") {
 		return nil, errors.New("expected the path of a scenario, found an empty argument: check the variable that should hold it")
 	}
@@ -102,9 +102,9 @@ func (s *Source) Load(paths []string) ([]*simrun.Story, error) {
 }
 
 // Args returns the flags that give another vmreplay process the same source.
-func (s *Source) Args() []string { return append(s.Trees.args(), s.crdArgs()...) }
+func (s *CodeSource) Args() []string { return append(s.Trees.args(), s.crdArgs()...) }
 
-func (s *Source) crdArgs() (args []string) {
+func (s *CodeSource) crdArgs() (args []string) {
 	for _, path := range s.CRDs {
 		args = append(args, "--crds", path)
 	}
@@ -112,7 +112,7 @@ func (s *Source) crdArgs() (args []string) {
 }
 
 // ModelFlags returns the flags that replay a run of built-in controllers.
-func (s *Source) ModelFlags() string {
+func (s *CodeSource) ModelFlags() string {
 	return ShellArgs(s.crdArgs()) + (&Trees{File: s.Trees.File}).Flags()
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // ReadSources returns the files of a tree's own module that its package is built from, with paths relative to module.
-func ReadSources(module string, t tree.Tree) (sources []coverage.Source, _ error) {
+func ReadSources(module string, t tree.Tree) (sources []coverage.SourceFile, _ error) {
 	files, err := t.SourceFiles()
 	if err != nil {
 		return nil, err
@@ -23,7 +23,7 @@ func ReadSources(module string, t tree.Tree) (sources []coverage.Source, _ error
 		if err != nil {
 			return nil, err
 		}
-		sources = append(sources, coverage.Source{Name: f.Name, Path: filepath.ToSlash(path), AbsolutePath: f.Path, Package: f.Package, Text: text})
+		sources = append(sources, coverage.SourceFile{Name: f.Name, Path: filepath.ToSlash(path), AbsolutePath: f.Path, Package: f.Package, Text: text})
 	}
 	return sources, nil
 }

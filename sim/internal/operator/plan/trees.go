@@ -129,7 +129,7 @@ func (t *Trees) Config() (*project.Tree, error) {
 		return nil, errors.New("--tree: expected the folder of a controller's source, found nothing, and no " + project.Name + " that names one: vmreplay init writes it")
 	}
 	if c.Main != nil && c.Name == answeredTree(p) {
-		c.Main = new(answers.Of(p.Answers).Apply(*c.Main, filepath.Join(c.Tree.Dir, c.Tree.Package)))
+		c.Main = new(answers.AnswersOf(p.Answers).Apply(*c.Main, filepath.Join(c.Tree.Dir, c.Tree.Package)))
 	}
 	c.Tree.Dir = cmp.Or(t.Folder, c.Tree.Dir)
 	c.Tree.Package = cmp.Or(t.Package, c.Tree.Package, ".")
@@ -158,7 +158,7 @@ func (t *Trees) Config() (*project.Tree, error) {
 // answeredTree returns the name of the tree that the project's answers are about. As in try, that is the first tree
 // with a main function, unless an answer names another package.
 func answeredTree(p *project.File) string {
-	main := answers.Of(p.Answers).Main().Main
+	main := answers.AnswersOf(p.Answers).Main().Main
 	for _, t := range p.Trees {
 		if t.Main != nil && (main == "" || links.Resolve(workdir.Absolute(filepath.Join(t.Tree.Dir, t.Tree.Package))) == links.Resolve(main)) {
 			return t.Name

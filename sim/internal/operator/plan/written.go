@@ -55,7 +55,7 @@ func ScenariosOf(p *project.File, dir string) []string {
 		}
 	}
 	for _, s := range sources {
-		if was, _ := generated.OriginOf(s.Path()); was != generated.Generated && !listed[canonical(s.Path())] {
+		if was, _ := generated.AuthorOf(s.Path()); was != generated.Generated && !listed[canonical(s.Path())] {
 			all = append(all, s.Path())
 		}
 	}

@@ -28,14 +28,14 @@ type Model struct {
 	Additions fs.FS
 	// Replacements are pairs of texts, as for strings.NewReplacer. The first of each fits only the model.
 	Replacements []string
-	// Searched names the scenarios that try, diff and reproduce run and search. See Scenario.Unsearched.
+	// Searched names the scenarios that try, diff and reproduce run and search. See ProfileScenario.Unsearched.
 	Searched []string
 	// Omitted names the scenarios that cannot run the real program.
 	Omitted []string
 }
 
 // Scenarios returns the scenarios for the real program, starting with the searched ones.
-func (m *Model) Scenarios() ([]Scenario, error) {
+func (m *Model) Scenarios() ([]ProfileScenario, error) {
 	files, err := fs.ReadDir(m.Files, m.Dir)
 	if err != nil {
 		return nil, err
@@ -46,7 +46,7 @@ func (m *Model) Scenarios() ([]Scenario, error) {
 			names = append(names, name)
 		}
 	}
-	var all []Scenario
+	var all []ProfileScenario
 	for _, name := range names {
 		sc, err := m.scenario(name)
 		if err != nil {
@@ -57,8 +57,8 @@ func (m *Model) Scenarios() ([]Scenario, error) {
 	return all, nil
 }
 
-func (m *Model) scenario(name string) (Scenario, error) {
-	sc := Scenario{Name: name, SearchFrom: m.StartUp, Unsearched: !slices.Contains(m.Searched, name)}
+func (m *Model) scenario(name string) (ProfileScenario, error) {
+	sc := ProfileScenario{Name: name, SearchFrom: m.StartUp, Unsearched: !slices.Contains(m.Searched, name)}
 	text, err := fs.ReadFile(m.Files, m.Dir+"/"+name+".yaml")
 	if err != nil {
 		return sc, err

@@ -20,11 +20,11 @@ const Process = "operator"
 // known returns the profiles of the packs that are linked into the program.
 var known = func() []*Profile { return nil }
 
-// Register is for the list of packs, which calls it once, at the start of the program.
-func Register(all func() []*Profile) { known = all }
+// RegisterProfile is for the list of packs, which calls it once, at the start of the program.
+func RegisterProfile(all func() []*Profile) { known = all }
 
-// Of returns what a pack knows about the module in dir, or nil.
-func Of(dir string) *Profile {
+// ProfileOf returns what a pack knows about the module in dir, or nil.
+func ProfileOf(dir string) *Profile {
 	for _, p := range known() {
 		if p.Fits(dir) {
 			return p
@@ -61,11 +61,11 @@ type Profile struct {
 	StandIns []string
 	// Scenarios returns the scenarios with the user's actions that no schema suggests. It is a function because
 	// converting them takes 0.2 s, which a command in any other repository should not pay.
-	Scenarios func() []Scenario
+	Scenarios func() []ProfileScenario
 }
 
-// A Scenario is a scenario file that runs the tree of the checkout, and finds the checkout's CRDs in ../crds.
-type Scenario struct {
+// A ProfileScenario is a scenario file that runs the tree of the checkout, and finds the checkout's CRDs in ../crds.
+type ProfileScenario struct {
 	Name string
 	Text []byte
 	// SearchFrom is the time at which the program has started. A search injects no faults before it.
@@ -81,8 +81,8 @@ type Scenario struct {
 }
 
 // Searched returns the scenarios from which a search starts.
-func (p *Profile) Searched() []Scenario {
-	return slices.DeleteFunc(slices.Clone(p.Scenarios()), func(sc Scenario) bool { return sc.Unsearched })
+func (p *Profile) Searched() []ProfileScenario {
+	return slices.DeleteFunc(slices.Clone(p.Scenarios()), func(sc ProfileScenario) bool { return sc.Unsearched })
 }
 
 // Fits reports whether dir is a checkout of the product.

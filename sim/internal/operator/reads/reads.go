@@ -27,22 +27,22 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A Type says what was read.
-type Type string
+// A ReadType says what was read.
+type ReadType string
 
 // The types of reads. Variable, File and Program are also values of lockstep.Read.Source.
 const (
-	Argument Type = "argument"
-	Variable Type = "variable"
-	File     Type = "file"
-	Program  Type = "program"
-	Call     Type = "call"
-	Object   Type = "object" // a get or a list, from the API server or from a cache
+	Argument ReadType = "argument"
+	Variable ReadType = "variable"
+	File     ReadType = "file"
+	Program  ReadType = "program"
+	Call     ReadType = "call"
+	Object   ReadType = "object" // a get or a list, from the API server or from a cache
 )
 
 // A Read is one thing that the operator asked for.
 type Read struct {
-	Type Type
+	Type ReadType
 	// Name is the flag, variable, path, program or host. For an Object, it is the name, or "" for a list.
 	Name string
 	// Kind, Namespace and Selector describe an Object. Group is "" unless the run tells it, and Fields is the selector
@@ -82,15 +82,15 @@ func (r *Read) Ref() engine.Ref {
 	return engine.Ref{Kind: r.Kind, Namespace: r.Namespace, Name: r.Name}
 }
 
-// Of returns the distinct reads of the operator and its companions in a run that has a trace.
-func Of(o *discover.Operator, r *simrun.Result) []Read {
+// ReadsOf returns the distinct reads of the operator and its companions in a run that has a trace.
+func ReadsOf(o *discover.Operator, r *simrun.Result) []Read {
 	existed := existedIn(r.Trace)
 	return slices.Concat(arguments(o), declaredVariables(o, r), requests(diagnose.Processes(o), r, existed, 0), lookups(r, existed))
 }
 
-// Objects returns the distinct gets and lists of a run that has a trace. It leaves out the requests before a time, except
+// ObjectsRead returns the distinct gets and lists of a run that has a trace. It leaves out the requests before a time, except
 // those that fill a cache.
-func Objects(o *discover.Operator, r *simrun.Result, since time.Duration) []Read {
+func ObjectsRead(o *discover.Operator, r *simrun.Result, since time.Duration) []Read {
 	existed := existedIn(r.Trace)
 	all := slices.Concat(requests(diagnose.Processes(o), r, existed, since), lookups(r, existed))
 	return slices.DeleteFunc(all, func(r Read) bool { return r.Type != Object })
@@ -128,7 +128,7 @@ func arguments(o *discover.Operator) (all []Read) {
 // declaredVariables returns the variables that the source declares, but that the processes have not reported.
 func declaredVariables(o *discover.Operator, r *simrun.Result) (all []Read) {
 	for _, name := range discover.DeclaredVariables(o) {
-		if !slices.ContainsFunc(r.Reads, func(l lockstep.Read) bool { return Type(l.Source) == Variable && l.Name == name }) {
+		if !slices.ContainsFunc(r.Reads, func(l lockstep.Read) bool { return ReadType(l.Source) == Variable && l.Name == name }) {
 			all = append(all, Read{Type: Variable, Name: name, Missing: o.Pod.Env[name] == ""})
 		}
 	}
@@ -180,7 +180,7 @@ func requests(processes []string, r *simrun.Result, existed map[engine.Ref]bool,
 // lookups returns the reads that the processes have reported.
 func lookups(r *simrun.Result, existed map[engine.Ref]bool) (all []Read) {
 	for _, l := range r.Reads {
-		read := Read{Type: Type(l.Source), Name: l.Name, Missing: !l.Found, Direct: l.Direct, Callers: callstack.ParseAll(l.Callers)}
+		read := Read{Type: ReadType(l.Source), Name: l.Name, Missing: !l.Found, Direct: l.Direct, Callers: callstack.ParseAll(l.Callers)}
 		if c := l.Cache; c != (lockstep.CacheRead{}) {
 			read.Type, read.Kind, read.Namespace, read.Name, read.Selector = Object, c.Kind, c.Namespace, c.Name, c.Labels
 			read.Group, read.Fields = schema.FromAPIVersionAndKind(c.APIVersion, c.Kind).Group, c.Fields
@@ -198,18 +198,18 @@ func lookups(r *simrun.Result, existed map[engine.Ref]bool) (all []Read) {
 
 // Need returns what code that depends on a missing read needs. ok is false for a read that package coverage finds in the
 // source by itself, and for a file that a library only tried.
-func (r *Read) Need() (_ coverage.Need, ok bool) {
+func (r *Read) Need() (_ coverage.Prerequisite, ok bool) {
 	switch r.Type {
 	case Call:
-		return coverage.Need{Type: coverage.NeedsAnswer, Name: r.Name}, true
+		return coverage.Prerequisite{Type: coverage.NeedsAnswer, Name: r.Name}, true
 	case Object:
-		return coverage.Need{Type: coverage.NeedsObject, Name: r.String()}, true
+		return coverage.Prerequisite{Type: coverage.NeedsObject, Name: r.String()}, true
 	case File, Program:
-		return coverage.Need{Type: coverage.NeedsFile, Name: r.String()}, r.Direct
+		return coverage.Prerequisite{Type: coverage.NeedsFile, Name: r.String()}, r.Direct
 	case Variable:
-		return coverage.Need{Type: coverage.NeedsVariable, Name: r.Name}, false
+		return coverage.Prerequisite{Type: coverage.NeedsVariable, Name: r.Name}, false
 	default:
-		return coverage.Need{Type: coverage.NeedsFlag, Name: r.Name}, false
+		return coverage.Prerequisite{Type: coverage.NeedsFlag, Name: r.Name}, false
 	}
 }
 

@@ -16,7 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-func request(verb, kind, object, outcome string) engine.Step {
+func readRequest(verb, kind, object, outcome string) engine.Step {
 	return engine.Step{Point: engine.Point{Process: discover.ProgramName, Verb: verb, Kind: kind, Object: object}, Outcome: outcome}
 }
 
@@ -24,22 +24,22 @@ func request(verb, kind, object, outcome string) engine.Step {
 func TestMisses(t *testing.T) {
 	r := &simrun.Result{Trace: &engine.Trace{Steps: []engine.Step{{Changes: []engine.Change{{Ref: engine.Ref{Kind: "Secret", Name: "made"}}}}}}}
 	for _, name := range []string{"made", "absent"} {
-		r.Trace.Steps = append(r.Trace.Steps, request("get", "Secret", name, "404 Not Found"))
+		r.Trace.Steps = append(r.Trace.Steps, readRequest("get", "Secret", name, "404 Not Found"))
 		r.Reads = append(r.Reads, lockstep.Read{Source: "cache", Cache: lockstep.CacheRead{Kind: "Secret", Name: name}})
 	}
-	call := request(engine.VerbCall, "db:5432", "/", lockstep.Refused)
+	call := readRequest(engine.VerbCall, "db:5432", "/", lockstep.Refused)
 	call.Exchange = &engine.Exchange{Callers: []string{"ctl/gear.go:7 (*R).ping"}}
 	r.Trace.Steps = append(r.Trace.Steps, call, call)
 	r.Reads = append(r.Reads, lockstep.Read{Source: "file", Name: "/version", Direct: true}, lockstep.Read{Source: "file", Name: "/tried"},
 		lockstep.Read{Source: "file", Name: "/found", Direct: true, Found: true})
-	absent := coverage.Need{Type: coverage.NeedsObject, Name: "the Secret absent"}
+	absent := coverage.Prerequisite{Type: coverage.NeedsObject, Name: "the Secret absent"}
 	want := []coverage.Miss{
 		{Need: absent, Kind: "Secret"},
-		{Need: coverage.Need{Type: coverage.NeedsAnswer, Name: "db:5432"}, Callers: []callstack.Frame{{File: "ctl/gear.go", Line: 7, Function: "(*R).ping"}}},
+		{Need: coverage.Prerequisite{Type: coverage.NeedsAnswer, Name: "db:5432"}, Callers: []callstack.Frame{{File: "ctl/gear.go", Line: 7, Function: "(*R).ping"}}},
 		{Need: absent, Kind: "Secret"},
-		{Need: coverage.Need{Type: coverage.NeedsFile, Name: "the file /version"}},
+		{Need: coverage.Prerequisite{Type: coverage.NeedsFile, Name: "the file /version"}},
 	}
-	if diff := cmp.Diff(want, Misses(Of(&discover.Operator{}, r))); diff != "" {
+	if diff := cmp.Diff(want, Misses(ReadsOf(&discover.Operator{}, r))); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
@@ -66,7 +66,7 @@ func TestIsNamedIn(t *testing.T) {
 }
 
 func list(kind, namespace, query string) engine.Step {
-	step := request("list", kind, namespace, "200 OK")
+	step := readRequest("list", kind, namespace, "200 OK")
 	step.Query = query
 	return step
 }
@@ -76,9 +76,9 @@ func TestObjectsHaveTheSelectorsOfLists(t *testing.T) {
 	foreign.Point.Process = "garbage-collector"
 	r := &simrun.Result{
 		Trace: &engine.Trace{Steps: []engine.Step{
-			batch, batch, foreign, request(engine.VerbCall, "db:5432", "/", lockstep.Refused),
+			batch, batch, foreign, readRequest(engine.VerbCall, "db:5432", "/", lockstep.Refused),
 			list("Pod", "", "fieldSelector=spec.nodeName%3Dnode-a"), list("Pod", "", "fieldSelector=spec.nodeName%3Dnode-b"),
-			list("Task.example.com", "", ""), list("Task.example.com", "", "limit=500&resourceVersion=0"), request("watch", "Node", "", "200 OK"),
+			list("Task.example.com", "", ""), list("Task.example.com", "", "limit=500&resourceVersion=0"), readRequest("watch", "Node", "", "200 OK"),
 		}},
 		Reads: []lockstep.Read{
 			{Source: "file", Name: "/version"},
@@ -94,7 +94,7 @@ func TestObjectsHaveTheSelectorsOfLists(t *testing.T) {
 		{Type: Object, Kind: "Node", FillsCache: true},
 		{Type: Object, Kind: "Task", Group: "example.com", Namespace: "shop", Selector: "a=b", Fields: "queue=main", IsCached: true, Missing: true},
 	}
-	if diff := cmp.Diff(want, Objects(&discover.Operator{}, r, 0), cmpopts.EquateEmpty()); diff != "" {
+	if diff := cmp.Diff(want, ObjectsRead(&discover.Operator{}, r, 0), cmpopts.EquateEmpty()); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
@@ -102,12 +102,12 @@ func TestObjectsHaveTheSelectorsOfLists(t *testing.T) {
 // An informer lists only once, at the start, and its cache serves the whole run.
 func TestObjectsLeaveOutEarlyRequestsExceptThoseOfInformers(t *testing.T) {
 	const since = 30 * time.Second
-	again := request("get", "Secret", "shop/again", "404 Not Found")
-	steps := []engine.Step{request("get", "Secret", "shop/early", "404 Not Found"), list("Pod", "", ""), list("Node", "", "resourceVersion=0"), again}
+	again := readRequest("get", "Secret", "shop/again", "404 Not Found")
+	steps := []engine.Step{readRequest("get", "Secret", "shop/early", "404 Not Found"), list("Pod", "", ""), list("Node", "", "resourceVersion=0"), again}
 	again.At = since
 	want := []Read{{Type: Object, Kind: "Node", FillsCache: true}, {Type: Object, Kind: "Secret", Namespace: "shop", Name: "again", Missing: true}}
 	r := &simrun.Result{Trace: &engine.Trace{Steps: append(steps, again)}}
-	if diff := cmp.Diff(want, Objects(&discover.Operator{}, r, since), cmpopts.EquateEmpty()); diff != "" {
+	if diff := cmp.Diff(want, ObjectsRead(&discover.Operator{}, r, since), cmpopts.EquateEmpty()); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // perPod returns the replies that depend on the pods, for a package that decodes GET /status into the type Status.
-func perPod(t *testing.T, code string, r Request) (all []Reply) {
+func perPod(t *testing.T, code string, r AppRequest) (all []Reply) {
 	t.Helper()
 	code = "package c\nfunc ask() { var s Status; json.Unmarshal(get(\"/status\"), &s) }\n" + code
 	for _, reply := range Open(testfiles.New(t, map[string]string{"c/c.go": code}), func(string) string { return "" }).For(r) {
@@ -43,7 +43,7 @@ func answersOf(t *testing.T, r Reply, n int) string {
 	return strings.Join(answers, " ")
 }
 
-var status = Request{Keyword: "get", Target: "/status"}
+var status = AppRequest{Keyword: "get", Target: "/status"}
 
 // The sources use no word such as "leader", because the roles come from the types and the comparisons.
 func TestRepliesOfPodsFitTogether(t *testing.T) {
@@ -97,14 +97,14 @@ func TestAReplyMayBeDecodedIntoAField(t *testing.T) {
 	const code = `type report struct{ Part string }
 		type member struct{ *Pod; report }
 		func poll() bool { m := member{}; json.Unmarshal(get("/report"), &m.report); json.Unmarshal(b, &unknown.report); return m.Part == "solo" }`
-	all := perPod(t, code, Request{Keyword: "get", Target: "/report"})
+	all := perPod(t, code, AppRequest{Keyword: "get", Target: "/report"})
 	if len(all) != 1 || answersOf(t, all[0], 3) != "{part:solo} {part:other} {part:other}" {
 		t.Errorf("found %v", all)
 	}
 }
 
 func TestInfoHasOneMasterAtAnySize(t *testing.T) {
-	all := perPod(t, `func role() { client.Info(ctx).Result() }`, Request{Keyword: Redis, Target: "INFO"})
+	all := perPod(t, `func role() { client.Info(ctx).Result() }`, AppRequest{Keyword: Redis, Target: "INFO"})
 	if len(all) != 1 {
 		t.Fatalf("want one variant, found %v", all)
 	}

@@ -29,14 +29,14 @@ import (
 	"strings"
 )
 
-// The Request.Keyword of a command in a pod, and of a Redis command.
+// The AppRequest.Keyword of a command in a pod, and of a Redis command.
 const (
 	Exec  = "exec"
 	Redis = "redis"
 )
 
-// A Request is something that an operator asked for.
-type Request struct {
+// An AppRequest is something that an operator asked for.
+type AppRequest struct {
 	Keyword string // as in a stub's route, or Exec
 	Target  string // a path or a command
 	// Stacks are the call stacks that sent the request, if they are known. Each has the innermost frame first,
@@ -56,7 +56,7 @@ type Reply struct {
 const maxFromTests = 2
 
 // For returns the replies to try for a request, the most promising first.
-func (s *Source) For(r Request) []Reply {
+func (s *Proposer) For(r AppRequest) []Reply {
 	var all []Reply
 	switch r.Keyword {
 	case Redis:
@@ -91,7 +91,7 @@ func distinct(replies []Reply) (all []Reply) {
 
 // decodedReplies returns values of the types that some code decodes JSON into, and the JSON in tests that fits
 // these types or stands beside the words of the request.
-func (s *Source) decodedReplies(near []site, words []string) []Reply {
+func (s *Proposer) decodedReplies(near []site, words []string) []Reply {
 	types, usageOf := s.decodedTypes(near), s.usages(near)
 	if len(types) == 0 {
 		return s.testReplies(words, nil)

@@ -77,24 +77,24 @@ func TestFor(t *testing.T) {
 	dir := testfiles.New(t, repository)
 	source := Open(dir, func(path string) string { return filepath.Join(dir, strings.TrimPrefix(path, "example.org/")) })
 	for name, c := range map[string]struct {
-		request Request
+		request AppRequest
 		from    string
 		want    []string
 	}{
-		"a type that a caller passes": {Request{"get", "/health", [][]string{{"client/client.go:4 get", "client/client.go:9 health"}}}, "the type Cluster (client/client.go:9)", []string{
+		"a type that a caller passes": {AppRequest{"get", "/health", [][]string{{"client/client.go:4 get", "client/client.go:9 health"}}}, "the type Cluster (client/client.go:9)", []string{
 			`{"code":0,"color":"blue","paused":false,"phase":"active","ready":true,"shards":[]}`,
 			`{"color":"green","ready":true,"shards":[7]}`,
 			`{"code":0,"color":"blue","paused":false,"phase":"active","ready":true,"shards":[1]}`,
 			`{"code":0,"color":"blue","paused":false,"phase":"active","ready":false,"shards":[]}`,
 		}},
-		"a path without a stack": {Request{"get", "/api/version", nil}, "the type at client/client.go:15", []string{`{"version":"1.0.0"}`, `{"version":"8.1"}`, `{"version":"failed"}`}},
-		"a recursive type":       {Request{"get", "/loop", nil}, "the type Loop", []string{strings.Repeat(`{"next":`, maxDepth-1) + "{}" + strings.Repeat("}", maxDepth-1)}},
-		"searched output":        {Request{Exec, "sh -c dbctl members list", nil}, "the text that joined looks for", []string{`"state: joined\n"`}},
-		"compared output":        {Request{Exec, "dbping", nil}, "the text that ping looks for", []string{`"PONG"`}},
-		"INFO": {Request{Redis, "info *", nil}, "the fields that stable reads", []string{
+		"a path without a stack": {AppRequest{"get", "/api/version", nil}, "the type at client/client.go:15", []string{`{"version":"1.0.0"}`, `{"version":"8.1"}`, `{"version":"failed"}`}},
+		"a recursive type":       {AppRequest{"get", "/loop", nil}, "the type Loop", []string{strings.Repeat(`{"next":`, maxDepth-1) + "{}" + strings.Repeat("}", maxDepth-1)}},
+		"searched output":        {AppRequest{Exec, "sh -c dbctl members list", nil}, "the text that joined looks for", []string{`"state: joined\n"`}},
+		"compared output":        {AppRequest{Exec, "dbping", nil}, "the text that ping looks for", []string{`"PONG"`}},
+		"INFO": {AppRequest{Redis, "info *", nil}, "the fields that stable reads", []string{
 			`"loading:0\r\nmaster_link_status:up\r\nrole:master\r\n"`, `"loading:0\r\nmaster_link_status:up\r\nrole:slave\r\n"`,
 		}},
-		"nothing is known": {Request{"get", "/", nil}, "", nil},
+		"nothing is known": {AppRequest{"get", "/", nil}, "", nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var got []string

@@ -14,8 +14,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 )
 
-// A Source is an operator's repository. It parses files when it needs them.
-type Source struct {
+// A Proposer is an operator's repository. It parses files when it needs them.
+type Proposer struct {
 	dir    string // absolute
 	locate func(importPath string) string
 
@@ -38,11 +38,11 @@ const maxFileSize = 512 << 10
 var testFolders = []string{"test", "tests", "e2e", "testdata", "fixtures"}
 
 // Open lists the files of the repository in dir. locate returns the folder of an imported package, or "".
-func Open(dir string, locate func(importPath string) string) *Source {
+func Open(dir string, locate func(importPath string) string) *Proposer {
 	if absolute, err := filepath.Abs(dir); err == nil {
 		dir = absolute
 	}
-	s := &Source{dir: dir, locate: locate, packages: map[string][]*source.File{}, located: map[string]string{}}
+	s := &Proposer{dir: dir, locate: locate, packages: map[string][]*source.File{}, located: map[string]string{}}
 	paths, _ := source.List(dir, nil) // a folder that cannot be read gives no proposal
 	for _, name := range paths {
 		folders := strings.Split(path.Dir(s.relative(name)), "/")
@@ -60,7 +60,7 @@ func Open(dir string, locate func(importPath string) string) *Source {
 	return s
 }
 
-func (s *Source) relative(name string) string {
+func (s *Proposer) relative(name string) string {
 	if rel, err := filepath.Rel(s.dir, name); err == nil && filepath.IsLocal(rel) {
 		return filepath.ToSlash(rel)
 	}
@@ -68,7 +68,7 @@ func (s *Source) relative(name string) string {
 }
 
 // place returns the file and line of a node, for messages.
-func (s *Source) place(n ast.Node) string {
+func (s *Proposer) place(n ast.Node) string {
 	return fmt.Sprintf("%s:%d", s.relative(source.PathOf(n.Pos())), source.Line(n.Pos()))
 }
 
@@ -78,7 +78,7 @@ func containing(paths, words []string) []*source.File {
 }
 
 // packageIn returns the files of the package in a folder, without its tests and generated files.
-func (s *Source) packageIn(dir string) []*source.File {
+func (s *Proposer) packageIn(dir string) []*source.File {
 	if _, known := s.packages[dir]; !known {
 		paths := slices.DeleteFunc(source.Package(dir), func(name string) bool { return strings.HasPrefix(filepath.Base(name), "zz_") })
 		s.packages[dir] = source.Valid(source.Read(paths...))
@@ -87,7 +87,7 @@ func (s *Source) packageIn(dir string) []*source.File {
 }
 
 // lookup returns the files of the package that a name belongs to, and the name without its qualifier.
-func (s *Source) lookup(f *source.File, name ast.Expr) ([]*source.File, string) {
+func (s *Proposer) lookup(f *source.File, name ast.Expr) ([]*source.File, string) {
 	if plain, ok := name.(*ast.Ident); ok {
 		return s.packageIn(filepath.Dir(f.Path)), plain.Name
 	}
@@ -106,7 +106,7 @@ func (s *Source) lookup(f *source.File, name ast.Expr) ([]*source.File, string) 
 }
 
 // text returns the value of a string literal or of a string constant, or "".
-func (s *Source) text(f *source.File, e ast.Expr) string {
+func (s *Proposer) text(f *source.File, e ast.Expr) string {
 	files, name := s.lookup(f, e)
 	for _, spec := range constants(files) {
 		if i := slices.IndexFunc(spec.Names, func(n *ast.Ident) bool { return n.Name == name }); i >= 0 && i < len(spec.Values) {
@@ -138,7 +138,7 @@ func functions(files ...*source.File) (all []site) {
 const maxSites = 4
 
 // frames returns the innermost functions of call stacks.
-func (s *Source) frames(stacks [][]string) (all []site) {
+func (s *Proposer) frames(stacks [][]string) (all []site) {
 	for _, stack := range stacks {
 		for _, frame := range callstack.ParseAll(stack[:min(len(stack), maxSites)]) {
 			// A frame's path is relative to its module, which may be a subfolder of the repository.
@@ -167,7 +167,7 @@ func mentions(n ast.Node, words []string) (count int) {
 }
 
 // mentioning returns the functions whose string literals have the most of the words.
-func (s *Source) mentioning(words []string) (best []site) {
+func (s *Proposer) mentioning(words []string) (best []site) {
 	most := 1
 	for _, f := range functions(containing(s.code, words)...) {
 		if n := mentions(f.Body, words); n > most {
@@ -180,7 +180,7 @@ func (s *Source) mentioning(words []string) (best []site) {
 }
 
 // withCallers adds the functions that call one of the given ones by its name.
-func (s *Source) withCallers(sites []site) []site {
+func (s *Proposer) withCallers(sites []site) []site {
 	all := slices.Clone(sites)
 	for _, callee := range sites {
 		for _, f := range functions(containing(s.code, []string{callee.Name.Name + "("})...) {
@@ -195,7 +195,7 @@ func (s *Source) withCallers(sites []site) []site {
 }
 
 // withCallees adds the functions of the same package that the sites call, because a helper often parses the reply.
-func (s *Source) withCallees(sites []site) []site {
+func (s *Proposer) withCallees(sites []site) []site {
 	all := slices.Clone(sites)
 	for _, caller := range sites {
 		if caller.line != 0 && caller != sites[0] { // an outer frame does much else

@@ -19,7 +19,7 @@ const maxTestReply = 16 << 10
 // testReplies returns the JSON values in the repository's tests that most likely answer a request. derived
 // is a value of the type that the operator decodes the reply into, and a reply must share its fields. If
 // that type is unknown, a reply must be in a function that mentions the words of the request.
-func (s *Source) testReplies(words []string, derived any) []Reply {
+func (s *Proposer) testReplies(words []string, derived any) []Reply {
 	type scored struct {
 		Reply
 		score int

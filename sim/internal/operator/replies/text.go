@@ -109,7 +109,7 @@ func givesUp(block []ast.Stmt) bool {
 // comparisons returns the texts with which the functions compare values, such as "ok" in reply.Status ==
 // "ok". The key of the result names the compared value: a field, a variable, or a map key in brackets. keep
 // selects among these names.
-func comparisons(s *Source, sites []site, keep func(name string) bool) map[string][]comparison {
+func comparisons(s *Proposer, sites []site, keep func(name string) bool) map[string][]comparison {
 	all := map[string][]comparison{}
 	for _, f := range sites {
 		tests(f, func(test ast.Expr, good bool) {
@@ -148,7 +148,7 @@ func subjectOf(f site, e ast.Expr) string {
 }
 
 // searched returns the texts that functions search other text for, and want to find.
-func searched(s *Source, sites []site) (all []string) {
+func searched(s *Proposer, sites []site) (all []string) {
 	for _, f := range sites {
 		tests(f, func(test ast.Expr, good bool) {
 			call, ok := test.(*ast.CallExpr)
@@ -168,7 +168,7 @@ var outputName = regexp.MustCompile(`(?i)out|res|body|reply|answer`)
 
 // textReplies proposes the outputs that the functions look for: one reply with all the texts that they
 // search for, and one reply for each output variable that they compare with a text.
-func (s *Source) textReplies(near []site) (all []Reply) {
+func (s *Proposer) textReplies(near []site) (all []Reply) {
 	if len(near) == 0 {
 		return nil
 	}
@@ -190,7 +190,7 @@ var infoField = regexp.MustCompile(`^([a-z][a-z0-9_]+)(?::(\S*))?$`)
 
 // infoReplies returns outputs of Redis's INFO command with the fields that the source reads, as a master, as
 // a master with replicas, and as a replica.
-func (s *Source) infoReplies() []Reply {
+func (s *Proposer) infoReplies() []Reply {
 	var near []site
 	for _, f := range functions(containing(s.code, []string{").Result()", ").Val()", `"INFO"`})...) {
 		if slices.ContainsFunc(source.Nodes[*ast.CallExpr](f.Body), asksForInfo) {

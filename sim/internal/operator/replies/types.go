@@ -28,7 +28,7 @@ func (t goType) describe() string {
 
 // decodedTypes returns the types that JSON is decoded into near a request. A function that decodes into an
 // interface leaves the type to its caller, so for outer frames the arguments of the call count too.
-func (s *Source) decodedTypes(near []site) (all []goType) {
+func (s *Proposer) decodedTypes(near []site) (all []goType) {
 	add := func(f site, target ast.Expr) {
 		t := s.typeOf(f, target)
 		t.place = s.place(target)
@@ -62,7 +62,7 @@ func isAddress(e ast.Expr) bool {
 }
 
 // holdsJSON reports whether a type is a struct, a list or a map, and not an object of the Kubernetes API.
-func (s *Source) holdsJSON(t goType) bool {
+func (s *Proposer) holdsJSON(t goType) bool {
 	switch t := s.underlying(t).expr.(type) {
 	case *ast.StructType:
 		return !slices.ContainsFunc(t.Fields.List, func(f *ast.Field) bool { return source.Name(f.Type) == "ObjectMeta" })
@@ -73,7 +73,7 @@ func (s *Source) holdsJSON(t goType) bool {
 }
 
 // typeOf is like typeOfVariable, and also finds the type of a field, as in &member.status.
-func (s *Source) typeOf(f site, e ast.Expr) goType {
+func (s *Proposer) typeOf(f site, e ast.Expr) goType {
 	if isAddress(e) {
 		e = e.(*ast.UnaryExpr).X
 	}
@@ -150,7 +150,7 @@ func withoutPointer(e ast.Expr) ast.Expr {
 const maxDepth = 8
 
 // underlying follows the names of a type to its definition. It stops at a name that it cannot resolve.
-func (s *Source) underlying(t goType) goType {
+func (s *Proposer) underlying(t goType) goType {
 	for range maxDepth {
 		t.expr = withoutPointer(t.expr)
 		next, found := s.definition(t)
@@ -162,7 +162,7 @@ func (s *Source) underlying(t goType) goType {
 	return t
 }
 
-func (s *Source) definition(t goType) (goType, bool) {
+func (s *Proposer) definition(t goType) (goType, bool) {
 	files, name := s.lookup(t.file, t.expr)
 	if _, isLocal := t.expr.(*ast.Ident); isLocal {
 		for _, spec := range source.Nodes[*ast.TypeSpec](t.file.File) { // also finds a type that a function declares
@@ -193,7 +193,7 @@ var flavours = []flavour{{}, {filled: true}, {idle: true}}
 
 // A builder makes a value of a type.
 type builder struct {
-	source  *Source
+	source  *Proposer
 	flavour flavour
 	usageOf func(field string) usage
 	pods    *podBuilder // nil for a reply that every pod gives
@@ -346,7 +346,7 @@ func (b *builder) word(field string, constants []string) string {
 }
 
 // constantsOf returns the values of the constants of a named type, in the order of their declaration.
-func (s *Source) constantsOf(t goType) (all []string) {
+func (s *Proposer) constantsOf(t goType) (all []string) {
 	if t.file == nil {
 		return nil
 	}

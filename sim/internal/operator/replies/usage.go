@@ -22,7 +22,7 @@ type usage struct {
 
 // usages returns a function that gives the usage of a field, by its name. That function reads the functions near a
 // request first, and then the rest of their packages. The field "" stands for the whole reply.
-func (s *Source) usages(near []site) func(field string) usage {
+func (s *Proposer) usages(near []site) func(field string) usage {
 	var dirs []string
 	var around []site
 	for _, f := range near {
@@ -56,7 +56,7 @@ func (s *Source) usages(near []site) func(field string) usage {
 }
 
 // operands returns the values other than texts that functions compare a field with, or that they look for in it.
-func (s *Source) operands(sites []site, field string) (all []ast.Expr) {
+func (s *Proposer) operands(sites []site, field string) (all []ast.Expr) {
 	for _, f := range sites {
 		tests(f, func(test ast.Expr, _ bool) {
 			var pair []ast.Expr

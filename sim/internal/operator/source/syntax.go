@@ -96,22 +96,22 @@ func Specs[T *ast.ValueSpec | *ast.TypeSpec](d ast.Decl, keyword token.Token) (a
 
 // Definitions returns the constants or variables of a declaration that have a value of their own. It leaves out
 // "var a, b = pair()" and the constants that repeat the expression of an earlier line.
-func Definitions(d ast.Decl) (all []Definition) {
+func Definitions(d ast.Decl) (all []Declaration) {
 	for _, keyword := range []token.Token{token.CONST, token.VAR} {
 		for _, spec := range Specs[*ast.ValueSpec](d, keyword) {
 			if len(spec.Names) != len(spec.Values) {
 				continue
 			}
 			for i, name := range spec.Names {
-				all = append(all, Definition{Name: name.Name, Type: spec.Type, Value: spec.Values[i], IsConstant: keyword == token.CONST})
+				all = append(all, Declaration{Name: name.Name, Type: spec.Type, Value: spec.Values[i], IsConstant: keyword == token.CONST})
 			}
 		}
 	}
 	return all
 }
 
-// A Definition is one constant or variable, such as Ready in the line: const Ready Phase = "Ready".
-type Definition struct {
+// A Declaration is one constant or variable, such as Ready in the line: const Ready Phase = "Ready".
+type Declaration struct {
 	Name string
 	// Type is nil if the declaration names none.
 	Type, Value ast.Expr

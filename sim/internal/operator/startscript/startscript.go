@@ -16,8 +16,8 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 )
 
-// A Start is what a script does to start its program.
-type Start struct {
+// A ScriptStart is what a script does to start its program.
+type ScriptStart struct {
 	// Line is the program and its arguments. The first word is "" if the script does not tell the program's name.
 	Line []string
 	// Unknown are the arguments that Line lacks, as the script has them. Their values depend on a command or a
@@ -27,9 +27,9 @@ type Start struct {
 	Exported map[string]string
 }
 
-// Read finds the command that starts the program: the first exec that no condition guards, or else the last command of
+// ReadStartScript finds the command that starts the program: the first exec that no condition guards, or else the last command of
 // the script. args and env are the script's arguments and environment.
-func Read(text string, args []string, env map[string]string) (*Start, error) {
+func ReadStartScript(text string, args []string, env map[string]string) (*ScriptStart, error) {
 	file, err := syntax.NewParser().Parse(strings.NewReader(text), "")
 	if err != nil {
 		return nil, fmt.Errorf("expected a shell script, found a syntax error at line %w", err)
@@ -75,8 +75,8 @@ func isStep(statement *syntax.Stmt) bool {
 }
 
 // start expands the command that starts the program.
-func (s *scope) start(assignments []*syntax.Assign, words []*syntax.Word) *Start {
-	started := &Start{}
+func (s *scope) start(assignments []*syntax.Assign, words []*syntax.Word) *ScriptStart {
+	started := &ScriptStart{}
 	for i, word := range words {
 		fields, known := s.fields(word)
 		switch last := len(started.Line) - 1; {

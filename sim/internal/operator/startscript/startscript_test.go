@@ -11,19 +11,19 @@ import (
 func TestRead(t *testing.T) {
 	for _, c := range []struct {
 		script string
-		want   Start
+		want   ScriptStart
 	}{
-		{`exec ./gears --port="${PORT:-80}" --zone=$ZONE "$@"`, Start{Line: []string{"./gears", "--port=80", "--zone=west", "run", "-v 2"}}},
-		{"set -e\nulimit -n 9 && cd /app && gears $1", Start{Line: []string{"gears", "run"}}},
-		{"shift\nexec gears \"$@\"\necho unreachable", Start{Line: []string{"gears", "-v 2"}}},
-		{`exec "$@"`, Start{Line: []string{"run", "-v 2"}}},
-		{`exec ${SET_BY_THE_IMAGE} $1`, Start{Line: []string{"", "run"}}},
-		{"exec 2>&1\n: ${A:=1}\nflags=(-a $A)\nflags+=(-b)\nexec gears \"${flags[@]}\"", Start{Line: []string{"gears", "-a", "1", "-b"}}},
-		{"export A=1 B=$(id)\nC=2\nZONE=east\nD=3 exec gears", Start{Line: []string{"gears"}, Exported: map[string]string{"A": "1", "D": "3", "ZONE": "east"}}},
-		{"peer=$(hostname)\nexec gears --peer \"$peer\" --safe --id=`id` *", Start{Line: []string{"gears", "--safe", "*"}, Unknown: []string{"--peer", `"$peer"`, "--id=$(id)"}}},
-		{"tls=no\nif [ -f /key ]; then tls=yes; fi\n[ -n \"$X\" ] && exec other\nexec gears --tls=$tls", Start{Line: []string{"gears"}, Unknown: []string{"--tls=$tls"}}},
+		{`exec ./gears --port="${PORT:-80}" --zone=$ZONE "$@"`, ScriptStart{Line: []string{"./gears", "--port=80", "--zone=west", "run", "-v 2"}}},
+		{"set -e\nulimit -n 9 && cd /app && gears $1", ScriptStart{Line: []string{"gears", "run"}}},
+		{"shift\nexec gears \"$@\"\necho unreachable", ScriptStart{Line: []string{"gears", "-v 2"}}},
+		{`exec "$@"`, ScriptStart{Line: []string{"run", "-v 2"}}},
+		{`exec ${SET_BY_THE_IMAGE} $1`, ScriptStart{Line: []string{"", "run"}}},
+		{"exec 2>&1\n: ${A:=1}\nflags=(-a $A)\nflags+=(-b)\nexec gears \"${flags[@]}\"", ScriptStart{Line: []string{"gears", "-a", "1", "-b"}}},
+		{"export A=1 B=$(id)\nC=2\nZONE=east\nD=3 exec gears", ScriptStart{Line: []string{"gears"}, Exported: map[string]string{"A": "1", "D": "3", "ZONE": "east"}}},
+		{"peer=$(hostname)\nexec gears --peer \"$peer\" --safe --id=`id` *", ScriptStart{Line: []string{"gears", "--safe", "*"}, Unknown: []string{"--peer", `"$peer"`, "--id=$(id)"}}},
+		{"tls=no\nif [ -f /key ]; then tls=yes; fi\n[ -n \"$X\" ] && exec other\nexec gears --tls=$tls", ScriptStart{Line: []string{"gears"}, Unknown: []string{"--tls=$tls"}}},
 	} {
-		got, err := Read(c.script, []string{"run", "-v 2"}, map[string]string{"ZONE": "west"})
+		got, err := ReadStartScript(c.script, []string{"run", "-v 2"}, map[string]string{"ZONE": "west"})
 		if err != nil {
 			t.Errorf("%s: %v", c.script, err)
 		} else if diff := cmp.Diff(c.want, *got, cmpopts.EquateEmpty()); diff != "" {
@@ -39,7 +39,7 @@ func TestReadSaysWhyItFindsNoProgram(t *testing.T) {
 		"case $1 in a) exec gears;; esac":   "outside conditions",
 		"echo\nif true; then exec gears \"": "syntax error at line 2",
 	} {
-		if _, err := Read(script, nil, nil); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := ReadStartScript(script, nil, nil); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: want an error with %q, got %v", script, want, err)
 		}
 	}

@@ -47,7 +47,7 @@ func Trace(t *testing.T, writes string) *engine.Trace {
 			continue
 		}
 		ref := engine.Ref{Kind: words[1], Name: words[2]}
-		objects[ref] = mergepatch.Apply(objects[ref], Decode(t, words[3]))
+		objects[ref] = mergepatch.MergePatch(objects[ref], Decode(t, words[3]))
 		objects[ref]["kind"] = ref.Kind
 		if ref.Kind == "Site" {
 			objects[ref]["apiVersion"] = "example.com/v1"

@@ -42,8 +42,8 @@ func packed(t *testing.T, change func(*Manifest)) []byte {
 	}
 	own, err := Version()
 	must(t, err)
-	m := &Manifest{Version: own, Platform: Platform, Operator: at("widgets"), Programs: []Program{{
-		Dir: at("widgets"), Binary: at("binary"), Sources: []Source{{Path: at("widgets/main.go")}}, Modules: []string{at("api"), at("widgets")},
+	m := &Manifest{Version: own, Platform: Platform, Operator: at("widgets"), Programs: []BundledProgram{{
+		Dir: at("widgets"), Binary: at("binary"), Sources: []BundledFile{{Path: at("widgets/main.go")}}, Modules: []string{at("api"), at("widgets")},
 		Packages: map[string]string{"example.com/api/v1": at("api/v1")}, CRDFiles: []string{at("api/crds/a.yaml")},
 	}}}
 	change(m)

@@ -26,17 +26,17 @@ type Manifest struct {
 	// Commit is the checked-out commit, or "" without git.
 	Commit string `json:"commit,omitempty"`
 	// Operator is the folder in which discovery starts.
-	Operator string    `json:"operator"`
-	Choice   Choice    `json:"choice"`
-	Programs []Program `json:"programs"`
+	Operator string           `json:"operator"`
+	Choice   Overrides        `json:"choice"`
+	Programs []BundledProgram `json:"programs"`
 	// Git holds the output of the git commands of discovery that succeeded, by their arguments.
 	Git map[string][]byte `json:"git,omitempty"`
 	// Release is the revision from which an upgrade is tested, or nil.
-	Release *Release `json:"release,omitempty"`
+	Release *BundledRelease `json:"release,omitempty"`
 }
 
-// A Choice holds the flags with which the user has corrected discovery.
-type Choice struct {
+// An Overrides holds the flags with which the user has corrected discovery.
+type Overrides struct {
 	Main         string   `json:"main,omitempty"`
 	Deployment   string   `json:"deployment,omitempty"`
 	Installation string   `json:"installation,omitempty"`
@@ -45,8 +45,8 @@ type Choice struct {
 	Args         []string `json:"args,omitempty"`
 }
 
-// A Release is an earlier revision of the repository.
-type Release struct {
+// A BundledRelease is an earlier revision of the repository.
+type BundledRelease struct {
 	revision.Revision
 	// Dir has its files, and Of those of the current revision. Both are empty if Problem is set.
 	Dir string `json:"dir,omitempty"`
@@ -55,16 +55,16 @@ type Release struct {
 	Problem string `json:"problem,omitempty"`
 }
 
-// A Program is a built main package.
-type Program struct {
+// A BundledProgram is a built main package.
+type BundledProgram struct {
 	// Dir is the folder of the package.
 	Dir string `json:"dir"`
 	// Binary is empty if the package does not compile. Problem then has the compiler's message.
 	Binary  string `json:"binary,omitempty"`
 	Problem string `json:"problem,omitempty"`
 	// Fingerprint is a hash of the program's source code and Go version.
-	Fingerprint string   `json:"fingerprint"`
-	Sources     []Source `json:"sources"`
+	Fingerprint string        `json:"fingerprint"`
+	Sources     []BundledFile `json:"sources"`
 	// Modules are the folders of the modules that the program is built from.
 	Modules []string `json:"modules"`
 	// Packages are the folders of the packages outside the standard library that it imports, by import path.
@@ -73,8 +73,8 @@ type Program struct {
 	CRDFiles []string `json:"-"`
 }
 
-// A Source is a Go file of a program's own module.
-type Source struct {
+// A BundledFile is a Go file of a program's own module.
+type BundledFile struct {
 	Path string `json:"path"`
 	// Name is the file's name in stack traces, and Package the import path of its package.
 	Name    string `json:"name"`
@@ -159,8 +159,8 @@ func Containing(dir string) *Bundle {
 }
 
 // Program returns the program whose main package is in an absolute folder.
-func (b *Bundle) Program(dir string) (*Program, error) {
-	if i := slices.IndexFunc(b.Programs, func(p Program) bool { return p.Dir == dir }); i >= 0 {
+func (b *Bundle) Program(dir string) (*BundledProgram, error) {
+	if i := slices.IndexFunc(b.Programs, func(p BundledProgram) bool { return p.Dir == dir }); i >= 0 {
 		return &b.Programs[i], nil
 	}
 	return nil, fmt.Errorf("%s: expected a program that the bundle has, found another: pass the same flags to vmreplay bundle", dir)

@@ -18,7 +18,7 @@ import (
 
 // TrackingRepository returns the root of the git repository that tracks files below dir, or "" if there is none.
 func TrackingRepository(ctx context.Context, dir string) (string, error) {
-	root := repopath.Root(dir)
+	root := repopath.RepositoryRoot(dir)
 	if root == "" {
 		return "", nil
 	}
@@ -32,7 +32,7 @@ func TrackingRepository(ctx context.Context, dir string) (string, error) {
 // Unignored lists the files below dir that git does not ignore, for AddRepository. The .gitignore files of a folder
 // outside a repository count too: git reads them with an empty repository, which is created in the folder scratch.
 func Unignored(ctx context.Context, dir, scratch string) ([]string, error) {
-	if repopath.Root(dir) != "" {
+	if repopath.RepositoryRoot(dir) != "" {
 		// The list is empty if an enclosing repository, such as one of a home folder, ignores all of dir.
 		if files, err := listFiles(ctx, dir); err != nil || len(files) > 0 {
 			return files, err
@@ -69,7 +69,7 @@ func listFiles(ctx context.Context, dir string, options ...string) (files []stri
 		below := filepath.Join(dir, entry)
 		if info, err := os.Lstat(below); err != nil || !info.IsDir() {
 			files = append(files, entry)
-		} else if below != dir && repopath.Root(below) == below {
+		} else if below != dir && repopath.RepositoryRoot(below) == below {
 			nested, err := listFiles(ctx, below)
 			if err != nil {
 				return nil, err

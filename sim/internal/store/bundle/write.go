@@ -113,7 +113,7 @@ var unneededSource = regexp.MustCompile(`_test\.go$|^zz_generated|^generated\.pb
 var apiVersion = regexp.MustCompile(`^v\d+((alpha|beta)\d+)?$`)
 
 // addProgram adds a program's binary, and the files of its dependencies that a search reads.
-func (p *Packer) addProgram(program *Program) (err error) {
+func (p *Packer) addProgram(program *BundledProgram) (err error) {
 	if program.Binary != "" && p.files[program.Binary] == "" {
 		p.files[program.Binary] = path.Join("bin", filepath.Base(program.Binary))
 	}

@@ -10,21 +10,21 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
 )
 
-// maxCachedBytes is the size from which a Cache takes no more results. The first runs of a search are those that
+// maxCachedBytes is the size from which a ResultCache takes no more results. The first runs of a search are those that
 // every later search repeats.
 const maxCachedBytes = 256 << 20
 
-// A Cache is a journal in the user's cache, which keeps the results of one program from one command to the next. A
-// result that is missing or damaged only costs its run, so only OpenCache can fail. A Cache is safe for concurrent use.
-type Cache struct {
-	journal *Journal
+// A ResultCache is a journal in the user's cache, which keeps the results of one program from one command to the next. A
+// result that is missing or damaged only costs its run, so only OpenCache can fail. A ResultCache is safe for concurrent use.
+type ResultCache struct {
+	journal *ShardJournal
 	hold    io.Closer
 	limit   int64
 }
 
 // OpenCache opens the cache of a program. subject must cover all that the program's runs depend on, apart from what their
 // own keys cover. OpenCache fails if another process has that cache open.
-func OpenCache(subject Key) (*Cache, error) {
+func OpenCache(subject RunKey) (*ResultCache, error) {
 	root, err := diskcache.Root()
 	if err != nil {
 		return nil, err
@@ -37,7 +37,7 @@ func OpenCache(subject Key) (*Cache, error) {
 	if err != nil {
 		return nil, err
 	}
-	header := &Header{Index: 1, Count: 1, Subject: Subject{Inputs: fmt.Sprintf("%x", subject)}}
+	header := &Header{Index: 1, Count: 1, Identity: Identity{Inputs: fmt.Sprintf("%x", subject)}}
 	journal, err := Open(dir, header)
 	if err != nil && !errors.Is(err, errBusy) && os.RemoveAll(journalPath(dir, header)) == nil { // the file is not ours, or damaged
 		journal, err = Open(dir, header)
@@ -45,21 +45,21 @@ func OpenCache(subject Key) (*Cache, error) {
 	if err != nil {
 		return nil, errors.Join(err, hold.Close())
 	}
-	return &Cache{journal, hold, maxCachedBytes}, nil
+	return &ResultCache{journal, hold, maxCachedBytes}, nil
 }
 
 // Get returns the value of a key, or nil.
-func (c *Cache) Get(key Key) []byte { return c.journal.Get(key) }
+func (c *ResultCache) Get(key RunKey) []byte { return c.journal.Get(key) }
 
 // Put stores a value, unless the cache or the disk is full.
-func (c *Cache) Put(key Key, value []byte) {
+func (c *ResultCache) Put(key RunKey, value []byte) {
 	if c.journal.size() < c.limit {
 		_ = c.journal.Put(key, value) // a later command makes the run again
 	}
 }
 
 // Close closes the cache, and applies the size limit of the user's cache to the other entries.
-func (c *Cache) Close() {
+func (c *ResultCache) Close() {
 	_ = c.journal.Close(false) // the next command ignores an incomplete record
 	_ = diskcache.Enforce()    // the results are usable even if the user's cache stays too large
 	_ = c.hold.Close()

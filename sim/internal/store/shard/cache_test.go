@@ -8,7 +8,7 @@ import (
 
 var someSubject, firstKey, secondKey = KeyOf([]byte("subject")), KeyOf([]byte("first")), KeyOf([]byte("second"))
 
-func openCache(t *testing.T, subject Key) *Cache {
+func openCache(t *testing.T, subject RunKey) *ResultCache {
 	t.Helper()
 	c, err := OpenCache(subject)
 	if err != nil {

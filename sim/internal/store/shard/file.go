@@ -25,20 +25,20 @@ const magic = "vmreplay shard\n"
 // A record is a key, the length of the value and a checksum, followed by the compressed value.
 const recordHead = sha256.Size + 4 + 4
 
-// A Key is a hash of all inputs of a run.
-type Key [sha256.Size]byte
+// A RunKey is a hash of all inputs of a run.
+type RunKey [sha256.Size]byte
 
 // KeyOf returns the key of some inputs.
-func KeyOf(inputs ...[]byte) Key {
+func KeyOf(inputs ...[]byte) RunKey {
 	h := sha256.New()
 	for _, input := range inputs {
 		h.Write(binary.AppendUvarint(nil, uint64(len(input))))
 		h.Write(input)
 	}
-	return Key(h.Sum(nil))
+	return RunKey(h.Sum(nil))
 }
 
-var headerKey, endKey = Key{}, Key{1}
+var headerKey, endKey = RunKey{}, RunKey{1}
 
 // A span is the place of a compressed value in a file.
 type span struct{ offset, length int64 }
@@ -47,7 +47,7 @@ type span struct{ offset, length int64 }
 type file struct {
 	*os.File
 	header   *Header // nil if not even that was written
-	values   map[Key]span
+	values   map[RunKey]span
 	finished bool
 	// whole is the length of the part that is neither cut off nor damaged.
 	whole int64
@@ -55,7 +55,7 @@ type file struct {
 
 // scan reads a journal up to its first record that is incomplete or damaged.
 func scan(osFile *os.File) (*file, error) {
-	f := &file{File: osFile, values: map[Key]span{}}
+	f := &file{File: osFile, values: map[RunKey]span{}}
 	in := bufio.NewReaderSize(osFile, 1<<16)
 	start := make([]byte, len(magic))
 	n, err := io.ReadFull(in, start)
@@ -63,7 +63,7 @@ func scan(osFile *os.File) (*file, error) {
 		return nil, fmt.Errorf("%s: expected the journal of vmreplay try --shard, found another file", f.Name())
 	}
 	for offset := int64(n); err == nil && !f.finished; {
-		var key Key
+		var key RunKey
 		var value span
 		if key, value.length, err = skipRecord(in); err != nil {
 			break
@@ -84,7 +84,7 @@ func scan(osFile *os.File) (*file, error) {
 }
 
 // skipRecord reads one record. A damaged one counts as the end of the file.
-func skipRecord(in io.Reader) (key Key, length int64, _ error) {
+func skipRecord(in io.Reader) (key RunKey, length int64, _ error) {
 	var head [recordHead]byte
 	if _, err := io.ReadFull(in, head[:]); err != nil {
 		return key, 0, err
@@ -98,11 +98,11 @@ func skipRecord(in io.Reader) (key Key, length int64, _ error) {
 	if sum.Sum32() != binary.BigEndian.Uint32(head[recordHead-4:]) {
 		return key, 0, io.ErrUnexpectedEOF
 	}
-	return Key(head[:sha256.Size]), length, nil
+	return RunKey(head[:sha256.Size]), length, nil
 }
 
 // record returns the record of a value. It compresses with w.
-func record(w *flate.Writer, key Key, value []byte) []byte {
+func record(w *flate.Writer, key RunKey, value []byte) []byte {
 	buffer := bytes.NewBuffer(make([]byte, recordHead))
 	w.Reset(buffer)
 	_, _ = w.Write(value) // a buffer takes everything
@@ -115,7 +115,7 @@ func record(w *flate.Writer, key Key, value []byte) []byte {
 }
 
 // get returns the value of a key. It returns nil if there is none or it cannot be read: the run is then made again.
-func (f *file) get(key Key) []byte {
+func (f *file) get(key RunKey) []byte {
 	at, ok := f.values[key]
 	if !ok {
 		return nil

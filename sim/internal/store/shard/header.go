@@ -17,20 +17,20 @@ import (
 type Header struct {
 	// Index counts from 1 to Count.
 	Index, Count int
-	Settings
-	Subject
+	SearchFlags
+	Identity
 }
 
-// Settings are the flags that decide which runs a search makes.
-type Settings struct {
+// SearchFlags are the flags that decide which runs a search makes.
+type SearchFlags struct {
 	Seed              uint64
 	Budget, Histories int
-	Choice            bundle.Choice
+	Choice            bundle.Overrides
 	UnusedPermissions bool
 }
 
-// A Subject identifies what is searched.
-type Subject struct {
+// An Identity identifies what is searched.
+type Identity struct {
 	// Version and Platform are those of vmreplay.
 	Version, Platform string
 	// Commit is "" if it is not known.
@@ -59,7 +59,7 @@ func compare(properties ...property) error {
 }
 
 // Accepts returns an error if other is another version of vmreplay or of the operator.
-func (s *Subject) Accepts(other *Subject) error {
+func (s *Identity) Accepts(other *Identity) error {
 	return compare(
 		property{"vmreplay", s.Version, other.Version}, property{"the platform", s.Platform, other.Platform},
 		property{"the commit", cmp.Or(s.Commit, other.Commit), cmp.Or(other.Commit, s.Commit)},
@@ -71,7 +71,7 @@ func (s *Subject) Accepts(other *Subject) error {
 // AcceptsEarlier is Accepts for the subject of an earlier version of vmreplay, whose results are not used. It compares
 // only what both subjects know, and returns the names of those properties. The caller leaves Code empty unless the
 // earlier version has computed it.
-func (s *Subject) AcceptsEarlier(other *Subject) (compared []string, _ error) {
+func (s *Identity) AcceptsEarlier(other *Identity) (compared []string, _ error) {
 	if bundle.IsLater(other.Version, s.Version) {
 		return nil, fmt.Errorf("expected vmreplay %s or an earlier one, found %s", s.Version, other.Version)
 	}
@@ -93,7 +93,7 @@ func (s *Subject) AcceptsEarlier(other *Subject) (compared []string, _ error) {
 
 // accepts returns an error if other is a shard of another search.
 func (h *Header) accepts(other *Header) error {
-	text := func(c bundle.Choice) string {
+	text := func(c bundle.Overrides) string {
 		text, _ := json.Marshal(c) // it holds only strings
 		return string(text)
 	}
@@ -108,5 +108,5 @@ func (h *Header) accepts(other *Header) error {
 		property{"--histories", histories(h.Histories), histories(other.Histories)},
 		property{"--unused-permissions", h.UnusedPermissions, other.UnusedPermissions},
 		property{"the flags", text(h.Choice), text(other.Choice)}, property{"a shard count of", h.Count, other.Count},
-	), h.Accepts(&other.Subject))
+	), h.Accepts(&other.Identity))
 }

@@ -12,8 +12,8 @@ import (
 	"syscall"
 )
 
-// A Journal is the journal of a running shard. It is safe for concurrent use.
-type Journal struct {
+// A ShardJournal is the journal of a running shard. It is safe for concurrent use.
+type ShardJournal struct {
 	mutex      sync.Mutex
 	file       *file
 	out        io.Writer // appends to file
@@ -22,7 +22,7 @@ type Journal struct {
 }
 
 // Open opens the journal of a shard in dir. If an earlier process has left one, it continues that.
-func Open(dir string, h *Header) (*Journal, error) {
+func Open(dir string, h *Header) (*ShardJournal, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, err
 	}
@@ -30,7 +30,7 @@ func Open(dir string, h *Header) (*Journal, error) {
 	if err != nil {
 		return nil, err
 	}
-	j := &Journal{out: f}
+	j := &ShardJournal{out: f}
 	if err := j.resume(f, h); err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
@@ -44,7 +44,7 @@ func journalPath(dir string, h *Header) string {
 // errBusy means that another process has a journal open.
 var errBusy = errors.New("another process is running")
 
-func (j *Journal) resume(f *os.File, h *Header) (err error) {
+func (j *ShardJournal) resume(f *os.File, h *Header) (err error) {
 	// Other errors mean that the file system has no locks.
 	if errors.Is(syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB), syscall.EWOULDBLOCK) {
 		return fmt.Errorf("%s: %w shard %d/%d: give each its own number", f.Name(), errBusy, h.Index, h.Count)
@@ -73,27 +73,27 @@ func (j *Journal) resume(f *os.File, h *Header) (err error) {
 }
 
 // Path returns the path of the journal's file.
-func (j *Journal) Path() string { return j.file.Name() }
+func (j *ShardJournal) Path() string { return j.file.Name() }
 
 // Finished reports whether an earlier process has finished the shard.
-func (j *Journal) Finished() bool { return j.file.finished }
+func (j *ShardJournal) Finished() bool { return j.file.finished }
 
 // Get returns the value of a key, or nil.
-func (j *Journal) Get(key Key) []byte {
+func (j *ShardJournal) Get(key RunKey) []byte {
 	j.mutex.Lock()
 	defer j.mutex.Unlock()
 	return j.file.get(key)
 }
 
 // size returns the length of the journal's file.
-func (j *Journal) size() int64 {
+func (j *ShardJournal) size() int64 {
 	j.mutex.Lock()
 	defer j.mutex.Unlock()
 	return j.file.whole
 }
 
 // Put appends a value. After an error it writes nothing more, and returns that error.
-func (j *Journal) Put(key Key, value []byte) error {
+func (j *ShardJournal) Put(key RunKey, value []byte) error {
 	j.mutex.Lock()
 	defer j.mutex.Unlock()
 	all := record(j.compressor, key, value)
@@ -104,7 +104,7 @@ func (j *Journal) Put(key Key, value []byte) error {
 	return j.err
 }
 
-func (j *Journal) write(data []byte) {
+func (j *ShardJournal) write(data []byte) {
 	if j.err != nil {
 		return
 	}
@@ -115,7 +115,7 @@ func (j *Journal) write(data []byte) {
 }
 
 // Close closes the journal. With finished, it first marks the shard as complete.
-func (j *Journal) Close(finished bool) error {
+func (j *ShardJournal) Close(finished bool) error {
 	if finished && !j.file.finished {
 		_ = j.Put(endKey, nil) // j.err has the error
 	}

@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// A Set holds the finished journals of all shards of one search. It is safe for concurrent use.
-type Set struct {
+// A ShardJournals holds the finished journals of all shards of one search. It is safe for concurrent use.
+type ShardJournals struct {
 	// Header is that of the first shard.
 	*Header
 	files []*file // by index
@@ -47,8 +47,8 @@ func Find(paths []string) (journals []string, _ error) {
 }
 
 // OpenSet opens at least one journal. It fails unless they are all shards of one search, each finished and given once.
-func OpenSet(paths []string) (*Set, error) {
-	s := &Set{}
+func OpenSet(paths []string) (*ShardJournals, error) {
+	s := &ShardJournals{}
 	for _, path := range paths {
 		if err := s.add(path); err != nil {
 			s.Close()
@@ -63,7 +63,7 @@ func OpenSet(paths []string) (*Set, error) {
 	return s, nil
 }
 
-func (s *Set) add(path string) error {
+func (s *ShardJournals) add(path string) error {
 	opened, err := os.Open(path)
 	if err != nil {
 		return err
@@ -81,7 +81,7 @@ func (s *Set) add(path string) error {
 }
 
 // admit returns an error unless a journal is a further shard of the set's search.
-func (s *Set) admit(f *file) error {
+func (s *ShardJournals) admit(f *file) error {
 	h := f.header
 	if h == nil || h.Index < 1 || h.Index > h.Count {
 		return fmt.Errorf("%s is empty or damaged: run its shard again", f.Name())
@@ -100,7 +100,7 @@ func (s *Set) admit(f *file) error {
 // maxNamed is how many missing shards an error names.
 const maxNamed = 10
 
-func (s *Set) checkComplete() (err error) {
+func (s *ShardJournals) checkComplete() (err error) {
 	var missing []string
 	for i := 1; i <= s.Count && len(missing) < maxNamed; i++ {
 		if !slices.ContainsFunc(s.files, func(f *file) bool { return f.header.Index == i }) {
@@ -120,7 +120,7 @@ func (s *Set) checkComplete() (err error) {
 }
 
 // Get returns the value of a key in the first shard that has one, or nil.
-func (s *Set) Get(key Key) []byte {
+func (s *ShardJournals) Get(key RunKey) []byte {
 	for _, f := range s.files {
 		if value := f.get(key); value != nil {
 			return value
@@ -130,7 +130,7 @@ func (s *Set) Get(key Key) []byte {
 }
 
 // Close closes the journals.
-func (s *Set) Close() {
+func (s *ShardJournals) Close() {
 	for _, f := range s.files {
 		_ = f.Close() // it was only read
 	}

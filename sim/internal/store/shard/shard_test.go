@@ -18,12 +18,12 @@ import (
 
 func header(index int) *Header {
 	return &Header{
-		Index: index, Count: 2, Settings: Settings{Seed: 1, Budget: 10, Histories: -1},
-		Subject: Subject{Version: "v1.0.0", Platform: "linux/amd64", Commit: "abc", Code: "1", Inputs: "2"},
+		Index: index, Count: 2, SearchFlags: SearchFlags{Seed: 1, Budget: 10, Histories: -1},
+		Identity: Identity{Version: "v1.0.0", Platform: "linux/amd64", Commit: "abc", Code: "1", Inputs: "2"},
 	}
 }
 
-func key(i int) Key { return KeyOf(fmt.Append(nil, i)) }
+func key(i int) RunKey { return KeyOf(fmt.Append(nil, i)) }
 
 func value(i int) []byte { return fmt.Append(nil, "the result of run ", i) }
 
@@ -60,19 +60,19 @@ func run(t *testing.T, dir string, h *Header, finish bool) (path string, added i
 }
 
 func TestShardsOfAnEarlierVersionMustBeAboutTheSameSource(t *testing.T) {
-	own := Subject{Version: "v1.1.0", Platform: "linux/amd64", Commit: "abc", Source: "1", Code: "2", Inputs: "3"}
+	own := Identity{Version: "v1.1.0", Platform: "linux/amd64", Commit: "abc", Source: "1", Code: "2", Inputs: "3"}
 	for name, test := range map[string]struct {
-		earlier           Subject
+		earlier           Identity
 		compared, refusal string
 	}{
-		"another platform and other generated inputs": {earlier: Subject{Platform: "plan9/arm", Commit: "abc", Inputs: "4"}, compared: "the commit abc"},
+		"another platform and other generated inputs": {earlier: Identity{Platform: "plan9/arm", Commit: "abc", Inputs: "4"}, compared: "the commit abc"},
 
-		"no commit":          {earlier: Subject{Source: "1"}, compared: "Go files with the hash 1"},
+		"no commit":          {earlier: Identity{Source: "1"}, compared: "Go files with the hash 1"},
 		"nothing to compare": {},
-		"another commit":     {earlier: Subject{Commit: "def", Source: "1"}, refusal: "expected the commit abc, found def"},
-		"an edited file":     {earlier: Subject{Commit: "abc", Source: "9"}, refusal: "expected Go files with the hash 1, found 9"},
-		"another bundle":     {earlier: Subject{Commit: "abc", Code: "9"}, refusal: "expected source code and a Go version with the hash 2, found 9"},
-		"a later version":    {earlier: Subject{Version: "v1.2.0", Commit: "abc"}, refusal: "or an earlier one, found v1.2.0"},
+		"another commit":     {earlier: Identity{Commit: "def", Source: "1"}, refusal: "expected the commit abc, found def"},
+		"an edited file":     {earlier: Identity{Commit: "abc", Source: "9"}, refusal: "expected Go files with the hash 1, found 9"},
+		"another bundle":     {earlier: Identity{Commit: "abc", Code: "9"}, refusal: "expected source code and a Go version with the hash 2, found 9"},
+		"a later version":    {earlier: Identity{Version: "v1.2.0", Commit: "abc"}, refusal: "or an earlier one, found v1.2.0"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			compared, err := own.AcceptsEarlier(&test.earlier)

@@ -23,7 +23,7 @@ import (
 // An Asker asks the questions of one command.
 type Asker struct {
 	Log     *notice.Log
-	Subject *prepare.Subject
+	Subject *prepare.OperatorUnderTest
 	Guesses *prepare.Guesses
 	Loader  *prepare.Loader
 	// Asked are the questions so far. Kinds that wait for the same input share one.
@@ -60,7 +60,7 @@ func (k *Asker) Insist(t *loop.T, sample *discover.Sample, a *prepare.Attempt) {
 	q := k.examine(sample, a.Stage, run).question()
 	if !slices.ContainsFunc(k.Asked, func(asked question.Question) bool { return asked.Type == q.Type && asked.Name == q.Name }) {
 		k.Asked = append(k.Asked, q)
-		k.Log.Send(question.Notice(&q))
+		k.Log.Send(question.QuestionNotice(&q))
 	}
 }
 

@@ -15,7 +15,7 @@ func TestTheNearestReadIsBlamed(t *testing.T) {
 	at := func(line int) []callstack.Frame {
 		return []callstack.Frame{{File: "main.go", Function: "main.main", Line: line}}
 	}
-	e := &evidence{subject: &prepare.Subject{}, sample: &discover.Sample{}, stage: guess.Exits, site: at(16)[0]}
+	e := &evidence{subject: &prepare.OperatorUnderTest{}, sample: &discover.Sample{}, stage: guess.Exits, site: at(16)[0]}
 	list := e.suspectOf(reads.Read{Type: reads.Object, Kind: "ConfigMap", Selector: "config=image", Callers: at(14)})
 	e.suspects = []suspect{{Read: reads.Read{Type: reads.Variable, Name: "OPTIONAL", Missing: true, Direct: true, Callers: at(10)}}, list}
 	if got := e.preceding(); got == nil || got.Kind != "ConfigMap" || !got.Missing {

@@ -106,7 +106,7 @@ func identityOf(content map[string]any) map[string]any {
 
 // blankData returns a blank for each key of a Secret or ConfigMap. The keys that the operator's code looks up replace
 // those of a placeholder, and those that the error names are the likeliest of them.
-func (e *evidence) blankData(o *discover.Object) any {
+func (e *evidence) blankData(o *discover.RepositoryObject) any {
 	keys := inputs.DataKeys(e.subject.Code, e.run)
 	if named := slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return !e.words[key] }); len(named) > 0 {
 		keys = named
@@ -129,7 +129,7 @@ func (e *evidence) place(q *question.Question) {
 	if q.File = e.subject.Project.Path; q.File == "" {
 		q.File = e.subject.ProjectPath()
 	}
-	if q.Replaces > 0 && slices.Contains([]reads.Type{reads.Argument, reads.Object, reads.Call}, reads.Type(q.Type)) { // such an answer may hold further inputs
+	if q.Replaces > 0 && slices.Contains([]reads.ReadType{reads.Argument, reads.Object, reads.Call}, reads.ReadType(q.Type)) { // such an answer may hold further inputs
 		q.Entry, q.Where = nil, fmt.Sprintf("correct your answer at %s:%d", q.File, q.Replaces)
 	}
 	if q.Entry == nil {

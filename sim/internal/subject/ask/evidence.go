@@ -23,14 +23,14 @@ import (
 
 // evidence is what one run says about why a sample is blocked.
 type evidence struct {
-	subject *prepare.Subject
+	subject *prepare.OperatorUnderTest
 	guesses []prepare.Guess
 	sample  *discover.Sample
 	stage   guess.Stage
 	run     *simrun.Result
-	initial []discover.Object
+	initial []discover.RepositoryObject
 
-	failure diagnose.Failure
+	failure diagnose.Complaint
 	words   map[string]bool
 	// suspects are the reads that got nothing, a guess, an answer or an object that the user could replace. The last
 	// read comes first.
@@ -47,7 +47,7 @@ type suspect struct {
 	guess string
 	line  int
 	// object is what a read of an object got, or nil.
-	object *discover.Object
+	object *discover.RepositoryObject
 	// installed reports that the object is one that the cluster has anyway, such as a Namespace.
 	installed bool
 }
@@ -61,7 +61,7 @@ func (s *suspect) cannotExist() bool {
 func (k *Asker) examine(sample *discover.Sample, stage guess.Stage, run *simrun.Result) *evidence {
 	e := &evidence{subject: k.Subject, guesses: k.Guesses.All, sample: sample, stage: stage, run: run, failure: diagnose.FailureOf(sample, run)}
 	e.words, e.initial = e.failure.Words(), k.Subject.Operator.InitialObjects()
-	for _, r := range slices.Backward(reads.Of(k.Subject.Operator, run)) {
+	for _, r := range slices.Backward(reads.ReadsOf(k.Subject.Operator, run)) {
 		if s := e.suspectOf(r); s.Missing || s.guess != "" || s.line > 0 || s.object != nil {
 			e.suspects = append(e.suspects, s)
 		}
@@ -99,7 +99,7 @@ func (e *evidence) suspectOf(r reads.Read) suspect {
 // isEmptyList reports whether a read is a list that found nothing for an operator that does not start.
 func (e *evidence) isEmptyList(r *reads.Read) bool {
 	selector, err := labels.Parse(r.Selector)
-	return err == nil && e.stage == guess.Exits && r.Name == "" && !r.FillsCache && !slices.ContainsFunc(e.initial, func(o discover.Object) bool {
+	return err == nil && e.stage == guess.Exits && r.Name == "" && !r.FillsCache && !slices.ContainsFunc(e.initial, func(o discover.RepositoryObject) bool {
 		return o.GetKind() == r.Kind && (r.Namespace == "" || r.Namespace == o.GetNamespace()) && selector.Matches(labels.Set(o.GetLabels()))
 	})
 }
@@ -121,12 +121,12 @@ func stubLine(p *project.File, callee string) int {
 }
 
 func (e *evidence) findObject(s *suspect) {
-	is := func(o *discover.Object) bool {
+	is := func(o *discover.RepositoryObject) bool {
 		return o.GetKind() == s.Kind && o.GetName() == s.Name && (s.Namespace == "" || s.Namespace == o.NamespaceOrDefault())
 	}
 	for _, a := range e.subject.Answered {
-		if is(&a.Object) {
-			s.object, s.line = &a.Object, a.Pos.Line
+		if is(&a.RepositoryObject) {
+			s.object, s.line = &a.RepositoryObject, a.Pos.Line
 			return
 		}
 	}
@@ -176,7 +176,7 @@ func (e *evidence) locate() {
 	if err != nil || len(e.failure.Texts) == 0 { // the question is useful without the line
 		return
 	}
-	for _, site := range index.Match(bugreport.Line{Text: e.failure.Texts[0]}).Sites { // the innermost error comes last
+	for _, site := range index.Match(bugreport.LogLine{Text: e.failure.Texts[0]}).Sites { // the innermost error comes last
 		file, _ := filepath.Rel(module, site.File) // cannot fail: the file is in the module
 		at := coverage.Position{File: filepath.ToSlash(file), Line: site.Line}
 		if site.Function == "" || e.subject.Code().Executed(e.run.Blocks, at) {

@@ -18,13 +18,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
-// Usage finds the user's answers that no run uses. Such an answer usually has a typo, or is left over.
-type Usage struct {
+// AnswerUsage finds the user's answers that no run uses. Such an answer usually has a typo, or is left over.
+type AnswerUsage struct {
 	Log     *notice.Log
-	Subject *prepare.Subject
+	Subject *prepare.OperatorUnderTest
 
 	// unused is nil until the first run.
-	unused []vacuity.Input
+	unused []vacuity.AnswerInput
 	// lacked holds the names of the variables and files that runs did not find, for suggestions.
 	lacked []string
 }
@@ -33,14 +33,14 @@ type Usage struct {
 const maxLacked = 1000
 
 // Observe takes note of a run, which may be nil.
-func (u *Usage) Observe(r *simrun.Result) {
+func (u *AnswerUsage) Observe(r *simrun.Result) {
 	if r == nil || r.Trace == nil || r.Status != simrun.Judged {
 		return
 	}
 	if u.unused == nil {
 		u.unused = append(Inputs(u.Subject), u.hostStubs()...)
 	}
-	u.unused = slices.DeleteFunc(u.unused, func(one vacuity.Input) bool { return one.Used(r) })
+	u.unused = slices.DeleteFunc(u.unused, func(one vacuity.AnswerInput) bool { return one.Used(r) })
 	for _, read := range r.Reads {
 		if len(u.unused) > 0 && len(u.lacked) < maxLacked && !read.Found && read.Name != "" && !slices.Contains(u.lacked, read.Name) {
 			u.lacked = append(u.lacked, read.Name)
@@ -49,32 +49,32 @@ func (u *Usage) Observe(r *simrun.Result) {
 }
 
 // Inputs returns the variables, files and objects that the answers supply, without those of optional answers.
-func Inputs(s *prepare.Subject) []vacuity.Input {
-	all, o := []vacuity.Input{}, s.Operator
+func Inputs(s *prepare.OperatorUnderTest) []vacuity.AnswerInput {
+	all, o := []vacuity.AnswerInput{}, s.Operator
 	processes := diagnose.Processes(o)
 	for _, a := range prepare.AnswersOf(s).List {
 		if a.Env != "" && !slices.Contains(discover.DeclaredVariables(o), a.Env) {
-			all = append(all, vacuity.Input{Pos: a.Pos, What: "the variable " + a.Env, Name: a.Env, Used: readsPath(reads.Variable, a.Env)})
+			all = append(all, vacuity.AnswerInput{Pos: a.Pos, What: "the variable " + a.Env, Name: a.Env, Used: readsPath(reads.Variable, a.Env)})
 		} else if a.File != "" {
-			all = append(all, vacuity.Input{Pos: a.Pos, What: "the file " + a.File, Name: a.File, Used: readsPath(reads.File, a.File)})
+			all = append(all, vacuity.AnswerInput{Pos: a.Pos, What: "the file " + a.File, Name: a.File, Used: readsPath(reads.File, a.File)})
 		}
 	}
 	for _, a := range s.Answered {
-		all = append(all, vacuity.Input{Pos: a.Pos, What: "the " + a.Ref().String(), Used: func(r *simrun.Result) bool {
-			return a.GetKind() == "Namespace" || a.GetKind() == "Node" || a.IsRBAC() || diagnose.Read(processes, r, a.Ref()) // the cluster itself uses these
+		all = append(all, vacuity.AnswerInput{Pos: a.Pos, What: "the " + a.Ref().String(), Used: func(r *simrun.Result) bool {
+			return a.GetKind() == "Namespace" || a.GetKind() == "Node" || a.IsRBAC() || diagnose.ReadUses(processes, r, a.Ref()) // the cluster itself uses these
 		}})
 	}
-	return slices.DeleteFunc(all, func(input vacuity.Input) bool {
+	return slices.DeleteFunc(all, func(input vacuity.AnswerInput) bool {
 		return slices.ContainsFunc(prepare.AnswersOf(s).List, func(a answers.Answer) bool { return a.Optional && a.Pos == input.Pos })
 	})
 }
 
 // hostStubs returns the stubs that the project file has for hosts.
-func (u *Usage) hostStubs() (all []vacuity.Input) {
+func (u *AnswerUsage) hostStubs() (all []vacuity.AnswerInput) {
 	for _, s := range u.Subject.Project.Systems {
 		if s.Host != "" {
 			stub := simrun.Advice{Kind: simrun.UnansweredHost, Subject: s.Host}
-			all = append(all, vacuity.Input{Pos: s.Pos, What: "the stub for " + s.Host, Used: func(r *simrun.Result) bool {
+			all = append(all, vacuity.AnswerInput{Pos: s.Pos, What: "the stub for " + s.Host, Used: func(r *simrun.Result) bool {
 				return slices.ContainsFunc(r.Trace.Steps, func(step engine.Step) bool { return stub.Covers(step.Point) })
 			}})
 		}
@@ -83,16 +83,16 @@ func (u *Usage) hostStubs() (all []vacuity.Input) {
 }
 
 // readsPath returns the test for a read of a variable, or of a file or something below it.
-func readsPath(source reads.Type, name string) func(*simrun.Result) bool {
+func readsPath(source reads.ReadType, name string) func(*simrun.Result) bool {
 	return func(r *simrun.Result) bool {
 		return slices.ContainsFunc(r.Reads, func(read lockstep.Read) bool {
-			return reads.Type(read.Source) == source && (read.Name == name || strings.HasPrefix(read.Name, name+"/"))
+			return reads.ReadType(read.Source) == source && (read.Name == name || strings.HasPrefix(read.Name, name+"/"))
 		})
 	}
 }
 
 // Report names the answers that no run has used. It is silent if nothing has run.
-func (u *Usage) Report() {
+func (u *AnswerUsage) Report() {
 	if u.unused == nil {
 		return
 	}

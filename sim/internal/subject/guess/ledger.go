@@ -14,8 +14,8 @@ const (
 	minProbeCost = 250
 )
 
-// A Ledger records what the search for one kind has spent and learned.
-type Ledger struct {
+// A Spending records what the search for one kind has spent and learned.
+type Spending struct {
 	// Left is the remaining budget, and Probes the number of probes that have been paid for.
 	Left, Probes int
 	// Exhausted reports that a candidate was left out for lack of budget.
@@ -36,22 +36,22 @@ type triedNeed struct {
 }
 
 // NewLedger returns the ledger of one of an operator's kinds.
-func NewLedger(kinds int) *Ledger {
-	return &Ledger{Left: max(minKindBudget, totalBudget/max(kinds, 1)), tried: map[triedNeed]bool{}}
+func NewLedger(kinds int) *Spending {
+	return &Spending{Left: max(minKindBudget, totalBudget/max(kinds, 1)), tried: map[triedNeed]bool{}}
 }
 
 // Affords reports whether a probe with some steps leaves the given reserve.
-func (l *Ledger) Affords(steps, reserve int) bool {
+func (l *Spending) Affords(steps, reserve int) bool {
 	enough := l.Left-max(steps, minProbeCost) >= reserve
 	l.Exhausted = l.Exhausted || !enough
 	return enough
 }
 
 // Pay takes a probe with some steps out of the budget.
-func (l *Ledger) Pay(steps int) { l.Left, l.Probes = l.Left-max(steps, minProbeCost), l.Probes+1 }
+func (l *Spending) Pay(steps int) { l.Left, l.Probes = l.Left-max(steps, minProbeCost), l.Probes+1 }
 
 // drop records a guess that has turned the outcome from into next, and did not help.
-func (l *Ledger) drop(what string, from, next *Outcome) {
+func (l *Spending) drop(what string, from, next *ProbeOutcome) {
 	why := "it does not help"
 	if next.Stage < from.Stage || next.Stage == Rejected && next.Rejection != from.Rejection {
 		why = next.Shortfall

@@ -1,7 +1,7 @@
 package guess
 
-// An Outcome is what the search needs to know about a probe.
-type Outcome struct {
+// A ProbeOutcome is what the search needs to know about a probe.
+type ProbeOutcome struct {
 	Score
 	// Sample identifies the sample. A need gets its probes once for each sample and stage.
 	Sample string
@@ -16,11 +16,11 @@ type Outcome struct {
 	Reasons   map[string]bool
 }
 
-func (o *Outcome) tried(key string) triedNeed { return triedNeed{o.Sample, o.Stage, key} }
+func (o *ProbeOutcome) tried(key string) triedNeed { return triedNeed{o.Sample, o.Stage, key} }
 
 // beats is like Score.Beats. A check that fails with nothing but the repository's own objects is a finding, and does
 // not count against them.
-func (o *Outcome) beats(old *Outcome, gain int) bool {
+func (o *ProbeOutcome) beats(old *ProbeOutcome, gain int) bool {
 	score := o.Score
 	if !o.Invented {
 		score.Failed = min(score.Failed, old.Failed)
@@ -30,7 +30,7 @@ func (o *Outcome) beats(old *Outcome, gain int) bool {
 
 // rejectedForLess reports whether a guess has removed one of several reasons for a rejection. The others may then
 // be worth another try, although none is new.
-func (o *Outcome) rejectedForLess(old *Outcome) bool {
+func (o *ProbeOutcome) rejectedForLess(old *ProbeOutcome) bool {
 	if old.Stage != Rejected || o.Stage != Rejected {
 		return false
 	}

@@ -28,7 +28,7 @@ type Score struct {
 	// Failed counts the failed checks, except those that a missing permission or CRD explains.
 	Failed int
 	// State says whether the sample became ready.
-	State coverage.State
+	State coverage.ObjectStage
 	// Troubled reports that the operator complains about the sample.
 	Troubled bool
 	// Unanswered reports that the operator called a system which did not answer.

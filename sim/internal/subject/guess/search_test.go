@@ -88,7 +88,7 @@ func TestTheSearchFindsWhatASampleLacks(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			p := prepare(t, 1, test.script)
 			if !slices.Equal(p.kept, test.kept) || p.Probes != test.probes || p.Exhausted {
-				t.Errorf("want %q after %d probes, got %q and %+v", test.kept, test.probes, p.kept, p.Ledger)
+				t.Errorf("want %q after %d probes, got %q and %+v", test.kept, test.probes, p.kept, p.Spending)
 			}
 			for _, jobs := range []int{2, 8} {
 				if other := prepare(t, jobs, test.script); !reflect.DeepEqual(other, p) {
@@ -113,7 +113,7 @@ func TestAnInsatiableOperatorIsBounded(t *testing.T) {
 		all:     func(s setup) verdict { return waiting(50, needsAfter(s)...) },
 	} {
 		if p := prepare(t, 1, script); p.kept != nil || p.Probes != probes || !p.Exhausted {
-			t.Errorf("want no guess after %d probes, got %q and %+v", probes, p.kept, p.Ledger)
+			t.Errorf("want no guess after %d probes, got %q and %+v", probes, p.kept, p.Spending)
 		}
 	}
 }
@@ -127,7 +127,7 @@ func TestGuessesThatContradictEachOtherAreNamed(t *testing.T) {
 		return inTurn("left", "right")(s)
 	})
 	if want := []string{"right: only one side is allowed", "left: it does not help"}; p.kept != nil || !p.Harmful || !slices.Equal(p.Dropped, want) {
-		t.Errorf("want no guess, and the harmful ones %q, got %q and %+v", want, p.kept, p.Ledger)
+		t.Errorf("want no guess, and the harmful ones %q, got %q and %+v", want, p.kept, p.Spending)
 	}
 }
 
@@ -160,7 +160,7 @@ func TestAFailedBuildEndsTheSearch(t *testing.T) {
 		return caseOf(with)
 	}
 	err := new(loop.Loop).Do(t.Context(), func(task *loop.T) {
-		_, err := s.Improve(task, &Trial[setup, verdict]{Attempt: script(nil), Outcome: script(nil).Outcome})
+		_, err := s.Improve(task, &ProbedSetup[setup, verdict]{Attempt: script(nil), ProbeOutcome: script(nil).ProbeOutcome})
 		task.Check(err)
 	})
 	if !errors.Is(err, failed) {

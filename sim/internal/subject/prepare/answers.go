@@ -21,18 +21,18 @@ import (
 // Answers are the user's answers as they apply to a subject.
 type Answers struct {
 	answers.List
-	subject *Subject
+	subject *OperatorUnderTest
 }
 
 // AnswersOf returns the answers in the project file of a subject.
-func AnswersOf(s *Subject) Answers { return Answers{answers.Of(s.Project.Answers), s} }
+func AnswersOf(s *OperatorUnderTest) Answers { return Answers{answers.AnswersOf(s.Project.Answers), s} }
 
 // An AnsweredObject is an object that one of the user's answers adds to the cluster.
 type AnsweredObject struct {
-	discover.Object
+	discover.RepositoryObject
 	Pos syntax.Pos
 	// with are all the objects in the file of a sample.
-	with []discover.Object
+	with []discover.RepositoryObject
 }
 
 // steer returns the choices of discovery in dir, with the answers for those that no flag has made.
@@ -89,21 +89,21 @@ func (as Answers) apply() error {
 		})}
 	explain := func(a *AnsweredObject, err error) {
 		if err != nil {
-			errs = append(errs, fmt.Errorf("%s: the API server would reject the %s %s: %s", a.Pos, a.GetKind(), a.GetName(), bugreport.Redact(err.Error(), a.Object.Object)))
+			errs = append(errs, fmt.Errorf("%s: the API server would reject the %s %s: %s", a.Pos, a.GetKind(), a.GetName(), bugreport.Redact(err.Error(), a.RepositoryObject.Object)))
 		}
 	}
 	// An object needs its CRD, and replaces the copy that comes with a sample.
 	for _, a := range objects {
 		if a.GetKind() == crdKind {
-			explain(&a, discover.Install(o, a.Object))
+			explain(&a, discover.Install(o, a.RepositoryObject))
 		}
 	}
 	for _, a := range samples {
-		explain(&a, discover.UseSample(o, a.Object, a.with, len(s.Choice.Kinds) == 0 && len(s.Choice.Reported) == 0))
+		explain(&a, discover.UseSample(o, a.RepositoryObject, a.with, len(s.Choice.Kinds) == 0 && len(s.Choice.Reported) == 0))
 	}
 	s.Answered = slices.DeleteFunc(objects, func(a AnsweredObject) bool { return a.GetKind() == crdKind })
 	for _, a := range s.Answered {
-		explain(&a, discover.Install(o, a.Object))
+		explain(&a, discover.Install(o, a.RepositoryObject))
 	}
 	s.AnsweredSamples = samples
 	return errors.Join(errs...)
@@ -126,20 +126,20 @@ func (as Answers) readManifests(name string, field func(*answers.Answer) *answer
 			from, _ = filepath.Rel(s.Operator.Dir, m.Path) // cannot fail: both paths are absolute
 			text, err = os.ReadFile(m.Path)
 		}
-		var found []discover.Object
+		var found []discover.RepositoryObject
 		if err == nil {
 			found, err = discover.ParseManifest(from, text)
 		}
 		switch {
 		case err != nil:
 			errs = append(errs, fmt.Errorf("%s: %s: cannot read %s: %w", a.Pos, name, from, syntax.Cause(err)))
-		case len(found) == 0 || slices.ContainsFunc(found, func(o discover.Object) bool { return o.GetName() == "" }):
+		case len(found) == 0 || slices.ContainsFunc(found, func(o discover.RepositoryObject) bool { return o.GetName() == "" }):
 			errs = append(errs, fmt.Errorf("%s: %s: expected a manifest with apiVersion, kind and metadata.name", a.Pos, name))
 		case name == "sample":
 			all = append(all, AnsweredObject{discover.SampleAmong(s.Operator, found), a.Pos, found})
 		default:
 			for _, o := range found {
-				all = append(all, AnsweredObject{Object: o, Pos: a.Pos})
+				all = append(all, AnsweredObject{RepositoryObject: o, Pos: a.Pos})
 			}
 		}
 	}

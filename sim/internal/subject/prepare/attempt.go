@@ -24,9 +24,9 @@ type Attempt struct {
 	trace     *engine.Trace
 	advice    []simrun.Advice
 	trouble   []string
-	rejection string      // see diagnose.Rejection
-	invalid   error       // why the scenario does not load
-	run       loop.Result // Result with what it lacked
+	rejection string          // see diagnose.Rejection
+	invalid   error           // why the scenario does not load
+	run       loop.CaseResult // Result with what it lacked
 }
 
 // attemptOf measures a run, which may be nil.
@@ -115,9 +115,9 @@ func (a *Attempt) output() []string {
 }
 
 // GuessedObjects returns the guessed objects that the operator read in an attempt.
-func (s *Subject) GuessedObjects(a *Attempt) []discover.Object {
-	return slices.DeleteFunc(a.Sample.Guessed(), func(o discover.Object) bool {
-		return a.trace == nil || !diagnose.Read(diagnose.Processes(s.Operator), a.Result, o.Ref())
+func (s *OperatorUnderTest) GuessedObjects(a *Attempt) []discover.RepositoryObject {
+	return slices.DeleteFunc(a.Sample.Guessed(), func(o discover.RepositoryObject) bool {
+		return a.trace == nil || !diagnose.ReadUses(diagnose.Processes(s.Operator), a.Result, o.Ref())
 	})
 }
 

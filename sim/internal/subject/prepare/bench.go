@@ -32,7 +32,7 @@ func (b bench) current() setup {
 
 // use gives the scenario a setup. It copies the map of stubs, because an inquiry keeps the previous map.
 func (b bench) use(s setup) {
-	o, stubs := b.chooser.Subject.Operator, discover.Stubs{}
+	o, stubs := b.chooser.Subject.Operator, discover.StubEntries{}
 	maps.Copy(stubs, o.Stubs)
 	stubs[neighboursKeyword] = s.neighbours
 	if len(s.neighbours) == 0 {
@@ -59,7 +59,7 @@ func (b bench) caseOf(s setup) (loop.Case, error) {
 }
 
 // measure returns the attempt that the probe of a setup has made.
-func (b bench) measure(s setup, r loop.Result) Attempt {
+func (b bench) measure(s setup, r loop.CaseResult) Attempt {
 	if r.Aborted() {
 		return Attempt{Sample: s.sample, invalid: r.Err}
 	}
@@ -112,7 +112,7 @@ func (b bench) climb(a Attempt, needs func(*trial) []need) (Attempt, error) {
 	s := b.searchFor(needs)
 	for !b.chooser.Scope.Interrupted() {
 		current := b.current()
-		next, err := s.Improve(b.task, &guess.Trial[setup, *Attempt]{Setup: current, Attempt: &a, Outcome: a.outcome(current)})
+		next, err := s.Improve(b.task, &guess.ProbedSetup[setup, *Attempt]{Setup: current, Attempt: &a, ProbeOutcome: a.outcome(current)})
 		if err != nil {
 			return a, err
 		} else if next == nil {

@@ -14,7 +14,7 @@ import (
 )
 
 // reached returns how many statements of the operator's reconcile code a run executed. r may be nil.
-func (s *Subject) reached(r *simrun.Result) int {
+func (s *OperatorUnderTest) reached(r *simrun.Result) int {
 	if r == nil || len(r.Blocks) == 0 {
 		return 0
 	}
@@ -23,20 +23,20 @@ func (s *Subject) reached(r *simrun.Result) int {
 
 // Ready reports whether a sample became ready in a run. If the sample's status does not tell, the sample counts as ready
 // when the operator has acted on it and its workloads are ready. run may be nil.
-func (s *Subject) Ready(sample *discover.Sample, run *engine.Trace) bool {
+func (s *OperatorUnderTest) Ready(sample *discover.Sample, run *engine.Trace) bool {
 	return run != nil && s.Readiness(sample, run).State.Exercised()
 }
 
 // Readiness returns how far the operator got with a sample. The schema and the source code tell what
 // its own phases mean.
-func (s *Subject) Readiness(sample *discover.Sample, run *engine.Trace) coverage.Readiness {
+func (s *OperatorUnderTest) Readiness(sample *discover.Sample, run *engine.Trace) coverage.KindReadiness {
 	found := diagnose.Readiness(sample, run)
 	if found.State == coverage.Unreported {
 		siblings := func(field, value string) []string {
 			return slices.Concat(s.Operator.StatusEnum(sample.GroupVersionKind().GroupKind(), field), s.Code().DeclaredWith(value))
 		}
 		if why := diagnose.UnreachedPhase(sample, run, siblings); why != "" {
-			return coverage.Readiness{State: coverage.NeverReady, Evidence: why}
+			return coverage.KindReadiness{State: coverage.NeverReady, Evidence: why}
 		}
 	}
 	return found
@@ -44,7 +44,7 @@ func (s *Subject) Readiness(sample *discover.Sample, run *engine.Trace) coverage
 
 // Code returns the source code of the operator and its companions. If the code cannot be read, Code warns and
 // returns an empty program.
-func (s *Subject) Code() *coverage.Program {
+func (s *OperatorUnderTest) Code() *coverage.Blocks {
 	var packages []string
 	for _, p := range s.Programs("") {
 		packages = append(packages, p.Package)
@@ -59,7 +59,7 @@ func (s *Subject) Code() *coverage.Program {
 	return s.code
 }
 
-func (s *Subject) readSources() (sources []coverage.Source, _ error) {
+func (s *OperatorUnderTest) readSources() (sources []coverage.SourceFile, _ error) {
 	listed := map[string]bool{}
 	for _, p := range s.Programs("") {
 		if listed[p.Package] {

@@ -16,11 +16,11 @@ import (
 // lack. No wording is parsed: the operator's source says which keys and labels the code that ran has looked up, and the
 // complaint only has to mention one of them.
 type complaint struct {
-	subject *Subject
+	subject *OperatorUnderTest
 	trial   *trial
 	words   map[string]bool
 	// guessed are the guessed objects that the complaint names, or else all that the operator has read.
-	guessed []discover.Object
+	guessed []discover.RepositoryObject
 }
 
 func (p *proposer) complaintAbout(t *trial) *complaint {
@@ -61,7 +61,7 @@ func (c *complaint) unnamedContent() []need {
 }
 
 // change returns the candidate in which an edit is applied to the guessed objects, if it changes any.
-func (c *complaint) change(apply inputs.Edit) []candidate {
+func (c *complaint) change(apply inputs.InputEdit) []candidate {
 	next := c.trial.setup
 	var changes []string
 	for _, o := range c.guessed {
@@ -69,7 +69,7 @@ func (c *complaint) change(apply inputs.Edit) []candidate {
 		if description == "" {
 			continue
 		}
-		changed.Guess = &discover.Guess{Text: o.Guess.Text, Why: o.Guess.Why, Details: slices.Concat(o.Guess.Details, []string{"with " + description})}
+		changed.Guess = &discover.Accompaniment{Text: o.Guess.Text, Why: o.Guess.Why, Details: slices.Concat(o.Guess.Details, []string{"with " + description})}
 		next.sample.Replace(changed)
 		changes = append(changes, description+" for "+o.Guess.Text)
 	}
@@ -106,14 +106,14 @@ func (c *complaint) labels() []need {
 			named[key] = value
 		}
 	}
-	withLabels := func(o discover.Object) (discover.Object, string) {
+	withLabels := func(o discover.RepositoryObject) (discover.RepositoryObject, string) {
 		if lacking := lackingLabels(&o, named); len(lacking) > 0 {
 			return o.WithLabels(lacking), describeLabels(lacking)
 		}
 		return o, ""
 	}
 	all := c.change(withLabels)
-	if next, lacking := c.trial.setup, lackingLabels(&c.trial.Sample.Object, named); len(lacking) > 0 {
+	if next, lacking := c.trial.setup, lackingLabels(&c.trial.Sample.RepositoryObject, named); len(lacking) > 0 {
 		next.sample.AddLabels(lacking)
 		next.invented = true
 		all = append(all, candidate{What: describeLabels(lacking) + " for the " + next.sample.GetKind(), Setup: next})
@@ -124,7 +124,7 @@ func (c *complaint) labels() []need {
 	return []need{{Key: describeLabels(named), Candidates: func() []candidate { return all }}}
 }
 
-func lackingLabels(o *discover.Object, wanted map[string]string) map[string]string {
+func lackingLabels(o *discover.RepositoryObject, wanted map[string]string) map[string]string {
 	lacking := maps.Clone(wanted)
 	for key := range o.GetLabels() {
 		delete(lacking, key)
@@ -142,7 +142,7 @@ func describeLabels(labels map[string]string) string {
 
 // suspects returns the accompanying objects that may themselves be the reason for the complaint: the guessed ones and,
 // after a rejection, any object that the rejection names.
-func (c *complaint) suspects() []discover.Object {
+func (c *complaint) suspects() []discover.RepositoryObject {
 	if c.trial.Ready() {
 		return nil
 	}
@@ -153,7 +153,7 @@ func (c *complaint) suspects() []discover.Object {
 		}
 	}
 	if c.trial.Stage == guess.Admitted { // every object but a placeholder was added because it helped
-		all = slices.DeleteFunc(all, func(o discover.Object) bool {
+		all = slices.DeleteFunc(all, func(o discover.RepositoryObject) bool {
 			return !o.HoldsData() || o.From != "" || len(o.Guess.Details) > 0 || !c.trial.Sample.RefersTo(o)
 		})
 	}

@@ -12,7 +12,7 @@ import (
 const maxNamedFakes = 5
 
 // announceFakes names the functions that the user has replaced, because a search says nothing about their code.
-func (s *Subject) announceFakes() {
+func (s *OperatorUnderTest) announceFakes() {
 	for _, file := range fakes.Find(s.Module()) {
 		var names []string
 		for _, r := range file.Replacements {

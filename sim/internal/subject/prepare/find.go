@@ -29,7 +29,7 @@ const (
 
 // Find discovers the operator and its project file. The project's tree, if there is one, chooses
 // the program.
-func (s *Subject) Find(argument, initFolder string) error {
+func (s *OperatorUnderTest) Find(argument, initFolder string) error {
 	s.Skipped, s.Idle, s.Distrusted = map[*discover.Sample]bool{}, map[*discover.Sample]bool{}, map[*discover.Sample]bool{}
 	dir, err := filepath.Abs(argument)
 	if err != nil {
@@ -90,7 +90,7 @@ func mainTree(p *project.File, dir, pkg string) *project.Tree {
 }
 
 // AddForeignKinds adds the CRDs of other projects that the operator's installation refers to, from its dependencies.
-func (s *Subject) AddForeignKinds() {
+func (s *OperatorUnderTest) AddForeignKinds() {
 	if foreign := s.Operator.ForeignKinds(); len(foreign) > 0 {
 		source := s.SourceTree()
 		s.Operator.AddCRDFiles(source.Definitions(foreign))
@@ -99,7 +99,7 @@ func (s *Subject) AddForeignKinds() {
 }
 
 // Introduce reports what discovery found, before anything takes time.
-func (s *Subject) Introduce() {
+func (s *OperatorUnderTest) Introduce() {
 	o := s.Operator
 	s.announceRebuild()
 	main := o.Programs[0]
@@ -137,7 +137,7 @@ func (s *Subject) Introduce() {
 }
 
 // announceRebuild tells the user if the operator is in a bundle of another version.
-func (s *Subject) announceRebuild() {
+func (s *OperatorUnderTest) announceRebuild() {
 	if b := bundle.Containing(s.Operator.Dir); b != nil && !b.Prebuilt() {
 		s.Log.Notify(notice.Repository, "from a bundle of vmreplay "+b.Version+", whose programs are built again from its sources",
 			"the go command needs the operator's dependencies for that; vmreplay bundle in the checkout writes a bundle that needs no Go")

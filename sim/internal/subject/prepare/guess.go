@@ -70,7 +70,7 @@ type Guess struct {
 // Guesses records the inputs that vmreplay chose, so that a finding can name those that it depends on.
 type Guesses struct {
 	Log     *notice.Log
-	Subject *Subject
+	Subject *OperatorUnderTest
 	// All are in the order in which they were made.
 	All []Guess
 }
@@ -116,7 +116,7 @@ func (gs *Guesses) Sections() []finding.Section {
 	if len(lines) == 0 {
 		return nil
 	}
-	section := notice.Section(notice.Guessed, finding.Plural(len(lines), "input")+" that the repository does not state", lines...)
+	section := notice.SectionNotice(notice.Guessed, finding.Plural(len(lines), "input")+" that the repository does not state", lines...)
 	section.Role = finding.Background
 	return []finding.Section{section}
 }
@@ -129,7 +129,7 @@ func (gs *Guesses) UsedBy(r *simrun.Result) (used []Guess) {
 	processes := diagnose.Processes(gs.Subject.Operator)
 	for _, g := range gs.All {
 		if g.Always || g.Used != nil && g.Used(r) ||
-			g.Object != (engine.Ref{}) && diagnose.Read(processes, r, g.Object) ||
+			g.Object != (engine.Ref{}) && diagnose.ReadUses(processes, r, g.Object) ||
 			g.Stub.Kind != 0 && diagnose.Called(processes, r.Trace, g.Stub) {
 			used = append(used, g)
 		}

@@ -15,7 +15,7 @@ import (
 )
 
 // Key returns a hash of the subject's programs, CRDs and installation, and of further files.
-func (s *Scratch) Key(files ...string) (shard.Key, error) {
+func (s *RunFolder) Key(files ...string) (shard.RunKey, error) {
 	trees, err := s.Subject.TreesText("")
 	inputs := [][]byte{trees}
 	for _, file := range append(files, filepath.Join(s.Dir, workload.CRDFile), filepath.Join(s.Dir, workload.InstallationFile)) {
@@ -29,7 +29,7 @@ func (s *Scratch) Key(files ...string) (shard.Key, error) {
 }
 
 // version returns a hash of all inputs that the scenarios share. It changes when a run has added a CRD or a permission.
-func (s *Scratch) version() shard.Key {
+func (s *RunFolder) version() shard.RunKey {
 	if s.key == nil {
 		key, _ := s.Key() // loading a scenario reports the error
 		s.key = &key
@@ -42,7 +42,7 @@ func (s *Scratch) version() shard.Key {
 }
 
 // Identity identifies the operator and vmreplay, for the header of a journal.
-func (s *Scratch) Identity() (id shard.Subject, err error) {
+func (s *RunFolder) Identity() (id shard.Identity, err error) {
 	id.Platform, id.Commit = bundle.Platform, s.Subject.Commit()
 	if id.Version, err = bundle.Version(); err != nil {
 		return id, err
@@ -69,7 +69,7 @@ func Abbreviate(fingerprint string) string { return fmt.Sprintf("%.16s", fingerp
 
 // hashOfSource returns a hash of the Go files of the operator's own module. Journals hold it for later versions of
 // vmreplay, so the way in which it is computed must not change.
-func (s *Scratch) hashOfSource() (string, error) {
+func (s *RunFolder) hashOfSource() (string, error) {
 	source := s.Subject.SourceTree()
 	files, err := source.SourceFiles()
 	if err != nil {
@@ -89,14 +89,14 @@ func (s *Scratch) hashOfSource() (string, error) {
 }
 
 // HashOfInputs returns a hash of what discovery has found, of the project file, and of the stored guesses.
-func (s *Scratch) HashOfInputs() (string, error) {
+func (s *RunFolder) HashOfInputs() (string, error) {
 	generated, err := s.Key()
 	if err != nil {
 		return "", err
 	}
 	inputs := [][]byte{generated[:]}
 	for _, sample := range s.Subject.Operator.Samples {
-		text, err := json.Marshal([]any{sample.Object.Object, sample.Previous, Contents(sample.Related)})
+		text, err := json.Marshal([]any{sample.RepositoryObject.Object, sample.Previous, Contents(sample.Related)})
 		if err != nil {
 			return "", err
 		}

@@ -24,47 +24,47 @@ const MaxProbeSteps = 5000
 type Loader struct {
 	Log     *notice.Log
 	Scope   *stop.Scope
-	Subject *Subject
-	Scratch *Scratch
-	Runner  *runner.Runner
+	Subject *OperatorUnderTest
+	Scratch *RunFolder
+	Runner  *runner.CaseSettings
 
 	// references caches the oracles' reference runs for one version of the inputs.
 	references *oracle.References
-	version    shard.Key
+	version    shard.RunKey
 	// scripted, if set, replaces the built operator in the runs of preparation. Tests set it.
 	scripted func(*workload.Scenario) loop.World
 }
 
-// A World is a generated scenario. Each run has the inputs that the subject has when the run is due, such as a CRD that
+// A SampleWorld is a generated scenario. Each run has the inputs that the subject has when the run is due, such as a CRD that
 // another run has lacked meanwhile. World implements loop.World.
-type World struct {
+type SampleWorld struct {
 	loader   *Loader
 	Scenario *workload.Scenario
 }
 
 // World returns the world of a scenario.
-func (ld *Loader) World(sc *workload.Scenario) World { return World{ld, sc} }
+func (ld *Loader) World(sc *workload.Scenario) SampleWorld { return SampleWorld{ld, sc} }
 
 // Identify implements loop.World. The folder tells the revisions of a comparison apart.
-func (w World) Identify(*history.History) string {
+func (w SampleWorld) Identify(*history.History) string {
 	text, _ := w.loader.Scratch.ScenarioText(w.Scenario) // Load reports the error
 	key := w.loader.keyOf(text)
 	return w.loader.Scratch.Dir + string(key[:])
 }
 
 // Load implements loop.World. Loader.Explain handles the error of the result.
-func (w World) Load(c loop.Case) func() loop.Result {
+func (w SampleWorld) Load(c loop.Case) func() loop.CaseResult {
 	loaded, err := w.Loaded()
 	if err != nil {
-		return func() loop.Result { return loop.Skipped(err) }
+		return func() loop.CaseResult { return loop.Skipped(err) }
 	}
 	return loaded.Load(c)
 }
 
 // Loaded returns the world with the inputs that the subject has at the moment.
-func (w World) Loaded() (*runner.Loaded, error) { return w.loader.read(w.Scenario) }
+func (w SampleWorld) Loaded() (*runner.Loaded, error) { return w.loader.read(w.Scenario) }
 
-func (ld *Loader) keyOf(scenario []byte) shard.Key {
+func (ld *Loader) keyOf(scenario []byte) shard.RunKey {
 	version := ld.Scratch.version()
 	return shard.KeyOf(version[:], scenario)
 }
@@ -98,7 +98,7 @@ func (ld *Loader) read(sc *workload.Scenario) (*runner.Loaded, error) {
 	return l, err
 }
 
-// IsInvalid reports whether the error of a World's result concerns only that one scenario.
+// IsInvalid reports whether the error of a SampleWorld's result concerns only that one scenario.
 func IsInvalid(err error) bool {
 	_, is := errors.AsType[invalidError](err)
 	return is
@@ -162,7 +162,7 @@ func (ld *Loader) probeWorld(sc *workload.Scenario) (loop.World, error) {
 	}
 	loaded, invalid, err := ld.loadCurrent(sc)
 	if loaded == nil {
-		return loop.Fixed(func(loop.Case) loop.Result { return loop.Skipped(invalid) }), err
+		return loop.FixedWorld(func(loop.Case) loop.CaseResult { return loop.Skipped(invalid) }), err
 	}
 	return loaded, nil
 }

@@ -61,10 +61,10 @@ func (m *Mirror) Update() (changed bool) {
 }
 
 // lackedBy returns the objects of all whose names are not among those of others.
-func lackedBy(others, all []discover.Object) []discover.Object {
+func lackedBy(others, all []discover.RepositoryObject) []discover.RepositoryObject {
 	has := map[engine.Ref]bool{}
 	for i := range others {
 		has[others[i].Ref()] = true
 	}
-	return slices.DeleteFunc(slices.Clone(all), func(o discover.Object) bool { return has[o.Ref()] })
+	return slices.DeleteFunc(slices.Clone(all), func(o discover.RepositoryObject) bool { return has[o.Ref()] })
 }

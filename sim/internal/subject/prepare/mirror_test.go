@@ -9,15 +9,15 @@ import (
 )
 
 func TestMirrorPassesOnGuessesButNotTheChange(t *testing.T) {
-	crd := func(name string) (o discover.Object) {
+	crd := func(name string) (o discover.RepositoryObject) {
 		o.SetName(name)
 		return o
 	}
-	head := &discover.Operator{Pod: lockstep.Pod{Args: []string{"--new"}}, CRDs: []discover.Object{crd("added-by-the-change")}}
+	head := &discover.Operator{Pod: lockstep.Pod{Args: []string{"--new"}}, CRDs: []discover.RepositoryObject{crd("added-by-the-change")}}
 	base := &discover.Operator{Pod: lockstep.Pod{Args: []string{"--old"}}}
 	m := NewMirror(head, base)
 	head.Pod.Args, head.Pod.Env = append(head.Pod.Args, "--guessed"), map[string]string{"ZONE": "a"}
-	head.CRDs, head.Stubs = append(head.CRDs, crd("foreign")), discover.Stubs{"systems": {"shop"}}
+	head.CRDs, head.Stubs = append(head.CRDs, crd("foreign")), discover.StubEntries{"systems": {"shop"}}
 	if first, second := m.Update(), m.Update(); !first || second {
 		t.Error("want only the first update to change the inputs")
 	}

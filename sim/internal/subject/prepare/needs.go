@@ -25,7 +25,7 @@ const (
 // A proposer derives needs and their candidates from a run.
 type proposer struct {
 	log     *notice.Log
-	subject *Subject
+	subject *OperatorUnderTest
 	// chosen are the samples whose search has ended.
 	chosen []*discover.Sample
 }
@@ -53,7 +53,7 @@ func (p *proposer) needs(t *trial) []need {
 func (p *proposer) inherited(t *trial) []need {
 	next, changed := t.setup, false
 	for _, other := range p.chosen {
-		if next.sample.Has(&other.Object) && next.sample.Inherit(other) {
+		if next.sample.Has(&other.RepositoryObject) && next.sample.Inherit(other) {
 			changed = true
 		}
 	}
@@ -127,9 +127,9 @@ func (p *proposer) supplies(t *trial, want discover.Want, gain int) (all []candi
 }
 
 // asGuess returns a supply whose objects say why they were added.
-func asGuess(supply discover.Supply, want discover.Want) discover.Supply {
+func asGuess(supply discover.WantedObject, want discover.Want) discover.WantedObject {
 	o := &supply.Object
-	o.Guess = &discover.Guess{Text: engine.Ref{Kind: o.GetKind(), Namespace: want.Namespace, Name: o.GetName()}.String(), Why: "which the operator looks for"}
+	o.Guess = &discover.Accompaniment{Text: engine.Ref{Kind: o.GetKind(), Namespace: want.Namespace, Name: o.GetName()}.String(), Why: "which the operator looks for"}
 	if want.Selector != "" {
 		o.Guess.Why = "which matches the selector " + want.Selector
 	}
@@ -139,15 +139,15 @@ func asGuess(supply discover.Supply, want discover.Want) discover.Supply {
 	supply.Related = slices.Clone(supply.Related)
 	for i := range supply.Related {
 		other := &supply.Related[i]
-		other.Guess = &discover.Guess{Text: other.Ref().String(), Why: "which the " + o.GetKind() + " refers to"}
+		other.Guess = &discover.Accompaniment{Text: other.Ref().String(), Why: "which the " + o.GetKind() + " refers to"}
 	}
 	return supply
 }
 
 // isInvented reports whether a supply has content that the operator might reasonably reject. A Node, a Namespace and
 // an unchanged object of the repository have no such content.
-func isInvented(supply discover.Supply) bool {
-	return slices.ContainsFunc(append([]discover.Object{supply.Object}, supply.Related...), func(o discover.Object) bool {
+func isInvented(supply discover.WantedObject) bool {
+	return slices.ContainsFunc(append([]discover.RepositoryObject{supply.Object}, supply.Related...), func(o discover.RepositoryObject) bool {
 		return o.GetKind() != "Node" && o.GetKind() != "Namespace" && (o.From == "" || o.Object["status"] != nil)
 	})
 }
@@ -173,8 +173,8 @@ func (p *proposer) neighbours(t *trial) (all []need) {
 
 // omissions returns the need to do without one of some accompanying objects, or without all of them. Leaving an object
 // out must get the sample admitted or ready, because it could otherwise just hide a failure.
-func omissions(t *trial, objects []discover.Object) need {
-	without := func(what string, objects ...discover.Object) candidate {
+func omissions(t *trial, objects []discover.RepositoryObject) need {
+	without := func(what string, objects ...discover.RepositoryObject) candidate {
 		next := t.setup
 		for _, o := range objects {
 			next.sample.Omit(o.GetKind(), o.GetName())

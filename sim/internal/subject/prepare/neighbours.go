@@ -42,7 +42,7 @@ func statusNeighbour(o *discover.Operator, kind schema.GroupVersionKind) map[str
 }
 
 // neighbourGuess describes the entry of a neighbour. A run depends on the guess if the neighbour writes an object.
-func (s *Subject) neighbourGuess(entry map[string]any) Guess {
+func (s *OperatorUnderTest) neighbourGuess(entry map[string]any) Guess {
 	kind := (&unstructured.Unstructured{Object: entry}).GroupVersionKind()
 	finalizer, deleting := entry["removesFinalizer"].(string)
 	g := Guess{Kind: GuessedNeighbour, Text: "a controller that makes each " + kind.Kind + " ready", Why: "because none runs"}

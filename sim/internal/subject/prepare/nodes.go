@@ -54,6 +54,6 @@ func (p *proposer) addNode(sample *discover.Sample, t *trial, crowding diagnose.
 	if len(crowding.TopologyKeys) == 0 {
 		problem = " do not fit on one node"
 	}
-	node.Object.Guess = &discover.Guess{Text: "Node " + node.Object.GetName(), Why: "because the pods of the " + sample.GetKind() + problem}
+	node.Object.Guess = &discover.Accompaniment{Text: "Node " + node.Object.GetName(), Why: "because the pods of the " + sample.GetKind() + problem}
 	return sample.Add(node, diagnose.Exists(t.trace))
 }

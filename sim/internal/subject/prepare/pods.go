@@ -28,7 +28,7 @@ const InstalledFile = "installed.yaml"
 
 // ApplyProject applies the user's changes and answers in vmreplay.yaml, and the extra arguments, to the pods
 // that discovery found. The operator thus follows both its manifests and the user's edits.
-func (s *Subject) ApplyProject(keep string) error {
+func (s *OperatorUnderTest) ApplyProject(keep string) error {
 	o := s.Operator
 	s.Installed = s.Programs(simrun.SeenFrom(s.Home, o.Dir))
 	if s.Tree != nil {
@@ -62,9 +62,9 @@ func (s *Subject) ApplyProject(keep string) error {
 
 // adoptKeptArgs gives the first init the arguments that an earlier try --keep added to those of the
 // installation. The findings that it saved need them.
-func (s *Subject) adoptKeptArgs(keep string) error {
+func (s *OperatorUnderTest) adoptKeptArgs(keep string) error {
 	path := filepath.Join(keep, TreesFile)
-	if was, err := generated.OriginOf(path); was != generated.Generated && was != generated.Edited {
+	if was, err := generated.AuthorOf(path); was != generated.Generated && was != generated.Edited {
 		return err
 	}
 	kept, err := project.Load(path, packs.Simulator().Catalog())
@@ -81,7 +81,7 @@ func (s *Subject) adoptKeptArgs(keep string) error {
 	return nil
 }
 
-func (s *Subject) installedAtInit() (*project.File, error) {
+func (s *OperatorUnderTest) installedAtInit() (*project.File, error) {
 	path := filepath.Join(s.Home, InstalledFile)
 	if _, err := os.Stat(path); s.Home == "" || errors.Is(err, fs.ErrNotExist) {
 		return &project.File{}, nil

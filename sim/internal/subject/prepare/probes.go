@@ -15,7 +15,7 @@ import (
 // expects the rest of that platform too, and may get less far than without the kind.
 type withoutCRDs struct {
 	Attempt
-	crds []discover.Object
+	crds []discover.RepositoryObject
 }
 
 // onlyProbes reports whether the operator has got further CRDs since the attempt, although the sample was ready without them.

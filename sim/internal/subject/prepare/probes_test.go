@@ -12,7 +12,7 @@ import (
 )
 
 func TestWhichCRDsAreWithdrawn(t *testing.T) {
-	attempt := func(state coverage.State, r simrun.Result) Attempt {
+	attempt := func(state coverage.ObjectStage, r simrun.Result) Attempt {
 		return Attempt{Score: guess.Score{Stage: guess.Admitted, State: state}, Result: &r, trace: &engine.Trace{}}
 	}
 	ready, blocked := attempt(coverage.Ready, simrun.Result{}), attempt(coverage.NeverReady, simrun.Result{})
@@ -27,7 +27,7 @@ func TestWhichCRDsAreWithdrawn(t *testing.T) {
 		"another controller needs it": {attempt(coverage.Ready, simrun.Result{Checks: []check.Result{{Name: check.Unserved}}}), blocked, false},
 		"the kind leads to a panic":   {ready, attempt(coverage.NeverReady, simrun.Result{Exits: []simrun.Exit{{Process: discover.ProgramName, Panicked: true}}}), false},
 	} {
-		before, o := withoutCRDs{Attempt: c.before}, &discover.Operator{CRDs: make([]discover.Object, 1)}
+		before, o := withoutCRDs{Attempt: c.before}, &discover.Operator{CRDs: make([]discover.RepositoryObject, 1)}
 		if got := before.onlyProbes(o) && isHarmed(&c.after); got != c.want {
 			t.Errorf("%s: want %v, got %v", name, c.want, got)
 		}

@@ -8,11 +8,11 @@ import (
 )
 
 // PackScenarios returns the scenarios of a pack from which a search starts, unless the user has chosen kinds.
-func (s *Subject) PackScenarios() []profile.Scenario {
-	return slices.DeleteFunc(slices.Clone(scenariosOfPack(s)), func(sc profile.Scenario) bool { return !s.Selected.Has(sc.Name) })
+func (s *OperatorUnderTest) PackScenarios() []profile.ProfileScenario {
+	return slices.DeleteFunc(slices.Clone(scenariosOfPack(s)), func(sc profile.ProfileScenario) bool { return !s.Selected.Has(sc.Name) })
 }
 
-func scenariosOfPack(s *Subject) []profile.Scenario {
+func scenariosOfPack(s *OperatorUnderTest) []profile.ProfileScenario {
 	if s.Operator.Profile == nil || len(s.Choice.Kinds) > 0 {
 		return nil
 	}

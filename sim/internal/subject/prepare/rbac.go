@@ -28,7 +28,7 @@ const (
 // about those roles.
 type Permissions struct {
 	Log     *notice.Log
-	Subject *Subject
+	Subject *OperatorUnderTest
 	// Mode is RBACAuto, RBACOn or RBACOff; "" means RBACAuto.
 	Mode string
 	// ListUnused makes runs record which permissions they use.
@@ -59,7 +59,7 @@ func (pm *Permissions) Choose() error {
 	}
 	problems := o.RBACProblems(o.Pod)
 	path := filepath.Join(pm.Subject.Home, workload.InstallationFile)
-	if was, _ := generated.OriginOf(path); pm.Subject.Home != "" && (was == generated.Edited || was == generated.HandWritten) { // writing the inputs reports an error
+	if was, _ := generated.AuthorOf(path); pm.Subject.Home != "" && (was == generated.Edited || was == generated.HandWritten) { // writing the inputs reports an error
 		problems = append(problems, "the roles in "+path+", which you edited or an earlier release wrote, may be outdated")
 	}
 	if len(problems) > 0 && mode != RBACOn {
@@ -100,7 +100,7 @@ func (pm *Permissions) Observe(r *simrun.Result) {
 
 // Grant reports the first permission that the run r in a world lacked. It grants the permission in all later runs, so
 // that the denial hides no other bug. again reports that the world has changed, so that r has to be repeated.
-func (pm *Permissions) Grant(t *loop.T, w World, seed uint64, r *simrun.Result) (again bool) {
+func (pm *Permissions) Grant(t *loop.T, w SampleWorld, seed uint64, r *simrun.Result) (again bool) {
 	if pm.Subject.Operator.RBAC == nil {
 		return false
 	}
@@ -140,7 +140,7 @@ func (pm *Permissions) Allow(d *simrun.Denial) bool {
 // binding may come from elsewhere in a real cluster.
 func (pm *Permissions) Excuses(d *simrun.Denial) bool {
 	rbac := pm.Subject.Operator.RBAC
-	return len(d.GrantedIn) > 0 || rbac != nil && len(d.Causes) > 0 && slices.ContainsFunc(rbac.Broken, func(binding discover.Object) bool {
+	return len(d.GrantedIn) > 0 || rbac != nil && len(d.Causes) > 0 && slices.ContainsFunc(rbac.Broken, func(binding discover.RepositoryObject) bool {
 		return binding.GetNamespace() == "" || binding.GetNamespace() == d.Namespace
 	})
 }

@@ -30,7 +30,7 @@ func (p *proposer) podInputs(t *trial) (all []need) {
 	} else if len(failure.Texts) == 0 {
 		return nil
 	}
-	missing := slices.DeleteFunc(reads.Missing(reads.Of(p.subject.Operator, t.Result)), func(r reads.Read) bool {
+	missing := slices.DeleteFunc(reads.Missing(reads.ReadsOf(p.subject.Operator, t.Result)), func(r reads.Read) bool {
 		_, isSet := t.setup.pod.Env[r.Name]
 		return r.Type != reads.File && (r.Type != reads.Variable || isSet && !r.IsNamedIn(words) || AnswersOf(p.subject).setVariable(r.Name))
 	})

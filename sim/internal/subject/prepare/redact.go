@@ -23,7 +23,7 @@ func (as Answers) Redact(text string) string {
 	}
 	known := []map[string]any{as.ChartValues(), {"args": args, "env": named}}
 	for _, a := range slices.Concat(s.Answered, s.AnsweredSamples) {
-		known = append(append(known, a.Object.Object), Contents(a.with)...)
+		known = append(append(known, a.RepositoryObject.Object), Contents(a.with)...)
 	}
 	return bugreport.Redact(text, known...)
 }

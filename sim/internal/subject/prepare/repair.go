@@ -17,14 +17,14 @@ import (
 // keeps the operator from starting. It compares no runs: whatever might not help is left to the Chooser.
 type Repairer struct {
 	Log     *notice.Log
-	Subject *Subject
+	Subject *OperatorUnderTest
 	Guesses *Guesses
 	Stubs   *Stubs
 }
 
 // Repair changes the inputs if the run r of a chosen sample shows that the operator lacks something, and reports whether
 // it did. It also reports what only the user can provide.
-func (rp *Repairer) Repair(sc *workload.Scenario, r loop.Result) bool {
+func (rp *Repairer) Repair(sc *workload.Scenario, r loop.CaseResult) bool {
 	if base := sc.Sample.Base; base != nil && sc.Sample.Inherit(base) || diagnose.ExtendStubs(rp.Subject.Operator, r.Advice) {
 		return true
 	}
@@ -35,7 +35,7 @@ func (rp *Repairer) Repair(sc *workload.Scenario, r loop.Result) bool {
 }
 
 // supply is Repair for a sample that may yet be replaced. It announces nothing about that sample.
-func (rp *Repairer) supply(sc *workload.Scenario, r loop.Result) bool {
+func (rp *Repairer) supply(sc *workload.Scenario, r loop.CaseResult) bool {
 	return diagnose.ExtendStubs(rp.Subject.Operator, r.Advice) || rp.addObjects(sc, r.Result) || rp.dropUnknownFlags(r.Result) || rp.dropFailedCompanions(r.Result) || rp.AddCRDs(r) ||
 		rp.addCRDs(r, diagnose.UnmappedKinds(rp.Subject.Operator, sc.Sample, r.Trace))
 }
@@ -77,9 +77,11 @@ func (rp *Repairer) dropFailedCompanions(r *simrun.Result) (dropped bool) {
 }
 
 // AddCRDs adds the CRDs that the run r lacked to the cluster, and reports whether any is new.
-func (rp *Repairer) AddCRDs(r loop.Result) bool { return rp.addCRDs(r, diagnose.MissingKinds(r.Trace)) }
+func (rp *Repairer) AddCRDs(r loop.CaseResult) bool {
+	return rp.addCRDs(r, diagnose.MissingKinds(r.Trace))
+}
 
-func (rp *Repairer) addCRDs(r loop.Result, requested []schema.GroupResource) bool {
+func (rp *Repairer) addCRDs(r loop.CaseResult, requested []schema.GroupResource) bool {
 	files, derived := runner.MissingIn(r, requested)
 	if names := rp.Subject.Operator.AddCRDFiles(files); len(names) > 0 {
 		rp.Log.Notify(notice.Added, "the CRDs "+strings.Join(names, ", "))

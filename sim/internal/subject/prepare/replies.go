@@ -56,8 +56,8 @@ type inquiry struct {
 	chooser     *Chooser
 	task        *loop.T
 	scenario    *workload.Scenario
-	source      *replies.Source
-	given       discover.Stubs // the stubs before the inquiry
+	source      *replies.Proposer
+	given       discover.StubEntries // the stubs before the inquiry
 	questions   []*question
 	runs, steps int
 	failures    []string // why templates could not be evaluated
@@ -181,9 +181,9 @@ func (q *inquiry) ask(a simrun.Advice, run *engine.Trace) {
 			continue
 		case len(q.questions) >= maxQuestions:
 		case a.Kind == simrun.UnansweredHost:
-			one.replies = q.source.For(replies.Request{Keyword: route.Keyword, Target: route.Target, Stacks: stacksOf(run, a, route)})
+			one.replies = q.source.For(replies.AppRequest{Keyword: route.Keyword, Target: route.Target, Stacks: stacksOf(run, a, route)})
 		case a.Kind == simrun.UnansweredExec:
-			one.replies = q.source.For(replies.Request{Keyword: replies.Exec, Target: a.Subject})
+			one.replies = q.source.For(replies.AppRequest{Keyword: replies.Exec, Target: a.Subject})
 		}
 		if !q.mayFake(a.Pods) {
 			one.replies = slices.DeleteFunc(one.replies, func(r replies.Reply) bool { return r.PerPod })
@@ -219,7 +219,7 @@ func stacksOf(run *engine.Trace, a simrun.Advice, route simrun.Route) (stacks []
 
 // apply gives the operator the stubs with the chosen replies.
 func (q *inquiry) apply() {
-	all := discover.Stubs{}
+	all := discover.StubEntries{}
 	maps.Copy(all, q.chooser.Subject.Operator.Stubs)
 	for _, key := range []string{"systems", applicationsKeyword, "exec", "logs"} { // other keys are not answers, and may have changed
 		all[key] = q.given[key]
@@ -232,7 +232,7 @@ func (q *inquiry) apply() {
 		all[key] = slices.Concat(all[key], []any{entry})
 	}
 	merged := stubList{} // all routes of the same pods must be in one application
-	merged.addAll(discover.Stubs{applicationsKeyword: all[applicationsKeyword]})
+	merged.addAll(discover.StubEntries{applicationsKeyword: all[applicationsKeyword]})
 	delete(all, applicationsKeyword)
 	for _, entry := range merged[applicationsKeyword] {
 		all[applicationsKeyword] = append(all[applicationsKeyword], entry)

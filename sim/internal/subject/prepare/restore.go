@@ -18,7 +18,7 @@ import (
 
 // discover examines the repository in dir, with the installation and settings that its GuessesFile names. The user's
 // flags take precedence.
-func (s *Subject) discover(dir string, choice discover.Options) error {
+func (s *OperatorUnderTest) discover(dir string, choice discover.Options) error {
 	if err := s.readGuesses(dir); err != nil {
 		return err
 	}
@@ -55,7 +55,7 @@ func (s *Subject) discover(dir string, choice discover.Options) error {
 
 // readGuesses reads the GuessesFile in dir. A command that stores its choices searches again, unless the user has
 // edited the file.
-func (s *Subject) readGuesses(dir string) error {
+func (s *OperatorUnderTest) readGuesses(dir string) error {
 	c, edited, err := readChoices(guessesIn(dir))
 	s.earlier, s.stored = c, nil
 	if edited || !s.Storing {
@@ -65,11 +65,11 @@ func (s *Subject) readGuesses(dir string) error {
 }
 
 // HasStoredChoices reports whether the choices of an earlier search apply.
-func (s *Subject) HasStoredChoices() bool { return s.stored != nil }
+func (s *OperatorUnderTest) HasStoredChoices() bool { return s.stored != nil }
 
 // usesStoredReplies reports whether the stored replies apply. The stubs of a scenario hide those of vmreplay.yaml, so
 // the stored ones give way as soon as the user has written any. What then stays unanswered is searched again.
-func (s *Subject) usesStoredReplies() bool {
+func (s *OperatorUnderTest) usesStoredReplies() bool {
 	p := s.Project
 	return s.stored != nil && len(p.Systems)+len(p.Applications)+len(p.Exec)+len(p.Logs) == 0
 }
@@ -129,7 +129,7 @@ func (ch *Chooser) restoreGuess(g Guess, about storedGuess) {
 }
 
 func (ch *Chooser) restoreStubs() {
-	s, stubs := ch.Subject, discover.Stubs{}
+	s, stubs := ch.Subject, discover.StubEntries{}
 	for keyword, entries := range s.stored.Stubs {
 		if keyword == neighboursKeyword {
 			entries = slices.DeleteFunc(slices.Clone(entries), func(entry any) bool { return replacesNeighbour(s.Project.Neighbours, entry) })
@@ -231,7 +231,7 @@ func (s *storedSample) applyTo(sample discover.Sample) discover.Sample {
 		kind, name, _ := strings.Cut(omitted, "/")
 		sample.Omit(kind, name)
 	}
-	byTime := map[string][]discover.Object{}
+	byTime := map[string][]discover.RepositoryObject{}
 	for _, stored := range s.Objects {
 		o := sample.WithReferencedKeys(stored.parsed) // the sample may have come to read another key
 		if stored.Created == createdGiven && o.GetUID() == "" {

@@ -26,7 +26,7 @@ import (
 type Chooser struct {
 	Log         *notice.Log
 	Scope       *stop.Scope
-	Subject     *Subject
+	Subject     *OperatorUnderTest
 	Guesses     *Guesses
 	Repairer    *Repairer
 	Loader      *Loader
@@ -37,7 +37,7 @@ type Chooser struct {
 	// Err is the error that ended a build or a first attempt. It is kept so that a failed build is not repeated.
 	Err error
 
-	ledgers map[schema.GroupKind]*guess.Ledger
+	ledgers map[schema.GroupKind]*guess.Spending
 	// originals holds the attempt of the sample that discovery had ranked first, if another has replaced it.
 	originals map[*discover.Sample]Attempt
 	// restored holds the samples that are as the user's file of guesses has them.
@@ -137,10 +137,10 @@ func (ch *Chooser) benchOf(t *loop.T, sample *discover.Sample) bench {
 	return bench{ch, t, workload.Creation(ch.Subject.Operator, sample)}
 }
 
-func (ch *Chooser) ledgerOf(sample *discover.Sample) *guess.Ledger {
+func (ch *Chooser) ledgerOf(sample *discover.Sample) *guess.Spending {
 	kind := sample.GroupVersionKind().GroupKind()
 	if ch.ledgers == nil {
-		ch.ledgers = map[schema.GroupKind]*guess.Ledger{}
+		ch.ledgers = map[schema.GroupKind]*guess.Spending{}
 	}
 	if ch.ledgers[kind] == nil {
 		ch.ledgers[kind] = guess.NewLedger(len(ch.Subject.Operator.Samples))

@@ -21,10 +21,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
-// Scratch is the temporary folder from which every run reads its scenario, CRDs, installation and programs.
-type Scratch struct {
+// RunFolder is the temporary folder from which every run reads its scenario, CRDs, installation and programs.
+type RunFolder struct {
 	Scope     *stop.Scope
-	Subject   *Subject
+	Subject   *OperatorUnderTest
 	Isolation isolation.Settings
 	// Amendment is added to every scenario before it is written.
 	Amendment amendment.Amendment
@@ -38,23 +38,23 @@ type Scratch struct {
 	// crds are the names of the CRDs that have been written.
 	crds []string
 	// key caches the result of Key without further files, until the inputs are written again.
-	key *shard.Key
+	key *shard.RunKey
 }
 
 // Create creates the folder. The caller must call Close.
-func (s *Scratch) Create() (err error) {
+func (s *RunFolder) Create() (err error) {
 	s.Dir, err = os.MkdirTemp("", "vmreplay-try")
 	return err
 }
 
 // Close ends the operator's processes and removes the folder.
-func (s *Scratch) Close() {
+func (s *RunFolder) Close() {
 	s.source.Close()
 	_ = os.RemoveAll(s.Dir) // a leftover temporary folder does not change the result
 }
 
 // WriteInputs writes what every scenario needs into the temporary folder.
-func (s *Scratch) WriteInputs() error {
+func (s *RunFolder) WriteInputs() error {
 	s.key = nil
 	if err := errors.Join(workload.WriteInstallation(s.Dir, s.Subject.Operator), s.writeCRDs(), s.useEditedInstallation()); err != nil {
 		return err
@@ -71,12 +71,12 @@ func (s *Scratch) WriteInputs() error {
 }
 
 // useEditedInstallation replaces the generated installation with the saved one, if the user has edited that.
-func (s *Scratch) useEditedInstallation() error {
+func (s *RunFolder) useEditedInstallation() error {
 	if s.Subject.Home == "" {
 		return nil
 	}
 	path := filepath.Join(s.Subject.Home, workload.InstallationFile)
-	if was, err := generated.OriginOf(path); err != nil || was != generated.Edited && was != generated.HandWritten {
+	if was, err := generated.AuthorOf(path); err != nil || was != generated.Edited && was != generated.HandWritten {
 		return err
 	}
 	if answered := s.Subject.Answered; len(answered) > 0 && s.Subject.Log.FirstTime(path) {
@@ -86,7 +86,7 @@ func (s *Scratch) useEditedInstallation() error {
 }
 
 // writeCRDs writes the CRDs if they are other ones. A CRD never changes, and encoding a large one takes longer than a run.
-func (s *Scratch) writeCRDs() error {
+func (s *RunFolder) writeCRDs() error {
 	crds := s.Subject.Operator.CRDs
 	var names []string
 	for _, d := range crds {
@@ -103,7 +103,7 @@ func (s *Scratch) writeCRDs() error {
 }
 
 // WriteScenario writes a scenario into the temporary folder.
-func (s *Scratch) WriteScenario(sc *workload.Scenario) (path string, err error) {
+func (s *RunFolder) WriteScenario(sc *workload.Scenario) (path string, err error) {
 	text, err := s.ScenarioText(sc)
 	if err != nil {
 		return "", err
@@ -112,20 +112,20 @@ func (s *Scratch) WriteScenario(sc *workload.Scenario) (path string, err error) 
 }
 
 // WriteText is WriteScenario for a scenario that a pack has written.
-func (s *Scratch) WriteText(name string, text []byte) (path string, err error) {
+func (s *RunFolder) WriteText(name string, text []byte) (path string, err error) {
 	if text, err = s.adapt(text); err != nil {
 		return "", err
 	}
 	return s.write(name, text)
 }
 
-func (s *Scratch) write(scenario string, text []byte) (path string, err error) {
+func (s *RunFolder) write(scenario string, text []byte) (path string, err error) {
 	name := ScenariosFolder + "/" + scenario + ".yaml"
 	return filepath.Join(s.Dir, name), workload.WriteFile(s.Dir, name, text)
 }
 
 // ScenarioText renders a scenario for a folder beside crds and fixtures.
-func (s *Scratch) ScenarioText(sc *workload.Scenario) ([]byte, error) {
+func (s *RunFolder) ScenarioText(sc *workload.Scenario) ([]byte, error) {
 	text, err := sc.YAML()
 	if err != nil {
 		return nil, err
@@ -134,7 +134,7 @@ func (s *Scratch) ScenarioText(sc *workload.Scenario) ([]byte, error) {
 }
 
 // adapt applies the Amendment to a scenario, and selects the operator's tree.
-func (s *Scratch) adapt(text []byte) (_ []byte, err error) {
+func (s *RunFolder) adapt(text []byte) (_ []byte, err error) {
 	text, err = s.Amendment.Apply(text)
 	if err != nil || s.Subject.TreeName() == plan.OperatorTree || len(s.Subject.Project.Trees) == 1 {
 		return text, err
@@ -151,7 +151,7 @@ func (s *Scratch) adapt(text []byte) (_ []byte, err error) {
 }
 
 // OpenProgram opens the source tree of the operator or of a companion, without building it.
-func (s *Scratch) OpenProgram(name string) (*tree.Subject, error) {
+func (s *RunFolder) OpenProgram(name string) (*tree.Subject, error) {
 	var scenarios []*simrun.Story // they name the handlers that are compiled in
 	selection := s.Selection()
 	for _, sc := range s.Subject.Creations() {
@@ -170,22 +170,22 @@ func (s *Scratch) OpenProgram(name string) (*tree.Subject, error) {
 const ReplayName = "replay"
 
 // ReplayPath returns the file from which a finding of another revision runs.
-func (s *Scratch) ReplayPath() string {
+func (s *RunFolder) ReplayPath() string {
 	return filepath.Join(s.Dir, ScenariosFolder, ReplayName+".yaml")
 }
 
 // Selection returns the flags with which scenarios run the operator.
-func (s *Scratch) Selection() plan.Selection {
+func (s *RunFolder) Selection() plan.Selection {
 	trees := plan.Trees{Dir: s.Subject.TreeName(), File: filepath.Join(s.Dir, TreesFile), Progress: s.Subject.Progress, Warnings: s.Subject.Progress, Shared: &s.source, Context: s.Scope.Context()}
 	trees.Isolation = s.Isolation
 	if t := s.Subject.Tree; t != nil {
 		trees.Patches, trees.ModFile, trees.Isolate = t.Patches, t.Tree.ModFile, t.Isolate
 	}
-	return plan.Selection{Source: plan.Source{ProjectDir: s.Subject.Operator.Dir, Trees: trees}}
+	return plan.Selection{CodeSource: plan.CodeSource{ProjectDir: s.Subject.Operator.Dir, Trees: trees}}
 }
 
 // Load writes a scenario and loads it, without building anything.
-func (s *Scratch) Load(sc *workload.Scenario) (*simrun.Story, error) {
+func (s *RunFolder) Load(sc *workload.Scenario) (*simrun.Story, error) {
 	path, err := s.WriteScenario(sc)
 	if err != nil {
 		return nil, err
@@ -194,7 +194,7 @@ func (s *Scratch) Load(sc *workload.Scenario) (*simrun.Story, error) {
 }
 
 // LoadFile is Load for a scenario that has been written.
-func (s *Scratch) LoadFile(path string) (*simrun.Story, error) {
+func (s *RunFolder) LoadFile(path string) (*simrun.Story, error) {
 	selection := s.Selection()
 	loaded, err := selection.Load([]string{path})
 	if err != nil {

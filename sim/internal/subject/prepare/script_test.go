@@ -65,17 +65,17 @@ type scene struct {
 	// gets are the objects that the operator has asked for.
 	gets []engine.Ref
 	// creates are the objects that the operator has created.
-	creates []discover.Object
+	creates []discover.RepositoryObject
 }
 
 // get returns an object that comes with the sample, or nil.
-func (s *scene) get(kind, name string) *discover.Object {
+func (s *scene) get(kind, name string) *discover.RepositoryObject {
 	ref := engine.Ref{Kind: kind, Namespace: "default", Name: name}
 	s.gets = append(s.gets, ref)
 	return s.find(ref)
 }
 
-func (s *scene) find(ref engine.Ref) *discover.Object {
+func (s *scene) find(ref engine.Ref) *discover.RepositoryObject {
 	for _, o := range s.sample.Accompanying() {
 		if o.Ref() == ref {
 			return &o
@@ -99,12 +99,12 @@ func (op *scriptedOperator) worldOf(sc *workload.Scenario) loop.World {
 	if sample.GetKind() == "Gear" {
 		v = op.script(s)
 	}
-	return loop.Fixed(func(loop.Case) loop.Result {
+	return loop.FixedWorld(func(loop.Case) loop.CaseResult {
 		op.probes.Add(1)
 		if v.invalid != "" {
 			return loop.Skipped(errors.New(v.invalid))
 		}
-		return loop.Result{Result: s.result(v)}
+		return loop.CaseResult{Result: s.result(v)}
 	})
 }
 
@@ -125,7 +125,7 @@ func (s *scene) result(v verdict) *simrun.Result {
 		add(discover.ProgramName, "get", ref, map[bool]string{true: "200", false: "404 NotFound"}[s.find(ref) != nil], nil)
 	}
 	for i := range 10 {
-		r.Blocks = append(r.Blocks, block.FirstID("main.go", []byte(gearSource))+uint64(i))
+		r.Blocks = append(r.Blocks, block.FirstBlockID("main.go", []byte(gearSource))+uint64(i))
 	}
 	if v.rejection != "" {
 		r.Checks = []check.Result{{Name: check.TimelineHappens, Message: v.rejection}}
@@ -156,18 +156,18 @@ func prepareGears(t *testing.T, dir string, jobs int, storing bool, script func(
 	t.Helper()
 	p := preparation{out: &strings.Builder{}}
 	log, scope := &notice.Log{OnNotice: func(n notice.Notice) { p.out.WriteString(n.String()) }}, stop.NewScope(t.Context())
-	subject := &Subject{Log: log, Scope: scope, Storing: storing}
+	subject := &OperatorUnderTest{Log: log, Scope: scope, Storing: storing}
 	if err := subject.Find(dir, ""); err != nil {
 		t.Fatal(err)
 	}
-	subject.code = coverage.Load([]coverage.Source{{Name: "main.go", Path: "main.go", Package: "gears", Text: []byte(gearSource)}})
+	subject.code = coverage.Load([]coverage.SourceFile{{Name: "main.go", Path: "main.go", Package: "gears", Text: []byte(gearSource)}})
 	subject.packages = []string{subject.SourceTree().Package}
 	guesses, operator := &Guesses{Log: log, Subject: subject}, &scriptedOperator{script: script}
-	scratch := &Scratch{Scope: scope, Subject: subject, Dir: t.TempDir()}
+	scratch := &RunFolder{Scope: scope, Subject: subject, Dir: t.TempDir()}
 	p.Chooser = &Chooser{
 		Log: log, Scope: scope, Subject: subject, Guesses: guesses,
 		Repairer:    &Repairer{Log: log, Subject: subject, Guesses: guesses},
-		Loader:      &Loader{Log: log, Scope: scope, Subject: subject, Scratch: scratch, Runner: &runner.Runner{}, scripted: operator.worldOf},
+		Loader:      &Loader{Log: log, Scope: scope, Subject: subject, Scratch: scratch, Runner: &runner.CaseSettings{}, scripted: operator.worldOf},
 		Permissions: &Permissions{Log: log, Subject: subject},
 	}
 	p.Restore()
@@ -205,7 +205,7 @@ func (p preparation) says(t *testing.T, texts ...string) {
 // the Gear's name.
 func needsStorage(s *scene) verdict {
 	var reasons []string
-	if spec, _ := s.sample.Object.Object["spec"].(map[string]any); spec["route"] != nil {
+	if spec, _ := s.sample.RepositoryObject.Object["spec"].(map[string]any); spec["route"] != nil {
 		reasons = append(reasons, "routes are turned off")
 	}
 	if s.get("Belt", "one") != nil {

@@ -25,9 +25,9 @@ type trial struct {
 	Attempt
 }
 
-// The needs and the candidates of package guess, for the setups of a Subject.
+// The needs and the candidates of package guess, for the setups of an OperatorUnderTest.
 type (
-	need      = guess.Need[setup, *Attempt]
+	need      = guess.Lack[setup, *Attempt]
 	candidate = guess.Candidate[setup, *Attempt]
 )
 
@@ -37,11 +37,11 @@ func (s setup) sharesProcesses(other setup) bool {
 }
 
 // searchFor returns the search for the guesses that needs proposes. It leaves half of the budget for other samples.
-func (b bench) searchFor(needs func(*trial) []need) *guess.Search[setup, *Attempt] {
+func (b bench) searchFor(needs func(*trial) []need) *guess.GuessSearch[setup, *Attempt] {
 	l := b.chooser.ledgerOf(b.scenario.Sample)
-	return &guess.Search[setup, *Attempt]{
+	return &guess.GuessSearch[setup, *Attempt]{
 		Case: b.caseOf,
-		Measure: func(s setup, r loop.Result) (*Attempt, guess.Outcome) {
+		Measure: func(s setup, r loop.CaseResult) (*Attempt, guess.ProbeOutcome) {
 			a := b.measure(s, r)
 			return &a, a.outcome(s)
 		},
@@ -52,8 +52,8 @@ func (b bench) searchFor(needs func(*trial) []need) *guess.Search[setup, *Attemp
 }
 
 // outcome returns what the search needs to know about an attempt with a setup.
-func (a *Attempt) outcome(s setup) guess.Outcome {
-	return guess.Outcome{
+func (a *Attempt) outcome(s setup) guess.ProbeOutcome {
+	return guess.ProbeOutcome{
 		Score: a.Score, Sample: a.Sample.From + " " + a.Sample.GetName(), Steps: a.paidSteps(), Invented: s.invented,
 		Shortfall: a.Shortfall()[0], Rejection: a.rejection, Reasons: diagnose.Words(a.rejection),
 	}

@@ -22,7 +22,7 @@ func (ch *Chooser) Store(withStubs bool) error {
 		return err
 	}
 	path := ch.Subject.GuessesPath()
-	written, err := generated.Write(path, text)
+	written, err := generated.WriteGenerated(path, text)
 	if written && err == nil {
 		ch.Log.Notifyf(notice.Wrote, "what was chosen and guessed to %s; review it", path)
 	} else if err == nil {

@@ -32,7 +32,7 @@ func (r storedRepository) store() preparation {
 	p := prepareGears(r.t, r.dir, 1, true, needsStorage)
 	p.Guesses.Add(Guess{Kind: GuessedFlag, Value: "--shop=x", Text: "the argument --shop=x", Always: true})
 	p.Guesses.Add(Guess{Text: "an answer from db", Stub: simrun.Advice{Kind: simrun.UnansweredHost, Subject: "db"}})
-	p.Subject.Operator.Stubs = discover.Stubs{"systems": {map[string]any{"host": "db", "port": 5432}}}
+	p.Subject.Operator.Stubs = discover.StubEntries{"systems": {map[string]any{"host": "db", "port": 5432}}}
 	if err := p.Store(true); err != nil {
 		r.t.Fatal(err)
 	}
@@ -139,7 +139,7 @@ func TestInvalidStoredChoicesAreExplained(t *testing.T) {
 	} {
 		r.write(GuessesFile, valid)
 		r.edit(wrong.old, wrong.replacement)
-		err := (&Subject{Log: &notice.Log{}, Scope: stop.NewScope(t.Context())}).Find(r.dir, "")
+		err := (&OperatorUnderTest{Log: &notice.Log{}, Scope: stop.NewScope(t.Context())}).Find(r.dir, "")
 		if err == nil || !strings.Contains(err.Error(), wrong.want) || !strings.Contains(err.Error(), GuessesFile) {
 			t.Errorf("%s: want an error that names the file and says %q, got %v", wrong.replacement, wrong.want, err)
 		}

@@ -100,7 +100,7 @@ type storedObject struct {
 	Created     string
 	Object      map[string]any
 
-	parsed discover.Object
+	parsed discover.RepositoryObject
 }
 
 // A storedMode is a chosen mode, as discover.Mode.String has it, with the qualified kinds that run in it.
@@ -124,7 +124,7 @@ var adviceTypes = map[simrun.AdviceKind]string{simrun.UnansweredHost: "host", si
 func guessesIn(dir string) string { return workdir.Relative(filepath.Join(dir, GuessesFile)) }
 
 // GuessesPath returns the operator's GuessesFile, which may not exist.
-func (s *Subject) GuessesPath() string { return guessesIn(s.Operator.Dir) }
+func (s *OperatorUnderTest) GuessesPath() string { return guessesIn(s.Operator.Dir) }
 
 // readChoices reads a GuessesFile. It returns nil if there is none. edited reports that the user has changed it.
 func readChoices(path string) (_ *choices, edited bool, _ error) {
@@ -138,7 +138,7 @@ func readChoices(path string) (_ *choices, edited bool, _ error) {
 	if err != nil {
 		return nil, false, fmt.Errorf("%s: %w\ncorrect the file, or delete it to search again", path, err)
 	}
-	was, err := generated.OriginOf(path)
+	was, err := generated.AuthorOf(path)
 	return c, was != generated.Generated, err
 }
 
@@ -185,14 +185,14 @@ func (o *storedObject) parse() error {
 	if err != nil {
 		return err
 	}
-	parsed := discover.Object{From: o.From}
+	parsed := discover.RepositoryObject{From: o.From}
 	if parsed.UnmarshalJSON(text) != nil || parsed.GetAPIVersion() == "" || parsed.GetName() == "" {
 		return errors.New("expected an object with apiVersion, kind and metadata.name")
 	}
 	parsed.Cluster = parsed.GetNamespace() == "" && !parsed.HoldsData()
 	parsed.Object = parsed.Manifest()
 	if o.Guess != "" {
-		parsed.Guess = &discover.Guess{Text: o.Guess, Why: o.Why, Details: o.Details}
+		parsed.Guess = &discover.Accompaniment{Text: o.Guess, Why: o.Why, Details: o.Details}
 	}
 	o.parsed = parsed
 	return nil
@@ -200,7 +200,7 @@ func (o *storedObject) parse() error {
 
 // storeObject returns a guessed object as the file has it. The short values of a Secret are not encoded, so that the
 // user can read and edit them.
-func storeObject(o *discover.Object, created string) storedObject {
+func storeObject(o *discover.RepositoryObject, created string) storedObject {
 	content := o.Manifest()
 	if data, _ := content["data"].(map[string]any); o.GetKind() == "Secret" {
 		plain := map[string]any{}

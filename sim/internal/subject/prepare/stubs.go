@@ -23,7 +23,7 @@ import (
 // Stubs keeps track of the operator's requests that nothing answered, and proposes the stubs that would.
 type Stubs struct {
 	Log     *notice.Log
-	Subject *Subject
+	Subject *OperatorUnderTest
 	// Write makes Report add the proposed stubs to the project file.
 	Write bool
 
@@ -50,7 +50,7 @@ func (l stubList) add(key string, entry map[string]any) {
 	}
 }
 
-func (l stubList) addAll(stubs discover.Stubs) {
+func (l stubList) addAll(stubs discover.StubEntries) {
 	for key, entries := range stubs {
 		for _, entry := range entries {
 			if fields, is := entry.(map[string]any); is {

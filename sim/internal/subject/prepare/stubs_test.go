@@ -77,7 +77,7 @@ func TestWriteKeepsTheProjectFile(t *testing.T) {
 }
 
 // loggedSubject returns a subject without an operator, whose notices go to out.
-func loggedSubject(t *testing.T, out *strings.Builder) *Subject {
+func loggedSubject(t *testing.T, out *strings.Builder) *OperatorUnderTest {
 	log := &notice.Log{OnNotice: func(n notice.Notice) { out.WriteString(n.String()) }}
-	return &Subject{Log: log, Operator: &discover.Operator{Dir: t.TempDir()}, Project: &project.File{}}
+	return &OperatorUnderTest{Log: log, Operator: &discover.Operator{Dir: t.TempDir()}, Project: &project.File{}}
 }

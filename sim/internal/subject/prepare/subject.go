@@ -24,9 +24,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
-// A Subject is the operator under test, with everything that it needs in order to run: its programs, installation,
+// An OperatorUnderTest is the operator under test, with everything that it needs in order to run: its programs, installation,
 // CRDs, samples and stubs. Find fills it in from the repository. The Chooser and the Repairer then complete it.
-type Subject struct {
+type OperatorUnderTest struct {
 	Log   *notice.Log
 	Scope *stop.Scope
 	// Progress receives messages about slow builds. It may be nil.
@@ -34,7 +34,7 @@ type Subject struct {
 	// Choice holds the flags with which the user has corrected discovery.
 	Choice discover.Options
 	// Selected is the part of the search that the user has asked for.
-	Selected Selection
+	Selected SampleSelection
 	// Installing reports that the command is init, which searches nothing and writes the project file.
 	Installing bool
 	// Storing reports that the command writes GuessesFile, as init and --write do.
@@ -68,7 +68,7 @@ type Subject struct {
 	// unanswered is the operator's pod without the project's answers.
 	unanswered lockstep.Pod
 	// code caches the source code of packages, the main packages of the operator and its companions.
-	code     *coverage.Program
+	code     *coverage.Blocks
 	packages []string
 	// owners caches the results of ownerOf.
 	owners map[diagnose.Finalizer]*discover.AbsentOwner
@@ -78,7 +78,7 @@ type Subject struct {
 const TreesFile = "trees.yaml"
 
 // Creations returns the scenario that only creates the sample, for each sample that runs.
-func (s *Subject) Creations() (all []*workload.Scenario) {
+func (s *OperatorUnderTest) Creations() (all []*workload.Scenario) {
 	for i := range s.Operator.Samples {
 		if sample := &s.Operator.Samples[i]; !s.Skipped[sample] {
 			all = append(all, workload.Creation(s.Operator, sample))
@@ -89,7 +89,7 @@ func (s *Subject) Creations() (all []*workload.Scenario) {
 
 // Adapt returns a copy of a scenario that runs this revision of the operator, without learned checks. The scenario may
 // have been generated for another revision.
-func (s *Subject) Adapt(sc *workload.Scenario) *workload.Scenario {
+func (s *OperatorUnderTest) Adapt(sc *workload.Scenario) *workload.Scenario {
 	own := *sc
 	own.Name, own.Operator, own.Checks = sc.Prefix()+"-compared", s.Operator, oracle.Checks{}
 	return &own
@@ -97,7 +97,7 @@ func (s *Subject) Adapt(sc *workload.Scenario) *workload.Scenario {
 
 // Skip reports why a scenario cannot run. If the scenario only creates its sample, Skip also marks the sample as
 // skipped, because the sample's other scenarios cannot run either.
-func (s *Subject) Skip(sc *workload.Scenario, why string) {
+func (s *OperatorUnderTest) Skip(sc *workload.Scenario, why string) {
 	if s.Log.FirstTime([2]string{sc.Name, why}) {
 		s.Log.Notify(notice.Skipped, sc.Name+": "+why)
 	}
@@ -105,13 +105,13 @@ func (s *Subject) Skip(sc *workload.Scenario, why string) {
 }
 
 // LeftOut reports whether a scenario is not worth running, or cannot be run.
-func (s *Subject) LeftOut(sc *workload.Scenario) bool {
+func (s *OperatorUnderTest) LeftOut(sc *workload.Scenario) bool {
 	origin := sc.Sample.Base // the sample that this one is derived from
 	return s.Scope.Interrupted() || sc.Redundant() || s.Skipped[sc.Sample] || origin != nil && (s.Skipped[origin] || s.Idle[origin])
 }
 
 // ownerOf returns the absent controller that a finalizer belongs to, or nil.
-func (s *Subject) ownerOf(f diagnose.Finalizer) *discover.AbsentOwner {
+func (s *OperatorUnderTest) ownerOf(f diagnose.Finalizer) *discover.AbsentOwner {
 	owner, known := s.owners[f]
 	if known {
 		return owner
@@ -128,7 +128,7 @@ func (s *Subject) ownerOf(f diagnose.Finalizer) *discover.AbsentOwner {
 
 // AbsentComponent names the program that does not run and whose finalizer holds up a deletion at the end of
 // a run, or returns "".
-func (s *Subject) AbsentComponent(r *simrun.Result) string {
+func (s *OperatorUnderTest) AbsentComponent(r *simrun.Result) string {
 	if r == nil || r.Trace == nil {
 		return ""
 	}
@@ -142,7 +142,7 @@ func (s *Subject) AbsentComponent(r *simrun.Result) string {
 }
 
 // ProjectPath returns the project file in the operator's folder, which may not exist.
-func (s *Subject) ProjectPath() string {
+func (s *OperatorUnderTest) ProjectPath() string {
 	if s.Project.Path != "" && workdir.Absolute(filepath.Dir(s.Project.Path)) == s.Operator.Dir {
 		return s.Project.Path
 	}
@@ -150,13 +150,13 @@ func (s *Subject) ProjectPath() string {
 }
 
 // SourceTree returns the operator's main package. Its builds end at a signal, but not at the time limit.
-func (s *Subject) SourceTree() tree.Tree {
+func (s *OperatorUnderTest) SourceTree() tree.Tree {
 	main := s.Operator.Programs[0]
 	return tree.Tree{Dir: s.Operator.Dir, Package: "./" + filepath.ToSlash(main.Dir), Flags: main.Flags, Progress: s.Progress, Context: stop.WithoutDeadline(s.Scope.Context())}
 }
 
 // TreeName returns the name of the operator's tree.
-func (s *Subject) TreeName() string {
+func (s *OperatorUnderTest) TreeName() string {
 	if s.Tree != nil {
 		return s.Tree.Name
 	}
@@ -165,7 +165,7 @@ func (s *Subject) TreeName() string {
 
 // Programs returns the operator and its companions as the trees of a project file. dir is the
 // repository as seen from that file, or "" if the file is in it.
-func (s *Subject) Programs(dir string) []project.Program {
+func (s *OperatorUnderTest) Programs(dir string) []project.Program {
 	o, source := s.Operator, s.SourceTree()
 	all := []project.Program{{Name: s.TreeName(), Dir: dir, Package: source.Package, Flags: source.Flags, Pod: o.Pod}}
 	for _, p := range o.Companions {
@@ -175,16 +175,18 @@ func (s *Subject) Programs(dir string) []project.Program {
 }
 
 // ProjectIsCurrent reports whether vmreplay.yaml starts every program with the same pod as the subject does.
-func (s *Subject) ProjectIsCurrent() bool {
+func (s *OperatorUnderTest) ProjectIsCurrent() bool {
 	return s.Tree != nil && !slices.ContainsFunc(AnswersOf(s).ProjectPrograms(), func(p project.Program) bool { return !SamePod(PodOf(s.Project, p.Name), p.Pod) })
 }
 
 // HasProjectFiles reports whether the project's own scenarios are to run: vmreplay.yaml describes the operator, and
 // the user has not named the scenarios to search.
-func (s *Subject) HasProjectFiles() bool { return s.Tree != nil && len(s.Selected.Scenarios) == 0 }
+func (s *OperatorUnderTest) HasProjectFiles() bool {
+	return s.Tree != nil && len(s.Selected.Scenarios) == 0
+}
 
 // RunsOperator reports whether a scenario runs the operator, and no tree but its companions.
-func (s *Subject) RunsOperator(sc *simrun.Story) bool {
+func (s *OperatorUnderTest) RunsOperator(sc *simrun.Story) bool {
 	programs := s.Programs("")
 	return sc.Type() == simrun.TypeTree && (sc.Tree() == "" || sc.Tree() == s.TreeName()) && !slices.ContainsFunc(sc.Controllers, func(c story.Controller) bool {
 		return c.Tree != "" && !slices.ContainsFunc(programs, func(p project.Program) bool { return p.Name == c.Tree })
@@ -193,7 +195,7 @@ func (s *Subject) RunsOperator(sc *simrun.Story) bool {
 
 // UseCurrentRoles replaces the copies of the roles and bindings in a saved finding with those that the
 // installation has today. Fixing a role then fixes the finding.
-func (s *Subject) UseCurrentRoles(saved *simrun.Story) {
+func (s *OperatorUnderTest) UseCurrentRoles(saved *simrun.Story) {
 	if s.Operator.RBAC == nil || !saved.Given.RBAC.Enforced() {
 		return
 	}
@@ -205,7 +207,7 @@ func (s *Subject) UseCurrentRoles(saved *simrun.Story) {
 }
 
 // Commit returns the commit of the operator's checkout or bundle, or "".
-func (s *Subject) Commit() string {
+func (s *OperatorUnderTest) Commit() string {
 	if b := bundle.Containing(s.Operator.Dir); b != nil {
 		return b.Commit
 	}
@@ -218,7 +220,7 @@ func (s *Subject) Commit() string {
 }
 
 // Contents returns the content of each object.
-func Contents(objects []discover.Object) (all []map[string]any) {
+func Contents(objects []discover.RepositoryObject) (all []map[string]any) {
 	for _, o := range objects {
 		all = append(all, o.Object)
 	}
@@ -226,16 +228,16 @@ func Contents(objects []discover.Object) (all []map[string]any) {
 }
 
 // CRDFile returns the file with the CRD of a kind, or else the operator's main package.
-func (s *Subject) CRDFile(kind string) string {
+func (s *OperatorUnderTest) CRDFile(kind string) string {
 	return workdir.Relative(filepath.Join(s.Operator.Dir, s.Operator.CRDFile(kind)))
 }
 
 // Module returns the folder of the operator's Go module.
-func (s *Subject) Module() string {
+func (s *OperatorUnderTest) Module() string {
 	return source.ModuleOf(filepath.Join(s.Operator.Dir, s.Operator.Programs[0].Dir))
 }
 
 // TreesText returns the content of a trees file. repository is the operator's folder as seen from that file.
-func (s *Subject) TreesText(repository string) ([]byte, error) {
+func (s *OperatorUnderTest) TreesText(repository string) ([]byte, error) {
 	return (&project.Sketch{Programs: s.Programs(repository), InstalledBy: s.Operator.Source}).YAML()
 }

@@ -20,7 +20,7 @@ func (p *proposer) tasks(t *trial) []need {
 }
 
 // tasksGuess describes discover.Sample.PodsFinish.
-func (s *Subject) tasksGuess() Guess {
+func (s *OperatorUnderTest) tasksGuess() Guess {
 	return Guess{
 		Kind: GuessedSample, Text: "pods that succeed after a second unless they restart always", Why: "because the operator waits for one to finish",
 		Used: func(r *simrun.Result) bool { return diagnose.CreatesTasks(diagnose.Processes(s.Operator), r.Trace) },

@@ -58,7 +58,7 @@ func TestRepliesOfTheSamePodsAreWrittenAsOneApplication(t *testing.T) {
 func TestVariantsThatNeverHelpAreBoundedAndNamed(t *testing.T) {
 	var out strings.Builder
 	q := newInquiry(t, &out, 20, "/role", "/members")
-	broken := &looptest.World{Script: func(r *looptest.Run) { // the derived application fails
+	broken := &looptest.ScriptedWorld{Script: func(r *looptest.ScriptedRun) { // the derived application fails
 		r.Result.Status = simrun.Hung
 		r.Result.Advice = []simrun.Advice{{Kind: simrun.BrokenApplication, Subject: derivedApplication, Names: []string{"no such key"}}}
 	}}

@@ -28,18 +28,18 @@ type Memory struct {
 // Records are the results in one or more journals.
 type Records interface {
 	// Get returns a recorded result, or nil.
-	Get(shard.Key) []byte
+	Get(shard.RunKey) []byte
 }
 
 // A Recorder adds results to a journal.
 type Recorder interface {
-	Put(shard.Key, []byte)
+	Put(shard.RunKey, []byte)
 }
 
 // keyOfRun returns the key of a run. ok is false if the run is not recorded.
-func keyOfRun(scenario shard.Key, variant string, o sim.Options, confirm bool) (_ shard.Key, ok bool) {
+func keyOfRun(scenario shard.RunKey, variant string, o sim.Options, confirm bool) (_ shard.RunKey, ok bool) {
 	if o.Exchanges {
-		return shard.Key{}, false
+		return shard.RunKey{}, false
 	}
 	o.Runner, o.Second, o.Definition, o.References = nil, nil, nil, nil // they do not change the result
 	options, err := shard.Encode(&o, "")
@@ -47,8 +47,8 @@ func keyOfRun(scenario shard.Key, variant string, o sim.Options, confirm bool) (
 }
 
 // Outcome returns the recorded outcome of a schedule, or else that of play.
-func (m *Memory) Outcome(key shard.Key, play func() (*faults.Outcome, error)) (*faults.Outcome, error) {
-	if o := new(faults.Outcome); json.Unmarshal(m.Records.Get(key), o) == nil {
+func (m *Memory) Outcome(key shard.RunKey, play func() (*faults.ScheduleOutcome, error)) (*faults.ScheduleOutcome, error) {
+	if o := new(faults.ScheduleOutcome); json.Unmarshal(m.Records.Get(key), o) == nil {
 		m.recalled.Add(1)
 		return o, nil
 	}

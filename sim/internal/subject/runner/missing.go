@@ -12,7 +12,7 @@ import (
 // missingCRDs collects the CRDs of other projects that a run lacks: files in the operator's
 // dependencies, or else CRDs derived from Go types.
 type missingCRDs struct {
-	source  *plan.Case
+	source  *plan.PlannedRun
 	files   []string
 	derived []map[string]any
 }
@@ -40,7 +40,7 @@ func (m *missingCRDs) definition(kind schema.GroupResource) string {
 
 // MissingIn returns what the run of a Loaded has lacked: the files with the CRDs, and the CRDs derived from Go types.
 // requested are further kinds that the run has requested, but that the cluster does not serve.
-func MissingIn(r loop.Result, requested []schema.GroupResource) (files []string, derived []map[string]any) {
+func MissingIn(r loop.CaseResult, requested []schema.GroupResource) (files []string, derived []map[string]any) {
 	m, ok := r.Digest.(*missingCRDs)
 	if !ok {
 		return nil, nil

@@ -21,8 +21,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
 )
 
-// A Runner holds the settings that all runs of a command share.
-type Runner struct {
+// A CaseSettings holds the settings that all runs of a command share.
+type CaseSettings struct {
 	// T is needed only to create synctest bubbles.
 	T *testing.T
 	// Reports says what the report files need from a run.
@@ -45,15 +45,15 @@ type Loaded struct {
 	// References caches the reference runs of the oracles. It may be nil.
 	References *oracle.References
 
-	runner Runner
+	runner CaseSettings
 	plan   *plan.Plan
 	// key is nil unless the Memory holds the runs. temp is then the name of the folder with the scenario's files.
-	key  *shard.Key
+	key  *shard.RunKey
 	temp string
 }
 
 // Load loads the scenario at path. Its files may be replaced as soon as Load returns.
-func (rn *Runner) Load(selection plan.Selection, path string) (*Loaded, error) {
+func (rn *CaseSettings) Load(selection plan.Selection, path string) (*Loaded, error) {
 	p, err := selection.Plan([]string{path})
 	if err != nil {
 		return nil, err
@@ -63,7 +63,7 @@ func (rn *Runner) Load(selection plan.Selection, path string) (*Loaded, error) {
 }
 
 // Remember lets the Memory, if there is one, hold the scenario's runs. key identifies the files in the folder temp.
-func (l *Loaded) Remember(key shard.Key, temp string) {
+func (l *Loaded) Remember(key shard.RunKey, temp string) {
 	if l.runner.Memory != nil {
 		l.key, l.temp = &key, filepath.Base(temp)
 	}
@@ -76,17 +76,17 @@ func (l *Loaded) Plan() *plan.Plan { return l.plan }
 func (*Loaded) Identify(*history.History) string { return "" }
 
 // Load implements loop.World. MissingIn reads the digest of the result.
-func (l *Loaded) Load(c loop.Case) func() loop.Result {
+func (l *Loaded) Load(c loop.Case) func() loop.CaseResult {
 	o, missing := l.plan.Cases[0].Options(c.Seed), &missingCRDs{source: &l.plan.Cases[0]}
 	if c.ForReports {
 		o = l.runner.Reports.Options(o)
 	}
 	o.References, o.Grants, o.Definition = l.References, l.runner.ListsGrants, missing.definition
-	return func() loop.Result {
+	return func() loop.CaseResult {
 		if l.key != nil {
-			return loop.Result{Result: l.runner.Memory.recall(l, o, c), Digest: missing}
+			return loop.CaseResult{Result: l.runner.Memory.recall(l, o, c), Digest: missing}
 		}
-		return loop.Result{Result: l.simulate(o, c), Digest: missing}
+		return loop.CaseResult{Result: l.simulate(o, c), Digest: missing}
 	}
 }
 

@@ -35,14 +35,14 @@ func (w *Folders) exportCRDs() ([]string, error) {
 	}
 	inProject := w.Keep != "" && (w.Subject.Installing || w.Subject.Tree != nil) && !hasHomonyms(kinds)
 	whole := filepath.Join(w.support, workload.CRDFile)
-	if was, _ := generated.OriginOf(whole); !inProject || was == generated.Generated { // findings of an earlier --keep use the copy
+	if was, _ := generated.AuthorOf(whole); !inProject || was == generated.Generated { // findings of an earlier --keep use the copy
 		if err := w.exportKinds(whole, kinds); err != nil {
 			return nil, err
 		}
 	}
 	paths := []string{filepath.Dir(whole)}
 	if inProject {
-		var rest []discover.Object
+		var rest []discover.RepositoryObject
 		paths, rest = w.repositoryCRDs()
 		if len(rest) > 0 {
 			added := filepath.Join(w.support, addedCRDsFile)
@@ -56,7 +56,7 @@ func (w *Folders) exportCRDs() ([]string, error) {
 	return paths, nil
 }
 
-func (w *Folders) exportKinds(path string, kinds []discover.Object) error {
+func (w *Folders) exportKinds(path string, kinds []discover.RepositoryObject) error {
 	text, err := workload.CRDYAML(kinds)
 	if err == nil {
 		_, err = w.Export(path, text)
@@ -66,7 +66,7 @@ func (w *Folders) exportKinds(path string, kinds []discover.Object) error {
 
 // hasHomonyms reports whether two CRDs of different groups share a kind. The order of the CRDs then decides which one
 // a scenario means by that kind, and only a copy in one file keeps the order.
-func hasHomonyms(kinds []discover.Object) bool {
+func hasHomonyms(kinds []discover.RepositoryObject) bool {
 	seen := map[string]bool{}
 	for _, k := range kinds {
 		name, _, _ := unstructured.NestedString(k.Object, "spec", "names", "kind")
@@ -80,7 +80,7 @@ func hasHomonyms(kinds []discover.Object) bool {
 
 // repositoryCRDs returns the repository's files and folders whose CRDs are exactly those that the
 // operator runs with, and the CRDs that are in none of them.
-func (w *Folders) repositoryCRDs() (paths []string, rest []discover.Object) {
+func (w *Folders) repositoryCRDs() (paths []string, rest []discover.RepositoryObject) {
 	covered := map[string]bool{}
 	for _, kind := range w.Subject.Operator.CRDs {
 		if covered[kind.GetName()] {
@@ -97,16 +97,16 @@ func (w *Folders) repositoryCRDs() (paths []string, rest []discover.Object) {
 		}
 	}
 	slices.Sort(paths)
-	return paths, slices.DeleteFunc(slices.Clone(w.Subject.Operator.CRDs), func(k discover.Object) bool { return covered[k.GetName()] })
+	return paths, slices.DeleteFunc(slices.Clone(w.Subject.Operator.CRDs), func(k discover.RepositoryObject) bool { return covered[k.GetName()] })
 }
 
 // candidatePaths returns the file that defines a CRD. If that is in a folder for CRDs, the folder
 // comes first, so that new CRDs are picked up.
-func (w *Folders) candidatePaths(kind discover.Object) []string {
+func (w *Folders) candidatePaths(kind discover.RepositoryObject) []string {
 	group, _, _ := unstructured.NestedString(kind.Object, "spec", "group")
 	plural, _, _ := unstructured.NestedString(kind.Object, "spec", "names", "plural")
 	file := tree.Definition(w.Subject.Operator.Dir, schema.GroupResource{Group: group, Resource: plural})
-	if was, _ := generated.OriginOf(file); was != generated.HandWritten { // there is none, or it is our own copy
+	if was, _ := generated.AuthorOf(file); was != generated.HandWritten { // there is none, or it is our own copy
 		return nil
 	}
 	for dir := filepath.Dir(file); len(dir) > len(w.Subject.Operator.Dir); dir = filepath.Dir(dir) {
@@ -133,7 +133,7 @@ func (w *Folders) unchangedCRDs(path string) (names []string) {
 				continue
 			}
 			names = append(names, found.GetName())
-			same = same && slices.ContainsFunc(w.Subject.Operator.CRDs, func(k discover.Object) bool {
+			same = same && slices.ContainsFunc(w.Subject.Operator.CRDs, func(k discover.RepositoryObject) bool {
 				return k.GetName() == found.GetName() && reflect.DeepEqual(k.Object["spec"], content["spec"])
 			})
 		}

@@ -36,9 +36,9 @@ const (
 // the Scratch, so an interrupted command never degrades them.
 type Folders struct {
 	Log         *notice.Log
-	Subject     *prepare.Subject
+	Subject     *prepare.OperatorUnderTest
 	Permissions *prepare.Permissions
-	Scratch     *prepare.Scratch
+	Scratch     *prepare.RunFolder
 
 	// Keep receives the scenarios, and Found the findings. Each may be "".
 	Keep, Found string
@@ -97,7 +97,7 @@ func (w *Folders) ReplacedByUser(name string) bool {
 		return false
 	}
 	return slices.ContainsFunc(w.Subject.Project.Scenarios, func(dir string) bool {
-		was, _ := generated.OriginOf(filepath.Join(dir, name+".yaml"))
+		was, _ := generated.AuthorOf(filepath.Join(dir, name+".yaml"))
 		return was == generated.Edited
 	})
 }
@@ -112,7 +112,7 @@ func ScenariosIn(dir string) string {
 
 // Export copies a file to a lasting folder, unless the user owns the file there.
 func (w *Folders) Export(path string, body []byte) (written bool, _ error) {
-	written, err := generated.Write(path, body)
+	written, err := generated.WriteGenerated(path, body)
 	if err == nil && !written && w.Log.FirstTime(path) {
 		w.Log.Notify(notice.Kept, path+", which you edited or an earlier release wrote; delete it to generate it again")
 	}
@@ -245,7 +245,7 @@ func (w *Folders) RemoveOutdated() error {
 	current := slices.Concat(slices.Collect(maps.Values(w.Exported)), w.kept)
 	for _, entry := range entries {
 		path := filepath.Join(dir, entry.Name())
-		if was, _ := generated.OriginOf(path); was == generated.Generated && !slices.Contains(current, path) {
+		if was, _ := generated.AuthorOf(path); was == generated.Generated && !slices.Contains(current, path) {
 			err = errors.Join(err, os.Remove(path))
 		}
 	}

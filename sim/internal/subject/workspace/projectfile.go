@@ -29,7 +29,7 @@ const BaselineFile = "baseline.yaml"
 
 // An Installer writes the files with which init sets up a repository.
 type Installer struct {
-	Subject *prepare.Subject
+	Subject *prepare.OperatorUnderTest
 	Folders *Folders
 	// Installation is the installation that the user has chosen with a flag, or "". It becomes an answer.
 	Installation string
@@ -42,7 +42,7 @@ type Installer struct {
 // an earlier init learned.
 func (in *Installer) ExportUnlearned() error {
 	for _, sc := range workload.All(in.Subject.Operator) {
-		if was, _ := generated.OriginOf(filepath.Join(ScenariosIn(in.Folders.Keep), sc.Name+".yaml")); was != generated.Absent || sc.Redundant() || sc.Sample.Base != nil {
+		if was, _ := generated.AuthorOf(filepath.Join(ScenariosIn(in.Folders.Keep), sc.Name+".yaml")); was != generated.Absent || sc.Redundant() || sc.Sample.Base != nil {
 			continue
 		}
 		if err := in.Folders.ExportScenario(sc); err != nil {
@@ -56,7 +56,7 @@ func (in *Installer) ExportUnlearned() error {
 // try --keep saved before init refer to a copy, which would become outdated.
 func (in *Installer) RelocateFindings() error {
 	for _, path := range plan.SavedFindings(&project.File{Findings: in.Folders.Found}) {
-		if was, _ := generated.OriginOf(path); was != generated.Generated {
+		if was, _ := generated.AuthorOf(path); was != generated.Generated {
 			continue
 		}
 		text, err := os.ReadFile(path)

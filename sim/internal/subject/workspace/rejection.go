@@ -15,7 +15,7 @@ import (
 // allowRejection marks the events of a saved finding that a fix may reject. An edit that has no effect, for example, can
 // be fixed by making the field immutable. A creation is marked only if the failed check is about an object that the
 // operator cannot handle. Otherwise a new required field would make every regression test pass.
-func allowRejection(root *yaml.Node, crds []discover.Object, failed string) {
+func allowRejection(root *yaml.Node, crds []discover.RepositoryObject, failed string) {
 	timeline := yamledit.Field(root, "timeline")
 	if timeline == nil {
 		return
@@ -33,8 +33,8 @@ func allowRejection(root *yaml.Node, crds []discover.Object, failed string) {
 	}
 }
 
-func definesKind(crds []discover.Object, kind string) bool {
-	return slices.ContainsFunc(crds, func(crd discover.Object) bool {
+func definesKind(crds []discover.RepositoryObject, kind string) bool {
+	return slices.ContainsFunc(crds, func(crd discover.RepositoryObject) bool {
 		name, _, _ := unstructured.NestedString(crd.Object, "spec", "names", "kind")
 		return name == kind
 	})

@@ -10,7 +10,7 @@ import (
 )
 
 func TestOnlyTheInputOfAFindingMayBeRejected(t *testing.T) {
-	var widgets discover.Object
+	var widgets discover.RepositoryObject
 	widgets.Object = map[string]any{"spec": map[string]any{"names": map[string]any{"kind": "Widget"}}}
 	for failed, want := range map[string][]string{"admitted-works": {"created", "edited"}, oracle.PathIndependent: {"edited"}} {
 		doc, err := yamledit.Parse([]byte(`timeline:
@@ -22,7 +22,7 @@ func TestOnlyTheInputOfAFindingMayBeRejected(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		allowRejection(doc.Root, []discover.Object{widgets}, failed)
+		allowRejection(doc.Root, []discover.RepositoryObject{widgets}, failed)
 		var got []string
 		for _, event := range yamledit.Field(doc.Root, "timeline").Content {
 			if yamledit.Text(event, "mayBeRejected") == "true" {

@@ -61,7 +61,7 @@ func installEnvtest(h *host, l *loops, runner string) {
 		}
 		if runner != "" && r.URL.Host == runner {
 			// The wait for another process must take no virtual time, or the run would depend on the machine.
-			for r.Method == http.MethodGet && h.tell(wire.Event{Await: r.URL.Path}) != nil {
+			for r.Method == http.MethodGet && h.tell(wire.GuestEvent{Await: r.URL.Path}) != nil {
 			}
 			return h.Systems()
 		}
@@ -84,11 +84,11 @@ func (c *controlPlane) start(address url.URL, args []string) (stop func(), err e
 	if cluster == "" {
 		address.Path = ""
 		return func() {
-			c.host.note(wire.Event{Server: &wire.Server{Cluster: address.String(), Change: wire.EtcdStops}})
+			c.host.note(wire.GuestEvent{Server: &wire.Server{Cluster: address.String(), Change: wire.EtcdStops}})
 		}, nil
 	}
 	time.Sleep(startTime)
-	if err := c.host.tell(wire.Event{Server: &wire.Server{Cluster: cluster, Change: wire.APIServerStarts, Args: args}}); err != nil {
+	if err := c.host.tell(wire.GuestEvent{Server: &wire.Server{Cluster: cluster, Change: wire.APIServerStarts, Args: args}}); err != nil {
 		return nil, err
 	}
 	s := &apiServer{cluster: cluster, engine: c.host.Transport(), actors: actors{}, loops: c.loops, origins: c.host.origins}
@@ -100,7 +100,7 @@ func (c *controlPlane) start(address url.URL, args []string) (stop func(), err e
 		time.Sleep(stopTime)
 		delete(c.servers, address.Port())
 		s.server.Close()
-		c.host.note(wire.Event{Server: &wire.Server{Cluster: cluster, Change: wire.APIServerStops}})
+		c.host.note(wire.GuestEvent{Server: &wire.Server{Cluster: cluster, Change: wire.APIServerStops}})
 	}, nil
 }
 

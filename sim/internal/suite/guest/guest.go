@@ -89,7 +89,7 @@ func becomeHost(host string) error {
 }
 
 func serve(l Lockstep, settings string, initialize, main func()) error {
-	var s wire.Settings
+	var s wire.BinarySettings
 	if err := json.Unmarshal([]byte(settings), &s); err != nil {
 		return fmt.Errorf("$%s: %w", wire.EnvSettings, err)
 	}
@@ -152,7 +152,7 @@ type host struct {
 }
 
 // tell returns when the host has handled the event. That takes no virtual time.
-func (h *host) tell(e wire.Event) error {
+func (h *host) tell(e wire.GuestEvent) error {
 	if goroutine() == 0 {
 		return nil
 	}
@@ -167,13 +167,13 @@ func (h *host) tell(e wire.Event) error {
 }
 
 // note is tell for an event that can fail only when the run has ended.
-func (h *host) note(e wire.Event) { _ = h.tell(e) }
+func (h *host) note(e wire.GuestEvent) { _ = h.tell(e) }
 
 func (h *host) remark(kind wire.RemarkKind, subject string) {
-	h.note(wire.Event{Remark: &wire.Remark{Kind: kind, Subject: subject}})
+	h.note(wire.GuestEvent{Remark: &wire.Remark{Kind: kind, Subject: subject}})
 }
 
-func (h *host) progress(p wire.Progress) {
+func (h *host) progress(p wire.TestProgress) {
 	p.Waits, h.waits = h.waits, wire.Waits{}
-	h.note(wire.Event{Progress: &p})
+	h.note(wire.GuestEvent{Progress: &p})
 }

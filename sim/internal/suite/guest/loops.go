@@ -170,7 +170,7 @@ func (l *loops) observeWrite(r *http.Request, actor string) {
 	s.counts, s.path = false, r.URL.Path
 	s.repeats++
 	if s.length++; s.length == loopLength {
-		l.host.note(wire.Event{Loop: &wire.Loop{Queue: s.queue, Key: keyText(s.key), Place: ownPlace(callers())}})
+		l.host.note(wire.GuestEvent{Loop: &wire.HotKey{Queue: s.queue, Key: keyText(s.key), Place: ownPlace(callers())}})
 	}
 }
 

@@ -45,11 +45,11 @@ func inEnvtest(f runtime.Frame) bool {
 	return strings.HasPrefix(f.Function, "sigs.k8s.io/controller-runtime/pkg/envtest.")
 }
 
-func ownFrames(stack []runtime.Frame) (own []wire.Frame) {
+func ownFrames(stack []runtime.Frame) (own []wire.StackLine) {
 	for _, f := range stack {
 		if isOwn(f) {
 			_, function, _ := strings.Cut(f.Function[strings.LastIndexByte(f.Function, '/')+1:], ".")
-			own = append(own, wire.Frame{File: f.File, Line: f.Line, Function: function})
+			own = append(own, wire.StackLine{File: f.File, Line: f.Line, Function: function})
 		}
 	}
 	return own

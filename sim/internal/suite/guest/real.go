@@ -46,7 +46,7 @@ func runOnRealEnvtest(initialize, main func()) error {
 	}
 	syscall.CloseOnExec(wire.ReportFD)
 	reports := json.NewEncoder(os.NewFile(wire.ReportFD, "reports"))
-	r := &realRun{injector: inject.New(&s, func(report wire.Report) { _ = reports.Encode(report) })} // the process dies with its reader
+	r := &realRun{injector: inject.New(&s, func(report wire.RealEvent) { _ = reports.Encode(report) })} // the process dies with its reader
 	startHook, existingClusterHook, routeHook = r.start, r.replaceExisting, r.route
 	onWorkQueue = func(string) func(string, any, time.Duration) { return r.observeQueue }
 	onPriorityQueue = onWorkQueue

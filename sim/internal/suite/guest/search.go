@@ -27,10 +27,10 @@ var onCacheRead func(apiVersion, kind, namespace, name, labels, fields string, f
 
 // installSearch sets the hooks that only the runs of a search need. All such runs report the same things, because a
 // report can change which goroutine runs next.
-func installSearch(h *host, s *wire.Search, l *loops) {
+func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 	h.origins = &origins{actors: actors{}, loops: l, known: map[originKey]string{}}
-	installSelection(s.Tests, func(groups [][]string) { h.note(wire.Event{Order: groups}) })
-	installFailures(func(f *wire.Failure) { h.note(wire.Event{Failure: f}) })
+	installSelection(s.Tests, func(groups [][]string) { h.note(wire.GuestEvent{Order: groups}) })
+	installFailures(func(f *wire.FailedAssertion) { h.note(wire.GuestEvent{Failure: f}) })
 	installResync(s.ResyncAt)
 	l.changed, h.crds = installPolling(), crdFolder(s.Folder)
 	onEventually = func(limit, interval time.Duration) {
@@ -49,14 +49,14 @@ func installSearch(h *host, s *wire.Search, l *loops) {
 const maxMessage = 16 << 10
 
 // installFailures calls report for each failed assertion, on the goroutine that fails.
-func installFailures(report func(*wire.Failure)) {
+func installFailures(report func(*wire.FailedAssertion)) {
 	onTestFailure = func(message, file string, line int) {
-		report(&wire.Failure{Message: message[:min(len(message), maxMessage)], Place: wire.Frame{File: file, Line: line}, Stack: ownFrames(callers())})
+		report(&wire.FailedAssertion{Message: message[:min(len(message), maxMessage)], Place: wire.StackLine{File: file, Line: line}, Stack: ownFrames(callers())})
 	}
 	onSpecFailure = onTestFailure
 }
 
-// installResync implements wire.Search.ResyncAt. The goroutine exists in every run, so that runs are equal until the resync.
+// installResync implements wire.SearchSettings.ResyncAt. The goroutine exists in every run, so that runs are equal until the resync.
 func installResync(at time.Duration) {
 	var keys []func()
 	seen := map[[2]any]bool{}

@@ -17,7 +17,7 @@ var skipHook func(name string) bool
 //go:linkname orderHook github.com/onsi/ginkgo/v2/internal.vmreplayOnOrder
 var orderHook func(groups [][]int, text func(spec int) string) [][]int
 
-// installSelection implements wire.Search.Tests. It passes the texts of all specs to announce, in Ginkgo's order.
+// installSelection implements wire.SearchSettings.Tests. It passes the texts of all specs to announce, in Ginkgo's order.
 //
 // Ginkgo's own filters would not do: its shuffle gives another order as soon as a container is added.
 func installSelection(tests []string, announce func(groups [][]string)) {

@@ -36,25 +36,25 @@ var sharingHook func()
 func installTests(h *host, beforeExit func()) {
 	installProgress(h.progress)
 	sharingHook = func() { h.remark(wire.SharedSetUp, "") }
-	timeoutHook = func() { h.note(wire.Event{End: &wire.End{TimedOut: true, Places: waitingTests()}}) }
+	timeoutHook = func() { h.note(wire.GuestEvent{End: &wire.End{TimedOut: true, Places: waitingTests()}}) }
 	exitHook = func(int) {
 		end := &wire.End{}
 		if place := ownPlace(callers()); place != "" {
 			end.Places = []string{place}
 		}
-		h.note(wire.Event{End: end})
+		h.note(wire.GuestEvent{End: end})
 		beforeExit()
 	}
 }
 
 // installProgress calls report for each new state of a test or spec.
-func installProgress(report func(wire.Progress)) {
+func installProgress(report func(wire.TestProgress)) {
 	testHook = func(t *testing.T, change int) {
-		report(wire.Progress{Test: wire.Test{Kind: wire.GoTest, Name: t.Name()}, State: stateOfTest(t, change), HasSubtests: hasSubtests(t)})
+		report(wire.TestProgress{Test: wire.Test{Kind: wire.GoTest, Name: t.Name()}, State: stateOfTest(t, change), HasSubtests: hasSubtests(t)})
 	}
-	var last wire.Progress
+	var last wire.TestProgress
 	specHook = func(nodeType, text, place, state string) {
-		spec := wire.Progress{Test: wire.Test{Kind: wire.Spec, Name: text, Place: place}, State: stateOfSpec(state)}
+		spec := wire.TestProgress{Test: wire.Test{Kind: wire.Spec, Name: text, Place: place}, State: stateOfSpec(state)}
 		if nodeType != "It" {
 			spec.Kind, spec.Name = wire.SuiteNode, nodeType
 		}
@@ -70,7 +70,7 @@ func hasSubtests(t *testing.T) bool {
 	return field.IsValid() && !field.IsZero()
 }
 
-func stateOfTest(t *testing.T, change int) wire.State {
+func stateOfTest(t *testing.T, change int) wire.TestState {
 	switch {
 	case change == testRuns:
 		return wire.Running
@@ -84,7 +84,7 @@ func stateOfTest(t *testing.T, change int) wire.State {
 	return wire.Passed
 }
 
-func stateOfSpec(state string) wire.State {
+func stateOfSpec(state string) wire.TestState {
 	switch state {
 	case "":
 		return wire.Running

@@ -18,8 +18,8 @@ import (
 // kind is the value of the field "kind".
 const kind = "SuiteFinding"
 
-// A File is a race with the settings that its replay needs.
-type File struct {
+// A RaceFile is a race with the settings that its replay needs.
+type RaceFile struct {
 	// Race lacks Also, First and Runs, which describe one search.
 	Race races.Race
 	// Accepted, if set, says why the finding fails nothing.
@@ -39,8 +39,8 @@ type File struct {
 }
 
 // Of returns the file of a race.
-func Of(s *races.Suite, r *races.Race) *File {
-	f := &File{Race: *r, Dir: s.Dir, Package: s.Package(), BuildFlags: s.BuildFlags, Start: s.Start, Fakes: s.Fakes}
+func Of(s *races.BuiltSuite, r *races.Race) *RaceFile {
+	f := &RaceFile{Race: *r, Dir: s.Dir, Package: s.Package(), BuildFlags: s.BuildFlags, Start: s.Start, Fakes: s.Fakes}
 	f.causeText = f.readCause()
 	up, err := filepath.Rel(s.Dir, s.Module.Dir)
 	module := regexp.MustCompile(`(^|[=,: ])` + regexp.QuoteMeta(s.Module.Dir) + `(/|$)`)
@@ -54,19 +54,19 @@ func Of(s *races.Suite, r *races.Race) *File {
 }
 
 // Configure returns a copy of a built suite that has the finding's settings.
-func (f *File) Configure(built *races.Suite) *races.Suite {
+func (f *RaceFile) Configure(built *races.BuiltSuite) *races.BuiltSuite {
 	s := *built
 	s.Seed, s.Start, s.Fakes, s.Args = f.Race.Schedule.Seed, f.Start, f.Fakes, f.Args
 	return &s
 }
 
 // IsSaved reports whether the file is in the Folder of a package.
-func (f *File) IsSaved() bool { return f.Path != "" && packageOf(f.Path) != "" }
+func (f *RaceFile) IsSaved() bool { return f.Path != "" && packageOf(f.Path) != "" }
 
 // HasCauseMoved reports whether the line of Race.Cause now holds other code than during the search.
-func (f *File) HasCauseMoved() bool { return f.causeText != "" && f.causeText != f.readCause() }
+func (f *RaceFile) HasCauseMoved() bool { return f.causeText != "" && f.causeText != f.readCause() }
 
-func (f *File) readCause() string {
+func (f *RaceFile) readCause() string {
 	lines := finding.Quote(suite.Module{Dir: f.moduleDir()}.Absolute(f.Race.Cause.File), f.Race.Cause.Line, "").Lines
 	if len(lines) == 0 {
 		return ""
@@ -75,4 +75,4 @@ func (f *File) readCause() string {
 }
 
 // moduleDir returns the folder of the package's module.
-func (f *File) moduleDir() string { return cmp.Or(source.ModuleOf(f.Dir), f.Dir) }
+func (f *RaceFile) moduleDir() string { return cmp.Or(source.ModuleOf(f.Dir), f.Dir) }

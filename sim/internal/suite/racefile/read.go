@@ -26,8 +26,8 @@ var (
 )
 
 // read reads a file, and leaves File.Dir empty.
-func read(fsys fs.FS, name string) (*File, error) {
-	f, scope := new(File), syntax.NewScope(syntax.Catalog{})
+func read(fsys fs.FS, name string) (*RaceFile, error) {
+	f, scope := new(RaceFile), syntax.NewScope(syntax.Catalog{})
 	if r := scope.Open(fsys, name); r != nil && r.IsA(story.APIVersion, kind) {
 		r.Read(r.Root, reader{r}.file(f))
 		if s := f.Race.Schedule; len(s.Entries) > 0 && len(s.Faults()) == 0 && f.Race.Test.Kind == "" { // such a file would test nothing
@@ -49,7 +49,7 @@ func read(fsys fs.FS, name string) (*File, error) {
 // A reader declares the fields of a file.
 type reader struct{ in *syntax.Reader }
 
-func (r reader) file(f *File) syntax.Mapping {
+func (r reader) file(f *RaceFile) syntax.Mapping {
 	s := &f.Race.Schedule
 	return syntax.Mapping{What: "the finding", Fields: append(r.in.Header(story.APIVersion, kind),
 		r.scalar("id", "eight hexadecimal digits", func(id string) bool {
@@ -86,7 +86,7 @@ func (r reader) file(f *File) syntax.Mapping {
 	)}
 }
 
-func (r reader) entry(e *races.Entry) syntax.Mapping {
+func (r reader) entry(e *races.FaultedTest) syntax.Mapping {
 	return syntax.Mapping{What: "the test", Fields: syntax.Fields{
 		r.in.AnyText("test", "the name of a Go test, or the full text of a spec", &e.Name).Needed(),
 		syntax.List(r.in, "schedule", "the faults", (*[]engine.Fault)(&e.Faults), func(f *engine.Fault) syntax.Mapping { return fault.Entry(r.in, f) }).Then(func(n *yaml.Node) {
@@ -105,11 +105,11 @@ func (r reader) observed(race *races.Race, causeText *string) syntax.Mapping {
 		r.in.Text("declared", "the file and line of the spec", &race.Test.Place),
 		r.texts("trigger", &race.Trigger),
 		r.in.AnyText("message", "the suite's message", &race.Failure.Message),
-		r.frame("at", func(f wire.Frame) { race.Failure.Place = f }),
+		r.frame("at", func(f wire.StackLine) { race.Failure.Place = f }),
 		r.stack(&race.Failure.Stack),
-		r.frame("cause", func(f wire.Frame) { race.Cause = f }),
+		r.frame("cause", func(f wire.StackLine) { race.Cause = f }),
 		r.in.Text("source", "the code in that line", causeText),
-		syntax.List(r.in, "operations", "the operations that race", &race.Sides, func(s *races.Side) syntax.Mapping {
+		syntax.List(r.in, "operations", "the operations that race", &race.Sides, func(s *races.Contender) syntax.Mapping {
 			return syntax.Mapping{What: "the operation", Fields: syntax.Fields{
 				r.in.Text("what", "who does what", &s.Text).Needed(),
 				r.in.AnyText("test", "the test that has the operation, if that is not the last one", &s.Test),
@@ -151,17 +151,17 @@ func (r reader) seed(name string, to *uint64) syntax.Field {
 	})
 }
 
-func (r reader) frame(name string, set func(wire.Frame)) syntax.Field {
+func (r reader) frame(name string, set func(wire.StackLine)) syntax.Field {
 	return r.scalar(name, "FILE:LINE and an optional function", func(s string) bool {
 		parts := framePattern.FindStringSubmatch(s)
 		if parts != nil {
 			line, _ := strconv.Atoi(parts[2]) // the pattern has checked it
-			set(wire.Frame{File: parts[1], Line: line, Function: parts[3]})
+			set(wire.StackLine{File: parts[1], Line: line, Function: parts[3]})
 		}
 		return parts != nil
 	})
 }
 
-func (r reader) stack(to *[]wire.Frame) syntax.Field {
-	return r.list(r.frame("stack", func(f wire.Frame) { *to = append(*to, f) }))
+func (r reader) stack(to *[]wire.StackLine) syntax.Field {
+	return r.list(r.frame("stack", func(f wire.StackLine) { *to = append(*to, f) }))
 }

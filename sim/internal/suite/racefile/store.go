@@ -28,7 +28,7 @@ const Folder = "testdata/vmreplay"
 const cachedText, cachedModule = "race.yaml", "module"
 
 // Remember puts a race into the cache, so that Find knows its ID.
-func Remember(s *races.Suite, r *races.Race) error {
+func Remember(s *races.BuiltSuite, r *races.Race) error {
 	_, err := Of(s, r).Cache()
 	return err
 }
@@ -47,7 +47,7 @@ func RememberText(dir, content string) error {
 }
 
 // Cache puts the finding into the cache, and returns its path there.
-func (f *File) Cache() (string, error) {
+func (f *RaceFile) Cache() (string, error) {
 	module := f.moduleDir()
 	if _, err := saved.AddFile(module, f.Race.ID, cachedModule, []byte(module)); err != nil {
 		return "", err
@@ -57,7 +57,7 @@ func (f *File) Cache() (string, error) {
 
 // Save writes the finding into its package's Folder, and returns its path there. If it replaces a file, the finding stays
 // accepted. It replaces no damaged file, which may hold the user's edits.
-func (f *File) Save() (string, error) {
+func (f *RaceFile) Save() (string, error) {
 	path, kept := filepath.Join(f.Dir, Folder, f.Race.ID+".yaml"), *f
 	if exists(path) {
 		earlier, err := open(path)
@@ -75,7 +75,7 @@ func (f *File) Save() (string, error) {
 }
 
 // Saved returns the saved findings of the package in dir. It also returns the intact ones if some are damaged.
-func Saved(dir string) (all []*File, _ error) {
+func Saved(dir string) (all []*RaceFile, _ error) {
 	entries, err := os.ReadDir(filepath.Join(dir, Folder))
 	if err != nil && exists(filepath.Join(dir, Folder)) {
 		return nil, err
@@ -98,7 +98,7 @@ func Saved(dir string) (all []*File, _ error) {
 
 // Find returns the finding that the argument of a command names: a path, or an ID in the testdata of this module or in the
 // cache. It returns nil and no error if the argument names no finding of a suite.
-func Find(arg string) (*File, error) {
+func Find(arg string) (*RaceFile, error) {
 	path := arg
 	if saved.NamesFinding(arg) {
 		if path = inModule(arg); path == "" {
@@ -177,7 +177,7 @@ func searchedModule(path string) string {
 }
 
 // open reads a file and finds its package. In another checkout of the module that was searched, that is the user's package.
-func open(path string) (*File, error) {
+func open(path string) (*RaceFile, error) {
 	shown := workdir.Relative(path)
 	f, err := read(story.OnDisk(filepath.Dir(shown)), filepath.Base(shown))
 	if err != nil {

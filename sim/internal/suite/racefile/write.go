@@ -25,21 +25,21 @@ const maxMessage = 1000
 
 // A document is the layout of a file. read.go declares the same fields.
 type document struct {
-	APIVersion string      `yaml:"apiVersion"`
-	Kind       string      `yaml:"kind"`
-	ID         string      `yaml:"id"`
-	Accepted   text        `yaml:"accepted,omitempty"`
-	Class      races.Class `yaml:"class"`
-	Package    string      `yaml:"package"`
-	BuildFlags []string    `yaml:"buildFlags,flow,omitempty"`
-	Args       []string    `yaml:"args,flow,omitempty"`
-	Fakes      []string    `yaml:"fakes,flow,omitempty"`
-	Nodes      bool        `yaml:"nodes,omitempty"`
-	Date       time.Time   `yaml:"date"`
-	Seed       uint64      `yaml:"seed"`
-	Goroutines uint64      `yaml:"goroutines,omitempty"`
-	Tests      []scheduled `yaml:"tests"`
-	Observed   observed    `yaml:"observed"`
+	APIVersion string          `yaml:"apiVersion"`
+	Kind       string          `yaml:"kind"`
+	ID         string          `yaml:"id"`
+	Accepted   text            `yaml:"accepted,omitempty"`
+	Class      races.RaceClass `yaml:"class"`
+	Package    string          `yaml:"package"`
+	BuildFlags []string        `yaml:"buildFlags,flow,omitempty"`
+	Args       []string        `yaml:"args,flow,omitempty"`
+	Fakes      []string        `yaml:"fakes,flow,omitempty"`
+	Nodes      bool            `yaml:"nodes,omitempty"`
+	Date       time.Time       `yaml:"date"`
+	Seed       uint64          `yaml:"seed"`
+	Goroutines uint64          `yaml:"goroutines,omitempty"`
+	Tests      []scheduled     `yaml:"tests"`
+	Observed   observed        `yaml:"observed"`
 }
 
 type scheduled struct {
@@ -81,7 +81,7 @@ func (t text) MarshalYAML() (any, error) {
 }
 
 // Text returns the content of the file.
-func (f *File) Text() string {
+func (f *RaceFile) Text() string {
 	r := &f.Race
 	d := document{
 		APIVersion: story.APIVersion, Kind: kind, ID: r.ID, Accepted: text(f.Accepted), Class: r.Class, Package: f.Package,
@@ -103,7 +103,7 @@ func (f *File) Text() string {
 
 func observe(r *races.Race, moduleDir string) observed {
 	clean := func(s string) text { return text(Portable(s, moduleDir)) }
-	line := func(f wire.Frame) text {
+	line := func(f wire.StackLine) text {
 		if f.File == "" {
 			return ""
 		}

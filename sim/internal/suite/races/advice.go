@@ -8,19 +8,19 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 )
 
-// An Advice is about a controller's conduct that no test has objected to. It fails nothing.
-type Advice struct {
+// A Caution is about a controller's conduct that no test has objected to. It fails nothing.
+type Caution struct {
 	// Kind and Place identify the advice. Place is a file and a line.
 	Kind, Place string
 	Text        string
 }
 
 // withAdvice adds the advice of one run to a list.
-func withAdvice(all []Advice, r *suite.Result, m suite.Module) []Advice {
+func withAdvice(all []Caution, r *suite.SuiteResult, m suite.Module) []Caution {
 	add := func(kind, place, conduct string) {
 		place = cmp.Or(place, "a line of a library")
-		if !slices.ContainsFunc(all, func(a Advice) bool { return a.Kind == kind && a.Place == place }) {
-			all = append(all, Advice{kind, place, conduct + " at " + place})
+		if !slices.ContainsFunc(all, func(a Caution) bool { return a.Kind == kind && a.Place == place }) {
+			all = append(all, Caution{kind, place, conduct + " at " + place})
 		}
 	}
 	for _, l := range r.Loops {

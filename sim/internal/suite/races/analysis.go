@@ -18,20 +18,20 @@ type analysis struct {
 	suspect *suspect
 	// schedule is the smallest that is known to fail. result is its run, and failing the test in that run.
 	schedule Schedule
-	result   *suite.Result
+	result   *suite.SuiteResult
 	failing  *suite.TestRun
 	// known holds the runs so far, by their schedules.
-	known map[string]*suite.Result
+	known map[string]*suite.SuiteResult
 	// isCutShort reports that the end of the search has prevented a run.
 	isCutShort bool
 }
 
 func newAnalysis(t *loop.T, s *search, found *suspect) *analysis {
-	return &analysis{task: t, search: s, suspect: found, known: map[string]*suite.Result{}}
+	return &analysis{task: t, search: s, suspect: found, known: map[string]*suite.SuiteResult{}}
 }
 
 // runChanged runs a schedule after a change to its case. The result is empty if no time is left.
-func (a *analysis) runChanged(s Schedule, change func(*suite.Case)) *suite.Result {
+func (a *analysis) runChanged(s Schedule, change func(*suite.Invocation)) *suite.SuiteResult {
 	c := a.search.Suite.Case(s.Seed, s.Plan())
 	change(&c)
 	if !stop.Hurried(a.task.Context()) {
@@ -40,23 +40,23 @@ func (a *analysis) runChanged(s Schedule, change func(*suite.Case)) *suite.Resul
 		}
 	}
 	a.isCutShort = true
-	return &suite.Result{}
+	return &suite.SuiteResult{}
 }
 
 // run runs each schedule once.
-func (a *analysis) run(s Schedule) *suite.Result {
+func (a *analysis) run(s Schedule) *suite.SuiteResult {
 	key := fmt.Sprint(s.Seed, s.Goroutines)
 	for _, e := range s.Entries {
 		key += e.Name + "\n" + faults.Identify(e.Faults)
 	}
 	if a.known[key] == nil {
-		a.known[key] = a.runChanged(s, func(*suite.Case) {})
+		a.known[key] = a.runChanged(s, func(*suite.Invocation) {})
 	}
 	return a.known[key]
 }
 
 // testIn returns the suspect's test in a run. The result is empty if the run has not reached the test.
-func (a *analysis) testIn(r *suite.Result) *suite.TestRun {
+func (a *analysis) testIn(r *suite.SuiteResult) *suite.TestRun {
 	if t := r.Test(a.suspect.test.Name); t != nil {
 		return t
 	}
@@ -64,7 +64,7 @@ func (a *analysis) testIn(r *suite.Result) *suite.TestRun {
 }
 
 // storyIn is like testIn, but has the operations of the earlier tests too. Their points are then ambiguous.
-func (a *analysis) storyIn(r *suite.Result) *suite.TestRun {
+func (a *analysis) storyIn(r *suite.SuiteResult) *suite.TestRun {
 	story := *a.testIn(r)
 	story.Operations = nil
 	for _, t := range r.Tests {
@@ -76,7 +76,7 @@ func (a *analysis) storyIn(r *suite.Result) *suite.TestRun {
 // operations returns those of all tests in the smallest failing run.
 func (a *analysis) operations() []*suite.Operation { return a.storyIn(a.result).Operations }
 
-func sameFailure(a, b *wire.Failure) bool {
+func sameFailure(a, b *wire.FailedAssertion) bool {
 	return a != nil && a.Place == b.Place && slices.Equal(a.Stack, b.Stack)
 }
 

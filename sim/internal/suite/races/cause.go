@@ -17,7 +17,7 @@ func (a *analysis) race(v verdict) *Race {
 	all := a.operations()
 	faulted := cmp.Or(first(all, func(o *suite.Operation) bool { return suite.IsError(o.Fault) }),
 		first(all, func(o *suite.Operation) bool { return hasFault(o) && !o.ByTest() }), first(all, hasFault))
-	assertion := Side{Text: "the test fails", Stack: f.Stack}
+	assertion := Contender{Text: "the test fails", Stack: f.Stack}
 	failing, passing := a.storyIn(a.result), a.storyIn(a.run(a.plain(a.schedule)))
 	surplus := surplusCreate(failing, passing)
 	var blamed blame
@@ -29,7 +29,7 @@ func (a *analysis) race(v verdict) *Race {
 	case faulted == nil:
 		r.Sides, blamed = append(a.sidesOf(leftBehind(all, a.failing)), assertion), blameInTest(f.Stack)
 	case v.class == TestRace:
-		r.Sides, blamed = append([]Side{assertion}, a.sidesOf(faulted)...), blameInTest(f.Stack)
+		r.Sides, blamed = append([]Contender{assertion}, a.sidesOf(faulted)...), blameInTest(f.Stack)
 	case suite.IsError(faulted.Fault):
 		r.Sides, blamed = append(a.sidesOf(faulted), assertion), blameFor(faulted)
 	default:
@@ -47,7 +47,7 @@ func (a *analysis) race(v verdict) *Race {
 		r.Sides = append(r.Sides, assertion)
 	}
 	if len(blamed.lines) == 0 {
-		blamed.lines = []wire.Frame{f.Place}
+		blamed.lines = []wire.StackLine{f.Place}
 	}
 	r.Cause, blamed.isController = blamed.lines[0], v.class == ControllerBug
 	// Several triggers may lead to one wrong write, and not each of them decides the class.
@@ -124,7 +124,7 @@ func overtaker(all []*suite.Operation, late *suite.Operation, odd []*suite.Opera
 }
 
 // sharedCalls counts the outermost functions that two stacks have in common.
-func sharedCalls(a, b []wire.Frame) (n int) {
+func sharedCalls(a, b []wire.StackLine) (n int) {
 	for n < min(len(a), len(b)) && a[len(a)-1-n].Function == b[len(b)-1-n].Function && a[len(a)-1-n].File == b[len(b)-1-n].File {
 		n++
 	}

@@ -12,7 +12,7 @@ import (
 
 // runOfWrites returns a run with writes such as "test Pod web 1; controller Pod web gone": an actor, a kind, a name and a value.
 func runOfWrites(writes string) *suite.TestRun {
-	t := &suite.TestRun{Failure: &wire.Failure{}}
+	t := &suite.TestRun{Failure: &wire.FailedAssertion{}}
 	for i, write := range strings.Split(writes, ";") {
 		w := strings.Fields(write)
 		c := engine.Change{Ref: engine.Ref{Kind: w[1], Name: w[2]}}

@@ -35,7 +35,7 @@ func (a *analysis) paused(s Schedule, length time.Duration) Schedule {
 
 // inStep runs a schedule with a test that waits after each of its writes.
 func (a *analysis) inStep(s Schedule, wait time.Duration) *suite.TestRun {
-	return a.testIn(a.runChanged(s, func(c *suite.Case) {
+	return a.testIn(a.runChanged(s, func(c *suite.Invocation) {
 		c.Plan.Rules = map[string]suite.Rule{}
 		for _, e := range s.Entries {
 			c.Plan.Rules[e.Name] = answeredLate(isTestWrite, wait)
@@ -67,5 +67,5 @@ func (a *analysis) passesWithGarbageCollector() bool {
 	if slices.Contains(fakes, garbageCollector) || !deletesAnOwner(a.operations()) {
 		return false
 	}
-	return a.getsFurther(a.testIn(a.runChanged(a.schedule, func(c *suite.Case) { c.Fakes.Names = append(slices.Clip(fakes), garbageCollector) })))
+	return a.getsFurther(a.testIn(a.runChanged(a.schedule, func(c *suite.Invocation) { c.Fakes.Names = append(slices.Clip(fakes), garbageCollector) })))
 }

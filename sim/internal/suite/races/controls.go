@@ -13,7 +13,7 @@ import (
 
 // A verdict is what the control runs say about a shrunk failure.
 type verdict struct {
-	class    Class
+	class    RaceClass
 	evidence []string
 	// hasty is the test's operation that races, if the runs have singled one out. rival is the write that it races with.
 	hasty, rival *suite.Operation
@@ -109,7 +109,7 @@ func (a *analysis) controlLasting(patient Schedule, passing *suite.TestRun, shor
 	if slowsOnlyTest && !delaysAWrite(a.failing) {
 		return a.blameTest(last(a.operations(), hasFault), passing, "only the test is late, and it writes nothing afterwards: it relies on being faster than the controller")
 	}
-	if a.getsFurther(a.testIn(a.runChanged(patient, func(c *suite.Case) { c.Plan.ResyncAt = (quiet + stuck.End) / 2 }))) {
+	if a.getsFurther(a.testIn(a.runChanged(patient, func(c *suite.Invocation) { c.Plan.ResyncAt = (quiet + stuck.End) / 2 }))) {
 		return verdict{class: ControllerBug, evidence: append(stays, "the test passes if every key is enqueued again, so nothing makes the controller look again: neither a watch nor a returned error")}
 	}
 	stays = append(stays, "enqueuing every key again does not repair it")

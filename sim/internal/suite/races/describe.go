@@ -35,7 +35,7 @@ func objectOf(o *suite.Operation) string {
 }
 
 // sidesOf describes operations, of which some may be nil or equal, in the order in which the failing run has executed them.
-func (a *analysis) sidesOf(racing ...*suite.Operation) (sides []Side) {
+func (a *analysis) sidesOf(racing ...*suite.Operation) (sides []Contender) {
 	run := a.operations()
 	timeOf := func(o *suite.Operation) time.Duration {
 		if o.At == 0 || !o.ByTest() && !slices.Contains(run, o) {
@@ -59,24 +59,24 @@ func (a *analysis) sidesOf(racing ...*suite.Operation) (sides []Side) {
 
 var verbs = map[string]string{"patch": "patches", "watch": "watches", "deletecollection": "deletes every"}
 
-func sideOf(run []*suite.Operation, o *suite.Operation) Side {
+func sideOf(run []*suite.Operation, o *suite.Operation) Contender {
 	switch {
 	case o.IsEvent():
 		text := "the cache learns that " + objectOf(o) + " is " + strings.ToLower(o.Point.Detail)
 		if w := writerOf(run, o); w != nil {
-			return Side{Text: text + " by " + senderOf(w), Stack: w.Stack}
+			return Contender{Text: text + " by " + senderOf(w), Stack: w.Stack}
 		}
-		return Side{Text: text}
+		return Contender{Text: text}
 	case o.Point.Verb == suite.VerbRead && o.Object.Name == "":
-		return Side{Text: senderOf(o) + " lists " + objectOf(o) + " from the cache", Stack: o.Stack}
+		return Contender{Text: senderOf(o) + " lists " + objectOf(o) + " from the cache", Stack: o.Stack}
 	case o.Point.Verb == suite.VerbRead:
-		return Side{Text: senderOf(o) + " reads " + objectOf(o) + " from the cache", Stack: o.Stack}
+		return Contender{Text: senderOf(o) + " reads " + objectOf(o) + " from the cache", Stack: o.Stack}
 	}
 	text := senderOf(o) + " " + cmp.Or(verbs[o.Point.Verb], o.Point.Verb+"s") + " " + objectOf(o)
 	if o.Status >= http.StatusBadRequest {
 		text += fmt.Sprintf(" (%d %s)", o.Status, http.StatusText(o.Status))
 	}
-	return Side{Text: text, Stack: o.Stack}
+	return Contender{Text: text, Stack: o.Stack}
 }
 
 // writerOf returns the write that a watch event reports, or nil.
@@ -88,7 +88,7 @@ func writerOf(run []*suite.Operation, event *suite.Operation) *suite.Operation {
 
 // relocate corrects the points of sides when the schedule has changed since the run before. With a shorter delay, a test
 // polls less often, for example. A point that has moved becomes the nearest one from the same lines.
-func (a *analysis) relocate(sides []Side, before *suite.Result) {
+func (a *analysis) relocate(sides []Contender, before *suite.SuiteResult) {
 	for i := range sides {
 		side := &sides[i]
 		then, now := before.Test(side.Test), a.result.Test(side.Test)

@@ -7,29 +7,29 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-// A Goal is a reported failure. A search for it fails no request, because real envtest fails none, and ends when it has
+// A ReportedFailure is a reported failure. A search for it fails no request, because real envtest fails none, and ends when it has
 // found that failure.
-type Goal struct {
+type ReportedFailure struct {
 	// Tests names the Go tests around the test that has failed, outermost first, and then that test.
 	Tests []string
 	// Matches reports whether a failure of the test is the reported one.
-	Matches func(*wire.Failure) bool
+	Matches func(*wire.FailedAssertion) bool
 }
 
-func (g *Goal) test() string { return g.Tests[len(g.Tests)-1] }
+func (g *ReportedFailure) test() string { return g.Tests[len(g.Tests)-1] }
 
 // IsMetBy reports whether a test's failure is the reported one. g may be nil.
-func (g *Goal) IsMetBy(t wire.Test, f *wire.Failure) bool {
+func (g *ReportedFailure) IsMetBy(t wire.Test, f *wire.FailedAssertion) bool {
 	return g != nil && t.Name == g.test() && g.Matches(f)
 }
 
 // after returns the goal's tests with other specs before the one that has failed.
-func (g *Goal) after(specs ...[]string) []string {
+func (g *ReportedFailure) after(specs ...[]string) []string {
 	return slices.Concat(g.Tests[:len(g.Tests)-1], slices.Concat(specs...), []string{g.test()})
 }
 
 // position finds the goal's spec in Ginkgo's order. It returns the index of its group or -1, and the specs before it there.
-func (g *Goal) position(order [][]string) (group int, earlier []string) {
+func (g *ReportedFailure) position(order [][]string) (group int, earlier []string) {
 	for i, specs := range order {
 		if k := slices.Index(specs, g.test()); k >= 0 {
 			return i, specs[:k]
@@ -43,7 +43,7 @@ const companyInterval, maxCompany = 4, 4
 
 // company returns the function for rounds.company. A spec may fail because of what another has left behind. It first runs
 // after those specs that precede it in Ginkgo's order, the nearest first, and then after any others.
-func (g *Goal) company(order [][]string, seed uint64) func(number int) []string {
+func (g *ReportedFailure) company(order [][]string, seed uint64) func(number int) []string {
 	own, earlier := g.position(order)
 	if own < 0 || len(order) == 1 && len(earlier) == 0 {
 		return nil

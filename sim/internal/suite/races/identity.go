@@ -18,7 +18,7 @@ import (
 // A blame is the code that a fix would change. Races with the same blame are one.
 type blame struct {
 	// lines are innermost first.
-	lines []wire.Frame
+	lines []wire.StackLine
 	// helper, if set, is the function of the tests that holds the line. One wait in it usually cures all its lines.
 	helper string
 	// isController reports that the lines are a controller's, and detail tells apart several mistakes at them.
@@ -37,7 +37,7 @@ func blameFor(o *suite.Operation) blame {
 	return blame{lines: lineAndCaller(o.Stack)}
 }
 
-func blameInTest(stack []wire.Frame) blame {
+func blameInTest(stack []wire.StackLine) blame {
 	b := blame{lines: stack[:min(len(stack), 1)]}
 	if len(stack) == 0 {
 		return b
@@ -50,7 +50,7 @@ func blameInTest(stack []wire.Frame) blame {
 }
 
 // identify returns the ID of a race. It digests the text of lines and not their numbers, so it survives edits elsewhere.
-func (s *Suite) identify(r *Race, b blame) string {
+func (s *BuiltSuite) identify(r *Race, b blame) string {
 	class, what := "suite race", b.helper
 	if b.isController {
 		class = "suite bug"
@@ -70,13 +70,13 @@ func (s *Suite) identify(r *Race, b blame) string {
 }
 
 // topFunction returns the declared function that contains a line.
-func topFunction(f wire.Frame) string {
+func topFunction(f wire.StackLine) string {
 	name, _, _ := strings.Cut(f.Function, ".func")
 	return name
 }
 
 // textOf returns a line, and how many equal lines precede it in its file.
-func (s *Suite) textOf(f wire.Frame) string {
+func (s *BuiltSuite) textOf(f wire.StackLine) string {
 	file, _ := os.ReadFile(s.Module.Absolute(f.File)) // without the file, the number has to do
 	lines := strings.Split(string(file), "\n")
 	if f.Line < 1 || f.Line > len(lines) {

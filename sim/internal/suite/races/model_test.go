@@ -22,7 +22,7 @@ import (
 
 // A model stands in for a test binary. Its specs compute the times of their operations, so a run takes microseconds.
 type model struct {
-	*Suite
+	*BuiltSuite
 	t     *testing.T
 	specs []modelSpec
 	// source holds the lines of the only file.
@@ -32,7 +32,7 @@ type model struct {
 
 	mu sync.Mutex
 	// rounds holds the runs that no schedule has decided, without the reference run.
-	rounds []*suite.Result
+	rounds []*suite.SuiteResult
 }
 
 type modelSpec struct {
@@ -42,7 +42,7 @@ type modelSpec struct {
 
 func newModel(t *testing.T, specs ...modelSpec) *model {
 	dir := t.TempDir()
-	m := &model{t: t, specs: specs, Suite: &Suite{Options: suite.Options{Seed: 1}, Dir: dir, Module: suite.Module{Dir: dir}}}
+	m := &model{t: t, specs: specs, BuiltSuite: &BuiltSuite{Options: suite.Options{Seed: 1}, Dir: dir, Module: suite.Module{Dir: dir}}}
 	for _, s := range specs {
 		m.source = append(m.source, s.name)
 	}
@@ -57,12 +57,12 @@ func (m *model) withLinesOnTop(lines ...string) *model {
 	return m
 }
 
-func (m *model) search(o Options) *Report {
+func (m *model) search(o Options) *SuiteReport {
 	m.t.Helper()
 	if o.Jobs = max(o.Jobs, 1); o.Run == nil {
 		o.Run = m.run
 	}
-	reports, err := Search(m.t.Context(), []*Suite{m.Suite}, o)
+	reports, err := Search(m.t.Context(), []*BuiltSuite{m.BuiltSuite}, o)
 	if err != nil {
 		m.t.Fatal(err)
 	}
@@ -81,8 +81,8 @@ func (m *model) onlyRace() *Race {
 	return r.Races[0]
 }
 
-func (m *model) run(_ context.Context, c suite.Case) (*suite.Result, error) {
-	r, specs := &suite.Result{Elapsed: time.Second}, slices.Clone(m.specs)
+func (m *model) run(_ context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
+	r, specs := &suite.SuiteResult{Elapsed: time.Second}, slices.Clone(m.specs)
 	if c.Seed != m.Seed {
 		rand.New(rand.NewPCG(c.Seed, 0)).Shuffle(len(specs), func(i, k int) { specs[i], specs[k] = specs[k], specs[i] })
 	}
@@ -116,16 +116,16 @@ func (m *model) run(_ context.Context, c suite.Case) (*suite.Result, error) {
 type play struct {
 	*suite.TestRun
 	model   *model
-	plan    *suite.Plan
-	earlier *suite.Result
+	plan    *suite.FaultPlan
+	earlier *suite.SuiteResult
 	counts  map[engine.Point]int
 }
 
 // stack returns the frames of a function with one line. The spec calls the functions of the test.
-func (p *play) stack(actor, function string) []wire.Frame {
-	all := []wire.Frame{{File: "model.go", Line: slices.Index(p.model.source, function) + 1, Function: function}}
+func (p *play) stack(actor, function string) []wire.StackLine {
+	all := []wire.StackLine{{File: "model.go", Line: slices.Index(p.model.source, function) + 1, Function: function}}
 	if actor == wire.ActorTest {
-		all = append(all, wire.Frame{File: "model.go", Line: slices.Index(p.model.source, p.Name) + 1, Function: "init.func1"})
+		all = append(all, wire.StackLine{File: "model.go", Line: slices.Index(p.model.source, p.Name) + 1, Function: "init.func1"})
 	}
 	return all
 }
@@ -194,7 +194,7 @@ func (p *play) expect(write *suite.Operation, limit time.Duration) {
 
 func (p *play) fail(function string) {
 	if stack := p.stack(wire.ActorTest, function); p.Failure == nil {
-		p.State, p.Failure = wire.Failed, &wire.Failure{Message: function + " fails", Place: stack[1], Stack: stack}
+		p.State, p.Failure = wire.Failed, &wire.FailedAssertion{Message: function + " fails", Place: stack[1], Stack: stack}
 	}
 }
 

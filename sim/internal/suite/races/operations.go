@@ -51,7 +51,7 @@ func deletesAnOwner(all []*suite.Operation) bool {
 	for _, o := range all {
 		for _, c := range o.Changes {
 			content := cmp.Or(c.After, c.Before).Content()
-			owners = append(owners, ownerref.UIDs(content)...)
+			owners = append(owners, ownerref.OwnerUIDs(content)...)
 			if object := (unstructured.Unstructured{Object: content}); c.After == nil || object.GetDeletionTimestamp() != nil {
 				deleted = append(deleted, string(object.GetUID()))
 			}
@@ -79,11 +79,13 @@ func failedRead(t *suite.TestRun) *suite.Operation {
 	if o == nil || o.IsWrite() || len(o.Stack) == 0 {
 		return nil
 	}
-	isAround := func(f wire.Frame) bool { return f.File == o.Stack[0].File && topFunction(f) == topFunction(o.Stack[0]) }
+	isAround := func(f wire.StackLine) bool {
+		return f.File == o.Stack[0].File && topFunction(f) == topFunction(o.Stack[0])
+	}
 	if slices.ContainsFunc(t.Failure.Stack, isAround) {
 		return o
 	}
-	i := slices.IndexFunc(o.Stack, func(f wire.Frame) bool { return slices.Index(t.Failure.Stack, f) == 0 })
+	i := slices.IndexFunc(o.Stack, func(f wire.StackLine) bool { return slices.Index(t.Failure.Stack, f) == 0 })
 	if i < 0 {
 		return nil
 	}

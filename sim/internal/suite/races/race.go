@@ -13,17 +13,17 @@ import (
 // A Race is one cause of failing tests, with its smallest schedule. Its files are relative to the suite's module.
 type Race struct {
 	ID    string
-	Class Class
+	Class RaceClass
 	// Test fails with Failure under Schedule.
 	Test     wire.Test
-	Failure  wire.Failure
+	Failure  wire.FailedAssertion
 	Schedule Schedule
 	// Trigger describes the schedule, and Evidence what the control runs have shown, with one clause in each entry.
 	Trigger, Evidence []string
 	// Sides are the operations that race, in the order in which the failing run has them.
-	Sides []Side
+	Sides []Contender
 	// Cause is the line to look at.
-	Cause wire.Frame
+	Cause wire.StackLine
 	// Also names the other tests that have failed for the same cause.
 	Also []string
 	// First is the number of the first round that has shown the race, and Runs counts its failures.
@@ -32,18 +32,18 @@ type Race struct {
 	IsUnfinished bool
 }
 
-// A Class says whose race it is. The values are stored in files.
-type Class string
+// A RaceClass says whose race it is. The values are stored in files.
+type RaceClass string
 
 // The values of Class.
 const (
-	ControllerBug Class = "controller"
-	TestRace      Class = "test"
-	Undecided     Class = "undecided"
+	ControllerBug RaceClass = "controller"
+	TestRace      RaceClass = "test"
+	Undecided     RaceClass = "undecided"
 )
 
 // Text returns the class as people read it.
-func (c Class) Text() string {
+func (c RaceClass) Text() string {
 	switch c {
 	case ControllerBug:
 		return "bug of the controller"
@@ -53,19 +53,19 @@ func (c Class) Text() string {
 	return "undecided race"
 }
 
-// A Side is one of two operations that race.
-type Side struct {
+// A Contender is one of two operations that race.
+type Contender struct {
 	// Text is a clause such as "the test gets Pod default/web".
 	Text string
 	// Stack holds the lines of the suite's module, innermost first. It is empty for the request of a library.
-	Stack []wire.Frame
+	Stack []wire.StackLine
 	// Test and Point find the operation in the run of the race's schedule. Both are empty for the failed assertion, and for
 	// an operation that the run has not come to.
 	Test, Point string
 }
 
 // String returns the text with the line and its caller.
-func (s Side) String() string {
+func (s Contender) String() string {
 	text, joint := s.Text, " at "
 	for _, f := range lineAndCaller(s.Stack) {
 		text, joint = text+joint+f.String(), ", called at "
@@ -75,19 +75,19 @@ func (s Side) String() string {
 
 // lineAndCaller returns the frames of a stack that tell most: the innermost, and its first caller in another file or else in
 // another function, because many requests go through one wrapper. A test's interceptor in a controller's client is left out.
-func lineAndCaller(stack []wire.Frame) []wire.Frame {
-	inTest := func(f wire.Frame) bool { return strings.HasSuffix(f.File, "_test.go") }
+func lineAndCaller(stack []wire.StackLine) []wire.StackLine {
+	inTest := func(f wire.StackLine) bool { return strings.HasSuffix(f.File, "_test.go") }
 	for len(stack) > 1 && inTest(stack[0]) && !inTest(stack[len(stack)-1]) {
 		stack = stack[1:]
 	}
-	i := slices.IndexFunc(stack, func(f wire.Frame) bool { return f.File != stack[0].File })
+	i := slices.IndexFunc(stack, func(f wire.StackLine) bool { return f.File != stack[0].File })
 	if i < 0 {
-		i = slices.IndexFunc(stack, func(f wire.Frame) bool { return topFunction(f) != topFunction(stack[0]) })
+		i = slices.IndexFunc(stack, func(f wire.StackLine) bool { return topFunction(f) != topFunction(stack[0]) })
 	}
 	if i < 0 {
 		return stack[:min(len(stack), 1)]
 	}
-	return []wire.Frame{stack[0], stack[i]}
+	return []wire.StackLine{stack[0], stack[i]}
 }
 
 // Compare puts bugs of the controller first, and then the races that need the least bad luck.
@@ -101,9 +101,9 @@ func Compare(a, b *Race) int {
 	return cmp.Or(cmp.Compare(a.Schedule.BadLuck(), b.Schedule.BadLuck()), cmp.Compare(a.ID, b.ID))
 }
 
-// A Report is the result of searching one suite.
-type Report struct {
-	Suite *Suite
+// A SuiteReport is the result of searching one suite.
+type SuiteReport struct {
+	Suite *BuiltSuite
 	// Races are sorted by Compare.
 	Races []*Race
 	// NoVerdict, if set, says why the suite could not be searched.
@@ -122,7 +122,7 @@ type Report struct {
 	// Trials counts the schedules that cover each place of each test once, and Tried those of them that have run.
 	Trials, Tried int
 	// Advice describes hot loops, retries without back-off and recovered panics.
-	Advice []Advice
+	Advice []Caution
 	// Specs names all Ginkgo specs of the suite, whatever the filters select.
 	Specs []string
 }
@@ -130,7 +130,7 @@ type Report struct {
 // A Failed is a failure that is not a Race.
 type Failed struct {
 	Test    wire.Test
-	Failure wire.Failure
+	Failure wire.FailedAssertion
 	// NeedsError reports that the run had a failed request, so that the failure is more likely to be excused than not.
 	NeedsError bool
 	Reason     string
@@ -141,7 +141,7 @@ func failedOf(t *suite.TestRun, reason string) Failed {
 }
 
 // siteOf returns the line of a failure. A crash has none, so its test stands in.
-func siteOf(t wire.Test, f *wire.Failure) string {
+func siteOf(t wire.Test, f *wire.FailedAssertion) string {
 	if f.Place.File == "" {
 		return t.Name
 	}

@@ -14,26 +14,26 @@ import (
 
 // A Replayed is what has become of a saved schedule.
 type Replayed struct {
-	Outcome Outcome
+	Outcome RaceStatus
 	// Failure and Schedule are set for the outcomes Fails, FailsNearby and FailsAnyway.
-	Failure  *wire.Failure
+	Failure  *wire.FailedAssertion
 	Schedule Schedule
 	// Unapplied lists the points of the saved faults that the run no longer has.
 	Unapplied []string
 	// Other, if set, is a failure of the saved schedule or of a similar one that has another cause.
-	Other *wire.Failure
+	Other *wire.FailedAssertion
 	// Nearby counts the other schedules that have run, and Longest is their longest delay.
 	Nearby  int
 	Longest time.Duration
 }
 
-// An Outcome says whether a saved race is still there.
-type Outcome int
+// A RaceStatus says whether a saved race is still there.
+type RaceStatus int
 
 // The values of Outcome.
 const (
 	// Inconclusive means that a run got stuck or was interrupted, or that the suite's set-up has failed.
-	Inconclusive Outcome = iota
+	Inconclusive RaceStatus = iota
 	// Absent means that the suite no longer has the test, or skips it.
 	Absent
 	// FailsAnyway means that the test fails without the faults too.
@@ -46,7 +46,7 @@ const (
 
 // Replay runs a saved schedule. If that passes, it runs similar ones, because any change to the code shifts times and
 // numbers. It uses the options Run and Jobs.
-func Replay(ctx context.Context, s *Suite, saved *Race, o Options) (r Replayed, err error) {
+func Replay(ctx context.Context, s *BuiltSuite, saved *Race, o Options) (r Replayed, err error) {
 	err = (&loop.Loop{Jobs: o.Jobs}).Do(ctx, func(t *loop.T) { r = newSearch(s, o).replay(t, saved) })
 	return r, err
 }
@@ -109,14 +109,14 @@ func (s *search) replay(t *loop.T, race *Race) (r Replayed) {
 }
 
 // analysisOf returns the analysis of a schedule that needs no shrinking. Its last test has failed in the run r.
-func (s *search) analysisOf(t *loop.T, schedule Schedule, r *suite.Result) *analysis {
+func (s *search) analysisOf(t *loop.T, schedule Schedule, r *suite.SuiteResult) *analysis {
 	a := newAnalysis(t, s, &suspect{test: r.Test(schedule.Last().Name)})
 	a.schedule, a.result, a.failing = schedule, r, a.suspect.test
 	return a
 }
 
 // Unapplied returns the points of the faults that a run of the schedule has not come to.
-func (s Schedule) Unapplied(r *suite.Result) (points []string) {
+func (s Schedule) Unapplied(r *suite.SuiteResult) (points []string) {
 	for _, e := range s.Entries {
 		for _, f := range e.Faults {
 			if t := r.Test(e.Name); t == nil || !slices.Contains(t.Faults, f) {
@@ -132,7 +132,7 @@ const usualMoves, movesIfUnapplied = 3, 12
 
 // nearby returns the schedules that resemble a saved one, whose run is r: with longer delays, with a write that keeps failing,
 // with each fault at similar operations, and with other seeds if the schedule depends on chance.
-func nearby(saved Schedule, r *suite.Result, isUnapplied bool) (all []Schedule) {
+func nearby(saved Schedule, r *suite.SuiteResult, isUnapplied bool) (all []Schedule) {
 	add := func(s Schedule) { all = append(all, s) }
 	waits := r.Test(saved.Last().Name).Waits
 	long := limitsOf(waits).long

@@ -34,7 +34,7 @@ func TestReplayAfterAnEdit(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		before, after func(*play)
-		want          Outcome
+		want          RaceStatus
 		unapplied     int
 	}{
 		"the same race":                    {hastySpec, hastySpec, Fails, 0},
@@ -53,7 +53,7 @@ func TestReplayAfterAnEdit(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			saved := newModel(t, modelSpec{"spec", c.before}).onlyRace()
 			m := newModel(t, modelSpec{"new", brokenSpec}, modelSpec{"spec", c.after}).withLinesOnTop("// A comment.")
-			r, err := Replay(t.Context(), m.Suite, saved, Options{Run: m.run, Jobs: 2})
+			r, err := Replay(t.Context(), m.BuiltSuite, saved, Options{Run: m.run, Jobs: 2})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -68,15 +68,15 @@ func TestAReplayThatDoesNotReachItsTest(t *testing.T) {
 	m := newModel(t, modelSpec{"spec", hastySpec})
 	saved := m.onlyRace()
 	for name, c := range map[string]struct {
-		result suite.Result
-		want   Outcome
+		result suite.SuiteResult
+		want   RaceStatus
 	}{
-		"the spec is gone":      {suite.Result{}, Absent},
-		"the set-up fails":      {suite.Result{ExitCode: 1}, Inconclusive},
-		"its predecessor fails": {suite.Result{Tests: []*suite.TestRun{{Failure: &wire.Failure{}}, {Test: saved.Test, State: wire.Skipped}}}, Inconclusive},
-		"the run is stuck":      {suite.Result{Ending: suite.Hung}, Inconclusive},
+		"the spec is gone":      {suite.SuiteResult{}, Absent},
+		"the set-up fails":      {suite.SuiteResult{ExitCode: 1}, Inconclusive},
+		"its predecessor fails": {suite.SuiteResult{Tests: []*suite.TestRun{{Failure: &wire.FailedAssertion{}}, {Test: saved.Test, State: wire.Skipped}}}, Inconclusive},
+		"the run is stuck":      {suite.SuiteResult{Ending: suite.Hung}, Inconclusive},
 	} {
-		if r, err := Replay(t.Context(), m.Suite, saved, Options{Run: ends(c.result), Jobs: 1}); err != nil || r.Outcome != c.want {
+		if r, err := Replay(t.Context(), m.BuiltSuite, saved, Options{Run: ends(c.result), Jobs: 1}); err != nil || r.Outcome != c.want {
 			t.Errorf("%s: got the outcome %v and the error %v, want %v", name, r.Outcome, err, c.want)
 		}
 	}
@@ -87,7 +87,7 @@ func TestAnInterruptedReplayDoesNotPass(t *testing.T) {
 	m := newModel(t, modelSpec{"spec", sleepingSpec})
 	for runs := range 12 {
 		ctx, run := m.interrupted(runs)
-		if r, _ := Replay(ctx, m.Suite, saved, Options{Run: run, Jobs: 1}); r.Outcome != Inconclusive && r.Outcome != FailsNearby {
+		if r, _ := Replay(ctx, m.BuiltSuite, saved, Options{Run: run, Jobs: 1}); r.Outcome != Inconclusive && r.Outcome != FailsNearby {
 			t.Errorf("after %d runs: %+v", runs, r)
 		}
 	}

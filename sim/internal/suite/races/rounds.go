@@ -12,7 +12,7 @@ import (
 type round struct {
 	number int
 	seed   uint64
-	plan   *suite.Plan
+	plan   *suite.FaultPlan
 	// covers names the tests whose rules are trials, and not random ones.
 	covers map[string]bool
 	isRest bool // see rounds.rest
@@ -27,7 +27,7 @@ type rounds struct {
 	dealt int
 	// company, if set, returns other tests for a round to run, or nil.
 	company func(number int) []string
-	tests   []string // suite.Plan.Tests
+	tests   []string // suite.FaultPlan.Tests
 }
 
 // A subject is a test that passes without faults.
@@ -44,7 +44,7 @@ const chanceInterval = 8
 
 func (all *rounds) next() round {
 	all.dealt++
-	r := round{number: all.dealt, seed: all.seed, plan: &suite.Plan{Rules: map[string]suite.Rule{}}, covers: map[string]bool{}}
+	r := round{number: all.dealt, seed: all.seed, plan: &suite.FaultPlan{Rules: map[string]suite.Rule{}}, covers: map[string]bool{}}
 	r.plan.Tests = all.tests
 	var company []string
 	if all.company != nil {
@@ -78,7 +78,7 @@ func (all *rounds) deal(s *subject) suite.Rule {
 // rest returns a round with the trials that another one has not reached, as after a failure in an Ordered container.
 func (all *rounds) rest(of round, order [][]string) round {
 	rules := of.plan.Rules
-	of.plan, of.isRest = &suite.Plan{Rules: map[string]suite.Rule{}}, true
+	of.plan, of.isRest = &suite.FaultPlan{Rules: map[string]suite.Rule{}}, true
 	for _, s := range all.subjects {
 		if slices.ContainsFunc(append(groupOf(s.name, order), s.name), func(name string) bool { return of.covers[name] }) {
 			of.plan.Tests = append(append(of.plan.Tests, s.parents...), s.name)

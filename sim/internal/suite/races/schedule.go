@@ -11,20 +11,20 @@ import (
 
 // A Schedule decides a run of a suite. Its methods return changed copies.
 type Schedule struct {
-	// Seed decides random names and the order of maps. Goroutines is as in suite.Plan.
+	// Seed decides random names and the order of maps. Goroutines is as in suite.FaultPlan.
 	Seed, Goroutines uint64
 	// Entries are the only tests that run, with the Go tests around them. The last one is the test that fails.
-	Entries []Entry
+	Entries []FaultedTest
 }
 
-// An Entry is a Go test or a spec with its faults.
-type Entry struct {
+// A FaultedTest is a Go test or a spec with its faults.
+type FaultedTest struct {
 	Name   string
 	Faults fault.Schedule
 }
 
 // Last returns the entry of the test that fails.
-func (s Schedule) Last() Entry { return s.Entries[len(s.Entries)-1] }
+func (s Schedule) Last() FaultedTest { return s.Entries[len(s.Entries)-1] }
 
 // Faults returns the faults of all entries.
 func (s Schedule) Faults() (all fault.Schedule) {
@@ -35,8 +35,8 @@ func (s Schedule) Faults() (all fault.Schedule) {
 }
 
 // Plan returns the plan of a run that ends with the last test.
-func (s Schedule) Plan() *suite.Plan {
-	p := &suite.Plan{Goroutines: s.Goroutines, Faults: map[string]fault.Schedule{}, Until: s.Last().Name, KeepsPassed: true}
+func (s Schedule) Plan() *suite.FaultPlan {
+	p := &suite.FaultPlan{Goroutines: s.Goroutines, Faults: map[string]fault.Schedule{}, Until: s.Last().Name, KeepsPassed: true}
 	for _, e := range s.Entries {
 		p.Tests, p.Faults[e.Name] = append(p.Tests, e.Name), append(p.Faults[e.Name], e.Faults...)
 	}
@@ -73,7 +73,7 @@ func (s Schedule) longestDelay() (longest time.Duration) {
 
 func (s Schedule) hasErrors() bool { return slices.ContainsFunc(s.Faults(), suite.IsError) }
 
-func (s Schedule) withEntries(entries ...[]Entry) Schedule {
+func (s Schedule) withEntries(entries ...[]FaultedTest) Schedule {
 	s.Entries = slices.Concat(entries...)
 	return s
 }

@@ -14,20 +14,20 @@ import (
 
 // Options are the settings of a search.
 type Options struct {
-	Run  Runner
+	Run  CaseRunner
 	Jobs int
 	// Budget is the number of rounds for each suite, in all shards together. With 0, only the context ends the search.
 	Budget int
 	// Shard, from 1 to Shards, selects a part of the rounds. Both are 0 for all rounds.
 	Shard, Shards int
 	// Goal, if set, replaces the filters of the suite.
-	Goal *Goal
+	Goal *ReportedFailure
 	// Found, if set, is called for each new race.
-	Found func(*Suite, *Race)
+	Found func(*BuiltSuite, *Race)
 }
 
 // Search searches suites side by side, and returns a report for each. ctx carries the stages of package stop.
-func Search(ctx context.Context, suites []*Suite, o Options) ([]*Report, error) {
+func Search(ctx context.Context, suites []*BuiltSuite, o Options) ([]*SuiteReport, error) {
 	var searches []*search
 	err := (&loop.Loop{Jobs: o.Jobs}).Do(ctx, func(t *loop.T) {
 		for _, s := range suites {
@@ -38,7 +38,7 @@ func Search(ctx context.Context, suites []*Suite, o Options) ([]*Report, error) 
 			t.Spawn(loop.SuiteRound, one.explore)
 		}
 	})
-	reports := make([]*Report, len(searches))
+	reports := make([]*SuiteReport, len(searches))
 	for i, s := range searches {
 		reports[i] = s.conclude()
 	}
@@ -50,24 +50,24 @@ const sharedStint = 2
 
 // A search is the state that the tasks of one suite share.
 type search struct {
-	Report
+	SuiteReport
 	options Options
 	rounds  rounds
 	stint   int
-	// cost is that of all rounds so far, and maxOperations is as in suite.Plan.
+	// cost is that of all rounds so far, and maxOperations is as in suite.FaultPlan.
 	cost, maxOperations int
 	docket
 }
 
-func newSearch(s *Suite, o Options) *search {
+func newSearch(s *BuiltSuite, o Options) *search {
 	return &search{
-		Report: Report{Suite: s}, options: o, stint: math.MaxInt, rounds: rounds{seed: s.Seed, uses: map[string]int{}},
+		SuiteReport: SuiteReport{Suite: s}, options: o, stint: math.MaxInt, rounds: rounds{seed: s.Seed, uses: map[string]int{}},
 		docket: docket{analysed: map[string]int{}, explained: map[string]*Race{}},
 	}
 }
 
 // run makes one run. It returns nil if the search has ended.
-func (s *search) run(t *loop.T, c suite.Case) *suite.Result {
+func (s *search) run(t *loop.T, c suite.Invocation) *suite.SuiteResult {
 	return resultOf(t, t.One(s.caseFor(t, c)))
 }
 
@@ -124,7 +124,7 @@ func (s *search) prepare(t *loop.T) bool {
 			continue
 		}
 		if test.Kind != wire.SuiteNode && !test.HasSpecs && len(s.Broken) < maxUnprovoked {
-			found := newSuspect(round{seed: s.Suite.Seed, plan: &suite.Plan{}}, r, test, len(s.Broken) > 0)
+			found := newSuspect(round{seed: s.Suite.Seed, plan: &suite.FaultPlan{}}, r, test, len(s.Broken) > 0)
 			t.Spawn(loop.UnprovokedSuspect, func(t *loop.T) { s.settleUnprovoked(t, found) })
 		}
 		s.Broken = append(s.Broken, failedOf(test, ""))
@@ -148,10 +148,10 @@ func (s *search) prepare(t *loop.T) bool {
 }
 
 // reference runs the selected tests without faults. A goal's spec that fails alone gets the earlier specs of its Ordered container.
-func (s *search) reference(t *loop.T) *suite.Result {
-	run := func(tests []string) *suite.Result {
+func (s *search) reference(t *loop.T) *suite.SuiteResult {
+	run := func(tests []string) *suite.SuiteResult {
 		s.rounds.tests = tests
-		return s.run(t, s.Suite.Case(s.Suite.Seed, &suite.Plan{Search: wire.Search{Tests: tests}, KeepsPassed: true}))
+		return s.run(t, s.Suite.Case(s.Suite.Seed, &suite.FaultPlan{SearchSettings: wire.SearchSettings{Tests: tests}, KeepsPassed: true}))
 	}
 	g := s.options.Goal
 	if g == nil {
@@ -172,7 +172,7 @@ func (s *search) isSubject(name string) bool {
 }
 
 // examine counts the trials of a round, and passes its failures on to the analysts.
-func (s *search) examine(t *loop.T, of round, r *suite.Result) {
+func (s *search) examine(t *loop.T, of round, r *suite.SuiteResult) {
 	if s.Advice = withAdvice(s.Advice, r, s.Suite.Module); !r.HasVerdict() {
 		s.noteStuck(of, r)
 	}
@@ -206,17 +206,17 @@ func (s *search) examine(t *loop.T, of round, r *suite.Result) {
 }
 
 // noteStuck says during which test a round has ended without a verdict.
-func (s *search) noteStuck(of round, r *suite.Result) {
+func (s *search) noteStuck(of round, r *suite.SuiteResult) {
 	if !of.isRest {
 		s.Stuck++
 	}
 	for _, test := range r.Unfinished {
-		s.Excused = withFailed(s.Excused, Failed{Test: test, Failure: wire.Failure{Message: r.Detail}, Reason: "the simulation got stuck, so the test has no verdict"})
+		s.Excused = withFailed(s.Excused, Failed{Test: test, Failure: wire.FailedAssertion{Message: r.Detail}, Reason: "the simulation got stuck, so the test has no verdict"})
 	}
 }
 
 // conclude completes the report when all tasks have ended.
-func (s *search) conclude() *Report {
+func (s *search) conclude() *SuiteReport {
 	for _, left := range slices.Concat(s.interrupted, s.waiting) {
 		if s.explained[siteOf(left.test.Test, left.test.Failure)] == nil {
 			s.Unsettled = withFailed(s.Unsettled, failedOf(left.test, ""))
@@ -225,5 +225,5 @@ func (s *search) conclude() *Report {
 	isExplained := func(f Failed) bool { return s.explained[siteOf(f.Test, &f.Failure)] != nil }
 	s.Excused, s.Unrepeatable = slices.DeleteFunc(s.Excused, isExplained), slices.DeleteFunc(s.Unrepeatable, isExplained)
 	slices.SortFunc(s.Races, Compare)
-	return &s.Report
+	return &s.SuiteReport
 }

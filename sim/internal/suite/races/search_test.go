@@ -27,7 +27,7 @@ func testsOf(all []Failed) (names []string) {
 
 func TestEachCauseIsOneRaceAndBugsComeFirst(t *testing.T) {
 	announced := 0
-	r := mixedModel(t).search(Options{Budget: ampleBudget, Found: func(*Suite, *Race) { announced++ }})
+	r := mixedModel(t).search(Options{Budget: ampleBudget, Found: func(*BuiltSuite, *Race) { announced++ }})
 	var got []string
 	for _, race := range r.Races {
 		got = append(got, fmt.Sprint(race.Class, " in ", race.Cause.Function, " fails ", 1+len(race.Also)))
@@ -166,7 +166,7 @@ func TestShardsDivideTheRounds(t *testing.T) {
 
 func TestEachSuiteGetsTheBudget(t *testing.T) {
 	sound, hasty := newModel(t, modelSpec{"spec", soundSpec}), newModel(t, modelSpec{"spec", hastySpec})
-	reports, err := Search(t.Context(), []*Suite{sound.Suite, hasty.Suite}, Options{Jobs: 2, Budget: 9, Run: func(ctx context.Context, c suite.Case) (*suite.Result, error) {
+	reports, err := Search(t.Context(), []*BuiltSuite{sound.BuiltSuite, hasty.BuiltSuite}, Options{Jobs: 2, Budget: 9, Run: func(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
 		return map[string]*model{sound.Dir: sound, hasty.Dir: hasty}[c.Dir].run(ctx, c)
 	}})
 	if err != nil {
@@ -186,7 +186,7 @@ func TestASearchForAReportedFailure(t *testing.T) {
 		"an error that envtest lacks": {swallowingController, nil},
 	} {
 		m := newModel(t, modelSpec{"reported", c.body}, modelSpec{"untidy", soundSpec}, modelSpec{"other", awaits("Service", 0)})
-		r := m.search(Options{Budget: ampleBudget, Goal: &Goal{Tests: []string{"reported"}, Matches: func(*wire.Failure) bool { return true }}})
+		r := m.search(Options{Budget: ampleBudget, Goal: &ReportedFailure{Tests: []string{"reported"}, Matches: func(*wire.FailedAssertion) bool { return true }}})
 		var got [][]string
 		for _, race := range r.Races {
 			got = append(got, race.Schedule.Plan().Tests)
@@ -196,34 +196,34 @@ func TestASearchForAReportedFailure(t *testing.T) {
 	}
 }
 
-func ends(r suite.Result) Runner {
-	return func(context.Context, suite.Case) (*suite.Result, error) { return &r, nil }
+func ends(r suite.SuiteResult) CaseRunner {
+	return func(context.Context, suite.Invocation) (*suite.SuiteResult, error) { return &r, nil }
 }
 
 func TestASuiteThatCannotBeSearched(t *testing.T) {
 	m := newModel(t)
-	for want, result := range map[string]suite.Result{"a busy loop": {Ending: suite.Hung, Detail: "a busy loop"}, "exit code 2": {Ending: suite.Crashed, ExitCode: 2}, "exit code 1": {ExitCode: 1}} {
+	for want, result := range map[string]suite.SuiteResult{"a busy loop": {Ending: suite.Hung, Detail: "a busy loop"}, "exit code 2": {Ending: suite.Crashed, ExitCode: 2}, "exit code 1": {ExitCode: 1}} {
 		if r := m.search(Options{Budget: 5, Run: ends(result)}); !strings.Contains(r.NoVerdict, want) || r.Rounds > 0 {
 			t.Errorf("want no rounds and no verdict because of %s, got %+v", want, r)
 		}
 	}
 	missing := errors.New("no binary")
-	_, err := Search(t.Context(), []*Suite{m.Suite}, Options{Jobs: 1, Run: func(context.Context, suite.Case) (*suite.Result, error) { return nil, missing }})
+	_, err := Search(t.Context(), []*BuiltSuite{m.BuiltSuite}, Options{Jobs: 1, Run: func(context.Context, suite.Invocation) (*suite.SuiteResult, error) { return nil, missing }})
 	if !errors.Is(err, missing) {
 		t.Errorf("got the error %v, want %v", err, missing)
 	}
 }
 
-// interrupted returns a Runner that ends a context after some runs, and abandons all later ones.
-func (m *model) interrupted(after int) (context.Context, Runner) {
+// interrupted returns a CaseRunner that ends a context after some runs, and abandons all later ones.
+func (m *model) interrupted(after int) (context.Context, CaseRunner) {
 	ctx, cancel := context.WithCancel(m.t.Context())
 	m.t.Cleanup(cancel)
-	return ctx, func(ctx context.Context, c suite.Case) (*suite.Result, error) {
+	return ctx, func(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
 		if after--; after >= 0 {
 			return m.run(ctx, c)
 		}
 		cancel()
-		return &suite.Result{Ending: suite.Interrupted}, nil
+		return &suite.SuiteResult{Ending: suite.Interrupted}, nil
 	}
 }
 
@@ -231,9 +231,9 @@ func TestAnInterruptNeitherLosesNorMisjudgesAFailure(t *testing.T) {
 	for runs := range 40 {
 		m := newModel(t, modelSpec{"hasty", hastySpec}, modelSpec{"counts", countingSpec})
 		ctx, run := m.interrupted(runs)
-		reports, _ := Search(ctx, []*Suite{m.Suite}, Options{Jobs: 1, Run: run})
+		reports, _ := Search(ctx, []*BuiltSuite{m.BuiltSuite}, Options{Jobs: 1, Run: run})
 		r := reports[0]
-		hasFailed := slices.ContainsFunc(m.rounds[:r.Rounds], func(round *suite.Result) bool { return round.Test("hasty").Failure != nil })
+		hasFailed := slices.ContainsFunc(m.rounds[:r.Rounds], func(round *suite.SuiteResult) bool { return round.Test("hasty").Failure != nil })
 		if hasFailed && len(r.Races)+len(r.Unsettled) == 0 || len(r.Unrepeatable) > 0 || runs == 0 && r.NoVerdict == "" {
 			t.Errorf("after %d runs, the report hides how far the search has come: %+v", runs, r)
 		}
@@ -246,9 +246,9 @@ func TestAnInterruptNeitherLosesNorMisjudgesAFailure(t *testing.T) {
 }
 
 func TestArgumentsOfRuns(t *testing.T) {
-	s := &Suite{Options: suite.Options{Seed: 1}, Args: strings.Fields("-test.v=true -test.count 3 -ginkgo.focus web -ginkgo.fail-fast -ginkgo.junit-report=out.xml -ginkgo.seed=5 -own=1")}
+	s := &BuiltSuite{Options: suite.Options{Seed: 1}, Args: strings.Fields("-test.v=true -test.count 3 -ginkgo.focus web -ginkgo.fail-fast -ginkgo.junit-report=out.xml -ginkgo.seed=5 -own=1")}
 	args := func(seed uint64, tests ...string) string {
-		return strings.Join(s.Case(seed, &suite.Plan{Search: wire.Search{Tests: tests}}).Args, " ")
+		return strings.Join(s.Case(seed, &suite.FaultPlan{SearchSettings: wire.SearchSettings{Tests: tests}}).Args, " ")
 	}
 	expectEqual(t, "a round", args(1), "-ginkgo.focus web -ginkgo.seed=5 -own=1")
 	expectEqual(t, "a round in another order", args(2), "-ginkgo.focus web -own=1")

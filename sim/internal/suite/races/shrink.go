@@ -47,7 +47,7 @@ const otherSeeds = 3
 // narrow removes the tests that the failure does not need.
 func (a *analysis) narrow() bool {
 	whole := a.suspect.schedule
-	var parents, others []Entry
+	var parents, others []FaultedTest
 	for _, e := range whole.Entries[:len(whole.Entries)-1] {
 		if slices.Contains(a.suspect.test.Parents, e.Name) {
 			parents = append(parents, e)
@@ -55,7 +55,9 @@ func (a *analysis) narrow() bool {
 			others = append(others, e)
 		}
 	}
-	after := func(earlier []Entry) Schedule { return whole.withEntries(parents, earlier, []Entry{whole.Last()}) }
+	after := func(earlier []FaultedTest) Schedule {
+		return whole.withEntries(parents, earlier, []FaultedTest{whole.Last()})
+	}
 	alone := after(nil)
 	if a.needsBadLuck(alone) || (len(others) == 0 || a.suspect.isUnprovoked) && a.keeps(alone) {
 		return true
@@ -74,11 +76,11 @@ func (a *analysis) narrow() bool {
 		return a.needsBadLuck(s) || passesAlone && a.fails(s) && len(a.siblingsIn(s.Entries)) == len(siblings) &&
 			(len(whole.Faults()) == 0 || a.fails(whole.withoutFaults())) && a.keeps(s)
 	}
-	for _, earlier := range [][]Entry{others[max(len(others)-1, 0):], siblings, others} {
+	for _, earlier := range [][]FaultedTest{others[max(len(others)-1, 0):], siblings, others} {
 		if a.suspect.followsFailure && len(earlier) > max(len(siblings), 1) {
 			break // a long run would most likely show only that the earlier failure has left something behind
 		}
-		works := func(some []Entry) bool { return !a.failsEarlier(after(some)) && suffices(after(some)) }
+		works := func(some []FaultedTest) bool { return !a.failsEarlier(after(some)) && suffices(after(some)) }
 		if works(earlier) {
 			if len(a.siblingsIn(earlier)) < len(earlier) { // the steps of an Ordered container are seldom needless
 				faults.Fewest(earlier, works)
@@ -91,8 +93,10 @@ func (a *analysis) narrow() bool {
 }
 
 // siblingsIn returns the entries of the other specs in the suspect's Ordered container.
-func (a *analysis) siblingsIn(all []Entry) []Entry {
-	return slices.DeleteFunc(slices.Clone(all), func(e Entry) bool { return e.Name == a.suspect.test.Name || !slices.Contains(a.suspect.group, e.Name) })
+func (a *analysis) siblingsIn(all []FaultedTest) []FaultedTest {
+	return slices.DeleteFunc(slices.Clone(all), func(e FaultedTest) bool {
+		return e.Name == a.suspect.test.Name || !slices.Contains(a.suspect.group, e.Name)
+	})
 }
 
 func (a *analysis) failsWithOtherSeed(s Schedule) bool {
@@ -106,13 +110,13 @@ func (a *analysis) failsWithOtherSeed(s Schedule) bool {
 
 // inheritsLateEvents runs the suspect alone with the late watches of the test before it. Events wait behind a late one, even
 // if another test has begun.
-func (a *analysis) inheritsLateEvents(alone Schedule, previous Entry) bool {
+func (a *analysis) inheritsLateEvents(alone Schedule, previous FaultedTest) bool {
 	i := slices.IndexFunc(previous.Faults, func(f engine.Fault) bool { return f.Verb() == engine.VerbDeliver })
 	if i < 0 {
 		return false
 	}
 	f := previous.Faults[i]
-	t := a.testIn(a.runChanged(alone, func(c *suite.Case) {
+	t := a.testIn(a.runChanged(alone, func(c *suite.Invocation) {
 		c.Plan.Rules = map[string]suite.Rule{alone.Last().Name: late(during(resembles(f), f.Delay), f.Delay)}
 	}))
 	return a.failsAgain(t) && a.keeps(alone.withFaults(len(alone.Entries)-1, t.Faults))

@@ -17,10 +17,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
-// A Suite is a built test binary, with all that its runs have in common.
-type Suite struct {
+// A BuiltSuite is a built test binary, with all that its runs have in common.
+type BuiltSuite struct {
 	suite.Options
-	// Binary, Args, Dir, Env and Module are as in suite.Case. The binary has a temporary folder of its own.
+	// Binary, Args, Dir, Env and Module are as in suite.Invocation. The binary has a temporary folder of its own.
 	Binary string
 	Args   suite.Args
 	Dir    string
@@ -31,7 +31,7 @@ type Suite struct {
 }
 
 // Package returns the suite's folder relative to its module, as the go command takes it: "./internal/controller".
-func (s *Suite) Package() string {
+func (s *BuiltSuite) Package() string {
 	return strings.TrimSuffix("./"+s.Module.Relative(s.Dir+"/"), "/")
 }
 
@@ -48,7 +48,7 @@ var (
 )
 
 // SearchArgs returns the arguments that decide which tests a round runs, and what those do.
-func (s *Suite) SearchArgs() suite.Args {
+func (s *BuiltSuite) SearchArgs() suite.Args {
 	return slices.DeleteFunc(slices.Clone(s.Args.Without(runFlags...)), func(arg string) bool {
 		name, _, _ := strings.Cut(strings.TrimLeft(arg, "-"), "=")
 		return slices.Contains(runSwitches, name)
@@ -56,27 +56,27 @@ func (s *Suite) SearchArgs() suite.Args {
 }
 
 // ReplayArgs returns the arguments that the run of a Schedule needs.
-func (s *Suite) ReplayArgs() suite.Args { return s.SearchArgs().Without(filterFlags...) }
+func (s *BuiltSuite) ReplayArgs() suite.Args { return s.SearchArgs().Without(filterFlags...) }
 
 // Case returns the run of a plan. Its output is discarded.
-func (s *Suite) Case(seed uint64, p *suite.Plan) suite.Case {
+func (s *BuiltSuite) Case(seed uint64, p *suite.FaultPlan) suite.Invocation {
 	args := s.SearchArgs()
 	if p.Tests != nil {
 		args = s.ReplayArgs()
 	} else if seed != s.Seed { // the seed is meant to shuffle the specs too
 		args = args.Without("ginkgo.seed")
 	}
-	c := suite.Case{Options: s.Options, Binary: s.Binary, Dir: s.Dir, Env: s.Env, Module: s.Module, Plan: p, Stdout: io.Discard, Stderr: io.Discard}
+	c := suite.Invocation{Options: s.Options, Binary: s.Binary, Dir: s.Dir, Env: s.Env, Module: s.Module, Plan: p, Stdout: io.Discard, Stderr: io.Discard}
 	c.Seed, c.Args, p.Folder = seed, args, filepath.Dir(s.Binary)
 	return c
 }
 
-// A Runner makes one run.
-type Runner func(context.Context, suite.Case) (*suite.Result, error)
+// A CaseRunner makes one run.
+type CaseRunner func(context.Context, suite.Invocation) (*suite.SuiteResult, error)
 
-// Simulate returns the Runner that calls suite.Run. If the binary crashes or exits during a test, that test has failed.
-func Simulate(t *testing.T) Runner {
-	return func(ctx context.Context, c suite.Case) (*suite.Result, error) {
+// Simulate returns the CaseRunner that calls suite.Run. If the binary crashes or exits during a test, that test has failed.
+func Simulate(t *testing.T) CaseRunner {
+	return func(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
 		var last suite.Tail
 		c.Stderr = io.MultiWriter(c.Stderr, &last)
 		r, err := suite.Run(ctx, t, c)
@@ -85,7 +85,7 @@ func Simulate(t *testing.T) Runner {
 		}
 		for _, unfinished := range r.Unfinished {
 			if test := r.Test(unfinished.Name); test != nil && test.Failure == nil {
-				test.End, test.Failure = r.Elapsed, &wire.Failure{Message: "the test binary ends with exit code " + strconv.Itoa(r.ExitCode) + ":\n" + last.String()}
+				test.End, test.Failure = r.Elapsed, &wire.FailedAssertion{Message: "the test binary ends with exit code " + strconv.Itoa(r.ExitCode) + ":\n" + last.String()}
 			}
 		}
 		return r, nil
@@ -93,9 +93,9 @@ func Simulate(t *testing.T) Runner {
 }
 
 // caseFor returns the case with which a task of the loop asks for a run. resultOf gives that run's result.
-func (s *search) caseFor(t *loop.T, c suite.Case) loop.Case {
+func (s *search) caseFor(t *loop.T, c suite.Invocation) loop.Case {
 	c.Plan.MaxOperations = s.maxOperations
-	return loop.Case{World: loop.Fixed(func(loop.Case) loop.Result {
+	return loop.Case{World: loop.FixedWorld(func(loop.Case) loop.CaseResult {
 		ctx, cancel := context.WithCancel(context.WithoutCancel(t.Context()))
 		defer cancel()
 		defer stop.OnAbort(t.Context(), cancel)()
@@ -103,13 +103,13 @@ func (s *search) caseFor(t *loop.T, c suite.Case) loop.Case {
 		if err != nil || r.Ending == suite.Interrupted {
 			return loop.Skipped(err)
 		}
-		return loop.Result{Result: &simrun.Result{Status: simrun.Judged, Trace: &engine.Trace{}}, Digest: r, Cost: loop.CostOf(loop.SuiteStart, r.Operations)}
+		return loop.CaseResult{Result: &simrun.Result{Status: simrun.Judged, Trace: &engine.Trace{}}, Digest: r, Cost: loop.CostOf(loop.SuiteStart, r.Operations)}
 	})}
 }
 
 // resultOf returns nil if the case has not run to its end.
-func resultOf(t *loop.T, r loop.Result) *suite.Result {
+func resultOf(t *loop.T, r loop.CaseResult) *suite.SuiteResult {
 	t.Check(r.Err)
-	result, _ := r.Digest.(*suite.Result)
+	result, _ := r.Digest.(*suite.SuiteResult)
 	return result
 }

@@ -27,15 +27,15 @@ type suspect struct {
 	isRejected bool
 }
 
-func newSuspect(of round, r *suite.Result, test *suite.TestRun, followsFailure bool) *suspect {
+func newSuspect(of round, r *suite.SuiteResult, test *suite.TestRun, followsFailure bool) *suspect {
 	s := &suspect{round: of.number, test: test, followsFailure: followsFailure, isUnprovoked: of.number == 0, schedule: Schedule{Seed: of.seed, Goroutines: of.plan.Goroutines}}
 	own := slices.Index(r.Tests, test)
 	for i, other := range r.Tests {
 		if other.Kind != wire.SuiteNode && other.Name != test.Name && (i < own || other.End <= test.End && other.Start < test.End) {
-			s.schedule.Entries = append(s.schedule.Entries, Entry{other.Name, other.Faults})
+			s.schedule.Entries = append(s.schedule.Entries, FaultedTest{other.Name, other.Faults})
 		}
 	}
-	s.schedule.Entries = append(s.schedule.Entries, Entry{test.Name, test.Faults})
+	s.schedule.Entries = append(s.schedule.Entries, FaultedTest{test.Name, test.Faults})
 	s.group = groupOf(test.Name, r.Order)
 	hasErrors := slices.ContainsFunc(test.Faults, suite.IsError)
 	s.line = fmt.Sprint(siteOf(test.Test, test.Failure), hasErrors)

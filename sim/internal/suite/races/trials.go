@@ -141,7 +141,9 @@ func (s *survey) failWrites(add addTrial) {
 }
 
 // lineOf names the place in the code that makes a request.
-func lineOf(o *suite.Operation) string { return Side{Text: o.Point.Action(), Stack: o.Stack}.String() }
+func lineOf(o *suite.Operation) string {
+	return Contender{Text: o.Point.Action(), Stack: o.Stack}.String()
+}
 
 // firstAttempts matches the first write from each of some lines. The result serves one run.
 func firstAttempts(lines []string) matcher {

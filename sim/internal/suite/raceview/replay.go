@@ -16,13 +16,13 @@ import (
 
 // A View is one run of a race's schedule.
 type View struct {
-	Run *suite.Result
+	Run *suite.SuiteResult
 	// Test is the run of the race's test.
 	Test *suite.TestRun
 	// Rows is the timeline of the schedule's tests, with polling folded.
 	Rows []*Row
 
-	suite *races.Suite
+	suite *races.BuiltSuite
 	race  *races.Race
 	// unfolded holds all rows.
 	unfolded []*Row
@@ -32,23 +32,23 @@ type View struct {
 }
 
 // Case returns the run that New needs.
-func Case(s *races.Suite, race *races.Race) suite.Case {
+func Case(s *races.BuiltSuite, race *races.Race) suite.Invocation {
 	plan := race.Schedule.Plan()
 	plan.KeepsTrace = true
 	return s.Case(race.Schedule.Seed, plan)
 }
 
 // Replay runs the schedule of a race.
-func Replay(ctx context.Context, run races.Runner, s *races.Suite, race *races.Race) (*View, error) {
+func Replay(ctx context.Context, run races.CaseRunner, s *races.BuiltSuite, race *races.Race) (*View, error) {
 	r, err := run(ctx, Case(s, race))
 	if err != nil {
 		return nil, err
 	}
-	return New(s, race, r)
+	return NewView(s, race, r)
 }
 
-// New returns the view of a run. It returns an error if the race's test has not run.
-func New(s *races.Suite, race *races.Race, r *suite.Result) (*View, error) {
+// NewView returns the view of a run. It returns an error if the race's test has not run.
+func NewView(s *races.BuiltSuite, race *races.Race, r *suite.SuiteResult) (*View, error) {
 	name := race.Schedule.Last().Name
 	v := &View{Run: r, Test: r.Test(name), suite: s, race: race}
 	if r.Ending == suite.Interrupted {
@@ -66,7 +66,7 @@ func New(s *races.Suite, race *races.Race, r *suite.Result) (*View, error) {
 }
 
 // Repeat runs the schedule until it has run n times, and a failing one at least twice. If a run differs, Result says so.
-func (v *View) Repeat(ctx context.Context, run races.Runner, n int) error {
+func (v *View) Repeat(ctx context.Context, run races.CaseRunner, n int) error {
 	if v.Test.Failure != nil {
 		n = max(n, 2)
 	}
@@ -82,7 +82,7 @@ func (v *View) Repeat(ctx context.Context, run races.Runner, n int) error {
 	return nil
 }
 
-func whyAbsent(r *suite.Result) string {
+func whyAbsent(r *suite.SuiteResult) string {
 	const remedy = ": make it pass under vmreplay test first"
 	if i := slices.IndexFunc(r.Tests, func(t *suite.TestRun) bool { return t.Failure != nil }); i >= 0 {
 		return fmt.Sprintf("%q fails before it with %q", r.Tests[i].Name, firstLine(r.Tests[i].Failure.Message)) + remedy

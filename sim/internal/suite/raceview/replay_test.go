@@ -19,19 +19,19 @@ import (
 const markup = "<img src=x> \"quoted\" \x1b[2J"
 
 // polling returns a race, and a run in which its test polls ten times after a predecessor and a test of set-up.
-func polling() (*races.Race, *suite.Result) {
-	line := []wire.Frame{{File: "a_test.go", Line: 7}}
+func polling() (*races.Race, *suite.SuiteResult) {
+	line := []wire.StackLine{{File: "a_test.go", Line: 7}}
 	get := func(n int, at time.Duration) *suite.Operation {
 		point := engine.Point{Process: wire.ActorTest, Verb: "get", Kind: "Pod", N: n}
 		return &suite.Operation{Point: point, Origin: &wire.Origin{Actor: wire.ActorTest, Stack: line}, Raised: at, At: at, Status: 404}
 	}
-	failing := &suite.TestRun{Test: wire.Test{Name: markup}, Start: 3, End: 20, Failure: &wire.Failure{Message: markup, Place: line[0], Stack: line}}
+	failing := &suite.TestRun{Test: wire.Test{Name: markup}, Start: 3, End: 20, Failure: &wire.FailedAssertion{Message: markup, Place: line[0], Stack: line}}
 	for i := range 10 {
 		failing.Operations = append(failing.Operations, get(i+1, time.Duration(4+i)))
 	}
-	race := &races.Race{ID: "0123abcd", Failure: *failing.Failure, Sides: []races.Side{{Text: "the test gets Pod", Stack: line, Test: markup, Point: "test: get Pod #10"}}}
-	race.Schedule.Entries = []races.Entry{{Name: "earlier"}, {Name: markup}}
-	return race, &suite.Result{Elapsed: 20, Tests: []*suite.TestRun{
+	race := &races.Race{ID: "0123abcd", Failure: *failing.Failure, Sides: []races.Contender{{Text: "the test gets Pod", Stack: line, Test: markup, Point: "test: get Pod #10"}}}
+	race.Schedule.Entries = []races.FaultedTest{{Name: "earlier"}, {Name: markup}}
+	return race, &suite.SuiteResult{Elapsed: 20, Tests: []*suite.TestRun{
 		{Test: wire.Test{Name: "BeforeSuite", Kind: wire.SuiteNode}, State: wire.Passed, End: 1},
 		{Test: wire.Test{Name: "earlier"}, State: wire.Passed, Start: 1, End: 3, Operations: []*suite.Operation{get(1, 2)}}, failing,
 	}}
@@ -39,7 +39,7 @@ func polling() (*races.Race, *suite.Result) {
 
 func pollingView(t *testing.T) *View {
 	race, run := polling()
-	v, err := New(&races.Suite{}, race, run)
+	v, err := NewView(&races.BuiltSuite{}, race, run)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,8 +62,8 @@ func TestRowsHavePredecessorsAndFoldPolling(t *testing.T) {
 
 func TestSidesAreFoundByTestAndPoint(t *testing.T) {
 	race, run := polling()
-	race.Sides = []races.Side{{Test: markup, Point: "test: get Pod #1"}, {Text: "never sent"}, {Text: "the test fails", Stack: race.Failure.Stack}}
-	v, err := New(&races.Suite{}, race, run)
+	race.Sides = []races.Contender{{Test: markup, Point: "test: get Pod #1"}, {Text: "never sent"}, {Text: "the test fails", Stack: race.Failure.Stack}}
+	v, err := NewView(&races.BuiltSuite{}, race, run)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -85,17 +85,19 @@ func TestSpecTextsStayText(t *testing.T) {
 
 func TestAFailureThatDoesNotRepeatIsNondeterministic(t *testing.T) {
 	v := pollingView(t)
-	err := v.Repeat(t.Context(), func(context.Context, suite.Case) (*suite.Result, error) { return &suite.Result{Hash: 1}, nil }, 1)
+	err := v.Repeat(t.Context(), func(context.Context, suite.Invocation) (*suite.SuiteResult, error) {
+		return &suite.SuiteResult{Hash: 1}, nil
+	}, 1)
 	if got := v.Result().Status; err != nil || got != report.Nondeterministic {
 		t.Errorf("got the status %q and the error %v", got, err)
 	}
 }
 
 func TestATestThatDoesNotRunIsExplained(t *testing.T) {
-	for want, failure := range map[string]*wire.Failure{"renamed or removed": nil, `"BeforeSuite" fails before it with "no CRDs"`: {Message: "no CRDs\nmore"}} {
+	for want, failure := range map[string]*wire.FailedAssertion{"renamed or removed": nil, `"BeforeSuite" fails before it with "no CRDs"`: {Message: "no CRDs\nmore"}} {
 		race, run := polling()
 		run.Tests, run.Tests[0].Failure = run.Tests[:1], failure
-		if _, err := New(&races.Suite{}, race, run); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := NewView(&races.BuiltSuite{}, race, run); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}

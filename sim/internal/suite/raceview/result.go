@@ -25,7 +25,7 @@ const (
 )
 
 // Runs replays a race, and returns View.Runs.
-func Runs(ctx context.Context, run races.Runner, s *races.Suite, race *races.Race) ([]page.Run, error) {
+func Runs(ctx context.Context, run races.CaseRunner, s *races.BuiltSuite, race *races.Race) ([]page.Run, error) {
 	v, err := Replay(ctx, run, s, race)
 	if err != nil {
 		return nil, err
@@ -34,7 +34,7 @@ func Runs(ctx context.Context, run races.Runner, s *races.Suite, race *races.Rac
 }
 
 // Runs returns the run with its timeline. If the schedule has faults, a run of the same tests without them follows.
-func (v *View) Runs(ctx context.Context, run races.Runner) ([]page.Run, error) {
+func (v *View) Runs(ctx context.Context, run races.CaseRunner) ([]page.Run, error) {
 	runs := []page.Run{v.pageRun()}
 	if len(v.race.Schedule.Faults()) == 0 {
 		return runs, nil
@@ -42,7 +42,7 @@ func (v *View) Runs(ctx context.Context, run races.Runner) ([]page.Run, error) {
 	plain := races.Race{ID: v.race.ID, Schedule: v.race.Schedule}
 	plain.Schedule.Entries = nil
 	for _, e := range v.race.Schedule.Entries {
-		plain.Schedule.Entries = append(plain.Schedule.Entries, races.Entry{Name: e.Name})
+		plain.Schedule.Entries = append(plain.Schedule.Entries, races.FaultedTest{Name: e.Name})
 	}
 	other, err := Replay(ctx, run, v.suite, &plain)
 	if err != nil {
@@ -100,11 +100,11 @@ func (v *View) remarks() (all []string) {
 	return all
 }
 
-func (v *View) messageOf(f *wire.Failure) string {
+func (v *View) messageOf(f *wire.FailedAssertion) string {
 	return racefile.Portable(f.Message, v.suite.Module.Dir)
 }
 
-func (v *View) fileOf(f wire.Frame) string { return fromHere(v.suite.Module.Absolute(f.File)) }
+func (v *View) fileOf(f wire.StackLine) string { return fromHere(v.suite.Module.Absolute(f.File)) }
 
 // fromHere makes a path relative if it is below the working directory.
 func fromHere(path string) string {
@@ -129,7 +129,7 @@ func (v *View) pageRun() page.Run {
 		run.Record.Checks = append(run.Record.Checks, record.Check{Name: c.Name, OK: c.OK, At: at, Message: c.Message, File: c.File, Line: c.Line})
 	}
 	if v.Test.Failure != nil {
-		run.Evidence = &overview.Evidence{Operators: []string{wire.ActorController}, FromSource: true, Failures: []overview.Failure{{Check: checkName}}}
+		run.Evidence = &overview.PageEvidence{Operators: []string{wire.ActorController}, FromSource: true, Failures: []overview.PageFailure{{Check: checkName}}}
 	}
 	return run
 }

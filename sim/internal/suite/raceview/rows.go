@@ -61,7 +61,7 @@ func (r *Row) Fault() string {
 }
 
 // Stack returns the lines that make the row's request or read, innermost first.
-func (r *Row) Stack() []wire.Frame {
+func (r *Row) Stack() []wire.StackLine {
 	if r.Operation == nil {
 		return nil
 	}
@@ -104,7 +104,7 @@ type collector struct {
 }
 
 // rowsOf returns what has happened during the tests of a run, without the suite's set-up.
-func rowsOf(r *suite.Result, last *suite.TestRun) ([]*Row, []note) {
+func rowsOf(r *suite.SuiteResult, last *suite.TestRun) ([]*Row, []note) {
 	c := collector{unplaced: map[stepKey][]*Row{}, repliesLate: map[stepKey]bool{}, ends: map[*suite.TestRun]time.Duration{}}
 	var traces []*engine.Trace
 	for _, t := range r.Tests {
@@ -126,7 +126,7 @@ func rowsOf(r *suite.Result, last *suite.TestRun) ([]*Row, []note) {
 
 func (c *collector) addTest(t *suite.TestRun, end time.Duration) {
 	c.ends[t] = end
-	boundary := func(verb string, at time.Duration, state wire.State) {
+	boundary := func(verb string, at time.Duration, state wire.TestState) {
 		point := engine.Point{Process: wire.ActorTest, Verb: verb, N: len(c.ends)}
 		c.rows = append(c.rows, &Row{Test: t, Step: engine.Step{Point: point, Raised: at, At: at, Outcome: string(state)}})
 	}

@@ -17,7 +17,7 @@ func (v *View) markSides() {
 	}
 }
 
-func (v *View) isSide(r *Row, side races.Side) bool {
+func (v *View) isSide(r *Row, side races.Contender) bool {
 	if side.Point != "" {
 		return r.Operation != nil && r.Test.Name == side.Test && r.Operation.Point.String() == side.Point
 	}
@@ -25,7 +25,7 @@ func (v *View) isSide(r *Row, side races.Side) bool {
 }
 
 // lines leaves out the functions of a stack, because inlining changes the names of closures.
-func lines(stack []wire.Frame) string {
+func lines(stack []wire.StackLine) string {
 	var all []string
 	for _, f := range stack {
 		all = append(all, f.String())

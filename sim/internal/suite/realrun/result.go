@@ -9,33 +9,33 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-// A Result is what has become of the last test of a Case. Its files are relative to the suite's module.
-type Result struct {
+// A RealResult is what has become of the last test of a RealCase. Its files are relative to the suite's module.
+type RealResult struct {
 	// State is empty if the test has not begun. Failure is set if the state is wire.Failed.
-	State   wire.State
-	Failure *wire.Failure
+	State   wire.TestState
+	Failure *wire.FailedAssertion
 	// Crashed reports that the binary has ended during the test.
 	Crashed bool
 	// Reports are those of all tests, until the verdict.
-	Reports []wire.Report
+	Reports []wire.RealEvent
 	// Output is the end of what the binary has printed.
 	Output string
 }
 
 // Applied reports whether a fault has taken effect.
-func (r *Result) Applied(f wire.Fault) bool {
-	return slices.ContainsFunc(r.Reports, func(report wire.Report) bool { return report.Test == f.Test && report.Applied == f.Point })
+func (r *RealResult) Applied(f wire.Fault) bool {
+	return slices.ContainsFunc(r.Reports, func(report wire.RealEvent) bool { return report.Test == f.Test && report.Applied == f.Point })
 }
 
-func (r *Result) hasVerdict() bool {
+func (r *RealResult) hasVerdict() bool {
 	return r.State == wire.Passed || r.State == wire.Failed || r.State == wire.Skipped
 }
 
 // read takes reports until a test of some name has failed, or all of them or the binary have ended.
-func (r *Result) read(reports io.Reader, test string, namesakes int, module suite.Module) {
-	var ended wire.State
+func (r *RealResult) read(reports io.Reader, test string, namesakes int, module suite.Module) {
+	var ended wire.TestState
 	for decoder := json.NewDecoder(reports); !r.hasVerdict(); {
-		var report wire.Report
+		var report wire.RealEvent
 		if decoder.Decode(&report) != nil {
 			return
 		}
@@ -47,7 +47,7 @@ func (r *Result) read(reports io.Reader, test string, namesakes int, module suit
 		case report.Failure != nil:
 			r.State, r.Failure = wire.Failed, report.Failure
 		case report.State == wire.Failed:
-			r.State, r.Failure = wire.Failed, &wire.Failure{Message: "no assertion has failed, as when the test exceeds its own timeout"}
+			r.State, r.Failure = wire.Failed, &wire.FailedAssertion{Message: "no assertion has failed, as when the test exceeds its own timeout"}
 		case report.State == wire.Running || report.State == wire.Paused:
 			r.State = report.State
 		case report.State != "":

@@ -11,7 +11,7 @@ import (
 )
 
 func TestTheVerdictCoversAllTestsOfOneName(t *testing.T) {
-	for states, want := range map[string]wire.State{
+	for states, want := range map[string]wire.TestState{
 		"running passed running failed":   wire.Failed,
 		"running failed running passed":   wire.Failed,
 		"running passed running skipped":  wire.Passed,
@@ -20,11 +20,11 @@ func TestTheVerdictCoversAllTestsOfOneName(t *testing.T) {
 		"running passed":                  "",
 	} {
 		var reports bytes.Buffer
-		json.NewEncoder(&reports).Encode(wire.Report{Test: "a predecessor", Failure: &wire.Failure{}})
+		json.NewEncoder(&reports).Encode(wire.RealEvent{Test: "a predecessor", Failure: &wire.FailedAssertion{}})
 		for state := range strings.FieldsSeq(states) {
-			json.NewEncoder(&reports).Encode(wire.Report{Test: "an entry", State: wire.State(state)})
+			json.NewEncoder(&reports).Encode(wire.RealEvent{Test: "an entry", State: wire.TestState(state)})
 		}
-		var r Result
+		var r RealResult
 		if r.read(&reports, "an entry", 2, suite.Module{}); r.State != want || (r.Failure != nil) != (want == wire.Failed) {
 			t.Errorf("%s: want %q, got %q with the failure %v", states, want, r.State, r.Failure)
 		}

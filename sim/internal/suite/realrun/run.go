@@ -26,9 +26,9 @@ import (
 // ErrNoNamespaces means that this machine cannot isolate a suite.
 var ErrNoNamespaces = errors.New("the suite needs a network and process IDs of its own, for which this machine must offer Linux user namespaces")
 
-// A Case is one real run.
-type Case struct {
-	Suite *races.Suite
+// A RealCase is one real run.
+type RealCase struct {
+	Suite *races.BuiltSuite
 	// Assets is the folder with kube-apiserver and etcd.
 	Assets string
 	// Seed is only that of Ginkgo.
@@ -44,8 +44,8 @@ type Case struct {
 // cleanUpTime is how long the binary may go on after the verdict, to remove what its tests have created.
 const cleanUpTime = 10 * time.Second
 
-// Run runs a case. If the context ends before the verdict, the error is its cause.
-func Run(ctx context.Context, c Case) (*Result, error) {
+// RunReal runs a case. If the context ends before the verdict, the error is its cause.
+func RunReal(ctx context.Context, c RealCase) (*RealResult, error) {
 	dir, err := os.MkdirTemp("", "real")
 	if err != nil {
 		return nil, err
@@ -66,7 +66,7 @@ func Run(ctx context.Context, c Case) (*Result, error) {
 	cmd.Stdout, cmd.Stderr, cmd.ExtraFiles = &output, &output, []*os.File{theirs}
 	err = cmd.Start()
 	theirs.Close()
-	r := &Result{}
+	r := &RealResult{}
 	if err == nil {
 		r.read(reports, c.Tests[len(c.Tests)-1], c.Namesakes, c.Suite.Module)
 		defer time.AfterFunc(cleanUpTime, kill).Stop()
@@ -82,13 +82,13 @@ func Run(ctx context.Context, c Case) (*Result, error) {
 	r.Output = output.String()
 	if r.State == wire.Running {
 		r.State, r.Crashed = wire.Failed, true
-		r.Failure = &wire.Failure{Message: fmt.Sprintf("the test binary ends with %v:\n%s", cmd.ProcessState, r.Output)}
+		r.Failure = &wire.FailedAssertion{Message: fmt.Sprintf("the test binary ends with %v:\n%s", cmd.ProcessState, r.Output)}
 	}
 	return r, nil
 }
 
 // command returns the command that starts the test binary, with dir as its temporary folder.
-func (c *Case) command(ctx context.Context, dir string) (*exec.Cmd, error) {
+func (c *RealCase) command(ctx context.Context, dir string) (*exec.Cmd, error) {
 	cmd := exec.CommandContext(ctx, c.Suite.Binary, c.Suite.ReplayArgs()...)
 	if cmd.SysProcAttr = suite.IsolatedProcessTree(); cmd.SysProcAttr == nil {
 		return nil, ErrNoNamespaces

@@ -36,7 +36,7 @@ func FaultsOf(s races.Schedule) (all []wire.Fault, _ error) {
 
 // KindsOf returns Case.Kinds for the requests of simulated runs that have kept their traces. A trace lacks a request that
 // is still delayed at the failure, so one of the runs should have no faults.
-func KindsOf(simulated ...*suite.Result) map[string]string {
+func KindsOf(simulated ...*suite.SuiteResult) map[string]string {
 	kinds := map[string]string{}
 	for _, r := range simulated {
 		for _, t := range r.Tests {

@@ -28,8 +28,8 @@ func Confirm(t *loop.T, c loop.Case, seen *simrun.Result) (_ *simrun.Result, con
 // and thus cannot heal.
 func Examine(t *loop.T, c loop.Case, r *simrun.Result, name string, isState bool) (s loop.Study) {
 	c.Confirm, c.Stacks, c.ForReports = false, false, false
-	if isState && healing.Applies(r.Story, name) {
-		s.Healing = healing.Of(func(a simrun.Aftermath) *simrun.Result {
+	if isState && healing.HealingApplies(r.Story, name) {
+		s.Healing = healing.HealingOf(func(a simrun.Aftermath) *simrun.Result {
 			longer := c
 			longer.Aftermath = a
 			return t.One(longer).Result

@@ -44,7 +44,7 @@ func (c call) isRead() bool {
 }
 
 // calls returns the calls that the operator's work on the sample may depend on, in the order of the run.
-func (r *run) calls() (all []call) {
+func (r *sampleRun) calls() (all []call) {
 	for _, a := range r.Advice {
 		all = append(all, r.callsTo(&target{advice: a})...)
 	}
@@ -57,7 +57,7 @@ func (r *run) calls() (all []call) {
 	return all
 }
 
-func (r *run) callsTo(t *target) (all []call) {
+func (r *sampleRun) callsTo(t *target) (all []call) {
 	steps := diagnose.Requests(r.processes, r.Trace, t.advice)
 	if len(steps) == 0 {
 		return nil
@@ -83,7 +83,7 @@ func (r *run) callsTo(t *target) (all []call) {
 
 // isApplication reports whether a target is served by the pods that the operator manages: the target selects pods, or
 // names a Service that the operator has created.
-func (r *run) isApplication(a simrun.Advice) bool {
+func (r *sampleRun) isApplication(a simrun.Advice) bool {
 	host, _, _ := strings.Cut(a.Subject, ":")
 	return a.Match != "" || slices.ContainsFunc(r.Trace.Steps, func(step engine.Step) bool {
 		return r.byOperator(&step) && slices.ContainsFunc(step.Changes, func(c engine.Change) bool {
@@ -94,7 +94,7 @@ func (r *run) isApplication(a simrun.Advice) bool {
 
 // firstRunningPod returns the index of the step at which the first pod runs, or the number of steps if none does. The
 // result is 0 if the run has no pod at all, because the operator may leave the pods to a controller that does not run.
-func (r *run) firstRunningPod() (index int) {
+func (r *sampleRun) firstRunningPod() (index int) {
 	for i := range r.Trace.Steps {
 		for _, c := range r.Trace.Steps[i].Changes {
 			if c.Ref.Kind != "Pod" || c.After == nil {
@@ -113,7 +113,7 @@ func (r *run) firstRunningPod() (index int) {
 const longestCall = 10 * time.Second
 
 // failsAfter reports whether the operator logs an error after most of its calls to a target.
-func (r *run) failsAfter(calls []call, t *target) bool {
+func (r *sampleRun) failsAfter(calls []call, t *target) bool {
 	total, failed := 0, 0
 	for _, c := range calls {
 		if c.target != t {

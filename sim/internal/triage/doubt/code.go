@@ -31,7 +31,7 @@ func stackOf(step *engine.Step) (stack []function) {
 }
 
 // reconcilers returns the outermost functions of the operator's writes.
-func (r *run) reconcilers() map[function]bool {
+func (r *sampleRun) reconcilers() map[function]bool {
 	all := map[function]bool{}
 	for i := range r.Trace.Steps {
 		step := &r.Trace.Steps[i]
@@ -44,7 +44,7 @@ func (r *run) reconcilers() map[function]bool {
 
 // reaction returns the path through the code after the user's last action. A reconcile that was in progress has read
 // the old objects, so the path begins with the next one.
-func (r *run) reaction(reconcilers map[function]bool) (path []visit) {
+func (r *sampleRun) reaction(reconcilers map[function]bool) (path []visit) {
 	action := r.lastAction()
 	for _, ran := range r.Trace.Ran {
 		if ran.After > action && (ran.Process == "" || slices.Contains(r.processes, ran.Process)) {
@@ -60,7 +60,7 @@ func (r *run) reaction(reconcilers map[function]bool) (path []visit) {
 // ranBefore reports whether the operator is through with the marked code, in its reaction to the user's last action,
 // before it makes any of the calls. The code is through if its function gets to the marked line or beyond. An earlier
 // return counts too, except that of a reconciler, which is how an operator waits.
-func (r *run) ranBefore(mark rootcause.Mark, calls []call) bool {
+func (r *sampleRun) ranBefore(mark rootcause.Mark, calls []call) bool {
 	reconcilers, marked := r.reconcilers(), function{mark.File, mark.Function}
 	path := r.reaction(reconcilers)
 	// The other acts do not show where the write is made. A reconciler that skips the write may just be waiting.
@@ -80,7 +80,7 @@ func (r *run) ranBefore(mark rootcause.Mark, calls []call) bool {
 }
 
 // onlyOthersCall reports whether the marked code is in a reconciler, and all the calls come from other reconcilers.
-func (r *run) onlyOthersCall(mark rootcause.Mark, calls []call) bool {
+func (r *sampleRun) onlyOthersCall(mark rootcause.Mark, calls []call) bool {
 	reconcilers, marked := r.reconcilers(), function{mark.File, mark.Function}
 	return reconcilers[marked] && !slices.ContainsFunc(calls, func(c call) bool {
 		stack := stackOf(c.Step)
@@ -90,7 +90,7 @@ func (r *run) onlyOthersCall(mark rootcause.Mark, calls []call) bool {
 
 // writesOthers reports whether the marked line leads to a write of another object than the wrong one. That the line has
 // run then says nothing about the wrong object: a helper may create one Secret before a call, and another one after it.
-func (r *run) writesOthers(mark rootcause.Mark, wrong engine.Ref) bool {
+func (r *sampleRun) writesOthers(mark rootcause.Mark, wrong engine.Ref) bool {
 	return slices.ContainsFunc(r.Trace.Steps, func(step engine.Step) bool {
 		return step.Exchange != nil && r.byOperator(&step) &&
 			slices.ContainsFunc(step.Changes, func(c engine.Change) bool { return c.Ref.Name != wrong.Name }) &&

@@ -78,8 +78,8 @@ func TestHealthOfACreation(t *testing.T) {
 func TestACommandWithoutAnAnswerMakesAFailureOfAHealthySampleDoubtful(t *testing.T) {
 	creation := "GET guessed |" + ready
 	judge := func(call string) doubt.Doubt {
-		f := &doubt.Failure{Run: record(t, created, creation, edited, call), Check: oracle.PathIndependent}
-		f.Run.Violations = []simrun.Violation{{Check: f.Check, Oracle: f.Check, Differences: []state.Difference{wrong("StatefulSet", "spec.template", state.Changed)}}}
+		f := &doubt.SampleFailure{Run: record(t, created, creation, edited, call), Check: oracle.PathIndependent}
+		f.Run.Violations = []simrun.OracleFailure{{Check: f.Check, Oracle: f.Check, Differences: []state.Difference{wrong("StatefulSet", "spec.template", state.Changed)}}}
 		return assess(t, creation, "").Judge(f)
 	}
 	if d := judge("GET guessed"); d != (doubt.Doubt{}) {
@@ -148,12 +148,12 @@ func TestUndoubtedOrDoubtful(t *testing.T) {
 		{name: "a sample that is never ready holds an edit back", creation: unready, then: edited + "| returns Reconcile 12", difference: port, needs: "a Site that becomes ready"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			f := &doubt.Failure{
+			f := &doubt.SampleFailure{
 				Run: record(t, created, test.creation, test.then), Check: cmp.Or(test.check, oracle.PathIndependent), Faulted: test.faulted,
 				Mark: rootcause.Mark{File: file, Function: "syncChild", Line: 50, Act: rootcause.Leaves}, Healing: healing.Healing{Way: test.heals},
 			}
 			if test.difference.Change != "" {
-				f.Run.Violations = []simrun.Violation{{Check: f.Check, Oracle: f.Check, Differences: []state.Difference{test.difference}}}
+				f.Run.Violations = []simrun.OracleFailure{{Check: f.Check, Oracle: f.Check, Differences: []state.Difference{test.difference}}}
 			}
 			if d := assess(t, test.creation, test.later).Judge(f); d.Needs != test.needs || (d.Needs == "") != (d.Remedy == "") {
 				t.Errorf("expected the need %q with a remedy, found %+v", test.needs, d)
@@ -176,7 +176,7 @@ func TestAWrittenStatusMakesALaterPanicDoubtful(t *testing.T) {
 		{"the failure is no panic", written, oracle.SameEnd, ""},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			f := &doubt.Failure{Run: record(t, created, ready, "at 1m", test.then), Check: test.check}
+			f := &doubt.SampleFailure{Run: record(t, created, ready, "at 1m", test.then), Check: test.check}
 			if d := assess(t, ready, "").Judge(f); d.Needs != test.needs || (d.Needs == "") != (d.Remedy == "") {
 				t.Errorf("expected the need %q with a remedy, found %+v", test.needs, d)
 			}
@@ -187,11 +187,11 @@ func TestAWrittenStatusMakesALaterPanicDoubtful(t *testing.T) {
 // The recorder attributes every write to line 15.
 func TestCodeThatRunsForAnotherObjectProvesNothing(t *testing.T) {
 	for written, undoubted := range map[string]bool{"one": true, "other": false} {
-		f := &doubt.Failure{
+		f := &doubt.SampleFailure{
 			Run:   record(t, "user Site one spec: {} | GET db | enters Reconcile 10 | enters Reconcile 15 | operator Service "+written+" spec: {} | GET db"),
 			Check: oracle.PathIndependent, Mark: rootcause.Mark{File: file, Function: "Reconcile", Line: 15, Act: rootcause.Leaves},
 		}
-		f.Run.Violations = []simrun.Violation{{Check: f.Check, Oracle: f.Check, Differences: []state.Difference{wrong("Service", "spec.port", state.Changed)}}}
+		f.Run.Violations = []simrun.OracleFailure{{Check: f.Check, Oracle: f.Check, Differences: []state.Difference{wrong("Service", "spec.port", state.Changed)}}}
 		if d := assess(t, "GET db |"+unready, "").Judge(f); (d == doubt.Doubt{}) != undoubted {
 			t.Errorf("after a write of the Service %s, expected undoubted to be %t, found %+v", written, undoubted, d)
 		}
@@ -216,10 +216,10 @@ func TestOnlyACallOfTheMarkedReconcilerExcusesALostWakeUp(t *testing.T) {
 				"returns Reconcile 20",
 			)
 			const name = oracle.RestartChangesNothing
-			run.Violations = []simrun.Violation{{Check: name, Oracle: name, Differences: []state.Difference{wrong("Site", "status.ready", state.Changed)}}}
+			run.Violations = []simrun.OracleFailure{{Check: name, Oracle: name, Differences: []state.Difference{wrong("Site", "status.ready", state.Changed)}}}
 			earlyReturn := rootcause.Mark{File: file, Function: "Reconcile", Line: 20, Act: rootcause.Skips}
 
-			d := assess(t, join("GET db", unready), "").Judge(&doubt.Failure{Run: run, Check: name, Mark: earlyReturn})
+			d := assess(t, join("GET db", unready), "").Judge(&doubt.SampleFailure{Run: run, Check: name, Mark: earlyReturn})
 
 			if d.Needs != test.needs {
 				t.Errorf("expected the need %q, found %+v", test.needs, d)
@@ -232,7 +232,7 @@ func TestAFailureBeforeTheFirstCallIsUndoubted(t *testing.T) {
 	const creation = "at 1m | sees Pod | GET db |" + unready
 	run := record(t, created, creation)
 	run.Checks = []check.Result{{Name: oracle.NoMoreThanNeeded, At: run.Trace.Steps[0].At}}
-	if d := assess(t, creation, "").Judge(&doubt.Failure{Run: run, Check: oracle.NoMoreThanNeeded}); d.Needs != "" {
+	if d := assess(t, creation, "").Judge(&doubt.SampleFailure{Run: run, Check: oracle.NoMoreThanNeeded}); d.Needs != "" {
 		t.Errorf("expected no doubt, found %+v", d)
 	}
 }
@@ -249,7 +249,7 @@ func TestAMissingAnswerExplainsALateRecovery(t *testing.T) {
 		{name: "the state heals late without a call", heals: healing.ByItself},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			f := &doubt.Failure{Run: record(t, created, test.then), Healing: healing.Healing{Way: test.heals}}
+			f := &doubt.SampleFailure{Run: record(t, created, test.then), Healing: healing.Healing{Way: test.heals}}
 			if d := doubt.BackOff([]string{"operator"}, f); d.Needs != test.needs {
 				t.Errorf("expected the need %q, found %+v", test.needs, d)
 			}

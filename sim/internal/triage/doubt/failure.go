@@ -16,8 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// A Failure is a check that fails in a run of a sample.
-type Failure struct {
+// A SampleFailure is a check that fails in a run of a sample.
+type SampleFailure struct {
 	// Run has the call stacks of its requests. Check is the name of the check.
 	Run   *simrun.Result
 	Check string
@@ -34,17 +34,17 @@ type Failure struct {
 
 // An inquiry examines one failure.
 type inquiry struct {
-	*Failure
+	*SampleFailure
 	ref *Reference
-	run *run
+	run *sampleRun
 	// violation is nil unless the check is an oracle.
-	violation *simrun.Violation
+	violation *simrun.OracleFailure
 }
 
 // Judge returns the doubt about a failure of the reference's sample, or the zero value if the failure is not doubtful.
-func (ref *Reference) Judge(f *Failure) Doubt {
-	q := &inquiry{Failure: f, ref: ref, run: ref.setting.run(f.Run)}
-	if i := slices.IndexFunc(f.Run.Violations, func(v simrun.Violation) bool { return v.Check == f.Check }); i >= 0 {
+func (ref *Reference) Judge(f *SampleFailure) Doubt {
+	q := &inquiry{SampleFailure: f, ref: ref, run: ref.setting.run(f.Run)}
+	if i := slices.IndexFunc(f.Run.Violations, func(v simrun.OracleFailure) bool { return v.Check == f.Check }); i >= 0 {
 		q.violation = &f.Run.Violations[i]
 	}
 	return cmp.Or(q.missingInput(), q.exactTiming(), Doubt(f.Excuse))
@@ -77,7 +77,7 @@ func (q *inquiry) missingInput() Doubt {
 
 // BackOff returns the doubt about a failure that heals by itself while some system does not answer the operator's
 // reconciles. The errors from that system have then probably lengthened the back-off.
-func BackOff(processes []string, f *Failure) Doubt {
+func BackOff(processes []string, f *SampleFailure) Doubt {
 	for _, a := range f.Run.Advice {
 		if f.Healing.Way == healing.ByItself && diagnose.Called(processes, f.Run.Trace, a) {
 			return (&target{advice: a}).obstacle().Doubt

@@ -41,7 +41,7 @@ type Reference struct {
 	// Restless holds the kinds of the objects that never come to a steady state.
 	Restless []string
 
-	setting Setting
+	setting SampleSetting
 	// harmless holds the calls with which the sample is healthy, although they get no real answer.
 	harmless map[request]bool
 	// NeverReady reports that the sample does not become ready, whatever the reason.
@@ -50,7 +50,7 @@ type Reference struct {
 
 // Assess examines the run that only creates a sample. Whether the run comes to a steady state may show only later: see
 // MayBeUnsteady.
-func Assess(s Setting, creation *simrun.Result) *Reference {
+func Assess(s SampleSetting, creation *simrun.Result) *Reference {
 	r := s.run(creation)
 	ref := &Reference{setting: s, harmless: map[request]bool{}, NeverReady: !diagnose.Readiness(s.Sample, r.Trace).State.Exercised()}
 	ref.Stalled = diagnose.Stall(s.Sample, r.Trace)
@@ -83,7 +83,7 @@ func Assess(s Setting, creation *simrun.Result) *Reference {
 
 // blockingCalls returns the calls of a run after which a real answer might have taken the operator further. passesAlone
 // reports that the run has faults, and that the same history is healthy without them.
-func (ref *Reference) blockingCalls(r *run, passesAlone bool) []call {
+func (ref *Reference) blockingCalls(r *sampleRun, passesAlone bool) []call {
 	reached := r.progress()
 	return slices.DeleteFunc(r.calls(), func(c call) bool {
 		switch harmless, inCreation := ref.harmless[c.request()]; {

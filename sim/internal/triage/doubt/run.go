@@ -11,36 +11,36 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
 )
 
-// A Setting holds what all runs of one sample share.
-type Setting struct {
+// A SampleSetting holds what all runs of one sample share.
+type SampleSetting struct {
 	Operator *discover.Operator
 	Sample   *discover.Sample
 	// Guesses are the inputs that the repository does not state.
 	Guesses *prepare.Guesses
 }
 
-// A run is one run of a sample.
-type run struct {
+// A sampleRun is one run of a sample.
+type sampleRun struct {
 	*simrun.Result
-	Setting
+	SampleSetting
 	processes []string
 }
 
-func (s Setting) run(r *simrun.Result) *run {
-	return &run{Result: r, Setting: s, processes: diagnose.Processes(s.Operator)}
+func (s SampleSetting) run(r *simrun.Result) *sampleRun {
+	return &sampleRun{Result: r, SampleSetting: s, processes: diagnose.Processes(s.Operator)}
 }
 
-func (r *run) byOperator(step *engine.Step) bool {
+func (r *sampleRun) byOperator(step *engine.Step) bool {
 	return slices.Contains(r.processes, step.Point.Process)
 }
 
 // firstAction returns the index of the user's first step, or -1.
-func (r *run) firstAction() int {
+func (r *sampleRun) firstAction() int {
 	return slices.IndexFunc(r.Trace.Steps, func(step engine.Step) bool { return step.Point.Process == engine.User })
 }
 
 // lastAction returns the index of the user's last step, or 0.
-func (r *run) lastAction() int {
+func (r *sampleRun) lastAction() int {
 	for i := range slices.Backward(r.Trace.Steps) {
 		if r.Trace.Steps[i].Point.Process == engine.User {
 			return i
@@ -59,7 +59,7 @@ const (
 )
 
 // progress returns the progress at the end of the run.
-func (r *run) progress() progress {
+func (r *sampleRun) progress() progress {
 	content := diagnose.LastSample(r.Sample, r.Trace)
 	if content == nil {
 		return done

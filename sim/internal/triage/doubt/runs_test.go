@@ -25,10 +25,10 @@ const (
 	file        = "site.go"
 )
 
-func setting() doubt.Setting {
-	return doubt.Setting{
+func setting() doubt.SampleSetting {
+	return doubt.SampleSetting{
 		Operator: &discover.Operator{},
-		Sample:   &discover.Sample{Object: discover.ParseObjects("", []byte(sample))[0]},
+		Sample:   &discover.Sample{RepositoryObject: discover.ParseObjects("", []byte(sample))[0]},
 		Guesses:  &prepare.Guesses{All: []prepare.Guess{{Stub: simrun.Advice{Kind: simrun.UnansweredHost, Subject: guessedHost}}}},
 	}
 }
@@ -126,7 +126,7 @@ func (rec *recorder) write(words []string) {
 	}
 	delete(rec.objects, change.Ref)
 	if verb != "delete" {
-		after := mergepatch.Apply(before, statetest.Decode(rec.t, "apiVersion: example.com/v1, kind: "+words[1]+", "+words[3]))
+		after := mergepatch.MergePatch(before, statetest.Decode(rec.t, "apiVersion: example.com/v1, kind: "+words[1]+", "+words[3]))
 		rec.objects[change.Ref], change.After = after, statetest.Revision(after)
 	}
 	point := engine.Point{Process: words[0], Verb: verb, Kind: change.Ref.Kind}

@@ -63,7 +63,7 @@ func (ref *Reference) Observe(longer *simrun.Result) {
 
 // restlessObjects returns the objects that the operator deletes, or whose spec the operator changes, more than once in
 // the second half of the run. A status that records each poll is no unrest, and nor is the removal of finished work.
-func (r *run) restlessObjects() (all []engine.Ref) {
+func (r *sampleRun) restlessObjects() (all []engine.Ref) {
 	changed, from := map[engine.Ref]bool{}, max(r.Trace.End/2, earliestUnrest)
 	for i := range r.Trace.Steps {
 		step := &r.Trace.Steps[i]
@@ -102,7 +102,7 @@ func placeOf(ref engine.Ref, content map[string]any) engine.Ref {
 
 // unschedulable returns an obstacle if neither some pod nor any of its replacements is ever scheduled, or nil. The nodes
 // and storage classes of the simulated cluster are a guess too.
-func (r *run) unschedulable() *Obstacle {
+func (r *sampleRun) unschedulable() *Obstacle {
 	var refused []engine.Ref
 	places, scheduled := map[engine.Ref]engine.Ref{}, map[engine.Ref]bool{}
 	for i := range r.Trace.Steps {

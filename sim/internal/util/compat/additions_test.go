@@ -15,7 +15,7 @@ import (
 const reviewedFile = "fixtures/releases/new-api.txt"
 
 // checkAdditions requires that reviewedFile lists exactly the names that no release has.
-func checkAdditions(t *testing.T, api *API) {
+func checkAdditions(t *testing.T, api *ModuleAPI) {
 	var releases []Listing
 	for _, path := range releaseFiles(t, "api.txt") {
 		releases = append(releases, readListing(t, path))
@@ -31,7 +31,7 @@ func checkAdditions(t *testing.T, api *API) {
 
 // unreleased returns the names that the latest release lacks. The folders of releases have no order, but a
 // release keeps all names of the earlier ones, so the latest release lacks the fewest.
-func unreleased(api *API, releases []Listing) []string {
+func unreleased(api *ModuleAPI, releases []Listing) []string {
 	var additions [][]string
 	for _, released := range releases {
 		additions = append(additions, api.Additions(released))

@@ -11,14 +11,14 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-// An API is the set of importable packages of a module, with their types.
-type API struct {
+// A ModuleAPI is the set of importable packages of a module, with their types.
+type ModuleAPI struct {
 	module   string
 	packages []*types.Package
 }
 
 // LoadAPI loads the importable packages of the module in dir.
-func LoadAPI(dir string) (*API, error) {
+func LoadAPI(dir string) (*ModuleAPI, error) {
 	paths, err := importablePackages(dir)
 	if err != nil {
 		return nil, err
@@ -28,7 +28,7 @@ func LoadAPI(dir string) (*API, error) {
 	if err != nil {
 		return nil, err
 	}
-	api := &API{}
+	api := &ModuleAPI{}
 	for _, p := range loaded {
 		for _, e := range p.Errors {
 			err = errors.Join(err, e)
@@ -62,13 +62,13 @@ func importablePackages(dir string) (paths []string, _ error) {
 }
 
 // Listing describes every exported name, with the fields and methods of types.
-func (a *API) Listing() Listing {
+func (a *ModuleAPI) Listing() Listing {
 	return a.list(func(_ string, t *types.TypeName) bool { return !t.IsAlias() }, true)
 }
 
-// Breaks returns the items of a released listing that the API no longer satisfies. A type is
+// Breaks returns the items of a released listing that the ModuleAPI no longer satisfies. A type is
 // identified by its released name, so it may move to another package if an alias remains.
-func (a *API) Breaks(released Listing) []Break {
+func (a *ModuleAPI) Breaks(released Listing) []Break {
 	return breaks(released, a.list(released.definesType, false), func(released, current string) bool {
 		// The new form is compatible if all code that compiled against the released form still
 		// compiles.
@@ -79,7 +79,7 @@ func (a *API) Breaks(released Listing) []Break {
 
 // Additions returns the exported names that a released listing lacks, sorted. They include the
 // fields and methods of internal types that users reach through an alias or a signature.
-func (a *API) Additions(released Listing) (names []string) {
+func (a *ModuleAPI) Additions(released Listing) (names []string) {
 	for name := range a.list(released.definesType, true) {
 		if _, known := released[name]; !known && !nameless.MatchString(name) {
 			names = append(names, name)
@@ -98,9 +98,9 @@ func (l Listing) definesType(name string, _ *types.TypeName) bool {
 	return strings.HasPrefix(l[name], "type")
 }
 
-// list describes the API. Signatures refer to a type of this module by the exported name for
+// list describes the ModuleAPI. Signatures refer to a type of this module by the exported name for
 // which preferred is true. With orAlias, a type that has no such name takes that of an alias.
-func (a *API) list(preferred func(string, *types.TypeName) bool, orAlias bool) Listing {
+func (a *ModuleAPI) list(preferred func(string, *types.TypeName) bool, orAlias bool) Listing {
 	l := &lister{module: a.module, names: map[*types.TypeName]string{}, listing: Listing{}}
 	a.each(func(name string, o types.Object) {
 		if t, ok := o.(*types.TypeName); ok && preferred(name, t) {
@@ -120,7 +120,7 @@ func (a *API) list(preferred func(string, *types.TypeName) bool, orAlias bool) L
 }
 
 // each calls f for every exported package-level object, in a fixed order.
-func (a *API) each(f func(name string, o types.Object)) {
+func (a *ModuleAPI) each(f func(name string, o types.Object)) {
 	for _, p := range a.packages {
 		for _, name := range p.Scope().Names() {
 			if o := p.Scope().Lookup(name); o.Exported() {
@@ -131,9 +131,9 @@ func (a *API) each(f func(name string, o types.Object)) {
 }
 
 // path returns the import path of a package relative to the module.
-func (a *API) path(p *types.Package) string { return strings.TrimPrefix(p.Path(), a.module+"/") }
+func (a *ModuleAPI) path(p *types.Package) string { return strings.TrimPrefix(p.Path(), a.module+"/") }
 
-// A lister builds the listing of an API.
+// A lister builds the listing of a ModuleAPI.
 type lister struct {
 	module  string
 	names   map[*types.TypeName]string // the exported name of each type of the module that has one

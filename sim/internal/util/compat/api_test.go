@@ -30,7 +30,7 @@ func TestReleasedAPI(t *testing.T) {
 	t.Run("additions", func(t *testing.T) { checkAdditions(t, api) })
 }
 
-func loadAPI(t *testing.T, dir string) *API {
+func loadAPI(t *testing.T, dir string) *ModuleAPI {
 	t.Helper()
 	api, err := LoadAPI(dir)
 	if err != nil {

@@ -9,10 +9,10 @@ import (
 	"slices"
 )
 
-// OwnCode is this package's source, for the keys of cached builds.
+// DebugInfoCode is this package's source, for the keys of cached builds.
 //
 //go:embed *.go
-var OwnCode embed.FS
+var DebugInfoCode embed.FS
 
 // described are the runtime, in which a debugger finds the goroutines, and the packages of the types that most values of
 // error and context.Context have.
@@ -31,9 +31,9 @@ esac
 exec "$@"
 `
 
-// Compile compiles the usual packages and some more with debug information, and returns the content of the file for
+// CompileWithDebugInfo compiles the usual packages and some more with debug information, and returns the content of the file for
 // LinkScript. runGo returns the output of a go command, and flags are those of the build.
-func Compile(runGo func(args ...string) ([]byte, error), flags []string, more ...string) (entries []byte, _ error) {
+func CompileWithDebugInfo(runGo func(args ...string) ([]byte, error), flags []string, more ...string) (entries []byte, _ error) {
 	for _, pkg := range slices.Concat(described, more) { // one at a time, because they import each other
 		const entry = `{{if .Export}}packagefile {{.ImportPath}}={{.Export}}{{end}}`
 		out, err := runGo(slices.Concat([]string{"list", "-e", "-export", "-f", entry}, flags, []string{"-gcflags=" + pkg + "=-dwarf=true", pkg})...)

@@ -24,12 +24,12 @@ const (
 	headerEnd   = "). If you edit this file, vmreplay stops updating it."
 )
 
-// An Origin says who wrote a file last.
-type Origin int
+// An Author says who wrote a file last.
+type Author int
 
 // The origins of a file.
 const (
-	Absent      Origin = iota
+	Absent      Author = iota
 	Generated          // vmreplay wrote it, and it is unchanged
 	Edited             // vmreplay wrote it, and the user changed it
 	HandWritten        // it has no header: the user or an earlier release wrote it
@@ -39,8 +39,8 @@ func header(path string, body []byte) string {
 	return fmt.Sprintf("%s%s%.4x%s", commentStart(path), headerStart, sha256.Sum256(body), headerEnd)
 }
 
-// IsHeader reports whether a line is the comment that Write adds.
-func IsHeader(line string) bool { return strings.Contains(line, headerStart) }
+// IsGeneratedHeader reports whether a line is the comment that Write adds.
+func IsGeneratedHeader(line string) bool { return strings.Contains(line, headerStart) }
 
 func commentStart(path string) string {
 	if filepath.Ext(path) == ".go" {
@@ -49,9 +49,9 @@ func commentStart(path string) string {
 	return "# "
 }
 
-// OriginOf classifies a file. Line endings and a byte order mark, which git and editors change,
+// AuthorOf classifies a file. Line endings and a byte order mark, which git and editors change,
 // do not count as edits.
-func OriginOf(path string) (Origin, error) {
+func AuthorOf(path string) (Author, error) {
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return Absent, nil
@@ -69,10 +69,10 @@ func OriginOf(path string) (Origin, error) {
 	return HandWritten, nil
 }
 
-// Write writes body to path below a header, unless the user owns the file there. It
+// WriteGenerated writes body to path below a header, unless the user owns the file there. It
 // reports whether the file holds body afterwards.
-func Write(path string, body []byte) (written bool, _ error) {
-	switch was, err := OriginOf(path); {
+func WriteGenerated(path string, body []byte) (written bool, _ error) {
+	switch was, err := AuthorOf(path); {
 	case err != nil:
 		return false, err
 	case was == Edited || was == HandWritten:

@@ -11,7 +11,7 @@ func TestOriginOf(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "a.yaml")
 	for name, test := range map[string]struct {
 		change func(string) string
-		want   Origin
+		want   Author
 	}{
 		"unchanged":          {func(s string) string { return s }, Generated},
 		"CRLF and BOM":       {func(s string) string { return "\ufeff" + strings.ReplaceAll(s, "\n", "\r\n") }, Generated},
@@ -24,10 +24,10 @@ func TestOriginOf(t *testing.T) {
 			if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			if got, err := OriginOf(path); got != test.want || err != nil {
+			if got, err := AuthorOf(path); got != test.want || err != nil {
 				t.Errorf("got %v, %v; want %v", got, err, test.want)
 			}
-			written, err := Write(path, []byte("a: 3\n"))
+			written, err := WriteGenerated(path, []byte("a: 3\n"))
 			if after, _ := os.ReadFile(path); err != nil || written != (test.want == Generated) || written == (string(after) == text) {
 				t.Errorf("written is %v, error %v, and the file has\n%s", written, err, after)
 			}

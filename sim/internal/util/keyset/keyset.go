@@ -6,14 +6,16 @@ import (
 	"strings"
 )
 
-// A Set has one line for each key. The zero value is empty.
-type Set string
+// A KeySet has one line for each key. The zero value is empty.
+type KeySet string
 
 // With returns a set that also has the given key.
-func (s Set) With(process, queue, name string) Set { return s + Set(line(process, queue, name)) }
+func (s KeySet) With(process, queue, name string) KeySet {
+	return s + KeySet(line(process, queue, name))
+}
 
 // Has reports whether the set has the given key.
-func (s Set) Has(process, queue, name string) bool {
+func (s KeySet) Has(process, queue, name string) bool {
 	return strings.Contains("\n"+string(s), "\n"+line(process, queue, name))
 }
 

@@ -3,8 +3,8 @@ package mergepatch
 
 import "maps"
 
-// Apply applies a JSON merge patch (RFC 7386) to a copy of an object.
-func Apply(object, patch map[string]any) map[string]any {
+// MergePatch applies a JSON merge patch (RFC 7386) to a copy of an object.
+func MergePatch(object, patch map[string]any) map[string]any {
 	out := make(map[string]any, len(object))
 	maps.Copy(out, object)
 	for key, value := range patch {
@@ -13,7 +13,7 @@ func Apply(object, patch map[string]any) map[string]any {
 			delete(out, key)
 		case map[string]any:
 			old, _ := out[key].(map[string]any)
-			out[key] = Apply(old, v)
+			out[key] = MergePatch(old, v)
 		default:
 			out[key] = v
 		}

@@ -17,7 +17,7 @@ func TestUIDs(t *testing.T) {
 		if err := json.Unmarshal([]byte(text), &object); err != nil {
 			t.Fatal(err)
 		}
-		if got := UIDs(object); !slices.Equal(got, want) {
+		if got := OwnerUIDs(object); !slices.Equal(got, want) {
 			t.Errorf("%s: expected %q, found %q", text, want, got)
 		}
 	}

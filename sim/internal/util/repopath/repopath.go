@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 )
 
-// Of returns the path of a file relative to the git repository that contains it. Without one, the path is
+// InRepository returns the path of a file relative to the git repository that contains it. Without one, the path is
 // relative to the working directory if that contains the file, or else to module, which may be "".
-func Of(file, module string) string {
+func InRepository(file, module string) string {
 	abs, err := filepath.Abs(file)
 	if file == "" || err != nil {
 		return filepath.ToSlash(file)
@@ -18,7 +18,7 @@ func Of(file, module string) string {
 	if dir, err := filepath.EvalSymlinks(filepath.Dir(abs)); err == nil {
 		resolved = filepath.Join(dir, filepath.Base(abs))
 	}
-	for _, c := range []struct{ root, file string }{{Root(filepath.Dir(resolved)), resolved}, {".", abs}, {module, abs}} {
+	for _, c := range []struct{ root, file string }{{RepositoryRoot(filepath.Dir(resolved)), resolved}, {".", abs}, {module, abs}} {
 		base, err := filepath.Abs(c.root)
 		if c.root == "" || err != nil {
 			continue
@@ -30,8 +30,8 @@ func Of(file, module string) string {
 	return filepath.ToSlash(file)
 }
 
-// Root returns the git repository that contains an absolute path, or "". It does not run git.
-func Root(dir string) string {
+// RepositoryRoot returns the git repository that contains an absolute path, or "". It does not run git.
+func RepositoryRoot(dir string) string {
 	for at := dir; ; at = filepath.Dir(at) {
 		if _, err := os.Stat(filepath.Join(at, ".git")); err == nil {
 			return at

@@ -20,16 +20,16 @@ const (
 	variable = "TMPDIR"
 )
 
-// A Folder is the temporary folder of one command. A nil Folder stands for the system's own.
-type Folder struct {
+// A Scratch is the temporary folder of one command. A nil Folder stands for the system's own.
+type Scratch struct {
 	lock *os.File
 	// previous is the user's value of TMPDIR, which may be "".
 	previous string
 }
 
-// Enter removes the folders of killed commands, creates a new one, and points TMPDIR at it. It returns nil if the
+// EnterScratch removes the folders of killed commands, creates a new one, and points TMPDIR at it. It returns nil if the
 // folder cannot be created. Commands that need no temporary file then still work, and the others report the cause.
-func Enter() *Folder {
+func EnterScratch() *Scratch {
 	parent, err := filepath.Abs(os.TempDir())
 	if err != nil {
 		return nil
@@ -47,7 +47,7 @@ func Enter() *Folder {
 			_ = os.Remove(dir)
 			return nil
 		}
-		f := &Folder{lock: lock, previous: os.Getenv(variable)}
+		f := &Scratch{lock: lock, previous: os.Getenv(variable)}
 		_ = os.Setenv(variable, dir) // fails only for a malformed name
 		return f
 	}
@@ -82,13 +82,13 @@ func sweep(parent string) {
 			continue
 		}
 		if lock, err := lockFolder(filepath.Join(parent, entry.Name())); err == nil {
-			(&Folder{lock: lock}).Remove()
+			(&Scratch{lock: lock}).Remove()
 		}
 	}
 }
 
 // Remove deletes the folder. Whatever cannot be deleted is left to the next command.
-func (f *Folder) Remove() {
+func (f *Scratch) Remove() {
 	if f == nil {
 		return
 	}
@@ -109,7 +109,7 @@ func (f *Folder) Remove() {
 
 // UserEnviron returns the environment with the user's own TMPDIR. It is for a command that the user asks vmreplay to
 // run, whose files must outlive vmreplay.
-func (f *Folder) UserEnviron() []string {
+func (f *Scratch) UserEnviron() []string {
 	if f == nil {
 		return os.Environ()
 	}
@@ -120,8 +120,8 @@ func (f *Folder) UserEnviron() []string {
 	return env
 }
 
-// Explain says what to do if err is about a file in a temporary folder that does not exist. It returns other errors unchanged.
-func Explain(err error) error {
+// ExplainNoSpace says what to do if err is about a file in a temporary folder that does not exist. It returns other errors unchanged.
+func ExplainNoSpace(err error) error {
 	parent := os.TempDir()
 	failed, isPath := errors.AsType[*fs.PathError](err)
 	if !isPath || !strings.HasPrefix(filepath.Clean(failed.Path)+"/", filepath.Clean(parent)+"/") {

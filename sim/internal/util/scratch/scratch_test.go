@@ -10,9 +10,9 @@ import (
 
 func TestOnlyFoldersOfKilledCommandsAreRemoved(t *testing.T) {
 	parent, elsewhere := t.TempDir(), t.TempDir()
-	enter := func() (*Folder, string) {
+	enter := func() (*Scratch, string) {
 		t.Setenv(variable, parent)
-		return Enter(), os.TempDir()
+		return EnterScratch(), os.TempDir()
 	}
 	running, inUse := enter()
 	killed, abandoned := enter()
@@ -38,7 +38,7 @@ func TestOnlyFoldersOfKilledCommandsAreRemoved(t *testing.T) {
 func TestWithoutATemporaryFolder(t *testing.T) {
 	missing := filepath.Join(t.TempDir(), "missing")
 	t.Setenv(variable, missing)
-	f := Enter()
+	f := EnterScratch()
 	if f.Remove(); f != nil || os.TempDir() != missing {
 		t.Errorf("expected no folder and an unchanged %s, found %v and %s", variable, f, os.TempDir())
 	}
@@ -52,10 +52,10 @@ func TestAMissingTemporaryFolderIsExplained(t *testing.T) {
 	_, other := os.Stat(filepath.Join(dir, "other"))
 	for _, name := range []string{"none", "file"} {
 		t.Setenv("TMPDIR", filepath.Join(dir, name))
-		if _, err := os.MkdirTemp("", "run"); !strings.Contains(Explain(err).Error(), "TMPDIR: expected a folder") {
-			t.Errorf("%s: want the variable named, got %v", name, Explain(err))
+		if _, err := os.MkdirTemp("", "run"); !strings.Contains(ExplainNoSpace(err).Error(), "TMPDIR: expected a folder") {
+			t.Errorf("%s: want the variable named, got %v", name, ExplainNoSpace(err))
 		}
-		if got := Explain(other).Error(); got != other.Error() {
+		if got := ExplainNoSpace(other).Error(); got != other.Error() {
 			t.Errorf("%s: want another error unchanged, got %s", name, got)
 		}
 	}

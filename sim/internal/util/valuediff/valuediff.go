@@ -12,8 +12,8 @@ import (
 	"unicode/utf8"
 )
 
-// A Part is one place at which two values differ.
-type Part struct {
+// A DifferingPart is one place at which two values differ.
+type DifferingPart struct {
 	// Path continues the path of the values: `.rules[2].verbs`, or `, line 7` in a text.
 	Path string
 	// Left and Right are JSON, an excerpt of a text, or "nothing".
@@ -26,8 +26,8 @@ const (
 	nothing  = "nothing"
 )
 
-// Helps reports whether two values are of one sort, and too long to compare by eye.
-func Helps(left, right any) bool {
+// PartsHelp reports whether two values are of one sort, and too long to compare by eye.
+func PartsHelp(left, right any) bool {
 	isLong := func(v any) bool {
 		text, _ := v.(string)
 		return strings.Contains(text, "\n") || utf8.RuneCountInString(JSON(v)) > maxShort
@@ -46,10 +46,10 @@ func JSON(value any) string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
-// Of returns the parts in which two values differ.
-func Of(left, right any) []Part { return parts("", left, right) }
+// DifferingParts returns the parts in which two values differ.
+func DifferingParts(left, right any) []DifferingPart { return parts("", left, right) }
 
-func parts(path string, left, right any) (all []Part) {
+func parts(path string, left, right any) (all []DifferingPart) {
 	switch l := left.(type) {
 	case map[string]any:
 		if r, ok := right.(map[string]any); ok {
@@ -60,7 +60,7 @@ func parts(path string, left, right any) (all []Part) {
 		if !ok {
 			break
 		}
-		for _, p := range Unmatched(l, r, func(a, b any) bool { return len(Of(a, b)) == 0 }) {
+		for _, p := range UnmatchedItems(l, r, func(a, b any) bool { return len(DifferingParts(a, b)) == 0 }) {
 			all = append(all, parts(fmt.Sprintf("%s[%d]", path, p.Index), p.Left, p.Right)...)
 		}
 		return all
@@ -68,11 +68,11 @@ func parts(path string, left, right any) (all []Part) {
 		if r, ok := right.(string); ok && l == r {
 			return nil
 		} else if ok {
-			return []Part{textPart(path, l, r)}
+			return []DifferingPart{textPart(path, l, r)}
 		}
 	}
 	if l, r := show(left), show(right); l != r {
-		return []Part{{path, l, r}}
+		return []DifferingPart{{path, l, r}}
 	}
 	return nil
 }
@@ -84,7 +84,7 @@ func show(value any) string {
 	return JSON(value)
 }
 
-func mapParts(path string, left, right map[string]any) (all []Part) {
+func mapParts(path string, left, right map[string]any) (all []DifferingPart) {
 	keys := slices.AppendSeq(slices.Collect(maps.Keys(left)), maps.Keys(right))
 	slices.Sort(keys)
 	for _, key := range slices.Compact(keys) {
@@ -97,30 +97,30 @@ func mapParts(path string, left, right map[string]any) (all []Part) {
 	return all
 }
 
-// A Pair is two list items that differ. One of them is nil if its list lacks the item. Index is the position in the
+// A PairItems is two list items that differ. One of them is nil if its list lacks the item. Index is the position in the
 // left list, unless that list lacks the item.
-type Pair struct {
+type PairItems struct {
 	Index       int
 	Left, Right any
 }
 
-// Unmatched returns the items in which two lists differ. Lists of one length are compared by position. Otherwise equal items
+// UnmatchedItems returns the items in which two lists differ. Lists of one length are compared by position. Otherwise equal items
 // are left out wherever they are, so that one missing item does not make all later ones differ.
-func Unmatched(left, right []any, equal func(l, r any) bool) (all []Pair) {
+func UnmatchedItems(left, right []any, equal func(l, r any) bool) (all []PairItems) {
 	if len(left) == len(right) {
 		for i := range left {
 			if !equal(left[i], right[i]) {
-				all = append(all, Pair{i, left[i], right[i]})
+				all = append(all, PairItems{i, left[i], right[i]})
 			}
 		}
 		return all
 	}
-	var surplus []Pair
+	var surplus []PairItems
 	for i, item := range right {
-		surplus = append(surplus, Pair{Index: i, Right: item})
+		surplus = append(surplus, PairItems{Index: i, Right: item})
 	}
 	take := func(fits func(any) bool) (item any, found bool) {
-		i := slices.IndexFunc(surplus, func(p Pair) bool { return fits(p.Right) })
+		i := slices.IndexFunc(surplus, func(p PairItems) bool { return fits(p.Right) })
 		if i >= 0 {
 			item = surplus[i].Right
 			surplus = slices.Delete(surplus, i, i+1)
@@ -129,7 +129,7 @@ func Unmatched(left, right []any, equal func(l, r any) bool) (all []Pair) {
 	}
 	for i, item := range left {
 		if _, found := take(func(other any) bool { return equal(item, other) }); !found {
-			all = append(all, Pair{Index: i, Left: item})
+			all = append(all, PairItems{Index: i, Left: item})
 		}
 	}
 	for i, p := range all {
@@ -145,7 +145,7 @@ func nameOf(item any) string {
 }
 
 // textPart returns the first line in which two different texts differ.
-func textPart(path, left, right string) Part {
+func textPart(path, left, right string) DifferingPart {
 	l, r := strings.SplitAfter(left, "\n"), strings.SplitAfter(right, "\n")
 	line := commonPrefix(l, r) // both have that line, because only a last line lacks its line break
 	if len(l) > 1 || len(r) > 1 {
@@ -156,7 +156,7 @@ func textPart(path, left, right string) Part {
 		column := commonPrefix(a, b)
 		path, from = path+fmt.Sprintf(", column %d", column+1), max(0, column-lead)
 	}
-	return Part{path, excerpt(a, from), excerpt(b, from)}
+	return DifferingPart{path, excerpt(a, from), excerpt(b, from)}
 }
 
 func commonPrefix[T comparable](a, b []T) (n int) {

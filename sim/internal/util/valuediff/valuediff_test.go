@@ -10,7 +10,7 @@ import (
 
 func TestOf(t *testing.T) {
 	long, before := strings.Repeat("é", 100), strings.Repeat("é", lead)
-	for pair, want := range map[string][]Part{
+	for pair, want := range map[string][]DifferingPart{
 		`[{"a":[1,"x"]}, {"a":[1.0,"x"]}]`:               nil,
 		`[{"a":{"b":1}}, {"a":{"b":"1","c/d":2}}]`:       {{".a.b", "1", `"1"`}, {`.a["c/d"]`, nothing, "2"}},
 		`[[1,2,3], [1,3]]`:                               {{"[1]", "2", nothing}},
@@ -27,7 +27,7 @@ func TestOf(t *testing.T) {
 		if err := json.Unmarshal([]byte(pair), &values); err != nil {
 			t.Fatal(err)
 		}
-		if diff := cmp.Diff(want, Of(values[0], values[1])); diff != "" {
+		if diff := cmp.Diff(want, DifferingParts(values[0], values[1])); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", pair, diff)
 		}
 	}

@@ -89,7 +89,7 @@ func (p *pair) firstOwn(side int, own, others []activity) (activity, bool) {
 
 // callSteps returns the steps in which the operator calls another system, or executes a command in a pod. It leaves out the
 // systems of packs, which answer without a status: their state is compared as objects.
-func (r *Run) callSteps() (all []int) {
+func (r *Observation) callSteps() (all []int) {
 	ofPacks := map[string]bool{}
 	for i := range r.to() {
 		s := &r.Trace.Steps[i]
@@ -101,7 +101,7 @@ func (r *Run) callSteps() (all []int) {
 }
 
 // LacksBodies reports whether the operator calls other systems, but the run has not recorded what it sends.
-func (r *Run) LacksBodies() bool {
+func (r *Observation) LacksBodies() bool {
 	return len(r.callSteps()) > 0 && !slices.ContainsFunc(r.Trace.Steps, func(s engine.Step) bool { return s.Exchange != nil })
 }
 

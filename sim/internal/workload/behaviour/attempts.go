@@ -12,8 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 )
 
-// An Attempt holds the runs of one case with one seed, on the base and on the working tree.
-type Attempt [2]*Run
+// A SeededPair holds the runs of one case with one seed, on the base and on the working tree.
+type SeededPair [2]*Observation
 
 // The indexes of the sides.
 const (
@@ -21,7 +21,7 @@ const (
 	head
 )
 
-// A difference must show in Attempts attempts, and a fragile one in AllAttempts.
+// A difference must show in SeededPairs attempts, and a fragile one in AllAttempts.
 const (
 	Attempts    = 3
 	AllAttempts = 5
@@ -38,7 +38,7 @@ func LatencyOf(attempt uint64) engine.Latency {
 
 // Compare returns the differences that all attempts of a case show, with the values of the first. The result of a single attempt
 // is only a suspicion, and is not redacted.
-func Compare(attempts []Attempt, waivers []oracle.Waiver) Delta {
+func Compare(attempts []SeededPair, waivers []oracle.Waiver) Delta {
 	var first Delta
 	seen := map[string]Delta{}
 	for i, own := range namesOf(attempts) {
@@ -50,16 +50,18 @@ func Compare(attempts []Attempt, waivers []oracle.Waiver) Delta {
 			seen[d.id] = append(seen[d.id], d)
 		}
 	}
-	stable := first.Where(func(d *Difference) bool { return len(seen[d.id]) == len(attempts) && d.agreesWith(seen[d.id]) })
+	stable := first.Where(func(d *RevisionDifference) bool { return len(seen[d.id]) == len(attempts) && d.agreesWith(seen[d.id]) })
 	if len(attempts) > 1 {
 		stable.redact(attempts)
 	}
-	slices.SortStableFunc(stable, func(a, b *Difference) int { return slices.Index(aspects, a.Aspect) - slices.Index(aspects, b.Aspect) })
+	slices.SortStableFunc(stable, func(a, b *RevisionDifference) int {
+		return slices.Index(aspects, a.Aspect) - slices.Index(aspects, b.Aspect)
+	})
 	return stable
 }
 
 // agreesWith reports whether the revision explains a difference that each attempt shows, and not the seed.
-func (d *Difference) agreesWith(all Delta) bool {
+func (d *RevisionDifference) agreesWith(all Delta) bool {
 	if d.amounts != nil {
 		var values [2][]int64
 		for _, one := range all {
@@ -67,8 +69,8 @@ func (d *Difference) agreesWith(all Delta) bool {
 		}
 		return d.amounts.apart(values[base], values[head])
 	}
-	d.isExact = !slices.ContainsFunc(all, func(one *Difference) bool { return one.texts[head] != d.texts[head] })
-	if !slices.ContainsFunc(all, func(one *Difference) bool { return one.texts != d.texts }) {
+	d.isExact = !slices.ContainsFunc(all, func(one *RevisionDifference) bool { return one.texts[head] != d.texts[head] })
+	if !slices.ContainsFunc(all, func(one *RevisionDifference) bool { return one.texts != d.texts }) {
 		// A small map is iterated in the same order for most seeds.
 		d.Fragile = d.Fragile || d.texts[base] != "" && slices.Equal(sortedWords(d.texts[base]), sortedWords(d.texts[head]))
 		return true

@@ -76,7 +76,7 @@ func TestCompare(t *testing.T) {
 				s.Trace.Recovered = []engine.Note{{Text: "nil map"}}
 			}
 		}, "the check no-panic: - passes + fails: nil map"},
-		"outcome": {func(s *script) { s.Outcomes = []behaviour.Outcome{{Name: "the spec", Failed: !s.isHead}} }, "the spec: - fails + passes"},
+		"outcome": {func(s *script) { s.Outcomes = []behaviour.Passing{{Name: "the spec", Failed: !s.isHead}} }, "the spec: - fails + passes"},
 		"slower": {func(s *script) {
 			if s.wait(10 * time.Second); s.isHead {
 				s.wait(5 * time.Second)
@@ -130,7 +130,7 @@ func TestCompare(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			for range 2 {
 				found := behaviour.Compare(play(t, c.run), []oracle.Waiver{{Field: "data.waived"}})
-				lines := found.Where(func(d *behaviour.Difference) bool { return !d.Incidental }).Lines()
+				lines := found.Where(func(d *behaviour.RevisionDifference) bool { return !d.Incidental }).Lines()
 				if got := strings.Join(strings.Fields(strings.Join(lines, " ")), " "); got != c.want {
 					t.Fatalf("want %q, got %q", c.want, got)
 				}

@@ -31,8 +31,8 @@ const (
 // aspects lists the most telling aspect first.
 var aspects = []Aspect{Crashes, Admission, Objects, Outcomes, Calls, Requeues, Events, Time, APIRequests}
 
-// A Difference is one way in which the runs of two revisions differ. Expected is the value of the base.
-type Difference struct {
+// A RevisionDifference is one way in which the runs of two revisions differ. Expected is the value of the base.
+type RevisionDifference struct {
 	Aspect Aspect
 	oracle.Difference
 	// Subject names what differs, if that is no object.
@@ -59,24 +59,26 @@ type Difference struct {
 }
 
 // HasValuesOf reports whether two differences with the same key also have the same values.
-func (d *Difference) HasValuesOf(other *Difference) bool { return d.texts == other.texts }
+func (d *RevisionDifference) HasValuesOf(other *RevisionDifference) bool {
+	return d.texts == other.texts
+}
 
 // IsEffort reports whether the difference is in requests or time, which follow from almost any other difference.
-func (d *Difference) IsEffort() bool {
+func (d *RevisionDifference) IsEffort() bool {
 	return d.amounts != nil && (d.Aspect == Time || d.Aspect == APIRequests)
 }
 
 // A Delta is what differs between the runs of one case on two revisions, the most telling difference first.
-type Delta []*Difference
+type Delta []*RevisionDifference
 
 // Where returns the differences that satisfy keep.
-func (d Delta) Where(keep func(*Difference) bool) Delta {
-	return slices.DeleteFunc(slices.Clone(d), func(one *Difference) bool { return !keep(one) })
+func (d Delta) Where(keep func(*RevisionDifference) bool) Delta {
+	return slices.DeleteFunc(slices.Clone(d), func(one *RevisionDifference) bool { return !keep(one) })
 }
 
 // Find returns the first difference with a key, or nil.
-func (d Delta) Find(key string) *Difference {
-	if i := slices.IndexFunc(d, func(one *Difference) bool { return one.Key == key }); i >= 0 {
+func (d Delta) Find(key string) *RevisionDifference {
+	if i := slices.IndexFunc(d, func(one *RevisionDifference) bool { return one.Key == key }); i >= 0 {
 		return d[i]
 	}
 	return nil
@@ -97,7 +99,7 @@ func (d Delta) Lines() (lines []string) {
 		if aspect == Objects {
 			limit = maxObjects
 		}
-		own := d.Where(func(one *Difference) bool { return one.Aspect == aspect })
+		own := d.Where(func(one *RevisionDifference) bool { return one.Aspect == aspect })
 		var objects []oracle.Difference
 		for _, one := range own[:min(len(own), limit)] {
 			if shown++; one.Subject == "" {
@@ -114,7 +116,7 @@ func (d Delta) Lines() (lines []string) {
 	return lines
 }
 
-func (d *Difference) lines() []string {
+func (d *RevisionDifference) lines() []string {
 	before, _ := d.Expected.(string)
 	after, _ := d.Found.(string)
 	lines := []string{"  " + excerpt(d.Subject, "") + ":"}
@@ -146,11 +148,11 @@ func excerpt(text, other string) string {
 }
 
 // Entries returns the differences of all aspects, as JSON has them.
-func (d Delta) Entries(input string) []Entry {
-	all := []Entry{}
+func (d Delta) Entries(input string) []ShownDifference {
+	all := []ShownDifference{}
 	for _, one := range d {
 		shown := redacted(one.Difference)
-		all = append(all, Entry{input, one.Aspect, cmp.Or(one.Subject, one.Object.String()), one.Field, one.Change, shown.Expected, shown.Found})
+		all = append(all, ShownDifference{input, one.Aspect, cmp.Or(one.Subject, one.Object.String()), one.Field, one.Change, shown.Expected, shown.Found})
 	}
 	return all
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/state"
 )
 
-// A Key identifies a difference in every run that shows it.
-type Key struct {
+// A RevisionDifferenceKey identifies a difference in every run that shows it.
+type RevisionDifferenceKey struct {
 	Kind, Field string
 	Change      oracle.Change
 	// Name is set for a whole object that only one revision has.
@@ -17,8 +17,8 @@ type Key struct {
 }
 
 // KeyOf returns the key of a difference.
-func KeyOf(d oracle.Difference) Key {
-	k := Key{Kind: d.Object.Kind, Field: d.Field, Change: d.Change}
+func KeyOf(d oracle.Difference) RevisionDifferenceKey {
+	k := RevisionDifferenceKey{Kind: d.Object.Kind, Field: d.Field, Change: d.Change}
 	if d.Field == "" {
 		k.Name = state.Role(d.Object.Name)
 	}

@@ -14,19 +14,19 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A Request is a type of API request. Each needs its own permission.
-type Request struct{ Verb, Kind, Subresource string }
+// A RequestType is a type of API request. Each needs its own permission.
+type RequestType struct{ Verb, Kind, Subresource string }
 
-func (r Request) String() string {
+func (r RequestType) String() string {
 	return strings.TrimSuffix(r.Verb+" "+r.Kind+"/"+r.Subresource, "/")
 }
 
 // Requests counts API requests by type.
-type Requests map[Request]int
+type Requests map[RequestType]int
 
 // Add counts the requests of a run. Those before its compared steps count too, because an informer may start with the process
 // or at its first use.
-func (all Requests) Add(r *Run) {
+func (all Requests) Add(r *Observation) {
 	for i := range r.to() {
 		if request, is := r.requestOf(&r.Trace.Steps[i]); is {
 			all[request]++
@@ -35,12 +35,12 @@ func (all Requests) Add(r *Run) {
 }
 
 // Without returns the sorted types of requests that other lacks.
-func (all Requests) Without(other Requests) []Request {
-	return slices.DeleteFunc(all.sorted(), func(r Request) bool { return other[r] > 0 })
+func (all Requests) Without(other Requests) []RequestType {
+	return slices.DeleteFunc(all.sorted(), func(r RequestType) bool { return other[r] > 0 })
 }
 
-func (all Requests) sorted() []Request {
-	return slices.SortedFunc(maps.Keys(all), func(a, b Request) int {
+func (all Requests) sorted() []RequestType {
+	return slices.SortedFunc(maps.Keys(all), func(a, b RequestType) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.String(), b.String()))
 	})
 }
@@ -134,10 +134,10 @@ func (p *pair) compareRequests() {
 }
 
 // requestOf returns the type of a step's request, if the step is a request of the operator.
-func (r *Run) requestOf(s *engine.Step) (_ Request, is bool) {
+func (r *Observation) requestOf(s *engine.Step) (_ RequestType, is bool) {
 	p := s.Point
 	if is = r.isOperator(p.Process) && p.Kind != ""; p.Verb == "list" || p.Verb == "watch" {
-		return Request{Verb: p.Verb, Kind: p.Kind}, is
+		return RequestType{Verb: p.Verb, Kind: p.Kind}, is
 	}
-	return Request{p.Verb, p.Kind, p.Detail}, is && (engine.IsWrite(p.Verb) || p.Verb == "get")
+	return RequestType{p.Verb, p.Kind, p.Detail}, is && (engine.IsWrite(p.Verb) || p.Verb == "get")
 }

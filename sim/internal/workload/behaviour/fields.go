@@ -46,7 +46,7 @@ func (p *pair) compareFields(m *match) {
 }
 
 func (p *pair) addField(m *match, aspect Aspect, found oracle.Difference, guard pin) {
-	d := &Difference{Aspect: aspect, Difference: found, At: m.when[head].at, pin: guard}
+	d := &RevisionDifference{Aspect: aspect, Difference: found, At: m.when[head].at, pin: guard}
 	d.texts = [2]string{p.sides[base].plain(found.Expected), p.sides[head].plain(found.Found)}
 	if before, after := isGenerationOf(m.objects[base], found.Expected), isGenerationOf(m.objects[head], found.Found); before != after && strings.HasSuffix(d.Field, ".observedGeneration") {
 		d.texts = [2]string{fmt.Sprint(before), fmt.Sprint(after)} // the numbers may vary with the seed, but not whether they are current
@@ -123,7 +123,7 @@ func (p *pair) lags(m *match, side int, field string) bool {
 		return false
 	}
 	own := p.sides[side].plain(m.objects[side].Last().Fields().Leaves[field])
-	return slices.ContainsFunc(m.objects[1-side].Revisions, func(r *state.Revision) bool { return p.sides[1-side].plain(r.Fields().Leaves[field]) == own })
+	return slices.ContainsFunc(m.objects[1-side].Revisions, func(r *state.ObjectVersion) bool { return p.sides[1-side].plain(r.Fields().Leaves[field]) == own })
 }
 
 // compareOrder finds the lists that have the same named items in another order, such as init containers. The order of conditions

@@ -4,29 +4,29 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 )
 
-// A Comparison is the part of the result of vmreplay diff that is no finding, as JSON has it.
-type Comparison struct {
+// A Changes is the part of the result of vmreplay diff that is no finding, as JSON has it.
+type Changes struct {
 	// Base is the hash of the commit that was compared with.
 	Base string `json:"base"`
 	// Fixed has the findings, or for a tree with a binding the scenarios, that only the base fails.
-	Fixed []Fixed `json:"fixed"`
+	Fixed []FixedFailure `json:"fixed"`
 	// Differences are in the order in which they were found.
-	Differences []Entry `json:"differences"`
+	Differences []ShownDifference `json:"differences"`
 }
 
 // NewComparison returns a comparison without results.
-func NewComparison(base string) Comparison {
-	return Comparison{Base: base, Fixed: []Fixed{}, Differences: []Entry{}}
+func NewComparison(base string) Changes {
+	return Changes{Base: base, Fixed: []FixedFailure{}, Differences: []ShownDifference{}}
 }
 
-// Fixed names a failure that a change removes.
-type Fixed struct {
+// FixedFailure names a failure that a change removes.
+type FixedFailure struct {
 	ID    string `json:"id,omitempty"`
 	Title string `json:"title"`
 }
 
-// An Entry is one difference, with the input that shows it.
-type Entry struct {
+// A ShownDifference is one difference, with the input that shows it.
+type ShownDifference struct {
 	Input  string `json:"input"`
 	Aspect Aspect `json:"aspect"`
 	// Object names the object, or for another aspect the call, the key, the check or the action.

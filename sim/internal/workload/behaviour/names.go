@@ -21,7 +21,7 @@ type names struct {
 
 // namesOf returns the names of each run. A name is drawn if only one attempt has it, so no alphabet or pattern is assumed.
 // With a single attempt, a name of the user is drawn if only one side has it.
-func namesOf(attempts []Attempt) [][2]names {
+func namesOf(attempts []SeededPair) [][2]names {
 	all := make([][2]names, len(attempts))
 	for _, byUser := range []bool{true, false} { // the user's names first, because the operator derives its own from them
 		if !byUser && len(attempts) == 1 {
@@ -73,7 +73,7 @@ func (n *names) add(created []creation, byUser bool, isDrawn func(creation) bool
 // A creation is the first use of a name. role is the name without the parts that are already known to be generated.
 type creation struct{ name, role, label string }
 
-func (r *Run) creations(byUser bool, known substitution) (all []creation) {
+func (r *Observation) creations(byUser bool, known substitution) (all []creation) {
 	seen := map[string]bool{}
 	for i := range r.to() {
 		step := &r.Trace.Steps[i]

@@ -42,11 +42,11 @@ func (p *pair) compareObjects() {
 			p.compareLives([2][]*state.Object{lives[base][role], lives[head][role]})
 		}
 	}
-	slices.SortStableFunc(p.found, func(a, b *Difference) int { return rank(a) - rank(b) })
+	slices.SortStableFunc(p.found, func(a, b *RevisionDifference) int { return rank(a) - rank(b) })
 }
 
 // rank puts whole objects before fields, and a status last, because it follows from the rest.
-func rank(d *Difference) int {
+func rank(d *RevisionDifference) int {
 	switch {
 	case d.Change == oracle.Stuck || state.IsStatus(d.Field):
 		return 3
@@ -86,7 +86,7 @@ func (p *pair) compareStates(when [2]moment, lives [2]map[string][]*state.Object
 	if when[base].isSettled && when[head].isSettled && len(states[head].NewTroubles(states[base])) > 0 {
 		for _, d := range oracle.Compare(states[base], states[head], p.waivers) {
 			if d.Change == oracle.Stuck && len(p.found) > 0 { // some write explains it, and names may be drawn
-				p.add(p.sides[head].roles[d.Object].String(), &Difference{Aspect: Objects, Difference: d, At: when[head].at, Incidental: true})
+				p.add(p.sides[head].roles[d.Object].String(), &RevisionDifference{Aspect: Objects, Difference: d, At: when[head].at, Incidental: true})
 			}
 		}
 	}
@@ -142,7 +142,7 @@ func (p *pair) addAbsence(m *match, lacks int) {
 	if p.isWaived(m.role.Kind, "") {
 		return
 	}
-	d := &Difference{Aspect: Objects, At: m.when[head].at, Fragile: !m.isSettled() || m.counts[lacks] > 0} // a stale cache may double an object
+	d := &RevisionDifference{Aspect: Objects, At: m.when[head].at, Fragile: !m.isSettled() || m.counts[lacks] > 0} // a stale cache may double an object
 	d.Object, d.Change = m.objects[1-lacks].Ref, [2]oracle.Change{oracle.Extra, oracle.Missing}[lacks]
 	d.pin = p.pinExistence(m)
 	p.add(m.role.String(), d)
@@ -168,7 +168,7 @@ func (p *pair) compareLives(lives [2][]*state.Object) {
 			p.addAbsence(m, 1-more)
 		}
 	case deletions(lives[more]) > deletions(lives[1-more]):
-		d := &Difference{Aspect: Objects, Fragile: true}
+		d := &RevisionDifference{Aspect: Objects, Fragile: true}
 		d.Object, d.Change = first.Ref, oracle.Recreated
 		d.Expected, d.Found = "is created "+times(len(lives[base])), "is created "+times(len(lives[head]))
 		p.add(fmt.Sprint(role, " ", more), d)

@@ -24,13 +24,13 @@ type pair struct {
 	hasParted bool
 
 	found Delta
-	byID  map[string]*Difference
+	byID  map[string]*RevisionDifference
 }
 
-func newPair(runs Attempt, own [2]names, waivers []oracle.Waiver) *pair {
+func newPair(runs SeededPair, own [2]names, waivers []oracle.Waiver) *pair {
 	return &pair{
 		sides:   [2]*recording{newRecording(runs[base], own[base]), newRecording(runs[head], own[head])},
-		waivers: waivers, byID: map[string]*Difference{},
+		waivers: waivers, byID: map[string]*RevisionDifference{},
 	}
 }
 
@@ -47,7 +47,7 @@ func (p *pair) differences() Delta {
 }
 
 // add records a difference at a place, unless an earlier phase has shown it as clearly.
-func (p *pair) add(place string, d *Difference) {
+func (p *pair) add(place string, d *RevisionDifference) {
 	d.id = fmt.Sprintf("%s: %s %s", d.Aspect, d.Change, place)
 	d.Key = cmp.Or(d.Key, p.sides[head].users.apply(d.id))
 	d.At = cmp.Or(d.At, p.sides[head].end().at)
@@ -59,8 +59,8 @@ func (p *pair) add(place string, d *Difference) {
 }
 
 // described returns a fragile difference that is not in an object. A side with the value "" lacks the subject.
-func described(aspect Aspect, subject string, values [2]string) *Difference {
-	d := &Difference{Aspect: aspect, Subject: subject, Fragile: true}
+func described(aspect Aspect, subject string, values [2]string) *RevisionDifference {
+	d := &RevisionDifference{Aspect: aspect, Subject: subject, Fragile: true}
 	d.Change, d.Expected, d.Found = oracle.Changed, values[base], values[head]
 	if values[base] == "" {
 		d.Change, d.Expected = oracle.Extra, nil
@@ -114,7 +114,7 @@ func (p *pair) isEvidence(side, step int) bool {
 func (p *pair) compareOutcomes() {
 	others := p.sides[base].outcomes()
 	for _, after := range p.sides[head].outcomes() {
-		i := slices.IndexFunc(others, func(o Outcome) bool { return o.Name == after.Name })
+		i := slices.IndexFunc(others, func(o Passing) bool { return o.Name == after.Name })
 		if i < 0 || others[i].Failed == after.Failed {
 			continue
 		}
@@ -128,18 +128,18 @@ func (p *pair) compareOutcomes() {
 }
 
 // outcomes adds the panics that a library has recovered to the outcome of a spec, which has no built-in checks.
-func (r *recording) outcomes() []Outcome {
-	if slices.ContainsFunc(r.Outcomes, func(o Outcome) bool { return o.check == check.NoPanic }) {
+func (r *recording) outcomes() []Passing {
+	if slices.ContainsFunc(r.Outcomes, func(o Passing) bool { return o.check == check.NoPanic }) {
 		return r.Outcomes
 	}
-	panics := Outcome{Name: "the check " + check.NoPanic, check: check.NoPanic}
+	panics := Passing{Name: "the check " + check.NoPanic, check: check.NoPanic}
 	if i := slices.IndexFunc(r.Trace.Recovered, func(n engine.Note) bool { return r.From <= n.After && n.After <= r.to() }); i >= 0 {
 		panics.Failed, panics.Message = true, r.Trace.Recovered[i].Text
 	}
 	return append(slices.Clone(r.Outcomes), panics)
 }
 
-func (o Outcome) describe() string {
+func (o Passing) describe() string {
 	if !o.Failed {
 		return "passes"
 	}

@@ -53,7 +53,7 @@ func (d Delta) Checks() (added []map[string]any, existing []string) {
 }
 
 // Name returns a short name for a check or a file, such as "deployment-replicas".
-func (d *Difference) Name() string {
+func (d *RevisionDifference) Name() string {
 	name := cmp.Or(d.check, string(d.Aspect))
 	if d.Subject == "" {
 		kind, _, _ := strings.Cut(d.Object.Kind, ".")
@@ -63,7 +63,7 @@ func (d *Difference) Name() string {
 }
 
 // FailedBuiltIn returns a built-in check that the run fails, or "". No scenario with the same events can pass then.
-func (r *Run) FailedBuiltIn() string {
+func (r *Observation) FailedBuiltIn() string {
 	for _, o := range r.Outcomes {
 		if o.Failed && (builtIn[o.check] != "" || slices.Contains([]string{check.TimelineHappens, check.Unserved, check.NoLeak}, o.check)) {
 			return o.check
@@ -223,7 +223,7 @@ func (w walk) testItems(from, path string, list []any) string {
 }
 
 // pinNoRequest pins that the working tree never sends a request. The check rate does not tell subresources apart.
-func (p *pair) pinNoRequest(request Request) pin {
+func (p *pair) pinNoRequest(request RequestType) pin {
 	sender := func(r *recording) string {
 		for i := range r.Trace.Steps {
 			if s := r.Trace.Steps[i].Point; r.isOperator(s.Process) && s.Verb == request.Verb && s.Kind == request.Kind {

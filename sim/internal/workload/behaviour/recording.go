@@ -19,7 +19,7 @@ import (
 
 // A recording is a run as a comparison reads it.
 type recording struct {
-	*Run
+	*Observation
 	names
 	// ledger has aliases in the content of its objects, but not in their references.
 	ledger *state.Ledger
@@ -58,8 +58,8 @@ const (
 	longPhase = time.Minute
 )
 
-func newRecording(run *Run, own names) *recording {
-	r := &recording{Run: run, names: own, roles: map[engine.Ref]engine.Ref{}, versions: map[string]string{}, requested: sets.Set[string]{}}
+func newRecording(run *Observation, own names) *recording {
+	r := &recording{Observation: run, names: own, roles: map[engine.Ref]engine.Ref{}, versions: map[string]string{}, requested: sets.Set[string]{}}
 	r.ledger = state.NewLedger(&engine.Trace{Given: run.Trace.Given, Steps: run.Trace.Steps[:run.to()]}, run.Processes)
 	r.ledger.Objects = slices.DeleteFunc(r.ledger.Objects, func(o *state.Object) bool { return o.Deleted < run.From })
 	for _, o := range r.ledger.Objects {

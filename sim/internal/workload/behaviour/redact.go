@@ -9,7 +9,7 @@ import (
 )
 
 // redact hides credentials, because differences are posted in pull requests.
-func (d Delta) redact(attempts []Attempt) {
+func (d Delta) redact(attempts []SeededPair) {
 	secrets := slices.Concat(attempts[0][base].secrets(), attempts[0][head].secrets())
 	own := attempts[len(attempts)-1][head].Redact
 	hide := func(text string) string {
@@ -30,7 +30,7 @@ func (d Delta) redact(attempts []Attempt) {
 }
 
 // secrets returns every revision of the run's Secrets.
-func (r *Run) secrets() (all []map[string]any) {
+func (r *Observation) secrets() (all []map[string]any) {
 	add := func(changes []engine.Change) {
 		for _, c := range changes {
 			if c.Ref.Kind == "Secret" && c.After != nil {

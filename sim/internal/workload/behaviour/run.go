@@ -19,8 +19,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// A Run is the trace of a run, with the processes under test.
-type Run struct {
+// An Observation is the trace of a run, with the processes under test.
+type Observation struct {
 	Trace     *engine.Trace
 	Processes []string
 	// Blocks holds the IDs of the blocks of statements that ran.
@@ -29,15 +29,15 @@ type Run struct {
 	// The steps of a spec's own requests should have the process engine.User.
 	From, To int
 	// Outcomes has the result of a spec, or of each check of a written scenario.
-	Outcomes []Outcome
+	Outcomes []Passing
 	// Unapplied lists the faults of the schedule that had no effect. Such a run is not compared.
 	Unapplied []string
 	// Redact, if set, hides the credentials that no Secret of the run holds.
 	Redact func(string) string
 }
 
-// An Outcome says whether a spec or a check has passed.
-type Outcome struct {
+// A Passing says whether a spec or a check has passed.
+type Passing struct {
 	// Name is "the spec", or "the check NAME".
 	Name   string
 	Failed bool
@@ -49,11 +49,11 @@ type Outcome struct {
 }
 
 // Of returns the run of a result, or nil if there is no result or it has no verdict.
-func Of(r *simrun.Result) *Run {
+func Of(r *simrun.Result) *Observation {
 	if r == nil || r.Status != simrun.Judged || len(r.Trace.Steps) == 0 {
 		return nil
 	}
-	run := &Run{Trace: r.Trace, Blocks: r.Blocks, Outcomes: outcomesOf(r.Checks)}
+	run := &Observation{Trace: r.Trace, Blocks: r.Blocks, Outcomes: outcomesOf(r.Checks)}
 	run.Unapplied = slices.DeleteFunc(slices.Clone(r.Unapplied), func(point string) bool {
 		return slices.ContainsFunc(r.Story.Schedule, func(f story.Fault) bool { return f.Point == point && f.Optional })
 	})
@@ -66,16 +66,16 @@ func Of(r *simrun.Result) *Run {
 }
 
 // End returns the state at the end of the run.
-func (r *Run) End() oracle.State { return r.At(r.Trace.End) }
+func (r *Observation) End() oracle.State { return r.At(r.Trace.End) }
 
 // At returns the state at a time.
-func (r *Run) At(t time.Duration) oracle.State { return state.StateAt(r.Trace, r.Processes, t) }
+func (r *Observation) At(t time.Duration) oracle.State { return state.StateAt(r.Trace, r.Processes, t) }
 
 // builtIn has the aspects of the built-in checks that say what the operator does.
 var builtIn = map[string]Aspect{check.NoPanic: Crashes, check.NoExit: Crashes, check.HotLoop: Requeues, check.NoForbidden: APIRequests}
 
 // outcomesOf also lists the built-in checks that pass, which a result leaves out.
-func outcomesOf(results []check.Result) (all []Outcome) {
+func outcomesOf(results []check.Result) (all []Passing) {
 	results = slices.Clone(results)
 	for _, name := range slices.Sorted(maps.Keys(builtIn)) {
 		if !slices.ContainsFunc(results, func(r check.Result) bool { return r.Name == name }) {
@@ -83,21 +83,21 @@ func outcomesOf(results []check.Result) (all []Outcome) {
 		}
 	}
 	for _, r := range results {
-		all = append(all, Outcome{Name: "the check " + r.Name, Failed: !r.OK, Message: r.Message, check: r.Name})
+		all = append(all, Passing{Name: "the check " + r.Name, Failed: !r.OK, Message: r.Message, check: r.Name})
 	}
 	return all
 }
 
 // to returns the index after the last compared step.
-func (r *Run) to() int { return cmp.Or(r.To, len(r.Trace.Steps)) }
+func (r *Observation) to() int { return cmp.Or(r.To, len(r.Trace.Steps)) }
 
-func (r *Run) isOperator(process string) bool { return slices.Contains(r.Processes, process) }
+func (r *Observation) isOperator(process string) bool { return slices.Contains(r.Processes, process) }
 
 // Comparable reports whether there is a run, and whether all faults of its schedule have taken effect.
-func (r *Run) Comparable() bool { return r != nil && len(r.Unapplied) == 0 }
+func (r *Observation) Comparable() bool { return r != nil && len(r.Unapplied) == 0 }
 
 // Created returns the time at which an object is first written, or the end of the run.
-func (r *Run) Created(ref engine.Ref) time.Duration {
+func (r *Observation) Created(ref engine.Ref) time.Duration {
 	for _, step := range r.Trace.Steps {
 		if slices.ContainsFunc(step.Changes, func(c engine.Change) bool { return c.Ref == ref }) {
 			return step.At

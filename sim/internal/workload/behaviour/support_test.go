@@ -14,7 +14,7 @@ import (
 
 // A script writes down one run.
 type script struct {
-	*behaviour.Run
+	*behaviour.Observation
 	t       *testing.T
 	isHead  bool
 	attempt int
@@ -76,11 +76,11 @@ func (s *script) reconcile(outcome, result string) {
 }
 
 // play returns the attempts of a case that begins with the creation of the Site a.
-func play(t *testing.T, run func(*script)) []behaviour.Attempt {
-	all := make([]behaviour.Attempt, behaviour.Attempts)
+func play(t *testing.T, run func(*script)) []behaviour.SeededPair {
+	all := make([]behaviour.SeededPair, behaviour.Attempts)
 	for i := range all {
 		for side := range all[i] {
-			all[i][side] = &behaviour.Run{Trace: &engine.Trace{End: time.Minute}, Processes: []string{"operator"}}
+			all[i][side] = &behaviour.Observation{Trace: &engine.Trace{End: time.Minute}, Processes: []string{"operator"}}
 			s := &script{all[i][side], t, side == 1, i, map[engine.Ref]engine.Revision{}}
 			s.user("Site a", "metadata: {name: a}")
 			run(s)

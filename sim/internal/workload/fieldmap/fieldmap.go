@@ -2,31 +2,31 @@
 // finds it out.
 package fieldmap
 
-// A Map has the fields of all kinds.
-type Map struct {
-	Kinds []Kind `json:"kinds"`
+// A FieldMap has the fields of all kinds.
+type FieldMap struct {
+	Kinds []KindTable `json:"kinds"`
 }
 
-// A Kind has the fields of one sample.
-type Kind struct {
-	Name   string  `json:"kind"`
-	Fields []Field `json:"fields"`
+// A KindTable has the fields of one sample.
+type KindTable struct {
+	Name   string     `json:"kind"`
+	Fields []FieldRow `json:"fields"`
 	// Untraced is the number of fields for which no time was left.
 	Untraced int `json:"untraced,omitempty"`
 }
 
-// A Field says what one value of a field did.
-type Field struct {
+// A FieldRow says what one value of a field did.
+type FieldRow struct {
 	Path string `json:"path"`
 	// Value is the value that was tried, or nil if none was.
-	Value  any    `json:"value,omitempty"`
-	Effect Effect `json:"effect"`
+	Value  any         `json:"value,omitempty"`
+	Effect FieldEffect `json:"effect"`
 	// With are the other fields that had to change, because they enable this one or the schema requires them.
 	With []Sibling `json:"with,omitempty"`
 	// Places are what the value changes, if the effect is Objects.
-	Places []Place `json:"places,omitempty"`
+	Places []Landing `json:"places,omitempty"`
 	// Edit says what becomes of an edit of an existing object. It is "" if the field has no known effect.
-	Edit Edit `json:"edit,omitempty"`
+	Edit EditEffect `json:"edit,omitempty"`
 	// RestartsPods and Undone are nil unless the edit is applied. Undone reports that the earlier state comes back when
 	// the edit is taken back, and is nil if the API server rejects that.
 	RestartsPods *bool `json:"restartsPods,omitempty"`
@@ -41,8 +41,8 @@ type Sibling struct {
 	Value any    `json:"value"`
 }
 
-// A Place is a field of an object, or a whole object that exists only with the value or only without it.
-type Place struct {
+// A Landing is a field of an object, or a whole object that exists only with the value or only without it.
+type Landing struct {
 	Kind  string `json:"kind"`
 	Name  string `json:"name"`
 	Field string `json:"field,omitempty"`
@@ -50,25 +50,25 @@ type Place struct {
 	Line string `json:"line,omitempty"`
 }
 
-// An Effect is the sort of thing that a field changes.
-type Effect string
+// A FieldEffect is the sort of thing that a field changes.
+type FieldEffect string
 
 // The effects.
 const (
-	Objects  Effect = "objects"  // children, or the status
-	Calls    Effect = "calls"    // the calls to other systems
-	Deletion Effect = "deletion" // what happens when the object is deleted
-	Timing   Effect = "timing"   // the operator's timers
-	None     Effect = "none"
-	Unknown  Effect = "unknown"
+	Objects  FieldEffect = "objects"  // children, or the status
+	Calls    FieldEffect = "calls"    // the calls to other systems
+	Deletion FieldEffect = "deletion" // what happens when the object is deleted
+	Timing   FieldEffect = "timing"   // the operator's timers
+	None     FieldEffect = "none"
+	Unknown  FieldEffect = "unknown"
 )
 
-// An Edit is what becomes of an edit.
-type Edit string
+// An EditEffect is what becomes of an edit.
+type EditEffect string
 
 // What can become of an edit.
 const (
-	Applied    Edit = "applied"
-	NotApplied Edit = "not-applied" // only a new object shows the effect
-	Rejected   Edit = "rejected"
+	Applied       EditEffect = "applied"
+	NotApplied    EditEffect = "not-applied" // only a new object shows the effect
+	RejectedValue EditEffect = "rejected"
 )

@@ -12,27 +12,27 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
-// maxPlaces is how many places a row names, and maxLine how much of a line it quotes.
-const maxPlaces, maxLine = 3, 48
+// maxListedPlaces is how many places a row names, and maxLine how much of a line it quotes.
+const maxListedPlaces, maxLine = 3, 48
 
 var header = []string{"Field", "Edit", "Restarts pods", "Undone", "Where the value goes"}
 
 // effectTexts describe the effects that have no places.
-var effectTexts = map[Effect]string{
+var effectTexts = map[FieldEffect]string{
 	Calls: "calls to other systems", Deletion: "behaviour at deletion", Timing: "the operator's timers", None: "nowhere", Unknown: "unknown",
 }
 
 // Row returns the cells of the field in a table.
-func (f *Field) Row() []string {
+func (f *FieldRow) Row() []string {
 	var places []string
-	for _, p := range f.Places[:min(len(f.Places), maxPlaces)] {
+	for _, p := range f.Places[:min(len(f.Places), maxListedPlaces)] {
 		text := strings.TrimSpace(p.Kind + " " + p.Name + " " + p.Field)
 		if line := []rune(p.Line); len(line) > 0 {
 			text += " (" + string(line[:min(len(line), maxLine)]) + ")"
 		}
 		places = append(places, text)
 	}
-	if more := len(f.Places) - maxPlaces; more > 0 {
+	if more := len(f.Places) - maxListedPlaces; more > 0 {
 		places = append(places, fmt.Sprintf("%d more", more))
 	}
 	where := cmp.Or(strings.Join(places, ", "), effectTexts[f.Effect])
@@ -52,7 +52,7 @@ func (f *Field) Row() []string {
 }
 
 // Shortfall returns a sentence about the fields for which no time was left, or "".
-func (k Kind) Shortfall() string {
+func (k KindTable) Shortfall() string {
 	if k.Untraced == 0 {
 		return ""
 	}
@@ -70,7 +70,7 @@ func yesOrNo(answer *bool) string {
 }
 
 // WriteTable writes the map for a terminal.
-func WriteTable(w io.Writer, m *Map) error {
+func WriteTable(w io.Writer, m *FieldMap) error {
 	var text strings.Builder
 	for _, k := range m.Kinds {
 		fmt.Fprintf(&text, "\n%s\n", report.Printable(k.Name))
@@ -89,7 +89,7 @@ func WriteTable(w io.Writer, m *Map) error {
 }
 
 // WriteMarkdown writes the map as one table for each kind.
-func WriteMarkdown(w io.Writer, m *Map) error {
+func WriteMarkdown(w io.Writer, m *FieldMap) error {
 	var text strings.Builder
 	for _, k := range m.Kinds {
 		fmt.Fprintf(&text, "## %s\n\n| %s |\n%s|\n", report.MarkdownText(k.Name), strings.Join(header, " | "), strings.Repeat("|---", len(header)))
@@ -129,6 +129,6 @@ td:first-child { font-family: ui-monospace, monospace }
 `))
 
 // WriteHTML writes the map as a page that needs no other file.
-func WriteHTML(w io.Writer, m *Map) error {
+func WriteHTML(w io.Writer, m *FieldMap) error {
 	return page.Execute(w, map[string]any{"Map": m, "Header": header})
 }

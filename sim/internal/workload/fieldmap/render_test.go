@@ -8,12 +8,12 @@ import (
 
 // The names and lines come from the operator, so they must not become markup or reach the terminal as commands.
 func TestTextStaysText(t *testing.T) {
-	m := &Map{Kinds: []Kind{{Name: "Shop", Fields: []Field{{
+	m := &FieldMap{Kinds: []KindTable{{Name: "Shop", Fields: []FieldRow{{
 		Path: "spec.motto", Effect: Objects, Edit: NotApplied, RestartsPods: new(true),
-		Places: []Place{{Kind: "ConfigMap", Name: "shop", Field: "data.conf", Line: "<b>a|b\n\x1b[2J"}},
+		Places: []Landing{{Kind: "ConfigMap", Name: "shop", Field: "data.conf", Line: "<b>a|b\n\x1b[2J"}},
 	}}}}}
 	for _, test := range []struct {
-		write        func(io.Writer, *Map) error
+		write        func(io.Writer, *FieldMap) error
 		want, forbid string
 	}{
 		{WriteTable, "spec.motto  not applied  yes            -       ConfigMap shop data.conf (<b>a|b ", "\x1b"},
@@ -28,10 +28,10 @@ func TestTextStaysText(t *testing.T) {
 }
 
 func TestEachFormatSaysThatTheTimeRanOut(t *testing.T) {
-	for _, write := range []func(io.Writer, *Map) error{WriteTable, WriteMarkdown, WriteHTML} {
+	for _, write := range []func(io.Writer, *FieldMap) error{WriteTable, WriteMarkdown, WriteHTML} {
 		for untraced := range 2 {
 			var text strings.Builder
-			err := write(&text, &Map{Kinds: []Kind{{Name: "Shop", Fields: make([]Field, 2), Untraced: untraced}}})
+			err := write(&text, &FieldMap{Kinds: []KindTable{{Name: "Shop", Fields: make([]FieldRow, 2), Untraced: untraced}}})
 			if err != nil || strings.Count(text.String(), "of 2 fields were traced") != untraced {
 				t.Errorf("got the error %v and this text for %d untraced fields:\n%s", err, untraced, text.String())
 			}

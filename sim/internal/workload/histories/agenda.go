@@ -32,7 +32,7 @@ func (a *agenda) hasTasksBefore(priority history.Priority) bool {
 }
 
 // later spawns a task of the subject.
-func (s *Subject) later(priority history.Priority, task loop.Task) {
+func (s *SampleSearch) later(priority history.Priority, task loop.Task) {
 	s.agenda.pending[priority]++
 	s.campaign.spawn(s.nextTurn(priority), func(t *loop.T) {
 		if mayRun := s.campaign.mayRun; mayRun != nil && priority > history.Urgent {
@@ -45,7 +45,7 @@ func (s *Subject) later(priority history.Priority, task loop.Task) {
 
 // nextTurn returns a place in the loop's queue behind the subject's other tasks of the same priority. Subjects thus
 // take turns within a priority.
-func (s *Subject) nextTurn(priority history.Priority) loop.Order {
+func (s *SampleSearch) nextTurn(priority history.Priority) loop.Order {
 	s.agenda.turns[priority]++
 	return loop.HistoryPlace(priority).InTurn(s.agenda.turns[priority])
 }
@@ -55,12 +55,12 @@ func isOfInputs(priority history.Priority) bool {
 }
 
 // caseOf returns the case of a history whose run does not count towards the limit.
-func (s *Subject) caseOf(h history.History) loop.Case {
+func (s *SampleSearch) caseOf(h history.History) loop.Case {
 	return loop.Case{World: s.world, History: &h, Seed: s.campaign.Seed}
 }
 
 // counted returns the case of a history that counts as some runs, and that runs only while the limit is not reached.
-func (s *Subject) counted(h history.History, runs int) loop.Case {
+func (s *SampleSearch) counted(h history.History, runs int) loop.Case {
 	c := s.caseOf(h)
 	c.Budget, c.Units = &s.agenda.budget, runs
 	c.Moot = func() bool {
@@ -70,7 +70,7 @@ func (s *Subject) counted(h history.History, runs int) loop.Case {
 }
 
 // usable returns the run of a result, or nil if its scenario could not run.
-func usable(r loop.Result) *simrun.Result {
+func usable(r loop.CaseResult) *simrun.Result {
 	if r.Aborted() {
 		return nil
 	}
@@ -78,10 +78,12 @@ func usable(r loop.Result) *simrun.Result {
 }
 
 // wasLeftOut reports whether a case has got no run although its scenario may be valid.
-func wasLeftOut(r loop.Result) bool { return r.Aborted() && r.Err == nil }
+func wasLeftOut(r loop.CaseResult) bool { return r.Aborted() && r.Err == nil }
 
 // run runs a history that does not count towards the limit. The result is nil if the history has not run.
-func (s *Subject) run(t *loop.T, h history.History) *simrun.Result { return usable(t.One(s.caseOf(h))) }
+func (s *SampleSearch) run(t *loop.T, h history.History) *simrun.Result {
+	return usable(t.One(s.caseOf(h)))
+}
 
 // repeatsRecreation reports whether h would only show again, at the cost of a hot loop, that the operator
 // ignores a deletion in progress.

@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/workload/histories"
 )
 
-func isSurvey(r run) bool { return r.Interval != 0 }
+func isSurvey(r fakeRun) bool { return r.Interval != 0 }
 
 // actionRuns returns the index of the run of each history whose priority comes before that of the fields. The index is -1
 // for a history that has not run.
@@ -20,7 +20,7 @@ func (h *host) actionRuns() (indexes []int) {
 	sentences := func(of history.History) string { return fmt.Sprint(of.Script(&h.Target).Sentences) }
 	for _, p := range h.Proposals() {
 		if p.Priority < history.Fields && !p.Script(&h.Target).Unusable {
-			indexes = append(indexes, slices.IndexFunc(h.runs, func(r run) bool { return sentences(r.History) == sentences(p.History) }))
+			indexes = append(indexes, slices.IndexFunc(h.runs, func(r fakeRun) bool { return sentences(r.History) == sentences(p.History) }))
 		}
 	}
 	return indexes
@@ -52,7 +52,7 @@ func TestFirstPassDoesNotWaitForAnAnalysis(t *testing.T) {
 	h, runs := textFields(3, operator{}).start(t), 0
 	h.search(ample, func(task *loop.T) {
 		task.Analyse(func() {
-			for ; runs < endless && !histories.HasHadFirstPass(h.Subject); runs++ {
+			for ; runs < endless && !histories.HasHadFirstPass(h.SampleSearch); runs++ {
 				task.One(loop.Case{World: h, History: &history.History{}})
 			}
 		})
@@ -83,7 +83,7 @@ func TestChainsBeyondTheLimitAreNotMissed(t *testing.T) {
 
 func TestSubjectsTakeTurns(t *testing.T) {
 	first, second := textFields(1, operator{}).start(t), textFields(1, operator{}).start(t)
-	second.Subject = first.campaign.Add(second.Subject.Subject, second)
+	second.SampleSearch = first.campaign.Add(second.SampleSearch.Subject, second)
 	var got []int
 	for i, h := range []*host{first, second} {
 		h.onRun = func() { got = append(got, i) }

@@ -33,7 +33,7 @@ func breadthOf(t *testing.T, s setting) *host {
 
 // awaitBreadth lets the campaign of a costly subject go on until the first pass over the fields has ended.
 func (h *host) awaitBreadth(t *loop.T) {
-	if h.await(t, func() bool { return histories.HasHadFirstPass(h.Subject) }); !histories.IsCostly(h.Subject) || h.FieldsTried() != len(h.Fields) || h.Finished() {
+	if h.await(t, func() bool { return histories.HasHadFirstPass(h.SampleSearch) }); !histories.IsCostly(h.SampleSearch) || h.FieldsTried() != len(h.Fields) || h.Finished() {
 		t.Check(fmt.Errorf("got the summary %q, want every field of a costly subject changed, and further histories left", h.summary()))
 	}
 }
@@ -79,7 +79,7 @@ func TestFirstPassUpdatesAChildThatTheSampleLacks(t *testing.T) {
 	s := textFields(costlyFields, operator{banner: true})
 	s.schema = strings.Replace(s.schema, "f0:", "banner: {type: string}, f0:", 1)
 	h := s.start(t)
-	isUpdate := func(r run) bool {
+	isUpdate := func(r fakeRun) bool {
 		return len(r.Initial) > 0 && len(r.Steps) == 1 && len(r.Changes()) == len(r.Initial)+1 && slices.Contains(r.Paths(), "spec.banner")
 	}
 	h.search(ample, func(task *loop.T) {
@@ -120,7 +120,7 @@ func TestFailuresThatWaitForTheirShareAreReported(t *testing.T) {
 func TestLoopOfACombinedHistoryIsCutShort(t *testing.T) {
 	h := breadth(t, operator{spins: []string{"f0", "f11"}})
 	h.wantFailures()
-	if !slices.ContainsFunc(h.runs, func(r run) bool { return r.loops }) {
+	if !slices.ContainsFunc(h.runs, func(r fakeRun) bool { return r.loops }) {
 		t.Fatal("no history has met the loop")
 	}
 	for _, r := range h.runs {

@@ -31,7 +31,7 @@ type Campaign struct {
 	// that execute no changed code.
 	Ignores func(*simrun.Result) bool
 	// Subjects are in the order in which they were added.
-	Subjects []*Subject
+	Subjects []*SampleSearch
 	// Waived holds the IDs that the failures would have which the waivers hide.
 	Waived map[string]bool
 	// Shard leaves out the histories of other shards on which no later history depends.
@@ -44,11 +44,11 @@ type Campaign struct {
 	mistakes map[mistake]*failure
 }
 
-// A Subject is the state of the search for one object.
-type Subject struct {
+// A SampleSearch is the state of the search for one object.
+type SampleSearch struct {
 	*history.Subject
 	// Samples are the kind's other samples, each as changes of the subject.
-	Samples [][]delta.Change
+	Samples [][]delta.FieldChange
 	// UseOf, if set, returns how the operator's code uses a field, as far as the runs so far tell.
 	UseOf func(delta.Path) coverage.FieldUse
 	// Surroundings, if set, lets the campaign supply and vary the objects that the operator reads.
@@ -77,15 +77,15 @@ type Subject struct {
 
 // Add adds a subject, whose histories happen in the world w. The subject needs only its Target and Fields, because its
 // first history shows the rest.
-func (c *Campaign) Add(target *history.Subject, w loop.World) *Subject {
+func (c *Campaign) Add(target *history.Subject, w loop.World) *SampleSearch {
 	if c.covered == nil {
 		c.covered, c.mistakes, c.Waived = map[unit]bool{}, map[mistake]*failure{}, map[string]bool{}
 	}
-	s := &Subject{
+	s := &SampleSearch{
 		Subject: target, world: w, campaign: c, proposed: map[string]bool{},
 		random: rand.New(rand.NewPCG(c.Seed, uint64(len(c.Subjects)))),
 		agenda: agenda{turns: map[history.Priority]int{}, pending: map[history.Priority]int{}},
-		Tally:  Tally{Skipped: map[Reason]int{}, tried: map[string]bool{}},
+		Tally:  Tally{Skipped: map[Exclusion]int{}, tried: map[string]bool{}},
 	}
 	s.Novel.subject, s.surveyor.subject, s.investigator.subject = s, s, s
 	s.contractor.subject, s.worlds.subject = s, s
@@ -104,7 +104,7 @@ func (c *Campaign) Create(t *loop.T, limit int) {
 		s.tryLater(history.Urgent, Shard{}, history.History{}, func(r *simrun.Result) { runs[i] = r })
 	}
 	t.Await(func() bool {
-		return !slices.ContainsFunc(c.Subjects, func(s *Subject) bool { return s.agenda.hasTasksBefore(history.Chains) })
+		return !slices.ContainsFunc(c.Subjects, func(s *SampleSearch) bool { return s.agenda.hasTasksBefore(history.Chains) })
 	})
 	// A check that fails in the creation is no symptom from here on, so the analysis of the creation has to come first.
 	for i, s := range c.Subjects {
@@ -131,7 +131,7 @@ func (c *Campaign) Start() {
 	}
 }
 
-func (s *Subject) useOf(path delta.Path) coverage.FieldUse {
+func (s *SampleSearch) useOf(path delta.Path) coverage.FieldUse {
 	if s.UseOf == nil {
 		return coverage.FieldUse{}
 	}
@@ -139,9 +139,9 @@ func (s *Subject) useOf(path delta.Path) coverage.FieldUse {
 }
 
 // Spent returns how many runs the subject has had that count towards its limit.
-func (s *Subject) Spent() int { return s.agenda.budget.Spent }
+func (s *SampleSearch) Spent() int { return s.agenda.budget.Spent }
 
 // Finished reports whether all histories of the subject have run, apart from further chains.
-func (s *Subject) Finished() bool {
+func (s *SampleSearch) Finished() bool {
 	return !s.agenda.leftOut && !s.agenda.hasTasksBefore(history.Chains)
 }

@@ -26,7 +26,7 @@ func TestCorrectOperator(t *testing.T) {
 	h.wantFailures()
 	for i := range 6 {
 		path := fmt.Sprint("spec.f", i)
-		if !slices.ContainsFunc(h.runs, func(r run) bool { return r.Interval == 0 && slices.Contains(r.Paths(), path) }) {
+		if !slices.ContainsFunc(h.runs, func(r fakeRun) bool { return r.Interval == 0 && slices.Contains(r.Paths(), path) }) {
 			t.Errorf("no history that the oracles check changes %s", path)
 		}
 	}
@@ -39,7 +39,7 @@ func TestCorrectOperator(t *testing.T) {
 func TestForgottenFieldIsFoundAndShrunk(t *testing.T) {
 	h := textFields(12, operator{forgets: []string{"f7"}}).start(t).finish()
 	h.wantFailures(editIgnored)
-	if !slices.ContainsFunc(h.runs, func(r run) bool { return r.Interval == 0 && len(r.Paths()) > 5 }) {
+	if !slices.ContainsFunc(h.runs, func(r fakeRun) bool { return r.Interval == 0 && len(r.Paths()) > 5 }) {
 		t.Error("no history combines fields")
 	}
 	shrunk := h.failures[0].History

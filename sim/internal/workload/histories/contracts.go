@@ -18,13 +18,13 @@ import (
 // The oracles of contracts name the mistake themselves, and a breach of one explains no difference that another oracle
 // sees. Their violations are therefore handled apart from the symptoms.
 type contractor struct {
-	subject *Subject
+	subject *SampleSearch
 	// watchers are the functions that plans have passed to oracle.Pass.OnFailingEdit.
-	watchers []func(changes []delta.Change, cause string)
+	watchers []func(changes []delta.FieldChange, cause string)
 	// fieldWatchers are those passed to oracle.Pass.OnFieldEdit.
-	fieldWatchers []func(f *delta.Field, before, after oracle.State)
-	// origins holds the failures by their oracle.Evidence.Origin.
-	origins map[oracle.Line]*failure
+	fieldWatchers []func(f *delta.FieldChanges, before, after oracle.State)
+	// origins holds the failures by their oracle.BreachEvidence.Origin.
+	origins map[oracle.CodeLine]*failure
 }
 
 // plan runs the plan of each oracle. A search for one known failure has no use for their histories.
@@ -32,7 +32,7 @@ func (k *contractor) plan() {
 	if k.subject.campaign.Wants != nil {
 		return
 	}
-	k.origins = map[oracle.Line]*failure{}
+	k.origins = map[oracle.CodeLine]*failure{}
 	for name, plan := range oracle.Plans() {
 		plan(k.passFor(name))
 	}
@@ -47,25 +47,25 @@ func (k *contractor) passFor(name string) *oracle.Pass {
 		QueueCombined: func(priority history.Priority, h history.History) {
 			s.surveyor.queueCombined(priority, h.JudgedBy(name))
 		},
-		Spawn: func(priority history.Priority, task func(*oracle.Task)) {
+		Spawn: func(priority history.Priority, task func(*oracle.PlanTask)) {
 			s.later(priority, func(t *loop.T) { task(k.taskFor(t, name, priority)) })
 		},
-		OnFailingEdit: func(watch func([]delta.Change, string)) { k.watchers = append(k.watchers, watch) },
-		OnFieldEdit: func(watch func(*delta.Field, oracle.State, oracle.State)) {
+		OnFailingEdit: func(watch func([]delta.FieldChange, string)) { k.watchers = append(k.watchers, watch) },
+		OnFieldEdit: func(watch func(*delta.FieldChanges, oracle.State, oracle.State)) {
 			k.fieldWatchers = append(k.fieldWatchers, watch)
 		},
-		OnWorld: func(watch func(*oracle.World)) { s.worlds.watchers = append(s.worlds.watchers, watch) },
+		OnWorld: func(watch func(*oracle.InputWorld)) { s.worlds.watchers = append(s.worlds.watchers, watch) },
 		Remark:  func(text string) { s.Tally.remarks = append(s.Tally.remarks, text) },
 	}
 }
 
 // taskFor returns the handle of a task that the plan of the named oracle has spawned at a priority.
-func (k *contractor) taskFor(t *loop.T, name string, priority history.Priority) *oracle.Task {
+func (k *contractor) taskFor(t *loop.T, name string, priority history.Priority) *oracle.PlanTask {
 	s := k.subject
-	return &oracle.Task{
-		Try: func(h history.History) oracle.Outcome {
+	return &oracle.PlanTask{
+		Try: func(h history.History) oracle.TryResult {
 			r, leftOut := s.try(t, priority, Shard{}, h.JudgedBy(name))
-			o := oracle.Outcome{Run: r, LeftOut: leftOut, Fatal: r != nil && hasFatalFailure(r)}
+			o := oracle.TryResult{Run: r, LeftOut: leftOut, Fatal: r != nil && hasFatalFailure(r)}
 			for _, b := range k.breachesIn(r) {
 				o.Found = append(o.Found, b.Difference)
 			}
@@ -73,21 +73,21 @@ func (k *contractor) taskFor(t *loop.T, name string, priority history.Priority) 
 		},
 		Requeue:     func(other history.Priority) { t.Reorder(s.nextTurn(other)) },
 		AwaitBefore: func(other history.Priority) { t.Await(func() bool { return !s.agenda.hasTasksBefore(other) }) },
-		Report:      func(e oracle.Evidence) { k.reportEvidence(t, name, e) },
+		Report:      func(e oracle.BreachEvidence) { k.reportEvidence(t, name, e) },
 	}
 }
 
-func (k *contractor) useOf(path delta.Path) oracle.FieldUse {
+func (k *contractor) useOf(path delta.Path) oracle.FieldFacts {
 	use := k.subject.useOf(path)
-	return oracle.FieldUse{
+	return oracle.FieldFacts{
 		Unread: use.Unread, Indexed: use.Indexed, DisabledBy: use.DisabledBy,
-		Declared: oracle.Line{File: use.Declared.File, Number: use.Declared.Line},
-		Shown:    oracle.Line{File: use.Position().File, Number: use.Position().Line, Function: use.Function},
+		Declared: oracle.CodeLine{File: use.Declared.File, Number: use.Declared.Line},
+		Shown:    oracle.CodeLine{File: use.Position().File, Number: use.Position().Line, Function: use.Function},
 	}
 }
 
 // noteFailingEdit tells the plans about an edit of a survey after which the object does not work.
-func (k *contractor) noteFailingEdit(changes []delta.Change, cause string) {
+func (k *contractor) noteFailingEdit(changes []delta.FieldChange, cause string) {
 	for _, watch := range k.watchers {
 		if cause != "" {
 			watch(changes, cause)
@@ -96,7 +96,7 @@ func (k *contractor) noteFailingEdit(changes []delta.Change, cause string) {
 }
 
 // noteFieldEdit tells the plans about the first edit of a field in a survey, unless the object does not work with it.
-func (k *contractor) noteFieldEdit(f *delta.Field, before oracle.State, w *window) {
+func (k *contractor) noteFieldEdit(f *delta.FieldChanges, before oracle.State, w *window) {
 	for _, watch := range k.fieldWatchers {
 		if w.reached && !w.refused() {
 			watch(f, before, w.state)
@@ -120,7 +120,7 @@ func (k *contractor) breachOf(name string, d oracle.Difference) breach {
 }
 
 // breachesOf returns the breaches among some violations.
-func (k *contractor) breachesOf(violations ...simrun.Violation) (all []breach) {
+func (k *contractor) breachesOf(violations ...simrun.OracleFailure) (all []breach) {
 	for _, v := range violations {
 		if !oracle.IsContract(v.Oracle) {
 			continue
@@ -177,7 +177,7 @@ func (k *contractor) reportBreaches(t *loop.T, h history.History, r *simrun.Resu
 }
 
 // reportEvidence reports a breach that the plan of the named oracle has shown, unless its mistake is known.
-func (k *contractor) reportEvidence(t *loop.T, name string, e oracle.Evidence) {
+func (k *contractor) reportEvidence(t *loop.T, name string, e oracle.BreachEvidence) {
 	s, b := k.subject, k.breachOf(name, e.Difference)
 	b.mistake.child, b.Title = cmp.Or(e.Mistake, b.Mistake), cmp.Or(e.Title, b.Title)
 	if s.campaign.mistakes[b.mistake] != nil {

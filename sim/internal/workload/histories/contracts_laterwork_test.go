@@ -17,7 +17,7 @@ func TestSchedulesAreTriedEveryMinute(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			h := withSpec("when: {"+test.schema+"}", test.sample, nil).start(t)
 			first := func() int {
-				return slices.IndexFunc(h.runs, func(r run) bool { return r.Oracle == "later-work-follows" })
+				return slices.IndexFunc(h.runs, func(r fakeRun) bool { return r.Oracle == "later-work-follows" })
 			}
 			if h.until(func() bool { return first() >= 0 || h.Finished() }); first() < 0 {
 				t.Fatalf("no history is judged by %s: %s", "later-work-follows", h.summary())

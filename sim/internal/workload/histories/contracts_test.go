@@ -61,7 +61,7 @@ func TestAdmittedFormsNeedAControl(t *testing.T) {
 func TestZerosAreSetAtCreation(t *testing.T) {
 	h := withSpec("open: {type: boolean, default: true}", "", nil).start(t)
 	h.until(func() bool {
-		return slices.ContainsFunc(h.runs, func(r run) bool { return r.Oracle == "input-stays" && r.Initial[0].Value == false })
+		return slices.ContainsFunc(h.runs, func(r fakeRun) bool { return r.Oracle == "input-stays" && r.Initial[0].Value == false })
 	}).wantFailures()
 }
 
@@ -85,7 +85,7 @@ func TestUnreadFieldsComeBeforeTheActions(t *testing.T) {
 	h := withSpec("color: {type: string}", "", nil).start(t)
 	h.unread = []string{"spec.color"}
 	h.until(func() bool {
-		return slices.ContainsFunc(h.runs, func(r run) bool { return r.Oracle == "fields-have-effect" && slices.Equal(r.Paths(), h.unread) })
+		return slices.ContainsFunc(h.runs, func(r fakeRun) bool { return r.Oracle == "fields-have-effect" && slices.Equal(r.Paths(), h.unread) })
 	})
 	if actions := h.actionRuns(); len(actions) == 0 || slices.Max(actions) >= 0 {
 		t.Errorf("got the runs %q, want the edit of spec.color before any action", h.ids())
@@ -143,7 +143,7 @@ func TestTracer(t *testing.T) {
 		var tracer *histories.Tracer
 		h.do(t.Context(), func(task *loop.T) {
 			h.campaign.Create(task, 1)
-			tracer = histories.Trace(h.Subject)
+			tracer = histories.Trace(h.SampleSearch)
 		})
 		if n := tracer.Untraced(); n > 0 {
 			t.Errorf("got %d untraced fields, want none", n)
@@ -176,7 +176,7 @@ func TestTracerNamesSiblings(t *testing.T) {
 	var tracer *histories.Tracer
 	h.do(t.Context(), func(task *loop.T) {
 		h.campaign.Create(task, 1)
-		tracer = histories.Trace(h.Subject)
+		tracer = histories.Trace(h.SampleSearch)
 		before := tracer.Untraced()
 		h.await(task, func() bool { return tracer.Untraced() < before })
 		task.Stop()

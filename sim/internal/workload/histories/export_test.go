@@ -6,9 +6,9 @@ import "github.com/vmreplay/vmreplay/sim/internal/history"
 const RunsPerChain = runsPerChain
 
 // IsCostly reports whether the first pass changes the fields in groups.
-func IsCostly(s *Subject) bool { return s.surveyor.costly }
+func IsCostly(s *SampleSearch) bool { return s.surveyor.costly }
 
 // HasHadFirstPass reports whether no task is left of the first pass over the fields and the contracts.
-func HasHadFirstPass(s *Subject) bool {
+func HasHadFirstPass(s *SampleSearch) bool {
 	return s.agenda.pending[history.Fields]+s.agenda.pending[history.Contracts] == 0
 }

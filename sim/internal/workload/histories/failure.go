@@ -24,7 +24,7 @@ type failure struct {
 	// fields are the fields of the child that the same mistake gets wrong in other histories.
 	fields []string
 	// verdict is set when the failure has been reported.
-	verdict loop.Verdict
+	verdict loop.Disposition
 
 	// first is the field that the finding of a breach names.
 	first string
@@ -48,7 +48,7 @@ func (f *failure) place() string {
 }
 
 // report passes a failure to triage. r is the latest run that has shown it.
-func (s *Subject) report(t *loop.T, f *failure, r *simrun.Result) {
+func (s *SampleSearch) report(t *loop.T, f *failure, r *simrun.Result) {
 	if f.Excuse == (oracle.Excuse{}) {
 		f.Excuse = f.needsValue(t, s)
 	}
@@ -60,7 +60,7 @@ func (s *Subject) report(t *loop.T, f *failure, r *simrun.Result) {
 
 // needsValue repeats the history of a failure with other generated texts. If that run passes every check, the first texts were
 // probably no valid input, although the schema admits them.
-func (f *failure) needsValue(t *loop.T, s *Subject) oracle.Excuse {
+func (f *failure) needsValue(t *loop.T, s *SampleSearch) oracle.Excuse {
 	other, fields := f.history.WithOtherTexts(s.Subject)
 	if len(fields) == 0 || stop.Hurried(t.Context()) || other.Script(&s.Target).Unusable {
 		return oracle.Excuse{}
@@ -89,13 +89,13 @@ const maxReopened = 4
 
 // Reported tells the campaign that a check fails for the subject in a scenario that it did not generate.
 // It then reports that failure no more.
-func (s *Subject) Reported(c *check.Result) {
+func (s *SampleSearch) Reported(c *check.Result) {
 	s.explained = append(s.explained, symptom{check: c.Name, cause: rootcause.FaultFreeCause(c)})
 }
 
 // An investigator finds the mistakes behind the failing histories of a subject.
 type investigator struct {
-	subject *Subject
+	subject *SampleSearch
 	locator locator
 }
 

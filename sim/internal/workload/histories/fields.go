@@ -20,9 +20,9 @@ import (
 // A probe is a walk through some values of a field, or of several fields at once. It starts and ends at
 // the sample.
 type probe struct {
-	states [][]delta.Change
+	states [][]delta.FieldChange
 	// field is set in the first probe of a single field.
-	field *delta.Field
+	field *delta.FieldChanges
 	// detail is set in its further probe, and effect is then that of the first. present reports that the
 	// sample has the field.
 	detail, present bool
@@ -35,7 +35,7 @@ type probe struct {
 
 // A surveyor plans the histories that test the fields of a subject.
 type surveyor struct {
-	subject *Subject
+	subject *SampleSearch
 	// costly reports that the first pass changes the fields in groups.
 	costly bool
 	// batches hold the edits that surveys have seen and that no history has evaluated yet.
@@ -43,7 +43,7 @@ type surveyor struct {
 	// rejected holds the creations with the values whose edits were rejected, until the wave of surveys ends.
 	rejected []history.Transition
 	// alone holds the fields whose first probe has been evaluated.
-	alone map[*delta.Field]bool
+	alone map[*delta.FieldChanges]bool
 	// details are the further probes of the fields that had an effect.
 	details []probe
 	// effects are the effects that some edit has had, and kinds the kinds that edits made the operator create.
@@ -69,7 +69,7 @@ const (
 // planFields queues the surveys of all fields.
 func (v *surveyor) planFields() {
 	s := v.subject
-	v.effects, v.kinds, v.troubles, v.alone = map[string]bool{}, map[string]bool{}, map[string]int{}, map[*delta.Field]bool{}
+	v.effects, v.kinds, v.troubles, v.alone = map[string]bool{}, map[string]bool{}, map[string]int{}, map[*delta.FieldChanges]bool{}
 	v.optional.subject = s
 	singles, affordable := v.singleProbes(), maxProbes
 	if s.creation.steps > cheapCreation {
@@ -114,7 +114,7 @@ func (v *surveyor) queueImmutable(priority history.Priority) {
 	for _, f := range v.subject.Fields {
 		if f.Immutable {
 			for _, c := range slices.Concat(f.Values[:min(len(f.Values), 1)], present(f.Minimal)) {
-				edits = append(edits, history.Transition{From: []delta.Change{c}})
+				edits = append(edits, history.Transition{From: []delta.FieldChange{c}})
 			}
 		}
 	}
@@ -129,10 +129,10 @@ func (v *surveyor) queueCreations(priority history.Priority, edits []history.Tra
 }
 
 // createInstead arranges for a creation with the values of a rejected edit, because a webhook may keep the fields immutable.
-func (v *surveyor) createInstead(changes []delta.Change) {
+func (v *surveyor) createInstead(changes []delta.FieldChange) {
 	// A required field of a block comes with every other field of that block, and needs no creation of its own.
 	hasField := func(e history.Transition) bool {
-		return slices.ContainsFunc(e.From[0].With, func(with delta.Change) bool { return changes[0].Path.HasPrefix(with.Path) })
+		return slices.ContainsFunc(e.From[0].With, func(with delta.FieldChange) bool { return changes[0].Path.HasPrefix(with.Path) })
 	}
 	switch {
 	case !v.costly || len(changes) == 0:
@@ -147,21 +147,21 @@ func (v *surveyor) createInstead(changes []delta.Change) {
 const maxImmutableBatch = 4
 
 // firstProbes sets a field, gives it only its required parts, and removes it.
-func firstProbes(f *delta.Field) (all []probe) {
+func firstProbes(f *delta.FieldChanges) (all []probe) {
 	if len(f.Values) > 0 {
-		all = append(all, probe{states: [][]delta.Change{f.Values[:1]}, field: f})
+		all = append(all, probe{states: [][]delta.FieldChange{f.Values[:1]}, field: f})
 	}
 	if f.Minimal != nil {
-		all = append(all, probe{states: [][]delta.Change{{*f.Minimal}}})
+		all = append(all, probe{states: [][]delta.FieldChange{{*f.Minimal}}})
 	}
 	if f.Present && !f.Required {
-		all = append(all, probe{states: [][]delta.Change{{{Path: f.Path, Remove: true}}}})
+		all = append(all, probe{states: [][]delta.FieldChange{{{Path: f.Path, Remove: true}}}})
 	}
 	return all
 }
 
 // detailProbe changes a field from one value to the next, adds and removes an item, and zeroes it.
-func detailProbe(f *delta.Field) (p probe) {
+func detailProbe(f *delta.FieldChanges) (p probe) {
 	p.detail, p.present = true, f.Present
 	start := f.Values[:1]
 	if f.Present {
@@ -173,7 +173,7 @@ func detailProbe(f *delta.Field) (p probe) {
 	}
 	walk = slices.Concat(walk, present(f.Shrink), f.Values[1:], present(f.Zero))
 	if !f.Present && !f.Required && len(f.Values[0].With) > 0 { // remove the field, but not what enables it
-		walk = append(walk, f.Values[0], delta.Change{Path: f.Path, Remove: true, With: f.Values[0].With})
+		walk = append(walk, f.Values[0], delta.FieldChange{Path: f.Path, Remove: true, With: f.Values[0].With})
 	}
 	if len(walk) > len(start) {
 		p.states = slices.Collect(slices.Chunk(walk, 1))
@@ -181,9 +181,9 @@ func detailProbe(f *delta.Field) (p probe) {
 	return p
 }
 
-func present(c *delta.Change) []delta.Change {
+func present(c *delta.FieldChange) []delta.FieldChange {
 	if c == nil {
 		return nil
 	}
-	return []delta.Change{*c}
+	return []delta.FieldChange{*c}
 }

@@ -15,7 +15,7 @@ const mixedEffects = "*"
 // edit of its own.
 func (v *surveyor) groupProbes(n int) (all []probe) {
 	fields, parents := v.subject.Fields, map[string]bool{}
-	isSet := func(f *delta.Field) bool { return !f.Immutable && len(f.Values) > 0 }
+	isSet := func(f *delta.FieldChanges) bool { return !f.Immutable && len(f.Values) > 0 }
 	for i := range fields {
 		for p := fields[i].Path.Parent(); isSet(&fields[i]) && len(p) > 0; p = p.Parent() {
 			parents[p.String()] = true
@@ -33,16 +33,16 @@ func (v *surveyor) groupProbes(n int) (all []probe) {
 	}
 	// Fields that the operator does not accept tend to share a parent, so neighbours spoil the fewest groups.
 	slices.SortStableFunc(members, func(a, b probe) int { return strings.Compare(a.field.Path.String(), b.field.Path.String()) })
-	var claims []delta.Claim
+	var claims []delta.ClaimedPaths
 	var groups [][]probe
 	i := -1
 	for k, p := range members {
 		// A group may grow to twice its size in order to keep a block whole.
 		if k == 0 || !v.shareBlock(members[k-1], p) || claims[i].Fields*n >= 2*len(members) || !claims[i].Allows(p.states[0]) {
-			i = slices.IndexFunc(claims, func(c delta.Claim) bool { return c.Fields*n < len(members) && c.Allows(p.states[0]) })
+			i = slices.IndexFunc(claims, func(c delta.ClaimedPaths) bool { return c.Fields*n < len(members) && c.Allows(p.states[0]) })
 		}
 		if i < 0 {
-			i, claims, groups = len(claims), append(claims, delta.Claim{}), append(groups, nil)
+			i, claims, groups = len(claims), append(claims, delta.ClaimedPaths{}), append(groups, nil)
 		}
 		claims[i].Add(p.states[0], 1)
 		groups[i] = append(groups[i], p)
@@ -58,7 +58,7 @@ func (v *surveyor) join(members []probe) []probe {
 	if len(members) == 1 {
 		return members
 	}
-	group := probe{members: members, states: make([][]delta.Change, 1)}
+	group := probe{members: members, states: make([][]delta.FieldChange, 1)}
 	for _, p := range members {
 		group.states[0] = append(group.states[0], p.states[0]...)
 	}

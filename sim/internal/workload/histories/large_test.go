@@ -22,11 +22,11 @@ func checkTooLarge(t *testing.T, objects int) {
 	h := setting{schema: "{type: object, properties: {replicas: {type: integer}}}", operator: operator{shards: objects}}.start(t)
 	h.finish().wantFailures()
 	h.wantSummary(string(histories.TooLarge))
-	large := slices.DeleteFunc(slices.Clone(h.runs), func(r run) bool { return !slices.Contains(r.Paths(), "spec.replicas") })
+	large := slices.DeleteFunc(slices.Clone(h.runs), func(r fakeRun) bool { return !slices.Contains(r.Paths(), "spec.replicas") })
 	if len(large) > 2 {
 		t.Errorf("got %d runs that set the count, want no more once one has shown its effect", len(large))
 	}
-	if !slices.ContainsFunc(h.runs, func(r run) bool { return len(r.Steps) > 0 && r.Steps[0].Action == history.Recreate{} }) {
+	if !slices.ContainsFunc(h.runs, func(r fakeRun) bool { return len(r.Steps) > 0 && r.Steps[0].Action == history.Recreate{} }) {
 		t.Error("the other histories did not run")
 	}
 }

@@ -28,7 +28,7 @@ func TestPreservedUnknownFields(t *testing.T) {
 		operator: operator{},
 	}.start(t)
 	h.until(func() bool { return h.FieldsTried() == len(h.Fields) }).wantFailures()
-	if !slices.ContainsFunc(h.runs, func(r run) bool { return slices.Contains(r.Paths(), "spec.described.inner.inner.size") }) {
+	if !slices.ContainsFunc(h.runs, func(r fakeRun) bool { return slices.Contains(r.Paths(), "spec.described.inner.inner.size") }) {
 		t.Errorf("no history changes the innermost field of the sample: %s", h.summary())
 	}
 	h.wantSummary("such as spec.opaque: " + string(delta.NoSchema))

@@ -102,7 +102,7 @@ type NovelHistory struct {
 
 // A NovelQueue holds the novel histories of a subject that have not been searched yet.
 type NovelQueue struct {
-	subject *Subject
+	subject *SampleSearch
 	// A shard knows only its own runs, so the histories that it finds novel are provisional.
 	certain, provisional []*NovelHistory
 }

@@ -9,4 +9,4 @@ type observer struct {
 	creation *creationRun
 }
 
-func (s *Subject) observer() observer { return observer{target: &s.Target, creation: &s.creation} }
+func (s *SampleSearch) observer() observer { return observer{target: &s.Target, creation: &s.creation} }

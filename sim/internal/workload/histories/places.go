@@ -59,7 +59,7 @@ func (in *investigator) locate(t *loop.T, h history.History) map[findings.Wrong]
 		}
 		for _, d := range slices.Clone(v.Differences[:min(len(v.Differences), maxPlaces)]) {
 			findings.WrongOf(d).PutFirst(r)
-			if m := rootcause.Diagnose(rootcause.Failure{Run: r, Check: failed, Source: source}).Mistake; m != (rootcause.Mistake{}) {
+			if m := rootcause.Diagnose(rootcause.TracedFailure{Run: r, Check: failed, Source: source}).Mistake; m != (rootcause.Mistake{}) {
 				places[findings.WrongOf(d)] = m.ID()
 			}
 		}

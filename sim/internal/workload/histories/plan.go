@@ -11,7 +11,7 @@ import (
 )
 
 // plan spawns the tasks for the histories that follow from the creation of the object.
-func (s *Subject) plan() {
+func (s *SampleSearch) plan() {
 	for _, p := range proposalsFor(s.Subject) {
 		s.proposed[p.Script(&s.Target).Name] = true
 		s.propose(p)
@@ -44,7 +44,7 @@ func proposalsFor(s *history.Subject) []history.Proposal {
 }
 
 // propose queues a history and, if it is racy, its other timings.
-func (s *Subject) propose(p history.Proposal) {
+func (s *SampleSearch) propose(p history.Proposal) {
 	if p.Oracle != "" && s.campaign.Wants != nil {
 		return
 	}
@@ -62,7 +62,7 @@ func (s *Subject) propose(p history.Proposal) {
 
 // branch queues the creation of the object with some changes. If the operator then creates other kinds of
 // children than before, the actions that apply to those follow, and so do the deletions.
-func (s *Subject) branch(initial []delta.Change, priority history.Priority) {
+func (s *SampleSearch) branch(initial []delta.FieldChange, priority history.Priority) {
 	s.tryLater(priority, Shard{}, history.History{Initial: initial}, func(r *simrun.Result) {
 		if r == nil {
 			return
@@ -92,7 +92,7 @@ const (
 )
 
 // chains runs chains of actions, drawn from the seed. It waits for all other histories, because those add actions.
-func (s *Subject) chains(t *loop.T) {
+func (s *SampleSearch) chains(t *loop.T) {
 	left, futile := s.agenda.budget.Limit/runsPerChain, 0
 	for left > 0 && futile < maxFutileDraws {
 		t.Await(func() bool { return !s.agenda.hasTasksBefore(history.Chains) && s.agenda.pending[history.Chains] == 1 })

@@ -34,7 +34,7 @@ func (in *investigator) ignoresEdits(t *loop.T, h history.History, sym symptom) 
 // reverse returns the history that creates the object as h leaves it, and undoes the last edit of h. ok is false
 // if h has no edit.
 func reverse(h history.History, sample map[string]any) (back history.History, ok bool) {
-	var before, touched []delta.Change
+	var before, touched []delta.FieldChange
 	after := h.Initial
 	for _, step := range h.Steps {
 		switch action := step.Action.(type) {
@@ -55,7 +55,7 @@ func reverse(h history.History, sample map[string]any) (back history.History, ok
 				path = path[:i] // the items of a list move
 			}
 			value, present := path.Get(earlier)
-			undo = append(undo, delta.Change{Path: path, Value: value, Remove: !present})
+			undo = append(undo, delta.FieldChange{Path: path, Value: value, Remove: !present})
 		}
 	}
 	return history.Sequence(history.Edit{Changes: undo}).From(after...), ok

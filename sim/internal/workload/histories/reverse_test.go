@@ -11,21 +11,21 @@ import (
 
 func TestReverseUndoesTheLastEdit(t *testing.T) {
 	sample := map[string]any{"spec": map[string]any{"size": "s", "ports": []any{"a", "b"}}}
-	color := delta.Change{Path: delta.PathOf("spec", "color"), Value: "red"}
+	color := delta.FieldChange{Path: delta.PathOf("spec", "color"), Value: "red"}
 	remove := func(path delta.Path) history.Edit {
-		return history.Edit{Changes: []delta.Change{{Path: path, Remove: true}}}
+		return history.Edit{Changes: []delta.FieldChange{{Path: path, Remove: true}}}
 	}
 	for name, test := range map[string]struct {
 		h             history.History
-		before, after []delta.Change
+		before, after []delta.FieldChange
 	}{
-		"a revert": {h: history.Sequence(history.Revert{}).From(color), before: []delta.Change{color}},
+		"a revert": {h: history.Sequence(history.Revert{}).From(color), before: []delta.FieldChange{color}},
 		"a field of the sample": {
 			h: history.Sequence(remove(delta.PathOf("spec", "size")), history.Restart{}), after: remove(delta.PathOf("spec", "size")).Changes,
 		},
-		"a field of an earlier edit": {h: history.Sequence(history.Edit{Changes: []delta.Change{color}}, remove(color.Path)), before: []delta.Change{color}},
+		"a field of an earlier edit": {h: history.Sequence(history.Edit{Changes: []delta.FieldChange{color}}, remove(color.Path)), before: []delta.FieldChange{color}},
 		"the first item of a list": {
-			h: history.Sequence(remove(delta.PathOf("spec", "ports").Index(0))), after: []delta.Change{{Path: delta.PathOf("spec", "ports"), Value: []any{"b"}}},
+			h: history.Sequence(remove(delta.PathOf("spec", "ports").Index(0))), after: []delta.FieldChange{{Path: delta.PathOf("spec", "ports"), Value: []any{"b"}}},
 		},
 	} {
 		back, ok := reverse(test.h, sample)

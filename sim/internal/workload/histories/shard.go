@@ -19,7 +19,7 @@ type Shard struct {
 }
 
 // owns reports whether a history of a subject belongs to the shard.
-func (shard Shard) owns(s *Subject, h history.History) bool {
+func (shard Shard) owns(s *SampleSearch, h history.History) bool {
 	if shard.Count < 2 {
 		return true
 	}
@@ -31,12 +31,12 @@ func (shard Shard) owns(s *Subject, h history.History) bool {
 
 // isDivided reports whether the common runs of a shard have ended.
 func (c *Campaign) isDivided() bool {
-	return c.Shard.Count > 1 && slices.ContainsFunc(c.Subjects, func(s *Subject) bool { return s.Spent() > c.Shard.Common })
+	return c.Shard.Count > 1 && slices.ContainsFunc(c.Subjects, func(s *SampleSearch) bool { return s.Spent() > c.Shard.Common })
 }
 
 // foreign is the world of a history that belongs to another shard. Once the campaign is divided, the history has no run,
 // but it still counts, so that all shards stop at the same place.
-type foreign struct{ subject *Subject }
+type foreign struct{ subject *SampleSearch }
 
 // leftToOthers is the digest of such a history.
 type leftToOthers struct{}
@@ -48,13 +48,13 @@ func (f foreign) Identify(h *history.History) string {
 	return f.subject.world.Identify(h)
 }
 
-func (f foreign) Load(c loop.Case) func() loop.Result {
+func (f foreign) Load(c loop.Case) func() loop.CaseResult {
 	if !f.subject.campaign.isDivided() {
 		return f.subject.world.Load(c)
 	}
 	r := loop.Skipped(nil)
 	r.Digest = leftToOthers{}
-	return func() loop.Result { return r }
+	return func() loop.CaseResult { return r }
 }
 
 // keep queues a novel history. In a divided campaign the history is provisional, because a history of another shard may

@@ -72,7 +72,7 @@ func (s Shrinker) untried(h history.History, candidates iter.Seq[history.History
 
 // shrink returns the simplest version of h that it finds within limit runs for which keeps is true, and
 // the result of that version's run. r is the result of h.
-func (s *Subject) shrink(t *loop.T, h history.History, r *simrun.Result, limit int, keeps func(history.History, *simrun.Result) bool) (history.History, *simrun.Result) {
+func (s *SampleSearch) shrink(t *loop.T, h history.History, r *simrun.Result, limit int, keeps func(history.History, *simrun.Result) bool) (history.History, *simrun.Result) {
 	shrinker := Shrinker{Limit: limit, SkipSameFields: true}
 	shrinker.Script = func(h history.History) *history.Script { return h.Script(&s.Target) }
 	shrinker.Keeps = func(h history.History) bool {

@@ -14,7 +14,7 @@ import (
 const maxSteered = 4
 
 // EditFirst makes the next histories set and remove a field, such as spec.tls, and the first fields below it.
-func (s *Subject) EditFirst(path string) {
+func (s *SampleSearch) EditFirst(path string) {
 	for _, p := range slices.Concat(probesWithin(s.Fields, path)...) {
 		s.queueHistory(history.Urgent, history.History{Initial: p.states[0]})
 		s.queueHistory(history.Urgent, history.Transition{To: p.states[0]}.History())
@@ -23,7 +23,7 @@ func (s *Subject) EditFirst(path string) {
 }
 
 // ContinueFirst makes the next histories continue h with one more action each.
-func (s *Subject) ContinueFirst(h history.History) {
+func (s *SampleSearch) ContinueFirst(h history.History) {
 	for _, action := range s.actions[:min(len(s.actions), maxSteered)] {
 		longer := h
 		longer.Steps = append(slices.Clone(h.Steps), history.Step{Action: action})
@@ -33,7 +33,7 @@ func (s *Subject) ContinueFirst(h history.History) {
 
 // Judge runs a history of the caller's choice, and reports its failures. The history does not count towards the limit, so it
 // displaces no other.
-func (s *Subject) Judge(t *loop.T, h history.History) {
+func (s *SampleSearch) Judge(t *loop.T, h history.History) {
 	if s.creation.Trace != nil {
 		s.try(t, history.Uncounted, Shard{}, h)
 	}
@@ -47,7 +47,7 @@ func (c *Campaign) End() {
 }
 
 // probesWithin returns the first probes of the field at a path, and of each of the first fields below it.
-func probesWithin(fields []delta.Field, path string) (all [][]probe) {
+func probesWithin(fields []delta.FieldChanges, path string) (all [][]probe) {
 	for i := 0; i < len(fields) && len(all) < maxSteered; i++ {
 		if probes := firstProbes(&fields[i]); len(probes) > 0 && strings.HasPrefix(fields[i].Path.String()+".", path+".") {
 			all = append(all, probes)

@@ -205,8 +205,8 @@ func textFields(n int, op operator) setting {
 	return setting{operator: op, schema: "{type: object, properties: {" + properties.String() + "}}", seed: 1}
 }
 
-// A run is a history that a host ran.
-type run struct {
+// A fakeRun is a history that a host ran.
+type fakeRun struct {
 	history.History
 	// id holds the history's sentences and the hash of its run.
 	id    string
@@ -224,13 +224,13 @@ type failure struct {
 
 // A host runs the histories of one Shop, and records them and their failures. It implements loop.World.
 type host struct {
-	*histories.Subject
+	*histories.SampleSearch
 	t          *testing.T
 	simulator  *simrun.Simulator
 	variations workload.Variations
 	options    sim.Options
 	campaign   histories.Campaign
-	runs       []run
+	runs       []fakeRun
 	failures   []*failure
 	repeated   int
 	// unread are the fields that the operator's code is taken not to read.
@@ -259,7 +259,7 @@ spec:
   versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, properties: {spec: ` + s.schema + `}}}}]
 `})
 	h := &host{t: t, options: sim.Options{Seed: s.seed, References: oracle.NewReferences()}, campaign: histories.Campaign{Seed: s.seed}}
-	base, err := sim.New(sim.Pack{Name: "shops", Controllers: []simrun.Subject{{Type: "shops", Variants: []string{"none"}, Run: s.run}}})
+	base, err := sim.New(sim.Pack{Name: "shops", Controllers: []simrun.RunnableController{{Type: "shops", Variants: []string{"none"}, Run: s.run}}})
 	if err == nil {
 		h.simulator, err = base.With(filepath.Join(dir, "crd.yaml"))
 	}
@@ -275,7 +275,7 @@ spec:
 	if len(subjects) != 1 {
 		t.Fatalf("got %d subjects, want the Shop", len(subjects))
 	}
-	h.Subject = h.campaign.Add(subjects[0], h)
+	h.SampleSearch = h.campaign.Add(subjects[0], h)
 	h.UseOf = func(path delta.Path) coverage.FieldUse {
 		return coverage.FieldUse{Unread: slices.Contains(h.unread, path.String())}
 	}
@@ -287,7 +287,7 @@ func (h *host) do(ctx context.Context, task loop.Task) *host {
 	h.t.Helper()
 	err := new(loop.Loop).Do(ctx, func(t *loop.T) {
 		t.Triage = h.triage
-		t.Observe = func(t *loop.T, _ loop.Case, r loop.Result) (again bool) {
+		t.Observe = func(t *loop.T, _ loop.Case, r loop.CaseResult) (again bool) {
 			t.Check(r.Err)
 			return false
 		}
@@ -354,13 +354,13 @@ func (h *host) novel() (all []*histories.NovelHistory) {
 
 func (*host) Identify(*history.History) string { return "" }
 
-func (h *host) Load(c loop.Case) func() loop.Result {
-	return func() loop.Result {
+func (h *host) Load(c loop.Case) func() loop.CaseResult {
+	return func() loop.CaseResult {
 		r, err := h.Run(*c.History)
 		if err != nil {
 			return loop.Skipped(err)
 		}
-		return loop.Result{Result: r}
+		return loop.CaseResult{Result: r}
 	}
 }
 
@@ -381,17 +381,17 @@ func (h *host) Run(history history.History) (*simrun.Result, error) {
 	options := h.options
 	options.Limits = history.Limits
 	r := sim.Run(h.t, loaded[0], "none", options)
-	h.runs = append(h.runs, run{history, fmt.Sprint(script.Sentences, r.Trace.Hash), len(r.Trace.Steps), slices.Contains(r.Failed(), check.HotLoop)})
+	h.runs = append(h.runs, fakeRun{history, fmt.Sprint(script.Sentences, r.Trace.Hash), len(r.Trace.Steps), slices.Contains(r.Failed(), check.HotLoop)})
 	if h.onRun != nil {
 		h.onRun()
 	}
 	return r, nil
 }
 
-func (h *host) triage(_ *loop.T, v loop.Violation) loop.Verdict {
+func (h *host) triage(_ *loop.T, v loop.Violation) loop.Disposition {
 	f := &failure{Claim: v.Claim, History: *v.Case.History}
 	h.failures = append(h.failures, f)
-	return loop.Verdict{ID: f.ID, Affects: func(fields ...string) {
+	return loop.Disposition{ID: f.ID, Affects: func(fields ...string) {
 		f.Fields, h.repeated = append(f.Fields, fields...), h.repeated+len(fields)
 	}}
 }

@@ -87,7 +87,7 @@ func (v *surveyor) read(t *loop.T, probes []probe, h history.History, r *simrun.
 // for each of its edits and for the return to the sample.
 func (v *surveyor) evaluate(p probe, before oracle.State, windows []window) {
 	s := v.subject
-	states := slices.Concat([][]delta.Change{nil}, p.states, [][]delta.Change{nil})
+	states := slices.Concat([][]delta.FieldChange{nil}, p.states, [][]delta.FieldChange{nil})
 	ends := []oracle.State{before}
 	from, working, changes := states[0], true, 0
 	if p.field != nil {
@@ -97,7 +97,7 @@ func (v *surveyor) evaluate(p probe, before oracle.State, windows []window) {
 	for i, w := range windows {
 		e, evaluated := history.Transition{From: from, To: states[i+1]}, true
 		ends = append(ends, w.state)
-		earlier := slices.IndexFunc(states, func(state []delta.Change) bool { return reflect.DeepEqual(state, e.To) })
+		earlier := slices.IndexFunc(states, func(state []delta.FieldChange) bool { return reflect.DeepEqual(state, e.To) })
 		switch {
 		case !w.reached || !w.applied && !w.rejected:
 			continue
@@ -183,7 +183,7 @@ func (v *surveyor) noteEffect(e history.Transition, w *window) {
 		if !v.kinds[kind] && !s.creation.Kinds[kind] {
 			v.kinds[kind] = true
 			s.branch(e.To, history.Environment)
-			s.worlds.consider(history.Inputs, [][]delta.Change{e.To})
+			s.worlds.consider(history.Inputs, [][]delta.FieldChange{e.To})
 		}
 	}
 	v.optional.queueUpdate(e.To, w.children)

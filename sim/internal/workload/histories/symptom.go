@@ -31,7 +31,7 @@ var fatalChecks = []string{check.HotLoop, check.NoPanic, check.NoExit, check.NoF
 var derivedKinds = []string{"Pod", "ReplicaSet", "ControllerRevision", "Endpoints", "EndpointSlice"}
 
 // symptomsOf returns what is wrong with a run, without what follows from the rest.
-func (s *Subject) symptomsOf(r *simrun.Result) (all []symptom) {
+func (s *SampleSearch) symptomsOf(r *simrun.Result) (all []symptom) {
 	if r != nil && s.campaign.passesOver(r) {
 		return nil
 	}
@@ -51,7 +51,7 @@ func (s *Subject) symptomsOf(r *simrun.Result) (all []symptom) {
 		return nil
 	}
 	for _, name := range r.Failed() {
-		if !slices.Contains(s.creation.failed, name) && !slices.ContainsFunc(r.Violations, func(v simrun.Violation) bool { return v.Check == name }) {
+		if !slices.Contains(s.creation.failed, name) && !slices.ContainsFunc(r.Violations, func(v simrun.OracleFailure) bool { return v.Check == name }) {
 			all = append(all, symptom{check: name, cause: rootcause.FaultFreeCause(FailedCheck(r, name))})
 		}
 	}
@@ -73,7 +73,7 @@ func (s *Subject) symptomsOf(r *simrun.Result) (all []symptom) {
 }
 
 // differencesOf returns one symptom for each difference of the violations.
-func (ob observer) differencesOf(violations ...simrun.Violation) (all []symptom) {
+func (ob observer) differencesOf(violations ...simrun.OracleFailure) (all []symptom) {
 	for _, v := range violations {
 		if oracle.IsContract(v.Oracle) {
 			continue
@@ -90,7 +90,7 @@ func (ob observer) differencesOf(violations ...simrun.Violation) (all []symptom)
 
 // Recreates reports whether the operator creates children again while their owner is being deleted.
 func Recreates(r *simrun.Result) bool {
-	return slices.ContainsFunc(r.Violations, func(v simrun.Violation) bool {
+	return slices.ContainsFunc(r.Violations, func(v simrun.OracleFailure) bool {
 		return v.Oracle == oracle.CleansUp && v.Differences[0].Change == oracle.Recreated
 	})
 }

@@ -11,7 +11,7 @@ import (
 )
 
 func TestChildThatAwaitsAStuckPodIsNoSymptom(t *testing.T) {
-	r := &simrun.Result{Status: simrun.Judged, Trace: &engine.Trace{}, Violations: []simrun.Violation{{
+	r := &simrun.Result{Status: simrun.Judged, Trace: &engine.Trace{}, Violations: []simrun.OracleFailure{{
 		Check: oracle.Recovers, Oracle: oracle.Recovers,
 		Differences: []oracle.Difference{
 			{Object: engine.Ref{Kind: "Service"}, Change: oracle.Missing},
@@ -19,7 +19,7 @@ func TestChildThatAwaitsAStuckPodIsNoSymptom(t *testing.T) {
 			{Object: engine.Ref{Kind: "Pod"}, Change: oracle.Stuck},
 		},
 	}}}
-	got := (&Subject{Subject: &history.Subject{}, campaign: &Campaign{}}).symptomsOf(r)
+	got := (&SampleSearch{Subject: &history.Subject{}, campaign: &Campaign{}}).symptomsOf(r)
 	if len(got) != 1 || got[0].field != "spec.template.spec.nodeSelector" {
 		t.Errorf("got the symptoms %+v, want only the Deployment's node selector", got)
 	}

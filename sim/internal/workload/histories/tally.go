@@ -21,7 +21,7 @@ type Tally struct {
 	// Histories is the number of runs, without those that shrink a failure.
 	Histories int
 	// Skipped counts the histories and edits that could not be evaluated.
-	Skipped map[Reason]int
+	Skipped map[Exclusion]int
 	// ActsInSomeWorld reports that the operator has written the sample or created a child in a world of the corpus.
 	ActsInSomeWorld bool
 
@@ -30,17 +30,17 @@ type Tally struct {
 	remarks []string
 }
 
-// A Reason says why a history was not evaluated.
-type Reason string
+// An Exclusion says why a history was not evaluated.
+type Exclusion string
 
 // The reasons.
 const (
-	Rejected     Reason = "the API server or a webhook rejected the action"
-	Invalid      Reason = "the operator did not accept the value"
-	MissingCRD   Reason = "the operator needed a kind that has no CRD"
-	TooLarge     Reason = "the operator created too many objects to simulate"
-	Unloadable   Reason = "the scenario was not valid"
-	Inconclusive Reason = "the run hung"
+	Rejected     Exclusion = "the API server or a webhook rejected the action"
+	Invalid      Exclusion = "the operator did not accept the value"
+	MissingCRD   Exclusion = "the operator needed a kind that has no CRD"
+	TooLarge     Exclusion = "the operator created too many objects to simulate"
+	Unloadable   Exclusion = "the scenario was not valid"
+	Inconclusive Exclusion = "the run hung"
 )
 
 // maxCreated is the number of objects above which a run that was stopped counts as too large, and not as
@@ -52,7 +52,7 @@ const maxCreated = 250
 const maxObjects = 2000
 
 // skipReason returns why a run cannot be evaluated, or "".
-func skipReason(r *simrun.Result) Reason {
+func skipReason(r *simrun.Result) Exclusion {
 	switch {
 	case r == nil:
 		return Unloadable
@@ -87,7 +87,7 @@ func remaining(steps []engine.Step) (n int) {
 }
 
 // try records that some fields were changed, and with them their parents and what enables them.
-func (t *Tally) try(changes []delta.Change) {
+func (t *Tally) try(changes []delta.FieldChange) {
 	for _, c := range changes {
 		for path := c.Path; len(path) > 0; path = path.Parent() {
 			t.tried[path.String()] = true
@@ -107,11 +107,11 @@ func (t *Tally) vary(variations []history.Variation) {
 
 // AddInputsTo adds the inputs that the histories have varied to those of other samples. The result is sorted, and so are
 // the states of each input.
-func (t *Tally) AddInputsTo(all []coverage.Input) []coverage.Input {
+func (t *Tally) AddInputsTo(all []coverage.VariedInput) []coverage.VariedInput {
 	for _, v := range t.varied {
-		i, found := slices.BinarySearchFunc(all, v.Input, func(in coverage.Input, name string) int { return strings.Compare(in.Name, name) })
+		i, found := slices.BinarySearchFunc(all, v.Input, func(in coverage.VariedInput, name string) int { return strings.Compare(in.Name, name) })
 		if !found {
-			all = slices.Insert(all, i, coverage.Input{Name: v.Input})
+			all = slices.Insert(all, i, coverage.VariedInput{Name: v.Input})
 		}
 		all[i].States = slices.Compact(slices.Sorted(slices.Values(append(all[i].States, string(v.State)))))
 	}
@@ -119,7 +119,7 @@ func (t *Tally) AddInputsTo(all []coverage.Input) []coverage.Input {
 }
 
 // FieldsTried returns the number of fields that some history changed.
-func (s *Subject) FieldsTried() (n int) {
+func (s *SampleSearch) FieldsTried() (n int) {
 	for i := range s.Fields {
 		if s.Tally.tried[s.Fields[i].Path.String()] {
 			n++
@@ -133,7 +133,7 @@ func (t *Tally) Remarks() []string { return slices.Compact(slices.Sorted(slices.
 
 // Summary describes what the subject's histories exercised: in one line, and in one more for each reason
 // why some were not evaluated.
-func (s *Subject) Summary() (line string, details []string) {
+func (s *SampleSearch) Summary() (line string, details []string) {
 	line = fmt.Sprintf("%s: %s without faults, %d of %s changed", s.Kind(), finding.Plural(s.Tally.Histories, "run"), s.FieldsTried(), finding.Plural(len(s.Fields), "field"))
 	if !s.Finished() {
 		line += "; a larger budget runs more"

@@ -20,9 +20,9 @@ import (
 // compares the state before and after each edit. For a field whose edit changes nothing, it then compares the whole
 // lives of two objects, of which one is created with the value.
 type Tracer struct {
-	subject *Subject
+	subject *SampleSearch
 	// entries has one entry for each field, which says Unknown until the field is traced.
-	entries []fieldmap.Field
+	entries []fieldmap.FieldRow
 	// waiting counts the fields that wait for their runs.
 	waiting int
 	// plain is the life of the sample itself.
@@ -31,7 +31,7 @@ type Tracer struct {
 
 // A traced is a field with its index in Tracer.entries.
 type traced struct {
-	*delta.Field
+	*delta.FieldChanges
 	index int
 }
 
@@ -42,14 +42,14 @@ const tracesPerSurvey = 8
 const untraced = "it was not tried in time"
 
 // Trace spawns the tasks that trace the fields of a subject. It returns nil unless the subject's creation has run as planned.
-func Trace(s *Subject) *Tracer {
+func Trace(s *SampleSearch) *Tracer {
 	if s.creation.steps == 0 {
 		return nil
 	}
 	t := &Tracer{subject: s}
 	var fields []traced
 	for i, f := range s.LeafFields() {
-		t.entries = append(t.entries, fieldmap.Field{Path: f.Path.String(), Effect: fieldmap.Unknown, Note: untraced})
+		t.entries = append(t.entries, fieldmap.FieldRow{Path: f.Path.String(), Effect: fieldmap.Unknown, Note: untraced})
 		fields = append(fields, traced{f, i})
 	}
 	t.waiting = len(fields)
@@ -61,7 +61,7 @@ func Trace(s *Subject) *Tracer {
 		})
 	}
 	for _, f := range s.Skipped {
-		t.entries = append(t.entries, fieldmap.Field{Path: cmp.Or(f.Path.String(), "spec"), Effect: fieldmap.Unknown, Note: string(f.Reason)})
+		t.entries = append(t.entries, fieldmap.FieldRow{Path: cmp.Or(f.Path.String(), "spec"), Effect: fieldmap.Unknown, Note: string(f.Reason)})
 	}
 	return t
 }
@@ -70,11 +70,11 @@ func Trace(s *Subject) *Tracer {
 func (t *Tracer) Untraced() int { return t.waiting }
 
 // undo returns the changes that give the places of some changes their values in a manifest again.
-func undo(manifest map[string]any, changes ...delta.Change) (all []delta.Change) {
+func undo(manifest map[string]any, changes ...delta.FieldChange) (all []delta.FieldChange) {
 	for _, c := range changes {
 		path := c.Path.OutermostAbsent(manifest)
 		value, has := path.Get(manifest)
-		all = slices.Concat(all, undo(manifest, c.With...), []delta.Change{{Path: path, Value: value, Remove: !has}})
+		all = slices.Concat(all, undo(manifest, c.With...), []delta.FieldChange{{Path: path, Value: value, Remove: !has}})
 	}
 	return all
 }
@@ -84,9 +84,9 @@ func (t *Tracer) surveyOf(fields []traced) history.History {
 	s := t.subject
 	h := history.History{Interval: s.creation.interval}
 	for _, f := range fields {
-		c, base := f.Values[0], s.Isolated(f.Field, f.Values[0])
-		set := delta.Change{Path: c.Path, Value: c.Value, Objects: c.Objects}
-		for _, changes := range [][]delta.Change{base, {set}, undo(delta.Apply(s.Manifest, base...), set), undo(s.Manifest, base...)} {
+		c, base := f.Values[0], s.Isolated(f.FieldChanges, f.Values[0])
+		set := delta.FieldChange{Path: c.Path, Value: c.Value, Objects: c.Objects}
+		for _, changes := range [][]delta.FieldChange{base, {set}, undo(delta.Apply(s.Manifest, base...), set), undo(s.Manifest, base...)} {
 			h.Steps = append(h.Steps, history.Step{Action: history.Edit{Changes: changes}})
 		}
 	}
@@ -130,7 +130,7 @@ func (t *Tracer) noteEdit(f traced, before, after, undone window) {
 	case after.broke || after.tooLarge || after.troubled && len(places) == 0:
 		entry.Note = string(Invalid)
 	case !after.applied:
-		entry.Edit = fieldmap.Rejected
+		entry.Edit = fieldmap.RejectedValue
 		t.compareLater(f)
 	case len(places) == 0:
 		t.compareLater(f)
@@ -147,7 +147,7 @@ func (t *Tracer) noteEdit(f traced, before, after, undone window) {
 }
 
 // placesBetween returns where two states differ. It names pods and the status only if nothing else differs.
-func placesBetween(before, after oracle.State) (all []fieldmap.Place) {
+func placesBetween(before, after oracle.State) (all []fieldmap.Landing) {
 	diffs := (&state.Comparison{Expected: before, Found: after}).Diffs()
 	diffs = state.Where(diffs, func(d state.Diff) bool { return d.Change != state.Stuck })
 	if direct := state.Where(diffs, func(d state.Diff) bool { return !d.Derived() }); len(direct) > 0 {
@@ -155,8 +155,8 @@ func placesBetween(before, after oracle.State) (all []fieldmap.Place) {
 	}
 	for _, d := range state.Ranked(diffs) {
 		kind := bareKind(d.Object.Kind)
-		place, old := fieldmap.Place{Kind: kind, Name: d.Object.Name, Field: d.Field}, oracle.PlacesOf(d.Object, d.Field, d.Expected)
-		lines := slices.DeleteFunc(oracle.PlacesOf(d.Object, d.Field, d.Found), func(p oracle.Place) bool { return slices.Contains(old, p) })
+		place, old := fieldmap.Landing{Kind: kind, Name: d.Object.Name, Field: d.Field}, oracle.PlacesOf(d.Object, d.Field, d.Expected)
+		lines := slices.DeleteFunc(oracle.PlacesOf(d.Object, d.Field, d.Found), func(p oracle.ValuePlace) bool { return slices.Contains(old, p) })
 		if text, _ := d.Found.(string); len(lines) > 0 && strings.Contains(text, "\n") && kind != "Secret" {
 			place.Line = lines[0].Text
 		}
@@ -177,16 +177,16 @@ func replacesPods(before, after oracle.State) bool {
 }
 
 // specsOf returns the changes for two objects that differ only in a field.
-func (t *Tracer) specsOf(f traced) (without, with []delta.Change) {
-	without = t.subject.Isolated(f.Field, f.Values[0])
+func (t *Tracer) specsOf(f traced) (without, with []delta.FieldChange) {
+	without = t.subject.Isolated(f.FieldChanges, f.Values[0])
 	if len(f.Values[0].Objects) > 0 { // both runs must start with the same objects
-		without = append(slices.Clone(without), delta.Change{Objects: f.Values[0].Objects})
+		without = append(slices.Clone(without), delta.FieldChange{Objects: f.Values[0].Objects})
 	}
 	return without, append(slices.Clone(without), f.Values[0])
 }
 
 // life runs the life of an object. The result is nil if that fails.
-func (t *Tracer) life(task *loop.T, initial []delta.Change) *simrun.Result {
+func (t *Tracer) life(task *loop.T, initial []delta.FieldChange) *simrun.Result {
 	if len(initial) == 0 && t.plain != nil {
 		return t.plain
 	}
@@ -230,7 +230,7 @@ func (t *Tracer) compareLives(f traced, without, with *simrun.Result) {
 	case len(entry.Places) > 0:
 		entry.Effect, entry.Edit = fieldmap.Objects, cmp.Or(entry.Edit, fieldmap.NotApplied)
 	case parting == nil:
-		entry.Effect, entry.Note = s.whyIdle(f.Field)
+		entry.Effect, entry.Note = s.whyIdle(f.FieldChanges)
 	case parting.Step == nil:
 		entry.Effect = fieldmap.Timing
 	case parting.Step.At >= s.Settled:
@@ -246,7 +246,7 @@ func (t *Tracer) compareLives(f traced, without, with *simrun.Result) {
 }
 
 // whyIdle explains a field that has changed nothing at all.
-func (s *Subject) whyIdle(f *delta.Field) (fieldmap.Effect, string) {
+func (s *SampleSearch) whyIdle(f *delta.FieldChanges) (fieldmap.FieldEffect, string) {
 	switch use := s.useOf(f.Path); {
 	case s.IsIdleByDesign(f):
 		return fieldmap.None, "its description says so"
@@ -271,9 +271,9 @@ func refIn(t *engine.Trace) (ref engine.Ref) {
 }
 
 // Sorted returns the entries of all fields by their paths, those of the spec first.
-func (t *Tracer) Sorted() []fieldmap.Field {
-	key := func(f fieldmap.Field) string { return strings.Replace(f.Path, "metadata.", "~", 1) }
-	all := append([]fieldmap.Field{}, t.entries...)
-	slices.SortStableFunc(all, func(a, b fieldmap.Field) int { return strings.Compare(key(a), key(b)) })
+func (t *Tracer) Sorted() []fieldmap.FieldRow {
+	key := func(f fieldmap.FieldRow) string { return strings.Replace(f.Path, "metadata.", "~", 1) }
+	all := append([]fieldmap.FieldRow{}, t.entries...)
+	slices.SortStableFunc(all, func(a, b fieldmap.FieldRow) int { return strings.Compare(key(a), key(b)) })
 	return all
 }

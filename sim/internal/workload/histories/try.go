@@ -9,13 +9,13 @@ import (
 )
 
 // queueHistory spawns the task that tries a history. In a sharded search only one shard runs the history.
-func (s *Subject) queueHistory(priority history.Priority, h history.History) {
+func (s *SampleSearch) queueHistory(priority history.Priority, h history.History) {
 	s.tryLater(priority, s.campaign.Shard, h, func(*simrun.Result) {})
 }
 
 // tryLater spawns the task that tries a history, which the given shard runs. Unless the history is left out, the task
 // goes on with then, whose run is nil unless the history has happened as planned.
-func (s *Subject) tryLater(priority history.Priority, shard Shard, h history.History, then func(*simrun.Result)) {
+func (s *SampleSearch) tryLater(priority history.Priority, shard Shard, h history.History, then func(*simrun.Result)) {
 	s.later(priority, func(t *loop.T) {
 		if r, leftOut := s.try(t, priority, shard, h); !leftOut {
 			then(r)
@@ -24,7 +24,7 @@ func (s *Subject) tryLater(priority history.Priority, shard Shard, h history.His
 }
 
 // try runs and evaluates a history, which the given shard runs. The run is nil unless the history has happened as planned.
-func (s *Subject) try(t *loop.T, priority history.Priority, shard Shard, h history.History) (_ *simrun.Result, leftOut bool) {
+func (s *SampleSearch) try(t *loop.T, priority history.Priority, shard Shard, h history.History) (_ *simrun.Result, leftOut bool) {
 	script := h.Script(&s.Target)
 	if script.Unusable {
 		return nil, false
@@ -37,7 +37,7 @@ func (s *Subject) try(t *loop.T, priority history.Priority, shard Shard, h histo
 }
 
 // attempt runs a history whose script is usable, and reports nothing. The run is nil if the scenario is invalid.
-func (s *Subject) attempt(t *loop.T, priority history.Priority, shard Shard, h history.History) (_ *simrun.Result, leftOut bool) {
+func (s *SampleSearch) attempt(t *loop.T, priority history.Priority, shard Shard, h history.History) (_ *simrun.Result, leftOut bool) {
 	c := s.counted(h, 1)
 	switch {
 	case priority == history.Uncounted:
@@ -59,7 +59,7 @@ func (s *Subject) attempt(t *loop.T, priority history.Priority, shard Shard, h h
 
 // evaluate counts the run of a history, and spawns the analysis of its failures. It returns the run if the history has
 // happened as planned, and otherwise nil.
-func (s *Subject) evaluate(priority history.Priority, h history.History, script *history.Script, r *simrun.Result) *simrun.Result {
+func (s *SampleSearch) evaluate(priority history.Priority, h history.History, script *history.Script, r *simrun.Result) *simrun.Result {
 	s.Tally.Histories++
 	if IsCutShort(h, r) {
 		s.Tally.try(h.Changes())
@@ -88,7 +88,7 @@ func (s *Subject) evaluate(priority history.Priority, h history.History, script 
 }
 
 // analyseLater spawns the task that finds the mistakes behind a failing run.
-func (s *Subject) analyseLater(h history.History, r *simrun.Result) {
+func (s *SampleSearch) analyseLater(h history.History, r *simrun.Result) {
 	inputs := s.world.Identify(&h)
 	s.later(history.Uncounted, func(t *loop.T) {
 		t.Analyse(func() {

@@ -32,19 +32,19 @@ type Surroundings interface {
 	// Inputs returns the objects that the operator reads in the run of a script, its children included.
 	Inputs(*history.Script, *simrun.Result) []history.Input
 	// Needs returns the reads that have found nothing.
-	Needs(*simrun.Result) []history.Need
+	Needs(*simrun.Result) []history.Offer
 	// Contents returns the needs for other data in the script's Secrets and ConfigMaps, and for statuses.
-	Contents(*history.Script, *simrun.Result) []history.Need
+	Contents(*history.Script, *simrun.Result) []history.Offer
 	// Changes returns new values for the fields that the code reads in an input, and the values that decide a branch.
-	Changes(history.Input) (generated, decisive []delta.Change)
+	Changes(history.Input) (generated, decisive []delta.FieldChange)
 	// Statuses returns what the input's own controller may report.
-	Statuses(history.Input) []history.Status
+	Statuses(history.Input) []history.InputStatus
 	// Results returns what that controller reports once it has done its work.
 	Results(history.Input) history.Results
 	// Departures returns further states of the input's content, such as other lengths of its lists.
 	Departures(history.Input) []history.Departure
 	// Resized returns other lengths for the lists among some fields of an object.
-	Resized(history.Input, []delta.Field) []history.Departure
+	Resized(history.Input, []delta.FieldChanges) []history.Departure
 	// Relabellings returns the changes of labels by which objects enter or leave a selector.
 	Relabellings(*history.Script, *simrun.Result) []history.Departure
 }
@@ -70,9 +70,9 @@ const (
 
 // A worldCorpus holds the worlds of one subject.
 type worldCorpus struct {
-	subject *Subject
+	subject *SampleSearch
 	// reached holds the blocks of code that have run in some world. It is nil if the subject gets no worlds.
-	reached coverage.Set
+	reached coverage.BlockSet
 	// usual is the end state of the sample alone.
 	usual oracle.State
 	// done holds a key for each piece of work that needs to be done in only one world.
@@ -86,7 +86,7 @@ type worldCorpus struct {
 	// forFaults holds the worlds that deserve a search for faults, in the order in which they have joined.
 	forFaults []*NovelHistory
 	// watchers are the functions that plans have passed to oracle.Pass.OnWorld.
-	watchers []func(*oracle.World)
+	watchers []func(*oracle.InputWorld)
 }
 
 // plan spawns the task that begins the corpus. A search for one known failure has no use for other worlds.
@@ -95,7 +95,7 @@ func (c *worldCorpus) plan() {
 	if s.Surroundings == nil || s.campaign.Wants != nil {
 		return
 	}
-	c.reached, c.done, c.names = coverage.Set{}, map[string]bool{}, s.Surroundings.Names(s.creation.run)
+	c.reached, c.done, c.names = coverage.BlockSet{}, map[string]bool{}, s.Surroundings.Names(s.creation.run)
 	c.visitor.corpus = c
 	c.usual = state.NewLedger(s.creation.Trace, s.Processes).End()
 	s.later(history.Inputs, func(*loop.T) {
@@ -177,7 +177,7 @@ func (c *worldCorpus) join(w world) {
 	s.Tally.ActsInSomeWorld = s.Tally.ActsInSomeWorld || end.Holding(s.Manifest).IsWrittenByOperator() || len(end.Children()) > 0
 	c.supply(w, s.Surroundings.Needs(w.run))
 	for _, watch := range c.watchers {
-		watch(&oracle.World{History: w.History, End: end, Inputs: inputs, Generated: func(in history.Input) []delta.Change {
+		watch(&oracle.InputWorld{History: w.History, End: end, Inputs: inputs, Generated: func(in history.Input) []delta.FieldChange {
 			generated, _ := s.Surroundings.Changes(in)
 			return generated
 		}})
@@ -195,7 +195,7 @@ func (c *worldCorpus) join(w world) {
 func isServed(sample *state.Object, inputs []history.Input) bool {
 	children := slices.DeleteFunc(slices.Clone(inputs), func(in history.Input) bool { return !in.IsChild })
 	return sample != nil && (sample.IsWrittenByOperator() || len(children) == 0 || slices.ContainsFunc(children, func(in history.Input) bool {
-		owners := ownerref.UIDs(in.Manifest)
+		owners := ownerref.OwnerUIDs(in.Manifest)
 		return len(owners) == 0 || slices.Contains(owners, sample.UID())
 	}))
 }

@@ -14,7 +14,7 @@ const maxWorldEdits = 6
 
 // editsOf returns an edit of each field that may matter only in a world: the fields in the blocks that the world
 // sets, and the fields whose values select a supply. A field that names another object needs a world of its own.
-func (c *worldCorpus) editsOf(w world) (all []delta.Change) {
+func (c *worldCorpus) editsOf(w world) (all []delta.FieldChange) {
 	s := c.subject
 	manifest := delta.Apply(s.Manifest, w.Initial...)
 	var selecting []string
@@ -27,15 +27,15 @@ func (c *worldCorpus) editsOf(w world) (all []delta.Change) {
 		if own == nil {
 			effective = f.Default
 		}
-		isInBlock := slices.ContainsFunc(w.Initial, func(set delta.Change) bool { return f.Path.HasPrefix(blockOf(set.Path)) })
+		isInBlock := slices.ContainsFunc(w.Initial, func(set delta.FieldChange) bool { return f.Path.HasPrefix(blockOf(set.Path)) })
 		selects := slices.ContainsFunc(jsonobj.Texts(own), func(text string) bool { return slices.Contains(selecting, text) })
-		others := slices.DeleteFunc(slices.Clone(f.Values), func(v delta.Change) bool { return jsonobj.Equal(v.Value, effective) })
+		others := slices.DeleteFunc(slices.Clone(f.Values), func(v delta.FieldChange) bool { return jsonobj.Equal(v.Value, effective) })
 		if _, hasParent := f.Path.Parent().Get(manifest); !hasParent || f.Immutable || len(others) == 0 || !isInBlock && !selects {
 			continue
 		}
 		namesObject := slices.ContainsFunc(w.Script(&s.Target).Accompanying(), func(o map[string]any) bool { return own == jsonobj.String(o, "metadata", "name") })
 		if !namesObject && len(all) < maxWorldEdits && c.first("edit", f.Path) {
-			all = append(all, delta.Change{Path: f.Path, Value: others[len(others)-1].Value}) // neighbours in an enum tend to be alike
+			all = append(all, delta.FieldChange{Path: f.Path, Value: others[len(others)-1].Value}) // neighbours in an enum tend to be alike
 		}
 	}
 	return all
@@ -53,13 +53,13 @@ func (c *worldCorpus) edit(w world) {
 	s, edits := c.subject, c.editsOf(w)
 	if len(w.Supplies) > 0 {
 		for _, edit := range edits {
-			s.queueHistory(history.Inputs, w.Then(history.Edit{Changes: []delta.Change{edit}}))
+			s.queueHistory(history.Inputs, w.Then(history.Edit{Changes: []delta.FieldChange{edit}}))
 		}
 		return
 	}
 	survey := history.History{Initial: w.Initial, Interval: s.creation.interval}
 	for _, edit := range edits {
-		survey = survey.Then(history.Edit{Changes: []delta.Change{edit}})
+		survey = survey.Then(history.Edit{Changes: []delta.FieldChange{edit}})
 	}
 	if len(edits) == 0 || survey.Script(&s.Target).Unusable {
 		return

@@ -18,7 +18,7 @@ const referencesPerWorld = 8
 // seed spawns the candidates that need no survey: the other samples, the immutable references, lists, selectors and a long wait.
 func (c *worldCorpus) seed() {
 	s := c.subject
-	var references []delta.Change
+	var references []delta.FieldChange
 	for _, f := range s.Fields {
 		if f.Immutable && (len(f.Values[0].Objects) > 0 || f.Source == delta.Guessed) {
 			references = append(references, f.Values[0])
@@ -26,7 +26,7 @@ func (c *worldCorpus) seed() {
 	}
 	c.considerTogether(history.MoreInputs, references)
 	for _, sample := range s.Samples {
-		c.consider(history.Inputs, [][]delta.Change{sample})
+		c.consider(history.Inputs, [][]delta.FieldChange{sample})
 	}
 	c.seedLists()
 	c.seedSelectors()
@@ -39,7 +39,7 @@ func (c *worldCorpus) seed() {
 // for a field whose first edit has had an effect.
 func (c *worldCorpus) seedLists() {
 	s := c.subject
-	fields := slices.DeleteFunc(slices.Clone(s.Fields), func(f delta.Field) bool { return !f.Present && f.Default == nil })
+	fields := slices.DeleteFunc(slices.Clone(s.Fields), func(f delta.FieldChanges) bool { return !f.Present && f.Default == nil })
 	for _, d := range s.Surroundings.Resized(history.Input{Manifest: s.Manifest}, fields) {
 		c.consider(history.UndoneInputs, slices.Collect(slices.Chunk(d.Changes, 1)))
 	}
@@ -55,7 +55,7 @@ func (c *worldCorpus) seedSelectors() {
 	for _, f := range c.subject.Fields {
 		if value, _ := f.Values[0].Value.(map[string]any); value["matchLabels"] != nil && !f.Present && !f.Embedded && left > 0 {
 			left--
-			c.consider(history.UndoneInputs, [][]delta.Change{f.Values[:1]})
+			c.consider(history.UndoneInputs, [][]delta.FieldChange{f.Values[:1]})
 		}
 	}
 }
@@ -67,7 +67,7 @@ func (c *worldCorpus) followReferences(probes []probe, r *simrun.Result) {
 		return
 	}
 	names := c.subject.Surroundings.Names(r)
-	var references []delta.Change
+	var references []delta.FieldChange
 	for _, p := range probes {
 		for _, change := range p.states[0] {
 			asked := slices.DeleteFunc(jsonobj.Texts(change.Value), func(text string) bool { return !names[text] || c.names[text] })
@@ -80,7 +80,7 @@ func (c *worldCorpus) followReferences(probes []probe, r *simrun.Result) {
 }
 
 // considerTogether is like consider for changes that may interfere with each other. It spawns as few tasks as it can.
-func (c *worldCorpus) considerTogether(priority history.Priority, changes []delta.Change) {
+func (c *worldCorpus) considerTogether(priority history.Priority, changes []delta.FieldChange) {
 	for _, together := range history.PackChanges(changes, referencesPerWorld) {
 		c.consider(priority, slices.Collect(slices.Chunk(together, 1)))
 	}
@@ -88,7 +88,7 @@ func (c *worldCorpus) considerTogether(priority history.Priority, changes []delt
 
 // consider spawns the task that creates the sample with some edits. Unless the operator works with them, each half of the
 // edits gets its own run, and a single edit gets what it lacks.
-func (c *worldCorpus) consider(priority history.Priority, edits [][]delta.Change) {
+func (c *worldCorpus) consider(priority history.Priority, edits [][]delta.FieldChange) {
 	if c.reached == nil {
 		return
 	}
@@ -134,7 +134,7 @@ func (c *worldCorpus) awaitTimers(t *loop.T, wait history.Wait) {
 
 // considerBlock spawns the candidate that sets all fields of an optional block, after an edit of one of them has had an
 // effect. Such fields often matter only together, as a password and the algorithm that uses it do.
-func (c *worldCorpus) considerBlock(edit []delta.Change) {
+func (c *worldCorpus) considerBlock(edit []delta.FieldChange) {
 	s := c.subject
 	if c.reached == nil || len(edit) != 1 {
 		return
@@ -143,7 +143,7 @@ func (c *worldCorpus) considerBlock(edit []delta.Change) {
 	if _, isSet := block.Get(s.Manifest); isSet || !c.first("block", block) {
 		return
 	}
-	var changes []delta.Change
+	var changes []delta.FieldChange
 	for _, f := range s.LeafFields() {
 		// Each optional field brings the required ones along.
 		if slices.Equal(f.Path.Parent(), block) && !f.Required && f.Source != delta.Guessed {

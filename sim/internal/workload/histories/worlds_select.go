@@ -65,7 +65,7 @@ func (v *visitor) leave(w world, d history.Departure) {
 		v.roundTrip(w.StartingWith(d).Then(undo, d))
 		// The oracles excuse much if nothing is selected, because the operator may need at least one object.
 		if d.Input.Listed || d.Input.Kind() == "Namespace" {
-			d.Input.Manifest = history.Supply{Manifest: d.Input.Manifest}.Second().Manifest
+			d.Input.Manifest = history.SuppliedObject{Manifest: d.Input.Manifest}.Second().Manifest
 			v.roundTrip(w.StartingWith(d).Then(history.Undo{Input: d.Input}, d))
 		}
 	})
@@ -74,7 +74,7 @@ func (v *visitor) leave(w world, d history.Departure) {
 // double queues the histories in which the list that yields an input gets a second item: from the start, late, and for a
 // while. o is the input at the end of the world's run.
 func (v *visitor) double(w world, in history.Input, o *state.Object) {
-	s, twin := v.corpus.subject, history.Supply{Manifest: in.Manifest}.Second()
+	s, twin := v.corpus.subject, history.SuppliedObject{Manifest: in.Manifest}.Second()
 	s.queueHistory(history.UndoneInputs, w.With(twin))
 	s.queueHistory(history.Inputs, w.With(twin).Then(history.Delete{}).JudgedBy(oracle.CleansUp))
 	late := w.Then(history.Arrive{Supply: twin})

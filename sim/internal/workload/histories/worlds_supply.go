@@ -14,8 +14,8 @@ import (
 const maxNeeds = 16
 
 // supply spawns the task that tries candidates for those of a world's needs that are new.
-func (c *worldCorpus) supply(w world, needs []history.Need) {
-	var fresh []history.Need
+func (c *worldCorpus) supply(w world, needs []history.Offer) {
+	var fresh []history.Offer
 	for _, need := range needs {
 		if len(fresh) < maxNeeds && c.first("need", need.Key) && len(need.Candidates()) > 0 {
 			fresh = append(fresh, need)
@@ -26,7 +26,7 @@ func (c *worldCorpus) supply(w world, needs []history.Need) {
 
 // supplyTogether spawns the task that supplies the first candidate of several needs in one run. Most reads that find
 // nothing lead to no further code, so one run usually settles them all.
-func (c *worldCorpus) supplyTogether(from world, needs []history.Need) {
+func (c *worldCorpus) supplyTogether(from world, needs []history.Offer) {
 	if len(needs) == 0 {
 		return
 	}
@@ -40,7 +40,7 @@ func (c *worldCorpus) supplyTogether(from world, needs []history.Need) {
 			h = h.With(need.Candidates()[0])
 		}
 		w, ok := c.probe(t, history.Inputs, from, h)
-		ok = ok && !slices.ContainsFunc(needs, func(need history.Need) bool { return c.isOwn(w, need, need.Candidates()[0]) })
+		ok = ok && !slices.ContainsFunc(needs, func(need history.Offer) bool { return c.isOwn(w, need, need.Candidates()[0]) })
 		switch {
 		case ok && !c.isNovel(w):
 			c.judge(w)
@@ -59,9 +59,9 @@ func (c *worldCorpus) supplyTogether(from world, needs []history.Need) {
 
 // supplyOne tries the candidates of a need until the operator works with one. If it works with none, the candidate that
 // gets furthest may have revealed the next need, such as a key of a Secret.
-func (c *worldCorpus) supplyOne(t *loop.T, from world, need history.Need) {
+func (c *worldCorpus) supplyOne(t *loop.T, from world, need history.Offer) {
 	var furthest *world
-	var obstacle history.Supply
+	var obstacle history.SuppliedObject
 	for _, candidate := range need.Candidates() {
 		w, ok := c.probe(t, history.Inputs, from, from.With(candidate))
 		switch {
@@ -88,14 +88,14 @@ func (c *worldCorpus) supplyOne(t *loop.T, from world, need history.Need) {
 func (c *worldCorpus) complete(w world) {
 	s := c.subject
 	for _, need := range slices.Concat(s.Surroundings.Needs(w.run), s.Surroundings.Contents(w.Script(&s.Target), w.run)) {
-		c.supply(w, []history.Need{need})
+		c.supply(w, []history.Offer{need})
 	}
 	c.visitor.relabel(w, nil)
 }
 
 // isOwn reports whether the operator treats a supply as a stray child: it deletes or adopts the object, or removes one of
 // its labels. No other client would have created that object, so the candidate is withdrawn without a verdict.
-func (c *worldCorpus) isOwn(w world, need history.Need, supply history.Supply) bool {
+func (c *worldCorpus) isOwn(w world, need history.Offer, supply history.SuppliedObject) bool {
 	return need.MayBeOwn && slices.ContainsFunc(state.NewLedger(w.run.Trace, c.subject.Processes).Objects, func(o *state.Object) bool {
 		if o.Creator() != state.ByUser || !jsonobj.SameObject(o.Content(), supply.Manifest) {
 			return false
@@ -105,7 +105,7 @@ func (c *worldCorpus) isOwn(w world, need history.Need, supply history.Supply) b
 }
 
 // varySupply spawns the histories in which a supply that has led from one world to another arrives late, or goes away.
-func (c *worldCorpus) varySupply(from, w world, need history.Need, supply history.Supply) {
+func (c *worldCorpus) varySupply(from, w world, need history.Offer, supply history.SuppliedObject) {
 	s := c.subject
 	s.queueHistory(history.MoreInputs, from.Then(history.Arrive{Supply: supply}).JudgedBy(oracle.RestartChangesNothing))
 	c.visitor.withdraw(from, w, need, supply)

@@ -159,7 +159,7 @@ func isRemovable(o *state.Object) bool {
 
 // withdraw queues the histories in which a supply that has led from one world to another is deleted, if the operator can do
 // without the supply. Such an object may be what holds the operator up, as a lock does.
-func (v *visitor) withdraw(from, w world, need history.Need, supply history.Supply) {
+func (v *visitor) withdraw(from, w world, need history.Offer, supply history.SuppliedObject) {
 	if !need.IsList && !need.MayBeOwn || !v.corpus.works(from) || !isRemovable(v.corpus.endOf(w).Holding(supply.Manifest)) {
 		return
 	}

@@ -104,8 +104,8 @@ func (c *worldCorpus) thenDelete(priority history.Priority, w world, actions ...
 }
 
 // ofOthers leaves out the changes of the fields that the operator writes, because the operator may rightly undo those.
-func ofOthers(changes []delta.Change, o *state.Object) []delta.Change {
-	return slices.DeleteFunc(slices.Clone(changes), func(change delta.Change) bool {
+func ofOthers(changes []delta.FieldChange, o *state.Object) []delta.FieldChange {
+	return slices.DeleteFunc(slices.Clone(changes), func(change delta.FieldChange) bool {
 		by, _ := o.Writer(change.Path.String())
 		return by == state.ByOperator
 	})
@@ -113,7 +113,7 @@ func ofOthers(changes []delta.Change, o *state.Object) []delta.Change {
 
 // varyFields changes many fields of an input at once, and undoes that.
 func (c *worldCorpus) varyFields(w world, in history.Input, o *state.Object) {
-	packs := func(changes []delta.Change, limit int) [][]delta.Change {
+	packs := func(changes []delta.FieldChange, limit int) [][]delta.FieldChange {
 		all := history.PackChanges(ofOthers(changes, o), maxBatch)
 		return all[:min(len(all), limit)]
 	}
@@ -148,7 +148,7 @@ func (c *worldCorpus) change(d history.Departure, historyOf func(history.Departu
 			then(d, world{History: historyOf(d), run: r})
 		} else if n := len(d.Changes); n > 1 && c.probes < maxWorldProbes {
 			c.probes++
-			for _, half := range [][]delta.Change{d.Changes[:n/2], d.Changes[n/2:]} {
+			for _, half := range [][]delta.FieldChange{d.Changes[:n/2], d.Changes[n/2:]} {
 				c.change(history.Departure{Input: d.Input, State: d.State, Changes: half}, historyOf, then)
 			}
 		}

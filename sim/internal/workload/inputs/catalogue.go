@@ -22,26 +22,26 @@ type Catalogue struct {
 	Operator *discover.Operator
 	Corpus   *values.Corpus
 	// Code returns the operator's source code.
-	Code func() *coverage.Program
+	Code func() *coverage.Blocks
 
 	// uses and certificate are computed on demand.
-	uses        *coverage.Uses
+	uses        *coverage.FieldUses
 	certificate string
 }
 
-// Surroundings are the objects around one sample. The type implements histories.Surroundings.
-type Surroundings struct {
+// Vicinity are the objects around one sample. The type implements histories.Surroundings.
+type Vicinity struct {
 	*Catalogue
 	sample *discover.Sample
 	target *history.Target
 }
 
 // Around returns the surroundings of a sample, which is the given target of its histories.
-func (c *Catalogue) Around(sample *discover.Sample, target *history.Target) *Surroundings {
-	return &Surroundings{Catalogue: c, sample: sample, target: target}
+func (c *Catalogue) Around(sample *discover.Sample, target *history.Target) *Vicinity {
+	return &Vicinity{Catalogue: c, sample: sample, target: target}
 }
 
-func (c *Catalogue) fieldUses() *coverage.Uses {
+func (c *Catalogue) fieldUses() *coverage.FieldUses {
 	if c.uses == nil {
 		c.uses = new(coverage.UsesIn(c.Code()))
 	}
@@ -60,7 +60,7 @@ func (c *Catalogue) crdOf(manifest map[string]any) map[string]any {
 }
 
 // fieldsOf returns the fields of an object, with values that its schema accepts.
-func (c *Catalogue) fieldsOf(manifest map[string]any) []delta.Field {
+func (c *Catalogue) fieldsOf(manifest map[string]any) []delta.FieldChanges {
 	object := objectOf(manifest)
 	kind, err := values.NewKind(c.crdOf(manifest), object.GroupVersionKind().Version)
 	if err != nil {
@@ -70,8 +70,8 @@ func (c *Catalogue) fieldsOf(manifest map[string]any) []delta.Field {
 	return fields
 }
 
-func objectOf(manifest map[string]any) discover.Object {
-	object := discover.Object{Unstructured: unstructured.Unstructured{Object: manifest}}
+func objectOf(manifest map[string]any) discover.RepositoryObject {
+	object := discover.RepositoryObject{Unstructured: unstructured.Unstructured{Object: manifest}}
 	object.Cluster = object.GetNamespace() == ""
 	return object
 }

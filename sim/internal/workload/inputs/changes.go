@@ -16,14 +16,14 @@ const maxChangedFields = 32
 // Changes returns changes of the fields that the operator's code reads in an input of someone else. generated gives each
 // field a new value. decisive has the values that probably decide a branch: the constants with which the code compares a
 // field, a number's zero, and the opposite of a boolean.
-func (s *Surroundings) Changes(in history.Input) (generated, decisive []delta.Change) {
+func (s *Vicinity) Changes(in history.Input) (generated, decisive []delta.FieldChange) {
 	if change, hasData := history.Rotation(in.Manifest); hasData {
-		return []delta.Change{change}, nil
+		return []delta.FieldChange{change}, nil
 	}
 	leaves := (&history.Subject{Fields: s.fieldsOf(withoutStatus(in.Manifest))}).LeafFields()
 	// An optional field brings the required fields of its block along, such as the name of a variable with its value.
-	optional := slices.DeleteFunc(slices.Clone(leaves), func(f *delta.Field) bool { return f.Required })
-	for _, f := range slices.Concat(optional, slices.DeleteFunc(leaves, func(f *delta.Field) bool { return !f.Required })) {
+	optional := slices.DeleteFunc(slices.Clone(leaves), func(f *delta.FieldChanges) bool { return f.Required })
+	for _, f := range slices.Concat(optional, slices.DeleteFunc(leaves, func(f *delta.FieldChanges) bool { return !f.Required })) {
 		if len(generated) == maxChangedFields || !s.isWorthChanging(in, f) {
 			continue
 		}
@@ -46,7 +46,7 @@ func (s *Surroundings) Changes(in history.Input) (generated, decisive []delta.Ch
 
 // isWorthChanging reports whether a field is mutable and the code reads it, or copies a block around it. The code uses
 // the fields of Kubernetes' own kinds for its children too, so of those only the scalars of the spec itself count.
-func (s *Surroundings) isWorthChanging(in history.Input, f *delta.Field) bool {
+func (s *Vicinity) isWorthChanging(in history.Input, f *delta.FieldChanges) bool {
 	if f.Immutable || f.Source == delta.Guessed || f.Path[0].Key == "metadata" {
 		return false
 	}
@@ -64,10 +64,10 @@ func (s *Surroundings) isWorthChanging(in history.Input, f *delta.Field) bool {
 }
 
 // comparedValues returns a change of a text field for each constant with which the code compares a field of that name.
-func (s *Surroundings) comparedValues(f *delta.Field) (all []delta.Change) {
+func (s *Vicinity) comparedValues(f *delta.FieldChanges) (all []delta.FieldChange) {
 	for _, c := range s.fieldUses().Compared[strings.ToLower(f.Path[len(f.Path)-1].Key)] {
 		if c.Value != "" {
-			all = append(all, delta.Change{Path: f.Path, Value: c.Value, With: f.Values[0].With})
+			all = append(all, delta.FieldChange{Path: f.Path, Value: c.Value, With: f.Values[0].With})
 		}
 	}
 	return all

@@ -19,7 +19,7 @@ import (
 // Contents returns a need for other data in each Secret and ConfigMap that a script adds, for a run in which the operator
 // does not work. The candidates have the keys that the code of that run has looked up. A custom object of another
 // controller needs to be ready, with its results.
-func (s *Surroundings) Contents(script *history.Script, run *simrun.Result) (all []history.Need) {
+func (s *Vicinity) Contents(script *history.Script, run *simrun.Result) (all []history.Offer) {
 	keys, end := DataKeys(s.Code, run), s.readingOf(run).ledger.End()
 	for _, in := range s.Inputs(script, run) {
 		object := objectOf(in.Manifest)
@@ -30,7 +30,7 @@ func (s *Surroundings) Contents(script *history.Script, run *simrun.Result) (all
 		if in.IsChild || isUsual || !object.HoldsData() {
 			continue
 		}
-		all = append(all, history.Need{Key: fmt.Sprint("content ", in, keys), Candidates: sync.OnceValue(func() []history.Supply {
+		all = append(all, history.Offer{Key: fmt.Sprint("content ", in, keys), Candidates: sync.OnceValue(func() []history.SuppliedObject {
 			return s.contentsOf(object, keys)
 		})})
 	}
@@ -38,13 +38,13 @@ func (s *Surroundings) Contents(script *history.Script, run *simrun.Result) (all
 }
 
 // readiness returns the need of an input for a status with results, unless the input has that status or cannot get one.
-func (s *Surroundings) readiness(in history.Input) []history.Need {
+func (s *Vicinity) readiness(in history.Input) []history.Offer {
 	results := s.Results(in)
 	if results.Ready.Fields == nil || in.Manifest["status"] != nil && !results.AreNew {
 		return nil
 	}
-	supply := history.Supply{Manifest: jsonobj.WithKey(in.Manifest, "status", results.Ready.Fields), Note: results.Ready.Name}
-	return []history.Need{{Key: fmt.Sprint("ready ", in), Candidates: func() []history.Supply { return []history.Supply{supply} }}}
+	supply := history.SuppliedObject{Manifest: jsonobj.WithKey(in.Manifest, "status", results.Ready.Fields), Note: results.Ready.Name}
+	return []history.Offer{{Key: fmt.Sprint("ready ", in), Candidates: func() []history.SuppliedObject { return []history.SuppliedObject{supply} }}}
 }
 
 // renewal returns the departure that gives each key of a Secret or ConfigMap a new value, also those that the code looks up
@@ -65,17 +65,17 @@ func renewal(in history.Input) []history.Departure {
 	}
 	d, renewed := history.Departure{Input: in, State: history.Changed}, object.WithData(data)
 	for _, key := range slices.Sorted(maps.Keys(data)) {
-		d.Changes = append(d.Changes, delta.Change{Path: delta.PathOf("data", key), Value: jsonobj.Field(renewed.Object, "data", key)})
+		d.Changes = append(d.Changes, delta.FieldChange{Path: delta.PathOf("data", key), Value: jsonobj.Field(renewed.Object, "data", key)})
 	}
 	return []history.Departure{d}
 }
 
 // contentsOf returns a Secret or ConfigMap with some more keys: with placeholders, with a certificate in every key that
 // has plain text, and with a URL in those.
-func (s *Surroundings) contentsOf(object discover.Object, keys []string) (all []history.Supply) {
+func (s *Vicinity) contentsOf(object discover.RepositoryObject, keys []string) (all []history.SuppliedObject) {
 	complete, added := WithKeys(keys)(object)
 	if added != "" {
-		all = append(all, history.Supply{Manifest: complete.Manifest(), Note: "with " + added})
+		all = append(all, history.SuppliedObject{Manifest: complete.Manifest(), Note: "with " + added})
 	}
 	for _, content := range []struct{ note, value string }{{"with a valid certificate", s.validCertificate()}, {"with a URL", discover.OtherValues[0]}} {
 		data := complete.Data()
@@ -85,7 +85,7 @@ func (s *Surroundings) contentsOf(object discover.Object, keys []string) (all []
 			}
 		}
 		filled := complete.WithData(data)
-		all = append(all, history.Supply{Manifest: filled.Manifest(), Note: content.note})
+		all = append(all, history.SuppliedObject{Manifest: filled.Manifest(), Note: content.note})
 	}
 	return all
 }

@@ -45,7 +45,7 @@ func TestContentsHaveTheKeysThatTheRunLooksUp(t *testing.T) {
 	r.list("Secret", "")
 	r.list("Task", "")
 	r.write(operator, manifestOf(t, "Secret", "child", ""))
-	r.Blocks = []uint64{block.FirstID(codeFile, []byte(program))}
+	r.Blocks = []uint64{block.FirstBlockID(codeFile, []byte(program))}
 
 	needs := s.Contents(script, r.Result)
 	if len(needs) != 2 || needs[1].Candidates()[0].Note != "ready" {

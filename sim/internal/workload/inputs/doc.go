@@ -23,7 +23,7 @@
 //   - Needs serves the searches, whose supplies make one more world each. It also takes any other list. It leaves out a
 //     name or a selector that is derived from the sample's name, because no other client would write such an object.
 //
-// An object may exist and still not do. A Secret or ConfigMap then gets an Edit: the keys that the code has looked up
+// An object may exist and still not do. A Secret or ConfigMap then gets an InputEdit: the keys that the code has looked up
 // (DataKeys), or the type or a value that an error asks for. Contents proposes placeholders for those keys, then a valid
 // certificate, from the repository's Go files and tests if they have one, and then a URL. A custom object whose
 // controller does not run becomes ready with results: a value for each text and list of its status that the code reads.

@@ -14,7 +14,7 @@ import (
 
 // lookupsIn returns what the code of a run has looked up in a map of any object, such as Data. It calls code only for a
 // run that has recorded its blocks, because reading the source is slow.
-func lookupsIn(field string, code func() *coverage.Program, run *simrun.Result) []coverage.Lookup {
+func lookupsIn(field string, code func() *coverage.Blocks, run *simrun.Result) []coverage.Lookup {
 	if len(run.Blocks) == 0 {
 		return nil
 	}
@@ -22,7 +22,7 @@ func lookupsIn(field string, code func() *coverage.Program, run *simrun.Result) 
 }
 
 // DataKeys returns the keys that the code of a run has looked up in Secrets and ConfigMaps.
-func DataKeys(code func() *coverage.Program, run *simrun.Result) (keys []string) {
+func DataKeys(code func() *coverage.Blocks, run *simrun.Result) (keys []string) {
 	for _, lookup := range lookupsIn("Data", code, run) {
 		if discover.IsDataKey(lookup.Key) {
 			keys = append(keys, lookup.Key)
@@ -33,7 +33,7 @@ func DataKeys(code func() *coverage.Program, run *simrun.Result) (keys []string)
 
 // LabelsInCode yields the labels that the code of a run has looked up, each with the value that the code compares it
 // with, or else with "true".
-func LabelsInCode(code func() *coverage.Program, run *simrun.Result) iter.Seq2[string, string] {
+func LabelsInCode(code func() *coverage.Blocks, run *simrun.Result) iter.Seq2[string, string] {
 	return func(yield func(key, value string) bool) {
 		for _, lookup := range lookupsIn("Labels", code, run) {
 			if !yield(lookup.Key, cmp.Or(lookup.Value, "true")) {
@@ -43,13 +43,13 @@ func LabelsInCode(code func() *coverage.Program, run *simrun.Result) iter.Seq2[s
 	}
 }
 
-// An Edit gives a copy of an object other content, and describes the change. The description is "" if nothing changes.
-type Edit func(discover.Object) (_ discover.Object, description string)
+// An InputEdit gives a copy of an object other content, and describes the change. The description is "" if nothing changes.
+type InputEdit func(discover.RepositoryObject) (_ discover.RepositoryObject, description string)
 
 // WithType gives a Secret the type that the words of an error name, and the keys of that type.
-func WithType(words map[string]bool) Edit {
+func WithType(words map[string]bool) InputEdit {
 	secretType, keys := discover.SecretTypeNamed(words)
-	return func(o discover.Object) (discover.Object, string) {
+	return func(o discover.RepositoryObject) (discover.RepositoryObject, string) {
 		if o.GetKind() != "Secret" || secretType == "" || o.Object["type"] == secretType {
 			return o, ""
 		}
@@ -60,8 +60,8 @@ func WithType(words map[string]bool) Edit {
 }
 
 // WithKeys adds a placeholder for each of some keys that a Secret or ConfigMap lacks.
-func WithKeys(keys []string) Edit {
-	return func(o discover.Object) (discover.Object, string) {
+func WithKeys(keys []string) InputEdit {
+	return func(o discover.RepositoryObject) (discover.RepositoryObject, string) {
 		present := o.Data()
 		lacking := slices.DeleteFunc(slices.Clone(keys), func(key string) bool {
 			_, has := present[key]
@@ -75,8 +75,8 @@ func WithKeys(keys []string) Edit {
 }
 
 // WithValue gives a value to those of the keys that still have a placeholder.
-func WithValue(keys []string, value string) Edit {
-	return func(o discover.Object) (discover.Object, string) {
+func WithValue(keys []string, value string) InputEdit {
+	return func(o discover.RepositoryObject) (discover.RepositoryObject, string) {
 		values := map[string]string{}
 		for _, key := range keys {
 			if o.HoldsData() && o.HasPlaceholder(key) {

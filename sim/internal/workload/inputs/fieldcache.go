@@ -8,9 +8,9 @@ import (
 
 // FieldCache returns a function that gives the fields of an object, with values that its schema accepts. The function generates
 // the values once for each manifest.
-func FieldCache(c *Catalogue) func(manifest map[string]any) []delta.Field {
-	known := map[string][]delta.Field{}
-	return func(manifest map[string]any) []delta.Field {
+func FieldCache(c *Catalogue) func(manifest map[string]any) []delta.FieldChanges {
+	known := map[string][]delta.FieldChanges{}
+	return func(manifest map[string]any) []delta.FieldChanges {
 		key := fmt.Sprint(manifest)
 		if _, has := known[key]; !has {
 			known[key] = c.fieldsOf(manifest)

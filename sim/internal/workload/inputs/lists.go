@@ -15,7 +15,7 @@ const maxEmptiedLists = 3
 
 // Departures returns the states of an input of someone else that Changes does not lead to: other lengths of its lists,
 // and new values in all keys of a Secret or ConfigMap.
-func (s *Surroundings) Departures(in history.Input) []history.Departure {
+func (s *Vicinity) Departures(in history.Input) []history.Departure {
 	if object := objectOf(in.Manifest); object.HoldsData() {
 		return renewal(in)
 	}
@@ -24,8 +24,8 @@ func (s *Surroundings) Departures(in history.Input) []history.Departure {
 
 // Resized returns the departures in which a list that the code indexes is empty, and the one in which the lists that the
 // code reads have two items. fields are those of the input.
-func (s *Surroundings) Resized(in history.Input, fields []delta.Field) (all []history.Departure) {
-	var grown []delta.Change
+func (s *Vicinity) Resized(in history.Input, fields []delta.FieldChanges) (all []history.Departure) {
+	var grown []delta.FieldChange
 	for i := range fields {
 		f := &fields[i]
 		if _, isList := f.Values[0].Value.([]any); !isList {
@@ -51,15 +51,15 @@ func (s *Surroundings) Resized(in history.Input, fields []delta.Field) (all []hi
 }
 
 // emptied returns the changes that leave a list without items, or nil if the list must have some.
-func emptied(in history.Input, f *delta.Field) []delta.Change {
-	removal := delta.Change{Path: f.Path, Remove: true}
+func emptied(in history.Input, f *delta.FieldChanges) []delta.FieldChange {
+	removal := delta.FieldChange{Path: f.Path, Remove: true}
 	switch {
 	case f.Zero != nil:
-		return []delta.Change{*f.Zero}
+		return []delta.FieldChange{*f.Zero}
 	case in.Kind() == "Service" && !state.IsCustom(in.Manifest) && slices.Equal(f.Path, delta.PathOf("spec", "ports")):
-		removal.With = []delta.Change{{Path: delta.PathOf("spec", "clusterIP"), Value: "None"}} // a headless Service needs no port
+		removal.With = []delta.FieldChange{{Path: delta.PathOf("spec", "clusterIP"), Value: "None"}} // a headless Service needs no port
 	case f.Required || f.Default != nil:
 		return nil
 	}
-	return []delta.Change{removal}
+	return []delta.FieldChange{removal}
 }

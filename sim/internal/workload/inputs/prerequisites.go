@@ -28,8 +28,8 @@ var schedulingFields = []string{"podAffinity", "podAntiAffinity", "topologySprea
 // Prerequisites returns the needs of a run that creates a sample, for preparation. The most certain come first: the objects
 // that the sample refers to or selects, those that an error reports as not found, and those that the operator has looked for.
 func Prerequisites(o *discover.Operator, sample *discover.Sample, run *simrun.Result) []Need {
-	c := creationOf(&Surroundings{Catalogue: &Catalogue{Operator: o}, sample: sample}, run)
-	c.addStated("", sample.Object.Object["spec"])
+	c := creationOf(&Vicinity{Catalogue: &Catalogue{Operator: o}, sample: sample}, run)
+	c.addStated("", sample.RepositoryObject.Object["spec"])
 	stated := len(c.needs)
 	c.add(c.reported()...)
 	c.add(c.sought()...)
@@ -55,7 +55,7 @@ type creation struct {
 	writesOthers bool
 }
 
-func creationOf(s *Surroundings, run *simrun.Result) *creation {
+func creationOf(s *Vicinity, run *simrun.Result) *creation {
 	c := &creation{reading: s.readingSince(0, run), childKinds: map[string]bool{}}
 	c.cached = slices.DeleteFunc(slices.Clone(c.reads), func(read reads.Read) bool { return !read.IsCached })
 	slices.SortStableFunc(c.cached, func(a, b reads.Read) int {

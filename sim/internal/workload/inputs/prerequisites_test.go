@@ -68,7 +68,7 @@ func TestPrerequisites(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s.sample.Object.Object["spec"] = statetest.Decode(t, c.spec)
+			s.sample.RepositoryObject.Object["spec"] = statetest.Decode(t, c.spec)
 			r := newRecording().begin(scriptWith(s))
 			for _, record := range c.steps {
 				record(r)

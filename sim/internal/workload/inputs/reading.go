@@ -16,29 +16,29 @@ import (
 
 // A reading relates the gets and lists of one run to the objects of that run.
 type reading struct {
-	*Surroundings
+	*Vicinity
 	ledger *state.Ledger
 	reads  []reads.Read
 }
 
 // readingOf reads a run from the creation of the sample on. A supply is created too late for an earlier request.
-func (s *Surroundings) readingOf(r *simrun.Result) *reading {
+func (s *Vicinity) readingOf(r *simrun.Result) *reading {
 	return s.readingSince(s.target.Created, r)
 }
 
-func (s *Surroundings) readingSince(since time.Duration, r *simrun.Result) *reading {
-	all := reads.Objects(s.Operator, r, since)
+func (s *Vicinity) readingSince(since time.Duration, r *simrun.Result) *reading {
+	all := reads.ObjectsRead(s.Operator, r, since)
 	// client-go's listers report no reads. An operator that uses them is taken to read all that its informers hold.
 	if len(r.CacheReads) > 0 {
 		all = slices.DeleteFunc(all, func(read reads.Read) bool { return read.FillsCache })
 	}
-	return &reading{Surroundings: s, ledger: state.NewLedger(r.Trace, diagnose.Processes(s.Operator)), reads: all}
+	return &reading{Vicinity: s, ledger: state.NewLedger(r.Trace, diagnose.Processes(s.Operator)), reads: all}
 }
 
 // Names returns the texts by which the operator has asked for objects in a run: their names, and the values in selectors.
-func (s *Surroundings) Names(r *simrun.Result) map[string]bool {
+func (s *Vicinity) Names(r *simrun.Result) map[string]bool {
 	names := map[string]bool{}
-	for _, read := range reads.Objects(s.Operator, r, s.target.Created) {
+	for _, read := range reads.ObjectsRead(s.Operator, r, s.target.Created) {
 		for _, text := range textsOf(&read) {
 			names[text] = true
 		}
@@ -64,7 +64,7 @@ func covers(read *reads.Read, o *state.Object) bool {
 	selector, err := labels.Parse(read.Selector)
 	return err == nil && jsonobj.KindOf(o.Content()) == read.Kind && (read.Name == "" || read.Name == o.Ref.Name) &&
 		(read.Namespace == "" || o.Ref.Namespace == "" || read.Namespace == o.Ref.Namespace) &&
-		slices.ContainsFunc(o.Revisions, func(r *state.Revision) bool { return selector.Matches(jsonobj.LabelsOf(r.Content)) })
+		slices.ContainsFunc(o.Revisions, func(r *state.ObjectVersion) bool { return selector.Matches(jsonobj.LabelsOf(r.Content)) })
 }
 
 func (r *reading) isRead(o *state.Object) bool {
@@ -76,7 +76,7 @@ const maxInputsPerKind = 2
 
 // Inputs returns the objects that exist at the end of a script's run and that the operator reads: first those of others,
 // and then its children. The objects of the installation are no inputs.
-func (s *Surroundings) Inputs(script *history.Script, run *simrun.Result) []history.Input {
+func (s *Vicinity) Inputs(script *history.Script, run *simrun.Result) []history.Input {
 	return s.readingOf(run).inputs(script, run)
 }
 

@@ -15,14 +15,14 @@ import (
 
 // Results returns what the controller of a custom input reports once it has done its work. A result is a text or a list
 // in the status that the operator's code reads, such as an address or the name of a Secret.
-func (s *Surroundings) Results(in history.Input) (r history.Results) {
+func (s *Vicinity) Results(in history.Input) (r history.Results) {
 	ready := s.readyStatus(in)
 	if ready == nil {
 		return r
 	}
-	unready := history.Status{Name: "not ready", Fields: notReady(ready)}
+	unready := history.InputStatus{Name: "not ready", Fields: notReady(ready)}
 	// Package values generates only specs, so the status takes the place of the spec.
-	plain := jsonobj.WithKey(withoutStatus(in.Manifest), "spec", mergepatch.Apply(ready, jsonobj.Map(in.Manifest, "status")))
+	plain := jsonobj.WithKey(withoutStatus(in.Manifest), "spec", mergepatch.MergePatch(ready, jsonobj.Map(in.Manifest, "status")))
 	plain["metadata"] = map[string]any{"name": "any", "namespace": jsonobj.String(in.Manifest, "metadata", "namespace")}
 	filled := plain
 	for _, f := range (&history.Subject{Fields: s.resultFields(plain)}).LeafFields() {
@@ -30,17 +30,17 @@ func (s *Surroundings) Results(in history.Input) (r history.Results) {
 			filled = fill(filled, f.Values[0])
 		}
 	}
-	r.Ready = history.Status{Name: "ready", Fields: jsonobj.Map(filled, "spec"), Regress: &unready}
+	r.Ready = history.InputStatus{Name: "ready", Fields: jsonobj.Map(filled, "spec"), Regress: &unready}
 	if r.AreNew = !jsonobj.Equal(filled, plain); r.AreNew {
 		r.Ready.Name = "ready with results"
 	}
 
-	later := func(name string, changes []delta.Change) {
+	later := func(name string, changes []delta.FieldChange) {
 		patch := jsonobj.Map(delta.MergePatch(filled, delta.Apply(filled, changes...)), "spec")
-		r.Later = append(r.Later, history.Status{Name: name, Fields: patch})
+		r.Later = append(r.Later, history.InputStatus{Name: name, Fields: patch})
 	}
 	fields := s.resultFields(filled)
-	var others []delta.Change
+	var others []delta.FieldChange
 	for _, f := range (&history.Subject{Fields: fields}).LeafFields() {
 		// Another name would lead to no object, and a real controller reports no such name.
 		namesObject := len(f.Values[0].Objects) > 0 || f.Source == delta.Guessed || f.Path[len(f.Path)-1].Key == "namespace"
@@ -58,8 +58,8 @@ func (s *Surroundings) Results(in history.Input) (r history.Results) {
 }
 
 // fill sets a field of an object, and keeps the fields that the object has. A reference stays in the object's namespace.
-func fill(object map[string]any, c delta.Change) map[string]any {
-	c.With = slices.DeleteFunc(slices.Clone(c.With), func(with delta.Change) bool {
+func fill(object map[string]any, c delta.FieldChange) map[string]any {
+	c.With = slices.DeleteFunc(slices.Clone(c.With), func(with delta.FieldChange) bool {
 		value, _ := with.Path.Get(object)
 		return len(jsonobj.Texts(value)) > 0
 	})
@@ -70,7 +70,7 @@ func fill(object map[string]any, c delta.Change) map[string]any {
 }
 
 // resultFields returns the fields that may hold results, for an object that has its status in the place of its spec.
-func (s *Surroundings) resultFields(manifest map[string]any) []delta.Field {
+func (s *Vicinity) resultFields(manifest map[string]any) []delta.FieldChanges {
 	crd, object := s.crdOf(manifest), objectOf(manifest)
 	name := object.GroupVersionKind().Version
 	var versions []any
@@ -80,12 +80,12 @@ func (s *Surroundings) resultFields(manifest map[string]any) []delta.Field {
 			versions = append(versions, map[string]any{"name": name, "schema": map[string]any{"openAPIV3Schema": schema}})
 		}
 	}
-	kind, err := values.NewKind(delta.ApplyShared(crd, delta.Change{Path: delta.PathOf("spec", "versions"), Value: versions}), name)
+	kind, err := values.NewKind(delta.ApplyShared(crd, delta.FieldChange{Path: delta.PathOf("spec", "versions"), Value: versions}), name)
 	if err != nil { // the schema does not describe the status
 		return nil
 	}
 	fields, _ := kind.Fields(manifest, nil)
-	return slices.DeleteFunc(fields, func(f delta.Field) bool {
+	return slices.DeleteFunc(fields, func(f delta.FieldChanges) bool {
 		if f.Path[0].Key != "spec" || len(f.Path) < 2 || f.Path[1].Key == "conditions" || slices.Contains(state.PhaseFields, f.Path[1].Key) {
 			return true
 		}
@@ -102,7 +102,7 @@ func (r *reading) namer(name string) *state.Object {
 		if !o.Custom || name == "" || name == r.sample.GetName() || o.Content()["status"] == nil {
 			continue
 		}
-		last := slices.IndexFunc(o.Revisions, func(r *state.Revision) bool { return jsonobj.Equal(r.Content["status"], o.Content()["status"]) })
+		last := slices.IndexFunc(o.Revisions, func(r *state.ObjectVersion) bool { return jsonobj.Equal(r.Content["status"], o.Content()["status"]) })
 		if o.Revisions[last].By != state.ByOperator && slices.Contains(jsonobj.Texts([]any{o.Content()["spec"], o.Content()["status"]}), name) {
 			return o
 		}

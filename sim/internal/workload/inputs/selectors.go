@@ -27,7 +27,7 @@ const maxSelectors, maxNamespaces = 3, 2
 //
 // A list request shows its selector. An operator may also get an object, such as the Namespace of another, and match the
 // labels itself. Such an object is tried with the selectors of the specs and with the labels that the code looks up.
-func (s *Surroundings) Relabellings(script *history.Script, run *simrun.Result) (all []history.Departure) {
+func (s *Vicinity) Relabellings(script *history.Script, run *simrun.Result) (all []history.Departure) {
 	r := s.readingOf(run)
 	end, inCode := r.ledger.End(), r.selectorsInCode(run)
 	others := slices.DeleteFunc(r.inputs(script, run), func(in history.Input) bool { return in.IsChild || in.Kind() == "Node" })
@@ -63,7 +63,7 @@ func (s *Surroundings) Relabellings(script *history.Script, run *simrun.Result) 
 // objectIn returns the object of a manifest. A trace lacks the Namespaces that every cluster has, so the manifest stands in.
 func objectIn(end state.Snapshot, manifest map[string]any) *state.Object {
 	return cmp.Or(end.Holding(manifest), &state.Object{
-		Ref: engine.ParseKey(jsonobj.KindOf(manifest), jsonobj.KeyOf(manifest)), Revisions: []*state.Revision{{Content: manifest, By: state.ByUser}},
+		Ref: engine.ParseKey(jsonobj.KindOf(manifest), jsonobj.KeyOf(manifest)), Revisions: []*state.ObjectVersion{{Content: manifest, By: state.ByUser}},
 	})
 }
 
@@ -157,7 +157,7 @@ func crossing(in history.Input, selector string) (_ history.Departure, ok bool) 
 		if r.Matches(own) != isInside || r.Key() == corev1.LabelMetadataName { // the API server sets that label
 			continue
 		}
-		change := delta.Change{Path: delta.PathOf("metadata", "labels", r.Key()), Remove: r.Matches(labels.Set{}) != isInside}
+		change := delta.FieldChange{Path: delta.PathOf("metadata", "labels", r.Key()), Remove: r.Matches(labels.Set{}) != isInside}
 		if !change.Remove {
 			change.Value = append(r.Values().List(), "true")[0]
 		}
@@ -171,13 +171,13 @@ func crossing(in history.Input, selector string) (_ history.Departure, ok bool) 
 // writesAnyLabel reports whether a departure would forge a mark of the operator. That is a label which the operator has
 // written on the same input, or which a departure sets although only the operator's own objects have it.
 func (r *reading) writesAnyLabel(d history.Departure) bool {
-	return slices.ContainsFunc(d.Changes, func(c delta.Change) bool {
+	return slices.ContainsFunc(d.Changes, func(c delta.FieldChange) bool {
 		key := c.Path[len(c.Path)-1].Key
 		isGiven := c.Remove || slices.ContainsFunc(r.ledger.End().Specs(), func(o *state.Object) bool {
 			return strings.Contains(state.AsJSON(o.Content()["spec"]), state.AsJSON(key))
 		})
 		return !isGiven && c.Value == r.sample.GetName() || slices.ContainsFunc(r.ledger.Objects, func(o *state.Object) bool {
-			i := slices.IndexFunc(o.Revisions, func(r *state.Revision) bool { return jsonobj.LabelsOf(r.Content).Has(key) })
+			i := slices.IndexFunc(o.Revisions, func(r *state.ObjectVersion) bool { return jsonobj.LabelsOf(r.Content).Has(key) })
 			return i >= 0 && o.Revisions[i].By == state.ByOperator && (!isGiven || jsonobj.SameObject(o.Content(), d.Input.Manifest))
 		})
 	})

@@ -16,21 +16,21 @@ const maxOutcomes = 4
 
 // Statuses returns what the controller of a custom input may report: that the object is ready or is not, and each
 // condition and phase with which the operator's code compares a status. The caller knows that no such controller runs.
-func (s *Surroundings) Statuses(in history.Input) (all []history.Status) {
+func (s *Vicinity) Statuses(in history.Input) (all []history.InputStatus) {
 	object := objectOf(in.Manifest)
 	kind := object.GroupVersionKind().GroupKind()
 	ready, generation := s.readyStatus(in), max(object.GetGeneration(), 1)
 	if ready == nil {
 		return nil
 	}
-	unready := history.Status{Name: "not ready", Fields: notReady(ready)}
+	unready := history.InputStatus{Name: "not ready", Fields: notReady(ready)}
 
 	if _, hasConditions := ready["conditions"]; hasConditions {
 		for _, name := range s.outcomes(kind.Kind, coverage.ConditionTypes, "type") {
 			condition := map[string]any{
 				"type": name, "status": "True", "reason": name, "message": name, "lastTransitionTime": "2030-01-01T00:00:00Z", "observedGeneration": generation,
 			}
-			all = append(all, history.Status{Name: name, Fields: jsonobj.WithKey(unready.Fields, "conditions", []any{condition})})
+			all = append(all, history.InputStatus{Name: name, Fields: jsonobj.WithKey(unready.Fields, "conditions", []any{condition})})
 		}
 	}
 	for _, field := range state.PhaseFields {
@@ -42,17 +42,17 @@ func (s *Surroundings) Statuses(in history.Input) (all []history.Status) {
 			phases = slices.DeleteFunc(append(phases, allowed...), func(phase string) bool { return !slices.Contains(allowed, phase) })
 		}
 		for _, phase := range firstDistinct(slices.DeleteFunc(phases, func(phase string) bool { return phase == ready[field] })) {
-			all = append(all, history.Status{Name: phase, Fields: jsonobj.WithKey(unready.Fields, field, phase)})
+			all = append(all, history.InputStatus{Name: phase, Fields: jsonobj.WithKey(unready.Fields, field, phase)})
 		}
 	}
 	if in.Manifest["status"] != nil { // preparation has made the object ready
 		return append(all, unready)
 	}
-	return append(all, history.Status{Name: "ready", Fields: ready, Regress: &unready})
+	return append(all, history.InputStatus{Name: "ready", Fields: ready, Regress: &unready})
 }
 
 // readyStatus returns the smallest status that says that an input is ready, or nil if no controller can write one.
-func (s *Surroundings) readyStatus(in history.Input) map[string]any {
+func (s *Vicinity) readyStatus(in history.Input) map[string]any {
 	object := objectOf(in.Manifest)
 	ready := s.Operator.ReadyStatus(object.GroupVersionKind().GroupKind())
 	if ready == nil || !s.hasStatusSubresource(in.Manifest) {
@@ -65,7 +65,7 @@ func (s *Surroundings) readyStatus(in history.Input) map[string]any {
 // outcomes returns the constants with which the code compares some fields of a status, except the conditions for
 // readiness. Go's convention names such a constant after its kind and its value, as in JobFailed. That gives the value of a
 // dependency's constant too. A constant that names no kind counts only if its value ends the work or reports an error.
-func (s *Surroundings) outcomes(kind string, fields ...string) []string {
+func (s *Vicinity) outcomes(kind string, fields ...string) []string {
 	var own, general []string
 	for _, field := range fields {
 		for _, c := range s.fieldUses().Compared[field] {
@@ -124,7 +124,7 @@ func observe(status map[string]any, generation int64) {
 }
 
 // hasStatusSubresource reports whether the CRD of an object lets a controller write the status apart from the spec.
-func (s *Surroundings) hasStatusSubresource(manifest map[string]any) bool {
+func (s *Vicinity) hasStatusSubresource(manifest map[string]any) bool {
 	return slices.ContainsFunc(jsonobj.Items(s.crdOf(manifest), "spec", "versions"), func(version map[string]any) bool {
 		return jsonobj.Field(version, "subresources", "status") != nil
 	})

@@ -39,13 +39,13 @@ func TestStatusesAreThoseThatTheCodeOrTheSchemaNames(t *testing.T) {
 // The fields are a merge patch, so a status that has no phase sets the phase to null.
 func TestAStatusObservesTheGenerationAndReplacesReadiness(t *testing.T) {
 	s := surroundingsOf(t, programOf("println(c.Type == tasks.TaskFailed)"), nil)
-	status := func(name, fields string) history.Status {
-		return history.Status{Name: name, Fields: statetest.Decode(t, "observedGeneration: 3, "+fields)}
+	status := func(name, fields string) history.InputStatus {
+		return history.InputStatus{Name: name, Fields: statetest.Decode(t, "observedGeneration: 3, "+fields)}
 	}
 	const notReady = "conditions: [{type: Ready, status: 'False'}, {type: Available, status: 'False'}]"
 	ready := status("ready", "phase: Ready, conditions: [{type: Ready, status: 'True'}, {type: Available, status: 'True'}]")
 	ready.Regress = new(status("not ready", "phase: null, "+notReady))
-	wantEqual(t, []history.Status{
+	wantEqual(t, []history.InputStatus{
 		status("Failed", "phase: null, conditions: [{type: Failed, status: 'True', reason: Failed, message: Failed, lastTransitionTime: '2030-01-01T00:00:00Z', observedGeneration: 3}]"),
 		status("Pending", "phase: Pending, "+notReady),
 		status("Lost", "phase: Lost, "+notReady),

@@ -24,9 +24,9 @@ const maxCandidates = 3
 
 // Needs returns the needs of a run with their candidates, for a search. It leaves out the operator's searches for its own
 // children. The needs to which a spec has given their name or selector come first.
-func (s *Surroundings) Needs(run *simrun.Result) []history.Need {
+func (s *Vicinity) Needs(run *simrun.Result) []history.Offer {
 	r := s.readingOf(run)
-	var named, others []history.Need
+	var named, others []history.Offer
 	given, seen := r.textsOfSpecs(), map[string]bool{}
 	for _, lacked := range r.needsOf(r.reads) {
 		want, read, texts := lacked.Want, lacked.read, textsOf(&lacked.read)
@@ -35,9 +35,9 @@ func (s *Surroundings) Needs(run *simrun.Result) []history.Need {
 		}
 		isResult := r.namer(read.Name) != nil // such an object may matter only now, so an earlier supply says nothing
 		isGiven := isResult || slices.ContainsFunc(texts, func(text string) bool { return given[text] })
-		need := history.Need{
+		need := history.Offer{
 			Key: fmt.Sprint(want.Kind, want, read.Fields), IsList: read.Name == "", MayBeOwn: len(texts) > 0 && !isGiven,
-			Candidates: sync.OnceValue(func() []history.Supply { return s.candidates(want, read.Fields) }),
+			Candidates: sync.OnceValue(func() []history.SuppliedObject { return s.candidates(want, read.Fields) }),
 		}
 		if isResult {
 			need.Key += " as a result"
@@ -78,15 +78,15 @@ func (r *reading) seeksChild(read *reads.Read) bool {
 }
 
 // candidates returns valid objects that satisfy a want and a selector by fields. The repository's objects come first.
-func (s *Surroundings) candidates(want discover.Want, byFields string) (all []history.Supply) {
+func (s *Vicinity) candidates(want discover.Want, byFields string) (all []history.SuppliedObject) {
 	found, _ := s.Operator.Supplies(s.sample, want) // nothing satisfies a selector that contradicts itself
 	for _, candidate := range found {
 		manifest := candidate.Object.Manifest()
-		isRepeated := slices.ContainsFunc(all, func(other history.Supply) bool { return jsonobj.Equal(other.Manifest, manifest) })
+		isRepeated := slices.ContainsFunc(all, func(other history.SuppliedObject) bool { return jsonobj.Equal(other.Manifest, manifest) })
 		if isRepeated || len(all) == maxCandidates || manifest["status"] != nil && want.Kind.Custom && !s.hasStatusSubresource(manifest) {
 			continue
 		}
-		supply := history.Supply{Manifest: manifest}
+		supply := history.SuppliedObject{Manifest: manifest}
 		if want.Selector != "" {
 			supply.Note = "with labels that match " + want.Selector
 		}
@@ -103,7 +103,7 @@ func (s *Surroundings) candidates(want discover.Want, byFields string) (all []hi
 
 // indexed returns the changes with which an object probably matches a selector by fields. The name of an index is free,
 // but by convention it is the path of the indexed field, or ends in that field's name.
-func (s *Surroundings) indexed(manifest map[string]any, byFields string) (all []delta.Change) {
+func (s *Vicinity) indexed(manifest map[string]any, byFields string) (all []delta.FieldChange) {
 	selector, err := fields.ParseSelector(byFields)
 	if err != nil {
 		return nil
@@ -115,17 +115,17 @@ func (s *Surroundings) indexed(manifest map[string]any, byFields string) (all []
 		index, value := strings.TrimPrefix(r.Field, "."), path.Base(r.Value) // the value may begin with a namespace
 		if !state.IsCustom(manifest) {
 			if strings.HasPrefix(index, "spec.") {
-				all = append(all, delta.Change{Path: delta.PathOf(strings.Split(index, ".")...), Value: value})
+				all = append(all, delta.FieldChange{Path: delta.PathOf(strings.Split(index, ".")...), Value: value})
 			}
 		} else if f := fieldLike(index, s.fieldsOf(manifest)); f != nil {
-			all = append(all, delta.Change{Path: f.Path, Value: value, With: f.Values[0].With})
+			all = append(all, delta.FieldChange{Path: f.Path, Value: value, With: f.Values[0].With})
 		}
 	}
 	return all
 }
 
 // fieldLike returns the shallowest text field whose path has all words of an index's name, or nil.
-func fieldLike(index string, all []delta.Field) (found *delta.Field) {
+func fieldLike(index string, all []delta.FieldChanges) (found *delta.FieldChanges) {
 	for i := range all {
 		f := &all[i]
 		_, isText := f.Values[0].Value.(string)

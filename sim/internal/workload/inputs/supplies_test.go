@@ -17,7 +17,7 @@ type sought struct {
 	IsList, MayBeOwn bool
 }
 
-func soughtIn(t *testing.T, s *Surroundings, r *recording) (all []sought) {
+func soughtIn(t *testing.T, s *Vicinity, r *recording) (all []sought) {
 	t.Helper()
 	for _, need := range s.Needs(r.Result) {
 		if len(need.Candidates()) == 0 {
@@ -30,7 +30,7 @@ func soughtIn(t *testing.T, s *Surroundings, r *recording) (all []sought) {
 }
 
 // candidatesIn returns the candidates of the only need of a run.
-func candidatesIn(t *testing.T, s *Surroundings, r *recording) []history.Supply {
+func candidatesIn(t *testing.T, s *Vicinity, r *recording) []history.SuppliedObject {
 	t.Helper()
 	needs := s.Needs(r.Result)
 	if len(needs) != 1 {
@@ -39,7 +39,7 @@ func candidatesIn(t *testing.T, s *Surroundings, r *recording) []history.Supply 
 	return needs[0].Candidates()
 }
 
-func describeChanges(changes []delta.Change) (all []string) {
+func describeChanges(changes []delta.FieldChange) (all []string) {
 	for _, c := range changes {
 		all = append(all, fmt.Sprint(c.Path, "=", c.Value))
 	}

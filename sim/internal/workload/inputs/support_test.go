@@ -66,7 +66,7 @@ func programOf(statements string) string {
 
 // surroundingsOf returns the surroundings of a Shop in a repository with a program and some further files. The Shop names the
 // Secret login, and selects the label tier=batch.
-func surroundingsOf(t *testing.T, program string, further map[string]string) *Surroundings {
+func surroundingsOf(t *testing.T, program string, further map[string]string) *Vicinity {
 	t.Helper()
 	files := map[string]string{
 		codeFile:                   program,
@@ -80,8 +80,8 @@ func surroundingsOf(t *testing.T, program string, further map[string]string) *Su
 	if err != nil {
 		t.Fatal(err)
 	}
-	code := coverage.Load([]coverage.Source{{Name: codeFile, Path: codeFile, Package: "op/cmd", Text: []byte(program)}})
-	c := &Catalogue{Operator: o, Corpus: values.Collect(o), Code: func() *coverage.Program { return code }}
+	code := coverage.Load([]coverage.SourceFile{{Name: codeFile, Path: codeFile, Package: "op/cmd", Text: []byte(program)}})
+	c := &Catalogue{Operator: o, Corpus: values.Collect(o), Code: func() *coverage.Blocks { return code }}
 	return c.Around(&o.Samples[0], &history.Target{Manifest: o.Samples[0].Manifest(), Created: created})
 }
 
@@ -96,8 +96,8 @@ func manifestOf(t *testing.T, kind, name, fields string) map[string]any {
 		manifest["apiVersion"] = "example.com/v1"
 	}
 	return delta.Apply(manifest,
-		delta.Change{Path: delta.PathOf("metadata", "name"), Value: name},
-		delta.Change{Path: delta.PathOf("metadata", "namespace"), Value: "default", Remove: kind == "Node"})
+		delta.FieldChange{Path: delta.PathOf("metadata", "name"), Value: name},
+		delta.FieldChange{Path: delta.PathOf("metadata", "namespace"), Value: "default", Remove: kind == "Node"})
 }
 
 // A recording is a run that a test writes down step by step.
@@ -118,10 +118,10 @@ func (r *recording) begin(script *history.Script) *recording {
 }
 
 // scriptWith returns the script that creates the Shop after some objects.
-func scriptWith(s *Surroundings, manifests ...map[string]any) *history.Script {
+func scriptWith(s *Vicinity, manifests ...map[string]any) *history.Script {
 	var h history.History
 	for _, manifest := range manifests {
-		h = h.With(history.Supply{Manifest: manifest})
+		h = h.With(history.SuppliedObject{Manifest: manifest})
 	}
 	return h.Script(s.target)
 }

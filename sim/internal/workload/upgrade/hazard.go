@@ -13,29 +13,29 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 )
 
-// A Type classifies a hazard.
-type Type string
+// A HazardType classifies a hazard.
+type HazardType string
 
 // The types of hazards.
 const (
-	Restarts Type = ids.PodsRestart
-	Refused  Type = ids.WriteRefused
-	Denied   Type = ids.RequestDenied
-	Crashes  Type = ids.OperatorCrashes
-	Loops    Type = ids.HotLoop
-	Rejected Type = ids.ObjectRejected
-	Pruned   Type = ids.FieldPruned
-	Orphaned Type = ids.ChildOrphaned
-	Diverges Type = ids.UnlikeFreshInstall
+	Restarts HazardType = ids.PodsRestart
+	Refused  HazardType = ids.WriteRefused
+	Denied   HazardType = ids.RequestDenied
+	Crashes  HazardType = ids.OperatorCrashes
+	Loops    HazardType = ids.HotLoop
+	Rejected HazardType = ids.ObjectRejected
+	Pruned   HazardType = ids.FieldPruned
+	Orphaned HazardType = ids.ChildOrphaned
+	Diverges HazardType = ids.UnlikeFreshInstall
 )
 
 // A Hazard is something that goes wrong in a running cluster when a release takes over.
 type Hazard struct {
-	Type Type
+	Type HazardType
 	// Object is the object concerned, and Field the part of it, if that is known.
 	Object engine.Ref
 	Field  string
-	Rank   healing.Rank
+	Rank   healing.HealingRank
 	// Title, Effect and Cause describe the hazard, as in a finding.
 	Title         string
 	Effect, Cause []string
@@ -48,8 +48,8 @@ type Hazard struct {
 // ID identifies the hazard whatever the objects are called, and whichever releases show it.
 func (h *Hazard) ID() string { return ids.OfHazard(string(h.Type), h.Object.Kind, h.Field, h.Rollback) }
 
-// A Trial is the run of an upgrade, with the runs to compare it with.
-type Trial struct {
+// A UpgradeTrial is the run of an upgrade, with the runs to compare it with.
+type UpgradeTrial struct {
 	Result *simrun.Result
 	// From is the time at which the last release starts to take over.
 	From time.Duration
@@ -59,7 +59,7 @@ type Trial struct {
 	Rollback bool
 	// Fresh are runs with two seeds in which the last release handles the same input alone. They are nil
 	// if it cannot.
-	Fresh   []*behaviour.Run
+	Fresh   []*behaviour.Observation
 	Waivers []oracle.Waiver
 
 	before, after oracle.State
@@ -68,7 +68,7 @@ type Trial struct {
 // Hazards returns what goes wrong in a trial. The caller should also run a trial in which a release
 // replaces itself: what goes wrong in that trial is a bug in the handling of restarts, and not a hazard of
 // the upgrade.
-func (t *Trial) Hazards() []Hazard {
+func (t *UpgradeTrial) Hazards() []Hazard {
 	run := behaviour.Of(t.Result)
 	if run == nil {
 		return nil
@@ -86,12 +86,12 @@ func (t *Trial) Hazards() []Hazard {
 }
 
 // takesOver reports whether a process belongs to the last release.
-func (t *Trial) takesOver(process string) bool {
+func (t *UpgradeTrial) takesOver(process string) bool {
 	return strings.HasPrefix(process, OldPrefix) == t.Rollback && slices.Contains(behaviour.Of(t.Result).Processes, process)
 }
 
 // steps returns the steps since the last release started to take over.
-func (t *Trial) steps() []engine.Step {
+func (t *UpgradeTrial) steps() []engine.Step {
 	steps := t.Result.Trace.Steps
 	i := slices.IndexFunc(steps, func(s engine.Step) bool { return s.At >= t.From })
 	if i < 0 {
@@ -101,10 +101,10 @@ func (t *Trial) steps() []engine.Step {
 }
 
 // event returns the word for the takeover, and actor that for the release that takes over.
-func (t *Trial) event() string {
+func (t *UpgradeTrial) event() string {
 	return map[bool]string{false: "upgrade", true: "rollback"}[t.Rollback]
 }
-func (t *Trial) actor() string {
+func (t *UpgradeTrial) actor() string {
 	return map[bool]string{false: "the new version", true: "the old version"}[t.Rollback]
 }
 

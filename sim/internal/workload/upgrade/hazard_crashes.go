@@ -8,7 +8,7 @@ import (
 )
 
 // crashes returns a hazard if a process of the last release panics or keeps exiting.
-func (t *Trial) crashes() []Hazard {
+func (t *UpgradeTrial) crashes() []Hazard {
 	crash := func(reason string) []Hazard {
 		return []Hazard{{
 			Type: Crashes, Rank: healing.Crashes, Title: fmt.Sprintf("The operator crashes after the %s", t.event()),

@@ -7,7 +7,7 @@ import (
 )
 
 // denials returns a hazard for each permission that the last release needs only because it took over.
-func (t *Trial) denials() (all []Hazard) {
+func (t *UpgradeTrial) denials() (all []Hazard) {
 	for _, d := range t.Result.Denials {
 		if d.Tolerated || d.At < t.From || !t.takesOver(d.Process) {
 			continue

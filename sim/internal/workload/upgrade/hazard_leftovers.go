@@ -14,7 +14,7 @@ const maxEffects = 3
 
 // leftovers returns the ways in which the cluster ends unlike a fresh installation: one hazard for each kind of
 // child that is left behind, and one for all other differences.
-func (t *Trial) leftovers() (all []Hazard) {
+func (t *UpgradeTrial) leftovers() (all []Hazard) {
 	if len(t.Fresh) < 2 {
 		return nil
 	}
@@ -46,7 +46,7 @@ func (t *Trial) leftovers() (all []Hazard) {
 	return append(all, h)
 }
 
-func (t *Trial) orphan(d oracle.Difference) Hazard {
+func (t *UpgradeTrial) orphan(d oracle.Difference) Hazard {
 	h := Hazard{
 		Type: Orphaned, Object: d.Object, Rank: healing.Wasteful,
 		Title:  fmt.Sprintf("The %s leaves %s %s behind", t.event(), d.Object.Kind, d.Object.Name),

@@ -19,7 +19,7 @@ func HotLoop(r *simrun.Result) *check.Result {
 }
 
 // loops returns a hazard if the run was stopped in a hot loop after the takeover.
-func (t *Trial) loops() []Hazard {
+func (t *UpgradeTrial) loops() []Hazard {
 	failed := HotLoop(t.Result)
 	if failed == nil || t.Result.Trace.End < t.From {
 		return nil

@@ -17,10 +17,10 @@ import (
 // refusals returns a hazard for each object whose last write the API server refuses as invalid. Only the
 // last write counts, because an operator may recover by creating the object again. A write that is also
 // refused in a fresh installation is a bug of the release, and not a hazard of the upgrade.
-func (t *Trial) refusals() (all []Hazard) {
+func (t *UpgradeTrial) refusals() (all []Hazard) {
 	for _, step := range lastRefused(t.steps(), t.takesOver) {
 		p := step.Point
-		if slices.ContainsFunc(t.Fresh, func(r *behaviour.Run) bool {
+		if slices.ContainsFunc(t.Fresh, func(r *behaviour.Observation) bool {
 			refused := lastRefused(r.Trace.Steps, func(process string) bool { return slices.Contains(r.Processes, process) })
 			return slices.ContainsFunc(refused, func(s *engine.Step) bool { return s.Point.Kind == p.Kind })
 		}) {

@@ -16,7 +16,7 @@ import (
 const maxNamedFields = 3
 
 // restarts returns a hazard for each workload whose running pods are deleted.
-func (t *Trial) restarts() (all []Hazard) {
+func (t *UpgradeTrial) restarts() (all []Hazard) {
 	if !t.Converged {
 		return nil
 	}
@@ -47,7 +47,7 @@ func (t *Trial) restarts() (all []Hazard) {
 }
 
 // workloadOf returns the Deployment or other built-in workload of a pod, or else the pod.
-func (t *Trial) workloadOf(ref engine.Ref) engine.Ref {
+func (t *UpgradeTrial) workloadOf(ref engine.Ref) engine.Ref {
 	for range 2 { // a pod, and its ReplicaSet
 		owner := jsonobj.OwnerOf(t.before.Content(ref))
 		if !slices.Contains([]string{"ReplicaSet", "Deployment", "StatefulSet", "DaemonSet", "Job"}, owner.Kind) {
@@ -59,7 +59,7 @@ func (t *Trial) workloadOf(ref engine.Ref) engine.Ref {
 }
 
 // restartOf describes the restart of a workload's pods, unless every change of its template is waived.
-func (t *Trial) restartOf(workload engine.Ref, pods int) []Hazard {
+func (t *UpgradeTrial) restartOf(workload engine.Ref, pods int) []Hazard {
 	h := Hazard{
 		Type: Restarts, Object: workload, Rank: healing.Wasteful,
 		Title:  fmt.Sprintf("The %s restarts the pods of %s %s", t.event(), workload.Kind, workload.Name),

@@ -19,8 +19,8 @@ import (
 // OldPrefix starts the names of the old release's processes and source trees.
 const OldPrefix = "old-"
 
-// A Release is a scenario as one release runs it, with what that release installs.
-type Release struct {
+// A Deployed is a scenario as one release runs it, with what that release installs.
+type Deployed struct {
 	// Scenario is the text of a generated scenario.
 	Scenario []byte
 	// Tree is the name of the source tree of controllers that name none.
@@ -68,7 +68,7 @@ type document struct {
 
 // Scenario returns the scenario of the old release, in which the new one takes over. It belongs into the folder
 // of the old release's scenarios.
-func Scenario(from, to *Release, t Takeover) ([]byte, error) {
+func Scenario(from, to *Deployed, t Takeover) ([]byte, error) {
 	var d, next document
 	if err := yaml.Unmarshal(from.Scenario, &d); err != nil {
 		return nil, fmt.Errorf("the scenario of the old release: %w", err)
@@ -165,7 +165,7 @@ func events(at time.Duration, keyword string, values []any) (all []map[string]an
 }
 
 // handover returns the events with which one release replaces another, whose processes stop at the given time.
-func (t Takeover) handover(from, to *Release, stopping, starting []any, at time.Duration) []map[string]any {
+func (t Takeover) handover(from, to *Deployed, stopping, starting []any, at time.Duration) []map[string]any {
 	applied, deleted := changedObjects(from.Installed, to.Installed)
 	if t.Apart {
 		return slices.Concat(events(at, "crash", stopping), events(at, "apply", applied), events(at, "delete", deleted), events(at+time.Second, "restart", starting))

@@ -16,8 +16,8 @@ func TestScenarioOverlapsTheReleases(t *testing.T) {
 		return map[string]any{"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRole", "metadata": map[string]any{"name": name}, "rules": verb}
 	}
 	text := []byte(`{metadata: {name: shop}, given: {}, controllers: [{name: operator, type: tree}], timeline: [{at: 1m, restart: operator}]}`)
-	from := &upgrade.Release{Scenario: text, Tree: "operator", Installed: []map[string]any{role("same", "get"), role("changed", "get"), role("gone", "get")}}
-	to := &upgrade.Release{Scenario: text, Tree: "operator", Installed: []map[string]any{role("same", "get"), role("changed", "list")}}
+	from := &upgrade.Deployed{Scenario: text, Tree: "operator", Installed: []map[string]any{role("same", "get"), role("changed", "get"), role("gone", "get")}}
+	to := &upgrade.Deployed{Scenario: text, Tree: "operator", Installed: []map[string]any{role("same", "get"), role("changed", "list")}}
 	for apart, want := range map[bool][]string{
 		false: {"0s crash operator", "1m restart old-operator", "4m50s apply", "4m51s restart operator", "5m crash old-operator", "5m delete"},
 		true:  {"0s crash operator", "1m restart old-operator", "5m crash old-operator", "5m apply", "5m delete", "5m1s restart operator"},

@@ -21,16 +21,16 @@ type Succession struct {
 	Waivers []oracle.Waiver
 }
 
-// A Test compares an upgrade with a control, in which the old operator takes over from itself. A hazard that shows in the
+// A UpgradeTest compares an upgrade with a control, in which the old operator takes over from itself. A hazard that shows in the
 // control too comes from the restart, and not from the new code.
-type Test struct {
+type UpgradeTest struct {
 	Change, Control Succession
 	// Known reports whether a hazard has a finding already, and so needs no control.
 	Known func(id string) bool
 }
 
-// An Outcome is what one takeover shows.
-type Outcome struct {
+// A TakeoverResult is what one takeover shows.
+type TakeoverResult struct {
 	Run     *simrun.Result
 	Hazards []Hazard
 	// Overwrites reports that the two versions overwrite each other's writes while both run. The takeover was then
@@ -40,7 +40,7 @@ type Outcome struct {
 
 // Run is the task that tests one takeover. converged reports that the old operator has finished its work by then. An
 // error says why the upgrade cannot run.
-func (u *Test) Run(t *loop.T, takeover Takeover, converged bool) (o Outcome, _ error) {
+func (u *UpgradeTest) Run(t *loop.T, takeover Takeover, converged bool) (o TakeoverResult, _ error) {
 	trial, err := u.Change.run(t, takeover, converged)
 	if err == nil && !takeover.Apart && HotLoop(trial.Result) != nil && trial.Result.Trace.End < trial.From+Overlap {
 		// The engine has stopped the run, but in a cluster the loop ends with the old pod.
@@ -65,7 +65,7 @@ func (u *Test) Run(t *loop.T, takeover Takeover, converged bool) (o Outcome, _ e
 }
 
 // run runs a takeover, and the runs that it is compared with.
-func (s *Succession) run(t *loop.T, takeover Takeover, converged bool) (*Trial, error) {
+func (s *Succession) run(t *loop.T, takeover Takeover, converged bool) (*UpgradeTrial, error) {
 	w, err := s.Load(takeover)
 	if err != nil {
 		return nil, err
@@ -76,7 +76,7 @@ func (s *Succession) run(t *loop.T, takeover Takeover, converged bool) (*Trial, 
 	} else if t.Stopped() { // without the fresh runs, every difference would look like a hazard
 		return nil, context.Cause(t.Context())
 	}
-	trial := &Trial{Result: results[0].Result, From: takeover.Last(), Converged: converged, Rollback: takeover.Rollback, Waivers: s.Waivers}
+	trial := &UpgradeTrial{Result: results[0].Result, From: takeover.Last(), Converged: converged, Rollback: takeover.Rollback, Waivers: s.Waivers}
 	for _, r := range results[1:] {
 		if fresh := behaviour.Of(r.Result); fresh != nil {
 			trial.Fresh = append(trial.Fresh, fresh)

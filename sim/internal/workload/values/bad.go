@@ -12,18 +12,18 @@ import (
 // MissingImage is the image that bad values use. The kubelet never pulls from its registry.
 const MissingImage = "registry.invalid/missing:1"
 
-var missingReasons = map[string]delta.Reason{"Secret": delta.NoSuchSecret, "ConfigMap": delta.NoSuchConfig, "StorageClass": delta.NoSuchStorage}
+var missingReasons = map[string]delta.Flaw{"Secret": delta.NoSuchSecret, "ConfigMap": delta.NoSuchConfig, "StorageClass": delta.NoSuchStorage}
 
 // bad returns the values of a site that the API server accepts but that cannot work, such as an image that does
 // not exist. It returns at most one value for each Reason.
 func (g *generator) bad(s *site) (all []delta.Bad) {
-	add := func(reason delta.Reason, value any, missing string) {
+	add := func(reason delta.Flaw, value any, missing string) {
 		if slices.ContainsFunc(all, func(b delta.Bad) bool { return b.Reason == reason || reflect.DeepEqual(b.Value, value) }) {
 			return
 		}
 		if c := g.change(s, value, false); c != nil {
 			c.Objects = slices.DeleteFunc(c.Objects, func(o map[string]any) bool { return nameOf(o) == missing })
-			all = append(all, delta.Bad{Change: *c, Reason: reason})
+			all = append(all, delta.Bad{FieldChange: *c, Reason: reason})
 		}
 	}
 	if s.shape != nil {
@@ -39,7 +39,7 @@ func (g *generator) bad(s *site) (all []delta.Bad) {
 	}
 	missing := "missing-" + g.names.suffix(s, 0)
 	for _, c := range g.candidatesOf(s) {
-		for _, r := range g.refs.newReferences(delta.Change{Path: s.path, Value: c.value}) {
+		for _, r := range g.refs.newReferences(delta.FieldChange{Path: s.path, Value: c.value}) {
 			if value, found := renamed(c.value, r.name, missing); found && !named(r.field, "*pull*") { // pods start without a pull Secret
 				add(cmp.Or(missingReasons[r.kind], delta.NoSuchReferent), value, missing)
 			}

@@ -13,7 +13,7 @@ import (
 // A candidate is a value that the schema of a site accepts.
 type candidate struct {
 	value  any
-	source delta.Source
+	source delta.ValueSource
 }
 
 const (
@@ -35,7 +35,7 @@ func (g *generator) candidatesOf(s *site) []candidate {
 		return s.candidates
 	}
 	s.generated = true
-	add := func(source delta.Source, values []any) {
+	add := func(source delta.ValueSource, values []any) {
 		for _, v := range values {
 			known := func(c candidate) bool { return reflect.DeepEqual(c.value, v) }
 			if v != nil && s.node.accepts(v) && !slices.ContainsFunc(s.candidates, known) {
@@ -198,7 +198,7 @@ func (g *generator) structs(s *site) (all []any) {
 		if edit {
 			return asMap(s.value)
 		}
-		return mergepatch.Apply(asMap(g.inherited(s)), g.identified(s, g.required(s, i), i))
+		return mergepatch.MergePatch(asMap(g.inherited(s)), g.identified(s, g.required(s, i), i))
 	}
 	if !edit {
 		for i := 0; i < variants && len(base(i)) > 0; i++ {
@@ -216,7 +216,7 @@ func (g *generator) structs(s *site) (all []any) {
 			g.choose(c, needed)
 			c.enable(needed)
 			needed[c.name] = g.nth(c, i)
-			all = append(all, jsonobj.WithKey(mergepatch.Apply(base(i), needed), c.name, needed[c.name]))
+			all = append(all, jsonobj.WithKey(mergepatch.MergePatch(base(i), needed), c.name, needed[c.name]))
 		}
 		if len(all) > before {
 			tried++

@@ -33,7 +33,7 @@ type Corpus struct {
 
 // examples holds the repository's objects of one kind.
 type examples struct {
-	objects []discover.Object
+	objects []discover.RepositoryObject
 	byPath  map[string][]any // distinct values; all items of a list count as its first
 }
 
@@ -62,10 +62,10 @@ func Collect(o *discover.Operator) *Corpus {
 func CorpusOf(objects []map[string]any) *Corpus {
 	c := newCorpus()
 	for _, content := range objects {
-		o := discover.Object{Unstructured: unstructured.Unstructured{Object: asMap(jsonobj.Clone(content))}}
+		o := discover.RepositoryObject{Unstructured: unstructured.Unstructured{Object: asMap(jsonobj.Clone(content))}}
 		o.Cluster = o.GetNamespace() == ""
 		if group := o.GroupVersionKind().Group; strings.Contains(group, ".") && !strings.HasSuffix(group, ".k8s.io") {
-			c.addKind(discover.Sample{Object: o})
+			c.addKind(discover.Sample{RepositoryObject: o})
 		}
 		c.add(o)
 	}
@@ -81,7 +81,7 @@ func (c *Corpus) addKind(s discover.Sample) {
 	}
 }
 
-func (c *Corpus) add(o discover.Object) {
+func (c *Corpus) add(o discover.RepositoryObject) {
 	if r := (referent{o.GetKind(), o.GetName()}); (r.kind == "Secret" || r.kind == "ConfigMap") && c.dataKeys[r] == nil {
 		keys := slices.Concat(sortedKeys(asMap(o.Object["data"])), sortedKeys(asMap(o.Object["stringData"])))
 		c.dataKeys[r] = keys[:min(len(keys), maxEntries)]
@@ -178,7 +178,7 @@ func (c *Corpus) copyOf(r referent, namespace string) (all []map[string]any) {
 			all = append(all, related.Manifest())
 		}
 	}
-	return append(all, delta.Apply(s.Manifest(), delta.Change{Path: delta.PathOf("metadata", "name"), Value: r.name}, delta.Change{Path: delta.PathOf("metadata", "uid"), Remove: true}))
+	return append(all, delta.Apply(s.Manifest(), delta.FieldChange{Path: delta.PathOf("metadata", "name"), Value: r.name}, delta.FieldChange{Path: delta.PathOf("metadata", "uid"), Remove: true}))
 }
 
 // ambiguousNames mean something else in each struct, or must be unique.

@@ -47,7 +47,7 @@ func text(t *testing.T, value any) string {
 }
 
 // collect returns the corpus of a small repository, and the kind and sample of its Widget.
-func collect(t *testing.T) (*Corpus, *Kind, *discover.Sample) {
+func collect(t *testing.T) (*Corpus, *KindSchema, *discover.Sample) {
 	t.Helper()
 	dir, definition := t.TempDir(), text(t, crdOf(object(repositorySchema)))
 	asGadget := strings.NewReplacer("Widget", "Gadget", "widget", "gadget").Replace

@@ -27,24 +27,24 @@ type generator struct {
 	refs      *referenceIndex
 	validator *validator
 
-	repairs map[*site][]delta.Change // the last repair that made a value below each site valid
-	skipped []delta.Skipped
+	repairs map[*site][]delta.FieldChange // the last repair that made a value below each site valid
+	skipped []delta.SkippedField
 }
 
 // Fields returns the fields of a sample with their values, and the fields that have none. The
 // fields that the sample sets come first, then the fields that the repository's examples set. Within
 // each group, shallow fields come before deep ones. c may be nil.
-func (k *Kind) Fields(sample map[string]any, c *Corpus) (fields []delta.Field, skipped []delta.Skipped) {
+func (k *KindSchema) Fields(sample map[string]any, c *Corpus) (fields []delta.FieldChanges, skipped []delta.SkippedField) {
 	sample = asMap(jsonobj.Clone(sample))
 	if k.Valid(sample, nil) != nil {
-		return nil, []delta.Skipped{{Reason: delta.InvalidSample}}
+		return nil, []delta.SkippedField{{Reason: delta.InvalidSample}}
 	}
 	g := k.newGenerator(sample, c)
 	fields = g.fields()
 	return fields, g.skipped
 }
 
-func (k *Kind) newGenerator(sample map[string]any, c *Corpus) *generator {
+func (k *KindSchema) newGenerator(sample map[string]any, c *Corpus) *generator {
 	sites := newSiteTree(k.root, sample, c)
 	refs := &referenceIndex{sites: sites, corpus: c}
 	refs.noteReferences(k.root)
@@ -52,11 +52,11 @@ func (k *Kind) newGenerator(sample map[string]any, c *Corpus) *generator {
 	ports.reserve("", sample)
 	return &generator{
 		sample: sample, corpus: c, sites: sites, ports: ports, refs: refs,
-		validator: newValidator(k, sites), repairs: map[*site][]delta.Change{},
+		validator: newValidator(k, sites), repairs: map[*site][]delta.FieldChange{},
 	}
 }
 
-func (g *generator) fields() (fields []delta.Field) {
+func (g *generator) fields() (fields []delta.FieldChanges) {
 	sites, skipped := g.sites.walk()
 	g.skipped = skipped
 	for _, s := range sites {
@@ -72,7 +72,7 @@ func (g *generator) fields() (fields []delta.Field) {
 }
 
 func (g *generator) skip(p delta.Path, reason delta.SkipReason) {
-	g.skipped = append(g.skipped, delta.Skipped{Path: p, Reason: reason})
+	g.skipped = append(g.skipped, delta.SkippedField{Path: p, Reason: reason})
 }
 
 func (s *site) skipReason() delta.SkipReason {
@@ -85,8 +85,8 @@ func (s *site) skipReason() delta.SkipReason {
 	return delta.NoValidValue
 }
 
-func (g *generator) fieldAt(s *site) delta.Field {
-	f := delta.Field{Path: s.path, Present: s.present, Required: s.parent.node.isRequired(s.name), Default: s.node.def, Description: s.node.description}
+func (g *generator) fieldAt(s *site) delta.FieldChanges {
+	f := delta.FieldChanges{Path: s.path, Present: s.present, Required: s.parent.node.isRequired(s.name), Default: s.node.def, Description: s.node.description}
 	f.Enumerated = len(s.node.enum) > 0
 	for i, c := range g.choices(s) {
 		isDefault := reflect.DeepEqual(c.value, s.node.def) && len(s.node.enum) == 0
@@ -115,7 +115,7 @@ func (g *generator) fieldAt(s *site) delta.Field {
 	}
 	f.Immutable = g.validator.isImmutable(s, f.Values)
 	if s.present && !f.Required && s.hasAbove(func(n *node) bool { return n.complex }) {
-		f.Required = !g.validator.valid(delta.ApplyShared(g.sample, delta.Change{Path: s.path, Remove: true}), nil)
+		f.Required = !g.validator.valid(delta.ApplyShared(g.sample, delta.FieldChange{Path: s.path, Remove: true}), nil)
 	}
 	return f
 }
@@ -151,12 +151,12 @@ func (n *node) zero() any {
 // change completes a value to a Change, with the siblings and objects that the value needs. It returns nil if the
 // value is nil, equals the sample's value or cannot be made valid. If search is set, change also looks for
 // siblings that the validation rules require.
-func (g *generator) change(s *site, value any, search bool) *delta.Change {
+func (g *generator) change(s *site, value any, search bool) *delta.FieldChange {
 	if value == nil || reflect.DeepEqual(value, s.value) || !s.node.accepts(value) {
 		return nil
 	}
 	with, ok := g.siblings(s, value)
-	c := delta.Change{Path: s.path, Value: value, With: with}
+	c := delta.FieldChange{Path: s.path, Value: value, With: with}
 	if !ok || !g.validator.allows(s, c) && !g.repair(s, &c, search) {
 		return nil
 	}

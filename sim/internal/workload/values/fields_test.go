@@ -143,7 +143,7 @@ func TestReferencesAndBadValues(t *testing.T) {
 	if objects := fields["spec.outputSecretName"].Values[0].Objects; objects != nil {
 		t.Errorf("a Secret that the operator writes is created: %v", objects)
 	}
-	for path, want := range map[string]delta.Reason{
+	for path, want := range map[string]delta.Flaw{
 		"spec.password": delta.NoSuchSecret, "spec.storageClassName": delta.NoSuchStorage, "spec.image": delta.NoSuchImage,
 		"spec.nodeSelector": delta.FitsNoNode, "spec.replaceNodes": delta.NoSuchReferent,
 	} {
@@ -159,14 +159,14 @@ func TestFieldsAreOrderedAndRepeatable(t *testing.T) {
 	if diff := cmp.Diff(first, second); diff != "" {
 		t.Error(diff)
 	}
-	absent := slices.IndexFunc(first, func(f delta.Field) bool { return !f.Present })
-	if absent < 1 || slices.ContainsFunc(first[absent:], func(f delta.Field) bool { return f.Present }) {
+	absent := slices.IndexFunc(first, func(f delta.FieldChanges) bool { return !f.Present })
+	if absent < 1 || slices.ContainsFunc(first[absent:], func(f delta.FieldChanges) bool { return f.Present }) {
 		t.Error("the sample's fields are not first")
 	}
 }
 
 func TestNewKindInAnotherVersion(t *testing.T) {
-	definition := delta.Apply(crdOf(object(`{type: object}`)), delta.Change{
+	definition := delta.Apply(crdOf(object(`{type: object}`)), delta.FieldChange{
 		Path:  delta.PathOf("spec", "versions").Index(1),
 		Value: parse(`{name: v2, served: true, storage: false, schema: {openAPIV3Schema: {type: object, properties: {spec: {type: integer}}}}}`),
 	})
@@ -174,7 +174,7 @@ func TestNewKindInAnotherVersion(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	v2 := delta.Change{Path: delta.PathOf("apiVersion"), Value: "example.com/v2"}
+	v2 := delta.FieldChange{Path: delta.PathOf("apiVersion"), Value: "example.com/v2"}
 	if k.Valid(delta.Apply(widget("1"), v2), nil) != nil || k.Valid(delta.Apply(widget("x"), v2), nil) == nil {
 		t.Error("the schema of v2 is not used")
 	}

@@ -15,16 +15,16 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
 )
 
-// A Kind holds the schema and the validation of one version of a kind. It is safe for concurrent
+// A KindSchema holds the schema and the validation of one version of a kind. It is safe for concurrent
 // use.
-type Kind struct {
+type KindSchema struct {
 	root       *node
 	rules      *kind.Rules // nil if any content is valid
 	namespaced bool
 }
 
 // NewKind returns the kind that a CRD defines, in the given version, such as "v1".
-func NewKind(definition map[string]any, version string) (*Kind, error) {
+func NewKind(definition map[string]any, version string) (*KindSchema, error) {
 	spec := asMap(definition["spec"])
 	name, versions := asMap(definition["metadata"])["name"], asList(spec["versions"])
 	i := slices.IndexFunc(versions, func(v any) bool { return asMap(v)["name"] == version })
@@ -41,21 +41,21 @@ func NewKind(definition map[string]any, version string) (*Kind, error) {
 	if err != nil {
 		return nil, fmt.Errorf("CRD %v: %w", name, err)
 	}
-	return &Kind{root: nodeOf(asMap(asMap(chosen["schema"])["openAPIV3Schema"]), 0), rules: r.Rules, namespaced: r.Namespaced}, nil
+	return &KindSchema{root: nodeOf(asMap(asMap(chosen["schema"])["openAPIV3Schema"]), 0), rules: r.Rules, namespaced: r.Namespaced}, nil
 }
 
 // KindOf returns the kind of an object that has no CRD. The schema is that of the Go type if the
 // kind is built in or among served, such as the kinds of a pack. If a served kind has a CRD, that is
 // used. For any other kind, Fields derives a schema from the sample.
-func KindOf(sample map[string]any, served ...apiserver.Resource) *Kind {
+func KindOf(sample map[string]any, served ...apiserver.Resource) *KindSchema {
 	gvk := (&unstructured.Unstructured{Object: sample}).GroupVersionKind()
 	all := slices.Concat(served, apiserver.Builtin())
 	i := slices.IndexFunc(all, func(r apiserver.Resource) bool { return r.GVK() == gvk })
 	if i < 0 {
-		return &Kind{root: anything, namespaced: true}
+		return &KindSchema{root: anything, namespaced: true}
 	}
 	r := &all[i]
-	k := &Kind{root: anything, rules: r.Rules, namespaced: r.Namespaced}
+	k := &KindSchema{root: anything, rules: r.Rules, namespaced: r.Namespaced}
 	if k.rules == nil {
 		k.rules = crd.RulesOf(r)
 	}
@@ -76,7 +76,7 @@ func KindOf(sample map[string]any, served ...apiserver.Resource) *Kind {
 
 // Valid returns the error with which the API server would refuse to create an object, or to update
 // old to it if old is not nil. It applies the schema and the CEL rules, but no webhook.
-func (k *Kind) Valid(object, old map[string]any) error {
+func (k *KindSchema) Valid(object, old map[string]any) error {
 	if k.rules == nil {
 		return nil
 	}
@@ -89,12 +89,12 @@ func (k *Kind) Valid(object, old map[string]any) error {
 		return fmt.Errorf("the old object: %w", err)
 	}
 	// A patch keeps what the server added to the old object, such as the selector of a Job.
-	_, err = k.rules.Update(k.placed(mergepatch.Apply(stored.Content, delta.MergePatch(old, object))), stored.State, "", nil)
+	_, err = k.rules.Update(k.placed(mergepatch.MergePatch(stored.Content, delta.MergePatch(old, object))), stored.State, "", nil)
 	return err
 }
 
 // placed returns an object with the metadata that the API server sets before it validates.
-func (k *Kind) placed(object map[string]any) map[string]any {
+func (k *KindSchema) placed(object map[string]any) map[string]any {
 	meta := jsonobj.WithKey(asMap(object["metadata"]), "uid", cmp.Or(asString(asMap(object["metadata"])["uid"]), "any"))
 	meta["namespace"] = namespaceOf(object)
 	if !k.namespaced {

@@ -17,7 +17,7 @@ func TestSchemaWithoutProperties(t *testing.T) {
 		t.Fatal(err)
 	}
 	sample := widget(`{replicas: 1, nodeSelector: {zone: a}, parts: [{name: a, used: true}]}`)
-	for name, k := range map[string]*Kind{"an open CRD": open, "no CRD": KindOf(sample)} {
+	for name, k := range map[string]*KindSchema{"an open CRD": open, "no CRD": KindOf(sample)} {
 		fields, _ := checkedFields(t, k, sample, nil)
 		if len(fields["spec.replicas"].Values) < 2 || len(fields["spec.nodeSelector"].Bad) != 1 || fields["spec.parts"].Grow == nil {
 			t.Errorf("with %s, the fields are %v", name, sortedKeys(fields))
@@ -42,7 +42,7 @@ func TestDeepRecursion(t *testing.T) {
 	sample := widget(strings.Repeat(`{size: 1, inner: `, depth) + "x" + strings.Repeat("}", depth))
 	for _, schema := range []string{nested, `{type: object, x-kubernetes-preserve-unknown-fields: true}`} {
 		fields, skipped := widgetKind(t, object(schema)).Fields(sample, CorpusOf([]map[string]any{sample}))
-		if len(fields) < maxDepth || len(fields) > 2*maxDepth+2 || !slices.ContainsFunc(skipped, func(s delta.Skipped) bool { return s.Reason == delta.TooDeep }) {
+		if len(fields) < maxDepth || len(fields) > 2*maxDepth+2 || !slices.ContainsFunc(skipped, func(s delta.SkippedField) bool { return s.Reason == delta.TooDeep }) {
 			t.Errorf("%d fields, skipped = %v", len(fields), skipped)
 		}
 	}
@@ -60,9 +60,9 @@ type tree2 struct {
 }
 
 func TestRecursiveGoType(t *testing.T) {
-	k := &Kind{root: (&node{typ: "object", open: true}).setProps(map[string]*node{"spec": nodeOfType(tree{})})}
+	k := &KindSchema{root: (&node{typ: "object", open: true}).setProps(map[string]*node{"spec": nodeOfType(tree{})})}
 	fields, skipped := k.Fields(widget("{name: a}"), nil)
-	if len(fields) < 3 || !slices.ContainsFunc(skipped, func(s delta.Skipped) bool { return s.Reason == delta.TooDeep }) {
+	if len(fields) < 3 || !slices.ContainsFunc(skipped, func(s delta.SkippedField) bool { return s.Reason == delta.TooDeep }) {
 		t.Errorf("%d fields, skipped = %v", len(fields), skipped)
 	}
 }

@@ -21,7 +21,7 @@ import (
 )
 
 // objects returns the manifests of what a change refers to.
-func (x *referenceIndex) objects(c delta.Change) (all []map[string]any) {
+func (x *referenceIndex) objects(c delta.FieldChange) (all []map[string]any) {
 	references := x.newReferences(c)
 	for _, r := range references {
 		for _, other := range references {

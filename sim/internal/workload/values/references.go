@@ -180,8 +180,8 @@ func (x *referenceIndex) noteReferences(schema *node) {
 
 // newReferences returns the references in a change to objects that the sample does not refer to already. The
 // history must create those objects.
-func (x *referenceIndex) newReferences(c delta.Change) (all []reference) {
-	changes := append(slices.Clip(c.With), delta.Change{Path: c.Path, Value: c.Value})
+func (x *referenceIndex) newReferences(c delta.FieldChange) (all []reference) {
+	changes := append(slices.Clip(c.With), delta.FieldChange{Path: c.Path, Value: c.Value})
 	object := delta.ApplyShared(x.sites.sample, c)
 	for _, change := range changes {
 		if change.Remove || change.Path[0].Key == "metadata" {

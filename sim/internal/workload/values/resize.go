@@ -13,7 +13,7 @@ import (
 var identityFields = []string{"name", "port", "containerPort", "mountPath", "topologyKey", "ip"}
 
 // resized returns Field.Grow and Field.Shrink. first is the field's first value.
-func (g *generator) resized(s *site, first any) (grow, shrink *delta.Change) {
+func (g *generator) resized(s *site, first any) (grow, shrink *delta.FieldChange) {
 	start := first
 	if s.present {
 		start = s.value

@@ -20,13 +20,13 @@ func (c *Corpus) Samples(sample *discover.Sample, limit int) (all []discover.Sam
 		return nil
 	}
 	type choice struct {
-		example  discover.Object
+		example  discover.RepositoryObject
 		fields   map[string]bool
 		distance int // to the nearest chosen sample
 	}
 	var open []choice
-	own, _ := c.usedFields(sample.Object.Object)
-	for _, example := range c.examplesOf(sample.Object.Object).objects {
+	own, _ := c.usedFields(sample.RepositoryObject.Object)
+	for _, example := range c.examplesOf(sample.RepositoryObject.Object).objects {
 		fields, small := c.usedFields(example.Object)
 		if small && (!sample.Builtin || c.hasOperatorKey(example)) {
 			open = append(open, choice{example, fields, distance(fields, own)})
@@ -77,7 +77,7 @@ func (c *Corpus) reads(key string) bool {
 	return slices.ContainsFunc(c.keys, func(k metadataKey) bool { return k.name == key })
 }
 
-func (c *Corpus) hasOperatorKey(o discover.Object) bool {
+func (c *Corpus) hasOperatorKey(o discover.RepositoryObject) bool {
 	return slices.ContainsFunc(slices.Concat(sortedKeys(o.GetAnnotations()), sortedKeys(o.GetLabels())), c.reads)
 }
 

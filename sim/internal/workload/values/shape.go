@@ -39,7 +39,7 @@ type shape struct {
 }
 
 type badValue struct {
-	reason delta.Reason
+	reason delta.Flaw
 	value  string
 }
 
@@ -169,7 +169,7 @@ func (g *generator) shaped(s *site, text string, i int) any {
 	}
 	if m := asMap(value); m != nil {
 		if m = complete(s, m); s.shape.extend {
-			return mergepatch.Apply(asMap(s.value), m)
+			return mergepatch.MergePatch(asMap(s.value), m)
 		}
 		return m
 	}

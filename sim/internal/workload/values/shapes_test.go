@@ -41,10 +41,10 @@ func TestBuiltinKindsAcceptEmbeddedValues(t *testing.T) {
 		t.Run(reflect.TypeOf(test.goType).Name(), func(t *testing.T) {
 			target, at := object(test.target), delta.PathOf("spec", test.at[len(test.at)-1].Key)
 			start, _ := test.at.Get(target)
-			sample := delta.Apply(widget("{}"), delta.Change{Path: at, Value: start})
+			sample := delta.Apply(widget("{}"), delta.FieldChange{Path: at, Value: start})
 			k := widgetKind(t, map[string]any{"type": "object", "properties": map[string]any{at[1].Key: schemaOf(nodeOfType(test.goType))}})
 			fields, _ := k.Fields(sample, nil)
-			if fields = slices.DeleteFunc(fields, func(f delta.Field) bool { return !f.Path.HasPrefix(at) }); len(fields) < test.minFields {
+			if fields = slices.DeleteFunc(fields, func(f delta.FieldChanges) bool { return !f.Path.HasPrefix(at) }); len(fields) < test.minFields {
 				t.Errorf("want at least %d fields, found %d", test.minFields, len(fields))
 			}
 			for _, f := range fields {
@@ -54,7 +54,7 @@ func TestBuiltinKindsAcceptEmbeddedValues(t *testing.T) {
 				}
 				for _, c := range good {
 					value, _ := at.Get(delta.Apply(sample, c))
-					copied := delta.Apply(target, delta.Change{Path: test.at, Value: value})
+					copied := delta.Apply(target, delta.FieldChange{Path: test.at, Value: value})
 					if err := KindOf(copied).Valid(copied, nil); err != nil {
 						t.Errorf("%s = %v: %v", f.Path, c.Value, err)
 					}
@@ -85,7 +85,7 @@ func TestOnlyBadPlacementFitsNoNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	sample := widget(plainPod)
-	scheduled := func(c delta.Change) bool {
+	scheduled := func(c delta.FieldChange) bool {
 		var pod corev1.Pod
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(delta.Apply(sample, c), &pod); err != nil {
 			t.Fatal(err)
@@ -99,7 +99,7 @@ func TestOnlyBadPlacementFitsNoNode(t *testing.T) {
 		}
 	}
 	for _, path := range []string{"spec.nodeSelector", "spec.affinity", "spec.topologySpreadConstraints", "spec.containers[0].resources"} {
-		if bad := fields[path].Bad; len(bad) != 1 || bad[0].Reason != delta.FitsNoNode || scheduled(bad[0].Change) {
+		if bad := fields[path].Bad; len(bad) != 1 || bad[0].Reason != delta.FitsNoNode || scheduled(bad[0].FieldChange) {
 			t.Errorf("%s: Bad = %+v", path, bad)
 		}
 	}

@@ -11,12 +11,12 @@ import (
 
 // siblings returns the changes to other fields that a value at s needs, or false if those changes cannot be made.
 // For example, a nodePort needs the type NodePort, and a missing parent needs its required fields.
-func (g *generator) siblings(s *site, value any) (with []delta.Change, ok bool) {
+func (g *generator) siblings(s *site, value any) (with []delta.FieldChange, ok bool) {
 	add := func(parent *site, name string, value any) {
 		sibling := g.sites.field(parent, name)
-		with = slices.DeleteFunc(with, func(c delta.Change) bool { return slices.Equal(c.Path, sibling.path) })
+		with = slices.DeleteFunc(with, func(c delta.FieldChange) bool { return slices.Equal(c.Path, sibling.path) })
 		if !reflect.DeepEqual(value, sibling.value) {
-			with = append(with, delta.Change{Path: sibling.path, Value: value, Remove: value == nil})
+			with = append(with, delta.FieldChange{Path: sibling.path, Value: value, Remove: value == nil})
 		}
 	}
 	for at := s; at.parent != nil; at = at.parent {
@@ -26,7 +26,7 @@ func (g *generator) siblings(s *site, value any) (with []delta.Change, ok bool) 
 		}
 		needed := map[string]any{}
 		if !parent.present {
-			needed = mergepatch.Apply(asMap(g.seed(parent)), nil)
+			needed = mergepatch.MergePatch(asMap(g.seed(parent)), nil)
 		}
 		g.choose(at, needed)
 		at.enable(needed)
@@ -119,7 +119,7 @@ func selects(choice any, field string) bool {
 }
 
 // withVolumes adds a volume for each new mount in a list of volume mounts.
-func (g *generator) withVolumes(s *site, mounts any, with []delta.Change) ([]delta.Change, bool) {
+func (g *generator) withVolumes(s *site, mounts any, with []delta.FieldChange) ([]delta.FieldChange, bool) {
 	var added []any
 	for _, mount := range asList(mounts) {
 		if !contains(asList(s.value), mount) {
@@ -134,7 +134,7 @@ func (g *generator) withVolumes(s *site, mounts any, with []delta.Change) ([]del
 		for _, name := range []string{own, "volumes", "extraVolumes", "additionalVolumes"} {
 			if above.node.props[name] != nil && name != s.name {
 				volumes := g.sites.field(above, name)
-				return append(with, delta.Change{Path: volumes.path, Value: slices.Concat(asList(volumes.value), added)}), true
+				return append(with, delta.FieldChange{Path: volumes.path, Value: slices.Concat(asList(volumes.value), added)}), true
 			}
 		}
 	}
@@ -151,11 +151,11 @@ const (
 // repair adds changes of siblings to an invalid change until the change is valid, and reports whether it
 // succeeded. For example, a rule may allow password only if passwordSecret is removed. Unless search is set,
 // repair tries only the changes that made an earlier value valid, because each attempt costs a validation.
-func (g *generator) repair(s *site, c *delta.Change, search bool) bool {
-	try := func(at *site, more []delta.Change) bool {
+func (g *generator) repair(s *site, c *delta.FieldChange, search bool) bool {
+	try := func(at *site, more []delta.FieldChange) bool {
 		next := *c
-		next.With = slices.DeleteFunc(slices.Clone(c.With), func(with delta.Change) bool {
-			return slices.ContainsFunc(more, func(m delta.Change) bool { return slices.Equal(m.Path, with.Path) })
+		next.With = slices.DeleteFunc(slices.Clone(c.With), func(with delta.FieldChange) bool {
+			return slices.ContainsFunc(more, func(m delta.FieldChange) bool { return slices.Equal(m.Path, with.Path) })
 		})
 		next.With = append(next.With, more...)
 		if !g.validator.allows(s, next) {
@@ -190,25 +190,25 @@ func (g *generator) repair(s *site, c *delta.Change, search bool) bool {
 
 // repairsFor returns the sets of changes that repair tries for a site. Each set removes or sets siblings that the
 // rules of the parent mention: first one sibling at a time, then all together.
-func (g *generator) repairsFor(s *site) (all [][]delta.Change) {
-	var removeAll, setAll []delta.Change
+func (g *generator) repairsFor(s *site) (all [][]delta.FieldChange) {
+	var removeAll, setAll []delta.FieldChange
 	for _, name := range relatedFields(s) {
 		sibling := g.sites.field(s.parent, name)
 		if sibling.present && !s.parent.node.isRequired(name) {
-			remove := delta.Change{Path: sibling.path, Remove: true}
-			all, removeAll = append(all, []delta.Change{remove}), append(removeAll, remove)
+			remove := delta.FieldChange{Path: sibling.path, Remove: true}
+			all, removeAll = append(all, []delta.FieldChange{remove}), append(removeAll, remove)
 		}
 		for i, c := range g.candidatesOf(sibling) {
-			set := delta.Change{Path: sibling.path, Value: c.value}
+			set := delta.FieldChange{Path: sibling.path, Value: c.value}
 			if i == 0 && !sibling.present {
 				setAll = append(setAll, set)
 			}
 			if i == 0 || sibling.node.isScalar() && (i < maxValues || len(sibling.node.enum) > 0) {
-				all = append(all, []delta.Change{set})
+				all = append(all, []delta.FieldChange{set})
 			}
 		}
 	}
-	for _, together := range [][]delta.Change{removeAll, setAll} {
+	for _, together := range [][]delta.FieldChange{removeAll, setAll} {
 		if len(together) > 1 {
 			all = append(all, together)
 		}

@@ -16,11 +16,11 @@ func widget(spec string) map[string]any {
 func crdOf(root map[string]any) map[string]any {
 	return delta.Apply(object(`{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: widgets.example.com},
   spec: {group: example.com, scope: Namespaced, names: {plural: widgets, kind: Widget}, versions: [{name: v1, served: true, storage: true}]}}`),
-		delta.Change{Path: delta.PathOf("spec", "versions").Index(0).Key("schema").Key("openAPIV3Schema"), Value: root})
+		delta.FieldChange{Path: delta.PathOf("spec", "versions").Index(0).Key("schema").Key("openAPIV3Schema"), Value: root})
 }
 
 // widgetKind returns a kind whose spec has the given schema.
-func widgetKind(t *testing.T, spec map[string]any) *Kind {
+func widgetKind(t *testing.T, spec map[string]any) *KindSchema {
 	t.Helper()
 	k, err := NewKind(crdOf(map[string]any{"type": "object", "properties": map[string]any{"spec": spec}}), "v1")
 	if err != nil {
@@ -30,25 +30,25 @@ func widgetKind(t *testing.T, spec map[string]any) *Kind {
 }
 
 // changesOf returns every change of a field.
-func changesOf(f delta.Field) []delta.Change {
-	all := append([]delta.Change{}, f.Values...)
-	for _, c := range []*delta.Change{f.Zero, f.Minimal, f.Grow, f.Shrink} {
+func changesOf(f delta.FieldChanges) []delta.FieldChange {
+	all := append([]delta.FieldChange{}, f.Values...)
+	for _, c := range []*delta.FieldChange{f.Zero, f.Minimal, f.Grow, f.Shrink} {
 		if c != nil {
 			all = append(all, *c)
 		}
 	}
 	for _, b := range f.Bad {
-		all = append(all, b.Change)
+		all = append(all, b.FieldChange)
 	}
 	return all
 }
 
 // checkedFields returns the fields of a sample by path, after checking that the API server accepts
 // each change and each object that comes with it.
-func checkedFields(t *testing.T, k *Kind, sample map[string]any, c *Corpus) (map[string]delta.Field, map[string]delta.SkipReason) {
+func checkedFields(t *testing.T, k *KindSchema, sample map[string]any, c *Corpus) (map[string]delta.FieldChanges, map[string]delta.SkipReason) {
 	t.Helper()
 	fields, skipped := k.Fields(sample, c)
-	byPath, reasons := map[string]delta.Field{}, map[string]delta.SkipReason{}
+	byPath, reasons := map[string]delta.FieldChanges{}, map[string]delta.SkipReason{}
 	for _, f := range fields {
 		byPath[f.Path.String()] = f
 		for _, change := range changesOf(f) {
@@ -68,7 +68,7 @@ func checkedFields(t *testing.T, k *Kind, sample map[string]any, c *Corpus) (map
 	return byPath, reasons
 }
 
-func valuesOf(f delta.Field) (all []any) {
+func valuesOf(f delta.FieldChanges) (all []any) {
 	for _, c := range f.Values {
 		all = append(all, c.Value)
 	}

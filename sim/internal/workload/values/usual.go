@@ -19,7 +19,7 @@ const maxUsualEdits = 5
 //
 // No two of the fields have the same name. The choice of fields must not change, because scenarios such as
 // gear-replicas-changed are named after them, and baseline files hold those names.
-func (k *Kind) UsualEdits(sample map[string]any) []delta.Change {
+func (k *KindSchema) UsualEdits(sample map[string]any) []delta.FieldChange {
 	if k.root.props["spec"] == nil {
 		return nil
 	}
@@ -41,7 +41,7 @@ func (k *Kind) UsualEdits(sample map[string]any) []delta.Change {
 	edits = slices.Concat(edits, e.editsOf(given, newerVersions, 1), e.editsOf(given, largerVolumes, 1),
 		e.editsOf(topLevel, otherChoices, maxUsualEdits), e.editsOf(topLevel, toggledPause, maxUsualEdits))
 	seen := map[string]bool{}
-	edits = slices.DeleteFunc(edits, func(c delta.Change) bool { // a version may also be an enum
+	edits = slices.DeleteFunc(edits, func(c delta.FieldChange) bool { // a version may also be an enum
 		name := c.Path[len(c.Path)-1].Key
 		repeated := seen[name]
 		seen[name] = true
@@ -79,21 +79,21 @@ type usualEditor struct {
 	validator *validator
 }
 
-func (e usualEditor) allows(s *site, c delta.Change) bool {
+func (e usualEditor) allows(s *site, c delta.FieldChange) bool {
 	v := e.validator
-	return s.node.accepts(c.Value) && (v == nil || v.allows(s, c) && !v.isImmutable(s, []delta.Change{c}))
+	return s.node.accepts(c.Value) && (v == nil || v.allows(s, c) && !v.isImmutable(s, []delta.FieldChange{c}))
 }
 
 // editsOf returns edits for at most limit of the sites. Each site gets the first valid one of the values that propose
 // returns for it, or else of its enum. propose returns nil for a site that is not to be edited.
-func (e usualEditor) editsOf(sites []*site, propose func(*site) []any, limit int) (all []delta.Change) {
+func (e usualEditor) editsOf(sites []*site, propose func(*site) []any, limit int) (all []delta.FieldChange) {
 	for _, s := range sites {
 		proposed := propose(s)
 		if len(proposed) == 0 || len(all) == limit {
 			continue
 		}
 		for _, value := range slices.Concat(proposed, s.node.enum) {
-			c := delta.Change{Path: s.path, Value: value}
+			c := delta.FieldChange{Path: s.path, Value: value}
 			differs := value != nil && value != "" && !reflect.DeepEqual(value, s.effective())
 			if differs && e.allows(s, c) {
 				all = append(all, c)

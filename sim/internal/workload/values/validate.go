@@ -20,19 +20,19 @@ const (
 // A validator decides whether the API server would accept a changed sample. The server's validation is slow for
 // large schemas, so the validator avoids it where it can, remembers its verdicts and counts its cost.
 type validator struct {
-	kind     *Kind
+	kind     *KindSchema
 	sites    *siteTree
 	verdicts map[recent.Hash]bool // by the hash of the new and the old object
 	work     int                  // the cost so far; see maxWork
 }
 
-func newValidator(k *Kind, sites *siteTree) *validator {
+func newValidator(k *KindSchema, sites *siteTree) *validator {
 	return &validator{kind: k, sites: sites, verdicts: map[recent.Hash]bool{}}
 }
 
 // allows reports whether the sample is valid with a change. It asks the API server only if the
 // change touches a constraint that accepts does not check.
-func (v *validator) allows(s *site, c delta.Change) bool {
+func (v *validator) allows(s *site, c delta.FieldChange) bool {
 	object := delta.ApplyShared(v.sites.sample, c)
 	decided, ruled := s.node.decides(c.Value), false
 	for above := s.parent; above != nil; above = above.parent {
@@ -53,7 +53,7 @@ func (v *validator) allows(s *site, c delta.Change) bool {
 	}
 	if hidden := s.hidden(); decided && hidden != nil {
 		// Without the part that no rule reads, the changes to many fields are the same object.
-		object = delta.ApplyShared(object, delta.Change{Path: hidden.path, Value: hidden.value, Remove: !hidden.present})
+		object = delta.ApplyShared(object, delta.FieldChange{Path: hidden.path, Value: hidden.value, Remove: !hidden.present})
 	}
 	return v.valid(object, nil)
 }
@@ -134,7 +134,7 @@ func (s *site) isComparedWithOld(property string) bool {
 
 // isImmutable reports whether a field's description calls it immutable, or validation refuses the update to each
 // of the values.
-func (v *validator) isImmutable(s *site, values []delta.Change) bool {
+func (v *validator) isImmutable(s *site, values []delta.FieldChange) bool {
 	if strings.Contains(s.node.description, "mmutable") && saysImmutable.MatchString(s.node.description) {
 		return true
 	}
@@ -145,5 +145,5 @@ func (v *validator) isImmutable(s *site, values []delta.Change) bool {
 	if !s.present && len(values) > 1 { // a rule on the field itself applies only once it is set
 		old, values = delta.ApplyShared(old, values[0]), values[1:]
 	}
-	return !slices.ContainsFunc(values, func(c delta.Change) bool { return v.valid(delta.ApplyShared(v.sites.sample, c), old) })
+	return !slices.ContainsFunc(values, func(c delta.FieldChange) bool { return v.valid(delta.ApplyShared(v.sites.sample, c), old) })
 }

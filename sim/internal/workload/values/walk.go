@@ -120,16 +120,16 @@ func (t *siteTree) describe(s *site) {
 
 // walk returns the sites that are fields, and the sites whose children exceed the limits. The sample's own fields
 // come first and then the fields of the examples, because users are most likely to edit those.
-func (t *siteTree) walk() (all []*site, skipped []delta.Skipped) {
+func (t *siteTree) walk() (all []*site, skipped []delta.SkippedField) {
 	for queue := []*site{t.root}; len(queue) > 0; queue = queue[1:] {
 		s := queue[0]
 		steps := t.steps(s)
 		switch {
 		case len(steps) == 0:
 		case len(s.path) >= maxDepth || s.isRecursive():
-			skipped = append(skipped, delta.Skipped{Path: s.path, Reason: delta.TooDeep})
+			skipped = append(skipped, delta.SkippedField{Path: s.path, Reason: delta.TooDeep})
 		case len(all)+len(steps) > maxSites:
-			skipped = append(skipped, delta.Skipped{Path: s.path, Reason: delta.TooMany})
+			skipped = append(skipped, delta.SkippedField{Path: s.path, Reason: delta.TooMany})
 			steps = steps[:max(0, maxSites-len(all))]
 			fallthrough
 		default:

@@ -12,8 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// Kind is the kind of a Lease in traces.
-const Kind = "Lease"
+// LeaseKind is the kind of a Lease in traces.
+const LeaseKind = "Lease"
 
 // An Election is the state of the competition for one Lease.
 type Election struct {
@@ -38,17 +38,17 @@ type Term struct {
 	Released bool
 }
 
-// Begin returns the election before the first step of a run. key is "namespace/name", and replicas
+// BeginElection returns the election before the first step of a run. key is "namespace/name", and replicas
 // are the processes that compete.
-func Begin(t *engine.Trace, key string, replicas []string) *Election {
-	e := &Election{Ref: engine.ParseKey(Kind, key), replicas: replicas, owners: map[string]string{}, terms: map[string]*Term{}}
+func BeginElection(t *engine.Trace, key string, replicas []string) *Election {
+	e := &Election{Ref: engine.ParseKey(LeaseKind, key), replicas: replicas, owners: map[string]string{}, terms: map[string]*Term{}}
 	e.Observe(&engine.Step{Changes: t.Given})
 	return e
 }
 
 // After returns the election after all steps of a run.
 func After(t *engine.Trace, key string, replicas []string) *Election {
-	e := Begin(t, key, replicas)
+	e := BeginElection(t, key, replicas)
 	for i := range t.Steps {
 		e.Observe(&t.Steps[i])
 	}
@@ -117,7 +117,7 @@ func Taken(t *engine.Trace, process string) string {
 	for i := range t.Steps {
 		s := &t.Steps[i]
 		for _, c := range s.Changes {
-			if s.Point.Process != process || c.Ref.Kind != Kind {
+			if s.Point.Process != process || c.Ref.Kind != LeaseKind {
 				continue
 			}
 			before, _ := Record(c.Before)

@@ -7,7 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-var ref = engine.ParseKey(Kind, "system/lock")
+var ref = engine.ParseKey(LeaseKind, "system/lock")
 
 type heldBy string
 

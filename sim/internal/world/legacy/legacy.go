@@ -4,9 +4,9 @@ package legacy
 
 import "github.com/vmreplay/vmreplay/sim/internal/simrun"
 
-// Simulator returns the simulator that the deprecated functions use. Package scenario replaces
+// BuiltinSimulator returns the simulator that the deprecated functions use. Package scenario replaces
 // it during initialization.
-var Simulator = func() *simrun.Simulator {
+var BuiltinSimulator = func() *simrun.Simulator {
 	panic(`sim: Catalog, Compile, Conditions and Subjects need the built-in packs: ` +
 		`use the methods of packs.Simulator(), or import _ "github.com/vmreplay/vmreplay/sim/scenario"`)
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A Run tells a Skipper which times of a run matter.
-type Run interface {
+// A PollingTimes tells a Skipper which times of a run matter.
+type PollingTimes interface {
 	// Healed returns the time at which the last fault ends.
 	Healed() time.Duration
 	// NextDeadline returns the first time after now at which the user acts, a check looks at the state,
@@ -29,7 +29,7 @@ type Run interface {
 // A Skipper decides when the controllers of one run are paused. Its decisions depend only on the run's
 // steps and times, so they are the same in every repetition.
 type Skipper struct {
-	run   Run
+	run   PollingTimes
 	loops []*loop
 	// changed is the time of the last significant step.
 	changed time.Duration
@@ -41,7 +41,7 @@ type Skipper struct {
 }
 
 // NewSkipper returns a Skipper for the named processes.
-func NewSkipper(run Run, processes []string) *Skipper {
+func NewSkipper(run PollingTimes, processes []string) *Skipper {
 	s := &Skipper{run: run, idle: map[uint64]bool{}, pending: map[uint64]*loop{}}
 	for _, name := range processes {
 		s.loops = append(s.loops, &loop{process: name, seen: map[request]time.Duration{}})

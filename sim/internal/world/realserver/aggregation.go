@@ -27,7 +27,7 @@ const (
 //
 // Kubernetes' own controller would race with the operator's first request, and its writes would count as those of
 // whichever step came next.
-func (a *API) AggregateRoles() error {
+func (a *ServerAPI) AggregateRoles() error {
 	err, isDue := a.aggregate(), false
 	a.Observe(func(c engine.Change) {
 		if c.Ref.Kind != clusterRoleKind || isDue {
@@ -46,7 +46,7 @@ func (a *API) AggregateRoles() error {
 }
 
 // aggregate writes the aggregated roles whose rules are out of date.
-func (a *API) aggregate() error {
+func (a *ServerAPI) aggregate() error {
 	stored := a.List(clusterRoleKind, "")
 	roles := make([]rbacv1.ClusterRole, len(stored))
 	for i, o := range stored {

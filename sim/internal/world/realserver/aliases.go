@@ -7,8 +7,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// An Origin identifies an object with a generated name in any run: it is the Nth with its generateName.
-type Origin struct {
+// A Lineage identifies an object with a generated name in any run: it is the Nth with its generateName.
+type Lineage struct {
 	Prefix engine.Ref
 	N      int
 }
@@ -17,26 +17,26 @@ type Origin struct {
 type origins map[engine.Ref]int
 
 // next returns the origin of the object that a change creates. ok is false for other changes, and for chosen names.
-func (o origins) next(c engine.Change) (_ Origin, ok bool) {
+func (o origins) next(c engine.Change) (_ Lineage, ok bool) {
 	if c.Type != engine.Added {
-		return Origin{}, false
+		return Lineage{}, false
 	}
 	prefix := c.Ref
 	prefix.Name = standin.String(c.After.Content(), "metadata", "generateName")
 	o[prefix]++
-	return Origin{prefix, o[prefix]}, prefix.Name != ""
+	return Lineage{prefix, o[prefix]}, prefix.Name != ""
 }
 
 // AliasesFor returns the generated names that the given points of a simulated run mention. A real server generates
 // other names, so a fault applies only if the engine sees its object under the simulated one.
-func AliasesFor(simulated *engine.Trace, points []string) map[Origin]string {
+func AliasesFor(simulated *engine.Trace, points []string) map[Lineage]string {
 	targets := map[engine.Ref]bool{}
 	for i := range simulated.Steps {
 		if p := simulated.Steps[i].Point; slices.Contains(points, p.String()) {
 			targets[engine.ParseKey(p.Kind, p.Object)] = true
 		}
 	}
-	aliases, counts := map[Origin]string{}, origins{}
+	aliases, counts := map[Lineage]string{}, origins{}
 	for i := range simulated.Steps {
 		for _, c := range simulated.Steps[i].Changes {
 			if origin, generated := counts.next(c); generated && targets[c.Ref] {
@@ -48,14 +48,14 @@ func AliasesFor(simulated *engine.Trace, points []string) map[Origin]string {
 }
 
 // noteOrigin gives a new object its alias, if it has one.
-func (a *API) noteOrigin(c engine.Change) {
+func (a *ServerAPI) noteOrigin(c engine.Change) {
 	if origin, generated := a.origins.next(c); generated && a.Aliases[origin] != "" {
 		a.aliased[c.Ref] = a.Aliases[origin]
 	}
 }
 
 // aliasOf returns the name under which the engine knows an object.
-func (a *API) aliasOf(ref engine.Ref) engine.Ref {
+func (a *ServerAPI) aliasOf(ref engine.Ref) engine.Ref {
 	if alias := a.aliased[ref]; alias != "" {
 		ref.Name = alias
 	}
@@ -63,7 +63,7 @@ func (a *API) aliasOf(ref engine.Ref) engine.Ref {
 }
 
 // withoutAlias is the inverse of aliasOf.
-func (a *API) withoutAlias(ref engine.Ref) engine.Ref {
+func (a *ServerAPI) withoutAlias(ref engine.Ref) engine.Ref {
 	for actual := range a.aliased {
 		if a.aliasOf(actual) == ref {
 			return actual

@@ -14,7 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A Host drives the run that uses an API.
+// A Host drives the run that uses a ServerAPI.
 type Host interface {
 	// Post has the engine's goroutine call f. It is safe for concurrent use, as is Fail.
 	Post(f func())
@@ -24,8 +24,8 @@ type Host interface {
 	Fail(error)
 }
 
-// Config holds the inputs of an API.
-type Config struct {
+// ServerConfig holds the inputs of a ServerAPI.
+type ServerConfig struct {
 	Plane *Plane
 	Host  Host
 	Clock engine.Clock
@@ -37,12 +37,12 @@ type Config struct {
 	// Otherwise each change is a step of its own, which suits processes that bypass the engine.
 	Attribute bool
 	// Aliases are the names that objects have in the points of the run: see AliasesFor.
-	Aliases map[Origin]string
+	Aliases map[Lineage]string
 }
 
-// An API implements world.API with a real server. Only the engine's goroutine may use it.
-type API struct {
-	Config
+// A ServerAPI implements world.API with a real server. Only the engine's goroutine may use it.
+type ServerAPI struct {
+	ServerConfig
 	ctx context.Context //nolint:containedctx // it lives as long as the run
 
 	history   history
@@ -56,19 +56,19 @@ type API struct {
 	webhooks []map[string]any
 }
 
-// New returns an API that works until ctx ends. The caller must call Follow.
-func New(ctx context.Context, c Config) *API {
-	return &API{
-		Config: c, ctx: ctx, objects: map[engine.Ref]*apiserver.Object{}, origins: origins{}, aliased: map[engine.Ref]string{}, uids: givenUIDs{},
+// New returns a ServerAPI that works until ctx ends. The caller must call Follow.
+func New(ctx context.Context, c ServerConfig) *ServerAPI {
+	return &ServerAPI{
+		ServerConfig: c, ctx: ctx, objects: map[engine.Ref]*apiserver.Object{}, origins: origins{}, aliased: map[engine.Ref]string{}, uids: givenUIDs{},
 		history: history{arrived: make(chan struct{}, 1)},
 	}
 }
 
 // Version implements world.API.
-func (a *API) Version() uint64 { return a.version }
+func (a *ServerAPI) Version() uint64 { return a.version }
 
 // Observe implements world.API.
-func (a *API) Observe(f func(engine.Change)) {
+func (a *ServerAPI) Observe(f func(engine.Change)) {
 	a.Memory.Observe(func(c engine.Change) {
 		if a.Kinds.Internal(c.Ref.Kind) {
 			f(c)
@@ -78,14 +78,14 @@ func (a *API) Observe(f func(engine.Change)) {
 }
 
 // List implements standin.API.
-func (a *API) List(kind, namespace string) []*apiserver.Object {
+func (a *ServerAPI) List(kind, namespace string) []*apiserver.Object {
 	if a.Kinds.Internal(kind) {
 		return a.Memory.List(kind, namespace)
 	}
 	return a.where(func(ref engine.Ref) bool { return ref.Kind == kind && (namespace == "" || ref.Namespace == namespace) })
 }
 
-func (a *API) where(wanted func(engine.Ref) bool) (all []*apiserver.Object) {
+func (a *ServerAPI) where(wanted func(engine.Ref) bool) (all []*apiserver.Object) {
 	for ref, o := range a.objects {
 		if wanted(ref) {
 			all = append(all, o)
@@ -96,15 +96,15 @@ func (a *API) where(wanted func(engine.Ref) bool) (all []*apiserver.Object) {
 }
 
 // All implements garbage.Server.
-func (a *API) All() iter.Seq[*apiserver.Object] { return maps.Values(a.objects) }
+func (a *ServerAPI) All() iter.Seq[*apiserver.Object] { return maps.Values(a.objects) }
 
 // Resolve implements garbage.Server.
-func (a *API) Resolve(kind schema.GroupVersionKind, namespace, name string) (engine.Ref, bool) {
+func (a *ServerAPI) Resolve(kind schema.GroupVersionKind, namespace, name string) (engine.Ref, bool) {
 	return a.Memory.Resolve(kind, namespace, name)
 }
 
 // Inside returns the objects in a namespace, for the namespace controller.
-func (a *API) Inside(namespace string) (all []engine.Ref) {
+func (a *ServerAPI) Inside(namespace string) (all []engine.Ref) {
 	for _, o := range a.where(func(ref engine.Ref) bool { return ref.Namespace == namespace }) {
 		all = append(all, o.Ref())
 	}
@@ -112,7 +112,7 @@ func (a *API) Inside(namespace string) (all []engine.Ref) {
 }
 
 // Recount updates the status of a quota, for the quota controller.
-func (a *API) Recount(quota engine.Ref) error {
+func (a *ServerAPI) Recount(quota engine.Ref) error {
 	counter := apiserver.New(apiserver.Options{Clock: a.Clock, Resources: slices.Collect(maps.Values(a.Kinds))})
 	for _, ref := range a.Inside(quota.Namespace) {
 		if _, err := counter.Load(maps.Clone(a.objects[ref].Content())); err != nil {
@@ -129,11 +129,11 @@ func (a *API) Recount(quota engine.Ref) error {
 	return a.setStatus(a.Kinds[quota.Kind].Version, quota, counted.Content()["status"])
 }
 
-// State is the cluster according to the part of etcd's history that the run has seen. It implements world.State.
-type State struct{ *API }
+// EtcdState is the cluster according to the part of etcd's history that the run has seen. It implements world.State.
+type EtcdState struct{ *ServerAPI }
 
 // Get returns an object without asking the server.
-func (s State) Get(ref engine.Ref) (*apiserver.Object, error) {
+func (s EtcdState) Get(ref engine.Ref) (*apiserver.Object, error) {
 	if s.Kinds.Internal(ref.Kind) {
 		return s.Memory.Get(ref)
 	}

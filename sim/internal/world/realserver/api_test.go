@@ -34,17 +34,17 @@ type stoppedClock struct{ engine.Clock }
 
 func (stoppedClock) Elapsed() time.Duration { return 0 }
 
-func apiOf(t *testing.T, serve http.HandlerFunc) (*API, *stubHost) {
+func apiOf(t *testing.T, serve http.HandlerFunc) (*ServerAPI, *stubHost) {
 	server, host := httptest.NewServer(serve), &stubHost{failures: make(chan error, 1)}
 	t.Cleanup(server.Close)
-	return New(t.Context(), Config{
+	return New(t.Context(), ServerConfig{
 		Plane: &Plane{URL: server.URL, Transport: server.Client().Transport}, Host: host, Clock: stoppedClock{},
 		Memory: apiserver.New(apiserver.Options{}), Kinds: KindsOf(apiserver.Builtin()),
 	}), host
 }
 
-// recordingAPI returns an API whose server accepts every write, and issues the UID real-NAME.
-func recordingAPI(t *testing.T) (_ *API, _ *stubHost, writes *[]string) {
+// recordingAPI returns a ServerAPI whose server accepts every write, and issues the UID real-NAME.
+func recordingAPI(t *testing.T) (_ *ServerAPI, _ *stubHost, writes *[]string) {
 	writes = new([]string)
 	a, host := apiOf(t, func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
@@ -66,7 +66,7 @@ func decoded(t *testing.T, text string) (content map[string]any) {
 }
 
 // store makes an object appear in etcd's history.
-func store(t *testing.T, a *API, text string) {
+func store(t *testing.T, a *ServerAPI, text string) {
 	a.Publish(a.Adopt(decoded(t, text), int64(a.version)+1), false)
 }
 
@@ -164,7 +164,7 @@ func TestPodsNeedAServiceAccountOnlyOnRequest(t *testing.T) {
 	arguments := filepath.Join(dir, "arguments")
 	writeServers(t, dir, `case $0 in *etcd) exec /bin/sleep 600;; esac; echo "$@" >'`+arguments+`'`)
 	for _, isOn := range []bool{false, true} {
-		Assets(dir).Start(t.Context(), StartOptions{ServiceAccounts: isOn})
+		Binaries(dir).Start(t.Context(), StartOptions{ServiceAccounts: isOn})
 		text, _ := os.ReadFile(arguments)
 		g.Expect(strings.Contains(string(text), "ServiceAccount")).To(Equal(!isOn), "%s", text)
 	}

@@ -47,7 +47,7 @@ func TestAServerThatExitsIsStartedAgainAndThenReported(t *testing.T) {
 	t.Setenv("TMPDIR", temporary)
 	starts := filepath.Join(dir, "starts")
 	writeServers(t, dir, `case $0 in *etcd) exec /bin/sleep 600;; esac; echo >>'`+starts+`'; echo 'bind: address already in use'; exit 1`)
-	_, err := Assets(dir).Start(t.Context(), StartOptions{})
+	_, err := Binaries(dir).Start(t.Context(), StartOptions{})
 	if err == nil || !strings.Contains(err.Error(), "kube-apiserver exited at its start (exit status 1): bind: address already in use") {
 		t.Errorf("want the server's last words, found %v", err)
 	}

@@ -16,7 +16,7 @@ import (
 )
 
 // denial asks the server whether the 403 of a request came from RBAC, as opposed to admission. It returns nil if not.
-func (a *API) denial(r *engine.Request, message string) *engine.Denial {
+func (a *ServerAPI) denial(r *engine.Request, message string) *engine.Denial {
 	user := r.Header[Impersonate]
 	if user == "" {
 		return nil
@@ -61,7 +61,7 @@ func permissionsFor(r *engine.Request) []authorizationv1.ResourceAttributes {
 }
 
 // denies reports whether the server says that the user of a request, with its groups, lacks a permission.
-func (a *API) denies(r *engine.Request, needed *authorizationv1.ResourceAttributes) bool {
+func (a *ServerAPI) denies(r *engine.Request, needed *authorizationv1.ResourceAttributes) bool {
 	review := authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: needed}}
 	body, _ := json.Marshal(review) // cannot fail: the type holds only strings
 	ctx, cancel := context.WithTimeout(a.ctx, time.Minute)

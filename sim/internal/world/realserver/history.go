@@ -34,7 +34,7 @@ type instant struct {
 }
 
 // Follow reads etcd's history from a revision on, until the run ends.
-func (a *API) Follow(from int64) {
+func (a *ServerAPI) Follow(from int64) {
 	h := &a.history
 	h.keys = map[engine.Ref]string{}
 	go func() {
@@ -73,7 +73,7 @@ func (h *history) take(upTo int64) (ev *clientv3.Event, reached bool) {
 }
 
 // schedule gives a write a step of its own, unless the step of its writer has published it.
-func (a *API) schedule(ev *clientv3.Event) {
+func (a *ServerAPI) schedule(ev *clientv3.Event) {
 	if uint64(ev.Kv.ModRevision) <= a.version && a.Attribute {
 		return
 	}
@@ -88,7 +88,7 @@ func (a *API) schedule(ev *clientv3.Event) {
 }
 
 // awaitWrite publishes what a request with the given method may have written.
-func (a *API) awaitWrite(method string) {
+func (a *ServerAPI) awaitWrite(method string) {
 	if !a.Attribute || method == http.MethodGet {
 		return
 	}
@@ -100,7 +100,7 @@ func (a *API) awaitWrite(method string) {
 	a.readUpTo(now.Header.Revision)
 }
 
-func (a *API) readUpTo(revision int64) {
+func (a *ServerAPI) readUpTo(revision int64) {
 	for {
 		ev, reached := a.history.take(revision)
 		switch {
@@ -139,7 +139,7 @@ func contentOf(ev *clientv3.Event) map[string]any {
 }
 
 // Adopt converts a stored object. It returns nil for the kinds that the run does not see.
-func (a *API) Adopt(content map[string]any, revision int64) *apiserver.Object {
+func (a *ServerAPI) Adopt(content map[string]any, revision int64) *apiserver.Object {
 	meta, ok := content["metadata"].(map[string]any)
 	if !ok || a.Kinds.RefOf(content).Kind == "" {
 		return nil
@@ -154,7 +154,7 @@ func (a *API) Adopt(content map[string]any, revision int64) *apiserver.Object {
 }
 
 // Publish notifies the observers of a write, unless they have already seen it.
-func (a *API) Publish(o *apiserver.Object, gone bool) {
+func (a *ServerAPI) Publish(o *apiserver.Object, gone bool) {
 	before := a.objects[o.Ref()]
 	if before != nil && before.Version() >= o.Version() {
 		return
@@ -183,7 +183,7 @@ func (a *API) Publish(o *apiserver.Object, gone bool) {
 const crdKind = "CustomResourceDefinition"
 
 // awaitsDefinition reports whether a CRD defines a kind that the scenario expects to be created during the run.
-func (a *API) awaitsDefinition(crd *apiserver.Object) bool {
+func (a *ServerAPI) awaitsDefinition(crd *apiserver.Object) bool {
 	for _, r := range a.Kinds {
 		if r.Undefined() && crd.Ref().Name == r.Plural+"."+r.Group {
 			return true
@@ -193,7 +193,7 @@ func (a *API) awaitsDefinition(crd *apiserver.Object) bool {
 }
 
 // revisionAt returns the newest revision at a time of the run.
-func (a *API) revisionAt(at time.Duration) (revision uint64) {
+func (a *ServerAPI) revisionAt(at time.Duration) (revision uint64) {
 	for _, i := range a.history.times {
 		if i.at <= max(at, 0) {
 			revision = i.revision
@@ -203,9 +203,9 @@ func (a *API) revisionAt(at time.Duration) (revision uint64) {
 }
 
 // Touch implements engine.Toucher. It stores an object again as it is, which a storage migration does too.
-func (a *API) Touch(ref engine.Ref) (uint64, error) {
+func (a *ServerAPI) Touch(ref engine.Ref) (uint64, error) {
 	ref = a.withoutAlias(ref)
-	if _, err := (State{a}).Get(ref); err != nil {
+	if _, err := (EtcdState{a}).Get(ref); err != nil {
 		return 0, err
 	}
 	key := a.history.keys[ref]

@@ -19,7 +19,7 @@ import (
 )
 
 // Define reads the server's own objects, creates the CRDs of kinds, and waits until the server serves them.
-func (a *API) Define(kinds []string) error {
+func (a *ServerAPI) Define(kinds []string) error {
 	a.awaitWrite(http.MethodPost)
 	for _, kind := range kinds {
 		if _, err := a.Load(a.Kinds[kind].Definition()); err != nil {
@@ -40,7 +40,7 @@ func (a *API) Define(kinds []string) error {
 
 // Load implements world.API. It puts webhook configurations off until InstallWebhooks, because nothing serves them
 // while the initial objects are created.
-func (a *API) Load(content map[string]any) (*apiserver.Object, error) {
+func (a *ServerAPI) Load(content map[string]any) (*apiserver.Object, error) {
 	content, err := deepCopy(content)
 	if err != nil {
 		return nil, err
@@ -56,7 +56,7 @@ func (a *API) Load(content map[string]any) (*apiserver.Object, error) {
 }
 
 // InstallWebhooks creates the webhook configurations that Load has put off, without the named webhooks.
-func (a *API) InstallWebhooks(without []string) error {
+func (a *ServerAPI) InstallWebhooks(without []string) error {
 	for _, content := range a.webhooks {
 		hooks := slices.DeleteFunc(standin.Items(content, "webhooks"), func(hook map[string]any) bool { return slices.Contains(without, standin.String(hook, "name")) })
 		for _, hook := range hooks {
@@ -73,13 +73,13 @@ func (a *API) InstallWebhooks(without []string) error {
 }
 
 // trustPods adds the certificate of the pods to a webhook's authorities, as cert-manager would.
-func (a *API) trustPods(clientConfig map[string]any) {
+func (a *ServerAPI) trustPods(clientConfig map[string]any) {
 	own, _ := base64.StdEncoding.DecodeString(standin.String(clientConfig, "caBundle")) // a placeholder counts as no authority
 	clientConfig["caBundle"] = base64.StdEncoding.EncodeToString(slices.Concat(own, []byte("\n"), a.Plane.PodCertificate))
 }
 
 // Apply implements world.API. It creates or replaces an object, and its namespace if that is missing.
-func (a *API) Apply(content map[string]any) (*apiserver.Object, error) {
+func (a *ServerAPI) Apply(content map[string]any) (*apiserver.Object, error) {
 	ref := a.Kinds.RefOf(content)
 	if ref.Kind == "" || a.Kinds.Internal(ref.Kind) {
 		return a.Memory.Load(content)
@@ -129,7 +129,7 @@ func (a *API) Apply(content map[string]any) (*apiserver.Object, error) {
 
 // prepareNamespace creates what the server needs to admit an object. The controller of ServiceAccounts would be too
 // late for an initial pod.
-func (a *API) prepareNamespace(of engine.Ref) error {
+func (a *ServerAPI) prepareNamespace(of engine.Ref) error {
 	var needed []engine.Ref
 	if of.Namespace != "" {
 		needed = append(needed, engine.Ref{Kind: "Namespace", Name: of.Namespace})
@@ -148,7 +148,7 @@ func (a *API) prepareNamespace(of engine.Ref) error {
 	return nil
 }
 
-func (a *API) setStatus(version string, ref engine.Ref, status any) error {
+func (a *ServerAPI) setStatus(version string, ref engine.Ref, status any) error {
 	body, err := json.Marshal(map[string]any{"status": status})
 	if err == nil {
 		_, err = a.exchange(http.MethodPatch, a.Kinds.pathIn(version, ref, "status"), string(types.MergePatchType), body)

@@ -18,7 +18,7 @@ import (
 const jsonType = "application/json"
 
 // Get implements standin.API.
-func (a *API) Get(ref engine.Ref) (*apiserver.Object, error) {
+func (a *ServerAPI) Get(ref engine.Ref) (*apiserver.Object, error) {
 	if a.Kinds.Internal(ref.Kind) {
 		return a.Memory.Get(ref)
 	}
@@ -26,14 +26,14 @@ func (a *API) Get(ref engine.Ref) (*apiserver.Object, error) {
 }
 
 // Create implements standin.API.
-func (a *API) Create(content map[string]any) (*apiserver.Object, error) {
+func (a *ServerAPI) Create(content map[string]any) (*apiserver.Object, error) {
 	ref := a.Kinds.RefOf(content)
 	ref.Name = ""
 	return a.send(http.MethodPost, a.Kinds.Path(ref, ""), content)
 }
 
 // Update implements standin.API.
-func (a *API) Update(content map[string]any, subresource string) (*apiserver.Object, error) {
+func (a *ServerAPI) Update(content map[string]any, subresource string) (*apiserver.Object, error) {
 	ref := a.Kinds.RefOf(content)
 	if a.Kinds.Internal(ref.Kind) {
 		return a.Memory.Update(content, subresource)
@@ -42,7 +42,7 @@ func (a *API) Update(content map[string]any, subresource string) (*apiserver.Obj
 }
 
 // Patch implements standin.API.
-func (a *API) Patch(ref engine.Ref, pt types.PatchType, data []byte, subresource string) (*apiserver.Object, error) {
+func (a *ServerAPI) Patch(ref engine.Ref, pt types.PatchType, data []byte, subresource string) (*apiserver.Object, error) {
 	if a.Kinds.Internal(ref.Kind) {
 		return a.Memory.Patch(ref, pt, data, subresource)
 	}
@@ -50,7 +50,7 @@ func (a *API) Patch(ref engine.Ref, pt types.PatchType, data []byte, subresource
 }
 
 // Delete implements standin.API.
-func (a *API) Delete(ref engine.Ref, opts metav1.DeleteOptions) error {
+func (a *ServerAPI) Delete(ref engine.Ref, opts metav1.DeleteOptions) error {
 	if a.Kinds.Internal(ref.Kind) {
 		return a.Memory.Delete(ref, opts)
 	}
@@ -64,7 +64,7 @@ func (a *API) Delete(ref engine.Ref, opts metav1.DeleteOptions) error {
 }
 
 // Bind implements standin.API.
-func (a *API) Bind(pod engine.Ref, node string) error {
+func (a *ServerAPI) Bind(pod engine.Ref, node string) error {
 	return a.post(pod, "binding", map[string]any{
 		"apiVersion": "v1", "kind": "Binding", "metadata": namesOf(pod),
 		"target": map[string]any{"apiVersion": "v1", "kind": "Node", "name": node},
@@ -72,7 +72,7 @@ func (a *API) Bind(pod engine.Ref, node string) error {
 }
 
 // Evict implements sim.API.
-func (a *API) Evict(pod engine.Ref, opts metav1.DeleteOptions) error {
+func (a *ServerAPI) Evict(pod engine.Ref, opts metav1.DeleteOptions) error {
 	return a.post(pod, "eviction", map[string]any{
 		"apiVersion": "policy/v1", "kind": "Eviction", "metadata": namesOf(pod), "deleteOptions": opts,
 	})
@@ -82,7 +82,7 @@ func namesOf(ref engine.Ref) map[string]any {
 	return map[string]any{"name": ref.Name, "namespace": ref.Namespace}
 }
 
-func (a *API) post(ref engine.Ref, subresource string, body map[string]any) error {
+func (a *ServerAPI) post(ref engine.Ref, subresource string, body map[string]any) error {
 	data, err := json.Marshal(body)
 	if err != nil {
 		return err
@@ -91,7 +91,7 @@ func (a *API) post(ref engine.Ref, subresource string, body map[string]any) erro
 	return err
 }
 
-func (a *API) send(method, path string, content map[string]any) (*apiserver.Object, error) {
+func (a *ServerAPI) send(method, path string, content map[string]any) (*apiserver.Object, error) {
 	data, err := json.Marshal(content)
 	if err != nil {
 		return nil, err
@@ -100,7 +100,7 @@ func (a *API) send(method, path string, content map[string]any) (*apiserver.Obje
 }
 
 // request sends a request whose response is an object.
-func (a *API) request(method, path, contentType string, body []byte) (*apiserver.Object, error) {
+func (a *ServerAPI) request(method, path, contentType string, body []byte) (*apiserver.Object, error) {
 	content, err := a.exchange(method, path, contentType, body)
 	if err != nil {
 		return nil, err
@@ -109,7 +109,7 @@ func (a *API) request(method, path, contentType string, body []byte) (*apiserver
 }
 
 // exchange sends a request and decodes the response. It returns a failure Status as an error.
-func (a *API) exchange(method, path, contentType string, body []byte) (map[string]any, error) {
+func (a *ServerAPI) exchange(method, path, contentType string, body []byte) (map[string]any, error) {
 	resp, err := a.Plane.Do(a.ctx, method, path, map[string]string{"Content-Type": contentType, "Accept": jsonType}, body)
 	if err != nil {
 		return nil, err

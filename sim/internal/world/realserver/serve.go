@@ -18,21 +18,21 @@ import (
 )
 
 // Describe implements engine.Server.
-func (a *API) Describe(r *engine.Request) engine.RequestInfo {
+func (a *ServerAPI) Describe(r *engine.Request) engine.RequestInfo {
 	info := a.Memory.Describe(r)
 	info.Name = a.aliasOf(engine.Ref{Kind: info.Kind, Namespace: info.Namespace, Name: info.Name}).Name
 	return info
 }
 
 // JSON implements engine.Server.
-func (a *API) JSON(r *engine.Request) ([]byte, error) { return a.Memory.JSON(r) }
+func (a *ServerAPI) JSON(r *engine.Request) ([]byte, error) { return a.Memory.JSON(r) }
 
 // transcoder reads the responses that a client has asked for in protobuf.
 var transcoder = protobuf.Transcoder{Scheme: builtin.Scheme}
 
 // Serve implements engine.Server: it forwards a request of a process. The client gets the encoding that it prefers,
 // because protobuf does not carry the same object as JSON. Only the kinds that transcoder cannot read come in JSON.
-func (a *API) Serve(r *engine.Request) *engine.Response {
+func (a *ServerAPI) Serve(r *engine.Request) *engine.Response {
 	header, info := maps.Clone(r.Header), a.Memory.Describe(r)
 	if accept := header["Accept"]; accept != "" && (info.Kind == "" || !builtin.Scheme.IsGroupRegistered(a.Kinds[info.Kind].Group)) {
 		header["Accept"] = strings.ReplaceAll(accept, runtime.ContentTypeProtobuf, jsonType)
@@ -83,7 +83,7 @@ func (a *API) Serve(r *engine.Request) *engine.Response {
 
 // stalePath returns the path of a request. For a list that a lagging replica may answer, it asks for the state of an
 // earlier revision.
-func (a *API) stalePath(r *engine.Request) (path string, stale bool) {
+func (a *ServerAPI) stalePath(r *engine.Request) (path string, stale bool) {
 	address, err := url.Parse(r.Path)
 	if r.Stale == 0 || err != nil {
 		return r.Path, false

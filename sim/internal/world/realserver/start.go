@@ -50,8 +50,8 @@ func (o *StartOptions) admissionFlags() (disable, enable string) {
 const (
 	// oldestServer is the first release that can stream a list to an operator, as the simulation does.
 	oldestServer = "v1.31"
-	// startTimeout is generous, because a machine that builds an operator is slow.
-	startTimeout = 3 * time.Minute
+	// serverStartTimeout is generous, because a machine that builds an operator is slow.
+	serverStartTimeout = 3 * time.Minute
 	// startAttempts covers another program that takes a port between its choice and the server's start.
 	startAttempts = 3
 )
@@ -59,8 +59,8 @@ const (
 var errExited = errors.New("exited at its start")
 
 // Start starts an empty etcd and a kube-apiserver on free ports of 127.0.0.1. The caller must stop them.
-func (a Assets) Start(ctx context.Context, o StartOptions) (p *Plane, err error) {
-	ctx, cancel := context.WithTimeout(ctx, startTimeout)
+func (a Binaries) Start(ctx context.Context, o StartOptions) (p *Plane, err error) {
+	ctx, cancel := context.WithTimeout(ctx, serverStartTimeout)
 	defer cancel()
 	for range startAttempts {
 		p = &Plane{PodCertificate: o.PodCertificate, ServiceAccounts: o.ServiceAccounts}
@@ -82,7 +82,7 @@ func (p *Plane) Stop() {
 	p.stops = nil
 }
 
-func (a Assets) start(ctx context.Context, p *Plane, o *StartOptions) error {
+func (a Binaries) start(ctx context.Context, p *Plane, o *StartOptions) error {
 	dir, err := os.MkdirTemp("", "servers")
 	if err != nil {
 		return err
@@ -126,7 +126,7 @@ func (a Assets) start(ctx context.Context, p *Plane, o *StartOptions) error {
 }
 
 // run starts a server in dir. If the server exits, exited gets its last words.
-func (a Assets) run(p *Plane, dir string, exited chan<- error, name string, args ...string) error {
+func (a Binaries) run(p *Plane, dir string, exited chan<- error, name string, args ...string) error {
 	log, err := os.Create(filepath.Join(dir, name+".log"))
 	if err != nil {
 		return err

@@ -45,7 +45,7 @@ func (uids givenUIDs) inPatch(patch []byte) []byte {
 
 // noteUID records the UID that the server has issued for a given one, and corrects the dependents that came before
 // their owner.
-func (a *API) noteUID(given, issued string) error {
+func (a *ServerAPI) noteUID(given, issued string) error {
 	if given == "" || a.uids[given] == issued {
 		return nil
 	}

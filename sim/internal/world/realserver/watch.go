@@ -19,7 +19,7 @@ import (
 
 // A watch passes the events of a real watch to the engine.
 type watch struct {
-	api    *API
+	api    *ServerAPI
 	open   func() (io.ReadCloser, error)
 	ctx    context.Context //nolint:containedctx // it lives as long as the watch
 	cancel context.CancelFunc
@@ -32,7 +32,7 @@ type watch struct {
 }
 
 // Watch implements standin.API. The watch streams the current state and then every change.
-func (a *API) Watch(kind string, o apiserver.WatchOptions) (engine.Watch, error) {
+func (a *ServerAPI) Watch(kind string, o apiserver.WatchOptions) (engine.Watch, error) {
 	if a.Kinds.Internal(kind) {
 		return a.Memory.Watch(kind, o)
 	}
@@ -55,7 +55,7 @@ func (a *API) Watch(kind string, o apiserver.WatchOptions) (engine.Watch, error)
 
 // forward returns the watch of a process, whose response has arrived. If the server ends it, the process gets an
 // error event and starts another watch.
-func (a *API) forward(kind string, body io.ReadCloser, isProtobuf bool) engine.Watch {
+func (a *ServerAPI) forward(kind string, body io.ReadCloser, isProtobuf bool) engine.Watch {
 	w := &watch{api: a, isProtobuf: isProtobuf, open: func() (io.ReadCloser, error) { return body, nil }}
 	w.ctx, w.cancel = context.WithCancel(a.ctx)
 	context.AfterFunc(w.ctx, func() { body.Close() })

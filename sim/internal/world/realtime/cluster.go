@@ -18,8 +18,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A Program is an operator's binary and the pod in which it runs.
-type Program struct {
+// A RealProgram is an operator's binary and the pod in which it runs.
+type RealProgram struct {
 	Binary string
 	Pod    lockstep.Pod
 	// Dir is the directory from which the paths of Pod.Image lead.
@@ -28,15 +28,15 @@ type Program struct {
 
 // Config holds what all runs of one scenario share.
 type Config struct {
-	Assets   realserver.Assets
+	Assets   realserver.Binaries
 	Story    *simrun.Story
-	Programs map[string]*Program // by process name
+	Programs map[string]*RealProgram // by process name
 	// Kinds are the custom kinds whose CRDs are installed.
 	Kinds []string
 	// WithoutWebhooks names the webhooks that no program serves. They are not installed.
 	WithoutWebhooks []string
 	// Aliases let faults find objects with generated names.
-	Aliases map[realserver.Origin]string
+	Aliases map[realserver.Lineage]string
 	Pace    Pace
 	// Started, if set, is called when a run has its servers.
 	Started func(version string)
@@ -51,7 +51,7 @@ type Cluster struct {
 	// certificate and key are those of all pods, and of the API server as the pods see it.
 	certificate, key []byte
 	tunnel           *tunnel
-	current          *run
+	current          *realRun
 	// next holds servers that start while the current run mostly waits.
 	next chan started
 	err  error
@@ -98,7 +98,7 @@ func (c *Cluster) Err() error { return c.err }
 func (c *Cluster) Options() world.Options {
 	return world.InRealTime(world.Options{Seed: 1, Runner: c.run, Server: func(engine.Clock) (world.API, world.State) {
 		api := c.current.connect()
-		return api, realserver.State{API: api}
+		return api, realserver.EtcdState{ServerAPI: api}
 	}}, func() bool { return c.current.clock.isBusy() })
 }
 
@@ -155,11 +155,11 @@ func (c *Cluster) runOnce(newEngine func(time.Time) lockstep.Engine, o *lockstep
 }
 
 // connect returns the API of a run, with the CRDs installed.
-func (r *run) connect() *realserver.API {
+func (r *realRun) connect() *realserver.ServerAPI {
 	resources := r.cluster.Story.Simulator().Resources()
 	kinds := realserver.KindsOf(resources)
 	maps.DeleteFunc(kinds, func(key string, _ apiserver.Resource) bool { return slices.Contains(bookkeeping, key) })
-	r.api = realserver.New(r.ctx, realserver.Config{
+	r.api = realserver.New(r.ctx, realserver.ServerConfig{
 		Plane: r.plane, Host: r, Clock: r, Kinds: kinds, Attribute: true, Aliases: r.cluster.Aliases,
 		Memory: apiserver.New(apiserver.Options{Clock: r, Seed: 1, Resources: resources}),
 	})

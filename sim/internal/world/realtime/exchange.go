@@ -106,7 +106,7 @@ func (p *process) user() string {
 }
 
 // answer carries out an action of the engine on a request or a watch.
-func (r *run) answer(a lockstep.Action) {
+func (r *realRun) answer(a lockstep.Action) {
 	x := r.exchanges[a.ID]
 	if x == nil {
 		return

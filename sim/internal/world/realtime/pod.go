@@ -39,7 +39,7 @@ func apiPort(pod *lockstep.Pod) int {
 func orDefault(name string) string { return cmp.Or(name, "default") }
 
 // runPod runs an operator until it exits or is killed, and returns how it ended.
-func (p *process) runPod(program *Program, env *lockstep.Env) lockstep.Arrival {
+func (p *process) runPod(program *RealProgram, env *lockstep.Env) lockstep.Arrival {
 	out := &output{env: env}
 	status, err := p.runSandbox(program, out)
 	if err != nil {
@@ -51,7 +51,7 @@ func (p *process) runPod(program *Program, env *lockstep.Env) lockstep.Arrival {
 	return exitOf(cmp.Or(status, errors.New("exit status 0")))
 }
 
-func (p *process) runSandbox(program *Program, out io.Writer) (status, err error) {
+func (p *process) runSandbox(program *RealProgram, out io.Writer) (status, err error) {
 	root, err := os.MkdirTemp("", "pod")
 	if err != nil {
 		return nil, err
@@ -67,7 +67,7 @@ func (p *process) runSandbox(program *Program, out io.Writer) (status, err error
 	}
 	stopSync := p.syncSecrets(files, &program.Pod)
 	defer stopSync()
-	box, err := sandbox.Create(p.specOf(program, root, out))
+	box, err := sandbox.CreateSandbox(p.specOf(program, root, out))
 	if err != nil {
 		return nil, err
 	}
@@ -88,7 +88,7 @@ func (p *process) runSandbox(program *Program, out io.Writer) (status, err error
 	return status, err
 }
 
-func (p *process) specOf(program *Program, root string, out io.Writer) *sandbox.Spec {
+func (p *process) specOf(program *RealProgram, root string, out io.Writer) *sandbox.SandboxSpec {
 	pod := &program.Pod
 	env := map[string]string{"HOSTNAME": "pod", "HOME": "/home/nonroot", "PATH": "/usr/local/bin:/usr/bin:/bin"}
 	if !p.run.options.StreamedLists {
@@ -96,7 +96,7 @@ func (p *process) specOf(program *Program, root string, out io.Writer) *sandbox.
 	}
 	maps.Copy(env, pod.Env)
 	env["KUBERNETES_SERVICE_HOST"], env["KUBERNETES_SERVICE_PORT"] = apiHost, strconv.Itoa(apiPort(pod))
-	spec := &sandbox.Spec{
+	spec := &sandbox.SandboxSpec{
 		Root: root, Program: program.Binary, Args: append([]string{cmp.Or(pod.Command, p.name)}, pod.Args...),
 		WorkingDir: filepath.Join("/", pod.WorkingDir), Hostname: env["HOSTNAME"], Output: out,
 	}
@@ -107,7 +107,7 @@ func (p *process) specOf(program *Program, root string, out io.Writer) *sandbox.
 }
 
 // serveAPI serves the engine as the API server inside a pod.
-func (p *process) serveAPI(box *sandbox.Process, port int) (*http.Server, error) {
+func (p *process) serveAPI(box *sandbox.SandboxProcess, port int) (*http.Server, error) {
 	pair, err := tls.X509KeyPair(p.run.cluster.certificate, p.run.cluster.key)
 	if err != nil {
 		return nil, err

@@ -10,9 +10,9 @@ import (
 )
 
 func TestTheAPIServerLeavesPort443ToAWebhook(t *testing.T) {
-	p := &process{run: &run{options: &lockstep.Options{}}}
+	p := &process{run: &realRun{options: &lockstep.Options{}}}
 	for own, want := range map[string]string{"9443": "443", "443": "10443"} {
-		program := &Program{Pod: lockstep.Pod{Services: map[string]string{"hooks.system.svc:443": own}}}
+		program := &RealProgram{Pod: lockstep.Pod{Services: map[string]string{"hooks.system.svc:443": own}}}
 		if env := p.specOf(program, "", nil).Env; !slices.Contains(env, "KUBERNETES_SERVICE_PORT="+want) {
 			t.Errorf("with a webhook on %s: want the port %s, found %q", own, want, env)
 		}

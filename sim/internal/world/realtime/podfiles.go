@@ -13,7 +13,7 @@ import (
 )
 
 // writeFiles fills the root directory of a pod: first its image, then its mounts.
-func (c *Cluster) writeFiles(root *os.Root, program *Program) error {
+func (c *Cluster) writeFiles(root *os.Root, program *RealProgram) error {
 	pod, certificate, key := &program.Pod, string(c.certificate), string(c.key)
 	for name, source := range pod.Image {
 		if !filepath.IsAbs(source) {

@@ -16,7 +16,7 @@ import (
 // A process is one life of an operator in its pod, or of a controller of the cluster in this process. It implements
 // lockstep.Host.
 type process struct {
-	run  *run
+	run  *realRun
 	name string
 	ctx  context.Context //nolint:containedctx // it lives as long as the process
 	kill context.CancelFunc
@@ -24,13 +24,13 @@ type process struct {
 	up     chan struct{}
 	markUp func()
 	// sandbox is set while a pod runs.
-	sandbox atomic.Pointer[sandbox.Process]
+	sandbox atomic.Pointer[sandbox.SandboxProcess]
 }
 
 // startTimeout bounds the time for which the run's clock waits for the first request of a process.
 const startTimeout = 30 * time.Second
 
-func (r *run) start(name string, args []string) *process {
+func (r *realRun) start(name string, args []string) *process {
 	p := &process{run: r, name: name, up: make(chan struct{})}
 	p.markUp = sync.OnceFunc(func() { close(p.up) })
 	p.ctx, p.kill = context.WithCancel(r.ctx)

@@ -13,18 +13,18 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A run drives one world. As the engine requires, one goroutine handles everything that arrives. A run implements
+// A realRun drives one world. As the engine requires, one goroutine handles everything that arrives. A run implements
 // realserver.Host.
-type run struct {
+type realRun struct {
 	cluster *Cluster
 	plane   *realserver.Plane
 	options *lockstep.Options
 	ctx     context.Context //nolint:containedctx // it lives as long as the run
 	cancel  context.CancelCauseFunc
 
-	api    *realserver.API
+	api    *realserver.ServerAPI
 	engine lockstep.Engine
-	world  *world.World
+	world  *world.SimulatedCluster
 	clock  *clock
 	// exchanges holds the requests that await their answer, and the open watches.
 	exchanges map[uint64]*exchange
@@ -40,20 +40,20 @@ type run struct {
 	wake      chan struct{}
 }
 
-func newRun(c *Cluster, plane *realserver.Plane, o *lockstep.Options) *run {
-	r := &run{cluster: c, plane: plane, options: o, exchanges: map[uint64]*exchange{}, processes: map[string]*process{}, wake: make(chan struct{}, 1)}
+func newRun(c *Cluster, plane *realserver.Plane, o *lockstep.Options) *realRun {
+	r := &realRun{cluster: c, plane: plane, options: o, exchanges: map[uint64]*exchange{}, processes: map[string]*process{}, wake: make(chan struct{}, 1)}
 	r.ctx, r.cancel = context.WithCancelCause(c.ctx)
 	return r
 }
 
 // close kills the processes and waits for them.
-func (r *run) close() {
+func (r *realRun) close() {
 	r.cancel(nil)
 	r.ended.Wait()
 }
 
 // Elapsed implements engine.Clock. The CRDs are installed before there is an engine.
-func (r *run) Elapsed() time.Duration {
+func (r *realRun) Elapsed() time.Duration {
 	if r.world == nil {
 		return 0
 	}
@@ -61,10 +61,10 @@ func (r *run) Elapsed() time.Duration {
 }
 
 // Wall implements engine.Clock.
-func (*run) Wall() time.Time { return time.Now() }
+func (*realRun) Wall() time.Time { return time.Now() }
 
 // Post implements realserver.Host.
-func (r *run) Post(f func()) {
+func (r *realRun) Post(f func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.posted = append(r.posted, f)
@@ -75,14 +75,14 @@ func (r *run) Post(f func()) {
 }
 
 // Step implements realserver.Host.
-func (r *run) Step(p engine.Point, f func() engine.Outcome) { r.world.Engine.After(p, 0, f) }
+func (r *realRun) Step(p engine.Point, f func() engine.Outcome) { r.world.Engine.After(p, 0, f) }
 
 // Fail implements realserver.Host.
-func (r *run) Fail(err error) { r.cancel(err) }
+func (r *realRun) Fail(err error) { r.cancel(err) }
 
-func (r *run) failure() error { return context.Cause(r.ctx) }
+func (r *realRun) failure() error { return context.Cause(r.ctx) }
 
-func (r *run) takePosted() (posted []func()) {
+func (r *realRun) takePosted() (posted []func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	posted, r.posted = r.posted, nil
@@ -90,7 +90,7 @@ func (r *run) takePosted() (posted []func()) {
 }
 
 // loop drives the engine until the scenario has ended.
-func (r *run) loop() error {
+func (r *realRun) loop() error {
 	r.clock = newClock(r.cluster.Pace, r.world.Engine.Trace(), r.cluster.Stepped, r.cpuTime)
 	for r.failure() == nil {
 		turn := r.turn()
@@ -114,7 +114,7 @@ func (r *run) loop() error {
 }
 
 // turn passes the arrivals to the engine, and carries out its actions.
-func (r *run) turn() lockstep.Turn {
+func (r *realRun) turn() lockstep.Turn {
 	r.busySince.Store(time.Now().UnixNano())
 	turn := r.engine.Quiesced(r.clock.now(), r.arrivals)
 	r.busySince.Store(0)
@@ -139,14 +139,14 @@ func (r *run) turn() lockstep.Turn {
 	return turn
 }
 
-func (r *run) process(name string) *process {
+func (r *realRun) process(name string) *process {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.processes[name]
 }
 
 // cpuTime returns the processor time of the operators that run.
-func (r *run) cpuTime() (used time.Duration) {
+func (r *realRun) cpuTime() (used time.Duration) {
 	for name := range r.cluster.Programs {
 		if p := r.process(name); p != nil {
 			if s := p.sandbox.Load(); s != nil {
@@ -158,7 +158,7 @@ func (r *run) cpuTime() (used time.Duration) {
 }
 
 // allow grants the permissions that the scenario adds to those of every process.
-func (r *run) allow() error {
+func (r *realRun) allow() error {
 	rbac := r.cluster.Story.Given.RBAC
 	if !rbac.Enforced() || len(rbac.Allow) == 0 {
 		return nil

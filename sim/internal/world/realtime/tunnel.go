@@ -20,7 +20,7 @@ import (
 type tunnel struct {
 	listener net.Listener
 	server   *http.Server
-	serves   atomic.Pointer[run]
+	serves   atomic.Pointer[realRun]
 	// lastCall is when the API server last sent something to a webhook, in Unix nanoseconds.
 	lastCall atomic.Int64
 }
@@ -70,7 +70,7 @@ func (t *tunnel) Write(data []byte) (int, error) {
 var errNoPod = errors.New("no pod serves this address")
 
 // dial connects to the pod behind the address of a request, which is that of a Service. r may be nil.
-func (r *run) dial(req *http.Request) (net.Conn, error) {
+func (r *realRun) dial(req *http.Request) (net.Conn, error) {
 	host, port, err := net.SplitHostPort(req.RequestURI)
 	if r == nil || err != nil {
 		return nil, errNoPod

@@ -15,8 +15,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// A Process is the supervisor of a sandbox, and the program that it starts.
-type Process struct {
+// A SandboxProcess is the supervisor of a sandbox, and the program that it starts.
+type SandboxProcess struct {
 	cmd     *exec.Cmd
 	mu      sync.Mutex // one request at a time on control
 	control *net.UnixConn
@@ -33,9 +33,9 @@ const (
 // nonRoot is the user and group of the program, as in distroless images.
 const nonRoot = 65532
 
-// Create prepares a sandbox. The program runs only after Start, so that the caller can listen first. The caller must
+// CreateSandbox prepares a sandbox. The program runs only after Start, so that the caller can listen first. The caller must
 // call Wait.
-func Create(s *Spec) (*Process, error) {
+func CreateSandbox(s *SandboxSpec) (*SandboxProcess, error) {
 	spec, err := json.Marshal(s)
 	if err != nil {
 		return nil, err
@@ -51,7 +51,7 @@ func Create(s *Spec) (*Process, error) {
 		theirs.Close()
 		return nil, err
 	}
-	p := &Process{control: control.(*net.UnixConn), cmd: &exec.Cmd{
+	p := &SandboxProcess{control: control.(*net.UnixConn), cmd: &exec.Cmd{
 		Path: "/proc/self/exe", Args: []string{supervisorName, string(spec)}, Env: []string{}, Stdout: s.Output, Stderr: s.Output, ExtraFiles: []*os.File{theirs},
 		SysProcAttr: &syscall.SysProcAttr{
 			Pdeathsig: syscall.SIGKILL, Setsid: true,
@@ -65,33 +65,33 @@ func Create(s *Spec) (*Process, error) {
 	theirs.Close()
 	if err != nil {
 		control.Close()
-		return nil, fmt.Errorf("%w: %w", ErrUnavailable, err)
+		return nil, fmt.Errorf("%w: %w", ErrNoSandbox, err)
 	}
 	if _, _, err := p.answer(); err != nil {
 		p.Kill()
 		_ = p.Wait() // the supervisor has already said what failed
-		return nil, fmt.Errorf("%w: %w", ErrUnavailable, err)
+		return nil, fmt.Errorf("%w: %w", ErrNoSandbox, err)
 	}
 	return p, nil
 }
 
 // Start starts the program.
-func (p *Process) Start() error {
+func (p *SandboxProcess) Start() error {
 	_, _, err := p.ask(requestStart)
 	return err
 }
 
 // Wait waits until the program has ended and its output is written. The error has the program's exit code.
-func (p *Process) Wait() error {
+func (p *SandboxProcess) Wait() error {
 	defer p.control.Close()
 	return p.cmd.Wait()
 }
 
 // Kill ends the program and everything that it has started.
-func (p *Process) Kill() { _ = p.cmd.Process.Kill() } // fails if the program has ended
+func (p *SandboxProcess) Kill() { _ = p.cmd.Process.Kill() } // fails if the program has ended
 
 // Listen listens on a loopback address inside the sandbox.
-func (p *Process) Listen(address [4]byte, port int) (net.Listener, error) {
+func (p *SandboxProcess) Listen(address [4]byte, port int) (net.Listener, error) {
 	_, socket, err := p.ask(requestSocket)
 	if err != nil {
 		return nil, err
@@ -105,7 +105,7 @@ func (p *Process) Listen(address [4]byte, port int) (net.Listener, error) {
 }
 
 // Dial connects to a port of the program.
-func (p *Process) Dial(port int) (net.Conn, error) {
+func (p *SandboxProcess) Dial(port int) (net.Conn, error) {
 	_, socket, err := p.ask(requestSocket)
 	if err != nil {
 		return nil, err
@@ -118,13 +118,13 @@ func (p *Process) Dial(port int) (net.Conn, error) {
 }
 
 // CPUTime returns the processor time that the program has used, or 0 if it does not run.
-func (p *Process) CPUTime() time.Duration {
+func (p *SandboxProcess) CPUTime() time.Duration {
 	result, _, _ := p.ask(requestCPU) // the result is empty after an error
 	used, _ := time.ParseDuration(result)
 	return used
 }
 
-func (p *Process) ask(request byte) (result string, socket *os.File, _ error) {
+func (p *SandboxProcess) ask(request byte) (result string, socket *os.File, _ error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if _, err := p.control.Write([]byte{request}); err != nil {
@@ -134,7 +134,7 @@ func (p *Process) ask(request byte) (result string, socket *os.File, _ error) {
 }
 
 // answer reads an answer of the supervisor, and the socket that comes with it, if any.
-func (p *Process) answer() (result string, socket *os.File, _ error) {
+func (p *SandboxProcess) answer() (result string, socket *os.File, _ error) {
 	text, rights := make([]byte, 4096), make([]byte, unix.CmsgSpace(4))
 	n, m, _, _, err := p.control.ReadMsgUnix(text, rights)
 	if err != nil {

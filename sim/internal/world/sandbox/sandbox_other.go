@@ -7,26 +7,26 @@ import (
 	"time"
 )
 
-// A Process is a sandbox. This system has none.
-type Process struct{}
+// A SandboxProcess is a sandbox. This system has none.
+type SandboxProcess struct{}
 
-// Create fails with ErrUnavailable.
-func Create(*Spec) (*Process, error) { return nil, ErrUnavailable }
+// CreateSandbox fails with ErrNoSandbox.
+func CreateSandbox(*SandboxSpec) (*SandboxProcess, error) { return nil, ErrNoSandbox }
 
-// Start fails with ErrUnavailable.
-func (*Process) Start() error { return ErrUnavailable }
+// Start fails with ErrNoSandbox.
+func (*SandboxProcess) Start() error { return ErrNoSandbox }
 
-// Wait fails with ErrUnavailable.
-func (*Process) Wait() error { return ErrUnavailable }
+// Wait fails with ErrNoSandbox.
+func (*SandboxProcess) Wait() error { return ErrNoSandbox }
 
 // Kill does nothing.
-func (*Process) Kill() {}
+func (*SandboxProcess) Kill() {}
 
 // CPUTime returns 0.
-func (*Process) CPUTime() time.Duration { return 0 }
+func (*SandboxProcess) CPUTime() time.Duration { return 0 }
 
-// Listen fails with ErrUnavailable.
-func (*Process) Listen([4]byte, int) (net.Listener, error) { return nil, ErrUnavailable }
+// Listen fails with ErrNoSandbox.
+func (*SandboxProcess) Listen([4]byte, int) (net.Listener, error) { return nil, ErrNoSandbox }
 
-// Dial fails with ErrUnavailable.
-func (*Process) Dial(int) (net.Conn, error) { return nil, ErrUnavailable }
+// Dial fails with ErrNoSandbox.
+func (*SandboxProcess) Dial(int) (net.Conn, error) { return nil, ErrNoSandbox }

@@ -24,8 +24,8 @@ func TestAProgramListensBelowPort1024(t *testing.T) {
 		t.Fatal(err)
 	}
 	var out strings.Builder
-	box, err := Create(&Spec{Root: t.TempDir(), Program: self, Args: []string{"test", "-test.run=^" + t.Name() + "$"}, Env: []string{lowPort + "=127.0.0.1:80"}, Hostname: "pod", Output: &out})
-	if errors.Is(err, ErrUnavailable) {
+	box, err := CreateSandbox(&SandboxSpec{Root: t.TempDir(), Program: self, Args: []string{"test", "-test.run=^" + t.Name() + "$"}, Env: []string{lowPort + "=127.0.0.1:80"}, Hostname: "pod", Output: &out})
+	if errors.Is(err, ErrNoSandbox) {
 		t.Skip(err)
 	} else if err == nil {
 		err = errors.Join(box.Start(), box.Wait())

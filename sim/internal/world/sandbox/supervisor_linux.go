@@ -33,7 +33,7 @@ func init() {
 // supervise answers requests until vmreplay goes away. It exits with the program's status.
 func supervise(spec string) {
 	unix.CloseOnExec(controlFD)
-	var s Spec
+	var s SandboxSpec
 	err := json.Unmarshal([]byte(spec), &s)
 	if err == nil {
 		err = s.enter()
@@ -78,7 +78,7 @@ func reply(result string, err error, fds ...int) {
 }
 
 // enter builds the container around the calling process.
-func (s *Spec) enter() error {
+func (s *SandboxSpec) enter() error {
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
 		return os.NewSyscallError("mount", err)
 	}
@@ -135,7 +135,7 @@ func raiseLoopback() error {
 
 // start starts the program without the capabilities to undo the mounts or leave its root. As in a container, the program
 // may listen below port 1024. The sysctl for that is read-only if vmreplay itself runs in a container.
-func (s *Spec) start() (pid int, _ error) {
+func (s *SandboxSpec) start() (pid int, _ error) {
 	if err := errors.Join(
 		unix.Prctl(unix.PR_CAP_AMBIENT, unix.PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0),
 		unix.Prctl(unix.PR_CAP_AMBIENT, unix.PR_CAP_AMBIENT_RAISE, unix.CAP_NET_BIND_SERVICE, 0, 0),

@@ -13,8 +13,8 @@ import (
 
 const ifOptional = "; if that is meant, add optional: true to it"
 
-// An Input is something that an answer in the project file supplies to the operator.
-type Input struct {
+// An AnswerInput is something that an answer in the project file supplies to the operator.
+type AnswerInput struct {
 	Pos  story.Pos
 	What string
 	// Name is what the operator would ask for, or "".
@@ -23,7 +23,7 @@ type Input struct {
 }
 
 // AddInputs records which inputs a run has used.
-func (r *Review) AddInputs(inputs []Input, run *simrun.Result) {
+func (r *Review) AddInputs(inputs []AnswerInput, run *simrun.Result) {
 	if run.Status != simrun.Judged {
 		return
 	}

@@ -36,7 +36,7 @@ func Profile() *profile.Profile {
 }
 
 // realScenarios converts the scenarios of the models for the real controller.
-func realScenarios() (converted []profile.Scenario) {
+func realScenarios() (converted []profile.ProfileScenario) {
 	for _, m := range models() {
 		all, err := m.Scenarios()
 		if err != nil {

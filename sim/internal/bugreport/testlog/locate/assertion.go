@@ -13,25 +13,25 @@ import (
 type Assertion struct {
 	Text string
 	// Lines holds the failing line and its nearest callers, as far as they are in the checkout.
-	Lines []Line
+	Lines []LocatedLine
 	// HasMoved reports that the checkout has something else at these lines than the log's commit had.
 	HasMoved bool
 	// isNamed reports that the first line is the one that the message names, and not one of its stack.
 	isNamed  bool
-	checkout *Checkout
+	checkout *Modules
 }
 
-// A Line is in one of Files. There are several if the log has only the base name of a helper's file.
-type Line struct {
+// A LocatedLine is in one of Files. There are several if the log has only the base name of a helper's file.
+type LocatedLine struct {
 	Files  []string
 	Number int
 }
 
-func (l Line) String() string {
+func (l LocatedLine) String() string {
 	if len(l.Files) > 1 {
-		return testlog.Place{File: path.Base(l.Files[0]), Line: l.Number}.String()
+		return testlog.LogPlace{File: path.Base(l.Files[0]), Line: l.Number}.String()
 	}
-	return testlog.Place{File: l.Files[0], Line: l.Number}.String()
+	return testlog.LogPlace{File: l.Files[0], Line: l.Number}.String()
 }
 
 // maxLines bounds Assertion.Lines. Each further caller is one more line that may have moved.
@@ -44,7 +44,7 @@ var (
 )
 
 // Assertions returns the messages that may be the failure, the likeliest first.
-func (t *Test) Assertions() []*Assertion {
+func (t *LocatedTest) Assertions() []*Assertion {
 	var certain, possible, moved []*Assertion
 	for _, m := range t.Messages {
 		switch a := t.assertion(m); {
@@ -71,12 +71,14 @@ func (t *Test) Assertions() []*Assertion {
 	return possible
 }
 
-func (t *Test) assertion(m *testlog.Message) *Assertion {
+func (t *LocatedTest) assertion(m *testlog.Message) *Assertion {
 	a := &Assertion{Text: m.Text, checkout: t.Checkout}
-	for _, p := range append([]testlog.Place{m.Place}, m.Stack...) {
+	for _, p := range append([]testlog.LogPlace{m.Place}, m.Stack...) {
 		l := t.line(p)
 		if len(l.Files) == 0 || len(a.Lines) == maxLines ||
-			slices.ContainsFunc(a.Lines, func(known Line) bool { return known.Number == l.Number && slices.Contains(known.Files, l.Files[0]) }) {
+			slices.ContainsFunc(a.Lines, func(known LocatedLine) bool {
+				return known.Number == l.Number && slices.Contains(known.Files, l.Files[0])
+			}) {
 			continue
 		}
 		mayPanic := a.Lines == nil && p != m.Place // any line can
@@ -86,17 +88,17 @@ func (t *Test) assertion(m *testlog.Message) *Assertion {
 	return a
 }
 
-func (t *Test) line(p testlog.Place) Line {
+func (t *LocatedTest) line(p testlog.LogPlace) LocatedLine {
 	files, own := t.Checkout.filesFor(p.File), path.Join(t.Dir, path.Base(p.File))
 	if slices.Contains(t.Checkout.tests[t.Dir], own) {
 		files = []string{own}
 	} else if strings.HasSuffix(p.File, "_test.go") { // those of other packages are not in the binary
 		files = nil
 	}
-	return Line{files, p.Line}
+	return LocatedLine{files, p.Line}
 }
 
-func (t *Test) calls(l Line, fits func(name string) bool) bool {
+func (t *LocatedTest) calls(l LocatedLine, fits func(name string) bool) bool {
 	return slices.ContainsFunc(l.Files, func(file string) bool {
 		c, ok := t.Checkout.parse(file).calls[l.Number]
 		return ok && fits(c.name)
@@ -104,7 +106,7 @@ func (t *Test) calls(l Line, fits func(name string) bool) bool {
 }
 
 // isShifted reports whether a line is now in another test, or its file declares the spec elsewhere than the log says.
-func (t *Test) isShifted(l Line) bool {
+func (t *LocatedTest) isShifted(l LocatedLine) bool {
 	if declared := t.line(t.Declared); slices.Equal(declared.Files, l.Files) &&
 		slices.ContainsFunc(t.declarations, func(d *declaration) bool { return !d.isComputed }) && !t.calls(declared, nodeCall.MatchString) {
 		return true
@@ -113,7 +115,7 @@ func (t *Test) isShifted(l Line) bool {
 }
 
 // Matches reports whether a failure is this one. places holds its line and its stack, relative to the checkout.
-func (a *Assertion) Matches(message string, places []testlog.Place) bool {
+func (a *Assertion) Matches(message string, places []testlog.LogPlace) bool {
 	if a.Lines == nil || len(places) == 0 { // a crash has no places
 		return a.HasText(message) && (a.Text != "" || a.Lines == nil)
 	}
@@ -122,7 +124,7 @@ func (a *Assertion) Matches(message string, places []testlog.Place) bool {
 		if i == 0 && a.isNamed {
 			among = places[:1]
 		}
-		if !slices.ContainsFunc(among, func(p testlog.Place) bool {
+		if !slices.ContainsFunc(among, func(p testlog.LogPlace) bool {
 			return slices.Contains(l.Files, p.File) && (a.HasMoved || a.checkout.isOneCall(p.File, p.Line, l.Number))
 		}) {
 			return false
@@ -132,7 +134,7 @@ func (a *Assertion) Matches(message string, places []testlog.Place) bool {
 }
 
 // isOneCall reports whether two lines belong to one chain of calls, such as Eventually and its Should.
-func (c *Checkout) isOneCall(file string, a, b int) bool {
+func (c *Modules) isOneCall(file string, a, b int) bool {
 	calls := c.parse(file).calls
 	return a == b || calls[a].start != 0 && calls[a].start == calls[b].start
 }

@@ -1,4 +1,4 @@
-// Package locate finds the test and the lines that a testlog.Failure names in a checkout. It only parses the source, so it
+// Package locate finds the test and the lines that a testlog.LoggedFailure names in a checkout. It only parses the source, so it
 // answers before any build. The log may be from another machine and from an earlier commit.
 package locate
 
@@ -16,8 +16,8 @@ import (
 	"golang.org/x/mod/modfile"
 )
 
-// A Checkout is a folder with Go modules. All other paths are relative to Root, and have slashes.
-type Checkout struct {
+// A Modules is a folder with Go modules. All other paths are relative to Root, and have slashes.
+type Modules struct {
 	Root string
 	// files holds the Go files by their base names, and tests the test files by their folders.
 	files, tests map[string][]string
@@ -29,7 +29,7 @@ type Checkout struct {
 }
 
 // Open lists the files of the module around a folder, with the modules below that.
-func Open(dir string) (*Checkout, error) {
+func Open(dir string) (*Modules, error) {
 	dir, err := filepath.Abs(dir)
 	if err == nil {
 		dir, err = filepath.EvalSymlinks(dir)
@@ -37,7 +37,7 @@ func Open(dir string) (*Checkout, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Checkout{Root: dir, files: map[string][]string{}, tests: map[string][]string{}, modules: map[string]string{}, parsed: map[string]*source{}}
+	c := &Modules{Root: dir, files: map[string][]string{}, tests: map[string][]string{}, modules: map[string]string{}, parsed: map[string]*source{}}
 	for !slices.ContainsFunc([]string{"go.mod", "go.work", ".git"}, func(name string) bool {
 		_, err := os.Stat(c.Path(name))
 		return err == nil
@@ -51,7 +51,7 @@ func Open(dir string) (*Checkout, error) {
 	return c, fs.WalkDir(os.DirFS(c.Root), ".", c.add)
 }
 
-func (c *Checkout) add(file string, d fs.DirEntry, err error) error {
+func (c *Modules) add(file string, d fs.DirEntry, err error) error {
 	switch name := path.Base(file); {
 	case file == ".":
 		return err
@@ -67,7 +67,7 @@ func (c *Checkout) add(file string, d fs.DirEntry, err error) error {
 	return nil
 }
 
-func (c *Checkout) findSharedSpecs() (all []*declaration) {
+func (c *Modules) findSharedSpecs() (all []*declaration) {
 	for name, files := range c.files {
 		for _, file := range files {
 			if !strings.HasSuffix(name, "_test.go") && bytes.Contains(c.read(file), []byte("onsi/ginkgo")) {
@@ -79,18 +79,18 @@ func (c *Checkout) findSharedSpecs() (all []*declaration) {
 }
 
 // HasTests reports whether a folder has test files.
-func (c *Checkout) HasTests(dir string) bool { return c.tests[dir] != nil }
+func (c *Modules) HasTests(dir string) bool { return c.tests[dir] != nil }
 
 // Path returns the absolute path of a file.
-func (c *Checkout) Path(file string) string { return filepath.Join(c.Root, file) }
+func (c *Modules) Path(file string) string { return filepath.Join(c.Root, file) }
 
-func (c *Checkout) read(file string) []byte {
+func (c *Modules) read(file string) []byte {
 	text, _ := os.ReadFile(c.Path(file)) // the build reports a file that it needs and cannot read
 	return text
 }
 
 // moduleOf returns the folder of the module that has a package.
-func (c *Checkout) moduleOf(dir string) string {
+func (c *Modules) moduleOf(dir string) string {
 	for dir != "." && c.modules[dir] == "" {
 		dir = path.Dir(dir)
 	}
@@ -98,7 +98,7 @@ func (c *Checkout) moduleOf(dir string) string {
 }
 
 // affinity returns how well a path of the log fits one of the checkout, or 0. One must end with the other.
-func (c *Checkout) affinity(logged, own string) int {
+func (c *Modules) affinity(logged, own string) int {
 	module := c.moduleOf(own)
 	inModule := strings.TrimPrefix(own+"/", module+"/")
 	logged = "/" + path.Clean(logged)
@@ -114,7 +114,7 @@ func (c *Checkout) affinity(logged, own string) int {
 }
 
 // best returns the paths that fit a path of the log best.
-func (c *Checkout) best(logged string, paths []string) (found []string) {
+func (c *Modules) best(logged string, paths []string) (found []string) {
 	highest := 1
 	for _, own := range paths {
 		if a := c.affinity(logged, own); a > highest {
@@ -127,7 +127,7 @@ func (c *Checkout) best(logged string, paths []string) (found []string) {
 }
 
 // filesFor returns the files that a path of the log may stand for. Package testing prints only base names.
-func (c *Checkout) filesFor(logged string) []string {
+func (c *Modules) filesFor(logged string) []string {
 	if strings.Contains(logged, "@v") || strings.Contains(logged, "/vendor/") {
 		return nil
 	}

@@ -33,12 +33,12 @@ func TestA(t *testing.T) {
 }`)},
 }
 
-func find(t *testing.T, text string) ([]*Test, error) {
+func find(t *testing.T, text string) ([]*LocatedTest, error) {
 	t.Helper()
 	dir := t.TempDir()
 	os.CopyFS(dir, module)
 	c, err := Open(dir + "/util")
-	var log testlog.Log
+	var log testlog.TestLog
 	if log.Add("ci.log", strings.NewReader(text)); err != nil || len(log.Failures) != 1 {
 		t.Fatal(err, log)
 	}
@@ -74,7 +74,7 @@ func TestAmong(t *testing.T) {
 	for logged, want := range map[string]string{
 		"A cart is paid [v2] [slow]": names[1], `A cart is "new" [slow]`: names[2], "bag is full": names[3], "is full": "", "A cart is full of it": "",
 	} {
-		if got, err := (&Test{Failure: testlog.Failure{Kind: testlog.Spec, Name: logged}}).Among(names); got != want || (err != nil) != (want == "") {
+		if got, err := (&LocatedTest{LoggedFailure: testlog.LoggedFailure{Kind: testlog.Spec, Name: logged}}).Among(names); got != want || (err != nil) != (want == "") {
 			t.Errorf("%q: got %q, %v, want %q", logged, got, err, want)
 		}
 	}
@@ -84,13 +84,13 @@ func TestMatches(t *testing.T) {
 	spec := func(declared int, at string) string {
 		return fmt.Sprintf("• [FAILED] [1.0 seconds]\nA cart [It] is paid\n/ci/shop/a_test.go:%d\n[FAILED] cart-bcdfg is unpaid after 1.2s\nIn [It] at: /ci/%s", declared, at)
 	}
-	at := func(line int) []testlog.Place {
-		return []testlog.Place{{File: "util/u.go", Line: 2}, {File: "shop/a_test.go", Line: line}}
+	at := func(line int) []testlog.LogPlace {
+		return []testlog.LogPlace{{File: "util/u.go", Line: 2}, {File: "shop/a_test.go", Line: line}}
 	}
 	const same, helper = "cart-x7k2p is unpaid after 1s", "util/u.go:2\nFull Stack Trace\n/ci/shop/a_test.go:5 +0x1"
 	for i, c := range []struct {
 		log, message    string
-		places          []testlog.Place
+		places          []testlog.LogPlace
 		matches, isMove bool
 	}{
 		{spec(4, "shop/a_test.go:7"), "other", at(7)[1:], true, false},
@@ -102,7 +102,7 @@ func TestMatches(t *testing.T) {
 		{spec(4, "shop/a_test.go:8"), same, at(7)[1:], true, true},
 		{spec(2, "shop/a_test.go:5"), same, at(7)[1:], true, true},
 		{spec(2, "shop/a_test.go:5"), "other", at(5)[1:], false, true},
-		{"--- FAIL: TestA (1s)\n  b_test.go:4: late\n  b_test.go:3: step", "", []testlog.Place{{File: "mall/b_test.go", Line: 4}}, true, false},
+		{"--- FAIL: TestA (1s)\n  b_test.go:4: late\n  b_test.go:3: step", "", []testlog.LogPlace{{File: "mall/b_test.go", Line: 4}}, true, false},
 	} {
 		found, err := find(t, c.log)
 		if err != nil {

@@ -25,7 +25,7 @@ func folded(name string) string {
 }
 
 // Among returns the test's exact name, given the names that its binary has.
-func (t *Test) Among(names []string) (string, error) {
+func (t *LocatedTest) Among(names []string) (string, error) {
 	own := folded(t.Name)
 	rules := []func(string) bool{func(name string) bool { return name == t.Name }}
 	if t.Kind == testlog.Spec {
@@ -46,11 +46,11 @@ func (t *Test) Among(names []string) (string, error) {
 			return "", fmt.Errorf("%s: expected one spec for %q, found %d: pass more of the log, with the spec's full text, such as:%s", t.Origin, t.Name, len(found), listed(found))
 		}
 	}
-	return "", gone(&t.Failure, Pattern(t.Dir), names)
+	return "", gone(&t.LoggedFailure, Pattern(t.Dir), names)
 }
 
 // gone returns the error for a test that is not among the names of a package or a checkout.
-func gone(f *testlog.Failure, where string, names []string) error {
+func gone(f *testlog.LoggedFailure, where string, names []string) error {
 	text := fmt.Sprintf("%s: expected the test %q in %s, found none: check out the commit of the log, or correct the name in the log", f.Origin, f.Name, where)
 	wanted, scores := trigrams(testlog.Unlabelled(f.Name)), map[string]float64{}
 	for _, name := range names {

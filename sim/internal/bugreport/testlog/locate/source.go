@@ -31,7 +31,7 @@ type call struct {
 
 // A declaration is a top-level Go test or a spec.
 type declaration struct {
-	kind     testlog.Kind
+	kind     testlog.FailureKind
 	file     string
 	from, to int
 	// texts holds the name of a Go test, or the literal texts of a spec and its containers.
@@ -66,7 +66,7 @@ var (
 	specCall      = regexp.MustCompile(`^[FPX]?(It|Specify|Entry)$`)
 )
 
-func (c *Checkout) parse(file string) *source {
+func (c *Modules) parse(file string) *source {
 	if s := c.parsed[file]; s != nil {
 		return s
 	}
@@ -96,7 +96,7 @@ type visitor struct {
 
 func (v *visitor) line(p token.Pos) int { return v.positions.Position(p).Line }
 
-func (v *visitor) declare(kind testlog.Kind, n ast.Node, texts ...string) *declaration {
+func (v *visitor) declare(kind testlog.FailureKind, n ast.Node, texts ...string) *declaration {
 	d := &declaration{kind: kind, file: v.file, from: v.line(n.Pos()), to: v.line(n.End()), texts: texts}
 	v.tests = append(v.tests, d)
 	return d

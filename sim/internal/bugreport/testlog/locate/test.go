@@ -13,10 +13,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/bugreport/testlog"
 )
 
-// A Test is a failure of the log in a package of the checkout.
-type Test struct {
-	testlog.Failure
-	Checkout *Checkout
+// A LocatedTest is a failure of the log in a package of the checkout.
+type LocatedTest struct {
+	testlog.LoggedFailure
+	Checkout *Modules
 	// Dir is the folder of the package, and Module that of its module.
 	Dir, Module string
 	// declarations may yield the test. around is the spec that has the failing line, if the log names none.
@@ -27,9 +27,9 @@ type Test struct {
 // ErrNoSpec means that the failure is that of a Ginkgo suite as a whole.
 var ErrNoSpec = errors.New("pass the part of the log that names a failed spec, or search all specs with vmreplay test --for 1m")
 
-// Find returns a Test for each package that the failure may be in. dir, if not empty, is the user's choice.
-func (c *Checkout) Find(failure *testlog.Failure, dir string) ([]*Test, error) {
-	t := Test{Failure: *failure, Checkout: c}
+// Find returns a LocatedTest for each package that the failure may be in. dir, if not empty, is the user's choice.
+func (c *Modules) Find(failure *testlog.LoggedFailure, dir string) ([]*LocatedTest, error) {
+	t := LocatedTest{LoggedFailure: *failure, Checkout: c}
 	if t.Name == "" {
 		if t.around = c.specAround(failure); t.around == nil {
 			return nil, fmt.Errorf("%s: expected the name of a spec, or a line within one, found neither: %w", t.Origin, ErrNoSpec)
@@ -49,9 +49,9 @@ func (c *Checkout) Find(failure *testlog.Failure, dir string) ([]*Test, error) {
 	if found == nil {
 		found = t.in(named, true)
 	}
-	if found == nil && isCertain && c.mayHide(&t.Failure, named[0]) {
+	if found == nil && isCertain && c.mayHide(&t.LoggedFailure, named[0]) {
 		t.Dir, t.Module = named[0], c.moduleOf(named[0])
-		return []*Test{&t}, nil
+		return []*LocatedTest{&t}, nil
 	}
 	if found == nil { // the test may have moved
 		found = t.in(all, false)
@@ -70,7 +70,7 @@ func (c *Checkout) Find(failure *testlog.Failure, dir string) ([]*Test, error) {
 }
 
 // in returns the test in those folders that declare it.
-func (t *Test) in(dirs []string, withComputed bool) (found []*Test) {
+func (t *LocatedTest) in(dirs []string, withComputed bool) (found []*LocatedTest) {
 	for _, dir := range dirs {
 		one := *t
 		one.Dir, one.Module = dir, t.Checkout.moduleOf(dir)
@@ -82,7 +82,7 @@ func (t *Test) in(dirs []string, withComputed bool) (found []*Test) {
 	return found
 }
 
-func (c *Checkout) declared(kind testlog.Kind, dirs ...string) (all []*declaration) {
+func (c *Modules) declared(kind testlog.FailureKind, dirs ...string) (all []*declaration) {
 	for _, dir := range dirs {
 		for _, file := range c.tests[dir] {
 			all = append(all, c.parse(file).tests...)
@@ -92,7 +92,7 @@ func (c *Checkout) declared(kind testlog.Kind, dirs ...string) (all []*declarati
 }
 
 // named narrows folders to those that the log points to.
-func (c *Checkout) named(f *testlog.Failure, dirs []string) []string {
+func (c *Modules) named(f *testlog.LoggedFailure, dirs []string) []string {
 	if found := c.best(f.Package, dirs); f.Package != "" && found != nil {
 		dirs = found
 	}
@@ -110,8 +110,8 @@ func (c *Checkout) named(f *testlog.Failure, dirs []string) []string {
 	return dirs
 }
 
-func placesOf(f *testlog.Failure) []testlog.Place {
-	all := []testlog.Place{f.Declared}
+func placesOf(f *testlog.LoggedFailure) []testlog.LogPlace {
+	all := []testlog.LogPlace{f.Declared}
 	for _, m := range f.Messages {
 		all = append(append(all, m.Stack...), m.Place)
 	}
@@ -119,7 +119,7 @@ func placesOf(f *testlog.Failure) []testlog.Place {
 }
 
 // mayHide reports whether a package may have a test that its test files do not show, so that only a build can tell.
-func (c *Checkout) mayHide(f *testlog.Failure, dir string) bool {
+func (c *Modules) mayHide(f *testlog.LoggedFailure, dir string) bool {
 	if slices.ContainsFunc(c.tests[dir], func(file string) bool { return c.parse(file).isBroken }) {
 		return true
 	} else if f.Kind == testlog.GoTest {
@@ -129,7 +129,7 @@ func (c *Checkout) mayHide(f *testlog.Failure, dir string) bool {
 		slices.ContainsFunc(c.sharedSpecs(), func(d *declaration) bool { return d.mayBe(f.Name) })
 }
 
-func (c *Checkout) specAround(f *testlog.Failure) *declaration {
+func (c *Modules) specAround(f *testlog.LoggedFailure) *declaration {
 	for _, p := range placesOf(f) {
 		for _, file := range c.filesFor(p.File) {
 			for _, d := range c.parse(file).tests {
@@ -143,12 +143,12 @@ func (c *Checkout) specAround(f *testlog.Failure) *declaration {
 }
 
 // RunsSpecs reports whether the test is the Go test that runs Ginkgo.
-func (t *Test) RunsSpecs() bool {
+func (t *LocatedTest) RunsSpecs() bool {
 	return slices.ContainsFunc(t.declarations, func(d *declaration) bool { return d.runsSpecs })
 }
 
 // Runners names the Go tests of the package that call RunSpecs, or all of them if a helper makes that call.
-func (t *Test) Runners() []string {
+func (t *LocatedTest) Runners() []string {
 	var all, certain []string
 	for _, d := range t.Checkout.declared(testlog.GoTest, t.Dir) {
 		if all = append(all, d.name()); d.runsSpecs {
@@ -162,7 +162,7 @@ func (t *Test) Runners() []string {
 }
 
 // Tags returns the build tags that the test's file needs, and for a spec also the file that runs Ginkgo.
-func (t *Test) Tags() (tags []string) {
+func (t *LocatedTest) Tags() (tags []string) {
 	needed := slices.Clone(t.declarations[:min(len(t.declarations), 1)])
 	if runners := slices.DeleteFunc(t.Checkout.declared(testlog.GoTest, t.Dir), func(d *declaration) bool { return !d.runsSpecs }); t.Kind == testlog.Spec && len(runners) == 1 {
 		needed = append(needed, runners[0])

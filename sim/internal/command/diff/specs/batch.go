@@ -19,7 +19,7 @@ import (
 type batch struct {
 	tester *tester
 	specs  []*spec
-	plan   suite.Plan
+	plan   suite.FaultPlan
 	runs   map[attempt]*run
 }
 
@@ -30,7 +30,7 @@ type attempt struct {
 
 // A run is one execution of a test binary.
 type run struct {
-	*suite.Result
+	*suite.SuiteResult
 	output suite.Tail
 	// traces holds the comparable form of each cluster's trace.
 	traces map[*engine.Trace]*engine.Trace
@@ -43,7 +43,7 @@ func (r *run) partsOf(s *spec) []*suite.TestRun {
 
 // newBatch adds what the specs need, apart from specs that fail, after which Ginkgo would skip the rest of their container.
 func (p *tester) newBatch(specs []*spec) *batch {
-	b := &batch{tester: p, runs: map[attempt]*run{}, plan: suite.Plan{KeepsPassed: true, KeepsTrace: true, KeepsPanics: true, FailsAny: true, MaxOperations: 10 * budget}}
+	b := &batch{tester: p, runs: map[attempt]*run{}, plan: suite.FaultPlan{KeepsPassed: true, KeepsTrace: true, KeepsPanics: true, FailsAny: true, MaxOperations: 10 * budget}}
 	for _, s := range p.specs {
 		isNeeded := s.state(changed.Head) != wire.Failed && slices.ContainsFunc(specs, func(later *spec) bool {
 			return slices.Contains(later.needs, s) && (later.isWidened || s.state(changed.Base) != wire.Failed)
@@ -104,7 +104,7 @@ func (b *batch) run(t *loop.T, side changed.Side, number uint64) *run {
 		if number == 0 {
 			sides = []changed.Side{side}
 		}
-		var cases []suite.Case
+		var cases []suite.Invocation
 		for _, one := range sides {
 			plan := b.plan
 			c := b.tester.builder.suites[one].Case(b.tester.Seed+number, &plan)
@@ -121,13 +121,13 @@ func (b *batch) run(t *loop.T, side changed.Side, number uint64) *run {
 }
 
 // simulate makes some runs, and counts their cost. An interrupted run is nil.
-func (c *comparison) simulate(t *loop.T, cases ...suite.Case) []*run {
+func (c *comparison) simulate(t *loop.T, cases ...suite.Invocation) []*run {
 	runs, errs := make([]*run, len(cases)), make([]error, len(cases))
 	var running sync.WaitGroup
 	for i, one := range cases {
 		runs[i] = &run{}
 		one.Stderr = &runs[i].output
-		if running.Go(func() { runs[i].Result, errs[i] = c.runConfined(t.Context(), one) }); c.Jobs < 2 {
+		if running.Go(func() { runs[i].SuiteResult, errs[i] = c.runConfined(t.Context(), one) }); c.Jobs < 2 {
 			running.Wait()
 		}
 	}
@@ -143,8 +143,8 @@ func (c *comparison) simulate(t *loop.T, cases ...suite.Case) []*run {
 	return runs
 }
 
-// runConfined is the races.Runner of all runs. They share their decoded CRDs.
-func (c *comparison) runConfined(ctx context.Context, one suite.Case) (*suite.Result, error) {
+// runConfined is the races.CaseRunner of all runs. They share their decoded CRDs.
+func (c *comparison) runConfined(ctx context.Context, one suite.Invocation) (*suite.SuiteResult, error) {
 	ctx, cancel := c.inTime(ctx)
 	defer cancel()
 	plan := *one.Plan

@@ -22,14 +22,14 @@ import (
 type builder struct {
 	*comparison
 	*binary
-	suites [2]*races.Suite
+	suites [2]*races.BuiltSuite
 	// onBase holds the tests of the base's binary, and rejections says why it lacks others.
 	onBase     []*declaration
 	rejections []message
 }
 
 // build builds one side's binary. The changed files in fromHead have the content of the working tree on either side.
-func (b *builder) build(ctx context.Context, side changed.Side, fromHead []string) (*races.Suite, error) {
+func (b *builder) build(ctx context.Context, side changed.Side, fromHead []string) (*races.BuiltSuite, error) {
 	place := b.placeOf(side)
 	root, files := b.code.Modules[place], map[string][]byte{}
 	sideOf := func(name string) changed.Side {
@@ -64,7 +64,7 @@ func (b *builder) build(ctx context.Context, side changed.Side, fromHead []strin
 		return nil, err
 	}
 	dir = filepath.Join(dir, b.dir)
-	return &races.Suite{
+	return &races.BuiltSuite{
 		Options: suite.Options{Seed: b.Seed, Start: b.start, Stuck: test.DefaultStuck},
 		Binary:  built, Dir: dir, Env: append(slices.Clip(b.sandbox.Env), "PWD="+dir), Module: suite.Module{Path: b.module.path, Dir: root},
 	}, os.MkdirAll(dir, 0o755)

@@ -15,7 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
 )
 
-// A specCase is the effect.Case of one spec or subtest.
+// A specCase is the effect.SharedCase of one spec or subtest.
 type specCase struct {
 	batch *batch
 	name  string
@@ -45,17 +45,17 @@ func (b *batch) compare(t *loop.T, s *spec) (found bool) {
 	return found
 }
 
-// Input implements effect.Case.
-func (c specCase) Input() effect.Input {
-	in := effect.Input{Source: effect.Spec, Text: c.name, Size: c.size}
+// Input implements effect.SharedCase.
+func (c specCase) Input() effect.CaseInput {
+	in := effect.CaseInput{Source: effect.Spec, Text: c.name, Size: c.size}
 	for _, f := range c.batch.plan.Faults[c.name] {
 		in.Faults = fmt.Sprintf("%s fails with %d", f.Point, refusal)
 	}
 	return in
 }
 
-// Run implements effect.Case.
-func (c specCase) Run(t *loop.T, side changed.Side, attempt uint64) *behaviour.Run {
+// Run implements effect.SharedCase.
+func (c specCase) Run(t *loop.T, side changed.Side, attempt uint64) *behaviour.Observation {
 	p, r := c.batch.tester, c.batch.run(t, side, attempt)
 	if r == nil {
 		return nil
@@ -64,9 +64,9 @@ func (c specCase) Run(t *loop.T, side changed.Side, attempt uint64) *behaviour.R
 	if part == nil || part.Failure == nil && part.State != wire.Passed || len(part.Faults) < len(c.batch.plan.Faults[c.name]) {
 		return nil
 	}
-	made := &behaviour.Run{
+	made := &behaviour.Observation{
 		Trace: &engine.Trace{}, Processes: []string{wire.ActorController}, Blocks: part.Blocks,
-		Outcomes: []behaviour.Outcome{{Name: "the " + string(part.Kind), Failed: part.Failure != nil, Message: p.failureOf([]*suite.TestRun{part})}},
+		Outcomes: []behaviour.Passing{{Name: "the " + string(part.Kind), Failed: part.Failure != nil, Message: p.failureOf([]*suite.TestRun{part})}},
 	}
 	if usesCluster(part) {
 		whole := *r.traceOf(clusterOf(part), p.byOperator)

@@ -46,7 +46,7 @@ func (p *tester) failRequests(t *loop.T) {
 }
 
 // requestBefore finds a request whose success has kept a test from a block, in the closest and then the shortest test.
-func (p *tester) requestBefore(block *changed.Block) (found *spec, name, point string) {
+func (p *tester) requestBefore(block *changed.ChangedBlock) (found *spec, name, point string) {
 	best := []int{math.MaxInt}
 	for _, s := range p.specs {
 		for _, part := range s.runs[block.Side] {
@@ -68,7 +68,7 @@ func requestOf(module string, condition *coverage.Blocker, part *suite.TestRun) 
 	if condition == nil {
 		return nil
 	}
-	i := slices.IndexFunc(condition.Needs, func(n coverage.Need) bool { return n.Type == coverage.NeedsFailure })
+	i := slices.IndexFunc(condition.Needs, func(n coverage.Prerequisite) bool { return n.Type == coverage.NeedsFailure })
 	if i < 0 {
 		return nil
 	}
@@ -81,7 +81,7 @@ func requestOf(module string, condition *coverage.Blocker, part *suite.TestRun) 
 		}
 	}
 	for _, o := range part.Operations {
-		if o.Point.Verb != suite.VerbRead && slices.ContainsFunc(o.Stack, func(f wire.Frame) bool { return f.File == condition.File && f.Line == line }) {
+		if o.Point.Verb != suite.VerbRead && slices.ContainsFunc(o.Stack, func(f wire.StackLine) bool { return f.File == condition.File && f.Line == line }) {
 			return o
 		}
 	}

@@ -21,7 +21,7 @@ import (
 const unfinished = "the simulation ended before the test did"
 
 // guards returns what is known about the binary's new and edited tests.
-func (p *tester) guards() (all []effect.Test) {
+func (p *tester) guards() (all []effect.ChangedTest) {
 	for _, d := range slices.SortedStableFunc(slices.Values(p.declared), func(a, b *declaration) int { return cmp.Compare(b.edit, a.edit) }) {
 		if d.edit == unedited {
 			break
@@ -32,7 +32,7 @@ func (p *tester) guards() (all []effect.Test) {
 		}
 		for _, s := range made {
 			guard, detail := s.guard()
-			all = append(all, effect.Test{Name: s.name, File: d.file, Line: d.first, Guard: guard, Detail: detail, Flaky: s.flaky})
+			all = append(all, effect.ChangedTest{Name: s.name, File: d.file, Line: d.first, Guard: guard, Detail: detail, Flaky: s.flaky})
 		}
 	}
 	return all
@@ -72,7 +72,7 @@ func (c *comparison) searchFlakes(ctx context.Context) error {
 	searched := added[:min(len(added), maxSearched)]
 	for _, s := range searched {
 		part := slices.MaxFunc(s.runs[changed.Head], func(a, b *suite.TestRun) int { return len(a.Operations) - len(b.Operations) })
-		goal := &races.Goal{Tests: append(slices.Clip(part.Parents), part.Name), Matches: func(*wire.Failure) bool { return true }}
+		goal := &races.ReportedFailure{Tests: append(slices.Clip(part.Parents), part.Name), Matches: func(*wire.FailedAssertion) bool { return true }}
 		reports, err := races.Search(ctx, s.tester.builder.suites[changed.Head:], races.Options{Run: c.runConfined, Jobs: c.Jobs, Budget: flakeRounds / len(searched), Goal: goal})
 		if err != nil {
 			return err

@@ -31,7 +31,7 @@ func wordsOf(texts ...string) map[string]bool {
 
 // rate sets the nearness of tests, which decides only their order. A word that a test shares with the changed lines counts for
 // more the fewer tests have it, and so does a test beside a changed file.
-func rate(tests []*declaration, code *changed.Code) {
+func rate(tests []*declaration, code *changed.ChangedCode) {
 	var change []string
 	beside := map[string]float64{}
 	for _, f := range code.Functions {
@@ -62,7 +62,7 @@ func rate(tests []*declaration, code *changed.Code) {
 }
 
 // linesOf returns some lines of a revision's file.
-func linesOf(code *changed.Code, side changed.Side, file string, numbers ...int) (found []string) {
+func linesOf(code *changed.ChangedCode, side changed.Side, file string, numbers ...int) (found []string) {
 	text, _ := os.ReadFile(filepath.Join(code.Modules[side], file)) // a file that has gone has no lines
 	for i, line := range strings.Split(string(text), "\n") {
 		if slices.Contains(numbers, i+1) {
@@ -77,7 +77,7 @@ func nearerFirst(a, b *declaration) int {
 }
 
 // promiseOf rates each top-level container by its specs that have run: 1 if any has reached the change, and otherwise -1.
-func promiseOf(specs []*spec, code *changed.Code) map[token.Pos]int {
+func promiseOf(specs []*spec, code *changed.ChangedCode) map[token.Pos]int {
 	rates := map[token.Pos]int{}
 	for _, s := range specs {
 		for _, part := range s.runs[changed.Head] {

@@ -36,7 +36,7 @@ func (p *tester) list(t *loop.T) bool {
 	if len(p.runners) == 0 {
 		return true
 	}
-	c := p.builder.suites[changed.Head].Case(p.Seed, &suite.Plan{})
+	c := p.builder.suites[changed.Head].Case(p.Seed, &suite.FaultPlan{})
 	c.Args = suite.Args{"-test.run=^" + p.runners[0] + "$", "-ginkgo.dry-run"}
 	r := p.simulate(t, c)[0]
 	if !p.started(t, changed.Head, r) {
@@ -82,9 +82,9 @@ func (p *tester) declarationAt(place string) *declaration {
 }
 
 // state returns wire.Skipped for a spec that has not begun on a side, and wire.Running for one that has not ended.
-func (s *spec) state(side changed.Side) wire.State { return stateOf(s.runs[side]...) }
+func (s *spec) state(side changed.Side) wire.TestState { return stateOf(s.runs[side]...) }
 
-func stateOf(parts ...*suite.TestRun) wire.State {
+func stateOf(parts ...*suite.TestRun) wire.TestState {
 	switch {
 	case len(parts) == 0:
 		return wire.Skipped

@@ -60,7 +60,7 @@ const (
 type comparison struct {
 	Options
 	sheet   *effect.Sheet
-	code    *changed.Code
+	code    *changed.ChangedCode
 	sandbox *test.Sandbox
 	module  *module
 	// files are the changed files, relative to the module, and mirrors the module's folder in the copy that each side runs in.

@@ -163,7 +163,7 @@ func TestBaseRunsWithItsDataAndTheNewTestData(t *testing.T) {
 	write(head, map[string]string{"crd/a": "new", "added/a": "new", "testdata/a": "new", "bin/a": "ignored", ".git/index": "private"})
 	c := &comparison{
 		Options: Options{Root: head, Base: &revision.Copy{Dir: base}}, sandbox: &test.Sandbox{Dir: t.TempDir()}, module: &module{dir: head},
-		files: []string{"crd/a", "gone/a", "added/a", "testdata/a"}, code: &changed.Code{Tests: []string{"testdata/a"}},
+		files: []string{"crd/a", "gone/a", "added/a", "testdata/a"}, code: &changed.ChangedCode{Tests: []string{"testdata/a"}},
 	}
 	for side, want := range []string{"old,old,,new,ignored,,", "new,,new,new,ignored,,"} {
 		got := ""

@@ -49,11 +49,11 @@ func newTester(c *comparison, b *binary) *tester {
 // mayAnswer reports whether the binary is a suite that links a changed function for which no difference is known. A fake
 // that has changed along with the operator is not worth further runs.
 func (p *tester) mayAnswer() bool {
-	open, isFake := p.sheet.Unanswered(), func(f *changed.Function) bool { return p.module.servesTests(f.File) }
-	if slices.ContainsFunc(p.code.Functions, func(f *changed.Function) bool { return !isFake(f) }) && !p.isChosen {
+	open, isFake := p.sheet.Unanswered(), func(f *changed.ChangedFunction) bool { return p.module.servesTests(f.File) }
+	if slices.ContainsFunc(p.code.Functions, func(f *changed.ChangedFunction) bool { return !isFake(f) }) && !p.isChosen {
 		open = slices.DeleteFunc(open, isFake)
 	}
-	return (p.isChosen || p.isSuite() && len(p.Suites) == 0) && slices.ContainsFunc(open, func(f *changed.Function) bool { return p.imports[f.Package] })
+	return (p.isChosen || p.isSuite() && len(p.Suites) == 0) && slices.ContainsFunc(open, func(f *changed.ChangedFunction) bool { return p.imports[f.Package] })
 }
 
 func (p *tester) hasEdits() bool {

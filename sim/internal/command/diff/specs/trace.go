@@ -11,7 +11,7 @@ import (
 
 // byOperator reports whether the operator's code makes a request, even if a test has called Reconcile itself.
 func (c *comparison) byOperator(o *suite.Operation) bool {
-	return !o.ByTest() || slices.ContainsFunc(o.Stack, func(f wire.Frame) bool {
+	return !o.ByTest() || slices.ContainsFunc(o.Stack, func(f wire.StackLine) bool {
 		return !c.module.servesTests(f.File) && (c.code.Programs[changed.Head].HasFile(f.File) || c.code.Programs[changed.Base].HasFile(f.File))
 	})
 }

@@ -23,15 +23,15 @@ var ErrNoSuite = errors.New("expected a test that uses envtest")
 
 var errNoFailure = errors.New("expected a failed test in the log")
 
-// A Choice is the failure to search for.
-type Choice struct {
-	*locate.Test
+// A ChosenFailure is the failure to search for.
+type ChosenFailure struct {
+	*locate.LocatedTest
 	// others names the other failed tests of the log.
 	others []string
 }
 
 // Choose returns the first failure of a log that is in an envtest suite of the checkout. It builds nothing.
-func Choose(ctx context.Context, log *testlog.Log, o *Options) (*Choice, error) {
+func Choose(ctx context.Context, log *testlog.TestLog, o *FlakeOptions) (*ChosenFailure, error) {
 	if len(log.Failures) == 0 {
 		return nil, noFailure(log)
 	}
@@ -39,7 +39,7 @@ func Choose(ctx context.Context, log *testlog.Log, o *Options) (*Choice, error) 
 	if err != nil {
 		return nil, err
 	}
-	c := chooser{Options: o, checkout: checkout, isSuite: map[string]bool{}}
+	c := chooser{FlakeOptions: o, checkout: checkout, isSuite: map[string]bool{}}
 	if o.Package != "" {
 		if c.dir = o.Package; !filepath.IsAbs(c.dir) {
 			c.dir = workdir.Absolute(filepath.Join(o.Dir, c.dir))
@@ -55,7 +55,7 @@ func Choose(ctx context.Context, log *testlog.Log, o *Options) (*Choice, error) 
 		}
 		t, err := c.find(ctx, f)
 		if err == nil {
-			return &Choice{t, names(slices.Concat(log.Failures[:i], log.Failures[i+1:]))}, nil
+			return &ChosenFailure{t, names(slices.Concat(log.Failures[:i], log.Failures[i+1:]))}, nil
 		} else if first == nil || errors.Is(first, ErrNoSuite) && !errors.Is(err, ErrNoSuite) {
 			first = err
 		}
@@ -66,7 +66,7 @@ func Choose(ctx context.Context, log *testlog.Log, o *Options) (*Choice, error) 
 	return nil, cmp.Or(first, fmt.Errorf("--test: expected a part of a failed test's name, found %q. The log has:\n  %s", o.Name, strings.Join(few(names(log.Failures)), "\n  ")))
 }
 
-func noFailure(log *testlog.Log) error {
+func noFailure(log *testlog.TestLog) error {
 	switch {
 	case log.Unbuilt != "":
 		return fmt.Errorf("%w, found that %s does not compile: fix the build, or pass the log of another run", errNoFailure, log.Unbuilt)
@@ -76,7 +76,7 @@ func noFailure(log *testlog.Log) error {
 	return fmt.Errorf("%w, found none: pass the log of the attempt that failed", errNoFailure)
 }
 
-func names(failures []*testlog.Failure) []string {
+func names(failures []*testlog.LoggedFailure) []string {
 	all := []string{}
 	for _, f := range failures {
 		all = append(all, cmp.Or(f.Name, "the spec at "+f.Origin.String()))
@@ -85,20 +85,20 @@ func names(failures []*testlog.Failure) []string {
 }
 
 type chooser struct {
-	*Options
-	checkout *locate.Checkout
+	*FlakeOptions
+	checkout *locate.Modules
 	// dir is Options.Package, relative to the checkout.
 	dir string
 	// isSuite caches usesEnvtest by folder and tags.
 	isSuite map[string]bool
 }
 
-func (c *chooser) find(ctx context.Context, f *testlog.Failure) (*locate.Test, error) {
+func (c *chooser) find(ctx context.Context, f *testlog.LoggedFailure) (*locate.LocatedTest, error) {
 	all, err := c.checkout.Find(f, c.dir)
 	if err != nil {
 		return nil, err
 	}
-	var found *locate.Test
+	var found *locate.LocatedTest
 	for _, t := range all {
 		switch isSuite, err := c.usesEnvtest(ctx, t); {
 		case err != nil:
@@ -118,7 +118,7 @@ func (c *chooser) find(ctx context.Context, f *testlog.Failure) (*locate.Test, e
 	return found, nil
 }
 
-func (c *chooser) usesEnvtest(ctx context.Context, t *locate.Test) (bool, error) {
+func (c *chooser) usesEnvtest(ctx context.Context, t *locate.LocatedTest) (bool, error) {
 	flags := c.goTestFlags(t)
 	key := t.Dir + " " + flags.Value("tags")
 	if is, isKnown := c.isSuite[key]; isKnown {
@@ -140,12 +140,12 @@ func (c *chooser) usesEnvtest(ctx context.Context, t *locate.Test) (bool, error)
 }
 
 // packageOf returns a test's package relative to its module.
-func packageOf(t *locate.Test) string {
+func packageOf(t *locate.LocatedTest) string {
 	return locate.Pattern(filepath.Clean(strings.TrimPrefix(t.Dir+"/", t.Module+"/")))
 }
 
 // goTestFlags returns the user's flags, after those that the log and the source imply and that the user has not set.
-func (o *Options) goTestFlags(t *locate.Test) (flags suite.Args) {
+func (o *FlakeOptions) goTestFlags(t *locate.LocatedTest) (flags suite.Args) {
 	user := suite.Args(o.Test.Args)
 	if tags := t.Tags(); tags != nil && user.Value("tags") == "" {
 		flags = append(flags, "-tags="+strings.Join(tags, ","))

@@ -1,4 +1,4 @@
-// Package flake is "vmreplay reproduce" for the log of a failed test. Choose finds that test in the checkout, and Run builds
+// Package flake is "vmreplay reproduce" for the log of a failed test. Choose finds that test in the checkout, and Reproduce builds
 // its suite and searches for a schedule under which it fails in the same way.
 package flake
 
@@ -22,8 +22,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
-// Options describe one search.
-type Options struct {
+// FlakeOptions describe one search.
+type FlakeOptions struct {
 	// Test has the user's flags of go test in Args, and no packages.
 	Test   test.Options
 	Search races.Options
@@ -39,19 +39,19 @@ type Options struct {
 	OnProgress func(string)
 }
 
-// A search is the state of one Run.
+// A search is the state of one Reproduce.
 type search struct {
-	options    *Options
-	choice     *Choice
+	options    *FlakeOptions
+	choice     *ChosenFailure
 	assertions []*locate.Assertion
-	suite      *races.Suite
+	suite      *races.BuiltSuite
 	// name is the test's name in the binary.
 	name string
 	runs atomic.Int64
 }
 
-// Run searches for a failure. ctx carries the stages of package stop.
-func Run(ctx context.Context, c *Choice, o *Options) (*Result, error) {
+// Reproduce searches for a failure. ctx carries the stages of package stop.
+func Reproduce(ctx context.Context, c *ChosenFailure, o *FlakeOptions) (*FlakeResult, error) {
 	s := &search{options: o, choice: c, assertions: c.Assertions(), name: c.Name}
 	s.announce()
 	o.OnProgress("building the suite")
@@ -65,7 +65,7 @@ func Run(ctx context.Context, c *Choice, o *Options) (*Result, error) {
 	defer end()
 	found, err := s.search(limited)
 	if reason, ok := errors.AsType[noVerdict](err); ok {
-		found = &races.Report{Suite: s.suite, NoVerdict: string(reason)}
+		found = &races.SuiteReport{Suite: s.suite, NoVerdict: string(reason)}
 	} else if err != nil {
 		return nil, err
 	}
@@ -75,7 +75,7 @@ func Run(ctx context.Context, c *Choice, o *Options) (*Result, error) {
 }
 
 func (s *search) build(ctx context.Context) (release func(), _ error) {
-	o, t, here := s.options.Test, s.choice.Test, workdir.Absolute(".")
+	o, t, here := s.options.Test, s.choice.LocatedTest, workdir.Absolute(".")
 	o.Args = append([]string{"-C", t.Checkout.Path(t.Module), packageOf(t)}, s.options.goTestFlags(t)...)
 	defer func() { _ = os.Chdir(here) }() // if that folder is gone, no path is relative to it
 	all, release, err := test.Build(ctx, o)
@@ -85,21 +85,21 @@ func (s *search) build(ctx context.Context) (release func(), _ error) {
 	return release, err
 }
 
-// run is the races.Runner that counts the runs.
-func (s *search) run(ctx context.Context, c suite.Case) (*suite.Result, error) {
+// run is the races.CaseRunner that counts the runs.
+func (s *search) run(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
 	s.options.OnProgress("searching, " + finding.Plural(int(s.runs.Add(1)), "run"))
 	return s.options.Search.Run(ctx, c)
 }
 
 // search runs the test alone if it can. A test that then fails without faults may need what earlier ones create.
-func (s *search) search(ctx context.Context) (*races.Report, error) {
+func (s *search) search(ctx context.Context) (*races.SuiteReport, error) {
 	at, err := s.position(ctx)
 	if err != nil {
 		return nil, err
 	}
 	o := s.options.Search
-	o.Run, o.Goal = s.run, &races.Goal{Tests: append(slices.Clone(at.needed), s.name), Matches: s.matches}
-	reports, err := races.Search(ctx, []*races.Suite{s.suite}, o)
+	o.Run, o.Goal = s.run, &races.ReportedFailure{Tests: append(slices.Clone(at.needed), s.name), Matches: s.matches}
+	reports, err := races.Search(ctx, []*races.BuiltSuite{s.suite}, o)
 	if err != nil || !slices.ContainsFunc(reports[0].Broken, func(f races.Failed) bool { return f.Test.Name == s.name }) {
 		return reports[0], err
 	}
@@ -107,17 +107,17 @@ func (s *search) search(ctx context.Context) (*races.Report, error) {
 		return reports[0], nil
 	}
 	if o.Goal.Tests, err = s.withPredecessors(ctx, at); o.Goal.Tests != nil {
-		reports, err = races.Search(ctx, []*races.Suite{s.suite}, o)
+		reports, err = races.Search(ctx, []*races.BuiltSuite{s.suite}, o)
 	}
 	return reports[0], err
 }
 
 // matches reports whether a failure of the test is the log's.
-func (s *search) matches(f *wire.Failure) bool {
-	var places []testlog.Place
-	for _, frame := range append([]wire.Frame{f.Place}, f.Stack...) {
+func (s *search) matches(f *wire.FailedAssertion) bool {
+	var places []testlog.LogPlace
+	for _, frame := range append([]wire.StackLine{f.Place}, f.Stack...) {
 		if frame.File != "" {
-			places = append(places, testlog.Place{File: path.Join(s.choice.Module, frame.File), Line: frame.Line})
+			places = append(places, testlog.LogPlace{File: path.Join(s.choice.Module, frame.File), Line: frame.Line})
 		}
 	}
 	return len(s.assertions) == 0 || s.choice.TimedOut && places == nil ||

@@ -25,8 +25,8 @@ type noVerdict string
 func (n noVerdict) Error() string { return string(n) }
 
 // plainRun runs some tests without faults. If tests is nil, flags select them.
-func (s *search) plainRun(ctx context.Context, tests []string, flags ...string) (*suite.Result, error) {
-	c := s.suite.Case(s.suite.Seed, &suite.Plan{Search: wire.Search{Tests: tests}})
+func (s *search) plainRun(ctx context.Context, tests []string, flags ...string) (*suite.SuiteResult, error) {
+	c := s.suite.Case(s.suite.Seed, &suite.FaultPlan{SearchSettings: wire.SearchSettings{Tests: tests}})
 	c.Args = slices.Concat(flags, s.suite.ReplayArgs())
 	switch r, err := s.run(ctx, c); {
 	case err != nil:

@@ -25,21 +25,21 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
-// A Verdict says whether the log's failure was reproduced.
-type Verdict string
+// A FlakeVerdict says whether the log's failure was reproduced.
+type FlakeVerdict string
 
 // The values of Verdict, which docs/guides/reproduce.md explains.
 const (
-	Reproduced         Verdict = "reproduced"
-	FailsWithoutFaults Verdict = "fails-without-faults"
-	OtherFailure       Verdict = "other-failure"
-	NotReached         Verdict = "not-reached"
-	NoVerdict          Verdict = "no-verdict"
+	Reproduced         FlakeVerdict = "reproduced"
+	FailsWithoutFaults FlakeVerdict = "fails-without-faults"
+	OtherFailure       FlakeVerdict = "other-failure"
+	NotReached         FlakeVerdict = "not-reached"
+	NoVerdict          FlakeVerdict = "no-verdict"
 )
 
-// An Outcome is the result of a search, without its findings.
-type Outcome struct {
-	Verdict Verdict `json:"verdict"`
+// A FlakeOutcome is the result of a search, without its findings.
+type FlakeOutcome struct {
+	Verdict FlakeVerdict `json:"verdict"`
 	// Interrupted reports that a signal or the time limit ended the search.
 	Interrupted bool   `json:"interrupted"`
 	Runs        int    `json:"runs"`
@@ -52,10 +52,10 @@ type Outcome struct {
 	OtherTests []string `json:"otherTests"`
 }
 
-// A Result is an outcome with its findings. The sections of its summary tell the outcome.
-type Result struct {
-	explore.Result
-	Outcome Outcome
+// A FlakeResult is an outcome with its findings. The sections of its summary tell the outcome.
+type FlakeResult struct {
+	explore.SessionResult
+	Outcome FlakeOutcome
 }
 
 func (s *search) note(label, text string, details ...string) {
@@ -68,7 +68,7 @@ func (s *search) linesMoved() bool { return len(s.assertions) > 0 && s.assertion
 func (s *search) announce() {
 	c := s.choice
 	s.note("test", fmt.Sprintf("%q", c.Name))
-	s.note("package", locate.Pattern(c.Dir)+plan.ShellArgs(s.options.goTestFlags(c.Test)))
+	s.note("package", locate.Pattern(c.Dir)+plan.ShellArgs(s.options.goTestFlags(c.LocatedTest)))
 	a := cmp.Or(cmp.Or(s.assertions...), &locate.Assertion{})
 	var lines []string
 	for _, l := range a.Lines {
@@ -91,8 +91,8 @@ func (s *search) announce() {
 }
 
 // conclude decides the verdict, and tells it.
-func (s *search) conclude(found *races.Report, took time.Duration, interrupted bool) *Result {
-	r := &Result{Outcome: Outcome{
+func (s *search) conclude(found *races.SuiteReport, took time.Duration, interrupted bool) *FlakeResult {
+	r := &FlakeResult{Outcome: FlakeOutcome{
 		Interrupted: interrupted, Runs: int(s.runs.Load()), Test: s.name, Package: locate.Pattern(s.choice.Dir), LinesMoved: s.linesMoved(), OtherTests: s.choice.others,
 	}}
 	var failures []races.Failed
@@ -137,9 +137,9 @@ func (s *search) isReported(f races.Failed) bool {
 }
 
 // judge returns the verdict with its text, and the user's next step. id is that of the finding with the log's failure, or "".
-func (s *search) judge(found *races.Report, failures []races.Failed, id string, took time.Duration) (_ Verdict, text, next string) {
+func (s *search) judge(found *races.SuiteReport, failures []races.Failed, id string, took time.Duration) (_ FlakeVerdict, text, next string) {
 	const longer = "search for longer with --for or with another --seed, in a checkout of the log's commit; vmreplay test --for also fails writes"
-	plain := "vmreplay test" + plan.ShellArgs(append([]string{s.suite.Package()}, s.options.goTestFlags(s.choice.Test)...)) + " prints the output of a run without faults"
+	plain := "vmreplay test" + plan.ShellArgs(append([]string{s.suite.Package()}, s.options.goTestFlags(s.choice.LocatedTest)...)) + " prints the output of a run without faults"
 	switch isSearched := slices.Contains(found.Searched, s.name) && found.Stuck < found.Rounds; {
 	case id != "" && slices.ContainsFunc(found.Broken, s.isReported):
 		return FailsWithoutFaults, fmt.Sprintf("reproduced in %v: the test fails as in the log without any fault", took), "vmreplay show " + id + " prints every step"
@@ -167,7 +167,7 @@ func (s *search) judge(found *races.Report, failures []races.Failed, id string, 
 func (s *search) describe(f races.Failed) string {
 	hasText := slices.ContainsFunc(s.assertions, func(a *locate.Assertion) bool { return a.HasText(f.Failure.Message) })
 	at, message := "", gist(f.Failure.Message)
-	if f.Failure.Place != (wire.Frame{}) {
+	if f.Failure.Place != (wire.StackLine{}) {
 		at = " at " + f.Failure.Place.String()
 	}
 	switch {
@@ -184,7 +184,7 @@ func (s *search) describe(f races.Failed) string {
 }
 
 // keep remembers all findings, saves the reproduced one on request, and replays them for the report files.
-func (s *search) keep(ctx context.Context, r *Result, found *races.Report) {
+func (s *search) keep(ctx context.Context, r *FlakeResult, found *races.SuiteReport) {
 	if r.Outcome.Finding == "" { // the report files need the verdict in any case
 		whole := report.Result{Scenario: s.name, Path: r.Reports[0].Path, Controller: "suite", Verdict: report.Pass, Expected: report.Pass}
 		if v := r.Outcome.Verdict; v != NotReached && v != OtherFailure {

@@ -9,16 +9,16 @@ import (
 	"go/token"
 )
 
-// FirstID returns the ID of a file's first block; the others follow in the order of Split. It depends on the
+// FirstBlockID returns the ID of a file's first block; the others follow in the order of SplitBlocks. It depends on the
 // file's text, so a block of an edited file is never taken for one of the original.
-func FirstID(name string, text []byte) uint64 {
+func FirstBlockID(name string, text []byte) uint64 {
 	const indexBits = 20
 	sum := sha256.Sum256(append([]byte(name+"\x00"), text...))
 	return (binary.BigEndian.Uint64(sum[:])>>indexBits | 1) << indexBits
 }
 
-// None is the Parent of a block outside any function.
-const None = -1
+// NoBlock is the Parent of a block outside any function.
+const NoBlock = -1
 
 // A Block is a sequence of statements that run together. Only its last statement may branch.
 type Block struct {
@@ -45,9 +45,9 @@ func (b *Block) ElseIf() *ast.IfStmt {
 	return chained
 }
 
-// Inspect calls visit for each node that belongs to n's own block: not for those in the bodies of its
+// InspectBlocks calls visit for each node that belongs to n's own block: not for those in the bodies of its
 // statements, clauses and function literals.
-func Inspect(n ast.Node, visit func(ast.Node)) {
+func InspectBlocks(n ast.Node, visit func(ast.Node)) {
 	if n == nil {
 		return
 	}
@@ -60,8 +60,8 @@ func Inspect(n ast.Node, visit func(ast.Node)) {
 		}
 		visit(n)
 		if branch, is := n.(*ast.IfStmt); is {
-			Inspect(branch.Init, visit)
-			Inspect(branch.Cond, visit)
+			InspectBlocks(branch.Init, visit)
+			InspectBlocks(branch.Cond, visit)
 			return false
 		}
 		return true
@@ -74,11 +74,11 @@ func inspectClauses(body *ast.BlockStmt, visit func(ast.Node)) {
 		case *ast.CaseClause:
 			visit(clause)
 			for _, value := range clause.List {
-				Inspect(value, visit)
+				InspectBlocks(value, visit)
 			}
 		case *ast.CommClause:
 			visit(clause)
-			Inspect(clause.Comm, visit)
+			InspectBlocks(clause.Comm, visit)
 		}
 	}
 }

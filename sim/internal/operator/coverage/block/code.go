@@ -2,7 +2,7 @@ package block
 
 import "embed"
 
-// OwnCode holds this package's Go files. They decide what is compiled into an operator, so its cache key covers them.
+// BlockCode holds this package's Go files. They decide what is compiled into an operator, so its cache key covers them.
 //
 //go:embed *.go
-var OwnCode embed.FS
+var BlockCode embed.FS

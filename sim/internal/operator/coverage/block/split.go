@@ -7,14 +7,14 @@ import (
 	"slices"
 )
 
-// Split returns the blocks of a file, each after its Parent. text is the source from which it was parsed.
-func Split(files *token.FileSet, file *ast.File, text []byte) []Block {
+// SplitBlocks returns the blocks of a file, each after its Parent. text is the source from which it was parsed.
+func SplitBlocks(files *token.FileSet, file *ast.File, text []byte) []Block {
 	s := splitter{file: files.File(file.Pos()), text: text}
 	for _, decl := range file.Decls {
 		if f, is := decl.(*ast.FuncDecl); !is {
-			s.nested(decl, None)
+			s.nested(decl, NoBlock)
 		} else if f.Body != nil && f.Name.Name != "_" {
-			s.braces(Block{Parent: None, Owner: f}, f.Body)
+			s.braces(Block{Parent: NoBlock, Owner: f}, f.Body)
 		}
 	}
 	return s.blocks
@@ -32,7 +32,7 @@ func (s *splitter) nested(n ast.Node, parent int) {
 		s.braces(Block{Parent: parent, Owner: bare}, bare)
 		return
 	}
-	Inspect(n, func(n ast.Node) {
+	InspectBlocks(n, func(n ast.Node) {
 		first := Block{Parent: parent, Owner: n}
 		switch n := n.(type) {
 		case *ast.FuncLit:

@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
 )
 
-// A Call is a request to an application that nothing answered.
-type Call struct {
+// A UnansweredCall is a request to an application that nothing answered.
+type UnansweredCall struct {
 	// From is the innermost frame in the operator's code. It is zero if a goroutine of a library made the request, as
 	// gRPC clients do.
 	From callstack.Frame
@@ -20,7 +20,7 @@ type Call struct {
 }
 
 // Unanswered returns the calls of a run that nothing answered. The run must have recorded call stacks.
-func Unanswered(run *engine.Trace, advice []simrun.Advice) (all []Call) {
+func Unanswered(run *engine.Trace, advice []simrun.Advice) (all []UnansweredCall) {
 	dialed := map[string]bool{}
 	for i := range run.Steps {
 		step := &run.Steps[i]
@@ -30,12 +30,12 @@ func Unanswered(run *engine.Trace, advice []simrun.Advice) (all []Call) {
 		}
 		if len(step.Exchange.Callers) > 0 {
 			from := callstack.Parse(step.Exchange.Callers[0])
-			if !slices.ContainsFunc(all, func(c Call) bool { return c.From == from }) {
-				all = append(all, Call{From: from})
+			if !slices.ContainsFunc(all, func(c UnansweredCall) bool { return c.From == from }) {
+				all = append(all, UnansweredCall{From: from})
 			}
 		} else if !dialed[step.Point.Kind] { // the library retries on a timer, while unrelated code may run
 			dialed[step.Point.Kind] = true
-			all = append(all, Call{After: placesBefore(run, i)})
+			all = append(all, UnansweredCall{After: placesBefore(run, i)})
 		}
 	}
 	return all
@@ -56,14 +56,14 @@ func placesBefore(run *engine.Trace, step int) (places []callstack.Frame) {
 
 // Blocking returns the calls that reconcile code makes, unlike those that export telemetry, for example. It returns all
 // calls if there is none of that sort.
-func Blocking(calls []Call, code []coverage.File) []Call {
+func Blocking(calls []UnansweredCall, code []coverage.CoveredFile) []UnansweredCall {
 	reconciles := func(f callstack.Frame) bool {
-		i := slices.IndexFunc(code, func(file coverage.File) bool { return file.Path == f.File })
-		return i >= 0 && slices.ContainsFunc(code[i].Blocks, func(b coverage.Block) bool {
+		i := slices.IndexFunc(code, func(file coverage.CoveredFile) bool { return file.Path == f.File })
+		return i >= 0 && slices.ContainsFunc(code[i].Blocks, func(b coverage.CoveredBlock) bool {
 			return b.Reachable && b.StartLine <= f.Line && f.Line <= b.EndLine
 		})
 	}
-	blocking := slices.DeleteFunc(slices.Clone(calls), func(c Call) bool { return !reconciles(c.From) && !slices.ContainsFunc(c.After, reconciles) })
+	blocking := slices.DeleteFunc(slices.Clone(calls), func(c UnansweredCall) bool { return !reconciles(c.From) && !slices.ContainsFunc(c.After, reconciles) })
 	if len(blocking) == 0 {
 		return calls
 	}

@@ -20,10 +20,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
-// A Program holds the functions of an operator's own module, with their types.
-type Program struct {
-	functions []*Function
-	byObject  map[*types.Func]*Function
+// A TypedModule holds the functions of an operator's own module, with their types.
+type TypedModule struct {
+	functions []*Fakeable
+	byObject  map[*types.Func]*Fakeable
 
 	positions *token.FileSet
 	info      types.Info
@@ -33,8 +33,8 @@ type Program struct {
 	modules map[string]string
 }
 
-// A Function is a function or method of the operator.
-type Function struct {
+// A Fakeable is a function or method of the operator.
+type Fakeable struct {
 	decl   *ast.FuncDecl
 	object *types.Func
 	file   *ast.File
@@ -42,7 +42,7 @@ type Function struct {
 	path, name  string
 	first, last int // lines
 	uses        []use
-	users       []*Function
+	users       []*Fakeable
 }
 
 // A use is a call of a function, or another reference to it.
@@ -54,14 +54,14 @@ type use struct {
 }
 
 // String returns the name by which the trace and --function know the function: "db.Client.Status".
-func (f *Function) String() string { return f.object.Pkg().Name() + "." + fakes.FunctionOf(f.decl) }
+func (f *Fakeable) String() string { return f.object.Pkg().Name() + "." + fakes.FunctionOf(f.decl) }
 
 // Position returns the file and the line of the function.
-func (f *Function) Position() string { return fmt.Sprintf("%s:%d", f.name, f.first) }
+func (f *Fakeable) Position() string { return fmt.Sprintf("%s:%d", f.name, f.first) }
 
 // Load type-checks the main packages with the given patterns, and what they import. The go command runs in dir, with
 // the build flags. It compiles nothing.
-func Load(ctx context.Context, dir string, flags []string, patterns ...string) (*Program, error) {
+func Load(ctx context.Context, dir string, flags []string, patterns ...string) (*TypedModule, error) {
 	config := &packages.Config{
 		Context: ctx, Dir: dir, BuildFlags: flags,
 		Mode: packages.NeedName | packages.NeedFiles | packages.NeedImports | packages.NeedDeps | packages.NeedModule,
@@ -78,8 +78,8 @@ func Load(ctx context.Context, dir string, flags []string, patterns ...string) (
 	if err != nil {
 		return nil, fmt.Errorf("the packages in %s cannot be listed: %w", dir, err)
 	}
-	p := &Program{
-		byObject: map[*types.Func]*Function{}, positions: token.NewFileSet(),
+	p := &TypedModule{
+		byObject: map[*types.Func]*Fakeable{}, positions: token.NewFileSet(),
 		checked: map[string]*types.Package{"unsafe": types.Unsafe}, own: map[*types.Package]bool{}, modules: map[string]string{},
 		info: types.Info{Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}, Types: map[ast.Expr]types.TypeAndValue{}},
 	}
@@ -102,7 +102,7 @@ func (f importerFunc) Import(path string) (*types.Package, error) { return f(pat
 
 // check type-checks a package whose imports have been checked. It skips the function bodies of dependencies, and
 // tolerates errors in types, such as those that cgo causes.
-func (p *Program) check(listed *packages.Package) error {
+func (p *TypedModule) check(listed *packages.Package) error {
 	if p.checked[listed.PkgPath] != nil {
 		return nil
 	}
@@ -139,7 +139,7 @@ func (p *Program) check(listed *packages.Package) error {
 	return nil
 }
 
-func (p *Program) addFunctions(file *ast.File, path, module string) {
+func (p *TypedModule) addFunctions(file *ast.File, path, module string) {
 	name, _ := filepath.Rel(module, path) // both paths are absolute
 	for _, d := range file.Decls {
 		decl, is := d.(*ast.FuncDecl)
@@ -147,16 +147,16 @@ func (p *Program) addFunctions(file *ast.File, path, module string) {
 			continue
 		}
 		if object, is := p.info.Defs[decl.Name].(*types.Func); is {
-			f := &Function{decl: decl, object: object, file: file, path: path, name: filepath.ToSlash(name), first: p.line(decl.Pos()), last: p.line(decl.End())}
+			f := &Fakeable{decl: decl, object: object, file: file, path: path, name: filepath.ToSlash(name), first: p.line(decl.Pos()), last: p.line(decl.End())}
 			p.functions, p.byObject[object] = append(p.functions, f), f
 		}
 	}
 }
 
-func (p *Program) line(at token.Pos) int { return p.positions.PositionFor(at, false).Line }
+func (p *TypedModule) line(at token.Pos) int { return p.positions.PositionFor(at, false).Line }
 
 // link finds what each function uses, and who uses it.
-func (p *Program) link() {
+func (p *TypedModule) link() {
 	for _, f := range p.functions {
 		if f.decl.Body != nil {
 			f.uses = p.usesIn(f.decl.Body)
@@ -169,7 +169,7 @@ func (p *Program) link() {
 	}
 }
 
-func (p *Program) usesIn(body *ast.BlockStmt) (all []use) {
+func (p *TypedModule) usesIn(body *ast.BlockStmt) (all []use) {
 	ast.PreorderStack(body, nil, func(n ast.Node, around []ast.Node) bool {
 		name, is := n.(*ast.Ident)
 		if !is {
@@ -198,9 +198,9 @@ func (p *Program) usesIn(body *ast.BlockStmt) (all []use) {
 
 // targets returns the operator's functions that a use of callee may run: callee itself, or the implementations of
 // a method of one of the operator's own interfaces.
-func (p *Program) targets(callee *types.Func) (all []*Function) {
+func (p *TypedModule) targets(callee *types.Func) (all []*Fakeable) {
 	if f := p.byObject[callee]; f != nil {
-		return []*Function{f}
+		return []*Fakeable{f}
 	}
 	receiver := callee.Signature().Recv()
 	if receiver == nil || !p.own[callee.Pkg()] {
@@ -220,8 +220,8 @@ func implements(t types.Type, required *types.Interface) bool {
 }
 
 // at returns the function that contains a frame, or nil.
-func (p *Program) at(frame callstack.Frame) *Function {
-	i := slices.IndexFunc(p.functions, func(f *Function) bool { return f.name == frame.File && f.first <= frame.Line && frame.Line <= f.last })
+func (p *TypedModule) at(frame callstack.Frame) *Fakeable {
+	i := slices.IndexFunc(p.functions, func(f *Fakeable) bool { return f.name == frame.File && f.first <= frame.Line && frame.Line <= f.last })
 	if i < 0 {
 		return nil
 	}
@@ -230,9 +230,9 @@ func (p *Program) at(frame callstack.Frame) *Function {
 
 // Named returns the function with a name such as "Status", "Client.Status", "db.Client.Status" or
 // "internal/db.Client.Status".
-func (p *Program) Named(name string) (*Function, error) {
+func (p *TypedModule) Named(name string) (*Fakeable, error) {
 	wanted := strings.NewReplacer("(", "", "*", "", ")", "").Replace(name) // as call stacks spell a method
-	var found []*Function
+	var found []*Fakeable
 	var known []string
 	for _, f := range p.functions {
 		full := "/" + f.object.Pkg().Path() + "." + fakes.FunctionOf(f.decl)

@@ -41,20 +41,20 @@ type bench struct {
 func newBench(faults ...wire.Fault) *bench {
 	b := &bench{body: []byte(`{"metadata":{"name":"web","uid":"1"}}`)}
 	kinds := map[string]string{"pods": "Pod", "namespaces": "Namespace", "deployments.apps": "Deployment", "leases.coordination.k8s.io": "Lease"}
-	b.Injector = New(&wire.Real{Faults: faults, Kinds: kinds}, func(r wire.Report) {
+	b.Injector = New(&wire.Real{Faults: faults, Kinds: kinds}, func(r wire.RealEvent) {
 		if r.Step != nil {
 			b.steps = append(b.steps, fmt.Sprint(r.At, " ", r.Step.Point))
 		} else if r.Applied != "" {
 			b.applied++
 		}
 	})
-	b.Observe(wire.Progress{Test: wire.Test{Kind: wire.GoTest, Name: "TestAll"}, State: wire.Running})
+	b.Observe(wire.TestProgress{Test: wire.Test{Kind: wire.GoTest, Name: "TestAll"}, State: wire.Running})
 	b.spec("first", wire.Running)
 	return b
 }
 
-func (b *bench) spec(name string, state wire.State) {
-	b.Observe(wire.Progress{Test: wire.Test{Kind: wire.Spec, Name: name}, State: state})
+func (b *bench) spec(name string, state wire.TestState) {
+	b.Observe(wire.TestProgress{Test: wire.Test{Kind: wire.Spec, Name: name}, State: state})
 }
 
 func (b *bench) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -99,7 +99,7 @@ func TestPointsAreThoseOfTheSimulation(t *testing.T) {
 		expect(byWorker, "GET "+pods+"?fieldSelector=metadata.name%3Dweb", "controller: list Pod (left over) #1")
 		expect(byTest, "DELETE "+pods+"/web", "test: delete Pod #1")
 		expect(byWorker, "GET "+pods+"/web", "controller: get Pod #1")
-		b.Fail(&wire.Failure{})
+		b.Fail(&wire.FailedAssertion{})
 		expect(byWorker, "GET "+pods, "")
 	})
 }

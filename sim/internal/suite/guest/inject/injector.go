@@ -19,7 +19,7 @@ type Injector struct {
 	settings *wire.Real
 
 	mu     sync.Mutex
-	report func(wire.Report)
+	report func(wire.RealEvent)
 	// tests holds the tests that have begun and not ended, and running those of them that do not pause, innermost last.
 	tests   map[wire.Test]*scope
 	running []*scope
@@ -55,12 +55,12 @@ type operation struct {
 }
 
 // New returns an Injector that makes one call of report at a time.
-func New(s *wire.Real, report func(wire.Report)) *Injector {
+func New(s *wire.Real, report func(wire.RealEvent)) *Injector {
 	return &Injector{settings: s, report: report, tests: map[wire.Test]*scope{}, created: map[ref]creation{}}
 }
 
 // Observe takes the new state of a test.
-func (in *Injector) Observe(p wire.Progress) {
+func (in *Injector) Observe(p wire.TestProgress) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	s := in.tests[p.Test]
@@ -80,20 +80,20 @@ func (in *Injector) Observe(p wire.Progress) {
 	} else if s.hasEnded = p.State != wire.Paused; s.hasEnded {
 		delete(in.tests, p.Test)
 	}
-	in.report(s.stamp(wire.Report{State: p.State}))
+	in.report(s.stamp(wire.RealEvent{State: p.State}))
 }
 
 // Fail takes a failure of the running test, which gets no further faults.
-func (in *Injector) Fail(f *wire.Failure) {
+func (in *Injector) Fail(f *wire.FailedAssertion) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if s := in.innermost(); s != nil && !s.hasFailed {
 		s.hasFailed = true
-		in.report(s.stamp(wire.Report{Failure: f}))
+		in.report(s.stamp(wire.RealEvent{Failure: f}))
 	}
 }
 
-func (s *scope) stamp(r wire.Report) wire.Report {
+func (s *scope) stamp(r wire.RealEvent) wire.RealEvent {
 	r.Test, r.At = s.Name, time.Since(s.began)
 	return r
 }
@@ -130,7 +130,7 @@ func (in *Injector) raise(o *operation) {
 		}
 	}
 	if o.fault.Delay > 0 {
-		in.report(s.stamp(wire.Report{Applied: o.point}))
+		in.report(s.stamp(wire.RealEvent{Applied: o.point}))
 	}
 }
 
@@ -139,7 +139,7 @@ func (o *operation) isWrite() bool {
 }
 
 // tell reports something about an operation, if that belongs to a test.
-func (in *Injector) tell(o *operation, r wire.Report) {
+func (in *Injector) tell(o *operation, r wire.RealEvent) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if o.test != nil {
@@ -148,7 +148,7 @@ func (in *Injector) tell(o *operation, r wire.Report) {
 }
 
 func (in *Injector) finish(o *operation, outcome string) {
-	in.tell(o, wire.Report{Step: &wire.Step{Point: o.point, Object: strings.Trim(o.object.namespace+"/"+o.object.name, "/"), Outcome: outcome}})
+	in.tell(o, wire.RealEvent{Step: &wire.RealStep{Point: o.point, Object: strings.Trim(o.object.namespace+"/"+o.object.name, "/"), Outcome: outcome}})
 }
 
 // added records that an operation has created its object.

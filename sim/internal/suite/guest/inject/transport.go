@@ -66,7 +66,7 @@ func (t *transport) RoundTrip(original *http.Request) (*http.Response, error) {
 
 // impose carries out a request with its fault.
 func (t *transport) impose(o *operation, r *http.Request) (*http.Response, error) {
-	f, applied := o.fault, wire.Report{Applied: o.point}
+	f, applied := o.fault, wire.RealEvent{Applied: o.point}
 	if err := sleep(r.Context(), f.Delay); err != nil {
 		return nil, err
 	}
@@ -78,7 +78,7 @@ func (t *transport) impose(o *operation, r *http.Request) (*http.Response, error
 		return refusal(f.Status, o.object), nil
 	case f.ConcurrentWrite:
 		if err := t.touch(r, o.detail); err != nil {
-			applied = wire.Report{Obstacle: "the concurrent write at " + o.point + " has failed: " + err.Error()}
+			applied = wire.RealEvent{Obstacle: "the concurrent write at " + o.point + " has failed: " + err.Error()}
 		}
 		t.tell(o, applied)
 	case f.Lost || f.LateReply > 0:

@@ -5,13 +5,13 @@ import "time"
 const (
 	// EnvReal holds the path of a file with a Real, as JSON. The test binary then runs on real envtest, in real time.
 	EnvReal = "VMREPLAY_TEST_REAL"
-	// ReportFD is the file descriptor to which such a binary writes each Report, as JSON.
+	// ReportFD is the file descriptor to which such a binary writes each RealEvent, as JSON.
 	ReportFD = 3
 )
 
 // Real holds the settings of a run on real envtest.
 type Real struct {
-	// Tests is as in Search, and Defaults as in Settings.
+	// Tests is as in Search, and Defaults as in BinarySettings.
 	Tests    []string
 	Defaults map[string]string
 	Faults   []Fault
@@ -30,20 +30,20 @@ type Fault struct {
 // IsError reports whether the fault can fail a request, as opposed to making something late.
 func (f Fault) IsError() bool { return f.Status != 0 || f.Lost || f.ConcurrentWrite }
 
-// A Report is something that has happened in a test on real envtest. Exactly one of the fields after At is set.
-type Report struct {
+// A RealEvent is something that has happened in a test on real envtest. Exactly one of the fields after At is set.
+type RealEvent struct {
 	Test string
 	// At is the time since the test has begun.
 	At    time.Duration
-	State State `json:",omitempty"`
+	State TestState `json:",omitempty"`
 	// Failure is the first of the test.
-	Failure *Failure `json:",omitempty"`
-	Step    *Step    `json:",omitempty"`
+	Failure *FailedAssertion `json:",omitempty"`
+	Step    *RealStep        `json:",omitempty"`
 	// Applied is the point of a fault that has taken effect.
 	Applied string `json:",omitempty"`
 	// Obstacle says why a fault could not take effect at its point.
 	Obstacle string `json:",omitempty"`
 }
 
-// A Step is a request that has returned to its sender, or a watch event that has been delivered.
-type Step struct{ Point, Object, Outcome string }
+// A RealStep is a request that has returned to its sender, or a watch event that has been delivered.
+type RealStep struct{ Point, Object, Outcome string }

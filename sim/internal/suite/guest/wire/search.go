@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// Search holds the settings of a run that belongs to a search. Only such a run reports the Origin of each request, its reads
+// SearchSettings holds the settings of a run that belongs to a search. Only such a run reports the Origin of each request, its reads
 // from caches, and the details of a failure.
-type Search struct {
+type SearchSettings struct {
 	// Tests names the only Go tests and specs that run, unless it is nil. The specs run in this order.
 	Tests []string
 	// ResyncAt, if not 0, is the time since the start at which every controller enqueues all its keys again.
@@ -38,25 +38,25 @@ type Origin struct {
 	// SetUp reports that the sender is envtest itself, as when it installs CRDs.
 	SetUp bool `json:",omitempty"`
 	// Stack holds the frames in the user's module, innermost first.
-	Stack []Frame `json:",omitempty"`
+	Stack []StackLine `json:",omitempty"`
 }
 
-// A Frame is a line in a function.
-type Frame struct {
+// A StackLine is a line in a function.
+type StackLine struct {
 	File string
 	Line int
 	// Function has no package: "(*Reconciler).ensure.func1". It may be empty.
 	Function string `json:",omitempty"`
 }
 
-func (f Frame) String() string { return f.File + ":" + strconv.Itoa(f.Line) }
+func (f StackLine) String() string { return f.File + ":" + strconv.Itoa(f.Line) }
 
-// A Failure is a failed assertion, or a panic that Ginkgo has recovered.
-type Failure struct {
+// A FailedAssertion is a failed assertion, or a panic that Ginkgo has recovered.
+type FailedAssertion struct {
 	Message string
 	// Place is the line that the suite's output names. Stack is as in Origin.
-	Place Frame
-	Stack []Frame
+	Place StackLine
+	Stack []StackLine
 }
 
 // Waits summarizes how a test has called Gomega's Eventually. The zero value stands for no call.

@@ -9,14 +9,14 @@ const (
 	EnvHost = "VMREPLAY_TEST_HOST"
 	// HostCommand is the hidden command that simulates a test binary. Its arguments are the binary and its flags.
 	HostCommand = "test-binary"
-	// EnvSettings holds the Settings of a simulated test binary, as JSON.
+	// EnvSettings holds the BinarySettings of a simulated test binary, as JSON.
 	EnvSettings = "VMREPLAY_TEST_SETTINGS"
 	// Process is the name of the test binary in a lockstep run.
 	Process = "suite"
 )
 
-// Settings are what a test binary must know before it starts.
-type Settings struct {
+// BinarySettings are what a test binary must know before it starts.
+type BinarySettings struct {
 	Args []string
 	// Defaults are values for flags that Args may override. A flag that the binary lacks is left out.
 	Defaults map[string]string
@@ -35,7 +35,7 @@ type Settings struct {
 	// Unset lists the variables that only this process is meant to have, and not the programs that it starts.
 	Unset []string
 	// Search is nil for a plain run.
-	Search *Search
+	Search *SearchSettings
 }
 
 // The header fields that the test binary adds to an API request.
@@ -58,19 +58,19 @@ const (
 	ActorController = "controller"
 )
 
-// An Event is the JSON argument of a lockstep call. Exactly one field is set, apart from Blocks.
-type Event struct {
-	Progress *Progress `json:",omitempty"`
-	Server   *Server   `json:",omitempty"`
-	Remark   *Remark   `json:",omitempty"`
-	Loop     *Loop     `json:",omitempty"`
-	End      *End      `json:",omitempty"`
-	Failure  *Failure  `json:",omitempty"`
+// A GuestEvent is the JSON argument of a lockstep call. Exactly one field is set, apart from Blocks.
+type GuestEvent struct {
+	Progress *TestProgress    `json:",omitempty"`
+	Server   *Server          `json:",omitempty"`
+	Remark   *Remark          `json:",omitempty"`
+	Loop     *HotKey          `json:",omitempty"`
+	End      *End             `json:",omitempty"`
+	Failure  *FailedAssertion `json:",omitempty"`
 	// Order holds the texts of all specs, whatever the filters select, in Ginkgo's order. An Ordered container is one group.
 	Order [][]string `json:",omitempty"`
-	// Await is a path of Settings.Runner. The call fails for as long as a request for that path would come too early.
+	// Await is a path of BinarySettings.Runner. The call fails for as long as a request for that path would come too early.
 	Await string `json:",omitempty"`
-	// Blocks accompanies a Progress or a Failure. It holds the blocks of statements that have run since the last of those.
+	// Blocks accompanies a TestProgress or a FailedAssertion. It holds the blocks of statements that have run since the last of those.
 	Blocks []uint64 `json:",omitempty"`
 }
 
@@ -82,10 +82,10 @@ type Test struct {
 	Place string `json:",omitempty"`
 }
 
-// A Progress says that a test has a new state.
-type Progress struct {
+// A TestProgress says that a test has a new state.
+type TestProgress struct {
 	Test
-	State State
+	State TestState
 	// HasSubtests reports that a Go test has called Run, even if the filters have let no subtest through.
 	HasSubtests bool `json:",omitempty"`
 	// Waits are those since the last Progress, in the run of a search.
@@ -102,16 +102,16 @@ const (
 	SuiteNode TestKind = "set-up"
 )
 
-// A State says how far a Test has come.
-type State string
+// A TestState says how far a Test has come.
+type TestState string
 
 // The values of State.
 const (
-	Running State = "running"
-	Paused  State = "paused"
-	Passed  State = "passed"
-	Failed  State = "failed"
-	Skipped State = "skipped"
+	Running TestState = "running"
+	Paused  TestState = "paused"
+	Passed  TestState = "passed"
+	Failed  TestState = "failed"
+	Skipped TestState = "skipped"
 )
 
 // A Server says that envtest starts or stops one of its servers.
@@ -154,8 +154,8 @@ const (
 	Rejected        RemarkKind = "rejected"         // the kind of an object that the server rejected as invalid
 )
 
-// A Loop is a key that a controller reconciles again and again because of its own writes.
-type Loop struct {
+// A HotKey is a key that a controller reconciles again and again because of its own writes.
+type HotKey struct {
 	Queue, Key string
 	// Place is the file and line of the write.
 	Place string
