@@ -130,11 +130,11 @@ linters:
         linters: [funlen, nestif, forbidigo, unparam, errcheck]
       # Only the simulator itself must avoid the wall clock. Code that runs inside a
       # synctest bubble uses package time, which is virtual there.
-      - path-except: ^sim/(engine|apiserver|cluster|story|search|report|internal/(loop|faults|state|simrun|history|oracle|world|workload|finding|operator/diagnose))/
+      - path-except: ^sim/(engine|apiserver|cluster|story|search|report|internal/(run|oracle|simulator|finding|search/(loop|looptest|simulate|faults)|history/(generate|values|upgrade|behaviour|setup/(supply|diagnose))))/|^sim/internal/history/[^/]*$
         linters: [forbidigo]
         text: engine's clock
-      # serve and confirm run a cluster in real time, and time limits and saved findings follow the wall clock.
-      - path: ^sim/internal/(world/(live\.go$|envtest/|stop/|realserver/|realtime/)|finding/saved/)
+      # serve and confirm run a cluster in real time, and time limits follow the wall clock.
+      - path: ^sim/internal/(simulator/(live\.go$|envtest/|realtime/)|run/stop/)
         linters: [forbidigo]
         text: engine's clock
       - path: ^(hack|sim/cmd)/

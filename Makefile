@@ -154,7 +154,7 @@ prepare:
 .PHONY: picture
 picture: programs build $(BROWSER) ## regenerate the screenshot of a timeline
 	bin/vmreplay run scenarios/ovn/target-pod-not-created.yaml --variant none --quiet --report html=$(CACHE)/picture.html
-	node hack/picture/picture.mjs $(CACHE)/picture.html hack/picture/timeline.png
+	node hack/picture/picture.mjs $(CACHE)/picture.html docs/timeline.png
 
 .PHONY: lint
 lint: $(LINT) ## golangci-lint, including all checks of go vet

@@ -7,7 +7,7 @@ linter=$(realpath "$1")
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 # Packages whose tests compile other trees, run searches, or run every scenario.
-slow='/(scenarios|sim/internal/faults|sim/packs|sim/packs/mutants|sim/tree|sim/internal/(util/compat|util/layout|campaign/pipeline|command/reproduce)|sim/cmd/.*)$'
+slow='/(scenarios|sim/internal/search/faults|sim/packs|sim/packs/mutants|sim/tree|sim/internal/(util/compat|util/layout|history/pipeline|command)|sim/cmd/.*)$'
 
 step() { printf '\n== %s\n' "$*"; }
 

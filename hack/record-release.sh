@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Records a release for the compatibility tests: its files, run hashes, Go API and commands. The release's
 # own code writes all results, and runs every step of a test script as it is recorded.
-# docs/contributing/releases.md has the whole procedure. Needs git, jq and unzip.
+# docs/contributing/compatibility.md#making-a-release has the whole procedure. Needs git, jq and unzip.
 # usage: hack/record-release.sh BINARY CHECKOUT OUT [PART...]
 # A PART is the NAME of a function record_NAME below. The default is all of them, but a release
 # needs only the scripts whose formats it has added or changed.

@@ -5,13 +5,13 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/workqueue"
 
-	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // RESTConfig returns the config from which a simulated process builds its clients. The first call also
 // replaces client-go's global logger and error handlers, which would break determinism.
-func RESTConfig(env *lockstep.Env) *rest.Config { return world.RESTConfig(env) }
+func RESTConfig(env *lockstep.Env) *rest.Config { return simulator.RESTConfig(env) }
 
 // Logger returns a logger that records the process's log lines in the trace.
 func Logger(env *lockstep.Env) logr.Logger { return logr.FromSlogHandler(env.LogHandler()) }

@@ -9,7 +9,7 @@
 // that scenarios run. A controller connects to a run with [RESTConfig], [Queue] or [PriorityQueue], and
 // [Logger]. [Judge] is like [Run], but also verifies that a failure is reproducible.
 //
-// Most types here are aliases of types in sim/internal/world and sim/internal/simrun. Their fields and
+// Most types here are aliases of types in sim/internal/simulator and sim/internal/run. Their fields and
 // methods are public API, and are documented in full there:
 //
 //	go doc github.com/vmreplay/vmreplay/sim/internal/world.Options

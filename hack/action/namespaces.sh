@@ -3,10 +3,10 @@
 # starts. The setting applies to the whole machine, so $ALLOW decides: "true", "false", or "auto" for GitHub-hosted
 # runners only, which are discarded after the job. Where the restriction remains, the script prints a notice and succeeds.
 #
-# The workflow in sim/internal/command/initialize/setup.txt has a short form of this script.
+# The workflow in sim/internal/command/setup.txt has a short form of this script.
 set -euo pipefail
 key=kernel.apparmor_restrict_unprivileged_userns
-loss="Programs that the operator starts may not be isolated, and may see other files in /tmp. See docs/concepts/isolation.md in vmreplay."
+loss="Programs that the operator starts may not be isolated, and may see other files in /tmp. See docs/reference/limits.md#isolation in vmreplay."
 
 current() { sysctl -n "$key" 2>/dev/null || true; }
 finish() { echo "::notice title=vmreplay::$*"; exit 0; }

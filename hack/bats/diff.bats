@@ -1,5 +1,5 @@
 # diff on git repositories of the fixtures. A search of fixtures/webapp is expensive, so `make test` has the cases on
-# fixtures/operator, and the hazards that need pods in sim/internal/loop/tasktest/hazards_test.go.
+# fixtures/operator, and the hazards that need pods in sim/internal/history/tasktest/hazards_test.go.
 
 setup() {
   load helpers

@@ -3,10 +3,10 @@
 # The artifact "found" has a regression test for each.
 #
 # A shard whose process dies is continued at once. After a timeout, "Re-run failed jobs" continues it.
-# See docs/guides/sharding.md.
+# See docs/guides/ci.md#sharding.
 #
 # Each job lifts Ubuntu's restriction of user namespaces, which isolate the programs that the operator starts. On
-# self-hosted runners that is left to their owner. See docs/concepts/isolation.md.
+# self-hosted runners that is left to their owner. See docs/reference/limits.md#isolation.
 name: search
 on:
   schedule:

@@ -49,7 +49,7 @@ unfinished=$(mktemp -d "$cache/unfinished.XXXXXX")
 trap 'rm -rf "$unfinished"' EXIT
 build() {
   echo "building $1 (once; kept in $cache)" >&2
-  go build -trimpath -buildvcs=false -gcflags=all=-dwarf=false -ldflags "$ldflags" -o "$unfinished/$1" "$2" >&2
+  go build -buildvcs=false -ldflags "$ldflags" -o "$unfinished/$1" "$2" >&2
 }
 build etcd go.etcd.io/etcd/server/v3
 build kube-apiserver k8s.io/kubernetes/cmd/kube-apiserver

@@ -42,7 +42,7 @@ night-commands: programs build $(BATS) $(BROWSER) ## diff, reproduce, export, sh
 
 night-repeat: programs build $(BATS) $(GOTESTSUM) ## runs, findings and causes repeat, with many seeds and with any number of jobs
 	$(night-bats)
-	$(call go-test,searches,./sim/internal/faults -run 'TestTwoRaces|TestOneRace' -searches 10)
+	$(call go-test,searches,./sim/internal/search/faults -run 'TestTwoRaces|TestOneRace' -searches 10)
 
 night-builds: programs build $(BATS) ## other versions of client-go and controller-runtime, go install, and a release
 	$(night-bats)
@@ -50,7 +50,7 @@ night-builds: programs build $(BATS) ## other versions of client-go and controll
 # These packages link Kubernetes, which takes a quarter of an hour to compile for the race detector. So test-race leaves them out.
 night-race: build $(GOTESTSUM) ## the race detector on the worker pools
 	@hack/programs.sh $(C_COMPILER)
-	$(call go-test,race-loop,$(RACE) ./sim/internal/loop)
+	$(call go-test,race-loop,$(RACE) ./sim/internal/search/loop)
 	$(call go-test,race-pools,$(RACE) -run '^TestWorkerPools$$' ./sim/cmd/vmreplay,$(TEST_ENV))
 
 # The filter names the tests of which make conformance runs only a sample.

@@ -139,7 +139,7 @@ func (s *Server) planRepeatedDeletion(o *Object, asked *int64, held bool) (*dele
 }
 
 // podGrace returns a pod's grace period in seconds. It is 0 if the pod has no node or has finished
-// (docs/concepts/cluster.md#deletion-of-pods).
+// (docs/reference/cluster.md#deletion-of-pods).
 func podGrace(o *Object, asked *int64) int64 {
 	spec := child(o.content, "spec")
 	phase := text(child(o.content, "status"), "phase")

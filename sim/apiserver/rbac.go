@@ -16,7 +16,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun/grant"
+	"github.com/vmreplay/vmreplay/sim/internal/run/setting"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -35,7 +35,7 @@ type RBAC struct {
 
 // A Grant is a Permission that a Role gives to a ServiceAccount, which is the User. Used reports that the permission
 // allowed a request, or that the user granted it to others by writing a role or binding.
-type Grant = grant.Grant
+type Grant = setting.Grant
 
 // An enforcer holds the authorization state of a server.
 type enforcer struct {

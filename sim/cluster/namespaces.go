@@ -49,7 +49,7 @@ func newNamespaces(s *standin.Site, _ struct{}) (standin.Process, error) {
 }
 
 // reconcile deletes the pods of a terminating namespace, and continues with deleteRest once they
-// are gone (docs/concepts/cluster.md#deletion-of-namespaces).
+// are gone (docs/reference/cluster.md#deletion-of-namespaces).
 func (n *namespaces) reconcile(name string) standin.Plan {
 	o, err := n.API.Get(engine.Ref{Kind: namespaceKind, Name: name})
 	if err != nil || standin.Field(o.Content(), "metadata", "deletionTimestamp") == nil {

@@ -5,7 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/vmreplay/vmreplay/sim/internal/world/kubenode"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/kubenode"
 )
 
 // Working describes a complete working cluster. It returns the names of its fakes and programs, and

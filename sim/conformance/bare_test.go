@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
-	simenvtest "github.com/vmreplay/vmreplay/sim/internal/world/envtest"
+	simenvtest "github.com/vmreplay/vmreplay/sim/internal/simulator/envtest"
 )
 
 // bareDifferences are the accepted differences of a bare server, in addition to knownDifferences.

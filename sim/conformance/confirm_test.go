@@ -8,15 +8,15 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/confirm"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/world/realserver"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
 )
 
 // TestConfirm is a quick sample of hack/bats/confirm.bats: each scenario is confirmed with its mistake, and not without.
 func TestConfirm(t *testing.T) {
 	t.Parallel()
-	assets, err := realserver.FindAssets()
+	assets, err := realtime.FindAssets()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -30,14 +30,14 @@ func TestConfirm(t *testing.T) {
 		{"missing-verb", "missing-verb", confirm.Confirmed, "lacks the RBAC permission to deletecollection configmaps"},
 	} {
 		t.Run(c.scenario+"/"+c.tree, func(t *testing.T) {
-			s := plan.Selection{DefaultVariant: true}
+			s := scenario.Selection{DefaultVariant: true}
 			s.Trees.File, s.Trees.Dir = "../../fixtures/webapp/test/trees.yaml", c.tree
 			p, err := s.Plan([]string{"../../fixtures/webapp/scenarios/" + c.scenario + ".yaml"})
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer p.Close()
-			o := &confirm.Options{T: t, Assets: assets, Quiet: 8 * time.Second, Limit: 10 * time.Minute, Notify: func(n notice.Notice) { t.Log(n.Text) }}
+			o := &confirm.Options{T: t, Assets: assets, Quiet: 8 * time.Second, Limit: 10 * time.Minute, Notify: func(n render.Notice) { t.Log(n.Text) }}
 			got, err := confirm.Finding(t.Context(), o, p)
 			if err != nil {
 				t.Fatal(err)

@@ -12,7 +12,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/internal/world/realserver"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
 )
 
 // managerControllers are the kube-controller-manager controllers that the simulated cluster has
@@ -112,8 +112,8 @@ func onRealServer(t *testing.T, all []workload, grace time.Duration) map[string]
 }
 
 // workloadKinds returns all built-in kinds except Events and Leases.
-func workloadKinds() realserver.Kinds {
-	all := realserver.Kinds{}
+func workloadKinds() realtime.Kinds {
+	all := realtime.Kinds{}
 	for _, r := range apiserver.Builtin() {
 		if key := cmp.Or(r.Key, r.Kind); r.Kind != "Event" && r.Kind != "Lease" {
 			all[key] = r

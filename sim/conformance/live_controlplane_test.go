@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/world/realserver"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
 )
 
 // A controlPlane is a real kube-apiserver with its etcd. It serves one run at a time.
@@ -26,7 +26,7 @@ type controlPlane struct {
 	transport http.RoundTripper
 	client    *http.Client
 	etcd      *clientv3.Client
-	kinds     realserver.Kinds // the kinds that runs may use
+	kinds     realtime.Kinds // the kinds that runs may use
 }
 
 // newControlPlane starts a control plane that stops when the test ends.
@@ -36,7 +36,7 @@ func newControlPlane(tb testing.TB) *controlPlane {
 	return p
 }
 
-func newControlPlaneFor(tb testing.TB, k realserver.Kinds, plugins ...string) (*controlPlane, *envtest.Environment) {
+func newControlPlaneFor(tb testing.TB, k realtime.Kinds, plugins ...string) (*controlPlane, *envtest.Environment) {
 	tb.Helper()
 	env, config := start(tb, func(env *envtest.Environment) {
 		env.CRDDirectoryPaths = append(env.CRDDirectoryPaths, "../../fixtures/deckhouse/crds")

@@ -10,7 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/world/realserver"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -50,7 +50,7 @@ func runLive(ctx context.Context, p *controlPlane, scenario *sim.Story, variant 
 	start := time.Now()
 	h.world, err = sim.NewWorld(scenario, variant, start, sim.Options{Server: func(clock engine.Clock) (sim.API, sim.State) {
 		h.api = newLiveAPI(ctx, p, h, clock, start)
-		return h.api, realserver.EtcdState{ServerAPI: h.api.ServerAPI}
+		return h.api, realtime.EtcdState{ServerAPI: h.api.ServerAPI}
 	}})
 	if err != nil {
 		return nil, err
@@ -130,7 +130,7 @@ func (h *liveHost) collect() ([]func(), []lockstep.Arrival, error) {
 	return arrived, arrivals, h.failed
 }
 
-// Step implements realserver.Host.
+// Step implements realtime.Host.
 func (h *liveHost) Step(p engine.Point, f func() engine.Outcome) { h.world.Engine.After(p, 0, f) }
 
 // Post schedules f on the run's goroutine.

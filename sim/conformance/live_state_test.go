@@ -17,7 +17,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/world/realserver"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
 	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
@@ -26,7 +26,7 @@ const jsonType = "application/json"
 // liveAPI connects a scenario run (sim.World) to a real API server. It differs from the API that
 // confirm uses in how it stores the scenario's objects.
 type liveAPI struct {
-	*realserver.ServerAPI
+	*realtime.ServerAPI
 	ctx   context.Context //nolint:containedctx // it lives as long as the run
 	plane *controlPlane
 	start time.Time
@@ -34,15 +34,15 @@ type liveAPI struct {
 }
 
 func newLiveAPI(ctx context.Context, p *controlPlane, host *liveHost, clock engine.Clock, start time.Time) *liveAPI {
-	return &liveAPI{ctx: ctx, plane: p, start: start, ServerAPI: realserver.New(ctx, realserver.ServerConfig{
-		Plane: &realserver.Plane{URL: p.config.Host, Transport: p.client.Transport, Etcd: p.etcd}, Host: host, Clock: clock, Kinds: p.kinds,
+	return &liveAPI{ctx: ctx, plane: p, start: start, ServerAPI: realtime.New(ctx, realtime.ServerConfig{
+		Plane: &realtime.Plane{URL: p.config.Host, Transport: p.client.Transport, Etcd: p.etcd}, Host: host, Clock: clock, Kinds: p.kinds,
 		Memory: apiserver.New(apiserver.Options{Clock: clock, Seed: 1, Resources: packs.Simulator().Resources()}),
 	})}
 }
 
 // known returns an object as the run has last seen it, or nil.
 func (a *liveAPI) known(ref engine.Ref) *apiserver.Object {
-	o, _ := realserver.EtcdState{ServerAPI: a.ServerAPI}.Get(ref)
+	o, _ := realtime.EtcdState{ServerAPI: a.ServerAPI}.Get(ref)
 	return o
 }
 
@@ -136,8 +136,8 @@ func (a *liveAPI) shiftTimes(content map[string]any) (map[string]any, error) {
 
 // scenarioKinds returns the kinds whose objects are deleted between scenarios. Of other kinds, the
 // API server has objects of its own.
-func scenarioKinds() realserver.Kinds {
-	k := realserver.Kinds{}
+func scenarioKinds() realtime.Kinds {
+	k := realtime.Kinds{}
 	for _, r := range packs.Simulator().Resources() {
 		builtin := slices.Contains([]string{"Pod", "Node", "ControllerRevision", "PodDisruptionBudget", "Lease"}, r.Kind)
 		if builtin || r.Internal || strings.Contains(r.Group, ".") && !strings.HasSuffix(r.Group, ".k8s.io") {
@@ -148,12 +148,12 @@ func scenarioKinds() realserver.Kinds {
 }
 
 // served returns the sorted kinds that the real API server serves.
-func served(k realserver.Kinds) []string {
+func served(k realtime.Kinds) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(k)), k.Internal)
 }
 
 // prefixOf returns the etcd key prefix of a kind. Nodes are stored under their former name.
-func prefixOf(k realserver.Kinds, kind string) string {
+func prefixOf(k realtime.Kinds, kind string) string {
 	r := k[kind]
 	switch {
 	case kind == "Node":

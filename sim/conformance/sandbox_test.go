@@ -14,7 +14,7 @@ import (
 
 	"github.com/onsi/gomega"
 
-	"github.com/vmreplay/vmreplay/sim/internal/world/sandbox"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
 )
 
 // TestSandbox is here, and not among the unit tests, because it needs user namespaces as confirm does.
@@ -36,7 +36,7 @@ func TestSandbox(t *testing.T) {
 		echo own >/file
 		exit 7`, secret, onHost.Addr().(*net.TCPAddr).Port)
 	var out strings.Builder
-	box, err := sandbox.CreateSandbox(&sandbox.SandboxSpec{Root: root, Program: "/bin/bash", Args: []string{"bash", "-c", script}, Hostname: "pod", Output: &out})
+	box, err := realtime.CreateSandbox(&realtime.SandboxSpec{Root: root, Program: "/bin/bash", Args: []string{"bash", "-c", script}, Hostname: "pod", Output: &out})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -66,7 +66,7 @@ func TestSandbox(t *testing.T) {
 }
 
 func TestTheSandboxReportsTheCPUTimeOfItsProgram(t *testing.T) {
-	box, err := sandbox.CreateSandbox(&sandbox.SandboxSpec{Root: t.TempDir(), Program: "/bin/bash", Args: []string{"bash", "-c", "while :; do :; done"}, Hostname: "pod", Output: io.Discard})
+	box, err := realtime.CreateSandbox(&realtime.SandboxSpec{Root: t.TempDir(), Program: "/bin/bash", Args: []string{"bash", "-c", "while :; do :; done"}, Hostname: "pod", Output: io.Discard})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/scenarios"
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
+	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/deckhousecheckout"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovncheckout"
@@ -26,10 +26,10 @@ func All() []sim.Pack {
 	}
 }
 
-func init() { profile.RegisterProfile(profiles) }
+func init() { operator.RegisterProfile(profiles) }
 
-var profiles = sync.OnceValue(func() []*profile.Profile {
-	return []*profile.Profile{deckhousecheckout.Profile(), ovncheckout.Profile()}
+var profiles = sync.OnceValue(func() []*operator.Profile {
+	return []*operator.Profile{deckhousecheckout.Profile(), ovncheckout.Profile()}
 })
 
 // Simulator returns the shared simulator with all built-in packs, scenarios and fixtures.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wildcard"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -33,7 +33,7 @@ func createConfigMaps(ctx context.Context, env *lockstep.Env) error {
 
 func TestAFaultNamesItsObjectByPatternOrOwner(t *testing.T) {
 	const process = "kube-ovn-controller: "
-	run := func(point string) *simrun.Result {
+	result := func(point string) *run.Result {
 		const text = "given: {fixtures: [ovn/vm-on-node-a]}\nschedule: [{point: %q, delay: 1s}]\nexpect: [{name: c, never: 1 == 2}]\nuntil: 5s\n"
 		return runProgram(t, compileScenario(t, fmt.Sprintf(text, process+point)), createConfigMaps)
 	}
@@ -44,8 +44,8 @@ func TestAFaultNamesItsObjectByPatternOrOwner(t *testing.T) {
 		"get ConfigMap * owned by VirtualMachine default/v* #1":    "get ConfigMap default/part-b #1",
 		"deliver ConfigMap * ADDED owned by VirtualMachine vm #1":  "deliver ConfigMap default/part-b ADDED #1",
 	} {
-		r := run(pattern)
-		if got := simrun.ExactSchedule(r)[0].Point; r.Red() || got != process+exact || r.Trace.Hash != run(exact).Trace.Hash {
+		r := result(pattern)
+		if got := run.ExactSchedule(r)[0].Point; r.Red() || got != process+exact || r.Trace.Hash != result(exact).Trace.Hash {
 			t.Errorf("%s: want the run of a fault at %s, got one at %s: %s", pattern, exact, got, summary(r))
 		}
 	}
@@ -54,7 +54,7 @@ func TestAFaultNamesItsObjectByPatternOrOwner(t *testing.T) {
 		"get ConfigMap * owned by VirtualMachine other #1": `*did you mean "*get ConfigMap default/part-*`,
 		"deliver ConfigMap */part-b #1":                    `*did you mean "*deliver ConfigMap default/part-b ADDED #1"?)`,
 	} {
-		if got := checkResult(t, run(point), check.ScheduleApplies).Message; !wildcard.Match(want, got) {
+		if got := checkResult(t, result(point), check.ScheduleApplies).Message; !wildcard.Match(want, got) {
 			t.Errorf("%s: got %s, want %s", point, got, want)
 		}
 	}

@@ -6,8 +6,8 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/vmreplay/vmreplay/sim/internal/findings"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/deckhousecheckout"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovncheckout"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -20,7 +20,7 @@ func TestSearchedChecksOfCheckoutsHavePlainWords(t *testing.T) {
 	}
 }
 
-func checkPlainWords(t *testing.T, sc profile.ProfileScenario) {
+func checkPlainWords(t *testing.T, sc operator.ProfileScenario) {
 	t.Helper()
 	var file struct {
 		Expect []struct {
@@ -55,8 +55,8 @@ func TestFindingWithFaultsHasThePlainWordsOfItsCheck(t *testing.T) {
 		t.Errorf("got the finding %s: %s", f.ID, f.Summary())
 	}
 	wantLines(t, f.Account.Effect[0], "the target pod waits for its network")
-	other := findings.New(&findings.Evidence{Stated: &findings.Statement{Cause: f.Cause, Account: f.Account}})
-	if !findings.LookAlike(f, f) || findings.LookAlike(f, other) {
+	other := finding.New(&finding.Evidence{Stated: &finding.Statement{Cause: f.Cause, Account: f.Account}})
+	if !finding.LookAlike(f, f) || finding.LookAlike(f, other) {
 		t.Error("want the differing write, and not the check's title alone, to make failures look alike")
 	}
 }

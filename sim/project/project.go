@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/answers"
+	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -35,7 +35,7 @@ type File struct {
 	// RealEnvtest lists the folders of the packages that vmreplay test does not simulate. Each may end in "/...".
 	RealEnvtest []string
 	// Answers add to what vmreplay try discovers about the operator.
-	Answers answers.AnswerSection
+	Answers operator.AnswerSection
 	story.Around
 }
 
@@ -105,7 +105,7 @@ func (move Relocation) Load(path string, cat story.Catalog) (*File, error) {
 	if r := scope.Open(story.OnDisk(filepath.Clean(dir)), name); r != nil && r.IsA(story.APIVersion, Kind) {
 		d := &document{Reader: r, dir: filepath.Clean(dir), move: move, trees: syntax.Names{Sort: "tree"}}
 		r.Read(r.Root, d.file(file))
-		answers.CheckBlanks(r, r.Root)
+		operator.CheckBlanks(r, r.Root)
 	}
 	if err := scope.Finish(path); err != nil {
 		return nil, err

@@ -9,13 +9,13 @@ import (
 	"sync"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/world/legacy"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
-func init() { legacy.BuiltinSimulator = sync.OnceValue(withOldTypes) }
+func init() { run.BuiltinSimulator = sync.OnceValue(withOldTypes) }
 
 // withOldTypes returns a simulator that also has the built-in controllers under their old types.
 // Scenarios keep those types, so that they match the ones in a caller's sim.Options.Subjects.

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
-	"github.com/vmreplay/vmreplay/sim/internal/loop/simulate"
+	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
 )
 
 // A Setting holds the inputs that all runs of a search share.

@@ -1,8 +1,8 @@
 package search
 
 import (
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
-	"github.com/vmreplay/vmreplay/sim/internal/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -26,11 +26,11 @@ type Carryover = faults.Carryover
 
 const (
 	// DefaultBudget covers every single fault of a short scenario, and a few hundred schedules of each later phase.
-	DefaultBudget = findings.DefaultBudget
+	DefaultBudget = finding.DefaultBudget
 	// DefaultDepth makes a search try pairs of faults too.
-	DefaultDepth = findings.DefaultDepth
+	DefaultDepth = finding.DefaultDepth
 	// DefaultBound is the default time after the last fault within which the checks must hold.
-	DefaultBound = findings.DefaultBound
+	DefaultBound = finding.DefaultBound
 )
 
 // NewSearch prepares a search. p executes, in this process, the runs that plan the search and that

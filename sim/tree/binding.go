@@ -12,8 +12,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 )
 
 // A binding is a test file that builds a controller from a lockstep.Env.
@@ -52,7 +52,7 @@ func TestVMReplay(t *testing.T) {
 // loadBinding reads the binding file, or generates a binding if c.Main is set.
 func (c *Config) loadBinding() (*binding, error) {
 	if c.Main != nil {
-		if p := profile.ProfileOf(c.Tree.Dir); p != nil && p.Binding != "" && p.Runs(c.Tree.Package) { // the pack adds its fakes
+		if p := operator.ProfileOf(c.Tree.Dir); p != nil && p.Binding != "" && p.Runs(c.Tree.Package) { // the pack adds its fakes
 			return parseBinding(mainBindingName, p.BindingFor(c.Tree.Dir))
 		}
 		return parseBinding(mainBindingName, fmt.Appendf(nil, defaultMainBinding, lockstepPath, discover.ProgramName))

@@ -11,9 +11,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
-	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
-	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/operator"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 )
 
 // A builder builds the test binaries of a source tree, one for each patch set.
@@ -64,12 +64,12 @@ func (b *builder) build(set Set, series []Patch) (binary string, made bool, err 
 
 // explainPackBinding adds to compiler messages about a binding that a pack has supplied, which the user has never seen.
 func (b *builder) explainPackBinding(err error) error {
-	p := profile.ProfileOf(b.tree.Dir)
+	p := operator.ProfileOf(b.tree.Dir)
 	if p == nil || p.Binding == "" || b.binding.path != mainBindingName || !strings.Contains(err.Error(), mainBindingName+":") {
 		return err
 	}
 	return fmt.Errorf("%w\n%s is the binding of the pack for %s, which expects packages or functions that this revision lacks: "+
-		"check out a revision that docs/packs lists, or pass your own binding with --package and --binding", err, mainBindingName, p.Product)
+		"check out a revision that docs/reference lists, or pass your own binding with --package and --binding", err, mainBindingName, p.Product)
 }
 
 // A BuildError means that a source tree does not compile. Tree is its name if the run has several

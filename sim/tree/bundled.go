@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/store/bundle"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/bundle"
 )
 
 // isBundled reports whether the tree is part of an unpacked bundle of this version. The bundle then has its

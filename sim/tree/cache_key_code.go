@@ -7,10 +7,8 @@ import (
 	"io/fs"
 	"sync"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage/block"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/fakes"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
-	"github.com/vmreplay/vmreplay/sim/internal/util/debuginfo"
 )
 
 //go:embed *.go
@@ -19,7 +17,7 @@ var ownCode embed.FS
 // builderDigest hashes the code that instruments a tree and calls the compiler, so that no version of vmreplay uses a binary
 // that it would build differently. A hash of vmreplay's executable would discard all binaries after any change.
 var builderDigest = sync.OnceValue(func() string {
-	return codeDigest(ownCode, block.BlockCode, fakes.OwnCode, source.OwnCode, debuginfo.DebugInfoCode)
+	return codeDigest(ownCode, fakes.OwnCode, source.OwnCode)
 })
 
 // codeDigest hashes the embedded files of some packages, without their tests.

@@ -29,7 +29,7 @@ func TestKeyCoversTheCCompiler(t *testing.T) {
 
 func TestKeyCoversTheInstrumenter(t *testing.T) {
 	const operator = "../internal/operator/"
-	if builderDigest() != codeDigest(os.DirFS("."), os.DirFS(operator+"coverage/block"), os.DirFS(operator+"fakes"), os.DirFS(operator+"source"), os.DirFS("../internal/util/debuginfo")) {
+	if builderDigest() != codeDigest(os.DirFS("."), os.DirFS(operator+"fakes"), os.DirFS(operator+"source")) {
 		t.Error("the digest is not that of the instrumenter's packages")
 	}
 	c, original := tiny(t), builderDigest

@@ -14,7 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/util/links"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 // skippedDirs are the directories of a source tree whose CRDs are not its own.
@@ -142,7 +142,7 @@ func findCRD(dir, word string, match func(*kind.Resource) bool) string {
 // "CustomResourceDefinition" and word.
 func crdFiles(dir, word string) iter.Seq2[string, []byte] {
 	return func(yield func(string, []byte) bool) {
-		_ = links.WalkDir(dir, func(name string, entry fs.DirEntry, err error) error {
+		_ = userfile.WalkDir(dir, func(name string, entry fs.DirEntry, err error) error {
 			switch {
 			case err != nil:
 				return nil //nolint:nilerr // skip unreadable entries

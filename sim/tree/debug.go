@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/util/debuginfo"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // Debug configures a build for a debugger. The tree's own packages are compiled without
@@ -114,7 +114,7 @@ func importPathOf(dir string, modules map[string]string) (importPath string) {
 
 // substituteDescribed compiles some dependencies with debug information, and returns the flag that makes the linker use them.
 func (b *builder) substituteDescribed(flags []string) (string, error) {
-	entries, err := debuginfo.CompileWithDebugInfo(b.tree.run, flags)
+	entries, err := source.CompileWithDebugInfo(b.tree.run, flags)
 	if err != nil {
 		return "", err
 	}
@@ -122,6 +122,6 @@ func (b *builder) substituteDescribed(flags []string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	script, err := b.cache.file("link.sh", []byte(debuginfo.LinkScript))
+	script, err := b.cache.file("link.sh", []byte(source.LinkScript))
 	return fmt.Sprintf("-toolexec=sh %s %s", quoteFlag(script), quoteFlag(extra)), err
 }

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 )
 
 // defaultStallTimeout is how long a download may add nothing to the module cache. A module proxy

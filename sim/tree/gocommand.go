@@ -14,7 +14,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
 )
 

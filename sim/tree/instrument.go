@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage/block"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
@@ -31,7 +30,7 @@ func Traced(text []byte, path, from string) []byte {
 		t.function = "init"
 		ast.Inspect(decl, t.visit)
 	}
-	t.countBlocks(block.SplitBlocks(t.files, file, text), block.FirstBlockID(path, text))
+	t.countBlocks(source.SplitBlocks(t.files, file, text), source.FirstBlockID(path, text))
 	markPath(t.added, t.files, file, text, path)
 	if len(t.added) == 0 {
 		return text
@@ -90,7 +89,7 @@ func (t *instrumenter) markBranch(at token.Pos) {
 }
 
 // countBlocks adds a counter to each block. It comes after the marks, which replace what is at their position.
-func (t *instrumenter) countBlocks(blocks []block.Block, id uint64) {
+func (t *instrumenter) countBlocks(blocks []source.Block, id uint64) {
 	for i, b := range blocks {
 		if chained := b.ElseIf(); chained != nil {
 			t.added[b.Counter] += " {"

@@ -15,8 +15,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
-	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
 )
 
 // A listingCache keeps one answer of go list in the cache. Every command needs such an answer to find its binary, and the

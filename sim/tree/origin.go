@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/mod/modfile"
 
-	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 )
 
 // Go's build cache knows a package by its folder, so a temporary copy of a revision would share no package of its module

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -32,7 +32,7 @@ type Config struct {
 	Progress io.Writer
 	// Debug, if not nil, builds for a debugger.
 	Debug *Debug
-	// Isolation is for vmreplay's own commands. See docs/concepts/isolation.md for what holds without it.
+	// Isolation is for vmreplay's own commands. See docs/reference/limits.md#isolation for what holds without it.
 	//
 	// Deprecated: Only vmreplay itself is meant to use this name.
 	Isolation isolation.Settings
@@ -102,7 +102,7 @@ func Open(c Config) (*Subject, error) {
 			return nil, err
 		}
 	}
-	if p := profile.ProfileOf(c.Tree.Dir); p == nil || !p.Runs(c.Tree.Package) {
+	if p := operator.ProfileOf(c.Tree.Dir); p == nil || !p.Runs(c.Tree.Package) {
 		s.main = c.Main
 	}
 	env, err := tree.environment()

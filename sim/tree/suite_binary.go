@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 )
 
 // GoTestBinary builds the tests of the tree's package, which must import envtest or vmreplay/guest. library is as for

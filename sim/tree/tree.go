@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
-	"github.com/vmreplay/vmreplay/sim/internal/store/bundle"
-	"github.com/vmreplay/vmreplay/sim/internal/util/links"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 // oldestGo is the first version of Go that has testing/synctest.
@@ -89,13 +89,13 @@ func (t *Tree) check() error {
 	if t.Dir, err = filepath.Abs(t.Dir); err != nil {
 		return err
 	}
-	if err := links.CheckFolder(t.Dir); err != nil {
+	if err := userfile.CheckFolder(t.Dir); err != nil {
 		return fmt.Errorf("--tree: expected a directory with a controller's source, %w at %s", err, t.Dir)
 	}
 	if !filepath.IsLocal(t.Package) {
 		return fmt.Errorf("--package: expected a directory inside the tree, found %q", t.Package)
 	}
-	if err := links.CheckFolder(t.packageDir()); err != nil {
+	if err := userfile.CheckFolder(t.packageDir()); err != nil {
 		return fmt.Errorf("--package: there is no directory %s in %s: %w", t.Package, t.Dir, err)
 	}
 	if t.ModFile != "" && !filepath.IsAbs(t.ModFile) {

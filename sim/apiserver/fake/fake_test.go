@@ -37,7 +37,7 @@ func pod(name string) *corev1.Pod {
 }
 
 // TestSemantics compares a plain fake clientset with one that Route connects to the API server, as
-// the table in docs/guides/fake-clientset.md does.
+// the table in docs/reference/cluster.md#fake-clientsets does.
 func TestSemantics(t *testing.T) {
 	for _, tc := range []struct {
 		name          string

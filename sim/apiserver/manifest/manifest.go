@@ -20,12 +20,12 @@ import (
 	"go.yaml.in/yaml/v3"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
-	"github.com/vmreplay/vmreplay/sim/internal/util/links"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 // Files calls read for a file, or for each .yaml, .yml and .json file under a directory.
 func Files(path string, read func(name string, text []byte)) error {
-	return links.WalkDir(path, func(name string, entry fs.DirEntry, err error) error {
+	return userfile.WalkDir(path, func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() || name != path && !slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(name)) {
 			return err
 		}

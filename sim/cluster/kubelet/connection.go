@@ -10,7 +10,7 @@ import (
 )
 
 // A connection is the state of one node's connection to the API server
-// (docs/concepts/cluster.md#lost-nodes).
+// (docs/reference/cluster.md#lost-nodes).
 type connection struct {
 	cut         bool // the connection was cut through SetConnected
 	unreachable bool // the Node's Ready condition is Unknown

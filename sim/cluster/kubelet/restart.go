@@ -10,10 +10,10 @@ import (
 )
 
 // relist is the interval at which the kubelet checks the containers of its node
-// (docs/concepts/cluster.md#kubelet).
+// (docs/reference/cluster.md#kubelet).
 const relist = time.Second
 
-// These constants define the back-off of crashing containers (docs/concepts/cluster.md#kubelet).
+// These constants define the back-off of crashing containers (docs/reference/cluster.md#kubelet).
 const (
 	firstBackoff = 10 * time.Second
 	maxBackoff   = 5 * time.Minute

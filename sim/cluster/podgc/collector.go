@@ -17,7 +17,7 @@ import (
 const ProcessName = "kube-controller-manager"
 
 // period is the interval between collections, and quarantine is how long a node must be missing
-// before its pods are deleted (docs/concepts/cluster.md#pod-garbage-collection).
+// before its pods are deleted (docs/reference/cluster.md#pod-garbage-collection).
 const (
 	period     = 20 * time.Second
 	quarantine = 40 * time.Second

@@ -20,7 +20,7 @@ type change struct {
 }
 
 // helps reports whether any plugin that rejected the pod expects the change to make it schedulable
-// (docs/concepts/cluster.md#queueing-hints).
+// (docs/reference/cluster.md#queueing-hints).
 func (c change) helps(pod *corev1.Pod, refused sets.Set[string], plugins []plugin) bool {
 	for _, p := range plugins {
 		for _, e := range p.events {

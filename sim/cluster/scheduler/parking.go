@@ -11,7 +11,7 @@ import (
 )
 
 // podBackoff and the constants below are the timings of kube-scheduler's queue
-// (docs/concepts/cluster.md#scheduling-queue).
+// (docs/reference/cluster.md#scheduling-queue).
 var podBackoff = standin.Backoff{First: time.Second, Cap: 10 * time.Second} // podInitialBackoff, podMaxBackoff
 
 const (

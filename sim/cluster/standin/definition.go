@@ -12,7 +12,7 @@ import (
 
 	"k8s.io/client-go/rest"
 
-	"github.com/vmreplay/vmreplay/sim/internal/simrun/setting"
+	"github.com/vmreplay/vmreplay/sim/internal/run/setting"
 )
 
 // A Definition describes a fake (a simulated cluster component) that scenarios can name. Use Define

@@ -7,7 +7,7 @@ const ExpectationTimeout = 5 * time.Minute
 
 // Expectations tracks, by reconcile key, a controller's own creates and deletes whose watch events
 // have not arrived. Until they do, the controller must not trust its cache
-// (docs/concepts/cluster.md#expectations).
+// (docs/reference/cluster.md#expectations).
 type Expectations map[string]expectation
 
 type expectation struct {

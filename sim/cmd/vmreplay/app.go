@@ -10,11 +10,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/util/scratch"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 )
 
 // Exit codes.
@@ -31,15 +31,15 @@ type app struct {
 	out, err       io.Writer
 	quiet, verbose bool
 	reportSpecs    []string // the values of --report
-	deprecations   plan.Deprecations
+	deprecations   scenario.Deprecations
 	uses           isolation.UsageLog
 	profiler       profiler
 
 	// stderr is the standard error of the process, which receives the progress of builds even in tests.
 	stderr  io.Writer
 	pulse   *pulse
-	screen  *notice.Screen // nil unless the command takes an operator
-	scratch *scratch.Scratch
+	screen  *render.Screen // nil unless the command takes an operator
+	scratch *diskcache.Scratch
 	signals signalState
 	// exiting is held by whichever goroutine ends the process.
 	exiting sync.Mutex
@@ -88,7 +88,7 @@ func (a *app) main(args []string) int {
 	if a.screen != nil {
 		a.screen.Reveal()
 	}
-	a.fail(scratch.ExplainNoSpace(err))
+	a.fail(diskcache.ExplainNoSpace(err))
 	return exitBadInput
 }
 
@@ -159,5 +159,5 @@ func isCommand(root *cobra.Command, args []string) error {
 			names = append(names, c.Name())
 		}
 	}
-	return plan.Unknown("vmreplay", "command", args[0], names)
+	return scenario.Unknown("vmreplay", "command", args[0], names)
 }

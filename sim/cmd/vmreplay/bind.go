@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/command/skeleton"
+	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
@@ -31,7 +31,7 @@ A style that is named after a product is a complete binding for that product's c
 				return errors.New("--tree: expected the folder of a controller's source, found nothing")
 			}
 			source.Progress = a.buildProgress()
-			text, err := skeleton.BindingSkeleton(source, style)
+			text, err := command.BindingSkeleton(source, style)
 			if err != nil {
 				return err
 			}
@@ -48,8 +48,8 @@ A style that is named after a product is a complete binding for that product's c
 	c.Flags().StringVar(&source.Dir, "tree", "", "the folder of the controller's source (required)")
 	c.Flags().StringVar(&source.Package, "package", ".", "the folder of the controller's package in the tree")
 	c.Flags().StringVar(&source.ModFile, "modfile", "", "a file of the tree to use instead of its go.mod")
-	c.Flags().StringVar(&style, "style", "client-go", strings.Join(skeleton.BindingStyles(), " or "))
+	c.Flags().StringVar(&style, "style", "client-go", strings.Join(command.BindingStyles(), " or "))
 	c.Flags().StringVar(&output, "out", "", "write to this new file instead of standard output")
-	completeWords(c, "style", skeleton.BindingStyles()...)
+	completeWords(c, "style", command.BindingStyles()...)
 	return c
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/command/bundle"
+	"github.com/vmreplay/vmreplay/sim/internal/command"
 )
 
 const bundleHelp = `bundle builds the operator and writes it to one file, with its companions, its last release
@@ -14,7 +14,7 @@ file on a machine that has the same version of vmreplay, and neither Go, git nor
 A later version needs Go, to build the programs again from the sources in the file.
 
 GOOS and GOARCH select the platform. CGO_ENABLED is 0 unless it is set, so that the programs
-run in an image without a C library. See docs/guides/sharding.md.`
+run in an image without a C library. See docs/guides/ci.md#sharding.`
 
 func (a *app) bundleCommand() *cobra.Command {
 	o := a.tryOptions()
@@ -38,7 +38,7 @@ func (a *app) bundleCommand() *cobra.Command {
 		a.logTo(a.out, o)
 		ctx, stop := a.untilSignal()
 		defer stop()
-		return bundle.Bundle(ctx, o, file)
+		return command.Bundle(ctx, o, file)
 	})
 	c.Flags().StringVar(&file, "out", "operator.bundle", "the `file` to write")
 	upgradeFromFlag(c, o)

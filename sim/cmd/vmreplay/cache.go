@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 )
 
 func (a *app) cacheCommand() *cobra.Command {
@@ -28,7 +28,7 @@ After each build, vmreplay trims its cache to ` + diskcache.DefaultLimit.String(
   vmreplay cache --format json`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return plan.Unknown("cache", "command", args[0], []string{"trim"})
+				return scenario.Unknown("cache", "command", args[0], []string{"trim"})
 			}
 			write, err := writer(format, formats[*diskcache.Usage]{"table": cacheTable, "json": indentedJSON[*diskcache.Usage]})
 			if err != nil {

@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -23,14 +23,14 @@ const (
 
 // scenariosOf returns the scenarios that a command runs: paths, or else the project's, or else those that a pack has
 // for the checkout. The caller must close the result.
-func (a *app) scenariosOf(c *cobra.Command, s *plan.Selection, paths []string, use scenarioUse) (*checkout.Checkout, error) {
+func (a *app) scenariosOf(c *cobra.Command, s *scenario.Selection, paths []string, use scenarioUse) (*checkout.Checkout, error) {
 	if len(paths) == 0 {
-		p, err := plan.Project(".")
+		p, err := scenario.Project(".")
 		if err != nil {
 			return nil, err
 		}
 		if use != runScenarios {
-			paths = plan.SavedFindings(p)
+			paths = scenario.SavedFindings(p)
 		}
 		if len(paths)+len(p.Scenarios) > 0 {
 			paths = slices.Concat(checkout.Scenarios(p), paths)
@@ -40,8 +40,8 @@ func (a *app) scenariosOf(c *cobra.Command, s *plan.Selection, paths []string, u
 		return &checkout.Checkout{Paths: paths}, nil
 	}
 	o := a.tryOptions()
-	o.BuildProgress, o.OnNotice = a.buildProgress(), func(n notice.Notice) {
-		if n.Topic == notice.QuestionTopic || n.Topic == notice.Warning {
+	o.BuildProgress, o.OnNotice = a.buildProgress(), func(n render.Notice) {
+		if n.Topic == render.QuestionTopic || n.Topic == render.Warning {
 			fmt.Fprint(a.err, report.Printable(n.String()))
 		}
 	}

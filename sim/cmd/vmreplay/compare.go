@@ -3,12 +3,12 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 func (a *app) compareCommand() *cobra.Command {
-	var s plan.Selection
+	var s scenario.Selection
 	r := a.runner()
 	c := &cobra.Command{
 		Use:   "compare [PATH...]",
@@ -47,7 +47,7 @@ hung or was nondeterministic.`,
 		},
 	}
 	a.selectionFlags(c.Flags(), &s, &r.Seed)
-	a.allTreesFlags(c, &s, plan.All)
+	a.allTreesFlags(c, &s, scenario.All)
 	a.verbosityFlags(c.Flags(), "print only the runs that differ", "")
 	completeSelection(c)
 	a.takesScenarios(c, nil, runScenarios)

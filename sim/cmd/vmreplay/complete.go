@@ -3,15 +3,15 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/report/files"
 )
 
 // completeSelection adds shell completion for --variant and --controller.
 func completeSelection(c *cobra.Command) {
-	completeVariants(c, plan.All)
-	completeWords(c, "controller", plan.ControllerTypes()...)
+	completeVariants(c, scenario.All)
+	completeWords(c, "controller", scenario.ControllerTypes()...)
 }
 
 // completeVariants completes --variant with the variants of all controllers and further values.

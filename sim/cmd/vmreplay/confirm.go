@@ -12,14 +12,13 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/confirm"
-	"github.com/vmreplay/vmreplay/sim/internal/command/test"
-	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
-	"github.com/vmreplay/vmreplay/sim/internal/world/realserver"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
@@ -35,11 +34,11 @@ With --samples, confirm creates each sample in the simulation and on the real se
 lists the differences (exit code 1 if there are any).
 
 The servers come from KUBEBUILDER_ASSETS, or from the store of setup-envtest.
-See docs/guides/confirm.md.`
+See docs/start/findings.md#confirming-a-finding-on-real-servers.`
 
 func (a *app) confirmCommand() *cobra.Command {
 	var (
-		s              plan.Selection
+		s              scenario.Selection
 		samples, steps bool
 		argument       string
 	)
@@ -60,7 +59,7 @@ func (a *app) confirmCommand() *cobra.Command {
 			a.printIndented(string(confirm.Untried), []string{why})
 			return exit(exitInconclusive)
 		}
-		if o.Assets, err = realserver.FindAssets(); err != nil {
+		if o.Assets, err = realtime.FindAssets(); err != nil {
 			return err
 		}
 		a.logTo(a.err, discovery)
@@ -112,7 +111,7 @@ func checkConfirmFlags(c *cobra.Command, o *confirm.Options, samples bool, ofSam
 	return nil
 }
 
-func (a *app) confirmFinding(o *confirm.Options, s *plan.Selection, argument string, steps bool) error {
+func (a *app) confirmFinding(o *confirm.Options, s *scenario.Selection, argument string, steps bool) error {
 	p, err := a.planFindings(s, []string{argument})
 	if err != nil {
 		return err
@@ -141,7 +140,7 @@ func (a *app) confirmRace(c *cobra.Command, o *confirm.Options, file *racefile.R
 		}
 	}
 	ctx := context.Background() // a signal ends the process, as in confirmFinding
-	s, release, err := test.Open(ctx, file, test.Options{Streams: a.streams(), Env: os.Environ()})
+	s, release, err := gotest.Open(ctx, file, gotest.Options{Streams: a.streams(), Env: os.Environ()})
 	if err != nil {
 		return err
 	}
@@ -181,8 +180,8 @@ func (a *app) printConfirmation(outcome *confirm.Confirmation) error {
 
 func (a *app) confirmSamples(o *confirm.Options, discovery *pipeline.Options, steps bool) error {
 	discovery.Search.Jobs = runtime.NumCPU()
-	discovery.OnNotice = func(n notice.Notice) {
-		if a.verbose || n.Topic == notice.Program || n.Topic == notice.Samples || n.Topic == notice.Skipped || n.Topic == notice.Warning {
+	discovery.OnNotice = func(n render.Notice) {
+		if a.verbose || n.Topic == render.Program || n.Topic == render.Samples || n.Topic == render.Skipped || n.Topic == render.Warning {
 			o.Notify(n)
 		}
 	}
@@ -198,13 +197,13 @@ func (a *app) confirmSamples(o *confirm.Options, discovery *pipeline.Options, st
 				status = exit(exitInconclusive)
 			}
 		case len(s.Differences) == 0:
-			a.printIndented(fmt.Sprintf("%s: no difference in %s", s.Name, finding.Plural(s.Objects, "object")), nil)
+			a.printIndented(fmt.Sprintf("%s: no difference in %s", s.Name, render.Plural(s.Objects, "object")), nil)
 		default:
 			lines := s.Differences
 			if len(s.Fakes) > 0 {
 				lines = append(lines, "only the simulation has fakes for "+strings.Join(s.Fakes, ", ")+", which may explain this")
 			}
-			a.printIndented(fmt.Sprintf("%s: %s in %s", s.Name, finding.Plural(len(s.Differences), "difference"), finding.Plural(s.Objects, "object")), lines)
+			a.printIndented(fmt.Sprintf("%s: %s in %s", s.Name, render.Plural(len(s.Differences), "difference"), render.Plural(s.Objects, "object")), lines)
 			status = exit(exitFailed)
 		}
 	})

@@ -9,16 +9,16 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/diff"
-	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
-	"github.com/vmreplay/vmreplay/sim/internal/findings/baseline"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
+	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -82,7 +82,7 @@ func (a *app) diffCommand() *cobra.Command {
 	a.sourceFlags(f, &o.Search.Selection.CodeSource)
 	f.StringVar(&o.Dir, "dir", "", "the operator's folder (default: the working directory)")
 	f.BoolVar(&o.Upgrade.Rollback, "rollback", false, "also let the base take over again after the upgrade")
-	f.StringSliceVar(&o.accept, "accept", nil, "the `ID` of a finding that is intended, such as a restart; so is the trailer "+baseline.AcceptTrailer+" of a commit")
+	f.StringSliceVar(&o.accept, "accept", nil, "the `ID` of a finding that is intended, such as a restart; so is the trailer "+finding.AcceptTrailer+" of a commit")
 	f.BoolVar(&o.failOnBehaviour, "fail-on-behaviour", false, "exit with 1 if any input gives other objects than on the base")
 	percentFlag(f, "min-changed-lines", "exit with 1 unless this `percent` of the changed lines ran", func(percent float64) { o.minChangedLines = percent })
 	f.StringVar(&o.save, "save", "", "write each difference into this `folder`, as a scenario that is green here and red on the base")
@@ -142,10 +142,10 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 		fmt.Fprintf(a.screen.Out, "nothing to compare: the working tree is %s. vmreplay diff HEAD~1 shows what its last commit does\n", onOneLine(change.Base.String()))
 		if run = change.RunScenarios; len(o.scenarios) == 0 {
 			empty := &explore.SessionResult{Reports: []*search.Report{}, Summary: search.Summarize(nil)}
-			return o.writer(write, behaviour.NewComparison(change.Base.Commit), effect.NewSheet(&changed.ChangedCode{}).Report())(a.out, empty)
+			return o.writer(write, behaviour.NewComparison(change.Base.Commit), effect.NewSheet(&coverage.ChangedCode{}).Report())(a.out, empty)
 		}
 	}
-	accepted, err := baseline.Accepted(ctx, o.accept, change.Repository, change.Base, func(text string) { o.OnNotice(notice.Notice{Topic: notice.Warning, Text: text}) })
+	accepted, err := finding.Accepted(ctx, o.accept, change.Repository, change.Base, func(text string) { o.OnNotice(render.Notice{Topic: render.Warning, Text: text}) })
 	if err != nil {
 		return err
 	}
@@ -159,7 +159,7 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 		return a.searchError(err)
 	}
 	answer := o.answer(result)
-	result.Summary.Sections = append(result.Summary.Sections, baseline.Unused(accepted, result.Reports)...)
+	result.Summary.Sections = append(result.Summary.Sections, finding.Unused(accepted, result.Reports)...)
 	defer a.annotateNeverRan(result.NeverRan(), result.Runs)
 	o.Search.Reports.Files = o.Search.Reports.Files.WithMarkdown(result.Summary.WriteMarkdown)
 	return a.concludeOnScreen(o.Search, result.SessionResult, ctx.Err() != nil, o.writer(write, result.Changes, answer))
@@ -171,7 +171,7 @@ func (o *diffOptions) boundTree() (*project.Tree, error) {
 	if trees.Dir == "" && trees.Binding != "" {
 		trees.Dir = cmp.Or(o.Dir, ".")
 	}
-	p, err := plan.Project(".")
+	p, err := scenario.Project(".")
 	if err != nil {
 		return nil, err
 	}

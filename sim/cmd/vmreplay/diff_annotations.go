@@ -5,27 +5,27 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/compare"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/annotation"
-	"github.com/vmreplay/vmreplay/sim/internal/util/repopath"
+	"github.com/vmreplay/vmreplay/sim/internal/diff"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
 // annotateNeverRan marks the changed lines that never ran, if --report asks for annotations. Call it after the
 // reports of runs are written: GitHub shows the first notices of a step, and those of accepted findings matter more.
-func (a *app) annotateNeverRan(lines []compare.FileLines, runs []page.Run) {
+func (a *app) annotateNeverRan(lines []diff.FileLines, runs []page.Run) {
 	if !slices.Contains(strings.Split(strings.Join(a.reportSpecs, ","), ","), "github") {
 		return
 	}
-	room := annotation.AnnotationLimit
+	room := overview.AnnotationLimit
 	for _, r := range runs {
 		if r.AsExpected() && len(r.Baseline) > 0 && room > 0 {
 			room--
 		}
 	}
 	for _, l := range lines {
-		_, _ = io.WriteString(a.err, report.Notice(repopath.InRepository(l.File, ""), l.First, l.Last, "vmreplay diff", "No run executed these changed lines."))
+		_, _ = io.WriteString(a.err, report.Notice(userfile.InRepository(l.File, ""), l.First, l.Last, "vmreplay diff", "No run executed these changed lines."))
 	}
-	_, _ = io.WriteString(a.err, annotation.AnnotationOverflow(len(lines), room, "changes that never ran"))
+	_, _ = io.WriteString(a.err, overview.AnnotationOverflow(len(lines), room, "changes that never ran"))
 }

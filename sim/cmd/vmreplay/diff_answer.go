@@ -6,18 +6,18 @@ import (
 	"io"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/compare"
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
-	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
+	"github.com/vmreplay/vmreplay/sim/internal/diff"
+	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // answer adds the answer about the change to a result, and applies the flags that judge or save that answer.
-func (o *diffOptions) answer(result *compare.DiffResult) *effect.ChangeReport {
+func (o *diffOptions) answer(result *diff.DiffResult) *effect.ChangeReport {
 	answer, summary := result.Sheet.Report(), result.Summary
 	answer.AddTo(summary)
 	for _, e := range answer.Examples {
@@ -29,8 +29,8 @@ func (o *diffOptions) answer(result *compare.DiffResult) *effect.ChangeReport {
 	}
 	if lines := answer.Lines; !lines.Reaches(o.minChangedLines) {
 		result.Shortfall = max(result.Shortfall, replay.Failed)
-		summary.Sections = append(summary.Sections, finding.Section{
-			Label: "short", Role: finding.Outcome,
+		summary.Sections = append(summary.Sections, render.Section{
+			Label: "short", Role: render.Outcome,
 			Text: fmt.Sprintf("--min-changed-lines: expected at least %g%% of the changed lines to run, found %d of %d", o.minChangedLines, lines.Ran, lines.Changed),
 		})
 	}
@@ -40,17 +40,17 @@ func (o *diffOptions) answer(result *compare.DiffResult) *effect.ChangeReport {
 	return answer
 }
 
-func (o *diffOptions) saveExamples(result *compare.DiffResult) {
+func (o *diffOptions) saveExamples(result *diff.DiffResult) {
 	paths, skipped, err := result.Sheet.Save(o.save)
 	if err != nil {
 		result.Unsaved = errors.Join(result.Unsaved, fmt.Errorf("--save: %w", err))
 	}
 	s := result.Summary
 	add := func(label, text string, details []string) {
-		s.Sections = append(s.Sections, finding.Section{Label: label, Text: text, Details: details, Listing: "text", Role: finding.Outcome})
+		s.Sections = append(s.Sections, render.Section{Label: label, Text: text, Details: details, Listing: "text", Role: render.Outcome})
 	}
 	if len(paths) > 0 {
-		add("saved", finding.Plural(len(paths), "scenario")+" with the behaviour of the working tree", paths)
+		add("saved", render.Plural(len(paths), "scenario")+" with the behaviour of the working tree", paths)
 		step := "if you intend the differences above, commit the saved scenarios; vmreplay run " + report.Quote(o.save) + " runs them"
 		if fresh, _, _ := s.Counts(); fresh > 0 {
 			step = "fix or accept the new findings before you commit the saved scenarios, because those may expect the wrong behaviour"
@@ -58,7 +58,7 @@ func (o *diffOptions) saveExamples(result *compare.DiffResult) {
 		s.Next = slices.Insert(s.Next, 0, step)
 	}
 	if len(skipped) > 0 {
-		add("not saved", finding.Plural(len(skipped), "example"), skipped)
+		add("not saved", render.Plural(len(skipped), "example"), skipped)
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -37,7 +37,7 @@ func (a *app) fail(err error) {
 }
 
 // onOneLine escapes control characters and line breaks, which a path may contain.
-func onOneLine(text string) string { return finding.OnOneLine(text) }
+func onOneLine(text string) string { return render.OnOneLine(text) }
 
 // caret returns a line of text and a caret under one of its columns, counted in runes. It returns
 // "" if there is no such position.

@@ -5,15 +5,15 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
-	"github.com/vmreplay/vmreplay/sim/internal/command/explain"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
 func (a *app) explainCommand() *cobra.Command {
 	var all bool
-	var source plan.CodeSource
+	var source scenario.CodeSource
 	c := &cobra.Command{
 		Use:   "explain [KEYWORD]",
 		Short: "explain a keyword of the scenario language: a check, an event, a fault, a kind",
@@ -27,24 +27,24 @@ Without a keyword it lists them all. Given a family, such as events, it lists it
   vmreplay explain --all > reference.md`,
 		Args: cobra.MaximumNArgs(1),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-			return explain.KeywordNames(explain.Topics(packs.Simulator())), cobra.ShellCompDirectiveNoFileComp
+			return command.KeywordNames(command.Topics(packs.Simulator())), cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(c *cobra.Command, args []string) error {
-			if len(source.CRDs) == 0 && explain.ConcernsKinds(args) {
+			if len(source.CRDs) == 0 && command.ConcernsKinds(args) {
 				defer checkout.AddKinds(c.Context(), a.tryOptions(), &source).Close()
 			}
 			m, err := source.Simulator()
 			if err != nil {
 				return err
 			}
-			text, topics := "", explain.Topics(m)
+			text, topics := "", command.Topics(m)
 			switch {
 			case all:
-				text = explain.ReferenceMarkdown(topics)
+				text = command.ReferenceMarkdown(topics)
 			case len(args) == 0:
-				text = explain.ListKeywords(topics)
+				text = command.ListKeywords(topics)
 			default:
-				text, err = explain.ExplainKeyword(args[0], topics)
+				text, err = command.ExplainKeyword(args[0], topics)
 			}
 			if err != nil {
 				return err

@@ -4,18 +4,18 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/command/explain"
+	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
 // Every keyword that explain lists or completes has an explanation.
 func TestExplainKnowsItsKeywords(t *testing.T) {
-	words := explain.KeywordNames(explain.Topics(packs.Simulator()))
+	words := command.KeywordNames(command.Topics(packs.Simulator()))
 	if len(words) < 100 {
 		t.Errorf("only %d words", len(words))
 	}
 	for _, word := range words {
-		if text, err := explain.ExplainKeyword(word, explain.Topics(packs.Simulator())); err != nil || len(text) < 20 {
+		if text, err := command.ExplainKeyword(word, command.Topics(packs.Simulator())); err != nil || len(text) < 20 {
 			t.Errorf("%s is listed and not explained: %v\n%s", word, err, text)
 		}
 	}
@@ -63,7 +63,7 @@ func TestExplain(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.word, func(t *testing.T) {
-			text, err := explain.ExplainKeyword(test.word, explain.Topics(packs.Simulator()))
+			text, err := command.ExplainKeyword(test.word, command.Topics(packs.Simulator()))
 			for _, part := range test.has {
 				if !strings.Contains(text, part) {
 					t.Errorf("expected %q in:\n%s%v", part, text, err)
@@ -76,7 +76,7 @@ func TestExplain(t *testing.T) {
 // The reference has an entry for every keyword.
 func TestExplainAll(t *testing.T) {
 	_, out, _ := call(t, "explain", "--all")
-	for _, topic := range explain.Topics(packs.Simulator()) {
+	for _, topic := range command.Topics(packs.Simulator()) {
 		if !strings.Contains(out, "\n### "+topic.Name+"\n") && !strings.Contains(out, "\n- `"+topic.Name+"`: ") {
 			t.Errorf("%s is not in the reference", topic.Name)
 		}

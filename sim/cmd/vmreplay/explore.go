@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/strategy"
-	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
@@ -18,10 +18,10 @@ stolen leases. Every check must hold within --bound of the last fault. Failing r
 grouped by cause, and each cause is shrunk to its fewest faults.
 
 With --vary, explore also edits, deletes and disturbs the scenario's objects, and evaluates
-oracles that need no written check. See docs/concepts/histories.md.
+oracles that need no written check. See docs/reference/oracles.md#histories.
 
 The findings depend on the seed and the budget, not on --jobs. With --for they also depend
-on the machine. See docs/guides/search.md for baselines, shards and coverage.
+on the machine. See docs/guides/scenarios.md#searching for baselines, shards and coverage.
 
 ` + searchExitCodes
 
@@ -47,7 +47,7 @@ func (a *app) exploreCommand() *cobra.Command {
 				err = errors.Join(err, fmt.Errorf("--bound: expected more than 0, found %s", s.Bound))
 			}
 			if vary && !c.Flags().Changed("histories") {
-				s.Histories = strategy.DefaultVariations
+				s.Histories = pipeline.DefaultVariations
 			}
 			if s.Histories > 0 && s.Options.Shards > 1 {
 				err = errors.Join(err, errors.New("--shard: the histories of --vary cannot be sharded: leave out one of the two"))
@@ -66,7 +66,7 @@ func (a *app) exploreCommand() *cobra.Command {
 	f := c.Flags()
 	f.StringVar(&s.Selection.Variant, "variant", "", oneVariantUsage)
 	f.BoolVar(&vary, "vary", false, "also generate other histories of the scenario's objects, and check every run with the oracles")
-	f.IntVar(&s.Histories, "histories", 0, fmt.Sprintf("the number of runs without faults for each object; implies --vary, which runs %d", strategy.DefaultVariations))
+	f.IntVar(&s.Histories, "histories", 0, fmt.Sprintf("the number of runs without faults for each object; implies --vary, which runs %d", pipeline.DefaultVariations))
 	f.BoolVar(&s.Options.ByMistake, "by-mistake", false, "for a source tree, report the causes that one change of the code would fix as one finding, with the ID that try gives it")
 	f.BoolVar(&s.Options.First, "first", false, "stop at the first finding that is not in the baseline")
 	f.IntVar(&s.Options.Depth, "depth", search.DefaultDepth, "how many faults are combined systematically: 1 for single faults, 2 for pairs too")
@@ -96,7 +96,7 @@ func (a *app) explore(c *cobra.Command, s *explore.Session, paths []string, form
 	s.Selection.Trees.Context = ctx
 	var chosen explore.Strategy = explore.AsWritten{Session: s}
 	if s.Histories > 0 {
-		chosen = strategy.Varied{Session: s}
+		chosen = pipeline.Varied{Session: s}
 	}
 	result, err := s.Run(ctx, paths, chosen)
 	if err != nil {

@@ -10,12 +10,12 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/export"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
 
 func (a *app) exportCommand() *cobra.Command {
-	var s plan.Selection
+	var s scenario.Selection
 	var seed uint64
 	var format, output string
 	var clusterScoped bool
@@ -89,7 +89,7 @@ func (a *app) exportFormat(format, output string, scope export.ScriptScope) (ren
 	case format == "script":
 		return func(p *export.ExportPlan) (string, error) { return p.Script(scope) }, nil
 	case format != "ginkgo":
-		return nil, plan.Unknown("--format", "format", format, []string{"ginkgo", "script"})
+		return nil, scenario.Unknown("--format", "format", format, []string{"ginkgo", "script"})
 	case output == "":
 	case !strings.HasSuffix(output, "_test.go"):
 		return nil, fmt.Errorf("--out: expected a name that ends in _test.go, found %q", output)
@@ -98,7 +98,7 @@ func (a *app) exportFormat(format, output string, scope export.ScriptScope) (ren
 			return nil, fmt.Errorf("--out: %w", err)
 		}
 		if !suite.HasManager {
-			fmt.Fprintln(a.err, "warning: the spec needs running controllers, and the suite creates no manager: start one in its BeforeSuite, as docs/guides/export.md shows")
+			fmt.Fprintln(a.err, "warning: the spec needs running controllers, and the suite creates no manager: start one in its BeforeSuite, as docs/start/findings.md#exporting-a-finding shows")
 		}
 	}
 	return func(p *export.ExportPlan) (string, error) { return p.Spec(suite) }, nil

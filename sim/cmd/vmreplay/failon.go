@@ -5,10 +5,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 )
 
 // failOnFlag adds the flag that sets the gate of a search. runsProject reports that the command runs the project's scenarios.
@@ -35,8 +35,8 @@ func (a *app) explainGate(result *explore.SessionResult, gate consequence.Level)
 	switch fresh, _, _ := result.Summary.Counts(); {
 	case fresh == 0 || a.quiet || result.Shortfall == replay.Failed:
 	case gate == consequence.Regression:
-		fmt.Fprintf(a.err, "--fail-on %s lets %s pass as advice\n", gate, finding.Plural(fresh, "new finding"))
+		fmt.Fprintf(a.err, "--fail-on %s lets %s pass as advice\n", gate, render.Plural(fresh, "new finding"))
 	default:
-		fmt.Fprintf(a.err, "--fail-on %s lets %s of a lower rank pass\n", gate, finding.Plural(fresh, "new finding"))
+		fmt.Fprintf(a.err, "--fail-on %s lets %s of a lower rank pass\n", gate, render.Plural(fresh, "new finding"))
 	}
 }

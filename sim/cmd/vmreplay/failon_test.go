@@ -5,9 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -30,13 +29,13 @@ func reportWith(t *testing.T, f search.Finding) string {
 }
 
 func TestFailOn(t *testing.T) {
-	minor := reportWith(t, search.Finding{Consequence: consequence.Minor, Rank: healing.NeverRecovers})
+	minor := reportWith(t, search.Finding{Consequence: consequence.Minor, Rank: consequence.NeverRecovers})
 	expect(t, []string{"merge", minor}, exitFailed, "minor   3f9a12c4", "Trigger")
 	expect(t, []string{"merge", minor, "--verbose"}, exitFailed, "Trigger", "the state never recovers")
 	expect(t, []string{"merge", minor, "--fail-on", "minor"}, exitFailed)
 	expect(t, []string{"merge", minor, "--fail-on", "wrong-status"}, exitOK, "lets 1 new finding of a lower rank pass")
 
-	earlier := reportWith(t, search.Finding{Rank: healing.UntilRestart})
+	earlier := reportWith(t, search.Finding{Rank: consequence.UntilRestart})
 	expect(t, []string{"merge", earlier, "--fail-on", "drift"}, exitFailed, "drift   3f9a12c4")
 	expect(t, []string{"merge", earlier, "--fail-on", "outage"}, exitOK)
 	expect(t, []string{"merge", reportWith(t, search.Finding{}), "--fail-on", "outage"}, exitFailed)

@@ -12,7 +12,7 @@ vmreplay_fakes.go of the function's package. The fakes compile, and return healt
 far as the types tell. Every command then calls them in place of those functions.
 
 fake only adds to an existing file. Arguments after "--" are passed to the operator.
-See docs/guides/fake-functions.md.`
+See docs/guides/fakes.md#faking-functions.`
 
 func (a *app) fakeCommand() *cobra.Command {
 	o := a.tryOptions()

@@ -8,20 +8,20 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign"
-	"github.com/vmreplay/vmreplay/sim/internal/command/fields"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/fieldmap"
+	"github.com/vmreplay/vmreplay/sim/internal/command"
+	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/history/generate"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 const fieldsHelp = `fields runs the operator's samples as try does, and gives each field another value. It prints
 where that value goes, whether an edit is applied, whether it restarts pods, and whether
 taking it back restores the earlier state. Arguments after "--" are passed to the operator.
-See docs/guides/fields.md.`
+See docs/reference/output.md#the-map-of-fields.`
 
-var fieldFormats = formats[*fieldmap.FieldMap]{
-	"table": fieldmap.WriteTable, "markdown": fieldmap.WriteMarkdown, "html": fieldmap.WriteHTML,
-	"json": func(w io.Writer, m *fieldmap.FieldMap) error { return report.WriteJSON(w, m) },
+var fieldFormats = formats[*generate.FieldMap]{
+	"table": generate.WriteTable, "markdown": generate.WriteMarkdown, "html": generate.WriteHTML,
+	"json": func(w io.Writer, m *generate.FieldMap) error { return report.WriteJSON(w, m) },
 }
 
 func (a *app) fieldsCommand() *cobra.Command {
@@ -50,7 +50,7 @@ func (a *app) fieldsCommand() *cobra.Command {
 		a.hideRuns(o)
 		ctx, stop := a.untilSignal()
 		defer stop()
-		m, err := fields.Fields(ctx, o)
+		m, err := command.Fields(ctx, o)
 		if err != nil {
 			return err
 		}

@@ -7,24 +7,23 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/saved"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // resolveFindings replaces the ID of a finding with its saved file, and completes s for its replay. It warns
 // if the finding's source has changed.
-func (a *app) resolveFindings(s *plan.Selection, args []string) ([]string, error) {
+func (a *app) resolveFindings(s *scenario.Selection, args []string) ([]string, error) {
 	if err := refuseRaces("a scenario or its finding", args...); err != nil {
 		return nil, err
 	}
 	if len(args) != 1 {
-		if i := slices.IndexFunc(args, saved.NamesFinding); i >= 0 {
+		if i := slices.IndexFunc(args, scenario.NamesFinding); i >= 0 {
 			return nil, fmt.Errorf("%s: expected the ID of a finding alone, found %d arguments: replay one finding at a time", args[i], len(args))
 		}
 		return args, nil
 	}
-	path, record, err := saved.Resolve(s, args[0])
+	path, record, err := scenario.Resolve(s, args[0])
 	if warning := record.Warning(); warning != "" {
 		fmt.Fprintln(a.err, "warning:", onOneLine(warning))
 	}
@@ -33,7 +32,7 @@ func (a *app) resolveFindings(s *plan.Selection, args []string) ([]string, error
 
 // printSavedFinding prints the finding that a saved scenario describes at its top.
 func (a *app) printSavedFinding(path string) error {
-	text, err := saved.Heading(path)
+	text, err := scenario.Heading(path)
 	if text != "" {
 		_, err = fmt.Fprintf(a.out, "\n%s\n", report.Printable(text))
 	}
@@ -41,7 +40,7 @@ func (a *app) printSavedFinding(path string) error {
 }
 
 // planFindings is like Selection.Plan, but also accepts the ID of a finding.
-func (a *app) planFindings(s *plan.Selection, args []string) (*plan.Plan, error) {
+func (a *app) planFindings(s *scenario.Selection, args []string) (*scenario.Plan, error) {
 	paths, err := a.resolveFindings(s, args)
 	if err != nil {
 		return nil, err

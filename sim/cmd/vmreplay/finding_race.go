@@ -10,14 +10,13 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/vmreplay/vmreplay/sim/internal/command/test"
-	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/raceview"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
@@ -27,12 +26,12 @@ import (
 type namedRace struct {
 	*racefile.RaceFile
 	argument string
-	build    test.Options
+	build    gotest.Options
 }
 
 // takesRace makes a command call run instead if its only argument names the finding of a suite. The command then accepts
 // the listed flags and --build-flag, which s holds.
-func (a *app) takesRace(c *cobra.Command, s *plan.Selection, flags []string, run func(namedRace) error) {
+func (a *app) takesRace(c *cobra.Command, s *scenario.Selection, flags []string, run func(namedRace) error) {
 	usual := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if len(args) != 1 {
@@ -52,7 +51,7 @@ func (a *app) takesRace(c *cobra.Command, s *plan.Selection, flags []string, run
 		if err != nil {
 			return err
 		}
-		err = run(namedRace{f, args[0], test.Options{Streams: a.streams(), Env: a.scratch.UserEnviron(), Args: s.Trees.BuildFlags}})
+		err = run(namedRace{f, args[0], gotest.Options{Streams: a.streams(), Env: a.scratch.UserEnviron(), Args: s.Trees.BuildFlags}})
 		if errors.Is(err, context.Canceled) {
 			return exit(exitInconclusive)
 		}
@@ -74,15 +73,15 @@ func refuseRaces(expected string, args ...string) error {
 }
 
 // withRace builds a finding's suite, replays the finding and calls use.
-func (a *app) withRace(f namedRace, use func(context.Context, *races.BuiltSuite, *raceview.View) error) error {
+func (a *app) withRace(f namedRace, use func(context.Context, *races.BuiltSuite, *racefile.View) error) error {
 	ctx, stop := a.untilSignal()
 	defer stop()
-	s, release, err := test.Open(ctx, f.RaceFile, f.build)
+	s, release, err := gotest.Open(ctx, f.RaceFile, f.build)
 	if err != nil {
 		return err
 	}
 	defer release()
-	v, err := raceview.Replay(ctx, races.Simulate(a.t), s, &f.Race)
+	v, err := racefile.Replay(ctx, races.Simulate(a.t), s, &f.Race)
 	if err != nil {
 		return err
 	}
@@ -90,14 +89,14 @@ func (a *app) withRace(f namedRace, use func(context.Context, *races.BuiltSuite,
 }
 
 // describe returns the finding with a command that works even if only its file is at hand.
-func (f namedRace) describe(s *races.BuiltSuite) *finding.Description {
-	told := test.Describe(s, &f.Race)
-	told.Replay = finding.ReplayByID(report.Quote(f.argument))
+func (f namedRace) describe(s *races.BuiltSuite) *render.Description {
+	told := gotest.Describe(s, &f.Race)
+	told.Replay = render.ReplayByID(report.Quote(f.argument))
 	return told
 }
 
 // printRace prints the finding if its run still fails in the same way, and otherwise what has changed.
-func (a *app) printRace(f namedRace, s *races.BuiltSuite, v *raceview.View, r report.Result) (err error) {
+func (a *app) printRace(f namedRace, s *races.BuiltSuite, v *racefile.View, r report.Result) (err error) {
 	o := a.tableOptions(false)
 	if r.Remark != "" {
 		fmt.Fprintln(a.out, report.Printable(r.Remark))
@@ -105,12 +104,12 @@ func (a *app) printRace(f namedRace, s *races.BuiltSuite, v *raceview.View, r re
 	if !v.FailsAsFound() || r.Status != "" {
 		return report.Explain(a.out, []report.Result{r}, o)
 	}
-	_, err = io.WriteString(a.out, f.describe(s).Render(finding.Layout{Width: o.Width, Verbose: a.verbose}))
+	_, err = io.WriteString(a.out, f.describe(s).Render(render.Layout{Width: o.Width, Verbose: a.verbose}))
 	return err
 }
 
 func (a *app) showRace(f namedRace, o timeline.Options) error {
-	return a.withRace(f, func(_ context.Context, s *races.BuiltSuite, v *raceview.View) error {
+	return a.withRace(f, func(_ context.Context, s *races.BuiltSuite, v *racefile.View) error {
 		result, err := v.Result(), v.Print(a.out, o)
 		if result.Replay = ""; err == nil && !a.quiet {
 			fmt.Fprintln(a.out)
@@ -128,7 +127,7 @@ func (a *app) runRace(f namedRace, r *replay.PlanRunner, write func(io.Writer, [
 	if err := a.prepareReports(&r.Reports); err != nil {
 		return err
 	}
-	return a.withRace(f, func(ctx context.Context, s *races.BuiltSuite, v *raceview.View) error {
+	return a.withRace(f, func(ctx context.Context, s *races.BuiltSuite, v *racefile.View) error {
 		err := v.Repeat(ctx, races.Simulate(a.t), r.Repeat)
 		runs := []page.Run{{Result: v.Result()}}
 		if err == nil && r.Reports.Files.NeedsRecords() {
@@ -140,7 +139,7 @@ func (a *app) runRace(f namedRace, r *replay.PlanRunner, write func(io.Writer, [
 		a.onSignal(finish)
 		runs[0].Replay = "vmreplay show " + report.Quote(f.argument)
 		if v.FailsAsFound() && runs[0].Status == "" {
-			summary := &finding.Summary{Scenarios: 1, Schedules: 1, Findings: []finding.Description{*f.describe(s)}}
+			summary := &render.Summary{Scenarios: 1, Schedules: 1, Findings: []render.Description{*f.describe(s)}}
 			r.Reports.Search = (&explore.SessionResult{Summary: summary, Runs: runs}).Overview()
 		}
 		results := page.Results(runs[:1])

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 )
 
 const (
@@ -20,36 +20,36 @@ const (
 )
 
 // sourceFlags adds --crds, and makes s report the old names in the scenarios that it loads.
-func (a *app) sourceFlags(f *pflag.FlagSet, s *plan.CodeSource) {
+func (a *app) sourceFlags(f *pflag.FlagSet, s *scenario.CodeSource) {
 	s.Deprecations = &a.deprecations
 	crdFlag(f, s)
 }
 
 // crdFlag adds --crds.
-func crdFlag(f *pflag.FlagSet, s *plan.CodeSource) {
+func crdFlag(f *pflag.FlagSet, s *scenario.CodeSource) {
 	f.StringArrayVar(&s.CRDs, "crds", nil, "a file or folder with CRDs to install; may be repeated (default: the source tree's; see vmreplay explain crds)")
 }
 
 // filterFlags adds the flags that select scenarios.
-func (a *app) filterFlags(f *pflag.FlagSet, s *plan.Selection) {
-	f.StringVar(&s.Controller, "controller", "", "only scenarios for this type of controller: "+strings.Join(plan.ControllerTypes(), ", "))
+func (a *app) filterFlags(f *pflag.FlagSet, s *scenario.Selection) {
+	f.StringVar(&s.Controller, "controller", "", "only scenarios for this type of controller: "+strings.Join(scenario.ControllerTypes(), ", "))
 	f.StringVar(&s.Label, "label", "", "only scenarios with this label (see: vmreplay list)")
 	a.sourceFlags(f, &s.CodeSource)
 }
 
 // selectionFlags adds the flags that select scenarios, a variant and a seed.
-func (a *app) selectionFlags(f *pflag.FlagSet, s *plan.Selection, seed *uint64) {
+func (a *app) selectionFlags(f *pflag.FlagSet, s *scenario.Selection, seed *uint64) {
 	a.filterFlags(f, s)
-	f.StringVar(&s.Variant, "variant", plan.All, "the controller's variant, or all (see: vmreplay list --variants)")
+	f.StringVar(&s.Variant, "variant", scenario.All, "the controller's variant, or all (see: vmreplay list --variants)")
 	f.Uint64Var(seed, "seed", 1, seedUsage)
 }
 
-func treesFileFlag(f *pflag.FlagSet, t *plan.Trees) {
+func treesFileFlag(f *pflag.FlagSet, t *scenario.Trees) {
 	f.StringVar(&t.File, "trees", "", "a file like vmreplay.yaml that lists source trees; its CRDs and settings apply too, its scenarios do not")
 }
 
 // allTreesFlags adds the flags that apply to every source tree. realDefault is the default of --real.
-func (a *app) allTreesFlags(c *cobra.Command, s *plan.Selection, realDefault ...string) {
+func (a *app) allTreesFlags(c *cobra.Command, s *scenario.Selection, realDefault ...string) {
 	f, t := c.Flags(), &s.Trees
 	treesFileFlag(f, t)
 	f.BoolVar(&t.Isolate, "isolate", false, "start a fresh controller process for every run")
@@ -85,7 +85,7 @@ func (a *app) buildProgress() io.Writer {
 }
 
 // treeFlags adds the flags that describe the source tree under test.
-func (a *app) treeFlags(c *cobra.Command, s *plan.Selection) {
+func (a *app) treeFlags(c *cobra.Command, s *scenario.Selection) {
 	a.allTreesFlags(c, s)
 	f, t := c.Flags(), &s.Trees
 	f.StringVar(&t.Dir, "tree", "", "the controller's source tree, which is only read: a folder, or a name from vmreplay.yaml")
@@ -98,7 +98,7 @@ func (a *app) treeFlags(c *cobra.Command, s *plan.Selection) {
 }
 
 // takesScenarios makes a command run the scenarios of scenariosOf. s is nil if a pack's scenarios do not apply.
-func (a *app) takesScenarios(c *cobra.Command, s *plan.Selection, use scenarioUse) {
+func (a *app) takesScenarios(c *cobra.Command, s *scenario.Selection, use scenarioUse) {
 	validate, run := c.Args, c.RunE
 	c.Args = cobra.ArbitraryArgs // validated below, once the defaults are filled in
 	c.RunE = func(c *cobra.Command, paths []string) error {
@@ -128,7 +128,7 @@ func writer[T any](name string, known formats[T]) (func(io.Writer, T) error, err
 	if w, ok := known[name]; ok {
 		return w, nil
 	}
-	return nil, plan.Unknown("--format", "format", name, slices.Sorted(maps.Keys(known)))
+	return nil, scenario.Unknown("--format", "format", name, slices.Sorted(maps.Keys(known)))
 }
 
 // positive validates a flag that is a count.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -34,7 +34,7 @@ Exit codes: 0 the gate passes, 1 it fails, 2 bad input (also a patch that does n
 or a tree that does not compile), 3 a run hung or was nondeterministic.`
 
 func (a *app) gateCommand() *cobra.Command {
-	var s plan.Selection
+	var s scenario.Selection
 	var g replay.Gate
 	var format, output string
 	r := a.runner()

@@ -6,15 +6,15 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/command/gotest"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 )
 
 // goTestCommand is the command that package replaytest starts from a Go test.
 func (a *app) goTestCommand() *cobra.Command {
-	t := gotest.ScenarioTest{T: a.t, Inputs: a.out, Log: a.err}
+	t := explore.ScenarioTest{T: a.t, Inputs: a.out, Log: a.err}
 	var worker bool
 	c := &cobra.Command{
-		Use:    gotest.TestCommand + " SCENARIO -- COMMAND",
+		Use:    explore.TestCommand + " SCENARIO -- COMMAND",
 		Hidden: true,
 		Args:   cobra.MinimumNArgs(2),
 		RunE: func(_ *cobra.Command, args []string) error {

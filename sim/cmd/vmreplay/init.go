@@ -7,9 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign"
-	"github.com/vmreplay/vmreplay/sim/internal/command/initialize"
-	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/command"
+	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/project"
 )
 
@@ -41,7 +41,7 @@ See docs/guides/ci.md.`,
 		a.calmScreen(c.Name(), a.out, o)
 		ctx, stop := a.untilSignal()
 		defer stop()
-		setup, failed, err := initialize.Init(ctx, o, folder)
+		setup, failed, err := command.Init(ctx, o, folder)
 		if ctx.Err() != nil {
 			fmt.Fprintln(a.err, "interrupted: run vmreplay init again")
 			return exit(exitInconclusive)

@@ -3,7 +3,7 @@ package main
 import (
 	"fmt"
 
-	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -13,7 +13,7 @@ func (a *app) reportUses() {
 	uses := a.uses.Close()
 	show := func(label string, texts []string) {
 		for _, text := range texts {
-			fmt.Fprint(a.err, report.Fit(report.Printable(finding.Section{Label: label, Text: text}.String()), a.layout().Width))
+			fmt.Fprint(a.err, report.Fit(report.Printable(render.Section{Label: label, Text: text}.String()), a.layout().Width))
 		}
 	}
 	if !a.quiet {

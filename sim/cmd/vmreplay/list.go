@@ -7,13 +7,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 func (a *app) listCommand() *cobra.Command {
-	s := plan.Selection{Variant: plan.All}
+	s := scenario.Selection{Variant: scenario.All}
 	var variants bool
 	c := &cobra.Command{
 		Use:   "list [PATH...]",
@@ -48,7 +48,7 @@ func (a *app) listCommand() *cobra.Command {
 	return c
 }
 
-func variantList(s *plan.Selection) [][]string {
+func variantList(s *scenario.Selection) [][]string {
 	rows := [][]string{{"CONTROLLER", "VARIANT", "DESCRIPTION"}}
 	for _, subject := range packs.Simulator().Subjects() {
 		for _, v := range subject.Variants {

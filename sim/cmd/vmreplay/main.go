@@ -15,8 +15,8 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/util/links"
-	"github.com/vmreplay/vmreplay/sim/internal/util/scratch"
+	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 func main() {
@@ -26,7 +26,7 @@ func main() {
 	args := os.Args[1:]
 	os.Args = os.Args[:1] // testing.Main would try to parse the arguments as test flags
 	program := func(t *testing.T) {
-		app := &app{t: t, out: os.Stdout, err: os.Stderr, scratch: scratch.EnterScratch()}
+		app := &app{t: t, out: os.Stdout, err: os.Stderr, scratch: diskcache.EnterScratch()}
 		app.guardProcess()
 		code := app.main(args)
 		app.exiting.Lock()
@@ -42,7 +42,7 @@ func main() {
 // resolveWorkingDirectory removes the symbolic links from PWD, which filepath.Abs builds on. The system and git
 // ignore that variable, so behind a link they would disagree with vmreplay on what "../x" is.
 func resolveWorkingDirectory() {
-	_ = os.Setenv("PWD", links.Resolve(".")) // it fails only for a bad name
+	_ = os.Setenv("PWD", userfile.Resolve(".")) // it fails only for a bad name
 }
 
 // setMaxProcs sets GOMAXPROCS to the number of concurrent runs, unless the user set it. Only one

@@ -6,12 +6,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 func (a *app) matrixCommand() *cobra.Command {
-	s := plan.Selection{Variant: plan.All, EverySet: true}
+	s := scenario.Selection{Variant: scenario.All, EverySet: true}
 	var format, value string
 	r := a.runner()
 	c := &cobra.Command{

@@ -11,14 +11,14 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/command/test"
-	"github.com/vmreplay/vmreplay/sim/internal/command/try"
-	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/command"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
-	"github.com/vmreplay/vmreplay/sim/internal/findings"
-	"github.com/vmreplay/vmreplay/sim/internal/store/shard"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
@@ -31,7 +31,7 @@ For the shards of an earlier version of vmreplay, it makes all their runs again.
 
 For "vmreplay explore --shard i/n --format json", pass the reports. Only --format,
 --fail-on and --verbose apply. The reports of "vmreplay test --shard i/n --format json" also
-take --baseline, --update-baseline and --report. See docs/guides/sharding.md.
+take --baseline, --update-baseline and --report. See docs/guides/ci.md#sharding.
 
 ` + searchExitCodes + coverageExitCodes
 
@@ -99,7 +99,7 @@ type rankOrClass struct {
 // Set implements pflag.Value.
 func (v *rankOrClass) Set(name string) error {
 	if v.isClass = name == failOnController; v.isClass {
-		name = findings.ControllerBugLevel.String()
+		name = finding.ControllerBugLevel.String()
 	}
 	return v.Value.Set(name)
 }
@@ -119,7 +119,7 @@ func (a *app) mergeSuites(ctx context.Context, s *explore.Session, merged []*sea
 	if err != nil {
 		return err
 	}
-	out, err := test.Merge(ctx, judging, merged)
+	out, err := gotest.Merge(ctx, judging, merged)
 	if err != nil {
 		return err
 	}
@@ -144,7 +144,7 @@ func (a *app) mergeJournals(c *cobra.Command, o *pipeline.Options, paths []strin
 	defer shards.Close()
 	o.AdoptSettings(&shards.SearchFlags)
 	return a.searchOperator(c, o, format, func(ctx context.Context, o *pipeline.Options) (*explore.SessionResult, error) {
-		return try.Merge(ctx, o, shards)
+		return command.Merge(ctx, o, shards)
 	})
 }
 

@@ -10,12 +10,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
-	"github.com/vmreplay/vmreplay/sim/internal/command/skeleton"
-	"github.com/vmreplay/vmreplay/sim/internal/command/starter"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
@@ -33,7 +32,7 @@ func (a *app) newCommand() *cobra.Command {
 			if len(args) == 0 {
 				return c.Help()
 			}
-			return plan.Unknown("new", "thing", args[0], []string{"scenario"})
+			return scenario.Unknown("new", "thing", args[0], []string{"scenario"})
 		},
 	}
 	var controller, process, kind string
@@ -63,7 +62,7 @@ NAME may be a path. An existing file is never overwritten.`,
 			chosen := kind+o.Choice.Main+o.Choice.Installation != ""
 			_, pack := checkout.OfPack() // its checkout has no binding for the skeleton
 			if process == "" && (controller == "" || controller == sim.TypeTree && (chosen || pack != nil)) {
-				if err := a.newStarter(o, path, kind); chosen || !errors.Is(err, starter.ErrNoOperator) {
+				if err := a.newStarter(o, path, kind); chosen || !errors.Is(err, command.ErrNoOperator) {
 					return err
 				}
 			} else if chosen {
@@ -75,9 +74,9 @@ NAME may be a path. An existing file is never overwritten.`,
 	s.Flags().StringVar(&kind, "kind", "", "the kind whose sample the scenario creates (default: the first that the operator reads)")
 	s.Flags().StringVar(&o.Choice.Main, "main", "", "the folder of the operator's main package, if the guess is wrong")
 	s.Flags().StringVar(&o.Choice.Installation, "installation", "", "the kustomization, chart, OLM bundle or manifest that installs the operator, if the guess is wrong")
-	s.Flags().StringVar(&controller, "controller", "", "the type of controller: "+strings.Join(plan.ControllerTypes(), ", ")+", or "+sim.TypeTree+" for one in its own source tree; none by default")
+	s.Flags().StringVar(&controller, "controller", "", "the type of controller: "+strings.Join(scenario.ControllerTypes(), ", ")+", or "+sim.TypeTree+" for one in its own source tree; none by default")
 	s.Flags().StringVar(&process, "process", "", "the name of the controller's process; for a source tree, a name that its binding serves")
-	completeWords(s, "controller", append(plan.ControllerTypes(), sim.TypeTree)...)
+	completeWords(s, "controller", append(scenario.ControllerTypes(), sim.TypeTree)...)
 	c.AddCommand(s)
 	return c
 }
@@ -85,12 +84,12 @@ NAME may be a path. An existing file is never overwritten.`,
 // newStarter writes a scenario for the operator around the working directory.
 func (a *app) newStarter(o *pipeline.Options, file, kind string) error {
 	if o.Dir = checkout.Repository(); o.Dir == "" {
-		return starter.ErrNoOperator
+		return command.ErrNoOperator
 	}
 	a.calmScreen("new", a.out, o)
 	ctx, stop := a.untilSignal()
 	defer stop()
-	path, err := starter.WriteStarter(ctx, o, file, kind)
+	path, err := command.WriteStarter(ctx, o, file, kind)
 	a.pulse.stop()
 	if ctx.Err() != nil {
 		fmt.Fprintln(a.err, "interrupted: run the command again")
@@ -101,8 +100,8 @@ func (a *app) newStarter(o *pipeline.Options, file, kind string) error {
 	if path != file {
 		file = strings.TrimSuffix(file, ".yaml")
 	}
-	o.OnNotice(notice.Notice{Topic: notice.Wrote, Text: path})
-	next := notice.Notice{Topic: notice.Next, Text: "add the steps of the bug and a check, until this fails: vmreplay run " + report.Quote(file)}
+	o.OnNotice(render.Notice{Topic: render.Wrote, Text: path})
+	next := render.Notice{Topic: render.Next, Text: "add the steps of the bug and a check, until this fails: vmreplay run " + report.Quote(file)}
 	a.screen.Close(next.String())
 	return nil
 }
@@ -110,7 +109,7 @@ func (a *app) newStarter(o *pipeline.Options, file, kind string) error {
 func (a *app) newSkeleton(path, name, controller, process string) error {
 	variants, known := packs.Simulator().Catalog().Controllers[controller]
 	if !known && controller != "" {
-		return plan.Unknown("--controller", "type of controller", controller, append(plan.ControllerTypes(), sim.TypeTree))
+		return scenario.Unknown("--controller", "type of controller", controller, append(scenario.ControllerTypes(), sim.TypeTree))
 	}
 	run := "vmreplay run " + report.Quote(path)
 	if controller == sim.TypeTree {
@@ -120,7 +119,7 @@ func (a *app) newSkeleton(path, name, controller, process string) error {
 	if process != "" && !scenarioName.MatchString(process) {
 		return fmt.Errorf("--process: %q: expected a name of lower-case letters, digits, dots and dashes", process)
 	}
-	text, err := skeleton.ScenarioSkeleton(name, controller, process, variants)
+	text, err := command.ScenarioSkeleton(name, controller, process, variants)
 	if err != nil {
 		return err
 	}

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 )
 
 // How long a command may be silent before the pulse speaks, on a terminal and in a log.
@@ -91,11 +91,11 @@ func (p *pulse) report(progress string) {
 
 // progressLine leaves the last column of a terminal free, because a line that has wrapped cannot be redrawn.
 func (p *pulse) progressLine(took time.Duration) string {
-	var layout finding.Layout
+	var layout render.Layout
 	if f := terminal(p.w); f != nil {
 		layout.Width = width(f) - 1
 	}
-	return strings.TrimSpace(finding.Section{Label: "working", Text: took.String() + ": " + p.progress}.Shortened(layout, 1))
+	return strings.TrimSpace(render.Section{Label: "working", Text: took.String() + ": " + p.progress}.Shortened(layout, 1))
 }
 
 // stop erases the pulse's line for good. p may be nil.

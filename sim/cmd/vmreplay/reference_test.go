@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/vmreplay/vmreplay/sim/internal/command/explain"
+	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -26,7 +26,7 @@ const regenerateReference = "go test ./sim/cmd/vmreplay -run TestReferencePages 
 
 // The pages in docs/reference match the commands and the declarations of the file formats.
 func TestReferencePages(t *testing.T) {
-	topics := explain.Topics(packs.Simulator())
+	topics := command.Topics(packs.Simulator())
 	i := slices.IndexFunc(topics, func(topic story.Topic) bool { return topic.Name == project.Name })
 	if i < 0 {
 		t.Fatalf("expected a topic for %s, found none", project.Name)
@@ -53,13 +53,13 @@ func TestReferencePages(t *testing.T) {
 }
 
 func scenarioPage(topics []story.Topic) string {
-	_, sections, _ := strings.Cut(explain.ReferenceMarkdown(topics), "\n## ")
+	_, sections, _ := strings.Cut(command.ReferenceMarkdown(topics), "\n## ")
 	return "# Scenario reference\n\nThis page lists every keyword of a scenario. `vmreplay explain KEYWORD` prints one entry, and\n" +
 		"[Writing scenarios](../guides/scenarios.md) teaches the language by example.\n\n## " + sections
 }
 
 func projectPage(topic story.Topic) string {
-	_, text, _ := strings.Cut(explain.ReferenceMarkdown([]story.Topic{topic}), "### "+topic.Name+"\n")
+	_, text, _ := strings.Cut(command.ReferenceMarkdown([]story.Topic{topic}), "### "+topic.Name+"\n")
 	return "# " + topic.Name + "\n\n[`vmreplay init`](../guides/ci.md#setting-up) writes this file for an operator.\n" + text
 }
 

@@ -11,16 +11,16 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
-	"github.com/vmreplay/vmreplay/sim/internal/campaign"
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
-	reproducecmd "github.com/vmreplay/vmreplay/sim/internal/command/reproduce"
-	"github.com/vmreplay/vmreplay/sim/internal/command/reproduce/flake"
-	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
-	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/command"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/search/directed"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -47,12 +47,12 @@ was nondeterministic, the test cannot be searched, or a signal stopped the searc
 // reproduceOptions are the flags of reproduce that try does not have.
 type reproduceOptions struct {
 	*pipeline.Options
-	reproduce.LogQuery
+	directed.LogQuery
 	format        string
 	scenarios     []string
 	allowPrograms bool
 	operator      bool
-	flake         flake.FlakeOptions
+	flake         gotest.FlakeOptions
 	date          string
 }
 
@@ -81,7 +81,7 @@ func (a *app) reproduceCommand() *cobra.Command {
 		}
 		return a.reproduce(c, o, args)
 	}
-	a.searchFlags(c, o.Search, reproduce.DefaultBudget, &o.format)
+	a.searchFlags(c, o.Search, directed.DefaultBudget, &o.format)
 	a.treeFlags(c, &o.Search.Selection)
 	f := c.Flags()
 	a.sourceFlags(f, &o.Search.Selection.CodeSource)
@@ -129,7 +129,7 @@ func commandLine(c *cobra.Command, args []string) string {
 			words = append(words, "--"+f.Name+"="+value)
 		}
 	})
-	return c.CommandPath() + plan.ShellArgs(append(words, after...))
+	return c.CommandPath() + scenario.ShellArgs(append(words, after...))
 }
 
 func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) error {
@@ -170,7 +170,7 @@ func (a *app) reproduceReport(c *cobra.Command, o *reproduceOptions, in *bugrepo
 		}
 	}
 	a.hideRuns(o.Options)
-	o.OnSection = func(s finding.Section) { a.screen.Print(report.Fit(report.Printable(s.String()), a.layout().Width)) }
+	o.OnSection = func(s render.Section) { a.screen.Print(report.Fit(report.Printable(s.String()), a.layout().Width)) }
 	done := o.meterFromFirstRun()
 	ctx, stop := a.untilSignal()
 	defer stop()
@@ -187,7 +187,7 @@ func (a *app) reproduceReport(c *cobra.Command, o *reproduceOptions, in *bugrepo
 	if o.format == "json" {
 		write = func(w io.Writer, r *explore.SessionResult) error {
 			return report.WriteJSON(w, struct {
-				reproduce.Reproduction
+				directed.Reproduction
 				Reports []*search.Report `json:"reports"`
 			}{result.Outcome, r.Reports})
 		}
@@ -198,7 +198,7 @@ func (a *app) reproduceReport(c *cobra.Command, o *reproduceOptions, in *bugrepo
 // chooseScenarios decides between written scenarios and the samples. A project whose trees all have bindings has
 // only the former.
 func (o *reproduceOptions) chooseScenarios(c *cobra.Command) error {
-	p, err := plan.Project(".")
+	p, err := scenario.Project(".")
 	if err != nil {
 		return err
 	}
@@ -232,13 +232,13 @@ func (o *reproduceOptions) meterFromFirstRun() (done func()) {
 	return func() { end() }
 }
 
-func (o *reproduceOptions) run(ctx context.Context, file string) (*reproducecmd.ReproduceResult, error) {
+func (o *reproduceOptions) run(ctx context.Context, file string) (*command.ReproduceResult, error) {
 	if len(o.scenarios) == 0 {
 		o.Search.Histories = campaign.HistoriesByBudget
-		return reproducecmd.Reproduce(ctx, o.Options, &o.LogQuery, file)
+		return command.Reproduce(ctx, o.Options, &o.LogQuery, file)
 	}
 	o.Search.Bound, o.Search.Options.Regression, o.Search.Options.ByMistake = search.DefaultBound, true, true
-	return reproducecmd.ReproduceFromScenarios(ctx, o.Search, o.scenarios, &o.LogQuery)
+	return command.ReproduceFromScenarios(ctx, o.Search, o.scenarios, &o.LogQuery)
 }
 
 // progressStep is how much of a large log is read between two lines of progress.
@@ -255,6 +255,6 @@ func (a *app) readProgress() func(read, total int64) {
 		if shown = read; total > 0 {
 			text += fmt.Sprintf(" of %d", total>>20)
 		}
-		fmt.Fprint(a.err, finding.Section{Label: "reading", Text: text})
+		fmt.Fprint(a.err, render.Section{Label: "reading", Text: text})
 	}
 }

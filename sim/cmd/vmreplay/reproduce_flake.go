@@ -12,14 +12,13 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
-	"github.com/vmreplay/vmreplay/sim/internal/bugreport/testlog"
-	"github.com/vmreplay/vmreplay/sim/internal/command/reproduce/flake"
-	"github.com/vmreplay/vmreplay/sim/internal/command/test"
-	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testlog"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
@@ -42,7 +41,7 @@ func operatorFlag(c *cobra.Command) (name string) {
 }
 
 // chooseFlake returns the failed test that the input is about, or nil if it is about an operator. It may set o.Report.
-func (a *app) chooseFlake(c *cobra.Command, o *reproduceOptions, in *bugreport.ReportFiles) (*flake.ChosenFailure, error) {
+func (a *app) chooseFlake(c *cobra.Command, o *reproduceOptions, in *bugreport.ReportFiles) (*gotest.ChosenFailure, error) {
 	if o.operator {
 		return nil, nil
 	}
@@ -52,22 +51,22 @@ func (a *app) chooseFlake(c *cobra.Command, o *reproduceOptions, in *bugreport.R
 	}
 	if name := operatorFlag(c); name != "" {
 		if len(log.Failures) > 0 {
-			fmt.Fprint(a.err, finding.Section{Label: "note", Text: "--" + name + " applies to an operator, so the log's failed tests are not searched"})
+			fmt.Fprint(a.err, render.Section{Label: "note", Text: "--" + name + " applies to an operator, so the log's failed tests are not searched"})
 		}
 		return nil, nil
 	}
 	tree := &o.Search.Selection.Trees
 	o.flake.Dir, o.flake.Package = o.Dir, tree.Package
-	o.flake.Test = test.Options{Args: slices.Concat(tree.BuildFlags, o.Choice.Args), Env: a.scratch.UserEnviron(), Streams: a.streams()}
-	choice, err := flake.Choose(c.Context(), &log, &o.flake)
+	o.flake.Test = gotest.Options{Args: slices.Concat(tree.BuildFlags, o.Choice.Args), Env: a.scratch.UserEnviron(), Streams: a.streams()}
+	choice, err := gotest.Choose(c.Context(), &log, &o.flake)
 	if err == nil {
 		return choice, nil
 	}
 	// An issue may quote any test, and the log of an end-to-end test may include the operator's.
-	if (log.HasOtherText || errors.Is(err, flake.ErrNoSuite)) && !slices.ContainsFunc(onlyForTests, c.Flags().Changed) {
+	if (log.HasOtherText || errors.Is(err, gotest.ErrNoSuite)) && !slices.ContainsFunc(onlyForTests, c.Flags().Changed) {
 		isLogged := func(l bugreport.LogLine) bool { return !l.Bare || len(log.Failures) == 0 } // a failure's message is bare too
 		if r, unread := in.Report(); unread == nil && (len(r.Manifests)+len(r.Dump) > 0 || slices.ContainsFunc(r.Lines, isLogged)) {
-			note := finding.Section{Label: "note", Text: "no test of this report can be searched, so the search is for its log lines"}
+			note := render.Section{Label: "note", Text: "no test of this report can be searched, so the search is for its log lines"}
 			if len(log.Failures) > 0 {
 				note.Details = strings.Split(report.Printable(err.Error()), "\n")
 			}
@@ -79,7 +78,7 @@ func (a *app) chooseFlake(c *cobra.Command, o *reproduceOptions, in *bugreport.R
 	return nil, fmt.Errorf("%w\nTo search for the lines that an operator has logged instead, add --operator", err)
 }
 
-func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *flake.ChosenFailure) error {
+func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *gotest.ChosenFailure) error {
 	if args := o.Choice.Args; len(args) > 0 && !strings.HasPrefix(args[0], "-") {
 		return fmt.Errorf(`expected flags of go test after "--", found %s: name a package with --package`, args[0])
 	}
@@ -93,15 +92,15 @@ func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *flak
 	if o.format == "table" {
 		screen, write = a.out, func(io.Writer, *explore.SessionResult) error { return nil }
 	}
-	f.Test.Seed, f.Test.Start, f.Test.Stuck = s.Seed, start, test.DefaultStuck
+	f.Test.Seed, f.Test.Start, f.Test.Stuck = s.Seed, start, gotest.DefaultStuck
 	f.Search = races.Options{Run: races.Simulate(a.t), Jobs: s.Jobs, Budget: s.Options.Budget}
 	f.Command, f.For, f.NeedsRuns, f.OnProgress = o.Command, s.For, c.Flags().Changed("report"), a.pulse.report
-	f.OnSection = func(section finding.Section) {
+	f.OnSection = func(section render.Section) {
 		fmt.Fprint(screen, report.Fit(report.Printable(section.String()), s.Layout.Width))
 	}
 	ctx, release := a.untilSignal()
 	defer release()
-	r, err := flake.Reproduce(ctx, choice, f)
+	r, err := gotest.Reproduce(ctx, choice, f)
 	if a.pulse.stop(); err != nil && ctx.Err() != nil {
 		return exit(exitInconclusive)
 	} else if err != nil {
@@ -116,7 +115,7 @@ func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *flak
 	for _, section := range r.Summary.Sections {
 		f.OnSection(section)
 	}
-	f.OnSection(finding.Section{Label: "next", Text: r.Summary.Next[0]})
+	f.OnSection(render.Section{Label: "next", Text: r.Summary.Next[0]})
 	if s.Reports.Files.NeedsRecords() {
 		s.Reports.Search = r.Overview()
 	}
@@ -125,18 +124,18 @@ func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *flak
 			return write(a.out, &r.SessionResult)
 		}
 		return report.WriteJSON(a.out, struct {
-			flake.FlakeOutcome
+			gotest.FlakeOutcome
 			Reports []*search.Report `json:"reports"`
 		}{r.Outcome, r.Reports})
 	}))
 }
 
 // flakeVerdict decides the exit code. Only the log's own failure counts, so that git bisect can use it.
-func flakeVerdict(v flake.FlakeVerdict, interrupted bool) replay.Verdict {
+func flakeVerdict(v gotest.FlakeVerdict, interrupted bool) replay.Verdict {
 	switch {
-	case v == flake.Reproduced || v == flake.FailsWithoutFaults:
+	case v == gotest.Reproduced || v == gotest.FailsWithoutFaults:
 		return replay.Failed
-	case v == flake.NoVerdict || interrupted:
+	case v == gotest.NoVerdict || interrupted:
 		return replay.Inconclusive
 	}
 	return replay.Passed

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/explore/reproduce"
+	"github.com/vmreplay/vmreplay/sim/internal/search/directed"
 )
 
 // cniReport has the lines that the CNI plug-in logs while a migration's port is not set up.
@@ -31,12 +31,12 @@ func TestReproduceOnAModel(t *testing.T) {
 		report, variant string
 		flags           []string
 		code            int
-		want            reproduce.ReportVerdict
+		want            directed.ReportVerdict
 	}{
-		"the bug":                    {cniReport, "none", nil, exitFailed, reproduce.Reproduced},
-		"the fix":                    {cniReport, "wake", nil, exitOK, reproduce.Recovers},
-		"other lines":                {unseen, "none", nil, exitOK, reproduce.NotReached},
-		"a symptom without any line": {"It hangs.\n", "none", []string{"--symptom", `vmim("default/migration").status.phase == "Scheduling"`}, exitFailed, reproduce.Reproduced},
+		"the bug":                    {cniReport, "none", nil, exitFailed, directed.Reproduced},
+		"the fix":                    {cniReport, "wake", nil, exitOK, directed.Recovers},
+		"other lines":                {unseen, "none", nil, exitOK, directed.NotReached},
+		"a symptom without any line": {"It hangs.\n", "none", []string{"--symptom", `vmim("default/migration").status.phase == "Scheduling"`}, exitFailed, directed.Reproduced},
 	} {
 		t.Run(name, func(t *testing.T) {
 			args := append([]string{
@@ -44,7 +44,7 @@ func TestReproduceOnAModel(t *testing.T) {
 			}, test.flags...)
 			code, out, log := call(t, args...)
 			var got struct {
-				reproduce.Reproduction
+				directed.Reproduction
 				Reports []struct{ Findings []struct{ ID string } }
 			}
 			if err := json.Unmarshal([]byte(out), &got); err != nil || code != test.code || got.Verdict != test.want {

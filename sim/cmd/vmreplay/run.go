@@ -11,14 +11,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
-	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
 func (a *app) runCommand() *cobra.Command {
-	var s plan.Selection
+	var s scenario.Selection
 	var format string
 	r := a.runner()
 	checkFlags := func() (write func(io.Writer, []report.Result) error, err error) {
@@ -91,7 +91,7 @@ func (a *app) checkTested(c *cobra.Command, paths []string, strict bool) error {
 	}
 	const advice = "write one with vmreplay new scenario NAME, or list yours under scenarios in vmreplay.yaml"
 	if strict {
-		return fmt.Errorf("--strict: expected a scenario in %s, found none: %s", filepath.Join(checkout.Repository(), plan.DefaultScenarios), advice)
+		return fmt.Errorf("--strict: expected a scenario in %s, found none: %s", filepath.Join(checkout.Repository(), scenario.DefaultScenarios), advice)
 	}
 	fmt.Fprintln(a.err, "warning: your operator is not tested, because this repository has no scenario and only the built-in ones run:", advice)
 	return nil
@@ -109,7 +109,7 @@ func (a *app) runner() *replay.PlanRunner {
 }
 
 // replay runs the selected cases and prints their results with write.
-func (a *app) replay(r *replay.PlanRunner, s *plan.Selection, paths []string, write func(io.Writer, []report.Result) error) error {
+func (a *app) replay(r *replay.PlanRunner, s *scenario.Selection, paths []string, write func(io.Writer, []report.Result) error) error {
 	ctx, stop := a.untilSignal()
 	defer stop()
 	s.Trees.Context = ctx

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -45,7 +45,7 @@ The others describe --format json of the command with that name; "explore" also 
 			}
 			schema, known := schemas[name]
 			if !known {
-				return plan.Unknown("schema", "schema", name, names)
+				return scenario.Unknown("schema", "schema", name, names)
 			}
 			_, err := a.out.Write(schema())
 			return err

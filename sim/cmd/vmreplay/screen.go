@@ -6,17 +6,16 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
-	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // logTo makes a command that takes an operator print all its notices and findings to w.
 func (a *app) logTo(w io.Writer, o *pipeline.Options) {
-	a.screen = &notice.Screen{Out: w, Layout: a.layout()}
+	a.screen = &render.Screen{Out: w, Layout: a.layout()}
 	if f := terminal(w); f != nil { // w may be standard error, while standard output goes to a file
 		a.screen.Layout.Width = width(f)
 	}
@@ -41,7 +40,7 @@ func (a *app) calmScreen(command string, w io.Writer, o *pipeline.Options) {
 		m.report = a.pulse.report
 	}
 	o.Search.Meter = func(name string, _ time.Duration) (func(search.Progress), func()) {
-		show := func(p search.Progress) { a.pulse.report(name + ", " + finding.Plural(p.Done, "schedule")) }
+		show := func(p search.Progress) { a.pulse.report(name + ", " + render.Plural(p.Done, "schedule")) }
 		return show, func() { a.pulse.report("searching") }
 	}
 }
@@ -58,8 +57,8 @@ func fromHome(path string) string {
 // hideRuns drops the notices of single runs and searches, unless --verbose is set.
 func (a *app) hideRuns(o *pipeline.Options) {
 	if show := o.OnNotice; !a.verbose {
-		o.OnNotice = func(n notice.Notice) {
-			if n.Topic != notice.Ran && n.Topic != notice.Searched && n.Topic != notice.Histories {
+		o.OnNotice = func(n render.Notice) {
+			if n.Topic != render.Ran && n.Topic != render.Searched && n.Topic != render.Histories {
 				show(n)
 			}
 		}

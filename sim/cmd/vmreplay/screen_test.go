@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 )
 
 var detailsLine = regexp.MustCompile(`(?m)^details    (.*\.log)$`)
@@ -35,7 +35,7 @@ func (r *repository) tryCalmly(flags string, want int, gap, step string) string 
 	head, _, _ := strings.Cut(out, "\n\n")
 	_, summary, _ := strings.Cut(out, "\ndone       ")
 	_, next, _ := strings.Cut(summary, "\nnext       ")
-	if code != want || strings.Count(head, "\n") > 7 || strings.Count(summary, "\n") > finding.MaxSummaryLines || !strings.Contains(summary, gap) {
+	if code != want || strings.Count(head, "\n") > 7 || strings.Count(summary, "\n") > render.MaxSummaryLines || !strings.Contains(summary, gap) {
 		t.Errorf("want exit code %d, a few lines, and a brief summary with %q, got %d\n%s", want, gap, code, out)
 	}
 	if next == "" || !strings.HasPrefix(next, step) || strings.Count(next, "\n") != 1+strings.Count(next, "\n           ") {

@@ -9,11 +9,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/findings/baseline"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
@@ -82,27 +82,27 @@ func (a *app) prepareSearch(c *cobra.Command, s *explore.Session) error {
 }
 
 // layout returns how findings are shown in the terminal.
-func (a *app) layout() finding.Layout {
-	return finding.Layout{Width: a.tableOptions(false).Width, Verbose: a.verbose, FoldMinor: true}
+func (a *app) layout() render.Layout {
+	return render.Layout{Width: a.tableOptions(false).Width, Verbose: a.verbose, FoldMinor: true}
 }
 
 // searchFormats are the values of --format for the result of searches. The first is the default.
 var searchFormats = []struct {
 	// remark follows the name in the help.
 	name, remark string
-	write        func(io.Writer, *explore.SessionResult, finding.Layout) error
+	write        func(io.Writer, *explore.SessionResult, render.Layout) error
 }{
-	{"table", "", func(w io.Writer, r *explore.SessionResult, layout finding.Layout) error {
+	{"table", "", func(w io.Writer, r *explore.SessionResult, layout render.Layout) error {
 		_, err := io.WriteString(w, r.Summary.RenderAll(layout))
 		return err
 	}},
-	{"json", "", func(w io.Writer, r *explore.SessionResult, _ finding.Layout) error {
+	{"json", "", func(w io.Writer, r *explore.SessionResult, _ render.Layout) error {
 		return report.WriteJSON(w, r.Reports)
 	}},
-	{"summary", " (Markdown for a pull request)", func(w io.Writer, r *explore.SessionResult, layout finding.Layout) error {
+	{"summary", " (Markdown for a pull request)", func(w io.Writer, r *explore.SessionResult, layout render.Layout) error {
 		return r.Summary.WriteMarkdownAs(w, layout)
 	}},
-	{"sarif", "", func(w io.Writer, r *explore.SessionResult, _ finding.Layout) error { return search.SARIF(w, r.Reports) }},
+	{"sarif", "", func(w io.Writer, r *explore.SessionResult, _ render.Layout) error { return search.SARIF(w, r.Reports) }},
 }
 
 // searchWriter returns the writer for the result of searches.
@@ -132,10 +132,10 @@ func (a *app) concludeSearch(s *explore.Session, result *explore.SessionResult, 
 func (a *app) publishSearch(s *explore.Session, result *explore.SessionResult, verdict replay.Verdict, interrupted bool, write func(io.Writer, *explore.SessionResult) error) error {
 	a.onSignal(finish)
 	failure := result.Unsaved
-	var change baseline.BaselineUpdate
+	var change finding.BaselineUpdate
 	var notUpdated error
 	if s.UpdateBaseline {
-		change, notUpdated = baseline.Update(s.Baseline, result.Reports, result.BaselineScope)
+		change, notUpdated = finding.Update(s.Baseline, result.Reports, result.BaselineScope)
 		failure = errors.Join(failure, notUpdated)
 	}
 	if interrupted && verdict == replay.Passed {
@@ -153,7 +153,7 @@ func (a *app) publishSearch(s *explore.Session, result *explore.SessionResult, v
 		if change.Migrated > 0 {
 			migrated = fmt.Sprintf(", %d given their current IDs", change.Migrated)
 		}
-		fmt.Fprintf(a.err, "updated %s: %s added, %d removed%s\n", onOneLine(s.Baseline), finding.Plural(change.Added, "finding"), change.Removed, migrated)
+		fmt.Fprintf(a.err, "updated %s: %s added, %d removed%s\n", onOneLine(s.Baseline), render.Plural(change.Added, "finding"), change.Removed, migrated)
 	}
 	if _, isCode := errors.AsType[exit](code); failure != nil && (isCode || code == nil) {
 		return failure

@@ -17,7 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/apiserver/loopback"
 	"github.com/vmreplay/vmreplay/sim/cluster"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -30,7 +30,7 @@ const (
 
 // serveFlags select the cluster to serve, and how to serve it.
 type serveFlags struct {
-	source                     plan.CodeSource
+	source                     scenario.CodeSource
 	scenario, time, kubeconfig string
 	at, length                 time.Duration
 	port                       int
@@ -98,7 +98,7 @@ func (f *serveFlags) clusterFlags(flags *pflag.FlagSet) {
 func (a *app) serve(ctx context.Context, f *serveFlags) error {
 	switch {
 	case f.time != timeRunning && f.time != timeStill:
-		return plan.Unknown("--time", "mode", f.time, []string{timeRunning, timeStill})
+		return scenario.Unknown("--time", "mode", f.time, []string{timeRunning, timeStill})
 	case f.length < 0:
 		return fmt.Errorf("--for: expected a duration such as 30s, found %s", f.length)
 	case len(f.command) > 0 && f.kubeconfig == "-":

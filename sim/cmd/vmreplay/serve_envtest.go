@@ -15,7 +15,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/vmreplay/vmreplay/sim/internal/world/envtest"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/envtest"
 )
 
 const fakeBinaryName = "fake-envtest-binary"

@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/command/try"
+	"github.com/vmreplay/vmreplay/sim/internal/command"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 )
 
 // jobIndexVariable holds the index of a pod of an Indexed Job, from 0.
@@ -69,7 +69,7 @@ func (a *app) tryShard(c *cobra.Command, o *pipeline.Options, shard string) erro
 	}
 	ctx, stop := a.untilSignal()
 	defer stop()
-	finished, err := try.TryShard(ctx, o, index, count)
+	finished, err := command.TryShard(ctx, o, index, count)
 	if err != nil || finished {
 		return a.searchError(err)
 	}

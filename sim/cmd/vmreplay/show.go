@@ -5,15 +5,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/saved"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
 
 func (a *app) showCommand() *cobra.Command {
-	var s plan.Selection
+	var s scenario.Selection
 	var brief, points, code, steps bool
 	var objects []string
 	var at string
@@ -58,7 +57,7 @@ test, and marks the faults and the operations that race.`,
 				fmt.Fprintln(a.out)
 				err = report.Table(a.out, results, a.tableOptions(true))
 			}
-			if err == nil && !a.quiet && saved.NamesFinding(paths[0]) {
+			if err == nil && !a.quiet && scenario.NamesFinding(paths[0]) {
 				err = a.printSavedFinding(p.Cases[0].Scenario.Pos.File)
 			}
 			if err != nil {

@@ -9,8 +9,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
-	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
 // A response is what the process does at its first signal. The second signal always ends it at once.

@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 )
 
 func TestCaret(t *testing.T) {
@@ -79,7 +79,7 @@ func TestListenLocal(t *testing.T) {
 // The skeleton for each type of controller, and for none, is a scenario that passes.
 func TestSkeletonsRun(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for _, controller := range append(plan.ControllerTypes(), "") {
+	for _, controller := range append(scenario.ControllerTypes(), "") {
 		if code, _, err := call(t, "new", "scenario", "a"+controller, "--controller", controller); code != exitOK {
 			t.Fatal(err)
 		}

@@ -11,13 +11,13 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/vmreplay/vmreplay/sim/internal/command/test"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
 func (a *app) testCommand() *cobra.Command {
-	var o test.Options
+	var o gotest.Options
 	var date string
 	var flags suiteFlags
 	c := &cobra.Command{
@@ -68,7 +68,7 @@ interrupted, or needs a longer search.`,
 	f.Uint64Var(&o.Seed, "seed", 1, "the seed of all randomness in the suites, including Ginkgo's order of specs")
 	f.StringVar(&date, "date", "today", "the time at which the clock of each suite starts: today, now, 2026-05-01 or 2026-05-01T12:00:00Z")
 	f.StringSliceVar(&o.FakesFlag, "fakes", nil, "the components that run beside each API server, as in a scenario: cluster, or names such as garbage-collector")
-	f.DurationVar(&o.Stuck, "stuck", test.DefaultStuck, "how long a suite may compute without waiting before it counts as a busy loop")
+	f.DurationVar(&o.Stuck, "stuck", gotest.DefaultStuck, "how long a suite may compute without waiting before it counts as a busy loop")
 	f.BoolVar(&o.OnlySuites, "suites", false, "run only the simulated envtest suites, and count the other packages, such as end-to-end tests")
 	a.addSuiteFlags(c, &flags)
 	return c
@@ -126,18 +126,18 @@ func (a *app) testHelpers() []*cobra.Command {
 		}}
 	}
 	return []*cobra.Command{
-		helper(test.GoCommand, func(ctx context.Context, args []string) (int, error) {
-			return test.Go(ctx, args, a.scratch.UserEnviron(), a.streams())
+		helper(gotest.GoCommand, func(ctx context.Context, args []string) (int, error) {
+			return gotest.Go(ctx, args, a.scratch.UserEnviron(), a.streams())
 		}),
 		helper(wire.HostCommand, func(ctx context.Context, args []string) (int, error) {
-			return test.Binary(ctx, a.t, args[0], args[1:], a.streams())
+			return gotest.Binary(ctx, a.t, args[0], args[1:], a.streams())
 		}),
 	}
 }
 
 // streams returns the outputs without their wrappers, so that child processes write directly to the terminal.
-func (a *app) streams() test.Streams {
-	return test.Streams{Stdout: a.out.(*output).Writer, Stderr: a.err}
+func (a *app) streams() gotest.Streams {
+	return gotest.Streams{Stdout: a.out.(*output).Writer, Stderr: a.err}
 }
 
 // exitWith calls run with a context that a signal ends, and turns its exit code into an error.

@@ -11,11 +11,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/vmreplay/vmreplay/sim/internal/command/test"
-	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
-	"github.com/vmreplay/vmreplay/sim/internal/findings"
-	"github.com/vmreplay/vmreplay/sim/internal/findings/baseline"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
@@ -25,7 +24,7 @@ const failOnController = "controller"
 
 // suiteFlags are the flags of vmreplay test that concern findings.
 type suiteFlags struct {
-	limits test.Limits
+	limits gotest.Limits
 	// session holds the flags that other searches have too.
 	session               explore.Session
 	shard, replay, format string
@@ -42,7 +41,7 @@ func (a *app) addSuiteFlags(c *cobra.Command, s *suiteFlags) {
 	f.BoolVar(&s.save, "save", false, "write the findings to "+racefile.Folder+" in their packages, where every later run replays them")
 	f.BoolVar(&a.verbose, "verbose", false, "print whole messages, call stacks and known findings")
 	f.Func("fail-on", "exit with 1 only for a new finding of this `class`: controller (default: any)", func(class string) error {
-		level, isClass := map[string]consequence.Level{failOnController: findings.ControllerBugLevel, "any": consequence.Unknown}[class]
+		level, isClass := map[string]consequence.Level{failOnController: finding.ControllerBugLevel, "any": consequence.Unknown}[class]
 		if s.session.FailOn = level; !isClass {
 			return fmt.Errorf("expected controller or any, found %q", class)
 		}
@@ -80,21 +79,21 @@ func (s *suiteFlags) check(f *pflag.FlagSet) error {
 }
 
 // judging reads the baseline, and checks that all output can be written.
-func (a *app) judging(s *explore.Session, format string) (test.Judging, error) {
+func (a *app) judging(s *explore.Session, format string) (gotest.Judging, error) {
 	_, badFormat := a.searchWriter(format)
-	known, err := baseline.Open(s.Baseline, s.UpdateBaseline)
+	known, err := finding.Open(s.Baseline, s.UpdateBaseline)
 	err = cmp.Or(badFormat, err, a.prepareReports(&s.Reports))
-	return test.Judging{
+	return gotest.Judging{
 		Runner: races.Simulate(a.t), Jobs: s.Jobs, Baseline: known, FailOn: s.FailOn, AcceptsAll: s.UpdateBaseline, Layout: a.layout(), Files: s.Reports.Files,
 	}, err
 }
 
 // testSuites runs, searches or replays, as the flags say.
-func (a *app) testSuites(f *pflag.FlagSet, o test.Options, s *suiteFlags) (err error) {
+func (a *app) testSuites(f *pflag.FlagSet, o gotest.Options, s *suiteFlags) (err error) {
 	if err := s.check(f); err != nil {
 		return err
 	}
-	if o.Args, err = test.ChangeDirectory(o.Args); err != nil {
+	if o.Args, err = gotest.ChangeDirectory(o.Args); err != nil {
 		return err
 	}
 	if o.Judging, err = a.judging(&s.session, s.format); err != nil {
@@ -104,17 +103,17 @@ func (a *app) testSuites(f *pflag.FlagSet, o test.Options, s *suiteFlags) (err e
 		o.Stdout = o.Stderr
 	}
 	return a.exitWith(func(ctx context.Context) (int, error) {
-		var out *test.SearchOutcome
+		var out *gotest.SearchOutcome
 		switch {
 		case s.searches():
-			out, err = test.Search(ctx, o, s.limits)
+			out, err = gotest.Search(ctx, o, s.limits)
 		case s.replay != "":
 			if !f.Changed("date") {
 				o.Start = time.Time{}
 			}
-			out, err = test.Replay(ctx, o, s.replay)
+			out, err = gotest.Replay(ctx, o, s.replay)
 		default:
-			return test.Run(ctx, o)
+			return gotest.Run(ctx, o)
 		}
 		if err != nil {
 			return 0, err
@@ -123,7 +122,7 @@ func (a *app) testSuites(f *pflag.FlagSet, o test.Options, s *suiteFlags) (err e
 	})
 }
 
-func (a *app) publishSuites(s *explore.Session, out *test.SearchOutcome, format string, interrupted bool) error {
+func (a *app) publishSuites(s *explore.Session, out *gotest.SearchOutcome, format string, interrupted bool) error {
 	write, err := a.searchWriter(format)
 	if err != nil {
 		return err

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 )
 
 // BenchmarkTwoTrees alternates between one scenario with the controllers of two trees, and the same
@@ -13,7 +13,7 @@ import (
 func BenchmarkTwoTrees(b *testing.B) {
 	b.Chdir("testdata/lines")
 	limitMemory()
-	chosen, err := (&plan.Selection{Variant: plan.All}).Plan([]string{"moved-and-noted.yaml"})
+	chosen, err := (&scenario.Selection{Variant: scenario.All}).Plan([]string{"moved-and-noted.yaml"})
 	if err != nil {
 		b.Fatal(err)
 	}

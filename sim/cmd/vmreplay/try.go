@@ -9,12 +9,12 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign"
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/command/try"
-	"github.com/vmreplay/vmreplay/sim/internal/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/command"
+	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 )
 
 const tryHelp = `try finds bugs in an operator without any configuration. It discovers the program, its
@@ -27,7 +27,7 @@ request that its roles deny.
 If a kind stays blocked, try asks a question and prints the lines to put into vmreplay.yaml.
 After vmreplay init, it also replays the saved findings and searches your own scenarios.
 Only --write changes the repository. Arguments after "--" are passed to the operator.
-See docs/start/try.md, and docs/guides/sharding.md for --shard and bundles.
+See docs/start/try.md, and docs/guides/ci.md#sharding for --shard and bundles.
 
 ` + searchExitCodes + coverageExitCodes
 
@@ -52,7 +52,7 @@ func (a *app) tryCommand() *cobra.Command {
 		if c.Flags().Changed("scenario") && len(o.Scenarios) == 0 {
 			return errors.New("--scenario: expected a name, found none: leave the flag out to search every scenario")
 		}
-		return a.searchOperator(c, o, format, try.Try)
+		return a.searchOperator(c, o, format, command.Try)
 	})
 	c.Flags().StringVar(&shard, "shard", "", shardUsage)
 	scenarioFlag(c, o)
@@ -109,7 +109,7 @@ func takesOperator(c *cobra.Command, o *pipeline.Options, argument *string, run 
 func discoveryFlags(f *pflag.FlagSet, o *pipeline.Options) {
 	f.StringVar(&o.Choice.Main, "main", "", "the folder of the operator's main package, if the guess is wrong; DIR may be that folder too")
 	f.StringSliceVar(&o.Choice.Kinds, "kind", nil, "only samples of this kind; separate several with commas")
-	f.StringVar(&o.RBAC, "rbac", prepare.RBACAuto, "whether to enforce the installation's roles: on, off, or auto, which does unless they may be incomplete")
+	f.StringVar(&o.RBAC, "rbac", setup.RBACAuto, "whether to enforce the installation's roles: on, off, or auto, which does unless they may be incomplete")
 	f.StringVar(&o.Choice.Installation, "installation", "", "the kustomization, chart, OLM bundle or manifest that installs the operator, relative to the repository, if the guess is wrong")
 	f.StringVar(&o.Choice.Deployment, "deployment", "", "the name of the Deployment or StatefulSet that runs the operator, if the guess is wrong")
 }

@@ -7,12 +7,12 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 )
 
 const coverageExitCodes = `
 It also exits with 1 if coverage is below --min-coverage, and without that flag with 3 if no
-kind was exercised. See docs/guides/coverage.md.`
+kind was exercised. See docs/reference/output.md#coverage.`
 
 // coverageFlags adds the flags of try that concern coverage and what blocks it.
 func coverageFlags(f *pflag.FlagSet, o *pipeline.Options) {

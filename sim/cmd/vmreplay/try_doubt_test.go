@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
+	"github.com/vmreplay/vmreplay/sim/internal/history/setup/doubt"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
-	"github.com/vmreplay/vmreplay/sim/internal/triage/doubt"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -138,8 +138,8 @@ func TestTryDoubtsAHotLoopThatNeedsConstantLag(t *testing.T) {
 
 func TestAHotLoopIsDoubtfulOnlyIfItNeedsConstantLag(t *testing.T) {
 	widget := discover.ParseObjects("", []byte("{apiVersion: operator.example/v1, kind: Widget, metadata: {name: example}}"))[0]
-	run := &simrun.Result{Story: &simrun.Story{Scenario: &story.Scenario{}}, Trace: &engine.Trace{}}
-	reference := doubt.Assess(doubt.SampleSetting{Operator: &discover.Operator{}, Sample: &discover.Sample{RepositoryObject: widget}, Guesses: &prepare.Guesses{}}, run)
+	run := &run.Result{Story: &run.Story{Scenario: &story.Scenario{}}, Trace: &engine.Trace{}}
+	reference := doubt.Assess(doubt.SampleSetting{Operator: &discover.Operator{}, Sample: &discover.Sample{RepositoryObject: widget}, Guesses: &setup.Guesses{}}, run)
 	for needsTiming, want := range map[bool]doubt.Doubt{
 		false: {},
 		true:  {Needs: "a cache that lags behind every write of the operator", Remedy: "replay it on real servers with vmreplay confirm"},

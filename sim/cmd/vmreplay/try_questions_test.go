@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/finding/question"
-	"github.com/vmreplay/vmreplay/sim/internal/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 )
 
 // needsSource gives the fixture more needs, which the variable NEED lists. All tests share its build.
@@ -96,10 +96,10 @@ func newNeedyRepository(t *testing.T, need string) *repository {
 const projectHeader = "apiVersion: vmreplay/v1alpha1\nkind: Project\n"
 
 // question runs try, and returns the one question of its JSON report.
-func (r *repository) question(code int, texts ...string) question.Question {
+func (r *repository) question(code int, texts ...string) render.Question {
 	r.t.Helper()
 	out := r.try(onlyCreation+" --format json", code, texts...)
-	var reports []findings.Report
+	var reports []finding.Report
 	if err := json.Unmarshal([]byte(out), &reports); err != nil || len(reports) == 0 || len(reports[0].Questions) != 1 {
 		r.t.Fatalf("want one question, got %v in\n%s", err, out)
 	}

@@ -10,12 +10,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 )
 
 func (a *app) validateCommand() *cobra.Command {
-	var s plan.Selection
+	var s scenario.Selection
 	source := &s.CodeSource
 	c := &cobra.Command{
 		Use:   "validate PATH...",
@@ -31,7 +31,7 @@ different types.`,
 		RunE: func(_ *cobra.Command, paths []string) error {
 			scenarios, err := source.Load(paths)
 			if err == nil {
-				err = errors.Join(source.Trees.CheckNames(scenarios), world.CheckExpressions(scenarios...))
+				err = errors.Join(source.Trees.CheckNames(scenarios), simulator.CheckExpressions(scenarios...))
 			}
 			if err != nil {
 				return err

@@ -6,12 +6,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/command/watch"
-	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/command"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 )
 
 func (a *app) watchCommand() *cobra.Command {
-	w := watch.Watcher{
+	w := command.Watcher{
 		Runner: replay.PlanRunner{T: a.t}, OnError: a.fail,
 		OnListen: func(address net.Addr) error {
 			_, err := fmt.Fprintf(a.out, "the report is at http://%s/\n", address)

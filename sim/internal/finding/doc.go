@@ -1,17 +1,15 @@
-// Package finding renders the results of a search: for a terminal, as Markdown and as SARIF. Every command
-// prints a finding through this package.
+// Package findings makes findings, merges those of one mistake, and holds the reports that list them. Package
+// sim/search exposes its types, so an exported field or method of Finding or Report is released API. What only
+// vmreplay needs is therefore a function.
 //
-// Suppose that an operator creates a second Pod when the watch event for its first Pod is late. The
-// subpackages turn that failing run into the parts of a Description:
-//   - rootcause compares the run with a passing one, and yields the ID and the line that creates the Pod
-//     (Source).
-//   - narrate writes an Account, which supplies the Title ("Widget a gets one Pod too many"), the Trigger
-//     ("the operator sees the new Pod a-x7k2p 5 s late"), the Effect and the Cause.
-//   - healing finds out whether a wrong state corrects itself (Lasts), and consequence what the failure does
-//     to the users of the operator (Consequence).
-//   - ids holds the frozen computation of the ID, and saved indexes the findings, so that "vmreplay run ID"
-//     works (Replay).
+// Suppose that an operator forgets to record a pod that it has created. A history with a restart ends with two pods,
+// and so does a schedule that loses a response.
 //
-// A SearchSummary holds the findings of one scenario, and a Summary ranks and numbers those of a whole command.
-// Texts may come from the code under test, so each renderer escapes them for its format.
+//  1. The task that has seen a failure gathers Evidence, and New turns that into a Finding. No other code makes one.
+//  2. A Set merges the second finding into the first, because both have the ID of the same mistake. The finding then
+//     lists the second as another Way to the bug.
+//  3. A Report holds the findings of one scenario. Report.Compare applies a baseline, Merge joins the reports of
+//     shards, and Report.View passes a finding to package finding, which renders it.
+//
+// Package baseline updates the file of accepted findings.
 package finding

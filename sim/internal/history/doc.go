@@ -1,14 +1,8 @@
-// Package history is the model of histories: what a user, the cluster or the operator's process does with an object,
-// and when. It runs nothing, and knows no oracle.
+// Package workload generates scenarios from an operator's samples: what a user does with an object, and
+// when. It also renders the fixture and the CRD file that those scenarios load.
 //
-// For example, Sequence(Edit{changes}, Delete{}) is the History in which the user creates an object, edits it after the
-// operator has converged, and then deletes it. History.Script translates the actions into timeline events for a Target,
-// with one sentence for each action. Subject.Proposals returns the histories that apply to an object, and
-// History.Smaller yields the candidates for shrinking.
+// For example, a Scenario combines the script of a action.History with the operator's installation and the checks, and
+// Scenario.YAML renders the file that a search runs. Variations adds such a script to a scenario that a user wrote.
 //
-// An Input is any other object that the operator reads. A history can supply one before the creation, and can make one
-// arrive late, change, report a status, terminate or disappear. Package inputs finds the inputs of a run.
-//
-// To add an action, call register in a file of its own, as action_delete.go does. Package delta describes the changes
-// of fields.
+// docs/reference/discovery.md lists the scenarios.
 package history

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
@@ -35,7 +35,7 @@ const (
 )
 
 // endlessFailures returns the errors that the operator keeps logging although nothing is missing in the cluster.
-func (j *judge) endlessFailures() (all []state.Diff, reason simrun.Reason) {
+func (j *judge) endlessFailures() (all []state.Diff, reason run.Reason) {
 	for _, m := range j.specs() {
 		diffs, why := j.endlessFailure(m)
 		all, reason = append(all, diffs...), cmp.Or(reason, why)
@@ -46,7 +46,7 @@ func (j *judge) endlessFailures() (all []state.Diff, reason simrun.Reason) {
 	return unlessExcused(all, RefusedInStatus, func(d state.Diff) bool { return d.Change == turnedDown || refuses(d.FoundObject.Content()) })
 }
 
-func (j *judge) endlessFailure(m *manifest) ([]state.Diff, simrun.Reason) {
+func (j *judge) endlessFailure(m *manifest) ([]state.Diff, run.Reason) {
 	logged := errorsAbout(m.ref.Name, j.Trace, j.ledger.Processes, j.Trace.Steps[max(j.history.lastStep, 0)].At+state.Transient)
 	switch problem := state.ProblemOf(j.end.Content(m.ref)); {
 	case state.ReadinessOf(j.end.Content(m.ref)).Ready:
@@ -219,9 +219,9 @@ func planForms(p *Pass) {
 	}
 	for i, forms := range [][]form{blocks, a.equalBounds(), removals, a.renamedItems()} {
 		for k, group := range groupForms(forms) {
-			priority := history.Environment
+			priority := action.Environment
 			if i <= 1 && k == 0 {
-				priority = history.Contracts
+				priority = action.Contracts
 			}
 			a.spawn(priority, group)
 		}
@@ -274,7 +274,7 @@ func (a *admitter) equalBounds() (all []form) {
 		bounds := func(high int64) []delta.FieldChange {
 			return []delta.FieldChange{low.Values[0], {Path: a.Fields[i].Path, Value: high}}
 		}
-		reversed := history.History{Initial: bounds(n)}
+		reversed := action.History{Initial: bounds(n)}
 		reversed.Initial[0].Value = n + 1
 		all = append(all, form{
 			changes: bounds(n), control: bounds(n + 1), title: fmt.Sprintf("whose %s equals %s", low.Path, a.Fields[i].Path),
@@ -308,20 +308,20 @@ func (a *admitter) suspect(changes []delta.FieldChange, cause string) {
 	key := path[:min(len(path), 2)].String() + " " + cause
 	if f := a.FieldAt(path.String()); f != nil && !f.Embedded && f.Source != delta.Guessed && !a.isReference(f) && !a.causes[key] {
 		a.causes[key] = true
-		a.spawn(history.Contracts, []form{{changes: changes}})
+		a.spawn(action.Contracts, []form{{changes: changes}})
 	}
 }
 
 // spawn spawns the task that tries some forms, unless the subject has had its share.
-func (a *admitter) spawn(priority history.Priority, forms []form) {
+func (a *admitter) spawn(priority action.Priority, forms []form) {
 	if a.runs++; a.runs <= maxAdmissionRuns {
 		a.Spawn(priority, func(t *PlanTask) { a.try(t, priority, forms) })
 	}
 }
 
 // try creates an object with some forms. Unless that object works, each half of the forms gets its own.
-func (a *admitter) try(t *PlanTask, priority history.Priority, forms []form) {
-	o := t.Try(history.History{Initial: changesOf(forms)})
+func (a *admitter) try(t *PlanTask, priority action.Priority, forms []form) {
+	o := t.Try(action.History{Initial: changesOf(forms)})
 	refused := a.isRefused(o)
 	switch {
 	case o.LeftOut || o.IsJudged() && !refused && (!a.hasNewErrors(o.Run) || a.isReady(o.Run)):
@@ -338,18 +338,18 @@ func (a *admitter) try(t *PlanTask, priority history.Priority, forms []form) {
 
 // isRefused reports whether the status of an object seems to refuse its spec, unlike that of the sample.
 func (a *admitter) isRefused(o TryResult) bool {
-	return o.Run != nil && !a.Creation.Troubled && slices.ContainsFunc(o.Run.NotCompared, func(e simrun.Exemption) bool { return e.Reason == RefusedInStatus })
+	return o.Run != nil && !a.Creation.Troubled && slices.ContainsFunc(o.Run.NotCompared, func(e run.Exemption) bool { return e.Reason == RefusedInStatus })
 }
 
 func keepsFailing(d state.Difference) bool { return d.Change == failsForEver }
 
 // isReady reports whether the object ends ready, whatever the operator logs.
-func (a *admitter) isReady(r *simrun.Result) bool {
+func (a *admitter) isReady(r *run.Result) bool {
 	return state.NewLedger(r.Trace, a.Processes).End().SaysReady()
 }
 
 // hasNewErrors reports whether the operator keeps logging an error in a run that it never logs for the sample.
-func (a *admitter) hasNewErrors(r *simrun.Result) bool {
+func (a *admitter) hasNewErrors(r *run.Result) bool {
 	logged := errorsAbout(jsonobj.String(a.Manifest, "metadata", "name"), r.Trace, a.Processes, a.Created+state.Transient)
 	return slices.ContainsFunc(logged, func(text string) bool { return !a.Creation.Errors[CauseOf(text)] })
 }
@@ -378,7 +378,7 @@ func (a *admitter) examine(t *PlanTask, f form, o TryResult) {
 	if what == "" {
 		return
 	}
-	e := BreachEvidence{Difference: d, Run: o.Run, History: history.History{Initial: f.changes}}
+	e := BreachEvidence{Difference: d, Run: o.Run, History: action.History{Initial: f.changes}}
 	e.Title = fmt.Sprintf("the %s %s is admitted, but never works", a.Kind(), what)
 	if a.isRefused(o) && !f.isAllowed {
 		e.Excuse = ExcuseOf(RefusedInStatus)
@@ -392,8 +392,8 @@ func (a *admitter) examine(t *PlanTask, f form, o TryResult) {
 func (a *admitter) firstWorking(t *PlanTask, controls []form) string {
 	for _, control := range controls {
 		a.runs++
-		t.Requeue(history.Urgent)
-		if o := t.Try(history.History{Initial: control.changes}); o.LeftOut {
+		t.Requeue(action.Urgent)
+		if o := t.Try(action.History{Initial: control.changes}); o.LeftOut {
 			break
 		} else if o.IsJudged() && !a.hasNewErrors(o.Run) && !a.isRefused(o) {
 			return control.title
@@ -404,7 +404,7 @@ func (a *admitter) firstWorking(t *PlanTask, controls []form) string {
 
 // awaitsOthers reports whether a form makes the operator create a Job, or an object of another project. The error may
 // then be about a result that only a real cluster produces, such as the Secret of a Certificate.
-func (a *admitter) awaitsOthers(r *simrun.Result) bool {
+func (a *admitter) awaitsOthers(r *run.Result) bool {
 	return slices.ContainsFunc(state.NewLedger(r.Trace, a.Processes).Objects, func(o *state.Object) bool {
 		return o.Creator() == state.ByOperator && (o.Custom || o.Ref.Kind == "Job") && !a.Creation.Kinds[o.Ref.Kind]
 	})

@@ -5,7 +5,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -13,14 +13,14 @@ import (
 // A JudgedRun is what the oracles need to know of a run.
 type JudgedRun struct {
 	Trace  *engine.Trace
-	Events []simrun.DoneEvent
+	Events []run.DoneEvent
 	// Broken is true if the run has no end state: it hung or ended early, or a process keeps exiting or
 	// is in a loop.
 	Broken bool
 	// Probed is true if the controllers were restarted after the run. Probe is what followed, or nil if
 	// that has no end state.
 	Probed bool
-	Probe  *simrun.Probe
+	Probe  *run.Probe
 }
 
 // A Repeat says how a run ends when it is repeated.
@@ -67,6 +67,6 @@ type Hearing struct {
 // A Judgement is the result of all oracles for one run.
 type Judgement struct {
 	Results     []check.Result
-	Violations  []simrun.OracleFailure
-	NotCompared []simrun.Exemption
+	Violations  []run.OracleFailure
+	NotCompared []run.Exemption
 }

@@ -6,10 +6,9 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/internal/util/ownerref"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -25,7 +24,7 @@ var cleansUpOracle = Oracle{
 
 // uncleaned returns what a deletion has left undone. It looks for three mistakes and stops at the first, because each
 // causes the symptoms of the next: children that are created again, a finalizer that stays, and leftovers.
-func (j *judge) uncleaned() (diffs []state.Diff, reason simrun.Reason) {
+func (j *judge) uncleaned() (diffs []state.Diff, reason run.Reason) {
 	if len(j.history.deletions) == 0 {
 		return nil, ""
 	}
@@ -46,7 +45,7 @@ func (j *judge) uncleaned() (diffs []state.Diff, reason simrun.Reason) {
 
 // stuckDeletions returns the deleted objects, and their children, that a finalizer of the operator
 // keeps for good.
-func (j *judge) stuckDeletions() (stuck []state.Diff, reason simrun.Reason) {
+func (j *judge) stuckDeletions() (stuck []state.Diff, reason run.Reason) {
 	for _, d := range j.history.deletions {
 		for _, o := range j.end.Sorted() {
 			finalizers := operatorsFinalizers(o)
@@ -181,7 +180,7 @@ func (j *judge) recreationsAfter(d deletion) (all []state.Diff) {
 	had := map[engine.Ref]bool{}
 	for _, o := range j.ledger.Objects {
 		switch role := state.RoleOf(o); {
-		case o.Creator() != state.ByOperator || !slices.Contains(ownerref.OwnerUIDs(o.Revisions[0].Content), d.object.UID()):
+		case o.Creator() != state.ByOperator || !slices.Contains(jsonobj.OwnerUIDs(o.Revisions[0].Content), d.object.UID()):
 		case o.Created() < d.step:
 			had[role] = had[role] || o.Deleted > d.step && o.Ref.Kind != "Job"
 		case had[role] && j.Trace.Steps[o.Created()].Point.Verb != engine.VerbCommit && knows(j.Trace, d, o.Created()):

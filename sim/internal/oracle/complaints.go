@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 // complaints sums up the errors of the operator in a part of a run.

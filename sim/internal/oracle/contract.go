@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
@@ -27,7 +27,7 @@ func kindOf(ref engine.Ref) string {
 }
 
 // lasting returns the diffs that find returns both at the end of the run and after more time.
-func (j *judge) lasting(find func(*state.Ledger) []state.Diff) ([]state.Diff, simrun.Reason) {
+func (j *judge) lasting(find func(*state.Ledger) []state.Diff) ([]state.Diff, run.Reason) {
 	diffs := find(j.ledger)
 	if len(diffs) == 0 {
 		return nil, ""

@@ -1,7 +1,7 @@
 package oracle
 
 import (
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 // A Violation is expressed in these types of package state.

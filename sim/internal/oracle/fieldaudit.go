@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 // A fieldAuditor looks for fields that do not have their effect.
@@ -47,18 +47,18 @@ func (a *fieldAuditor) excuseOf(f *delta.FieldChanges, d state.Difference) Excus
 
 func planFieldEffects(p *Pass) {
 	a := &fieldAuditor{Pass: p}
-	a.planUnread(history.Urgent) // the source alone shows these, and one run confirms each
+	a.planUnread(action.Urgent) // the source alone shows these, and one run confirms each
 	a.planLookalikes()
 	a.planLists()
 	p.OnFieldEdit((&twinSurvey{fieldAuditor: a}).note)
-	p.Spawn(history.FieldDetails, func(t *PlanTask) {
-		t.AwaitBefore(history.MoreFields) // by then the runs have reached more of the code
-		a.planUnread(history.FieldDetails)
+	p.Spawn(action.FieldDetails, func(t *PlanTask) {
+		t.AwaitBefore(action.MoreFields) // by then the runs have reached more of the code
+		a.planUnread(action.FieldDetails)
 	})
 }
 
 // planUnread spawns an edit of each outermost field that the code does not read.
-func (a *fieldAuditor) planUnread(priority history.Priority) {
+func (a *fieldAuditor) planUnread(priority action.Priority) {
 	var fresh []*delta.FieldChanges
 	for i := range a.Fields {
 		f := &a.Fields[i]
@@ -68,7 +68,7 @@ func (a *fieldAuditor) planUnread(priority history.Priority) {
 		if a.IsIdleByDesign(f) { // such a finding is at most doubtful, so it waits
 			if len(a.documented) < maxDocumented {
 				a.documented = append(a.documented, f.Path)
-				a.confirmEach(history.FieldDetails, []*delta.FieldChanges{f})
+				a.confirmEach(action.FieldDetails, []*delta.FieldChanges{f})
 			}
 			continue
 		}
@@ -78,8 +78,8 @@ func (a *fieldAuditor) planUnread(priority history.Priority) {
 			fresh = append(fresh, f)
 			continue
 		}
-		a.Spawn(max(priority, history.Contracts), func(t *PlanTask) {
-			t.AwaitBefore(history.Dependencies)
+		a.Spawn(max(priority, action.Contracts), func(t *PlanTask) {
+			t.AwaitBefore(action.Dependencies)
 			a.confirm(t, f, nil, f.Values[0])
 		})
 	}
@@ -90,7 +90,7 @@ func (a *fieldAuditor) planUnread(priority history.Priority) {
 	}
 }
 
-func (a *fieldAuditor) confirmEach(priority history.Priority, unread []*delta.FieldChanges) {
+func (a *fieldAuditor) confirmEach(priority action.Priority, unread []*delta.FieldChanges) {
 	for _, f := range unread {
 		a.Spawn(priority, func(t *PlanTask) { a.confirm(t, f, nil, f.Values[0]) })
 	}
@@ -98,12 +98,12 @@ func (a *fieldAuditor) confirmEach(priority history.Priority, unread []*delta.Fi
 
 // confirmTogether edits several unread fields in one history, because each confirmation costs three runs. A field that this
 // history leaves open gets one of its own.
-func (a *fieldAuditor) confirmTogether(t *PlanTask, priority history.Priority, unread []*delta.FieldChanges) {
+func (a *fieldAuditor) confirmTogether(t *PlanTask, priority action.Priority, unread []*delta.FieldChanges) {
 	var initial, edits []delta.FieldChange
 	for _, f := range unread {
 		initial, edits = append(initial, a.Isolated(f, f.Values[0])...), append(edits, withoutEnablers(f.Values[0]))
 	}
-	o := t.Try(history.Sequence(history.Edit{Changes: edits}).From(initial...))
+	o := t.Try(action.Sequence(action.Edit{Changes: edits}).From(initial...))
 	a.confirmEach(priority, slices.DeleteFunc(unread, func(f *delta.FieldChanges) bool {
 		i := slices.IndexFunc(o.Found, func(d state.Difference) bool { return d.Change == ignoredField && d.Field == f.Path.String() })
 		if i >= 0 {
@@ -118,8 +118,8 @@ func withoutEnablers(c delta.FieldChange) delta.FieldChange {
 }
 
 // editOf returns the history that makes only one change, in an object that is created with some others.
-func (a *fieldAuditor) editOf(f *delta.FieldChanges, others []delta.FieldChange, c delta.FieldChange) history.History {
-	return history.Sequence(history.Edit{Changes: []delta.FieldChange{withoutEnablers(c)}}).From(slices.Concat(others, a.Isolated(f, c))...)
+func (a *fieldAuditor) editOf(f *delta.FieldChanges, others []delta.FieldChange, c delta.FieldChange) action.History {
+	return action.Sequence(action.Edit{Changes: []delta.FieldChange{withoutEnablers(c)}}).From(slices.Concat(others, a.Isolated(f, c))...)
 }
 
 // confirm tries that history, and reports the field if it lacks its effect.
@@ -153,9 +153,9 @@ func (a *fieldAuditor) planLookalikes() {
 	for round := 0; round < maxLookalikes && queued < maxLookalikes; round++ {
 		for _, word := range words {
 			if all := byWord[word]; 2*round+1 < len(all) && queued < maxLookalikes {
-				priority := history.MoreFields
+				priority := action.MoreFields
 				if queued++; queued <= earlyLookalikes {
-					priority = history.Environment
+					priority = action.Environment
 				}
 				fields := append([]*delta.FieldChanges{all[0]}, all[2*round+1:min(2*round+3, len(all))]...)
 				a.Spawn(priority, func(t *PlanTask) { a.compare(t, fields) })
@@ -177,7 +177,7 @@ func (a *fieldAuditor) compare(t *PlanTask, fields []*delta.FieldChanges) {
 			changes = append(changes, f.Values[i])
 		}
 	}
-	h := history.History{Initial: changes}
+	h := action.History{Initial: changes}
 	o := t.Try(h)
 	if !o.IsJudged() {
 		return
@@ -185,7 +185,7 @@ func (a *fieldAuditor) compare(t *PlanTask, fields []*delta.FieldChanges) {
 	places, manifest := placesIn(state.NewLedger(o.Run.Trace, a.Processes).End()), delta.Apply(a.Manifest, changes...)
 	for i, c := range changes {
 		if f := a.FieldAt(c.Path.String()); displacing(leaf{c.Path.String(), c.Value}, manifest, places) != nil {
-			a.Spawn(history.Urgent, func(t *PlanTask) { a.confirm(t, f, slices.Delete(slices.Clone(changes), i, i+1), c) })
+			a.Spawn(action.Urgent, func(t *PlanTask) { a.confirm(t, f, slices.Delete(slices.Clone(changes), i, i+1), c) })
 		}
 	}
 	a.reportMixUps(t, h, o)
@@ -193,23 +193,23 @@ func (a *fieldAuditor) compare(t *PlanTask, fields []*delta.FieldChanges) {
 
 // planLists spawns creations in which lists have a second item.
 func (a *fieldAuditor) planLists() {
-	var edits []history.Transition
+	var edits []action.Transition
 	for _, f := range a.Fields {
 		if f.Grow != nil && f.Source != delta.Guessed {
 			if _, isList := f.Grow.Value.([]any); isList {
-				edits = append(edits, history.Transition{From: []delta.FieldChange{*f.Grow}})
+				edits = append(edits, action.Transition{From: []delta.FieldChange{*f.Grow}})
 			}
 		}
 	}
-	groups := history.Pack(edits, listsPerCreation)
+	groups := action.Pack(edits, listsPerCreation)
 	for _, group := range groups[:min(len(groups), maxListCreations)] {
-		h := history.History{Initial: group.From}
-		a.Spawn(history.MoreFields, func(t *PlanTask) { a.reportMixUps(t, h, t.Try(h)) })
+		h := action.History{Initial: group.From}
+		a.Spawn(action.MoreFields, func(t *PlanTask) { a.reportMixUps(t, h, t.Try(h)) })
 	}
 }
 
 // reportMixUps reports the swapped values and the shortened lists of a creation.
-func (a *fieldAuditor) reportMixUps(t *PlanTask, h history.History, o TryResult) {
+func (a *fieldAuditor) reportMixUps(t *PlanTask, h action.History, o TryResult) {
 	for _, d := range o.Found {
 		f := a.FieldAt(d.Field)
 		// The code may pair the items with replicas, of which the sample has only one.

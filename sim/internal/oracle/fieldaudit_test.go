@@ -6,9 +6,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 func TestUnreadFieldsOfACostlySubjectShareAHistory(t *testing.T) {
@@ -28,7 +28,7 @@ func TestUnreadFieldsOfACostlySubjectShareAHistory(t *testing.T) {
 		{false, "", []string{"try color", "report color", "try shape", "report shape", "try weight", "report weight"}},
 	} {
 		var got []string
-		note := func(verb string, h history.History) (o TryResult) {
+		note := func(verb string, h action.History) (o TryResult) {
 			isIdle := true
 			for _, c := range h.Changes() {
 				verb, isIdle = verb+" "+c.Path[1].Key, isIdle && c.Path[1].Key != test.effective
@@ -39,15 +39,15 @@ func TestUnreadFieldsOfACostlySubjectShareAHistory(t *testing.T) {
 			}
 			return o
 		}
-		task := &PlanTask{Try: func(h history.History) TryResult { return note("try", h) }, Report: func(e BreachEvidence) { note("report", e.History) }}
+		task := &PlanTask{Try: func(h action.History) TryResult { return note("try", h) }, Report: func(e BreachEvidence) { note("report", e.History) }}
 		a := fieldAuditor{Pass: &Pass{
 			Subject: s, Costly: test.costly,
-			Spawn: func(_ history.Priority, run func(*PlanTask)) { run(task) },
+			Spawn: func(_ action.Priority, run func(*PlanTask)) { run(task) },
 			UseOf: func(p delta.Path) FieldFacts {
 				return FieldFacts{Unread: true, Declared: CodeLine{File: p[1].Key + ".go"}}
 			},
 		}}
-		a.planUnread(history.Urgent)
+		a.planUnread(action.Urgent)
 		if diff := cmp.Diff(test.want, got); diff != "" {
 			t.Errorf("costly %t, effective %q (-want +got):\n%s", test.costly, test.effective, diff)
 		}
@@ -69,17 +69,17 @@ func TestADescriptionOnlyMakesAnUnreadFieldDoubtful(t *testing.T) {
 		s.Fields = append(s.Fields, delta.FieldChanges{Path: path, Description: description, Values: []delta.FieldChange{{Path: path, Value: "first"}}})
 	}
 	task := &PlanTask{
-		Try: func(h history.History) TryResult {
+		Try: func(h action.History) TryResult {
 			return TryResult{Found: []state.Difference{{Field: h.Paths()[0], Change: ignoredField}}}
 		},
 		Report: func(e BreachEvidence) { got[e.Difference.Field] = e.Excuse.Needs != "" },
 	}
 	(&fieldAuditor{Pass: &Pass{
-		Subject: s, Spawn: func(_ history.Priority, run func(*PlanTask)) { run(task) },
+		Subject: s, Spawn: func(_ action.Priority, run func(*PlanTask)) { run(task) },
 		UseOf: func(p delta.Path) FieldFacts {
 			return FieldFacts{Unread: true, Declared: CodeLine{File: p[1].Key + ".go"}}
 		},
-	}}).planUnread(history.Urgent)
+	}}).planUnread(action.Urgent)
 	if diff := cmp.Diff(map[string]bool{"spec.plain": false, "spec.memory": true}, got); diff != "" {
 		t.Errorf("whether each finding has an excuse (-want +got):\n%s", diff)
 	}

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
@@ -39,7 +39,7 @@ const (
 	oneItem state.Change = "one-item"
 )
 
-func (j *judge) lostFields() (all []state.Diff, _ simrun.Reason) {
+func (j *judge) lostFields() (all []state.Diff, _ run.Reason) {
 	if j.history.refused {
 		return nil, RefusedEvent
 	}
@@ -73,7 +73,7 @@ func (h *userHistory) withManifest(m *manifest, final map[string]any) *userHisto
 
 // ignoredFields returns the fields that the user has edited, if the edits together change nothing: neither in the run,
 // nor in the whole life of an object that is created with the new values.
-func (j *judge) ignoredFields(m *manifest, places []ValuePlace) (all []state.Diff, _ simrun.Reason) {
+func (j *judge) ignoredFields(m *manifest, places []ValuePlace) (all []state.Diff, _ run.Reason) {
 	if len(m.edits) == 0 {
 		return nil, ""
 	}
@@ -88,7 +88,7 @@ func (j *judge) ignoredFields(m *manifest, places []ValuePlace) (all []state.Dif
 	withEdit := len(j.compare(&state.Comparison{Expected: before, Found: j.end, Later: true})) > 0
 	lives := []JudgedRun{j.life(m, m.initial, m.final, withEdit), j.life(m, m.final, m.initial, withEdit)}
 	for _, life := range lives {
-		if life.Broken || slices.ContainsFunc(life.Events, func(e simrun.DoneEvent) bool { return e.Failed }) {
+		if life.Broken || slices.ContainsFunc(life.Events, func(e run.DoneEvent) bool { return e.Failed }) {
 			return nil, InvalidInput
 		}
 	}

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 var finishedWorkStaysOracle = Oracle{
@@ -28,7 +28,7 @@ func hasEnded(o *state.Object) bool {
 
 // repeatedWork returns the children that the operator creates again after someone has deleted them, although both the
 // child and its owner had reported their end. A TTL controller deletes such children in most clusters.
-func (j *judge) repeatedWork() (all []state.Diff, _ simrun.Reason) {
+func (j *judge) repeatedWork() (all []state.Diff, _ run.Reason) {
 	for _, lost := range j.history.disturbances {
 		before := j.ledger.Before(lost.step)
 		child := before.Objects[lost.ref]
@@ -69,19 +69,19 @@ func describeRepeatedWork(d state.Difference) Breach {
 // final only for a kind that stands for work, which shows in a world in which the sample finishes with success.
 func planFinishedWork(p *Pass) {
 	standsForWork := false
-	var waiting []history.History
+	var waiting []action.History
 	p.OnWorld(func(w *InputWorld) {
 		sample := w.End.Holding(p.Manifest)
-		i := slices.IndexFunc(w.Inputs, func(in history.Input) bool { return in.IsChild && hasEnded(w.End.Holding(in.Manifest)) })
+		i := slices.IndexFunc(w.Inputs, func(in action.Input) bool { return in.IsChild && hasEnded(w.End.Holding(in.Manifest)) })
 		if !hasEnded(sample) || i < 0 {
 			return
 		}
-		waiting = append(waiting, w.Then(history.DeleteInput{Input: w.Inputs[i]}))
+		waiting = append(waiting, w.Then(action.DeleteInput{Input: w.Inputs[i]}))
 		if standsForWork = standsForWork || !state.HasFailed(sample); !standsForWork {
 			return
 		}
 		for _, h := range waiting {
-			p.Spawn(history.Inputs, func(t *PlanTask) {
+			p.Spawn(action.Inputs, func(t *PlanTask) {
 				if o := t.Try(h); len(o.Found) > 0 {
 					t.Report(BreachEvidence{Difference: o.Found[0], Run: o.Run, History: h})
 				}

@@ -7,11 +7,10 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
@@ -70,7 +69,7 @@ type userHistory struct {
 }
 
 // fold sorts the events of a run into manifests, deletions and disturbances.
-func fold(s *story.Scenario, events []simrun.DoneEvent, l *state.Ledger) *userHistory {
+func fold(s *story.Scenario, events []run.DoneEvent, l *state.Ledger) *userHistory {
 	h := &userHistory{scenario: s, ledger: l, manifests: map[engine.Ref]*manifest{}, lastStep: state.BeforeStart}
 	h.addGiven()
 	times := map[string]time.Duration{}
@@ -93,7 +92,7 @@ func fold(s *story.Scenario, events []simrun.DoneEvent, l *state.Ledger) *userHi
 		if _, isMark := ev.Do.(*event.Mark); e.Failed {
 			h.refused = true
 		} else if !isMark {
-			if ev.Name == history.UndoEvent {
+			if ev.Name == action.UndoEvent {
 				h.undo(ev.Do, e.Step)
 			}
 			h.add(ev.Do, at, e.Step)
@@ -138,7 +137,7 @@ func (h *userHistory) add(do event.Action, at time.Duration, step int) {
 		if keep.object != nil && keep.object.deleted && setsOnlyFinalizers(e.Merge) {
 			return // the removal of a finalizer completes a deletion
 		} else if e.Subresource == "" {
-			h.edit(keep, ref, step, func(old map[string]any) map[string]any { return mergepatch.MergePatch(old, e.Merge) })
+			h.edit(keep, ref, step, func(old map[string]any) map[string]any { return jsonobj.MergePatch(old, e.Merge) })
 		} else if ref.Kind == "Pod" {
 			h.disturb(ref, step, false)
 		} else {

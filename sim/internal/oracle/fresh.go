@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
@@ -17,7 +17,7 @@ type freshResult struct {
 	// diffs are the differences that last, and on which both references agree.
 	diffs []state.Diff
 	// reason says why differences were dropped, if any were.
-	reason simrun.Reason
+	reason run.Reason
 }
 
 // compareWithFresh compares the end of the run with the end of the folded scenario. Most runs show no difference, so
@@ -44,7 +44,7 @@ func (j *judge) compareWithFresh() *freshResult {
 }
 
 // incomparable returns why no reference run can tell how the run should end, or "".
-func (h *userHistory) incomparable() simrun.Reason {
+func (h *userHistory) incomparable() run.Reason {
 	switch {
 	case h.refused:
 		return RefusedEvent
@@ -75,7 +75,7 @@ func (h *userHistory) isInUse(d deletion) bool {
 
 // confirm returns the diffs that the end of a run also has against the second reference run. The two reference runs
 // differ in seed, start time and latency, so whatever they disagree on is noise, such as a random password.
-func (j *judge) confirm(diffs []state.Diff, first, second *reference, l *state.Ledger) ([]state.Diff, simrun.Reason) {
+func (j *judge) confirm(diffs []state.Diff, first, second *reference, l *state.Ledger) ([]state.Diff, run.Reason) {
 	again, reason := j.against(second, l)
 	confirmed := map[state.DiffKey][]state.Diff{}
 	for _, d := range again {
@@ -96,7 +96,7 @@ func (j *judge) confirm(diffs []state.Diff, first, second *reference, l *state.L
 
 // against compares the end of a run with a reference run. It drops the differences that a correct operator could have
 // too, and returns the reason if it dropped any.
-func (j *judge) against(r *reference, l *state.Ledger) ([]state.Diff, simrun.Reason) {
+func (j *judge) against(r *reference, l *state.Ledger) ([]state.Diff, run.Reason) {
 	if r.broken {
 		return nil, InvalidInput
 	}
@@ -114,7 +114,7 @@ func (j *judge) against(r *reference, l *state.Ledger) ([]state.Diff, simrun.Rea
 	if hasStuckRollout(diffs, end) {
 		return nil, StuckRollout
 	}
-	var reason simrun.Reason
+	var reason run.Reason
 	errors := complaintsIn(l, j.history.lastEdit(), len(l.Trace.Steps))
 	if immutable := state.Where(diffs, func(d state.Diff) bool { return j.isImmutable(d, end) }); len(immutable) > 0 {
 		// A rejected update also holds back its other fields, and the objects that the reconcile would write next.

@@ -8,9 +8,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
-	"github.com/vmreplay/vmreplay/sim/internal/state/statetest"
-	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run/statetest"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // stored returns an object as the API server stores it, with the status that it has in content.
@@ -22,11 +22,11 @@ func stored(t *testing.T, name string, content map[string]any) *state.Object {
 	if r.Namespaced {
 		metadata["namespace"] = "default"
 	}
-	result, err := r.Rules.Create(mergepatch.MergePatch(content, map[string]any{"apiVersion": r.GVK().GroupVersion().String(), "kind": name, "metadata": metadata}), nil)
+	result, err := r.Rules.Create(jsonobj.MergePatch(content, map[string]any{"apiVersion": r.GVK().GroupVersion().String(), "kind": name, "metadata": metadata}), nil)
 	if err != nil {
 		t.Fatal(name, err)
 	}
-	content = mergepatch.MergePatch(result.Content, map[string]any{"metadata": metadata, "status": content["status"]})
+	content = jsonobj.MergePatch(result.Content, map[string]any{"metadata": metadata, "status": content["status"]})
 	return &state.Object{Ref: engine.Ref{Kind: name, Name: "a"}, Revisions: []*state.ObjectVersion{{Content: content}}}
 }
 
@@ -88,7 +88,7 @@ func TestImmutableFields(t *testing.T) {
 		{"ResourceQuota", "spec: {scopes: [Terminating]}", "spec: {scopes: [NotTerminating]}", true},
 	} {
 		content := statetest.Decode(t, test.found)
-		found, expected := stored(t, test.kind, content), stored(t, test.kind, mergepatch.MergePatch(content, statetest.Decode(t, test.edit)))
+		found, expected := stored(t, test.kind, content), stored(t, test.kind, jsonobj.MergePatch(content, statetest.Decode(t, test.edit)))
 		differences := 0
 		for _, o := range []*state.Object{found, expected} {
 			for field := range o.Last().Fields().Leaves {

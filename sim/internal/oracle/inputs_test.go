@@ -10,8 +10,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 )
 
 // createWith is like create for a Site that has a finalizer of someone else.
@@ -19,7 +19,7 @@ func createWith(finalizer, spec string) string {
 	return strings.Replace(create(spec), "namespace: shops", "namespace: shops, finalizers: ["+finalizer+"]", 1)
 }
 
-func createHeld(spec string) string { return createWith(history.ForeignFinalizer, spec) }
+func createHeld(spec string) string { return createWith(action.ForeignFinalizer, spec) }
 
 func release() string { return patch("Site", "shops/shop", "metadata: {finalizers: null}") }
 
@@ -143,18 +143,18 @@ func TestRespectsOwnersOfObjects(t *testing.T) {
 		return fmt.Sprintf("apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: shop-extra, namespace: shops, ownerReferences: "+
 			"[{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, name: %s, uid: %[1]s, controller: true}], %s}}", owner, metadata)
 	}
-	occupied, wanted := occupy(history.OtherOwner, ""), create("extra: true")
+	occupied, wanted := occupy(action.OtherOwner, ""), create("extra: true")
 	all := []historyCase{
 		{name: "the owner stays", events: events(occupied, wanted)},
 		{name: "the object is adopted", quirks: "adopts", events: events(occupied, wanted), fails: taken, says: "ConfigMap shop-extra had another controller"},
 		{name: "the object is deleted", events: events(occupied, create("")), fails: taken},
-		{name: "a finalizer delays the deletion", events: events(occupy(history.OtherOwner, "finalizers: [example.com/backup]"), create("")), fails: taken},
+		{name: "a finalizer delays the deletion", events: events(occupy(action.OtherOwner, "finalizers: [example.com/backup]"), create("")), fails: taken},
 		{name: "the owner may be the operator's own", quirks: "adopts", events: events(occupy("unknown", ""), wanted)},
 		{name: "the user removes the owner", quirks: "adopts", events: events(occupied, patch("ConfigMap", "shops/shop-extra", "metadata: {ownerReferences: null}"), wanted)},
 		{name: "the user deletes the object", events: events(occupied, "delete: {kind: ConfigMap, name: shops/shop-extra}", wanted)},
 	}
 	for i := range all {
-		all[i].given = "objects: [{" + owner(history.OtherOwner) + "}, {" + owner("unknown") + "}]"
+		all[i].given = "objects: [{" + owner(action.OtherOwner) + "}, {" + owner("unknown") + "}]"
 	}
 	testHistoriesWith(t, only("respects-owners"), all)
 }

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
@@ -33,7 +33,7 @@ const (
 )
 
 // lostZeros returns what the user's objects have lost at the end of the run.
-func (j *judge) lostZeros() ([]state.Diff, simrun.Reason) {
+func (j *judge) lostZeros() ([]state.Diff, run.Reason) {
 	meant, unclear := j.lostInput(j.end)
 	if len(meant) == 0 && len(unclear) > 0 {
 		return unclear, MayBeDefault
@@ -222,13 +222,13 @@ const zerosPerCreation, maxZeroCreations = 48, 2
 // object only once, when they add their finalizer. Fields with a default come first. Any other boolean may get one from
 // a webhook.
 func planZeros(p *Pass) {
-	var defaulted, others []history.Transition
+	var defaulted, others []action.Transition
 	for i := range p.Fields {
 		f := &p.Fields[i]
 		if f.Zero == nil || f.Path[0].Key != "spec" {
 			continue
 		}
-		switch e := (history.Transition{From: []delta.FieldChange{*f.Zero}}); {
+		switch e := (action.Transition{From: []delta.FieldChange{*f.Zero}}); {
 		case !slices.Contains([]any{false, int64(0), ""}, f.Zero.Value):
 		case f.Default == true: // shrinking keeps the first, and a boolean shows the mistake best
 			defaulted = slices.Insert(defaulted, 0, e)
@@ -238,17 +238,17 @@ func planZeros(p *Pass) {
 			others = append(others, e)
 		}
 	}
-	priority := history.Contracts
+	priority := action.Contracts
 	if p.Costly { // one short run covers all defaults, so it need not wait for the long first pass
-		priority = history.Dependencies
+		priority = action.Dependencies
 	}
 	queueZeros(p, priority, defaulted)
-	queueZeros(p, history.Environment, others)
+	queueZeros(p, action.Environment, others)
 }
 
-func queueZeros(p *Pass, priority history.Priority, edits []history.Transition) {
-	groups := history.Pack(edits, zerosPerCreation)
+func queueZeros(p *Pass, priority action.Priority, edits []action.Transition) {
+	groups := action.Pack(edits, zerosPerCreation)
 	for _, group := range groups[:min(len(groups), maxZeroCreations)] {
-		p.QueueCombined(priority, history.History{Initial: group.From})
+		p.QueueCombined(priority, action.History{Initial: group.From})
 	}
 }

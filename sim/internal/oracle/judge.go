@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 )
@@ -29,10 +29,10 @@ type judge struct {
 	claimed     []state.Diff          // what the more specific oracles have found, even if it is waived
 	fresh       func() *freshResult   // the comparison with the reference runs
 	waited      func() *state.Ledger  // the run, continued for patience; nil if that fails
-	probed      func() *simrun.Probe  // the restart after the run; nil if that fails
+	probed      func() *run.Probe     // the restart after the run; nil if that fails
 	switchedOff func() *switchControl // the control runs for the switches that pause or keep; nil if there is no switch
 	wrote       []string              // the writes of a restart, for the message
-	correction  *simrun.Probe         // the restart that made those writes
+	correction  *run.Probe            // the restart that made those writes
 }
 
 // Evaluate holds a run against the oracles among its checks.
@@ -57,22 +57,22 @@ func Evaluate(c *Hearing) (v Judgement) {
 		}
 		j.claimed = append(j.claimed, diffs...)
 		if reason != "" {
-			v.NotCompared = append(v.NotCompared, simrun.Exemption{Oracle: o.Name, Reason: reason})
+			v.NotCompared = append(v.NotCompared, run.Exemption{Oracle: o.Name, Reason: reason})
 		}
 		for _, listed := range checks {
 			r := check.Result{Name: listed.Name, OK: true, Message: o.Holds, At: c.Trace.End, Pos: listed.Pos}
 			waivers := slices.Concat(c.Scenario.Given.Ignore, listed.Demand.(*check.Oracle).Ignore)
 			if found := state.Ranked(Unwaived(diffs, waivers)); len(found) > 0 {
 				r.OK, r.Message, r.Symptom = false, j.message(o, found), found[0].Symptom()
-				v.Violations = append(v.Violations, simrun.OracleFailure{
+				v.Violations = append(v.Violations, run.OracleFailure{
 					Check: listed.Name, Oracle: o.Name, Differences: found, Probe: j.correction, Fresh: j.freshPath(o.Name), Expected: expectedObjects(diffs),
 				})
 			} else if reason != "" {
 				r.Message, r.Vacuous = "not compared: "+string(reason), true
 			}
 			if r.OK && len(diffs) > 0 {
-				hidden := &simrun.OracleFailure{Check: listed.Name, Oracle: o.Name, Differences: state.Ranked(diffs)}
-				v.NotCompared = append(v.NotCompared, simrun.Exemption{Oracle: o.Name, Reason: Waived, Hidden: hidden})
+				hidden := &run.OracleFailure{Check: listed.Name, Oracle: o.Name, Differences: state.Ranked(diffs)}
+				v.NotCompared = append(v.NotCompared, run.Exemption{Oracle: o.Name, Reason: Waived, Hidden: hidden})
 			}
 			v.Results = append(v.Results, r)
 		}
@@ -116,7 +116,7 @@ func newJudge(c *Hearing) *judge {
 		}
 		return nil
 	})
-	j.probed = sync.OnceValue(func() *simrun.Probe {
+	j.probed = sync.OnceValue(func() *run.Probe {
 		if c.Probed {
 			return c.Probe
 		}
@@ -134,7 +134,7 @@ func (j *judge) compare(c *state.Comparison) []state.Diff {
 
 // isDown reports whether the timeline has crashed a controller for good.
 func (j *judge) isDown() bool {
-	return slices.ContainsFunc(j.Events, func(e simrun.DoneEvent) bool {
+	return slices.ContainsFunc(j.Events, func(e run.DoneEvent) bool {
 		crash, ok := j.Scenario.Timeline[e.Index].Do.(*event.Crash)
 		return ok && j.ledger.ActorOf(crash.Process) == state.ByOperator && !slices.ContainsFunc(j.Trace.Steps[e.Step:], func(s engine.Step) bool {
 			return s.Point.Process == crash.Process && s.Point.Verb == engine.VerbStart

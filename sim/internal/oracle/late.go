@@ -3,13 +3,13 @@ package oracle
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // awaits reports whether the object that the earlier event creates depends on the object of the later event.
 func (h *userHistory) awaits(earlier, later keptEvent) bool {
 	return earlier.object.refersTo(later.object) || state.IsCustom(earlier.object.final) &&
-		slices.ContainsFunc(h.scenario.Timeline, func(e story.Event) bool { return e.Name == history.LateEvent && e.Do == later.do })
+		slices.ContainsFunc(h.scenario.Timeline, func(e story.Event) bool { return e.Name == action.LateEvent && e.Do == later.do })
 }

@@ -10,10 +10,10 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
@@ -36,7 +36,7 @@ const (
 	smallClaim   state.Change = "small-claim"
 )
 
-func (j *judge) laterWork() ([]state.Diff, simrun.Reason) {
+func (j *judge) laterWork() ([]state.Diff, run.Reason) {
 	if len(j.specs()) == 0 || j.history.incomparable() != "" || !j.history.differs {
 		return nil, ""
 	}
@@ -98,7 +98,7 @@ const missedJobs = 3
 
 // endedSchedules returns the failed Jobs after which no other follows, although Jobs keep coming in a run without the
 // failure.
-func (j *judge) endedSchedules() ([]state.Diff, simrun.Reason) {
+func (j *judge) endedSchedules() ([]state.Diff, run.Reason) {
 	if !slices.ContainsFunc(j.specs(), func(m *manifest) bool { return state.HasSchedule(m.final) }) {
 		return nil, ""
 	}
@@ -234,14 +234,14 @@ func planSchedules(p *Pass) {
 			continue
 		}
 		for _, schedule := range spellingsLike(cmp.Or(own, f.Default, f.Values[0].Value)) {
-			h := history.History{Initial: []delta.FieldChange{f.Values[0]}}
+			h := action.History{Initial: []delta.FieldChange{f.Values[0]}}
 			h.Initial[0].Value = schedule
 			if text, _ := own.(string); slices.Contains(everyMinute, text) {
 				h.Initial = nil
 			}
 			if !h.Script(&p.Target).Unusable {
 				left--
-				p.Spawn(history.Contracts, func(t *PlanTask) { disturbSchedule(p, t, h, f) })
+				p.Spawn(action.Contracts, func(t *PlanTask) { disturbSchedule(p, t, h, f) })
 				break
 			}
 		}
@@ -259,16 +259,16 @@ func planGrowth(p *Pass) {
 			sizes = append(sizes, state.AsJSON(o.Last().Fields().Leaves[claimSize]))
 		}
 	}
-	var edits []history.Transition
+	var edits []action.Transition
 	for _, f := range p.LeafFields() {
 		own, _ := f.Path.Get(p.Manifest)
 		text := f.Path.String() + state.AsJSON([]any{own, f.Default})
 		if !f.Immutable && !strings.Contains(text, "memory") && slices.ContainsFunc(sizes, func(size string) bool { return strings.Contains(text, size) }) {
-			edits = append(edits, history.Transition{To: f.Values[:1]})
+			edits = append(edits, action.Transition{To: f.Values[:1]})
 		}
 	}
-	if groups := history.Pack(edits, maxGrownFields); len(groups) > 0 {
-		p.QueueCombined(history.Contracts, groups[0].History())
+	if groups := action.Pack(edits, maxGrownFields); len(groups) > 0 {
+		p.QueueCombined(action.Contracts, groups[0].History())
 	}
 }
 
@@ -278,7 +278,7 @@ func isSchedule(value any) bool {
 }
 
 // disturbSchedule tries a creation. If that shows a series of Jobs, it queues a failure of a Job and an edit.
-func disturbSchedule(p *Pass, t *PlanTask, h history.History, schedule *delta.FieldChanges) {
+func disturbSchedule(p *Pass, t *PlanTask, h action.History, schedule *delta.FieldChanges) {
 	created := t.Try(h)
 	if !created.IsJudged() {
 		return
@@ -289,8 +289,8 @@ func disturbSchedule(p *Pass, t *PlanTask, h history.History, schedule *delta.Fi
 			seen[role] = true
 			continue
 		}
-		for _, action := range []history.Action{history.FailJob{Key: o.Ref.Key()}, history.Edit{Changes: jobEdits(p, h.Initial, schedule)}} {
-			p.Queue(history.Contracts, history.Sequence(action).From(h.Initial...))
+		for _, act := range []action.Action{action.FailJob{Key: o.Ref.Key()}, action.Edit{Changes: jobEdits(p, h.Initial, schedule)}} {
+			p.Queue(action.Contracts, action.Sequence(act).From(h.Initial...))
 		}
 		return
 	}
@@ -299,7 +299,7 @@ func disturbSchedule(p *Pass, t *PlanTask, h history.History, schedule *delta.Fi
 // jobEdits returns changes that probably reach a Job: the ordinary ones, and those of the texts beside its schedule.
 func jobEdits(p *Pass, initial []delta.FieldChange, schedule *delta.FieldChanges) []delta.FieldChange {
 	manifest := delta.Apply(p.Manifest, initial...)
-	all := slices.DeleteFunc(history.OrdinaryChanges(p.Subject), func(c delta.FieldChange) bool { return slices.Equal(c.Path, schedule.Path) })
+	all := slices.DeleteFunc(action.OrdinaryChanges(p.Subject), func(c delta.FieldChange) bool { return slices.Equal(c.Path, schedule.Path) })
 	for _, f := range p.Fields {
 		old, _ := f.Path.Get(manifest)
 		if _, isText := old.(string); !isText || f.Present || f.Immutable || isSchedule(old) || !slices.Equal(f.Path.Parent(), schedule.Path.Parent()) {

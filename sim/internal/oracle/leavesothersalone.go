@@ -9,9 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
@@ -26,22 +26,22 @@ var leavesOthersAloneOracle = Oracle{
 }
 
 // historiesWithPeers returns the histories in which the user creates a peer, and may then edit and delete the peer.
-func historiesWithPeers(s *history.Subject) (all []history.Proposal) {
+func historiesWithPeers(s *action.Subject) (all []action.Proposal) {
 	object := unstructured.Unstructured{Object: s.Manifest}
-	peers := []history.CreatePeer{{Taken: history.ChildNames(s)}}
+	peers := []action.CreatePeer{{Taken: action.ChildNames(s)}}
 	if object.GetNamespace() != "" && s.Movable && len(object.GetOwnerReferences()) == 0 {
-		peers = slices.Insert(peers, 0, history.CreatePeer{Namesake: true})
+		peers = slices.Insert(peers, 0, action.CreatePeer{Namesake: true})
 	}
-	changes := history.OrdinaryChanges(s)
+	changes := action.OrdinaryChanges(s)
 	for _, peer := range peers {
-		edited := history.Sequence(peer, history.EditPeer{Changes: changes}, history.DeletePeer{})
+		edited := action.Sequence(peer, action.EditPeer{Changes: changes}, action.DeletePeer{})
 		if len(changes) == 0 {
-			edited = history.Sequence(peer, history.DeletePeer{})
+			edited = action.Sequence(peer, action.DeletePeer{})
 		}
 		peer.Changes = changes
 		all = append(all,
-			history.Proposal{History: edited, Priority: history.Contracts},
-			history.Proposal{History: history.Sequence(peer), Priority: history.Environment},
+			action.Proposal{History: edited, Priority: action.Contracts},
+			action.Proposal{History: action.Sequence(peer), Priority: action.Environment},
 		)
 	}
 	return all
@@ -54,7 +54,7 @@ const (
 )
 
 // disturbances compares each object that the user only creates with a run in which its peers do not exist.
-func (j *judge) disturbances() (all []state.Diff, reason simrun.Reason) {
+func (j *judge) disturbances() (all []state.Diff, reason run.Reason) {
 	h, all := j.history, j.takeovers()
 	for _, m := range j.specs() {
 		peers := h.peersOf(m)
@@ -130,7 +130,7 @@ func (c *company) alone(second bool) *reference {
 }
 
 // harm returns what the peers have done to the object's belongings.
-func (c *company) harm() ([]state.Diff, simrun.Reason) {
+func (c *company) harm() ([]state.Diff, run.Reason) {
 	first := c.alone(false)
 	if first.broken {
 		return nil, InvalidInput

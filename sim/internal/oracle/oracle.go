@@ -3,9 +3,9 @@ package oracle
 import (
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -31,7 +31,7 @@ type Oracle struct {
 	// Describe is set if the oracle is that of a contract.
 	Describe func(Difference) Breach
 	// Proposals, if set, returns histories that only this oracle judges, and that are queued among those of the actions.
-	Proposals func(*history.Subject) []history.Proposal
+	Proposals func(*action.Subject) []action.Proposal
 	// Plan, if set, queues such histories too. It knows more about the subject, and can look at their results.
 	Plan func(*Pass)
 	// Traits tell other packages how to treat a violation.
@@ -39,7 +39,7 @@ type Oracle struct {
 
 	// suspects returns the differences that the oracle objects to, or why it cannot tell. It passes them through
 	// judge.unclaimed, to skip those of the more specific oracles.
-	suspects func(*judge) ([]state.Diff, simrun.Reason)
+	suspects func(*judge) ([]state.Diff, run.Reason)
 	// ifUnfinished, if set, replaces suspects for a run that has no end state.
 	ifUnfinished func(*judge) []state.Diff
 	// spoilsReference, if set, reports that a reference run has a breach which the end of the judged run lacks. The two

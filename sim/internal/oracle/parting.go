@@ -5,18 +5,18 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // LifeOf returns the history that creates the object with some changes, and then deletes it. PartingOf compares two such
 // lives.
-func LifeOf(initial []delta.FieldChange) history.History {
+func LifeOf(initial []delta.FieldChange) action.History {
 	i := slices.IndexFunc(oracles, func(d Oracle) bool { return d.Traits.ComparesLives })
-	return history.Sequence(history.Delete{}).From(initial...).JudgedBy(oracles[i].Name)
+	return action.Sequence(action.Delete{}).From(initial...).JudgedBy(oracles[i].Name)
 }
 
 // A Parting is the first difference between two runs that differ only in the spec of one object.

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
@@ -17,7 +17,7 @@ var pathIndependentOracle = Oracle{
 	suspects:   (*judge).pathDependence,
 }
 
-func (j *judge) pathDependence() ([]state.Diff, simrun.Reason) {
+func (j *judge) pathDependence() ([]state.Diff, run.Reason) {
 	fresh := j.fresh()
 	diffs, reason := j.withoutIntended(j.unclaimed(fresh.diffs))
 	if len(diffs) == 0 {
@@ -37,7 +37,7 @@ func (j *judge) pathDependence() ([]state.Diff, simrun.Reason) {
 
 // withoutIntended drops the differences from the reference that the history explains without a mistake
 // of the operator.
-func (j *judge) withoutIntended(diffs []state.Diff) ([]state.Diff, simrun.Reason) {
+func (j *judge) withoutIntended(diffs []state.Diff) ([]state.Diff, run.Reason) {
 	if len(diffs) == 0 {
 		return nil, ""
 	}

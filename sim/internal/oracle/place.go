@@ -8,7 +8,7 @@ import (
 	"unicode"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 // A ValuePlace is a value in a child: a field, or one line of a field that holds text or a list.

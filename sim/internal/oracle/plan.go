@@ -5,15 +5,15 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
 )
 
 // A Pass is what the plan of an oracle works with, for one subject. Package histories fills it in. Only that oracle
 // judges the histories of its plan.
 type Pass struct {
-	*history.Subject
+	*action.Subject
 	Creation Creation
 	// Costly reports that the first pass over the subject's fields takes long.
 	Costly bool
@@ -21,12 +21,12 @@ type Pass struct {
 	UseOf func(delta.Path) FieldFacts
 
 	// Queue adds a history on whose result nothing depends. Its breaches are shrunk and reported.
-	Queue func(history.Priority, history.History)
+	Queue func(action.Priority, action.History)
 	// QueueCombined is like Queue for a history with many changes. If those are not accepted together, each half of them
 	// gets a history.
-	QueueCombined func(history.Priority, history.History)
+	QueueCombined func(action.Priority, action.History)
 	// Spawn adds a task, which looks at the results of its histories.
-	Spawn func(history.Priority, func(*PlanTask))
+	Spawn func(action.Priority, func(*PlanTask))
 	// OnFailingEdit adds a function that learns of each edit of a survey after which the operator keeps logging an
 	// error. cause is as from CauseOf.
 	OnFailingEdit func(func(changes []delta.FieldChange, cause string))
@@ -41,12 +41,12 @@ type Pass struct {
 // An InputWorld is the sample with one state of the objects that the operator reads.
 type InputWorld struct {
 	// History leads to the world, and End is the state of the cluster after that history.
-	history.History
+	action.History
 	End State
 	// Inputs are the objects that the operator reads, its children included.
-	Inputs []history.Input
+	Inputs []action.Input
 	// Generated returns a new value for each field that the code reads in an input.
-	Generated func(history.Input) []delta.FieldChange
+	Generated func(action.Input) []delta.FieldChange
 }
 
 // A Creation is what the run shows that only creates the sample.
@@ -81,11 +81,11 @@ type CodeLine struct {
 type PlanTask struct {
 	// Try runs a history. Every shard runs it, because later histories depend on the result. Its breaches are reported
 	// as those of Pass.Queue are, unless the oracle has the trait NeedsEvidence.
-	Try func(history.History) TryResult
+	Try func(action.History) TryResult
 	// Requeue puts the task behind the other tasks of a priority.
-	Requeue func(history.Priority)
+	Requeue func(action.Priority)
 	// AwaitBefore waits until the subject has no task whose priority comes before the given one.
-	AwaitBefore func(history.Priority)
+	AwaitBefore func(action.Priority)
 	// Report reports a breach, unless its mistake is known.
 	Report func(BreachEvidence)
 }
@@ -93,7 +93,7 @@ type PlanTask struct {
 // A TryResult is the result of PlanTask.Try.
 type TryResult struct {
 	// Run is nil unless the history has happened as planned.
-	Run *simrun.Result
+	Run *run.Result
 	// LeftOut reports that the history has got no run, for lack of budget or time.
 	LeftOut bool
 	// Fatal reports a failure that keeps the oracle from judging the run, such as a panic.
@@ -109,8 +109,8 @@ func (o TryResult) IsJudged() bool { return o.Run != nil && !o.Fatal }
 type BreachEvidence struct {
 	Difference Difference
 	// Run has the difference, and History is the smallest history that is known to have it.
-	Run     *simrun.Result
-	History history.History
+	Run     *run.Result
+	History action.History
 	// Mistake and Title, if set, replace those of the Breach.
 	Mistake, Title string
 	// Marked, if set, is the line at fault, and Conduct says what the operator does there.
@@ -137,7 +137,7 @@ func Plans() iter.Seq2[string, func(*Pass)] {
 }
 
 // Proposals returns the proposals of all oracles for s, those of the most general oracle first.
-func Proposals(s *history.Subject) (all []history.Proposal) {
+func Proposals(s *action.Subject) (all []action.Proposal) {
 	for _, o := range slices.Backward(oracles) {
 		if o.Proposals == nil {
 			continue

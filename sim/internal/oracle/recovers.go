@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 var recoversOracle = Oracle{
@@ -15,7 +15,7 @@ var recoversOracle = Oracle{
 	suspects: (*judge).unrecovered,
 }
 
-func (j *judge) unrecovered() ([]state.Diff, simrun.Reason) {
+func (j *judge) unrecovered() ([]state.Diff, run.Reason) {
 	if len(j.history.edits) == 0 {
 		return nil, ""
 	}

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 var referencedValuesArriveOracle = Oracle{
@@ -31,7 +31,7 @@ const droppedList state.Change = "dropped-list"
 // An operator may rightly use any part of such an object for any child. But suppose that a child takes every other value
 // of a block, and has a list with the name of one in that block. If the child's list has only the operator's own items, it
 // has probably overwritten the user's.
-func (j *judge) droppedLists() (all []state.Diff, _ simrun.Reason) {
+func (j *judge) droppedLists() (all []state.Diff, _ run.Reason) {
 	if len(j.history.edits)+len(j.history.disturbances) > 0 { // an operator may rightly read a referenced object only once
 		return nil, ""
 	}
@@ -145,8 +145,8 @@ func planReferencedValues(p *Pass) {
 			}
 			filled[in.Kind()] = true
 			if changes := w.Generated(in); len(changes) > 0 {
-				filling := history.PackChanges(changes, len(changes))[0]
-				p.Queue(history.Inputs, w.With(history.SuppliedObject{Manifest: in.Manifest, Changes: filling, State: history.Changed}))
+				filling := action.PackChanges(changes, len(changes))[0]
+				p.Queue(action.Inputs, w.With(action.SuppliedObject{Manifest: in.Manifest, Changes: filling, State: action.Changed}))
 			}
 		}
 	})

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 )
@@ -51,17 +51,17 @@ func (j *judge) referenceOf(h *userHistory, second bool) *reference {
 		s.Until += referenceTime
 	}
 	return CachedReference(j.References, referenceKey{j.Setting, digest(s, second)}, func() (*reference, bool) {
-		run := j.Fresh(s, second)
-		l := state.NewLedger(run.Trace, j.ledger.Processes)
-		failed := len(run.Events) < len(s.Timeline) || slices.ContainsFunc(run.Events, func(e simrun.DoneEvent) bool { return e.Failed })
+		result := j.Fresh(s, second)
+		l := state.NewLedger(result.Trace, j.ledger.Processes)
+		failed := len(result.Events) < len(s.Timeline) || slices.ContainsFunc(result.Events, func(e run.DoneEvent) bool { return e.Failed })
 		from := 0
-		if len(run.Events) > 0 {
-			from = run.Events[len(run.Events)-1].Step
+		if len(result.Events) > 0 {
+			from = result.Events[len(result.Events)-1].Step
 		}
 		return &reference{
-			state: l.End(), complaints: complaintsIn(l, from, len(run.Trace.Steps)), broken: run.Broken || failed,
+			state: l.End(), complaints: complaintsIn(l, from, len(result.Trace.Steps)), broken: result.Broken || failed,
 			deleted: deletedByOperator(l, 0), jobs: jobsOf(l),
-		}, len(run.Trace.Steps) > 0
+		}, len(result.Trace.Steps) > 0
 	})
 }
 

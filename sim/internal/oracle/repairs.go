@@ -6,8 +6,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 var repairsOracle = Oracle{
@@ -18,7 +18,7 @@ var repairsOracle = Oracle{
 	suspects: (*judge).unrepaired,
 }
 
-func (j *judge) unrepaired() ([]state.Diff, simrun.Reason) {
+func (j *judge) unrepaired() ([]state.Diff, run.Reason) {
 	h := j.history
 	if len(h.disturbances) == 0 {
 		return nil, ""

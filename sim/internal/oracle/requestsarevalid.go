@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 var requestsAreValidOracle = Oracle{
@@ -26,7 +26,7 @@ const invalidRequest state.Change = "invalid-request"
 
 // invalidRequests returns the writes that were rejected as invalid, although the operator then got on without any help.
 // No value of the user was the reason for such a rejection. A rejection that persists is a matter of the other oracles.
-func (j *judge) invalidRequests() (all []state.Diff, _ simrun.Reason) {
+func (j *judge) invalidRequests() (all []state.Diff, _ run.Reason) {
 	steps, seen := j.Trace.Steps, map[string]bool{}
 	for i := range steps {
 		step := &steps[i]

@@ -3,9 +3,9 @@ package oracle
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
@@ -26,13 +26,13 @@ const (
 	takenFinalizer state.Change = "taken-finalizer"
 )
 
-// takenFromOthers returns the objects that the operator has deleted or made its own although history.OtherOwner controls
-// them, and those from which it has removed history.ForeignFinalizer. Of any other owner or finalizer, the run does not
+// takenFromOthers returns the objects that the operator has deleted or made its own although action.OtherOwner controls
+// them, and those from which it has removed action.ForeignFinalizer. Of any other owner or finalizer, the run does not
 // tell whether it is the operator's own.
-func (j *judge) takenFromOthers() (all []state.Diff, _ simrun.Reason) {
-	isOthers := func(r *state.ObjectVersion) bool { return jsonobj.OwnerOf(r.Content).Name == history.OtherOwner }
+func (j *judge) takenFromOthers() (all []state.Diff, _ run.Reason) {
+	isOthers := func(r *state.ObjectVersion) bool { return jsonobj.OwnerOf(r.Content).Name == action.OtherOwner }
 	isHeld := func(r *state.ObjectVersion) bool {
-		return slices.Contains(jsonobj.Texts(jsonobj.Field(r.Content, "metadata", "finalizers")), history.ForeignFinalizer)
+		return slices.Contains(jsonobj.Texts(jsonobj.Field(r.Content, "metadata", "finalizers")), action.ForeignFinalizer)
 	}
 	for _, o := range j.ledger.Objects {
 		loses := func(has func(*state.ObjectVersion) bool) bool {
@@ -73,13 +73,13 @@ func planOtherOwners(p *Pass) {
 	occupied := map[string]bool{}
 	p.OnWorld(func(w *InputWorld) {
 		if w.OnlyCreates() && len(operatorsFinalizers(w.End.Holding(p.Manifest))) > 0 {
-			p.Queue(history.Inputs, history.Sequence(history.DeleteHeld{Forever: true}))
+			p.Queue(action.Inputs, action.Sequence(action.DeleteHeld{Forever: true}))
 		}
 		for _, in := range w.Inputs {
 			isControlled := jsonobj.OwnerOf(in.Manifest).Name != ""
-			if in.IsChild && isControlled && history.IsRestorable(in.Manifest) && !occupied[in.Kind()] && len(occupied) < maxOccupied {
+			if in.IsChild && isControlled && action.IsRestorable(in.Manifest) && !occupied[in.Kind()] && len(occupied) < maxOccupied {
 				occupied[in.Kind()] = true
-				p.Queue(history.MoreInputs, w.With(history.Occupy(in.Manifest)))
+				p.Queue(action.MoreInputs, w.With(action.Occupy(in.Manifest)))
 			}
 		}
 	})

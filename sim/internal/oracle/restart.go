@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 var restartChangesNothingOracle = Oracle{
@@ -23,7 +23,7 @@ const (
 	lull           = 2 * time.Minute
 )
 
-func (j *judge) missedWork() ([]state.Diff, simrun.Reason) {
+func (j *judge) missedWork() ([]state.Diff, run.Reason) {
 	probe := j.probed()
 	if probe == nil {
 		return nil, Unfinished
@@ -48,7 +48,7 @@ func (j *judge) beforeTimeout() time.Duration {
 	var last time.Duration
 	for i := max(0, j.history.lastStep); i < len(steps); i++ {
 		s := &steps[i]
-		if i > j.history.lastStep && !simrun.IsSignificant(s) {
+		if i > j.history.lastStep && !run.IsSignificant(s) {
 			continue
 		}
 		if i > j.history.lastStep && s.At-last > lull && j.ledger.ActorOf(s.Point.Process) == state.ByCluster && j.changesSpec(s) {
@@ -70,8 +70,8 @@ func (j *judge) changesSpec(from *engine.Step) bool {
 
 // restartDiffs returns what the first restart changes, and the second restart does not change again. A field that
 // changes at every restart is no missed work: it holds a start time, or a key that each process generates.
-func (j *judge) restartDiffs(p *simrun.Probe) []state.Diff {
-	if !simrun.Wrote(p.Trace.Steps[p.First:p.Second], j.ledger.Processes) {
+func (j *judge) restartDiffs(p *run.Probe) []state.Diff {
+	if !run.Wrote(p.Trace.Steps[p.First:p.Second], j.ledger.Processes) {
 		return nil
 	}
 	l := state.NewLedger(p.Trace, j.ledger.Processes)
@@ -92,7 +92,7 @@ func (j *judge) restartChanges(d state.Diff) bool {
 
 // changedByRestart returns what a restart changes that would not have changed without it. end is the
 // time of the restart, or 0 for the end of the run.
-func (j *judge) changedByRestart(p *simrun.Probe, end time.Duration) ([]state.Diff, simrun.Reason) {
+func (j *judge) changedByRestart(p *run.Probe, end time.Duration) ([]state.Diff, run.Reason) {
 	diffs := state.Where(j.unclaimed(j.restartDiffs(p)), func(d state.Diff) bool { return !j.isSetUp(d) })
 	if !anyByOperator(diffs) {
 		return nil, ""
@@ -160,7 +160,7 @@ func happensAnyway(d state.Diff, l *state.Ledger, from int) bool {
 const maxWrites = 3
 
 // describeWrites lists the requests of the first restart that changed the objects of diffs.
-func (j *judge) describeWrites(p *simrun.Probe, diffs []state.Diff) []string {
+func (j *judge) describeWrites(p *run.Probe, diffs []state.Diff) []string {
 	lines := []string{"after the restart:"}
 	for i := p.First; i < p.Second && len(lines) <= maxWrites; i++ {
 		s := &p.Trace.Steps[i]

@@ -11,11 +11,11 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -25,7 +25,7 @@ const (
 )
 
 // counting returns a Runner that counts its runs.
-func counting(runs *int) simrun.Runner {
+func counting(runs *int) run.Runner {
 	return func(newEngine func(time.Time) lockstep.Engine, o lockstep.Options) lockstep.Report {
 		*runs++
 		return lockstep.Run(newEngine, o)
@@ -39,7 +39,7 @@ func TestProbeLeavesTheRunAlone(t *testing.T) {
 	with := runTwice(t, load(t, scenarioText("", "", onlyRestart, create("pod: zone-a"))), "unwatched", o)
 	without := runTwice(t, load(t, scenarioText("", "", onlyPath, create("pod: zone-a"))), "unwatched", o)
 	if with.Trace.Hash != without.Trace.Hash || len(with.Trace.Steps) != len(without.Trace.Steps) || with.Trace.End != without.Trace.End {
-		t.Error(simrun.Difference(with.Trace, without.Trace))
+		t.Error(run.Difference(with.Trace, without.Trace))
 	}
 	if !slices.Equal(with.Unapplied, []string{late.Point}) {
 		t.Errorf("got the unapplied faults %v", with.Unapplied)
@@ -70,12 +70,12 @@ func TestStaleCacheExcusesARecreation(t *testing.T) {
 }
 
 func TestFurtherRunsAreLazyAndCached(t *testing.T) {
-	history := func(events ...string) *simrun.Story { return load(t, scenarioText("", "", onlyPath, events...)) }
+	history := func(events ...string) *run.Story { return load(t, scenarioText("", "", onlyPath, events...)) }
 	removed := history(create("labels: {a: b}"), edit("labels: null"))
 	shared := oracle.NewReferences()
 	for _, step := range []struct {
 		what, quirks string
-		story        *simrun.Story
+		story        *run.Story
 		o            sim.Options
 		runs         int
 	}{
@@ -132,7 +132,7 @@ func TestWaivers(t *testing.T) {
 func TestViolationsHaveDifferentCauses(t *testing.T) {
 	s := load(t, scenarioText("", "", onlyPath, create("labels: {team: a}, extra: true"), edit("labels: null, extra: null")))
 	id := func(quirk string) string {
-		return rootcause.FaultFreeCause(&sim.Run(t, s, quirk, sim.Options{}).Checks[0]).ID()
+		return cause.FaultFreeCause(&sim.Run(t, s, quirk, sim.Options{}).Checks[0]).ID()
 	}
 	if id("sticky") == id("keeps-extra") {
 		t.Error("two different violations have the same ID")
@@ -172,11 +172,11 @@ func TestHealing(t *testing.T) {
 		{"", others, "none", deleted, ""},
 	} {
 		s := load(t, scenarioText("", "", test.expect, test.events...))
-		run := func(a simrun.Aftermath) *simrun.Result { return sim.Run(t, s, test.quirks, sim.Options{Aftermath: a}) }
-		if r := run(simrun.Aftermath{}); !slices.Contains(r.Failed(), test.check) {
+		result := func(a run.Aftermath) *run.Result { return sim.Run(t, s, test.quirks, sim.Options{Aftermath: a}) }
+		if r := result(run.Aftermath{}); !slices.Contains(r.Failed(), test.check) {
 			t.Fatalf("%s: want %s to fail:\n%s", test.quirks, test.check, messagesOf(r))
 		}
-		if got := healing.HealingOf(run, test.check).String(); got != test.want {
+		if got := consequence.HealingOf(result, test.check).String(); got != test.want {
 			t.Errorf("%s, %s: got %q, want %q", test.quirks, test.check, got, test.want)
 		}
 	}

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
@@ -25,9 +25,9 @@ var statusIsTrueOracle = Oracle{
 }
 
 // historiesWithoutPods returns the history that ends without a ready pod, which the status must then admit.
-func historiesWithoutPods(s *history.Subject) []history.Proposal {
-	if loss, possible := history.LossOfPods(s); possible {
-		return []history.Proposal{{History: history.Sequence(loss), Priority: history.Contracts}}
+func historiesWithoutPods(s *action.Subject) []action.Proposal {
+	if loss, possible := action.LossOfPods(s); possible {
+		return []action.Proposal{{History: action.Sequence(loss), Priority: action.Contracts}}
 	}
 	return nil
 }
@@ -41,7 +41,7 @@ const (
 	mayMiscount state.Change = "may-miscount"
 )
 
-func (j *judge) untrueStatuses() ([]state.Diff, simrun.Reason) {
+func (j *judge) untrueStatuses() ([]state.Diff, run.Reason) {
 	var twice []state.Diff
 	for _, o := range reporting(j.end) {
 		twice = append(twice, repeatedConditions(o)...)

@@ -13,11 +13,11 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 )
 
-var simulator = sync.OnceValues(func() (*simrun.Simulator, error) {
-	s, err := sim.New(sim.Pack{Name: "sites", Controllers: []simrun.RunnableController{{Type: "sites", Variants: []string{"none"}, Run: runSiteOperator}}})
+var simulator = sync.OnceValues(func() (*run.Simulator, error) {
+	s, err := sim.New(sim.Pack{Name: "sites", Controllers: []run.RunnableController{{Type: "sites", Variants: []string{"none"}, Run: runSiteOperator}}})
 	if err != nil {
 		return nil, err
 	}
@@ -50,7 +50,7 @@ timeline:
 	return text
 }
 
-func parse(t *testing.T, text string) (*simrun.Story, error) {
+func parse(t *testing.T, text string) (*run.Story, error) {
 	t.Helper()
 	s, err := simulator()
 	if err != nil {
@@ -67,7 +67,7 @@ func parse(t *testing.T, text string) (*simrun.Story, error) {
 	return all[0], nil
 }
 
-func load(t *testing.T, text string) *simrun.Story {
+func load(t *testing.T, text string) *run.Story {
 	t.Helper()
 	s, err := parse(t, text)
 	if err != nil {
@@ -77,10 +77,10 @@ func load(t *testing.T, text string) *simrun.Story {
 }
 
 // runTwice fails the test unless both runs have the same hash and the same results.
-func runTwice(t *testing.T, s *simrun.Story, quirks string, o sim.Options) *simrun.Result {
+func runTwice(t *testing.T, s *run.Story, quirks string, o sim.Options) *run.Result {
 	t.Helper()
 	first, second := sim.Run(t, s, quirks, o), sim.Run(t, s, quirks, o)
-	if r := simrun.Confirm(first, second); r.Status != simrun.Judged {
+	if r := run.Confirm(first, second); r.Status != run.Judged {
 		t.Fatal(r.Status, r.Detail)
 	}
 	if diff := cmp.Diff(first.Checks, second.Checks); diff != "" {
@@ -116,12 +116,12 @@ type historyCase struct {
 	// says is a part of the message of some check.
 	says string
 	// exempt is a reason that some oracle must give.
-	exempt simrun.Reason
+	exempt run.Reason
 }
 
 func events(all ...string) []string { return all }
 
-func verdictOf(r *simrun.Result) string {
+func verdictOf(r *run.Result) string {
 	var all []string
 	for _, v := range r.Violations {
 		all = append(all, v.Oracle+": "+v.Differences[0].Symptom())
@@ -129,7 +129,7 @@ func verdictOf(r *simrun.Result) string {
 	return strings.Join(all, "; ")
 }
 
-func messagesOf(r *simrun.Result) (text string) {
+func messagesOf(r *run.Result) (text string) {
 	for _, c := range r.Checks {
 		text += c.Name + ": " + c.Message + "\n"
 	}
@@ -154,7 +154,7 @@ func testHistoriesWith(t *testing.T, checks string, all []historyCase) {
 			if !strings.Contains(strings.Join(strings.Fields(messagesOf(r)), " "), h.says) {
 				t.Errorf("want %q in:\n%s", h.says, messagesOf(r))
 			}
-			if h.exempt != "" && !slices.ContainsFunc(r.NotCompared, func(e simrun.Exemption) bool { return e.Reason == h.exempt }) {
+			if h.exempt != "" && !slices.ContainsFunc(r.NotCompared, func(e run.Exemption) bool { return e.Reason == h.exempt }) {
 				t.Errorf("got the exemptions %v, want %q", r.NotCompared, h.exempt)
 			}
 		})

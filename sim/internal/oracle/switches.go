@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
@@ -126,9 +126,9 @@ func (j *judge) runWithoutSwitches() *switchControl {
 		unswitched = unswitched.withManifest(h.manifests[ref], delta.Apply(h.manifests[ref].final, changes...))
 	}
 	c := &switchControl{fresh: func() *reference { return j.referenceOf(unswitched, false) }}
-	run := j.Fresh(j.repeatedWith(off), false)
-	if !run.Broken && !slices.ContainsFunc(run.Events, func(e simrun.DoneEvent) bool { return e.Failed }) {
-		c.repeated = state.NewLedger(run.Trace, j.ledger.Processes)
+	result := j.Fresh(j.repeatedWith(off), false)
+	if !result.Broken && !slices.ContainsFunc(result.Events, func(e run.DoneEvent) bool { return e.Failed }) {
+		c.repeated = state.NewLedger(result.Trace, j.ledger.Processes)
 	}
 	return c
 }
@@ -171,7 +171,7 @@ func (j *judge) repeatedWith(changes map[engine.Ref][]delta.FieldChange) *story.
 }
 
 // withoutRequested drops the differences that a switch of the user explains, and returns the reason if it drops any.
-func (j *judge) withoutRequested(diffs []state.Diff) ([]state.Diff, simrun.Reason) {
+func (j *judge) withoutRequested(diffs []state.Diff) ([]state.Diff, run.Reason) {
 	if len(diffs) == 0 || j.switchedOff() == nil {
 		return diffs, ""
 	}

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 var ticksGiveWorkOracle = Oracle{
@@ -27,7 +27,7 @@ const givesNoWork state.Change = "gives-no-work"
 
 // idleSchedules returns the objects with a cron schedule for which the operator creates nothing after an edit, although it
 // keeps creating objects without that edit. The edit must leave the schedule and all switches as they are.
-func (j *judge) idleSchedules() (all []state.Diff, _ simrun.Reason) {
+func (j *judge) idleSchedules() (all []state.Diff, _ run.Reason) {
 	for _, m := range j.specs() {
 		edited := editedFields("spec", m.initial["spec"], m.final["spec"])
 		isNumber := func(l leaf) bool { n, is := l.value.(int64); return is && n > 0 }
@@ -91,8 +91,8 @@ func planTicks(p *Pass) {
 			continue
 		}
 		left--
-		h := history.Sequence(history.Edit{Changes: []delta.FieldChange{{Path: f.Path, Value: int64(shortDeadline)}}})
-		p.Spawn(history.Contracts, func(t *PlanTask) {
+		h := action.Sequence(action.Edit{Changes: []delta.FieldChange{{Path: f.Path, Value: int64(shortDeadline)}}})
+		p.Spawn(action.Contracts, func(t *PlanTask) {
 			if o := t.Try(h); len(o.Found) > 0 {
 				t.Report(BreachEvidence{Difference: o.Found[0], Run: o.Run, History: h, Marked: p.UseOf(f.Path).Shown})
 			}

@@ -3,9 +3,9 @@ package oracle
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 // Twins are fields that share one declaration in Go, such as spec.server.tolerations and spec.agent.tolerations. The source
@@ -41,7 +41,7 @@ func (s *twinSurvey) note(f *delta.FieldChanges, before, after state.Snapshot) {
 			return false
 		}
 		s.confirming++
-		s.Spawn(history.Contracts, func(t *PlanTask) { s.confirmTwin(t, f, twin) })
+		s.Spawn(action.Contracts, func(t *PlanTask) { s.confirmTwin(t, f, twin) })
 		return true
 	})
 }

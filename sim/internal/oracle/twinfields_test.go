@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 func TestAnIdleTwinIsReported(t *testing.T) {
@@ -29,8 +29,8 @@ func TestAnIdleTwinIsReported(t *testing.T) {
 	} {
 		var got []string
 		task := &PlanTask{
-			Try: func(h history.History) TryResult {
-				if c := h.Steps[0].Action.(history.Edit).Changes[0]; c.Value != test.effective {
+			Try: func(h action.History) TryResult {
+				if c := h.Steps[0].Action.(action.Edit).Changes[0]; c.Value != test.effective {
 					return TryResult{Found: []state.Difference{{Field: c.Path.String(), Change: ignoredField}}}
 				}
 				return TryResult{}
@@ -39,7 +39,7 @@ func TestAnIdleTwinIsReported(t *testing.T) {
 		}
 		s := twinSurvey{fieldAuditor: &fieldAuditor{Pass: &Pass{
 			Subject: siteWith(t, ""),
-			Spawn:   func(_ history.Priority, run func(*PlanTask)) { run(task) },
+			Spawn:   func(_ action.Priority, run func(*PlanTask)) { run(task) },
 			UseOf: func(p delta.Path) FieldFacts {
 				return FieldFacts{Declared: CodeLine{File: p[2].Key + ".go", Number: strings.Count(p[1].Key, "other")}}
 			},

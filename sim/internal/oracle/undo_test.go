@@ -3,7 +3,7 @@ package oracle_test
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 )
 
 func TestAnUndoneStatusMustLeaveNoTrace(t *testing.T) {
@@ -12,8 +12,8 @@ func TestAnUndoneStatusMustLeaveNoTrace(t *testing.T) {
 			setStatus("Site", "base", "address: north"), "name: "+name+", "+setStatus("Site", "base", "address: south"))
 	}
 	testHistories(t, []historyCase{
-		{name: "the operator follows", quirks: "10s", events: timeline(history.UndoEvent)},
-		{name: "the first status stays", quirks: "10s keeps-address", events: timeline(history.UndoEvent), fails: "path-independent: changed Site spec.address"},
+		{name: "the operator follows", quirks: "10s", events: timeline(action.UndoEvent)},
+		{name: "the first status stays", quirks: "10s keeps-address", events: timeline(action.UndoEvent), fails: "path-independent: changed Site spec.address"},
 		{name: "any other status is repeated", quirks: "10s keeps-address", events: timeline("moved")},
 	})
 }

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/history/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 var zeroArrivesOracle = Oracle{
@@ -29,7 +29,7 @@ const defaultedZero state.Change = "defaulted-zero"
 var markers = [...]int64{2, 3}
 
 // defaultedZeros returns the fields of children that follow a number in a spec, except if that number is 0.
-func (j *judge) defaultedZeros() (all []state.Diff, _ simrun.Reason) {
+func (j *judge) defaultedZeros() (all []state.Diff, _ run.Reason) {
 	for _, m := range j.specs() {
 		for _, z := range zerosOf(nil, m.final["spec"]) {
 			if z.value != int64(0) || !z.isMeant(j.schemaOf(m.final)) || z.in(j.end.Content(m.ref)) != z.value {
@@ -93,8 +93,8 @@ func planZeroArrival(p *Pass) {
 			return
 		}
 		left--
-		p.Spawn(history.Contracts, func(t *PlanTask) {
-			h := history.History{Initial: []delta.FieldChange{*f.Zero}}
+		p.Spawn(action.Contracts, func(t *PlanTask) {
+			h := action.History{Initial: []delta.FieldChange{*f.Zero}}
 			o := t.Try(h)
 			if i := slices.IndexFunc(o.Found, func(d state.Difference) bool { return d.Expected == f.Path.String() }); i >= 0 {
 				t.Report(BreachEvidence{Difference: o.Found[i], Run: o.Run, History: h})

@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -77,7 +77,7 @@ func newEnvironment(s *wire.Server, in setting, now time.Duration) (*environment
 		}
 	}
 	fakes := in.Fakes.definitions()
-	world.LimitRequests(e.engine, fakes)
+	simulator.LimitRequests(e.engine, fakes)
 	_, err := cluster.New(standin.Host{Gate: e.engine, API: e.server.api}, fakes, in.Fakes.Names, latency.Complete(nil))
 	return e, err
 }

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -134,7 +134,7 @@ func Run(ctx context.Context, t *testing.T, c Invocation) (*SuiteResult, error) 
 		if fake.Run != nil {
 			o.KubeControllers = append(o.KubeControllers, fake.Process)
 			o.Programs[fake.Process] = func(ctx context.Context, env *lockstep.Env) error {
-				return fake.Run(ctx, world.RESTConfig(env), c.Seed)
+				return fake.Run(ctx, simulator.RESTConfig(env), c.Seed)
 			}
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -41,7 +41,7 @@ func (w *webhooks) attempt(r *engine.Request) {
 // call implements apiserver.Webhooks. As on real envtest, a webhook behind a Service cannot be reached.
 func (w *webhooks) call(to kind.Webhook, review []byte) (answer []byte, err error) {
 	if answer = w.recall(to.URL, review); answer == nil {
-		answer, err = world.CallWebhook(w.post, to, review)
+		answer, err = simulator.CallWebhook(w.post, to, review)
 	}
 	switch {
 	case errors.Is(err, apiserver.ErrUnserved):

@@ -4,8 +4,8 @@ import (
 	"io"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/finding/annotation"
-	"github.com/vmreplay/vmreplay/sim/internal/util/repopath"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -16,9 +16,9 @@ func writeAnnotations(w io.Writer, results []report.Result) error {
 	failures, notices := 0, 0
 	for i := range results {
 		r := &results[i]
-		r.Path, r.CodeFile, r.Checks = repopath.InRepository(r.Path, ""), repopath.InRepository(r.CodeFile, ""), slices.Clone(r.Checks)
+		r.Path, r.CodeFile, r.Checks = userfile.InRepository(r.Path, ""), userfile.InRepository(r.CodeFile, ""), slices.Clone(r.Checks)
 		for j := range r.Checks {
-			r.Checks[j].File = repopath.InRepository(r.Checks[j].File, "")
+			r.Checks[j].File = userfile.InRepository(r.Checks[j].File, "")
 		}
 		if !r.AsExpected() {
 			failures++
@@ -29,6 +29,6 @@ func writeAnnotations(w io.Writer, results []report.Result) error {
 	if err := report.Annotations(w, results); err != nil {
 		return err
 	}
-	_, err := io.WriteString(w, annotation.AnnotationOverflow(failures, annotation.AnnotationLimit, "failures")+annotation.AnnotationOverflow(notices, annotation.AnnotationLimit, "remarks on the baseline"))
+	_, err := io.WriteString(w, overview.AnnotationOverflow(failures, overview.AnnotationLimit, "failures")+overview.AnnotationOverflow(notices, overview.AnnotationLimit, "remarks on the baseline"))
 	return err
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/util/keyset"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/report/record"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -147,7 +147,7 @@ func TestRecordIsDeterministic(t *testing.T) {
 	}
 }
 
-var otherKey = keyset.KeySet("").With(process, "pods", "default/other")
+var otherKey = state.KeySet("").With(process, "pods", "default/other")
 
 func TestAKeyThatNoCheckBlamesIsNotDropped(t *testing.T) {
 	s := sample()

@@ -8,7 +8,6 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/internal/util/ownerref"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
@@ -112,7 +111,7 @@ func (c *concern) referents(ref engine.Ref) (all []engine.Ref) {
 	}
 	content := c.latest[ref].Content()
 	metadata := jsonobj.Map(content, "metadata")
-	for _, uid := range slices.Concat(ownerref.OwnerUIDs(content), jsonobj.Texts(metadata["labels"]), jsonobj.Texts(metadata["annotations"])) {
+	for _, uid := range slices.Concat(jsonobj.OwnerUIDs(content), jsonobj.Texts(metadata["labels"]), jsonobj.Texts(metadata["annotations"])) {
 		if other, known := c.byUID[uid]; known && uid != "" {
 			all = append(all, other)
 		}

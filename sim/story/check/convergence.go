@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	clusterstate "github.com/vmreplay/vmreplay/sim/internal/state"
+	clusterstate "github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 // A settledPeriod is the final part of a run, in which the cluster should have converged.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/util/keyset"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
@@ -38,7 +38,7 @@ func (c *eventually) failsWithKeys(m *Monitor, t *engine.Trace, at time.Duration
 // retry time. It also returns all dropped keys.
 //
 // The lines are at most 160 columns wide. Details are indented below their key.
-func (c *concern) explain(limiters []Limiter) (lines []string, dropped keyset.KeySet) {
+func (c *concern) explain(limiters []Limiter) (lines []string, dropped state.KeySet) {
 	all, most := c.suspects(limiters), maxKeys
 	if slices.ContainsFunc(all, func(k suspect) bool { return k.ofMain }) {
 		most = maxKeysOfMain

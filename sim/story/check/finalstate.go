@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	clusterstate "github.com/vmreplay/vmreplay/sim/internal/state"
-	"github.com/vmreplay/vmreplay/sim/internal/util/valuediff"
+	clusterstate "github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -83,11 +83,11 @@ func (d Mismatch) String() string {
 
 // lines is like String, but reduces long values to the parts that differ.
 func (d Mismatch) lines() (all []string) {
-	if !valuediff.PartsHelp(d.Expected, d.Found) {
+	if !jsonobj.PartsHelp(d.Expected, d.Found) {
 		return []string{d.String()}
 	}
 	add := func(field string, expected, found any) {
-		for _, p := range valuediff.DifferingParts(expected, found) {
+		for _, p := range jsonobj.DifferingParts(expected, found) {
 			all = append(all, fmt.Sprintf("%s.%s%s: expected %s, found %s", d.Object, field, p.Path, p.Left, p.Right))
 		}
 	}
@@ -98,7 +98,7 @@ func (d Mismatch) lines() (all []string) {
 	}
 	found, _ := d.Found.([]any)
 	all = []string{fmt.Sprintf("%s.%s: expected a list of %d, found one of %d", d.Object, d.Field, len(want), len(found))}
-	for _, p := range valuediff.UnmatchedItems(want, found, func(w, f any) bool { return len(fieldDiffs("", w, f)) == 0 }) {
+	for _, p := range jsonobj.UnmatchedItems(want, found, func(w, f any) bool { return len(fieldDiffs("", w, f)) == 0 }) {
 		item := fmt.Sprintf("%s[%d]", d.Field, p.Index)
 		if p.Left == nil || p.Right == nil {
 			add(item, p.Left, p.Right)

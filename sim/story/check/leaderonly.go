@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/world/lease"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -41,7 +41,7 @@ func (l *LeaderOnly) watch(c *compiled) checkState { return atEnd{c, l.evaluate}
 
 func (l *LeaderOnly) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
 	replicas := m.spec.replicas[l.Lease]
-	election, led := lease.BeginElection(t, l.Lease, replicas), 0
+	election, led := state.BeginElection(t, l.Lease, replicas), 0
 	for i := range t.Steps {
 		s := &t.Steps[i]
 		if slices.Contains(replicas, s.Point.Process) && changesOther(s, election.Ref) {

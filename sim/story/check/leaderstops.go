@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/world/lease"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -45,7 +45,7 @@ func (l *LeaderStops) Traits() Traits { return Traits{} }
 func (l *LeaderStops) watch(c *compiled) checkState { return atEnd{c, l.evaluate} }
 
 func (l *LeaderStops) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
-	election := lease.BeginElection(t, l.Lease, m.spec.replicas[l.Lease])
+	election := state.BeginElection(t, l.Lease, m.spec.replicas[l.Lease])
 	for i := range t.Steps {
 		s := &t.Steps[i]
 		within := l.Within

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/util/ownerref"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // An objectGroup identifies objects of one kind that are counted together: those with the same
@@ -86,7 +86,7 @@ func (c *objectCounter) groupsOf(ref engine.Ref, r engine.Revision) (all []objec
 	if maker := c.makers[ref]; maker != "" {
 		all = append(all, objectGroup{kind: ref.Kind, by: maker})
 	}
-	for _, uid := range ownerref.OwnerUIDs(r.Content()) {
+	for _, uid := range jsonobj.OwnerUIDs(r.Content()) {
 		if owner, known := c.uids[uid]; known {
 			all = append(all, objectGroup{kind: ref.Kind, owner: owner})
 		}

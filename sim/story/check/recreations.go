@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/util/ownerref"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -46,7 +46,7 @@ func (r *Recreated) evaluate(c *compiled, _ *Monitor, t *engine.Trace) Result {
 				delete(made, change.Ref)
 				empty[at] = empty[at] || at.process == s.Point.Process
 			case change.Type == engine.Added && isSignificant(change):
-				at = place{s.Point.Process, change.Ref.Kind, strings.Join(ownerref.OwnerUIDs(change.After.Content()), " ")}
+				at = place{s.Point.Process, change.Ref.Kind, strings.Join(jsonobj.OwnerUIDs(change.After.Content()), " ")}
 				if made[change.Ref] = at; empty[at] {
 					empty[at] = false
 					again[at]++

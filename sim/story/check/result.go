@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/util/keyset"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -33,7 +33,7 @@ type Result struct {
 	// DroppedKeys holds the keys that concern the check and were dropped with work left, also those that Message omits.
 	//
 	// Deprecated: Only vmreplay itself is meant to use this name.
-	DroppedKeys keyset.KeySet `json:"-"`
+	DroppedKeys state.KeySet `json:"-"`
 }
 
 // FormatTime formats a virtual time exactly and compactly: "15m0s" for whole minutes, "5ms" below

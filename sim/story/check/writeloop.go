@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	clusterstate "github.com/vmreplay/vmreplay/sim/internal/state"
+	clusterstate "github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/world/kubenode"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/kubenode"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 

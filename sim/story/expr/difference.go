@@ -12,7 +12,7 @@ import (
 	"github.com/google/cel-go/common/types/ref"
 	"github.com/google/cel-go/common/types/traits"
 
-	"github.com/vmreplay/vmreplay/sim/internal/util/valuediff"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // maxParts limits the differences that are listed for one comparison.
@@ -25,10 +25,10 @@ const maxParts = 5
 func (p *Program) Differences(w World) (lines []string) {
 	for _, c := range p.comparisons() {
 		left, right := c.left.valueIn(w), c.right.valueIn(w)
-		if !valuediff.PartsHelp(left, right) {
+		if !jsonobj.PartsHelp(left, right) {
 			continue
 		}
-		parts := valuediff.DifferingParts(left, right)
+		parts := jsonobj.DifferingParts(left, right)
 		if len(parts) > 0 {
 			lines = append(lines, "the sides of "+shorten(strings.Join(strings.Fields(p.part(c.node)), " "))+" differ:")
 		}

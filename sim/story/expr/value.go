@@ -8,8 +8,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/vmreplay/vmreplay/sim/internal/state"
-	"github.com/vmreplay/vmreplay/sim/internal/util/valuediff"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // A Value is the current value of one part of an expression that reads objects.
@@ -65,7 +65,7 @@ func names(objects []map[string]any) string {
 
 // encode formats a value as JSON. A long list of conditions is summarized instead, because its JSON would be cut before the first type.
 func encode(value any) string {
-	text, conditions := valuediff.JSON(value), state.Conditions(value)
+	text, conditions := jsonobj.JSON(value), state.Conditions(value)
 	if len(text) <= maxText || len(conditions) == 0 {
 		return shorten(text)
 	}

@@ -18,12 +18,12 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
@@ -35,7 +35,7 @@ const (
 	// NoMore names the check that there are never more objects than needed.
 	NoMore = oracle.NoMoreThanNeeded
 	// KindsFile is the file that WriteKinds writes.
-	KindsFile = workload.CRDFile
+	KindsFile = history.CRDFile
 )
 
 type (
@@ -244,7 +244,7 @@ func (o *Operator) Write(dir string) error {
 
 // WriteInstallation writes the installation fixture below dir.
 func (o *Operator) WriteInstallation(dir string) error {
-	return workload.WriteInstallation(dir, o.get())
+	return history.WriteInstallation(dir, o.get())
 }
 
 // Stories returns the scenarios of all samples.
@@ -260,21 +260,21 @@ func (o *Operator) Stories() []*Story {
 // Lives returns the creation, lifecycle and reference scenarios of a sample.
 func (o *Operator) Lives(sample *Sample) (made, lived, referring []*Story) {
 	n := sample.get()
-	samples, stories := map[*discover.Sample]*Sample{n: sample}, map[*workload.Scenario]*Story{}
-	convert := func(scenarios []*workload.Scenario) (all []*Story) {
+	samples, stories := map[*discover.Sample]*Sample{n: sample}, map[*history.Scenario]*Story{}
+	convert := func(scenarios []*history.Scenario) (all []*Story) {
 		for _, s := range scenarios {
 			if samples[s.Sample] == nil {
 				samples[s.Sample] = (&Sample{Of: sample}).set(s.Sample)
 			}
 			stories[s] = &Story{
-				Name: s.Name, Sample: samples[s.Sample], Edit: workload.EndsWith[history.Edit](s), Slow: s.Slow, First: s.SampleFirst,
-				Changed: workload.EndsWith[history.ChangeReference](s), Older: s.Previous, Like: stories[s.Like], Every: s.Period, state: *s, of: o,
+				Name: s.Name, Sample: samples[s.Sample], Edit: history.EndsWith[action.Edit](s), Slow: s.Slow, First: s.SampleFirst,
+				Changed: history.EndsWith[action.ChangeReference](s), Older: s.Previous, Like: stories[s.Like], Every: s.Period, state: *s, of: o,
 			}
 			all = append(all, stories[s])
 		}
 		return all
 	}
-	all := workload.ForSample(o.get(), n)
+	all := history.ForSample(o.get(), n)
 	return convert(all.Creation), convert(all.Lifecycle), convert(all.References)
 }
 
@@ -340,11 +340,11 @@ type Story struct {
 	Steady  []check.KeepsMaking
 	Every   time.Duration // the interval of the sample's cron schedule
 
-	state workload.Scenario // for the fields that only package workload has
+	state history.Scenario // for the fields that only package workload has
 	of    *Operator
 }
 
-func (s *Story) get() *workload.Scenario {
+func (s *Story) get() *history.Scenario {
 	n := s.state
 	n.Name, n.Slow, n.SampleFirst, n.Previous, n.Project, n.Period = s.Name, s.Slow, s.First, s.Older, s.Project, s.Every
 	n.Checks = oracle.Checks{FinalState: s.Ends, AtMost: s.AtMost, Periodic: s.Steady, Skipped: s.Without}
@@ -407,7 +407,7 @@ func Ends(process string, runs []*engine.Trace) []map[string]any {
 func Same(a, b any) (any, bool) { return state.Common(a, b) }
 
 // WriteKinds writes CRDs to KindsFile below dir.
-func WriteKinds(dir string, all []Object) error { return workload.WriteCRDs(dir, all) }
+func WriteKinds(dir string, all []Object) error { return history.WriteCRDs(dir, all) }
 
 // Put writes a file below dir.
-func Put(dir, name string, text []byte) error { return workload.WriteFile(dir, name, text) }
+func Put(dir, name string, text []byte) error { return history.WriteFile(dir, name, text) }

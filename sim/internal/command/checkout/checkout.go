@@ -13,16 +13,16 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/store/diskcache"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/workspace"
-	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
+	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/operator"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
@@ -45,16 +45,16 @@ func (c *Checkout) Close() {
 
 // Open makes s run the program of the checkout that contains the working directory, or that --tree names. args are the
 // user's paths, or names of the scenarios of the project or of a pack; none means all of those. o holds the settings of try.
-func Open(ctx context.Context, o *pipeline.Options, s *plan.Selection, args []string) (*Checkout, error) {
+func Open(ctx context.Context, o *pipeline.Options, s *scenario.Selection, args []string) (*Checkout, error) {
 	return open(ctx, o, s, args, false)
 }
 
 // Inspect is Open for a command that loads the scenarios, and does not run them.
-func Inspect(ctx context.Context, o *pipeline.Options, s *plan.Selection, args []string) (*Checkout, error) {
+func Inspect(ctx context.Context, o *pipeline.Options, s *scenario.Selection, args []string) (*Checkout, error) {
 	return open(ctx, o, s, args, true)
 }
 
-func open(ctx context.Context, o *pipeline.Options, s *plan.Selection, args []string, onlyLoads bool) (*Checkout, error) {
+func open(ctx context.Context, o *pipeline.Options, s *scenario.Selection, args []string, onlyLoads bool) (*Checkout, error) {
 	args, err := Resolve(args)
 	if err != nil {
 		return nil, err
@@ -63,7 +63,7 @@ func open(ctx context.Context, o *pipeline.Options, s *plan.Selection, args []st
 	if err != nil {
 		return nil, err
 	}
-	if p, err := plan.Project("."); err == nil && len(args) == 0 { // the command reports the error
+	if p, err := scenario.Project("."); err == nil && len(args) == 0 { // the command reports the error
 		c.Paths = append(c.Paths, Scenarios(p)...)
 	}
 	if err := c.prepare(ctx, o, s, onlyLoads); err != nil {
@@ -74,7 +74,7 @@ func open(ctx context.Context, o *pipeline.Options, s *plan.Selection, args []st
 }
 
 // openPack changes nothing if no pack knows the checkout, if the user has described a tree, or if args need none.
-func openPack(ctx context.Context, o *pipeline.Options, s *plan.Selection, args []string) (*Checkout, error) {
+func openPack(ctx context.Context, o *pipeline.Options, s *scenario.Selection, args []string) (*Checkout, error) {
 	c := &Checkout{Paths: args}
 	dir, known := find(s)
 	if known == nil {
@@ -108,52 +108,52 @@ func openPack(ctx context.Context, o *pipeline.Options, s *plan.Selection, args 
 		c.Close()
 		return nil, err
 	}
-	s.Trees.Dir, s.Trees.File = plan.OperatorTree, filepath.Join(folder, prepare.TreesFile)
+	s.Trees.Dir, s.Trees.File = scenario.OperatorTree, filepath.Join(folder, setup.TreesFile)
 	c.Paths, c.Unrated = nil, usesPack && !withVerdicts
 	for _, arg := range args {
 		if ofPack(arg) {
 			arg = filepath.Join(workspace.ScenariosIn(folder), arg+".yaml")
 		} else if len(s.CRDs) == 0 {
-			s.CRDs = []string{filepath.Join(folder, workload.CRDFile)}
+			s.CRDs = []string{filepath.Join(folder, history.CRDFile)}
 		}
 		c.Paths = append(c.Paths, arg)
 	}
 	if len(args) == 0 {
 		c.Paths = []string{workspace.ScenariosIn(folder)}
-		if len(s.CRDs) == 0 && len(plan.ScenariosOf(&project.File{}, dir)) > 0 {
-			s.CRDs = []string{filepath.Join(folder, workload.CRDFile)}
+		if len(s.CRDs) == 0 && len(scenario.ScenariosOf(&project.File{}, dir)) > 0 {
+			s.CRDs = []string{filepath.Join(folder, history.CRDFile)}
 		}
 	}
 	return c, nil
 }
 
 // find returns the checkout and its profile, or nil if the flags or a project file say what to run.
-func find(s *plan.Selection) (dir string, _ *profile.Profile) {
+func find(s *scenario.Selection) (dir string, _ *operator.Profile) {
 	t := &s.Trees
-	if t.File+t.Binding+t.Package != "" || len(t.Real) > 0 || s.Controller != "" && s.Controller != simrun.TypeTree {
+	if t.File+t.Binding+t.Package != "" || len(t.Real) > 0 || s.Controller != "" && s.Controller != run.TypeTree {
 		return "", nil
 	}
-	if p, err := plan.Project("."); err != nil || len(p.Trees) > 0 { // the command reports the error
+	if p, err := scenario.Project("."); err != nil || len(p.Trees) > 0 { // the command reports the error
 		return "", nil
 	}
 	if t.Dir != "" {
-		return t.Dir, profile.ProfileOf(t.Dir)
+		return t.Dir, operator.ProfileOf(t.Dir)
 	}
 	return OfPack()
 }
 
 // OfPack returns the checkout around the working directory and its profile, which is nil if no pack knows the checkout.
-func OfPack() (dir string, _ *profile.Profile) {
-	for dir = workdir.Absolute("."); profile.ProfileOf(dir) == nil && dir != filepath.Dir(dir); {
+func OfPack() (dir string, _ *operator.Profile) {
+	for dir = userfile.Absolute("."); operator.ProfileOf(dir) == nil && dir != filepath.Dir(dir); {
 		dir = filepath.Dir(dir)
 	}
-	return dir, profile.ProfileOf(dir)
+	return dir, operator.ProfileOf(dir)
 }
 
 // needsTree reports whether a path has a scenario that runs a source tree. A saved finding comes with its own.
 func needsTree(path string) bool {
-	for file, root := range plan.Documents([]string{path}) {
-		if kind := controllerType(root); kind != nil && kind.Value == simrun.TypeTree && !ids.IsSaved(strings.TrimSuffix(filepath.Base(file), ".yaml")) {
+	for file, root := range scenario.Documents([]string{path}) {
+		if kind := controllerType(root); kind != nil && kind.Value == run.TypeTree && !ids.IsSaved(strings.TrimSuffix(filepath.Base(file), ".yaml")) {
 			return true
 		}
 	}
@@ -180,11 +180,11 @@ func (c *Checkout) hold(dir, variant string) (string, error) {
 
 // prefixOf returns how the names of a checkout's folders in the cache begin.
 func prefixOf(dir string) string {
-	return fmt.Sprintf("%.4x-", sha256.Sum256([]byte(workdir.Absolute(dir))))
+	return fmt.Sprintf("%.4x-", sha256.Sum256([]byte(userfile.Absolute(dir))))
 }
 
 // export discovers the program, and saves the pack's scenarios with their CRDs and trees in the folder o.Keep.
-func export(ctx context.Context, o *pipeline.Options, known *profile.Profile, withVerdicts bool) error {
+func export(ctx context.Context, o *pipeline.Options, known *operator.Profile, withVerdicts bool) error {
 	p, err := pipeline.Open(ctx, o, pipeline.Role{})
 	if err != nil {
 		return err

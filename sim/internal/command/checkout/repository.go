@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
-	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
@@ -25,7 +25,7 @@ const ownModule = "github.com/vmreplay/vmreplay"
 // Repository returns the folder around the working directory in which to look for an operator, or "". A folder that has
 // vmreplay's files takes precedence over a nested Go module.
 func Repository() string {
-	here := workdir.Absolute(".")
+	here := userfile.Absolute(".")
 	has := func(dir string, patterns ...string) bool {
 		return slices.ContainsFunc(patterns, func(pattern string) bool {
 			found, _ := fs.Glob(os.DirFS(dir), pattern) // the patterns are valid
@@ -40,7 +40,7 @@ func Repository() string {
 		if !has(dir, "go.mod", ".git") {
 			continue
 		}
-		if has(dir, prepare.GuessesFile, plan.DefaultScenarios) && !has(dir, "vmreplay/go.mod") || module == "" && has(dir, "*/go.mod", "*/*/go.mod") {
+		if has(dir, setup.GuessesFile, scenario.DefaultScenarios) && !has(dir, "vmreplay/go.mod") || module == "" && has(dir, "*/go.mod", "*/*/go.mod") {
 			return dir
 		}
 		if has(dir, ".git") {
@@ -53,24 +53,26 @@ func Repository() string {
 // Scenarios returns the files and folders with the project's scenarios.
 func Scenarios(p *project.File) []string {
 	if dir := Repository(); dir != "" {
-		return plan.ScenariosOf(p, dir)
+		return scenario.ScenariosOf(p, dir)
 	}
 	return p.Scenarios
 }
 
 // CoversProject reports whether the cases include every scenario of the project. If the project lists none, the scenarios
 // beside those of the cases count.
-func CoversProject(cases []plan.PlannedRun) bool {
-	p, err := plan.Project(".")
+func CoversProject(cases []scenario.PlannedRun) bool {
+	p, err := scenario.Project(".")
 	if err != nil {
 		return false
 	}
-	paths := slices.Concat(Scenarios(p), plan.SavedFindings(p))
+	paths := slices.Concat(Scenarios(p), scenario.SavedFindings(p))
 	if len(paths) == 0 {
 		paths = filesBeside(cases)
 	}
-	for file, root := range plan.Documents(paths) {
-		if yamledit.Text(root, "kind") == story.KindScenario && !slices.ContainsFunc(cases, func(c plan.PlannedRun) bool { return workdir.Absolute(c.Scenario.Pos.File) == workdir.Absolute(file) }) {
+	for file, root := range scenario.Documents(paths) {
+		if yamledit.Text(root, "kind") == story.KindScenario && !slices.ContainsFunc(cases, func(c scenario.PlannedRun) bool {
+			return userfile.Absolute(c.Scenario.Pos.File) == userfile.Absolute(file)
+		}) {
 			return false
 		}
 	}
@@ -78,7 +80,7 @@ func CoversProject(cases []plan.PlannedRun) bool {
 }
 
 // filesBeside returns the YAML files in the folders of the cases' scenarios.
-func filesBeside(cases []plan.PlannedRun) (files []string) {
+func filesBeside(cases []scenario.PlannedRun) (files []string) {
 	folders := map[string]bool{}
 	for _, c := range cases {
 		folders[filepath.Dir(c.Scenario.Pos.File)] = true
@@ -95,7 +97,7 @@ func filesBeside(cases []plan.PlannedRun) (files []string) {
 // Resolve replaces each name of one of the project's scenarios with the path of its file.
 func Resolve(args []string) ([]string, error) {
 	return ResolveAmong(args, func() ([]string, error) {
-		p, err := plan.Project(".")
+		p, err := scenario.Project(".")
 		if err != nil {
 			return nil, err
 		}
@@ -126,7 +128,7 @@ func ResolveAmong(args []string, scenarios func() ([]string, error)) ([]string, 
 			}
 		}
 		switch {
-		case absent == nil && slices.ContainsFunc(sources, func(s story.Source) bool { return filepath.IsLocal(simrun.SeenFrom(arg, s.Path())) }):
+		case absent == nil && slices.ContainsFunc(sources, func(s story.Source) bool { return filepath.IsLocal(run.SeenFrom(arg, s.Path())) }):
 		case len(found) > 1:
 			return nil, fmt.Errorf("%s: expected one scenario with this name, found %s: pass its path", arg, strings.Join(found, " and "))
 		case len(found) == 1:

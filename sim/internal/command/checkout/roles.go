@@ -5,27 +5,27 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 // UseCurrentRoles gives the project's generated scenarios and saved findings the roles that the installation has today.
 // After an error, the cases can still run with their copies of the roles.
-func UseCurrentRoles(ctx context.Context, o *pipeline.Options, trees *plan.Trees, cases []plan.PlannedRun) error {
-	file, err := plan.Project(".")
+func UseCurrentRoles(ctx context.Context, o *pipeline.Options, trees *scenario.Trees, cases []scenario.PlannedRun) error {
+	file, err := scenario.Project(".")
 	if err != nil || len(file.Trees) == 0 {
 		return err
 	}
-	var copies []*simrun.Story
+	var copies []*run.Story
 	for i := range cases {
 		sc := cases[i].Scenario
-		if sc.Type() != simrun.TypeTree || !sc.Given.RBAC.Enforced() || slices.Contains(copies, sc) || !filepath.IsLocal(simrun.SeenFrom(filepath.Dir(file.Path), sc.Pos.File)) {
+		if sc.Type() != run.TypeTree || !sc.Given.RBAC.Enforced() || slices.Contains(copies, sc) || !filepath.IsLocal(run.SeenFrom(filepath.Dir(file.Path), sc.Pos.File)) {
 			continue
 		}
-		if origin, _ := generated.AuthorOf(sc.Pos.File); origin == generated.Generated || ids.IsSaved(sc.Metadata.Name) {
+		if origin, _ := userfile.AuthorOf(sc.Pos.File); origin == userfile.Generated || ids.IsSaved(sc.Metadata.Name) {
 			copies = append(copies, sc)
 		}
 	}

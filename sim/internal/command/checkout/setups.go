@@ -12,21 +12,21 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/ask"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
+	"github.com/vmreplay/vmreplay/sim/internal/history/setup/ask"
+	"github.com/vmreplay/vmreplay/sim/internal/operator"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // prepare completes s for the scenarios that have given.operator. With onlyLoads, it builds the operator only if the
 // scenarios do not load otherwise.
-func (c *Checkout) prepare(ctx context.Context, o *pipeline.Options, s *plan.Selection, onlyLoads bool) error {
-	kinds, needed := plan.OperatorKinds(c.Paths)
+func (c *Checkout) prepare(ctx context.Context, o *pipeline.Options, s *scenario.Selection, onlyLoads bool) error {
+	kinds, needed := scenario.OperatorKinds(c.Paths)
 	t := &s.Trees
 	if !needed && !c.lacksTree(t) {
 		return nil
@@ -42,7 +42,7 @@ func (c *Checkout) prepare(ctx context.Context, o *pipeline.Options, s *plan.Sel
 		return nil
 	}
 	o.Dir, o.BuildProgress = dir, cmp.Or(t.Progress, o.BuildProgress)
-	write := func(setups func(context.Context, *pipeline.Options, []string, string) (*prepare.OperatorUnderTest, error), variant string) error {
+	write := func(setups func(context.Context, *pipeline.Options, []string, string) (*setup.OperatorUnderTest, error), variant string) error {
 		folder, err := c.hold(dir, fmt.Sprint(variant, kinds))
 		if err != nil {
 			return err
@@ -53,7 +53,7 @@ func (c *Checkout) prepare(ctx context.Context, o *pipeline.Options, s *plan.Sel
 		}
 		s.Setups, s.Inputs = folder, ask.Inputs(subject)
 		if implied && !subject.ProjectIsCurrent() {
-			t.Imply(filepath.Join(folder, prepare.TreesFile), subject.TreeName(), subject.Tree)
+			t.Imply(filepath.Join(folder, setup.TreesFile), subject.TreeName(), subject.Tree)
 		}
 		return nil
 	}
@@ -69,14 +69,14 @@ func (c *Checkout) prepare(ctx context.Context, o *pipeline.Options, s *plan.Sel
 }
 
 // lacksTree reports whether a scenario runs a source tree that nothing describes, in a repository with its own scenarios.
-func (c *Checkout) lacksTree(t *plan.Trees) bool {
-	p, err := plan.Project(".")
+func (c *Checkout) lacksTree(t *scenario.Trees) bool {
+	p, err := scenario.Project(".")
 	return err == nil && t.Dir+t.File+t.Binding+t.Package == "" && len(p.Trees) == 0 && len(Scenarios(p)) > 0 && slices.ContainsFunc(c.Paths, needsTree)
 }
 
 // AddKinds adds the CRDs of the operator around the working directory to s, if there is one. It builds nothing, so the
 // CRDs of dependencies are those that earlier runs have needed. The caller must close the result.
-func AddKinds(ctx context.Context, o *pipeline.Options, s *plan.CodeSource) *Checkout {
+func AddKinds(ctx context.Context, o *pipeline.Options, s *scenario.CodeSource) *Checkout {
 	c := &Checkout{}
 	if o.Dir = Repository(); o.Dir == "" {
 		return c
@@ -91,28 +91,28 @@ func AddKinds(ctx context.Context, o *pipeline.Options, s *plan.CodeSource) *Che
 	}
 	defer p.Close()
 	cache, operator := filepath.Dir(folder), p.Subject.Operator
-	earlier, _ := fs.Glob(os.DirFS(cache), prefixOf(o.Dir)+"*/"+workload.CRDFile) // the pattern is valid
+	earlier, _ := fs.Glob(os.DirFS(cache), prefixOf(o.Dir)+"*/"+history.CRDFile) // the pattern is valid
 	for _, file := range earlier {
 		if file = filepath.Join(cache, file); !strings.HasPrefix(file, folder) {
 			operator.AddCRDFiles([]string{file})
 		}
 	}
-	if len(operator.CRDs) > 0 && workload.WriteCRDs(folder, operator.CRDs) == nil {
-		s.CRDs = []string{filepath.Join(folder, workload.CRDFile)}
+	if len(operator.CRDs) > 0 && history.WriteCRDs(folder, operator.CRDs) == nil {
+		s.CRDs = []string{filepath.Join(folder, history.CRDFile)}
 	}
 	return c
 }
 
 // checkModels explains the scenarios that use the kinds of a pack's checkout, but run the pack's model of the controller.
-func checkModels(ctx context.Context, o *pipeline.Options, s *plan.Selection, paths []string) error {
-	loads := func(from plan.CodeSource, path string) bool {
+func checkModels(ctx context.Context, o *pipeline.Options, s *scenario.Selection, paths []string) error {
+	loads := func(from scenario.CodeSource, path string) bool {
 		_, err := from.Load([]string{path})
 		return err == nil
 	}
 	var problems story.Errors
-	for path, root := range plan.Documents(paths) {
+	for path, root := range scenario.Documents(paths) {
 		kind := controllerType(root)
-		if kind == nil || !slices.Contains(plan.ControllerTypes(), kind.Value) || loads(s.CodeSource, path) {
+		if kind == nil || !slices.Contains(scenario.ControllerTypes(), kind.Value) || loads(s.CodeSource, path) {
 			continue
 		}
 		with := s.CodeSource
@@ -121,7 +121,7 @@ func checkModels(ctx context.Context, o *pipeline.Options, s *plan.Selection, pa
 			problems = append(problems, &story.Error{
 				Pos: story.Pos{File: path, Line: kind.Line, Column: kind.Column},
 				Message: fmt.Sprintf("the type %s is a built-in model, which lacks kinds that this scenario uses: to run the controller of this checkout, write {name: %s, type: %s}",
-					kind.Value, profile.Process, simrun.TypeTree),
+					kind.Value, operator.Process, run.TypeTree),
 			})
 		}
 		c.Close()

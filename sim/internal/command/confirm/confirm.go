@@ -8,14 +8,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
-	"github.com/vmreplay/vmreplay/sim/internal/world/realserver"
-	"github.com/vmreplay/vmreplay/sim/internal/world/realtime"
-	"github.com/vmreplay/vmreplay/sim/internal/world/sandbox"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
@@ -24,23 +22,23 @@ import (
 type Options struct {
 	// T is needed only to create synctest bubbles.
 	T      *testing.T
-	Assets realserver.Binaries
+	Assets realtime.Binaries
 	// Quiet is how long nothing must happen, beyond the operator's own timers, until the cluster counts as converged.
 	Quiet time.Duration
 	// Limit bounds the real time of one finding or sample, without the build.
 	Limit time.Duration
 	// Notify receives the progress.
-	Notify func(notice.Notice)
+	Notify func(render.Notice)
 }
 
 // The topics of the progress.
 const (
-	topicSimulated notice.Topic = "simulated"
-	topicReal      notice.Topic = "real"
+	topicSimulated render.Topic = "simulated"
+	topicReal      render.Topic = "real"
 )
 
-func (o *Options) notifyf(topic notice.Topic, format string, args ...any) {
-	o.Notify(notice.Notice{Topic: topic, Text: fmt.Sprintf(format, args...)})
+func (o *Options) notifyf(topic render.Topic, format string, args ...any) {
+	o.Notify(render.Notice{Topic: topic, Text: fmt.Sprintf(format, args...)})
 }
 
 // An untriableError says why a run cannot be made on real servers.
@@ -48,10 +46,10 @@ type untriableError struct{ error }
 
 // Finding replays the only case of a plan on real servers. The error is about the input or the machine, not about the
 // finding.
-func Finding(ctx context.Context, o *Options, p *plan.Plan) (*Confirmation, error) {
+func Finding(ctx context.Context, o *Options, p *scenario.Plan) (*Confirmation, error) {
 	c := &p.Cases[0]
-	simulated := world.Run(o.T, c.Scenario, c.Variant, c.Options(1))
-	if simulated.Status != simrun.Judged {
+	simulated := simulator.Run(o.T, c.Scenario, c.Variant, c.Options(1))
+	if simulated.Status != run.Judged {
 		return untried("the simulated run is " + string(simulated.Status) + ": " + simulated.Detail), nil
 	}
 	o.notifyf(topicSimulated, "%s", summaryOf(simulated))
@@ -74,7 +72,7 @@ func Finding(ctx context.Context, o *Options, p *plan.Plan) (*Confirmation, erro
 }
 
 // whyUnconfirmable returns why no real run can show the only failure of a run, or "".
-func whyUnconfirmable(r *simrun.Result) string {
+func whyUnconfirmable(r *run.Result) string {
 	if len(failures(r)) != 1 || len(r.Violations) == 0 {
 		return ""
 	}
@@ -83,18 +81,18 @@ func whyUnconfirmable(r *simrun.Result) string {
 }
 
 // onRealServers builds the programs of a simulated run, and calls use with the means to repeat that run.
-func (o *Options) onRealServers(ctx context.Context, p *plan.Plan, simulated *simrun.Result, use func(*replayer) error) error {
+func (o *Options) onRealServers(ctx context.Context, p *scenario.Plan, simulated *run.Result, use func(*replayer) error) error {
 	r := &replayer{Options: o, simulated: simulated}
 	config := realtime.Config{Assets: o.Assets, Story: simulated.Story, Kinds: kindsOf(simulated), Started: r.started, Stepped: r.stepped}
 	var points []string
-	for _, f := range simrun.ExactSchedule(simulated) {
+	for _, f := range run.ExactSchedule(simulated) {
 		points = append(points, f.Point)
 	}
-	config.Aliases = realserver.AliasesFor(simulated.Trace, points)
+	config.Aliases = realtime.AliasesFor(simulated.Trace, points)
 	for _, a := range simulated.Advice {
-		if a.Kind == simrun.SkippedWebhooks {
+		if a.Kind == run.SkippedWebhooks {
 			config.WithoutWebhooks = a.Names
-			o.notifyf(notice.Skipped, "the webhooks that no program serves, as in the simulation: %v", a.Names)
+			o.notifyf(render.Skipped, "the webhooks that no program serves, as in the simulation: %v", a.Names)
 		}
 	}
 	var err error
@@ -115,7 +113,7 @@ func (o *Options) onRealServers(ctx context.Context, p *plan.Plan, simulated *si
 	switch err := use(r); {
 	case err != nil && limited.Err() != nil:
 		return context.Cause(limited)
-	case errors.Is(err, sandbox.ErrNoSandbox):
+	case errors.Is(err, realtime.ErrNoSandbox):
 		return untriableError{err}
 	default:
 		return err
@@ -123,7 +121,7 @@ func (o *Options) onRealServers(ctx context.Context, p *plan.Plan, simulated *si
 }
 
 // build builds the operators of a plan as ordinary programs.
-func build(p *plan.Plan) (map[string]*realtime.RealProgram, error) {
+func build(p *scenario.Plan) (map[string]*realtime.RealProgram, error) {
 	c, programs, replicas := &p.Cases[0], map[string]*realtime.RealProgram{}, map[string]int{}
 	if p.Subject == nil || p.Cast != nil {
 		return nil, untriableError{fmt.Errorf("%w, found a built-in model", tree.ErrNoMain)}
@@ -152,7 +150,7 @@ func build(p *plan.Plan) (map[string]*realtime.RealProgram, error) {
 const longestOracleWait = 15 * time.Second
 
 // paceOf returns how long a real run waits, or why that would take too long.
-func (o *Options) paceOf(simulated *simrun.Result) (realtime.Pace, error) {
+func (o *Options) paceOf(simulated *run.Result) (realtime.Pace, error) {
 	until, limit := simulated.Trace.End, simulated.Trace.End
 	if simulated.Red() {
 		until = 0 // what the operator does after the failure does not matter
@@ -163,7 +161,7 @@ func (o *Options) paceOf(simulated *simrun.Result) (realtime.Pace, error) {
 		}
 	}
 	// A reference run that skipped the timer of a schedule would have no Job to compare.
-	if len(simulated.Violations) > 0 && !slices.ContainsFunc(simulated.Violations, func(v simrun.OracleFailure) bool { return oracle.TraitsOf(v.Oracle).WaitsForTimers }) {
+	if len(simulated.Violations) > 0 && !slices.ContainsFunc(simulated.Violations, func(v run.OracleFailure) bool { return oracle.TraitsOf(v.Oracle).WaitsForTimers }) {
 		limit = longestOracleWait
 	}
 	timer := realtime.LongestTimer(simulated.Trace, until, limit)
@@ -186,7 +184,7 @@ func (o *Options) paceOf(simulated *simrun.Result) (realtime.Pace, error) {
 }
 
 // kindsOf returns the custom kinds of a run: those of the user's CRDs, and those of packs that the run uses.
-func kindsOf(simulated *simrun.Result) (kinds []string) {
+func kindsOf(simulated *run.Result) (kinds []string) {
 	used := map[string]bool{}
 	for _, c := range simulated.Trace.Given {
 		used[c.Ref.Kind] = true
@@ -194,7 +192,7 @@ func kindsOf(simulated *simrun.Result) (kinds []string) {
 	for i := range simulated.Trace.Steps {
 		used[simulated.Trace.Steps[i].Point.Kind] = true
 	}
-	for key, r := range realserver.KindsOf(simulated.Story.Simulator().Resources()) {
+	for key, r := range realtime.KindsOf(simulated.Story.Simulator().Resources()) {
 		if ofPack := r.New != nil; r.Definition != nil && (!ofPack || used[key]) {
 			kinds = append(kinds, key)
 		}

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -40,12 +40,12 @@ func untried(why string) *Confirmation {
 }
 
 // failures returns the checks that a run fails, without those that only say that the run differs from its scenario.
-func failures(r *simrun.Result) []string {
+func failures(r *run.Result) []string {
 	return slices.DeleteFunc(r.Failed(), func(name string) bool { return slices.Contains(check.Told.Names(), name) })
 }
 
 // judge compares a real run with the simulated one.
-func judge(simulated, actual *simrun.Result) *Confirmation {
+func judge(simulated, actual *run.Result) *Confirmation {
 	o := &Confirmation{Verdict: NotConfirmed, Trace: actual.Trace}
 	expected, found := failures(simulated), failures(actual)
 	var passing, others []string
@@ -85,7 +85,7 @@ func judge(simulated, actual *simrun.Result) *Confirmation {
 }
 
 // isSameFailure reports whether a check that fails on real servers fails in the same way in the simulation.
-func isSameFailure(c *check.Result, simulated, actual *simrun.Result) bool {
+func isSameFailure(c *check.Result, simulated, actual *run.Result) bool {
 	if !slices.ContainsFunc(simulated.Checks, func(s check.Result) bool { return s.Name == c.Name && !s.OK && s.Vacuous == c.Vacuous }) {
 		return false
 	}
@@ -97,8 +97,8 @@ func isSameFailure(c *check.Result, simulated, actual *simrun.Result) bool {
 }
 
 // symptoms returns those of an oracle's differences, the most telling first.
-func symptoms(name string, r *simrun.Result) (all []string) {
-	if i := slices.IndexFunc(r.Violations, func(v simrun.OracleFailure) bool { return v.Check == name }); i >= 0 {
+func symptoms(name string, r *run.Result) (all []string) {
+	if i := slices.IndexFunc(r.Violations, func(v run.OracleFailure) bool { return v.Check == name }); i >= 0 {
 		for _, d := range r.Violations[i].Differences {
 			all = append(all, d.Symptom())
 		}
@@ -107,7 +107,7 @@ func symptoms(name string, r *simrun.Result) (all []string) {
 }
 
 // faultsOf says which faults were applied.
-func faultsOf(r *simrun.Result) (lines []string) {
+func faultsOf(r *run.Result) (lines []string) {
 	for _, f := range r.Story.Schedule {
 		if !slices.Contains(r.Unapplied, f.Point) {
 			line := "the proxy applied the fault at " + f.Point
@@ -121,7 +121,7 @@ func faultsOf(r *simrun.Result) (lines []string) {
 }
 
 // obstacles returns why a real run that lacks the failure is no evidence against it.
-func obstacles(simulated, actual *simrun.Result) (all []string) {
+func obstacles(simulated, actual *run.Result) (all []string) {
 	if fakes := answeredCalls(simulated.Trace); len(fakes) > 0 {
 		all = append(all, "the simulated run got answers from fakes, which a real run lacks: "+strings.Join(fakes, ", "))
 	}
@@ -131,7 +131,7 @@ func obstacles(simulated, actual *simrun.Result) (all []string) {
 		}
 	}
 	for _, e := range simulated.Events {
-		if !slices.ContainsFunc(actual.Events, func(other simrun.DoneEvent) bool { return other.Index == e.Index }) {
+		if !slices.ContainsFunc(actual.Events, func(other run.DoneEvent) bool { return other.Index == e.Index }) {
 			all = append(all, "the real run never came to the step "+simulated.Trace.Steps[e.Step].Point.Action())
 		}
 	}
@@ -147,7 +147,7 @@ func obstacles(simulated, actual *simrun.Result) (all []string) {
 }
 
 // breakdowns returns what has kept the operator from doing its work in the real run only.
-func breakdowns(simulated, actual *simrun.Result) (all []string) {
+func breakdowns(simulated, actual *run.Result) (all []string) {
 	for _, c := range actual.Checks {
 		if !c.OK && (c.Name == check.NoExit || c.Name == check.Unserved || c.Name == check.NoForbidden) && !slices.Contains(simulated.Failed(), c.Name) {
 			all = append(all, c.Message)
@@ -183,7 +183,7 @@ func answeredCalls(t *engine.Trace) (all []string) {
 }
 
 // summaryOf returns one line about a run.
-func summaryOf(r *simrun.Result) string {
+func summaryOf(r *run.Result) string {
 	if !r.Red() {
 		return "every check passes"
 	}

@@ -7,17 +7,17 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // recorded returns a run in which the check "repairs" passes, or fails with a difference in the given field.
-func recorded(field string, edits ...func(*simrun.Result)) *simrun.Result {
-	r := &simrun.Result{Story: &simrun.Story{Scenario: &story.Scenario{}}, Trace: &engine.Trace{}, Checks: []check.Result{{Name: "repairs", OK: field == "", Message: "about " + field}}}
+func recorded(field string, edits ...func(*run.Result)) *run.Result {
+	r := &run.Result{Story: &run.Story{Scenario: &story.Scenario{}}, Trace: &engine.Trace{}, Checks: []check.Result{{Name: "repairs", OK: field == "", Message: "about " + field}}}
 	if field != "" {
-		r.Violations = []simrun.OracleFailure{{Check: "repairs", Differences: []oracle.Difference{{Object: engine.Ref{Kind: "Service"}, Field: field, Change: state.Missing}}}}
+		r.Violations = []run.OracleFailure{{Check: "repairs", Differences: []oracle.Difference{{Object: engine.Ref{Kind: "Service"}, Field: field, Change: state.Missing}}}}
 	}
 	for _, edit := range edits {
 		edit(r)
@@ -25,20 +25,20 @@ func recorded(field string, edits ...func(*simrun.Result)) *simrun.Result {
 	return r
 }
 
-func withStep(process, verb, kind, outcome string) func(*simrun.Result) {
-	return func(r *simrun.Result) {
+func withStep(process, verb, kind, outcome string) func(*run.Result) {
+	return func(r *run.Result) {
 		r.Trace.Steps = append(r.Trace.Steps, engine.Step{Point: engine.Point{Process: process, Verb: verb, Kind: kind, N: 1}, Outcome: outcome})
 	}
 }
 
-func failing(name string) func(*simrun.Result) {
-	return func(r *simrun.Result) { r.Checks = append(r.Checks, check.Result{Name: name, Message: "why " + name}) }
+func failing(name string) func(*run.Result) {
+	return func(r *run.Result) { r.Checks = append(r.Checks, check.Result{Name: name, Message: "why " + name}) }
 }
 
 func TestJudge(t *testing.T) {
 	answered, refused := withStep("op", engine.VerbCall, "db", "200"), withStep("op", engine.VerbCall, "db", "connection refused")
 	for name, c := range map[string]struct {
-		simulated, actual *simrun.Result
+		simulated, actual *run.Result
 		want              RealVerdict
 		evidence          string
 	}{
@@ -61,13 +61,13 @@ func TestJudge(t *testing.T) {
 		"a denial in both":            {recorded("", failing(check.NoForbidden)), recorded("", failing(check.NoForbidden)), Confirmed, "why no-forbidden"},
 		"a fix that avoids the fault": {recorded("", failing(check.ScheduleApplies)), recorded("spec.ports"), Confirmed, "the simulated run passes, so"},
 		"an oracle without an end state": {
-			recorded("spec.ports"), recorded("", func(r *simrun.Result) { r.Checks[0].Vacuous = true }), Untried, "repairs has no result on the real servers",
+			recorded("spec.ports"), recorded("", func(r *run.Result) { r.Checks[0].Vacuous = true }), Untried, "repairs has no result on the real servers",
 		},
 		"a step that never happens": {
-			recorded("spec.ports", withStep(engine.User, "patch", "Site", "ok"), func(r *simrun.Result) { r.Events = []simrun.DoneEvent{{}} }), recorded(""), Untried, "never came to the step patch Site",
+			recorded("spec.ports", withStep(engine.User, "patch", "Site", "ok"), func(r *run.Result) { r.Events = []run.DoneEvent{{}} }), recorded(""), Untried, "never came to the step patch Site",
 		},
 		"an unapplied fault": {
-			recorded("spec.ports"), recorded("", func(r *simrun.Result) { r.Unapplied = []string{"op: get Pod #2"} }), Untried, "never came to the fault at op: get Pod #2",
+			recorded("spec.ports"), recorded("", func(r *run.Result) { r.Unapplied = []string{"op: get Pod #2"} }), Untried, "never came to the fault at op: get Pod #2",
 		},
 		"a rejected step": {
 			recorded("spec.ports", withStep(engine.User, "patch", "Site", "ok")), recorded("", withStep(engine.User, "patch", "Site", "spec is invalid")), Untried, "rejects the step patch Site",
@@ -110,7 +110,7 @@ func TestRetargetStaysAfterTheSameStepOfTheTimeline(t *testing.T) {
 }
 
 func TestDifferencesNameRejectionsOfOneSide(t *testing.T) {
-	of := func(edits ...func(*simrun.Result)) *simrun.Result {
+	of := func(edits ...func(*run.Result)) *run.Result {
 		r := recorded("", edits...)
 		r.Story.Controllers = []story.Controller{{Name: "op"}}
 		return r

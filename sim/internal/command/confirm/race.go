@@ -18,7 +18,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/realrun"
 )
 
 // Race runs the finding of a suite on real envtest. The error is about the input or the machine, not about the finding.
@@ -43,7 +42,7 @@ func Race(ctx context.Context, o *Options, s *races.BuiltSuite, race *races.Race
 
 // endWith turns an error that says why a finding cannot be tried into that verdict. It returns any other error.
 func (o *Confirmation) endWith(err error) error {
-	if _, is := errors.AsType[untriableError](err); !is && !errors.Is(err, realrun.ErrNoNamespaces) {
+	if _, is := errors.AsType[untriableError](err); !is && !errors.Is(err, races.ErrNoNamespaces) {
 		return err
 	}
 	o.Verdict, o.Evidence = Untried, slices.Insert(o.Evidence, 0, err.Error())
@@ -53,7 +52,7 @@ func (o *Confirmation) endWith(err error) error {
 // newTrial learns from the simulation what the real runs need.
 func (o *Options) newTrial(ctx context.Context, s *races.BuiltSuite, race *races.Race) (*trial, error) {
 	schedule, name := race.Schedule, race.Schedule.Last().Name
-	faults, err := realrun.FaultsOf(schedule)
+	faults, err := races.FaultsOf(schedule)
 	if err != nil {
 		return nil, untriableError{err}
 	}
@@ -67,16 +66,16 @@ func (o *Options) newTrial(ctx context.Context, s *races.BuiltSuite, race *races
 	if err != nil {
 		return nil, err
 	}
-	c := realrun.RealCase{Suite: s, Assets: string(o.Assets), Seed: schedule.Seed, Tests: plan.Tests, Kinds: realrun.KindsOf(simulated, reference)}
+	c := races.RealCase{Suite: s, Assets: string(o.Assets), Seed: schedule.Seed, Tests: plan.Tests, Kinds: races.KindsOf(simulated, reference)}
 	for _, test := range reference.Tests {
 		if test.Name == name {
 			c.Namesakes++
 		}
 	}
 	t := &trial{Options: o, expected: race.Failure, faults: faults, waits: reference.Test(name).Waits, lacks: lacksOf(s, schedule)}
-	t.run = func(faults []wire.Fault) (*realrun.RealResult, error) {
+	t.run = func(faults []wire.Fault) (*races.RealResult, error) {
 		c.Faults = faults
-		return realrun.RunReal(ctx, c)
+		return races.RunReal(ctx, c)
 	}
 	if f := simulated.Test(name).Failure; f != nil { // an edit may have moved the line since the finding was saved
 		t.expected, t.failsInSimulation, t.crashes = *f, true, simulated.Ending != suite.Finished

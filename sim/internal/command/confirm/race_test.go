@@ -7,10 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/realrun"
 )
 
 func TestRaceVerdicts(t *testing.T) {
@@ -19,7 +18,7 @@ func TestRaceVerdicts(t *testing.T) {
 	}
 	late := wire.Fault{Test: "spec", Point: "test: get Pod #1", Delay: time.Millisecond}
 	applied := []wire.RealEvent{{Test: late.Test, Applied: late.Point}}
-	results := map[string]*realrun.RealResult{
+	results := map[string]*races.RealResult{
 		"pass":   {State: wire.Passed, Reports: applied},
 		"miss":   {State: wire.Passed},
 		"same":   {State: wire.Failed, Reports: applied, Failure: failure(7)},
@@ -46,8 +45,8 @@ func TestRaceVerdicts(t *testing.T) {
 		{"pass same", ordered(races.Schedule{Seed: 2}), Confirmed, "seed 2 cannot be imposed"},
 	} {
 		runs := strings.Fields(c.runs)
-		tr := &trial{Options: &Options{Notify: func(notice.Notice) {}}, faults: []wire.Fault{late}, expected: *failure(7), failsInSimulation: true}
-		tr.run = func([]wire.Fault) (r *realrun.RealResult, _ error) {
+		tr := &trial{Options: &Options{Notify: func(render.Notice) {}}, faults: []wire.Fault{late}, expected: *failure(7), failsInSimulation: true}
+		tr.run = func([]wire.Fault) (r *races.RealResult, _ error) {
 			r, runs = results[runs[0]], runs[1:]
 			return r, nil
 		}

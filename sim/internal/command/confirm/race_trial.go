@@ -6,13 +6,13 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/realrun"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
 // A trial makes and judges the real runs for the finding of a suite.
 type trial struct {
 	*Options
-	run    func([]wire.Fault) (*realrun.RealResult, error)
+	run    func([]wire.Fault) (*races.RealResult, error)
 	faults []wire.Fault
 	waits  wire.Waits
 	// expected is the failure of the simulated run, or else the saved one. crashes reports that it ends the binary.
@@ -69,7 +69,7 @@ func (t *trial) control(o *Confirmation) error {
 }
 
 // try makes one run, in which the test passes or fails, and adds it to the evidence.
-func (t *trial) try(o *Confirmation, name string, faults []wire.Fault) (*realrun.RealResult, error) {
+func (t *trial) try(o *Confirmation, name string, faults []wire.Fault) (*races.RealResult, error) {
 	t.notifyf(topicReal, "%s", name)
 	r, err := t.run(faults)
 	if err != nil {
@@ -85,7 +85,7 @@ func (t *trial) try(o *Confirmation, name string, faults []wire.Fault) (*realrun
 
 // isExpected reports whether a run fails at the finding's line. That line may call a helper with several assertions, so
 // the innermost line must be the same too.
-func (t *trial) isExpected(r *realrun.RealResult) bool {
+func (t *trial) isExpected(r *races.RealResult) bool {
 	if r.Failure == nil || r.Failure.Place.String() != t.expected.Place.String() || t.failsInSimulation && r.Crashed != t.crashes {
 		return false
 	}

@@ -7,9 +7,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
-	"github.com/vmreplay/vmreplay/sim/internal/world/realtime"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -18,7 +18,7 @@ import (
 type replayer struct {
 	*Options
 	cluster   *realtime.Cluster
-	simulated *simrun.Result
+	simulated *run.Result
 	deadline  time.Time
 	version   string
 	// runs counts the real runs, and first is the number of the first one of the current attempt. The others are
@@ -34,7 +34,7 @@ const retargets = 2
 // are about time. An error may have to be logged for minutes, and a shortened wait may skip the Job that meets a
 // deadline. With an error, replay returns the outcome of the last run that has ended, or nil.
 func (r *replayer) replay() (outcome *Confirmation, _ error) {
-	original := stretched(simrun.ExactSchedule(r.simulated))
+	original := stretched(run.ExactSchedule(r.simulated))
 	schedule, tried := original, map[string]bool{}
 	for attempt := 0; ; attempt++ {
 		actual, err := r.run(schedule)
@@ -71,7 +71,7 @@ func (r *replayer) replay() (outcome *Confirmation, _ error) {
 
 // fullLength returns how long a real run with all its waits may take. A hot loop or a panic ends the simulated run
 // early, but not a real run that lacks it.
-func fullLength(simulated *simrun.Result) time.Duration {
+func fullLength(simulated *run.Result) time.Duration {
 	return max(simulated.Trace.End, simulated.Story.Until).Round(time.Second)
 }
 
@@ -94,7 +94,7 @@ func stretched(schedule []story.Fault) []story.Fault {
 const realRepeats = 40
 
 // run makes a real run with a schedule, and the reference runs of its oracles.
-func (r *replayer) run(schedule []story.Fault) (*simrun.Result, error) {
+func (r *replayer) run(schedule []story.Fault) (*run.Result, error) {
 	s, scenario := *r.simulated.Story, *r.simulated.Story.Scenario
 	s.Scenario, scenario.Schedule = &scenario, schedule
 	o := r.cluster.Options()
@@ -102,7 +102,7 @@ func (r *replayer) run(schedule []story.Fault) (*simrun.Result, error) {
 		o.Limits.PerKey = realRepeats
 	}
 	r.first = r.runs + 1
-	result := world.Run(r.T, &s, r.simulated.Variant, o)
+	result := simulator.Run(r.T, &s, r.simulated.Variant, o)
 	return result, r.cluster.Err()
 }
 
@@ -114,7 +114,7 @@ func (r *replayer) started(version string) {
 	}
 	r.cluster.Pace.Unhurried = r.unhurried && !isReference
 	r.notifyf(topicReal, "run %d, on a new kube-apiserver %s: %s", r.runs, version, what)
-	if r.runs < r.first+2 && slices.ContainsFunc(r.simulated.Violations, func(v simrun.OracleFailure) bool { return oracle.JudgesEdits(v.Oracle) }) {
+	if r.runs < r.first+2 && slices.ContainsFunc(r.simulated.Violations, func(v run.OracleFailure) bool { return oracle.JudgesEdits(v.Oracle) }) {
 		r.cluster.Prefetch() // such an oracle makes two reference runs
 	}
 }

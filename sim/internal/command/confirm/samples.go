@@ -8,12 +8,12 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/runner"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 )
 
 // A SampleAgreement is the result of creating one sample in the simulation and on real servers.
@@ -46,7 +46,7 @@ func Samples(ctx context.Context, o *Options, discovery *pipeline.Options, repor
 		if p.Subject.Skipped[sample] || ctx.Err() != nil {
 			continue
 		}
-		creation := workload.ForSample(operator, sample).Creation[0]
+		creation := history.ForSample(operator, sample).Creation[0]
 		loaded, err := p.Loader.Load(creation)
 		if err != nil {
 			return err
@@ -69,9 +69,9 @@ func Samples(ctx context.Context, o *Options, discovery *pipeline.Options, repor
 	return ctx.Err()
 }
 
-func (o *Options) compare(ctx context.Context, loaded *runner.Loaded, result *SampleAgreement) error {
+func (o *Options) compare(ctx context.Context, loaded *setup.Loaded, result *SampleAgreement) error {
 	simulated, reseeded := loop.Run(ctx, loop.Case{World: loaded, Seed: 1}).Result, loop.Run(ctx, loop.Case{World: loaded, Seed: 2}).Result
-	if simulated.Status != simrun.Judged {
+	if simulated.Status != run.Judged {
 		return untriableError{fmt.Errorf("the simulated run is %s", simulated.Status)}
 	}
 	return o.onRealServers(ctx, loaded.Plan(), simulated, func(r *replayer) error {
@@ -86,12 +86,12 @@ func (o *Options) compare(ctx context.Context, loaded *runner.Loaded, result *Sa
 
 // differences compares the end states, the failing checks and the rejected requests of two runs. reseeded is another
 // simulated run, which shows what is random, such as a generated password.
-func differences(simulated, reseeded, actual *simrun.Result) (objects int, all []string) {
+func differences(simulated, reseeded, actual *run.Result) (objects int, all []string) {
 	var processes []string
 	for _, c := range simulated.Story.Controllers {
 		processes = append(processes, c.Name)
 	}
-	end := func(r *simrun.Result) state.Snapshot { return state.NewLedger(r.Trace, processes).End() }
+	end := func(r *run.Result) state.Snapshot { return state.NewLedger(r.Trace, processes).End() }
 	expected, random := end(simulated), map[state.DiffKey]bool{}
 	for _, d := range (&state.Comparison{Expected: expected, Found: end(reseeded)}).Diffs() {
 		random[d.Key()] = true
@@ -122,7 +122,7 @@ func differences(simulated, reseeded, actual *simrun.Result) (objects int, all [
 
 // troubles returns the failing checks of a run, and its rejected requests. It leaves out the rejections that depend on
 // timing: a conflict, a missing object, and a server that is not ready.
-func troubles(r *simrun.Result, processes []string) (all []string) {
+func troubles(r *run.Result, processes []string) (all []string) {
 	for _, name := range r.Failed() {
 		all = append(all, "the check "+name+" fails")
 	}

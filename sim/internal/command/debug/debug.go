@@ -18,9 +18,9 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -28,7 +28,7 @@ import (
 type Options struct {
 	// T is needed only to create synctest bubbles.
 	T         *testing.T
-	Selection plan.Selection
+	Selection scenario.Selection
 	Path      string // the scenario's file
 	Seed      uint64
 	// At is a step's number, from 1, or the name of its decision point. If it is empty, the run stops at
@@ -51,7 +51,7 @@ type Replay struct {
 
 	options        Options
 	delve          *delve
-	normal, traced *plan.Plan
+	normal, traced *scenario.Plan
 	watched        map[string]bool // the functions whose entries are visits
 	visits         []visit         // of the rehearsal
 	output         output
@@ -107,7 +107,7 @@ func Prepare(o Options) (_ *Replay, err error) {
 }
 
 // plan builds the source trees of the scenario's only run.
-func (r *Replay) plan(s plan.Selection) (*plan.Plan, error) {
+func (r *Replay) plan(s scenario.Selection) (*scenario.Plan, error) {
 	path := r.options.Path
 	p, err := s.Plan([]string{path})
 	if _, broken := errors.AsType[*tree.BuildError](err); broken {
@@ -116,7 +116,7 @@ func (r *Replay) plan(s plan.Selection) (*plan.Plan, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case !slices.ContainsFunc(p.Cases, func(c plan.PlannedRun) bool { return c.Runner != nil }):
+	case !slices.ContainsFunc(p.Cases, func(c scenario.PlannedRun) bool { return c.Runner != nil }):
 		err = fmt.Errorf("%s: expected a controller from a source tree, found only built-in models, which run inside vmreplay: read their steps and source lines with vmreplay show --code, or debug the real controller with --real or --tree", path)
 	case len(p.Cases) != 1:
 		err = fmt.Errorf("%s: debug takes one scenario and one variant, found %d runs: name a file, and a variant with --variant", path, len(p.Cases))
@@ -128,7 +128,7 @@ func (r *Replay) plan(s plan.Selection) (*plan.Plan, error) {
 }
 
 // run runs a scenario with the normal build, in fresh processes and with call stacks.
-func (r *Replay) run(scenario *simrun.Story) *simrun.Result {
+func (r *Replay) run(scenario *run.Story) *run.Result {
 	c := &r.normal.Cases[0]
 	o := c.Options(r.options.Seed)
 	o.Runner, o.Exchanges = c.Isolated, true
@@ -137,44 +137,44 @@ func (r *Replay) run(scenario *simrun.Story) *simrun.Result {
 
 // check returns an error if a run has nothing to stop at. step is the index of the step that
 // Options.At names.
-func (r *Replay) check(run *simrun.Result) (step int, _ error) {
+func (r *Replay) check(result *run.Result) (step int, _ error) {
 	path := r.options.Path
 	switch {
-	case run.Status != simrun.Judged:
-		return 0, fmt.Errorf("%s: expected a run that ends, found one that is %s, so it has no steps to stop at: %s", path, run.Status, run.Detail)
+	case result.Status != run.Judged:
+		return 0, fmt.Errorf("%s: expected a run that ends, found one that is %s, so it has no steps to stop at: %s", path, result.Status, result.Detail)
 	case r.options.At != "":
-		return findStep(run.Trace.Steps, r.options.At)
-	case slices.ContainsFunc(run.Failed(), func(name string) bool { return !rootcause.IsAboutScenario(name) }):
+		return findStep(result.Trace.Steps, r.options.At)
+	case slices.ContainsFunc(result.Failed(), func(name string) bool { return !cause.IsAboutScenario(name) }):
 		return 0, nil
 	}
 	why := "the bug may be fixed"
-	if len(run.Unapplied) > 0 {
-		why = "the code has changed, and the run no longer reaches " + strings.Join(run.Unapplied, " or ")
+	if len(result.Unapplied) > 0 {
+		why = "the code has changed, and the run no longer reaches " + strings.Join(result.Unapplied, " or ")
 	}
 	return 0, fmt.Errorf("%s: expected a run that fails, found that the controller passes every check: %s. To stop in this run anyway, name a step with --at", path, why)
 }
 
 // rehearse runs the build for the debugger without one, and chooses the stop among its visits.
-func (r *Replay) rehearse(normal *simrun.Result, code *codeMap, step int) (err error) {
+func (r *Replay) rehearse(normal *run.Result, code *codeMap, step int) (err error) {
 	seen := &observer{watched: r.watched, adopts: r.options.At == "" && len(r.watched) == 0}
-	run := r.observe(seen)
+	result := r.observe(seen)
 	r.visits = seen.visits
-	if run.Status != simrun.Judged || run.Trace.Hash != r.Hash {
-		r.Drift = simrun.Difference(normal.Trace, run.Trace)
-		if step, err = r.check(run); err != nil {
+	if result.Status != run.Judged || result.Trace.Hash != r.Hash {
+		r.Drift = run.Difference(normal.Trace, result.Trace)
+		if step, err = r.check(result); err != nil {
 			return fmt.Errorf("the controller behaves differently when it is built for a debugger: %w", err)
 		}
 	}
-	c := &chooser{run: run, code: code, visits: r.visits}
+	c := &chooser{run: result, code: code, visits: r.visits}
 	if r.options.At != "" {
 		r.Stop, err = c.afterStep(step)
 		return err
 	}
-	reference := run
-	if len(run.Story.Schedule) > 0 {
-		unfaulted := *run.Story.Scenario
+	reference := result
+	if len(result.Story.Schedule) > 0 {
+		unfaulted := *result.Story.Scenario
 		unfaulted.Schedule = nil
-		scenario, err := run.Story.Simulator().Compile(&unfaulted)
+		scenario, err := result.Story.Simulator().Compile(&unfaulted)
 		if err != nil {
 			return err
 		}
@@ -190,7 +190,7 @@ func (r *Replay) Close() {
 		r.release()
 		os.RemoveAll(r.dir)
 	}
-	for _, p := range []*plan.Plan{r.normal, r.traced} {
+	for _, p := range []*scenario.Plan{r.normal, r.traced} {
 		if p != nil {
 			p.Close()
 		}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -123,11 +123,11 @@ func TestWrongReconcile(t *testing.T) {
 		"the first that sees the user's edit":       {check.Result{Name: "same", At: time.Minute}, 4},
 	}
 	for name, test := range tests {
-		run := &simrun.Result{
-			Story:      &simrun.Story{Scenario: &story.Scenario{Controllers: []story.Controller{{Name: "op"}}}},
+		run := &run.Result{
+			Story:      &run.Story{Scenario: &story.Scenario{Controllers: []story.Controller{{Name: "op"}}}},
 			Trace:      &engine.Trace{Steps: steps, Ran: []engine.Ran{{Functions: []string{reconcile}}}},
 			Checks:     []check.Result{test.failed},
-			Violations: []simrun.OracleFailure{{Check: "same", Differences: []oracle.Difference{{Object: pod}}}},
+			Violations: []run.OracleFailure{{Check: "same", Differences: []oracle.Difference{{Object: pod}}}},
 		}
 		stop, err := (&chooser{run, newCodeMap(run.Trace), visits}).wrongReconcile(run)
 		if err != nil || stop.visit != test.want {

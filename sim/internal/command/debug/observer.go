@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/world"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
@@ -36,7 +36,7 @@ type observer struct {
 	// log, if set, receives the controllers' log lines.
 	log func(at time.Duration, line *lockstep.Arrival)
 
-	world  *world.SimulatedCluster
+	world  *simulator.SimulatedCluster
 	engine lockstep.Engine // the world, as lockstep runs it
 	paused func() []string
 	visits []visit
@@ -116,7 +116,7 @@ func (t *scenarioTarget) run(pause func(pid int), output io.Writer) (SessionEnd,
 		fmt.Fprintf(output, "%s %s logs %s: %s\n", timeline.Time(at), line.Process, line.Op, report.Printable(line.Text))
 	}
 	result := r.observe(seen)
-	return SessionEnd{Finished: result.Status == simrun.Judged, Hash: result.Trace.Hash}, nil
+	return SessionEnd{Finished: result.Status == run.Judged, Hash: result.Trace.Hash}, nil
 }
 
 func (t *scenarioTarget) locate(net.Conn, func()) (visit, error) { return t.at, nil }
@@ -126,7 +126,7 @@ const forever = 1000 * 24 * time.Hour
 
 // observe runs the scenario with the build for the debugger. The further runs that its oracles need
 // use the normal build.
-func (r *Replay) observe(seen *observer) *simrun.Result {
+func (r *Replay) observe(seen *observer) *run.Result {
 	c := &r.normal.Cases[0]
 	o := c.Options(r.options.Seed)
 	var first sync.Once
@@ -142,7 +142,7 @@ func (r *Replay) observe(seen *observer) *simrun.Result {
 		}
 		return r.traced.Cases[0].Isolated(func(start time.Time) lockstep.Engine {
 			seen.engine = newEngine(start)
-			if seen.world, seen.paused = world.Of(seen.engine); seen.world == nil {
+			if seen.world, seen.paused = simulator.Of(seen.engine); seen.world == nil {
 				return seen.engine
 			}
 			return seen

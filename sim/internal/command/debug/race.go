@@ -7,12 +7,11 @@ import (
 	"net"
 	"os"
 
-	"github.com/vmreplay/vmreplay/sim/internal/command/test"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/raceview"
 )
 
 // A raceTarget is the finding of a suite. The user gets its process when one of its operations returns.
@@ -26,7 +25,7 @@ type raceTarget struct {
 }
 
 // PrepareRace is like Prepare, for the finding of a suite. Of the options it uses T, At and Listen.
-func PrepareRace(ctx context.Context, o Options, f *racefile.RaceFile, build test.Options) (_ *Replay, err error) {
+func PrepareRace(ctx context.Context, o Options, f *racefile.RaceFile, build gotest.Options) (_ *Replay, err error) {
 	r, err := newReplay(o)
 	if err != nil {
 		return nil, err
@@ -37,10 +36,10 @@ func PrepareRace(ctx context.Context, o Options, f *racefile.RaceFile, build tes
 		}
 	}()
 	t := &raceTarget{race: &f.Race, runner: races.Simulate(o.T)}
-	if t.suite, r.release, err = test.Open(ctx, f, build); err != nil {
+	if t.suite, r.release, err = gotest.Open(ctx, f, build); err != nil {
 		return nil, err
 	}
-	normal, err := raceview.Replay(ctx, t.runner, t.suite, t.race)
+	normal, err := racefile.Replay(ctx, t.runner, t.suite, t.race)
 	if err != nil {
 		return nil, err
 	}
@@ -65,7 +64,7 @@ func PrepareRace(ctx context.Context, o Options, f *racefile.RaceFile, build tes
 }
 
 // choose returns the operation at which a run stops.
-func (t *raceTarget) choose(v *raceview.View, at string) (_ *raceview.Row, why string, _ error) {
+func (t *raceTarget) choose(v *racefile.View, at string) (_ *racefile.Row, why string, _ error) {
 	switch {
 	case !v.Run.HasVerdict():
 		return nil, "", fmt.Errorf("finding %s: expected a run that ends, found one that gets stuck: %s", t.race.ID, v.Run.Detail)
@@ -78,14 +77,14 @@ func (t *raceTarget) choose(v *raceview.View, at string) (_ *raceview.Row, why s
 }
 
 // rehearse runs the build for the debugger without one. If the test ends as in the normal run, it sets the stop.
-func (t *raceTarget) rehearse(ctx context.Context, r *Replay, normal *raceview.View) (isAlike bool, _ error) {
-	c := raceview.Case(t.suite, t.race)
+func (t *raceTarget) rehearse(ctx context.Context, r *Replay, normal *racefile.View) (isAlike bool, _ error) {
+	c := racefile.Case(t.suite, t.race)
 	c.Debugger = &suite.Debugger{}
 	result, err := t.runner(ctx, c)
 	if err != nil {
 		return false, err
 	}
-	v, err := raceview.NewView(t.suite, t.race, result)
+	v, err := racefile.NewView(t.suite, t.race, result)
 	if err != nil {
 		return false, err
 	}
@@ -110,7 +109,7 @@ func (t *raceTarget) rehearse(ctx context.Context, r *Replay, normal *raceview.V
 }
 
 func (t *raceTarget) run(pause func(pid int), output io.Writer) (SessionEnd, error) {
-	c := raceview.Case(t.suite, t.race)
+	c := racefile.Case(t.suite, t.race)
 	c.Debugger, c.Stuck, c.Stdout, c.Stderr = &suite.Debugger{Pause: pause, Call: t.call}, forever, output, output
 	result, err := t.runner(context.Background(), c) // a session ends the run by killing its process
 	if err != nil {

@@ -10,9 +10,9 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/internal/util/debuginfo"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -41,12 +41,12 @@ func buildSuite(ctx context.Context, s *races.BuiltSuite, flags []string, gcflag
 		}
 		return out, nil
 	}
-	entries, err := debuginfo.CompileWithDebugInfo(run, common, suite.OriginPackage) // the first breakpoint is there
+	entries, err := source.CompileWithDebugInfo(run, common, suite.OriginPackage) // the first breakpoint is there
 	if err != nil {
 		return "", err
 	}
 	script, extra, binary := filepath.Join(dir, "link.sh"), filepath.Join(dir, "importcfg"), filepath.Join(dir, filepath.Base(s.Binary))
-	if err := cmp.Or(os.WriteFile(script, []byte(debuginfo.LinkScript), 0o600), os.WriteFile(extra, entries, 0o600)); err != nil {
+	if err := cmp.Or(os.WriteFile(script, []byte(source.LinkScript), 0o600), os.WriteFile(extra, entries, 0o600)); err != nil {
 		return "", err
 	}
 	// The last pattern that matches a package wins, and its -trimpath replaces the go command's. The rule changes no path, but

@@ -10,12 +10,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/raceview"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // canStopAt reports whether a row is a request or read that returns to the suite's module before the run ends.
-func canStopAt(v *raceview.View, r *raceview.Row) bool {
+func canStopAt(v *racefile.View, r *racefile.Row) bool {
 	if len(r.Stack()) == 0 || r.Operation.At == 0 {
 		return false
 	}
@@ -24,16 +24,16 @@ func canStopAt(v *raceview.View, r *raceview.Row) bool {
 }
 
 // causeOf chooses the operation at which a failing run stops, and says why.
-func causeOf(v *raceview.View, cause wire.StackLine) (_ *raceview.Row, why string, _ error) {
+func causeOf(v *racefile.View, cause wire.StackLine) (_ *racefile.Row, why string, _ error) {
 	for _, choice := range []struct {
 		why string
-		is  func(*raceview.Row) bool
+		is  func(*racefile.Row) bool
 	}{
-		{"the cause of the finding", func(r *raceview.Row) bool { return r.Side != 0 && r.Stack()[0].String() == cause.String() }},
-		{"the request that its fault fails", func(r *raceview.Row) bool { return suite.IsError(r.Operation.Fault) }},
-		{"one of the operations that race", func(r *raceview.Row) bool { return r.Side != 0 && cause != v.Test.Failure.Place }},
-		{"the test's last operation before it fails", func(r *raceview.Row) bool { return r.Operation.ByTest() }},
-		{"the last operation before the test fails", func(*raceview.Row) bool { return true }},
+		{"the cause of the finding", func(r *racefile.Row) bool { return r.Side != 0 && r.Stack()[0].String() == cause.String() }},
+		{"the request that its fault fails", func(r *racefile.Row) bool { return suite.IsError(r.Operation.Fault) }},
+		{"one of the operations that race", func(r *racefile.Row) bool { return r.Side != 0 && cause != v.Test.Failure.Place }},
+		{"the test's last operation before it fails", func(r *racefile.Row) bool { return r.Operation.ByTest() }},
+		{"the last operation before the test fails", func(*racefile.Row) bool { return true }},
 	} {
 		for _, r := range slices.Backward(v.Rows) {
 			if canStopAt(v, r) && choice.is(r) {
@@ -46,10 +46,10 @@ func causeOf(v *raceview.View, cause wire.StackLine) (_ *raceview.Row, why strin
 
 // rowAt returns the operation that Options.At names or, if that does not return to the suite's code, the next one that does.
 // Each test counts its own decision points, so a name is one of the last test.
-func rowAt(v *raceview.View, at string) (_ *raceview.Row, why string, _ error) {
+func rowAt(v *racefile.View, at string) (_ *racefile.Row, why string, _ error) {
 	all, rows := v.Unfolded(), v.Rows
 	if _, err := strconv.Atoi(at); err != nil {
-		rows = slices.DeleteFunc(slices.Clone(all), func(r *raceview.Row) bool { return r.Test != nil && r.Test != v.Test })
+		rows = slices.DeleteFunc(slices.Clone(all), func(r *racefile.Row) bool { return r.Test != nil && r.Test != v.Test })
 	}
 	var steps []engine.Step
 	for _, r := range rows {
@@ -68,7 +68,7 @@ func rowAt(v *raceview.View, at string) (_ *raceview.Row, why string, _ error) {
 	return nil, "", fmt.Errorf("--at: expected a step that a request or a read of your code follows, found none after %s: name an earlier one", rowText(v, rows[i]))
 }
 
-func rowText(v *raceview.View, r *raceview.Row) string {
+func rowText(v *racefile.View, r *racefile.Row) string {
 	if i := slices.Index(v.Rows, r); i >= 0 {
 		return fmt.Sprintf("step %d (%s)", i+1, r.Name())
 	}

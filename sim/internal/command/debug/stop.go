@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
@@ -68,7 +68,7 @@ func suggestion(name string, names []string) string {
 
 // A chooser selects one visit of a run.
 type chooser struct {
-	run    *simrun.Result
+	run    *run.Result
 	code   *codeMap
 	visits []visit
 }
@@ -90,7 +90,7 @@ func (c *chooser) name(step int) string {
 func (c *chooser) faults() (steps []int) {
 	for i := range c.run.Trace.Steps {
 		point := c.run.Trace.Steps[i].Point.String()
-		if slices.ContainsFunc(simrun.ExactSchedule(c.run), func(f story.Fault) bool { return f.Fault.Point == point }) {
+		if slices.ContainsFunc(run.ExactSchedule(c.run), func(f story.Fault) bool { return f.Fault.Point == point }) {
 			steps = append(steps, i)
 		}
 	}
@@ -119,8 +119,8 @@ var errNoReconcile = errors.New("expected a reconcile before the failure, found 
 
 // wrongReconcile returns the start of the reconcile that went wrong. reference is the run of the same
 // scenario without faults.
-func (c *chooser) wrongReconcile(reference *simrun.Result) (Stop, error) {
-	analyzer := rootcause.New(reference, nil)
+func (c *chooser) wrongReconcile(reference *run.Result) (Stop, error) {
+	analyzer := cause.New(reference, nil)
 	failed, t := analyzer.FirstFailed(c.run), c.run.Trace
 	if failed == nil {
 		return Stop{}, errors.New("expected the scenario's timeline to happen, found that it does not: vmreplay run says why; to stop in this run anyway, name a step with --at")
@@ -128,7 +128,7 @@ func (c *chooser) wrongReconcile(reference *simrun.Result) (Stop, error) {
 	if denied := slices.IndexFunc(t.Steps, func(s engine.Step) bool { return s.Denial != nil }); failed.Name == check.NoForbidden && denied >= 0 {
 		return c.making(denied, "which RBAC denies")
 	}
-	if rootcause.IsBuiltIn(failed.Name) {
+	if cause.IsBuiltIn(failed.Name) {
 		return c.lastBefore(failed)
 	}
 	d, differs := analyzer.Compare(c.run)
@@ -170,7 +170,7 @@ func (c *chooser) making(step int, what string) (Stop, error) {
 
 // omitting returns the start of the first reconcile that could make the omitted write, after the faults
 // of requests and processes. stack is the write's call stack in the reference run.
-func (c *chooser) omitting(d rootcause.Divergence, stack []string) (Stop, error) {
+func (c *chooser) omitting(d cause.Divergence, stack []string) (Stop, error) {
 	step := d.Step
 	for _, i := range c.faults() {
 		if s := &c.run.Trace.Steps[i]; c.isController(s) && s.Point.Verb != engine.VerbDeliver {
@@ -208,7 +208,7 @@ func (c *chooser) reacting(failed *check.Result) (Stop, error) {
 			stack = c.code.stack(s)
 		}
 	}
-	if i := slices.IndexFunc(steps[event:], func(s engine.Step) bool { return c.isController(&s) && rootcause.IsDelivery(&s) }); i >= 0 {
+	if i := slices.IndexFunc(steps[event:], func(s engine.Step) bool { return c.isController(&s) && cause.IsDelivery(&s) }); i >= 0 {
 		event += i
 	}
 	return c.around(event, stack, "the check "+failed.Name+" fails after the scenario's last event")

@@ -6,13 +6,12 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
-	"github.com/vmreplay/vmreplay/sim/internal/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/util/links"
-	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
+	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
+	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 // A scenarioCase is one of the scenarios of a pair. It implements effect.SharedCase.
@@ -26,8 +25,8 @@ func (c scenarioCase) Input() effect.CaseInput {
 	return effect.CaseInput{Source: effect.Scenario, Text: sc.Metadata.Name, Size: len(sc.Timeline) + len(sc.Schedule)}
 }
 
-func (c scenarioCase) Run(t *loop.T, of changed.Side, attempt uint64) *behaviour.Observation {
-	s := [2]*side{changed.Base: &c.base, changed.Head: &c.head}[of]
+func (c scenarioCase) Run(t *loop.T, of coverage.Side, attempt uint64) *behaviour.Observation {
+	s := [2]*side{coverage.Base: &c.base, coverage.Head: &c.head}[of]
 	one := &s.cases[c.index]
 	sc, err := s.adapt(one.Scenario)
 	if err != nil || t.Stopped() { // there is no run if the revision rejects the scenario
@@ -46,13 +45,13 @@ func (c scenarioCase) Run(t *loop.T, of changed.Side, attempt uint64) *behaviour
 func (scenarioCase) RecordBodies() {}
 
 // addToSheet compares the runs of a scenario. before is nil if the base rejects the scenario.
-func (c *comparison) addToSheet(t *loop.T, i int, before, after *simrun.Result) {
-	c.sheet.AddRun(changed.Head, after.Blocks)
+func (c *comparison) addToSheet(t *loop.T, i int, before, after *run.Result) {
+	c.sheet.AddRun(coverage.Head, after.Blocks)
 	if base, head := behaviour.Of(before), behaviour.Of(after); base != nil && head != nil {
 		c.sheet.Compare(t, scenarioCase{c.pair, i}, base, head)
 	}
 	code, sc := c.sheet.Code, c.head.cases[i].Scenario
-	file, _ := filepath.Rel(code.Modules[changed.Head], links.Resolve(workdir.Absolute(sc.Pos.File))) // both are absolute
+	file, _ := filepath.Rel(code.Modules[coverage.Head], userfile.Resolve(userfile.Absolute(sc.Pos.File))) // both are absolute
 	if file = filepath.ToSlash(file); !slices.Contains(code.Others, file) && !slices.Contains(code.Tests, file) {
 		return
 	}

@@ -11,16 +11,16 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign"
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/approach"
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/compare"
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
-	"github.com/vmreplay/vmreplay/sim/internal/command/diff/specs"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/diff"
+	"github.com/vmreplay/vmreplay/sim/internal/diff/approach"
+	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
+	"github.com/vmreplay/vmreplay/sim/internal/diff/specs"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -48,11 +48,11 @@ func (c *WorkingChange) ProjectScenarios() (files []string, _ error) {
 	if c.Tree == nil {
 		dir = cmp.Or(c.Dir, dir)
 	}
-	p, err := plan.Project(dir)
+	p, err := scenario.Project(dir)
 	if err != nil {
 		return nil, err
 	}
-	for _, path := range plan.ScenariosOf(p, cmp.Or(c.Dir, checkout.Repository(), dir)) {
+	for _, path := range scenario.ScenariosOf(p, cmp.Or(c.Dir, checkout.Repository(), dir)) {
 		if entries, err := os.ReadDir(path); err == nil && !slices.ContainsFunc(entries, isVisible) {
 			continue
 		}
@@ -64,7 +64,7 @@ func (c *WorkingChange) ProjectScenarios() (files []string, _ error) {
 			files = append(files, source.Path())
 		}
 	}
-	return append(files, plan.SavedFindings(p)...), nil
+	return append(files, scenario.SavedFindings(p)...), nil
 }
 
 func isVisible(e os.DirEntry) bool { return !strings.HasPrefix(e.Name(), ".") }
@@ -72,16 +72,16 @@ func isVisible(e os.DirEntry) bool { return !strings.HasPrefix(e.Name(), ".") }
 func nameOf(path string) string { return strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)) }
 
 // Run compares the revisions, with what the author has written first: the scenarios, the specs, and then generated cases.
-func (c *WorkingChange) Run(ctx context.Context, scenarios []string) (*compare.DiffResult, error) {
+func (c *WorkingChange) Run(ctx context.Context, scenarios []string) (*diff.DiffResult, error) {
 	if err := c.Cover.Check(); err != nil {
 		return nil, err
 	}
-	c.OnNotice(notice.Notice{Topic: notice.Base, Text: c.Base.String()})
+	c.OnNotice(render.Notice{Topic: render.Base, Text: c.Base.String()})
 	if err := c.open(ctx, c.Options); err != nil {
 		return nil, err
 	}
 	for _, gap := range c.files.Gaps() {
-		c.OnNotice(notice.Notice{Topic: notice.Missing, Text: gap})
+		c.OnNotice(render.Notice{Topic: render.Missing, Text: gap})
 	}
 	var written *comparison
 	var err error
@@ -97,7 +97,7 @@ func (c *WorkingChange) Run(ctx context.Context, scenarios []string) (*compare.D
 		return nil, err
 	}
 	defer approach.Explain(written.sheet)
-	var result *compare.DiffResult
+	var result *diff.DiffResult
 	if c.operator != nil && c.unusable == nil && ctx.Err() == nil {
 		result, c.unusable = c.operator.Search(written.sheet)
 	}
@@ -139,11 +139,11 @@ func (c *WorkingChange) compareSpecs(ctx context.Context, sheet *effect.Sheet) e
 
 // withoutOperator returns what scenarios and specs have shown of an operator that cannot be discovered or built, or the reason
 // if they have shown nothing.
-func (c *WorkingChange) withoutOperator(written *comparison, hasScenarios bool) (*compare.DiffResult, error) {
+func (c *WorkingChange) withoutOperator(written *comparison, hasScenarios bool) (*diff.DiffResult, error) {
 	if shown := written.sheet.Report(); len(written.Reports)+len(shown.Tests)+len(shown.Examples)+shown.Lines.Ran == 0 {
 		return nil, c.unusable
 	}
-	result := compare.Unsearched(written.sheet, c.Base)
+	result := diff.Unsearched(written.sheet, c.Base)
 	gap := effect.Gap{Text: "the search could not run"}
 	if c.operator == nil && c.Tree == nil && !hasScenarios { // a library of controllers has specs, but no main function
 		gap.Details = strings.Split(c.unusable.Error(), "\n")

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -38,9 +38,9 @@ var explanations = map[outcome]string{
 }
 
 // judge returns the outcome of a scenario's runs on the base and on the working tree. It ignores the scenario's verdicts.
-func judge(base, head *simrun.Result) outcome {
+func judge(base, head *run.Result) outcome {
 	switch {
-	case base.Status != simrun.Judged || head.Status != simrun.Judged:
+	case base.Status != run.Judged || head.Status != run.Judged:
 		return noVerdict
 	case base.Red() && head.Red():
 		return redOnBoth
@@ -58,8 +58,8 @@ func judge(base, head *simrun.Result) outcome {
 
 // failsToStart reports whether a process has not begun its work on the base. The run on the working tree shows whether that
 // work includes a watch.
-func failsToStart(c *story.Controller, base, head *simrun.Result) bool {
-	watches := func(r *simrun.Result, processes ...string) bool {
+func failsToStart(c *story.Controller, base, head *run.Result) bool {
+	watches := func(r *run.Result, processes ...string) bool {
 		return slices.ContainsFunc(r.Trace.Steps, func(s engine.Step) bool {
 			return s.Point.Verb == "watch" && slices.Contains(processes, s.Point.Process)
 		})
@@ -69,7 +69,7 @@ func failsToStart(c *story.Controller, base, head *simrun.Result) bool {
 		return true
 	}
 	sendsAny := slices.ContainsFunc(base.Trace.Steps, func(s engine.Step) bool { return s.Point.Process == c.Name && s.Point.Verb != engine.VerbStart })
-	return slices.ContainsFunc(base.Exits, func(e simrun.Exit) bool {
+	return slices.ContainsFunc(base.Exits, func(e run.Exit) bool {
 		// A panic after the first request may be the reaction to an initial object.
 		givesUpEarly := e.Stack == "" && len(base.Story.Timeline) > 0 && (len(base.Events) == 0 || e.At < base.Trace.Steps[min(base.Events[0].Step, len(base.Trace.Steps)-1)].At)
 		return e.Process == c.Name && (givesUpEarly || !sendsAny)
@@ -78,13 +78,13 @@ func failsToStart(c *story.Controller, base, head *simrun.Result) bool {
 
 // sawViolation reports whether a check has failed on the base for what the operator did. If the scenario has not run as it
 // is written, a missing result shows nothing, and only a crash or a wrong request counts.
-func sawViolation(base, head *simrun.Result) bool {
+func sawViolation(base, head *run.Result) bool {
 	ofSetup := func(name string) bool {
 		return slices.Contains([]string{check.ScheduleApplies, check.TimelineHappens, check.InformersApply, check.Unserved}, name)
 	}
-	rejectedOnlyOnBase := func(e simrun.DoneEvent) bool {
-		return e.Failed && !slices.ContainsFunc(base.Events, func(o simrun.DoneEvent) bool { return o.Index == e.Index && !o.Failed }) &&
-			slices.ContainsFunc(head.Events, func(o simrun.DoneEvent) bool { return o.Index == e.Index && !o.Failed })
+	rejectedOnlyOnBase := func(e run.DoneEvent) bool {
+		return e.Failed && !slices.ContainsFunc(base.Events, func(o run.DoneEvent) bool { return o.Index == e.Index && !o.Failed }) &&
+			slices.ContainsFunc(head.Events, func(o run.DoneEvent) bool { return o.Index == e.Index && !o.Failed })
 	}
 	asWritten := !slices.ContainsFunc(base.Failed(), ofSetup) && !slices.ContainsFunc(base.Events, rejectedOnlyOnBase)
 	return slices.ContainsFunc(base.Checks, func(c check.Result) bool {

@@ -5,43 +5,43 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // runWith returns a run in which the operator watches, an event happens after 30 s, and some checks fail.
-func runWith(failed ...check.Result) *simrun.Result {
+func runWith(failed ...check.Result) *run.Result {
 	sc := &story.Scenario{Controllers: []story.Controller{{Name: "operator"}}, Timeline: make([]story.Event, 1)}
 	steps := []engine.Step{{Point: engine.Point{Process: "operator", Verb: "watch"}}, {Point: engine.Point{Process: engine.User}, At: 30 * time.Second}}
-	return &simrun.Result{Story: simrun.NewStory(sc, nil, nil), Trace: &engine.Trace{Steps: steps}, Events: []simrun.DoneEvent{{Step: 1}}, Checks: failed}
+	return &run.Result{Story: run.NewStory(sc, nil, nil), Trace: &engine.Trace{Steps: steps}, Events: []run.DoneEvent{{Step: 1}}, Checks: failed}
 }
 
 func TestOnlyAViolationOnTheBaseProvesAFix(t *testing.T) {
 	ready, noFault := check.Result{Name: "ready"}, check.Result{Name: check.ScheduleApplies}
-	red := func(change func(*simrun.Result)) *simrun.Result {
+	red := func(change func(*run.Result)) *run.Result {
 		r := runWith(ready)
 		change(r)
 		return r
 	}
-	exit := func(at time.Duration) *simrun.Result {
-		return red(func(r *simrun.Result) { r.Exits = []simrun.Exit{{Process: "operator", At: at}} })
+	exit := func(at time.Duration) *run.Result {
+		return red(func(r *run.Result) { r.Exits = []run.Exit{{Process: "operator", At: at}} })
 	}
 	for name, c := range map[string]struct {
-		base *simrun.Result
+		base *run.Result
 		want outcome
 	}{
 		"a failed check":                 {runWith(ready), proven},
 		"an exit after the event":        {exit(time.Minute), proven},
 		"a wrong write without a fault":  {runWith(noFault, check.Result{Name: "once", After: engine.Point{Verb: "create"}}), proven},
 		"an exit before the event":       {exit(time.Second), notStarted},
-		"no watch":                       {red(func(r *simrun.Result) { r.Trace.Steps[0].Point.Verb = "get" }), notStarted},
+		"no watch":                       {red(func(r *run.Result) { r.Trace.Steps[0].Point.Verb = "get" }), notStarted},
 		"a missing fault":                {runWith(noFault), notExercised},
 		"a timeout without the fault":    {runWith(noFault, ready), notExercised},
 		"a trigger that never came true": {runWith(check.Result{Name: "ready", Vacuous: true}), notExercised},
-		"a rejected event":               {red(func(r *simrun.Result) { r.Events[0].Failed = true }), notExercised},
+		"a rejected event":               {red(func(r *run.Result) { r.Events[0].Failed = true }), notExercised},
 		"a field that the base lacks":    {runWith(check.Result{Name: check.ExpressionsFitSchemas}), notExercised},
-		"a hang":                         {red(func(r *simrun.Result) { r.Status = simrun.Hung }), noVerdict},
+		"a hang":                         {red(func(r *run.Result) { r.Status = run.Hung }), noVerdict},
 	} {
 		if got := judge(c.base, runWith()); got != c.want {
 			t.Errorf("%s: want %s, got %s", name, c.want, got)

@@ -9,12 +9,11 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
-	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
-	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -38,7 +37,7 @@ func (c *WorkingChange) openPair(ctx context.Context, args []string) (*pair, err
 	c.closers = append(c.closers, p.close)
 	if c.Tree != nil { // both revisions get the same binding
 		p.head.selection, p.base.selection = c.Search.Selection, c.Search.Selection
-		p.base.selection.Trees.Folder = p.files.Path(workdir.Absolute(c.Tree.Tree.Dir))
+		p.base.selection.Trees.Folder = p.files.Path(userfile.Absolute(c.Tree.Tree.Dir))
 	} else if err := p.selectOperator(c); err != nil {
 		return nil, err
 	}
@@ -57,7 +56,7 @@ func (p *pair) selectOperator(c *WorkingChange) error {
 	s := head.Scratch.Selection()
 	s.CRDs, s.Deprecations = c.Search.Selection.CRDs, c.Search.Selection.Deprecations
 	if len(s.CRDs)+len(head.Subject.Project.CRDs) == 0 && len(head.Subject.Operator.CRDs) > 0 {
-		s.CRDs = []string{filepath.Join(head.Scratch.Dir, workload.CRDFile)}
+		s.CRDs = []string{filepath.Join(head.Scratch.Dir, history.CRDFile)}
 	}
 	p.head.selection, p.base.selection = s, s
 	p.base.selection.Trees = base.Scratch.Selection().Trees
@@ -95,7 +94,7 @@ func (p *pair) build(ctx context.Context, c *WorkingChange, args []string) error
 		}
 	}
 	for _, sc := range loaded {
-		if !slices.ContainsFunc(p.head.cases, func(k plan.PlannedRun) bool { return k.Scenario.Pos.File == sc.Pos.File }) {
+		if !slices.ContainsFunc(p.head.cases, func(k scenario.PlannedRun) bool { return k.Scenario.Pos.File == sc.Pos.File }) {
 			p.leftOut = append(p.leftOut, sc.Pos.File)
 		}
 	}
@@ -104,13 +103,13 @@ func (p *pair) build(ctx context.Context, c *WorkingChange, args []string) error
 
 // applies reports whether a scenario can run the discovered operator. Other arguments may change the behaviour that init
 // has recorded.
-func (p *pair) applies(sc *simrun.Story) bool {
+func (p *pair) applies(sc *run.Story) bool {
 	if p.head.operator == nil {
 		return true
 	}
 	subject := p.head.operator.Subject
-	origin, _ := generated.AuthorOf(sc.Pos.File) // the file has just been read
-	return subject.RunsOperator(sc) && (origin != generated.Generated || len(subject.Choice.Args) == 0)
+	origin, _ := userfile.AuthorOf(sc.Pos.File) // the file has just been read
+	return subject.RunsOperator(sc) && (origin != userfile.Generated || len(subject.Choice.Args) == 0)
 }
 
 func (p *pair) plan(s *side, paths []string) error {
@@ -119,7 +118,7 @@ func (p *pair) plan(s *side, paths []string) error {
 		return err
 	}
 	p.closers = append(p.closers, planned.Close)
-	s.cases = slices.DeleteFunc(planned.Cases, func(c plan.PlannedRun) bool { return c.Runner == nil })
+	s.cases = slices.DeleteFunc(planned.Cases, func(c scenario.PlannedRun) bool { return c.Runner == nil })
 	return nil
 }
 
@@ -162,11 +161,11 @@ func (p *pair) packFile(c *WorkingChange, name string) (string, error) {
 	if len(names) == 0 {
 		return name, nil // it may be the folder of the built-in scenarios
 	}
-	return "", plan.Unknown("expected a file, a folder or a name", "scenario", name, names)
+	return "", scenario.Unknown("expected a file, a folder or a name", "scenario", name, names)
 }
 
 // path returns the argument by which other commands find the scenario of a case.
-func (p *pair) path(c *plan.PlannedRun) string {
+func (p *pair) path(c *scenario.PlannedRun) string {
 	if name, ofPack := p.packNames[c.Scenario.Pos.File]; ofPack {
 		return name
 	}
@@ -174,7 +173,7 @@ func (p *pair) path(c *plan.PlannedRun) string {
 }
 
 // showCommand returns the command that prints the run of a case on the working tree.
-func (p *pair) showCommand(c *plan.PlannedRun) string {
+func (p *pair) showCommand(c *scenario.PlannedRun) string {
 	command := "vmreplay show " + report.Quote(p.path(c))
 	if p.head.operator == nil { // otherwise the flags name temporary files
 		command += " --variant " + c.Variant + c.Flags

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
@@ -109,9 +109,9 @@ func (p *Proof) add(t ScenarioPair, run page.Run) {
 	p.Scenarios, p.Runs = append(p.Scenarios, t), append(p.Runs, run)
 }
 
-func (p *pair) failures(r *simrun.Result) []FailedScenario {
+func (p *pair) failures(r *run.Result) []FailedScenario {
 	all := []FailedScenario{}
-	if r.Status != simrun.Judged {
+	if r.Status != run.Judged {
 		return append(all, FailedScenario{string(r.Status), p.files.Relative(r.Detail)})
 	}
 	for _, c := range r.Checks {

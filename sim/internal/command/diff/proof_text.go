@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -13,9 +13,9 @@ import (
 const maxFailureLines = 4
 
 // WriteText writes the proof for a terminal.
-func (p *Proof) WriteText(w io.Writer, l finding.Layout) error {
+func (p *Proof) WriteText(w io.Writer, l render.Layout) error {
 	var b strings.Builder
-	for _, s := range append(p.sections(), finding.Section{Label: "done", Text: p.headline()}) {
+	for _, s := range append(p.sections(), render.Section{Label: "done", Text: p.headline()}) {
 		b.WriteString(report.Fit(s.String(), l.Width))
 	}
 	_, err := io.WriteString(w, b.String())
@@ -43,18 +43,18 @@ func (p *Proof) headline() string {
 	if p.Proven {
 		verdict = "the fix is proven"
 	}
-	text := fmt.Sprintf("%s: %d of %s saw the bug on the base and passed here", verdict, n, finding.Plural(len(p.Scenarios), "scenario"))
+	text := fmt.Sprintf("%s: %d of %s saw the bug on the base and passed here", verdict, n, render.Plural(len(p.Scenarios), "scenario"))
 	if p.warnings > 0 {
-		text += "; " + finding.Plural(p.warnings, "warning") + ", on which run --strict fails"
+		text += "; " + render.Plural(p.warnings, "warning") + ", on which run --strict fails"
 	}
 	return text
 }
 
-func (p *Proof) sections() []finding.Section {
+func (p *Proof) sections() []render.Section {
 	all := baseSections(p.baseName, p.gaps)
 	for i := range p.Scenarios {
 		t := &p.Scenarios[i]
-		s := finding.Section{Label: "proven", Text: t.Scenario + ": " + t.Message}
+		s := render.Section{Label: "proven", Text: t.Scenario + ": " + t.Message}
 		s.Details = append(append(brief("on the base", t.OnBase), brief("here", t.Here)...), t.Remarks...)
 		if t.Outcome != proven {
 			s.Label = "no proof"
@@ -71,10 +71,10 @@ func (p *Proof) sections() []finding.Section {
 }
 
 // baseSections name the base, and what its copy lacks.
-func baseSections(name string, gaps []string) []finding.Section {
-	all := []finding.Section{{Label: "base", Text: name}}
+func baseSections(name string, gaps []string) []render.Section {
+	all := []render.Section{{Label: "base", Text: name}}
 	for _, gap := range gaps {
-		all = append(all, finding.Section{Label: "missing", Text: gap})
+		all = append(all, render.Section{Label: "missing", Text: gap})
 	}
 	return all
 }

@@ -6,21 +6,20 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/compare"
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/changed"
+	"github.com/vmreplay/vmreplay/sim/internal/diff"
+	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
-	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
-	"github.com/vmreplay/vmreplay/sim/internal/util/links"
-	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 // revisions holds what all parts of a command share: the one copy of the base, and the operator of each revision.
 type revisions struct {
 	files *revision.Copy
 	// operator is nil if the user has described the tree, or if the working tree has no operator that discovery can find.
-	operator *compare.Operators
+	operator *diff.Operators
 	// unusable says why the operator of some revision cannot be discovered or built. Specs can still run then.
 	unusable error
 	closers  []func()
@@ -35,7 +34,7 @@ func (c *WorkingChange) open(ctx context.Context, o *pipeline.Options) (err erro
 	if c.Tree != nil {
 		return nil
 	}
-	if c.operator, c.unusable = compare.Open(ctx, o); c.unusable == nil {
+	if c.operator, c.unusable = diff.Open(ctx, o); c.unusable == nil {
 		c.closers, c.unusable = append(c.closers, c.operator.Close), c.operator.OpenBase(c.files)
 	} else if len(o.ChoiceArgs()) > 0 { // one of the user's flags may be wrong
 		return c.unusable
@@ -69,12 +68,12 @@ func (c *WorkingChange) newSheet(ctx context.Context) (*effect.Sheet, error) {
 	} else if c.operator != nil {
 		dir = c.operator.Head.Subject.Module()
 	}
-	dir = links.Resolve(workdir.Absolute(dir)) // git has resolved the links in the paths of the changed files
+	dir = userfile.Resolve(userfile.Absolute(dir)) // git has resolved the links in the paths of the changed files
 	module := source.ModuleOf(dir)
 	if module == "" && c.unusable != nil {
 		return nil, c.unusable
 	}
-	code, err := changed.Read(ctx, c.files, cmp.Or(module, dir))
+	code, err := coverage.Read(ctx, c.files, cmp.Or(module, dir))
 	if err != nil {
 		return nil, err
 	}

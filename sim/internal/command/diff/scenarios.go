@@ -6,20 +6,20 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/approach"
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/compare"
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/effect"
-	"github.com/vmreplay/vmreplay/sim/internal/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/explore/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/diff"
+	"github.com/vmreplay/vmreplay/sim/internal/diff/approach"
+	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
-	"github.com/vmreplay/vmreplay/sim/internal/findings"
-	"github.com/vmreplay/vmreplay/sim/internal/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/workload/behaviour"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -42,7 +42,7 @@ type comparison struct {
 }
 
 // RunScenarios runs the scenarios in paths on both revisions, without a search.
-func (c *WorkingChange) RunScenarios(ctx context.Context, paths []string) (*compare.DiffResult, error) {
+func (c *WorkingChange) RunScenarios(ctx context.Context, paths []string) (*diff.DiffResult, error) {
 	if err := c.openQuietly(ctx); err != nil {
 		return nil, err
 	}
@@ -55,7 +55,7 @@ func (c *WorkingChange) RunScenarios(ctx context.Context, paths []string) (*comp
 	}
 	approach.Explain(written.sheet)
 	r := written.alone()
-	r.Summary.Sections = append(finding.WithRole(finding.Outcome, baseSections(c.Base.String(), c.files.Gaps())), r.Summary.Sections...)
+	r.Summary.Sections = append(render.WithRole(render.Outcome, baseSections(c.Base.String(), c.files.Gaps())), r.Summary.Sections...)
 	return r, nil
 }
 
@@ -81,27 +81,27 @@ func (c *comparison) run(ctx context.Context, paths []string) error {
 func (c *comparison) compare(t *loop.T, i int) error {
 	seed, of := c.change.Search.Seed, &c.head.cases[i]
 	after, err := c.head.run(i, seed)
-	if err != nil || after.Status == simrun.Aborted {
+	if err != nil || after.Status == run.Aborted {
 		return err
 	}
 	before, _ := c.base.run(i, seed) // the scenario of a new feature need not fit the base
 	allowEitherSchema(before, after)
 	c.addToSheet(t, i, before, after)
 	c.warnings = append(c.warnings, replay.WarningsOf(after)...)
-	baseIsJudged := before != nil && before.Status == simrun.Judged
+	baseIsJudged := before != nil && before.Status == run.Judged
 	name := of.Scenario.Metadata.Name
 	about := explore.SingleRun(name, c.path(of), of.Variant, seed)
-	about.Findings = []findings.Finding{}
+	about.Findings = []finding.Finding{}
 	c.Reports = append(c.Reports, about)
 
 	failed := slices.DeleteFunc(slices.Clone(after.Checks), func(k check.Result) bool { return k.OK })
 	broken := slices.IndexFunc(failed, func(k check.Result) bool { return baseIsJudged && !slices.Contains(before.Failed(), k.Name) })
 	unexpected := slices.IndexFunc(failed, func(k check.Result) bool { return !slices.Contains(after.Story.Expected(of.Variant), k.Name) })
 	switch {
-	case after.Status != simrun.Judged:
-		about.NoVerdict = append(about.NoVerdict, findings.NoVerdict{Status: string(after.Status), Detail: after.Detail, Schedule: fault.Schedule{}})
-	case c.change.Tree != nil && before != nil && !baseIsJudged && before.Status != simrun.Aborted: // nothing else compares the revisions
-		about.NoVerdict = append(about.NoVerdict, findings.NoVerdict{Status: string(before.Status), Detail: before.Detail, Schedule: fault.Schedule{}})
+	case after.Status != run.Judged:
+		about.NoVerdict = append(about.NoVerdict, finding.NoVerdict{Status: string(after.Status), Detail: after.Detail, Schedule: fault.Schedule{}})
+	case c.change.Tree != nil && before != nil && !baseIsJudged && before.Status != run.Aborted: // nothing else compares the revisions
+		about.NoVerdict = append(about.NoVerdict, finding.NoVerdict{Status: string(before.Status), Detail: before.Detail, Schedule: fault.Schedule{}})
 	case broken >= 0:
 		c.report(about, of, after, &failed[broken], "The change breaks "+name)
 	case after.Red():
@@ -121,15 +121,15 @@ func (c *comparison) compare(t *loop.T, i int) error {
 }
 
 // report records a check that fails on the working tree. Its rank does not matter, because the project has chosen the check.
-func (c *comparison) report(about *findings.Report, of *plan.PlannedRun, r *simrun.Result, failed *check.Result, title string) {
-	cause := rootcause.Cause{Check: failed.Name, Why: about.Scenario}
-	f := findings.New(&findings.Evidence{
+func (c *comparison) report(about *finding.Report, of *scenario.PlannedRun, r *run.Result, failed *check.Result, title string) {
+	cause := cause.Cause{Check: failed.Name, Why: about.Scenario}
+	f := finding.New(&finding.Evidence{
 		Run: r, Check: failed, Trigger: []string{"the scenario runs as it is written"}, Replay: c.showCommand(of),
-		Stated: &findings.Statement{ID: cause.ID(), Cause: cause, Account: finding.Account{Title: title + ": " + failed.Name + " fails"}},
+		Stated: &finding.Statement{ID: cause.ID(), Cause: cause, Account: render.Account{Title: title + ": " + failed.Name + " fails"}},
 	})
 	session := *c.change.Search
 	session.FailOn = consequence.Unknown
-	set := findings.Set{Baseline: session.Options.Baseline}
+	set := finding.Set{Baseline: session.Options.Baseline}
 	group, _ := set.Add(about, f, about.Scenario)
 	if id, original, isSaved := ids.SavedAs(about.Scenario); isSaved { // the baseline knows the finding by that ID
 		set.Attribute(group, original, id)
@@ -145,25 +145,25 @@ func (c *comparison) report(about *findings.Report, of *plan.PlannedRun, r *simr
 }
 
 // alone returns the result of a command that searches nothing.
-func (c *comparison) alone() *compare.DiffResult {
-	r := compare.Unsearched(c.sheet, c.change.Base)
+func (c *comparison) alone() *diff.DiffResult {
+	r := diff.Unsearched(c.sheet, c.change.Base)
 	if len(c.Reports) > 0 {
-		r.Summary.Nothing = "the change fixes " + finding.Plural(len(c.fixed), "scenario") + " and breaks none"
+		r.Summary.Nothing = "the change fixes " + render.Plural(len(c.fixed), "scenario") + " and breaks none"
 	}
 	c.addTo(r)
 	return r
 }
 
 // addTo adds the outcomes of the scenarios to a result, and announces their findings.
-func (c *comparison) addTo(r *compare.DiffResult) {
+func (c *comparison) addTo(r *diff.DiffResult) {
 	if len(c.Reports)+len(c.leftOut) == 0 {
 		return
 	}
 	r.Reports, r.Runs = append(r.Reports, c.Reports...), slices.Concat(c.Runs, r.Runs)
 	r.Fixed = append(r.Fixed, c.Fixed...)
-	s, all := r.Summary, findings.Summarize(r.Reports)
+	s, all := r.Summary, finding.Summarize(r.Reports)
 	for i := range all.Findings {
-		if f := &all.Findings[i]; f.Fails() && !slices.ContainsFunc(s.Findings, func(shown finding.Description) bool { return shown.ID == f.ID }) {
+		if f := &all.Findings[i]; f.Fails() && !slices.ContainsFunc(s.Findings, func(shown render.Description) bool { return shown.ID == f.ID }) {
 			c.change.OnFinding(f.Render(c.change.Search.Layout))
 		}
 	}
@@ -171,30 +171,30 @@ func (c *comparison) addTo(r *compare.DiffResult) {
 	s.Sections = append(s.Sections, c.sections()...)
 	if c.unaccepted > 0 {
 		r.Shortfall = replay.Failed
-		s.Remarks = slices.Insert(s.Remarks, 0, fmt.Sprintf("%d of the project's %s failed", c.unaccepted, finding.Plural(len(c.Reports), "scenario")))
+		s.Remarks = slices.Insert(s.Remarks, 0, fmt.Sprintf("%d of the project's %s failed", c.unaccepted, render.Plural(len(c.Reports), "scenario")))
 		s.Next = slices.Insert(s.Next, 0, "make the failing scenarios pass; if the new behaviour is intended, edit them, or run vmreplay init for those that it recorded")
 	}
 	if len(c.warnings) > 0 {
-		s.Remarks = append(s.Remarks, "the scenarios have "+finding.Plural(len(c.warnings), "warning"))
+		s.Remarks = append(s.Remarks, "the scenarios have "+render.Plural(len(c.warnings), "warning"))
 	}
 	if len(c.leftOut) > 0 {
-		s.Remarks = append(s.Remarks, finding.Plural(len(c.leftOut), "scenario")+" did not run")
+		s.Remarks = append(s.Remarks, render.Plural(len(c.leftOut), "scenario")+" did not run")
 	}
 }
 
-func (c *comparison) sections() (all []finding.Section) {
+func (c *comparison) sections() (all []render.Section) {
 	add := func(label, text string, names []string) {
 		if len(names) > 0 {
-			all = append(all, finding.Section{Label: label, Text: finding.Plural(len(names), "scenario") + text, Details: names, Listing: "text"})
+			all = append(all, render.Section{Label: label, Text: render.Plural(len(names), "scenario") + text, Details: names, Listing: "text"})
 		}
 	}
 	add("fixed", ", with the checks that failed on the base", c.fixed)
 	add("failing", " on both revisions", c.failing)
 	add("passing", " here, without a verdict on the base", c.unjudged)
-	add(finding.LabelNotRun, " of another program, or recorded with other arguments", c.leftOut)
+	add(render.LabelNotRun, " of another program, or recorded with other arguments", c.leftOut)
 	if len(c.warnings) > 0 {
-		all = append(all, finding.Section{Label: "untested", Text: "vmreplay run --strict fails on these warnings", Details: c.warnings, Listing: "text"})
+		all = append(all, render.Section{Label: "untested", Text: "vmreplay run --strict fails on these warnings", Details: c.warnings, Listing: "text"})
 	}
-	all = append(all, finding.Section{Label: "passing", Text: finding.Plural(len(c.passing), "scenario") + " on both revisions"})
-	return finding.WithRole(finding.Outcome, all)
+	all = append(all, render.Section{Label: "passing", Text: render.Plural(len(c.passing), "scenario") + " on both revisions"})
+	return render.WithRole(render.Outcome, all)
 }

@@ -7,15 +7,15 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/subject/prepare"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 )
 
 // writeSetups gets the operator of each revision running, if some scenario in paths has given.operator.
 func (p *pair) writeSetups(ctx context.Context, c *WorkingChange, paths []string) error {
-	kinds, needed := plan.OperatorKinds(paths)
+	kinds, needed := scenario.OperatorKinds(paths)
 	if !needed {
 		return nil
 	}
@@ -37,8 +37,8 @@ func (p *pair) writeSetups(ctx context.Context, c *WorkingChange, paths []string
 		o.Choice = p.base.operator.Options.Choice
 	}
 	if head.HasStoredChoices() { // the guesses are part of the test, so both revisions get the same ones
-		guesses := filepath.Join(o.Dir, prepare.GuessesFile)
-		if err := errors.Join(os.RemoveAll(guesses), prepare.CopyFile(head.GuessesPath(), guesses)); err != nil {
+		guesses := filepath.Join(o.Dir, setup.GuessesFile)
+		if err := errors.Join(os.RemoveAll(guesses), setup.CopyFile(head.GuessesPath(), guesses)); err != nil {
 			return err
 		}
 	}
@@ -48,14 +48,14 @@ func (p *pair) writeSetups(ctx context.Context, c *WorkingChange, paths []string
 	for _, s := range []*side{&p.head, &p.base} {
 		// Both sides plan with the working tree's setups, so that a scenario which the base rejects does not stop the others.
 		if s.selection.Setups = p.head.setups; s.operator != nil {
-			s.selection.Trees.File = filepath.Join(s.setups, prepare.TreesFile)
+			s.selection.Trees.File = filepath.Join(s.setups, setup.TreesFile)
 		}
 	}
 	return nil
 }
 
 // withOwnSetups returns a scenario that has given.operator with the CRDs, the installation and the samples of this revision.
-func (s *side) withOwnSetups(loaded *simrun.Story) (*simrun.Story, error) {
+func (s *side) withOwnSetups(loaded *run.Story) (*run.Story, error) {
 	if s.setups == s.selection.Setups {
 		return loaded, nil
 	}

@@ -11,16 +11,15 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/plan"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
-	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
-	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
-	"github.com/vmreplay/vmreplay/sim/internal/workload"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -28,8 +27,8 @@ import (
 // working tree, so that both revisions get the same test. The program, the CRDs and the installation are the side's own.
 type side struct {
 	session   *explore.Session
-	selection plan.Selection
-	cases     []plan.PlannedRun
+	selection scenario.Selection
+	cases     []scenario.PlannedRun
 	// files is nil for the working tree.
 	files *revision.Copy
 	// setups is the folder in which this revision is prepared for given.operator, or "".
@@ -46,7 +45,7 @@ type side struct {
 }
 
 // run runs the scenario with the index i on this revision. An error means that the scenario does not fit the revision.
-func (s *side) run(i int, seed uint64) (*simrun.Result, error) {
+func (s *side) run(i int, seed uint64) (*run.Result, error) {
 	c := &s.cases[i]
 	sc, err := s.adapt(c.Scenario)
 	if err != nil && s.files != nil {
@@ -70,8 +69,8 @@ func (s *side) install(own, other *pipeline.Pipeline) error {
 		return nil
 	}
 	dir := filepath.Join(own.Scratch.Dir, "changed")
-	s.changedCRDs = []string{filepath.Join(dir, workload.CRDFile)}
-	return workload.WriteCRDs(dir, crds)
+	s.changedCRDs = []string{filepath.Join(dir, history.CRDFile)}
+	return history.WriteCRDs(dir, crds)
 }
 
 func without(all, others []discover.RepositoryObject) []discover.RepositoryObject {
@@ -81,7 +80,7 @@ func without(all, others []discover.RepositoryObject) []discover.RepositoryObjec
 }
 
 // adapt compiles a scenario of the working tree with the CRDs and the installation of this revision.
-func (s *side) adapt(loaded *simrun.Story) (_ *simrun.Story, err error) {
+func (s *side) adapt(loaded *run.Story) (_ *run.Story, err error) {
 	if loaded.Expanded != nil {
 		return s.withOwnSetups(loaded)
 	}
@@ -100,7 +99,7 @@ func (s *side) adapt(loaded *simrun.Story) (_ *simrun.Story, err error) {
 	sc := *loaded.Scenario
 	sc.Given.Objects = s.objects(&sc)
 	adapted, err := m.Compile(&sc)
-	if origin, _ := generated.AuthorOf(sc.Pos.File); err == nil && s.operator != nil && (origin == generated.Generated || ids.IsSaved(sc.Metadata.Name)) {
+	if origin, _ := userfile.AuthorOf(sc.Pos.File); err == nil && s.operator != nil && (origin == userfile.Generated || ids.IsSaved(sc.Metadata.Name)) {
 		s.operator.Subject.UseCurrentRoles(adapted)
 	}
 	return adapted, err
@@ -112,7 +111,7 @@ func (s *side) counterparts(paths []string) (all []string) {
 		return nil
 	}
 	for _, path := range paths {
-		own := s.files.Path(workdir.Absolute(path))
+		own := s.files.Path(userfile.Absolute(path))
 		if _, err := os.Stat(own); err != nil || slices.Contains(all, own) {
 			continue
 		}

@@ -8,12 +8,10 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/vmreplay/vmreplay/sim/internal/campaign/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/notice"
-	"github.com/vmreplay/vmreplay/sim/internal/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/fakes/propose"
-	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 // Run writes a fake of each function that names lists. Without names, it runs the samples, and chooses the functions
@@ -28,7 +26,7 @@ func Run(ctx context.Context, o *pipeline.Options, names []string) error {
 		return err
 	}
 	defer p.Close()
-	var calls []propose.UnansweredCall
+	var calls []UnansweredCall
 	if len(names) == 0 {
 		err := p.DoAll(func(t *loop.T) {
 			var err error
@@ -39,7 +37,7 @@ func Run(ctx context.Context, o *pipeline.Options, names []string) error {
 			return err
 		}
 		if len(calls) == 0 {
-			p.Log.Notify(notice.Done, "the samples leave no call unanswered; to replace a function anyway, name it with --function")
+			p.Log.Notify(render.Done, "the samples leave no call unanswered; to replace a function anyway, name it with --function")
 			return nil
 		}
 	}
@@ -56,13 +54,13 @@ func Run(ctx context.Context, o *pipeline.Options, names []string) error {
 		announce(p.Log, change)
 	}
 	if err == nil {
-		p.Log.Notify(notice.Next, "make the fakes answer as the application would, then run vmreplay try; see docs/guides/fake-functions.md")
+		p.Log.Notify(render.Next, "make the fakes answer as the application would, then run vmreplay try; see docs/guides/fakes.md#faking-functions")
 	}
 	return err
 }
 
 // unansweredCalls prepares each sample, and runs it once more without the replies that preparation has guessed.
-func unansweredCalls(t *loop.T, p *pipeline.Pipeline) (calls []propose.UnansweredCall, _ error) {
+func unansweredCalls(t *loop.T, p *pipeline.Pipeline) (calls []UnansweredCall, _ error) {
 	operator := p.Subject.Operator
 	for i := range operator.Samples {
 		if _, err := p.Chooser.ChooseSample(t, &operator.Samples[i]); err != nil {
@@ -80,29 +78,29 @@ func unansweredCalls(t *loop.T, p *pipeline.Pipeline) (calls []propose.Unanswere
 		if r != nil && r.Detail != "" {
 			return nil, fmt.Errorf("%s: %s", sc.Name, r.Detail)
 		} else if r != nil {
-			calls = append(calls, propose.Unanswered(r.Trace, r.Advice)...)
+			calls = append(calls, Unanswered(r.Trace, r.Advice)...)
 		}
 	}
 	if len(p.Subject.Creations()) == 0 {
 		return nil, errors.New("expected a sample that runs, found none: name the functions to replace with --function")
 	}
-	return propose.Blocking(calls, p.Subject.Code().Report(nil, nil).Files), p.Scope.Context().Err()
+	return Blocking(calls, p.Subject.Code().Report(nil, nil).Files), p.Scope.Context().Err()
 }
 
 // loadOperator type-checks the operator and its companions.
-func loadOperator(ctx context.Context, p *pipeline.Pipeline) (*propose.TypedModule, error) {
+func loadOperator(ctx context.Context, p *pipeline.Pipeline) (*TypedModule, error) {
 	var folders []string
 	programs := p.Subject.Programs("")
 	for _, program := range programs {
 		folders = append(folders, filepath.Join(p.Subject.Operator.Dir, program.Package))
 	}
-	return propose.Load(ctx, p.Subject.Module(), programs[0].Flags, folders...)
+	return Load(ctx, p.Subject.Module(), programs[0].Flags, folders...)
 }
 
-func choose(program *propose.TypedModule, names []string, calls []propose.UnansweredCall, log *notice.Log) ([]*propose.Fakeable, error) {
+func choose(program *TypedModule, names []string, calls []UnansweredCall, log *render.Log) ([]*Fakeable, error) {
 	functions, left := program.Choose(calls)
 	for _, why := range left {
-		log.Notify(notice.Skipped, why)
+		log.Notify(render.Skipped, why)
 	}
 	for _, name := range names {
 		f, err := program.Named(name)
@@ -117,16 +115,16 @@ func choose(program *propose.TypedModule, names []string, calls []propose.Unansw
 	return functions, nil
 }
 
-func announce(log *notice.Log, change propose.FileUpdate) {
-	path := workdir.Relative(change.Path)
+func announce(log *render.Log, change FileUpdate) {
+	path := userfile.Relative(change.Path)
 	var added []string
 	for _, f := range change.Added {
 		added = append(added, fmt.Sprintf("%s (%s)", f, f.Position()))
 	}
 	if len(added) > 0 {
-		log.Notify(notice.Wrote, fmt.Sprintf("%s in %s:", finding.Plural(len(added), "fake"), path), added...)
+		log.Notify(render.Wrote, fmt.Sprintf("%s in %s:", render.Plural(len(added), "fake"), path), added...)
 	}
 	for _, f := range change.Kept {
-		log.Notifyf(notice.Kept, "the fake of %s in %s", f, path)
+		log.Notifyf(render.Kept, "the fake of %s in %s", f, path)
 	}
 }

@@ -6,10 +6,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state/statetest"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/statetest"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -30,7 +29,7 @@ const (
 )
 
 // runOf returns a run in which the Site works, and then some writes happen. The field gone deletes an object.
-func runOf(t *testing.T, writes string) *simrun.Result {
+func runOf(t *testing.T, writes string) *run.Result {
 	t.Helper()
 	trace := statetest.Trace(t, working+writes)
 	latest := map[engine.Ref]engine.Revision{}
@@ -43,7 +42,7 @@ func runOf(t *testing.T, writes string) *simrun.Result {
 		}
 	}
 	scenario := &story.Scenario{Controllers: []story.Controller{{Name: "operator"}}}
-	return &simrun.Result{Trace: trace, Story: &simrun.Story{Scenario: scenario}}
+	return &run.Result{Trace: trace, Story: &run.Story{Scenario: scenario}}
 }
 
 // differs returns a difference in the object "KIND NAME".
@@ -62,42 +61,42 @@ func TestViolations(t *testing.T) {
 	for _, test := range []struct {
 		name, oracle, writes string
 		differences          all
-		heals                healing.Way
+		heals                Way
 		want                 Level
 	}{
-		{"a leftover that goes with its owner", edits, "", all{leftover}, healing.Never, Minor},
-		{"a public load balancer stays", edits, "| operator Service shop spec: {type: LoadBalancer}", all{leftover}, healing.Never, Drift},
-		{"a workload stays", edits, "", all{differs("Deployment shop", "", oracle.Extra)}, healing.Never, Drift},
-		{"an idle custom resource stays", edits, "| operator Site old " + ofSite, all{differs("Site old", "", oracle.Extra)}, healing.Never, Minor},
-		{"a route stays", edits, "| operator Site old spec: {parentRefs: [{name: public}]}, " + ofSite, all{differs("Site old", "", oracle.Extra)}, healing.Never, Drift},
-		{"a leftover outlives its owner", oracle.CleansUp, deleted + " Site shop gone: true", all{leftover}, healing.Never, Drift},
-		{"the worst difference counts", edits, "", all{leftover, status}, healing.Never, WrongStatus},
-		{"a field is not updated", edits, "", all{differs("Service shop", "spec.type", oracle.Changed)}, healing.Never, Drift},
-		{"a replica is not added", edits, "", all{differs("Pod second", "", oracle.Missing)}, healing.Never, Drift},
-		{"a selector still matches", edits, "", all{differs("Service shop", "spec.selector.tier", oracle.Missing)}, healing.Never, Drift},
-		{"a selector matches no pod", edits, "| operator Pod shop metadata: {labels: {app: other}}", all{differs("Service shop", "spec.selector.app", oracle.Changed)}, healing.Never, Outage},
-		{"a pod leaves its Service", edits, "| operator Pod shop metadata: {labels: {app: other}}", all{relabelled}, healing.Never, Outage},
-		{"a rollout is stuck beside a ready pod", oracle.Recovers, newPod, all{differs("Pod next", "", oracle.Stuck)}, healing.Never, Drift},
-		{"the only pod is stuck", oracle.Recovers, "| cluster Pod shop " + unready, all{differs("Pod shop", "", oracle.Stuck)}, healing.Never, Outage},
-		{"a claim is gone", edits, "| operator PersistentVolumeClaim data | operator PersistentVolumeClaim data gone: true", all{differs("PersistentVolumeClaim data", "", oracle.Missing)}, healing.Never, Outage},
-		{"a restart restores a child", oracle.Repairs, deleted + " ConfigMap shop gone: true", all{config}, healing.AtRestart, Minor},
-		{"nothing restores a child", oracle.Repairs, deleted + " ConfigMap shop gone: true", all{config}, healing.Never, Drift},
+		{"a leftover that goes with its owner", edits, "", all{leftover}, Never, Minor},
+		{"a public load balancer stays", edits, "| operator Service shop spec: {type: LoadBalancer}", all{leftover}, Never, Drift},
+		{"a workload stays", edits, "", all{differs("Deployment shop", "", oracle.Extra)}, Never, Drift},
+		{"an idle custom resource stays", edits, "| operator Site old " + ofSite, all{differs("Site old", "", oracle.Extra)}, Never, Minor},
+		{"a route stays", edits, "| operator Site old spec: {parentRefs: [{name: public}]}, " + ofSite, all{differs("Site old", "", oracle.Extra)}, Never, Drift},
+		{"a leftover outlives its owner", oracle.CleansUp, deleted + " Site shop gone: true", all{leftover}, Never, Drift},
+		{"the worst difference counts", edits, "", all{leftover, status}, Never, WrongStatus},
+		{"a field is not updated", edits, "", all{differs("Service shop", "spec.type", oracle.Changed)}, Never, Drift},
+		{"a replica is not added", edits, "", all{differs("Pod second", "", oracle.Missing)}, Never, Drift},
+		{"a selector still matches", edits, "", all{differs("Service shop", "spec.selector.tier", oracle.Missing)}, Never, Drift},
+		{"a selector matches no pod", edits, "| operator Pod shop metadata: {labels: {app: other}}", all{differs("Service shop", "spec.selector.app", oracle.Changed)}, Never, Outage},
+		{"a pod leaves its Service", edits, "| operator Pod shop metadata: {labels: {app: other}}", all{relabelled}, Never, Outage},
+		{"a rollout is stuck beside a ready pod", oracle.Recovers, newPod, all{differs("Pod next", "", oracle.Stuck)}, Never, Drift},
+		{"the only pod is stuck", oracle.Recovers, "| cluster Pod shop " + unready, all{differs("Pod shop", "", oracle.Stuck)}, Never, Outage},
+		{"a claim is gone", edits, "| operator PersistentVolumeClaim data | operator PersistentVolumeClaim data gone: true", all{differs("PersistentVolumeClaim data", "", oracle.Missing)}, Never, Outage},
+		{"a restart restores a child", oracle.Repairs, deleted + " ConfigMap shop gone: true", all{config}, AtRestart, Minor},
+		{"nothing restores a child", oracle.Repairs, deleted + " ConfigMap shop gone: true", all{config}, Never, Drift},
 		{"nobody has tried to restore a child", oracle.Repairs, deleted + " ConfigMap shop gone: true", all{config}, "", Unknown},
-		{"the Service is gone until a restart", oracle.Repairs, deleted + " Service shop gone: true", all{differs("Service shop", "", oracle.Missing)}, healing.AtRestart, Outage},
-		{"the workload is gone until a restart", oracle.Repairs, deleted + " Deployment shop gone: true", all{differs("Deployment shop", "", oracle.Missing)}, healing.AtRestart, Outage},
-		{"a lost wake-up after an edit", edits, "", all{differs("ConfigMap shop", "data.a", oracle.Changed)}, healing.AtRestart, Drift},
-		{"a restart has work left", oracle.RestartChangesNothing, "", all{leftover}, healing.AtRestart, Drift},
+		{"the Service is gone until a restart", oracle.Repairs, deleted + " Service shop gone: true", all{differs("Service shop", "", oracle.Missing)}, AtRestart, Outage},
+		{"the workload is gone until a restart", oracle.Repairs, deleted + " Deployment shop gone: true", all{differs("Deployment shop", "", oracle.Missing)}, AtRestart, Outage},
+		{"a lost wake-up after an edit", edits, "", all{differs("ConfigMap shop", "data.a", oracle.Changed)}, AtRestart, Drift},
+		{"a restart has work left", oracle.RestartChangesNothing, "", all{leftover}, AtRestart, Drift},
 		{"a child comes back during a deletion", oracle.CleansUp, deleted + " Site shop gone: true", all{recreated}, "", Minor},
 		{"a child keeps a deletion from ending", oracle.CleansUp, deleted + " Site shop metadata: {deletionTimestamp: now}", all{recreated}, "", Drift},
-		{"the status lies", "status-is-true", "| cluster Pod shop " + unready, all{status}, healing.Never, WrongStatus},
-		{"a fresh object never works", "admitted-works", "", all{differs("Site shop", "", "fails-for-ever")}, healing.Never, Outage},
+		{"the status lies", "status-is-true", "| cluster Pod shop " + unready, all{status}, Never, WrongStatus},
+		{"a fresh object never works", "admitted-works", "", all{differs("Site shop", "", "fails-for-ever")}, Never, Outage},
 	} {
-		run := runOf(t, test.writes)
-		run.Violations = []simrun.OracleFailure{{Check: test.oracle, Oracle: test.oracle, Differences: test.differences}, {Check: "mine", Oracle: test.oracle, Differences: test.differences}}
-		if got := Of(run, test.oracle, healing.Violates, healing.Healing{Way: test.heals}); got != test.want {
+		result := runOf(t, test.writes)
+		result.Violations = []run.OracleFailure{{Check: test.oracle, Oracle: test.oracle, Differences: test.differences}, {Check: "mine", Oracle: test.oracle, Differences: test.differences}}
+		if got := Of(result, test.oracle, Violates, Healing{Way: test.heals}); got != test.want {
 			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
 		}
-		if got := Of(run, "mine", healing.Violates, healing.Healing{Way: test.heals}); got == Minor {
+		if got := Of(result, "mine", Violates, Healing{Way: test.heals}); got == Minor {
 			t.Errorf("%s: got %q for the check of a user", test.name, got)
 		}
 	}
@@ -123,21 +122,21 @@ func TestOtherChecks(t *testing.T) {
 		run := runOf(t, test.writes)
 		steps := run.Trace.Steps
 		run.Checks = []check.Result{{Name: test.check, After: steps[min(strings.Count(working, "|")+1, len(steps)-1)].Point}}
-		if got := Of(run, test.check, healing.Wasteful, healing.Healing{}); got != test.want {
+		if got := Of(run, test.check, Wasteful, Healing{}); got != test.want {
 			t.Errorf("%s after %q: got %q, want %q", test.check, test.writes, got, test.want)
 		}
 	}
-	if got := Of(runOf(t, ""), "mine", healing.DataLoss, healing.Healing{}); got != Outage {
+	if got := Of(runOf(t, ""), "mine", DataLoss, Healing{}); got != Outage {
 		t.Errorf("got %q for lost data, want an outage", got)
 	}
 }
 
 func TestDenials(t *testing.T) {
 	for resource, want := range map[string]Level{"events": WrongStatus, "configmaps": Drift} {
-		run := runOf(t, "")
-		run.Denials = make([]simrun.Denial, 1)
-		run.Denials[0].Permission.Resource = resource
-		if got := Of(run, check.NoForbidden, healing.Wasteful, healing.Healing{}); got != want {
+		result := runOf(t, "")
+		result.Denials = make([]run.Denial, 1)
+		result.Denials[0].Permission.Resource = resource
+		if got := Of(result, check.NoForbidden, Wasteful, Healing{}); got != want {
 			t.Errorf("%s: got %q, want %q", resource, got, want)
 		}
 	}
@@ -146,18 +145,18 @@ func TestDenials(t *testing.T) {
 func TestEstimate(t *testing.T) {
 	for _, test := range []struct {
 		check string
-		rank  healing.HealingRank
+		rank  HealingRank
 		want  Level
 	}{
-		{oracle.SameEnd, healing.Unranked, Unknown},
-		{"admitted-works", healing.Violates, Outage},
-		{"status-is-true", healing.Violates, WrongStatus},
-		{oracle.SameEnd, healing.UntilResync, Drift},
-		{oracle.SameEnd, healing.DataLoss, Outage},
-		{check.NoPanic, healing.Crashes, Outage},
-		{check.NoForbidden, healing.Wasteful, WrongStatus},
-		{oracle.LoopsEnd, healing.Wasteful, Minor},
-		{"mine", healing.Wasteful, Drift},
+		{oracle.SameEnd, Unranked, Unknown},
+		{"admitted-works", Violates, Outage},
+		{"status-is-true", Violates, WrongStatus},
+		{oracle.SameEnd, UntilResync, Drift},
+		{oracle.SameEnd, DataLoss, Outage},
+		{check.NoPanic, Crashes, Outage},
+		{check.NoForbidden, Wasteful, WrongStatus},
+		{oracle.LoopsEnd, Wasteful, Minor},
+		{"mine", Wasteful, Drift},
 	} {
 		if got := Estimate(test.check, test.rank); got != test.want {
 			t.Errorf("%s, %s: got %q, want %q", test.check, test.rank, got, test.want)

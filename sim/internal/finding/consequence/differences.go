@@ -5,10 +5,9 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -19,7 +18,7 @@ var levelOfHarm = map[oracle.Harm]Level{oracle.Minor: Minor, oracle.WrongStatus:
 func declaredBy(name string) Level { return levelOfHarm[oracle.TraitsOf(name).Harm] }
 
 // ofViolation ranks the differences that an oracle has found.
-func (f *failure) ofViolation(v *simrun.OracleFailure, heals healing.Healing) Level {
+func (f *failure) ofViolation(v *run.OracleFailure, heals Healing) Level {
 	level := f.ofDifferences(v.Differences)
 	switch first := v.Differences[0]; {
 	case oracle.BreachOf(v.Oracle, first).Harm != oracle.AsObserved:
@@ -35,7 +34,7 @@ func (f *failure) ofViolation(v *simrun.OracleFailure, heals healing.Healing) Le
 		// Somebody else has damaged a child. A restart also heals a lost wake-up, but that leaves the user's own
 		// change undone, and other oracles report it.
 		switch heals.Way {
-		case healing.AtRestart, healing.ByItself:
+		case AtRestart, ByItself:
 			level = Minor
 		case "":
 			return Unknown
@@ -54,7 +53,7 @@ func (f *failure) ofFinalState(name string) Level {
 
 // differences returns what the named check finds wrong, if it is an oracle or lists a final state.
 func (f *failure) differences(name string) (all []oracle.Difference) {
-	if i := slices.IndexFunc(f.run.Violations, func(v simrun.OracleFailure) bool { return v.Check == name }); i >= 0 {
+	if i := slices.IndexFunc(f.run.Violations, func(v run.OracleFailure) bool { return v.Check == name }); i >= 0 {
 		return f.run.Violations[i].Differences
 	}
 	for _, c := range f.run.Story.Expect {
@@ -68,7 +67,7 @@ func (f *failure) differences(name string) (all []oracle.Difference) {
 }
 
 // WorstFirst sorts the ways in which the end of a run is wrong by their consequence, so that a title can name the worst.
-func WorstFirst(run *simrun.Result, all []oracle.Difference) {
+func WorstFirst(run *run.Result, all []oracle.Difference) {
 	f := newFailure(run)
 	slices.SortStableFunc(all, func(a, b oracle.Difference) int {
 		return cmp.Compare(f.ofDifferences([]oracle.Difference{b}), f.ofDifferences([]oracle.Difference{a}))
@@ -76,7 +75,7 @@ func WorstFirst(run *simrun.Result, all []oracle.Difference) {
 }
 
 // OfLeftover returns the consequence of an object that should not exist at the end of a run.
-func OfLeftover(run *simrun.Result, object engine.Ref) Level {
+func OfLeftover(run *run.Result, object engine.Ref) Level {
 	return newFailure(run).ofDifferences([]oracle.Difference{{Object: object, Change: oracle.Extra}})
 }
 

@@ -5,22 +5,21 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // A failure is a run that fails a check.
 type failure struct {
-	run    *simrun.Result
+	run    *run.Result
 	ledger *state.Ledger
 	end    state.Snapshot
 }
 
-func newFailure(run *simrun.Result) *failure {
+func newFailure(run *run.Result) *failure {
 	var processes []string
 	for _, c := range run.Story.Controllers {
 		processes = append(processes, c.Name)
@@ -31,13 +30,13 @@ func newFailure(run *simrun.Result) *failure {
 
 // Of returns the consequence of the named check's failure in a run. rank is that of the diagnosis, and heals may be
 // zero. Only built-in and generated checks can be Minor, because nobody writes a check for what does not matter.
-func Of(run *simrun.Result, name string, rank healing.HealingRank, heals healing.Healing) Level {
-	if rank == healing.DataLoss {
+func Of(result *run.Result, name string, rank HealingRank, heals Healing) Level {
+	if rank == DataLoss {
 		return Outage
 	}
-	f := newFailure(run)
-	if i := slices.IndexFunc(run.Violations, func(v simrun.OracleFailure) bool { return v.Check == name }); i >= 0 {
-		return f.ofViolation(&run.Violations[i], heals)
+	f := newFailure(result)
+	if i := slices.IndexFunc(result.Violations, func(v run.OracleFailure) bool { return v.Check == name }); i >= 0 {
+		return f.ofViolation(&result.Violations[i], heals)
 	}
 	switch name {
 	case check.NoPanic, check.NoExit:
@@ -53,8 +52,8 @@ func Of(run *simrun.Result, name string, rank healing.HealingRank, heals healing
 	case oracle.NoMoreThanNeeded:
 		return f.ofSurplus()
 	}
-	if i := slices.IndexFunc(run.Story.Expect, func(c check.Check) bool { return c.Name == name }); i >= 0 {
-		switch run.Story.Expect[i].Demand.(type) {
+	if i := slices.IndexFunc(result.Story.Expect, func(c check.Check) bool { return c.Name == name }); i >= 0 {
+		switch result.Story.Expect[i].Demand.(type) {
 		case *check.ComplaintsEnd:
 			return WrongStatus
 		case *check.Ends:
@@ -66,17 +65,17 @@ func Of(run *simrun.Result, name string, rank healing.HealingRank, heals healing
 
 // Estimate returns the consequence of a finding that has none, such as one in the report of an earlier release. It
 // has only the name of the check and the rank to go by.
-func Estimate(name string, rank healing.HealingRank) Level {
+func Estimate(name string, rank HealingRank) Level {
 	switch {
-	case rank == healing.Unranked:
+	case rank == Unranked:
 		return Unknown
-	case rank == healing.DataLoss || rank == healing.Crashes:
+	case rank == DataLoss || rank == Crashes:
 		return Outage
 	case declaredBy(name) != Unknown:
 		return declaredBy(name)
-	case name == oracle.ComplaintsEnd || name == check.NoForbidden && rank == healing.Wasteful:
+	case name == oracle.ComplaintsEnd || name == check.NoForbidden && rank == Wasteful:
 		return WrongStatus
-	case rank == healing.Wasteful && slices.Contains([]string{check.NoLeak, check.HotLoop, oracle.LoopsEnd, oracle.CleansUp, oracle.NoMoreThanNeeded}, name):
+	case rank == Wasteful && slices.Contains([]string{check.NoLeak, check.HotLoop, oracle.LoopsEnd, oracle.CleansUp, oracle.NoMoreThanNeeded}, name):
 		return Minor
 	}
 	return Drift
@@ -85,7 +84,7 @@ func Estimate(name string, rank healing.HealingRank) Level {
 // ofDenials ranks missing permissions. No object depends on Events, but without them the user misses what the operator
 // reports.
 func (f *failure) ofDenials() Level {
-	if slices.ContainsFunc(f.run.Denials, func(d simrun.Denial) bool { return !d.Tolerated && d.Permission.Resource != "events" }) {
+	if slices.ContainsFunc(f.run.Denials, func(d run.Denial) bool { return !d.Tolerated && d.Permission.Resource != "events" }) {
 		return Drift
 	}
 	return WrongStatus

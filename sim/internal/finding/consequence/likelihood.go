@@ -6,10 +6,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -20,8 +19,8 @@ import (
 // Circumstances are what is known about a failure beyond its run.
 type Circumstances struct {
 	Faults  []engine.Fault
-	Healing healing.Healing
-	Rank    healing.HealingRank
+	Healing Healing
+	Rank    HealingRank
 	// NeverReady reports that the sample does not become ready even without any fault or action.
 	NeverReady bool
 }
@@ -49,7 +48,7 @@ var discounts = []struct {
 
 // Weigh returns the level of the named check's failure, given the harm that its run shows. If the level is lower than the
 // harm, reason says why. An outage that lasts stays above Minor, however unlikely it is.
-func Weigh(harm Level, run *simrun.Result, name string, c Circumstances) (_ Level, reason string) {
+func Weigh(harm Level, run *run.Result, name string, c Circumstances) (_ Level, reason string) {
 	if harm <= Minor {
 		return harm, ""
 	}
@@ -58,7 +57,7 @@ func Weigh(harm Level, run *simrun.Result, name string, c Circumstances) (_ Leve
 		if !d.applies(w) {
 			continue
 		}
-		lasts := c.Rank == healing.DataLoss || c.Healing.Way == healing.Never || c.Healing.Way == healing.AtRestart
+		lasts := c.Rank == DataLoss || c.Healing.Way == Never || c.Healing.Way == AtRestart
 		if harm == Outage && lasts && !w.needsSabotage() {
 			return Drift, d.reason
 		}
@@ -100,7 +99,7 @@ func (w *weighing) onlyDiffers(is func(oracle.Difference) bool) bool {
 }
 
 // IsAboutAnnotations reports whether the named check objects to nothing but annotations.
-func IsAboutAnnotations(run *simrun.Result, name string) bool {
+func IsAboutAnnotations(run *run.Result, name string) bool {
 	return (&weighing{failure: newFailure(run), check: name}).touchesOnlyAnnotations()
 }
 
@@ -144,14 +143,14 @@ func (w *weighing) endsWithFault() bool {
 	case !w.hasFault():
 		return false
 	case w.check == check.NoExit:
-		return !slices.ContainsFunc(w.run.Exits, func(e simrun.Exit) bool { return e.Count >= simrun.CrashLoopExits })
+		return !slices.ContainsFunc(w.run.Exits, func(e run.Exit) bool { return e.Count >= run.CrashLoopExits })
 	case w.check == check.HotLoop:
 		return slices.ContainsFunc(w.Faults, func(f engine.Fault) bool {
 			isDelivered := slices.ContainsFunc(w.run.Trace.Steps, func(s engine.Step) bool { return s.Point.String() == f.Point })
 			return f.Effect == nil && f.Verb() == engine.VerbDeliver && !isDelivered && f.Delay >= longLag
 		})
 	}
-	return w.Healing.Way == healing.ByItself && w.Healing.After.Duration <= longestBackoff
+	return w.Healing.Way == ByItself && w.Healing.After.Duration <= longestBackoff
 }
 
 // longLag is the delay of a watch event from which a loop that waits for the event is rare.
@@ -162,7 +161,7 @@ const longLag = 5 * time.Second
 // usually needs what its creation lacks. A crash or a denial does not depend on the sample's health, and without a fault
 // the sample's state is the very finding.
 func (w *weighing) needsBrokenSample() bool {
-	isOracle := slices.ContainsFunc(w.run.Violations, func(v simrun.OracleFailure) bool { return v.Check == w.check })
+	isOracle := slices.ContainsFunc(w.run.Violations, func(v run.OracleFailure) bool { return v.Check == w.check })
 	hangs := w.check == oracle.CleansUp && w.onlyDiffers(func(d oracle.Difference) bool { return d.Change == oracle.Stuck })
 	isEvident := w.check == check.NoPanic || w.check == check.NoForbidden || w.check == oracle.SameEnd && !w.hasFault()
 	return w.NeverReady && (!isOracle || hangs) && !isEvident

@@ -7,9 +7,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/healing"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/event"
@@ -23,12 +22,12 @@ func TestUnlikelyAndSlightFailuresRankLower(t *testing.T) {
 	late := func(kind string) engine.Fault {
 		return engine.Fault{Point: "operator: deliver " + kind + " shop ADDED #1", Delay: time.Second}
 	}
-	after := func(d time.Duration) healing.Healing {
-		return healing.Healing{Way: healing.ByItself, After: metav1.Duration{Duration: d}}
+	after := func(d time.Duration) Healing {
+		return Healing{Way: ByItself, After: metav1.Duration{Duration: d}}
 	}
 	const user, corrupted = "| " + engine.User, "| " + engine.User + " ConfigMap shop data: {state: broken}"
 	const conditions = "| operator Site shop status: {conditions: [{type: Started, status: 'True'}]}"
-	port, never := differs("Service shop", "spec.ports", oracle.Changed), healing.Healing{Way: healing.Never}
+	port, never := differs("Service shop", "spec.ports", oracle.Changed), Healing{Way: Never}
 	for _, test := range []struct {
 		name, writes string
 		difference   oracle.Difference
@@ -53,7 +52,7 @@ func TestUnlikelyAndSlightFailuresRankLower(t *testing.T) {
 		{"only a resync heals", "", port, Circumstances{Faults: faults{rejected}, Healing: after(10 * time.Hour)}, Drift, Drift},
 	} {
 		r := runOf(t, test.writes)
-		r.Violations = []simrun.OracleFailure{{Check: "check", Differences: []oracle.Difference{test.difference}}}
+		r.Violations = []run.OracleFailure{{Check: "check", Differences: []oracle.Difference{test.difference}}}
 		if got, reason := Weigh(test.harm, r, "check", test.Circumstances); got != test.want || (reason == "") != (got == test.harm) {
 			t.Errorf("%s: got %v because %q, want %v", test.name, got, reason, test.want)
 		}
@@ -64,7 +63,7 @@ func TestAnotherOwnerIsMinorButNoOwnerIsNot(t *testing.T) {
 	for owners, want := range map[string]Level{"[{kind: Site, name: second}]": Minor, "[]": Drift} {
 		r := runOf(t, "| operator Service shop metadata: {ownerReferences: "+owners+"}")
 		lost := differs("Service shop", "metadata.ownerReferences[shop]", oracle.Missing)
-		r.Violations = []simrun.OracleFailure{{Check: oracle.PathIndependent, Differences: []oracle.Difference{lost}}}
+		r.Violations = []run.OracleFailure{{Check: oracle.PathIndependent, Differences: []oracle.Difference{lost}}}
 		if got, _ := Weigh(Drift, r, oracle.PathIndependent, Circumstances{}); got != want {
 			t.Errorf("owners %s: got %v, want %v", owners, got, want)
 		}
@@ -82,7 +81,7 @@ func TestASampleThatNeverWorkedLowersALoopButNoPanic(t *testing.T) {
 func TestASampleThatNeverWorkedLowersAHangingDeletionButNoLeftover(t *testing.T) {
 	for change, want := range map[oracle.Change]Level{oracle.Stuck: Minor, oracle.Extra: Drift} {
 		r := runOf(t, "")
-		r.Violations = []simrun.OracleFailure{{Check: oracle.CleansUp, Differences: []oracle.Difference{differs("Site shop", "", change)}}}
+		r.Violations = []run.OracleFailure{{Check: oracle.CleansUp, Differences: []oracle.Difference{differs("Site shop", "", change)}}}
 		if got, _ := Weigh(Drift, r, oracle.CleansUp, Circumstances{NeverReady: true}); got != want {
 			t.Errorf("%s: got %v, want %v", change, got, want)
 		}
@@ -93,7 +92,7 @@ func TestASampleThatNeverWorkedLowersAHangingDeletionButNoLeftover(t *testing.T)
 }
 
 func TestARestartOfTheOperatorInTheTimelineIsAFault(t *testing.T) {
-	heals := Circumstances{Healing: healing.Healing{Way: healing.ByItself, After: metav1.Duration{Duration: 3 * time.Minute}}}
+	heals := Circumstances{Healing: Healing{Way: ByItself, After: metav1.Duration{Duration: 3 * time.Minute}}}
 	for process, want := range map[string]Level{"operator": Minor, "kube-scheduler": Drift} {
 		r := runOf(t, "")
 		r.Story.Timeline = []story.Event{{Do: &event.Restart{Process: process}}}

@@ -10,8 +10,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
@@ -48,7 +48,7 @@ func exists(o object) probe { return probe{object: o, path: namePath, value: o.r
 func isGone(o object) probe { return probe{object: o, path: namePath, value: absent} }
 
 // expectationOf states the most telling difference of a violation that a real cluster can show too.
-func (r recording) expectationOf(v *simrun.OracleFailure) (expectation, error) {
+func (r recording) expectationOf(v *run.OracleFailure) (expectation, error) {
 	switch oracle.TraitsOf(v.Oracle).Fix {
 	case oracle.UnknownFix:
 		return expectation{}, fmt.Errorf("the check %s says that %s, but only the operator's authors know which value to expect where", v.Check, oracle.Summary(v.Oracle))

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 )
 
 // hostile is a text in YAML that a shell, a here-document, a Go literal or a terminal might take for more.
@@ -226,7 +226,7 @@ func TestRefusals(t *testing.T) {
 }
 
 func TestRejectingTheEditFixesAClaimThatDoesNotGrow(t *testing.T) {
-	p := &planner{violation: &simrun.OracleFailure{Oracle: "later-work-follows"}}
+	p := &planner{violation: &run.OracleFailure{Oracle: "later-work-follows"}}
 	p.difference.Change = "small-claim"
 	if edit, creation := p.rejectionFixes(mergePatch, true), p.rejectionFixes(create, false); !edit || creation {
 		t.Errorf("expected that only the edit may be rejected, found %v and %v for the creation", edit, creation)

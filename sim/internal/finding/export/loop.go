@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -23,7 +23,7 @@ type loopCheck struct {
 }
 
 // asLoop returns a failed check as one about a loop, or nil.
-func asLoop(r *simrun.Result, failed check.Result) *loopCheck {
+func asLoop(r *run.Result, failed check.Result) *loopCheck {
 	if failed.Name == check.HotLoop {
 		return &loopCheck{failed, true}
 	}

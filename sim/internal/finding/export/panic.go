@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 // A panic shows in no object, and the writes of the fixed operator are unknown. So the script reads the operator's
@@ -25,7 +25,7 @@ type crash struct {
 }
 
 // crashOf returns the first panic of a run, or nil. A call of os.Exit is none, although it fails the same check.
-func crashOf(r *simrun.Result) *crash {
+func crashOf(r *run.Result) *crash {
 	if len(r.Trace.Recovered) > 0 {
 		first := &r.Trace.Recovered[0]
 		return &crash{at: first.At, step: first.After, value: first.Text, frame: strings.Join(first.Callers[:min(1, len(first.Callers))], "")}

@@ -9,8 +9,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -103,11 +103,11 @@ type step struct {
 
 // A recording is a run with the means to look up its objects.
 type recording struct {
-	*simrun.Result
+	*run.Result
 	ledger *state.Ledger
 }
 
-func record(r *simrun.Result) recording {
+func record(r *run.Result) recording {
 	var processes []string
 	for _, c := range r.Story.Controllers {
 		processes = append(processes, c.Name)
@@ -146,9 +146,9 @@ type options struct {
 }
 
 // planOf returns the plan for a failed check of a run.
-func planOf(r *simrun.Result, o options) (*ExportPlan, error) {
+func planOf(r *run.Result, o options) (*ExportPlan, error) {
 	switch {
-	case r.Status != simrun.Judged:
+	case r.Status != run.Judged:
 		return nil, fmt.Errorf("expected a run with a verdict, found one that is %s", r.Status)
 	case !r.Red():
 		return nil, errors.New("expected a run that fails, found that it passes: export the finding from the code that still has the bug")
@@ -156,8 +156,8 @@ func planOf(r *simrun.Result, o options) (*ExportPlan, error) {
 		return nil, errors.New("the finding needs an injected fault, which neither kubectl nor envtest can cause")
 	}
 	isWanted := func(name string) bool { return o.check == "" || name == o.check }
-	p := &planner{options: o, violation: &simrun.OracleFailure{}}
-	if i := slices.IndexFunc(r.Violations, func(v simrun.OracleFailure) bool { return isWanted(v.Check) }); i >= 0 {
+	p := &planner{options: o, violation: &run.OracleFailure{}}
+	if i := slices.IndexFunc(r.Violations, func(v run.OracleFailure) bool { return isWanted(v.Check) }); i >= 0 {
 		p.violation = &r.Violations[i]
 		return p.plan(r, p.expectValue, p.conclude)
 	}
@@ -173,7 +173,7 @@ func planOf(r *simrun.Result, o options) (*ExportPlan, error) {
 }
 
 // whyNoObject explains that the failed checks of a run are about neither an oracle, nor a panic, nor a loop.
-func whyNoObject(r *simrun.Result) error {
+func whyNoObject(r *run.Result) error {
 	failed := r.Failed()
 	if i := slices.IndexFunc(failed, func(name string) bool { return slices.Contains(check.Owed.Names(), name) }); i >= 0 {
 		return fmt.Errorf("the check %s is about the operator's process and its requests, and an exported test sees only objects", failed[i])
@@ -183,7 +183,7 @@ func whyNoObject(r *simrun.Result) error {
 
 // ScriptOf returns the script for a failed check of a run, or "" if there is none. It makes no further run. So it
 // keeps the pauses of the scenario, and leaves out a run with fakes: only Rehearse can prove either needless.
-func ScriptOf(r *simrun.Result, name string) string {
+func ScriptOf(r *run.Result, name string) string {
 	p, err := planOf(r, options{check: name, wholePauses: true})
 	if err != nil || len(fakesOf(r.Story.Given)) > 0 {
 		return ""

@@ -12,17 +12,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 )
 
 // A ScenarioRunner runs a scenario with the code of a finding.
-type ScenarioRunner func(*simrun.Story) *simrun.Result
+type ScenarioRunner func(*run.Story) *run.Result
 
 // Rehearse returns the plan of a failing run, after further runs have shown that the plan fails in the same way.
-func Rehearse(r *simrun.Result, run ScenarioRunner) (*ExportPlan, error) {
+func Rehearse(r *run.Result, run ScenarioRunner) (*ExportPlan, error) {
 	p, err := rehearseWith(r, run, options{})
 	if errors.Is(err, errTiming) { // a requeue that is still pending after a short pause may repair the damage
 		return rehearseWith(r, run, options{wholePauses: true})
@@ -32,7 +32,7 @@ func Rehearse(r *simrun.Result, run ScenarioRunner) (*ExportPlan, error) {
 
 var errTiming = errors.New("the finding needs the timing or the initial objects of its scenario")
 
-func rehearseWith(r *simrun.Result, run ScenarioRunner, o options) (*ExportPlan, error) {
+func rehearseWith(r *run.Result, run ScenarioRunner, o options) (*ExportPlan, error) {
 	p, err := planOf(r, o)
 	if err != nil {
 		return nil, err
@@ -63,7 +63,7 @@ func rehearseWith(r *simrun.Result, run ScenarioRunner, o options) (*ExportPlan,
 type rehearser struct{ *ExportPlan }
 
 // explain says what a rehearsal without fakes has lacked.
-func (p rehearser) explain(failure error, failing *simrun.Result, run ScenarioRunner) error {
+func (p rehearser) explain(failure error, failing *run.Result, run ScenarioRunner) error {
 	if fakes := fakesOf(failing.Story.Given); len(fakes) > 0 {
 		_, err := p.showsBug(failing, failing.Story.Given, run)
 		if err == nil {
@@ -75,7 +75,7 @@ func (p rehearser) explain(failure error, failing *simrun.Result, run ScenarioRu
 }
 
 // whyNotInEnvtest rehearses the plan with only an API server. whole is its rehearsal in a whole cluster.
-func (p rehearser) whyNotInEnvtest(failing *simrun.Result, whole recording, run ScenarioRunner) error {
+func (p rehearser) whyNotInEnvtest(failing *run.Result, whole recording, run ScenarioRunner) error {
 	const lacks = "envtest has no scheduler, kubelet or controllers of Kubernetes, and in a simulated run without them, "
 	given := whole.Story.Given
 	given.StandIns, given.Pods = nil, nil
@@ -115,7 +115,7 @@ func withoutFakes(g story.Given) story.Given {
 }
 
 // showsBug rehearses the plan, and fails unless the expectation is unmet in the same way as in the failing run.
-func (p rehearser) showsBug(failing *simrun.Result, given story.Given, run ScenarioRunner) (recording, error) {
+func (p rehearser) showsBug(failing *run.Result, given story.Given, run ScenarioRunner) (recording, error) {
 	r, err := p.rehearse(failing, given, run)
 	if err != nil {
 		return r, err
@@ -149,7 +149,7 @@ const commandTime = 100 * time.Millisecond
 
 // rehearse runs the steps in the cluster of a failing run, with other initial state. It fails if a write is rejected, or
 // if a wait would not end.
-func (p rehearser) rehearse(failing *simrun.Result, given story.Given, run ScenarioRunner) (recording, error) {
+func (p rehearser) rehearse(failing *run.Result, given story.Given, result ScenarioRunner) (recording, error) {
 	s := *failing.Story.Scenario
 	s.Given, s.Timeline, s.Expect, s.Verdicts, s.Grace = given, nil, nil, story.Verdicts{}, 0
 	now := failing.Trace.Steps[failing.Events[0].Step].At
@@ -183,11 +183,11 @@ func (p rehearser) rehearse(failing *simrun.Result, given story.Given, run Scena
 	if err != nil {
 		return recording{}, err
 	}
-	r := record(run(compiled))
-	if r.Status != simrun.Judged {
+	r := record(result(compiled))
+	if r.Status != run.Judged {
 		return r, fmt.Errorf("the run is %s", r.Status)
 	}
-	for i, e := range append(slices.Clone(r.Events), simrun.DoneEvent{Index: len(s.Timeline), Step: len(r.Trace.Steps)}) {
+	for i, e := range append(slices.Clone(r.Events), run.DoneEvent{Index: len(s.Timeline), Step: len(r.Trace.Steps)}) {
 		for _, wait := range waits[e.Index] {
 			if found := wait.in(r.ledger.Before(e.Step).Content(wait.ref)); !wait.accepts(found) {
 				return r, fmt.Errorf("%s of %s stays %q", wait.path, wait.object, found)

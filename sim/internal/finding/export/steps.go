@@ -13,10 +13,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/internal/util/mergepatch"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 )
@@ -26,7 +25,7 @@ type planner struct {
 	recording
 	options options
 	// violation is empty for a panic or a loop.
-	violation *simrun.OracleFailure
+	violation *run.OracleFailure
 	ExportPlan
 	// manifests holds what the user has written so far, for each object that exists.
 	manifests map[engine.Ref]map[string]any
@@ -43,7 +42,7 @@ type action struct {
 
 // plan turns the actions of a run into steps. begin returns the actions that the finding needs, and conclude adds what
 // follows the last one. Either may set the expectation.
-func (p *planner) plan(r *simrun.Result, begin func([]action) ([]action, error), conclude func(last action) error) (*ExportPlan, error) {
+func (p *planner) plan(r *run.Result, begin func([]action) ([]action, error), conclude func(last action) error) (*ExportPlan, error) {
 	p.recording = record(r)
 	actions, err := p.actions()
 	if err == nil {
@@ -167,7 +166,7 @@ func (p *planner) add(a action, isLast bool) error {
 			return needsStatus(o)
 		}
 		if s.verb, s.body = mergePatch, e.Merge; before != nil {
-			p.manifests[a.target] = mergepatch.MergePatch(before, e.Merge)
+			p.manifests[a.target] = jsonobj.MergePatch(before, e.Merge)
 		}
 	case *event.Delete:
 		s.verb, s.selector, s.propagation, s.grace = remove, e.Selector, e.Propagation, e.GracePeriod
@@ -365,7 +364,7 @@ func (p *planner) holdOwner() error {
 	}
 	owner := &p.steps[creation]
 	finalizers, _ := jsonobj.Field(owner.body.(map[string]any), "metadata", "finalizers").([]any)
-	owner.body = mergepatch.MergePatch(owner.body.(map[string]any), map[string]any{"metadata": map[string]any{"finalizers": append([]any{holdFinalizer}, finalizers...)}})
+	owner.body = jsonobj.MergePatch(owner.body.(map[string]any), map[string]any{"metadata": map[string]any{"finalizers": append([]any{holdFinalizer}, finalizers...)}})
 	p.release = append(p.release, step{verb: jsonPatch, probe: owner.probe, body: []any{
 		map[string]any{"op": "test", "path": "/metadata/finalizers/0", "value": holdFinalizer}, map[string]any{"op": "remove", "path": "/metadata/finalizers/0"},
 	}})

@@ -14,17 +14,17 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/export/exporttest"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-var simulator = sync.OnceValues(func() (*simrun.Simulator, error) {
-	run := func(ctx context.Context, env *lockstep.Env, quirks string) error {
+var simulator = sync.OnceValues(func() (*run.Simulator, error) {
+	result := func(ctx context.Context, env *lockstep.Env, quirks string) error {
 		return exporttest.Run(ctx, sim.RESTConfig(env), sim.Logger(env), strings.Fields(quirks)...)
 	}
-	s, err := sim.New(sim.Pack{Name: "sites", Controllers: []simrun.RunnableController{{Type: "sites", Variants: []string{"none"}, Run: run}}})
+	s, err := sim.New(sim.Pack{Name: "sites", Controllers: []run.RunnableController{{Type: "sites", Variants: []string{"none"}, Run: result}}})
 	if err != nil {
 		return nil, err
 	}
@@ -53,7 +53,7 @@ func deletion(kind, more string) string {
 	return "delete: {kind: " + kind + ", name: default/shop, " + more + "}"
 }
 
-func (b bug) story(t *testing.T) *simrun.Story {
+func (b bug) story(t *testing.T) *run.Story {
 	t.Helper()
 	check := b.check
 	if !strings.Contains(check, ":") {
@@ -86,10 +86,10 @@ func (b bug) story(t *testing.T) *simrun.Story {
 }
 
 func runner(t *testing.T, quirks string) ScenarioRunner {
-	return func(s *simrun.Story) *simrun.Result { return sim.Run(t, s, quirks, sim.Options{Seed: 1}) }
+	return func(s *run.Story) *run.Result { return sim.Run(t, s, quirks, sim.Options{Seed: 1}) }
 }
 
-func (b bug) export(t *testing.T) (*simrun.Result, *ExportPlan, error) {
+func (b bug) export(t *testing.T) (*run.Result, *ExportPlan, error) {
 	t.Helper()
 	run := runner(t, b.quirks)
 	r := run(b.story(t))
@@ -97,7 +97,7 @@ func (b bug) export(t *testing.T) (*simrun.Result, *ExportPlan, error) {
 	return r, p, err
 }
 
-func (b bug) plan(t *testing.T) (*simrun.Result, *ExportPlan) {
+func (b bug) plan(t *testing.T) (*run.Result, *ExportPlan) {
 	t.Helper()
 	r, p, err := b.export(t)
 	if err != nil {
@@ -107,14 +107,14 @@ func (b bug) plan(t *testing.T) (*simrun.Result, *ExportPlan) {
 }
 
 type planned struct {
-	result *simrun.Result
+	result *run.Result
 	plan   *ExportPlan
 }
 
 var sharedPlans = map[string]planned{}
 
 // sharedPlan is like plan, but rehearses the bug of each name only once. Tests must not change the results.
-func (b bug) sharedPlan(t *testing.T) (*simrun.Result, *ExportPlan) {
+func (b bug) sharedPlan(t *testing.T) (*run.Result, *ExportPlan) {
 	t.Helper()
 	shared, exists := sharedPlans[b.name]
 	if !exists {

@@ -13,7 +13,7 @@ import (
 )
 
 // A DifferenceKey is the first write that only one of a failing and a passing run makes. It has the fields of
-// rootcause.WriteDifference.
+// cause.WriteDifference.
 type DifferenceKey struct {
 	Process, Write           string
 	Omitted                  bool
@@ -37,7 +37,7 @@ func (d DifferenceKey) String() string {
 	return text
 }
 
-// A CauseKey holds the fields of a rootcause.Cause that identify it.
+// A CauseKey holds the fields of a cause.Cause that identify it.
 type CauseKey struct {
 	Check, Queue, Key, State, Why string
 	Difference                    *DifferenceKey

@@ -2,7 +2,7 @@ package ids
 
 import "regexp"
 
-// savedName matches the names that findings.Report.SavedName gives to findings of a source tree.
+// savedName matches the names that finding.Report.SavedName gives to findings of a source tree.
 var savedName = regexp.MustCompile(`^(.+?)-(?:none|all)-.+-([0-9a-f]{8})$`)
 
 // SavedAs returns the ID and the original scenario of a saved finding.

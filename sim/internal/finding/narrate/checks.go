@@ -9,22 +9,22 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // crash describes a panic or an exit.
-func (f *FailingRun) crash() (a finding.Account) {
+func (f *FailingRun) crash() (a render.Account) {
 	panicked := f.Check.Name == check.NoPanic
-	if i := slices.IndexFunc(f.Run.Exits, func(e simrun.Exit) bool { return e.Panicked == panicked }); i >= 0 {
+	if i := slices.IndexFunc(f.Run.Exits, func(e run.Exit) bool { return e.Panicked == panicked }); i >= 0 {
 		e := f.Run.Exits[i]
 		if e.Value == "" {
-			return finding.Account{Title: actor(e.Process) + " exits" + f.after()}
+			return render.Account{Title: actor(e.Process) + " exits" + f.after()}
 		}
-		return finding.Account{Title: actor(e.Process) + " panics" + f.after(), Effect: append([]string{"panic: " + e.Value}, panicStack(e.Stack, f.Mark)...)}
+		return render.Account{Title: actor(e.Process) + " panics" + f.after(), Effect: append([]string{"panic: " + e.Value}, panicStack(e.Stack, f.Mark)...)}
 	}
 	if recovered := f.Run.Trace.Recovered; panicked && len(recovered) > 0 {
 		a.Title = actor(recovered[0].Process) + " panics" + f.after()
@@ -42,17 +42,17 @@ func (f *FailingRun) after() string {
 }
 
 // denial describes the first request that RBAC denies.
-func (f *FailingRun) denial() finding.Account {
-	i := slices.IndexFunc(f.Run.Denials, func(d simrun.Denial) bool { return !d.Tolerated })
+func (f *FailingRun) denial() render.Account {
+	i := slices.IndexFunc(f.Run.Denials, func(d run.Denial) bool { return !d.Tolerated })
 	if i < 0 {
-		return finding.Account{}
+		return render.Account{}
 	}
 	d := &f.Run.Denials[i]
 	role := "a ClusterRole"
 	if d.Namespace != "" {
 		role = "a role that applies in namespace " + d.Namespace
 	}
-	return finding.Account{
+	return render.Account{
 		Title:   fmt.Sprintf("%s lacks the permission to %s", actor(d.Process), d.Permission),
 		Effect:  []string{action(&engine.Step{Point: d.Point}) + " fails with 403 Forbidden"},
 		Conduct: d.Causes,
@@ -61,10 +61,10 @@ func (f *FailingRun) denial() finding.Account {
 }
 
 // duplicate describes the create that exceeds a bound on the number of objects.
-func (f *FailingRun) duplicate() finding.Account {
+func (f *FailingRun) duplicate() render.Account {
 	i := f.lastStep(func(s *engine.Step) bool { return s.Point == f.Check.After && changes(s) && s.Changes[0].After != nil })
 	if i < 0 {
-		return finding.Account{}
+		return render.Account{}
 	}
 	made := f.Run.Trace.Steps[i].Changes[0]
 	owner := ownerOf(made.After)
@@ -76,11 +76,11 @@ func (f *FailingRun) duplicate() finding.Account {
 	}
 	slices.Sort(names)
 	kind := kindOf(made.Ref.Kind)
-	a := finding.Account{Title: actor(f.Check.After.Process) + " creates one " + kind + " too many"}
+	a := render.Account{Title: actor(f.Check.After.Process) + " creates one " + kind + " too many"}
 	a.Effect = []string{fmt.Sprintf("%s is created as number %d of its kind", nameOf(made.Ref), len(names))}
 	if owner != "" {
 		a.Title = owner + " gets one " + kind + " too many"
-		a.Effect = []string{fmt.Sprintf("%s owns %s at once: %s", owner, finding.Plural(len(names), kind+" object"), enumerate(names))}
+		a.Effect = []string{fmt.Sprintf("%s owns %s at once: %s", owner, render.Plural(len(names), kind+" object"), enumerate(names))}
 	}
 	// The create that exceeds the bound may be needed, and only come last. A generated name is the likelier duplicate.
 	for j, s := range slices.Backward(f.Run.Trace.Steps[:i+1]) {
@@ -134,7 +134,7 @@ func ownerOf(r engine.Revision) string {
 }
 
 // stuckDeletion describes the objects that finalizers keep at the end of the run.
-func (f *FailingRun) stuckDeletion() (a finding.Account) {
+func (f *FailingRun) stuckDeletion() (a render.Account) {
 	objects := f.objects(len(f.Run.Trace.Steps))
 	for _, ref := range slices.SortedFunc(maps.Keys(objects), func(a, b engine.Ref) int { return cmp.Compare(a.String(), b.String()) }) {
 		if m := metadata(objects[ref]); m.GetDeletionTimestamp() != nil && len(m.GetFinalizers()) > 0 {
@@ -149,7 +149,7 @@ func (f *FailingRun) stuckDeletion() (a finding.Account) {
 }
 
 // growth describes an operator that keeps creating objects.
-func (f *FailingRun) growth() (a finding.Account) {
+func (f *FailingRun) growth() (a render.Account) {
 	if i := f.lastStep(func(s *engine.Step) bool {
 		return f.isTested(s.Point.Process) && changes(s) && s.Changes[0].Type == engine.Added
 	}); i >= 0 {
@@ -161,7 +161,7 @@ func (f *FailingRun) growth() (a finding.Account) {
 }
 
 // writeLoop describes an operator that keeps changing an object.
-func (f *FailingRun) writeLoop() (a finding.Account) {
+func (f *FailingRun) writeLoop() (a render.Account) {
 	if s := f.mostFrequent(changes); s != nil {
 		a.Title = actor(s.Point.Process) + " never stops " + action(s)
 		a.Effect = []string{nameOf(s.Changes[0].Ref) + " keeps changing until the run ends, although the user changes nothing"}
@@ -174,12 +174,12 @@ func (f *FailingRun) writeLoop() (a finding.Account) {
 }
 
 // hotLoop describes an operator that repeats its work without a pause.
-func (f *FailingRun) hotLoop() finding.Account {
+func (f *FailingRun) hotLoop() render.Account {
 	a := f.writeLoop()
 	s := cmp.Or(f.mostFrequent(changes), f.mostFrequent(func(s *engine.Step) bool { return gerunds[s.Point.Verb] != "" }))
 	// A loop may repeat several requests. The account is about the one whose line is marked.
-	if marked := f.mostFrequent(f.Mark.IsAbout); marked != nil && f.Mark.Act == rootcause.Repeats && (s == nil || !f.Mark.IsAbout(s)) {
-		a, s = finding.Account{}, marked
+	if marked := f.mostFrequent(f.Mark.IsAbout); marked != nil && f.Mark.Act == cause.Repeats && (s == nil || !f.Mark.IsAbout(s)) {
+		a, s = render.Account{}, marked
 	}
 	a.Title = f.operator() + " is in a hot loop"
 	if s != nil {

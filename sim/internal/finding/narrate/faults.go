@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -28,7 +28,7 @@ func Faults(t *engine.Trace, faults []engine.Fault) (sentences []string) {
 			})
 		}
 		if i < 0 {
-			sentences = append(sentences, rootcause.DescribeFault(f))
+			sentences = append(sentences, cause.DescribeFault(f))
 			continue
 		}
 		p := t.Steps[i].Point

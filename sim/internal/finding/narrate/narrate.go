@@ -9,15 +9,15 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // A FailingRun is a run with one of its failed checks.
 type FailingRun struct {
-	Run   *simrun.Result
+	Run   *run.Result
 	Check *check.Result
 	// Faults are the faults to describe.
 	Faults []engine.Fault
@@ -26,24 +26,24 @@ type FailingRun struct {
 	Write   *engine.Step
 	Omitted bool
 	// Cause is the cause that a search found, if there was one.
-	Cause rootcause.Cause
+	Cause cause.Cause
 	// Mark is the result of the diagnosis, if there was one.
-	Mark rootcause.Mark
+	Mark cause.Mark
 	// Detailed, if set, is a repetition of Run that has recorded the path through the code. The runs of a search do not.
-	Detailed *simrun.Result
+	Detailed *run.Result
 }
 
 // AsWritten describes a check that fails in a scenario as it is written. mark may be zero.
-func AsWritten(r *simrun.Result, failed *check.Result, mark rootcause.Mark) finding.Account {
+func AsWritten(r *run.Result, failed *check.Result, mark cause.Mark) render.Account {
 	failure := FailingRun{Run: r, Check: failed, Mark: mark}
-	for _, injected := range simrun.ExactSchedule(r) {
+	for _, injected := range run.ExactSchedule(r) {
 		failure.Faults = append(failure.Faults, injected.Fault)
 	}
 	return failure.Account()
 }
 
 // Account describes the failure.
-func (f *FailingRun) Account() finding.Account {
+func (f *FailingRun) Account() render.Account {
 	a := f.describe()
 	if len(a.Effect) == 0 {
 		a.Effect = Paragraphs(f.Check.Message)
@@ -52,7 +52,7 @@ func (f *FailingRun) Account() finding.Account {
 	if len(a.Conduct) == 0 {
 		f.lostWakeUp(&a)
 	}
-	if len(a.Conduct) == 0 && f.Mark.Act != rootcause.Repeats && f.Mark.Act != rootcause.Requeues {
+	if len(a.Conduct) == 0 && f.Mark.Act != cause.Repeats && f.Mark.Act != cause.Requeues {
 		f.retry(&a)
 	}
 	if len(a.Conduct) == 0 && f.Cause.Key != "" {
@@ -65,7 +65,7 @@ func (f *FailingRun) Account() finding.Account {
 
 // useAuthorsWords applies the title and the effect that the scenario has for the check. The effect replaces an
 // expression, but precedes what any other check has observed, such as the write that breaks a quiet period.
-func (f *FailingRun) useAuthorsWords(a *finding.Account) {
+func (f *FailingRun) useAuthorsWords(a *render.Account) {
 	title, effect := f.authorsWords()
 	a.Title = cmp.Or(title, a.Title)
 	if effect == "" {
@@ -97,11 +97,11 @@ func (f *FailingRun) ReplacedTitle() string {
 }
 
 // describe returns what is specific to the type of the check.
-func (f *FailingRun) describe() finding.Account {
-	if i := slices.IndexFunc(f.Run.Violations, func(v simrun.OracleFailure) bool { return v.Check == f.Check.Name && len(v.Differences) > 0 }); i >= 0 {
+func (f *FailingRun) describe() render.Account {
+	if i := slices.IndexFunc(f.Run.Violations, func(v run.OracleFailure) bool { return v.Check == f.Check.Name && len(v.Differences) > 0 }); i >= 0 {
 		return f.violation(&f.Run.Violations[i])
 	}
-	var a finding.Account
+	var a render.Account
 	switch f.Check.Name {
 	case check.NoPanic, check.NoExit:
 		a = f.crash()
@@ -221,7 +221,7 @@ func (f *FailingRun) lastStep(is func(*engine.Step) bool) int {
 }
 
 // changes reports whether a step changes an object other than an Event or a Lease.
-func changes(s *engine.Step) bool { return len(s.Changes) > 0 && !rootcause.IsHeartbeat(s.Changes[0]) }
+func changes(s *engine.Step) bool { return len(s.Changes) > 0 && !cause.IsHeartbeat(s.Changes[0]) }
 
 // objects returns the objects that exist after the first n steps.
 func (f *FailingRun) objects(n int) map[engine.Ref]engine.Revision {

@@ -8,10 +8,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -36,9 +36,9 @@ func update(process, kind, object string) engine.Step {
 	return s
 }
 
-func failure(t *engine.Trace, violations ...simrun.OracleFailure) *FailingRun {
-	scenario := &simrun.Story{Scenario: &story.Scenario{Controllers: []story.Controller{{Name: "operator"}}}}
-	return &FailingRun{Run: &simrun.Result{Story: scenario, Trace: t, Violations: violations}, Check: &check.Result{Name: "c", Message: "wrong"}}
+func failure(t *engine.Trace, violations ...run.OracleFailure) *FailingRun {
+	scenario := &run.Story{Scenario: &story.Scenario{Controllers: []story.Controller{{Name: "operator"}}}}
+	return &FailingRun{Run: &run.Result{Story: scenario, Trace: t, Violations: violations}, Check: &check.Result{Name: "c", Message: "wrong"}}
 }
 
 func TestFaults(t *testing.T) {
@@ -80,13 +80,13 @@ func TestFaults(t *testing.T) {
 func TestAChangeOfANode(t *testing.T) {
 	wrong := oracle.Difference{Object: engine.ParseKey("Deployment", "default/shop"), Field: "spec.replicas", Change: oracle.Changed, Expected: 3, Found: 2}
 	trace := &engine.Trace{Steps: []engine.Step{update(engine.User, "Node", "node-a")}}
-	violation := simrun.OracleFailure{Check: "c", Oracle: oracle.PathIndependent, Differences: []oracle.Difference{wrong}}
+	violation := run.OracleFailure{Check: "c", Oracle: oracle.PathIndependent, Differences: []oracle.Difference{wrong}}
 	if got := failure(trace, violation).Account(); got.Conduct != nil || got.Remedy != "" {
 		t.Errorf("a reconcile may send no request, so nothing is known without a traced queue; got %q and %q", got.Conduct, got.Remedy)
 	}
 	trace.Notes = []engine.Note{{Process: "operator", Source: "queue", Op: lockstep.QueueGet}}
 	got := failure(trace, violation).Account()
-	want := finding.Account{
+	want := render.Account{
 		Title:   "Deployment shop is not updated after Node node-a changes",
 		Effect:  []string{"spec.replicas of Deployment shop is 2, but should be 3"},
 		Conduct: []string{"the operator does not watch Node objects, so no reconcile follows"},
@@ -100,7 +100,7 @@ func TestAChangeOfANode(t *testing.T) {
 // The oracle expects the state before the restart, but that is the wrong one.
 func TestARestartShowsTheRightState(t *testing.T) {
 	created := oracle.Difference{Object: engine.ParseKey("Service", "default/shop"), Change: oracle.Extra}
-	got := failure(&engine.Trace{}, simrun.OracleFailure{Check: "c", Oracle: oracle.RestartChangesNothing, Differences: []oracle.Difference{created}}).Account()
+	got := failure(&engine.Trace{}, run.OracleFailure{Check: "c", Oracle: oracle.RestartChangesNothing, Differences: []oracle.Difference{created}}).Account()
 	if diff := cmp.Diff([]string{"Service shop is missing"}, got.Effect); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
@@ -154,7 +154,7 @@ func TestAHotLoopIsToldAboutTheMarkedRequest(t *testing.T) {
 		trace.Steps = append(trace.Steps, step("operator", "update", "Deployment.apps", "default/web", ""), update("operator", "Widget", "default/one"))
 	}
 	f := failure(trace)
-	f.Check, f.Mark = &check.Result{Name: check.HotLoop}, rootcause.Mark{Act: rootcause.Repeats, Request: "update Deployment.apps"}
+	f.Check, f.Mark = &check.Result{Name: check.HotLoop}, cause.Mark{Act: cause.Repeats, Request: "update Deployment.apps"}
 	if a := f.Account(); a.Title != "The operator is in a hot loop, updating Deployment web" || len(a.Conduct) > 0 {
 		t.Errorf("expected only the updates of the Deployment, found %+v", a)
 	}

@@ -7,33 +7,33 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
-	"github.com/vmreplay/vmreplay/sim/internal/state/retries"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // burst describes a key that is retried without back-off.
-func (f *FailingRun) burst() finding.Account {
-	b := retries.FirstBurst(f.Run.Trace)
+func (f *FailingRun) burst() render.Account {
+	b := state.FirstBurst(f.Run.Trace)
 	if b == nil {
-		return finding.Account{}
+		return render.Account{}
 	}
 	fails := "the reconcile"
 	if b.Failed >= 0 {
 		fails = action(&f.Run.Trace.Steps[b.Failed])
 	}
-	return finding.Account{
+	return render.Account{
 		Title: actor(b.Process) + " retries " + b.Key + " without back-off",
 		Effect: []string{fmt.Sprintf("while %s fails, the key is reconciled %d times in %s",
-			fails, retries.Count, span((b.To - b.From).Round(time.Millisecond)))},
+			fails, state.Count, span((b.To - b.From).Round(time.Millisecond)))},
 	}
 }
 
 // lostWakeUp sets the conduct and the remedy of an account if a traced queue shows that the reconcile with the marked line
 // has dropped its key, and that a delayed event has come too late for that reconcile and has enqueued nothing.
-func (f *FailingRun) lostWakeUp(a *finding.Account) {
-	if f.Mark.Act != rootcause.Skips || len(f.Faults) == 0 {
+func (f *FailingRun) lostWakeUp(a *render.Account) {
+	if f.Mark.Act != cause.Skips || len(f.Faults) == 0 {
 		return
 	}
 	for _, k := range check.Keys(f.Run.Trace, f.Check.At) {

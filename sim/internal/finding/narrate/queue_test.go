@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -34,7 +34,7 @@ func TestALostWakeUpNamesTheKeyAndTheLateEvent(t *testing.T) {
 		f.Detailed = failure(trace).Run
 		f.Check.At, f.Cause.Key = time.Minute, test.keyOfSearch
 		f.Faults = []engine.Fault{{Point: late.Point.String(), Delay: time.Second}}
-		f.Mark = rootcause.Mark{File: "move.go", Function: test.function, Act: rootcause.Skips}
+		f.Mark = cause.Mark{File: "move.go", Function: test.function, Act: cause.Skips}
 		if got := f.Account().Conduct; !slices.Equal(got, test.want) {
 			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
 		}

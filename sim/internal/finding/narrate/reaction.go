@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
@@ -21,12 +21,12 @@ func (f *FailingRun) reaction(d oracle.Difference) (conduct []string, remedy str
 		return nil, ""
 	}
 	changed := f.Run.Trace.Steps[from].Changes[0].Ref
-	if lost := rootcause.LossOf(f.Run.Trace.Steps, d, f.isTested); lost >= 0 { // a drain changes a Node, but the operator has to notice the lost pod
+	if lost := cause.LossOf(f.Run.Trace.Steps, d, f.isTested); lost >= 0 { // a drain changes a Node, but the operator has to notice the lost pod
 		from, changed = lost, wrong
 	}
 	reconciles, isSeen := f.reconcilesAfter(from)
 	switch {
-	case f.Mark.Act == rootcause.IgnoresEvent || isSeen && !reconciles:
+	case f.Mark.Act == cause.IgnoresEvent || isSeen && !reconciles:
 		if f.lastStep(func(s *engine.Step) bool {
 			return f.isTested(s.Point.Process) && s.Point.Verb == "watch" && s.Point.Kind == changed.Kind
 		}) < 0 {

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -16,7 +16,7 @@ const sameReconcile = time.Second
 
 // retry handles the case that a fault makes a request fail, and the operator never repeats the request. It
 // then sets the conduct and the remedy of the account.
-func (f *FailingRun) retry(a *finding.Account) {
+func (f *FailingRun) retry(a *render.Account) {
 	steps := f.Run.Trace.Steps
 	failed := f.lastStep(func(s *engine.Step) bool {
 		return f.isTested(s.Point.Process) && gerunds[s.Point.Verb] != "" && s.Failed() && len(s.Changes) == 0 &&
@@ -30,7 +30,7 @@ func (f *FailingRun) retry(a *finding.Account) {
 	again := slices.ContainsFunc(f.Run.Trace.Notes, func(n engine.Note) bool { return n.Op == lockstep.QueueGet && n.Process == process && n.After > failed })
 	switch {
 	case traced && !again:
-		a.Conduct, a.Remedy = []string{"the reconcile ends without an error or a requeue, and no event starts another"}, remedyOfAct[rootcause.DropsError]
+		a.Conduct, a.Remedy = []string{"the reconcile ends without an error or a requeue, and no event starts another"}, remedyOfAct[cause.DropsError]
 		return
 	case again:
 		a.Conduct, a.Remedy = []string{who + " reconciles again, but never repeats that request"}, completeOnRetry
@@ -67,7 +67,7 @@ func (f *FailingRun) earlierWrite(step int) string {
 func (f *FailingRun) keyFate() []string {
 	// With several controllers, the key may be another one's. The path of the code, where it is traced, knows better.
 	hasPath := f.Mark.Condition != "" || slices.ContainsFunc(f.Run.Trace.Ran, func(r engine.Ran) bool { return len(r.Path) > 0 })
-	if hasPath && f.Mark.Act != "" && f.Mark.Act != rootcause.RunsLast {
+	if hasPath && f.Mark.Act != "" && f.Mark.Act != cause.RunsLast {
 		return nil
 	}
 	for _, k := range check.Keys(f.Run.Trace, f.Check.At, check.Limiters(f.Run.Story.Expect)...) {

@@ -4,8 +4,8 @@ import (
 	"path"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/finding/rootcause"
-	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
+	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
 )
 
 // maxPanicFrames is how many frames of a panic a finding shows.
@@ -13,7 +13,7 @@ const maxPanicFrames = 5
 
 // panicStack returns a line with the stack of a goroutine that has panicked, if the dump has one. A marked line tells
 // which frames are the operator's. Without one, the line has those of libraries too.
-func panicStack(dump string, mark rootcause.Mark) []string {
+func panicStack(dump string, mark cause.Mark) []string {
 	stack, root := callstack.ParseDump(dump), ""
 	for _, f := range stack {
 		if before, isMarked := strings.CutSuffix(f.File, "/"+mark.File); isMarked && f.Line == mark.Line {

@@ -9,15 +9,15 @@ import (
 	"unicode/utf8"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // violation describes a state that an oracle rejects.
-func (f *FailingRun) violation(v *simrun.OracleFailure) finding.Account {
+func (f *FailingRun) violation(v *run.OracleFailure) render.Account {
 	if oracle.IsContract(v.Oracle) {
 		return breach(v)
 	}
@@ -26,7 +26,7 @@ func (f *FailingRun) violation(v *simrun.OracleFailure) finding.Account {
 		differences = untilRestart(differences)
 	}
 	d := differences[0]
-	a := finding.Account{Effect: effects(differences)}
+	a := render.Account{Effect: effects(differences)}
 	object, event := nameOf(d.Object), f.lastEvent(d.Object.Name)
 	a.Conduct, a.Remedy = f.reaction(d)
 	remedy := ""
@@ -95,9 +95,9 @@ func (f *FailingRun) mayBeOwned(left engine.Ref) bool {
 }
 
 // breach describes the violation of a contract, in the words of its oracle.
-func breach(v *simrun.OracleFailure) finding.Account {
+func breach(v *run.OracleFailure) render.Account {
 	first := oracle.BreachOf(v.Oracle, v.Differences[0])
-	a := finding.Account{Title: first.Title, Remedy: first.Remedy}
+	a := render.Account{Title: first.Title, Remedy: first.Remedy}
 	for _, d := range v.Differences[:min(len(v.Differences), maxItems)] {
 		a.Effect = append(a.Effect, oracle.BreachOf(v.Oracle, d).Effect)
 	}
@@ -135,7 +135,7 @@ func (f *FailingRun) lastUserStep() int {
 const maxTitleField = 32
 
 // finalState describes an end state that differs from the recorded one.
-func (f *FailingRun) finalState(ends *check.Ends) finding.Account {
+func (f *FailingRun) finalState(ends *check.Ends) render.Account {
 	objects := f.objects(len(f.Run.Trace.Steps))
 	var all []oracle.Difference
 	for _, m := range ends.Mismatches(func(kind, key string) map[string]any {
@@ -151,13 +151,13 @@ func (f *FailingRun) finalState(ends *check.Ends) finding.Account {
 		all = append(all, d)
 	}
 	if len(all) == 0 {
-		return finding.Account{}
+		return render.Account{}
 	}
 	slices.SortStableFunc(all, func(a, b oracle.Difference) int { return min(len(a.Field), 1) - min(len(b.Field), 1) }) // missing objects first
 	consequence.WorstFirst(f.Run, all)
 	d := all[0]
 	object := nameOf(d.Object)
-	a := finding.Account{Title: object + " ends in the wrong state", Effect: effects(all)}
+	a := render.Account{Title: object + " ends in the wrong state", Effect: effects(all)}
 	created := f.lastStep(func(s *engine.Step) bool { return len(s.Changes) > 0 && s.Changes[0].Ref == d.Object }) >= 0
 	switch phase, isText := d.Found.(string); {
 	case d.Field == "" && created:

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage/block"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
@@ -139,7 +138,7 @@ func lastExit(n *node, ran BlockSet) *node {
 				return child
 			}
 		case *ast.ExprStmt:
-			if block.IsPanic(last) {
+			if source.IsPanic(last) {
 				return child
 			}
 		}

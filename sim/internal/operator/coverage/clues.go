@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
-	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
+	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
 )
 
 // Clues say on which inputs some code may depend. They are a backward slice through variables, parameters, results and the

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
-	"github.com/vmreplay/vmreplay/sim/internal/world/callstack"
+	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
 )
 
 // A Miss is a request of the operator that got no answer, or a read of an object that never existed.

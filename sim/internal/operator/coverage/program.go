@@ -9,7 +9,6 @@ import (
 	"path"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage/block"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
@@ -48,7 +47,7 @@ type file struct {
 
 // A node is a block with its edges.
 type node struct {
-	block.Block
+	source.Block
 	id       uint64
 	file     *file
 	parent   *node
@@ -131,10 +130,10 @@ func (c checker) Import(name string) (*types.Package, error) {
 
 // split adds the blocks of a file.
 func (p *Blocks) split(f *file) {
-	first := block.FirstBlockID(f.Name, f.Text)
-	for i, b := range block.SplitBlocks(source.Positions, f.syntax, f.Text) {
+	first := source.FirstBlockID(f.Name, f.Text)
+	for i, b := range source.SplitBlocks(source.Positions, f.syntax, f.Text) {
 		n := &node{Block: b, id: first + uint64(i), file: f}
-		if b.Parent != block.NoBlock {
+		if b.Parent != source.NoBlock {
 			n.parent = f.nodes[b.Parent]
 			n.parent.children = append(n.parent.children, n)
 		}
@@ -156,7 +155,7 @@ func (p *Blocks) split(f *file) {
 func (n *node) inspect(visit func(ast.Node)) {
 	for _, s := range n.Statements {
 		if _, bare := s.(*ast.BlockStmt); !bare {
-			block.InspectBlocks(s, visit)
+			source.InspectBlocks(s, visit)
 		}
 	}
 }

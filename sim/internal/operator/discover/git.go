@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/store/bundle"
-	"github.com/vmreplay/vmreplay/sim/internal/store/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/bundle"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 )
 
 // A gitHistory answers questions about the earlier releases of a repository. It records each answer, because a

@@ -13,7 +13,7 @@ import (
 	apischema "k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
-	"github.com/vmreplay/vmreplay/sim/internal/util/links"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 // A goKind is a custom kind as its Go type declares it. Projects that generate their CRDs at build
@@ -49,7 +49,7 @@ var versionFolder = regexp.MustCompile(`^v\d+((alpha|beta)\d+)?$`)
 // that are named like a version and that declare the group, or whose parent package does.
 func goKinds(dir, group string) map[string]*goKind {
 	all := map[string]*goKind{}
-	_ = links.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error { // the callback never fails
+	_ = userfile.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error { // the callback never fails
 		switch {
 		case err != nil || !entry.IsDir():
 			return nil //nolint:nilerr // an unreadable folder declares no kind

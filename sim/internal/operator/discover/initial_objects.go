@@ -6,7 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/vmreplay/vmreplay/sim/internal/world/kubenode"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/kubenode"
 )
 
 // prerequisites derives the objects that the samples and the installation name but do not bring along. For

@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/startscript"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -95,7 +94,7 @@ func (l *launch) follow(line []string) (next []string, isScript bool) {
 	if name == "" {
 		return nil, false
 	}
-	started, err := startscript.ReadStartScript(text, args, l.pod.Env)
+	started, err := ReadStartScript(text, args, l.pod.Env)
 	if l.lastScript, l.err = name, err; err != nil {
 		return slices.Concat([]string{""}, args), true
 	}

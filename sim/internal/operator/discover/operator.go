@@ -7,12 +7,12 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
+	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // ProgramName is the name of the operator's process in scenarios and traces.
-const ProgramName = profile.Process
+const ProgramName = operator.Process
 
 // An Operator describes how to run the operator of a repository.
 type Operator struct {
@@ -53,7 +53,7 @@ type Operator struct {
 	// RBAC is nil unless the scenarios enforce the installation's roles. Find leaves it nil.
 	RBAC *RBAC
 	// Profile is what a pack knows about the repository if the operator is its program, or else nil.
-	Profile *profile.Profile
+	Profile *operator.Profile
 
 	chart       *installedChart // nil unless the installation is a chart
 	plain       bool            // the installation consists of plain manifests

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
+	"github.com/vmreplay/vmreplay/sim/internal/operator"
 )
 
 // adoptProfile selects the program of the profile that fits dir. It returns nil if the user has selected another program.
-func (opts *Options) adoptProfile(dir string) *profile.Profile {
-	p := profile.ProfileOf(dir)
+func (opts *Options) adoptProfile(dir string) *operator.Profile {
+	p := operator.ProfileOf(dir)
 	if p == nil || opts.Main != "" && !p.Runs(opts.Main) {
 		return nil
 	}
@@ -67,11 +67,11 @@ func profileTables(o *Operator) string {
 }
 
 // profileSource takes the place of a file name in messages.
-func profileSource(p *profile.Profile) string { return "the pack for " + p.Product }
+func profileSource(p *operator.Profile) string { return "the pack for " + p.Product }
 
 // useProfileSamples replaces the repository's objects of some kinds with the profile's samples. It returns the kinds to
 // test: the chosen ones, or else those of the samples.
-func useProfileSamples(repo *repository, p *profile.Profile, chosen []string) (kinds []string) {
+func useProfileSamples(repo *repository, p *operator.Profile, chosen []string) (kinds []string) {
 	if p == nil {
 		return chosen
 	}

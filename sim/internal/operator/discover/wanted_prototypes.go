@@ -8,8 +8,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/kubenode"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/internal/world/kubenode"
 )
 
 // firstSuppliedNode numbers the addresses of supplied nodes, beyond those of any other node.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
 )
 
 // podHome is the pod's home directory, which sim/lockstep creates among the private files of each process.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/bugreport"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
 )
 
 // TestFixtureReports checks that the example reports quote what the example operators log.

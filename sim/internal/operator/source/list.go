@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/mod/modfile"
 
-	"github.com/vmreplay/vmreplay/sim/internal/util/links"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 // FakesFile is the name of the file that holds the fakes of a package's functions.
@@ -35,7 +35,7 @@ func Package(dir string) (paths []string) {
 // vendored code, and the folders for whose names skip, which may be nil, returns true. If a folder cannot be read,
 // List returns the files of the other folders, and the first error.
 func List(root string, skip func(folder string) bool) (paths []string, firstErr error) {
-	_ = links.WalkDir(root, func(path string, entry fs.DirEntry, err error) error { // the callback only skips
+	_ = userfile.WalkDir(root, func(path string, entry fs.DirEntry, err error) error { // the callback only skips
 		switch {
 		case err != nil:
 			firstErr = cmp.Or(firstErr, err)

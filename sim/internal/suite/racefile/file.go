@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
@@ -67,7 +67,7 @@ func (f *RaceFile) IsSaved() bool { return f.Path != "" && packageOf(f.Path) != 
 func (f *RaceFile) HasCauseMoved() bool { return f.causeText != "" && f.causeText != f.readCause() }
 
 func (f *RaceFile) readCause() string {
-	lines := finding.Quote(suite.Module{Dir: f.moduleDir()}.Absolute(f.Race.Cause.File), f.Race.Cause.Line, "").Lines
+	lines := render.Quote(suite.Module{Dir: f.moduleDir()}.Absolute(f.Race.Cause.File), f.Race.Cause.Line, "").Lines
 	if len(lines) == 0 {
 		return ""
 	}

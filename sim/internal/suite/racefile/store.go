@@ -13,10 +13,10 @@ import (
 	"strings"
 	"testing/fstest"
 
-	"github.com/vmreplay/vmreplay/sim/internal/finding/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/internal/util/workdir"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -40,7 +40,7 @@ func RememberText(dir, content string) error {
 	}
 	f, err := read(fstest.MapFS{cachedText: {Data: []byte(content)}}, cachedText)
 	if err == nil {
-		f.Dir = workdir.Absolute(dir)
+		f.Dir = userfile.Absolute(dir)
 		_, err = f.Cache()
 	}
 	return err
@@ -49,10 +49,10 @@ func RememberText(dir, content string) error {
 // Cache puts the finding into the cache, and returns its path there.
 func (f *RaceFile) Cache() (string, error) {
 	module := f.moduleDir()
-	if _, err := saved.AddFile(module, f.Race.ID, cachedModule, []byte(module)); err != nil {
+	if _, err := scenario.AddFile(module, f.Race.ID, cachedModule, []byte(module)); err != nil {
 		return "", err
 	}
-	return saved.AddFile(module, f.Race.ID, cachedText, []byte(f.Text()))
+	return scenario.AddFile(module, f.Race.ID, cachedText, []byte(f.Text()))
 }
 
 // Save writes the finding into its package's Folder, and returns its path there. If it replaces a file, the finding stays
@@ -100,7 +100,7 @@ func Saved(dir string) (all []*RaceFile, _ error) {
 // cache. It returns nil and no error if the argument names no finding of a suite.
 func Find(arg string) (*RaceFile, error) {
 	path := arg
-	if saved.NamesFinding(arg) {
+	if scenario.NamesFinding(arg) {
 		if path = inModule(arg); path == "" {
 			path = inCache(arg)
 		}
@@ -133,13 +133,13 @@ func isFinding(path string) bool {
 
 // packageOf returns the package in whose Folder a file is, or "".
 func packageOf(path string) string {
-	if dir, is := strings.CutSuffix(filepath.Dir(workdir.Absolute(path)), "/"+Folder); is {
+	if dir, is := strings.CutSuffix(filepath.Dir(userfile.Absolute(path)), "/"+Folder); is {
 		return dir
 	}
 	return ""
 }
 
-func currentModule() string { return source.ModuleOf(workdir.Absolute(".")) }
+func currentModule() string { return source.ModuleOf(userfile.Absolute(".")) }
 
 func inModule(id string) (found string) {
 	root := currentModule()
@@ -160,7 +160,7 @@ func inModule(id string) (found string) {
 
 // inCache prefers what a search of this checkout has found.
 func inCache(id string) string {
-	all := saved.Files(id, cachedText)
+	all := scenario.Files(id, cachedText)
 	if len(all) == 0 {
 		return ""
 	}
@@ -178,12 +178,12 @@ func searchedModule(path string) string {
 
 // open reads a file and finds its package. In another checkout of the module that was searched, that is the user's package.
 func open(path string) (*RaceFile, error) {
-	shown := workdir.Relative(path)
+	shown := userfile.Relative(path)
 	f, err := read(story.OnDisk(filepath.Dir(shown)), filepath.Base(shown))
 	if err != nil {
 		return nil, err
 	}
-	if f.Path, f.Dir = workdir.Absolute(path), packageOf(path); f.Dir != "" {
+	if f.Path, f.Dir = userfile.Absolute(path), packageOf(path); f.Dir != "" {
 		return f, nil
 	}
 	module := currentModule()

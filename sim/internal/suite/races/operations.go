@@ -8,10 +8,10 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/vmreplay/vmreplay/sim/internal/state"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/util/ownerref"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // This file answers questions about one recorded run of a test. compare.go and states.go compare two runs.
@@ -51,7 +51,7 @@ func deletesAnOwner(all []*suite.Operation) bool {
 	for _, o := range all {
 		for _, c := range o.Changes {
 			content := cmp.Or(c.After, c.Before).Content()
-			owners = append(owners, ownerref.OwnerUIDs(content)...)
+			owners = append(owners, jsonobj.OwnerUIDs(content)...)
 			if object := (unstructured.Unstructured{Object: content}); c.After == nil || object.GetDeletionTimestamp() != nil {
 				deleted = append(deleted, string(object.GetUID()))
 			}

@@ -10,11 +10,11 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/simrun"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/world/stop"
 )
 
 // A BuiltSuite is a built test binary, with all that its runs have in common.
@@ -103,7 +103,7 @@ func (s *search) caseFor(t *loop.T, c suite.Invocation) loop.Case {
 		if err != nil || r.Ending == suite.Interrupted {
 			return loop.Skipped(err)
 		}
-		return loop.CaseResult{Result: &simrun.Result{Status: simrun.Judged, Trace: &engine.Trace{}}, Digest: r, Cost: loop.CostOf(loop.SuiteStart, r.Operations)}
+		return loop.CaseResult{Result: &run.Result{Status: run.Judged, Trace: &engine.Trace{}}, Digest: r, Cost: loop.CostOf(loop.SuiteStart, r.Operations)}
 	})}
 }
 

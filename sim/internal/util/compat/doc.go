@@ -5,5 +5,5 @@
 // Each release has a directory under fixtures/releases with text listings and a corpus. The
 // tests of this package compare the checkout with all of them; the commands and flags are
 // compared by a test of sim/cmd/vmreplay. docs/contributing/compatibility.md describes the checks,
-// and docs/contributing/releases.md how to record a new release.
+// and docs/contributing/compatibility.md#making-a-release how to record a new release.
 package compat

@@ -32,32 +32,35 @@ var layers = []struct {
 }{
 	{"scheduling", []string{"lockstep", "election", "engine"}},
 	{"simulation", []string{
-		".", "apiserver", "cluster", "story", "internal/state", "internal/simrun", "internal/history", "internal/history/delta",
-		"internal/oracle", "internal/world",
+		".", "apiserver", "cluster", "story", "internal/run", "internal/run/state", "internal/run/action", "internal/run/delta",
+		"internal/oracle", "internal/simulator",
 	}},
 	{"analysis", []string{
-		"project", "report", "search", "tree", "internal/bugreport", "internal/finding", "internal/findings", "internal/workload",
-		"internal/operator/coverage", "internal/operator/diagnose", "internal/operator/discover", "internal/operator/logmatch", "internal/operator/replies",
-		"internal/finding/healing", "internal/finding/narrate", "internal/finding/rootcause", "internal/store/bundle",
-		"internal/workload/histories", "internal/workload/upgrade", "internal/workload/values",
+		"project", "report", "search", "tree", "internal/operator/bugreport", "internal/operator/bundle", "internal/operator/coverage",
+		"internal/operator/discover", "internal/operator/logmatch", "internal/finding", "internal/finding/cause",
+		"internal/finding/consequence", "internal/finding/narrate", "internal/finding/render", "internal/search/faults",
+		"internal/search/loop", "internal/history", "internal/history/generate", "internal/history/upgrade", "internal/history/values",
+		"internal/history/setup/diagnose", "internal/history/setup/replies",
 	}},
 	{"application", []string{
-		"cmd", "conformance", "packs", "scenario",
-		"internal/operator/plan", "internal/finding/saved", "internal/explore", "internal/subject", "internal/triage", "internal/campaign", "internal/command",
+		"cmd", "conformance", "packs", "scenario", "internal/search/triage",
+		"internal/scenario", "internal/scenario/explore", "internal/scenario/replay", "internal/suite/gotest",
+		"internal/history/setup", "internal/history/setup/ask", "internal/history/workspace", "internal/history/campaign",
+		"internal/history/pipeline", "internal/diff", "internal/command",
 	}},
 }
 
 // componentOf returns the component of a directory below sim. A component is a top-level directory of sim, "." for sim
-// itself, or a folder of sim/internal. In the folders below explore, each package is a component of its own.
+// itself, the folder diff or command, or a single package in another folder of sim/internal.
 func componentOf(dir string) string {
 	parts := strings.Split(dir, "/")
-	if parts[0] != "internal" || len(parts) == 1 {
+	switch {
+	case parts[0] != "internal" || len(parts) == 1:
 		return parts[0]
+	case parts[1] == "diff" || parts[1] == "command":
+		return path.Join(parts[:2]...)
 	}
-	if len(parts) > 2 && slices.Index(folders, parts[1]) < slices.Index(folders, "explore") {
-		return path.Join(parts[:3]...)
-	}
-	return path.Join(parts[:2]...)
+	return dir
 }
 
 // layerOf returns the index in layers of a component, or -1 if it is not listed.
@@ -176,6 +179,13 @@ func TestImportsPointOneWay(t *testing.T) {
 	if !slices.Contains(graph["engine"], "lockstep") {
 		t.Fatalf("want engine to import lockstep, found %v: has the module path changed?", graph["engine"])
 	}
+	for _, layer := range layers {
+		for _, component := range layer.components {
+			if _, err := os.Stat(simDir + "/" + component); err != nil {
+				t.Errorf("the %s layer lists a component that does not exist: %v", layer.name, err)
+			}
+		}
+	}
 	for _, from := range slices.Sorted(maps.Keys(graph)) {
 		if chain := findChain(graph, from, func(to string) bool { return to == from }); chain != "" {
 			t.Errorf("import cycle: %s", chain)
@@ -230,17 +240,16 @@ func TestRestrictedImports(t *testing.T) {
 // lightPackages lists the directories of sim that plan or judge runs without making any. They depend on none of
 // heavyModules, so a test binary that needs only these packages links several times faster.
 var lightPackages = []string{
-	"internal/util/jsonobj", "internal/simrun", "internal/simrun/grant", "internal/simrun/setting",
-	"internal/history", "internal/history/delta", "internal/oracle", "internal/world/stop", "internal/operator/source",
-	"internal/finding", "internal/finding/consequence", "internal/finding/healing", "internal/finding/narrate",
-	"internal/finding/ids", "internal/finding/notice", "internal/finding/rootcause",
-	"internal/loop", "internal/findings", "internal/findings/baseline", "internal/faults", "internal/triage/diagnosis",
-	"internal/workload/behaviour", "internal/workload/histories", "internal/workload/upgrade",
-	"internal/loop/looptest", "internal/explore/reproduce", "internal/subject/guess",
+	"internal/util/jsonobj", "internal/run", "internal/run/setting", "internal/run/action", "internal/run/delta", "internal/run/stop",
+	"internal/oracle", "internal/operator/source",
+	"internal/finding", "internal/finding/cause", "internal/finding/consequence", "internal/finding/ids", "internal/finding/narrate",
+	"internal/finding/render",
+	"internal/search/loop", "internal/search/looptest", "internal/search/faults", "internal/search/directed",
+	"internal/history/behaviour", "internal/history/generate", "internal/history/upgrade", "internal/history/setup/guess",
 }
 
 // lightTests lists the directories of sim whose tests script their runs. Their test binaries are light too.
-var lightTests = []string{"internal/loop", "internal/loop/tasktest", "internal/subject/guess"}
+var lightTests = []string{"internal/search/loop", "internal/history/tasktest", "internal/history/setup/guess"}
 
 // heavyModules are the beginnings of the import paths that take longest to compile and link.
 var heavyModules = []string{"k8s.io/kubernetes/", "helm.sh/", "sigs.k8s.io/kustomize/"}
@@ -261,7 +270,7 @@ func TestLightPackagesStayLight(t *testing.T) {
 				to, inSim := dirOf(imported)
 				return inSim && heavy[to] == "" || !inSim && firstHeavy([]string{imported}) == ""
 			})
-			t.Errorf("sim/%s depends on %s through %v: use the types of simrun and history, or pass the value in", dir, found, through)
+			t.Errorf("sim/%s depends on %s through %v: use the types of the folder run, or pass the value in", dir, found, through)
 		}
 	}
 }

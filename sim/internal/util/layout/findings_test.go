@@ -12,13 +12,13 @@ import (
 	"testing"
 )
 
-// findingLiterals returns the composite literals in a file that make a findings.Finding, also as elements of a slice
+// findingLiterals returns the composite literals in a file that make a finding.Finding, also as elements of a slice
 // or a map. They may name the type by its alias in package search.
 func findingLiterals(file *ast.File) (all []*ast.CompositeLit) {
 	names := map[string]bool{}
 	for _, spec := range file.Imports {
 		imported := strings.Trim(spec.Path.Value, `"`)
-		if imported != simPath+"/internal/findings" && imported != simPath+"/search" {
+		if imported != simPath+"/internal/finding" && imported != simPath+"/search" {
 			continue
 		}
 		if spec.Name != nil {
@@ -63,7 +63,7 @@ func findingLiterals(file *ast.File) (all []*ast.CompositeLit) {
 	return all
 }
 
-func TestOnlyPackageFindingsMakesFindings(t *testing.T) {
+func TestOnlyPackageFindingMakesFindings(t *testing.T) {
 	files := token.NewFileSet()
 	sample := `package p; import s "` + simPath + `/search"; var a, b, c, d = &s.Finding{}, []*s.Finding{{}}, []s.Finding{}, s.Report{}`
 	if file, err := parser.ParseFile(files, "", sample, 0); err != nil || len(findingLiterals(file)) != 2 {
@@ -81,7 +81,7 @@ func TestOnlyPackageFindingsMakesFindings(t *testing.T) {
 			return err
 		}
 		for _, literal := range findingLiterals(file) {
-			t.Errorf("%s makes a Finding: pass the evidence to findings.New instead", files.Position(literal.Pos()))
+			t.Errorf("%s makes a Finding: pass the evidence to finding.New instead", files.Position(literal.Pos()))
 		}
 		return nil
 	})

@@ -6,6 +6,7 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -15,8 +16,11 @@ import (
 
 // folders lists the folders of sim/internal from the bottom up. docs/contributing/architecture.md says what each holds.
 var folders = []string{
-	"util", "store", "state", "simrun", "history", "oracle", "world", "bugreport", "operator", "finding", "findings", "loop",
-	"workload", "faults", "explore", "suite", "subject", "triage", "campaign", "command",
+	"util",
+	"run", "oracle", "simulator", // the simulator
+	"operator", "finding", "search", // what all sources of cases share
+	"scenario", "suite", "history", // the sources of cases
+	"diff", "command",
 }
 
 // rankOf returns the index in folders of the folder that holds a directory of sim, or -1.
@@ -56,15 +60,60 @@ func TestFoldersImportOnlyLowerOnes(t *testing.T) {
 	}
 }
 
+// The author's scenarios and suites can gate a pull request, so no guess and no generated history may influence them.
+// Unlike the order of the folders, this rule also follows imports through the public packages.
+func TestScenariosAndSuitesNeedNoGeneratedHistories(t *testing.T) {
+	isGenerated := func(imported string) bool {
+		to, inSim := dirOf(imported)
+		return inSim && rankOf(to) >= slices.Index(folders, "history")
+	}
+	all := listPackages(t)
+	if !slices.ContainsFunc(all["internal/command"].Deps, isGenerated) {
+		t.Fatal("expected the commands to depend on the folder history: has the module path changed?")
+	}
+	for dir, p := range all {
+		runsWrittenCases := dir == "." || rankOf(dir) == slices.Index(folders, "scenario") || rankOf(dir) == slices.Index(folders, "suite")
+		if i := slices.IndexFunc(p.Deps, isGenerated); runsWrittenCases && i >= 0 {
+			t.Errorf("sim/%s depends on %s: expected neither generated histories nor the search for guesses; pass the value in", dir, p.Deps[i])
+		}
+	}
+}
+
+// A search for the name of a type must find one concept. Options is exempt, because by Go's convention it always holds
+// the settings of its own package.
+func TestTypeNamesAreUnique(t *testing.T) {
+	d := declarations{t: t, files: token.NewFileSet(), listed: listPackages(t), checked: map[string]*types.Package{}}
+	declaredIn := map[string][]string{}
+	for _, dir := range slices.Sorted(maps.Keys(d.listed)) {
+		if rankOf(dir) < 0 {
+			continue
+		}
+		scope := d.of(dir).Scope()
+		for _, name := range scope.Names() {
+			if named, is := scope.Lookup(name).(*types.TypeName); is && named.Exported() && !named.IsAlias() {
+				declaredIn[name] = append(declaredIn[name], dir)
+			}
+		}
+	}
+	if len(declaredIn["Options"]) < 2 {
+		t.Fatalf("expected several packages to declare Options, found %v: are the packages still read?", declaredIn["Options"])
+	}
+	for name, dirs := range declaredIn {
+		if len(dirs) > 1 && name != "Options" {
+			t.Errorf("the type %s is declared in %v: merge the types if they are one concept, or else name each for its own", name, dirs)
+		}
+	}
+}
+
 // maxMethods is the size above which a type has more than one job.
 const maxMethods = 40
 
 // Promoted methods count too, because embedding a large type does not split it.
-func TestTypesAboveWorldAreSmall(t *testing.T) {
+func TestTypesAboveTheSimulatorAreSmall(t *testing.T) {
 	d := declarations{t: t, files: token.NewFileSet(), listed: listPackages(t), checked: map[string]*types.Package{}}
 	largest := 0
 	for dir := range d.listed {
-		if rankOf(dir) <= slices.Index(folders, "world") {
+		if rankOf(dir) <= slices.Index(folders, "simulator") {
 			continue
 		}
 		p := d.of(dir)

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/scenarios"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
+	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse"
 )
 
@@ -29,8 +29,8 @@ const module = "images/virtualization-artifact/"
 var distinct = map[string][]string{"node-selector-edited-after": {"starts"}, "class-node-selector-edited-after": {"starts"}}
 
 // Profile returns what the pack knows about a checkout of Deckhouse Virtualization.
-func Profile() *profile.Profile {
-	return &profile.Profile{
+func Profile() *operator.Profile {
+	return &operator.Profile{
 		Product: "Deckhouse Virtualization",
 		Marks:   []string{module + "cmd/virtualization-controller/main.go", module + "pkg/controller/vm/vm_controller.go"},
 		Program: module + "cmd/virtualization-controller",
@@ -42,7 +42,7 @@ func Profile() *profile.Profile {
 }
 
 // realScenarios converts the scenarios of the models for the real controller.
-func realScenarios() (converted []profile.ProfileScenario) {
+func realScenarios() (converted []operator.ProfileScenario) {
 	for _, m := range models() {
 		all, err := m.Scenarios()
 		if err != nil {
@@ -57,10 +57,10 @@ func realScenarios() (converted []profile.ProfileScenario) {
 }
 
 // models returns the scenarios of the pack's model, and those that need a part of the controller which the model lacks.
-func models() []profile.Model {
+func models() []operator.Model {
 	const startUp = 10 * time.Second           // the controller provisions the disk first
 	additions, _ := fs.Sub(files, "additions") // the name is valid
-	return []profile.Model{{
+	return []operator.Model{{
 		Files: scenarios.FS, Dir: "deckhouse", Additions: additions, StartUp: startUp,
 		// A limit on the model's writes does not count those of the controllers for disks, classes and addresses.
 		Replacements: []string{"verb: write, atMost", "verb: write, kind: " + deckhouse.VirtualMachine + ", atMost"},

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/scenarios"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/profile"
+	"github.com/vmreplay/vmreplay/sim/internal/operator"
 )
 
 var (
@@ -24,8 +24,8 @@ var (
 )
 
 // Profile returns what the pack knows about a checkout of Kube-OVN.
-func Profile() *profile.Profile {
-	return &profile.Profile{
+func Profile() *operator.Profile {
+	return &operator.Profile{
 		Product: "Kube-OVN",
 		Marks:   []string{"cmd/controller/controller.go", "pkg/controller/kubevirt.go", northboundModel, southboundModel},
 		Program: "cmd/controller", Command: "kube-ovn-controller",
@@ -36,7 +36,7 @@ func Profile() *profile.Profile {
 }
 
 // realScenarios converts the scenarios of the models for the real controller.
-func realScenarios() (converted []profile.ProfileScenario) {
+func realScenarios() (converted []operator.ProfileScenario) {
 	for _, m := range models() {
 		all, err := m.Scenarios()
 		if err != nil {
@@ -48,10 +48,10 @@ func realScenarios() (converted []profile.ProfileScenario) {
 }
 
 // models returns the scenarios of the pack's model, and those that need a part of the controller which the model lacks.
-func models() []profile.Model {
+func models() []operator.Model {
 	const startUp = 20 * time.Second           // the controller looks for KubeVirt 10 s after its start
 	additions, _ := fs.Sub(files, "additions") // the name is valid
-	return []profile.Model{{
+	return []operator.Model{{
 		Files: scenarios.FS, Dir: "ovn", Additions: additions, StartUp: startUp,
 		Searched:     []string{"live-migration", "cancel-in-running", "target-pod-evicted"},
 		Omitted:      []string{"stolen-lease"},                       // it fails with every variant, to show what the check leaderOnly detects

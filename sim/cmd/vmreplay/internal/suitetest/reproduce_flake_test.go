@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/command/reproduce/flake"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 )
 
 // reproduceLog passes a log to vmreplay reproduce on standard input.
@@ -30,7 +30,7 @@ func specLog(t *testing.T, spec, code string, shift int, message string) string 
 func TestReproduceAFlakySpec(t *testing.T) {
 	const spec, line, message = "may read pods", `createAccount("monitor"`, `"monitor" not found`
 	log := "--- FAIL: TestLeft (0.00s)\n" + specLog(t, spec, line, 0, message)
-	outcome := func(log, pattern string) (o flake.FlakeOutcome) {
+	outcome := func(log, pattern string) (o gotest.FlakeOutcome) {
 		out, _ := reproduceLog(t, log, "--format=json", "--budget=30").expect(1, `^result +reproduced in`, `race of the test`, pattern)
 		if err := json.Unmarshal([]byte(out), &o); err != nil {
 			t.Fatal(err)

@@ -11,17 +11,17 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/internal/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 )
 
 const plantedSuite, lookalikeSuite = "./testdata/races", "./testdata/lookalikes"
 
 // searched runs a search of one suite, and returns its report.
-func (r testRun) searched(code int) *findings.Report {
+func (r testRun) searched(code int) *finding.Report {
 	r.t.Helper()
 	r.Args = append(r.Args, "--format=json")
 	out, _ := r.expect(code)
-	var reports []*findings.Report
+	var reports []*finding.Report
 	if err := json.Unmarshal([]byte(out), &reports); err != nil || len(reports) != 1 {
 		r.t.Fatalf("want one report, got the error %v for\n%s", err, out)
 	}
@@ -43,10 +43,10 @@ func plantedAt(t *testing.T, place string) string {
 }
 
 // expectPlanted checks the names and classes of all findings, such as "watch: controller", and returns the findings by name.
-func expectPlanted(t *testing.T, r *findings.Report, want ...string) map[string]findings.Finding {
+func expectPlanted(t *testing.T, r *finding.Report, want ...string) map[string]finding.Finding {
 	t.Helper()
 	var got []string
-	byName := map[string]findings.Finding{}
+	byName := map[string]finding.Finding{}
 	for _, f := range r.Findings {
 		name := plantedAt(t, f.Code[0].At[0])
 		got, byName[name] = append(got, name+": "+f.Race.Class), f
@@ -89,12 +89,12 @@ func TestPlantedRacesDoNotDependOnJobs(t *testing.T) {
 	if testing.Short() {
 		t.Skip("nightly: TestTheNumberOfJobsChangesNoRace covers scripted runs")
 	}
-	search := func(jobs string) *findings.Report {
+	search := func(jobs string) *finding.Report {
 		return vmreplayTest(t, suiteFixture, plantedSuite, "-ginkgo.focus=region|may read", "--budget=6", "--jobs", jobs).searched(exitFailed)
 	}
 	one, two := search("1"), search("2")
 	expectPlanted(t, one, "error: controller", "read: test")
-	text := func(r *findings.Report) string {
+	text := func(r *finding.Report) string {
 		all, _ := json.MarshalIndent(r.Findings, "", " ")
 		return string(all)
 	}
@@ -119,7 +119,7 @@ func TestFixedSuiteHasNoFinding(t *testing.T) {
 }
 
 // expectPlantedNotes checks the kinds of all notes, and the names of their lines. Advice ends with its line.
-func expectPlantedNotes(t *testing.T, r *findings.Report, want ...string) {
+func expectPlantedNotes(t *testing.T, r *finding.Report, want ...string) {
 	t.Helper()
 	var got []string
 	for _, n := range r.Suite.Notes {

@@ -1,0 +1,13 @@
+// Package propose writes the first version of a file of fakes.
+//
+// Suppose that a run ends with an unanswered connection to a database, and that its call stack is Reconcile,
+// db.(*Client).Status, db.(*Client).send.
+//
+//  1. Unanswered finds that call in the trace.
+//  2. Load type-checks the program. It reads the declarations of all dependencies, because a fake must name their types.
+//  3. Choose starts at send, and adds the functions of its package that use the same client library. It then moves
+//     outward to Status, which does nothing but call send and decode the answer. Reconcile stays, because it uses the
+//     cluster.
+//  4. Write adds a fake of Status to db/vmreplay_fakes.go. The fake returns a value in which Healthy is true and no
+//     pointer is nil.
+package fake

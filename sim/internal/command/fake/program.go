@@ -1,0 +1,260 @@
+package fake
+
+import (
+	"context"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/packages"
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/fakes"
+	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
+	"github.com/vmreplay/vmreplay/sim/story/nearest"
+)
+
+// A TypedModule holds the functions of an operator's own module, with their types.
+type TypedModule struct {
+	functions []*Fakeable
+	byObject  map[*types.Func]*Fakeable
+
+	positions *token.FileSet
+	info      types.Info
+	checked   map[string]*types.Package
+	own       map[*types.Package]bool
+	// modules holds the module path of each package outside the standard library, by its import path.
+	modules map[string]string
+}
+
+// A Fakeable is a function or method of the operator.
+type Fakeable struct {
+	decl   *ast.FuncDecl
+	object *types.Func
+	file   *ast.File
+	// path is the absolute path of the file, and name the path within the module.
+	path, name  string
+	first, last int // lines
+	uses        []use
+	users       []*Fakeable
+}
+
+// A use is a call of a function, or another reference to it.
+type use struct {
+	callee      *types.Func
+	first, last int // lines
+	// repeats reports that the use is in a loop or a function literal, so it may run any number of times.
+	repeats bool
+}
+
+// String returns the name by which the trace and --function know the function: "db.Client.Status".
+func (f *Fakeable) String() string { return f.object.Pkg().Name() + "." + fakes.FunctionOf(f.decl) }
+
+// Position returns the file and the line of the function.
+func (f *Fakeable) Position() string { return fmt.Sprintf("%s:%d", f.name, f.first) }
+
+// Load type-checks the main packages with the given patterns, and what they import. The go command runs in dir, with
+// the build flags. It compiles nothing.
+func Load(ctx context.Context, dir string, flags []string, patterns ...string) (*TypedModule, error) {
+	config := &packages.Config{
+		Context: ctx, Dir: dir, BuildFlags: flags,
+		Mode: packages.NeedName | packages.NeedFiles | packages.NeedImports | packages.NeedDeps | packages.NeedModule,
+		Env:  append(os.Environ(), "GOTOOLCHAIN=local"),
+	}
+	if strings.Contains(os.Getenv("GOFLAGS"), "mod=mod") { // which would let the go command edit go.mod
+		config.BuildFlags = append(slices.Clone(flags), "-mod=readonly")
+	}
+	roots, err := packages.Load(config, patterns...)
+	if err != nil { // the module may need a newer Go than the installed one
+		config.Env = nil
+		roots, err = packages.Load(config, patterns...)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("the packages in %s cannot be listed: %w", dir, err)
+	}
+	p := &TypedModule{
+		byObject: map[*types.Func]*Fakeable{}, positions: token.NewFileSet(),
+		checked: map[string]*types.Package{"unsafe": types.Unsafe}, own: map[*types.Package]bool{}, modules: map[string]string{},
+		info: types.Info{Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}, Types: map[ast.Expr]types.TypeAndValue{}},
+	}
+	for listed := range packages.Postorder(roots) {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		if err := p.check(listed); err != nil {
+			return nil, err
+		}
+	}
+	p.link()
+	return p, nil
+}
+
+// An importerFunc implements types.Importer.
+type importerFunc func(path string) (*types.Package, error)
+
+func (f importerFunc) Import(path string) (*types.Package, error) { return f(path) }
+
+// check type-checks a package whose imports have been checked. It skips the function bodies of dependencies, and
+// tolerates errors in types, such as those that cgo causes.
+func (p *TypedModule) check(listed *packages.Package) error {
+	if p.checked[listed.PkgPath] != nil {
+		return nil
+	}
+	if listed.Module != nil {
+		p.modules[listed.PkgPath] = listed.Module.Path
+	}
+	isOwn := listed.Module != nil && listed.Module.Main
+	if len(listed.GoFiles) == 0 && len(listed.Errors) > 0 {
+		return fmt.Errorf("the package %s cannot be read: %w", listed.ID, listed.Errors[0])
+	}
+	var files []*ast.File
+	for _, path := range listed.GoFiles {
+		file, err := parser.ParseFile(p.positions, path, nil, parser.SkipObjectResolution)
+		if file == nil || err != nil && isOwn {
+			return err
+		}
+		files = append(files, file)
+	}
+	config := types.Config{IgnoreFuncBodies: !isOwn, FakeImportC: true, Error: func(error) {}, Importer: importerFunc(func(path string) (*types.Package, error) {
+		if imported := listed.Imports[path]; imported != nil && p.checked[imported.PkgPath] != nil {
+			return p.checked[imported.PkgPath], nil
+		}
+		return nil, fmt.Errorf("%s is not listed", path)
+	})}
+	if !isOwn {
+		p.checked[listed.PkgPath], _ = config.Check(listed.PkgPath, p.positions, files, nil)
+		return nil
+	}
+	p.checked[listed.PkgPath], _ = config.Check(listed.PkgPath, p.positions, files, &p.info)
+	p.own[p.checked[listed.PkgPath]] = true
+	for i, file := range files {
+		p.addFunctions(file, listed.GoFiles[i], listed.Module.Dir)
+	}
+	return nil
+}
+
+func (p *TypedModule) addFunctions(file *ast.File, path, module string) {
+	name, _ := filepath.Rel(module, path) // both paths are absolute
+	for _, d := range file.Decls {
+		decl, is := d.(*ast.FuncDecl)
+		if !is {
+			continue
+		}
+		if object, is := p.info.Defs[decl.Name].(*types.Func); is {
+			f := &Fakeable{decl: decl, object: object, file: file, path: path, name: filepath.ToSlash(name), first: p.line(decl.Pos()), last: p.line(decl.End())}
+			p.functions, p.byObject[object] = append(p.functions, f), f
+		}
+	}
+}
+
+func (p *TypedModule) line(at token.Pos) int { return p.positions.PositionFor(at, false).Line }
+
+// link finds what each function uses, and who uses it.
+func (p *TypedModule) link() {
+	for _, f := range p.functions {
+		if f.decl.Body != nil {
+			f.uses = p.usesIn(f.decl.Body)
+		}
+		for _, u := range f.uses {
+			for _, callee := range p.targets(u.callee) {
+				callee.users = append(callee.users, f)
+			}
+		}
+	}
+}
+
+func (p *TypedModule) usesIn(body *ast.BlockStmt) (all []use) {
+	ast.PreorderStack(body, nil, func(n ast.Node, around []ast.Node) bool {
+		name, is := n.(*ast.Ident)
+		if !is {
+			return true
+		}
+		callee, is := p.info.Uses[name].(*types.Func)
+		if !is {
+			return true
+		}
+		u := use{callee: callee.Origin(), first: p.line(n.Pos()), last: p.line(n.End())}
+		for _, outer := range around {
+			switch outer := outer.(type) {
+			case *ast.ForStmt, *ast.RangeStmt, *ast.FuncLit:
+				u.repeats = true
+			case *ast.CallExpr:
+				if typeutil.Callee(&p.info, outer) == callee {
+					u.last = max(u.last, p.line(outer.End()))
+				}
+			}
+		}
+		all = append(all, u)
+		return true
+	})
+	return all
+}
+
+// targets returns the operator's functions that a use of callee may run: callee itself, or the implementations of
+// a method of one of the operator's own interfaces.
+func (p *TypedModule) targets(callee *types.Func) (all []*Fakeable) {
+	if f := p.byObject[callee]; f != nil {
+		return []*Fakeable{f}
+	}
+	receiver := callee.Signature().Recv()
+	if receiver == nil || !p.own[callee.Pkg()] {
+		return nil
+	}
+	required, is := receiver.Type().Underlying().(*types.Interface)
+	for _, f := range p.functions {
+		if own := f.object.Signature().Recv(); is && own != nil && f.object.Name() == callee.Name() && implements(own.Type(), required) {
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+func implements(t types.Type, required *types.Interface) bool {
+	return types.Implements(t, required) || types.Implements(types.NewPointer(t), required)
+}
+
+// at returns the function that contains a frame, or nil.
+func (p *TypedModule) at(frame callstack.Frame) *Fakeable {
+	i := slices.IndexFunc(p.functions, func(f *Fakeable) bool { return f.name == frame.File && f.first <= frame.Line && frame.Line <= f.last })
+	if i < 0 {
+		return nil
+	}
+	return p.functions[i]
+}
+
+// Named returns the function with a name such as "Status", "Client.Status", "db.Client.Status" or
+// "internal/db.Client.Status".
+func (p *TypedModule) Named(name string) (*Fakeable, error) {
+	wanted := strings.NewReplacer("(", "", "*", "", ")", "").Replace(name) // as call stacks spell a method
+	var found []*Fakeable
+	var known []string
+	for _, f := range p.functions {
+		full := "/" + f.object.Pkg().Path() + "." + fakes.FunctionOf(f.decl)
+		if wanted == f.String() || strings.HasSuffix(full, "/"+wanted) || strings.HasSuffix(full, "."+wanted) {
+			found = append(found, f)
+		}
+		known = append(known, f.String(), fakes.FunctionOf(f.decl))
+	}
+	switch {
+	case len(found) > 1:
+		var places []string
+		for _, f := range found {
+			places = append(places, f.object.Pkg().Path()+"."+fakes.FunctionOf(f.decl))
+		}
+		return nil, fmt.Errorf("expected the name of one function, found %q, which fits %s", name, strings.Join(places, ", "))
+	case len(found) == 0 && nearest.Word(wanted, known) != "":
+		return nil, nearest.Unknown("the operator has no function", wanted, known)
+	case len(found) == 0:
+		return nil, fmt.Errorf("expected a function of the operator's own module, such as db.Client.Status, found %q: the module has none of that name", name)
+	}
+	if why := fakes.Unreplaceable(found[0].decl); why != "" {
+		return nil, fmt.Errorf("%s: %s cannot be replaced, because %s: name a function that calls it, or one that it calls", found[0].Position(), found[0], why)
+	}
+	return found[0], nil
+}

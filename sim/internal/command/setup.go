@@ -1,0 +1,122 @@
+package command
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+	"go/version"
+	"os"
+	"path/filepath"
+	"runtime"
+	"runtime/debug"
+	"strconv"
+	"strings"
+	"text/template"
+
+	"golang.org/x/mod/modfile"
+	"golang.org/x/mod/semver"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
+	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/report"
+)
+
+//go:embed setup.txt
+var setupText string
+
+// An InitSetup describes how CI runs vmreplay in a repository that init has set up.
+type InitSetup struct {
+	// Test runs the envtest suites, and Diff compares a pull request with its base. Try searches all of the code.
+	Test, Diff, Try string
+	// Scenarios is the folder of the generated scenarios, quoted for a shell. It leaves out the saved
+	// findings, which fail even if the baseline accepts them.
+	Scenarios string
+	// Dir is the folder in which it runs, relative to the root of the git repository.
+	Dir string
+	// Go is the Go release that builds both vmreplay and the operator, such as "1.26".
+	Go string
+	// Version is the version of vmreplay to install.
+	Version string
+	// GoMod is the operator's go.mod, relative to the root of the git repository.
+	GoMod string
+	// Branches names the default branch, as the items of a YAML list.
+	Branches string
+}
+
+func setupOf(p *pipeline.Pipeline, baseline string) *InitSetup {
+	dir := p.Subject.Operator.Dir
+	args := []string{"--baseline", run.SeenFrom(dir, baseline)}
+	if p.Searcher.Budget != campaign.DefaultBudget {
+		args = append(args, "--budget", strconv.Itoa(p.Searcher.Budget))
+	}
+	if len(p.Subject.Choice.Kinds) > 0 {
+		args = append(args, "--kind", strings.Join(p.Subject.Choice.Kinds, ","))
+	}
+	if p.Subject.Choice.Deployment != "" {
+		args = append(args, "--deployment", p.Subject.Choice.Deployment)
+	}
+	if p.Options.RBAC == setup.RBACOn || p.Options.RBAC == setup.RBACOff {
+		args = append(args, "--rbac", p.Options.RBAC)
+	}
+	root, module := render.RepositoryRoot(dir), source.ModuleOf(filepath.Join(dir, p.Subject.Operator.Programs[0].Dir))
+	test := "vmreplay test"
+	if folder := run.SeenFrom(dir, module); folder != "." {
+		test += scenario.ShellArgs([]string{"-C", folder})
+	}
+	return &InitSetup{
+		Test: test + " --suites ./...", Diff: "vmreplay diff" + scenario.ShellArgs(args) + " --fail-on " + consequence.Regression.String(),
+		Try: "vmreplay try" + scenario.ShellArgs(args), Dir: run.SeenFrom(root, dir),
+		Scenarios: report.Quote(run.SeenFrom(dir, workspace.ScenariosIn(p.Folders.Keep))),
+		Go:        goRelease(module), Version: ownVersion(),
+		GoMod: run.SeenFrom(root, filepath.Join(module, "go.mod")), Branches: defaultBranches(p.Scope.Context(), dir),
+	}
+}
+
+// defaultBranches returns the default branch of the remote "origin", or the usual names if git does not know it.
+func defaultBranches(ctx context.Context, dir string) string {
+	ref, err := revision.Command(ctx, dir, "symbolic-ref", "--quiet", "refs/remotes/origin/HEAD").Output()
+	if branch, ok := strings.CutPrefix(strings.TrimSpace(string(ref)), "refs/remotes/origin/"); ok && err == nil {
+		return strconv.Quote(branch)
+	}
+	return "main, master"
+}
+
+// goRelease returns the newer of the Go that built vmreplay and the one that a module requires. The
+// module's own go line may be too old for vmreplay.
+func goRelease(module string) string {
+	release := version.Lang(runtime.Version())
+	if text, err := os.ReadFile(filepath.Join(module, "go.mod")); err == nil {
+		if f, err := modfile.ParseLax("go.mod", text, nil); err == nil && f.Go != nil && version.Compare("go"+f.Go.Version, release) > 0 {
+			release = version.Lang("go" + f.Go.Version)
+		}
+	}
+	return strings.TrimPrefix(release, "go")
+}
+
+// ownVersion returns the version from which go install builds this program again, or "latest" for
+// a build of a modified checkout.
+func ownVersion() string {
+	if info, ok := debug.ReadBuildInfo(); ok && semver.IsValid(info.Main.Version) && semver.Build(info.Main.Version) == "" {
+		return info.Main.Version
+	}
+	return "latest"
+}
+
+// Instructions returns the GitHub workflow and the pre-commit hook for the user to add.
+func (s *InitSetup) Instructions() string {
+	var b strings.Builder
+	// A workflow uses double braces for its own expressions, in which a string has single quotes.
+	expression := func(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
+	if err := template.Must(template.New("").Delims("<<", ">>").Funcs(template.FuncMap{"expression": expression}).Parse(setupText)).Execute(&b, s); err != nil {
+		panic(fmt.Sprint("cannot render the instructions of vmreplay init (setup.txt): ", err))
+	}
+	return b.String()
+}

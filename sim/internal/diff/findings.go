@@ -1,0 +1,150 @@
+package diff
+
+import (
+	"path/filepath"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/triage"
+	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
+)
+
+// A replayOutcome is what the replay of one revision's finding shows on the other.
+type replayOutcome int
+
+const (
+	replayPasses replayOutcome = iota
+	replayFails
+	// replayUnfit means that the scenario does not load, or that its check fails without the faults too.
+	replayUnfit
+)
+
+// A novelty says whether the change has introduced a finding.
+type novelty int
+
+const (
+	introduced novelty = iota
+	inherited
+	undecided
+)
+
+// evidence is what is known about a finding of the working tree.
+type evidence struct {
+	// onBase is the outcome of the replay on the base. searched reports that the base has had the same search, with its own checks.
+	onBase   replayOutcome
+	searched bool
+	// unrelated reports that the failing run executes no changed code, and marked that the line at fault is a changed one.
+	unrelated, marked bool
+}
+
+func (e evidence) novelty() novelty {
+	switch {
+	case e.onBase == replayFails, e.unrelated && e.onBase == replayUnfit:
+		return inherited
+	case !e.unrelated && (e.onBase == replayPasses || e.searched || e.marked):
+		return introduced
+	}
+	return undecided
+}
+
+// decide withholds a finding that the base has too, and makes one doubtful of which the base cannot tell that.
+func (c *Operators) decide(candidate triage.Arrival) triage.Decision {
+	f, found := candidate.Finding, introduced
+	if c.shared[f.ID] {
+		found = inherited
+	} else if candidate.IsNew { // otherwise the first failure of its finding has decided
+		found = c.examine(candidate).novelty()
+	}
+	switch {
+	case found == inherited:
+		c.shared[f.ID], f.Known = true, &finding.Known{ID: f.ID}
+		return triage.Withhold
+	case found == introduced || f.Doubt != "":
+	case c.Head.Scope.Interrupted():
+		finding.DoubtNovelty(f)
+	default:
+		f.Doubt, f.Remedy = "a run of the base that tells whether it is new", "check whether vmreplay try reports it on the base too"
+	}
+	return triage.Announce
+}
+
+// examine asks the base about a failure. A schedule may miss a bug of the base only because the change has moved a request, so the
+// base also gets the search that has found the schedule.
+func (c *Operators) examine(candidate triage.Arrival) evidence {
+	f := candidate.Finding
+	e := evidence{onBase: replayUnfit}
+	var from *lead
+	if f.Diagnosis != nil {
+		e.unrelated = c.tracker.isUnrelated(f.Diagnosis.Run)
+		from = c.leads.named(f.Diagnosis.Run.Story.Metadata.Name)
+	}
+	if !stop.Aborted(c.Head.Scope.Context()) && c.mirrorInputs() == nil {
+		e.onBase = replayOn(c.Base, candidate.Scenario(), f)
+	}
+	if e.onBase != replayFails && len(f.Schedule) > 0 && from != nil {
+		_ = c.Base.DoAll(func(t *loop.T) { e.searched = c.searchBase(t, from, c.round) }) // an error leaves the search incomplete
+	}
+	if _, has := c.base.Found[f.ID]; has {
+		e.onBase = replayFails
+	}
+	e.marked = !c.Head.Scope.Interrupted() && slices.ContainsFunc(c.Sheet.Code.Functions, func(in *coverage.ChangedFunction) bool {
+		return slices.ContainsFunc(in.Blocks, func(b *coverage.ChangedBlock) bool {
+			return b.Side == coverage.Head && b.File() == f.Marked.File && slices.Contains(b.Lines, f.Marked.Line)
+		})
+	})
+	return e
+}
+
+// replayOn runs the scenario of another revision's finding with the pipeline's operator, CRDs and roles.
+func replayOn(p *pipeline.Pipeline, text []byte, f *finding.Finding) replayOutcome {
+	doc, err := yamledit.Parse(text)
+	if err != nil || len(text) == 0 {
+		return replayUnfit
+	}
+	yamledit.Set(yamledit.Field(doc.Root, "metadata"), "name", setup.ReplayName, "")
+	given := yamledit.Field(doc.Root, "given")
+	yamledit.Delete(given, "crds")
+	if len(p.Subject.Operator.CRDs) > 0 {
+		yamledit.Set(given, "crds", []string{"../" + filepath.Dir(history.CRDFile)}, "")
+	}
+	path := p.Scratch.ReplayPath()
+	text, err = doc.Bytes()
+	if err != nil || history.WriteFile(filepath.Dir(path), filepath.Base(path), text) != nil {
+		return replayUnfit
+	}
+	run := func(withFaults bool) replayOutcome {
+		l, err := p.Runner.Load(p.Scratch.Selection(), path)
+		if err != nil {
+			return replayUnfit
+		}
+		p.Subject.UseCurrentRoles(l.Story)
+		if !withFaults {
+			l.Story.Schedule = nil
+		}
+		switch r := loop.Run(p.Scope.Context(), loop.Case{World: l, Seed: p.Runner.Seed}); {
+		case r.Status != run.Judged:
+			return replayUnfit
+		case slices.Contains(r.Failed(), f.Cause.Check):
+			return replayFails
+		}
+		return replayPasses
+	}
+	return judgeReplay(f, run)
+}
+
+// judgeReplay returns what the replay of a finding shows. run runs its scenario, with or without the faults. A finding
+// that needs faults is confirmed only if its check fails with them and not without them.
+func judgeReplay(f *finding.Finding, run func(withFaults bool) replayOutcome) replayOutcome {
+	outcome := run(true)
+	if outcome == replayFails && len(f.Schedule) > 0 && run(false) == replayFails {
+		return replayUnfit // the check expects the behaviour of the other revision
+	}
+	return outcome
+}

@@ -1,0 +1,168 @@
+package specs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/tree"
+)
+
+// A builder builds one test binary for both sides.
+type builder struct {
+	*comparison
+	*binary
+	suites [2]*races.BuiltSuite
+	// onBase holds the tests of the base's binary, and rejections says why it lacks others.
+	onBase     []*declaration
+	rejections []message
+}
+
+// build builds one side's binary. The changed files in fromHead have the content of the working tree on either side.
+func (b *builder) build(ctx context.Context, side coverage.Side, fromHead []string) (*races.BuiltSuite, error) {
+	place := b.placeOf(side)
+	root, files := b.code.Modules[place], map[string][]byte{}
+	sideOf := func(name string) coverage.Side {
+		if slices.Contains(fromHead, name) {
+			return coverage.Head
+		}
+		return side
+	}
+	for _, name := range b.files {
+		if sideOf(name) != place {
+			files[filepath.Join(root, name)] = b.read(sideOf(name), name)
+		}
+	}
+	for _, dir := range b.changedFolders() {
+		for _, file := range source.Package(filepath.Join(b.code.Modules[side], dir)) {
+			name := relative(b.code.Modules[side], file)
+			files[filepath.Join(root, name)] = tree.Traced(b.read(sideOf(name), name), name, "vmreplay/lockstep")
+		}
+	}
+	// Without envtest, nothing else would link the simulation.
+	files[filepath.Join(root, b.dir, "vmreplay_guest_test.go")] = fmt.Appendf(nil, "package %s\n\nimport _ \"vmreplay/guest\"\n", b.tests[0].Clause)
+	t := tree.Tree{Dir: root, Package: b.String(), Progress: b.Progress, Context: ctx, Flags: b.buildFlags()}
+	title, key := "the tests of "+b.String()+onSide[side], fmt.Sprint(filepath.Join(b.module.dir, b.dir), side)
+	var built string
+	var err error
+	b.Clock.Pause(func() { built, err = b.sandbox.Build(t, files, title, key) })
+	if err != nil {
+		return nil, err
+	}
+	dir, err := b.mirror(side)
+	if err != nil {
+		return nil, err
+	}
+	dir = filepath.Join(dir, b.dir)
+	return &races.BuiltSuite{
+		Options: suite.Options{Seed: b.Seed, Start: b.start, Stuck: gotest.DefaultStuck},
+		Binary:  built, Dir: dir, Env: append(slices.Clip(b.sandbox.Env), "PWD="+dir), Module: suite.Module{Path: b.module.path, Dir: root},
+	}, os.MkdirAll(dir, 0o755)
+}
+
+func (b *builder) buildFlags() []string {
+	if len(b.tags) == 0 {
+		return nil
+	}
+	return []string{"-tags=" + strings.Join(slices.Concat(b.sandbox.Tags, b.tags), ",")}
+}
+
+// placeOf returns the revision in whose folder a side is built. In the working tree's folder, the base shares the unchanged
+// packages. But the edits of dependencies go by the files on disk, so a base with other dependencies is built in its own.
+func (b *builder) placeOf(side coverage.Side) coverage.Side {
+	if slices.ContainsFunc(b.files, func(name string) bool {
+		return name == "go.mod" || path.Base(name) == "go.work" || slices.Contains(strings.Split(name, "/"), "vendor")
+	}) {
+		return side
+	}
+	return coverage.Head
+}
+
+func (c *comparison) changedFolders() (dirs []string) {
+	for _, f := range c.code.Functions {
+		dirs = append(dirs, path.Dir(f.File))
+	}
+	slices.Sort(dirs)
+	return slices.Compact(dirs)
+}
+
+// buildBase builds the base's code with as many of the working tree's tests as compile there. After a failure, it first adds
+// the working tree's fakes, and then goes back to the base's version of each file that the compiler rejects.
+func (b *builder) buildBase(ctx context.Context) (err error) {
+	fromHead := slices.DeleteFunc(slices.Clone(b.code.Tests), func(name string) bool { return source.IsTest(name) && path.Dir(name) != b.dir })
+	fakes := b.changedFakes()
+	for {
+		b.suites[coverage.Base], err = b.build(ctx, coverage.Base, fromHead)
+		if _, isBuild := errors.AsType[*tree.BuildError](err); !isBuild || ctx.Err() != nil {
+			b.onBase = b.declarations(fromHead)
+			return err
+		}
+		if len(fakes) > 0 {
+			fromHead, fakes = append(fromHead, fakes...), nil
+			continue
+		}
+		before := len(fromHead)
+		for _, m := range b.compilerMessages(coverage.Base, err) {
+			b.rejections = append(b.rejections, m)
+			fromHead = slices.DeleteFunc(fromHead, func(name string) bool { return name == m.file })
+		}
+		if before == 0 {
+			return err
+		} else if len(fromHead) == before {
+			fromHead = nil
+		}
+	}
+}
+
+// changedFakes returns the changed files of the packages that only the tests import.
+func (b *builder) changedFakes() []string {
+	tested := map[string]bool{}
+	b.module.link(tested, b.tags, path.Join(b.module.path, b.dir))
+	return slices.DeleteFunc(slices.Clone(b.files), func(name string) bool {
+		importPath := b.module.packageOf(name)
+		return !b.imports[importPath] || tested[importPath] || !b.module.servesTests(name) || slices.Contains(b.code.Tests, name)
+	})
+}
+
+// A message is a line of the compiler about a file, which is relative to the module.
+type message struct{ file, text string }
+
+func (b *builder) compilerMessages(side coverage.Side, err error) (all []message) {
+	for line := range strings.Lines(err.Error()) {
+		if file, rest, ok := strings.Cut(line, ".go:"); ok {
+			if file += ".go"; filepath.IsAbs(file) {
+				file = relative(b.code.Modules[b.placeOf(side)], file)
+			} else {
+				file = path.Join(b.dir, file)
+			}
+			all = append(all, message{file, file + ":" + strings.TrimSpace(rest)})
+		}
+	}
+	return all
+}
+
+// declarations returns the package's tests on the base, with the working tree's version of some files.
+func (b *builder) declarations(fromHead []string) []*declaration {
+	texts := map[string][]byte{}
+	for _, f := range b.tests {
+		texts[f.Name] = f.Text
+	}
+	for _, name := range b.files {
+		if source.IsTest(name) && path.Dir(name) == b.dir && !slices.Contains(fromHead, name) {
+			if texts[name] = b.read(coverage.Base, name); !b.module.builds(&source.ModuleFile{Name: name, Text: texts[name]}, b.tags) {
+				delete(texts, name)
+			}
+		}
+	}
+	return declarationsIn(texts)
+}

@@ -1,0 +1,91 @@
+package specs
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+)
+
+const unfinished = "the simulation ended before the test did"
+
+// guards returns what is known about the binary's new and edited tests.
+func (p *tester) guards() (all []effect.ChangedTest) {
+	for _, d := range slices.SortedStableFunc(slices.Values(p.declared), func(a, b *declaration) int { return cmp.Compare(b.edit, a.edit) }) {
+		if d.edit == unedited {
+			break
+		}
+		made := slices.DeleteFunc(slices.Clone(p.specs), func(s *spec) bool { return s.declaration != d })
+		if len(made) == 0 {
+			made = []*spec{{declaration: d, tester: p, name: d.title, isDone: true}}
+		}
+		for _, s := range made {
+			guard, detail := s.guard()
+			all = append(all, effect.ChangedTest{Name: s.name, File: d.file, Line: d.first, Guard: guard, Detail: detail, Flaky: s.flaky})
+		}
+	}
+	return all
+}
+
+func (s *spec) guard() (_ effect.Guard, detail string) {
+	p, base, head := s.tester, s.state(coverage.Base), s.state(coverage.Head)
+	switch {
+	case head == wire.Failed:
+		return effect.FailsHere, p.failureOf(s.runs[coverage.Head])
+	case head == wire.Passed && base == wire.Failed:
+		return effect.FailsOnBase, p.failureOf(s.runs[coverage.Base])
+	case head == wire.Passed && base == wire.Passed:
+		return effect.PassesOnBase, ""
+	case head == wire.Passed && len(p.builder.rejections) > 0 && !s.isOnBase():
+		return effect.NotBuiltOnBase, p.builder.rejections[max(0, slices.IndexFunc(p.builder.rejections, func(m message) bool { return m.file == s.file }))].text
+	case p.skipped != "":
+		return effect.TestNotRun, p.skipped
+	case !s.isDone:
+		return effect.TestNotRun, "the test was left out to save time: " + p.choice()
+	case head == wire.Running || base == wire.Running:
+		return effect.TestNotRun, unfinished
+	case head == wire.Passed:
+		return effect.TestNotRun, "the test is skipped on the base"
+	}
+	return effect.TestNotRun, "the test is skipped"
+}
+
+// The first maxSearched new specs share flakeRounds rounds.
+const maxSearched, flakeRounds = 3, 6
+
+// searchFlakes runs new specs under delays.
+func (c *comparison) searchFlakes(ctx context.Context) error {
+	ctx, cancel := c.inTime(ctx)
+	defer cancel()
+	added := slices.DeleteFunc(c.added, func(s *spec) bool { return !slices.ContainsFunc(s.runs[coverage.Head], usesCluster) })
+	searched := added[:min(len(added), maxSearched)]
+	for _, s := range searched {
+		part := slices.MaxFunc(s.runs[coverage.Head], func(a, b *suite.TestRun) int { return len(a.Operations) - len(b.Operations) })
+		goal := &races.ReportedFailure{Tests: append(slices.Clip(part.Parents), part.Name), Matches: func(*wire.FailedAssertion) bool { return true }}
+		reports, err := races.Search(ctx, s.tester.builder.suites[coverage.Head:], races.Options{Run: c.runConfined, Jobs: c.Jobs, Budget: flakeRounds / len(searched), Goal: goal})
+		if err != nil {
+			return err
+		}
+		filter := "-run=^" + s.name + "$"
+		if s.isSpec {
+			filter = "-ginkgo.focus=" + regexp.QuoteMeta(s.name)
+		}
+		if r := reports[0]; len(r.Races) > 0 && len(r.Broken) == 0 {
+			s.flaky = fmt.Sprintf("it fails at %s if %s: %s", r.Races[0].Failure.Place, gotest.Gist(strings.Join(r.Races[0].Trigger, ", and "), maxDetail), s.tester.command(filter, "--for", "1m"))
+		}
+	}
+	if len(searched) > 0 && ctx.Err() == nil {
+		(&render.Log{OnNotice: c.OnNotice}).Notifyf(render.Searched, "%d of %s briefly for flakiness", len(searched), render.Plural(len(added), "new spec"))
+	}
+	return nil
+}

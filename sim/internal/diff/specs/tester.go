@@ -1,0 +1,183 @@
+package specs
+
+import (
+	"cmp"
+	"path"
+	"path/filepath"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+)
+
+// A tester compares the revisions with the tests of one binary.
+type tester struct {
+	*comparison
+	*binary
+	// declared holds the tests that the binary owns, and runners names the Go tests that run Ginkgo.
+	declared []*declaration
+	runners  []string
+	builder  *builder
+	// specs are in the order in which the suite runs them.
+	specs []*spec
+	// skipped says why the remaining tests have not run.
+	skipped  string
+	compared int
+}
+
+// newTester returns nil if the tests of a binary do not matter to the change.
+func newTester(c *comparison, b *binary) *tester {
+	p := &tester{comparison: c, binary: b, builder: &builder{comparison: c, binary: b}}
+	if !p.mayAnswer() && !slices.ContainsFunc(c.code.Tests, func(name string) bool { return path.Dir(name) == b.dir }) {
+		return nil
+	}
+	for _, d := range p.builder.declarations(c.files) {
+		if d.runsSpecs {
+			p.runners = append(p.runners, d.title)
+		}
+		if b.owns[d.file] {
+			p.declared = append(p.declared, d)
+		}
+	}
+	if len(p.declared) == 0 {
+		return nil
+	}
+	markEdits(p.declared, p.builder.declarations(nil))
+	return p
+}
+
+// mayAnswer reports whether the binary is a suite that links a changed function for which no difference is known. A fake
+// that has changed along with the operator is not worth further runs.
+func (p *tester) mayAnswer() bool {
+	open, isFake := p.sheet.Unanswered(), func(f *coverage.ChangedFunction) bool { return p.module.servesTests(f.File) }
+	if slices.ContainsFunc(p.code.Functions, func(f *coverage.ChangedFunction) bool { return !isFake(f) }) && !p.isChosen {
+		open = slices.DeleteFunc(open, isFake)
+	}
+	return (p.isChosen || p.isSuite() && len(p.Suites) == 0) && slices.ContainsFunc(open, func(f *coverage.ChangedFunction) bool { return p.imports[f.Package] })
+}
+
+func (p *tester) hasEdits() bool {
+	return slices.ContainsFunc(p.declared, func(d *declaration) bool { return d.edit != unedited })
+}
+
+// compare is the task of one binary.
+func (p *tester) compare(t *loop.T) {
+	if !p.mayAnswer() && !p.hasEdits() || !p.mayRun(t) {
+		return
+	}
+	var err error
+	if p.builder.suites[coverage.Head], err = p.builder.build(t.Context(), coverage.Head, nil); err != nil {
+		p.failBuild(t, coverage.Head, err)
+		return
+	}
+	if !p.list(t) {
+		return
+	}
+	for size := firstBatch; p.skipped == "" && !t.Stopped(); size = min(3*size, firstBatch+len(p.specs)) {
+		next := p.next(size)
+		if len(next) == 0 {
+			break
+		}
+		p.compareBatch(t, next)
+	}
+	if p.skipped == "" {
+		p.failRequests(t)
+		p.conclude(t)
+	}
+	if p.isSuite() {
+		p.spent += buildCost
+	}
+}
+
+// mayRun reports whether the binary is to be built, and otherwise records the reason.
+func (p *tester) mayRun(t *loop.T) bool {
+	switch {
+	case len(p.Suites) > 0 && !p.isChosen:
+		p.skipped = "--suites leaves out " + p.String()
+	case p.isEndToEnd() && !(p.isChosen && p.isSuite()):
+		p.skip("are end-to-end tests", "if they need only envtest, "+p.choice())
+	case !p.isSuite() && !p.isChosen && !p.module.linked[path.Join(p.module.path, p.dir)] && !slices.Contains(p.changedFolders(), p.dir):
+		p.skipped = p.String() + " is neither an envtest suite nor a package of the operator"
+	case p.sandbox.OnRealEnvtest(filepath.Join(p.module.dir, p.dir)):
+		p.skip("need real envtest", "remove the package from realEnvtest in vmreplay.yaml")
+	case p.needsCluster():
+		p.skipExistingCluster()
+	case t.Stopped() || !p.hasEdits() && !p.affordsUnedited():
+		p.skipForTime(t)
+	}
+	return p.skipped == ""
+}
+
+// firstBatch is how many specs run first. Each batch is three times as large as the last, because the nearest specs often answer.
+const firstBatch = 6
+
+// next returns the nearest specs that are still worth a run.
+func (p *tester) next(size int) []*spec {
+	wantsAll, wantsEdited := p.mayAnswer() && p.affordsUnedited(), p.affords(2*budget) || size == firstBatch
+	open := slices.DeleteFunc(slices.Clone(p.specs), func(s *spec) bool { return s.isDone || !wantsAll && (s.edit == unedited || !wantsEdited) })
+	promise := promiseOf(p.specs, p.code)
+	slices.SortStableFunc(open, func(a, b *spec) int {
+		return cmp.Or(cmp.Compare(b.edit, a.edit), promise[b.container]-promise[a.container], cmp.Compare(b.nearness, a.nearness))
+	})
+	for size < len(open) && open[size].edit != unedited {
+		size++
+	}
+	return open[:min(size, len(open))]
+}
+
+// hasBase builds the base's binary when it is first needed.
+func (p *tester) hasBase(t *loop.T) bool {
+	if p.builder.suites[coverage.Base] == nil && p.skipped == "" {
+		if err := p.builder.buildBase(t.Context()); err != nil {
+			p.failBuild(t, coverage.Base, err)
+		}
+	}
+	return p.skipped == ""
+}
+
+// compareBatch runs some specs on the working tree, and compares those that matter with the base. It finishes at least one
+// spec or widens what one needs, and leaves those open whose runs an earlier spec has spoiled or prevented.
+func (p *tester) compareBatch(t *loop.T, specs []*spec) {
+	b := p.newBatch(specs)
+	head := b.run(t, coverage.Head, 0)
+	if !p.started(t, coverage.Head, head) {
+		return
+	}
+	defer func() {
+		for _, s := range specs {
+			s.widen(head)
+		}
+	}()
+	begun := slices.DeleteFunc(slices.Clone(b.specs), func(s *spec) bool { return head.Test(s.name) == nil })
+	if len(begun) == 0 {
+		for _, s := range specs {
+			s.isDone = true
+		}
+	}
+	matter := slices.DeleteFunc(begun, func(s *spec) bool { return !s.takeHead(head) })
+	if len(matter) == 0 || !p.hasBase(t) {
+		return
+	}
+	matter = slices.DeleteFunc(matter, func(s *spec) bool { return !s.isOnBase() })
+	if len(matter) == 0 {
+		return
+	}
+	b = b.narrow(t, matter)
+	base := b.run(t, coverage.Base, 0)
+	if !p.started(t, coverage.Base, base) {
+		return
+	}
+	isSpoiled := false
+	for i, s := range matter {
+		if isSpoiled || i > 0 && base.Test(s.name) == nil {
+			s.isDone = false
+			continue
+		}
+		s.runs[coverage.Base] = base.partsOf(s)
+		if b.compare(t, s) {
+			p.compared++
+		}
+		// A failure leaves objects behind, and shifts the clock for the later specs.
+		isSpoiled = s.state(coverage.Base) != s.state(coverage.Head) && slices.ContainsFunc(s.runs[coverage.Base], usesCluster)
+	}
+}

@@ -1,0 +1,70 @@
+package finding
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+)
+
+// A RaceDetails is what only the finding of an envtest suite has.
+type RaceDetails struct {
+	// Class is "controller", "test" or "undecided". Cause.Check has it in words.
+	Class string `json:"class"`
+	// Test is the name of the Go test, or the full text of the spec, that fails at FailsAt.
+	Test    string `json:"test"`
+	FailsAt string `json:"failsAt,omitempty"`
+	// OtherTests fail for the same cause.
+	OtherTests []string `json:"otherTests,omitempty"`
+	// BadLuck measures how unlikely the faults are, in seconds of delay.
+	BadLuck float64 `json:"badLuck"`
+	// YAML is the content of the finding's file, with which another machine can replay it.
+	YAML string `json:"yaml"`
+}
+
+// ControllerBugLevel is the level that only the class "controller" reaches. A suite's assertion does not show how much harm a
+// bug does, so people see the class of a race. Its level serves only the order, the gate and SARIF.
+const ControllerBugLevel = consequence.Drift
+
+func (r *RaceDetails) level() consequence.Level {
+	if r.Class == "controller" {
+		return ControllerBugLevel
+	}
+	return consequence.WrongStatus
+}
+
+// maxOtherTests is how many of the other tests a finding names without --verbose.
+const maxOtherTests = 2
+
+// completeRace adds to the view of a finding what only a race has.
+func (f *Finding) completeRace(view *render.Description) {
+	view.Class, view.BadLuck, view.Faults, view.Elsewhere = f.Cause.Check, f.Race.BadLuck, 0, f.Replay
+	if f.Account.Search != "" {
+		view.Elsewhere = f.Account.Search + "; vmreplay test --replay " + f.ID
+	}
+	view.Details = slices.Concat(strings.Split(f.Message, "\n"), f.Why)
+	others := f.Race.OtherTests
+	if len(others) == 0 {
+		return
+	}
+	line := fmt.Sprintf(`it also fails "%s"`, strings.Join(others[:min(len(others), maxOtherTests)], `", "`))
+	if len(others) > maxOtherTests {
+		line += " and " + render.Plural(len(others)-maxOtherTests, "other test")
+		for _, name := range others[maxOtherTests:] {
+			view.Also = append(view.Also, `fails "`+name+`"`)
+		}
+	}
+	view.Effect = append(slices.Clone(view.Effect), line)
+}
+
+// with returns the race with the tests that another shard has seen fail. Both may be nil.
+func (r *RaceDetails) with(o *RaceDetails) *RaceDetails {
+	if r == nil || o == nil {
+		return r
+	}
+	both := *r
+	both.OtherTests = slices.DeleteFunc(union(r.OtherTests, append([]string{o.Test}, o.OtherTests...)), func(name string) bool { return name == r.Test })
+	return &both
+}

@@ -1,0 +1,109 @@
+package render
+
+import (
+	"cmp"
+	"encoding/json"
+	"io"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+)
+
+// WriteSARIF writes the findings as SARIF 2.1.0 for code scanning. Each ID is one rule with one
+// result. Baseline entries that are gone are left out: GitHub ignores baselineState, and closes an
+// alert when its result is missing.
+func WriteSARIF(w io.Writer, searches []SearchSummary) error {
+	rules, results := []any{}, []map[string]any{}
+	index, shown := map[string]int{}, map[string]*Description{}
+	for _, s := range searches {
+		for i := range s.Findings {
+			f := &s.Findings[i]
+			at, seen := index[f.ID]
+			switch {
+			case !seen:
+				index[f.ID], shown[f.ID] = len(results), f
+				rules, results = append(rules, f.rule()), append(results, f.result(&s))
+			case f.Fails() && (!shown[f.ID].Fails() || f.Consequence > shown[f.ID].Consequence):
+				results[at], shown[f.ID] = f.result(&s), f
+			}
+		}
+	}
+	e := json.NewEncoder(w)
+	e.SetIndent("", "  ")
+	return e.Encode(map[string]any{
+		"$schema": "https://json.schemastore.org/sarif-2.1.0.json", "version": "2.1.0",
+		"runs": []any{map[string]any{"tool": map[string]any{"driver": map[string]any{"name": "vmreplay", "rules": rules}}, "results": results}},
+	})
+}
+
+func (f *Description) rule() any {
+	help := "Replay the finding, fix the controller, and replay it again. To accept it, add " + f.ID + " to the baseline with --update-baseline."
+	return map[string]any{
+		"id": f.ID, "name": f.Check,
+		"shortDescription": sarifText(oneLine(f.Title)), "fullDescription": sarifText(oneLine(f.Title + ", " + f.When())), "help": sarifText(help),
+	}
+}
+
+// level returns the SARIF level of the finding.
+func (f *Description) level() string {
+	switch {
+	case !f.Fails() || f.Consequence == consequence.Minor:
+		return "note"
+	case f.Consequence == consequence.WrongStatus:
+		return "warning"
+	}
+	return "error"
+}
+
+func (f *Description) result(s *SearchSummary) map[string]any {
+	state := "new"
+	if f.Known {
+		state = "unchanged"
+	}
+	portable := *f
+	portable.Number, portable.Replay = 0, f.portableReplay()
+	if f.Source != nil {
+		source := *f.Source
+		source.File = userfile.InRepository(source.File, s.Module)
+		portable.Source = &source
+	}
+	message := sarifText(portable.Text())
+	message["markdown"] = portable.Markdown()
+	var locations []any
+	for _, l := range append(slices.Clone(f.Locations), Location{s.File, 1}) {
+		uri := url.URL{Path: userfile.InRepository(l.File, s.Module)}
+		locations = append(locations, map[string]any{"physicalLocation": map[string]any{
+			"artifactLocation": map[string]any{"uri": uri.String()}, "region": map[string]any{"startLine": l.Line},
+		}})
+	}
+	result := map[string]any{
+		"ruleId": f.ID, "level": f.level(), "baselineState": state,
+		"message":   message,
+		"locations": locations[:1], "relatedLocations": locations,
+		// GitHub matches alerts by primaryLocationLineHash only.
+		"partialFingerprints": map[string]any{"cause/v1": f.ID, "primaryLocationLineHash": f.ID + ":1"},
+	}
+	if f.Doubt != "" {
+		result["properties"] = map[string]any{"tags": []string{"doubtful"}, "doubt": f.Doubt, "remedy": f.Remedy}
+	}
+	return result
+}
+
+// sarifText returns a message. SARIF reads "[text](target)" as a link even in plain text.
+func sarifText(text string) map[string]any {
+	return map[string]any{"text": strings.ReplaceAll(text, "](", `\](`)}
+}
+
+// RepositoryRoot returns the absolute path of the git repository that contains dir, or of dir
+// itself if there is none.
+func RepositoryRoot(dir string) string {
+	start, err := filepath.Abs(dir)
+	if err != nil {
+		return dir
+	}
+	return cmp.Or(userfile.RepositoryRoot(start), start)
+}

@@ -1,0 +1,43 @@
+package finding
+
+import (
+	"slices"
+)
+
+// A SuiteDetails is what only the report of an envtest suite has. The schedules of such a report are rounds, each of which runs
+// all selected tests.
+type SuiteDetails struct {
+	// Command repeats the search, or is empty if there was none.
+	Command string `json:"command,omitempty"`
+	// Tests counts the tests that have run under faults, and Stuck the rounds that had no verdict.
+	Tests int `json:"tests"`
+	Stuck int `json:"stuck"`
+	// Trials counts the schedules that cover each place of each test once, and Tried those of them that have run.
+	Trials int    `json:"trials"`
+	Tried  int    `json:"tried"`
+	Notes  []Note `json:"notes,omitempty"`
+}
+
+// A Note is a result of a suite that is not a finding.
+type Note struct {
+	Kind string `json:"kind"`
+	Text string `json:"text"`
+	// FailsAt is as in Race, if the note is about a failure.
+	FailsAt string `json:"failsAt,omitempty"`
+	// ExitCode is what the note gives if nothing else fails.
+	ExitCode int `json:"exitCode,omitempty"`
+}
+
+// with returns the sum of two shards. Both may be nil.
+func (s *SuiteDetails) with(o *SuiteDetails) *SuiteDetails {
+	if s == nil || o == nil {
+		return s
+	}
+	sum := &SuiteDetails{Command: s.Command, Tests: max(s.Tests, o.Tests), Stuck: s.Stuck + o.Stuck, Trials: max(s.Trials, o.Trials), Tried: s.Tried + o.Tried}
+	for _, n := range slices.Concat(s.Notes, o.Notes) {
+		if !slices.Contains(sum.Notes, n) {
+			sum.Notes = append(sum.Notes, n)
+		}
+	}
+	return sum
+}

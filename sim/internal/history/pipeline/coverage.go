@@ -1,0 +1,135 @@
+package pipeline
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/report/wholefile"
+)
+
+// AddCoverage adds the coverage to a result, writes the profile, and proposes stubs.
+func (s *Conclusion) AddCoverage(result *explore.SessionResult) {
+	report := s.Covered()
+	if len(result.Reports) > 0 {
+		result.Reports[0].Exercised = report
+	}
+	result.Unsaved = errors.Join(result.Unsaved, s.Stubs.Report())
+	if s.options.Cover.Profile != "" {
+		if err := wholefile.Replace(s.options.Cover.Profile, s.profileOf(report)); err != nil {
+			result.Unsaved = errors.Join(result.Unsaved, fmt.Errorf("--coverprofile: %w", err))
+		}
+	}
+}
+
+// profileOf returns the cover profile, with the blocks of the operator's Go if this machine has it.
+func (s *Conclusion) profileOf(report *coverage.Measurement) []byte {
+	profile, err := report.ProfileWith(coverage.GoCoverTool(s.Scope.Context(), s.Subject.Module()))
+	if err != nil {
+		s.Log.Notifyf(render.Warning, "--coverprofile has the blocks of Go 1.26, and does not merge with a profile of Go 1.27: %v", err)
+		profile = report.Profile()
+	}
+	return profile
+}
+
+// exercised reports whether the runs tested any of the operator's work.
+func (s *Conclusion) exercised() bool {
+	report := s.Covered()
+	return report.Exercised() || s.Coverage.Own && report.Covered > 0
+}
+
+// shortfall returns the verdict that the coverage alone gives, and why if it is not Passed.
+func (s *Conclusion) shortfall() (verdict replay.Verdict, why string) {
+	switch least, percent := s.options.Cover.Minimum, s.Covered().Percent(); {
+	case s.Scope.Interrupted(): // the command says that its results are incomplete
+	case least == nil && !s.exercised() && s.Clock.Expired && lacksTime(s.Covered().Kinds):
+		return replay.Inconclusive, "no kind was exercised within the time limit, so this is not a pass; give --for more time"
+	case least != nil && percent < *least:
+		return replay.Failed, fmt.Sprintf("--min-coverage: expected at least %v%% of the reconcile statements to run, found %v%%", *least, math.Floor(10*percent)/10)
+	case least == nil && !s.exercised():
+		return replay.Inconclusive, "no kind was exercised, so this is not a pass; --min-coverage sets a threshold instead"
+	}
+	return replay.Passed, ""
+}
+
+// lacksTime reports whether a longer search might exercise a kind. More time does not help a sample that has run and
+// waits for something that the simulation lacks.
+func lacksTime(kinds []coverage.KindProgress) bool {
+	return len(kinds) == 0 || slices.ContainsFunc(kinds, func(k coverage.KindProgress) bool { return k.State == coverage.NotRun })
+}
+
+// verdictWithoutFindings returns the verdict of a search that has no finding.
+func (s *Conclusion) verdictWithoutFindings() string {
+	if !s.exercised() {
+		return "no verdict: nothing was exercised"
+	}
+	var gaps []string
+	switch kinds := s.Covered().NotExercised(); {
+	case len(kinds) > 2:
+		gaps = []string{render.Plural(len(kinds), "kind") + " were not exercised"}
+	case len(kinds) == 2:
+		gaps = []string{strings.Join(kinds, " and ") + " were not exercised"}
+	case len(kinds) == 1:
+		gaps = []string{kinds[0] + " was not exercised"}
+	}
+	if step := failingStep(s.health.Samples, s.Covered().Blockers); step != "" {
+		gaps = append(gaps, step)
+	}
+	if len(s.Subject.Selected.Scenarios) > 0 {
+		gaps = append(gaps, "only the scenarios of --scenario were searched")
+	}
+	if len(gaps) == 0 {
+		return render.NothingFound
+	}
+	return render.NothingFound + ", but " + strings.Join(gaps, ", and ")
+}
+
+// gaps returns what a brief summary says in place of the details of the coverage: the kinds that were not exercised, and
+// the step that failed in every run. The headline of a search without findings names that step itself.
+func (s *Conclusion) gaps(hasFindings bool) (all []render.Section) {
+	report := s.Covered()
+	if kinds := report.NotExercised(); len(kinds) > 0 {
+		all = append(all, render.Section{Label: "untested", Text: "not exercised: " + Listed(kinds)})
+	}
+	inHeadline := !hasFindings && s.exercised()
+	if step := failingStep(s.health.Samples, report.Blockers); step != "" && !inHeadline && len(s.unhealthySections()) == 0 {
+		all = append(all, render.Section{Label: "failed", Text: step})
+	}
+	return all
+}
+
+// Covered returns what the runs have exercised.
+func (s *Conclusion) Covered() *coverage.Measurement {
+	return s.Coverage.Report(s.histories.Samples, s.health)
+}
+
+// CoverageSections says how much the runs have exercised, and whether that is too little. With blockers, it also says
+// what kept them from the rest.
+func (s *Conclusion) CoverageSections(blockers bool) []render.Section {
+	report := s.Covered()
+	all := []render.Section{render.SectionNotice(render.Coverage, report.Headline(), report.Lines()...)}
+	if kinds := s.Subject.Operator.Unselected; len(kinds) > 0 {
+		all[0].Text += fmt.Sprintf(", %d more not selected", len(kinds))
+		all[0].Details = append(all[0].Details, "not selected: "+strings.Join(kinds, ", "))
+	}
+	all = slices.Concat(all, []render.Section{s.tested()}, s.unhealthySections())
+	if lines := coverage.InputLines(report.Inputs); len(lines) > 0 {
+		varied := render.Section{Label: "varied", Text: render.Plural(len(lines), "object") + " that the operator reads", Details: lines, Role: render.Background}
+		all = append(all, varied)
+	}
+	if blockers && len(report.Blockers) > 0 {
+		blocked := render.SectionNotice(render.Blocked, report.BlockerHeadline(), report.BlockerLines()...)
+		blocked.Role = render.Background
+		all = append(all, blocked)
+	}
+	if _, why := s.shortfall(); why != "" {
+		all = append(all, render.SectionNotice(render.Short, why))
+	}
+	return all
+}

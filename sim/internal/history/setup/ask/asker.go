@@ -1,0 +1,82 @@
+// Package ask turns a sample that preparation could not get running into one question for the operator's author.
+//
+// Suppose that every reconcile fails with "open version.txt: no such file or directory", and that no guessed content
+// helps. The Asker repeats the run with call stacks, and goes through the operator's reads. The error names one that got
+// nothing, so the question is about that file: where the operator reads it, how the image gets it, and which entry of
+// vmreplay.yaml supplies it. If no read is to blame, the question asks for arguments or for another sample.
+//
+// Usage is the other direction: it names the user's answers that no run has used.
+package ask
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+)
+
+// An Asker asks the questions of one command.
+type Asker struct {
+	Log     *render.Log
+	Subject *setup.OperatorUnderTest
+	Guesses *setup.Guesses
+	Loader  *setup.Loader
+	// Asked are the questions so far. Kinds that wait for the same input share one.
+	Asked []render.Question
+
+	// blocked holds the samples that wait for an answer.
+	blocked map[*discover.Sample]bool
+}
+
+// Ask asks about a sample if its best attempt shows that the operator lacks something. A sample that only never becomes
+// ready gets no question, because a simulated pod may be all that it waits for.
+func (k *Asker) Ask(t *loop.T, sample *discover.Sample, a *setup.Attempt) {
+	if hasVerdict(a) && !a.Ready() && k.examine(sample, a.Stage, a.Result).isBlocked() {
+		k.Insist(t, sample, a)
+	}
+}
+
+// Insist asks about a sample whatever its attempt shows. It is for an operator of which no kind works.
+func (k *Asker) Insist(t *loop.T, sample *discover.Sample, a *setup.Attempt) {
+	if !hasVerdict(a) {
+		return
+	}
+	result := a.Result
+	if !t.Stopped() {
+		// The attempt has run, so the scenario is valid. Without call stacks, the question only lacks some lines.
+		if r, _ := k.Loader.Inspect(t, history.Creation(k.Subject.Operator, sample)); r != nil && r.Status == run.Judged {
+			result = r
+		}
+	}
+	if k.blocked == nil {
+		k.blocked = map[*discover.Sample]bool{}
+	}
+	k.blocked[sample] = true
+	q := k.examine(sample, a.Stage, result).question()
+	if !slices.ContainsFunc(k.Asked, func(asked render.Question) bool { return asked.Type == q.Type && asked.Name == q.Name }) {
+		k.Asked = append(k.Asked, q)
+		k.Log.Send(render.QuestionNotice(&q))
+	}
+}
+
+func hasVerdict(a *setup.Attempt) bool { return a.Result != nil && a.Result.Status == run.Judged }
+
+// Blocks reports whether a sample waits for an answer.
+func (k *Asker) Blocks(sample *discover.Sample) bool {
+	return k.blocked[sample] || sample.Base != nil && k.blocked[sample.Base]
+}
+
+// Step returns what the user should do about the questions, or "" if there are none.
+func (k *Asker) Step() string {
+	switch {
+	case len(k.Asked) == 0 || k.Log.OnNotice == nil: // the questions about an earlier revision are not shown
+		return ""
+	case len(k.Asked) == 1:
+		return "answer the question above, and run the command again"
+	}
+	return "answer the questions above, and run the command again"
+}

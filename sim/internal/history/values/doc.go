@@ -1,0 +1,4 @@
+// Package values generates values for the fields of a Kubernetes object: good ones, edge cases, and
+// ones that are valid but cannot work (docs/reference/oracles.md#histories). Results depend only on the arguments.
+// Objects are decoded JSON whose whole numbers are int64.
+package values

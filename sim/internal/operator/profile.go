@@ -1,0 +1,106 @@
+// Package profile describes what a pack knows about the repository of its product, and discovery cannot find out.
+//
+// For example, a controller needs a database. Its profile has a binding that serves the database beside the
+// controller's main function, the argument with the database's address, and scenarios in which the database matters.
+package operator
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+)
+
+// Process is the name of the program's process in scenarios and traces.
+const Process = "operator"
+
+// known returns the profiles of the packs that are linked into the program.
+var known = func() []*Profile { return nil }
+
+// RegisterProfile is for the list of packs, which calls it once, at the start of the program.
+func RegisterProfile(all func() []*Profile) { known = all }
+
+// ProfileOf returns what a pack knows about the module in dir, or nil.
+func ProfileOf(dir string) *Profile {
+	for _, p := range known() {
+		if p.Fits(dir) {
+			return p
+		}
+	}
+	return nil
+}
+
+// A Profile applies to every checkout that has its Marks, so it also fits a fork under another module path.
+type Profile struct {
+	// Product is the name of the product in messages.
+	Product string
+	// Marks are Go files of the program's build, relative to the module, by which a checkout is recognised.
+	Marks []string
+	// Program is the folder of the main package, and Args are arguments in addition to those of the installation.
+	Program string
+	Args    []string
+	// Alone reports that the other programs of the installation do not run.
+	Alone bool
+	// Command is the program's name in os.Args[0], for a checkout whose installation does not tell.
+	Command string
+	// Binding is the test file that runs the program's main function. It imports the packages of the checkout under
+	// the path Module. It is empty if the generated one will do. Fakes says in a few words what is simulated.
+	Binding, Module, Fakes string
+	// Samples is a manifest with the objects that take the place of the repository's samples.
+	Samples string
+	// Cluster is a manifest with what the product's platform provides, such as nodes and the CRDs of other projects. Its
+	// objects replace those of the installation that have the same name.
+	Cluster string
+	// Tables, if set, returns a manifest with a CRD for each table of the product's databases, as the checkout in dir
+	// declares them. Their group ends in ".vmreplay", which makes the kinds internal.
+	Tables func(dir string) (string, error)
+	// StandIns name the fakes that generated scenarios need, in addition to those of a working cluster.
+	StandIns []string
+	// Scenarios returns the scenarios with the user's actions that no schema suggests. It is a function because
+	// converting them takes 0.2 s, which a command in any other repository should not pay.
+	Scenarios func() []ProfileScenario
+}
+
+// A ProfileScenario is a scenario file that runs the tree of the checkout, and finds the checkout's CRDs in ../crds.
+type ProfileScenario struct {
+	Name string
+	Text []byte
+	// SearchFrom is the time at which the program has started. A search injects no faults before it.
+	SearchFrom time.Duration
+	// Distinct names the checks whose failure without faults is a finding of its own, even if another scenario fails a
+	// check of the same name.
+	Distinct []string
+	// Unsearched reports that only run, gate and the like use the scenario, and try, diff and reproduce do not.
+	Unsearched bool
+	// WithVerdicts is Text with the controller type and the verdicts of the pack's model, for --as. It is nil unless
+	// the scenario comes from a Model.
+	WithVerdicts []byte
+}
+
+// Searched returns the scenarios from which a search starts.
+func (p *Profile) Searched() []ProfileScenario {
+	return slices.DeleteFunc(slices.Clone(p.Scenarios()), func(sc ProfileScenario) bool { return sc.Unsearched })
+}
+
+// Fits reports whether dir is a checkout of the product.
+func (p *Profile) Fits(dir string) bool {
+	for _, mark := range p.Marks {
+		if _, err := os.Stat(filepath.Join(dir, filepath.FromSlash(mark))); err != nil {
+			return false
+		}
+	}
+	return true
+}
+
+// Runs reports whether a folder, relative to the module, is that of the profile's program.
+func (p *Profile) Runs(folder string) bool {
+	return filepath.Clean(folder) == filepath.FromSlash(p.Program)
+}
+
+// BindingFor returns the binding for the module in dir.
+func (p *Profile) BindingFor(dir string) []byte {
+	return []byte(strings.ReplaceAll(p.Binding, `"`+p.Module+"/", `"`+source.ModulePath(dir)+"/"))
+}

@@ -1,0 +1,40 @@
+// Package debuginfo gives a few dependencies of a Go program debug information, and leaves the rest to the build cache.
+//
+// With -gcflags for those packages, the go command would compile all their importers again. Debug information does not
+// change what a package exports, so the importers fit both forms, and only the linker needs the new one.
+package source
+
+import (
+	"slices"
+)
+
+// described are the runtime, in which a debugger finds the goroutines, and the packages of the types that most values of
+// error and context.Context have.
+var described = []string{"runtime", "errors", "fmt", "context", "net/url", "k8s.io/apimachinery/pkg/api/errors"}
+
+// LinkScript is a -toolexec wrapper that appends the file $1 to the linker's list of packages, in which the last entry for
+// a package wins.
+const LinkScript = `extra=$1
+shift
+case $1 in */link)
+	for arg; do
+		if [ "$previous" = -importcfg ]; then cat "$extra" >>"$arg" || exit; fi
+		previous=$arg
+	done
+esac
+exec "$@"
+`
+
+// CompileWithDebugInfo compiles the usual packages and some more with debug information, and returns the content of the file for
+// LinkScript. runGo returns the output of a go command, and flags are those of the build.
+func CompileWithDebugInfo(runGo func(args ...string) ([]byte, error), flags []string, more ...string) (entries []byte, _ error) {
+	for _, pkg := range slices.Concat(described, more) { // one at a time, because they import each other
+		const entry = `{{if .Export}}packagefile {{.ImportPath}}={{.Export}}{{end}}`
+		out, err := runGo(slices.Concat([]string{"list", "-e", "-export", "-f", entry}, flags, []string{"-gcflags=" + pkg + "=-dwarf=true", pkg})...)
+		if err != nil {
+			return nil, err
+		}
+		entries = append(entries, out...)
+	}
+	return entries, nil
+}

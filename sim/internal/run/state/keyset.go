@@ -1,0 +1,22 @@
+// Package keyset holds work queue keys in a value that == compares by content.
+package state
+
+import (
+	"fmt"
+	"strings"
+)
+
+// A KeySet has one line for each key. The zero value is empty.
+type KeySet string
+
+// With returns a set that also has the given key.
+func (s KeySet) With(process, queue, name string) KeySet {
+	return s + KeySet(line(process, queue, name))
+}
+
+// Has reports whether the set has the given key.
+func (s KeySet) Has(process, queue, name string) bool {
+	return strings.Contains("\n"+string(s), "\n"+line(process, queue, name))
+}
+
+func line(process, queue, name string) string { return fmt.Sprintf("%q %q %q\n", process, queue, name) }

@@ -1,0 +1,91 @@
+package run
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/story"
+)
+
+// A Story is a compiled scenario. It is immutable, so concurrent runs may share it.
+type Story struct {
+	*story.Scenario
+	simulator *Simulator
+	compiled  Compiled
+	// text is the content of the scenario's file, or nil: see WithText.
+	text []byte
+}
+
+// Compiled holds the parts of a Story that only package world reads, such as its fakes.
+type Compiled interface {
+	// SharesJitter reports whether all runs in this process draw the jitter of their retries from one source.
+	SharesJitter() bool
+}
+
+// NewStory returns the Story of a scenario that a simulator has compiled.
+func NewStory(s *story.Scenario, by *Simulator, c Compiled) *Story {
+	return &Story{Scenario: s, simulator: by, compiled: c}
+}
+
+// WithText returns a copy of a Story that keeps the text from which it was loaded, because that file will be replaced.
+func WithText(s *Story, text []byte) *Story {
+	own := *s
+	own.text = text
+	return &own
+}
+
+// TextOf returns the text of a Story's file.
+func TextOf(s *Story) ([]byte, error) {
+	if s.Expanded != nil {
+		return s.Expanded, nil
+	}
+	if s.text != nil {
+		return s.text, nil
+	}
+	return os.ReadFile(s.Pos.File)
+}
+
+// CompiledOf returns the parts that NewStory was given.
+func CompiledOf(s *Story) Compiled { return s.compiled }
+
+// Simulator returns the simulator that compiled the scenario.
+func (s *Story) Simulator() *Simulator { return s.simulator }
+
+// Variants returns the variants of the scenario's controllers. The first is unpatched.
+func (s *Story) Variants() []string {
+	if s.Type() == "" {
+		return []string{story.Alone}
+	}
+	return s.simulator.Catalog().Controllers[s.Type()]
+}
+
+// Expected returns the sorted names of the checks that a variant is expected to fail.
+func (s *Story) Expected(variant string) []string {
+	for _, r := range s.Verdicts.Red {
+		if r.Variant == variant {
+			return slices.Sorted(slices.Values(r.Checks))
+		}
+	}
+	return nil
+}
+
+// CanOverlap reports whether all of the scenario's controllers are built from source trees. Most of its
+// runs can then proceed concurrently in one process.
+func (s *Story) CanOverlap() bool {
+	sharesJitter := s.compiled != nil && s.compiled.SharesJitter()
+	return !sharesJitter && !slices.ContainsFunc(s.Controllers, func(c story.Controller) bool { return c.Type != TypeTree })
+}
+
+// SeenFrom returns the path by which a scenario in dir refers to file: relative, with forward
+// slashes.
+func SeenFrom(dir, file string) string {
+	from, err1 := filepath.Abs(dir)
+	to, err2 := filepath.Abs(file)
+	relative, err3 := filepath.Rel(from, to)
+	if errors.Join(err1, err2, err3) != nil {
+		relative = file
+	}
+	return filepath.ToSlash(relative)
+}

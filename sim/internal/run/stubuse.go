@@ -1,0 +1,35 @@
+package run
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/story"
+)
+
+// StubUse records which stubs of a scenario have answered during a run.
+type StubUse struct {
+	// Used holds the positions of the stubs that have answered.
+	Used []story.Pos
+	// Asked holds the first distinct paths, statements and commands that the controllers have sent.
+	Asked []string
+}
+
+// maxAsked bounds StubUse.Asked, which serves only to suggest a correction.
+const maxAsked = 100
+
+// Answer records that the stub at a position has answered.
+func (u *StubUse) Answer(stub story.Pos) {
+	if !slices.Contains(u.Used, stub) {
+		u.Used = append(u.Used, stub)
+	}
+}
+
+// Ask records a request to the stubs.
+func (u *StubUse) Ask(request string) {
+	if len(u.Asked) < maxAsked && !slices.Contains(u.Asked, request) {
+		u.Asked = append(u.Asked, request)
+	}
+}
+
+// StubUseOf returns the record of a run. It is no method, because Result is a part of the public API.
+func StubUseOf(r *Result) *StubUse { return &r.stubs }

@@ -1,0 +1,39 @@
+package explore
+
+import (
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/tree"
+)
+
+// findings describes each check that fails in a scenario as it is written. It repeats the run with call
+// stacks, to find the source lines.
+func (t *ScenarioTest) findings(r *run.Result) (all []*render.Description) {
+	failure := cause.TracedFailure{Run: sim.Run(t.T, r.Story, tree.None, sim.Options{Seed: r.Seed, Runner: t.ensemble().Run, Exchanges: true})}
+	failure.Source = cause.SourceIn(moduleFolder())
+	for _, injected := range run.ExactSchedule(r) {
+		failure.Faults = append(failure.Faults, injected.Fault)
+	}
+	about := finding.Report{Scenario: r.Story.Metadata.Name, Variant: tree.None, Module: moduleFolder()}
+	for i := range r.Checks {
+		c := &r.Checks[i]
+		if c.OK {
+			continue
+		}
+		e := &finding.Evidence{Run: r, Check: c, Replay: t.replayCommand(r.Story.Pos.File)}
+		if failure.Check = c; failure.Run.Status == run.Judged && failure.Run.Trace.Hash == r.Trace.Hash {
+			e.Diagnosis = new(cause.Diagnose(failure))
+		}
+		f := finding.New(e)
+		f.ID, f.Account.Number = "", len(all)+1 // a Go test has no baseline, and no command finds its failures by an ID
+		all = append(all, about.View(f))
+	}
+	return all
+}
+
+// moduleFolder returns the folder that source positions are relative to, as seen from the test's package.
+func moduleFolder() string { return run.SeenFrom(".", source.ModuleOf(".")) }

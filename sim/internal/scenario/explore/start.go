@@ -1,0 +1,93 @@
+package explore
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
+	"github.com/vmreplay/vmreplay/sim/packs"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/tree"
+)
+
+// A Seed is a scenario to search from.
+type Seed struct {
+	Scenario *run.Story
+	Source   story.Source
+	Variant  string
+	Tree     *faults.Tree // nil for built-in controllers
+}
+
+var errOutAs = errors.New("--out: a scenario of a built-in controller has no verdicts for sets of patches: leave out --as or --out, or search with --real (see: vmreplay compare --help)")
+
+// Starts loads the scenarios in paths and builds their source trees. The caller must call done.
+func (s *Session) Starts(paths []string) (starts []Seed, done func(), err error) {
+	if s.Out != "" && len(s.Selection.Trees.As) > 0 {
+		return nil, nil, errOutAs
+	}
+	sources, err := packs.Simulator().Sources(paths...)
+	if err != nil {
+		return nil, nil, err
+	}
+	p, err := s.Selection.Plan(paths)
+	if err != nil {
+		return nil, nil, err
+	}
+	if s.Selection.Variant == scenario.All && p.Subject == nil && slices.ContainsFunc(p.Cases, func(c scenario.PlannedRun) bool { return len(c.Scenario.Variants()) > 1 }) {
+		p.Close()
+		return nil, nil, errors.New("--variant: a search is of one variant: vmreplay list --variants names them")
+	}
+	for _, c := range p.Cases {
+		start := Seed{Scenario: c.Scenario, Variant: c.Variant}
+		switch {
+		case p.Cast != nil:
+			start.Tree = s.castTree(p.Cast, c)
+		case c.Runner != nil && s.Out != "" && c.Scenario.Type() != run.TypeTree: // the project has an "as" key
+			p.Close()
+			return nil, nil, errOutAs
+		case c.Runner != nil:
+			start.Tree = s.subjectTree(p.Subject, c.Scenario)
+		}
+		if start.Tree != nil && s.Out == "" { // the cache needs no verdicts for other patch sets, each of which costs a build
+			start.Tree.Sets = []string{c.Variant}
+		}
+		start.Source = sources[slices.IndexFunc(sources, func(s story.Source) bool { return s.Path() == c.Scenario.Pos.File })]
+		starts = append(starts, start)
+	}
+	return starts, p.Close, nil
+}
+
+// subjectTree builds patch sets on demand. Sets other than the searched one are needed only for
+// the verdicts of a saved finding.
+func (s *Session) subjectTree(subject *tree.Subject, scenario *run.Story) *faults.Tree {
+	sets, trees := map[string]tree.Set{}, s.Selection.Trees
+	t := &faults.Tree{Flags: s.Selection.Trees.Flags(), Module: run.SeenFrom(".", subject.Module())}
+	for _, set := range subject.Sets {
+		sets[set.Name] = set
+		t.Sets = append(t.Sets, set.Name)
+	}
+	t.Runner = func(name string) (run.Runner, error) {
+		if err := subject.Build([]tree.Set{sets[name]}); err != nil {
+			return nil, err
+		}
+		return trees.Stoppable(subject.Runner(name, scenario.Controllers...)), nil
+	}
+	return t
+}
+
+// castTree runs real programs for the variants that they replace, and models for the others.
+func (s *Session) castTree(cast tree.Cast, c scenario.PlannedRun) *faults.Tree {
+	models := slices.DeleteFunc(slices.Clone(c.Scenario.Variants()), func(variant string) bool {
+		_, ok := (&scenario.PlannedRun{Scenario: c.Scenario, Variant: variant}).RunsOn(cast)
+		return ok
+	})
+	return &faults.Tree{
+		Models: models, Flags: s.Selection.Trees.Flags(), Module: run.SeenFrom(".", c.Actors(cast)[0].Module()), Sets: c.Scenario.Variants(),
+		Runner: func(variant string) (run.Runner, error) {
+			e, err := cast.Ensemble(c.Scenario.Controllers, variant)
+			return s.Selection.Trees.Stoppable(e.Run), err
+		},
+	}
+}

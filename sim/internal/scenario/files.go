@@ -1,0 +1,37 @@
+package scenario
+
+import (
+	"cmp"
+	"os"
+	"path/filepath"
+
+	"github.com/vmreplay/vmreplay/sim/report/wholefile"
+)
+
+// AddFile stores a file of a finding that has no scenario, and so no Record. It returns the file's path.
+func AddFile(repository, id, name string, content []byte) (string, error) {
+	dir, err := folderOf(repository, id)
+	if err != nil {
+		return "", err
+	}
+	if err := makeFolder(dir); err != nil {
+		return "", err
+	}
+	path := filepath.Join(dir, name)
+	return path, cmp.Or(wholefile.Replace(path, content), enforceLimits(dir))
+}
+
+// Files returns the paths at which AddFile has stored a file, one for each repository.
+func Files(id, name string) (paths []string) {
+	base, err := root()
+	if err != nil {
+		return nil
+	}
+	repositories, _ := os.ReadDir(base) // nothing has been saved yet
+	for _, repository := range repositories {
+		if path := filepath.Join(base, repository.Name(), id, name); exists(path) {
+			paths = append(paths, path)
+		}
+	}
+	return paths
+}

@@ -1,0 +1,126 @@
+// Package replay runs planned cases and turns their results into reports.
+package replay
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/report/page"
+)
+
+// A PlanRunner runs cases.
+type PlanRunner struct {
+	// T is needed only to create synctest bubbles.
+	T    *testing.T
+	Seed uint64
+	// Repeat is how often each case runs; all runs must have the same hash.
+	Repeat int
+	// Jobs is how many cases run in parallel.
+	Jobs    int
+	Reports Reports
+	// Strict makes a run with a warning fail.
+	Strict bool
+	// WholeProject reports that the cases cover all scenarios of the project. Only then is an entry of the project file
+	// known to be unused.
+	WholeProject bool
+	// Inputs are the answers of the project that some run should use.
+	Inputs []vacuity.AnswerInput
+	// Progress, if set, is called before n cases run. It returns functions to call after each
+	// case and after the last.
+	Progress func(n int) (step, done func())
+}
+
+// Run runs the cases and returns their results in the same order.
+func (r *PlanRunner) Run(cases []scenario.PlannedRun) []page.Run {
+	return r.RunUntil(context.Background(), cases)
+}
+
+// RunUntil is like Run, but leaves out the cases that have not ended when ctx does.
+func (r *PlanRunner) RunUntil(ctx context.Context, cases []scenario.PlannedRun) (finished []page.Run) {
+	step, done := func() {}, func() {}
+	if r.Progress != nil {
+		step, done = r.Progress(len(cases))
+	}
+	defer done()
+	runs, reviews := make([]*page.Run, len(cases)), make([]vacuity.Review, len(cases))
+	var next atomic.Int64
+	var workers sync.WaitGroup
+	for range min(max(r.Jobs, 1), len(cases)) {
+		workers.Go(func() {
+			for i := next.Add(1) - 1; i < int64(len(cases)) && ctx.Err() == nil; i = next.Add(1) - 1 {
+				c := &cases[i]
+				if result := r.evaluate(ctx, c, r.Reports.Options(c.Options(r.Seed))); result != nil {
+					runs[i], reviews[i] = new(r.report(c, result)), Review(result)
+					reviews[i].AddInputs(r.Inputs, result)
+				}
+				step()
+			}
+		})
+	}
+	workers.Wait()
+	r.addWarnings(runs, reviews)
+	finished = make([]page.Run, 0, len(runs))
+	for _, run := range runs {
+		if run != nil {
+			finished = append(finished, *run)
+		}
+	}
+	return finished
+}
+
+// evaluate runs a case as often as Repeat says. It returns nil if ctx ends first.
+func (r *PlanRunner) evaluate(ctx context.Context, c *scenario.PlannedRun, o sim.Options) *run.Result {
+	result := sim.Judge(r.T, c.Scenario, c.Variant, o)
+	for i := 1; i < r.Repeat && result.Status == run.Judged; i++ {
+		if ctx.Err() != nil {
+			return nil
+		}
+		result = run.Confirm(result, sim.Run(r.T, c.Scenario, c.Variant, o))
+	}
+	if result.Status == run.Aborted {
+		return nil
+	}
+	return result
+}
+
+func (r *PlanRunner) report(c *scenario.PlannedRun, result *run.Result) page.Run {
+	run := r.Reports.Run(result)
+	run.Replay += c.Flags
+	run.Cast = c.Cast
+	return run
+}
+
+// A Verdict is the overall outcome of a command. A greater verdict takes precedence.
+type Verdict int
+
+const (
+	// Passed means that every run went as expected, or that a search found nothing new.
+	Passed Verdict = iota
+	// Failed means that a run did not go as expected, or that a search found something new.
+	Failed
+	// Inconclusive means that a run hung or was nondeterministic.
+	Inconclusive
+)
+
+// VerdictOf compares results with their expected verdicts.
+func VerdictOf(results []report.Result) Verdict {
+	return verdict(results, !slices.ContainsFunc(results, func(r report.Result) bool { return !r.AsExpected() }))
+}
+
+func verdict(results []report.Result, ok bool) Verdict {
+	switch {
+	case slices.ContainsFunc(results, func(r report.Result) bool { return r.Status == report.Hung || r.Status == report.Nondeterministic }):
+		return Inconclusive
+	case !ok:
+		return Failed
+	}
+	return Passed
+}

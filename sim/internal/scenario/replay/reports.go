@@ -1,0 +1,126 @@
+package replay
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/packs"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/report/files"
+	"github.com/vmreplay/vmreplay/sim/report/page"
+	"github.com/vmreplay/vmreplay/sim/report/record"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/story/expr"
+)
+
+// Reports describes the report files of a command, which decide how much a run has to record.
+type Reports struct {
+	Files files.Set
+	// Value is the expression of matrix --value, or nil.
+	Value *expr.Program
+	// Search is what the HTML page of a search opens on. It is nil for other commands.
+	Search *overview.PageSearch
+}
+
+// Options adds what the reports need to the options of a run.
+func (o *Reports) Options(run sim.Options) sim.Options {
+	run.Exchanges = o.Files.NeedsRecords()
+	run.Value = o.Value
+	return run
+}
+
+// Run converts a result for the reports. schedule lists the faults that were injected in addition
+// to the scenario's own.
+func (o *Reports) Run(r *run.Result, schedule ...engine.Fault) page.Run {
+	out := page.Run{Result: toReport(r)}
+	for _, f := range schedule {
+		out.Schedule = append(out.Schedule, cause.DescribeFault(f))
+	}
+	if o.Files.NeedsRecords() && len(r.Trace.Steps) > 0 {
+		out.Record, out.Evidence = recordOf(r, schedule), evidenceOf(r, len(schedule) > 0)
+	}
+	return out
+}
+
+func recordOf(r *run.Result, schedule []engine.Fault) *record.Record {
+	s := record.Source{Trace: r.Trace, Checks: r.Checks, Limiters: check.Limiters(r.Story.Expect), Schedule: schedule}
+	for _, f := range run.ExactSchedule(r) {
+		s.Schedule = append(s.Schedule, f.Fault)
+	}
+	for _, c := range r.Story.Informers {
+		s.Slowed = append(s.Slowed, record.Informer{Process: c.Process, Kind: c.Kind, Object: c.Object})
+	}
+	for i := range r.Story.Expect {
+		c := &r.Story.Expect[i]
+		if _, ok := c.Demand.(*check.Eventually); ok && failed(r, c.Name) {
+			s.Unconverged = true
+		}
+		source := c.Demand.Traits().Condition.Source
+		if source == "" || !c.MadeFor(r.Variant) {
+			continue
+		}
+		// The expression compiled when the scenario was loaded, so this cannot fail.
+		if program, err := r.Story.Simulator().Catalog().Env.Compile(source); err == nil {
+			s.Conditions = append(s.Conditions, record.Condition{Check: c.Name, Program: program})
+		}
+	}
+	return record.Of(s)
+}
+
+func failed(r *run.Result, name string) bool {
+	return slices.ContainsFunc(r.Checks, func(c check.Result) bool { return c.Name == name && !c.OK })
+}
+
+// toReport converts a result to the type of package report.
+func toReport(r *run.Result) report.Result {
+	out := report.Result{
+		Scenario: r.Story.Metadata.Name, Path: r.Story.Pos.File,
+		Controller: cmp.Or(r.Story.Tree(), r.Story.Type()), Variant: r.Variant,
+		Description: r.Story.Description, About: describeVariant(r.Story.Type(), r.Variant),
+		Verdict: passOrFail(r.Red() || r.Status != run.Judged), Expected: passOrFail(len(r.Story.Expected(r.Variant)) > 0),
+		Unexpected: r.Surprise(), Value: r.Value, Remark: strings.Join(slices.Concat(r.Remarks, UnappliedRemark(r), failingRemark(r)), "\n"),
+		Hash: r.Trace.Hash, VirtualSeconds: r.Trace.End.Seconds(), Steps: len(r.Trace.Steps),
+		Status: string(r.Status), Detail: r.Detail,
+		Replay: fmt.Sprintf("vmreplay show %s --variant %s --seed %d", report.Quote(r.Story.Pos.File), r.Variant, r.Seed),
+	}
+	for _, c := range r.Checks {
+		out.Checks = append(out.Checks, report.Check{
+			Name: c.Name, OK: c.OK, Message: c.Message, At: c.At, Vacuous: c.Vacuous,
+			File: c.Pos.File, Line: c.Pos.Line, Column: c.Pos.Column,
+		})
+	}
+	return out
+}
+
+// UnappliedRemark warns if a saved finding of a source tree passes although one of its faults was
+// never injected. That is normal after a fix, but it also happens if an object is merely renamed.
+func UnappliedRemark(r *run.Result) []string {
+	if r.Status != run.Judged || r.Red() || len(r.Unapplied) == 0 || r.Story.Type() != run.TypeTree || len(r.Story.Verdicts.Red) > 0 {
+		return nil
+	}
+	return []string{"no fault was injected at " + strings.Join(r.Unapplied, ", ") + ", because the run never gets there; search again to confirm that the bug is fixed"}
+}
+
+func passOrFail(red bool) string {
+	if red {
+		return report.Fail
+	}
+	return report.Pass
+}
+
+// describeVariant returns the description of a built-in controller's variant.
+func describeVariant(controller, variant string) string {
+	for _, s := range packs.Simulator().Subjects() {
+		if s.Type == controller {
+			return s.About[variant]
+		}
+	}
+	return ""
+}

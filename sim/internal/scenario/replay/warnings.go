@@ -1,0 +1,50 @@
+package replay
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/report/page"
+	"github.com/vmreplay/vmreplay/sim/story"
+)
+
+// Review says which checks and stubs a run has exercised.
+func Review(r *run.Result) vacuity.Review {
+	origin, _ := userfile.AuthorOf(r.Story.Pos.File) // a built-in scenario has no file
+	return simulator.Review(r, origin == userfile.Generated || origin == userfile.Edited || ids.IsSaved(r.Story.Metadata.Name))
+}
+
+// WarningsOf returns the warnings about the scenario of a single run, as lines of text.
+func WarningsOf(r *run.Result) (lines []string) {
+	for _, w := range Review(r).Warnings {
+		if w.Pos.File == r.Story.Pos.File {
+			lines = append(lines, fmt.Sprintf("%s: warning: %s", w.Pos, w.Message))
+		}
+	}
+	return lines
+}
+
+// addWarnings gives each run the warnings of its review that no other run has refuted. A run that is nil did not end.
+func (r *PlanRunner) addWarnings(runs []*page.Run, reviews []vacuity.Review) {
+	vacuity.Combine(reviews)
+	judgesProject := r.WholeProject && !slices.Contains(runs, nil)
+	reported := map[story.Pos]bool{}
+	for i, run := range runs {
+		for _, w := range reviews[i].Warnings {
+			if ofProject := w.Pos.File != run.Path; ofProject && (!judgesProject || reported[w.Pos]) {
+				continue
+			}
+			reported[w.Pos] = true
+			run.Warnings = append(run.Warnings, report.Warning{Message: w.Message, File: w.Pos.File, Line: w.Pos.Line, Column: w.Pos.Column})
+			if r.Strict && run.Unexpected == "" {
+				run.Verdict, run.Unexpected = report.Fail, "--strict: expected no warning"
+			}
+		}
+	}
+}

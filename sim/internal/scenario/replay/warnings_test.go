@@ -1,0 +1,68 @@
+package replay
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/report/page"
+	"github.com/vmreplay/vmreplay/sim/story"
+)
+
+// warned returns the results of two variants of a.yaml and of one run of b.yaml.
+func warned(r *PlanRunner) []report.Result {
+	reviews := make([]vacuity.Review, 3)
+	reviews[0].Add(story.Pos{File: "a.yaml", Line: 1}, "")
+	reviews[1].Add(story.Pos{File: "a.yaml", Line: 1}, "the other variant exercises this")
+	reviews[2].Add(story.Pos{File: "b.yaml", Line: 2, Column: 3}, "never existed")
+	for i := range reviews {
+		reviews[i].Add(story.Pos{File: "vmreplay.yaml", Line: 1}, "unused")
+	}
+	var runs []*page.Run
+	for _, path := range []string{"a.yaml", "a.yaml", "b.yaml"} {
+		runs = append(runs, &page.Run{Result: report.Result{Scenario: path, Path: path, Verdict: report.Pass, Expected: report.Pass}})
+	}
+	r.addWarnings(runs, reviews)
+	return []report.Result{runs[0].Result, runs[1].Result, runs[2].Result}
+}
+
+func TestWhichWarningsFailARun(t *testing.T) {
+	for _, tc := range []struct {
+		runner PlanRunner
+		want   []bool
+	}{
+		{PlanRunner{WholeProject: true}, []bool{true, true, true}},
+		{PlanRunner{Strict: true}, []bool{true, true, false}},
+		{PlanRunner{Strict: true, WholeProject: true}, []bool{false, true, false}},
+	} {
+		var got []bool
+		for _, r := range warned(&tc.runner) {
+			got = append(got, r.AsExpected())
+		}
+		if !cmp.Equal(got, tc.want) {
+			t.Errorf("%+v: the runs are as expected: %v, want %v", tc.runner, got, tc.want)
+		}
+	}
+}
+
+func TestReportsShowWarnings(t *testing.T) {
+	for _, strict := range []bool{false, true} {
+		results := warned(&PlanRunner{Strict: strict})
+		var table, annotations, markdown, json strings.Builder
+		report.Table(&table, results, report.TableOptions{Quiet: true})
+		report.Annotations(&annotations, results)
+		report.Markdown(&markdown, results)
+		report.JSON(&json, results)
+		for _, text := range []string{table.String(), annotations.String(), markdown.String(), json.String()} {
+			if !strings.Contains(text, "never existed") {
+				t.Errorf("strict %v: want the warning in\n%s", strict, text)
+			}
+		}
+		if !strings.HasSuffix(table.String(), "; 1 warning\n") || !strings.Contains(annotations.String(), "file=b.yaml,line=2,col=3") {
+			t.Errorf("strict %v: want the warning in the totals, and annotated at its line, got\n%s%s", strict, &table, &annotations)
+		}
+	}
+}

@@ -1,0 +1,9 @@
+// Package search has no code. Its subfolders hold the search that scenarios, suites and generated histories share.
+//
+//   - loop owns the queue of runs, the workers, the budget and the deadline. loop/order.go has the order of all work.
+//   - faults looks for the schedules that make a scenario fail, and shrinks them.
+//   - directed steers such a search towards given lines of code, such as those that a bug report has logged.
+//   - triage receives every violation, and makes one finding of each mistake.
+//   - simulate runs the loop's cases in the simulator, and looptest scripts them for tests.
+//   - shard keeps the results of a search that several machines share.
+package search

@@ -1,0 +1,64 @@
+package triage
+
+import (
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// A control is a small change of a failing run. A mistake in the code survives it, but a coincidence of the simulation does not.
+type control struct {
+	// seed is added to the seed of the run, and jitter is as in engine.Latency.
+	seed   uint64
+	jitter float64
+}
+
+// controls are tried until one fails as the run does. The first nearly always does. The later ones stay closer to the run,
+// because a fault names a request by its number and by the name of its object, which may be generated.
+var controls = []control{{seed: 1, jitter: 1}, {seed: 2, jitter: 0.5}, {jitter: 0.25}}
+
+// A loop gets responses that take as long as watch events, so that either may arrive first, as on a real server. Its
+// requests are then slower, and fewer of them in a second make a hot loop.
+const (
+	loopLatency = 2 * time.Millisecond
+	loopRepeats = 75
+)
+
+// isRewind reports whether a fault restarts the operator on an earlier state. The fault selects that state by its age in
+// milliseconds, so other latencies would make it another fault, although the state exists with any latencies.
+func isRewind(f engine.Fault) bool {
+	_, is := f.Effect.(fault.Rewind)
+	return is
+}
+
+// NeedsTiming reports whether the named check of a scenario, which fails in the case c, passes in every control run. It returns
+// false if a control has no verdict, as after the deadline.
+func NeedsTiming(result func(loop.Case) *run.Result, c loop.Case, s *run.Story, name string) bool {
+	if name == check.NoForbidden { // no timing changes what a role allows
+		return false
+	}
+	isLoop, keepsLatencies := IsUnrest(s, name), slices.ContainsFunc(c.Schedule, isRewind)
+	for _, control := range controls {
+		other := c
+		other.Seed, other.Latency.Jitter = c.Seed+control.seed, control.jitter
+		if keepsLatencies {
+			other.Latency.Jitter = 0
+		}
+		if isLoop {
+			other.Latency.Answer, other.Latency.Deliver, other.Limits.PerKey = loopLatency, loopLatency, loopRepeats
+		}
+		r := result(other)
+		if r.Status != run.Judged || slices.ContainsFunc(r.Failed(), func(failed string) bool {
+			// A loop may fail another check at another pace. A panic or an exit keeps any check from being evaluated.
+			return failed == name || isLoop && IsUnrest(r.Story, failed) || failed == check.NoPanic || failed == check.NoExit
+		}) {
+			return false
+		}
+	}
+	return true
+}

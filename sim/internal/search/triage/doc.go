@@ -1,0 +1,15 @@
+// Package triage handles the failures of a campaign, so that one mistake in the code is reported once.
+//
+// Suppose that an operator forgets to record a pod that it has created. A history with a restart ends with two pods, and
+// arrives at Triage.Report as a loop.Violation. Later, a search for faults gets two pods after a lost response. For each
+// failure, Triage
+//
+//  1. has package rootcause diagnose the failure, and package findings make a finding with the ID of the mistake;
+//  2. has the violation's Judge decide whether the failure may be due to what the simulation lacks;
+//  3. asks the command whether to announce, withhold or drop the failure: see Decision;
+//  4. adds the failure to a finding.Set, where the second one becomes another way to the first finding;
+//  5. saves a new finding as a regression test, unless it is doubtful, and announces it.
+//
+// If a later failure settles the doubt about a finding or raises its rank, the finding keeps its number and takes the evidence of
+// that failure. The hazards of an upgrade and the failures of the project's own files join the same Findings.
+package triage

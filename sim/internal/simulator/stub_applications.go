@@ -1,0 +1,233 @@
+package simulator
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/story"
+)
+
+// applications runs the stateful fakes of given.applications.
+type applications struct {
+	world       *SimulatedCluster
+	all         []*application
+	journal     lockstep.HandlerJournal
+	connections map[string]*instance // the connections that Go handlers serve
+}
+
+// An application is one entry of given.applications during a run.
+type application struct {
+	*story.Application
+	shared    map[string]any
+	instances map[string]*instance // by pod UID; the key is "" for an application without pods
+	failure   string               // why the fake is broken, or ""
+}
+
+// An instance is an application between one start of its container and the next.
+type instance struct {
+	app      *application
+	id       string
+	pod      *apiserver.Object // the latest revision; nil for an application without pods
+	started  time.Time
+	state    map[string]any // nil until a route needs it
+	crashed  bool           // its container has exited, although the pod's status may not say so yet
+	contacts int            // the number of calls to its Go handler
+}
+
+func newApplications(w *SimulatedCluster) *applications {
+	a := &applications{world: w, connections: map[string]*instance{}}
+	for i := range w.Story.Given.Applications {
+		a.all = append(a.all, &application{Application: &w.Story.Given.Applications[i], instances: map[string]*instance{}})
+	}
+	return a
+}
+
+// instanceIn returns the instance of an application in a pod, or nil if it does not run.
+func (a *applications) instanceIn(app *application, o *apiserver.Object) *instance {
+	pod := podOf(o)
+	status, running := a.world.containerOf(pod, app.Container)
+	if !running {
+		return nil
+	}
+	id := fmt.Sprint(pod.UID, " ", status.RestartCount)
+	in := app.instances[string(pod.UID)]
+	if in == nil || in.id != id {
+		in = &instance{app: app, id: id, started: pod.CreationTimestamp.Time}
+		if status.State.Running != nil {
+			in.started = status.State.Running.StartedAt.Time
+		}
+		app.instances[string(pod.UID)] = in
+	}
+	in.pod = o
+	if in.crashed {
+		return nil
+	}
+	return in
+}
+
+// find returns the application that a request is for, and the instance that receives the request. The
+// application is nil if none matches, and the instance is nil if none runs. A Service sends a request to
+// its first ready pod, but an open connection stays with its pod.
+func (a *applications) find(r *engine.Request, d *destination) (*application, *instance) {
+	if in := a.connections[queryOf(r).Get(lockstep.StreamID)]; in != nil && r.Method == lockstep.MethodTCP {
+		if in.pod == nil {
+			return in.app, in
+		}
+		if pod, err := a.world.state.Get(in.pod.Ref()); err != nil || a.instanceIn(in.app, pod) != in {
+			return in.app, nil
+		}
+		return in.app, in
+	}
+	for _, app := range a.all {
+		pods, matches := a.world.reach(app.Target, app.Container, d)
+		if !matches {
+			continue
+		}
+		if app.Match == "" {
+			if app.instances[""] == nil {
+				app.instances[""] = &instance{app: app, started: a.world.Engine.Wall().Add(-a.world.Engine.Elapsed())}
+			}
+			return app, app.instances[""]
+		}
+		for _, pod := range pods {
+			if in := a.instanceIn(app, pod); in != nil {
+				return app, in
+			}
+		}
+		return app, nil
+	}
+	return nil, nil
+}
+
+func queryOf(r *engine.Request) url.Values {
+	_, query, _ := strings.Cut(r.Path, "?")
+	values, _ := url.ParseQuery(query) // holds the parameters that are well-formed
+	return values
+}
+
+// callee returns the name of the faked pod that a request is for, or "".
+func (w *SimulatedCluster) callee(r *engine.Request) string {
+	if len(w.applications.all) == 0 {
+		return ""
+	}
+	d := w.systems.resolve(r)
+	switch app, _ := w.applications.find(r, d); {
+	case app == nil || app.Match == "":
+		return ""
+	case d.byIP && d.service == nil && len(d.pods) == 1:
+		return engine.PodCallee(app.Name, d.pods[0].Ref().Key()+":"+strconv.Itoa(d.port))
+	default:
+		return engine.PodCallee(app.Name, r.Host)
+	}
+}
+
+// restartCallee makes the containers of the faked pod that a request is for exit, and reports whether it did.
+func (w *SimulatedCluster) restartCallee(r *engine.Request) bool {
+	_, in := w.applications.find(r, w.systems.resolve(r))
+	if in == nil || in.pod == nil || podOf(in.pod).Spec.RestartPolicy != corev1.RestartPolicyAlways {
+		return false
+	}
+	return w.failContainers(in.pod.Ref())
+}
+
+// failContainers makes the containers of a pod exit, and reports whether they were running. Their
+// applications stop at once, before the kubelet notices.
+func (w *SimulatedCluster) failContainers(ref engine.Ref) bool {
+	if !w.cluster.FailContainers(ref.Key()) {
+		return false
+	}
+	if pod, err := w.state.Get(ref); err == nil {
+		for _, app := range w.applications.all {
+			if in := w.applications.instanceIn(app, pod); in != nil {
+				in.crashed = true
+			}
+		}
+	}
+	return true
+}
+
+// serve answers a request with the routes of an instance, or else with its handler. It returns nil if
+// neither serves the request.
+func (a *applications) serve(in *instance, call *lockstep.HandlerCall, at string) *engine.Response {
+	if in.app.failure != "" {
+		return &engine.Response{Refused: true}
+	}
+	answer, err := a.route(in, call, at)
+	if answer == nil && err == nil && in.app.Handler != "" {
+		answer, err = a.handle(in, call)
+	}
+	if err != nil {
+		where := strings.ToLower(call.Method) + " " + at
+		if in.pod != nil {
+			where += " in pod " + in.pod.Ref().Key()
+		}
+		in.app.failure = fmt.Sprintf("%.200s: %v", where, err)
+		return &engine.Response{Refused: true}
+	}
+	if answer == nil && call.Method == lockstep.ToConnect {
+		return reply(http.StatusOK, nil)
+	}
+	return answer
+}
+
+// handle passes a call to the Go handler of an instance.
+func (a *applications) handle(in *instance, call *lockstep.HandlerCall) (*engine.Response, error) {
+	call.Application, call.Instance = in.app.Name, in.id
+	in.contacts++
+	if in.contacts == 1 && in.pod != nil {
+		call.Pod = in.pod.JSON()
+	}
+	if call.Method == lockstep.ToConnect {
+		call.Connection = strconv.Itoa(len(a.connections) + 1)
+	}
+	var answer *lockstep.HandlerReply
+	err := lockstep.ErrNobody
+	if a.world.post != nil {
+		answer, err = a.journal.Send(a.world.post, *call)
+	}
+	switch {
+	case errors.Is(err, lockstep.ErrNobody):
+		return nil, errors.New("expected a controller that is built with the handler, found none: it needs a controller of type tree, and under go test a call of replaytest.Handle")
+	case err != nil: // its text is a dump of all goroutines
+		return nil, errors.New("the handler loops without blocking, or ended the controller's process")
+	case answer.Failure != "":
+		return nil, errors.New(answer.Failure)
+	case answer.Status == 0:
+		return nil, nil
+	case answer.Stream:
+		a.connections[call.Connection] = in
+		answer.Header = map[string]string{lockstep.StreamID: call.Connection}
+		if answer.Closed {
+			answer.Header[lockstep.StreamClosed] = "true"
+		}
+	}
+	return &engine.Response{Status: answer.Status, Header: answer.Header, Body: answer.Body}, nil
+}
+
+// advice returns one Advice for each fake that failed.
+func (a *applications) advice() (all []run.Advice) {
+	for _, app := range a.all {
+		if app.failure != "" {
+			all = append(all, run.Advice{Kind: run.BrokenApplication, Subject: app.Name, Names: []string{app.failure}})
+		}
+	}
+	return all
+}
+
+// selectsPods reports whether any fake or stub of a scenario is addressed by its pods.
+func selectsPods(g *story.Given) bool {
+	return slices.ContainsFunc(g.Applications, func(a story.Application) bool { return a.Match != "" }) ||
+		slices.ContainsFunc(g.Systems, func(s story.System) bool { return s.Match != "" })
+}

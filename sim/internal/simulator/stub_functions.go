@@ -1,0 +1,68 @@
+package simulator
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// replacedFunctions serves the calls of the operator's functions that the user has replaced with fakes. A fake runs
+// in the operator's process, but its state is kept here.
+type replacedFunctions struct {
+	world *SimulatedCluster
+	state lockstep.FakeState
+	// pods caches the JSON list of all pods. It is nil after a pod has changed.
+	pods []byte
+	// failure says why a fake is broken, or is "". A broken fake ends the run without a verdict.
+	failure string
+}
+
+func newReplacedFunctions(w *SimulatedCluster) *replacedFunctions {
+	f := &replacedFunctions{world: w}
+	w.API.Observe(func(c engine.Change) {
+		if c.Ref.Kind == standin.KindPod {
+			f.pods = nil
+		}
+	})
+	return f
+}
+
+// serveExternal answers a request that is not for the API server.
+func (w *SimulatedCluster) serveExternal(r *engine.Request) *engine.Response {
+	if r.Method == lockstep.MethodFunc || r.Method == lockstep.MethodFuncNoError {
+		return w.functions.serve(r)
+	}
+	return w.systems.serve(r)
+}
+
+func (f *replacedFunctions) serve(r *engine.Request) *engine.Response {
+	if f.world.post == nil || f.failure != "" {
+		return &engine.Response{Refused: true}
+	}
+	answer, err := f.state.Call(f.world.post, r.Header, f.listPods)
+	switch {
+	case err == nil:
+		return &engine.Response{Status: answer.Status, Body: answer.Body}
+	case !errors.Is(err, lockstep.ErrNobody) && !errors.Is(err, lockstep.ErrDown): // otherwise the caller has given up
+		problem, _, _ := strings.Cut(err.Error(), "\n\n") // the stacks of all goroutines follow if the fake loops
+		f.failure = fmt.Sprintf("the fake of %s is broken, which says nothing about the operator: %s", r.Host, problem)
+	}
+	return &engine.Response{Refused: true}
+}
+
+func (f *replacedFunctions) listPods() []byte {
+	if f.pods == nil {
+		var all [][]byte
+		for _, pod := range f.world.state.List(standin.KindPod, "") {
+			all = append(all, pod.JSON())
+		}
+		f.pods = slices.Concat([]byte("["), bytes.Join(all, []byte(",")), []byte("]"))
+	}
+	return f.pods
+}

@@ -1,0 +1,234 @@
+package simulator
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/cluster/kubelet"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/wildcard"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/story"
+)
+
+// systemStubs answers requests to the external systems that a scenario declares under
+// given.systems.
+type systemStubs struct {
+	world   *SimulatedCluster
+	history recordHistory
+	// unanswered holds the requests that no stub answered.
+	unanswered map[story.Target][]run.Route
+	behind     map[story.Target]story.Target  // the pods that these requests went to
+	peers      map[string]bool                // hosts that a process of this run serves
+	deleted    map[string][]*apiserver.Object // the deleted objects, by kind
+}
+
+func newSystemStubs(w *SimulatedCluster) *systemStubs {
+	s := &systemStubs{world: w, history: recordHistory{}, unanswered: map[story.Target][]run.Route{}, behind: map[story.Target]story.Target{}, peers: map[string]bool{}, deleted: map[string][]*apiserver.Object{}}
+	w.API.Observe(func(c engine.Change) {
+		if c.Ref.Kind == recordKind {
+			s.history.add(c, w.Engine.Elapsed())
+		}
+		if last, ok := c.Before.(*apiserver.Object); ok && c.After == nil {
+			s.deleted[c.Ref.Kind] = append(s.deleted[c.Ref.Kind], last)
+		}
+	})
+	return s
+}
+
+// serve answers a request to a host other than the API server.
+func (s *systemStubs) serve(r *engine.Request) *engine.Response {
+	at, to := r.Asked(), s.resolve(r)
+	s.world.stubUse.Ask(at)
+	answer, known := s.stubbed(r, to)
+	if answer != nil {
+		return answer
+	}
+	pods := s.podsAt(to)
+	ask, target := routeFor(r.Method, state.WithoutSuffixes(at)), to.target(pods)
+	if !known {
+		if answer := s.world.forwardToPeer(r); answer != nil {
+			s.peers[r.Host] = true
+			delete(s.unanswered, target) // earlier requests came before the process was listening
+			return answer
+		}
+		if s.peers[r.Host] || to.isEmpty() && selectsPods(&s.world.Story.Given) {
+			return &engine.Response{Refused: true}
+		}
+	}
+	s.behind[target] = cmp.Or(s.behind[target], pods)
+	if general := (run.Route{Keyword: ask.Keyword, Target: podAddress.ReplaceAllString(ask.Target, "*")}); !slices.Contains(s.unanswered[target], general) {
+		s.unanswered[target] = append(s.unanswered[target], general)
+	}
+	if !known {
+		return &engine.Response{Refused: true}
+	}
+	status := http.StatusNotFound
+	if r.Method == lockstep.MethodRPC {
+		status = http.StatusNotImplemented
+	}
+	return reply(status, "no route of the scenario answers "+inResponse(ask, r.Method))
+}
+
+// stubbed returns the answer of an application or a stub, or nil. known reports whether one of them is at
+// the request's address.
+func (s *systemStubs) stubbed(r *engine.Request, to *destination) (answer *engine.Response, known bool) {
+	at := r.Asked()
+	if app, in := s.world.applications.find(r, to); in != nil {
+		answer, known = s.world.applications.serve(in, callOf(r), at), true
+	} else if app != nil {
+		return &engine.Response{Refused: true}, true
+	}
+	for i := 0; answer == nil && i < len(s.world.Story.Given.Systems); i++ {
+		system := &s.world.Story.Given.Systems[i]
+		pods, matches := s.world.reach(system.Target(), "", to)
+		known = known || matches
+		switch {
+		case !matches:
+		case system.Match != "" && len(pods) == 0:
+			answer = &engine.Response{Refused: true}
+		case r.Method == lockstep.ToConnect:
+			answer = reply(http.StatusOK, nil)
+		default:
+			answer = s.answer(system, r, at)
+		}
+	}
+	return answer, known
+}
+
+// routeFor returns the route that would answer a request, or the zero Route if none can. A client
+// that only connects has not sent a request yet, so its route is a wildcard.
+func routeFor(method, at string) run.Route {
+	switch {
+	case method == lockstep.ToConnect && at == "/":
+		return run.Route{}
+	case method == lockstep.ToConnect && at == "/grpc":
+		return run.Route{Keyword: "grpc", Target: "/*/*"}
+	case method == lockstep.ToConnect:
+		return run.Route{Keyword: strings.TrimPrefix(at, "/"), Target: "*"}
+	}
+	return run.Route{Keyword: strings.ToLower(method), Target: at}
+}
+
+// inResponse formats a route for the body of an error response. Controllers log that body and logs
+// are hashed into the IDs of findings, so the format must not change.
+func inResponse(r run.Route, method string) string {
+	if lockstep.IsText(method) {
+		return r.Keyword + ": " + strconv.Quote(r.Target)
+	}
+	return r.Keyword + ": " + r.Target
+}
+
+// ordinal matches the index in the host name of a StatefulSet's pod, and podAddress matches any pod
+// IP.
+var (
+	ordinal    = regexp.MustCompile(`-\d+\.`)
+	podAddress = regexp.MustCompile(`\b` + regexp.QuoteMeta(kubelet.PodNetwork) + `\d+\.\d+`)
+)
+
+// hostPattern replaces the parts of a host that vary between pods and runs with wildcards.
+func hostPattern(host string) string {
+	return podAddress.ReplaceAllString(ordinal.ReplaceAllString(state.WithoutSuffixes(host), "-*."), kubelet.PodNetwork+"*")
+}
+
+func (s *systemStubs) answer(system *story.System, r *engine.Request, at string) *engine.Response {
+	for _, route := range system.Routes {
+		if route.Method == r.Method && matchesRoute(route, at) {
+			s.world.stubUse.Answer(route.Pos)
+			return routeReply(&route, route.Answer)
+		}
+	}
+	for i := range system.Records {
+		of := &system.Records[i]
+		switch folder, name := path.Split(at); {
+		case at == of.Path:
+			s.world.stubUse.Answer(of.Pos)
+			return s.serveCollection(of, r)
+		case folder == of.Path+"/" && name != "":
+			s.world.stubUse.Answer(of.Pos)
+			return s.serveRecord(of, name, r)
+		}
+	}
+	return nil
+}
+
+// routeReply builds the response of a route with the given body.
+func routeReply(route *story.Route, content any) *engine.Response {
+	answer := reply(route.Status, content)
+	if answer.Header == nil {
+		answer.Header = map[string]string{}
+	}
+	for name, value := range route.Header {
+		answer.Header[http.CanonicalHeaderKey(name)] = value
+	}
+	return answer
+}
+
+// matchesRoute reports whether a route matches the path, SQL statement or command of a request.
+func matchesRoute(route story.Route, at string) bool {
+	if lockstep.IsText(route.Method) || route.Method == lockstep.MethodExec {
+		return wildcard.Match(strings.ToLower(strings.Join(strings.Fields(route.Path), " ")), strings.ToLower(at))
+	}
+	same, err := path.Match(route.Path, at)
+	return same && err == nil
+}
+
+// reply builds a response. A string is sent as plain text, and any other content as JSON.
+func reply(status int, content any) *engine.Response {
+	if content == nil {
+		return &engine.Response{Status: status}
+	}
+	text, isText := content.(string)
+	body, kind := []byte(text), "text/plain"
+	if !isText {
+		var err error
+		if body, err = json.Marshal(content); err != nil {
+			return reply(http.StatusInternalServerError, err.Error())
+		}
+		kind = "application/json"
+	}
+	return &engine.Response{Status: status, Header: map[string]string{"Content-Type": kind, "Content-Length": strconv.Itoa(len(body))}, Body: body}
+}
+
+// advice returns one Advice for each host that left requests unanswered.
+func (s *systemStubs) advice() (all []run.Advice) {
+	for target, routes := range s.unanswered {
+		a := adviceAbout(target)
+		a.Kind, a.Pods = run.UnsupportedProtocol, s.behind[target]
+		if !slices.Contains(routes, run.Route{}) {
+			a.Kind, a.Routes = run.UnansweredHost, slices.SortedFunc(slices.Values(routes), func(a, b run.Route) int { return strings.Compare(a.String(), b.String()) })
+		}
+		all = append(all, a)
+	}
+	slices.SortFunc(all, func(a, b run.Advice) int { return strings.Compare(a.Subject, b.Subject) })
+	return all
+}
+
+// forwardToPeer sends the request to the process of this run that serves its host. It returns nil
+// if there is none.
+func (w *SimulatedCluster) forwardToPeer(r *engine.Request) *engine.Response {
+	if w.post == nil {
+		return nil
+	}
+	scheme := cmp.Or(r.Header[lockstep.ForwardedProto], "http")
+	answer, err := w.post(lockstep.Letter{Method: r.Method, URL: scheme + "://" + r.Host + r.Path, Header: r.Header, Body: r.Body})
+	switch {
+	case errors.Is(err, lockstep.ErrNobody), errors.Is(err, lockstep.ErrDown): // the process that is down may not be the one for this host
+		return nil
+	case errors.Is(err, lockstep.ErrUnanswered):
+		panic(engine.ErrUnanswered)
+	case err != nil:
+		return reply(http.StatusGatewayTimeout, err.Error())
+	}
+	return &engine.Response{Status: answer.Status, Header: answer.Header, Body: answer.Body}
+}

@@ -1,0 +1,152 @@
+package gotest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/go-logr/logr"
+	"golang.org/x/mod/semver"
+	"k8s.io/klog/v2"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// Binary runs a test binary in the simulation, in place of that binary, and returns its exit code.
+func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, streams Streams) (int, error) {
+	s, ctx, err := join(ctx)
+	if err != nil {
+		return 0, err
+	}
+	leaveShim(nil)
+	silenceLibraries()
+	if err := cmp.Or(s.provideAssets(), s.forgetCluster()); err != nil {
+		return 0, err
+	}
+	if s.Mode == buildsOnly {
+		return exitPassed, s.keep(binary, args)
+	}
+	if hasSavedFindings(args) {
+		if err := s.keep(binary, args); err != nil {
+			return 0, err
+		}
+	}
+	limited := ctx
+	if timeout, _ := time.ParseDuration(args.Value("test.timeout")); timeout > 0 { // the binary counts only virtual time
+		var cancel func()
+		limited, cancel = context.WithTimeout(ctx, timeout+realTimeGrace)
+		defer cancel()
+	}
+	c := suite.Invocation{Options: s.Options, Binary: binary, Args: args, Stdout: streams.Stdout, Stderr: streams.Stderr}
+	r, err := suite.Run(limited, t, c)
+	if err != nil {
+		return 0, err
+	}
+	if r.Ending == suite.Interrupted && ctx.Err() == nil {
+		r.Ending, r.Detail = suite.Abandoned, "-timeout has passed in real time, because the simulation of this suite is slower than its clock"
+	}
+	here, _ := os.Getwd() // the binary could not have started without it
+	record := binaryRun{Package: relativeTo(s.WorkDir, here), Invocation: os.Getenv(envInvocation), Args: args}
+	if r.HasVerdict() && len(r.Failures) > 0 {
+		suite.CheckTiming(limited, t, c, r)
+		if suite.Subjects(r.Remarks, wire.Rejected) != nil {
+			record.Kubernetes = otherKubernetes(ctx)
+		}
+	}
+	record.SuiteResult = *r
+	if !r.HasVerdict() { // the binary itself has printed nothing about its end
+		fmt.Fprintf(streams.Stderr, "\nvmreplay: %s\n", strings.TrimSpace(describeEnding(r, s.WorkDir)+"\n"+r.Detail))
+	}
+	if err := s.save(runs, record); err != nil {
+		return 0, err
+	}
+	switch {
+	case !r.HasVerdict():
+		return exitNoVerdict, nil
+	case r.ExitCode == 0 && !r.Passed():
+		return exitFailed, nil
+	}
+	return r.ExitCode, nil
+}
+
+// silenceLibraries keeps the API server's libraries from writing into the output.
+func silenceLibraries() { klog.SetLogger(logr.Discard()) }
+
+// realTimeGrace keeps a short -timeout from depending on the machine's load. go test kills a binary a minute after its timeout.
+const realTimeGrace = 45 * time.Second
+
+// forgetCluster undoes what a Makefile may have exported, or written into the session's kubeconfig. On a system without
+// namespaces, a program that the suite starts could reach that cluster.
+func (s *session) forgetCluster() error {
+	for _, name := range clusterVariables {
+		os.Unsetenv(name)
+	}
+	file, err := os.CreateTemp(s.dir, "kubeconfig")
+	if err != nil {
+		return err
+	}
+	_, err = file.WriteString(nowhere)
+	return cmp.Or(err, file.Close(), os.Setenv("KUBECONFIG", file.Name()))
+}
+
+// provideAssets sets KUBEBUILDER_ASSETS, without which some suites skip their tests. The servers there are never started.
+func (s *session) provideAssets() error {
+	if os.Getenv(envAssets) != "" {
+		return nil
+	}
+	dir, err := os.MkdirTemp(s.dir, "assets")
+	if err != nil {
+		return err
+	}
+	return cmp.Or(writeAssets(dir), os.Setenv(envAssets, dir))
+}
+
+const envAssets = "KUBEBUILDER_ASSETS"
+
+func writeAssets(dir string) error {
+	for _, name := range []string{"etcd", "kube-apiserver"} {
+		script := "#!/bin/sh\necho 'vmreplay test simulates " + name + " only for envtest: set " + envAssets + " to start the real one' >&2\nexit 1\n"
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(script), 0o700); err != nil {
+			return err
+		}
+	}
+	if kubectl, err := exec.LookPath("kubectl"); err == nil {
+		if err := os.Symlink(kubectl, filepath.Join(dir, "kubectl")); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// otherKubernetes returns the version of the Kubernetes libraries in the working directory, or "" if it is the simulated
+// one. Most Makefiles derive the version of envtest's servers from it.
+func otherKubernetes(ctx context.Context) string {
+	out, _ := exec.CommandContext(ctx, "go", "list", "-m", "-f={{(or .Replace .).Version}}", "k8s.io/api").Output() // then the version is unknown
+	if theirs := strings.Replace(semver.MajorMinor(strings.TrimSpace(string(out))), "v0.", "1.", 1); theirs != simulatedKubernetes {
+		return cmp.Or(theirs, "your envtest")
+	}
+	return ""
+}
+
+// simulatedKubernetes is the version of the simulated API server, such as 1.37.
+var simulatedKubernetes = strings.TrimPrefix(semver.MajorMinor(apiserver.Version), "v")
+
+// relativeTo writes a path below dir as the go command would take it, and returns any other path unchanged.
+func relativeTo(dir, path string) string {
+	switch rel, err := filepath.Rel(dir, path); {
+	case err != nil || !filepath.IsLocal(rel):
+		return path
+	case rel == ".":
+		return rel
+	default:
+		return "./" + rel
+	}
+}

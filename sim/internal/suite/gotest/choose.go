@@ -1,0 +1,158 @@
+package gotest
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testlog"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+)
+
+// ErrNoSuite means that the failed tests are ordinary or end-to-end tests, whose log may include that of an operator.
+var ErrNoSuite = errors.New("expected a test that uses envtest")
+
+var errNoFailure = errors.New("expected a failed test in the log")
+
+// A ChosenFailure is the failure to search for.
+type ChosenFailure struct {
+	*testlog.LocatedTest
+	// others names the other failed tests of the log.
+	others []string
+}
+
+// Choose returns the first failure of a log that is in an envtest suite of the checkout. It builds nothing.
+func Choose(ctx context.Context, log *testlog.TestLog, o *FlakeOptions) (*ChosenFailure, error) {
+	if len(log.Failures) == 0 {
+		return nil, noFailure(log)
+	}
+	checkout, err := testlog.Open(o.Dir)
+	if err != nil {
+		return nil, err
+	}
+	c := chooser{FlakeOptions: o, checkout: checkout, isSuite: map[string]bool{}}
+	if o.Package != "" {
+		if c.dir = o.Package; !filepath.IsAbs(c.dir) {
+			c.dir = userfile.Absolute(filepath.Join(o.Dir, c.dir))
+		}
+		if c.dir, err = filepath.Rel(checkout.Root, userfile.Resolve(c.dir)); err != nil || !checkout.HasTests(c.dir) {
+			return nil, fmt.Errorf("--package: expected a folder of %s that has tests, found %s", checkout.Root, o.Package)
+		}
+	}
+	var first error
+	for i, f := range log.Failures {
+		if !strings.Contains(f.Name, o.Name) {
+			continue
+		}
+		t, err := c.find(ctx, f)
+		if err == nil {
+			return &ChosenFailure{t, names(slices.Concat(log.Failures[:i], log.Failures[i+1:]))}, nil
+		} else if first == nil || errors.Is(first, ErrNoSuite) && !errors.Is(err, ErrNoSuite) {
+			first = err
+		}
+	}
+	if first != nil && len(log.Failures) > 1 && o.Name == "" {
+		first = fmt.Errorf("none of the log's %d failures can be searched. %w", len(log.Failures), first)
+	}
+	return nil, cmp.Or(first, fmt.Errorf("--test: expected a part of a failed test's name, found %q. The log has:\n  %s", o.Name, strings.Join(few(names(log.Failures)), "\n  ")))
+}
+
+func noFailure(log *testlog.TestLog) error {
+	switch {
+	case log.Unbuilt != "":
+		return fmt.Errorf("%w, found that %s does not compile: fix the build, or pass the log of another run", errNoFailure, log.Unbuilt)
+	case log.FailedPackage != "":
+		return fmt.Errorf("%w, found only that package %s fails: pass the whole log, or that of go test -v", errNoFailure, log.FailedPackage)
+	}
+	return fmt.Errorf("%w, found none: pass the log of the attempt that failed", errNoFailure)
+}
+
+func names(failures []*testlog.LoggedFailure) []string {
+	all := []string{}
+	for _, f := range failures {
+		all = append(all, cmp.Or(f.Name, "the spec at "+f.Origin.String()))
+	}
+	return all
+}
+
+type chooser struct {
+	*FlakeOptions
+	checkout *testlog.Modules
+	// dir is Options.Package, relative to the checkout.
+	dir string
+	// isSuite caches usesEnvtest by folder and tags.
+	isSuite map[string]bool
+}
+
+func (c *chooser) find(ctx context.Context, f *testlog.LoggedFailure) (*testlog.LocatedTest, error) {
+	all, err := c.checkout.Find(f, c.dir)
+	if err != nil {
+		return nil, err
+	}
+	var found *testlog.LocatedTest
+	for _, t := range all {
+		switch isSuite, err := c.usesEnvtest(ctx, t); {
+		case err != nil:
+			return nil, err
+		case isSuite && t.RunsSpecs():
+			return nil, fmt.Errorf("%s: expected a failed spec, found only %s, which runs Ginkgo: %w", f.Origin, f.Name, testlog.ErrNoSpec)
+		case isSuite && found != nil:
+			return nil, fmt.Errorf("%s: expected %q in one package, found that %s and %s may have it: choose one with --package", f.Origin, t.Name, testlog.Pattern(found.Dir), testlog.Pattern(t.Dir))
+		case isSuite:
+			found = t
+		}
+	}
+	if found == nil {
+		return nil, fmt.Errorf(`%s: %w, found %q in %s, which does not import it: pass any missing -tags after "--", or repeat the test with go test -count`,
+			f.Origin, ErrNoSuite, all[0].Name, testlog.Pattern(all[0].Dir))
+	}
+	return found, nil
+}
+
+func (c *chooser) usesEnvtest(ctx context.Context, t *testlog.LocatedTest) (bool, error) {
+	flags := c.goTestFlags(t)
+	key := t.Dir + " " + flags.Value("tags")
+	if is, isKnown := c.isSuite[key]; isKnown {
+		return is, nil
+	}
+	cmd := exec.CommandContext(ctx, "go", "list", "-e", "-test", "-deps")
+	for _, name := range []string{"tags", "mod", "modfile"} {
+		if value := flags.Value(name); value != "" {
+			cmd.Args = append(cmd.Args, "-"+name+"="+value)
+		}
+	}
+	cmd.Args, cmd.Dir, cmd.Env, cmd.Stderr = append(cmd.Args, packageOf(t)), c.checkout.Path(t.Module), c.Test.Env, c.Test.Stderr
+	out, err := cmd.Output()
+	if err != nil {
+		return false, fmt.Errorf("go list cannot load %s: %w", testlog.Pattern(t.Dir), err)
+	}
+	c.isSuite[key] = bytes.Contains(out, []byte("sigs.k8s.io/controller-runtime/pkg/envtest\n"))
+	return c.isSuite[key], nil
+}
+
+// packageOf returns a test's package relative to its module.
+func packageOf(t *testlog.LocatedTest) string {
+	return testlog.Pattern(filepath.Clean(strings.TrimPrefix(t.Dir+"/", t.Module+"/")))
+}
+
+// goTestFlags returns the user's flags, after those that the log and the source imply and that the user has not set.
+func (o *FlakeOptions) goTestFlags(t *testlog.LocatedTest) (flags suite.Args) {
+	user := suite.Args(o.Test.Args)
+	if tags := t.Tags(); tags != nil && user.Value("tags") == "" {
+		flags = append(flags, "-tags="+strings.Join(tags, ","))
+	}
+	if t.Seed != "" && user.Value("ginkgo.seed") == "" {
+		flags = append(flags, "-ginkgo.seed="+t.Seed)
+	}
+	if t.AllSpecs {
+		flags = append(flags, "-ginkgo.randomize-all=true")
+	}
+	return append(flags, user...)
+}

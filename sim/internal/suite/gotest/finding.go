@@ -1,0 +1,167 @@
+package gotest
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/report"
+)
+
+// Without --verbose, a finding shows that much of its trigger, and that many characters of the suite's message.
+const maxTriggers, maxMessage = 4, 300
+
+// Finding returns a race as the reports have it.
+func Finding(s *races.BuiltSuite, r *races.Race) *finding.Finding {
+	message := racefile.Portable(r.Failure.Message, s.Module.Dir)
+	stated := &finding.Statement{
+		ID: r.ID, Cause: cause.Cause{Check: r.Class.Text()},
+		Account: render.Account{Title: titleOf(r), Effect: []string{failureOf(r.Test, &r.Failure), Gist(racefile.Brief(message), maxMessage)}, Conduct: conductOf(r)},
+	}
+	if c := r.Cause; c.File != "" {
+		stated.Code = cause.Suspects{{What: "the cause", At: positions(c)}}
+		stated.Account.Source = render.Quote(userfile.Relative(s.Module.Absolute(c.File)), c.Line, c.Function)
+	}
+	for _, side := range r.Sides {
+		if len(side.Stack) > 0 {
+			stated.Code = append(stated.Code, cause.CodeAction{What: side.Text, At: positions(side.Stack...)})
+		}
+	}
+	e := &finding.Evidence{Stated: stated, Trigger: r.Trigger, Message: message, Replay: replayCommand(r.ID)}
+	if more := len(r.Trigger) - maxTriggers; more > 1 {
+		e.Trigger = append(slices.Clone(r.Trigger[:maxTriggers]), fmt.Sprintf("%d more conditions hold", more))
+		e.Why = "The whole trigger: " + strings.Join(r.Trigger, "; ") + "."
+	}
+	if r.IsUnfinished {
+		e.Omitted = finding.Shrinking
+	}
+	f := finding.New(e)
+	f.Runs, f.First, f.Schedule = max(r.Runs, 1), r.First, append(f.Schedule, r.Schedule.Faults()...)
+	for _, place := range stated.Code {
+		if len(place.At) > 1 {
+			f.Why = append(f.Why, place.What+" at "+strings.Join(place.At, ", called at "))
+		}
+	}
+	f.Race = &finding.RaceDetails{
+		Class: string(r.Class), Test: r.Test.Name, OtherTests: slices.Sorted(slices.Values(r.Also)), BadLuck: r.Schedule.BadLuck().Seconds(), YAML: racefile.Of(s, r).Text(),
+	}
+	if r.Failure.Place.File != "" {
+		f.Race.FailsAt = r.Failure.Place.String()
+	}
+	return f
+}
+
+// Describe returns a race as people read it.
+func Describe(s *races.BuiltSuite, r *races.Race) *render.Description {
+	return newReport(s).View(Finding(s, r))
+}
+
+// newReport returns the report of a suite in which nothing was found.
+func newReport(s *races.BuiltSuite) *finding.Report {
+	r := explore.SingleRun(s.Package(), relativeTo(userfile.Absolute("."), s.Dir), variantOf(s), s.Seed)
+	r.Suite = new(finding.SuiteDetails)
+	r.Module, r.Bound, r.Schedules, r.Findings = userfile.Relative(s.Module.Dir), "0s", finding.PhaseCounts{}, []finding.Finding{}
+	return r
+}
+
+// Report returns the search for one test of a suite, which command repeats. It has no notes.
+func Report(found *races.SuiteReport, name, command string) *finding.Report {
+	r := newReport(found.Suite)
+	r.Variant = name
+	countSearch(r, found, command)
+	for _, race := range found.Races {
+		f := Finding(found.Suite, race)
+		f.Account.Search = command
+		r.Findings = append(r.Findings, *f)
+	}
+	return r
+}
+
+func countSearch(r *finding.Report, found *races.SuiteReport, command string) {
+	s := r.Suite
+	r.Schedules.Random, s.Command = found.Rounds, command
+	s.Tests, s.Stuck, s.Trials, s.Tried = len(found.Searched), found.Stuck, found.Trials, found.Tried
+}
+
+// allTests is the variant of a suite that runs without a filter.
+const allTests = "all"
+
+// variantOf returns the filters of a suite. They tell two searches of one package apart.
+func variantOf(s *races.BuiltSuite) string {
+	others := s.ReplayArgs()
+	filters := slices.DeleteFunc(s.SearchArgs(), func(arg string) bool { return slices.Contains(others, arg) && flagName(arg) != "test.short" })
+	return cmp.Or(strings.Join(filters, " "), allTests)
+}
+
+func replayCommand(idOrFile string) string { return "vmreplay test --replay " + report.Quote(idOrFile) }
+
+// maxTitle is how many characters of a test's name fit into the head of a finding.
+const maxTitle = 110
+
+func titleOf(r *races.Race) string { return `"` + Gist(r.Test.Name, maxTitle) + `" fails` }
+
+// failureOf says where a test fails. It repeats the name if the title has only a part of it.
+func failureOf(t wire.Test, f *wire.FailedAssertion) string {
+	subject := "the " + string(cmp.Or(t.Kind, wire.GoTest))
+	if Gist(t.Name, maxTitle) != t.Name {
+		subject += ` "` + t.Name + `"`
+	}
+	return subject + " fails" + at(f.Place)
+}
+
+func at(place wire.StackLine) string {
+	if place.File == "" {
+		return ""
+	}
+	return " at " + place.String()
+}
+
+func conductOf(r *races.Race) (lines []string) {
+	for i, side := range r.Sides {
+		switch {
+		case len(r.Sides) == 1:
+			lines = append(lines, side.String())
+		case i == 0:
+			lines = append(lines, "first "+side.String())
+		default:
+			lines = append(lines, "then "+side.String())
+		}
+	}
+	if len(r.Evidence) > 0 {
+		lines = append(lines, "control runs: "+strings.Join(r.Evidence, "; "))
+	}
+	return lines
+}
+
+func positions(stack ...wire.StackLine) (all []string) {
+	for _, f := range stack {
+		all = append(all, strings.TrimSpace(f.String()+" "+f.Function))
+	}
+	return all
+}
+
+// Gist puts a text on one line of about limit characters. It cuts the middle, because Gomega prints what it has expected
+// after the value that it has found, and the specs of a container differ at their ends.
+func Gist(text string, limit int) string {
+	letters := []rune(strings.Join(strings.Fields(text), " "))
+	if len(letters) <= limit {
+		return string(letters)
+	}
+	start, end := string(letters[:limit*3/5]), string(letters[len(letters)-limit*2/5:])
+	if space := strings.LastIndexByte(start, ' '); space > len(start)/2 {
+		start = start[:space]
+	}
+	if space := strings.IndexByte(end, ' '); space < len(end)/2 {
+		end = end[space+1:]
+	}
+	return start + " … " + end
+}

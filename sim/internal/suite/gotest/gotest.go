@@ -1,0 +1,165 @@
+package gotest
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/tree"
+)
+
+// envInvocation tells a test binary which call of goTest has started it.
+const envInvocation = "VMREPLAY_TEST_INVOCATION"
+
+// goTest does the work of one go test command, and returns its exit code. Suites need other build flags than ordinary tests,
+// so it may run go test twice.
+func (p *process) goTest(ctx context.Context, args []string) (code int, err error) {
+	var record invocation
+	defer func() {
+		record.Broken, record.Failed = record.Broken || err != nil, code != 0
+		if unsaved := p.session.save(invocations, record); err == nil {
+			err = unsaved
+		}
+	}()
+	g := parseGoArgs(args)
+	all, err := p.list(ctx, g, append(g.only(loadFlags...), "-json=ImportPath,Dir,ForTest,Match,Deps,Error")...)
+	if err != nil {
+		return 0, err
+	}
+	s := classify(all, p.session.RealEnvtest)
+	if p.session.OnlySuites {
+		record.LeftOut = len(s.ordinary) + len(s.onRealEnvtest)
+		s = selection{suites: s.suites, broken: s.broken}
+		if g.packages = slices.Concat(s.suites, s.broken); len(g.packages) == 0 {
+			record.Broken = len(all) == 0 // go list has said that the patterns match nothing
+			return 0, nil
+		}
+	}
+	record.Ordinary, record.OnRealEnvtest, record.RunsNothing = len(s.ordinary), s.onRealEnvtest, g.hasAny("c", "n", "list") || g.value("run") == "^$"
+	record.OtherSpecs, record.MayRepeat = s.otherSpecs, g.hasAny("run")
+	plain, simulated := g, g
+	others := slices.Concat(s.ordinary, s.onRealEnvtest, s.broken)
+	if len(s.suites) > 0 && len(others) > 0 { // otherwise the patterns stay, because they decide how go test prints
+		plain.packages, simulated.packages = others, slices.Concat(s.suites, s.untested)
+	}
+	if len(s.suites) > 0 {
+		if err := checkSuiteFlags(g, s.suites[0]); err != nil {
+			return 0, err
+		}
+	}
+	if p.session.Mode == buildsOnly && len(s.broken) == 0 {
+		if len(s.suites) == 0 {
+			return 0, nil
+		}
+		return p.testSuites(ctx, simulated, s, &record)
+	}
+	var coverage []byte
+	if len(others) > 0 || len(s.suites) == 0 {
+		if code, err = p.wait(ctx, p.command("go", slices.Concat([]string{"test"}, plain.except(), plain.packages, plain.rest)...)); err != nil {
+			return 0, err
+		}
+		record.Broken = code > 1 || code == 1 && (len(all) == 0 || !p.compiles(ctx, plain))
+		coverage, _ = os.ReadFile(coverProfile(g)) // there is none without the flag
+	}
+	if len(s.suites) > 0 && code < 2 && (code == 0 || !g.hasAny("failfast")) {
+		second, err := p.testSuites(ctx, simulated, s, &record)
+		if err != nil {
+			return 0, err
+		}
+		if code = max(code, second); coverage != nil {
+			if err := appendCoverage(coverProfile(g), coverage); err != nil {
+				return 0, err
+			}
+		}
+	}
+	if code == 0 && !record.RunsNothing && !g.hasAny("bench", "fuzz") && g.hasAny("run", "skip") &&
+		!slices.ContainsFunc(p.ownRuns(), func(r binaryRun) bool { return r.Counts.SelectedTests > 0 }) && (len(others) == 0 || !p.selectsAny(ctx, plain)) {
+		record.EmptyFilter = g.only("run", "skip")
+	}
+	return code, nil
+}
+
+func checkSuiteFlags(g goArgs, example string) error {
+	for _, f := range []struct{ name, why string }{
+		{"bench", "would measure virtual time"}, {"fuzz", "needs processes that share a real clock"}, {"trace", "needs a goroutine outside the simulation"},
+		{"overlay", "would replace the overlay with which vmreplay builds it"},
+	} {
+		if g.hasAny(f.name) {
+			return fmt.Errorf("%s is an envtest suite, for which -%s %s: remove the flag, or use go test", example, f.name, f.why)
+		}
+	}
+	return nil
+}
+
+// testSuites runs go test with the build flags of the simulation.
+func (p *process) testSuites(ctx context.Context, g goArgs, s selection, record *invocation) (code int, err error) {
+	library, err := suite.Library()
+	if err != nil {
+		return 0, err
+	}
+	built, done, err := tree.GoTest(tree.Tree{Dir: ".", Package: ".", Flags: g.only(loadFlags...), Progress: p.Stderr, Context: ctx}, library)
+	if err != nil {
+		return 0, err
+	}
+	defer done()
+	effective := goArgs{flags: slices.Concat(parseGoArgs(strings.Fields(goEnv(ctx, "GOFLAGS"))).flags, g.flags)}
+	flags := g.except(append([]string{"race", "vet"}, loadFlags...)...)
+	// In the simulation one goroutine runs at a time, and the engine orders them all, which would hide most data races.
+	if record.WithoutRace = effective.hasAny("race"); record.WithoutRace {
+		if flags = append(flags, "-race=false"); effective.hasAny("cover", "coverpkg", "coverprofile") {
+			flags = append(flags, "-covermode=atomic") // as -race would, so that the profiles can be merged
+		}
+	}
+	if !effective.hasAny("count") { // go test's cache of results knows neither the seed nor the simulator
+		flags = append(flags, "-count=1")
+	}
+	if !effective.hasAny("c", "o", "cpuprofile", "memprofile", "blockprofile", "mutexprofile") {
+		if dir, release := binariesFolder(g, slices.Concat(s.suites, s.untested)); dir != "" {
+			defer release()
+			flags = append(flags, "-o="+dir+"/")
+		}
+	}
+	cmd := p.command(built.Path, slices.Concat(built.Args[1:], flags, g.packages, g.rest)...)
+	toolchain := slices.DeleteFunc(built.Env, func(variable string) bool { return slices.Contains(os.Environ(), variable) })
+	cmd.Env = slices.Concat(p.env, toolchain, []string{envInvocation + "=" + strconv.Itoa(os.Getpid())})
+	if value, isSet := os.LookupEnv("GOGC"); isSet { // the toolchain's value is only a default
+		cmd.Env = append(cmd.Env, "GOGC="+value)
+	}
+	if code, err = p.wait(ctx, cmd); err != nil {
+		return 0, err
+	}
+	runs := p.ownRuns()
+	anyFailed := slices.ContainsFunc(runs, func(r binaryRun) bool { return !r.Passed() })
+	record.Broken = record.Broken || code != 0 && (!anyFailed || len(runs) < len(s.suites) && !g.hasAny("failfast"))
+	return code, nil
+}
+
+// ownRuns returns the runs of the binaries that this process has started.
+func (p *process) ownRuns() []binaryRun {
+	all, _ := load[binaryRun](p.session, runs) // the summary meets the same error
+	return slices.DeleteFunc(all, func(r binaryRun) bool { return r.Invocation != strconv.Itoa(os.Getpid()) })
+}
+
+func coverProfile(g goArgs) string {
+	path := g.value("coverprofile")
+	if path == "" || filepath.IsAbs(path) {
+		return path
+	}
+	return filepath.Join(g.value("outputdir"), path)
+}
+
+// appendCoverage adds the blocks of an earlier profile to a file, as go test does for each package.
+func appendCoverage(path string, earlier []byte) error {
+	later, err := os.ReadFile(path)
+	if err != nil || bytes.Equal(later, earlier) {
+		return err
+	}
+	_, blocks, _ := bytes.Cut(later, []byte("\n"))
+	return os.WriteFile(path, append(earlier, blocks...), 0o666)
+}

@@ -1,0 +1,110 @@
+package gotest
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+)
+
+const envtestPackage, ginkgoPackage = "sigs.k8s.io/controller-runtime/pkg/envtest", "github.com/onsi/ginkgo/v2"
+
+// A listedPackage is an entry of go list -test.
+type listedPackage struct {
+	ImportPath, Dir, ForTest string
+	Match, Deps              []string
+	Error                    *struct{}
+	DepsErrors               []struct{}
+}
+
+// A selection holds the import paths that the patterns of go test match.
+type selection struct {
+	// suites link envtest, and so do the packages in onRealEnvtest, which vmreplay.yaml keeps out of the simulation.
+	suites, onRealEnvtest []string
+	ordinary, untested    []string
+	// broken packages cannot be loaded. go test says why.
+	broken []string
+	// otherSpecs reports that a package outside the simulation uses Ginkgo.
+	otherSpecs bool
+}
+
+// list runs go list -test for the packages of a go test command.
+func (p *process) list(ctx context.Context, g goArgs, flags ...string) ([]listedPackage, error) {
+	var out bytes.Buffer
+	cmd := p.command("go", slices.Concat([]string{"list", "-e", "-test"}, flags, g.packages)...)
+	cmd.Stdout = &out
+	if code, err := p.wait(ctx, cmd); err != nil {
+		return nil, err
+	} else if code != 0 {
+		return nil, fmt.Errorf("go list has failed with exit code %d: vmreplay test takes the packages of a Go module, as go test does", code)
+	}
+	var all []listedPackage
+	for decoder := json.NewDecoder(&out); decoder.More(); {
+		var one listedPackage
+		if err := decoder.Decode(&one); err != nil {
+			return nil, fmt.Errorf("go list: %w", err)
+		}
+		all = append(all, one)
+	}
+	return all, nil
+}
+
+// classify sorts packages by how they run. realEnvtest holds absolute folders, each of which may end in "/...".
+func classify(all []listedPackage, realEnvtest []string) (s selection) {
+	for _, p := range all {
+		if p.Match == nil || p.ForTest != "" {
+			continue
+		}
+		binary := slices.IndexFunc(all, func(b listedPackage) bool { return b.ImportPath == p.ImportPath+".test" })
+		switch {
+		case binary < 0 && p.Error == nil:
+			s.untested = append(s.untested, p.ImportPath)
+		case binary < 0:
+			s.broken = append(s.broken, p.ImportPath)
+		case !slices.Contains(all[binary].Deps, envtestPackage):
+			s.ordinary = append(s.ordinary, p.ImportPath)
+		case MatchesAny(realEnvtest, p.Dir):
+			s.onRealEnvtest = append(s.onRealEnvtest, p.ImportPath)
+		default:
+			s.suites = append(s.suites, p.ImportPath)
+			continue
+		}
+		s.otherSpecs = s.otherSpecs || binary >= 0 && slices.Contains(all[binary].Deps, ginkgoPackage)
+	}
+	return s
+}
+
+func matchesFolder(pattern, dir string) bool {
+	root, withSubfolders := strings.CutSuffix(pattern, "/...")
+	rel, err := filepath.Rel(userfile.Resolve(root), userfile.Resolve(dir))
+	return err == nil && (rel == "." || withSubfolders && filepath.IsLocal(rel))
+}
+
+// compiles reports whether ordinary packages and their tests compile. After a go test, all answers come from the build cache.
+func (p *process) compiles(ctx context.Context, g goArgs) bool {
+	all, err := p.list(ctx, g, append(g.only(append([]string{"race", "trimpath"}, loadFlags...)...), "-export", "-json=Error,DepsErrors")...)
+	return err == nil && !slices.ContainsFunc(all, func(l listedPackage) bool { return l.Error != nil || l.DepsErrors != nil })
+}
+
+// selectsAny reports whether -run and -skip may select a test of ordinary packages. It judges only their parts for
+// top-level tests.
+func (p *process) selectsAny(ctx context.Context, g goArgs) bool {
+	pattern, _, _ := strings.Cut(g.value("run"), "/")
+	skip, err := regexp.Compile(cmp.Or(g.value("skip"), "^$")) // a pattern with a slash matches no top-level name
+	if err != nil || strings.Contains(g.value("run")[len(pattern):], "|") {
+		return true
+	}
+	cmd := exec.CommandContext(ctx, "go", slices.Concat([]string{"test", "-list=" + cmp.Or(pattern, ".")}, g.only(append([]string{"race", "trimpath", "vet"}, loadFlags...)...), g.packages)...)
+	cmd.Env = p.env
+	out, err := cmd.Output()
+	// Each name has a line of its own, and the go command's lines have tabs.
+	return err != nil || slices.ContainsFunc(strings.Split(string(out), "\n"), func(line string) bool { return len(strings.Fields(line)) == 1 && !skip.MatchString(line) })
+}

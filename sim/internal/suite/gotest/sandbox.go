@@ -1,0 +1,70 @@
+package gotest
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/tree"
+)
+
+// A Sandbox lets another command build and run test binaries without go test.
+type Sandbox struct {
+	// Dir is a temporary folder, which the caller removes.
+	Dir string
+	// Env leads to no cluster and to no container runtime.
+	Env []string
+	// Tags are the build tags in GOFLAGS.
+	Tags []string
+
+	realEnvtest []string
+}
+
+// NewSandbox returns a sandbox in dir for the tests of a module, with the user's variables.
+func NewSandbox(ctx context.Context, dir, module string, user []string) (s *Sandbox, err error) {
+	silenceLibraries()
+	tags := parseGoArgs(strings.Fields(goEnv(ctx, "GOFLAGS"))).value("tags")
+	s = &Sandbox{Dir: dir, Tags: strings.Fields(strings.ReplaceAll(tags, ",", " "))}
+	if s.realEnvtest, err = realEnvtest(module); err != nil {
+		return nil, err
+	}
+	s.Env, err = withoutCluster(user, dir)
+	noSocket := "unix://" + os.DevNull
+	s.Env = append(s.Env, envAssets+"="+dir, "DOCKER_HOST="+noSocket, "CONTAINER_HOST="+noSocket, "DOCKER_CONTEXT=")
+	return s, cmp.Or(err, writeAssets(dir))
+}
+
+// OnRealEnvtest reports whether vmreplay.yaml keeps the package in a folder out of the simulation.
+func (s *Sandbox) OnRealEnvtest(dir string) bool { return MatchesAny(s.realEnvtest, dir) }
+
+// MatchesAny reports whether dir is one of some absolute folders, each of which may end in "/...".
+func MatchesAny(patterns []string, dir string) bool {
+	return slices.ContainsFunc(patterns, func(pattern string) bool { return matchesFolder(pattern, dir) })
+}
+
+// Build returns the binary of tree.GoTestBinary. The cache keeps the last binary for each key.
+func (s *Sandbox) Build(t tree.Tree, files map[string][]byte, title, key string) (binary string, _ error) {
+	library, err := suite.Library()
+	if err != nil {
+		return "", err
+	}
+	own, err := os.MkdirTemp(s.Dir, "binary")
+	if err != nil {
+		return "", err
+	}
+	const name = "suite.test"
+	binary = filepath.Join(own, name)
+	cached, release := binariesFolder(parseGoArgs(t.Flags), []string{key})
+	if cached == "" {
+		return binary, tree.GoTestBinary(t, library, files, title, binary)
+	}
+	defer release()
+	if err := tree.GoTestBinary(t, library, files, title, filepath.Join(cached, name)); err != nil {
+		return "", err
+	}
+	return binary, linkOrCopy(filepath.Join(cached, name), binary)
+}

@@ -1,0 +1,131 @@
+package gotest
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"debug/buildinfo"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"golang.org/x/mod/modfile"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+)
+
+// keep lets the command run a test binary again when go test has ended, in the same folder and with the same variables.
+func (s *session) keep(binary string, args suite.Args) error {
+	here, err := os.Getwd()
+	if err != nil {
+		return err
+	}
+	dir, err := os.MkdirTemp(s.dir, "binary")
+	if err != nil {
+		return err
+	}
+	kept := races.BuiltSuite{Options: s.Options, Binary: filepath.Join(dir, filepath.Base(binary)), Args: args, Dir: here, Env: os.Environ(), Module: moduleOf(here)}
+	if tags := buildTags(binary); tags != "" {
+		kept.BuildFlags = []string{"-tags=" + tags}
+	}
+	if err := linkOrCopy(binary, kept.Binary); err != nil {
+		return fmt.Errorf("cannot keep the test binary for further runs: %w", err)
+	}
+	return s.save(suites, kept)
+}
+
+// keptSuites returns one suite for each package and choice of tests, however many processes have run it.
+func (s *session) keptSuites() ([]*races.BuiltSuite, error) {
+	all, err := load[*races.BuiltSuite](s, suites)
+	if err != nil {
+		return nil, err
+	}
+	compare := func(a, b *races.BuiltSuite) int {
+		return cmp.Or(cmp.Compare(a.Dir, b.Dir), slices.Compare(a.SearchArgs(), b.SearchArgs()))
+	}
+	slices.SortStableFunc(all, compare)
+	return slices.CompactFunc(all, func(a, b *races.BuiltSuite) bool { return compare(a, b) == 0 }), nil
+}
+
+// Build builds the suites that o.Args or o.Command select, and runs none of their tests. The output of go test is printed
+// only if it fails. The suites can be run until release is called.
+func Build(ctx context.Context, o Options) (_ []*races.BuiltSuite, release func(), _ error) {
+	p, release, err := begin(ctx, &o, buildsOnly)
+	if err != nil {
+		return nil, nil, err
+	}
+	all, err := p.build(ctx, &o)
+	if err != nil {
+		release()
+		return nil, nil, err
+	}
+	return all, release, nil
+}
+
+func (p *process) build(ctx context.Context, o *Options) ([]*races.BuiltSuite, error) {
+	var output bytes.Buffer
+	p.Stdout = &output
+	code, err := p.start(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	all, err := p.session.keptSuites()
+	commands, unread := load[invocation](p.session, invocations)
+	isBroken := slices.ContainsFunc(commands, func(i invocation) bool { return i.Broken })
+	switch err := cmp.Or(ctx.Err(), err, unread); {
+	case err != nil:
+		return nil, err
+	case isBroken || code != 0 && (o.Command == nil || len(all) == 0): // the ginkgo command misses the reports of the suites
+		_, _ = output.WriteTo(o.Stderr) // the error below is the one that matters
+		return nil, errors.New("the tests do not build, or go test rejects an argument: see above")
+	case len(all) == 0:
+		return nil, errors.New("expected a package whose tests use envtest, found none: name one, with the -tags that it needs")
+	case code != 0:
+		say(o.Stderr, fmt.Sprintf("the command has ended with exit code %d after %s, so any later suite is left out", code, render.Plural(len(all), "suite")))
+	}
+	return all, nil
+}
+
+// moduleOf returns the module that contains a folder.
+func moduleOf(dir string) suite.Module {
+	for root := dir; ; root = filepath.Dir(root) {
+		if text, err := os.ReadFile(filepath.Join(root, "go.mod")); err == nil {
+			return suite.Module{Path: modfile.ModulePath(text), Dir: root}
+		} else if root == filepath.Dir(root) {
+			return suite.Module{Dir: dir}
+		}
+	}
+}
+
+func buildTags(binary string) string {
+	if info, err := buildinfo.ReadFile(binary); err == nil {
+		for _, setting := range info.Settings {
+			if setting.Key == "-tags" {
+				return setting.Value
+			}
+		}
+	}
+	return ""
+}
+
+func linkOrCopy(from, to string) error {
+	if os.Link(from, to) == nil {
+		return nil
+	}
+	source, err := os.Open(from)
+	if err != nil {
+		return err
+	}
+	defer source.Close()
+	target, err := os.OpenFile(to, os.O_CREATE|os.O_WRONLY, 0o700)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(target, source)
+	return cmp.Or(err, target.Close())
+}

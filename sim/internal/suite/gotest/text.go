@@ -1,0 +1,156 @@
+package gotest
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/report"
+)
+
+// maxNotes is how many notes of one kind are printed without --verbose. Those on saved findings are all printed.
+const maxNotes = 3
+
+// say prints a line of vmreplay among the output of the tests.
+func say(w io.Writer, line string) { fmt.Fprintln(w, "vmreplay:", render.OnOneLine(line)) }
+
+// Text renders the findings and the summary for a terminal.
+func (out *SearchOutcome) Text() string {
+	var b strings.Builder
+	s, layout := out.Summary, out.judging.Layout
+	var sections []render.Section
+	for i := range s.Findings {
+		if f := &s.Findings[i]; f.Known && !layout.Verbose {
+			sections = append(sections, render.Section{Label: "known", Text: fmt.Sprintf("%s, %s: %s", f.ID, f.Class, f.Title)})
+		} else {
+			b.WriteString("\n" + f.Render(layout))
+		}
+	}
+	for _, r := range out.Reports {
+		for _, line := range r.Baseline() {
+			sections = append(sections, render.Section{Label: "baseline", Text: line})
+		}
+	}
+	sections = append(sections, s.Sections...)
+	for _, line := range s.Next {
+		sections = append(sections, render.Section{Label: "next", Text: line})
+	}
+	b.WriteString("\n")
+	for _, section := range sections {
+		section.Text = strings.Join(strings.Fields(section.Text), " ")
+		b.WriteString(report.Fit(section.String(), layout.Width))
+	}
+	return b.String()
+}
+
+// sections describes all that is not a finding, and ends with the headline.
+func (out *SearchOutcome) sections() (all []render.Section) {
+	for _, kind := range noteKinds {
+		texts := out.notes(kind)
+		if more := len(texts) - maxNotes; more > 1 && kind != noteSaved && !out.judging.Layout.Verbose {
+			texts = append(texts[:maxNotes], fmt.Sprintf("%d more, which --verbose prints", more))
+		}
+		for _, text := range texts {
+			all = append(all, render.Section{Label: kind, Text: text})
+		}
+	}
+	for _, r := range out.Reports {
+		if r.Suite.Command != "" {
+			all = append(all, render.Section{Label: "searched", Text: r.Path + ": " + extent(r)})
+		}
+	}
+	return append(all, render.Section{Label: "done", Text: out.headline()})
+}
+
+// notes returns the texts of one kind. Those that decide the exit code come first.
+func (out *SearchOutcome) notes(kind string) []string {
+	texts := map[bool][]string{}
+	for _, r := range out.Reports {
+		for _, n := range r.Suite.Notes {
+			if len(out.Reports) > 1 && kind != noteNotRun {
+				n.Text = r.Path + ": " + n.Text
+			}
+			if decides := n.ExitCode != exitPassed; n.Kind == kind {
+				texts[decides] = append(texts[decides], n.Text)
+			}
+		}
+	}
+	return append(texts[true], texts[false]...)
+}
+
+// extent says how much of a suite was searched.
+func extent(r *finding.Report) string {
+	s, rounds := r.Suite, r.Schedules.Total()
+	if rounds == 0 {
+		return "no test"
+	}
+	text := render.Plural(s.Tests, "test") + " in " + render.Plural(rounds, "round")
+	if len(r.Shards) < r.Of {
+		text += fmt.Sprintf(" of shard %d/%d", r.Shards[0], r.Of)
+	}
+	if s.Stuck > 0 {
+		text += fmt.Sprintf(", of which %d got stuck", s.Stuck)
+	}
+	return text + fmt.Sprintf("; tried %d of the %d schedules that cover each place once", s.Tried, s.Trials)
+}
+
+func (out *SearchOutcome) hasSearched() bool { return out.Reports[0].Suite.Command != "" }
+
+// nothing is the headline if there is no finding.
+func (out *SearchOutcome) nothing() string {
+	switch {
+	case out.hasNote(exitFailed):
+		return "no race was found, but a test fails without any fault"
+	case out.hasNote(exitNoVerdict):
+		return "no verdict"
+	case out.hasSearched():
+		return render.NothingFound
+	}
+	return "no replayed finding fails"
+}
+
+func (out *SearchOutcome) headline() string {
+	text := out.nothing()
+	fresh, known, doubtful := out.Summary.Counts()
+	switch {
+	case len(out.Summary.Findings) == 0:
+	case out.hasSearched():
+		text = fmt.Sprintf("%s, %d known", render.Plural(fresh, "new finding"), known)
+	default:
+		text = fmt.Sprintf("%s failed again, %d known", render.Plural(fresh+known, "finding"), known)
+	}
+	if doubtful > 0 {
+		text += fmt.Sprintf(", %d doubtful", doubtful)
+	}
+	if out.Summary.Stopped != "" {
+		text += "; the search was stopped early"
+	}
+	if fresh > 0 && explore.VerdictOf(out.Reports, out.judging.FailOn) == replay.Passed {
+		text += "; --fail-on controller lets other races pass"
+	}
+	if left := out.notes(noteNotRun); left != nil {
+		text += "; not run: " + strings.Join(left, ", ")
+	}
+	return text
+}
+
+// next says what the user can do about the first finding.
+func (out *SearchOutcome) next() []string {
+	all := out.Summary.Findings
+	if len(all) == 0 || !all[0].Fails() || out.judging.AcceptsAll || all[0].Replay != replayCommand(all[0].ID) {
+		return nil
+	}
+	first := all[0]
+	show := fmt.Sprintf("vmreplay show %s prints the steps of finding %d", first.ID, first.Number)
+	if out.judging.Save || slices.ContainsFunc(out.Reports, func(r *finding.Report) bool {
+		return slices.ContainsFunc(r.Findings, func(f finding.Finding) bool { return f.ID == first.ID && f.File != "" })
+	}) {
+		return []string{show, `to accept it for now, add "accepted: REASON" to its file`}
+	}
+	return []string{show, first.Replay + " --save keeps it as a regression test"}
+}

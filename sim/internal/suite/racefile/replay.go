@@ -1,0 +1,110 @@
+// Package raceview replays the schedule of a race, and turns the run into the timeline, the record and the result that
+// the writers of sim/report render.
+package racefile
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+)
+
+// A View is one run of a race's schedule.
+type View struct {
+	Run *suite.SuiteResult
+	// Test is the run of the race's test.
+	Test *suite.TestRun
+	// Rows is the timeline of the schedule's tests, with polling folded.
+	Rows []*Row
+
+	suite *races.BuiltSuite
+	race  *races.Race
+	// unfolded holds all rows.
+	unfolded []*Row
+	notes    []note
+	// deviation says how a repetition has differed, or is empty.
+	deviation string
+}
+
+// Case returns the run that New needs.
+func Case(s *races.BuiltSuite, race *races.Race) suite.Invocation {
+	plan := race.Schedule.Plan()
+	plan.KeepsTrace = true
+	return s.Case(race.Schedule.Seed, plan)
+}
+
+// Replay runs the schedule of a race.
+func Replay(ctx context.Context, run races.CaseRunner, s *races.BuiltSuite, race *races.Race) (*View, error) {
+	r, err := run(ctx, Case(s, race))
+	if err != nil {
+		return nil, err
+	}
+	return NewView(s, race, r)
+}
+
+// NewView returns the view of a run. It returns an error if the race's test has not run.
+func NewView(s *races.BuiltSuite, race *races.Race, r *suite.SuiteResult) (*View, error) {
+	name := race.Schedule.Last().Name
+	v := &View{Run: r, Test: r.Test(name), suite: s, race: race}
+	if r.Ending == suite.Interrupted {
+		return nil, context.Canceled
+	}
+	if v.Test == nil || v.Test.State == wire.Skipped {
+		return nil, fmt.Errorf("finding %s: expected %s to run the test %q, found that %s", race.ID, s.Package(), name, whyAbsent(r))
+	}
+	v.unfolded, v.notes = rowsOf(r, v.Test)
+	if v.FailsAsFound() {
+		v.markSides()
+	}
+	v.Rows = fold(v.unfolded)
+	return v, nil
+}
+
+// Repeat runs the schedule until it has run n times, and a failing one at least twice. If a run differs, Result says so.
+func (v *View) Repeat(ctx context.Context, run races.CaseRunner, n int) error {
+	if v.Test.Failure != nil {
+		n = max(n, 2)
+	}
+	for i := 2; i <= n && v.deviation == "" && v.Run.HasVerdict(); i++ {
+		again, err := run(ctx, Case(v.suite, v.race))
+		if err := cmp.Or(err, ctx.Err()); err != nil {
+			return err
+		}
+		if again.Hash != v.Run.Hash {
+			v.deviation = fmt.Sprintf("run 1 has the hash %016x, and run %d has %016x", v.Run.Hash, i, again.Hash)
+		}
+	}
+	return nil
+}
+
+func whyAbsent(r *suite.SuiteResult) string {
+	const remedy = ": make it pass under vmreplay test first"
+	if i := slices.IndexFunc(r.Tests, func(t *suite.TestRun) bool { return t.Failure != nil }); i >= 0 {
+		return fmt.Sprintf("%q fails before it with %q", r.Tests[i].Name, firstLine(r.Tests[i].Failure.Message)) + remedy
+	}
+	if !r.Passed() {
+		return fmt.Sprintf("the suite ends before it (%s)", cmp.Or(firstLine(r.Detail), fmt.Sprint("exit code ", r.ExitCode))) + remedy
+	}
+	return "it is skipped, renamed or removed: correct its name in the finding's file, or search again with vmreplay test --for 1m"
+}
+
+func firstLine(text string) string {
+	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
+	return line
+}
+
+// FailsAsFound reports whether the test fails at the line at which the search saw it fail.
+func (v *View) FailsAsFound() bool {
+	return v.Test.Failure != nil && v.Test.Failure.Place.String() == v.race.Failure.Place.String()
+}
+
+// Unapplied lists the points of the faults that the run does not reach.
+func (v *View) Unapplied() []string { return v.race.Schedule.Unapplied(v.Run) }
+
+// Unfolded is like Rows, but has every repetition.
+func (v *View) Unfolded() []*Row { return v.unfolded }

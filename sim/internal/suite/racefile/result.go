@@ -1,0 +1,156 @@
+package racefile
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/report/page"
+	"github.com/vmreplay/vmreplay/sim/report/record"
+)
+
+const (
+	// checkName names the only check of a result, which is the test's own verdict.
+	checkName = "assertion"
+	// referenceVariant names the run without faults. The variant of the other run is the race's ID.
+	referenceVariant = "without faults"
+)
+
+// Runs replays a race, and returns View.Runs.
+func Runs(ctx context.Context, run races.CaseRunner, s *races.BuiltSuite, race *races.Race) ([]page.Run, error) {
+	v, err := Replay(ctx, run, s, race)
+	if err != nil {
+		return nil, err
+	}
+	return v.Runs(ctx, run)
+}
+
+// Runs returns the run with its timeline. If the schedule has faults, a run of the same tests without them follows.
+func (v *View) Runs(ctx context.Context, run races.CaseRunner) ([]page.Run, error) {
+	runs := []page.Run{v.pageRun()}
+	if len(v.race.Schedule.Faults()) == 0 {
+		return runs, nil
+	}
+	plain := races.Race{ID: v.race.ID, Schedule: v.race.Schedule}
+	plain.Schedule.Entries = nil
+	for _, e := range v.race.Schedule.Entries {
+		plain.Schedule.Entries = append(plain.Schedule.Entries, races.FaultedTest{Name: e.Name})
+	}
+	other, err := Replay(ctx, run, v.suite, &plain)
+	if err != nil {
+		return nil, err
+	}
+	reference := other.pageRun()
+	reference.Variant, reference.Cause, reference.Replay, reference.Remark = referenceVariant, "", "", ""
+	return append(runs, reference), nil
+}
+
+// Result returns the verdict. Its Remark says how the run differs from the one that the search has found.
+func (v *View) Result() report.Result {
+	race := v.race
+	r := report.Result{
+		Scenario: v.Test.Name, Path: fromHere(v.suite.Dir), Controller: v.suite.Package(), Variant: race.ID, Verdict: report.Pass, Expected: report.Pass,
+		Hash: v.Run.Hash, VirtualSeconds: v.Run.Elapsed.Seconds(), Steps: len(v.Rows),
+		Replay: "vmreplay show " + race.ID, Schedule: race.Trigger, Remark: strings.Join(v.remarks(), "\n"),
+	}
+	switch f := v.Test.Failure; {
+	case f != nil:
+		r.Verdict, r.Cause, r.Unexpected = report.Fail, race.ID, "the test fails"
+		r.Checks = []report.Check{{Name: checkName, Message: v.messageOf(f), At: v.Test.End}}
+		if c := &r.Checks[0]; f.Place.File != "" {
+			c.File, c.Line, c.Column = v.fileOf(f.Place), f.Place.Line, 1
+		}
+	case !v.Run.HasVerdict() || v.Test.State != wire.Passed:
+		r.Verdict, r.Status, r.Detail = report.Fail, report.Hung, v.Run.Detail
+	default:
+		r.Checks = []report.Check{{Name: checkName, OK: true, Message: "the test passes", At: v.Test.End}}
+	}
+	if v.deviation != "" {
+		r.Status, r.Detail = report.Nondeterministic, v.deviation
+	}
+	if v.FailsAsFound() {
+		r.Unexpected = race.Class.Text()
+		for _, side := range race.Sides {
+			r.Why = append(r.Why, side.String())
+		}
+		if r.Why = append(r.Why, race.Evidence...); race.Cause.File != "" {
+			r.CodeFile, r.CodeLine = v.fileOf(race.Cause), race.Cause.Line
+		}
+	}
+	return r
+}
+
+func (v *View) remarks() (all []string) {
+	if f := v.Test.Failure; f == nil && v.Test.State == wire.Passed {
+		all = append(all, fmt.Sprintf("Finding %s no longer fails. One schedule proves little, so search again: vmreplay test %s --for 1m", v.race.ID, report.Quote(packageFromHere(v.suite.Dir))))
+	} else if f != nil && !v.FailsAsFound() {
+		all = append(all, fmt.Sprintf("The test now fails at %s, and the finding names %s: either lines have moved, or this is another failure.", f.Place, v.race.Failure.Place))
+	}
+	for _, point := range v.Unapplied() {
+		all = append(all, fmt.Sprintf("No fault was injected at %q, because the run never gets there.", point))
+	}
+	return all
+}
+
+func (v *View) messageOf(f *wire.FailedAssertion) string {
+	return Portable(f.Message, v.suite.Module.Dir)
+}
+
+func (v *View) fileOf(f wire.StackLine) string { return fromHere(v.suite.Module.Absolute(f.File)) }
+
+// fromHere makes a path relative if it is below the working directory.
+func fromHere(path string) string {
+	here, _ := os.Getwd() // without it, Rel fails
+	if relative, err := filepath.Rel(here, path); err == nil && filepath.IsLocal(relative) {
+		return relative
+	}
+	return path
+}
+
+func packageFromHere(dir string) string {
+	if dir = fromHere(dir); dir == "." || filepath.IsAbs(dir) {
+		return dir
+	}
+	return "./" + dir
+}
+
+func (v *View) pageRun() page.Run {
+	run := page.Run{Result: v.Result(), Record: v.record()}
+	for _, c := range run.Checks {
+		at := float64(c.At) / 1e3 // a record counts microseconds
+		run.Record.Checks = append(run.Record.Checks, record.Check{Name: c.Name, OK: c.OK, At: at, Message: c.Message, File: c.File, Line: c.Line})
+	}
+	if v.Test.Failure != nil {
+		run.Evidence = &overview.PageEvidence{Operators: []string{wire.ActorController}, FromSource: true, Failures: []overview.PageFailure{{Check: checkName}}}
+	}
+	return run
+}
+
+func (v *View) record() *record.Record {
+	out := record.Of(record.Source{Trace: v.trace()})
+	out.Tester = wire.ActorTest
+	for i, r := range v.Rows {
+		s := &out.Steps[i]
+		s.Name, s.Fault, s.Remark = r.Name().String(), r.Fault(), r.remark()
+		if s.Local = r.isLocal(); s.Local {
+			s.Failed = r.isFailure()
+		}
+		if r.Side != 0 {
+			s.Race = fmt.Sprintf("operation %d of %d", r.Side, len(v.race.Sides))
+		}
+		if lane := (record.Lane{Process: s.Process, Sort: record.LaneRequests, Name: r.queue()}); lane.Name != "" {
+			if !slices.Contains(out.Lanes, lane) {
+				out.Lanes = append(out.Lanes, lane)
+			}
+			s.Lane = slices.Index(out.Lanes, lane)
+		}
+	}
+	return out
+}

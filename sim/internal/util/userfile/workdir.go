@@ -1,0 +1,20 @@
+// Package workdir converts paths from and to the working directory, for messages and printed commands.
+package userfile
+
+import "path/filepath"
+
+// Absolute returns path as an absolute path, or unchanged if the working directory is unknown.
+func Absolute(path string) string {
+	if abs, err := filepath.Abs(path); err == nil {
+		return abs
+	}
+	return path
+}
+
+// Relative returns path relative to the working directory if it is below it, or else absolute.
+func Relative(path string) string {
+	if rel, err := filepath.Rel(Absolute("."), Absolute(path)); err == nil && filepath.IsLocal(rel) {
+		return rel
+	}
+	return Absolute(path)
+}

@@ -1,4 +1,0 @@
-// Package values generates values for the fields of a Kubernetes object: good ones, edge cases, and
-// ones that are valid but cannot work (docs/concepts/histories.md). Results depend only on the arguments.
-// Objects are decoded JSON whose whole numbers are int64.
-package values
