@@ -62,6 +62,8 @@ status=0; $(3) $(GOTESTSUM) --format pkgname-and-test-fails --hide-summary=skipp
 endef
 # Without this variable, each package that needs the command links it again.
 TEST_ENV := VMREPLAY_UNDER_TEST="$(CURDIR)/bin/vmreplay"
+# Under -short, rapid tries a fifth of its cases with half of their steps. These values restore its defaults for the gate.
+ALL_PROPERTIES := RAPID_CHECKS=500 RAPID_STEPS=60
 
 .PHONY: help
 help: ## list the targets
@@ -100,7 +102,7 @@ test: programs test-go test-bats ## the Go tests and the bats tests, except the 
 
 .PHONY: test-go
 test-go: build $(GOTESTSUM) $(DELVE) ## go test -short, with the tests that need Delve or make (PACKAGES=./sim/engine for all tests of a package)
-	$(call go-test,go,$(SHORT) -tags tools $(PACKAGES),$(TEST_ENV))
+	$(call go-test,go,$(SHORT) -tags tools $(PACKAGES),$(TEST_ENV) $(if $(SHORT),$(ALL_PROPERTIES)))
 
 .PHONY: night-go
 night-go: build $(GOTESTSUM) $(DELVE) ## the Go tests that skip themselves under -short
