@@ -31,7 +31,7 @@ func (d *document) file(f *File) syntax.Mapping {
 		d.Name("findings", "the folder of saved findings, which run and try replay; it may be missing or empty", &f.Findings, func(n syntax.Name) { f.Findings = resolve(d.dir, n.Text) }),
 		d.packages("realEnvtest", "the packages whose suites vmreplay test runs on real envtest instead of the simulation, as folders such as ./test/upgrade or ./api/...", &f.RealEnvtest),
 		d.Settings(&f.Settings),
-		operator.Field(d.Reader, d.move.Path(d.dir), &f.Answers),
+		operator.AnswersField(d.Reader, d.move.Path(d.dir), &f.Answers),
 	}, story.AroundFields(d.Reader, &f.Around))}
 }
 

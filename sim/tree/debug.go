@@ -122,6 +122,6 @@ func (b *builder) substituteDescribed(flags []string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	script, err := b.cache.file("link.sh", []byte(source.LinkScript))
+	script, err := b.cache.file("link.sh", []byte(source.DebugLinkScript))
 	return fmt.Sprintf("-toolexec=sh %s %s", quoteFlag(script), quoteFlag(extra)), err
 }

@@ -135,7 +135,7 @@ func (a *app) publishSearch(s *explore.Session, result *explore.SessionResult, v
 	var change finding.BaselineUpdate
 	var notUpdated error
 	if s.UpdateBaseline {
-		change, notUpdated = finding.Update(s.Baseline, result.Reports, result.BaselineScope)
+		change, notUpdated = finding.UpdateBaseline(s.Baseline, result.Reports, result.BaselineScope)
 		failure = errors.Join(failure, notUpdated)
 	}
 	if interrupted && verdict == replay.Passed {

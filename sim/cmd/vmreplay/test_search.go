@@ -81,7 +81,7 @@ func (s *suiteFlags) check(f *pflag.FlagSet) error {
 // judging reads the baseline, and checks that all output can be written.
 func (a *app) judging(s *explore.Session, format string) (gotest.Judging, error) {
 	_, badFormat := a.searchWriter(format)
-	known, err := finding.Open(s.Baseline, s.UpdateBaseline)
+	known, err := finding.OpenBaseline(s.Baseline, s.UpdateBaseline)
 	err = cmp.Or(badFormat, err, a.prepareReports(&s.Reports))
 	return gotest.Judging{
 		Runner: races.Simulate(a.t), Jobs: s.Jobs, Baseline: known, FailOn: s.FailOn, AcceptsAll: s.UpdateBaseline, Layout: a.layout(), Files: s.Reports.Files,

@@ -43,7 +43,7 @@ func Init(ctx context.Context, o *pipeline.Options, folder string) (_ *InitSetup
 	}
 	p.Usage.Report()
 	known := filepath.Join(p.Folders.Keep, workspace.BaselineFile)
-	if err := errors.Join(installer.WriteProject(), installer.RelocateFindings(), workspace.CreateIfMissing(known, finding.Empty)); err != nil {
+	if err := errors.Join(installer.WriteProject(), installer.RelocateFindings(), workspace.CreateIfMissing(known, finding.EmptyBaseline)); err != nil {
 		return nil, nil, err
 	}
 	p.Log.Notifyf(render.Wrote, "%s, the scenarios in %s, and %s", p.Subject.ProjectPath(), workspace.ScenariosIn(p.Folders.Keep), known)

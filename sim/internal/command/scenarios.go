@@ -49,7 +49,7 @@ func ReproduceFromScenarios(ctx context.Context, session *explore.Session, paths
 	defer os.RemoveAll(temp)
 	untimed := *session
 	untimed.For = 0 // the limit applies to all scenarios together
-	w := &written{LogSearch: directed.NewSearch(goal), session: &untimed, temp: temp, result: &explore.SessionResult{Reports: []*finding.Report{}}}
+	w := &written{LogSearch: directed.NewLogSearch(goal), session: &untimed, temp: temp, result: &explore.SessionResult{Reports: []*finding.Report{}}}
 	limited, release := stop.After(ctx, session.For)
 	defer release()
 	err = new(loop.Loop).Do(limited, func(t *loop.T) {

@@ -46,7 +46,7 @@ type bench struct {
 
 func newBench(changedLines ...int) *bench {
 	p := coverage.Load([]coverage.SourceFile{{Name: "shop.go", Path: "shop.go", Package: "shop", Text: []byte(shop)}})
-	b, code := &bench{blocks: map[int]uint64{}}, &coverage.ChangedCode{Programs: [2]*coverage.Blocks{p, p}}
+	b, code := &bench{blocks: map[int]uint64{}}, &coverage.ChangedCode{Programs: [2]*coverage.Codebase{p, p}}
 	for _, line := range []int{4, 6, 10, 12} {
 		edits, _ := p.Edits(coverage.Patch{Other: coverage.Load(nil), Touches: func(_ string, first, last int) bool { return first <= line && line <= last }})
 		for declared, all := range edits {

@@ -16,17 +16,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
 
-// Empty is the text of a baseline without entries.
-const Empty = `# Findings that do not fail vmreplay try or explore. --update-baseline adds and removes entries,
+// EmptyBaseline is the text of a baseline without entries.
+const EmptyBaseline = `# Findings that do not fail vmreplay try or explore. --update-baseline adds and removes entries,
 # and keeps the reasons, owners and comments that you write here.
 apiVersion: vmreplay/v1alpha1
 kind: Baseline
 causes: []
 `
 
-// Open returns the entries of the baseline at path, or none if path is "". With update, the file
-// may be missing, and Open checks that it can be written.
-func Open(path string, update bool) ([]Known, error) {
+// OpenBaseline returns the entries of the baseline at path, or none if path is "". With update, the file
+// may be missing, and OpenBaseline checks that it can be written.
+func OpenBaseline(path string, update bool) ([]Known, error) {
 	if path == "" {
 		if update {
 			return nil, errors.New("--update-baseline: expected --baseline FILE to say which file to update")
@@ -73,19 +73,19 @@ const (
 // A BaselineUpdate counts the entries that Update added and removed, and those whose former IDs it replaced.
 type BaselineUpdate struct{ Added, Removed, Migrated int }
 
-// Update adds the new findings of the reports to the baseline at path, and removes the entries
+// UpdateBaseline adds the new findings of the reports to the baseline at path, and removes the entries
 // that are gone. An entry with a former ID of a finding gets the current one. Other entries and
 // comments stay. The file is replaced atomically.
-func Update(path string, reports []*Report, scope BaselineScope) (BaselineUpdate, error) {
+func UpdateBaseline(path string, reports []*Report, scope BaselineScope) (BaselineUpdate, error) {
 	// Read the file again: it may have been edited during the search.
-	existing, err := Open(path, true)
+	existing, err := OpenBaseline(path, true)
 	if err != nil {
 		return BaselineUpdate{}, err
 	}
 	text, err := os.ReadFile(path)
 	missing := errors.Is(err, fs.ErrNotExist)
 	if missing {
-		text = []byte(Empty)
+		text = []byte(EmptyBaseline)
 	} else if err != nil {
 		return BaselineUpdate{}, err
 	}
@@ -132,7 +132,7 @@ func newEntries(existing []Known, reports []*Report, scope BaselineScope) (added
 				continue
 			}
 			k := Known{ID: f.ID, Reason: f.Summary(), Budget: r.BudgetFor(f), Depth: r.Depth}
-			if scope == PerScenario || NamesCheckOnly(f) {
+			if scope == PerScenario || namesCheckOnly(f) {
 				k.Scenario = r.Scenario
 			}
 			added = append(added, k)

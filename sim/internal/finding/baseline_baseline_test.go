@@ -41,7 +41,7 @@ func TestUpdateKeepsEditsAndIsIdempotent(t *testing.T) {
 	for name, text := range map[string]string{"plain": edited, "CRLF and BOM": "\ufeff" + strings.ReplaceAll(edited, "\n", "\r\n"), "trailing marker": edited + "---\n"} {
 		t.Run(name, func(t *testing.T) {
 			path := file(t, text)
-			entries, err := Open(path, true)
+			entries, err := OpenBaseline(path, true)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -50,11 +50,11 @@ func TestUpdateKeepsEditsAndIsIdempotent(t *testing.T) {
 				MarkUnfound(k, reports)
 			}
 			for _, want := range []BaselineUpdate{{Added: 2, Removed: 1}, {}} {
-				if got, err := Update(path, reports, AllScenarios); got != want || err != nil {
+				if got, err := UpdateBaseline(path, reports, AllScenarios); got != want || err != nil {
 					t.Fatalf("got %+v, %v; want %+v", got, err, want)
 				}
 			}
-			got, err := Open(path, false)
+			got, err := OpenBaseline(path, false)
 			want := []Known{
 				{ID: "aaaaaaaa", Reason: "rare", Owner: "storage team", Budget: DefaultBudget, Depth: 2}, // needs a larger search
 				{ID: "00000123", Reason: "once: op makes an extra write (create Pod)", Budget: 50, Depth: 2},
@@ -77,7 +77,7 @@ func TestUpdateNeverWritesInPlace(t *testing.T) {
 	if err := os.Link(path, path+".link"); err != nil {
 		t.Fatal(err)
 	}
-	if change, err := Update(path, []*Report{searched("a", duplicate)}, AllScenarios); err != nil || change.Added != 1 {
+	if change, err := UpdateBaseline(path, []*Report{searched("a", duplicate)}, AllScenarios); err != nil || change.Added != 1 {
 		t.Fatal(change, err)
 	}
 	if old, err := os.ReadFile(path + ".link"); err != nil || string(old) != edited {
@@ -100,7 +100,7 @@ func TestUnusableBaselineIsLeftAlone(t *testing.T) {
 		edited + "<<<<<<< HEAD\n":                    "baseline.yaml:",
 	} {
 		path := file(t, text)
-		if _, err := Update(path, []*Report{searched("a", duplicate)}, AllScenarios); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := UpdateBaseline(path, []*Report{searched("a", duplicate)}, AllScenarios); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want %q, got %v", want, err)
 		}
 		if after, _ := os.ReadFile(path); string(after) != text {

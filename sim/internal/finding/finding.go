@@ -109,9 +109,9 @@ func LookAlike(a, b *Finding) bool {
 	return a.Cause.Check == b.Cause.Check && a.Summary() == b.Summary() && a.replacedTitle == b.replacedTitle
 }
 
-// NamesCheckOnly reports whether a finding's ID says no more than which check failed. Unrelated
+// namesCheckOnly reports whether a finding's ID says no more than which check failed. Unrelated
 // bugs in different scenarios can share such an ID.
-func NamesCheckOnly(f *Finding) bool { return f.ID == cause.Cause{Check: f.Cause.Check}.ID() }
+func namesCheckOnly(f *Finding) bool { return f.ID == cause.Cause{Check: f.Cause.Check}.ID() }
 
 // Graded returns the consequence of the finding. If none was observed, as in the report of an earlier release, Graded
 // estimates one from the check and the rank.

@@ -39,7 +39,7 @@ func TestUpdateReplacesFormerIDs(t *testing.T) {
 	if err := os.WriteFile(path, []byte(before), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	known, err := Open(path, false)
+	known, err := OpenBaseline(path, false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +50,7 @@ func TestUpdateReplacesFormerIDs(t *testing.T) {
 		{ID: "00000004", Doubt: "sidecar"},
 	}}}
 	for _, want := range []BaselineUpdate{{Migrated: 3}, {}} {
-		change, err := Update(path, reports, AllScenarios)
+		change, err := UpdateBaseline(path, reports, AllScenarios)
 		text, _ := os.ReadFile(path)
 		if diff := cmp.Diff(after, string(text)); diff != "" || err != nil || change != want {
 			t.Errorf("got %+v and the error %v, want %+v (-want +got):\n%s", change, err, want, diff)
@@ -73,7 +73,7 @@ func TestUpdateKeepsTheScenariosOfFormerIDs(t *testing.T) {
 	if err := os.WriteFile(path, []byte(before), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	known, err := Open(path, false)
+	known, err := OpenBaseline(path, false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,7 +83,7 @@ func TestUpdateKeepsTheScenariosOfFormerIDs(t *testing.T) {
 		r.Compare(known)
 		reports = append(reports, r)
 	}
-	change, err := Update(path, reports, PerScenario)
+	change, err := UpdateBaseline(path, reports, PerScenario)
 	text, _ := os.ReadFile(path)
 	if diff := cmp.Diff(after, string(text)); diff != "" || err != nil || change != (BaselineUpdate{Migrated: 3}) {
 		t.Errorf("got %+v and the error %v (-want +got):\n%s", change, err, diff)

@@ -80,7 +80,7 @@ func (s *Set) Add(r *Report, f *Finding, scenario string) (*Group, SetUpdate) {
 // which is known only by its former ID.
 func (s *Set) GroupOf(f *Finding, scenario string) *Group {
 	isSaved := f.File != "" && !s.ofOneSearch
-	same := func(m member) bool { return m.id == f.ID && (m.scenario == scenario || !NamesCheckOnly(f)) }
+	same := func(m member) bool { return m.id == f.ID && (m.scenario == scenario || !namesCheckOnly(f)) }
 	return s.first(func(g *Group) bool {
 		if isSaved && f.Diagnosis != nil && f.Diagnosis.Mistake.ID() == g.Shown.ID {
 			return true

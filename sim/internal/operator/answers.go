@@ -18,8 +18,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Key is the key of the answers in the project file.
-const Key = "answers"
+// AnswersKey is the key of the answers in the project file.
+const AnswersKey = "answers"
 
 // Blank marks what the user has to fill in.
 const Blank = "<FILL IN>"

@@ -20,7 +20,7 @@ func read(dir string, entries ...string) (List, error) {
 	var all AnswerSection
 	scope := syntax.NewScope(syntax.Catalog{})
 	r := scope.Open(fstest.MapFS{"p.yaml": {Data: []byte("answers:\n- " + strings.Join(entries, "\n- "))}}, "p.yaml")
-	r.Read(r.Root, syntax.Mapping{What: "the project", Fields: syntax.Fields{Field(r, dir, &all)}})
+	r.Read(r.Root, syntax.Mapping{What: "the project", Fields: syntax.Fields{AnswersField(r, dir, &all)}})
 	CheckBlanks(r, r.Root)
 	return AnswersOf(all), scope.Finish("p.yaml")
 }

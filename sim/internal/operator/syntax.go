@@ -25,11 +25,11 @@ type reader struct {
 	dir string
 }
 
-// Field declares the answers of a project file in dir.
-func Field(r *syntax.Reader, dir string, to *AnswerSection) syntax.Field {
+// AnswersField declares the answers of a project file in dir.
+func AnswersField(r *syntax.Reader, dir string, to *AnswerSection) syntax.Field {
 	d := reader{r, dir}
 	about := "what the repository does not tell about the operator; each entry adds to what try discovers"
-	return syntax.List(r, Key, about, (*[]Answer)(&to.list), d.answer).Then(func(*yaml.Node) { d.checkConflicts(to.list) }).Explained(
+	return syntax.List(r, AnswersKey, about, (*[]Answer)(&to.list), d.answer).Then(func(*yaml.Node) { d.checkConflicts(to.list) }).Explained(
 		`When a kind is blocked, vmreplay try asks a question and prints the entry to write. No vmreplay init is needed. Paths of the repository are relative to this file. try names an answer that no run used.`,
 		`answers:
   - args: [--region=north]

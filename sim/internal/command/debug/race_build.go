@@ -46,7 +46,7 @@ func buildSuite(ctx context.Context, s *races.BuiltSuite, flags []string, gcflag
 		return "", err
 	}
 	script, extra, binary := filepath.Join(dir, "link.sh"), filepath.Join(dir, "importcfg"), filepath.Join(dir, filepath.Base(s.Binary))
-	if err := cmp.Or(os.WriteFile(script, []byte(source.LinkScript), 0o600), os.WriteFile(extra, entries, 0o600)); err != nil {
+	if err := cmp.Or(os.WriteFile(script, []byte(source.DebugLinkScript), 0o600), os.WriteFile(extra, entries, 0o600)); err != nil {
 		return "", err
 	}
 	// The last pattern that matches a package wins, and its -trimpath replaces the go command's. The rule changes no path, but

@@ -73,7 +73,7 @@ func (c *WorkingChange) newSheet(ctx context.Context) (*effect.Sheet, error) {
 	if module == "" && c.unusable != nil {
 		return nil, c.unusable
 	}
-	code, err := coverage.Read(ctx, c.files, cmp.Or(module, dir))
+	code, err := coverage.ReadChange(ctx, c.files, cmp.Or(module, dir))
 	if err != nil {
 		return nil, err
 	}

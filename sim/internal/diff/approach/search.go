@@ -67,7 +67,7 @@ func (s *search) nextWave(t *loop.T) (wave []*trial) {
 		g.isAnswered = !slices.Contains(unanswered, g.ChangedFunction)
 	}
 	for len(wave) < width && !t.Stopped() {
-		l := directed.Next(s.leads, s.rate)
+		l := directed.NextNode(s.leads, s.rate)
 		if l == nil || s.budget.isSpent(len(s.sheet.Examples) > 0) {
 			s.isCut = l != nil && len(unanswered) > 0
 			break

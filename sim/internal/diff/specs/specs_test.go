@@ -40,7 +40,7 @@ func answers(t *testing.T, dir string, o Options) (text string, _ error) {
 	repository := must(revision.Open(t.Context(), dir))
 	o.T, o.Root, o.Seed, o.Base = t, repository.Root, 1, must(repository.Copy(t.Context(), must(repository.Resolve(t.Context(), "HEAD"))))
 	defer o.Base.Remove()
-	sheet := effect.NewSheet(must(coverage.Read(t.Context(), o.Base, o.Root)))
+	sheet := effect.NewSheet(must(coverage.ReadChange(t.Context(), o.Base, o.Root)))
 	err := Compare(t.Context(), o, sheet)
 	for _, e := range sheet.Examples {
 		text += fmt.Sprintf("example %s; %s\n%s\n", e.Case.Input().Text, e.Case.Input().Faults, strings.Join(e.Delta.Lines(), "\n"))

@@ -96,8 +96,8 @@ func (n Notice) prose() string {
 	return text
 }
 
-// SectionNotice returns a section of the summary, which has the same layout as a notice.
-func SectionNotice(topic Topic, text string, details ...string) Section {
+// NewSection returns a section of the summary, which has the same layout as a notice.
+func NewSection(topic Topic, text string, details ...string) Section {
 	return Section{Label: string(topic), Text: text, Details: details}
 }
 

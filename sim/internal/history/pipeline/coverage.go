@@ -113,7 +113,7 @@ func (s *Conclusion) Covered() *coverage.Measurement {
 // what kept them from the rest.
 func (s *Conclusion) CoverageSections(blockers bool) []render.Section {
 	report := s.Covered()
-	all := []render.Section{render.SectionNotice(render.Coverage, report.Headline(), report.Lines()...)}
+	all := []render.Section{render.NewSection(render.Coverage, report.Headline(), report.Lines()...)}
 	if kinds := s.Subject.Operator.Unselected; len(kinds) > 0 {
 		all[0].Text += fmt.Sprintf(", %d more not selected", len(kinds))
 		all[0].Details = append(all[0].Details, "not selected: "+strings.Join(kinds, ", "))
@@ -124,12 +124,12 @@ func (s *Conclusion) CoverageSections(blockers bool) []render.Section {
 		all = append(all, varied)
 	}
 	if blockers && len(report.Blockers) > 0 {
-		blocked := render.SectionNotice(render.Blocked, report.BlockerHeadline(), report.BlockerLines()...)
+		blocked := render.NewSection(render.Blocked, report.BlockerHeadline(), report.BlockerLines()...)
 		blocked.Role = render.Background
 		all = append(all, blocked)
 	}
 	if _, why := s.shortfall(); why != "" {
-		all = append(all, render.SectionNotice(render.Short, why))
+		all = append(all, render.NewSection(render.Short, why))
 	}
 	return all
 }

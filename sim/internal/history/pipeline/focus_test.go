@@ -36,7 +36,7 @@ func TestFocusSelectsTheKindsOfAChange(t *testing.T) {
 			}
 			defer p.Close()
 			p.Focus(&coverage.ChangedCode{
-				Programs: [2]*coverage.Blocks{program, program}, Others: c.others,
+				Programs: [2]*coverage.Codebase{program, program}, Others: c.others,
 				Functions: []*coverage.ChangedFunction{{Callable: f, Versions: [2]*coverage.Callable{f, f}}},
 			})
 			heir, err := p.OpenQuietly(dir, p.Subject.Choice)

@@ -36,7 +36,7 @@ func NewGuide(p *Pipeline, request *directed.LogQuery) (*Guide, error) {
 			return nil, err
 		}
 	}
-	g := &Guide{Search: directed.NewSearch(goal), owners: goal.Owners()}
+	g := &Guide{Search: directed.NewLogSearch(goal), owners: goal.Owners()}
 	g.sortSamples(operator.Samples) // the first sample chooses the installation
 	return g, nil
 }

@@ -113,7 +113,7 @@ func (s *Conclusion) keptEntries() []render.Section {
 		return nil
 	}
 	text := Listed(ids) + " in the baseline, though not found: only a search without --kind, --scenario and --histories calls an entry gone"
-	return []render.Section{render.SectionNotice(render.Kept, text)}
+	return []render.Section{render.NewSection(render.Kept, text)}
 }
 
 // exported says where the scenarios were saved, and how to run them.
@@ -122,7 +122,7 @@ func (s *Conclusion) exported() []render.Section {
 		return nil
 	}
 	dir := workspace.ScenariosIn(s.Folders.Keep)
-	section := render.SectionNotice(render.Wrote, "the scenarios to "+dir+"; to run them:", s.Folders.ReplayCommand(dir))
+	section := render.NewSection(render.Wrote, "the scenarios to "+dir+"; to run them:", s.Folders.ReplayCommand(dir))
 	section.Brief, section.Role = "the scenarios to "+dir, render.Background
 	return []render.Section{section}
 }

@@ -44,7 +44,7 @@ func (s *OperatorUnderTest) Readiness(sample *discover.Sample, run *engine.Trace
 
 // Code returns the source code of the operator and its companions. If the code cannot be read, Code warns and
 // returns an empty program.
-func (s *OperatorUnderTest) Code() *coverage.Blocks {
+func (s *OperatorUnderTest) Code() *coverage.Codebase {
 	var packages []string
 	for _, p := range s.Programs("") {
 		packages = append(packages, p.Package)

@@ -115,7 +115,7 @@ func (gs *Guesses) Sections() []render.Section {
 	if len(lines) == 0 {
 		return nil
 	}
-	section := render.SectionNotice(render.Guessed, render.Plural(len(lines), "input")+" that the repository does not state", lines...)
+	section := render.NewSection(render.Guessed, render.Plural(len(lines), "input")+" that the repository does not state", lines...)
 	section.Role = render.Background
 	return []render.Section{section}
 }

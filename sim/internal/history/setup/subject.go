@@ -68,7 +68,7 @@ type OperatorUnderTest struct {
 	// unanswered is the operator's pod without the project's answers.
 	unanswered lockstep.Pod
 	// code caches the source code of packages, the main packages of the operator and its companions.
-	code     *coverage.Blocks
+	code     *coverage.Codebase
 	packages []string
 	// owners caches the results of ownerOf.
 	owners map[diagnose.Finalizer]*discover.AbsentOwner

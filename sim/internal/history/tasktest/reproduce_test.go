@@ -57,7 +57,7 @@ func reproduceLine(t *testing.T, op creator, line string) (*reported, directed.R
 	if err != nil {
 		t.Fatal(err)
 	}
-	search, s := directed.NewSearch(goal), &reported{world: op.world()}
+	search, s := directed.NewLogSearch(goal), &reported{world: op.world()}
 	looptest.Do(t, 1, func(task *loop.T) {
 		search.Observe(&directed.Injectable{Action: "create", Searchable: s}, task.One(loop.Case{World: s.world}).Result)
 		task.Check(search.Run(task, nil))

@@ -136,13 +136,13 @@ func (in *Installer) withInstallation(text []byte) ([]byte, error) {
 	}
 	const key = "installation"
 	path := filepath.ToSlash(filepath.Clean(in.Installation))
-	if list := yamledit.Field(doc.Root, operator.Key); list != nil {
+	if list := yamledit.Field(doc.Root, operator.AnswersKey); list != nil {
 		if i := slices.IndexFunc(list.Content, func(n *yaml.Node) bool { return yamledit.Field(n, key) != nil }); i >= 0 {
 			yamledit.Set(list.Content[i], key, path, "")
 			return doc.Bytes()
 		}
 	}
-	yamledit.Append(doc.Root, operator.Key, []map[string]string{{key: path}}, "")
+	yamledit.Append(doc.Root, operator.AnswersKey, []map[string]string{{key: path}}, "")
 	return doc.Bytes()
 }
 

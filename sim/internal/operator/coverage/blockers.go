@@ -28,7 +28,7 @@ type guard struct {
 
 // blockers returns the guards that keep the most reconcile statements from running. A statement counts for
 // a guard only if no other guard leads to that statement.
-func (p *Blocks) blockers(ran BlockSet, misses []Miss) []Blocker {
+func (p *Codebase) blockers(ran BlockSet, misses []Miss) []Blocker {
 	var guards []guard
 	behind := map[guard][]*node{}
 	for _, n := range p.nodes {

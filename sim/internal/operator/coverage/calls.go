@@ -8,15 +8,15 @@ import (
 
 // A linker finds the functions that an expression may call.
 type linker struct {
-	*Blocks
+	*Codebase
 	named   []*types.Named           // the program's types, except interfaces
 	methods map[string][]*types.Func // their methods, by name
 	targets map[types.Object][]*node // the results of resolve
 }
 
 // link adds the calls of every block. A reference to a function counts as a call.
-func (p *Blocks) link() *linker {
-	l := &linker{Blocks: p, methods: map[string][]*types.Func{}, targets: map[types.Object][]*node{}}
+func (p *Codebase) link() *linker {
+	l := &linker{Codebase: p, methods: map[string][]*types.Func{}, targets: map[types.Object][]*node{}}
 	for _, f := range p.files {
 		ast.Inspect(f.syntax, l.addType)
 	}
@@ -85,7 +85,7 @@ func (l *linker) resolve(o types.Object) []*node {
 	return l.targets[o]
 }
 
-func (p *Blocks) entry(function any) []*node {
+func (p *Codebase) entry(function any) []*node {
 	if n := p.entries[function]; n != nil {
 		return []*node{n}
 	}

@@ -80,13 +80,13 @@ const fewSources = 4
 
 // A slicer collects clues.
 type slicer struct {
-	program *Blocks
+	program *Codebase
 	Clues
 	// followed holds the highest weight with which each syntax node has been followed.
 	followed map[ast.Node]float64
 }
 
-func newSlicer(p *Blocks) *slicer {
+func newSlicer(p *Codebase) *slicer {
 	clues := Clues{Fields: Weights{}, Names: Weights{}, Texts: Weights{}, Flags: Weights{}, Variables: Weights{}, Compared: map[string]Weights{}}
 	return &slicer{p, clues, map[ast.Node]float64{}}
 }
@@ -282,7 +282,7 @@ func (s *slicer) followVariable(v *types.Var, at token.Pos, weight float64) {
 }
 
 // blockOf is blockAt for a position in any file.
-func blockOf(p *Blocks, at token.Pos) *node {
+func blockOf(p *Codebase, at token.Pos) *node {
 	for _, f := range p.files {
 		if f.syntax.FileStart <= at && at <= f.syntax.FileEnd {
 			return blockAt(f, at)

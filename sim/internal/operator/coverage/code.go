@@ -24,7 +24,7 @@ var Sides = [2]Side{Base, Head}
 type ChangedCode struct {
 	// Modules holds the folder of the module in each revision, and Programs all its packages apart from test code.
 	Modules  [2]string
-	Programs [2]*Blocks
+	Programs [2]*Codebase
 	// Functions are sorted by position.
 	Functions []*ChangedFunction
 	// Tests are the changed files of tests and of their helper packages, and the changed files in testdata folders.

@@ -39,7 +39,7 @@ type FieldUses struct {
 func (u *FieldUses) Reads(name string) bool { return u.Selected[name] || u.Quoted[name] }
 
 // UsesIn returns what the code that controllers can reach does with fields.
-func UsesIn(p *Blocks) FieldUses {
+func UsesIn(p *Codebase) FieldUses {
 	u := FieldUses{Selected: map[string]bool{}, Indexed: map[string]bool{}, Quoted: map[string]bool{}, Compared: map[string][]Constant{}}
 	index := func(list ast.Expr) {
 		for _, origin := range p.origins(list) {
@@ -91,7 +91,7 @@ func UsesIn(p *Blocks) FieldUses {
 }
 
 // constantsIn returns the constants from which some expressions may get their values.
-func constantsIn(p *Blocks, expressions []ast.Expr) (all []Constant) {
+func constantsIn(p *Codebase, expressions []ast.Expr) (all []Constant) {
 	for _, e := range expressions {
 		for _, origin := range p.origins(unconverted(e)) {
 			origin = unconverted(origin)
@@ -104,7 +104,7 @@ func constantsIn(p *Blocks, expressions []ast.Expr) (all []Constant) {
 }
 
 // isOfDependency reports whether an expression names something that a dependency declares, such as batchv1.JobFailed.
-func isOfDependency(p *Blocks, e ast.Expr) bool {
+func isOfDependency(p *Codebase, e ast.Expr) bool {
 	selector, is := e.(*ast.SelectorExpr)
 	if !is || p.object(selector) != nil {
 		return false

@@ -24,7 +24,7 @@ func (c *controller) started(ran BlockSet) bool {
 }
 
 // Narrow drops the controllers that never ran, unless none did.
-func (p *Blocks) Narrow(ran BlockSet) {
+func (p *Codebase) Narrow(ran BlockSet) {
 	started := slices.DeleteFunc(slices.Clone(p.controllers), func(c *controller) bool { return !c.started(ran) })
 	if len(started) == 0 {
 		return
@@ -39,7 +39,7 @@ func (p *Blocks) Narrow(ran BlockSet) {
 }
 
 // findControllers finds the functions that reconcile, and marks the blocks that they can reach.
-func (p *Blocks) findControllers(l *linker) {
+func (p *Codebase) findControllers(l *linker) {
 	for _, isRoot := range []func(*ast.FuncDecl) bool{reconcilesRequests, drainsQueue, reconcilesObjects} {
 		for _, n := range p.nodes {
 			// A function that an earlier sort of controller reaches is one of its steps.
@@ -96,7 +96,7 @@ func drainsQueue(f *ast.FuncDecl) bool {
 }
 
 // addRoot adds a function, whose first block is n, to the controller of its receiver.
-func (p *Blocks) addRoot(l *linker, f *ast.FuncDecl, n *node) {
+func (p *Codebase) addRoot(l *linker, f *ast.FuncDecl, n *node) {
 	function, is := p.object(f.Name).(*types.Func)
 	if !is {
 		return
@@ -130,7 +130,7 @@ func reachFrom(roots []*node) (all []*node) {
 }
 
 // qualifyNames adds the package to the names that several controllers have, or that say nothing without it.
-func (p *Blocks) qualifyNames() {
+func (p *Codebase) qualifyNames() {
 	uses := map[string]int{"Reconciler": 1, "reconciler": 1, "Controller": 1, "controller": 1}
 	for _, c := range p.controllers {
 		uses[c.name]++
@@ -145,7 +145,7 @@ func (p *Blocks) qualifyNames() {
 
 // linkConstructors finds the blocks that instantiate a controller's type. A condition around such a block, as
 // for a flag, guards the whole controller.
-func (p *Blocks) linkConstructors() {
+func (p *Codebase) linkConstructors() {
 	roots := map[types.Object][]*node{}
 	for _, c := range p.controllers {
 		roots[c.owner] = c.roots

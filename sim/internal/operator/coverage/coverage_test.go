@@ -14,7 +14,7 @@ import (
 )
 
 // load analyzes some files of the module "op". A block has run if its first line has the comment "// ran".
-func load(files map[string]string) (*Blocks, BlockSet) {
+func load(files map[string]string) (*Codebase, BlockSet) {
 	var sources []SourceFile
 	for name, text := range files {
 		sources = append(sources, SourceFile{Name: name, Path: name, Package: path.Join("op", path.Dir(name)), Text: []byte(text)})

@@ -15,7 +15,7 @@ type Patch struct {
 	Touches func(path string, first, last int) bool
 	// Data lists the changed files that are not Go code, such as templates.
 	Data  []string
-	Other *Blocks
+	Other *Codebase
 }
 
 // A Callable is a declared function, or a package-level variable that holds function literals.
@@ -44,7 +44,7 @@ type PatchedBlock struct {
 }
 
 // DeclaredFunctions returns the program's functions in the order of the source.
-func (p *Blocks) DeclaredFunctions() []*Callable {
+func (p *Codebase) DeclaredFunctions() []*Callable {
 	if p.functions != nil {
 		return p.functions
 	}
@@ -74,7 +74,7 @@ func (p *Blocks) DeclaredFunctions() []*Callable {
 
 // Counterpart returns the program's version of another revision's function, or nil. The function may have moved within its
 // package, unless it is an init function, of which a package can have several.
-func (p *Blocks) Counterpart(of *Callable) *Callable {
+func (p *Codebase) Counterpart(of *Callable) *Callable {
 	for _, f := range p.DeclaredFunctions() {
 		if f.Name == of.Name && f.Package == of.Package && (f.Name != "init" || f.File == of.File) {
 			return f
@@ -84,7 +84,7 @@ func (p *Blocks) Counterpart(of *Callable) *Callable {
 }
 
 // Edits returns the blocks that a patch affects, by function. mapped holds the files whose changes have led to a block.
-func (p *Blocks) Edits(patch Patch) (edits map[*Callable][]PatchedBlock, mapped map[string]bool) {
+func (p *Codebase) Edits(patch Patch) (edits map[*Callable][]PatchedBlock, mapped map[string]bool) {
 	m := &mapper{program: p, Patch: patch, mapped: map[string]bool{}, origins: map[types.Object][]origin{}}
 	m.findChangedDeclarations()
 	edits = map[*Callable][]PatchedBlock{}
@@ -101,7 +101,7 @@ func (p *Blocks) Edits(patch Patch) (edits map[*Callable][]PatchedBlock, mapped 
 // A mapper maps one patch to the blocks of one revision.
 type mapper struct {
 	Patch
-	program *Blocks
+	program *Codebase
 	mapped  map[string]bool
 	// origins holds the changes on which the value of a constant, a package-level variable or a field depends.
 	origins map[types.Object][]origin

@@ -41,7 +41,7 @@ func (u FieldUse) Position() Position {
 
 // A Fields is an index of the places at which a program reads and sets the fields of its structs.
 type Fields struct {
-	program *Blocks
+	program *Codebase
 	// reads holds the selectors of each field. A selector whose operand has the type of a dependency is held by its
 	// name, because it may stand for any field of that name.
 	reads map[any][]read
@@ -62,7 +62,7 @@ type read struct {
 }
 
 // IndexFields returns the index of a program's fields.
-func IndexFields(p *Blocks) *Fields {
+func IndexFields(p *Codebase) *Fields {
 	x := &Fields{program: p, reads: map[any][]read{}, sources: map[types.Object][]ast.Expr{}, indexed: map[types.Object]bool{}}
 	for _, f := range p.files {
 		for _, decl := range f.syntax.Decls {

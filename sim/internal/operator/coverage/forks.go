@@ -22,7 +22,7 @@ type Fork struct {
 }
 
 // EntryOf returns the target for the first block of one of a program's functions.
-func EntryOf(p *Blocks, f *Callable) *TargetLine { return p.targetOf(f.nodes[0], p.callers()) }
+func EntryOf(p *Codebase, f *Callable) *TargetLine { return p.targetOf(f.nodes[0], p.callers()) }
 
 // IsReconcileCode reports whether a controller can reach the target.
 func (t *TargetLine) IsReconcileCode() bool { return t.block.reachable }
@@ -48,7 +48,7 @@ func (t *TargetLine) Forks(ran BlockSet) (all []Fork) {
 }
 
 // handlesWrongType reports whether the guard is "if !ok" after a type assertion, and was never true.
-func (g guard) handlesWrongType(p *Blocks) bool {
+func (g guard) handlesWrongType(p *Codebase) bool {
 	branch, is := g.at.(*ast.IfStmt)
 	if !is || g.outcome != NeverTrue {
 		return false

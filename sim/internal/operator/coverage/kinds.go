@@ -12,7 +12,7 @@ import (
 // Triggers finds the kinds whose objects make a function run. It follows the function's callers up to a controller, the
 // handler of a work queue, an event handler or a webhook.
 type Triggers struct {
-	program   *Blocks
+	program   *Codebase
 	names     *kindNames
 	hasSample func(kind string) bool
 	functions []*triggered
@@ -32,7 +32,7 @@ type triggered struct {
 }
 
 // NewTriggers analyzes a program. isServed tells the kinds of the cluster, and hasSample those of the operator.
-func NewTriggers(p *Blocks, isServed, hasSample func(kind string) bool) *Triggers {
+func NewTriggers(p *Codebase, isServed, hasSample func(kind string) bool) *Triggers {
 	t := &Triggers{program: p, names: newKindNames(p, isServed), hasSample: hasSample, reconciled: map[types.Object]string{}}
 	of := t.collect()
 	t.link(of)

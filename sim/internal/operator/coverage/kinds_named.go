@@ -12,7 +12,7 @@ import (
 
 // kindNames finds the API kinds that code names. It reads declarations, because the types of dependencies are unknown.
 type kindNames struct {
-	program  *Blocks
+	program  *Codebase
 	isServed func(kind string) bool
 	// declared holds the kind that a field or parameter holds or lists, or that a function returns.
 	declared map[types.Object]string
@@ -20,7 +20,7 @@ type kindNames struct {
 	listed map[string]bool
 }
 
-func newKindNames(p *Blocks, isServed func(string) bool) *kindNames {
+func newKindNames(p *Codebase, isServed func(string) bool) *kindNames {
 	k := &kindNames{program: p, isServed: isServed, declared: map[types.Object]string{}, listed: map[string]bool{}}
 	for _, f := range p.files {
 		ast.Inspect(f.syntax, k.declare)

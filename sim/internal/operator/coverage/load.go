@@ -11,7 +11,7 @@ import (
 
 // loadRevision reads the packages of a module. helpers holds the files of the packages that only serve tests: no program imports
 // them, and they import a test framework. Files that need build tags are left out, so a change of one is listed as unmapped.
-func loadRevision(module string) (_ *Blocks, helpers map[string]bool) {
+func loadRevision(module string) (_ *Codebase, helpers map[string]bool) {
 	isBuilt := func(f *source.ModuleFile) bool {
 		matches, _ := build.Default.MatchFile(filepath.Split(filepath.Join(module, f.Name))) // a file with a malformed header is not built
 		return matches && !source.IsTest(f.Name)

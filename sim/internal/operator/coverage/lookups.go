@@ -20,7 +20,7 @@ type Lookup struct {
 // Lookups returns the keys that the given blocks look up in a field such as Data or Labels, sorted. It follows
 // variables and parameters. For "for _, key := range required { if secret.Data[key] == nil {", it returns the
 // elements of every list that the program passes as required.
-func (p *Blocks) Lookups(blocks []uint64, field string) (all []Lookup) {
+func (p *Codebase) Lookups(blocks []uint64, field string) (all []Lookup) {
 	add := func(entry, comparedWith ast.Expr) {
 		index, is := ast.Unparen(entry).(*ast.IndexExpr)
 		if !is || !slices.ContainsFunc(p.origins(index.X), func(e ast.Expr) bool { return readsField(e, field) }) {
@@ -58,7 +58,7 @@ func readsField(e ast.Expr, field string) bool {
 }
 
 // origins returns an expression, and all expressions from which it or its elements may get their value.
-func (p *Blocks) origins(start ast.Expr) []ast.Expr {
+func (p *Codebase) origins(start ast.Expr) []ast.Expr {
 	all, followed := []ast.Expr{start}, map[types.Object]bool{}
 	for i := 0; i < len(all); i++ {
 		switch e := ast.Unparen(all[i]).(type) {

@@ -29,8 +29,8 @@ const (
 )
 
 // needs returns what a guard depends on: first what the runs lacked, then the inputs that its code names.
-func (p *Blocks) needs(g guard, misses []Miss) (all []Prerequisite) {
-	t := tracer{Blocks: p}
+func (p *Codebase) needs(g guard, misses []Miss) (all []Prerequisite) {
+	t := tracer{Codebase: p}
 	for _, e := range conditionOf(g) {
 		t.follow(e, maxHops)
 	}
@@ -83,7 +83,7 @@ func conditionOf(g guard) []ast.Node {
 
 // A tracer follows the value of a condition back to where it comes from.
 type tracer struct {
-	*Blocks
+	*Codebase
 	inputs []Prerequisite
 	// calls are those whose results the condition uses. failing is the first of them that returns its error.
 	calls   []*ast.CallExpr
@@ -120,7 +120,7 @@ func (t *tracer) follow(e ast.Node, hops int) {
 
 func (t *tracer) followCall(call *ast.CallExpr, hops int) {
 	t.calls = append(t.calls, call)
-	if setting := settingReadBy(t.Blocks, call); setting.Type != "" {
+	if setting := settingReadBy(t.Codebase, call); setting.Type != "" {
 		t.inputs = append(t.inputs, setting)
 	}
 	if entry := t.entries[t.object(call.Fun)]; entry != nil && len(entry.Statements) == 1 { // a predicate or a getter
@@ -131,7 +131,7 @@ func (t *tracer) followCall(call *ast.CallExpr, hops int) {
 }
 
 // settingReadBy returns the variable or the flag that a call reads, or the zero Need.
-func settingReadBy(p *Blocks, call *ast.CallExpr) Prerequisite {
+func settingReadBy(p *Codebase, call *ast.CallExpr) Prerequisite {
 	switch name := source.TypeName(call.Fun); {
 	case (name == "Getenv" || name == "LookupEnv") && len(call.Args) == 1:
 		return Prerequisite{NeedsVariable, p.constant(call.Args[0])}
@@ -160,7 +160,7 @@ func (t *tracer) followVariable(v *types.Var, at token.Pos, hops int) {
 
 // valueOf returns the expression that was last assigned to a local variable before a position, or the only one
 // that is ever assigned to another variable, or nil.
-func (p *Blocks) valueOf(v *types.Var, at token.Pos) ast.Expr {
+func (p *Codebase) valueOf(v *types.Var, at token.Pos) ast.Expr {
 	assigned := p.values.assigned[v]
 	if v.Kind() == types.LocalVar || v.Kind() == types.ResultVar {
 		for _, value := range slices.Backward(assigned) {
@@ -175,7 +175,7 @@ func (p *Blocks) valueOf(v *types.Var, at token.Pos) ast.Expr {
 }
 
 // fieldPath returns the path in JSON of a selector such as cluster.Spec.TLS, or "" if it is not below a spec or status.
-func (p *Blocks) fieldPath(selector *ast.SelectorExpr) string {
+func (p *Codebase) fieldPath(selector *ast.SelectorExpr) string {
 	var path, found []string
 	for is := true; is; selector, is = selector.X.(*ast.SelectorExpr) {
 		name := selector.Sel.Name
@@ -208,7 +208,7 @@ func usualJSONName(name string) string {
 }
 
 // caused reports whether a call led to a miss.
-func (p *Blocks) caused(call *ast.CallExpr, m Miss) bool {
+func (p *Codebase) caused(call *ast.CallExpr, m Miss) bool {
 	if len(m.Callers) == 0 {
 		return m.Kind != "" && p.reads(call, m.Kind, 2)
 	}
@@ -217,7 +217,7 @@ func (p *Blocks) caused(call *ast.CallExpr, m Miss) bool {
 }
 
 // reads reports whether a call is a Get or List of a kind, or leads to one through at most depth functions.
-func (p *Blocks) reads(call *ast.CallExpr, kind string, depth int) (found bool) {
+func (p *Codebase) reads(call *ast.CallExpr, kind string, depth int) (found bool) {
 	var scope []ast.Node
 	if entry := p.entries[p.object(call.Fun)]; entry != nil && depth > 0 {
 		ast.Inspect(entry.Owner, func(n ast.Node) bool {

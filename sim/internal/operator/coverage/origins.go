@@ -35,7 +35,7 @@ func (d *declaration) value() string {
 	return ""
 }
 
-func declarationsOf(p *Blocks) (all []*declaration) {
+func declarationsOf(p *Codebase) (all []*declaration) {
 	for _, f := range p.files {
 		add := func(prefix string, names []*ast.Ident, syntax ast.Node, doc *ast.CommentGroup) {
 			for _, name := range names {

@@ -59,7 +59,7 @@ func (o ReachingController) Ran(blocks []uint64) bool {
 }
 
 // kindIn returns the kind in the calls For(&v1.Kind{}) by which the methods of a controller set it up, if that is one.
-func (c *controller) kindIn(p *Blocks) string {
+func (c *controller) kindIn(p *Codebase) string {
 	var kinds []string
 	for _, f := range p.files {
 		for _, decl := range f.syntax.Decls {

@@ -23,8 +23,8 @@ type SourceFile struct {
 	Text    []byte
 }
 
-// A Blocks is the source code of an operator, divided into blocks.
-type Blocks struct {
+// A Codebase is the source code of an operator, divided into blocks.
+type Codebase struct {
 	// paths holds the Source.Path of each file, by its path in the index.
 	paths map[string]string
 	files []*file
@@ -62,8 +62,8 @@ type node struct {
 
 // Load analyzes the files of an operator's programs. It reads no other code: whatever a dependency declares
 // has an unknown type. A file that does not parse is left out.
-func Load(sources []SourceFile) *Blocks {
-	p := &Blocks{
+func Load(sources []SourceFile) *Codebase {
+	p := &Codebase{
 		paths: map[string]string{}, byID: map[uint64]*node{}, entries: map[any]*node{},
 		info: types.Info{Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}},
 	}
@@ -108,7 +108,7 @@ func withoutBodies(syntax *ast.File) *ast.File {
 
 // A checker resolves the identifiers of the program's own packages.
 type checker struct {
-	program *Blocks
+	program *Codebase
 	syntax  map[string][]*ast.File
 	checked map[string]*types.Package
 }
@@ -129,7 +129,7 @@ func (c checker) Import(name string) (*types.Package, error) {
 }
 
 // split adds the blocks of a file.
-func (p *Blocks) split(f *file) {
+func (p *Codebase) split(f *file) {
 	first := source.FirstBlockID(f.Name, f.Text)
 	for i, b := range source.SplitBlocks(source.Positions, f.syntax, f.Text) {
 		n := &node{Block: b, id: first + uint64(i), file: f}
@@ -173,7 +173,7 @@ func (n *node) last() ast.Stmt {
 }
 
 // object returns the variable, field, function or type that an identifier or a selector names, or nil.
-func (p *Blocks) object(e ast.Expr) types.Object {
+func (p *Codebase) object(e ast.Expr) types.Object {
 	switch e := ast.Unparen(e).(type) {
 	case *ast.SelectorExpr:
 		return p.object(e.Sel)
@@ -196,12 +196,12 @@ func (p *Blocks) object(e ast.Expr) types.Object {
 	return nil
 }
 
-func (p *Blocks) position(at token.Pos) Position {
+func (p *Codebase) position(at token.Pos) Position {
 	return Position{File: p.paths[source.PathOf(at)], Line: source.Line(at)}
 }
 
 // Reached returns how many of the statements that controllers can reach are in the given blocks.
-func (p *Blocks) Reached(blocks []uint64) (statements int) {
+func (p *Codebase) Reached(blocks []uint64) (statements int) {
 	for _, id := range blocks {
 		if n := p.byID[id]; n != nil && n.reachable {
 			statements += len(n.Statements)
@@ -211,14 +211,14 @@ func (p *Blocks) Reached(blocks []uint64) (statements int) {
 }
 
 // Blockers returns the blockers of the Report for one run.
-func (p *Blocks) Blockers(blocks []uint64, misses []Miss) []Blocker {
+func (p *Codebase) Blockers(blocks []uint64, misses []Miss) []Blocker {
 	ran := BlockSet{}
 	ran.Add(blocks)
 	return p.blockers(ran, misses)
 }
 
 // Executed reports whether a line is in one of the blocks.
-func (p *Blocks) Executed(blocks []uint64, at Position) bool {
+func (p *Codebase) Executed(blocks []uint64, at Position) bool {
 	return slices.ContainsFunc(blocks, func(id uint64) bool {
 		n := p.byID[id]
 		return n != nil && n.file.Path == at.File && source.Line(n.Start) <= at.Line && at.Line <= source.Line(n.End)
@@ -226,7 +226,7 @@ func (p *Blocks) Executed(blocks []uint64, at Position) bool {
 }
 
 // Report returns the coverage of the blocks that ran, without Kinds. misses explain the blockers.
-func (p *Blocks) Report(ran BlockSet, misses []Miss) *Measurement {
+func (p *Codebase) Report(ran BlockSet, misses []Miss) *Measurement {
 	r := &Measurement{Controllers: []Controller{}, Kinds: []KindProgress{}, Blockers: p.blockers(ran, misses)}
 	for _, c := range p.controllers {
 		counted := Controller{Name: c.name, Position: p.position(c.roots[0].Start)}
@@ -244,7 +244,7 @@ func (p *Blocks) Report(ran BlockSet, misses []Miss) *Measurement {
 	return r
 }
 
-func (p *Blocks) count(f *file, ran BlockSet) CoveredFile {
+func (p *Codebase) count(f *file, ran BlockSet) CoveredFile {
 	counted := CoveredFile{Path: f.Path, ImportPath: f.Package + "/" + path.Base(f.Path), Text: f.Text}
 	for _, n := range slices.SortedStableFunc(slices.Values(f.nodes), func(a, b *node) int { return cmp.Compare(a.Start, b.Start) }) {
 		start, end := source.Positions.PositionFor(n.Start, false), source.Positions.PositionFor(n.End, false)

@@ -12,8 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 )
 
-// Read compares a module of the working tree, given by its absolute path, with the same folder of the base.
-func Read(ctx context.Context, base *revision.Copy, module string) (*ChangedCode, error) {
+// ReadChange compares a module of the working tree, given by its absolute path, with the same folder of the base.
+func ReadChange(ctx context.Context, base *revision.Copy, module string) (*ChangedCode, error) {
 	files, err := base.ChangedFiles(ctx)
 	if err != nil {
 		return nil, err

@@ -71,7 +71,7 @@ func read(t *testing.T, file, old, replacement string) (found []string) {
 		t.Fatal(err)
 	}
 	defer base.Remove()
-	code, err := coverage.Read(t.Context(), base, dir)
+	code, err := coverage.ReadChange(t.Context(), base, dir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,5 +1,5 @@
 // Package coverage measures how much of an operator's reconcile code ran, and finds the conditions that
-// guard the rest. A Blocks is the operator's source code; a BlockSet holds the blocks of it that ran.
+// guard the rest. A Codebase is the operator's source code; a BlockSet holds the blocks of it that ran.
 //
 // Reconcile code is the code that a call graph reaches from a Reconcile method, or from a function that
 // drains a work queue. The graph is an estimate, because dependencies are not loaded: a reference to a

@@ -7,7 +7,7 @@ import (
 
 // A TargetLine is a line of the program that a search wants to reach.
 type TargetLine struct {
-	program *Blocks
+	program *Codebase
 	block   *node
 	// ways holds each block from which the target can be reached, by its ID.
 	ways map[uint64]way
@@ -20,12 +20,12 @@ type way struct {
 }
 
 // HasFile reports whether the program is built from a file.
-func (p *Blocks) HasFile(path string) bool {
+func (p *Codebase) HasFile(path string) bool {
 	return slices.ContainsFunc(p.files, func(f *file) bool { return f.Path == path })
 }
 
 // Target returns the target for a line, or nil if no statement is there.
-func (p *Blocks) Target(at Position) *TargetLine {
+func (p *Codebase) Target(at Position) *TargetLine {
 	var innermost *node
 	for _, n := range p.nodes {
 		if n.file.Path != at.File {
@@ -42,7 +42,7 @@ func (p *Blocks) Target(at Position) *TargetLine {
 }
 
 // linesOf returns the first and the last line of a block's statements, or 0 and -1 if it has none.
-func (p *Blocks) linesOf(n *node) (first, last int) {
+func (p *Codebase) linesOf(n *node) (first, last int) {
 	if len(n.Statements) == 0 {
 		return 0, -1
 	}
@@ -50,7 +50,7 @@ func (p *Blocks) linesOf(n *node) (first, last int) {
 }
 
 // callers returns the blocks that lead to the first block of each function.
-func (p *Blocks) callers() map[*node][]*node {
+func (p *Codebase) callers() map[*node][]*node {
 	callers := map[*node][]*node{}
 	for _, n := range p.nodes {
 		for _, called := range slices.Concat(n.calls, n.builds) {
@@ -60,7 +60,7 @@ func (p *Blocks) callers() map[*node][]*node {
 	return callers
 }
 
-func (p *Blocks) targetOf(block *node, callers map[*node][]*node) *TargetLine {
+func (p *Codebase) targetOf(block *node, callers map[*node][]*node) *TargetLine {
 	t := &TargetLine{program: p, block: block}
 	t.ways = map[uint64]way{t.block.id: {}}
 	for queue := []*node{t.block}; len(queue) > 0; queue = queue[1:] {
@@ -155,7 +155,7 @@ func (n *node) entry() *node {
 }
 
 // blockerAt describes a guard, without its weight. It returns nil for the zero guard.
-func (p *Blocks) blockerAt(g guard) *Blocker {
+func (p *Codebase) blockerAt(g guard) *Blocker {
 	if g.at == nil {
 		return nil
 	}

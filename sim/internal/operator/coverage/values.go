@@ -29,7 +29,7 @@ type values struct {
 	constants [][]string
 }
 
-func collectValues(p *Blocks) values {
+func collectValues(p *Codebase) values {
 	c := &valueCollector{p, values{
 		assigned: map[types.Object][]ast.Expr{}, flags: map[types.Object]string{},
 		jsonNames: map[types.Object]string{}, sections: map[types.Object]string{},
@@ -41,7 +41,7 @@ func collectValues(p *Blocks) values {
 }
 
 type valueCollector struct {
-	program *Blocks
+	program *Codebase
 	values
 }
 
@@ -107,7 +107,7 @@ func (c *valueCollector) addConstants(d *ast.GenDecl) {
 
 // DeclaredWith returns the values of the constants that are declared together with one of the given value, and
 // have its type.
-func (p *Blocks) DeclaredWith(value string) (all []string) {
+func (p *Codebase) DeclaredWith(value string) (all []string) {
 	for _, group := range p.values.constants {
 		if slices.Contains(group, value) {
 			all = append(all, group...)
@@ -151,7 +151,7 @@ func (c *valueCollector) pass(call *ast.CallExpr) {
 }
 
 // constant returns the value of a string literal or of one of the program's string constants, or "".
-func (p *Blocks) constant(e ast.Expr) string {
+func (p *Codebase) constant(e ast.Expr) string {
 	if named, is := p.object(e).(*types.Const); is {
 		text, _ := strconv.Unquote(named.Val().ExactString()) // it fails for other types
 		return text

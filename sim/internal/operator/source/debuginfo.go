@@ -12,9 +12,9 @@ import (
 // error and context.Context have.
 var described = []string{"runtime", "errors", "fmt", "context", "net/url", "k8s.io/apimachinery/pkg/api/errors"}
 
-// LinkScript is a -toolexec wrapper that appends the file $1 to the linker's list of packages, in which the last entry for
+// DebugLinkScript is a -toolexec wrapper that appends the file $1 to the linker's list of packages, in which the last entry for
 // a package wins.
-const LinkScript = `extra=$1
+const DebugLinkScript = `extra=$1
 shift
 case $1 in */link)
 	for arg; do

@@ -76,7 +76,7 @@ func (s *Session) Prepare() (err error) {
 	if s.Resume && s.Out == "" {
 		return errors.New("--resume: expected --out with the folder of the search that was interrupted")
 	}
-	if s.Options.Baseline, err = finding.Open(s.Baseline, s.UpdateBaseline); err != nil {
+	if s.Options.Baseline, err = finding.OpenBaseline(s.Baseline, s.UpdateBaseline); err != nil {
 		return err
 	}
 	if s.Out != "" {

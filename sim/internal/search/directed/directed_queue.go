@@ -97,8 +97,8 @@ func (n *Node[M]) Charge(c UntriedMove[M]) {
 	n.Runs++
 }
 
-// Next returns the first of the nodes with the most points, or nil if none has a move left.
-func Next[N any](nodes []*N, rate func(*N) (points float64, ok bool)) (chosen *N) {
+// NextNode returns the first of the nodes with the most points, or nil if none has a move left.
+func NextNode[N any](nodes []*N, rate func(*N) (points float64, ok bool)) (chosen *N) {
 	highest := 0.0
 	for _, n := range nodes {
 		if points, ok := rate(n); ok && (chosen == nil || points > highest) {

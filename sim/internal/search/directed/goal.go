@@ -27,7 +27,7 @@ var ofAPIServer = regexp.MustCompile(`(?i)reconciler error|/apis?/|operation can
 type CodeUnderTest struct {
 	// Dir is searched for logging calls. The paths of Program are relative to Module.
 	Dir, Module string
-	Program     *coverage.Blocks
+	Program     *coverage.Codebase
 	// FakeLogs has an example of each line that the fakes of the scenarios log.
 	FakeLogs []string
 }

@@ -36,7 +36,7 @@ type node struct {
 
 // next returns the node from which to run the next schedule, or nil.
 func (s *LogSearch) next() *node {
-	return Next(s.nodes, func(n *node) (float64, bool) {
+	return NextNode(s.nodes, func(n *node) (float64, bool) {
 		return n.Rate(s.experience, pointsPerLine*s.promise(n), n.estimate-costOfStart*math.Log2(float64(1+s.starts)))
 	})
 }

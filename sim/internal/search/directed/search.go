@@ -103,8 +103,8 @@ const (
 	maxUnrelated = 3
 )
 
-// NewSearch returns a search without starts.
-func NewSearch(g *Goal) *LogSearch {
+// NewLogSearch returns a search without starts.
+func NewLogSearch(g *Goal) *LogSearch {
 	return &LogSearch{
 		Goal: g, known: map[string]int{}, experience: NewExperience(), reachedFrom: map[*Injectable]float64{},
 		unrelated: map[string]int{}, confirmed: map[string]bool{},

@@ -27,7 +27,7 @@ const (
 // question returns the one question about the sample.
 func (e *evidence) question() render.Question {
 	e.locate()
-	q := render.Question{Kind: e.sample.GetKind(), Key: operator.Key, Blank: operator.Blank}
+	q := render.Question{Kind: e.sample.GetKind(), Key: operator.AnswersKey, Blank: operator.Blank}
 	o, blamed := e.subject.Operator, e.blame()
 	switch unknown := setup.AnswersOf(e.subject).Passing(diagnose.UnknownFlag(e.run.Trace)); {
 	case unknown.Args != nil:

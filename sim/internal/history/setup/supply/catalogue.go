@@ -22,7 +22,7 @@ type Catalogue struct {
 	Operator *discover.Operator
 	Corpus   *values.Corpus
 	// Code returns the operator's source code.
-	Code func() *coverage.Blocks
+	Code func() *coverage.Codebase
 
 	// uses and certificate are computed on demand.
 	uses        *coverage.FieldUses

@@ -14,7 +14,7 @@ import (
 
 // lookupsIn returns what the code of a run has looked up in a map of any object, such as Data. It calls code only for a
 // run that has recorded its blocks, because reading the source is slow.
-func lookupsIn(field string, code func() *coverage.Blocks, run *run.Result) []coverage.Lookup {
+func lookupsIn(field string, code func() *coverage.Codebase, run *run.Result) []coverage.Lookup {
 	if len(run.Blocks) == 0 {
 		return nil
 	}
@@ -22,7 +22,7 @@ func lookupsIn(field string, code func() *coverage.Blocks, run *run.Result) []co
 }
 
 // DataKeys returns the keys that the code of a run has looked up in Secrets and ConfigMaps.
-func DataKeys(code func() *coverage.Blocks, run *run.Result) (keys []string) {
+func DataKeys(code func() *coverage.Codebase, run *run.Result) (keys []string) {
 	for _, lookup := range lookupsIn("Data", code, run) {
 		if discover.IsDataKey(lookup.Key) {
 			keys = append(keys, lookup.Key)
@@ -33,7 +33,7 @@ func DataKeys(code func() *coverage.Blocks, run *run.Result) (keys []string) {
 
 // LabelsInCode yields the labels that the code of a run has looked up, each with the value that the code compares it
 // with, or else with "true".
-func LabelsInCode(code func() *coverage.Blocks, run *run.Result) iter.Seq2[string, string] {
+func LabelsInCode(code func() *coverage.Codebase, run *run.Result) iter.Seq2[string, string] {
 	return func(yield func(key, value string) bool) {
 		for _, lookup := range lookupsIn("Labels", code, run) {
 			if !yield(lookup.Key, cmp.Or(lookup.Value, "true")) {

@@ -81,7 +81,7 @@ func surroundingsOf(t *testing.T, program string, further map[string]string) *Vi
 		t.Fatal(err)
 	}
 	code := coverage.Load([]coverage.SourceFile{{Name: codeFile, Path: codeFile, Package: "op/cmd", Text: []byte(program)}})
-	c := &Catalogue{Operator: o, Corpus: values.Collect(o), Code: func() *coverage.Blocks { return code }}
+	c := &Catalogue{Operator: o, Corpus: values.Collect(o), Code: func() *coverage.Codebase { return code }}
 	return c.Around(&o.Samples[0], &action.Target{Manifest: o.Samples[0].Manifest(), Created: created})
 }
 
