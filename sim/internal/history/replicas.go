@@ -11,10 +11,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
-// ReplicaNames are the operator's processes in a scenario with a Replicas.
+// ReplicaNames are the operator's processes in a scenario with two replicas.
 var ReplicaNames = []string{discover.ProgramName, discover.ProgramName + "-2"}
 
-// A Replicas describes the leader election of a scenario with two replicas of the operator.
+// Replicas describes the leader election of a scenario with two replicas of the operator.
 type Replicas struct {
 	// Lease is the key of the Lease that the replicas compete for.
 	Lease string
@@ -59,9 +59,9 @@ func (s *Scenario) withReplicas(own map[string]any) map[string]any {
 	return own
 }
 
-// withLeaderChecks returns the checks of a scenario with a Replicas: a former leader stops, and its
+// withLeaderChecks returns the checks of a scenario with two replicas: a former leader stops, and its
 // successor finishes the work. The other checks would repeat the findings of the scenario with one
-// replica. Without a Replicas it returns all.
+// replica. With one replica it returns all.
 func (s *Scenario) withLeaderChecks(all []map[string]any) []map[string]any {
 	if s.Election == nil {
 		return all
@@ -73,7 +73,7 @@ func (s *Scenario) withLeaderChecks(all []map[string]any) []map[string]any {
 	return slices.Insert(all, 0, map[string]any{"name": "old-leader-stops", "leaderStops": s.Election.Lease, "kinds": s.Election.Kinds})
 }
 
-// describeReplicas extends the description of a scenario with a Replicas.
+// describeReplicas extends the description of a scenario with two replicas.
 func (s *Scenario) describeReplicas(text string) string {
 	if s.Election == nil {
 		return text

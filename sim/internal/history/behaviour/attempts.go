@@ -21,7 +21,7 @@ const (
 	head
 )
 
-// A difference must show in SeededPairs attempts, and a fragile one in AllAttempts.
+// A difference must show in Attempts attempts, and a fragile one in AllAttempts.
 const (
 	Attempts    = 3
 	AllAttempts = 5

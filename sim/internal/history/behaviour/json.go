@@ -4,7 +4,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 )
 
-// A Changes is the part of the result of vmreplay diff that is no finding, as JSON has it.
+// Changes is the part of the result of vmreplay diff that is no finding, as JSON has it.
 type Changes struct {
 	// Base is the hash of the commit that was compared with.
 	Base string `json:"base"`
@@ -14,7 +14,7 @@ type Changes struct {
 	Differences []ShownDifference `json:"differences"`
 }
 
-// NewComparison returns a comparison without results.
+// NewComparison returns the Changes of a comparison without results.
 func NewComparison(base string) Changes {
 	return Changes{Base: base, Fixed: []FixedFailure{}, Differences: []ShownDifference{}}
 }

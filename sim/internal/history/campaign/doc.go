@@ -8,9 +8,8 @@
 //  4. The Searcher injects faults into the scenario, and looks for a schedule that fails the learned checks. It does the
 //     same for the novel histories, which have reached new code.
 //
-// Every failure goes through Stages.Report to package triage, and
-// Coverage adds up what all runs have exercised. The Clock applies --for. In a
-// sharded search, the Division says which searches this process makes.
+// Every failure goes through Stages.Report to package triage, and CoverageTotal adds up what all runs have exercised.
+// The Clock applies --for. In a sharded search, the Division says which searches this process makes.
 //
-// Package strategy spawns these tasks, and package pipeline connects the types.
+// Package pipeline connects the types and spawns these tasks.
 package campaign

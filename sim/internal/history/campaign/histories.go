@@ -29,7 +29,7 @@ const (
 	maxOtherSamples = 8
 )
 
-// Histories runs the generated histories of the samples without faults. Package histories decides which ones, and
+// Histories runs the generated histories of the samples without faults. Package generate decides which ones, and
 // shrinks those that fail.
 type Histories struct {
 	*Stages

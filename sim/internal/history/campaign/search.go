@@ -183,7 +183,7 @@ func (s *Searcher) Player(t *loop.T, path string) (*faults.Player, error) {
 	if err != nil {
 		return nil, err
 	}
-	done() // the programs belong to the Scratch, and stay
+	done() // the programs belong to the setup.RunFolder, and stay
 	q := s.Session.Query(&starts[0], s.Session.Options)
 	return faults.Open(t, q.Setting, q.Simulate)
 }

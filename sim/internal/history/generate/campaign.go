@@ -1,8 +1,3 @@
-// Package histories searches for histories that break an operator without any fault. Its tasks plan the
-// histories, evaluate the oracles' results, shrink and report what fails, and name the passing histories
-// that deserve a search for faults.
-//
-// docs/reference/oracles.md#histories describes the method.
 package generate
 
 import (

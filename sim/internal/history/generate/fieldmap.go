@@ -1,8 +1,6 @@
-// Package fieldmap holds what each field of a kind does, and renders that for "vmreplay fields". Package histories
-// finds it out.
 package generate
 
-// A FieldMap has the fields of all kinds.
+// A FieldMap says what each field of each kind does. A Tracer fills it.
 type FieldMap struct {
 	Kinds []KindTable `json:"kinds"`
 }

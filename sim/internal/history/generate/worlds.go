@@ -25,7 +25,7 @@ import (
 // A world that joins has its inputs varied (worlds_vary.go, worlds_undo.go), and gets edits,
 // deletions and faults (worlds_follow.go).
 
-// Surroundings tell what an operator reads around a subject. Package inputs implements the interface.
+// Surroundings tell what an operator reads around a subject. supply.Vicinity implements the interface.
 type Surroundings interface {
 	// Names returns the texts by which the operator has asked for objects: their names, and the values in selectors.
 	Names(*run.Result) map[string]bool

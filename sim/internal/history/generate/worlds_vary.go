@@ -39,7 +39,7 @@ func (c *worldCorpus) vary(w world, in action.Input, o *state.Object) {
 	}
 	c.varyStatus(w, in, o)
 	c.remove(w, in, jsonobj.Field(o.Content(), "metadata", "finalizers") == nil)
-	// The sample's own references are changed and restored by the actions of package history.
+	// The sample's own references are changed and restored by the actions of package action.
 	if in.NamedBy != "" || !slices.ContainsFunc(s.References, func(other map[string]any) bool { return jsonobj.SameObject(other, in.Manifest) }) {
 		c.varyFields(w, in, o)
 		if isRemovable(o) {

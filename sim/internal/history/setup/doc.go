@@ -1,6 +1,6 @@
-// Package prepare gets an operator running from nothing but its repository.
+// Package setup gets an operator running from nothing but its repository.
 //
-// The Subject starts with what package discover has found. Suppose that the repository has a sample of the kind
+// The OperatorUnderTest starts with what package discover has found. Suppose that the repository has a sample of the kind
 // Backup, which refers to a Secret, and that the operator exits unless it gets --bucket. The Chooser runs the creation
 // of the sample, and gives the run a guess.Score: admitted, no failed check, ready, statements reached. It then searches:
 //
@@ -22,8 +22,18 @@
 // them to GuessesFile, from which later commands start. Permissions decides whether all these runs enforce the
 // installation's roles.
 //
-// All that is one task of the loop. The Loader turns each candidate into a loop.World, through the files that Scratch
-// keeps in a temporary folder.
+// All that is one task of the loop. The Loader turns each candidate into a loop.World, through the files in the
+// RunFolder. A Loaded then runs the cases of the loop on the built operator. In a sharded search, the Memory shares the
+// results.
+//
+// # Subfolders
+//
+//   - diagnose reads a run: how far the operator got, what it read, and what it lacked.
+//   - guess searches among the candidates for what is lacking.
+//   - supply proposes objects for the reads that got nothing, and other states for the rest.
+//   - replies proposes what an application would answer.
+//   - ask turns a blocked sample into a question.
+//   - doubt decides whether a failure may be due to a guess, or to what the simulation lacks.
 //
 // # What is guessed
 //

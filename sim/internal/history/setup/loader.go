@@ -35,7 +35,7 @@ type Loader struct {
 }
 
 // A SampleWorld is a generated scenario. Each run has the inputs that the subject has when the run is due, such as a CRD that
-// another run has lacked meanwhile. World implements loop.World.
+// another run has lacked meanwhile. It implements loop.World.
 type SampleWorld struct {
 	loader   *Loader
 	Scenario *history.Scenario

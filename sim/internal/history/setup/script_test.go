@@ -150,7 +150,7 @@ type preparation struct {
 	out    *strings.Builder
 }
 
-// prepareGears chooses the samples of a repository with a scripted operator. storing is Subject.Storing.
+// prepareGears chooses the samples of a repository with a scripted operator. storing is OperatorUnderTest.Storing.
 func prepareGears(t *testing.T, dir string, jobs int, storing bool, script func(*scene) verdict) preparation {
 	t.Helper()
 	p := preparation{out: &strings.Builder{}}

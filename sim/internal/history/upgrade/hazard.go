@@ -48,7 +48,7 @@ type Hazard struct {
 // ID identifies the hazard whatever the objects are called, and whichever releases show it.
 func (h *Hazard) ID() string { return ids.OfHazard(string(h.Type), h.Object.Kind, h.Field, h.Rollback) }
 
-// A UpgradeTrial is the run of an upgrade, with the runs to compare it with.
+// An UpgradeTrial is the run of an upgrade, with the runs to compare it with.
 type UpgradeTrial struct {
 	Result *run.Result
 	// From is the time at which the last release starts to take over.

@@ -21,7 +21,7 @@ type Succession struct {
 	Waivers []oracle.Waiver
 }
 
-// A UpgradeTest compares an upgrade with a control, in which the old operator takes over from itself. A hazard that shows in the
+// An UpgradeTest compares an upgrade with a control, in which the old operator takes over from itself. A hazard that shows in the
 // control too comes from the restart, and not from the new code.
 type UpgradeTest struct {
 	Change, Control Succession

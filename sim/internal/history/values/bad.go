@@ -15,7 +15,7 @@ const MissingImage = "registry.invalid/missing:1"
 var missingReasons = map[string]delta.Flaw{"Secret": delta.NoSuchSecret, "ConfigMap": delta.NoSuchConfig, "StorageClass": delta.NoSuchStorage}
 
 // bad returns the values of a site that the API server accepts but that cannot work, such as an image that does
-// not exist. It returns at most one value for each Reason.
+// not exist. It returns at most one value for each delta.Flaw.
 func (g *generator) bad(s *site) (all []delta.Bad) {
 	add := func(reason delta.Flaw, value any, missing string) {
 		if slices.ContainsFunc(all, func(b delta.Bad) bool { return b.Reason == reason || reflect.DeepEqual(b.Value, value) }) {

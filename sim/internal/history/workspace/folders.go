@@ -32,7 +32,7 @@ const (
 )
 
 // Folders are the places where scenarios and findings outlast the command. Only finished files are copied there from
-// the Scratch, so an interrupted command never degrades them.
+// the setup.RunFolder, so an interrupted command never degrades them.
 type Folders struct {
 	Log         *render.Log
 	Subject     *setup.OperatorUnderTest

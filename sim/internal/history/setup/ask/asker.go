@@ -5,7 +5,7 @@
 // nothing, so the question is about that file: where the operator reads it, how the image gets it, and which entry of
 // vmreplay.yaml supplies it. If no read is to blame, the question asks for arguments or for another sample.
 //
-// Usage is the other direction: it names the user's answers that no run has used.
+// AnswerUsage is the other direction: it names the user's answers that no run has used.
 package ask
 
 import (

@@ -28,7 +28,7 @@ type AnswerUsage struct {
 	lacked []string
 }
 
-// maxLacked bounds Usage.lacked.
+// maxLacked bounds AnswerUsage.lacked.
 const maxLacked = 1000
 
 // Observe takes note of a run, which may be nil.

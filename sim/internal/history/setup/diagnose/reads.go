@@ -1,9 +1,3 @@
-// Package reads lists everything that an operator read in one run, as values of one type.
-//
-// A run holds its reads in several places: requests and calls are steps of the trace, the process reports its variables,
-// files, programs and cached objects, and the source declares the flags. Of puts them together. Preparation supplies
-// what a read lacked, a question names the read that blocks a sample, and package coverage tells how much code lies
-// behind a read.
 package diagnose
 
 import (

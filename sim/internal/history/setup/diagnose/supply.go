@@ -13,7 +13,7 @@ import (
 // A Motive says why Supply made an Addition.
 type Motive int
 
-// The reasons for an Addition.
+// The motives for an Addition.
 const (
 	// WatchedNamespace means that the sample was moved to a namespace that the operator watches.
 	WatchedNamespace Motive = iota + 1
@@ -54,7 +54,7 @@ func (a Addition) String() string {
 }
 
 // Supply changes the operator and the sample so that the next run has what this run lacked, and returns
-// the changes; see Reason. previous is the older spec that the run started with, or nil.
+// the changes; see Motive. previous is the older spec that the run started with, or nil.
 func Supply(o *discover.Operator, s *discover.Sample, previous *discover.PreviousSpec, run *engine.Trace) (added []Addition) {
 	if run == nil {
 		return nil

@@ -34,7 +34,7 @@ type ProbedSetup[S, A any] struct {
 
 // A Lack is something that a run lacked, such as a Secret or one of its keys.
 type Lack[S, A any] struct {
-	// Key identifies the need in different runs.
+	// Key identifies the lack in different runs.
 	Key string
 	// Speculative reports that the run shows no sign of the need. No chain of guesses continues with it.
 	Speculative bool

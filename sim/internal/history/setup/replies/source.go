@@ -14,7 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
 )
 
-// A Proposer is an operator's repository. It parses files when it needs them.
+// A Proposer derives replies from an operator's repository. It parses files when it needs them.
 type Proposer struct {
 	dir    string // absolute
 	locate func(importPath string) string

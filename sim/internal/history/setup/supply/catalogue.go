@@ -29,7 +29,7 @@ type Catalogue struct {
 	certificate string
 }
 
-// Vicinity are the objects around one sample. The type implements generate.Surroundings.
+// A Vicinity holds the objects around one sample. The type implements generate.Surroundings.
 type Vicinity struct {
 	*Catalogue
 	sample *discover.Sample

@@ -1,5 +1,5 @@
-// Package inputs finds the objects that an operator reads in a run, and proposes objects for the reads that got nothing
-// and other states for the rest. It runs nothing: preparation, package histories and diff's approach try the proposals.
+// Package supply finds the objects that an operator reads in a run, and proposes objects for the reads that got nothing
+// and other states for the rest. It runs nothing: preparation, package generate and diff's approach try the proposals.
 //
 // Suppose that an operator lists the Deployments with the label tier=batch, and creates a Task of another project.
 //

@@ -14,7 +14,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
-// A Conclusion concludes the search of a pipeline.
+// A Conclusion gathers the findings of a pipeline's search, and says how far the user can trust their absence.
+//
+// A search without findings is no pass if, for example, no sample ever became ready. The summary then says "no verdict",
+// names what blocked the operator, and lists the inputs that were guessed.
 type Conclusion struct {
 	*campaign.Stages
 	options   *Options
@@ -24,7 +27,7 @@ type Conclusion struct {
 	loop      *loop.Loop
 }
 
-// Conclude returns the summary of a pipeline.
+// Conclude returns the conclusion of a pipeline.
 func Conclude(p *Pipeline) *Conclusion {
 	return &Conclusion{Stages: p.Stages, options: p.Options, histories: p.Histories, health: &p.FaultFree.Health, searcher: p.Searcher, loop: p.Loop}
 }

@@ -1,8 +1,3 @@
-// Package runner runs the cases of the loop on a built operator.
-//
-// A Loaded holds all that a run depends on: the scenario with its sample and guesses, the CRDs, the installation and the
-// programs. It is immutable, so workers can run it while preparation goes on to the next guess. In a sharded search, the
-// Memory shares the results.
 package setup
 
 import (
@@ -21,7 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
 )
 
-// A CaseSettings holds the settings that all runs of a command share.
+// CaseSettings holds the settings that all runs of a command share.
 type CaseSettings struct {
 	// T is needed only to create synctest bubbles.
 	T *testing.T
@@ -40,6 +35,9 @@ type CaseSettings struct {
 
 // A Loaded is a scenario whose file has been read and whose programs are built. It implements loop.World. The programs
 // belong to the shared tree of the selection that it was loaded with.
+//
+// A Loaded holds all that a run depends on: the scenario with its sample and guesses, the CRDs, the installation and the
+// programs. It is immutable, so workers can run it while preparation goes on to the next guess.
 type Loaded struct {
 	Story *run.Story
 	// References caches the reference runs of the oracles. It may be nil.

@@ -35,7 +35,7 @@ type triedNeed struct {
 	key    string
 }
 
-// NewLedger returns the ledger of one of an operator's kinds.
+// NewLedger returns the initial Spending of one of an operator's kinds.
 func NewLedger(kinds int) *Spending {
 	return &Spending{Left: max(minKindBudget, totalBudget/max(kinds, 1)), tried: map[triedNeed]bool{}}
 }

@@ -1,0 +1,9 @@
+// Package generate searches for histories that break an operator without any fault. The tasks of a Campaign plan the
+// histories, evaluate the oracles' results, shrink and report what fails, and name the passing histories
+// that deserve a search for faults.
+//
+// A Tracer finds out what each field of a kind does. A FieldMap holds the result, which "vmreplay fields" prints.
+//
+// docs/reference/oracles.md describes the method under "Histories". Its section "Inputs" says what must hold when an
+// object that the operator reads is varied and restored, and worlds.go has the search for such states.
+package generate
