@@ -142,7 +142,7 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 		fmt.Fprintf(a.screen.Out, "nothing to compare: the working tree is %s. vmreplay diff HEAD~1 shows what its last commit does\n", onOneLine(change.Base.String()))
 		if run = change.RunScenarios; len(o.scenarios) == 0 {
 			empty := &explore.SessionResult{Reports: []*search.Report{}, Summary: search.Summarize(nil)}
-			return o.writer(write, behaviour.NewComparison(change.Base.Commit), effect.NewSheet(&coverage.ChangedCode{}).Report())(a.out, empty)
+			return o.writer(write, behaviour.NewChanges(change.Base.Commit), effect.NewSheet(&coverage.ChangedCode{}).Report())(a.out, empty)
 		}
 	}
 	accepted, err := finding.Accepted(ctx, o.accept, change.Repository, change.Base, func(text string) { o.OnNotice(render.Notice{Topic: render.Warning, Text: text}) })

@@ -20,7 +20,7 @@ taking it back restores the earlier state. Arguments after "--" are passed to th
 See docs/reference/output.md#the-map-of-fields.`
 
 var fieldFormats = formats[*generate.FieldMap]{
-	"table": generate.WriteTable, "markdown": generate.WriteMarkdown, "html": generate.WriteHTML,
+	"table": generate.WriteFieldTable, "markdown": generate.WriteFieldMarkdown, "html": generate.WriteFieldHTML,
 	"json": func(w io.Writer, m *generate.FieldMap) error { return report.WriteJSON(w, m) },
 }
 

@@ -143,7 +143,7 @@ func (b *bundler) addOwnPrograms(p *pipeline.Pipeline) error {
 // addRelease adds the release from which a search tests the upgrade. done removes its copy.
 func (b *bundler) addRelease() (done func(), _ error) {
 	done = func() {}
-	repository, rev, err := pipeline.Source(b.head)
+	repository, rev, err := pipeline.FindRelease(b.head)
 	if repository == nil {
 		return done, err
 	}

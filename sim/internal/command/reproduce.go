@@ -32,7 +32,7 @@ func Reproduce(ctx context.Context, o *pipeline.Options, request *directed.LogQu
 		return nil, err
 	}
 	defer p.Close()
-	guided := pipeline.NewGuided(p, guide)
+	guided := pipeline.NewGuidedStrategy(p, guide)
 	cut, err := p.Do(p.Clock.CreationEnd(p.Clock.Limit), guided.Prepare)
 	if !cut && err == nil {
 		_, err = p.Do(p.Clock.Limit, guided.Search)

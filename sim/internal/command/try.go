@@ -35,7 +35,7 @@ func Merge(ctx context.Context, o *pipeline.Options, shards *shard.ShardJournals
 	if err := errors.Join(p.Stubs.CheckFile(), useShards(p, shards)); err != nil {
 		return nil, err
 	}
-	repository, release, err := pipeline.Source(p)
+	repository, release, err := pipeline.FindRelease(p)
 	if err != nil {
 		return nil, err
 	}

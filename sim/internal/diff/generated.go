@@ -33,7 +33,7 @@ func (c *Operators) compareNamed(t *loop.T, creations, others []*history.Scenari
 		series, err := p.FaultFree.Run(t, sc, campaign.Conditions{Seeds: 1})
 		if t.Check(errors.Join(err, c.mirrorInputs())) && series.Last != nil {
 			p.Coverage.AddBlocks(series.Last.Blocks)
-			leads[sc] = &lead{scenario: sc, fails: series.Traces == nil, interest: c.tracker.follow(t, c.History(sc, nil), behaviour.Of(series.Last))}
+			leads[sc] = &lead{scenario: sc, fails: series.Traces == nil, interest: c.tracker.follow(t, c.History(sc, nil), behaviour.ObservationOf(series.Last))}
 		}
 	}
 	inTurn(t, creations, never, visit)
@@ -111,7 +111,7 @@ func (c *Operators) compareHistories(t *loop.T, created campaign.Created) {
 			p.Histories.Campaign.End()
 		}
 		t.Spawn(comparing, func(t *loop.T) {
-			found := c.tracker.follow(t, c.History(sc, nil), behaviour.Of(r))
+			found := c.tracker.follow(t, c.History(sc, nil), behaviour.ObservationOf(r))
 			if sc.Checks.Oracles && sc.History.Oracle == "" && !sc.History.OnlyCreates() && r.Status == run.Judged && !r.Red() {
 				c.addHistory(sc, found).passesOracles = true
 			}

@@ -58,7 +58,7 @@ func (c *Operators) runOfPack(t *loop.T, sc *operator.ProfileScenario) (_ *behav
 	r := t.One(loop.Case{World: loaded, Seed: p.Runner.Seed})
 	p.Log.Notifyf(render.Ran, "%s: %d steps", sc.Name, len(r.Trace.Steps))
 	p.Coverage.AddBlocks(r.Blocks)
-	return behaviour.Of(r.Result), r.Red()
+	return behaviour.ObservationOf(r.Result), r.Red()
 }
 
 // surveyPack runs as few of a pack's scenarios as the answer needs, and sets the interest of their leads. Most of them are variations

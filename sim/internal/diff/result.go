@@ -26,7 +26,7 @@ const (
 // Unsearched returns the result of a command that has generated no history.
 func Unsearched(sheet *effect.Sheet, base revision.Revision) *DiffResult {
 	empty := &explore.SessionResult{Reports: []*finding.Report{}, Summary: &render.Summary{Nothing: "nothing was searched"}}
-	return &DiffResult{SessionResult: empty, Changes: behaviour.NewComparison(base.Commit), Sheet: sheet}
+	return &DiffResult{SessionResult: empty, Changes: behaviour.NewChanges(base.Commit), Sheet: sheet}
 }
 
 // AddGap records why the operator could not be searched. There is a verdict only if scenarios and specs have compared every changed
@@ -58,7 +58,7 @@ func (c *Operators) result(takeovers int, fixed []*finding.Finding) *DiffResult 
 	if !sum.Covered().Exercised() {
 		c.Sheet.Unblock = p.Asker.Step()
 	}
-	r := &DiffResult{SessionResult: sum.Result(), Changes: behaviour.NewComparison(c.base.Copy.Revision.Commit), Sheet: c.Sheet}
+	r := &DiffResult{SessionResult: sum.Result(), Changes: behaviour.NewChanges(c.base.Copy.Revision.Commit), Sheet: c.Sheet}
 	for _, about := range r.Reports { // a default limit is the planned end of a search
 		about.Interrupted = about.Interrupted && (len(c.tracker.cut) == 0 || p.Clock.Expired || p.Scope.Interrupted())
 	}

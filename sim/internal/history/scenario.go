@@ -124,7 +124,7 @@ func ForSample(o *discover.Operator, sample *discover.Sample) (all Scenarios) {
 
 // usualEdits returns the edits of the sample that get a named scenario. A kind without a CRD has none.
 func (s *Scenario) usualEdits() []delta.FieldChange {
-	kind, err := values.NewKind(s.crd.Object, s.Sample.GroupVersionKind().Version)
+	kind, err := values.NewKindSchema(s.crd.Object, s.Sample.GroupVersionKind().Version)
 	if err != nil {
 		return nil
 	}

@@ -35,7 +35,7 @@ func (s *Scenario) Script() *action.Script { return s.History.Script(s.target())
 // Subject returns the scenario's sample with its fields, for which it takes values from corpus.
 func (s *Scenario) Subject(corpus *values.Corpus) *action.Subject {
 	subject := &action.Subject{Target: *s.target(), Movable: true}
-	kind, err := values.NewKind(s.crd.Object, s.Sample.GroupVersionKind().Version)
+	kind, err := values.NewKindSchema(s.crd.Object, s.Sample.GroupVersionKind().Version)
 	if err != nil || s.Sample.Builtin {
 		kind = values.KindOf(subject.Manifest)
 	}

@@ -38,7 +38,7 @@ func (c scenarioCase) Run(t *loop.T, of coverage.Side, attempt uint64) *behaviou
 	}
 	o := one.Options(s.session.Seed + attempt)
 	o.Latency, o.Exchanges = behaviour.LatencyOf(attempt), true
-	return behaviour.Of(sim.Run(s.session.T, sc, one.Variant, o))
+	return behaviour.ObservationOf(sim.Run(s.session.T, sc, one.Variant, o))
 }
 
 // RecordBodies implements effect.RecordingCase. Run always records them.
@@ -47,7 +47,7 @@ func (scenarioCase) RecordBodies() {}
 // addToSheet compares the runs of a scenario. before is nil if the base rejects the scenario.
 func (c *comparison) addToSheet(t *loop.T, i int, before, after *run.Result) {
 	c.sheet.AddRun(coverage.Head, after.Blocks)
-	if base, head := behaviour.Of(before), behaviour.Of(after); base != nil && head != nil {
+	if base, head := behaviour.ObservationOf(before), behaviour.ObservationOf(after); base != nil && head != nil {
 		c.sheet.Compare(t, scenarioCase{c.pair, i}, base, head)
 	}
 	code, sc := c.sheet.Code, c.head.cases[i].Scenario

@@ -81,7 +81,7 @@ func (s scheduled) run(t *loop.T, w loop.World, attempt uint64) *behaviour.Obser
 	if attempt > 0 {
 		c.Schedule = forAnySeed(s.schedule)
 	}
-	run := behaviour.Of(t.One(c).Result)
+	run := behaviour.ObservationOf(t.One(c).Result)
 	if run == nil {
 		return nil
 	}

@@ -14,8 +14,8 @@ type Changes struct {
 	Differences []ShownDifference `json:"differences"`
 }
 
-// NewComparison returns the Changes of a comparison without results.
-func NewComparison(base string) Changes {
+// NewChanges returns the Changes of a comparison without results.
+func NewChanges(base string) Changes {
 	return Changes{Base: base, Fixed: []FixedFailure{}, Differences: []ShownDifference{}}
 }
 

@@ -48,8 +48,8 @@ type Passing struct {
 	check string
 }
 
-// Of returns the observation of a result, or nil if there is no result or it has no verdict.
-func Of(r *run.Result) *Observation {
+// ObservationOf returns the observation of a result, or nil if there is no result or it has no verdict.
+func ObservationOf(r *run.Result) *Observation {
 	if r == nil || r.Status != run.Judged || len(r.Trace.Steps) == 0 {
 		return nil
 	}

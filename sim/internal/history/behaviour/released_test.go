@@ -27,7 +27,7 @@ func TestComparisonKeepsItsReleasedJSON(t *testing.T) {
 	delete(released, "reports") // these have the format of try
 
 	configMap := func(name string) engine.Ref { return engine.Ref{Kind: "ConfigMap", Namespace: "default", Name: name} }
-	comparison := behaviour.NewComparison("465c0b069151d88b926ac39cb8c2feef4c93cbc9")
+	comparison := behaviour.NewChanges("465c0b069151d88b926ac39cb8c2feef4c93cbc9")
 	comparison.Differences = behaviour.Delta{
 		{Aspect: behaviour.Objects, Difference: oracle.Difference{Object: configMap("example-0"), Change: oracle.Missing}},
 		{Aspect: behaviour.Objects, Difference: oracle.Difference{Object: configMap("example-j6q29"), Change: oracle.Extra}},

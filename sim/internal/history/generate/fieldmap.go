@@ -21,7 +21,7 @@ type FieldRow struct {
 	Effect FieldEffect `json:"effect"`
 	// With are the other fields that had to change, because they enable this one or the schema requires them.
 	With []Sibling `json:"with,omitempty"`
-	// Places are what the value changes, if the effect is Objects.
+	// Places are what the value changes, if the effect is AffectsObjects.
 	Places []Landing `json:"places,omitempty"`
 	// Edit says what becomes of an edit of an existing object. It is "" if the field has no known effect.
 	Edit EditEffect `json:"edit,omitempty"`
@@ -29,7 +29,7 @@ type FieldRow struct {
 	// the edit is taken back, and is nil if the API server rejects that.
 	RestartsPods *bool `json:"restartsPods,omitempty"`
 	Undone       *bool `json:"undone,omitempty"`
-	// Note says why the effect is Unknown or None.
+	// Note says why the effect is UnknownEffect or NoEffect.
 	Note string `json:"note,omitempty"`
 }
 
@@ -53,12 +53,12 @@ type FieldEffect string
 
 // The effects.
 const (
-	Objects  FieldEffect = "objects"  // children, or the status
-	Calls    FieldEffect = "calls"    // the calls to other systems
-	Deletion FieldEffect = "deletion" // what happens when the object is deleted
-	Timing   FieldEffect = "timing"   // the operator's timers
-	None     FieldEffect = "none"
-	Unknown  FieldEffect = "unknown"
+	AffectsObjects  FieldEffect = "objects"  // children, or the status
+	AffectsCalls    FieldEffect = "calls"    // the calls to other systems
+	AffectsDeletion FieldEffect = "deletion" // what happens when the object is deleted
+	AffectsTiming   FieldEffect = "timing"   // the operator's timers
+	NoEffect        FieldEffect = "none"
+	UnknownEffect   FieldEffect = "unknown"
 )
 
 // An EditEffect is what becomes of an edit.
@@ -66,7 +66,7 @@ type EditEffect string
 
 // What can become of an edit.
 const (
-	Applied       EditEffect = "applied"
-	NotApplied    EditEffect = "not-applied" // only a new object shows the effect
-	RejectedValue EditEffect = "rejected"
+	EditApplied    EditEffect = "applied"
+	EditNotApplied EditEffect = "not-applied" // only a new object shows the effect
+	EditRejected   EditEffect = "rejected"
 )

@@ -15,11 +15,11 @@ import (
 // maxListedPlaces is how many places a row names, and maxLine how much of a line it quotes.
 const maxListedPlaces, maxLine = 3, 48
 
-var header = []string{"Field", "Edit", "Restarts pods", "Undone", "Where the value goes"}
+var fieldColumns = []string{"Field", "Edit", "Restarts pods", "Undone", "Where the value goes"}
 
 // effectTexts describe the effects that have no places.
 var effectTexts = map[FieldEffect]string{
-	Calls: "calls to other systems", Deletion: "behaviour at deletion", Timing: "the operator's timers", None: "nowhere", Unknown: "unknown",
+	AffectsCalls: "calls to other systems", AffectsDeletion: "behaviour at deletion", AffectsTiming: "the operator's timers", NoEffect: "nowhere", UnknownEffect: "unknown",
 }
 
 // Row returns the cells of the field in a table.
@@ -69,13 +69,13 @@ func yesOrNo(answer *bool) string {
 	return "no"
 }
 
-// WriteTable writes the map for a terminal.
-func WriteTable(w io.Writer, m *FieldMap) error {
+// WriteFieldTable writes the map for a terminal.
+func WriteFieldTable(w io.Writer, m *FieldMap) error {
 	var text strings.Builder
 	for _, k := range m.Kinds {
 		fmt.Fprintf(&text, "\n%s\n", report.Printable(k.Name))
 		table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-		fmt.Fprintln(table, strings.ToUpper(strings.Join(header, "\t")))
+		fmt.Fprintln(table, strings.ToUpper(strings.Join(fieldColumns, "\t")))
 		for i := range k.Fields {
 			fmt.Fprintln(table, strings.Join(k.Fields[i].Row(), "\t"))
 		}
@@ -88,11 +88,11 @@ func WriteTable(w io.Writer, m *FieldMap) error {
 	return err
 }
 
-// WriteMarkdown writes the map as one table for each kind.
-func WriteMarkdown(w io.Writer, m *FieldMap) error {
+// WriteFieldMarkdown writes the map as one table for each kind.
+func WriteFieldMarkdown(w io.Writer, m *FieldMap) error {
 	var text strings.Builder
 	for _, k := range m.Kinds {
-		fmt.Fprintf(&text, "## %s\n\n| %s |\n%s|\n", report.MarkdownText(k.Name), strings.Join(header, " | "), strings.Repeat("|---", len(header)))
+		fmt.Fprintf(&text, "## %s\n\n| %s |\n%s|\n", report.MarkdownText(k.Name), strings.Join(fieldColumns, " | "), strings.Repeat("|---", len(fieldColumns)))
 		for i := range k.Fields {
 			for _, cell := range k.Fields[i].Row() {
 				text.WriteString("| " + report.MarkdownText(cell) + " ")
@@ -128,7 +128,7 @@ td:first-child { font-family: ui-monospace, monospace }
 {{end}}{{end}}</html>
 `))
 
-// WriteHTML writes the map as a page that needs no other file.
-func WriteHTML(w io.Writer, m *FieldMap) error {
-	return page.Execute(w, map[string]any{"Map": m, "Header": header})
+// WriteFieldHTML writes the map as a page that needs no other file.
+func WriteFieldHTML(w io.Writer, m *FieldMap) error {
+	return page.Execute(w, map[string]any{"Map": m, "Header": fieldColumns})
 }

@@ -48,7 +48,7 @@ func Trace(s *SampleSearch) *Tracer {
 	t := &Tracer{subject: s}
 	var fields []traced
 	for i, f := range s.LeafFields() {
-		t.entries = append(t.entries, FieldRow{Path: f.Path.String(), Effect: Unknown, Note: untraced})
+		t.entries = append(t.entries, FieldRow{Path: f.Path.String(), Effect: UnknownEffect, Note: untraced})
 		fields = append(fields, traced{f, i})
 	}
 	t.waiting = len(fields)
@@ -60,7 +60,7 @@ func Trace(s *SampleSearch) *Tracer {
 		})
 	}
 	for _, f := range s.Skipped {
-		t.entries = append(t.entries, FieldRow{Path: cmp.Or(f.Path.String(), "spec"), Effect: Unknown, Note: string(f.Reason)})
+		t.entries = append(t.entries, FieldRow{Path: cmp.Or(f.Path.String(), "spec"), Effect: UnknownEffect, Note: string(f.Reason)})
 	}
 	return t
 }
@@ -129,12 +129,12 @@ func (t *Tracer) noteEdit(f traced, before, after, undone window) {
 	case after.broke || after.tooLarge || after.troubled && len(places) == 0:
 		entry.Note = string(Invalid)
 	case !after.applied:
-		entry.Edit = RejectedValue
+		entry.Edit = EditRejected
 		t.compareLater(f)
 	case len(places) == 0:
 		t.compareLater(f)
 	default:
-		entry.Effect, entry.Edit, entry.Places, entry.Note = Objects, Applied, places, ""
+		entry.Effect, entry.Edit, entry.Places, entry.Note = AffectsObjects, EditApplied, places, ""
 		entry.RestartsPods = new(replacesPods(before.state, after.state))
 		if undone.applied {
 			entry.Undone = new(len(placesBetween(before.state, undone.state)) == 0)
@@ -227,17 +227,17 @@ func (t *Tracer) compareLives(f traced, without, with *run.Result) {
 	}
 	switch parting := oracle.PartingOf(without.Trace, with.Trace, refIn(with.Trace), varied...); {
 	case len(entry.Places) > 0:
-		entry.Effect, entry.Edit = Objects, cmp.Or(entry.Edit, NotApplied)
+		entry.Effect, entry.Edit = AffectsObjects, cmp.Or(entry.Edit, EditNotApplied)
 	case parting == nil:
 		entry.Effect, entry.Note = s.whyIdle(f.FieldChanges)
 	case parting.Step == nil:
-		entry.Effect = Timing
+		entry.Effect = AffectsTiming
 	case parting.Step.At >= s.Settled:
-		entry.Effect = Deletion
+		entry.Effect = AffectsDeletion
 	case parting.Step.Point.Verb == engine.VerbCall:
-		entry.Effect = Calls
+		entry.Effect = AffectsCalls
 	case parting.Early:
-		entry.Effect = Timing
+		entry.Effect = AffectsTiming
 	default:
 		p := parting.Step.Point
 		entry.Note = "no compared field changes, but the runs part at " + strings.Join([]string{p.Verb, bareKind(p.Kind), p.Object}, " ")
@@ -248,15 +248,15 @@ func (t *Tracer) compareLives(f traced, without, with *run.Result) {
 func (s *SampleSearch) whyIdle(f *delta.FieldChanges) (FieldEffect, string) {
 	switch use := s.useOf(f.Path); {
 	case s.IsIdleByDesign(f):
-		return None, "its description says so"
+		return NoEffect, "its description says so"
 	case use.Unread:
-		return None, "no code reads it"
+		return NoEffect, "no code reads it"
 	case use.DisabledBy != "":
-		return None, fmt.Sprintf("the condition %s keeps %s from running", use.DisabledBy, use.Read)
+		return NoEffect, fmt.Sprintf("the condition %s keeps %s from running", use.DisabledBy, use.Read)
 	case use.Read.File != "":
-		return Unknown, fmt.Sprintf("it changed nothing here, but %s reads it", use.Read)
+		return UnknownEffect, fmt.Sprintf("it changed nothing here, but %s reads it", use.Read)
 	}
-	return Unknown, "it changed nothing here"
+	return UnknownEffect, "it changed nothing here"
 }
 
 // refIn returns the name that the subject has in a trace, which may add the group to its kind.

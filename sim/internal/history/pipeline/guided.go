@@ -24,8 +24,8 @@ type GuidedStrategy struct {
 	started bool
 }
 
-// NewGuided returns the strategy for a pipeline that follows guide.
-func NewGuided(p *Pipeline, guide *Guide) *GuidedStrategy {
+// NewGuidedStrategy returns the strategy for a pipeline that follows guide.
+func NewGuidedStrategy(p *Pipeline, guide *Guide) *GuidedStrategy {
 	return &GuidedStrategy{Pipeline: p, guide: guide, ofPack: p.Subject.PackScenarios()}
 }
 

@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 )
 
-// Source returns the revision to upgrade from. If there is none, the repository is nil, and a notice says why.
-func Source(p *Pipeline) (*revision.Repository, revision.Revision, error) {
+// FindRelease returns the revision to upgrade from. If there is none, the repository is nil, and a notice says why.
+func FindRelease(p *Pipeline) (*revision.Repository, revision.Revision, error) {
 	from := p.Options.Upgrade.From
 	if from == NoUpgrade {
 		return nil, revision.Revision{}, nil
@@ -40,7 +40,7 @@ func Source(p *Pipeline) (*revision.Repository, revision.Revision, error) {
 	return repository, rev, nil
 }
 
-// bundledRelease is Source for an operator in a bundle.
+// bundledRelease is FindRelease for an operator in a bundle.
 func bundledRelease(p *Pipeline, b *bundle.Bundle) (*revision.Repository, revision.Revision, error) {
 	r := b.Release
 	if from := p.Options.Upgrade.From; from != "" && (r == nil || from != r.Name) {

@@ -44,7 +44,7 @@ func FindHazards(task *loop.T, p *Pipeline, b *Base, more []*history.Scenario) (
 	defer u.control.trees.Close()
 	schema := upgrade.SchemaHazards(setup.Contents(b.Subject.Operator.CRDs), setup.Contents(p.Subject.Operator.CRDs))
 	for _, sc := range slices.Concat(b.Subject.Creations(), more) {
-		old := behaviour.Of(task.One(b.Loader.Adapted(sc, 1)).Result)
+		old := behaviour.ObservationOf(task.One(b.Loader.Adapted(sc, 1)).Result)
 		if old == nil || task.Stopped() {
 			continue
 		}

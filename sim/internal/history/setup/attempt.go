@@ -117,7 +117,7 @@ func (a *Attempt) output() []string {
 // GuessedObjects returns the guessed objects that the operator read in an attempt.
 func (s *OperatorUnderTest) GuessedObjects(a *Attempt) []discover.RepositoryObject {
 	return slices.DeleteFunc(a.Sample.Guessed(), func(o discover.RepositoryObject) bool {
-		return a.trace == nil || !diagnose.ReadUses(diagnose.Processes(s.Operator), a.Result, o.Ref())
+		return a.trace == nil || !diagnose.UsesObject(diagnose.Processes(s.Operator), a.Result, o.Ref())
 	})
 }
 

@@ -128,7 +128,7 @@ func (gs *Guesses) UsedBy(r *run.Result) (used []Guess) {
 	processes := diagnose.Processes(gs.Subject.Operator)
 	for _, g := range gs.All {
 		if g.Always || g.Used != nil && g.Used(r) ||
-			g.Object != (engine.Ref{}) && diagnose.ReadUses(processes, r, g.Object) ||
+			g.Object != (engine.Ref{}) && diagnose.UsesObject(processes, r, g.Object) ||
 			g.Stub.Kind != 0 && diagnose.Called(processes, r.Trace, g.Stub) {
 			used = append(used, g)
 		}

@@ -22,14 +22,14 @@ func (p *proposer) podInputs(t *trial) (all []need) {
 	if t.trace == nil || t.Ready() {
 		return nil
 	}
-	failure := diagnose.FailureOf(&t.Sample, t.Result)
+	failure := diagnose.ComplaintOf(&t.Sample, t.Result)
 	words := failure.Words()
 	if t.exit() != nil {
 		words = lastWords(t.output())
 	} else if len(failure.Texts) == 0 {
 		return nil
 	}
-	missing := slices.DeleteFunc(diagnose.Missing(diagnose.ReadsOf(p.subject.Operator, t.Result)), func(r diagnose.Read) bool {
+	missing := slices.DeleteFunc(diagnose.MissingReads(diagnose.ReadsOf(p.subject.Operator, t.Result)), func(r diagnose.Read) bool {
 		_, isSet := t.setup.pod.Env[r.Name]
 		return r.Type != diagnose.File && (r.Type != diagnose.Variable || isSet && !r.IsNamedIn(words) || AnswersOf(p.subject).setVariable(r.Name))
 	})

@@ -142,7 +142,7 @@ func (ch *Chooser) ledgerOf(sample *discover.Sample) *guess.Spending {
 		ch.ledgers = map[schema.GroupKind]*guess.Spending{}
 	}
 	if ch.ledgers[kind] == nil {
-		ch.ledgers[kind] = guess.NewLedger(len(ch.Subject.Operator.Samples))
+		ch.ledgers[kind] = guess.NewSpending(len(ch.Subject.Operator.Samples))
 	}
 	return ch.ledgers[kind]
 }

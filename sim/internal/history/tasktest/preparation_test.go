@@ -48,7 +48,7 @@ func missingSecrets(given secrets, run *engine.Trace) (all []guess.Lack[secrets,
 func TestPreparationKeepsTheGuessesThatHelpBeforeAnyOtherTaskGetsARun(t *testing.T) {
 	for _, jobs := range []int{1, 2, 8} {
 		s := &guess.GuessSearch[secrets, *engine.Trace]{
-			Case: probeWith, Measure: measure, Needs: missingSecrets, SideBySide: func(_, _ secrets) bool { return true }, Ledger: guess.NewLedger(1),
+			Case: probeWith, Measure: measure, Needs: missingSecrets, SideBySide: func(_, _ secrets) bool { return true }, Ledger: guess.NewSpending(1),
 		}
 		var best *guess.ProbedSetup[secrets, *engine.Trace]
 		prepared := false

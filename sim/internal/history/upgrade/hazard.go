@@ -69,7 +69,7 @@ type UpgradeTrial struct {
 // replaces itself: what goes wrong in that trial is a bug in the handling of restarts, and not a hazard of
 // the upgrade.
 func (t *UpgradeTrial) Hazards() []Hazard {
-	run := behaviour.Of(t.Result)
+	run := behaviour.ObservationOf(t.Result)
 	if run == nil {
 		return nil
 	}
@@ -87,7 +87,7 @@ func (t *UpgradeTrial) Hazards() []Hazard {
 
 // takesOver reports whether a process belongs to the last release.
 func (t *UpgradeTrial) takesOver(process string) bool {
-	return strings.HasPrefix(process, OldPrefix) == t.Rollback && slices.Contains(behaviour.Of(t.Result).Processes, process)
+	return strings.HasPrefix(process, OldPrefix) == t.Rollback && slices.Contains(behaviour.ObservationOf(t.Result).Processes, process)
 }
 
 // steps returns the steps since the last release started to take over.

@@ -71,14 +71,14 @@ func (s *Succession) run(t *loop.T, takeover Takeover, converged bool) (*Upgrade
 		return nil, err
 	}
 	results := t.Run(append([]loop.Case{{World: w, Seed: s.Seed, Stacks: true}}, s.Fresh(takeover)...)...)
-	if r := results[0]; behaviour.Of(r.Result) == nil {
+	if r := results[0]; behaviour.ObservationOf(r.Result) == nil {
 		return nil, fmt.Errorf("the run has no verdict: %s %s", r.Status, r.Detail)
 	} else if t.Stopped() { // without the fresh runs, every difference would look like a hazard
 		return nil, context.Cause(t.Context())
 	}
 	trial := &UpgradeTrial{Result: results[0].Result, From: takeover.Last(), Converged: converged, Rollback: takeover.Rollback, Waivers: s.Waivers}
 	for _, r := range results[1:] {
-		if fresh := behaviour.Of(r.Result); fresh != nil {
+		if fresh := behaviour.ObservationOf(r.Result); fresh != nil {
 			trial.Fresh = append(trial.Fresh, fresh)
 		}
 	}

@@ -72,7 +72,7 @@ func collect(t *testing.T) (*Corpus, *KindSchema, *discover.Sample) {
 	}
 	for i := range o.Samples {
 		if s := &o.Samples[i]; s.GetKind() == "Widget" {
-			k, err := NewKind(o.CRDOf(s).Object, "v1")
+			k, err := NewKindSchema(o.CRDOf(s).Object, "v1")
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -165,12 +165,12 @@ func TestFieldsAreOrderedAndRepeatable(t *testing.T) {
 	}
 }
 
-func TestNewKindInAnotherVersion(t *testing.T) {
+func TestNewKindSchemaInAnotherVersion(t *testing.T) {
 	definition := delta.Apply(crdOf(object(`{type: object}`)), delta.FieldChange{
 		Path:  delta.PathOf("spec", "versions").Index(1),
 		Value: parse(`{name: v2, served: true, storage: false, schema: {openAPIV3Schema: {type: object, properties: {spec: {type: integer}}}}}`),
 	})
-	k, err := NewKind(definition, "v2")
+	k, err := NewKindSchema(definition, "v2")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -178,7 +178,7 @@ func TestNewKindInAnotherVersion(t *testing.T) {
 	if k.Valid(delta.Apply(widget("1"), v2), nil) != nil || k.Valid(delta.Apply(widget("x"), v2), nil) == nil {
 		t.Error("the schema of v2 is not used")
 	}
-	if _, err := NewKind(definition, "v3"); err == nil {
+	if _, err := NewKindSchema(definition, "v3"); err == nil {
 		t.Error("an unknown version is accepted")
 	}
 }

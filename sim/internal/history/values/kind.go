@@ -22,8 +22,8 @@ type KindSchema struct {
 	namespaced bool
 }
 
-// NewKind returns the kind that a CRD defines, in the given version, such as "v1".
-func NewKind(definition map[string]any, version string) (*KindSchema, error) {
+// NewKindSchema returns the kind that a CRD defines, in the given version, such as "v1".
+func NewKindSchema(definition map[string]any, version string) (*KindSchema, error) {
 	spec := asMap(definition["spec"])
 	name, versions := asMap(definition["metadata"])["name"], asList(spec["versions"])
 	i := slices.IndexFunc(versions, func(v any) bool { return asMap(v)["name"] == version })

@@ -12,7 +12,7 @@ import (
 )
 
 func TestSchemaWithoutProperties(t *testing.T) {
-	open, err := NewKind(crdOf(object(`{type: object, x-kubernetes-preserve-unknown-fields: true}`)), "v1")
+	open, err := NewKindSchema(crdOf(object(`{type: object, x-kubernetes-preserve-unknown-fields: true}`)), "v1")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -22,7 +22,7 @@ func crdOf(root map[string]any) map[string]any {
 // widgetKind returns a kind whose spec has the given schema.
 func widgetKind(t *testing.T, spec map[string]any) *KindSchema {
 	t.Helper()
-	k, err := NewKind(crdOf(map[string]any{"type": "object", "properties": map[string]any{"spec": spec}}), "v1")
+	k, err := NewKindSchema(crdOf(map[string]any{"type": "object", "properties": map[string]any{"spec": spec}}), "v1")
 	if err != nil {
 		t.Fatal(err)
 	}

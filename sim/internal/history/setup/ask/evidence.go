@@ -58,7 +58,7 @@ func (s *suspect) cannotExist() bool {
 }
 
 func (k *Asker) examine(sample *discover.Sample, stage guess.Stage, run *run.Result) *evidence {
-	e := &evidence{subject: k.Subject, guesses: k.Guesses.All, sample: sample, stage: stage, run: run, failure: diagnose.FailureOf(sample, run)}
+	e := &evidence{subject: k.Subject, guesses: k.Guesses.All, sample: sample, stage: stage, run: run, failure: diagnose.ComplaintOf(sample, run)}
 	e.words, e.initial = e.failure.Words(), k.Subject.Operator.InitialObjects()
 	for _, r := range slices.Backward(diagnose.ReadsOf(k.Subject.Operator, run)) {
 		if s := e.suspectOf(r); s.Missing || s.guess != "" || s.line > 0 || s.object != nil {

@@ -60,7 +60,7 @@ func Inputs(s *setup.OperatorUnderTest) []vacuity.AnswerInput {
 	}
 	for _, a := range s.Answered {
 		all = append(all, vacuity.AnswerInput{Pos: a.Pos, What: "the " + a.Ref().String(), Used: func(r *run.Result) bool {
-			return a.GetKind() == "Namespace" || a.GetKind() == "Node" || a.IsRBAC() || diagnose.ReadUses(processes, r, a.Ref()) // the cluster itself uses these
+			return a.GetKind() == "Namespace" || a.GetKind() == "Node" || a.IsRBAC() || diagnose.UsesObject(processes, r, a.Ref()) // the cluster itself uses these
 		}})
 	}
 	return slices.DeleteFunc(all, func(input vacuity.AnswerInput) bool {

@@ -21,8 +21,8 @@ type Complaint struct {
 // maxLastWords is how many of its last log lines may explain why a process exits.
 const maxLastWords = 3
 
-// FailureOf returns the error with which the operator exits, rejects the sample or last fails to reconcile it.
-func FailureOf(s *discover.Sample, r *run.Result) (f Complaint) {
+// ComplaintOf returns the error with which the operator exits, rejects the sample or last fails to reconcile it.
+func ComplaintOf(s *discover.Sample, r *run.Result) (f Complaint) {
 	var logged []engine.Note
 	if i := slices.IndexFunc(r.Exits, func(e run.Exit) bool { return e.Process == s.Process() }); i >= 0 {
 		f.add(r.Exits[i].Value)

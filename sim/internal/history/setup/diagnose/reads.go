@@ -89,8 +89,8 @@ func ObjectsRead(o *discover.Operator, r *run.Result, since time.Duration) []Rea
 	return slices.DeleteFunc(all, func(r Read) bool { return r.Type != Object })
 }
 
-// Missing returns those of the reads that got nothing.
-func Missing(all []Read) []Read {
+// MissingReads returns those of the reads that got nothing.
+func MissingReads(all []Read) []Read {
 	return slices.DeleteFunc(slices.Clone(all), func(r Read) bool { return !r.Missing })
 }
 

@@ -63,9 +63,9 @@ func eachChange(run *engine.Trace, visit func(process string, c *engine.Change))
 	}
 }
 
-// ReadUses reports whether one of the processes read or wrote an object in a run. Of a program whose cache
+// UsesObject reports whether one of the processes read or wrote an object in a run. Of a program whose cache
 // reads are not recorded, it assumes that it reads whatever it lists.
-func ReadUses(processes []string, r *run.Result, object engine.Ref) bool {
+func UsesObject(processes []string, r *run.Result, object engine.Ref) bool {
 	content := lastContent(r.Trace, object)
 	if content == nil {
 		return false

@@ -33,14 +33,14 @@ func sent(verb, kind, object, outcome string) engine.Step {
 }
 
 // A run depends on an object only if the operator read it, not if its cache merely held it.
-func TestRead(t *testing.T) {
+func TestUsesObject(t *testing.T) {
 	result := &engine.Trace{Steps: []engine.Step{creation(engine.User, "Secret", "name: a, namespace: x, labels: {role: key}"), sent("watch", "Secret", "", "200")}}
 	for want, all := range map[bool][][]lockstep.CacheRead{
 		true:  {nil, {{Kind: "Secret", Namespace: "x", Name: "a", Found: true}}, {{Kind: "Secret", Labels: "role=key", Found: true}}},
 		false: {{{Kind: "Secret", Namespace: "x", Name: "b", Found: true}}, {{Kind: "Secret", Labels: "role=lock", Found: true}}, {{Kind: "Pod", Found: true}}},
 	} {
 		for _, reads := range all {
-			if got := ReadUses([]string{discover.ProgramName}, &run.Result{Trace: result, CacheReads: reads}, engine.Ref{Kind: "Secret", Namespace: "x", Name: "a"}); got != want {
+			if got := UsesObject([]string{discover.ProgramName}, &run.Result{Trace: result, CacheReads: reads}, engine.Ref{Kind: "Secret", Namespace: "x", Name: "a"}); got != want {
 				t.Errorf("%+v: got %v", reads, got)
 			}
 		}

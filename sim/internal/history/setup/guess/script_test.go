@@ -56,7 +56,7 @@ func rejected(why string, needs ...need) verdict {
 
 // searchOf returns the search for a scripted operator. Setups with a guess that begins with "--" run alone.
 func searchOf(script func(setup) verdict) *GuessSearch[setup, verdict] {
-	l := NewLedger(2)
+	l := NewSpending(2)
 	hasFlag := func(s setup) bool {
 		return slices.ContainsFunc(s, func(guess string) bool { return strings.HasPrefix(guess, "--") })
 	}

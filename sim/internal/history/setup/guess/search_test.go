@@ -171,7 +171,7 @@ func TestAFailedBuildEndsTheSearch(t *testing.T) {
 // The budget counts steps, so an operator that polls gets fewer probes than a quiet one.
 func TestLongProbesAreFew(t *testing.T) {
 	const steps = 5000
-	l := NewLedger(3)
+	l := NewSpending(3)
 	for l.Affords(steps, 0) {
 		l.Pay(steps)
 	}

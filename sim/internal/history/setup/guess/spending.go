@@ -35,8 +35,8 @@ type triedNeed struct {
 	key    string
 }
 
-// NewLedger returns the initial Spending of one of an operator's kinds.
-func NewLedger(kinds int) *Spending {
+// NewSpending returns the initial Spending of one of an operator's kinds.
+func NewSpending(kinds int) *Spending {
 	return &Spending{Left: max(minKindBudget, totalBudget/max(kinds, 1)), tried: map[triedNeed]bool{}}
 }
 

@@ -62,7 +62,7 @@ func (c *Catalogue) crdOf(manifest map[string]any) map[string]any {
 // fieldsOf returns the fields of an object, with values that its schema accepts.
 func (c *Catalogue) fieldsOf(manifest map[string]any) []delta.FieldChanges {
 	object := objectOf(manifest)
-	kind, err := values.NewKind(c.crdOf(manifest), object.GroupVersionKind().Version)
+	kind, err := values.NewKindSchema(c.crdOf(manifest), object.GroupVersionKind().Version)
 	if err != nil {
 		kind = values.KindOf(manifest)
 	}

@@ -79,7 +79,7 @@ func (s *Vicinity) resultFields(manifest map[string]any) []delta.FieldChanges {
 			versions = append(versions, map[string]any{"name": name, "schema": map[string]any{"openAPIV3Schema": schema}})
 		}
 	}
-	kind, err := values.NewKind(delta.ApplyShared(crd, delta.FieldChange{Path: delta.PathOf("spec", "versions"), Value: versions}), name)
+	kind, err := values.NewKindSchema(delta.ApplyShared(crd, delta.FieldChange{Path: delta.PathOf("spec", "versions"), Value: versions}), name)
 	if err != nil { // the schema does not describe the status
 		return nil
 	}
