@@ -1,5 +1,3 @@
-// Package bundle wires up "vmreplay bundle", which packs a built operator into one file. Another machine can then search
-// the operator without Go or a checkout.
 package command
 
 import (
@@ -34,8 +32,8 @@ type bundler struct {
 	root string
 }
 
-// Bundle builds the operator, and writes it to a file with all that a search of it reads. It starts no program,
-// so GOOS and GOARCH may name another platform.
+// Bundle builds the operator, and writes it to a file with all that a search of it reads. Another machine can then
+// search the operator without Go or a checkout. Bundle starts no program, so GOOS and GOARCH may name another platform.
 func Bundle(ctx context.Context, o *pipeline.Options, file string) error {
 	if err := wholefile.Check(file); err != nil {
 		return err

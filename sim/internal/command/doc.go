@@ -1,5 +1,15 @@
-// Package command has no code. Each of its subfolders implements one command, after sim/cmd/vmreplay has parsed the flags.
+// Package command implements commands, after sim/cmd/vmreplay has parsed their flags. The name of each file begins with that
+// of its command.
 //
-// For example, package try opens a pipeline, runs the strategy Rounds on it, and returns the summary. Package reproduce
-// does the same with the strategy Guided. Code that two commands need belongs in a lower folder.
+// For example, Try opens a pipeline, creates the samples, searches, tests the upgrade from the last release, runs the
+// project's own files, and summarizes. Package pipeline describes the stages. Reproduce uses the same pipeline with a
+// strategy that a bug report guides. Code that a subfolder needs too belongs in a lower folder.
+//
+// The subfolders are:
+//
+//   - checkout lets the commands that take scenarios work in a repository without a project file.
+//   - confirm replays a finding on a real kube-apiserver.
+//   - debug replays a scenario, or the finding of a suite, under Delve.
+//   - diff compares two revisions of an operator.
+//   - fake writes the first version of a file of fakes.
 package command

@@ -1,5 +1,3 @@
-// Package explain documents the scenario language and vmreplay.yaml, from the same declarations
-// that parse them.
 package command
 
 import (
@@ -79,7 +77,8 @@ func KeywordNames(all []story.Topic) []string {
 }
 
 // Topics returns everything that can be explained: the keywords of the scenario language, then
-// the things that a scenario can refer to.
+// the things that a scenario can refer to. The topics of the language and of vmreplay.yaml come from the declarations that
+// parse them.
 func Topics(m *run.Simulator) []story.Topic {
 	all := story.Topics(m.Catalog())
 	for _, more := range [][]story.Topic{controllers(), fakes(), settings(), kinds(m.Catalog().Kinds), fixtureFiles()} {

@@ -1,4 +1,3 @@
-// Package fields wires up "vmreplay fields", which prints what each field of an operator's kinds does.
 package command
 
 import (
@@ -9,7 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 )
 
-// Fields creates the samples as try does, and traces their fields until all are done, the time is up or ctx ends.
+// Fields finds out what each field of an operator's kinds does. It creates the samples as Try does, and traces their fields
+// until all are done, the time is up or ctx ends.
 func Fields(ctx context.Context, o *pipeline.Options) (*generate.FieldMap, error) {
 	p, err := pipeline.OpenBest(ctx, o, pipeline.Role{Quiet: true})
 	if err != nil {

@@ -1,4 +1,3 @@
-// Package reproduce wires up "vmreplay reproduce": the pipeline of try, with the Guided strategy.
 package command
 
 import (

@@ -1,7 +1,3 @@
-// Package try wires up "vmreplay try", its shards, and "vmreplay merge".
-//
-// Run opens a pipeline, creates the samples, searches, tests the upgrade from the last release, runs the project's own
-// files, and summarizes. Package pipeline describes the stages.
 package command
 
 import (
@@ -22,7 +18,7 @@ func Try(ctx context.Context, o *pipeline.Options) (*explore.SessionResult, erro
 	return Merge(ctx, o, nil)
 }
 
-// Merge is Run with the results that shards have recorded, if there are any. The caller has given o their settings.
+// Merge is Try with the results that shards have recorded, if there are any. The caller has given o their settings.
 func Merge(ctx context.Context, o *pipeline.Options, shards *shard.ShardJournals) (*explore.SessionResult, error) {
 	if err := o.Cover.Check(); err != nil {
 		return nil, err

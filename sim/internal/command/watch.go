@@ -1,5 +1,3 @@
-// Package watch replays scenarios whenever their files change, and serves the report over HTTP on
-// a loopback address.
 package command
 
 import (
@@ -18,7 +16,7 @@ import (
 // pollInterval is how often the files are checked. Polling works on every file system.
 const pollInterval = 300 * time.Millisecond
 
-// A Watcher replays scenarios when they change.
+// A Watcher replays scenarios whenever their files change, and serves the report over HTTP on a loopback address.
 type Watcher struct {
 	Selection scenario.Selection
 	Paths     []string

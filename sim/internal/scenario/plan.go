@@ -1,5 +1,3 @@
-// Package plan decides which runs a command makes. It loads scenarios, selects them by
-// controller, variant and label, and builds the source trees that they need.
 package scenario
 
 import (

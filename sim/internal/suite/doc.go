@@ -3,4 +3,12 @@
 // The test binary is a lockstep program in a child process, where package guest replaces the servers that envtest would
 // start. Each envtest.Environment gets a simulated API server and an engine of its own in this process. The verdict is the
 // suite's own: Run only records what each test did, and what the simulation may have contributed to a failure.
+//
+// The subfolders are:
+//
+//   - guest runs inside the test binary.
+//   - races searches the tests of a suite for schedules that make them fail.
+//   - racefile stores the findings of that search, and shows their runs.
+//   - testlog reads the failed tests from the log of a CI job.
+//   - gotest implements vmreplay test with all of those.
 package suite

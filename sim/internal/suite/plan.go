@@ -51,7 +51,7 @@ type TestRun struct {
 	Waits      wire.Waits
 	// Operations are in the order in which they were raised.
 	Operations []*Operation
-	// Faults lists the faults that were injected. As Plan.Faults, they give the same run as the rules that chose them.
+	// Faults lists the faults that were injected. As FaultPlan.Faults, they give the same run as the rules that chose them.
 	Faults fault.Schedule
 	// Trace is the whole trace of the cluster that the test has used last.
 	Trace *engine.Trace
@@ -72,7 +72,7 @@ type Operation struct {
 	Point engine.Point
 	// Step is the point of the same operation in TestRun.Trace.
 	Step engine.Point
-	// Cluster is the trace of the cluster that has served the operation, if Plan.KeepsTrace is set. A read from a cache has none.
+	// Cluster is the trace of the cluster that has served the operation, if FaultPlan.KeepsTrace is set. A read from a cache has none.
 	Cluster *engine.Trace
 	// Object has no name for a list, and for a create that generates one.
 	Object engine.Ref

@@ -34,7 +34,7 @@ const maxRemarks = 8
 type progress struct {
 	SuiteResult
 	active []*activeTest
-	// awaited holds the tests of Case.Control that have not ended.
+	// awaited holds the tests of Invocation.Control that have not ended.
 	awaited []wire.Test
 	end     *wire.End
 }

@@ -21,11 +21,11 @@ type recorder struct {
 	origins    map[string]*wire.Origin
 	operations int
 	storms     storms
-	// order is Result.Order, and untilEnded counts the tests with the name Plan.Until that have ended.
+	// order is SuiteResult.Order, and untilEnded counts the tests with the name FaultPlan.Until that have ended.
 	order      [][]string
 	untilEnded int
 	isDone     bool
-	// listed is Result.Listed, and setUp holds the blocks that ran outside the tests.
+	// listed is SuiteResult.Listed, and setUp holds the blocks that ran outside the tests.
 	listed []wire.Test
 	setUp  []uint64
 }

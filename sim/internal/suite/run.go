@@ -77,7 +77,7 @@ type SuiteResult struct {
 	// Listed holds the specs that have passed in the run of a FaultPlan. With -ginkgo.dry-run all do, and most never begin.
 	Listed []wire.Test `json:"-"`
 
-	// passed holds the tests of Case.Control that have passed.
+	// passed holds the tests of Invocation.Control that have passed.
 	passed []wire.Test
 }
 

@@ -35,7 +35,7 @@ const (
 // A Slowness says who is slower than on an idle machine.
 type Slowness string
 
-// The values of Timing.
+// The values of Slowness.
 const (
 	Usual          Slowness = ""
 	SlowTest       Slowness = wire.ActorTest
@@ -48,7 +48,7 @@ const slowdown = 10 * time.Millisecond
 // controlLimit is the real time that a control run may take. It keeps the result of a long suite from waiting.
 const controlLimit = 20 * time.Second
 
-// CheckTiming repeats a failed case with the other timings, and fills in Failure.PassesWith. The result stays a failure.
+// CheckTiming repeats a failed case with the other timings, and fills in FailedTest.PassesWith. The result stays a failure.
 // Each control run starts at the first test, because a test may depend on those before it.
 func CheckTiming(ctx context.Context, t *testing.T, c Invocation, r *SuiteResult) {
 	if runnerOf(c.Args) != nil { // the ginkgo command would take the reports of a control run for the real ones

@@ -5,5 +5,5 @@
 // sleeps. Package realtime then makes the same run with an ordinary build of the operator, and judge compares the two
 // results.
 //
-// The files race*.go do the same for the finding of a suite, whose real runs package realrun makes.
+// The files race*.go do the same for the finding of a suite, whose real runs races.RunReal makes.
 package confirm

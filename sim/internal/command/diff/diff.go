@@ -1,5 +1,5 @@
-// Package diff wires up "vmreplay diff". It runs the project's scenarios and specs on two revisions, and then has package compare
-// generate further cases. All of them answer on one effect.Sheet.
+// Package diff wires up "vmreplay diff". It runs the project's scenarios and specs on two revisions, and then has package
+// internal/diff generate further cases. All of them answer on one effect.Sheet.
 package diff
 
 import (

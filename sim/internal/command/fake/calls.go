@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
 )
 
-// A UnansweredCall is a request to an application that nothing answered.
+// An UnansweredCall is a request to an application that nothing answered.
 type UnansweredCall struct {
 	// From is the innermost frame in the operator's code. It is zero if a goroutine of a library made the request, as
 	// gRPC clients do.

@@ -1,4 +1,5 @@
-// Package propose writes the first version of a file of fakes.
+// Package fake implements "vmreplay fake", which writes the first version of the fakes for the functions through which an
+// operator talks to its application.
 //
 // Suppose that a run ends with an unanswered connection to a database, and that its call stack is Reconcile,
 // db.(*Client).Status, db.(*Client).send.

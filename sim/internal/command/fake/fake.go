@@ -1,5 +1,3 @@
-// Package fake wires up "vmreplay fake", which writes fakes for the functions through which an operator talks to its
-// application. Package propose does the work.
 package fake
 
 import (

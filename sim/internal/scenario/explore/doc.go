@@ -6,6 +6,6 @@
 // check. A Strategy may make other searches instead, as that of --vary does. Package campaign uses the same Session for
 // generated scenarios, and receives the findings itself.
 //
-// The subfolders also work on scenario files: replay runs them as they are, and reproduce steers a search towards a bug
-// report.
+// A ScenarioTest is the engine behind package replaytest. It runs a scenario, and searches from it, with controllers that
+// live in the user's test binary.
 package explore

@@ -1,5 +1,3 @@
-// Package flake is "vmreplay reproduce" for the log of a failed test. Choose finds that test in the checkout, and Reproduce builds
-// its suite and searches for a schedule under which it fails in the same way.
 package gotest
 
 import (
@@ -30,7 +28,7 @@ type FlakeOptions struct {
 	Command string
 	// Dir is in the checkout. Package, relative to Dir, and Name, a part of a test's name, may narrow the choice of the failure.
 	Dir, Package, Name string
-	// Save keeps the reproduced finding in the package's testdata, and NeedsRuns sets Result.Runs.
+	// Save keeps the reproduced finding in the package's testdata, and NeedsRuns sets FlakeResult.Runs.
 	Save, NeedsRuns bool
 	// OnSection gets what is known before the search. OnProgress may be called from several goroutines.
 	OnSection  func(render.Section)

@@ -1,5 +1,3 @@
-// Package racefile stores the findings of suites. Each is a small YAML file that is the same on every machine. A search puts
-// it into the user's cache, so that commands accept its ID, and on request into the package's testdata.
 package racefile
 
 import (

@@ -25,7 +25,7 @@ var (
 	framePattern = regexp.MustCompile(`^(.+?):(\d{1,9})(?: (.+))?$`)
 )
 
-// read reads a file, and leaves File.Dir empty.
+// read reads a file, and leaves RaceFile.Dir empty.
 func read(fsys fs.FS, name string) (*RaceFile, error) {
 	f, scope := new(RaceFile), syntax.NewScope(syntax.Catalog{})
 	if r := scope.Open(fsys, name); r != nil && r.IsA(story.APIVersion, kind) {

@@ -11,7 +11,8 @@
 //  5. cause.go names the two operations that race. The line of the read identifies the Race, so other specs that fail
 //     in the same helper join it.
 //
-// All of that are tasks of one loop.Loop. Replay runs the schedule of a saved Race again, and others near it.
+// All of that are tasks of one loop.Loop. Replay runs the schedule of a saved Race again, and others near it. RunReal
+// runs a schedule on real envtest.
 //
 // These rules keep the search from raising false alarms:
 //

@@ -144,7 +144,7 @@ func (s *search) settle(t *loop.T, found *suspect) {
 // maxUnprovoked is how many failures of the reference run are analysed. More suggest that the suite is simply broken.
 const maxUnprovoked = 3
 
-// settleUnprovoked finds out whether a test that fails without faults has a race. Report.Broken has the test in any case.
+// settleUnprovoked finds out whether a test that fails without faults has a race. SuiteReport.Broken has the test in any case.
 func (s *search) settleUnprovoked(t *loop.T, found *suspect) {
 	if a := newAnalysis(t, s, found); a.shrink() {
 		if v := a.judge(); v.excuse == "" && !a.isCutShort {

@@ -35,7 +35,7 @@ type Race struct {
 // A RaceClass says whose race it is. The values are stored in files.
 type RaceClass string
 
-// The values of Class.
+// The values of RaceClass.
 const (
 	ControllerBug RaceClass = "controller"
 	TestRace      RaceClass = "test"

@@ -30,7 +30,7 @@ type Replayed struct {
 // A RaceStatus says whether a saved race is still there.
 type RaceStatus int
 
-// The values of Outcome.
+// The values of RaceStatus.
 const (
 	// Inconclusive means that a run got stuck or was interrupted, or that the suite's set-up has failed.
 	Inconclusive RaceStatus = iota

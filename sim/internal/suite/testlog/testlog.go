@@ -1,5 +1,3 @@
-// Package testlog finds the failed Go tests and Ginkgo specs in the log of a CI job, in a JUnit file, or in an excerpt of
-// either. It reads a stream, and keeps only the failures. Package locate then finds them in a checkout.
 package testlog
 
 import (
@@ -44,7 +42,7 @@ type LoggedFailure struct {
 // A FailureKind says what has failed.
 type FailureKind int
 
-// The values of Kind.
+// The values of FailureKind.
 const (
 	GoTest FailureKind = iota
 	Spec

@@ -11,7 +11,7 @@ const (
 
 // Real holds the settings of a run on real envtest.
 type Real struct {
-	// Tests is as in Search, and Defaults as in BinarySettings.
+	// Tests is as in SearchSettings, and Defaults as in BinarySettings.
 	Tests    []string
 	Defaults map[string]string
 	Faults   []Fault

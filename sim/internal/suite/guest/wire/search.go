@@ -19,7 +19,7 @@ type SearchSettings struct {
 	Confined bool `json:",omitempty"`
 }
 
-// WithSubtests follows the name of a top-level Go test in Search.Tests, and also selects all its subtests.
+// WithSubtests follows the name of a top-level Go test in SearchSettings.Tests, and also selects all its subtests.
 const WithSubtests = "/..."
 
 // HeaderOrigin holds the Origin of an API request, as JSON.

@@ -88,7 +88,7 @@ type TestProgress struct {
 	State TestState
 	// HasSubtests reports that a Go test has called Run, even if the filters have let no subtest through.
 	HasSubtests bool `json:",omitempty"`
-	// Waits are those since the last Progress, in the run of a search.
+	// Waits are those since the last TestProgress, in the run of a search.
 	Waits Waits `json:",omitzero"`
 }
 
@@ -105,7 +105,7 @@ const (
 // A TestState says how far a Test has come.
 type TestState string
 
-// The values of State.
+// The values of TestState.
 const (
 	Running TestState = "running"
 	Paused  TestState = "paused"

@@ -1,8 +1,3 @@
-// Package realrun runs the binary of a suite on real envtest, in real time, with the faults of a schedule. Package
-// guest/inject imposes them inside that binary.
-//
-// The binary has a network and process IDs of its own. It therefore reaches no cluster of the user's, and the kernel kills
-// its servers when it or vmreplay ends.
 package races
 
 import (
@@ -43,7 +38,11 @@ type RealCase struct {
 // cleanUpTime is how long the binary may go on after the verdict, to remove what its tests have created.
 const cleanUpTime = 10 * time.Second
 
-// RunReal runs a case. If the context ends before the verdict, the error is its cause.
+// RunReal runs the binary of a suite on real envtest, in real time, with the faults of a schedule. Package guest/inject
+// imposes them inside that binary. If the context ends before the verdict, the error is its cause.
+//
+// The binary has a network and process IDs of its own. It therefore reaches no cluster of the user's, and the kernel kills
+// its servers when it or vmreplay ends.
 func RunReal(ctx context.Context, c RealCase) (*RealResult, error) {
 	dir, err := os.MkdirTemp("", "real")
 	if err != nil {

@@ -1,5 +1,3 @@
-// Package gotest is the engine behind package replaytest. It runs a scenario, and searches from
-// it, with controllers that live in the user's test binary.
 package explore
 
 import (

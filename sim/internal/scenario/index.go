@@ -1,5 +1,3 @@
-// Package saved keeps an index of findings in the user's cache folder, so that a command can name a finding
-// by its ID. A finding that is saved nowhere else has its scenario there too.
 package scenario
 
 import (
@@ -42,7 +40,7 @@ type Record struct {
 	// Repository holds the code under test, and Dir is where the search was started.
 	Repository string `json:"repository"`
 	Dir        string `json:"dir"`
-	// Checkout is set by Add. It is nil in the records of earlier releases.
+	// Checkout is set by AddRecord. It is nil in the records of earlier releases.
 	Checkout *SavedCheckout `json:"checkout,omitempty"`
 	// Project is the vmreplay.yaml that applied, or "".
 	Project string     `json:"project,omitempty"`
@@ -55,7 +53,7 @@ type Record struct {
 	saved time.Time
 }
 
-// SavedTrees holds the flags of scenario.Trees that a replay needs.
+// SavedTrees holds the flags of Trees that a replay needs.
 type SavedTrees struct {
 	Dir, Package, Binding, Patches, ModFile, File string
 	BuildFlags, As, Real                          []string
@@ -81,7 +79,7 @@ func folderOf(repository, id string) (string, error) {
 }
 
 // Folder returns a new folder in the cache for the files of a finding. An earlier copy of the finding stays until
-// Add replaces it, so a failure to write the new one loses nothing.
+// AddRecord replaces it, so a failure to write the new one loses nothing.
 func Folder(repository, id string) (string, error) {
 	dir, err := folderOf(repository, id)
 	if err != nil {

@@ -46,7 +46,7 @@ func save(t *testing.T, r Record) string {
 	return r.Scenario
 }
 
-func TestResolvePrefersTheRepositoryOfTheUser(t *testing.T) {
+func TestResolveFindingPrefersTheRepositoryOfTheUser(t *testing.T) {
 	emptyCache(t)
 	one, two := t.TempDir(), t.TempDir()
 	first := save(t, Record{ID: id, Repository: one, Variant: "none", Trees: SavedTrees{File: "trees.yaml"}})
@@ -71,7 +71,7 @@ func TestResolvePrefersTheRepositoryOfTheUser(t *testing.T) {
 	}
 }
 
-func TestResolveWithoutARecord(t *testing.T) {
+func TestResolveFindingWithoutARecord(t *testing.T) {
 	emptyCache(t)
 	write(t, filepath.Join(save(t, Record{ID: id, Repository: "."}), "../..", recordFile), "{")
 	if _, _, err := Resolve(&Selection{}, id); err == nil || !strings.Contains(err.Error(), "repeat the search") {
@@ -111,7 +111,7 @@ func TestChangedSourceIsReported(t *testing.T) {
 	}
 }
 
-func TestTheCacheIsBounded(t *testing.T) {
+func TestTheIndexIsBounded(t *testing.T) {
 	emptyCache(t)
 	age := func(dir string) {
 		if err := os.Chtimes(dir, time.Time{}, time.Unix(1, 0)); err != nil {

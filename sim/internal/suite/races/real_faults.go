@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// FaultsOf returns Case.Faults for a schedule. The error names a fault that no search of a suite uses.
+// FaultsOf returns RealCase.Faults for a schedule. The error names a fault that no search of a suite uses.
 func FaultsOf(s Schedule) (all []wire.Fault, _ error) {
 	for _, e := range s.Entries {
 		for _, f := range e.Faults {
@@ -33,7 +33,7 @@ func FaultsOf(s Schedule) (all []wire.Fault, _ error) {
 	return all, nil
 }
 
-// KindsOf returns Case.Kinds for the requests of simulated runs that have kept their traces. A trace lacks a request that
+// KindsOf returns RealCase.Kinds for the requests of simulated runs that have kept their traces. A trace lacks a request that
 // is still delayed at the failure, so one of the runs should have no faults.
 func KindsOf(simulated ...*suite.SuiteResult) map[string]string {
 	kinds := map[string]string{}

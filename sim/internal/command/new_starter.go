@@ -1,5 +1,3 @@
-// Package starter wires up "vmreplay new scenario" in an operator's repository. It gets the operator running as try does,
-// stores the guesses that this took, and writes a scenario that refers to everything else.
 package command
 
 import (
@@ -30,8 +28,10 @@ import (
 // ErrNoOperator means that the folder is not the repository of an operator.
 var ErrNoOperator = errors.New("expected the repository of an operator, found no Go program with CRDs or samples")
 
-// WriteStarter writes a scenario for a kind, and returns its path. If kind is "", it takes the first that the operator reads. A file
-// without a folder goes to the project's scenarios.
+// WriteStarter implements "vmreplay new scenario" in an operator's repository. It gets the operator running as Try does, stores
+// the guesses that this took, writes a scenario for a kind that refers to everything else, and returns its path.
+//
+// If kind is "", it takes the first that the operator reads. A file without a folder goes to the project's scenarios.
 func WriteStarter(ctx context.Context, o *pipeline.Options, file, kind string) (string, error) {
 	p, err := open(ctx, o, kind)
 	if err != nil {

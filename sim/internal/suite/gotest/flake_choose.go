@@ -85,7 +85,7 @@ func names(failures []*testlog.LoggedFailure) []string {
 type chooser struct {
 	*FlakeOptions
 	checkout *testlog.Modules
-	// dir is Options.Package, relative to the checkout.
+	// dir is FlakeOptions.Package, relative to the checkout.
 	dir string
 	// isSuite caches usesEnvtest by folder and tags.
 	isSuite map[string]bool

@@ -1,4 +1,3 @@
-// Package skeleton renders the files that a user starts from: a commented scenario and a binding.
 package command
 
 import (
@@ -21,7 +20,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
-//go:embed scenario.yaml
+//go:embed new_skeleton.yaml
 var scenarioTemplate string
 
 // ScenarioSkeleton returns a valid scenario for a type of controller, which may be empty, with comments on
@@ -64,7 +63,7 @@ func contentFor(controller string) run.Skeleton {
   spec: {containers: [{name: web, image: web}]}`}
 }
 
-// BindingStyles returns the styles that Binding accepts.
+// BindingStyles returns the styles that BindingSkeleton accepts.
 func BindingStyles() []string {
 	return slices.Concat(tree.Styles(), slices.Sorted(maps.Keys(packBindings())))
 }

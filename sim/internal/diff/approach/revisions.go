@@ -1,4 +1,3 @@
-// Package paired runs one scenario, with one schedule, on both revisions of an operator.
 package approach
 
 import (
@@ -22,7 +21,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// Revisions are the pipelines of the base and of the working tree, and the sheet of the change between them.
+// Revisions are the pipelines of the base and of the working tree, and the sheet of the change between them. Each of
+// their cases runs one scenario, with one schedule, on both revisions.
 type Revisions struct {
 	Base, Head *pipeline.Pipeline
 	Sheet      *effect.Sheet

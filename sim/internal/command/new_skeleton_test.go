@@ -7,7 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-func TestScenarioNamesEveryCheck(t *testing.T) {
+func TestScenarioSkeletonNamesEveryCheck(t *testing.T) {
 	text, err := ScenarioSkeleton("a", "tree", "ctl", []string{"none"})
 	if err != nil {
 		t.Fatal(err)

@@ -1,5 +1,3 @@
-// Package locate finds the test and the lines that a testlog.LoggedFailure names in a checkout. It only parses the source, so it
-// answers before any build. The log may be from another machine and from an earlier commit.
 package testlog
 
 import (
@@ -16,7 +14,7 @@ import (
 	"golang.org/x/mod/modfile"
 )
 
-// A Modules is a folder with Go modules. All other paths are relative to Root, and have slashes.
+// Modules are the Go modules in a folder. All other paths are relative to Root, and have slashes.
 type Modules struct {
 	Root string
 	// files holds the Go files by their base names, and tests the test files by their folders.

@@ -135,7 +135,7 @@ func (w *written) add(t *loop.T, original *explore.Seed) (err error) {
 	return nil
 }
 
-// A writtenScenario is the amended copy of a scenario that the user wrote. It implements reproduce.Searchable.
+// A writtenScenario is the amended copy of a scenario that the user wrote. It implements directed.Searchable.
 type writtenScenario struct {
 	written *written
 	// builtIn reports that only built-in controllers run, which start no programs.

@@ -1,5 +1,3 @@
-// Package raceview replays the schedule of a race, and turns the run into the timeline, the record and the result that
-// the writers of sim/report render.
 package racefile
 
 import (
@@ -31,7 +29,7 @@ type View struct {
 	deviation string
 }
 
-// Case returns the run that New needs.
+// Case returns the run that NewView needs.
 func Case(s *races.BuiltSuite, race *races.Race) suite.Invocation {
 	plan := race.Schedule.Plan()
 	plan.KeepsTrace = true

@@ -18,7 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-//go:embed scenario.yaml.txt
+//go:embed new_starter.yaml.txt
 var scenarioText string
 
 // maxListed is how many objects a comment names.

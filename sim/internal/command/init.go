@@ -1,5 +1,3 @@
-// Package initialize wires up "vmreplay init", which learns the scenarios of an operator as try does, and saves them in
-// the repository together with a project file.
 package command
 
 import (
@@ -15,8 +13,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
-// Init sets up a repository: it writes or updates vmreplay.yaml and, in folder, the scenarios with
-// their learned checks and an empty baseline. failed are the runs of those scenarios that do not pass.
+// Init sets up a repository. It learns the scenarios of the operator as Try does, and writes or updates vmreplay.yaml and,
+// in folder, the scenarios with their learned checks and an empty baseline.
+// failed are the runs of those scenarios that do not pass.
 func Init(ctx context.Context, o *pipeline.Options, folder string) (_ *InitSetup, failed []report.Result, _ error) {
 	p, err := pipeline.OpenBest(ctx, o, pipeline.Role{InitFolder: folder})
 	if err != nil {
